@@ -22,7 +22,7 @@ internal/base/tier internal/base/tally internal/base/request internal/base/annex
 internal/base/callsite internal/base/units internal/reading/flaw internal/reading/filetype internal/base/oserror internal/base/fileurl internal/base/block
 usage limits internal/base/filelock watchdog internal/recovery/stuck internal/recovery/storing hugepages prefetch textfile fp stored web internal/base/version internal/base/stopwatch internal/base/alarm internal/base/profile internal/base/cputime
 internal/reading/asciigrid internal/reading/csvtext stats picture k8s/image internal/outdir/asrun internal/outdir/dataset
-internal/outdir/inputs internal/geo/crs internal/geo/sidefiles
+internal/outdir/inputs internal/outdir/agentfiles internal/geo/crs internal/geo/sidefiles
 sim/internal/codec internal/geo/raster
 sim
 internal/rules/analysis internal/recovery/arithmetic internal/geo/relief internal/spans internal/titles internal/compat
@@ -42,7 +42,7 @@ node/internal/eventqueue node/internal/margins node/internal/placement node/inte
 node scenarios
 internal/geo/playback internal/sizing/harness
 record scenario
-internal/run/host
+internal/run/host internal/run/agentwriter
 record/report k8s view participant internal/run/tablestore internal/run/study
 internal/geo/mapdraw
 summary platform internal/rules/platformtest

@@ -5,6 +5,7 @@ pyarrow and fastparquet read from each Parquet file with the CSV files.
 """
 
 import csv
+import json
 import math
 import struct
 import subprocess
@@ -130,6 +131,25 @@ def check_kept_tables(out: Path, single: Path) -> None:
         assert empty.empty and list(empty) == list(rows), f"{what}: the empty table is {empty}"
 
 
+def check_agents(out: Path) -> None:
+    """Opens the directory with one call, and compares the final agents with the model's results."""
+    final = json.loads((out / "summary.json").read_text())["results"]["rows"].split("\n")
+    rows = sorted((row.split("|") for row in final), key=lambda row: int(row[0]))
+    readers: dict[str, Callable[[Path], Any]] = {
+        "DuckDB": lambda path: duckdb.sql(f"from '{path}/*.parquet'").df(),
+        "pandas": pandas.read_parquet,
+        "fastparquet": lambda path: pandas.read_parquet(str(path), engine="fastparquet"),
+    }
+    for what, read in readers.items():
+        agents = read(out / "agents/cells")
+        assert agents.time_s.unique().tolist() == [0, 2, 3], f"{what}: the times are out of order"
+        types = " ".join(str(agents[name].dtype) for name in agents.columns[7:14])
+        assert types == "int8 uint16 uint32 int64 uint64 bool float32", f"{what}: {types}"
+        last = agents[agents.time_ns == 3e9].sort_values("id")
+        want = {name: [row[i] for row in rows] for i, name in enumerate(agents.columns[2:])}
+        compare(what, {name: last[name].tolist() for name in want}, want)
+
+
 def main(program: str, work: Path) -> None:
     def simnode(*args: str) -> None:
         command = [program, *args, "--no-progress"]
@@ -147,6 +167,9 @@ def main(program: str, work: Path) -> None:
     seed = str(read_pyarrow(work / "sweep/runs.parquet")["seed"][0])
     simnode("run", "columns.yaml", "--seed", seed, "--set", "params.rows=3", "--out", "first")
     check_kept_tables(work / "sweep", work / "first")
+    (work / "cells.yaml").write_text("model: cells\nend: 3 s\nparams: {cells: 5000}\n")
+    simnode("run", "cells.yaml", "--agents", "2s", "--nodes", "2", "--out", "cells")
+    check_agents(work / "cells")
     print(f"{len(list(work.glob('*/*.parquet')))} Parquet files are read alike by all three")
 
 

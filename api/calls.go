@@ -21,6 +21,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/outdir/agentfiles"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/internal/setting"
 	"github.com/simnode/simnode/record"
@@ -249,7 +250,7 @@ func (s *Server) results(ctx context.Context, id string) (Results, error) {
 	return s.config.Backend.Results(ctx, id)
 }
 
-// open opens a file of a job, but only one that the job's results list.
+// open opens a file of a job, but only one that the job's results list, or their index of agents.
 func (s *Server) open(ctx context.Context, job, name string) (io.ReadCloser, error) {
 	results, err := s.results(ctx, job)
 	if err != nil {
@@ -257,7 +258,7 @@ func (s *Server) open(ctx context.Context, job, name string) (io.ReadCloser, err
 	}
 	var names []string
 	for _, f := range results.Files {
-		if f.Name == name {
+		if f.Name == name || (f.Name == agentfiles.Index && agentfiles.IsKey(name)) {
 			return s.config.Backend.OpenFile(ctx, job, name)
 		}
 		names = append(names, f.Name)

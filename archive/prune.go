@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/internal/outdir/agentfiles"
 )
 
 // Prune removes old checkpoints, and then the increments and file pieces that no remaining one
@@ -130,7 +131,7 @@ func finishedKey(key string) string {
 // Clear removes a run with all its checkpoints. If it is interrupted, no checkpoint is left that
 // lacks its data.
 func (a *Archive) Clear(ctx context.Context) error {
-	subdirs := []string{"checkpoints", "parts", "files", "segments", tablesDir}
+	subdirs := []string{"checkpoints", "parts", "files", "segments", tablesDir, agentfiles.Root}
 	for _, subdir := range subdirs {
 		if err := a.removeIf(ctx, subdir, func(string) bool { return true }); err != nil {
 			return err

@@ -6,6 +6,7 @@ import (
 	"math/bits"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/agents"
 	"github.com/simnode/simnode/internal/geo/places"
 	"github.com/simnode/simnode/sim"
 )
@@ -154,7 +155,10 @@ func (d *reader) observations(p *sim.Program, list []sim.Observation, done sim.T
 	for i := range list {
 		o := &list[i]
 		d.observation(o, before, len(p.Kinds))
-		valid := (int(o.Series) < len(p.Series) && (o.Op <= sim.OpRow || o.Op == places.Op)) || (o.Series == sim.TraceSeries && o.Op <= sim.OpMove)
+		valid := int(o.Series) < len(p.Series) && (o.Op <= sim.OpRow || o.Op == places.Op)
+		if o.Series == sim.TraceSeries {
+			valid = o.Op <= sim.OpMove || o.Op == agents.OpExported
+		}
 		switch {
 		case d.Err() != nil:
 			return

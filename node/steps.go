@@ -110,6 +110,9 @@ func (r *region) openPhase() {
 	r.applyWrites(s.at + 1)
 	r.ctx.Seal() // earlier patches are not in sums
 	r.ctx.ExpectAnew()
+	if r.world.export != nil {
+		r.exportIfDue()
+	}
 	if r.ents.byKind == nil {
 		r.ents.indexKinds(len(r.kinds))
 	}

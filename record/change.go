@@ -84,7 +84,7 @@ func changeOfFiles(s *saved, o *Options) *ChangeError {
 
 // sameFiles checks that the saved state lists exactly the files that r writes during the run.
 func (r *Recorder) sameFiles(s *saved) error {
-	growing := r.growing()
+	growing := slices.DeleteFunc(r.growing(), func(o *output) bool { return o == r.index && s.find(o) < 0 })
 	for i, added := range r.series {
 		if s.lacks(i) {
 			growing = slices.DeleteFunc(growing, func(o *output) bool { return slices.Contains(added.table, o) })

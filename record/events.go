@@ -1,6 +1,9 @@
 package record
 
-import "github.com/simnode/simnode/sim"
+import (
+	"github.com/simnode/simnode/internal/base/agents"
+	"github.com/simnode/simnode/sim"
+)
 
 func (r *Recorder) eventColumns() []column {
 	columns := []column{{name: "time_ns", typ: integer}, {name: "priority", typ: text}, {name: "source", typ: unsigned},
@@ -23,6 +26,9 @@ func textOrNull(text []byte) cell {
 
 // trace records one handled event, at level raw, or one move of a track.
 func (r *Recorder) trace(o *sim.Observation) error {
+	if o.Op == agents.OpExported {
+		return r.takeReceipt(o.Row)
+	}
 	if o.Op == sim.OpMove {
 		if r.tracks == nil {
 			return nil

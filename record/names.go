@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/geo/tracks"
+	"github.com/simnode/simnode/internal/outdir/agentfiles"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -15,6 +16,9 @@ func Names(p *sim.Program, o Options) (names []string) {
 		for _, format := range t.Formats {
 			names = append(names, tracks.FileName(format))
 		}
+	}
+	if o.Agents && o.Level > Off {
+		names = append(names, agentfiles.Index)
 	}
 	if o.Level < Statistical {
 		return names

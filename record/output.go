@@ -10,6 +10,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/simnode/simnode/internal/base/parallel"
+	"github.com/simnode/simnode/internal/outdir/agentfiles"
 )
 
 // rowWriter encodes rows in one file format.
@@ -70,6 +71,9 @@ func (o *output) begin() (err error) {
 	switch {
 	case o.name == spoolName:
 		_, err := o.out.Write([]byte(spoolMagic))
+		return err
+	case o.name == agentfiles.Index:
+		_, err := o.out.Write([]byte(agentfiles.Header))
 		return err
 	case strings.HasSuffix(o.name, parquetExt):
 		o.rows = newParquet(o.out, o.columns, o.delta)

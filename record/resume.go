@@ -1,6 +1,7 @@
 package record
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -64,6 +65,7 @@ func (r *Recorder) Save() ([]byte, error) {
 //     complete, except after level off, when they start at the resume, as events do. Event
 //     recording cannot be restarted once it has been stopped.
 //   - The tracked kinds must stay the same, but all other settings of tracks may change.
+//   - Options.Agents may be set, but not cleared.
 //   - The end time and the number of bins may change if Rebin is set and the level was never off.
 //
 // A damaged state, or a missing, short or altered file, gives a *DamageError. A released recording
@@ -87,6 +89,9 @@ func Resume(p *sim.Program, o Options, state []byte) (*Recorder, error) {
 		if err := errors.Join(r.add(fresh), r.syncDir()); err != nil {
 			return nil, errors.Join(err, r.Close())
 		}
+	}
+	if err := r.pruneAgents(); err != nil {
+		return nil, errors.Join(err, r.Close())
 	}
 	if slices.Contains(r.editions, s.model) {
 		if err := r.spoolAdded(s.model); err != nil {
@@ -136,7 +141,7 @@ func (r *Recorder) compare(s *saved) error {
 	if s.warmUp != r.warmUp {
 		return &ChangeError{What: "warm-up", Saved: s.warmUp.String(), Asked: r.warmUp.String()}
 	}
-	if err := r.compareFiles(s); err != nil {
+	if err := cmp.Or(r.compareAgents(s), r.compareFiles(s)); err != nil {
 		return err
 	}
 	if err := r.compareTracks(s); err != nil {

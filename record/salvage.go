@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/base/stray"
+	"github.com/simnode/simnode/internal/outdir/agentfiles"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/sim"
 )
@@ -38,10 +39,10 @@ func NewSalvager(p *sim.Program, o Options) *Salvager {
 // the same file system, so that moving needs no free space. Spooled rows are first converted to
 // Parquet files whose names end in ".partial".
 func (s *Salvager) Take(from string) (files int, err error) {
-	err = s.unspool(from)
+	err = errors.Join(s.unspool(from), agentfiles.Move(from, s.options.Dir))
 	entries, unread := stray.ReadDirWithout(from)
 	for _, e := range entries {
-		if info, err := e.Info(); err != nil || info.Size() == 0 || e.Name() == spoolName+partial || e.Name() == sortedName || asrun.Is(e.Name()) {
+		if info, err := e.Info(); err != nil || e.IsDir() || info.Size() == 0 || e.Name() == spoolName+partial || e.Name() == sortedName || asrun.Is(e.Name()) {
 			continue
 		}
 		if failed := os.Rename(filepath.Join(from, e.Name()), filepath.Join(s.options.Dir, e.Name())); failed != nil {

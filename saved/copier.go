@@ -93,6 +93,9 @@ func (c *Copier) Commit(ctx context.Context, from PartReader, m *checkpoint.Mani
 	if err := c.run.archiveTables(ctx, c.to); err != nil {
 		return err
 	}
+	if err := r.archiveAgents(ctx, dir, c.to); err != nil {
+		return err
+	}
 	var files []archive.File
 	for _, f := range r.Files {
 		if err := c.file(ctx, dir, f); err != nil {

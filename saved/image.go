@@ -63,7 +63,7 @@ func readImage(ctx context.Context, where string, c Choice) (_ *Image, err error
 		if isFile(where) {
 			_, err = Import(where, path)
 		} else {
-			_, err = restore(ctx, where, c.Number, path, func(d *Dir, _ *archive.Archive) error {
+			_, err = restore(ctx, where, c.Number, path, false, func(d *Dir, _ *archive.Archive) error {
 				d.Settings.Participants = nil // so it fetches no journal
 				return nil
 			})

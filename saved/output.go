@@ -10,6 +10,7 @@ import (
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/base/filelock"
+	"github.com/simnode/simnode/internal/outdir/agentfiles"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/internal/outdir/dataset"
 	"github.com/simnode/simnode/internal/reading/filetype"
@@ -99,10 +100,13 @@ func HasResults(dir string) bool { return isFile(filepath.Join(dir, summary.File
 // IsResult reports whether a file name has an extension that results can have.
 func IsResult(name string) bool { return filetype.Result.Has(name) }
 
-// RemoveResults removes the result files that the summary in dir lists, and the tables that a sweep
-// has kept, so that the outputs of two runs never mix. It keeps the scenario, which may be the one
-// that is about to run.
+// RemoveResults removes the result files that the summary in dir lists, the tables that a sweep has
+// kept and the files of agents, so that the outputs of two runs never mix. It keeps the scenario,
+// which may be the one that is about to run.
 func RemoveResults(dir string) error {
+	if err := agentfiles.Clear(dir); err != nil {
+		return &record.DirError{Dir: dir, Err: err}
+	}
 	for _, name := range EarlierResults(dir) {
 		if err := dataset.Remove(dir, name); err != nil {
 			return &record.DirError{Dir: dir, Err: err}

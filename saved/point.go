@@ -200,6 +200,9 @@ func (d *Dir) Rewind(p Point, out string) error {
 		if err := p.Recording.create(out, fill); err != nil {
 			return err
 		}
+		if err := p.Recording.shareAgents(d.Out(), out); err != nil {
+			return err
+		}
 		d.Settings.Out = out
 	}
 	next := uint64(1)

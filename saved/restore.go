@@ -75,17 +75,19 @@ func PlannedEnd(m *checkpoint.Manifest) sim.Time {
 // fetched, and the directory too if Restore created it. If the run's journal has rolled over, the
 // directory also gets the inputs that the archive has for later times.
 func Restore(ctx context.Context, where string, number uint64, path string, check func(*Dir) error) (m *checkpoint.Manifest, err error) {
-	return restore(ctx, where, number, path, func(d *Dir, a *archive.Archive) error {
+	prepare := func(d *Dir, a *archive.Archive) error {
 		if err := d.fetchTables(ctx, a); err != nil {
 			return err
 		}
 		return check(d)
-	})
+	}
+	return restore(ctx, where, number, path, true, prepare)
 }
 
-// restore is Restore without the large tables. It calls prepare once the scenario has arrived.
+// restore is Restore without the large tables, and perhaps the files of agents. It calls prepare
+// once the scenario has arrived.
 func restore(
-	ctx context.Context, where string, number uint64, path string,
+	ctx context.Context, where string, number uint64, path string, withAgents bool,
 	prepare func(*Dir, *archive.Archive) error,
 ) (m *checkpoint.Manifest, err error) {
 	a, run, err := openArchive(ctx, where)
@@ -104,6 +106,9 @@ func restore(
 	}
 	if err == nil {
 		m, err = d.fetchCheckpoint(ctx, a, number)
+	}
+	if err == nil && withAgents {
+		err = d.fetchAgents(ctx, a)
 	}
 	if err == nil {
 		err = d.fetchJournal(ctx, a, m)

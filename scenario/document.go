@@ -201,6 +201,7 @@ func (l *loader) setUpDocument() {
 	l.reviewCorrections()
 	if l.count == 0 {
 		warnings := slices.Concat(l.runWarnings(), l.recordReader().setTracks(l.scenario.Program))
+		l.recordReader().checkAgents(l.scenario.Program)
 		l.scenario.warnings = warnings
 		l.scenario.Notes, l.scenario.Warnings = l.document.notes, warningLines(warnings)
 	}

@@ -132,6 +132,7 @@ func (l *loader) run() {
 	l.readOverridable("pace", l.options.Pace, l.takePace)
 	l.scenario.Record = l.recordReader().readRecord()
 	l.scenario.SteadyState = l.record.steadyState
+	l.scenario.AgentRecord = l.record.agents
 	switch {
 	case l.hasSections && hasSpace:
 		l.setUpDocument()
@@ -146,6 +147,7 @@ func (l *loader) run() {
 			warnings = slices.Concat(warnings, l.warnings) // the table of inputs adds warnings
 			warnings = append(warnings, l.latePoints(l.scenario.Program.End)...)
 			warnings = append(warnings, l.recordReader().setTracks(l.scenario.Program)...)
+			l.recordReader().checkAgents(l.scenario.Program)
 		}
 		l.scenario.warnings = warnings
 		l.scenario.Warnings = warningLines(warnings)

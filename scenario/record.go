@@ -14,7 +14,7 @@ type Record struct {
 
 func recordKeys() []string {
 	keys := []string{"level", "formats", "report", "steady_state", "details", "profile", "interval",
-		"by_label", "exact_sums", "tracks"}
+		"by_label", "exact_sums", "agents", "agent_sample", "tracks"}
 	return append(keys, trackOptions()...)
 }
 
@@ -27,6 +27,7 @@ type recordExtras struct {
 	profile      bool
 	steadyState  bool
 	exactSums    bool
+	agents       AgentRecord
 	tracks       trackSettings
 	timeline     timelineSettings
 }
@@ -72,5 +73,6 @@ func (rr recordReader) readRecord() Record {
 	rr.checkRepeats("record.formats", r.Formats, shorten)
 	rr.readTimeline(n)
 	rr.readTracks(n)
+	rr.readAgents(n)
 	return r
 }

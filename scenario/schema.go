@@ -310,7 +310,7 @@ func recordSchema() object {
 	return object{
 		"type": []string{"object", "null"}, "additionalProperties": false,
 		"description": "What to record.",
-		"properties": addTrackSchema(object{
+		"properties": addAgentSchema(addTrackSchema(object{
 			"level": object{"enum": recordLevels(), "default": "statistical",
 				"description": "off: nothing; summary: the summary; statistical: also statistics and tables; raw: also every event."},
 			"formats": object{"type": "array", "items": object{"enum": recordFormats()}, "minItems": 1, "uniqueItems": true, "default": []string{"csv"}, "description": "Formats of the files."},
@@ -326,6 +326,6 @@ func recordSchema() object {
 			"details": object{"type": "boolean", "default": false, "description": "At level raw, also write the payload and the log lines of each event."},
 			"profile": object{"type": "boolean", "default": false,
 				"description": "List the wall time by kind, event, part and rule; at level raw, also for each event."},
-		}),
+		})),
 	}
 }

@@ -143,7 +143,7 @@ func (b backend) trySetup(ctx context.Context, s api.Submission, more func(*plan
 		if err != nil {
 			return err
 		}
-		if err := p.Check(); err != nil {
+		if err := cmp.Or(p.Check(), b.exec.checkAgentPlace(p)); err != nil {
 			return err
 		}
 		job.MostRegions = p.MostRegions()

@@ -8,6 +8,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/outdir/agentfiles"
 )
 
 // ArchivedJob implements api.History.
@@ -94,6 +95,9 @@ func (b backend) resultAt(ctx context.Context, node, id string) (*result, error)
 
 // OpenFile implements api.Backend.
 func (b backend) OpenFile(ctx context.Context, id, name string) (io.ReadCloser, error) {
+	if agentfiles.IsKey(name) {
+		return b.openAgents(ctx, id, name)
+	}
 	holder, record, err := b.locateResults(ctx, id)
 	switch {
 	case err != nil:

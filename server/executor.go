@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/agents"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/recovery/storing"
 	"github.com/simnode/simnode/internal/run/crash"
@@ -130,8 +132,9 @@ type task struct {
 	// start is the state of the recording at the checkpoint that the epoch resumes from.
 	start        saved.Recording
 	part         *node.Part
-	adder        *record.Adder // nil if the members sum nothing
-	recording    *recording    // nil except on the recorder
+	adder        *record.Adder  // nil if the members sum nothing
+	export       *agents.Export // nil unless the job writes its agents
+	recording    *recording     // nil except on the recorder
 	replicaStore *replica.Store
 	saves        saves
 	// undelivered counts the members, this one included, that have yet to deliver all their pieces of
@@ -227,11 +230,11 @@ func (e *executor) prepare(s *task, data []byte) error {
 	}
 	program, run := s.plan.Program, s.plan.Saved(saved.PolicyOf(spec.Checkpoints))
 	s.run = &run
-	o.Observe, o.Places = len(program.Series) > 0 || program.Tracks != nil, s.plan.Places()
+	o.Observe, o.Places = s.plan.IsObserved(), s.plan.Places()
 	if program.Tracks != nil && !s.records() {
 		program.Tracks.Added = nil
 	}
-	if err := e.setUpAdder(s, &o); err != nil {
+	if err := cmp.Or(e.setUpAdder(s, &o), e.setUpExport(s)); err != nil {
 		return err
 	}
 	if e.frames != nil {
@@ -246,7 +249,7 @@ func (e *executor) prepare(s *task, data []byte) error {
 		s.undelivered.Store(int64(len(s.job.Members)))
 	}
 	ctx := choice.WithFreedom(s.ctx, choice.FreedomFor(spec.Balance))
-	if s.part, err = node.NewPart(ctx, program, o); err != nil {
+	if s.part, err = node.NewPart(agents.WithExport(ctx, s.export), program, o); err != nil {
 		return err
 	}
 	if s.records() {
@@ -507,6 +510,7 @@ func (e *executor) sendResult(s *task, at sim.Time, how control.Ending) error {
 	}
 	recorder := s.job.Members[s.job.Recorder]
 	return guard("the encoding of final states", func() error {
+		e.sendFinalAgents(s, at, how)
 		return s.part.Result(at, func(piece []byte, last bool) error {
 			e.awaitLink(s.ctx, recorder)
 			if err := e.room(s.ctx, recorder); err != nil {

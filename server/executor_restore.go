@@ -37,6 +37,9 @@ func (e *executor) record(s *task) (err error) {
 	if err != nil {
 		return err
 	}
+	if err := e.adoptAgents(s, c, dir); err != nil {
+		return err
+	}
 	// The recorder drops any mirror, the copy of the recorded files that it kept as a partner. That
 	// way, a mirror on a node is always newer than the files that the node recorded itself.
 	if err := s.replicaStore.DropMirror(); err != nil {

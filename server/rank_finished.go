@@ -12,6 +12,7 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/outdir/agentfiles"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/lbts"
@@ -135,7 +136,12 @@ func (r *rank) storeResults(
 	if len(results.Files) == 0 {
 		results.Files = []api.File{{Name: summary.File}}
 	}
-	fetch := func(_ context.Context, name string, w io.Writer) error { return copyFileTo(w, paths[name]) }
+	fetch := func(_ context.Context, name string, w io.Writer) error {
+		if agentfiles.IsKey(name) {
+			return copyFileTo(w, filepath.Join(filepath.Dir(paths[agentfiles.Index]), name))
+		}
+		return copyFileTo(w, paths[name])
+	}
 	// Other ranks may be writing the same results.
 	for range wait.Poll(ctx, rankTick) {
 		if s, err = session.SaveResults(ctx, results, fetch, r.out); !errors.Is(err, saved.ErrOutputLocked) {

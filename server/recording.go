@@ -13,6 +13,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/agents"
 	"github.com/simnode/simnode/internal/base/latest"
 	"github.com/simnode/simnode/internal/base/stopwatch"
 	"github.com/simnode/simnode/lbts"
@@ -95,7 +96,9 @@ type recording struct {
 	frames []uint64
 	ended  []bool
 	given  []bool
-	end    *work
+	// receipts holds, by member, what it has written of its final agents.
+	receipts map[int]agents.Receipt
+	end      *work
 	// save is a pending request to save the recording for a checkpoint. It waits until exactly the
 	// observations before save.at are recorded. later is the newest floor at or after save.at,
 	// which is held back until the recording is saved.
@@ -141,6 +144,7 @@ func newRecording(o executorHost, s *task, dir string) (r *recording, err error)
 	members, program := len(s.job.Members), s.plan.Program
 	r = &recording{executorHost: o, task: s, dir: dir, frames: make([]uint64, members), ended: make([]bool, members), given: make([]bool, members)}
 	r.more, r.admitted = sync.NewCond(&r.mu), make(chan struct{}, maxAdmitted)
+	r.receipts = map[int]agents.Receipt{}
 	options := o.recordOptions(s, dir)
 	if from := s.job.Restore; from != nil {
 		options.ResumeAt = from.At
@@ -375,6 +379,9 @@ func (r *recording) do(w *work) error {
 	case <-r.admitted:
 	default: // a piece has not waited for its turn
 	}
+	if r.takeReceipt(w) {
+		return nil
+	}
 	r.ended[w.from] = r.ended[w.from] || w.last
 	if len(w.data) == 0 && !r.given[w.from] {
 		return nil // a failed run has no result
@@ -447,7 +454,13 @@ func (r *recording) conclude() ([]byte, error) {
 		return nil, err
 	}
 	r.awaitClosing(r.task)
+	if err := r.listFinalAgents(at); err != nil {
+		return nil, err
+	}
 	if err := r.recorder.Finish(at); err != nil {
+		return nil, err
+	}
+	if err := r.pruneArchivedAgents(); err != nil {
 		return nil, err
 	}
 	if r.end.how == control.EndFailed {

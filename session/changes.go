@@ -137,7 +137,7 @@ func sameRecording(a, b *plan.Plan) bool {
 	p, q := a.Program, b.Program
 	sameTimeline := p.Interval == q.Interval && slices.Equal(p.ByLabel, q.ByLabel)
 	return sameTimeline && p.ExactSums == q.ExactSums && reflect.DeepEqual(a.Record, b.Record) &&
-		reflect.DeepEqual(p.Tracks, q.Tracks)
+		reflect.DeepEqual(p.Tracks, q.Tracks) && a.AgentRecord == b.AgentRecord
 }
 
 // sameSetup reports whether two programs start with the same limits, entities and events.

@@ -18,6 +18,7 @@ import (
 	"github.com/simnode/simnode/internal/base/stray"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/outdir/agentfiles"
 	"github.com/simnode/simnode/internal/run/live"
 	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/limits"
@@ -352,6 +353,7 @@ func (n *nodes) salvage(s *record.Salvager, from string) error {
 func moveResults(from, to string) error {
 	move := func(name string) error { return os.Rename(filepath.Join(from, name), filepath.Join(to, name)) }
 	entries, err := stray.ReadDirWithout(from)
+	err = errors.Join(err, agentfiles.Move(from, to))
 	for _, e := range entries {
 		if saved.IsResult(e.Name()) && e.Name() != summary.File {
 			err = errors.Join(err, move(e.Name()))

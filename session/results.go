@@ -82,9 +82,11 @@ func SaveResults(ctx context.Context, results api.Results, fetch Fetch, where st
 	for _, f := range results.Files {
 		s.Outputs = append(s.Outputs, archive.Join(archive.Shown(where), f.Name))
 	}
-	text, err := s.JSON()
-	if err != nil {
-		return nil, err
+	text := func(warning string) ([]byte, error) {
+		if warning != "" && !slices.Contains(s.Warnings, warning) {
+			s.Warnings = append(s.Warnings, warning)
+		}
+		return s.JSON()
 	}
 	return s, download(ctx, fetch, text, results.Files, where)
 }
@@ -97,9 +99,12 @@ func (j *Job) results(ctx context.Context) (r api.Results, err error) {
 	return r, err
 }
 
-// download writes the files to a directory or object store. It writes the summary last, with the
-// given text.
-func download(ctx context.Context, fetch Fetch, text []byte, files []api.File, where string) (err error) {
+// download writes the files to a directory or object store. It writes the summary last, which
+// text returns given a warning or "".
+func download(
+	ctx context.Context, fetch Fetch, text func(warning string) ([]byte, error),
+	files []api.File, where string,
+) (err error) {
 	for _, f := range files {
 		if !isOutputName(f.Name) && f.Name != dataset.Packed {
 			return fmt.Errorf("the cluster sent an invalid file name %q; nothing was written", f.Name)
@@ -110,6 +115,7 @@ func download(ctx context.Context, fetch Fetch, text []byte, files []api.File, w
 		return err
 	}
 	defer func() { err = cmp.Or(err, out.Close()) }()
+	missing, err := downloadAgents(ctx, fetch, files, out)
 	for _, f := range files {
 		if err == nil && f.Name == dataset.Packed {
 			err = downloadDataSets(ctx, fetch, f, out)
@@ -125,8 +131,12 @@ func download(ctx context.Context, fetch Fetch, text []byte, files []api.File, w
 	if err != nil || !slices.ContainsFunc(files, func(f api.File) bool { return f.Name == summary.File }) {
 		return err
 	}
+	data, err := text(missing)
+	if err != nil {
+		return err
+	}
 	return out.write(summary.File, func(to *os.File) error {
-		_, err := to.Write(text)
+		_, err := to.Write(data)
 		return err
 	})
 }
@@ -146,12 +156,16 @@ func downloadFile(ctx context.Context, fetch Fetch, f api.File, to *os.File) err
 type output struct {
 	io.Closer
 	write func(name string, fill func(*os.File) error) error
+	// Either dir or store is set.
+	dir   string
+	store *archive.Archive
 }
 
 func openOutput(ctx context.Context, where string) (output, error) {
 	if archive.IsURL(where) {
 		a, err := archive.OpenResults(ctx, where)
-		return output{a, func(name string, fill func(*os.File) error) error { return upload(ctx, a, name, fill) }}, usage.Wrap(err)
+		write := func(name string, fill func(*os.File) error) error { return upload(ctx, a, name, fill) }
+		return output{Closer: a, write: write, store: a}, usage.Wrap(err)
 	}
 	lock, err := saved.LockOutput(where)
 	if err != nil {
@@ -162,7 +176,7 @@ func openOutput(ctx context.Context, where string) (output, error) {
 	}
 	// The suffix differs from a recorder's, whose unfinished files may be in the same directory.
 	o := atomicfile.Options{Suffix: ".fetched.partial", Mode: 0o666, Sync: (*os.File).Sync}
-	return output{lock, func(name string, fill func(*os.File) error) error {
+	return output{Closer: lock, dir: where, write: func(name string, fill func(*os.File) error) error {
 		path, err := dataset.Prepare(where, name)
 		if err != nil {
 			return err

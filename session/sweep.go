@@ -118,5 +118,6 @@ func (j *Job) SweepResults(ctx context.Context, dir string) (*sweep.Summary, err
 			return nil, err
 		}
 	}
-	return s, download(ctx, j.fetch, text.Bytes(), results.Files, dir)
+	unchanged := func(string) ([]byte, error) { return text.Bytes(), nil }
+	return s, download(ctx, j.fetch, unchanged, results.Files, dir)
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/outdir/agentfiles"
 	"github.com/simnode/simnode/internal/run/live"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/node"
@@ -189,8 +190,11 @@ func (j *viewJob) results() (r api.Results, err error) {
 	return r, err
 }
 
-// open opens a file that results has listed.
+// open opens a file that results has listed, or one with agents.
 func (j *viewJob) open(name string) (io.ReadCloser, error) {
+	if agentfiles.IsKey(name) {
+		return os.Open(filepath.Join(j.out, name))
+	}
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	info, err := j.files[name].Stat()

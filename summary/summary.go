@@ -70,6 +70,8 @@ type Summary struct {
 	// SwarmAgents counts the agents of all swarms at the end. It is nil without a swarm. Entities
 	// counts their blocks.
 	SwarmAgents *int64 `json:"swarm_agents,omitempty"`
+	// AgentFiles is set only with record.agents. It has an entry for each swarm and size of sample.
+	AgentFiles []AgentFiles `json:"agent_files,omitempty"`
 
 	// End is EndTime in ticks.
 	End sim.Time `json:"-"`
@@ -176,7 +178,7 @@ func (s *Summary) facts() []report.Fact {
 	if s.Balance != nil {
 		facts = append(facts, report.Fact{Name: "balance", Value: s.Balance.String()})
 	}
-	return facts
+	return append(facts, s.agentFileFacts()...)
 }
 
 func formatRSS(n int64) string {

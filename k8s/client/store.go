@@ -18,6 +18,7 @@ import (
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/base/sharing"
+	"github.com/simnode/simnode/internal/outdir/agentfiles"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/internal/outdir/dataset"
 	"github.com/simnode/simnode/internal/run/tablestore"
@@ -28,11 +29,11 @@ import (
 
 // This file implements both ends of the tar streams between the user's machine and a transfer pod.
 
-// isResult reports whether name is the plain name of a result file, or the key of a table that a
-// sweep has kept. That excludes a sweep's ledger, locks and unfinished files.
+// isResult reports whether name is the plain name of a result file, or the key of a file of agents
+// or of a table that a sweep has kept. That excludes a sweep's ledger, locks and unfinished files.
 func isResult(name string) bool {
 	if strings.Contains(name, "/") {
-		return dataset.IsKey(name)
+		return dataset.IsKey(name) || agentfiles.IsKey(name)
 	}
 	return regexp.MustCompile(`^[\w-][\w.-]{0,199}$`).MatchString(name) && filepath.IsLocal(name) &&
 		(saved.IsResult(name) || asrun.Is(name))
@@ -166,11 +167,11 @@ func replaceResults(names []string, from, dir string) error {
 	if err := os.Remove(filepath.Join(dir, summary.File)); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
-	if err := dataset.Move(from, dir); err != nil {
+	if err := cmp.Or(dataset.Move(from, dir), agentfiles.Move(from, dir)); err != nil {
 		return err
 	}
 	for _, name := range names {
-		if dataset.IsKey(name) {
+		if dataset.IsKey(name) || agentfiles.IsKey(name) {
 			continue
 		}
 		if err := os.Rename(filepath.Join(from, name), filepath.Join(dir, name)); err != nil {

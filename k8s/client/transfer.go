@@ -19,6 +19,7 @@ import (
 	"k8s.io/klog/v2"
 	"k8s.io/streaming/pkg/httpstream"
 
+	"github.com/simnode/simnode/internal/outdir/agentfiles"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/summary"
 )
@@ -119,7 +120,9 @@ func withOutputs(text []byte, dir string, names []string) ([]byte, error) {
 	}
 	s.Outputs = nil
 	for _, name := range names {
-		s.Outputs = append(s.Outputs, filepath.Join(dir, name))
+		if !agentfiles.IsKey(name) { // the index lists those
+			s.Outputs = append(s.Outputs, filepath.Join(dir, name))
+		}
 	}
 	return s.JSON()
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/simnode/simnode/cli/light"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/run/agentwriter/agenttest"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/server"
@@ -31,7 +32,7 @@ func TestMain(m *testing.M) {
 	session.Init()
 	sweep.Init(models.All())
 	if len(os.Args) > 1 && (os.Args[1] == "node" || os.Args[1] == "run") {
-		light.Main(append(models.All(), hoppers(new(atomic.Int64)), bells(new(atomic.Int64)))...)
+		light.Main(append(models.All(), hoppers(new(atomic.Int64)), bells(new(atomic.Int64)), agenttest.Model())...)
 	}
 	tier.CollectLess()
 	goleak.VerifyTestMain(tier.WithNodes{M: m})

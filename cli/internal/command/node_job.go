@@ -30,6 +30,7 @@ func (e *Env) addJobFlags(cmd *cobra.Command) *jobFlags {
 	flags.BoolVar(&f.quiet, "no-progress", false, "do not show progress")
 	f.AddOverrides(flags)
 	f.addRecord(own)
+	addAgentShorthands(flags)
 	f.addTuning(flags, defaultOfNewRun)
 	f.addSchedule(flags)
 	flags.VisitAll(func(flag *pflag.Flag) {

@@ -49,6 +49,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or unusable directory, 3 clust
 	flags.StringVar(&f.Pace, "pace", "", "new pace: at most `X` simulated seconds per second, or none")
 	f.addRecordWithHelp(cmd, "recording level from this point on")
 	flags.StringArrayVar(&f.Set, "set", nil, "override end, pace, apart or a record setting, as `path=value` (repeatable)")
+	addAgentShorthands(flags)
 	flags.StringVar(&f.Data, "data", "", "run directory `DIR` to resume, or a new or empty one to restore an archived run into")
 	flags.StringVar(&f.From, "from", "", "archive `WHERE` to restore the run from")
 	flags.StringVar(&job, "job", "", "cluster `JOB` to resume")

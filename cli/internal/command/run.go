@@ -76,6 +76,15 @@ func AddRecordShorthands(flags *pflag.FlagSet) {
 		func(formats string) error { return flags.Set("set", "record.tracks=["+formats+"]") })
 	flags.BoolFunc("profile", "list the wall time by kind and event, and for platforms by part and rule",
 		func(on string) error { return flags.Set("set", "record.profile="+on) })
+	addAgentShorthands(flags)
+}
+
+// addAgentShorthands adds the flags for record.agents and record.agent_sample.
+func addAgentShorthands(flags *pflag.FlagSet) {
+	flags.Func("agents", "write the agents of swarms to Parquet at this simulated `INTERVAL` and at the end; end writes only the final ones",
+		func(every string) error { return flags.Set("set", "record.agents="+every) })
+	flags.Func("agent-sample", "write only this `SHARE` of the agents, such as 1%, and the same ones at all times",
+		func(share string) error { return flags.Set("set", "record.agent_sample="+share) })
 }
 
 // checkData returns an error for a flag that has no effect without --data.

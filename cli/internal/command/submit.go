@@ -56,6 +56,7 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 	flags.StringVar(&name, "name", "", "display `NAME` of the job (default: derived from FILE)")
 	f.AddOverrides(flags)
 	f.addRecord(cmd)
+	addAgentShorthands(flags)
 	flags.Var(&f.regions, "regions", "number of regions (default: two per worker; 1 with zero lookahead or in a sweep)")
 	flags.Var(&f.nodes, "nodes", "least number of nodes for the job (default 1, once the cluster has its expected size)")
 	flags.Var(&maxNodes, "max-nodes", "greatest number of nodes for the job (default: as many as pay)")
@@ -195,7 +196,7 @@ func submitted(cmd *cobra.Command, args []string) error {
 		return errors.New("--end cannot be used with --from: the run keeps its original settings; " +
 			"for another end, use resume ARCHIVE/RUN --data DIR --end TIME")
 	}
-	fixed := append(setting.NamesWith(setting.ChangesOutput), "inputs", "set")
+	fixed := append(setting.NamesWith(setting.ChangesOutput), "inputs", "agents", "agent-sample", "set")
 	if name := FirstGiven(flags, fixed...); name != "" {
 		return fmt.Errorf("--%s cannot be used with --from: the run keeps its original settings", name)
 	}

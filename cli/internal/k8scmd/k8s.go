@@ -92,7 +92,7 @@ func k8sValueFlags() []valueFlag {
 		{"parts", "sweep.parts", "sweep"}, {"parallelism", "sweep.parallelism", "sweep"},
 		{"replications", "sweep.replications", "sweep"}, {"vary", "sweep.vary", "sweep"}, {"yes", "sweep.allowManyPoints", "sweep"},
 		{"lost-after", extraArgsKey, "sweep"}, {"from", "", "sweep"}, {"runs-csv", "", "sweep"},
-		{"tracks", "", "run"}, {"profile", "", "run"},
+		{"tracks", "", "run"}, {"profile", "", "run"}, {"agents", "", "run"}, {"agent-sample", "", "run"},
 	}
 	for _, s := range setting.All() {
 		shapes := "run"

@@ -11,6 +11,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/agents"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
@@ -26,6 +27,8 @@ type Simulation struct {
 	Sink sim.Sink
 	// From holds the regions with which the engine starts, or is nil for the program's own start.
 	From *node.Restore
+	// Agents, unless nil, writes the agents of swarms during Run. It needs the recorder as its sink.
+	Agents *agents.Export
 }
 
 // New opens a program at its start, with a recorder that writes no files.
@@ -82,7 +85,7 @@ func (s *Simulation) Run(ctx context.Context, o node.Options) (*node.Outcome, er
 	}
 	o.Sink = s.Sink
 	o.Restore = s.From
-	return node.Run(ctx, s.Program, o)
+	return node.Run(agents.WithExport(ctx, s.Agents), s.Program, o)
 }
 
 // Complete runs the program to its end, and finishes the recording if there is one. If ctx is done

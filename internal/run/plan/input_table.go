@@ -130,8 +130,10 @@ func (p *Plan) OpenLiveTable(dir string, notify func(string)) (*LiveTable, error
 		return nil, nil
 	}
 	// Otherwise the recorder would remove the table as one of the earlier results.
-	if err := saved.RemoveResults(dir); err != nil {
-		return nil, err
+	for _, name := range saved.EarlierResults(dir) {
+		if err := dataset.Remove(dir, name); err != nil {
+			return nil, &record.DirError{Dir: dir, Err: err}
+		}
 	}
 	t := &LiveTable{path: filepath.Join(dir, p.tableName()), program: p.Program, notify: notify}
 	return t, t.open()

@@ -104,6 +104,9 @@ func newPlan(name string, s *scenario.Scenario, bundle []byte, spec control.Spec
 		s.Program.Tracks = nil
 		s.Warnings = append(s.Warnings, "record.tracks: not used, because the recording level is off: use summary or a higher level")
 	}
+	if level == record.Off && s.AgentRecord.Every > 0 {
+		s.Warnings = append(s.Warnings, "record.agents: not used, because the recording level is off: use summary or a higher level")
+	}
 	return &Plan{Scenario: s, Name: name, Spec: spec, Level: level, Bundle: bundle}, usage.Wrap(err)
 }
 

@@ -7,7 +7,9 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/simnode/simnode/internal/outdir/agentfiles"
 	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/internal/run/agentwriter"
 	"github.com/simnode/simnode/internal/run/host"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
@@ -22,7 +24,7 @@ func (p *Plan) Traces() bool { return p.Level == record.Raw }
 
 // IsObserved reports whether the run has any observations to record.
 func (p *Plan) IsObserved() bool {
-	return p.Traces() || p.Program.Tracks != nil || len(p.Program.Series) > 0
+	return p.Traces() || p.Program.Tracks != nil || p.WritesAgents() || len(p.Program.Series) > 0
 }
 
 // Bins returns the number of intervals in which the report needs the load of the regions.
@@ -43,6 +45,7 @@ func (p *Plan) RecordOptions(dir string, checkpoints bool) record.Options {
 	return record.Options{
 		Level: p.Level, Dir: dir, Resumable: checkpoints, Rebin: checkpoints, Places: p.Places(),
 		CSV: slices.Contains(p.Record.Formats, "csv"), Parquet: slices.Contains(p.Record.Formats, "parquet"),
+		Agents: p.WritesAgents(),
 	}
 }
 
@@ -57,7 +60,12 @@ func (p *Plan) Open(o record.Options, from saved.Recording) (*host.Simulation, e
 	if err != nil || o.Dir == "" {
 		return s, err
 	}
-	if err := p.ReplaceOutput(o.Dir); err != nil {
+	replace := p.ReplaceOutput
+	if o.Agents { // The recorder has removed the files of agents that are not this run's.
+		replace = p.replaceAllButAgents
+		s.Agents = p.AgentExport(agentwriter.Place{Dir: o.Dir, Durable: o.Resumable})
+	}
+	if err := replace(o.Dir); err != nil {
 		return nil, errors.Join(err, s.Recorder.Close())
 	}
 	return s, nil
@@ -66,6 +74,15 @@ func (p *Plan) Open(o record.Options, from saved.Recording) (*host.Simulation, e
 // ReplaceOutput removes the results of an earlier run from an output directory, and replaces its
 // scenario.
 func (p *Plan) ReplaceOutput(dir string) error {
+	if p.Level >= record.Summary || saved.HasResults(dir) { // Otherwise dir is not locked.
+		if err := agentfiles.Clear(dir); err != nil {
+			return &record.DirError{Dir: dir, Err: err}
+		}
+	}
+	return p.replaceAllButAgents(dir)
+}
+
+func (p *Plan) replaceAllButAgents(dir string) error {
 	if p.Level < record.Summary && !saved.HasResults(dir) {
 		p.asRun = nil
 		p.RemoveAsRun(dir)
@@ -121,6 +138,11 @@ func (p *Plan) Summarize(r summary.Run) (*summary.Summary, error) {
 		onNodes := slices.ContainsFunc(r.Outcome.Spent, func(s node.Spent) bool { return s.Node != "" })
 		r.Scenario = new(*p.Scenario)
 		r.Scenario.Warnings = p.WarningsIn(r.Regions, onNodes)
+	}
+	if p.WritesAgents() {
+		if err := p.warnOfAgents(&r); err != nil {
+			return nil, err
+		}
 	}
 	r.Note, r.Repeats = cmp.Or(r.Note, p.note), cmp.Or(r.Repeats, p.repeats)
 	if p.writesTable() {

@@ -2,11 +2,13 @@ package plan
 
 import (
 	"cmp"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 
 	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/outdir/agentfiles"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/internal/outdir/inputs"
 	"github.com/simnode/simnode/record"
@@ -45,7 +47,7 @@ func (p *Plan) checkFiles(dir string, stored, keeps bool) error {
 	if !stored {
 		set.Contents = nil
 	}
-	names := saved.EarlierResults(dir)
+	names := slices.AppendSeq(saved.EarlierResults(dir), maps.Keys(agentfiles.In(dir)))
 	if keeps && p.replaysTableIn(dir, asRun) {
 		names = slices.DeleteFunc(names, func(name string) bool { return name == p.tableName() })
 	}

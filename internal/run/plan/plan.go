@@ -11,6 +11,7 @@ import (
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/live/journal"
+	"github.com/simnode/simnode/internal/outdir/agentfiles"
 	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
@@ -50,6 +51,8 @@ type Plan struct {
 	keptTable bool
 	// table is the name of that table once Program has been freed.
 	table string
+	// storedAgents is nil unless the files of agents are in an archive.
+	storedAgents agentfiles.Sizes
 }
 
 // Check returns an error if the scenario cannot run with the settings in Spec.

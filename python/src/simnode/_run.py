@@ -52,6 +52,20 @@ class RunResult:
         """The value of each series over simulated time."""
         return self.tables["timeline"]
 
+    def agents(self, swarm: str | None = None) -> Table:
+        """Return the agents that `record.agents` has written, in the order of time and id.
+
+        A model with several swarms needs the name of one. It needs pyarrow.
+        """
+        written = [name.removeprefix("agents/") for name in self.tables if "/" in name]
+        if not written:
+            raise KeyError("the run wrote no agents: add set={'record.agents': '10 s'}, or 'end'")
+        if swarm is None and len(written) == 1:
+            swarm = written[0]
+        if swarm not in written:
+            raise KeyError(f"name one of the swarms: {', '.join(written)}")
+        return self.tables[f"agents/{swarm}"]
+
     def _repr_html_(self) -> str:
         facts = (
             f"seed {self.seed}, {self.events:,} events and {self.end_time_s:,.9g} simulated "
@@ -138,6 +152,8 @@ def run(
         raise
     end_s = float(summary["end_time_s"])
     display.finish(Progress(1.0, "done", end_s, end_s, summary["events"]))
+    files = _table_files(out, summary["outputs"] or [])
+    files |= {swarm["dir"]: out / swarm["dir"] for swarm in summary.get("agent_files", ())}
     return RunResult(
         model=summary["model"],
         seed=summary["seed"],
@@ -150,7 +166,7 @@ def run(
         warnings=summary["warnings"],
         summary=summary,
         out=out,
-        tables=Tables(_table_files(out, summary["outputs"] or []), scratch),
+        tables=Tables(files, scratch),
     )
 
 

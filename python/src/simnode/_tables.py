@@ -155,7 +155,16 @@ def _parquet(path: Path) -> Arrays:
         raise SimnodeError(f"{path} needs pyarrow: install it{other}")
     table = importlib.import_module("pyarrow.parquet").read_table(path)
     arrays = {name: table[name].to_numpy() for name in table.column_names}
-    return _in_order_of_runs(arrays) if path.is_dir() else arrays
+    if not path.is_dir():
+        return arrays
+    in_order = _in_order_of_agents if path.parent.name == "agents" else _in_order_of_runs
+    return in_order(arrays)
+
+
+def _in_order_of_agents(arrays: Arrays) -> Arrays:
+    """Sort the agents of a swarm, whose order in the files depends on the regions."""
+    order = np.lexsort((arrays["id"], arrays["time_ns"]))
+    return {name: arrays.pop(name)[order] for name in list(arrays)}
 
 
 def _in_order_of_runs(arrays: Arrays) -> Arrays:

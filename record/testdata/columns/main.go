@@ -1,5 +1,5 @@
-// Command columns is simnode with one more model, whose table has every type of column and values
-// over their whole ranges. .ci/parquet reads its files with other programs.
+// Command columns is simnode with two more models, whose table and swarm have every type of column
+// and values over their whole ranges. .ci/parquet reads its files with other programs.
 package main
 
 import (
@@ -7,6 +7,7 @@ import (
 	"math"
 
 	"github.com/simnode/simnode/cli/light"
+	"github.com/simnode/simnode/internal/run/agentwriter/agenttest"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/sim"
 )
@@ -28,7 +29,7 @@ type row struct {
 
 func main() {
 	model := sim.Define(sim.Model{Name: "columns", Summary: "every type of column", Version: 1}, setup)
-	light.Main(append(models.All(), model)...)
+	light.Main(append(models.All(), model, agenttest.Model())...)
 }
 
 func setup(b *sim.Builder, p *params) error {

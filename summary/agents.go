@@ -1,0 +1,69 @@
+package summary
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/outdir/agentfiles"
+	"github.com/simnode/simnode/record/report"
+)
+
+// AgentFiles describes the Parquet files with the agents of one swarm.
+type AgentFiles struct {
+	// Dir is the directory of the files, within the output directory.
+	Dir string `json:"dir"`
+	// Sample is the probability with which an agent was chosen, or 1 if all were.
+	Sample float64 `json:"sample"`
+	// Times counts the simulated times that have rows.
+	Times int   `json:"times"`
+	Rows  int64 `json:"rows"`
+	Files int   `json:"files"`
+	Bytes int64 `json:"bytes"`
+}
+
+// agentFiles returns Summary.AgentFiles.
+func (r Run) agentFiles() (list []AgentFiles, err error) {
+	if !slices.Contains(r.Recorder.Outputs(), agentfiles.Index) {
+		return nil, nil
+	}
+	files, err := agentfiles.LoadIndex(filepath.Join(cmp.Or(r.Path, r.Dir), agentfiles.Index))
+	slices.SortStableFunc(files, func(a, b agentfiles.File) int { return cmp.Compare(a.Dir(), b.Dir()) })
+	for i, f := range files {
+		isFirst := i == 0 || f.Dir() != files[i-1].Dir() || f.Sample != files[i-1].Sample
+		if isFirst {
+			list = append(list, AgentFiles{Dir: f.Dir(), Sample: f.Sample})
+		}
+		sum := &list[len(list)-1]
+		if isFirst || f.Time != files[i-1].Time {
+			sum.Times++
+		}
+		sum.Rows += f.Rows
+		sum.Files++
+		sum.Bytes += f.Bytes
+	}
+	return list, err
+}
+
+// agentFileFacts says where the agents are, and how many.
+func (s *Summary) agentFileFacts() (facts []report.Fact) {
+	out := ""
+	for _, path := range s.Outputs {
+		if dir, isIndex := strings.CutSuffix(path, agentfiles.Index); isIndex {
+			out = dir
+		}
+	}
+	for _, a := range s.AgentFiles {
+		which := "all agents"
+		if a.Sample < 1 {
+			which = fmt.Sprintf("a sample of %.6g %% of the agents", 100*a.Sample)
+		}
+		facts = append(facts, report.Fact{Name: "parquet", Value: fmt.Sprintf("%s%s has %s at %s: %s, %s",
+			out, a.Dir, which, counted(uint64(a.Times), "time"), counted(uint64(a.Rows), "row"),
+			bytesize.Format(uint64(a.Bytes)))})
+	}
+	return facts
+}
