@@ -23,6 +23,12 @@ type layerRecipe struct {
 	// Radius is that of the stencil, or -1 for none. Diffuses adds a second stencil.
 	Radius   int
 	Diffuses bool
+	// Box is the lattice of a field in three dimensions; its Width is 0 if there is none.
+	Box sim.Lattice3
+	// HasEdge gives the bounded fields a fixed value beyond their edges.
+	HasEdge bool
+	// Agents is the share of turns in which an entity also acts as a container of agents.
+	Agents float64
 	// Far is the share of actions on a cell that choose it from the whole lattice.
 	Far float64
 	// Weights holds the relative probability of each layerAction.
@@ -75,7 +81,24 @@ func drawLayeredRecipe(seed uint64) *recipe {
 		l.Weights = append(l.Weights, oneOf(r, 0, 1, 1, 5.0))
 	}
 	l.Weights = append(l.Weights, oneOf(r, 0, 0, 0, 0, 0, 0, 0, 0.02))
+	l.HasEdge, l.Agents = r.Bernoulli(0.5), oneOf(r, 0, 0.02, 0.1)
+	if p.Space.Dims == 3 && p.Space.Kind != sim.Earth {
+		l.drawBox(r, p.Space)
+	}
 	return p
+}
+
+// drawBox draws levels above the start of the lattice, as far as the space has room for them.
+func (l *layerRecipe) drawBox(r *sim.Rand, s sim.Space) {
+	flat := l.Lattice
+	box := sim.Lattice3{Width: min(flat.Width, 130), Height: min(flat.Height, 17), Depth: oneOf(r, 1, 3, 17)}
+	box.Size, box.Origin, box.Periodic = flat.Size, flat.Origin, flat.Periodic
+	if s.Periodic[2] {
+		box.Depth = min(box.Depth, int((s.Bounds.Max.Z-s.Bounds.Min.Z)/box.Size))
+	}
+	if box.Depth > 0 {
+		l.Box = box
+	}
 }
 
 // drawLattice draws a lattice within the space: a few cells that entities compete for, or a strip
@@ -110,10 +133,14 @@ type layers struct {
 	fields  []*sim.CellField
 	totals  []*sim.Total
 	claims  []*sim.Claim
+	// air is the field in three dimensions, or nil. It is the last of fields.
+	air *sim.CellField
+	// agentClaims has an entry for the number of each kind of walkers.
+	agentClaims map[uint16]*sim.AgentClaims
 }
 
 func (m *randomModel) declareLayers(b *sim.Builder) {
-	l := &layers{layerRecipe: m.Layers}
+	l := &layers{layerRecipe: m.Layers, agentClaims: map[uint16]*sim.AgentClaims{}}
 	m.layers = l
 	l.claims = []*sim.Claim{sim.DefineClaim(b, "hire"), sim.DefineClaim(b, "eat")}
 	m.addLayers(b)
@@ -156,6 +183,31 @@ func (l *layers) declareFields(b *sim.Builder) {
 	if l.Diffuses {
 		heat.Diffuse(l.phases[1], 0.5)
 	}
+	if l.Box.Width > 0 {
+		l.declareAir(b)
+	}
+	for _, f := range l.fields {
+		if l.HasEdge && !f.Periodic {
+			f.SetEdge(0.5)
+		}
+	}
+}
+
+func (l *layers) declareAir(b *sim.Builder) {
+	l.air = sim.DefineField3(b, "air", "", l.Box)
+	l.fields = append(l.fields, l.air)
+	l.air.Fill3(func(c sim.Cell3) float64 { return float64((c.X + c.Y + c.Z) % 3) })
+	if l.Regrows {
+		l.air.Regrow(0.7, 2)
+	}
+	if r := min(l.Radius, 8); r >= 0 {
+		l.air.Stencil3(l.phases[0], r, func(_ *sim.Context, w *sim.Window3) float64 {
+			return (w.At(-r, 0, r) + w.At(0, 0, 0) + w.At(r, -r, -r)) / 3
+		})
+	}
+	if l.Phases > 1 {
+		l.air.DiffuseAndDecay(l.phases[1], 0.5, 0.1)
+	}
 }
 
 // declareWalkers declares two kinds on the grid, of which one shows a value, and adds entities.
@@ -163,6 +215,7 @@ func (m *randomModel) declareWalkers(b *sim.Builder) {
 	l := m.layers
 	for i, show := range []func(*core) badge{nil, func(s *core) badge { return badge{s.Flag, s.Kin} }} {
 		k := sim.DefineKind[core](b, fmt.Sprint("walker", i), "")
+		l.agentClaims[k.Number()] = sim.DefineAgentClaims(k, fmt.Sprint("agents", i), foldAnswers)
 		handleAll(m, k, func(c *sim.Context, s *core) agent {
 			return agent{randomModel: m, core: s, c: c, r: c.Rand(), habits: &m.Kinds[i%len(m.Kinds)], isWalker: true, sight: m.Limits.Range}
 		})
@@ -178,7 +231,11 @@ func (m *randomModel) declareWalkers(b *sim.Builder) {
 func handleLayers[S any](l *layers, k sim.Kind[S], e edition, as func(*sim.Context, *S) agent) {
 	for i, phase := range l.phases {
 		if i == 0 || e > 0 || (int(k.Number())+i)%3 != 0 {
-			sim.OnPhase(k, phase, func(c *sim.Context, s *S) { as(c, s).onPhase() })
+			sim.OnPhase(k, phase, func(c *sim.Context, s *S) {
+				a := as(c, s)
+				a.actForAgents(l.agentClaims[k.Number()])
+				a.onPhase()
+			})
 		}
 	}
 	for i, claim := range l.claims {
@@ -197,6 +254,45 @@ func handleLayers[S any](l *layers, k sim.Kind[S], e edition, as func(*sim.Conte
 	if l.HasGrid {
 		sim.OnAnswer(k, l.grid, func(c *sim.Context, s *S, a sim.Answer) { as(c, s).onCell(a) })
 	}
+}
+
+// actForAgents may make enough additions to fill lists, and claims for agents unless claims is nil.
+func (a agent) actForAgents(claims *sim.AgentClaims) {
+	if a.fields == nil || !a.r.Bernoulli(a.Agents) {
+		return
+	}
+	var batch sim.ClaimBatch
+	c, f := a.c.Restricted("it is an agent"), oneOf(a.r, a.fields...)
+	places := []sim.Vec{a.somePlace(f), a.somePlace(f)}
+	for key := range oneOf[uint64](a.r, 3, 40, 300) {
+		switch at, which := oneOf(a.r, places...), a.r.IntN(100); {
+		case which == 0:
+			f.SetAtPosition(c, at, 2)
+		case which < 20 && claims != nil:
+			claims.TakeAt(c, &batch, uint64(c.Self())<<10+key, f, at, 1)
+		default:
+			f.AddAtPosition(c, at, a.r.Uniform(-0.1, 0.2))
+		}
+	}
+	if claims != nil {
+		claims.Await(a.c, &batch)
+	}
+}
+
+func foldAnswers(_ *sim.Context, s *core, answers []sim.AgentAnswer, _ bool) {
+	for _, a := range answers {
+		s.fold(a.Key ^ map[bool]uint64{true: 5}[a.Won] ^ uint64(a.Cell.X)<<8 ^ uint64(a.Z)<<20)
+	}
+}
+
+// somePlace returns a position in a field, above someCell.
+func (a agent) somePlace(f *sim.CellField) sim.Vec {
+	cell := a.someCell()
+	if f != a.air {
+		return a.Lattice.Centre(cell)
+	}
+	box := a.Box
+	return box.Centre(sim.Cell3{X: cell.X % box.Width, Y: cell.Y % box.Height, Z: int(a.r.IntN(int64(box.Depth)))})
 }
 
 func (a agent) onPhase() {
@@ -276,6 +372,8 @@ func (a agent) someCell() sim.Cell {
 
 func (a agent) useField(what layerAction, f *sim.CellField, cell sim.Cell) {
 	switch {
+	case f == a.air || a.r.Bernoulli(0.2):
+		a.useFieldAt(what, f, a.somePlace(f))
 	case what == readField:
 		a.foldFloats(f.At(a.c, cell))
 	case what == takeAmount:
@@ -284,6 +382,20 @@ func (a agent) useField(what layerAction, f *sim.CellField, cell sim.Cell) {
 		f.Set(a.c, cell, a.r.Uniform(0, 3))
 	default:
 		f.Add(a.c, cell, a.r.Float64())
+	}
+}
+
+func (a agent) useFieldAt(what layerAction, f *sim.CellField, at sim.Vec) {
+	switch {
+	case what == readField:
+		rise := f.Gradient(a.c, at)
+		a.foldFloats(f.AtPosition(a.c, at), rise.X, rise.Y, rise.Z)
+	case what == takeAmount:
+		f.TakeAtPosition(a.c, at, oneOf(a.r, 0, 1, 1, 2.0))
+	case a.r.Bernoulli(0.3):
+		f.SetAtPosition(a.c, at, a.r.Uniform(0, 3))
+	default:
+		f.AddAtPosition(a.c, at, a.r.Uniform(-1, 1))
 	}
 }
 

@@ -196,11 +196,13 @@ func (w *world) holdersOf(tile uint32) regionSet {
 }
 
 // tileReach returns how far from the centre of a tile the regions that hold it may be, in metres.
-// That includes the owners of the eight tiles around it, as a stencil needs.
+// That includes the owners of the tiles around it, as a stencil needs.
 func (w *world) tileReach(t *sim.Tile) float64 {
 	around := fp.Unfused(1.42 * t.Side)
 	if w.prog.Space.Kind == sim.Earth {
 		around = fp.Unfused(around * spatial.EarthRadius * math.Pi / 180)
+	} else if w.prog.Space.Dims == 3 {
+		around = fp.Unfused(1.74 * t.Side) // the diagonal of a cube
 	}
 	if w.limits.Speed > 0 {
 		return around + w.margins.Usual

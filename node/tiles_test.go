@@ -169,3 +169,84 @@ func TestCheckpointsLeaveOutUnchangedTiles(t *testing.T) {
 		t.Errorf("checkpoints of %v bytes: %v", sizes, err)
 	}
 }
+
+//simnode:race
+func TestAFieldInThreeDimensionsIsShownByItsMiddleLevel(t *testing.T) {
+	p := steppedProgram(t, 2, func(b *sim.Builder) {
+		f := sim.DefineField3(b, "air", "", sim.Lattice3{Width: 20, Height: 3, Depth: 40, Size: 2})
+		f.Fill3(func(c sim.Cell3) float64 { return float64(c.X + 100*c.Y + 1000*c.Z) })
+	})
+	const at = sim.Time(sim.Second)
+	lens, steer := new(node.Lens), make(chan node.Speed, 1)
+	steer <- node.Speed{Paused: true, Until: at}
+	var dots node.Dots
+	mustRun(t, p, node.Options{Regions: 2, Paused: true, Steer: steer, Lens: lens, Progress: func(p node.Progress) {
+		if p.Held && p.Now == at {
+			if a, err := lens.Look(node.Question{At: at, Frame: &node.FrameQuestion{Kinds: sim.AnyKind, Limit: 1000}}); err == nil {
+				dots = a.Frame.Dots
+			}
+			select {
+			case steer <- node.Speed{}:
+			default:
+			}
+		}
+	}})
+	for _, d := range dots {
+		if d.Z != 41 || float64(d.Colour) != (d.X-1)/2+50*(d.Y-1)+20_000 {
+			t.Fatalf("a cell is shown as %+v", d)
+		}
+	}
+	if len(dots) != 60 {
+		t.Errorf("%d cells are shown, not those of one level", len(dots))
+	}
+}
+
+// A container's additions travel in lists, and an entity's own one by one. Rounding shows the order.
+func TestListsOfAdditionsEqualSingleOnes(t *testing.T) {
+	const turn = sim.Time(sim.Second) + 1
+	program := func(asContainers bool) *sim.Program {
+		return steppedProgram(t, 3, func(b *sim.Builder) {
+			box := sim.Lattice3{Width: 70, Height: 2, Depth: 18}
+			f, k := sim.DefineField3(b, "air", "", box), sim.DefineKind[sim.None](b, "block", "")
+			f.Regrow(1, 2)
+			for x := range 7 {
+				sim.Add(k, sim.Vec{X: float64(10 * x)}, sim.None{})
+			}
+			sim.OnPhase(k, sim.DefinePhase(b, "breathe"), func(c *sim.Context, _ *sim.None) {
+				if asContainers {
+					c = c.Restricted("")
+				}
+				for r, i := c.Rand(), 0; i < 5000; i++ {
+					cell := sim.Cell3{X: int(c.Self())*8 + int(r.IntN(12)), Z: int(r.IntN(18))}
+					if f.Add3(c, cell, r.Uniform(-1, 1)); i%400 == 0 {
+						f.Set3(c, cell, 1)
+					}
+				}
+			})
+		})
+	}
+	want := mustRun(t, program(false), node.Options{})
+	if len(want.Warnings) != 1 {
+		t.Fatalf("warnings %q, want that of a cell below 0", want.Warnings)
+	}
+	check := func(o node.Options) {
+		t.Helper()
+		out, err := node.RunPatient(t.Context(), program(true), o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if out.Digest != want.Digest || !slices.Equal(out.Warnings, want.Warnings) {
+			t.Errorf("%d regions: digest %x and %q, not %x and %q", o.Regions, out.Digest, out.Warnings, want.Digest, want.Warnings)
+		}
+	}
+	taken := &memoryStore{}
+	check(node.Options{})
+	check(node.Options{Regions: 3, Checkpoints: &node.Checkpoints{
+		Every: sim.Duration(turn + 1), Number: taken.next, // the lists of step 1 are pending then
+		Save: func(k *node.Capture, _ []byte) error { return taken.save(k, 0, false) },
+	}})
+	if len(taken.taken) == 0 || taken.taken[0].at != turn+1 {
+		t.Fatal("no checkpoint has the pending lists")
+	}
+	check(node.Options{Regions: 2, Restore: taken.restore(taken.taken[0])})
+}

@@ -3,6 +3,7 @@ package node
 import (
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -12,11 +13,18 @@ const (
 	patchSize  = 8 + 4
 )
 
+// addListBit is set in the encoded tile of a patch that has declared.AddListWords.
+const addListBit = 1 << 31
+
 // append appends the encoding of the writes, which is the same in frames, parcels and checkpoints.
 func (w *writes) append(dst []byte) []byte {
 	dst = le.AppendUint32(dst, uint32(len(w.patches)))
 	for _, p := range w.patches {
-		dst = le.AppendUint32(le.AppendUint64(dst, uint64(p.Visible)), p.Tile)
+		tile := p.Tile
+		if len(p.Words) == declared.AddListWords {
+			tile |= addListBit
+		}
+		dst = le.AppendUint32(le.AppendUint64(dst, uint64(p.Visible)), tile)
 		dst = slices.Grow(dst, 8*len(p.Words))
 		for _, word := range p.Words {
 			dst = le.AppendUint64(dst, word)
@@ -38,11 +46,18 @@ func (w *writes) append(dst []byte) []byte {
 func (d *reader) writes(p *sim.Program, held func(tile uint32) bool, w *writes) {
 	for range d.count(patchSize) {
 		patch := sim.Patch{Visible: d.time(), Tile: d.Uint32()}
-		if int(patch.Tile) >= len(p.Tiles) || p.Tiles[patch.Tile].PatchWords == 0 || !held(patch.Tile) {
+		isList := patch.Tile&addListBit != 0
+		patch.Tile &^= addListBit
+		if int(patch.Tile) >= len(p.Tiles) || p.Tiles[patch.Tile].PatchWords == 0 || !held(patch.Tile) ||
+			(isList && p.Tiles[patch.Tile].Side == 0) {
 			d.fail("a patch for tile %d", patch.Tile)
 			return
 		}
-		patch.Words = make([]uint64, p.Tiles[patch.Tile].PatchWords)
+		words := p.Tiles[patch.Tile].PatchWords
+		if isList {
+			words = declared.AddListWords
+		}
+		patch.Words = make([]uint64, words)
 		for i := range patch.Words {
 			patch.Words[i] = d.Uint64()
 		}

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -33,6 +34,9 @@ type warnings struct {
 	// noted holds the sim.Program.RunWarnings of all processes, sorted, with a line for each. It is
 	// stored as one more topic, unless it is empty.
 	noted string
+	// overdraft is the first warning that a field has fallen below 0. It is stored after noted,
+	// unless it is unset.
+	overdraft warning
 }
 
 // warning is a message with the event that caused it. The zero value means no warning.
@@ -61,12 +65,23 @@ func (r *region) warn(t topic, format string, args ...any) {
 	r.warnings.first[t] = warning{f.Time, f.key, f.seq, f.Error()}
 }
 
+// warnOfOverdraft is called by every holder of the tile, with the same words.
+func (r *region) warnOfOverdraft(o declared.Overdraft) {
+	r.warnings.overdraft.keepFirst(warning{time: sim.Time(o.Time), key: o.Rank, text: o.Text})
+}
+
+// keepFirst replaces w by x if that is set and earlier.
+func (w *warning) keepFirst(x warning) {
+	if x.text != "" && w.follows(&sim.Message{Time: x.time, Key: x.key, Seq: x.seq}) {
+		*w = x
+	}
+}
+
 func (w *warnings) add(o *warnings) {
 	for t, x := range o.first {
-		if x.text != "" && w.first[t].follows(&sim.Message{Time: x.time, Key: x.key, Seq: x.seq}) {
-			w.first[t] = x
-		}
+		w.first[t].keepFirst(x)
 	}
+	w.overdraft.keepFirst(o.overdraft)
 	w.hop, w.lead = max(w.hop, o.hop), max(w.lead, o.lead)
 	w.note(o.notedLines())
 }
@@ -87,7 +102,7 @@ func (w *warnings) note(lines []string) {
 // lines returns the program's warnings and those in w as text, for Outcome.Warnings.
 func (w *warnings) lines(p *sim.Program) []string {
 	list := append(slices.Clone(p.Warnings), sumDropped(w.notedLines())...)
-	for _, x := range w.first {
+	for _, x := range append(w.first[:], w.overdraft) {
 		if x.text != "" {
 			list = append(list, x.text)
 		}
@@ -116,7 +131,9 @@ func roundUp(x float64) float64 {
 func (w *warnings) append(dst []byte) []byte {
 	dst = le.AppendUint64(le.AppendUint64(dst, math.Float64bits(w.hop)), math.Float64bits(w.lead))
 	stored := w.first[:]
-	if w.noted != "" {
+	if w.overdraft.text != "" {
+		stored = append(stored, warning{text: w.noted}, w.overdraft)
+	} else if w.noted != "" {
 		stored = append(stored, warning{text: w.noted})
 	}
 	dst = append(dst, byte(len(stored)))
@@ -130,16 +147,19 @@ func (w *warnings) append(dst []byte) []byte {
 func (d *reader) warnings() (w warnings) {
 	w.hop, w.lead = d.float(), d.float()
 	n := topic(d.Uint8())
-	if n > topics+1 || !(w.hop >= 0 && w.lead >= 0) {
+	if n > topics+2 || !(w.hop >= 0 && w.lead >= 0) {
 		d.fail("warnings on %d topics, with a hop of %g m and a lead of %g m", n, w.hop, w.lead)
 		return warnings{}
 	}
 	for t := range n {
 		x := warning{d.time(), d.Uint64(), d.Uint64(), string(d.blob())}
-		if t < topics {
+		switch {
+		case t < topics:
 			w.first[t] = x
-		} else {
+		case t == topics:
 			w.noted = x.text
+		default:
+			w.overdraft = x
 		}
 	}
 	return w

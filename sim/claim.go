@@ -18,13 +18,16 @@ type Answer struct {
 	Amount float64
 	// Target is the entity of a Claim.
 	Target EntityID
+	// Z is the level of Cell in a field of three dimensions.
+	Z int
 }
 
 // request is the payload of the event that answers a claim.
 type request struct {
 	Target EntityID
 	Amount float64
-	X, Y   int32
+	// Y counts the rows through all levels of a field in three dimensions.
+	X, Y int32
 }
 
 // verdict is the last word of the Body of an answer. It follows the request, so traces omit it. Its
@@ -70,11 +73,25 @@ type Claimable interface{ answers() *answering }
 // answering is the part of a Claimable that delivers answers.
 type answering struct {
 	event uint16
+	// rows is the number of rows on each level of a field in three dimensions, and otherwise 0.
+	rows int
 	// decide reports whether a claim has won, at the time of its answer.
 	decide func(c *Context, cell Cell, ticket uint64) bool
 }
 
 func (a *answering) answers() *answering { return a }
+
+// answer returns the outcome of a claim that was made with the verdict v.
+func (a *answering) answer(c *Context, r *request, v verdict, ticket uint64) Answer {
+	answer := Answer{Won: v == won, Cell: Cell{int(r.X), int(r.Y)}, Amount: r.Amount, Target: r.Target}
+	if v == open {
+		answer.Won = a.decide(c, answer.Cell, ticket)
+	}
+	if a.rows > 0 {
+		answer.Cell.Y, answer.Z = answer.Cell.Y%a.rows, answer.Cell.Y/a.rows
+	}
+	return answer
+}
 
 func newAnswering(b *Builder, name string) answering {
 	b.prog.HasClaims = true
@@ -143,11 +160,7 @@ func OnAnswer[S any](k Kind[S], on Claimable, h func(c *Context, s *S, a Answer)
 	from := on.answers()
 	k.b.setHandler(k.id, from.event, func(c *Context, state unsafe.Pointer, m *Message) {
 		r := (*request)(unsafe.Pointer(&m.Body))
-		v := m.Body.D % (1 << verdictBits)
-		a := Answer{v == won, Cell{int(r.X), int(r.Y)}, r.Amount, r.Target}
-		if v == open {
-			a.Won = from.decide(c, a.Cell, answeredTicket(c.self, m))
-		}
+		a := from.answer(c, r, m.Body.D%(1<<verdictBits), answeredTicket(c.self, m))
 		if s := c.shared; s.prog.TraceDetails || s.prog.audit != nil {
 			c.Logf("won: %t", a.Won)
 		}

@@ -78,28 +78,36 @@ func DefineAgentClaims[S any](k Kind[S], name string,
 // The agent's lot depends only on the seed, the time and its key, which no other agent may have.
 // With OneAfterAnother, the order of the calls decides instead.
 func (a *AgentClaims) Take(c *Context, batch *ClaimBatch, key uint64, f *CellField, cell Cell, amount float64) {
+	a.take(c, batch, key, f, f.spot2(cell, "Take"), amount)
+}
+
+// Take3 is Take in three dimensions.
+func (a *AgentClaims) Take3(c *Context, batch *ClaimBatch, key uint64, f *CellField, cell Cell3, amount float64) {
+	a.take(c, batch, key, f, f.spot3(cell, "Take"), amount)
+}
+
+// TakeAt is Take from the cell that contains a position, in two or three dimensions.
+func (a *AgentClaims) TakeAt(c *Context, batch *ClaimBatch, key uint64, f *CellField, p Vec, amount float64) {
+	a.take(c, batch, key, f, f.spotAt(p), amount)
+}
+
+func (a *AgentClaims) take(c *Context, batch *ClaimBatch, key uint64, f *CellField, at spot, amount float64) {
 	if c.cur.Priority() != phaseClass {
 		panic(breach("an agent claims from %s outside a phase: make the claim in its turn", f.what))
 	}
-	f.checkAmount(cell, amount)
-	cell = f.own(cell, f.what)
+	r := f.request(at, amount)
 	if len(batch.claims) == 0 {
 		batch.firstTicket = mix64(uint64(c.now) ^ uint64(a.salt)<<32)
 	}
-	claim := agentClaim{Key: key, Amount: amount, X: int32(cell.X), Y: int32(cell.Y), Field: f.hash}
+	claim := agentClaim{Key: key, Amount: amount, X: r.X, Y: r.Y, Field: f.hash}
 	claim.Ticket = ticket(c.self, batch.firstTicket+uint64(len(batch.claims)))
-	switch hasWon := f.write(c, ChildID(a.salt, key), opTake, cell, amount, claim.Ticket); {
+	switch hasWon := f.write(c, ChildID(a.salt, key), opTake, at, amount, claim.Ticket); {
 	case hasWon:
 		claim.Verdict = uint32(won)
 	case f.visible(c) == c.now:
 		claim.Verdict = uint32(lost)
 	}
 	batch.claims = append(batch.claims, claim)
-}
-
-// TakeAt is Take from the cell that contains a position.
-func (a *AgentClaims) TakeAt(c *Context, batch *ClaimBatch, key uint64, f *CellField, p Vec, amount float64) {
-	a.Take(c, batch, key, f, f.CellAt(p), amount)
 }
 
 // Await ends a batch, and reports whether it has any claims. Their answers then come after one
@@ -122,9 +130,6 @@ func (a *AgentClaims) answer(c *Context, claim *agentClaim) AgentAnswer {
 		panic(breach("an agent awaits an answer from a field that has been renamed or dropped: " +
 			"undo that edit, and make it at a later checkpoint"))
 	}
-	answer := Answer{Won: verdict(claim.Verdict) == won, Cell: Cell{int(claim.X), int(claim.Y)}, Amount: claim.Amount}
-	if verdict(claim.Verdict) == open {
-		answer.Won = f.succeeded(c, answer.Cell, claim.Ticket)
-	}
-	return AgentAnswer{answer, claim.Key, f}
+	r := request{Amount: claim.Amount, X: claim.X, Y: claim.Y}
+	return AgentAnswer{f.answer(c, &r, verdict(claim.Verdict), claim.Ticket), claim.Key, f}
 }

@@ -44,6 +44,7 @@
 //     [Grid], [Capacity], [MaxGridValue], [Occupy], [Scatter], [Occupant].
 //   - Share numbers: [DefineField], [CellField], [Window], [MaxStencilRadius], [ReadRaster], [Raster],
 //     [ReadRasterWithHoles], [DefineTotal], [DefineStepTotal], [Total], [Tally].
+//   - Share numbers in three dimensions: [DefineField3], [Lattice3], [Cell3], [Window3], [Raster3].
 //   - Compete: [DefineClaim], [Claim], [OnClaim], [Claimable], [OnAnswer], [Answer].
 //   - Travel on networks: [DefineNetwork], [NetworkSpec], [Node], [EarthNode], [NodesOf], [Edge],
 //     [EdgesOf], [Network], [Arc], [Routes], [ByLength], [ByDelay], [ByHops], [Closed].
@@ -70,6 +71,7 @@
 //     [Column], [DefineInputOf], [DefineAgentOf], [InputField], [InputType], [InputValue], [InputColumns].
 //   - Hold many agents in one entity, as package swarm does: [HoldAgents], [Agents],
 //     [Context.Restricted], [DrawDots], [Dot].
+//   - Claim for those agents: [DefineAgentClaims], [AgentClaims], [ClaimBatch], [AgentAnswer].
 //   - Keep an index beside the state: [Memo], [ForgetMemo], [Agenda], [Context.Revision].
 //   - Use all workers in setup and for results: [Team], [Kind.Reserve].
 //   - Read a model's errors: [Fault] in setup, [Breach] in a run.

@@ -44,16 +44,9 @@ func (t *Tile) EachSample(state unsafe.Pointer, now Time, stride int, yield func
 	if !ok {
 		return
 	}
-	now = f.b.prog.Steps.growthTime(now)
-	width, height := f.extent(t.corner)
-	toNext := func(i int) int { return (stride - i%stride) % stride }
 	shift := f.Size * float64(stride-1) / 2
-	for y := toNext(t.corner.Y); y < height; y += stride {
-		for x := toNext(t.corner.X); x < width; x += stride {
-			i := uint16(y*tileSide + x)
-			at := f.centre(t.cell(i), f.Size)
-			at.X, at.Y = at.X+float64(shift), at.Y+float64(shift)
-			yield(at, f.value((*fieldTile)(state), i, now))
-		}
-	}
+	t.eachDrawn(state, now, stride, func(_ Cell, at Vec, v float64) {
+		at.X, at.Y = at.X+float64(shift), at.Y+float64(shift)
+		yield(at, v)
+	})
 }

@@ -28,7 +28,7 @@ func (p *Program) drawTiles() {
 func (f *CellField) details(t *Tile, state unsafe.Pointer, now Time) []DetailGroup {
 	var cells struct{ Values []float64 }
 	sum := 0.0
-	t.EachValue(state, now, func(_ Cell, _ Vec, v float64) {
+	f.eachOfTile(t, state, now, func(_ Cell3, v float64) {
 		cells.Values = append(cells.Values, v)
 		sum += v
 	})

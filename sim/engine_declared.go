@@ -26,6 +26,7 @@ func (p *Program) Declared() declared.Program {
 	if p.totals > 0 {
 		d.AddSums = addSums
 	}
+	d.OnOverdraft = func(context any, warn func(declared.Overdraft)) { context.(*Context).shared.warn = warn }
 	copy(d.Entities, p.census)
 	for _, k := range p.Kinds {
 		d.States = append(d.States, k.codec.Type)
@@ -60,6 +61,9 @@ func (p *Program) takeCensus() {
 func (t *tiling) layerOfCells(rule string) declared.Layer {
 	shape := fmt.Sprintf("%d x %d cells of size %g from (%g, %g)",
 		t.Width, t.Height, t.Size, t.Origin.X, t.Origin.Y)
+	if t.isDeep {
+		shape += fmt.Sprintf(", on %d levels from %g", t.box.Depth, t.Origin.Z)
+	}
 	if t.Periodic {
 		shape += ", periodic"
 	}

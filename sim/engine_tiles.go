@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"unsafe"
 
@@ -24,6 +25,9 @@ const (
 	tileShift = 6
 	tileSide  = 1 << tileShift
 	tileCells = tileSide * tileSide
+	// A tile in three dimensions is a cube of as many cells.
+	cubeShift = 4
+	cubeSide  = 1 << cubeShift
 	// maxTiles bounds the memory of a layer whose lattice is so thin that it fills no tile.
 	maxTiles = 2 * MaxCells / tileCells
 )
@@ -41,8 +45,9 @@ type Tile struct {
 	PatchWords int
 
 	layer layer
-	// corner is the tile's first cell.
+	// corner is the tile's first cell, and level the level of that cell.
 	corner Cell
+	level  int
 	// state is the index of the tile's state in the initial store of its kind.
 	state  uint32
 	weight float32
@@ -93,6 +98,8 @@ const (
 	// time, so that an entity can follow another.
 	opVacate
 	opShow
+	// opAddList stands for the additions in an addList.
+	opAddList
 )
 
 // Patch is a write to a whole tile. It precedes the changes of the same time, and the order among
@@ -166,6 +173,16 @@ type shared struct {
 	removed EntityID
 	// partials holds, by total, what was added since the last Seal.
 	partials []partial
+	// adding holds, by tile, the additions of the last handler that has acted for agents.
+	adding []adding
+	// listsMade counts the lists of additions, and lists holds those that are about to be applied.
+	listsMade uint64
+	lists     map[uint64]*addList
+	// overdrafts holds the additions being applied that have taken a cell below 0.
+	overdrafts []overdraft
+	// warn tells the engine of each new firstOverdraft. It may be nil.
+	warn           func(declared.Overdraft)
+	firstOverdraft declared.Overdraft
 
 	// The rest is memory for reuse.
 	change     Change
@@ -177,6 +194,7 @@ type shared struct {
 	entries    []lots.Entry
 	sorter     *lots.Sorter
 	window     *Window
+	window3    *Window3
 	// spare holds memory for the values of tiles, and made counts how much has been allocated.
 	spare  [][]float64
 	made   int
@@ -293,97 +311,22 @@ func (c *Context) Apply(t Time, patches []Patch, changes []Change) {
 	}
 	for _, e := range s.entries {
 		ch := &changes[e.Value]
-		if !tiles[ch.Tile].layer.apply(s.tiles[ch.Tile], ch) && ch.Ticket != 0 {
+		switch {
+		case ch.Op == opAddList:
+			s.applyList(ch)
+		case tiles[ch.Tile].layer.apply(s.tiles[ch.Tile], ch):
+		case ch.Ticket != 0:
 			s.mark(ch.Ticket, t)
+		case ch.Op == opAdd:
+			s.suspect(spot{ch.Tile, ch.Cell}, math.Float64frombits(ch.Value[0]))
 		}
 	}
+	s.reportOverdrafts(t)
 }
 
 // Valid reports whether a decoded change can be applied to the program's tiles.
 func (ch *Change) Valid(p *Program) bool {
-	return int(ch.Tile) < len(p.Tiles) && ch.Cell < tileCells && ch.Op <= opShow && int(ch.Kind) < len(p.Kinds)
-}
-
-// tiling is a lattice that is stored in tiles.
-type tiling struct {
-	Lattice
-	// what names the layer in messages, such as "field grass".
-	what string
-	// first is the number of the first tile, and across how many tiles a row has.
-	first, across int
-	kind          uint16
-}
-
-// newTiling declares the kind, of state T, and the tiles of a layer. If the model has no space yet,
-// it gets that of the lattice.
-func newTiling[T any](b *Builder, sort, name, doc string, l Lattice, of layer, empty func() T) tiling {
-	l.mustBeValid()
-	l.Size = l.size()
-	p := b.prog
-	t := tiling{Lattice: l, what: sort + " " + name, first: len(p.Tiles), across: (l.Width + tileSide - 1) / tileSide}
-	if t.count() > maxTiles {
-		panic(breach("%s of %d x %d cells needs %d tiles of %d x %[5]d: at most %[6]d are allowed", t.what, l.Width, l.Height, t.count(), tileSide, maxTiles))
-	}
-	if p.Space.Kind == NoSpace && len(p.EntityKind) > 0 {
-		panic(breach("%s is defined after %d entities were added: define it first, since it becomes the space", t.what, len(p.EntityKind)))
-	}
-	if p.Space.Kind == NoSpace {
-		b.SetSpace(l.space())
-	} else if !l.fits(p.Space) {
-		b.errorf("%s covers %v to %v, which extends beyond the space: "+
-			"enlarge the space, which defaults to that of the first grid or field", t.what, l.Bounds().Min, l.Bounds().Max)
-	}
-	t.kind = DefineKind[T](b, name, doc).id
-	p.Kinds[t.kind].Style.label = func(id EntityID, _ unsafe.Pointer) string {
-		corner := p.Tiles[id-p.FirstTile].corner
-		width, height := t.extent(corner)
-		return fmt.Sprintf("%v to %v", corner, Cell{corner.X + width - 1, corner.Y + height - 1})
-	}
-	for y := 0; y < l.Height; y += tileSide {
-		for x := 0; x < l.Width; x += tileSide {
-			middle := Cell{(x + min(x+tileSide, l.Width)) / 2, (y + min(y+tileSide, l.Height)) / 2}
-			*(*T)(b.addTile(Tile{Kind: t.kind, Centre: l.Centre(middle), Side: tileSide * l.Size, layer: of, corner: Cell{x, y}})) = empty()
-		}
-	}
-	return t
-}
-
-// allocate returns zeroed memory for the cells of a tile.
-func allocate[T any](memory *hugepages.Arena) *T {
-	return (*T)(memory.Next(unsafe.Sizeof(*new(T)), func(n int) unsafe.Pointer { return unsafe.Pointer(unsafe.SliceData(make([]T, n))) }))
-}
-
-// addTile adds a tile and returns its state.
-func (b *Builder) addTile(t Tile) unsafe.Pointer {
-	k := b.prog.Kinds[t.Kind]
-	k.Tiles, t.state = true, k.initial.Add()
-	b.prog.Tiles = append(b.prog.Tiles, t)
-	return k.initial.At(t.state)
-}
-
-// initial returns the state of a tile during setup.
-func (b *Builder) initial(tile uint32) unsafe.Pointer {
-	t := &b.prog.Tiles[tile]
-	return b.prog.Kinds[t.Kind].initial.At(t.state)
-}
-
-// locate returns the tile of a cell, which must be inside the lattice, and its index in that tile.
-func (t *tiling) locate(c Cell) (tile uint32, i uint16) {
-	return uint32(t.first + c.Y>>tileShift*t.across + c.X>>tileShift), uint16(c.Y&(tileSide-1)<<tileShift | c.X&(tileSide-1))
-}
-
-func (t *tiling) tiles() *tiling { return t }
-
-// count returns the number of tiles.
-func (t *tiling) count() int { return t.across * ((t.Height + tileSide - 1) / tileSide) }
-
-// extent returns the numbers of columns and rows of the tile that starts at corner.
-func (t *tiling) extent(corner Cell) (width, height int) {
-	return min(tileSide, t.Width-corner.X), min(tileSide, t.Height-corner.Y)
-}
-
-func (t *Tile) cell(i uint16) Cell {
-	return Cell{t.corner.X + int(i%tileSide), t.corner.Y + int(i/tileSide)}
+	return int(ch.Tile) < len(p.Tiles) && ch.Cell < tileCells && ch.Op <= opAddList && int(ch.Kind) < len(p.Kinds)
 }
 
 // settleTiles adds the entities of the tiles.

@@ -5,6 +5,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/prefetch"
 )
 
@@ -36,7 +37,7 @@ type Window struct {
 }
 
 // At returns the value of the cell that is dx columns and dy rows from w.Cell. Neither may exceed
-// the stencil's radius. Beyond the edge of a bounded lattice, the value is 0.
+// the stencil's radius. Beyond the edge of a bounded lattice, the value is 0 or that of SetEdge.
 func (w *Window) At(dx, dy int) float64 {
 	if max(dx, -dx, dy, -dy) > w.radius {
 		w.beyond = Cell{dx, dy} // a panic here would cost every stencil a stack frame
@@ -53,9 +54,8 @@ func (w *Window) advance() { w.Cell.X, w.index = w.Cell.X+1, w.index+1 }
 // The Context is that of the tile of 64 x 64 cells that is being computed. next may use it to draw
 // random numbers, to read other fields and to add to totals.
 func (f *CellField) Stencil(p Phase, radius int, next func(c *Context, w *Window) float64) {
-	if radius < 0 || radius > MaxStencilRadius {
-		f.b.errorf("the stencil of %s has the radius %d: it must be from 0 to %d", f.what, radius, MaxStencilRadius)
-	}
+	f.mustBeFlat("Stencil")
+	f.checkRadius(radius, MaxStencilRadius)
 	f.addStencil(p, radius, false, func(c *Context, w *Window, first int, row []float64) {
 		// Two cells in each round halve the cost of reloading the variables after a call.
 		w.index = first
@@ -72,13 +72,44 @@ func (f *CellField) Stencil(p Phase, radius int, next func(c *Context, w *Window
 	})
 }
 
+func (f *CellField) checkRadius(radius, most int) {
+	if radius < 0 || radius > most {
+		f.b.errorf("the stencil of %s has the radius %d: it must be from 0 to %d", f.what, radius, most)
+	}
+}
+
+// SetEdge holds everything beyond the edges of a bounded lattice at a value, for diffusion,
+// stencils and gradients. The surroundings are then a source or a sink without end. It is for setup.
+func (f *CellField) SetEdge(value float64) {
+	switch f.mustBeInSetup("SetEdge"); {
+	case f.Periodic:
+		f.b.errorf("%s is periodic, and so has no edge: omit SetEdge, or make its lattice bounded", f.what)
+	case !finite(value):
+		f.b.errorf("%s has the value %g at its edge: it must be finite", f.what, value)
+	}
+	f.edge, f.hasEdge = value, true
+	f.maySink = f.maySink || value < 0
+}
+
 // Diffuse spreads the values in phase p of every step: each cell passes a share of its value, from
-// 0 to 1, in equal parts to its four neighbours. What would leave a bounded lattice stays.
-func (f *CellField) Diffuse(p Phase, share float64) {
+// 0 to 1, in equal parts to its four neighbours, or six in three dimensions. What would leave a
+// bounded lattice stays, unless the field has SetEdge.
+func (f *CellField) Diffuse(p Phase, share float64) { f.DiffuseAndDecay(p, share, 0) }
+
+// DiffuseAndDecay is Diffuse, after which each cell loses the fraction decay of its value.
+func (f *CellField) DiffuseAndDecay(p Phase, share, decay float64) {
 	if !(share >= 0 && share <= 1) {
 		f.b.errorf("%s diffuses a fraction of %g: it must be from 0 to 1", f.what, share)
 	}
-	kept, part := 1-share, share/4
+	if !(decay >= 0 && decay <= 1) {
+		f.b.errorf("%s decays by a fraction of %g: it must be from 0 to 1", f.what, decay)
+	}
+	kept := (1 - share) * (1 - decay)
+	if f.isDeep {
+		f.diffuse3(p, kept, share/6*(1-decay))
+		return
+	}
+	part := share / 4 * (1 - decay)
 	f.addStencil(p, 1, true, func(_ *Context, w *Window, first int, row []float64) {
 		n := len(row)
 		below, above := w.values[first-windowStride:][:n], w.values[first+windowStride:][:n]
@@ -94,8 +125,14 @@ func (f *CellField) Diffuse(p Phase, share float64) {
 // stencilRow computes one row of a tile. It starts at w.Cell, which is w.values[first].
 type stencilRow func(c *Context, w *Window, first int, row []float64)
 
-// addStencil declares a stencil. With clamp, a cell beyond the edge has the value of the nearest.
+// addStencil declares a stencil. With clamp, and without SetEdge, a cell beyond the edge has the
+// value of the nearest.
 func (f *CellField) addStencil(p Phase, radius int, clamp bool, compute stencilRow) {
+	f.onPhase(p, func(c *Context, t *fieldTile) { f.compute(c, t, radius, clamp, compute) })
+}
+
+// onPhase gives the tiles the handler of a stencil.
+func (f *CellField) onPhase(p Phase, h func(c *Context, t *fieldTile)) {
 	f.mustBeInSetup("Stencil")
 	b := f.b
 	if handlers := b.prog.Kinds[f.kind].Handlers; int(p.event) < len(handlers) && handlers[p.event] != nil {
@@ -103,9 +140,7 @@ func (f *CellField) addStencil(p Phase, radius int, clamp bool, compute stencilR
 		return
 	}
 	b.prog.hasStencils = true
-	b.onPhase(f.kind, p, func(c *Context, state unsafe.Pointer, _ *Message) {
-		f.compute(c, (*fieldTile)(state), radius, clamp, compute)
-	})
+	b.onPhase(f.kind, p, func(c *Context, state unsafe.Pointer, _ *Message) { h(c, (*fieldTile)(state)) })
 	for i := range f.count() {
 		b.prog.Tiles[f.first+i].weight += stencilWeight
 	}
@@ -154,6 +189,12 @@ func (f *CellField) compute(c *Context, t *fieldTile, radius int, clamp bool, co
 			panic(breach("Window.At(%d, %d) reaches beyond the radius of the stencil: declare a larger one", w.beyond.X, w.beyond.Y))
 		}
 	}
+	f.replace(c, t, tile, values)
+}
+
+// replace makes a patch of the new values of a tile.
+func (f *CellField) replace(c *Context, t *fieldTile, tile uint32, values []float64) {
+	s := c.shared
 	// A tile that stays as it is need not be sent or saved.
 	if f.rate == 0 && bytes.Equal(sliceAs[byte](values), sliceAs[byte](t.Values)) {
 		s.spare = append(s.spare, values)
@@ -211,38 +252,49 @@ func (f *CellField) gatherRows(c *Context, w *Window, tile uint32, height int) {
 // gatherRow fills row y of the window of the tile that starts at corner.
 func (f *CellField) gatherRow(c *Context, w *Window, corner Cell, y int, clamp bool) {
 	width, _ := f.extent(corner)
-	f.gather(c, w.values[windowOrigin+y*windowStride-w.radius:][:width+2*w.radius], Cell{corner.X - w.radius, corner.Y + y}, clamp)
+	f.gather(c, w.values[windowOrigin+y*windowStride-w.radius:][:width+2*w.radius], Cell3{corner.X - w.radius, corner.Y + y, 0}, clamp)
 }
 
 // gather fills dst with the values of a row from a cell on, which may lie outside the lattice.
-func (f *CellField) gather(c *Context, dst []float64, from Cell, clamp bool) {
+func (f *CellField) gather(c *Context, dst []float64, from Cell3, clamp bool) {
+	l, side := &f.box, f.side()
 	for len(dst) > 0 {
 		cell, n := from, 1
 		switch {
-		case f.Periodic || f.inside(cell):
-			cell = f.own(cell, f.what)
-			n = min(len(dst), tileSide-cell.X&(tileSide-1), f.Width-cell.X)
-		case clamp:
-			cell = Cell{min(max(cell.X, 0), f.Width-1), min(max(cell.Y, 0), f.Height-1)}
+		case l.inside(cell):
+		case l.Periodic:
+			cell = l.own(cell, f.what)
+		case clamp && !f.hasEdge:
+			cell = Cell3{min(max(cell.X, 0), l.Width-1), min(max(cell.Y, 0), l.Height-1), min(max(cell.Z, 0), l.Depth-1)}
 		default:
-			dst[0] = 0
+			dst[0] = f.edge
 			dst, from.X = dst[1:], from.X+1
 			continue
 		}
-		tile, i := f.locate(cell)
-		t := (*fieldTile)(c.shared.tile(tile))
-		if f.rate == 0 && n > 1 {
-			copy(dst[:n], t.Values[i:])
-		} else {
+		if l.Periodic || cell.X == from.X {
+			n = min(len(dst), side-cell.X&(side-1), l.Width-cell.X)
+		}
+		at := f.spotOf(cell)
+		t := (*fieldTile)(c.shared.tile(at.tile))
+		switch {
+		case f.rate > 0:
 			for k := range n {
-				dst[k] = f.value(t, i+uint16(k), c.growthTime())
+				dst[k] = f.value(t, at.i+uint16(k), c.growthTime())
 			}
+		case n == 1:
+			dst[0] = t.Values[at.i]
+		default:
+			copy(dst[:n], t.Values[at.i:])
 		}
 		dst, from.X = dst[n:], from.X+n
 	}
 }
 
 func (f *CellField) patch(s *shared, state unsafe.Pointer, p *Patch) {
+	if len(p.Words) == declared.AddListWords {
+		s.keepList(p)
+		return
+	}
 	t, values := (*fieldTile)(state), sliceAs[float64](p.Words)
 	if p.Shared {
 		copy(t.Values, values)

@@ -90,13 +90,17 @@ func (l *Lattice) centre(c Cell, size float64) Vec {
 func (l Lattice) CellAt(p Vec) Cell {
 	x, y := math.Floor((p.X-l.Origin.X)/l.size()), math.Floor((p.Y-l.Origin.Y)/l.size())
 	if !(max(math.Abs(x), math.Abs(y)) < 1<<53) {
-		panic(breach("position %v has no cell: it is not finite, or too far from the lattice", p))
+		panic(noCell(p))
 	}
 	c := Cell{int(x), int(y)}
 	if l.Periodic {
 		c = l.own(c, "")
 	}
 	return c
+}
+
+func noCell(p Vec) *Breach {
+	return breach("position %v has no cell: it is not finite, or too far from the lattice", p)
 }
 
 // Random returns a cell drawn uniformly.
@@ -196,10 +200,14 @@ func (l *Lattice) check() error {
 	case !(size > 0) || !finite(size*MaxCells) || !finite(1/size):
 		return fmt.Errorf("a lattice has cells of size %g: it must be above 0 and finite", l.Size)
 	case !(max(math.Abs(l.Origin.X), math.Abs(l.Origin.Y))/size < 1<<40) || !finite(l.Origin.Z):
-		return fmt.Errorf("a lattice has its origin at %v, where cells of size %g cannot be distinguished: move it closer to 0",
-			l.Origin, size)
+		return farOrigin(l.Origin, size)
 	}
 	return nil
+}
+
+func farOrigin(origin Vec, size float64) error {
+	return fmt.Errorf("a lattice has its origin at %v, where cells of size %g cannot be distinguished: move it closer to 0",
+		origin, size)
 }
 
 // mustBeValid ends setup, or the run, unless the lattice can be used.

@@ -37,6 +37,8 @@ type Program struct {
 	Expected    Expected
 	// AddSums adds one patch of a total to another, given their words. It is nil without totals.
 	AddSums func(into, from []uint64)
+	// OnOverdraft makes a bound *sim.Context pass to warn each overdraft that is its first so far.
+	OnOverdraft func(context any, warn func(Overdraft))
 }
 
 // Expected describes the agents that the handlers of OnStart will create.
