@@ -82,6 +82,9 @@ func (p *Part) summary(at sim.Time) ([]byte, error) {
 	if p.w.prog.Profile {
 		piece = appendProfile(piece, p.w.timers.entries())
 	}
+	if p.w.declared.Agents.Any() {
+		piece = p.w.appendFinalAgents(piece)
+	}
 	return piece, nil
 }
 
@@ -176,6 +179,9 @@ type Assembly struct {
 	started []bool
 	ended   []bool
 	totals  totals
+	// hasAgents is set if the program has swarms. agents is nil unless members have sent some.
+	hasAgents bool
+	agents    pictureCollectors
 	// stores has an empty store of each kind, which checks states.
 	stores []*sim.Store
 	// spool holds the blocks of all lists.
@@ -207,6 +213,7 @@ func NewAssemblyIn(dir string, p *sim.Program, members int) *Assembly {
 		spool:   spool{dir: dir, limit: spoolLimit},
 		decoded: map[sim.EntityID]*decodedSpan{},
 	}
+	a.hasAgents = p.Declared().Agents.Any()
 	a.sorted.spool = &a.spool
 	a.arrived = slices.Repeat([]stateList{a.sorted}, members)
 	for _, k := range p.Kinds {
@@ -283,6 +290,9 @@ func (a *Assembly) readSummary(from int, d *reader) {
 	if a.prog.Profile {
 		o.Profile = append(o.Profile, d.profile()...)
 	}
+	if a.hasAgents {
+		a.readFinalAgents(d)
+	}
 }
 
 // Outcome returns the outcome of a run that ended at time at, as Run would, or an error if a
@@ -300,5 +310,6 @@ func (a *Assembly) Outcome(at sim.Time, how control.Ending) (*Outcome, error) {
 	}
 	o := a.totals.outcome(a.prog, min(at, a.prog.End), how == control.EndStopped)
 	o.states, o.position = a.each, a.position
+	o.agents = func() pictureCollectors { return a.agents }
 	return o, nil
 }

@@ -78,6 +78,9 @@ func (r *region) runSteps(bound sim.Time) {
 		// Report before that, so that the other regions can do the same meanwhile.
 		bound = min(bound, r.next().Add(r.world.lookahead))
 	}
+	if r.world.trackedSwarms != nil {
+		r.observeStart(bound)
+	}
 	for {
 		r.handle(min(bound, s.at.Add(1)))
 		if s.at >= bound || r.events >= r.sliceEnd.Load() {
@@ -134,6 +137,7 @@ func (r *region) openPhase() {
 // closePhase moves on to the next phase, and passes on the sums of this one.
 func (r *region) closePhase() {
 	s := &r.steps
+	r.observeStep()
 	s.seek(r.world.prog, s.at+1)
 	r.sealer.sums = append(r.sealer.sums, s.sums...)
 	s.sums = s.sums[:0]

@@ -33,7 +33,7 @@ func (r *Recorder) trace(o *sim.Observation) error {
 		if r.tracks == nil {
 			return nil
 		}
-		return r.spool.add(o)
+		return r.spoolMove(o)
 	}
 	if r.lateEvents != nil {
 		if err := r.spool.add(o); err != nil {

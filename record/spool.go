@@ -46,13 +46,29 @@ type spool struct {
 	timed bool
 	// editions is Recorder.editions.
 	editions []*edition
+	// release, unless nil, adds observations that are held back at the time heldAt.
+	release func() error
+	heldAt  sim.Time
 }
 
 func newSpool(o *output) *spool {
 	return &spool{output: o, block: make([]byte, blockHead, spoolBlock+1<<10)}
 }
 
+// releaseBefore adds the held observations if they are earlier than t.
+func (s *spool) releaseBefore(t sim.Time) error {
+	release := s.release
+	if release == nil || s.heldAt >= t {
+		return nil
+	}
+	s.release = nil
+	return release()
+}
+
 func (s *spool) add(o *sim.Observation) error {
+	if err := s.releaseBefore(o.Time); err != nil {
+		return err
+	}
 	b := binary.AppendUvarint(s.block, uint64(o.Series+1))
 	b = binary.AppendUvarint(b, uint64(o.Time-s.last))
 	switch {
@@ -113,6 +129,9 @@ func (s *spool) seal() error {
 
 // flush writes all observations to the file, so that they can be read.
 func (s *spool) flush() error {
+	if err := s.releaseBefore(sim.Never); err != nil {
+		return err
+	}
 	if err := s.seal(); err != nil {
 		return err
 	}

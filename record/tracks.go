@@ -33,18 +33,23 @@ func (r *Recorder) trackedKinds(of *edition, stored string) string {
 		return ""
 	}
 	var names []string
+	chosen, declared := map[string]string{}, r.prog.Declared()
 	for kind, tracked := range r.tracks.Kinds {
-		if tracked {
-			names = append(names, r.prog.Kinds[kind].Name)
+		if name := r.prog.Kinds[kind].Name; tracked {
+			chosen[name] = chosenAgents(&declared, kind)
+			names = append(names, name+chosen[name])
 		}
 	}
 	if of != nil && len(of.kinds) > 0 {
-		tracked := names
 		names = nil
+		before := strings.Split(strings.Trim(stored, "[]"), ", ")
 		for i, name := range of.kinds {
-			wasTracked := slices.Contains(strings.Split(strings.Trim(stored, "[]"), ", "), name)
-			if now := of.now.kinds[i]; slices.Contains(tracked, now) || (now == "" && wasTracked) {
-				names = append(names, name)
+			now := of.now.kinds[i]
+			was := slices.IndexFunc(before, func(s string) bool { return s == name || strings.HasPrefix(s, name+" (") })
+			if agents, isTracked := chosen[now]; isTracked {
+				names = append(names, name+agents)
+			} else if now == "" && was >= 0 {
+				names = append(names, before[was])
 			}
 		}
 	}
@@ -128,6 +133,10 @@ func (r *Recorder) fillTracks(outputs []*output, end sim.Time) (err error) {
 		files = append(files, o.out)
 	}
 	err, played := r.spool.flush(), slices.Index(r.tracks.Formats, tracks.Play)
+	if err == nil && set.Coverage.HasSwarms() {
+		err = r.eachMove(set.Coverage.Add)
+		r.warnings = append(r.warnings, set.Coverage.Warnings(r.tracks)...)
+	}
 	if err == nil && (played < 0 || len(files) > 1) {
 		if err = r.eachMove(set.Add); err == nil {
 			var warnings []string

@@ -18,9 +18,13 @@ type trackSettings struct {
 	// tolerance is in metres, and 0 if it is not given.
 	tolerance float64
 	origin    sim.Vec
+	// agents is 0 if it is not given.
+	agents int
 }
 
-func trackOptions() []string { return []string{"track_kinds", "track_tolerance", "track_origin"} }
+func trackOptions() []string {
+	return []string{"track_kinds", "track_agents", "track_tolerance", "track_origin"}
+}
 
 func toleranceField() *field {
 	f := lengthField()
@@ -38,6 +42,7 @@ func (rr recordReader) readTracks(n *node) {
 	*t = trackSettings{}
 	rr.bindKey(n, "record", "tracks", textList(tracks.Formats()), &t.formats)
 	rr.bindKey(n, "record", "track_kinds", textList(nil), &t.kinds)
+	rr.bindKey(n, "record", "track_agents", trackAgentsField(), &t.agents)
 	rr.bindKey(n, "record", "track_tolerance", toleranceField(), &t.tolerance)
 	if e := n.Get("track_origin"); e != nil {
 		rr.readTrackOrigin(e)
@@ -115,7 +120,7 @@ func (rr recordReader) setTracks(p *sim.Program) (warnings []Problem) {
 		warnings = append(warnings, newWarning(e.At, "record.track_origin", faultf("remove it", "not used, because the space is the earth")))
 	}
 	p.SetTracks(t)
-	return warnings
+	return append(warnings, rr.chooseAgents(p)...)
 }
 
 // defaultTolerance is 10 m, and less on a small plane or torus.
@@ -144,6 +149,12 @@ func (rr recordReader) trackedKinds(p *sim.Program) (tracked []bool, warnings []
 		default:
 			possible = append(possible, k.Name)
 			tracked[i] = slices.Contains(named, k.Name) || (len(named) == 0 && !k.Style.Hidden && k.Style.Side == 0)
+		}
+	}
+	for i, t := range p.Declared().Agents {
+		if t != nil {
+			possible = append(possible, t.Kinds...)
+			tracked[i] = tracked[i] || rr.tracks.namedAgents(t) != 0
 		}
 	}
 	for i, name := range named {
@@ -205,7 +216,8 @@ func addTrackSchema(properties object) object {
 	properties["tracks"] = object{"type": "array", "items": object{"enum": tracks.Formats()}, "uniqueItems": true, "default": []string{},
 		"description": "Formats in which to write the tracks of the entities. The model needs a space."}
 	properties["track_kinds"] = object{"type": "array", "items": object{"type": scalarTypes()}, "uniqueItems": true,
-		"description": "The kinds to track; by default, those that the live view shows as dots."}
+		"description": "The kinds, swarms or kinds of agents to track; by default, those that the live view shows as dots."}
+	properties["track_agents"] = trackAgentsSchema()
 	properties["track_tolerance"] = withDoc(lengthField().typeSchema(),
 		"The maximum distance between a track and its entity, from 0.001 m to 100 km; "+
 			"by default 10 m, or a thousandth of a smaller plane or torus.")

@@ -23,6 +23,9 @@ func (p *Program) Declared() declared.Program {
 		Expected:    p.expected,
 	}
 	d.Watching, d.WatchingIsHint = p.watching()
+	if p.Tracks != nil {
+		d.Tracked = &p.Tracks.agents
+	}
 	if p.totals > 0 {
 		d.AddSums = addSums
 	}

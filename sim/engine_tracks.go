@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 	"unsafe"
+
+	"github.com/simnode/simnode/internal/base/declared"
 )
 
 // OpMove marks an observation of TraceSeries that is no handled event but a publication, a hiding
@@ -29,6 +31,9 @@ type Tracks struct {
 	// Added lists the scenario's entities of the tracked kinds, which the Program forgets once it
 	// runs. Program.SetTracks fills it.
 	Added []AddedEntity
+
+	// agents is reached through Program.Declared.
+	agents declared.Tracked
 }
 
 // AddedEntity is an entity of the scenario as setup left it.
@@ -43,9 +48,10 @@ type AddedEntity struct {
 // partial, some labels are missing until CompleteLabels.
 func (p *Program) SetTracks(t Tracks) {
 	t.Added = nil
+	t.agents = declared.Tracked{Most: declared.TrackedByDefault, Kinds: make([]uint64, len(p.Kinds))}
 	for i, kind := range p.EntityKind {
 		k, id := p.Kinds[kind], EntityID(i+1)
-		if t.Kinds[kind] {
+		if t.Kinds[kind] && k.agents == nil {
 			label := ""
 			if p.HasState(id) {
 				label = k.TrackLabel(id, k.InitialStore().At(p.EntityState[i]))
@@ -78,7 +84,7 @@ func (p *Program) CompleteLabels() error {
 // lackingLabels returns the kinds whose tracks would need states that were left out.
 func (p *Program) lackingLabels() (kinds KindSet) {
 	for i, k := range p.Kinds {
-		if k.Style.label != nil && p.Space.Kind != NoSpace {
+		if k.Style.label != nil && k.agents == nil && p.Space.Kind != NoSpace {
 			kinds |= 1 << i
 		}
 	}

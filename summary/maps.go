@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/geo/crowd"
 	"github.com/simnode/simnode/internal/geo/mapdraw"
 	"github.com/simnode/simnode/internal/geo/playback"
 	"github.com/simnode/simnode/internal/geo/tracks"
@@ -36,6 +37,9 @@ func (r Run) draw(f *sim.Final) (d *drawings, err error) {
 	d.pictures, err = modelPictures(f)
 	if err != nil || r.Level < record.Summary || !r.Scenario.Record.Report {
 		return d, err
+	}
+	if d.maps, err = r.swarmMaps(); err != nil {
+		return nil, err
 	}
 	// The model's code is called sequentially. Drawing does not call the model, so it runs in
 	// parallel.
@@ -78,6 +82,23 @@ func (r Run) draw(f *sim.Final) (d *drawings, err error) {
 		d.maps = []report.Map{m}
 	}
 	return d, err
+}
+
+// swarmMaps draws the final agents of each swarm.
+func (r Run) swarmMaps() (maps []report.Map, _ error) {
+	request := crowd.Request{Measured: r.Recorder}
+	p := r.Outcome.Final(&request).Program
+	for kind, s := range request.Snapshots {
+		if s == nil {
+			continue
+		}
+		m, err := mapdraw.Swarm(p, uint16(kind), s, r.Outcome.End)
+		if err != nil {
+			return nil, err
+		}
+		maps = append(maps, m)
+	}
+	return maps, nil
 }
 
 // networkMap is what mapdraw.Network has made of a network.

@@ -331,7 +331,7 @@ func TestADamagedOrNewerRecordingIsRefused(t *testing.T) {
 			t.Errorf("%s of a damaged chunk: %#v, want an *Error about damage", call.Name, err)
 		}
 	}
-	if _, err := playing(t, repacked(t, "simnode playback 2", parts[0], []byte("other"))); !errors.As(err, new(*stored.FormatError)) {
+	if _, err := playing(t, repacked(t, "simnode playback 3", parts[0], []byte("other"))); !errors.As(err, new(*stored.FormatError)) {
 		t.Errorf("a newer version: %v, want a stored.FormatError", err)
 	}
 }

@@ -21,6 +21,8 @@ type Program struct {
 	// Initial is set for the types of event that setup has scheduled.
 	Initial []bool
 	Layers  []Layer
+	// Tracked points into the program, and is nil without tracks.
+	Tracked *Tracked
 	// Timetables describes the events that setup has scheduled.
 	Timetables Timetables
 	// Origin points into the program. A fork sets it before the program runs.

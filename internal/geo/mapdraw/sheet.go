@@ -208,10 +208,8 @@ func (s *sheet) document(body string, height int, share float64, legend string) 
 				metres *= factor
 			}
 		}
-		label := report.Number(metres) + " m"
-		if metres >= 1000 {
-			label = report.Number(metres/1000) + " km"
-		}
+		unit, size := lengthUnit(metres)
+		label := report.Number(metres/size) + " " + unit
 		svg += fmt.Sprintf(`<path d="M10 %dv6h%.0fv-6" fill="none" %s/>`,
 			top+14, metres*perMetre, picture.Ink.Stroke()) +
 			text(18+int(metres*perMetre), top+21, "", label)

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/simnode/simnode/internal/base/agents"
 	"github.com/simnode/simnode/internal/base/wire"
 	"github.com/simnode/simnode/internal/geo/tracks"
 	"github.com/simnode/simnode/node"
@@ -31,11 +32,14 @@ type File struct {
 	Program *sim.Program
 	path    string
 	space   *spatial.Space
+	agents  agents.Set
 
 	mu sync.Mutex
 	// shown holds the entities on the map at the time now.
 	shown map[sim.EntityID]*entity
 	now   sim.Time
+	// counts is node.Frame.Kinds at that time, without the entities.
+	counts []int
 	// rest holds the later moves of the chunk that covers now.
 	rest  wire.Reader
 	loads loads
@@ -106,7 +110,7 @@ func (f *File) readHeader() error {
 	if p == nil {
 		return invalid
 	}
-	f.Program = p
+	f.Program, f.agents = p, p.Declared().Agents
 	p.Title = f.Title
 	p.Start = f.Start
 	p.Series = f.Series
@@ -121,6 +125,13 @@ func (f *File) setUp(b *sim.Builder, _ *sim.None) error {
 	all := map[string]string{}
 	var kind sim.Kind[sim.None]
 	for _, k := range f.Kinds {
+		kind = sim.DefineKind[sim.None](b, k.Name, k.Doc)
+		sim.Add(kind, sim.Vec{}, sim.None{}) // a model needs entities
+		maps.Copy(all, k.Units)
+		if k.Agents != nil {
+			k.defineHolder(kind)
+			continue
+		}
 		var attributes []sim.Computed[sim.None]
 		for _, name := range slices.Sorted(maps.Keys(k.Units)) {
 			unread := func(sim.EntityID, *sim.None, sim.Time) float64 { return 0 }
@@ -130,7 +141,6 @@ func (f *File) setUp(b *sim.Builder, _ *sim.None) error {
 				Read: unread,
 			})
 		}
-		kind = sim.DefineKind[sim.None](b, k.Name, k.Doc)
 		s := k.Style
 		sim.DefineAttributes(kind, attributes...)
 		sim.Draw(kind, sim.Style[sim.None]{
@@ -140,8 +150,6 @@ func (f *File) setUp(b *sim.Builder, _ *sim.None) error {
 			Ring:   s.Ring,
 			Hidden: s.Hidden,
 		})
-		sim.Add(kind, sim.Vec{}, sim.None{}) // a model needs entities
-		maps.Copy(all, k.Units)
 	}
 	for _, a := range f.Named {
 		if name := among(all, a.Attribute); name != "" {
@@ -223,14 +231,23 @@ func (f *File) seek(t sim.Time) (err error) {
 		var data []byte
 		data, err = f.member(fmt.Sprintf(chunkName, f.chunkAt(t)))
 		f.shown = map[sim.EntityID]*entity{}
+		f.counts = make([]int, f.agents.FirstKind(len(f.agents)))
 		f.rest = wire.NewReader(data)
 	}
+	snapshots := map[uint16]tracks.Move{}
 	err = cmp.Or(err, f.read(&f.rest, max(t, 1), func(m tracks.Move) {
+		if m.Action == tracks.Agents {
+			snapshots[m.Kind] = m
+			return
+		}
 		f.shown[m.Entity] = &entity{Move: m}
 		if m.Action >= tracks.Leave {
 			delete(f.shown, m.Entity)
 		}
 	}))
+	for _, m := range snapshots {
+		err = cmp.Or(err, f.showAgents(m))
+	}
 	f.now = t
 	if err != nil {
 		f.shown = nil
@@ -262,7 +279,7 @@ func (f *File) Look(q node.Question) (*node.Answer, error) {
 		a.Frame = &node.Frame{
 			Box:     all.Box,
 			Limit:   q.Frame.Limit,
-			Kinds:   make([]int, len(f.Kinds)),
+			Kinds:   make([]int, len(all.Kinds)),
 			Strides: make([]int, len(f.Kinds)),
 		}
 		a.Merge("", &node.Answer{Frame: all})
@@ -315,14 +332,17 @@ func (f *File) value(e *entity, at sim.Vec, attribute string) float64 {
 func (f *File) frame(q *node.FrameQuestion) *node.Frame {
 	frame := &node.Frame{
 		Box:    node.Bounds(f.Space, 0),
-		Kinds:  make([]int, len(f.Kinds)),
+		Kinds:  slices.Clone(f.counts),
 		Climbs: map[sim.EntityID]float64{},
 	}
 	if q.Box != nil {
 		frame.Box = *q.Box
 	}
 	for id, e := range f.shown {
-		frame.Kinds[e.Kind]++
+		isAgent := f.agents[e.Kind] != nil
+		if !isAgent {
+			frame.Kinds[e.Kind]++
+		}
 		if q.Kinds&(1<<e.Kind) == 0 || (q.Published && e.Action == tracks.Add) {
 			continue
 		}
@@ -347,6 +367,9 @@ func (f *File) frame(q *node.FrameQuestion) *node.Frame {
 		if q.Colour != nil {
 			d.Colour = float32(f.value(e, at, q.Colour[e.Kind]))
 			d.Size = float32(f.value(e, at, q.Size[e.Kind]))
+		}
+		if isAgent && (q.Colour == nil || q.Colour[e.Kind] == "") {
+			d.Colour = float32(f.value(e, at, "kind"))
 		}
 		d.DX, d.DY, d.Moves = tracks.Drift(f.space, e.Motion, at, f.now)
 		if q.Heights && d.Moves > 0 {

@@ -16,6 +16,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/geo/crowd"
 	"github.com/simnode/simnode/internal/geo/relief"
 	"github.com/simnode/simnode/internal/geo/tracks"
 	"github.com/simnode/simnode/sim"
@@ -32,7 +33,11 @@ const (
 	chunkGrowth = 3
 )
 
-func fileFormat() stored.Format[*header] { return stored.Format[*header]{Oldest: 1} }
+// fileFormat has the version 2 for the snapshots of swarms. A file without any keeps version 1.
+func fileFormat() stored.Format[*header] {
+	unchanged := func(*header) error { return nil }
+	return stored.Format[*header]{Oldest: 1, Migrations: []func(*header) error{unchanged}}
+}
 
 // header holds what the live view needs of a program, and of its run up to the time End.
 type header struct {
@@ -61,6 +66,8 @@ type kind struct {
 	Style     sim.KindStyle
 	// Units holds, by name in lower case, the units of the numbers that its entities have published.
 	Units map[string]string
+	// Agents is nil unless the kind holds agents, and is tracked.
+	Agents *heldAgents `json:",omitempty"`
 }
 
 // Writer writes a recording. In a chunk, every move carries its entity's label, and Move.Public
@@ -68,6 +75,7 @@ type kind struct {
 type Writer struct {
 	header
 	prog    *sim.Program
+	version int
 	archive *zip.Writer
 	// instant holds the moves at the latest time, which have not been sorted yet.
 	instant []tracks.Move
@@ -84,6 +92,7 @@ type Writer struct {
 func NewWriter(out io.Writer, p *sim.Program, end sim.Time) *Writer {
 	w := &Writer{
 		prog:    p,
+		version: 1,
 		archive: zip.NewWriter(out),
 		latest:  map[sim.EntityID]tracks.Move{},
 		full:    chunkBytes,
@@ -107,12 +116,17 @@ func NewWriter(out io.Writer, p *sim.Program, end sim.Time) *Writer {
 		Networks:   networksOf(p),
 		Iterations: p.Iterations(),
 	}
+	declared := p.Declared()
 	for i, k := range p.Kinds {
-		w.Kinds = append(w.Kinds, kind{k.Name, k.Doc, k.Style, map[string]string{}})
+		w.Kinds = append(w.Kinds, kind{Name: k.Name, Doc: k.Doc, Style: k.Style, Units: map[string]string{}})
 		w.Kinds[i].Style.Ring = cmp.Or(k.Style.Ring, p.Range(uint16(i)))
 		w.Kinds[i].Style.Hidden = !p.Tracks.Kinds[i]
 		if k.HasFigures() { // A recording lacks the figures, and a ring would look like coverage.
 			w.Kinds[i].Style.Ring = 0
+		}
+		if t := declared.Agents[i]; t != nil && p.Tracks.Kinds[i] {
+			w.Kinds[i].describeAgents(t, crowd.ForTracks(p, &declared, uint16(i)).Snapshot().Attributes)
+			w.version = fileFormat().Version()
 		}
 	}
 	for _, s := range p.Series {
@@ -123,6 +137,9 @@ func NewWriter(out io.Writer, p *sim.Program, end sim.Time) *Writer {
 
 // Add takes the observations with sim.OpMove, in the order of time.
 func (w *Writer) Add(o *sim.Observation) error {
+	if _, isSnapshot := tracks.AgentsOf(o); isSnapshot != (w.Kinds[o.Kind].Agents != nil) {
+		return nil // the move of a block, or the agents of a kind that no longer holds any
+	}
 	if len(w.instant) > 0 && o.Time > w.instant[0].Time {
 		w.endInstant()
 		if len(w.chunk) >= w.full {
@@ -140,6 +157,9 @@ func (w *Writer) Add(o *sim.Observation) error {
 			}
 		}
 		m.Public, _ = json.Marshal(fields) // their numbers are finite
+	}
+	if m.Action == tracks.Agents { // each swarm needs its own place in latest
+		m.Entity, m.Public = ^sim.EntityID(m.Kind), slices.Clone(m.Public)
 	}
 	w.instant = append(w.instant, m)
 	return cmp.Or(err, w.err)
@@ -193,7 +213,7 @@ func (w *Writer) Close(records any) (err error) {
 	w.Records, err = json.Marshal(records)
 	data, failed := json.Marshal(w.header)
 	w.put(headerName, data)
-	commentErr := w.archive.SetComment(fmt.Sprintf(versionComment, fileFormat().Version()))
+	commentErr := w.archive.SetComment(fmt.Sprintf(versionComment, w.version))
 	closeErr := w.archive.Close()
 	return cmp.Or(err, failed, w.err, commentErr, closeErr)
 }

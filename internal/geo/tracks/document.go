@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/agents"
+	"github.com/simnode/simnode/picture"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -25,6 +27,7 @@ type document struct {
 	*bufio.Writer
 	format format
 	prog   *sim.Program
+	agents agents.Set
 	endMs  int64
 	// sided is set if the model has sides.
 	sided bool
@@ -90,7 +93,30 @@ func (d *document) date(ms int64) []byte { return d.appendDate(nil, ms) }
 
 func (d *document) title() string { return cmp.Or(d.prog.Title, d.prog.Model.Name) }
 
-func (d *document) kindName(p *part) string { return d.prog.Kinds[p.kind].Name }
+func (d *document) isAgent(p *part) bool { return d.agents[p.kind] != nil }
+
+func (d *document) kindName(p *part) string {
+	if d.isAgent(p) {
+		return p.side.Name
+	}
+	return d.prog.Kinds[p.kind].Name
+}
+
+// id returns the ID of an entity, or for an agent the name of its swarm and its ID, as in "birds:17".
+func (d *document) id(p *part) string {
+	id := strconv.FormatUint(uint64(p.entity), 10)
+	if d.isAgent(p) {
+		return d.agents[p.kind].Name + ":" + id
+	}
+	return id
+}
+
+func (d *document) sideName(p *part) string {
+	if d.isAgent(p) {
+		return ""
+	}
+	return p.side.Name
+}
 
 // name returns the label, or else the kind and the ID.
 func (d *document) name(p *part) string {
@@ -100,9 +126,9 @@ func (d *document) name(p *part) string {
 // properties returns the members of a JSON object that describe p. The ID is a string, as those of
 // spawned entities have more digits than JavaScript keeps.
 func (d *document) properties(p *part) string {
-	text := fmt.Sprintf(`"entity":"%d","kind":%s,"label":%s,"part":%d`, p.entity, quoted(d.kindName(p)), quoted(p.label), p.number)
+	text := fmt.Sprintf(`"entity":%s,"kind":%s,"label":%s,"part":%d`, quoted(d.id(p)), quoted(d.kindName(p)), quoted(p.label), p.number)
 	if d.sided {
-		text += `,"side":` + string(quoted(p.side.Name))
+		text += `,"side":` + string(quoted(d.sideName(p)))
 	}
 	return text
 }
@@ -122,6 +148,19 @@ func (d *document) colour(kind uint16, side string) (r, g, b uint8) {
 		c = named[slices.Index(sim.Colours(), side)]
 	}
 	return uint8(c >> 16), uint8(c >> 8), uint8(c)
+}
+
+// colourOf is colour for a part. An agent has the colour of its kind in the live view.
+func (d *document) colourOf(p *part) (r, g, b uint8) {
+	if d.isAgent(p) {
+		return agentColour(int(p.side.Value))
+	}
+	return d.colour(p.kind, p.side.Colour)
+}
+
+func agentColour(kind int) (r, g, b uint8) {
+	c := picture.Category(kind).Opacity(255)
+	return c.R, c.G, c.B
 }
 
 func (p *part) stands() bool {

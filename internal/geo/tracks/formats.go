@@ -6,6 +6,7 @@ import (
 	"html"
 	"strings"
 
+	"github.com/simnode/simnode/picture"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -51,11 +52,11 @@ func (d czml) begin() {
 func (d czml) end() { d.printf("\n]\n") }
 
 func (d czml) part(p *part) {
-	r, g, b := d.colour(p.kind, p.side.Colour)
+	r, g, b := d.colourOf(p)
 	rgba := fmt.Sprintf(`{"rgba":[%d,%d,%d,255]}`, r, g, b)
 	first, last := p.points[0].ms, p.points[len(p.points)-1].ms
-	d.printf(",\n"+`{"id":"%d/%d","name":%s,"availability":"%s/%s","properties":{%s},"point":{"pixelSize":7,"color":%s}`,
-		p.entity, p.number, quoted(d.name(p)), d.date(first), d.date(last), d.properties(p), rgba)
+	d.printf(",\n"+`{"id":%s,"name":%s,"availability":"%s/%s","properties":{%s},"point":{"pixelSize":7,"color":%s}`,
+		quoted(fmt.Sprintf("%s/%d", d.id(p), p.number)), quoted(d.name(p)), d.date(first), d.date(last), d.properties(p), rgba)
 	if p.label != "" {
 		d.printf(`,"label":{"text":%s,"font":"12px sans-serif","horizontalOrigin":"LEFT","pixelOffset":{"cartesian2":[8,0]},`+
 			`"distanceDisplayCondition":{"distanceDisplayCondition":[0,300000]}}`, quoted(p.label))
@@ -77,7 +78,7 @@ func (d czml) part(p *part) {
 	d.printf("]}}")
 }
 
-// kml prints a folder for each kind, with a gx:Track for each part.
+// kml prints a folder for each kind or swarm, with a gx:Track for each part.
 type kml struct{ *document }
 
 func (d kml) begin() {
@@ -93,11 +94,21 @@ func (d kml) begin() {
 			d.style(colour, 0)
 		}
 	}
+	for kind := range picture.Categories {
+		if d.agents.Any() {
+			r, g, b := agentColour(kind)
+			d.colouredStyle(fmt.Sprint("agent", kind), r, g, b)
+		}
+	}
 }
 
 // style defines that of a kind or, if the model has sides, of the colour that id names.
 func (d kml) style(id string, kind uint16) {
 	r, g, b := d.colour(kind, id)
+	d.colouredStyle(id, r, g, b)
+}
+
+func (d kml) colouredStyle(id string, r, g, b uint8) {
 	// The default balloon would show the name as HTML.
 	d.printf(`<Style id="%s"><IconStyle><color>ff%02[4]x%02[3]x%02[2]x</color></IconStyle>`+
 		`<LineStyle><color>ff%02[4]x%02[3]x%02[2]x</color><width>2</width></LineStyle>`+
@@ -119,14 +130,17 @@ func (d kml) part(p *part) {
 	kind := d.kindName(p)
 	if d.parts == 0 || d.kind != p.kind {
 		d.closeFolder()
-		d.printf("<Folder><name>%s</name>\n", xmlText(kind))
+		d.printf("<Folder><name>%s</name>\n", xmlText(d.prog.Kinds[p.kind].Name))
 	}
-	description := fmt.Sprintf("%s<br/>entity %d of kind %s", htmlText(d.name(p)), p.entity, htmlText(kind))
+	description := fmt.Sprintf("%s<br/>entity %s of kind %s", htmlText(d.name(p)), htmlText(d.id(p)), htmlText(kind))
 	style := fmt.Sprint("kind", p.kind)
-	properties := [][2]string{{"entity", fmt.Sprint(p.entity)}, {"kind", kind}, {"label", p.label}, {"part", fmt.Sprint(p.number)}}
+	properties := [][2]string{{"entity", d.id(p)}, {"kind", kind}, {"label", p.label}, {"part", fmt.Sprint(p.number)}}
 	if d.sided {
 		style = p.side.Colour
-		properties = append(properties, [2]string{"side", p.side.Name})
+		properties = append(properties, [2]string{"side", d.sideName(p)})
+	}
+	if d.isAgent(p) {
+		style = fmt.Sprint("agent", int(p.side.Value)%picture.Categories)
 	}
 	d.printf("<Placemark><name>%s</name><description>%s</description><styleUrl>#%s</styleUrl><ExtendedData>",
 		xmlText(d.name(p)), xmlText(description), style)

@@ -28,6 +28,9 @@ const (
 	// that the entity was removed.
 	Leave
 	Remove
+	// Agents is no move of one entity: Move.Public holds a crowd.Snapshot of the agents that the
+	// entities of the kind hold. The engine observes parts of it, which the recorder merges.
+	Agents
 )
 
 // withPublic is added to the action in a row that has Public.
@@ -59,6 +62,9 @@ func AppendPublic(b []byte, publicType uint16, public sim.Body) []byte {
 
 // Published decodes Public. ok is false if the move has no valid attributes.
 func (m *Move) Published() (publicType uint16, public sim.Body, ok bool) {
+	if m.Action == Agents {
+		return 0, public, false
+	}
 	r := wire.NewReader(m.Public)
 	number := r.Uvarint()
 	public = sim.Body{A: r.Uvarint(), B: r.Uvarint(), C: r.Uvarint(), D: r.Uvarint()}
@@ -109,6 +115,9 @@ func (m *Move) numbers() [6]*float64 {
 // AppendRow appends the Row of the move's observation. The row omits the kind, entity and time,
 // which the observation itself holds.
 func (m *Move) AppendRow(b []byte) []byte {
+	if m.Action == Agents {
+		return AppendAgents(b, m.Public)
+	}
 	b = append(b, byte(m.Action)+withPublic)
 	b = binary.AppendUvarint(b, m.Seq)
 	if m.Action >= Leave {
@@ -129,6 +138,9 @@ var errInvalid = errors.New("a recorded move is invalid")
 
 // Decode returns the move in an observation with sim.OpMove. Its Public is a part of the row.
 func Decode(o *sim.Observation) (Move, error) {
+	if data, ok := AgentsOf(o); ok {
+		return Move{Kind: o.Kind, Entity: o.Entity, Time: o.Time, Action: Agents, Public: data}, nil
+	}
 	r := wire.NewReader(o.Row)
 	action := Action(r.Uint8())
 	m := Move{Kind: o.Kind, Entity: o.Entity, Time: o.Time, Action: action &^ withPublic, Seq: r.Uvarint()}

@@ -26,6 +26,7 @@ const (
 
 // part is a stretch of an entity's track that a reader may interpolate.
 type part struct {
+	// entity is the ID of an agent if the kind holds agents, and side is then the agent's kind.
 	entity sim.EntityID
 	kind   uint16
 	label  string
@@ -63,7 +64,7 @@ type tracer struct {
 }
 
 func (t *tracer) move(m *Move, side sim.Category) {
-	if m.Entity != t.part.entity {
+	if m.Entity != t.part.entity || m.Kind != t.part.kind {
 		t.finish()
 		t.part = part{entity: m.Entity, kind: m.Kind, label: m.Label, points: t.part.points[:0]}
 		t.room, t.leftAt = t.limit, sim.Never

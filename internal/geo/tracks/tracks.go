@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/geo/crowd"
 	"github.com/simnode/simnode/internal/geo/tracks/internal/disksort"
 	"github.com/simnode/simnode/sim"
 )
@@ -28,7 +29,12 @@ const batchBytes = 32 << 20
 
 // Set collects the moves of a run and writes their tracks. Close must be called.
 type Set struct {
+	// Coverage must be given all moves before the Set, if it has swarms.
+	Coverage *Coverage
+
 	prog *sim.Program
+	// snapshots holds, by kind, the last snapshot of a swarm.
+	snapshots []crowd.Snapshot
 	// sorter orders the moves by kind, entity and sequence. A record is a time and a row.
 	sorter disksort.Sorter
 	record []byte
@@ -43,11 +49,22 @@ type Set struct {
 // NewSet returns a Set for p.Tracks. It may create a file at the path scratch.
 func NewSet(p *sim.Program, scratch string) *Set {
 	sorter := disksort.Sorter{Limit: batchBytes, Create: func() (*os.File, error) { return os.Create(scratch) }}
-	return &Set{prog: p, sorter: sorter, limit: maxPoints, published: make([]bool, len(p.Kinds))}
+	return &Set{Coverage: newCoverage(p), prog: p, sorter: sorter, limit: maxPoints,
+		snapshots: make([]crowd.Snapshot, len(p.Kinds)), published: make([]bool, len(p.Kinds))}
 }
 
-// Add takes an observation with sim.OpMove. The order of the calls does not matter.
+// Add takes an observation with sim.OpMove. Only those of swarms must come in the order of time.
 func (s *Set) Add(o *sim.Observation) error {
+	switch data, isSnapshot := AgentsOf(o); {
+	case isSnapshot != s.Coverage.isSwarm(o.Kind):
+		return nil // the move of a block, or the agents of a kind that no longer holds any
+	case isSnapshot:
+		return s.addAgents(o, data)
+	}
+	return s.add(o)
+}
+
+func (s *Set) add(o *sim.Observation) error {
 	m, err := Decode(o)
 	if err != nil || int(m.Kind) >= len(s.published) {
 		return errInvalid
@@ -96,7 +113,9 @@ func (s *Set) Write(end sim.Time, files []io.Writer) (warnings []string, err err
 		if m, err = Decode(&sim.Observation{Kind: uint16(key[0]), Entity: sim.EntityID(key[1]), Time: sim.Time(at), Row: record[n:]}); err != nil {
 			return nil, err
 		}
-		if m.Action != Add || !s.published[m.Kind] {
+		if s.Coverage.isSwarm(m.Kind) {
+			t.move(&m, kindOfAgent(&m))
+		} else if m.Action != Add || !s.published[m.Kind] {
 			t.move(&m, sideOf(s.prog, &m))
 		}
 		if failed != nil {
@@ -130,6 +149,7 @@ func sideOf(p *sim.Program, m *Move) sim.Category {
 func (s *Set) begin(end sim.Time, files []io.Writer) (docs []*document, err error) {
 	for i, name := range s.prog.Tracks.Formats {
 		d := &document{Writer: bufio.NewWriterSize(files[i], 1<<16), prog: s.prog, sided: categories(s.prog, "side") != nil, endMs: int64(end / millisecond)}
+		d.agents = s.Coverage.declared.Agents
 		switch name {
 		case "geojson":
 			d.format = geoJSON{d}
@@ -153,7 +173,7 @@ func (s *Set) warnings(found []bool, cutShort int) (list []string) {
 	some := false
 	for kind, tracked := range s.prog.Tracks.Kinds {
 		some = some || found[kind]
-		if tracked && !found[kind] {
+		if tracked && !found[kind] && !s.Coverage.isSwarm(uint16(kind)) {
 			missing = append(missing, s.prog.Kinds[kind].Name)
 		}
 	}

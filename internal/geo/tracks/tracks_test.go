@@ -42,7 +42,16 @@ func earth() sim.Space {
 }
 
 func program(space sim.Space, tolerance float64) *sim.Program {
-	return &sim.Program{Space: space, Kinds: []*sim.KindInfo{{Name: "boat"}, {Name: "tower"}},
+	harbour := sim.Define(sim.Model{Name: "harbour"}, func(b *sim.Builder, _ *sim.None) error {
+		sim.Add(sim.DefineKind[sim.None](b, "boat", ""), sim.Vec{}, sim.None{})
+		sim.DefineKind[sim.None](b, "tower", "")
+		return nil
+	})
+	declared, err := sim.NewProgram(harbour, new(sim.None), sim.Space{}, 1, 1)
+	if err != nil {
+		panic(err)
+	}
+	return &sim.Program{Space: space, Kinds: declared.Kinds,
 		Tracks: &sim.Tracks{Formats: Formats()[:3], Kinds: []bool{true, true}, Tolerance: tolerance, Start: time.UnixMilli(startMs)}}
 }
 
