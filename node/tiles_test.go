@@ -212,7 +212,11 @@ func TestListsOfAdditionsEqualSingleOnes(t *testing.T) {
 			for x := range 7 {
 				sim.Add(k, sim.Vec{X: float64(10 * x)}, sim.None{})
 			}
+			// Without an event when the additions take effect, a checkpoint would come later.
+			rest := sim.DefineEvent[sim.None](b, "rest", sim.Planned)
+			sim.Handle(k, rest, func(*sim.Context, *sim.None, sim.None) {})
 			sim.OnPhase(k, sim.DefinePhase(b, "breathe"), func(c *sim.Context, _ *sim.None) {
+				rest.Schedule(c, 1, sim.None{})
 				if asContainers {
 					c = c.Restricted("")
 				}
