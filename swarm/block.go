@@ -1,9 +1,7 @@
 package swarm
 
 import (
-	"math"
 	"slices"
-	"unsafe"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -11,7 +9,7 @@ import (
 // block is the state of an entity that runs the agents in one block of the space.
 type block[S any] struct {
 	Shape shape
-	// Agents holds those that last acted or were born here, wherever they are now. Between steps,
+	// Agents holds those that last acted or were born here, wherever they are now. Between events,
 	// each agent is in this list of exactly one block.
 	Agents []Agent[S]
 	// Parcels holds copies of the agents of other blocks that are now in this one or in sight of it.
@@ -24,10 +22,47 @@ type block[S any] struct {
 	Started bool
 }
 
+// extra is what a block also stores if its swarm divides, or has far-sighted kinds or claims. The
+// blocks of a plain swarm lack it, because a state is part of the digest.
+type extra[S any] struct {
+	// Ranges holds the Swarm.ranges by which the block has asked for agents.
+	Ranges []float64
+	// Seen holds the agents that have come in answer.
+	Seen     [][]Agent[S]
+	Claims   claims[S]
+	Division division
+}
+
+// richBlock is the state of a block unless its swarm is plain.
+type richBlock[S any] struct {
+	Block block[S]
+	Extra extra[S]
+}
+
+// state points at the state of a block of either type.
+type state[S any] struct {
+	*block[S]
+	// extra is nil in a plain swarm.
+	*extra[S]
+}
+
+func (b *block[S]) state() state[S] { return state[S]{block: b} }
+
+func (b *richBlock[S]) state() state[S] { return state[S]{&b.Block, &b.Extra} }
+
+// numberOf returns the number of a block in the layout. For one that was spawned, it is only a hash.
 func (s *Swarm[S]) numberOf(c *sim.Context) int { return int(c.Self() - s.first) }
 
+// ownedBy returns the positions of the agents whose turns a block runs.
+func (s *Swarm[S]) ownedBy(c *sim.Context, b state[S]) box {
+	if s.divides() {
+		return b.Division.Box
+	}
+	return s.layout.box(s.numberOf(c))
+}
+
 // checkStored refuses the edits of a model that a stored block cannot follow.
-func (s *Swarm[S]) checkStored(b *block[S]) {
+func (s *Swarm[S]) checkStored(b state[S]) {
 	const remedy = "undo that change, or start a new run"
 	for kind, k := range s.spec.Kinds {
 		stored := 0
@@ -39,115 +74,122 @@ func (s *Swarm[S]) checkStored(b *block[S]) {
 				stored, k.Name, k.Count, remedy)
 		}
 	}
-	if b.Shape != s.layout.shape {
-		fail("swarm %s was stored with %+v, but now has %+v: %s",
-			s.spec.Name, b.Shape, s.layout.shape, remedy)
+	switch name := s.spec.Name; {
+	case b.Shape != s.layout.shape:
+		fail("swarm %s was stored with %+v, but now has %+v: %s", name, b.Shape, s.layout.shape, remedy)
+	case b.extra == nil:
+	case !slices.Equal(b.Ranges, s.ranges):
+		fail("swarm %s was stored with sights of %v m, but now has %v m: %s", name, b.Ranges, s.ranges, remedy)
+	case s.divides() != (b.Division.IDStep > 0):
+		fail("swarm %s was stored with another Spec.Blocks: %s", name, remedy)
 	}
 }
 
-// begin prepares the turns of a block in a step, which is -1 for the start.
-func (s *Swarm[S]) begin(c *sim.Context, b *block[S], step int64) *Turn[S] {
+// borrow returns working memory for a handler of a block, which must give it to s.release.
+func (s *Swarm[S]) borrow(c *sim.Context, b state[S]) *Turn[S] {
 	s.checkStored(b)
 	t := s.turns.Get().(*Turn[S])
-	t.block = b
+	t.block, t.extra = b.block, b.extra
+	t.owned = s.ownedBy(c, b)
+	t.guide.isBuilt = false
+	return t
+}
+
+func (s *Swarm[S]) release(t *Turn[S]) {
+	t.block, t.extra, t.context = nil, nil, nil
+	s.turns.Put(t)
+}
+
+// begin prepares a block for its agents to act. The step is -1 at the start.
+func (s *Swarm[S]) begin(c *sim.Context, b state[S], step int64, at stage) *Turn[S] {
+	t := s.borrow(c, b)
 	t.context = c.Restricted("an agent of a swarm is no entity; use its Position and its Turn")
-	t.streams = new(sim.NewRand(s.salt, sim.EntityID(step))).Uint64()
+	t.streams = new(sim.NewRand(s.salt+uint64(at)<<32, sim.EntityID(step))).Uint64()
 	c.RestartStream(t.streams - uint64(s.numberOf(c))) // below those of the agents
 	t.dice = dice(c.Rand().Uint64())
-	t.self = nil
+	t.outlook = nil
 	t.next, t.born = t.next[:0], t.born[:0]
 	return t
 }
 
-func (s *Swarm[S]) step(c *sim.Context, b *block[S]) {
-	t := s.begin(c, b, c.Step())
-	own := t.gather(s.numberOf(c))
-	t.buildIndex()
-	t.order = sized(t.order, own)
-	for i := range t.index.sorted {
-		if agent := t.index.sorted[i].agent; int(agent) < own {
-			t.order[agent] = int32(i)
-		}
+// takeTurns is the handler of a phase.
+func (s *Swarm[S]) takeTurns(c *sim.Context, b state[S], p *phase[S]) {
+	if s.divides() && b.isIdle() {
+		return
 	}
-	t.dice.shuffle(t.order)
-	kinds := s.spec.Kinds
-	for _, i := range t.order {
-		t.self = &t.index.sorted[i]
-		a := &t.seen[t.self.agent]
-		t.next = append(t.next, *a)
-		t.take(kinds[a.key%MaxKinds].Step)
+	t := s.begin(c, b, c.Step(), p.stage)
+	own := t.gather()
+	if own > crowded && !s.divides() {
+		s.adviseDividing(c, t.seen[:own])
 	}
-	s.finish(c, t)
+	t.runAll(own, &p.acts)
+	if s.hasClaims {
+		s.sendClaims(c, t, p)
+		s.finish(c, t) // the agents leave once the claims are settled
+	} else {
+		s.dispatch(c, t)
+	}
 }
 
-// gather fills t.seen, and returns the number of agents that the block owns.
-func (t *Turn[S]) gather(number int) (own int) {
+func (b state[S]) isIdle() bool {
+	return len(b.Agents) == 0 && len(b.Parcels) == 0 && len(b.Division.News) == 0
+}
+
+// gather fills the outlooks, and returns the number of agents that the block owns.
+func (t *Turn[S]) gather() (own int) {
 	l := &t.swarm.layout
-	owned, visible := l.box(number, 0), l.box(number, l.reach)
-	t.laps = l.appendLaps(t.laps[:0], number)
-	t.seen, t.others = t.seen[:0], t.others[:0]
+	owned, visible := t.owned, t.owned.grown(l.reach)
+	t.laps = l.appendLaps(t.laps[:0], visible)
+	seen, others := t.seen[:0], t.others[:0]
 	for _, list := range append(t.block.Parcels, t.block.Agents) {
 		for i := range list {
 			a := &list[i]
 			if owned.contains(&a.Position) {
-				t.seen = append(t.seen, *a)
+				seen = append(seen, *a)
 			} else if visible.contains(&a.Position) {
-				t.others = append(t.others, *a)
+				others = append(others, *a)
 			}
 			for _, lap := range t.laps {
 				if at := a.Position.Plus(lap); visible.contains(&at) {
-					t.others = append(t.others, Agent[S]{a.key, at, a.State})
+					others = append(others, Agent[S]{a.key, at, a.State})
 				}
 			}
 		}
 	}
 	t.block.Parcels = nil
-	own = len(t.seen)
-	t.seen = append(t.seen, t.others...)
-	return own
-}
-
-func (t *Turn[S]) buildIndex() {
-	l := &t.swarm.layout
-	t.index.added = sized(t.index.added, len(t.seen))
-	points, hasZ := t.index.added, len(l.axes) == 3
-	for i := range t.seen {
-		at := &t.seen[i].Position
-		points[i] = point{x: at.X, y: at.Y, agent: int32(i)}
-		if hasZ {
-			points[i].z = at.Z
-		}
+	t.seen, t.others = append(seen, others...), others
+	t.outlooks[0].reset(t.seen)
+	if len(t.outlooks) > 1 {
+		t.gatherAfar(seen)
 	}
-	t.index.build(l.Sight)
+	return len(seen)
 }
 
-// finish stores the agents after their turns, and sends copies to the blocks that need them.
+// runAll lets the block's own agents take their turns, in a random order.
+func (t *Turn[S]) runAll(own int, acts *[MaxKinds]func(*Turn[S], *Agent[S])) {
+	defer t.nameAgent()
+	t.order = sized(t.order, own)
+	for i := range t.order {
+		t.order[i] = int32(i)
+	}
+	t.dice.shuffle(t.order)
+	sights := t.swarm.sights
+	for _, i := range t.order {
+		a := &t.seen[i]
+		t.self, t.sight = i, &sights[a.Kind()]
+		t.outlook = &t.outlooks[t.sight.outlook]
+		t.next = append(t.next, *a)
+		t.run(acts[a.Kind()])
+	}
+}
+
+// finish stores the agents after they have acted, and counts them.
 func (s *Swarm[S]) finish(c *sim.Context, t *Turn[S]) {
-	number := s.numberOf(c)
-	t.next = append(t.next, t.born...)
-	inner := s.layout.box(number, -s.layout.reach)
-	for i := range t.next {
-		if a := &t.next[i]; !inner.contains(&a.Position) {
-			s.wrap(a)
-			t.viewers = s.layout.appendViewers(t.viewers[:0], a.Position)
-			for _, to := range t.viewers {
-				if to != number {
-					t.post.add(to, a)
-				}
-			}
-		}
+	b, n := t.block, len(t.next)+len(t.born)
+	if n > cap(b.Agents) || n < cap(b.Agents)/2 { // memory follows the crowds that come and go
+		b.Agents = make([]Agent[S], 0, n+n/16)
 	}
-	t.block.store(t.next)
-
-	// Parcels arrive just before the next turns, so that regions wait only once in a step.
-	delay := s.phase.Next(c).Sub(c.Now())
-	perParcel := sim.MaxPayload/int(unsafe.Sizeof(Agent[S]{})) - 1
-	for i, to := range t.post.receivers {
-		for agents := range slices.Chunk(t.post.parcels[i], perParcel) {
-			s.parcel.Send(c, s.first+sim.EntityID(to), delay, agents)
-		}
-	}
-	t.post.clear()
+	b.Agents = append(append(b.Agents[:0], t.next...), t.born...)
 
 	for kind, change := range t.growth[:len(s.spec.Kinds)] {
 		if change != 0 {
@@ -155,58 +197,5 @@ func (s *Swarm[S]) finish(c *sim.Context, t *Turn[S]) {
 			t.growth[kind] = 0
 		}
 	}
-	t.block, t.context = nil, nil
-	s.turns.Put(t)
-}
-
-// wrap checks an agent's position, and brings it into a torus.
-func (s *Swarm[S]) wrap(a *Agent[S]) {
-	at, axes := &a.Position, s.layout.axes
-	if !(math.Abs(at.X)+math.Abs(at.Y)+math.Abs(at.Z) < maxCoordinate) {
-		fail("agent %d of kind %s has the position %v: its coordinates must be finite, and below %g m",
-			a.ID(), s.spec.Kinds[a.Kind()].Name, *at, maxCoordinate)
-	}
-	at.X, at.Y = axes[0].wrap(at.X), axes[1].wrap(at.Y)
-	if len(axes) == 3 {
-		at.Z = axes[2].wrap(at.Z)
-	}
-}
-
-// store keeps a block's memory close to what its agents need, while crowds come and go.
-func (b *block[S]) store(agents []Agent[S]) {
-	if n := len(agents); n > cap(b.Agents) || n < cap(b.Agents)/2 {
-		b.Agents = make([]Agent[S], 0, n+n/16)
-	}
-	b.Agents = append(b.Agents[:0], agents...)
-}
-
-// post sorts agents by the blocks that receive them.
-type post[S any] struct {
-	// receivers is in the order of first use, and parcels has the same order.
-	receivers []int
-	parcels   [][]Agent[S]
-	// places holds the index of each receiver.
-	places map[int]int
-}
-
-func (p *post[S]) add(to int, a *Agent[S]) {
-	i, isKnown := p.places[to]
-	if !isKnown {
-		if p.places == nil {
-			p.places = map[int]int{}
-		}
-		i = len(p.receivers)
-		p.places[to] = i
-		p.receivers = append(p.receivers, to)
-		if i == len(p.parcels) {
-			p.parcels = append(p.parcels, nil)
-		}
-		p.parcels[i] = p.parcels[i][:0]
-	}
-	p.parcels[i] = append(p.parcels[i], *a)
-}
-
-func (p *post[S]) clear() {
-	p.receivers = p.receivers[:0]
-	clear(p.places)
+	s.release(t)
 }

@@ -1,131 +1,137 @@
 package swarm
 
 import (
-	"math"
 	"slices"
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/sim"
 )
 
-// columnsPerSight makes cells narrow. That spares candidates, and costs nothing since the cells of
-// a row are adjacent in memory.
-const columnsPerSight = 4
+const (
+	// columnsPerSight makes cells narrow. That spares candidates, and costs nothing since the cells
+	// of a row are adjacent in memory.
+	columnsPerSight = 4
+	// rowCells is the number of cells that a search visits in each row.
+	rowCells = 2*columnsPerSight + 1
+	// overrun is the number of elements that vector code may touch beyond the end of a list.
+	overrun = 12
+	// lanes is the number of partial sums. Their order is part of the result on every processor.
+	lanes = 4
+)
 
-// overrun is the number of elements that vector code may touch beyond the end of a list.
-const overrun = 12
-
-// point is an agent in an index. z is 0 in two dimensions.
-type point struct {
-	x, y, z     float64
-	agent, cell int32
-}
-
-// index finds neighbours among the agents that one block sees in one step.
+// index finds neighbours among the agents that one block sees in one phase. It sorts them by cells,
+// and an agent's place is its rank in that order.
 type index struct {
-	// added holds the points in the order of their agents, and sorted in the order of cells.
-	added, sorted []point
-	// starts holds the index in sorted at which each cell begins. Empty cells surround the others.
+	// dims is 2 or 3.
+	dims int
+	// columns holds the coordinates and then the terms, by place. Each column is stride long.
+	columns []float64
+	stride  int
+	// agents holds the agent in each place. cells and places hold those of each agent.
+	agents, cells, places []int32
+	// starts holds the place at which each cell begins.
 	starts []int32
-	// rows holds the offsets from a cell to the rows that can hold its neighbours.
-	rows         []int32
+	// rows holds the offsets from a cell to the first cells of the rows that can hold its
+	// neighbours. Each sum of a cell and an offset is masked.
+	rows []int32
+	mask int32
+
+	// centre, cell and squaredSight describe the search in progress.
+	centre       sim.Vec
+	cell         int32
 	squaredSight float64
 	found        []int32
 }
 
 func sized[T any](list []T, n int) []T { return slices.Grow(list[:0], n)[:n] }
 
-// build sorts the added points into cells.
-func (ix *index) build(sight float64) {
-	ix.squaredSight = sight * sight
-	ix.sorted = sized(ix.sorted, len(ix.added)+overrun)[:len(ix.added)]
-	ix.found = sized(ix.found, len(ix.added)+overrun)
-	low, size := extentOf(ix.added)
-	perMetre := cellsPerMetre(size, sight, len(ix.added))
-	perColumn := columnsPerSight * perMetre
-	columns := int32(size.X*perColumn) + 1 + 2*columnsPerSight
-	layer := columns * (int32(size.Y*perMetre) + 3)
-	cells, origin := layer, columns+columnsPerSight
-	ix.rows = append(ix.rows[:0], -columns, 0, columns)
-	if layers := int32(size.Z*perMetre) + 1; layers > 1 {
-		cells, origin = layer*(layers+2), origin+layer
-		for _, row := range ix.rows {
-			ix.rows = append(ix.rows, row-layer, row+layer)
-		}
-	}
+func (ix *index) column(i int) []float64 { return ix.columns[i*ix.stride:][:ix.stride] }
 
-	ix.starts = sized(ix.starts, int(cells)+1)
-	starts, sorted := ix.starts, ix.sorted
+// count notes in starts how many agents each of a number of cells has.
+func (ix *index) count(cells int32) {
+	ix.starts = sized(ix.starts, int(cells)+rowCells)
+	starts := ix.starts
 	clear(starts)
-	for i := range ix.added {
-		p := &ix.added[i]
-		p.cell = origin + int32((p.x-low.X)*perColumn) + int32((p.y-low.Y)*perMetre)*columns +
-			int32((p.z-low.Z)*perMetre)*layer
-		starts[p.cell]++
+	for _, cell := range ix.cells {
+		starts[cell]++
 	}
+}
+
+// isCrowded reports, after count, whether an agent shares its cell with more than two on average.
+func (ix *index) isCrowded() bool {
+	sharing := 0
+	for _, cell := range ix.cells {
+		sharing += int(ix.starts[cell]) - 1
+	}
+	return sharing > 2*len(ix.cells)
+}
+
+// place sorts the counted agents, and leaves room for a number of terms.
+func place[S any](ix *index, agents []Agent[S], terms int) {
+	starts, cells := ix.starts, len(ix.starts)-rowCells
 	sum := int32(0)
-	for cell, count := range starts {
+	for cell, count := range starts[:cells] {
 		sum += count
 		starts[cell] = sum
 	}
-	for i := range ix.added {
-		p := &ix.added[i]
-		starts[p.cell]--
-		sorted[starts[p.cell]] = *p
+	repeated := int(starts[rowCells-2])
+	ix.stride = len(agents) + repeated + overrun
+	ix.columns = sized(ix.columns, (ix.dims+terms)*ix.stride)
+	ix.agents = sized(ix.agents, ix.stride)[:len(agents)]
+	ix.places = sized(ix.places, len(agents))
+	ix.found = sized(ix.found, len(agents)+overrun)
+
+	// In two dimensions, z is the column of y, which overwrites it.
+	x, y, z := ix.column(0), ix.column(1), ix.column(ix.dims-1)
+	sorted, places := ix.agents, ix.places
+	for agent, cell := range ix.cells {
+		starts[cell]--
+		i, at := starts[cell], &agents[agent].Position
+		z[i] = at.Z
+		x[i], y[i] = at.X, at.Y
+		sorted[i], places[agent] = int32(agent), i
+	}
+	ix.repeatFirstCells(repeated)
+}
+
+// repeatFirstCells appends the agents of the first cells once more, for the rows that continue
+// there from the last cell.
+func (ix *index) repeatFirstCells(repeated int) {
+	n := len(ix.agents)
+	ix.agents = append(ix.agents, ix.agents[:repeated]...)
+	for i := range ix.dims {
+		copy(ix.column(i)[n:], ix.column(i)[:repeated])
+	}
+	beyond := ix.starts[len(ix.starts)-rowCells:]
+	for cell := range beyond {
+		beyond[cell] = int32(n) + ix.starts[cell]
+	}
+	for _, agent := range ix.agents[:ix.starts[columnsPerSight]] {
+		ix.places[agent] += int32(n) // its own row finds the repetition
 	}
 }
 
-// extentOf avoids min and max, which take time for NaN.
-func extentOf(points []point) (low, size sim.Vec) {
-	if len(points) == 0 {
-		return low, size
-	}
-	low = sim.Vec{X: points[0].x, Y: points[0].y, Z: points[0].z}
-	high := low
-	for i := range points {
-		p := &points[i]
-		low.X, high.X = including(low.X, high.X, p.x)
-		low.Y, high.Y = including(low.Y, high.Y, p.y)
-		low.Z, high.Z = including(low.Z, high.Z, p.z)
-	}
-	return low, sim.Vec{X: high.X - low.X, Y: high.Y - low.Y, Z: high.Z - low.Z}
+// aim prepares a search around an agent. It hides the agent, until the result is given to reveal.
+func (ix *index) aim(agent int32, at *sim.Vec, squaredSight float64) (x *float64) {
+	ix.centre, ix.cell, ix.squaredSight = *at, ix.cells[agent], squaredSight
+	x = &ix.columns[ix.places[agent]]
+	*x = 4 * maxCoordinate
+	return x
 }
 
-func including(low, high, x float64) (float64, float64) {
-	if x < low {
-		return x, high
-	}
-	if x > high {
-		return low, x
-	}
-	return low, high
+func (ix *index) reveal(x *float64) { *x = ix.centre.X }
+
+// candidates returns the range of places in one of the rows around the centre.
+func (ix *index) candidates(row int32) (from, to int) {
+	first := (ix.cell + row) & ix.mask
+	return int(ix.starts[first]), int(ix.starts[first+rowCells])
 }
 
-// cellsPerMetre makes rows a little higher than the sight, or higher if most would be empty.
-func cellsPerMetre(size sim.Vec, sight float64, points int) float64 {
-	const mostCells = 1 << 24
-	height := sight * (1 + 1e-6)
-	for (size.X/height+1)*(size.Y/height+1)*(size.Z/height+1) > float64(min(2*points+8, mostCells)) {
-		height *= 1.5
-	}
-	return 1 / height
-}
-
-// near returns the other agents within sight of an element of sorted.
-func (ix *index) near(self *point) []int32 {
-	centre := *self
-	self.x = math.Inf(1) // so that it does not find itself
-	n := ix.search(&centre)
-	self.x = centre.x
-	return ix.found[:n]
-}
-
-// searchPortable puts the agents within sight of a point into ix.found, and returns their number.
-func (ix *index) searchPortable(centre *point) (n int) {
+// searchPortable puts the agents in sight of the centre into ix.found, and returns their number.
+func (ix *index) searchPortable() (n int) {
 	for _, row := range ix.rows {
-		cell := centre.cell + row
-		candidates := ix.sorted[ix.starts[cell-columnsPerSight]:ix.starts[cell+columnsPerSight+1]]
-		n = sift(candidates, centre, ix.squaredSight, ix.found, n)
+		from, to := ix.candidates(row)
+		n = ix.sift(from, to, n)
 	}
 	return n
 }
@@ -134,17 +140,46 @@ func (ix *index) searchPortable(centre *point) (n int) {
 // branch that the processor would mispredict, and keeps its variables in registers.
 //
 //go:noinline
-func sift(candidates []point, centre *point, squaredSight float64, found []int32, n int) int {
-	at := sim.Vec{X: centre.x, Y: centre.y, Z: centre.z}
-	for i := range candidates {
-		p := &candidates[i]
-		d := sim.Vec{X: p.x - at.X, Y: p.y - at.Y, Z: p.z - at.Z}
-		found[n] = p.agent
-		squared := fp.Unfused(d.X*d.X) + fp.Unfused(d.Y*d.Y) + fp.Unfused(d.Z*d.Z)
+func (ix *index) sift(from, to, n int) int {
+	x, y, z := ix.column(0)[from:to], ix.column(1)[from:to], ix.column(ix.dims - 1)[from:to]
+	found, centre, squaredSight, hasZ := ix.found, ix.centre, ix.squaredSight, ix.dims == 3
+	for i, agent := range ix.agents[from:to] {
+		squared := square(x[i]-centre.X) + square(y[i]-centre.Y)
+		if hasZ {
+			squared += square(z[i] - centre.Z)
+		}
+		found[n] = agent
 		n += oneIf(squared <= squaredSight)
 	}
 	return n
 }
+
+// sumPortable sums two columns over the agents in sight of the centre, and returns their number.
+func (ix *index) sumPortable(first, second int, sums *[2]float64) (n int) {
+	x, y, z := ix.column(0), ix.column(1), ix.column(ix.dims-1)
+	a, b := ix.column(first), ix.column(second)
+	var p, q [lanes]float64
+	for _, row := range ix.rows {
+		from, to := ix.candidates(row)
+		for i := from; i < to; i++ {
+			squared := square(x[i]-ix.centre.X) + square(y[i]-ix.centre.Y)
+			if ix.dims == 3 {
+				squared += square(z[i] - ix.centre.Z)
+			}
+			if squared <= ix.squaredSight {
+				lane := uint(i-from) % lanes
+				p[lane] += a[i]
+				q[lane] += b[i]
+				n++
+			}
+		}
+	}
+	sums[0] = (p[0] + p[1]) + (p[2] + p[3])
+	sums[1] = (q[0] + q[1]) + (q[2] + q[3])
+	return n
+}
+
+func square(x float64) float64 { return fp.Unfused(x * x) }
 
 func oneIf(condition bool) int {
 	if condition {

@@ -14,7 +14,10 @@ const (
 	// Smaller blocks copy more agents to their neighbours, and larger ones outgrow the cache.
 	usualBlocks                 = 256
 	smallestBlock, largestBlock = 1000, 4000
-	// MaxBlocks is the most blocks in a swarm.
+	// leastRoots is the number of blocks with which a small swarm that divides starts. The regions are
+	// drawn around them.
+	leastRoots = 64
+	// MaxBlocks is the most blocks with which a swarm starts.
 	MaxBlocks = 1 << 25
 	// maxCoordinate keeps squared distances finite.
 	maxCoordinate = 1e100
@@ -25,8 +28,8 @@ type layout struct {
 	shape
 	// axes has an element for each dimension.
 	axes []axis
-	// reach is the sight with a margin for rounding.
-	reach float64
+	// slack is a margin for rounding, and reach is the shortest of the swarm's ranges with that.
+	slack, reach float64
 }
 
 // shape is what the stored blocks of a run depend on.
@@ -45,24 +48,22 @@ type axis struct {
 	width float64
 }
 
-func coordinates(v sim.Vec) [3]float64 { return [3]float64{v.X, v.Y, v.Z} }
-
-func vec(x [3]float64) sim.Vec { return sim.Vec{X: x[0], Y: x[1], Z: x[2]} }
-
-func newLayout(space sim.Space, sight float64, blocks, agents int) (l layout, err error) {
+func newLayout(space sim.Space, ranges []float64, blocks, agents int) (l layout, err error) {
+	sight, farthest := ranges[0], ranges[len(ranges)-1]
+	usual := min(agents/min(max(agents/usualBlocks, smallestBlock), largestBlock), MaxBlocks)
 	switch {
 	case (space.Kind != sim.Plane && space.Kind != sim.Torus) || space.Dims < 2 || space.Dims > 3:
 		return l, errors.New("it needs a plane or a torus of 2 or 3 dimensions: " +
 			"call SetSpace before swarm.Define")
-	case !(sight > 1/maxCoordinate && sight < maxCoordinate):
-		return l, fmt.Errorf("the sight is %g m: it must be above 0, and finite", sight)
+	case blocks == Dividing:
+		blocks = max(usual, leastRoots)
 	case blocks < 0 || blocks > MaxBlocks:
-		return l, fmt.Errorf("it has %d blocks: give it up to %d, or 0 for the default", blocks, MaxBlocks)
+		return l, fmt.Errorf("it has %d blocks: give it up to %d, or swarm.Dividing", blocks, MaxBlocks)
 	case blocks == 0:
-		blocks = min(agents/min(max(agents/usualBlocks, smallestBlock), largestBlock), MaxBlocks)
+		blocks = usual
 	}
 	low, high := coordinates(space.Bounds.Min), coordinates(space.Bounds.Max)
-	magnitude := sight
+	magnitude := farthest
 	for i := range space.Dims {
 		a := axis{low: low[i], high: high[i], length: high[i] - low[i], blocks: 1}
 		a.periodic = space.Kind == sim.Torus && space.Periodic[i]
@@ -71,15 +72,16 @@ func newLayout(space sim.Space, sight float64, blocks, agents int) (l layout, er
 		l.axes = append(l.axes, a)
 	}
 	l.shape = shape{Sight: sight, Blocks: [3]int{1, 1, 1}}
-	l.reach = sight + fp.Unfused(1e-13*magnitude)
+	l.slack = fp.Unfused(1e-13 * magnitude)
+	l.reach = sight + l.slack
 	for i, a := range l.axes {
 		if !(a.length > 0 && magnitude < maxCoordinate) {
 			return l, fmt.Errorf("the space reaches from %g to %g m along %c: give it a finite size",
 				a.low, a.high, "xyz"[i])
 		}
-		if a.periodic && 2*l.reach >= a.length {
+		if a.periodic && 2*(farthest+l.slack) >= a.length {
 			return l, fmt.Errorf("the sight of %g m must be less than half of the torus, which is %g m "+
-				"along %c: shorten it, or enlarge the space", sight, a.length, "xyz"[i])
+				"along %c: shorten it, or enlarge the space", farthest, a.length, "xyz"[i])
 		}
 	}
 	l.divide(blocks)
@@ -134,34 +136,42 @@ func (a *axis) wrap(x float64) float64 {
 	return x
 }
 
-// around returns the first of the blocks that are within reach of a coordinate, and their number.
-// On a periodic axis, they may continue with block 0.
-func (a *axis) around(x, reach float64) (first, count int) {
-	from, to := math.Floor((x-reach-a.low)/a.width), math.Floor((x+reach-a.low)/a.width)
+// wrap brings a position into a torus.
+func (l *layout) wrap(at *sim.Vec) {
+	at.X, at.Y = l.axes[0].wrap(at.X), l.axes[1].wrap(at.Y)
+	if len(l.axes) == 3 {
+		at.Z = l.axes[2].wrap(at.Z)
+	}
+}
+
+// span returns the first of the blocks between two coordinates, and their number. On a periodic
+// axis, they may continue with block 0.
+func (a *axis) span(low, high float64) (first, count int) {
+	from, to := math.Floor((low-a.low)/a.width), math.Floor((high-a.low)/a.width)
 	last := float64(a.blocks - 1)
 	if !a.periodic {
 		from, to = min(max(from, 0), last), min(max(to, 0), last)
 	}
 	first, count = int(from), min(int(to-from)+1, a.blocks)
-	if first < 0 {
+	for first < 0 {
 		first += a.blocks
 	}
 	return first, count
 }
 
-// appendViewers appends the blocks that own or can see a wrapped position.
-func (l *layout) appendViewers(list []int, at sim.Vec) []int {
-	x, columns := l.axes[0].around(at.X, l.reach)
-	y, rows := l.axes[1].around(at.Y, l.reach)
+// appendBlocks appends the blocks that overlap an area around a wrapped position. first is block 0.
+func (l *layout) appendBlocks(list []sim.EntityID, first sim.EntityID, area box) []sim.EntityID {
+	x, columns := l.axes[0].span(area.low.X, area.high.X)
+	y, rows := l.axes[1].span(area.low.Y, area.high.Y)
 	z, layers := 0, 1
 	if len(l.axes) == 3 {
-		z, layers = l.axes[2].around(at.Z, l.reach)
+		z, layers = l.axes[2].span(area.low.Z, area.high.Z)
 	}
 	for k := range layers {
 		for j := range rows {
 			row := within(z+k, l.Blocks[2])*l.Blocks[1] + within(y+j, l.Blocks[1])
 			for i := range columns {
-				list = append(list, row*l.Blocks[0]+within(x+i, l.Blocks[0]))
+				list = append(list, first+sim.EntityID(row*l.Blocks[0]+within(x+i, l.Blocks[0])))
 			}
 		}
 	}
@@ -176,35 +186,28 @@ func within(i, n int) int {
 	return i
 }
 
-// box includes its low sides, and excludes its high sides.
-type box struct{ low, high sim.Vec }
-
-func (b *box) contains(at *sim.Vec) bool {
-	return at.X >= b.low.X && at.X < b.high.X && at.Y >= b.low.Y && at.Y < b.high.Y &&
-		at.Z >= b.low.Z && at.Z < b.high.Z
-}
-
-// box returns the positions that a block owns, with a margin that may be negative.
-func (l *layout) box(block int, margin float64) box {
+// box returns the positions that a block owns.
+func (l *layout) box(block int) box {
 	low := [3]float64{-maxCoordinate, -maxCoordinate, -maxCoordinate}
 	high := [3]float64{maxCoordinate, maxCoordinate, maxCoordinate}
 	place := l.place(block)
-	for i, a := range l.axes {
+	for i := range l.axes {
+		a := &l.axes[i]
 		if a.periodic || place[i] > 0 {
-			low[i] = a.edge(place[i]) - margin
+			low[i] = a.edge(place[i])
 		}
 		if a.periodic || place[i] < a.blocks-1 {
-			high[i] = a.edge(place[i]+1) + margin
+			high[i] = a.edge(place[i] + 1)
 		}
 	}
 	return box{vec(low), vec(high)}
 }
 
-// appendLaps appends the shifts by which a block sees across the seams of a torus.
-func (l *layout) appendLaps(laps []sim.Vec, block int) []sim.Vec {
-	place := l.place(block)
-	for i, a := range l.axes {
-		earlier := laps
+// appendLaps appends the shifts that bring positions across the seams of a torus into an area.
+func (l *layout) appendLaps(laps []sim.Vec, area box) []sim.Vec {
+	low, high := coordinates(area.low), coordinates(area.high)
+	for i := range l.axes {
+		a, earlier := &l.axes[i], laps
 		add := func(length float64) {
 			var lap [3]float64
 			lap[i] = length
@@ -213,23 +216,14 @@ func (l *layout) appendLaps(laps []sim.Vec, block int) []sim.Vec {
 				laps = append(laps, other.Plus(vec(lap)))
 			}
 		}
-		if a.periodic && place[i] == 0 {
+		if a.periodic && low[i] < a.low {
 			add(-a.length)
 		}
-		if a.periodic && place[i] == a.blocks-1 {
+		if a.periodic && high[i] > a.high {
 			add(a.length)
 		}
 	}
 	return laps
-}
-
-func (l *layout) middle(block int) sim.Vec {
-	var at [3]float64
-	place := l.place(block)
-	for i, a := range l.axes {
-		at[i] = a.edge(place[i]) + fp.Unfused(a.width/2)
-	}
-	return vec(at)
 }
 
 // seat returns the place by which many nodes divide the blocks, so that each has adjoining ones. The
@@ -245,20 +239,32 @@ func (l *layout) seat(block int) sim.Vec {
 	return vec(at)
 }
 
+// The multiples of evenSteps are spread evenly (M. Roberts, 2018).
+var evenSteps = [3]float64{0.7548776662466927, 0.5698402909980532, 0.4142135623730951}
+
 // position returns the position of a block's entity, which decides only its region in a smaller run.
 // The positions lie on the diagonal of the space, in an order that gives each region blocks from
 // everywhere. So a crowd keeps all workers busy wherever it gathers.
 func (l *layout) position(block int) sim.Vec {
-	// The multiples of these numbers are spread evenly (M. Roberts, 2018).
-	steps := [3]float64{0.7548776662466927, 0.5698402909980532, 0.4142135623730951}
 	share := 0.5
 	for i, k := range l.place(block) {
-		share += fp.Unfused(float64(k) * steps[i])
+		share += fp.Unfused(float64(k) * evenSteps[i])
 	}
 	share -= math.Floor(share)
 	var at [3]float64
 	for i, a := range l.axes {
 		at[i] = a.low + fp.Unfused(share*a.length)
+	}
+	return vec(at)
+}
+
+// scatter is position for the nth part of a root. These positions fill the whole space, so that the
+// regions get equal shares of them even if they were drawn by seats.
+func (l *layout) scatter(root int, n uint64) sim.Vec {
+	var at [3]float64
+	for i, a := range l.axes {
+		share := fp.Unfused(float64(root)*evenSteps[(i+1)%3]) + fp.Unfused(float64(n)*evenSteps[i])
+		at[i] = a.low + fp.Unfused((share-math.Floor(share))*a.length)
 	}
 	return vec(at)
 }

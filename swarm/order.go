@@ -7,12 +7,32 @@ package swarm
 // neighbour of every agent.
 type dice uint64
 
+const multiplier, increment = 6364136223846793005, 1442695040888963407
+
 func (d *dice) shuffle(list []int32) {
 	state := uint64(*d)
 	for i := 1; i < len(list); i++ {
-		state = state*6364136223846793005 + 1442695040888963407
+		state = state*multiplier + increment
 		k := state >> 32 * uint64(i+1) >> 32
 		list[i], list[k] = list[k], list[i]
 	}
 	*d = dice(state)
+}
+
+// leaps holds the multiplier and the increment of each number of throws.
+var leaps = func() (table [128]struct{ times, plus dice }) {
+	table[0].times = 1
+	for i := 1; i < len(table); i++ {
+		table[i].times = table[i-1].times * multiplier
+		table[i].plus = table[i-1].plus*multiplier + increment
+	}
+	return table
+}()
+
+// skip leaves the dice as a shuffle of n elements would.
+func (d *dice) skip(n int) {
+	for throws := n - 1; throws > 0; throws -= len(leaps) - 1 {
+		leap := &leaps[min(throws, len(leaps)-1)]
+		*d = *d*leap.times + leap.plus
+	}
 }

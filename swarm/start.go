@@ -17,8 +17,8 @@ type share struct {
 	Of int
 }
 
-// addBlocks adds the blocks for a total number of initial agents.
-func (s *Swarm[S]) addBlocks(b *sim.Builder, total int) {
+// addBlocks adds the blocks of the layout.
+func (s *Swarm[S]) addBlocks(b *sim.Builder) {
 	left := make([]share, len(s.spec.Kinds))
 	first := uint64(1)
 	for kind, k := range s.spec.Kinds {
@@ -27,20 +27,27 @@ func (s *Swarm[S]) addBlocks(b *sim.Builder, total int) {
 	}
 	r, blocks := b.Stream("swarm "+s.spec.Name), s.layout.count()
 	for number := range blocks {
-		state := block[S]{Shape: s.layout.shape, NextID: uint64(total + 1 + number)}
+		state := block[S]{Shape: s.layout.shape, NextID: s.firstBornID(number)}
 		for kind, ids := range left {
 			n := binomial(r, ids.Count, 1/float64(blocks-number))
 			state.Initial = append(state.Initial, share{ids.First, n, ids.Of})
 			left[kind] = share{ids.First + n, ids.Count - n, ids.Of}
 		}
-		id := sim.Add(s.blocks, s.layout.position(number), state)
+		at := s.layout.position(number)
+		if s.divides() {
+			at = s.layout.scatter(number, 1)
+		}
+		id := s.blocks.add(at, state)
 		if number == 0 {
 			s.first = id
 		}
 	}
 	b.SetSeats(s.first, blocks, s.layout.seat)
-	b.ExpectAgents(total, s.agentBytes())
+	b.ExpectAgents(s.total, s.agentBytes())
 }
+
+// firstBornID returns the ID of the first agent that is born in a block of the layout.
+func (s *Swarm[S]) firstBornID(number int) uint64 { return uint64(s.total + 1 + number) }
 
 // agentBytes estimates the memory for an agent of an even swarm: its row, the spare room of its
 // block, and the copies for other blocks, which are held both as events and as parcels.
@@ -69,11 +76,24 @@ func binomial(r *sim.Rand, n uint64, p float64) (below uint64) {
 	return below + n
 }
 
-func (s *Swarm[S]) start(c *sim.Context, b *block[S]) {
-	t := s.begin(c, b, -1)
-	place := s.layout.place(s.numberOf(c))
-	positions := *c.Rand() // each agent replaces the block's stream
-	for kind, ids := range b.Initial {
+func (s *Swarm[S]) start(c *sim.Context, b state[S]) {
+	if b.Started {
+		return // it is a part of a block that has divided
+	}
+	if s.divides() {
+		s.becomeRoot(c, &b.Division)
+	}
+	t := s.begin(c, b, -1, 0)
+	t.create(s.layout.place(s.numberOf(c)))
+	s.dispatch(c, t)
+}
+
+// create creates the initial agents of the block in a place of the layout.
+func (t *Turn[S]) create(place [3]int) {
+	defer t.nameAgent()
+	s := t.swarm
+	positions := *t.Rand() // each agent replaces the block's stream
+	for kind, ids := range t.block.Initial {
 		t.growth[kind] += int(ids.Count)
 		for id := ids.First; id < ids.First+ids.Count; id++ {
 			var at [3]float64
@@ -82,9 +102,7 @@ func (s *Swarm[S]) start(c *sim.Context, b *block[S]) {
 				at[i] = positions.Uniform(a.edge(place[i]), a.edge(place[i]+1))
 			}
 			t.next = append(t.next, Agent[S]{key: keyOf(id, kind), Position: vec(at)})
-			t.take(s.spec.Kinds[kind].Start)
+			t.run(s.spec.Kinds[kind].Start)
 		}
 	}
-	b.Started = true
-	s.finish(c, t)
 }

@@ -11,20 +11,28 @@ import (
 	"github.com/simnode/simnode/swarm"
 )
 
-func program[S any](space sim.Space, steps int64, spec swarm.Spec[S]) (s *swarm.Swarm[S], _ *sim.Program, _ error) {
+// program calls each of more after swarm.Define.
+func program[S any](space sim.Space, steps int64, spec swarm.Spec[S], more ...func(*sim.Builder, *swarm.Swarm[S])) (
+	s *swarm.Swarm[S], _ *sim.Program, _ error,
+) {
 	model := sim.Define(sim.Model{Name: "test"}, func(b *sim.Builder, _ *struct{}) (err error) {
 		b.SetSteps(sim.Second, sim.AllAtOnce)
-		s, err = swarm.Define(b, spec)
-		return err
+		if s, err = swarm.Define(b, spec); err != nil {
+			return err
+		}
+		for _, f := range more {
+			f(b, s)
+		}
+		return nil
 	})
 	p, err := sim.NewProgram(model, &struct{}{}, space, 1, sim.Time(sim.Second.Mul(steps)))
 	return s, p, err
 }
 
-func run[S any](t *testing.T, space sim.Space, steps int64, o node.Options, spec swarm.Spec[S]) (
-	s *swarm.Swarm[S], out *node.Outcome, err error,
-) {
-	s, p, err := program(space, steps, spec)
+func run[S any](t *testing.T, space sim.Space, steps int64, o node.Options, spec swarm.Spec[S],
+	more ...func(*sim.Builder, *swarm.Swarm[S]),
+) (s *swarm.Swarm[S], out *node.Outcome, err error) {
+	s, p, err := program(space, steps, spec, more...)
 	if err == nil {
 		out, err = node.Run(t.Context(), p, o)
 	}

@@ -1,90 +1,93 @@
 package swarm
 
 import (
-	"iter"
+	"fmt"
 
 	"github.com/simnode/simnode/sim"
 )
 
 // Turn is what an agent acts through. It is valid until the agent's function returns.
 type Turn[S any] struct {
-	swarm   *Swarm[S]
-	block   *block[S]
+	swarm *Swarm[S]
+	block *block[S]
+	// extra is nil in a plain swarm.
+	extra   *extra[S]
 	context *sim.Context
-	// streams is added to an agent's ID to choose its random stream in this step.
+	// streams is added to an agent's ID to choose its random stream in this phase.
 	streams uint64
 	dice    dice
+	// owned holds the positions of the agents whose turns the block runs.
+	owned box
 
-	// self is the current agent in the index. It is nil at the start of the run.
-	self *point
-	// near is nil until the current agent has asked for its neighbours.
-	near []int32
-	// key is that of the current agent after its turn.
+	// key is that of the current agent after its turn, and 0 between turns.
 	key     uint64
 	removed bool
+	// self is the current agent in its outlook. That is nil where agents cannot look around.
+	self    int32
+	outlook *outlook[S]
+	sight   *sight
+	// near is nil until the current agent has asked for its neighbours. nearDice shuffles them.
+	near       []int32
+	nearDice   dice
+	isShuffled bool
 
-	// seen holds the agents that the block sees, as the last step left them. The first are its own.
-	seen  []Agent[S]
-	index index
+	// outlooks has an element for each of Swarm.ranges.
+	outlooks []outlook[S]
 	// next holds the block's agents after their turns, and born those that they have spawned.
 	next, born []Agent[S]
 	// growth holds the change in the number of agents, by kind.
 	growth [MaxKinds]int
+	// takes holds the claims on fields.
+	takes sim.ClaimBatch
 
 	// The rest is memory for reuse.
-	order   []int32
-	others  []Agent[S]
-	laps    []sim.Vec
-	viewers []int
-	post    post[S]
+	seen, others, afar []Agent[S]
+	sums               []float64
+	order              []int32
+	laps               []sim.Vec
+	receivers          []sim.EntityID
+	guide              guide
+	parcels, forwards  post[Agent[S]]
+	claims, farClaims  post[claim[S]]
 }
 
-// Context returns the context for time, series, totals, and events to entities. Its entity is the
-// agent's block, so calls such as Remove and Near fail the run.
+func (s *Swarm[S]) newTurn() any {
+	return &Turn[S]{
+		swarm:    s,
+		outlooks: make([]outlook[S], len(s.ranges)),
+		sums:     make([]float64, len(s.spec.Terms)+1), // they are computed in pairs
+	}
+}
+
+// Context returns the context for time, series, totals, fields, and events to entities. Its entity
+// is the agent's block, so calls such as Remove and Near fail the run.
 func (t *Turn[S]) Context() *sim.Context { return t.context }
 
-// Rand returns the agent's own random stream. It depends on the seed, the agent and the step.
+// Rand returns the agent's own random stream. It depends on the seed, the agent, the step and the
+// phase.
 func (t *Turn[S]) Rand() *sim.Rand { return t.context.Rand() }
 
-// Near yields copies of the other agents that were within sight when the step began, as they were
-// then. Their order is random. On a torus, the position of one across a seam lies beyond that
-// seam, so that differences of positions are right.
-func (t *Turn[S]) Near() iter.Seq[Agent[S]] {
-	return func(yield func(Agent[S]) bool) {
-		seen := t.seen
-		for _, i := range t.neighbours() {
-			if !yield(seen[i]) {
-				return
-			}
-		}
-	}
-}
-
-// CountNear returns the number of agents that Near yields.
-func (t *Turn[S]) CountNear() int { return len(t.neighbours()) }
-
-func (t *Turn[S]) neighbours() []int32 {
-	if t.self == nil {
-		fail("an agent has no neighbours yet in Kind.Start: look around in Kind.Step")
-	}
-	if t.near == nil {
-		t.near = t.index.near(t.self)
-		t.dice.shuffle(t.near)
-	}
-	return t.near
-}
-
-// Spawn adds an agent anywhere, and returns its ID. It is seen, and acts, from the next step on.
+// Spawn adds an agent anywhere, and returns its ID. It is seen, and acts, from the next phase on.
 func (t *Turn[S]) Spawn(kind int, at sim.Vec, state S) uint64 {
 	t.checkKind("Spawn", kind)
 	id := t.block.NextID
-	t.block.NextID += uint64(t.swarm.layout.count())
+	if id > maxID {
+		fail("the block has used all of its IDs: revive removed agents with Become instead of Spawn")
+	}
+	t.block.NextID += t.idStep()
 	t.born = append(t.born, Agent[S]{keyOf(id, kind), at, state})
 	t.growth[kind]++
 	return id
 }
 
-// Become changes the agent's kind from the next step on. It keeps its ID.
+func (t *Turn[S]) idStep() uint64 {
+	if t.swarm.divides() {
+		return t.extra.Division.IDStep
+	}
+	return uint64(t.swarm.layout.count())
+}
+
+// Become changes the agent's kind from the next phase on. It keeps its ID.
 func (t *Turn[S]) Become(kind int) {
 	t.checkKind("Become", kind)
 	t.growth[t.key%MaxKinds]--
@@ -98,13 +101,14 @@ func (t *Turn[S]) checkKind(call string, kind int) {
 	}
 }
 
-// Remove takes the agent out of the swarm. Others still see it in this step.
+// Remove takes the agent out of the swarm. Others still see it in this phase.
 func (t *Turn[S]) Remove() { t.removed = true }
 
 func keyOf(id uint64, kind int) uint64 { return id<<kindBits | uint64(kind) }
 
-// take lets the agent that was last appended to t.next take its turn. act may be nil.
-func (t *Turn[S]) take(act func(t *Turn[S], a *Agent[S])) {
+// run lets the agent that was last appended to t.next act. act may be nil. The caller must have
+// deferred nameAgent.
+func (t *Turn[S]) run(act func(t *Turn[S], a *Agent[S])) {
 	if act == nil {
 		return
 	}
@@ -114,10 +118,29 @@ func (t *Turn[S]) take(act func(t *Turn[S], a *Agent[S])) {
 	t.near = nil
 	t.context.RestartStream(t.streams + t.key>>kindBits)
 	act(t, a)
-	a.key = t.key
+	a.key, t.key = t.key, 0
 	if t.removed {
 		t.removed = false
 		t.growth[a.Kind()]--
 		t.next = t.next[:last]
 	}
+}
+
+// nameAgent adds the current agent to a panic of its function. The stack stays as it is.
+func (t *Turn[S]) nameAgent() {
+	if t.key == 0 {
+		return
+	}
+	who := t.swarm.nameOf(Agent[S]{key: t.key})
+	switch v := recover().(type) {
+	case nil: // runtime.Goexit
+	case *sim.Breach:
+		fail("%s: %s", who, v.Reason)
+	default:
+		fail("%s: the model panicked: %v", who, v)
+	}
+}
+
+func (s *Swarm[S]) nameOf(a Agent[S]) string {
+	return fmt.Sprintf("agent %d of kind %s", a.ID(), s.spec.Kinds[a.Kind()].Name)
 }
