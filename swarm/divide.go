@@ -87,7 +87,6 @@ func (s *Swarm[S]) considerDividing(c *sim.Context, t *Turn[S]) {
 	s.events.divide.Send(c, t.extra.Division.Root, s.untilNext(c)/4, r)
 }
 
-
 func (s *Swarm[S]) sampleEvery() int { return max(1, s.full/fullSample) }
 
 // sampleOf returns the positions of a few of the agents in a box.

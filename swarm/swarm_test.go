@@ -2,6 +2,7 @@ package swarm_test
 
 import (
 	"math"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -187,6 +188,7 @@ func TestMistakesAreNamed(t *testing.T) {
 		"kind dot has -1 agents":  dots(-1, nil, nil),
 		"less than half":          seeing(500),
 		"the sight is 0 m":        seeing(0),
+		"set Spec.Terms":          dots(1, nil, func(t *turn, _ *agent) { t.SumNear() }),
 		"0 kinds":                 {Sight: 1},
 	} {
 		_, _, err := run(t, torus(), 1, node.Options{}, spec)
@@ -196,6 +198,21 @@ func TestMistakesAreNamed(t *testing.T) {
 	expect("call SetSpace", err)
 	_, _, err = run(t, torus(), 1, node.Options{}, swarm.Spec[struct{ Friends []int }]{})
 	expect("replace its slices", err)
+}
+
+func TestAPanicNamesItsAgentAndItsLine(t *testing.T) {
+	buggy := func(_ *turn, a *agent) {
+		if a.ID() == 1234 {
+			a.State = []float64{}[a.ID()]
+		}
+	}
+	for _, spec := range []swarm.Spec[float64]{dots(3000, buggy, nil), dots(3000, nil, buggy)} {
+		_, _, err := run(t, torus(), 1, node.Options{Regions: 2}, spec)
+		const want = `^agent 1234 of kind dot: the model panicked: .*out of range.* at swarm/swarm_test.go:\d+`
+		if err == nil || !regexp.MustCompile(want).MatchString(err.Error()) {
+			t.Errorf("got the error %v", err)
+		}
+	}
 }
 
 func TestTurnsAndNeighboursFavourNoDirection(t *testing.T) {

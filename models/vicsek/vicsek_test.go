@@ -45,9 +45,12 @@ func orderOfAllPairs(r *rand.Rand, noise float64) float64 {
 
 func TestOrderGivesWayToNoiseAsInAPlainLoop(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 1))
-	for _, c := range []struct{ noise, least, most float64 }{{10, 0.9, 1}, {60, 0.3, 0.7}, {120, 0, 0.15}} {
+	for _, c := range []struct {
+		noise, least, most float64
+		isFast             bool
+	}{{10, 0.9, 1, false}, {60, 0.3, 0.7, false}, {60, 0.3, 0.7, true}, {120, 0, 0.15, false}} {
 		v := modeltest.Open(t, vicsek.Model(), "vicsek", modeltest.Steps(steps), fmt.Sprint("params.birds=", birds),
-			fmt.Sprintf("params.side=%d m", side), fmt.Sprintf("params.noise=%g deg", c.noise))
+			fmt.Sprintf("params.side=%d m", side), fmt.Sprintf("params.noise=%g deg", c.noise), fmt.Sprint("params.fast=", c.isFast))
 		var got, want stats.Moments
 		for seed := range 12 {
 			results, _ := modeltest.Run(t, v, seed, 1)
