@@ -56,7 +56,7 @@ session
 server
 chaos examples
 cli
-cmd examples/flock examples/embed examples/tide examples/population hosttest k8s/e2e
+cmd examples/flock examples/embed examples/tide examples/population examples/tumour hosttest k8s/e2e
 `
 
 //simnode:norace it only runs the go command

@@ -10,7 +10,7 @@ import (
 //
 //go:embed docs SECURITY.md CONTRIBUTING.md LICENSE
 //go:embed models/*/README.md scenarios/data/*/README.md k8s/monitoring/README.md */DESIGN.md
-//go:embed scenarios/*.yaml examples/*/main.go examples/population/model.go python/examples/*.py
+//go:embed scenarios/*.yaml examples/*/main.go examples/*/model.go python/examples/*.py
 //go:embed deploy/Dockerfile deploy/*.sbatch deploy/*.service k8s/chart/values.yaml api/*.proto
 //go:embed web/manual
 var manual embed.FS

@@ -15,6 +15,7 @@ import (
 //
 //go:embed flock/main.go flock/model_test.go flock/*.yaml
 //go:embed population/*.go population/*.yaml population/plot.py population/generate/main.go
+//go:embed tumour/*.go tumour/tumour.yaml
 var files embed.FS
 
 // Model is an example in Go.
@@ -32,6 +33,8 @@ func Models() []Model {
 		{"flock", "a small Go model, as a starting point for your own", "go run . run flock.yaml"},
 		{"population", "a Go model of an epidemic among the people of a large table",
 			"go run ./generate && go run . run study.yaml"},
+		{"tumour", "a Go model of a tumour that grows from one cell to millions, as a swarm",
+			"go run . run tumour.yaml"},
 	}
 }
 

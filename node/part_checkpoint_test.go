@@ -215,6 +215,7 @@ func FuzzSavedChunk(f *testing.F) {
 	})
 }
 
+//simnode:race
 func TestACheckpointEndsWhenItsPartIsStoppedInTheMiddleOfACut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		program := smallPHOLD(t, 1, func(*phold.Params) {})

@@ -1,5 +1,14 @@
 package sim
 
+// This file serves containers that divide, as the blocks of a swarm do.
+
+// ExpectDivision tells the engine that entities will spawn others far away to share their work, in
+// a model with steps. Those then reach their regions within a few steps. It is a hint.
+func (b *Builder) ExpectDivision() {
+	b.mustBeInSetup("ExpectDivision")
+	b.prog.expected.Division = true
+}
+
 // CanSpawnAnywhere reports whether Spawn takes any position, as it does without a Limits.Speed.
 func (c *Context) CanSpawnAnywhere() bool { return c.shared.prog.Limits.Speed <= 0 }
 

@@ -94,6 +94,7 @@ func TestPlacingIsDeclaredOnlyInSetup(t *testing.T) {
 		"SetWatching":       func() { l.post.SetWatching(l.look) },
 		"ExpectWatching":    l.post.ExpectWatching,
 		"ExpectNearbySends": func() { l.ExpectNearbySends(1) },
+		"ExpectDivision":    l.ExpectDivision,
 		"ExpectAgents":      func() { l.ExpectAgents(1, 1) },
 		"SetSeats":          func() { l.SetSeats(1, 1, seatInARow) },
 	} {

@@ -89,6 +89,7 @@ func (s *Swarm[S]) declareExtraEvents(b *sim.Builder) {
 		e.takes = sim.DefineAgentClaims(s.richBlocks, s.spec.Name+".blocks.takes", s.answerTakes)
 	}
 	if s.divides() {
+		b.ExpectDivision()
 		e.divide = declareEvent(s, b, "divide", s.divide)
 		e.forward = declareEvent(s, b, "forward", s.forward)
 		e.news = declareEvent(s, b, "news", func(_ *sim.Context, to *richBlock[S], cuts tree) {

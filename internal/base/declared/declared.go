@@ -43,8 +43,13 @@ type Program struct {
 	OnOverdraft func(context any, warn func(Overdraft))
 }
 
-// Expected describes the agents that the handlers of OnStart will create.
-type Expected struct{ Agents, Bytes float64 }
+// Expected describes what handlers will create.
+type Expected struct {
+	// Agents and Bytes are those of the handlers of OnStart.
+	Agents, Bytes float64
+	// Division is set if entities will spawn others to share their work.
+	Division bool
+}
 
 // Seats gives positions to a range of the scenario's entities, by which many nodes divide them.
 type Seats struct {

@@ -145,7 +145,9 @@ func (m *Margins) compute() {
 	}
 	if l.Speed <= 0 {
 		m.slack, m.Usual = math.Inf(1), math.Inf(1)
-		if !allStay(m.prog) {
+		if p := m.prog; p.Declared().Expected.Division && p.Steps.Every > 0 {
+			m.CutEvery = p.Steps.Every.Mul(stepsToShare)
+		} else if !allStay(p) {
 			m.CutEvery = UsualCutEvery(m.prog)
 		}
 		return
@@ -161,6 +163,9 @@ func (m *Margins) compute() {
 	m.Usual = m.UsualSight + 2*m.slack + 2*m.Aged() + fp.Unfused(0.1*m.slack) +
 		fp.Unfused(100*m.rounding(sight)) + 2*m.Hop
 }
+
+// stepsToShare is the most steps for which the children of entities that divide stay with them.
+const stepsToShare = 3
 
 // allStay reports whether the scenario has only entities with seats, and tiles without a place.
 func allStay(p *sim.Program) bool {
