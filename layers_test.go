@@ -42,8 +42,8 @@ node/internal/eventqueue node/internal/margins node/internal/placement node/inte
 node scenarios
 internal/geo/playback internal/sizing/harness
 record scenario
-internal/run/host internal/run/agentwriter
-record/report k8s view participant internal/run/tablestore internal/run/study
+internal/run/host
+record/report k8s view participant internal/run/tablestore internal/run/study internal/run/agentwriter
 internal/geo/mapdraw
 summary platform internal/rules/platformtest
 models internal/run/compare internal/run/spotcheck internal/rules/renametest

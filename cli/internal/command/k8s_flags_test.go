@@ -40,6 +40,7 @@ func reachingPods(inputs string) map[string][]string {
 			"--checkpoint-every=auto", "--checkpoint-every-sim=1min", "--mtbf=3h", "--keep=5",
 			"--keep-every=2", "--tracks= > --set=record.tracks=[]",
 			"--profile > --set=record.profile=true",
+			"--agents=none > --set=record.agents=none", "--agent-sample=1% > --set=record.agent_sample=1%",
 		}),
 		"sweep": slices.Concat(both, []string{
 			"--replications=3", "--vary=params.carts=1,2", "--yes", "--lost-after=5m",
