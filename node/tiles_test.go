@@ -201,7 +201,7 @@ func TestAFieldInThreeDimensionsIsShownByItsMiddleLevel(t *testing.T) {
 	}
 }
 
-// A container's additions travel in lists, and an entity's own one by one. Rounding shows the order.
+// A container's additions travel in lists, and an entity's singly. Rounding shows the order.
 func TestListsOfAdditionsEqualSingleOnes(t *testing.T) {
 	const turn = sim.Time(sim.Second) + 1
 	program := func(asContainers bool) *sim.Program {

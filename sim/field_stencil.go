@@ -79,7 +79,7 @@ func (f *CellField) checkRadius(radius, most int) {
 }
 
 // SetEdge holds everything beyond the edges of a bounded lattice at a value, for diffusion,
-// stencils and gradients. The surroundings are then a source or a sink without end. It is for setup.
+// stencils and gradients. The surroundings are then an endless source or sink. It is for setup.
 func (f *CellField) SetEdge(value float64) {
 	switch f.mustBeInSetup("SetEdge"); {
 	case f.Periodic:
