@@ -294,6 +294,9 @@ func (f *File) Look(q node.Question) (*node.Answer, error) {
 	for id, e := range f.shown {
 		if id == q.Entity {
 			a.Entity = &node.Inspection{Brief: f.brief(e), Motion: &e.Motion, Public: e.published()}
+			if f.agents[e.Kind] != nil { // as in a run, an agent has a state and no motion
+				a.Entity = &node.Inspection{Brief: f.brief(e), State: e.fields}
+			}
 		}
 		matches := text != "" &&
 			strings.Contains(strings.ToLower(e.Label+"\n"+f.Kinds[e.Kind].Name), text)
