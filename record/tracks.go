@@ -35,7 +35,8 @@ func (r *Recorder) trackedKinds(of *edition, stored string) string {
 	var names []string
 	chosen, declared := map[string]string{}, r.prog.Declared()
 	for kind, tracked := range r.tracks.Kinds {
-		if name := r.prog.Kinds[kind].Name; tracked {
+		if tracked {
+			name := r.prog.Kinds[kind].Name
 			chosen[name] = chosenAgents(&declared, kind)
 			names = append(names, name+chosen[name])
 		}

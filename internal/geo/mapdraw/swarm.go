@@ -60,7 +60,8 @@ func (d *swarmPicture) choose() {
 	for _, a := range d.Agents {
 		quota.Add(a.ID)
 	}
-	if d.drawn = d.Sample; d.prog.Space.Dims == 3 {
+	d.drawn = d.Sample
+	if d.prog.Space.Dims == 3 {
 		d.drawn = crowd.Smaller(d.Sample, quota.Sample())
 	}
 	d.frame = newCrowdFrame(d.prog.Space, d.Agents)
@@ -135,7 +136,8 @@ func (d *swarmPicture) flat(name string) (svg []byte, notes string, err error) {
 	s := &sheet{prog: d.prog, space: d.prog.Space, outlined: d.prog.DrawnFigures()}
 	s.Map = worldmap.FitPlane(d.frame.corners(), 0)
 	body, err := s.ground(name, lineBudget)
-	if bounds := d.prog.Space.Bounds; !d.frame.crossesSeam() {
+	if !d.frame.crossesSeam() {
+		bounds := d.prog.Space.Bounds
 		left, bottom := s.Project(bounds.Min)
 		right, top := s.Project(bounds.Max)
 		near := func(x float64) float64 { return max(-worldmap.Width, min(x, 2*worldmap.Width)) }

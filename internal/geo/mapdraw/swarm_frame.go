@@ -51,7 +51,8 @@ func newCrowdFrame(space sim.Space, list []crowd.Agent) crowdFrame {
 	}
 	for axis, s := range core {
 		s.from, s.to = s.from-fp.Unfused(longest/4), s.to+fp.Unfused(longest/4)
-		if core[axis] = s; s.length() >= whole[axis].length() {
+		core[axis] = s
+		if s.length() >= whole[axis].length() {
 			core[axis] = whole[axis]
 		}
 	}
@@ -99,7 +100,8 @@ func (f crowdFrame) place(at sim.Vec) (_ sim.Vec, isInside bool) {
 		} else if x > s.to {
 			x -= s.period
 		}
-		if moved[axis] = x; x < s.from || x > s.to {
+		moved[axis] = x
+		if x < s.from || x > s.to {
 			return at, false
 		}
 	}
