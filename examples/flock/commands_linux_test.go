@@ -27,7 +27,7 @@ func BenchmarkWholeCommands(b *testing.B) {
 		"sweep dispatch --replications 30", "sweep rescue --replications 100",
 	} {
 		reportMedian(b, "baseline/"+strings.Fields(line)[1], "speedup", func(b *testing.B) float64 {
-			seconds := inShortTurns(b, line, baseline, program)
+			seconds := inShortTurns(b, baseline+" "+line, program+" "+line)
 			return seconds[0] / seconds[1]
 		})
 	}
@@ -44,14 +44,22 @@ func BenchmarkWholeCommands(b *testing.B) {
 			})
 		}
 	}
-	benchmarkSwarms(b, program)
+	benchmarkSwarms(b, program, baseline)
 }
 
-func benchmarkSwarms(b *testing.B, program string) {
-	swarm := func(birds, steps int) string {
-		p := flockOf(birds, 10)
+func benchmarkSwarms(b *testing.B, program, baseline string) {
+	seeing := func(seen, birds, steps int) string {
+		p := flockOf(birds, seen)
 		return fmt.Sprintf("run vicsek --end %ds --set params.birds=%d --set params.side=%fm "+
 			"--set params.sight=%fm --set params.noise=%fdeg", steps, birds, p.Side, p.Sight, p.Noise)
+	}
+	swarm := func(birds, steps int) string { return seeing(10, birds, steps) }
+	for _, seen := range []int{10, 100} {
+		reportMedian(b, fmt.Sprint("swarm/sums", seen), "speedup", func(b *testing.B) float64 {
+			line := " " + seeing(seen, 100_000, 100)
+			seconds := inShortTurns(b, baseline+line, program+line+" --set params.fast=true")
+			return seconds[0] / seconds[1]
+		})
 	}
 	reportMedian(b, "swarm/loop", "speedup", func(b *testing.B) float64 {
 		p := flockOf(100_000, 10)
@@ -105,15 +113,15 @@ func execute(b *testing.B, cores, program, line string) cost {
 	}
 }
 
-// inShortTurns returns the processor seconds of programs that take turns on one core. The speed of
+// inShortTurns returns the processor seconds of commands that take turns on one core. The speed of
 // a virtual machine varies twofold within seconds, and so all of them meet the same changes.
-func inShortTurns(b *testing.B, line string, programs ...string) []float64 {
+func inShortTurns(b *testing.B, commands ...string) []float64 {
 	const turn = 100 * time.Millisecond
-	seconds := make([]float64, len(programs))
+	seconds := make([]float64, len(commands))
 	core := make(chan struct{}, 1)
 	var all sync.WaitGroup
-	for i, program := range programs {
-		cmd := exec.Command("taskset", append([]string{"-c", "0", program}, strings.Fields(line)...)...)
+	for i, line := range commands {
+		cmd := exec.Command("taskset", append([]string{"-c", "0"}, strings.Fields(line)...)...)
 		cmd.Dir, cmd.SysProcAttr = b.TempDir(), &syscall.SysProcAttr{Setpgid: true}
 		if err := cmd.Start(); err != nil {
 			b.Fatal(err)

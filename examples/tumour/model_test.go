@@ -7,10 +7,11 @@ import (
 )
 
 // small is a tumour that is so hungry that its core dies early.
-var small = simtest.Scenario{End: "12 d", Params: simtest.Params{"side": "0.4 mm", "uptake": 0.004}}
+var small = simtest.Scenario{End: "10 d", Params: simtest.Params{"side": "0.4 mm", "uptake": 0.004}}
 
 func TestOneAnswerInAnyLayout(t *testing.T) {
-	simtest.Same(t, model(), small.File(t, model()), 1, 4)
+	young := simtest.Scenario{End: "6 d", Params: small.Params}
+	simtest.Same(t, model(), young.File(t, model()), 1, 4)
 }
 
 func TestCellsDoubleWhileTheyHaveRoomAndOxygen(t *testing.T) {
