@@ -26,6 +26,16 @@ func coordinates(s sim.Space) []string {
 	return []string{"x", "y", "z"}[:s.Dims]
 }
 
+// modelAttribute is Program.Attribute, except that the short name of a published field does not
+// hide a coordinate: public.X is often part of a heading.
+func modelAttribute(p *sim.Program, kind uint16, name string) (sim.Attribute, bool) {
+	a, ok := p.Attribute(kind, name)
+	if a.Public && slices.Contains(coordinates(p.Space), strings.ToLower(name)) {
+		return sim.Attribute{}, false
+	}
+	return a, ok
+}
+
 // Attributes lists the attribute names of a kind: first the model's, then the engine's built-in
 // ones. A kind that holds agents has theirs.
 func Attributes(p *sim.Program, kind uint16) (names []string) {
@@ -40,7 +50,7 @@ func Attributes(p *sim.Program, kind uint16) (names []string) {
 		engine = append(engine, "speed")
 	}
 	for _, name := range append(engine, "region") {
-		if _, shadowed := p.Attribute(kind, name); !shadowed {
+		if _, shadowed := modelAttribute(p, kind, name); !shadowed {
 			names = append(names, name)
 		}
 	}
@@ -50,7 +60,7 @@ func Attributes(p *sim.Program, kind uint16) (names []string) {
 // NewGauge returns a Gauge for the named attribute of a kind, or nil if there is none. The name is
 // case-insensitive.
 func NewGauge(p *sim.Program, kind uint16, name string) Gauge {
-	if a, ok := p.Attribute(kind, name); ok {
+	if a, ok := modelAttribute(p, kind, name); ok {
 		return modelGauge(p, kind, a)
 	}
 	name = strings.ToLower(name)

@@ -25,7 +25,7 @@ func (c *Condition) Gauge(p *sim.Program, kind uint16) (Gauge, sim.Attribute) {
 	if prefix, rest, ok := strings.Cut(name, "."); ok && strings.EqualFold(prefix, p.Kinds[kind].Name) && NewGauge(p, kind, name) == nil {
 		name = rest
 	}
-	a, ok := p.Attribute(kind, name)
+	a, ok := modelAttribute(p, kind, name)
 	if !ok {
 		a.Name = strings.ToLower(name)
 		a.Unit = map[string]string{"x": "m", "y": "m", "z": "m", "altitude": "m", "longitude": "deg", "latitude": "deg", "speed": "m/s"}[a.Name]

@@ -198,7 +198,7 @@ func newKindReader(p *sim.Program, kind uint16, names []string) *kindReader {
 	k := &kindReader{}
 	for _, name := range names {
 		gauge, axis := NewGauge(p, kind, name), slices.Index(coordinates(p.Space), strings.ToLower(name))
-		if _, own := p.Attribute(kind, name); axis >= 0 && !own {
+		if _, own := modelAttribute(p, kind, name); axis >= 0 && !own {
 			gauge, k.placed = nil, true
 		} else {
 			axis = -1

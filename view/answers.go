@@ -257,6 +257,8 @@ type Entity struct {
 	// entity.
 	Region *int   `json:"region,omitempty"`
 	Node   string `json:"node,omitempty"`
+	// Unplaced is set if the entity has no position, and Position is only a place on the map.
+	Unplaced bool `json:"unplaced,omitempty"`
 	// State is the entity's state, field by field.
 	State []sim.Field `json:"state"`
 	// Details is absent unless the kind has its own. State then holds the same in one list.

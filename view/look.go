@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"net/url"
 	"slices"
 	"strconv"
@@ -160,15 +161,15 @@ func (v *Viewer) entity(ctx context.Context, d *description, q url.Values) (*Ent
 		return nil, errorf(NotFound, "%s does not exist at %v: it has been removed, has not been created yet, "+
 			"or is passing between blocks in the middle of a step", d.agentName(id), a.At)
 	} else if x == nil && v.source.recording != nil {
-		return nil, errorf(NotFound, "entity %d is not on the map at %v: it is hidden, has been removed or has not appeared yet",
-			id, a.At)
+		return nil, errorf(NotFound, "entity %d is not on the map at %v: it is hidden, has been removed or has not appeared yet%s",
+			id, a.At, d.unrecorded())
 	} else if x == nil {
 		return nil, errorf(NotFound, "entity %d does not exist at %v: it has been removed or has not been spawned yet", id, a.At)
 	}
 	e := &Entity{
 		Brief: d.brief(x.Brief), Time: moment(a.At), Region: &x.Region, Node: x.Node, State: list(x.State), Motion: d.motion(x.Motion, a.At),
 		Public: list(x.Public), Pending: []Event{}, PendingCount: x.PendingCount, SeesCount: x.SeesCount, Sees: []Neighbour{},
-		Details: x.Details,
+		Details: x.Details, Unplaced: !d.hasPosition(x.Brief),
 	}
 	for i := range x.Pending {
 		e.Pending = append(e.Pending, d.event(&x.Pending[i]))
@@ -194,6 +195,37 @@ func (v *Viewer) entity(ctx context.Context, d *description, q url.Values) (*Ent
 		}
 	}
 	return e, nil
+}
+
+// unrecorded ends a list of the reasons why a recording lacks an entity.
+func (d *description) unrecorded() string {
+	var kinds []string
+	for _, k := range d.prog.Kinds {
+		if k.Style.Hidden {
+			kinds = append(kinds, k.Name)
+		}
+	}
+	if kinds == nil {
+		return ""
+	}
+	return fmt.Sprintf(", or it is of one of the kinds that the recording lacks (%s): "+
+		"to see those, use view --replay", strings.Join(kinds, ", "))
+}
+
+// hasPosition reports whether an entity is drawn at a position that the model has given it.
+func (d *description) hasPosition(b node.Brief) bool {
+	p := d.prog
+	if p.Kinds[b.Kind].Tiles {
+		return p.Tiles[b.ID-p.FirstTile].Side > 0
+	}
+	if p.Space.Kind != sim.NoSpace {
+		return true
+	}
+	if p.Placed == nil || !p.Placed.HasPositions() {
+		return false
+	}
+	at, placed := p.Placed.NodeOf(b.ID)
+	return placed && p.Placed.Position(at) == b.Position
 }
 
 // names returns the briefs of those of the given entities that can be found.

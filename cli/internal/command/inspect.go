@@ -202,7 +202,11 @@ func entityLines(x *view.Entity) []string {
 	for _, n := range x.Sees {
 		sees = append(sees, [2]string{briefText(n.Brief), fmt.Sprintf("%.6g m", n.Distance)})
 	}
-	lines := []string{head, fmt.Sprintf("position %.7g, %.7g, %.7g", x.Position[0], x.Position[1], x.Position[2])}
+	place := "position"
+	if x.Unplaced {
+		place = "no position; the map puts it at"
+	}
+	lines := []string{head, fmt.Sprintf("%s %.7g, %.7g, %.7g", place, x.Position[0], x.Position[1], x.Position[2])}
 	lines = append(lines, fieldSection("state", x.State)...)
 	lines = append(lines, fieldSection("motion", x.Motion)...)
 	lines = append(lines, fieldSection("public", x.Public)...)
