@@ -21,6 +21,20 @@ func (s *Sweep) titles(outputs, own []string, units map[string]string) []sim.Res
 }
 
 // title returns the title of an output, or else its name.
+// seriesToList gives an example of outputs: the statistics of series that the model has titles for.
+func (s *Sweep) seriesToList() string {
+	var names []string
+	for _, t := range s.Template.Model.Titles {
+		if strings.HasPrefix(t.Result, titles.SeriesPrefix) && t.Rank > 0 {
+			names = append(names, t.Result)
+		}
+	}
+	if names == nil {
+		return "such as series.NAME.mean"
+	}
+	return fmt.Sprintf("as with --set 'sweep.outputs=[%s]'", strings.Join(names, ", "))
+}
+
 func (s *Summary) title(name string) string { return titles.Find(s.Titles, name).Title }
 
 func (s *Summary) unit(name string) string {

@@ -192,7 +192,7 @@ func (w *writer) warnings(ctx context.Context) (list []string) {
 			"the outcome; see %s", s.Failed, s.Runs, failedFile)
 	}
 	if len(s.Outputs) == 0 && s.Failed < s.Runs {
-		add("the model has no numeric results; list its series in sweep.outputs, such as series.NAME.mean")
+		add("the model has no numeric results; list its series in sweep.outputs, %s", w.Sweep.seriesToList())
 	}
 	return append(list, d.aboutOutputs(s)...)
 }
