@@ -110,8 +110,8 @@ func (run *formRun) live(t *testing.T, settings ...string) resultsTab {
 		"run", run.file(), "--regions", "3", "--view=127.0.0.1:0", "--paused", "--out", t.TempDir())...)
 }
 
-func (run *formRun) played(t *testing.T) resultsTab {
-	return run.lookedAt(t, "view", run.tracked(t, "play"), "--listen", "127.0.0.1:0")
+func (run *formRun) played(t *testing.T, warnings ...string) resultsTab {
+	return run.lookedAt(t, "view", run.tracked(t, "play", warnings...), "--listen", "127.0.0.1:0")
 }
 
 // shows compares a view's search for a kind, and the command inspect, with a sighting.
@@ -141,8 +141,8 @@ func isInspected(w witness) cell {
 	return func(t *testing.T, run *formRun) { run.live(t).shows(w(t, run)) }
 }
 
-func isPlayed(w witness) cell {
-	return func(t *testing.T, run *formRun) { run.played(t).shows(w(t, run)) }
+func isPlayed(w witness, warnings ...string) cell {
+	return func(t *testing.T, run *formRun) { run.played(t, warnings...).shows(w(t, run)) }
 }
 
 func isNotPlayed(entity, reason string) cell {
@@ -179,8 +179,8 @@ func (c columnsRead) first() (row []float64) {
 	return row
 }
 
-// tryColumns makes the calls that Python makes; see package lockstep. It returns the last reply, and
-// whether that is an error.
+// tryColumns makes the calls that Python makes; see package lockstep. It returns the last reply,
+// and whether that is an error.
 func (run *formRun) tryColumns(t *testing.T, kind string, attributes ...string) (reply []byte, failed bool) {
 	const errorFrame, callFrame = 0, 1
 	var requests, replies bytes.Buffer

@@ -32,7 +32,8 @@ type form struct {
 
 func forms() []form {
 	return []form{
-		entitiesForm(), gridsForm(), fieldsForm(), networksForm(), swarmsForm(), platformsForm(), roadsForm(),
+		entitiesForm(), gridsForm(), fieldsForm(), networksForm(), swarmsForm(), coloniesForm(),
+		platformsForm(), roadsForm(),
 	}
 }
 
@@ -204,6 +205,35 @@ func swarmsForm() form {
 			"recording": isPlayed(bird),
 			"inspect":   isInspected(bird),
 			"columns":   isRead(bird),
+		},
+	}
+}
+
+// coloniesForm is a swarm that grows, and whose blocks divide.
+func coloniesForm() form {
+	const germs = 1010 * 2 * 2 * 2 // more than fit into a block
+	germ := func(*testing.T, *formRun) sighting {
+		return sighting{swarm: "culture", kind: "germ", count: germs, id: 1, x: 300 + 3*10, y: 400}
+	}
+	hasDivided := func(t *testing.T, run *formRun) {
+		if run.summary.Entities < 2 {
+			t.Errorf("%d blocks at the end", run.summary.Entities)
+		}
+	}
+	return form{
+		name:  "colonies",
+		tenth: sim.Second,
+		cells: map[string]cell{
+			"plan":      plansAgents(germs),
+			"check":     passesCheck,
+			"nodes":     allOf(hasDivided, runsOnNodes),
+			"resume":    resumes,
+			"fork":      forksGive("germs", germs),
+			"sweep":     sweeps,
+			"tracks":    hasTracks(germ, "field broth"),
+			"recording": isPlayed(germ, "field broth"),
+			"inspect":   allOf(isInspected(germ), hasState("broth", "cells.sum", 4*4*(0+1+2+3))),
+			"columns":   allOf(isRead(germ), addsUpTo("germ", "Buds", 3*germs), refusesToRead("broth", "x", "is a field")),
 		},
 	}
 }

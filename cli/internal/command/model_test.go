@@ -182,9 +182,9 @@ func misbehave(c *sim.Context, mode string, wait sim.Sample, tick sim.Event[sim.
 
 func testModels() []sim.Model {
 	if os.Getenv(asProgram) != "" {
-		return append(models.All(), probe(), bulky(), census(), metronome())
+		return append(models.All(), probe(), colony(), bulky(), census(), metronome())
 	}
-	return append(models.All(), probe())
+	return append(models.All(), probe(), colony())
 }
 
 // tempDirWith creates a temporary directory that holds the given files.

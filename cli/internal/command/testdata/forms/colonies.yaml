@@ -1,0 +1,2 @@
+model: colony
+end: 10 s
