@@ -257,8 +257,6 @@ type Entity struct {
 	// entity.
 	Region *int   `json:"region,omitempty"`
 	Node   string `json:"node,omitempty"`
-	// Unplaced is set if the entity has no position, and Position is only a place on the map.
-	Unplaced bool `json:"unplaced,omitempty"`
 	// State is the entity's state, field by field.
 	State []sim.Field `json:"state"`
 	// Details is absent unless the kind has its own. State then holds the same in one list.
@@ -266,6 +264,7 @@ type Entity struct {
 	// Linked are the entities that its fields and events refer to, as far as they exist.
 	Linked []Brief `json:"linked"`
 	// Motion and Public are its last publication. They are empty if other entities cannot see it.
+	// If Position is only a place on the map, Motion has just a field position, which is "none".
 	Motion []sim.Field `json:"motion"`
 	Public []sim.Field `json:"public"`
 	// Pending holds the earliest of the entity's PendingCount pending events.

@@ -169,7 +169,10 @@ func (v *Viewer) entity(ctx context.Context, d *description, q url.Values) (*Ent
 	e := &Entity{
 		Brief: d.brief(x.Brief), Time: moment(a.At), Region: &x.Region, Node: x.Node, State: list(x.State), Motion: d.motion(x.Motion, a.At),
 		Public: list(x.Public), Pending: []Event{}, PendingCount: x.PendingCount, SeesCount: x.SeesCount, Sees: []Neighbour{},
-		Details: x.Details, Unplaced: !d.hasPosition(x.Brief),
+		Details: x.Details,
+	}
+	if !d.hasPosition(x.Brief) {
+		e.Motion = []sim.Field{{Name: "position", Value: "none"}}
 	}
 	for i := range x.Pending {
 		e.Pending = append(e.Pending, d.event(&x.Pending[i]))

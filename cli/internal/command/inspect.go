@@ -202,13 +202,13 @@ func entityLines(x *view.Entity) []string {
 	for _, n := range x.Sees {
 		sees = append(sees, [2]string{briefText(n.Brief), fmt.Sprintf("%.6g m", n.Distance)})
 	}
-	place := "position"
-	if x.Unplaced {
-		place = "no position; the map puts it at"
+	place, motion := "position", x.Motion
+	if len(motion) == 1 && motion[0].Name == "position" {
+		place, motion = "no position; the map puts it at", nil
 	}
 	lines := []string{head, fmt.Sprintf("%s %.7g, %.7g, %.7g", place, x.Position[0], x.Position[1], x.Position[2])}
 	lines = append(lines, fieldSection("state", x.State)...)
-	lines = append(lines, fieldSection("motion", x.Motion)...)
+	lines = append(lines, fieldSection("motion", motion)...)
 	lines = append(lines, fieldSection("public", x.Public)...)
 	lines = append(lines, section("pending", pending, x.PendingCount)...)
 	return append(lines, section("sees", sees, x.SeesCount)...)
