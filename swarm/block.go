@@ -169,6 +169,9 @@ func (t *Turn[S]) gather() (own int) {
 func (t *Turn[S]) runAll(own int, acts *[MaxKinds]func(*Turn[S], *Agent[S])) {
 	defer t.nameAgent()
 	t.order = sized(t.order, own)
+	if terms := len(t.swarm.spec.Terms); terms > 0 {
+		t.sums = sized(t.sums, own*(terms+1))
+	}
 	for i := range t.order {
 		t.order[i] = int32(i)
 	}

@@ -14,9 +14,9 @@ const (
 	// Smaller blocks copy more agents to their neighbours, and larger ones outgrow the cache.
 	usualBlocks                 = 256
 	smallestBlock, largestBlock = 1000, 4000
-	// leastRoots is the number of blocks with which a small swarm that divides starts. The regions are
-	// drawn around them.
-	leastRoots = 64
+	// A swarm that divides starts with blocks that are not quite full, and with enough of them to draw
+	// the regions around.
+	agentsPerRoot, leastRoots = 3000, 32
 	// MaxBlocks is the most blocks with which a swarm starts.
 	MaxBlocks = 1 << 25
 	// maxCoordinate keeps squared distances finite.
@@ -50,17 +50,16 @@ type axis struct {
 
 func newLayout(space sim.Space, ranges []float64, blocks, agents int) (l layout, err error) {
 	sight, farthest := ranges[0], ranges[len(ranges)-1]
-	usual := min(agents/min(max(agents/usualBlocks, smallestBlock), largestBlock), MaxBlocks)
 	switch {
 	case (space.Kind != sim.Plane && space.Kind != sim.Torus) || space.Dims < 2 || space.Dims > 3:
 		return l, errors.New("it needs a plane or a torus of 2 or 3 dimensions: " +
 			"call SetSpace before swarm.Define")
 	case blocks == Dividing:
-		blocks = max(usual, leastRoots)
+		blocks = min(max(agents/agentsPerRoot, leastRoots), MaxBlocks)
 	case blocks < 0 || blocks > MaxBlocks:
 		return l, fmt.Errorf("it has %d blocks: give it up to %d, or swarm.Dividing", blocks, MaxBlocks)
 	case blocks == 0:
-		blocks = usual
+		blocks = min(agents/min(max(agents/usualBlocks, smallestBlock), largestBlock), MaxBlocks)
 	}
 	low, high := coordinates(space.Bounds.Min), coordinates(space.Bounds.Max)
 	magnitude := farthest

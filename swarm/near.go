@@ -9,15 +9,17 @@ import (
 // outlook holds the agents that a block can see with one sight, as the last phase left them. The
 // first are the block's own. It indexes them only once an agent looks around.
 type outlook[S any] struct {
-	agents             []Agent[S]
-	index              index
-	order              gridOrder
-	hasIndex, hasTerms bool
+	agents   []Agent[S]
+	index    index
+	order    gridOrder
+	hasIndex bool
+	// summed has a bit for each kind whose agents have their sums.
+	summed uint64
 }
 
 func (o *outlook[S]) reset(agents []Agent[S]) {
 	o.agents = agents
-	o.hasIndex, o.hasTerms = false, false
+	o.hasIndex, o.summed = false, 0
 }
 
 func (o *outlook[S]) buildIndex(s *Swarm[S], sight float64) {
@@ -48,17 +50,6 @@ func (o *outlook[S]) buildIndex(s *Swarm[S], sight float64) {
 	o.hasIndex = true
 }
 
-func (o *outlook[S]) computeTerms(terms []func(Agent[S]) float64) {
-	agents := o.agents
-	for k, term := range terms {
-		column := o.index.column(o.index.dims + k)
-		for i, agent := range o.index.agents {
-			column[i] = term(agents[agent])
-		}
-	}
-	o.hasTerms = true
-}
-
 // Near yields copies of the other agents that were within sight when the phase began, as they were
 // then. Their order is random. On a torus, the position of one across a seam lies beyond that
 // seam, so that differences of positions are right.
@@ -80,26 +71,6 @@ func (t *Turn[S]) CountNear() int {
 		t.findNeighbours()
 	}
 	return len(t.near)
-}
-
-// SumNear returns the sum of each of Spec.Terms over the agents that Near yields, and their number.
-// It is much faster than a loop over them. The sums are valid until the agent's function returns.
-func (t *Turn[S]) SumNear() (sums []float64, count int) {
-	terms := t.swarm.spec.Terms
-	if len(terms) == 0 {
-		fail("Turn.SumNear has nothing to add up: set Spec.Terms, or call CountNear")
-	}
-	o := t.lookAround()
-	if !o.hasTerms {
-		o.computeTerms(terms)
-	}
-	ix := &o.index
-	hidden := ix.aim(t.self, &o.agents[t.self].Position, t.sight.squared)
-	for k := 0; k < len(terms); k += 2 {
-		count = ix.sum(ix.dims+k, ix.dims+min(k+1, len(terms)-1), (*[2]float64)(t.sums[k:]))
-	}
-	ix.reveal(hidden)
-	return t.sums[:len(terms):len(terms)], count
 }
 
 // lookAround returns the outlook of the current agent, with its index.

@@ -33,6 +33,10 @@ type Turn[S any] struct {
 
 	// outlooks has an element for each of Swarm.ranges.
 	outlooks []outlook[S]
+	// order holds the block's own agents in the order of their turns.
+	order []int32
+	// sums holds a row for each of those: the sum of each term, and the number of neighbours.
+	sums []float64
 	// next holds the block's agents after their turns, and born those that they have spawned.
 	next, born []Agent[S]
 	// growth holds the change in the number of agents, by kind.
@@ -42,8 +46,6 @@ type Turn[S any] struct {
 
 	// The rest is memory for reuse.
 	seen, others, afar []Agent[S]
-	sums               []float64
-	order              []int32
 	laps               []sim.Vec
 	receivers          []sim.EntityID
 	guide              guide
@@ -52,11 +54,7 @@ type Turn[S any] struct {
 }
 
 func (s *Swarm[S]) newTurn() any {
-	return &Turn[S]{
-		swarm:    s,
-		outlooks: make([]outlook[S], len(s.ranges)),
-		sums:     make([]float64, len(s.spec.Terms)+1), // they are computed in pairs
-	}
+	return &Turn[S]{swarm: s, outlooks: make([]outlook[S], len(s.ranges))}
 }
 
 // Context returns the context for time, series, totals, fields, and events to entities. Its entity
