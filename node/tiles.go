@@ -216,7 +216,8 @@ func (w *world) findHolders() {
 	var near []int
 	for i := range w.prog.Tiles {
 		t, set := &w.prog.Tiles[i], w.holdersOf(uint32(i))
-		if t.Side == 0 || w.regions == 1 {
+		// The position of an entity that divides says nothing of the cells that its agents use.
+		if t.Side == 0 || w.regions == 1 || w.declared.Expected.Division {
 			for region := range w.regions {
 				set.add(region)
 			}

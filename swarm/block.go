@@ -2,7 +2,9 @@ package swarm
 
 import (
 	"slices"
+	"unsafe"
 
+	"github.com/simnode/simnode/prefetch"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -96,7 +98,8 @@ func (s *Swarm[S]) borrow(c *sim.Context, b state[S]) *Turn[S] {
 }
 
 func (s *Swarm[S]) release(t *Turn[S]) {
-	t.block, t.extra, t.context = nil, nil, nil
+	t.block, t.extra = nil, nil
+	t.context = nil
 	s.turns.Put(t)
 }
 
@@ -177,13 +180,24 @@ func (t *Turn[S]) runAll(own int, acts *[MaxKinds]func(*Turn[S], *Agent[S])) {
 	}
 	t.dice.shuffle(t.order)
 	sights := t.swarm.sights
-	for _, i := range t.order {
+	for turn, i := range t.order {
+		t.prefetch(t.order[min(turn+1, own-1)])
 		a := &t.seen[i]
 		t.self, t.sight = i, &sights[a.Kind()]
 		t.outlook = &t.outlooks[t.sight.outlook]
 		t.next = append(t.next, *a)
 		t.run(acts[a.Kind()])
 	}
+}
+
+// prefetch fetches what an agent needs for its turn, which the random order has pushed out of the cache.
+func (t *Turn[S]) prefetch(agent int32) {
+	first, size := uintptr(unsafe.Pointer(&t.seen[agent])), unsafe.Sizeof(t.seen[0])
+	sums := first
+	if terms := len(t.swarm.spec.Terms); terms > 0 {
+		sums = uintptr(unsafe.Pointer(&t.sums[int(agent)*(terms+1)]))
+	}
+	prefetch.Four(first, first+size-1, sums, sums+16)
 }
 
 // finish stores the agents after they have acted, and counts them.

@@ -82,7 +82,8 @@ func place[S any](ix *index, agents []Agent[S], terms int) {
 	ix.found = sized(ix.found, len(agents)+overrun)
 
 	// In two dimensions, z is the column of y, which overwrites it.
-	x, y, z := ix.column(0), ix.column(1), ix.column(ix.dims-1)
+	x, y := ix.column(0), ix.column(1)
+	z := ix.column(ix.dims - 1)
 	sorted, places := ix.agents, ix.places
 	for agent, cell := range ix.cells {
 		starts[cell]--
@@ -113,7 +114,8 @@ func (ix *index) repeatFirstCells(repeated int) {
 
 // aim prepares a search around an agent. It hides the agent, until the result is given to reveal.
 func (ix *index) aim(agent int32, at *sim.Vec, squaredSight float64) (x *float64) {
-	ix.centre, ix.cell, ix.squaredSight = *at, ix.cells[agent], squaredSight
+	ix.centre, ix.cell = *at, ix.cells[agent]
+	ix.squaredSight = squaredSight
 	x = &ix.columns[ix.places[agent]]
 	*x = 4 * maxCoordinate
 	return x
@@ -141,8 +143,10 @@ func (ix *index) searchPortable() (n int) {
 //
 //go:noinline
 func (ix *index) sift(from, to, n int) int {
-	x, y, z := ix.column(0)[from:to], ix.column(1)[from:to], ix.column(ix.dims - 1)[from:to]
-	found, centre, squaredSight, hasZ := ix.found, ix.centre, ix.squaredSight, ix.dims == 3
+	x, y := ix.column(0)[from:to], ix.column(1)[from:to]
+	z, hasZ := ix.column(ix.dims - 1)[from:to], ix.dims == 3
+	centre, squaredSight := ix.centre, ix.squaredSight
+	found := ix.found
 	for i, agent := range ix.agents[from:to] {
 		squared := square(x[i]-centre.X) + square(y[i]-centre.Y)
 		if hasZ {
@@ -156,7 +160,8 @@ func (ix *index) sift(from, to, n int) int {
 
 // sumPortable sums two columns over the agents in sight of the centre, and returns their number.
 func (ix *index) sumPortable(first, second int, sums *[2]float64) (n int) {
-	x, y, z := ix.column(0), ix.column(1), ix.column(ix.dims-1)
+	x, y := ix.column(0), ix.column(1)
+	z := ix.column(ix.dims - 1)
 	a, b := ix.column(first), ix.column(second)
 	var p, q [lanes]float64
 	for _, row := range ix.rows {

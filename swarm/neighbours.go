@@ -85,7 +85,8 @@ func (t *Turn[S]) neighboursWithin(at sim.Vec, distance float64) []sim.EntityID 
 		t.buildGuide()
 	}
 	x, y, z := t.guide.zoneOf(&at)
-	zone, area, list := t.guide.zones[9*z+3*y+x], around(at, distance), t.receivers[:0]
+	zone, area := t.guide.zones[9*z+3*y+x], around(at, distance)
+	list := t.receivers[:0]
 	for i := range zone {
 		// The laps of one block are adjacent.
 		if p := &zone[i]; p.Box.overlaps(&area) && (len(list) == 0 || list[len(list)-1] != p.Block) {

@@ -28,7 +28,7 @@ func drawOutlook(r *rand.Rand) *outlook[float64] {
 		o.agents[r.IntN(len(o.agents))].Position = sim.Vec{X: far, Y: far, Z: far}
 	}
 	o.buildIndex(s, 5)
-	o.computeTerms(s.spec.Terms)
+	o.computeTerms(s.spec.Terms, new(uint64))
 	return o
 }
 

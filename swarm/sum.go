@@ -19,7 +19,9 @@ func (t *Turn[S]) sumForAll(kind int) {
 		fail("Turn.SumNear has nothing to add up: set Spec.Terms, or call CountNear")
 	}
 	if o.summed == 0 {
-		o.computeTerms(terms)
+		current := t.key
+		o.computeTerms(terms, &t.key)
+		t.key = current
 	}
 	o.summed |= 1 << kind
 	ix, own := &o.index, int32(len(t.order))
@@ -38,10 +40,12 @@ func (t *Turn[S]) sumForAll(kind int) {
 	}
 }
 
-func (o *outlook[S]) computeTerms(terms []func(Agent[S]) float64) {
+// computeTerms keeps the key of each agent in current meanwhile, so that a panic names that agent.
+func (o *outlook[S]) computeTerms(terms []func(Agent[S]) float64, current *uint64) {
 	ix, agents := &o.index, o.agents
 	columns, stride := ix.columns[ix.dims*ix.stride:], ix.stride
 	for i, agent := range ix.agents {
+		*current = agents[agent].key
 		for k, term := range terms {
 			columns[k*stride+i] = term(agents[agent])
 		}

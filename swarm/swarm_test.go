@@ -206,7 +206,9 @@ func TestAPanicNamesItsAgentAndItsLine(t *testing.T) {
 			a.State = []float64{}[a.ID()]
 		}
 	}
-	for _, spec := range []swarm.Spec[float64]{dots(3000, buggy, nil), dots(3000, nil, buggy)} {
+	summing := dots(3000, nil, func(t *turn, _ *agent) { t.SumNear() })
+	summing.Terms = append(summing.Terms, func(a agent) float64 { buggy(nil, &a); return 0 })
+	for _, spec := range []swarm.Spec[float64]{dots(3000, buggy, nil), dots(3000, nil, buggy), summing} {
 		_, _, err := run(t, torus(), 1, node.Options{Regions: 2}, spec)
 		const want = `^agent 1234 of kind dot: the model panicked: .*out of range.* at swarm/swarm_test.go:\d+`
 		if err == nil || !regexp.MustCompile(want).MatchString(err.Error()) {

@@ -25,7 +25,11 @@ const (
 )
 
 // The kinds of cells. A dead one only takes up room.
-const growing, resting, dead = 0, 1, 2
+const (
+	growing = iota
+	resting
+	dead
+)
 
 type state struct {
 	Generation int32

@@ -1,4 +1,4 @@
-# A tumour that grows from one cell. Every ten days, all cells are written to Parquet files.
+# A tumour that grows from one cell. Every nine days, all cells are written to Parquet files.
 model: tumour
-end: 60 d
-record: {agents: 10 d}
+end: 54 d
+record: {agents: 9 d}

@@ -125,9 +125,6 @@ func (t *Table) ColumnOf(name string) string {
 	return columns[len(columns)-len(names)+slices.Index(names, name)].Name
 }
 
-// FindKind returns the number of the kind of agents with a name, or -1.
-func (t *Table) FindKind(name string) int { return slices.Index(t.Kinds, name) }
-
 // Len returns the number of agents that an entity holds.
 func (t *Table) Len(state unsafe.Pointer) int {
 	_, n := t.rows.Of(state)
