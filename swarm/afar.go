@@ -11,7 +11,7 @@ import (
 
 // lookAfar asks the blocks around the far-sighted agents that act in a phase for their agents.
 func (s *Swarm[S]) lookAfar(c *sim.Context, b state[S], p *phase[S]) {
-	if s.divides() && b.isIdle() {
+	if s.sitsOut(c, b, p.stage) {
 		return
 	}
 	t := s.borrow(c, b)

@@ -15,6 +15,7 @@ type block[S any] struct {
 	// each agent is in this list of exactly one block.
 	Agents []Agent[S]
 	// Parcels holds copies of the agents of other blocks that are now in this one or in sight of it.
+	// In a plain swarm, an empty first one means that another phase of this step is to follow.
 	Parcels [][]Agent[S]
 	// NextID is for the next agent that is born here.
 	NextID uint64
@@ -30,7 +31,9 @@ type extra[S any] struct {
 	// Ranges holds the Swarm.ranges by which the block has asked for agents.
 	Ranges []float64
 	// Seen holds the agents that have come in answer.
-	Seen     [][]Agent[S]
+	Seen [][]Agent[S]
+	// Due is the time for which the block has last dispatched its agents.
+	Due      sim.Time
 	Claims   claims[S]
 	Division division
 }
@@ -77,13 +80,10 @@ func (s *Swarm[S]) checkStored(b state[S]) {
 		}
 	}
 	switch name := s.spec.Name; {
-	case b.Shape != s.layout.shape:
-		fail("swarm %s was stored with %+v, but now has %+v: %s", name, b.Shape, s.layout.shape, remedy)
-	case b.extra == nil:
-	case !slices.Equal(b.Ranges, s.ranges):
-		fail("swarm %s was stored with sights of %v m, but now has %v m: %s", name, b.Ranges, s.ranges, remedy)
-	case s.divides() != (b.Division.IDStep > 0):
-		fail("swarm %s was stored with another Spec.Blocks: %s", name, remedy)
+	case b.Shape.Sight != s.layout.Sight || (b.extra != nil && !slices.Equal(b.Ranges, s.ranges)):
+		fail("a sight in swarm %s has changed, and its stored blocks hold copies for the old one: %s", name, remedy)
+	case b.Shape != s.layout.shape || (b.extra != nil && s.divides() != (b.Division.IDStep > 0)):
+		fail("swarm %s was stored with other blocks, so Spec.Blocks or the space has changed: %s", name, remedy)
 	}
 }
 
@@ -117,7 +117,7 @@ func (s *Swarm[S]) begin(c *sim.Context, b state[S], step int64, at stage) *Turn
 
 // takeTurns is the handler of a phase.
 func (s *Swarm[S]) takeTurns(c *sim.Context, b state[S], p *phase[S]) {
-	if s.divides() && b.isIdle() {
+	if s.sitsOut(c, b, p.stage) {
 		return
 	}
 	t := s.begin(c, b, c.Step(), p.stage)
@@ -132,10 +132,6 @@ func (s *Swarm[S]) takeTurns(c *sim.Context, b state[S], p *phase[S]) {
 	} else {
 		s.dispatch(c, t)
 	}
-}
-
-func (b state[S]) isIdle() bool {
-	return len(b.Agents) == 0 && len(b.Parcels) == 0 && len(b.Division.News) == 0
 }
 
 // gather fills the outlooks, and returns the number of agents that the block owns.

@@ -185,7 +185,7 @@ func (s *Swarm[S]) answerTakes(c *sim.Context, b *richBlock[S], answers []sim.Ag
 
 // settle tells agents the outcomes of their claims on others, and then dispatches all.
 func (s *Swarm[S]) settle(c *sim.Context, b state[S]) {
-	if s.divides() && b.isIdle() && len(b.Claims.Made) == 0 {
+	if s.sitsOut(c, b, b.Claims.Stage) && len(b.Claims.Made) == 0 {
 		return
 	}
 	made := b.Claims.Made

@@ -75,6 +75,17 @@ func declareBlocks[S, B any](
 
 func (s *Swarm[S]) declareExtraEvents(b *sim.Builder) {
 	e := &s.events
+	if s.divides() {
+		b.ExpectDivision()
+		e.divide = declareEvent(s, b, "divide", s.divide)
+		e.forward = declareEvent(s, b, "forward", s.forward)
+		e.news = declareEvent(s, b, "news", func(_ *sim.Context, to *richBlock[S], cuts tree) {
+			to.Extra.Division.News = append(to.Extra.Division.News, cuts)
+		})
+		e.neighbours = declareEvent(s, b, "neighbours", func(_ *sim.Context, to *richBlock[S], all []part) {
+			to.Extra.Division.Neighbours = all
+		})
+	}
 	if len(s.ranges) > 1 {
 		e.look = declareEvent(s, b, "look", s.answerLook)
 		e.seen = declareEvent(s, b, "seen", func(_ *sim.Context, to *richBlock[S], agents []Agent[S]) {
@@ -87,17 +98,6 @@ func (s *Swarm[S]) declareExtraEvents(b *sim.Builder) {
 		e.judge = sim.DefineEvent[sim.None](b, s.spec.Name+".blocks.judge", sim.Planned)
 		sim.Handle(s.richBlocks, e.judge, s.judge)
 		e.takes = sim.DefineAgentClaims(s.richBlocks, s.spec.Name+".blocks.takes", s.answerTakes)
-	}
-	if s.divides() {
-		b.ExpectDivision()
-		e.divide = declareEvent(s, b, "divide", s.divide)
-		e.forward = declareEvent(s, b, "forward", s.forward)
-		e.news = declareEvent(s, b, "news", func(_ *sim.Context, to *richBlock[S], cuts tree) {
-			to.Extra.Division.News = append(to.Extra.Division.News, cuts)
-		})
-		e.neighbours = declareEvent(s, b, "neighbours", func(_ *sim.Context, to *richBlock[S], all []part) {
-			to.Extra.Division.Neighbours = all
-		})
 	}
 }
 

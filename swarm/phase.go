@@ -55,3 +55,22 @@ func (s *Swarm[S]) untilNext(c *sim.Context) sim.Duration {
 	}
 	return next.Sub(c.Now())
 }
+
+// sitsOut reports whether a block has nothing to do at a moment of a phase. It may be empty. Or an
+// edit has added the moment to a step whose agents were already on their way to the next one.
+func (s *Swarm[S]) sitsOut(c *sim.Context, b state[S], turns stage) bool {
+	if b.extra == nil {
+		return turns > 0 && (len(b.Parcels) == 0 || len(b.Parcels[0]) > 0)
+	}
+	isEmpty := len(b.Agents) == 0 && len(b.Parcels) == 0 && len(b.Division.News) == 0
+	return c.Now() < b.Due || (isEmpty && s.divides())
+}
+
+// noteDue tells sitsOut for when the block has dispatched its agents.
+func (t *Turn[S]) noteDue(c *sim.Context, due sim.Time) {
+	if t.extra != nil {
+		t.extra.Due = due
+	} else if due < t.swarm.moments[0].Next(c) {
+		t.block.Parcels = [][]Agent[S]{nil}
+	}
+}

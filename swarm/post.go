@@ -38,6 +38,7 @@ func (s *Swarm[S]) dispatch(c *sim.Context, t *Turn[S]) {
 
 	// Parcels arrive just before they are needed, so that regions wait only once in a phase.
 	delay := s.untilNext(c)
+	t.noteDue(c, c.Now().Add(delay))
 	t.parcels.send(func(to sim.EntityID, agents []Agent[S]) { s.events.parcel.Send(c, to, delay, agents) })
 	t.forwards.send(func(root sim.EntityID, agents []Agent[S]) {
 		s.events.forward.Send(c, root, delay/4, letter[Agent[S]]{self, c.Now().Add(delay), agents})

@@ -324,15 +324,7 @@ func (w world) savedAt(t *testing.T, at sim.Time) *node.Image {
 	if err != nil {
 		t.Fatal(err)
 	}
-	stepper, err := node.NewStepper(t.Context(), p, nil, nil)
-	if err != nil || stepper.Advance(at) != nil {
-		t.Fatal(err)
-	}
-	image, err := stepper.Image()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return image
+	return imageAt(t, p, at)
 }
 
 //simnode:race

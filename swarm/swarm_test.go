@@ -3,6 +3,7 @@ package swarm_test
 import (
 	"math"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -38,6 +39,22 @@ func run[S any](t *testing.T, space sim.Space, steps int64, o node.Options, spec
 		out, err = node.Run(t.Context(), p, o)
 	}
 	return s, out, err
+}
+
+// imageAt returns a checkpoint of a program.
+func imageAt(t *testing.T, p *sim.Program, at sim.Time) *node.Image {
+	stepper, err := node.NewStepper(t.Context(), p, nil, nil)
+	if err == nil {
+		err = stepper.Advance(at)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	image, err := stepper.Image()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return image
 }
 
 type (
@@ -241,14 +258,7 @@ func TestAStoredSwarmContinuesUnlessItsStartOrSightHasChanged(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	stepper, err := node.NewStepper(t.Context(), p, nil, nil)
-	if err != nil || stepper.Advance(sim.Time(2*sim.Second)) != nil {
-		t.Fatal(err)
-	}
-	image, err := stepper.Image()
-	if err != nil {
-		t.Fatal(err)
-	}
+	image := imageAt(t, p, sim.Time(2*sim.Second))
 	_, want, _ := run(t, torus(), 4, node.Options{}, dots(3500, nil, walk))
 	_, got, err := run(t, torus(), 4, node.Options{Regions: 3, Restore: image.Restore()}, dots(3500, nil, walk))
 	if err != nil || got.Digest != want.Digest {
@@ -256,10 +266,45 @@ func TestAStoredSwarmContinuesUnlessItsStartOrSightHasChanged(t *testing.T) {
 	}
 	farsighted := dots(3500, nil, walk)
 	farsighted.Sight = 2
-	for want, spec := range map[string]swarm.Spec[float64]{"is now 3600": dots(3600, nil, walk), "Sight:2": farsighted} {
+	for want, spec := range map[string]swarm.Spec[float64]{"is now 3600": dots(3600, nil, walk), "a sight in swarm dots": farsighted} {
 		_, _, err := run(t, torus(), 4, node.Options{Restore: image.Restore()}, spec)
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got the error %v, want one with %q", err, want)
+		}
+	}
+}
+
+func TestAPhaseOrClaimsThatAnEditAddsWithinAStepBeginWithTheNext(t *testing.T) {
+	const count = 3000
+	walk := func(t *turn, a *agent) {
+		a.State++
+		a.Position = a.Position.Plus(t.Rand().Direction().Times(100))
+	}
+	addPhase := func(b *sim.Builder, s *swarm.Swarm[float64]) { s.AddPhase(b, "again", walk) }
+	for _, c := range []struct {
+		blocks     int
+		addsClaims bool
+		turns      float64
+	}{{9, false, 6}, {swarm.Dividing, false, 6}, {swarm.Dividing, true, 4}} {
+		spec := dots(count, nil, walk)
+		spec.Blocks = c.blocks
+		_, p, err := program(torus(), 4, spec)
+		if err != nil {
+			t.Fatal(err)
+		}
+		o := node.Options{Regions: 2, Restore: imageAt(t, p, sim.Time(sim.Second+2)).Restore()}
+		edit := addPhase
+		if c.addsClaims {
+			spec.Kinds[0].Claimed = func(*turn, *agent, agent) bool { return true }
+			edit = func(*sim.Builder, *swarm.Swarm[float64]) {}
+		}
+		s, out, err := run(t, torus(), 4, o, spec, edit)
+		if err != nil {
+			t.Fatal(err)
+		}
+		all := slices.Collect(s.All(out.Final(nil)))
+		if len(all) != count || slices.ContainsFunc(all, func(a agent) bool { return a.State != c.turns }) {
+			t.Errorf("%+v: got %d agents, of which the first has had %g turns", c, len(all), all[0].State)
 		}
 	}
 }

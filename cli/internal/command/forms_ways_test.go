@@ -172,6 +172,7 @@ func forksGive(output string, want float64) cell {
 }
 
 // forksRepeat expects a result of the straight run, in a model that is random only at its start.
+// The seed of a fork also orders the neighbours in a swarm, and so changes how their sums are rounded.
 func forksRepeat(result string) cell {
 	return func(t *testing.T, run *formRun) {
 		var results map[string]float64
