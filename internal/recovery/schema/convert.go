@@ -31,6 +31,8 @@ type place struct {
 	path string
 	// stored is the path to the same data in the stored value.
 	stored string
+	// swarm names the swarm that has declared the owner, or is empty.
+	swarm string
 	// goType and tag are those of the part in the running program. They are zero for a column.
 	goType reflect.Type
 	tag    reflect.StructTag
@@ -57,6 +59,7 @@ func (p place) element() place {
 }
 
 func (p place) String() string {
+	p = p.shown()
 	if p.path == "" {
 		return p.whole + " of " + p.owner
 	}
@@ -123,7 +126,19 @@ func (m *Mapping) typeAdvice(at place) string {
 	case at.goType == nil:
 		return fmt.Sprintf("keep its type, or give the column another name and call b.Dropped(%q)", at)
 	}
-	return fmt.Sprintf("keep its type, or compute the new value with sim.Convert(b, %q, ...)", at.owner)
+	return at.keepTypeAdvice()
+}
+
+func (p place) keepTypeAdvice() string {
+	agent, isOfAgent := p.ofAgent()
+	switch {
+	case !isOfAgent:
+		return fmt.Sprintf("keep its type, or compute the new value with sim.Convert(b, %q, ...)", p.owner)
+	case agent.path == "" || strings.HasSuffix(agent.path, declared.EachElement):
+		return "keep its type"
+	}
+	return fmt.Sprintf("keep its type, or, to lose the stored values, give it another name and call "+
+		"b.Dropped(%q)", agent)
 }
 
 // checkCodec checks a value that encodes itself. Its bytes go to its LoadState unchanged.

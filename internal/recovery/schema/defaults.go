@@ -3,6 +3,7 @@ package schema
 import (
 	"encoding/binary"
 	"errors"
+	"fmt"
 	"math"
 	"slices"
 	"strconv"
@@ -12,7 +13,14 @@ import (
 
 // newField returns the converter that appends the first value of a field which was not stored.
 func (m *Mapping) newField(at place, id typeID) converter {
+	m.noteNewField(at, id)
+	return m.firstValue(at, id, true)
+}
+
+func (m *Mapping) noteNewField(at place, id typeID) {
 	text, hasDefault := m.defaultOf(at, id)
+	hasDefaults := m.hasDefaults(at, id)
+	at = at.shown()
 	switch {
 	case hasDefault && text != "":
 		m.change("%s has the new field %s, which starts from %s", at.owner, at.path, text)
@@ -21,7 +29,7 @@ func (m *Mapping) newField(at place, id typeID) converter {
 	case m.isReading:
 		m.refuse("%s reads %v, which is not stored: give the fields of its old type their stored "+
 			"names, or remove the conversion if the run does not need it", m.function, at)
-	case m.hasDefaults(at, id):
+	case hasDefaults:
 		m.change("%s has the new field %s, which starts from its defaults", at.owner, at.path)
 	case m.function != "":
 		m.change("%s has the new field %s, which is zero unless %s sets it", at.owner, at.path, m.function)
@@ -32,7 +40,6 @@ func (m *Mapping) newField(at place, id typeID) converter {
 		m.change("%s has the new field %s, which starts from zero, since it has no tag default",
 			at.owner, at.path)
 	}
-	return m.firstValue(at, id, true)
 }
 
 // firstValue returns a converter that appends the defaults of a type, and zero where it has none.
@@ -42,6 +49,9 @@ func (m *Mapping) firstValue(at place, id typeID, isOpen bool) converter {
 	text, hasDefault := m.defaultOf(at, id)
 	if text != "" {
 		value, err := parseDefault(t, text)
+		if errors.Is(err, errNoDefaults) && at.swarm == "" {
+			err = fmt.Errorf("%w, and compute any other value with sim.Convert", err)
+		}
 		if err != nil {
 			m.refuse("%v has the tag `default:%q`, which is no value of %s: %v",
 				at, text, m.now.Types.text(id), err)
@@ -97,6 +107,9 @@ func (m *Mapping) hasDefaults(at place, id typeID) bool {
 	})
 }
 
+var errNoDefaults = errors.New(`only numbers, booleans, strings and times have defaults, so write ` +
+	`default:"" for zero`)
+
 // parseDefault returns the encoding of a number, a boolean, a string or a time.
 func parseDefault(t *dataType, text string) ([]byte, error) {
 	var x uint64
@@ -131,8 +144,7 @@ func parseDefault(t *dataType, text string) ([]byte, error) {
 			x = uint64(math.Float32bits(float32(f)))
 		}
 	default:
-		return nil, errors.New(`only numbers, booleans, strings and times have defaults, so write ` +
-			`default:"" for zero, and compute any other value with sim.Convert`)
+		return nil, errNoDefaults
 	}
 	if err != nil {
 		return nil, errors.New(example)

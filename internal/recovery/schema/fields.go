@@ -204,7 +204,7 @@ func (m *Mapping) noteLost(at place, was *branch) {
 			m.noteMissingField(here, f)
 		default:
 			if now.parent != was.partner {
-				m.change("%v has moved to %s", here, now.at.path)
+				m.change("%v has moved to %s", here, now.at.shown().path)
 			} else if now.Name != f.Name {
 				m.change("%v is now named %s", here, now.Name)
 			}
@@ -216,17 +216,28 @@ func (m *Mapping) noteLost(at place, was *branch) {
 }
 
 func (m *Mapping) noteMissingField(at place, f *branch) {
+	agent, isOfAgent := at.ofAgent()
 	switch {
 	case m.isReading:
 		m.unread = append(m.unread, at.stored)
 	case m.isRead(at):
-	case m.edits.IsDropped(declared.Name{Sort: "field", Name: at.path, Owner: at.owner}):
+	case m.edits.IsDropped(at.name()), m.edits.IsDropped(agent.name()):
 		m.change("%v is dropped", at)
+	case isOfAgent:
+		m.refuse("%v was %s and is now missing: if it has a new name or place, tag it %s, "+
+			"and otherwise call b.Dropped(%q)", agent, m.stored.Types.text(f.Type), wasTags(agent, f), agent)
+	case at.swarm != "":
+		m.refuse("swarm %s was stored with other sights, claims or Spec.Blocks: undo that change, or "+
+			"start a new run", at.swarm)
 	default:
 		m.refuse("%v was %s and is now missing: if it has a new name or place, tag it %s, "+
 			"and otherwise call b.Dropped(%q), or %s", at, m.stored.Types.text(f.Type), wasTags(at, f),
 			at.String(), m.readingAdvice(at))
 	}
+}
+
+func (p place) name() declared.Name {
+	return declared.Name{Sort: "field", Name: p.path, Owner: p.owner}
 }
 
 // wasTags lists the tags that lead to a stored field.

@@ -26,6 +26,7 @@ type conversion struct {
 // conversionOf leads from a stored type through the functions of sim.Convert to a present one.
 func (m *Mapping) conversionOf(at place, from, to typeID) conversion {
 	c := conversion{from: from, to: to}
+	earlierReasons := len(m.reasons)
 	var chain []converter
 	input := m.towards(m.now.Types)
 	for _, f := range m.edits.Conversions {
@@ -62,6 +63,12 @@ func (m *Mapping) conversionOf(at place, from, to typeID) conversion {
 	m.adopt(last, &c)
 	if c.isComputed {
 		c.convert = inTurn(chain, c.convert)
+	}
+	if c.isComputed && at.swarm != "" && len(m.reasons) > earlierReasons {
+		// Those reasons would advise dropping the fields that hold all agents.
+		m.reasons = m.reasons[:earlierReasons]
+		m.refuse("sim.Convert cannot convert the agents of swarm %s: remove that call, and use the tags "+
+			"was and default, or b.Dropped", at.swarm)
 	}
 	return c
 }

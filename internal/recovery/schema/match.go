@@ -63,6 +63,9 @@ func Match(stored, now *Description) (*Mapping, error) {
 	m.matchEvents()
 	m.matchPublics()
 	m.matchSeries()
+	m.changes = onceForSwarms(m.changes)
+	m.reasons = onceForSwarms(m.reasons)
+	m.reordered = onceForSwarms(m.reordered)
 	if len(m.reasons) > 0 {
 		return nil, newRefusal(m.reasons...)
 	}
@@ -108,6 +111,7 @@ func (m *Mapping) matchKinds() {
 		}
 		now := m.now.Kinds[m.kinds[i]]
 		at := place{owner: "kind " + now.Name, whole: theState, goType: m.now.program.States[m.kinds[i]]}
+		at.swarm = m.now.swarmOfKind(m.kinds[i])
 		m.states[i] = m.conversionOf(at, was.State, now.State)
 		m.checkEntities(was, now)
 	}
@@ -153,6 +157,7 @@ func (m *Mapping) matchEvents() {
 				"of the phases, and declare new ones last", was.Name, was.Offset, now.Offset)
 		}
 		at := place{owner: name, whole: "the payload", goType: m.now.program.Payloads[m.events[i]]}
+		at.swarm = m.now.swarmOfEvent(now.Name)
 		m.payloads[i] = m.conversionOf(at, was.Payload, now.Payload)
 	}
 	m.newInitial = map[uint16]bool{}

@@ -51,8 +51,7 @@ func numberConverter(at place, was, now *dataType, allowsRounding bool) converte
 		const mantissaBits = 53
 		if bits.Len64(x)-bits.TrailingZeros64(x) > mantissaBits && !allowsRounding {
 			return nil, newRefusal(fmt.Sprintf("%v was %s64 and is now float64, which would round a stored "+
-				"value of about %g: keep its type, or compute the new value with sim.Convert(b, %q, ...)",
-				at, was.Form, converted, at.owner))
+				"value of about %g: %s", at, was.Form, converted, at.keepTypeAdvice()))
 		}
 		if now.Size == 4 {
 			return binary.LittleEndian.AppendUint32(dst, math.Float32bits(float32(converted))), nil

@@ -138,7 +138,7 @@ func (t *Tally) addKind(storedNumber, number int) {
 	k.entities = t.newSum(entitiesName(was), entitiesName(now))
 	k.fields = t.leavesOf(m.states[storedNumber],
 		place{owner: "kind " + was.Name, whole: "the state"},
-		place{owner: "kind " + now.Name, whole: "the state"})
+		place{owner: "kind " + now.Name, whole: "the state", swarm: m.now.swarmOfKind(number)})
 	k.events = make([]eventTally, len(m.now.Events))
 	for i, event := range m.events {
 		if event == missing {
@@ -308,7 +308,7 @@ func (t *Tally) Differences(stored Hashes) (names []string) {
 			names = append(names, s.shown)
 		}
 	}
-	return names
+	return onceForSwarms(names)
 }
 
 // Excuse says why even a harmless edit of these declarations may give other values, or returns "".

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/simnode/simnode/internal/recovery/schema"
 	"github.com/simnode/simnode/internal/sizing/footprint"
@@ -13,9 +14,15 @@ import (
 // This file compares two samples after an edit of the declarations. Their digests then differ in
 // any case, since they cover the layout of states and the numbers of events.
 
-const intended = "if constants have other numbers now, translate the stored ones with sim.Convert; " +
-	"if you mean the change, and the stored states keep their meaning, describe it " +
-	"in the model's Corrections; otherwise"
+// intended returns the advice for values that differ.
+func intended(differences []string) string {
+	remedy := "translate the stored ones with sim.Convert"
+	if slices.ContainsFunc(differences, schema.IsAboutSwarm) {
+		remedy = "give them their earlier ones"
+	}
+	return "if constants have other numbers now, " + remedy + "; if you mean the change, and the stored " +
+		"states keep their meaning, describe it in the model's Corrections; otherwise"
+}
 
 // decideEdit repeats the stored sample, and compares what both programs have by name.
 func (c *comparison) decideEdit(ctx context.Context, sc *Scenario) (Verdict, error) {
@@ -75,7 +82,7 @@ func (c *comparison) compareByName(m *schema.Mapping, common *schema.Tally) (Ver
 		reason := fmt.Sprintf("apart from its edited declarations, this program gives different "+
 			"values in the first %v (%v)", was.At, c.change.Values)
 		return Verdict{}, refuse(fmt.Errorf("the run is from %v, and %s; %s",
-			was.author(), c.change.withStarts(reason), intended))
+			was.author(), c.change.withStarts(reason), intended(differences)))
 	}
 	return c.verdict(""), nil
 }
