@@ -186,6 +186,16 @@ func (d *Description) Table(name string) (*Table, error) {
 	return nil, fmt.Errorf("unknown table %.70q: %s", name, spelling.Help(name, "tables", names))
 }
 
+// swarmsWith returns the swarms that have a name, or a kind of that name.
+func (d *Description) swarmsWith(name string) (swarms []string) {
+	for _, k := range d.Kinds {
+		if k.Name == name && k.Swarm != "" {
+			swarms = append(swarms, k.Swarm)
+		}
+	}
+	return swarms
+}
+
 // Question returns the question for attributes of the entities of some kinds, or of all if none is
 // named. At least one of those kinds must have each attribute.
 func (d *Description) Question(kinds, attributes []string) (*node.ReadQuestion, error) {
@@ -206,6 +216,10 @@ func (d *Description) Question(kinds, attributes []string) (*node.ReadQuestion, 
 	for _, name := range kinds {
 		if !slices.Contains(names, name) {
 			return nil, d.notAKind(name, names)
+		}
+		if swarms := d.swarmsWith(name); len(swarms) > 1 && !slices.Contains(swarms, name) {
+			return nil, fmt.Errorf("the swarms %s each have a kind %s: read one of them, and select by kind",
+				strings.Join(swarms, " and "), name)
 		}
 	}
 	slices.Sort(known)
