@@ -109,7 +109,7 @@ func (c *scheduler) searchAgents(kind int, text string, a *Answer) {
 	}
 }
 
-// distinctLabel puts the swarm's name into a label such as "fish 17" if another swarm has that kind.
+// distinctLabel names the swarm in a label such as "fish 17" if another swarm has that kind too.
 func distinctLabel(tables agents.Set, kind int, label string) string {
 	end := strings.LastIndex(label, " ")
 	for other, t := range tables {

@@ -8,7 +8,7 @@ import (
 )
 
 // A swarm keeps copies of its agents in many places of its blocks and of their events, none of
-// which the author has declared. So messages and edits name a part of an agent's state by its swarm.
+// which the author has declared. So messages and edits name an agent's fields by the swarm.
 
 const swarmPackage = "github.com/simnode/simnode/swarm"
 
