@@ -15,21 +15,11 @@ import (
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/outdir/agentfiles"
 	"github.com/simnode/simnode/internal/run/agentwriter"
-	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/sim"
 )
 
 // Each member writes the agents of its regions itself: into the output directory if it is a local
 // node, and otherwise into the job's run in the archive, which outlives it. The recorder lists them.
-
-// checkAgentPlace returns an error if a job writes agents, and this node has no place for them.
-func (h *executorHost) checkAgentPlace(p *plan.Plan) error {
-	if p.WritesAgents() && h.parent == nil && h.archive == nil {
-		return errors.New("record.agents: each node writes its own agents to the cluster's archive, " +
-			"and this node has none: start all nodes with the same --archive, or use run --nodes")
-	}
-	return nil
-}
 
 // setUpExport sets s.export if the job writes agents.
 func (h *executorHost) setUpExport(s *task) error {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/run/plan"
 )
 
 // ArchiveTiming holds the timeouts of a node's archive operations. A zero field selects its
@@ -111,4 +112,13 @@ func callWithTimeout(ctx context.Context, d time.Duration, f func(context.Contex
 		return returned, fmt.Errorf("no response within %v", d)
 	}
 	return nil, result
+}
+
+// checkAgentPlace returns an error if a job writes agents, and this node has no place for them.
+func (h *executorHost) checkAgentPlace(p *plan.Plan) error {
+	if p.WritesAgents() && h.parent == nil && h.archive == nil {
+		return errors.New("record.agents: each node writes its own agents to the cluster's archive, " +
+			"and this node has none: start all nodes with the same --archive, or use run --nodes")
+	}
+	return nil
 }

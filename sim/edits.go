@@ -125,6 +125,9 @@ func (p *Program) declaredNames() declaredNames {
 	names := declaredNames{}
 	for _, k := range p.Kinds {
 		names["kind "+k.Name] = k.codec.Type
+		if k.agents != nil {
+			names[declared.Swarm+" "+k.Name] = k.agents.State()
+		}
 	}
 	for _, e := range p.Events {
 		names["event "+e.Name] = e.codec.Type

@@ -212,3 +212,6 @@ func (r *Rows) appendFields(list []Column, t reflect.Type, c Column) []Column {
 	c.declared, c.IsEntity = t, t == r.EntityID
 	return append(list, c)
 }
+
+// State returns the type of an agent's state.
+func (t *Table) State() reflect.Type { return t.rows.State.Type }

@@ -99,9 +99,8 @@ func (e Edits) Renamed(n Name) Name {
 // Swarm is the sort of the owner of a field in the state of a swarm's agents.
 const Swarm = "swarm"
 
-// IsDropped reports whether the author has dropped a name, which must come from Renamed. It also
-// holds for any swarm, which may own a dropped field although package sim does not declare it.
-func (e Edits) IsDropped(n Name) bool { return n.Sort == Swarm || slices.Contains(e.Drops, n) }
+// IsDropped reports whether the author has dropped a name, which must come from Renamed.
+func (e Edits) IsDropped(n Name) bool { return slices.Contains(e.Drops, n) }
 
 // EachElement is the step of a path that leads into an array or a slice.
 const EachElement = "[]"
