@@ -15,6 +15,7 @@ func TestFinalStatesWaitForTheRecorder(t *testing.T) {
 		e, r := new(executor), new(recording)
 		r.admitted, r.ended, r.given = make(chan struct{}, maxAdmitted), []bool{false}, []bool{false}
 		s := &task{ctx: t.Context(), recording: r}
+		r.task = s
 		s.ready.Store(true)
 		e.published.Store(s)
 		waits := func(when string, want time.Duration) {
