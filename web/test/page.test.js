@@ -196,6 +196,7 @@ test("every example draws something", async (t) => {
     await t.test(example, async (t) => {
       const view = await open(t, await servePaused(example));
       await view.shows("paused");
+      if (example === "vicsek.yaml") await view.goTo("1 s"); // the first events create a swarm's agents
       await view.drawn();
     });
   }
