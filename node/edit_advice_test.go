@@ -464,7 +464,7 @@ func TestTheAdviceOfEveryRefusedEditArrives(t *testing.T) {
 	t.Parallel()
 	var messages strings.Builder
 	for _, row := range slices.Concat(adviceOnFields(), adviceOnDefaults(), adviceOnKindsAndEvents(),
-		adviceOnTheWorld(), adviceOnRecords()) {
+		adviceOnTheWorld(), adviceOnRecords(), adviceOnSwarms()) {
 		t.Run(row.advice[:min(len(row.advice), 40)], func(t *testing.T) {
 			var options record.Options
 			if row.hasFiles {

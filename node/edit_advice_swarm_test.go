@@ -1,0 +1,34 @@
+package node_test
+
+import (
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/swarm"
+)
+
+// sea declares a swarm whose agents have the state S.
+func sea[S any](blocks int) part {
+	return func(b *sim.Builder) {
+		b.SetSpace(sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 10, Y: 10}}})
+		b.SetSteps(sim.Second, sim.AllAtOnce)
+		spec := swarm.Spec[S]{Name: "sea", Sight: 1, Blocks: blocks}
+		spec.Kinds = []swarm.Kind[S]{{Name: "fish", Count: 9}}
+		if _, err := swarm.Define(b, spec); err != nil {
+			panic(err)
+		}
+	}
+}
+
+func adviceOnSwarms() []advised {
+	type (
+		fish    struct{ Shape, Sum float64 }
+		shorter struct{ Sum float64 }
+	)
+	convert := func(b *sim.Builder) { sim.Convert(b, "kind sea", "sum", func(fish, *shorter) {}) }
+	return []advised{
+		{advice: "sim.Convert cannot convert the agents of swarm sea",
+			was: sea[fish](0), now: parts(sea[shorter](0), convert),
+			remedies: []part{parts(sea[shorter](0), dropped("field Shape of swarm sea"))}},
+		{advice: "swarm sea was stored with other sights, claims or Spec.Blocks",
+			was: sea[fish](0), now: sea[fish](swarm.Dividing), remedies: []part{sea[fish](0)}},
+	}
+}
