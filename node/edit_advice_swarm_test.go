@@ -9,7 +9,8 @@ import (
 func sea[S any](blocks int) part {
 	return func(b *sim.Builder) {
 		b.SetSpace(sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 10, Y: 10}}})
-		b.SetSteps(sim.Second, sim.AllAtOnce)
+		b.SetSteps(4*sim.Second, sim.AllAtOnce)
+		cured(1)(b) // its events let a checkpoint fall between the steps
 		spec := swarm.Spec[S]{Name: "sea", Sight: 1, Blocks: blocks}
 		spec.Kinds = []swarm.Kind[S]{{Name: "fish", Count: 9}}
 		if _, err := swarm.Define(b, spec); err != nil {
