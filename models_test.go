@@ -15,7 +15,7 @@ import (
 const modelLibraries = `
 internal/base/spelling internal/geo/streets internal/geo/worldmap internal/orbit
 internal/reading/filetype internal/rules/script internal/compat internal/compat/ruleset
-internal/reading/quantity internal/reading/timetable
+internal/reading/quantity internal/reading/timetable internal/warning
 `
 
 // libraryHelpers lists what those libraries may import besides: more code of the same sort.

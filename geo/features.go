@@ -6,6 +6,7 @@ import (
 
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/geo/sidefiles"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )
@@ -52,7 +53,8 @@ func choose(
 ) (chosen []*geodata.Feature, err error) {
 	content, err := geodata.Read(file.Data, b.Space().Kind == sim.Earth, file.Rules)
 	if sidefiles.Kind(file.Name) == sidefiles.Shapefile && !sidefiles.IsArchive(file.Data) {
-		b.Warnf(`%s: its sidecar files were not loaded; if they exist, the model's parameter lacks the tag geo:"yes"`,
+		b.Warn(warning.DoubtfulGeography, file.Name,
+			`%s: its sidecar files were not loaded; if they exist, the model's parameter lacks the tag geo:"yes"`,
 			file.Name)
 	}
 	if err != nil {
@@ -83,14 +85,15 @@ func choose(
 
 func warnWithoutSpace(b *sim.Builder, file sim.File) {
 	if b.Space().Kind == sim.NoSpace {
-		b.Warnf("%s: it is read as metres on a plane, since the model has no space yet: "+
-			"call SetSpace before reading it", file.Name)
+		b.Warn(warning.DoubtfulGeography, file.Name,
+			"%s: it is read as metres on a plane, since the model has no space yet: "+
+				"call SetSpace before reading it", file.Name)
 	}
 }
 
 func warnOf(b *sim.Builder, file sim.File, warnings []*geodata.Problem) {
 	for _, p := range warnings {
-		b.Warnf("%s: %v", file.Name, p)
+		b.Warn(warning.DoubtfulGeography, file.Name, "%s: %v", file.Name, p)
 	}
 }
 

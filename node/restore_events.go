@@ -2,11 +2,11 @@ package node
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 
 	"github.com/simnode/simnode/internal/recovery/schema"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -234,9 +234,10 @@ func (x *restorer) makeRoomForTies(others []heldEvent, coming []sim.InitialEvent
 		numbers = slices.Insert(numbers, 0, 0)
 	}
 	for _, event := range tooLate() {
-		x.added.warnings = appendOnce(x.added.warnings, fmt.Sprintf("since setup was edited, its event %s "+
-			"comes after a pending event of the same entity, time and priority, and not before it: if "+
-			"that matters, start the run over", x.w.prog.EventName(event)))
+		x.added.warnings = appendOnce(x.added.warnings, warning.Markf(warning.EditedModel, "",
+			"since setup was edited, its event %s "+
+				"comes after a pending event of the same entity, time and priority, and not before it: if "+
+				"that matters, start the run over", x.w.prog.EventName(event)))
 	}
 	return numbers
 }

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -36,7 +37,7 @@ func sumDropped(noted []string) (lines []string) {
 		}
 	}
 	for _, text := range slices.Sorted(maps.Keys(sums)) {
-		lines = append(lines, fmt.Sprintf("%s, %d in all", text, sums[text]))
+		lines = append(lines, warning.Markf(warning.EditedModel, "", "%s, %d in all", text, sums[text]))
 	}
 	return lines
 }

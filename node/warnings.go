@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/declared"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -27,7 +28,7 @@ const (
 // warnings holds the first warning on each topic in event order, and the longest jump. Merging
 // those of all regions therefore gives the same result for any partition.
 type warnings struct {
-	first [topics]warning
+	first [topics]remark
 	// hop is the longest jump and lead the largest lead, in metres. Each is 0 unless it exceeded
 	// Limits.Hop + freeHop. See checkJump.
 	hop, lead float64
@@ -36,18 +37,18 @@ type warnings struct {
 	noted string
 	// overdraft is the first warning that a field has fallen below 0. It is stored after noted,
 	// unless it is unset.
-	overdraft warning
+	overdraft remark
 }
 
-// warning is a message with the event that caused it. The zero value means no warning.
-type warning struct {
+// remark is a warning with the event that caused it. The zero value means no warning.
+type remark struct {
 	time     sim.Time
 	key, seq uint64
 	text     string
 }
 
 // follows reports whether w is unset, or was caused by an event after m.
-func (w *warning) follows(m *sim.Message) bool {
+func (w *remark) follows(m *sim.Message) bool {
 	return w.text == "" || m.Before(&sim.Message{Time: w.time, Key: w.key, Seq: w.seq})
 }
 
@@ -62,16 +63,16 @@ func (r *region) warn(t topic, format string, args ...any) {
 	}
 	f := r.currentFailure()
 	f.Reason = fmt.Sprintf(format, args...)
-	r.warnings.first[t] = warning{f.Time, f.key, f.seq, f.Error()}
+	r.warnings.first[t] = remark{f.Time, f.key, f.seq, warning.Mark(warning.DoubtfulCall, "", f.Error())}
 }
 
 // warnOfOverdraft is called by every holder of the tile, with the same words.
 func (r *region) warnOfOverdraft(o declared.Overdraft) {
-	r.warnings.overdraft.keepFirst(warning{time: sim.Time(o.Time), key: o.Rank, text: o.Text})
+	r.warnings.overdraft.keepFirst(remark{time: sim.Time(o.Time), key: o.Rank, text: o.Text})
 }
 
 // keepFirst replaces w by x if that is set and earlier.
-func (w *warning) keepFirst(x warning) {
+func (w *remark) keepFirst(x remark) {
 	if x.text != "" && w.follows(&sim.Message{Time: x.time, Key: x.key, Seq: x.seq}) {
 		*w = x
 	}
@@ -108,9 +109,10 @@ func (w *warnings) lines(p *sim.Program) []string {
 		}
 	}
 	if w.hop > 0 {
-		list = append(list, fmt.Sprintf("entities jump up to %.4g m, but the model declares a Limits.Hop of %g m: "+
-			"the results are correct, but a run in several regions has to roll back and repeat work; "+
-			"to avoid this, declare Hop: %g", w.hop, p.Limits.Hop, roundUp(w.hop)))
+		list = append(list, warning.Markf(warning.Speed, "Limits.Hop",
+			"entities jump up to %.4g m, but the model declares a Limits.Hop of %g m: "+
+				"the results are correct, but a run in several regions has to roll back and repeat work; "+
+				"to avoid this, declare Hop: %g", w.hop, p.Limits.Hop, roundUp(w.hop)))
 	}
 	return list
 }
@@ -132,9 +134,9 @@ func (w *warnings) append(dst []byte) []byte {
 	dst = le.AppendUint64(le.AppendUint64(dst, math.Float64bits(w.hop)), math.Float64bits(w.lead))
 	stored := w.first[:]
 	if w.overdraft.text != "" {
-		stored = append(stored, warning{text: w.noted}, w.overdraft)
+		stored = append(stored, remark{text: w.noted}, w.overdraft)
 	} else if w.noted != "" {
-		stored = append(stored, warning{text: w.noted})
+		stored = append(stored, remark{text: w.noted})
 	}
 	dst = append(dst, byte(len(stored)))
 	for _, x := range stored {
@@ -152,7 +154,7 @@ func (d *reader) warnings() (w warnings) {
 		return warnings{}
 	}
 	for t := range n {
-		x := warning{d.time(), d.Uint64(), d.Uint64(), string(d.blob())}
+		x := remark{d.time(), d.Uint64(), d.Uint64(), string(d.blob())}
 		switch {
 		case t < topics:
 			w.first[t] = x

@@ -5,6 +5,7 @@ import (
 
 	"github.com/simnode/simnode/internal/rules/analysis"
 	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -255,19 +256,21 @@ func (c *compiler) defineHandlers() {
 func (c *compiler) warnOfUnused() {
 	for _, name := range c.names.declared {
 		if at, ok := c.names.uncalled[name]; ok {
-			at.Warnf("call it as "+name+"(...), or remove it", "not used")
+			at.Warn(warning.UnusedInput, "call it as "+name+"(...), or remove it", "not used")
 		}
 	}
 	if section := c.doc.Section("params"); section.IsMapping() {
 		for _, e := range section.Entries() {
 			if !c.source.usedParams[e.Key] {
-				e.Value.Key().Warnf("use it as params."+e.Key+", or remove it", "not used")
+				e.Value.Key().Warn(warning.UnusedInput,
+					"use it as params."+e.Key+", or remove it", "not used")
 			}
 		}
 	}
 	for _, t := range c.world.templates {
 		if t.count == 0 && !t.spawned && !t.listed {
-			t.at.Warnf("list it under platforms, or remove it", "no platform uses this template")
+			t.at.Warn(warning.UnusedInput,
+				"list it under platforms, or remove it", "no platform uses this template")
 		}
 	}
 }

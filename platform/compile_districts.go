@@ -7,6 +7,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/geo/geodata"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -41,7 +42,7 @@ func (gf *geoFiles) readDistricts(
 		if !gf.accepted(file, err) {
 			return nil, true
 		}
-		gf.warn(file, union.Warnings...)
+		gf.warn(warning.DoubtfulGeography, file, union.Warnings...)
 		var corners extent
 		for _, at := range slices.Concat(slices.Concat(f.Polygons...)...) {
 			corners.extend(at)

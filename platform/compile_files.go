@@ -11,6 +11,7 @@ import (
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/geo/crs"
 	"github.com/simnode/simnode/internal/geo/geodata"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -67,9 +68,9 @@ func (gf *geoFiles) accepted(file scenario.Node, err error) bool {
 	return err == nil
 }
 
-func (gf *geoFiles) warn(file scenario.Node, warnings ...*geodata.Problem) {
+func (gf *geoFiles) warn(code string, file scenario.Node, warnings ...*geodata.Problem) {
 	for _, p := range warnings {
-		gf.source.resolved(file).Warnf(p.Help, "%s", gf.inFile(file, p))
+		gf.source.resolved(file).Warn(code, p.Help, "%s", gf.inFile(file, p))
 	}
 }
 
@@ -90,7 +91,8 @@ func (gf *geoFiles) noteSystem(file scenario.Node, c *crs.Conversion) {
 	}
 	i := slices.IndexFunc(gf.placed, func(f placedFile) bool { return !c.Agrees(f.conversion) })
 	if i >= 0 {
-		gf.source.resolved(file).Warnf("set space: {kind: earth}, or convert both to one system with ogr2ogr -t_srs or gdalwarp -t_srs",
+		gf.source.resolved(file).Warn(warning.DoubtfulGeography,
+			"set space: {kind: earth}, or convert both to one system with ogr2ogr -t_srs or gdalwarp -t_srs",
 			"%s has coordinates in metres in %s, but %s has them in %s, so they do not line up", name, c.Plane,
 			gf.placed[i].name, gf.placed[i].conversion.Plane)
 	}
@@ -134,9 +136,9 @@ func (gf *geoFiles) features(
 	gf.noteSystem(file, content.Conversion)
 	wanted, where := node.Get("feature"), node.Get("where")
 	if !wanted.Written() && !where.Written() {
-		gf.warn(file, content.Warnings...)
+		gf.warn(warning.DoubtfulGeography, file, content.Warnings...)
 	} else {
-		gf.warn(file, content.LeftOut(gf.chooser(wanted, where), sort.in)...)
+		gf.warn(warning.RowsLeftOut, file, content.LeftOut(gf.chooser(wanted, where), sort.in)...)
 	}
 	var others []*geodata.Feature
 	for i := range content.Features {
@@ -163,10 +165,11 @@ func (gf *geoFiles) features(
 					"%s has no %s called %q", gf.source.resolved(file).Text(), sort.noun, name)
 			}
 		}
-		gf.warn(file, content.WarningsOf(found)...)
+		gf.warn(warning.DoubtfulGeography, file, content.WarningsOf(found)...)
 	case len(others) > 0:
-		gf.warn(file, others[0].Problemf("write {file: ..., feature: NAME} to choose a feature",
-			"it is not a %s, and is not used here (%d in all)", sort.noun, len(others)))
+		gf.warn(warning.RowsLeftOut,
+			file, others[0].Problemf("write {file: ..., feature: NAME} to choose a feature",
+				"it is not a %s, and is not used here (%d in all)", sort.noun, len(others)))
 	}
 	return file, found
 }
@@ -231,7 +234,7 @@ func (gf *geoFiles) withProperties(
 		}
 		for _, value := range values {
 			if !slices.ContainsFunc(kept, func(f *geodata.Feature) bool { return f.Has(e.Key, value) }) {
-				e.Value.Warnf(propertyHelp(strings.ToLower(e.Key), value, features),
+				e.Value.Warn(warning.UnknownName, propertyHelp(strings.ToLower(e.Key), value, features),
 					"%s with %s: %s", none, e.Key, value)
 			}
 		}
@@ -320,9 +323,10 @@ func (gf *geoFiles) readHeights(node scenario.Node) (Heights, bool) {
 		gf.doc.DependsOn(string(prj))
 	}
 	gf.noteSystem(node, grid.Conversion)
-	gf.warn(node, grid.Warnings...)
+	gf.warn(warning.DoubtfulGeography, node, grid.Warnings...)
 	if gf.extent.known && !grid.Meets(gf.extent.box) {
-		gf.source.resolved(node).Warnf("do both use the same coordinate system?",
+		gf.source.resolved(node).Warn(warning.DoubtfulGeography,
+			"do both use the same coordinate system?",
 			"no platform, area or route of the scenario is on this grid")
 	}
 	return Heights{geo.HeightsOf(gf.builder, grid)}, true

@@ -12,6 +12,7 @@ import (
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/internal/reading/timetable"
 	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -107,7 +108,8 @@ func (l *lookup) read() {
 		l.readManner()
 		l.checkTimes()
 		if get("overlap").Written() {
-			get("overlap").Warnf("remove it", "not used, because the keys are not ranges that repeat")
+			get("overlap").Warn(warning.UnusedInput,
+				"remove it", "not used, because the keys are not ranges that repeat")
 		}
 	}
 	if c.doc.Problems() > before {
@@ -137,10 +139,11 @@ func (l *lookup) checkTimes() {
 		columns[0].Value.Errorf(`if they are hours, write "`+columns[0].Key+`: h"`,
 			"the keys are read as seconds, and end at %g s after midnight", last)
 	case spansDays && l.Period == 0 && l.Otherwise == nil:
-		l.node.Key().Warnf(`add "repeat: 1 d", or give the keys a unit such as h`,
+		l.node.Key().Warn(warning.AssumedTime, `add "repeat: 1 d", or give the keys a unit such as h`,
 			"the keys look like times of day, but the last value stays in effect after the first day")
 	case spansDays && l.weekly && last < sim.Day.Seconds():
-		l.node.Key().Warnf(`write "repeat: 1 d", or add days to the keys, as in "Mon 8:00"`,
+		l.node.Key().Warn(warning.AssumedTime,
+			`write "repeat: 1 d", or add days to the keys, as in "Mon 8:00"`,
 			"the keys look like times of day, but the last value stays in effect for the rest of the week")
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 )
 
@@ -147,7 +148,8 @@ func (mt *messageTypes) check() {
 			t.made[0].Report("give the receiver a radio and a rule such as \"on: radio."+t.Name+"\"",
 				"no platform receives the message %s", t.Name)
 		case t.made == nil && !mt.sentByParts[t] && (t.heard || !t.at.Included()):
-			t.at.Warnf("send it in a rule, or remove it", "no platform sends this message")
+			t.at.Warn(warning.UnusedInput,
+				"send it in a rule, or remove it", "no platform sends this message")
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 )
 
@@ -96,7 +97,7 @@ func (sym *symbols) declare(name string, at scenario.Node, e *script.Expr) {
 		return
 	}
 	if hiddenByAttribute(name, e.Type) {
-		at.Warnf("choose another name",
+		at.Warn(warning.AmbiguousName, "choose another name",
 			"in the scripts of templates, %s has a built-in meaning that hides this one", name)
 	}
 	if sym.globals[name] == nil {

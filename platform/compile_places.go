@@ -6,6 +6,7 @@ import (
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/rules/analysis"
 	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
@@ -242,7 +243,7 @@ func (pr *placeReader) areaFromFile(node scenario.Node) *area {
 	if !pr.files.accepted(file, err) || len(found) == 0 {
 		return &area{}
 	}
-	pr.files.warn(file, union.Warnings...)
+	pr.files.warn(warning.DoubtfulGeography, file, union.Warnings...)
 	var outlines, rings [][]sim.Vec
 	for _, polygon := range union.Outlines {
 		outlines = append(outlines, w.levelled(polygon[0]))
@@ -255,7 +256,7 @@ func (pr *placeReader) areaFromFile(node scenario.Node) *area {
 
 func (pr *placeReader) readRanges() {
 	if node := pr.doc.Section("ranges"); node.Exists() && !pr.world.earth {
-		node.Warnf("remove it", "not used: ground ranges apply only on the earth")
+		node.Warn(warning.UnusedInput, "remove it", "not used: ground ranges apply only on the earth")
 	} else if node.Exists() {
 		pr.world.slant = pr.source.choice(node, []string{"ground", "slant"}) == "slant"
 	}

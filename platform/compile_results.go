@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -263,8 +264,9 @@ func (out *outputs) readResults() func(*sim.Final) (map[string]any, error) {
 	out.builder.DescribeResults(info)
 	return func(f *sim.Final) (map[string]any, error) {
 		if f.WarmUp() > 0 && len(ignoringWarmUp) > 0 {
-			f.Warnf("these results use end, although statistics are collected only after warm_up: %s; "+
-				"for a rate, divide by (end - warm_up)", strings.Join(ignoringWarmUp, ", "))
+			f.Warn(warning.WarmUp, "results",
+				"these results use end, although statistics are collected only after warm_up: %s; "+
+					"for a rate, divide by (end - warm_up)", strings.Join(ignoringWarmUp, ", "))
 		}
 		return w.allResults(f, own), nil
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/orbit"
 	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -278,7 +279,7 @@ func (ros *roster) warnIfSwapped(b *batch) {
 		everywhere := Area(1)
 		if !ros.world.Contains(everywhere, at) &&
 			ros.world.Contains(everywhere, sim.Vec{X: at.Y, Y: at.X}) {
-			b.node.Warnf("are its latitude and longitude swapped?",
+			b.node.Warn(warning.DoubtfulGeography, "are its latitude and longitude swapped?",
 				"a platform starts at lat %g, lon %g, outside the space", at.Y, at.X)
 			return
 		}

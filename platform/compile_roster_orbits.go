@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/orbit"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -33,13 +34,13 @@ func (ros *roster) readElements(b *batch) {
 	if file == nil {
 		return
 	}
-	for _, warning := range file.Warnings {
-		node.Warnf("", "%s", warning)
+	for _, text := range file.Warnings {
+		node.Warn(warning.DoubtfulValue, "", "%s", text)
 	}
 	start, assumed := ros.startDate(slices.MaxFunc(file.Sets,
 		func(a, b orbit.Elements) int { return a.Epoch.Compare(b.Epoch) }).Epoch)
 	if assumed {
-		node.Warnf("set start in the scenario to the date at time 0",
+		node.Warn(warning.AssumedTime, "set start in the scenario to the date at time 0",
 			"the run starts on the day of the latest epoch, at %s UTC", start.Format(time.DateTime))
 	}
 	days := func(el orbit.Elements) float64 { return math.Abs(el.Epoch.Sub(start).Hours()) / 24 }
@@ -54,12 +55,14 @@ func (ros *roster) readElements(b *batch) {
 		}
 	}
 	if n := len(file.Sets) - len(sets); n > 0 {
-		node.Warnf("each satellite uses the element set whose epoch is nearest to the start",
+		node.Warn(warning.RowsLeftOut,
+			"each satellite uses the element set whose epoch is nearest to the start",
 			"%d element sets have a duplicate satellite number and are not used", n)
 	}
 	oldest := slices.MaxFunc(sets, func(a, b orbit.Elements) int { return cmp.Compare(days(a), days(b)) })
 	if days(oldest) > 30 {
-		node.Warnf("position errors grow by kilometres per day: use elements from that time, or change start",
+		node.Warn(warning.DoubtfulValue,
+			"position errors grow by kilometres per day: use elements from that time, or change start",
 			"the epoch of satellite %s, %s, is %.0f days from the start", oldest.Number,
 			oldest.Epoch.Format(time.DateOnly), days(oldest))
 	}
@@ -126,7 +129,7 @@ func (ros *roster) addSatellites(b *batch, sets []orbit.Elements, start time.Tim
 		}
 		at, err := satellite.Position(0)
 		if err != nil {
-			b.node.Warnf("it is removed immediately",
+			b.node.Warn(warning.RowsLeftOut, "it is removed immediately",
 				"satellite %s has no position at the start: %v", name, err)
 		}
 		public.Name = uint32(ros.names.text(name))

@@ -12,6 +12,7 @@ import (
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/reading/filetype"
 	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -124,7 +125,7 @@ func (ros *roster) tracksOfGPX(b *batch) (f trackFile) {
 	if len(found) == 0 {
 		return f
 	}
-	f.warn = func(p *geodata.Problem) { ros.files.warn(node, p) }
+	f.warn = func(p *geodata.Problem) { ros.files.warn(warning.DoubtfulValue, node, p) }
 	anyAltitude := slices.ContainsFunc(found, func(f *geodata.Feature) bool { return f.HasAltitude })
 	var earliest time.Time
 	for _, feature := range found {
@@ -132,7 +133,7 @@ func (ros *roster) tracksOfGPX(b *batch) (f trackFile) {
 			time.Time.IsZero), time.Time.Compare)
 	}
 	if _, assumed := ros.doc.Since(earliest); assumed {
-		node.Warnf("set start in the scenario to the date at time 0",
+		node.Warn(warning.AssumedTime, "set start in the scenario to the date at time 0",
 			"dates are read as the time since %s 00:00:00", earliest.Format(time.DateOnly))
 	}
 	for _, feature := range found {
@@ -216,7 +217,10 @@ func (ros *roster) tracksOfTable(b *batch, shared *recording) (f trackFile) {
 	if !ok {
 		return f
 	}
-	f.warn = func(p *geodata.Problem) { table.Cell(p.Line, "time", "").Warnf(p.Help, "%s", p.Text) }
+	f.warn = func(p *geodata.Problem) {
+		table.Cell(p.Line, "time", "").Warn(warning.DoubtfulValue,
+			p.Help, "%s", p.Text)
+	}
 	field := func(row int, name string) reflect.Value {
 		k := slices.IndexFunc(columns, func(c column) bool { return c.name == name && c.variable == nil })
 		if k >= 0 {
@@ -264,7 +268,7 @@ func (ros *roster) tracksOfTable(b *batch, shared *recording) (f trackFile) {
 		})
 	}
 	if len(skipped) > 0 {
-		table.Cell(skipped[0], axes[0], "").Warnf("",
+		table.Cell(skipped[0], axes[0], "").Warn(warning.RowsLeftOut, "",
 			"this row has no ID or no position, and is not used (%d in all)", len(skipped))
 	}
 	warnings, refusal := geodata.Sift(f.tracks, w.earth)
@@ -273,7 +277,7 @@ func (ros *roster) tracksOfTable(b *batch, shared *recording) (f trackFile) {
 		return f
 	}
 	for _, p := range warnings {
-		table.Cell(p.Line, axes[0], "").Warnf(p.Help, "%s", p.Text)
+		table.Cell(p.Line, axes[0], "").Warn(warning.DoubtfulValue, p.Help, "%s", p.Text)
 	}
 	for _, track := range f.tracks {
 		for i, r := range track.Reports {

@@ -10,6 +10,7 @@ import (
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/internal/reading/timetable"
 	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -252,6 +253,6 @@ func (l *lookup) reportGaps(gaps []string) {
 	if l.Otherwise != nil {
 		l.node.Key().Errorf(help, "%s", text)
 	} else {
-		l.node.Key().Warnf(help, "%s, so the value is 0 then", text)
+		l.node.Key().Warn(warning.MissingValue, help, "%s, so the value is 0 then", text)
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -194,14 +195,14 @@ func (r *rule) compileTimer(t *template) {
 			r.at = t.duration(node, t.scope(), `min:"0 s"`)
 		}
 		if end := c.builder.PeekEnd(); r.at.Const && sim.Time(sim.FromSeconds(r.at.Number(nil))) >= end {
-			node.Warnf("change this time, or the scenario's end",
+			node.Warn(warning.AfterEnd, "change this time, or the scenario's end",
 				"this is not before the end at %v, so the rule never runs", end)
 		}
 	}
 	if node := r.node.Get("every"); node.Written() {
 		r.every = t.duration(node, t.scope(), `above:"0 s"`)
 		if r.every != nil && r.every.Exponential && r.every.Drifts {
-			node.Warnf("give the rule a rate instead, as in \"rate: demand(now)\"",
+			node.Warn(warning.MissedChange, "give the rule a rate instead, as in \"rate: demand(now)\"",
 				"every is read when a wait begins, so changes in its mean during a long wait are missed")
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -56,7 +57,7 @@ func (s *scope) Compared(text string, at script.Place) uint64 {
 		if near := spelling.Nearest(text, texts); near != "" {
 			help = fmt.Sprintf("did you mean %q?", near)
 		}
-		at.Warn(help, "nothing in the scenario contains or sets the text %q", text)
+		at.Warn(warning.UnknownName, help, "nothing in the scenario contains or sets the text %q", text)
 	})
 	return uint64(handle)
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -80,7 +81,8 @@ func (s *scope) seriesOf(call *script.Call, value *script.Expr) (*series, func(*
 		return nil, nil
 	}
 	if e := s.own(name); e != nil && e.Type.Kind == script.Handle && !call.Has("label") {
-		call.Warn("choose another name; for results by "+name+", add label="+name,
+		call.Warn(warning.AmbiguousName,
+			"choose another name; for results by "+name+", add label="+name,
 			"this is a single series called %s, regardless of the value of %[1]s", name)
 	}
 	if o := firstWith(w.series, func(o *series) bool { return o.name == name }); o != nil {

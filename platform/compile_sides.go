@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -68,7 +69,8 @@ func (c *compiler) checkRelation(at scenario.Node, r Relation) {
 	has := func(row [maxSides + 1]Relation) bool { return slices.Contains(row[:], r) }
 	if c.world.sides.changes == nil && !slices.ContainsFunc(c.world.sides.initial[:], has) {
 		name := relationNames()[r]
-		at.Warnf("declare the relation, as in \"sides: {blue: {"+name+": [red]}, red: {}}\"",
+		at.Warn(warning.UnknownName,
+			"declare the relation, as in \"sides: {blue: {"+name+": [red]}, red: {}}\"",
 			"no side is %s, so this selects no platforms", name)
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/resultpath"
 	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -133,7 +134,7 @@ func (o *series) ofLabel(c *compiler, call *script.Call) *script.Expr {
 	key := labelKey(call, label)(nil)
 	if o.label == textType() && len(c.names.givenTexts) > texts &&
 		c.names.globals[c.world.String(Text(key))] == nil {
-		call.Warn("check its spelling",
+		call.Warn(warning.UnknownName, "check its spelling",
 			"nothing in the scenario contains or sets the text %q", c.world.String(Text(key)))
 	}
 	return selected{o, &key}.expr(c)

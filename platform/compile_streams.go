@@ -1,6 +1,10 @@
 package platform
 
-import "reflect"
+import (
+	"reflect"
+
+	"github.com/simnode/simnode/internal/warning"
+)
 
 // readStreams reads the key streams. All parts and rules must be compiled, since they tell which
 // templates are spawned.
@@ -25,7 +29,7 @@ func streamChoices() []string { return []string{"by_id", "stable"} }
 func (c *compiler) adviseStableStreams() {
 	spawned := firstWith(c.world.templates, func(t *template) bool { return t.spawned })
 	if spawned != nil && c.doc.Paired() {
-		spawned.at.Warnf(`add "streams: stable" to the scenario`,
+		spawned.at.Warn(warning.UnstableStreams, `add "streams: stable" to the scenario`,
 			"spawned platforms may draw different random numbers in runs that share a seed, "+
 				"so the intervals of this sweep may be wider than necessary")
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/simnode/simnode/geo"
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/geo/streets"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -51,7 +52,7 @@ func (gf *geoFiles) readStreets(
 	if f.format == streets.TNTP {
 		key.Units = units
 	} else if units != (streets.Units{}) {
-		file.Warnf("remove them; a table has its units in its headings",
+		file.Warn(warning.UnusedInput, "remove them; a table has its units in its headings",
 			"the settings for the units and capacities of TNTP are not used for this format")
 	}
 	if f.format == streets.Table {
@@ -59,7 +60,8 @@ func (gf *geoFiles) readStreets(
 	}
 	var places *streets.Places
 	if nodes.Exists() && (f.format == streets.OSM || f.format == streets.Features) {
-		nodes.Warnf("remove it", "not used, because %s contains the positions", gf.source.resolved(file).Text())
+		nodes.Warn(warning.UnusedInput,
+			"remove it", "not used, because %s contains the positions", gf.source.resolved(file).Text())
 	} else if nodes.Exists() {
 		key.nodes, places, ok = gf.readJunctions(nodes)
 		if !ok {
@@ -81,7 +83,9 @@ func (gf *geoFiles) readStreets(
 	if !slices.Contains(gf.networks, network) {
 		gf.networks = append(gf.networks, network)
 		gf.noteSystem(file, streets.ConversionOf(network))
-		gf.warn(file, network.Warnings...)
+		for _, w := range network.Warnings {
+			gf.warn(streets.CodeOf(w), file, w)
+		}
 		for _, note := range network.Notes {
 			gf.doc.Note("%s: %s", gf.source.resolved(file).Text(), note)
 		}

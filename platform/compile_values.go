@@ -8,6 +8,7 @@ import (
 
 	"github.com/simnode/simnode/internal/rules/analysis"
 	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -28,7 +29,7 @@ func source(node scenario.Node) script.Source {
 	return script.Source{
 		Text:     node.Text(),
 		Report:   func(offset int, help, problem string) { node.At(offset).Errorf(help, "%s", problem) },
-		Warn:     func(offset int, help, doubt string) { node.At(offset).Warnf(help, "%s", doubt) },
+		Warn:     func(offset int, code, help, doubt string) { node.At(offset).Warn(code, help, "%s", doubt) },
 		Where:    func(offset int) string { return node.At(offset).Where() },
 		Position: node.Position,
 	}
@@ -112,7 +113,8 @@ func (vc *valueCompiler) textOrExpression(node scenario.Node, in *scope, want sc
 		meaning := in.Lookup(text, want)
 		known := (meaning != nil && !meaning.Yields) || script.IsBuiltin(text)
 		if meaning != nil && meaning.Yields && want != textType() {
-			node.Warnf(fmt.Sprintf(`for its value write (%s), and for the text '"%[1]s"'`, text),
+			node.Warn(warning.AmbiguousName,
+				fmt.Sprintf(`for its value write (%s), and for the text '"%[1]s"'`, text),
 				"on its own, this word is read as a text value")
 		}
 		if isWords && (want == textType() || (!known && !strings.Contains(text, " - "))) {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 )
 
@@ -163,8 +164,9 @@ func (c *compiler) warnOfHiddenNames() {
 			for _, other := range c.names.globals[e.Key] {
 				// A variable that starts as its namesake, as in {home: home}, hides it on purpose.
 				if v != nil && v.initial != other && interchangeable(v.Type, other.Type) {
-					e.Value.Key().Warnf("rename one of them", "in the template's scripts, %s could mean "+
-						"this variable or the %s %[1]s", e.Key, c.globalKind(e.Key, other))
+					e.Value.Key().Warn(warning.AmbiguousName,
+						"rename one of them", "in the template's scripts, %s could mean "+
+							"this variable or the %s %[1]s", e.Key, c.globalKind(e.Key, other))
 				}
 			}
 		}

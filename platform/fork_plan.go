@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -65,7 +66,7 @@ func (f *forkPlanner) Plan(original sim.ForkPlanner, at sim.Time) (plan sim.Fork
 	addMissing(after, before)
 	if shared := was.sharedDraws; len(shared) > 0 && at > 0 {
 		plan.Warnings = append(plan.Warnings,
-			fmt.Sprintf("all forks share the exponential times that the run "+
+			warning.Markf(warning.SharedDraws, "", "all forks share the exponential times that the run "+
 				"has drawn at %s, so they may vary too little: write exponential(FIXED MEAN) directly as the wait, "+
 				"or use a rule with rate", firstFew(shared)))
 	}
@@ -149,7 +150,7 @@ func planChange(plan *sim.ForkPlan, name string, was, now forkValue) error {
 	}
 	if len(caveats) > 0 {
 		plan.Warnings = append(plan.Warnings,
-			fmt.Sprintf("the change to %s applies only in part: %s", name,
+			warning.Markf(warning.ForkInPart, name, "the change to %s applies only in part: %s", name,
 				strings.Join(distinct(caveats), "; ")))
 	}
 	return nil

@@ -12,6 +12,7 @@ import (
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -250,7 +251,8 @@ func (s *Slot) WarnIfIdle(help string) {
 		used := func(m *Member) bool { return m.used }
 		heard := func(sig *signal) bool { return len(sig.listeners[s.template.number]) > 0 }
 		if !s.found && !slices.ContainsFunc(s.members, used) && !slices.ContainsFunc(s.signals, heard) {
-			s.at.Key().Warnf(help, "no part or rule of %s depends on this %s", s.template.name, s.part.Name)
+			s.at.Key().Warn(warning.IdlePart,
+				help, "no part or rule of %s depends on this %s", s.template.name, s.part.Name)
 		}
 	})
 }

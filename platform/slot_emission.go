@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -91,7 +92,8 @@ func (c *compiler) checkCrossSections() {
 		if node.Exists() && t.crossSection.number.node == nil {
 			t.readCrossSection()
 			if !node.Included() {
-				node.Key().Warnf("set the power of a sensor that sees it, or remove it", "not used")
+				node.Key().Warn(warning.UnusedInput,
+					"set the power of a sensor that sees it, or remove it", "not used")
 			}
 		}
 	}

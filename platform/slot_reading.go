@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 )
 
@@ -74,7 +75,7 @@ func (s *Slot) compileSetting(node scenario.Node, in *scope, want script.Want) *
 	if f, ok := s.settingAround(node); ok && e.OK() && !e.Const {
 		c.deferred.last = append(c.deferred.last, func() {
 			if problem, help := s.missedChange(f, e, firstChanging(dependencies)); problem != "" {
-				node.Warnf(help, "%s", problem)
+				node.Warn(warning.MissedChange, help, "%s", problem)
 			}
 		})
 	}

@@ -9,7 +9,7 @@ import (
 
 // This file lets a part look at a finished run, to warn of results that mislead.
 
-// OnResults calls review when the results are computed, so that it can call Final.Warnf.
+// OnResults calls review when the results are computed, so that it can call Final.Warn.
 func (s *Slot) OnResults(review func(f *sim.Final)) {
 	w := s.compiler.world
 	w.reviews = append(w.reviews, review)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -30,8 +31,9 @@ func (r *Recorder) startAdded() {
 		}
 		if s.added > 0 {
 			countFrom(s.meter, s.added)
-			r.warnings = append(r.warnings, fmt.Sprintf("%s %q was added at %v, and covers only the "+
-				"time since then", s.info.Kind, s.info.Name, s.added))
+			r.warnings = append(r.warnings, warning.Markf(warning.IncompleteResult, s.info.Name,
+				"%s %q was added at %v, and covers only the "+
+					"time since then", s.info.Kind, s.info.Name, s.added))
 		}
 		for label, added := range labels {
 			countFrom(s.meter.(*labeled).each[label], added)
@@ -66,7 +68,8 @@ func (r *Recorder) warnOfAdded(s *series, what string, names []string, added []s
 		list = append(list[:mostNamed], fmt.Sprintf("and %d more", len(list)-mostNamed))
 	}
 	if len(list) > 0 {
-		r.warnings = append(r.warnings, fmt.Sprintf("%s %q got new %s: %s",
+		r.warnings = append(r.warnings, warning.Markf(warning.IncompleteResult, s.info.Name,
+			"%s %q got new %s: %s",
 			s.info.Kind, s.info.Name, what, strings.Join(list, ", ")))
 	}
 }

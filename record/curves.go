@@ -2,11 +2,11 @@ package record
 
 import (
 	"encoding/binary"
-	"fmt"
 	"iter"
 	"math"
 	"slices"
 
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -125,8 +125,9 @@ func (r *Recorder) restoreCurvesOf(i int, from *saved) error {
 		return damagedState("the curves of series %s are invalid", s.info.Name)
 	}
 	if s.curves.since > 0 {
-		r.warnings = append(r.warnings, fmt.Sprintf("the curves by label of %q, and their totals "+
-			"over time, begin at %v: for all of them, set record.by_label from the start of the run",
+		r.warnings = append(r.warnings, warning.Markf(warning.IncompleteOutput, s.info.Name,
+			"the curves by label of %q, and their totals "+
+				"over time, begin at %v: for all of them, set record.by_label from the start of the run",
 			s.info.Name, s.curves.since))
 	}
 	return nil

@@ -2,11 +2,11 @@ package record
 
 import (
 	"errors"
-	"fmt"
 	"math"
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -53,8 +53,9 @@ func ForkAt(p *sim.Program, state []byte, at sim.Time) (*Recorder, error) {
 	}
 	r.startAdded()
 	if p.Interval > 0 && !s.grid.divides(p.Interval) {
-		r.warnings = append(r.warnings, fmt.Sprintf("the intervals before the fork are estimated from "+
-			"others, since the original run recorded %v: give it the same record.interval", s.grid))
+		r.warnings = append(r.warnings, warning.Markf(warning.IncompleteOutput, "record.interval",
+			"the intervals before the fork are estimated from "+
+				"others, since the original run recorded %v: give it the same record.interval", s.grid))
 	}
 	if err := r.restoreCurves(s); err != nil {
 		return nil, err

@@ -1,9 +1,9 @@
 package record
 
 import (
-	"fmt"
 	"slices"
 
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -75,8 +75,9 @@ func (r *Recorder) rebinSummed(from *saved) error {
 			continue
 		}
 		if !r.canJoinBins(s, from) {
-			r.warnings = append(r.warnings, fmt.Sprintf("the timeline of %q before %v is estimated "+
-				"from sums for %v, since the model has changed or is too large to repeat here",
+			r.warnings = append(r.warnings, warning.Markf(warning.IncompleteOutput, s.info.Name,
+				"the timeline of %q before %v is estimated "+
+					"from sums for %v, since the model has changed or is too large to repeat here",
 				s.info.Name, max(r.options.ResumeAt, r.now), from.grid))
 		}
 		regrid(s.meter, from.grid, r.cursor.grid, r.now.Add(1))

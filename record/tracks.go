@@ -11,6 +11,7 @@ import (
 
 	"github.com/simnode/simnode/internal/geo/playback"
 	"github.com/simnode/simnode/internal/geo/tracks"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -136,13 +137,13 @@ func (r *Recorder) fillTracks(outputs []*output, end sim.Time) (err error) {
 	err, played := r.spool.flush(), slices.Index(r.tracks.Formats, tracks.Play)
 	if err == nil && set.Coverage.HasSwarms() {
 		err = r.eachMove(set.Coverage.Add)
-		r.warnings = append(r.warnings, set.Coverage.Warnings(r.tracks)...)
+		r.warnOfTracks(set.Coverage.Warnings(r.tracks))
 	}
 	if err == nil && (played < 0 || len(files) > 1) {
 		if err = r.eachMove(set.Add); err == nil {
 			var warnings []string
 			warnings, err = set.Write(end, files)
-			r.warnings = append(r.warnings, warnings...)
+			r.warnOfTracks(warnings)
 		}
 	}
 	if err == nil && played >= 0 {
@@ -165,6 +166,10 @@ func (r *Recorder) eachMove(add func(*sim.Observation) error) error {
 		}
 		return true, add(o)
 	})
+}
+
+func (r *Recorder) warnOfTracks(texts []string) {
+	r.warnings = append(r.warnings, warning.MarkAll(warning.IncompleteOutput, "record.tracks", texts)...)
 }
 
 // Warnings returns what the statistics and files lack, one line each. Finish may add to them.

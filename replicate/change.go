@@ -13,6 +13,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/internal/reading/paramstruct"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
@@ -64,8 +65,9 @@ func (o *original) admit(p *sim.Program) error {
 	}
 	p.Warnings = append(p.Warnings, plan.Warnings...)
 	if hooks.Planner == nil && len(hooks.Handlers) == 0 && p.Steps.Every == 0 && o.at > 0 {
-		p.Warnings = append(p.Warnings, fmt.Sprintf("all forks share the waits in progress at %v, so they vary too "+
-			"little if those waits are random: model %s has no sim.OnFork handler to redraw them",
+		p.Warnings = append(p.Warnings, warning.Markf(warning.SharedDraws, "",
+			"all forks share the waits in progress at %v, so they vary too "+
+				"little if those waits are random: model %s has no sim.OnFork handler to redraw them",
 			o.at, p.Model.Name))
 	}
 	return nil
@@ -112,15 +114,17 @@ func (o *original) planChanges(changes []change, fits bool) (sim.ForkPlan, error
 	}
 	err := o.compareBeginnings(undeclared)
 	if err == nil {
-		plan.Warnings = []string{fmt.Sprintf("the change of %s applies only where handlers read it after the "+
-			"fork: states and waits in progress still reflect the old value; %s",
+		plan.Warnings = []string{warning.Markf(warning.ForkInPart, "",
+			"the change of %s applies only where handlers read it after the "+
+				"fork: states and waits in progress still reflect the old value; %s",
 			strings.Join(namesOf(undeclared), ", "), declareHelp)}
 		return plan, nil
 	}
 	names := blame(undeclared, o.compareBeginnings, err)
 	if errors.Is(err, errPastTimes) {
-		plan.Warnings = []string{fmt.Sprintf("the fork changes %s: %v, and pending events keep their times "+
-			"unless the model moves them with sim.OnFork; %s", names, err, declareHelp)}
+		plan.Warnings = []string{warning.Markf(warning.ForkInPart, "",
+			"the fork changes %s: %v, and pending events keep their times "+
+				"unless the model moves them with sim.OnFork; %s", names, err, declareHelp)}
 		return plan, nil
 	}
 	return plan, fmt.Errorf("a fork cannot change %s: %w: keep the value, or sweep from the start; %s",

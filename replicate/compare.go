@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/simnode/simnode/internal/run/compare"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
@@ -57,7 +58,7 @@ func Compare(ctx context.Context, setup func() (*sim.Program, error), regions []
 		err = &Difference{d.Where, d.Time, d.Entity, d.Kind, d.Event, d.Source, [2]Side{Side(d.Runs[0]), Side(d.Runs[1])}, d.Cause}
 	}
 	if r.Unrepeatable != "" {
-		r.Warnings = append(r.Warnings, r.Unrepeatable)
+		r.Warnings = append(r.Warnings, warning.Mark(warning.Unrepeatable, "", r.Unrepeatable))
 	}
 	return Result{End: r.End, Events: r.Events, Digest: r.Digest, Results: r.Results, Warnings: r.Warnings}, err
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/rules/analysis"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
 )
@@ -36,20 +37,23 @@ func Analyse(path string, o Options, request analysis.Request) *analysis.Analysi
 		}
 		return a
 	}
-	addWarnings(a, l.file, l.scenario.warnings)
-	for _, text := range a.Program.Warnings {
+	l.addWarnings(a, l.scenario.warnings)
+	for _, text := range warning.Unaccepted(a.Program.Warnings, l.scenario.AcceptWarnings) {
 		a.Problems = append(a.Problems, analysis.Problem{Text: text, Warning: true})
 	}
 	return a
 }
 
 // AddWarnings adds the warnings of the sweep to the analysis of one of its points.
-func (t *Template) AddWarnings(a *analysis.Analysis) { addWarnings(a, t.first.file, t.warnings) }
+func (t *Template) AddWarnings(a *analysis.Analysis) { t.first.addWarnings(a, t.warnings) }
 
 // addWarnings adds the warnings that the analysis does not have yet, up to a limit of maxWarnings.
-func addWarnings(a *analysis.Analysis, scenarioFile string, warnings []Problem) {
+func (l *loader) addWarnings(a *analysis.Analysis, warnings []Problem) {
 	for _, w := range slices.SortedStableFunc(slices.Values(warnings), comparePlaces) {
-		p := w.analysed(scenarioFile)
+		if warning.Judge(w.String(), l.scenario.AcceptWarnings).Accepted {
+			continue
+		}
+		p := w.analysed(l.file)
 		p.Warning = true
 		if len(a.Problems) >= maxWarnings {
 			p = analysis.Problem{Text: "there are more warnings", Warning: true}

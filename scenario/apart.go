@@ -8,6 +8,7 @@ import (
 
 	nodelabel "github.com/simnode/simnode/internal/base/label"
 	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
 )
@@ -91,7 +92,8 @@ func (l *loader) setApart(p *sim.Program) {
 	switch {
 	case len(l.apart) == 0 || l.count > before:
 	case p.Limits.Lookahead == 0:
-		l.warn(l.place(apartKey), apartKey, faultf("remove it", "not used, because the model has lookahead 0 here and runs in one region"))
+		l.warn(warning.UnusedInput,
+			l.place(apartKey), apartKey, faultf("remove it", "not used, because the model has lookahead 0 here and runs in one region"))
 	case len(x.kindIn) == len(x.kindNames()):
 		l.reject(apartKey, "remove one set: its entities then form the remainder, which also has its own regions",
 			"all kinds are kept apart, so nothing is left for the other regions")

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/compat/ruleset"
+	"github.com/simnode/simnode/internal/warning"
 )
 
 // Corrected reports whether an entry of the model's Corrections applies to the run. It is for a
@@ -77,7 +78,7 @@ func (l *loader) reviewCorrections() {
 	if l.sweeping {
 		command = "sweep"
 	}
-	l.warn(l.root.At, "model", &fault{
+	l.warn(warning.EarlierRules, l.root.At, "model", &fault{
 		Text: fmt.Sprintf("model %s was corrected after this run had started, so the run keeps the "+
 			"earlier %s", model.Name, strings.Join(lacking, "; ")),
 		Help: "for corrected results, start over with " + command + " --fresh, or with a new job or archive",

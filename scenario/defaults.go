@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
 )
@@ -213,7 +214,7 @@ func (f *field) canReplace(was declaration) bool {
 }
 
 func (l *loader) warnOfKept(path string, was, now any) {
-	l.warn(l.place("model"), path, faultf("for the new default, "+startOverHelp,
+	l.warn(warning.EarlierRules, l.place("model"), path, faultf("for the new default, "+startOverHelp,
 		"the default is now %v, but the run keeps %v, with which it started", now, was))
 }
 
@@ -312,8 +313,9 @@ func (l *loader) withStoredChoices() *loader {
 	switch {
 	case was.End == 0 || now.End == 0 || was.End == now.End:
 	case was.Overruns || was.End == sim.Never: // No scenario can give such an end.
-		l.warn(l.place("model"), "end", faultf("resume with --end to choose the end",
-			"the default was %v when the run started, and is now %v", was.End, now.End))
+		l.warn(warning.EarlierRules,
+			l.place("model"), "end", faultf("resume with --end to choose the end",
+				"the default was %v when the run started, and is now %v", was.End, now.End))
 	default:
 		again.keptEnd = was.End
 		l.warnOfKept("end", was.End, now.End)

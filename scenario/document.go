@@ -11,6 +11,7 @@ import (
 	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/rules/analysis"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
 )
@@ -146,18 +147,25 @@ func (d *Document) update(change func()) {
 	}
 }
 
-// report adds a problem or a warning, unless one with the same place and text is there.
-func (d *Document) report(at place, path string, f *fault, warning bool) {
+// report adds a problem, unless one with the same place and text is there.
+func (d *Document) report(at place, path string, f *fault) {
 	d.update(func() {
 		key := newProblem(at, "", f)
-		switch {
-		case d.reported[key] && !warning:
+		if d.reported[key] {
 			d.repeats++
-		case d.reported[key]:
-		case warning:
-			d.problems.warn(at, path, f)
-		default:
+		} else {
 			d.problems.add(at, path, f)
+		}
+		d.reported[key] = true
+	})
+}
+
+// warn is report for a warning.
+func (d *Document) warn(code string, at place, path string, f *fault) {
+	d.update(func() {
+		key := newProblem(at, "", f)
+		if !d.reported[key] {
+			d.problems.warn(code, at, path, f)
 		}
 		d.reported[key] = true
 	})
@@ -166,7 +174,11 @@ func (d *Document) report(at place, path string, f *fault, warning bool) {
 // adopt reports what another list holds.
 func (d *Document) adopt(r *problemList) {
 	for i, p := range slices.Concat(r.list, r.warnings) {
-		d.report(p.place(), p.Field, p.fault(), i >= len(r.list))
+		if i < len(r.list) {
+			d.report(p.place(), p.Field, p.fault())
+		} else {
+			d.warn("", p.place(), p.Field, p.fault()) // it has its mark
+		}
 	}
 }
 
@@ -178,12 +190,15 @@ func (l *loader) reader() Reader {
 	return l.scenario.Model.NewParams().(Reader)
 }
 
+// laterKeys returns the top-level keys that a model of an earlier release may have as its own.
+func laterKeys() []string { return []string{inputsKey, warmUpKey, titlesKey, warning.AcceptKey} }
+
 // sections returns the top-level keys that the scenario may have.
 func (l *loader) sections() []string {
 	keys := sections()
 	if r := l.reader(); r != nil {
 		keys = slices.DeleteFunc(keys, func(key string) bool {
-			return (key == inputsKey || key == warmUpKey || key == titlesKey) && l.modelOwns(key)
+			return slices.Contains(laterKeys(), key) && l.modelOwns(key)
 		})
 		return slices.Insert(keys, slices.Index(keys, "params")+1, r.Sections()...)
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
 )
@@ -156,10 +157,10 @@ func (v Node) Time() (sim.Time, bool) {
 	doubt := calendar.assumption(endField(), v.node.Text)
 	v.doc.mu.Unlock()
 	if fault == nil && doubt != nil {
-		v.doc.report(v.place(), v.path, doubt, true)
+		v.doc.warn(warning.AssumedTime, v.place(), v.path, doubt)
 	}
 	if fault != nil && quantity.LooksLikeDate(v.node.Text) {
-		v.doc.report(v.place(), v.path, fault, false)
+		v.doc.report(v.place(), v.path, fault)
 		return 0, true
 	}
 	return sim.Time(d), fault == nil
@@ -167,13 +168,17 @@ func (v Node) Time() (sim.Time, bool) {
 
 // Errorf reports a problem with the value. Help says what is allowed, and may be empty.
 func (v Node) Errorf(help, format string, args ...any) {
-	v.doc.report(v.place(), v.path, faultf(help, format, args...), false)
+	v.doc.report(v.place(), v.path, faultf(help, format, args...))
 }
 
-// Warnf warns of a value that is not used, or may be misread.
-func (v Node) Warnf(help, format string, args ...any) {
-	v.doc.report(v.place(), v.path, faultf(help, format, args...), true)
+// Warn warns of a value that is not used, or may be misread. The code is as in sim.Final.Warn, and
+// the subject is the path of the value.
+func (v Node) Warn(code, help, format string, args ...any) {
+	v.doc.warn(code, v.place(), v.path, faultf(help, format, args...))
 }
+
+// Warnf is Warn with the code "other".
+func (v Node) Warnf(help, format string, args ...any) { v.Warn(warning.Other, help, format, args...) }
 
 // Where names the place of the value as file:line:column. It leaves out the file's directory, so
 // that it is the same wherever a scenario runs.

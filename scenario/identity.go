@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/compat/ruleset"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 )
 
@@ -124,8 +125,10 @@ func (s *side) read(strictness Strictness) (err error) {
 	if strictness != SameText {
 		s.loader.root.Remove(presentationKeys()...)
 	}
-	if !s.loader.modelOwns(titlesKey) {
-		s.loader.root.Remove(titlesKey)
+	for _, key := range []string{titlesKey, warning.AcceptKey} {
+		if !s.loader.modelOwns(key) {
+			s.loader.root.Remove(key)
+		}
 	}
 	return nil
 }
@@ -268,9 +271,10 @@ func (s *Scenario) CheckStored(run Identity) error {
 	case hex.EncodeToString(s.Hash[:]) == run.Hash:
 		return nil
 	case s.assumed != "":
-		s.Warnings = append(s.Warnings, fmt.Sprintf("model %s has other parameters or defaults than "+
-			"when the run started, and that release did not store them: the run continues with %s; if "+
-			"it started with other values, %s", s.Model.Name, s.assumed, startOverHelp))
+		s.Warnings = append(s.Warnings, warning.Markf(warning.EarlierRules, "model",
+			"model %s has other parameters or defaults than "+
+				"when the run started, and that release did not store them: the run continues with %s; if "+
+				"it started with other values, %s", s.Model.Name, s.assumed, startOverHelp))
 		return nil
 	case run.Declarations != "" && run.Declarations != s.Declarations:
 		return nil // The hashes cannot be compared, and loading has reviewed each declaration.

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenarios"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stored"
@@ -73,7 +74,7 @@ func (l *loader) reviewExample() {
 	}
 	differing := ownFiles(bundle.path, text, bundle.files)
 	if len(slices.DeleteFunc(differing, bundle.isOwn)) > 0 {
-		l.warn(place{File: l.file}, "", changedExample(bundle.path))
+		l.warn(warning.EarlierRules, place{File: l.file}, "", changedExample(bundle.path))
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -331,14 +332,16 @@ func (t *inputTable) warnOfInputs() {
 	case t.lines.count > 0:
 		t.warnOfTable()
 	case !t.isJournal():
-		t.warn(t.header[0], "", faultf("add the rows; was it exported with a filter on?", "the table has a header but no rows"))
+		t.warn(warning.MissingValue,
+			t.header[0], "", faultf("add the rows; was it exported with a filter on?", "the table has a header but no rows"))
 	}
 	if t.late.count > 0 {
-		t.warnOf(t.late, t.time.name, faultf(lateHelp(t.late.first.Text),
+		t.warnOf(warning.AfterEnd, t.late, t.time.name, faultf(lateHelp(t.late.first.Text),
 			"the row is not used, because %s is not before the end of the run, %v", quote(t.late.first.Text), t.program.End))
 	}
 	if t.repeats.count > 0 {
-		t.warnOf(t.repeats, "", faultf("remove it, or give it a unique sequence number",
-			"the row is not used, because it repeats an earlier one with the same participant and sequence"))
+		t.warnOf(warning.RowsLeftOut,
+			t.repeats, "", faultf("remove it, or give it a unique sequence number",
+				"the row is not used, because it repeats an earlier one with the same participant and sequence"))
 	}
 }

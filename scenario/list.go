@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -80,7 +81,7 @@ func (b *binder) checkElementSpaces(f *field, path string, items []*node, i int)
 		b.add(n.At, path, faultf("separate values with commas, or write one value without spaces",
 			"%s is ambiguous: it may be one value or several", quote(n.Text)))
 	case likelihood == probablySeveral, likelihood == perhapsSeveral && alone:
-		b.warn(n.At, path, f.readAsOne(n.Text, "separate values with commas"))
+		b.warn(warning.AssumedValue, n.At, path, f.readAsOne(n.Text, "separate values with commas"))
 	}
 }
 
@@ -89,7 +90,8 @@ func (b *binder) checkElementSpaces(f *field, path string, items []*node, i int)
 func (b *binder) checkValueSpaces(f *field, path string, n *node) {
 	sum := len(durationTerm.FindAllString(n.Text, 2)) > 1
 	if (sum || n.At.File == setFlag) && f.listLikelihood(n.Text) == probablySeveral {
-		b.warn(n.At, path, f.readAsOne(n.Text, "to try several values, use sweep --vary with commas"))
+		b.warn(warning.AssumedValue,
+			n.At, path, f.readAsOne(n.Text, "to try several values, use sweep --vary with commas"))
 	}
 }
 

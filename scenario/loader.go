@@ -9,6 +9,7 @@ import (
 
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
 )
@@ -69,7 +70,7 @@ func (l *loader) load(data []byte) error {
 // sections returns the top-level keys of a scenario file.
 func sections() []string {
 	return []string{"model", "title", "seed", "start", "end", warmUpKey, "space", "params", inputsKey,
-		apartKey, "pace", "record", "sweep", titlesKey}
+		apartKey, "pace", "record", "sweep", titlesKey, warning.AcceptKey}
 }
 
 func (l *loader) run() {
@@ -97,6 +98,7 @@ func (l *loader) run() {
 	l.knownKeys(l.root, "", l.sections())
 	l.readTitle()
 	l.readTitles()
+	l.readAccepted()
 	before := l.count
 	l.scenario.Seed = 1
 	l.readOverridable("seed", l.options.Seed, l.takeSeed)

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/callsite"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )
@@ -115,7 +116,7 @@ func (l *loader) possibleCause(p *sim.ParamError) string {
 	if i < 0 || l.tables[paramName(p.Path)] == nil {
 		return ""
 	}
-	return "note that " + l.warnings[i].Text
+	return "note that " + warning.Read(l.warnings[i].Text).Text
 }
 
 // reason returns the message for a ParamError. It adds the line numbers of a duplicate, or the

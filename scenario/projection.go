@@ -11,6 +11,7 @@ import (
 	"github.com/simnode/simnode/internal/geo/sidefiles"
 	"github.com/simnode/simnode/internal/reading/asciigrid"
 	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -116,7 +117,8 @@ func (l *loader) rasterWarnings() (warnings []Problem) {
 		for _, w := range r.Warnings {
 			if w != nil {
 				warnings = append(warnings,
-					newWarning(l.place(path), path, faultf(w.Help, "%s: %s", file.Name, w.Text)))
+					newWarning(warning.DoubtfulGeography,
+						l.place(path), path, faultf(w.Help, "%s: %s", file.Name, w.Text)))
 			}
 		}
 	}

@@ -1,6 +1,10 @@
 package scenario
 
-import "reflect"
+import (
+	"reflect"
+
+	"github.com/simnode/simnode/internal/warning"
+)
 
 // Record holds the recording settings of a run.
 type Record struct {
@@ -64,7 +68,7 @@ func (rr recordReader) readRecord() Record {
 	rr.bindKey(n, "record", "details", flag, &rr.traceDetails)
 	rr.bindKey(n, "record", "profile", flag, &rr.profile)
 	if rr.profile && rr.sweeping {
-		rr.warn(rr.place("record.profile"), "record.profile",
+		rr.warn(warning.UnusedInput, rr.place("record.profile"), "record.profile",
 			faultf("to profile a single run, use the run command", "not used, because a sweep is not profiled"))
 	}
 	if len(r.Formats) == 0 {

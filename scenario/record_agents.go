@@ -6,6 +6,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/agents"
 	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -46,8 +47,9 @@ func (rr recordReader) readAgents(n *node) {
 		rr.reject(samplePath, "also set record.agents (--agents) to an interval such as 10 s, or to end",
 			"no agents are written, so there is nothing to sample")
 	case r.Every > 0 && rr.sweeping:
-		rr.warn(rr.place(path), path, faultf("to write the agents of a single run, use the run command",
-			"not used, because a sweep writes no agents"))
+		rr.warn(warning.UnusedInput,
+			rr.place(path), path, faultf("to write the agents of a single run, use the run command",
+				"not used, because a sweep writes no agents"))
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -60,11 +61,12 @@ func (rr recordReader) setTimeline(p *sim.Program) {
 			"the run has %d intervals of %v, but the limit is %d", n, p.Interval, maxIntervals)
 	}
 	if rest := sim.Duration(p.Horizon(0)) % p.Interval; rest > 0 {
-		rr.warn(rr.place(path), path, faultf("make the end a multiple of the interval",
-			"the last interval lasts only %v, so its counts are lower", rest))
+		rr.warn(warning.IncompleteOutput,
+			rr.place(path), path, faultf("make the end a multiple of the interval",
+				"the last interval lasts only %v, so its counts are lower", rest))
 	}
 	if step := p.Steps.Every; step > 0 && p.Interval%step != 0 {
-		rr.warn(rr.place(path), path, faultf("use a multiple of the step",
+		rr.warn(warning.IncompleteOutput, rr.place(path), path, faultf("use a multiple of the step",
 			"the intervals hold different numbers of steps of %v, so their counts vary", step))
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/simnode/simnode/internal/base/agents"
 	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -47,7 +48,8 @@ func (rr recordReader) chooseAgents(p *sim.Program) (warnings []Problem) {
 			d.Tracked.Kinds[kind] = named
 		}
 		if !slices.ContainsFunc(p.Steps.Phases, func(phase sim.PhaseInfo) bool { return phase.Kinds&(1<<kind) != 0 }) {
-			warnings = append(warnings, newWarning(rr.place("record.tracks"), "record.tracks",
+			warnings = append(warnings, newWarning(warning.IncompleteOutput,
+				rr.place("record.tracks"), "record.tracks",
 				faultf("give the kind a handler with sim.OnPhase", "the tracks of the agents of kind %s "+
 					"may be incomplete, because agents are recorded after the phases in which their kind acts", t.Name)))
 		}
@@ -57,7 +59,8 @@ func (rr recordReader) chooseAgents(p *sim.Program) (warnings []Problem) {
 	case some:
 		d.Tracked.Most = s.agents
 	default:
-		warnings = append(warnings, newWarning(rr.place("record.track_agents"), "record.track_agents",
+		warnings = append(warnings, newWarning(warning.UnusedInput,
+			rr.place("record.track_agents"), "record.track_agents",
 			faultf("remove it", "not used, because no swarm is tracked")))
 	}
 	return warnings

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/geo/tracks"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
 )
@@ -57,14 +58,16 @@ func (rr recordReader) readTracks(n *node) {
 	case len(t.formats) == 0:
 		for _, key := range trackOptions() {
 			if e := n.Get(key); e != nil {
-				rr.warn(e.At, "record."+key, faultf("remove it, or add formats to record.tracks", "not used, because no tracks are recorded"))
+				rr.warn(warning.UnusedInput,
+					e.At, "record."+key, faultf("remove it, or add formats to record.tracks", "not used, because no tracks are recorded"))
 			}
 		}
 	case n.Get("track_kinds") != nil && len(t.kinds) == 0:
 		rr.reject("record.track_kinds", "list the kinds to track, or remove it", "the list is empty")
 	case rr.sweeping:
-		rr.warn(rr.place("record.tracks"), "record.tracks", faultf("to record the tracks of a single run, use the run command",
-			"not used, because a sweep writes no tracks"))
+		rr.warn(warning.UnusedInput,
+			rr.place("record.tracks"), "record.tracks", faultf("to record the tracks of a single run, use the run command",
+				"not used, because a sweep writes no tracks"))
 	}
 }
 
@@ -113,11 +116,12 @@ func (rr recordReader) setTracks(p *sim.Program) (warnings []Problem) {
 	}
 	// kepler.gl knows a time in seconds by its 9 or 10 digits.
 	if at := t.Start.Unix(); (at < 1e8 || at >= 1e10) && slices.Contains(t.Formats, "geojson") {
-		warnings = append(warnings, newWarning(rr.place("start"), "start",
+		warnings = append(warnings, newWarning(warning.IncompleteOutput, rr.place("start"), "start",
 			faultf("to animate tracks.geojson there, choose another start", "kepler.gl reads only times from March 1973 to 2286")))
 	}
 	if e := rr.root.Present("record").Get("track_origin"); e != nil && p.Space.Kind == sim.Earth {
-		warnings = append(warnings, newWarning(e.At, "record.track_origin", faultf("remove it", "not used, because the space is the earth")))
+		warnings = append(warnings, newWarning(warning.UnusedInput,
+			e.At, "record.track_origin", faultf("remove it", "not used, because the space is the earth")))
 	}
 	p.SetTracks(t)
 	return append(warnings, rr.chooseAgents(p)...)
@@ -199,8 +203,9 @@ func (rr recordReader) reportUntracked(p *sim.Program, some bool, possible, onGr
 	switch {
 	case some && reason == "":
 	case some:
-		return []Problem{newWarning(at, path, faultf("to accept that, list the kinds to track in record.track_kinds",
-			"the tracks lack part of the model: %s", reason))}
+		return []Problem{newWarning(warning.IncompleteOutput,
+			at, path, faultf("to accept that, list the kinds to track in record.track_kinds",
+				"the tracks lack part of the model: %s", reason))}
 	case reason != "":
 		rr.add(at, path, faultf(remedy, "model %s has nothing to track: %s", p.Model.Name, reason))
 	default:

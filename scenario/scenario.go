@@ -72,7 +72,10 @@ type Scenario struct {
 	// Set holds the overrides from Options.Set.
 	Set []string
 	// Warnings describes unused input and assumptions made about the input, one line each.
+	// It includes those that are accepted.
 	Warnings []string
+	// AcceptWarnings is the list accept_warnings. Each entry is a code, or "code: subject".
+	AcceptWarnings []string
 	// Uncorrected is the warning that a stored run keeps earlier rules, or ""; see Document.Corrected.
 	Uncorrected string
 	// Notes says what the model has derived from the scenario, one line each.

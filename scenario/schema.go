@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -55,6 +56,8 @@ func Schema(models []sim.Model) ([]byte, error) {
 			"record":  recordSchema(),
 			"sweep":   sweepSchema(),
 			titlesKey: titlesSchema(),
+
+			warning.AcceptKey: acceptSchema(),
 		},
 		"$defs": definitions,
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/simnode/simnode/design"
 	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 )
 
@@ -150,8 +151,9 @@ func (sr sweepReader) countPoints(given int) {
 	case name == saltelliDesign:
 		sr.countBlocks(given, len(sr.sizes)+2)
 		if fewest := fewestBlocks(len(sr.sizes)); given < fewest && sr.sweeping {
-			sr.warn(sr.place("sweep.points"), "sweep.points", faultf(fmt.Sprintf("use at least %d", fewest),
-				"with %d blocks, parameters vary together, so indices and their intervals can be very inaccurate", given))
+			sr.warn(warning.DoubtfulDesign,
+				sr.place("sweep.points"), "sweep.points", faultf(fmt.Sprintf("use at least %d", fewest),
+					"with %d blocks, parameters vary together, so indices and their intervals can be very inaccurate", given))
 		}
 	case name == morrisDesign:
 		sr.countBlocks(given, len(sr.sizes)+1)
@@ -175,8 +177,9 @@ func (sr sweepReader) warnOfUnorderedLists() {
 		sorted := f.Numeric && (slices.IsSortedFunc(f.list, rising) || slices.IsSortedFunc(f.list, falling))
 		if ((len(f.list) > 3 && !sorted) || (len(f.list) == 3 && !f.Numeric)) && sr.sweeping {
 			at := func(i float64) string { return quote(f.sample(i / 3).Plain()) }
-			sr.warn(f.at, f.key(), faultf("use design saltelli, or list numbers in order",
-				"of these %d values, design morris compares only %s with %s, and %s with %s", f.size, at(0), at(2), at(1), at(3)))
+			sr.warn(warning.DoubtfulDesign,
+				f.at, f.key(), faultf("use design saltelli, or list numbers in order",
+					"of these %d values, design morris compares only %s with %s, and %s with %s", f.size, at(0), at(2), at(1), at(3)))
 		}
 	}
 }

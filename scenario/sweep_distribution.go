@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 )
 
@@ -132,8 +133,9 @@ func (sr sweepReader) cutOff(f *factor, from, to float64) *fault {
 		return faultf(f.field.help(), "almost all of the distribution is out of range")
 	}
 	if lost := 1 - (d.high-d.low)/asked; lost > 0.001 && sr.sweeping {
-		sr.warn(f.at, f.key(), faultf("truncate it with from and to, or narrow it",
-			"%.3g %% of the distribution is out of range and is not drawn", 100*lost))
+		sr.warn(warning.DoubtfulDesign,
+			f.at, f.key(), faultf("truncate it with from and to, or narrow it",
+				"%.3g %% of the distribution is out of range and is not drawn", 100*lost))
 	}
 	return nil
 }

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/simnode/simnode/internal/warning"
 )
 
 // This file reads a recording: a table that a receiver or logger wrote, in which a few rows are
@@ -101,14 +103,15 @@ func (t *tableReader) reportOdd() {
 			t.problem(o.first.Line, max(o.first.Column, 1), name,
 				faultf(o.fault.Help, "%s (%d of %d rows cannot be read)", o.fault.Text, o.count, t.count))
 		} else if o.count > 0 {
-			t.warnOf(o.warnedCells, name, faultf(o.fault.Help, "%s, so %s", o.fault.Text, outcome))
+			t.warnOf(warning.RowsLeftOut,
+				o.warnedCells, name, faultf(o.fault.Help, "%s, so %s", o.fault.Text, outcome))
 		}
 	}
 	report(t.oddRows, "", "this row is not used")
 	for _, c := range t.columns {
 		report(c.odd, c.name, "the cell is treated as empty")
 		if c.notAvailable.count > 0 {
-			t.warnOf(c.notAvailable, c.name,
+			t.warnOf(warning.MissingValue, c.notAvailable, c.name,
 				faultf("", "%s indicates a missing value, so the cell is treated as empty",
 					quote(c.notAvailable.first.Text)))
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/simnode/simnode/internal/reading/csvtext"
 	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/internal/warning"
 )
 
 // ruleMarks are the characters of a horizontal rule.
@@ -134,8 +135,9 @@ func (t *tableReader) isSummary(row []cell) bool {
 			"%s looks like a note below the table", quote(l.Text)))
 		return true
 	case t.count > 1 && t.scanner.AtEnd() && t.mayBeTotal(row):
-		t.warn(l, "", faultf("remove it or, if it is data, move it between other rows",
-			"%s is read as data, but contains the sum of the rows above it", quote(l.Text)))
+		t.warn(warning.AssumedValue,
+			l, "", faultf("remove it or, if it is data, move it between other rows",
+				"%s is read as data, but contains the sum of the rows above it", quote(l.Text)))
 	}
 	return false
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -34,8 +35,9 @@ func (t *tableReader) findDates() {
 	if !t.calendar.known {
 		t.calendar.start, t.calendar.known = midnight(earliest), true
 	}
-	t.warn(t.header[first.at], first.name, faultf("set start in the scenario to the date at time 0",
-		"dates are read as the time since %s", formatDate(t.calendar.start)))
+	t.warn(warning.AssumedTime,
+		t.header[first.at], first.name, faultf("set start in the scenario to the date at time 0",
+			"dates are read as the time since %s", formatDate(t.calendar.start)))
 }
 
 // earliestDate returns the earliest date in a column. found is false unless the column has dates
@@ -208,9 +210,10 @@ func (t *tableReader) checkTimeline(tl timeline) {
 			continue
 		}
 		at.Line = row[0].Line
-		t.warn(at, "", faultf(fmt.Sprintf("provide one row for every %v, in order and without gaps", step),
-			"the column %s is not used: this row contains %s, but is used for time %v because it is row %d",
-			quote(t.header[tl.at].Text), quote(at.Text), taken, n))
+		t.warn(warning.AssumedTime,
+			at, "", faultf(fmt.Sprintf("provide one row for every %v, in order and without gaps", step),
+				"the column %s is not used: this row contains %s, but is used for time %v because it is row %d",
+				quote(t.header[tl.at].Text), quote(at.Text), taken, n))
 		return
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/internal/warning"
 )
 
 // maxNamedColumns bounds the unused columns that the warning of one table names.
@@ -38,44 +39,46 @@ func (d *warnedCells) extend(later warnedCells) {
 	d.count += later.count
 }
 
-func (t *tableReader) warn(at cell, name string, f *fault) {
+func (t *tableReader) warn(code string, at cell, name string, f *fault) {
 	path := t.path
 	if name != "" {
 		path = join(path, name)
 	}
-	t.problems.warn(t.place(at.Line, max(at.Column, 1)), path, f)
+	t.problems.warn(code, t.place(at.Line, max(at.Column, 1)), path, f)
 }
 
 // warnOf gives one warning for the cells in d, at the first of them.
-func (t *tableReader) warnOf(d warnedCells, name string, f *fault) {
+func (t *tableReader) warnOf(code string, d warnedCells, name string, f *fault) {
 	if d.count > 1 {
 		f.Text += fmt.Sprintf(" (and %d more like it)", d.count-1)
 	}
-	t.warn(d.first, name, f)
+	t.warn(code, d.first, name, f)
 }
 
 // warnOfTable warns of what was not used or was assumed in a table that has been read without
 // problems.
 func (t *tableReader) warnOfTable() {
 	if t.lines.count == 0 {
-		t.warn(t.header[0], "", faultf("add the rows; was it exported with a filter on?",
-			"the table has a header but no rows, so the model may run with its defaults instead"))
+		t.warn(warning.MissingValue,
+			t.header[0], "", faultf("add the rows; was it exported with a filter on?",
+				"the table has a header but no rows, so the model may run with its defaults instead"))
 		return
 	}
 	for _, c := range t.columns {
 		if c.bare.count > 0 {
-			t.warnOf(c.bare, c.name, faultf(
+			t.warnOf(warning.AssumedUnit, c.bare, c.name, faultf(
 				fmt.Sprintf("write the unit in the cells or in the heading, as in %q", c.name+" ("+c.measure.Name+")"),
 				"%s has no unit and is read in %s", quote(c.bare.first.Text), c.measure.Name))
 		}
 		if c.assumed.count > 0 {
-			t.warnOf(c.assumed, c.name, t.assumption(c, c.assumed.first.Text))
+			t.warnOf(warning.AssumedTime, c.assumed, c.name, t.assumption(c, c.assumed.first.Text))
 		}
 		t.warnOfThousands(c)
 		if c.percents.count > 0 && c.nonPercents.count > 0 {
-			t.warnOf(c.nonPercents, c.name, faultf("write all of them with a percent sign, or none",
-				"%s has no percent sign, unlike %s, and is read as a fraction, so that 1 is 100%%",
-				quote(c.nonPercents.first.Text), quote(c.percents.first.Text)))
+			t.warnOf(warning.AssumedUnit,
+				c.nonPercents, c.name, faultf("write all of them with a percent sign, or none",
+					"%s has no percent sign, unlike %s, and is read as a fraction, so that 1 is 100%%",
+					quote(c.nonPercents.first.Text), quote(c.percents.first.Text)))
 		}
 	}
 	t.warnOfDegrees()
@@ -83,8 +86,9 @@ func (t *tableReader) warnOfTable() {
 	t.warnOfColumns(unused)
 	// In a table of one column, an empty line is an empty cell.
 	if t.gaps.count > 0 && ((t.field.step > 0 && !timed) || len(t.header) == 1) {
-		t.warnOf(t.gaps, "", faultf("fill in the missing value, or remove the line",
-			"this empty row is skipped, which moves the later rows up"))
+		t.warnOf(warning.MissingValue,
+			t.gaps, "", faultf("fill in the missing value, or remove the line",
+				"this empty row is skipped, which moves the later rows up"))
 	}
 }
 
@@ -125,8 +129,9 @@ func (t *tableReader) warnOfThousands(c *column) {
 	text := c.thousands.first.Text
 	n := cellNumeral(text)
 	read, _ := n.With(t.decimalMark(c, n))
-	t.warnOf(c.thousands, c.name, faultf("use one decimal mark in all cells, and none for thousands",
-		"%s is read as %s, because other cells use a different decimal mark", quote(text), read))
+	t.warnOf(warning.AssumedValue,
+		c.thousands, c.name, faultf("use one decimal mark in all cells, and none for thousands",
+			"%s is read as %s, because other cells use a different decimal mark", quote(text), read))
 }
 
 const degreesHelp = "project them to metres, or specify them as lat and lon if the model accepts positions on the earth"
@@ -152,7 +157,8 @@ func (t *tableReader) warnOfDegrees() {
 		}
 	}
 	if fractions {
-		t.warn(t.header[axes[0].at], axes[0].name, faultf(degreesHelp, "the coordinates look like degrees, but are read as metres"))
+		t.warn(warning.DoubtfulGeography,
+			t.header[axes[0].at], axes[0].name, faultf(degreesHelp, "the coordinates look like degrees, but are read as metres"))
 	}
 }
 
@@ -247,8 +253,9 @@ func (t *tableReader) warnOfColumns(unused []int) {
 			continue
 		}
 		h := t.header[unused[k]]
-		t.warn(h, "", faultf(fmt.Sprintf("did you mean %q? without that column, its default is used", c.name),
-			"the column %s is not used", quote(h.Text)))
+		t.warn(warning.UnknownName,
+			h, "", faultf(fmt.Sprintf("did you mean %q? without that column, its default is used", c.name),
+				"the column %s is not used", quote(h.Text)))
 		unused = slices.Delete(unused, k, k+1)
 	}
 	if len(unused) == 0 {
@@ -274,7 +281,7 @@ func (t *tableReader) warnOfColumns(unused []int) {
 	} else if len(missing) > 0 {
 		help = "optional columns that are missing and use their defaults: " + strings.Join(missing, ", ") + "; " + help
 	}
-	t.warn(t.header[unused[0]], "", faultf(help, text, strings.Join(names, ", ")))
+	t.warn(warning.UnusedInput, t.header[unused[0]], "", faultf(help, text, strings.Join(names, ", ")))
 }
 
 // looselyResembles reports whether a heading loosely matches the column's name: one word in common

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -89,7 +90,7 @@ func (f *field) mayMeanClock() bool { return f.time == pointInTime || f.tag.Get(
 func (b *binder) ignoredStart() (warnings []Problem) {
 	for _, f := range b.fields {
 		if b.calendar.given && f.time == timeOfDay && b.whyUnused(f) == "" && b.givenParam(f.name) == nil {
-			warnings = append(warnings, newWarning(b.place("start"), "start",
+			warnings = append(warnings, newWarning(warning.AssumedTime, b.place("start"), "start",
 				faultf("set "+join("params", f.name)+" too", "not used for the model's time of day")))
 		}
 	}
@@ -106,7 +107,7 @@ func (b *binder) latePoints(end sim.Time) (warnings []Problem) {
 		if count > 1 {
 			f.Text += fmt.Sprintf(" (and %d more like it)", count-1)
 		}
-		warnings = append(warnings, newWarning(at, path, f))
+		warnings = append(warnings, newWarning(warning.AfterEnd, at, path, f))
 	}
 	for _, f := range b.fields {
 		path, v := join("params", f.name), b.valueOf(f)

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/callsite"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -18,13 +19,20 @@ const (
 )
 
 // warn records a warning about input that is accepted, but is unused or may be misread.
-func (r *problemList) warn(at place, field string, f *fault) {
-	r.warnings = append(r.warnings, newWarning(at, field, f))
+func (r *problemList) warn(code string, at place, field string, f *fault) {
+	r.warnings = append(r.warnings, newWarning(code, at, field, f))
 }
 
 // newWarning names a varied parameter by its own path, so that its warnings are not listed twice.
-func newWarning(at place, field string, f *fault) Problem {
-	return newProblem(at, strings.TrimPrefix(field, "sweep.vary."), f)
+// That path is the warning's subject.
+func newWarning(code string, at place, field string, f *fault) Problem {
+	p := newProblem(at, strings.TrimPrefix(field, "sweep.vary."), f)
+	if p.Help != "" {
+		p.Help = warning.Mark(code, p.Field, p.Help)
+	} else {
+		p.Text = warning.Mark(code, p.Field, p.Text)
+	}
+	return p
 }
 
 // warningLines returns distinct warnings in order of file, line and column.
@@ -36,8 +44,17 @@ func warningLines(warnings []Problem) []string {
 			seen[w], lines = true, append(lines, oneLine(w.String()))
 		}
 	}
-	if more := len(lines) - maxWarnings; more > 0 {
-		return append(lines[:maxWarnings], fmt.Sprintf("and %d more warnings", more))
+	if len(lines) <= maxWarnings {
+		return lines
+	}
+	// The rest is counted by code, so that accepting one code does not hide the others.
+	more := map[string]int{}
+	for _, line := range lines[maxWarnings:] {
+		more[warning.Read(line).Code]++
+	}
+	lines = lines[:maxWarnings]
+	for _, code := range slices.Sorted(maps.Keys(more)) {
+		lines = append(lines, warning.Markf(code, "", "and %d more warnings", more[code]))
 	}
 	return lines
 }
@@ -55,7 +72,8 @@ func (b *binder) unused() []Problem {
 		path := join("params", f.name)
 		if e := b.givenParam(f.name); e != nil {
 			if why := b.whyUnused(f); why != "" {
-				warnings = append(warnings, newWarning(e.At, path, faultf("remove it", "not used, because %s", why)))
+				warnings = append(warnings, newWarning(warning.UnusedInput,
+					e.At, path, faultf("remove it", "not used, because %s", why)))
 				continue
 			}
 		}
@@ -63,7 +81,7 @@ func (b *binder) unused() []Problem {
 			for _, c := range f.columns {
 				at, given := t.headings[c.name]
 				if why := b.whyUnused(c); given && why != "" {
-					warnings = append(warnings, newWarning(at, join(path, c.name),
+					warnings = append(warnings, newWarning(warning.UnusedInput, at, join(path, c.name),
 						faultf("remove it", "the column is not used, because %s", why)))
 				}
 			}
@@ -80,12 +98,13 @@ func (b *binder) modelWarnings() (warnings []Problem) {
 	}
 	defer func() {
 		if r := recover(); r != nil {
-			warnings = append(warnings, newWarning(b.place("model"), "model",
+			warnings = append(warnings, newWarning(warning.DoubtfulCall, b.place("model"), "model",
 				faultf(modelBugHelp, "its Warnings method panicked: %s (at %s)", shorten(fmt.Sprint(r)), callsite.Find())))
 		}
 	}()
 	for _, p := range w.Warnings() {
-		warnings = append(warnings, newWarning(b.rowPlace(&p, b.place(p.Path)), p.Path, faultf("", "%s", shorten(p.Reason))))
+		read, at := warning.Read(p.Reason), b.rowPlace(&p, b.place(p.Path))
+		warnings = append(warnings, newWarning(read.Code, at, p.Path, faultf("", "%s", shorten(read.Text))))
 	}
 	return warnings
 }

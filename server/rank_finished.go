@@ -15,6 +15,7 @@ import (
 	"github.com/simnode/simnode/internal/outdir/agentfiles"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/run/spotcheck"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/session"
@@ -175,7 +176,7 @@ func (r *rank) reportCheck(p *plan.Plan, note string, err error) error {
 		return usage.Errorf("%s: %v: use that program, or another --archive (on Kubernetes, "+
 			"another --name or --path)", r.store, err)
 	}
-	if note = spotcheck.JoinNotes(note, p.Uncorrected); note != "" {
+	if note = spotcheck.JoinNotes(note, warning.Read(p.Uncorrected).Text); note != "" {
 		r.log.Warn(note)
 	}
 	return err

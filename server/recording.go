@@ -16,6 +16,7 @@ import (
 	"github.com/simnode/simnode/internal/base/agents"
 	"github.com/simnode/simnode/internal/base/latest"
 	"github.com/simnode/simnode/internal/base/stopwatch"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/node"
@@ -504,7 +505,8 @@ func (r *recording) summarise(out *node.Outcome, note string) (*summary.Summary,
 	plan := *r.task.plan
 	if untied := control.Untied(job.Lacking); untied != "" {
 		warned := *plan.Scenario
-		warned.Warnings, plan.Scenario = append(slices.Clip(warned.Warnings), "apart: "+untied), &warned
+		warned.Warnings = append(slices.Clip(warned.Warnings), warning.Mark(warning.Speed, "apart", "apart: "+untied))
+		plan.Scenario = &warned
 	}
 	run := summary.Run{Path: r.dir, Regions: len(job.Owner), Workers: r.workersOf(job), Recorder: r.recorder, Outcome: out, Wall: out.Elapsed}
 	run.Paused = r.task.clock.pauses.Elapsed()

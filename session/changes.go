@@ -14,6 +14,7 @@ import (
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/setting"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -67,8 +68,9 @@ func replan(ctx context.Context, d *saved.Dir, o *Options) (p *plan.Plan, err er
 			return nil, d.Errorf("%v: only end, pace, record and the number of regions and workers may change; for other changes, start a new run", err)
 		}
 		if was.Program.End != p.Program.End && p.Program.DependsOnEnd() {
-			p.Warnings = append(p.Warnings, fmt.Sprintf("the setup of model %s depends on the end, which was %v "+
-				"before this resume: a run with the new end from its start may differ", s.Model, was.Program.End))
+			p.Warnings = append(p.Warnings, warning.Markf(warning.EditedModel, "end",
+				"the setup of model %s depends on the end, which was %v "+
+					"before this resume: a run with the new end from its start may differ", s.Model, was.Program.End))
 		}
 		s.Hash = p.HexHash()
 		s.Declarations = p.Declarations

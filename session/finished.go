@@ -11,6 +11,7 @@ import (
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/run/spotcheck"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/summary"
 )
@@ -117,7 +118,7 @@ func (w *workspace) keepResults(
 	}
 	w.uncorrected = p.Uncorrected
 	if verdict.Change != nil {
-		w.uncorrected = verdict.Change.String()
+		w.uncorrected = warning.Mark(warning.OtherProgram, "", verdict.Change.String())
 	}
 	return w.reportCheck(verdict.Note, nil)
 }
@@ -200,8 +201,8 @@ func (w *workspace) finishedBefore() (*summary.Summary, error) {
 	if err != nil {
 		return nil, err
 	}
-	if w.uncorrected != "" && !slices.Contains(s.Warnings, w.uncorrected) {
-		s.Warnings = append(s.Warnings, w.uncorrected)
+	if w.uncorrected != "" {
+		s.AddWarnings(w.uncorrected)
 	}
 	where := "its results are not in " + d.Out() + " any more"
 	if len(s.Outputs) == 0 {

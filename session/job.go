@@ -81,6 +81,9 @@ func prepare(ctx context.Context, name string, o Options, keep sim.Keep) (s api.
 	if p, err = o.request().Pack(ctx, keep); err != nil {
 		return s, nil, err
 	}
+	if err := o.accept(p); err != nil {
+		return s, nil, err
+	}
 	o.warn(p, true)
 	source, err := scenario.CheckBundle(p.Bundle) // source is o.File, unless that is a bundle
 	s.Name, s.Bundle = cmp.Or(name, ScenarioName(source)), p.Bundle

@@ -103,6 +103,10 @@ func (r *local) performUnlessHung(ctx context.Context, o Options) (*summary.Summ
 	done := wait.Go(func() {
 		defer func() { err = cmp.Or(err, r.workspace.close()) }()
 		s, err = r.performMeasured(ctx, r.workspace)
+		if accept := r.workspace.acceptWarnings; s != nil && accept != nil {
+			s.AcceptWarnings = *accept
+			s.AddWarnings()
+		}
 	})
 	select {
 	case <-done:

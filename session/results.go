@@ -17,6 +17,7 @@ import (
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/internal/outdir/dataset"
 	"github.com/simnode/simnode/internal/run/tablestore"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
@@ -82,9 +83,9 @@ func SaveResults(ctx context.Context, results api.Results, fetch Fetch, where st
 	for _, f := range results.Files {
 		s.Outputs = append(s.Outputs, archive.Join(archive.Shown(where), f.Name))
 	}
-	text := func(warning string) ([]byte, error) {
-		if warning != "" && !slices.Contains(s.Warnings, warning) {
-			s.Warnings = append(s.Warnings, warning)
+	text := func(lacking string) ([]byte, error) {
+		if lacking != "" {
+			s.AddWarnings(warning.Mark(warning.IncompleteOutput, "record.agents", lacking))
 		}
 		return s.JSON()
 	}

@@ -100,11 +100,14 @@ func replicationRecipe(s *sweep.Sweep, point int, o replicate.Options, p *sim.Pr
 
 func replicationSummary(s *sweep.Sweep, o replicate.Options, r replicate.Result,
 	wall time.Duration) *summary.Summary {
-	return &summary.Summary{
+	told := &summary.Summary{
 		Scenario: s.Spec.Name, Model: s.Template.Model.Name, Seed: o.Seed,
 		Regions: o.Regions, Workers: o.Regions, End: r.End, EndTime: r.End.Seconds(),
 		Events: r.Events, Entities: r.Entities, Digest: fmt.Sprintf("%016x", r.Digest),
 		Wall: wall.Seconds(), EventsPerSec: float64(r.Events) / max(wall, 1).Seconds(),
-		Outputs: []string{}, Results: r.Results, Warnings: r.Warnings, WarmUp: r.WarmUp.Seconds(),
+		Outputs: []string{}, Results: r.Results, WarmUp: r.WarmUp.Seconds(),
+		AcceptWarnings: s.Template.AcceptWarnings,
 	}
+	told.AddWarnings(r.Warnings...)
+	return told
 }

@@ -56,6 +56,9 @@ type workspace struct {
 	origin string
 	// uncorrected is the warning for a run that had finished before its model was corrected.
 	uncorrected string
+	// acceptWarnings is the list in the scenario file of a command that continues a stored run, or
+	// nil. It replaces the stored list.
+	acceptWarnings *[]string
 }
 
 // open prepares a new or resumed run, up to its first event. A refusal changes nothing.
@@ -182,6 +185,9 @@ func (w *workspace) resume(ctx context.Context) (err error) {
 		return err
 	}
 	d, given := w.dir, w.plan
+	if given != nil {
+		w.acceptWarnings = new(given.AcceptWarnings)
+	}
 	if err := w.askLaterEnd(ctx, given); err != nil {
 		return err
 	}
@@ -205,6 +211,9 @@ func (w *workspace) resume(ctx context.Context) (err error) {
 	knownArchive := d.Settings.Policy.Archive
 	if w.plan, err = replan(ctx, d, &w.Options); err != nil {
 		return err
+	}
+	if given != nil {
+		w.plan.AcceptWarnings = given.AcceptWarnings
 	}
 	if err := w.accept(w.plan); err != nil {
 		return err

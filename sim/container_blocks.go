@@ -14,4 +14,4 @@ func (c *Context) CanSpawnAnywhere() bool { return c.shared.prog.Limits.Speed <=
 
 // Advise adds a line to the warnings of the run, once however often it is called. The line must not
 // name an entity or a time, since all different lines are kept.
-func (c *Context) Advise(line string) { c.shared.prog.notes.warn("%s", line) }
+func (c *Context) Advise(line string) { c.shared.prog.notes.add(line) }

@@ -16,7 +16,7 @@
 //   - Help a run on many cores and nodes: [Kind.SetWatching], [Kind.ExpectWatching], [EventType],
 //     [Builder.ExpectNearbySends], [Builder.SetSeats], [Builder.ExpectAgents].
 //   - Read and refuse parameters: [File], [Rows], [RowsOf], [BadParam], [ParamError], [UnknownName],
-//     [NameError], [DuplicateError], [Warner], [Builder.Warnf], [Builder.UnaffectedBy].
+//     [NameError], [DuplicateError], [Warner], [Builder.Warn, Builder.Warnf], [Builder.UnaffectedBy].
 //   - Make entities: [DefineKind], [Kind], [EntityID], [Add], [Builder.SetWeight], [OnStart], [Spawn],
 //     [Context.Remove], [StateCodec].
 //   - Make entities from a table: [NewRoster], [Roster], [AddRows], [KeysOf], [Keys], [GroupRows],

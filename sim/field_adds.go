@@ -2,11 +2,11 @@ package sim
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/declared"
+	"github.com/simnode/simnode/internal/warning"
 )
 
 // The agents of one container make thousands of additions to a few tiles in one handler. All have
@@ -150,7 +150,8 @@ func (s *shared) reportOverdrafts(t Time) {
 		if isLater || !isOverdrawn(value, o.v) {
 			continue
 		}
-		*first = declared.Overdraft{Time: int64(t), Rank: rank, Text: fmt.Sprintf(
+		*first = declared.Overdraft{Time: int64(t), Rank: rank, Text: warning.Markf(
+			warning.OverdrawnField, f.what,
 			"the model takes more from %s than it holds: Add leaves %g in cell %v at %v; "+
 				"claim the amount with Take, which succeeds only while enough is left, "+
 				"or call the field's AllowNegative in setup if its values may be negative",

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/simnode/simnode/internal/compat/ruleset"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim/internal/tagcheck"
 )
 
@@ -348,7 +349,7 @@ func (b *Builder) mustBeInSetup(function string) {
 
 // warn records a warning about something that setup may do, but probably did by mistake.
 func (b *Builder) warn(format string, args ...any) {
-	b.prog.Warnings = append(b.prog.Warnings, fmt.Sprintf(format, args...))
+	b.prog.Warnings = append(b.prog.Warnings, warning.Markf(warning.DoubtfulCall, "", format, args...))
 }
 
 // errorf records an error that the parameters may have caused.

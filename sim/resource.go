@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"container/heap"
 	"slices"
+
+	"github.com/simnode/simnode/internal/warning"
 )
 
 // Queue is the state of a resource at one entity: how many servers are busy, and the jobs of type J
@@ -92,8 +94,9 @@ func (r *Resource[S, J]) reviewLabels(f *Final, k Kind[S]) {
 	onlyFirst := true
 	for label, busy := range r.Busy.Of(f).ByLabel {
 		if busy.Min < 0 {
-			f.Warnf("resource %s: a queue has got the label %q while a server was busy, so the "+
-				"statistics by label are wrong: do not change Queue.Label", r.spec.Name, r.spec.Labels[label])
+			f.Warn(warning.DoubtfulCall, r.spec.Name,
+				"resource %s: a queue has got the label %q while a server was busy, so the "+
+					"statistics by label are wrong: do not change Queue.Label", r.spec.Name, r.spec.Labels[label])
 		}
 		onlyFirst = onlyFirst && (label == 0 || busy.Count == 0)
 	}
@@ -108,8 +111,9 @@ func (r *Resource[S, J]) reviewLabels(f *Final, k Kind[S]) {
 		}
 	})
 	if onlyFirst && queues > 1 {
-		f.Warnf("resource %s: all %d queues have the label %q and its number of servers: "+
-			"set Queue.Label in the state of each entity", r.spec.Name, queues, r.spec.Labels[0])
+		f.Warn(warning.DoubtfulCall, r.spec.Name,
+			"resource %s: all %d queues have the label %q and its number of servers: "+
+				"set Queue.Label in the state of each entity", r.spec.Name, queues, r.spec.Labels[0])
 	}
 }
 

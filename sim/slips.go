@@ -1,12 +1,13 @@
 package sim
 
 import (
-	"fmt"
 	"maps"
 	"reflect"
 	"slices"
 	"sync"
 	"sync/atomic"
+
+	"github.com/simnode/simnode/internal/warning"
 )
 
 // This file warns of calls that a model may make, but that do not do what its author expects.
@@ -23,12 +24,16 @@ type runNotes struct {
 }
 
 func (n *runNotes) warn(format string, args ...any) {
+	n.add(warning.Markf(warning.DoubtfulCall, "", format, args...))
+}
+
+func (n *runNotes) add(line string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.warnings == nil {
 		n.warnings = map[string]bool{}
 	}
-	n.warnings[fmt.Sprintf(format, args...)] = true
+	n.warnings[line] = true
 }
 
 // RunWarnings returns, sorted, the warnings about what the model has called since its setup.

@@ -8,6 +8,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/numeral"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim/internal/codec"
 	"github.com/simnode/simnode/sim/internal/tagcheck"
 )
@@ -122,8 +123,9 @@ func (f *Final) warnOfRows(table *SeriesInfo, read, written int64) {
 	if table.Full {
 		remedy = "the others were written before it was a FullTable, so start a new run"
 	}
-	f.Warnf("the model has read only %s of the %s rows of table %q, so what it computes from them "+
-		"is incomplete: %s", numeral.Group(fmt.Sprint(read)), numeral.Group(fmt.Sprint(written)),
+	f.Warn(warning.IncompleteResult, table.Name,
+		"the model has read only %s of the %s rows of table %q, so what it computes from them "+
+			"is incomplete: %s", numeral.Group(fmt.Sprint(read)), numeral.Group(fmt.Sprint(written)),
 		table.Name, remedy)
 }
 

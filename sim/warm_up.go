@@ -1,11 +1,12 @@
 package sim
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"sync/atomic"
 	"unsafe"
+
+	"github.com/simnode/simnode/internal/warning"
 )
 
 // The warm-up is hidden from setup and handlers, so that it cannot change a digest. Only the
@@ -53,19 +54,27 @@ func (f *Final) WholeRun(results ...string) {
 // count. The run warns if the parameter overrules the scenario's warm_up.
 func (f *Final) LaterWarmUp(param string, own Time) Time {
 	if 0 < f.WarmUp() && f.WarmUp() < own {
-		f.Warnf("the model's results are collected from %v, since %s is later than warm_up (%v): set %s to 0 s",
+		f.Warn(warning.WarmUp, param,
+			"the model's results are collected from %v, since %s is later than warm_up (%v): set %s to 0 s",
 			own, param, f.WarmUp(), param)
 	}
 	return max(own, f.WarmUp())
 }
 
-// Warnf tells the user why a result may mislead, such as that it leaves out customers who were
-// still waiting. The warning appears in the run's summary, and beside the verdicts of a sweep. The
+// Warnf is Warn with the code "other", and without a subject.
+func (f *Final) Warnf(format string, args ...any) { f.Warn(warning.Other, "", format, args...) }
+
+// Warn tells the user why a result may mislead, such as that it leaves out customers who were still
+// waiting. The warning appears in the run's summary, and beside the verdicts of a sweep. The
 // functions for pictures and files may call it too.
-func (f *Final) Warnf(format string, args ...any) {
+//
+// A scenario accepts warnings by their code and subject, and a sweep groups them by these. The code
+// is one of the manual's, such as "still-waiting", or any other word, which gets the prefix "model-".
+// The subject names what the warning is about, without figures, and may be empty.
+func (f *Final) Warn(code, subject, format string, args ...any) {
 	f.warning.Lock()
 	defer f.warning.Unlock()
-	if text := fmt.Sprintf(format, args...); !slices.Contains(f.remarks.warnings, text) {
+	if text := warning.Markf(code, subject, format, args...); !slices.Contains(f.remarks.warnings, text) {
 		f.remarks.warnings = append(f.remarks.warnings, text)
 	}
 }
@@ -76,8 +85,9 @@ func (f *Final) Warnings() []string { return slices.Clone(f.remarks.warnings) }
 // resultsAfterWarmUp is Results for a program with a warm-up.
 func (p *Program) resultsAfterWarmUp(f *Final) (map[string]any, error) {
 	if f.Period() == 0 {
-		f.Warnf("the run stopped at %v, before the end of its warm-up at %v, so no statistics "+
-			"were collected", f.End, p.WarmUp)
+		f.Warn(warning.ShortRun, "warm_up",
+			"the run stopped at %v, before the end of its warm-up at %v, so no statistics "+
+				"were collected", f.End, p.WarmUp)
 	}
 	if p.results == nil {
 		return nil, nil
@@ -92,11 +102,13 @@ func (p *Program) resultsAfterWarmUp(f *Final) (map[string]any, error) {
 	results, err := p.results(f)
 	switch {
 	case len(f.remarks.wholeRun) > 0:
-		f.Warnf("these results cover the whole run, including the warm-up: %s",
+		f.Warn(warning.WarmUp, "results",
+			"these results cover the whole run, including the warm-up: %s",
 			strings.Join(f.remarks.wholeRun, ", "))
 	case readStates.Load() && !f.remarks.reviewed:
-		f.Warnf("model %s computes results from the states of its entities, which may include the "+
-			"warm-up: compute those from series, or declare them with Final.WholeRun", p.Model.Name)
+		f.Warn(warning.WarmUp, "results",
+			"model %s computes results from the states of its entities, which may include the "+
+				"warm-up: compute those from series, or declare them with Final.WholeRun", p.Model.Name)
 	}
 	return results, err
 }

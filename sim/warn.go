@@ -1,13 +1,18 @@
 package sim
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/simnode/simnode/internal/warning"
+)
 
 // Warner is implemented by a parameter struct that can tell when valid input is probably not what
 // the user meant. The warnings are shown with their place in the scenario or table, and the run
 // proceeds. For a parameter that is ignored in some configurations, use the tags needs and unless.
 //
 // Warnings is called before setup, and in a sweep for some of the points. It must not change the
-// parameters, and must allow for values that setup will refuse.
+// parameters, and must allow for values that setup will refuse. A reason may end with its code in
+// brackets, such as " [unused-input]"; see Final.Warn.
 type Warner interface {
 	Warnings() []ParamError
 }
@@ -28,10 +33,17 @@ func UnknownName(path string, row int, name string, known []string, format strin
 	return &NameError{ParamError{path, row, fmt.Sprintf(format, args...)}, name, known}
 }
 
-// Warnf tells the user of something that setup has found in its input, such as a flaw in a file.
+// Warn tells the user of something that setup has found in its input, such as a flaw in a file. The
+// code and the subject are as in Final.Warn.
+func (b *Builder) Warn(code, subject, format string, args ...any) {
+	b.mustBeInSetup("Warn")
+	b.prog.Warnings = append(b.prog.Warnings, warning.Markf(code, subject, format, args...))
+}
+
+// Warnf is Warn with the code "other", and without a subject.
 func (b *Builder) Warnf(format string, args ...any) {
 	b.mustBeInSetup("Warnf")
-	b.warn(format, args...)
+	b.Warn(warning.Other, "", format, args...)
 }
 
 // UnaffectedBy says that some entries of Model.Corrections cannot change the results of this

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/run/host"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -52,9 +53,10 @@ func Run(t testing.TB, m sim.Model, s Scenario) *Result {
 	final := simulation.Final(out)
 	r.Results, err = p.Results(final)
 	check(err)
-	r.Warnings = slices.Concat(loaded.Warnings, simulation.Warnings(out, final))
-	for _, warning := range r.Warnings {
-		t.Log("warning:", warning)
+	r.Warnings = warning.Unaccepted(slices.Concat(loaded.Warnings, simulation.Warnings(out, final)),
+		loaded.AcceptWarnings)
+	for _, line := range r.Warnings {
+		t.Log("warning:", line)
 	}
 	return r
 }

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -78,7 +79,8 @@ func (n *nuller) encode(results map[string]any) (data json.RawMessage, warnings 
 		return nil, nil, err
 	}
 	if n.unnamed > 0 {
-		n.warnings = append(n.warnings, fmt.Sprintf("%s more results are not finite and were written as null", Group(n.unnamed)))
+		n.warnings = append(n.warnings, warning.Markf(warning.NotFinite, "",
+			"%s more results are not finite and were written as null", Group(n.unnamed)))
 	}
 	return append(n.out, marked[n.copied:]...), n.warnings, nil
 }
@@ -224,7 +226,9 @@ func (n *nuller) value(path, dotted string) error {
 		n.unnamed++
 		return nil
 	}
-	n.warnings = append(n.warnings, fmt.Sprintf("result %s is %s and was written as null", strings.TrimPrefix(path, "."), nameOf(token)))
+	name := strings.TrimPrefix(path, ".")
+	n.warnings = append(n.warnings, warning.Markf(warning.NotFinite, name,
+		"result %s is %s and was written as null", name, nameOf(token)))
 	return nil
 }
 

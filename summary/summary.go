@@ -12,6 +12,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/bytesize"
 	"github.com/simnode/simnode/internal/base/numeral"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/sim"
 )
@@ -43,7 +44,8 @@ type Summary struct {
 	Outputs []string        `json:"outputs"`
 	Results json.RawMessage `json:"results"`
 	// Warnings name input that was not used, doubtful actions of the model, and the results that
-	// were NaN or infinite and are null in Results.
+	// were NaN or infinite and are null in Results. Each ends with its code. Those that the
+	// scenario accepts are only in WarningDetails.
 	Warnings []string `json:"warnings,omitempty"`
 	// Balance is set only if --balance was given, so that other summaries stay comparable.
 	Balance *Balance `json:"balance,omitempty"`
@@ -72,6 +74,10 @@ type Summary struct {
 	SwarmAgents *int64 `json:"swarm_agents,omitempty"`
 	// AgentFiles is set only with record.agents. It has an entry for each swarm and size of sample.
 	AgentFiles []AgentFiles `json:"agent_files,omitempty"`
+	// WarningDetails has all warnings as data, including those that are accepted.
+	WarningDetails []Warning `json:"warning_details,omitempty"`
+	// AcceptWarnings is the scenario's list accept_warnings.
+	AcceptWarnings []string `json:"accept_warnings,omitempty"`
 
 	// End is EndTime in ticks.
 	End sim.Time `json:"-"`
@@ -174,6 +180,9 @@ func (s *Summary) facts() []report.Fact {
 	}
 	if s.Dropped > 0 {
 		facts = append(facts, report.Fact{Name: "dropped", Value: Group(s.Dropped) + " events to removed entities"})
+	}
+	if accepted := warning.DescribeAccepted(s.WarningDetails); accepted != "" {
+		facts = append(facts, report.Fact{Name: "accepted", Value: "warnings with the codes " + accepted})
 	}
 	if s.Balance != nil {
 		facts = append(facts, report.Fact{Name: "balance", Value: s.Balance.String()})

@@ -39,7 +39,7 @@ func (r Run) addTitles(s *Summary) {
 	for _, series := range r.Scenario.Program.Series {
 		paths = append(paths, titles.SeriesPrefix+series.Name)
 	}
-	s.Warnings = append(s.Warnings, set.Warnings(paths)...)
+	s.AddWarnings(set.Warnings(paths)...)
 }
 
 func (s *Summary) addSeriesValue(path string, stats sim.Stats, statistic string) {

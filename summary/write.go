@@ -95,9 +95,10 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 		Digest: fmt.Sprintf("%016x", out.Digest), Wall: r.Wall.Seconds(), PeakRSS: PeakRSS(),
 		Outputs: []string{}, Results: results, End: out.End, Planned: program.Horizon(out.End), Limit: r.limit(),
 		WarmUp: program.WarmUp.Seconds(), leftOut: describePauses(r.Paused),
-		Dropped: out.Dropped, Warnings: slices.Concat(r.Scenario.Warnings, out.Warnings, r.Recorder.Warnings(), warnings),
+		Dropped: out.Dropped, AcceptWarnings: r.Scenario.AcceptWarnings,
 	}
-	s.Warnings = append(s.Warnings, r.programWarnings(s.Digest)...)
+	s.AddWarnings(slices.Concat(r.Scenario.Warnings, out.Warnings, r.Recorder.Warnings(), warnings,
+		r.programWarnings(s.Digest))...)
 	if described := program.ResultsInfo(); described != nil {
 		s.describe(described)
 	}
@@ -205,11 +206,7 @@ func (r Run) writeFiles(s *Summary, final *sim.Final, drawn *drawings) error {
 	}
 	first = cmp.Or(first, r.addLoads(dir, final))
 	// Pictures and files may have warned since the results, from several goroutines.
-	for _, warning := range slices.Sorted(slices.Values(final.Warnings())) {
-		if !slices.Contains(s.Warnings, warning) {
-			s.Warnings = append(s.Warnings, warning)
-		}
-	}
+	s.AddWarnings(slices.Sorted(slices.Values(final.Warnings()))...)
 	if r.Scenario.Record.Report {
 		for _, p := range drawn.files() {
 			write(p.Name+".svg", p.SVG)

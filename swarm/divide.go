@@ -2,10 +2,10 @@ package swarm
 
 import (
 	"cmp"
-	"fmt"
 	"math/bits"
 	"slices"
 
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -140,9 +140,10 @@ func (l *layout) chooseCut(sample [][3]float64) (axis int, at float64, ok bool) 
 // adviseDividing warns of a crowded block that division would help.
 func (s *Swarm[S]) adviseDividing(c *sim.Context, own []Agent[S]) {
 	if _, _, ok := s.layout.chooseCut(s.sampleOf(around(sim.Vec{}, maxCoordinate), own)); ok {
-		c.Advise(fmt.Sprintf("a block of swarm %s holds more than %d agents, which is slow and keeps "+
-			"workers idle: set Spec.Blocks to swarm.Dividing in a new run, whose results then differ as "+
-			"with another seed", s.spec.Name, crowded))
+		c.Advise(warning.Markf(warning.Speed, s.spec.Name,
+			"a block of swarm %s holds more than %d agents, which is slow and keeps "+
+				"workers idle: set Spec.Blocks to swarm.Dividing in a new run, whose results then differ as "+
+				"with another seed", s.spec.Name, crowded))
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/record"
 )
 
@@ -63,7 +64,7 @@ type Difference struct {
 	Estimate
 	// Joint is the interval by Bonferroni's correction: those of all points hold together.
 	Joint [2]Number `json:"joint_interval"`
-	// Warned counts the runs of the point that gave a warning, and BaselineWarned those of the
+	// Warned counts the runs of the point whose warnings mark verdicts, and BaselineWarned those of the
 	// baseline. Unless both are 0, the difference may mislead.
 	Warned         int `json:"warned,omitempty"`
 	BaselineWarned int `json:"baseline_warned,omitempty"`
@@ -96,7 +97,7 @@ type comparer struct {
 	unmatched int
 	// unmatchedOutputs holds the outputs that have such a difference.
 	unmatchedOutputs []string
-	// baselineWarned counts the runs of the baseline that gave a warning.
+	// baselineWarned counts the runs of the baseline whose warnings mark verdicts.
 	baselineWarned int
 }
 
@@ -135,7 +136,7 @@ func (s *Sweep) label(point int) string {
 // countBaselineWarnings reads ahead, since points may be written before the baseline.
 func (c *comparer) countBaselineWarnings(ctx context.Context) error {
 	return c.eachRow(ctx, c.Baseline, int(c.counts[c.Baseline]), func(r Row) error {
-		if len(r.Warnings) > 0 {
+		if c.Sweep.marks(r) {
 			c.baselineWarned++
 		}
 		return nil
@@ -273,12 +274,14 @@ func (c *comparer) finish(context.Context, string) error {
 	s := c.summary
 	s.Comparison = c.Comparison
 	if !slices.ContainsFunc(s.Points, func(p Point) bool { return p.Point == c.Baseline && p.N > 0 }) {
-		s.Warnings = append(s.Warnings, fmt.Sprintf("the baseline, point %d, has no successful run, "+
-			"so there are no differences from it", c.Baseline))
+		s.AddWarnings(warning.Markf(warning.FailedRuns, "sweep.baseline",
+			"the baseline, point %d, has no successful run, "+
+				"so there are no differences from it", c.Baseline))
 	}
 	if c.unmatched > 0 {
-		s.Warnings = append(s.Warnings, fmt.Sprintf("at %d of %d points, some runs could not be paired "+
-			"with the baseline's; the differences in %s exclude them, and so do not equal the differences of the means",
+		s.AddWarnings(warning.Markf(warning.NotFinite, "sweep.baseline",
+			"at %d of %d points, some runs could not be paired "+
+				"with the baseline's; the differences in %s exclude them, and so do not equal the differences of the means",
 			c.unmatched, c.Comparisons, c.unmatchedText()))
 	}
 	return nil

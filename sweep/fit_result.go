@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/scenario"
@@ -92,8 +93,8 @@ func (w *fitWriter) addPoint(ctx context.Context, p *Point) error {
 
 func exactMark(x, y float64) report.Mark { return report.Mark{X: x, Y: y, Low: y, High: y} }
 
-func (w *fitWriter) warn(format string, args ...any) {
-	w.summary.Warnings = append(w.summary.Warnings, fmt.Sprintf(format, args...))
+func (w *fitWriter) warn(code, format string, args ...any) {
+	w.summary.AddWarnings(warning.Markf(code, "sweep.fit", format, args...))
 }
 
 func (w *fitWriter) finish(context.Context, string) error {
@@ -106,7 +107,8 @@ func (w *fitWriter) finish(context.Context, string) error {
 	}
 	best := slices.MinFunc(w.best, func(a, b fitPoint) int { return cmp.Compare(a.loss, b.loss) })
 	if best.Point == nil {
-		w.warn("nothing was fitted: no finished point has a finite %s; check the ranges, and that the runs produce the values",
+		w.warn(warning.DoubtfulFit,
+			"nothing was fitted: no finished point has a finite %s; check the ranges, and that the runs produce the values",
 			measure)
 		return nil
 	}
@@ -124,7 +126,8 @@ func (w *fitWriter) finish(context.Context, string) error {
 	w.warnOfDoubts(f)
 	w.warnOfTies(f.Point)
 	if best.lacking > 0 {
-		w.warn("%d of the %d runs at the best point have no value of %s, and its mean excludes them",
+		w.warn(warning.NotFinite,
+			"%d of the %d runs at the best point have no value of %s, and its mean excludes them",
 			best.lacking, w.counts[f.Point], fit.Output)
 	}
 	return nil
@@ -135,19 +138,22 @@ func (w *fitWriter) warnOfDoubts(f *Fitted) {
 	const nearEnd, farApart = 0.001, 0.1
 	t := w.Sweep.Template
 	if n := w.course.unsettled; n > 0 {
-		w.warn("%d of the fit's searches did not converge in %d rounds; raise sweep.fit.rounds to continue", n, f.Rounds)
+		w.warn(warning.DoubtfulFit,
+			"%d of the fit's searches did not converge in %d rounds; raise sweep.fit.rounds to continue", n, f.Rounds)
 	}
 	at, values := t.Position(f.Point), t.Point(f.Point)
 	for k, s := range w.spans {
 		// A whole number or a step at an end stands for many positions.
 		if x := values[k].Number; s.Low < s.High && (x == s.Low || x == s.High || min(at[s.Axis], 1-at[s.Axis]) < nearEnd) {
-			w.warn("the best %s is at an end of its range; a better value may lie beyond it", t.Factors[k].Path)
+			w.warn(warning.DoubtfulFit,
+				"the best %s is at an end of its range; a better value may lie beyond it", t.Factors[k].Path)
 		}
 	}
 	for _, other := range w.best[1:] {
 		if f.Settled && other.Point != nil && slices.Max(w.distances(f.Point, other.Point.Point)) > farApart {
-			w.warn("another search ended elsewhere, with %.6g at %s: there may be several optima, too few replications, "+
-				"or parameters that the goal does not determine", other.objective, other.Label())
+			w.warn(warning.DoubtfulFit,
+				"another search ended elsewhere, with %.6g at %s: there may be several optima, too few replications, "+
+					"or parameters that the goal does not determine", other.objective, other.Label())
 			return
 		}
 	}
@@ -175,12 +181,14 @@ func (w *fitWriter) warnOfTies(best int) {
 		if slices.ContainsFunc(w.tied, func(point int) bool { return w.distances(best, point)[k] > near }) {
 			open = append(open, f.Path)
 		} else if w.isIdle(k, w.spans[k].Axis) {
-			w.warn("changing only %s made no difference where the searches started, so its best value may be "+
-				"arbitrary: fix it, or choose a goal that depends on it", f.Path)
+			w.warn(warning.DoubtfulFit,
+				"changing only %s made no difference where the searches started, so its best value may be "+
+					"arbitrary: fix it, or choose a goal that depends on it", f.Path)
 		}
 	}
 	if len(open) > 0 {
-		w.warn("%d points tie for best, so the goal does not determine %s; %s lists them all",
+		w.warn(warning.DoubtfulFit,
+			"%d points tie for best, so the goal does not determine %s; %s lists them all",
 			len(w.tied), strings.Join(open, " and "), fitFile)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/geo/mapdraw"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
@@ -103,7 +104,7 @@ func (w *writer) compareFlows(ctx context.Context, dir string) (*flowComparer, e
 }
 
 func (c *flowComparer) warnf(format string, args ...any) {
-	c.notes = append(c.notes, fmt.Sprintf(format, args...))
+	c.notes = append(c.notes, warning.Markf(warning.IncompleteOutput, linksFile, format, args...))
 }
 
 // finish completes a summary whose points have been compared.
@@ -111,7 +112,7 @@ func (c *flowComparer) finish() {
 	if c.summary.Comparison != nil {
 		c.summary.Comparison.Flows = c.comparisons
 	}
-	c.summary.Warnings = append(c.summary.Warnings, c.notes...)
+	c.summary.AddWarnings(c.notes...)
 }
 
 func (c *flowComparer) compareNetwork(ctx context.Context, network string, points []int) error {

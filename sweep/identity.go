@@ -13,6 +13,7 @@ import (
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/scenarios"
 	"github.com/simnode/simnode/sim"
@@ -110,9 +111,10 @@ func (s *Sweep) asStored(ctx context.Context, o Options) (*Sweep, error) {
 	if found == nil {
 		return s, nil
 	}
-	for _, warning := range found.Template.Warnings {
-		if !slices.Contains(s.Template.Warnings, warning) {
-			o.Notify("warning: " + warning)
+	found.Template.AcceptWarnings = s.Template.AcceptWarnings
+	for _, line := range warning.Unaccepted(found.Template.Warnings, s.Template.AcceptWarnings) {
+		if !slices.Contains(s.Template.Warnings, line) {
+			o.Notify("warning: " + line)
 		}
 	}
 	return found, nil

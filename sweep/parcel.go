@@ -9,6 +9,7 @@ import (
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/run/tablestore"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/usage"
@@ -112,8 +113,9 @@ func (s *Sweep) warnOfMissingFiles() {
 	}
 	for _, t := range scenario.LargeTables(s.Spec.Bundle) {
 		if _, err := scenario.InPlace(t); err != nil {
-			warning := fmt.Sprintf("there is no file %q, so the forks use their run's copy", t.Shown)
-			s.Template.Warnings = append(s.Template.Warnings, warning)
+			line := warning.Markf(warning.ForkStart, t.Shown,
+				"there is no file %q, so the forks use their run's copy", t.Shown)
+			s.Template.Warnings = append(s.Template.Warnings, line)
 		}
 	}
 }

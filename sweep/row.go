@@ -14,7 +14,6 @@ import (
 
 	"github.com/simnode/simnode/internal/base/resultpath"
 	"github.com/simnode/simnode/internal/compat/ruleset"
-	"github.com/simnode/simnode/internal/reading/flaw"
 	"github.com/simnode/simnode/internal/recovery/arithmetic"
 	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/replicate"
@@ -27,7 +26,7 @@ const (
 	maxOutputs = 200
 	// maxError is how many bytes of an error are kept.
 	maxError = 2000
-	// maxRowWarnings is how many warnings of a run are kept.
+	// maxRowWarnings is how many warnings of a run are kept, besides the first with each code.
 	maxRowWarnings = 10
 	// seriesPrefix begins the outputs that are statistics of a series, such as series.wait.mean.
 	seriesPrefix = "series."
@@ -243,13 +242,7 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 			row.Units, row.Own = described.Units, described.Own
 		}
 	}
-	aboutInput = slices.DeleteFunc(aboutInput, func(warning string) bool {
-		return strings.HasSuffix(warning, flaw.ImperfectMap) && slices.Contains(r.Template.Warnings, warning)
-	})
-	warnings := slices.Concat(result.Warnings, aboutInput)
-	for _, warning := range warnings[:min(len(warnings), maxRowWarnings)] {
-		row.Warnings = append(row.Warnings, clip(warning))
-	}
+	row.Warnings = r.keptWarnings(result.Warnings, aboutInput)
 	return row
 }
 

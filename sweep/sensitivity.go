@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/design"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/stats"
@@ -115,7 +116,8 @@ func (w *sensitivityWriter) finish(_ context.Context, dir string) error {
 	}
 	warn := func(text string, names []string) {
 		if len(names) > 0 {
-			s.Warnings = append(s.Warnings, text+report.Shorten(strings.Join(names, ", "), 200))
+			text += report.Shorten(strings.Join(names, ", "), 200)
+			s.AddWarnings(warning.Mark(warning.DoubtfulDesign, "sweep.design", text))
 		}
 	}
 	warn("a point without a value is excluded together with its whole block, which can bias the sensitivity of: ", gaps)

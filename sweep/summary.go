@@ -12,6 +12,7 @@ import (
 	"text/tabwriter"
 
 	"github.com/simnode/simnode/internal/titles"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stats"
@@ -61,6 +62,10 @@ type Summary struct {
 	Findings
 	// Titles says how up to 500 outputs are shown. The answers come first, in the order of their ranks.
 	Titles []sim.ResultTitle `json:"titles,omitempty"`
+	// WarningDetails has all warnings as data, including those that are accepted.
+	WarningDetails []summary.Warning `json:"warning_details,omitempty"`
+	// AcceptWarnings is the scenario's list accept_warnings.
+	AcceptWarnings []string `json:"accept_warnings,omitempty"`
 
 	Factors []scenario.Factor `json:"-"`
 	// bands are those that the report draws.
@@ -81,9 +86,9 @@ type Point struct {
 	// Precise reports whether the targets of the "until" setting were met. It is nil if there are
 	// no targets.
 	Precise *bool `json:"precise,omitempty"`
-	// Warned counts those of N that gave a warning.
+	// Warned counts those of N that gave a warning which can bias a result and is not accepted.
 	Warned int `json:"warned,omitempty"`
-	// Warnings holds the first 20 different warnings of those runs.
+	// Warnings holds the different warnings of the point's runs, up to 20 with each code.
 	Warnings []RunWarning `json:"warnings,omitempty"`
 
 	// Values are in the order of Summary.Factors.
@@ -225,8 +230,11 @@ func (s *Summary) Print(w io.Writer, format string) error {
 	for _, f := range s.Failures[:min(len(s.Failures), maxShown)] {
 		fmt.Fprintf(t, "\n%s\n", summary.Printable(f.Error()))
 	}
-	for _, warning := range s.Warnings {
-		fmt.Fprintf(t, "\nwarning: %s\n", summary.OneLine(warning))
+	for _, line := range s.Warnings {
+		fmt.Fprintf(t, "\nwarning: %s\n", summary.OneLine(line))
+	}
+	if accepted := warning.DescribeAccepted(s.WarningDetails); accepted != "" {
+		fmt.Fprintf(t, "\naccepted: warnings with the codes %s\n", accepted)
 	}
 	return t.Flush()
 }

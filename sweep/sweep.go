@@ -24,6 +24,7 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/run/tablestore"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/replicate"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
@@ -190,18 +191,20 @@ func (s *Spec) readSentFork(ctx context.Context) ([]byte, error) {
 // warnOfLostFork names the checkpoint of a sweep of forks that is repeated without it.
 func (s *Sweep) warnOfLostFork() {
 	if from := scenario.ForkedFrom(s.Spec.Name); from != "" {
-		warning := fmt.Sprintf("these runs start at time 0, but %s describes forks: to repeat those, "+
-			"add --from %s", s.Spec.Name, usage.Quote(from))
-		s.Template.Warnings = append(s.Template.Warnings, warning)
+		line := warning.Markf(warning.ForkInPart, "--from",
+			"these runs start at time 0, but %s describes forks: to repeat those, "+
+				"add --from %s", s.Spec.Name, usage.Quote(from))
+		s.Template.Warnings = append(s.Template.Warnings, line)
 	}
 }
 
 // warnOfLateStart names a checkpoint that is noticeably later than the time that has chosen it.
 func (s *Sweep) warnOfLateStart(chosen sim.Time) {
 	if chosen > 0 && s.fork.At-chosen > chosen/1000 {
-		warning := fmt.Sprintf("the forks start at %v, from the first checkpoint after %v",
+		line := warning.Markf(warning.ForkStart, "--from",
+			"the forks start at %v, from the first checkpoint after %v",
 			s.fork.At, chosen)
-		s.Template.Warnings = append(s.Template.Warnings, warning)
+		s.Template.Warnings = append(s.Template.Warnings, line)
 	}
 }
 

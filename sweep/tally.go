@@ -14,7 +14,7 @@ type tally struct {
 	sweep *Sweep
 	// n counts the replications that have succeeded.
 	n int
-	// warned counts those of n that have warnings.
+	// warned counts those of n whose warnings mark verdicts.
 	warned  int
 	failed  int
 	outputs map[string]*outputStats
@@ -40,7 +40,7 @@ func (t *tally) add(r Row) {
 	if r.Own != nil {
 		t.own = r.Own
 	}
-	if len(r.Warnings) > 0 || len(r.Unrepeatable) > 0 {
+	if t.sweep.marks(r) || len(r.Unrepeatable) > 0 {
 		t.warned++
 	}
 	for _, f := range r.Flows {

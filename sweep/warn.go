@@ -3,14 +3,15 @@ package sweep
 import (
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/simnode/simnode/internal/run/spotcheck"
+	"github.com/simnode/simnode/internal/warning"
 )
 
-// maxWarningsPerKind limits a summary's warnings about outputs and, separately, its warnings from
-// the model.
+// maxWarningsPerKind limits a summary's warnings about outputs and, separately, the warnings of its
+// runs with each code.
 const maxWarningsPerKind = 20
 
 // summaryWarnings collects the warnings for the summary, in the order of the rows.
@@ -27,7 +28,6 @@ type summaryWarnings struct {
 	leftOut  map[string]leftOut
 	// ofSweep holds the warnings of all runs, and ofPoint those of the point that is being written.
 	ofSweep, ofPoint modelWarnings
-	numbers          *regexp.Regexp
 	rules            rowRules
 	// unrepeatable joins Row.Unrepeatable of all rows.
 	unrepeatable []string
@@ -38,37 +38,64 @@ type leftOut struct{ missing, infinite int }
 
 // modelWarning is a warning from the model, in the wording of the first run that gave it.
 type modelWarning struct {
-	pattern, text string
+	key  warningKey
+	text string
 	// first and last each hold a point and a replication.
 	first, last [2]int
 	runs        int
 }
 
-// modelWarnings counts the warnings of runs. Those that differ only in numbers count as one.
-type modelWarnings struct {
-	list []*modelWarning
-	// more is set if the list had no room for a warning.
-	more bool
+// warningKey is what warnings have in common that count as one.
+type warningKey struct {
+	code, subject string
+	// earlier counts the warnings of the same run with this code and subject.
+	earlier int
 }
 
-// add counts a warning of a run. pattern is its text without numbers.
-func (m *modelWarnings) add(pattern, text string, run [2]int) {
-	switch i := slices.IndexFunc(m.list, func(n *modelWarning) bool { return n.pattern == pattern }); {
+// modelWarnings counts the warnings of runs.
+type modelWarnings struct {
+	list []*modelWarning
+	// more has the codes for which the list had no room.
+	more []string
+}
+
+// add counts a warning of a run.
+func (m *modelWarnings) add(key warningKey, text string, run [2]int) {
+	switch i := slices.IndexFunc(m.list, func(n *modelWarning) bool { return n.key == key }); {
 	case i >= 0 && m.list[i].last != run:
 		m.list[i].last = run
 		m.list[i].runs++
-	case i < 0 && len(m.list) < maxWarningsPerKind:
-		m.list = append(m.list, &modelWarning{pattern, text, run, run, 1})
-	case i < 0:
-		m.more = true
+	case i < 0 && m.count(key.code) < maxWarningsPerKind:
+		m.list = append(m.list, &modelWarning{key, text, run, run, 1})
+	case i < 0 && !slices.Contains(m.more, key.code):
+		m.more = append(m.more, key.code)
 	}
 }
 
-func newSummaryWarnings() summaryWarnings {
-	return summaryWarnings{
-		constant: map[string]int{}, leftOut: map[string]leftOut{},
-		numbers: regexp.MustCompile(`-?\b\d([.,]?[\wµ]|[+-]\d)*`),
+func (m *modelWarnings) count(code string) (n int) {
+	for _, w := range m.list {
+		if w.key.code == code {
+			n++
+		}
 	}
+	return n
+}
+
+// keyOf returns the key of the first such warning of a run. Only its words can tell a warning
+// without a code from others, so its subject is its text without the words that have digits.
+func keyOf(w warning.Warning) warningKey {
+	if w.Code != warning.Other || w.Subject != "" {
+		return warningKey{code: w.Code, subject: w.Subject}
+	}
+	words := slices.DeleteFunc(strings.Fields(w.Text), func(word string) bool {
+		word = strings.TrimLeft(word, "(-")
+		return word != "" && '0' <= word[0] && word[0] <= '9'
+	})
+	return warningKey{code: w.Code, subject: strings.Join(words, " ")}
+}
+
+func newSummaryWarnings() summaryWarnings {
+	return summaryWarnings{constant: map[string]int{}, leftOut: map[string]leftOut{}}
 }
 
 func (d *summaryWarnings) addRow(r Row) {
@@ -77,19 +104,27 @@ func (d *summaryWarnings) addRow(r Row) {
 	run := [2]int{r.Point, r.Replication}
 	if len(r.Unrepeatable) > 0 {
 		d.unrepeatable = joinDifferences(d.unrepeatable, r.Unrepeatable)
-		d.ofPoint.add(doNotRepeat, doNotRepeat, run)
+		d.ofPoint.add(warningKey{code: warning.Unrepeatable}, warning.Mark(warning.Unrepeatable, "", doNotRepeat), run)
 	}
-	for _, text := range r.Warnings {
-		pattern := d.numbers.ReplaceAllLiteralString(text, "0")
-		d.ofSweep.add(pattern, text, run)
-		d.ofPoint.add(pattern, text, run)
+	var keys []warningKey
+	for _, line := range r.Warnings {
+		key := keyOf(warning.Read(line))
+		for slices.Contains(keys, key) {
+			key.earlier++
+		}
+		keys = append(keys, key)
+		d.ofSweep.add(key, line, run)
+		d.ofPoint.add(key, line, run)
 	}
 }
 
-// endPoint returns the warnings of the rows that were added since its last call.
-func (d *summaryWarnings) endPoint() (list []RunWarning) {
+// endPoint returns the warnings of the rows that were added since its last call, apart from those
+// that are accepted.
+func (d *summaryWarnings) endPoint(accept []string) (list []RunWarning) {
 	for _, n := range d.ofPoint.list {
-		list = append(list, RunWarning{n.text, n.runs})
+		if w := warning.Judge(n.text, accept); !w.Accepted {
+			list = append(list, RunWarning{n.text, n.runs, w.Code, w.Subject, w.CanBias})
+		}
 	}
 	d.ofPoint = modelWarnings{}
 	return list
@@ -139,79 +174,107 @@ func (d *summaryWarnings) addOutput(name string, o *Output, wanted bool) {
 
 func (w *writer) warnings(ctx context.Context) (list []string) {
 	s, d := w.summary, &w.warned
-	add := func(format string, args ...any) { list = append(list, fmt.Sprintf(format, args...)) }
+	add := func(code, subject, format string, args ...any) {
+		list = append(list, warning.Markf(code, subject, format, args...))
+	}
 	if len(d.unrepeatable) > 0 {
-		list = append(list, w.Sweep.unrepeatableWarning(d.unrepeatable))
+		add(warning.Unrepeatable, "", "%s", w.Sweep.unrepeatableWarning(d.unrepeatable))
 	}
 	if s.Partial {
-		add("these results are partial: the sweep ended early, with %d of %d points complete; "+
-			"runs that take long may be under-represented", w.finished, w.planned)
+		add(warning.PartialSweep, "",
+			"these results are partial: the sweep ended early, with %d of %d points complete; "+
+				"runs that take long may be under-represented", w.finished, w.planned)
 	}
 	if text := w.Sweep.mixedRules(ctx, d.rules, w.differs); text != "" {
-		list = append(list, text)
+		add(warning.EarlierRules, "", "%s", text)
 	}
 	if text := spotcheck.BuildsWarning(d.builds, w.Requester); text != "" {
-		list = append(list, text)
+		add(warning.OtherProgram, "", "%s", text)
 	}
 	if text := w.Sweep.Spec.ForkNote; text != "" {
-		list = append(list, text)
+		add(warning.OtherProgram, "", "%s", text)
 	}
 	if fork := w.Sweep.fork; fork != nil && len(s.Tables) > 0 {
-		add("the kept tables have the rows from the checkpoint at %v on, although the results cover "+
-			"the whole run; the earlier rows are in the output of the original run", fork.At)
+		add(warning.IncompleteOutput, "sweep.tables",
+			"the kept tables have the rows from the checkpoint at %v on, although the results cover "+
+				"the whole run; the earlier rows are in the output of the original run", fork.At)
 	}
 	list = append(list, w.Sweep.Template.Warnings...)
-	for _, n := range d.ofSweep.list {
-		if slices.Contains(w.Sweep.Template.Warnings, n.text) {
-			continue
-		}
-		add("%s (in %d of %d runs, first in replication %d of point %d)",
-			n.text, n.runs, s.Runs, n.first[1], n.first[0])
-	}
-	if d.ofSweep.more {
-		add("the model produced more warnings; repeat individual runs to see them")
-	}
+	list = append(list, w.warningsOfRuns()...)
 	if len(d.unreached) > 0 {
-		add("at %d of %d points no trial of the splitting reached the last level (at point %d, none reached %g), "+
-			"so a probability of 0 and its interval only indicate that the event was too rare to find: "+
-			"raise sweep.split.effort, or add levels below that one",
+		add(warning.Imprecise, "sweep.split",
+			"at %d of %d points no trial of the splitting reached the last level (at point %d, none reached %g), "+
+				"so a probability of 0 and its interval only indicate that the event was too rare to find: "+
+				"raise sweep.split.effort, or add levels below that one",
 			len(d.unreached), len(s.Points), d.unreached[0].point, d.unreached[0].level)
 	}
 	if d.imprecise > 0 {
-		add("%d of %d points did not reach the requested precision; raise sweep.most (%d) to continue",
+		add(warning.Imprecise, "sweep.until",
+			"%d of %d points did not reach the requested precision; raise sweep.most (%d) to continue",
 			d.imprecise, len(s.Points), w.Sweep.Most)
 	}
 	for _, name := range s.Outputs {
 		if n := d.constant[name]; n > 0 && w.Sweep.isTarget(name) {
-			add("%s did not vary at %d of %d points, so its precision there is unknown: a rare different "+
-				"value may have been missed; raise sweep.fewest to look further", name, n, len(s.Points))
+			add(warning.Imprecise, name,
+				"%s did not vary at %d of %d points, so its precision there is unknown: a rare different "+
+					"value may have been missed; raise sweep.fewest to look further", name, n, len(s.Points))
 		}
 	}
 	if s.Failed > 0 {
-		add("%d of %d runs failed and are excluded, which biases the statistics if failure depends on "+
-			"the outcome; see %s", s.Failed, s.Runs, failedFile)
+		add(warning.FailedRuns, "",
+			"%d of %d runs failed and are excluded, which biases the statistics if failure depends on "+
+				"the outcome; see %s", s.Failed, s.Runs, failedFile)
 	}
 	if len(s.Outputs) == 0 && s.Failed < s.Runs {
-		add("the model has no numeric results; list its series in sweep.outputs, %s", w.Sweep.seriesToList())
+		add(warning.IncompleteOutput, "sweep.outputs",
+			"the model has no numeric results; list its series in sweep.outputs, %s", w.Sweep.seriesToList())
 	}
 	return append(list, d.aboutOutputs(s)...)
+}
+
+// warningsOfRuns returns the warnings that runs have given, each with the number of those runs.
+func (w *writer) warningsOfRuns() (list []string) {
+	for _, n := range w.warned.ofSweep.list {
+		if slices.Contains(w.Sweep.Template.Warnings, n.text) {
+			continue
+		}
+		list = append(list, warning.Reword(n.text, func(text string) string {
+			return fmt.Sprintf("%s (in %d of %d runs, first in replication %d of point %d)",
+				text, n.runs, w.summary.Runs, n.first[1], n.first[0])
+		}))
+	}
+	for _, code := range w.warned.ofSweep.more {
+		list = append(list, warning.Mark(code, "",
+			"the model produced more warnings; repeat individual runs to see them"))
+	}
+	return list
+}
+
+// AddWarnings is like summary.Summary.AddWarnings.
+func (s *Summary) AddWarnings(lines ...string) {
+	all := warning.Lines(s.WarningDetails, slices.Concat(s.Warnings, lines))
+	s.Warnings = warning.Unaccepted(all, s.AcceptWarnings)
+	s.WarningDetails = warning.Details(all, s.AcceptWarnings)
 }
 
 func (d *summaryWarnings) aboutOutputs(s *Summary) (list []string) {
 	var missing []string
 	for _, name := range s.Outputs {
 		if n := d.leftOut[name].infinite; n > 0 {
-			list = append(list, fmt.Sprintf("%s is infinite in %d of %d runs; its mean, extremes and "+
-				"quantiles are those of the finite values only", name, n, s.Runs))
+			list = append(list, warning.Markf(warning.NotFinite, name,
+				"%s is infinite in %d of %d runs; its mean, extremes and "+
+					"quantiles are those of the finite values only", name, n, s.Runs))
 		}
 		if n := d.leftOut[name].missing; n > 0 {
-			missing = append(missing, fmt.Sprintf("%s is NaN or missing in %d of %d runs, which its "+
-				"statistics exclude", name, n, s.Runs))
+			missing = append(missing, warning.Markf(warning.NotFinite, name,
+				"%s is NaN or missing in %d of %d runs, which its "+
+					"statistics exclude", name, n, s.Runs))
 		}
 	}
 	if list = append(list, missing...); len(list) > maxWarningsPerKind {
-		list = append(list[:maxWarningsPerKind], fmt.Sprintf("more outputs have missing values; see the columns "+
-			"missing and infinite of %s", pointsFile))
+		list = append(list[:maxWarningsPerKind], warning.Markf(warning.NotFinite, "",
+			"more outputs have missing values; see the columns "+
+				"missing and infinite of %s", pointsFile))
 	}
 	return list
 }

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/record/report"
 )
 
@@ -15,12 +16,16 @@ import (
 // maxWarnedPoints is the number of points whose warnings the text and the report list.
 const maxWarnedPoints = 20
 
-// RunWarning is a warning that runs of a point have given. Warnings that differ only in numbers
+// RunWarning is a warning that runs of a point have given. Warnings with the same code and subject
 // count as one.
 type RunWarning struct {
 	// Text is in the wording of the first of those runs.
 	Text string `json:"text"`
 	Runs int    `json:"runs"`
+	// Code, Subject and CanBias are as in summary.Warning.
+	Code    string `json:"code"`
+	Subject string `json:"subject,omitempty"`
+	CanBias bool   `json:"can_bias"`
 }
 
 // point returns the point with a number, or nil if it has no runs.
@@ -35,7 +40,7 @@ func (s *Summary) point(number int) *Point {
 }
 
 // caveat returns what to append to a statement about some points. It is empty unless their runs
-// have warned.
+// have given a warning that can bias a result.
 func (s *Summary) caveat(points ...int) string {
 	const maxNamed = 3
 	var parts []string
@@ -71,6 +76,9 @@ func (s *Summary) warnedPoints() []finding {
 			continue
 		}
 		for _, w := range p.Warnings {
+			if !w.CanBias {
+				continue
+			}
 			runs := fmt.Sprintf("%d of %d", w.Runs, p.N)
 			f.Rows = append(f.Rows, []string{strconv.Itoa(p.Point), report.Label(p.Label()), runs, w.Text})
 		}
@@ -83,4 +91,24 @@ func (s *Summary) warnedPoints() []finding {
 			maxWarnedPoints, count, pointsFile)
 	}
 	return []finding{f}
+}
+
+// marks reports whether a run has given a warning that marks the verdicts of its point.
+func (s *Sweep) marks(r Row) bool { return warning.AnyMarks(r.Warnings, s.Template.AcceptWarnings) }
+
+// keptWarnings returns the warnings that a row stores. aboutInput are those of the run's setup.
+func (s *Sweep) keptWarnings(ofRun, aboutInput []string) (kept []string) {
+	aboutInput = slices.DeleteFunc(aboutInput, func(line string) bool {
+		return !warning.Read(line).CanBias && slices.Contains(s.Template.Warnings, line)
+	})
+	// Each code stays, because which are accepted may change after the row is stored.
+	var codes []string
+	for _, line := range slices.Concat(ofRun, aboutInput) {
+		code := warning.Read(line).Code
+		if len(kept) < maxRowWarnings || !slices.Contains(codes, code) {
+			kept = append(kept, warning.Reword(line, clip))
+			codes = append(codes, code)
+		}
+	}
+	return kept
 }

@@ -83,7 +83,7 @@ func (d *Drive) write(ctx context.Context, dir string) (_ *Summary, err error) {
 	}
 	w.summary.Titles = d.Sweep.titles(w.summary.Outputs, d.own, w.summary.units)
 	w.summary.Unrepeatable = w.warned.unrepeatable
-	w.summary.Warnings = w.warnings(ctx)
+	w.summary.AddWarnings(w.warnings(ctx)...)
 	if w.excerpt != nil {
 		w.excerpt.restore(w.summary)
 	}
@@ -115,7 +115,7 @@ func (d *Drive) newWriter() *writer {
 		Confidence: s.Confidence, Runs: d.runs, Failed: d.failed, Partial: d.finished < d.planned,
 		Outputs: s.order(maps.Keys(d.columns), nil), Failures: []*Failure{}, Factors: t.Factors,
 		Points: make([]Point, 0, d.finished+len(d.unfinished)), ExtraFiles: s.extraFiles(),
-		WarmUp: t.WarmUp.Seconds(),
+		WarmUp: t.WarmUp.Seconds(), AcceptWarnings: t.AcceptWarnings,
 	}}
 	if len(s.KeepTables) > 0 && d.runs > d.failed {
 		w.summary.Tables = dataset.Dirs(s.KeepTables)
@@ -260,7 +260,7 @@ func (w *writer) writePoint(ctx context.Context, index int) error {
 	p.N = d.n
 	p.Failed = d.failed
 	p.Warned = d.warned
-	p.Warnings = w.warned.endPoint()
+	p.Warnings = w.warned.endPoint(s.Template.AcceptWarnings)
 	p.Params = map[string]any{}
 	p.Outputs = map[string]*Output{}
 	for i, f := range w.summary.Factors {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/resultpath"
 	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -116,12 +117,14 @@ func (s Set) Warnings(paths []string) (warnings []string) {
 			if near := spelling.Nearest(t.Result, paths[:min(len(paths), mostListed)]); near != "" {
 				help = fmt.Sprintf("did you mean %q?", near)
 			}
-			warnings = append(warnings, fmt.Sprintf("titles: the run has no result %q: %s", t.Result, help))
+			warnings = append(warnings, warning.Markf(warning.UnusedInput, "titles."+t.Result,
+				"titles: the run has no result %q: %s", t.Result, help))
 		}
 		for _, path := range members(t.Result, paths) {
 			if key, found := resultpath.Find(s.Units, path); found && t.Unit != "" && t.Unit != s.Units[key] {
-				warnings = append(warnings, fmt.Sprintf("titles: the unit %q is ignored, because %s is in %s: "+
-					"remove it, or convert the value by ending a result's formula with \"in UNIT\"", t.Unit, path, s.Units[key]))
+				warnings = append(warnings, warning.Markf(warning.UnusedInput, "titles."+t.Result,
+					"titles: the unit %q is ignored, because %s is in %s: "+
+						"remove it, or convert the value by ending a result's formula with \"in UNIT\"", t.Unit, path, s.Units[key]))
 				break
 			}
 		}

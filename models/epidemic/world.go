@@ -1,10 +1,10 @@
 package epidemic
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/simnode/simnode/internal/geo/worldmap"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )
@@ -61,7 +61,7 @@ func (p *Params) Warnings() []sim.ParamError {
 	if p.Origin == "" || first < 0 || !slices.ContainsFunc(p.Towns[first+1:], named) {
 		return nil
 	}
-	return []sim.ParamError{{Path: "params.towns", Row: first + 1, Reason: fmt.Sprintf(
+	return []sim.ParamError{{Path: "params.towns", Row: first + 1, Reason: warning.Markf(warning.AmbiguousName, "",
 		"several towns are called %q, and this one is used for params.origin; rename it if you meant another", p.Origin)}}
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/models/grid/internal/radial"
 	"github.com/simnode/simnode/sim"
 )
@@ -101,7 +102,8 @@ func (d *distribution) findFeeders(b *sim.Builder) error {
 			Key:       d.hazards[row].key,
 		}
 		if far := lines[row].Far; lines[row].Near == radial.Tie && far != radial.None && far != radial.Switch {
-			b.Warnf("params.lines: the %s of tie %q is not used: put it on a line of its own", far, l.Name)
+			b.Warn(warning.UnusedInput, "params.lines",
+				"params.lines: the %s of tie %q is not used: put it on a line of its own", far, l.Name)
 		}
 	}
 	feeders, flaw := radial.New(d.Network, lines, sources)
@@ -110,9 +112,10 @@ func (d *distribution) findFeeders(b *sim.Builder) error {
 	}
 	d.feeders = feeders
 	if len(feeders.Unprotected) > 0 {
-		b.Warnf("params.lines: a breaker is assumed on %s, since a line that leaves a source must "+
-			"clear faults: set its device to breaker, recloser or fuse; if its faults interrupt the other "+
-			"feeders too, put a new source and a line with a breaker before them all",
+		b.Warn(warning.AssumedValue, "params.lines",
+			"params.lines: a breaker is assumed on %s, since a line that leaves a source must "+
+				"clear faults: set its device to breaker, recloser or fuse; if its faults interrupt the other "+
+				"feeders too, put a new source and a line with a breaker before them all",
 			listNames(feeders.Unprotected, fewNames, d.lineName))
 	}
 	return nil
@@ -235,13 +238,16 @@ func (d *distribution) chooseEnd(b *sim.Builder) {
 	d.setEnd(b, d.Params, end)
 	switch years := float64(b.PeekEnd()) / float64(year); {
 	case rate == 0 && len(d.Faults) == 0:
-		b.Warnf("params.lines: nothing ever fails: give the lines faults_per_year, or a length and " +
-			"faults_per_km_year")
+		b.Warn(warning.MissingValue, "params.lines",
+			"params.lines: nothing ever fails: give the lines faults_per_year, or a length and "+
+				"faults_per_km_year")
 	case rate > 0 && years < 1:
-		b.Warnf("the run is shorter than a year, so its indices are totals of the run and not " +
-			"annual values: for those, set end to at least 365 d")
+		b.Warn(warning.ShortRun, "end",
+			"the run is shorter than a year, so its indices are totals of the run and not "+
+				"annual values: for those, set end to at least 365 d")
 	case rate > 0 && rate*years < fewFaults:
-		b.Warnf("a run has only about %.2g faults, so the mean caidi of such runs is not the "+
-			"long-run value: divide the mean saidi by the mean saifi, or set a later end", rate*years)
+		b.Warn(warning.ShortRun, "caidi",
+			"a run has only about %.2g faults, so the mean caidi of such runs is not the "+
+				"long-run value: divide the mean saidi by the mean saifi, or set a later end", rate*years)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -13,12 +14,12 @@ const fewNames = 5
 
 type warnings []sim.ParamError
 
-func (w *warnings) add(param, reason string) {
-	*w = append(*w, sim.ParamError{Path: "params." + param, Reason: reason})
+func (w *warnings) add(code, param, reason string) {
+	*w = append(*w, sim.ParamError{Path: "params." + param, Reason: warning.Mark(code, "", reason)})
 }
 
 // warnOfRows warns at the first row that matches, and counts the others.
-func warnOfRows[R any](w *warnings, table string, rows []R, reason string, matches func(R) bool) {
+func warnOfRows[R any](w *warnings, code, table string, rows []R, reason string, matches func(R) bool) {
 	var found []int
 	for row := range rows {
 		if matches(rows[row]) {
@@ -29,23 +30,26 @@ func warnOfRows[R any](w *warnings, table string, rows []R, reason string, match
 		reason += fmt.Sprintf(" (and %d more like it)", len(found)-1)
 	}
 	if len(found) > 0 {
-		*w = append(*w, sim.ParamError{Path: "params." + table, Row: found[0] + 1, Reason: reason})
+		w.add(code, table, reason)
+		(*w)[len(*w)-1].Row = found[0] + 1
 	}
 }
 
 // Warnings implements sim.Warner.
 func (p *Params) Warnings() []sim.ParamError {
 	var w warnings
-	warnOfRows(&w, "faults", p.Faults,
+	warnOfRows(&w, warning.DoubtfulValue, "faults", p.Faults,
 		"faults of agents have no effect, because params.heartbeat is 0; set it, or remove them",
 		func(f Fault) bool { return f.Kind == "agent" && p.Heartbeat == 0 })
 	if p.Peak == 0 && (len(p.Sources) == 0 || !p.busesHaveLoads()) {
-		w.add("peak", "there is no load, so no energy is ever missing; set the peak or, in a "+
-			"distribution network, the column load of params.buses")
+		w.add(warning.MissingValue, "peak",
+			"there is no load, so no energy is ever missing; set the peak or, in a "+
+				"distribution network, the column load of params.buses")
 	}
 	hasProfile := func(u Unit) bool { return u.Profile != "" }
 	if len(p.Profiles) > 0 && len(p.Units) > 0 && !slices.ContainsFunc(p.Units, hasProfile) {
-		w.add("profiles", "not used, because no unit has a profile; fill in that column of params.units")
+		w.add(warning.UnusedInput, "profiles",
+			"not used, because no unit has a profile; fill in that column of params.units")
 	}
 	if len(p.Lines) > 0 {
 		p.reviewRates(&w)
@@ -69,32 +73,37 @@ func (p *Params) reviewRates(w *warnings) {
 	needsRate := func(l Line) bool { return l.Length > 0 && !hasRate(l) }
 	switch {
 	case p.FaultsPerKM == 0 && !p.anyLine(hasRate) && p.anyLine(needsRate):
-		w.add("lines", "the lengths are not used, and no line fails at random; set "+
-			"params.faults_per_km_year, or the column faults_per_km_year or faults_per_year")
+		w.add(warning.MissingValue, "lines",
+			"the lengths are not used, and no line fails at random; set "+
+				"params.faults_per_km_year, or the column faults_per_km_year or faults_per_year")
 	case p.FaultsPerKM > 0 && !p.anyLine(needsRate):
-		w.add("faults_per_km_year", "not used, because each line has a rate of its own or no "+
+		w.add(warning.UnusedInput, "faults_per_km_year", "not used, because each line has a rate of its own or no "+
 			"length; remove it, or fill in the column length")
 	case p.FaultsPerKM > 0 && p.anyLine(hasRate):
-		warnOfRows(w, "lines", p.Lines, "the rate is empty or 0, so params.faults_per_km_year "+
-			"applies; fill in the rate or, if the line never fails, leave its length empty", needsRate)
+		warnOfRows(w, warning.AssumedValue, "lines",
+			p.Lines, "the rate is empty or 0, so params.faults_per_km_year "+
+				"applies; fill in the rate or, if the line never fails, leave its length empty", needsRate)
 	}
-	warnOfRows(w, "lines", p.Lines, "the line has a rate per km but no length, so it never fails; "+
-		"give it a length", func(l Line) bool { return l.FaultsPerKM > 0 && l.Length == 0 })
+	warnOfRows(w, warning.MissingValue, "lines", p.Lines,
+		"the line has a rate per km but no length, so it never fails; "+
+			"give it a length", func(l Line) bool { return l.FaultsPerKM > 0 && l.Length == 0 })
 	// Without sources, this parameter is what makes the scenario read the lines' own rates.
 	enablesRates := len(p.Sources) == 0 && p.anyLine(hasRate)
 	if p.Repair > 0 && !enablesRates && !p.anyLine(func(l Line) bool {
 		return l.Repair == 0 && (hasRate(l) || (needsRate(l) && p.FaultsPerKM > 0))
 	}) {
-		w.add("repair_time", "not used, because each line has its own or no rate of faults; remove it")
+		w.add(warning.UnusedInput, "repair_time",
+			"not used, because each line has its own or no rate of faults; remove it")
 	}
 	if len(p.Sources) == 0 && p.FaultsPerKM == 0 && p.TransformerFaults == 0 && !p.anyLine(hasRate) {
 		p.reviewDelays(w)
 	}
 	switch some := p.anyLine(func(l Line) bool { return l.Transformer }); {
 	case some && p.TransformerFaults == 0:
-		w.add("lines", "the transformers never fail at random; set params.transformer_faults_per_year")
+		w.add(warning.MissingValue, "lines",
+			"the transformers never fail at random; set params.transformer_faults_per_year")
 	case !some && p.TransformerFaults > 0:
-		w.add("transformer_faults_per_year", "not used, because no line has yes in the column "+
+		w.add(warning.UnusedInput, "transformer_faults_per_year", "not used, because no line has yes in the column "+
 			"transformer; fill it in")
 	}
 }
@@ -110,45 +119,53 @@ func (p *Params) reviewDelays(w *warnings) {
 		return
 	}
 	if p.Breaker != defaultBreaker {
-		w.add("breaker_delay", reason)
+		w.add(warning.UnusedInput, "breaker_delay", reason)
 	}
 	if p.Islanding != defaultIslanding {
-		w.add("islanding_delay", reason)
+		w.add(warning.UnusedInput, "islanding_delay", reason)
 	}
 }
 
 func (p *Params) reviewDistribution(w *warnings) {
 	hasShare := func(b Bus) bool { return b.Share != 0 }
 	if p.busesHaveLoads() && (p.Peak > 0 || slices.ContainsFunc(p.Buses, hasShare)) {
-		w.add("buses", "params.peak and the column share are not used, because the buses have a "+
-			"load; remove them")
+		w.add(warning.UnusedInput, "buses",
+			"params.peak and the column share are not used, because the buses have a "+
+				"load; remove them")
 	}
-	warnOfRows(w, "units", p.Units, "units never fail in a distribution network, where they only "+
-		"lower the net load of their bus; set mttf to 0", func(u Unit) bool { return u.MTTF > 0 })
-	warnOfRows(w, "units", p.Units, "a unit at a source has no effect, because a source has no "+
-		"limit; remove it", func(u Unit) bool { return slices.Contains(p.Sources, u.Bus) })
-	warnOfRows(w, "faults", p.Faults, "the duration of a transient fault is not used; remove it",
+	warnOfRows(w, warning.DoubtfulValue, "units", p.Units,
+		"units never fail in a distribution network, where they only "+
+			"lower the net load of their bus; set mttf to 0", func(u Unit) bool { return u.MTTF > 0 })
+	warnOfRows(w, warning.UnusedInput, "units", p.Units,
+		"a unit at a source has no effect, because a source has no "+
+			"limit; remove it", func(u Unit) bool { return slices.Contains(p.Sources, u.Bus) })
+	warnOfRows(w, warning.UnusedInput, "faults",
+		p.Faults, "the duration of a transient fault is not used; remove it",
 		func(f Fault) bool { return f.Kind == "transient" && f.Duration > 0 })
 	if p.Transient > 0 && p.anyLine(func(l Line) bool { return l.Transient > 0 }) {
-		warnOfRows(w, "lines", p.Lines, "transient is empty or 0, so params.transient applies; if "+
-			"the line has no transient faults, use only the column",
+		warnOfRows(w, warning.AssumedValue, "lines", p.Lines,
+			"transient is empty or 0, so params.transient applies; if "+
+				"the line has no transient faults, use only the column",
 			func(l Line) bool { return l.Transient == 0 })
 	}
-	warnOfRows(w, "lines", p.Lines, "switching_time and device_failure belong to a line's devices, "+
-		"but this line has none; give it a device, or leave them empty", func(l Line) bool {
-		return !l.hasDevice() && (l.Switching > 0 || l.DeviceFailure > 0)
-	})
-	warnOfRows(w, "lines", p.Lines, "a device at a source clears every fault, despite its "+
-		"device_failure; put a line with the backup breaker before it", func(l Line) bool {
-		return l.DeviceFailure > 0 && l.Device != "tie" &&
-			(slices.Contains(p.Sources, l.From) || slices.Contains(p.Sources, l.To))
-	})
+	warnOfRows(w, warning.DoubtfulValue, "lines", p.Lines,
+		"switching_time and device_failure belong to a line's devices, "+
+			"but this line has none; give it a device, or leave them empty", func(l Line) bool {
+			return !l.hasDevice() && (l.Switching > 0 || l.DeviceFailure > 0)
+		})
+	warnOfRows(w, warning.DoubtfulValue, "lines",
+		p.Lines, "a device at a source clears every fault, despite its "+
+			"device_failure; put a line with the backup breaker before it", func(l Line) bool {
+			return l.DeviceFailure > 0 && l.Device != "tie" &&
+				(slices.Contains(p.Sources, l.From) || slices.Contains(p.Sources, l.To))
+		})
 }
 
 func (p *Params) reviewLengths(w *warnings) {
 	const longestKM = 100
-	warnOfRows(w, "lines", p.Lines, fmt.Sprintf("the line is over %d km long, which is unusual in a "+
-		`distribution network; for metres, write "length (m)" or "750 m"`, longestKM),
+	warnOfRows(w, warning.AssumedUnit, "lines", p.Lines,
+		fmt.Sprintf("the line is over %d km long, which is unusual in a "+
+			`distribution network; for metres, write "length (m)" or "750 m"`, longestKM),
 		func(l Line) bool { return l.Length > longestKM })
 }
 
@@ -157,8 +174,9 @@ func (p *Params) reviewSwitching(w *warnings) {
 	usesParameter := func(l Line) bool { return l.hasDevice() && l.Switching == 0 }
 	if p.Switching != defaultSwitching && p.Plan == "none" && p.anyLine(Line.hasDevice) &&
 		!p.anyLine(usesParameter) {
-		w.add("switching_time", "applies to no device of params.lines, because each has its own; "+
-			"leave that column empty where the parameter is meant")
+		w.add(warning.UnusedInput, "switching_time",
+			"applies to no device of params.lines, because each has its own; "+
+				"leave that column empty where the parameter is meant")
 	}
 }
 
@@ -185,8 +203,9 @@ func (n *network) warnOfUnsupplied(b *sim.Builder, units []Unit) {
 		}
 	}
 	if len(unsupplied) > 0 {
-		b.Warnf("params.buses: no line joins %s to any unit, so load is unserved all the time: add "+
-			"the missing lines or transformers to params.lines", listNames(unsupplied, fewNames, n.Name))
+		b.Warn(warning.Unreachable, "params.buses",
+			"params.buses: no line joins %s to any unit, so load is unserved all the time: add "+
+				"the missing lines or transformers to params.lines", listNames(unsupplied, fewNames, n.Name))
 	}
 }
 
@@ -198,8 +217,9 @@ func (n *network) setEnd(b *sim.Builder, p *Params, end sim.Duration) {
 	b.SetEnd(sim.Time(end))
 	review := func(what string, rows int) {
 		if hours := int(end / sim.Hour); rows > hours {
-			b.Warnf("%s has %d rows, but the run ends after the default of %d h, so the last %d are "+
-				"not used: to use them all, set end: %[2]d h", what, rows, hours, rows-hours)
+			b.Warn(warning.AfterEnd, what,
+				"%s has %d rows, but the run ends after the default of %d h, so the last %d are "+
+					"not used: to use them all, set end: %[2]d h", what, rows, hours, rows-hours)
 		}
 	}
 	review("params.load", len(p.Load))

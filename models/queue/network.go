@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -118,7 +119,8 @@ func (p *Params) Warnings() (warnings []sim.ParamError) {
 		if t.sum < 1 {
 			effect = "the other customers leave"
 		}
-		warnings = append(warnings, sim.ParamError{Path: "params.routes", Row: i + 1, Reason: fmt.Sprintf(
+		warnings = append(warnings, sim.ParamError{Path: "params.routes", Row: i + 1, Reason: warning.Markf(
+			warning.AssumedValue, "",
 			"the probabilities of the routes from %q add up to %.10g, and %s; if they are rounded, use more digits",
 			r.From, t.sum, effect)})
 	}

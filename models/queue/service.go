@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -55,8 +56,10 @@ func newService(text string, value sim.Duration) (s *service, err error) {
 		s.formula = c.Expression(script.Source{
 			Text:   text,
 			Report: func(_ int, help, problem string) { err = cmp.Or(err, errors.New(describe(help, problem))) },
-			Warn:   func(_ int, help, doubt string) { s.doubts = append(s.doubts, describe(help, doubt)) },
-			Where:  func(int) string { return s.name() },
+			Warn: func(_ int, code, help, doubt string) {
+				s.doubts = append(s.doubts, warning.Mark(code, "", describe(help, doubt)))
+			},
+			Where: func(int) string { return s.name() },
 		}, scope{value, &s.usesValue}, script.Want{Type: script.NumberOf("s")})
 		s.slots = c.Slots
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -44,7 +45,8 @@ func (p *Params) drainWarnings(totals map[string]routeSum) []sim.ParamError {
 		return nil
 	case p.Customers == 0:
 		return []sim.ParamError{{Path: "params.stations",
-			Reason: "no customer ever arrives; give a station an arrival_rate above 0, or set params.customers for a closed network"}}
+			Reason: warning.Mark(warning.MissingValue, "", "no customer ever arrives; give a station an "+
+				"arrival_rate above 0, or set params.customers for a closed network")}}
 	}
 	for i, s := range p.Stations {
 		var cure string
@@ -58,7 +60,8 @@ func (p *Params) drainWarnings(totals map[string]routeSum) []sim.ParamError {
 		default:
 			continue
 		}
-		return []sim.ParamError{*p.atStation(i, "", fmt.Sprintf("customers leave at %q, and none arrive; for a closed network, %s", s.Name, cure))}
+		return []sim.ParamError{*p.atStation(i, "", warning.Markf(warning.DoubtfulValue, "",
+			"customers leave at %q, and none arrive; for a closed network, %s", s.Name, cure))}
 	}
 	return nil
 }
@@ -67,7 +70,8 @@ func (p *Params) drainWarnings(totals map[string]routeSum) []sim.ParamError {
 func (p *Params) serviceWarnings() (warnings []sim.ParamError) {
 	stations := p.allStations()
 	if p.ServiceTime != "" && !slices.ContainsFunc(stations, func(s Station) bool { return s.ServiceTime == "" }) {
-		warnings = append(warnings, sim.ParamError{Path: "params.service_time", Reason: "not used, because every station has its own"})
+		warnings = append(warnings, sim.ParamError{Path: "params.service_time",
+			Reason: warning.Mark(warning.UnusedInput, "", "not used, because every station has its own")})
 	}
 	services, _ := newServices(p) // setup reports the error
 	for i, s := range services {
@@ -76,7 +80,8 @@ func (p *Params) serviceWarnings() (warnings []sim.ParamError) {
 		}
 		isDefault := stations[i].Service == 0 || (len(p.Stations) == 0 && p.Service == sim.Second)
 		if !s.usesValue && !isDefault {
-			return append(warnings, *p.atStation(i, "service", fmt.Sprintf("service is not used, because %s does not refer to it",
+			return append(warnings, *p.atStation(i, "service", warning.Markf(warning.UnusedInput, "",
+				"service is not used, because %s does not refer to it",
 				s.name())))
 		}
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/streets"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -60,9 +61,10 @@ func (p Params) fromMap(b *sim.Builder) (*Params, error) {
 		p.Roads = append(p.Roads, road)
 	}
 	for _, w := range network.Warnings {
-		b.Warnf("%s: %v", p.Map.Name, w)
+		b.Warn(streets.CodeOf(w), "params.map", "%s: %v", p.Map.Name, w)
 	}
-	b.Warnf("%s: %s; this model uses no lanes, traffic lights or turn restrictions",
+	b.Warn(warning.ImperfectMap, "params.map",
+		"%s: %s; this model uses no lanes, traffic lights or turn restrictions",
 		p.Map.Name, strings.Join(network.Notes, "; "))
 	b.DrawBase(network.Credit, network.Backdrop...)
 	return &p, nil

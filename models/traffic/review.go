@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -103,9 +104,9 @@ func (r *review) traps(table []Road) (rows, cutOff []int, hub string) {
 // automaton to be exact.
 func (p *Params) Warnings() (warnings []sim.ParamError) {
 	r := reviewRoads(p.Roads)
-	warn := func(rows []int, text, help string) {
+	warn := func(code string, rows []int, text, help string) {
 		if len(rows) > 0 {
-			reason := fmt.Sprintf("the road from %q to %q %s%s: %s",
+			reason := warning.Markf(code, "", "the road from %q to %q %s%s: %s",
 				p.Roads[rows[0]].From, p.Roads[rows[0]].To, text, andMore(len(rows)), help)
 			warnings = append(warnings, sim.ParamError{
 				Path:   "params.roads",
@@ -115,14 +116,16 @@ func (p *Params) Warnings() (warnings []sim.ParamError) {
 		}
 	}
 	traps, cutOff, hub := r.traps(p.Roads)
-	warn(r.repeated, "is treated as the reverse direction of an earlier two-way road, and adds no lanes",
+	warn(warning.AssumedValue, r.repeated,
+		"is treated as the reverse direction of an earlier two-way road, and adds no lanes",
 		"for further lanes, list one-way roads")
-	warn(r.deadEnds, "is one-way to a dead end, and is not used",
+	warn(warning.RowsLeftOut, r.deadEnds, "is one-way to a dead end, and is not used",
 		"to use it, add a road out of the dead end, or make it two-way")
-	warn(traps,
+	warn(warning.Unreachable, traps,
 		fmt.Sprintf("is one-way, and no route leads back to %q, so vehicles gather beyond it", hub),
 		"remove it, or add a return route")
-	warn(cutOff, fmt.Sprintf("is cut off from %q, so some destinations are unreachable", hub),
+	warn(warning.Unreachable, cutOff,
+		fmt.Sprintf("is cut off from %q, so some destinations are unreachable", hub),
 		"remove it, or connect it")
 	return append(warnings, p.shortRoad(r)...)
 }
@@ -148,9 +151,10 @@ func (p *Params) shortRoad(r *review) []sim.ParamError {
 		longest = max(longest, length)
 		limit := p.limit(road)
 		if first == nil && !r.unused[i] && length > 0 && inCells(length, limit) < limit {
-			reason := fmt.Sprintf("a road of %.4g m is shorter than the distance per step of %g m, "+
-				"and slows the vehicles, which pass at most one junction per step: "+
-				"join such roads to their neighbours, or give them a lower limit",
+			reason := warning.Markf(warning.DoubtfulValue, "",
+				"a road of %.4g m is shorter than the distance per step of %g m, "+
+					"and slows the vehicles, which pass at most one junction per step: "+
+					"join such roads to their neighbours, or give them a lower limit",
 				length, float64(limit)*cellLength)
 			first = []sim.ParamError{{Path: "params.roads", Row: i + 1, Reason: reason}}
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/replicate"
 	"github.com/simnode/simnode/session"
@@ -87,7 +88,7 @@ func (e *Env) check(ctx context.Context, f *RunFlags, list, format string) error
 	if out.OK = err == nil; out.OK {
 		out.Events = result.Events
 		out.Digest = fmt.Sprintf("%016x", result.Digest)
-		out.Warnings = slices.Concat(plan.Warnings, result.Warnings)
+		out.Warnings = warning.Unaccepted(slices.Concat(plan.Warnings, result.Warnings), plan.AcceptWarnings)
 	}
 	switch {
 	case format == "json" && (out.OK || errors.As(err, &out.Difference)):

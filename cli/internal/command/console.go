@@ -36,6 +36,10 @@ type Console struct {
 	progressJSON bool
 	// full is set by --full.
 	full bool
+	// strict is set by --strict.
+	strict bool
+	// accept is the list accept_warnings of the scenario that the command was given.
+	accept []string
 	// warned holds the warnings that were printed before the run.
 	warned []string
 	naming
@@ -104,8 +108,9 @@ func (c *Console) onTerminal() bool {
 	return ok && enableEscapes(f)
 }
 
-// AddFull adds the flag --full to a command that prints the summary of a run or a sweep.
-func (c *Console) AddFull(cmd *cobra.Command) {
+// AddSummaryFlags adds --full and --strict to a command that prints the summary of a run or a sweep.
+func (c *Console) AddSummaryFlags(cmd *cobra.Command) {
+	c.addStrict(cmd)
 	cmd.Flags().BoolVar(&c.full, "full", false,
 		"print the full summary on a terminal too, with results under their paths, as for a pipe or file")
 }

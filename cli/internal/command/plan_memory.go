@@ -10,6 +10,7 @@ import (
 	"github.com/simnode/simnode/internal/base/bytesize"
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/internal/sizing/forecast"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
@@ -86,7 +87,8 @@ func (r *sampledRun) describeMemory(latency time.Duration, room uint64) *planJSO
 	program, memory := r.plan.Program, r.memory
 	p := &planJSON{
 		Scenario: r.plan.Name, Model: program.Model.Name, EndTime: program.Horizon(0).Seconds(),
-		Lookahead: program.Limits.Lookahead.Seconds(), Setup: r.setup.Seconds(), Latency: latency.Seconds(), Warnings: r.plan.Warnings, run: r,
+		Lookahead: program.Limits.Lookahead.Seconds(), Setup: r.setup.Seconds(), Latency: latency.Seconds(), run: r,
+		Warnings: warning.Unaccepted(r.plan.Warnings, r.plan.AcceptWarnings),
 	}
 	memory.Empty = r.resident
 	memory.Peak = memory.Empty + memory.Undivided + r.expectMemory(p)

@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/internal/base/bytesize"
 	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/internal/sizing/forecast"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
@@ -69,7 +70,8 @@ func (r *sampledRun) describe(costs choice.Costs) *planJSON {
 	p := &planJSON{
 		Scenario: r.plan.Name, Model: program.Model.Name, EndTime: s.End.Seconds(), Sampled: s.Covered().Seconds(), Reached: s.Reached().Seconds(),
 		Lookahead: program.Limits.Lookahead.Seconds(), Setup: r.setup.Seconds(), Latency: costs.Latency.Seconds(),
-		Assumptions: r.assumptions(), Warnings: r.plan.Warnings, run: r,
+		Assumptions: r.assumptions(), run: r,
+		Warnings: warning.Unaccepted(r.plan.Warnings, r.plan.AcceptWarnings),
 	}
 	p.Events, p.EventsPerLookahead = s.Events()
 	p.Events, p.EventsPerLookahead = math.Round(p.Events), math.Round(p.EventsPerLookahead)

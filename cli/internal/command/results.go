@@ -1,8 +1,8 @@
 package command
 
 import (
+	"cmp"
 	"context"
-	"io"
 
 	"github.com/spf13/cobra"
 
@@ -23,7 +23,7 @@ status no longer lists.
 		Args: oneJob,
 	}
 	cmd.Flags().StringVar(&dir, "out", "", "download the files to `DIR`, created if missing; replaces the files of an earlier run and leaves others alone")
-	e.AddFull(cmd)
+	e.AddSummaryFlags(cmd)
 	return e.clientCommand(cmd, func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
 		if err := NotEmpty(cmd.Flags(), "out"); err != nil {
 			return err
@@ -32,17 +32,23 @@ status no longer lists.
 		if err != nil {
 			return err
 		}
-		var s interface{ Print(io.Writer, string) error }
+		format := e.SummaryFormat(f.format.Text)
 		j := session.Attach(c, job)
 		status, err := j.Status(ctx)
 		if status.Spec.Sweep {
-			s, err = j.SweepResults(ctx, dir)
-		} else if err == nil {
-			s, err = j.Results(ctx, dir)
+			s, err := j.SweepResults(ctx, dir)
+			if err != nil {
+				return err
+			}
+			return cmp.Or(s.Print(e.Stdout, format), e.CheckStrict(s.Warnings))
 		}
 		if err != nil {
 			return err
 		}
-		return s.Print(e.Stdout, e.SummaryFormat(f.format.Text))
+		s, err := j.Results(ctx, dir)
+		if err != nil {
+			return err
+		}
+		return cmp.Or(s.Print(e.Stdout, format), e.CheckStrict(s.Warnings))
 	})
 }

@@ -56,7 +56,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or unusable directory, 3 clust
 	flags.StringVar(&f.Out, "out", "", "new output directory `DIR`; the output recorded so far is copied there")
 	f.addTuning(flags, defaultOfResume)
 	f.addLocal(flags)
-	e.AddFull(cmd)
+	e.AddSummaryFlags(cmd)
 	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {
 		if err := checkIsOneRun(cmp.Or(args...)); err != nil {
 			return err

@@ -59,7 +59,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 74 disk or store 
 	flags.BoolVar(&f.Resume, "resume", false, "continue this run if --data or --archive contains it, and start it otherwise")
 	f.addLocal(flags)
 	e.addProgressJSON(cmd)
-	e.AddFull(cmd)
+	e.AddSummaryFlags(cmd)
 	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {
 		f.File = e.Locate(args[0])
 		if err := cmp.Or(f.Parse(flags), f.checkData(flags)); err != nil {
@@ -136,6 +136,7 @@ func (e *Env) follow(ctx context.Context, f *RunFlags, p *progress, format strin
 		return err
 	}
 	defer live.close()
+	e.refuseIfStrict(&f.Options)
 	endSetUp := p.whileSettingUp()
 	run := session.Start(ctx, f.Options)
 	wait := live.start(ctx, run, f)
@@ -179,8 +180,11 @@ func (e *Env) printSummary(s *summary.Summary, err error, format string) error {
 	if err != nil {
 		return err
 	}
-	if err := e.WithoutRepeats(s, format).Print(e.Stdout, e.SummaryFormat(format)); err != nil || !s.Interrupted {
+	if err := e.WithoutRepeats(s, format).Print(e.Stdout, e.SummaryFormat(format)); err != nil {
 		return err
 	}
-	return ErrInterrupted
+	if s.Interrupted {
+		return ErrInterrupted
+	}
+	return e.CheckStrict(s.Warnings)
 }

@@ -77,7 +77,7 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 	flags.StringVar(&f.Out, "out", "", "with --watch, download the results to `DIR` when the job has finished")
 	flags.StringVar(&f.Key, "job-key", "", "make retries safe: if the cluster has a job with key `K`, use that one; "+
 		"--key K does the same unless --cert or SIMNODE_CERT is set")
-	e.AddFull(cmd)
+	e.AddSummaryFlags(cmd)
 	client := e.clientFlags(cmd)
 	client.wait.add(flags, "the cluster to become available")
 	submit := func(ctx context.Context, c *api.Client, cf *clientFlags, args []string) error {
@@ -90,6 +90,7 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 		f.MaxNodes = maxNodes.N
 		f.Notify = e.Notify
 		f.Warn = e.Warn
+		e.refuseIfStrict(&f.Options)
 		f.Patience = cf.wait.Duration
 		job, err := e.submitJob(cmd, c, name, f, design, once)
 		switch {

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"os"
@@ -83,7 +84,7 @@ func (e *Env) printSweep(ctx context.Context, job *session.Job, last session.Pro
 		return err
 	}
 	if err := s.Print(e.Stdout, e.SummaryFormat(format)); err != nil || s.Failed < s.Runs {
-		return err
+		return cmp.Or(err, e.CheckStrict(s.Warnings))
 	}
 	return errors.New("every run failed")
 }

@@ -88,8 +88,8 @@ func (e *Env) LoadSweep(cmd *cobra.Command, f *SweepFlags, file string) (*sweep.
 		return nil, usage.Errorf("the design has %s points and at least %s runs: check it with sweep plan, and add --yes to run it",
 			summary.Group(uint64(s.Template.Points)), summary.Group(uint64(s.Template.Points*s.Fewest)))
 	}
-	e.Warn(s.Template.Warnings)
-	if err := cmp.Or(f.checkNotOwn(s), f.pinned.check(s)); err != nil {
+	refusal := e.WarnOfInput(s.Template.Warnings, s.Template.AcceptWarnings)
+	if err := cmp.Or(refusal, f.checkNotOwn(s), f.pinned.check(s)); err != nil {
 		return nil, err
 	}
 	return s, nil
@@ -141,7 +141,7 @@ Exit codes: 0 done, 1 a run failed, 2 bad usage or scenario, 74 the storage of a
 		"make the commands for repeating runs refer to as-run.yaml in --out; use it if the input files are temporary")
 	flags.BoolVar(&f.quiet, "no-progress", false, "do not show progress")
 	e.addProgressJSON(cmd)
-	e.AddFull(cmd)
+	e.AddSummaryFlags(cmd)
 	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {
 		return e.sweepFile(cmd, f, args[0])
 	})
@@ -299,8 +299,9 @@ func (e *Env) runSweep(ctx context.Context, s *sweep.Sweep, f *SweepFlags, run f
 		runs += fmt.Sprintf(" (%s already stored)", summary.Group(uint64(last.Reused)))
 	}
 	if result != nil && f.format.Text != "json" {
-		result.Warnings = e.unrepeated(result.Warnings)
-		printed := result.Print(e.Stdout, e.SummaryFormat(f.format.Text))
+		shown := *result
+		shown.Warnings = e.unrepeated(result.Warnings)
+		printed := shown.Print(e.Stdout, e.SummaryFormat(f.format.Text))
 		files := strings.Join(append(result.Files(), asrun.Scenario), ", ")
 		if printed == nil {
 			took := time.Since(p.made).Round(10 * time.Millisecond)
@@ -327,7 +328,7 @@ func (e *Env) runSweep(ctx context.Context, s *sweep.Sweep, f *SweepFlags, run f
 	case result.Failed == result.Runs:
 		return errors.New("every run failed")
 	}
-	return nil
+	return e.CheckStrict(result.Warnings)
 }
 
 // afterProgress is a writer that erases the progress bar before each write.

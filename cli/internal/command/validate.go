@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,10 +9,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/sweep"
+	"github.com/simnode/simnode/usage"
 )
 
 func (e *Env) validateCommand() *cobra.Command {
@@ -26,7 +29,7 @@ input that is unused or whose meaning had to be assumed. If its platforms are ma
 by the limits that are derived from them, each with the part that set it. The scenario's inputs and agents are
 listed last.
 
-Exit codes: 0 valid, 2 invalid.`,
+Exit codes: 0 valid, 2 invalid or, with --strict, warned of.`,
 		Args:              OneFile,
 		ValidArgsFunction: ScenarioFiles,
 		RunE: e.WrapRun(func(cmd *cobra.Command, args []string) error {
@@ -46,8 +49,8 @@ Exit codes: 0 valid, 2 invalid.`,
 			if err != nil {
 				return err
 			}
-			for _, w := range warnings {
-				fmt.Fprintf(e.Stderr, "warning: %s\n", w)
+			if err := e.WarnOfInput(warnings, s.AcceptWarnings); err != nil {
+				return err
 			}
 			entities := summary.Group(uint64(len(s.Program.EntityKind))) + " entities"
 			if len(s.Program.EntityKind) == 1 {
@@ -68,6 +71,7 @@ Exit codes: 0 valid, 2 invalid.`,
 		}),
 	}
 	f.AddOverrides(cmd.Flags())
+	e.addStrict(cmd)
 	format = FormatFlag(cmd)
 	return cmd
 }
@@ -122,10 +126,11 @@ func possibleRegions(s *session.Plan) string {
 
 // verdict is the JSON output of validate.
 type verdict struct {
-	File     string        `json:"file"`
-	OK       bool          `json:"ok"`
-	Problems []problemJSON `json:"problems"`
-	Warnings []string      `json:"warnings,omitempty"`
+	File           string            `json:"file"`
+	OK             bool              `json:"ok"`
+	Problems       []problemJSON     `json:"problems"`
+	Warnings       []string          `json:"warnings,omitempty"`
+	WarningDetails []warning.Warning `json:"warning_details,omitempty"`
 	// The remaining fields are set only for a valid scenario.
 	Model    string  `json:"model,omitempty"`
 	Entities int     `json:"entities,omitempty"`
@@ -153,10 +158,12 @@ type problemJSON struct {
 // validateJSON prints the verdict as one JSON object. Problems are included in it and are not
 // printed separately.
 func (e *Env) validateJSON(file string, s *session.Plan, warnings []string, err error) error {
-	v := verdict{File: file, OK: err == nil, Problems: []problemJSON{}, Warnings: warnings}
+	v := verdict{File: file, OK: err == nil, Problems: []problemJSON{}}
 	var problems scenario.Problems
 	switch {
 	case err == nil:
+		v.Warnings = warning.Unaccepted(warnings, s.AcceptWarnings)
+		v.WarningDetails = warning.Details(warnings, s.AcceptWarnings)
 		p := s.Program
 		v.Model = s.Model.Name
 		v.Entities = len(p.EntityKind)
@@ -173,7 +180,7 @@ func (e *Env) validateJSON(file string, s *session.Plan, warnings []string, err 
 		return err
 	}
 	if err := e.PrintJSON(v); err != nil || v.OK {
-		return err
+		return cmp.Or(err, usage.Wrap(e.CheckStrict(v.Warnings)))
 	}
 	return errInvalid
 }

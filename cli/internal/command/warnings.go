@@ -1,11 +1,17 @@
 package command
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/spf13/cobra"
+
+	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
 )
 
 // warnWith returns a function that prints the warnings about a scenario through say.
@@ -69,4 +75,43 @@ func (c *Console) unrepeated(warnings []string) []string {
 	}
 	above := fmt.Sprintf("%d about the scenario, shown above", len(warnings)-len(rest))
 	return slices.Insert(rest, 0, above)
+}
+
+func (c *Console) addStrict(cmd *cobra.Command) {
+	cmd.Flags().BoolVar(&c.strict, "strict", false,
+		"fail if there is a warning that the scenario does not list under accept_warnings")
+}
+
+// WarnOfInput prints the warnings about a scenario that it does not accept. With --strict, they
+// refuse it.
+func (c *Console) WarnOfInput(warnings, accept []string) error {
+	c.accept = accept
+	warnings = warning.Unaccepted(warnings, accept)
+	c.Warn(warnings)
+	return usage.Wrap(c.CheckStrict(warnings))
+}
+
+// refuseIfStrict makes a run check the warnings of its setup before it starts.
+func (c *Console) refuseIfStrict(o *session.Options) {
+	if !c.strict {
+		return
+	}
+	next := o.Accept
+	o.Accept = func(p *session.Plan) error {
+		err := c.WarnOfInput(slices.Concat(p.Warnings, p.Program.Warnings), p.AcceptWarnings)
+		if err != nil || next == nil {
+			return err
+		}
+		return next(p)
+	}
+}
+
+// CheckStrict returns the error of --strict for the warnings that a summary shows.
+func (c *Console) CheckStrict(warnings []string) error {
+	// Stored results may be older than the scenario's list.
+	warnings = warning.Unaccepted(warnings, c.accept)
+	if !c.strict || len(warnings) == 0 {
+		return nil
+	}
+	return errors.New(warning.Refusal(warnings))
 }

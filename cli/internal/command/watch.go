@@ -36,7 +36,7 @@ JOB defaults to your only unfinished job, or to your last if all have finished.
 	cmd.Flags().BoolVar(&quiet, "no-progress", false, "do not show progress")
 	f := e.clientFlags(cmd)
 	f.wait.add(cmd.Flags(), "the cluster and the job to become available")
-	e.AddFull(cmd)
+	e.AddSummaryFlags(cmd)
 	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {
 		return f.call(cmd, args, func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
 			if f.wait.Duration > 0 {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/simnode/simnode/cli/internal/command"
 	"github.com/simnode/simnode/cli/internal/gateway/hla"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
@@ -89,7 +90,7 @@ Exit codes: 0 done, 2 bad usage or scenario.`,
 			if err != nil {
 				return err
 			}
-			e.Warn(plan.Warnings)
+			e.Warn(warning.Unaccepted(plan.Warnings, plan.AcceptWarnings))
 			_, err = e.Stdout.Write(hla.FOM(participant.Describe(plan.Program)).XML())
 			return err
 		}),

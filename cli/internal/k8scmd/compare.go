@@ -22,6 +22,7 @@ import (
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/internal/run/study"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/k8s/client"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
@@ -174,30 +175,30 @@ func (r *resultsCheck) describe(d *spotcheck.Difference) string {
 	return d.Between("this program", "the one that has computed the results")
 }
 
-// finishCheck completes the check once the results of a model are in dir, and returns their
-// warnings with that about builds.
+// finishCheck completes the check once the results of a model are in dir, and adds that about
+// builds to their warnings.
 func (e *env) finishCheck(
-	ctx context.Context, r *resultsCheck, model, dir string, warnings []string,
-) ([]string, error) {
+	ctx context.Context, r *resultsCheck, model, dir string, warnings []string, add func(...string),
+) error {
 	if r.job.State != client.Done {
-		return warnings, nil
+		return nil
 	}
 	if r.own == nil {
 		if r.own = e.modelOfResults(model, r.job.Shape, dir); r.own == nil {
-			return warnings, nil
+			return nil
 		}
 		if d := r.own.differenceFrom(ctx, &r.author); d != nil {
-			return nil, usage.Errorf("%s. %s has the files of that program. If this one is outdated, "+
+			return usage.Errorf("%s. %s has the files of that program. If this one is outdated, "+
 				"rebuild it; to replace the results by this program's, use k8s run with --fresh, and with "+
 				"--build DIR or a new --image", r.describe(d), dir)
 		}
 	}
-	warning := r.author.ResultsWarning(r.own.alike)
-	isSaid := func(other string) bool { return strings.Contains(other, warning) }
-	if warning != "" && !slices.ContainsFunc(warnings, isSaid) {
-		warnings = append(warnings, warning)
+	text := r.author.ResultsWarning(r.own.alike)
+	isSaid := func(other string) bool { return strings.Contains(other, text) }
+	if text != "" && !slices.ContainsFunc(warnings, isSaid) {
+		add(warning.Mark(warning.OtherProgram, "", text))
 	}
-	return warnings, ctx.Err()
+	return ctx.Err()
 }
 
 // programQuestions returns the commands of "k8s store" that are about programs.

@@ -92,8 +92,7 @@ func TestAnotherModelIsRefusedOnAttachAndOnFetch(t *testing.T) {
 		if err := visit(ctx, results, &other.Sample); err != nil {
 			t.Fatal(err)
 		}
-		_, err := e.finishCheck(ctx, results, "shop", dir, nil)
-		check("k8s results", err)
+		check("k8s results", e.finishCheck(ctx, results, "shop", dir, nil, func(...string) {}))
 	}
 }
 

@@ -86,7 +86,7 @@ func whyLacking(flag, verb string) string {
 
 func whyRenderLacks(flag string) string {
 	switch flag {
-	case "out", "output", "full", "runs-csv":
+	case "out", "output", "full", "strict", "runs-csv":
 		return "it only prints manifests: once the job is done, use simnode k8s results --" + flag
 	case "no-progress", "progress-json":
 		return "it only prints manifests: simnode k8s status shows how far the job has come"

@@ -404,7 +404,9 @@ func (e *env) packScenario(cmd *cobra.Command, f *k8sFlags, shape string) ([]byt
 	if err != nil {
 		return nil, err
 	}
-	e.Warn(plan.Warnings)
+	if err := e.WarnOfInput(plan.Warnings, plan.AcceptWarnings); err != nil {
+		return nil, err
+	}
 	e.own = e.modelOfRun(plan)
 	return plan.Bundle, cmp.Or(plan.Check(), plan.CheckDownload(f.run.Out))
 }

@@ -95,7 +95,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 the API server 
 	}
 	f := e.releaseFlags(cmd)
 	format := command.FormatFlag(cmd)
-	e.AddFull(cmd)
+	e.AddSummaryFlags(cmd)
 	f.design.AddRunsCSV(cmd.Flags())
 	cmd.Flags().StringVar(&out, "out", "", "fetch the results to `DIR` (default out/NAME)")
 	cmd.Flags().BoolVar(&quiet, "no-progress", false, "do not show progress")
@@ -167,7 +167,7 @@ results so far and exits with 130.
 		Args: oneRelease,
 	}
 	format, store := command.FormatFlag(cmd), newStoreFlags(cmd, true)
-	e.AddFull(cmd)
+	e.AddSummaryFlags(cmd)
 	design := command.NewSweepFlags()
 	design.AddRunsCSV(cmd.Flags())
 	cmd.Flags().StringVar(&out, "out", "", "fetch the results to `DIR` (default out/NAME)")
@@ -244,22 +244,23 @@ func (e *env) fetchK8sResults(ctx context.Context, c *client.Client, j *client.J
 		if err != nil {
 			return err
 		}
-		if s.Warnings, err = e.finishCheck(ctx, check, s.Model, dir, s.Warnings); err != nil {
+		if err := e.finishCheck(ctx, check, s.Model, dir, s.Warnings, s.AddWarnings); err != nil {
 			return err
 		}
-		return e.WithoutRepeats(s, format).Print(e.Stdout, e.SummaryFormat(format))
+		err = e.WithoutRepeats(s, format).Print(e.Stdout, e.SummaryFormat(format))
+		return cmp.Or(err, e.CheckStrict(s.Warnings))
 	}
 	var s sweep.Summary
 	if err := json.Unmarshal(text, &s); err != nil {
 		return fmt.Errorf("%s is not the summary of a sweep: %w", filepath.Join(dir, summary.File), err)
 	}
-	if s.Warnings, err = e.finishCheck(ctx, check, s.Model, dir, s.Warnings); err != nil {
+	if err := e.finishCheck(ctx, check, s.Model, dir, s.Warnings, s.AddWarnings); err != nil {
 		return err
 	}
 	if err = s.Print(e.Stdout, e.SummaryFormat(format)); err == nil && format != "json" {
 		err = e.Printf("\n%s has %s\n", dir, strings.Join(s.Files(), ", "))
 	}
-	return err
+	return cmp.Or(err, e.CheckStrict(s.Warnings))
 }
 
 // failureOf returns the error of a failed job. It prints the advice first, so that the reason is

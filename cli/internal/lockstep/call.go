@@ -5,8 +5,10 @@ import (
 	"encoding/binary"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strconv"
 
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -188,10 +190,12 @@ func (s *server) open(c *call) (run, []string, error) {
 		return nil, nil, err
 	}
 	if loaded.Pace > 0 {
-		loaded.Warnings = append(loaded.Warnings, "pace: not used by a run in memory: pass pace= for a paced run")
+		loaded.Warnings = append(loaded.Warnings, warning.Mark(warning.UnusedInput, "pace",
+			"pace: not used by a run in memory: pass pace= for a paced run"))
 	}
-	m := &memory{server: s, source: source}
-	return m, append(loaded.Warnings, loaded.Program.Warnings...), m.start(loaded.Program)
+	m := &memory{server: s, source: source, accept: loaded.AcceptWarnings}
+	warnings := slices.Concat(loaded.Warnings, loaded.Program.Warnings)
+	return m, warning.Unaccepted(warnings, m.accept), m.start(loaded.Program)
 }
 
 func (s *server) load(c *call) (*scenario.Scenario, *scenario.Variant, error) {
@@ -203,7 +207,7 @@ func (s *server) fork(c *call) (run, error) {
 	if err != nil {
 		return nil, err
 	}
-	m := &memory{server: s}
+	m := &memory{server: s, accept: from.accept}
 	return m, m.restore(from, c.Seed)
 }
 

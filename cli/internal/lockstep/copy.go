@@ -105,7 +105,7 @@ func (s *server) copyRun(c *call) (run, error) {
 	if err != nil {
 		return nil, err
 	}
-	m := &memory{server: s, source: from.source}
+	m := &memory{server: s, source: from.source, accept: from.accept}
 	return m, m.become(from)
 }
 

@@ -47,7 +47,7 @@ func newGroup(m *memory, c *call) (*group, error) {
 	g := &group{runs: []*memory{m}, names: c.Agents, autoreset: c.Autoreset, observed: len(e.observations), acted: e.fields()}
 	g.processors, g.mostSteps = limits.Processors(), c.MostSteps
 	for range c.Copies - 1 {
-		g.runs = append(g.runs, &memory{server: m.server, source: m.source})
+		g.runs = append(g.runs, &memory{server: m.server, source: m.source, accept: m.accept})
 	}
 	return g, g.continueFrom(c)
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/internal/run/host"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/record"
@@ -26,6 +27,8 @@ const ownName = "python"
 type memory struct {
 	server *server
 	source *scenario.Variant
+	// accept is the scenario's list accept_warnings.
+	accept []string
 	// seed is the one that the scenario was set up with. That of prog differs after a fork.
 	seed    uint64
 	prog    *sim.Program
@@ -43,6 +46,7 @@ type memory struct {
 // snapshot is all that changes in a run. It is never modified.
 type snapshot struct {
 	source *scenario.Variant
+	accept []string
 	// seed is memory.seed, and streams the seed of the program.
 	seed, streams uint64
 	image         *node.Image
@@ -112,7 +116,10 @@ func (m *memory) snapshot() (*snapshot, error) {
 		return nil, err
 	}
 	recording, err := m.stepper.Recorder.Save()
-	return &snapshot{m.source, m.seed, m.prog.Seed, image, recording, m.prog.Journal.Open(now), m.sent, m.episode.clone()}, err
+	return &snapshot{
+		m.source, m.accept, m.seed, m.prog.Seed, image, recording, m.prog.Journal.Open(now), m.sent,
+		m.episode.clone(),
+	}, err
 }
 
 // fail ends the run with an error, unless that is nil, and returns it.
@@ -271,7 +278,7 @@ func (m *memory) results() ([]byte, []string, error) {
 		return nil, nil, err
 	}
 	results, _, err := summary.Results(final)
-	return results, append(m.prog.RunWarnings(), final.Warnings()...), err
+	return results, warning.Unaccepted(append(m.prog.RunWarnings(), final.Warnings()...), m.accept), err
 }
 
 // inputs returns the journal as a table.

@@ -5,7 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/internal/warning"
 )
 
 // losses counts what a reader has dropped or guessed, for the file's one warning about that.
@@ -66,7 +68,7 @@ func (b *builder) warnOfLosses() {
 			counted(l.doubted, "road"), strings.Join(l.examples, ", "))
 	}
 	if len(l.clauses) > 0 {
-		b.warnf(flaw.ImperfectMap, "%s", strings.Join(l.clauses, "; "))
+		b.warnf(imperfectMap, "%s", strings.Join(l.clauses, "; "))
 	}
 }
 
@@ -76,4 +78,16 @@ func counted(n int, noun string) string {
 		return "1 " + noun
 	}
 	return fmt.Sprintf("%d %ss", n, noun)
+}
+
+// imperfectMap is the Help of the warning that counts what a map lacks.
+const imperfectMap = "correct the file if these roads matter to the study"
+
+// CodeOf returns the code of one of a network's warnings. Every real map lacks something, so that
+// warning must not mark each verdict of a sweep.
+func CodeOf(w *geodata.Problem) string {
+	if w.Help == imperfectMap {
+		return warning.ImperfectMap
+	}
+	return warning.DoubtfulGeography
 }

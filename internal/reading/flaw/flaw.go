@@ -50,7 +50,3 @@ func Clip(s string, most int) string {
 	}
 	return strings.ToValidUTF8(s[:most], "") + "..."
 }
-
-// ImperfectMap is the Help of the warning that counts what a map lacks. Every real map has such
-// flaws, so a sweep shows the warning once, and does not let it mark each verdict.
-const ImperfectMap = "correct the file if these roads matter to the study"

@@ -6,6 +6,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/internal/base/spoken"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -75,8 +76,9 @@ const NotStored = "the checkpoint is from a release that did not store setup's e
 
 // Ineffective returns the warning about an edit of setup's events that a restore cannot apply.
 func Ineffective(events, change, reason string) string {
-	return fmt.Sprintf("setup's change of %s (%s) does not take effect, because %s: for the results "+
-		"of the edited model, start the run over", events, change, reason)
+	return warning.Markf(warning.EditedModel, events,
+		"setup's change of %s (%s) does not take effect, because %s: for the results "+
+			"of the edited model, start the run over", events, change, reason)
 }
 
 // IsNeeded reports whether the events of any stored entity may change.

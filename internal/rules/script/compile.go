@@ -28,7 +28,7 @@ type Source struct {
 	// Report takes a fault of the text: what is wrong, and what to do.
 	Report func(offset int, help, problem string)
 	// Warn takes what is allowed, but probably a mistake.
-	Warn func(offset int, help, doubt string)
+	Warn func(offset int, code, help, doubt string)
 	// Where names a place for the message of a run that fails.
 	Where func(offset int) string
 	// Position finds a place in its file. Only an Observer needs it.
@@ -123,8 +123,8 @@ func (p Place) Report(help, format string, args ...any) *Expr {
 }
 
 // Warn warns of something at the place.
-func (p Place) Warn(help, format string, args ...any) {
-	p.unit.source.Warn(p.offset, help, fmt.Sprintf(format, args...))
+func (p Place) Warn(code, help, format string, args ...any) {
+	p.unit.source.Warn(p.offset, code, help, fmt.Sprintf(format, args...))
 }
 
 // String names the place in its file.

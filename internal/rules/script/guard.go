@@ -1,5 +1,7 @@
 package script
 
+import "github.com/simnode/simnode/internal/warning"
+
 // Constants are computed during compilation, and a constant that fails is an error in the script.
 // But params are constants too, and "if params.n > 0" must protect a division by params.n. So the
 // compiler tracks which conditions guard the code, and defers a guarded failure to run time.
@@ -54,7 +56,7 @@ func (p Place) Excuses(reason string) bool {
 	case Unguarded:
 		return false
 	case Undecided:
-		p.Warn("", "this fails whenever it is evaluated: %s", reason)
+		p.Warn(warning.FailingScript, "", "this fails whenever it is evaluated: %s", reason)
 	}
 	p.unit.excused++
 	return true

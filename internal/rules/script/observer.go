@@ -128,7 +128,8 @@ type Word struct {
 // Words lists the names in a script. If the script has a syntax error, it lists all words.
 func Words(text string) (words []Word, parsed bool) {
 	ignore := func(int, string, string) {}
-	u := &unit{Compiler: new(Compiler), source: Source{Text: text, Report: ignore, Warn: ignore}}
+	quiet := func(int, string, string, string) {}
+	u := &unit{Compiler: new(Compiler), source: Source{Text: text, Report: ignore, Warn: quiet}}
 	stmts, parsed := u.parse()
 	if !parsed {
 		return allWords(text), false

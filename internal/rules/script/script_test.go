@@ -60,7 +60,7 @@ func sourceOf(text string, problems *[]string) Source {
 		Report: func(offset int, help, problem string) {
 			*problems = append(*problems, fmt.Sprintf("%d: %s; %s", offset, problem, help))
 		},
-		Warn:  func(int, string, string) {},
+		Warn:  func(int, string, string, string) {},
 		Where: func(offset int) string { return fmt.Sprint(offset) }}
 }
 

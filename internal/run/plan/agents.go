@@ -8,6 +8,7 @@ import (
 	"github.com/simnode/simnode/internal/base/agents"
 	"github.com/simnode/simnode/internal/outdir/agentfiles"
 	"github.com/simnode/simnode/internal/run/agentwriter"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/summary"
@@ -42,13 +43,14 @@ func (p *Plan) warnOfAgents(r *summary.Run) error {
 	if present == nil {
 		present = agentfiles.In(dir)
 	}
-	warning := present.Missing(listed)
+	text := present.Missing(listed)
 	if len(listed) == 0 && !r.Outcome.Interrupted {
-		warning = "record.agents: no file was written, because the swarms or their samples were empty"
+		text = "record.agents: no file was written, because the swarms or their samples were empty"
 	}
-	if warning != "" {
+	if text != "" {
 		r.Scenario = new(*r.Scenario)
-		r.Scenario.Warnings = append(slices.Clip(r.Scenario.Warnings), warning)
+		r.Scenario.Warnings = append(slices.Clip(r.Scenario.Warnings),
+			warning.Mark(warning.IncompleteOutput, "record.agents", text))
 	}
 	return nil
 }

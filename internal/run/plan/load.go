@@ -9,6 +9,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/run/tablestore"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -102,10 +103,10 @@ func newPlan(name string, s *scenario.Scenario, bundle []byte, spec control.Spec
 	level, err := record.ParseLevel(s.Record.Level)
 	if level == record.Off && s.Program.Tracks != nil {
 		s.Program.Tracks = nil
-		s.Warnings = append(s.Warnings, "record.tracks: not used, because the recording level is off: use summary or a higher level")
+		s.Warnings = append(s.Warnings, notRecorded("record.tracks"))
 	}
 	if level == record.Off && s.AgentRecord.Every > 0 {
-		s.Warnings = append(s.Warnings, "record.agents: not used, because the recording level is off: use summary or a higher level")
+		s.Warnings = append(s.Warnings, notRecorded("record.agents"))
 	}
 	return &Plan{Scenario: s, Name: name, Spec: spec, Level: level, Bundle: bundle}, usage.Wrap(err)
 }
@@ -120,4 +121,9 @@ func interruptibly(ctx context.Context, name string, setUp func() (*Plan, error)
 		return nil, ErrNotStarted
 	}
 	return p, err
+}
+
+func notRecorded(key string) string {
+	return warning.Markf(warning.UnusedInput, key,
+		"%s: not used, because the recording level is off: use summary or a higher level", key)
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/internal/outdir/agentfiles"
 	"github.com/simnode/simnode/internal/run/spotcheck"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
@@ -68,16 +69,25 @@ func (p *Plan) Check() error {
 		node.Check(p.Program, node.Options{Regions: regions, Workers: p.Spec.Workers, Pace: p.Pace})))
 }
 
-// WarningsIn returns the scenario's warnings, and one more if the run cannot have the layout or the
-// speculation that was asked for. regions is 0 if their number is not known yet.
+// WarningsIn returns the warnings to show before a run: the scenario's, and one more if the run
+// cannot have the layout or the speculation that was asked for. regions is 0 if their number is not
+// known yet.
 func (p *Plan) WarningsIn(regions int, onNodes bool) []string {
+	lines := slices.Clip(p.Warnings)
+	if text := p.unusedLayout(regions, onNodes); text != "" {
+		lines = append(lines, warning.Mark(warning.Speed, "", text))
+	}
+	return warning.Unaccepted(lines, p.AcceptWarnings)
+}
+
+func (p *Plan) unusedLayout(regions int, onNodes bool) string {
 	var why string
 	switch {
 	case p.Program.IsSequential() && max(p.Spec.Regions, p.Spec.Nodes) > 1:
-		return append(slices.Clip(p.Warnings), "the run uses one region on one node, because it has "+
-			"lookahead 0: to use more, sweep it, or set a lookahead such as 1 ms")
+		return "the run uses one region on one node, because it has " +
+			"lookahead 0: to use more, sweep it, or set a lookahead such as 1 ms"
 	case p.Spec.Sync != lbts.Speculative.String():
-		return p.Warnings
+		return ""
 	case p.MostRegions() == 1:
 		why = "the model has lookahead 0 here and runs in one region"
 	case regions == 1:
@@ -85,9 +95,9 @@ func (p *Plan) WarningsIn(regions int, onNodes bool) []string {
 	case onNodes && p.Pace > 0:
 		why = "nodes do not speculate when a pace is set: use --pace none, or one process"
 	default:
-		return p.Warnings
+		return ""
 	}
-	return append(slices.Clip(p.Warnings), "--sync speculative: not used, because "+why)
+	return "--sync speculative: not used, because " + why
 }
 
 // HexHash returns the hash of the scenario as stored settings have it.

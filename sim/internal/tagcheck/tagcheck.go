@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/warning"
 )
 
 const (
@@ -73,7 +74,7 @@ func contents(t reflect.Type) (_ reflect.Type, isRow bool) {
 func about(t reflect.Type, f reflect.StructField, flaws []string) (warnings []string) {
 	name := strings.TrimPrefix(t.Name()+"."+f.Name, ".")
 	for _, flaw := range flaws {
-		warnings = append(warnings, fmt.Sprintf("field %s: %s", name, flaw))
+		warnings = append(warnings, warning.Markf(warning.WrongTag, name, "field %s: %s", name, flaw))
 	}
 	return warnings
 }

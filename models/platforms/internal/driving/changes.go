@@ -3,6 +3,7 @@ package driving
 import (
 	"slices"
 
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/models/platforms/internal/roads"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/scenario"
@@ -89,7 +90,8 @@ func mappingsOf(setting scenario.Node, example string) (mappings []scenario.Node
 func warnOfLateChanges(slot *platform.Slot, timed []roads.Change, period sim.Duration) {
 	for _, c := range timed {
 		if c.From >= sim.Time(period) && !c.Again {
-			slot.Setting("changes").Key().Warnf("times count from the start of the run, as departures do",
+			slot.Setting("changes").Key().Warn(warning.AfterEnd,
+				"times count from the start of the run, as departures do",
 				"a change starts at %v, but the traffic is planned for only %v", c.From, period)
 			return
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/streets"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/models/platforms/internal/roads"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/scenario"
@@ -124,7 +125,8 @@ func (c *linkChooser) choose(choice *linkChoice, place choicePlace) []int32 {
 	}
 	if place.has("heading") && c.net.IsArranged && !c.hasWarnedOfHeading {
 		c.hasWarnedOfHeading = true
-		place.at("heading").Warnf("add a file of nodes, or select the link by its key",
+		place.at("heading").Warn(warning.DoubtfulGeography,
+			"add a file of nodes, or select the link by its key",
 			"the roads have no coordinates, so a direction selects arbitrary links")
 	}
 	c.index()

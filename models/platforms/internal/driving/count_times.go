@@ -7,6 +7,7 @@ import (
 
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/internal/reading/timetable"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/models/platforms/internal/roads"
 	"github.com/simnode/simnode/sim"
 )
@@ -195,7 +196,8 @@ func (s *survey) simulated(demand *roads.Demand, interval sim.Duration) (counts 
 		counts = append(counts, count)
 	}
 	if len(outside) > 0 {
-		s.cell(outside[0].Row-1).Warnf("remove them, extend the demand, or check the scenario's start",
+		s.cell(outside[0].Row-1).Warn(warning.DoubtfulCounts,
+			"remove them, extend the demand, or check the scenario's start",
 			"%d of %d counts, including this one at %v from the start, lie outside the simulated hours "+
 				"and are ignored", len(outside), len(s.counts), outside[0].From)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/internal/reading/timetable"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/models/platforms/internal/roads"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/record"
@@ -136,7 +137,7 @@ func (s *survey) cell(row int) scenario.Node { return s.table.Cell(row, "count",
 func (s *survey) warnOnce(row int, help, format string, args ...any) {
 	if !s.warned[format] {
 		s.warned[format] = true
-		s.cell(row).Warnf(help, format, args...)
+		s.cell(row).Warn(warning.DoubtfulCounts, help, format, args...)
 	}
 }
 
@@ -241,7 +242,7 @@ func (s *survey) locate(rows []countRow, windows []roads.Window, links *linkChoo
 		outside[0].Errorf("do the counts and the roads use the same coordinates?",
 			"no count lies within %d m of a road", besideRoad)
 	} else if len(outside) > 0 {
-		outside[0].Warnf("remove them, or use a larger map",
+		outside[0].Warn(warning.DoubtfulCounts, "remove them, or use a larger map",
 			"%d of %d counts, including this one, lie more than %d m from any road and are ignored",
 			len(outside), len(rows), besideRoad)
 	}

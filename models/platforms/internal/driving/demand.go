@@ -10,6 +10,7 @@ import (
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/streets"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/models/platforms/internal/roads"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/scenario"
@@ -151,11 +152,12 @@ func (r *demandReader) read() *roads.Demand {
 		if r.Matrix.Exists() {
 			at = r.Matrix
 		}
-		at.Warnf("remove them, or give their zones several junctions",
+		at.Warn(warning.RowsLeftOut, "remove them, or give their zones several junctions",
 			"%.6g trips end at the junction where they start, and are ignored", r.demand.Circular)
 	}
 	if r.labels.Longest() > roads.MaxLabel {
-		r.slot.Setting("file").Key().Warnf("shorten them, or join the tables on the trip column",
+		r.slot.Setting("file").Key().Warn(warning.IncompleteOutput,
+			"shorten them, or join the tables on the trip column",
 			"the trips table truncates IDs and zone names to %d bytes", roads.MaxLabel)
 	}
 	return &r.demand
@@ -285,7 +287,8 @@ func (r *demandReader) readTrips() {
 			if distance > farFromRoads {
 				far++
 				if far == 1 {
-					cell().Warnf("do the trips and the roads use the same coordinates?",
+					cell().Warn(warning.DoubtfulGeography,
+						"do the trips and the roads use the same coordinates?",
 						"this end of a trip, and perhaps others, is %.1f km from the nearest road",
 						distance/1000)
 				}

@@ -6,6 +6,7 @@ import (
 	"github.com/simnode/simnode/geo"
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/streets"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -89,7 +90,7 @@ func (m *roadMap) forDrivers(node scenario.Node) *roadMap {
 	first := edges[0].From
 	for i, e := range edges {
 		if parts[e.From] != parts[first] && !m.streets.link(i).Island {
-			node.Warnf("roads join only where they share a vertex or a node",
+			node.Warn(warning.Unreachable, "roads join only where they share a vertex or a node",
 				"the roads are not all connected: there is no route from %s to %s",
 				m.place(m.net.Position(first)), m.place(m.net.Position(e.From)))
 			break

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/compat/ruleset"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/models/platforms/internal/roads"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
@@ -25,7 +26,8 @@ func fitToRun(slot *platform.Slot, o *roads.Options, demand *roads.Demand) bool 
 	}
 	o.Ending = shared.Ending
 	if started := int(max(b.End()-1, 0)/sim.Time(o.Period)) + 1; started < o.Iterations {
-		slot.Setting("iterations").Warnf("remove the scenario's end, or set it to "+all.String(),
+		slot.Setting("iterations").Warn(warning.ShortRun,
+			"remove the scenario's end, or set it to "+all.String(),
 			"the run ends in iteration %d of %d, since each takes %v",
 			started, o.Iterations, o.Period)
 		o.Iterations = started
@@ -49,7 +51,8 @@ func fitToRun(slot *platform.Slot, o *roads.Options, demand *roads.Demand) bool 
 	}
 	missesRun := func(t roads.Trip) bool { return t.Depart >= b.End() }
 	if i := slices.IndexFunc(demand.Trips, missesRun); i >= 0 && !o.Ending.Waits() {
-		slot.Setting("file").Key().Warnf("remove the scenario's end, or correct the trip's departure",
+		slot.Setting("file").Key().Warn(warning.AfterEnd,
+			"remove the scenario's end, or correct the trip's departure",
 			"trip %d, and perhaps others, would start at %v, after the end",
 			demand.Trips[i].Number, demand.Trips[i].Depart)
 	}

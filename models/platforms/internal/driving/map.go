@@ -9,6 +9,7 @@ import (
 	"github.com/tidwall/rtree"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/models/platforms/internal/common"
 	"github.com/simnode/simnode/models/platforms/internal/roads"
 	"github.com/simnode/simnode/platform"
@@ -43,7 +44,7 @@ type roadMaps struct {
 func warnOfUnused(slot *platform.Slot, because string, settings ...string) {
 	for _, name := range settings {
 		if slot.Setting(name).Exists() {
-			slot.Setting(name).Warnf("remove it", "not used, because %s", because)
+			slot.Setting(name).Warn(warning.UnusedInput, "remove it", "not used, because %s", because)
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/simnode/simnode/geo"
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/streets"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/models/platforms/internal/common"
 	"github.com/simnode/simnode/models/platforms/internal/roads"
 	"github.com/simnode/simnode/platform"
@@ -179,7 +180,8 @@ func newTraffic(
 		if slices.ContainsFunc(net.Links, func(l streets.Link) bool { return l.Closed }) {
 			at, help = set.Changes.Key(), "the only route may use the closed links"
 		}
-		at.Warnf(help, "no route leads from junction %s to %s, so such trips do not start",
+		at.Warn(warning.Unreachable,
+			help, "no route leads from junction %s to %s, so such trips do not start",
 			net.Junctions[trip.From].Name, net.Junctions[trip.To].Name)
 	}
 	return traffic
@@ -215,7 +217,7 @@ func assign(
 	}
 	slot.Note("the equilibrium has a gap of %.2g after %d rounds", assigned.Gap, assigned.Rounds)
 	if assigned.Gap > set.Gap {
-		slot.Setting("delays").Warnf("allow a larger gap",
+		slot.Setting("delays").Warn(warning.NoEquilibrium, "allow a larger gap",
 			"the equilibrium still has a gap of %.2g after %d rounds", assigned.Gap, assigned.Rounds)
 	}
 	return assigned

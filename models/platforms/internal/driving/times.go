@@ -5,6 +5,7 @@ import (
 
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/internal/reading/timetable"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/models/platforms/internal/roads"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/scenario"
@@ -137,7 +138,8 @@ func (c roadClock) point(node scenario.Node) sim.Time {
 	case isClock && c.onClock:
 		return c.Next(d)
 	case isClock && !half && c.StartOfDay() > 0:
-		node.Warnf("for a time of day "+clockHelp+`; otherwise write "`+d.String()+`"`,
+		node.Warn(warning.AssumedTime,
+			"for a time of day "+clockHelp+`; otherwise write "`+d.String()+`"`,
 			"%q is read as %v after the start, not as a time of day", node.Text(), d)
 		return sim.Time(d)
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/compat/ruleset"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -77,7 +78,7 @@ func (r *demandReader) describeGate(z zone, end terminus) {
 		return
 	}
 	junctions := r.roads.streets.Junctions
-	z.at.Warnf("move or enlarge the zone, or use a larger extract",
+	z.at.Warn(warning.Unreachable, "move or enlarge the zone, or use a larger extract",
 		"the roads of zone %q lead only one way, so its trips start near junction %s and end near %s",
 		z.name, junctions[from].Name, junctions[to].Name)
 }
@@ -145,13 +146,15 @@ func (r *demandReader) junctionsOf(z zone) []int32 {
 		cutOff = nearest
 	}
 	if len(usual) == 0 {
-		z.at.Warnf(help, "zone %q is cut off from the other roads, so its trips may have no route",
+		z.at.Warn(warning.Unreachable,
+			help, "zone %q is cut off from the other roads, so its trips may have no route",
 			z.name)
 		return cutOff
 	}
 	if all := len(usual) + len(cutOff); float64(len(cutOff)) >= muchCutOff*float64(all) {
-		z.at.Warnf(help, "%d of the %d junctions of zone %q are cut off from the other roads, "+
-			"so its trips use only the rest", len(cutOff), all, z.name)
+		z.at.Warn(warning.Unreachable,
+			help, "%d of the %d junctions of zone %q are cut off from the other roads, "+
+				"so its trips use only the rest", len(cutOff), all, z.name)
 	}
 	return usual
 }
@@ -160,7 +163,7 @@ func (r *demandReader) junctionsOf(z zone) []int32 {
 func (r *demandReader) junctionNear(z zone) int32 {
 	j, distance := r.places.nearestJunction(z.middle)
 	if distance > farFromRoads {
-		z.at.Warnf("do the zones and the roads use the same coordinates?",
+		z.at.Warn(warning.DoubtfulGeography, "do the zones and the roads use the same coordinates?",
 			"zone %q is %.1f km from the nearest road, where its trips start and end",
 			z.name, distance/1000)
 	}

@@ -5,6 +5,7 @@ import (
 	"go/token"
 	"slices"
 
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/models/platforms/internal/common"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/scenario"
@@ -193,11 +194,13 @@ func (e *effector) checkSettings() {
 	}
 	for _, pair := range [][2]string{{"into", "gives"}, {"pick", "every"}} {
 		if written(pair[0]) && !written(pair[1]) {
-			e.slot.Setting(pair[0]).Key().Warnf("add "+pair[1]+", or remove it", "not used")
+			e.slot.Setting(pair[0]).Key().Warn(warning.UnusedInput,
+				"add "+pair[1]+", or remove it", "not used")
 		}
 	}
 	if written("store") && !written("uses") && !written("gives") {
-		e.slot.Setting("store").Key().Warnf("add uses or gives, or remove it", "not used")
+		e.slot.Setting("store").Key().Warn(warning.UnusedInput,
+			"add uses or gives, or remove it", "not used")
 	}
 }
 
@@ -206,8 +209,9 @@ func (e *effector) checkSettings() {
 func (e *effector) checkTargets(target platform.Template, height, _ float64) {
 	all, name := platform.Shared[effects](e.slot), e.slot.World().TemplateName(target)
 	if _, reach := e.Reach.Range(); height > reach {
-		e.slot.Setting("reach").Warnf("increase it, or restrict the targets", "the scenario's altitudes for %s and %s differ by a "+
-			"height of at least %.7g m, which is more than the reach of %.7g m", e.slot, name, height, reach)
+		e.slot.Setting("reach").Warn(warning.IdlePart,
+			"increase it, or restrict the targets", "the scenario's altitudes for %s and %s differ by a "+
+				"height of at least %.7g m, which is more than the reach of %.7g m", e.slot, name, height, reach)
 	}
 	if !e.seeks() || !e.Removes {
 		return
@@ -215,7 +219,8 @@ func (e *effector) checkTargets(target platform.Template, height, _ float64) {
 	for _, o := range all.removers[target] {
 		named := e.slot.Setting("effect").Exists() && o.slot.Setting("effect").Exists()
 		if o.Effect != e.Effect && !named && (o.slot.Template() != e.slot.Template() || !e.slot.Single()) {
-			e.slot.Setting("removes").Warnf("give both the same effect, as in \"effect: "+o.Effect+"\"",
+			e.slot.Setting("removes").Warn(warning.DoubtfulValue,
+				"give both the same effect, as in \"effect: "+o.Effect+"\"",
 				"%s and %s may spend their time on the same %s, because their effects have different names", o.slot, e.slot, name)
 			break
 		}

@@ -4,6 +4,7 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/models/platforms/internal/common"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/scenario"
@@ -104,7 +105,8 @@ func (o *outcomeTable) fraction(node scenario.Node) float64 {
 func (o *outcomeTable) add(at, effect, by, target scenario.Node, probability, share float64) {
 	row := outcomeRow{effect.Text(), o.templates(by), o.templates(target), probability, share}
 	if row.by != 0 && row.target != 0 && slices.ContainsFunc(o.rows, func(r outcomeRow) bool { return r.matches(row.effect, row.by, row.target) }) {
-		at.Warnf("move it up, or remove it", "not used: an earlier row matches everything that this one does")
+		at.Warn(warning.UnusedInput,
+			"move it up, or remove it", "not used: an earlier row matches everything that this one does")
 	}
 	o.rows = append(o.rows, row)
 	o.slot.Refers(effect, "event")
@@ -112,7 +114,8 @@ func (o *outcomeTable) add(at, effect, by, target scenario.Node, probability, sh
 	o.slot.Later(func() {
 		asks := func(e *effector) bool { return e.Effect == row.effect && e.outcome == o }
 		if row.effect != "" && !effect.Included() && !slices.ContainsFunc(platform.Shared[effects](o.slot).effectors, asks) {
-			effect.Warnf("correct it, or remove the row", "no effector uses this service for the effect %q", row.effect)
+			effect.Warn(warning.UnknownName,
+				"correct it, or remove the row", "no effector uses this service for the effect %q", row.effect)
 		}
 	})
 }

@@ -5,6 +5,7 @@ import (
 	"math"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/models/platforms/internal/common"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
@@ -56,7 +57,8 @@ func (m *mover) installLimits() {
 	set.Acceleration = cmp.Or(set.Acceleration, set.Deceleration)
 	set.Deceleration = cmp.Or(set.Deceleration, set.Acceleration)
 	if set.StartSpeed.Given() && set.Acceleration == 0 {
-		m.slot.Setting("start_speed").Warnf("add an acceleration, or remove it", "it has no effect")
+		m.slot.Setting("start_speed").Warn(warning.UnusedInput,
+			"add an acceleration, or remove it", "it has no effect")
 	}
 	if set.Acceleration > 0 || m.radius(1) > 0 {
 		m.helm = new(platform.DefineState[helm](m.slot))
@@ -70,7 +72,8 @@ func (m *mover) installLimits() {
 			}
 		})
 	} else if set.StartCourse.Given() {
-		m.slot.Setting("start_course").Warnf("add a limit such as turn_rate, or remove it",
+		m.slot.Setting("start_course").Warn(warning.UnusedInput,
+			"add a limit such as turn_rate, or remove it",
 			"it has no effect")
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/orbit"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/models/platforms/internal/common"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
@@ -241,7 +242,8 @@ func installPasses(slot *platform.Slot, set *passesSettings) {
 		}
 	}
 	if sky == nil {
-		slot.Setting("sees").Warnf("list some under platforms, with elements or walker",
+		slot.Setting("sees").Warn(warning.IdlePart,
+			"list some under platforms, with elements or walker",
 			"%s has no satellite to watch", slot)
 	}
 	slot.Looks(math.Inf(1))

@@ -1,6 +1,7 @@
 package movement
 
 import (
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/models/platforms/internal/common"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/scenario"
@@ -40,7 +41,8 @@ func installGrid(slot *platform.Slot, set *gridSettings) {
 	case kind == sim.Torus:
 		slot.Errorf("use a plane or the earth", "a grid does not wrap around a torus")
 	case kind != sim.Earth && slot.Setting("refraction").Exists():
-		slot.Setting("refraction").Warnf("remove it", "not used, because a plane has no curvature")
+		slot.Setting("refraction").Warn(warning.UnusedInput,
+			"remove it", "not used, because a plane has no curvature")
 	}
 	slot.Provide(t)
 	type place struct {

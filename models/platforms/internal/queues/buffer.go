@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/models/platforms/internal/common"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
@@ -120,7 +121,7 @@ func installBuffer(slot *platform.Slot, set *bufferSettings) {
 		isFor := func(o *porter) bool { return o.For == slot.Name() }
 		if !slices.ContainsFunc(b.stocking.porters, isFor) {
 			help := "give its users a part such as {is: porter, for: " + slot.Name() + "}"
-			slot.Setting("is").Warnf(help, "no porter uses %s", slot)
+			slot.Setting("is").Warn(warning.IdlePart, help, "no porter uses %s", slot)
 		}
 	})
 	slot.OnResults(b.warnOfLookahead)

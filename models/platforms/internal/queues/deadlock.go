@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -221,7 +222,7 @@ func warnOfRings(f *sim.Final, all []*standstill) {
 		}
 	}
 	if rings > mostDeadlocks {
-		f.Warnf("there are %d deadlocks in all", rings)
+		f.Warn(warning.Deadlock, "", "there are %d deadlocks in all", rings)
 	}
 }
 
@@ -254,6 +255,7 @@ func warnOfRing(f *sim.Final, ring []stuckWait) {
 	if more := len(ring) - len(texts); more > 0 {
 		texts = append(texts, fmt.Sprintf("and %d more", more))
 	}
-	f.Warnf("deadlock from %v to the end: %s: request in the same order everywhere, add capacity, "+
-		"or set a patience", closed, strings.Join(texts, "; "))
+	f.Warn(warning.Deadlock, "",
+		"deadlock from %v to the end: %s: request in the same order everywhere, add capacity, "+
+			"or set a patience", closed, strings.Join(texts, "; "))
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -52,12 +53,14 @@ func (s *lineStatistics) warnOfLookahead(f *sim.Final, slot *platform.Slot, leas
 	}
 	switch {
 	case max(ofBusy, ofWaits) >= notableOverhead:
-		f.Warnf("%s: each service takes two lookaheads (%v) longer than its user needs, which is up "+
-			"to %.3g %% of the busy time and increases waiting times even more: %s",
+		f.Warn(warning.LookaheadDelay, slot.String(),
+			"%s: each service takes two lookaheads (%v) longer than its user needs, which is up "+
+				"to %.3g %% of the busy time and increases waiting times even more: %s",
 			slot, roundTrip(slot), 100*min(ofBusy, 1), lookaheadRemedy)
 	case ofVisits >= notableOverhead:
-		f.Warnf("%s: a request and its answer take two lookaheads (%v), which is %.3g %% of the time "+
-			"from request to release: %s", slot, roundTrip(slot), 100*ofVisits, lookaheadRemedy)
+		f.Warn(warning.LookaheadDelay, slot.String(),
+			"%s: a request and its answer take two lookaheads (%v), which is %.3g %% of the time "+
+				"from request to release: %s", slot, roundTrip(slot), 100*ofVisits, lookaheadRemedy)
 	}
 }
 
@@ -86,8 +89,9 @@ func (b *buffer) warnOfLookahead(f *sim.Final) {
 		share = max(share, 2*items*roundTrip(b.slot).Seconds()/f.End.Seconds())
 	})
 	if share >= notableOverhead {
-		f.Warnf("%s: each put and each get takes two lookaheads (%v), which is up to %.3g %% of the "+
-			"time of its users: %s", b.slot, roundTrip(b.slot), 100*min(share, 1), lookaheadRemedy)
+		f.Warn(warning.LookaheadDelay, b.slot.String(),
+			"%s: each put and each get takes two lookaheads (%v), which is up to %.3g %% of the "+
+				"time of its users: %s", b.slot, roundTrip(b.slot), 100*min(share, 1), lookaheadRemedy)
 	}
 }
 
@@ -117,7 +121,8 @@ func watchMeasuredTimes(slot *platform.Slot) {
 				}
 			}
 			if share >= notableOverhead {
-				f.Warnf("%s: two lookaheads (%v) at a queue can be %.3g %% of this time: %s",
+				f.Warn(warning.LookaheadDelay, name,
+					"%s: two lookaheads (%v) at a queue can be %.3g %% of this time: %s",
 					name, roundTrip(slot), 100*min(share, 1), lookaheadRemedy)
 			}
 		})

@@ -3,6 +3,7 @@ package queues
 import (
 	"math"
 
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -91,15 +92,17 @@ func (s *lineStatistics) warnOfLeftOut(f *sim.Final, slot *platform.Slot) {
 	waiting := s.waiting.stats(f).Last
 	came := float64(s.wait.stats(f).Count) + gone + waiting
 	if gone/came >= notableLeftOut && !s.refused.inResults() {
-		f.Warnf("%s: %.0f of %.0f gave up or were refused, and wait counts only those who were served: also list "+
-			"%s.refused under results", slot, gone, came, slot)
+		f.Warn(warning.Unserved, slot.String(),
+			"%s: %.0f of %.0f gave up or were refused, and wait counts only those who were served: also list "+
+				"%s.refused under results", slot, gone, came, slot)
 	}
 	// A slight overload leaves a small share waiting however long the run is. But chance alone
 	// moves a queue by only about the square root of the number of arrivals.
 	keepsGrowing := waiting > 2*math.Sqrt(came)
 	if waiting/came >= notableLeftOut || keepsGrowing {
-		f.Warnf("%s: %.0f of %.0f are still waiting at the end, and are not counted in wait and delayed: if the queue "+
-			"keeps growing, add capacity; otherwise run for longer",
+		f.Warn(warning.StillWaiting, slot.String(),
+			"%s: %.0f of %.0f are still waiting at the end, and are not counted in wait and delayed: if the queue "+
+				"keeps growing, add capacity; otherwise run for longer",
 			slot, waiting, came)
 	}
 }

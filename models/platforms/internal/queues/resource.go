@@ -5,6 +5,7 @@ import (
 	"sort"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/models/platforms/internal/basics"
 	"github.com/simnode/simnode/models/platforms/internal/common"
 	"github.com/simnode/simnode/platform"
@@ -177,7 +178,7 @@ func installResource(slot *platform.Slot, set *resourceSettings) {
 		isFor := func(t *ticket) bool { return t.For == slot.Name() }
 		if !slices.ContainsFunc(r.lending.tickets, isFor) {
 			help := "give its users a part such as {is: ticket, for: " + slot.Name() + "}"
-			slot.Setting("is").Warnf(help, "no ticket requests %s", slot)
+			slot.Setting("is").Warn(warning.IdlePart, help, "no ticket requests %s", slot)
 		}
 	})
 	slot.Later(r.allowHurry)
@@ -383,8 +384,9 @@ func (r *resource) warnOfBlockage(f *sim.Final) {
 		amount := jobs[0].What.Amount
 		if most := capacities.of(p.ID()).Max; float64(amount) > most {
 			warned = true
-			f.Warnf("%s: a request for %d has waited since %v and blocks the queue, although the capacity has never "+
-				"exceeded %.0f: request less, or set a patience",
+			f.Warn(warning.Deadlock, r.slot.String(),
+				"%s: a request for %d has waited since %v and blocks the queue, although the capacity has never "+
+					"exceeded %.0f: request less, or set a patience",
 				r.slot, amount, jobs[0].Since, most)
 		}
 	})

@@ -1,6 +1,7 @@
 package queues
 
 import (
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/models/platforms/internal/basics"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
@@ -80,6 +81,6 @@ func warnOfUnclearFailure(slot *platform.Slot, manner string) {
 	if interrupts(manner) {
 		effect = "is interrupted and later " + manner + "s"
 	}
-	slot.Setting("is").Warnf("give it on_failure: resume, restart or finish",
+	slot.Setting("is").Warn(warning.AssumedValue, "give it on_failure: resume, restart or finish",
 		"%s can fail, and without on_failure, work under way %s", slot, effect)
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/models/platforms/internal/common"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
@@ -201,7 +202,7 @@ func (t *ticket) warnOfUntimedWork() {
 	isHandled := t.signals[interrupted].Heard(t.slot.Template())
 	if t.untimed && !isHandled && slices.ContainsFunc(t.resources, canInterrupt) {
 		help := "time the work with request(hold=...), or add a rule on " + t.slot.Name() + ".interrupted"
-		t.slot.Setting("for").Warnf(help,
+		t.slot.Setting("for").Warn(warning.MissedChange, help,
 			"%s can interrupt a request that has no hold, and the rules would not notice", t.For)
 	}
 }

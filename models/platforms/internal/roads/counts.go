@@ -3,6 +3,7 @@ package roads
 import (
 	"math"
 
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -43,8 +44,9 @@ func (c *Counts) Compare(f *sim.Final) (simulated []Flow, distances []float64) {
 func (c *Counts) warnOfUneven(f *sim.Final, simulated []Flow) {
 	for i, flow := range simulated {
 		if count := &c.List[i]; count.geh(flow.Vehicles, flow.Least) >= goodFit {
-			f.Warnf("%s: the count in row %d is compared with the busiest part of its street, but "+
-				"other parts carry much less: specify a position or a link for this and any similar counts",
+			f.Warn(warning.DoubtfulCounts, c.Traffic.Name,
+				"%s: the count in row %d is compared with the busiest part of its street, but "+
+					"other parts carry much less: specify a position or a link for this and any similar counts",
 				c.Traffic.Name, count.Row)
 			return
 		}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/compat/ruleset"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -134,8 +135,9 @@ func (r *results) warnOfGap(f *sim.Final) {
 			share := 100 * float64(s.Misled) / float64(s.Trips)
 			some = fmt.Sprintf(", and several minutes for %.0f %% of the trips", share)
 		}
-		f.Warnf("%s: the routes are not in equilibrium, so comparisons may even have the wrong sign; "+
-			"faster routes would save %.0f s per trip (a gap of %.3f)%s: %s",
+		f.Warn(warning.NoEquilibrium, t.Name,
+			"%s: the routes are not in equilibrium, so comparisons may even have the wrong sign; "+
+				"faster routes would save %.0f s per trip (a gap of %.3f)%s: %s",
 			t.Name, float64(s.Saved)/float64(s.Trips)/1000, s.gap(), some, remedy)
 	}
 }
@@ -155,8 +157,9 @@ func (r *results) warnOfShortChanges(f *sim.Final) {
 			continue
 		}
 		if step := measured.steepestWithin(c.Window); step > largeSaving {
-			f.Warnf("%s: the effect of the change of %v from %v is rough, because drivers learn the mean "+
-				"waits of each %v, which then differ by up to %d s: set an interval of at most %v",
+			f.Warn(warning.RoughClosure, t.Name,
+				"%s: the effect of the change of %v from %v is rough, because drivers learn the mean "+
+					"waits of each %v, which then differ by up to %d s: set an interval of at most %v",
 				t.Name, length, c.From, t.Interval, step/1000, length/leastIntervals)
 			return
 		}
@@ -184,8 +187,9 @@ func (r *results) countGridlocks(f *sim.Final) float64 {
 	t := r.traffic
 	count := t.gridlocks.Of(f).ByLabel[t.Iterations-1].Sum
 	if count > 0 {
-		f.Warnf("%s: the results include gridlocks (%.0f), which make travel times erratic: "+
-			"let drivers learn with until_gap or more iterations, or reduce the demand", t.Name, count)
+		f.Warn(warning.Gridlock, t.Name,
+			"%s: the results include gridlocks (%.0f), which make travel times erratic: "+
+				"let drivers learn with until_gap or more iterations, or reduce the demand", t.Name, count)
 	}
 	return count
 }
@@ -195,8 +199,9 @@ func (r *results) countTrips(f *sim.Final) float64 {
 	t := r.traffic
 	f.WholeRun(t.Name + ".trips")
 	if f.WarmUp() > 0 && t.Iterations > 1 && !t.OnlyLast {
-		f.Warnf("%s: warm_up excludes only the start of the first iteration, not of every iteration: "+
-			"replace it with \"statistics: last\", or use one iteration", t.Name)
+		f.Warn(warning.WarmUp, t.Name,
+			"%s: warm_up excludes only the start of the first iteration, not of every iteration: "+
+				"replace it with \"statistics: last\", or use one iteration", t.Name)
 	}
 	return float64(len(t.trips))
 }
@@ -217,7 +222,7 @@ func (r *results) countNotStarted(f *sim.Final) float64 {
 	t := r.traffic
 	count := float64(len(t.trips)) - r.countDue(f)
 	if count > 0 {
-		f.Warnf("%s: %.0f of %d trips have not started by the end, "+
+		f.Warn(warning.UnfinishedTrips, t.Name, "%s: %.0f of %d trips have not started by the end, "+
 			"and trip_time excludes them: %s", t.Name, count, len(t.trips), t.Ending.remedy(f))
 	}
 	return count
@@ -232,7 +237,7 @@ func (r *results) countUnderWay(f *sim.Final) float64 {
 		count = min(count, r.countDue(f)-ended)
 	}
 	if count > 0 {
-		f.Warnf("%s: %.0f of %d trips are still under way at the end, "+
+		f.Warn(warning.UnfinishedTrips, t.Name, "%s: %.0f of %d trips are still under way at the end, "+
 			"and trip_time excludes them: %s", t.Name, count, len(t.trips), t.Ending.remedy(f))
 	}
 	return count
@@ -242,8 +247,9 @@ func (r *results) countWithoutRoute(f *sim.Final) float64 {
 	t := r.traffic
 	count := t.unrouted.Of(f).Sum
 	if count > 0 {
-		f.Warnf("%s: %.0f of %d trips have no route, and trip_time excludes them: "+
-			"look for closed or missing links", t.Name, count, len(t.trips))
+		f.Warn(warning.Unreachable, t.Name,
+			"%s: %.0f of %d trips have no route, and trip_time excludes them: "+
+				"look for closed or missing links", t.Name, count, len(t.trips))
 	}
 	return count
 }
@@ -288,8 +294,9 @@ func (r *results) countPostponed(f *sim.Final) float64 {
 	}
 	waits := t.postponed.Of(f)
 	if waits.Count > 0 && waits.Max > longWait {
-		f.Warnf("%s: %d of %d trips have no faster option than waiting for a closure to end, "+
-			"for up to %.0f s; their waits make up %.0f s of trip_time",
+		f.Warn(warning.RoughClosure, t.Name,
+			"%s: %d of %d trips have no faster option than waiting for a closure to end, "+
+				"for up to %.0f s; their waits make up %.0f s of trip_time",
 			t.Name, waits.Count, len(t.trips), waits.Max, waits.Sum/float64(t.tripTime.Of(f).Count))
 	}
 	return float64(waits.Count)

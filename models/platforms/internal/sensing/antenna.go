@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/models/platforms/internal/common"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
@@ -50,7 +51,7 @@ func waveSettings() []string {
 func warnUnless(slot *platform.Slot, used bool, help string, settings ...string) {
 	for _, name := range settings {
 		if node := slot.Setting(name); !used && node.Exists() {
-			node.Warnf(help+", or remove it", "it has no effect")
+			node.Warn(warning.UnusedInput, help+", or remove it", "it has no effect")
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/models/platforms/internal/common"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
@@ -131,7 +132,8 @@ func (k *kalman) listenToSensors() {
 
 func (k *kalman) listenTo(s *sensor, index int) {
 	if period, _ := s.Every.Range(); k.Timeout > 0 && period > k.Timeout.Seconds() {
-		k.slot.Setting("timeout").Warnf("give "+k.slot.String()+" a longer timeout", "tracks are dropped between two scans of %s", s.slot)
+		k.slot.Setting("timeout").Warn(warning.DoubtfulValue,
+			"give "+k.slot.String()+" a longer timeout", "tracks are dropped between two scans of %s", s.slot)
 	}
 	add := func(p *platform.Platform, at sim.Vec, truth sim.EntityID) {
 		state := k.state.Of(p)

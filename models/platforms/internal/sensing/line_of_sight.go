@@ -4,6 +4,7 @@ import (
 	"math"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
@@ -68,8 +69,9 @@ func (l lineOfSight) raised(at sim.Vec, height float64) sim.Vec {
 func warnOfHeights(slot *platform.Slot, whom platform.Selection, reach float64, help string) {
 	slot.Meets(whom, func(other platform.Template, _, most float64) {
 		if w := slot.World(); most > reach && w.Space().Spec().Kind == sim.Earth && !w.Slant() {
-			slot.Setting("range").Warnf(`add "ranges: slant" to the scenario, or `+help, "the height between %s and %s can be %.7g m, which is more than the range of %.7g m, "+
-				"but on the earth a range counts only the distance over the ground", slot, w.TemplateName(other), most, reach)
+			slot.Setting("range").Warn(warning.DoubtfulValue,
+				`add "ranges: slant" to the scenario, or `+help, "the height between %s and %s can be %.7g m, which is more than the range of %.7g m, "+
+					"but on the earth a range counts only the distance over the ground", slot, w.TemplateName(other), most, reach)
 		}
 	})
 }

@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/models/platforms/internal/common"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
@@ -84,7 +85,8 @@ func (r *radio) matchBudgets() {
 	}
 	i := slices.IndexFunc(r.peers, apart)
 	if i >= 0 && r.variable == nil && r.peers[i].number < r.number {
-		r.slot.Setting("frequency").Warnf("unless these are the two directions of one link, put the radios on different networks",
+		r.slot.Setting("frequency").Warn(warning.DoubtfulValue,
+			"unless these are the two directions of one link, put the radios on different networks",
 			"%s shares no band with %s, but they hear each other because they are on the same network",
 			r.slot, r.peers[i].slot)
 	}

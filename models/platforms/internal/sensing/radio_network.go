@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -62,10 +63,10 @@ func (r *radio) declareLimits() {
 			loss.Errorf(help, "a radio with unlimited range does not know the distance")
 		}
 		if set.Horizon {
-			slot.Setting("horizon").Warnf(help, "not used with an unlimited range")
+			slot.Setting("horizon").Warn(warning.UnusedInput, help, "not used with an unlimited range")
 		}
 		if set.Terrain != "" && set.Terrain != "none" {
-			slot.Setting("terrain").Warnf(help, "not used with an unlimited range")
+			slot.Setting("terrain").Warn(warning.UnusedInput, help, "not used with an unlimited range")
 		}
 	}
 }
@@ -90,7 +91,8 @@ func (r *radio) joinOthers() {
 		}
 		r.boundFloods()
 		if r.slot.Single() && !slices.ContainsFunc(r.peers, func(o *radio) bool { return o.slot.Template() != r.slot.Template() }) {
-			r.slot.Setting("network").Warnf("put another platform's radio on this network",
+			r.slot.Setting("network").Warn(warning.IdlePart,
+				"put another platform's radio on this network",
 				"no other platform is on the network %s", r.set.Network)
 		}
 	})
@@ -125,7 +127,8 @@ func (r *radio) boundFloods() {
 		// The margin allows for rounding.
 		r.floodLasts = max(sim.FromSeconds(max(slowest, r.set.Delay.Highest())*float64(r.set.Hops)*1.001), 1)
 	} else if hops := r.slot.Setting("hops"); hops.Exists() {
-		hops.Warnf("set \"relay: true\" for a radio on this network, or remove this",
+		hops.Warn(warning.UnusedInput,
+			"set \"relay: true\" for a radio on this network, or remove this",
 			"not used, because there is no relay on the network %s", r.set.Network)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/models/platforms/internal/common"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
@@ -222,7 +223,8 @@ func (s *sensor) check() {
 		}
 	}
 	if s.Horizon && s.TargetHeight == 0 && !s.written("height") && !slices.ContainsFunc(s.slot.Parts(""), isMover) {
-		s.slot.Setting("horizon").Warnf("set the height of the antenna above its platform, as in height: 20 m",
+		s.slot.Setting("horizon").Warn(warning.IdlePart,
+			"set the height of the antenna above its platform, as in height: 20 m",
 			"an antenna at altitude 0 sees nothing on the ground")
 	}
 	warnUnless(s.slot, !s.Follows(), addScans, "first", "lose_after")
@@ -234,7 +236,8 @@ func (s *sensor) check() {
 // warnOfEarth warns if nothing keeps a long slant range from passing through the earth.
 func (s *sensor) warnOfEarth(reach float64) {
 	if s.sight.slant && reach > 1e6 && !s.written("horizon") && !s.limitsElevation() {
-		s.slot.Setting("horizon").Warnf("add horizon: true, or a min_elevation", "%s sees through the earth", s.slot)
+		s.slot.Setting("horizon").Warn(warning.DoubtfulValue,
+			"add horizon: true, or a min_elevation", "%s sees through the earth", s.slot)
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -168,7 +169,8 @@ func (s *sensor) installPassive(q *equation) {
 			}
 		}
 		if q.hears == nil {
-			s.slot.Setting("passive").Warnf("set a power for a sensor or radio, or widen the band or \"sees\"",
+			s.slot.Setting("passive").Warn(warning.IdlePart,
+				"set a power for a sensor or radio, or widen the band or \"sees\"",
 				"there is no emitter that %s can hear", s.slot)
 		}
 	})

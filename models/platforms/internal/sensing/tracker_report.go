@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -23,7 +24,8 @@ func (t *tracker) listenToReports() {
 	slot := t.slot
 	if len(t.Reports) == 0 {
 		if radios := slot.Setting("radios"); radios.Exists() {
-			radios.Warnf("list messages under reports, or remove it", "it has no effect")
+			radios.Warn(warning.UnusedInput,
+				"list messages under reports, or remove it", "it has no effect")
 		}
 		return
 	}

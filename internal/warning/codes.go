@@ -1,0 +1,130 @@
+package warning
+
+// The codes are stable: scenarios and users' programs name them. Kinds explains them.
+const (
+	UnusedInput       = "unused-input"
+	UnknownName       = "unknown-name"
+	AmbiguousName     = "ambiguous-name"
+	AssumedUnit       = "assumed-unit"
+	AssumedTime       = "assumed-time"
+	AssumedValue      = "assumed-value"
+	MissingValue      = "missing-value"
+	RowsLeftOut       = "rows-left-out"
+	AfterEnd          = "after-end"
+	DoubtfulValue     = "doubtful-value"
+	DoubtfulGeography = "doubtful-geography"
+	ImperfectMap      = "imperfect-map"
+	Unreachable       = "unreachable"
+	IdlePart          = "idle-part"
+	MissedChange      = "missed-change"
+	FailingScript     = "failing-script"
+	DoubtfulCounts    = "doubtful-counts"
+
+	WarmUp           = "warm-up"
+	ShortRun         = "short-run"
+	Unserved         = "unserved"
+	StillWaiting     = "still-waiting"
+	Deadlock         = "deadlock"
+	LookaheadDelay   = "lookahead-delay"
+	NoEquilibrium    = "no-equilibrium"
+	Gridlock         = "gridlock"
+	UnfinishedTrips  = "unfinished-trips"
+	RoughClosure     = "rough-closure"
+	NotFinite        = "not-finite"
+	IncompleteResult = "incomplete-result"
+	IncompleteOutput = "incomplete-output"
+	Speed            = "speed"
+
+	DoubtfulCall   = "doubtful-call"
+	WrongTag       = "wrong-tag"
+	OverdrawnField = "overdrawn-field"
+
+	OtherProgram = "other-program"
+	EarlierRules = "earlier-rules"
+	EditedModel  = "edited-model"
+	ForkInPart   = "fork-in-part"
+	SharedDraws  = "shared-draws"
+	ForkStart    = "fork-start"
+
+	Unrepeatable    = "unrepeatable"
+	PartialSweep    = "partial-sweep"
+	FailedRuns      = "failed-runs"
+	Imprecise       = "imprecise"
+	UnstableStreams = "unstable-streams"
+	DoubtfulDesign  = "doubtful-design"
+	DoubtfulFit     = "doubtful-fit"
+
+	Other = "other"
+)
+
+// Kind describes the warnings that have one code.
+type Kind struct {
+	Code string
+	// CanBias is false only if no result can be wrong, or mean something else, for this reason.
+	CanBias bool
+	Meaning string
+}
+
+const (
+	biasing  = true
+	harmless = false
+)
+
+// Kinds lists all codes, in the order of the manual.
+func Kinds() []Kind {
+	return []Kind{
+		{UnusedInput, harmless, "A key, parameter, column, template or setting has no effect."},
+		{UnknownName, biasing, "A name, heading or text matches nothing, and may be misspelt."},
+		{AmbiguousName, biasing, "A name or word could mean two things."},
+		{AssumedUnit, biasing, "A number has no unit, or an unclear one."},
+		{AssumedTime, biasing, "A date or a time could be read in another way."},
+		{AssumedValue, biasing, "Another value is read under an assumption, or is filled in."},
+		{MissingValue, biasing, "A table has no rows, or a value is unknown or has no row."},
+		{RowsLeftOut, biasing, "Rows, points or features of a file are not used."},
+		{AfterEnd, biasing, "Something is planned for a time that the run does not reach."},
+		{DoubtfulValue, biasing, "A value is valid, but implausible or at odds with another."},
+		{DoubtfulGeography, biasing, "A geographic file or its coordinates are read under an assumption."},
+		{ImperfectMap, harmless, "A street map has the flaws that every real map has."},
+		{Unreachable, biasing, "Part of a network is cut off, or some trips have no route."},
+		{IdlePart, biasing, "A part cannot do its work, since nothing uses or matches it."},
+		{MissedChange, biasing, "A rule or part would not notice a change or an interruption."},
+		{FailingScript, biasing, "A script fails whenever it is evaluated."},
+		{DoubtfulCounts, biasing, "Traffic counts are ignored, or compared under an assumption."},
+
+		{WarmUp, biasing, "A result includes the warm-up, or covers another time than warm_up says."},
+		{ShortRun, biasing, "The run is too short for a result."},
+		{Unserved, biasing, "Many have given up or were refused, and the waits leave them out."},
+		{StillWaiting, biasing, "Many still wait at the end, so a queue may keep growing."},
+		{Deadlock, biasing, "Requests wait for ever."},
+		{LookaheadDelay, biasing, "The lookahead is a noticeable share of a measured time."},
+		{NoEquilibrium, biasing, "The drivers' routes are not in equilibrium."},
+		{Gridlock, biasing, "Road traffic has locked up."},
+		{UnfinishedTrips, biasing, "Trips have not started or arrived by the end."},
+		{RoughClosure, biasing, "The effect of a timed change of roads is rough, or consists of waiting for its end."},
+		{NotFinite, biasing, "A result is infinite, not a number, or missing in some runs."},
+		{IncompleteResult, biasing, "A result covers only some of the time or of the rows."},
+		{IncompleteOutput, harmless, "Tracks, files of agents, curves or maps lack something, but the results do not."},
+		{Speed, harmless, "The run is slower than it could be, or cannot have the layout that was asked for."},
+
+		{DoubtfulCall, biasing, "A call to package sim does not do what its author expects."},
+		{WrongTag, biasing, "A struct tag has no effect, or promises what the model does not do."},
+		{OverdrawnField, biasing, "The model takes more from a field than it holds."},
+
+		{OtherProgram, biasing, "Different programs have computed the results."},
+		{EarlierRules, biasing, "A stored run keeps rules, defaults or a scenario that have since changed."},
+		{EditedModel, biasing, "An edit does not take full effect in a stored run."},
+		{ForkInPart, biasing, "A fork's change applies only in part."},
+		{SharedDraws, biasing, "Forks share random times, and so vary too little."},
+		{ForkStart, harmless, "Forks start at another time, or with other files, than expected."},
+
+		{Unrepeatable, biasing, "A repeated run gives another answer."},
+		{PartialSweep, biasing, "The sweep has ended early."},
+		{FailedRuns, biasing, "Runs have failed, and are left out."},
+		{Imprecise, biasing, "An estimate lacks the requested precision, or its precision is unknown."},
+		{UnstableStreams, harmless, "Runs that share a seed draw different numbers, which widens intervals."},
+		{DoubtfulDesign, biasing, "A design or a sensitivity index may mislead."},
+		{DoubtfulFit, biasing, "A fit has not converged, or has no single optimum."},
+
+		{Other, biasing, "The warning has no code: a Go model gave it with Warnf, or release 1.0 stored it."},
+	}
+}

@@ -1,0 +1,124 @@
+// Package warning makes warnings data: each has a stable code, a subject, and can or cannot bias a
+// result.
+//
+// A warning is stored and passed on as one line of text, in checkpoints, ledgers and released APIs
+// alike. The line ends with a mark such as "[still-waiting: shop.tills]", which also tells the user
+// what to accept. Only this package writes and reads marks.
+package warning
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// ownPrefix begins the codes that a Go model chooses, so that they never clash with Kinds.
+const ownPrefix = "model-"
+
+// maxSubject is how many bytes of a subject are kept.
+const maxSubject = 120
+
+// Warning is a warning as data.
+type Warning struct {
+	Code string `json:"code"`
+	// Subject names what the warning is about, without figures. It may be empty.
+	Subject string `json:"subject,omitempty"`
+	CanBias bool   `json:"can_bias"`
+	// Accepted is set if the scenario lists the warning under accept_warnings.
+	Accepted bool `json:"accepted,omitempty"`
+	// Text is the line without its mark.
+	Text string `json:"text"`
+}
+
+// Mark returns the line of a warning. It returns "" for an empty text.
+func Mark(code, subject, text string) string {
+	if text == "" {
+		return ""
+	}
+	return text + Suffix(code, subject)
+}
+
+// Markf is Mark with a text that is formatted as by fmt.Sprintf.
+func Markf(code, subject, format string, args ...any) string {
+	return Mark(code, subject, fmt.Sprintf(format, args...))
+}
+
+// MarkAll is Mark for several texts.
+func MarkAll(code, subject string, texts []string) (lines []string) {
+	for _, text := range texts {
+		lines = append(lines, Mark(code, subject, text))
+	}
+	return lines
+}
+
+// Suffix returns what Mark appends to a text. A code that is not among Kinds is a model's own.
+func Suffix(code, subject string) string {
+	if code == "" || (code == Other && subject == "") {
+		return ""
+	}
+	if !IsCode(code) {
+		code = ownPrefix + strings.TrimPrefix(strings.Map(codeLetter, code), ownPrefix)
+	}
+	// Read looks for the last " [", so a user's name must not contain one.
+	subject = strings.ReplaceAll(strings.Join(strings.Fields(subject), " "), " [", "[")
+	subject = strings.TrimSpace(strings.ToValidUTF8(subject[:min(len(subject), maxSubject)], ""))
+	if subject == "" {
+		return " [" + code + "]"
+	}
+	if subject[0] == '[' {
+		return " [" + code + ":" + subject + "]"
+	}
+	return " [" + code + ": " + subject + "]"
+}
+
+// codeLetter returns the letter that stands for r in a model's own code.
+func codeLetter(r rune) rune {
+	switch {
+	case 'a' <= r && r <= 'z', '0' <= r && r <= '9':
+		return r
+	case 'A' <= r && r <= 'Z':
+		return r - 'A' + 'a'
+	}
+	return '-'
+}
+
+// IsCode reports whether code is among Kinds, or has the form of a model's own code.
+func IsCode(code string) bool {
+	_, known := find(code)
+	return known || (strings.HasPrefix(code, ownPrefix) && strings.Map(codeLetter, code) == code)
+}
+
+func find(code string) (Kind, bool) {
+	kinds := Kinds()
+	if i := slices.IndexFunc(kinds, func(k Kind) bool { return k.Code == code }); i >= 0 {
+		return kinds[i], true
+	}
+	return Kind{Code: code, CanBias: true}, false
+}
+
+// Read returns a line as data. A line without a mark has the code Other.
+func Read(line string) Warning {
+	if at := strings.LastIndex(line, " ["); at >= 0 && strings.HasSuffix(line, "]") {
+		if code, subject := split(line[at+2 : len(line)-1]); IsCode(code) {
+			kind, _ := find(code)
+			return Warning{Code: code, Subject: subject, CanBias: kind.CanBias, Text: line[:at]}
+		}
+	}
+	return Warning{Code: Other, CanBias: true, Text: line}
+}
+
+// split reads "code: subject" or "code".
+func split(mark string) (code, subject string) {
+	code, subject, _ = strings.Cut(mark, ":")
+	return strings.TrimSpace(code), strings.TrimSpace(subject)
+}
+
+// String returns the line that Read has read.
+func (w Warning) String() string { return w.Text + Suffix(w.Code, w.Subject) }
+
+// Reword returns a line whose text has been changed, with the same mark.
+func Reword(line string, change func(text string) string) string {
+	w := Read(line)
+	w.Text = change(w.Text)
+	return w.String()
+}
