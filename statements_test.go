@@ -127,3 +127,11 @@ func contains(whole, part ast.Expr) bool {
 	}
 	return false
 }
+
+// Warnf serves the models of users. A scenario could accept such a warning only with all others.
+func TestEveryBuiltInWarningHasACode(t *testing.T) {
+	eachNodeOfSource(t, func(node ast.Node) bool {
+		selector, ok := node.(*ast.SelectorExpr)
+		return ok && selector.Sel.Name == "Warnf"
+	}, "this warning has no code: call Warn with one of internal/warning")
+}

@@ -42,6 +42,7 @@
 //	  profile: false        # list the wall time of the handlers
 //	titles:                 # how results are shown; see sim.ResultTitle
 //	  flights: {title: Flights flown, rank: 1}
+//	accept_warnings: [unused-input] # not shown, and allowed by --strict
 //
 // A plane takes min (default 0) and max, lists of two or three lengths; a torus takes size, min
 // (default 0) and periodic (a list of x, y, z; default: every axis).

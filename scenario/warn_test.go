@@ -152,7 +152,7 @@ func TestParameterWarnings(t *testing.T) {
 		"sizes: [1 000, 2 000], waits: [1h30m]": nil,
 		"vans: t.csv, count: 2":                 {`^s.yaml:2:23: params.count: not used, because params.vans is given`},
 		"polish: 1":                             {`params.polish: not used, because params.mode is not fancy`},
-		"count: 13":                             {`^s.yaml:2:17: params.count: unlucky$`},
+		"count: 13":                             {`^s.yaml:2:17: params.count: unlucky \[other: params.count\]$`},
 		"count: 666":                            {`panicked: oops \(at warn_test.go`},
 		"sizes: [50 100]":                       {`^refused: .*"50 100" is ambiguous.*commas`},
 		"sizes: [1 2 3]":                        {`^refused: .*separated by commas`},
@@ -215,7 +215,8 @@ func TestStoredListsKeepTheirReading(t *testing.T) {
 func TestWarningsAreBounded(t *testing.T) {
 	got, _ := loadDepot(t, "params: {vans: t.csv, sizes: ["+strings.Repeat("1 500, ", 80)+"]}",
 		"name"+strings.Repeat(",\"x\ny\"", 500)+"\na"+strings.Repeat(",", 500))
-	if len(got) != maxWarnings+1 || got[maxWarnings] != "and 31 more warnings" {
+	rest := []string{"and 30 more warnings [assumed-value]", "and 1 more warnings [unused-input]"}
+	if len(got) < maxWarnings || !slices.Equal(got[maxWarnings:], rest) {
 		t.Errorf("got %d warnings, ending in %q", len(got), got[len(got)-1])
 	}
 	got, _ = loadDepot(t, "params: {vans: t.csv}", "name"+strings.Repeat(",\"x\ny\"", 500)+"\na"+strings.Repeat(",", 500))

@@ -16,7 +16,8 @@
 //   - Help a run on many cores and nodes: [Kind.SetWatching], [Kind.ExpectWatching], [EventType],
 //     [Builder.ExpectNearbySends], [Builder.SetSeats], [Builder.ExpectAgents].
 //   - Read and refuse parameters: [File], [Rows], [RowsOf], [BadParam], [ParamError], [UnknownName],
-//     [NameError], [DuplicateError], [Warner], [Builder.Warn, Builder.Warnf], [Builder.UnaffectedBy].
+//     [NameError], [DuplicateError], [Warner], [Builder.Warn], [Builder.Warnf],
+//     [Builder.UnaffectedBy].
 //   - Make entities: [DefineKind], [Kind], [EntityID], [Add], [Builder.SetWeight], [OnStart], [Spawn],
 //     [Context.Remove], [StateCodec].
 //   - Make entities from a table: [NewRoster], [Roster], [AddRows], [KeysOf], [Keys], [GroupRows],
@@ -59,7 +60,7 @@
 //     [Builder.DescribeIterations], [Iterations], [Flows], [FlowLink], [FlowChange],
 //     [Builder.SetFinalKinds], [ResultTitle].
 //   - Leave out the warm-up, and warn of a result: [Final.WarmUp], [Final.Period], [Final.WholeRun],
-//     [Final.LaterWarmUp], [Final.Warnf].
+//     [Final.LaterWarmUp], [Final.Warn], [Final.Warnf].
 //   - Style the live view: [Draw], [Style], [Builder.DrawIn], [Builder.DrawCategories],
 //     [Category], [Colours], [DrawField], [DrawEdges], [EdgeStyle], [DefineAttributes], [Computed].
 //   - Add figures and details: [Builder.Draw], [Builder.DrawBase], [DrawFigures], [Figure], [FigureShape],

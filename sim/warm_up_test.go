@@ -19,7 +19,7 @@ func TestResultsFromStatesAreNamedWithAWarmUp(t *testing.T) {
 		{1, func(*Final) {}, ""},
 		{1, read, "may include the warm-up"},
 		{1, func(f *Final) { read(f); f.WholeRun() }, ""},
-		{1, func(f *Final) { read(f); f.WholeRun("a", "b", "a") }, "including the warm-up: a, b]"},
+		{1, func(f *Final) { read(f); f.WholeRun("a", "b", "a") }, "including the warm-up: a, b [warm-up: results]]"},
 		{0, func(f *Final) { f.Warnf("%d wait", 3); f.Warnf("3 wait") }, "[3 wait]"},
 	} {
 		p := &Program{WarmUp: c.warmUp, results: func(f *Final) (map[string]any, error) {

@@ -176,7 +176,7 @@ func TestWarningsOfTheEngineReachTheSummary(t *testing.T) {
 	s, out := oddSweep(t, "replications: 3, outputs: [u], vary: {params.twice: [false, true]}"), t.TempDir()
 	for _, how := range []string{"new", "from the ledger"} {
 		result, _ := ran(t, s, Options{Out: out})
-		if w := result.Warnings; len(w) != 1 || !strings.HasSuffix(w[0], "(in 3 of 6 runs, first in replication 0 of point 1)") {
+		if w := result.Warnings; len(w) != 1 || !strings.HasSuffix(w[0], "(in 3 of 6 runs, first in replication 0 of point 1) [doubtful-call]") {
 			t.Errorf("%s: %q", how, w)
 		}
 	}

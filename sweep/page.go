@@ -77,7 +77,7 @@ type pointRow struct {
 	Where, Mean, Interval string
 	Cells                 []pageCell
 	Imprecise             bool
-	// Warned counts the runs that gave a warning.
+	// Warned counts the runs whose warnings mark verdicts.
 	Warned int
 }
 

@@ -109,7 +109,7 @@ func (d *summaryWarnings) addRow(r Row) {
 	var keys []warningKey
 	for _, line := range r.Warnings {
 		key := keyOf(warning.Read(line))
-		for slices.Contains(keys, key) {
+		for key.code != warning.Other && slices.Contains(keys, key) {
 			key.earlier++
 		}
 		keys = append(keys, key)

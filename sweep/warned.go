@@ -112,3 +112,6 @@ func (s *Sweep) keptWarnings(ofRun, aboutInput []string) (kept []string) {
 	}
 	return kept
 }
+
+// Accepted is for the template of the page.
+func (p *page) Accepted() string { return warning.DescribeAccepted(p.WarningDetails) }

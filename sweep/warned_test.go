@@ -7,9 +7,11 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/summary"
 )
 
@@ -31,15 +33,23 @@ func printed(t *testing.T, s *Summary) string {
 
 // warnedDrive completes a sweep whose output x is the number of the point, without running it.
 func warnedDrive(t *testing.T, section string, warns func(point, replication int) bool) *Drive {
+	return driveWith(t, diceSweep(t, section), func(point, i int) []string {
+		if !warns(point, i) {
+			return nil
+		}
+		return []string{fmt.Sprintf("%d <b>still</b> wait", 5+i)}
+	})
+}
+
+// driveWith is warnedDrive for runs with any warnings.
+func driveWith(t *testing.T, s *Sweep, warnings func(point, replication int) []string) *Drive {
 	ledger, closeFiles := NewScratchLedger(t.TempDir())
 	t.Cleanup(closeFiles)
-	d := &Drive{Sweep: diceSweep(t, section), Ledger: ledger}
+	d := &Drive{Sweep: s, Ledger: ledger}
 	d.Runner = func(_ context.Context, point int, replications []int, done func(Row) error) error {
 		for _, i := range replications {
 			row := Row{Point: point, Replication: i, Outputs: map[string]any{"x": float64(point)}}
-			if warns(point, i) {
-				row.Warnings = []string{fmt.Sprintf("%d <b>still</b> wait", 5+i)}
-			}
+			row.Warnings = s.keptWarnings(warnings(point, i), nil)
 			check(t, done(row))
 		}
 		return nil
@@ -64,7 +74,8 @@ func TestVerdictsNameThePointsWhoseRunsWarned(t *testing.T) {
 	wantTexts(t, "page", string(content(t, dir, summary.Page)),
 		append(verdicts, "<td>3 of 4<td>6 &lt;b&gt;still")...)
 	wantTexts(t, "JSON", string(content(t, dir, summary.File)),
-		`"warned": 3, "baseline_warned": 1`, `"warned": 3, "warnings": [ { "text": "6 <b>still</b> wait", "runs": 3 } ]`)
+		`"warned": 3, "baseline_warned": 1`,
+		`"warned": 3, "warnings": [ { "text": "6 <b>still</b> wait", "runs": 3, "code": "other", "can_bias": true } ]`)
 	wantTexts(t, compareFile, string(content(t, dir, compareFile)),
 		",warned,baseline_warned", ",lower,true,false,3,1", ",lower,false,false,0,1", ",baseline,false,true,1,1")
 
@@ -142,5 +153,66 @@ sweep: {replications: 2, baseline: 0, vary: {params.demand: [1, 2]}}
 	result, _ := ran(t, s, Options{Out: t.TempDir(), Workers: 1})
 	if got := printed(t, result); strings.Count(got, `"fast"`) != 1 || strings.Contains(got, "but with warnings") {
 		t.Errorf("want one warning about the speed, and verdicts without a caveat:\n%s", got)
+	}
+}
+
+func TestOnlyAWarningThatCanBiasAndIsNotAcceptedMarksAVerdict(t *testing.T) {
+	const section = "replications: 2, baseline: 0, vary: {params.mean: [1, 2]}"
+	var harmless []string // more than a row keeps
+	for i := range 2 * maxRowWarnings {
+		harmless = append(harmless, warning.Mark(warning.UnusedInput, fmt.Sprint("p", i), "not used"))
+	}
+	jam := warning.Mark(warning.StillWaiting, "shop.tills", strings.Repeat("jam ", maxError))
+	for _, c := range []struct {
+		accept   string
+		warnings []string
+		marked   bool
+	}{
+		{"[]", harmless, false},
+		{"[]", append(harmless, jam), true},
+		{"unused-input", append(harmless, jam), true},
+		{"still-waiting", append(harmless, jam), false},
+		{"['still-waiting: shop']", []string{jam}, false},
+		{"['still-waiting: bank']", []string{jam}, true},
+	} {
+		sweep, dir := diceSweep(t, section, "accept_warnings="+c.accept), t.TempDir()
+		s, err := driveWith(t, sweep, func(int, int) []string { return c.warnings }).Write(t.Context(), dir)
+		check(t, err)
+		text, page := printed(t, s), string(content(t, dir, summary.Page))
+		if strings.Contains(text, "but with warnings") != c.marked ||
+			strings.Contains(page, "but with warnings") != c.marked ||
+			(s.Points[1].Warned > 0) != c.marked {
+			t.Errorf("accepting %s: want the mark to be %v in %.2000s", c.accept, c.marked, text)
+		}
+		if len(s.WarningDetails) > len(s.Warnings) {
+			wantTexts(t, "text", text, "accepted: warnings with the codes")
+			wantTexts(t, "page", page, "Accepted: warnings with the codes")
+		}
+	}
+}
+
+func TestWarningsAreGroupedByCodeAndSubject(t *testing.T) {
+	s, err := driveWith(t, diceSweep(t, "replications: 3"), func(_, i int) []string {
+		name := []string{"Ada", "Ben", "Cy"}[i]
+		return []string{
+			warning.Mark(warning.Deadlock, "mill", name+" waits"),
+			warning.Mark(warning.Deadlock, "mill", name+" waits too"),
+			warning.Mark(warning.Unserved, fmt.Sprint("till", i/2), "many left"),
+		}
+	}).Write(t.Context(), t.TempDir())
+	check(t, err)
+	want := []RunWarning{
+		{"Ada waits [deadlock: mill]", 3, "deadlock", "mill", true},
+		{"Ada waits too [deadlock: mill]", 3, "deadlock", "mill", true},
+		{"many left [unserved: till0]", 2, "unserved", "till0", true},
+		{"many left [unserved: till1]", 1, "unserved", "till1", true},
+	}
+	if got := s.Points[0].Warnings; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+	last := summary.Warning{Code: "unserved", Subject: "till1", CanBias: true,
+		Text: "many left (in 1 of 3 runs, first in replication 2 of point 0)"}
+	if len(s.WarningDetails) != len(want) || s.WarningDetails[3] != last {
+		t.Errorf("got the details %+v", s.WarningDetails)
 	}
 }

@@ -55,6 +55,7 @@ func referencePages(t *testing.T) map[string]string {
 		"commands.md":      refpages.Commands(e.root()),
 		"parts.md":         refpages.Parts(manual.Of(platforms.Model())),
 		"scenario-keys.md": must(refpages.ScenarioKeys(schema.Bytes())),
+		"warning-codes.md": refpages.WarningCodes(),
 		"metrics.md":       must(refpages.Metrics(moduleRoot + "/server")),
 	}
 	hidden := map[string][]string{

@@ -1,9 +1,11 @@
 package command
 
 import (
+	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -105,6 +107,99 @@ platforms: [{template: hall}]
 		if strings.Contains(r.stderr, "--regions 2 is not used") != unused ||
 			!strings.Contains(r.stdout, fmt.Sprintf(`"workers": %d,`, workers)) {
 			t.Errorf("%s: got %+v, want %d workers and a warning: %v", vary, r, workers, unused)
+		}
+	}
+}
+
+// overloaded has one warning about its input, and one about its results.
+const overloaded = `model: platforms
+end: 10 h
+lookahead: 0
+params: {spare: 1}
+templates:
+  shop: {parts: {tills: resource}, rules: [{rate: 30/h, do: spawn(job)}]}
+  job:
+    parts: {till: {is: ticket, for: tills}}
+    rules: [{on: start, do: till.request(hold=10 min)}, {on: till.released, do: remove()}]
+platforms: [{template: shop}]
+results: {wait: shop.tills.wait.mean}
+`
+
+// Each step edits the scenario as the refusal before it advises.
+func TestStrictFailsUntilEveryWarningIsAccepted(t *testing.T) {
+	startCluster(t)
+	for _, command := range []string{
+		"run", "run --data DATA --resume", "sweep --replications 2 --workers 1", "submit --watch",
+	} {
+		dir := t.TempDir()
+		file, out := filepath.Join(dir, "s.yaml"), filepath.Join(dir, "o")
+		args := strings.Fields(strings.Replace(command, "DATA", filepath.Join(dir, "data"), 1))
+		for _, step := range []struct {
+			accept string
+			code   int
+			advice string
+		}{
+			{"", 2, "accept_warnings: [unused-input]"},
+			{"accept_warnings: [unused-input]", 1, "accept_warnings: [still-waiting]"},
+			{"accept_warnings:\n- unused-input\n- still-waiting: shop.tills", 0, ""},
+		} {
+			if err := os.WriteFile(file, []byte(overloaded+step.accept), 0o600); err != nil {
+				t.Fatal(err)
+			}
+			r := simnode(t.Context(), append(args, file, "--strict", "--out", out, "-o", "json")...)
+			if r.code != step.code || !strings.Contains(r.stderr, step.advice) {
+				t.Fatalf("%s with %q: exit %d: %s", command, step.accept, r.code, r.stderr)
+			}
+			if _, err := os.Stat(filepath.Join(out, summary.File)); (err == nil) != (step.code != 2) {
+				t.Errorf("%s with %q: the results: %v", command, step.accept, err)
+			}
+			if step.code == 0 {
+				wantAllAccepted(t, command, r.stdout, r.stderr)
+			}
+		}
+	}
+}
+
+func wantAllAccepted(t *testing.T, command, stdout, stderr string) {
+	t.Helper()
+	var got struct {
+		Warnings []string
+		Details  []summary.Warning `json:"warning_details"`
+	}
+	if err := json.Unmarshal([]byte(stdout), &got); err != nil {
+		t.Fatalf("%s: %v", command, err)
+	}
+	for i := range got.Details {
+		got.Details[i].Text = ""
+	}
+	want := []summary.Warning{
+		{Code: "unused-input", Subject: "params.spare", Accepted: true},
+		{Code: "still-waiting", Subject: "shop.tills", CanBias: true, Accepted: true},
+	}
+	if !slices.Equal(got.Details, want) || got.Warnings != nil || strings.Contains(stderr, "warning:") {
+		t.Errorf("%s: got %+v, and on standard error %s", command, got, stderr)
+	}
+}
+
+func TestValidateKnowsTheCodesOfWarnings(t *testing.T) {
+	t.Parallel()
+	file := filepath.Join(tempDirWith(t, map[string]string{"s.yaml": overloaded}), "s.yaml")
+	for _, c := range []struct {
+		flags string
+		code  int
+		want  string
+	}{
+		{"", 0, "remove it [unused-input: params.spare]"},
+		{"--strict", 2, "accept_warnings: [unused-input]"},
+		{"--strict -o json", 2, `"subject": "params.spare"`},
+		{"--strict -o json --set accept_warnings=unused-input", 0, `"accepted": true`},
+		{"--set accept_warnings=unused-imput", 2, `did you mean "unused-input"?`},
+		{"--set accept_warnings=[[speed]]", 2, "expected a code"},
+		{"--set accept_warnings=model-jam", 0, "ok:"},
+	} {
+		r := simnode(t.Context(), append([]string{"validate", file}, strings.Fields(c.flags)...)...)
+		if r.code != c.code || !strings.Contains(r.stdout+r.stderr, c.want) {
+			t.Errorf("%s: exit %d: %s%s", c.flags, r.code, r.stdout, r.stderr)
 		}
 	}
 }

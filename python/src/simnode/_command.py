@@ -92,6 +92,8 @@ def execute(
         _pass_on(line)
     summary = _summary(path, printed)
     summary["warnings"] = [file.tidy(text) for text in summary.get("warnings", [])]
+    for detail in summary.get("warning_details", []):
+        detail["text"] = file.tidy(detail["text"])
     for text in summary["warnings"]:
         warnings.warn(text, SimnodeWarning, stacklevel=3)
     return summary

@@ -1,0 +1,90 @@
+package warning
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestCodesAreDistinctAndReadBack(t *testing.T) {
+	seen := map[string]bool{}
+	for _, kind := range Kinds() {
+		if seen[kind.Code] || strings.Map(codeLetter, kind.Code) != kind.Code ||
+			strings.HasPrefix(kind.Code, ownPrefix) {
+			t.Errorf("the code %q is repeated, or is not made of small letters and dashes", kind.Code)
+		}
+		seen[kind.Code] = true
+		want := Warning{Code: kind.Code, Subject: "shops[0].tills", CanBias: kind.CanBias, Text: "odd"}
+		if got := Read(Mark(kind.Code, want.Subject, want.Text)); got != want {
+			t.Errorf("got %+v, want %+v", got, want)
+		}
+	}
+}
+
+func TestAModelsOwnCodeGetsAPrefixAndCanBias(t *testing.T) {
+	for code, want := range map[string]string{
+		"jam": "model-jam", "model-jam": "model-jam", "Big Jam]": "model-big-jam-",
+	} {
+		if w := Read(Mark(code, "", "text")); w.Code != want || !w.CanBias || w.Text != "text" {
+			t.Errorf("%q: got %+v, want the code %s", code, w, want)
+		}
+	}
+}
+
+func TestALineWithoutAMarkCanBias(t *testing.T) {
+	for _, line := range []string{"", "3 wait", "speeds are in [m/s]", "at [north-east]", " [", "]"} {
+		if w := Read(line); w != (Warning{Code: Other, CanBias: true, Text: line}) || w.String() != line {
+			t.Errorf("%q: got %+v", line, w)
+		}
+	}
+}
+
+// No name that a user chooses may turn a warning into a harmless one.
+func FuzzAUsersTextNeverChangesTheCode(f *testing.F) {
+	for _, text := range []string{"shop", "x [speed]", "[speed]", " [speed: a", "a]\n[speed", "é:", "\xff ["} {
+		f.Add(text, text)
+		f.Add("", text)
+		f.Add(strings.Repeat("é", maxSubject/2-1)+text, "text")
+	}
+	f.Fuzz(func(t *testing.T, subject, text string) {
+		text += "."
+		line := Mark(Deadlock, subject, text)
+		w := Read(line)
+		if w.Code != Deadlock || w.Text != text || w.String() != line {
+			t.Errorf("%q is read as %+v", line, w)
+		}
+		if !Judge(line, []string{Deadlock + ": " + w.Subject}).Accepted {
+			t.Errorf("%q cannot be accepted by its subject", line)
+		}
+	})
+}
+
+func TestAcceptingNeedsTheCodeAndAWholeSubject(t *testing.T) {
+	line := Mark(StillWaiting, "shop.tills", "many wait")
+	for entry, want := range map[string]bool{
+		"still-waiting":             true,
+		"still-waiting: shop.tills": true,
+		"still-waiting:shop":        true,
+		"still-waiting: sho":        false,
+		"still-waiting: tills":      false,
+		"unserved":                  false,
+		"unserved: shop.tills":      false,
+	} {
+		accept := []string{entry}
+		shown := Unaccepted([]string{line}, accept)
+		if (len(shown) == 0) != want || AnyMarks([]string{line}, accept) == want {
+			t.Errorf("%q: shown %q, want accepted to be %v", entry, shown, want)
+		}
+	}
+}
+
+func TestDetailsGiveTheirLinesBack(t *testing.T) {
+	lines := []string{Mark(Speed, "", "slow"), "plain", Mark(Speed, "a", "slower")}
+	details := Details(lines, []string{Speed})
+	if got := Lines(details, []string{"plain", "", "new"}); !slices.Equal(got, append(lines, "new")) {
+		t.Errorf("got %q", got)
+	}
+	if got := DescribeAccepted(details); got != "speed (2)" {
+		t.Errorf("got %q", got)
+	}
+}
