@@ -25,6 +25,9 @@ const (
 	Unserved         = "unserved"
 	StillWaiting     = "still-waiting"
 	Deadlock         = "deadlock"
+	EndlessRestart   = "endless-restart"
+	SharedGauge      = "shared-gauge"
+	LabelsLeftOut    = "labels-left-out"
 	LookaheadDelay   = "lookahead-delay"
 	NoEquilibrium    = "no-equilibrium"
 	Gridlock         = "gridlock"
@@ -96,6 +99,9 @@ func Kinds() []Kind {
 		{Unserved, biasing, "Many have given up or were refused, and the waits leave them out."},
 		{StillWaiting, biasing, "Many still wait at the end, so a queue may keep growing."},
 		{Deadlock, biasing, "Requests wait for ever."},
+		{EndlessRestart, biasing, "Work needs longer than any stretch between its interruptions."},
+		{SharedGauge, biasing, "Several platforms set one gauge, and replace each other's level."},
+		{LabelsLeftOut, harmless, "A part's statistics have totals, but no label for each platform."},
 		{LookaheadDelay, biasing, "The lookahead is a noticeable share of a measured time."},
 		{NoEquilibrium, biasing, "The drivers' routes are not in equilibrium."},
 		{Gridlock, biasing, "Road traffic has locked up."},
