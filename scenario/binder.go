@@ -23,6 +23,7 @@ type binder struct {
 	options  Options
 	files    source
 	calendar calendar
+	mappings mappings
 	// rules are those of options.Rules.
 	rules ruleset.Rules
 }

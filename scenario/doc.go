@@ -30,6 +30,8 @@
 //	params:                 # the model's own; see sim.Define
 //	  airports: data/airports.csv
 //	  radars: 40
+//	mappings:               # for tables that have their own headings and values
+//	  params.airports: {headings: {Code: iata}}
 //	record:
 //	  level: statistical    # off, summary, statistical (default) or raw
 //	  formats: [csv]        # csv, parquet

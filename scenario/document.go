@@ -35,10 +35,11 @@ type Reader interface {
 // A run may be set up again, from any goroutine. The document then has the files that it read the
 // first time, and ignores reports.
 type Document struct {
-	root    *node
-	file    string
-	files   *documentFiles
-	asTexts []string
+	root     *node
+	file     string
+	files    *documentFiles
+	asTexts  []string
+	mappings mappings
 	// analysis and completeAnalysis are nil except under Analyse.
 	analysis         *analysis.Analysis
 	completeAnalysis func()
@@ -82,6 +83,8 @@ type origin struct {
 type parsedKey struct {
 	name string
 	as   reflect.Type
+	// mapping is tableMapping.text.
+	mapping string
 }
 
 type parsedFile struct {
@@ -191,7 +194,9 @@ func (l *loader) reader() Reader {
 }
 
 // laterKeys returns the top-level keys that a model of an earlier release may have as its own.
-func laterKeys() []string { return []string{inputsKey, warmUpKey, titlesKey, warning.AcceptKey} }
+func laterKeys() []string {
+	return []string{inputsKey, mappingsKey, warmUpKey, titlesKey, warning.AcceptKey}
+}
 
 // sections returns the top-level keys that the scenario may have.
 func (l *loader) sections() []string {
@@ -248,6 +253,7 @@ func (l *loader) newDocument() (*Document, Reader) {
 		reported: map[Problem]bool{}, inputs: map[string][32]byte{}, team: l.options.Team,
 		parsed: l.options.Parsed, paired: l.isPaired(), corrections: map[string]bool{}}
 	d.rules = l.rules
+	d.mappings = l.mappings
 	d.profiled = l.isProfiled()
 	if request := l.options.request; request != nil {
 		d.analysis = analysis.New(*request)
@@ -278,6 +284,7 @@ func (l *loader) hashDocument(h *hasher) {
 		h.text(key)
 		h.node(l.root.Present(key))
 	}
+	l.hashMappings(h)
 	for _, name := range slices.Sorted(maps.Keys(l.document.inputs)) {
 		sum := l.document.inputs[name]
 		h.text(name)

@@ -59,8 +59,9 @@ func (v Node) read(as reflect.Type, limit int64, parse func(name string, data []
 	if v.Exists() && !v.IsText() {
 		return nil
 	}
+	key := parsedKey{name, as, v.doc.mappings.find(v.path, name).text()}
 	files.mu.Lock()
-	f := files.parsed[parsedKey{name, as}]
+	f := files.parsed[key]
 	files.mu.Unlock()
 	if f == nil {
 		data, ok := v.content(name, limit)
@@ -68,7 +69,7 @@ func (v Node) read(as reflect.Type, limit int64, parse func(name string, data []
 			return nil
 		}
 		files.mu.Lock()
-		files.parsed[parsedKey{name, as}] = f
+		files.parsed[key] = f
 		files.mu.Unlock()
 	}
 	v.doc.update(func() { v.doc.inputs[name] = f.sum })
@@ -76,6 +77,7 @@ func (v Node) read(as reflect.Type, limit int64, parse func(name string, data []
 }
 
 // FileHash returns the SHA-256 of the file that v names, and false unless setup has read that file.
+// For a table with a mapping, the hash covers that too.
 func (v Node) FileHash() (sum [32]byte, isFile bool) {
 	if !v.IsText() {
 		return sum, false
@@ -84,6 +86,9 @@ func (v Node) FileHash() (sum [32]byte, isFile bool) {
 	v.doc.mu.Lock()
 	defer v.doc.mu.Unlock()
 	sum, isFile = v.doc.inputs[name]
+	if mapping := v.doc.mappings.find(v.path, name).text(); isFile && mapping != "" {
+		sum = sha256.Sum256(append(sum[:], mapping...))
+	}
 	return sum, isFile
 }
 
@@ -171,6 +176,7 @@ func (v Node) table(row reflect.Type, recorded bool) (Table, bool) {
 		r := newTableReader(declared, v.path, d.files.shown(name), memoryFile{bytes.NewReader(data)}, &problems)
 		r.calendar, r.recorded = &f.calendar, recorded
 		r.team = d.Team()
+		r.mapping = d.mappings.use(v.path, name)
 		f.value = d.parsed.read(r, f.sum)
 		return problems.count == 0
 	})
@@ -202,6 +208,7 @@ func (v Node) FirstCells(column string, n int) []string {
 	f := v.read(row, maxTable, func(name string, data []byte, f *parsedFile) bool {
 		r := newTableReader(declared, v.path, name, memoryFile{bytes.NewReader(data)}, &problemList{})
 		r.team = v.doc.Team()
+		r.mapping = v.doc.mappings.use(v.path, name)
 		f.value = r.firstCells(n)
 		return true
 	})

@@ -84,6 +84,7 @@ func (l *loader) readInputs(p *sim.Program) {
 	gone := sim.ForgottenInputs{Before: rolledBefore(table)}
 	r := newTableReader(nil, inputsKey, l.files.shown(name), table, &l.problemList)
 	r.calendar = &l.calendar
+	r.mapping = l.mappings.use(inputsKey, name)
 	p.Journal = sim.NewJournal(readInputTable(r, p))
 	p.Journal.Forget(gone)
 	if l.lastTable != nil && r.problemCount == 0 {
@@ -129,6 +130,7 @@ func (l *loader) hashInputsFile(h *hasher) {
 		h.text(inputsKey)
 		h.text(string(data))
 		h.node(l.root.Present("start"))
+		l.hashMappings(h)
 	}
 }
 
@@ -183,6 +185,6 @@ func (a *AsRun) WithTable(name string, data []byte) *AsRun {
 	if data != nil {
 		b.files[name] = data
 	}
-	b.options.Set = append(slices.Clip(a.options.Set), SetInputs(name))
+	b.options.Set = slices.Concat(a.options.Set, a.withoutInputsMapping(), []string{SetInputs(name)})
 	return &b
 }

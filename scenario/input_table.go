@@ -81,9 +81,12 @@ func (t *inputTable) declareColumns() map[*sim.InputInfo][]int {
 	columns := []*field{when, text("entity", false), text("input", len(t.program.Inputs) <= 1), text("participant", true),
 		{name: "sequence", kind: uintField, typ: reflect.TypeFor[uint64](), measure: quantity.NewMeasure(""), optional: true}}
 	indexes := map[*sim.InputInfo][]int{}
+	t.choices = map[string][]string{}
 	for _, info := range t.program.Inputs {
+		t.addChoices("input", info.Name)
 		for i := range info.Fields {
 			f := inputField(&info.Fields[i])
+			t.addChoices(f.name, info.Fields[i].Enum...)
 			at := slices.IndexFunc(columns, func(c *field) bool {
 				return c.name == f.name && c.kind == f.kind && c.measure.Name == f.measure.Name
 			})
@@ -166,7 +169,8 @@ func (t *inputTable) readInput(row []cell) bool {
 
 // refuse reports a fault in a cell, or at the start of a row that lacks the cell.
 func (t *inputTable) refuse(c *column, row []cell, f *fault) {
-	t.problem(cmp.Or(c.in(row).Line, row[0].Line), max(c.in(row).Column, 1), c.name, f)
+	t.problem(cmp.Or(c.in(row).Line, row[0].Line), max(c.in(row).Column, 1), c.name,
+		t.withValuesProposal(c, row, f))
 }
 
 func (t *inputTable) readTime(row []cell) sim.Time {

@@ -69,7 +69,7 @@ func (l *loader) load(data []byte) error {
 
 // sections returns the top-level keys of a scenario file.
 func sections() []string {
-	return []string{"model", "title", "seed", "start", "end", warmUpKey, "space", "params", inputsKey,
+	return []string{"model", "title", "seed", "start", "end", warmUpKey, "space", "params", inputsKey, mappingsKey,
 		apartKey, "pace", "record", "sweep", titlesKey, warning.AcceptKey}
 }
 
@@ -103,6 +103,7 @@ func (l *loader) run() {
 	l.scenario.Seed = 1
 	l.readOverridable("seed", l.options.Seed, l.takeSeed)
 	l.readStart()
+	l.readMappings()
 	if hasModel {
 		l.designSeed = l.scenario.Seed
 		sweepReader{&l.binder, &l.sweepPlan}.readSweep()
@@ -115,6 +116,7 @@ func (l *loader) run() {
 			return // Without a first point, varied values would be reported as missing.
 		}
 	}
+	l.reviewMappings()
 	l.readEnd()
 	l.readWarmUp()
 	beforeSpace := l.count

@@ -22,7 +22,7 @@ func (v Node) Projection() []byte {
 		return nil
 	}
 	type projection struct{}
-	key := parsedKey{v.fileName(), reflect.TypeFor[projection]()}
+	key := parsedKey{name: v.fileName(), as: reflect.TypeFor[projection]()}
 	files := v.doc.files
 	files.mu.Lock()
 	defer files.mu.Unlock()

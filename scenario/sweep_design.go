@@ -72,6 +72,9 @@ func (b *binder) steps(path string) []string {
 	if key, ok := strings.CutPrefix(path, titlesKey+"."); ok {
 		return titleSteps(key)
 	}
+	if key, ok := strings.CutPrefix(path, mappingsKey+"."); ok {
+		return mappingSteps(key)
+	}
 	key, ok := strings.CutPrefix(path, "sweep.vary.")
 	if !ok {
 		return splitPath(path)

@@ -76,7 +76,8 @@ func (sr sweepReader) readObserved(n *node, series []string) (list []Observed) {
 		return nil
 	}
 	clock := t.columns[0]
-	if u, is := quantity.SpelledUnit(strings.ToLower(t.header[clock.at].Text)); is && u.Dimension == quantity.Duration && clock.unit == "" {
+	heading := renamed(t.header, t.renamings)[clock.at].Text
+	if u, is := quantity.SpelledUnit(strings.ToLower(heading)); is && u.Dimension == quantity.Duration && clock.unit == "" {
 		clock.setKnownUnit(u)
 		clock.unitAssumed = false
 	}

@@ -98,7 +98,7 @@ func (t *tableReader) checkPointHeadings() bool {
 				"the columns %s and %s both set %s", quote(t.header[c.at].Text), quote(h.Text), c.also[0]))
 		case meant >= 0:
 			help := fmt.Sprintf("did you mean %q? rename the column, or %s", t.columns[meant].name, notes)
-			t.problem(h.Line, h.Column, "", faultf(help, "%s is not a parameter", quote(h.Text)))
+			t.problem(h.Line, h.Column, "", t.withProposal(faultf(help, "%s is not a parameter", quote(h.Text))))
 		case isPath:
 			help := choiceHelp(name, "headings", fieldNames(t.field.columns))
 			t.problem(h.Line, h.Column, "", faultf(help, "%s is not a parameter", quote(h.Text)))
@@ -116,7 +116,7 @@ func (sr sweepReader) readPointTable(n *node) {
 	given := slices.DeleteFunc(slices.Clone(t.columns), func(c *column) bool { return c.at < 0 })
 	if len(given) == 0 {
 		help := choiceHelp("", "headings", fieldNames(t.field.columns)) + "; " + t.headerHelp()
-		t.problem(t.header[0].Line, 1, "", faultf(help, "no column is named after a parameter"))
+		t.problem(t.header[0].Line, 1, "", t.withProposal(faultf(help, "no column is named after a parameter")))
 		return
 	}
 	slices.SortStableFunc(given, func(a, b *column) int { return a.at - b.at })

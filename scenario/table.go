@@ -51,6 +51,7 @@ func (b *binder) openTable(f *field, path string, n *node) (*tableReader, io.Clo
 	r := newTableReader(f, path, b.files.shown(n.Text), file, &b.problemList)
 	r.calendar = &b.calendar
 	r.team = b.options.Team
+	r.mapping = b.mappings.use(path, n.Text)
 	return r, file
 }
 
@@ -113,6 +114,7 @@ type tableReader struct {
 	proven   quantity.Marks
 	surveyed bool
 	rowFindings
+	mappedTable
 }
 
 // rowFindings is what the rows so far have shown. tableReader.adopt joins those of two blocks.
@@ -233,7 +235,7 @@ func (t *tableReader) eachRowUntil(end int64, read func([]cell) bool) {
 		if row[0].Line > t.nextLine {
 			t.gaps.note(cell{Line: t.nextLine})
 		}
-		if !t.isDecoration(row) && read(row) {
+		if !t.isDecoration(row) && read(t.translate(row)) {
 			t.lines.add(row[0].Line)
 		}
 	}
@@ -259,7 +261,7 @@ func (t *tableReader) rows(yield func([]cell) bool) {
 func (t *tableReader) scanRows(s *csvtext.Scanner, end int64, yield func([]cell) bool) {
 	buffer := make([]cell, 0, len(t.header)+1)
 	for s.Offset() < end && s.Fill() {
-		if row, _ := s.Next(buffer); row != nil && !t.isDecoration(row) && !yield(row) {
+		if row, _ := s.Next(buffer); row != nil && !t.isDecoration(row) && !yield(t.translate(row)) {
 			return
 		}
 	}
@@ -376,5 +378,5 @@ func (t *tableReader) cellProblem(c *column, row []cell, f *fault) {
 			f.Help += "; if this is a row of units or a second header row, remove it"
 		}
 	}
-	t.problem(at.Line, at.Column, c.name, f)
+	t.problem(at.Line, at.Column, c.name, t.withValuesProposal(c, row, f))
 }

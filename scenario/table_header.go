@@ -25,6 +25,14 @@ func separators(text string) string {
 	return csvtext.Separators
 }
 
+// headerRow is a row that may be the header.
+type headerRow struct {
+	row   []cell
+	above [][]cell
+	after csvtext.Scanner
+	score int
+}
+
 // findHeader chooses the separator and the first row that name the most columns, and leaves the
 // scanner after that row. It returns the rows above it.
 func (t *tableReader) findHeader(start csvtext.Scanner) (above [][]cell, _ *csvtext.Error) {
@@ -35,13 +43,7 @@ func (t *tableReader) findHeader(start csvtext.Scanner) (above [][]cell, _ *csvt
 		t.header = header
 		return nil, err
 	}
-	type candidate struct {
-		row   []cell
-		above [][]cell
-		after csvtext.Scanner
-		score int
-	}
-	var candidates []candidate
+	var candidates []headerRow
 	var broken *csvtext.Error
 	for i, separator := range []byte(separators(start.Text)) {
 		s := start
@@ -53,7 +55,7 @@ func (t *tableReader) findHeader(start csvtext.Scanner) (above [][]cell, _ *csvt
 				broken = err
 			}
 			if row != nil {
-				candidates = append(candidates, candidate{row: row, above: rows, after: s})
+				candidates = append(candidates, headerRow{row: row, above: rows, after: s})
 			}
 			rows = append(rows, row)
 		}
@@ -63,22 +65,61 @@ func (t *tableReader) findHeader(start csvtext.Scanner) (above [][]cell, _ *csvt
 		candidates = candidates[:1]
 	}
 	t.team.Each(len(candidates), func(i int) { candidates[i].score = t.score(candidates[i].row) })
-	best := -1
-	for _, c := range candidates {
-		if c.score > best {
-			best, above = c.score, c.above
-			t.header, t.scanner = c.row, c.after
-		}
+	if len(candidates) == 0 {
+		return nil, broken
 	}
-	if best > 0 {
-		return above, nil
+	best := slices.MaxFunc(candidates, func(a, b headerRow) int { return a.score - b.score })
+	if t.lacksRequired(best.row) {
+		best = t.likeliestHeader(best, candidates)
+	}
+	t.header, t.scanner = best.row, best.after
+	if best.score > 0 {
+		return best.above, nil
 	}
 	return nil, broken
+}
+
+// lacksRequired reports whether the table would be refused with a row as its header.
+func (t *tableReader) lacksRequired(row []cell) bool {
+	row = t.withMappedHeadings(row)
+	return slices.ContainsFunc(t.field.columns, func(f *field) bool {
+		_, _, like := t.headings(f, row)
+		return like == unlike && f.isRequired()
+	})
+}
+
+// likeliestHeader finds the header of a table whose headings are its own, for the proposal of a
+// mapping. That is the first row with the most words, unless best is more like the columns.
+func (t *tableReader) likeliestHeader(best headerRow, candidates []headerRow) headerRow {
+	texts := func(c headerRow) (n int) {
+		for _, h := range c.row {
+			if h.Text != "" && quantity.Digits(h.Text) == 0 {
+				n++
+			}
+		}
+		return n
+	}
+	likeness := func(c headerRow) (sum int) {
+		for _, f := range t.field.columns {
+			most := 0
+			for _, h := range c.row[:min(len(c.row), maxGuessedHeadings)] {
+				most = max(most, f.wordScore(h.Text))
+			}
+			sum += most
+		}
+		return sum
+	}
+	wordiest := slices.MaxFunc(candidates, func(a, b headerRow) int { return texts(a) - texts(b) })
+	if texts(wordiest) > 1 && likeness(wordiest) >= likeness(best) {
+		return wordiest
+	}
+	return best
 }
 
 // score rates a row as the header.
 func (t *tableReader) score(row []cell) int {
 	score := 0
+	row = t.withMappedHeadings(row)
 	for _, f := range t.field.columns {
 		if _, _, like := t.headings(f, row); like != unlike {
 			score += scoreOf(like)
@@ -152,9 +193,16 @@ func (t *tableReader) readHeader(start csvtext.Scanner) bool {
 		return false
 	}
 	t.hasValues = make([]bool, len(t.header))
+	if t.isJournalHeader(t.header) && !t.mapping.byName {
+		t.mapping = tableMapping{}
+	}
+	t.renamings = t.mapping.renamings(t.header)
 	for _, f := range t.field.columns {
 		t.columns = append(t.columns, t.findColumn(f))
 	}
+	before := t.problemCount
+	t.checkMapping()
+	isMappingSound := t.problemCount == before
 	t.readUnitRow()
 	t.body = t.scanner
 	t.body.More = nil // Otherwise all text that is read from here on would stay in memory.
@@ -166,7 +214,7 @@ func (t *tableReader) readHeader(start csvtext.Scanner) bool {
 			c.unit = "km/h"
 		}
 		c.unitAssumed = c.unit == "" && !c.impliesUnit()
-		if c.at < 0 && !t.ofPoints && c.tag.Get("rare") != "yes" {
+		if c.at < 0 && isMappingSound && !t.ofPoints && c.tag.Get("rare") != "yes" {
 			t.checkAbsent(c)
 		}
 		t.refuseUnreadable(c)
@@ -195,16 +243,23 @@ func (t *tableReader) isColumnWithCommas() bool {
 
 func (t *tableReader) findColumn(f *field) *column {
 	c := &column{field: f, at: -1}
-	found, as, _ := t.headings(f, t.header)
+	found, as := t.mappedHeadings(f)
 	if len(found) == 0 {
 		return c
 	}
 	h := t.header[found[0]]
-	if len(found) > 1 {
+	c.at, c.utc = found[0], utcHeading.MatchString(fold(h.Text))
+	if len(found) > 1 && t.renamings[found[1]].entry != nil {
+		t.refuseTwoHeadings(c, found[1])
+	} else if len(found) > 1 {
 		second := t.header[found[1]]
 		t.problem(second.Line, second.Column, f.name, faultf("keep one", "two columns have this name: %s and %s", quote(h.Text), quote(second.Text)))
 	}
-	c.at, c.utc = found[0], utcHeading.MatchString(fold(h.Text))
+	if e := t.renamings[c.at].entry; e != nil {
+		_, unit := as.namedBy(e.Value.Text)
+		t.setMappedUnit(c, h, unit)
+		return c
+	}
 	_, unit := as.namedBy(h.Text)
 	t.setUnit(c, h, unit)
 	_, unit = f.cutHeading()
@@ -214,24 +269,33 @@ func (t *tableReader) findColumn(f *field) *column {
 
 // setUnit makes name, which is written in h, the unit of the column's bare numbers.
 func (t *tableReader) setUnit(c *column, h cell, name string) {
+	switch earlier := c.unit; {
+	case !c.takeUnit(name):
+		t.problem(h.Line, h.Column, c.name, faultf(fmt.Sprintf("convert the values if necessary and name the column just %q; %s", c.name, c.cellHelp()),
+			"the heading %s specifies the unit %s, which cannot be converted to this column's unit", quote(h.Text), quote(name)))
+	case earlier != "" && earlier != c.unit:
+		t.problem(h.Line, h.Column, c.name, faultf("keep one", "the header specifies two units, %s and %s", earlier, c.unit))
+	}
+}
+
+// takeUnit is setUnit, and reports whether the unit suits the column.
+func (c *column) takeUnit(name string) bool {
 	u, known := c.headingUnit(name)
 	switch clock := clockFormatUnit(name); {
 	case name == "", c.measure.Own() && name == c.measure.Name:
 	case c.tag.Get("any_unit") == "yes":
 		c.writtenUnit = name
-	case c.measure.Name == "" && isCounted(name):
+	case c.measure.Name == "" && isCounted(name), c.isNamedRate(name):
 	case slices.Contains([]string{"UTC", "GMT", "Z"}, strings.ToUpper(name)) && c.measure.Dimension == quantity.Duration:
 		c.utc = true
 	case clock != "" && c.measure.Dimension == quantity.Duration:
 		c.clockUnit = clock
 	case !known || u.Dimension != c.measure.Dimension:
-		t.problem(h.Line, h.Column, c.name, faultf(fmt.Sprintf("convert the values if necessary and name the column just %q; %s", c.name, c.cellHelp()),
-			"the heading %s specifies the unit %s, which cannot be converted to this column's unit", quote(h.Text), quote(name)))
-	case c.unit != "" && c.unit != u.Name:
-		t.problem(h.Line, h.Column, c.name, faultf("keep one", "the header specifies two units, %s and %s", c.unit, u.Name))
+		return false
 	default:
 		c.setKnownUnit(u)
 	}
+	return true
 }
 
 // isCounted reports whether the unit in a heading merely names what a plain number counts.
@@ -251,6 +315,7 @@ func (c *column) setKnownUnit(u quantity.Unit) {
 func (t *tableReader) readUnitRow() {
 	ahead := t.scanner
 	row, _ := ahead.Next(nil)
+	row = t.translate(row)
 	found := false
 	for _, c := range t.columns {
 		name := bareUnit(c.in(row).Text)
@@ -283,9 +348,9 @@ func (t *tableReader) checkAbsent(c *column) {
 		t.problem(t.header[0].Line, 1, c.name, faultf(t.headerHelp(), "the table has no column %q", c.heading))
 		return
 	}
-	rename, required := "", !c.optional || c.required
+	rename, required := "", c.isRequired()
 	for i, h := range t.header {
-		if h.Text == "" || !c.resembles(h.Text) || slices.ContainsFunc(t.columns, func(c *column) bool { return c.at == i }) {
+		if h.Text == "" || !c.resembles(h.Text) || !t.isSpare(i) {
 			continue
 		}
 		if required {
@@ -293,8 +358,9 @@ func (t *tableReader) checkAbsent(c *column) {
 			break
 		}
 		if t.couldHold(&column{field: c.field, at: i}) {
-			t.problem(h.Line, h.Column, c.name, faultf(fmt.Sprintf("did you mean %q? rename it or, if it is something else, add an empty column %[1]q", c.name),
-				"the heading %s may refer to the optional column %q", quote(h.Text), c.name))
+			help := fmt.Sprintf("did you mean %q? rename it or, if it is something else, add an empty column %[1]q", c.name)
+			t.problem(h.Line, h.Column, c.name, t.withProposal(faultf(help,
+				"the heading %s may refer to the optional column %q", quote(h.Text), c.name)))
 			return
 		}
 	}
@@ -305,7 +371,8 @@ func (t *tableReader) checkAbsent(c *column) {
 		rename = "the table has degrees, but these positions are in metres: " + degreesHelp + "; "
 	}
 	if required {
-		t.problem(t.header[0].Line, 1, c.name, faultf(rename+t.headerHelp(), "the table has no column %q", c.name))
+		t.problem(t.header[0].Line, 1, c.name,
+			t.withProposal(faultf(rename+t.headerHelp(), "the table has no column %q", c.name)))
 	}
 }
 

@@ -26,6 +26,7 @@ type tableRequest struct {
 	calendar  calendar
 	spellings spellings
 	team      parallel.Team
+	mapping   tableMapping
 }
 
 // paramTable is the result of a tableRequest.
@@ -96,6 +97,7 @@ func (t *tableFile) named(path string) *tableFile {
 // requestTable opens the file that n names. It returns nil after a problem.
 func (b *binder) requestTable(f *field, path string, n *node) *tableRequest {
 	r := &tableRequest{field: f, path: path, calendar: b.calendar, team: b.options.Team}
+	r.mapping = b.mappings.use(path, n.Text)
 	// A streamed table remembers no spellings, and the names in other tables have to match its own.
 	if !f.streamed && !slices.ContainsFunc(b.fields, func(f *field) bool { return f.streamed }) {
 		r.spellings = b.spellings
@@ -129,6 +131,7 @@ func (r *tableRequest) newReader() *tableReader {
 	t.calendar = new(r.calendar)
 	t.spellings = maps.Clone(r.spellings)
 	t.team = r.team
+	t.mapping = r.mapping
 	return t
 }
 
@@ -148,6 +151,9 @@ func (r *tableRequest) parseQuickly() *paramTable {
 	t := r.newReader()
 	if !t.beginQuickly(r.content) {
 		return nil
+	}
+	if t.translations != nil && t.scanner.ByRow {
+		return nil // Only cells of text are translated.
 	}
 	if r.field.streamed {
 		rows := newStreamBuilder(t)

@@ -114,6 +114,7 @@ func (t *tableReader) readTable() Table {
 func (t *tableReader) parsedName(sum [32]byte) string {
 	c := t.calendar
 	key := fmt.Appendln(sum[:], t.file, t.path, t.recorded, c.start, c.known, c.given, c.zoned)
+	key = append(key, t.mapping.text()...)
 	for f := range t.field.typ.Elem().Fields() {
 		key = fmt.Appendln(key, f.Name, f.Type, f.Tag)
 	}

@@ -82,6 +82,7 @@ func (t *tableReader) warnOfTable() {
 		}
 	}
 	t.warnOfDegrees()
+	t.warnOfMapping()
 	unused, timed := t.checkTimelines(t.unusedColumns())
 	t.warnOfColumns(unused)
 	// In a table of one column, an empty line is an empty cell.
@@ -226,13 +227,12 @@ func (f *field) impliesUnit() bool {
 	return false
 }
 
-// unusedColumns returns the indexes of the columns that the model does not declare, without notes
-// and without those that have neither a heading nor values.
+// unusedColumns returns the indexes of the columns that the model does not declare, without notes,
+// those that the mapping lists, and those that have neither a heading nor values.
 func (t *tableReader) unusedColumns() []int {
 	var unused []int
 	for i, h := range t.header {
-		declared := slices.ContainsFunc(t.columns, func(c *column) bool { return c.at == i })
-		if !declared && !strings.HasPrefix(h.Text, notesPrefix) && (h.Text != "" || t.hasValues[i]) {
+		if t.isSpare(i) && !strings.HasPrefix(h.Text, notesPrefix) && (h.Text != "" || t.hasValues[i]) {
 			unused = append(unused, i)
 		}
 	}
@@ -242,20 +242,35 @@ func (t *tableReader) unusedColumns() []int {
 // warnOfColumns warns of unused columns. Each one that resembles a missing column gets its own
 // warning, and the rest share one.
 func (t *tableReader) warnOfColumns(unused []int) {
+	if len(unused) == 0 {
+		return
+	}
 	var missing []string
+	meant := map[int]*column{}
+	for _, g := range t.guessHeadings() {
+		meant[g.at] = g.column
+	}
 	for _, c := range t.columns {
 		if c.at >= 0 || t.ofPoints {
 			continue
 		}
-		k := slices.IndexFunc(unused, func(i int) bool { return c.looselyResembles(t.header[i].Text) })
+		k := slices.IndexFunc(unused, func(i int) bool { return meant[i] == c })
+		if k < 0 {
+			k = slices.IndexFunc(unused, func(i int) bool {
+				return meant[i] == nil && c.looselyResembles(t.header[i].Text)
+			})
+		}
 		if k < 0 {
 			missing = append(missing, c.name)
 			continue
 		}
 		h := t.header[unused[k]]
-		t.warn(warning.UnknownName,
-			h, "", faultf(fmt.Sprintf("did you mean %q? without that column, its default is used", c.name),
-				"the column %s is not used", quote(h.Text)))
+		f := faultf(fmt.Sprintf("did you mean %q? without that column, its default is used", c.name),
+			"the column %s is not used", quote(h.Text))
+		if meant[unused[k]] != nil {
+			f = t.withProposal(f)
+		}
+		t.warn(warning.UnknownName, h, "", f)
 		unused = slices.Delete(unused, k, k+1)
 	}
 	if len(unused) == 0 {
@@ -273,6 +288,9 @@ func (t *tableReader) warnOfColumns(unused []int) {
 		names = append(names, fmt.Sprintf("and %d more", more))
 	}
 	text, help := "the column %s is not used", "begin a heading with "+notesPrefix+" to keep its column as notes"
+	if t.mapping.written != nil {
+		help += ", or list it under " + t.mapping.path(ignoreKey)
+	}
 	if len(unused) > 1 {
 		text = "the columns %s are not used"
 	}
@@ -281,7 +299,11 @@ func (t *tableReader) warnOfColumns(unused []int) {
 	} else if len(missing) > 0 {
 		help = "optional columns that are missing and use their defaults: " + strings.Join(missing, ", ") + "; " + help
 	}
-	t.warn(warning.UnusedInput, t.header[unused[0]], "", faultf(help, text, strings.Join(names, ", ")))
+	f := faultf(help, text, strings.Join(names, ", "))
+	if t.ofPoints && len(meant) > 0 {
+		f = t.withProposal(f)
+	}
+	t.warn(warning.UnusedInput, t.header[unused[0]], "", f)
 }
 
 // looselyResembles reports whether a heading loosely matches the column's name: one word in common

@@ -67,7 +67,7 @@ func (l *loader) runWarnings() []Problem {
 // unused returns warnings for an ignored start, and for the parameters and columns that were given
 // but whose conditions do not hold.
 func (b *binder) unused() []Problem {
-	warnings := b.ignoredStart()
+	warnings := append(b.ignoredStart(), b.unusedMappings()...)
 	for _, f := range b.fields {
 		path := join("params", f.name)
 		if e := b.givenParam(f.name); e != nil {

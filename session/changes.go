@@ -122,6 +122,12 @@ func sameRun(was, now *scenario.Scenario) error {
 			differs("params."+s.Name, s.Text, now.Settings[i].Text)
 		}
 	}
+	for _, set := range now.Set {
+		if strings.HasPrefix(strings.TrimSpace(set), "mappings") && !slices.Contains(was.Set, set) {
+			list = append(list, "the mappings of tables differ")
+			break
+		}
+	}
 	if !reflect.DeepEqual(was.Program.Journal.All(), now.Program.Journal.All()) {
 		list = append(list, "the table of inputs differs")
 	}
