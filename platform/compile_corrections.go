@@ -8,7 +8,11 @@ import (
 )
 
 // filesRead tells which sorts of geographic files a scenario has read.
-type filesRead struct{ features, osmFeatures, heights, roads, tracks bool }
+type filesRead struct {
+	features, osmFeatures, heights, roads, tracks bool
+	// gaps is set if an empty cell in a table of platforms has another value than 0.
+	gaps bool
+}
 
 // excludeCorrections declares the corrections of features that the scenario does not use.
 func (c *compiler) excludeCorrections() {
@@ -39,6 +43,7 @@ func (c *compiler) excludeCorrections() {
 		{ruleset.MapUnits.String(), read.features || read.heights || read.roads},
 		{ruleset.GatesAndNames.String(), c.hasPart("roads")},
 		{compat.CountPeriods, c.hasSlot(hasCounts)},
+		{compat.RosterGaps, read.gaps},
 	} {
 		if !correction.used {
 			c.builder.UnaffectedBy(correction.entry)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/simnode/simnode/internal/reading/filetype"
 	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -105,16 +106,12 @@ func (ros *roster) readTable(b *batch) {
 	b.positions = make([]sim.Vec, table.Rows.Len())
 	b.publics = make([]public, table.Rows.Len())
 	ros.locate(b)
+	ros.placeRows(b, table)
 	names := map[string]bool{}
 	for i := range b.positions {
 		row, p := table.Rows.Index(i), &b.publics[i]
 		*p = b.public
 		p.Strength, p.Signature = row.Field(4).Float(), row.Field(5).Float()
-		for axis, to := range []*float64{&b.positions[i].X, &b.positions[i].Y, &b.positions[i].Z} {
-			if table.Has(ros.world.axisNames()[axis]) {
-				*to = row.Field(6 + axis).Float()
-			}
-		}
 		cell := func(k int) (scenario.Node, bool) {
 			text := row.Field(k).String()
 			return table.Cell(i, columns[k].name, text), text != ""
@@ -137,7 +134,51 @@ func (ros *roster) readTable(b *batch) {
 	for k, c := range columns {
 		if c.variable != nil && table.Has(c.name) {
 			ros.refs.column(b, table, c.variable)
-			b.values = append(b.values, ros.columnValues(table, k, c.variable))
+			b.values = append(b.values, ros.givenValues(table, k, c))
+		}
+	}
+}
+
+// placeRows replaces the coordinates of a batch by those that its table gives.
+func (ros *roster) placeRows(b *batch, table scenario.Table) {
+	const firstAxis = 6
+	hasPlace := b.node.Get("in").Written() || b.node.Get("at").Written()
+	for axis, name := range ros.world.axisNames() {
+		if !table.Has(name) {
+			continue
+		}
+		var empty []int
+		for i := range b.positions {
+			at := &b.positions[i]
+			to := [...]*float64{&at.X, &at.Y, &at.Z}[axis]
+			if !table.Missing(i, name) {
+				*to = table.Rows.Index(i).Field(firstAxis + axis).Float()
+				continue
+			}
+			empty = append(empty, i)
+			ros.files.read.gaps = ros.files.read.gaps || *to != 0
+		}
+		if len(empty) > 0 && axis < 2 && !hasPlace {
+			table.Cell(empty[0], name, "").Warn(warning.MissingValue,
+				`fill it in, or say with "at" or "in" where such platforms are`,
+				"the platform has no %s, and is placed at 0 (%d in all)", name, len(empty))
+		}
+	}
+}
+
+// givenValues is columnValues for a table of platforms. An empty cell leaves the variable to its
+// template: a constant is the column's default, and a formula is evaluated at the start.
+func (ros *roster) givenValues(table scenario.Table, k int, c column) func(int, *script.Frame) {
+	set := ros.columnValues(table, k, c.variable)
+	if c.tag != optionalTag || (c.typ.Kind != script.Number && c.typ.Kind != script.Bool) {
+		return set
+	}
+	for i := range table.Rows.Len() {
+		ros.files.read.gaps = ros.files.read.gaps || table.Missing(i, c.name)
+	}
+	return func(i int, f *script.Frame) {
+		if !table.Missing(i, c.name) {
+			set(i, f)
 		}
 	}
 }

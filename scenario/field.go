@@ -55,6 +55,10 @@ type field struct {
 	heading string
 	// required is set for a column that a file must have, even if its cells may be empty.
 	required bool
+	// presence is nil unless the rows have a sim.Presence for the column.
+	presence *presenceField
+	// zeroMeans says what a 0 stands for in a column that cannot tell it from an empty cell.
+	zeroMeans string
 	// elem describes the elements of a list.
 	elem *field
 	// columns describes the columns of a table.
@@ -246,12 +250,13 @@ func (f *field) setColumns(row reflect.Type) error {
 			return fmt.Errorf("column %s: type %v cannot be stored in a cell", c.name, c.typ)
 		}
 		c.path = sf.Index
+		c.zeroMeans = sf.Tag.Get("zero")
 		f.columns = append(f.columns, c)
 	}
 	if len(f.columns) == 0 {
 		return fmt.Errorf("row type %v has no field with a col tag", row)
 	}
-	return nil
+	return f.setPresences(row)
 }
 
 // lendsColumns reports whether a row that embeds t gets its columns. That holds for the row types

@@ -46,6 +46,9 @@ func (l *loader) hashDeclarations() string {
 	h := newHasher()
 	for path, f := range l.declaredFields() {
 		h.text(fmt.Sprintln(path, f.typ, f.tag))
+		if f.presence != nil && f.presence.hashed {
+			h.text("with a sim.Presence")
+		}
 		if f.kind == tableField && !f.streamed { // Scenario.Hash also covers fields without a column.
 			for member := range f.typ.Elem().Fields() {
 				h.text(fmt.Sprintln(member.Name, member.Type))
@@ -124,21 +127,32 @@ type hashedMember struct {
 	name  string
 	// added is set if the field has the tag added.
 	added bool
+	// of leads to the column of a sim.Presence.
+	of []int
 }
 
 func hashedMembers(t reflect.Type) (members []hashedMember) {
 	for f := range t.Fields() {
-		if f.IsExported() {
-			added := isUnusedAddition(f.Tag, reflect.Zero(f.Type))
-			members = append(members, hashedMember{f.Index[0], f.Name, added})
+		if !f.IsExported() || (isPresence(f) && f.Tag.Get("hash") == "no") {
+			continue
 		}
+		m := hashedMember{index: f.Index[0], name: f.Name}
+		if isPresence(f) {
+			m.of = valueOfPresence(t, f)
+		} else {
+			m.added = isUnusedAddition(f.Tag, reflect.Zero(f.Type))
+		}
+		members = append(members, m)
 	}
 	return members
 }
 
 func (h *hasher) members(v reflect.Value, members []hashedMember) {
 	for _, m := range members {
-		if member := v.Field(m.index); !m.added || !member.IsZero() {
+		switch member := v.Field(m.index); {
+		case m.added && member.IsZero():
+		case m.of != nil && !addsToValue(member, v.FieldByIndex(m.of)):
+		default:
 			h.text(m.name)
 			h.value(member)
 		}

@@ -227,6 +227,7 @@ func (t *inputTable) readValue(c *column, row []cell, info *sim.InputInfo, of *s
 	var f *fault
 	switch at := c.in(row); {
 	case t.lacks(c, row, of) && of.Default != nil:
+		c.notePresence(at, reflect.Value{})
 		return *of.Default
 	case t.lacks(c, row, of):
 		f = faultf(missingValueHelp(c, of), "input %s needs a value for %s", info.Name, of.Name)

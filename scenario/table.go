@@ -84,6 +84,8 @@ type tableReader struct {
 	ofPoints bool
 	// recorded is set for a recording; see Node.Recording.
 	recorded bool
+	// listsMissing is set if the table must answer Table.Missing.
+	listsMissing bool
 	// team reads blocks of about blockBytes in parallel.
 	team       parallel.Team
 	blockBytes int
@@ -300,6 +302,10 @@ func (t *tableReader) readRow(row []cell, to reflect.Value) bool {
 		if v := t.readCell(c, row); v.IsValid() {
 			to.FieldByIndex(c.path).Set(v)
 		}
+		c.setPresence(to, c.in(row).Text)
+	}
+	if t.listsMissing {
+		t.noteMissing(row)
 	}
 	return t.problemCount == before
 }
@@ -356,6 +362,7 @@ func (t *tableReader) parseCell(c *column, row []cell) (_ reflect.Value, at cell
 	if fault != nil {
 		return reflect.Value{}, at, fault
 	}
+	c.notePresence(at, v)
 	if v.IsValid() && !c.isMissing(at.Text) {
 		if t.isDraft && c.numeric() {
 			c.addends = append(c.addends, magnitude(v))

@@ -179,6 +179,8 @@ func (c *cellFindings) adopt(draft *cellFindings, firstRow int) {
 	c.percents.extend(draft.percents)
 	c.nonPercents.extend(draft.nonPercents)
 	c.odd.extend(draft.odd)
+	c.unknown.extend(draft.unknown)
+	c.zeros.extend(draft.zeros)
 	c.notAvailable.extend(draft.notAvailable)
 	for _, row := range draft.missing {
 		c.missing = append(c.missing, firstRow+row)

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"iter"
 	"reflect"
-	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -61,7 +60,11 @@ type cellFindings struct {
 	odd oddCells
 	// notAvailable counts the cells of a recording that stand for no value.
 	notAvailable warnedCells
-	// missing lists the rows of a recording that have no value in the column.
+	// unknown counts the cells such as n/a that the model cannot tell from empty ones.
+	unknown warnedCells
+	// zeros counts the cells with a 0 in a column that has the tag zero.
+	zeros warnedCells
+	// missing lists the rows that have no value in the column, for Table.Missing.
 	missing []int
 	// seen holds the line of each value of a key column.
 	seen map[any]int
@@ -93,16 +96,6 @@ func (c *column) in(row []cell) cell {
 		return cell{}
 	}
 	return row[c.at]
-}
-
-// isMissing reports whether text denotes a missing value: an empty cell or, in an optional column
-// that is not text, a marker such as R's NA or a database's NULL.
-func (c *column) isMissing(text string) bool {
-	return text == "" || (c.optional && c.kind != textField && isMissingMarker(text))
-}
-
-func isMissingMarker(text string) bool {
-	return slices.Contains([]string{"NA", "N/A", "<NA>", "NULL", `\N`}, strings.ToUpper(text))
 }
 
 // looksValid reports whether text looks like a value of the column, in range or not.

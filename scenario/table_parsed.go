@@ -105,6 +105,7 @@ func (p *ParsedTables) collect(name string, table parsedTable) {
 }
 
 func (t *tableReader) readTable() Table {
+	t.listsMissing = true
 	rows := t.read()
 	return Table{Rows: rows, file: t.tableFile()}
 }

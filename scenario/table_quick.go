@@ -106,10 +106,11 @@ func (q *quickReader) setByRules(c *quickColumn, row []cell) {
 	q.checkMark(c.column, row)
 	if v := q.readCell(c.column, row); v.IsValid() {
 		c.to.Set(v)
-		c.addKey()
+		c.noteGiven()
 	} else {
 		c.to.SetZero()
 	}
+	c.setPresence(q.row, c.in(row).Text)
 }
 
 // checkMark gives up at a number for which the survey of decimal marks matters.

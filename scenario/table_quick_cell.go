@@ -10,6 +10,7 @@ import (
 
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/scenario/internal/parquettext"
+	"github.com/simnode/simnode/sim"
 )
 
 // quickColumn stores the plain cells of a column. Each of its set methods has the effect of
@@ -18,6 +19,8 @@ type quickColumn struct {
 	*column
 	// to is the column's field in the current row.
 	to reflect.Value
+	// toPresence is its sim.Presence, if it has one.
+	toPresence reflect.Value
 	// plain is false if all cells need the rules for units or times.
 	plain bool
 	// hasPoint is set if a number such as 1.234 is known to have three decimals.
@@ -40,6 +43,9 @@ func (q *quickReader) newColumn(c *column) *quickColumn {
 		keepsText: !q.field.streamed,
 		warns:     c.unitAssumed || c.countsPercents(),
 	}
+	if c.presence != nil {
+		quick.toPresence = q.row.FieldByIndex(c.presence.path)
+	}
 	if c.whole() {
 		low, high := c.intBounds()
 		quick.least = low.Int64()
@@ -48,9 +54,13 @@ func (q *quickReader) newColumn(c *column) *quickColumn {
 	return quick
 }
 
-func (c *quickColumn) addKey() {
+// noteGiven follows each value that has been stored.
+func (c *quickColumn) noteGiven() {
 	if c.key {
 		c.hashes.add(c.to)
+	}
+	if c.presence != nil {
+		c.toPresence.SetUint(uint64(sim.CellGiven))
 	}
 }
 
@@ -94,7 +104,7 @@ func (c *quickColumn) setString(text string) bool {
 		text = strings.Clone(text)
 	}
 	c.to.SetString(text)
-	c.addKey()
+	c.noteGiven()
 	return true
 }
 
@@ -107,7 +117,7 @@ func (c *quickColumn) setBool(text string) bool {
 	default:
 		return false
 	}
-	c.addKey()
+	c.noteGiven()
 	return true
 }
 
@@ -164,7 +174,7 @@ func (c *quickColumn) setInt(n int64) bool {
 	default:
 		c.to.SetUint(uint64(n))
 	}
-	c.addKey()
+	c.noteGiven()
 	return true
 }
 
@@ -176,13 +186,13 @@ func (c *quickColumn) setFloat(x float64) bool {
 		return false
 	}
 	c.to.SetFloat(x)
-	c.addKey()
+	c.noteGiven()
 	return true
 }
 
 // admit adds a number to the column's findings, unless a message must quote its text.
 func (c *quickColumn) admit(x float64) bool {
-	if c.excludes(x) || (c.warns && x != 0 && !c.countWarnings()) {
+	if c.excludes(x) || (x == 0 && c.zeroMeans != "") || (c.warns && x != 0 && !c.countWarnings()) {
 		return false
 	}
 	c.addToSums(x)

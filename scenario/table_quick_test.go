@@ -23,12 +23,15 @@ type censusRow struct {
 	ID    int64        `col:"id" key:"yes" optional:"yes"`
 	X     float64      `col:"x" unit:"m" optional:"yes"`
 	Y     float64      `col:"y" unit:"m" default:"1 km" min:"-1000"`
-	Age   uint8        `col:"age" optional:"yes" max:"250"`
+	Age   uint8        `col:"age" optional:"yes" max:"250" zero:"no age"`
 	Work  int16        `col:"work" default:"-1"`
 	Share float64      `col:"share" optional:"yes"`
 	Role  string       `col:"role" enum:"pupil,worker" default:"pupil"`
 	Ill   bool         `col:"ill" optional:"yes"`
 	Wait  sim.Duration `col:"wait" optional:"yes"`
+
+	WorkCell sim.Presence `of:"work"`
+	RoleCell sim.Presence `of:"role"`
 }
 
 // outcomeOf prints all that the rest of the package can learn from a table.
@@ -49,8 +52,14 @@ func sumOfRows(f *field, table reflect.Value) [32]byte {
 		h.text(c.name)
 	}
 	for _, row := range rowsIn(table) {
-		for _, v := range f.cellsOf(row) {
+		for _, v := range f.cellsOf(row)[:len(f.columns)] {
 			h.value(v)
+		}
+		for _, c := range f.columns {
+			if c.presence != nil && addsToValue(row.FieldByIndex(c.presence.path), row.FieldByIndex(c.path)) {
+				h.text(c.name)
+				h.value(row.FieldByIndex(c.presence.path))
+			}
 		}
 	}
 	return h.sum()

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/sim"
 )
 
 // This file reads a recording: a table that a receiver or logger wrote, in which a few rows are
@@ -59,6 +60,13 @@ func (t *tableReader) readRecorded(row []cell, to reflect.Value) bool {
 		}
 		if v.IsValid() {
 			to.FieldByIndex(c.path).Set(v)
+		}
+		if c.presence != nil {
+			presence := c.presenceOf(at.Text)
+			if presence == sim.CellGiven && (!given || f != nil) {
+				presence = sim.CellUnknown
+			}
+			to.FieldByIndex(c.presence.path).SetUint(uint64(presence))
 		}
 		if c.at >= 0 && (!given || f != nil) {
 			missing = append(missing, c)

@@ -78,10 +78,16 @@ func newStreamBuilder(t *tableReader) *streamBuilder {
 	return b
 }
 
-// cellsOf returns the fields of a row in the order of the table's columns.
+// cellsOf returns the fields of a row in the order of the table's columns, and then each
+// sim.Presence in the same order.
 func (f *field) cellsOf(row reflect.Value) (cells []reflect.Value) {
 	for _, c := range f.columns {
 		cells = append(cells, row.FieldByIndex(c.path))
+	}
+	for _, c := range f.columns {
+		if c.presence != nil {
+			cells = append(cells, row.FieldByIndex(c.presence.path))
+		}
 	}
 	return cells
 }
@@ -110,7 +116,25 @@ func (b *streamBuilder) add(row reflect.Value) {
 			s.spool.addOther(v)
 		}
 	}
+	b.addPresences()
 	s.spool.endRow()
+}
+
+func (b *streamBuilder) addPresences() {
+	columns := b.table.reader.field.columns
+	presences := b.cells[len(columns):]
+	for i := 0; len(presences) > 0; i++ {
+		c := columns[i]
+		if c.presence == nil {
+			continue
+		}
+		if c.presence.hashed && addsToValue(presences[0], b.cells[i]) {
+			b.hasher.text(c.name)
+			b.hasher.value(presences[0])
+		}
+		b.table.spool.addOther(presences[0])
+		presences = presences[1:]
+	}
 }
 
 // finish returns the sim.Rows.
@@ -236,6 +260,7 @@ func (s *streamedTable) parseAgain(value reflect.Value, yield func() bool) error
 			if v, _ := t.value(c, c.in(row).Text); v.IsValid() {
 				value.FieldByIndex(c.path).Set(v)
 			}
+			c.setPresence(value, c.in(row).Text)
 		}
 		n++
 		if !yield() {

@@ -62,6 +62,7 @@ func (t *tableReader) verbatimRow(record []cell, at []int, line int) reflect.Val
 		if c.kind != textField {
 			text = strings.TrimSpace(text)
 		}
+		c.setPresence(row, text)
 		if text = cmp.Or(text, c.defaultText); text == "" && c.optional {
 			continue
 		}

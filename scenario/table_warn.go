@@ -74,6 +74,7 @@ func (t *tableReader) warnOfTable() {
 			t.warnOf(warning.AssumedTime, c.assumed, c.name, t.assumption(c, c.assumed.first.Text))
 		}
 		t.warnOfThousands(c)
+		t.warnOfPresence(c)
 		if c.percents.count > 0 && c.nonPercents.count > 0 {
 			t.warnOf(warning.AssumedUnit,
 				c.nonPercents, c.name, faultf("write all of them with a percent sign, or none",

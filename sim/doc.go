@@ -15,8 +15,8 @@
 //     [Program.AllowsSpeculation], [Program.IsSequential].
 //   - Help a run on many cores and nodes: [Kind.SetWatching], [Kind.ExpectWatching], [EventType],
 //     [Builder.ExpectNearbySends], [Builder.SetSeats], [Builder.ExpectAgents].
-//   - Read and refuse parameters: [File], [Rows], [RowsOf], [BadParam], [ParamError], [UnknownName],
-//     [NameError], [DuplicateError], [Warner], [Builder.Warn], [Builder.Warnf],
+//   - Read and refuse parameters: [File], [Rows], [RowsOf], [Presence], [BadParam], [ParamError],
+//     [UnknownName], [NameError], [DuplicateError], [Warner], [Builder.Warn], [Builder.Warnf],
 //     [Builder.UnaffectedBy].
 //   - Make entities: [DefineKind], [Kind], [EntityID], [Add], [Builder.SetWeight], [OnStart], [Spawn],
 //     [Context.Remove], [StateCodec].

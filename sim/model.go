@@ -69,7 +69,7 @@ type Model struct {
 // column without duplicates) tagged table:"yes", Rows[T] for a table that is streamed, lists and
 // matrices of booleans, strings, integers, floats and durations, and structs, which are groups of
 // parameters such as params.contacts.home. The tags of a group apply to the members that lack them.
-// A tag that has no effect gets a warning.
+// A tag that has no effect gets a warning. A [Presence] tells empty, unknown and zero apart.
 //
 // setup declares kinds, events, limits and entities. It must depend on its arguments alone.
 func Define[P any](m Model, setup func(b *Builder, p *P) error) Model {

@@ -14,7 +14,7 @@ import (
 type Edge struct {
 	From   string   `col:"from" doc:"node at one end"`
 	To     string   `col:"to" doc:"node at the other end"`
-	Length float64  `col:"length" unit:"m" default:"0 m" min:"0 m" doc:"length of the edge; 0 for the distance between its nodes"`
+	Length float64  `col:"length" unit:"m" default:"0 m" min:"0 m" zero:"the distance between the nodes, if they have positions" doc:"length of the edge; if empty or 0, the distance between its nodes"`
 	Delay  Duration `col:"delay" default:"0 s" min:"0 s" doc:"minimum time to traverse the edge"`
 	OneWay bool     `col:"one_way" default:"false" doc:"whether it leads only from the first node to the second"`
 }

@@ -114,11 +114,31 @@ func (w writer) table(key string, rows reflect.Value) string {
 	for _, row := range rows.Seq2() {
 		for i, c := range columns {
 			cells[i] = cell(row.FieldByIndex(c.Index), c.Tag.Get("unit"))
+			if text, isMissing := missingCell(row, c); isMissing {
+				cells[i] = text
+			}
 		}
 		w.check(out.Write(cells))
 	}
 	out.Flush()
 	return w.file(key+".csv", text.Bytes())
+}
+
+// missingCell returns the text for a zero that stands for no value in its row.
+func missingCell(row reflect.Value, column reflect.StructField) (text string, isMissing bool) {
+	if !row.FieldByIndex(column.Index).IsZero() {
+		return "", false
+	}
+	for f, v := range row.Fields() {
+		if f.Type != reflect.TypeFor[sim.Presence]() || f.Tag.Get("of") != column.Tag.Get("col") {
+			continue
+		}
+		if sim.Presence(v.Uint()) == sim.CellUnknown {
+			return "n/a", true
+		}
+		return "", sim.Presence(v.Uint()) == sim.CellEmpty
+	}
+	return "", column.Tag.Get("zero") != ""
 }
 
 func cell(v reflect.Value, unit string) string {

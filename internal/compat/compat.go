@@ -45,6 +45,13 @@ const WaitsAtHome = "trips that wait for a closure to avoid a jam"
 // CountPeriods is a correction since release 5e4d374.
 const CountPeriods = "the periods and directions of traffic counts"
 
+// The corrections of empty cells and indices since release 1.0.0.
+const (
+	ZerosOfLines = "zeros in the table of lines"
+	MAIFI        = "MAIFI and MAIFI_E"
+	RosterGaps   = "empty cells in tables of platforms"
+)
+
 // Since returns the entries of p.Model.Corrections[known:] that can affect the program's scenario.
 // It leaves out the rule versions that the program does not follow: they change nothing in its run,
 // and its scenario warns of them.

@@ -29,6 +29,8 @@ type distributionEntities struct {
 	withoutSupply sim.Gauge
 	log           sim.Table[feederIncident]
 	interruptions sim.FullTable[interruption]
+	// reclosures is defined only if the network has a recloser.
+	reclosures sim.FullTable[reclosure]
 }
 
 type suppliedBus struct {
@@ -54,6 +56,13 @@ type interruption struct {
 	Sustained bool         `col:"sustained"`
 	Customers int64        `col:"customers"`
 	Energy    float64      `col:"energy" unit:"MWh"`
+}
+
+// reclosure is the momentary interruption of a load point that ends when a recloser closes onto its
+// fault. The row has the time at which it begins, like the interruption of which it is a part.
+type reclosure struct {
+	Bus       sim.EntityID `col:"bus"`
+	Customers int64        `col:"customers"`
 }
 
 // longestMomentary is the boundary of IEEE 1366: only a longer interruption is sustained.
@@ -82,6 +91,10 @@ func (d *distribution) addEntities(b *sim.Builder) {
 		interruptions: sim.DefineFullTable[interruption](b, "interruptions",
 			"interruptions of load points that have ended"),
 	}
+	if d.hasReclosers() {
+		d.reclosures = sim.DefineFullTable[reclosure](b, "failed_reclosures",
+			"load points whose recloser has opened, and will close onto the fault")
+	}
 	d.addOperator(b)
 	d.addBuses(b)
 	d.addLines(b)
@@ -93,6 +106,10 @@ func (d *distribution) addEntities(b *sim.Builder) {
 		sim.Category{Value: shownDark, Name: "without supply", Colour: "red"},
 		sim.Category{Value: shownFaulted, Name: "faulted", Colour: "pink"},
 		sim.Category{Value: shownOpen, Name: "open", Colour: "grey"})
+}
+
+func (d *distribution) hasReclosers() bool {
+	return d.anyLine(func(l Line) bool { return l.Device == "recloser" || l.FarDevice == "recloser" })
 }
 
 func (d *distribution) entityName(id sim.EntityID) string {

@@ -102,4 +102,15 @@ func (m *messenger) Restored(buses []int) {
 	}
 }
 
+func (m *messenger) WillRetry(buses []int, since sim.Time, deadTime sim.Duration) {
+	if since < m.c.Now() || deadTime > longestMomentary {
+		return // The run began with the fault, or the wait for the recloser is itself sustained.
+	}
+	for _, bus := range buses {
+		if m.isLoadPoint(bus) {
+			m.reclosures.Write(m.c, reclosure{m.Entity(bus), m.buses[bus].Customers})
+		}
+	}
+}
+
 func (m *messenger) Wake(id int, at sim.Time) { m.switching.ScheduleAt(m.c, at, id) }

@@ -164,7 +164,7 @@ func TestRandomNetworksAgreeWithAnEnumeration(t *testing.T) {
 						want["saifi"] += rate
 						want["saidi"] += rate * hours(outage)
 					case outage > 0:
-						want["maifi"] += rate
+						want["maifi_e"] += rate
 					}
 				}
 			}

@@ -14,7 +14,11 @@ import (
 
 // indices are those of IEEE 1366, for a group of customers and a period.
 type indices struct {
-	saifi, maifi float64
+	saifi float64
+	// maifi counts momentary interruptions, including the one before a recloser locks out.
+	maifi float64
+	// maifiE counts the events after which supply is back for good within longestMomentary.
+	maifiE float64
 	// saidi is in hours.
 	saidi float64
 	// eens is in MWh.
@@ -25,15 +29,18 @@ type indices struct {
 func (x *indices) add(part indices, share float64) {
 	x.saifi += fp.Unfused(part.saifi * share)
 	x.maifi += fp.Unfused(part.maifi * share)
+	x.maifiE += fp.Unfused(part.maifiE * share)
 	x.saidi += fp.Unfused(part.saidi * share)
 	x.eens += part.eens
 }
 
 func (x indices) per(years float64) indices {
-	return indices{x.saifi / years, x.maifi / years, x.saidi / years, x.eens / years}
+	return indices{x.saifi / years, x.maifi / years, x.maifiE / years, x.saidi / years, x.eens / years}
 }
 
-func indexNames() []string { return []string{"saifi", "saidi", "caidi", "maifi", "eens"} }
+func indexNames() []string {
+	return []string{"saifi", "saidi", "caidi", "maifi", "eens", "maifi_e"}
+}
 
 // byName has nil for a caidi without any interruption.
 func (x indices) byName() map[string]any {
@@ -42,7 +49,8 @@ func (x indices) byName() map[string]any {
 		caidi = x.saidi / x.saifi
 	}
 	return map[string]any{
-		"saifi": x.saifi, "saidi": x.saidi, "caidi": caidi, "maifi": x.maifi, "eens": x.eens,
+		"saifi": x.saifi, "saidi": x.saidi, "caidi": caidi, "eens": x.eens,
+		"maifi": x.maifi, "maifi_e": x.maifiE,
 	}
 }
 
@@ -62,13 +70,22 @@ func (d *distribution) tally(f *sim.Final) *tally {
 		byYear: make([]indices, f.Period()/year),
 		years:  max(1, float64(f.Period())/float64(year)),
 	}
-	count := func(bus int, i interruption) {
-		x := d.indicesOf(bus, i, f.WarmUp())
-		share := float64(i.Customers) / float64(d.customers)
+	add := func(bus int, x indices, start sim.Time, customers int64) {
+		share := float64(customers) / float64(d.customers)
 		t.byBus[bus].add(x, 1)
 		t.system.add(x, share)
-		if begun := int(max(0, i.Start.Sub(f.WarmUp())) / year); begun < len(t.byYear) {
+		if begun := int(max(0, start.Sub(f.WarmUp())) / year); begun < len(t.byYear) {
 			t.byYear[begun].add(x, share)
+		}
+	}
+	count := func(bus int, i interruption) {
+		add(bus, d.indicesOf(bus, i, f.WarmUp()), i.Start, i.Customers)
+	}
+	if d.hasReclosers() {
+		for r := range d.reclosures.All(f) {
+			if r.Time >= f.WarmUp() {
+				add(busOf(r.Row.Bus), indices{maifi: 1}, r.Time, r.Row.Customers)
+			}
 		}
 	}
 	for r := range d.interruptions.All(f) {
@@ -91,7 +108,7 @@ func (d *distribution) indicesOf(bus int, i interruption, from sim.Time) indices
 	case i.Start >= from && i.Sustained:
 		return indices{saifi: 1, saidi: hours(i.Duration), eens: i.Energy}
 	case i.Start >= from:
-		return indices{maifi: 1, eens: i.Energy}
+		return indices{maifi: 1, maifiE: 1, eens: i.Energy}
 	}
 	end := max(from, i.Start.Add(i.Duration))
 	rest := indices{eens: d.energy(bus, from, end)}
@@ -120,7 +137,9 @@ func (d *distribution) results(f *sim.Final) (map[string]any, error) {
 		points := map[string]any{}
 		for _, bus := range d.reported {
 			point := t.byBus[bus].per(t.years).byName()
-			delete(point, "caidi") // One bus has too few interruptions for a sweep to average this ratio.
+			// One bus has too few interruptions for a sweep to average this ratio.
+			delete(point, "caidi")
+			delete(point, "maifi_e") // A sweep would have room for fewer load points.
 			points[d.Name(bus)] = point
 		}
 		results["load_points"] = points
@@ -158,7 +177,9 @@ func (d *distribution) writeYears(f *sim.Final, w io.Writer) error {
 }
 
 // indexHeadings returns indexNames with their units.
-func indexHeadings() []string { return []string{"saifi", "saidi_h", "caidi_h", "maifi", "eens_MWh"} }
+func indexHeadings() []string {
+	return []string{"saifi", "saidi_h", "caidi_h", "maifi", "eens_MWh", "maifi_e"}
+}
 
 func (x indices) appendCells(row []string) []string {
 	values := x.byName()

@@ -165,7 +165,8 @@ func TestIncidentsShowTheChain(t *testing.T) {
 	if got != want {
 		t.Errorf("got%s\nwant%s", got, want)
 	}
-	wantResults(t, results, values{"saifi": 21.0 / 1908, "saidi": 32.0 / 1908, "caidi": 32.0 / 21, "maifi": 0})
+	wantResults(t, results, values{"saifi": 21.0 / 1908, "saidi": 32.0 / 1908, "caidi": 32.0 / 21,
+		"maifi": 21.0 / 1908, "maifi_e": 0})
 }
 
 func TestGivenFaults(t *testing.T) {
@@ -264,11 +265,11 @@ func TestFilesHaveEachYearAndLoadPointAndNamesStayText(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	const want = `bus,customers,saifi,saidi_h,caidi_h,maifi,eens_MWh
-'=<b>,4,0.5,24,48,0,12
-year,saifi,saidi_h,caidi_h,maifi,eens_MWh
-1,1,48,48,0,24
-2,0,0,,0,0
+	const want = `bus,customers,saifi,saidi_h,caidi_h,maifi,eens_MWh,maifi_e
+'=<b>,4,0.5,24,48,0,12,0
+year,saifi,saidi_h,caidi_h,maifi,eens_MWh,maifi_e
+1,1,48,48,0,24,0
+2,0,0,,0,0,0
 `
 	if got.String() != want {
 		t.Errorf("got\n%s\nwant\n%s", &got, want)

@@ -20,13 +20,13 @@ func Model() sim.Model {
 		Doc: "Generating units fail and are repaired at random. An island whose capacity is below its load sheds the " +
 			"difference. Line faults open breakers and can split the network. With sources, the network is radial: " +
 			"breakers, reclosers and fuses clear faults, switches and ties restore supply, and the results are " +
-			"SAIFI, SAIDI, CAIDI and MAIFI. Lines have no limits; there is no power flow.",
+			"SAIFI, SAIDI, CAIDI, MAIFI and MAIFI_E. Lines have no limits; there is no power flow.",
 		Source:  "IEEE Reliability Test System, IEEE Transactions on Power Apparatus and Systems 98(6), 1979",
 		Check:   "The test system's loss-of-load expectation is 9.394 h per year, as computed from its capacity outage table.",
 		Titles:  resultTitles(),
 		Version: 1,
 
-		Corrections: []string{compat.GaugeExtremes, compat.ForkWaits},
+		Corrections: []string{compat.GaugeExtremes, compat.ForkWaits, compat.ZerosOfLines, compat.MAIFI},
 	}, setup)
 }
 
@@ -60,9 +60,13 @@ func setup(b *sim.Builder, p *Params) error {
 	}
 	b.AllowSpeculation()
 	b.SetReusable()
+	if !p.anyLine(p.hasDecidingZero) {
+		b.UnaffectedBy(compat.ZerosOfLines)
+	}
 	if len(p.Sources) > 0 {
 		return new(distribution).setUp(b, p)
 	}
+	b.UnaffectedBy(compat.MAIFI)
 	if p.Units == nil {
 		return sim.BadParam("params.units", "it is empty: give a table of generating units")
 	}

@@ -26,7 +26,45 @@ type component struct {
 	meanRepair sim.Duration
 }
 
-func (c component) lacksRepair() bool { return c.perYear > 0 && c.transient < 1 && c.meanRepair == 0 }
+func (c component) needsRepairs() bool { return c.perYear > 0 && c.transient < 1 }
+
+// isGiven reports whether a line has a value of its own. Go code may fill in only the value.
+func isGiven[T float64 | sim.Duration](value T, cell sim.Presence) bool {
+	return value != 0 || cell == sim.CellGiven
+}
+
+func (l Line) hasOwnRate() bool {
+	return isGiven(l.Faults, l.FaultsCell) || isGiven(l.FaultsPerKM, l.FaultsPerKMCell)
+}
+
+func (l Line) hasOwnRepair() bool { return isGiven(l.Repair, l.RepairCell) }
+
+// componentOf returns how a line fails: by its own values, or else by the parameters.
+func (p *Params) componentOf(l Line) component {
+	c := component{perYear: fp.Unfused(l.Length * p.FaultsPerKM), meanRepair: p.Repair}
+	if l.hasOwnRate() {
+		c.perYear = cmp.Or(l.Faults, fp.Unfused(l.Length*l.FaultsPerKM))
+	}
+	if l.hasOwnRepair() {
+		c.meanRepair = l.Repair
+	}
+	switch {
+	case len(p.Sources) == 0:
+	case isGiven(l.Transient, l.TransientCell):
+		c.transient = l.Transient
+	default:
+		c.transient = p.Transient
+	}
+	return c
+}
+
+// hasDecidingZero reports whether a 0 in a line's cells makes it fail otherwise than empty cells.
+func (p *Params) hasDecidingZero(l Line) bool {
+	plain := Line{Length: l.Length, FaultsPerKM: l.FaultsPerKM, Faults: l.Faults, Repair: l.Repair,
+		Transient: l.Transient}
+	without := p.componentOf(plain)
+	return without.perYear > 0 && without != p.componentOf(l)
+}
 
 // hazard describes the random faults of a line and its transformer.
 type hazard struct {
@@ -64,13 +102,11 @@ func newHazards(p *Params) ([]hazard, error) {
 	for row, l := range p.Lines {
 		h := &hazards[row]
 		h.key = sim.DigestBytes(0, []byte(l.Name))
-		h.line.perYear = cmp.Or(l.Faults, fp.Unfused(l.Length*cmp.Or(l.FaultsPerKM, p.FaultsPerKM)))
-		h.line.meanRepair = cmp.Or(l.Repair, p.Repair)
+		h.line = p.componentOf(l)
 		if l.Transformer {
 			h.transformer = component{perYear: p.TransformerFaults, meanRepair: p.TransformerRepair}
 		}
 		if len(p.Sources) > 0 {
-			h.line.transient = cmp.Or(l.Transient, p.Transient)
 			h.transformer.transient = p.TransformerTransient
 		}
 		switch {
@@ -80,10 +116,10 @@ func newHazards(p *Params) ([]hazard, error) {
 		case h.line.perYear > maxFaultsPerYear:
 			return nil, badRow("lines", row, "line %q has %.4g faults a year, but at most %d are "+
 				"allowed: check its rate and its length", l.Name, h.line.perYear, maxFaultsPerYear)
-		case h.line.lacksRepair():
+		case h.line.needsRepairs() && p.Repair == 0 && !l.hasOwnRepair():
 			return nil, badRow("lines", row, "line %q fails, but has no repair time: set "+
 				"params.repair_time, or the column repair_time", l.Name)
-		case h.transformer.lacksRepair():
+		case h.transformer.needsRepairs() && p.TransformerRepair == 0:
 			return nil, sim.BadParam("params.transformer_faults_per_year",
 				"transformers fail, but have no repair time: set params.transformer_repair_time")
 		}

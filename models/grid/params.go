@@ -73,26 +73,36 @@ type Bus struct {
 
 	Load      float64 `col:"load" unit:"MW" default:"0 MW" min:"-1000 GW" max:"1000 GW" added:"yes" needs:"sources" doc:"instead of a share: its mean net load or, with a load table, its peak"`
 	Customers int64   `col:"customers" default:"0" min:"0" max:"1000000000" added:"yes" needs:"sources" doc:"number of customers"`
+
+	LoadCell      sim.Presence `of:"load" hash:"no"`
+	CustomersCell sim.Presence `of:"customers" hash:"no"`
 }
 
-// Line is a row of the lines table.
+// Line is a row of the lines table. A rate, repair time or share of 0 replaces the parameter only
+// if its sim.Presence is sim.CellGiven.
 type Line struct {
 	Name string `col:"name" key:"yes" doc:"name of the line"`
 	From string `col:"from" doc:"bus at one end"`
 	To   string `col:"to" doc:"bus at the other end"`
 
 	Length      float64      `col:"length" unit:"km" default:"0 km" min:"0 km" added:"yes" needs:"lines" doc:"length, for a rate per km"`
-	FaultsPerKM float64      `col:"faults_per_km_year" default:"0" min:"0" added:"yes" needs:"lines" doc:"replaces params.faults_per_km_year"`
+	FaultsPerKM float64      `col:"faults_per_km_year" default:"0" min:"0" added:"yes" needs:"lines" doc:"unless empty, replaces params.faults_per_km_year"`
 	Faults      float64      `col:"faults_per_year" default:"0" min:"0" added:"yes" needs:"lines" doc:"rate of the whole line, instead of a rate per km"`
-	Repair      sim.Duration `col:"repair_time" unit:"h" default:"0 s" min:"0 s" added:"yes" needs:"lines" doc:"replaces params.repair_time"`
+	Repair      sim.Duration `col:"repair_time" unit:"h" default:"0 s" min:"0 s" added:"yes" needs:"lines" doc:"unless empty, replaces params.repair_time"`
 	Transformer bool         `col:"transformer" default:"false" added:"yes" needs:"lines" doc:"whether a transformer is in series with the line"`
 
-	Transient     float64      `col:"transient" default:"0" min:"0" max:"1" added:"yes" needs:"sources" doc:"replaces params.transient"`
+	Transient     float64      `col:"transient" default:"0" min:"0" max:"1" added:"yes" needs:"sources" doc:"unless empty, replaces params.transient"`
 	Device        string       `col:"device" default:"" enum:"none,breaker,recloser,fuse,switch,tie" added:"yes" needs:"sources" doc:"device at the end towards the source; a tie is open at both ends"`
 	FarDevice     string       `col:"far_device" default:"" enum:"none,breaker,recloser,fuse,switch" added:"yes" needs:"sources" doc:"device at the end away from the source"`
 	Switching     sim.Duration `col:"switching_time" unit:"h" default:"" above:"0 s" added:"yes" needs:"sources" doc:"replaces params.switching_time for its devices"`
 	DeadTime      sim.Duration `col:"dead_time" default:"" above:"0 s" added:"yes" needs:"sources" doc:"replaces params.dead_time"`
 	DeviceFailure float64      `col:"device_failure" default:"0" min:"0" max:"1" added:"yes" needs:"sources" doc:"probability that its devices do not work when a fault calls for them"`
+
+	LengthCell      sim.Presence `of:"length" hash:"no"`
+	FaultsPerKMCell sim.Presence `of:"faults_per_km_year"`
+	FaultsCell      sim.Presence `of:"faults_per_year"`
+	RepairCell      sim.Presence `of:"repair_time"`
+	TransientCell   sim.Presence `of:"transient"`
 }
 
 // Fault is a row of the faults table.
@@ -100,7 +110,9 @@ type Fault struct {
 	At       sim.Duration `col:"at" time:"point" min:"0 s" doc:"time at which the fault begins"`
 	Kind     string       `col:"kind" enum:"line,agent,transient" doc:"what fails; transient is a fault of a line in a distribution network"`
 	Name     string       `col:"name" doc:"name of the line, or of the agent's bus"`
-	Duration sim.Duration `col:"duration" default:"0 s" min:"0 s" doc:"how long the fault lasts; 0 means for ever"`
+	Duration sim.Duration `col:"duration" default:"0 s" min:"0 s" doc:"how long the fault lasts; if empty, for ever"`
+
+	DurationCell sim.Presence `of:"duration" hash:"no"`
 }
 
 // ProfileHour is a row of the profiles table.

@@ -19,7 +19,9 @@ func resultTitles() []sim.ResultTitle {
 		{Result: "max_unserved_mw", Title: "Largest shortfall", Unit: "MW", Rank: 5,
 			Doc: "The most load that was unserved at once."},
 		{Result: "maifi", Title: "Momentary interruptions", Unit: "a year", Rank: 5,
-			Doc: "The brief interruptions of the average customer (MAIFI)."},
+			Doc: "The brief interruptions of the average customer, also those before a lockout (MAIFI)."},
+		{Result: "maifi_e", Title: "Momentary events", Unit: "a year",
+			Doc: "The outages of the average customer that are over within 5 minutes (MAIFI_E)."},
 		{Result: "lolp", Title: "Probability of loss of load",
 			Doc: "The share of the time in which some load was not served (LOLP)."},
 		{Result: "line_fault_ms", Title: "Line fails at", Unit: "ms",
@@ -70,5 +72,6 @@ func resultTitles() []sim.ResultTitle {
 		{Result: "series.agents_lost", Title: "Agents lost"},
 		{Result: "series.without_supply", Title: "Customers without supply"},
 		{Result: "series.interruptions", Title: "Interruptions of load points"},
+		{Result: "series.failed_reclosures", Title: "Failed reclosures"},
 	}
 }

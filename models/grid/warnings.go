@@ -54,6 +54,7 @@ func (p *Params) Warnings() []sim.ParamError {
 	if len(p.Lines) > 0 {
 		p.reviewRates(&w)
 	}
+	p.reviewCells(&w)
 	if len(p.Sources) > 0 {
 		p.reviewDistribution(&w)
 		p.reviewLengths(&w)
@@ -70,7 +71,7 @@ func (p *Params) anyLine(matches func(Line) bool) bool { return slices.ContainsF
 
 func (p *Params) reviewRates(w *warnings) {
 	hasRate := func(l Line) bool { return l.Faults > 0 || l.FaultsPerKM > 0 }
-	needsRate := func(l Line) bool { return l.Length > 0 && !hasRate(l) }
+	needsRate := func(l Line) bool { return l.Length > 0 && !l.hasOwnRate() }
 	switch {
 	case p.FaultsPerKM == 0 && !p.anyLine(hasRate) && p.anyLine(needsRate):
 		w.add(warning.MissingValue, "lines",
@@ -79,18 +80,11 @@ func (p *Params) reviewRates(w *warnings) {
 	case p.FaultsPerKM > 0 && !p.anyLine(needsRate):
 		w.add(warning.UnusedInput, "faults_per_km_year", "not used, because each line has a rate of its own or no "+
 			"length; remove it, or fill in the column length")
-	case p.FaultsPerKM > 0 && p.anyLine(hasRate):
-		warnOfRows(w, warning.AssumedValue, "lines",
-			p.Lines, "the rate is empty or 0, so params.faults_per_km_year "+
-				"applies; fill in the rate or, if the line never fails, leave its length empty", needsRate)
 	}
-	warnOfRows(w, warning.MissingValue, "lines", p.Lines,
-		"the line has a rate per km but no length, so it never fails; "+
-			"give it a length", func(l Line) bool { return l.FaultsPerKM > 0 && l.Length == 0 })
 	// Without sources, this parameter is what makes the scenario read the lines' own rates.
 	enablesRates := len(p.Sources) == 0 && p.anyLine(hasRate)
 	if p.Repair > 0 && !enablesRates && !p.anyLine(func(l Line) bool {
-		return l.Repair == 0 && (hasRate(l) || (needsRate(l) && p.FaultsPerKM > 0))
+		return !l.hasOwnRepair() && p.componentOf(l).perYear > 0
 	}) {
 		w.add(warning.UnusedInput, "repair_time",
 			"not used, because each line has its own or no rate of faults; remove it")
@@ -142,11 +136,9 @@ func (p *Params) reviewDistribution(w *warnings) {
 	warnOfRows(w, warning.UnusedInput, "faults",
 		p.Faults, "the duration of a transient fault is not used; remove it",
 		func(f Fault) bool { return f.Kind == "transient" && f.Duration > 0 })
-	if p.Transient > 0 && p.anyLine(func(l Line) bool { return l.Transient > 0 }) {
-		warnOfRows(w, warning.AssumedValue, "lines", p.Lines,
-			"transient is empty or 0, so params.transient applies; if "+
-				"the line has no transient faults, use only the column",
-			func(l Line) bool { return l.Transient == 0 })
+	if p.Transient > 0 && !p.anyLine(func(l Line) bool { return !isGiven(l.Transient, l.TransientCell) }) {
+		w.add(warning.UnusedInput, "transient", "not used, because each line has its own; leave "+
+			"that column empty where the parameter is meant")
 	}
 	warnOfRows(w, warning.DoubtfulValue, "lines", p.Lines,
 		"switching_time and device_failure belong to a line's devices, "+

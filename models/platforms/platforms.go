@@ -92,6 +92,7 @@ func Model(own ...platform.Part) sim.Model {
 			ruleset.GatesAndNames.String(),
 			compat.CountPeriods,
 			compat.WaitsAtHome,
+			compat.RosterGaps,
 		},
 	}, slices.Concat(Parts(), own)...)
 }

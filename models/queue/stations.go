@@ -28,7 +28,7 @@ func (p *Params) checkStations() error {
 	for i, s := range p.allStations() {
 		if s.Capacity > 0 && s.Capacity < s.Servers {
 			return p.atStation(i, "capacity", fmt.Sprintf(
-				"a capacity of %d leaves servers unused, since it includes the customers in service: use at least %d, or 0 for no limit", s.Capacity, s.Servers))
+				"a capacity of %d leaves servers unused, since it includes the customers in service: use at least %d, or remove the limit", s.Capacity, s.Servers))
 		}
 		if i == 0 && s.Capacity > 0 && s.Capacity < p.Customers {
 			return sim.BadParam("params.customers", "%d customers do not fit into the first station, %q: use at most %d, or put another station first",
@@ -54,9 +54,9 @@ func (p *Params) drainWarnings(totals map[string]routeSum) []sim.ParamError {
 		case totals[s.Name].sum < 1-sumTolerance:
 			cure = "make the probabilities of its routes add up to 1"
 		case s.Patience > 0:
-			cure = "set its patience to 0"
+			cure = "leave its patience empty"
 		case s.Capacity > 0 && s.Capacity < p.Customers:
-			cure = "set its capacity to 0"
+			cure = "leave its capacity empty"
 		default:
 			continue
 		}

@@ -22,9 +22,9 @@ const noTime = 1e9
 type Row struct {
 	From     string  `col:"from" also:"u,source"`
 	To       string  `col:"to" also:"v,target"`
-	Length   float64 `col:"length" unit:"m" default:"0 m" min:"0 m" max:"1e9 m"`
+	Length   float64 `col:"length" unit:"m" default:"0 m" min:"0 m" max:"1e9 m" zero:"the distance between the nodes, or else the free time at the speed limit"`
 	OneWay   bool    `col:"one_way" default:"false"`
-	Limit    float64 `col:"speed_limit" also:"maxspeed,speed" unit:"m/s" default:"0 m/s" min:"0 m/s"`
+	Limit    float64 `col:"speed_limit" also:"maxspeed,speed" unit:"m/s" default:"0 m/s" min:"0 m/s" zero:"an open road without a speed limit of its own"`
 	Lanes    float64 `col:"lanes" default:"" above:"0" max:"1e6"`
 	Capacity float64 `col:"capacity" unit:"1/h" default:"" above:"0 1/h"`
 	// FreeTime is noTime if it is not given, since 0 is a time.

@@ -14,12 +14,12 @@ import (
 
 const (
 	// known are the tags that simnode reads.
-	known = "above added also col default doc enum fork geo heading key max min needs optional " +
-		"param required size step stored table time unit unless was"
+	known = "above added also col default doc enum fork geo hash heading key max min needs of optional " +
+		"param required size step stored table time unit unless was zero"
 	// foreign are the tags of libraries that a model is likely to use too.
 	foreign = "bson csv db json mapstructure msgpack parquet protobuf toml validate xml yaml"
 	// switches are the tags that act only with the value "yes".
-	switches = "added fork key optional required table"
+	switches = "added fork hash key optional required table"
 )
 
 func isIn(list, word string) bool { return slices.Contains(strings.Fields(list), word) }
@@ -50,7 +50,7 @@ func params(t reflect.Type, isRow bool) (warnings []string) {
 		case isTagged && !f.IsExported():
 			flaws = append(flaws, "it is unexported, so it gets neither the scenario's value nor "+
 				"its default: begin its name with a capital letter")
-		case isTagged && isRow && f.Tag.Get("col") == "":
+		case isTagged && isRow && f.Tag.Get("col") == "" && f.Tag.Get("of") == "":
 			flaws = append(flaws, "it has no tag col, so it is not read from the table: add one")
 		case f.IsExported() && !isRow:
 			warnings = append(warnings, params(contents(f.Type))...)

@@ -16,6 +16,8 @@ type Listener interface {
 	Repaired(line int)
 	Interrupted(buses []int, since sim.Time)
 	Restored(buses []int)
+	// WillRetry says that a recloser will close onto a fault that has just interrupted some buses.
+	WillRetry(buses []int, since sim.Time, deadTime sim.Duration)
 	// Wake asks for a call of Control.Continue with this ID at a later time.
 	Wake(id int, at sim.Time)
 }

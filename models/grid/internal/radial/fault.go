@@ -84,10 +84,11 @@ func (p *planner) findGuard(section int, live bool) int {
 // trip interrupts all that the guard feeds, and decides when the guard can close again.
 func (p *planner) trip() {
 	guard := p.links[p.guard]
+	locksOut := false
 	switch {
 	case guard.device == Recloser:
 		p.earliest = p.fault.Start.Add(p.lines[guard.line].DeadTime)
-		if p.end > p.earliest {
+		if locksOut = p.end > p.earliest; locksOut {
 			p.add(p.earliest, lockOutLine, guard.line)
 		}
 		p.end = max(p.end, p.earliest)
@@ -95,6 +96,9 @@ func (p *planner) trip() {
 		p.end = p.switched(guard)
 	}
 	for _, section := range p.darken(p.fedBy(p.guard), p.fault) {
+		if locksOut {
+			p.Listener.WillRetry(p.sections[section].buses, p.fault.Start, p.lines[guard.line].DeadTime)
+		}
 		for _, id := range p.sections[section].links {
 			if l := p.links[id]; l.device == Tie {
 				p.add(p.switched(l), retrySection, section)

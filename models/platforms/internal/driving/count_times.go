@@ -21,6 +21,7 @@ func (s *survey) periods(rows []countRow) []roads.Window {
 	windows := make([]roads.Window, len(rows))
 	var starts []sim.Time
 	for i := range rows {
+		s.warnOfHalfPeriod(i, &rows[i])
 		windows[i] = s.periodOf(i, &rows[i])
 		if !windows[i].IsWhole() {
 			starts = append(starts, windows[i].From)
@@ -53,6 +54,14 @@ func (s *survey) periods(rows []countRow) []roads.Window {
 		}
 	}
 	return s.onTheirDays(rows, windows)
+}
+
+// warnOfHalfPeriod names a count that lacks its start or its end, while other counts have it.
+func (s *survey) warnOfHalfPeriod(i int, r *countRow) {
+	lacks := func(column string) bool { return s.table.Has(column) && s.table.Missing(i, column) }
+	if (lacks("start") && !lacks("end")) || (lacks("end") && r.Start > 0) {
+		s.warnOnce(i, "fill in both", "the count's start or end is empty, and is read as time 0")
+	}
 }
 
 // stepOf returns the length of counts without an end: the least time between the ascending starts

@@ -270,6 +270,7 @@ func (r *demandReader) readTrips() {
 	}
 	snapped := map[sim.Vec]terminus{}
 	far := 0
+	var incomplete []scenario.Node
 	end := func(i int, column, name string, at sim.Vec) terminus {
 		cell := func() scenario.Node { return table.Cell(i, column, name) }
 		if name != "" {
@@ -281,6 +282,9 @@ func (r *demandReader) readTrips() {
 				"specify a zone or junction under "+column+", or specify "+xColumn+" and "+yColumn,
 				"the trip has no origin or no destination")
 			return terminus{}
+		}
+		if table.Missing(i, xColumn) || table.Missing(i, yColumn) {
+			incomplete = append(incomplete, cell())
 		}
 		if _, known := snapped[at]; !known {
 			j, distance := r.places.nearestJunction(at)
@@ -321,6 +325,10 @@ func (r *demandReader) readTrips() {
 			added := r.demand.AddRow(from.origins, to.destinations, sim.Time(t.Depart))
 			r.label(r.Trips, from, to, added)
 		}
+	}
+	if len(incomplete) > 0 {
+		incomplete[0].Warn(warning.MissingValue, "fill in both coordinates, or name a zone or junction",
+			"this end of a trip lacks a coordinate, which is read as 0 (%d in all)", len(incomplete))
 	}
 	if len(rows) > 0 && table.Has("id") {
 		r.labels.IDs = make([]string, len(rows))
