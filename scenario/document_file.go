@@ -241,7 +241,8 @@ func (t Table) Has(column string) bool {
 	return ok
 }
 
-// Missing reports whether a recording has a column, but no value for it in a row, counted from 0.
+// Missing reports whether the table has a column, but an empty or unknown cell for it in a row,
+// counted from 0.
 func (t Table) Missing(row int, column string) bool {
 	_, missing := slices.BinarySearch(t.file.missing[column], row)
 	return missing
