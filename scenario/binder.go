@@ -131,6 +131,9 @@ func (b *binder) bindFile(f *field, path string, n *node, to reflect.Value) {
 	if geo := f.tag.Get("geo"); geo == "yes" || geo == "field" {
 		b.bindGeographic(path, n, to, geo == "field")
 	} else if data, ok := b.readNamed(path, n, maxFile, tooLargeFile(n.Text, maxFile)); ok {
+		if refusal := refuseDirectory(n.Text, data); refusal != nil && !b.areOwn {
+			b.add(n.At, path, refusal)
+		}
 		to.Set(reflect.ValueOf(sim.File{Name: n.Text, Data: data, Rules: b.rules}))
 	}
 }
@@ -167,6 +170,7 @@ func (b *binder) openable(path string, n *node, limit int64, tooLarge *fault) bo
 		b.add(n.At, path, faultf(tooLarge.Help, "%s: %s", quote(n.Text), tooLarge.Text))
 		return false
 	}
+	b.warnOfPart(path, n, file)
 	return true
 }
 

@@ -107,7 +107,13 @@ func (w builtinSource) open(name string) (io.ReadCloser, *fault) {
 			return file, nil
 		}
 	}
-	return w.diskSource.open(name)
+	file, f := w.diskSource.open(name)
+	if parts, isDirectory := file.(directoryFile); isDirectory && w.opening != nil {
+		for _, path := range parts.paths {
+			w.opening(path)
+		}
+	}
+	return file, f
 }
 
 // exampleHelp suggests the example whose name resembles the path of a missing scenario, if any.

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"maps"
 	"reflect"
@@ -62,6 +63,8 @@ type Document struct {
 	inputs map[string][32]byte
 	// corrections holds the results of Corrected.
 	corrections map[string]bool
+	// hasDescribedTable is set once a table has been read that ruleset.ParquetMetadata concerns.
+	hasDescribedTable bool
 }
 
 // documentFiles holds the files of a scenario, for all points and replications of its sweep.
@@ -233,16 +236,23 @@ func (l *loader) setUpDocument() {
 }
 
 // setUpVariedLibraries runs the setup with each YAML file that a sweep lists, so that the files
-// which those name are found and packed too.
+// which those name are found and packed too. It does the same for a list of texts whose first has
+// turned out to name a file, as that of a directory of parts does.
 func (l *loader) setUpVariedLibraries() {
 	for _, f := range l.factors {
 		for k := 1; k < len(f.list) && l.count == 0; k++ {
-			if !f.readsFile() || !isYAML(f.list[k].node.Text) {
+			name := f.list[k].node.Text
+			_, namesFiles := l.document.inputs[f.list[0].node.Text]
+			namesFiles = namesFiles && !f.readsFile()
+			if !namesFiles && (!f.readsFile() || !isYAML(name)) {
 				continue
 			}
 			point := l.atPoint(l.levelsWith(f, k))
 			point.checkedProgram(l.scenario.Seed, false)
 			l.list, l.count = point.list, point.count
+			if content := point.document.inputs[name]; namesFiles {
+				f.sum = sha256.Sum256(append(content[:], f.sum[:]...))
+			}
 		}
 	}
 }

@@ -29,6 +29,10 @@ func ReadGeographic[T any](v Node, parse func(data []byte) (T, error)) (result T
 
 func readAs[T any](v Node, withSideFiles bool, parse func(data []byte) (T, error)) (result T, ok bool) {
 	f := v.read(reflect.TypeFor[T](), maxTable, func(name string, data []byte, f *parsedFile) bool {
+		if refusal := refuseDirectory(name, data); refusal != nil {
+			v.Errorf(refusal.Help, "%s", refusal.Text)
+			return false
+		}
 		if withSideFiles {
 			var failed *fault
 			v.doc.files.mu.Lock()
@@ -177,18 +181,20 @@ func (v Node) table(row reflect.Type, recorded bool) (Table, bool) {
 		r.calendar, r.recorded = &f.calendar, recorded
 		r.team = d.Team()
 		r.mapping = d.mappings.use(v.path, name)
+		r.rules = d.rules
 		f.value = d.parsed.read(r, f.sum)
 		return problems.count == 0
 	})
 	if f == nil {
 		return Table{}, false
 	}
+	t := f.value.(Table)
 	d.update(func() {
 		if !d.calendar.known {
 			d.calendar = f.calendar
 		}
+		d.hasDescribedTable = d.hasDescribedTable || t.file.isDescribed
 	})
-	t := f.value.(Table)
 	t.by = v
 	return t, true
 }
@@ -209,6 +215,7 @@ func (v Node) FirstCells(column string, n int) []string {
 		r := newTableReader(declared, v.path, name, memoryFile{bytes.NewReader(data)}, &problemList{})
 		r.team = v.doc.Team()
 		r.mapping = v.doc.mappings.use(v.path, name)
+		r.rules = v.doc.rules
 		f.value = r.firstCells(n)
 		return true
 	})
@@ -250,6 +257,6 @@ func (t Table) Missing(row int, column string) bool {
 
 // Cell returns a single value at the place of a row, counted from 0, for reports.
 func (t Table) Cell(row int, column, text string) Node {
-	at := place{File: t.file.path, Line: t.file.lines.of(row), Column: 1}
+	at := t.file.placeIn(t.file.path, t.file.lines.of(row), 1)
 	return Node{t.by.doc, &node{Kind: yamltree.Scalar, At: at, Text: text, MadeUp: true}, join(t.by.path, column), at}
 }

@@ -31,6 +31,7 @@ type ownParams struct {
 func (l *loader) declareParams() {
 	var members []reflect.StructField
 	l.fields = nil
+	l.areOwn = true
 	params := l.root.Present("params")
 	yamltree.RejoinCalls(params, "params", l.add)
 	for i := 0; params != nil && i < len(params.Entries); i++ {

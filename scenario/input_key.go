@@ -85,6 +85,7 @@ func (l *loader) readInputs(p *sim.Program) {
 	r := newTableReader(nil, inputsKey, l.files.shown(name), table, &l.problemList)
 	r.calendar = &l.calendar
 	r.mapping = l.mappings.use(inputsKey, name)
+	r.rules = l.rules
 	p.Journal = sim.NewJournal(readInputTable(r, p))
 	p.Journal.Forget(gone)
 	if l.lastTable != nil && r.problemCount == 0 {

@@ -49,7 +49,14 @@ func InPlace(t LargeTable) (io.ReaderAt, error) {
 	if dir := filepath.Dir(t.Shown); filepath.Base(dir) == asrun.Inputs {
 		return uncompressedCopy(dir, filepath.Base(t.Shown))
 	}
-	return regularFile(t.Shown)
+	if !isDirectory(t.Shown) {
+		return regularFile(t.Shown)
+	}
+	parts, f := openDirectory(t.Shown)
+	if f != nil {
+		return nil, errors.New(f.Text)
+	}
+	return parts, nil
 }
 
 // TablesIn returns the TableStore of a directory whose files are named by their hashes.

@@ -17,6 +17,8 @@ type paramSet struct {
 	// params points to the struct that holds the values.
 	params any
 	tables map[string]*tableFile
+	// areOwn is set if the scenario declares the parameters, so that any file may be a table.
+	areOwn bool
 	// spellings is shared by the tables, so that a name is the same in all of them.
 	spellings spellings
 }

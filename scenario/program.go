@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/callsite"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
@@ -50,6 +51,9 @@ func (l *loader) checkedReading(seed uint64, antithetic bool) *sim.Program {
 	l.checkProgram(program)
 	program.ExactSums = l.record.exactSums
 	l.recordReader().setTimeline(program)
+	if l.hasSections && !l.document.hasDescribedTable && !strings.HasSuffix(l.inputsName(), ".parquet") {
+		program.Unaffected = append(slices.Clip(program.Unaffected), ruleset.ParquetMetadata.String())
+	}
 	l.readInputs(program)
 	l.setApart(program)
 	return program
@@ -135,6 +139,9 @@ func (ps *paramSet) reason(err error, p *sim.ParamError) string {
 	if first == 0 || second == 0 {
 		return p.Reason
 	}
+	if table := ps.tableAt(d.Path); table.parts != nil {
+		return fmt.Sprintf("duplicate %q: %s; %s", d.What, table.rowsInParts(first, second), d.Help)
+	}
 	return d.Reason("lines", first, second)
 }
 
@@ -164,7 +171,8 @@ func (ps *paramSet) rowPlace(p *sim.ParamError, otherwise place) place {
 	if line == 0 {
 		return otherwise
 	}
-	return place{File: ps.tableAt(p.Path).path, Line: line, Column: 1}
+	table := ps.tableAt(p.Path)
+	return table.placeIn(table.path, line, 1)
 }
 
 // checkProgram checks what setup declared.

@@ -47,6 +47,9 @@ func (d diskSource) shown(name string) string {
 func (diskSource) allowBuiltin(string) {}
 
 func (d diskSource) open(name string) (io.ReadCloser, *fault) {
+	if isDirectory(d.shown(name)) {
+		return openDirectory(d.shown(name))
+	}
 	file, f := openFile(d.shown(name))
 	if f != nil {
 		return nil, f
@@ -56,6 +59,13 @@ func (d diskSource) open(name string) (io.ReadCloser, *fault) {
 
 func (d diskSource) openLarge(name string) (*pinnedFile, *fault) {
 	path := d.shown(name)
+	if isDirectory(path) {
+		parts, f := openDirectory(path)
+		if f != nil || parts.Size() <= largeTable {
+			return nil, nil // open reports the fault.
+		}
+		return pin(parts.SectionReader, "")
+	}
 	info, err := os.Stat(path)
 	if err != nil || info.Size() <= largeTable {
 		return nil, nil // open reports the error.
@@ -103,7 +113,7 @@ func (k *keepingSource) openLarge(name string) (*pinnedFile, *fault) {
 // returns nil, nil for any other file.
 func (k *keepingSource) openOriginTable(name string) (*pinnedFile, *fault) {
 	_, onDisk := k.source.(builtinSource)
-	if !onDisk || k.originTables == nil || isFile(k.shown(name)) {
+	if !onDisk || k.originTables == nil || isFile(k.shown(name)) || isDirectory(k.shown(name)) {
 		return nil, nil
 	}
 	run := bundleSource{large: k.origin.Large, store: k.originTables}
@@ -130,7 +140,7 @@ func withoutKeeping(s source) source {
 
 // sizeOf returns the size of a file on disk or in memory, and 0 for any other reader.
 func sizeOf(r io.Reader) int64 {
-	if file, ok := r.(memoryFile); ok {
+	if file, ok := r.(interface{ Size() int64 }); ok {
 		return file.Size()
 	}
 	if file, ok := r.(fs.File); ok {

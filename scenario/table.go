@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/parallel"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/reading/csvtext"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/scenario/internal/parquettext"
@@ -30,6 +31,7 @@ type tableFile struct {
 	path string
 	// lines holds the line number of each data row.
 	lines rowLines
+	parquetFindings
 	// headings holds the place of each declared column that has values.
 	headings map[string]place
 	// missing holds column.missing by the column's name.
@@ -52,12 +54,14 @@ func (b *binder) openTable(f *field, path string, n *node) (*tableReader, io.Clo
 	r.calendar = &b.calendar
 	r.team = b.options.Team
 	r.mapping = b.mappings.use(path, n.Text)
+	r.rules = b.rules
 	return r, file
 }
 
 // tableFile returns the positions of what has been read.
 func (t *tableReader) tableFile() *tableFile {
-	table := &tableFile{t.file, t.lines, map[string]place{}, map[string][]int{}, map[string]string{}}
+	table := &tableFile{path: t.file, lines: t.lines, parquetFindings: t.parquetFindings,
+		headings: map[string]place{}, missing: map[string][]int{}, units: map[string]string{}}
 	for _, c := range t.columns {
 		table.missing[c.name] = c.missing
 		table.units[c.name] = c.writtenUnit
@@ -79,6 +83,7 @@ type tableReader struct {
 	problems  *problemList
 	spellings spellings
 	calendar  *calendar
+	rules     ruleset.Rules
 	// ofPoints is set for a sweep's table of points. A column that it lacks has no default, and one
 	// that it has cannot be empty.
 	ofPoints bool
@@ -100,6 +105,8 @@ type tableReader struct {
 
 	// parquet holds the columns of a Parquet file, in the order of the header.
 	parquet []parquettext.Column
+	doubts  []parquettext.Doubt
+	parquetFindings
 
 	header  []cell
 	columns []*column
@@ -154,10 +161,12 @@ func (t *tableReader) readText() (string, *fault) {
 		return "", faultf("", "%v", err)
 	}
 	file := inMemory(data)
-	if t.scanner.ByRow = parquettext.IsParquet(file); t.scanner.ByRow {
-		text, columns, f := parquettext.ReadAll(file)
-		t.parquet = columns
-		return text, f
+	if parquettext.IsParquet(file) {
+		table, f := t.openParquet(file, maxTable)
+		if f != nil {
+			return "", f
+		}
+		return table.Text()
 	}
 	text, err := textfile.Decode(data)
 	if err != nil {
@@ -274,7 +283,7 @@ func (t *tableReader) place(line, column int) place {
 	if line == 0 {
 		column = 0
 	}
-	return place{File: t.file, Line: line, Column: column}
+	return t.placeIn(t.file, line, column)
 }
 
 // problem reports a fault in the table. Faults beyond maxTableProblems are only counted.
@@ -357,7 +366,7 @@ func (t *tableReader) parseCell(c *column, row []cell) (_ reflect.Value, at cell
 	}
 	v, fault := t.cachedValue(c, at.Text)
 	if fault == nil {
-		fault = c.unique(v, at, row[0].Line, t.scanner.LineWord())
+		fault = t.unique(c, v, at, row[0].Line)
 	}
 	if fault != nil {
 		return reflect.Value{}, at, fault

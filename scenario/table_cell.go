@@ -210,6 +210,9 @@ func (s spellings) first(text string) string {
 }
 
 func (t *tableReader) number(c *column, text string) (reflect.Value, *fault) {
+	if t.countsDurations(c) {
+		text = t.counted(c, text)
+	}
 	// Fast path for the typical cell of a large table, which the rest would leave as it is.
 	decimals, ok := quantity.PlainDecimals(strings.TrimPrefix(text, "-"))
 	if ok && !c.converts() && (decimals != 3 || t.isTyped(c) || (t.surveyed && c.proven == quantity.DecimalPoint)) {
@@ -318,13 +321,15 @@ func (t *tableReader) marksIn(rows iter.Seq[[]cell]) columnMarks {
 }
 
 // unique returns a fault if an earlier row has the same value in a key column.
-func (c *column) unique(v reflect.Value, at cell, line int, lineWord string) *fault {
+func (t *tableReader) unique(c *column, v reflect.Value, at cell, line int) *fault {
 	if !c.key || !v.IsValid() || (c.suspects != nil && !c.suspects[keyHash(v)]) {
 		return nil
 	}
 	key := v.Interface()
-	if first, is := c.seen[key]; is {
-		return faultf("keep one", "duplicate %s: %ss %d and %d", quote(at.Text), lineWord, first, line)
+	if first, is := c.seen[key]; is && t.parts != nil {
+		return faultf("keep one", "duplicate %s: %s", quote(at.Text), t.rowsInParts(first, line))
+	} else if is {
+		return faultf("keep one", "duplicate %s: %ss %d and %d", quote(at.Text), t.scanner.LineWord(), first, line)
 	}
 	c.noteKey(key, line)
 	return nil

@@ -6,8 +6,10 @@ import (
 	"maps"
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/simnode/simnode/internal/base/parallel"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/reading/csvtext"
 	"github.com/simnode/simnode/scenario/internal/parquettext"
 )
@@ -27,6 +29,7 @@ type tableRequest struct {
 	spellings spellings
 	team      parallel.Team
 	mapping   tableMapping
+	rules     ruleset.Rules
 }
 
 // paramTable is the result of a tableRequest.
@@ -60,8 +63,11 @@ func (b *binder) bindTable(f *field, path string, n *node, to reflect.Value) {
 		b.add(p.place(), p.Field, p.fault())
 	}
 	for _, warning := range table.problems.warnings {
-		warning.File = r.shown
+		warning.File = r.shown + strings.TrimPrefix(warning.File, table.file.path) // It may name a part.
 		b.warnings = append(b.warnings, warning)
+	}
+	if table.file.isDescribed {
+		b.rules.Lacks(ruleset.ParquetMetadata) // The run warns even if the table comes from the cache.
 	}
 	if table.calendar.known && !b.calendar.known {
 		b.calendar = table.calendar
@@ -86,7 +92,9 @@ func (b *binder) withColumnsToRead(table *field) *field {
 
 // named returns the same positions in a file of another name.
 func (t *tableFile) named(path string) *tableFile {
-	file := &tableFile{path, t.lines, map[string]place{}, t.missing, t.units}
+	file := new(*t)
+	file.path = path
+	file.headings = map[string]place{}
 	for name, at := range t.headings {
 		at.File = path
 		file.headings[name] = at
@@ -96,7 +104,7 @@ func (t *tableFile) named(path string) *tableFile {
 
 // requestTable opens the file that n names. It returns nil after a problem.
 func (b *binder) requestTable(f *field, path string, n *node) *tableRequest {
-	r := &tableRequest{field: f, path: path, calendar: b.calendar, team: b.options.Team}
+	r := &tableRequest{field: f, path: path, calendar: b.calendar, team: b.options.Team, rules: b.rules}
 	r.mapping = b.mappings.use(path, n.Text)
 	// A streamed table remembers no spellings, and the names in other tables have to match its own.
 	if !f.streamed && !slices.ContainsFunc(b.fields, func(f *field) bool { return f.streamed }) {
@@ -111,6 +119,7 @@ func (b *binder) requestTable(f *field, path string, n *node) *tableRequest {
 		if large != nil {
 			r.content = io.NewSectionReader(large, 0, large.size)
 			r.sha256 = large.sha256
+			b.warnOfPart(path, n, io.NewSectionReader(large, 0, large.size))
 		}
 	}
 	if r.content == nil {
@@ -132,6 +141,7 @@ func (r *tableRequest) newReader() *tableReader {
 	t.spellings = maps.Clone(r.spellings)
 	t.team = r.team
 	t.mapping = r.mapping
+	t.rules = r.rules
 	return t
 }
 

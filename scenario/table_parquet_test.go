@@ -308,6 +308,9 @@ func FuzzParquetTable(f *testing.F) {
 	for _, path := range parquetSamples(f) {
 		f.Add(bytesOf(f, path))
 	}
+	f.Add(bytesOf(f, frames, "pyarrow.parquet"))
+	f.Add(bytesOf(f, frames, "intervals.parquet"))
+	f.Add(contentOfDirectory(f, filepath.Join(writeFiles(f, airportParts(f)), "a")))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		if rows, r := rowsOf[everyType](t, data); len(rows) == 0 && r.count == 0 && len(r.warnings) == 0 {
 			t.Error("there are no rows, and nothing says why")

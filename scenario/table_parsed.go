@@ -14,6 +14,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/atomicfile"
 	"github.com/simnode/simnode/internal/base/wire"
+	"github.com/simnode/simnode/scenario/internal/parquettext"
 	"github.com/simnode/simnode/stored"
 )
 
@@ -45,6 +46,7 @@ type parsedHead struct {
 	Rows     int
 	Path     string
 	Jumps    [][2]int
+	Parts    parquettext.Parts
 	Headings map[string]place
 	Missing  map[string][]int
 	Units    map[string]string
@@ -89,7 +91,8 @@ func (p *ParsedTables) read(r *tableReader, sum [32]byte) Table {
 	hadStart := r.calendar.known
 	table := r.readTable()
 	setsStart := r.calendar.known != hadStart
-	if r.problems.count == 0 && !setsStart && table.Rows.Len() >= leastSharedRows {
+	// Another process learns only by reading a described table that its run lacks a rule.
+	if r.problems.count == 0 && !setsStart && !r.isDescribed && table.Rows.Len() >= leastSharedRows {
 		p.collect(name, parsedTable{table, r.problems.warnings})
 	}
 	return table
@@ -138,7 +141,7 @@ func isPlainRow(row reflect.Type) bool {
 // because gob turns -0 into 0.
 func (t parsedTable) encode() ([]byte, error) {
 	head := parsedHead{
-		Rows: t.Rows.Len(), Path: t.file.path, Units: t.file.units,
+		Rows: t.Rows.Len(), Path: t.file.path, Units: t.file.units, Parts: t.file.parts,
 		Headings: t.file.headings, Missing: t.file.missing, Warnings: t.warnings,
 	}
 	for _, jump := range t.file.lines.jumps {
@@ -173,7 +176,9 @@ func loadParsed(path string, slice reflect.Type) (parsedTable, error) {
 	if head.Rows < 0 || head.Rows > buffer.Len() {
 		return parsedTable{}, fmt.Errorf("%s has %d rows in %d bytes", path, head.Rows, buffer.Len())
 	}
-	file := &tableFile{head.Path, rowLines{count: head.Rows}, head.Headings, head.Missing, head.Units}
+	file := &tableFile{path: head.Path, lines: rowLines{count: head.Rows}, headings: head.Headings,
+		missing: head.Missing, units: head.Units}
+	file.parts = head.Parts
 	for _, jump := range head.Jumps {
 		file.lines.jumps = append(file.lines.jumps, rowLine{row: jump[0], line: jump[1]})
 	}

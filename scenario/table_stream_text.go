@@ -31,27 +31,26 @@ func (t *tableReader) openStream(file *io.SectionReader) (f *fault) {
 	if t.field.streamed {
 		limit = maxStreamed
 	}
-	t.stream, t.parquet, f = openText(file, limit)
-	t.scanner.ByRow = t.parquet != nil
+	t.stream, f = t.openText(file, limit)
 	return f
 }
 
-// openText returns the text of a CSV or Parquet file and, for the latter, its columns.
-func openText(file *io.SectionReader, limit int64) (*textStream, []parquettext.Column, *fault) {
+// openText returns the text of a CSV or Parquet file.
+func (t *tableReader) openText(file *io.SectionReader, limit int64) (*textStream, *fault) {
 	if parquettext.IsParquet(file) {
-		table, f := parquettext.Open(file, limit)
+		table, f := t.openParquet(file, limit)
 		if f != nil {
-			return nil, []parquettext.Column{}, orFileFault(file, f)
+			return nil, orFileFault(file, f)
 		}
 		begin := func() nextPiece { return table.Pieces() }
-		return &textStream{file: file, begin: begin, parquet: table}, table.Columns, nil
+		return &textStream{file: file, begin: begin, parquet: table}, nil
 	}
 	if isGzippedParquet(file) {
-		return nil, nil, faultf("unpack it: Parquet compresses its own pages", "a gzipped Parquet file cannot be streamed")
+		return nil, faultf("unpack it: Parquet compresses its own pages", "a gzipped Parquet file cannot be streamed")
 	}
 	text, err := textfile.NewStream(file, limit)
 	if err != nil {
-		return nil, nil, orFileFault(file, textFault(err))
+		return nil, orFileFault(file, textFault(err))
 	}
 	return &textStream{file: file, begin: func() nextPiece {
 		next := text.Pieces()
@@ -59,7 +58,7 @@ func openText(file *io.SectionReader, limit int64) (*textStream, []parquettext.C
 			piece, err := next()
 			return piece, err == nil, textFault(err)
 		}
-	}}, nil, nil
+	}}, nil
 }
 
 func isGzippedParquet(file *io.SectionReader) bool {

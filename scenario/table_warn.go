@@ -84,6 +84,7 @@ func (t *tableReader) warnOfTable() {
 	}
 	t.warnOfDegrees()
 	t.warnOfMapping()
+	t.warnOfParquet()
 	unused, timed := t.checkTimelines(t.unusedColumns())
 	t.warnOfColumns(unused)
 	// In a table of one column, an empty line is an empty cell.

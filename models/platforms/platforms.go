@@ -93,6 +93,7 @@ func Model(own ...platform.Part) sim.Model {
 			compat.CountPeriods,
 			compat.WaitsAtHome,
 			compat.RosterGaps,
+			ruleset.ParquetMetadata.String(),
 		},
 	}, slices.Concat(Parts(), own)...)
 }

@@ -1,4 +1,5 @@
-// Package ruleset lists the versions of the rules by which files become terrain, places and roads.
+// Package ruleset lists the versions of the rules by which files become terrain, places, roads
+// and tables.
 //
 // Stored states hold positions on a terrain, and the numbers of links and trips. So a run follows
 // the version that it began with to its end, and its checkpoints record that version. Code that has
@@ -45,6 +46,10 @@ const (
 	// and chooses links by any of their names and numbers.
 	GatesAndNames
 
+	// ParquetMetadata reads what Arrow and pandas say about a Parquet table: the units of durations,
+	// time zones, and indexes.
+	ParquetMetadata
+
 	// Latest is the version of new runs.
 	Latest Version = iota
 )
@@ -65,6 +70,8 @@ func (v Version) String() string {
 		return "barriers, bus lanes and one-way streets in maps"
 	case GatesAndNames:
 		return "trips at the border of a map, and roads with several names"
+	case ParquetMetadata:
+		return "durations, time zones and indexes in Parquet tables"
 	}
 	return fmt.Sprint("rule version ", uint8(v))
 }

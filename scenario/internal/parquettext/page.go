@@ -50,8 +50,9 @@ func newChunkReader(p *tablePass, c *Column, chunk *columnChunk) *chunkReader {
 	if at := chunk.Pages.Dictionary; at > 0 && (at < start || start == 0) {
 		start = at
 	}
-	if r.broken = start < 0 || size < 0 || start > p.file.Size() || size > p.file.Size()-start; !r.broken {
-		r.pages = io.LimitedReader{R: io.NewSectionReader(p.file, start, size), N: size}
+	file := p.file.data
+	if r.broken = start < 0 || size < 0 || start > file.Size() || size > file.Size()-start; !r.broken {
+		r.pages = io.LimitedReader{R: io.NewSectionReader(file, start, size), N: size}
 	}
 	return r
 }

@@ -1,5 +1,6 @@
 // Package parquettext turns a Parquet table into the CSV text of the same table, so that one reader
 // interprets both formats. Rows gives the stored values, for cells that need no interpretation.
+// A Directory joins the parts of a table into one file, so that they travel as any other file does.
 //
 // The Parquet library is used only to decode the metadata. The library's page reader allocates as
 // much memory as a damaged length or count asks for, and never stops allocating on a damaged LZ4
@@ -13,11 +14,13 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"time"
 
 	"github.com/parquet-go/parquet-go/encoding/thrift"
 	"github.com/parquet-go/parquet-go/format"
 
 	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/reading/csvtext"
 	"github.com/simnode/simnode/internal/reading/flaw"
 )
@@ -39,9 +42,15 @@ var (
 // fileFooter is the part of format.FileMetaData that this package needs. It takes far less memory
 // than the full struct.
 type fileFooter struct {
-	Schema []format.SchemaElement `thrift:"2,required"`
-	Rows   int64                  `thrift:"3,required"`
-	Groups []rowGroup             `thrift:"4,required"`
+	Schema   []format.SchemaElement `thrift:"2,required"`
+	Rows     int64                  `thrift:"3,required"`
+	Groups   []rowGroup             `thrift:"4,required"`
+	Metadata []keyValue             `thrift:"5,optional"`
+}
+
+type keyValue struct {
+	Key   string `thrift:"1,optional"`
+	Value string `thrift:"2,optional"`
 }
 
 type rowGroup struct {
@@ -73,16 +82,31 @@ type Column struct {
 	chunk int
 	// write takes a value in its stored form, and appends it to CSV text.
 	write func(text, value []byte) []byte
-	Kind  Kind
+	// made, unless nil, appends the value of a row to a buffer. Such a column has no chunks.
+	made func(buffer []byte, row int64) []byte
+	// isNull is set if the column is known to have only nulls.
+	isNull bool
+	// instant, unless nil, returns the time of a stored timestamp.
+	instant func(value []byte) time.Time
+	// isUTC is set if Parquet says that the timestamps are in UTC, and not local times.
+	isUTC bool
+	// clockTick is the unit of a time of day, or 0.
+	clockTick time.Duration
+	// Tick is the unit of a duration, or 0.
+	Tick time.Duration
+	Kind Kind
 	// IsText is set if the values are strings, which may hold numbers in any notation.
 	IsText bool
 	// Unreadable, unless empty, says why the column's cells are left empty.
 	Unreadable string
 }
 
-// IsParquet reports whether file is a Parquet file, possibly an incomplete one. A text table may
-// also start with the magic letters, but it has no control character next to them.
-func IsParquet(file *io.SectionReader) bool {
+// IsParquet reports whether file is a Directory or a Parquet file, possibly an incomplete one.
+func IsParquet(file *io.SectionReader) bool { return IsParquetFile(file) || IsDirectory(file) }
+
+// IsParquetFile is IsParquet without directories. A text table may also start with the magic
+// letters, but it has no control character next to them.
+func IsParquetFile(file *io.SectionReader) bool {
 	var head, tail [len(magic) + 1]byte
 	if _, err := file.ReadAt(head[:], 0); err != nil {
 		return false
@@ -93,18 +117,59 @@ func IsParquet(file *io.SectionReader) bool {
 		((start == magic || start == "PARE") && string(tail[:]) == "\x00"+start)
 }
 
-// Table is a Parquet file whose metadata has been checked.
+// Table is a Parquet file, or a directory of them, whose metadata has been checked.
 type Table struct {
-	file    *io.SectionReader
-	groups  []rowGroup
 	Columns []Column
+	Parts   Parts
+	Doubts  []Doubt
+	// IsDescribed is set if ruleset.ParquetMetadata makes a difference to the table.
+	IsDescribed bool
+
+	// only is nil for a directory, and stored then has an element for each of Parts.
+	only   *file
+	stored []storedPart
+	rows   int64
 	// limit is the number of bytes that the table may have as text.
 	limit int64
 }
 
+// file is one Parquet file whose metadata has been checked.
+type file struct {
+	data     *io.SectionReader
+	rows     int64
+	groups   []rowGroup
+	columns  []Column
+	metadata []keyValue
+
+	// The rest is set by describe.
+	ofPandas    map[string]meaning
+	doubts      []Doubt
+	isDescribed bool
+}
+
 // Open reads and checks the metadata. limit is the number of bytes that the text may have.
-func Open(file *io.SectionReader, limit int64) (*Table, *flaw.Flaw) {
-	footer, f := readFooter(file)
+func Open(data *io.SectionReader, limit int64, rules ruleset.Rules) (*Table, *flaw.Flaw) {
+	t := &Table{limit: limit}
+	if IsDirectory(data) {
+		return t, t.openParts(data)
+	}
+	plain, f := openFile(data)
+	if f != nil {
+		return nil, f
+	}
+	t.only = new(*plain)
+	t.only.describe()
+	t.IsDescribed = t.only.isDescribed
+	if t.IsDescribed && rules.Lacks(ruleset.ParquetMetadata) {
+		t.only = plain
+	}
+	t.Columns = t.only.columns
+	t.Doubts = t.only.doubts
+	return t, t.addRows(t.only.rows)
+}
+
+func openFile(data *io.SectionReader) (*file, *flaw.Flaw) {
+	footer, f := readFooter(data)
 	if f != nil {
 		return nil, f
 	}
@@ -112,26 +177,27 @@ func Open(file *io.SectionReader, limit int64) (*Table, *flaw.Flaw) {
 	if err != nil {
 		return nil, damaged(err)
 	}
-	if footer.Rows > limit/int64(len(columns)) { // A cell takes a byte or more.
-		return nil, csvtext.TooLarge(limit)
-	}
-	return &Table{file, footer.Groups, columns, limit}, nil
+	return &file{data: data, rows: footer.Rows, groups: footer.Groups, columns: columns, metadata: footer.Metadata}, nil
 }
 
-// ReadAll returns a Parquet file as CSV text, and its columns.
-func ReadAll(file *io.SectionReader) (string, []Column, *flaw.Flaw) {
-	table, f := Open(file, csvtext.MaxTable)
-	if f != nil {
-		return "", nil, f
+func (t *Table) addRows(rows int64) *flaw.Flaw {
+	if rows > t.limit/int64(len(t.Columns))-t.rows { // A cell takes a byte or more.
+		return csvtext.TooLarge(t.limit)
 	}
+	t.rows += rows
+	return nil
+}
+
+// Text returns the whole table as CSV.
+func (t *Table) Text() (_ string, f *flaw.Flaw) {
 	var text strings.Builder
-	for next, more := table.Pieces(), true; more; {
+	for next, more := t.Pieces(), true; more; {
 		var piece []byte
 		piece, more, f = next()
 		text.Grow(len(piece)) // Grow doubles the capacity, which copies less than Write alone.
 		text.Write(piece)
 	}
-	return text.String(), table.Columns, f
+	return text.String(), f
 }
 
 func damaged(err error) *flaw.Flaw {
@@ -219,109 +285,6 @@ func (c *columnChunk) whyUnreadable() string {
 		return ""
 	}
 	return "is compressed with something other than Snappy, gzip, Brotli, Zstandard or LZ4_RAW"
-}
-
-// tablePass is one reading of a table. It holds one page of each column at a time.
-type tablePass struct {
-	Table
-	// readers read the current row group. The reader of an unreadable column is nil.
-	readers []*chunkReader
-	// left is the number of rows that remain in the current row group.
-	left int64
-	// rows counts the rows so far, including the header.
-	rows int
-	// size counts the bytes of the rows so far.
-	size int64
-	// room is the limit, in bytes, on the unpacked size of the remaining pages.
-	room int64
-	// held is the number of bytes in the pages that readers hold.
-	held int
-	unpacker
-}
-
-// Pieces starts reading the table as CSV text. Each call of the returned function yields the next
-// piece of whole rows, which is valid until the next call. more is false after the last piece and
-// after a flaw.
-func (t *Table) Pieces() func() (piece []byte, more bool, _ *flaw.Flaw) {
-	const pieceSize = 32 << 10
-	p := &tablePass{Table: *t, room: t.limit}
-	var text []byte
-	return func() (_ []byte, more bool, f *flaw.Flaw) {
-		for text = text[:0]; f == nil && len(text) < pieceSize; {
-			if p.rows > 0 && p.left == 0 && !p.nextGroup() {
-				return text, false, nil
-			}
-			text, f = p.appendRow(text)
-		}
-		return text, f == nil, f
-	}
-}
-
-// nextGroup begins the next row group that has rows, and reports whether there is one.
-func (p *tablePass) nextGroup() bool {
-	for len(p.groups) > 0 && p.groups[0].Rows == 0 {
-		p.groups = p.groups[1:]
-	}
-	if len(p.groups) == 0 {
-		return false
-	}
-	g := p.groups[0]
-	p.groups = p.groups[1:]
-	p.left = g.Rows
-	p.held = 0
-	p.readers = make([]*chunkReader, len(p.Columns))
-	for i := range p.Columns {
-		if c := &p.Columns[i]; c.Unreadable == "" {
-			p.readers[i] = newChunkReader(p, c, &g.Chunks[c.chunk])
-		}
-	}
-	return true
-}
-
-// appendRow appends the header or the next row.
-func (p *tablePass) appendRow(text []byte) (_ []byte, f *flaw.Flaw) {
-	start := len(text)
-	for i := range p.Columns {
-		if p.rows == 0 {
-			text = appendQuoted(text, []byte(p.Columns[i].Name))
-		} else if text, f = p.appendCell(text, p.readers[i]); f != nil {
-			return text[:start], f
-		}
-		text = append(text, ',')
-		if len(text)-start > csvtext.MaxRow {
-			return text[:start], flaw.New("remove the columns that are not used", "row %d is longer than %s", p.rows, bytesize.MiB(csvtext.MaxRow))
-		}
-	}
-	text[len(text)-1] = '\n'
-	p.size += int64(len(text) - start)
-	if p.size > p.limit {
-		return text[:start], csvtext.TooLarge(p.limit)
-	}
-	p.rows++
-	p.left = max(p.left-1, 0)
-	return text, nil
-}
-
-func (p *tablePass) appendCell(text []byte, r *chunkReader) ([]byte, *flaw.Flaw) {
-	if r == nil {
-		return text, nil
-	}
-	value, given, err := r.next()
-	if err == nil && p.left == 1 && r.left > 0 {
-		err = errors.New("it has more values than its row group has rows")
-	}
-	switch {
-	case err == nil && given:
-		return r.column.write(text, value), nil
-	case err == nil:
-		return text, nil
-	case errors.Is(err, errTooLarge):
-		return text, csvtext.TooLarge(p.limit)
-	case errors.Is(err, errPages):
-		return text, flaw.New("export it with smaller pages or row groups",
-			"the pages that contain row %d are larger than %s in total", p.rows, bytesize.MiB(csvtext.MaxTable))
-	}
-	return text, damaged(fmt.Errorf("column %s cannot be read from row %d on: %w", flaw.Quote(r.column.Name), p.rows, err))
 }
 
 // decodeThrift decodes the struct at the start of data, and returns its length.

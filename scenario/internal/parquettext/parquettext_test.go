@@ -6,6 +6,8 @@ import (
 	"io"
 	"strings"
 	"testing"
+
+	"github.com/simnode/simnode/internal/compat/ruleset"
 )
 
 func TestParquetTableWithEndlessMetadataIsRefused(t *testing.T) {
@@ -15,7 +17,7 @@ func TestParquetTableWithEndlessMetadataIsRefused(t *testing.T) {
 		"lists in lists":     "\xf9" + strings.Repeat("\x19", 1000),
 	} {
 		data := append(binary.LittleEndian.AppendUint32([]byte(magic+footer), uint32(len(footer))), magic...)
-		_, _, f := ReadAll(io.NewSectionReader(bytes.NewReader(data), 0, int64(len(data))))
+		_, f := Open(io.NewSectionReader(bytes.NewReader(data), 0, int64(len(data))), 1<<20, ruleset.Rules{})
 		if f == nil || !strings.HasPrefix(f.Text, "the Parquet file ") {
 			t.Errorf("%s: got flaw %v, want one about the Parquet file", name, f)
 		}

@@ -53,7 +53,7 @@ const (
 
 // Rows reads a table row by row, without turning it into text.
 type Rows struct {
-	pass tablePass
+	pass *tablePass
 	// Values holds the current row.
 	Values []Value
 	// Escaped is set if the row has a string that may be read differently from CSV text.
@@ -64,12 +64,10 @@ type Rows struct {
 
 // Rows starts before the first row.
 func (t *Table) Rows() *Rows {
-	r := &Rows{pass: tablePass{Table: *t, room: t.limit, size: csvtext.MaxRow}}
+	r := &Rows{pass: t.newPass(), Left: t.rows}
+	r.pass.size = csvtext.MaxRow
 	for i := range t.Columns {
 		r.Values = append(r.Values, Value{Column: &t.Columns[i]})
-	}
-	for _, g := range t.groups {
-		r.Left += g.Rows
 	}
 	return r
 }
@@ -77,9 +75,14 @@ func (t *Table) Rows() *Rows {
 // Next reads a row. It returns false at the end, and also if the file is damaged or its text may
 // exceed a limit. Table.Pieces then decides, and gives the reason.
 func (r *Rows) Next() bool {
-	p := &r.pass
-	if p.left == 0 && !p.nextGroup() {
-		return false
+	p := r.pass
+	if p.left == 0 {
+		if found, _ := p.nextGroup(); !found {
+			return false
+		}
+		for i := range r.Values {
+			r.Values[i].Column = &p.file.columns[i]
+		}
 	}
 	r.Escaped = false
 	size := numberBytes * len(p.readers)

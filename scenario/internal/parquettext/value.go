@@ -95,10 +95,18 @@ func (c *Column) chooseWriter(logical any) {
 	array := c.stored == format.ByteArray || (c.stored == format.FixedLenByteArray && c.width > 0)
 	switch t := logical.(type) {
 	case nil, *format.NullType, *format.StringType, *format.EnumType, *format.JsonType:
+		_, c.isNull = t.(*format.NullType)
 		c.write, c.IsText = plainWriter(c.stored), array
 		c.Kind = plainKind(c.stored)
 		if array {
 			c.write = appendQuoted
+		} else if c.stored == format.Int96 {
+			c.instant, c.isUTC = sparkInstant, true
+			c.setZone(time.UTC)
+		}
+	case deprecated.ConvertedType:
+		if t == deprecated.Interval && c.stored == format.FixedLenByteArray && c.width == 12 {
+			c.write, c.Tick = appendInterval, time.Millisecond
 		}
 	case *format.UUIDType:
 		if c.width == 16 {
@@ -119,10 +127,13 @@ func (c *Column) chooseWriter(logical any) {
 		}
 	case *format.DateType:
 		if c.stored == format.Int32 {
-			c.write = timeWriter(time.DateOnly, func(days int64) time.Time { return time.Unix(days*secondsPerDay, 0) })
+			c.write = func(text, v []byte) []byte {
+				return time.Unix(storedInt(v)*secondsPerDay, 0).UTC().AppendFormat(text, time.DateOnly)
+			}
 		}
 	case *format.TimeType:
 		if unix := unixIn(t.Unit); whole && unix != nil {
+			c.clockTick = unix(1).Sub(unix(0))
 			c.write = func(text, v []byte) []byte {
 				if storedInt(v) < 0 { // Formatting would show a time in the hour before.
 					return append(text, "a negative time of day"...)
@@ -133,13 +144,55 @@ func (c *Column) chooseWriter(logical any) {
 			}
 		}
 	case *format.TimestampType:
-		unix := unixIn(t.Unit)
-		if whole && t.IsAdjustedToUTC {
-			c.write = timeWriter(time.RFC3339Nano, unix)
-		} else if whole {
-			c.write = timeWriter("2006-01-02T15:04:05.999999999", unix)
+		if unix := unixIn(t.Unit); whole && unix != nil {
+			c.instant = func(v []byte) time.Time { return unix(storedInt(v)) }
+			c.setZone(nil)
+			if c.isUTC = t.IsAdjustedToUTC; c.isUTC {
+				c.setZone(time.UTC)
+			}
 		}
 	}
+}
+
+// setZone writes timestamps with the offset that they have in a zone, or with none if that is nil.
+func (c *Column) setZone(zone *time.Location) {
+	instant := c.instant
+	c.write = func(text, v []byte) []byte {
+		at := instant(v).UTC()
+		if zone == nil {
+			return at.AppendFormat(text, "2006-01-02T15:04:05.999999999")
+		}
+		if _, offset := at.In(zone).Zone(); offset%60 == 0 { // The text has no seconds of an offset.
+			at = at.In(zone)
+		}
+		return at.AppendFormat(text, time.RFC3339Nano)
+	}
+}
+
+// sparkInstant reads an INT96: nanoseconds since midnight, and the Julian day.
+func sparkInstant(v []byte) time.Time {
+	const julian1970 = 2440588
+	return time.Unix((storedInt(v[8:])-julian1970)*secondsPerDay, storedInt(v[:8]))
+}
+
+// appendDuration appends a count of ticks as pandas does, so that it has its own unit and cannot be
+// taken for a time of day.
+func appendDuration(text []byte, count int64, tick time.Duration) []byte {
+	size := uint64(count)
+	if count < 0 {
+		text, size = append(text, '-'), -size
+	}
+	perDay := uint64(secondsPerDay * time.Second / tick)
+	text = append(strconv.AppendUint(text, size/perDay, 10), " days "...)
+	return time.Unix(0, int64(size%perDay)*int64(tick)).UTC().AppendFormat(text, "15:04:05.999999999")
+}
+
+// appendInterval appends an INTERVAL, which has months, days and milliseconds.
+func appendInterval(text, v []byte) []byte {
+	if storedInt(v[:4]) != 0 {
+		return append(text, "an interval with months of no fixed length"...)
+	}
+	return appendDuration(text, storedInt(v[4:8])*secondsPerDay*1000+int64(storedBits(v[8:])), time.Millisecond)
 }
 
 const secondsPerDay = 24 * 60 * 60
@@ -156,7 +209,7 @@ func plainKind(t format.Type) Kind {
 	return Other
 }
 
-// plainWriter returns the writer of values that have no logical type and are not byte arrays.
+// plainWriter returns the writer of values that have no logical type and are numbers or booleans.
 func plainWriter(t format.Type) func(text, value []byte) []byte {
 	switch t {
 	case format.Boolean:
@@ -169,11 +222,6 @@ func plainWriter(t format.Type) func(text, value []byte) []byte {
 		}
 	case format.Double:
 		return func(text, v []byte) []byte { return appendShortest(text, math.Float64frombits(storedBits(v)), 64) }
-	case format.Int96: // Spark's timestamp: nanoseconds since midnight, and the Julian day
-		const julian1970 = 2440588
-		return func(text, v []byte) []byte {
-			return time.Unix((storedInt(v[8:])-julian1970)*secondsPerDay, storedInt(v[:8])).UTC().AppendFormat(text, time.RFC3339Nano)
-		}
 	}
 	return nil
 }
@@ -238,13 +286,6 @@ func unixIn(unit format.TimeUnit) func(int64) time.Time {
 		return func(n int64) time.Time { return time.Unix(0, n) }
 	}
 	return nil
-}
-
-func timeWriter(layout string, unix func(int64) time.Time) func(text, value []byte) []byte {
-	if unix == nil {
-		return nil
-	}
-	return func(text, v []byte) []byte { return unix(storedInt(v)).UTC().AppendFormat(text, layout) }
 }
 
 // appendQuoted appends a string as a quoted cell. Line endings become \n, as they do in a CSV file.
