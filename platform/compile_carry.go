@@ -225,6 +225,10 @@ func (s *scope) spawning(
 		return nil, nil, nil
 	}
 	s.compiler.spawns(s.template, t.handle)
+	if c.Name == "spawn" && s.compiler.currentRule.repeats() &&
+		s.compiler.scripts.Guard != script.Unreachable {
+		t.spawnedOften = true
+	}
 	var stores []func(f *script.Frame, child *core)
 	where := s.compiler.ownPosition()
 	for _, name := range names {

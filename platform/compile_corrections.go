@@ -44,6 +44,7 @@ func (c *compiler) excludeCorrections() {
 		{ruleset.GatesAndNames.String(), c.hasPart("roads")},
 		{compat.CountPeriods, c.hasSlot(hasCounts)},
 		{compat.RosterGaps, read.gaps},
+		{compat.ManyLabels, c.hasSlot(mayExceedLabels)},
 	} {
 		if !correction.used {
 			c.builder.UnaffectedBy(correction.entry)

@@ -82,9 +82,20 @@ func (r *rule) compile(t *template, misspelt bool) {
 	}
 }
 
+// repeats reports whether a timer fires the rule again and again. r may be nil.
+func (r *rule) repeats() bool {
+	if r == nil || r.node.Get("once").Written() {
+		return false
+	}
+	return r.node.Get("rate").Written() || r.node.Get("every").Written()
+}
+
 func (r *rule) compileIf(in *scope) *script.Expr {
 	if node := r.node.Get("if"); node.Written() {
-		return in.compiler.values.expression(node, in, script.Want{Type: boolType()})
+		r.test = in.compiler.scripts.Read(func() *script.Expr {
+			return in.compiler.values.expression(node, in, script.Want{Type: boolType()})
+		})
+		return r.test.Expr
 	}
 	return script.ConstantBool(true)
 }
@@ -105,8 +116,11 @@ func (r *rule) compileWhen(t *template) {
 	var test *script.Expr
 	c.scripts.Under(script.Undecided, func() { test = r.compileIf(t.scope()) })
 	in.at = r.node.Get("when")
-	if c.values.literal(in.at, boolType()) != nil ||
-		c.compileTrigger(test, func() { r.when = c.scripts.Condition(source(in.at), in) }) {
+	compile := func() {
+		r.trigger = c.scripts.Read(func() *script.Expr { return c.scripts.Condition(source(in.at), in) })
+		r.when = r.trigger.Expr
+	}
+	if c.values.literal(in.at, boolType()) != nil || c.compileTrigger(test, compile) {
 		r.when = script.ConstantBool(false)
 	}
 	t.needRuling()

@@ -21,7 +21,7 @@ func (out *outputs) defineSeries(o *series, doc string) *series {
 	switch {
 	case o.labeled():
 		o.keyed = sim.DefineKeyedSeries(out.builder, kind, o.name, unit, doc, func(key uint64) string {
-			return w.labelText(o.label, key)
+			return w.labelText(o, key)
 		})
 	case kind == sim.CounterSeries:
 		o.counter = sim.DefineCounter(out.builder, o.name, unit, doc)
@@ -60,25 +60,36 @@ func labelKey(c *script.Call, label *script.Expr) func(*script.Frame) uint64 {
 	return nil
 }
 
-// seriesOf returns the series that a call names, and the key of its label. They must not be used
-// after a problem.
-func (s *scope) seriesOf(call *script.Call, value *script.Expr) (*series, func(*script.Frame) uint64) {
+// callLabel is the label of a call. It has no Expr if the call has none, and no key after a problem.
+type callLabel struct {
+	script.Reading
+	typ script.Type
+	key func(*script.Frame) uint64
+}
+
+func (s *scope) labelOf(call *script.Call) callLabel {
+	if !call.Has("label") {
+		return callLabel{key: func(*script.Frame) uint64 { return 0 }}
+	}
+	e := s.compiler.scripts.Read(func() *script.Expr { return call.Arg("label", script.Type{}) })
+	key := labelKey(call, e.Expr)
+	if key != nil && e.Const {
+		key(nil) // reports a fraction
+	}
+	return callLabel{e, e.Type, key}
+}
+
+// seriesOf returns the series that a call names, and its label. They must not be used after a
+// problem.
+func (s *scope) seriesOf(call *script.Call, value *script.Expr) (*series, callLabel) {
 	c := s.compiler
 	w := c.world
 	name := call.Word("name")
 	s.compiler.refs.series(call, name)
-	label := script.Type{}
-	key := func(*script.Frame) uint64 { return 0 }
-	if call.Has("label") {
-		e := call.Arg("label", script.Type{})
-		label, key = e.Type, labelKey(call, e)
-		if key != nil && e.Const {
-			key(nil) // reports a fraction
-		}
-	}
-	if name == "" || !value.OK() || key == nil {
+	label := s.labelOf(call)
+	if name == "" || !value.OK() || label.key == nil {
 		c.outputs.brokenSeries = append(c.outputs.brokenSeries, name)
-		return nil, nil
+		return nil, label
 	}
 	if e := s.own(name); e != nil && e.Type.Kind == script.Handle && !call.Has("label") {
 		call.Warn(warning.AmbiguousName,
@@ -90,23 +101,26 @@ func (s *scope) seriesOf(call *script.Call, value *script.Expr) (*series, func(*
 		case o.function != call.Name || (o.typ != value.Type && !script.FitsAnyUnit(value)):
 			call.Report("choose another name, or check the units",
 				"%s is given %v by %s at %v", name, o.typ, o.function, o.first)
-		case o.label != label:
+		case o.label != label.typ:
 			call.Report("use the same type of label everywhere, or no label",
 				"%s is labelled differently at %v", name, o.first)
+		default:
+			s.checkOwnLabels(o, call, label)
 		}
-		return o, key
+		return o, label
 	}
 	if !script.IsWord(name) || c.outputs.isResult(name) || len(w.series) == maxSeries {
 		call.Report(fmt.Sprintf("use letters, digits and _, and at most %d names; "+
 			"platforms, strength and the names of other results are reserved",
 			maxSeries),
 			"%q is not a valid series name", name)
-		return nil, nil
+		return nil, label
 	}
 	o := c.outputs.defineSeries(&series{name: name, function: call.Name, typ: value.Type,
-		label: label, first: call.Place}, "")
+		label: label.typ, first: call.Place}, "")
 	w.series = append(w.series, o)
-	return o, key
+	s.checkOwnLabels(o, call, label)
+	return o, label
 }
 
 // isResult reports whether a name is taken among the results and tables.
@@ -126,7 +140,8 @@ func (s *scope) count(c *script.Call) *script.Expr {
 	if c.Has("n") {
 		n = c.Arg("n", plainType())
 	}
-	o, key := s.seriesOf(c, n)
+	o, label := s.seriesOf(c, n)
+	key := label.key
 	return script.NewAction(func(f *script.Frame) {
 		x := n.Number(f)
 		if x != math.Trunc(x) || math.Abs(x) > 1<<53 {
@@ -154,8 +169,13 @@ func (s *scope) gauge(c *script.Call) *script.Expr {
 
 // write compiles a call that gives the number in one of its arguments to a series.
 func (s *scope) write(c *script.Call, param string, op sim.Op) *script.Expr {
-	value := c.Number(param)
-	o, key := s.seriesOf(c, value)
+	reading := s.compiler.scripts.Read(func() *script.Expr { return c.Number(param) })
+	value := reading.Expr
+	o, label := s.seriesOf(c, value)
+	key := label.key
+	if o != nil && o.function == "gauge" && op == sim.OpSet && o.label == label.typ {
+		s.noteSetter(o, setter{template: s.template, at: c.Place, label: label}, reading)
+	}
 	if o != nil && o.function == "observe" && o.typ == secondsType() && value.Drifts {
 		o.timedBy = append(o.timedBy, s.template.handle)
 	}

@@ -137,5 +137,8 @@ func (o *series) ofLabel(c *compiler, call *script.Call) *script.Expr {
 		call.Warn(warning.UnknownName, "check its spelling",
 			"nothing in the scenario contains or sets the text %q", c.world.String(Text(key)))
 	}
+	if o.labelling != nil {
+		o.labelling.chosen = append(o.labelling.chosen, sim.EntityID(key))
+	}
 	return selected{o, &key}.expr(c)
 }

@@ -19,6 +19,8 @@ type rule struct {
 	at, every *script.Expr
 	timer     sim.Event[sim.None]
 	when      *script.Expr
+	// trigger and test are the keys when and if, as they were last compiled.
+	trigger, test script.Reading
 	// await, unless nil, keeps the timer of a rate up to date when an event ends. The condition
 	// of such a rule is never true.
 	await func(*Platform)

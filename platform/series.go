@@ -26,6 +26,12 @@ type series struct {
 	inResults bool
 	// timedBy holds the templates that observe a time in it, which they compute from now.
 	timedBy []Template
+	// labelling is nil unless a part gives it platforms as labels.
+	labelling *labelling
+	// labelledBy holds the templates whose scripts always write it with label=self.
+	labelledBy []*template
+	// setters holds the calls that may set a gauge to one platform's own level.
+	setters []setter
 }
 
 // seriesFunctions names the function that writes each sim.SeriesKind.
@@ -51,13 +57,16 @@ func (o *series) write(c *sim.Context, op sim.Op, key uint64, x float64) {
 	}
 }
 
-// labelText returns the name that a label has in the results.
-func (w *World) labelText(t script.Type, key uint64) string {
-	switch t.Kind {
+// labelText returns the name that a label of a series has in the results.
+func (w *World) labelText(o *series, key uint64) string {
+	if key == othersKey && o.labelling.leavesOut() {
+		return othersLabel
+	}
+	switch o.label.Kind {
 	case script.Bool:
 		return fmt.Sprint(key != 0)
 	case script.Number:
 		return fmt.Sprint(int64(key))
 	}
-	return cmp.Or(w.handleText(t.Name, key), "(none)")
+	return cmp.Or(w.handleText(o.label.Name, key), "(none)")
 }

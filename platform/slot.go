@@ -47,6 +47,8 @@ type Slot struct {
 	provided any
 	gauges   []*series
 	postings []*Posting
+	// labelling is nil unless the part has a series with a label for each platform.
+	labelling *labelling
 	// found is set once another part has looked up what it provides.
 	found    bool
 	start    []func(*Platform)

@@ -95,6 +95,9 @@ func DefineSeries[L sim.None | int | ~uint64](
 	if t := reflect.TypeFor[L](); t != reflect.TypeFor[sim.None]() {
 		o.label = s.fieldOf(t, "").Type
 	}
+	if o.label == platformType() {
+		s.labelByPlatform(o)
+	}
 	s.compiler.world.series = append(s.compiler.world.series, s.compiler.outputs.defineSeries(o, doc))
 	return Series[L]{o}
 }
@@ -107,9 +110,14 @@ func (s Series[L]) Add(c *sim.Context, label L, x float64) { s.of.write(c, sim.O
 func (s Series[L]) Set(c *sim.Context, label L, x float64) { s.of.write(c, sim.OpSet, s.key(label), x) }
 
 // Writer returns a function that is Set for a sample, and otherwise Add. The label, if the series
-// has labels, is the platform's ID.
+// has labels, is the platform's ID. Platforms that are spawned, or number over 1,000, share the
+// label 0 instead, and the run says so.
 func (s Series[L]) Writer() func(p *Platform, x float64) {
-	switch o := s.of; {
+	switch o, labels := s.of, s.of.labelling; {
+	case labels != nil && o.function == "observe":
+		return func(p *Platform, x float64) { o.keyed.Set(p.context, labels.key(p.ID()), x) }
+	case labels != nil:
+		return func(p *Platform, x float64) { o.keyed.Add(p.context, labels.key(p.ID()), x) }
 	case o.function == "observe":
 		return func(p *Platform, x float64) { o.write(p.context, sim.OpSet, uint64(p.ID()), x) }
 	case o.labeled():

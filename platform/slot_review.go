@@ -1,9 +1,11 @@
 package platform
 
 import (
+	"math"
 	"slices"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -17,13 +19,42 @@ func (s *Slot) OnResults(review func(f *sim.Final)) {
 
 // Each calls yield for the platforms of the slot's template that have started and exist at the
 // end. It runs outside any event, so yield can only read states.
-func (s *Slot) Each(f *sim.Final, yield func(p *Platform)) {
-	t := s.template
+func (s *Slot) Each(f *sim.Final, yield func(p *Platform)) { s.template.each(f, yield) }
+
+func (t *template) each(f *sim.Final, yield func(p *Platform)) {
 	sim.Each(f, t.kind, func(id sim.EntityID, state *core) {
 		if state.Started {
 			yield(&Platform{world: t.world, template: t, core: state, watched: id})
 		}
 	})
+}
+
+// At computes the number for a platform of Slot.Each, from its final state but as if at another time.
+// Each call draws new random numbers, which no event has drawn. next is the time of the number's
+// next step, or sim.Never. The value is NaN if it can be computed only in an event.
+func (n Number) At(p *Platform, t sim.Time) (value float64, next sim.Time) {
+	value, next = math.NaN(), sim.Never
+	p.suppose(t, func(f *script.Frame) {
+		if n.expr != nil && n.expr.Clocked && n.expr.Next != nil {
+			next = max(n.expr.Next(f), t+1)
+		}
+		value = n.Of(p)
+	})
+	return value, next
+}
+
+// suppose evaluates expressions in a platform of Slot.Each. It gives up at one that fails, or that
+// needs the context of an event, since a warning must not cost a run its results.
+func (p *Platform) suppose(now sim.Time, evaluate func(*script.Frame)) {
+	defer func() { _ = recover() }()
+	if p.frame.Rand == nil {
+		p.frame.Rand = new(sim.NewRand(0, p.ID()))
+		p.frame.Slots = make([]uint64, p.world.frameSlots)
+		p.frame.Self = unsafe.Pointer(p.core)
+	}
+	p.frame.Now = now
+	p.frame.Steps = 0
+	evaluate(&p.frame)
 }
 
 // InResults reports whether the scenario's section results uses the series. It is for OnResults.

@@ -74,7 +74,10 @@ func (w *World) results(o *series, f *sim.Final) any {
 		all = o.values(st).(map[string]any)
 	}
 	for _, each := range st.ByLabel {
-		labels[w.labelText(o.label, each.Key)] = o.values(each)
+		isTotal := len(st.ByLabel) == 1 && each.Key == othersKey && o.labelling.leavesOut()
+		if !isTotal {
+			labels[w.labelText(o, each.Key)] = o.values(each)
+		}
 	}
 	all[resultpath.ByLabel] = labels
 	return all

@@ -67,6 +67,8 @@ type template struct {
 	glances []*derived
 	// listed is set if an entry of platforms names it, and spawned if a part or rule can make one.
 	moves, listed, spawned bool
+	// spawnedOften is set if a rule with rate or every makes them.
+	spawnedOften bool
 	// parents holds the templates that can spawn it. nil stands for any.
 	parents []*template
 	// unseen is set if its platforms do not publish; see findUnseen.

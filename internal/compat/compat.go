@@ -52,6 +52,9 @@ const (
 	RosterGaps   = "empty cells in tables of platforms"
 )
 
+// ManyLabels is a correction since release 1.0.0. A stored run keeps its labels.
+const ManyLabels = "the labels of parts on spawned or over 1,000 platforms"
+
 // Since returns the entries of p.Model.Corrections[known:] that can affect the program's scenario.
 // It leaves out the rule versions that the program does not follow: they change nothing in its run,
 // and its scenario warns of them.

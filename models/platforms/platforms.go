@@ -94,6 +94,7 @@ func Model(own ...platform.Part) sim.Model {
 			compat.WaitsAtHome,
 			compat.RosterGaps,
 			ruleset.ParquetMetadata.String(),
+			compat.ManyLabels,
 		},
 	}, slices.Concat(Parts(), own)...)
 }

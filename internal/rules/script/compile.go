@@ -69,6 +69,8 @@ type Compiler struct {
 	Slots int
 	// Guard applies to the code that is being compiled.
 	Guard Guard
+	// Tests holds the conditions of the if statements that guard that code.
+	Tests []Test
 	// ExponentialTimes lists the calls that draw a duration from an exponential distribution.
 	ExponentialTimes []Place
 	// CallsLog10 is set once a script has called log10.
@@ -79,6 +81,8 @@ type Compiler struct {
 	excused int
 	// fleetingUses counts the draws of random numbers and the uses of Frame.It.
 	fleetingUses int
+	// names collects the names for Read. Otherwise it is nil.
+	names *[]string
 	// work counts towards maxWork.
 	work int
 }
@@ -362,10 +366,12 @@ func (u *unit) lookup(n *syntax.Ident, want Want) *Expr {
 	calling := want.Type.Kind == Function
 	if l := u.local(n.Name); l != nil && !calling {
 		u.observeName(n, nil)
+		u.noteName("")
 		return u.read(l, u.start(n))
 	}
 	if e := u.params[n.Name]; e != nil && !calling {
 		u.observeName(n, nil)
+		u.noteName("")
 		return e
 	}
 	if slices.Contains(want.Choices.Texts, n.Name) {
@@ -376,6 +382,7 @@ func (u *unit) lookup(n *syntax.Ident, want Want) *Expr {
 		return standard
 	}
 	u.observeName(n, e)
+	u.noteName(n.Name)
 	return e
 }
 

@@ -63,7 +63,11 @@ func (u *unit) statements(stmts []syntax.Stmt) (run statement) {
 }
 
 func (u *unit) block(stmts []syntax.Stmt) statement {
-	defer func() { u.depth-- }()
+	outer := u.Tests
+	defer func() {
+		u.depth--
+		u.Tests = outer
+	}()
 	u.depth++
 	if u.depth > MaxDepth && len(stmts) > 0 {
 		u.start(stmts[0]).Report("split it into several rules",
@@ -298,14 +302,20 @@ func Checked(e *Expr, at Place) *Expr {
 }
 
 func (u *unit) branch(s *syntax.IfStmt) statement {
-	test := u.value(s.Cond, Want{Type: Type{Kind: Bool}})
+	test := u.Read(func() *Expr { return u.value(s.Cond, Want{Type: Type{Kind: Bool}}) })
 	is := test.Bool
+	outer := slices.Clip(u.Tests)
 	before := slices.Clip(u.assigned)
 	exits := u.exits
-	yes, afterYes := u.guardedBlock(u.If(test, true), s.True)
+	u.Tests = append(outer, Test{test, true})
+	yes, afterYes := u.guardedBlock(u.If(test.Expr, true), s.True)
 	ifYes := u.assigned
 	u.assigned = before
-	no, afterNo := u.guardedBlock(u.If(test, false), s.False)
+	u.Tests = append(outer, Test{test, false})
+	no, afterNo := u.guardedBlock(u.If(test.Expr, false), s.False)
+	if !leaves(s.True) { // otherwise the test guards the rest of the block
+		u.Tests = outer
+	}
 	if u.exits != exits {
 		u.Guard = max(min(afterYes, afterNo), Undecided)
 	}

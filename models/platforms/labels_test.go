@@ -1,0 +1,59 @@
+package platforms_test
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestPartsOnManyPlatformsHaveTotalsInPlaceOfLabels(t *testing.T) {
+	const north = "{template: station, name: north}"
+	for _, c := range []struct {
+		platforms, results, warning string
+		stations                    float64
+		labels                      []string
+	}{
+		{"{template: station, count: 1001}", "", "1001 platforms are too many", 1001, nil},
+		{"{template: source}", "", "labels of spawned platforms are left out", 1001, nil},
+		{north + ", {template: source}", "", "spawned platforms", 1002, []string{"(others)", "north"}},
+		{north + ", {template: station, count: 1000}", "own: station.plugs.busy.of(north).mean",
+			"too many", 1001, []string{"(others)", "north"}},
+		{north + ", {template: station, name: south}", "", "", 2, []string{"north", "south"}},
+	} {
+		source := "{}"
+		if strings.Contains(c.platforms, "source") {
+			source = `{rules: [{on: start, do: "for i in range(1001): spawn(station)"}]}`
+		}
+		r := caseOf(t, `
+end: 2 h
+lookahead: 0
+messages: {job: {}}
+templates:
+  source: %s
+  station:
+    parts:
+      plugs: {is: resource, preemption: resume}
+      car: {is: ticket, for: plugs}
+      stock: {is: buffer, level: 2}
+      desk: {is: dispatcher, task: job}
+      crew: {is: responder, task: job}
+    rules: [{on: start, do: "car.request(hold=1 h); crew.join(self); desk.add(job())"}]
+platforms: [%s]
+results: {%s}
+`, source, c.platforms, c.results).Run()
+		r.Expect("station.plugs.busy.mean", c.stations/2, 1e-9)
+		r.Expect("station.plugs.wait.count", c.stations, 0)
+		r.Expect("station.stock.level.last", 2*c.stations, 0)
+		r.Expect("station.desk.busy.last", c.stations, 0)
+		busy := r.Results["station"].(map[string]any)["plugs"].(map[string]any)["busy"].(map[string]any)
+		if got := slices.Sorted(maps.Keys(busy["of"].(map[string]any))); !slices.Equal(got, c.labels) {
+			t.Errorf("%s: got the labels %q, want %q", c.platforms, got, c.labels)
+		}
+		if c.labels != nil {
+			r.Expect("station.plugs.busy.of.north.mean", 0.5, 0)
+		}
+		expectWarningOn(t, r.Final.Warnings(), "station.plugs", c.warning)
+		expectWarningOn(t, r.Final.Warnings(), "station.stock", c.warning)
+	}
+}

@@ -1,0 +1,76 @@
+package platform
+
+import (
+	"math"
+	"slices"
+
+	"github.com/simnode/simnode/internal/compat"
+	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/internal/warning"
+)
+
+// labelByPlatform adds a series to the labelling of the part.
+func (s *Slot) labelByPlatform(o *series) {
+	if s.labelling == nil {
+		s.labelling = &labelling{slot: s, last: math.MaxUint64}
+		s.compiler.deferred.last = append(s.compiler.deferred.last, s.limitLabels)
+	}
+	o.labelling = s.labelling
+	s.labelling.series = append(s.labelling.series, o)
+}
+
+// limitLabels takes their labels from the platforms that may be too many.
+func (s *Slot) limitLabels() {
+	if !mayExceedLabels(s) || !s.compiler.doc.Corrected(compat.ManyLabels) {
+		return
+	}
+	if s.Listed() < maxLabels {
+		s.labelling.last = firstSpawnedID - 1
+		s.Note("spawned platforms have no labels of their own in its statistics")
+	} else {
+		s.labelling.last = 0
+		s.Note("its statistics have totals, but no label for each of its %d platforms", s.Listed())
+	}
+	s.OnResults(s.labelling.warn)
+}
+
+func mayExceedLabels(s *Slot) bool {
+	return s.labelling != nil && (s.Spawned() || s.Listed() > maxLabels)
+}
+
+// checkOwnLabels reports a call with label=self that gives a series more labels than it can have.
+func (s *scope) checkOwnLabels(o *series, call *script.Call, label callLabel) {
+	c := s.compiler
+	isSelf := o.label == platformType() && slices.Equal(label.Names, []string{"self"})
+	if !isSelf || c.scripts.Guard != script.Unguarded || slices.Contains(o.labelledBy, s.template) {
+		return
+	}
+	o.labelledBy = append(o.labelledBy, s.template)
+	count := 0
+	isCertain := len(o.labelledBy) == 1 && c.runsAtStart(s.template)
+	for _, t := range o.labelledBy {
+		count += t.count
+	}
+	if count <= maxLabels || count-s.template.count > maxLabels {
+		return
+	}
+	help := "remove the label, or write a table with record"
+	if o.function == "gauge" {
+		help = "remove the label and give each change with by=, or write a table with record"
+	}
+	const problem = "a series can have at most %d labels, but %d platforms can give %s their own, " +
+		"and the run then fails"
+	if isCertain {
+		call.Report(help, problem, maxLabels, count, o.name)
+	} else {
+		call.Warn(warning.FailingScript, help, problem, maxLabels, count, o.name)
+	}
+}
+
+// runsAtStart reports whether all listed platforms of a template run the current rule at time 0.
+func (c *compiler) runsAtStart(t *template) bool {
+	r := c.currentRule
+	startsLater := func(b *batch) bool { return b.template == t && b.tracks != nil }
+	return r != nil && slices.Contains(r.triggers, c.world.started.s) &&
+		!r.node.Get("after").Written() && !slices.ContainsFunc(c.roster.batches, startsLater)
+}

@@ -1,0 +1,56 @@
+package platform
+
+import (
+	"math"
+	"slices"
+
+	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/sim"
+)
+
+// maxLabels is the number of keys that a sim.KeyedSeries can have.
+const maxLabels = 1000
+
+// othersKey and othersLabel stand for all platforms that have no label of their own.
+const (
+	othersKey   = 0
+	othersLabel = "(others)"
+)
+
+// labelling says which platforms have a label of their own in the series of one part. A handler
+// cannot know how many labels a series has, so that is settled before the run.
+type labelling struct {
+	slot   *Slot
+	series []*series
+	// last is the greatest ID up to which all platforms have a label.
+	last sim.EntityID
+	// chosen holds the further platforms that the section results asks for.
+	chosen []sim.EntityID
+}
+
+func (l *labelling) key(id sim.EntityID) uint64 {
+	if id <= l.last || slices.Contains(l.chosen, id) {
+		return uint64(id)
+	}
+	return othersKey
+}
+
+// leavesOut reports whether some platforms may lack a label. l may be nil.
+func (l *labelling) leavesOut() bool { return l != nil && l.last != math.MaxUint64 }
+
+func (l *labelling) warn(f *sim.Final) {
+	hasOthers := func(o *series) bool {
+		return selected{o, new(uint64(othersKey))}.place(f.Measured.Stats(o.index(f))) >= 0
+	}
+	if !slices.ContainsFunc(l.series, hasOthers) {
+		return
+	}
+	if l.last > 0 {
+		f.Warn(warning.LabelsLeftOut, l.slot.String(), "%s: the labels of spawned platforms are left "+
+			"out, but the totals cover them: for their own figures, write a table with record", l.slot)
+		return
+	}
+	f.Warn(warning.LabelsLeftOut, l.slot.String(), "%s: %d platforms are too many for a label each, so "+
+		"the labels are left out, but the totals cover all: to keep that of a platform, use "+
+		"%s.of(NAME) under results", l.slot, l.slot.Listed(), l.series[0].name)
+}
