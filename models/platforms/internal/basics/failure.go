@@ -178,6 +178,30 @@ func (all Failures) AwaitsMending(part *platform.Slot, p *platform.Platform) boo
 	return part.Failed(p) && !slices.ContainsFunc(all, willRepair)
 }
 
+// LongestUptime reports whether the failures of a part, at the end of a run, come too often for
+// work that needs a time without one. It draws times between failures, as many as a fifth of the run
+// had and at least 100, and returns the longest if all are too short.
+func (all Failures) LongestUptime(
+	part *platform.Slot, p *platform.Platform, end sim.Time, needed sim.Duration,
+) (longest sim.Duration, tooShort bool) {
+	const leastFailures, leastDraws = 10, 100
+	for _, f := range all {
+		if !slices.Contains(f.parts, part) || f.state.Of(p).Failures < leastFailures {
+			continue
+		}
+		draws := max(f.state.Of(p).Failures/5, leastDraws)
+		seconds := 0.0
+		for i := 0; i < draws && seconds < needed.Seconds(); i++ {
+			drawn, _ := f.set.After.At(p, end-end/2/sim.Time(draws)*sim.Time(i))
+			seconds = max(seconds, drawn)
+		}
+		if seconds < needed.Seconds() {
+			return sim.FromSeconds(seconds), true
+		}
+	}
+	return 0, false
+}
+
 func (f *failure) declareForks() {
 	moveWhile := func(down bool) func(*platform.Platform, platform.Retime) {
 		return func(p *platform.Platform, to platform.Retime) {

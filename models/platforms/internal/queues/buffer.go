@@ -125,6 +125,7 @@ func installBuffer(slot *platform.Slot, set *bufferSettings) {
 		}
 	})
 	slot.OnResults(b.warnOfLookahead)
+	slot.OnResults(b.warnOfGrowth)
 	watchForDeadlocks(slot, b.addWaits)
 }
 

@@ -240,10 +240,7 @@ func warnOfRing(f *sim.Final, ring []stuckWait) {
 	}
 	var texts []string
 	for _, w := range ring[:min(len(ring), mostNamedWaits)] {
-		part := w.at.slot.String()
-		if !w.at.slot.Single() {
-			part += " of " + world.Describe(f, w.at.owner)
-		}
+		part := partOf(f, w.at.slot, w.at.owner)
 		format := w.at.wanted
 		if w.helper.mends {
 			format = "%s, which is broken until %s mends it"

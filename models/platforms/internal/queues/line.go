@@ -130,7 +130,7 @@ func newLine[T any](slot *platform.Slot, set lineSettings, s server[T]) *line[T]
 		state:        platform.DefineState[lineState[T]](slot),
 	}
 	slot.Later(func() { l.series = defineLineStatistics(slot) })
-	slot.OnResults(func(f *sim.Final) { l.series.warnOfLeftOut(f, slot) })
+	slot.OnResults(l.warnOfLeftOut)
 	w := slot.World()
 	ownerGone := w.Text("gone")
 	l.tooLate = w.Text("patience")

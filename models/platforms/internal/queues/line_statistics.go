@@ -1,8 +1,6 @@
 package queues
 
 import (
-	"math"
-
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
@@ -43,7 +41,7 @@ func (s *lineSeries) change(p *platform.Platform, by int) {
 	}
 }
 
-// platformStats holds statistics by platform. Those of a series without labels have the ID 0.
+// platformStats holds statistics by platform. The ID 0 stands for all without a label.
 type platformStats map[sim.EntityID]sim.Stats
 
 func (all platformStats) of(id sim.EntityID) sim.Stats {
@@ -87,7 +85,8 @@ func defineLineStatistics(slot *platform.Slot) lineStatistics {
 }
 
 // warnOfLeftOut warns if the series wait leaves out many of those who came.
-func (s *lineStatistics) warnOfLeftOut(f *sim.Final, slot *platform.Slot) {
+func (l *line[T]) warnOfLeftOut(f *sim.Final) {
+	s, slot := &l.series, l.slot
 	gone := s.refused.stats(f).Sum
 	waiting := s.waiting.stats(f).Last
 	came := float64(s.wait.stats(f).Count) + gone + waiting
@@ -96,13 +95,15 @@ func (s *lineStatistics) warnOfLeftOut(f *sim.Final, slot *platform.Slot) {
 			"%s: %.0f of %.0f gave up or were refused, and wait counts only those who were served: also list "+
 				"%s.refused under results", slot, gone, came, slot)
 	}
-	// A slight overload leaves a small share waiting however long the run is. But chance alone
-	// moves a queue by only about the square root of the number of arrivals.
-	keepsGrowing := waiting > 2*math.Sqrt(came)
-	if waiting/came >= notableLeftOut || keepsGrowing {
-		f.Warn(warning.StillWaiting, slot.String(),
-			"%s: %.0f of %.0f are still waiting at the end, and are not counted in wait and delayed: if the queue "+
-				"keeps growing, add capacity; otherwise run for longer",
-			slot, waiting, came)
+	if waiting/came >= notableLeftOut || keepsGrowing(waiting, came, 1) {
+		warnOfWaiting(f, slot, slot.String(), waiting, came)
+	} else if !slot.Single() {
+		l.warnOfGrowth(f)
 	}
+}
+
+func warnOfWaiting(f *sim.Final, slot *platform.Slot, where string, waiting, came float64) {
+	f.Warn(warning.StillWaiting, slot.String(),
+		"%s: %.0f of %.0f are still waiting at the end, and are not counted in wait and delayed: if the queue "+
+			"keeps growing, add capacity; otherwise run for longer", where, waiting, came)
 }

@@ -58,6 +58,7 @@ func newInterrupter(r *resource) *interrupter {
 			"the interrupted requests that are waiting to resume")
 		in.pauseLengths = defineLineSeries(slot, sim.SampleSeries, "pause", "s",
 			"the time from an interruption until the request resumes, which is not included in wait")
+		in.watchRestarts()
 	})
 	common.Removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) {
 		for at := len(r.line.jobs(p)) - 1; at >= 0; at-- {

@@ -3,6 +3,7 @@ package queues
 import (
 	"cmp"
 
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/models/platforms/internal/common"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
@@ -71,7 +72,7 @@ func installTool(slot *platform.Slot, set *toolSettings) {
 		t.done.Raise(p, sim.None{})
 	})
 	slot.OnStart(t.applyOpen)
-	slot.Follow("open", set.Open, t.applyOpen)
+	follows := slot.Follow("open", set.Open, t.applyOpen)
 	slot.OnOffOrFailed(t.update)
 	work := platform.Command(slot, "work", "works on a piece for a time", t.work)
 	platform.Command(slot, "cancel", "drops its piece, if it has one",
@@ -83,6 +84,7 @@ func installTool(slot *platform.Slot, set *toolSettings) {
 	slot.Later(func() {
 		t.busy = defineBusyTools(slot)
 		t.declareForks(work)
+		t.watchRestarts(follows)
 		if set.OnFailure == "" {
 			warnOfUnclearFailure(slot, resumeHold)
 		}
@@ -95,6 +97,12 @@ func defineBusyTools(slot *platform.Slot) lineSeries {
 	define := defineLineSeries
 	if slot.Spawned() || slot.Listed() > mostLabels {
 		define = defineTotalSeries
+	}
+	if slot.Listed() > mostLabels {
+		slot.OnResults(func(f *sim.Final) {
+			f.Warn(warning.LabelsLeftOut, slot.String(), "%s: %d platforms are too many for a label each, "+
+				"so the labels are left out, but the total covers all", slot, slot.Listed())
+		})
 	}
 	return define(slot, sim.GaugeSeries, "busy", "", "the tools that are at work")
 }
