@@ -51,7 +51,8 @@ func (d *Difference) Error() string {
 // with itself. progress may be nil.
 //
 // A last run undoes and repeats its events. If only that run differs, and the model does not allow
-// speculation, the difference is one of the Result's warnings.
+// speculation, the difference is one of the Result's warnings. So is each broken promise that
+// further runs find, such as a label that changes a state.
 func Compare(ctx context.Context, setup func() (*sim.Program, error), regions []int, progress func(node.Progress)) (Result, error) {
 	r, err := compare.Runs(ctx, setup, regions, progress)
 	if d, ok := errors.AsType[*compare.Difference](err); ok {
@@ -59,6 +60,10 @@ func Compare(ctx context.Context, setup func() (*sim.Program, error), regions []
 	}
 	if r.Unrepeatable != "" {
 		r.Warnings = append(r.Warnings, warning.Mark(warning.Unrepeatable, "", r.Unrepeatable))
+	}
+	if err == nil {
+		r.Warnings = append(r.Warnings, compare.Review(ctx, setup, r)...)
+		err = ctx.Err()
 	}
 	return Result{End: r.End, Events: r.Events, Digest: r.Digest, Results: r.Results, Warnings: r.Warnings}, err
 }

@@ -3,6 +3,7 @@ package sim
 import (
 	"fmt"
 	"reflect"
+	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/declared"
 )
@@ -30,6 +31,12 @@ func (p *Program) Declared() declared.Program {
 		d.AddSums = addSums
 	}
 	d.OnOverdraft = func(context any, warn func(declared.Overdraft)) { context.(*Context).shared.warn = warn }
+	d.AppendState = func(dst []byte, kind uint16, state unsafe.Pointer) []byte {
+		return p.Kinds[kind].codec.Append(dst, state)
+	}
+	if p.groups != nil {
+		d.KeepMembers = &p.groups.keepsLists
+	}
 	copy(d.Entities, p.census)
 	for _, k := range p.Kinds {
 		d.States = append(d.States, k.codec.Type)

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"math"
+	"slices"
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/idmap"
@@ -27,6 +28,8 @@ type groups struct {
 	list []*Group
 	tile uint32
 	kind uint16
+	// keepsLists is declared.Program.KeepMembers.
+	keepsLists bool
 }
 
 // everyGroup is the index of the group in the change that a removal makes.
@@ -141,12 +144,12 @@ func (gs *groups) apply(state unsafe.Pointer, ch *Change) bool {
 	switch t, group := (*groupsTile)(state), ch.Value[0]; {
 	case group >= uint64(len(gs.list)):
 		for i := range t.groups {
-			t.groups[i].remove(ch.Source)
+			t.groups[i].remove(ch.Source, gs.keepsLists)
 		}
 	case ch.Op == opEnter:
 		t.grown(int(group)).add(ch.Source)
 	default:
-		t.grown(int(group)).remove(ch.Source)
+		t.grown(int(group)).remove(ch.Source, gs.keepsLists)
 	}
 	return true
 }
@@ -197,10 +200,16 @@ func (m *members) add(id EntityID) {
 	}
 }
 
-func (m *members) remove(id EntityID) {
+// mostKept is the size of the largest list that is copied for groups.keepsLists.
+const mostKept = 4096
+
+func (m *members) remove(id EntityID, keepsList bool) {
 	i, ok := m.places.Get(mix64(uint64(id)))
 	if !ok {
 		return
+	}
+	if keepsList && len(m.ids) <= mostKept {
+		m.ids = slices.Clone(m.ids)
 	}
 	last := m.ids[len(m.ids)-1]
 	m.ids[i], m.ids = last, m.ids[:len(m.ids)-1]

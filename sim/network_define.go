@@ -72,6 +72,9 @@ type NetworkSpec struct {
 	NodesFrom, EdgesFrom string
 	// Noun is what errors call a node, such as "station". The default is "node".
 	Noun string
+	// AnyEdges turns off the warnings about edges that repeat another, or lack a length or a delay
+	// that others have. It is for a model in which those are usual, such as a grid's double lines.
+	AnyEdges bool
 }
 
 // DefineNetwork declares a network. The error names the row of the table that is wrong.
@@ -97,6 +100,9 @@ func DefineNetwork(b *Builder, spec NetworkSpec) (*Network, error) {
 		}
 	}
 	n.orderArcs()
+	if !spec.AnyEdges {
+		n.reviewEdges(spec.EdgesFrom)
+	}
 	if spec.Space.Kind == NoSpace && n.HasPositions() {
 		b.later = append(b.later, n.checkSpaceIsFlat)
 	}

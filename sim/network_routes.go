@@ -65,6 +65,7 @@ func (n *Network) Routes(cost func(Arc) float64) *Routes {
 	if cost == nil {
 		panic(breach("network %s: Routes needs a cost, such as sim.ByLength", n.name))
 	}
+	n.reviewCost(cost)
 	r := &Routes{
 		net: n, costs: make([]float64, len(n.arcs)), inbound: make([]inboundArc, len(n.arcs)),
 		trees: make([]atomic.Pointer[routeTree], len(n.names)), capacity: max(routeCacheBytes/(4*len(n.names)+1), 1),

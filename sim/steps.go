@@ -1,6 +1,10 @@
 package sim
 
-import "unsafe"
+import (
+	"unsafe"
+
+	"github.com/simnode/simnode/internal/warning"
+)
 
 // Activation is the way in which the entities of a phase take their turns. As a parameter, it needs
 // the tag enum:"one-after-another,all-at-once".
@@ -130,12 +134,28 @@ func (b *Builder) settleSteps() {
 	for i := range s.Phases {
 		s.Phases[i].Offset = unit * Duration(lookaheadsPerPhase*i+1)
 	}
+	b.reviewLastStep()
 	s.phasesEnd = unit * Duration(lookaheadsPerPhase*len(s.Phases)+1)
 	l.Lookahead = unit
 	if s.Activation == OneAfterAnother {
 		l.Lookahead = 0
 	}
 	l.Hop = max(l.Hop, l.Speed*s.Every.Seconds())
+}
+
+// reviewLastStep warns of an end that lets only some of a step's phases run.
+func (b *Builder) reviewLastStep() {
+	p := b.prog
+	if p.End <= 0 || p.End == Never {
+		return
+	}
+	phases := p.Steps.Phases
+	if next, _ := p.Steps.NextPhase(p.End); next > 0 {
+		b.Warn(warning.IncompleteResult, "end", "the run ends at %v, after phase %s but before phase "+
+			"%s, so its last step is half done, and claims may be undecided: end at %v",
+			p.End, p.EventName(phases[next-1].Event), p.EventName(phases[next].Event),
+			roundUp(p.End, Time(p.Steps.Every)))
+	}
 }
 
 // NextPhase returns the index and the time of the first phase at or after t. The time is Never if

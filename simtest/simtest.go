@@ -20,7 +20,8 @@ import (
 // equal runs.
 //
 // A last run undoes and repeats its events. If only that run differs, and the model does not allow
-// speculation, the message is logged and the test passes.
+// speculation, the message is logged and the test passes. The same holds for each broken promise
+// that the command check warns of, such as a label that changes a state.
 func Same(t testing.TB, m sim.Model, file string, regions ...int) {
 	t.Helper()
 	setup := func() (*sim.Program, error) {
@@ -33,6 +34,10 @@ func Same(t testing.TB, m sim.Model, file string, regions ...int) {
 	result, err := compare.Runs(t.Context(), setup, regions, nil)
 	if err != nil {
 		t.Errorf("%s: %v", file, err)
+		return
+	}
+	for _, warning := range compare.Review(t.Context(), setup, result) {
+		t.Logf("%s: %s", file, warning)
 	}
 	if result.Unrepeatable != "" {
 		t.Logf("%s: %s", file, result.Unrepeatable)

@@ -77,7 +77,7 @@ func (r Run) Write() (*Summary, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := r.summary(results, warnings, drawn.files())
+	s := r.summary(results, append(warnings, r.steadyWarnings(final)...), drawn.files())
 	if r.Level < record.Summary {
 		return s, nil
 	}

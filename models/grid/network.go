@@ -44,6 +44,7 @@ func newNetwork(b *sim.Builder, p *Params) (n *network, err error) {
 		n.buses = []Bus{{Name: "system", Share: 1}}
 	}
 	spec := sim.NetworkSpec{Name: "network", Noun: "bus", NodesFrom: "params.buses", EdgesFrom: "params.lines"}
+	spec.AnyEdges = true // lines often run in parallel
 	for _, bus := range n.buses {
 		spec.Nodes = append(spec.Nodes, bus.Name)
 		n.shares += bus.Share

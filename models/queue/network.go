@@ -40,6 +40,7 @@ type network struct {
 func newNetwork(b *sim.Builder, p *Params) (n *network, err error) {
 	n = &network{stations: p.allStations()}
 	spec := sim.NetworkSpec{Name: "routes", Noun: "station", NodesFrom: "params.stations", EdgesFrom: "params.routes"}
+	spec.AnyEdges = true // the probabilities of repeated routes add up
 	for _, s := range n.stations {
 		spec.Nodes = append(spec.Nodes, s.Name)
 	}

@@ -54,6 +54,7 @@ func newRoads(b *sim.Builder, p *Params) (*roads, error) {
 		junctions, table = ring(p)
 	}
 	spec := sim.NetworkSpec{Name: "roads", Noun: "junction", NodesFrom: "params.junctions", EdgesFrom: "params.roads"}
+	spec.AnyEdges = true // reviewRoads knows more about them
 	spec.Nodes, spec.Positions = sim.NodesOf(junctions)
 	if len(p.Roads) > 0 && len(p.EarthJunctions) > 0 {
 		if len(junctions) > 0 {

@@ -4,6 +4,7 @@ package declared
 
 import (
 	"reflect"
+	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/agents"
 )
@@ -41,6 +42,11 @@ type Program struct {
 	AddSums func(into, from []uint64)
 	// OnOverdraft makes a bound *sim.Context pass to warn each overdraft that is its first so far.
 	OnOverdraft func(context any, warn func(Overdraft))
+	// AppendState appends the encoding of a state.
+	AppendState func(dst []byte, kind uint16, state unsafe.Pointer) []byte
+	// KeepMembers points into the program, and is nil without groups. If it is set, a member that
+	// leaves does not change the lists that handlers already hold.
+	KeepMembers *bool
 }
 
 // Expected describes what handlers will create.

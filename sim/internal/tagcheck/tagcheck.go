@@ -37,8 +37,8 @@ func Fields(t reflect.Type) (warnings []string) {
 }
 
 // Params is Fields for the parameters of a model, their groups and the rows of their tables. It
-// also names the tagged fields that no scenario can set.
-func Params(t reflect.Type) []string { return params(t, false) }
+// also names the tagged fields that no scenario can set, and the tags that cannot keep their promise.
+func Params(t reflect.Type) []string { return append(params(t, false), promises(t)...) }
 
 func params(t reflect.Type, isRow bool) (warnings []string) {
 	if t.Kind() != reflect.Struct {

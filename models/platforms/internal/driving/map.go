@@ -58,6 +58,7 @@ func newRoadMap(
 	spec := pieces.Spec
 	space := slot.World().Space()
 	spec.Name = slot.String() + ".roads"
+	spec.AnyEdges = true // as every street map has them
 	for i, at := range spec.Positions {
 		spec.Positions[i] = onGround(m.world, terrain, at)
 	}
