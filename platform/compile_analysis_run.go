@@ -21,6 +21,9 @@ func (r *references) addRunSettings() {
 	for _, e := range doc.Section("titles").Entries() {
 		r.addOutput(e.KeyNode())
 	}
+	for _, e := range doc.Section("mappings").Entries() {
+		r.addVaried(e.KeyNode())
+	}
 	sweep := doc.Section("sweep")
 	for _, e := range slices.Concat(sweep.Get("vary").Entries(), sweep.Get("baseline").Entries()) {
 		r.addLevels(r.addVaried(e.KeyNode()), e.Value)

@@ -63,6 +63,7 @@ func (l *loader) load(data []byte) error {
 	if l.root != nil {
 		l.run()
 		l.noteDefaults()
+		l.showProposals()
 	}
 	return l.err()
 }

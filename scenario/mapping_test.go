@@ -164,6 +164,10 @@ func TestPastedProposalReadsTheTable(t *testing.T) {
 	}
 	wantCleanCables(t, withCables+pasted(t, complaints(s, nil)), own)
 
+	// A refusal for another reason does not hide that warning's proposal.
+	_, _, err = loadCables(t, withCables+"pace: fast\n", own)
+	wantCleanCables(t, withCables+pasted(t, complaints(nil, err)), own)
+
 	// A proposal includes what the scenario has already.
 	_, _, err = loadCables(t, withCables+"mappings: {own.csv: {headings: {Line ID: name}}}", ownCables)
 	wantCleanCables(t, withCables+pasted(t, complaints(nil, err)), ownCables)

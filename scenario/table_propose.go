@@ -5,12 +5,15 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 )
 
 // maxProposedValues bounds the values of one column in a proposal. A column with more unknown
 // values is probably not a column of choices at all.
 const maxProposedValues = 40
+
+const proposalStart = "to read the table as it is"
 
 // withProposal adds a mapping to the help of a fault, unless an earlier message has one or there is
 // nothing to propose. The mapping is the table's whole entry, on one line that can be pasted.
@@ -57,8 +60,23 @@ func (t *tableReader) proposal() string {
 	if proposed.Flow() == before {
 		return ""
 	}
-	return fmt.Sprintf("to read the table as it is, %s and put it into the scenario's section %q: %s",
-		verb, mappingsKey, yamltree.Quote(t.mapping.key)+": "+proposed.Flow())
+	return fmt.Sprintf("%s, %s and put it into the scenario's section %q: %s: %s",
+		proposalStart, verb, mappingsKey, yamltree.Quote(t.mapping.key), proposed.Flow())
+}
+
+// showProposals adds the warnings that propose a mapping to the problems of a refused scenario,
+// which shows no warnings. A column that was not read is a likely cause of the refusal.
+func (r *problemList) showProposals() {
+	if r.count == 0 {
+		return
+	}
+	for _, w := range r.warnings {
+		help := warning.Read(w.Help).Text
+		shown := func(p Problem) bool { return p.File == w.File && strings.Contains(p.Help, proposalStart) }
+		if strings.Contains(help, proposalStart) && !slices.ContainsFunc(r.list, shown) {
+			r.add(w.place(), w.Field, faultf(help, "note that %s", w.Text))
+		}
+	}
 }
 
 // fittingEntry returns an unused mapping whose headings the table has, if the table has no mapping.
