@@ -252,6 +252,7 @@ func (l *loader) setUpVariedLibraries() {
 			l.list, l.count = point.list, point.count
 			if content := point.document.inputs[name]; namesFiles {
 				f.sum = sha256.Sum256(append(content[:], f.sum[:]...))
+				f.list[k].sum = sha256.Sum256(append(content[:], f.list[k].sum[:]...))
 			}
 		}
 	}

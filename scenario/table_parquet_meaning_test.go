@@ -92,6 +92,7 @@ func TestParquetMetadataThatCannotBeFollowedGetsAWarning(t *testing.T) {
 		{"pandas", fmt.Sprintf(zone, "Mars/Olympus"), `"Mars/Olympus" is unknown`},
 		{"pandas", fmt.Sprintf(zone, "Local"), `"Local" is unknown`},
 		{"pandas", `{"columns": [{"name": "seats", "numpy_type": "period[D]"}]}`, "periods of pandas"},
+		{"pandas", `{"columns": [{"name": "opens", "numpy_type": "datetime64[s]"}], "creator": {"library": "fastparquet"}}`, "January 1970"},
 		{"pandas", `{"columns": [`, `"pandas" cannot be read`},
 		{"ARROW:schema", "/////xAAAAD/////", `"ARROW:schema" cannot be read`},
 	} {

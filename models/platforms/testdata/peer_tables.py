@@ -204,7 +204,7 @@ def write_frames(
     frame.to_csv(folder / "pandas.csv")
     frame.to_parquet(folder / "pandas.parquet", compression=rng.choice(["snappy", "zstd", None]))
     # fastparquet has no types for dates and times of day, and takes texts only as objects.
-    frame["day"] = pd.to_datetime(frame["day"])
+    frame["day"] = pd.to_datetime(frame["day"]).dt.as_unit("us")
     frame["opens"] = frame["opens"].map(str, na_action="ignore")
     frame = frame if frame.index.name == "seats" else frame.reset_index()
     frame = frame.astype(dict.fromkeys(["name", "depot", "label", "opens"], object))

@@ -21,6 +21,8 @@ type meaning struct {
 	zone      string
 	isPeriod  bool
 	isUnnamed bool
+	// isGarbled is set for timestamps in seconds, which fastparquet 2025.12 divides by 1000.
+	isGarbled bool
 }
 
 // Doubt is a reason to warn about a table.
@@ -57,6 +59,9 @@ func (f *file) describe() {
 		case c.Unreadable != "":
 		case m.tick != 0 && c.stored == format.Int64:
 			f.describeDuration(&c, m.tick, &frame)
+		case m.isGarbled:
+			f.doubt(c.Name, warning.AssumedTime, `convert the column with as_unit("us"), or export it with pyarrow`,
+				"fastparquet may have turned these timestamps in seconds into dates of January 1970")
 		case m.isTimestamp && c.instant != nil:
 			f.describeTimestamp(&c, m.zone, zones)
 		case ofPandas.isPeriod && c.Kind == Int:

@@ -60,6 +60,7 @@ func (f *frame) meanings() map[string]meaning {
 			isTimestamp: strings.HasPrefix(c.Type, "datetime64["),
 			isPeriod:    strings.HasPrefix(c.Type, "period["),
 			isUnnamed:   c.Name == nil,
+			isGarbled:   f.Creator.Library == "fastparquet" && strings.HasPrefix(c.Type, "datetime64[s"),
 		}
 		if c.Metadata != nil {
 			m.zone = c.Metadata.Zone
