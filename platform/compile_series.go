@@ -60,7 +60,7 @@ func labelKey(c *script.Call, label *script.Expr) func(*script.Frame) uint64 {
 	return nil
 }
 
-// callLabel is the label of a call. It has no Expr if the call has none, and no key after a problem.
+// callLabel is the label of a call. It has no Expr without one, and no key after a problem.
 type callLabel struct {
 	script.Reading
 	typ script.Type

@@ -29,9 +29,9 @@ func (t *template) each(f *sim.Final, yield func(p *Platform)) {
 	})
 }
 
-// At computes the number for a platform of Slot.Each, from its final state but as if at another time.
-// Each call draws new random numbers, which no event has drawn. next is the time of the number's
-// next step, or sim.Never. The value is NaN if it can be computed only in an event.
+// At computes the number for a platform of Slot.Each, from its final state but at another time.
+// Each call draws new random numbers. next is the time of the number's next step, or sim.Never.
+// The value is NaN if it can be computed only in an event.
 func (n Number) At(p *Platform, t sim.Time) (value float64, next sim.Time) {
 	value, next = math.NaN(), sim.Never
 	p.suppose(t, func(f *script.Frame) {

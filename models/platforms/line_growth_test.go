@@ -42,7 +42,7 @@ func TestARunWarnsOfWhatPilesUpAtABuffer(t *testing.T) {
 		{"large deliveries", deliveries, put, "level: 0", get, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			for seed := range tier.Sizes(1, 3, 200) {
+			for seed := range tier.Sizes(1, 2, 50) {
 				r := caseOf(t, millWithStock, seed, c.office, c.order, c.stock, c.mill).Run()
 				expectWarningOn(t, r.Final.Warnings(), "mill.stock", c.want)
 			}

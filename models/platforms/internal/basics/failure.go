@@ -179,7 +179,7 @@ func (all Failures) AwaitsMending(part *platform.Slot, p *platform.Platform) boo
 }
 
 // LongestUptime reports whether the failures of a part, at the end of a run, come too often for
-// work that needs a time without one. It draws times between failures, as many as a fifth of the run
+// work that needs a time without one. It draws times between failures, a fifth as many as the run
 // had and at least 100, and returns the longest if all are too short.
 func (all Failures) LongestUptime(
 	part *platform.Slot, p *platform.Platform, end sim.Time, needed sim.Duration,

@@ -97,13 +97,14 @@ func (b *buffer) warnOfGrowth(f *sim.Final) {
 	b.warnOfPorters(f, getting, "consumers are still waiting for an item", "supply")
 }
 
-// warnOfPorters counts only spawned platforms, since the others cannot become more.
+// warnOfPorters counts only spawned platforms without a patience, since others cannot pile up.
 func (b *buffer) warnOfPorters(f *sim.Final, direction int, who, remedy string) {
 	porters, grows := growingPile(f, b.slot, b.waiting[direction],
 		func(p *platform.Platform) (waiting, came int) {
 			state := b.state.Of(p)
 			for i := range state.Waiting[direction] {
-				if b.stocking.porters[state.Waiting[direction][i].Errand.By.Porter].slot.Spawned() {
+				w := &state.Waiting[direction][i]
+				if w.Expiry == (sim.Ref{}) && b.stocking.porters[w.Errand.By.Porter].slot.Spawned() {
 					waiting++
 				}
 			}
