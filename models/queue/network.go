@@ -16,10 +16,10 @@ type Station struct {
 	Service  sim.Duration `col:"service" default:"0 s" min:"0 s" doc:"mean service time, or the value of service in a service_time; required unless the service_time does not use it"`
 	Servers  int          `col:"servers" default:"1" min:"1" doc:"number of servers"`
 	Arrivals float64      `col:"arrival_rate" default:"0 1/s" unit:"1/s" min:"0 1/s" max:"1000000 1/s" fork:"yes" doc:"rate of arrivals from outside"`
-	Patience sim.Duration `col:"patience" default:"0 s" min:"0 s" doc:"mean time until a waiting customer gives up; 0 means never"`
+	Patience sim.Duration `col:"patience" default:"0 s" min:"0 s" zero:"that customers never give up" doc:"mean time until a waiting customer gives up; if empty, never"`
 
 	ServiceTime string `col:"service_time" default:"" added:"yes" doc:"distribution of the service time; replaces params.service_time"`
-	Capacity    int    `col:"capacity" default:"0" min:"0" added:"yes" doc:"limit on customers waiting or in service; 0 means no limit"`
+	Capacity    int    `col:"capacity" default:"0" min:"0" added:"yes" zero:"no limit" doc:"limit on customers waiting or in service; if empty, there is none"`
 }
 
 // Route is a row of the routes table.

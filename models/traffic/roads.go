@@ -19,9 +19,9 @@ const (
 type Road struct {
 	From   string  `col:"from" also:"u,source" doc:"junction at one end"`
 	To     string  `col:"to" also:"v,target" doc:"junction at the other end"`
-	Length float64 `col:"length" unit:"m" default:"0 m" min:"0 m" doc:"length of the road; 0 for the distance between its junctions"`
+	Length float64 `col:"length" unit:"m" default:"0 m" min:"0 m" zero:"the distance between the junctions" doc:"length of the road; if empty, the distance between its junctions"`
 	OneWay bool    `col:"one_way" default:"false" doc:"whether it has only the lane from the first junction to the second"`
-	Limit  float64 `col:"limit" unit:"m/s" default:"0 m/s" min:"0 m/s" doc:"speed limit, rounded to a multiple of 27 km/h; 0 for none"`
+	Limit  float64 `col:"limit" unit:"m/s" default:"0 m/s" min:"0 m/s" zero:"no speed limit" doc:"speed limit, rounded to a multiple of 27 km/h; if empty, there is none"`
 }
 
 // lane is a road in one direction. Road i has the lanes 2i and, on the way back, 2i + 1.
