@@ -54,7 +54,7 @@ func TestHoursBeyondTheDefaultEndAreNamed(t *testing.T) {
 		modeltest.Table(t, "units", "mw,mttf,mttr,profile\n1,0,0,sun"),
 		modeltest.Table(t, "profiles", "name,factor\n"+strings.Repeat("sun,1\n", 8784)),
 		modeltest.Table(t, "load", "factor\n"+strings.Repeat("1\n", 8760))}
-	wantMessage(t, `params.load .* the last 24 .* end: 8760 h\n.*"sun" has 8784`, emptyScenario(t), set...)
+	wantMessage(t, `params.load .* the last 24 .* end: 8760 h.*\n.*"sun" has 8784`, emptyScenario(t), set...)
 	wantMessage(t, `^$`, emptyScenario(t), append(set, "end=1 d")...)
 }
 
