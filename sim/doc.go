@@ -50,7 +50,7 @@
 //   - Travel on networks: [DefineNetwork], [NetworkSpec], [Node], [EarthNode], [NodesOf], [Edge],
 //     [EdgesOf], [Network], [Arc], [Routes], [ByLength], [ByDelay], [ByHops], [Closed].
 //   - Take inputs: [DefineInput], [CheckInput], [MaxInputText], [Builder.SetName], [DefineAgent], [Agent],
-//     [OnCutOff].
+//     [OnCutOff], [Builder.DescribeSide].
 //   - Observe: [DefineCounter], [Counter], [DefineGauge], [Gauge], [DefineSample], [Sample],
 //     [DefineLabeledCounter], [LabeledCounter], [DefineLabeledGauge], [LabeledGauge],
 //     [DefineLabeledSample], [LabeledSample], [DefineKeyedSeries], [KeyedSeries], [SeriesKind],
@@ -58,7 +58,7 @@
 //   - Report: [Builder.Results], [Final], [Each], [Stats], [Row], [Series], [Interval], [AutoWarmup],
 //     [Builder.Plot], [Builder.Pictures], [Picture], [EdgeHistory], [Builder.File],
 //     [Builder.DescribeIterations], [Iterations], [Flows], [FlowLink], [FlowChange],
-//     [Builder.SetFinalKinds], [ResultTitle].
+//     [Builder.SetFinalKinds], [ResultTitle], [Builder.Margins], [Margin].
 //   - Leave out the warm-up, and warn of a result: [Final.WarmUp], [Final.Period], [Final.WholeRun],
 //     [Final.LaterWarmUp], [Final.Warn], [Final.Warnf].
 //   - Style the live view: [Draw], [Style], [Builder.DrawIn], [Builder.DrawCategories],

@@ -22,6 +22,9 @@ func (p *Program) Declared() declared.Program {
 		NearbySends: p.nearbySends,
 		Seats:       p.seats,
 		Expected:    p.expected,
+
+		Sides:   p.sides,
+		Margins: p.margins,
 	}
 	d.Watching, d.WatchingIsHint = p.watching()
 	if p.Tracks != nil {

@@ -16,6 +16,9 @@ type Flows struct {
 	// Trips, unless nil, returns the number of trips that have arrived by the end of a run, and
 	// their mean time in seconds. A sweep then reports the delay.
 	Trips func(f *Final) (arrived, seconds float64)
+	// Margins, unless nil, returns how far that mean time may be off, and the total of each link.
+	// links is nil if the totals are exact.
+	Margins func(f *Final) (seconds Margin, links []float64)
 	// Changes, unless nil, lists what the scenario does to links. A map marks the changes in which a
 	// point differs from the baseline.
 	Changes func() []FlowChange

@@ -47,6 +47,16 @@ type Program struct {
 	// KeepMembers points into the program, and is nil without groups. If it is set, a member that
 	// leaves does not change the lists that handlers already hold.
 	KeepMembers *bool
+
+	Sides []Side
+	// Margins is the function that sim.Builder.Margins was given, which may be nil.
+	Margins any
+}
+
+// Side lists the sides that a side regards as friendly and as hostile at the start.
+type Side struct {
+	Name              string
+	Friendly, Hostile []string
 }
 
 // Expected describes what handlers will create.
