@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/agents"
+	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
@@ -31,6 +32,10 @@ type Description struct {
 	Network string `json:"network,omitempty"`
 	// Sides names the values of the attribute side.
 	Sides []sim.Category `json:"sides,omitempty"`
+	// Friendly lists the other sides that each side regards as friendly at the start.
+	Friendly map[string][]string `json:"friendly,omitempty"`
+	// Hostile is like Friendly.
+	Hostile map[string][]string `json:"hostile,omitempty"`
 	// LeastKey is the least value of a field called key in the run's table of inputs, or 0 if none
 	// is negative. Keys below it are free for the entities of other simulators.
 	LeastKey int64 `json:"least_key,omitempty"`
@@ -101,7 +106,9 @@ func Describe(p *sim.Program) *Description {
 		}
 		d.Kinds = append(d.Kinds, kind)
 	}
-	d.addAgents(p.Declared().Agents)
+	declarations := p.Declared()
+	d.addAgents(declarations.Agents)
+	d.addRelations(declarations.Sides)
 	for _, s := range p.Series {
 		if s.Kind != sim.TableSeries {
 			continue
@@ -124,6 +131,22 @@ func layerOf(p *sim.Program, kind uint16) string {
 		return "grid"
 	}
 	return "table"
+}
+
+func (d *Description) addRelations(sides []declared.Side) {
+	add := func(to *map[string][]string, side string, others []string) {
+		if len(others) == 0 {
+			return
+		}
+		if *to == nil {
+			*to = map[string][]string{}
+		}
+		(*to)[side] = others
+	}
+	for _, side := range sides {
+		add(&d.Friendly, side.Name, side.Friendly)
+		add(&d.Hostile, side.Name, side.Hostile)
+	}
 }
 
 func (d *Description) addAgents(tables agents.Set) {

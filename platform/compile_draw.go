@@ -22,6 +22,7 @@ func (c *compiler) draw() {
 	if len(w.sides.names) > 0 {
 		style.Colour = sideName
 		c.builder.DrawCategories(sideName, sideColours(w.sides.names)...)
+		w.sides.describe(c.builder)
 	}
 	for _, t := range w.templates {
 		style.Label = func(id sim.EntityID, state *core) string {

@@ -37,3 +37,16 @@ func (p *Platform) Relation(to Side) Relation {
 	}
 	return s.initial[own][to]
 }
+
+// describe tells the gateways how the sides regard each other at the start.
+func (s *sides) describe(b *sim.Builder) {
+	for i, side := range s.names {
+		var others [Hostile + 1][]string
+		for k, other := range s.names {
+			if relation := s.initial[i+1][k+1]; k != i {
+				others[relation] = append(others[relation], other)
+			}
+		}
+		b.DescribeSide(side, others[Friendly], others[Hostile])
+	}
+}

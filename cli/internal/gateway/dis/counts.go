@@ -12,7 +12,7 @@ type Counts struct {
 	// Sent counts PDUs, and Unsent those that the network did not take.
 	Sent   int64 `json:"sent"`
 	Unsent int64 `json:"unsent"`
-	// Received counts PDUs. It is the sum of Used to OverLimit.
+	// Received counts PDUs. It is the sum of Used to Repeated.
 	Received  int64 `json:"received"`
 	Used      int64 `json:"used"`
 	Own       int64 `json:"own"`
@@ -22,6 +22,7 @@ type Counts struct {
 	Stale     int64 `json:"stale"`
 	Unmatched int64 `json:"unmatched"`
 	OverLimit int64 `json:"over_limit"`
+	Repeated  int64 `json:"repeated"`
 	// Entities counts the entities received. Of these, TimedOut have fallen silent, and Destroyed
 	// were left out of the run because they are destroyed.
 	Entities  int64 `json:"entities"`
@@ -51,6 +52,7 @@ func (c Counts) String() string {
 		fmt.Sprintf("; %d received: %d used, %d bad", c.Received, c.Used, c.Bad) + some(c.Unknown, "unknown") +
 		some(c.Own, "own") + some(c.Foreign, "from other exercises") + some(c.Stale, "out of order") +
 		some(c.Unmatched, "unmatched") + some(c.OverLimit, "over the limit") +
+		some(c.Repeated, "repeated") +
 		"; " + count(c.Entities, "entity", "entities") + " seen" + some(c.TimedOut, "timed out") + some(c.Destroyed, "destroyed") +
 		"; " + count(c.Inputs, "input", "inputs") + some(c.Refused, "refused") + c.NotUsed.Clause()
 }

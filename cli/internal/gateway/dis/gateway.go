@@ -129,6 +129,7 @@ func (g *Gateway) Play(ctx context.Context, h feed.Host) (Counts, error) {
 	if err != nil {
 		return Counts{}, err
 	}
+	p.receiver.sayAssumptions(&h, p.client.Description)
 	var group sync.WaitGroup
 	defer wait.Beside(ctx, p.receiver.steering.serve)()
 	if g.out != nil {

@@ -58,7 +58,7 @@ func (r *receiver) take(data []byte, from source, now time.Time) (count *int64, 
 		return count, rest
 	}
 	if isShot(e.PDUType) {
-		return r.takeShot(&e, typeName(data), from), rest
+		return r.takeShot(&e, data[:size], from, now), rest
 	}
 	return r.keepOrder(e.order, from, now, func() { r.reply(r.encodeAcknowledgement(&e, now)) }), rest
 }
@@ -119,7 +119,7 @@ func (r *receiver) takeState(s *entityState, from source, now time.Time) *int64 
 	return r.keep(s.ID.key(), s, from, now)
 }
 
-func (r *receiver) takeShot(e *event, name string, from source) *int64 {
+func (r *receiver) takeShot(e *event, pdu []byte, from source, now time.Time) *int64 {
 	if !r.takesShots(from) {
 		return &r.counts.Unknown
 	}
@@ -127,7 +127,8 @@ func (r *receiver) takeShot(e *event, name string, from source) *int64 {
 		return r.bad(from, err)
 	}
 	e.shot.by, e.shot.target = r.partyOf(e.From), r.partyOf(e.To)
-	return r.keepShot(heardShot{shot: e.shot, name: name}, from)
+	heard := heardShot{shot: e.shot, name: typeName(pdu), identity: e.identity(pdu)}
+	return r.keepShot(heard, from, now)
 }
 
 func (r *receiver) takesShots(from source) bool {

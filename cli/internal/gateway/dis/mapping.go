@@ -9,6 +9,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/simnode/simnode/cli/internal/feed"
 	"github.com/simnode/simnode/cli/internal/gateway/exchange"
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/participant"
@@ -20,6 +21,8 @@ type mapping struct {
 	*spec
 	forceOf map[string]uint8
 	sideOf  [256]string
+	// guessed says how each side without an option has got its force.
+	guessed map[string]string
 	// typeOf and kindNames are indexed by kind. typeOf has nil for one that is left out.
 	typeOf     []*entityType
 	kindNames  []string
@@ -58,7 +61,7 @@ func newMapping(s *spec, d *participant.Description, inlets []*exchange.Inlet) (
 	for _, side := range d.Sides {
 		sides = append(sides, side.Name)
 	}
-	m.chooseForces(sides)
+	m.chooseForces(sides, relations{d.Friendly, d.Hostile})
 	return m, cmp.Or(checkNames(s.forces, "force", "side", sides), checkNames(s.types, "type", "kind", m.kindNames))
 }
 
@@ -71,25 +74,42 @@ func checkNames[T any](given map[string]T, option, what string, known []string) 
 	return nil
 }
 
-// chooseForces gives a side without an option the force that its name suggests, or else the least
-// that is free. Force 0 is no side, unless an option says so.
-func (m *mapping) chooseForces(sides []string) {
-	for _, side := range sides {
-		if force, given := m.forceOf[side]; given {
-			m.sideOf[force] = cmp.Or(m.sideOf[force], side)
+// sayAssumptions tells the user the forces and the entity types, and which of them are guesses.
+func (m *mapping) sayAssumptions(h *feed.Host, d *participant.Description) {
+	var forces, types []string
+	for _, side := range d.Sides {
+		force := m.forceOf[side.Name]
+		forces = append(forces, fmt.Sprintf("%s %d (%s, %s)", side.Name, force, campOf(force),
+			cmp.Or(m.guessed[side.Name], "as given")))
+	}
+	if len(forces) > 0 {
+		h.Say("forces: %s; to set one, add force.SIDE=N", strings.Join(forces, ", "))
+	}
+	for _, kind := range exchange.Kinds(d) {
+		name, t := m.kindNames[kind], m.typeOf[kind]
+		switch _, isGiven := m.types[name]; {
+		case t == nil:
+			types = append(types, name+" none (as given)")
+		case isGiven:
+			types = append(types, name+" "+t.brief()+" (as given)")
+		case *t == entityType{}:
+			types = append(types, name+" 0 (unknown)")
+		default:
+			types = append(types, name+" "+t.brief()+" (guessed)")
 		}
 	}
-	offer := func(side string, force uint8) {
-		if _, has := m.forceOf[side]; !has && force != 0 && m.sideOf[force] == "" {
-			m.forceOf[side], m.sideOf[force] = force, side
-		}
+	if len(types) > 0 {
+		h.Say("entity types: %s; to set one, add type.KIND=1.3.225", strings.Join(types, ", "))
 	}
-	for _, side := range sides {
-		offer(side, map[string]uint8{"blue": 1, "red": 2, "green": 3, "white": 3, "civilian": 3}[side])
+}
+
+// brief returns a type without its last zeros.
+func (t entityType) brief() string {
+	text := t.String()
+	for strings.HasSuffix(text, ".0") {
+		text = strings.TrimSuffix(text, ".0")
 	}
-	for _, side := range sides {
-		offer(side, uint8(slices.Index(m.sideOf[1:], "")+1))
-	}
+	return text
 }
 
 // guessType returns the kind and domain that the last word of a name suggests, or zeros.

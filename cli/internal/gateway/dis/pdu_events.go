@@ -23,6 +23,12 @@ const (
 	warfareFamily    = 2
 	managementFamily = 5
 	reliableFamily   = 10
+
+	// From version 7 on, a bit in the status of a Fire, and two in that of a Detonation, say what it
+	// is of.
+	fireSort       = 1 << 4
+	detonationSort = 3 << 4
+	ofExpendable   = 1 << 4
 )
 
 // typeNames lists the PDU types of IEEE 1278.1-2012, from 0.
@@ -57,7 +63,7 @@ type eventHead struct {
 	Version, Exercise, PDUType, Family uint8
 	Timestamp                          uint32
 	Length                             uint16
-	_                                  uint16
+	Status, _                          uint8
 	From, To                           entityID
 }
 
@@ -163,12 +169,17 @@ func decodeEvent(pdu []byte) (e event, rest []byte, err error) {
 	case fireType:
 		var b fireBody
 		rest, err = unpack(pdu, &e.eventHead, &b)
-		e.shot = shot{location: b.Location, munition: b.Descriptor.Munition}
+		e.shot = shot{event: b.Event.Number, location: b.Location, munition: b.Descriptor.Munition}
+		e.shot.isFlagged = e.Version >= 7 && e.Status&fireSort == ofExpendable
 	case detonationType:
 		var b detonationBody
 		rest, err = unpack(pdu, &e.eventHead, &b)
 		rest = rest[min(len(rest), parameterSize*int(b.Parameters)):]
-		e.shot = shot{detonates: true, location: b.Location, munition: b.Descriptor.Munition, result: b.Result}
+		e.shot = shot{
+			detonates: true, event: b.Event.Number, location: b.Location,
+			munition: b.Descriptor.Munition, result: b.Result,
+		}
+		e.shot.isFlagged = e.Version >= 7 && e.Status&detonationSort == ofExpendable
 	case startType:
 		var b startBody
 		rest, err = unpack(pdu, &e.eventHead, &b)
@@ -198,6 +209,9 @@ func (s *spec) encodeEvent(head eventHead, body any, now time.Time) []byte {
 
 func (s *spec) encodeShot(x shot, by, target entityID, now time.Time) []byte {
 	head := eventHead{PDUType: fireType, Family: warfareFamily, From: by, To: target}
+	if x.isExpendable() && s.version >= 7 {
+		head.Status = ofExpendable
+	}
 	id := entityID{s.site, s.application, x.event}
 	what := descriptor{Munition: x.munition, Quantity: 1}
 	if !x.detonates {

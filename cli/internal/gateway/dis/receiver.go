@@ -77,6 +77,7 @@ type receiver struct {
 
 	shots      []heardShot
 	shotQuotas quotas
+	recent     recentShots
 }
 
 func newReceiver(m *mapping, notify func(string)) *receiver {

@@ -279,7 +279,7 @@ func TestAFlooderHoldsUpNoOtherSender(t *testing.T) {
 
 func TestSidesGetForcesByOptionNameAndOrder(t *testing.T) {
 	m := &mapping{forceOf: map[string]uint8{"navy": 1, "army": 1}}
-	m.chooseForces([]string{"pirates", "red", "navy", "army", "blue"})
+	m.chooseForces([]string{"pirates", "red", "navy", "army", "blue"}, relations{})
 	if want := (map[string]uint8{"navy": 1, "army": 1, "red": 2, "pirates": 3, "blue": 4}); !maps.Equal(m.forceOf, want) || m.sideOf[1] != "navy" {
 		t.Errorf("the forces are %v, want %v, with navy as the side of force 1", m.forceOf, want)
 	}

@@ -105,6 +105,9 @@ func NewBridge(
 	return b, err
 }
 
+// SayAssumptions tells the user the forces and the entity types of a run.
+func (b *Bridge) SayAssumptions(d *participant.Description) { b.receiver.sayAssumptions(b.host, d) }
+
 // Steers reports whether the exercise may pause the run.
 func (b *Bridge) Steers() bool { return b.steers }
 
@@ -184,16 +187,19 @@ func (b *Bridge) objectFor(s *entityState) *object {
 	return b.own[n]
 }
 
-// Attributes returns the present values of one of the run's objects, for a federate that has asked.
-func (b *Bridge) Attributes(object string) Values {
+// Attributes returns the present values of one of the run's objects, for a federate that has asked,
+// and the tag for their update.
+func (b *Bridge) Attributes(object string) (Values, []byte) {
 	g := b.sender.byID[b.objects[object].id]
 	now := b.now.wall
 	if b.RealTime {
-		now = time.Now()
+		// Timestamps must not go back, or federates would take an update for an old one.
+		now = later(time.Now(), b.sent)
+		b.sent = now
 	}
 	s := g.last
 	s.Location, _ = s.reckon(now.Sub(g.sent).Seconds())
-	return s.attributes()
+	return s.attributes(), tag(now)
 }
 
 func (b *Bridge) nameOf(p party) string {
@@ -219,7 +225,7 @@ func (b *Bridge) partyOf(name string) party {
 func (b *Bridge) Take(m Message) error {
 	take := b.takeUpdate
 	switch m.Class {
-	case startClass, stopClass:
+	case startClass, stopClass, reliableStartClass, reliableStopClass:
 		take = b.takeOrder
 	case fireClass, detonationClass:
 		take = b.takeShot
@@ -237,9 +243,13 @@ func (b *Bridge) takeOrder(m *Message, from source) (*int64, error) {
 	if err != nil {
 		return nil, err
 	}
+	answer := acknowledgeClass
+	if m.Class == reliableStartClass || m.Class == reliableStopClass {
+		answer = reliableAcknowledgeClass
+	}
 	now := time.Now()
 	return b.receiver.keepOrder(o, from, now, func() {
-		b.federation.Interact(acknowledgeClass, b.acknowledgementOf(o), tag(now))
+		b.federation.Interact(answer, b.acknowledgementOf(o), tag(now))
 	}), nil
 }
 
@@ -250,7 +260,16 @@ func (b *Bridge) takeShot(m *Message, from source) (*int64, error) {
 	}
 	s.by = b.partyOf(m.Values.objectName("FiringObjectIdentifier"))
 	s.target = b.partyOf(m.Values.objectName("TargetObjectIdentifier"))
-	return b.receiver.keepShot(heardShot{s, m.Class, m.Time}, from), nil
+	heard := heardShot{s, m.Class, m.Time, m.identity(s.event)}
+	return b.receiver.keepShot(heard, from, b.wallTimeOf(m)), nil
+}
+
+// wallTimeOf returns when a message holds, by the clock by which federates reckon.
+func (b *Bridge) wallTimeOf(m *Message) time.Time {
+	if b.RealTime && !m.Arrived.IsZero() {
+		return m.Arrived
+	}
+	return b.now.notBefore(m.Time).wall
 }
 
 func (b *Bridge) takeUpdate(m *Message, from source) (*int64, error) {
@@ -273,10 +292,8 @@ func (b *Bridge) takeUpdate(m *Message, from source) (*int64, error) {
 		state.Appearance |= deactivated
 		delete(b.objects, o.name)
 		delete(b.theirs, o.key)
-	case isPlaced && b.RealTime && !m.Arrived.IsZero():
-		o.placed = m.Arrived
 	case isPlaced:
-		o.placed = b.now.notBefore(m.Time).wall
+		o.placed = b.wallTimeOf(m)
 	case o.placed.IsZero():
 		return &r.counts.Used, nil
 	}

@@ -32,6 +32,10 @@ const (
 	startClass       = "StartResume"
 	stopClass        = "StopFreeze"
 	acknowledgeClass = "Acknowledge"
+
+	reliableStartClass       = startClass + ".StartResumeR"
+	reliableStopClass        = stopClass + ".StopFreezeR"
+	reliableAcknowledgeClass = acknowledgeClass + ".AcknowledgeR"
 )
 
 // lastKind is the highest kind of an entity type that the standard defines.
@@ -56,7 +60,7 @@ func objectClasses() []objectClass {
 		{physicalClass + ".CulturalFeature", entityType{Kind: 5}},
 		{physicalClass + ".Supplies", entityType{Kind: 6}},
 		{physicalClass + ".Radio", entityType{Kind: 7}},
-		{physicalClass + ".Expendables", entityType{Kind: 8}},
+		{physicalClass + ".Expendables", entityType{Kind: expendableKind}},
 		{physicalClass + ".Sensor", entityType{Kind: 9}},
 		{platformClass + ".MultiDomainPlatform", entityType{}},
 		{platformClass, entityType{}},
@@ -187,11 +191,12 @@ func shotOf(class string, v Values) (shot, error) {
 	s := shot{detonates: class == detonationClass}
 	err := cmp.Or(v.read("FiringLocation", &s.location), v.read("DetonationLocation", &s.location),
 		v.read("MunitionType", &s.munition), v.read("DetonationResultCode", &s.result), s.check())
+	_ = v.read("EventIdentifier", &s.event) // a shot without a number is still of use
 	return s, err
 }
 
 func orderOf(class string, v Values) (order, error) {
-	o := order{starts: class == startClass}
+	o := order{starts: class == startClass || class == reliableStartClass}
 	sends := true // a parameter that is left out asks for nothing
 	err := cmp.Or(v.read("OriginatingEntity", &o.from), v.read("ReceivingEntity", &o.to),
 		v.read("RealWorldTime", &o.at), v.read("RequestIdentifier", &o.request),
@@ -223,6 +228,9 @@ func (b *Bridge) Classes() []Class {
 		{Name: startClass, Reads: ofOrders, IsOrder: true},
 		{Name: stopClass, Reads: ofOrders, IsOrder: true},
 		{Name: acknowledgeClass, Writes: b.acknowledgementOf(order{}).names()},
+		{Name: reliableStartClass, Reads: ofOrders, IsOrder: true},
+		{Name: reliableStopClass, Reads: ofOrders, IsOrder: true},
+		{Name: reliableAcknowledgeClass, Writes: b.acknowledgementOf(order{}).names()},
 	}
 	if b.Unplaced != nil {
 		return list

@@ -75,10 +75,9 @@ func TestShotsHaveTheBytesOfDisco(t *testing.T) {
 		pdu, _, err := decodeEvent(v["PDU"])
 		must(t, err)
 		s, err := shotOf(class, v)
-		if err != nil || s != pdu.shot || s.munition.String() != "2.6.222.1.1.0.0" {
+		if err != nil || s.event != 7 || s != pdu.shot || s.munition.String() != "2.6.222.1.1.0.0" {
 			t.Errorf("%s is %+v, and its PDU %+v: %v", class, s, pdu.shot, err)
 		}
-		s.event = 7
 		_, parameters := s.parameters("HLAobject5", "")
 		v["EventIdentifier"] = []byte("\x00\x07HLAobject5\x00") // Disco names no object there
 		expectValues(t, parameters, v)

@@ -4,18 +4,20 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/simnode/simnode/cli/internal/gateway/exchange"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/sim"
 )
 
-// Results of a detonation, and the kind of a munition's type, as SISO-REF-010 numbers them.
+// Results of a detonation, and the kinds of the types of what is fired, as SISO-REF-010 numbers them.
 const (
 	entityImpact    = 1
 	plainDetonation = 5
 	noDetonation    = 6
 	munitionKind    = 2
+	expendableKind  = 8
 )
 
 // maxInFlight bounds the fires that wait for their detonations.
@@ -31,7 +33,12 @@ type shot struct {
 	// location is earth-centred. It is zero if the sender has left it out.
 	location sim.Vec
 	result   uint8
+	// isFlagged is set if the header of its PDU says that it is of an expendable.
+	isFlagged bool
 }
+
+// isExpendable reports whether the shot is of chaff, a flare, a decoy or the like.
+func (s *shot) isExpendable() bool { return s.isFlagged || s.munition.Kind == expendableKind }
 
 // party is an entity of the run, by its ID or by the key of its reports. The zero party is nobody.
 type party struct {
@@ -46,6 +53,8 @@ type heardShot struct {
 	name string
 	// from is the earliest time at which it takes effect.
 	from sim.Time
+	// identity is the same for a shot that arrives again, or 0 if nothing would tell that.
+	identity uint64
 }
 
 // resultName reduces the standard's results to those that rules know.
@@ -94,7 +103,20 @@ func (now *scene) find(p party) *exchange.Entity {
 
 // keepShot keeps a shot for the next step, and returns the count to which it belongs. Shots have a
 // rate of their own, so that entities cannot crowd them out.
-func (r *receiver) keepShot(s heardShot, from source) *int64 {
+func (r *receiver) keepShot(s heardShot, from source, now time.Time) *int64 {
+	if s.isExpendable() {
+		if !r.isNamedExpendable(s.munition) {
+			r.sayOnce("a %s from %v is ignored, because it is of an expendable such as chaff or a flare "+
+				"(type %v); further ones are only counted", s.name, from, s.munition)
+			return &r.counts.Unmatched
+		}
+		s.result = noDetonation // rules may notice it, but it hits nothing
+	}
+	if r.recent.has(s.identity, now) {
+		r.sayOnce("a %s from %v is ignored, because it repeats event %d; further ones are only counted",
+			s.name, from, s.event)
+		return &r.counts.Repeated
+	}
 	a := r.shotQuotas.open(from)
 	defer a.close()
 	if a.isSpent(r.rate) {
@@ -102,8 +124,19 @@ func (r *receiver) keepShot(s heardShot, from source) *int64 {
 		return &r.counts.OverLimit
 	}
 	a.spend()
+	r.recent.add(s.identity, now)
 	r.shots = append(r.shots, s)
 	return &r.counts.Used
+}
+
+// isNamedExpendable reports whether an option munition asks for expendables of a type.
+func (s *spec) isNamedExpendable(t entityType) bool {
+	for _, pattern := range s.munitions {
+		if fit(pattern, t) >= 0 && pattern.Kind == expendableKind {
+			return true
+		}
+	}
+	return false
 }
 
 // deliverShots returns the inputs for the shots that were kept. missed counts the shots that

@@ -181,7 +181,11 @@ func TestWhatIsNotUsedIsCountedByType(t *testing.T) {
 		g, w := wired(t, ",rate=1")
 		x := start(t, exercise(t, "1 s"), g, "1")
 		w.incoming <- disco(t)["stop"]["PDU"]
-		w.incoming <- slices.Repeat(disco(t)["detonation"]["PDU"], 30)
+		var salvo []byte
+		for event := range uint16(30) {
+			salvo = append(salvo, detonationAt(monterey(), event+1, time.Now())...)
+		}
+		w.incoming <- salvo
 		for _, pduType := range []byte{25, 25, 72, 200, fireType} {
 			w.incoming <- []byte{7, 1, pduType, 0, 0, 0, 0, 0, 0, 12, 0, 0}
 		}

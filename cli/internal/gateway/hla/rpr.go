@@ -63,6 +63,7 @@ func (x *rpr) declare() {
 		return
 	}
 	hadAny := len(x.calls.classes) > 0
+	hadEntities := x.calls.hasEntities
 	for _, c := range x.bridge.Classes() {
 		x.calls.declare(c, !x.bridge.RealTime)
 	}
@@ -75,6 +76,9 @@ func (x *rpr) declare() {
 			"if the federates follow the wall clock, add --pace 1")
 	default:
 		x.host.Say("the run takes part in the RPR FOM, in real time")
+	}
+	if x.calls.hasEntities && !hadEntities {
+		x.bridge.SayAssumptions(x.run.Description)
 	}
 	wait.Signal(x.calls.link.box.questioned)
 }
@@ -223,7 +227,8 @@ func (x *rpr) answer() {
 	}
 	for _, handle := range slices.Sorted(maps.Keys(box.take(&box.askedOfRPR))) {
 		if name, isOwn := x.calls.names[handle]; isOwn {
-			x.calls.Update(name, x.bridge.Attributes(name), nil)
+			attributes, tag := x.bridge.Attributes(name)
+			x.calls.sendUpdate(name, attributes, tag)
 		}
 	}
 	for handle, class := range box.takeDiscovered() {

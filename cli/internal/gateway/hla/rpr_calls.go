@@ -191,17 +191,22 @@ func (r *rprCalls) message(subject uint32, c *class, values dis.Values, tag []by
 	return &fedpb.Send{Subject: fedpb.NewHandle(subject), Values: c.valueMap(list), Tag: tag, Time: r.stamp}
 }
 
-// Update without a tag is an answer, which reaches only those who have asked and is not counted.
 func (r *rprCalls) Update(name string, attributes dis.Values, tag []byte) {
+	if r.sendUpdate(name, attributes, tag) {
+		r.counts.Updates++
+	}
+}
+
+// sendUpdate reports whether it has succeeded. It counts nothing, as suits the answers to federates
+// that have asked, whose number depends on the wall clock.
+func (r *rprCalls) sendUpdate(name string, attributes dis.Values, tag []byte) bool {
 	o := r.objects[name]
 	m := r.message(o.handle, o.class, attributes, tag)
 	var call fedpb.Call = &fedpb.CallRequest_UpdateAttributeValues{UpdateAttributeValues: m}
 	if r.stamp != nil {
 		call = &fedpb.CallRequest_UpdateAttributeValuesWithTime{UpdateAttributeValuesWithTime: m}
 	}
-	if r.do(o.class, call) != nil && tag != nil {
-		r.counts.Updates++
-	}
+	return r.do(o.class, call) != nil
 }
 
 func (r *rprCalls) Delete(name string, tag []byte) {

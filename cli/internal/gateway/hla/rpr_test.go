@@ -136,7 +136,11 @@ func TestAnRPRFederateJoinsAPausedRunAndSteersIt(t *testing.T) {
 	awaitFrozen := func(want byte) {
 		const isFrozen = 32
 		for got := 1 - want; got != want; {
-			got = p.next("reflectAttributeValues").GetReflectAttributeValues().Values.Values[0].Value[isFrozen]
+			update := p.next("reflectAttributeValues").GetReflectAttributeValues()
+			if len(update.Tag) != 8 {
+				t.Errorf("an update has the tag %q, want a timestamp", update.Tag)
+			}
+			got = update.Values.Values[0].Value[isFrozen]
 		}
 	}
 	awaitFrozen(1)
@@ -149,6 +153,15 @@ func TestAnRPRFederateJoinsAPausedRunAndSteersIt(t *testing.T) {
 	stop := p.sends("StopFreeze", "Reason", "RunInternalSimulationClock")
 	must(t, p.interact(stop, p.at(0), []byte{1}, []byte{1}))
 	awaitFrozen(1)
+	p.receives("Acknowledge.AcknowledgeR")
+	reliable := p.sends("Acknowledge.AcknowledgeR").handle
+	for frozen, order := range []string{"StartResume.StartResumeR", "StopFreeze.StopFreezeR"} {
+		must(t, p.interact(p.sends(order), p.at(0)))
+		if class := p.next("receiveInteraction").GetReceiveInteraction().Subject.ID(); class != reliable {
+			t.Errorf("%s is acknowledged with class %d, want %d", order, class, reliable)
+		}
+		awaitFrozen(byte(frozen))
+	}
 	_ = p.interact(stop, p.at(0), []byte{2}, []byte{0}) // the stop may overtake the answer
 	if s, err := x.run.Wait(x.ctx); err != nil || !s.Interrupted {
 		t.Errorf("the run was not stopped: %v", err)
@@ -156,6 +169,38 @@ func TestAnRPRFederateJoinsAPausedRunAndSteersIt(t *testing.T) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.hasSaid("not its request for a running clock")
+	x.hasSaid("forces: blue 1 (friendly, guessed from its name), red 2 (opposing, ")
+	x.hasSaid("entity types: tower 0 (unknown), boat 1.3 (guessed), ship 1.3 (guessed);")
+}
+
+//simnode:race
+func TestRPRExpendablesAndRepeatedDetonationsHitNothing(t *testing.T) {
+	t.Parallel()
+	const scenario = `model: platforms
+end: 10 s
+templates:
+  boat: {parts: {gun: {is: combat}}, rules: [{on: gun.hit, do: count(hits)}]}
+platforms: [{template: boat, name: Tern, at: [0 m, 0 m]}]
+`
+	x := startWith(t, optionsFor(t, scenario), patient+",origin=0:0,fom=testdata/rpr.xml")
+	p := x.join("a")
+	detonation := p.sends("MunitionDetonation", "TargetObjectIdentifier", "EventIdentifier", "MunitionType")
+	p.do(&fedpb.CallRequest_ChangeInteractionOrderType{ChangeInteractionOrderType: &fedpb.InteractionOrder{
+		Subject: fedpb.NewHandle(detonation.handle), Order: fedpb.OrderType_TIMESTAMP}})
+	const munition, expendable = 2, 8
+	for _, c := range []struct{ second, event, kind byte }{
+		{1, 1, munition}, {2, 1, munition}, {2, 2, expendable}, {3, 0, munition}, {3, 0, munition}, {8, 1, munition},
+	} {
+		must(t, p.interact(detonation, p.at(float64(c.second)),
+			[]byte("Tern\x00"), []byte{0, c.event, 0}, []byte{c.kind, 7: 0}))
+	}
+	p.goTo(11)
+	if results := x.end(p).Results; !bytes.Contains(results, []byte(`"hits": 4,`)) {
+		t.Errorf("the results are %s, want 4 hits", results)
+	}
+	if got := x.counts.String(); !strings.HasSuffix(got, "not used: 2 MunitionDetonation") {
+		t.Errorf("the counts are %s", got)
+	}
 }
 
 //simnode:race

@@ -22,18 +22,23 @@
       <parameter><name>TargetObjectIdentifier</name></parameter>
     </interactionClass>
     <interactionClass><name>MunitionDetonation</name>
+      <parameter><name>EventIdentifier</name></parameter>
+      <parameter><name>MunitionType</name></parameter>
       <parameter><name>FiringObjectIdentifier</name></parameter>
       <parameter><name>TargetObjectIdentifier</name></parameter>
     </interactionClass>
     <interactionClass><name>StartResume</name>
       <parameter><name>RequestIdentifier</name></parameter>
+      <interactionClass><name>StartResumeR</name></interactionClass>
     </interactionClass>
     <interactionClass><name>StopFreeze</name>
       <parameter><name>Reason</name></parameter>
       <parameter><name>RunInternalSimulationClock</name></parameter>
+      <interactionClass><name>StopFreezeR</name></interactionClass>
     </interactionClass>
     <interactionClass><name>Acknowledge</name>
       <parameter><name>RequestIdentifier</name></parameter>
+      <interactionClass><name>AcknowledgeR</name></interactionClass>
     </interactionClass>
     <interactionClass><name>Comment</name></interactionClass>
   </interactionClass></interactions>
