@@ -26,6 +26,8 @@ type outputs struct {
 	outcomes []script.Member
 	// brokenSeries names the series that a problem has kept from being declared.
 	brokenSeries []string
+	// margins holds the functions of Slot.Margins.
+	margins []func(*sim.Final) map[string]sim.Margin
 }
 
 // resultScope is the scope of the section results. Its Frame.Self is a *sim.Final.
@@ -39,6 +41,8 @@ type resultUses struct {
 	series, end, warmUp bool
 	// paths lists the series and other results among the names.
 	paths []string
+	// offsets moves some of those results while the margin of the formula is computed.
+	offsets map[string]float64
 }
 
 // ignoresWarmUp reports whether the formula probably divides a statistic by the length of the run.
@@ -84,7 +88,14 @@ func (s resultScope) names() []script.Member {
 	add := func(path string, t script.Type, of func(*sim.Final) float64) {
 		names = append(names, script.Member{Name: path, Get: func() *script.Expr {
 			s.uses.paths = append(s.uses.paths, path)
-			return figure{typ: t, of: of}.expr()
+			uses := s.uses
+			moved := func(f *sim.Final) float64 {
+				if offset := uses.offsets[path]; offset != 0 {
+					return of(f) + offset
+				}
+				return of(f)
+			}
+			return figure{typ: t, of: moved}.expr()
 		}})
 	}
 	addSeries := func(list []*series) {
@@ -240,6 +251,7 @@ func (out *outputs) readResults() func(*sim.Final) (map[string]any, error) {
 	own := map[string]*script.Expr{}
 	names := []string{}
 	var ignoringWarmUp []string
+	var formulas []ownResult
 	unitOf := map[string]string{}
 	sources := map[string][]string{"end": nil, "platforms": nil, "strength": nil}
 	for _, e := range out.doc.Section("results").Entries() {
@@ -258,7 +270,9 @@ func (out *outputs) readResults() func(*sim.Final) (map[string]any, error) {
 		unitOf[e.Key] = unit
 		sources[e.Key] = uses.paths
 		names = append(names, e.Key)
+		formulas = append(formulas, ownResult{e.Key, value, &uses})
 	}
+	out.declareMargins(formulas)
 	info := out.describeResults(names, unitOf)
 	info.Sources = sources
 	out.builder.DescribeResults(info)

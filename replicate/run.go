@@ -62,6 +62,10 @@ type Result struct {
 	Flows map[string][]float64
 	// Trips has the trips of those networks that report any.
 	Trips map[string]Trips
+	// Margins is what the function of sim.Builder.Margins has returned.
+	Margins map[string]sim.Margin
+	// FlowMargins has the margins of those networks that report any.
+	FlowMargins map[string]FlowMargins
 }
 
 // Run runs one replication. If ctx is done before the end, it returns the error of ctx.
@@ -107,6 +111,9 @@ func Run(ctx context.Context, setup Setup, o Options) (Result, error) {
 	r.Warnings = simulation.Warnings(out, final)
 	if err == nil {
 		err = r.readFlows(final)
+	}
+	if err == nil {
+		err = r.readMargins(final)
 	}
 	return r, cmp.Or(m.err, err)
 }

@@ -68,6 +68,8 @@ type Difference struct {
 	// baseline. Unless both are 0, the difference may mislead.
 	Warned         int `json:"warned,omitempty"`
 	BaselineWarned int `json:"baseline_warned,omitempty"`
+	// Margin is nil unless the model says how far the output may be off.
+	Margin *Margin `json:"margin,omitempty"`
 }
 
 // verdict says on which side of the baseline the joint interval lies.
@@ -120,7 +122,8 @@ func (w *writer) newComparer(ctx context.Context, dir string) (_ *comparer, err 
 	c.table, err = w.newTable(dir, compareFile, columnsLike("", "output"), columnsLike(0, "n"),
 		columnsLike(0.0, "difference", "stderr", "low", "high", "joint_low", "joint_high"),
 		columnsLike("", "verdict"), columnsLike(false, "may_be_lowest", "may_be_highest"),
-		columnsLike(0, "warned", "baseline_warned"))
+		columnsLike(0, "warned", "baseline_warned"),
+		columnsLike(0.0, "margin"), columnsLike(false, "within_margin"), columnsLike("", "advice"))
 	return c, err
 }
 
@@ -207,11 +210,14 @@ func (c *comparer) addPoint(_ context.Context, p *Point) error {
 		base := c.known[c.Baseline][name]
 		c.screen(name, p.Point, o)
 		cells := []any{name, o.N, nil, nil, nil, nil, nil, nil, "baseline"}
+		var margin Margin
 		if p.Point != c.Baseline {
 			x := s.contrast(here, base)
 			d := &Difference{Joint: x.interval(1 - c.risk()), Estimate: s.estimateOf(x)}
 			d.Warned = p.Warned
 			d.BaselineWarned = c.baselineWarned
+			d.Margin = marginOf(here, base, d.Mean, d.Joint)
+			margin = d.Margin.orZero()
 			o.Difference = d
 			if c.Paired && x.n > 0 && x.n < max(here.units.N, base.units.N) {
 				unmatched = true
@@ -221,7 +227,8 @@ func (c *comparer) addPoint(_ context.Context, p *Point) error {
 				numberCells(d.Mean, d.StdErr, d.Interval[0], d.Interval[1], d.Joint[0], d.Joint[1]),
 				[]any{d.verdict()})
 		}
-		cells = append(cells, o.MayBeLowest, o.MayBeHighest, p.Warned, c.baselineWarned)
+		cells = append(cells, o.MayBeLowest, o.MayBeHighest, p.Warned, c.baselineWarned,
+			float64(margin.Size), margin.Within, margin.Advice)
 		if err := c.table.Write(append(key, cells...)); err != nil {
 			return err
 		}
@@ -250,14 +257,17 @@ func (c *comparer) unmatchedText() string {
 }
 
 // screen keeps a point as a candidate unless a rival beats it in a one-sided test (Nelson, Swann,
-// Goldsman and Song 2001). The true best has Comparisons chances to be beaten by accident.
+// Goldsman and Song 2001). The true best has Comparisons chances to be beaten by accident. A rival
+// must win by more than the margins.
 func (c *comparer) screen(name string, point int, o *Output) {
 	lowest, highest := o.N > 0, o.N > 0
 	oneSided := 1 - fp.Unfused(2*c.risk())
 	for _, rival := range c.rivals[name] {
 		if rival != point && (lowest || highest) {
-			ends := c.Sweep.contrast(c.current[name], c.known[rival][name]).interval(oneSided)
-			lowest, highest = lowest && !(ends[0] > 0), highest && !(ends[1] < 0)
+			own, other := c.current[name], c.known[rival][name]
+			ends := c.Sweep.contrast(own, other).interval(oneSided)
+			margin := Number(own.margins.size.Mean + other.margins.size.Mean)
+			lowest, highest = lowest && !(ends[0] > margin), highest && !(ends[1] < -margin)
 		}
 	}
 	o.MayBeLowest = lowest

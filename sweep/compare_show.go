@@ -42,7 +42,8 @@ func (s *Summary) differenceCells(point int, d *Difference) []string {
 		_, low, high := stats.Format(float64(d.Mean), float64(d.Joint[0]), float64(d.Joint[1]))
 		joint = "[" + low + ", " + high + "]"
 	}
-	return []string{strconv.Itoa(d.N), d.String(), joint, d.verdict() + s.caveat(point, s.Comparison.Baseline)}
+	verdict := d.verdict() + s.caveat(point, s.Comparison.Baseline) + d.Margin.markWithAdvice()
+	return []string{strconv.Itoa(d.N), d.String(), joint, verdict}
 }
 
 // differences lists those of some outputs at some points.
@@ -129,7 +130,11 @@ func (s *section) comparison() finding {
 		at := []string{strconv.Itoa(r.Point), report.Label(settings(r.Index, s.Varied))}
 		f.Rows = append(f.Rows, append(at, s.differenceCells(r.Point, d)...))
 		joint := Estimate{Mean: d.Mean, Interval: d.Joint}
-		marks[d.verdict()] = append(marks[d.verdict()], joint.mark(float64(i)))
+		verdict := d.verdict()
+		if d.Margin.isWithin() {
+			verdict = "unclear"
+		}
+		marks[verdict] = append(marks[verdict], joint.mark(float64(i)))
 	}
 	chart := report.Chart{
 		Title: "Difference from the baseline", Caption: "With joint " + s.Level + " intervals.",

@@ -17,7 +17,8 @@ const maxWidening = 0.6
 type observed struct {
 	outputStats
 	// values has the first maxSample observations by their number, and NaN for a missing one.
-	values []float64
+	values  []float64
+	margins margins
 }
 
 // observations holds those of a point, by output.
@@ -39,6 +40,9 @@ func (s *Sweep) newObserved() *observed {
 func (s *Sweep) observe(all observations, r Row) {
 	for name, o := range all {
 		o.observe(r.Replication, r.output(name))
+		if m, has := r.Margins[name]; has {
+			o.margins.add(m)
+		}
 	}
 }
 

@@ -35,6 +35,10 @@ type RunFlows struct {
 	Scale float64 `json:"scale,omitempty"`
 	// Trips is zero if the model reports none, or none has arrived.
 	Trips replicate.Trips `json:"trips,omitzero"`
+	// Margin is that of the mean time of the trips. It is nil if the model reports no margins.
+	Margin *sim.Margin `json:"margin,omitempty"`
+	// LinkMargins is like Totals, with the margins of the links rounded up to whole numbers.
+	LinkMargins []byte `json:"link_margins,omitempty"`
 }
 
 // runsWithFlows returns how many of the first replications of a point keep their totals, given the
@@ -57,6 +61,9 @@ func (s *Sweep) setFlows(row *Row, p *sim.Program, result replicate.Result) erro
 	flows := make([]RunFlows, len(networks))
 	for i, n := range networks {
 		flows[i] = RunFlows{Network: n.Title, Links: len(totals[n.Title]), Trips: result.Trips[n.Title]}
+		if m, has := result.FlowMargins[n.Title]; has {
+			flows[i].Margin = &m.Seconds
+		}
 	}
 	if row.Replication >= s.runsWithFlows(flows) {
 		row.Flows = flows
@@ -75,6 +82,14 @@ func (s *Sweep) setFlows(row *Row, p *sim.Program, result replicate.Result) erro
 			f.Totals = nil
 		}
 		room -= len(f.Totals)
+	}
+	for i := range flows {
+		if f := &flows[i]; f.Margin != nil && f.Totals != nil {
+			if f.setLinkMargins(result.FlowMargins[f.Network].Links); len(f.LinkMargins) > room {
+				f.LinkMargins = nil
+			}
+			room -= len(f.LinkMargins)
+		}
 	}
 	row.Flows = flows
 	return nil
@@ -97,28 +112,48 @@ func hasTotals(flows []RunFlows) bool {
 	return slices.ContainsFunc(flows, func(f RunFlows) bool { return len(f.Totals) > 0 })
 }
 
+func hasMargins(flows []RunFlows) bool {
+	return slices.ContainsFunc(flows, func(f RunFlows) bool { return f.Margin != nil })
+}
+
+// setLinkMargins takes nil for margins of 0.
+func (f *RunFlows) setLinkMargins(sizes []float64) {
+	whole := make([]float64, f.Links)
+	for i, size := range sizes {
+		whole[i] = math.Ceil(size)
+	}
+	f.LinkMargins = packLinks(whole, 1)
+}
+
 func (f *RunFlows) setTotals(totals []float64) {
 	f.Scale = 1
 	if slices.ContainsFunc(totals, func(x float64) bool { return x != math.Trunc(x) }) {
 		f.Scale = 100
 	}
+	f.Totals = packLinks(totals, f.Scale)
+}
+
+func packLinks(values []float64, scale float64) []byte {
 	var plain []byte
-	for _, x := range totals {
-		plain = binary.AppendUvarint(plain, uint64(math.Round(x*f.Scale)))
+	for _, x := range values {
+		plain = binary.AppendUvarint(plain, uint64(math.Round(x*scale)))
 	}
 	// The level is valid, and a Buffer does not fail.
 	var packed bytes.Buffer
 	w, _ := flate.NewWriter(&packed, flate.DefaultCompression)
 	_, _ = w.Write(plain)
 	_ = w.Close()
-	f.Totals = packed.Bytes()
+	return packed.Bytes()
 }
 
 // totals returns the total of each link, or nil if the row has none or they cannot be read.
-func (f *RunFlows) totals() []float64 {
+func (f *RunFlows) totals() []float64 { return f.unpackLinks(f.Totals, f.Scale) }
+
+// unpackLinks is the inverse of packLinks. It returns nil if it fails.
+func (f *RunFlows) unpackLinks(packed []byte, scale float64) []float64 {
 	limit := binary.MaxVarintLen64 * int64(min(f.Links, maxFlowValues))
-	plain, err := io.ReadAll(io.LimitReader(flate.NewReader(bytes.NewReader(f.Totals)), limit))
-	if err != nil || f.Links < 0 || len(plain) < f.Links || !(f.Scale > 0) {
+	plain, err := io.ReadAll(io.LimitReader(flate.NewReader(bytes.NewReader(packed)), limit))
+	if err != nil || f.Links < 0 || len(plain) < f.Links || !(scale > 0) {
 		return nil
 	}
 	totals := make([]float64, f.Links)
@@ -127,7 +162,7 @@ func (f *RunFlows) totals() []float64 {
 		if size <= 0 {
 			return nil
 		}
-		totals[i] = float64(x) / f.Scale
+		totals[i] = float64(x) / scale
 		plain = plain[size:]
 	}
 	return totals
@@ -146,11 +181,16 @@ type pointFlows struct {
 	// unkept counts the runs whose rows should have totals, but were stored by another program or
 	// for a larger design. tooLarge counts those whose totals exceed a limit.
 	unkept, tooLarge int
+	// unbounded counts the runs with totals that lack the margins of their links.
+	unbounded int
 }
 
 type runTotals struct {
 	replication int
 	byLink      []float64
+	// margins is nil if the row has none. margin gives their setting.
+	margins []float64
+	margin  *sim.Margin
 }
 
 // readFlows returns the traffic of a network at a point. It ignores totals that a smaller design
@@ -170,6 +210,9 @@ func (d *Drive) readFlows(ctx context.Context, point int, network string) (*poin
 		if trips := r.Flows[i].Trips; trips.Arrived > 0 {
 			p.arrived.observe(r.Replication, trips.Arrived)
 			p.tripTime.observe(r.Replication, trips.Seconds)
+			if m := r.Flows[i].Margin; m != nil {
+				p.tripTime.margins.add(*m)
+			}
 		}
 		p.add(r.Replication, &r.Flows[i], d.Sweep.runsWithFlows(r.Flows))
 		return nil
@@ -192,7 +235,14 @@ func (p *pointFlows) add(replication int, f *RunFlows, keeping int) {
 			return
 		}
 		p.keys = f.Keys
-		p.runs = append(p.runs, runTotals{replication, totals})
+		run := runTotals{replication: replication, byLink: totals, margin: f.Margin}
+		if f.Margin != nil {
+			run.margins = f.unpackLinks(f.LinkMargins, 1)
+		}
+		if run.margins == nil {
+			p.unbounded++
+		}
+		p.runs = append(p.runs, run)
 	}
 }
 
@@ -206,6 +256,11 @@ func (s *Sweep) observeLink(p *pointFlows, link int) *observed {
 			total = run.byLink[link]
 		}
 		o.observe(run.replication, total)
+		if link >= 0 && run.margins != nil {
+			m := *run.margin
+			m.Size = run.margins[link]
+			o.margins.add(m)
+		}
 	}
 	return o
 }

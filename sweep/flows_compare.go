@@ -54,6 +54,8 @@ type LinkDifference struct {
 	// Baseline is the mean traffic at the baseline.
 	Baseline   Number   `json:"baseline"`
 	Difference Estimate `json:"difference"`
+	// Margin is nil unless the model says how far the traffic may be off.
+	Margin *Margin `json:"margin,omitempty"`
 }
 
 // isClear reports whether the interval excludes 0.
@@ -169,14 +171,34 @@ func (c *flowComparer) load(
 	if c.warnOfGaps(flows, network); len(flows.runs) == 0 {
 		return nil, nil
 	}
+	var linked *linkedFlows
 	if base != nil && base.keys == flows.keys && base.network.Flows().Changes == nil {
-		return &linkedFlows{flows, base.program, base.network, base.links}, nil
-	}
-	linked, err := c.Sweep.setUpLinks(flows, network, 0)
-	if err != nil {
+		linked = &linkedFlows{flows, base.program, base.network, base.links}
+	} else if linked, err = c.Sweep.setUpLinks(flows, network, 0); err != nil {
 		c.warnf("the map of %s omits point %d: %v", network, point, err)
+		return nil, nil
+	}
+	if linked.network.Flows().Margins != nil {
+		c.warnOfMargins(flows, network)
 	}
 	return linked, nil
+}
+
+// warnOfMargins says if a point has no run with the margins that its network reports.
+func (c *flowComparer) warnOfMargins(p *pointFlows, network string) {
+	if p.unbounded < len(p.runs) {
+		return
+	}
+	subject := fmt.Sprintf("%s at point %d", network, p.point)
+	text := warning.Markf(warning.IncompleteOutput, subject,
+		"the runs of point %d are from an earlier program, so no verdict on %s allows for their "+
+			"remaining gaps: repeat them with sweep --fresh", p.point, network)
+	if p.runs[0].margin != nil {
+		text = warning.Markf(warning.IncompleteOutput, subject,
+			"the runs of point %d had no room for the margins of the links of %s, so the map does not "+
+				"allow for their remaining gaps: name the streets that matter under flows", p.point, network)
+	}
+	c.notes = append(c.notes, text)
 }
 
 func (c *flowComparer) warnOfGaps(p *pointFlows, network string) {
@@ -265,12 +287,14 @@ func (c *flowComparer) comparePoint(here, base *linkedFlows) ([]mapdraw.Differen
 	pairs := matchLinks(here.links, base.links)
 	for _, pair := range pairs {
 		was := s.observeLink(base.pointFlows, pair.base)
+		now := s.observeLink(here.pointFlows, pair.here)
 		d := LinkDifference{
 			Key:        pair.Key,
 			Name:       pair.Name,
 			Baseline:   Number(was.runs.Mean),
-			Difference: s.estimateOf(s.contrast(s.observeLink(here.pointFlows, pair.here), was)),
+			Difference: s.estimateOf(s.contrast(now, was)),
 		}
+		d.Margin = marginOf(now, was, d.Difference.Mean, d.Difference.Interval)
 		result.N = d.Difference.N
 		onEarth := flows.OnEarth
 		if pair.base < 0 {
@@ -284,7 +308,9 @@ func (c *flowComparer) comparePoint(here, base *linkedFlows) ([]mapdraw.Differen
 			continue
 		}
 		isClear := d.isClear()
-		drawn = append(drawn, mapdraw.Difference{Course: pair.Course, Value: mean, Clear: isClear})
+		drawn = append(drawn, mapdraw.Difference{
+			Course: pair.Course, Value: mean, Clear: isClear && !d.Margin.isWithin(),
+		})
 		if hasInterval := finite(float64(d.Difference.Interval[0])); isClear || !hasInterval {
 			listed = append(listed, d)
 		}

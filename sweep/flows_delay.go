@@ -32,6 +32,8 @@ type Delay struct {
 	// PerAffected is the delay of all trips together, divided by Affected. It is nil if no trip is
 	// affected, or if the points differ too much in the trips that arrive.
 	PerAffected *Estimate `json:"per_affected_trip,omitempty"`
+	// Margin is that of PerTrip, or nil.
+	Margin *Margin `json:"margin,omitempty"`
 }
 
 // hasSameTrips allows for one trip by which the demand may be rounded.
@@ -94,6 +96,7 @@ func (s *Sweep) delayOf(
 		BaselineTrips: Number(base.arrived.runs.Mean),
 		PerTrip:       s.estimateOf(s.contrast(here.tripTime, base.tripTime)),
 	}
+	d.Margin = marginOf(here.tripTime, base.tripTime, d.PerTrip.Mean, d.PerTrip.Interval)
 	// Trips avoid a link where it is worse, so they are counted at the point where it is better.
 	for _, point := range []*linkedFlows{base, here} {
 		affected, err := s.countAffected(ctx, point, changes)
@@ -152,18 +155,26 @@ func (s *Summary) delay(c FlowComparison) finding {
 	f := finding{
 		Title: fmt.Sprintf("Delay on %s at point %d (%s)",
 			report.Label(c.Network), c.Point, report.Label(c.Label)),
-		Text: fmt.Sprintf("%s point %d (%s)%s.", verdict, s.Comparison.Baseline,
-			report.Label(s.Comparison.Label), s.caveat(c.Point, s.Comparison.Baseline)),
+		Text: fmt.Sprintf("%s point %d (%s)%s%s.%s", verdict, s.Comparison.Baseline,
+			report.Label(s.Comparison.Label), s.caveat(c.Point, s.Comparison.Baseline),
+			d.Margin.markIn(" s per trip"), d.Margin.remedy()),
 		Columns: []string{"Delay", "Trips", "Mean [" + s.level() + " interval]"},
-		Rows:    [][]string{{"per trip (s)", whole(d.Trips), d.PerTrip.String()}},
 	}
+	// add adds a row whose estimate is a multiple of the delay per trip.
+	add := func(name string, trips, factor Number) {
+		text := d.PerTrip.times(factor).String()
+		if d.Margin.isWithin() {
+			text += fmt.Sprintf(", ±%s from the gaps", report.Rounded(float64(d.Margin.Size*factor)))
+		}
+		f.Rows = append(f.Rows, []string{name, whole(trips), text})
+	}
+	add("per trip (s)", d.Trips, 1)
 	if d.PerAffected != nil {
 		f.Text += " A trip is affected if its fastest route on empty roads meets a change."
-		f.Rows = append(f.Rows, []string{"per affected trip (s)", whole(d.Affected), d.PerAffected.String()})
+		add("per affected trip (s)", d.Affected, d.Trips/d.Affected)
 	}
 	if d.hasSameTrips() {
-		total := d.PerTrip.times(d.Trips / 3600)
-		f.Rows = append(f.Rows, []string{"in total (h)", whole(d.Trips), total.String()})
+		add("in total (h)", d.Trips, d.Trips/3600)
 	}
 	if math.Abs(float64(d.Trips-d.BaselineTrips)) > 1 {
 		f.Text += fmt.Sprintf(" The means cover different trips: %s arrive here, and %s at the baseline.",

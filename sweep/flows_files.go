@@ -61,12 +61,15 @@ type linkProperties struct {
 	StdErr     Number  `json:"stderr"`
 	Low        Number  `json:"low"`
 	High       Number  `json:"high"`
+	Margin     Number  `json:"margin"`
+	Within     bool    `json:"within_margin"`
 }
 
 func (f *linkFiles) create() error {
 	table, err := record.NewTable(f.dir, linksFile, slices.Concat(f.keyColumns(),
 		columnsLike("", "network", "key", "name", "ways"), columnsLike(0, "n"),
-		columnsLike(0.0, "baseline", "difference", "stderr", "low", "high")))
+		columnsLike(0.0, "baseline", "difference", "stderr", "low", "high", "margin"),
+		columnsLike(false, "within_margin")))
 	if err != nil {
 		return err
 	}
@@ -118,9 +121,11 @@ func (f *linkFiles) add(
 		StdErr:     d.Difference.StdErr,
 		Low:        d.Difference.Interval[0],
 		High:       d.Difference.Interval[1],
+		Margin:     d.Margin.orZero().Size,
+		Within:     d.Margin.isWithin(),
 	}
 	row := slices.Concat(f.cells, []any{p.Network, p.Key, p.Name, strings.Join(ways, " "), p.N},
-		numberCells(p.Baseline, p.Difference, p.StdErr, p.Low, p.High))
+		numberCells(p.Baseline, p.Difference, p.StdErr, p.Low, p.High, p.Margin), []any{p.Within})
 	if err := f.table.Write(row); err != nil {
 		return err
 	}

@@ -21,6 +21,7 @@ func (c *flowComparer) addMap(to *FlowComparison, m report.Map) {
 		Title: "Mean difference in " + report.Label(to.Unit),
 		SVG:   template.HTML(m.SVG), // mapdraw escapes all text
 		Caption: m.Caption + " Each interval is calculated separately, so some links differ by chance. " +
+			"A link is also pale if the remaining gaps could explain its difference. " +
 			"All links are in " + linksFile + " and " + linksMapFile + ".",
 	}
 }
@@ -58,6 +59,7 @@ func (s *Summary) flowFindings(streets int) (list []finding) {
 			if d.Difference.Mean > 0 {
 				difference = "+" + difference
 			}
+			difference += d.Margin.markWithAdvice()
 			f.Rows = append(f.Rows, []string{
 				report.Label(cmp.Or(d.Name, "-")), report.Label(d.Key),
 				report.Rounded(float64(d.Baseline)), difference,

@@ -164,7 +164,7 @@ func TestLinksAreNamedInTextReportAndTable(t *testing.T) {
 	page := string(content(t, out, summary.Page))
 	wantTexts(t, "the report", page, "=Bridge &lt;script&gt;", "interval includes 0", "more vehicles")
 	wantTexts(t, linksFile, string(content(t, out, linksFile)), ",'=Bridge <script>,",
-		"network,key,name,ways,n,baseline,difference,stderr,low,high ")
+		"network,key,name,ways,n,baseline,difference,stderr,low,high,margin,within_margin ")
 }
 
 func sameFiles(t *testing.T, how string, s *Summary, got, want string) {

@@ -65,6 +65,8 @@ type Row struct {
 	Declared []string `json:"declared,omitempty"`
 	// Flows has the traffic of the networks that have sim.Flows, if the sweep varies anything.
 	Flows []RunFlows `json:"flows,omitempty"`
+	// Margins says how far outputs may be off, if the sweep varies anything.
+	Margins map[string]sim.Margin `json:"margins,omitempty"`
 	// Tables has the files of the tables that the sweep keeps.
 	Tables []TableFile `json:"tables,omitempty"`
 	// DeclaredTables names the tables of the model, if one that the sweep keeps is not among them.
@@ -136,8 +138,12 @@ func (r Row) combine(other Row) Row {
 		if len(r.NullBooleans) == 0 {
 			r.NullBooleans = other.NullBooleans
 		}
-		if len(r.Flows) == 0 || (!hasTotals(r.Flows) && len(other.Flows) > 0) {
+		if len(r.Flows) == 0 || (!hasTotals(r.Flows) && len(other.Flows) > 0) ||
+			(hasTotals(other.Flows) && hasMargins(other.Flows)) {
 			r.Flows = other.Flows
+		}
+		if len(r.Margins) == 0 {
+			r.Margins = other.Margins
 		}
 		if len(r.Warnings) == 0 {
 			r.Warnings = other.Warnings
@@ -236,6 +242,9 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 	row.Corrections = len(r.Template.Model.Corrections)
 	row.Rules = ruleset.At(r.Spec.Rules).Version()
 	row.Arithmetic = arithmetic.Of(r.Template.Model)
+	if len(r.Template.Factors) > 0 {
+		row.Margins = result.Margins
+	}
 	if r.setOutputs(&row, result); described != nil {
 		maps.Copy(row.Outputs, described.Absent)
 		if row.complete(r.wanted); row.Replication == 0 {

@@ -32,14 +32,14 @@ _TEXTS = {
     "points": "output",
     "runs": "digest error",
     "failed": "error command",
-    "compare": "output verdict",
+    "compare": "output verdict advice",
     "sensitivity": "output parameter",
 }
 _FLOATS = {
     "series": _STATISTICS,
     "series.labels": _STATISTICS,
     "points": _STATISTICS,
-    "compare": "difference stderr low high joint_low joint_high",
+    "compare": "difference stderr low high joint_low joint_high margin",
     "sensitivity": "total total_low total_high first first_low first_high "
     "mu_star mu_star_low mu_star_high mu mu_low mu_high sigma",
     "fit": "objective",

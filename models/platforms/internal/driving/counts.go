@@ -24,8 +24,11 @@ type flowSettings struct {
 	windowSettings
 }
 
-// addFlows adds a result for each entry of the setting flows.
-func addFlows(slot *platform.Slot, set *roadsSettings, links *linkChooser, traffic *roads.Traffic) {
+// addFlows adds a result for each entry of the setting flows, and returns their sections by name.
+func addFlows(
+	slot *platform.Slot, set *roadsSettings, links *linkChooser, traffic *roads.Traffic,
+) map[string][]roads.Section {
+	byName := map[string][]roads.Section{}
 	for _, e := range set.Flows.Entries() {
 		platform.ValidName(e.Key, e.Value.Key())
 		var sections []roads.Section
@@ -39,6 +42,7 @@ func addFlows(slot *platform.Slot, set *roadsSettings, links *linkChooser, traff
 			}
 		}
 		name := "flows." + e.Key
+		byName[name] = sections
 		slot.Result(name, "", func(f *sim.Final) (vehicles float64) {
 			f.WholeRun(slot.Name() + "." + name)
 			for _, flow := range traffic.Flows(f, sections...) {
@@ -47,6 +51,7 @@ func addFlows(slot *platform.Slot, set *roadsSettings, links *linkChooser, traff
 			return vehicles
 		})
 	}
+	return byName
 }
 
 // checkIntervals reports an error unless a window consists of whole intervals.

@@ -114,7 +114,8 @@ func installRoads(slot *platform.Slot, set *roadsSettings) {
 	for _, r := range results {
 		slot.Result(r.Name, r.Unit, r.Of)
 	}
-	addFlows(slot, set, links, traffic)
+	flows := addFlows(slot, set, links, traffic)
+	slot.Margins(func(f *sim.Final) map[string]sim.Margin { return traffic.Margins(f, flows, &counts) })
 	add = func() {
 		traffic.Add(slot.Builder(), w.Lookahead())
 		traffic.Draw(m.net, m.streets.linkOf)

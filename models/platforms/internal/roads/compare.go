@@ -21,7 +21,7 @@ type comparison struct {
 // for the whole run.
 func (t *Traffic) MapFlows(net *sim.Network, changes []Change) {
 	c := comparison{t, changes}
-	net.MapFlows(sim.Flows{
+	flows := sim.Flows{
 		Unit:     "vehicles",
 		Links:    c.links,
 		Read:     c.vehiclesByLink,
@@ -32,7 +32,13 @@ func (t *Traffic) MapFlows(net *sim.Network, changes []Change) {
 			lon, lat, _ = streets.ConversionOf(t.Network).OnEarth(x, y)
 			return lon, lat
 		},
-	})
+	}
+	if !t.isExact() {
+		flows.Margins = func(f *sim.Final) (sim.Margin, []float64) {
+			return t.margin(f, t.timeMargin(f)), t.linkMargins(f)
+		}
+	}
+	net.MapFlows(flows)
 }
 
 func (c comparison) links() []sim.FlowLink {

@@ -80,7 +80,7 @@ func (v *convergence) assessRoutes(c *sim.Context, s *planner, _ sim.None) {
 		if i < len(s.Journeys) {
 			j = &s.Journeys[i]
 		}
-		all.add(v.plans.savingsOf(trip, j, &s.Delays))
+		all.add(v.plans.savingsOf(trip, j, &s.Delays).savings)
 	}
 	v.submit.Send(c, v.judge, Reaction, all)
 }

@@ -1,6 +1,11 @@
 package roads
 
-import "github.com/simnode/simnode/sim"
+import (
+	"slices"
+	"weak"
+
+	"github.com/simnode/simnode/sim"
+)
 
 // The gap is the share of their time that trips could have saved by other routes. It is estimated
 // from a sample of the trips, because each takes a search.
@@ -63,36 +68,60 @@ func (p *planning) isSampled(trip int32) bool {
 
 // savingsOf returns what one trip could have saved under some delays. j is nil for the journey of
 // the first iteration.
-func (p *planning) savingsOf(trip int32, j *journey, d *delays) savings {
+func (p *planning) savingsOf(trip int32, j *journey, d *delays) finding {
 	t := p.traffic
 	if j == nil {
 		first, _ := p.firstJourney(trip)
 		j = &first
 	}
 	if !j.hasRoute() {
-		return savings{}
+		return finding{}
 	}
 	route := t.router.unpack(make([]int32, 0, 256), *j)
 	q := p.queryOf(trip)
-	s := savings{Trips: 1, Alone: t.router.costOf(q, route)}
+	s := finding{savings: savings{Trips: 1, Alone: t.router.costOf(q, route)}}
 	q.delays = d
 	if t.isCutOff(q, route) { // the vehicle has left this route for an unknown detour
-		return savings{}
+		return finding{}
 	}
 	s.Time = t.router.costOf(q, route)
-	p.findFastest(q, route, func(_ []int32, cost int64) { s.Saved = max(s.Time-cost, 0) })
+	p.findFastest(q, route, func(fastest []int32, cost int64) {
+		s.Saved = max(s.Time-cost, 0)
+		if s.Saved > 0 {
+			s.route, s.faster = slices.Clone(route), slices.Clone(fastest)
+		}
+	})
 	if s.Saved > max(largeSaving, s.Time/4) {
 		s.Misled = 1
 	}
 	return s
 }
 
-// lastSavings returns what the trips of the last iteration could have saved. If a change has
-// surprised them, their routes are judged by the delays of the iteration before.
-func (p *planning) lastSavings(f *sim.Final) (all savings) {
+// survey holds the savings at one end of a run, without keeping its states in memory.
+type survey struct {
+	savings
+	findings []finding
+	of       weak.Pointer[sim.Final]
+	end      sim.Time
+}
+
+// lastSurvey makes the survey once, however many results use it.
+func (p *planning) lastSurvey(f *sim.Final) *survey {
+	s := p.surveyed.Load()
+	if s == nil || s.end != f.End || s.of.Value() != f {
+		s = p.takeSurvey(f)
+		p.surveyed.Store(s)
+	}
+	return s
+}
+
+// takeSurvey finds what the trips of the last iteration could have saved. If a change has surprised
+// them, their routes are judged by the delays of the iteration before. An assignment has no survey.
+func (p *planning) takeSurvey(f *sim.Final) *survey {
 	t := p.traffic
+	all := &survey{of: weak.Make(f), end: f.End}
 	reached := f.End - t.startOf(int32(t.Iterations-1))
-	if reached <= 0 {
+	if reached <= 0 || t.assigned != nil {
 		return all
 	}
 	measured := t.lastDelays(f)
@@ -118,10 +147,13 @@ func (p *planning) lastSavings(f *sim.Final) (all savings) {
 			}
 		})
 	}
-	each := make([]savings, len(trips))
+	each := make([]finding, len(trips))
 	f.Team.Each(len(trips), func(i int) { each[i] = p.savingsOf(trips[i], journeys[i], &measured) })
 	for _, one := range each {
-		all.add(one)
+		if one.Trips > 0 {
+			all.add(one.savings)
+			all.findings = append(all.findings, one)
+		}
 	}
 	return all
 }

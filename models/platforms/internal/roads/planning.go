@@ -3,6 +3,7 @@ package roads
 import (
 	"cmp"
 	"slices"
+	"sync/atomic"
 
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
@@ -32,7 +33,8 @@ type planning struct {
 	// convergence is nil unless the traffic iterates until a gap.
 	convergence *convergence
 	// planned lists the trips of each planner, in the order of departure.
-	planned [][]int32
+	planned  [][]int32
+	surveyed atomic.Pointer[survey]
 }
 
 // news carries the delays of some queues, one row per queue. A row is the queue's number, as in

@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"sync/atomic"
-	"weak"
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/compat/ruleset"
@@ -20,17 +18,7 @@ type Result struct {
 }
 
 // results computes the results of a Traffic at the end of a run, and warns of those that mislead.
-type results struct {
-	traffic  *Traffic
-	estimate atomic.Pointer[estimate]
-}
-
-// estimate holds the savings at one end of a run, without keeping its states in memory.
-type estimate struct {
-	savings
-	of  weak.Pointer[sim.Final]
-	end sim.Time
-}
+type results struct{ traffic *Traffic }
 
 // Results lists the results of the traffic. Most describe the last iteration.
 func (t *Traffic) Results() []Result { return (&results{traffic: t}).list() }
@@ -105,7 +93,7 @@ func (r *results) lastGap(f *sim.Final) float64 {
 	if t.assigned != nil {
 		return t.assigned.Gap
 	}
-	return r.lastSavings(f).gap()
+	return t.plans.lastSurvey(f).gap()
 }
 
 func (r *results) tripTime(f *sim.Final) float64 {
@@ -118,7 +106,7 @@ func (r *results) tripTime(f *sim.Final) float64 {
 
 func (r *results) warnOfGap(f *sim.Final) {
 	t := r.traffic
-	s := r.lastSavings(f)
+	s := t.plans.lastSurvey(f)
 	allowed := max(largeGap, t.UntilGap)
 	remedy := "add \"until_gap: 0.02\" to iterate until drivers avoid the jams"
 	if t.UntilGap > 0 {
@@ -164,16 +152,6 @@ func (r *results) warnOfShortChanges(f *sim.Final) {
 			return
 		}
 	}
-}
-
-// lastSavings makes the estimate once, however many results use it.
-func (r *results) lastSavings(f *sim.Final) savings {
-	if e := r.estimate.Load(); e != nil && e.end == f.End && e.of.Value() == f {
-		return e.savings
-	}
-	s := r.traffic.plans.lastSavings(f)
-	r.estimate.Store(&estimate{savings: s, of: weak.Make(f), end: f.End})
-	return s
 }
 
 func (r *results) countIterations(f *sim.Final) float64 {

@@ -1,0 +1,100 @@
+package sweep
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"strconv"
+
+	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/stats"
+)
+
+// Margin says how much of a difference could be due to iterations that have stopped short of their
+// solutions, such as traffic with a remaining gap. The intervals do not include that error.
+type Margin struct {
+	// Size is the sum of the mean sim.Margin of the point and that of the baseline.
+	Size Number `json:"size"`
+	// Within is set if the margin could explain the verdict.
+	Within bool `json:"within"`
+	// Advice says what would decide a difference of this size, if Within is set.
+	Advice string `json:"advice,omitempty"`
+}
+
+// margins collects the margins of an output in the runs of a point.
+type margins struct {
+	size, reached stats.Moments
+	setting       string
+}
+
+func (m *margins) add(one sim.Margin) {
+	m.size.Add(one.Size)
+	m.reached.Add(one.Reached)
+	m.setting = cmp.Or(m.setting, one.Setting)
+}
+
+// marginOf returns nil if neither point has a margin. interval is that which decides the verdict.
+func marginOf(a, b *observed, mean Number, interval [2]Number) *Margin {
+	x, y := a.margins.size.Mean, b.margins.size.Mean
+	if x+y == 0 {
+		return nil
+	}
+	m := &Margin{Size: Number(x + y)}
+	// claim is the size of difference on which the verdict rests.
+	claim := math.Abs(float64(mean))
+	switch low, high := float64(interval[0]), float64(interval[1]); {
+	case low > 0 || high < 0:
+		claim = max(low, -high)
+	case finite(low) && finite(high): // the difference is said to be at most this
+		claim = max(-low, high)
+	}
+	// Runs that agree even in what they could still gain have the same error.
+	isSame := claim == 0 && x == y
+	if m.Within = claim < x+y && !isSame; m.Within {
+		reached := max(a.margins.reached.Mean, b.margins.reached.Mean)
+		// A difference of 0 has no size to aim at.
+		share := cmp.Or(claim/(2*max(x, y)), 0.1)
+		m.Advice = fmt.Sprintf("set %s to %s", cmp.Or(a.margins.setting, b.margins.setting),
+			roundedDown(reached*share))
+	}
+	return m
+}
+
+// roundedDown returns the greatest of 1, 2 and 5 times a power of ten that is at most x.
+func roundedDown(x float64) string {
+	text := []byte(strconv.FormatFloat(x, 'e', 6, 64))
+	copy(text, string("0122255555"[(text[0]-'0')%10])+".000000")
+	rounded, _ := strconv.ParseFloat(string(text), 64)
+	return strconv.FormatFloat(rounded, 'f', -1, 64)
+}
+
+func (m *Margin) isWithin() bool { return m != nil && m.Within }
+
+// markIn returns what to append to a verdict. unit follows the number.
+func (m *Margin) markIn(unit string) string {
+	if !m.isWithin() {
+		return ""
+	}
+	return fmt.Sprintf(", but the remaining gaps could explain ±%s%s", report.Rounded(float64(m.Size)), unit)
+}
+
+// remedy returns a sentence that follows a marked verdict, or "".
+func (m *Margin) remedy() string {
+	if !m.isWithin() {
+		return ""
+	}
+	return " To decide a difference of this size, " + m.Advice +
+		"; allow more iterations if the runs then warn."
+}
+
+// markWithAdvice is markIn for a cell of a table.
+func (m *Margin) markWithAdvice() string {
+	if !m.isWithin() {
+		return ""
+	}
+	return m.markIn("") + ": " + m.Advice
+}
+
+// orZero returns the zero Margin for nil.
+func (m *Margin) orZero() Margin { return *cmp.Or(m, &Margin{}) }
