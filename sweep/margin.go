@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"strconv"
+	"strings"
 
 	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/sim"
@@ -63,9 +64,14 @@ func marginOf(a, b *observed, mean Number, interval [2]Number) *Margin {
 
 // roundedDown returns the greatest of 1, 2 and 5 times a power of ten that is at most x.
 func roundedDown(x float64) string {
-	text := []byte(strconv.FormatFloat(x, 'e', 6, 64))
-	copy(text, string("0122255555"[(text[0]-'0')%10])+".000000")
-	rounded, _ := strconv.ParseFloat(string(text), 64)
+	digits, exponent, _ := strings.Cut(strconv.FormatFloat(x, 'e', 6, 64), "e")
+	first := digits[:1]
+	if first >= "5" {
+		first = "5"
+	} else if first >= "2" {
+		first = "2"
+	}
+	rounded, _ := strconv.ParseFloat(first+"e"+exponent, 64)
 	return strconv.FormatFloat(rounded, 'f', -1, 64)
 }
 

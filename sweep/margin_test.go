@@ -139,6 +139,7 @@ func randomTown(seed uint64) (links, matrix string, closed []string) {
 
 func TestNoUnmarkedVerdictHasAnotherSignThanWithATightGap(t *testing.T) {
 	tier.Full(t)
+	iterations := fmt.Sprint("iterations: ", tier.Sizes(15, 15, 40))
 	var plain, marked, wrong int
 	for seed := range uint64(tier.Sizes(1, 1, 12)) {
 		links, matrix, closed := randomTown(seed + 1)
@@ -146,7 +147,7 @@ func TestNoUnmarkedVerdictHasAnotherSignThanWithATightGap(t *testing.T) {
 			result, _ := ran(t, closureSweep(t, links, matrix, closed, settings), Options{Workers: 1})
 			return result
 		}
-		usual, tight := sweep("until_gap: 0.02"), sweep("until_gap: 0.0005, iterations: 40")
+		usual, tight := sweep("until_gap: 0.02"), sweep("until_gap: 0.0005, "+iterations)
 		for point := 1; point <= len(closed); point++ {
 			for name, o := range usual.Points[point].Outputs {
 				d, truth := o.Difference, tight.Points[point].Outputs[name].Difference

@@ -90,7 +90,7 @@ func (m *mapping) chooseForces(sides []string, r relations) {
 	}
 }
 
-// followRelations gives forces to the enemies and the friends of sides that have one, and to theirs.
+// followRelations gives forces to the enemies and friends of sides that have one, and to theirs.
 func (m *mapping) followRelations(sides []string, r relations) {
 	rules := []struct {
 		lists    map[string][]string
