@@ -34,6 +34,7 @@ require (
 	github.com/tidwall/rtree v1.10.0
 	github.com/twpayne/go-geom v1.6.1
 	github.com/x448/float16 v0.8.4
+	github.com/xuri/nfp v0.0.2-0.20250530014748-2ddeb826f9a9
 	go.starlark.net v0.0.0-20261021141710-4f4267fb140d
 	go.uber.org/goleak v1.3.0
 	gocloud.dev v0.49.0

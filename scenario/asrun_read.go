@@ -14,6 +14,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/sharing"
 	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/internal/reading/filetype"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/textfile"
@@ -76,7 +77,10 @@ func openAsRun(f *scenarioFile, fresh string) (*scenarioFile, error) {
 			"cannot be read: %s", yamltree.FirstLine(err.Error())))
 		return nil, r.err()
 	}
-	copies := slices.DeleteFunc(parsed[asRunKey].Inputs, func(in asRunInput) bool { return in.Name == fresh })
+	workbook, _ := filetype.CutSheet(fresh)
+	copies := slices.DeleteFunc(parsed[asRunKey].Inputs, func(in asRunInput) bool {
+		return in.Name == fresh || in.Name == workbook
+	})
 	files := asRunSource{f.files, copies, parsed[asRunKey].Verbatim, parsed[asRunKey].From}
 	return &scenarioFile{f.path, slices.Concat(before, blank(section), after), files}, nil
 }

@@ -134,6 +134,10 @@ func (b *binder) bindFile(f *field, path string, n *node, to reflect.Value) {
 		if refusal := refuseDirectory(n.Text, data); refusal != nil && !b.areOwn {
 			b.add(n.At, path, refusal)
 		}
+		data, problem := b.fileData(n.Text, data)
+		if problem != nil {
+			b.add(n.At, path, problem)
+		}
 		to.Set(reflect.ValueOf(sim.File{Name: n.Text, Data: data, Rules: b.rules}))
 	}
 }
@@ -157,7 +161,7 @@ func (b *binder) openable(path string, n *node, limit int64, tooLarge *fault) bo
 		b.add(n.At, path, faultf("paths are relative to the scenario", "expected a file name"))
 		return false
 	}
-	file, fault := withoutKeeping(b.files).open(n.Text)
+	file, fault := withoutKeeping(b.files).open(fileOf(b.files, n.Text))
 	if fault != nil {
 		if !filepath.IsAbs(n.Text) {
 			fault.Help = strings.TrimPrefix(fault.Help+"; paths are relative to the scenario", "; ")

@@ -11,29 +11,31 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/geo/sidefiles"
+	"github.com/simnode/simnode/internal/reading/workbook"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/textfile"
 )
 
 // ReadFile returns what parse makes of the file that v names, and reports its error. A file is
 // parsed once for each type T, so the result must not be changed. Its name is relative to the YAML
-// file that holds v.
+// file that holds v. If the name chooses a sheet of a workbook, parse gets that sheet as CSV.
 func ReadFile[T any](v Node, parse func(data []byte) (T, error)) (result T, ok bool) {
 	return readAs(v, false, parse)
 }
 
-// ReadGeographic is ReadFile, except that a Shapefile comes as a zip archive with its side files.
+// ReadGeographic is ReadFile, except that a Shapefile comes as a zip archive with its side files,
+// and that a workbook comes as CSV even if its name chooses no sheet.
 func ReadGeographic[T any](v Node, parse func(data []byte) (T, error)) (result T, ok bool) {
-	return readAs(v, v.IsText() && sidefiles.Kind(v.Text()) == sidefiles.Shapefile, parse)
+	return readAs(v, true, parse)
 }
 
-func readAs[T any](v Node, withSideFiles bool, parse func(data []byte) (T, error)) (result T, ok bool) {
+func readAs[T any](v Node, geographic bool, parse func(data []byte) (T, error)) (result T, ok bool) {
 	f := v.read(reflect.TypeFor[T](), maxTable, func(name string, data []byte, f *parsedFile) bool {
 		if refusal := refuseDirectory(name, data); refusal != nil {
 			v.Errorf(refusal.Help, "%s", refusal.Text)
 			return false
 		}
-		if withSideFiles {
+		if geographic && sidefiles.Kind(name) == sidefiles.Shapefile {
 			var failed *fault
 			v.doc.files.mu.Lock()
 			data, failed = packSideFiles(v.doc.files.source, name, data)
@@ -43,6 +45,13 @@ func readAs[T any](v Node, withSideFiles bool, parse func(data []byte) (T, error
 				v.Errorf(failed.Help, "%s", failed.Text)
 				return false
 			}
+		}
+		if shown := v.doc.files.shownName(name); (geographic || sheetOf(name) != "") && workbook.Is(shown, inMemory(data)) {
+			var failed *fault
+			if f.value, failed = parseSheet(shown, data, parse); failed != nil {
+				v.Errorf(failed.Help, "%s", failed.Text)
+			}
+			return failed == nil
 		}
 		value, err := parse(data)
 		f.value = value
@@ -69,7 +78,7 @@ func (v Node) read(as reflect.Type, limit int64, parse func(name string, data []
 	files.mu.Unlock()
 	if f == nil {
 		data, ok := v.content(name, limit)
-		if f = (&parsedFile{sum: sha256.Sum256(data)}); !ok || !parse(name, data, f) {
+		if f = (&parsedFile{sum: sumOf(name, data)}); !ok || !parse(name, data, f) {
 			return nil
 		}
 		files.mu.Lock()
@@ -141,7 +150,7 @@ func (f *documentFiles) addOrigin(shown, name string, data []byte) {
 	}
 }
 
-// Table is a CSV or Parquet table that a Node names.
+// Table is a table in CSV, Parquet or a workbook that a Node names.
 type Table struct {
 	// Rows is a slice of the row type. It must not be changed.
 	Rows reflect.Value
@@ -177,7 +186,7 @@ func (v Node) table(row reflect.Type, recorded bool) (Table, bool) {
 		var problems problemList
 		defer d.adopt(&problems)
 		d.update(func() { f.calendar = d.calendar })
-		r := newTableReader(declared, v.path, d.files.shown(name), memoryFile{bytes.NewReader(data)}, &problems)
+		r := newTableReader(declared, v.path, d.files.shownName(name), memoryFile{bytes.NewReader(data)}, &problems)
 		r.calendar, r.recorded = &f.calendar, recorded
 		r.team = d.Team()
 		r.mapping = d.mappings.use(v.path, name)
@@ -257,6 +266,6 @@ func (t Table) Missing(row int, column string) bool {
 
 // Cell returns a single value at the place of a row, counted from 0, for reports.
 func (t Table) Cell(row int, column, text string) Node {
-	at := t.file.placeIn(t.file.path, t.file.lines.of(row), 1)
+	at := t.file.rowPlace(t.file.lines.of(row), column)
 	return Node{t.by.doc, &node{Kind: yamltree.Scalar, At: at, Text: text, MadeUp: true}, join(t.by.path, column), at}
 }

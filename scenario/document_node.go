@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/internal/reading/workbook"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
@@ -187,7 +188,7 @@ func (v Node) Where() string {
 	if at.Line == 0 {
 		return at.File + " " + v.path
 	}
-	return fmt.Sprintf("%s:%d:%d", filepath.Base(at.File), at.Line, at.Column)
+	return workbook.Position(filepath.Base(at.File), at.Line, at.Column)
 }
 
 func (v Node) place() place {

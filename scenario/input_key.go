@@ -74,7 +74,7 @@ func (l *loader) readInputs(p *sim.Program) {
 			return
 		}
 	}
-	file, f := l.files.open(name)
+	file, f := l.files.open(fileOf(l.files, name))
 	if f != nil {
 		l.add(l.place(inputsKey), inputsKey, f)
 		return
@@ -82,7 +82,7 @@ func (l *loader) readInputs(p *sim.Program) {
 	defer file.Close()
 	table := bufio.NewReader(file)
 	gone := sim.ForgottenInputs{Before: rolledBefore(table)}
-	r := newTableReader(nil, inputsKey, l.files.shown(name), table, &l.problemList)
+	r := newTableReader(nil, inputsKey, shownName(l.files, name), table, &l.problemList)
 	r.calendar = &l.calendar
 	r.mapping = l.mappings.use(inputsKey, name)
 	r.rules = l.rules
@@ -129,7 +129,7 @@ func (l *loader) hashInputsFile(h *hasher) {
 	if name := l.inputsName(); name != "" {
 		data, _ := readFile(l.files, name, maxTable) // checkInputs reports the fault
 		h.text(inputsKey)
-		h.text(string(data))
+		h.text(string(data) + name[len(fileOf(l.files, name)):])
 		h.node(l.root.Present("start"))
 		l.hashMappings(h)
 	}

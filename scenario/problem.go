@@ -8,6 +8,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/internal/reading/workbook"
 )
 
 // Problem is one thing that is wrong with a scenario.
@@ -24,12 +25,13 @@ type Problem struct {
 	Help string
 }
 
-// String prints "file:line:column: field: text; help".
+// String prints "file:line:column: field: text; help", with "file.xlsx#Sheet!D7" for a cell.
 func (p Problem) String() string {
 	var b strings.Builder
-	b.WriteString(p.File)
 	if p.Line > 0 {
-		fmt.Fprintf(&b, ":%d:%d", p.Line, p.Column)
+		b.WriteString(workbook.Position(p.File, p.Line, p.Column))
+	} else {
+		b.WriteString(p.File)
 	}
 	switch {
 	case p.Field == "", p.File == "--"+p.Field:

@@ -141,6 +141,8 @@ func (ps *paramSet) reason(err error, p *sim.ParamError) string {
 	}
 	if table := ps.tableAt(d.Path); table.parts != nil {
 		return fmt.Sprintf("duplicate %q: %s; %s", d.What, table.rowsInParts(first, second), d.Help)
+	} else if sheetOf(table.path) != "" {
+		return d.Reason("rows", first, second)
 	}
 	return d.Reason("lines", first, second)
 }
@@ -171,8 +173,8 @@ func (ps *paramSet) rowPlace(p *sim.ParamError, otherwise place) place {
 	if line == 0 {
 		return otherwise
 	}
-	table := ps.tableAt(p.Path)
-	return table.placeIn(table.path, line, 1)
+	steps := splitPath(p.Path)
+	return ps.tableAt(p.Path).rowPlace(line, steps[len(steps)-1])
 }
 
 // checkProgram checks what setup declared.

@@ -196,7 +196,7 @@ func (k *keepingSource) keep(name string) ([]byte, *fault) {
 
 // readFile reads an entire file. A file of more than most bytes is a fault.
 func readFile(s source, name string, most int64) ([]byte, *fault) {
-	file, f := s.open(name)
+	file, f := s.open(fileOf(s, name))
 	if f != nil {
 		return nil, f
 	}
@@ -218,7 +218,7 @@ func tooLargeFile(name string, limit int64) *fault {
 
 func hasTableExtension(name string) bool {
 	extension := filepath.Ext(strings.TrimSuffix(strings.ToLower(name), ".gz"))
-	return extension == ".csv" || extension == ".tsv" || extension == ".parquet"
+	return slices.Contains([]string{".csv", ".tsv", ".parquet", ".xlsx", ".xlsm"}, extension)
 }
 
 // readScenario reads the scenario file itself, packed or not.

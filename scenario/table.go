@@ -11,6 +11,7 @@ import (
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/reading/csvtext"
 	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/internal/reading/workbook"
 	"github.com/simnode/simnode/scenario/internal/parquettext"
 	"github.com/simnode/simnode/textfile"
 )
@@ -45,12 +46,12 @@ func (b *binder) openTable(f *field, path string, n *node) (*tableReader, io.Clo
 	if !b.openable(path, n, maxTable, tooLargeTable()) {
 		return nil, nil
 	}
-	file, fault := b.files.open(n.Text)
+	file, fault := b.files.open(fileOf(b.files, n.Text))
 	if fault != nil {
 		b.add(n.At, path, fault)
 		return nil, nil
 	}
-	r := newTableReader(f, path, b.files.shown(n.Text), file, &b.problemList)
+	r := newTableReader(f, path, shownName(b.files, n.Text), file, &b.problemList)
 	r.calendar = &b.calendar
 	r.team = b.options.Team
 	r.mapping = b.mappings.use(path, n.Text)
@@ -107,6 +108,8 @@ type tableReader struct {
 	parquet []parquettext.Column
 	doubts  []parquettext.Doubt
 	parquetFindings
+	// sheet is set for a workbook.
+	sheet *tableSheet
 
 	header  []cell
 	columns []*column
@@ -155,6 +158,9 @@ func (t *tableReader) readText() (string, *fault) {
 	data, f := readWhole(t.input, maxTable, tooLargeTable())
 	if f != nil {
 		return "", f
+	}
+	if workbook.Is(t.file, inMemory(data)) {
+		return t.openSheet(inMemory(data))
 	}
 	data, err := textfile.Gunzip(data, maxTable)
 	if err != nil {
@@ -282,6 +288,8 @@ func (t *tableReader) scanRows(s *csvtext.Scanner, end int64, yield func([]cell)
 func (t *tableReader) place(line, column int) place {
 	if line == 0 {
 		column = 0
+	} else if t.sheet != nil {
+		column = t.sheet.Column(column - 1)
 	}
 	return t.placeIn(t.file, line, column)
 }
@@ -360,6 +368,9 @@ func (t *tableReader) readCell(c *column, row []cell) reflect.Value {
 // misplaced quote in it.
 func (t *tableReader) parseCell(c *column, row []cell) (_ reflect.Value, at cell, _ *fault) {
 	at = c.in(row)
+	if fault := t.sheetFault(c, at); fault != nil {
+		return reflect.Value{}, at, fault
+	}
 	// Tab-separated files commonly have no quoting at all, and in an angle a quote marks seconds.
 	if i := strings.IndexByte(at.Text, '"'); i >= 0 && !at.Quoted && t.scanner.Separator != '\t' && c.measure.Dimension != quantity.Angle {
 		return reflect.Value{}, cell{Line: at.Line, Column: at.Column + i}, csvtext.MisplacedQuote()
@@ -385,7 +396,7 @@ func (t *tableReader) parseCell(c *column, row []cell) (_ reflect.Value, at cell
 // cellProblem reports a bad cell along with its likely cause.
 func (t *tableReader) cellProblem(c *column, row []cell, f *fault) {
 	at := row[max(c.at, 0)]
-	if t.problemCount < maxTableProblems {
+	if t.problemCount < maxTableProblems && t.sheetFault(c, c.in(row)) == nil {
 		f = c.withNumberHelp(at.Text, f)
 		switch {
 		case csvtext.Filled(row) == 1 && len(row) > 2:

@@ -45,9 +45,7 @@ func (t *tableReader) findHeader(start csvtext.Scanner) (above [][]cell, _ *csvt
 	}
 	var candidates []headerRow
 	var broken *csvtext.Error
-	for i, separator := range []byte(separators(start.Text)) {
-		s := start
-		s.Separator, s.Line = separator, 1
+	for i, s := range t.starts(start) {
 		var rows [][]cell
 		for len(rows) <= maxTitleRows && s.Offset() < maxTitleBytes && s.Fill() {
 			row, err := s.Next(nil)
@@ -218,6 +216,9 @@ func (t *tableReader) readHeader(start csvtext.Scanner) bool {
 			t.checkAbsent(c)
 		}
 		t.refuseUnreadable(c)
+	}
+	if t.sheet != nil {
+		t.surveySheet()
 	}
 	for _, row := range above {
 		if t.problemCount == 0 {
@@ -397,7 +398,9 @@ func (t *tableReader) headerHelp() string {
 		shown = append(shown, strings.Trim(quote(h.Text), `"`))
 	}
 	help := "columns found: " + strings.Join(shown, ", ")
-	if t.parquet == nil && (t.score(t.header) == 0 || len(t.header) == 1) {
+	if t.sheet != nil && t.score(t.header) == 0 {
+		help += fmt.Sprintf("; expected a header in the first %d rows, or choose a range", maxTitleRows)
+	} else if !t.scanner.ByRow && (t.score(t.header) == 0 || len(t.header) == 1) {
 		help += fmt.Sprintf("; expected a header row in the first %d rows, with a comma, semicolon, tab or | as the separator", maxTitleRows)
 	}
 	return help
@@ -412,7 +415,7 @@ func (t *tableReader) checkTitle(row []cell) {
 	}
 	if len(row) == len(t.header) && csvtext.Filled(row) > 1 && !slices.ContainsFunc(t.columns, misfit) {
 		t.problem(row[0].Line, 1, "", faultf("move the header to the top, or remove the row if it is a title",
-			"this row looks like data but is above the header in line %d", t.header[0].Line))
+			"this row looks like data but is above the header in %s %d", t.scanner.LineWord(), t.header[0].Line))
 		return
 	}
 	for at, h := range row {
@@ -440,7 +443,8 @@ func (t *tableReader) checkTitleName(at int, h cell) {
 	}
 	for _, c := range t.columns {
 		if like, _ := c.namedBy(h.Text); c.at < 0 && like != unlike {
-			t.problem(h.Line, h.Column, c.name, faultf("put all headings in one row", "the heading %s is above the header in line %d", quote(h.Text), t.header[0].Line))
+			t.problem(h.Line, h.Column, c.name, faultf("put all headings in one row", "the heading %s is above the header in %s %d",
+				quote(h.Text), t.scanner.LineWord(), t.header[0].Line))
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/reading/csvtext"
+	"github.com/simnode/simnode/internal/reading/workbook"
 	"github.com/simnode/simnode/scenario/internal/parquettext"
 )
 
@@ -62,8 +63,9 @@ func (b *binder) bindTable(f *field, path string, n *node, to reflect.Value) {
 	for _, p := range table.problems.list {
 		b.add(p.place(), p.Field, p.fault())
 	}
+	shown := onSheetOf(r.shown, table.file.path)
 	for _, warning := range table.problems.warnings {
-		warning.File = r.shown + strings.TrimPrefix(warning.File, table.file.path) // It may name a part.
+		warning.File = shown + strings.TrimPrefix(warning.File, table.file.path) // It may name a part.
 		b.warnings = append(b.warnings, warning)
 	}
 	if table.file.isDescribed {
@@ -73,7 +75,7 @@ func (b *binder) bindTable(f *field, path string, n *node, to reflect.Value) {
 		b.calendar = table.calendar
 	}
 	maps.Copy(b.spellings, table.spellings)
-	b.tables[f.name] = table.file.named(r.shown)
+	b.tables[f.name] = table.file.named(shown)
 	to.Set(table.value)
 }
 
@@ -130,7 +132,7 @@ func (b *binder) requestTable(f *field, path string, n *node) *tableRequest {
 		r.content = inMemory(data)
 		r.data = data
 	}
-	r.shown = b.files.shown(n.Text)
+	r.shown = shownName(b.files, n.Text)
 	return r
 }
 
@@ -159,7 +161,7 @@ func (r *tableRequest) parse() *paramTable {
 // parseQuickly returns nil for a table at which a quickReader gives up.
 func (r *tableRequest) parseQuickly() *paramTable {
 	t := r.newReader()
-	if !t.beginQuickly(r.content) {
+	if workbook.Is(r.shown, r.content) || !t.beginQuickly(r.content) {
 		return nil
 	}
 	if t.translations != nil && t.scanner.ByRow {

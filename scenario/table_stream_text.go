@@ -6,6 +6,7 @@ import (
 	"io"
 
 	"github.com/simnode/simnode/internal/reading/csvtext"
+	"github.com/simnode/simnode/internal/reading/workbook"
 	"github.com/simnode/simnode/scenario/internal/parquettext"
 	"github.com/simnode/simnode/textfile"
 )
@@ -27,6 +28,9 @@ type textStream struct {
 
 // openStream makes t read a file piece by piece.
 func (t *tableReader) openStream(file *io.SectionReader) (f *fault) {
+	if workbook.Is(t.file, file) {
+		return t.openSheetStream(file)
+	}
 	limit := int64(maxTable)
 	if t.field.streamed {
 		limit = maxStreamed

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/internal/reading/workbook"
 	"github.com/simnode/simnode/internal/warning"
 )
 
@@ -281,7 +282,9 @@ func (t *tableReader) warnOfColumns(unused []int) {
 	var names []string
 	for _, i := range unused[:min(len(unused), maxNamedColumns)] {
 		name := quote(t.header[i].Text)
-		if t.header[i].Text == "" {
+		if t.header[i].Text == "" && t.sheet != nil {
+			name = workbook.ColumnName(t.sheet.Column(i)) + " (no heading)"
+		} else if t.header[i].Text == "" {
 			name = fmt.Sprintf("%d (no heading)", i+1)
 		}
 		names = append(names, name)

@@ -18,7 +18,7 @@ func checkFormat(data []byte) error {
 	data = bytes.TrimLeft(data, byteOrderMark+" \r\n")
 	for _, f := range []struct{ prefix, holds, name, help string }{
 		{zip, "word/document", "a Word document (.docx)", save},
-		{zip, "[Content_Types].xml", "an Excel workbook (.xlsx)", export},
+		{zip, "[Content_Types].xml", "an Excel workbook (.xlsx)", "only a table can be one, and its name must end with .xlsx"},
 		{zip, "opendocument.spreadsheet", "an OpenDocument spreadsheet (.ods)", export},
 		{zip, "opendocument.text", "an OpenDocument text (.odt)", save},
 		{zip, "Index/Document.iwa", "a Numbers or Pages document", export + " or plain text"},

@@ -18,7 +18,7 @@ import (
 
 // ReadSquareDemand reads a table with a row for each origin and a column for each destination. It
 // returns nil if the name of the first origin is not among the headings in any letter case, since
-// data is then not a square table. Names keep their spelling. The error is a *geodata.Problem.
+// data is then not a square table. Names keep their spelling.
 func ReadSquareDemand(data []byte) ([]Flow, error) {
 	// Errors are ignored here: the reader of ordinary tables reports data that is not text.
 	data, _ = textfile.Gunzip(data, csvtext.MaxTable)
@@ -109,7 +109,7 @@ func readSquare(s *csvtext.Scanner, header []csvtext.Cell) ([]Flow, error) {
 			}
 			trips, problem := tripsIn(cell.Text, s.Separator, marks)
 			if problem != nil {
-				return nil, &geodata.Problem{Line: cell.Line, Text: problem.Text, Help: problem.Help}
+				return nil, &csvtext.CellError{Line: cell.Line, Index: i + 1, Flaw: problem}
 			}
 			if trips > 0 {
 				flows = append(flows, Flow{From: row[0].Text, To: header[i+1].Text, Trips: trips})

@@ -2,6 +2,7 @@
 package csvtext
 
 import (
+	"fmt"
 	"strings"
 	"unicode"
 
@@ -59,8 +60,8 @@ type Scanner struct {
 	Line int
 	// start is the offset at which the current line begins.
 	start int
-	// ByRow is set for text that was made from a Parquet file, which has no lines. A line number
-	// then counts the rows below the header, and a column number the cells.
+	// ByRow is set for text that was made from a Parquet file or a workbook. A line number then
+	// counts the rows, which in Parquet are those below the header, and a column number the cells.
 	ByRow   bool
 	dialect Dialect
 	// lax is set while the rules of Lax apply to the current row.
@@ -108,6 +109,15 @@ type Error struct {
 	Line, Column int
 	Flaw         *flaw.Flaw
 }
+
+// CellError is a flaw in a cell. It lets the caller of a reader name the cell of a workbook.
+type CellError struct {
+	// Index counts the cells of the row from 0.
+	Line, Index int
+	Flaw        *flaw.Flaw
+}
+
+func (e *CellError) Error() string { return fmt.Sprintf("line %d: %v", e.Line, e.Flaw) }
 
 // MisplacedQuote is the flaw of a quote that neither opens nor closes a cell.
 func MisplacedQuote() *flaw.Flaw {

@@ -33,6 +33,9 @@ const (
 	Result
 	// ModelResult is a result that a model may write itself.
 	ModelResult
+	// Workbook has sheets, of which a name may choose one; see CutSheet. Formats that cannot be read
+	// count too.
+	Workbook
 )
 
 type fileType struct {
@@ -54,6 +57,11 @@ func fileTypes() []fileType {
 		{".kmz", Features},
 		{".czml", Result | ModelResult},
 		{".parquet", Table | Param | Result | ModelResult},
+		{".xlsx", Table | Workbook},
+		{".xlsm", Table | Workbook},
+		{".xlsb", Workbook},
+		{".xls", Workbook},
+		{".ods", Workbook},
 		{".zip", Table | Features | Param},
 		{".shp", Features | Param},
 		{".osm", Features | Streets | Param},
@@ -90,7 +98,23 @@ func (u Use) Has(name string) bool {
 	})
 }
 
-// Matches is Has for a name that a user wrote, which may be in any case and end with ".gz".
+// Matches is Has for a name that a user wrote, which may be in any case and end with ".gz". A name
+// that chooses a sheet is that of a Table and of a Param.
 func (u Use) Matches(name string) bool {
+	if _, choice := CutSheet(name); choice != "" && u&(Table|Param) != 0 {
+		return true
+	}
 	return u.Has(strings.TrimSuffix(strings.ToLower(name), ".gz"))
+}
+
+// CutSheet splits a name such as feeder.xlsx#Lines!A3:H40 into the file and what follows the #.
+// Any other name is all file.
+func CutSheet(name string) (file, choice string) {
+	// No sheet has a slash in its name, but it may have a #.
+	for i := strings.LastIndexAny(name, `/\`) + 1; i < len(name); i++ {
+		if name[i] == '#' && Workbook.Has(strings.ToLower(path.Ext(name[:i]))) {
+			return name[:i], name[i+1:]
+		}
+	}
+	return name, ""
 }

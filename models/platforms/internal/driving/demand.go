@@ -363,7 +363,7 @@ func (r *demandReader) readMatrix() {
 	if holdsStreets(r.Matrix) {
 		read = streets.ReadTNTPDemand
 	}
-	flows, ok := scenario.ReadFile(r.Matrix, read)
+	flows, ok := scenario.ReadGeographic(r.Matrix, read)
 	r.failed = r.failed || !ok
 	if flows != nil || !ok || holdsStreets(r.Matrix) {
 		at := func() scenario.Node { return r.Matrix }
