@@ -57,11 +57,12 @@ func closureSweep(t *testing.T, links, matrix string, closed []string, settings 
 	}
 	dir := t.TempDir()
 	for name, text := range map[string]string{
-		"links.csv": "from,to,one_way,free_time (s),length (km),capacity (veh/h),name\n" + links,
-		"od.csv":    "from,to,trips\n" + matrix,
+		"links.csv":  "from,to,one_way,free_time (s),length (km),capacity (veh/h),name\n" + links,
+		"counts.csv": "name,count\n" + closed[0] + ",100\n",
+		"od.csv":     "from,to,trips\n" + matrix,
 		"s.yaml": "model: platforms\nparams: {closed: 0}\n" +
 			"services: {city: {is: roads, file: links.csv, matrix: od.csv, changes: [" + changes + "], " +
-			"flows: {first: {name: " + closed[0] + "}}, " + settings + "}}\n" +
+			"counts: counts.csv, flows: {first: {name: " + closed[0] + "}}, " + settings + "}}\n" +
 			"results: {hours: city.trip_time * city.trips in h}\n" +
 			"sweep: {vary: {params.closed: [" + points + "]}, baseline: 0, common: true, replications: 4}\n",
 	} {
@@ -99,6 +100,11 @@ func TestASmallDetourIsMarkedAndAClosedMainRoadIsNot(t *testing.T) {
 	time, hours := farm["city.trip_time"].Difference.Margin, farm["hours"].Difference.Margin
 	if !time.isWithin() || !hours.isWithin() || math.Abs(float64(hours.Size-time.Size*253/3600)) > 1e-9 {
 		t.Fatalf("closing the lane has the margins %+v and %+v", time, hours)
+	}
+	for _, name := range []string{"city.geh", "city.distance"} {
+		if farm[name].Difference.Margin == nil {
+			t.Errorf("%s has no margin", name)
+		}
 	}
 	flows := result.Comparison.Flows
 	if flows[0].Delay.Margin.isWithin() || flows[0].Losses[0].Margin.isWithin() ||

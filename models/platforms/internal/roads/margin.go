@@ -162,8 +162,8 @@ func (c *Counts) margins(f *sim.Final, byLink []float64) map[string]float64 {
 	simulated, distances := c.Compare(f)
 	for i, count := range c.List {
 		flow, margin := simulated[i].Vehicles, count.margin(byLink)
-		fewer := count.geh(max(flow-margin, 0), count.Vehicles)
-		more := count.geh(flow+margin, count.Vehicles)
+		fewer := fp.Unfused(count.geh(max(flow-margin, 0), count.Vehicles))
+		more := fp.Unfused(count.geh(flow+margin, count.Vehicles))
 		off := max(math.Abs(fewer-distances[i]), math.Abs(more-distances[i]))
 		sizes["geh"] += off / float64(len(c.List))
 		if math.Abs(distances[i]-goodFit) < off {
