@@ -37,6 +37,13 @@ func Run(t testing.TB, v *scenario.Variant, seed, regions int) (map[string]any, 
 	return results, final
 }
 
+// Digest returns the digest of a run with the seed 1.
+func Digest(t testing.TB, v *scenario.Variant) uint64 {
+	t.Helper()
+	_, _, digest := run(t, v, 1, 1, lbts.Conservative)
+	return digest
+}
+
 // SameInRegions returns the results of a scenario. It fails the test if they or the digest depend
 // on the number of regions or their synchronization.
 func SameInRegions(t testing.TB, v *scenario.Variant) map[string]any {
