@@ -190,10 +190,7 @@ func (l *lookup) readRows(entries []scenario.Entry) {
 			l.placeOf(i).Errorf(`put a list of days in quotes, as in {"Sat,Sun": 2}`, "%s has no value", e.Key)
 			return
 		}
-		row := script.Row{
-			Line:  i,
-			Value: alike(e.Value, l.compiler.values.fixed(e.Value, value), &value, &l.Value),
-		}
+		row := script.Row{Line: i, Value: l.readValue(e.Value, &value)}
 		if named {
 			row.Name, l.Key = e.Key, textType()
 		} else {
@@ -201,6 +198,16 @@ func (l *lookup) readRows(entries []scenario.Entry) {
 		}
 		l.Rows = append(l.Rows, row)
 	}
+}
+
+// readValue reads the value of a row, which may be inf.
+func (l *lookup) readValue(node scenario.Node, want *script.Want) float64 {
+	e := l.compiler.values.fixed(node, *want)
+	if e.Type.Kind != script.Number || !math.IsInf(e.Number(nil), 0) {
+		return alike(node, e, want, &l.Value)
+	}
+	alike(node, script.Constant(e.Type, 0), want, &l.Value)
+	return e.Number(nil)
 }
 
 // readKey reads a number, a time of day or a date.
@@ -250,7 +257,7 @@ func (l *lookup) readFile(columns []scenario.Entry) {
 		return
 	}
 	key, keyFactor := lookupField("Key", columns[0], l.Key)
-	value, factor := lookupField("Value", columns[1], l.Value)
+	value, factor := lookupField(valueField, columns[1], l.Value)
 	if l.Key.Kind == script.Handle {
 		key.Type = reflect.TypeFor[string]()
 	} else if l.Key == secondsType() {
@@ -277,13 +284,19 @@ func (l *lookup) readFile(columns []scenario.Entry) {
 	l.placeOf = func(line int) scenario.Node { return table.Cell(line, columns[0].Key, "") }
 }
 
+// valueField names the field for a table's values, which unlike its keys may be infinite.
+const valueField = "Value"
+
 // lookupField returns the field for a column of numbers, and the factor to its base unit.
 func lookupField(name string, column scenario.Entry, t script.Type) (reflect.StructField, float64) {
 	unit, factor := t.Dim.Unit(), 1.0
-	if ratio, _, isUnit := units.Parse(column.Value.Text()); isUnit {
-		unit = column.Value.Text()
+	if ratio, _, isUnit := units.Read(column.Value.Text()); isUnit {
+		unit = units.Symbol(column.Value.Text())
 		factor, _ = ratio.Float64()
 	}
 	tag := reflect.StructTag(fmt.Sprintf("col:%q unit:%q", column.Key, unit))
+	if name == valueField {
+		tag += ` infinite:"yes"`
+	}
 	return reflect.StructField{Name: name, Type: reflect.TypeFor[float64](), Tag: tag}, factor
 }

@@ -87,7 +87,7 @@ func fieldType(node scenario.Node, further ...string) script.Type {
 			return script.Type{Kind: script.Number, Dim: q.Dim}
 		}
 	}
-	_, dim, isUnit := units.Parse(word)
+	_, dim, isUnit := units.Read(word)
 	switch {
 	case word == "id":
 		return platformType()

@@ -26,17 +26,20 @@ type symbols struct {
 	bodies map[string]string
 	// givenTexts holds the texts that a value can have, but not those that are only compared.
 	givenTexts map[Text]bool
+	// comparedTexts holds the texts that a script compares a value with.
+	comparedTexts map[string]bool
 	// incomplete is set if a file that may name platforms could not be read.
 	incomplete bool
 }
 
 func newSymbols(w *World) *symbols {
 	return &symbols{
-		world:      w,
-		globals:    map[string][]*script.Expr{},
-		uncalled:   map[string]scenario.Node{},
-		bodies:     map[string]string{},
-		givenTexts: map[Text]bool{},
+		world:         w,
+		globals:       map[string][]*script.Expr{},
+		uncalled:      map[string]scenario.Node{},
+		bodies:        map[string]string{},
+		givenTexts:    map[Text]bool{},
+		comparedTexts: map[string]bool{},
 	}
 }
 

@@ -55,7 +55,7 @@ func (l *lookup) columnValues(column scenario.Entry) (values []float64) {
 			"observed values must be numbers")
 		return nil
 	}
-	field, factor := lookupField("Value", column, l.Key)
+	field, factor := lookupField("Observed", column, l.Key)
 	file := l.compiler.source.resolved(l.node.Get("file"))
 	table, ok := file.Table(reflect.StructOf([]reflect.StructField{field}))
 	for i := 0; ok && i < table.Rows.Len(); i++ {

@@ -207,7 +207,8 @@ func (s resultScope) Help(name string) string {
 }
 
 // inUnitPattern matches a result that ends with the unit in which it is wanted.
-var inUnitPattern = regexp.MustCompile(`(?s)^(.*\S)\s+in\s+([^\s().]+)\s*$`)
+var inUnitPattern = regexp.MustCompile(
+	`(?s)^(.*\S)[\s\p{Zs}]+in[\s\p{Zs}]+([^\s\p{Zs}().]+)[\s\p{Zs}]*$`)
 
 // readResult compiles an entry of the section results, and returns it with its unit.
 func (out *outputs) readResult(node scenario.Node, uses *resultUses) (value *script.Expr, unit string) {
@@ -221,9 +222,9 @@ func (out *outputs) readResult(node scenario.Node, uses *resultUses) (value *scr
 	if match := inUnitPattern.FindStringSubmatch(text.Text); match != nil {
 		var known bool
 		text.Text = match[1]
-		unit = match[2]
+		unit = units.Symbol(match[2])
 		want.Type = plainType()
-		size, want.Type.Dim, known = units.Parse(unit)
+		size, want.Type.Dim, known = units.Read(unit)
 		if unit == "%" {
 			size = big.NewRat(1, 100)
 		} else if !known {
@@ -276,6 +277,7 @@ func (out *outputs) readResults() func(*sim.Final) (map[string]any, error) {
 	info := out.describeResults(names, unitOf)
 	info.Sources = sources
 	out.builder.DescribeResults(info)
+	out.doc.ListResults(func() []string { return slices.Concat(names, w.resultPaths()) })
 	return func(f *sim.Final) (map[string]any, error) {
 		if f.WarmUp() > 0 && len(ignoringWarmUp) > 0 {
 			f.Warn(warning.WarmUp, "results",

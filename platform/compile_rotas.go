@@ -63,7 +63,7 @@ func (l *lookup) readTypedFile(columns []scenario.Entry) {
 		columns[keys].Value.Errorf("give it a unit, a dimension or number", "the last column is the value")
 		return
 	}
-	value, factor := lookupField("Value", columns[keys], l.Value)
+	value, factor := lookupField(valueField, columns[keys], l.Value)
 	file := l.compiler.source.resolved(l.node.Get("file"))
 	table, ok := file.Table(reflect.StructOf(append(fields, value)))
 	if !ok {

@@ -44,11 +44,15 @@ func (s *scope) Compared(text string, at script.Place) uint64 {
 	c := s.compiler
 	w := c.world
 	handle := c.names.intern(text)
+	c.names.comparedTexts[text] = true
 	c.deferred.later = append(c.deferred.later, func() {
 		if c.names.givenTexts[handle] || text == "" || c.names.globals[text] != nil {
 			return
 		}
-		var texts []string
+		texts := slices.Clone(c.options())
+		if slices.Contains(texts, text) {
+			return
+		}
 		for other := range c.names.givenTexts {
 			texts = append(texts, w.texts[other])
 		}

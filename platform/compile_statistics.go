@@ -133,6 +133,7 @@ func (o *series) ofLabel(c *compiler, call *script.Call) *script.Expr {
 	}
 	key := labelKey(call, label)(nil)
 	if o.label == textType() && len(c.names.givenTexts) > texts &&
+		!slices.Contains(c.options(), c.world.String(Text(key))) &&
 		c.names.globals[c.world.String(Text(key))] == nil {
 		call.Warn(warning.UnknownName, "check its spelling",
 			"nothing in the scenario contains or sets the text %q", c.world.String(Text(key)))

@@ -6,11 +6,13 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/internal/rules/analysis"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/textfile"
 )
 
 // This file compiles the single values of a scenario.
@@ -62,7 +64,7 @@ func (vc *valueCompiler) literal(node scenario.Node, want script.Type) *script.E
 		}
 		return script.Failed()
 	case want.Kind == script.Number:
-		if x, ok := vc.source.resolved(node).Quantity(want.Dim.Unit()); ok &&
+		if x, ok := quantityIn(vc.source.resolved(node), want.Dim.Unit()); ok &&
 			(want != secondsType() || !vc.source.isLength(node)) {
 			return script.Constant(want, x)
 		}
@@ -74,6 +76,26 @@ func (vc *valueCompiler) literal(node scenario.Node, want script.Type) *script.E
 		}
 	}
 	return nil
+}
+
+// quotientPattern matches a number in the notation of scripts that a slash follows, directly or
+// after a unit. Its group is all that follows the number.
+var quotientPattern = regexp.MustCompile(
+	`^[-+−]?[\d_.]+(?:[eE][-+]?\d+)?\s*((?:1|[\pL°][\pL\d]*)?\s*/.*)$`)
+
+// quantityIn is Node.Quantity, but leaves a quotient such as 48/h to the scripts. They divide, and
+// h may be a variable.
+func quantityIn(node scenario.Node, unit string) (float64, bool) {
+	x, ok := node.Quantity(unit)
+	if !ok || !strings.Contains(node.Text(), "/") {
+		return x, ok
+	}
+	g := quotientPattern.FindStringSubmatch(textfile.PlainSpaces(node.Text()))
+	if g == nil {
+		return x, true
+	}
+	_, isSymbol := quantity.FindUnit(g[1])
+	return x, isSymbol
 }
 
 // expression compiles a value that may draw random numbers.
@@ -187,12 +209,16 @@ func (vc *valueCompiler) param(name string, node scenario.Node) *script.Expr {
 		node.Errorf("", "the value depends on itself")
 		return script.Failed()
 	}
-	for _, unit := range []string{"", "m", "s", "W", "deg", "m/s"} { // as an angle, "5 W" is a longitude
-		if x, ok := node.Quantity(unit); ok {
+	// Watts come before angles, among which "5 W" is a longitude.
+	for _, unit := range []string{"", "m", "s", "W", "deg", "m/s", "1/s", "kg", "J", "m3"} {
+		if x, ok := quantityIn(node, unit); ok {
 			return script.Constant(script.NumberOf(unit), x)
 		}
 	}
 	text := node.Text()
+	if x, ok := (quantity.Measure{Unbounded: true}).Infinity(text); ok {
+		return script.Constant(plainType(), x)
+	}
 	if !isComputedParam(text) {
 		if lower := strings.ToLower(text); lower == "true" || lower == "false" {
 			return script.ConstantBool(lower == "true")
@@ -220,7 +246,7 @@ func isComputedParam(text string) bool {
 // previous param twice.
 const maxParamUses = 100_000
 
-var startsNumber = regexp.MustCompile(`^[-+]?\.?\d`)
+var startsNumber = regexp.MustCompile(`^[-+−]?\.?\d`)
 
 func (vc *valueCompiler) cellValue(cell scenario.Node, t script.Type) *script.Expr {
 	if t.Kind == script.Position {

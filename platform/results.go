@@ -1,10 +1,12 @@
 package platform
 
 import (
+	"cmp"
 	"math"
 	"strings"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/base/resultpath"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
 )
@@ -33,6 +35,31 @@ func (w *World) allResults(f *sim.Final, own map[string]*script.Expr) map[string
 		review(f)
 	}
 	return results
+}
+
+// resultPaths returns the paths of what allResults computes, without the section results.
+func (w *World) resultPaths() (paths []string) {
+	for _, o := range w.series {
+		for _, s := range o.statistics() {
+			suffix := strings.TrimSuffix("."+s.name, ".")
+			if !o.labeled() {
+				paths = append(paths, o.name+suffix)
+				continue
+			}
+			paths = append(paths, o.name+cmp.Or(suffix, ".total"),
+				o.name+"."+resultpath.ByLabel+"."+resultpath.AnyLabel+suffix)
+		}
+	}
+	for _, g := range w.figures {
+		paths = append(paths, g.name)
+	}
+	for _, t := range w.templates {
+		paths = append(paths, "platforms."+t.name)
+	}
+	for _, name := range w.sides.names {
+		paths = append(paths, "strength."+name)
+	}
+	return paths
 }
 
 func putResult(results map[string]any, path string, value any) {

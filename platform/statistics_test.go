@@ -77,7 +77,7 @@ func TestMistakesInLabelsQuantilesAndUnitsAreNamed(t *testing.T) {
 		{"gauge(x, 1)", "q: x.p90", `x has no "p90"`},
 		{"observe(x, now)", "q: x.mean in NM", "expected a length, not a duration"},
 		{"observe(x, now)", "q: x.mean in %", "expected a plain number"},
-		{"observe(x, now)", "q: x.mean in minutes", `"in min"`},
+		{"observe(x, now)", "q: x.mean in minn", `"in min"`},
 	} {
 		scenarioOf(t, onStart(c[0], c[1])).Refused(c[2])
 	}

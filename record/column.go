@@ -6,10 +6,8 @@ import (
 	"fmt"
 	"math"
 	"reflect"
-	"strings"
-	"unicode"
-	"unicode/utf8"
 
+	"github.com/simnode/simnode/internal/base/resultpath"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -53,21 +51,12 @@ func floatOrNull(v float64) cell {
 	return floatCell(v)
 }
 
-// header joins a name and its unit into a column name. Characters that could confuse a CSV or
-// Parquet reader become underscores.
+// header joins a name and its unit into a column name.
 func header(name, unit string) string {
 	if unit != "" && unit != "1" {
 		name += "_" + unit
 	}
-	if name == "" {
-		name = "column"
-	}
-	return strings.Map(func(r rune) rune {
-		if r == utf8.RuneError || unicode.IsSpace(r) || unicode.IsControl(r) || strings.ContainsRune(",;\"'`\\.", r) {
-			return '_'
-		}
-		return r
-	}, name)
+	return resultpath.Column(name)
 }
 
 // distinct makes repeated column names unique by numbering them: a, a_2, a_3.

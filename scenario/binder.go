@@ -9,7 +9,6 @@ import (
 
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/reading/quantity"
-	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/textfile"
@@ -71,7 +70,7 @@ func (b *binder) bindKey(section *node, path, key string, f *field, to any) bool
 // warnOfReading warns if a valid value could also have been interpreted in another way.
 func (b *binder) warnOfReading(f *field, path string, n *node) {
 	if assumed := b.calendar.assumption(f, n.Text); assumed != nil {
-		b.warn(warning.AssumedTime, n.At, path, assumed)
+		b.warn(f.assumptionCode(), n.At, path, assumed)
 	}
 }
 

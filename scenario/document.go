@@ -36,11 +36,12 @@ type Reader interface {
 // A run may be set up again, from any goroutine. The document then has the files that it read the
 // first time, and ignores reports.
 type Document struct {
-	root     *node
-	file     string
-	files    *documentFiles
-	asTexts  []string
-	mappings mappings
+	root         *node
+	file         string
+	files        *documentFiles
+	asTexts      []string
+	alternatives Alternatives
+	mappings     mappings
 	// analysis and completeAnalysis are nil except under Analyse.
 	analysis         *analysis.Analysis
 	completeAnalysis func()
@@ -59,6 +60,8 @@ type Document struct {
 	repeats  int
 	calendar calendar
 	notes    []string
+	// listResults is what ListResults was given, or nil.
+	listResults func() []string
 	// inputs holds the hash of every file that was read, and of every text given to DependsOn.
 	inputs map[string][32]byte
 	// corrections holds the results of Corrected.
@@ -220,6 +223,7 @@ func (l *loader) setUpDocument() {
 	for _, key := range l.reader().Sections() {
 		yamltree.RejoinCalls(l.root.Present(key), key, l.add)
 	}
+	l.noteChosenValues()
 	l.setUp()
 	l.reviewCorrections()
 	if l.count == 0 {
@@ -263,7 +267,7 @@ func (l *loader) newDocument() (*Document, Reader) {
 	d := &Document{root: l.root, file: l.file, files: l.documentFiles, calendar: l.calendar, asTexts: l.own.asTexts,
 		reported: map[Problem]bool{}, inputs: map[string][32]byte{}, team: l.options.Team,
 		parsed: l.options.Parsed, paired: l.isPaired(), corrections: map[string]bool{}}
-	d.rules = l.rules
+	d.rules, d.alternatives = l.rules, l.own.alternatives
 	d.mappings = l.mappings
 	d.profiled = l.isProfiled()
 	if request := l.options.request; request != nil {

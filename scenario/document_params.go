@@ -24,7 +24,8 @@ type ownParams struct {
 	textParams map[string]bool
 	// asTexts has the params that the setup is to read as texts although they look like something
 	// else.
-	asTexts []string
+	asTexts      []string
+	alternatives Alternatives
 }
 
 // declareParams gives each parameter of the file the type of the value that it has there.
@@ -89,8 +90,9 @@ func readsAsText(n *node) bool {
 // IsTextParam reports whether a param is to be read as a text, whatever its value looks like.
 func (d *Document) IsTextParam(name string) bool { return slices.Contains(d.asTexts, name) }
 
-// codePattern matches a value without a unit that may be meant as a text: 007, 555-1234 or true.
-var codePattern = regexp.MustCompile(`(?i)^([-+]?\.?\d[\d_.,/-]*(e[-+]?\d+)?|true|false)$`)
+// codePattern matches a value without a unit that may be meant as a text: 007, 555-1234, true or inf.
+var codePattern = regexp.MustCompile(
+	`(?i)^([-+]?\.?\d[\d_.,/-]*(e[-+]?\d+)?|true|false|[-+]?\.?inf)$`)
 
 // checkedProgram runs the setup and reports what is wrong with it. The codes in text params are
 // read as texts first. If the scenario is refused, each value is read as what it looks like, and
@@ -158,6 +160,9 @@ func declaredParam(index int, name, text string) reflect.StructField {
 		if u.Factor == "1" {
 			candidates = append(candidates, as(reflect.TypeFor[float64](), u.Name))
 		}
+	}
+	if keepsOwnUnit(text) {
+		candidates = nil
 	}
 	if unit := strings.TrimSpace(rest); number != "" && !strings.ContainsAny(unit, " *()+-") {
 		candidates = append(candidates, as(reflect.TypeFor[float64](), unit))

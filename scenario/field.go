@@ -108,6 +108,7 @@ func paramFields(m sim.Model) (fields []*field, err error) {
 		if err != nil {
 			return nil, fmt.Errorf("model %s: parameter %s: %w", m.Name, join(p.Group, p.Name), err)
 		}
+		f.setDeclaredNotation()
 		f.name = p.Path
 		f.group = p.Group
 		f.path = p.Index
@@ -213,7 +214,7 @@ func (f *field) setScalarKind(t reflect.Type) error {
 		if f.measure.Name == "" {
 			f.measure = quantity.NewMeasure("s")
 		}
-		if f.measure.Dimension != quantity.Duration {
+		if f.measure = f.measure.AsDuration(); f.measure.Dimension != quantity.Duration {
 			return fmt.Errorf("unit %q of a sim.Duration: use a unit of time or none", f.measure.Name)
 		}
 	case t.Kind() == reflect.Bool:
@@ -249,6 +250,7 @@ func (f *field) setColumns(row reflect.Type) error {
 		if c.kind > durationField {
 			return fmt.Errorf("column %s: type %v cannot be stored in a cell", c.name, c.typ)
 		}
+		c.setDeclaredNotation()
 		c.path = sf.Index
 		c.zeroMeans = sf.Tag.Get("zero")
 		f.columns = append(f.columns, c)
@@ -347,6 +349,9 @@ func (f *field) parseText(text string) (v reflect.Value, _ *fault) {
 }
 
 func (f *field) parseFloat(text string, bare bool) (v reflect.Value, _ *fault) {
+	if x, ok := f.measure.Infinity(text); ok {
+		return reflect.ValueOf(x).Convert(f.typ), f.inRange(x, text)
+	}
 	var x float64
 	number, rest := quantity.CutNumber(text)
 	if bare && number != "" && rest == "" && len(number) <= quantity.MaxNumberText {

@@ -203,6 +203,7 @@ func (l *loader) readModel() bool {
 			l.declareParams()
 		}
 		l.keepDefaults()
+		l.noteWrittenParams()
 		return true
 	}
 	l.add(e.Value.At, "model",

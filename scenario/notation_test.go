@@ -159,3 +159,40 @@ func FuzzNotations(f *testing.F) {
 		}
 	})
 }
+
+func TestADeclarationSaysHowPlainNumbersAreMeant(t *testing.T) {
+	type row struct {
+		Growth float64 `col:"growth" default:"5%"`
+		Faults float64 `col:"faults_per_year" default:"0"`
+	}
+	type params struct {
+		Growth float64 `param:"growth" default:"5%"`
+		Faults float64 `param:"faults_per_km_year" default:"0"`
+		Rows   []row   `param:"rows" table:"yes" default:""`
+	}
+	var got string
+	m := sim.Define(sim.Model{Name: "m"}, func(b *sim.Builder, p *params) error {
+		got = fmt.Sprint(*p)
+		b.SetEnd(1)
+		sim.Add(sim.DefineKind[towerState](b, "van", ""), sim.Vec{}, towerState{})
+		return nil
+	})
+	for _, c := range []struct{ params, table, want, warning string }{
+		{"growth: 10%, faults_per_km_year: 0.1/km/yr", "", "{0.1 0.1 []}", ""},
+		{"growth: 10, faults_per_km_year: 1/km/d", "", "{10 365 []}", "no percent sign"},
+		{"rows: t.csv", "faults_per_year\n1/yr\n2/yr", "{0.05 0 [{0.05 1} {0.05 2}]}", ""},
+		{"rows: t.csv", "faults_per_year\n1/d\n2", "{0.05 0 [{0.05 730}]}", ""},
+		{"rows: t.csv", "growth (%),faults_per_year (1/yr)\n10,2", "{0.05 0 [{0.1 2}]}", ""},
+		{"rows: t.csv", "growth,faults_per_year (faults/day)\n10,2", "{0.05 0 [{10 730}]}", "no percent sign"},
+	} {
+		t.Chdir(writeFiles(t, map[string]string{"s.yaml": "model: m\nparams: {" + c.params + "}", "t.csv": c.table}))
+		s, err := Load("s.yaml", Options{Models: []sim.Model{m}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		warnings := strings.Join(s.Warnings, "\n")
+		if got != c.want || !strings.Contains(warnings, c.warning) || (c.warning == "" && warnings != "") {
+			t.Errorf("%v: got %s, %q", c, got, warnings)
+		}
+	}
+}

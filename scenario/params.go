@@ -59,7 +59,11 @@ func (l *loader) readParam(f *field, e *entry, to reflect.Value) {
 		l.add(e.At, path, faultf(f.noValueHelp(), "has no value"))
 		return
 	}
+	warnings := l.warnings
 	l.bind(f, path, e.Value, to)
+	if f.kind == floatField && l.varies(path) {
+		l.warnings = warnings // The sweep has warned of its values as the user wrote them.
+	}
 	if given && !l.varies(path) {
 		l.checkValueSpaces(f, path, e.Value)
 	}

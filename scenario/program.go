@@ -26,6 +26,10 @@ func (l *loader) setUp() {
 		s.Space, s.Hash = s.Program.Space, h.sum()
 		l.chosen = l.choicesOf(s.Program)
 		l.reviewVersions()
+		l.checkTitles(s.Program)
+		if l.sweeping {
+			l.checkSweepNames(s.Program)
+		}
 	}
 }
 

@@ -6,8 +6,10 @@ import (
 	"maps"
 	"math"
 	"regexp"
+	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
@@ -231,11 +233,7 @@ func (f *field) numberSchema() object {
 		return durationSchema()
 	}
 	if f.measure.Name != "" {
-		units := []string{f.measure.Name}
-		if !f.measure.Own() {
-			units = quantity.UnitNames(f.measure.Dimension)
-		}
-		return object{"type": "string", "pattern": `^\s*` + numberPattern() + `\s*(` + alternatives(units) + `)\s*$`,
+		return object{"type": "string", "pattern": `^\s*` + numberPattern() + `\s*(` + unitPattern(f.measure) + `)\s*$`,
 			"examples": []string{f.measure.Example()}}
 	}
 	s := object{"type": "number"}
@@ -253,10 +251,38 @@ func (f *field) numberSchema() object {
 	if f.above != nil {
 		s["exclusiveMinimum"] = f.above.value
 	}
+	if f.measure.Implied != "" {
+		s["type"] = []any{s["type"], "string"}
+		s["pattern"] = `^\s*` + numberPattern() + `\s*` + quotientPattern
+	}
 	return s
 }
 
 func numberPattern() string { return `[-+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([eE][-+]?[0-9]+)?` }
+
+// quotientPattern matches a unit that is divided by another. Only the loader checks its dimension.
+const quotientPattern = `[^/]*(/|per ).+`
+
+// unitPattern matches the units that can be converted to m.
+func unitPattern(m quantity.Measure) string {
+	names := []string{m.Name}
+	for u := range quantity.AllUnits {
+		if _, ok := m.Unit(u.Name); ok && u.Name != m.Name {
+			names = append(names, u.Name)
+		}
+	}
+	if m.Dimension == quantity.Duration {
+		names = append(names, "yr")
+	}
+	for _, symbol := range slices.Clone(names) {
+		names = append(names, units.Spellings()[symbol]...)
+	}
+	pattern := alternatives(names)
+	if strings.Contains(pattern, "/") {
+		pattern += "|" + quotientPattern
+	}
+	return pattern
+}
 
 func alternatives(words []string) string {
 	quoted := make([]string, len(words))
@@ -268,8 +294,7 @@ func alternatives(words []string) string {
 
 // durationSchema allows what sim.ParseDuration reads: one or more numbers, each with a unit.
 func durationSchema() object {
-	units := `ns|us|µs|μs|ms|s|sec|seconds?|m|min|minutes?|h|hours?|d|days?|w|weeks?`
-	one := `([0-9]+(\.[0-9]*)?|\.[0-9]+) *(` + units + `)`
+	one := `([0-9]+(\.[0-9]*)?|\.[0-9]+) *(m|w|` + unitPattern(quantity.NewMeasure("s")) + `)`
 	return object{"type": "string", "pattern": `^\s*` + one + `( *` + one + `)*\s*$`, "examples": []string{"80 ms", "1h30m", "1 d"}}
 }
 

@@ -45,6 +45,7 @@ func (b *binder) applySets(only string) {
 		if v == nil {
 			continue
 		}
+		b.checkPercentSign(path, v)
 		if f := b.set(at, path, v); f != nil {
 			b.add(at, path, f)
 		}

@@ -237,6 +237,13 @@ func (sr sweepReader) readList(f *factor, items []*node) {
 	all := newHasher()
 	seen := map[[32]byte]bool{}
 	f.size, f.Unit = len(items), f.field.unitOf(items[0].Text)
+	if slices.ContainsFunc(items, f.field.isInfinite) { // No axis, and no JSON number, holds inf.
+		f.Numeric, f.Unit = false, ""
+	}
+	if f.tabled && f.field.kind == floatField {
+		// The table has warned of its cells as the user wrote them.
+		defer func(warnings []Problem) { sr.warnings = warnings }(sr.warnings)
+	}
 	for i, n := range items {
 		v := reflect.New(f.field.typ).Elem()
 		if sr.sweeping || !f.readsFile() {
@@ -269,6 +276,11 @@ func (sr sweepReader) readList(f *factor, items []*node) {
 	f.sum = all.sum()
 }
 
+func (f *field) isInfinite(n *node) bool {
+	_, infinite := f.measure.Infinity(n.Text)
+	return infinite
+}
+
 // exactValue returns the unrounded value, in the field's unit, of a text that was parsed as v.
 func (f *field) exactValue(text string, v reflect.Value) *big.Rat {
 	switch f.kind {
@@ -289,7 +301,7 @@ func (f *field) unitOf(texts ...string) string {
 	best, found := f.measure, false
 	for _, text := range texts {
 		_, name := quantity.CutNumber(text)
-		m := quantity.NewMeasure(strings.TrimSpace(name))
+		m := f.writtenMeasure(strings.TrimSpace(name))
 		if !f.whole() && m.Dimension != quantity.Plain && m.Dimension == best.Dimension && (!found || m.Ratio.Cmp(best.Ratio) < 0) {
 			best, found = m, true
 		}
@@ -297,8 +309,22 @@ func (f *field) unitOf(texts ...string) string {
 	return best.Name
 }
 
+// writtenMeasure returns the measure of a unit in which a value of f is written. Durations in words
+// other than years count as having no unit, since released sweeps have their columns in f's unit.
+func (f *field) writtenMeasure(name string) quantity.Measure {
+	u, ok := f.measure.Unit(name)
+	if !ok || (u.Dimension == quantity.Duration && u.Name != name && u.Name != "yr") {
+		return quantity.Measure{}
+	}
+	return quantity.Measure{Name: u.Name, Dimension: u.Dimension, Ratio: u.Ratio()}
+}
+
 // inUnit converts x from the field's unit to the factor's.
 func (f *factor) inUnit(x *big.Rat) *big.Rat {
+	u, ok := f.field.measure.Unit(f.Unit)
+	if !ok {
+		return x
+	}
 	y := new(big.Rat).Mul(x, f.field.measure.Ratio)
-	return y.Quo(y, quantity.NewMeasure(f.Unit).Ratio)
+	return y.Quo(y, u.Ratio())
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/simnode/simnode/design"
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 )
 
@@ -68,9 +69,15 @@ func (sr sweepReader) readRange(f *factor, n *node) *fault {
 // readNumber returns a key of a range in the factor's unit, or nil after reporting a problem.
 func (sr sweepReader) readNumber(f *factor, as *field, e *entry) *big.Rat {
 	v, problem := sr.parse(as, e.Value.Text)
+	if _, infinite := as.measure.Infinity(e.Value.Text); infinite {
+		problem = faultf("list the values, as in [1, 2, inf]", "expected a finite number")
+	}
 	if problem != nil {
 		sr.add(e.Value.At, join(f.key(), e.Key), problem)
 		return nil
+	}
+	if doubt := as.measure.LostPercentSign(e.Value.Text); doubt != nil {
+		sr.warn(warning.AssumedUnit, e.Value.At, f.key(), doubt)
 	}
 	return f.inUnit(as.exactValue(e.Value.Text, v))
 }

@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"fmt"
+	"math"
 	"math/big"
 	"reflect"
 	"slices"
@@ -156,6 +157,9 @@ func (t *tree) cellNode(f *factor, at place, v reflect.Value) *node {
 		return t.parseSet(at, f.Path, v.String())
 	case f.field.kind == durationField:
 		x.Quo(big.NewRat(v.Int(), int64(sim.Second)), f.field.measure.Ratio)
+	case f.field.kind == floatField && math.IsInf(v.Float(), 0):
+		n.Text = strings.TrimPrefix(strings.ToLower(fmt.Sprint(v.Float())), "+")
+		return n
 	case f.field.kind == floatField:
 		x.SetString(fmt.Sprint(v.Float()))
 	case f.field.whole():

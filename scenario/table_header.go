@@ -327,6 +327,9 @@ func (t *tableReader) readUnitRow() {
 		if !known && quantity.NewNumeral(name).Body != "" {
 			return
 		}
+		if known && name[0] == '1' && t.continuesAsData(c, row, ahead) {
+			continue
+		}
 		found = found || (known && c.tag.Get("any_unit") == "yes")
 		found = found || (known && u.Dimension == c.measure.Dimension) || name == c.measure.Name
 	}

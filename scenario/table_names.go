@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"unicode"
@@ -9,6 +10,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/internal/reading/quantity"
 )
 
@@ -94,6 +96,7 @@ func cutName(heading, name string) (rest string, ok bool) {
 
 // bareUnit strips what surrounds a unit in "(km)", "_km", " in km" and R's "..km.".
 func bareUnit(s string) string {
+	s = strings.ReplaceAll(strings.ReplaceAll(s, "(/", "(1/"), "[/", "[1/")
 	s = strings.Trim(s, " \n_-.,:/*?'()[]")
 	return strings.TrimPrefix(strings.TrimPrefix(s, "in "), "in_")
 }
@@ -101,8 +104,12 @@ func bareUnit(s string) string {
 // headingUnit is quantity.SpelledUnit for the heading of a column, which may also be in capitals or in
 // percent.
 func (f *field) headingUnit(s string) (quantity.Unit, bool) {
-	if u, ok := quantity.SpelledUnit(s); ok || s == "" {
-		return u, ok
+	spelled, isSpelled := quantity.SpelledUnit(s)
+	if u, ok := f.measure.Unit(cmp.Or(spelled.Name, units.SymbolInHeading(s))); ok {
+		return u, true
+	}
+	if isSpelled || s == "" {
+		return spelled, isSpelled
 	}
 	if f.measure.Percent != quantity.NoPercent && slices.Contains([]string{"%", "pct", "percent"}, strings.ToLower(s)) {
 		return quantity.Unit{Name: "%"}, true

@@ -38,7 +38,7 @@ func (q *quickReader) newColumn(c *column) *quickColumn {
 	quick := &quickColumn{
 		column:    c,
 		to:        q.row.FieldByIndex(c.path),
-		plain:     !c.converts() && !c.utc && c.measure.Dimension != quantity.Duration,
+		plain:     !c.converts() && !c.utc && c.measure.Dimension != quantity.Duration && c.measure.Doubtful == 0,
 		hasPoint:  c.kind == floatField && (q.assumesPoint || c.proven == quantity.DecimalPoint),
 		keepsText: !q.field.streamed,
 		warns:     c.unitAssumed || c.countsPercents(),

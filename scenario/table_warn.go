@@ -72,7 +72,7 @@ func (t *tableReader) warnOfTable() {
 				"%s has no unit and is read in %s", quote(c.bare.first.Text), c.measure.Name))
 		}
 		if c.assumed.count > 0 {
-			t.warnOf(warning.AssumedTime, c.assumed, c.name, t.assumption(c, c.assumed.first.Text))
+			t.warnOf(c.assumptionCode(), c.assumed, c.name, t.assumption(c, c.assumed.first.Text))
 		}
 		t.warnOfThousands(c)
 		t.warnOfPresence(c)

@@ -162,7 +162,7 @@ func TestParameterWarnings(t *testing.T) {
 		"waits: [1 h 30 min]":                   {`is read as one value.*write 1h30m`},
 		"waits: ['1:30']":                       {`params.waits\[0\]: "1:30" is read as hours and minutes`},
 		"end: 1 d":                              {`did you mean "end" outside params\?`},
-		"waits: [5 mins]":                       {`did you mean "min"\?`},
+		"waits: [5 minn]":                       {`did you mean "min"\?`},
 	} {
 		got, _ := loadDepot(t, "params: {"+params+"}", "name\na")
 		wantLines(t, params, got, want...)

@@ -5,6 +5,8 @@ import (
 	"math"
 	"math/big"
 	"strings"
+
+	"github.com/simnode/simnode/internal/base/units"
 )
 
 // Time is a point in simulated time: an integer count of ticks of one nanosecond since the start
@@ -111,25 +113,19 @@ type timeUnit struct {
 // timeUnits returns the units of text durations, largest first.
 func timeUnits() []timeUnit {
 	return []timeUnit{
-		{"week", 7 * Day}, {"d", Day}, {"h", Hour}, {"min", Minute}, {"s", Second},
+		{"yr", 365 * Day}, {"week", 7 * Day}, {"d", Day}, {"h", Hour}, {"min", Minute}, {"s", Second},
 		{"ms", Millisecond}, {"us", Microsecond}, {"ns", Nanosecond},
 	}
 }
 
 func timeUnitSize(name string) (Duration, bool) {
 	switch name {
-	case "day", "days":
-		name = "d"
-	case "hour", "hours":
-		name = "h"
-	case "m", "minute", "minutes":
+	case "m":
 		name = "min"
-	case "sec", "second", "seconds":
-		name = "s"
-	case "µs", "μs":
-		name = "us"
-	case "weeks", "w":
+	case "w":
 		name = "week"
+	default:
+		name = units.Symbol(name)
 	}
 	for _, u := range timeUnits() {
 		if u.name == name {
@@ -140,9 +136,10 @@ func timeUnitSize(name string) (Duration, bool) {
 }
 
 // ParseDuration reads a text duration: one or more numbers, each with a unit ("80ms", "5 s",
-// "1h30m", "0.02 s", "2 d"). The units are ns, us, ms, s, min (or m), h, d, week. Each number is
-// exact decimal, and the sum is rounded to the nearest tick once, ties away from zero. Negative
-// durations, missing units and values beyond 292 years are errors.
+// "1h30m", "0.02 s", "2 d"). The units are ns, us, ms, s, min (or m), h, d, week and yr (365 d),
+// and may be written out ("100 years"). Each number is exact decimal, and the sum is rounded to the
+// nearest tick once, ties away from zero. Negative durations, missing units and values beyond 292
+// years are errors.
 func ParseDuration(text string) (Duration, error) {
 	text = strings.TrimSpace(text)
 	rest := text
@@ -160,7 +157,7 @@ func ParseDuration(text string) (Duration, error) {
 		}
 		size, ok := timeUnitSize(unit)
 		if !ok {
-			return 0, fmt.Errorf("duration %q: unknown unit %q: use ns, us, ms, s, min, h, d or week", text, unit)
+			return 0, fmt.Errorf("duration %q: unknown unit %q: use ns, us, ms, s, min, h, d, week or yr", text, unit)
 		}
 		sum.Add(sum, number.Mul(number, new(big.Rat).SetInt64(int64(size))))
 		rest = after

@@ -10,6 +10,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/numeral"
 	"github.com/simnode/simnode/internal/titles"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -36,10 +37,15 @@ func (r Run) addTitles(s *Summary) {
 	values, _ := s.values() // Results has just been encoded
 	paths := slices.Sorted(maps.Keys(values))
 	s.Titles = set.Apply(paths)
-	for _, series := range r.Scenario.Program.Series {
-		paths = append(paths, titles.SeriesPrefix+series.Name)
+	for _, t := range set.Scenario {
+		if titles.KnownAtSetup(r.Scenario.Program, t.Result) {
+			continue // The scenario has warned of it.
+		}
+		if f := set.Check(t, slices.Concat(paths, titles.SeriesPaths(r.Scenario.Program))); f != nil {
+			s.AddWarnings(warning.Markf(warning.UnusedInput, "titles."+t.Result,
+				"titles: %s: %s", f.Text, f.Help))
+		}
 	}
-	s.AddWarnings(set.Warnings(paths)...)
 }
 
 func (s *Summary) addSeriesValue(path string, stats sim.Stats, statistic string) {

@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"errors"
 	"math"
 	"path/filepath"
 	"slices"
@@ -11,8 +12,8 @@ import (
 
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/replicate"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/usage"
 )
 
 // curveOf returns the curve of a run with a bin for each second, which stopped at reached.
@@ -88,8 +89,8 @@ func TestBandsOfAQueueAgreeWithTheory(t *testing.T) {
 }
 
 func TestUnknownSeriesOverTimeIsNamed(t *testing.T) {
-	_, err := diceSweep(t, "over_time: [drawm], on_error: skip").Run(t.Context(), Options{Out: t.TempDir(), Workers: 1})
-	if !usage.Is(err) || !strings.Contains(err.Error(), `did you mean "drawn"`) {
+	_, err := loadDice(t, "over_time: [drawm], on_error: skip")
+	if !errors.As(err, new(scenario.Problems)) || !strings.Contains(err.Error(), `did you mean "drawn"`) {
 		t.Error(err)
 	}
 }

@@ -110,11 +110,15 @@ func check(t testing.TB, err error) {
 
 func diceSweep(t testing.TB, section string, set ...string) *Sweep {
 	t.Helper()
-	file := filepath.Join(t.TempDir(), "s.yaml")
-	check(t, os.WriteFile(file, []byte("model: dice\nsweep: {"+section+"}\n"), 0o600))
-	s, err := Load(t.Context(), Spec{Name: file, Set: set}, testModels())
+	s, err := loadDice(t, section, set...)
 	check(t, err)
 	return s
+}
+
+func loadDice(t testing.TB, section string, set ...string) (*Sweep, error) {
+	file := filepath.Join(t.TempDir(), "s.yaml")
+	check(t, os.WriteFile(file, []byte("model: dice\nsweep: {"+section+"}\n"), 0o600))
+	return Load(t.Context(), Spec{Name: file, Set: set}, testModels())
 }
 
 // ran runs a sweep, by default in a new directory, and returns its summary and last progress.

@@ -13,8 +13,8 @@ import (
 
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/outdir/dataset"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/usage"
 )
 
 // diary writes a random number to a table, and has it as its result. A run fails if it is small.
@@ -159,8 +159,8 @@ func TestPartialResultsHaveTheirTables(t *testing.T) {
 
 func TestAnUnknownTableIsRefused(t *testing.T) {
 	o := Options{Out: t.TempDir(), Workers: 1}
-	_, err := diarySweep(t, "replications: 4", "sweep.keep_tables=[entrys]").Run(t.Context(), o)
-	if !usage.Is(err) || !strings.Contains(err.Error(), `did you mean "entries"`) {
+	_, err := loadDice(t, "keep_tables: [entrys]", "model=diary")
+	if !errors.As(err, new(scenario.Problems)) || !strings.Contains(err.Error(), `did you mean "entries"`) {
 		t.Errorf("got %v, want a hint", err)
 	}
 	ran(t, diarySweep(t, "replications: 4"), o)

@@ -229,7 +229,8 @@ func (w *writer) warnings(ctx context.Context) (list []string) {
 		add(warning.IncompleteOutput, "sweep.outputs",
 			"the model has no numeric results; list its series in sweep.outputs, %s", w.Sweep.seriesToList())
 	}
-	return append(list, d.aboutOutputs(s)...)
+	renamed := w.renamed[:min(len(w.renamed), maxWarningsPerKind)]
+	return slices.Concat(list, renamed, d.aboutOutputs(s))
 }
 
 // warningsOfRuns returns the warnings that runs have given, each with the number of those runs.

@@ -38,6 +38,8 @@ type writer struct {
 	excerpt  *excerpt
 	warned   summaryWarnings
 	analyses []analysis
+	// renamed holds the warnings about the names of columns.
+	renamed []string
 	// tables are those that are open.
 	tables []*record.Table
 }
@@ -194,9 +196,9 @@ func (w *writer) writeTables(ctx context.Context, dir string) (err error) {
 		}
 	}()
 	run := columnsLike(0, "replication", "seed")
-	runs := slices.Concat(run, columnsLike(0, "events"), columnsLike("", "digest", "error"))
-	for _, name := range w.summary.Outputs {
-		runs = append(runs, columnsLike(w.cell(name, false), name)...)
+	runs := runColumns()
+	for i, name := range w.nameOutputs() {
+		runs = append(runs, columnsLike(w.cell(w.summary.Outputs[i], false), name)...)
 	}
 	if w.runs, err = w.newTable(dir, runsFile, runs); err != nil {
 		return err

@@ -10,7 +10,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/resultpath"
 	"github.com/simnode/simnode/internal/base/spelling"
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/reading/flaw"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -105,31 +105,43 @@ func (s Set) Declared(path string) string {
 	return ""
 }
 
-// Warnings names the scenario's titles and units that have no effect on a run with these results.
-func (s Set) Warnings(paths []string) (warnings []string) {
-	for _, t := range s.Scenario {
-		// A label need not occur in every run, and neither need a result that the model titles.
-		series, _, _ := strings.Cut(t.Result, "."+resultpath.ByLabel+".")
-		exists := slices.ContainsFunc(paths, func(path string) bool { return within(series, path) })
-		mayExist := slices.ContainsFunc(s.Model, func(m sim.ResultTitle) bool { return m.Result == series })
-		if !exists && !mayExist {
-			help := "use a path such as wait.mean; --full lists the results"
-			if near := spelling.Nearest(t.Result, paths[:min(len(paths), mostListed)]); near != "" {
-				help = fmt.Sprintf("did you mean %q?", near)
-			}
-			warnings = append(warnings, warning.Markf(warning.UnusedInput, "titles."+t.Result,
-				"titles: the run has no result %q: %s", t.Result, help))
+// Check says why a title of the scenario, or its unit, has no effect on a run with these results.
+// It returns nil if it has one.
+func (s Set) Check(t sim.ResultTitle, paths []string) *flaw.Flaw {
+	// A label need not occur in every run, and neither need a result that the model titles.
+	series, _, _ := strings.Cut(t.Result, "."+resultpath.ByLabel+".")
+	exists := slices.ContainsFunc(paths, func(path string) bool { return within(series, path) })
+	mayExist := slices.ContainsFunc(s.Model, func(m sim.ResultTitle) bool { return m.Result == series })
+	if !exists && !mayExist {
+		help := "use a path such as wait.mean; a run with --full lists the results"
+		if near := spelling.Nearest(t.Result, withGroups(paths[:min(len(paths), mostListed)])); near != "" {
+			help = fmt.Sprintf("did you mean %q?", near)
 		}
-		for _, path := range members(t.Result, paths) {
-			if key, found := resultpath.Find(s.Units, path); found && t.Unit != "" && t.Unit != s.Units[key] {
-				warnings = append(warnings, warning.Markf(warning.UnusedInput, "titles."+t.Result,
-					"titles: the unit %q is ignored, because %s is in %s: "+
-						"remove it, or convert the value by ending a result's formula with \"in UNIT\"", t.Unit, path, s.Units[key]))
-				break
+		return flaw.New(help, "the run has no result %q", t.Result)
+	}
+	if t.Unit == "" {
+		return nil
+	}
+	for _, path := range append(members(t.Result, paths), t.Result) {
+		if key, found := resultpath.Find(s.Units, path); found && t.Unit != s.Units[key] {
+			return flaw.New(`remove it, or convert the value by ending a result's formula with "in UNIT"`,
+				"the unit %q is ignored, because %s is in %s", t.Unit, path, s.Units[key])
+		}
+	}
+	return nil
+}
+
+// withGroups returns the paths, followed by the groups that they are in.
+func withGroups(paths []string) []string {
+	all := slices.Clone(paths)
+	for _, path := range paths {
+		for i := strings.LastIndex(path, "."); i > 0; i = strings.LastIndex(path[:i], ".") {
+			if !slices.Contains(all[len(paths):], path[:i]) {
+				all = append(all, path[:i])
 			}
 		}
 	}
-	return warnings
+	return all
 }
 
 // Find returns the entry for a path in a list from Apply. Its Title is the path if it has no other.

@@ -55,7 +55,10 @@ func TestATitleOrUnitWithoutEffectIsNamed(t *testing.T) {
 			Scenario: []sim.ResultTitle{title},
 			Units:    map[string]string{"wait.mean": "s"},
 		}
-		got := strings.Join(set.Warnings([]string{"wait.mean"}), "\n")
+		got := ""
+		if f := set.Check(title, []string{"wait.mean"}); f != nil {
+			got = f.Text + "; " + f.Help
+		}
 		if !strings.Contains(got, want) || want == "" && got != "" {
 			t.Errorf("%v: got %q, want %q", title, got, want)
 		}

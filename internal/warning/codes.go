@@ -36,6 +36,7 @@ const (
 	NotFinite        = "not-finite"
 	IncompleteResult = "incomplete-result"
 	IncompleteOutput = "incomplete-output"
+	RenamedColumn    = "renamed-column"
 	Speed            = "speed"
 
 	DoubtfulCall   = "doubtful-call"
@@ -50,6 +51,7 @@ const (
 	ForkStart    = "fork-start"
 
 	Unrepeatable    = "unrepeatable"
+	RefusedSweep    = "refused-sweep"
 	PartialSweep    = "partial-sweep"
 	FailedRuns      = "failed-runs"
 	Imprecise       = "imprecise"
@@ -110,6 +112,7 @@ func Kinds() []Kind {
 		{NotFinite, biasing, "A result is infinite, not a number, or missing in some runs."},
 		{IncompleteResult, biasing, "A result covers only some of the time or of the rows."},
 		{IncompleteOutput, harmless, "Tracks, files of agents, curves or maps lack something, but the results do not."},
+		{RenamedColumn, harmless, "A column has another name than expected, because that name is taken."},
 		{Speed, harmless, "The run is slower than it could be, or cannot have the layout that was asked for."},
 
 		{DoubtfulCall, biasing, "A call to package sim does not do what its author expects."},
@@ -124,6 +127,7 @@ func Kinds() []Kind {
 		{ForkStart, harmless, "Forks start at another time, or with other files, than expected."},
 
 		{Unrepeatable, biasing, "A repeated run gives another answer."},
+		{RefusedSweep, harmless, "A single run is valid, but its sweep is not."},
 		{PartialSweep, biasing, "The sweep has ended early."},
 		{FailedRuns, biasing, "Runs have failed, and are left out."},
 		{Imprecise, biasing, "An estimate lacks the requested precision, or its precision is unknown."},

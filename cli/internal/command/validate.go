@@ -102,13 +102,26 @@ func inputWarnings(ctx context.Context, p *session.Plan, o session.Options) []st
 	}
 	s, err := loadSweepOf(ctx, o)
 	if err != nil {
-		return p.Warnings // the sweep command reports the error
+		return slices.Concat(p.Warnings, sweepRefusals(err))
 	}
 	warnings := s.Template.Warnings
 	for _, w := range p.Warnings {
 		if !slices.Contains(warnings, w) {
 			warnings = append(warnings, w)
 		}
+	}
+	return warnings
+}
+
+// sweepRefusals words the problems that only a sweep has as warnings, since a single run works.
+func sweepRefusals(err error) (warnings []string) {
+	problems, _ := errors.AsType[scenario.Problems](err)
+	for _, p := range problems {
+		warnings = append(warnings, warning.Markf(warning.RefusedSweep, p.Field,
+			"the sweep would be refused: %s", p))
+	}
+	if len(problems) == 0 {
+		return []string{warning.Markf(warning.RefusedSweep, "sweep", "the sweep would be refused: %v", err)}
 	}
 	return warnings
 }

@@ -52,3 +52,19 @@ func TestModelsSaysWhenInputIsUsed(t *testing.T) {
 		}
 	}
 }
+
+func TestValidateNamesMisspeltTitlesAndOutputs(t *testing.T) {
+	file := filepath.Join(tempDirWith(t, map[string]string{"s.yaml": `
+model: platforms
+end: 1 s
+templates: {coin: {rules: [{on: start, do: "observe(height, 2 m)"}]}}
+platforms: [{template: coin}]
+sweep: {outputs: [height.maen]}
+titles: {heigth: Height}`}), "s.yaml")
+	r := simnode(t.Context(), "validate", file)
+	if r.code != Done || strings.Count(r.stderr, "warning: ") != 2 ||
+		!strings.Contains(r.stderr, `did you mean "height"?`) ||
+		!strings.Contains(r.stderr, `did you mean "height.mean"?`) {
+		t.Errorf("got %+v", r)
+	}
+}

@@ -2,7 +2,11 @@
 // as in wait.of.red.mean.
 package resultpath
 
-import "strings"
+import (
+	"strings"
+	"unicode"
+	"unicode/utf8"
+)
 
 const (
 	// ByLabel is the key under which a series holds the results of each label.
@@ -29,4 +33,18 @@ func Find[T any](in map[string]T, path string) (key string, found bool) {
 	key += path[strings.LastIndex(path, "."):]
 	_, found = in[key]
 	return key, found
+}
+
+// Column returns the name of the column for a path or another name. Characters that could confuse a
+// CSV or Parquet reader become underscores.
+func Column(name string) string {
+	if name == "" {
+		name = "column"
+	}
+	return strings.Map(func(r rune) rune {
+		if r == utf8.RuneError || unicode.IsSpace(r) || unicode.IsControl(r) || strings.ContainsRune(",;\"'`\\.", r) {
+			return '_'
+		}
+		return r
+	}, name)
 }

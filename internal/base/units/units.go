@@ -95,7 +95,7 @@ type Unit struct{ Name, Factor string }
 // The lists are made once, since every number with a unit looks through them.
 var (
 	quantities = sync.OnceValue(named)
-	all        = sync.OnceValue(func() []Quantity { return append(named(), ofScripts()...) })
+	all        = sync.OnceValue(func() []Quantity { return append(named(), further()...) })
 )
 
 // Quantities lists every named dimension with its units. The caller must not change the list.
@@ -129,9 +129,10 @@ func named() []Quantity {
 	}
 }
 
-// ofScripts lists the quantities that only scripts compute with. Params, tables and models treat
-// their units as custom units, which are never converted.
-func ofScripts() []Quantity {
+// further lists the units that Parse knows besides those of Quantities. A parameter or column that
+// is declared in one of them holds a number of that unit, without the rules of its dimension: 500 yr
+// is more than a duration can hold.
+func further() []Quantity {
 	return []Quantity{
 		{"ratio in decibels", Dim{DB: 1}, "dB", "3 dB", []Unit{{"dB", "1"}, {"dBi", "1"}}},
 		{"level in dBW", Dim{Level: DBW}, "dBW", "60 dBW", []Unit{{"dBW", "1"}}},
@@ -139,6 +140,8 @@ func ofScripts() []Quantity {
 		{"level in dBsm", Dim{Level: DBsm}, "dBsm", "10 dBsm", []Unit{{"dBsm", "1"}}},
 		{"temperature", Dim{K: 1}, "K", "290 K", []Unit{{"K", "1"}}},
 		{"power", Dim{M: 2, S: -3, Kg: 1}, "W", "20 MW", []Unit{{"mW", "0.001"}}},
+		// A year has 365 days.
+		{"duration", Dim{S: 1}, "s", "80 ms", []Unit{{"yr", "31536000"}}},
 	}
 }
 
@@ -179,7 +182,7 @@ func spelledFlow(s string) string {
 
 // Meant returns the unit that an unknown one may stand for, or "".
 func Meant(text string) string {
-	terms := strings.Split(text, "/")
+	terms := strings.Split(Symbol(text), "/")
 	for i, term := range terms {
 		terms[i] = cmp.Or(Spelled(term), term)
 	}

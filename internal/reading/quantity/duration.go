@@ -6,6 +6,7 @@ import (
 	"math/big"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/internal/reading/flaw"
 	"github.com/simnode/simnode/sim"
 )
@@ -26,15 +27,14 @@ func ParseDuration(text string) (sim.Duration, *flaw.Flaw) {
 	m := NewMeasure("s")
 	number, name := CutNumber(text)
 	name = strings.TrimSpace(name)
-	u, known := FindUnit(name)
+	_, dim, known := units.Read(name)
 	// "m" is a minute in a duration and a metre elsewhere.
-	isOther := known && u.Dimension != Duration && name != "m"
+	isOther := known && dim != (units.Dim{S: 1}) && name != "m"
 	switch {
 	case number != "" && name == "":
 		return 0, flaw.New(m.Expected(), "%s has no unit", flaw.Quote(text))
 	case number != "" && isOther:
-		return 0, flaw.New(m.Expected(), "%s is %s, not a duration",
-			flaw.Quote(text), u.Dimension.article())
+		return 0, flaw.New(m.Expected(), "%s is %s, not a duration", flaw.Quote(text), dim)
 	case strings.HasPrefix(number, "-"):
 		return 0, flaw.New("durations must be 0 or more", "%s is negative", flaw.Quote(text))
 	}

@@ -3,6 +3,7 @@ package quantity
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"math/big"
 	"regexp"
 	"strings"
@@ -204,8 +205,75 @@ func (m Measure) Assumption(text string) *flaw.Flaw {
 		return flaw.New(fmt.Sprintf("write %q or %q to specify which is meant", text+" h", text+" min"),
 			"%s is read as hours and minutes, not as minutes and seconds", flaw.Quote(text))
 	case m.Percent == PerhapsFraction && strings.HasSuffix(text, "%"):
-		return flaw.New("write the intended number without a percent sign",
+		number := strings.TrimSpace(strings.TrimSuffix(text, "%"))
+		x, _ := percentage(text)
+		return flaw.New(fmt.Sprintf("write %.12g if you mean that, or %s if the model counts in percent", x/100, number),
 			"%s is read as a fraction, so that 100%% is 1", flaw.Quote(text))
 	}
-	return nil
+	return m.LostPercentSign(text)
+}
+
+// percentage returns the number before the percent sign of a text such as 5%.
+func percentage(text string) (float64, bool) {
+	if !strings.HasSuffix(strings.TrimSpace(text), "%") {
+		return 0, false
+	}
+	return Measure{Percent: AsPercent}.plain(text)
+}
+
+func (m Measure) plain(text string) (float64, bool) {
+	exact, f := m.Parse(text, true)
+	if f != nil {
+		return 0, false
+	}
+	x, _ := exact.Float64()
+	return x, true
+}
+
+// Resembling returns m for values that take the place of the one written as example, and reports
+// whether that is a percentage. A plain number is then doubtful if it is above 1 while the example
+// is not, or if it is many times the example.
+func (m Measure) Resembling(example string) (Measure, bool) {
+	const manyTimes = 20
+	if m.Percent != AsFraction && m.Percent != PerhapsFraction {
+		return m, false
+	}
+	percent, ok := percentage(example)
+	if !ok {
+		return m, false
+	}
+	percent = math.Abs(percent)
+	m.Doubtful = percent * manyTimes / 100
+	if percent <= 100 && (m.Doubtful > 1 || percent == 0) {
+		m.Doubtful = math.Nextafter(1, 2)
+	}
+	return m, true
+}
+
+// LostPercentSign returns a warning if text is a plain number that is probably meant as a
+// percentage, or else nil.
+func (m Measure) LostPercentSign(text string) *flaw.Flaw {
+	if m.Doubtful == 0 {
+		return nil
+	}
+	x, ok := Measure{}.plain(text)
+	if !ok || math.Abs(x) < m.Doubtful {
+		return nil
+	}
+	return flaw.New(fmt.Sprintf("write %.12g%% or %.12g%%", x, x*100),
+		"%s has no percent sign, and is read as %.12g%%", flaw.Quote(text), x*100)
+}
+
+// Infinity returns the value of inf or -inf, also as R and YAML write them, if m is Unbounded.
+func (m Measure) Infinity(text string) (x float64, ok bool) {
+	if !m.Unbounded {
+		return 0, false
+	}
+	switch strings.ToLower(strings.Map(plainSign, text)) {
+	case "inf", "+inf", ".inf", "+.inf":
+		return math.Inf(1), true
+	case "-inf", "-.inf":
+		return math.Inf(-1), true
+	}
+	return 0, false
 }

@@ -6,6 +6,7 @@
 package quantity
 
 import (
+	"cmp"
 	"fmt"
 	"math/big"
 	"strconv"
@@ -95,6 +96,12 @@ type Measure struct {
 	// Compass holds the letters that a coordinate may have, if its axis is known.
 	Compass string
 	Percent PercentMode
+	// Doubtful, unless 0, is the size from which a plain number may have lost its percent sign.
+	Doubtful float64
+	// Implied is the unit that the name of a plain number states, as faults_per_year does.
+	Implied string
+	// Unbounded is set if inf is a value.
+	Unbounded bool
 }
 
 // NewMeasure returns the Measure of a unit, known or not.
@@ -106,7 +113,38 @@ func NewMeasure(name string) Measure {
 	return Measure{Name: name, Dimension: u.Dimension, Ratio: u.Ratio()}
 }
 
-// Own reports whether the unit is one that only the model knows.
+// AsDuration returns the Measure of a duration that is declared in m, which may be in years.
+func (m Measure) AsDuration() Measure {
+	if u, ok := NewMeasure("s").Unit(m.Name); ok && m.Own() {
+		m.Dimension, m.Ratio = Duration, u.Ratio()
+	}
+	return m
+}
+
+// Unit returns the unit called name, in any spelling, if it can be converted to m. Its Name is a
+// symbol, and its Dimension and Factor correspond to those of m.
+func (m Measure) Unit(name string) (Unit, bool) {
+	if u, known := FindUnit(name); known && m.Dimension != Plain {
+		return u, u.Dimension == m.Dimension
+	}
+	if m.Name == "" && m.Implied == "" {
+		return Unit{}, false
+	}
+	symbol := units.Symbol(name)
+	from, dim, known := units.Parse(symbol)
+	isValue := strings.HasPrefix(symbol, "1 ") // Parse takes "1 km" for a product.
+	if !known || isValue || dim == (units.Dim{}) || dim.InDecibels() {
+		return Unit{}, false
+	}
+	to, wanted, known := units.Read(cmp.Or(m.Name, m.Implied))
+	if !known || dim != wanted {
+		return Unit{}, false
+	}
+	return Unit{symbol, m.Dimension, from.Quo(from, to).Mul(from, m.Ratio).RatString()}, true
+}
+
+// Own reports whether the unit is none of AllUnits. If only the model knows it, nothing is
+// converted to it.
 func (m Measure) Own() bool { return m.Name != "" && m.Dimension == Plain }
 
 // Example shows a value in the unit.
@@ -120,6 +158,8 @@ func (m Measure) Example() string {
 // Expected says what a value must look like.
 func (m Measure) Expected() string {
 	switch {
+	case m.Implied != "":
+		return "expected a plain number, or one in " + m.Implied
 	case m.Name == "":
 		return "expected a plain number"
 	case m.Own():
@@ -224,41 +264,37 @@ func (m Measure) Parse(text string, bare bool) (*big.Rat, *flaw.Flaw) {
 	case name == "":
 		return nil, flaw.New(m.Expected(), "%s has no unit", flaw.Quote(text))
 	}
-	u, f := m.unit(text, name)
-	if f != nil {
-		return nil, f
+	u, ok := m.Unit(name)
+	if !ok {
+		return nil, m.unitFlaw(text, name)
 	}
 	return value.Mul(value, u.Ratio()).Quo(value, m.Ratio), nil
 }
 
-// unit finds the unit called name, which must be of the dimension of m.
-func (m Measure) unit(text, name string) (Unit, *flaw.Flaw) {
-	u, known := FindUnit(name)
+// unitFlaw says why the unit called name cannot be converted to m.
+func (m Measure) unitFlaw(text, name string) *flaw.Flaw {
+	_, dim, known := units.Read(name)
+	known = known && dim != (units.Dim{})
 	switch {
+	case known && dim.InDecibels() && m.Name != "":
+		return flaw.New(m.Expected(), "%s is not converted to %s here", flaw.Quote(text), m.Name)
+	case known && (m.Own() || m.Implied != ""):
+		return flaw.New(m.Expected(), "%s is %s", flaw.Quote(text), dim)
 	case known && m.Name == "":
-		return u, flaw.New("expected a plain number; write it without a unit",
-			"%s is %s", flaw.Quote(text), u.Dimension.article())
+		return flaw.New("expected a plain number; write it without a unit",
+			"%s is %s", flaw.Quote(text), dim)
 	case m.Name == "":
-		return u, flaw.New("expected a plain number", "%s is not a number", flaw.Quote(text))
-	case known && m.Own():
-		return u, flaw.New(m.Expected(), "%s is %s", flaw.Quote(text), u.Dimension.article())
-	case known && u.Dimension != m.Dimension:
-		return u, flaw.New(m.Expected(), "%s is %s, not %s",
-			flaw.Quote(text), u.Dimension.article(), m.Dimension.article())
+		return flaw.New(m.Expected(), "%s is not a number", flaw.Quote(text))
 	case known:
-		return u, nil
+		return flaw.New(m.Expected(), "%s is %s, not %s", flaw.Quote(text), dim, m.Dimension.article())
+	case m.Own():
+		return flaw.New(m.Expected(), "unknown unit %s", flaw.Quote(name))
 	}
 	help := m.Expected()
-	if _, dim, ok := units.Parse(name); ok && (dim.InDecibels() || name == "mW") {
-		return u, flaw.New(help, "%s is not converted to %s here", flaw.Quote(text), m.Name)
-	}
-	if m.Own() {
-		return u, flaw.New(help, "unknown unit %s", flaw.Quote(name))
-	}
 	if near := nearUnit(name, m.Dimension); near != "" {
 		help = fmt.Sprintf("did you mean %q? %s", near, help)
 	}
-	return u, flaw.New(help, "unknown unit %s in %s", flaw.Quote(name), flaw.Quote(text))
+	return flaw.New(help, "unknown unit %s in %s", flaw.Quote(name), flaw.Quote(text))
 }
 
 // SpelledUnit finds a unit by its symbol or by the way that headings spell it.
@@ -274,5 +310,13 @@ func nearUnit(name string, d Dimension) string {
 	if u, ok := SpelledUnit(name); ok && u.Dimension == d {
 		return u.Name
 	}
-	return spelling.Nearest(name, UnitNames(d))
+	names := UnitNames(d)
+	if near := spelling.Nearest(name, names); near != "" {
+		return near
+	}
+	var words []string
+	for _, symbol := range names {
+		words = append(words, units.Spellings()[symbol]...)
+	}
+	return spelling.Nearest(name, words)
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/textfile"
 )
 
 // Starlark has no units, so numbers are read before it parses a text. Each is replaced by a 0 and
@@ -21,7 +22,7 @@ import (
 var (
 	// Groups: number, unit. The digits are bounded to keep exact arithmetic fast.
 	numberPattern = regexp.MustCompile(`^((?:\d[\d_]{0,40}(?:\.\d{0,40})?|\.\d{1,40})(?:[eE][-+]?\d{1,3})?)` +
-		`( *(?:1/)?[\pL°][\pL\d°]*(?:/\pL[\pL\d]*)*| *%)?`)
+		`((?: +per +\pL+)+| *(?:1/)?[\pL°][\pL\d°²³]*(?:/\pL[\pL\d²³]*)*(?: +per +\pL+)*| *%)?`)
 	// operandPattern matches what makes the % before it a remainder rather than a percentage.
 	operandPattern = regexp.MustCompile(`^ *(?:[\d(.]|[\pL_][\pL\d_]*)`)
 )
@@ -84,7 +85,7 @@ func (u *unit) readLiterals() string {
 				text[start] += fullWidth
 			}
 		case isDigit(r) || (r == '.' && i+1 < len(text) && isDigit(text[i+1])):
-			end := i + u.readLiteral(i, string(text[i:min(len(text), i+maxLiteral)]))
+			end := i + u.readLiteral(i, plainLiteral(text[i:min(len(text), i+maxLiteral)]))
 			e := u.literals[i]
 			if i > 1 && text[i-1] == '/' && isDigit(written[i-2]) && e.Type.Dim != (units.Dim{}) &&
 				isPlain {
@@ -95,14 +96,34 @@ func (u *unit) readLiterals() string {
 			for text[i], i = '0', i+1; i < end; i++ {
 				text[i] = ' '
 			}
-		case r != '\n' && r != '\t' && unicode.IsSpace(r):
+		case r != '\n' && r != '\t' && textfile.IsSpace(r):
 			text[i] = ' '
+			i++
+		case r == '−':
+			text[i] = '-'
 			i++
 		default:
 			i++
 		}
 	}
 	return string(text)
+}
+
+// plainLiteral replaces the typographic spaces in a text that begins with a number. One that
+// separates thousands becomes an underscore.
+func plainLiteral(text []rune) string {
+	plain := slices.Clone(text)
+	for i, r := range text {
+		if r <= unicode.MaxASCII || !textfile.IsSpace(r) {
+			continue
+		}
+		rest := string(text[i+1:])
+		plain[i] = ' '
+		if isDigit(text[i-1]) && len(rest)-len(strings.TrimLeft(rest, "0123456789")) == 3 {
+			plain[i] = '_'
+		}
+	}
+	return string(plain)
 }
 
 func isDigit(r rune) bool { return r >= '0' && r <= '9' }
@@ -114,30 +135,53 @@ func (u *unit) readLiteral(at int, text string) int {
 	number := g[1]
 	name := strings.TrimSpace(g[2])
 	operand := strings.TrimSpace(operandPattern.FindString(text[len(whole):]))
-	if followsValue(name) || (name == "%" && operand != "" && !followsValue(operand)) {
+	if first, _, _ := strings.Cut(name, " "); followsValue(first) || (name == "%" && operand != "" && !followsValue(operand)) {
 		whole, name = number, ""
 	}
 	e, help, problem := quantity(number, name)
 	if problem != "" {
 		u.report(at, help, "%s", problem)
+	} else if variable := u.variableIn(name); variable != "" {
+		e = Failed()
+		u.report(at, `put spaces around / to divide by it, or write the unit with "per"`,
+			"%s is both a unit and a name of the scenario", variable)
 	}
 	u.literals[at] = e
 	return len([]rune(whole))
+}
+
+// variableIn returns a divisor in a unit that is also the name of a value, or "". Symbols such as h
+// are always units there, but words such as hours and yr are likely names.
+func (u *unit) variableIn(unit string) string {
+	for _, term := range strings.Split(unit, "/")[1:] {
+		if !IsWord(term) || (units.Symbol(term) == term && term != "yr") {
+			continue
+		}
+		assigned := regexp.MustCompile(`(?:^|[^/\pL\d_.])` + term + `\s*=[^=]|\bfor\s+` + term + `\b`)
+		if u.params[term] != nil || assigned.MatchString(u.source.Text) ||
+			u.scope.Lookup(term, Type{Kind: Number}) != nil {
+			return term
+		}
+	}
+	return ""
 }
 
 // quantity converts a number exactly and rounds it once, like every value of a scenario.
 func quantity(number, name string) (e *Expr, help, problem string) {
 	value, valid := new(big.Rat).SetString(strings.ReplaceAll(number, "_", ""))
 	factor, dim, known := units.Parse(name)
+	if !known {
+		if d, err := sim.ParseDuration(number + name); err == nil {
+			return Constant(NumberOf("s"), d.Seconds()), "", ""
+		}
+		factor, dim, known = units.Read(name)
+	}
 	switch {
 	case !valid:
 		return Failed(), "", fmt.Sprintf("%q is not a number", number)
 	case name == "%":
 		factor = big.NewRat(1, 100)
 	case !known:
-		if d, err := sim.ParseDuration(number + name); err == nil {
-			return Constant(NumberOf("s"), d.Seconds()), "", ""
-		}
 		help = "to multiply, write *; to divide by a variable, put spaces around /"
 		if near := units.Meant(name); near != "" && strings.HasSuffix(name, near) {
 			help = fmt.Sprintf("%s does not accept this prefix: convert the number, as in 5e-3 %[1]s", near)

@@ -65,23 +65,38 @@ func (u *unit) binary(n *syntax.BinaryExpr) *Expr {
 	case syntax.STAR:
 		return product(at, n.Op, u.number(n.X), u.number(n.Y))
 	case syntax.SLASH:
-		return product(at, n.Op, u.number(n.X), u.divisor(n.Y))
+		return product(at, n.Op, u.number(n.X), u.divisor(n.Y, isRate(n)))
 	}
 	return at.Report("the logical operators are \"and\", \"or\" and \"not\"; for a power, "+powerHelp,
 		"scripts have no operator %v", n.Op)
 }
 
-// divisor compiles what follows a /, which may be the name of a unit, as in 0.01/s.
-func (u *unit) divisor(n syntax.Expr) *Expr {
+// divisor compiles what follows a /, which may be the name of a unit, as in 0.01/s. The unit may
+// be written out only if inWords is set: in total / days, a variable is missing.
+func (u *unit) divisor(n syntax.Expr, inWords bool) *Expr {
 	id, ok := n.(*syntax.Ident)
 	if ok && u.local(id.Name) == nil && u.params[id.Name] == nil &&
 		u.scope.Lookup(id.Name, Type{Kind: Number}) == nil {
-		if _, _, isUnit := units.Parse(id.Name); isUnit {
+		_, _, isSymbol := units.Parse(id.Name)
+		if _, _, isUnit := units.Read(id.Name); isSymbol || (isUnit && inWords) {
 			e, _, _ := quantity("1", id.Name)
 			return e
 		}
 	}
 	return u.number(n)
+}
+
+// isRate reports whether a number is divided by names only, as in 0.1/km/year.
+func isRate(n syntax.Expr) bool {
+	switch n := n.(type) {
+	case *syntax.BinaryExpr:
+		_, byName := n.Y.(*syntax.Ident)
+		return (n.Op == syntax.SLASH && byName && isRate(n.X)) || (n.Op == syntax.STAR && isRate(n.Y))
+	case *syntax.UnaryExpr:
+		return isRate(n.X)
+	}
+	_, isLiteral := n.(*syntax.Literal)
+	return isLiteral
 }
 
 // among compiles "x in [a, b]".

@@ -62,6 +62,9 @@ func (t *Table) Complete() (line int, help, problem string) {
 		if i > 0 && r.Key == t.Rows[i-1].Key && r.Name == t.Rows[i-1].Name {
 			return r.Line, "keep one", "an earlier row has the same key"
 		}
+		if t.Linear && math.IsInf(r.Value, 0) {
+			return r.Line, "remove between, or use a finite value", "inf cannot be interpolated"
+		}
 		t.low = min(t.low, r.Value)
 		t.high = max(t.high, r.Value)
 		t.names = append(t.names, r.Name)

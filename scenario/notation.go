@@ -1,0 +1,109 @@
+package scenario
+
+import (
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/internal/base/units"
+	"github.com/simnode/simnode/internal/reading/csvtext"
+	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/scenario/internal/yamltree"
+)
+
+// This file holds what a declaration, or the value in the file, says about how other values for the
+// same thing are meant.
+
+// setDeclaredNotation completes setNotation for a parameter or column that a model declares.
+func (f *field) setDeclaredNotation() {
+	m := &f.innermost().measure
+	if resembling, isPercentage := m.Resembling(f.defaultText); isPercentage {
+		*m = resembling
+		m.Percent = quantity.AsFraction
+	} else if m.Percent == quantity.AsFraction && f.innermost().max == nil &&
+		hasWord(f.name, "probability", "fraction") {
+		m.Doubtful = math.Nextafter(1, 2)
+	}
+	m.Unbounded = f.kind == floatField && f.tag.Get("infinite") == "yes"
+	if list := words(f.name); m.Name == "" && f.innermost().numeric() && slices.Contains(list, "per") {
+		unit := units.SymbolInHeading(strings.Join(list[slices.Index(list, "per"):], " "))
+		if _, _, known := units.Parse(unit); known && unit != "" {
+			m.Implied = unit
+		}
+	}
+}
+
+// noteWrittenParams lets the values in the file guide the reading of those that replace them. It is
+// called before any override is applied.
+func (l *loader) noteWrittenParams() {
+	if l.hasSections {
+		l.own.alternatives.Written = l.writtenValues()
+	}
+	for _, f := range l.fields {
+		e := l.givenParam(f.name)
+		if e == nil || e.Value.Kind != yamltree.Scalar || f.kind != floatField {
+			continue
+		}
+		resembling, isPercentage := f.measure.Resembling(e.Value.Text)
+		if isPercentage {
+			f.measure = resembling
+		}
+		if !l.hasSections {
+			continue
+		}
+		// In scripts, inf is a number and 5% is 0.05. Only a param such as 5 may count in percent.
+		f.measure.Unbounded = true
+		v, _ := f.parse(e.Value.Text, false)
+		if f.measure.Percent == quantity.PerhapsFraction && (isPercentage || magnitude(v) <= 1) {
+			f.measure.Percent = quantity.AsFraction
+		}
+	}
+}
+
+// checkPercentSign warns of an override that replaces a percentage by a doubtful plain number. The
+// field of a parameter sees to that itself.
+func (b *binder) checkPercentSign(path string, v *node) {
+	if f := b.paramAt(path); (f != nil && f.kind == floatField) || strings.HasPrefix(path, titlesKey) {
+		return
+	}
+	was := b.root
+	for _, step := range b.steps(path) {
+		if was = was.Child(step); was == nil {
+			return
+		}
+	}
+	m, _ := quantity.Measure{Percent: quantity.AsFraction}.Resembling(was.Text)
+	if doubt := m.LostPercentSign(v.Text); doubt != nil {
+		b.warn(warning.AssumedUnit, v.At, path, doubt)
+	}
+}
+
+// assumptionCode returns the code of the warning that calendar.assumption gives for f.
+func (f *field) assumptionCode() string {
+	if f.measure.Dimension == quantity.Duration {
+		return warning.AssumedTime
+	}
+	return warning.AssumedUnit
+}
+
+// continuesAsData reports whether the 1/h in the first row of a column is a rate rather than the
+// unit of the rows below: there are none, or the next is as full and has a unit of its own.
+func (t *tableReader) continuesAsData(c *column, first []cell, rest csvtext.Scanner) bool {
+	next, _ := rest.Next(nil)
+	next = t.translate(next)
+	n := cellNumeral(c.in(next).Text)
+	_, unit := quantity.CutNumber("1" + n.Rest)
+	hasUnit := n.Body != "" && unit != ""
+	return len(next) == 0 || (hasUnit && csvtext.Filled(first) >= csvtext.Filled(next))
+}
+
+// keepsOwnUnit reports whether a param that a scenario declares with this text holds a number of
+// the unit as it is written, as 48/h and 2 kg/h do. Stored runs and sweeps have that number.
+func keepsOwnUnit(text string) bool {
+	_, unit := quantity.CutNumber("1" + quantity.NewNumeral(text).Rest) // without an exponent
+	unit = strings.TrimSpace(unit)
+	_, isListed := quantity.FindUnit(unit)
+	_, _, isSymbol := units.Parse(unit)
+	return unit != "" && !isListed && (isSymbol || strings.Contains(unit, "/"))
+}

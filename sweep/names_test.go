@@ -1,0 +1,186 @@
+package sweep
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/parquet-go/parquet-go"
+
+	"github.com/simnode/simnode/scenario"
+)
+
+// shop observes one wait. Its text ends within the list of its rules.
+const shop = `
+model: platforms
+end: 1 s
+platforms: [{template: shop}]
+templates:
+  shop:
+    rules:
+      - {on: start, do: "observe(wait, 2 min); count(sold, label='tea')"}
+`
+
+func writeScenario(t *testing.T, text string, files ...string) string {
+	dir := t.TempDir()
+	files = append(files, "s.yaml", text)
+	for i := 0; i < len(files); i += 2 {
+		check(t, os.WriteFile(filepath.Join(dir, files[i]), []byte(files[i+1]), 0o600))
+	}
+	return filepath.Join(dir, "s.yaml")
+}
+
+// wantWarning checks that there is no warning if pattern is empty, and otherwise one that matches.
+func wantWarning(t *testing.T, input any, warnings []string, pattern string) {
+	t.Helper()
+	isRight := len(warnings) == 0
+	if pattern != "" {
+		isRight = len(warnings) == 1 && regexp.MustCompile(pattern).MatchString(warnings[0])
+	}
+	if !isRight {
+		t.Errorf("%q: got %q, want %q", input, warnings, pattern)
+	}
+}
+
+// warningsOf returns the warnings of a sweep and of the setups of its points.
+func warningsOf(t *testing.T, spec Spec) []string {
+	t.Helper()
+	s, err := Load(t.Context(), spec, testModels())
+	check(t, err)
+	warnings := slices.Clone(s.Template.Warnings)
+	for point := range s.Template.Points {
+		v, err := s.Template.At(point)
+		check(t, err)
+		_, more, err := v.ProgramAndWarnings(1, false)
+		check(t, err)
+		warnings = append(warnings, more...)
+	}
+	slices.Sort(warnings)
+	return slices.Compact(warnings)
+}
+
+func warningsOfRun(t *testing.T, file string, set ...string) []string {
+	t.Helper()
+	s, err := scenario.Load(file, scenario.Options{Models: testModels(), Set: set})
+	check(t, err)
+	return s.Warnings
+}
+
+func TestTheOptionsOfASweepAreNoMisspellings(t *testing.T) {
+	const options = shop + `      - {on: start, if: params.plan == "extra", do: count(a)}
+      - {on: start, if: params.plan == "scanner", do: "count(b, label=params.plan)"}
+params: {plan: today}
+results: {today: b.of("today")}
+sweep: {vary: {params.plan: [today, extra, scanner]}}`
+	for _, c := range []struct{ from, to, set, vary, want string }{
+		{},
+		{set: "params.plan=extra", vary: "params.plan=extra,other"},
+		{from: `"scanner"`, to: `"scaner"`, want: `"scaner"; did you mean "scanner"`},
+		{from: "scanner]", to: "scaner]", want: `"scanner"; did you mean "scaner"`},
+		{vary: "params.plan=today,extra,scaner", want: `"scanner"; did you mean "scaner"`},
+	} {
+		file := writeScenario(t, strings.Replace(options, c.from, c.to, 1))
+		wantWarning(t, c, warningsOf(t, Spec{Name: file, Vary: strings.Fields(c.vary)}), c.want)
+		if c.set != "" || c.vary == "" {
+			wantWarning(t, c, warningsOfRun(t, file, strings.Fields(c.set)...), c.want)
+		}
+	}
+	got := strings.Join(warningsOfRun(t, writeScenario(t, options), "params.plan=scaner"), "\n")
+	if !strings.Contains(got, `"scanner"; did you mean "scaner"`) {
+		t.Errorf("a misspelt override gives %q", got)
+	}
+}
+
+func TestAPercentageThatHasLostItsSignIsNamed(t *testing.T) {
+	const lost = `"10" has no percent sign, and is read as 1000%; write 10% or 1000% \[assumed-unit`
+	file := writeScenario(t, "model: dice\nparams: {mean: 0.05}")
+	wantWarning(t, "plain", warningsOfRun(t, file, "params.mean=10"), "")
+	wantWarning(t, "plain", warningsOfRun(t, file, "params.mean=10%"), "write 0.1 if you mean that")
+	file = writeScenario(t, "model: dice\nparams: {mean: 5%}")
+	wantWarning(t, "Go", warningsOfRun(t, file, "params.mean=10"), lost)
+
+	file = writeScenario(t, shop+"    vars: {v: 5%}\nparams: {mean: 5%}\nresults: {x: params.mean}",
+		"t.csv", "mean\n150%\n20%")
+	for set, want := range map[string]string{
+		"params.mean=10%": "", "params.mean=0.1": "", "params.mean=10": lost,
+		"templates.shop.vars.v=10": lost, "templates.shop.vars.v=0.1": "",
+	} {
+		wantWarning(t, set, warningsOfRun(t, file, set), want)
+	}
+	for set, want := range map[string]string{
+		"{vary: {params.mean: [5%, 10%, 0.2]}}":                    "",
+		"{vary: {params.mean: [5%, 10]}}":                          lost,
+		"{vary: {params.mean: {from: 150%, to: 300%, step: 50%}}}": "",
+		"{vary: {params.mean: {from: 0, to: 10, count: 3}}}":       lost,
+		"{table: t.csv}": "",
+	} {
+		wantWarning(t, set, warningsOf(t, Spec{Name: file, Set: []string{"sweep=" + set}}), want)
+	}
+}
+
+func TestASweepCanListInfinity(t *testing.T) {
+	file := writeScenario(t, shop+"params: {most: 2}\nresults: {x: 1 / params.most}\n"+
+		"sweep: {replications: 2, vary: {params.most: [2, inf]}}")
+	s, err := Load(t.Context(), Spec{Name: file}, testModels())
+	check(t, err)
+	result, _ := ran(t, s, Options{Workers: 1})
+	if p := result.Points; p[0].Outputs["x"].Mean != 0.5 || p[1].Outputs["x"].Mean != 0 {
+		t.Errorf("got %v", p)
+	}
+	_, err = Load(t.Context(), Spec{Name: file, Vary: []string{"params.most=1:inf:1"}}, testModels())
+	if err == nil || !strings.Contains(err.Error(), "expected a finite number") {
+		t.Errorf("a range up to inf gives %v", err)
+	}
+}
+
+func TestAResultKeepsItsColumnOrTheClashIsNamed(t *testing.T) {
+	file := writeScenario(t, shop+"sweep: {replications: 2}\n"+
+		"results: {wait_mean: wait.mean in min, seed: 7, seed_: 8}")
+	s, err := Load(t.Context(), Spec{Name: file}, testModels())
+	check(t, err)
+	out := t.TempDir()
+	result, _ := ran(t, s, Options{Workers: 1, Out: out})
+	wantWarning(t, "seed", result.Warnings, "seed is in the column seed__, because the column seed holds")
+	type row struct {
+		Result    float64 `parquet:"wait_mean,optional"`
+		Statistic float64 `parquet:"wait_mean_,optional"`
+		Seed      float64 `parquet:"seed__,optional"`
+		Other     float64 `parquet:"seed_,optional"`
+	}
+	rows, err := parquet.ReadFile[row](filepath.Join(out, runsFile))
+	check(t, err)
+	if rows[0] != (row{2, 120, 7, 8}) {
+		t.Errorf("got %+v", rows[0])
+	}
+}
+
+func TestNamesOfResultsAreCheckedBeforeAnyRun(t *testing.T) {
+	const all = "wait.mean, sold.total, sold.of.tea, sold.of.milk, platforms.shop, series.wait.last"
+	for text, want := range map[string]string{
+		shop + "sweep: {outputs: [" + all + "], over_time: [wait]}": "",
+		shop + "sweep: {outputs: [wait.maen]}":                      `did you mean "wait.mean"`,
+		shop + "sweep: {outputs: [sold]}":                           `did you mean "sold.total"`,
+		shop + "sweep: {until: {output: wiat.max, relative: 0.1}}":  `did you mean "wait.max"`,
+		shop + "sweep: {over_time: [wiat]}":                         `did you mean "wait"`,
+		shop + "sweep: {keep_tables: [log]}":                        `there is no table "log"`,
+		"model: dice\nsweep: {outputs: [x, series.drawn.max]}":      "",
+		"model: dice\nsweep: {outputs: [series.dranw.max]}":         `s.yaml:2:.*did you mean "series.drawn.max"`,
+	} {
+		var problems []string
+		if _, err := Load(t.Context(), Spec{Name: writeScenario(t, text)}, testModels()); err != nil {
+			problems = append(problems, err.Error())
+		}
+		wantWarning(t, text, problems, want)
+	}
+	for text, want := range map[string]string{
+		shop + "titles: {wait: A, sold.of(milk): B, platforms.*: C}": "",
+		shop + "titles: {wiat.mean: A}":                              `s.yaml:9:10: .*did you mean "wait.mean"`,
+		shop + "titles: {wait: {unit: min}}":                         `"min" is ignored`,
+		"model: dice\ntitles: {x: A, series.dranw: B}":               `did you mean "series.drawn"`,
+	} {
+		wantWarning(t, text, warningsOfRun(t, writeScenario(t, text)), want)
+	}
+}
