@@ -42,7 +42,10 @@ func (s *Salvager) Take(from string) (files int, err error) {
 	err = errors.Join(s.unspool(from), agentfiles.Move(from, s.options.Dir))
 	entries, unread := stray.ReadDirWithout(from)
 	for _, e := range entries {
-		if info, err := e.Info(); err != nil || e.IsDir() || info.Size() == 0 || e.Name() == spoolName+partial || e.Name() == sortedName || asrun.Is(e.Name()) {
+		info, unseen := e.Info()
+		isEmpty := unseen != nil || e.IsDir() || info.Size() == 0
+		isScratch := e.Name() == spoolName+partial || e.Name() == sortedName
+		if isEmpty || isScratch || asrun.Is(e.Name()) {
 			continue
 		}
 		if failed := os.Rename(filepath.Join(from, e.Name()), filepath.Join(s.options.Dir, e.Name())); failed != nil {

@@ -130,7 +130,8 @@ func (t *tiling) bounds() Box {
 
 // allocate returns zeroed memory for the cells of a tile.
 func allocate[T any](memory *hugepages.Arena) *T {
-	return (*T)(memory.Next(unsafe.Sizeof(*new(T)), func(n int) unsafe.Pointer { return unsafe.Pointer(unsafe.SliceData(make([]T, n))) }))
+	block := func(n int) unsafe.Pointer { return unsafe.Pointer(unsafe.SliceData(make([]T, n))) }
+	return (*T)(memory.Next(unsafe.Sizeof(*new(T)), block))
 }
 
 // addTile adds a tile and returns its state.

@@ -4,7 +4,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/models/platforms/internal/effects"
 	"github.com/simnode/simnode/models/platforms/internal/sensing"
 	"github.com/simnode/simnode/platform"
@@ -28,7 +28,7 @@ type interaction struct {
 func interactionsService() platform.Part {
 	return platform.DefineService(platform.About{
 		Name:    "interactions",
-		Author:  common.Author,
+		Author:  builtin.Author,
 		Version: 1,
 		Example: "{is: interactions, kinds: [told, affected]}",
 		Summary: "writes the interactions table, which records who detected, lost, sent messages to and affected whom",

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -53,7 +53,7 @@ type agent struct {
 
 func AgentPart() platform.Part {
 	return platform.DefinePart(platform.About{
-		Name: "agent", Author: common.Author, Version: 1,
+		Name: "agent", Author: builtin.Author, Version: 1,
 		Summary: "asks an external controller for actions, and provides observations and a reward",
 		Doc: "The agent asks for an action at the start, and then at the interval set by \"every\" and whenever the ask " +
 			"command is called. It asks after all other events at that instant, and writes a row to the table " +
@@ -277,7 +277,7 @@ func (a *agent) declareForks() {
 	a.slot.Adjustable("reward", "done")
 	a.slot.Retimes("every", a.set.Every, func(p *platform.Platform, to platform.Retime) {
 		if s := a.state.Of(p); s.Next != (sim.Ref{}) && !s.Ending {
-			common.Retime(p, a.turn, &s.Next, to)
+			builtin.Retime(p, a.turn, &s.Next, to)
 		}
 	})
 }

@@ -3,7 +3,7 @@ package basics
 import (
 	"slices"
 
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -42,7 +42,7 @@ type Failures []*failure
 
 func FailurePart() platform.Part {
 	return platform.DefinePart(platform.About{
-		Name: "failure", Author: common.Author, Version: 1,
+		Name: "failure", Author: builtin.Author, Version: 1,
 		Summary: "makes other parts fail after a given time, and repairs them after a repair time",
 		Doc: "Both times are drawn again for each failure. An exponential time is also redrawn when its mean changes in a " +
 			"step, so that the rate can follow a table. The affected parts raise their failed and repaired events. A part " +

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -51,7 +51,7 @@ type machine struct {
 
 func MachinePart() platform.Part {
 	return platform.DefinePart(platform.About{
-		Name: "machine", Author: common.Author, Version: 1,
+		Name: "machine", Author: builtin.Author, Version: 1,
 		Summary: "a state machine: it is in one of several named states, and rules change the state",
 		Doc: "Each state adds an attribute, as in \"if: mode.chase\", and two events, \"on: mode.chase\" and \"on: " +
 			"mode.left_chase\". The machine enters the first state at the start. The go command does nothing if the " +

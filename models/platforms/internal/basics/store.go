@@ -4,7 +4,7 @@ import (
 	"math"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -35,7 +35,7 @@ type store struct {
 
 func StorePart() platform.Part {
 	return platform.DefinePart(platform.About{
-		Name: "store", Role: platform.StoreRole, Author: common.Author, Version: 1,
+		Name: "store", Role: platform.StoreRole, Author: builtin.Author, Version: 1,
 		Summary: "holds fuel, charge or goods, and drains or fills steadily",
 		Doc: "The level stays between 0 and the capacity. If the capacity falls below the level, the excess is lost. The " +
 			"store does not drain while it is not working.",

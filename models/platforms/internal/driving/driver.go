@@ -4,7 +4,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/models/platforms/internal/movement"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/scenario"
@@ -64,7 +64,7 @@ type tripEnd struct {
 
 func DriverPart() platform.Part {
 	return platform.DefinePart(platform.About{
-		Name: "driver", Role: platform.MoverRole, Author: common.Author, Version: 1,
+		Name: "driver", Role: platform.MoverRole, Author: builtin.Author, Version: 1,
 		Summary: "moves along a road network",
 		Doc: "The driver moves in a straight line to the nearest point on a road, follows the roads to the point nearest " +
 			"its destination, and then moves straight to the destination. It obeys one-way restrictions and speed limits. " +

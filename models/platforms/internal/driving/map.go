@@ -10,7 +10,7 @@ import (
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/kinematics"
 	"github.com/simnode/simnode/models/platforms/internal/roads"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/scenario"
@@ -114,7 +114,7 @@ func (m *roadMap) flatten(at sim.Vec) sim.Vec {
 	if space.Spec().Kind != sim.Earth {
 		return at
 	}
-	return common.CourseVector(m.world.Bearing(origin, at), space.Distance(origin, at))
+	return kinematics.CourseVector(m.world.Bearing(origin, at), space.Distance(origin, at))
 }
 
 // roadSpot is a place on an edge, at a share of the way from its first node.

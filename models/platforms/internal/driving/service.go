@@ -10,7 +10,7 @@ import (
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/models/platforms/internal/roads"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/scenario"
@@ -45,7 +45,7 @@ type roadsSettings struct {
 
 func RoadsService() platform.Part {
 	return platform.DefineService(platform.About{
-		Name: "roads", Author: common.Author, Version: 1,
+		Name: "roads", Author: builtin.Author, Version: 1,
 		Summary: "a road network with queueing traffic",
 		Doc: "A vehicle needs the free-flow time to cross a link. A link lets vehicles leave at the rate of its capacity, " +
 			"and holds as many vehicles as fit in its lanes. Jams spill back, and links that compete for room share it in " +

@@ -4,7 +4,7 @@ import (
 	"math"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -84,7 +84,7 @@ type aggregates map[platform.Template]*aggregate
 
 func AggregatePart() platform.Part {
 	return platform.DefinePart(platform.About{
-		Name: "aggregate", Author: common.Author, Version: 1,
+		Name: "aggregate", Author: builtin.Author, Version: 1,
 		Summary: "represents many platforms as one, which can split into its members and merge again",
 		Doc: "When the aggregate splits, its platform becomes dormant: it is invisible and its parts do not work, but its " +
 			"rules still run. Two lookaheads later, once all pending effects have arrived, its strength is divided among " +

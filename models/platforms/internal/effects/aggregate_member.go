@@ -3,7 +3,7 @@ package effects
 import (
 	"slices"
 
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/models/platforms/internal/movement"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
@@ -87,7 +87,7 @@ func installMember(guest *platform.Slot, of, own *aggregate) *aggregateMember {
 		m.leave.Schedule(p.Context(), lookahead, sim.None{})
 	})
 	m.leave = platform.DefineEvent(guest, "leave", sim.System, m.merged)
-	common.Removal(guest).Listen(guest, m.removed)
+	builtin.Removal(guest).Listen(guest, m.removed)
 	if own != nil {
 		own.hasMerged.Listen(guest, func(p *platform.Platform, _ *sim.None) {
 			if m.state.Of(p).Stage == memberGathering {
@@ -228,7 +228,7 @@ func (a *aggregate) installKeeper(slot *platform.Slot) {
 			}
 		}
 	})
-	common.Removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) {
+	builtin.Removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) {
 		a.rouseKept(p, 0)
 		for _, m := range a.state.Of(p).Members {
 			if m.ID != 0 && a.state.Of(p).Stage == aggregateMerging {

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -81,7 +81,7 @@ const otherMunition = "other"
 
 func CombatPart() platform.Part {
 	return platform.DefinePart(platform.About{
-		Name: "combat", Author: common.Author, Version: 1,
+		Name: "combat", Author: builtin.Author, Version: 1,
 		Summary: "exchanges fire and detonations with other simulators, by DIS or HLA",
 		Doc: "The commands fire and detonate write the table shots, whose rows the gateways send. Within the run, only " +
 			"the target notices them, one lookahead later. The shots of other simulators arrive as the command report, " +

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -84,7 +84,7 @@ func joinEffect(e *effector) *effect {
 		all.exclusive[e.Effect] = f
 	}
 	f.effectors = append(f.effectors, e)
-	common.Removal(e.slot).Listen(e.slot, e.leave)
+	builtin.Removal(e.slot).Listen(e.slot, e.leave)
 	return f
 }
 

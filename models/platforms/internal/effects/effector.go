@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -89,7 +89,7 @@ type effectFelt struct {
 
 func EffectorPart() platform.Part {
 	return platform.DefinePart(platform.About{
-		Name: "effector", Author: common.Author, Version: 1,
+		Name: "effector", Author: builtin.Author, Version: 1,
 		Summary: "acts on another platform: rescues, destroys, damages or refuels it",
 		Doc: "Each use ends with the done event when its time is up, or with the missed event. Reach, probability and " +
 			"damage are computed when the use starts. One lookahead before done, the target receives the event named by " +
@@ -276,7 +276,7 @@ func (e *effector) installRepeat() {
 
 // inReach returns the fit targets in reach, the nearest first.
 func (e *effector) inReach(p *platform.Platform) []sim.Seen {
-	reach := common.Bounded(e.Reach.Of(p), e.Reach)
+	reach := builtin.Bounded(e.Reach.Of(p), e.Reach)
 	return slices.DeleteFunc(p.Near(reach, e.Targets), func(s sim.Seen) bool { return slant(p, &s) > reach || !e.canFill(p, &s) })
 }
 
@@ -328,7 +328,7 @@ func (e *effector) declareForks() {
 	}
 	e.slot.Retimes("every", e.Every, func(p *platform.Platform, to platform.Retime) {
 		if e.slot.Working(p) {
-			common.Retime(p, e.repeat, e.next.Of(p), to)
+			builtin.Retime(p, e.repeat, e.next.Of(p), to)
 		}
 	})
 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -42,7 +42,7 @@ const maxOutcomeRows = 5000
 
 func OutcomesService() platform.Part {
 	return platform.DefineService(platform.About{
-		Name: "outcomes", Role: platform.OutcomeRole, Author: common.Author, Version: 1,
+		Name: "outcomes", Role: platform.OutcomeRole, Author: builtin.Author, Version: 1,
 		Summary: "uses a table to decide whether an effect succeeds, and how much of it is applied",
 		Doc: "The first row whose \"effect\", \"by\" and \"target\" all match is used. \"by\" and \"target\" are " +
 			"templates, and also match templates that extend them. If one of the three is omitted, it matches anything. " +

@@ -4,7 +4,8 @@ import (
 	"math"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/builtin"
+	"github.com/simnode/simnode/models/platforms/internal/kinematics"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -31,7 +32,7 @@ type drifterState struct {
 type drifter struct {
 	slot *platform.Slot
 	set  *drifterSettings
-	common.Geometry
+	kinematics.Geometry
 	// weather may be nil.
 	weather platform.Weather
 	state   platform.State[drifterState]
@@ -40,7 +41,7 @@ type drifter struct {
 
 func DrifterPart() platform.Part {
 	return platform.DefinePart(platform.About{
-		Name: "drifter", Role: platform.MoverRole, Author: common.Author, Version: 1,
+		Name: "drifter", Role: platform.MoverRole, Author: builtin.Author, Version: 1,
 		Summary: "drifts with the current and the wind",
 		Doc: "The drifter's velocity is the sum of its own current, the current of the weather service (if any), its " +
 			"leeway times the wind, and a random velocity drawn uniformly from a disc. After n periods, the random part " +
@@ -51,7 +52,7 @@ func DrifterPart() platform.Part {
 }
 
 func installDrifter(slot *platform.Slot, set *drifterSettings) {
-	d := &drifter{slot: slot, set: set, Geometry: common.GeometryOf(slot.World()),
+	d := &drifter{slot: slot, set: set, Geometry: kinematics.GeometryOf(slot.World()),
 		state: platform.DefineState[drifterState](slot)}
 	d.wake = platform.DefineEvent(slot, "drift", sim.Interaction, func(p *platform.Platform, _ sim.None) {
 		d.state.Of(p).Next = sim.Ref{}
@@ -76,7 +77,7 @@ func installDrifter(slot *platform.Slot, set *drifterSettings) {
 	slot.Moves(fastest)
 	slot.OnStart(func(p *platform.Platform) {
 		s, speed := d.state.Of(p), set.Current.Of(p)
-		own := common.CourseVector(set.Toward.Of(p), speed)
+		own := kinematics.CourseVector(set.Toward.Of(p), speed)
 		s.Own, s.Leeway = [2]float64{own.X, own.Y}, set.Leeway.Of(p)
 		d.drift(p)
 	})
@@ -92,12 +93,12 @@ func (d *drifter) followSettings() {
 		return sim.Vec{X: s.Own[0], Y: s.Own[1]}
 	}
 	setOwn := func(p *platform.Platform, course, speed float64) {
-		velocity := common.CourseVector(course, speed)
+		velocity := kinematics.CourseVector(course, speed)
 		d.state.Of(p).Own = [2]float64{velocity.X, velocity.Y}
 		d.drift(p)
 	}
 	d.slot.Follow("current", d.set.Current, func(p *platform.Platform) {
-		course := common.VectorCourse(own(p))
+		course := kinematics.VectorCourse(own(p))
 		if own(p).Length() == 0 { // slack water has lost its direction
 			course = d.set.Toward.Of(p)
 		}
@@ -132,7 +133,7 @@ func (d *drifter) drift(p *platform.Platform) {
 		var velocity sim.Vec
 		if velocity, until = d.velocity(p, s, from); velocity != (sim.Vec{}) {
 			var renew sim.Time
-			motion, renew = d.KeepCourse(from, common.VectorCourse(velocity), velocity.Length(), p.Now())
+			motion, renew = d.KeepCourse(from, kinematics.VectorCourse(velocity), velocity.Length(), p.Now())
 			until = min(until, renew)
 		}
 	}
@@ -148,7 +149,7 @@ func (d *drifter) velocity(p *platform.Platform, s *drifterState, at sim.Vec) (s
 	if p.Now() >= s.Renew {
 		s.Renew = p.Now().Add(d.set.Every)
 		if d.set.Spread > 0 {
-			v := common.CourseVector(p.Rand().Uniform(0, 360), d.set.Spread*math.Sqrt(p.Rand().Float64()))
+			v := kinematics.CourseVector(p.Rand().Uniform(0, 360), d.set.Spread*math.Sqrt(p.Rand().Float64()))
 			s.Random = [2]float64{v.X, v.Y}
 		}
 	}

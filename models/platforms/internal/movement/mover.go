@@ -5,7 +5,8 @@ import (
 	"math"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/builtin"
+	"github.com/simnode/simnode/models/platforms/internal/kinematics"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -101,7 +102,7 @@ type moverLoss struct {
 type mover struct {
 	slot *platform.Slot
 	set  *moverSettings
-	common.Geometry
+	kinematics.Geometry
 	state    platform.State[moverState]
 	wake     sim.Event[sim.None]
 	arrived  platform.Signal[moverArrival]
@@ -120,7 +121,7 @@ type mover struct {
 
 func MoverPart() platform.Part {
 	return platform.DefinePart(platform.About{
-		Name: "mover", Role: platform.MoverRole, Author: common.Author, Version: 1,
+		Name: "mover", Role: platform.MoverRole, Author: builtin.Author, Version: 1,
 		Summary: "moves to positions, follows routes, searches, orbits and chases",
 		Doc: "Each command replaces the previous one; the resume command continues an interrupted route or search. Unless " +
 			"limits are set, the mover turns and changes speed instantly. Legs are straight: they take the shortest path " +
@@ -142,7 +143,7 @@ func MoverPart() platform.Part {
 
 func installMover(slot *platform.Slot, set *moverSettings) {
 	slot.Adjustable("pause")
-	m := &mover{slot: slot, set: set, Geometry: common.GeometryOf(slot.World()),
+	m := &mover{slot: slot, set: set, Geometry: kinematics.GeometryOf(slot.World()),
 		state:    platform.DefineState[moverState](slot),
 		arrived:  platform.DefineSignal[moverArrival](slot, "arrived", "it has reached its destination or target, or the end of its route or pattern"),
 		waypoint: platform.DefineSignal[moverWaypoint](slot, "waypoint", "it has reached a waypoint of follow, wander, sweep or square"),
@@ -354,7 +355,7 @@ func (m *mover) climb(s *moverState, motion *sim.Motion, now sim.Time) sim.Time 
 	if math.Abs(rise) <= 1e-6 || rate == 0 {
 		return sim.Never
 	}
-	takes := common.TicksFor(math.Abs(rise) / rate)
+	takes := kinematics.TicksFor(math.Abs(rise) / rate)
 	if !motion.Moving() {
 		motion.Start, motion.Stop = now, now.Add(takes)
 	}

@@ -2,7 +2,7 @@ package movement
 
 import (
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/kinematics"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )
@@ -11,7 +11,7 @@ import (
 // of it. On the earth it is the gnomonic projection, in which legs are straight lines and no
 // distance appears shorter than it is.
 type patternChart struct {
-	*common.Geometry
+	*kinematics.Geometry
 	centre   sim.Vec
 	sin, cos float64
 	// hand is -1 if X points to the left.
@@ -20,7 +20,7 @@ type patternChart struct {
 
 func (m *mover) chartOf(t *moverTask) patternChart {
 	c := patternChart{Geometry: &m.Geometry, centre: sim.Vec{X: t.Centre[0], Y: t.Centre[1]}, hand: 1}
-	c.sin, c.cos = fp.Sincos(t.Course * common.RadiansPerDegree)
+	c.sin, c.cos = fp.Sincos(t.Course * kinematics.RadiansPerDegree)
 	if t.Reverse {
 		c.hand = -1
 	}
@@ -43,7 +43,7 @@ func (c *patternChart) position(x, y float64) sim.Vec {
 	x *= c.hand
 	v := sim.Vec{X: fp.Unfused(x*c.cos) + fp.Unfused(y*c.sin), Y: fp.Unfused(y*c.cos) - fp.Unfused(x*c.sin)}
 	if c.Earth {
-		return c.World.Ahead(c.centre, common.VectorCourse(v), spatial.EarthRadius*fp.Atan2(v.Length(), spatial.EarthRadius))
+		return c.World.Ahead(c.centre, kinematics.VectorCourse(v), spatial.EarthRadius*fp.Atan2(v.Length(), spatial.EarthRadius))
 	}
 	return c.centre.Plus(v)
 }

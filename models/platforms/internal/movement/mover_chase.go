@@ -5,7 +5,7 @@ import (
 	"math"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/kinematics"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -56,16 +56,16 @@ func (m *mover) chase(p *platform.Platform, s *moverState, from sim.Vec) (sim.Mo
 		own.Z = (at.Z - from.Z) / (aim.Length() / speed)
 	}
 	own.Z = max(-m.climbRate(s), min(own.Z, m.climbRate(s)))
-	until := now.Add(common.TicksFor(step))
+	until := now.Add(kinematics.TicksFor(step))
 	if first := sim.Time(max(m.World.Lookahead(), 1)); now < first {
 		until = min(until, first) // all seem to be at rest until then
 	}
 	motion := sim.At(from)
 	if s.Speed > 0 {
-		motion, _ = common.RenewedAt(m.WithVelocity(from, own, now), until, m.World.Lookahead())
+		motion, _ = kinematics.RenewedAt(m.WithVelocity(from, own, now), until, m.World.Lookahead())
 	}
 	if m.helm != nil && speed > 0 {
-		leg, end, straight := m.along(p, common.VectorCourse(aim), fp.Norm(aim.X, aim.Y), s.Speed, math.Inf(1))
+		leg, end, straight := m.along(p, kinematics.VectorCourse(aim), fp.Norm(aim.X, aim.Y), s.Speed, math.Inf(1))
 		until = min(until, end)
 		if !straight {
 			motion, until = leg, min(end, now.Add(m.set.Review))
@@ -93,7 +93,7 @@ func chaseAim(gap, velocity sim.Vec, speed float64, pure bool, longest float64) 
 		return gap.Plus(velocity.Times(meeting)), min(meeting, max(meeting/4, leastChaseStep), longest)
 	}
 	sight := gap.Unit()
-	across := velocity.Plus(sight.Times(-common.ScalarProduct(velocity, sight))).Length()
+	across := velocity.Plus(sight.Times(-kinematics.ScalarProduct(velocity, sight))).Length()
 	step = gap.Length() * min(pursuitShare/(speed+velocity.Length()), pursuitTurn/across)
 	step = min(max(step, leastChaseStep), longest)
 	// Aiming as it would in the middle of the step makes the error one of the second order.
@@ -103,9 +103,9 @@ func chaseAim(gap, velocity sim.Vec, speed float64, pure bool, longest float64) 
 // meetingTime returns the seconds until the soonest meeting with a target that keeps its velocity,
 // which may be infinite. It is the least positive root of |gap + velocity t| = speed t.
 func meetingTime(gap, velocity sim.Vec, speed float64) float64 {
-	a := common.ScalarProduct(velocity, velocity) - fp.Unfused(speed*speed)
-	b := common.ScalarProduct(gap, velocity)
-	c := common.ScalarProduct(gap, gap)
+	a := kinematics.ScalarProduct(velocity, velocity) - fp.Unfused(speed*speed)
+	b := kinematics.ScalarProduct(gap, velocity)
+	c := kinematics.ScalarProduct(gap, gap)
 	if closing := math.Sqrt(fp.Unfused(b*b)-fp.Unfused(a*c)) - b; closing > 0 {
 		return c / closing
 	}
@@ -133,7 +133,7 @@ func (m *mover) seek(p *platform.Platform, s *moverState, from sim.Vec) (sim.Mot
 		motion, until = m.limitedLeg(p, s, from)
 		until = min(until, now.Add(m.set.Review))
 		if m.set.Sight > 0 {
-			until = min(until, now.Add(common.TicksFor(max(m.set.Sight/s.Speed/4, leastChaseStep))))
+			until = min(until, now.Add(kinematics.TicksFor(max(m.set.Sight/s.Speed/4, leastChaseStep))))
 		}
 	case t.Seen || now >= t.Wait:
 		t.Mode = modeIdle

@@ -6,7 +6,7 @@ import (
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/kinematics"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -82,9 +82,9 @@ func (m *mover) installLimits() {
 func (m *mover) radius(speed float64) float64 {
 	radius := m.set.TurnRadius
 	if m.set.TurnRate > 0 {
-		radius = max(radius, speed/(m.set.TurnRate*common.RadiansPerDegree))
+		radius = max(radius, speed/(m.set.TurnRate*kinematics.RadiansPerDegree))
 	}
-	if sin, cos := fp.Sincos(m.set.Bank * common.RadiansPerDegree); sin > 0 {
+	if sin, cos := fp.Sincos(m.set.Bank * kinematics.RadiansPerDegree); sin > 0 {
 		radius = max(radius, speed*speed*cos/(standardGravity*sin))
 	}
 	return radius
@@ -99,7 +99,7 @@ func (m *mover) endLeg(p *platform.Platform) {
 		return float64(max(end-now, 0)) / float64(max(end-h.Since, 1))
 	}
 	first := m.World.Course(motion, h.Since)
-	if now > h.Since && motion.Start == h.Since && common.HasCourse(p) {
+	if now > h.Since && motion.Start == h.Since && kinematics.HasCourse(p) {
 		if math.IsNaN(h.Course) {
 			h.Course = first
 		}
@@ -146,9 +146,9 @@ func (m *mover) along(
 	}
 	straight = math.Abs(h.Turn) <= turnStep/2.0 || m.radius(1) == 0
 	if straight {
-		h.Paced = now.Add(common.TicksFor(m.pace(h, speed, room)))
-		arc := math.Abs(h.Turn) * common.RadiansPerDegree * m.radius(h.mean())
-		h.Turned = now.Add(common.TicksFor(arc / h.mean()))
+		h.Paced = now.Add(kinematics.TicksFor(m.pace(h, speed, room)))
+		arc := math.Abs(h.Turn) * kinematics.RadiansPerDegree * m.radius(h.mean())
+		h.Turned = now.Add(kinematics.TicksFor(arc / h.mean()))
 	} else {
 		if m.set.Deceleration > 0 {
 			// Limit the speed so that the mover can brake after the turn. The room is rounded down
@@ -159,12 +159,12 @@ func (m *mover) along(
 		}
 		seconds := m.pace(h, speed, math.Inf(1))
 		seconds = m.turn(h, distance, seconds)
-		h.Paced = now.Add(common.TicksFor(seconds))
+		h.Paced = now.Add(kinematics.TicksFor(seconds))
 		h.Turned = h.Paced
 		course = h.Course + fp.Unfused(h.Turn/2)
 	}
 	motion, until = m.KeepCourse(p.Position(), course, h.mean(), now)
-	motion, until = common.RenewedAt(motion, min(until, h.Paced), m.World.Lookahead())
+	motion, until = kinematics.RenewedAt(motion, min(until, h.Paced), m.World.Lookahead())
 	return motion, until, straight
 }
 
@@ -173,7 +173,7 @@ func (m *mover) along(
 // leg is straight while the goal lies within the turning circle.
 func (m *mover) turn(h *helm, distance, seconds float64) float64 {
 	// fit is the radius of the circle that is tangent to the course and passes through the goal.
-	fit := distance / math.Abs(2*fp.Sin(h.Turn*common.RadiansPerDegree))
+	fit := distance / math.Abs(2*fp.Sin(h.Turn*kinematics.RadiansPerDegree))
 	needed := 0.995 * m.radius(h.Speed)
 	wider := m.radius(h.Final)
 	if h.Speed > 0 && wider > m.radius(h.Speed) && turnMargin*wider > fit {
@@ -187,7 +187,7 @@ func (m *mover) turn(h *helm, distance, seconds float64) float64 {
 	// Iterate, since the radius depends on the mean speed, which depends on the duration.
 	for range 2 {
 		radius := min(m.radius(h.mean()), max(fit, needed))
-		chord := chordShare * turnStep * common.RadiansPerDegree * radius
+		chord := chordShare * turnStep * kinematics.RadiansPerDegree * radius
 		whole = max(chord/max(h.mean(), 1e-9), 1e-12)
 		if whole < seconds {
 			h.Final = h.Speed + fp.Unfused((h.Final-h.Speed)*(whole/seconds))
@@ -248,7 +248,7 @@ func (m *mover) limitedLeg(p *platform.Platform, s *moverState, from sim.Vec) (s
 	}
 	h := m.helm.Of(p)
 	way := m.Level(from, to)
-	motion, until, straight := m.along(p, common.VectorCourse(way), way.Length(), cruise, room)
+	motion, until, straight := m.along(p, kinematics.VectorCourse(way), way.Length(), cruise, room)
 	if !straight {
 		return motion, until
 	}
@@ -269,14 +269,14 @@ func (m *mover) limitedOrbit(
 	tightest := m.radius(s.Speed)
 	centre := m.Level(from, sim.Vec{X: t.Centre[0], Y: t.Centre[1]})
 	radius := max(t.Size, tightest)
-	inward := fp.Atan2(centre.Length()-radius, max(tightest, radius/4)) / common.RadiansPerDegree
+	inward := fp.Atan2(centre.Length()-radius, max(tightest, radius/4)) / kinematics.RadiansPerDegree
 	off := 90 - turnStep/2.0 - inward
 	if t.Reverse {
 		off = -off
 	}
-	motion, until, _ := m.along(p, common.VectorCourse(centre)-off, math.Inf(1), s.Speed, math.Inf(1))
-	arc := turnStep * common.RadiansPerDegree * max(radius, centre.Length())
-	return motion, min(until, p.Now().Add(common.TicksFor(arc/s.Speed)))
+	motion, until, _ := m.along(p, kinematics.VectorCourse(centre)-off, math.Inf(1), s.Speed, math.Inf(1))
+	arc := turnStep * kinematics.RadiansPerDegree * max(radius, centre.Length())
+	return motion, min(until, p.Now().Add(kinematics.TicksFor(arc/s.Speed)))
 }
 
 // brake returns a leg that slows the mover down, unless a leg is planned or the mover is at rest.
@@ -287,7 +287,7 @@ func (m *mover) brake(
 	if h.Paced != 0 {
 		return motion, until
 	}
-	if h.Speed == 0 || m.set.Deceleration == 0 || p.Aboard() || (p.Motion().Moving() && !common.HasCourse(p)) {
+	if h.Speed == 0 || m.set.Deceleration == 0 || p.Aboard() || (p.Motion().Moving() && !kinematics.HasCourse(p)) {
 		h.Speed, h.Final = 0, 0
 		return motion, until
 	}

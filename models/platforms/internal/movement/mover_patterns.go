@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/kinematics"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
@@ -239,7 +239,7 @@ func (m *mover) middleOf(outline [][]sim.Vec) (middle sim.Vec, reach float64) {
 		}
 	}
 	way := low.Plus(high).Times(0.5)
-	middle = m.World.Ahead(middle, common.VectorCourse(way), way.Length())
+	middle = m.World.Ahead(middle, kinematics.VectorCourse(way), way.Length())
 	for _, ring := range outline {
 		for _, corner := range ring {
 			reach = max(reach, m.Space.Distance(middle, corner))

@@ -11,7 +11,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/rules/platformtest"
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/kinematics"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -102,7 +102,7 @@ func TestASweepPassesWithinHalfASpacingOfEveryPoint(t *testing.T) {
 			}
 			for range 200 {
 				x, y := (random.Float64()-0.5)*19000, (random.Float64()-0.5)*19000
-				points = append(points, w.Ahead(ring[0], common.VectorCourse(sim.Vec{X: x, Y: y}), math.Hypot(x, y)*c.scale))
+				points = append(points, w.Ahead(ring[0], kinematics.VectorCourse(sim.Vec{X: x, Y: y}), math.Hypot(x, y)*c.scale))
 			}
 			for _, at := range points {
 				if (w.Contains(log.area, at) || slices.Contains(ring, at)) && !log.passes(at, spacing/2*(1+1e-4)) {

@@ -7,7 +7,8 @@ import (
 
 	"github.com/simnode/simnode/internal/orbit"
 	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/builtin"
+	"github.com/simnode/simnode/models/platforms/internal/kinematics"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -43,7 +44,7 @@ type inertial struct {
 
 func OrbiterPart() platform.Part {
 	return platform.DefinePart(platform.About{
-		Name: "orbiter", Role: platform.MoverRole, Author: common.Author, Version: 1,
+		Name: "orbiter", Role: platform.MoverRole, Author: builtin.Author, Version: 1,
 		Summary: "moves a satellite using the SGP4 model",
 		Doc: "The orbit is defined by the \"elements\" or \"walker\" key of the platform's entry. The platform follows the " +
 			"orbit in straight legs. It cannot be steered, and keeps moving while the part is not working.",
@@ -59,7 +60,7 @@ func installOrbiter(slot *platform.Slot, set *orbiterSettings) {
 			"SGP4 cannot compute any further positions for it, and it is removed"),
 	}
 	o.renew = platform.DefineEvent(slot, "leg", sim.System, o.fly)
-	if !common.GeometryOf(slot.World()).Earth {
+	if !kinematics.GeometryOf(slot.World()).Earth {
 		slot.Errorf(`add "space: {kind: earth}"`, "a satellite requires the earth as its space")
 	}
 	slot.Provide(o)
@@ -205,7 +206,7 @@ type passes struct {
 
 func PassesPart() platform.Part {
 	return platform.DefinePart(platform.About{
-		Name: "passes", Author: common.Author, Version: 1,
+		Name: "passes", Author: builtin.Author, Version: 1,
 		Summary: "reports the exact times at which satellites rise and set",
 		Doc: "The times are computed to the millisecond, directly from SGP4 and the WGS 84 ellipsoid, ignoring refraction " +
 			"and terrain. When a satellite rises, \"highest\" and \"duration\" are predicted up to one day ahead. If a " +

@@ -5,7 +5,8 @@ import (
 	"math"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/builtin"
+	"github.com/simnode/simnode/models/platforms/internal/kinematics"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -52,7 +53,7 @@ type reckoners [64]*reckoner
 type reckoner struct {
 	slot *platform.Slot
 	set  *reckonerSettings
-	common.Geometry
+	kinematics.Geometry
 	state       platform.State[reckonerState]
 	fixed       sim.Event[fix]
 	wake, leave sim.Event[sim.None]
@@ -86,7 +87,7 @@ const catchUp = 2
 
 func ReckonerPart() platform.Part {
 	return platform.DefinePart(platform.About{
-		Name: "reckoner", Role: platform.MoverRole, Author: common.Author, Version: 1,
+		Name: "reckoner", Role: platform.MoverRole, Author: builtin.Author, Version: 1,
 		Summary: "follows the reports forwarded by a traffic part, using dead reckoning",
 		Doc: "The reckoner keeps the speed, course and climb rate of the last report. Platforms cannot jump, so after a " +
 			"report it catches up with the reported motion at twice max_speed. Its errors accumulate between reports. They " +
@@ -101,7 +102,7 @@ func installReckoner(slot *platform.Slot, set *reckonerSettings) {
 	if set.SpeedError.Given() || set.CourseError.Given() { // otherwise no draw is pending
 		slot.Adjustable("speed_error", "course_error")
 	}
-	r := &reckoner{slot: slot, set: set, Geometry: common.GeometryOf(slot.World()),
+	r := &reckoner{slot: slot, set: set, Geometry: kinematics.GeometryOf(slot.World()),
 		state:    platform.DefineState[reckonerState](slot),
 		reported: platform.DefineSignal[reckoning](slot, "reported", "a report has arrived, including the first"),
 		deviated: platform.DefineSignal[deviation](slot, "deviated",

@@ -4,7 +4,8 @@ import (
 	"math"
 	"sort"
 
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/builtin"
+	"github.com/simnode/simnode/models/platforms/internal/kinematics"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -50,7 +51,7 @@ type steady []steadySpell
 
 func SteadyService() platform.Part {
 	return platform.DefineService(platform.About{
-		Name: "steady", Role: platform.WeatherRole, Author: common.Author, Version: 1,
+		Name: "steady", Role: platform.WeatherRole, Author: builtin.Author, Version: 1,
 		Summary: "weather that is the same everywhere, and may change at listed times",
 		Doc: "A change takes effect immediately; settings that it does not mention keep their values. Directions are " +
 			"clockwise from north.",
@@ -68,8 +69,8 @@ func installSteady(slot *platform.Slot, set *steadySettings) {
 	}
 	for i := range w {
 		v, c := &w[i].values, &w[i].conditions
-		*c = platform.Conditions{Wind: common.CourseVector(v.WindFrom, -v.Wind),
-			Current:    common.CourseVector(v.CurrentToward, v.Current),
+		*c = platform.Conditions{Wind: kinematics.CourseVector(v.WindFrom, -v.Wind),
+			Current:    kinematics.CourseVector(v.CurrentToward, v.Current),
 			Visibility: v.Visibility, Until: sim.Never}
 		if i+1 < len(w) {
 			c.Until = w[i+1].from

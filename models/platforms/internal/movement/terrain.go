@@ -2,7 +2,7 @@ package movement
 
 import (
 	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -23,7 +23,7 @@ type gridTerrain struct {
 
 func GridService() platform.Part {
 	return platform.DefineService(platform.About{
-		Name: "grid", Role: platform.TerrainRole, Author: common.Author, Version: 1,
+		Name: "grid", Role: platform.TerrainRole, Author: builtin.Author, Version: 1,
 		Summary: "terrain from a grid of heights",
 		Doc: "The ground is interpolated bilinearly between cell centres. It is at sea level outside the grid and where " +
 			"the grid has no data. Lines of sight are tested exactly, allowing for the curvature of the earth. An end " +

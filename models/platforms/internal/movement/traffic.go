@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -86,7 +86,7 @@ type traffic struct {
 
 func TrafficPart() platform.Part {
 	return platform.DefinePart(platform.About{
-		Name: "traffic", Author: common.Author, Version: 1,
+		Name: "traffic", Author: builtin.Author, Version: 1,
 		Summary: "maintains one platform for each reported key, for example for live ship positions",
 		Doc: "The first report for a key spawns a platform at the reported position. Later reports reach that platform's " +
 			"reckoner after one lookahead. If no report arrives within the \"silence\" time, the platform is removed, and " +

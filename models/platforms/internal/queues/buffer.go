@@ -5,7 +5,8 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/builtin"
+	"github.com/simnode/simnode/models/platforms/internal/sortedlist"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -85,7 +86,7 @@ type buffer struct {
 
 func BufferPart() platform.Part {
 	return platform.DefinePart(platform.About{
-		Name: "buffer", Author: common.Author, Version: 1,
+		Name: "buffer", Author: builtin.Author, Version: 1,
 		Summary: "holds items between a supplier, who waits while it is full, " +
 			"and a consumer, who waits while it is empty",
 		Doc: "Suppliers and consumers each use a porter. Items leave in the order in which they " +
@@ -116,7 +117,7 @@ func installBuffer(slot *platform.Slot, set *bufferSettings) {
 	slot.Follow("capacity", set.Capacity, b.applyCapacity)
 	slot.OnSwitch(func(p *platform.Platform, _ bool) { b.serve(p) })
 	b.declareForks()
-	common.Removal(slot).Listen(slot, b.close)
+	builtin.Removal(slot).Listen(slot, b.close)
 	slot.Later(func() {
 		isFor := func(o *porter) bool { return o.For == slot.Name() }
 		if !slices.ContainsFunc(b.stocking.porters, isFor) {
@@ -279,7 +280,7 @@ func (b *buffer) takeOldest(p *platform.Platform, item *platform.Message) {
 		*item = b.Item.New(p)
 	default:
 		*item = state.Items[0]
-		state.Items = common.DeleteAt(state.Items, 0)
+		state.Items = sortedlist.DeleteAt(state.Items, 0)
 	}
 }
 
@@ -296,7 +297,7 @@ func (b *buffer) serve(p *platform.Platform) {
 func (b *buffer) dequeue(p *platform.Platform, direction, at int) waitingErrand {
 	list := &b.state.Of(p).Waiting[direction]
 	w := (*list)[at]
-	*list = common.DeleteAt(*list, at)
+	*list = sortedlist.DeleteAt(*list, at)
 	b.expireAfter(p, &w, sim.Forever)
 	b.waiting[direction].write(p, -1)
 	return w

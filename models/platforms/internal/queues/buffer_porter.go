@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/base/spelling"
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -113,7 +113,7 @@ type porter struct {
 
 func PorterPart() platform.Part {
 	return platform.DefinePart(platform.About{
-		Name: "porter", Author: common.Author, Version: 1,
+		Name: "porter", Author: builtin.Author, Version: 1,
 		Summary: "puts items into a buffer and gets items from it, and waits until that is possible",
 		Doc: "A porter does one thing at a time. Each get ends with got or refused, and each put " +
 			"with delivered or refused. A request and its answer each take one lookahead.",
@@ -170,7 +170,7 @@ func installPorter(slot *platform.Slot, set *porterSettings) {
 		func(p *platform.Platform) bool { return o.state.Of(p).Owner != 0 })
 	platform.Attribute(slot, "item", "", "the item that it last got or put, if the buffer has the setting item",
 		func(p *platform.Platform) platform.Message { return o.state.Of(p).Item })
-	common.Removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) { o.cancel(p) })
+	builtin.Removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) { o.cancel(p) })
 	watchMeasuredTimes(slot)
 }
 

@@ -7,7 +7,8 @@ import (
 	"sync"
 	"unsafe"
 
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/builtin"
+	"github.com/simnode/simnode/models/platforms/internal/sortedlist"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -82,7 +83,7 @@ type dispatcher struct {
 
 func DispatcherPart() platform.Part {
 	return platform.DefinePart(platform.About{
-		Name: "dispatcher", Author: common.Author, Version: 1,
+		Name: "dispatcher", Author: builtin.Author, Version: 1,
 		Summary: "queues tasks and assigns each to one responder: the nearest free one, or the best according to a formula",
 		Doc: "Tasks are assigned by priority and then in order of arrival. A task that no free responder can take is " +
 			"skipped. If responders tie, the one that has been free longest is chosen. A task returns to its place in the " +
@@ -113,7 +114,7 @@ func installDispatcher(slot *platform.Slot, set *dispatcherSettings) {
 		slot.Builder().PostponeGauge(slot.String()+".capacity", sim.Time(slot.World().Lookahead()))
 	})
 	slot.OnResults(func(f *sim.Final) { d.line.series.warnOfLookahead(f, slot, 1, 1) })
-	common.Removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) { d.mismatches.Delete(p.ID()) })
+	builtin.Removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) { d.mismatches.Delete(p.ID()) })
 	type addition struct {
 		Task platform.Message `param:"task" unit:"own" doc:"the task, created by calling its message type by name"`
 		terms
@@ -274,7 +275,7 @@ func (d *dispatcher) receive(p *platform.Platform, r responderReport) {
 		*m = member{Last: r, Since: p.Now()}
 	}
 	if !m.Busy && !r.Free {
-		state.Members = common.DeleteAt(state.Members, at)
+		state.Members = sortedlist.DeleteAt(state.Members, at)
 	} else {
 		fleet.add(m, p.Now())
 	}

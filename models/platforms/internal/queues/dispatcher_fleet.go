@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/sortedlist"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
@@ -108,7 +108,7 @@ func (f *fleetIndex) remove(m *member) {
 	motion := f.motionOf(m)
 	s := f.byMotion[motion]
 	at, _ := slices.BinarySearchFunc(s.queue, m.seniority(), seniority.compare)
-	s.queue = common.DeleteAt(s.queue, at)
+	s.queue = sortedlist.DeleteAt(s.queue, at)
 	if len(s.queue) == 0 {
 		delete(f.byMotion, motion)
 		delete(f.byNumber, s.number)

@@ -3,7 +3,7 @@ package queues
 import (
 	"slices"
 
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -117,7 +117,7 @@ type responder struct {
 
 func ResponderPart() platform.Part {
 	return platform.DefinePart(platform.About{
-		Name: "responder", Author: common.Author, Version: 1,
+		Name: "responder", Author: builtin.Author, Version: 1,
 		Summary: "takes tasks from a dispatcher, one at a time",
 		Doc: "A responder is free while it is working and has no task. If it is switched off, it keeps its current task " +
 			"but receives no new ones. If its task type has exactly one dispatcher, it serves that dispatcher. If there " +
@@ -171,7 +171,7 @@ func installResponder(slot *platform.Slot, set *responderSettings) {
 	}
 	slot.OnChange(updateIfWorking)
 	slot.Follow("rating", set.Rating, updateIfWorking)
-	common.Removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) {
+	builtin.Removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) {
 		r.end(p, false)
 		r.update(p)
 		for _, desk := range r.state.Of(p).Former {
@@ -195,7 +195,7 @@ func (r *responder) findDispatcher(joins bool) {
 	}
 }
 
-func (r *responder) join(p *platform.Platform, a common.Whom) {
+func (r *responder) join(p *platform.Platform, a builtin.Whom) {
 	// A rule may name a dispatcher that is new or gone, so only a join that comes from an outside
 	// input is checked here.
 	isNamed := func(d *dispatcher) bool { return d.roll.Has(p, a.ID) }

@@ -5,7 +5,8 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/builtin"
+	"github.com/simnode/simnode/models/platforms/internal/sortedlist"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -145,7 +146,7 @@ func newLine[T any](slot *platform.Slot, set lineSettings, s server[T]) *line[T]
 	l.declareAttributes()
 	slot.Follow("queue", set.Queue, l.changed)
 	slot.OnSwitch(func(p *platform.Platform, _ bool) { l.changed(p) })
-	common.Removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) {
+	builtin.Removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) {
 		for len(l.jobs(p)) > 0 {
 			l.refuse(p, 0, ownerGone)
 		}
@@ -194,7 +195,7 @@ func (l *line[T]) insert(p *platform.Platform, j job[T]) {
 	if at > 0 && j.compare(state.Jobs[at-1]) < 0 {
 		at, _ = slices.BinarySearchFunc(state.Jobs, j, job[T].compare)
 	}
-	state.Jobs = common.InsertAt(state.Jobs, at, j)
+	state.Jobs = sortedlist.InsertAt(state.Jobs, at, j)
 	l.changed(p)
 }
 
@@ -216,7 +217,7 @@ func (l *line[T]) remove(p *platform.Platform, at int) job[T] {
 	state := l.state.Of(p)
 	j := state.Jobs[at]
 	j.cancelExpiry(p)
-	state.Jobs = common.DeleteAt(state.Jobs, at)
+	state.Jobs = sortedlist.DeleteAt(state.Jobs, at)
 	return j
 }
 

@@ -7,7 +7,8 @@ import (
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/models/platforms/internal/basics"
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/builtin"
+	"github.com/simnode/simnode/models/platforms/internal/sortedlist"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -112,7 +113,7 @@ type resource struct {
 
 func ResourcePart() platform.Part {
 	return platform.DefinePart(platform.About{
-		Name: "resource", Author: common.Author, Version: 1,
+		Name: "resource", Author: builtin.Author, Version: 1,
 		Summary: "provides berths, beds or crews that tickets request, wait for and release",
 		Doc: "Requests are granted by priority and then in order of arrival; a small request does not overtake a large " +
 			"one. A resource that is not working has no capacity. A granted request is never interrupted unless the " +
@@ -169,7 +170,7 @@ func installResource(slot *platform.Slot, set *resourceSettings) {
 			r.resize(p, a.Capacity)
 		})
 	r.declareForks()
-	common.Removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) {
+	builtin.Removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) {
 		for len(r.state.Of(p).Holdings) > 0 {
 			r.release(p, 0)
 		}
@@ -303,7 +304,7 @@ func (r *resource) grantFirst(p *platform.Platform) {
 	})
 	h := holding{Loan: j.What, Number: gap + 1, Since: p.Now()}
 	r.endAfter(p, &h, h.Loan.Hold)
-	state.Holdings = common.InsertAt(state.Holdings, gap, h)
+	state.Holdings = sortedlist.InsertAt(state.Holdings, gap, h)
 	state.Busy += h.Loan.Amount
 	if r.interrupter != nil {
 		r.interrupter.started(p, j, h.Number)
@@ -337,7 +338,7 @@ func (r *resource) vacate(p *platform.Platform, at int) holding {
 	state := r.state.Of(p)
 	h := state.Holdings[at]
 	r.endAfter(p, &state.Holdings[at], sim.Forever)
-	state.Holdings = common.DeleteAt(state.Holdings, at)
+	state.Holdings = sortedlist.DeleteAt(state.Holdings, at)
 	state.Busy -= h.Loan.Amount
 	if r.isOvertime(p, &h) {
 		r.crew.Of(p).Overtime -= h.Loan.Amount

@@ -3,7 +3,8 @@ package queues
 import (
 	"slices"
 
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/builtin"
+	"github.com/simnode/simnode/models/platforms/internal/sortedlist"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -60,7 +61,7 @@ func newInterrupter(r *resource) *interrupter {
 			"the time from an interruption until the request resumes, which is not included in wait")
 		in.watchRestarts()
 	})
-	common.Removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) {
+	builtin.Removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) {
 		for at := len(r.line.jobs(p)) - 1; at >= 0; at-- {
 			if r.line.jobs(p)[at].Served {
 				in.releasePaused(p, at)
@@ -88,7 +89,7 @@ func (in *interrupter) started(p *platform.Platform, j job[loan], number int) {
 func (in *interrupter) ended(p *platform.Platform, l loan) {
 	own := in.own.Of(p)
 	at := slices.IndexFunc(own.Begun, func(b begun) bool { return b.Job.What.is(l) })
-	own.Begun = common.DeleteAt(own.Begun, at)
+	own.Begun = sortedlist.DeleteAt(own.Begun, at)
 }
 
 // releasePaused ends the paused request at an index of the line.

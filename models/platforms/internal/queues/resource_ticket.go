@@ -7,7 +7,7 @@ import (
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -102,7 +102,7 @@ type ticket struct {
 
 func TicketPart() platform.Part {
 	return platform.DefinePart(platform.About{
-		Name: "ticket", Author: common.Author, Version: 1,
+		Name: "ticket", Author: builtin.Author, Version: 1,
 		Summary: "requests a resource, waits for it, holds it and releases it",
 		Doc: "A ticket has one request at a time; use a second ticket to hold two things. A request, its answer and a " +
 			"release each take one lookahead. The resource times the end of a hold, so that time is exact. A platform that " +
@@ -161,7 +161,7 @@ func installTicket(slot *platform.Slot, set *ticketSettings) {
 	platform.Command(slot, "release", "releases the resource, or stops waiting for it",
 		func(p *platform.Platform, _ sim.None) { t.release(p) })
 	t.declareAttributes()
-	common.Removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) { t.release(p) })
+	builtin.Removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) { t.release(p) })
 }
 
 func (t *ticket) declareAttributes() {

@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -42,7 +42,7 @@ type tool struct {
 
 func ToolPart() platform.Part {
 	return platform.DefinePart(platform.About{
-		Name: "tool", Author: common.Author, Version: 1,
+		Name: "tool", Author: builtin.Author, Version: 1,
 		Summary: "times the work of its own platform, which shifts and failures interrupt",
 		Doc: "A tool works on one piece at a time. Work starts as soon as the tool is open and " +
 			"working. For something that several users share, use a resource.",
@@ -80,7 +80,7 @@ func installTool(slot *platform.Slot, set *toolSettings) {
 	platform.Attribute(slot, "loaded", "", "whether it has a piece that is not finished",
 		func(p *platform.Platform) bool { return t.state.Of(p).Loaded })
 	platform.Attribute(slot, "busy", "", "whether work is under way", t.isBusy)
-	common.Removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) { t.cancel(p) })
+	builtin.Removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) { t.cancel(p) })
 	slot.Later(func() {
 		t.busy = defineBusyTools(slot)
 		t.declareForks(work)

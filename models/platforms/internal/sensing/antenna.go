@@ -6,7 +6,7 @@ import (
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/kinematics"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -243,9 +243,9 @@ func (a *antenna) noiseToward(p *platform.Platform, to sim.Vec, jams []jam) floa
 func angleBetween(w *platform.World, from, a, b sim.Vec) float64 {
 	_, x := w.Sight(from, a)
 	_, y := w.Sight(from, b)
-	x *= common.RadiansPerDegree
-	y *= common.RadiansPerDegree
-	apart := (w.Bearing(from, a) - w.Bearing(from, b)) * common.RadiansPerDegree
+	x *= kinematics.RadiansPerDegree
+	y *= kinematics.RadiansPerDegree
+	apart := (w.Bearing(from, a) - w.Bearing(from, b)) * kinematics.RadiansPerDegree
 	cosine := fp.Unfused(fp.Sin(x)*fp.Sin(y)) + fp.Unfused(fp.Cos(x)*fp.Cos(y)*fp.Cos(apart))
-	return fp.Acos(max(-1, min(cosine, 1))) / common.RadiansPerDegree
+	return fp.Acos(max(-1, min(cosine, 1))) / kinematics.RadiansPerDegree
 }

@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -38,7 +38,7 @@ type heartbeatSettings struct {
 
 func HeartbeatPart() platform.Part {
 	return platform.DefinePart(platform.About{
-		Name: "heartbeat", Author: common.Author, Version: 1,
+		Name: "heartbeat", Author: builtin.Author, Version: 1,
 		Summary: "periodically signals to monitors by radio that its platform is alive",
 		Doc:     "Beats are skipped while the part or its radio is not working. Later beats stay on the original schedule.",
 		Example: "{is: heartbeat, every: 1 s}",
@@ -113,7 +113,7 @@ type monitor struct {
 
 func MonitorPart() platform.Part {
 	return platform.DefinePart(platform.About{
-		Name: "monitor", Author: common.Author, Version: 1,
+		Name: "monitor", Author: builtin.Author, Version: 1,
 		Summary: "detects when a platform's heartbeats stop, and when they resume",
 		Doc: "The monitor watches each platform from the first beat that its radio receives. A platform is lost at the " +
 			"time when the last missed beat should have arrived. While the monitor is not working, it receives no beats " +
@@ -154,7 +154,7 @@ func installMonitor(slot *platform.Slot, set *monitorSettings) {
 		return len(m.state.Of(p).Platforms) - m.state.Of(p).Lost
 	})
 	platform.Function(slot, "hears", "", "whether it has heard a platform and has not lost it",
-		func(p *platform.Platform, a common.Whom) bool {
+		func(p *platform.Platform, a builtin.Whom) bool {
 			i, known := m.state.Of(p).find(a.ID)
 			return known && !m.state.Of(p).Platforms[i].Lost
 		})

@@ -1,7 +1,7 @@
 package sensing
 
 import (
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/platform"
 )
 
@@ -15,7 +15,7 @@ type jammerSettings struct {
 
 func JammerPart() platform.Part {
 	return platform.DefinePart(platform.About{
-		Name: "jammer", Author: common.Author, Version: 1,
+		Name: "jammer", Author: builtin.Author, Version: 1,
 		Summary: "raises the noise level of the radars and radios in its band",
 		Doc: "While the jammer is working, it interferes with every sensor and radio that has a power setting, on all " +
 			"other platforms of any side, unless their horizon or the terrain hides it. Passive sensors can detect it. " +

@@ -8,7 +8,8 @@ import (
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/builtin"
+	"github.com/simnode/simnode/models/platforms/internal/kinematics"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -56,7 +57,7 @@ type kalmanState struct {
 
 type kalman struct {
 	*kalmanSettings
-	common.Geometry
+	kinematics.Geometry
 	slot                        *platform.Slot
 	state                       platform.State[kalmanState]
 	confirmed, updated, dropped platform.Signal[plotTrack]
@@ -67,7 +68,7 @@ type kalman struct {
 
 func KalmanPart() platform.Part {
 	return platform.DefinePart(platform.About{
-		Name: "kalman", Author: common.Author, Version: 1,
+		Name: "kalman", Author: builtin.Author, Version: 1,
 		Summary: "maintains tracks from noisy plots and false alarms, and can mistake one target for another",
 		Doc: "This tracker sees only the positions measured by scanning sensors. Each track is a Kalman filter that " +
 			"assumes horizontal motion at constant velocity. The plots of a scan are assigned to the tracks whose gates " +
@@ -85,7 +86,7 @@ func installKalman(slot *platform.Slot, set *kalmanSettings) {
 	slot.Adjustable("max_speed", "process_noise", "gate", "confirm", "out_of", "lose_after")
 	k := &kalman{
 		kalmanSettings: set,
-		Geometry:       common.GeometryOf(slot.World()),
+		Geometry:       kinematics.GeometryOf(slot.World()),
 		slot:           slot,
 		state:          platform.DefineState[kalmanState](slot),
 		confirmed: platform.DefineSignal[plotTrack](slot, "confirmed",

@@ -2,7 +2,7 @@ package sensing
 
 import (
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/kinematics"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )
@@ -14,7 +14,7 @@ func diagonal(east, north float64) matrix { return matrix{{east, 0}, {0, north}}
 
 // rotation turns a vector clockwise by an angle in degrees.
 func rotation(angle float64) matrix {
-	sin, cos := fp.Sincos(angle * common.RadiansPerDegree)
+	sin, cos := fp.Sincos(angle * kinematics.RadiansPerDegree)
 	return matrix{{cos, sin}, {-sin, cos}}
 }
 
@@ -49,7 +49,7 @@ func (a matrix) inverse() matrix {
 func (a matrix) through(m matrix) matrix { return m.times(a).times(m.transposed()) }
 
 // normalised returns the square of an error in units of the covariance a.
-func (a matrix) normalised(e sim.Vec) float64 { return common.ScalarProduct(e, a.inverse().of(e)) }
+func (a matrix) normalised(e sim.Vec) float64 { return kinematics.ScalarProduct(e, a.inverse().of(e)) }
 
 // estimate is a Kalman filter for horizontal motion at constant velocity. Its vectors and matrices
 // use the east and north axes at the estimated position, so the filter works anywhere on the earth.
@@ -62,7 +62,7 @@ type estimate struct {
 
 // shift moves the position by way. On the earth, it also rotates the velocity and covariance to
 // match the direction of north at the new position.
-func (e *estimate) shift(g *common.Geometry, way sim.Vec) {
+func (e *estimate) shift(g *kinematics.Geometry, way sim.Vec) {
 	motion := g.WithVelocity(e.Position, way, 0)
 	end := sim.Time(sim.Second)
 	e.Position = g.Space.Position(motion, end)
@@ -76,7 +76,7 @@ func (e *estimate) shift(g *common.Geometry, way sim.Vec) {
 }
 
 // predict advances the estimate to a time. The acceleration is white noise, whose density is in m²/s³.
-func (e *estimate) predict(g *common.Geometry, to sim.Time, density float64) {
+func (e *estimate) predict(g *kinematics.Geometry, to sim.Time, density float64) {
 	dt := to.Sub(e.Time).Seconds()
 	noise := diagonal(density, density)
 	e.PP = e.PP.plus(dt, e.PV).plus(dt, e.PV.transposed()).plus(dt*dt, e.VV).plus(dt*dt*dt/3, noise)
@@ -87,7 +87,7 @@ func (e *estimate) predict(g *common.Geometry, to sim.Time, density float64) {
 }
 
 // update corrects the estimate with a measured position. noise is the measurement's covariance.
-func (e *estimate) update(g *common.Geometry, measured sim.Vec, noise matrix) {
+func (e *estimate) update(g *kinematics.Geometry, measured sim.Vec, noise matrix) {
 	e.Position.Z = measured.Z
 	offset := g.Offset(e.Position, measured)
 	weight := e.PP.plus(1, noise).inverse()
@@ -120,15 +120,15 @@ type plotErrors struct {
 const leastVariance = 1e-4
 
 func errorsOf(s *sensor) plotErrors {
-	bearing := min(s.BearingError*common.RadiansPerDegree, 1)
+	bearing := min(s.BearingError*kinematics.RadiansPerDegree, 1)
 	return plotErrors{fp.Unfused(s.RangeError * s.RangeError), fp.Unfused(bearing * bearing), s.errsAlongSight()}
 }
 
 // levelled returns the errors over the ground, which is where the filter works.
-func (r plotErrors) levelled(g *common.Geometry, sensor, target sim.Vec) plotErrors {
+func (r plotErrors) levelled(g *kinematics.Geometry, sensor, target sim.Vec) plotErrors {
 	if r.alongSight {
 		_, elevation := g.World.Sight(target, sensor)
-		share := fp.Cos(elevation * common.RadiansPerDegree)
+		share := fp.Cos(elevation * kinematics.RadiansPerDegree)
 		if g.Earth {
 			share /= 1 + target.Z/spatial.EarthRadius
 		}
@@ -139,7 +139,7 @@ func (r plotErrors) levelled(g *common.Geometry, sensor, target sim.Vec) plotErr
 
 // unbiased returns the corrected position of a plot. Errors of bearing spread plots over an arc, whose
 // mean is nearer to the sensor than the target is.
-func (r plotErrors) unbiased(g *common.Geometry, sensor, plot sim.Vec) sim.Vec {
+func (r plotErrors) unbiased(g *kinematics.Geometry, sensor, plot sim.Vec) sim.Vec {
 	outward := g.Level(plot, sensor).Times(-r.bearing / 2)
 	return g.Space.Position(g.WithVelocity(plot, outward, 0), sim.Time(sim.Second))
 }
@@ -147,9 +147,9 @@ func (r plotErrors) unbiased(g *common.Geometry, sensor, plot sim.Vec) sim.Vec {
 // covariance returns the covariance of a plot, given the offset from the plot to the sensor.
 // doubt is the variance of the direction of that offset, in rad².
 func (r plotErrors) covariance(sensor sim.Vec, doubt float64) matrix {
-	across := fp.Unfused((common.ScalarProduct(sensor, sensor) + r.distance) * r.bearing)
+	across := fp.Unfused((kinematics.ScalarProduct(sensor, sensor) + r.distance) * r.bearing)
 	along := r.distance + fp.Unfused(across*(fp.Unfused(r.bearing/2)+doubt))
-	return diagonal(across+leastVariance, along+leastVariance).through(rotation(common.VectorCourse(sensor)))
+	return diagonal(across+leastVariance, along+leastVariance).through(rotation(kinematics.VectorCourse(sensor)))
 }
 
 // expected returns the covariance of a plot at a prediction, and whether the prediction has a
@@ -157,6 +157,6 @@ func (r plotErrors) covariance(sensor sim.Vec, doubt float64) matrix {
 // plot depends on the plot's own error, which would bias the filter.
 func (r plotErrors) expected(sensor sim.Vec, prediction matrix) (noise matrix, better bool) {
 	side := sim.Vec{X: sensor.Y, Y: -sensor.X}.Unit()
-	doubt := common.ScalarProduct(side, prediction.of(side)) / common.ScalarProduct(sensor, sensor)
+	doubt := kinematics.ScalarProduct(side, prediction.of(side)) / kinematics.ScalarProduct(sensor, sensor)
 	return r.covariance(sensor, doubt), doubt < r.bearing
 }

@@ -3,7 +3,7 @@ package sensing
 import (
 	"math"
 
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/kinematics"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -65,7 +65,7 @@ func (k *kalman) shown(p *platform.Platform, t *filteredTrack) plotTrack {
 	it.Bearing = k.World.Bearing(own, e.Position)
 	if it.Time > it.Began {
 		it.Speed = e.Velocity.Length()
-		it.Course = math.Mod(common.VectorCourse(e.Velocity)+360, 360)
+		it.Course = math.Mod(kinematics.VectorCourse(e.Velocity)+360, 360)
 		it.VelocityError = math.Sqrt(e.VV.trace())
 	}
 	if it.Side != 0 {

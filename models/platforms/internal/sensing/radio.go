@@ -3,7 +3,7 @@ package sensing
 import (
 	"slices"
 
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -80,7 +80,7 @@ type radio struct {
 
 func RadioPart() platform.Part {
 	return platform.DefinePart(platform.About{
-		Name: "radio", Role: platform.RadioRole, Author: common.Author, Version: 1,
+		Name: "radio", Role: platform.RadioRole, Author: builtin.Author, Version: 1,
 		Summary: "sends messages to the radios of other platforms on its network, over the air or by wire",
 		Doc: "Each message type is an event on the receiver, as in \"on: vhf.sighting\". The sender's range, terrain, " +
 			"delay and loss apply, using the positions at the time of sending. The horizon is computed for both antennas, " +

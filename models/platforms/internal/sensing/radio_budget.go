@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -100,7 +100,7 @@ func (r *radio) matchBudgets() {
 func (r *radio) reachOf(p *platform.Platform) float64 {
 	reach := math.Inf(1)
 	if r.set.Range.Word() == "" {
-		reach = common.Bounded(r.set.Range.Of(p), r.set.Range)
+		reach = builtin.Bounded(r.set.Range.Of(p), r.set.Range)
 	}
 	if r.budget != nil {
 		reach = min(reach, r.budget.reach)

@@ -7,7 +7,8 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/builtin"
+	"github.com/simnode/simnode/models/platforms/internal/sortedlist"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -86,7 +87,7 @@ type sensor struct {
 
 func SensorPart() platform.Part {
 	return platform.DefinePart(platform.About{
-		Name: "sensor", Role: platform.SensorRole, Author: common.Author, Version: 1,
+		Name: "sensor", Role: platform.SensorRole, Author: builtin.Author, Version: 1,
 		Summary: "detects other platforms, either by scanning or at the exact times of entry and exit",
 		Doc: "If \"every\" is set, the sensor scans, and misses anything that passes between two scans. Otherwise, it " +
 			"finds and loses a platform at the exact tick, including at the horizon and (to within a micrometre) at the " +
@@ -174,7 +175,7 @@ func (s *sensor) rangeOf(state *sensorState) float64 {
 	if !s.Range.Given() {
 		return s.lawRange()
 	}
-	return common.Bounded(state.Range, s.Range)
+	return builtin.Bounded(state.Range, s.Range)
 }
 
 func (s *sensor) findServices() {
@@ -265,7 +266,7 @@ func (s *sensor) declareNames() {
 		s.nearest.Drifts()
 	}
 	platform.Function(s.slot, "holds", "", "whether a platform is one of its contacts",
-		func(p *platform.Platform, a common.Whom) bool {
+		func(p *platform.Platform, a builtin.Whom) bool {
 			_, held := s.state.Of(p).find(a.ID)
 			return held
 		})
@@ -363,7 +364,7 @@ func (state *sensorState) keep(c platform.Contact, fresh *[]platform.Contact) {
 
 func (state *sensorState) keepAll(fresh []platform.Contact) {
 	slices.SortFunc(fresh, func(a, b platform.Contact) int { return cmp.Compare(a.ID, b.ID) })
-	state.Last = common.MergeByID(state.Last, fresh, func(c *platform.Contact) sim.EntityID { return c.ID })
+	state.Last = sortedlist.MergeByID(state.Last, fresh, func(c *platform.Contact) sim.EntityID { return c.ID })
 }
 
 // blur adds the errors of measurement to a contact.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/kinematics"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
@@ -37,7 +37,7 @@ func (s *sensor) figures(p *platform.Platform) (figures []platform.Figure) {
 	reach := s.reachNow(p, state)
 	if s.Sector < 360 {
 		cover.Width, cover.Bearing = s.Sector, state.Direction
-		cover.Relative = s.Relative && common.HasCourse(p)
+		cover.Relative = s.Relative && kinematics.HasCourse(p)
 		if s.Relative && !cover.Relative {
 			cover.Bearing += s.course(p, p.Now())
 		}
@@ -57,7 +57,7 @@ func (s *sensor) figures(p *platform.Platform) (figures []platform.Figure) {
 		cover.Radius = s.edge(p, open, 0, t.altitude, far, 40)
 		cover.Outline = nil
 		// The view moves a ring with its platform, but not an outline.
-		if s.sight.terrain != nil && !common.HasCourse(p) && far > 0 {
+		if s.sight.terrain != nil && !kinematics.HasCourse(p) && far > 0 {
 			cover.Outline = s.outline(p, cover.Bearing, t.altitude, far)
 		}
 		cover.Label = p.World().TemplateName(t.template)

@@ -5,7 +5,7 @@ import (
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/kinematics"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
@@ -27,7 +27,7 @@ type plotSignals struct {
 }
 
 func (s *sensor) declarePlots() {
-	g := common.GeometryOf(s.slot.World())
+	g := kinematics.GeometryOf(s.slot.World())
 	s.halfWay = g.Period / 2
 	if g.Earth && !g.World.Slant() {
 		s.halfWay = math.Pi * spatial.EarthRadius
@@ -77,7 +77,7 @@ func (s *sensor) measured(p *platform.Platform, distance float64) float64 {
 // alongSight returns the position at a bearing, elevation and slant range. It is the inverse of
 // World.Sight.
 func alongSight(w *platform.World, from sim.Vec, bearing, elevation, slant float64) sim.Vec {
-	v := common.CourseVector(elevation, slant) // X is vertical, and Y is horizontal
+	v := kinematics.CourseVector(elevation, slant) // X is vertical, and Y is horizontal
 	if !w.Slant() {
 		return w.Ahead(from.Plus(sim.Vec{Z: v.X}), bearing, v.Y)
 	}

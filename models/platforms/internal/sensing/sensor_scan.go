@@ -4,7 +4,8 @@ import (
 	"math"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/kinematics"
+	"github.com/simnode/simnode/models/platforms/internal/sortedlist"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/prefetch"
 	"github.com/simnode/simnode/sim"
@@ -73,7 +74,7 @@ func (s *sensor) scanned(p *platform.Platform, _ sim.None) {
 	}
 	// The formula of the probability may read the contacts in the middle of a scan.
 	var fresh *[]platform.Contact
-	if len(near) >= common.LongList && !(s.Probability.Given() && (s.contacts.Used() || s.nearest.Used())) {
+	if len(near) >= sortedlist.LongList && !(s.Probability.Given() && (s.contacts.Used() || s.nearest.Used())) {
 		fresh = new([]platform.Contact)
 	}
 	for i := range near {
@@ -117,7 +118,7 @@ func (s *sensor) limitsElevation() bool { return s.MinElevation > -90 || s.MaxEl
 // margins returns how far a position is within a range and the two limits of elevation, in metres.
 func (s *sensor) margins(w *platform.World, from, to sim.Vec, reach float64) [3]float64 {
 	slant, elevation := w.Sight(from, to)
-	arc := func(angle float64) float64 { return fp.Unfused(slant*angle*common.RadiansPerDegree) + edgeWidth }
+	arc := func(angle float64) float64 { return fp.Unfused(slant*angle*kinematics.RadiansPerDegree) + edgeWidth }
 	return [3]float64{reach - w.Range(from, to), arc(elevation - s.MinElevation), arc(s.MaxElevation - elevation)}
 }
 

@@ -4,7 +4,7 @@ import (
 	"math"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/kinematics"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -40,7 +40,7 @@ func (s *sensor) keepFacing() {
 	s.facing = platform.DefineState[sim.Motion](s.slot)
 	s.slot.OnChange(func(p *platform.Platform) {
 		last := s.facing.Of(p)
-		if common.HasCourse(p) {
+		if kinematics.HasCourse(p) {
 			*last = p.Motion()
 		} else {
 			last.Stop = min(last.Stop, p.Now())
@@ -50,7 +50,7 @@ func (s *sensor) keepFacing() {
 
 // course returns the direction in which the platform faces at a time, if it keeps its motion.
 func (s *sensor) course(p *platform.Platform, t sim.Time) float64 {
-	if common.HasCourse(p) {
+	if kinematics.HasCourse(p) {
 		return p.World().Course(p.Motion(), t)
 	}
 	return p.World().Course(*s.facing.Of(p), p.Now())

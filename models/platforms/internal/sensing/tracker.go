@@ -5,7 +5,8 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/builtin"
+	"github.com/simnode/simnode/models/platforms/internal/sortedlist"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -56,7 +57,7 @@ type tracker struct {
 
 func TrackerPart() platform.Part {
 	return platform.DefinePart(platform.About{
-		Name: "tracker", Author: common.Author, Version: 1,
+		Name: "tracker", Author: builtin.Author, Version: 1,
 		Summary: "maintains tracks of platforms from sensor detections and reports",
 		Doc: "The tracker keeps one track per platform, and never mistakes one platform for another. Rules see only " +
 			"confirmed tracks. A track's position and distance are extrapolated to the current time; its time field is the " +
@@ -128,7 +129,7 @@ func (t *tracker) listenTo(s platform.Sensor, bit uint32) {
 // reserve adds a blank for each new track of a large scan, when it meets the first of them. To insert
 // the tracks one by one would move the whole list for each.
 func (t *tracker) reserve(p *platform.Platform, detected sim.EntityID, held []heldContact) {
-	if len(held) < common.LongList || !t.slot.Working(p) {
+	if len(held) < sortedlist.LongList || !t.slot.Working(p) {
 		return
 	}
 	state := t.state.Of(p)
@@ -141,7 +142,7 @@ func (t *tracker) reserve(p *platform.Platform, detected sim.EntityID, held []he
 			blanks = append(blanks, keptTrack{Track: track{Contact: platform.Contact{ID: h.ID}}})
 		}
 	}
-	state.Tracks = common.MergeByID(state.Tracks, blanks, func(k *keptTrack) sim.EntityID { return k.Track.ID })
+	state.Tracks = sortedlist.MergeByID(state.Tracks, blanks, func(k *keptTrack) sim.EntityID { return k.Track.ID })
 	p.AtEnd(func() {
 		state.Tracks = slices.DeleteFunc(state.Tracks, func(k keptTrack) bool { return k.isBlank() })
 	})
@@ -191,18 +192,18 @@ func (t *tracker) declareNames() {
 			return best
 		}).Drifts()
 	platform.Function(t.slot, "holds", "", "whether it has a track of a platform",
-		func(p *platform.Platform, a common.Whom) bool {
+		func(p *platform.Platform, a builtin.Whom) bool {
 			return confirmed(p, a.ID) != nil
 		})
 	platform.Function(t.slot, "track", "", "the track of a platform; if there is none, its id is nobody and its distance "+
-		"is inf", func(p *platform.Platform, a common.Whom) track {
+		"is inf", func(p *platform.Platform, a builtin.Whom) track {
 		if k := confirmed(p, a.ID); k != nil {
 			return t.predicted(p, k)
 		}
 		return t.untold(track{Contact: platform.Contact{Distance: math.Inf(1)}})
 	}).Drifts()
 	platform.Command(t.slot, "drop", "drops the track of a platform, if there is one",
-		func(p *platform.Platform, a common.Whom) {
+		func(p *platform.Platform, a builtin.Whom) {
 			state := t.state.Of(p)
 			if at, known := state.find(a.ID); known {
 				if state.Tracks[at].Confirmed {

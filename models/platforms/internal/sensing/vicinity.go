@@ -5,7 +5,7 @@ import (
 	"sort"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/kinematics"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )
@@ -30,16 +30,16 @@ func (i interval) onCircle(low, high float64) interval {
 	return wholeAxis()
 }
 
-func vicinityOf(g *common.Geometry, centre sim.Vec, radius float64) vicinity {
+func vicinityOf(g *kinematics.Geometry, centre sim.Vec, radius float64) vicinity {
 	around := func(x, half float64) interval { return interval{x - half, x + half} }
 	centre = g.Space.Wrap(centre)
 	radius = fp.Unfused(1.001*radius) + 1e-3 // allows for rounding
 	if g.Earth {
-		degrees := radius / (spatial.EarthRadius * common.RadiansPerDegree)
+		degrees := radius / (spatial.EarthRadius * kinematics.RadiansPerDegree)
 		v := vicinity{wholeAxis(), around(centre.Y, degrees)}
 		// A degree of longitude is shortest at the latitude that is nearest to a pole.
 		if highest := math.Abs(centre.Y) + degrees; highest < 90 {
-			v.x = around(centre.X, degrees/fp.Cos(highest*common.RadiansPerDegree)).onCircle(-180, 180)
+			v.x = around(centre.X, degrees/fp.Cos(highest*kinematics.RadiansPerDegree)).onCircle(-180, 180)
 		}
 		return v
 	}

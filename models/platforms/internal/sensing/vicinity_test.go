@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/simnode/simnode/models/platforms/internal/common"
+	"github.com/simnode/simnode/models/platforms/internal/kinematics"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )
@@ -28,7 +28,7 @@ func TestAVicinityHoldsAllWithinItsRadiusAndFewOthers(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		g := &common.Geometry{Space: space, Earth: spec.Kind == sim.Earth}
+		g := &kinematics.Geometry{Space: space, Earth: spec.Kind == sim.Earth}
 		kept := 0
 		for _, centre := range points {
 			small := vicinityOf(g, centre, space.Distance(sim.Vec{}, sim.Vec{Y: 5}))

@@ -1,5 +1,5 @@
-// Package common holds the few helpers that several families of built-in parts use.
-package common
+// Package builtin holds what all families of built-in parts declare and treat alike.
+package builtin
 
 import (
 	"github.com/simnode/simnode/platform"

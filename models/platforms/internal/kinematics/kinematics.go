@@ -1,4 +1,5 @@
-package common
+// Package kinematics holds the directions, distances and motions that several families of parts use.
+package kinematics
 
 import (
 	"math"

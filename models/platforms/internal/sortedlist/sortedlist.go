@@ -1,4 +1,5 @@
-package common
+// Package sortedlist changes the sorted lists of parts with few moves.
+package sortedlist
 
 import (
 	"slices"
