@@ -44,7 +44,7 @@ func (c *compiler) excludeCorrections() {
 		{ruleset.GatesAndNames.String(), c.hasPart("roads")},
 		{compat.CountPeriods, c.hasSlot(hasCounts)},
 		{compat.RosterGaps, read.gaps},
-		{compat.ManyLabels, c.hasSlot(mayExceedLabels)},
+		{compat.ManyLabels, c.hasSlot(exceedsLabels)},
 	} {
 		if !correction.used {
 			c.builder.UnaffectedBy(correction.entry)

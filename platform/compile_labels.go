@@ -21,7 +21,8 @@ func (s *Slot) labelByPlatform(o *series) {
 
 // limitLabels takes their labels from the platforms that may be too many.
 func (s *Slot) limitLabels() {
-	if !mayExceedLabels(s) || !s.compiler.doc.Corrected(compat.ManyLabels) {
+	isTooMany := exceedsLabels(s) && s.compiler.doc.Corrected(compat.ManyLabels)
+	if !isTooMany && (!s.sharesLabels || !s.Spawned()) {
 		return
 	}
 	if s.Listed() < maxLabels {
@@ -31,12 +32,16 @@ func (s *Slot) limitLabels() {
 		s.labelling.last = 0
 		s.Note("its statistics have totals, but no label for each of its %d platforms", s.Listed())
 	}
-	s.OnResults(s.labelling.warn)
+	if isTooMany {
+		s.OnResults(s.labelling.warn)
+	}
 }
 
-func mayExceedLabels(s *Slot) bool {
-	return s.labelling != nil && (s.Spawned() || s.Listed() > maxLabels)
-}
+func exceedsLabels(s *Slot) bool { return s.labelling != nil && s.Listed() > maxLabels }
+
+// ShareLabels gives all spawned platforms one label in what Series.Writer writes for this part, so
+// that there may be any number of them.
+func (s *Slot) ShareLabels() { s.sharesLabels = true }
 
 // checkOwnLabels reports a call with label=self that gives a series more labels than it can have.
 func (s *scope) checkOwnLabels(o *series, call *script.Call, label callLabel) {

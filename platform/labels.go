@@ -45,11 +45,6 @@ func (l *labelling) warn(f *sim.Final) {
 	if !slices.ContainsFunc(l.series, hasOthers) {
 		return
 	}
-	if l.last > 0 {
-		f.Warn(warning.LabelsLeftOut, l.slot.String(), "%s: the labels of spawned platforms are left "+
-			"out, but the totals cover them: for their own figures, write a table with record", l.slot)
-		return
-	}
 	f.Warn(warning.LabelsLeftOut, l.slot.String(), "%s: %d platforms are too many for a label each, so "+
 		"the labels are left out, but the totals cover all: to keep that of a platform, use "+
 		"%s.of(NAME) under results", l.slot, l.slot.Listed(), l.series[0].name)

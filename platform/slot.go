@@ -49,6 +49,8 @@ type Slot struct {
 	postings []*Posting
 	// labelling is nil unless the part has a series with a label for each platform.
 	labelling *labelling
+	// sharesLabels is set by ShareLabels.
+	sharesLabels bool
 	// found is set once another part has looked up what it provides.
 	found    bool
 	start    []func(*Platform)

@@ -30,6 +30,7 @@ func synonyms() []string {
 		"x easting", "y northing",
 		"customer consumer client",
 		"count number quantity qty",
+		"transient temporary momentary",
 		"repair mttr restoration",
 		"transformer xfmr trafo",
 		"entity receiver recipient",

@@ -53,7 +53,7 @@ const (
 )
 
 // ManyLabels is a correction since release 1.0.0. A stored run keeps its labels.
-const ManyLabels = "labels of parts on spawned or over 1,000 platforms"
+const ManyLabels = "labels of parts on over 1,000 platforms"
 
 // Since returns the entries of p.Model.Corrections[known:] that can affect the program's scenario.
 // It leaves out the rule versions that the program does not follow: they change nothing in its run,

@@ -103,7 +103,7 @@ func Kinds() []Kind {
 		{Deadlock, biasing, "Requests wait for ever."},
 		{EndlessRestart, biasing, "Work needs longer than any stretch between its interruptions."},
 		{SharedGauge, biasing, "Several platforms set one gauge, and replace each other's level."},
-		{LabelsLeftOut, harmless, "A part's statistics have totals, but no label for each platform."},
+		{LabelsLeftOut, harmless, "A part's statistics have totals, but no label for each platform, or may get too many."},
 		{LookaheadDelay, biasing, "The lookahead is a noticeable share of a measured time."},
 		{NoEquilibrium, biasing, "The drivers' routes are not in equilibrium."},
 		{Gridlock, biasing, "Road traffic has locked up."},

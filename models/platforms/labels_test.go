@@ -15,14 +15,14 @@ func TestPartsOnManyPlatformsHaveTotalsInPlaceOfLabels(t *testing.T) {
 		labels                      []string
 	}{
 		{"{template: station, count: 1001}", "", "1001 platforms are too many", 1001, nil},
-		{"{template: source}", "", "labels of spawned platforms are left out", 1001, nil},
-		{north + ", {template: source}", "", "spawned platforms", 1002, []string{"(others)", "north"}},
+		{"{template: source}", "", "", 1001, nil},
+		{north + ", {template: source}", "", "", 1002, []string{"(others)", "north"}},
 		{north + ", {template: station, count: 1000}", "own: station.plugs.busy.of(north).mean",
 			"too many", 1001, []string{"(others)", "north"}},
 		{north + ", {template: station, name: south}", "", "", 2, []string{"north", "south"}},
 	} {
-		source := "{}"
-		if strings.Contains(c.platforms, "source") {
+		source, isSpawned := "{}", strings.Contains(c.platforms, "source")
+		if isSpawned {
 			source = `{rules: [{on: start, do: "for i in range(1001): spawn(station)"}]}`
 		}
 		r := caseOf(t, `
@@ -30,18 +30,18 @@ end: 2 h
 lookahead: 0
 messages: {job: {}}
 templates:
-  source: %s
+  source: %[1]s
   station:
     parts:
-      plugs: {is: resource, preemption: resume}
+      plugs: {is: resource, preemption: resume, share_labels: %[4]v}
       car: {is: ticket, for: plugs}
-      stock: {is: buffer, level: 2}
-      desk: {is: dispatcher, task: job}
+      stock: {is: buffer, level: 2, share_labels: %[4]v}
+      desk: {is: dispatcher, task: job, share_labels: %[4]v}
       crew: {is: responder, task: job}
     rules: [{on: start, do: "car.request(hold=1 h); crew.join(self); desk.add(job())"}]
-platforms: [%s]
-results: {%s}
-`, source, c.platforms, c.results).Run()
+platforms: [%[2]s]
+results: {%[3]s}
+`, source, c.platforms, c.results, isSpawned).Run()
 		r.Expect("station.plugs.busy.mean", c.stations/2, 1e-9)
 		r.Expect("station.plugs.wait.count", c.stations, 0)
 		r.Expect("station.stock.level.last", 2*c.stations, 0)
@@ -56,4 +56,22 @@ results: {%s}
 		expectWarningOn(t, r.Final.Warnings(), "station.plugs", c.warning)
 		expectWarningOn(t, r.Final.Warnings(), "station.stock", c.warning)
 	}
+}
+
+func TestAFewSpawnedPlatformsKeepTheirLabelsAndAreWarnedOfTheLimit(t *testing.T) {
+	c := caseOf(t, `
+end: 2 h
+lookahead: 0
+templates:
+  source: {rules: [{on: start, do: "for i in range(3): spawn(station)"}]}
+  station:
+    parts: {plugs: resource, car: {is: ticket, for: plugs}}
+    rules: [{on: start, do: car.request(hold=1 h)}]
+platforms: [{template: source}]
+`)
+	busy := c.Run().Results["station"].(map[string]any)["plugs"].(map[string]any)["busy"].(map[string]any)
+	if labels := busy["of"].(map[string]any); len(labels) != 3 {
+		t.Errorf("got the labels %v, want three", labels)
+	}
+	expectWarningOn(t, c.Load().Warnings, "station.plugs", "share_labels: true")
 }

@@ -14,6 +14,7 @@ import (
 // lineSettings holds the settings that a resource and a dispatcher share.
 type lineSettings struct {
 	Queue platform.Number `min:"0" enum:"unlimited" default:"unlimited" read:"use" doc:"the maximum queue length; when it is exceeded, the latest arrival is refused"`
+	labelSettings
 }
 
 // terms are the arguments with which a job joins a line.
@@ -130,6 +131,7 @@ func newLine[T any](slot *platform.Slot, set lineSettings, s server[T]) *line[T]
 		server:       s,
 		state:        platform.DefineState[lineState[T]](slot),
 	}
+	set.applyLabels(slot)
 	slot.Later(func() { l.series = defineLineStatistics(slot) })
 	slot.OnResults(l.warnOfLeftOut)
 	w := slot.World()
