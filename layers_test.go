@@ -27,7 +27,7 @@ sim/internal/codec internal/geo/raster
 sim
 internal/rules/analysis internal/recovery/arithmetic internal/geo/relief internal/spans internal/titles internal/compat
 internal/live/feedstate internal/live/journal internal/orbit internal/reading/quantity spatial design internal/geo/osm internal/geo/netdraw internal/geo/places internal/geo/crowd internal/geo/worldmap internal/rules/script internal/rules/manual internal/sizing/footprint
-internal/reading/timetable internal/reading/workbook internal/recovery/schema internal/rules/rename partition internal/geo/tracks internal/geo/geodata
+internal/reading/timetable internal/recovery/schema internal/rules/rename partition internal/geo/tracks internal/geo/geodata
 internal/geo/streets
 geo swarm
 lbts loadbalance internal/live/gate
@@ -38,7 +38,7 @@ archive
 control cluster/link cluster/logstore cluster/certs internal/run/attempts
 cluster/transport nodeloop internal/run/holders
 cluster internal/run/crash
-node/internal/eventqueue node/internal/margins node/internal/placement node/internal/poll scenario/internal/yamltree scenario/internal/parquettext internal/reading/paramstruct
+node/internal/eventqueue node/internal/margins node/internal/placement node/internal/poll scenario/internal/yamltree scenario/internal/parquettext scenario/internal/workbook internal/reading/paramstruct
 node scenarios
 internal/geo/playback internal/sizing/harness
 record scenario

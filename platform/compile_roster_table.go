@@ -95,7 +95,7 @@ func (ros *roster) readTable(b *batch) {
 		node.Errorf("for a platform at each point, write at in place of table; or export the layer as CSV with its coordinates, "+
 			"for example with ogr2ogr -f CSV -lco GEOMETRY=AS_XY, and name the columns "+
 			ros.world.axisNames()[0]+" and "+ros.world.axisNames()[1],
-			"a table of platforms is a CSV or Parquet file")
+			"a table of platforms is a CSV or Parquet file, or a workbook")
 		return
 	}
 	columns := ros.tableColumns(b)

@@ -104,7 +104,7 @@ func lookupKeys() []key {
 		{"rows", "the values by key: a number, a time of day, a date, a name, " +
 			"or days and hours such as Mon-Fri 06:00-14:00", mappingOf(single())},
 		{"observed", "instead of rows, a list of observed values, from which empirical draws", oneOrMore()},
-		{"file", "instead of rows, a CSV or Parquet file", single()},
+		{"file", "instead of rows, a table in CSV, Parquet or a workbook", single()},
 		{"columns", "with file: the headings of the key and of the value, or the heading of the observed values, " +
 			"each with its unit, its dimension, number or text", mappingOf(single())},
 		{"between", "step (the default) keeps each value until the next key; linear interpolates",
@@ -135,9 +135,9 @@ func entryKeys() []key {
 		{"at", "where they start: a position, a place, or an expression that is computed for each; or a file as under places, " +
 			"in which case count platforms start at each of its points", pointsShape()},
 		{"in", "an area, or its name, in which each starts at a random position", anyShape()},
-		{"table", "a CSV or Parquet file with a row for each platform; its columns are coordinates, name, side, group, status, " +
+		{"table", "a table in a file, with a row for each platform; its columns are coordinates, name, side, group, status, " +
 			"strength, signature and variables", single()},
-		{"tracks", "a CSV, Parquet or GPX file of recorded tracks, each followed by one platform", anyShape()},
+		{"tracks", "a table or a GPX file of recorded tracks, each followed by one platform", anyShape()},
 		{"elements", "two-line elements, as a file or as the lines themselves; each satellite is a platform with an orbiter", oneOrMore()},
 		{"walker", "a constellation of such platforms: altitude, inclination, satellites (in all), planes, phasing and spread", mappingOf(single())},
 	}, trackKeys(), publicKeys(), []key{

@@ -43,7 +43,8 @@ func (s *sides) describe(b *sim.Builder) {
 	for i, side := range s.names {
 		var others [Hostile + 1][]string
 		for k, other := range s.names {
-			if relation := s.initial[i+1][k+1]; k != i {
+			if k != i {
+				relation := s.initial[i+1][k+1]
 				others[relation] = append(others[relation], other)
 			}
 		}

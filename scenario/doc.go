@@ -49,7 +49,8 @@
 // A plane takes min (default 0) and max, lists of two or three lengths; a torus takes size, min
 // (default 0) and periodic (a list of x, y, z; default: every axis).
 //
-// Tables are CSV files with a header, named relative to the scenario. Columns are matched by name,
+// Tables are CSV or Parquet files, or sheets of workbooks, named relative to the scenario.
+// Columns are matched by name,
 // and other columns are ignored with a warning. A cell holds either a plain number in the unit of
 // its column, or a number with a unit. The encoding, separator, header row and decimal mark are
 // detected. Ambiguous input is reported as a problem that names the cause.

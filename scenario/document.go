@@ -254,7 +254,8 @@ func (l *loader) setUpVariedLibraries() {
 			point := l.atPoint(l.levelsWith(f, k))
 			point.checkedProgram(l.scenario.Seed, false)
 			l.list, l.count = point.list, point.count
-			if content := point.document.inputs[name]; namesFiles {
+			if namesFiles {
+				content := point.document.inputs[name]
 				f.sum = sha256.Sum256(append(content[:], f.sum[:]...))
 				f.list[k].sum = sha256.Sum256(append(content[:], f.list[k].sum[:]...))
 			}

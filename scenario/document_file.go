@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/geo/sidefiles"
-	"github.com/simnode/simnode/internal/reading/workbook"
+	"github.com/simnode/simnode/scenario/internal/workbook"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/textfile"
 )

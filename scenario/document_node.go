@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/reading/quantity"
-	"github.com/simnode/simnode/internal/reading/workbook"
 	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/scenario/internal/workbook"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
 )

@@ -8,7 +8,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/reading/flaw"
-	"github.com/simnode/simnode/internal/reading/workbook"
+	"github.com/simnode/simnode/scenario/internal/workbook"
 )
 
 // Problem is one thing that is wrong with a scenario.

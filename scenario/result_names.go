@@ -88,7 +88,8 @@ func (l *loader) checkSweepNames(p *sim.Program) {
 		return isSeries && slices.Contains(series, name)
 	})
 	for _, named := range l.sweep.namedOutputs() {
-		if key, name := named[0], named[1]; decides(name) && !titles.Lists(paths, name) {
+		key, name := named[0], named[1]
+		if decides(name) && !titles.Lists(paths, name) {
 			l.reject(key, outputHelp(name, paths), "there is no output %s", quote(name))
 		}
 	}

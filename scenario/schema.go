@@ -52,7 +52,7 @@ func Schema(models []sim.Model) ([]byte, error) {
 			"space":   spaceSchema(),
 			"params":  object{"type": []string{"object", "null"}, "description": "The model's own parameters."},
 			"inputs": object{"type": []string{"string", "null"},
-				"description": "A CSV table of external inputs, with the columns time, entity, input and their fields."},
+				"description": "A table of external inputs, with the columns time, entity, input and their fields."},
 			mappingsKey: mappingsSchema(),
 			apartKey:    apartSchema(),
 			"pace":      paceSchema(),
@@ -138,7 +138,7 @@ func (f *field) schema() object {
 	s := f.typeSchema()
 	doc := f.doc
 	if f.kind == tableField {
-		doc = sentence(doc, "Path of a CSV file, relative to the scenario, with the columns "+f.columnList()+".")
+		doc = sentence(doc, "Path of a table, relative to the scenario, with the columns "+f.columnList()+".")
 	}
 	if allowed := f.allowedText(); allowed != "" && len(f.enum) == 0 {
 		doc = sentence(doc, "Allowed: "+allowed+".")

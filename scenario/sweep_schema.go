@@ -22,14 +22,14 @@ type (
 		Outputs      []string     `doc:"Outputs to keep; default all."`
 		OnError      string       `param:"on_error" doc:"stop (the default), skip or retry(N)."`
 		Timeout      sim.Duration `min:"0" doc:"Wall time after which a run fails; default 0 s, no limit"`
-		Table        string       `doc:"A CSV file with a point in each row and a parameter in each column."`
+		Table        string       `doc:"A table with a point in each row and a parameter in each column."`
 		OverTime     []string     `param:"over_time" doc:"Series to summarise over time; at most 8."`
 		KeepTables   []string     `param:"keep_tables" doc:"Tables to keep for every run, as Parquet data sets; at most 8."`
 	}
 	fitKeys struct {
 		Minimize  string   `doc:"The output whose mean should be minimised."`
 		Maximize  string   `doc:"The output whose mean should be maximised."`
-		Observed  string   `doc:"A CSV file with a time column and a column for each series."`
+		Observed  string   `doc:"A table with a time column and a column for each series."`
 		Series    []string `doc:"The series to fit to the observations."`
 		Survey    int      `min:"1" max:"100000" doc:"Points tried before the searches; default 16 for each range"`
 		Starts    int      `min:"1" max:"64" doc:"Searches that run in parallel; default 2"`

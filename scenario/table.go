@@ -11,8 +11,8 @@ import (
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/reading/csvtext"
 	"github.com/simnode/simnode/internal/reading/quantity"
-	"github.com/simnode/simnode/internal/reading/workbook"
 	"github.com/simnode/simnode/scenario/internal/parquettext"
+	"github.com/simnode/simnode/scenario/internal/workbook"
 	"github.com/simnode/simnode/textfile"
 )
 

@@ -303,9 +303,10 @@ func choiceScore(choice, text string) int {
 func isSubsequence(short, long string) bool {
 	for _, r := range short {
 		_, rest, found := strings.Cut(long, string(r))
-		if long = rest; !found {
+		if !found {
 			return false
 		}
+		long = rest
 	}
 	return true
 }

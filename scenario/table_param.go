@@ -11,8 +11,8 @@ import (
 	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/reading/csvtext"
-	"github.com/simnode/simnode/internal/reading/workbook"
 	"github.com/simnode/simnode/scenario/internal/parquettext"
+	"github.com/simnode/simnode/scenario/internal/workbook"
 )
 
 // tableRequest is all that is needed to parse the table of a parameter. Parsing does not change it.

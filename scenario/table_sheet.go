@@ -10,8 +10,8 @@ import (
 	"github.com/simnode/simnode/internal/reading/csvtext"
 	"github.com/simnode/simnode/internal/reading/filetype"
 	"github.com/simnode/simnode/internal/reading/quantity"
-	"github.com/simnode/simnode/internal/reading/workbook"
 	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/scenario/internal/workbook"
 )
 
 // This file makes a sheet of a workbook serve as a table. A source knows only whole files, so a

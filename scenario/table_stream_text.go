@@ -6,8 +6,8 @@ import (
 	"io"
 
 	"github.com/simnode/simnode/internal/reading/csvtext"
-	"github.com/simnode/simnode/internal/reading/workbook"
 	"github.com/simnode/simnode/scenario/internal/parquettext"
+	"github.com/simnode/simnode/scenario/internal/workbook"
 	"github.com/simnode/simnode/textfile"
 )
 

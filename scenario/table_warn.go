@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/reading/quantity"
-	"github.com/simnode/simnode/internal/reading/workbook"
 	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/scenario/internal/workbook"
 )
 
 // maxNamedColumns bounds the unused columns that the warning of one table names.

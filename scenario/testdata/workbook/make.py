@@ -32,7 +32,7 @@ def new() -> Any:
 def typed(book: Any) -> None:
     add(book, "Typed", [
         ["name", "at", "opens", "takes", "share", "load (%)", "reach (km)", "open"],
-        [(7, "000"), dt.datetime(2024, 3, 1, 6), (0.33333333218, "h:mm"),
+        [(7, "000"), dt.datetime.fromisoformat("2024-03-01 06:00"), (0.33333333218, "h:mm"),
          (1.25, "[h]:mm"), (0.07, "0%"), (0.125, "0.0%"), 1.234, True],
         [1.234, dt.date(2024, 3, 2), dt.time(17, 30, 15),
          dt.timedelta(seconds=90), (0.29, "0%"), 40, (500, '0 "m"'), False],
@@ -42,12 +42,18 @@ def typed(book: Any) -> None:
 
 book = new()
 typed(book)
-airports = [["iata", "latitude", "longitude", "size"], ["A", 1.5, -2.125, 9847], ["É", 89, 4, 12000]]
+airports = [
+    ["iata", "latitude", "longitude", "size"],
+    ["A", 1.5, -2.125, 9847],
+    ["É", 89, 4, 12000],
+]
 sheet = add(book, "My airports", [*airports, ["Total", None, None, 21847]], top=3, left=2)
 sheet["A1"] = "Airports of the region"
 sheet.merge_cells("A1:E1")
 sheet.merge_cells("B6:D6")
-sheet = add(book, "Two", [a + [None] + b for a, b in zip(airports, [airports[0], ["Z", 1, 2, 3], []])])
+sheet = add(
+    book, "Two", [a + [None] + b for a, b in zip(airports, [airports[0], ["Z", 1, 2, 3], []])]
+)
 sheet.add_table(Table(displayName="Others", ref="F1:I2"))
 add(book, "Formulas", [airports[0], ["A", "=3/2", -2.125, "=(0.1+0.2)/0.3*9847"], airports[2]])
 sheet = add(book, "Faults", [
@@ -65,7 +71,11 @@ sheet = add(book, "Filtered", [*airports, ["# checked in May"]])
 sheet.row_dimensions[3].hidden = True
 sheet["XFD1048576"].number_format = "0%"
 add(book, "Minutes", [["name", "takes (min)"], ["A", (dt.time(1, 30), "h:mm")]])
-add(book, "Inputs", [["time", "entity", "input", "speed (km/h)"], [dt.time(0, 1, 30), "anna", "steer", 9]])
+add(
+    book,
+    "Inputs",
+    [["time", "entity", "input", "speed (km/h)"], [dt.time(0, 1, 30), "anna", "steer", 9]],
+)
 add(book, "Points", [["radars", "share"], [2, (0.1, "0%")], [5, 0.125]])
 book.save("openpyxl.xlsx")
 

@@ -12,7 +12,7 @@ import (
 )
 
 type outcomeSettings struct {
-	Table     scenario.Node `doc:"a list of rows, or a CSV or Parquet file, with any of the columns effect, by, target, probability and share"`
+	Table     scenario.Node `doc:"a list of rows, or a table in a file, with any of the columns effect, by, target, probability and share"`
 	Otherwise float64       `min:"0" max:"1" default:"1" doc:"the probability of an effect that no row matches"`
 }
 

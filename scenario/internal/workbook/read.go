@@ -225,7 +225,8 @@ func (r *sheetReader) readCell(d *xml.Decoder, e xml.StartElement) error {
 	if err != nil {
 		return fmt.Errorf("the cell %s %w", cellName(row, column), err)
 	}
-	if s := r.sheet; text != "" {
+	s := r.sheet
+	if text != "" {
 		s.cells = append(s.cells, Cell{text, int32(row), int16(column), kind})
 		if r.hiddenRow {
 			s.Hidden = append(s.Hidden, row)

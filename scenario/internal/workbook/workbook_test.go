@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/reading/csvtext"
-	"github.com/simnode/simnode/internal/reading/workbook"
+	"github.com/simnode/simnode/scenario/internal/workbook"
 )
 
 const (
