@@ -5,11 +5,13 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/spf13/pflag"
 
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/textfile"
 )
 
@@ -35,17 +37,17 @@ func (f *inputsFlag) Set(text string) error {
 	case err != nil:
 		return err
 	case path == "":
-		return errors.New("expected a CSV file, or the output directory of a run with participants")
+		return errors.New("expected a table, or the output directory of a run with participants")
 	case path == f.file: // expandPaths sets it again
 		return nil
 	case f.file != "":
 		return errors.New("a run accepts only one table of inputs: put all rows into one file")
 	}
 	f.file = path
-	if info, err := os.Stat(path); err == nil && info.IsDir() {
+	if info, err := os.Stat(path); err == nil && info.IsDir() && !holdsParts(path) {
 		path = asrun.JournalIn(path)
 		if _, err := os.Stat(path); err != nil {
-			return fmt.Errorf("the directory has no %s: specify a CSV file, or the output directory of a run with participants",
+			return fmt.Errorf("the directory has no %s: specify a table, or the output directory of a run with participants",
 				asrun.Journal)
 		}
 	}
@@ -53,4 +55,18 @@ func (f *inputsFlag) Set(text string) error {
 		return err
 	}
 	return f.flags.Set("set", scenario.SetInputs(path))
+}
+
+// holdsParts tells a table that is a directory of Parquet parts from the output of a run.
+func holdsParts(dir string) bool {
+	entries, _ := os.ReadDir(dir) // the caller reports that it lacks a journal
+	found := false
+	for _, e := range entries {
+		name := e.Name()
+		if name == summary.File || name == asrun.Scenario || name == asrun.Journal {
+			return false
+		}
+		found = found || strings.HasSuffix(name, ".parquet") || strings.Contains(name, "=")
+	}
+	return found
 }
