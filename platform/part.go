@@ -56,6 +56,7 @@ type Part struct {
 //
 // S is a struct whose exported fields are the settings. They have the tags param, default, unit,
 // min, max, above, enum and doc of sim.Define, and optional:"yes" on one that may be left out.
+// With inf:"max", a number may be inf, which counts as its maximum.
 // A setting whose text the part looks up among the scenario's names has the tag names, by which the
 // editor suggests and renames them: "part", "service", "message", "template", "place" and the like,
 // or "event" for the name of a common signal. Find and Slot.Parts need no such tag.

@@ -323,6 +323,8 @@ func (s *Slot) limited(tag reflect.StructTag, node scenario.Node, e *script.Expr
 // limit is the allowed range of a number, ends included.
 type limit struct {
 	low, high float64
+	// takesInf is set by the tag inf:"max", with which inf stands for high.
+	takesInf bool
 	// text describes it.
 	text string
 }
@@ -358,6 +360,9 @@ func (s *Slot) limitOf(tag reflect.StructTag, t script.Type) (l limit, bounded b
 		}
 	}
 	l.text = cmp.Or(strings.Join(said, " and "), "a number")
+	if l.takesInf = tag.Get("inf") == "max"; l.takesInf {
+		l.text += ", or inf"
+	}
 	if said != nil {
 		s.compiler.records.limits[limitKey{tag, t}] = l
 	}
@@ -383,6 +388,9 @@ func (l limit) enforce(e *script.Expr, fail func(f *script.Frame, problem string
 	test := func(f *script.Frame) float64 {
 		x := e.Number(f)
 		if !(x >= l.low && x <= l.high) {
+			if l.takesInf && math.IsInf(x, 1) {
+				return l.high
+			}
 			fail(f, l.problem(x, e.Type))
 			return 0
 		}

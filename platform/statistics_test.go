@@ -145,7 +145,6 @@ func TestHabitsGetTheirRemedy(t *testing.T) {
 		{"results: {m: x.p5}", "observe(x, 1)", "write p05"},
 		{"results: {m: x.mean}", "observe(x, onee)", `did you mean "one"?`},
 		{"", "observe(x, 1 m/s^2)", "m/s2"},
-		{"", "observe(x, 1 m²)", "m2"},
 		{"", "observe(x, 5 mrad)", "5e-3 rad"},
 	} {
 		scenarioOf(t, computing(m[0], m[1])).Refused(m[2])

@@ -59,6 +59,8 @@ type field struct {
 	presence *presenceField
 	// zeroMeans says what a 0 stands for in a column that cannot tell it from an empty cell.
 	zeroMeans string
+	// hasGaps is set for a column of measurements, in which an unknown value is simply left out.
+	hasGaps bool
 	// elem describes the elements of a list.
 	elem *field
 	// columns describes the columns of a table.

@@ -69,6 +69,7 @@ func (sr sweepReader) readObserved(n *node, series []string) (list []Observed) {
 	for _, name := range series {
 		c := numberField(name)
 		c.optional, c.required = true, true
+		c.hasGaps = true
 		columns, list = append(columns, c), append(list, Observed{Series: name})
 	}
 	t := sr.openSweepTable("sweep.fit.observed", n, columns)

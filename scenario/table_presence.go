@@ -123,7 +123,7 @@ func (c *column) notePresence(at cell, v reflect.Value) {
 // warnOfPresence warns of the cells that notePresence has counted.
 func (t *tableReader) warnOfPresence(c *column) {
 	// A recording has gaps by nature, and Table.Missing tells its reader where they are.
-	if c.unknown.count > 0 && !t.recorded {
+	if c.unknown.count > 0 && !t.recorded && !c.hasGaps {
 		t.warnOf(warning.MissingValue, c.unknown, c.name, faultf(
 			"fill in the value or, if the column's default is meant, leave the cell empty",
 			"%s is an unknown value, but is read like an empty cell", quote(c.unknown.first.Text)))

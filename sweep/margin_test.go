@@ -77,7 +77,7 @@ func closureSweep(t *testing.T, links, matrix string, closed []string, settings 
 const (
 	farmLinks = `north,centre,yes,1200,20,180,Main
 north,ring,yes,600,10,180,Ring
-ring,centre,yes,603,10,180,Ring
+ring,centre,yes,603,11,180,Ring
 village,centre,yes,1200,20,1800,Farm
 village,north,yes,60,1,1800,Village
 north,far,yes,900,15,1800,Far

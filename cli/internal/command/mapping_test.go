@@ -57,7 +57,7 @@ func TestMappedTablesGiveTheResultsOfCleanOnes(t *testing.T) {
 
 	data := filepath.Join(own, "data")
 	succeeds(t, "run", file, "--out", out+"2", "--data", data, "--end", "1h")
-	r := simnode(t.Context(), "resume", data, "--set", "mappings.params.staff.values.reach.2=5")
+	r := simnode(t.Context(), "resume", data, "--end", "2h", "--set", "mappings.params.staff.values.reach.2=5")
 	if r.code == Done || !strings.Contains(r.stderr, "mappings") {
 		t.Errorf("a resume with another mapping: exit code %d: %s", r.code, r.stderr)
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 type bufferSettings struct {
-	Capacity platform.Number       `min:"0" max:"1e9" enum:"unlimited" default:"unlimited" read:"steps" doc:"the number of items that it has room for; with 0, a supplier waits until a consumer takes its item"`
+	Capacity platform.Number       `min:"0" max:"1e9" inf:"max" enum:"unlimited" default:"unlimited" read:"steps" doc:"the number of items that it has room for; with 0, a supplier waits until a consumer takes its item"`
 	Item     *platform.MessageType `optional:"yes" doc:"the message type that describes an item; without it, items are only counted"`
 	Level    platform.Number       `min:"0" default:"0" read:"start" doc:"the number of items at the start, whose fields are all zero; with inf, each get makes a new item, and what is put vanishes"`
 	labelSettings

@@ -14,7 +14,7 @@ import (
 )
 
 type resourceSettings struct {
-	Capacity platform.Number `min:"0" max:"1e9" default:"1" read:"steps" command:"resize" doc:"the number of units, such as berths or beds"`
+	Capacity platform.Number `min:"0" max:"1e9" inf:"max" default:"1" read:"steps" command:"resize" doc:"the number of units, such as berths or beds; inf counts as 1e9"`
 	lineSettings
 	Preemption string `enum:"none,resume,restart" default:"none" doc:"whether a request interrupts holders with a higher priority number, which later resume or restart their hold"`
 	ShiftEnd   string `param:"shift_end" enum:"finish,overlap,resume,restart" default:"finish" doc:"whether holders finish when the capacity falls, finish while a whole new crew starts, or are interrupted and later resume or restart their hold"`
