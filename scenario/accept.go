@@ -1,6 +1,8 @@
 package scenario
 
 import (
+	"strings"
+
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 )
@@ -44,7 +46,9 @@ func (l *loader) accept(n *node, entry string) {
 		return
 	}
 	f := faultf(help, "%s is not the code of a warning", quote(code))
-	if near := Nearest(code, warningCodes()); near != "" {
+	if strings.Contains(code, ",") {
+		f.Help = "write several as [" + entry + "]"
+	} else if near := Nearest(code, warningCodes()); near != "" {
 		f.Help = "did you mean " + quote(near) + "?"
 	}
 	l.add(n.At, warning.AcceptKey, f)

@@ -26,6 +26,7 @@ func synonyms() []string {
 		"time timestamp date when hour",
 		"length len distance",
 		"load demand",
+		"range reach radius",
 		"lat latitude", "lon lng long longitude",
 		"x easting", "y northing",
 		"customer consumer client",
@@ -130,7 +131,7 @@ type guess struct {
 func (f *field) isRequired() bool { return !f.optional || f.required }
 
 // guessHeadings pairs missing columns with spare headings, in the order of the header. It leaves
-// out an optional column if another fits the heading just as well.
+// out an optional column if another fits the heading just as well, or another heading fits it.
 func (t *tableReader) guessHeadings() (chosen []guess) {
 	all := t.candidates()
 	slices.SortStableFunc(all, func(a, b guess) int { return cmp.Compare(b.score, a.score) })
@@ -141,7 +142,9 @@ func (t *tableReader) guessHeadings() (chosen []guess) {
 		}
 		rival := func(other guess) bool {
 			name := other.column.name
-			return other.at == g.at && other.score == g.score && name != g.column.name && !named[name]
+			isOtherColumn := other.at == g.at && name != g.column.name && !named[name]
+			isOtherHeading := other.at != g.at && name == g.column.name && !taken[other.at]
+			return other.score == g.score && (isOtherColumn || isOtherHeading)
 		}
 		if g.column.isRequired() || !slices.ContainsFunc(all, rival) {
 			chosen = append(chosen, g)
@@ -193,6 +196,8 @@ func (t *tableReader) rate(c *column, heading string, values []string) int {
 		return fullScore * (len(values) - len(others)) / max(len(values), 1)
 	}
 	switch {
+	case c.numeric() && t.speaksOfAnother(c, heading):
+		return 0
 	case c.key && len(slices.Compact(slices.Sorted(slices.Values(values)))) < len(values):
 		return 0
 	case !c.numeric() && known && isSure:
@@ -214,6 +219,26 @@ func (t *tableReader) rate(c *column, heading string, values []string) int {
 		return 0
 	}
 	return score
+}
+
+// speaksOfAnother reports whether a heading has a word that changes the meaning of those which it
+// shares with a column: "Failure rate" is no device_failure, and "Customer ID" no number of customers.
+func (t *tableReader) speaksOfAnother(c *column, heading string) bool {
+	stem, _ := cutBrackets(heading)
+	own := termsOf(c.name)
+	return slices.ContainsFunc(termsOf(stem), func(term string) bool {
+		if coverage([]string{term}, own) > 0 {
+			return false
+		}
+		if term == "rate" {
+			return c.measure.Name == "" && c.namedPeriods() == nil && len(own) > 1
+		}
+		return term == "id" || (termScore(term, "transient") > 0 && t.hasColumn("transient"))
+	})
+}
+
+func (t *tableReader) hasColumn(name string) bool {
+	return slices.ContainsFunc(t.columns, func(c *column) bool { return c.name == name })
 }
 
 // noGuess stands in a proposal for a value that the user has to fill in.

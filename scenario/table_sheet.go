@@ -4,8 +4,11 @@ import (
 	"crypto/sha256"
 	"errors"
 	"io"
+	"math"
 	"slices"
 	"sort"
+	"strconv"
+	"strings"
 
 	"github.com/simnode/simnode/internal/reading/csvtext"
 	"github.com/simnode/simnode/internal/reading/filetype"
@@ -151,10 +154,36 @@ func (t *tableReader) surveySheet() {
 			return in.Quoted && c.numeric() && cellNumeral(in.Text).ValidMarks() == quantity.DecimalComma
 		})
 	}
+	for _, c := range t.columns {
+		t.warnOfLostPercents(c)
+	}
 	if hidden := s.Hidden[sort.SearchInts(s.Hidden, header+1):]; len(hidden) > 0 {
 		t.warnOf(warning.AssumedValue, warnedCells{cell{Line: hidden[0]}, len(hidden)}, "",
 			faultf("show the rows or, to leave them out, copy the others to a new sheet",
 				"this row is hidden or filtered out, but is read like the others"))
+	}
+}
+
+// warnOfLostPercents warns of a fraction among percentages, under a heading with (%). A spreadsheet
+// stores 80% as 0.8, and shows that once the cell has lost its format.
+func (t *tableReader) warnOfLostPercents(c *column) {
+	if c.at < 0 || (c.unit != "%" && c.measure.Percent != quantity.AsPercent) {
+		return
+	}
+	var percents, fractions warnedCells
+	for row := range t.rows {
+		at := c.in(row)
+		x, err := strconv.ParseFloat(at.Text, 64)
+		switch {
+		case strings.HasSuffix(at.Text, "%"):
+			percents.note(at)
+		case err == nil && x != 0 && math.Abs(x) <= 1:
+			fractions.note(at)
+		}
+	}
+	if percents.count > 0 && fractions.count > 0 {
+		t.warnOf(warning.AssumedUnit, fractions, c.name, faultf("format all cells as percentages, or none",
+			"%s is no percentage, unlike %s, and is read as %[1]s%%", fractions.first.Text, percents.first.Text))
 	}
 }
 

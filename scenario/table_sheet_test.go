@@ -179,3 +179,14 @@ func TestInputsAndPointsComeFromSheets(t *testing.T) {
 		t.Errorf("the points are %v", got)
 	}
 }
+
+func TestAPercentageThatHasLostItsFormatIsNamed(t *testing.T) {
+	type row struct {
+		Share float64 `col:"share"`
+	}
+	got, b := bindSheet[[]row](t, "percents.xlsx")
+	if !slices.Equal(got, []row{{0.8}, {0.008}, {0.8}}) {
+		t.Errorf("got %v", got)
+	}
+	wantLines(t, "percents", warningLines(b.warnings), `Shares!A3: .*0.8 is no percentage, unlike 80%`)
+}

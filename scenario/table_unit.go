@@ -158,12 +158,26 @@ func (t *tableReader) setMappedUnit(c *column, h cell, given string) {
 		}
 	case !c.takeUnit(unit):
 		help := c.cellHelp()
-		if !known {
-			example := fmt.Sprintf("%s (%s)", c.name, cmp.Or(c.measure.Name, noUnit))
-			help = fmt.Sprintf("state the unit of its numbers here, as in %q", example)
+		if !known || c.namedPeriods() != nil {
+			help = t.unknownUnitHelp(c, unit)
 		}
 		t.mappingProblem(e.Value.At, headingsKey, faultf(help,
 			"the heading %s specifies the unit %s, which cannot be converted to the unit of %q",
 			quote(h.Text), quote(unit), c.name))
 	}
+}
+
+// unknownUnitHelp shows no unit to copy, since that would relabel the numbers and not convert them.
+func (t *tableReader) unknownUnitHelp(c *column, unit string) string {
+	for _, other := range t.columns {
+		if other.isNamedRate(unit) {
+			return fmt.Sprintf("did you mean the column %q?", other.name)
+		}
+	}
+	target := cmp.Or(c.measure.Name, "plain numbers")
+	if periods := c.namedPeriods(); periods != nil {
+		target = "1/" + strings.Join(periods, "/")
+	}
+	return fmt.Sprintf("convert its numbers to %s in the table; if the brackets hold no unit, write "+
+		"the unit of the numbers here, as \"%s (UNIT)\"", target, c.name)
 }

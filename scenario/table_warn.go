@@ -308,7 +308,12 @@ func (t *tableReader) warnOfColumns(unused []int) {
 	if t.ofPoints && len(meant) > 0 {
 		f = t.withProposal(f)
 	}
-	t.warn(warning.UnusedInput, t.header[unused[0]], "", f)
+	code := warning.UnusedInput
+	mayBeMeant := func(g guess) bool { return g.score >= leastScore && slices.Contains(unused, g.at) }
+	if slices.ContainsFunc(t.candidates(), mayBeMeant) {
+		code = warning.UnknownName // It fits several missing columns, so none was proposed.
+	}
+	t.warn(code, t.header[unused[0]], "", f)
 }
 
 // looselyResembles reports whether a heading loosely matches the column's name: one word in common

@@ -3,6 +3,7 @@ package warning
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -92,17 +93,19 @@ func DescribeAccepted(details []Warning) string {
 	return strings.Join(codes, ", ")
 }
 
-// Refusal says why --strict fails with these lines, and how to accept them. It is "" without lines.
+// Refusal says why --strict fails with these lines, and how to accept them and no others.
 func Refusal(lines []string) string {
-	var codes []string
+	var entries []string
 	for _, line := range lines {
-		if code := Read(line).Code; !slices.Contains(codes, code) {
-			codes = append(codes, code)
+		w := Read(line)
+		entry := w.Code
+		if w.Subject != "" {
+			entry = strconv.Quote(w.Code + ": " + w.Subject)
+		}
+		if !slices.Contains(entries, entry) {
+			entries = append(entries, entry)
 		}
 	}
-	if len(codes) == 0 {
-		return ""
-	}
 	return fmt.Sprintf("--strict allows no warnings: remove their causes, or accept them in the "+
-		"scenario with %s: [%s]", AcceptKey, strings.Join(codes, ", "))
+		"scenario with %s: [%s]", AcceptKey, strings.Join(entries, ", "))
 }

@@ -39,7 +39,7 @@ func (p *Params) reviewUnknownCells(w *warnings) {
 		{"repair_time", func(l Line) sim.Presence { return l.RepairCell }},
 		{"transient", func(l Line) sim.Presence { return l.TransientCell }},
 	} {
-		warnOfRows(w, warning.MissingValue, "lines", p.Lines, column.name+" is unknown, but is read "+
+		warnOfRows(w, warning.MissingValue, "lines."+column.name, p.Lines, "it is unknown, but is read "+
 			"like an empty cell; fill it in or, if the parameters are meant, leave the cell empty",
 			func(l Line) bool { return column.cell(l) == sim.CellUnknown })
 	}

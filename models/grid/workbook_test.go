@@ -50,3 +50,18 @@ func TestTheWorkbookGivesThePublishedIndices(t *testing.T) {
 	wantMeans(t, modeltest.Open(t, Model(), workbookStudy, reclosers), runs,
 		values{"saifi": 0.24821, "maifi_e": 4 * permanent, "maifi": 5 * permanent})
 }
+
+func TestNoMisleadingMappingIsProposed(t *testing.T) {
+	const lines, buses = "name,from,to,device,%s\nS1,B2,B3,breaker,%s", "name,customers,%s\nB2,,%s"
+	table := func(param, format, heading, cells string) string {
+		return modeltest.Table(t, param, fmt.Sprintf(format, heading, cells))
+	}
+	for set, want := range map[string]string{
+		table("lines", lines, "Temporary faults", "80%"): `Temporary faults: transient`,
+		table("lines", lines, "Failure rate", "0.1"):     `Failure rate: faults_per_year`,
+	} {
+		wantMessage(t, want, "grid-rbts2", set, table("buses", buses+"\nB3,1,1", "load (kW)", ""))
+	}
+	twoLoads := table("buses", buses+"\nB3,1,2,1", "Peak load (kW),Average load (kW)", ",")
+	wantMessage(t, `^[^{]*Peak load[^{]*$`, "grid-rbts2", twoLoads, table("lines", lines, "length (km)", "1"))
+}

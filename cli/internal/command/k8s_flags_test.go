@@ -79,7 +79,7 @@ func TestFlagsOfRunAndSweepReachThePods(t *testing.T) {
 func TestEveryFlagOfRunAndSweepWorksOnKubernetesOrIsExplained(t *testing.T) {
 	t.Parallel()
 	// The tests of forks and of k8s run cover these.
-	ofTheClient := []string{"from", "fresh", "full", "no-progress", "out", "output", "runs-csv"}
+	ofTheClient := []string{"from", "fresh", "full", "no-progress", "out", "output", "runs-csv", "strict"}
 	_, root := programNamed("simnode")
 	for command, examples := range reachingPods("") {
 		cmd, _, _ := root.Find([]string{command})

@@ -139,8 +139,8 @@ func TestStrictFailsUntilEveryWarningIsAccepted(t *testing.T) {
 			code   int
 			advice string
 		}{
-			{"", 2, "accept_warnings: [unused-input]"},
-			{"accept_warnings: [unused-input]", 1, "accept_warnings: [still-waiting]"},
+			{"", 2, `accept_warnings: ["unused-input: params.spare"]`},
+			{`accept_warnings: ["unused-input: params.spare"]`, 1, `["still-waiting: shop.tills"]`},
 			{"accept_warnings:\n- unused-input\n- still-waiting: shop.tills", 0, ""},
 		} {
 			if err := os.WriteFile(file, []byte(overloaded+step.accept), 0o600); err != nil {
@@ -190,11 +190,12 @@ func TestValidateKnowsTheCodesOfWarnings(t *testing.T) {
 		want  string
 	}{
 		{"", 0, "remove it [unused-input: params.spare]"},
-		{"--strict", 2, "accept_warnings: [unused-input]"},
+		{"--strict", 2, `accept_warnings: ["unused-input: params.spare"]`},
 		{"--strict -o json", 2, `"subject": "params.spare"`},
 		{"--strict -o json --set accept_warnings=unused-input", 0, `"accepted": true`},
 		{"--set accept_warnings=unused-imput", 2, `did you mean "unused-input"?`},
 		{"--set accept_warnings=[[speed]]", 2, "expected a code"},
+		{"--set accept_warnings=speed,unserved", 2, "write several as [speed,unserved]"},
 		{"--set accept_warnings=model-jam", 0, "ok:"},
 	} {
 		r := simnode(t.Context(), append([]string{"validate", file}, strings.Fields(c.flags)...)...)

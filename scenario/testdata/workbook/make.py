@@ -97,6 +97,10 @@ with tempfile.TemporaryDirectory() as out:
     shutil.copy(f"{out}/openpyxl.xlsx", "libreoffice.xlsx")
 
 book = new()
+add(book, "Shares", [["share (%)"], [(0.8, "0%")], [0.8], [80]])
+book.save("percents.xlsx")
+
+book = new()
 add(book, "Links", [
     ["from", "to", "length (m)", "speed_limit (m/s)", "capacity", "one_way"],
     ["s", "a", 100, 10, 3600, True],
