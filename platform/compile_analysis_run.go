@@ -82,6 +82,9 @@ func (r *references) addOutput(output scenario.Node) {
 		if len(path) == 1 {
 			symbols = slices.Insert(symbols, 0, analysis.ResultKind.Named(name))
 		}
+		if i == 0 && done != "" {
+			symbols = append(symbols, analysis.RecordedKind.Named(name))
+		}
 		at := behind(done, output)
 		switch label, isLabel := r.labelType(path[:i]); {
 		case !isLabel:

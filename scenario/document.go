@@ -254,12 +254,22 @@ func (l *loader) setUpVariedLibraries() {
 			point := l.atPoint(l.levelsWith(f, k))
 			point.checkedProgram(l.scenario.Seed, false)
 			l.list, l.count = point.list, point.count
-			if namesFiles {
-				content := point.document.inputs[name]
-				f.sum = sha256.Sum256(append(content[:], f.sum[:]...))
-				f.list[k].sum = sha256.Sum256(append(content[:], f.list[k].sum[:]...))
-			}
+			l.hashFurtherFiles(f, k, point.document.inputs)
 		}
+	}
+}
+
+// hashFurtherFiles adds to the hashes of a factor and of its value k the files that only this value
+// makes the setup read, so that a sweep notices when they change.
+func (l *loader) hashFurtherFiles(f *factor, k int, read map[string][32]byte) {
+	for _, name := range slices.Sorted(maps.Keys(read)) {
+		_, isShared := l.document.inputs[name]
+		if isShared || (f.readsFile() && name == f.list[k].node.Text) {
+			continue
+		}
+		content := read[name]
+		f.sum = sha256.Sum256(append(content[:], f.sum[:]...))
+		f.list[k].sum = sha256.Sum256(append(content[:], f.list[k].sum[:]...))
 	}
 }
 

@@ -41,10 +41,11 @@ func (l *loader) checkTitles(p *sim.Program) {
 	}
 	for i, e := range l.root.Present(titlesKey).Entries {
 		t := l.scenario.Titles[i]
-		if !decides(t.Result) {
-			continue
+		f := set.Misspelt(t)
+		if decides(t.Result) && !titles.IsPattern(t.Result) {
+			f = set.Check(t, paths)
 		}
-		if f := set.Check(t, paths); f != nil {
+		if f != nil {
 			l.warn(warning.UnusedInput, e.At, titlesKey+"."+t.Result, f)
 		}
 	}

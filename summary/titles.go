@@ -38,7 +38,7 @@ func (r Run) addTitles(s *Summary) {
 	paths := slices.Sorted(maps.Keys(values))
 	s.Titles = set.Apply(paths)
 	for _, t := range set.Scenario {
-		if titles.KnownAtSetup(r.Scenario.Program, t.Result) {
+		if titles.KnownAtSetup(r.Scenario.Program, t.Result) || set.Misspelt(t) != nil {
 			continue // The scenario has warned of it.
 		}
 		if f := set.Check(t, slices.Concat(paths, titles.SeriesPaths(r.Scenario.Program))); f != nil {

@@ -1,10 +1,13 @@
 package titles
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/resultpath"
+	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/reading/flaw"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -24,7 +27,27 @@ func SeriesPaths(p *sim.Program) (paths []string) {
 // KnownAtSetup reports whether the setup of a program shows if there is a result at a path. A Go
 // model names its results, unlike its series, only at the end.
 func KnownAtSetup(p *sim.Program, path string) bool {
-	return p.ResultsInfo() != nil || strings.HasPrefix(path, SeriesPrefix)
+	return !IsPattern(path) && (p.ResultsInfo() != nil || strings.HasPrefix(path, SeriesPrefix))
+}
+
+// IsPattern reports whether a title is for any key at some step of its path.
+func IsPattern(path string) bool { return slices.Contains(strings.Split(path, "."), anyKey) }
+
+// Misspelt returns the flaw of a title whose first word is nearly, but not quite, that of a result
+// which the model titles. Names that differ in their digits, as p50 and p90 do, are no misspellings.
+func (s Set) Misspelt(t sim.ResultTitle) *flaw.Flaw {
+	word, _, _ := strings.Cut(t.Result, ".")
+	var known []string
+	for _, m := range s.Model {
+		first, _, _ := strings.Cut(m.Result, ".")
+		known = append(known, first)
+	}
+	near := spelling.Nearest(word, known)
+	isSlip := near != "" && spelling.Distance([]rune(word), []rune(near)) == 1
+	if !isSlip || slices.Contains(known, word) || strings.ContainsAny(word+near, "0123456789") {
+		return nil
+	}
+	return flaw.New(fmt.Sprintf("did you mean %q?", near), "the model describes no result %q", word)
 }
 
 // Lists reports whether a path is among some that may stand for any label.

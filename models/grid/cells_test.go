@@ -72,7 +72,7 @@ func TestDoubtfulCellsAreNamed(t *testing.T) {
 		{none, []string{trunk("0")}},
 		{none, twoLines(t, "transient", "0")},
 		{none, twoLines(t, "faults_per_year", "0.3")},
-		{`lines.csv:3:.*transient is unknown`, twoLines(t, "transient", "?")},
+		{`lines.csv:3:.*params.lines.transient: it is unknown`, twoLines(t, "transient", "?")},
 		{`lines.csv:3:.*repair_time is 0`, twoLines(t, "repair_time_h", "0")},
 		{`lines.csv:3:.*has no rate`, []string{"params.faults_per_km_year=0",
 			lines("faults_per_year", "trunk,sub,pole,breaker,1\nspur,pole,estate,,")}},

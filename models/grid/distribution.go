@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/internal/compat"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/models/grid/internal/radial"
 	"github.com/simnode/simnode/sim"
@@ -53,9 +52,6 @@ func (d *distribution) setUp(b *sim.Builder, given *Params) (err error) {
 	}
 	for row := range d.hazards {
 		d.hazards[row].repairs = d.repairTimesOf(row)
-	}
-	if !d.hasReclosers() {
-		b.UnaffectedBy(compat.MAIFI)
 	}
 	b.SetLimits(sim.Limits{Lookahead: d.Latency})
 	d.chooseEnd(b)

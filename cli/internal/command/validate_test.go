@@ -68,3 +68,12 @@ titles: {heigth: Height}`}), "s.yaml")
 		t.Errorf("got %+v", r)
 	}
 }
+
+func TestValidateNamesAMisspeltTitleOfAGoModel(t *testing.T) {
+	for title, want := range map[string]string{"saifl": `did you mean "saifi"?`, "saifi": ""} {
+		r := simnode(t.Context(), "validate", "grid-rbts2", "--set", "titles."+title+"=Outages")
+		if r.code != Done || !strings.Contains(r.stderr, want) || (r.stderr == "") != (want == "") {
+			t.Errorf("%s: got %+v", title, r)
+		}
+	}
+}

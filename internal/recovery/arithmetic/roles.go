@@ -48,7 +48,8 @@ const libraries = `
 	github.com/mitchellh github.com/moby github.com/modern-go github.com/munnerz
 	github.com/parquet-go github.com/pierrec github.com/pkg github.com/prometheus
 	github.com/santhosh-tekuri github.com/sean- github.com/shopspring github.com/spf13
-	github.com/tidwall github.com/twpayne github.com/x448 go.opentelemetry.io go.starlark.net
+	github.com/tidwall github.com/twpayne github.com/x448 github.com/xuri
+	go.opentelemetry.io go.starlark.net
 	go.uber.org go.yaml.in gocloud.dev golang.org google.golang.org gopkg.in k8s.io pgregory.net
 	sigs.k8s.io`
 
