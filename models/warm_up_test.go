@@ -57,7 +57,7 @@ func TestWarmUpKeepsTheDigestAndModelsNameTheResultsThatIncludeIt(t *testing.T) 
 				t.Errorf("%s: got the warning %q, want the names of the results", name, text)
 			}
 			if _, names, found := strings.Cut(text, "including the warm-up: "); found {
-				named = names
+				named = strings.TrimSuffix(names, " [warm-up: results]")
 			}
 		}
 		if named != wholeRun[name] {

@@ -163,8 +163,8 @@ func TestDroppedEntitiesAndEventsAreCountedAndForgotten(t *testing.T) {
 		t.Errorf("the stored states are %q", states)
 	}
 	want := []string{
-		"the edited model has dropped the entities of kind pet at 5s, 5 in all",
-		"the edited model has dropped the pending events flee at 5s, 3 in all",
+		"the edited model has dropped the entities of kind pet at 5s, 5 in all [edited-model]",
+		"the edited model has dropped the pending events flee at 5s, 3 in all [edited-model]",
 	}
 	for _, regions := range []int{1, 3} {
 		out := mustRun(t, editable(t, edition(false)), node.Options{Regions: regions, Restore: store.restore(store.taken[0])})

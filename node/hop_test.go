@@ -57,7 +57,7 @@ func TestAJumpAfterARestIsSeenInAnyLayout(t *testing.T) {
 			if got, want := counts(out), []int64{238, 38, 200}; !slices.Equal(got, want) {
 				t.Errorf("hop %g, %d regions: they saw %v, want %v", declared, regions, got, want)
 			}
-			hinted := len(out.Warnings) == 1 && strings.HasSuffix(out.Warnings[0], "declare Hop: 78")
+			hinted := len(out.Warnings) == 1 && strings.HasSuffix(out.Warnings[0], "declare Hop: 78 [speed: Limits.Hop]")
 			if hinted != (declared < 78) {
 				t.Errorf("hop %g, %d regions: warnings %q", declared, regions, out.Warnings)
 			}

@@ -183,6 +183,7 @@ func TestParseDuration(t *testing.T) {
 	}{
 		{"80ms", 80 * Millisecond}, {"80 ms", 80 * Millisecond}, {"  5 s ", 5 * Second}, {"1h30m", 90 * Minute},
 		{"1h 30 min", 90 * Minute}, {"0.02 s", 20 * Millisecond}, {"2 d", 2 * Day}, {"1d2h", 26 * Hour},
+		{"5\u00a0s", 5 * Second},
 		{"1 m", Minute}, {"3 weeks", 21 * Day}, {"1 week", 7 * Day}, {"1w", 7 * Day}, {"2 days", 2 * Day}, {"1 day", Day},
 		{"2 hours", 2 * Hour}, {"1 hour", Hour}, {"2 minutes", 2 * Minute}, {"1 second", Second}, {"1 sec", Second},
 		{"7 us", 7 * Microsecond}, {"7µs", 7 * Microsecond}, {"7μs", 7 * Microsecond}, {"9ns", 9}, {"0 s", 0},
@@ -205,7 +206,7 @@ func TestParseDurationRefuses(t *testing.T) {
 		{"5", `write "5 s" for seconds`}, {"1h 30", "no unit after 30"},
 		{"-5 s", "non-negative"}, {"+5 s", "non-negative"}, {"s", "expected a non-negative number"}, {"5 s -1 s", "non-negative"},
 		{"1e9 s", "unknown unit"}, {"0x10 s", "unknown unit"}, {"1_000 s", "unknown unit"}, {"1,5 s", "unknown unit"},
-		{"5 parsecs", "unknown unit"}, {"5 S", "unknown unit"}, {"5\x00s", "unknown unit"}, {"5\u00a0s", "unknown unit"},
+		{"5 parsecs", "unknown unit"}, {"5 S", "unknown unit"}, {"5\x00s", "unknown unit"},
 		{"５ s", "expected a non-negative number"}, {"٥ s", "expected a non-negative number"}, {"NaN s", "expected a non-negative number"}, {"Inf s", "expected a non-negative number"},
 		{"1.2.3 s", "not a number"}, {". s", "not a number"}, {"... s", "not a number"},
 		{"9223372036854775807 ns", "292 years"}, {"9223372036854775806.5 ns", "292 years"},

@@ -64,7 +64,7 @@ func TestLongJumpsGiveOneAnswerInEveryBackend(t *testing.T) {
 		return []string{s.Digest, strings.Join(s.Warnings, "\n"), string(events)}, counted.Load()
 	}
 	want, once := run(session.Options{Regions: 1, Data: t.TempDir(), Pace: "0.001"})
-	if !strings.HasSuffix(want[1], "declare Hop: 9") {
+	if !strings.HasSuffix(want[1], "declare Hop: 9 [speed: Limits.Hop]") {
 		t.Errorf("warnings: %s", want[1])
 	}
 	for name, c := range map[string]struct {

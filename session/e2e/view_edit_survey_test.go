@@ -158,7 +158,8 @@ func TestASurveyOfABeginning(t *testing.T) {
 
 func TestAWarningOfASurveyHasItsPlace(t *testing.T) {
 	s := editText(t, flock+"params: {idle: 1}\n").survey()
-	want := scenario.Problem{Line: 21, Column: 10, Field: "params.idle", Text: "not used", Help: "use it as params.idle, or remove it"}
+	want := scenario.Problem{Line: 21, Column: 10, Field: "params.idle", Text: "not used",
+		Help: "use it as params.idle, or remove it [unused-input: params.idle]"}
 	if len(s.Problems) != 1 || s.Problems[0].Problem != want || !s.Problems[0].Warning {
 		t.Errorf("got the problems %+v, want only the warning %+v", s.Problems, want)
 	}
