@@ -50,7 +50,8 @@ func checkMetadata(t *testing.T, f file, arrow []byte, pandas string) {
 func FuzzMetadata(f *testing.F) {
 	plain := sample(f, "pyarrow.parquet")
 	for _, name := range []string{"pyarrow", "fastparquet", "polars", "labelled"} {
-		f.Add(metadataOf(sample(f, name+".parquet")))
+		arrow, pandas := metadataOf(sample(f, name+".parquet"))
+		f.Add(arrow, pandas)
 	}
 	f.Fuzz(func(t *testing.T, arrow []byte, pandas string) { checkMetadata(t, *plain, arrow, pandas) })
 }
