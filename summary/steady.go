@@ -84,7 +84,7 @@ func reviewNight(f *sim.Final, series int) string {
 func slotsOf(f *sim.Final, series int, slot sim.Duration) (slots []float64) {
 	bins := loadOf(f.Measured.Stats(series))
 	binsPerSecond := float64(len(bins)) / spanOfBins(f.Program, len(bins)).Seconds()
-	perSlot := binsPerSecond * slot.Seconds()
+	perSlot := fp.Unfused(binsPerSecond * slot.Seconds())
 	if perSlot < 1 {
 		return nil
 	}
