@@ -65,7 +65,8 @@ class Column:
 def draw_value(rng: random.Random, name: str) -> Any:
     number = Decimal(rng.randrange(10 ** rng.randint(1, 11))).scaleb(-rng.randint(0, 8))
     return {
-        "load": number * rng.choice([1, -1]),
+        # A spreadsheet has no negative zero.
+        "load": number * rng.choice([1, -1]) or number,
         "share": Decimal(rng.randrange(10001)) / 10000,
         "label": rng.choice(LABELS),
         "open": rng.random() < 0.5,
