@@ -13,9 +13,11 @@ from ._errors import (
     UsageError,
 )
 from ._progress import Progress
-from ._run import RunResult, run
+from ._run import run
+from ._run_result import RunResult
 from ._simulation import Simulation, Snapshot, join
-from ._sweep import SweepResult, sweep
+from ._sweep import sweep
+from ._sweep_result import SweepResult
 from ._tables import Tables
 
 # Generated from internal/base/version.

@@ -1,86 +1,19 @@
-"""simnode.run and its result."""
+"""simnode.run."""
 
 from __future__ import annotations
 
 import datetime
-import os
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
-from pathlib import Path
-from typing import Any, Literal
+from typing import Literal
 
-from . import _html
 from ._command import execute, flags_of, inputs_file, local_path
 from ._inputs import Frames
 from ._program import StrPath
 from ._progress import Progress, ProgressOption, display_for
+from ._run_result import RunResult, run_result
 from ._scenario import Scenario
-from ._tables import Table, Tables
-from ._titles import Titles
+from ._tables import Table
 from ._values import Duration, duration_text, set_texts, warm_up_texts
-
-
-@dataclass(frozen=True, eq=False)
-class RunResult:
-    """What a run has computed and recorded."""
-
-    model: str
-    seed: int
-    end_time_s: float
-    events: int
-    entities: int
-    digest: str
-    """A hash of every event and final state. Equal digests mean equal runs."""
-    results: dict[str, Any]
-    """The model's results."""
-    wall_s: float = field(repr=False)
-    warnings: list[str] = field(repr=False)
-    summary: dict[str, Any] = field(repr=False)
-    """All keys of summary.json."""
-    out: Path = field(repr=False)
-    """The output directory. A temporary one lasts as long as this result or its `tables`."""
-    tables: Tables = field(repr=False)
-    """The recorded tables: series, timeline, the model's own and, at level raw, events."""
-
-    @property
-    def series(self) -> Table:
-        """The statistics of each series: count, sum, mean, variance, extremes and quantiles."""
-        return self.tables["series"]
-
-    @property
-    def timeline(self) -> Table:
-        """The value of each series over simulated time."""
-        return self.tables["timeline"]
-
-    def agents(self, swarm: str | None = None) -> Table:
-        """Return the agents that `record.agents` has written, in the order of time and id.
-
-        A model with several swarms needs the name of one. It needs pyarrow.
-        """
-        written = [name.removeprefix("agents/") for name in self.tables if "/" in name]
-        if not written:
-            raise KeyError("the run wrote no agents: add set={'record.agents': '10 s'}, or 'end'")
-        if swarm is None and len(written) == 1:
-            swarm = written[0]
-        if swarm not in written:
-            raise KeyError(f"name one of the swarms: {', '.join(written)}")
-        return self.tables[f"agents/{swarm}"]
-
-    def _repr_html_(self) -> str:
-        facts = (
-            f"seed {self.seed}, {self.events:,} events and {self.end_time_s:,.9g} simulated "
-            f"seconds in {self.wall_s:.3g} s, digest {self.digest}"
-        )
-        if self.tables:
-            facts += f"; tables: {', '.join(self.tables)}"
-        titles = Titles(self.summary)
-        values = dict(_html.flatten(self.results)) | self.summary.get("series_values", {})
-        rows = [
-            [titles.name(path), values[path], *titles.cells(path)]
-            for path in titles.in_order(values)
-        ]
-        body = _html.table(["result", "value", *titles.header], rows)
-        return _html.page(self.model, facts, body, self.warnings)
 
 
 def run(
@@ -152,25 +85,4 @@ def run(
         raise
     end_s = float(summary["end_time_s"])
     display.finish(Progress(1.0, "done", end_s, end_s, summary["events"]))
-    files = _table_files(out, summary["outputs"] or [])
-    files |= {swarm["dir"]: out / swarm["dir"] for swarm in summary.get("agent_files", ())}
-    return RunResult(
-        model=summary["model"],
-        seed=summary["seed"],
-        end_time_s=end_s,
-        events=summary["events"],
-        entities=summary["entities"],
-        digest=summary["digest"],
-        results=summary["results"] or {},
-        wall_s=summary["wall_s"],
-        warnings=summary["warnings"],
-        summary=summary,
-        out=out,
-        tables=Tables(files, scratch),
-    )
-
-
-def _table_files(out: Path, outputs: Sequence[str]) -> dict[str, Path]:
-    """Return the file of each table: as CSV if there is one, which needs no further library."""
-    files = [out / os.path.basename(name) for name in outputs]
-    return {f.stem: f for suffix in (".parquet", ".csv") for f in files if f.suffix == suffix}
+    return run_result(summary, out, scratch)

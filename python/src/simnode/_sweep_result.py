@@ -1,0 +1,133 @@
+"""The result of a sweep."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+from . import _html
+from ._tables import Scratch, Table, Tables, as_table
+from ._titles import Titles
+
+
+@dataclass(frozen=True, eq=False)
+class SweepResult:
+    """The estimates and the runs of a sweep."""
+
+    model: str
+    seed: int
+    confidence: float
+    """The confidence level of the intervals, such as 0.95."""
+    run_count: int
+    failed_count: int
+    outputs: list[str]
+    """The names of the outputs."""
+    warnings: list[str] = field(repr=False)
+    summary: dict[str, Any] = field(repr=False)
+    """All keys of summary.json."""
+    out: Path = field(repr=False)
+    """The output directory. A temporary one lasts as long as this result or its `tables`."""
+    tables: Tables = field(repr=False)
+    """The tables below by name, if the sweep has them."""
+
+    @property
+    def points(self) -> Table:
+        """A row for each point and output: n, mean, its interval from low to high, quantiles."""
+        return self.tables["points"]
+
+    @property
+    def runs(self) -> Table:
+        """A row for each run: point, parameters, replication, seed, digest, error, outputs."""
+        return self.tables["runs"]
+
+    @property
+    def failed(self) -> Table:
+        """A row for each run that has failed, with its error."""
+        return self.tables["failed"]
+
+    @property
+    def compare(self) -> Table:
+        """A row for each point and output: its difference from the baseline, and a verdict."""
+        return self._optional("compare", "sweep.baseline")
+
+    @property
+    def over_time(self) -> Table:
+        """A row for each point, series and time: mean, interval, quantiles. It needs pyarrow."""
+        return self._optional("over_time", "sweep.over_time")
+
+    @property
+    def sensitivity(self) -> Table:
+        """A row for each output and parameter: Sobol indices, or Morris elementary effects."""
+        return self._optional("sensitivity", "sweep.design to saltelli or morris")
+
+    @property
+    def fit(self) -> Table:
+        """A row for each point of a fit: round, search, objective. summary["fit"] has the best."""
+        return self._optional("fit", "sweep.fit")
+
+    @property
+    def unrepeatable(self) -> list[str]:
+        """What differed when a run was repeated. If anything did, the estimates are unreliable."""
+        return list(self.summary.get("unrepeatable", ()))
+
+    def table(self, name: str) -> Table:
+        """Return a table of `keep_tables`, with each row's point, parameters and replication.
+
+        It needs pyarrow.
+        """
+        kept = self.summary.get("tables", {})
+        if name not in kept:
+            have = ", ".join(kept) or "none"
+            raise KeyError(f"add {name!r} to keep_tables=; the tables that were kept are: {have}")
+        rows = self.tables.arrays(kept[name])
+        runs = self.tables.arrays("runs")
+        first_run = runs["point"].searchsorted(rows["point"])
+        of_point = list(runs)[: list(runs).index("replication")]
+        return as_table({column: runs[column][first_run] for column in of_point} | rows)
+
+    def _optional(self, name: str, setting: str) -> Table:
+        if name not in self.tables:
+            # Not a UsageError, which would break hasattr and the inspectors of notebooks.
+            raise AttributeError(f"this sweep has no table {name!r}: set {setting}")
+        return self.tables[name]
+
+    def _repr_html_(self) -> str:
+        points = self.summary["points"]
+        facts = (
+            f"seed {self.seed}, {self.run_count:,} runs at {len(points):,} points, "
+            f"{self.failed_count:,} failed; {100 * self.confidence:g} % confidence intervals"
+        )
+        titles = Titles(self.summary)
+        rows = []
+        for path in titles.in_order(self.summary.get("shown_outputs", self.outputs)):
+            for point in points:
+                output = point["outputs"][path]
+                estimate = [output["n"], output["mean"], *output["interval"]]
+                values = point["params"].values()
+                rows.append([*values, titles.name(path), *estimate, *titles.cells(path)])
+        header = [*(points[0]["params"] if points else ()), "output", "n", "mean", "low", "high"]
+        header += titles.header
+        return _html.page(self.model, facts, _html.table(header, rows), self.warnings)
+
+
+def sweep_result(
+    summary: dict[str, Any], out: Path, runs: Path, scratch: Scratch, text_columns: Sequence[str]
+) -> SweepResult:
+    """Return the sweep that has left `summary`, its files in `out`, and the table `runs`."""
+    files = {"points": out / "points.csv", "runs": runs, "failed": out / "failed.csv"}
+    files |= {Path(name).stem: out / name for name in summary.get("extra_files", ())}
+    files |= {place: out / place for place in summary.get("tables", {}).values()}
+    return SweepResult(
+        model=summary["model"],
+        seed=summary["seed"],
+        confidence=summary["confidence"],
+        run_count=summary["runs"],
+        failed_count=summary["failed"],
+        outputs=summary["output_names"],
+        warnings=summary["warnings"],
+        summary=summary,
+        out=out,
+        tables=Tables(files, scratch, text_columns),
+    )
