@@ -8,9 +8,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from . import _html
+from . import _notebook
 from ._tables import Scratch, Table, Tables
-from ._titles import Titles
 
 
 @dataclass(frozen=True, eq=False)
@@ -60,20 +59,7 @@ class RunResult:
         return self.tables[f"agents/{swarm}"]
 
     def _repr_html_(self) -> str:
-        facts = (
-            f"seed {self.seed}, {self.events:,} events and {self.end_time_s:,.9g} simulated "
-            f"seconds in {self.wall_s:.3g} s, digest {self.digest}"
-        )
-        if self.tables:
-            facts += f"; tables: {', '.join(self.tables)}"
-        titles = Titles(self.summary)
-        values = dict(_html.flatten(self.results)) | self.summary.get("series_values", {})
-        rows = [
-            [titles.name(path), values[path], *titles.cells(path)]
-            for path in titles.in_order(values)
-        ]
-        body = _html.table(["result", "value", *titles.header], rows)
-        return _html.page(self.model, facts, body, self.warnings)
+        return _notebook.show_run(self)
 
 
 def run_result(summary: dict[str, Any], out: Path, scratch: Scratch) -> RunResult:

@@ -7,9 +7,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from . import _html
+from . import _notebook
 from ._tables import Scratch, Table, Tables, as_table
-from ._titles import Titles
 
 
 @dataclass(frozen=True, eq=False)
@@ -94,22 +93,7 @@ class SweepResult:
         return self.tables[name]
 
     def _repr_html_(self) -> str:
-        points = self.summary["points"]
-        facts = (
-            f"seed {self.seed}, {self.run_count:,} runs at {len(points):,} points, "
-            f"{self.failed_count:,} failed; {100 * self.confidence:g} % confidence intervals"
-        )
-        titles = Titles(self.summary)
-        rows = []
-        for path in titles.in_order(self.summary.get("shown_outputs", self.outputs)):
-            for point in points:
-                output = point["outputs"][path]
-                estimate = [output["n"], output["mean"], *output["interval"]]
-                values = point["params"].values()
-                rows.append([*values, titles.name(path), *estimate, *titles.cells(path)])
-        header = [*(points[0]["params"] if points else ()), "output", "n", "mean", "low", "high"]
-        header += titles.header
-        return _html.page(self.model, facts, _html.table(header, rows), self.warnings)
+        return _notebook.show_sweep(self)
 
 
 def sweep_result(
