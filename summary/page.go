@@ -51,6 +51,7 @@ func (r Run) page(s *Summary, drawn *drawings) ([]byte, error) {
 		}
 		doc.Series = append(doc.Series, series)
 	}
+	r.setAnswerUnits(doc.Series, s)
 	titled := r.seriesTitles()
 	r.sortSeries(doc.Series, s.answers(maxHeadline), titled)
 	titled.apply(&doc)

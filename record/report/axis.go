@@ -19,11 +19,17 @@ type scale struct {
 	named bool
 	// start and end are the pixels of low and high, which layOut sets.
 	start, end float64
+	// titleLines is the title as layOut has wrapped it.
+	titleLines []string
+	// turned says that layOut has turned the labels across the axis.
+	turned bool
 }
 
 type tick struct {
 	Value float64
 	Label string
+	// lines is the label as layOut has wrapped it.
+	lines []string
 }
 
 // share returns how far along the axis v lies, from 0 to 1.
@@ -138,7 +144,10 @@ func (a Axis) Scale(v float64) float64 {
 // fit returns the scale on which the axis shows the given positions.
 func (a Axis) fit(positions []float64) scale {
 	if a.Names != nil {
-		return scale{title: a.Label, low: -0.5, high: float64(len(a.Names)) - 0.5, ticks: nameTicks(a.Names), named: true}
+		s := scale{title: a.Label, ticks: nameTicks(a.Names), named: true}
+		room := fp.Unfused(s.step() / 2) // for half a label at each end
+		s.low, s.high = -room, float64(max(len(a.Names)-1, 0))+room
+		return s
 	}
 	low, high := slices.Min(positions), slices.Max(positions)
 	pad := (high - low) / 25
@@ -161,10 +170,10 @@ func (a Axis) fit(positions []float64) scale {
 
 // nameTicks labels as many categories as there is room for.
 func nameTicks(names []string) (out []tick) {
-	const maxChars, most = 64, 16 // maximum characters and labels along the axis
+	const most = 24
 	every := (len(names) + most - 1) / most
 	for i := 0; i < len(names); i += every {
-		out = append(out, tick{Value: float64(i), Label: Shorten(names[i], maxChars*every/len(names))})
+		out = append(out, tick{Value: float64(i), Label: names[i]})
 	}
 	return out
 }

@@ -67,7 +67,8 @@ func (c Chart) Picture(name string) (sim.Picture, error) {
 		return sim.Picture{}, err
 	}
 	const width, height = picture.Width, picture.Width * 3 / 8
-	svg := picture.Start(width, height) + p.draw(width, height, picture.Ink.String(), picture.Rule.String())
+	drawn := p.draw(width, height, picture.Ink.String(), picture.Rule.String())
+	svg := picture.Start(width, int(p.height)) + drawn
 	return sim.Picture{Name: name, Title: c.Title, Caption: c.Caption, SVG: []byte(svg)}, nil
 }
 

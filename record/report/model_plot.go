@@ -1,12 +1,15 @@
 package report
 
 import (
-	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/simnode/simnode/picture"
 	"github.com/simnode/simnode/sim"
 )
+
+// byLabel ends the title of a plot that has a curve for each label of a series.
+const byLabel = " by label"
 
 // chosenPlots yields the title and series of each plot that the model defines, and then those of the
 // curves by label, in as many plots as it takes to tell the colours apart.
@@ -19,8 +22,11 @@ func (v *view) chosenPlots(yield func(string, []Series) bool) {
 	for _, s := range v.Series {
 		isEmpty := func(label Series) bool { return !drawable(label.Stats.Bins) }
 		labels := slices.DeleteFunc(slices.Clone(s.Labels), isEmpty)
+		for i := range labels {
+			labels[i].AnswerUnit = s.wantedUnit()
+		}
 		for some := range slices.Chunk(labels, picture.Categories) {
-			if !yield(s.Name+" by label", some) {
+			if !yield(s.Name+byLabel, some) {
 				return
 			}
 		}
@@ -59,25 +65,31 @@ func (v *view) drawableOf(p sim.Plot) (list []Series) {
 	return list
 }
 
-// plotTogether plots several series on one axis. If their quantities differ, the legend gives the
-// units.
+// plotTogether plots several series on one axis. If their units differ, the legend gives them.
 func plotTogether(title string, series []Series, d period) Figure {
 	shown := series[:min(len(series), picture.Categories)]
-	label := quantity(shown[0], d.end)
-	mixed := slices.ContainsFunc(shown, func(s Series) bool { return quantity(s, d.end) != label })
+	measures := make([]measure, len(shown))
+	for i, s := range shown {
+		differs := func(other Series) bool { return other.Unit != s.Unit || other.counts() != s.counts() }
+		measures[i] = measureOf(d, slices.DeleteFunc(slices.Clone(shown), differs)...)
+	}
+	mixed := slices.ContainsFunc(measures, func(m measure) bool { return m.String() != measures[0].String() })
 	var lines []Line
 	var legend []entry
 	for i, s := range shown {
-		name := Label(s.Name)
+		name := Shorten(s.Name, maxLabel)
 		if mixed {
-			name = fmt.Sprintf("%s: %s", name, Label(quantity(s, d.end)))
+			name = measures[i].title(name)
 		}
-		lines, legend = append(lines, Line{s.Stats.Bins, i}), append(legend, newEntry(i, name))
+		lines, legend = append(lines, Line{measures[i].bins(s, d), i}), append(legend, newEntry(i, clip(name)))
 	}
+	quantity, isByLabel := strings.CutSuffix(title, byLabel)
+	if len(series) == 1 && !isByLabel {
+		quantity = series[0].Name
+	}
+	label := measures[0].title(quantity)
 	if mixed {
-		if label = shown[0].Unit; slices.ContainsFunc(shown, func(s Series) bool { return s.Unit != label }) {
-			label = ""
-		}
+		label = quantity + " (units in the legend)"
 	}
 	svg, err := plotLines(lines, d, label, slices.ContainsFunc(shown, Series.counts))
 	f := newFigure(clip(title), omitted(len(shown), len(series), "series", ""), svg, err)

@@ -39,6 +39,9 @@ type period struct {
 	iterations  sim.Iterations
 }
 
+// binSeconds returns the length of one of n bins.
+func (d period) binSeconds(n int) float64 { return max(d.end, 1).Seconds() / float64(max(n, 1)) }
+
 func (d period) svg(p *plot) string { return d.shadeWarmUp(p) + d.markIterations(p) }
 
 // markIterations numbers the iterations and draws a line at the start of each, as far as there is
@@ -50,7 +53,8 @@ func (d period) markIterations(p *plot) string {
 	for i := range d.iterations.Count {
 		start := d.iterations.Period.Mul(int64(i))
 		x := p.x.pixel(p.x.high * float64(start) / float64(d.end))
-		if sim.Time(start) < d.end && x-previous >= leastGap {
+		hasRoom := x-previous >= leastGap && x+textWidth(fmt.Sprint(i+1)) <= p.x.end
+		if sim.Time(start) < d.end && hasRoom {
 			lines += fmt.Sprintf("M%.5g,%.5gV%.5g", x, p.y.start, p.y.end)
 			numbers += text(x+3, p.y.end+picture.TextSize, fmt.Sprint(i+1), ` text-anchor="start"`)
 			previous = x
@@ -73,47 +77,12 @@ func (d period) shadeWarmUp(p *plot) string {
 func PlotSeries(s Series, end sim.Time) ([]byte, error) { return plotSeries(s, period{end: end}) }
 
 func plotSeries(s Series, d period) ([]byte, error) {
-	return plotLines([]Line{{Values: s.Stats.Bins}}, d, quantity(s, d.end), s.counts())
+	m := measureOf(d, s)
+	return plotLines([]Line{{Values: m.bins(s, d)}}, d, m.title(s.Name), s.counts())
 }
 
 // counts reports whether each bin of the series is a total rather than an average.
 func (s Series) counts() bool { return s.Kind == sim.CounterSeries || s.Kind == sim.TableSeries }
-
-// quantity returns the axis label for a series: its unit and what a bin measures.
-func quantity(s Series, end sim.Time) string {
-	switch s.Kind {
-	case sim.CounterSeries:
-		return join(namedUnit(s.Unit), "per "+binWidth(len(s.Stats.Bins), end))
-	case sim.TableSeries:
-		return "rows per " + binWidth(len(s.Stats.Bins), end)
-	case sim.GaugeSeries:
-		return statistic(s.Unit, "average")
-	}
-	return statistic(s.Unit, "mean")
-}
-
-// statistic returns a label such as "s (mean)", or the name alone for a plain number.
-func statistic(unit, name string) string {
-	if namedUnit(unit) == "" {
-		return name
-	}
-	return unit + " (" + name + ")"
-}
-
-func join(unit, what string) string { return strings.TrimSpace(unit + " " + what) }
-
-// namedUnit returns a unit, or "" for that of a plain number.
-func namedUnit(unit string) string {
-	if unit == "1" {
-		return ""
-	}
-	return unit
-}
-
-// binWidth formats the length of one of n bins of [0, end).
-func binWidth(n int, end sim.Time) string {
-	return roundedDuration(sim.Duration(math.Round(float64(end) / float64(max(n, 1)))))
-}
 
 // roundedDuration formats a duration, with three digits if the exact text is long.
 func roundedDuration(d sim.Duration) string {
@@ -142,7 +111,12 @@ func PlotLoad(load [][]float64, end sim.Time) ([]byte, error) {
 	if len(load) > picture.Categories {
 		lines = envelope(load, bins)
 	}
-	return plotLines(lines, period{end: end}, "events per "+binWidth(bins, end), true)
+	d := period{end: end}
+	per := rateFor(d)
+	for i, l := range lines {
+		lines[i].Values = scaled(l.Values, per.seconds/d.binSeconds(len(l.Values)))
+	}
+	return plotLines(lines, d, "events (per simulated "+per.name+")", true)
 }
 
 // envelope returns lines for the maximum, mean and minimum in each bin.
@@ -273,7 +247,7 @@ func PlotRegions(events []uint64) ([]byte, error) {
 	return p.render()
 }
 
-// Label shortens a text to fit an axis or a cell of a table.
+// Label shortens a text to fit a cell of a table. The texts of a Chart need no shortening.
 func Label(s string) string { return Shorten(s, 60) }
 
 // Shorten removes unprintable characters, which XML may not allow, and truncates s to n characters.

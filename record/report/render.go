@@ -5,11 +5,11 @@ import (
 	"html"
 	"strings"
 
-	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/picture"
 )
 
-// The size of a plot in pixels. Two plots fit side by side on the page.
+// The size of a plot in pixels, unless long texts make it taller.
+// Two plots fit side by side on the page.
 const plotWidth, plotHeight = 544, 230
 
 // lineWidth is the width of a plotted line, in pixels.
@@ -19,6 +19,10 @@ const lineWidth = 1.75
 type plot struct {
 	x, y   scale
 	layers []layer
+	// height is that of the canvas, which layOut sets.
+	height float64
+	// titleAbove says that layOut has put the title of y above the plot.
+	titleAbove bool
 }
 
 // layer is a line or a set of marks in one colour.
@@ -61,29 +65,23 @@ func (p *plot) draw(width, height float64, axisColour, gridColour string) string
 	right := p.x.end
 	bottom := p.y.start
 	top := p.y.end
-	var grid, labels string
+	var grid string
 	axes := fmt.Sprintf("M%.5g,%.5gV%.5gH%.5g", left, top, bottom, right)
 	for _, t := range p.x.ticks {
 		x := p.x.pixel(t.Value)
 		grid += fmt.Sprintf("M%.5g,%.5gV%.5g", x, bottom, top)
 		axes += fmt.Sprintf("M%.5g,%.5gv%d", x, bottom, tickLength)
-		labels += text(x, bottom+tickLength+picture.TextSize+1, t.Label, "")
 	}
 	for _, t := range p.y.ticks {
 		y := p.y.pixel(t.Value)
 		grid += fmt.Sprintf("M%.5g,%.5gH%.5g", left, y, right)
 		axes += fmt.Sprintf("M%.5g,%.5gh-%d", left, y, tickLength)
-		labels += text(left-tickLength-labelGap, y+picture.TextSize/3, t.Label, ` text-anchor="end"`)
 	}
-	labels += text((left+right)/2, height-margin-labelGap, p.x.title, "")
-	// A title that is longer than the vertical axis reaches down beside the horizontal one.
-	middle := max((top+bottom)/2, margin+fp.Unfused(textWidth(p.y.title)/2))
-	labels += text(-middle, margin+picture.TextSize, p.y.title, ` transform="rotate(-90)"`)
 
 	var b strings.Builder
 	// With round caps, a lone value shows as a dot.
 	b.WriteString(`<g stroke-linecap="round" stroke-linejoin="round" text-anchor="middle">` + "\n")
-	b.WriteString(path(grid, stroke(gridColour, 1)) + path(axes, stroke(axisColour, 1)) + labels)
+	b.WriteString(path(grid, stroke(gridColour, 1)) + path(axes, stroke(axisColour, 1)) + p.labels())
 	for _, l := range p.layers {
 		b.WriteString(l.svg(p))
 	}
@@ -94,6 +92,7 @@ func (p *plot) draw(width, height float64, axisColour, gridColour string) string
 // or dark mode.
 func (p *plot) render() ([]byte, error) {
 	themed := strings.NewReplacer(picture.Paper.Fill(), `fill="none"`, picture.Ink.Fill(), `fill="currentColor"`)
-	svg, err := inline([]byte(themed.Replace(picture.Start(plotWidth, plotHeight)) + p.draw(plotWidth, plotHeight, "var(--quiet)", "var(--grid)")))
+	drawn := p.draw(plotWidth, plotHeight, "var(--quiet)", "var(--grid)")
+	svg, err := inline([]byte(themed.Replace(picture.Start(plotWidth, int(p.height))) + drawn))
 	return []byte(svg), err
 }

@@ -83,6 +83,10 @@ type Series struct {
 	LongRun sim.Interval
 	// Labels holds the series of each label, under the label's name, if those are to be plotted.
 	Labels []Series
+	// AnswerUnit is the unit in which a result of the series is given, such as "h" for a series in
+	// seconds, "1/d" for a counter or "%" for a share. The page shows the series in it. If it is
+	// empty, the page chooses a unit that suits the values.
+	AnswerUnit string
 }
 
 //go:embed page.html
@@ -226,6 +230,8 @@ func (v *view) addStats() {
 	const markup = 180
 	remaining := seriesBudget
 	for _, s := range v.Series {
+		m := measureOf(v.period(), s)
+		s = m.convert(s)
 		r := describe(s)
 		r.Span = v.spanOf(s)
 		if !remaining.spend(markup, r.Name, r.Span, r.Unit, r.Doc, r.Count, r.Total, r.Mean, r.Deviation, r.Min, r.Median, r.P95, r.Max, r.Last) {
@@ -238,7 +244,7 @@ func (v *view) addStats() {
 			v.NoLongRun = append(v.NoLongRun, Fact{Name: r.Name, Value: i.Err.Error()})
 		case i.High > i.Low && remaining.spend(markup, r.Name, r.Unit):
 			if s.counts() {
-				r.Unit = join(namedUnit(r.Unit), "per second")
+				r.Unit = clip(m.String())
 			}
 			mean, _, _ := stats.Format(i.Mean, i.Low, i.High)
 			v.LongRun = append(v.LongRun, longRunRow{r.Name, r.Unit, mean, i.String(), roundedDuration(i.Warmup)})
@@ -298,7 +304,7 @@ func (v *view) spanOf(s Series) string { return spans.Run(v.Iterations).Series(s
 
 func (v *view) addPlots() {
 	if drawable(v.Rate) {
-		svg, err := PlotLine(Line{Values: v.Rate}, v.End, "events per simulated second", true)
+		svg, err := PlotLine(Line{Values: v.Rate}, v.End, "events (per simulated second)", true)
 		v.Rates = append(v.Rates, newFigure("Event rate", "", svg, err))
 	}
 	remaining := plotBudget
@@ -378,7 +384,7 @@ func describe(s Series) seriesRow {
 	case s.Kind == sim.TableSeries, s.Kind == sim.SampleSeries && st.Count == 0:
 		return row
 	case s.Kind == sim.SampleSeries:
-		if !strings.HasPrefix(s.Unit, "dB") { // a sum of decibels is not their total
+		if !strings.HasPrefix(s.Unit, "dB") && s.Unit != percent { // their sum is not a total
 			row.Total = Rounded(st.Sum)
 		}
 		row.Median = Rounded(st.Quantiles[2])

@@ -98,8 +98,9 @@ func TestWholePage(t *testing.T) {
 	}
 	for _, want := range []string{
 		"<title>A day</title>", "Model airspace · Scenario us.yaml", "<dt>events</dt><dd>34,000</dd>", ">Traffic<", "All of it.",
-		">19,203<", ">12,345<", "simulated time (h)", "aircraft (average)", "s (mean)", "flights per 5m", "rows per 5m",
-		"events per simulated second", ">60.0 %<", ">1.25 s<", "| 0 | 1 |", `title="In the air."`, ">1,126<", "region 1", "prefers-color-scheme: dark",
+		">19,203<", ">12,345<", "simulated time (h)", ">airborne (aircraft)<", ">delay, mean (s)<",
+		">(flights per hour)<", ">conflicts (per hour)<", ">(per simulated hour)<",
+		">(per simulated second)<", ">60.0 %<", ">1.25 s<", "| 0 | 1 |", `title="In the air."`, ">1,126<", "region 1", "prefers-color-scheme: dark",
 	} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page lacks %q", want)
@@ -415,7 +416,7 @@ func TestPlotsOfTheModel(t *testing.T) {
 		t.Fatal(err)
 	}
 	for text, want := range map[string]bool{
-		"<h3>&lt;Flows&gt;</h3>": true, `#0072b2"></i>&lt;in&gt;<`: true, `#e69f00"></i>out<`: true, "</i>cost: EUR (average)<": true,
+		"<h3>&lt;Flows&gt;</h3>": true, `#0072b2"></i>&lt;in&gt;<`: true, `#e69f00"></i>out<`: true, "</i>cost (EUR)<": true,
 		"<h3>Alone</h3>": true, "<h3>out</h3>": true, "<h3>cost</h3>": false, "Nothing": false, "</i>empty": false,
 		"Liberation": false, "ZgotmplZ": false, "stroke:var(--grid)": true,
 	} {

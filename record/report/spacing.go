@@ -3,8 +3,6 @@ package report
 import (
 	"math"
 	"slices"
-	"strings"
-	"unicode"
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/picture"
@@ -15,96 +13,164 @@ const (
 	margin     = 2 // between any text and the edge of the canvas
 	tickLength = 5
 	labelGap   = 4 // between a tick and its label
-	numberGap  = 6 // between two numbers on the horizontal axis
+	numberGap  = 6 // between two labels on the horizontal axis
 	textRow    = picture.TextSize + 6
+	lineHeight = picture.TextSize + 3 // within a text of several lines
 )
 
-// textWidth estimates the width of a text in pixels. It rounds up the widths of Helvetica and adds
-// 15 %, because the reader's typeface may be wider.
-func textWidth(text string) float64 {
-	hundredths := 0 // of the text's size
-	for _, r := range text {
-		switch {
-		case strings.ContainsRune(" !',./:;I[\\]fijlt|", r):
-			hundredths += 28
-		case strings.ContainsRune("\"()*-`r{}", r):
-			hundredths += 39
-		case strings.ContainsRune("%@MWm", r), r >= '\u2014': // dashes, symbols and East Asian scripts
-			hundredths += 102
-		case strings.ContainsRune("&+<=>w~", r), unicode.IsUpper(r):
-			hundredths += 78
-		default:
-			hundredths += 56
-		}
-	}
-	return float64(hundredths*picture.TextSize*115) / 1e4
-}
-
-// layOut places the axes on a canvas, and keeps their labels apart and within the canvas.
+// layOut places the axes on a canvas, and keeps their labels apart and within the canvas. No text
+// is shortened: a long one wraps, and the canvas grows beyond the given height to make room.
 func (p *plot) layOut(width, height float64) {
 	x, y := &p.x, &p.y
 	for _, s := range []*scale{x, y} {
-		s.title, s.ticks = Label(s.title), slices.DeleteFunc(s.ticks, func(t tick) bool { return !s.contains(t.Value) })
+		s.ticks = slices.DeleteFunc(s.ticks, func(t tick) bool { return !s.contains(t.Value) })
 	}
-	y.start, y.end = height-margin-textRow-tickLength-x.titleRow(), margin+picture.TextSize/2
-	y.title = shortenTo(y.title, height-2*margin)
-	y.thin(func(string) float64 { return picture.TextSize })
-	y.shortenNames(width / 3)
-	widest := 0.0
-	for _, t := range y.ticks {
-		widest = max(widest, textWidth(t.Label))
+	left := p.layOutVertical(width, height-margin-textRow-tickLength-rows(wrap(x.title, math.Inf(1))))
+	x.start, x.end = left+labelGap+tickLength, width-4*margin
+	below := 0.0
+	if x.named {
+		below = x.placeNames()
+	} else {
+		below = x.placeNumbers(width)
 	}
-
-	x.start, x.end = margin+y.titleRow()+widest+labelGap+tickLength, width-4*margin
-	x.shortenNames(x.spacing())
-	for _, t := range x.ticks { // a long label near the right edge shortens the axis
-		if room := width - margin - fp.Unfused(textWidth(t.Label)/2); x.pixel(t.Value) > room {
-			x.end = x.start + (room-x.start)/x.share(t.Value)
-		}
-	}
-	x.title = shortenTo(x.title, 2*(width-margin)-x.start-x.end)
-	x.shortenNames(x.spacing())
-	left := 0.0
-	if margin+textWidth(y.title) > y.start { // a long title reaches down to these labels
-		left = margin + textRow
-	}
-	x.ticks = slices.DeleteFunc(x.ticks, func(t tick) bool { return x.pixel(t.Value) < left+fp.Unfused(textWidth(t.Label)/2) })
-	if !x.named {
-		x.thin(func(label string) float64 { return textWidth(label) + numberGap })
-	}
+	x.titleLines = wrap(x.title, 2*(width-margin)-x.start-x.end)
+	p.height = math.Ceil(y.start + tickLength + below + rows(x.titleLines) + margin)
 }
 
-// titleRow returns the room that the title takes across the axis.
-func (s *scale) titleRow() float64 {
-	if s.title == "" {
-		return 0
+// layOutVertical places the vertical axis, whose start is at bottom unless its texts need more
+// room. It returns the right edge of those texts.
+func (p *plot) layOutVertical(width, bottom float64) (right float64) {
+	const mostBeside = 2 // A title of more lines is easier to read above the plot.
+	y := &p.y
+	y.start, y.end = bottom, margin+picture.TextSize/2
+	y.titleLines = wrapTitle(y.title, bottom-margin)
+	right = margin + rows(y.titleLines)
+	if len(y.titleLines) > mostBeside {
+		y.titleLines = wrap(y.title, width-2*margin)
+		p.titleAbove = true
+		y.start += rows(y.titleLines)
+		y.end += rows(y.titleLines)
+		right = margin
 	}
+	if y.named {
+		lines := y.wrapLabels(width / 3)
+		categories := (y.high - y.low) / y.step()
+		y.start = max(y.start, y.end+fp.Unfused(categories*float64(lines*lineHeight)))
+	} else {
+		y.thin(func(string) float64 { return lineHeight })
+		y.wrapLabels(math.Inf(1))
+	}
+	return right + y.widestLabel()
+}
+
+// placeNumbers leaves out the numbers of a horizontal axis that have no room, and returns the
+// height of the others.
+func (s *scale) placeNumbers(width float64) float64 {
+	for _, t := range s.ticks { // a long label near the right edge shortens the axis
+		if room := width - margin - fp.Unfused(textWidth(t.Label)/2); s.pixel(t.Value) > room {
+			s.end = s.start + (room-s.start)/s.share(t.Value)
+		}
+	}
+	s.ticks = slices.DeleteFunc(s.ticks, func(t tick) bool {
+		return s.pixel(t.Value) < fp.Unfused(textWidth(t.Label)/2)
+	})
+	s.thin(func(label string) float64 { return textWidth(label) + numberGap })
+	s.wrapLabels(math.Inf(1))
 	return textRow
 }
 
-// spacing returns the pixels between the first two ticks, or else the length of the axis.
-func (s *scale) spacing() float64 {
-	if len(s.ticks) < 2 {
-		return s.end - s.start
+// placeNames wraps the names of the categories on a horizontal axis, and returns their height. They
+// are turned if they would otherwise break within a word, or make a tall column. Leaving names out
+// comes last, because a reader cannot infer a missing name from its neighbours.
+func (s *scale) placeNames() float64 {
+	const mostLines = 4
+	spacing := (s.end - s.start) * s.step() / (s.high - s.low)
+	var all []string
+	for _, t := range s.ticks {
+		all = append(all, words(t.Label)...)
 	}
-	return s.pixel(s.ticks[1].Value) - s.pixel(s.ticks[0].Value)
+	room := spacing - numberGap
+	if lines := s.wrapLabels(room); widest(all) <= room && lines <= mostLines {
+		return textRow + float64(max(lines-1, 0)*lineHeight)
+	}
+	s.turned = true
+	s.thin(func(string) float64 { return lineHeight })
+	length := min(widest(all), plotHeight)
+	for s.wrapLabels(length) > max(int(spacing/lineHeight), 1) {
+		length = fp.Unfused(length*1.2) + picture.TextSize
+	}
+	return s.widestLabel() + 2*labelGap
 }
 
-// shortenNames fits each name of a category into room. Names are shortened rather than left out,
-// because a reader cannot infer a missing name from its neighbours.
-func (s *scale) shortenNames(room float64) {
+// rows returns the room that the lines of a title take across its axis.
+func rows(lines []string) float64 {
+	if len(lines) == 0 {
+		return 0
+	}
+	return float64(textRow + (len(lines)-1)*lineHeight)
+}
+
+// step returns the difference between the values of the first two ticks, or else 1.
+func (s *scale) step() float64 {
+	if len(s.ticks) < 2 {
+		return 1
+	}
+	return s.ticks[1].Value - s.ticks[0].Value
+}
+
+// wrapLabels fits each label into room, and returns the largest number of lines.
+func (s *scale) wrapLabels(room float64) (most int) {
 	for i, t := range s.ticks {
-		if s.named {
-			s.ticks[i].Label = shortenTo(t.Label, room)
+		s.ticks[i].lines = wrap(t.Label, room)
+		most = max(most, len(s.ticks[i].lines))
+	}
+	return most
+}
+
+func (s *scale) widestLabel() (width float64) {
+	for _, t := range s.ticks {
+		width = max(width, widest(t.lines))
+	}
+	return width
+}
+
+// labels returns the titles of the axes and the labels of their ticks, once the plot is laid out.
+func (p *plot) labels() (svg string) {
+	const (
+		atEnd  = ` text-anchor="end"`
+		turned = ` transform="rotate(-90)"`
+	)
+	x, y := &p.x, &p.y
+	for _, t := range x.ticks {
+		if x.turned {
+			svg += centredLines(-(y.start + tickLength + labelGap), x.pixel(t.Value), t.lines, atEnd+turned)
+		} else {
+			svg += textLines(x.pixel(t.Value), y.start+tickLength+picture.TextSize+1, t.lines, "")
 		}
 	}
+	for _, t := range y.ticks {
+		svg += centredLines(x.start-tickLength-labelGap, y.pixel(t.Value), t.lines, atEnd)
+	}
+	first := p.height - margin - labelGap - rows(x.titleLines) + textRow
+	svg += textLines((x.start+x.end)/2, first, x.titleLines, "")
+	if p.titleAbove {
+		return svg + textLines(margin, margin+picture.TextSize, y.titleLines, ` text-anchor="start"`)
+	}
+	return svg + textLines(-(margin+y.start)/2, margin+picture.TextSize, y.titleLines, turned)
 }
 
-func shortenTo(text string, room float64) string {
-	for n := len([]rune(text)) - 1; n > 0 && textWidth(text) > room; n-- {
-		text = Shorten(text, n)
+// textLines is like text for several lines, the first of which has its baseline at y.
+func textLines(x, y float64, lines []string, attributes string) (svg string) {
+	for i, line := range lines {
+		svg += text(x, y+float64(i*lineHeight), line, attributes)
 	}
-	return text
+	return svg
+}
+
+// centredLines is like textLines for lines whose middle is at y.
+func centredLines(x, y float64, lines []string, attributes string) string {
+	above := (len(lines) - 1) * lineHeight / 2
+	return textLines(x, y+picture.TextSize/3-float64(above), lines, attributes)
 }
 
 // thin keeps every nth tick, for the least n with which no labels touch. A tick at 0 stays. extent

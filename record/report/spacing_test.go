@@ -47,11 +47,18 @@ type placed struct {
 	left, right, top, bottom float64
 }
 
+func heightOf(svg string) string {
+	_, rest, _ := strings.Cut(svg, ` height="`)
+	height, _, _ := strings.Cut(rest, `"`)
+	return height
+}
+
 // textsOf returns the texts of a figure, those at the ticks of the horizontal axis first. It fails
 // the test if a text overlaps another or leaves the canvas.
 func textsOf(t rapid.TB, f Figure) (all []placed) {
 	t.Helper()
 	const above, below = 0.75 * picture.TextSize, 0.24 * picture.TextSize // the baseline
+	height, _ := strconv.ParseFloat(heightOf(string(f.SVG)), 64)
 	for _, m := range regexp.MustCompile(`<text x="([^"]+)" y="([^"]+)"([^>]*)>([^<]+)<`).FindAllStringSubmatch(string(f.SVG), -1) {
 		x, _ := strconv.ParseFloat(m[1], 64)
 		y, _ := strconv.ParseFloat(m[2], 64)
@@ -60,10 +67,13 @@ func textsOf(t rapid.TB, f Figure) (all []placed) {
 		p := placed{text, x - half, x + half, y - above, y + below}
 		if strings.Contains(m[3], `"end"`) {
 			p.left, p.right = x-2*half, x
-		} else if strings.Contains(m[3], "rotate(-90)") {
+		} else if strings.Contains(m[3], `"start"`) {
+			p.left, p.right = x, x+2*half
+		}
+		if strings.Contains(m[3], "rotate(-90)") {
 			p = placed{text, p.top, p.bottom, -p.right, -p.left}
 		}
-		if !(p.left >= 0 && p.right <= plotWidth && p.top >= 0 && p.bottom <= plotHeight) {
+		if !(p.left >= 0 && p.right <= plotWidth && p.top >= 0 && p.bottom <= height) {
 			t.Errorf("%+v leaves the canvas", p)
 		}
 		for _, q := range all {
@@ -83,13 +93,13 @@ func TestLabelsOfAnAxisDifferAndDoNotOverlap(t *testing.T) {
 	}{
 		{Axis{}, -8e6, -1e6}, {Axis{}, 1e9, 1e9 + 7}, {Axis{}, 1, 1.00007}, {Axis{}, -7e-5, 1e-9},
 		{Axis{Log: true}, 1e9, 5e11},
-		{Axis{Names: []string{"AWWWWWWWWWWWWWWWWW", "BWWWWWWWWWWWWWWWWW", "CWWWWWWWWWWWWWWWWW"}}, 0, 2},
+		{Axis{Names: []string{"AWWWWWWWW WWWWWWWWW", "BWWWWWWWW WWWWWWWWW", "CWWWWWWWW WWWWWWWWW"}}, 0, 2},
 	} {
 		var labels []string
 		all := textsOf(t, Chart{X: c.axis, Curves: []Curve{{Marks: []Mark{{X: c.low}, {X: c.high}}}}}.Figure())
 		for _, p := range all {
 			if p.top != all[0].top {
-				break
+				continue
 			}
 			if slices.Contains(labels, p.text) {
 				t.Errorf("%v: %q repeats one of %q", c, p.text, labels)
@@ -108,7 +118,7 @@ func TestALongTitleIsNotCrossedByTheOtherAxis(t *testing.T) {
 }
 
 func TestTextsOfAnyChartStayApartAndOnTheCanvas(t *testing.T) {
-	words := rapid.StringMatching(`[ -~]{0,70}|W{1,70}`)
+	words := rapid.StringMatching(`[ -~]{0,70}|W{1,70}|[a-z ]{0,200}|[一-十]{1,70}`)
 	axis := rapid.Custom(func(t *rapid.T) Axis {
 		a := Axis{Label: words.Draw(t, "label"), Log: rapid.Bool().Draw(t, "log")}
 		if rapid.Bool().Draw(t, "named") {
@@ -121,6 +131,39 @@ func TestTextsOfAnyChartStayApartAndOnTheCanvas(t *testing.T) {
 		marks := []Mark{{X: v[0], Y: v[1], Low: v[1], High: v[1]}, {X: v[2], Y: v[3], Low: v[3], High: v[3]}}
 		textsOf(t, Chart{X: axis.Draw(t, "x"), Y: axis.Draw(t, "y"), Curves: []Curve{{Marks: marks}}}.Figure())
 	})
+}
+
+func TestLongTextsAreShownWhole(t *testing.T) {
+	for _, long := range []string{
+		"Urgent calls reached in time (%)",
+		strings.Repeat("Urgent calls that a crew reached within the target ", 4) + "(%)",
+		"department.doctors.waiting.of.the.highest.grade.in.the.night",
+		strings.Repeat("目標時間内に到着した緊急通報の割合", 5),
+	} {
+		for _, count := range []int{1, 3, 20} {
+			axis := Axis{Label: long, Names: slices.Repeat([]string{long}, count)}
+			shown := ""
+			for _, p := range textsOf(t, Chart{X: axis, Y: axis, Curves: []Curve{{Marks: []Mark{{}}}}}.Figure()) {
+				shown += p.text
+			}
+			want := strings.Repeat(long, 2*count+2)
+			if strings.ReplaceAll(shown, " ", "") != strings.ReplaceAll(want, " ", "") {
+				t.Errorf("%d names and the titles %q are shown as %q", count, long, shown)
+			}
+		}
+	}
+}
+
+func TestLinesBreakBetweenWordsThenAfterPunctuation(t *testing.T) {
+	for text, want := range map[string][]string{
+		"Wait for a\ndoctor (min)": {"Wait for a", "doctor (min)"},
+		"port.berths.waiting":      {"port.berths.", "waiting"},
+		"待ち時間の平均値です":               {"待ち時間の平", "均値です"},
+	} {
+		if got := wrap(text, 100); !slices.Equal(got, want) {
+			t.Errorf("%q is wrapped as %q", text, got)
+		}
+	}
 }
 
 func TestMarksStandAtTheirTicks(t *testing.T) {

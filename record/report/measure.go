@@ -1,0 +1,232 @@
+package report
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/numeral"
+	"github.com/simnode/simnode/internal/base/units"
+	"github.com/simnode/simnode/sim"
+)
+
+// This file chooses the units in which the page shows a series.
+
+const percent = "%"
+
+// measure says how the values of some series are shown.
+type measure struct {
+	// unit is empty for a plain number.
+	unit string
+	// factor converts values to unit.
+	factor float64
+	// per is the time to which counts refer. It is zero for series that do not count.
+	per rate
+	// isMean says that each bin is the mean of a sample.
+	isMean bool
+}
+
+// rate is a time to which counts refer.
+type rate struct {
+	name    string
+	seconds float64
+}
+
+// rateOf returns the time to which a unit such as 1/h refers.
+func rateOf(unit string) (rate, bool) {
+	_, below, _ := strings.Cut(unit, "/")
+	r, known := map[string]rate{
+		"s": {"second", 1}, "min": {"minute", 60}, "h": {"hour", 3600}, "d": {"day", 86400},
+		"week": {"week", 7 * 86400}, "yr": {"year", 365 * 86400},
+	}[below]
+	return r, known
+}
+
+// rateFor returns the time to which counts are best referred in a period.
+func rateFor(d period) rate {
+	unit := "1/s"
+	switch length := sim.Duration(d.end); {
+	case length > 3*365*sim.Day:
+		unit = "1/yr"
+	case length > 4*sim.Day:
+		unit = "1/d"
+	case length > 3*sim.Minute:
+		unit = "1/h"
+	}
+	r, _ := rateOf(unit)
+	return r
+}
+
+// measureOf returns one measure for series that have the same unit, and either all count or all do
+// not. It has the unit of their answer, or else one that suits their values.
+func measureOf(d period, series ...Series) measure {
+	first := series[0]
+	m := measure{unit: namedUnit(first.Unit), factor: 1, isMean: true}
+	var wanted string
+	var peak, mean float64
+	for _, s := range series {
+		wanted = cmp.Or(wanted, s.wantedUnit())
+		m.isMean = m.isMean && s.Kind == sim.SampleSeries
+	}
+	if first.counts() {
+		m.per = rateFor(d)
+		if per, ok := rateOf(wanted); ok {
+			m.per = per
+		}
+	}
+	for _, s := range series {
+		if wanted == percent && s.wantedUnit() != percent {
+			wanted = ""
+		}
+		mean = max(mean, magnitude(s.Stats.Mean))
+		for _, v := range m.bins(s, d) {
+			peak = max(peak, magnitude(v))
+		}
+	}
+	if factor, ok := conversion(m.unit, wanted); ok {
+		m.unit, m.factor = wanted, factor
+	} else {
+		unit, size := suitableUnit(m.unit, peak, mean)
+		m.unit, m.factor = unit, 1/size
+	}
+	return m
+}
+
+// magnitude returns the absolute value of v, or 0 if v cannot be drawn.
+func magnitude(v float64) float64 {
+	if !fits(v) {
+		return 0
+	}
+	return math.Abs(v)
+}
+
+// wantedUnit returns the unit of the series' answer. Without one, a share is wanted in per cent.
+func (s Series) wantedUnit() string {
+	if s.AnswerUnit == "" && s.isShare() {
+		return percent
+	}
+	return s.AnswerUnit
+}
+
+// isShare reports whether the series is a sample of noughts and ones. Of all values from 0 to 1,
+// only those have the variance mean * (1 - mean).
+func (s Series) isShare() bool {
+	st := s.Stats
+	if s.Kind != sim.SampleSeries || namedUnit(s.Unit) != "" || st.Min != 0 || st.Max != 1 {
+		return false
+	}
+	n := float64(st.Count)
+	return math.Abs(st.Variance*(n-1)/n/(st.Mean*(1-st.Mean))-1) < 1e-6
+}
+
+// conversion returns the factor that converts values between two units, if they have one dimension.
+func conversion(from, to string) (factor float64, ok bool) {
+	if to == percent {
+		return 100, from == ""
+	}
+	fromSize, fromDim, fromKnown := units.Read(from)
+	toSize, toDim, toKnown := units.Read(to)
+	if from == "" || to == "" || !fromKnown || !toKnown || fromDim != toDim {
+		return 0, false
+	}
+	a, _ := fromSize.Float64()
+	b, _ := toSize.Float64()
+	return a / b, true
+}
+
+// suitableUnit returns the unit in which values up to peak are easiest to read, and its size in the
+// given unit.
+func suitableUnit(unit string, peak, mean float64) (name string, size float64) {
+	const readable = 1000
+	switch {
+	case unit == "s" && peak >= readable:
+		return numeral.LongerUnit(peak, unit)
+	case unit == "s" && peak > 0 && peak < 1e-4:
+		return "us", 1e-6
+	case unit == "s" && peak > 0 && peak < 0.1:
+		return "ms", 1e-3
+	case unit == "s":
+		return numeral.LongerUnit(mean, unit) // as an answer is shown
+	}
+	name, size = unit, 1
+	thousands := map[string][]string{"m": {"km"}, "kg": {"t"}, "W": {"kW", "MW", "GW"}, "J": {"kJ", "MJ"}}
+	for _, larger := range thousands[unit] {
+		if peak/size >= 10*readable {
+			name, size = larger, size*1000
+		}
+	}
+	return name, size
+}
+
+// namedUnit returns a unit, or "" for that of a plain number.
+func namedUnit(unit string) string {
+	if unit == "1" {
+		return ""
+	}
+	return unit
+}
+
+// String returns the unit of the bins, such as "min" or "flights per hour".
+func (m measure) String() string {
+	if m.per.name == "" {
+		return m.unit
+	}
+	return strings.TrimSpace(m.unit + " per " + m.per.name)
+}
+
+// title returns the title of an axis that shows a quantity, such as "Wait, mean (min)".
+func (m measure) title(quantity string) string {
+	quantity = Shorten(quantity, maxLabel)
+	if m.isMean && m.unit != percent && !strings.Contains(strings.ToLower(quantity), "mean") {
+		quantity += ", mean"
+	}
+	const longestSymbol = 3
+	if len(m.unit) > longestSymbol && slices.Contains(words(strings.ToLower(quantity)), m.unit) {
+		m.unit = "" // "Aircraft in the air" needs no "(aircraft)".
+	}
+	if m.String() == "" || strings.HasSuffix(quantity, "("+m.String()+")") {
+		return quantity
+	}
+	return quantity + " (" + m.String() + ")"
+}
+
+// bins returns the bins of a series in the measure.
+func (m measure) bins(s Series, d period) []float64 {
+	if m.per.name == "" {
+		return scaled(s.Stats.Bins, m.factor)
+	}
+	return scaled(s.Stats.Bins, m.factor*m.per.seconds/d.binSeconds(len(s.Stats.Bins)))
+}
+
+// scaled multiplies values by a factor. Those that could be drawn stay so.
+func scaled(values []float64, factor float64) []float64 {
+	values = slices.Clone(values)
+	for i, v := range values {
+		if fits(v) {
+			values[i] = max(-largest, min(fp.Unfused(v*factor), largest))
+		}
+	}
+	return values
+}
+
+// convert returns a series with its statistics in the measure. The long-run mean of a count, which
+// is per second, becomes a rate like the bins.
+func (m measure) convert(s Series) Series {
+	if m.factor != 1 {
+		s.Unit = m.unit
+	}
+	st, long := &s.Stats, &s.LongRun
+	for _, v := range []*float64{&st.Sum, &st.Mean, &st.Min, &st.Max, &st.Last} {
+		*v *= m.factor
+	}
+	st.Variance *= m.factor * m.factor
+	for i := range st.Quantiles {
+		st.Quantiles[i] *= m.factor
+	}
+	for _, v := range []*float64{&long.Mean, &long.Low, &long.High} {
+		*v *= m.factor * cmp.Or(m.per.seconds, 1)
+	}
+	return s
+}

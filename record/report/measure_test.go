@@ -1,0 +1,75 @@
+package report
+
+import (
+	"math"
+	"strings"
+	"testing"
+
+	"github.com/simnode/simnode/sim"
+)
+
+func TestASeriesIsShownInTheUnitOfItsAnswerOrOfItsValues(t *testing.T) {
+	const sample, gauge, counter = sim.SampleSeries, sim.GaugeSeries, sim.CounterSeries
+	for _, c := range []struct {
+		kind             sim.SeriesKind
+		unit, answerUnit string
+		run              sim.Duration // of two bins
+		value            float64
+		title            string
+		shown            float64
+	}{
+		{sample, "s", "h", sim.Day, 324000, "Queue, mean (h)", 90},
+		{sample, "s", "", sim.Day, 324000, "Queue, mean (d)", 3.75},
+		{sample, "s", "", sim.Day, 40, "Queue, mean (s)", 40},
+		{sample, "s", "", sim.Day, 0.002, "Queue, mean (ms)", 2},
+		{sample, "s", "km", sim.Day, 40, "Queue, mean (s)", 40},
+		{sample, "", "%", sim.Day, 0.25, "Queue (%)", 25},
+		{gauge, "m/s", "km/h", sim.Day, 10, "Queue (km/h)", 36},
+		{gauge, "W", "", sim.Day, 5e7, "Queue (MW)", 50},
+		{gauge, "1", "", sim.Day, 3, "Queue", 3},
+		{gauge, "queue", "", sim.Day, 3, "Queue", 3},
+		{counter, "", "", sim.Day, 24, "Queue (per hour)", 2},
+		{counter, "ships", "", 10 * sim.Day, 20, "Queue (ships per day)", 4},
+		{counter, "", "1/h", 10 * sim.Day, 240, "Queue (per hour)", 2},
+		{counter, "kg", "t", 3650 * sim.Day, 5000, "Queue (t per year)", 1},
+		{sim.TableSeries, "", "", sim.Minute, 60, "Queue (per second)", 2},
+	} {
+		s := Series{Kind: c.kind, Unit: c.unit, AnswerUnit: c.answerUnit}
+		s.Stats = sim.Stats{Mean: c.value, Bins: []float64{c.value, math.NaN()}}
+		d := period{end: sim.Time(c.run)}
+		m := measureOf(d, s)
+		if title, shown := m.title("Queue"), m.bins(s, d)[0]; title != c.title || math.Abs(shown/c.shown-1) > 1e-12 {
+			t.Errorf("%+v: the axis is %q, and the value %g", c, title, shown)
+		}
+	}
+}
+
+func TestOnlyASampleOfNoughtsAndOnesIsAShareByItself(t *testing.T) {
+	for want, stats := range map[string]sim.Stats{
+		"%": {Count: 4, Max: 1, Mean: 0.25, Variance: 0.25}, // 0, 0, 0, 1
+		"":  {Count: 3, Max: 1, Mean: 0.5, Variance: 0.25},  // 0, 0.5, 1
+	} {
+		if m := measureOf(period{}, Series{Kind: sim.SampleSeries, Stats: stats}); m.unit != want {
+			t.Errorf("%+v is shown in %q", stats, m.unit)
+		}
+	}
+}
+
+func TestTablesHaveTheUnitsOfThePlots(t *testing.T) {
+	late := sim.Stats{Count: 4, Sum: 1, Max: 1, Mean: 0.25, Variance: 0.25, Bins: []float64{0.5, 0}}
+	page := write(t, Report{End: sim.Time(10 * sim.Day), Series: []Series{
+		{Name: "late", Kind: sim.SampleSeries, Stats: late},
+		{Name: "wait", Unit: "s", AnswerUnit: "h", Kind: sim.SampleSeries,
+			Stats: sim.Stats{Count: 2, Sum: 10800, Mean: 5400, Variance: 3600 * 3600}},
+		{Name: "left", Kind: sim.CounterSeries, Stats: sim.Stats{Count: 1},
+			LongRun: sim.Interval{Mean: 5.0 / 86400, Low: 4.0 / 86400, High: 6.0 / 86400}},
+	}})
+	for _, want := range []string{
+		">%</td><td>4</td><td>–</td><td>25</td><td>50</td>", ">late (%)<",
+		">h</td><td>2</td><td>3</td><td>1.5</td><td>1</td>", ">per day</td><td>5.0",
+	} {
+		if !strings.Contains(page, want) {
+			t.Errorf("the page lacks %q", want)
+		}
+	}
+}
