@@ -72,6 +72,8 @@ type Summary struct {
 	bands  []band
 	opener *opener
 	units  map[string]string
+	// declared is what Titles was made from.
+	declared titles.Set
 }
 
 // Point is the result at one combination of parameters.

@@ -14,13 +14,15 @@ import (
 
 // titles applies the titles to some outputs. own and units are those of a Row.
 func (s *Sweep) titles(outputs, own []string, units map[string]string) []sim.ResultTitle {
-	set := titles.Set{
-		Model: s.Template.Model.Titles, Scenario: s.Template.Titles, Asked: s.wanted, Own: own, Units: units,
-	}
-	return set.Apply(outputs)
+	return s.titleSet(own, units).Apply(outputs)
 }
 
-// title returns the title of an output, or else its name.
+func (s *Sweep) titleSet(own []string, units map[string]string) titles.Set {
+	return titles.Set{
+		Model: s.Template.Model.Titles, Scenario: s.Template.Titles, Asked: s.wanted, Own: own, Units: units,
+	}
+}
+
 // seriesToList gives an example of outputs: the statistics of series that the model has titles for.
 func (s *Sweep) seriesToList() string {
 	var names []string
@@ -35,6 +37,7 @@ func (s *Sweep) seriesToList() string {
 	return fmt.Sprintf("as with --set 'sweep.outputs=[%s]'", strings.Join(names, ", "))
 }
 
+// title returns the title of an output, or else its name.
 func (s *Summary) title(name string) string { return titles.Find(s.Titles, name).Title }
 
 func (s *Summary) unit(name string) string {

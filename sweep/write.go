@@ -83,7 +83,8 @@ func (d *Drive) write(ctx context.Context, dir string) (_ *Summary, err error) {
 	if err := w.writeTables(ctx, dir); err != nil {
 		return nil, err
 	}
-	w.summary.Titles = d.Sweep.titles(w.summary.Outputs, d.own, w.summary.units)
+	w.summary.declared = d.Sweep.titleSet(d.own, w.summary.units)
+	w.summary.Titles = w.summary.declared.Apply(w.summary.Outputs)
 	w.summary.Unrepeatable = w.warned.unrepeatable
 	w.summary.AddWarnings(w.warnings(ctx)...)
 	if w.excerpt != nil {
