@@ -8,17 +8,18 @@ import json
 import logging
 import os
 import sys
-import tempfile
+import time
 import warnings
-from collections.abc import Sequence
+from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
-from subprocess import PIPE
 from typing import Any
 
 from ._errors import RunError, SimnodeWarning, UsageError, exit_error
 from ._inputs import Frames
 from ._program import Child, StrPath, find_program
 from ._progress import Display, Progress
+from ._repeats import COSTLY_SECONDS, Past, Repetitions, differences, facts_of, point_of
+from ._resident import BEGUN_MARK, ENDED_MARK, Build, Pool, Process, pool_of
 from ._scenario import Scenario, ScenarioFile, with_file
 from ._tables import Table
 from ._values import scalar_text
@@ -29,6 +30,18 @@ _log = logging.getLogger("simnode")
 _SUMMARY_START = '{\n  "scenario": '
 # The number of lines of standard error that an exception carries.
 _KEPT_LINES = 400
+_INTERRUPTED = 130
+_TOO_COSTLY = (
+    "this run followed others in its process, and is too costly to repeat in a fresh one: "
+    "use %s check to test that the model carries nothing from run to run"
+)
+_DO_NOT_REPEAT = (
+    "runs do not repeat, so the results of earlier calls cannot be trusted: this run was repeated "
+    "in a fresh process, and differs in {}. The model may carry a package variable from run to "
+    "run, or depend on the clock or the order of a map: keep what changes in the states of "
+    "entities, and test the model with {} check. This result is that of the fresh process, and "
+    "every further call gets one, which is slower"
+)
 
 
 def flags_of(**values: object) -> list[str]:
@@ -56,6 +69,14 @@ def inputs_file(inputs: StrPath | Table | None, frames: Frames) -> Path | None:
     return None if inputs is None else frames.write(inputs, "inputs")
 
 
+@dataclasses.dataclass(frozen=True)
+class Unreported:
+    """What it takes to write the report that a run has left out."""
+
+    build: Build
+    origin: object
+
+
 def execute(
     program: StrPath | None,
     verb: str,
@@ -64,42 +85,186 @@ def execute(
     user_flags: Sequence[str],
     display: Display,
     frames: Frames,
+    report_later: Callable[[Unreported], object] | None = None,
 ) -> dict[str, Any]:
-    """Run `program verb scenario`, issue its warnings and return its summary."""
+    """Run `program verb scenario`, issue its warnings and return its summary.
+
+    With `report_later`, a run may leave out its report. That function is then called.
+    """
     if isinstance(user_flags, str):
         raise UsageError(f"flags= takes a list, such as {user_flags.split()!r}")
     path = find_program(program)
+    # These can leave servers, nodes or locks in a process, which therefore must end with them.
+    alone = user_flags or any(flag.startswith(("--data=", "--nodes=")) for flag in own_flags)
+    pool = None if alone else pool_of(path)
 
-    def attempt(file: ScenarioFile) -> tuple[ScenarioFile, _Listener, str]:
-        command = [path, verb, *user_flags, *own_flags, "--progress-json", "--output=json"]
+    def attempt(file: ScenarioFile) -> tuple[ScenarioFile, _Outcome]:
+        arguments = [verb, *user_flags, *own_flags, "--progress-json", "--output=json"]
         if verb == "sweep" and (file.temporary or frames.files):
-            command.append("--repeat-as-run")
-        command += ["--", file.argument]
-        if any("\0" in word for word in command):
+            arguments.append("--repeat-as-run")
+        arguments += ["--", file.argument]
+        if any("\0" in word for word in arguments):
             raise UsageError("an argument contains a NUL character")
-        # Standard output goes to a file, so that only one pipe needs a reader.
-        with tempfile.TemporaryFile() as stdout:
-            with Child(command, stdout=stdout, stderr=PIPE) as child:
-                listener = _Listener(child, file, display)
-                code = listener.follow()
-            if code != 0:
-                raise exit_error(path, code, "\n".join(listener.lines))
-            stdout.seek(0)
-            return file, listener, stdout.read().decode(errors="replace")
+        command = _Command(path, arguments, {"report_later": report_later is not None}, file.tidy)
+        outcome = command.perform(display) if pool is None else command.perform_in(pool, display)
+        outcome.check(path)
+        return file, outcome
 
-    file, listener, printed = with_file(scenario, frames, attempt, own_flags)
-    for line in listener.lines:
+    file, outcome = with_file(scenario, frames, attempt, own_flags)
+    for line in outcome.lines:
         _pass_on(line)
-    summary = _summary(path, printed)
+    summary, printed = _summary(path, outcome.printed)
+    print(printed, end="")
     summary["warnings"] = [file.tidy(text) for text in summary.get("warnings", [])]
     for detail in summary.get("warning_details", []):
         detail["text"] = file.tidy(detail["text"])
-    for text in summary["warnings"]:
+    for text in summary["warnings"] + outcome.doubts:
         warnings.warn(text, SimnodeWarning, stacklevel=3)
+    if report_later and pool and (origin := outcome.ending.get("unreported")):
+        report_later(Unreported(pool.build, origin))
     return summary
 
 
-def _summary(program: str, printed: str) -> dict[str, Any]:
+def repeat_for_report(
+    build: Build, directory: Path, origin: Path, arguments: Sequence[str]
+) -> dict[str, Any]:
+    """Repeat a run silently, and return its summary. `directory` takes temporary files."""
+    path = build.locate(directory)
+    arguments = ["run", "--progress-json", "--output=json", *arguments]
+    command = _Command(path, arguments, {"report_of": str(origin)}, str)
+    pool = pool_of(path) if path == build.path else None
+    if pool is not None and pool.repetitions.needless:
+        outcome = command.perform_in(pool, None)
+    else:
+        outcome = command.perform(None, resident=True)
+        outcome.process.child.close()
+    outcome.check(path)
+    return _summary(path, outcome.printed)[0]
+
+
+@dataclasses.dataclass
+class _Outcome:
+    """How a command has ended."""
+
+    process: Process
+    code: int
+    lines: Sequence[str]
+    """The end of its standard error."""
+    printed: str
+    ending: Mapping[str, Any]
+    """What a resident program has said. It is empty for any other."""
+    begun: bool
+    """Whether a process that was waiting has acknowledged the command."""
+    seconds: float
+    doubts: list[str] = dataclasses.field(default_factory=list)
+
+    def check(self, program: str) -> None:
+        if self.code != 0:
+            raise exit_error(program, self.code, "\n".join(self.lines))
+
+    def facts(self, program: str) -> dict[str, object]:
+        return facts_of(None if self.code else _summary(program, self.printed)[0])
+
+
+@dataclasses.dataclass(frozen=True)
+class _Command:
+    """A command line. Its methods show nothing if their display is None."""
+
+    program: str
+    arguments: Sequence[str]
+    wishes: Mapping[str, object]
+    """The keys of a request that concern the report."""
+    tidy: Callable[[str], str]
+
+    def perform(self, display: Display | None, resident: bool = False) -> _Outcome:
+        """Perform it in a new process."""
+        request = {"program": self.program, **self.wishes} if resident else None
+        return self._follow(Process([self.program, *self.arguments], request), display)
+
+    def perform_in(self, pool: Pool, display: Display | None) -> _Outcome:
+        """Perform it in a waiting process if there is one, and leave one waiting."""
+        repetitions = pool.repetitions
+        if repetitions.differed or not _is_unicode([pool.directory, *self.arguments]):
+            return self.perform(display)
+        # A sweep's runs have workers of their own, which it checks itself.
+        checked = self.arguments[0] == "run" and not repetitions.needless
+        point = point_of(self.arguments) if checked else None
+        outcome = self._perform_in_used(pool, display)
+        if outcome is None:
+            outcome = self.perform(display, resident=True)
+        elif checked:
+            outcome = self._check(outcome, point, repetitions)
+        repetitions.needless = outcome.ending.get("built_in", repetitions.needless)
+        process = outcome.process
+        process.first_point = process.first_point or point
+        costly = checked and not repetitions.needless and outcome.seconds >= COSTLY_SECONDS
+        if outcome.ending.get("stays") and not costly and not repetitions.differed:
+            pool.keep(process)
+        else:
+            process.child.close()
+        return outcome
+
+    def _perform_in_used(self, pool: Pool, display: Display | None) -> _Outcome | None:
+        process = pool.take()
+        if process is None:
+            return None
+        request = {"dir": pool.directory, "args": self.arguments, **self.wishes}
+        outcome = self._follow(process, display, request)
+        return outcome if outcome.begun else None
+
+    def _check(self, used: _Outcome, point: object, repetitions: Repetitions) -> _Outcome:
+        """Return the outcome of a run in a used process or, if that is due, of its repetition."""
+        same = used.process.first_point == point
+        past = Past.BEGAN_AT_THIS_POINT if same else Past.BEGAN_AT_OTHER_POINT
+        failed = used.code != 0
+        stopped = used.code < 0 or used.code == _INTERRUPTED
+        if stopped or not repetitions.due(past, failed):
+            return used
+        if used.seconds >= COSTLY_SECONDS:
+            if repetitions.skip():
+                _log.warning(_TOO_COSTLY, self.program)
+            return used
+        used.process.child.close()  # The fresh process takes its place.
+        facts = used.facts(self.program)  # The repetition replaces the files.
+        fresh = self.perform(None, resident=True)
+        repetitions.note(past, failed, fresh.seconds)
+        if names := differences(facts, fresh.facts(self.program)):
+            repetitions.differed = True
+            fresh.doubts.append(_DO_NOT_REPEAT.format(", ".join(names), self.program))
+        return fresh
+
+    def _follow(
+        self, process: Process, display: Display | None, request: Mapping[str, object] | None = None
+    ) -> _Outcome:
+        began = time.monotonic()
+        try:
+            if request is not None:
+                process.ask(request)
+            listener = _Listener(process.child, self.tidy, display)
+            code = listener.follow()
+            printed = process.take_printed()
+        except BaseException:
+            process.child.close()
+            raise
+        if not listener.ending.get("stays"):
+            process.child.close()
+        took = time.monotonic() - began
+        return _Outcome(
+            process, code, listener.lines, printed, listener.ending, listener.begun, took
+        )
+
+
+def _is_unicode(texts: Sequence[str]) -> bool:
+    """Report whether JSON can carry the texts. A file's name may have any bytes."""
+    try:
+        "".join(texts).encode()
+    except UnicodeEncodeError:
+        return False
+    return True
+
+
+def _summary(program: str, printed: str) -> tuple[dict[str, Any], str]:
+    """Return the summary in a program's standard output, and the rest of that."""
     before, start, rest = printed.rpartition(_SUMMARY_START)
     try:
         summary: dict[str, Any]
@@ -109,8 +274,7 @@ def _summary(program: str, printed: str) -> dict[str, Any]:
     except ValueError:
         message = f"{program} printed no summary: is it simnode, or a program built on cli.Main?"
         raise RunError(message, 0) from None
-    print(before + (start + rest)[end:].lstrip("\n"), end="")
-    return summary
+    return summary, before + (start + rest)[end:].lstrip("\n")
 
 
 def _pass_on(line: str) -> None:
@@ -121,8 +285,11 @@ def _pass_on(line: str) -> None:
 class _Listener:
     """Sorts the program's standard error into progress, notices and plain lines."""
 
-    def __init__(self, child: Child, file: ScenarioFile, display: Display) -> None:
-        self._child, self._file, self._display = child, file, display
+    def __init__(self, child: Child, tidy: Callable[[str], str], display: Display | None) -> None:
+        self._child, self._tidy = child, tidy
+        self._display, self._silent = display or Display(), display is None
+        self.begun = False
+        self.ending: dict[str, Any] = {}
         self.lines: collections.deque[str] = collections.deque()
 
     def follow(self) -> int:
@@ -149,24 +316,39 @@ class _Listener:
     def _listen(self) -> int:
         for data in self._child.process.stderr or ():
             line = data.decode(errors="replace").rstrip("\r\n")
+            if line.endswith(BEGUN_MARK):
+                self.begun = True
+                continue
+            line, ended, ending = line.partition(ENDED_MARK)
+            if ended:
+                if line:  # A model has printed it without a newline.
+                    self._keep(line)
+                self.ending = json.loads(ending)
+                if self.ending["stays"]:
+                    return int(self.ending["code"])
+                continue
             match _record(line):
                 case {"progress": {"done": _, "text": _} as facts}:
                     known = (field.name for field in dataclasses.fields(Progress))
                     self._display.show(Progress(**{k: facts[k] for k in known if k in facts}))
                 case {"notice": str(text)} if text.startswith("warning: "):
                     self._keep(text)
+                case {"notice": str()} if self._silent:
+                    pass
                 case {"notice": str(text)}:
                     self._display.clear()
-                    _log.warning("%s", self._file.tidy(text))
+                    _log.warning("%s", self._tidy(text))
                 case _:
                     self._keep(line)
         return self._child.process.wait()
 
     def _keep(self, line: str) -> None:
-        self.lines.append(self._file.tidy(line))
+        self.lines.append(self._tidy(line))
         if len(self.lines) > _KEPT_LINES:
             self._display.clear()
-            _pass_on(self.lines.popleft())
+            oldest = self.lines.popleft()
+            if not self._silent:
+                _pass_on(oldest)
 
 
 def _record(line: str) -> object:

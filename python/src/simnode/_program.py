@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import importlib.metadata
 import os
 import shutil
@@ -10,7 +11,7 @@ import signal
 import subprocess
 import sys
 import weakref
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import IO, Any, TypeAlias
 
 from ._errors import ProgramNotFoundError
@@ -62,25 +63,28 @@ def find_program(program: StrPath | None = None) -> str:
 
 
 def _bundled_program() -> str | None:
-    """Return the program that was installed with this copy of the package, if there is one.
+    """Return the program that was installed with this copy of the package, if there is one."""
+    return next(filter(None, map(shutil.which, _bundled_paths(_SITE))), None)
+
+
+@functools.cache
+def _bundled_paths(site: str) -> list[str]:
+    """Return where that program can be. Finding out takes as long as a small run.
 
     A platform wheel contains the program as a script, so the installer chooses its directory and
     records the path. That directory need not be on the PATH.
     """
     name = "simnode.exe" if sys.platform == "win32" else "simnode"
     paths = [os.path.join("bin", name)]  # pip install --target moves scripts after recording them.
-    for distribution in importlib.metadata.distributions(name="simnode", path=[_SITE]):
+    for distribution in importlib.metadata.distributions(name="simnode", path=[site]):
         paths += [str(file) for file in distribution.files or () if file.name == name]
-    for path in paths:
-        if found := shutil.which(os.path.normpath(os.path.join(_SITE, path))):
-            return found
-    return None
+    return [os.path.normpath(os.path.join(site, path)) for path in paths]
 
 
 class Child:
     """A running program that ends when this object is collected or Python dies in any way.
 
-    The program inherits the read end of a pipe, its lifeline. A byte on it acts as Ctrl-C. When
+    The program inherits the read end of a pipe, its lifeline. A NUL on it acts as Ctrl-C. When
     the pipe is closed, which happens even after kill -9, the program stops, and exits within
     seconds whatever its model does. Unlike PR_SET_PDEATHSIG, this is portable and does not depend
     on the thread that started the program. The standard streams remain free for the caller.
@@ -96,6 +100,7 @@ class Child:
         stdout: Stream = None,
         stderr: Stream = None,
         bufsize: int = -1,
+        variables: Mapping[str, str] | None = None,
     ) -> None:
         watched, held = os.pipe()
         self._lifeline = open(held, "wb", buffering=0)  # noqa: SIM115
@@ -108,7 +113,7 @@ class Child:
                 stdout=stdout,
                 stderr=stderr,
                 bufsize=bufsize,
-                env={**os.environ, _LIFELINE_VARIABLE: str(number)},
+                env={**os.environ, **(variables or {}), _LIFELINE_VARIABLE: str(number)},
                 **options,
             )
         except BaseException as error:
@@ -123,8 +128,13 @@ class Child:
 
     def interrupt(self) -> None:
         """Ask the program to stop cleanly, as Ctrl-C does. It does not wait."""
+        self.send(b"\0")
+
+    def send(self, data: bytes) -> None:
+        """Write to the lifeline."""
         with contextlib.suppress(OSError, ValueError):  # It has ended, or was closed.
-            self._lifeline.write(b"\0")
+            while data:
+                data = data[self._lifeline.write(data) :]
 
     def close(self) -> int:
         """End the program if it is still running, close its pipes and return its exit code."""

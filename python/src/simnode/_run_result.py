@@ -6,9 +6,11 @@ import os
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from . import _notebook
+from ._errors import SimnodeError
+from ._report import PAGE, LateReport, Outputs
 from ._tables import Scratch, Table, Tables
 
 
@@ -33,6 +35,27 @@ class RunResult:
     """The output directory. A temporary one lasts as long as this result or its `tables`."""
     tables: Tables = field(repr=False)
     """The recorded tables: series, timeline, the model's own and, at level raw, events."""
+    _late_report: LateReport | None = field(default=None, repr=False)
+
+    if not TYPE_CHECKING:  # Otherwise, a type checker would accept any attribute.
+
+        def __getattribute__(self, name: str) -> Any:
+            if name == "out" and self._late_report:  # Whoever has the directory may look for it.
+                self._late_report.write_or_warn()
+            return super().__getattribute__(name)
+
+    @property
+    def report(self) -> Path:
+        """The path of report.html, which is written now if the run has left it out."""
+        if self._late_report:
+            self._late_report.write()
+        path = self.out / PAGE
+        if not path.is_file():
+            raise SimnodeError(
+                f"there is no {path}: run the scenario again with out=, a recording level "
+                "other than off, and without record.report: false"
+            )
+        return path
 
     @property
     def series(self) -> Table:
@@ -62,10 +85,14 @@ class RunResult:
         return _notebook.show_run(self)
 
 
-def run_result(summary: dict[str, Any], out: Path, scratch: Scratch) -> RunResult:
+def run_result(
+    summary: dict[str, Any], out: Path, scratch: Scratch, late_report: LateReport | None = None
+) -> RunResult:
     """Return the run that has left `summary`, and its files in `out`."""
     files = _table_files(out, summary["outputs"] or [])
     files |= {swarm["dir"]: out / swarm["dir"] for swarm in summary.get("agent_files", ())}
+    if late_report:
+        summary["outputs"] = Outputs(summary["outputs"], late_report)
     return RunResult(
         model=summary["model"],
         seed=summary["seed"],
@@ -79,6 +106,7 @@ def run_result(summary: dict[str, Any], out: Path, scratch: Scratch) -> RunResul
         summary=summary,
         out=out,
         tables=Tables(files, scratch),
+        _late_report=late_report,
     )
 
 

@@ -1,0 +1,140 @@
+"""Keeps programs running between calls. cli/internal/command/resident.go defines the protocol."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import sys
+import tempfile
+import threading
+import weakref
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+from subprocess import PIPE
+
+from ._program import Child
+from ._repeats import Repetitions
+
+BEGUN_MARK = "\0simnode begun"
+ENDED_MARK = "\0simnode ended "
+_VARIABLE = "SIMNODE_RESIDENT"
+
+
+class Process:
+    """A program that performs a command and, if it was asked to and can, waits for more."""
+
+    def __init__(self, command: Sequence[str], request: Mapping[str, object] | None) -> None:
+        # Standard output goes to a file, so that only one pipe needs a reader.
+        self._stdout = tempfile.TemporaryFile(buffering=0)  # noqa: SIM115
+        weakref.finalize(self, self._stdout.close)
+        variables = {} if request is None else {_VARIABLE: json.dumps(request)}
+        self.child = Child(command, stdout=self._stdout, stderr=PIPE, variables=variables)
+        self.first_point: object = None
+        """What its first run was given, apart from the seed. Only `Repetitions` needs it."""
+        _processes.add(self)
+
+    def ask(self, request: Mapping[str, object]) -> None:
+        """Send another command. A program that has just ended does not acknowledge it."""
+        self.child.send(json.dumps(request).encode() + b"\n")
+
+    def take_printed(self) -> str:
+        """Return and discard the standard output of the command that has ended."""
+        self._stdout.seek(0)
+        printed = self._stdout.read()
+        self._stdout.seek(0)  # The program shares this position.
+        self._stdout.truncate()
+        return printed.decode(errors="replace")
+
+
+class Build:
+    """A program's file as it is now. Where the system allows that, it outlasts a rebuild."""
+
+    def __init__(self, path: str) -> None:
+        self.path = path
+        self.stamp = _stamp(path)
+        self._descriptor: int | None = None
+        if sys.platform != "win32":  # There, an open file could not be replaced.
+            with contextlib.suppress(OSError):
+                self._descriptor = os.open(path, os.O_RDONLY)
+                weakref.finalize(self, os.close, self._descriptor)
+
+    def locate(self, directory: Path) -> str:
+        """Return the path of this build, which is a copy in `directory` if it has been replaced."""
+        if sys.platform == "win32" or self._descriptor is None or _stamp(self.path) == self.stamp:
+            return self.path
+        copy = directory / os.path.basename(self.path)
+        with open(copy, "wb") as file:
+            while data := os.pread(self._descriptor, 1 << 20, file.tell()):
+                file.write(data)
+        copy.chmod(0o700)
+        return str(copy)
+
+    def __getstate__(self) -> dict[str, object]:
+        return {**vars(self), "_descriptor": None}
+
+
+def _stamp(path: str) -> tuple[int, ...]:
+    try:
+        found = os.stat(path)
+    except OSError:
+        return ()
+    return found.st_dev, found.st_ino, found.st_size, found.st_mtime_ns, found.st_ctime_ns
+
+
+class Pool:
+    """The waiting processes of one build that have the same working directory and environment."""
+
+    def __init__(self, build: Build, repetitions: Repetitions) -> None:
+        self.build, self.repetitions = build, repetitions
+        self.directory, self.environment = _surroundings()
+        self._waiting: list[Process] = []
+
+    def take(self) -> Process | None:
+        """Return the process that has waited least, which is the caller's from now on."""
+        with _lock:
+            # A program ends by itself after some seconds without a command.
+            ended = [p for p in self._waiting if p.child.process.poll() is not None]
+            self._waiting = [p for p in self._waiting if p not in ended]
+            return self._waiting.pop() if self._waiting else None
+
+    def keep(self, process: Process) -> None:
+        """Let a process wait for the next call. It ends with this pool."""
+        with _lock:
+            self._waiting.append(process)
+
+
+def _surroundings() -> tuple[str, dict[str, str]]:
+    try:
+        directory = os.getcwd()
+    except OSError:  # It has been removed.
+        directory = ""
+    return directory, dict(os.environ)
+
+
+def pool_of(path: str) -> Pool:
+    """Return the pool of a program. It replaces one whose processes differ from a new one."""
+    pool = _pools.get(path)
+    if pool is None or pool.build.stamp != _stamp(path):
+        pool = _pools[path] = Pool(Build(path), Repetitions())
+    elif (pool.directory, pool.environment) != _surroundings():
+        pool = _pools[path] = Pool(pool.build, pool.repetitions)
+    return pool
+
+
+_lock = threading.Lock()
+_pools: dict[str, Pool] = {}
+_processes: weakref.WeakSet[Process] = weakref.WeakSet()
+# In a fork, the parent's processes. Collecting them would warn that they are still running.
+_inherited: list[Process] = []
+
+
+def _disown() -> None:
+    global _lock
+    _lock = threading.Lock()
+    _inherited.extend(_processes)
+    _pools.clear()
+
+
+if sys.platform != "win32":
+    os.register_at_fork(after_in_child=_disown)
