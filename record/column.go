@@ -21,6 +21,8 @@ const (
 	float32s
 	float64s
 	text
+	// decimals are float64s that always have a point or an exponent. Only CSV has them.
+	decimals
 )
 
 // column describes a column of an output file.

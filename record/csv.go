@@ -81,6 +81,13 @@ func (v cell) appendCSV(dst []byte, t cellType) []byte {
 		return strconv.AppendFloat(dst, float64(math.Float32frombits(uint32(v.bits))), 'g', -1, 32)
 	case float64s:
 		return strconv.AppendFloat(dst, math.Float64frombits(v.bits), 'g', -1, 64)
+	case decimals:
+		start := len(dst)
+		dst = v.appendCSV(dst, float64s)
+		if !bytes.ContainsAny(dst[start:], ".eI") { // I is that of Inf
+			dst = append(dst, ".0"...)
+		}
+		return dst
 	}
 	return appendText(dst, v.text)
 }

@@ -98,7 +98,11 @@ func (b *binder) steps(path string) []string {
 // readDesign reads the factors and arranges them on axes.
 func (sr sweepReader) readDesign(section *node, points int) {
 	before := sr.count
-	if table := section.Present("table"); table != nil && sr.sweeping {
+	switch table := section.Present("table"); {
+	case table == nil || !sr.sweeping:
+	case isPointList(table.Text):
+		sr.readPointList(table)
+	default:
 		sr.readPointTable(table)
 	}
 	if vary := section.Present("vary"); vary != nil {

@@ -48,6 +48,11 @@ type factor struct {
 	distribution *distribution
 	// tabled is set for a column of sweep.table.
 	tabled bool
+	// listed is set as well if that table has a mapping on each line.
+	listed bool
+	// omitted, unless nil, is the parameter's default at the listed points that leave it out. It
+	// stays out of the tree, since a default is checked differently from a value that is given.
+	omitted *node
 	// size is the number of values, or 0 for a continuous range.
 	size int
 	// axis is the dimension of the design, which linked factors share.
@@ -181,12 +186,14 @@ func (sr sweepReader) resolve(f *factor) *fault {
 		f.field = f.field.elem
 	}
 	f.Numeric = f.field.numeric()
-	return sr.conflict(f.Path)
+	return sr.conflict(f)
 }
 
 // conflict returns a fault if another factor or a flag also sets the varied path. A single run may
-// set it with a flag, which is how a replication is repeated.
-func (sr sweepReader) conflict(path string) *fault {
+// set it with a flag, which is how a replication is repeated. For a listed factor, --set gives the
+// value of the points that leave it out.
+func (sr sweepReader) conflict(f *factor) *fault {
+	path := f.Path
 	for _, other := range sr.factors {
 		if within(path, other.Path) || within(other.Path, path) {
 			return faultf("keep one", "%s is already varied", other.Path)
@@ -197,7 +204,7 @@ func (sr sweepReader) conflict(path string) *fault {
 	}
 	help := "to fix it at one value, use --vary " + path + "=VALUE"
 	for _, s := range sr.options.Set {
-		if set, _, _ := strings.Cut(s, "="); within(strings.TrimSpace(set), path) {
+		if set, _, _ := strings.Cut(s, "="); within(strings.TrimSpace(set), path) && !f.listed {
 			return faultf(help, "is varied, so --set cannot also set it")
 		}
 	}
@@ -240,7 +247,7 @@ func (sr sweepReader) readList(f *factor, items []*node) {
 	if slices.ContainsFunc(items, f.field.isInfinite) { // No axis, and no JSON number, holds inf.
 		f.Numeric, f.Unit = false, ""
 	}
-	if f.tabled && f.field.kind == floatField {
+	if f.tabled && !f.listed && f.field.kind == floatField {
 		// The table has warned of its cells as the user wrote them.
 		defer func(warnings []Problem) { sr.warnings = warnings }(sr.warnings)
 	}

@@ -20,8 +20,13 @@ type analysis interface {
 	finish(ctx context.Context, dir string) error
 }
 
-// beginAnalyses sets up those that the sweep asks for.
+// beginAnalyses sets up the tidy table, and those that the sweep asks for.
 func (w *writer) beginAnalyses(ctx context.Context, dir string) error {
+	tidy, err := w.newTidyWriter(dir)
+	if err != nil {
+		return err
+	}
+	w.analyses = append(w.analyses, tidy)
 	if w.Sweep.Fit != nil {
 		f, err := w.newFitWriter(dir)
 		if err != nil {

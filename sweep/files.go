@@ -11,7 +11,7 @@ import (
 )
 
 // Files lists the results that Write creates for every sweep, the summary last.
-func Files() []string { return filesWith(nil) }
+func Files() []string { return filesWith([]string{tidyFile, tidyColumnsFile}) }
 
 // Files lists the results that Write creates for this sweep, the summary last. It leaves out the
 // files about links, since only the runs show whether the model has any.
@@ -26,6 +26,7 @@ func filesWith(extra []string) []string {
 }
 
 func (s *Sweep) extraFiles() (names []string) {
+	names = []string{tidyFile, tidyColumnsFile}
 	if s.Baseline != nil {
 		names = append(names, compareFile)
 	}
@@ -43,7 +44,7 @@ func (s *Sweep) extraFiles() (names []string) {
 // possibleFiles lists the results that any sweep may have written.
 func possibleFiles() []string {
 	return filesWith([]string{
-		compareFile, bandsFile, sensitivityFile, fitFile, linksMapFile, linksFile,
+		tidyFile, tidyColumnsFile, compareFile, bandsFile, sensitivityFile, fitFile, linksMapFile, linksFile,
 	})
 }
 

@@ -7,6 +7,8 @@ import pandas as pd
 import pytest
 
 import simnode
+from simnode._sweep_result import sweep_result
+from simnode._tables import Scratch
 
 
 def test_points_are_the_means_of_the_runs():
@@ -106,7 +108,8 @@ def test_a_table_of_points_is_compared_and_followed_over_time(monkeypatch):
     pd.DataFrame({"beta": [0.5, 4]}).to_csv("points.csv", index=False)
     keys = {"table": Path("points.csv"), "baseline": {"params.beta": 0.5}, "common": True}
     result = town(None, 20, over_time=["infectious"], **keys)
-    assert list(result.tables) == ["points", "runs", "failed", "compare", "over_time"]
+    always = ["points", "runs", "failed", "tidy", "tidy_columns"]
+    assert list(result.tables) == [*always, "compare", "over_time"]
     assert result.compare.verdict.tolist() == ["baseline", "higher"]
     assert result.compare.difference[1] == pytest.approx(result.points["mean"].diff()[1])
     with monkeypatch.context() as patch:
@@ -166,3 +169,39 @@ def test_the_table_of_a_fork_begins_at_its_checkpoint():
             "airspace-us", end="5 min", from_="d", replications=1, keep_tables=["flights"]
         )
     assert fork.table("flights").time_s.min() > 0
+
+
+def test_the_tidy_table_has_the_types_and_units_of_the_declarations():
+    scenario = {
+        "model": "platforms",
+        "end": "1 h",
+        "params": {"code": "007", "stay": "5 min", "seed": 3, "note": "=1+1"},
+        "platforms": [{"template": "shop"}],
+        "templates": {"shop": {}},
+        "accept_warnings": ["unused-input"],
+        "results": {"stay": "2 * params.stay", "size": "params.seed"},
+    }
+    result = simnode.sweep(scenario, {"stay": ["2 min", "90 s"]}, replications=1)
+    tidy = pickle.loads(pickle.dumps(result)).tidy
+    assert tidy.drop(columns=["point", "replication", "seed"]).to_dict("records")[1] == {
+        "error": "", "code": "007", "stay": 90, "params.seed": 3, "note": "=1+1", "end": 3600,
+        "warm_up": 0, "results.stay": 180, "size": 3, "platforms.shop": 1,
+    }  # fmt: skip
+    assert tidy["stay"].dtype == tidy["size"].dtype == float
+    assert [result.units[name] for name in ("stay", "results.stay", "size")] == ["s", "s", ""]
+    assert result.mean("results.stay").tolist() == [240, 180]
+    assert result.report.exists()
+
+
+def test_a_sweep_of_an_earlier_release_has_a_tidy_table_of_what_is_known():
+    vary = {"service": ["500 ms", "1 s"], "servers": [2]}
+    new = simnode.sweep("queue-mm1", vary, replications=2, end="11 min")
+    summary = {key: value for key, value in new.summary.items() if key != "extra_files"}
+    new.runs.to_csv("runs.csv", index=False)
+    old = sweep_result(summary, new.out, Path("runs.csv"), Scratch(), [])
+    with pytest.warns(simnode.SimnodeWarning, match="lacks the fixed parameters"):
+        tidy = old.tidy
+    assert (tidy.service.tolist(), old.units["service"]) == ([500, 500, 1000, 1000], "ms")
+    same = ["point", "replication", "seed", "error", "servers", *new.outputs]
+    pd.testing.assert_frame_equal(tidy[same], new.tidy[same])
+    assert old.units["wait_s"] == new.units["wait_s"] == "s"

@@ -12,6 +12,7 @@ from ._errors import (
     UnreachableError,
     UsageError,
 )
+from ._evaluate import evaluate
 from ._progress import Progress
 from ._run import run
 from ._run_result import RunResult
@@ -41,6 +42,7 @@ __all__ = [
     "Tables",
     "UnreachableError",
     "UsageError",
+    "evaluate",
     "join",
     "run",
     "sweep",

@@ -99,18 +99,27 @@ class Frames:
                 if len(row) > 1 and not any(row):
                     empty.append(i)
             line += 1 + "".join(row).count("\n")
-        data = text.getvalue().encode()
-        name = hashlib.sha256(data).hexdigest()[:16]
-        path = (directory or self.scratch.path) / "frames" / f"{name}.csv"
-        path.parent.mkdir(parents=True, exist_ok=True)
-        if not path.exists() or path.read_bytes() != data:
-            path.write_bytes(data)
+        path = self._store(text.getvalue().encode(), ".csv", directory)
         labels = range(len(lines)) if labels is None else labels
         self.files.append(_File(key, path, lines, labels))
         if empty:
             first = labels[empty[0]]
             doubt = f"{key}, row {first}: rows without any value are skipped ({len(empty)})"
             warnings.warn(doubt, SimnodeWarning, stacklevel=2)
+        return path
+
+    def write_lines(self, lines: Sequence[str], key: str) -> Path:
+        """Write a table that has a mapping on each line, and return its file."""
+        path = self._store("\n".join([*lines, ""]).encode(), ".jsonl", self._kept)
+        self.files.append(_File(key, path, range(1, len(lines) + 1), range(len(lines))))
+        return path
+
+    def _store(self, data: bytes, suffix: str, directory: Path | None) -> Path:
+        name = hashlib.sha256(data).hexdigest()[:16] + suffix
+        path = (directory or self.scratch.path) / "frames" / name
+        path.parent.mkdir(parents=True, exist_ok=True)
+        if not path.exists() or path.read_bytes() != data:
+            path.write_bytes(data)
         return path
 
 

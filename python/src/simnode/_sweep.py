@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+import contextlib
 import datetime
 import os
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ._command import execute, flags_of, inputs_file, local_path
@@ -14,7 +15,7 @@ from ._program import StrPath
 from ._progress import Progress, ProgressOption, display_for
 from ._scenario import Scenario
 from ._sweep_result import SweepResult, sweep_result
-from ._tables import Table
+from ._tables import Scratch, Table
 from ._values import Duration, duration_text, set_texts, warm_up_texts, yaml_text
 
 
@@ -59,7 +60,7 @@ def sweep(
     out = None if out is None else local_path("out", out)
     display, frames = display_for(progress), Frames(out)
     scratch = frames.scratch
-    try:
+    with removed_on_error(scratch):
         out = out or scratch.path / "results"
         runs = scratch.path / "runs.csv"
         factors = _vary_texts({} if vary is None else vary, frames)
@@ -86,13 +87,20 @@ def sweep(
             **{"from": None if from_ is None else os.fspath(from_)},
         )
         summary = execute(program, "sweep", scenario, own, flags, display, frames)
+    display.finish(Progress(1.0, "done", runs=summary["runs"], failed=summary["failed"]))
+    return sweep_result(summary, out, runs, scratch, _text_columns(vary or {}, summary))
+
+
+@contextlib.contextmanager
+def removed_on_error(scratch: Scratch) -> Iterator[None]:
+    """Remove the temporary directory of a sweep that fails, unless the message refers to it."""
+    try:
+        yield
     except BaseException as error:
         if isinstance(error, RunError) and str(scratch.path / "results") in error.message:
             scratch.remove.detach()  # The command that repeats the failure needs as-run.yaml.
         scratch.remove()  # A notebook keeps the traceback, and with it this frame.
         raise
-    display.finish(Progress(1.0, "done", runs=summary["runs"], failed=summary["failed"]))
-    return sweep_result(summary, out, runs, scratch, _text_columns(vary or {}, summary))
 
 
 def _text_columns(vary: Mapping[str, object], summary: Mapping[str, Any]) -> list[str]:

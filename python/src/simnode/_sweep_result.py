@@ -2,12 +2,18 @@
 
 from __future__ import annotations
 
+import difflib
+import warnings
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from . import _notebook
+import numpy as np
+from numpy.typing import NDArray
+
+from . import _notebook, _tidy
+from ._errors import SimnodeWarning
 from ._tables import Scratch, Table, Tables, as_table
 
 
@@ -30,6 +36,28 @@ class SweepResult:
     """The output directory. A temporary one lasts as long as this result or its `tables`."""
     tables: Tables = field(repr=False)
     """The tables below by name, if the sweep has them."""
+
+    @property
+    def tidy(self) -> Table:
+        """A row for each run: point, replication, seed, error, all parameters, and the results.
+
+        The columns have the scenario's own names, and the units that `units` gives. For a sweep of
+        an earlier release it is made from `runs`, with a warning that says what is unknown.
+        """
+        if "tidy" in self.tables:
+            return self.tables["tidy"]
+        warnings.warn(_tidy.PARTLY_KNOWN, SimnodeWarning, stacklevel=2)
+        return as_table(_tidy.from_runs(self.tables.arrays("runs"), self.summary)[0])
+
+    @property
+    def units(self) -> dict[str, str]:
+        """The unit of each parameter and result of `tidy`. It is "" if none is declared."""
+        return _tidy.units_of(self.tables, self.summary)
+
+    @property
+    def report(self) -> Path:
+        """The path of report.html."""
+        return self.out / "report.html"
 
     @property
     def points(self) -> Table:
@@ -70,6 +98,26 @@ class SweepResult:
     def unrepeatable(self) -> list[str]:
         """What differed when a run was repeated. If anything did, the estimates are unreliable."""
         return list(self.summary.get("unrepeatable", ()))
+
+    def mean(self, output: str) -> NDArray[np.float64]:
+        """Return the mean of an output at each point. It is NaN where no run has a value."""
+        return np.array([each["mean"] for each in self._estimates(output)], float)
+
+    def interval(self, output: str) -> tuple[NDArray[np.float64], NDArray[np.float64]]:
+        """Return the low and the high ends of the confidence intervals of `mean`.
+
+        They are NaN where there are too few runs.
+        """
+        ends = np.array([each["interval"] for each in self._estimates(output)], float)
+        return ends[:, 0], ends[:, 1]
+
+    def _estimates(self, output: str) -> list[dict[str, Any]]:
+        name = output if output in self.outputs else output.removeprefix("results.")
+        if name not in self.outputs:
+            near = [each for each in self.outputs if each.startswith((f"{name}.", f"{name}_"))]
+            near = near or difflib.get_close_matches(name, self.outputs) or self.outputs
+            raise KeyError(f"there is no output {output!r}; the outputs include: {', '.join(near)}")
+        return [point["outputs"][name] for point in self.summary["points"]]
 
     def table(self, name: str) -> Table:
         """Return a table of `keep_tables`, with each row's point, parameters and replication.
@@ -113,5 +161,5 @@ def sweep_result(
         warnings=summary["warnings"],
         summary=summary,
         out=out,
-        tables=Tables(files, scratch, text_columns),
+        tables=_tidy.SweepTables(files, scratch, text_columns),
     )

@@ -10,7 +10,7 @@ import re
 import shutil
 import tempfile
 import weakref
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any, TypeAlias
 
@@ -34,6 +34,7 @@ _TEXTS = {
     "failed": "error command",
     "compare": "output verdict advice",
     "sensitivity": "output parameter",
+    "tidy_columns": "name role path type unit",
 }
 _FLOATS = {
     "series": _STATISTICS,
@@ -104,11 +105,13 @@ class Tables(Mapping[str, Table]):
                 raise SimnodeError(
                     f"{path} was replaced or removed before it was read: give each run its own out="
                 )
-            is_csv = path.suffix == ".csv"
-            self._arrays[name] = _read_csv(name, path, self._texts) if is_csv else _parquet(path)
+            self._arrays[name] = self._read(name, path)
             if name in ("failed", "runs") and "error" in (table := self._arrays[name]):
-                table["error"][:] = [_DICT_FILE.sub("scenario", text) for text in table["error"]]
+                table["error"][:] = without_dict_file(table["error"])
         return self._arrays[name]
+
+    def _read(self, name: str, path: Path) -> Arrays:
+        return read_csv(name, path, self._texts) if path.suffix == ".csv" else _parquet(path)
 
     def __getitem__(self, name: str) -> Table:
         name = self._key(name)
@@ -134,6 +137,11 @@ class Tables(Mapping[str, Table]):
             if not _only_parquet(path) or importlib.util.find_spec("pyarrow"):
                 self.arrays(name)
         return {**vars(self), "_scratch": None, "_frames": {}}
+
+
+def without_dict_file(errors: Iterable[str]) -> list[str]:
+    """Return the errors of runs without the name of the file to which a scenario was written."""
+    return [_DICT_FILE.sub("scenario", text) for text in errors]
 
 
 def _stamp(path: Path) -> tuple[int, int, int] | None:
@@ -183,7 +191,8 @@ def as_table(arrays: Arrays) -> Table:
     return pd.DataFrame(arrays)
 
 
-def _read_csv(table: str, path: Path, known_texts: Sequence[str] = ()) -> Arrays:
+def read_csv(table: str, path: Path, known_texts: Sequence[str] = ()) -> Arrays:
+    """Read a table, and infer the types of the columns that are not known to be texts."""
     texts = {*known_texts, *_TEXTS.get(table, "").split(), *_begin_with_empty_text(path)}
     floats = {"time_s", *_FLOATS.get(table, "").split()}
     while True:
