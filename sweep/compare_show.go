@@ -13,7 +13,7 @@ import (
 
 // title names the baseline.
 func (c *Comparison) title() string {
-	return fmt.Sprintf("Differences from point %d (%s)", c.Baseline, report.Label(c.Label))
+	return fmt.Sprintf("Differences from point %d (%s)", c.Baseline, longLabel(c.Label))
 }
 
 // method says how to read the differences.
@@ -74,7 +74,7 @@ func (s *Summary) candidates(outputs []string) finding {
 		if b := s.Comparison.Best[name]; b != nil {
 			lowest := s.setText(b.Lowest) + s.caveat(b.Lowest.Points...)
 			highest := s.setText(b.Highest) + s.caveat(b.Highest.Points...)
-			f.Rows = append(f.Rows, []string{report.Label(s.title(name)), lowest, highest})
+			f.Rows = append(f.Rows, []string{s.title(name), lowest, highest})
 		}
 	}
 	return f
@@ -89,7 +89,7 @@ func (s *Summary) setText(c Candidates) string {
 	var labels, numbers []string
 	for _, p := range s.Points[:min(len(s.Points), maxLines)] { // a brief summary has their Params
 		if slices.Contains(c.Points, p.Point) && len(p.Params) <= 2 {
-			labels = append(labels, report.Label(p.Label()))
+			labels = append(labels, longLabel(p.Label()))
 		}
 	}
 	if len(labels) == c.Count && c.Count <= maxLabels {
@@ -112,6 +112,9 @@ func (s *section) comparison() finding {
 		Title: s.Comparison.title(), Text: s.Comparison.method(),
 		Columns: append([]string{"Point", "At"}, s.differenceColumns()...),
 	}
+	if suffix := s.differenceSuffix(s.Name); suffix != "" {
+		f.Text += " Differences are in" + suffix + "."
+	}
 	if len(rows) < len(s.Points) {
 		f.Text += " " + s.share(len(rows)) + " All are in " + compareFile + "."
 	}
@@ -127,7 +130,7 @@ func (s *section) comparison() finding {
 			marks["baseline"] = []report.Mark{{X: float64(i)}}
 			continue
 		}
-		at := []string{strconv.Itoa(r.Point), report.Label(settings(r.Index, s.Varied))}
+		at := []string{strconv.Itoa(r.Point), settings(r.Index, s.Varied)}
 		f.Rows = append(f.Rows, append(at, s.differenceCells(r.Point, d)...))
 		joint := Estimate{Mean: d.Mean, Interval: d.Joint}
 		verdict := d.verdict()

@@ -18,22 +18,12 @@ func (c *flowComparer) addMap(to *FlowComparison, m report.Map) {
 	}
 	c.room -= len(m.SVG)
 	to.figure = &report.Figure{
-		Title: "Mean difference in " + report.Label(to.Unit),
+		Title: "Mean difference in " + longLabel(to.Unit),
 		SVG:   template.HTML(m.SVG), // mapdraw escapes all text
 		Caption: m.Caption + " Each interval is calculated separately, so some links differ by chance. " +
 			"A link is also pale if the remaining gaps could explain its difference. " +
 			"All links are in " + linksFile + " and " + linksMapFile + ".",
 	}
-}
-
-// maps returns the findings with maps, followed by the differences in the outputs at their points.
-func (p *page) maps() []finding {
-	list := p.flowFindings(maxStreets)
-	if len(list) == 0 {
-		return nil
-	}
-	points := p.Points[:min(len(p.Points), maxMapped+1)]
-	return append(list, p.differences(p.firstShown(pageOutputs), points))
 }
 
 // flowFindings returns a finding for each map, with up to so many gains and as many losses.
@@ -44,7 +34,7 @@ func (s *Summary) flowFindings(streets int) (list []finding) {
 	for _, c := range s.Comparison.Flows {
 		f := finding{
 			Title: fmt.Sprintf("Traffic on %s at point %d (%s)",
-				report.Label(c.Network), c.Point, report.Label(c.Label)),
+				longLabel(c.Network), c.Point, longLabel(c.Label)),
 			Text: s.flowText(c),
 			Columns: []string{
 				"Street", "Link", "Baseline (" + c.Unit + ")",
@@ -61,7 +51,7 @@ func (s *Summary) flowFindings(streets int) (list []finding) {
 			}
 			difference += d.Margin.markWithAdvice()
 			f.Rows = append(f.Rows, []string{
-				report.Label(cmp.Or(d.Name, "-")), report.Label(d.Key),
+				longLabel(cmp.Or(d.Name, "-")), longLabel(d.Key),
 				report.Rounded(float64(d.Baseline)), difference,
 			})
 		}

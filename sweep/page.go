@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/titles"
 	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stats"
@@ -34,7 +33,9 @@ var (
 
 // page is what page.html shows.
 type page struct {
+	// Summary has the units in which the page shows the outputs.
 	*Summary
+	opening
 	Heading string
 	Facts   []report.Fact
 	// Level is the confidence, such as "95 %".
@@ -44,8 +45,12 @@ type page struct {
 	Sections []template.HTML
 	Script   template.JS
 	Varied   []factor
-	// Delays, Maps and Answers come before the overview, and OverTime after it.
-	Delays, Maps, Answers, OverTime []template.HTML
+	// Delays precede the cards, Maps the plots of the answers, and Found and OverTime follow them.
+	Delays, Maps, Found, OverTime []template.HTML
+	// answerNames are the outputs with which the page opens.
+	answerNames []string
+	// factors is that of Summary.inShownUnits.
+	factors map[string]Number
 	// sample lists the points in tables and scatter plots.
 	sample []int
 }
@@ -105,16 +110,13 @@ func (s *Summary) Page() ([]byte, error) {
 		}
 		return list
 	}
-	answers := s.findingsAbout("")
-	if s.Comparison != nil {
-		// If the sweep has answers, the other outputs are left to the file of comparisons.
-		ranked := cmp.Or(len(titles.Answers(s.Titles)), pageOutputs)
-		answers = append(answers, s.candidates(s.firstShown(min(ranked, pageOutputs))))
+	found := p.findingsAbout("")
+	if p.Comparison != nil {
+		found = append(found, p.candidates(p.answerNames))
 	}
-	answers = append(answers, s.warnedPoints()...)
-	p.Delays = fitting(s.delays())
-	p.Answers = fitting(answers)
-	p.Maps = fitting(p.maps())
+	p.Delays = fitting(p.delays())
+	p.Found = fitting(append(found, p.warnedPoints()...))
+	p.Maps = fitting(p.flowFindings(maxStreets))
 	p.OverTime = fitting(p.overTime())
 	for i := range min(len(p.Overview), pageOutputs) {
 		text := render("output", p.section(i))
@@ -132,7 +134,11 @@ func (s *Summary) Page() ([]byte, error) {
 
 // findingsAbout returns those of the design about an output, or with "" about the whole sweep.
 func (s *Summary) findingsAbout(output string) []finding {
-	return slices.DeleteFunc(s.designFindings(), func(f finding) bool { return f.Output != output })
+	list := slices.DeleteFunc(s.designFindings(), func(f finding) bool { return f.Output != output })
+	if s.Fit != nil && output == "" {
+		list[0].Figures = nil // The page opens with them.
+	}
+	return list
 }
 
 func newPage(s *Summary) *page {
@@ -141,15 +147,21 @@ func newPage(s *Summary) *page {
 		Script: template.JS(pageScript),
 	}
 	if len(s.Points) == 0 {
+		p.sortWarnings()
 		return p
 	}
+	listed := s.firstShown(pageListed)
+	p.Summary, p.factors = s.inShownUnits(listed)
 	p.Facts = p.facts()
 	p.Varied = s.varied()
 	p.sample = s.sample()
-	for _, name := range s.firstShown(pageListed) {
+	for _, name := range listed {
 		lowest, highest := p.extremes(name)
-		p.Overview = append(p.Overview, overview{name, s.withUnit(name), p.row(name, lowest), p.row(name, highest)})
+		p.Overview = append(p.Overview, overview{name, p.withUnit(name), p.row(name, lowest), p.row(name, highest)})
 	}
+	p.answerNames = p.chooseAnswers()
+	p.sortWarnings()
+	p.addAnswers()
 	return p
 }
 
@@ -180,10 +192,13 @@ func (p *page) facts() []report.Fact {
 		{Name: "failed", Value: p.Count(p.Failed)}, {Name: "seed", Value: fmt.Sprint(p.Seed)},
 	}
 	if p.WarmUp > 0 {
-		facts = append(facts, report.Fact{Name: "warm-up", Value: sim.FromSeconds(p.WarmUp).String()})
+		facts = append(facts, report.Fact{Name: "warm-up", Value: p.WarmUpText()})
 	}
 	return facts
 }
+
+// WarmUpText is the end of the warm-up.
+func (p *page) WarmUpText() string { return sim.FromSeconds(p.WarmUp).String() }
 
 // Columns are the headings of a pointRow's Cells.
 func (p *page) Columns() (names []string) {
@@ -200,14 +215,12 @@ func (p *page) Columns() (names []string) {
 // Count prints a whole number.
 func (*page) Count(n int) string { return report.Number(float64(n)) }
 
-// Short is the name, shortened to fit a table or a menu.
-func (o overview) Short() string { return report.Label(o.WithUnit) }
-
-func (p *page) extremes(name string) (lowest, highest int) {
-	low := p.mean(name, 0)
+// extremes returns the indexes of the first points with the lowest and the highest mean.
+func (s *Summary) extremes(name string) (lowest, highest int) {
+	low := s.mean(name, 0)
 	high := low
-	for i := range p.Points {
-		switch mean := p.mean(name, i); {
+	for i := range s.Points {
+		switch mean := s.mean(name, i); {
 		case !finite(mean):
 		case !finite(low):
 			lowest = i
@@ -224,8 +237,8 @@ func (p *page) extremes(name string) (lowest, highest int) {
 }
 
 // mean returns the mean of an output at a point, or NaN if a brief summary omits the point.
-func (p *page) mean(name string, point int) float64 {
-	if o := p.Points[point].Outputs[name]; o != nil {
+func (s *Summary) mean(name string, point int) float64 {
+	if o := s.Points[point].Outputs[name]; o != nil {
 		return float64(o.Mean)
 	}
 	return math.NaN()
@@ -245,9 +258,9 @@ func (p *page) section(index int) *section {
 	case !finite(float64(lowest.Mean)):
 		s.Note = "There are too few values to estimate this output."
 	case !slices.ContainsFunc(p.Points, higher) && !highest.Proportion:
-		s.Note = "Every value of this output is " + o.Lowest.Mean + "."
+		s.Note = "Every value of this output is " + o.Lowest.Mean + p.unitSuffix(o.Name) + "."
 	default:
-		s.plot(lowest.Mean > 0 && highest.Mean > 1000*lowest.Mean)
+		s.plot(needsLog(lowest, highest))
 		if p.Comparison != nil {
 			s.Found = append(s.Found, s.comparison())
 		}
@@ -260,11 +273,8 @@ func (s *section) at(point int) *Output { return s.Points[point].Outputs[s.Name]
 func (p *page) row(name string, index int) pointRow {
 	point := p.Points[index]
 	o := point.Outputs[name]
-	r := pointRow{Index: index, Point: point.Point, Where: report.Label(settings(index, p.Varied)), Mean: report.Number(float64(o.Mean)), Interval: "–",
+	r := pointRow{Index: index, Point: point.Point, Where: p.where(index), Mean: report.Number(float64(o.Mean)), Interval: "–",
 		Imprecise: point.Precise != nil && !*point.Precise, Warned: point.Warned}
-	if len(p.Varied) > 2 {
-		r.Where = fmt.Sprint("point ", point.Point)
-	}
 	width := float64(o.Interval[1] - o.Interval[0])
 	if width > 0 {
 		mean, low, high := stats.Format(float64(o.Mean), float64(o.Interval[0]), float64(o.Interval[1]))
@@ -281,6 +291,15 @@ func (p *page) row(name string, index int) pointRow {
 		r.Cells = append(r.Cells, pageCell{Text: p.Count(point.Failed)})
 	}
 	return r
+}
+
+// where names a point by its settings, or by its number if they are too many to read.
+func (p *page) where(index int) string {
+	const mostFactors = 4
+	if len(p.Varied) == 0 || len(p.Varied) > mostFactors {
+		return fmt.Sprint("point ", p.Points[index].Point)
+	}
+	return settings(index, p.Varied)
 }
 
 // settings names the values of some factors at a point.

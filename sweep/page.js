@@ -5,13 +5,19 @@ function chooseOutput(sections) {
   const menu = document.querySelector("select");
   const show = () => {
     const name = location.hash.slice(1);
-    if (sections.some(s => s.dataset.name === name)) menu.value = name;
+    if (sections.some(s => s.dataset.name === name)) {
+      menu.value = name;
+      menu.closest("details").open = true;
+    }
     for (const s of sections) s.hidden = s.dataset.name !== menu.value;
   };
   menu.closest("nav").hidden = false;
   menu.onchange = () => { location.hash = menu.value; };
   for (const link of document.querySelectorAll("td a")) {
-    link.onclick = () => menu.closest("main").scrollIntoView();
+    link.onclick = () => {
+      menu.closest("details").open = true;
+      menu.closest("main").scrollIntoView();
+    };
   }
   addEventListener("hashchange", show);
   show();
@@ -88,3 +94,6 @@ for (const section of sections) {
   if (figure) filterOnDrag(figure, [...table.tBodies[0].rows]);
 }
 document.querySelectorAll("#open").forEach(completeCommand);
+for (const link of document.querySelectorAll('a[href="#open"], a[href="#failures"]')) {
+  link.addEventListener("click", () => { document.querySelector(link.hash).open = true; });
+}

@@ -2,8 +2,10 @@ package sweep
 
 import (
 	"fmt"
+	"math"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/numeral"
 	"github.com/simnode/simnode/record/report"
 )
 
@@ -37,7 +39,7 @@ func (p *page) bandFinding(bands []band) finding {
 		text += fmt.Sprintf(" The plots show %d of its %d labels.", mostLabels, len(labels))
 		labels = labels[:mostLabels]
 	}
-	return finding{Title: bands[0].series + " over time", Text: text, Figures: func() []report.Figure {
+	return finding{Title: p.seriesTitle(bands[0].series) + " over time", Text: text, Figures: func() []report.Figure {
 		figures := p.bandFigures(byLabel[nil])
 		for _, label := range labels {
 			figures = append(figures, p.bandFigures(byLabel[label])...)
@@ -49,27 +51,29 @@ func (p *page) bandFinding(bands []band) finding {
 // bandFigures draws the means of one series or label at several points, and the spread of a series
 // at a few.
 func (p *page) bandFigures(bands []band) []report.Figure {
-	first, y := bands[0].first, report.Axis{Label: bands[0].series}
+	first, title := bands[0].first, p.seriesTitle(bands[0].series)
+	y := report.Axis{Label: title}
 	if first.Total {
 		y.Label += " so far"
 	}
-	if first.Unit != "" && first.Unit != "1" {
-		y.Label += " (" + first.Unit + ")"
+	shownUnit, size := numeral.LongerUnit(largestMean(bands), first.Unit)
+	if shownUnit != "" && shownUnit != "1" {
+		y.Label += " (" + shownUnit + ")"
 	}
 	x, unit := timeAxis(first.End)
 	curve := func(name string, b band, pick func(Output) Estimate) report.Curve {
 		c := report.Curve{Name: name}
 		for i, o := range b.at {
-			c.Marks = append(c.Marks, pick(o).mark(b.first.time(i)/unit))
+			c.Marks = append(c.Marks, pick(o).times(Number(1/size)).mark(b.first.time(i)/unit))
 		}
 		return c
 	}
-	means := report.Chart{Title: "Mean", X: x, Y: y,
+	means := report.Chart{Title: title + ", mean of the runs", X: x, Y: y,
 		Caption: "With the " + p.Level + " confidence interval at each time. " + p.share(len(bands))}
 	for _, b := range bands {
-		name := settings(b.index, p.Varied)
-		if len(p.Varied) > 2 {
-			name = fmt.Sprint("point ", p.Points[b.index].Point)
+		name := ""
+		if len(p.Varied) > 0 {
+			name = p.where(b.index)
 		}
 		means.Curves = append(means.Curves, curve(name, b, func(o Output) Estimate { return o.Estimate }))
 	}
@@ -94,6 +98,18 @@ func (p *page) bandFigures(bands []band) []report.Figure {
 		figures = append(figures, c.Figure())
 	}
 	return figures
+}
+
+// largestMean returns the largest size of the finite means in some bands.
+func largestMean(bands []band) (largest float64) {
+	for _, b := range bands {
+		for _, o := range b.at {
+			if finite(float64(o.Mean)) {
+				largest = max(largest, math.Abs(float64(o.Mean)))
+			}
+		}
+	}
+	return largest
 }
 
 // timeAxis returns an axis for a run of the given seconds, and its unit in seconds.

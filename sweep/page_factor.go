@@ -41,7 +41,7 @@ func (s *Summary) varied() (factors []factor) {
 
 func (s *Summary) factor(index int) factor {
 	from := s.Factors[index]
-	f := factor{Name: report.Label(strings.TrimPrefix(from.Path, "params.")), unit: from.Unit}
+	f := factor{Name: longLabel(strings.TrimPrefix(from.Path, "params.")), unit: from.Unit}
 	f.axis = (report.Axis{Label: f.Name, Log: from.Log})
 	if f.unit != "" {
 		f.axis.Label += " (" + f.unit + ")"
@@ -62,10 +62,16 @@ func (s *Summary) factor(index int) factor {
 
 func (f *factor) text(point int) string {
 	if f.axis.Names != nil {
-		return report.Label(f.axis.Names[int(f.at[point])])
+		return longLabel(f.axis.Names[int(f.at[point])])
+	}
+	if per, isRate := strings.CutPrefix(f.unit, "1/"); isRate {
+		return report.Number(f.at[point]) + "/" + per
 	}
 	return strings.TrimSpace(report.Number(f.at[point]) + " " + f.unit)
 }
+
+// longLabel shortens only a name that is too long for any page.
+func longLabel(name string) string { return report.Shorten(name, 200) }
 
 // determines reports whether the value of g follows from the value of f, as when the factors are
 // linked or g has only one value.
@@ -100,7 +106,36 @@ func (f *factor) findCurves(all []factor) {
 			f.curves, from = append(f.curves, spread(points[from:to], pageMarks)), to
 		}
 	}
+	if len(f.curves) > len(points)/2 || f.zigzags(all) {
+		f.scatter(all)
+	}
 	f.allCurves, f.curves = len(f.curves), spread(f.curves, pageCurves)
+}
+
+// zigzags reports whether another factor goes both up and down along a curve, as in a list of
+// unrelated points. A line would pass off its effect as that of f.
+func (f *factor) zigzags(all []factor) bool {
+	for _, g := range all {
+		rising := func(a, b int) int { return cmp.Compare(g.at[a], g.at[b]) }
+		falling := func(a, b int) int { return rising(b, a) }
+		for _, points := range f.curves {
+			if f.axis.Names == nil && !slices.IsSortedFunc(points, rising) && !slices.IsSortedFunc(points, falling) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// scatter drops the curves of points that form no grid. A few points each get a colour instead.
+func (f *factor) scatter(all []factor) {
+	f.curves = nil
+	f.fixed = slices.DeleteFunc(slices.Clone(all), func(g factor) bool { return g.Name == f.Name })
+	if len(f.at) <= pageCurves {
+		for point := range f.at {
+			f.curves = append(f.curves, []int{point})
+		}
+	}
 }
 
 // spread picks at most n evenly spaced items, including the first and the last.

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/simnode/simnode/picture"
 	"github.com/simnode/simnode/record/report"
@@ -19,11 +20,17 @@ const parallelWidth, parallelHeight = 960, 240
 type parallel struct {
 	Axes  []parallelAxis
 	Lines []parallelLine
+	// Top is the y at which the picture begins, above the longest name.
+	Top int
 }
 
+// Height is that of the picture.
+func (p *parallel) Height() int { return parallelHeight + 22 - p.Top }
+
 type parallelAxis struct {
-	X     int
-	Name  string
+	X int
+	// Name has the lines of the name, by y.
+	Name  map[int]string
 	Ticks map[int]string // by y
 }
 
@@ -57,7 +64,7 @@ func (s *section) parallel(factors []factor, log bool) *parallel {
 
 // outputAxis treats the mean of an output like a factor, at the points in the table.
 func (s *section) outputAxis(o overview, log bool) factor {
-	f := factor{Name: s.title(o.Name), axis: report.Axis{Log: log}, at: make([]float64, len(s.Points))}
+	f := factor{Name: longLabel(s.withUnit(o.Name)), axis: report.Axis{Log: log}, at: make([]float64, len(s.Points))}
 	for _, r := range s.Rows {
 		f.at[r.Index] = s.mean(o.Name, r.Index)
 	}
@@ -73,7 +80,13 @@ func (p *parallel) add(f factor, x, length int, colours bool) {
 		positions = append(positions, f.axis.Scale(f.at[l.Index])/2)
 	}
 	low, high := slices.Min(positions), slices.Max(positions)
-	axis := parallelAxis{X: x, Name: report.Shorten(f.Name, length), Ticks: map[int]string{}}
+	axis := parallelAxis{X: x, Name: map[int]string{}, Ticks: map[int]string{}}
+	y := -26
+	for _, line := range slices.Backward(wrap(f.Name, length)) {
+		axis.Name[y] = line
+		y -= labelHeight
+	}
+	p.Top = min(p.Top, y-2)
 	for i, position := range positions {
 		l, y := &p.Lines[i], int(math.Round((high-position)/cmp.Or(high-low, 1)*parallelHeight))
 		l.Path += fmt.Sprintf("%d,%d ", x, y)
@@ -95,4 +108,18 @@ func (p *parallel) add(f factor, x, length int, colours bool) {
 		}
 	}
 	p.Axes = append(p.Axes, axis)
+}
+
+// wrap breaks a text into lines of at most n characters, if possible after a word.
+func wrap(text string, n int) (lines []string) {
+	rest := []rune(text)
+	for len(rest) > n {
+		end := n
+		for end > 0 && !strings.ContainsRune(" ._", rest[end-1]) {
+			end--
+		}
+		end = cmp.Or(end, n)
+		lines, rest = append(lines, string(rest[:end])), rest[end:]
+	}
+	return append(lines, string(rest))
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/record/report"
@@ -18,11 +19,9 @@ const (
 // plot adds the figures of an output, whose axes may be logarithmic.
 func (s *section) plot(log bool) {
 	y := report.Axis{Label: s.withUnit(s.Name), Log: log}
-	var plotted []factor
-	for _, f := range s.Varied[:min(len(s.Varied), pageFactors)] {
-		if slices.Min(f.at) < slices.Max(f.at) {
-			plotted, s.Response = append(plotted, f), append(s.Response, s.response(f, y).Figure())
-		}
+	plotted := s.plottedFactors()
+	for _, f := range plotted {
+		s.Response = append(s.Response, s.response(f, y).Figure())
 	}
 	if len(plotted) > 1 {
 		s.Parallel = s.parallel(plotted, log)
@@ -42,17 +41,47 @@ func (s *section) plot(log bool) {
 	}
 }
 
+// plottedFactors returns the first factors, without those that have a single value.
+func (p *page) plottedFactors() []factor {
+	first := slices.Clone(p.Varied[:min(len(p.Varied), pageFactors)])
+	return slices.DeleteFunc(first, func(f factor) bool { return slices.Min(f.at) == slices.Max(f.at) })
+}
+
+// needsLog reports whether the lowest and the highest mean are too far apart for a linear axis.
+func needsLog(lowest, highest *Output) bool {
+	return lowest.Mean > 0 && highest.Mean > 1000*lowest.Mean
+}
+
+// scaledChart returns a chart whose values are multiplied by a positive factor.
+func scaledChart(c report.Chart, factor float64) report.Chart {
+	c.Curves = slices.Clone(c.Curves)
+	for i := range c.Curves {
+		marks := slices.Clone(c.Curves[i].Marks)
+		for k := range marks {
+			marks[k].Y *= factor
+			marks[k].Low *= factor
+			marks[k].High *= factor
+		}
+		c.Curves[i].Marks = marks
+	}
+	return c
+}
+
 func (e Estimate) mark(x float64) report.Mark {
 	return report.Mark{X: x, Y: float64(e.Mean), Low: float64(e.Interval[0]), High: float64(e.Interval[1])}
 }
 
 func (s *section) response(f factor, y report.Axis) report.Chart {
-	c := report.Chart{Title: "Mean by " + f.Name, X: f.axis, Y: y}
+	c := report.Chart{Title: s.title(s.Name) + " by " + f.Name, X: f.axis, Y: y}
 	if f.curves == nil || f.axis.Names != nil {
 		c.Shape = report.Dots
 	}
 	if f.curves == nil {
 		f.curves = [][]int{s.sample}
+		f.fixed = nil
+		if len(s.Varied) > 1 {
+			c.Caption = "The other parameters vary from dot to dot. "
+		}
 	}
 	for _, points := range f.curves {
 		curve := report.Curve{Name: settings(points[0], f.fixed)}
@@ -64,7 +93,7 @@ func (s *section) response(f factor, y report.Axis) report.Chart {
 	if f.allCurves > len(f.curves) {
 		c.Caption = fmt.Sprintf("%d of %s settings of the other parameters.", len(f.curves), s.Count(f.allCurves))
 	} else {
-		c.Caption = s.share(len(slices.Concat(f.curves...)))
+		c.Caption += s.share(len(slices.Concat(f.curves...)))
 	}
 	return c
 }
@@ -113,7 +142,8 @@ func (s *section) histogram(point int) report.Chart {
 	o, x := s.at(point), report.Axis{Label: s.withUnit(s.Name)}
 	first, width := o.Histogram.First, o.Histogram.Width
 	if o.Proportion {
-		x.Names, width = []string{"false", "true"}, 1
+		x = report.Axis{Label: s.title(s.Name), Names: []string{"false", "true"}}
+		width = 1
 	} else if width == 0 {
 		x.Names = []string{"", report.Number(first), ""}
 		first = 1
@@ -139,6 +169,7 @@ func (s *section) convergence(point int) report.Chart {
 		}
 	}
 	c := s.detail("Convergence", point, marks)
-	c.X, c.Y.Label = report.Axis{Label: "runs", Log: o.N > 300}, "mean so far"
+	c.X, c.Y.Label = report.Axis{Label: "runs", Log: o.N > 300}, s.withUnit(s.Name)
+	c.Caption = strings.TrimSpace("The mean of the runs so far. " + c.Caption)
 	return c
 }

@@ -192,11 +192,10 @@ func (w *sensitivityWriter) writeEffects(dir string) (err error) {
 
 // sensitivityFindings returns an overview, and then the effects on each output.
 func (s *Summary) sensitivityFindings() []finding {
-	measures, axis := []string{"Total index", "First-order index"}, "share of the variance"
+	measures := s.measures()
 	text := "The total index is the share of an output's variance to which a parameter contributes; " +
 		"the first-order index is the share that it causes alone."
 	if s.Design == morrisDesign {
-		measures, axis = []string{"Mean size (mu*)", "Mean (mu)", "Spread (sigma)"}, "change over the range"
 		text = "An effect is the change of an output over the range of a parameter. " +
 			"A large spread means that it is not linear, or depends on other parameters or on chance."
 	}
@@ -206,8 +205,8 @@ func (s *Summary) sensitivityFindings() []finding {
 	}}
 	for _, of := range s.Sensitivity[:min(len(s.Sensitivity), pageOutputs)] {
 		if len(of.Effects) > 0 {
-			list[0].Rows = append(list[0].Rows, of.leaders(s.title(of.Output)))
-			list = append(list, of.finding(s.title(of.Output), measures, axis))
+			list[0].Rows = append(list[0].Rows, of.leaders(s.effectsTitle(of.Output)))
+			list = append(list, s.effectsFinding(of))
 		}
 	}
 	return list
@@ -220,32 +219,68 @@ func (s Sensitivity) leaders(title string) []string {
 	if len(s.Effects) == 1 {
 		return append(row, "-", "-", "-")
 	}
-	// Equal effects without any spread differ by rounding errors.
 	next := s.Effects[1]
 	lead := "clear"
-	least := top.weight().Interval[0] * (1 - 1e-6)
-	if slices.ContainsFunc(s.Effects[1:], func(e Effect) bool { return !(e.weight().Interval[1] < least) }) {
+	if !s.leadIsClear() {
 		lead = "not certain"
 	}
 	return append(row, withoutParams(next.Parameter), next.weight().String(), lead)
 }
 
-func (s Sensitivity) finding(title string, measures []string, axis string) finding {
-	f := finding{Title: "What matters for " + title, Output: s.Output, Columns: append([]string{"Parameter"}, measures...)}
-	c := report.Chart{Title: "Effects on " + title, Y: report.Axis{Label: axis}, Shape: report.Dots,
-		Curves: []report.Curve{{Name: measures[0]}, {Name: measures[1]}}}
-	for i, e := range s.Effects[:min(len(s.Effects), maxLines)] {
+// leadIsClear reports whether the interval of the first effect lies above those of all others.
+func (s Sensitivity) leadIsClear() bool {
+	// Equal effects without any spread differ by rounding errors.
+	least := s.Effects[0].weight().Interval[0] * (1 - 1e-6)
+	return !slices.ContainsFunc(s.Effects[1:], func(e Effect) bool { return !(e.weight().Interval[1] < least) })
+}
+
+// measures names the weight of an effect, its detail, and what else the design has.
+func (s *Summary) measures() []string {
+	if s.Design == morrisDesign {
+		return []string{"Mean size (mu*)", "Mean (mu)", "Spread (sigma)"}
+	}
+	return []string{"Total index", "First-order index"}
+}
+
+// effectsTitle is the title of an output, with its unit if the effects have that unit.
+func (s *Summary) effectsTitle(name string) string {
+	if s.Design == morrisDesign {
+		return s.withUnit(name)
+	}
+	return s.title(name)
+}
+
+func (s *Summary) effectsFinding(of Sensitivity) finding {
+	f := finding{
+		Title: "What matters for " + s.effectsTitle(of.Output), Output: of.Output,
+		Columns: append([]string{"Parameter"}, s.measures()...),
+		Figures: func() []report.Figure { return []report.Figure{s.effectsChart(of).Figure()} },
+	}
+	for _, e := range of.Effects[:min(len(of.Effects), maxLines)] {
 		row := []string{withoutParams(e.Parameter), e.weight().String(), e.detail().String()}
 		if e.Sigma != nil {
 			row = append(row, fmt.Sprintf("%.3g", *e.Sigma))
 		}
 		f.Rows = append(f.Rows, row)
-		if i < pageFactors {
-			c.X.Names = append(c.X.Names, report.Label(row[0]))
-			c.Curves[0].Marks = append(c.Curves[0].Marks, e.weight().mark(float64(i)))
-			c.Curves[1].Marks = append(c.Curves[1].Marks, e.detail().mark(float64(i)))
-		}
 	}
-	f.Figures = func() []report.Figure { return []report.Figure{c.Figure()} }
 	return f
+}
+
+func (s *Summary) effectsChart(of Sensitivity) report.Chart {
+	axis, factor := "share of the variance (%)", Number(100)
+	if s.Design == morrisDesign {
+		axis, factor = "change in "+s.withUnit(of.Output), 1
+	}
+	measures := s.measures()
+	c := report.Chart{
+		Title: "Effects on " + s.title(of.Output), Shape: report.Dots,
+		X: report.Axis{Label: "parameter"}, Y: report.Axis{Label: axis},
+		Curves: []report.Curve{{Name: measures[0]}, {Name: measures[1]}},
+	}
+	for i, e := range of.Effects[:min(len(of.Effects), pageFactors)] {
+		c.X.Names = append(c.X.Names, longLabel(withoutParams(e.Parameter)))
+		c.Curves[0].Marks = append(c.Curves[0].Marks, e.weight().times(factor).mark(float64(i)))
+		c.Curves[1].Marks = append(c.Curves[1].Marks, e.detail().times(factor).mark(float64(i)))
+	}
+	return c
 }

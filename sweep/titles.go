@@ -55,23 +55,24 @@ func (s *Summary) withUnit(name string) string {
 	return s.title(name)
 }
 
-// answers returns the estimates of some outputs at the first point, such as "9.5 h [9.0, 10.0]".
-func (s *Summary) answers(outputs []string) (facts []report.Fact) {
+// suffixOf returns what follows the mean of an output.
+func (s *Summary) suffixOf(name string, o *Output) string {
+	if o.Proportion {
+		return s.unitSuffix(name) + " of the runs"
+	}
+	return s.unitSuffix(name)
+}
+
+// answers returns the estimates of some outputs at a point, such as "9.5 h [9.0, 10.0]".
+func (s *Summary) answers(outputs []string, index int) (facts []report.Fact) {
+	point := s.Points[index]
 	for _, name := range outputs {
-		o := s.Points[0].Outputs[name]
+		o := point.Outputs[name]
 		if o == nil {
 			continue
 		}
-		text, interval, hasInterval := strings.Cut(o.String(), " [")
-		if o.Proportion {
-			text += " of the runs"
-		} else if unit := s.unit(name); unit != "" && finite(float64(o.Mean)) {
-			text += " " + unit
-		}
-		if hasInterval {
-			text += " [" + interval
-		}
-		if o.N != s.Runs {
+		text := quantity(o.Estimate, s.suffixOf(name, o))
+		if o.N != point.N+point.Failed {
 			text += ", n = " + summary.Group(uint64(o.N))
 		}
 		t := titles.Find(s.Titles, name)
@@ -84,21 +85,12 @@ func (s *Summary) answers(outputs []string) (facts []report.Fact) {
 func (s *Summary) variesNothing() bool { return len(s.Points) == 1 && len(s.Points[0].Params) == 0 }
 
 func (s *Summary) printAnswers(w io.Writer, outputs []string) {
-	for _, f := range s.answers(outputs) {
+	for _, f := range s.answers(outputs, 0) {
 		fmt.Fprintf(w, "%s: %s\n", summary.OneLine(f.Name), summary.OneLine(f.Value))
 	}
 	if len(outputs) > 0 {
 		fmt.Fprintf(w, "\nEach value is the mean of the runs, with its %s confidence interval.\n", s.level())
 	}
-}
-
-// Headline returns the answers with which the page of a sweep that varies nothing opens.
-func (p *page) Headline() []report.Fact {
-	const most = 6
-	if !p.variesNothing() {
-		return nil
-	}
-	return p.answers(p.firstShown(min(most, len(titles.Answers(p.Titles)))))
 }
 
 // About explains the section's output, and gives the name that a title has replaced.

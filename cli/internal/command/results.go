@@ -40,7 +40,7 @@ status no longer lists.
 			if err != nil {
 				return err
 			}
-			return cmp.Or(s.Print(e.Stdout, format), e.CheckStrict(s.Warnings))
+			return cmp.Or(e.printFetchedSweep(s, f.format.Text, dir), e.CheckStrict(s.Warnings))
 		}
 		if err != nil {
 			return err

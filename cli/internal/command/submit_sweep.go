@@ -69,7 +69,7 @@ func (e *Env) printSweep(ctx context.Context, job *session.Job, last session.Pro
 	s, err := job.SweepResults(ctx, out)
 	if last.Reason != "" || last.Phase == control.Failed { // it has partial results or none
 		if err == nil {
-			err = s.Print(e.Stdout, e.SummaryFormat(format))
+			err = e.printFetchedSweep(s, format, out)
 		}
 		if told, ok := errors.AsType[*api.Error](err); err != nil && (!ok || told.Kind != api.NotFound) {
 			e.Notify(err.Error())
@@ -83,7 +83,7 @@ func (e *Env) printSweep(ctx context.Context, job *session.Job, last session.Pro
 	if err != nil {
 		return err
 	}
-	if err := s.Print(e.Stdout, e.SummaryFormat(format)); err != nil || s.Failed < s.Runs {
+	if err := e.printFetchedSweep(s, format, out); err != nil || s.Failed < s.Runs {
 		return cmp.Or(err, e.CheckStrict(s.Warnings))
 	}
 	return errors.New("every run failed")

@@ -17,6 +17,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/base/bytesize"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/outdir/asrun"
@@ -307,7 +308,7 @@ func (e *Env) runSweep(ctx context.Context, s *sweep.Sweep, f *SweepFlags, run f
 			took := time.Since(p.made).Round(10 * time.Millisecond)
 			printed = e.Printf("\n%s in %v; %s contains %s\n", runs, took, o.Out, files)
 		}
-		err = cmp.Or(err, printed)
+		err = cmp.Or(err, printed, e.NameReport(o.Out))
 	}
 	switch {
 	case err != nil && ctx.Err() != nil:
@@ -329,6 +330,19 @@ func (e *Env) runSweep(ctx context.Context, s *sweep.Sweep, f *SweepFlags, run f
 		return errors.New("every run failed")
 	}
 	return e.CheckStrict(result.Warnings)
+}
+
+// NameReport ends the summary of a sweep with the path of its report, which is in dir.
+func (e *Env) NameReport(dir string) error {
+	return e.Printf("report     %s\n", summary.OneLine(archive.Join(dir, summary.Page)))
+}
+
+// printFetchedSweep prints the summary of a cluster's sweep. dir has its files, unless it is empty.
+func (e *Env) printFetchedSweep(s *sweep.Summary, format, dir string) error {
+	if err := s.Print(e.Stdout, e.SummaryFormat(format)); err != nil || format == "json" || dir == "" {
+		return err
+	}
+	return cmp.Or(e.Printf("\n"), e.NameReport(dir))
 }
 
 // afterProgress is a writer that erases the progress bar before each write.

@@ -258,7 +258,7 @@ func (e *env) fetchK8sResults(ctx context.Context, c *client.Client, j *client.J
 		return err
 	}
 	if err = s.Print(e.Stdout, e.SummaryFormat(format)); err == nil && format != "json" {
-		err = e.Printf("\n%s has %s\n", dir, strings.Join(s.Files(), ", "))
+		err = cmp.Or(e.Printf("\n%s has %s\n", dir, strings.Join(s.Files(), ", ")), e.NameReport(dir))
 	}
 	return cmp.Or(err, e.CheckStrict(s.Warnings))
 }

@@ -1,0 +1,124 @@
+package sweep
+
+import (
+	"html"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/simnode/simnode/internal/titles"
+	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+// staffing returns a sweep over the given numbers of doctors and nurses, whose wait is 12 hours
+// divided by the number of doctors. The first point is the baseline.
+func staffing(points ...[2]float64) *Summary {
+	s := &Summary{
+		Model: "m", Design: "grid", Confidence: 0.95, Runs: 10 * len(points), Comparison: &Comparison{},
+		Outputs: []string{"aside", "late", "wait"}, units: map[string]string{"wait": "s"},
+		Factors: []scenario.Factor{{Path: "params.nurses", Numeric: true}, {Path: "params.doctors", Numeric: true}},
+		Titles:  []sim.ResultTitle{{Result: "wait", Title: "Wait", Rank: 1}, {Result: "late", Title: "Late", Rank: 2}},
+	}
+	around := func(x, reach float64) Estimate {
+		return Estimate{N: 10, Mean: Number(x), Interval: [2]Number{Number(x - reach), Number(x + reach)}}
+	}
+	for i, at := range points {
+		doctors, nurses := at[0], at[1]
+		p := Point{Point: i, N: 10, Values: []scenario.Value{{Number: nurses}, {Number: doctors}}}
+		p.Outputs = map[string]*Output{
+			"aside": {Estimate: around(nurses, 1), Max: 9},
+			"late":  {Estimate: around(0.6/doctors, 0.05), Max: 1, Proportion: true},
+			"wait":  {Estimate: around(43200/doctors, 1800), Max: 90000},
+		}
+		for name, o := range p.Outputs {
+			if i > 0 {
+				d := around(float64(o.Mean-s.Points[0].Outputs[name].Mean), float64(o.Interval[1]-o.Mean))
+				o.Difference = &Difference{Estimate: d, Joint: d.Interval}
+			}
+		}
+		s.Points = append(s.Points, p)
+	}
+	return s
+}
+
+// openingOf returns the text of the page before its folds.
+func openingOf(t *testing.T, s *Summary) string {
+	t.Helper()
+	_, body, _ := strings.Cut(pageWith(t, s), "</header>")
+	body, _, _ = strings.Cut(body, `<details class="fold"`)
+	text := html.UnescapeString(regexp.MustCompile(`<[^>]*>`).ReplaceAllString(body, " "))
+	return strings.ReplaceAll(strings.Join(strings.Fields(text), " "), " ,", ",")
+}
+
+func wantInOrder(t *testing.T, text string, parts ...string) {
+	t.Helper()
+	rest := text
+	for _, part := range parts {
+		var found bool
+		if _, rest, found = strings.Cut(rest, part); !found {
+			t.Fatalf("%q is missing or out of order in %s", part, text)
+		}
+	}
+}
+
+func TestPageOpensWithAnswersPlotsAndVerdicts(t *testing.T) {
+	s := staffing([2]float64{2, 1}, [2]float64{3, 1}, [2]float64{2, 2}, [2]float64{3, 2}, [2]float64{4, 1}, [2]float64{4, 2})
+	s.Points[1].Warned = 3
+	s.Points[4].Outputs["wait"].Difference.Margin = &Margin{Size: 14400, Within: true, Advice: "set gap to 1"}
+	s.AddWarnings(warning.Mark(warning.UnusedInput, "", "unused"), warning.Mark(warning.NotFinite, "aside", "gaps aside"),
+		warning.Mark(warning.NotFinite, "wait", "gaps in the wait"))
+	wantInOrder(t, openingOf(t, s), "Warning: gaps in the wait",
+		"Wait 3.00 to 6.00 h Lowest at nurses = 1, doctors = 4: 3.00 [2.50, 3.50], lower by 3.00 h, but the remaining gaps could explain ±4 h",
+		"Late 15.0 to 30.0 % of the runs",
+		"Wait by doctors", "Wait (h)", "nurses = 1 nurses = 2", "Late by doctors", "Late (%)",
+		"Compared with nurses = 1, doctors = 2",
+		"nurses = 1, doctors = 3 lower by 2.00 h [1.50, 2.50] lower by 10.0 percentage points [5.0, 15.0]",
+		"with warnings in 3 of 10 runs of point 1",
+		"nurses = 2, doctors = 2 no clear difference [-0.50, 0.50]", "set gap to 1",
+		"Notices", "unused", "gaps aside")
+	if got := s.Points[0].Outputs["wait"].Mean; got != 21600 {
+		t.Errorf("the page has changed the summary's wait to %v", got)
+	}
+}
+
+func TestPageListsAFewPointsOnItsCards(t *testing.T) {
+	s := staffing([2]float64{2, 1}, [2]float64{1, 1})
+	s.Points[1].Failed = 2
+	wantInOrder(t, openingOf(t, s), "doctors = 2: 6.00 [5.50, 6.50], baseline",
+		"doctors = 1: 12.00 [11.50, 12.50], higher by 6.00 h (2 of 12 runs failed)")
+}
+
+func TestPageJoinsNoUnrelatedPoints(t *testing.T) {
+	var points [][2]float64
+	for i := range 12 {
+		points = append(points, [2]float64{float64(1 + i), float64(i * 5 % 12)})
+	}
+	wantInOrder(t, openingOf(t, staffing(points...)), "Wait by doctors", "vary from dot to dot")
+}
+
+func TestPageFindsAnswersWithoutTitles(t *testing.T) {
+	s := madeUp(2, 0, "x", rising)
+	s.Outputs = []string{"a.count", "a.mean", "b", "reached.0"}
+	for _, name := range s.Outputs {
+		for _, p := range s.Points {
+			p.Outputs[name] = &Output{}
+		}
+	}
+	if got := newPage(s).answerNames; !slices.Equal(got, []string{"a.mean", "b"}) {
+		t.Errorf("got %q, want the mean and the single value", got)
+	}
+	s.declared = titles.Set{Asked: []string{"a.count"}}
+	if got := newPage(s).answerNames; !slices.Equal(got, s.declared.Asked) {
+		t.Errorf("got %q, want the output that the sweep names", got)
+	}
+}
+
+func TestWrapKeepsEveryCharacter(t *testing.T) {
+	got, want := wrap("ab cd.é_fghijklm", 5), []string{"ab ", "cd.é_", "fghij", "klm"}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

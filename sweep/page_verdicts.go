@@ -1,0 +1,137 @@
+package sweep
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/record/report"
+)
+
+// verdictPoints is the number of points in the table of verdicts.
+const verdictPoints = 20
+
+// verdicts is a table with a row for each point and a column for each answer.
+type verdicts struct {
+	Title, Text string
+	Answers     []string
+	Rows        []verdictRow
+}
+
+type verdictRow struct {
+	Where string
+	// Cells have the interval of the difference as their Text.
+	Cells []cardLine
+	// Mark qualifies all verdicts of the row.
+	Mark string
+}
+
+// Verdicts compares the answers at the first points with the baseline. It may return nil.
+func (p *page) Verdicts() *verdicts {
+	if p.Comparison == nil || len(p.answerNames) == 0 {
+		return nil
+	}
+	baseline := p.Comparison.Label
+	if i := slices.IndexFunc(p.Points, p.isBaseline); i >= 0 {
+		baseline = settings(i, p.Varied)
+	}
+	v := &verdicts{
+		Title: "Compared with " + baseline,
+		Text: "The brackets hold " + p.Level + " intervals of the differences, which allow for the number " +
+			"of points. Where no difference is clear, more replications may show one.",
+	}
+	for _, name := range p.answerNames {
+		v.Answers = append(v.Answers, p.title(name))
+	}
+	for i, point := range p.Points {
+		if p.isBaseline(point) {
+			continue
+		}
+		if len(v.Rows) == verdictPoints {
+			v.Text += fmt.Sprintf(" These are the first %d points; all are in %s.", verdictPoints, compareFile)
+			break
+		}
+		row := verdictRow{Where: p.where(i)}
+		if caveat := p.caveat(point.Point, p.Comparison.Baseline); caveat != "" {
+			row.Mark = "These verdicts come" + strings.TrimPrefix(caveat, ", but") + "."
+		}
+		for _, name := range p.answerNames {
+			row.Cells = append(row.Cells, p.verdictCell(name, point.Outputs[name]))
+		}
+		v.Rows = append(v.Rows, row)
+	}
+	if v.Rows == nil {
+		return nil
+	}
+	return v
+}
+
+func (p *page) isBaseline(point Point) bool { return point.Point == p.Comparison.Baseline }
+
+func (p *page) verdictCell(name string, o *Output) cardLine {
+	cell := cardLine{Verdict: p.verdictOf(name, o)}
+	if d := o.Difference; d != nil {
+		_, cell.Text = d.size()
+		cell.Mark = d.Margin.markWithAdvice()
+	}
+	return cell
+}
+
+// verdictOf says in plain words how an output differs from that of the baseline.
+func (p *page) verdictOf(name string, o *Output) string {
+	d := o.Difference
+	switch {
+	case d == nil:
+		return "baseline"
+	case !finite(float64(d.Mean)):
+		return "no comparison"
+	case d.verdict() == "same":
+		return "no difference"
+	case d.verdict() == "unclear":
+		return "no clear difference"
+	}
+	size, _ := d.size()
+	return d.verdict() + " by " + size + p.differenceSuffix(name)
+}
+
+// differenceSuffix returns what follows a difference in an output.
+func (p *page) differenceSuffix(name string) string {
+	if p.unit(name) == percent {
+		return " percentage points"
+	}
+	return p.unitSuffix(name)
+}
+
+// size returns the difference and its joint interval, which may be empty. They are positive if the
+// verdict gives the direction.
+func (d *Difference) size() (mean, interval string) {
+	e := Estimate{Mean: d.Mean, Interval: d.Joint}
+	if d.verdict() == "lower" {
+		e = Estimate{Mean: -d.Mean, Interval: [2]Number{-d.Joint[1], -d.Joint[0]}}
+	}
+	return e.meanText(), e.intervalText()
+}
+
+// meanText is the mean as in String, but with at most six digits if there is no interval.
+func (e Estimate) meanText() string {
+	if mean, _, hasInterval := strings.Cut(e.String(), " ["); hasInterval {
+		return mean
+	}
+	return report.Number(float64(e.Mean))
+}
+
+// intervalText is the interval as in String, or "".
+func (e Estimate) intervalText() string {
+	if _, interval, has := strings.Cut(e.String(), " ["); has {
+		return "[" + interval
+	}
+	return ""
+}
+
+// quantity prints an estimate with a suffix before its interval, as in "9.5 h [9.0, 10.0]".
+func quantity(e Estimate, suffix string) string {
+	if !finite(float64(e.Mean)) {
+		return "no estimate"
+	}
+	return strings.TrimSpace(e.meanText() + suffix + " " + e.intervalText())
+}
