@@ -18,6 +18,8 @@ const (
 type factor struct {
 	Name, unit string
 	axis       report.Axis
+	// drawn is set if the design has chosen the values, whose last digits then mean nothing.
+	drawn bool
 	// at is the position of each point on the axis.
 	at []float64
 	// curves holds, on a grid, lists of points along which the factors in fixed keep their values.
@@ -42,7 +44,8 @@ func (s *Summary) varied() (factors []factor) {
 func (s *Summary) factor(index int) factor {
 	from := s.Factors[index]
 	f := factor{Name: longLabel(strings.TrimPrefix(from.Path, "params.")), unit: from.Unit}
-	f.axis = (report.Axis{Label: f.Name, Log: from.Log})
+	f.axis = report.Axis{Label: f.Name, Log: from.Log}
+	f.drawn = s.Design != "grid"
 	if f.unit != "" {
 		f.axis.Label += " (" + f.unit + ")"
 	}
@@ -64,10 +67,14 @@ func (f *factor) text(point int) string {
 	if f.axis.Names != nil {
 		return longLabel(f.axis.Names[int(f.at[point])])
 	}
-	if per, isRate := strings.CutPrefix(f.unit, "1/"); isRate {
-		return report.Number(f.at[point]) + "/" + per
+	number := report.Number(f.at[point])
+	if f.drawn {
+		number = report.Rounded(f.at[point])
 	}
-	return strings.TrimSpace(report.Number(f.at[point]) + " " + f.unit)
+	if per, isRate := strings.CutPrefix(f.unit, "1/"); isRate {
+		return number + "/" + per
+	}
+	return strings.TrimSpace(number + " " + f.unit)
 }
 
 // longLabel shortens only a name that is too long for any page.

@@ -100,8 +100,8 @@ func (p *page) addAnswers() {
 		for _, name := range p.answerNames {
 			p.Cards = append(p.Cards, p.rangeCard(name))
 		}
-		p.Reading = "Each value is the mean of a point's runs, with its " + p.Level + " confidence interval."
-		if p.Comparison != nil && len(p.Points) <= cardPoints {
+		p.Reading = p.aboutMeans()
+		if p.Comparison != nil {
 			p.Reading += " Verdicts compare a point with the baseline."
 		}
 		plots = p.responses()
@@ -119,7 +119,14 @@ func (p *page) addCardsAt(point int) {
 		}
 		p.Cards = append(p.Cards, c)
 	}
-	p.Reading = "Each value is the mean of the runs, with its " + p.Level + " confidence interval."
+	p.Reading = p.aboutMeans()
+}
+
+func (p *page) aboutMeans() string {
+	if !slices.ContainsFunc(p.Points, func(point Point) bool { return point.N > 1 }) {
+		return "Each value is that of a single run; more replications would give confidence intervals."
+	}
+	return "Each value is the mean of the runs, with its " + p.Level + " confidence interval."
 }
 
 // addOnlyPoint returns the distributions of the answers, unless series over time tell more.
@@ -132,7 +139,7 @@ func (p *page) addOnlyPoint() (plots []report.Figure) {
 		s := &section{page: p, Name: name}
 		if o := s.at(0); len(p.bands) == 0 && o.Histogram != nil && o.Min < o.Max {
 			c := s.histogram(0)
-			c.Title = p.title(name) + " in single runs"
+			c.Title = p.title(name) + ": single runs"
 			plots = append(plots, c.Figure())
 		}
 	}

@@ -73,7 +73,7 @@ func TestPageOpensWithAnswersPlotsAndVerdicts(t *testing.T) {
 	wantInOrder(t, openingOf(t, s), "Warning: gaps in the wait",
 		"Wait 3.00 to 6.00 h Lowest at nurses = 1, doctors = 4: 3.00 [2.50, 3.50], lower by 3.00 h, but the remaining gaps could explain ±4 h",
 		"Late 15.0 to 30.0 % of the runs",
-		"Wait by doctors", "Wait (h)", "nurses = 1 nurses = 2", "Late by doctors", "Late (%)",
+		"Wait, by doctors", "Wait (h)", "nurses = 1 nurses = 2", "Late, by doctors", "Late (%)",
 		"Compared with nurses = 1, doctors = 2",
 		"nurses = 1, doctors = 3 lower by 2.00 h [1.50, 2.50] lower by 10.0 percentage points [5.0, 15.0]",
 		"with warnings in 3 of 10 runs of point 1",
@@ -96,7 +96,7 @@ func TestPageJoinsNoUnrelatedPoints(t *testing.T) {
 	for i := range 12 {
 		points = append(points, [2]float64{float64(1 + i), float64(i * 5 % 12)})
 	}
-	wantInOrder(t, openingOf(t, staffing(points...)), "Wait by doctors", "vary from dot to dot")
+	wantInOrder(t, openingOf(t, staffing(points...)), "Wait, by doctors", "vary from dot to dot")
 }
 
 func TestPageFindsAnswersWithoutTitles(t *testing.T) {

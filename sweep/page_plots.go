@@ -72,7 +72,7 @@ func (e Estimate) mark(x float64) report.Mark {
 }
 
 func (s *section) response(f factor, y report.Axis) report.Chart {
-	c := report.Chart{Title: s.title(s.Name) + " by " + f.Name, X: f.axis, Y: y}
+	c := report.Chart{Title: s.title(s.Name) + ", by " + f.Name, X: f.axis, Y: y}
 	if f.curves == nil || f.axis.Names != nil {
 		c.Shape = report.Dots
 	}

@@ -85,6 +85,8 @@ func (p *page) verdictOf(name string, o *Output) string {
 		return "baseline"
 	case !finite(float64(d.Mean)):
 		return "no comparison"
+	case !finite(float64(d.Joint[0])):
+		return "no verdict from a single run"
 	case d.verdict() == "same":
 		return "no difference"
 	case d.verdict() == "unclear":
@@ -112,12 +114,12 @@ func (d *Difference) size() (mean, interval string) {
 	return e.meanText(), e.intervalText()
 }
 
-// meanText is the mean as in String, but with at most six digits if there is no interval.
+// meanText is the mean as in String, but with three digits if there is no interval.
 func (e Estimate) meanText() string {
 	if mean, _, hasInterval := strings.Cut(e.String(), " ["); hasInterval {
 		return mean
 	}
-	return report.Number(float64(e.Mean))
+	return report.Rounded(float64(e.Mean))
 }
 
 // intervalText is the interval as in String, or "".
