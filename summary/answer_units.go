@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/simnode/simnode/internal/base/units"
+	"github.com/simnode/simnode/internal/titles"
 	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/sim"
 )
@@ -26,7 +26,7 @@ func (r Run) setAnswerUnits(series []report.Series, s *Summary) {
 				continue
 			}
 			isPercentage := unit == "%" && isMeanInPerCent(values[answer], one.Stats)
-			if isPercentage || isOtherUnitOf(one, unit) {
+			if _, suits := titles.Conversion(one.Kind, one.Unit, unit); suits || isPercentage {
 				series[i].AnswerUnit = unit
 				break
 			}
@@ -41,17 +41,4 @@ func isMeanInPerCent(result any, stats sim.Stats) bool {
 	value, err := number.Float64()
 	isMean := func(s sim.Stats) bool { return math.Abs(value/100/s.Mean-1) < 1e-9 }
 	return err == nil && (isMean(stats) || slices.ContainsFunc(stats.ByLabel, isMean))
-}
-
-// isOtherUnitOf reports whether a unit measures what a series does, or the rate of a counter. A base
-// unit does not count, because a result has that without asking for it.
-func isOtherUnitOf(series report.Series, unit string) bool {
-	_, dim, known := units.Read(unit)
-	if !known || unit == "" || unit == dim.Unit() {
-		return false
-	}
-	_, own, _ := units.Read(series.Unit) // that of a plain number, if the unit is a word
-	perTime := own
-	perTime.S--
-	return dim == own || (series.Kind == sim.CounterSeries && dim == perTime)
 }

@@ -15,6 +15,9 @@ import (
 // maxHeadline is the number of answers on the first screen of the report.
 const maxHeadline = 6
 
+// maxTitle is the number of characters up to which the title of an answer is shown whole.
+const maxTitle = 500
+
 // headline returns the answers for the first screen of the report, and the other results. An answer
 // with a title stays among the others, where its path can be looked up.
 func (s *Summary) headline() (first []report.Fact, others map[string]any, err error) {
@@ -73,7 +76,8 @@ func (s *Summary) unitOf(path string) string {
 // answer shows one of the values, rounded and under its title.
 func (s *Summary) answer(path string, values map[string]any) report.Fact {
 	title := titles.Find(s.Titles, path)
-	fact := report.Fact{Name: spans.Label(report.Label(title.Title), s.Spans[path]), Doc: title.Doc}
+	name := report.Shorten(title.Title, maxTitle)
+	fact := report.Fact{Name: spans.Label(name, s.Spans[path]), Doc: title.Doc}
 	switch value := values[path].(type) {
 	case nil:
 		fact.Value = "–"

@@ -106,7 +106,7 @@ func describe(source *Source) (*description, error) {
 		d.about.Events = append(d.about.Events, e.Name)
 	}
 	for _, s := range p.Series {
-		d.about.Series = append(d.about.Series, SeriesInfo{s.Name, s.Kind.String(), s.Unit, s.Doc})
+		d.about.Series = append(d.about.Series, describeSeries(s, p.ResultsInfo()))
 	}
 	return d, nil
 }

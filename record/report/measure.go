@@ -141,14 +141,16 @@ func conversion(from, to string) (factor float64, ok bool) {
 func suitableUnit(unit string, peak, mean float64) (name string, size float64) {
 	const readable = 1000
 	switch {
-	case unit == "s" && peak >= readable:
-		return numeral.LongerUnit(peak, unit)
 	case unit == "s" && peak > 0 && peak < 1e-4:
 		return "us", 1e-6
 	case unit == "s" && peak > 0 && peak < 0.1:
 		return "ms", 1e-3
 	case unit == "s":
-		return numeral.LongerUnit(mean, unit) // as an answer is shown
+		// An answer shows the mean in this unit too.
+		if name, size = numeral.LongerUnit(mean, unit); peak/size < readable {
+			return name, size
+		}
+		return numeral.LongerUnit(peak, unit)
 	}
 	name, size = unit, 1
 	thousands := map[string][]string{"m": {"km"}, "kg": {"t"}, "W": {"kW", "MW", "GW"}, "J": {"kJ", "MJ"}}

@@ -44,6 +44,14 @@ func TestASeriesIsShownInTheUnitOfItsAnswerOrOfItsValues(t *testing.T) {
 	}
 }
 
+func TestTimesHaveTheUnitOfTheirMeanUnlessThePeakIsFarAbove(t *testing.T) {
+	for peak, want := range map[float64]string{8000: "min", 300_000: "d"} {
+		if got, _ := suitableUnit("s", peak, 200); got != want {
+			t.Errorf("times of up to %g s with a mean of 200 s are in %s, want %s", peak, got, want)
+		}
+	}
+}
+
 func TestOnlyASampleOfNoughtsAndOnesIsAShareByItself(t *testing.T) {
 	for want, stats := range map[string]sim.Stats{
 		"%": {Count: 4, Max: 1, Mean: 0.25, Variance: 0.25}, // 0, 0, 0, 1

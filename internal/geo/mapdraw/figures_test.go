@@ -1,6 +1,7 @@
 package mapdraw
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 
@@ -33,5 +34,9 @@ func TestTheMapOfAScenarioNamesItsFigures(t *testing.T) {
 	bay := sim.Figure{Shape: sim.AreaFigure, Layer: "areas", Name: "<bay>", Points: []sim.Vec{{}, {X: 90}, {Y: 90}}}
 	if got := mapOf(place, bay); !strings.Contains(got, ">pier<") || !strings.Contains(got, ">&lt;bay&gt;<") {
 		t.Errorf("the map lacks a name: %s", got)
+	}
+	heights := regexp.MustCompile(`y="(\d+)"[^>]*>&lt;bay`).FindAllStringSubmatch(mapOf(bay, bay), -1)
+	if len(heights) != 2 || heights[0][1] == heights[1][1] {
+		t.Errorf("the names of two areas in one place stand at %q", heights)
 	}
 }
