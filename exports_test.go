@@ -55,6 +55,7 @@ var doors = map[string][]string{
 		"Job.Nodes", "State.Claims", "State.JobOn", "Coordinator.PositionOf", "Coordinator.StatusOf",
 	},
 	"k8s/client":    {"Upload.Files"},
+	"record/report": {"Report.Clock"},
 	"saved/replica": {"Store.OnAttempt"},
 }
 

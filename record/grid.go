@@ -29,9 +29,34 @@ func gridOf(p *sim.Program, o Options) grid {
 	case p.Steps.Every > 0:
 		return newGrid(p.Steps.Rows(p.End))
 	}
+	g := plainGrid(p)
+	if all := p.Iterations(); len(all) > 0 {
+		// Whole parts of plain bins can be joined again, as a sweep and an earlier state need.
+		parts := min((all[0].Count-1)/iterationsPerGrid+1, mostParts, maxBins/g.n)
+		return newGrid(g.n*parts, p.End)
+	}
+	return g
+}
+
+const (
+	// iterationsPerGrid is the most iterations that share defaultBins, so that each shows its peak.
+	iterationsPerGrid = 3
+	// mostParts is the most parts into which iterations divide a plain bin.
+	mostParts = 100
+)
+
+// plainGrid returns the default bins of a run, whatever its iterations.
+func plainGrid(p *sim.Program) grid {
 	// A run that may last longer than planned gets further bins of the same width.
 	laps := max(p.End/max(p.Horizon(0), 1), 1)
 	return newGrid(defaultBins*int(min(laps, maxBins/defaultBins)), p.End)
+}
+
+// keepsPlainGrid reports whether a saved grid is the plain one, which earlier releases gave to runs
+// with iterations too. Such a run keeps it, since it may lack the values to fill a finer one.
+func keepsPlainGrid(p *sim.Program, o Options, saved grid) bool {
+	isDefault := o.Bins == 0 && p.Interval == 0 && p.Steps.Every == 0
+	return isDefault && saved == plainGrid(p) && saved != gridOf(p, o)
 }
 
 // divides reports whether an interval is a whole number of bins.

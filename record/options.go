@@ -52,6 +52,7 @@ type Options struct {
 	Dir string
 	// Bins is the number of equal intervals into which the run is divided for time series. The
 	// default follows from sim.Program.Interval, or is 288: five minutes each in a run of one day.
+	// A run with more than three iterations has a multiple of that.
 	Bins int
 	// Resumable enables Save and Resume. At level summary and above, the recorder then keeps rows
 	// in an extra file, the spool, from which Finish makes the Parquet files. It also syncs each

@@ -120,6 +120,10 @@ func planResume(p *sim.Program, o Options, state []byte) (*Recorder, *saved, err
 	if err != nil {
 		return nil, nil, err
 	}
+	if keepsPlainGrid(p, o, s.grid) {
+		o.Bins = s.grid.n
+		return planResume(p, o, state)
+	}
 	r.traced = s.traced()
 	r.late = s.late()
 	r.delta = s.delta

@@ -3,6 +3,7 @@
 model: platforms
 title: A morning in Helsinki
 space: {kind: earth}
+start: 2025-03-04 07:00+02:00
 
 params: {demand: 1, mornings: 10}
 
@@ -36,7 +37,7 @@ titles:
   trip_time:
     title: Mean trip time
     rank: 1
-    doc: The time of a trip by car in the last morning.
+    doc: The time of a trip by car.
   city.trip_time_p90:
     title: 90 % of trips take at most
     rank: 2
@@ -93,7 +94,7 @@ titles:
     title: Response time
     doc: The time from a call until an ambulance arrives.
   series.city.driving: Vehicles under way
-  series.city.trip_time: Trip time in the last morning
+  series.city.trip_time: Trip time
   series.city_trips: Completed trips
   series.city_links: Records of traffic on links
   series.city_gridlocks: Records of gridlocks

@@ -126,6 +126,7 @@ titles:
   unserved:
     title: Unserved load
     doc: The load that all buses together have shed.
+  series.line.breaker: State of the lines
   series.line.breaker.closed: Lines in service
   series.line.breaker.faulted: Faulty lines still connected
   series.line.breaker.open: Lines with an open breaker

@@ -84,6 +84,7 @@ titles:
   mapped:
     title: Sites on the map
     doc: The sites of which a report has reached the base so far.
+  series.surveyor.task: What the drones are doing
   series.surveyor.task.outbound: Drones on their way out
   series.surveyor.task.surveying: Drones surveying
   series.surveyor.task.returning: Drones returning or back

@@ -77,7 +77,8 @@ func (s *Summary) unitOf(path string) string {
 func (s *Summary) answer(path string, values map[string]any) report.Fact {
 	title := titles.Find(s.Titles, path)
 	name := report.Shorten(title.Title, maxTitle)
-	fact := report.Fact{Name: spans.Label(name, s.Spans[path]), Doc: title.Doc}
+	span := spans.Unless(s.Spans[path], spans.LastAmong(s.Spans))
+	fact := report.Fact{Name: spans.Label(name, span), Doc: title.Doc}
 	switch value := values[path].(type) {
 	case nil:
 		fact.Value = "–"

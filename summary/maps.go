@@ -41,6 +41,11 @@ func (r Run) draw(f *sim.Final) (d *drawings, err error) {
 	if d.maps, err = r.swarmMaps(); err != nil {
 		return nil, err
 	}
+	if len(d.pictures) == 0 && len(d.maps) == 0 {
+		if d.maps, err = entityMaps(f); err != nil {
+			return nil, err
+		}
+	}
 	// The model's code is called sequentially. Drawing does not call the model, so it runs in
 	// parallel.
 	var observed drawings
@@ -99,6 +104,24 @@ func (r Run) swarmMaps() (maps []report.Map, _ error) {
 		maps = append(maps, m)
 	}
 	return maps, nil
+}
+
+// entityMaps draws the final entities of a Go model like a swarm, if they are a crowd that has no
+// other picture. Nodes send none for a model that reads no states.
+func entityMaps(f *sim.Final) ([]report.Map, error) {
+	const fewestOfCrowd = 50
+	p := f.Program
+	hasOtherMaps := p.Space.Kind == sim.Earth || len(p.Networks) > 0 || p.ResultsInfo() != nil
+	if f.Positions == nil || hasOtherMaps {
+		return nil, nil
+	}
+	s := crowd.OfEntities(f)
+	if len(s.Agents) < fewestOfCrowd {
+		return nil, nil
+	}
+	m, err := mapdraw.Swarm(p, 0, s, f.End)
+	m.Title = "The agents at the end"
+	return []report.Map{m}, err
 }
 
 // networkMap is what mapdraw.Network has made of a network.
@@ -190,6 +213,7 @@ func (r Run) addObservations(d *drawings) error {
 			continue
 		}
 		o := mapdraw.Observed{SeriesInfo: info, Title: titled[info.Name], Stats: r.Recorder.Stats(i)}
+		o.IsAside = r.isAside(info.Name)
 		var places []sim.Vec
 		places, since = r.Recorder.Places(i)
 		for k, value := range r.Recorder.PlaceValues(i) {

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/geo/netdraw"
+	"github.com/simnode/simnode/internal/spans"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/sim"
@@ -27,12 +28,13 @@ func (r Run) page(s *Summary, drawn *drawings) ([]byte, error) {
 	if program.ResultsInfo() != nil { // The model says little about what is simulated.
 		title = strings.TrimSuffix(filepath.Base(s.Scenario), filepath.Ext(s.Scenario))
 	}
+	counted := spans.Run(program.Iterations()).Last()
 	horizon := program.Horizon(r.Outcome.End)
 	doc := report.Report{
 		Title: cmp.Or(r.Scenario.Title, title), Model: s.Model, Scenario: s.Scenario, Facts: s.facts(), Overrides: setupOverrides(r.Scenario.Set),
-		Own: own, Results: s.labelled(others, "", "", r.titles(s)), End: horizon, Pictures: drawn.pictures, Maps: drawn.maps, ModelPlots: program.Plots,
+		Own: own, Results: s.labelled(others, "", counted, r.titles(s)), End: horizon, Pictures: drawn.pictures, Maps: drawn.maps, ModelPlots: program.Plots,
 		Warnings: s.Warnings, Files: r.Recorder.Outputs(), WarmUp: program.WarmUp,
-		Iterations: program.Iterations(),
+		Iterations: program.Iterations(), Clock: spans.ClockOf(program),
 	}
 	doc.Facts = append(doc.Facts, s.Profile.facts()...)
 	if s.Interrupted {
@@ -98,6 +100,11 @@ func (r Run) shownSeries(i int, until sim.Time) report.Series {
 	}
 	for label, stats := range r.Recorder.Curves(i) {
 		series.Labels = append(series.Labels, shown(label, stats))
+	}
+	if series.Labels == nil && spans.Run(program.Iterations()).Throughout(info.Name) {
+		for k, stats := range series.Stats.ByLabel[:min(len(series.Stats.ByLabel), len(info.Labels))] {
+			series.Labels = append(series.Labels, report.Series{Name: info.Labels[k], Stats: stats})
+		}
 	}
 	return series
 }

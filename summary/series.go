@@ -10,6 +10,7 @@ import (
 )
 
 // seriesTitles maps the name of each series to what the report calls it. No two are called the same.
+// It also has the groups of series that are plotted together, such as the states of a part.
 type seriesTitles map[string]string
 
 func (r Run) seriesTitles() seriesTitles {
@@ -25,6 +26,11 @@ func (r Run) seriesTitles() seriesTitles {
 	for name, title := range titled {
 		if uses[title] > 1 && title != name {
 			titled[name] = title + " (" + name + ")"
+		}
+	}
+	for _, plot := range program.Plots {
+		if titled[plot.Title] == "" {
+			titled[plot.Title] = set.Declared(titles.SeriesPrefix + plot.Title)
 		}
 	}
 	return titled
@@ -43,6 +49,9 @@ func (t seriesTitles) all(names []string) (list []string) {
 func (t seriesTitles) apply(doc *report.Report) {
 	for i := range doc.Series {
 		if s := &doc.Series[i]; t[s.Name] != s.Name {
+			if strings.EqualFold(s.Doc, t[s.Name]) {
+				s.Doc = ""
+			}
 			s.Doc = strings.TrimSuffix("Series "+s.Name+": "+s.Doc, ": ")
 			s.Name = t[s.Name]
 		}
@@ -50,6 +59,7 @@ func (t seriesTitles) apply(doc *report.Report) {
 	doc.ModelPlots = slices.Clone(doc.ModelPlots)
 	for i, p := range doc.ModelPlots {
 		doc.ModelPlots[i].Series = t.all(p.Series)
+		doc.ModelPlots[i].Title = cmp.Or(t[p.Title], p.Title)
 	}
 	doc.Iterations = slices.Clone(doc.Iterations)
 	for i, it := range doc.Iterations {
@@ -60,6 +70,32 @@ func (t seriesTitles) apply(doc *report.Report) {
 		doc.Iterations[i].Series = covered
 		doc.Iterations[i].Throughout = t.all(it.Throughout)
 	}
+}
+
+// isOfSeries returns a test for the paths of a series and of its statistics.
+func isOfSeries(name string) func(path string) bool {
+	return func(path string) bool {
+		return strings.HasPrefix(strings.TrimPrefix(path, titles.SeriesPrefix)+".", name+".")
+	}
+}
+
+// isAside reports whether the scenario defines results, but computes none from a series and ranks
+// none of the series' statistics.
+func (r Run) isAside(series string) bool {
+	results := r.Scenario.Program.ResultsInfo()
+	if results == nil || len(results.Own) == 0 {
+		return false
+	}
+	var paths []string
+	for _, own := range results.Own {
+		paths = append(paths, results.Sources[own]...)
+	}
+	for _, title := range r.Scenario.Titles {
+		if title.Rank > 0 {
+			paths = append(paths, title.Result)
+		}
+	}
+	return !slices.ContainsFunc(paths, isOfSeries(series))
 }
 
 // sortSeries orders the series so that the report opens with the plots that matter. Titled series
@@ -79,10 +115,7 @@ func (r Run) sortSeries(series []report.Series, answers []string, titled seriesT
 	places := map[string]int{}
 	for _, s := range series {
 		places[s.Name] = len(paths)
-		isOfSeries := func(path string) bool {
-			return strings.HasPrefix(strings.TrimPrefix(path, titles.SeriesPrefix)+".", s.Name+".")
-		}
-		if i := slices.IndexFunc(paths, isOfSeries); i >= 0 {
+		if i := slices.IndexFunc(paths, isOfSeries(s.Name)); i >= 0 {
 			places[s.Name] = i
 		}
 		if titled[s.Name] == s.Name {

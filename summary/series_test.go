@@ -35,13 +35,14 @@ func TestTheReportCallsSeriesByTheirTitles(t *testing.T) {
 	files, _ := w.mustRun(t, node.Options{Regions: 1, Places: true}, record.Summary)
 	want := []string{
 		"Map of load over time",
-		"Wait &lt;b&gt; (delay) (all 2 iterations)",
-		"Wait &lt;b&gt; (graded) (all 2 iterations)",
+		"Wait &lt;b&gt; (delay)",
+		"Wait &lt;b&gt; (graded)",
 		"At the corner (iteration 1 of 2)",
-		"heard &lt;all&gt; (all 2 iterations)",
+		"heard &lt;all&gt;",
 		"Results by place",
 	}
-	if got := headings(files[Page]); len(got) < len(want) || !slices.Equal(got[:len(want)], want) {
+	convergence := regexp.MustCompile(`(?s)<h2>Iterations</h2>.*?</details>`)
+	if got := headings(convergence.ReplaceAllString(files[Page], "")); len(got) < len(want) || !slices.Equal(got[:len(want)], want) {
 		t.Errorf("the report has the headings %q, want %q first", got, want)
 	}
 	if !strings.Contains(mapsIn(files), ">Wait &lt;b&gt; (delay)<") {

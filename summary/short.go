@@ -8,6 +8,7 @@ import (
 	"slices"
 	"text/tabwriter"
 
+	"github.com/simnode/simnode/internal/spans"
 	"github.com/simnode/simnode/internal/titles"
 	"github.com/simnode/simnode/record/report"
 )
@@ -30,7 +31,11 @@ func (s *Summary) shortText() ([]byte, error) {
 		return nil, err
 	}
 	var b bytes.Buffer
-	fmt.Fprintf(&b, "%s: model %s, seed %d\n\n", oneLine(s.Scenario), oneLine(s.Model), s.Seed)
+	fmt.Fprintf(&b, "%s: model %s, seed %d", oneLine(s.Scenario), oneLine(s.Model), s.Seed)
+	if last := spans.LastAmong(s.Spans); last != "" {
+		b.WriteString(", results of " + last)
+	}
+	b.WriteString("\n\n")
 	answers := s.answers(shortAnswers)
 	table := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
 	for _, path := range answers {

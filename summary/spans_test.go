@@ -30,14 +30,20 @@ func TestEachFigureOfARunWithIterationsNamesItsOwn(t *testing.T) {
 	}
 	text, _ := s.Text()
 	files["text"] = string(text)
-	names := []string{"city (iteration 3 of 3)", "gap (iteration 2 of 3)", "calls (all 3 iterations)"}
+	short, _ := s.shortText()
+	for _, shown := range []string{string(short), files[Page]} {
+		if n := strings.Count(shown, "iteration 3 of 3"); n != 1 {
+			t.Errorf("the last iteration is named %d times, want once:\n%.2000s", n, shown)
+		}
+	}
+	names := []string{"gap (iteration 2 of 3)", "calls (all 3 iterations)"}
 	for file, wanted := range map[string][]string{
 		File:             {`"city.trips": "iteration 3 of 3"`},
-		"text":           append([]string{"\n    trips "}, names...),
+		"text":           append([]string{"\n    trips ", "city (iteration 3 of 3)"}, names...),
 		"main-roads.svg": {"iteration 3 of 3, 07:34 to 07:39"},
 		Page: append([]string{
-			"delay (iteration 3 of 3)", "iterations are numbered", ">all 3 iterations</text>",
-			`cornered</td><td class="word">all 3 iterations`,
+			"<h3>delay</h3>", "time in the iteration (s)", "iterations are numbered",
+			">all 3 iterations</text>", `cornered</td><td class="word">all 3 iterations`,
 		}, names...),
 	} {
 		for _, want := range wanted {

@@ -8,3 +8,7 @@ params:
   birds: 1000
   sight: 40 m
   noise: 10 deg
+
+titles:
+  order: {title: Alignment at the end, rank: 1, doc: 1 if all birds fly the same way.}
+  series.neighbours: Birds in sight

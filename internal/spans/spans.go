@@ -1,4 +1,5 @@
-// Package spans names the iterations that a run's times, results and series belong to.
+// Package spans names the iterations that a run's times, results and series belong to, and tells
+// the time of day.
 package spans
 
 import (
@@ -21,6 +22,63 @@ func (r Run) All() string {
 		return ""
 	}
 	return fmt.Sprintf("all %d iterations", r[0].Count)
+}
+
+// Last names the iteration that counts.
+func (r Run) Last() string {
+	if len(r) == 0 {
+		return ""
+	}
+	return one(r[0].Count, r[0].Count)
+}
+
+// StartsLast reports whether the last iteration starts at t.
+func (r Run) StartsLast(t sim.Time) bool {
+	return len(r) > 0 && t == sim.Time(r[0].Period.Mul(int64(r[0].Count-1)))
+}
+
+// LastAmong returns the name of a run's last iteration if some results cover it, and otherwise "".
+func LastAmong(spans map[string]string) string {
+	most := 0
+	for _, span := range spans {
+		var n, count int
+		_, err := fmt.Sscanf(span, "iteration %d of %d", &n, &count)
+		if err == nil && span == one(count, count) {
+			most = max(most, count)
+		}
+	}
+	if most == 0 {
+		return ""
+	}
+	return one(most, most)
+}
+
+// Unless returns a span, or "" if it is the one that goes without saying.
+func Unless(span, understood string) string {
+	if span == understood {
+		return ""
+	}
+	return span
+}
+
+// Throughout reports whether a series was declared to cover all iterations.
+func (r Run) Throughout(series string) bool {
+	lists := func(it sim.Iterations) bool { return slices.Contains(it.Throughout, series) }
+	return slices.ContainsFunc(r, lists)
+}
+
+// Plotted returns the iteration that the plot of a series shows: the one that it covers, or else
+// the last. The run must have iterations.
+func (r Run) Plotted(series string) (name string, from, until sim.Time) {
+	it, n := r[0], r[0].Count
+	if i := slices.IndexFunc(r, func(it sim.Iterations) bool { return it.Series[series] > 0 }); i >= 0 {
+		it, n = r[i], r[i].Series[series]
+	}
+	until = sim.Never
+	if n < it.Count {
+		until = sim.Time(it.Period.Mul(int64(n)))
+	}
+	return one(n, it.Count), sim.Time(it.Period.Mul(int64(n - 1))), until
 }
 
 // At names the iteration that contains a time, and returns the time since that iteration's start.

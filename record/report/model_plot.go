@@ -44,13 +44,14 @@ func (v *view) addModelPlots(remaining *budget) {
 		if len(v.OwnPlots) == maxPlots || *remaining < 0 {
 			continue
 		}
-		f := plotTogether(title, series, v.period())
+		e := v.excerptOf(series...)
+		f := e.describe(plotTogether(title, e.series, e.period))
 		texts := []string{f.Title, f.Caption}
 		for _, e := range f.Legend {
 			texts = append(texts, e.Name)
 		}
 		if remaining.spend(len(f.SVG), texts...) {
-			v.OwnPlots = append(v.OwnPlots, timePlot{f, detailOf(series...)})
+			v.OwnPlots = append(v.OwnPlots, timePlot{f, detailOf(e.series...)})
 		}
 	}
 	v.Omitted.OwnPlots = omitted(len(v.OwnPlots), all, "plots", v.whereIs("timeline"))
@@ -93,7 +94,9 @@ func plotTogether(title string, series []Series, d period) Figure {
 	}
 	svg, err := plotLines(lines, d, label, slices.ContainsFunc(shown, Series.counts))
 	f := newFigure(clip(title), omitted(len(shown), len(series), "series", ""), svg, err)
-	f.Legend = legend
+	if len(series) > 1 || isByLabel { // otherwise the axis names the series
+		f.Legend = legend
+	}
 	if len(series) == 1 {
 		f.Caption = clip(series[0].Doc)
 	}

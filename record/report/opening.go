@@ -15,8 +15,12 @@ type detail int
 const (
 	// unchanging is a plot whose values never change.
 	unchanging detail = iota
+	// rowCount is a plot that only counts the rows of a table.
+	rowCount
 	// sparse is a plot of a few dots or steps.
 	sparse
+	// scattered is a plot of many values with more gaps between them.
+	scattered
 	// curve is a plot whose values change often.
 	curve
 )
@@ -27,11 +31,20 @@ func detailOf(series ...Series) detail {
 	most := unchanging
 	for _, s := range series {
 		values := slices.DeleteFunc(slices.Clone(s.Stats.Bins), func(v float64) bool { return !fits(v) })
-		switch changes := len(slices.Compact(values)) - 1; {
-		case changes >= changesOfCurve && s.Kind != sim.TableSeries: // a table's rows are only counted
+		isDense := 2*len(values) > len(s.Stats.Bins)
+		changes := len(slices.Compact(values)) - 1
+		isRich := changes >= changesOfCurve
+		_, lastChange := changesOf(s)
+		switch {
+		case changes == 0, s.counts() && lastChange == 1: // nothing, or only a count at the start
+		case s.Kind == sim.TableSeries:
+			most = max(most, rowCount)
+		case isRich && isDense:
 			return curve
-		case changes > 0:
-			most = sparse
+		case isRich:
+			most = scattered
+		default:
+			most = max(most, sparse)
 		}
 	}
 	return most
@@ -45,7 +58,7 @@ type timePlot struct {
 
 // chooseOpening moves the best picture and the best plots from their sections to the top of the
 // page. The model's pictures come before maps, and the model's plots before those of single series.
-// A bare map is shown only if no plot changes.
+// A bare map is shown only if no plot changes, and a count of rows only if there is nothing else.
 func (v *view) chooseOpening() {
 	v.takeLead(func(f mapFigure) bool { return !f.bare })
 	v.OwnPlots = v.takeLeadPlots(v.OwnPlots, sparse)
@@ -53,11 +66,15 @@ func (v *view) chooseOpening() {
 		return
 	}
 	v.Plots = v.takeLeadPlots(v.Plots, curve)
+	v.Plots = v.takeLeadPlots(v.Plots, scattered)
 	if v.Lead == nil {
 		v.Plots = v.takeLeadPlots(v.Plots, sparse)
 	}
 	if v.Lead == nil && len(v.LeadPlots) == 0 {
 		v.takeLead(func(f mapFigure) bool { return f.bare })
+	}
+	if v.Lead == nil && len(v.LeadPlots) == 0 {
+		v.Plots = v.takeLeadPlots(v.Plots, rowCount)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/simnode/simnode/internal/spans"
 	"github.com/simnode/simnode/picture"
 	"github.com/simnode/simnode/sim"
 )
@@ -35,8 +36,13 @@ func drawable(values []float64) bool { return slices.ContainsFunc(values, fits) 
 
 // period is the simulated time that a plot shows.
 type period struct {
-	warmUp, end sim.Time
-	iterations  sim.Iterations
+	// from is the time at the left edge. warmUp and end count from there.
+	from, warmUp, end sim.Time
+	// iterations are those to be marked.
+	iterations sim.Iterations
+	// isIteration says that the plot lies within one iteration, from whose start times count.
+	isIteration bool
+	clock       spans.Clock
 }
 
 // binSeconds returns the length of one of n bins.
@@ -157,9 +163,7 @@ func plotLines(lines []Line, d period, label string, zero bool) ([]byte, error) 
 	if low > high {
 		return nil, errors.New("no values to plot")
 	}
-	unit := timeUnitOf(d.end)
-	length := max(d.end.Seconds()/unit.seconds, math.SmallestNonzeroFloat32)
-	p.x = scale{title: "simulated time (" + unit.name + ")", high: length, ticks: unit.ticks(length)}
+	p.x = d.timeScale()
 	if d.warmUp > 0 {
 		p.x.title += "; the warm-up is shaded"
 	}

@@ -45,9 +45,11 @@ type Report struct {
 	SeriesEnd sim.Time
 	// WarmUp is the time from which statistics count. Plots shade the time before it.
 	WarmUp sim.Time
-	// Iterations is what sim.Program.Iterations returns. Plots mark the iterations, and each series
-	// names those that it covers.
+	// Iterations is what sim.Program.Iterations returns. Plots show the last iteration, unless
+	// their series covers another.
 	Iterations []sim.Iterations
+	// Clock gives plots their dates and times of day.
+	Clock spans.Clock
 	// Rate is the number of events per simulated second in each bin, over all regions.
 	Rate []float64
 	// Load is, for each region, the number of events in each bin.
@@ -81,7 +83,8 @@ type Series struct {
 	// LongRun is the confidence interval of the long-run mean. It is shown only if High > Low.
 	// Otherwise the page names the series with the interval's error, if there is one.
 	LongRun sim.Interval
-	// Labels holds the series of each label, under the label's name, if those are to be plotted.
+	// Labels holds the series of each label, under the label's name, if those are to be plotted:
+	// over time if they have bins, and side by side if they number the iterations.
 	Labels []Series
 	// AnswerUnit is the unit in which a result of the series is given, such as "h" for a series in
 	// seconds, "1/d" for a counter or "%" for a share. The page shows the series in it. If it is
@@ -159,6 +162,8 @@ type view struct {
 	Regions  []regionRow
 	Stats    []seriesRow
 	LongRun  []longRunRow
+	// Convergence shows the changes from one iteration to the next.
+	Convergence []Figure
 	// NoLongRun holds the series that support no long-run mean, each with the reason.
 	NoLongRun []Fact
 	// MoreWarnings would push the results off the first screen.
@@ -230,7 +235,7 @@ func (v *view) addStats() {
 	const markup = 180
 	remaining := seriesBudget
 	for _, s := range v.Series {
-		m := measureOf(v.period(), s)
+		m := measureOf(v.wholeRun(), s)
 		s = m.convert(s)
 		r := describe(s)
 		r.Span = v.spanOf(s)
@@ -292,15 +297,13 @@ func newFigure(title, caption string, svg []byte, err error) Figure {
 	return f
 }
 
-func (v *view) period() period {
-	d := period{warmUp: v.WarmUp, end: cmp.Or(v.SeriesEnd, v.End)}
-	if len(v.Iterations) > 0 {
-		d.iterations = v.Iterations[0]
+func (v *view) spanOf(s Series) string {
+	span := spans.Run(v.Iterations).Series(s.Name)
+	if span != "" && span == v.Counted() {
+		return "the last iteration"
 	}
-	return d
+	return span
 }
-
-func (v *view) spanOf(s Series) string { return spans.Run(v.Iterations).Series(s.Name) }
 
 func (v *view) addPlots() {
 	if drawable(v.Rate) {
@@ -312,21 +315,23 @@ func (v *view) addPlots() {
 	all := 0
 	v.addModelPlots(&remaining)
 	for _, s := range v.Series {
-		if !drawable(s.Stats.Bins) || v.hasOwnPlot(s) {
+		if !drawable(s.Stats.Bins) || v.hasOwnPlot(s) || v.isByIteration(s) {
 			continue
 		}
 		all++
 		if shown == maxPlots || remaining < 0 {
 			continue
 		}
-		svg, err := plotSeries(s, v.period())
-		name := spans.Label(clip(s.Name), v.spanOf(s))
-		if doc := clip(s.Doc); remaining.spend(len(svg), name, doc) {
-			v.Plots = append(v.Plots, timePlot{newFigure(name, doc, svg, err), detailOf(s)})
+		e := v.excerptOf(s)
+		svg, err := plotSeries(e.series[0], e.period)
+		f := e.describe(newFigure(clip(s.Name), clip(s.Doc), svg, err))
+		if remaining.spend(len(svg), f.Title, f.Caption) {
+			v.Plots = append(v.Plots, timePlot{f, detailOf(e.series...)})
 			shown++
 		}
 	}
 	v.Omitted.Plots = omitted(shown, all, "plots of series", v.whereIs("timeline"))
+	v.addConvergence(&remaining)
 }
 
 func (v *view) addLoads() {

@@ -45,12 +45,15 @@ func Network(p *sim.Program, n sim.DrawnNetwork, h sim.EdgeHistory, id string) (
 	}
 	f := newFilm(s, n.Network, h)
 	worst := slices.Index(f.levels, slices.Max(f.levels))
-	body := ground + `</g>` + f.draw(worst, worst+1, len(f.strokes) > 200_000) + `<g>`
-	peak.SVG = s.document(body, s.Height, 1, f.legend())
+	edges := f.draw(worst, worst+1, len(f.strokes) > 200_000)
+	still := func(label string) []byte {
+		return s.document(ground+`</g>`+edges+timeLabel(label)+`<g>`, s.Height, 1, f.legend())
+	}
+	peak.SVG = still(f.fullLabel(worst, worst+1))
 	m.Title = filmTitle(p, n, h)
 	if len(h.Values) == 1 && len(peak.SVG) <= baseBudget+frameBudget {
 		m.Caption = "Each edge has the colour of its value, and is grey if that is low." + s.notes()
-		m.SVG = peak.SVG
+		m.SVG = still(f.label(0, 1))
 		return m, peak, nil
 	}
 	m.Caption = "Choose a bar, or step with the arrow keys; " +
@@ -141,7 +144,7 @@ func (f *film) frames() []report.Frame {
 				level += l / float64(to-from)
 			}
 			svg := fmt.Sprintf(`<svg class="picture" viewBox="0 0 %d %d">%s</svg>`,
-				picture.Width, f.Height/10+footer, f.draw(from, to, asPixels))
+				picture.Width, f.Height/10+footer, f.draw(from, to, asPixels)+timeLabel(f.label(from, to)))
 			frames = append(frames, report.Frame{Label: f.label(from, to), Level: level, SVG: []byte(svg)})
 			size += len(svg)
 		}
@@ -151,7 +154,7 @@ func (f *film) frames() []report.Frame {
 	}
 }
 
-// draw colours each edge by its mean over the intervals [from, to), and adds a time label.
+// draw colours each edge by its mean over the intervals [from, to).
 func (f *film) draw(from, to int, asPixels bool) string {
 	inks := loadInks()
 	lists := make([][]stroke, len(inks))
@@ -172,22 +175,32 @@ func (f *film) draw(from, to int, asPixels bool) string {
 	if asPixels {
 		draw = f.pixels
 	}
-	const labelStyle = `font-size="17" font-weight="600" stroke="#fff" stroke-width="4" ` +
-		`paint-order="stroke" `
-	label := text(12, 26, labelStyle+picture.Ink.Fill(), f.label(from, to))
-	return `<g transform="scale(0.1)">` + draw(lists, inks, f.width) + "</g>" + label
+	return `<g transform="scale(0.1)">` + draw(lists, inks, f.width) + "</g>"
 }
 
-// label names the time of some intervals, by the clock if they are whole minutes.
+// timeLabel draws the time of a picture in its corner.
+func timeLabel(label string) string {
+	const labelStyle = `font-size="17" font-weight="600" stroke="#fff" stroke-width="4" ` +
+		`paint-order="stroke" `
+	return text(12, 26, labelStyle+picture.Ink.Fill(), label)
+}
+
+// label is fullLabel for the report, which says elsewhere that it shows the last iteration.
 func (f *film) label(from, to int) string {
+	return strings.TrimPrefix(f.fullLabel(from, to), spans.Run(f.prog.Iterations()).Last()+", ")
+}
+
+// fullLabel names the time of some intervals, by the clock if they are whole minutes.
+func (f *film) fullLabel(from, to int) string {
 	iteration, start := spans.Run(f.prog.Iterations()).At(f.Start)
+	clock := spans.ClockOf(f.prog)
 	name := func(i int) string {
 		const minute = sim.Time(sim.Minute)
 		t := start.Add(f.Every.Mul(int64(i)))
 		if start%minute != 0 || f.Every%sim.Minute != 0 {
 			return t.String()
 		}
-		t /= minute
+		t = clock.SinceMidnight(t) / minute
 		return strings.TrimPrefix(fmt.Sprintf("%dd %02d:%02d", t/60/24, t/60%24, t%60), "0d ")
 	}
 	return strings.TrimPrefix(iteration+", ", ", ") + name(from) + " to " + name(to)

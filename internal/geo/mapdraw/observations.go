@@ -25,6 +25,8 @@ type Observed struct {
 	Title string
 	Stats sim.Stats
 	Spots []Spot
+	// IsAside says that the scenario asks for results, but for none of this series.
+	IsAside bool
 }
 
 // Spot is an observation. Its Value is NaN if it has none.
@@ -108,6 +110,7 @@ func Observations(p *sim.Program, series []Observed) (report.Map, error) {
 	}
 	return report.Map{
 		Title:   "Results by place",
+		Bare:    !slices.ContainsFunc(shown, func(o Observed) bool { return !o.IsAside }),
 		Caption: caption + s.notes(),
 		SVG:     s.document(body, rows*t.down(), t.share(), ""),
 	}, err
@@ -203,7 +206,8 @@ func (t tiling) tile(i int, o Observed) string {
 	svg := text(x+60, y-70, `font-size="130" font-weight="600"`, report.Shorten(o.Title, t.across()/80))
 	svg += fmt.Sprintf(`<svg %s viewBox="%d 0 %d %d"><use href="#observed"/>%s</svg>`,
 		frame, (worldmap.Width-t.width)/2, t.width, t.Height, discs)
-	if span := spans.Run(t.prog.Iterations()).Series(o.Name); span != "" {
+	run := spans.Run(t.prog.Iterations())
+	if span := spans.Unless(run.Series(o.Name), run.Last()); span != "" {
 		const haloed = `font-size="120" stroke="#fff" stroke-width="3" paint-order="stroke"`
 		svg += text(x+60, y+160, haloed, span)
 	}

@@ -31,7 +31,7 @@ type swarmPicture struct {
 // Swarm draws the agents that a kind of entities holds at the time end. s comes from
 // crowd.ForPicture.
 func Swarm(p *sim.Program, kind uint16, s *crowd.Snapshot, end sim.Time) (m report.Map, err error) {
-	m.Title = "Swarm " + p.Kinds[kind].Name
+	m.Title = "Swarm of " + p.Kinds[kind].Name + " at the end"
 	if len(s.Agents) == 0 {
 		m.Caption = fmt.Sprintf("The swarm is extinct: it has no agents at %v.", end)
 		if end == 0 {
