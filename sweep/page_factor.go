@@ -29,11 +29,14 @@ type factor struct {
 	fixed     []factor
 }
 
+// listsValues reports whether the user, and not the design, has chosen the values of the factors.
+func (s *Summary) listsValues() bool { return s.Design == "grid" || s.Design == "table" }
+
 func (s *Summary) varied() (factors []factor) {
 	for i := range s.Factors {
 		factors = append(factors, s.factor(i))
 	}
-	if s.Design == "grid" {
+	if s.listsValues() {
 		for i := range min(len(factors), pageFactors) {
 			factors[i].findCurves(factors)
 		}
@@ -45,7 +48,7 @@ func (s *Summary) factor(index int) factor {
 	from := s.Factors[index]
 	f := factor{Name: longLabel(strings.TrimPrefix(from.Path, "params.")), unit: from.Unit}
 	f.axis = report.Axis{Label: f.Name, Log: from.Log}
-	f.drawn = s.Design != "grid"
+	f.drawn = !s.listsValues()
 	if f.unit != "" {
 		f.axis.Label += " (" + f.unit + ")"
 	}

@@ -96,7 +96,27 @@ func TestPageJoinsNoUnrelatedPoints(t *testing.T) {
 	for i := range 12 {
 		points = append(points, [2]float64{float64(1 + i), float64(i * 5 % 12)})
 	}
-	wantInOrder(t, openingOf(t, staffing(points...)), "Wait, by doctors", "vary from dot to dot")
+	s := staffing(points...)
+	s.Design = "table"
+	wantInOrder(t, openingOf(t, s), "Wait, by doctors", "vary from dot to dot")
+}
+
+func TestPageShowsSharesAsPercentages(t *testing.T) {
+	between := func(low, high Number) *Output {
+		return &Output{Estimate: Estimate{Mean: (low + high) / 2}, Min: low, Max: high}
+	}
+	s := &Summary{Points: []Point{{Outputs: map[string]*Output{
+		"late.mean": between(0.1, 0.3), "late.min": between(0, 0), "late.max": between(1, 1), "late.sum": between(1, 3),
+		"size.mean": between(0.1, 0.3), "size.min": between(0, 0), "size.max": between(1, 2), "size.sum": between(1, 3),
+		"busy.mean": between(0.1, 0.3), "busy.min": between(0, 0), "busy.max": between(1, 1),
+		"lost": between(0.1, 0.3), "price": between(0.1, 3),
+	}}}}
+	s.declared.Model = []sim.ResultTitle{{Result: "lost", Title: "Share lost"}, {Result: "price", Title: "Share price"}}
+	for name, want := range map[string]string{"late.mean": "%", "size.mean": "", "busy.mean": "", "lost": "%", "price": ""} {
+		if got, _ := s.shownUnit(name); got != want {
+			t.Errorf("%s is shown in %q, want %q", name, got, want)
+		}
+	}
 }
 
 func TestPageFindsAnswersWithoutTitles(t *testing.T) {

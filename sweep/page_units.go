@@ -4,6 +4,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/simnode/simnode/internal/base/numeral"
 	"github.com/simnode/simnode/internal/titles"
@@ -54,12 +55,35 @@ func (s *Summary) shownUnit(name string) (string, Number) {
 	if low == nil || high == nil {
 		return s.unit(name), 1
 	}
-	if low.Proportion && high.Proportion {
+	if (low.Proportion && high.Proportion) || s.isShare(name, lowest, highest) {
 		return percent, 100
 	}
 	largest := max(math.Abs(float64(low.Mean)), math.Abs(float64(high.Mean)))
 	unit, size := numeral.LongerUnit(largest, s.unit(name))
 	return unit, Number(1 / size)
+}
+
+// isShare reports whether an output without a unit lies from 0 to 1 at some points, and either its
+// model calls it a share, or it is the mean of a sample of noughts and ones.
+func (s *Summary) isShare(name string, points ...int) bool {
+	isCalledShare := strings.HasPrefix(titles.Set{Model: s.declared.Model}.Declared(name), "Share ")
+	series, isMean := strings.CutSuffix(name, ".mean")
+	hasOne := false
+	for _, i := range points {
+		at := s.Points[i].Outputs
+		if s.unit(name) != "" || !(at[name].Min >= 0 && at[name].Max <= 1) {
+			return false
+		}
+		least, most, sum := at[series+".min"], at[series+".max"], at[series+".sum"]
+		isMean = isMean && least.isWhole() && most.isWhole() && sum.isWhole() && least.Min >= 0 && most.Max <= 1
+		hasOne = hasOne || (isMean && most.Max == 1)
+	}
+	return isCalledShare || (isMean && hasOne)
+}
+
+// isWhole reports whether the output exists, and its extremes are whole numbers.
+func (o *Output) isWhole() bool {
+	return o != nil && math.Mod(float64(o.Min), 1) == 0 && math.Mod(float64(o.Max), 1) == 0
 }
 
 // scaled returns the distribution of the values multiplied by a positive factor.
