@@ -55,12 +55,26 @@ func (p *page) chooseAnswers() []string {
 		})
 	}
 	if len(names) == 0 {
-		names = slices.DeleteFunc(slices.Clone(shown), isDetail)
+		names = p.changingFirst(slices.DeleteFunc(slices.Clone(shown), isDetail))
 	}
 	if len(names) == 0 {
 		names = shown
 	}
 	return names[:min(len(names), openingAnswers)]
+}
+
+// changingFirst moves the outputs that always have the same value to the end.
+func (p *page) changingFirst(names []string) []string {
+	var changing, constant []string
+	for _, name := range names {
+		lowest, highest := p.extremes(name)
+		if o := p.Points[lowest].Outputs[name]; lowest != highest || o.Min < o.Max {
+			changing = append(changing, name)
+		} else {
+			constant = append(constant, name)
+		}
+	}
+	return append(changing, constant...)
 }
 
 // isDetail reports whether an output is a statistic other than a mean, or a step of a splitting.

@@ -127,8 +127,9 @@ func TestPageFindsAnswersWithoutTitles(t *testing.T) {
 			p.Outputs[name] = &Output{}
 		}
 	}
-	if got := newPage(s).answerNames; !slices.Equal(got, []string{"a.mean", "b"}) {
-		t.Errorf("got %q, want the mean and the single value", got)
+	s.Points[1].Outputs["b"].Mean = 1
+	if got := newPage(s).answerNames; !slices.Equal(got, []string{"b", "a.mean"}) {
+		t.Errorf("got %q, want the value that changes, and then the mean", got)
 	}
 	s.declared = titles.Set{Asked: []string{"a.count"}}
 	if got := newPage(s).answerNames; !slices.Equal(got, s.declared.Asked) {

@@ -68,7 +68,7 @@ func (s *Summary) shownUnit(name string) (string, Number) {
 func (s *Summary) isShare(name string, points ...int) bool {
 	isCalledShare := strings.HasPrefix(titles.Set{Model: s.declared.Model}.Declared(name), "Share ")
 	series, isMean := strings.CutSuffix(name, ".mean")
-	hasOne := false
+	hasBoth := false
 	for _, i := range points {
 		at := s.Points[i].Outputs
 		if s.unit(name) != "" || !(at[name].Min >= 0 && at[name].Max <= 1) {
@@ -76,9 +76,9 @@ func (s *Summary) isShare(name string, points ...int) bool {
 		}
 		least, most, sum := at[series+".min"], at[series+".max"], at[series+".sum"]
 		isMean = isMean && least.isWhole() && most.isWhole() && sum.isWhole() && least.Min >= 0 && most.Max <= 1
-		hasOne = hasOne || (isMean && most.Max == 1)
+		hasBoth = hasBoth || (isMean && least.Min == 0 && most.Max == 1)
 	}
-	return isCalledShare || (isMean && hasOne)
+	return isCalledShare || (isMean && hasBoth)
 }
 
 // isWhole reports whether the output exists, and its extremes are whole numbers.
