@@ -25,8 +25,9 @@ def test_points_are_the_means_of_the_runs():
     }  # fmt: skip
     np.testing.assert_allclose(waits["mean"], result.runs.groupby("point").wait_s.mean())
     assert ((waits.low < waits["mean"]) & (waits["mean"] < waits.high)).all()
-    assert result._repr_html_().count("<tr>") == 1 + len(result.points)
-    assert "<td>Mean wait</td>" in result._repr_html_().split("<tr>")[2]
+    folded = result._repr_html_().partition("<details>")[2]
+    assert folded.count("<tr>") == 1 + len(result.points)
+    assert "<td>Mean wait</td>" in folded.split("<tr>")[2]
 
     file = pd.read_parquet(result.out / "runs.parquet").fillna({"error": ""})
     pd.testing.assert_frame_equal(result.runs, file, check_dtype=False, check_exact=True)

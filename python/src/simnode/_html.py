@@ -1,12 +1,19 @@
-"""Builds what a notebook shows for a result. Every text passes through html.escape."""
+"""Builds the HTML for a notebook. Every text passes through html.escape.
+
+It has no script, style sheet or id, which would act on the whole notebook. Text and tables take
+the notebook's colours.
+"""
 
 from __future__ import annotations
 
+import base64
 import html
 import math
 from collections.abc import Iterator, Sequence
 
 _MOST_ROWS = 40
+_LEFT = 'style="text-align:left"'
+_QUIET = "opacity:0.75;font-size:0.9em"
 
 
 def table(header: Sequence[str], rows: Sequence[Sequence[object]]) -> str:
@@ -19,17 +26,63 @@ def table(header: Sequence[str], rows: Sequence[Sequence[object]]) -> str:
         for row in rows[:_MOST_ROWS]
     )
     more = len(rows) - _MOST_ROWS
-    note = f"<p>and {more:,} more rows</p>" if more > 0 else ""
-    return f"<table><thead><tr>{head}</tr></thead><tbody>{body}</tbody></table>{note}"
+    rest = remark(f"and {more:,} more rows") if more > 0 else ""
+    whole = f"<table><thead><tr>{head}</tr></thead><tbody>{body}</tbody></table>"
+    return f'<div style="overflow-x:auto">{whole}</div>{rest}'
 
 
-def page(title: str, facts: str, body: str, warnings: Sequence[str]) -> str:
-    """Return a heading line, the HTML `body` and the warnings."""
+def answers(rows: Sequence[tuple[str, str, Sequence[str]]]) -> str:
+    """Return a table of answers, each with its title, its value and some lines about it."""
+    body = "".join(
+        f"<tr><td {_LEFT}>{_text(title)}</td><td {_LEFT}><b>{_text(value)}</b></td>"
+        f'<td style="text-align:left;{_QUIET}">{"<br>".join(map(_text, lines))}</td></tr>'
+        for title, value, lines in rows
+    )
+    return body and f'<table style="margin-left:0;font-size:1em"><tbody>{body}</tbody></table>'
+
+
+def heading(text: str) -> str:
+    """Return a line in bold, which unlike a real heading stays out of a notebook's contents."""
+    return f'<p style="margin:0.6em 0 0.3em"><b>{_text(text)}</b></p>'
+
+
+def paragraph(text: str) -> str:
+    """Return a paragraph of plain text."""
+    return f'<p style="margin:0.4em 0">{_text(text)}</p>'
+
+
+def remark(text: str) -> str:
+    """Return a paragraph of small text."""
+    return f'<p style="margin:0.4em 0;{_QUIET}">{_text(text)}</p>'
+
+
+def figure(title: str, svg: str, width: int, legend: Sequence[tuple[str, str]], note: str) -> str:
+    """Return a drawing on white paper, with the colours and names of its legend.
+
+    As an image, a drawing keeps its styles and ids to itself, and untrusted notebooks show it too.
+    """
+    source = "data:image/svg+xml;base64," + base64.b64encode(svg.encode()).decode()
+    keys = " ".join(
+        f'<span style="color:{_text(colour)}">■</span>&nbsp;{_text(name)}&ensp;'
+        for colour, name in legend
+    )
+    return (
+        '<div style="display:inline-block;vertical-align:top;box-sizing:border-box;'
+        f"width:{width}px;max-width:100%;margin:0.3em 0.5em 0.3em 0;padding:0.4em 0.6em;"
+        f'border-radius:4px;background:#ffffff;color:#1d2329"><div><b>{_text(title)}</b></div>'
+        f'<img src="{source}" alt="{_text(title)}" style="width:100%;margin:0">'
+        f'<div style="font-size:0.9em">{keys}</div><div style="{_QUIET}">{_text(note)}</div></div>'
+    )
+
+
+def page(title: str, opening: str, warnings: Sequence[str], label: str, folded: str) -> str:
+    """Return a title, the HTML `opening`, the warnings, and the HTML `folded` under a label."""
     # The classes keep MathJax from taking text between dollar signs for a formula.
     return (
-        '<div class="tex2jax_ignore mathjax_ignore">'
-        f"<p><b>{_text(title)}</b>: {_text(facts)}</p>{body}"
-        f"{table(['warning'], [[text] for text in warnings])}</div>"
+        f'<div class="tex2jax_ignore mathjax_ignore">{heading(title)}{opening}'
+        f"{table(['warning'], [[text] for text in warnings])}"
+        f'<details><summary style="display:list-item;cursor:pointer">{_text(label)}</summary>'
+        f"{folded}</details></div>"
     )
 
 

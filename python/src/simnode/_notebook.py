@@ -1,10 +1,17 @@
-"""What a notebook shows for a result."""
+"""What a notebook shows for a result: the opening of its report, and the rest in a fold.
+
+Without a report, the answers come from the summary.
+"""
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+import json
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any
 
 from . import _html
+from ._errors import SimnodeError
+from ._opening import Opening
 from ._titles import Titles
 
 if TYPE_CHECKING:
@@ -15,36 +22,91 @@ if TYPE_CHECKING:
 def show_run(result: RunResult) -> str:
     """Return the HTML for a run."""
     facts = (
-        f"seed {result.seed}, {result.events:,} events and {result.end_time_s:,.9g} simulated "
-        f"seconds in {result.wall_s:.3g} s, digest {result.digest}"
+        f"Model {result.model}, seed {result.seed}, {result.events:,} events and "
+        f"{result.end_time_s:,.9g} simulated seconds in {result.wall_s:.3g} s, "
+        f"digest {result.digest}"
     )
     if result.tables:
         facts += f"; tables: {', '.join(result.tables)}"
     titles = Titles(result.summary)
     values = dict(_html.flatten(result.results)) | result.summary.get("series_values", {})
     rows = [
-        [titles.name(path), values[path], *titles.cells(path)]
-        for path in titles.in_order(values)
+        [titles.name(path), values[path], *titles.cells(path)] for path in titles.in_order(values)
     ]
-    body = _html.table(["result", "value", *titles.header], rows)
-    return _html.page(result.model, facts, body, result.warnings)
+    folded = _html.remark(facts) + _html.table(["result", "value", *titles.header], rows)
+    return _page(result, _opening(result, "digest"), _run_answers(titles, values), folded)
 
 
 def show_sweep(result: SweepResult) -> str:
     """Return the HTML for a sweep."""
     points = result.summary["points"]
     facts = (
-        f"seed {result.seed}, {result.run_count:,} runs at {len(points):,} points, "
-        f"{result.failed_count:,} failed; {100 * result.confidence:g} % confidence intervals"
+        f"Model {result.model}, seed {result.seed}, {result.run_count:,} runs at "
+        f"{len(points):,} points, {result.failed_count:,} failed"
     )
     titles = Titles(result.summary)
+    paths = titles.in_order(result.summary.get("shown_outputs", result.outputs))
     rows = []
-    for path in titles.in_order(result.summary.get("shown_outputs", result.outputs)):
+    for path in paths:
         for point in points:
             output = point["outputs"][path]
             estimate = [output["n"], output["mean"], *output["interval"]]
             values = point["params"].values()
             rows.append([*values, titles.name(path), *estimate, *titles.cells(path)])
     header = [*(points[0]["params"] if points else ()), "output", "n", "mean", "low", "high"]
-    header += titles.header
-    return _html.page(result.model, facts, _html.table(header, rows), result.warnings)
+    folded = _html.remark(facts) + _html.table(header + titles.header, rows)
+    answers = _sweep_answers(titles, titles.answers(paths), points) + _html.remark(
+        f"Each value is the mean of the runs, with its {100 * result.confidence:g} % "
+        "confidence interval."
+    )
+    return _page(result, _opening(result, "points"), answers, folded)
+
+
+def _page(result: RunResult | SweepResult, opening: Opening, answers: str, folded: str) -> str:
+    title = opening.title or result.summary.get("title") or result.model
+    first = opening.html if opening.has_answers else answers + opening.html
+    if opening.title:
+        folded += _html.remark("The result's attribute report is the path of the whole report.")
+    return _html.page(title, first, result.warnings, "More results", folded)
+
+
+def _opening(result: RunResult | SweepResult, key: str) -> Opening:
+    """Return the opening of a result's report, or an empty one.
+
+    A later run may have taken the directory. Its summary then differs in `key`.
+    """
+    try:
+        report = result.report
+        stored = json.loads(report.with_name("summary.json").read_bytes())
+        if all(stored.get(name) == result.summary.get(name) for name in (key, "results")):
+            return Opening(report.read_text(encoding="utf-8"))
+    except (OSError, ValueError, SimnodeError):
+        pass
+    return Opening("")
+
+
+def _run_answers(titles: Titles, values: Mapping[str, object]) -> str:
+    rows = []
+    for path in titles.answers(values):
+        group = path.removesuffix(".mean")
+        ends = ("low", "high") if f"{group}.confidence" in values else ()
+        value = titles.value(path, values[path], *(values.get(f"{group}.{end}") for end in ends))
+        rows.append((titles.name(path), value, [titles.meaning(path)]))
+    return _html.answers(rows)
+
+
+def _sweep_answers(titles: Titles, paths: list[str], points: list[dict[str, Any]]) -> str:
+    def estimate(point: Mapping[str, Any], path: str) -> str:
+        output = point["outputs"][path]
+        return titles.value(path, output["mean"], *output["interval"])
+
+    varied = [name.removeprefix("params.") for point in points[:1] for name in point["params"]]
+    if len(points) == 1 and not varied:
+        only = points[0]
+        return _html.answers(
+            [(titles.name(path), estimate(only, path), [titles.meaning(path)]) for path in paths]
+        )
+    rows = [
+        [*point["params"].values(), *(estimate(point, path) for path in paths)] for point in points
+    ]
+    return _html.table([*varied, *map(titles.name, paths)], rows)
