@@ -3,6 +3,7 @@ package platform
 import (
 	"errors"
 	"slices"
+	"sync"
 
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -26,7 +27,10 @@ type params struct {
 	doc       *scenario.Document
 }
 
-func (*params) Sections() []string { return keyNames(sectionKeys()) }
+func (*params) Sections() []string { return slices.Clone(sectionNames()) }
+
+// sectionNames describes the keys only once, because each scenario asks for them many times.
+var sectionNames = sync.OnceValue(func() []string { return keyNames(sectionKeys()) })
 
 func (*params) AddedSections() []string {
 	return []string{"tables", "functions", "ranges", "streams"}

@@ -56,14 +56,19 @@ type asRunInput struct {
 }
 
 // LoadAsRun is like Load, but also returns the scenario text and input files that it read. Unlike
-// Pack, it has no size limit of its own.
+// Pack, it has no size limit of its own. With Options.Cache, it reuses the setup of an earlier call
+// that differs only in the seed, if the model allows that and no file has changed.
 func LoadAsRun(path string, o Options) (*Scenario, *AsRun, error) {
 	f, err := find(path, o)
 	if err != nil {
 		return nil, nil, err
 	}
+	c := toCompile(f, o)
+	if s, a := o.Cache.findCompiled(c).instance(o); s != nil {
+		return s, a, nil
+	}
 	files := &keepingSource{source: f.files, left: math.MaxInt64 - 1, kept: map[string][]byte{}}
-	s, err := loadFrom(files, f.path, f.text, o)
+	l, err := loaded(files, f.path, f.text, o)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -74,7 +79,14 @@ func LoadAsRun(path string, o Options) (*Scenario, *AsRun, error) {
 	} else if o.Tables == nil {
 		a.options.Tables = InPlace
 	}
-	return s, a, nil
+	if c != nil {
+		c.loader, c.asRun = l, a
+		if s, own := c.instance(o); s != nil {
+			o.Cache.keepCompiled(c)
+			return s, own, nil
+		}
+	}
+	return l.scenario, a, nil
 }
 
 // BundleAsRun returns the scenario or sweep in a bundle, which has been loaded with o.

@@ -21,9 +21,7 @@ func (l *loader) setUp() {
 	s := l.scenario
 	s.Program = l.checkedProgram(s.Seed, false)
 	if l.count == 0 {
-		h := l.hashInputs(s.Program.End, s.Program.Space)
-		h.journal(s.Program.Journal)
-		s.Space, s.Hash = s.Program.Space, h.sum()
+		s.Space, s.Hash = s.Program.Space, l.hashProgram()
 		l.chosen = l.choicesOf(s.Program)
 		l.reviewVersions()
 		l.checkTitles(s.Program)
@@ -31,6 +29,14 @@ func (l *loader) setUp() {
 			l.checkSweepNames(s.Program)
 		}
 	}
+}
+
+// hashProgram returns Scenario.Hash once the program is set up.
+func (l *loader) hashProgram() [32]byte {
+	p := l.scenario.Program
+	h := l.hashInputs(p.End, p.Space)
+	h.journal(p.Journal)
+	return h.sum()
 }
 
 // checkedReading runs the setup once and reports what is wrong with it.

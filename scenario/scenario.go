@@ -120,6 +120,15 @@ func Load(path string, o Options) (*Scenario, error) {
 
 // loadFrom is like Load, for scenario text that has already been read.
 func loadFrom(files source, path string, data []byte, o Options) (*Scenario, error) {
+	l, err := loaded(files, path, data, o)
+	if err != nil {
+		return nil, err
+	}
+	return l.scenario, nil
+}
+
+// loaded is loadFrom, but returns the loader that has the scenario.
+func loaded(files source, path string, data []byte, o Options) (*loader, error) {
 	l := newLoader(files, path, o)
 	if err := l.load(data); err != nil {
 		return nil, err
@@ -133,7 +142,7 @@ func loadFrom(files source, path string, data []byte, o Options) (*Scenario, err
 	l.scenario.Declarations = l.hashDeclarations()
 	l.scenario.assumed = l.assumedDefaults()
 	l.scenario.parameters = l.parameters()
-	return l.scenario, nil
+	return l, nil
 }
 
 // NoPace is the value of pace that lets a run go as fast as possible.

@@ -12,10 +12,13 @@ import (
 
 // TableCache lets the scenarios of one process share the parsed tables of their parameters. It
 // recognises a file by its content. The zero value is empty, and it is safe for concurrent use.
+// All its scenarios must be loaded with the same models.
 type TableCache struct {
 	mu sync.Mutex
 	// tables holds up to maxParsed tables, the most recently used one last.
 	tables []cachedTable
+	// compiled holds up to maxCompiled scenarios of LoadAsRun, in the same order.
+	compiled []*keptSetup
 }
 
 type cachedTable struct {

@@ -60,6 +60,8 @@ type Run struct {
 	Repeats string
 	// Inputs is the name of the table of inputs that the output directory holds, if any.
 	Inputs string
+	// PageLater leaves the report page to the caller. The summary lists it all the same.
+	PageLater bool
 	// Team draws the maps, and becomes sim.Final.Team. No file depends on the team.
 	Team sim.Team
 }
@@ -73,7 +75,7 @@ func (r Run) Write() (*Summary, error) {
 	if err != nil {
 		return nil, err
 	}
-	drawn, err := r.draw(final)
+	drawn, err := r.drawNeeded(final)
 	if err != nil {
 		return nil, err
 	}
@@ -85,6 +87,16 @@ func (r Run) Write() (*Summary, error) {
 		return nil, err
 	}
 	return s, r.writeFiles(s, final, drawn)
+}
+
+// drawNeeded is draw without the maps that only a postponed page would show. Those of networks are
+// files too.
+func (r Run) drawNeeded(final *sim.Final) (*drawings, error) {
+	if !r.PageLater || len(final.Program.DrawnNetworks()) > 0 {
+		return r.draw(final)
+	}
+	pictures, err := modelPictures(final)
+	return &drawings{pictures: pictures}, err
 }
 
 func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.Picture) *Summary {
@@ -211,6 +223,8 @@ func (r Run) writeFiles(s *Summary, final *sim.Final, drawn *drawings) error {
 		for _, p := range drawn.files() {
 			write(p.Name+".svg", p.SVG)
 		}
+	}
+	if r.Scenario.Record.Report && !r.PageLater {
 		data, err := r.page(s, drawn)
 		if err != nil {
 			return err

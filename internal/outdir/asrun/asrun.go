@@ -14,6 +14,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/simnode/simnode/internal/base/atomicfile"
 	"github.com/simnode/simnode/stored"
@@ -122,8 +123,12 @@ func Write(dir string, scenario []byte, inputs func(io.Writer) error) error {
 }
 
 // replace syncs the file before it renames it: one torn by a crash would be taken for a user's.
+// The temporary directory of a call from Python is never used again, and is spared that wait.
 func replace(path string, write func(io.Writer) error) error {
 	o := atomicfile.Options{Suffix: ".partial", Mode: 0o666, Sync: (*os.File).Sync}
+	if strings.HasPrefix(path, filepath.Join(os.TempDir(), "simnode-")) {
+		o.Sync = nil
+	}
 	if err := atomicfile.Write(path, o, func(f *os.File) error { return write(f) }); err != nil {
 		return fmt.Errorf("writing %s: %w", path, err)
 	}

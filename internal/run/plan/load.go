@@ -35,7 +35,8 @@ func (r Request) Load(ctx context.Context, keep sim.Keep) (*Plan, error) {
 		if err != nil {
 			return nil, err
 		}
-		options.Keep = keep
+		resident := residentIn(ctx)
+		options.Keep, options.Cache = keep, resident.Cache
 		s, asRun, err := scenario.LoadAsRun(r.File, options)
 		if err != nil {
 			return nil, err
@@ -43,6 +44,7 @@ func (r Request) Load(ctx context.Context, keep sim.Keep) (*Plan, error) {
 		p, err := newPlan(r.File, s, nil, r.Spec)
 		p.asRun, p.keep = asRun, keep
 		p.tables = options.Tables
+		p.follow(resident)
 		return p, err
 	})
 }

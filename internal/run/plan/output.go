@@ -38,7 +38,9 @@ func (p *Plan) Bins() int {
 }
 
 // Places reports whether the report needs to know where observations happen.
-func (p *Plan) Places() bool { return p.Bins() > 0 && p.Program.Space.Kind != sim.NoSpace }
+func (p *Plan) Places() bool {
+	return p.Bins() > 0 && p.Program.Space.Kind != sim.NoSpace && !p.unplaced
+}
 
 // RecordOptions returns the options for recording into dir, for a run with or without checkpoints.
 func (p *Plan) RecordOptions(dir string, checkpoints bool) record.Options {
@@ -153,5 +155,6 @@ func (p *Plan) Summarize(r summary.Run) (*summary.Summary, error) {
 	if p.writesTable() || p.keptTable {
 		r.Inputs = p.tableName()
 	}
+	p.tellResident(&r)
 	return r.Write()
 }

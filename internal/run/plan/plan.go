@@ -54,6 +54,12 @@ type Plan struct {
 	table string
 	// storedAgents is nil unless the files of agents are in an archive.
 	storedAgents agentfiles.Sizes
+	// resident is set only by Load.
+	resident *Resident
+	// size is that of Program before it has run. Only Load sets it.
+	size *SmallRun
+	// unplaced is set if the run is so likely to leave out its report that it collects no places.
+	unplaced bool
 }
 
 // Check returns an error if the scenario cannot run with the settings in Spec.

@@ -104,12 +104,13 @@ class Pool:
             self._waiting.append(process)
 
 
-def _surroundings() -> tuple[str, dict[str, str]]:
+def _surroundings() -> tuple[str, object]:
     try:
         directory = os.getcwd()
     except OSError:  # It has been removed.
         directory = ""
-    return directory, dict(os.environ)
+    # Decoding all variables would take a noticeable share of a small run.
+    return directory, dict(getattr(os.environ, "_data", os.environ))
 
 
 def pool_of(path: str) -> Pool:

@@ -6,6 +6,7 @@ import contextlib
 import os
 import re
 import tempfile
+import threading
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TypeAlias, TypeVar
@@ -72,7 +73,7 @@ def _scenario_file(scenario: Scenario, frames: Frames) -> Iterator[ScenarioFile]
     text = yaml_text(scenario)
     # Paths in a scenario are relative to its file, and those in a dict to the working directory.
     try:
-        descriptor, path = tempfile.mkstemp(".yaml", ".simnode-", os.curdir)
+        descriptor, path = _hidden_file()
         argument = os.path.basename(path)
     except OSError:
         descriptor, path = tempfile.mkstemp(".yaml", "simnode-")
@@ -84,3 +85,15 @@ def _scenario_file(scenario: Scenario, frames: Frames) -> Iterator[ScenarioFile]
     finally:
         with contextlib.suppress(FileNotFoundError):
             os.remove(path)
+
+
+def _hidden_file() -> tuple[int, str]:
+    """Create a file in the working directory, if possible under the same name as the last time.
+
+    A running program reuses its setup only for a file of the same name, which messages contain.
+    """
+    path = f".simnode-{threading.get_native_id() & 0xFFFFFFFF:08x}.yaml"
+    try:
+        return os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), path
+    except FileExistsError:
+        return tempfile.mkstemp(".yaml", ".simnode-", os.curdir)
