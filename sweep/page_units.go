@@ -74,8 +74,9 @@ func (s *Summary) isShare(name string, points ...int) bool {
 		if s.unit(name) != "" || !(at[name].Min >= 0 && at[name].Max <= 1) {
 			return false
 		}
-		least, most, sum := at[series+".min"], at[series+".max"], at[series+".sum"]
-		isMean = isMean && least.isWhole() && most.isWhole() && sum.isWhole() && least.Min >= 0 && most.Max <= 1
+		least, most := at[series+".min"], at[series+".max"]
+		isWhole := least.isWhole() && most.isWhole() && at[series+".sum"].isWhole()
+		isMean = isMean && isWhole && least.Min >= 0 && most.Max <= 1
 		hasBoth = hasBoth || (isMean && least.Min == 0 && most.Max == 1)
 	}
 	return isCalledShare || (isMean && hasBoth)
