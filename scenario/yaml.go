@@ -9,7 +9,9 @@ type (
 )
 
 func parseYAML(file string, data []byte, r *problemList) *node {
-	return yamltree.Parse(file, data, r.add)
+	root := yamltree.Parse(file, data, r.add)
+	yamltree.RestoreWords(root)
+	return root
 }
 
 func join(path, key string) string { return yamltree.Join(path, key) }

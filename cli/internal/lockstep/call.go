@@ -96,6 +96,8 @@ type answer struct {
 	// Count is the length of the arrays.
 	Count    int      `json:"count,omitempty"`
 	Warnings []string `json:"warnings,omitempty"`
+	// SeriesValues accompanies the results.
+	SeriesValues map[string]*float64 `json:"series_values,omitempty"`
 
 	// arrays, unless nil, appends what follows the JSON.
 	arrays func([]byte) []byte
@@ -249,10 +251,9 @@ func (s *server) callRun(r run, c *call, a *answer) (err error) {
 	case "outcome":
 		a.Value, err = r.outcome()
 	case "results":
-		var results json.RawMessage
-		if results, a.Warnings, err = r.results(); len(results) > 0 {
-			a.Value = results
-		}
+		var found results
+		found, err = r.results()
+		found.fill(a)
 	default:
 		m, ok := r.(*memory)
 		if !ok {

@@ -31,7 +31,7 @@ func (finished) subscribe(*subscription) error { return nil }
 
 func (f finished) outcome() (*outcome, error) { return outcomeOf(f.summary), nil }
 
-func (f finished) results() ([]byte, []string, error) { return f.summary.Results, nil, nil }
+func (f finished) results() (results, error) { return resultsOf(f.summary), nil }
 
 func (finished) close(bool) error { return nil }
 

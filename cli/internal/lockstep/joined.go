@@ -282,11 +282,11 @@ func (j *joined) outcome() (*outcome, error) {
 	return outcomeOf(j.summary), nil
 }
 
-func (j *joined) results() ([]byte, []string, error) {
+func (j *joined) results() (results, error) {
 	if err := j.finish(); err != nil {
-		return nil, nil, err
+		return results{}, err
 	}
-	return j.summary.Results, nil, nil
+	return resultsOf(j.summary), nil
 }
 
 func (j *joined) close(lost bool) error {

@@ -269,16 +269,17 @@ func (m *memory) outcome() (*outcome, error) {
 }
 
 // results returns the model's results for a run that ends now. The run can go on.
-func (m *memory) results() ([]byte, []string, error) {
+func (m *memory) results() (results, error) {
 	if m.failed != nil {
-		return nil, nil, m.failed
+		return results{}, m.failed
 	}
 	final, err := m.stepper.FinalSoFar()
 	if err != nil {
-		return nil, nil, err
+		return results{}, err
 	}
-	results, _, err := summary.Results(final)
-	return results, warning.Unaccepted(append(m.prog.RunWarnings(), final.Warnings()...), m.accept), err
+	values, _, err := summary.Results(final)
+	warnings := warning.Unaccepted(append(m.prog.RunWarnings(), final.Warnings()...), m.accept)
+	return results{values: values, series: seriesValues(final), warnings: warnings}, err
 }
 
 // inputs returns the journal as a table.

@@ -24,9 +24,7 @@ type run interface {
 	// subscribe gives a subscription the rows of its table from now on, until it is closed.
 	subscribe(to *subscription) error
 	outcome() (*outcome, error)
-	// results returns those of the model, as JSON. A run that has no summary to hold the warnings
-	// about them returns those too.
-	results() (_ []byte, warnings []string, _ error)
+	results() (results, error)
 	// close ends the client's part. lost is set if the client has failed.
 	close(lost bool) error
 }

@@ -13,6 +13,7 @@ from ._errors import (
     UsageError,
 )
 from ._evaluate import evaluate
+from ._load import load
 from ._progress import Progress
 from ._run import run
 from ._run_result import RunResult
@@ -44,6 +45,7 @@ __all__ = [
     "UsageError",
     "evaluate",
     "join",
+    "load",
     "run",
     "sweep",
 ]

@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
+import functools
 import os
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, cast
 
 from . import _notebook
 from ._errors import SimnodeError
 from ._report import PAGE, LateReport, Outputs
+from ._results import Results, reader_in, units_of
 from ._tables import Scratch, Table, Tables
 
 
@@ -26,7 +28,7 @@ class RunResult:
     digest: str
     """A hash of every event and final state. Equal digests mean equal runs."""
     results: dict[str, Any]
-    """The model's results."""
+    """The model's results. A path such as "wait.mean" or "series.queue.max" is a key too."""
     wall_s: float = field(repr=False)
     warnings: list[str] = field(repr=False)
     summary: dict[str, Any] = field(repr=False)
@@ -43,6 +45,17 @@ class RunResult:
             if name == "out" and self._late_report:  # Whoever has the directory may look for it.
                 self._late_report.write_or_warn()
             return super().__getattribute__(name)
+
+    def __setstate__(self, state: dict[str, Any]) -> None:
+        # A copy of the results is a plain dict, which knows no paths.
+        series_values = state["summary"].get("series_values")
+        results = Results(state["results"], series_values, reader_in(None, state["tables"]))
+        vars(self).update(state, results=results)
+
+    @functools.cached_property
+    def units(self) -> dict[str, str]:
+        """The unit of each result by its path. It is "" if none is declared."""
+        return units_of(cast(Results, self.results), self.summary)
 
     @property
     def report(self) -> Path:
@@ -89,8 +102,10 @@ def run_result(
     summary: dict[str, Any], out: Path, scratch: Scratch, late_report: LateReport | None = None
 ) -> RunResult:
     """Return the run that has left `summary`, and its files in `out`."""
-    files = _table_files(out, summary["outputs"] or [])
+    files = _table_files(out, summary.get("outputs") or [])
     files |= {swarm["dir"]: out / swarm["dir"] for swarm in summary.get("agent_files", ())}
+    tables = Tables(files, scratch)
+    results = summary.get("results") or {}
     if late_report:
         summary["outputs"] = Outputs(summary["outputs"], late_report)
     return RunResult(
@@ -100,12 +115,12 @@ def run_result(
         events=summary["events"],
         entities=summary["entities"],
         digest=summary["digest"],
-        results=summary["results"] or {},
+        results=Results(results, summary.get("series_values"), reader_in(out, tables)),
         wall_s=summary["wall_s"],
         warnings=summary["warnings"],
         summary=summary,
         out=out,
-        tables=Tables(files, scratch),
+        tables=tables,
         _late_report=late_report,
     )
 

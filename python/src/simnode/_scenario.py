@@ -7,11 +7,13 @@ import os
 import re
 import tempfile
 import threading
+import warnings
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TypeAlias, TypeVar
 
-from ._errors import UsageError
+from . import _pyyaml
+from ._errors import SimnodeWarning, UsageError
 from ._inputs import Frames
 from ._values import yaml_text
 
@@ -46,14 +48,22 @@ def with_file(
     `flags` set it to numbers, or that makes the scenario invalid, it is read as in a file instead.
     """
     if isinstance(scenario, Mapping):
-        scenario = plain = frames.replace(scenario)
+        scenario = plain = frames.replace(scenario)  # a copy
+        _pyyaml.restore_words(plain)
+        for doubt in _pyyaml.doubts(plain):
+            warnings.warn(doubt, SimnodeWarning, stacklevel=4)
         numeric = re.findall(r"params\.(\w+)=\[?-?\d", " ".join(flags))  # Texts are quoted.
         if isinstance(params := plain.get("params"), dict) and (texts := _codes(params, numeric)):
             marked = {**plain, "params": params | texts}
             with contextlib.suppress(UsageError), _scenario_file(marked, frames) as file:
                 return use(file)
-    with _scenario_file(scenario, frames) as file:
-        return use(file)
+    try:
+        with _scenario_file(scenario, frames) as file:
+            return use(file)
+    except UsageError as error:
+        if lines := _pyyaml.explanations(scenario, error.message):
+            raise UsageError("\n".join([error.message, *lines]), error.exit_code) from None
+        raise
 
 
 def _codes(params: Mapping[str, object], numeric: Sequence[str]) -> dict[str, object]:

@@ -21,6 +21,7 @@ from ._connection import Connection, Handle, connect
 from ._errors import InputError, SimnodeError, SimnodeWarning, UsageError
 from ._inputs import Frames, is_frame
 from ._program import StrPath
+from ._results import Results, reader_in
 from ._scenario import Scenario, ScenarioFile, with_file
 from ._tables import Table
 from ._values import (
@@ -407,7 +408,7 @@ class Simulation:
         if answer["over"]:
             for text in answer.get("warnings", ()):
                 warnings.warn(text, SimnodeWarning, stacklevel=2)
-        return dict(answer.get("value") or {})
+        return Results(answer.get("value") or {}, answer.get("series_values"), reader_in(self.out))
 
     def save_inputs(self, path: StrPath) -> None:
         """Write all inputs as a CSV file, with which `run --inputs` repeats the run."""

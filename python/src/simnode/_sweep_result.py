@@ -145,12 +145,20 @@ class SweepResult:
 
 
 def sweep_result(
-    summary: dict[str, Any], out: Path, runs: Path, scratch: Scratch, text_columns: Sequence[str]
+    summary: dict[str, Any],
+    out: Path,
+    runs: Path,
+    scratch: Scratch,
+    text_columns: Sequence[str],
+    kept: Path | None = None,
 ) -> SweepResult:
-    """Return the sweep that has left `summary`, its files in `out`, and the table `runs`."""
+    """Return the sweep that has left `summary`, its files in `out`, and the table `runs`.
+
+    `kept` is the directory that holds its kept tables, if that is not `out`.
+    """
     files = {"points": out / "points.csv", "runs": runs, "failed": out / "failed.csv"}
     files |= {Path(name).stem: out / name for name in summary.get("extra_files", ())}
-    files |= {place: out / place for place in summary.get("tables", {}).values()}
+    files |= {place: (kept or out) / place for place in summary.get("tables", {}).values()}
     return SweepResult(
         model=summary["model"],
         seed=summary["seed"],

@@ -101,17 +101,30 @@ class Tables(Mapping[str, Table]):
             raise KeyError(f"there is no table {name!r}; the tables are: {have}")
         if name not in self._arrays:
             path = self._files[name]
-            if self._stamps[name] is None or _stamp(path) != self._stamps[name]:
+            if self._stamps[name] is None:
+                raise SimnodeError(f"{path} is missing: copy or fetch the whole output directory")
+            if _stamp(path) != self._stamps[name]:
                 raise SimnodeError(
                     f"{path} was replaced or removed before it was read: give each run its own out="
                 )
-            self._arrays[name] = self._read(name, path)
+            try:
+                self._arrays[name] = self._read(name, path)
+            except (OSError, ValueError, StopIteration, csv.Error) as error:
+                raise SimnodeError(
+                    f"{path} is damaged or cannot be read ({str(error) or 'it is empty'}): "
+                    "copy or fetch it again, or repeat the run"
+                ) from error
             if name in ("failed", "runs") and "error" in (table := self._arrays[name]):
                 table["error"][:] = without_dict_file(table["error"])
         return self._arrays[name]
 
     def _read(self, name: str, path: Path) -> Arrays:
-        return read_csv(name, path, self._texts) if path.suffix == ".csv" else _parquet(path)
+        if path.suffix == ".csv":
+            return read_csv(name, path, self._texts)
+        if not _is_runs_of_sweep(path):
+            return _parquet(path)
+        texts = {*self._texts, *_TEXTS["runs"].split()}
+        return {k: _as_in_csv(cells, k in texts) for k, cells in _parquet(path).items()}
 
     def __getitem__(self, name: str) -> Table:
         name = self._key(name)
@@ -134,7 +147,8 @@ class Tables(Mapping[str, Table]):
     def __getstate__(self) -> dict[str, Any]:
         # A copy, such as one that a worker process returns, outlives the temporary directory.
         for name, path in self._files.items():
-            if not _only_parquet(path) or importlib.util.find_spec("pyarrow"):
+            is_readable = not _only_parquet(path) or importlib.util.find_spec("pyarrow")
+            if is_readable and self._stamps[name] is not None:
                 self.arrays(name)
         return {**vars(self), "_scratch": None, "_frames": {}}
 
@@ -154,7 +168,25 @@ def _stamp(path: Path) -> tuple[int, int, int] | None:
 
 def _only_parquet(path: Path) -> bool:
     """Report whether a table has no CSV form. A data set is a directory without a suffix."""
-    return path.name == _OVER_TIME or not path.suffix
+    return path.name == _OVER_TIME or not path.suffix or _is_runs_of_sweep(path)
+
+
+def _is_runs_of_sweep(path: Path) -> bool:
+    """Report whether a file is a sweep's table of runs. A model may have a table "runs" too."""
+    return path.name == "runs.parquet" and path.with_name("points.csv").exists()
+
+
+def _as_in_csv(cells: NDArray[Any], is_text: bool) -> NDArray[Any]:
+    """Give a column of runs.parquet the type that `sweep` infers from the file of --runs-csv."""
+    if cells.dtype == float:
+        # The program writes an exponent from a million on.
+        is_whole = (abs(cells) < 1e6) & (cells == cells.round())
+        return cells.astype(np.int64) if len(cells) and is_whole.all() else cells
+    if cells.dtype != object:
+        return cells
+    words = {None: "", True: "true", False: "false"}
+    texts = [words.get(cell, cell) for cell in cells]
+    return np.array(texts, object) if is_text or not texts else _infer(texts)
 
 
 def _parquet(path: Path) -> Arrays:
@@ -227,6 +259,8 @@ def _read_chunks(path: Path, texts: set[str]) -> dict[str, list[NDArray[Any]]]:
         reader = csv.reader(line.replace("\0", "\ud800") for line in file)
         chunks: dict[str, list[NDArray[Any]]] = {name: [] for name in next(reader)}
         while rows := list(itertools.islice(reader, _ROWS_AT_ONCE)):
+            if set(map(len, rows)) != {len(chunks)}:
+                raise ValueError(f"a row does not have {len(chunks)} columns")
             for name, cells in zip(chunks, zip(*rows, strict=True), strict=True):
                 chunks[name].append(_texts(cells) if name in texts else _infer(cells))
     return chunks

@@ -9,7 +9,7 @@ import numbers
 import os
 import re
 from collections.abc import Mapping, Sequence
-from typing import TypeAlias
+from typing import Any, TypeAlias
 
 import numpy as np
 
@@ -101,12 +101,23 @@ def yaml_text(value: object) -> str:
     if value is None:
         return "null"
     if isinstance(value, Mapping):
-        entries = (f"{_quoted(scalar_text(k))}: {yaml_text(v)}" for k, v in value.items())
+        entries = (f"{_quoted(_key_text(k, value))}: {yaml_text(v)}" for k, v in value.items())
         return "{" + ", ".join(entries) + "}"
     if isinstance(value, Sequence) and not isinstance(value, str | bytes | bytearray):
         return "[" + ", ".join(map(yaml_text, value)) + "]"
     text = scalar_text(value)
     return text if isinstance(value, numbers.Number | np.bool_) else _quoted(text)
+
+
+def is_trigger(key: object, mapping: Mapping[Any, object]) -> bool:
+    """Report whether a key is the "on" of a rule, which PyYAML reads as True."""
+    return key is True and "on" not in mapping and ("do" in mapping or "record" in mapping)
+
+
+def _key_text(key: object, mapping: Mapping[Any, object]) -> str:
+    if is_trigger(key, mapping):
+        return "on"
+    return "null" if key is None else scalar_text(key)
 
 
 def _quoted(text: str) -> str:

@@ -1,0 +1,133 @@
+"""Undoes or explains what PyYAML has done to a scenario.
+
+The program takes every value of a file as it is written. PyYAML follows YAML 1.1, in which on, off,
+yes and no are bools and 12:30 is the number 750. The "on" of a rule and the recording level "off"
+are restored elsewhere, by `yaml_text` and the program.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import sys
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from ._values import is_trigger
+
+_ADVICE = "put it in quotes in the file, or pass the file's path with params= and set="
+_WRITTEN_BACK = (
+    "PyYAML seems to have written this file: pass sort_keys=False to yaml.safe_dump, since the "
+    "order of keys matters, and put values such as 12:30 and off in quotes in the original"
+)
+# Where a scenario has a name or a text, and the program would take "true" for one.
+_TEXT = re.compile(
+    r"title|(sides|groups)(\..*|\[\d+\])?"
+    r"|(templates\.[^.]+|platforms\[\d+\])\.(side|group|status|name|rules\[\d+\]\.record)(\[\d+\])?"
+)
+_COMPARED = re.compile(r"""(\w+)\s*[=!]?=\s*["'](on|off|yes|no)["']""")
+
+
+@dataclass(frozen=True)
+class _Scalar:
+    """A single value or a key, with its path as the program's messages write it."""
+
+    path: str
+    value: object
+    is_key: bool = False
+
+    def origin(self) -> str | None:
+        """Return what PyYAML would have read as this value, if that could be something else."""
+        if isinstance(self.value, bool):
+            return "on and yes" if self.value else "off and no"
+        if type(self.value) is not int or not 60 <= self.value < 86_400:
+            return None
+        first, last = divmod(self.value, 60)
+        return f"{first}:{last:02}" if first < 60 else f"{first // 60}:{first % 60:02}:{last:02}"
+
+    def explain(self) -> str:
+        return (
+            f"{self.path}: PyYAML reads {self.origin()} as {self.value}; "
+            f"if that has happened here, {_ADVICE}"
+        )
+
+
+def restore_words(scenario: dict[str, Any]) -> None:
+    """Make a word again of each bool that a script uses as one, as in `params.mode == "off"`."""
+    words = {
+        name: ("off", "on") if word in ("off", "on") else ("no", "yes")
+        for each in _scalars(scenario, "")
+        if isinstance(each.value, str)
+        for name, word in _COMPARED.findall(each.value)
+    }
+
+    def restore(value: object) -> None:
+        if isinstance(value, dict):
+            for name in words.keys() & value.keys():
+                if isinstance(value[name], bool):
+                    value[name] = words[name][value[name]]
+            value = list(value.values())
+        if isinstance(value, list):
+            for inner in value:
+                restore(inner)
+
+    if words:
+        restore(scenario)
+
+
+def doubts(scenario: Mapping[str, object]) -> list[str]:
+    """Return a warning for each name or text that has become a bool, which the program accepts."""
+    return [
+        each.explain()
+        for each in _scalars_from_pyyaml(scenario)
+        if isinstance(each.value, bool) and (each.is_key or _TEXT.fullmatch(each.path))
+    ]
+
+
+def explanations(scenario: object, message: str) -> list[str]:
+    """Return a line for each value that a refusal is about, and that PyYAML may have changed."""
+    if not isinstance(scenario, Mapping):
+        return [_WRITTEN_BACK] if _is_written_back(scenario, message) else []
+    scalars = _scalars_from_pyyaml(scenario)
+    blamed = [each for each in scalars if f" {each.path}:" in message]
+    # A script that is refused may use a param, a table or a variable that was changed.
+    used = set(re.findall(r"\w+", " ".join(str(each.value) for each in blamed)))
+
+    def is_cause(scalar: _Scalar) -> bool:
+        named = re.search(r"(?:^params|^tables|\.vars)\.(\w+)", scalar.path)
+        in_group = scalar.is_key and f" {scalar.path.rpartition('.')[0]}" in message
+        return scalar in blamed or in_group or (named is not None and named[1] in used)
+
+    return [each.explain() for each in scalars if each.origin() and is_cause(each)][:5]
+
+
+def _is_written_back(file: object, message: str) -> bool:
+    """Report whether a refusal is about a file whose rules PyYAML has written."""
+    if not isinstance(file, str | os.PathLike) or f"{os.path.basename(file)}:" not in message:
+        return False
+    try:
+        return re.search(rb"(?m)^[ -]+true:", Path(file).expanduser().read_bytes()) is not None
+    except OSError:
+        return False
+
+
+def _scalars_from_pyyaml(scenario: Mapping[str, object]) -> list[_Scalar]:
+    return list(_scalars(scenario, "")) if "yaml" in sys.modules else []
+
+
+def _scalars(value: object, path: str) -> Iterator[_Scalar]:
+    if isinstance(value, Mapping):
+        for key, inner in value.items():
+            name = "on" if is_trigger(key, value) else key
+            step = str(name).lower() if isinstance(name, bool) else str(name)
+            place = f"{path}.{step}" if path else step
+            if not isinstance(name, str):
+                yield _Scalar(place, name, is_key=True)
+            yield from _scalars(inner, place)
+    elif isinstance(value, list):
+        for i, inner in enumerate(value):
+            yield from _scalars(inner, f"{path}[{i}]")
+    elif isinstance(value, str | int):
+        yield _Scalar(path, value)
