@@ -69,7 +69,7 @@ func (x Extras) Main(models ...sim.Model) {
 	if err := e.life.takeProcess(); err != nil {
 		fmt.Fprintln(e.Stderr, summary.Printable(err.Error()))
 	}
-	os.Exit(e.execute(e.life.untilSignal(), os.Args))
+	os.Exit(e.executeProcess())
 }
 
 // Run implements cli.Run.
@@ -207,7 +207,8 @@ func codeOf(err error) int {
 	return clusterCode(err)
 }
 
-func (e *Env) root() *cobra.Command {
+// bareRoot returns the root without its commands.
+func (e *Env) bareRoot() *cobra.Command {
 	root := &cobra.Command{
 		Use:               e.Program,
 		Short:             "Deterministic parallel discrete-event simulation",
@@ -224,6 +225,11 @@ func (e *Env) root() *cobra.Command {
 	root.SetErr(e.Stderr)
 	root.PersistentPreRunE = expandPaths
 	root.SetFlagErrorFunc(e.flagError)
+	return root
+}
+
+func (e *Env) root() *cobra.Command {
+	root := e.bareRoot()
 	root.AddCommand(e.runCommand(), e.planCommand(), e.viewCommand(), e.editCommand(), e.sweepCommand(), e.nodeCommand(), e.validateCommand(), e.checkCommand(), e.examplesCommand(), e.modelsCommand(), e.partsCommand(), e.schemaCommand(), e.versionCommand(), e.completionCommand())
 	root.AddCommand(e.portableCommand(), e.docsCommand())
 	root.AddCommand(e.clusterCommands()...)

@@ -27,6 +27,8 @@ type lifecycle struct {
 	batch atomic.Bool
 	// attempt is the record of a rank or part in its store, or nil.
 	attempt *attempts.Attempt
+	// requests receives the parent's further commands. It is nil unless the program is resident.
+	requests chan<- []byte
 }
 
 // takeProcess records that the command line owns the whole process, and opens the termination log.

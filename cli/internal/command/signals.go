@@ -38,7 +38,7 @@ func (l *lifecycle) untilSignal() context.Context {
 	}
 	if pipe != nil {
 		go func() {
-			followParent(pipe, cancel)
+			followParent(l.takeRequests(pipe), cancel)
 			quit("the end of the parent process")
 		}()
 	}
