@@ -44,6 +44,8 @@ type Pool struct {
 	repetitions *repetitions
 	// tables is empty unless the runs write tables.
 	tables dataset.Store
+	// spares may be nil.
+	spares *Spares
 }
 
 // NewPool returns a pool that runs up to workers replications at once, each in the given number of
@@ -63,12 +65,16 @@ func (s *Sweep) NewPool(workers, regions int) *Pool {
 
 // Close waits for running calls of Run to return, and ends the processes.
 func (p *Pool) Close() {
+	var idle []*process
 	for range cap(p.idle) {
 		if w := <-p.idle; w != nil {
-			w.end()
+			idle = append(idle, w)
 		}
 	}
-	p.guard.close()
+	p.guard.close() // It must not watch a worker that another pool has taken.
+	for _, w := range idle {
+		p.release(w)
+	}
 }
 
 // Timing returns the wall times of the pool's runs. It can be called at any time.
@@ -227,7 +233,23 @@ type process struct {
 	killed bool
 }
 
+// workerEnv returns the environment of a worker process.
+func (p *Pool) workerEnv(alone bool) []string {
+	sharers := cap(p.idle)
+	if alone {
+		sharers = 1
+	}
+	threads := fmt.Sprint("GOMAXPROCS=", min(p.regions, limits.Processors()))
+	return append(os.Environ(), workerVariable+"=1", threads, limits.SharedBy(sharers))
+}
+
 func (p *Pool) start(alone bool) (*process, error) {
+	env := p.workerEnv(alone)
+	if alone && p.spares != nil {
+		p.spares.Close()
+	} else if w := p.takeSpare(env); w != nil {
+		return w, nil
+	}
 	cmd, err := version.Command("--sweep-worker")
 	if os.Getenv(workerVariable) != "" {
 		err = errors.New("this process should be a worker itself")
@@ -240,14 +262,10 @@ func (p *Pool) start(alone bool) (*process, error) {
 		return nil, fmt.Errorf("cannot keep the tables of runs: %w", err)
 	}
 	w.init.Tables = w.tables
-	sharers := cap(p.idle)
-	if alone {
-		sharers = 1
-	}
 	if p.guard.canFreeze() {
 		endWithParent(w.cmd)
 	}
-	w.cmd.Env = append(os.Environ(), workerVariable+"=1", fmt.Sprint("GOMAXPROCS=", min(p.regions, limits.Processors())), limits.SharedBy(sharers))
+	w.cmd.Env = env
 	w.cmd.Stderr, w.cmd.WaitDelay = &w.stderr, time.Second
 	in, noInput := w.cmd.StdinPipe()
 	out, noOutput := w.cmd.StdoutPipe()

@@ -54,6 +54,8 @@ type Options struct {
 	Progress func(Progress)
 	// Notify is called with messages for the user, one at a time.
 	Notify func(string)
+	// Spares, unless nil, supplies the workers of earlier sweeps, and keeps those of this one.
+	Spares *Spares
 }
 
 func (o Options) withDefaults() Options {
@@ -127,6 +129,7 @@ func (s *Sweep) run(ctx context.Context, o Options, sources []*outputStore, lock
 	e := &execution{Sweep: s, Options: o, dir: o.Out, pool: s.NewPool(o.Workers, o.Regions), samples: map[string]*Row{}}
 	e.pool.SetNotify(o.Notify)
 	e.pool.SetPools(o.Part.Of)
+	e.pool.spares = o.Spares
 	defer e.pool.Close()
 	if archive.IsURL(o.Out) {
 		if e.dir, err = os.MkdirTemp("", "simnode-sweep-"); err != nil {

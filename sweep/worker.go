@@ -22,6 +22,7 @@ import (
 // memory fails only its own run, and no worker waits for another's garbage collector. A worker is
 // this executable with workerVariable set. It reads a workerInit and then rows to fill in from
 // standard input, and writes replies to standard output, all as JSON but for the checkpoint.
+// An empty line ends the sweep, and another workerInit may follow.
 const workerVariable = "SIMNODE_SWEEP_WORKER"
 
 // readyLine is the line that a worker prints to mark the end of any output from the program's
@@ -32,6 +33,8 @@ type workerInit struct {
 	Spec    Spec
 	Regions int
 	Tables  tableWriter
+	// Dir is the working directory, for a worker that has served another sweep.
+	Dir string `json:",omitempty"`
 }
 
 // initLine is the form in which a workerInit is sent. The bytes of Spec.Fork follow the line as
@@ -54,6 +57,9 @@ func (g *workerInit) writeTo(w io.Writer) error {
 
 func (g *workerInit) readFrom(r *bufio.Reader) error {
 	text, err := r.ReadBytes('\n')
+	for err == nil && len(text) == 1 {
+		text, err = r.ReadBytes('\n')
+	}
 	if err != nil {
 		return err
 	}
@@ -99,18 +105,6 @@ func Init(models []sim.Model) {
 }
 
 func work(input *bufio.Reader, out io.Writer, models []sim.Model) error {
-	var g workerInit
-	if err := g.readFrom(input); err != nil {
-		return err
-	}
-	in := json.NewDecoder(input)
-	s, err := Open(g.Spec, models)
-	if err != nil {
-		return err
-	}
-	if _, err := io.WriteString(out, "\n"+readyLine); err != nil {
-		return err
-	}
 	go func(parent int) {
 		for os.Getppid() == parent {
 			time.Sleep(100 * time.Millisecond)
@@ -120,17 +114,50 @@ func work(input *bufio.Reader, out io.Writer, models []sim.Model) error {
 	// This ballast is never touched, so it takes no physical memory. It spares small runs a garbage
 	// collection every few megabytes.
 	defer runtime.KeepAlive(make([]byte, 16<<20))
+	for {
+		if err := serveSweep(input, out, models); err != nil {
+			return err
+		}
+		// A waiting process must not keep a directory from being removed or unmounted.
+		_ = os.Chdir(os.TempDir())
+	}
+}
+
+// serveSweep opens a sweep and runs its replications. It returns nil when the sweep has ended.
+func serveSweep(input *bufio.Reader, out io.Writer, models []sim.Model) error {
+	var g workerInit
+	if err := g.readFrom(input); err != nil {
+		return err
+	}
+	if g.Dir != "" {
+		if err := os.Chdir(g.Dir); err != nil {
+			return err
+		}
+	}
+	s, err := Open(g.Spec, models)
+	if err != nil {
+		return err
+	}
+	if _, err := io.WriteString(out, "\n"+readyLine); err != nil {
+		return err
+	}
 	r, replies := &replicator{Sweep: s, regions: g.Regions}, &workerOutput{out: out}
 	r.tables = g.Tables
 	ctx, endWatch := replies.watchModel()
 	defer endWatch()
-	for err == nil {
+	for {
+		line, err := input.ReadBytes('\n')
+		if err != nil || len(line) == 1 {
+			return err
+		}
 		var row Row
-		if err = in.Decode(&row); err == nil {
-			err = replies.send(r.answer(ctx, row))
+		if err := json.Unmarshal(line, &row); err != nil {
+			return err
+		}
+		if err := replies.send(r.answer(ctx, row)); err != nil {
+			return err
 		}
 	}
-	return err
 }
 
 // memoryInterval spares the shortest runs a reading of the peak memory after each.
