@@ -33,7 +33,8 @@ func (l *loader) readTitles() {
 func (l *loader) nameYearlyUnits() {
 	varied := l.root.Present("sweep").Present("vary")
 	isYear := sim.Time(364*sim.Day) <= l.end && l.end <= sim.Time(366*sim.Day)
-	if !isYear || varied.Get("end") != nil || l.root.Get("warm_up") != nil {
+	endVaries := varied.Get("end") != nil || l.varies("end")
+	if !isYear || endVaries || l.root.Get("warm_up") != nil {
 		return
 	}
 	for i, t := range l.scenario.Titles {

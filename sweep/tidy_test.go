@@ -113,3 +113,11 @@ func TestAWrongListedPointIsRefusedWithItsLine(t *testing.T) {
 		}
 	}
 }
+
+func TestATotalIsNotYearlyIfListedPointsVaryTheEnd(t *testing.T) {
+	s, err := loadPointList(t, "model: dice\nend: 365 d\ntitles: {x: {unit: h per run}}", "{}\n{\"end\": \"1 d\"}")
+	check(t, err)
+	if got := s.Template.Titles[0].Unit; got != "h per run" {
+		t.Errorf("the unit is %q, want h per run", got)
+	}
+}
