@@ -19,6 +19,7 @@ import (
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/sweep"
 )
 
 // The Python package saves the start of a process for each run by keeping the program resident. It
@@ -69,7 +70,9 @@ func (e *Env) executeProcess() int {
 	}
 	requests := make(chan []byte, 1)
 	e.life.requests = requests
-	ctx := e.life.untilSignal()
+	spares := new(sweep.Spares)
+	defer spares.Close()
+	ctx := context.WithValue(e.life.untilSignal(), sparesKey{}, spares)
 	// This ballast is never touched, so it takes no physical memory. It spares small runs a garbage
 	// collection every few megabytes.
 	defer runtime.KeepAlive(make([]byte, 16<<20))
