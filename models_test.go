@@ -15,12 +15,12 @@ import (
 const modelLibraries = `
 internal/base/spelling internal/geo/streets internal/geo/worldmap internal/orbit
 internal/reading/filetype internal/rules/script internal/compat internal/compat/ruleset
-internal/reading/quantity internal/reading/timetable internal/warning
+internal/reading/quantity internal/reading/timetable internal/timeshares internal/warning
 `
 
 // libraryHelpers lists what those libraries may import besides: more code of the same sort.
 const libraryHelpers = `
-internal/base/bytesize internal/base/numeral internal/base/stray internal/base/units
+internal/base/bytesize internal/base/numeral internal/base/resultpath internal/base/stray internal/base/units
 internal/geo/crs internal/geo/geodata internal/geo/netdraw internal/geo/osm internal/geo/raster
 internal/geo/sidefiles
 internal/reading/asciigrid internal/reading/csvtext internal/reading/flaw internal/geo/raster/internal/geotiff

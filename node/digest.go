@@ -50,11 +50,11 @@ func mum(a, b uint64) uint64 {
 // entityDigest hashes the events that an entity handled, its final state, its random stream and its
 // sequence number. Entity digests are summed, so that the partition does not matter.
 func (r *region) entityDigest(e *entity) uint64 {
-	store := r.kinds[e.kind].store
+	store, undigested := r.kinds[e.kind].store, r.kinds[e.kind].undigested
 	h, ok := store.DigestShort(e.digest^uint64(e.kind), &e.rng, e.state)
-	if !ok {
+	if !ok || undigested > 0 {
 		buf := store.Append(e.rng.AppendState(r.world.scratch(r.id)), e.state)
-		h = sim.DigestBytes(e.digest^uint64(e.kind), buf)
+		h = sim.DigestBytes(e.digest^uint64(e.kind), buf[:len(buf)-undigested])
 		r.world.keepScratch(r.id, buf)
 	}
 	return sim.Finish(sim.Digest(h, e.seq, 1), e.id)

@@ -89,7 +89,7 @@ func (r *region) appendSaved(dst []byte, near *deltaBase, slot uint32) ([]byte, 
 	}
 	seed := r.world.prog.Seed
 	encoded := r.kinds[s.kind].store.Append(s.rng.AppendState(r.world.scratch(r.id)), s.header.state)
-	digest := digestSaved(&s.header, encoded)
+	digest := digestSaved(&s.header, encoded, r.kinds[s.kind].undigested)
 	s.flags, s.state = savedLive, encoded[streamSize:]
 	if n, ok := drawn(seed, s.id, encoded); ok {
 		s.draws = n
@@ -124,9 +124,9 @@ func (r *region) fillPublished(s *saved) {
 }
 
 // digestSaved returns an entity's contribution to the run's digest. encoded is its random stream
-// followed by its state.
-func digestSaved(e *entity, encoded []byte) uint64 {
-	h := sim.DigestBytes(e.digest^uint64(e.kind), encoded)
+// followed by its state, whose last undigested bytes do not count.
+func digestSaved(e *entity, encoded []byte, undigested int) uint64 {
+	h := sim.DigestBytes(e.digest^uint64(e.kind), encoded[:max(len(encoded)-undigested, 0)])
 	return sim.Finish(sim.Digest(h, e.seq, 1), e.id)
 }
 

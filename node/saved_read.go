@@ -49,6 +49,9 @@ type SavedRegion struct{ Entities, Events, Digest uint64 }
 // may be nil. An error from a callback stops the reading and is returned.
 func ReadSaved(ctx context.Context, p *sim.Program, at sim.Time, chunks RegionChunks, entity func(*SavedEntity) error, event func(*SavedEvent) error) (SavedRegion, error) {
 	s := &savedReader{prog: p, at: at, onEntity: entity, onEvent: event}
+	for _, state := range p.Declared().States {
+		s.undigested = append(s.undigested, schema.UndigestedBytes(state))
+	}
 	if p.Space.Kind != sim.NoSpace {
 		space, err := spatial.New(p.Space)
 		if err != nil {
@@ -83,10 +86,16 @@ type savedReader struct {
 	sum      SavedRegion
 	// buf is a scratch buffer for the bytes that an entity's digest covers.
 	buf []byte
+	// undigested holds schema.UndigestedBytes for each kind of the program that wrote the region.
+	undigested []int
 }
 
-func (r *savedReader) edited(*schema.Mapping, bool) error { return nil }
-func (r *savedReader) scheduled(*schema.Schedule) error   { return nil }
+func (r *savedReader) edited(m *schema.Mapping, _ bool) error {
+	r.undigested = m.StoredUndigestedBytes()
+	return nil
+}
+
+func (r *savedReader) scheduled(*schema.Schedule) error { return nil }
 
 func (r *savedReader) setUp() (*sim.Program, error) {
 	if r.prog.IsPartial() || len(r.prog.EntityKind) == 0 {
@@ -102,7 +111,7 @@ func (r *savedReader) dropped(s *saved) { r.count(s) }
 func (r *savedReader) count(stored *saved) uint64 {
 	stored.setStream(r.prog.Seed)
 	r.buf = append(stored.rng.AppendState(r.buf[:0]), stored.state...)
-	digest := digestSaved(&stored.header, r.buf)
+	digest := digestSaved(&stored.header, r.buf, r.undigested[stored.kind])
 	r.sum.Entities++
 	r.sum.Digest += digest
 	return digest

@@ -45,6 +45,7 @@ func (c *compiler) excludeCorrections() {
 		{compat.CountPeriods, c.hasSlot(hasCounts)},
 		{compat.RosterGaps, read.gaps},
 		{compat.ManyLabels, c.hasSlot(exceedsLabels)},
+		{compat.TimeShares, false}, // a run that lacks it has a warning of its own
 	} {
 		if !correction.used {
 			c.builder.UnaffectedBy(correction.entry)

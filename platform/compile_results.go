@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/internal/timeshares"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -131,6 +132,12 @@ func (s resultScope) names() []script.Member {
 		names = append(names, script.Member{Name: m.Name, Get: func() *script.Expr {
 			s.uses.paths = append(s.uses.paths, m.Name)
 			return m.Get()
+		}})
+	}
+	if w.machines != nil {
+		names = append(names, script.Member{Name: timeshares.Result, Get: func() *script.Expr {
+			s.uses.paths = append(s.uses.paths, timeshares.Result)
+			return w.machines.expr()
 		}})
 	}
 	return nested(c.withFailedParts(names))
@@ -304,6 +311,10 @@ func (out *outputs) describeResults(own []string, unitOf map[string]string) sim.
 				unitOf[path], absent[path] = s.typ.Dim.Unit(), orNull(s.of(sim.Stats{}))
 			}
 		}
+	}
+	_, ofOneMachine := out.world.machines.paths()
+	for _, path := range ofOneMachine {
+		absent[path] = nil
 	}
 	maps.DeleteFunc(unitOf, func(_, unit string) bool { return unit == "" })
 	return sim.ResultsInfo{Own: own, Units: unitOf, Absent: absent}

@@ -3,6 +3,7 @@ package platform
 import (
 	"cmp"
 	"math"
+	"slices"
 	"strings"
 	"unsafe"
 
@@ -28,6 +29,7 @@ func (w *World) allResults(f *sim.Final, own map[string]*script.Expr) map[string
 	for _, g := range w.figures {
 		putResult(results, g.name, orNull(g.of(f)))
 	}
+	w.machines.addResults(f, results)
 	for name, e := range own {
 		results[name] = w.result(e, f)
 	}
@@ -59,7 +61,8 @@ func (w *World) resultPaths() (paths []string) {
 	for _, name := range w.sides.names {
 		paths = append(paths, "strength."+name)
 	}
-	return paths
+	total, ofOne := w.machines.paths()
+	return slices.Concat(paths, total, ofOne)
 }
 
 func putResult(results map[string]any, path string, value any) {

@@ -44,6 +44,8 @@ type template struct {
 	deck    State[deck]
 	ride    State[ride]
 	lineage State[lineage]
+	// machine is nil unless the run measures how its platforms spend their time.
+	machine *Machine
 	// fields and size are those of the state after the core.
 	fields []reflect.StructField
 	size   uintptr

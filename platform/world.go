@@ -52,6 +52,8 @@ type World struct {
 	figures []figure
 	// reviews holds the functions of Slot.OnResults.
 	reviews []func(*sim.Final)
+	// machines is nil unless the scenario has the result time_shares.
+	machines *machines
 	// declined is nil unless a template accepts a command.
 	declined *series
 

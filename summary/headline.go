@@ -8,6 +8,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/numeral"
 	"github.com/simnode/simnode/internal/spans"
+	"github.com/simnode/simnode/internal/timeshares"
 	"github.com/simnode/simnode/internal/titles"
 	"github.com/simnode/simnode/record/report"
 )
@@ -43,7 +44,10 @@ func (s *Summary) answers(most int) []string {
 		paths = s.OwnResults
 	}
 	if len(paths) == 0 {
-		tree, _ := s.tree() // the callers have decoded the results before
+		tree, _ := s.tree()                                  // the callers have decoded the results before
+		if timeshares.Read(tree[timeshares.Result]) != nil { // they are shown as a table or as bars
+			delete(tree, timeshares.Result)
+		}
 		paths = plainResults("", tree)
 	}
 	return paths[:min(len(paths), most)]

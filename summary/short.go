@@ -52,6 +52,7 @@ func (s *Summary) shortText() ([]byte, error) {
 		fmt.Fprintln(table)
 	}
 	_ = table.Flush() // a buffer takes everything
+	s.printMachines(&b)
 	s.printWarnings(&b, shortWarnings)
 	printFacts(&b, s.shortFacts())
 	s.printMeasurements(&b)

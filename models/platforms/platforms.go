@@ -95,6 +95,7 @@ func Model(own ...platform.Part) sim.Model {
 			compat.RosterGaps,
 			ruleset.ParquetMetadata.String(),
 			compat.ManyLabels,
+			compat.TimeShares,
 		},
 	}, slices.Concat(Parts(), own)...)
 }

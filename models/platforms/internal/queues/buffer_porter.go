@@ -109,6 +109,10 @@ type porter struct {
 	// check finds out whether an errand has reached its buffer.
 	check                   sim.Event[sim.None]
 	got, delivered, refused platform.Signal[porterNews]
+	// machine is nil unless its platform is one.
+	machine *platform.Machine
+	// putBit stands for the porter in the notes of the machine.
+	putBit uint32
 }
 
 func PorterPart() platform.Part {
@@ -155,6 +159,7 @@ func installPorter(slot *platform.Slot, set *porterSettings) {
 			}
 		})
 	slot.Later(o.findBuffers)
+	slot.Later(o.findMachine)
 	put := platform.Command(slot, "put", "puts an item into the buffer, as soon as there is room", o.put)
 	get := platform.Command(slot, "get", "takes the oldest item from the buffer, as soon as there is one",
 		func(p *platform.Platform, a errandTerms) { o.begin(p, nil, a) })
@@ -266,6 +271,7 @@ func (o *porter) begin(p *platform.Platform, item *platform.Message, a errandTer
 		return
 	}
 	state.Owner = a.At
+	o.noteDirection(p, item != nil)
 	if !slices.ContainsFunc(o.buffers, func(b *buffer) bool { return b.roll.Reaches(p, a.At) }) {
 		state.Check = o.check.Schedule(p.Context(), roundTrip(o.slot), sim.None{})
 	}

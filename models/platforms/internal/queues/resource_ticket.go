@@ -164,11 +164,13 @@ func installTicket(slot *platform.Slot, set *ticketSettings) {
 	builtin.Removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) { t.release(p) })
 }
 
+func (t *ticket) waits(p *platform.Platform) bool {
+	return t.state.Of(p).Owner != 0 && t.state.Of(p).Number <= 0
+}
+
 func (t *ticket) declareAttributes() {
 	waits := platform.Attribute(t.slot, "waits", "", "whether it is waiting for a grant or waiting to resume",
-		func(p *platform.Platform) bool {
-			return t.state.Of(p).Owner != 0 && t.state.Of(p).Number <= 0
-		})
+		t.waits)
 	holds := platform.Attribute(t.slot, "holds", "", "whether it holds the resource",
 		func(p *platform.Platform) bool { return t.state.Of(p).Number > 0 })
 	number := platform.Attribute(t.slot, "number", "", "the number of the unit that it holds, or 0",

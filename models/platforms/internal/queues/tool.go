@@ -64,6 +64,8 @@ func installTool(slot *platform.Slot, set *toolSettings) {
 		byShift:      slot.World().Text("shift"),
 		byFailure:    slot.World().Text("failure"),
 	}
+	shop := platform.Shared[toolShop](slot)
+	*shop = append(*shop, t)
 	// The event follows the steps and failures of its instant, so that those hold the next piece up.
 	t.end = platform.DefineEvent(slot, "end", sim.Planned, func(p *platform.Platform, _ sim.None) {
 		state := t.state.Of(p)

@@ -1,0 +1,308 @@
+package platform
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+
+	"github.com/simnode/simnode/internal/base/resultpath"
+	"github.com/simnode/simnode/internal/compat"
+	"github.com/simnode/simnode/internal/recovery/schema"
+	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/internal/timeshares"
+	"github.com/simnode/simnode/sim"
+)
+
+// This file measures how the machines of production lines spend their time.
+
+// Machine is a template whose platforms are machines of a production line. It is for the built-in
+// parts.
+type Machine struct {
+	// Doing returns the activity of a platform at the end of an event.
+	Doing func(p *Platform) timeshares.Activity
+	// Suppliers returns, for each platform, those from which it has got items. All machines of a
+	// scenario must have the same function.
+	Suppliers func(f *sim.Final) map[sim.EntityID][]sim.EntityID
+
+	all   *machines
+	state State[machineState]
+}
+
+// machineState must not affect events, because the digest leaves it out. It has no padding.
+type machineState struct {
+	// Counted is one more than the activity whose gauge counts the platform, or 0.
+	Counted timeshares.Activity
+	Notes   uint32
+}
+
+// machines holds what the machines of a scenario share.
+type machines struct {
+	world     *World
+	templates []*template
+	// gauges count the machines in each activity. The key is the ID of a listed machine, or poolKey.
+	gauges [timeshares.Activities]sim.KeyedSeries
+	// unnamed holds the template of each machine that has a label, but no name.
+	unnamed map[sim.EntityID]*template
+	// measured is false in a stored run that began without the gauges.
+	measured bool
+	// tooMany is set if the listed machines are pooled too.
+	tooMany bool
+}
+
+// CountAsMachine adds the platforms of the slot's template to the result time_shares. It is for the
+// built-in parts, which call it in Slot.Later, once for a template.
+func (s *Slot) CountAsMachine(m *Machine) {
+	c := s.compiler
+	m.all = Shared[machines](s)
+	m.all.templates = append(m.all.templates, s.template)
+	s.template.machine = m
+	if m.all.world == nil {
+		m.all.world = c.world
+		c.deferred.last = append(c.deferred.last, func() { m.all.define(c) })
+	}
+}
+
+// Stays reports whether the platforms of the slot's template neither move, nor are spawned, nor
+// remove themselves. It is for Slot.Later.
+func (s *Slot) Stays() bool { return !s.template.moves && !s.template.spawned && !s.template.removes }
+
+// DelaysRule reports whether a rule waits with after upon one of the part's signals. It is for
+// Slot.Later.
+func (s *Slot) DelaysRule() bool {
+	isOwn := func(sig *signal) bool { return slices.Contains(s.signals, sig) }
+	return slices.ContainsFunc(s.template.rules, func(r *rule) bool {
+		return r.delays != nil && slices.ContainsFunc(r.triggers, isOwn)
+	})
+}
+
+// Notes returns bits in which parts keep what only Doing needs. It is nil if m is nil, or if the run
+// does not measure the shares.
+func (m *Machine) Notes(p *Platform) *uint32 {
+	if m == nil || !m.all.measured {
+		return nil
+	}
+	return &m.state.Of(p).Notes
+}
+
+// define declares the gauges and the pictures, unless the scenario uses the result's name itself.
+func (all *machines) define(c *compiler) {
+	const name = timeshares.Result
+	if c.outputs.isResult(name) || c.names.globals[name] != nil ||
+		c.doc.Section("results").Get(name).Exists() {
+		c.doc.Note("the machines' time is not measured, because the name %s is taken", name)
+	} else {
+		c.world.machines = all
+		all.measured = c.doc.Corrected(compat.TimeShares)
+	}
+	labels := 0
+	for _, t := range all.templates {
+		labels += t.count
+		if t.spawned {
+			labels++
+		}
+		if !all.measured {
+			t.machine = nil
+		}
+	}
+	all.tooMany = labels > maxLabels
+	if !all.measured {
+		return
+	}
+	if all.tooMany {
+		c.doc.Note("%s has one entry for each template, since there are over %d machines", name, maxLabels)
+	} else {
+		all.findUnnamed(c.roster.batches)
+	}
+	for a := range timeshares.Activities {
+		all.gauges[a] = sim.DefineKeyedSeries(c.builder, sim.GaugeSeries, "machines."+a.Key(), "",
+			fmt.Sprintf("the number of machines whose time counts as %q", a), all.name)
+	}
+	c.builder.Pictures(func(f *sim.Final) ([]sim.Picture, error) {
+		if line := all.line(f); len(line) > 0 {
+			return line.Pictures(), nil
+		}
+		return nil, nil
+	})
+}
+
+func (all *machines) findUnnamed(batches []*batch) {
+	all.unnamed = map[sim.EntityID]*template{}
+	for _, b := range batches {
+		for i := 0; b.template.machine != nil && i < len(b.positions); i++ {
+			if id := b.first + sim.EntityID(i); all.world.named[id] == nil {
+				all.unnamed[id] = b.template
+			}
+		}
+	}
+}
+
+// addMachineState must add the last field of the state, whose name keeps it out of the digest.
+func (t *template) addMachineState() {
+	size := t.size
+	offset := t.addField(schema.UndigestedField, reflect.TypeFor[machineState]())
+	t.machine.state = State[machineState]{t, offset}
+	t.size = size // which reaches the digest in the payload that launches a passenger
+}
+
+// count moves a platform to the gauge of its activity, at the end of an event.
+func (m *Machine) count(p *Platform) {
+	var now timeshares.Activity
+	if !p.removed && p.core.Started {
+		now = m.Doing(p) + 1
+	}
+	state := m.state.Of(p)
+	if now == state.Counted {
+		return
+	}
+	key := uint64(p.ID())
+	if key >= firstSpawnedID || m.all.tooMany {
+		key = poolKey(p.template)
+	}
+	if state.Counted != 0 {
+		m.all.gauges[state.Counted-1].Add(p.context, key, -1)
+	}
+	if now != 0 {
+		m.all.gauges[now-1].Add(p.context, key, 1)
+	}
+	state.Counted = now
+}
+
+// poolKey stands for all machines of a template that have no label of their own.
+func poolKey(t *template) uint64 { return firstSpawnedID + uint64(t.number) }
+
+func (all *machines) name(key uint64) string {
+	switch w := all.world; {
+	case all.unnamed[sim.EntityID(key)] != nil:
+		return fmt.Sprint(all.unnamed[sim.EntityID(key)].name, " ", key)
+	case key < firstSpawnedID:
+		return w.PlatformName(sim.EntityID(key))
+	case all.tooMany:
+		return w.templates[key-firstSpawnedID].name + " (all)"
+	default:
+		return w.templates[key-firstSpawnedID].name + " (spawned)"
+	}
+}
+
+// times returns the seconds that each label has spent on each activity since the warm-up.
+func (all *machines) times(f *sim.Final) map[uint64]timeshares.Times {
+	byKey := map[uint64]timeshares.Times{}
+	if !all.measured {
+		return byKey
+	}
+	for a, gauge := range all.gauges {
+		for _, label := range gauge.Of(f).ByLabel {
+			if label.Sum > 0 {
+				times := byKey[label.Key]
+				times[a] = label.Sum
+				byKey[label.Key] = times
+			}
+		}
+	}
+	return byKey
+}
+
+// line returns the machines that have been observed.
+func (all *machines) line(f *sim.Final) (line timeshares.Line) {
+	times := all.times(f)
+	if len(times) == 0 {
+		return nil
+	}
+	for _, key := range inOrderOfFlow(slices.Sorted(maps.Keys(times)), all.suppliers(f)) {
+		line = append(line, timeshares.Machine{Name: all.name(key), Times: times[key]})
+	}
+	return line
+}
+
+// suppliers is Machine.Suppliers for the keys of labels.
+func (all *machines) suppliers(f *sim.Final) map[uint64][]uint64 {
+	pools := map[sim.EntityID]uint64{}
+	for _, t := range all.templates {
+		t.each(f, func(p *Platform) {
+			if p.ID() >= firstSpawnedID || all.tooMany {
+				pools[p.ID()] = poolKey(t)
+			}
+		})
+	}
+	keyOf := func(id sim.EntityID) uint64 { return cmp.Or(pools[id], uint64(id)) }
+	byKey := map[uint64][]uint64{}
+	for consumer, list := range all.templates[0].machine.Suppliers(f) {
+		for _, id := range list {
+			byKey[keyOf(consumer)] = append(byKey[keyOf(consumer)], keyOf(id))
+		}
+	}
+	return byKey
+}
+
+// inOrderOfFlow puts each key after its suppliers. Otherwise, and in a loop, it keeps their order.
+func inOrderOfFlow(keys []uint64, suppliers map[uint64][]uint64) (ordered []uint64) {
+	left := map[uint64]bool{}
+	for _, key := range keys {
+		left[key] = true
+	}
+	isReady := func(key uint64) bool {
+		return !slices.ContainsFunc(suppliers[key], func(s uint64) bool { return s != key && left[s] })
+	}
+	for len(keys) > 0 {
+		next := max(slices.IndexFunc(keys, isReady), 0)
+		ordered = append(ordered, keys[next])
+		delete(left, keys[next])
+		keys = slices.Delete(keys, next, next+1)
+	}
+	return ordered
+}
+
+// paths returns those of the shares of all machines, and of any one.
+func (all *machines) paths() (total, ofOne []string) {
+	if all == nil {
+		return nil, nil
+	}
+	one := timeshares.Result + "." + resultpath.ByLabel + "." + resultpath.AnyLabel
+	for a := range timeshares.Activities {
+		total = append(total, timeshares.Result+"."+a.Key())
+		ofOne = append(ofOne, one+"."+a.Key())
+	}
+	return total, ofOne
+}
+
+// addResults leaves the shares out if they are unknown.
+func (all *machines) addResults(f *sim.Final, results map[string]any) {
+	if all == nil {
+		return
+	}
+	if line := all.line(f); len(line) > 0 {
+		results[timeshares.Result] = line.Results()
+	}
+}
+
+// expr compiles the name time_shares in the section results.
+func (all *machines) expr() *script.Expr {
+	ofOne := script.NewFunction(func(call *script.Call) *script.Expr {
+		call.Takes("machine")
+		switch one := call.Arg("machine", platformType()); {
+		case !one.OK():
+			return one
+		case all.tooMany:
+			return call.Report("use the shares of all, such as time_shares.working",
+				"there are over %d machines, so none has shares of its own", maxLabels)
+		case one.Const && one.Handle(nil) != 0:
+			key := one.Handle(nil)
+			return sharesOf(func(f *sim.Final) timeshares.Times { return all.times(f)[key] })
+		}
+		return call.Report("specify it by name", "the machine must be known before the run")
+	})
+	e := sharesOf(func(f *sim.Final) timeshares.Times { return all.line(f).Total() })
+	e.Members = append(e.Members,
+		script.Member{Name: resultpath.ByLabel, Get: func() *script.Expr { return ofOne }})
+	return e
+}
+
+func sharesOf(times func(*sim.Final) timeshares.Times) *script.Expr {
+	var members []script.Member
+	for a := range timeshares.Activities {
+		share := figure{typ: plainType(), of: func(f *sim.Final) float64 { return times(f).Share(a) }}
+		members = append(members, script.Member{Name: a.Key(), Get: share.expr})
+	}
+	return objectOf(members)
+}
