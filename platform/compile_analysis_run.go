@@ -85,6 +85,9 @@ func (r *references) addOutput(output scenario.Node) {
 		if i == 0 && done != "" {
 			symbols = append(symbols, analysis.RecordedKind.Named(name))
 		}
+		if len(path) == 1 {
+			symbols = append(symbols, possibleOwners(name)...)
+		}
 		at := behind(done, output)
 		switch label, isLabel := r.labelType(path[:i]); {
 		case !isLabel:
@@ -96,6 +99,18 @@ func (r *references) addOutput(output scenario.Node) {
 		}
 		done += name + "."
 	}
+}
+
+// possibleOwners lists the services that may have declared a table: its name starts with theirs,
+// as in city_trips. Longer names come first.
+func possibleOwners(table string) []analysis.Symbol {
+	var services []analysis.Symbol
+	for end := len(table) - 1; end > 0; end-- {
+		if table[end] == '_' {
+			services = append(services, analysis.ServiceKind.Named(table[:end]))
+		}
+	}
+	return services
 }
 
 // labelType returns the type of the labels that follow a path such as wait.of.
