@@ -8,7 +8,7 @@ ranges: slant
 
 params: {rafts: 5, spacing: 0.6 NM}
 
-places: {station: {lat: 40.47 deg, lon: -74.01 deg}}
+places: {station: {lat: 40.43 deg, lon: -73.99 deg}}
 areas:
   box: {west: -73.9 deg, east: -73.8 deg, south: 40.35 deg, north: 40.42 deg}
   north_half: {west: -73.9 deg, east: -73.78 deg, south: 40.385 deg, north: 40.425 deg}

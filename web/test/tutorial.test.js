@@ -40,10 +40,10 @@ async function describeScenario(view, forms) {
 
 async function drawShapes(view, forms) {
   await view.settled();
-  await view.enter("Go to", "40.47, -74.01");
+  await view.enter("Go to", "40.43, -73.99");
   await point(view, "Place", [0, 0]);
   await forms.enter("Name of place1", "station");
-  await forms.fill({ lat: "40.47", lon: "-74.01" });
+  await forms.fill({ lat: "40.43", lon: "-73.99" });
   const boxes = {
     box: ["-73.8", "40.35", "40.42"],
     north_half: ["-73.78", "40.385", "40.425"],
@@ -117,7 +117,7 @@ async function makeTemplates(view, forms) {
 
 async function placePlatforms(view, forms) {
   await view.settled();
-  await view.enter("Go to", "40.47, -74.01");
+  await view.enter("Go to", "40.43, -73.99");
   await view.click("Platform");
   await view.choose("Platform's template", "lifeboat");
   await point(view, "", [0, 0]);

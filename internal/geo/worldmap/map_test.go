@@ -1,6 +1,8 @@
 package worldmap
 
 import (
+	"fmt"
+	"io/fs"
 	"math"
 	"strconv"
 	"strings"
@@ -8,6 +10,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/simnode/simnode/scenarios"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -100,6 +103,26 @@ func TestLandIsLandAndSeaIsSea(t *testing.T) {
 		if checked == 0 || len(path) > 100_000 || m.global != (name == "the world") {
 			t.Errorf("%s: %d places checked, %d bytes, %+v", name, checked, len(path), m)
 		}
+	}
+}
+
+func TestTheStationOfTheExampleRescueStandsOnLand(t *testing.T) {
+	e, err := readEarth()
+	if err != nil {
+		t.Fatal(err)
+	}
+	text, err := fs.ReadFile(scenarios.Files(), "rescue.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, place, _ := strings.Cut(string(text), "station: ")
+	var station sim.Vec
+	if _, err := fmt.Sscanf(place, "{lat: %g deg, lon: %g deg}", &station.Y, &station.X); err != nil {
+		t.Fatal(err)
+	}
+	m := FitClosely([]sim.Vec{station}, 0.1)
+	if x, y := m.Project(station); !filled(corners(drawAll(e.Land, m.Area)), x, y) {
+		t.Errorf("%v is at sea", station)
 	}
 }
 
