@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/internal/outdir/asrun"
@@ -126,6 +127,28 @@ func exampleHelp(path string) string {
 	for _, e := range scenarios.All() {
 		if (near == e.Name || near == e.Model) && !isFile(path) {
 			return fmt.Sprintf(" (the built-in example is named %q)", e.Name)
+		}
+	}
+	return ""
+}
+
+// scenarioHelp suggests the scenario that has the name path with an extension, or else the first
+// one in the directory path. It returns "" if there is none.
+func scenarioHelp(path string) string {
+	if isFile(path) {
+		return ""
+	}
+	extensions := filetype.YAML.Extensions()
+	for _, extension := range extensions {
+		if isFile(path + extension) {
+			return fmt.Sprintf("did you mean %q?", path+extension)
+		}
+	}
+	entries, _ := os.ReadDir(path)
+	for _, entry := range entries {
+		name := entry.Name()
+		if slices.Contains(extensions, filepath.Ext(name)) && !strings.HasPrefix(name, ".") {
+			return fmt.Sprintf("specify a file in it, such as %q", filepath.Join(path, name))
 		}
 	}
 	return ""

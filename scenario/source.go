@@ -3,6 +3,7 @@ package scenario
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -239,7 +240,7 @@ func readScenario(path string) ([]byte, error) {
 		data, f = readWhole(r, most, tooLarge)
 	}
 	if f != nil {
-		f.Help += exampleHelp(path)
+		f.Help = cmp.Or(scenarioHelp(path), f.Help+exampleHelp(path))
 		return nil, Problems{{File: path, Text: f.Text, Help: f.Help}}
 	}
 	return data, nil
@@ -275,6 +276,11 @@ func missingHelp(path string) string {
 	defer dir.Close()
 	names, _ := dir.Readdirnames(1000)
 	slices.Sort(names)
+	for _, name := range names {
+		if strings.TrimSuffix(name, filepath.Ext(name)) == filepath.Base(path) {
+			return fmt.Sprintf("did you mean %q?", name) // The extension was left out.
+		}
+	}
 	if near := Nearest(filepath.Base(path), names); near != "" {
 		return fmt.Sprintf("did you mean %q?", near)
 	}

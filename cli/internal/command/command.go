@@ -266,18 +266,6 @@ func (e *Env) WrapRun(run func(cmd *cobra.Command, args []string) error) func(*c
 	}
 }
 
-// KnownCommand rejects an unknown command and suggests the nearest known one.
-func KnownCommand(cmd *cobra.Command, args []string) error {
-	if len(args) == 0 {
-		return nil
-	}
-	var names []string
-	for _, c := range cmd.Commands() {
-		names = append(names, c.Name())
-	}
-	return fmt.Errorf("unknown command %q: %savailable commands are %s; see %s --help", args[0], didYouMean(args[0], names), strings.Join(names, ", "), cmd.CommandPath())
-}
-
 // didYouMean suggests the entry of names that is closest to a misspelled name. It returns "" if no
 // entry is close.
 func didYouMean(name string, names []string) string {
@@ -301,7 +289,8 @@ func OneFile(cmd *cobra.Command, args []string) error {
 	case len(args) == 0:
 		return fmt.Errorf("%s needs a scenario file: %s", cmd.Name(), cmd.UseLine())
 	case len(args) > 1:
-		return fmt.Errorf("%s takes one scenario file, got extra argument %q: %s", cmd.Name(), args[1], cmd.UseLine())
+		return fmt.Errorf("%s takes one scenario file, got extra argument %q: %s",
+			cmd.Name(), args[1], insteadOfArgument(cmd, args[0], args[1]))
 	}
 	return nil
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/server"
 	"github.com/simnode/simnode/textfile"
 	"github.com/simnode/simnode/usage"
@@ -94,21 +93,6 @@ func fromEnvironment(f *pflag.Flag, variable string) (string, error) {
 		return textfile.ExpandHome(os.Getenv(variable))
 	}
 	return os.Getenv(variable), nil
-}
-
-// flagError extends a flag error with the nearest existing flag and a pointer to the help.
-func (e *Env) flagError(cmd *cobra.Command, err error) error {
-	text := err.Error()
-	if unknown, ok := strings.CutPrefix(text, "unknown flag: --"); ok {
-		var names []string
-		cmd.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, f.Name) })
-		if cmd.Name() == "submit" && (unknown == "feed" || unknown == "emit" || unknown == "hla" || unknown == "dis") {
-			text += fmt.Sprintf("; submit the job with --participant NAME, and then use %s feed", e.Program)
-		} else if near := scenario.Nearest(unknown, names); near != "" {
-			text += fmt.Sprintf("; did you mean --%s?", near)
-		}
-	}
-	return fmt.Errorf("%s; see %s --help", text, cmd.CommandPath())
 }
 
 // placeholder wraps a flag's value to change the type name that the help shows.

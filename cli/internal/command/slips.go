@@ -1,0 +1,167 @@
+package command
+
+// This file answers a mistyped command line with the command that was meant.
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/simnode/simnode/internal/reading/filetype"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/scenarios"
+)
+
+// KnownCommand rejects an unknown command and suggests the nearest known one.
+func KnownCommand(cmd *cobra.Command, args []string) error {
+	if len(args) == 0 {
+		return nil
+	}
+	var names []string
+	for _, c := range cmd.Commands() {
+		names = append(names, c.Name())
+	}
+	typed, path := args[0], cmd.CommandPath()
+	if cmd.HasParent() {
+		return fmt.Errorf("unknown command %q: %savailable commands are %s; see %s --help",
+			typed, didYouMean(typed, names), strings.Join(names, ", "), path)
+	}
+	if file, ok := scenarioNamed(typed); ok {
+		return fmt.Errorf("%q is a scenario, not a command; use: %s run %s",
+			typed, path, asArgument(file))
+	}
+	hint := didYouMean(typed, names)
+	if meant := commandFor(typed); meant != "" {
+		hint = fmt.Sprintf("did you mean %q? ", meant)
+	}
+	return fmt.Errorf("unknown command %q: %sthe first commands are examples, run, edit, validate, "+
+		"sweep and docs; %s --help lists all", typed, hint, path)
+}
+
+// commandFor returns the command that does what other programs call by a word, or "".
+func commandFor(word string) string {
+	switch word {
+	case "simulate", "start", "exec", "execute":
+		return "run"
+	case "list", "ls", "new", "init":
+		return "examples"
+	case "replicate", "experiment", "batch":
+		return "sweep"
+	case "lint", "verify":
+		return "validate"
+	case "manual", "man":
+		return "docs"
+	}
+	return ""
+}
+
+// scenarioNamed returns the argument for run, if a word names a scenario.
+func scenarioNamed(word string) (string, bool) {
+	extensions := filetype.YAML.Extensions()
+	_, isExample := scenarios.Find(word)
+	if isExample || slices.Contains(extensions, filepath.Ext(scenario.Locate(word))) {
+		return word, true
+	}
+	for _, extension := range extensions {
+		if _, err := os.Stat(word + extension); err == nil {
+			return word + extension, true
+		}
+	}
+	return "", false
+}
+
+// asArgument quotes a word of a suggested command, if a shell would split it.
+func asArgument(word string) string {
+	if strings.ContainsAny(word, " \t\n'\"$`&|;<>()*?[]{}#") {
+		return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+	}
+	return word
+}
+
+// flagError extends a flag error with what was probably meant, and a pointer to the help.
+func (e *Env) flagError(cmd *cobra.Command, err error) error {
+	if !cmd.HasParent() {
+		// The flag belongs to a command that is missing or misspelt.
+		if unknown := KnownCommand(cmd, cmd.Flags().Args()); unknown != nil {
+			return unknown
+		}
+	}
+	text := err.Error()
+	if unknown, ok := strings.CutPrefix(text, "unknown flag: --"); ok {
+		text += e.insteadOfFlag(cmd, unknown)
+	}
+	return fmt.Errorf("%s; see %s --help", text, cmd.CommandPath())
+}
+
+// insteadOfFlag returns advice that starts with a semicolon, or "".
+func (e *Env) insteadOfFlag(cmd *cobra.Command, name string) string {
+	if cmd.Name() == "submit" && slices.Contains([]string{"feed", "emit", "hla", "dis"}, name) {
+		return fmt.Sprintf("; submit the job with --participant NAME, and then use %s feed", e.Program)
+	}
+	takesScenario := cmd.Flags().Lookup("set") != nil
+	var others []*cobra.Command
+	if takesScenario && cmd.Parent() == cmd.Root() {
+		others = siblings(cmd, "run", "sweep")
+	}
+	// A flag that another command has is more probable than a misspelling of a flag of this one.
+	for _, other := range others {
+		if other.Flags().Lookup(name) != nil {
+			return flagOfAnother(cmd, other, name)
+		}
+	}
+	if near := nearestFlag(cmd, name); near != "" {
+		return fmt.Sprintf("; did you mean --%s?", near)
+	}
+	for _, other := range others {
+		if near := nearestFlag(other, name); near != "" {
+			return flagOfAnother(cmd, other, near)
+		}
+	}
+	if takesScenario {
+		return fmt.Sprintf("; if that is a parameter of the scenario, use --set params.%s=VALUE",
+			strings.TrimPrefix(name, "params."))
+	}
+	return ""
+}
+
+// siblings returns the other commands of cmd's parent that have one of the names.
+func siblings(cmd *cobra.Command, names ...string) []*cobra.Command {
+	return slices.DeleteFunc(slices.Clone(cmd.Parent().Commands()), func(c *cobra.Command) bool {
+		return c == cmd || !slices.Contains(names, c.Name())
+	})
+}
+
+func nearestFlag(cmd *cobra.Command, name string) string {
+	var names []string
+	cmd.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, f.Name) })
+	return scenario.Nearest(name, names)
+}
+
+// flagOfAnother shows how to give the scenario of cmd to the command that has a flag.
+func flagOfAnother(cmd, other *cobra.Command, flag string) string {
+	file := "FILE"
+	if args := cmd.Flags().Args(); len(args) > 0 {
+		file = asArgument(args[0])
+	}
+	value, _ := pflag.UnquoteUsage(other.Flags().Lookup(flag))
+	line := strings.TrimSpace(fmt.Sprintf("%s %s --%s %s", other.CommandPath(), file, flag, value))
+	return fmt.Sprintf("; --%s is a flag of %s, as in: %s", flag, other.Name(), line)
+}
+
+// insteadOfArgument returns the right form of a command that was given an extra argument.
+func insteadOfArgument(cmd *cobra.Command, file, extra string) string {
+	start := cmd.CommandPath() + " " + asArgument(file)
+	if strings.Contains(extra, "=") && cmd.Flags().Lookup("set") != nil {
+		return start + " --set " + asArgument(extra)
+	}
+	if _, err := strconv.Atoi(extra); err == nil && cmd.Flags().Lookup("replications") != nil {
+		return start + " --replications " + extra
+	}
+	return cmd.UseLine()
+}

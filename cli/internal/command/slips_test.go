@@ -1,0 +1,42 @@
+package command
+
+import (
+	"os"
+	"strings"
+	"testing"
+)
+
+func TestASlipIsAnsweredWithTheCommandThatWasMeant(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, name := range []string{"shop.csv", "shop.yaml", "my shop.yml"} {
+		if err := os.WriteFile(name, []byte("model: queue\nend: 1 h\n"), 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+	// Semicolons separate the arguments.
+	for line, want := range map[string]string{
+		"shop.yaml":                       "simnode run shop.yaml",
+		"shop.yaml;--end;1h":              "simnode run shop.yaml",
+		"shop":                            "simnode run shop.yaml",
+		"my shop.yml":                     "simnode run 'my shop.yml'",
+		"queue-mm1":                       "simnode run queue-mm1",
+		"simulate;shop.yaml":              `did you mean "run"?`,
+		"rum;shop.yaml;--end;1h":          `did you mean "run"?`,
+		"frobnicate":                      "the first commands are examples, run",
+		"run;shop":                        `did you mean "shop.yaml"?`,
+		"sweep;shop":                      `did you mean "shop.yaml"?`,
+		"run;.":                           `such as "my shop.yml"`,
+		"run;shop.yaml;--replications;10": "simnode sweep shop.yaml --replications N",
+		"run;shop.yaml;--replication=10":  "simnode sweep shop.yaml --replications N",
+		"run;--vary;params.servers=1,2":   "simnode sweep FILE --vary",
+		"sweep;shop.yaml;--nodes;2":       "simnode run shop.yaml --nodes N",
+		"run;shop.yaml;--servers;2":       "--set params.servers=VALUE",
+		"run;shop.yaml;params.servers=2":  "simnode run shop.yaml --set params.servers=2",
+		"sweep;shop.yaml;10":              "simnode sweep shop.yaml --replications 10",
+	} {
+		r := simnode(t.Context(), strings.Split(line, ";")...)
+		if r.code != BadUsage || !strings.Contains(r.stderr, want) {
+			t.Errorf("%s: exit %d, %q; want %q", line, r.code, r.stderr, want)
+		}
+	}
+}
