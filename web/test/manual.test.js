@@ -104,7 +104,7 @@ test("all keywords belong to a section of the manual", async (t) => {
 
 test("links and pictures lead to files of the site", async (t) => {
   const page = await open(t, file("index.html"));
-  await page.getByRole("navigation", { name: "Contents" }).getByRole("link").first().click();
+  await page.getByRole("main").getByRole("link").first().click();
   await page.locator("[aria-current=page]").waitFor();
   for (const name of ["index", "docs/guides/editor", "models/grid/README", "CONTRIBUTING"]) {
     await page.goto(file(`${name}.html`));
@@ -116,6 +116,40 @@ test("links and pictures lead to files of the site", async (t) => {
     assert.deepEqual(missing, []);
   }
   await page.getByText("(hosttest/doc.go in the source)").first().waitFor();
+});
+
+test("the front page lists the contents once", async (t) => {
+  const page = await open(t, file("index.html"));
+  await page.getByRole("heading", { name: "Start here" }).waitFor();
+  assert.equal(await page.getByText("Start here").count(), 1);
+  assert.equal(await page.getByRole("link", { name: "Installation" }).count(), 1);
+});
+
+test("code is coloured, and a button copies it", async (t) => {
+  const page = await open(t, file("docs/tutorials/go.html"));
+  await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
+  const copy = async (language) => {
+    const block = page.locator(`.code[data-language=${language}]`).first();
+    await block.getByRole("button", { name: "Copy" }).click();
+    await block.getByText("Copied").waitFor();
+    return page.evaluate(() => navigator.clipboard.readText());
+  };
+  const source = await page.evaluate(() => manual.pages["docs/tutorials/go.md"].text);
+  assert.ok(source.includes(`\`\`\`go\n${await copy("go")}\n\`\`\``));
+  assert.match(await copy("console"), /^go mod init rumour\ngo mod edit[^$]+\$CHECKOUT[^$]+$/);
+
+  for (const [name, language] of [
+    ["go", "go"],
+    ["yaml", "yaml"],
+    ["yaml", "sh"],
+    ["python", "python"],
+  ]) {
+    await page.goto(file(`docs/tutorials/${name}.html`));
+    const colours = await page
+      .locator(`.code[data-language=${language}] :is(code, span)`)
+      .evaluateAll((all) => all.map((e) => getComputedStyle(e).color));
+    assert.ok(new Set(colours).size >= 3, language);
+  }
 });
 
 test("the command opens a search, to which Back returns", async (t) => {

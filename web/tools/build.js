@@ -54,4 +54,4 @@ await build({
   banner: { js: "// The libraries in this file are named in licences.txt." },
 });
 copyFileSync("src/icon.svg", "manual/icon.svg");
-writeFileSync("manual/licences.txt", ["marked", "minisearch", "preact", "stemmer"].map((name) => licence([name, ""])).join("\n"));
+writeFileSync("manual/licences.txt", ["highlight.js", "marked", "minisearch", "preact", "stemmer"].map((name) => licence([name, ""])).join("\n"));

@@ -2,6 +2,7 @@
 import { render } from "preact";
 import { useState } from "preact/hooks";
 import { Contents, Headings } from "./Contents";
+import { copyCode } from "./code";
 import { toHTML } from "./markdown";
 import { address, current, front, root, version } from "./pages";
 import { Results } from "./Results";
@@ -10,7 +11,7 @@ function Page() {
   return (
     <>
       <main dangerouslySetInnerHTML={{ __html: toHTML(current) }} />
-      <Headings />
+      {current !== front && <Headings />}
     </>
   );
 }
@@ -22,6 +23,7 @@ function Manual() {
     scrollTo(0, 0);
     history.replaceState(null, "", text ? `?q=${encodeURIComponent(text)}` : location.pathname);
   };
+  const searching = question.trim() !== "";
   return (
     <>
       <header>
@@ -37,13 +39,16 @@ function Manual() {
         />
         <small>{version}</small>
       </header>
-      <Contents />
-      {question.trim() ? <Results question={question} /> : <Page />}
+      {/* The front page is itself the list of contents. */}
+      {(current !== front || searching) && <Contents />}
+      {searching ? <Results question={question} /> : <Page />}
     </>
   );
 }
 
 render(<Manual />, document.body);
+
+addEventListener("click", copyCode);
 
 addEventListener("keydown", (event) => {
   const field = document.querySelector("input");

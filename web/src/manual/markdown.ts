@@ -1,5 +1,6 @@
 // Turns a page into HTML, and into sections of plain text.
 import { Marked, type MarkedToken, type Token } from "marked";
+import { codeBlock, escaped } from "./code";
 import { address, pages, resolve, root } from "./pages";
 
 /** Section is a heading with the text up to the next heading. */
@@ -11,12 +12,11 @@ export interface Section {
   text: string;
 }
 
-const escaped = (text: string) => text.replace(/[&<>"]/g, (c) => `&#${c.charCodeAt(0)};`);
-
 /** tokens parses a page. A file that is not Markdown becomes one block of code. */
 export function tokens(page: string): MarkedToken[] {
   const { text } = pages[page];
-  const source = page.endsWith(".md") ? text : `# ${page}\n~~~~~~\n${text}\n~~~~~~`;
+  const extension = page.split(".").at(-1);
+  const source = extension === "md" ? text : `# ${page}\n~~~~~~${extension}\n${text}\n~~~~~~`;
   return new Marked().lexer(source) as MarkedToken[];
 }
 
@@ -72,6 +72,7 @@ export function toHTML(page: string): string {
         const text = this.parser.parseInline(token.tokens);
         return `<h${token.depth} id="${anchor}">${text}${self}</h${token.depth}>`;
       },
+      code: ({ text, lang }) => codeBlock(text, lang),
       link(token) {
         const to = resolve(page, token.href);
         if (!to) return false;

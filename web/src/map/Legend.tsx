@@ -1,4 +1,4 @@
-import { useRef } from "preact/hooks";
+import { useEffect, useRef } from "preact/hooks";
 import { type Layer, layers, toggled } from "../address";
 import type { Entity } from "../answers";
 import { query } from "../client";
@@ -31,19 +31,31 @@ export function Legend({ scene }: { scene: Scene }) {
   const colours = palette(page.dark);
   const used = (scales: (Scale | undefined)[]) => [...new Set(scales.filter((s, k): s is Scale => !!s && !s.empty && !s.ofAgentKinds && scene.shown(k)))];
   const shape = (k: number) => (about.kinds[k].side_m ? square : shapeOf(styling.ranks[k], scene.moving[k]));
+  const stops = (k: number) => scene.moving[k] && scene.standing[k] && !about.kinds[k].side_m && !about.kinds[k].field;
+  const colour = (k: number) => (!about.kinds[k].field && !about.kinds[k].agent_kinds && colours[styling.kindColours[k]]) || grey;
+  const box = useRef<HTMLDetailsElement>(null);
+  useEffect(() => {
+    const legend = box.current!;
+    const observer = new ResizeObserver(() => (scene.legendWidth = Math.max(scene.legendWidth, legend.offsetWidth + legend.offsetLeft)));
+    observer.observe(legend);
+    return () => observer.disconnect();
+  }, [scene]);
   const offered = (layer: Layer) => (layer === "rings" ? about.kinds.some((kind) => kind.ring_m) : layer === "trails" || !about.recording);
   const dense = !!frame?.density.length;
   const dots = about.kinds.some((kind, k) => kind.agent_kinds && scene.shown(k)) ? "Agents" : "Entities";
   return (
-    <details class="legend" open={scene.legendOpen} onToggle={(e) => ((scene.legendOpen = e.currentTarget.open), page.changed())}>
+    <details class="legend" ref={box} open={scene.legendOpen} onToggle={(e) => ((scene.legendOpen = e.currentTarget.open), page.changed())}>
       <summary>Legend{page.address.where.length > 0 && " (filtered)"}</summary>
       {about.kinds.map((kind, k) => (!kind.tiles || kind.field) && !(about.recording && kind.hidden) && (
         <>
           <Check checked={scene.shown(k)} title={kind.doc} onChange={() => page.set({ flipped: toggled(page.address.flipped, kind.name) })}>
-            <Swatch shape={shape(k)} colour={(!kind.field && !kind.agent_kinds && colours[styling.kindColours[k]]) || grey} />
+            <Swatch shape={shape(k)} colour={colour(k)} />
             <span class="grow">{kind.name}</span>
             <span class="muted">{frame && formatNumber(kind.field?.cells ?? frame.header.kinds[k])}</span>
           </Check>
+          {stops(k) && scene.shown(k) && (
+            <div class="key stopped muted"><Swatch shape={shapeOf(styling.ranks[k], false)} colour={colour(k)} /> when stopped</div>
+          )}
           {kind.agent_kinds && scene.shown(k) && <AgentKinds scene={scene} k={k} shape={shape(k)} />}
         </>
       ))}

@@ -59,6 +59,10 @@ export class Scene {
   styling: Styling;
   /** moving says, by kind, whether any of it has been seen to move. */
   readonly moving: boolean[] = [];
+  /** standing says, by kind, whether any of it has been seen to stand still. */
+  readonly standing: boolean[] = [];
+  /** legendWidth is the part of the map that the open legend covers, which long names widen. */
+  legendWidth = legendWidth;
   legendOpen = innerWidth > 860;
 
   private width = 1;
@@ -167,7 +171,7 @@ export class Scene {
   }
 
   get covered(): number {
-    return this.legendOpen && this.width > legendWidth + 120 ? legendWidth : 0;
+    return this.legendOpen && this.width > this.legendWidth + 120 ? this.legendWidth : 0;
   }
 
   /** filteredOut is for a selected entity. The server names only the first that it has left out. */
@@ -407,7 +411,7 @@ export class Scene {
       this.clock.arrived(frame.header.time.s, wall());
       this.trails.take(frame, wall(), jumped);
       this.widen();
-      for (let i = 0; i < Math.min(frame.count, many); i++) this.moving[frame.kind[i]] ||= frame.moves(i);
+      for (let i = 0; i < Math.min(frame.count, many); i++) (frame.moves(i) ? this.moving : this.standing)[frame.kind[i]] = true;
       this.place();
     }
     run.page.changed();
