@@ -17,7 +17,8 @@ type indices struct {
 	saifi float64
 	// maifi counts momentary interruptions, including the one before a recloser locks out.
 	maifi float64
-	// maifiE counts the events after which supply is back for good within longestMomentary.
+	// maifiE is the result maifi_e. It counts each fault once, and only if supply is back for
+	// good within longestMomentary.
 	maifiE float64
 	// saidi is in hours.
 	saidi float64

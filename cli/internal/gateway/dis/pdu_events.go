@@ -170,7 +170,7 @@ func decodeEvent(pdu []byte) (e event, rest []byte, err error) {
 		var b fireBody
 		rest, err = unpack(pdu, &e.eventHead, &b)
 		e.shot = shot{event: b.Event.Number, location: b.Location, munition: b.Descriptor.Munition}
-		e.shot.isFlagged = e.Version >= 7 && e.Status&fireSort == ofExpendable
+		e.shot.sentAsExpendable = e.Version >= 7 && e.Status&fireSort == ofExpendable
 	case detonationType:
 		var b detonationBody
 		rest, err = unpack(pdu, &e.eventHead, &b)
@@ -179,7 +179,7 @@ func decodeEvent(pdu []byte) (e event, rest []byte, err error) {
 			detonates: true, event: b.Event.Number, location: b.Location,
 			munition: b.Descriptor.Munition, result: b.Result,
 		}
-		e.shot.isFlagged = e.Version >= 7 && e.Status&detonationSort == ofExpendable
+		e.shot.sentAsExpendable = e.Version >= 7 && e.Status&detonationSort == ofExpendable
 	case startType:
 		var b startBody
 		rest, err = unpack(pdu, &e.eventHead, &b)

@@ -33,12 +33,14 @@ type shot struct {
 	// location is earth-centred. It is zero if the sender has left it out.
 	location sim.Vec
 	result   uint8
-	// isFlagged is set if the header of its PDU says that it is of an expendable.
-	isFlagged bool
+	// sentAsExpendable is set if the header of its PDU calls it chaff, a flare or a decoy.
+	sentAsExpendable bool
 }
 
 // isExpendable reports whether the shot is of chaff, a flare, a decoy or the like.
-func (s *shot) isExpendable() bool { return s.isFlagged || s.munition.Kind == expendableKind }
+func (s *shot) isExpendable() bool {
+	return s.sentAsExpendable || s.munition.Kind == expendableKind
+}
 
 // party is an entity of the run, by its ID or by the key of its reports. The zero party is nobody.
 type party struct {
