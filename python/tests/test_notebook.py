@@ -60,8 +60,10 @@ def test_a_run_shows_the_answers_and_the_first_plots_of_its_report():
     assert given[0][0] == "Treated within four hours"
     assert given[0][1].endswith(" %")
     assert page.index("Treated within four hours") < page.index("<img")
-    assert len(drawings(page)) == 2
-    assert all(any("time" in text for text in texts) for texts in drawings(page))
+    plots = re.findall(r"<svg.*?</svg>", html.unescape(report), re.DOTALL)
+    labels = [re.findall(r"<text[^>]*>([^<]+)", plot) for plot in plots[:2]]
+    assert [len(each) > 5 for each in labels] == [True, True]
+    assert drawings(page) == labels
     assert_keeps_to_itself(page)
 
 
