@@ -31,7 +31,8 @@ func (sr sweepReader) readPointList(n *node) {
 	at := place{File: shownName(sr.files, n.Text), Column: 1}
 	var points []listedPoint
 	for line := range strings.Lines(string(data)) {
-		if at.Line++; strings.TrimSpace(line) == "" {
+		at.Line++
+		if strings.TrimSpace(line) == "" {
 			continue
 		}
 		p := listedPoint{at, map[*factor]*node{}}
@@ -121,7 +122,8 @@ func (sr sweepReader) readListedFactor(f *factor, points []listedPoint) {
 		if items[i] = p.values[f]; items[i] != nil {
 			continue
 		}
-		if items[i] = usual; usual == nil {
+		items[i] = usual
+		if usual == nil {
 			sr.add(p.at, f.Path, faultf("give it a value in every point, or in the scenario",
 				"missing, although other points have it"))
 			return
