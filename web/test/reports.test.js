@@ -31,6 +31,23 @@ const files = {
   "over-time.yaml": `${outbreak}sweep: {replications: 3, over_time: [infectious]}`,
   "sensitivity.yaml": `${outbreak}sweep: {design: saltelli, points: 8, replications: 1, vary: ${ranges}}`,
   "fit.yaml": `${outbreak}sweep: {replications: 2, vary: ${ranges}, fit: {observed: cases.csv, series: [infectious]}}`,
+  "line.yaml": `model: platforms
+end: 1 d
+lookahead: 0
+messages: {piece: {}}
+templates:
+  station:
+    parts:
+      stock: {is: buffer, item: piece, capacity: 1, level: inf if self == saw else 0}
+      hand: {is: porter, for: stock}
+      tool: tool
+    rules:
+      - {on: [start, hand.delivered], do: hand.get()}
+      - {on: hand.got, do: tool.work(exponential(5 min))}
+      - {on: tool.done, if: self == saw, do: hand.put(at=mill)}
+      - {on: tool.done, if: self == mill, do: hand.get()}
+platforms: [{template: station, name: saw}, {template: station, name: mill}]
+`,
   "titled.yaml": `model: platforms
 title: 港の待ち時間と、それが一年のあいだにどのように変わるかについての、とても長い題名のついた調査
 end: 20 d
@@ -61,6 +78,7 @@ titles:
 
 const commands = {
   "long titles in other scripts": "run titled.yaml",
+  "a production line": "run line.yaml",
   "a partition": "run boids --end 5s --regions 4 --set params.activation=all-at-once",
   "a sweep of one point": "sweep emergency --end 10d --replications 3",
   "a sweep of one factor": "sweep dispatch --end 2d --vary params.basic=2,4 --replications 3",
