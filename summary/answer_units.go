@@ -27,7 +27,7 @@ func (r Run) setAnswerUnits(series []report.Series, s *Summary) {
 			}
 			isPercentage := unit == "%" && isMeanInPerCent(values[answer], one.Stats)
 			if _, suits := titles.Conversion(one.Kind, one.Unit, unit); suits || isPercentage {
-				series[i].AnswerUnit = unit
+				series[i].AnswerUnit = titles.Unit(unit)
 				break
 			}
 		}

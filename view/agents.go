@@ -14,10 +14,11 @@ import (
 // This file serves the agents that entities hold, such as those of a swarm. In all calls, an agent
 // has its agents.Set.Address in place of an entity's ID, and the kind of the entity that holds it.
 
-// aboutAgents is the answer to "about" for a model with agents.
+// aboutAgents is the answer to "about", with the kinds of agents and the units of answers.
 type aboutAgents struct {
 	About
-	Kinds []holderKind `json:"kinds"`
+	Kinds  []holderKind     `json:"kinds"`
+	Series []answeredSeries `json:"series"`
 }
 
 type holderKind struct {
@@ -29,14 +30,11 @@ type holderKind struct {
 
 // withAgents returns the answer to "about".
 func (d *description) withAgents(about About) any {
-	if !d.agents.Any() {
-		return about
-	}
-	answer := aboutAgents{About: about}
+	answer := aboutAgents{About: about, Kinds: []holderKind{}, Series: list(d.series)}
 	for i, k := range about.Kinds {
 		answer.Kinds = append(answer.Kinds, holderKind{Kind: k})
-		if t := d.agents[i]; t != nil {
-			answer.Kinds[i].AgentKinds = t.Kinds
+		if d.agents.Any() && d.agents[i] != nil {
+			answer.Kinds[i].AgentKinds = d.agents[i].Kinds
 		}
 	}
 	return answer

@@ -134,11 +134,6 @@ type SeriesInfo struct {
 	Kind string `json:"kind"`
 	Unit string `json:"unit"`
 	Doc  string `json:"doc"`
-	// AnswerUnit is the unit in which the scenario asks for a result of a gauge or sample, if any.
-	// For "%", the values tell whether the series is itself a share.
-	AnswerUnit string `json:"answer_unit,omitempty"`
-	// AnswerFactor converts the values to AnswerUnit.
-	AnswerFactor float64 `json:"answer_factor,omitempty"`
 }
 
 // Phase is what the view is doing.

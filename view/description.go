@@ -28,7 +28,8 @@ type description struct {
 	population int
 	bytes      uint64
 	// about lacks its Space, which may take a drawing.
-	about About
+	about  About
+	series []answeredSeries
 	// drawing is computed by the first call.
 	drawing func() *netdraw.Drawing
 	// agents describes the agents that entities hold.
@@ -106,7 +107,9 @@ func describe(source *Source) (*description, error) {
 		d.about.Events = append(d.about.Events, e.Name)
 	}
 	for _, s := range p.Series {
-		d.about.Series = append(d.about.Series, describeSeries(s, p.ResultsInfo()))
+		series := describeSeries(s, p.ResultsInfo())
+		d.series = append(d.series, series)
+		d.about.Series = append(d.about.Series, series.SeriesInfo)
 	}
 	return d, nil
 }

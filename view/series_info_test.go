@@ -14,11 +14,11 @@ func TestASeriesIsDescribedWithTheUnitOfItsAnswer(t *testing.T) {
 			"plain": {"wait", "stay"}, "p90": {"wait"}, "in_time": {"met"}, "utilisation": {"busy", "size"},
 		},
 	}
-	for _, want := range []SeriesInfo{
-		{Name: "wait", Unit: "s", AnswerUnit: "ms", AnswerFactor: 1000},
-		{Name: "met", AnswerUnit: "%", AnswerFactor: 100},
-		{Name: "stay", Unit: "s"},
-		{Name: "busy"},
+	for _, want := range []answeredSeries{
+		{SeriesInfo: SeriesInfo{Name: "wait", Unit: "s"}, AnswerUnit: "ms", AnswerFactor: 1000},
+		{SeriesInfo: SeriesInfo{Name: "met"}, AnswerUnit: "%", AnswerFactor: 100},
+		{SeriesInfo: SeriesInfo{Name: "stay", Unit: "s"}},
+		{SeriesInfo: SeriesInfo{Name: "busy"}},
 	} {
 		want.Kind = "sample"
 		series := &sim.SeriesInfo{Name: want.Name, Unit: want.Unit, Kind: sim.SampleSeries}

@@ -7,6 +7,9 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
+// Unit is the unit in which a scenario asks for a result.
+type Unit string
+
 // Conversion reports whether a series can be shown in the unit of a result, and returns the factor
 // for its values. If the result is the rate of a counter, the factor is for the rate per second. A
 // base unit does not count, because a result has that without asking for it.

@@ -107,7 +107,7 @@ func (s Series) wantedUnit() string {
 	if s.AnswerUnit == "" && s.isShare() {
 		return percent
 	}
-	return s.AnswerUnit
+	return string(s.AnswerUnit)
 }
 
 // isShare reports whether the series is a sample of noughts and ones. Of all values from 0 to 1,

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/titles"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -34,7 +35,7 @@ func TestASeriesIsShownInTheUnitOfItsAnswerOrOfItsValues(t *testing.T) {
 		{counter, "kg", "t", 3650 * sim.Day, 5000, "Queue (t per year)", 1},
 		{sim.TableSeries, "", "", sim.Minute, 60, "Queue (per second)", 2},
 	} {
-		s := Series{Kind: c.kind, Unit: c.unit, AnswerUnit: c.answerUnit}
+		s := Series{Kind: c.kind, Unit: c.unit, AnswerUnit: titles.Unit(c.answerUnit)}
 		s.Stats = sim.Stats{Mean: c.value, Bins: []float64{c.value, math.NaN()}}
 		d := period{end: sim.Time(c.run)}
 		m := measureOf(d, s)

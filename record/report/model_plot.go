@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/titles"
 	"github.com/simnode/simnode/picture"
 	"github.com/simnode/simnode/sim"
 )
@@ -23,7 +24,7 @@ func (v *view) chosenPlots(yield func(string, []Series) bool) {
 		isEmpty := func(label Series) bool { return !drawable(label.Stats.Bins) }
 		labels := slices.DeleteFunc(slices.Clone(s.Labels), isEmpty)
 		for i := range labels {
-			labels[i].AnswerUnit = s.wantedUnit()
+			labels[i].AnswerUnit = titles.Unit(s.wantedUnit())
 		}
 		for some := range slices.Chunk(labels, picture.Categories) {
 			if !yield(s.Name+byLabel, some) {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/numeral"
 	"github.com/simnode/simnode/internal/spans"
+	"github.com/simnode/simnode/internal/titles"
 	"github.com/simnode/simnode/picture"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stats"
@@ -89,7 +90,7 @@ type Series struct {
 	// AnswerUnit is the unit in which a result of the series is given, such as "h" for a series in
 	// seconds, "1/d" for a counter or "%" for a share. The page shows the series in it. If it is
 	// empty, the page chooses a unit that suits the values.
-	AnswerUnit string
+	AnswerUnit titles.Unit
 }
 
 //go:embed page.html
