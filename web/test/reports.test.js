@@ -124,7 +124,8 @@ for (const [name, command] of Object.entries(commands)) {
 }
 
 test("each way to clip a label is noticed", async () => {
-  await page.setContent(`<figure style="width: 200px; white-space: nowrap"><h3>Plot</h3>
+  await page.setContent(`<!DOCTYPE html>
+<figure style="width: 200px; white-space: nowrap"><h3>Plot</h3>
 <svg width="200" height="100">
   <text x="180" y="20">too far</text>
   <text y="50">under</text><text x="10" y="54">over</text>
