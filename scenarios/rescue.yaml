@@ -64,7 +64,7 @@ titles:
   saved:
     title: Share of rafts rescued
     rank: 1
-    doc: 1 if the lifeboat has picked up every raft.
+    doc: The rafts that the lifeboat has picked up.
   found_after.mean:
     title: Mean time until a raft is found
     rank: 2

@@ -89,11 +89,16 @@ func (s *Summary) answer(path string, values map[string]any) report.Fact {
 	case bool:
 		fact.Value = map[bool]string{true: "yes", false: "no"}[value]
 	case json.Number:
-		fact.Value = report.RoundedJSON(value)
-		if unit := s.unitOf(path); unit != "" {
-			fact.Value = withUnit(value, unit, report.Rounded, report.Rounded)
+		number, _ := value.Float64()
+		unit, interval := s.unitOf(path), intervalOf(path, values)
+		switch {
+		case unit != "":
+			fact.Value = withUnit(value, unit, report.Rounded, report.Rounded) + interval
+		case titles.IsShare(title.Title) && number >= 0 && number <= 1 && interval == "":
+			fact.Value = report.Rounded(100*number) + " %"
+		default:
+			fact.Value = report.RoundedJSON(value) + interval
 		}
-		fact.Value += intervalOf(path, values)
 	default:
 		fact.Value = inline(value)
 	}

@@ -64,9 +64,9 @@ func (s *Summary) shownUnit(name string) (string, Number) {
 }
 
 // isShare reports whether an output without a unit lies from 0 to 1 at some points, and either its
-// model calls it a share, or it is the mean of a sample of noughts and ones.
+// title calls it a share, or it is the mean of a sample of noughts and ones.
 func (s *Summary) isShare(name string, points ...int) bool {
-	isCalledShare := strings.HasPrefix(titles.Set{Model: s.declared.Model}.Declared(name), "Share ")
+	isCalledShare := titles.IsShare(s.declared.Declared(name))
 	series, isMean := strings.CutSuffix(name, ".mean")
 	hasBoth := false
 	for _, i := range points {

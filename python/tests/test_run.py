@@ -1,8 +1,10 @@
 import datetime
+import functools
 import gc
 import json
 import os
 import pickle
+import re
 import subprocess
 import sys
 import tempfile
@@ -169,3 +171,10 @@ def test_the_notebook_view_escapes_text():
     assert result.digest in page
     assert "<td>&lt;i&gt;.x</td><td>&lt;script&gt;</td>" in page
     assert "<td>&lt;img&gt;</td>" in page
+
+
+def test_a_report_outlasts_its_result():
+    for call in simnode.run, functools.partial(simnode.sweep, replications=2):
+        report = call("queue-mm1", end="10 min").report
+        gc.collect()
+        assert re.search(r"Share who had to wait.{0,200}?\d %", report.read_text(), re.DOTALL)

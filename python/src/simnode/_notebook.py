@@ -76,7 +76,7 @@ def _opening(result: RunResult | SweepResult, key: str) -> Opening:
     A later run may have taken the directory. Its summary then differs in `key`.
     """
     try:
-        report = result.report
+        report = result._written_report()
         stored = json.loads(report.with_name("summary.json").read_bytes())
         if all(stored.get(name) == result.summary.get(name) for name in (key, "results")):
             return Opening(report.read_text(encoding="utf-8"))

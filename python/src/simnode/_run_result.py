@@ -59,7 +59,15 @@ class RunResult:
 
     @property
     def report(self) -> Path:
-        """The path of report.html, which is written now if the run has left it out."""
+        """The path of report.html, which is written now if the run has left it out.
+
+        A temporary one lasts until Python exits.
+        """
+        path = self._written_report()
+        self.tables._keep_files()
+        return path
+
+    def _written_report(self) -> Path:
         if self._late_report:
             self._late_report.write()
         path = self.out / PAGE

@@ -56,7 +56,11 @@ class SweepResult:
 
     @property
     def report(self) -> Path:
-        """The path of report.html."""
+        """The path of report.html. A temporary one lasts until Python exits."""
+        self.tables._keep_files()
+        return self._written_report()
+
+    def _written_report(self) -> Path:
         return self.out / "report.html"
 
     @property

@@ -65,6 +65,13 @@ class Scratch:
         self.path = Path(tempfile.mkdtemp(prefix="simnode-"))
         self.remove = weakref.finalize(self, _remove, self.path, os.getpid())
 
+    def keep(self) -> None:
+        """Keep the directory until Python exits."""
+        _kept.add(self)
+
+
+_kept: set[Scratch] = set()
+
 
 def _remove(path: Path, owner: int) -> None:
     if os.getpid() == owner:  # not in a fork
@@ -84,6 +91,11 @@ class Tables(Mapping[str, Table]):
         self._scratch = scratch
         self._arrays: dict[str, Arrays] = {}
         self._frames: dict[str, Table] = {}
+
+    def _keep_files(self) -> None:
+        """Let a temporary directory outlast the result, since a path into it was handed out."""
+        if self._scratch:
+            self._scratch.keep()
 
     def _key(self, name: str) -> str:
         """Return the name of a table's file, such as patrol-mind for patrol.mind."""

@@ -50,6 +50,9 @@ class Titles:
         if not isinstance(value, int | float):
             return "\N{EN DASH}" if value is None else str(value)
         unit = self._unit(path)
+        if not unit and self.name(path).startswith("Share ") and 0 <= value <= 1:
+            unit, value = "%", 100.0 * value
+            low, high = (100.0 * x if isinstance(x, int | float) else x for x in (low, high))
         if not (isinstance(low, int | float) and isinstance(high, int | float) and low < high):
             return f"{_rounded(value)} {unit}".strip()
         # Two digits of the interval's half width.
