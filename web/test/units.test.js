@@ -4,14 +4,14 @@ import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 
-const modules = ["address", "format", "meter", "map/clock", "map/dots", "map/projection", "map/shapes"];
+const modules = ["address", "format", "meter", "map/clock", "map/dots", "map/projection", "map/shapes", "panels/measure"];
 const { outputFiles } = await build({
   stdin: { contents: modules.map((name) => `export * from "./${name}";`).join(""), resolveDir: fileURLToPath(new URL("../src", import.meta.url)) },
   bundle: true,
   format: "esm",
   write: false,
 });
-const { Clock, Dots, formatAddress, formatField, formatTime, Meter, parseAddress, parseSeconds, Projection, shapeOf } =
+const { Clock, Dots, formatAddress, formatField, formatTime, measureOf, Meter, parseAddress, parseSeconds, Projection, shapeOf } =
   await import(`data:text/javascript,${encodeURIComponent(outputFiles[0].text)}`);
 
 const near = (got, want, within = 1e-6) => assert.ok(Math.abs(got - want) <= within, `got ${got}, want ${want}`);
@@ -83,4 +83,14 @@ test("rates come from two answers, and begin anew after a recovery", () => {
   assert.deepEqual(rates(), [[25, 0.25, 0.75, 0], [75, 0.75, 0.25, 1]]);
   meter.add(load(4, 10, 10));
   assert.deepEqual(rates(), [[0, 0.5, undefined, 0], [0, 0.5, undefined, 0]]);
+});
+
+test("a plot has the unit of its answer, or one that suits its values", () => {
+  const of = (info, value, length = 86400) => measureOf([{ kind: "sample", unit: "", ...info }], [value], length);
+  assert.deepEqual(of({ unit: "s" }, 300_000), { text: "mean in d", factor: 1 / 86400 });
+  assert.deepEqual(of({ unit: "s", answer_unit: "h", answer_factor: 1 / 3600 }, 300_000), { text: "mean in h", factor: 1 / 3600 });
+  assert.deepEqual(of({ answer_unit: "%", answer_factor: 100 }, 0.7), { text: "%", factor: 100 });
+  assert.deepEqual(of({ answer_unit: "%", answer_factor: 100 }, 7), { text: "mean", factor: 1 });
+  assert.deepEqual(of({ kind: "counter", unit: "ships" }, 5), { text: "ships per hour", factor: 3600 });
+  assert.deepEqual(of({ kind: "table" }, 5, 1e6), { text: "per day", factor: 86400 });
 });

@@ -1,15 +1,15 @@
 import { useEffect, useMemo, useReducer, useRef, useState } from "preact/hooks";
 import { toggled } from "../address";
-import type { Job, Picture, Pictures, Plot, Series, SeriesInfo } from "../answers";
+import type { Job, Picture, Pictures, Plot, Series } from "../answers";
 import { refusal } from "../client";
 import { Feed, useFeed } from "../feed";
-import { formatDuration } from "../format";
 import { Chart, keyOf, type Line } from "../parts/Chart";
 import { Check, Pending } from "../parts/controls";
 import { Enlarged } from "../parts/Enlarged";
 import { IconButton } from "../parts/Icon";
 import { savePicture } from "../parts/picture";
 import { type Run, viewPath } from "../run";
+import { isCount, measureOf } from "./measure";
 
 /** Source is the series of one run, or why they are missing. */
 interface Source { run: string; series?: Series; problem?: string }
@@ -76,13 +76,19 @@ function useOtherRuns(run: Run, ids: string[]): Source[] {
 
 function PlotView({ run, plot, sources, onRemove }: { run: Run; plot: Plot; sources: Source[]; onRemove?: () => void }) {
   const infos = plot.series.flatMap((name) => run.about.series.filter((info) => info.name === name));
-  const interval = intervalOf(sources[0].series);
-  const lines = useMemo(() => sources.flatMap(({ run: id, series }, r) => infos.flatMap(({ name, kind }, s): Line[] => {
-    if (!series || !Object.hasOwn(series.values, name)) return [];
-    const y = kind === "counter" || kind === "table" ? counts(series, name, interval) : series.values[name];
+  const shown = infos.map((info) => {
+    const alike = infos.filter((other) => other.unit === info.unit && isCount(other) === isCount(info));
+    const values = sources.flatMap(({ series }) => alike.flatMap(({ name }) => series?.values[name] ?? []));
+    return measureOf(alike, values.filter((v) => v !== null), run.length);
+  });
+  const measures = new Set(shown.map(({ text }) => text));
+  const lines = useMemo(() => sources.flatMap(({ run: id, series }, r) => infos.flatMap((info, s): Line[] => {
+    if (!series || !Object.hasOwn(series.values, info.name)) return [];
+    const { text, factor } = shown[s];
+    const y = (isCount(info) ? rates(series, info.name) : series.values[info.name]).map((v) => (v === null ? null : v * factor));
+    const name = measures.size > 1 && text ? `${info.name}, ${text}` : info.name;
     return [{ label: sources.length > 1 ? `${name} (${runName(run.page.jobs, id)})` : name, x: series.times_s, y, series: s, run: r }];
-  })), sources.map((source) => source.series));
-  const measures = new Set(infos.map((info) => measure(info, interval)));
+  })), [...sources.map((source) => source.series), [...measures].join()]);
   const end = Math.max(run.length, ...lines.map((line) => line.x.at(-1) ?? 0));
   const [zoomed, setZoomed] = useState<[number, number]>();
   const [large, setLarge] = useState(false);
@@ -115,27 +121,15 @@ function PlotView({ run, plot, sources, onRemove }: { run: Run; plot: Plot; sour
   );
 }
 
-/** intervalOf is NaN until there are two times. */
-function intervalOf(series: Series | undefined): number {
-  return series ? series.times_s[1] - series.times_s[0] : NaN;
-}
-
 /**
- * counts are per interval, so that runs of different lengths can be compared. One that is still being counted is left out,
- * since it would look like a fall.
+ * rates are the counts per second. One that is still being counted is left out, since it would look like a fall, and so is a first one,
+ * until a second time tells the length of the interval.
  */
-function counts(series: Series, name: string, interval: number): (number | null)[] {
-  const [values, own] = [series.values[name], intervalOf(series)];
+function rates(series: Series, name: string): (number | null)[] {
+  const values = series.values[name];
+  const interval = series.times_s[1] - series.times_s[0];
   const unfinished = series.unfinished ? values.length - 1 : -1;
-  return values.map((count, i) => (count === null || i === unfinished ? null : count * (interval / own || 1)));
-}
-
-/** measure says what the values of a series are. */
-function measure({ kind, unit: declared }: SeriesInfo, interval: number): string {
-  const unit = declared === "1" ? "" : declared;
-  if (kind === "gauge") return unit;
-  if (kind === "sample") return declared ? unit : "mean";
-  return `${kind === "table" ? "rows" : unit} per ${interval > 0 ? formatDuration(interval) : "interval"}`.trim();
+  return values.map((count, i) => (count === null || i === unfinished || !(interval > 0) ? null : count / interval));
 }
 
 function ModelPictures({ run }: { run: Run }) {
