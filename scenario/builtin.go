@@ -132,16 +132,16 @@ func exampleHelp(path string) string {
 	return ""
 }
 
-// scenarioHelp suggests the scenario that has the name path with an extension, or else the first
-// one in the directory path. It returns "" if there is none.
+// scenarioHelp suggests the scenario that has the name path with another extension, or else the
+// first one in the directory path. It returns "" if there is none.
 func scenarioHelp(path string) string {
 	if isFile(path) {
 		return ""
 	}
 	extensions := filetype.YAML.Extensions()
 	for _, extension := range extensions {
-		if isFile(path + extension) {
-			return fmt.Sprintf("did you mean %q?", path+extension)
+		if other := strings.TrimSuffix(path, filepath.Ext(path)) + extension; isFile(other) {
+			return fmt.Sprintf("did you mean %q?", other)
 		}
 	}
 	entries, _ := os.ReadDir(path)

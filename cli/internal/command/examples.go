@@ -216,13 +216,16 @@ func writeMissing(dir string, files map[string][]byte) error {
 }
 
 // Locate returns the path of the scenario that an argument names. It prints a note if a local file
-// replaces a built-in example or its data.
+// replaces a built-in example or its data, or if a directory hides a file of the same name.
 func (e *Env) Locate(name string) string {
 	path := scenario.Locate(name)
 	x, builtin := scenarios.Find(name)
 	if builtin && path != name {
 		fmt.Fprintf(e.Stderr, "using %s instead of the built-in example\n", path)
 		return path
+	}
+	if _, err := os.Stat(name + ".yaml"); err == nil && path != name {
+		fmt.Fprintf(e.Stderr, "using %s, and not %s.yaml\n", path, name)
 	}
 	for _, file := range x.Data {
 		if _, err := os.Stat(file); err == nil && filepath.Ext(file) != ".md" {

@@ -65,6 +65,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 74 disk or store 
 		if err := cmp.Or(f.Parse(flags), f.checkData(flags)); err != nil {
 			return err
 		}
+		e.noteLists(f.Set)
 		return e.run(cmd.Context(), f, format.Text)
 	})
 	return cmd

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/internal/reading/filetype"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/scenarios"
@@ -95,6 +97,10 @@ func (e *Env) flagError(cmd *cobra.Command, err error) error {
 	text := err.Error()
 	if unknown, ok := strings.CutPrefix(text, "unknown flag: --"); ok {
 		text += e.insteadOfFlag(cmd, unknown)
+	} else if _, word, ok := strings.Cut(text, "' in -"); ok && cmd.Flags().Lookup(word) != nil {
+		text += fmt.Sprintf("; did you mean --%s?", word)
+	} else if strings.Contains(text, `"-o, --output"`) && cmd.Flags().Lookup("out") != nil {
+		text += "; the output directory is --out"
 	}
 	return fmt.Errorf("%s; see %s --help", text, cmd.CommandPath())
 }
@@ -105,14 +111,21 @@ func (e *Env) insteadOfFlag(cmd *cobra.Command, name string) string {
 		return fmt.Sprintf("; submit the job with --participant NAME, and then use %s feed", e.Program)
 	}
 	takesScenario := cmd.Flags().Lookup("set") != nil
+	meant := flagFor(name)
+	if meant != name && cmd.Flags().Lookup(meant) != nil {
+		return fmt.Sprintf("; did you mean --%s?", meant)
+	}
+	if slices.Contains(sweepKeys(), name) && cmd.Flags().Lookup("vary") != nil {
+		return fmt.Sprintf("; use --set sweep.%s=VALUE", name)
+	}
 	var others []*cobra.Command
 	if takesScenario && cmd.Parent() == cmd.Root() {
 		others = siblings(cmd, "run", "sweep")
 	}
 	// A flag that another command has is more probable than a misspelling of a flag of this one.
 	for _, other := range others {
-		if other.Flags().Lookup(name) != nil {
-			return flagOfAnother(cmd, other, name)
+		if other.Flags().Lookup(meant) != nil {
+			return e.flagOfAnother(cmd, other, name, meant)
 		}
 	}
 	if near := nearestFlag(cmd, name); near != "" {
@@ -120,7 +133,7 @@ func (e *Env) insteadOfFlag(cmd *cobra.Command, name string) string {
 	}
 	for _, other := range others {
 		if near := nearestFlag(other, name); near != "" {
-			return flagOfAnother(cmd, other, near)
+			return e.flagOfAnother(cmd, other, name, near)
 		}
 	}
 	if takesScenario {
@@ -128,6 +141,24 @@ func (e *Env) insteadOfFlag(cmd *cobra.Command, name string) string {
 			strings.TrimPrefix(name, "params."))
 	}
 	return ""
+}
+
+// flagFor returns the flag that does what other programs call by a name, or else that name.
+func flagFor(name string) string {
+	switch name {
+	case "runs", "reps", "repeat", "samples", "trials":
+		return "replications"
+	case "until", "duration", "time", "stop":
+		return "end"
+	case "threads", "cores", "jobs":
+		return "workers"
+	}
+	return name
+}
+
+// sweepKeys lists the keys of the section sweep that users take for flags.
+func sweepKeys() []string {
+	return []string{"baseline", "common", "design", "outputs", "points", "confidence"}
 }
 
 // siblings returns the other commands of cmd's parent that have one of the names.
@@ -143,25 +174,47 @@ func nearestFlag(cmd *cobra.Command, name string) string {
 	return scenario.Nearest(name, names)
 }
 
-// flagOfAnother shows how to give the scenario of cmd to the command that has a flag.
-func flagOfAnother(cmd, other *cobra.Command, flag string) string {
-	file := "FILE"
-	if args := cmd.Flags().Args(); len(args) > 0 {
-		file = asArgument(args[0])
+// flagOfAnother repeats the command line with the command that has a flag, in place of cmd.
+func (e *Env) flagOfAnother(cmd, other *cobra.Command, typed, flag string) string {
+	words := []string{e.Program}
+	position := slices.Index(e.args, cmd.Name())
+	for i, word := range e.args {
+		if i == position {
+			word = other.Name()
+		} else if word == "--"+typed || strings.HasPrefix(word, "--"+typed+"=") {
+			word = strings.Replace(word, typed, flag, 1)
+		}
+		words = append(words, asArgument(word))
 	}
-	value, _ := pflag.UnquoteUsage(other.Flags().Lookup(flag))
-	line := strings.TrimSpace(fmt.Sprintf("%s %s --%s %s", other.CommandPath(), file, flag, value))
-	return fmt.Sprintf("; --%s is a flag of %s, as in: %s", flag, other.Name(), line)
+	return fmt.Sprintf("; --%s is a flag of %s, as in: %s", flag, other.Name(), strings.Join(words, " "))
 }
 
 // insteadOfArgument returns the right form of a command that was given an extra argument.
 func insteadOfArgument(cmd *cobra.Command, file, extra string) string {
 	start := cmd.CommandPath() + " " + asArgument(file)
-	if strings.Contains(extra, "=") && cmd.Flags().Lookup("set") != nil {
+	if name, _, ok := strings.Cut(extra, "="); ok && cmd.Flags().Lookup("set") != nil {
+		if !strings.Contains(name, ".") && !slices.Contains([]string{"seed", "end", "warm_up"}, name) {
+			extra = "params." + extra
+		}
 		return start + " --set " + asArgument(extra)
 	}
 	if _, err := strconv.Atoi(extra); err == nil && cmd.Flags().Lookup("replications") != nil {
 		return start + " --replications " + extra
 	}
+	if _, _, isUnit := units.Read(extra); isUnit && cmd.Flags().NFlag() > 0 {
+		return fmt.Sprintf("write a number and its unit without a space, as in 3%s", extra)
+	}
 	return cmd.UseLine()
+}
+
+// noteLists points to sweep where a run was given numbers with commas between them. Two are a
+// number with a decimal comma, so that nothing else would tell.
+func (e *Env) noteLists(overrides []string) {
+	list := regexp.MustCompile(`^params\.[^=]+=-?\d[^,]*,\s*-?\d`)
+	for _, override := range overrides {
+		if list.MatchString(override) {
+			fmt.Fprintf(e.Stderr, "--set takes %s as one value; to compare several, use %s sweep with --vary %s\n",
+				asArgument(override), e.Program, asArgument(override))
+		}
+	}
 }
