@@ -3,6 +3,7 @@ package platforms_test
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
@@ -119,6 +120,31 @@ platforms: [{template: van, name: early}, {template: van, name: late}]
 	if tier.IsFull() { // the gap needs many iterations
 		rushHour(t, narrowBridge, settings+", until_gap: 0.02", van).Run().
 			Expect("took.count", 1, 0)
+	}
+}
+
+// The bridge needs two hours for the traffic of the first iteration.
+func TestAJamThatReachesIntoTheLastIterationGetsAWarning(t *testing.T) {
+	const van = `templates:
+  van:
+    parts: {move: {is: driver, roads: city, speed: 30 m/s}}
+    rules: [{at: 55 min, do: "move.go(point(120 m, 0 m))"}]
+platforms: [{template: van}]
+`
+	for _, c := range []struct {
+		settings, platforms string
+		warns               bool
+	}{
+		{"period: 70 min, statistics: last", van, true},
+		{"period: 3 h, statistics: last", van, false},
+		{"period: 70 min", van, false},
+		{"period: 70 min, statistics: last", "", false},
+	} {
+		r := rushHour(t, narrowBridge, "iterations: 2, "+c.settings, c.platforms).Run()
+		warnings := strings.Join(r.Final.Warnings(), "\n")
+		if strings.Contains(warnings, "iteration 1 ended before its traffic") != c.warns {
+			t.Errorf("%+v: got the warnings %q", c, warnings)
+		}
 	}
 }
 

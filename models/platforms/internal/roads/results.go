@@ -181,7 +181,24 @@ func (r *results) countTrips(f *sim.Final) float64 {
 			"%s: warm_up excludes only the start of the first iteration, not of every iteration: "+
 				"replace it with \"statistics: last\", or use one iteration", t.Name)
 	}
+	r.warnOfInheritedDelays(f)
 	return float64(len(t.trips))
+}
+
+// warnOfInheritedDelays warns if statistics that should cover only the last iteration may include
+// the jam of the one before. The end of an iteration takes all vehicles off the roads but guests.
+func (r *results) warnOfInheritedDelays(f *sim.Final) {
+	t := r.traffic
+	if !t.OnlyLast || t.Iterations == 1 || len(t.permits) == 0 {
+		return
+	}
+	if t.abandoned.Of(f).ByLabel[t.Iterations-2].Sum > 0 {
+		f.Warn(warning.WarmUp, t.Name,
+			"%s: iteration %d ended before its traffic had cleared, so the statistics of platforms "+
+				"may include a drive that was held up there and ended in iteration %d: "+
+				"use more iterations, or a period longer than %v",
+			t.Name, t.Iterations-1, t.Iterations, t.Period)
+	}
 }
 
 // countDue returns the number of trips of the last iteration whose departure the run has reached.
