@@ -3,7 +3,6 @@
 model: platforms
 title: A morning in Helsinki
 space: {kind: earth}
-start: 2025-03-04 07:00+02:00
 
 params: {demand: 1, mornings: 10}
 
@@ -51,9 +50,9 @@ titles:
     rank: 4
     doc: The trips that have reached their destination.
   gap:
-    title: Gap to equilibrium
+    title: Share of time lost to poor routes
     rank: 5
-    doc: The share of their time that drivers could save on other routes.
+    doc: The gap to equilibrium, which is what drivers could save on other routes.
   city.trips:
     title: Trips planned
     doc: The trips of one morning, whether or not they arrive.
@@ -85,11 +84,11 @@ titles:
     title: Gridlocks
     doc: How often a ring of full roads blocked itself in the last morning.
   city.gap:
-    title: Gap of the routes
-    doc: The share of their time that drivers could save. Of several mornings, it is that of the last but one.
+    title: Share of time to be saved
+    doc: The gap of the routes. Of several mornings, it is that of the last but one.
   city.last_gap:
-    title: Gap in the last morning
-    doc: The share of their time that drivers could save, estimated from up to 1,000 trips.
+    title: Share to be saved in the last morning
+    doc: The gap of the routes in the last morning, estimated from up to 1,000 trips.
   response:
     title: Response time
     doc: The time from a call until an ambulance arrives.

@@ -11,6 +11,6 @@ func resultTitles() []sim.ResultTitle {
 		{Result: "series.neighbours.mean", Title: "Mean neighbours in a step", Rank: 3,
 			Doc: "The same sum, averaged over the steps."},
 
-		{Result: "series.neighbours", Title: "Neighbours of all birds"},
+		{Result: "series.neighbours", Title: "Neighbours, summed over all birds"},
 	}
 }

@@ -17,7 +17,7 @@ func resultTitles() []sim.ResultTitle {
 		{Result: "*.abandoned", Title: "Trips cut off in earlier iterations",
 			Doc: "The trips of all iterations but the last that did not arrive within the period."},
 		{Result: "series.*.time_by_iteration", Title: "Trip time in every iteration"},
-		{Result: "series.*.gap_by_iteration", Title: "Gap in every iteration"},
+		{Result: "series.*.gap_by_iteration", Title: "Share of time that drivers could save"},
 		{Result: "series.*.saving", Title: "Time to be saved on the fastest route"},
 	}
 }

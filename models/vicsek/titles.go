@@ -11,6 +11,7 @@ func resultTitles() []sim.ResultTitle {
 		{Result: "series.birds.last", Title: "Birds", Rank: 3, Doc: "The size of the swarm."},
 
 		{Result: "series.birds", Title: "Birds"},
-		{Result: "series.neighbours", Title: "Neighbours of all birds"},
+		{Result: "series.neighbours", Title: "Neighbours, summed over all birds",
+			Doc: "Divided by the number of birds, this is what the average bird sees."},
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/base/numeral"
 	"github.com/simnode/simnode/internal/base/units"
+	"github.com/simnode/simnode/internal/titles"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -110,10 +111,13 @@ func (s Series) wantedUnit() string {
 	return string(s.AnswerUnit)
 }
 
-// isShare reports whether the series is a sample of noughts and ones. Of all values from 0 to 1,
-// only those have the variance mean * (1 - mean).
+// isShare reports whether the title calls the series a share, or it is a sample of noughts and
+// ones. Of all values from 0 to 1, only those have the variance mean * (1 - mean).
 func (s Series) isShare() bool {
 	st := s.Stats
+	if titles.IsShare(s.Name) && !s.counts() {
+		return namedUnit(s.Unit) == "" && st.Min >= 0 && st.Max <= 1
+	}
 	if s.Kind != sim.SampleSeries || namedUnit(s.Unit) != "" || st.Min != 0 || st.Max != 1 {
 		return false
 	}
@@ -181,7 +185,9 @@ func (m measure) String() string {
 // title returns the title of an axis that shows a quantity, such as "Wait, mean (min)".
 func (m measure) title(quantity string) string {
 	quantity = Shorten(quantity, maxLabel)
-	if m.isMean && m.unit != percent && !strings.Contains(strings.ToLower(quantity), "mean") {
+	lower := strings.ToLower(quantity)
+	namesStatistic := strings.Contains(lower, "mean") || strings.Contains(lower, "summed")
+	if m.isMean && m.unit != percent && !namesStatistic {
 		quantity += ", mean"
 	}
 	const longestSymbol = 3

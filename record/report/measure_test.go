@@ -64,6 +64,19 @@ func TestOnlyASampleOfNoughtsAndOnesIsAShareByItself(t *testing.T) {
 	}
 }
 
+func TestTheTitleOfASeriesCanMakeItAShareOrASum(t *testing.T) {
+	for name, want := range map[string]string{
+		"Share lost":              "Share lost (%)",
+		"Loss, summed over ships": "Loss, summed over ships",
+		"Loss in summer":          "Loss in summer, mean",
+	} {
+		s := Series{Name: name, Kind: sim.SampleSeries, Stats: sim.Stats{Min: 0.1, Max: 0.3}}
+		if got := measureOf(period{}, s).title(name); got != want {
+			t.Errorf("the axis is %q, want %q", got, want)
+		}
+	}
+}
+
 func TestTablesHaveTheUnitsOfThePlots(t *testing.T) {
 	late := sim.Stats{Count: 4, Sum: 1, Max: 1, Mean: 0.25, Variance: 0.25, Bins: []float64{0.5, 0}}
 	page := write(t, Report{End: sim.Time(10 * sim.Day), Series: []Series{

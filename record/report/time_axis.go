@@ -43,6 +43,9 @@ func (d period) clockScale(length float64) scale {
 	const day = 24 * time.Hour
 	first, last := d.clock.At(d.from), d.clock.At(d.from+d.end)
 	s := scale{title: "time of day", high: length}
+	if !d.clock.HasDate() && d.from <= 0 { // traffic that begins at 0 hardly begins at midnight
+		s.title = "time in the iteration (h:min)"
+	}
 	add := func(t time.Time, layout string) {
 		if !t.Before(first) {
 			share := float64(t.Sub(first)) / float64(d.end)

@@ -49,7 +49,7 @@ test("a city opens on its base map, and its roads fill up even with no entity sh
   await page.getByRole("checkbox", { name: "water" }).uncheck();
   await paints(view, 1, water, false);
   await page.getByRole("checkbox", { name: "ambulance" }).uncheck();
-  await view.goTo("08:40:00");
+  await view.goTo("01:40:00");
   await paints(view, 2, full);
   assert.equal(await page.locator(".emptiness").count(), 0);
   assert.deepEqual(view.errors, []);
@@ -93,9 +93,9 @@ test("the clock names its iteration, and a road shows its traffic", async (t) =>
   const { page } = view;
   await page.getByRole("checkbox", { name: "ambulance" }).uncheck();
   await view.enter("Go to", "iteration 2");
-  await view.shows("paused", "iteration 2 of 2, 07:00:00");
-  await view.enter("Go to", "8:30");
-  await view.shows("paused", "iteration 2 of 2, 08:30:00");
+  await view.shows("paused", "iteration 2 of 2, 00:00:00");
+  await view.enter("Go to", "1:30");
+  await view.shows("paused", "iteration 2 of 2, 01:30:00");
   assert.deepEqual(await page.locator(".iteration").allTextContents(), ["1", "2"]);
   const card = await clickRoad(view);
   assert.match(await card.textContent(), /iteration 2 of 2.*flow[\d,]+ veh\/h.*queue\d+ veh/);
@@ -124,7 +124,7 @@ test("a recording has the roads, their loads and the base map", async (t) => {
   assert.match(await view.page.locator(".credit").textContent(), /OpenStreetMap/);
   await view.page.getByRole("checkbox", { name: "ambulance" }).uncheck();
   await view.page.getByText("Only the last iteration has loads.").waitFor();
-  await view.goTo("iteration 2 of 2, 08:40:00");
+  await view.goTo("iteration 2 of 2, 01:40:00");
   await paints(view, 2, full);
   assert.match(await (await clickRoad(view)).textContent(), /capacity.*mean load/);
   await photograph(view.page, "recorded-road", "body");

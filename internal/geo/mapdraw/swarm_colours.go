@@ -97,7 +97,7 @@ func shade(step int) picture.Colour {
 func (c agentColours) legend() (svg string, height int) {
 	l := legendLines{x: 10, y: 18}
 	for kind, name := range c.Kinds {
-		label := report.Shorten(name, 40) + " " + count(c.Counts[kind])
+		label := report.Shorten(name, 40) + " (" + count(c.Counts[kind]) + ")"
 		if c.isByKind() {
 			l.add(label, c.ink(float64(kind)))
 		} else {

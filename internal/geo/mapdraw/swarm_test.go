@@ -49,7 +49,7 @@ func TestASmallCrowdFillsItsPictureDespiteStraysAndSeams(t *testing.T) {
 	m := drawSwarm(t, 2, s)
 	wantTexts(t, m.Caption, "All 402 agents at 1m", "kind <dead> is included", "across a seam",
 		"x from 985.3 to 1,013.8 m, y from 495.3 to 523.8 m", "left out: 2.")
-	wantTexts(t, string(m.SVG), ">alive 401<", ">&lt;dead&gt; 1<", ">5 m<", picture.Category(1).Stroke())
+	wantTexts(t, string(m.SVG), ">alive (401)<", ">&lt;dead&gt; (1)<", ">5 m<", picture.Category(1).Stroke())
 	if dots := strings.Count(string(m.SVG), "l 0 0"); dots != 400 {
 		t.Errorf("%d dots", dots)
 	}
