@@ -253,11 +253,13 @@ func inOrderOfFlow(keys []uint64, suppliers map[uint64][]uint64) (ordered []uint
 	return ordered
 }
 
-// paths returns those of the shares of all machines, and of any one.
+// paths returns those of the shares of all machines, and of any one. The first is that of the
+// whole group, which sweep.outputs can name.
 func (all *machines) paths() (total, ofOne []string) {
 	if all == nil {
 		return nil, nil
 	}
+	total = []string{timeshares.Result}
 	one := timeshares.Result + "." + resultpath.ByLabel + "." + resultpath.AnyLabel
 	for a := range timeshares.Activities {
 		total = append(total, timeshares.Result+"."+a.Key())

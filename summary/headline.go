@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/numeral"
 	"github.com/simnode/simnode/internal/spans"
 	"github.com/simnode/simnode/internal/timeshares"
 	"github.com/simnode/simnode/internal/titles"
+	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/record/report"
 )
 
@@ -26,14 +28,36 @@ func (s *Summary) headline() (first []report.Fact, others map[string]any, err er
 	if err != nil {
 		return nil, nil, err
 	}
-	others, err = s.withUnits(s.unitOf, report.Rounded, report.Rounded)
-	for _, path := range s.answers(maxHeadline) {
+	unitOf := func(path string) string { return wording.Unit(s.unitOf(path)) }
+	others, err = s.withUnits(unitOf, report.Rounded, report.Rounded)
+	if line := timeshares.Read(others[timeshares.Result]); line != nil {
+		others[timeshares.Result] = line.Percentages()
+	}
+	answers := s.answers(maxHeadline)
+	for _, path := range answers {
 		first = append(first, s.answer(path, values))
 		if titles.Find(s.Titles, path).Title == path {
 			delete(others, path)
 		}
 	}
-	return first, others, err
+	return append(first, s.otherOwnResults(answers)...), others, err
+}
+
+// otherOwnResults points to the scenario's own results that are not among the answers, if any.
+func (s *Summary) otherOwnResults(answers []string) []report.Fact {
+	var names []string
+	for _, path := range s.OwnResults {
+		if !slices.Contains(answers, path) {
+			names = append(names, titles.Find(s.Titles, path).Title)
+		}
+	}
+	if names == nil {
+		return nil
+	}
+	return []report.Fact{{
+		Name: "More results", Value: fmt.Sprint(len(names), " more"),
+		Doc: "Under “Tables” below: " + wording.Some(names) + ".",
+	}}
 }
 
 // answers returns the paths of the first results to show. Without ranks or results of the
@@ -90,11 +114,12 @@ func (s *Summary) answer(path string, values map[string]any) report.Fact {
 		fact.Value = map[bool]string{true: "yes", false: "no"}[value]
 	case json.Number:
 		number, _ := value.Float64()
-		unit, interval := s.unitOf(path), intervalOf(path, values)
+		unit, interval := wording.Unit(s.unitOf(path)), intervalOf(path, values)
+		isShare := titles.IsShare(title.Title) || timeshares.IsShare(path)
 		switch {
 		case unit != "":
 			fact.Value = withUnit(value, unit, report.Rounded, report.Rounded) + interval
-		case titles.IsShare(title.Title) && number >= 0 && number <= 1 && interval == "":
+		case isShare && number >= 0 && number <= 1 && interval == "":
 			fact.Value = report.Rounded(100*number) + " %"
 		default:
 			fact.Value = report.RoundedJSON(value) + interval

@@ -35,7 +35,7 @@ func (s *Sweep) sameResults(was, now Row) bool {
 	same := now.Digest == was.Digest
 	for name, v := range now.Outputs {
 		old, had := was.Outputs[name]
-		same = same && (old == v || (!had && slices.Contains(s.wanted, name)))
+		same = same && (old == v || (!had && s.names(name)))
 	}
 	return same
 }

@@ -13,7 +13,9 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/resultpath"
 	"github.com/simnode/simnode/internal/run/spotcheck"
+	"github.com/simnode/simnode/internal/timeshares"
 	"github.com/simnode/simnode/internal/titles"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -123,7 +125,9 @@ func (d *Drive) Run(ctx context.Context) error {
 	d.active = map[int]*tally{}
 	d.unfinished, d.planned = map[int]bool{}, len(d.counts)
 	for _, name := range d.Sweep.wanted { // They have their columns even if all runs fail.
-		d.columns[name] = unknownOutput
+		if name != timeshares.Result { // which is usually a group
+			d.columns[name] = unknownOutput
+		}
 	}
 	// A part lacks the rows of the others, so the searches are left to the merge.
 	searching := d.Sweep.Fit != nil && d.Part.Of == 0
@@ -188,7 +192,7 @@ func (d *Drive) recordPoint(point, n int, t *tally) error {
 	for _, name := range t.networks {
 		d.addNetwork(name)
 	}
-	return checkCount(len(d.columns))
+	return checkCount(d.columns)
 }
 
 // addNetwork records that a network has flows. d.mu must be held.
@@ -272,13 +276,13 @@ func (d *Drive) count(t *tally, r Row) error {
 	}
 	d.progress.Events += r.Events
 	t.add(r)
-	return checkCount(len(t.outputs))
+	return checkCount(t.outputs)
 }
 
 // checkOutputs refuses a row that lacks an output that the sweep names.
 func (s *Sweep) checkOutputs(r Row) error {
 	for _, name := range s.wanted {
-		if _, has := r.Outputs[name]; has {
+		if s.has(r, name) {
 			continue
 		}
 		names := slices.DeleteFunc(slices.Sorted(maps.Keys(r.Outputs)), standsForAnyLabel)
@@ -292,12 +296,16 @@ func (s *Sweep) checkOutputs(r Row) error {
 	return cmp.Or(s.checkCurves(r), s.checkObserved(r), s.checkTables(r))
 }
 
-func checkCount(outputs int) error {
-	if outputs > maxOutputs {
-		return usage.Errorf("the model has more than %d numeric results: choose among them with sweep.outputs, "+
-			"naming each label that you need, as in wait.of.8.mean", maxOutputs)
+// checkCount refuses too many outputs. Its example is one of them, if possible a label's mean.
+func checkCount[T any](outputs map[string]T) error {
+	if len(outputs) <= maxOutputs {
+		return nil
 	}
-	return nil
+	names := slices.Sorted(maps.Keys(outputs))
+	hasLabel := func(name string) bool { return strings.Contains(name, "."+resultpath.ByLabel+".") }
+	example := slices.IndexFunc(names, func(name string) bool { return hasLabel(name) && !isDetail(name) })
+	return usage.Errorf("the model has more than %d numeric results: choose among them with sweep.outputs, "+
+		"naming each that you need, as in --set 'sweep.outputs=[%s]'", maxOutputs, names[max(example, 0)])
 }
 
 // Progress returns the current progress. It can be called at any time.

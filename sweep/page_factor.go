@@ -2,9 +2,12 @@ package sweep
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/numeral"
+	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/record/report"
 )
 
@@ -22,6 +25,8 @@ type factor struct {
 	drawn bool
 	// at is the position of each point on the axis.
 	at []float64
+	// values has the number at each point in unit, which need not be the unit of the axis.
+	values []float64
 	// curves holds, on a grid, lists of points along which the factors in fixed keep their values.
 	curves [][]int
 	// allCurves is the number of such lists, of which curves is a selection.
@@ -49,9 +54,6 @@ func (s *Summary) factor(index int) factor {
 	f := factor{Name: longLabel(strings.TrimPrefix(from.Path, "params.")), unit: from.Unit}
 	f.axis = report.Axis{Label: f.Name, Log: from.Log}
 	f.drawn = !s.listsValues()
-	if f.unit != "" {
-		f.axis.Label += " (" + f.unit + ")"
-	}
 	categories := map[string]int{}
 	for _, p := range s.Points {
 		v := p.Values[index]
@@ -61,7 +63,21 @@ func (s *Summary) factor(index int) factor {
 			}
 			v.Number = float64(categories[v.Text])
 		}
-		f.at = append(f.at, v.Number)
+		f.values = append(f.values, v.Number)
+	}
+	largest := 0.0
+	for _, x := range f.values {
+		largest = max(largest, math.Abs(x))
+	}
+	unit, size := f.unit, 1.0
+	if from.Numeric {
+		unit, size = numeral.LongerUnit(largest, f.unit)
+	}
+	if unit != "" {
+		f.axis.Label += " (" + wording.Unit(unit) + ")"
+	}
+	for _, x := range f.values {
+		f.at = append(f.at, x/size)
 	}
 	return f
 }
@@ -70,14 +86,32 @@ func (f *factor) text(point int) string {
 	if f.axis.Names != nil {
 		return longLabel(f.axis.Names[int(f.at[point])])
 	}
-	number := report.Number(f.at[point])
-	if f.drawn {
-		number = report.Rounded(f.at[point])
+	x := f.values[point]
+	unit, size := numeral.LongerUnit(x, f.unit)
+	number := report.Rounded(x / size)
+	if !f.drawn {
+		unit, size = exactUnit(x, f.unit)
+		number = report.Number(x / size)
 	}
 	if per, isRate := strings.CutPrefix(f.unit, "1/"); isRate {
 		return number + "/" + per
 	}
-	return strings.TrimSpace(number + " " + f.unit)
+	return strings.TrimSpace(number + " " + unit)
+}
+
+// exactUnit returns the longest unit in which a time is at least 1 and has at most one decimal.
+// Other quantities keep their unit.
+func exactUnit(x float64, unit string) (name string, size float64) {
+	longer := []struct {
+		name    string
+		seconds float64
+	}{{"d", 86400}, {"h", 3600}, {"min", 60}}
+	for _, u := range longer {
+		if unit == "s" && math.Abs(x) >= u.seconds && math.Mod(x, u.seconds/10) == 0 {
+			return u.name, u.seconds
+		}
+	}
+	return unit, 1
 }
 
 // longLabel shortens only a name that is too long for any page.

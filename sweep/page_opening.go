@@ -9,6 +9,7 @@ import (
 
 	"github.com/simnode/simnode/internal/titles"
 	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/record/report"
 )
 
@@ -120,8 +121,23 @@ func (p *page) addAnswers() {
 		}
 		plots = p.responses()
 	}
+	p.mentionOtherAnswers()
 	lead := min(len(plots), openingPlots)
 	p.LeadPlots, p.MorePlots = plots[:lead], plots[lead:]
+}
+
+// mentionOtherAnswers names the results that the user has asked for, but for which there is no card.
+func (p *page) mentionOtherAnswers() {
+	var others []string
+	for _, name := range p.firstShown(len(p.Outputs)) {
+		isNamed := slices.Contains(p.declared.Asked, name) || slices.Contains(p.declared.Own, name)
+		if isNamed && !slices.Contains(p.answerNames, name) {
+			others = append(others, p.title(name))
+		}
+	}
+	if len(others) > 0 {
+		p.Reading += " More results are under “Outputs” below: " + wording.Some(others) + "."
+	}
 }
 
 // addCardsAt adds a card for each answer at a point.

@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"html"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -75,9 +76,10 @@ func TestPageOpensWithAnswersPlotsAndVerdicts(t *testing.T) {
 		"Late 15.0 to 30.0 % of the runs",
 		"Wait, by doctors", "Wait (h)", "nurses = 1 nurses = 2", "Late, by doctors", "Late (%)",
 		"Compared with nurses = 1, doctors = 2",
-		"nurses = 1, doctors = 3 lower by 2.00 h [1.50, 2.50] lower by 10.0 percentage points [5.0, 15.0]",
+		"nurses = 1, doctors = 3 lower by 2.00 h [-2.50, -1.50] h",
+		"lower by 10.0 percentage points [-15.0, -5.0] percentage points",
 		"with warnings in 3 of 10 runs of point 1",
-		"nurses = 2, doctors = 2 no clear difference [-0.50, 0.50]", "set gap to 1",
+		"nurses = 2, doctors = 2 no clear difference [-0.50, +0.50] h", "set gap to 1",
 		"Notices", "unused", "gaps aside")
 	if got := s.Points[0].Outputs["wait"].Mean; got != 21600 {
 		t.Errorf("the page has changed the summary's wait to %v", got)
@@ -141,5 +143,33 @@ func TestWrapKeepsEveryCharacter(t *testing.T) {
 	got, want := wrap("ab cd.é_fghijklm", 5), []string{"ab ", "cd.é_", "fghij", "klm"}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestPageWritesTimesAndRatesAsOneSaysThem(t *testing.T) {
+	s := staffing([2]float64{30, 1}, [2]float64{300, 1}, [2]float64{130, 1}, [2]float64{7200, 1})
+	s.Factors[1].Unit = "s"
+	s.units["wait"] = "1/d"
+	wantInOrder(t, openingOf(t, s), "1440 per day", "doctors = 30 s", "doctors = 5 min",
+		"doctors = 130 s", "doctors = 2 h", "doctors (h)")
+}
+
+func TestPageMentionsNamedResultsWithoutACard(t *testing.T) {
+	s := madeUp(2, 0, "x", rising)
+	s.Outputs = strings.Fields("a b c d e f g unnamed")
+	s.declared.Own = s.Outputs[:7]
+	for _, name := range s.Outputs {
+		for _, p := range s.Points {
+			p.Outputs[name] = &Output{}
+		}
+	}
+	wantInOrder(t, openingOf(t, s), "More results are under “Outputs” below: g.")
+}
+
+func TestParallelLabelsAreWrappedAndKeptApart(t *testing.T) {
+	got := placeLabels(map[int]string{0: "first value", 20: "hidden", 120: "mid", 240: "last value"}, 6, false)
+	want := map[int]string{-6: "first ", 10: "value", 124: "mid", 255: "last ", 271: "value"}
+	if !maps.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
 	}
 }

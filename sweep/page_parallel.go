@@ -15,6 +15,9 @@ import (
 // The axes of parallel coordinates span this box, around which page.html leaves a margin.
 const parallelWidth, parallelHeight = 960, 240
 
+// labelHeight is the distance between the lines of a label.
+const labelHeight = 16
+
 // parallel is a plot with an axis for each factor and some outputs, and a line for each row of the
 // table.
 type parallel struct {
@@ -22,16 +25,19 @@ type parallel struct {
 	Lines []parallelLine
 	// Top is the y at which the picture begins, above the longest name.
 	Top int
+	// Bottom is the y of the last line of a label.
+	Bottom int
 }
 
 // Height is that of the picture.
-func (p *parallel) Height() int { return parallelHeight + 22 - p.Top }
+func (p *parallel) Height() int { return p.Bottom + 7 - p.Top }
 
 type parallelAxis struct {
 	X int
 	// Name has the lines of the name, by y.
-	Name  map[int]string
-	Ticks map[int]string // by y
+	Name map[int]string
+	// Ticks has the lines of the values' labels, by y.
+	Ticks map[int]string
 }
 
 type parallelLine struct {
@@ -68,19 +74,20 @@ func (s *section) outputAxis(o overview, log bool) factor {
 	for _, r := range s.Rows {
 		f.at[r.Index] = s.mean(o.Name, r.Index)
 	}
+	f.values = f.at
 	return f
 }
 
-// add extends the lines to a new axis at x, whose labels have at most the given length.
+// add extends the lines to a new axis at x, whose labels have lines of at most the given length.
 func (p *parallel) add(f factor, x, length int, colours bool) {
-	const labelHeight = 16
 	var positions []float64
 	for _, l := range p.Lines {
 		// Halved so that differences cannot overflow.
 		positions = append(positions, f.axis.Scale(f.at[l.Index])/2)
 	}
 	low, high := slices.Min(positions), slices.Max(positions)
-	axis := parallelAxis{X: x, Name: map[int]string{}, Ticks: map[int]string{}}
+	axis := parallelAxis{X: x, Name: map[int]string{}}
+	labels := map[int]string{}
 	y := -26
 	for _, line := range slices.Backward(wrap(f.Name, length)) {
 		axis.Name[y] = line
@@ -95,19 +102,45 @@ func (p *parallel) add(f factor, x, length int, colours bool) {
 			l.Colour = picture.Quantity(0.95 - 0.8*float64(y)/parallelHeight)
 		}
 		if position == low || position == high || (y >= labelHeight && y <= parallelHeight-labelHeight) {
-			axis.Ticks[y] = report.Shorten(f.text(l.Index), length)
+			labels[y] = f.text(l.Index)
 		}
 	}
 	// If there are few distinct values, each gets a label. Otherwise only the ends do.
-	many, last := len(axis.Ticks) > 8 && f.axis.Names == nil, 0
-	for _, y := range slices.Sorted(maps.Keys(axis.Ticks)) {
-		if y > 0 && y < parallelHeight && (many || y-last < labelHeight) {
-			delete(axis.Ticks, y)
-		} else {
-			last = y
-		}
+	axis.Ticks = placeLabels(labels, length, len(labels) > 8 && f.axis.Names == nil)
+	for y := range axis.Ticks {
+		p.Bottom = max(p.Bottom, y, parallelHeight+labelHeight)
 	}
 	p.Axes = append(p.Axes, axis)
+}
+
+// placeLabels wraps the labels of an axis, and returns the lines by y. Between the ends, it leaves
+// out the labels that have no room.
+func placeLabels(labels map[int]string, length int, onlyEnds bool) map[int]string {
+	const mostLines = parallelHeight / labelHeight
+	placed := map[int]string{}
+	free := 0
+	for _, y := range slices.Sorted(maps.Keys(labels)) {
+		lines := wrap(labels[y], length)
+		if len(lines) > mostLines {
+			lines = append(lines[:mostLines-1], "…")
+		}
+		end := y + len(lines)*labelHeight
+		switch {
+		case y == 0:
+			y -= 6
+		case y == parallelHeight:
+			y += 15
+		case onlyEnds || y < free || end > parallelHeight:
+			continue
+		default:
+			y += 4
+		}
+		free = end
+		for i, line := range lines {
+			placed[y+i*labelHeight] = line
+		}
+	}
+	return placed
 }
 
 // wrap breaks a text into lines of at most n characters, if possible after a word.

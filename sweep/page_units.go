@@ -7,7 +7,9 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/numeral"
+	"github.com/simnode/simnode/internal/timeshares"
 	"github.com/simnode/simnode/internal/titles"
+	"github.com/simnode/simnode/internal/wording"
 )
 
 // percent is the unit in which the page shows a share.
@@ -22,13 +24,13 @@ func (s *Summary) inShownUnits(outputs []string) (_ *Summary, factors map[string
 	factors = map[string]Number{}
 	for _, name := range outputs {
 		unit, factor := s.shownUnit(name)
-		shown.units[name] = unit
+		shown.units[name] = wording.Unit(unit)
 		if factor != 1 {
 			factors[name] = factor
 		}
 	}
 	if len(factors) == 0 {
-		return s, nil
+		return &shown, nil
 	}
 	shown.Points = slices.Clone(s.Points)
 	for i, p := range s.Points {
@@ -66,7 +68,7 @@ func (s *Summary) shownUnit(name string) (string, Number) {
 // isShare reports whether an output without a unit lies from 0 to 1 at some points, and either its
 // title calls it a share, or it is the mean of a sample of noughts and ones.
 func (s *Summary) isShare(name string, points ...int) bool {
-	isCalledShare := titles.IsShare(s.declared.Declared(name))
+	isCalledShare := titles.IsShare(s.declared.Declared(name)) || timeshares.IsShare(name)
 	series, isMean := strings.CutSuffix(name, ".mean")
 	hasBoth := false
 	for _, i := range points {
@@ -149,7 +151,7 @@ func (s *section) RunValue(r notableRun) string {
 // unitSuffix returns what follows a value of an output.
 func (s *Summary) unitSuffix(name string) string {
 	if unit := s.unit(name); unit != "" {
-		return " " + unit
+		return " " + wording.Unit(unit)
 	}
 	return ""
 }

@@ -37,8 +37,9 @@ func (p *page) Verdicts() *verdicts {
 	}
 	v := &verdicts{
 		Title: "Compared with " + baseline,
-		Text: "The brackets hold " + p.Level + " intervals of the differences, which allow for the number " +
-			"of points. Where no difference is clear, more replications may show one.",
+		Text: "The brackets hold " + p.Level + " intervals of each point's value minus the baseline's, " +
+			"which allow for the number of points. " +
+			"Where no difference is clear, more replications may show one.",
 	}
 	for _, name := range p.answerNames {
 		v.Answers = append(v.Answers, p.title(name))
@@ -71,7 +72,9 @@ func (p *page) isBaseline(point Point) bool { return point.Point == p.Comparison
 func (p *page) verdictCell(name string, o *Output) cardLine {
 	cell := cardLine{Verdict: p.verdictOf(name, o)}
 	if d := o.Difference; d != nil {
-		_, cell.Text = d.size()
+		if interval := d.signedInterval(); interval != "" {
+			cell.Text = interval + p.differenceSuffix(name)
+		}
 		cell.Mark = d.Margin.markWithAdvice()
 	}
 	return cell
@@ -92,8 +95,8 @@ func (p *page) verdictOf(name string, o *Output) string {
 	case d.verdict() == "unclear":
 		return "no clear difference"
 	}
-	size, _ := d.size()
-	return d.verdict() + " by " + size + p.differenceSuffix(name)
+	size := Estimate{Mean: d.Mean, Interval: d.Joint}.meanText()
+	return d.verdict() + " by " + strings.TrimPrefix(size, "-") + p.differenceSuffix(name)
 }
 
 // differenceSuffix returns what follows a difference in an output.
@@ -104,14 +107,16 @@ func (p *page) differenceSuffix(name string) string {
 	return p.unitSuffix(name)
 }
 
-// size returns the difference and its joint interval, which may be empty. They are positive if the
-// verdict gives the direction.
-func (d *Difference) size() (mean, interval string) {
-	e := Estimate{Mean: d.Mean, Interval: d.Joint}
-	if d.verdict() == "lower" {
-		e = Estimate{Mean: -d.Mean, Interval: [2]Number{-d.Joint[1], -d.Joint[0]}}
+// signedInterval returns the joint interval, as in "[-1.5, +6.0]", or "" if there is none.
+func (d *Difference) signedInterval() string {
+	text := Estimate{Mean: d.Mean, Interval: d.Joint}.intervalText()
+	if d.Joint[0] > 0 {
+		text = strings.Replace(text, "[", "[+", 1)
 	}
-	return e.meanText(), e.intervalText()
+	if d.Joint[1] > 0 {
+		text = strings.Replace(text, ", ", ", +", 1)
+	}
+	return text
 }
 
 // meanText is the mean as in String, but with three digits if there is no interval.

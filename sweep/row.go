@@ -256,10 +256,11 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 }
 
 // setOutputs keeps all results unless there are too many, so that choosing other outputs later
-// repeats no run.
+// repeats no run. Of the shares of machines, it keeps only those that are named.
 func (s *Sweep) setOutputs(row *Row, r replicate.Result) {
 	var results map[string]any
 	_ = json.Unmarshal(r.Results, &results) // a model without results has none
+	shares := s.takeShares(results)
 	all := map[string]any{}
 	for name, v := range results {
 		flatten(all, name, v)
@@ -267,6 +268,7 @@ func (s *Sweep) setOutputs(row *Row, r replicate.Result) {
 	if len(all) > maxOutputs && len(s.Outputs) > 0 {
 		maps.DeleteFunc(all, func(name string, _ any) bool { return !s.shows(name) })
 	}
+	maps.Copy(all, shares)
 	for name, sign := range r.Infinite {
 		if _, kept := all[name]; kept {
 			row.setInfinite(name, sign)
@@ -315,8 +317,8 @@ func flatten(to map[string]any, name string, value any) {
 
 // shows reports whether an output belongs in the tables.
 func (s *Sweep) shows(name string) bool {
-	hidden := strings.HasPrefix(name, seriesPrefix) || standsForAnyLabel(name)
-	return (len(s.Outputs) == 0 && !hidden) || slices.Contains(s.wanted, name)
+	hidden := strings.HasPrefix(name, seriesPrefix) || standsForAnyLabel(name) || s.isShare(name)
+	return (len(s.Outputs) == 0 && !hidden) || s.names(name)
 }
 
 // standsForAnyLabel reports whether an output only holds the value for labels that never occurred.
@@ -333,7 +335,7 @@ func (s *Sweep) reusable(r Row) bool {
 	if _, lacks := s.lacksCurve(r); lacks {
 		return false
 	}
-	return !slices.ContainsFunc(s.wanted, func(name string) bool { _, has := r.Outputs[name]; return !has })
+	return !slices.ContainsFunc(s.wanted, func(name string) bool { return !s.has(r, name) })
 }
 
 // number returns an output as a number, which is NaN if it is missing.

@@ -3,9 +3,11 @@ package sweep
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/resultpath"
+	"github.com/simnode/simnode/internal/timeshares"
 	"github.com/simnode/simnode/internal/titles"
 	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/sim"
@@ -19,7 +21,8 @@ func (s *Sweep) titles(outputs, own []string, units map[string]string) []sim.Res
 
 func (s *Sweep) titleSet(own []string, units map[string]string) titles.Set {
 	return titles.Set{
-		Model: s.Template.Model.Titles, Scenario: s.Template.Titles, Asked: s.wanted, Own: own, Units: units,
+		Model:    slices.Concat(s.Template.Model.Titles, timeshares.Titles()),
+		Scenario: s.Template.Titles, Asked: s.wanted, Own: own, Units: units,
 	}
 }
 

@@ -115,14 +115,16 @@ func (l Line) Total() (total Times) {
 }
 
 // Results returns the value of Result. The line must not be empty.
-func (l Line) Results() map[string]any {
+func (l Line) Results() map[string]any { return l.tree(Times.results) }
+
+func (l Line) tree(shares func(Times) map[string]any) map[string]any {
 	order := make([]any, len(l))
 	byName := map[string]any{}
 	for i, m := range l {
 		order[i] = m.Name
-		byName[m.Name] = m.Times.results()
+		byName[m.Name] = shares(m.Times)
 	}
-	results := l.Total().results()
+	results := shares(l.Total())
 	results[orderKey] = order
 	results[resultpath.ByLabel] = byName
 	return results
