@@ -3,6 +3,7 @@ from pathlib import Path
 import numpy as np
 import pandas as pd
 import pytest
+from test_program import script
 
 import simnode
 
@@ -34,7 +35,7 @@ def test_a_point_has_the_same_figures_alone_among_others_and_as_a_run(capfd):
     assert alone.runs.digest.tolist() == result.runs.query("point == 2").digest.tolist()[:2]
     assert set(evaluate([{}], replications=3, seed=2).tidy.seed).isdisjoint(result.tidy.seed)
     row = result.tidy.iloc[4]
-    again = simnode.run("queue-mm1", seed=row.seed, end=row.end, params={"traffic": row.traffic})
+    again = simnode.run("queue-mm1", seed=row.seed, end=row.end, params=result.params(row.point))
     assert again.results["wait_s"] == row.wait_s
     with pytest.raises(KeyError, match="the outputs include: wait_s"):
         result.mean("wait")
@@ -62,6 +63,7 @@ def test_the_sweep_section_of_the_scenario_is_ignored():
     [
         ({"servers": 2}, r"write \[point\]"),
         ([], "is empty"),
+        ([{"service": "1 s", "service (s)": 1}], "service is given twice"),
         ([[1, 2]], r"points\[0\] is a list"),
         ([{}, {"server": 2}], r'points, row 1: params.server: unknown(.|\n)*"params.servers"'),
         ([{"servers": 2}, {"servers": 2.5}], "points, row 1: params.servers"),
@@ -70,3 +72,31 @@ def test_the_sweep_section_of_the_scenario_is_ignored():
 def test_a_wrong_point_is_named(points, message):
     with pytest.raises(simnode.UsageError, match=message):
         evaluate(points)
+
+
+def test_headings_give_units_and_the_parameters_of_a_point_can_be_passed_back():
+    result = evaluate(pd.DataFrame({"service (ms)": [500, None], "end (min)": [15, 20.5]}))
+    assert result.tidy[["service", "end"]].to_numpy().tolist() == [[0.5, 900], [1, 1230]]
+    assert result.params(0)["service"] == "0.5 s"
+    assert evaluate([result.params(0)]).runs.digest[0] == result.runs.digest[0]
+    with pytest.raises(IndexError, match="the points are 0 to 1"):
+        result.params(2)
+    lists = simnode.evaluate("cartpole", [{"controller": "linear", "gains": [0, 1, 2, 3]}], end=1)
+    again = simnode.run("cartpole", params=lists.params(0), seed=lists.tidy.seed[0], end=1)
+    assert again.digest == lists.runs.digest[0]
+
+
+def test_a_program_of_the_release_before_evaluate_is_too_old():
+    refusal = "p.jsonl:1:1: sweep.table: the file is JSON, which cannot be read as a table"
+    with pytest.raises(simnode.UsageError, match="old is too old for evaluate"):
+        evaluate([{}], program=script("old", f"echo '{refusal}' >&2; exit 2"))
+
+
+@pytest.mark.parametrize(("out", "advice"), [(None, "with out="), ("out", "resume with")])
+def test_only_an_interrupted_call_with_out_offers_to_resume(out, advice, caplog):
+    def interrupt(progress):
+        raise KeyboardInterrupt
+
+    with pytest.raises(KeyboardInterrupt):
+        evaluate([{}], end="1000 d", workers=1, out=out, progress=interrupt)
+    assert advice in caplog.text

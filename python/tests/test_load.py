@@ -123,11 +123,17 @@ def test_the_jobs_of_a_cluster_are_loaded(program, monkeypatch):
         client("watch", "job-1")
         client("watch", "job-2")
         run = simnode.load("one", cluster=cluster, token=token, out="fetched")
+        assert simnode.load("job-1", cluster=cluster, token=token, out="fetched").out == run.out
+        with pytest.raises(simnode.UsageError, match="fetched holds other results"):
+            simnode.load("job-2", cluster=cluster, token=token, out="fetched")
+        run = simnode.load("fetched")
         with pytest.raises(simnode.SimnodeError, match="token"):
             simnode.load("job-1", cluster=cluster)
         monkeypatch.setenv("SIMNODE_CLUSTER", cluster)
         sweep = simnode.load("job-2", token=token)
-        with pytest.raises(simnode.SimnodeError, match='no job "none"'):
+        simnode.load("job-2", token=token, out="many")
+        assert simnode.load("job-2", token=token, out="many").run_count == 2
+        with pytest.raises(simnode.SimnodeError, match=f"no job .*status --cluster {cluster} "):
             simnode.load("none", cluster=cluster, token=token)
     assert run.out == Path("fetched").resolve()
     assert_same(run, simnode.run("s.yaml"), but=["out", "summary", "wall_s"])

@@ -5,6 +5,7 @@ import html
 import itertools
 import json
 import math
+import pickle
 import re
 import shutil
 import sys
@@ -16,6 +17,7 @@ import nbformat
 import pytest
 from jupyter_client.kernelspec import KernelSpecManager
 from jupyter_client.manager import AsyncKernelManager
+from test_cleanup import wait_removed
 
 import simnode
 from simnode._opening import Opening
@@ -104,6 +106,32 @@ def test_the_texts_of_a_scenario_stay_texts():
         assert text in answers(page)[text]
         assert "<i>" not in page
         assert drawings(page)
+
+
+SHOP = {
+    "model": "platforms",
+    "end": "1 h",
+    "templates": {"a": {"rules": [{"every": "1 min", "do": "count(n)"}]}},
+    "platforms": [{"template": "a"}],
+}
+
+
+@pytest.mark.parametrize("title", [None, "Tills", "Tills: 'two' é"])
+def test_a_pickled_result_keeps_its_heading_and_says_why_it_has_no_report(title):
+    Path("corner.yaml").write_text(json.dumps(SHOP | ({"title": title} if title else {})))
+    copy = pickle.loads(pickle.dumps(simnode.run("corner.yaml")))
+    wait_removed(vars(copy)["out"])
+    assert (title or "corner") in html.unescape(before_fold(copy._repr_html_()))
+    with pytest.raises(simnode.SimnodeError, match=r"pickled copy.*pass out="):
+        _ = copy.report
+
+
+def test_the_hidden_file_of_a_dict_is_not_shown():
+    late, at_once = simnode.run(SHOP), simnode.run(SHOP, out="out")
+    for result in late, at_once, simnode.sweep(SHOP, replications=2, workers=1):
+        report = result.report.read_text(encoding="utf-8")
+        assert "platforms" in Opening(report).title
+        assert ".simnode-" not in report.replace("<wbr>", "") + result._repr_html_()
 
 
 def test_a_film_shows_the_frame_that_its_report_opens_with():

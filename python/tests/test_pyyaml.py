@@ -111,3 +111,21 @@ def test_other_refusals_do_not_blame_pyyaml():
 def test_a_text_that_has_become_a_bool_is_warned_of():
     with pytest.warns(simnode.SimnodeWarning, match="a.status: PyYAML reads off and no as False"):
         simnode.run(with_template("{status: off}"))
+
+
+def rota(repeat, *keys):
+    rows = ", ".join(f"{key}: {i}" for i, key in enumerate(keys))
+    rules = "{rules: [{every: 1 h, do: 'observe(x, rota(now))'}]}"
+    return with_template(rules, f"tables: {{rota: {{repeat: {repeat}, rows: {{{rows}}}}}}}")
+
+
+@pytest.mark.parametrize("keys", [("8:00", "20:30"), ("06:00", "14:00"), ("8:00:00", "20:00:01")])
+def test_the_keys_of_a_daily_table_are_times_of_day(keys):
+    quoted = simnode.run(rota("1 d", *map(repr, keys)))
+    assert simnode.run(rota("1 d", *keys)).results == quoted.results
+
+
+@pytest.mark.parametrize(("repeat", "last"), [("12 h", "9:00"), ("1 d", "20:00:00")])
+def test_keys_that_could_be_seconds_are_explained(repeat, last):
+    with pytest.raises(simnode.UsageError, match=r"PyYAML reads 8:00 as 480.*put it in quotes"):
+        simnode.run(rota(repeat, "8:00", last))

@@ -5,6 +5,7 @@ import pickle
 
 import pytest
 import yaml
+from test_cleanup import wait_removed
 
 import simnode
 from simnode._results import Results
@@ -42,7 +43,7 @@ def test_series_outlive_a_temporary_directory_and_do_not_keep_it():
     result = simnode.run(DESK)
     results, out = result.results, result.out
     del result
-    assert not out.exists()
+    wait_removed(out)
     assert results["series.wait.max"] == results["wait.max"]
 
 

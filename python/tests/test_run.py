@@ -13,6 +13,7 @@ from pathlib import Path
 import numpy as np
 import pandas as pd
 import pytest
+from test_cleanup import wait_removed
 
 import simnode
 
@@ -106,7 +107,7 @@ def test_the_temporary_directory_lasts_as_long_as_the_tables():
     assert tables["series"].equals(copy.series)
     del tables
     gc.collect()
-    assert not out.parent.exists()
+    wait_removed(out.parent)
 
 
 def test_a_table_that_a_later_run_has_replaced_is_not_read():
@@ -178,3 +179,7 @@ def test_a_report_outlasts_its_result():
         report = call("queue-mm1", end="10 min").report
         gc.collect()
         assert re.search(r"Share who had to wait.{0,200}?\d %", report.read_text(), re.DOTALL)
+
+
+def test_the_flag_for_no_progress_is_accepted():
+    assert simnode.run("queue-mm1", end="20 min", flags=["--no-progress"]).events

@@ -31,6 +31,8 @@ _SUMMARY_START = '{\n  "scenario": '
 # The number of lines of standard error that an exception carries.
 _KEPT_LINES = 400
 _INTERRUPTED = 130
+_RESUME = "resume with: the same command"
+_NOTHING_KEPT = "its runs are not kept: with out=, the same call continues a sweep that was stopped"
 _TOO_COSTLY = (
     "this run followed others in its process, and is too costly to repeat in a fresh one: "
     "use %s check to test that the model carries nothing from run to run"
@@ -93,6 +95,8 @@ def execute(
     """
     if isinstance(user_flags, str):
         raise UsageError(f"flags= takes a list, such as {user_flags.split()!r}")
+    if "--no-progress" in user_flags:  # The program would refuse it beside --progress-json.
+        user_flags, display = [flag for flag in user_flags if flag != "--no-progress"], Display()
     path = find_program(program)
     # These can leave servers, nodes or locks in a process, which therefore must end with them.
     alone = user_flags or any(flag.startswith(("--data=", "--nodes=")) for flag in own_flags)
@@ -105,7 +109,12 @@ def execute(
         arguments += ["--", file.argument]
         if any("\0" in word for word in arguments):
             raise UsageError("an argument contains a NUL character")
-        command = _Command(path, arguments, {"report_later": report_later is not None}, file.tidy)
+
+        def tidy(line: str) -> str:
+            is_lost = verb == "sweep" and frames.kept is None
+            return file.tidy(line.replace(_RESUME, _NOTHING_KEPT) if is_lost else line)
+
+        command = _Command(path, arguments, {"report_later": report_later is not None}, tidy)
         outcome = command.perform(display) if pool is None else command.perform_in(pool, display)
         outcome.check(path)
         return file, outcome

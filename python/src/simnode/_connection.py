@@ -18,6 +18,7 @@ import time
 import weakref
 from typing import Any, NoReturn, cast
 
+from ._cleanup import Cleanup
 from ._errors import InputError, RunError, SimnodeError, UsageError, exit_error
 from ._program import Child, StrPath, find_program
 
@@ -64,7 +65,7 @@ class Connection:
         """The number of requests so far. While it is unchanged, no run has advanced."""
         self.ended: SimnodeError | None = None
         self.dropped: collections.deque[int] = collections.deque()
-        """Objects that the next call releases. A finalizer cannot use the stream itself."""
+        """Objects that the next call releases. A cleanup cannot use the stream itself."""
         self.numbers = itertools.count(1)
         self._lock = threading.Lock()
         # Set from the start of a request until all of its reply has been read.
@@ -82,8 +83,10 @@ class Connection:
         self._out = cast(io.FileIO, self._child.process.stdin)
         _widen(self._in)
         self._whole_write = _widen(self._out)
-        _connections.add(self)
-        watch = (weakref.ref(self), self._listener, timeout)
+        ref = weakref.ref(self)
+        _connections.add(ref)
+        Cleanup(self, _connections.discard, ref)
+        watch = (ref, self._listener, timeout)
         threading.Thread(target=_watch, args=watch, name="simnode watch", daemon=True).start()
         try:
             self._greet()
@@ -240,7 +243,7 @@ class Handle:
     def __init__(self, connection: Connection) -> None:
         self.connection = connection
         self.number = next(connection.numbers)
-        weakref.finalize(self, connection.dropped.append, self.number)
+        Cleanup(self, connection.dropped.append, self.number)
 
 
 class _Listener:
@@ -292,8 +295,8 @@ def _watch(ref: weakref.ref[Connection], listener: _Listener, timeout: float | N
         del connection
 
 
-_connections: weakref.WeakSet[Connection] = weakref.WeakSet()
-_shared: weakref.WeakValueDictionary[object, Connection] = weakref.WeakValueDictionary()
+_connections: set[weakref.ref[Connection]] = set()
+_shared: dict[object, weakref.ref[Connection]] = {}
 
 
 def connect(program: StrPath | None, shared: bool, timeout: float | None) -> Connection:
@@ -304,14 +307,15 @@ def connect(program: StrPath | None, shared: bool, timeout: float | None) -> Con
     if not shared:
         return Connection(path, timeout)
     key = (path, os.stat(path).st_mtime_ns, os.getcwd(), timeout)
-    connection = _shared.get(key)
+    connection = _shared[key]() if key in _shared else None
     if connection is None or connection.ended or connection._listener.over.is_set():
-        connection = _shared[key] = Connection(path, timeout)
+        connection = Connection(path, timeout)
+        _shared[key] = weakref.ref(connection)
     return connection
 
 
 def _disown() -> None:
-    for connection in list(_connections):
+    for connection in filter(None, [ref() for ref in _connections]):
         connection._lock, connection._pending = threading.Lock(), True
         connection.requests += 1
         connection.ended = UsageError(

@@ -3,22 +3,23 @@
 from __future__ import annotations
 
 import datetime
+import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-import numpy as np
-
 from ._command import execute, flags_of, inputs_file, local_path
 from ._errors import UsageError
 from ._inputs import Frames, is_frame
-from ._program import StrPath
+from ._program import StrPath, find_program
 from ._progress import Progress, ProgressOption, display_for
 from ._scenario import Scenario
 from ._sweep import removed_on_error
 from ._sweep_result import SweepResult, sweep_result
 from ._tables import Table
-from ._values import Duration, duration_text, set_texts, warm_up_texts, yaml_text
+from ._values import Duration, duration_text, set_texts, warm_up_texts, with_unit, yaml_text
+
+_HEADING = re.compile(r"(.+?)\s*\((.+)\)\s*")
 
 
 def evaluate(
@@ -50,7 +51,8 @@ def evaluate(
     Args:
         points: dicts of parameters by name, or a DataFrame with a column for each. They can also
             have paths such as "end". A parameter that a point lacks, or whose cell is empty, has
-            its value from `params` or the scenario.
+            its value from `params` or the scenario. A name can give the unit of its numbers, as in
+            "service (s)".
         replications: the number of runs at each point.
         seed: the seed from which those of the runs are derived; by default the scenario's.
             Another one gives independent runs.
@@ -81,7 +83,17 @@ def evaluate(
             out=out,
             runs_csv=runs,
         )
-        summary = execute(program, "sweep", scenario, own, flags, display, frames)
+        try:
+            summary = execute(program, "sweep", scenario, own, flags, display, frames)
+        except UsageError as error:
+            if "sweep.table: the file is JSON" not in error.message:
+                raise
+            raise UsageError(
+                f"{find_program(program)} is too old for evaluate: install the program of this "
+                "package's release, or build your model with that release; simnode.sweep works "
+                "with this one",
+                error.exit_code,
+            ) from None
     display.finish(Progress(1.0, "done", runs=summary["runs"], failed=summary["failed"]))
     return sweep_result(summary, out, runs, scratch, _text_columns(summary))
 
@@ -105,9 +117,8 @@ def _write_points(points: Any, frames: Frames) -> Path:
                 f"points[{i}] is a {type(point).__name__}: "
                 'name its values in a dict, such as {"servers": 2}'
             )
-        values = {key: _plain(key, value) for key, value in point.items()}
         try:
-            lines.append(yaml_text(frames.replace(values, "params")))
+            lines.append(yaml_text(frames.replace(_values(point), "params")))
         except UsageError as error:
             raise UsageError(f"points[{i}]: {error}") from None
     if not lines:
@@ -126,8 +137,14 @@ def _rows(frame: Any) -> Iterator[dict[str, object]]:
         yield {name: cells[i] for name, cells, is_empty in columns if not is_empty[i]}
 
 
-def _plain(key: str, value: Any) -> object:
-    # Optimisers, and pandas in a column with gaps, make floats of whole numbers.
-    if isinstance(value, float | np.floating) and float(value).is_integer():
-        value = int(value) if abs(float(value)) < 2**53 else value
-    return duration_text(value) if key == "end" and value is not None else value
+def _values(point: Any) -> dict[str, object]:
+    """Return the values of a point by name, each with the unit that its heading gives."""
+    values: dict[str, object] = {}
+    for key, given in point.items():
+        heading = _HEADING.fullmatch(key) if isinstance(key, str) else None
+        name, unit = heading.groups() if heading else (key, "")
+        if name in values:
+            raise UsageError(f"{name} is given twice")
+        value = with_unit(given, unit)
+        values[name] = duration_text(value) if name == "end" and value is not None else value
+    return values

@@ -73,7 +73,7 @@ class Frames:
 
     def __init__(self, kept: Path | None = None) -> None:
         self.files: list[_File] = []
-        self._kept = kept
+        self.kept = kept
 
     @functools.cached_property
     def scratch(self) -> Scratch:
@@ -82,7 +82,7 @@ class Frames:
 
     def replace(self, value: Any, key: str = "") -> Any:
         """Return an argument with a path in place of each DataFrame."""
-        return map_frames(value, lambda frame, at: self.write(frame, at, self._kept), key)
+        return map_frames(value, lambda frame, at: self.write(frame, at, self.kept), key)
 
     def write(self, table: Any, key: str, directory: Path | None = None) -> Path:
         """Write the table at a path of the scenario, and return its file."""
@@ -110,7 +110,7 @@ class Frames:
 
     def write_lines(self, lines: Sequence[str], key: str) -> Path:
         """Write a table that has a mapping on each line, and return its file."""
-        path = self._store("\n".join([*lines, ""]).encode(), ".jsonl", self._kept)
+        path = self._store("\n".join([*lines, ""]).encode(), ".jsonl", self.kept)
         self.files.append(_File(key, path, range(1, len(lines) + 1), range(len(lines))))
         return path
 

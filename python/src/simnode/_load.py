@@ -19,6 +19,11 @@ from ._sweep_result import SweepResult, sweep_result
 from ._tables import Scratch, without_dict_file
 
 _JOB_ID = re.compile(r"job-\d+")
+# The commands that the program's messages suggest.
+_HINT = re.compile(r"\b(watch job-\d+|status(?= lists))")
+# What a run or a sweep leaves in a directory, also before it has finished.
+_OF_RESULTS = ("summary.json", "as-run.yaml", "ledger", "settings")
+_OUTCOME = ("model", "seed", "digest", "end_time_s", "results", "points")
 
 
 def load(
@@ -40,7 +45,8 @@ def load(
             ID or name of a cluster's job. A directory is only read, and needs no program.
         cluster: HOST:PORT of a node. For an ID such as "job-3", the default is $SIMNODE_CLUSTER.
         token, ca, cert, key: like the client flags; the defaults are their environment variables.
-        out: the directory for the files of a job; by default a temporary one.
+        out: the directory for the files of a job; by default a temporary one. It must not hold
+            other results.
         partial: also open the results so far of a run or sweep that was stopped early.
         program: the program that fetches a job, as for `run`.
 
@@ -130,7 +136,7 @@ class _Client:
     ) -> None:
         if not isinstance(cluster, str) or not cluster:
             raise UsageError(f"cluster= takes an address such as 'node-a:7373', not {cluster!r}")
-        self._program = find_program(program)
+        self._program, self._cluster = find_program(program), cluster
         paths = {flag: local_path(flag, path) for flag, path in files.items() if path is not None}
         self._flags = flags_of(cluster=cluster, output="json", **paths)
         # As a flag, the token would be in the process list.
@@ -139,7 +145,22 @@ class _Client:
     def fetch(self, job: str, directory: Path) -> None:
         """Download the results of the job with this ID or name."""
         job = job if _JOB_ID.fullmatch(job) else self._id_of(job)
+        is_used = any((directory / name).exists() for name in _OF_RESULTS)
+        if is_used and not self._is_in(directory, job):
+            raise UsageError(
+                f"{directory} holds other results than those of {job}, which would replace them: "
+                "pass another out=, or remove that directory"
+            )
         self._call("results", f"--out={directory}", "--", job)
+
+    def _is_in(self, directory: Path, job: str) -> bool:
+        """Report whether a directory holds the results of this job."""
+        summary = json.loads(self._call("results", "--", job))
+        try:
+            found = dict(json.loads((directory / "summary.json").read_bytes()))
+        except (OSError, TypeError, ValueError):
+            return False
+        return all(found.get(key) == summary.get(key) for key in _OUTCOME)
 
     def _id_of(self, name: str) -> str:
         jobs = json.loads(self._call("status")).get("jobs") or ()
@@ -164,5 +185,6 @@ class _Client:
             message = f"the program {self._program!r} cannot be started: {error.strerror}"
             raise ProgramNotFoundError(message) from error
         if done.returncode != 0:
-            raise exit_error(self._program, done.returncode, done.stderr)
+            message = _HINT.sub(lambda hint: f"{hint[0]} --cluster {self._cluster}", done.stderr)
+            raise exit_error(self._program, done.returncode, message)
         return done.stdout

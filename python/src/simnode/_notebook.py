@@ -6,12 +6,15 @@ Without a report, the answers come from the summary.
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Mapping
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from . import _html
 from ._errors import SimnodeError
 from ._opening import Opening
+from ._tables import is_dict_file
 from ._titles import Titles
 
 if TYPE_CHECKING:
@@ -34,7 +37,30 @@ def show_run(result: RunResult) -> str:
         [titles.name(path), values[path], *titles.cells(path)] for path in titles.in_order(values)
     ]
     folded = _html.remark(facts) + _html.table(["result", "value", *titles.header], rows)
-    return _page(result, _opening(result, "digest"), _run_answers(titles, values), folded)
+    opening = _opening(result, "digest")
+    title = opening.title or result._title or title_in(vars(result)["out"]) or _name(result)
+    return _page(result, title, opening, _run_answers(titles, values), folded)
+
+
+def title_in(out: Path) -> str:
+    """Return the title of the scenario in an output directory, or "". A run's summary lacks it."""
+    try:
+        text = (out / "as-run.yaml").read_text(encoding="utf-8")
+        if quoted := re.search(r'(?m)^title: (".*")$', text):
+            return str(json.loads(quoted[1]))
+    except (OSError, ValueError):
+        return ""
+    if quoted := re.search(r"(?m)^title: '(.*)'$", text):
+        return quoted[1].replace("''", "'")
+    plain = re.search(r"(?m)^title: ([^|>].*)$", text)
+    return plain[1] if plain else ""
+
+
+def _name(result: RunResult) -> str:
+    """Return the heading of a run without a title. The model platforms says little about it."""
+    file = Path(result.summary.get("scenario", ""))
+    is_named = result.model == "platforms" and file.name and not is_dict_file(file.name)
+    return file.stem if is_named else result.model
 
 
 def show_sweep(result: SweepResult) -> str:
@@ -59,11 +85,14 @@ def show_sweep(result: SweepResult) -> str:
         f"Each value is the mean of the runs, with its {100 * result.confidence:g} % "
         "confidence interval."
     )
-    return _page(result, _opening(result, "points"), answers, folded)
-
-
-def _page(result: RunResult | SweepResult, opening: Opening, answers: str, folded: str) -> str:
+    opening = _opening(result, "points")
     title = opening.title or result.summary.get("title") or result.model
+    return _page(result, title, opening, answers, folded)
+
+
+def _page(
+    result: RunResult | SweepResult, title: str, opening: Opening, answers: str, folded: str
+) -> str:
     first = opening.html if opening.has_answers else answers + opening.html
     if opening.title:
         folded += _html.remark("The result's attribute report is the path of the whole report.")

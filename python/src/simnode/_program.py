@@ -14,6 +14,7 @@ import weakref
 from collections.abc import Mapping, Sequence
 from typing import IO, Any, TypeAlias
 
+from ._cleanup import Cleanup, finish_collected
 from ._errors import ProgramNotFoundError
 
 StrPath: TypeAlias = "str | os.PathLike[str]"
@@ -102,6 +103,7 @@ class Child:
         bufsize: int = -1,
         variables: Mapping[str, str] | None = None,
     ) -> None:
+        finish_collected()  # An abandoned program may still hold a directory or a port.
         watched, held = os.pipe()
         self._lifeline = open(held, "wb", buffering=0)  # noqa: SIM115
         _lifelines.add(self._lifeline)
@@ -124,7 +126,7 @@ class Child:
             raise
         finally:
             os.close(watched)
-        self._end = weakref.finalize(self, _end, self.process, self._lifeline, os.getpid())
+        self._end = Cleanup(self, _end, self.process, self._lifeline)
 
     def interrupt(self) -> None:
         """Ask the program to stop cleanly, as Ctrl-C does. It does not wait."""
@@ -138,7 +140,7 @@ class Child:
 
     def close(self) -> int:
         """End the program if it is still running, close its pipes and return its exit code."""
-        self._end()
+        self._end.early()
         return self.process.wait()
 
     def kill(self) -> None:
@@ -176,9 +178,7 @@ def _kill(process: subprocess.Popen[bytes]) -> None:
             os.killpg(process.pid, signal.SIGKILL)
 
 
-def _end(process: subprocess.Popen[bytes], lifeline: IO[bytes], owner: int) -> None:
-    if os.getpid() != owner:  # A fork of Python must leave its parent's programs alone.
-        return
+def _end(process: subprocess.Popen[bytes], lifeline: IO[bytes]) -> None:
     lifeline.close()
     try:
         # A program that is blocked on a full pipe could not stop.
@@ -199,6 +199,7 @@ def _end(process: subprocess.Popen[bytes], lifeline: IO[bytes], owner: int) -> N
 _SECONDS_TO_END = 6
 
 # A fork of Python, such as a worker of multiprocessing, would keep the lifelines open.
+# The thread of the cleanups is the last to hold a lifeline, so it runs this set's callback.
 _lifelines: weakref.WeakSet[IO[bytes]] = weakref.WeakSet()
 
 

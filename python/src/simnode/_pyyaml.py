@@ -27,6 +27,7 @@ _TEXT = re.compile(
     r"title|(sides|groups)(\..*|\[\d+\])?"
     r"|(templates\.[^.]+|platforms\[\d+\])\.(side|group|status|name|rules\[\d+\]\.record)(\[\d+\])?"
 )
+_DAILY = re.compile(r"1 ?(d|day)|24 ?(h|hours)")
 _COMPARED = re.compile(r"""(\w+)\s*[=!]?=\s*["'](on|off|yes|no)["']""")
 
 
@@ -44,8 +45,7 @@ class _Scalar:
             return "on and yes" if self.value else "off and no"
         if type(self.value) is not int or not 60 <= self.value < 86_400:
             return None
-        first, last = divmod(self.value, 60)
-        return f"{first}:{last:02}" if first < 60 else f"{first // 60}:{first % 60:02}:{last:02}"
+        return _clock(self.value)
 
     def explain(self) -> str:
         return (
@@ -77,6 +77,32 @@ def restore_words(scenario: dict[str, Any]) -> None:
         restore(scenario)
 
 
+def restore_times(scenario: dict[str, Any]) -> None:
+    """Make times of day again of the keys of a daily table, such as 8:00 of 480.
+
+    Such a table takes no plain numbers. Keys that PyYAML makes of 1:00 to 24:00 mean the same as
+    minutes, and those of 1:00:00 to 24:00:00 as seconds. Any others are left to be refused.
+    """
+    tables = scenario.get("tables")
+    for table in tables.values() if isinstance(tables, dict) else ():
+        if not isinstance(table, dict) or not isinstance(rows := table.get("rows"), dict):
+            continue
+        whole = [key for key in rows if type(key) is int and key != 0]
+        if not whole or not _DAILY.fullmatch(str(table.get("repeat"))):
+            continue
+        if any(hour <= min(whole) and max(whole) <= 24 * hour for hour in (60, 3600)):
+            times = {0: "0:00"} | {key: _clock(key) for key in whole}
+            restored = {times.get(key, key): value for key, value in rows.items()}
+            if len(restored) == len(rows):
+                table["rows"] = restored
+
+
+def _clock(number: int) -> str:
+    """Return the time that PyYAML reads as a number."""
+    first, last = divmod(number, 60)
+    return f"{first}:{last:02}" if first < 60 else f"{first // 60}:{first % 60:02}:{last:02}"
+
+
 def doubts(scenario: Mapping[str, object]) -> list[str]:
     """Return a warning for each name or text that has become a bool, which the program accepts."""
     return [
@@ -97,7 +123,10 @@ def explanations(scenario: object, message: str) -> list[str]:
 
     def is_cause(scalar: _Scalar) -> bool:
         named = re.search(r"(?:^params|^tables|\.vars)\.(\w+)", scalar.path)
-        in_group = scalar.is_key and f" {scalar.path.rpartition('.')[0]}" in message
+        # The keys of a table's rows decide what its other settings must be.
+        group = scalar.path.rpartition(".")[0]
+        group = group.removesuffix("rows") if group.startswith("tables.") else group
+        in_group = scalar.is_key and f" {group}" in message
         return scalar in blamed or in_group or (named is not None and named[1] in used)
 
     return [each.explain() for each in scalars if each.origin() and is_cause(each)][:5]

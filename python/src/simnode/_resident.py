@@ -8,11 +8,11 @@ import os
 import sys
 import tempfile
 import threading
-import weakref
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from subprocess import PIPE
 
+from ._cleanup import Cleanup
 from ._program import Child
 from ._repeats import Repetitions
 
@@ -27,12 +27,11 @@ class Process:
     def __init__(self, command: Sequence[str], request: Mapping[str, object] | None) -> None:
         # Standard output goes to a file, so that only one pipe needs a reader.
         self._stdout = tempfile.TemporaryFile(buffering=0)  # noqa: SIM115
-        weakref.finalize(self, self._stdout.close)
+        Cleanup(self, self._stdout.close)
         variables = {} if request is None else {_VARIABLE: json.dumps(request)}
         self.child = Child(command, stdout=self._stdout, stderr=PIPE, variables=variables)
         self.first_point: object = None
         """What its first run was given, apart from the seed. Only `Repetitions` needs it."""
-        _processes.add(self)
 
     def ask(self, request: Mapping[str, object]) -> None:
         """Send another command. A program that has just ended does not acknowledge it."""
@@ -56,8 +55,9 @@ class Build:
         self._descriptor: int | None = None
         if sys.platform != "win32":  # There, an open file could not be replaced.
             with contextlib.suppress(OSError):
-                self._descriptor = os.open(path, os.O_RDONLY)
-                weakref.finalize(self, os.close, self._descriptor)
+                file = open(path, "rb", buffering=0)  # noqa: SIM115
+                Cleanup(self, file.close)
+                self._descriptor = file.fileno()
 
     def locate(self, directory: Path) -> str:
         """Return the path of this build, which is a copy in `directory` if it has been replaced."""
@@ -125,15 +125,11 @@ def pool_of(path: str) -> Pool:
 
 _lock = threading.Lock()
 _pools: dict[str, Pool] = {}
-_processes: weakref.WeakSet[Process] = weakref.WeakSet()
-# In a fork, the parent's processes. Collecting them would warn that they are still running.
-_inherited: list[Process] = []
 
 
 def _disown() -> None:
     global _lock
     _lock = threading.Lock()
-    _inherited.extend(_processes)
     _pools.clear()
 
 

@@ -13,7 +13,7 @@ from . import _notebook
 from ._errors import SimnodeError
 from ._report import PAGE, LateReport, Outputs
 from ._results import Results, reader_in, units_of
-from ._tables import Scratch, Table, Tables
+from ._tables import Scratch, Table, Tables, gone
 
 
 @dataclass(frozen=True, eq=False)
@@ -38,6 +38,8 @@ class RunResult:
     tables: Tables = field(repr=False)
     """The recorded tables: series, timeline, the model's own and, at level raw, events."""
     _late_report: LateReport | None = field(default=None, repr=False)
+    _title: str = field(default="", repr=False)
+    """The scenario's title in a copy, which may outlast the files that have it."""
 
     if not TYPE_CHECKING:  # Otherwise, a type checker would accept any attribute.
 
@@ -45,6 +47,9 @@ class RunResult:
             if name == "out" and self._late_report:  # Whoever has the directory may look for it.
                 self._late_report.write_or_warn()
             return super().__getattribute__(name)
+
+    def __getstate__(self) -> dict[str, Any]:
+        return {**vars(self), "_title": self._title or _notebook.title_in(vars(self)["out"])}
 
     def __setstate__(self, state: dict[str, Any]) -> None:
         # A copy of the results is a plain dict, which knows no paths.
@@ -71,6 +76,8 @@ class RunResult:
         if self._late_report:
             self._late_report.write()
         path = self.out / PAGE
+        if self.tables and not self.out.is_dir():
+            raise gone(self.out)
         if not path.is_file():
             raise SimnodeError(
                 f"there is no {path}: run the scenario again with out=, a recording level "

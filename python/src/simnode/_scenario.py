@@ -3,10 +3,14 @@
 from __future__ import annotations
 
 import contextlib
+import functools
+import glob
 import os
 import re
+import sys
 import tempfile
 import threading
+import time
 import warnings
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
@@ -17,9 +21,14 @@ from ._errors import SimnodeWarning, UsageError
 from ._inputs import Frames
 from ._values import yaml_text
 
+if sys.platform != "win32":
+    import fcntl
+
 Scenario: TypeAlias = "str | os.PathLike[str] | Mapping[str, object]"
 _T = TypeVar("_T")
 _OTHER_TYPE = re.compile(r"[-+]?\.?\d[\d_.,/-]*(e[-+]?\d+)?|true|false", re.IGNORECASE)
+# By then a program has read its scenario, which matters where a lock does not reach other machines.
+_SECONDS_UNTIL_STALE = 60
 
 
 @dataclass(frozen=True)
@@ -50,6 +59,7 @@ def with_file(
     if isinstance(scenario, Mapping):
         scenario = plain = frames.replace(scenario)  # a copy
         _pyyaml.restore_words(plain)
+        _pyyaml.restore_times(plain)
         for doubt in _pyyaml.doubts(plain):
             warnings.warn(doubt, SimnodeWarning, stacklevel=4)
         numeric = re.findall(r"params\.(\w+)=\[?-?\d", " ".join(flags))  # Texts are quoted.
@@ -86,12 +96,16 @@ def _scenario_file(scenario: Scenario, frames: Frames) -> Iterator[ScenarioFile]
         descriptor, path = _hidden_file()
         argument = os.path.basename(path)
     except OSError:
-        descriptor, path = tempfile.mkstemp(".yaml", "simnode-")
+        descriptor, path = tempfile.mkstemp(".yaml", ".simnode-")
         argument = path
     try:
         with open(descriptor, "w", encoding="utf-8") as file:
             file.write(text + "\n")
-        yield ScenarioFile(argument, frames, temporary=True)
+            file.flush()
+            if sys.platform != "win32":
+                with contextlib.suppress(OSError):  # The file system has no locks.
+                    fcntl.flock(file, fcntl.LOCK_SH | fcntl.LOCK_NB)
+            yield ScenarioFile(argument, frames, temporary=True)
     finally:
         with contextlib.suppress(FileNotFoundError):
             os.remove(path)
@@ -102,8 +116,22 @@ def _hidden_file() -> tuple[int, str]:
 
     A running program reuses its setup only for a file of the same name, which messages contain.
     """
+    _remove_stale_files(os.getcwd())
     path = f".simnode-{threading.get_native_id() & 0xFFFFFFFF:08x}.yaml"
     try:
-        return os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), path
+        return os.open(path, os.O_RDWR | os.O_CREAT | os.O_EXCL, 0o600), path
     except FileExistsError:
         return tempfile.mkstemp(".yaml", ".simnode-", os.curdir)
+
+
+@functools.cache
+def _remove_stale_files(directory: str) -> None:
+    """Remove, once, the hidden files of processes that were killed. One in use is locked."""
+    if sys.platform == "win32":
+        return
+    for name in glob.glob(f".simnode-{'[0-9a-z_]' * 8}.yaml", root_dir=directory):
+        path = os.path.join(directory, name)
+        with contextlib.suppress(OSError), open(path, "r+b") as file:
+            fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            if time.time() - os.stat(path).st_mtime > _SECONDS_UNTIL_STALE:
+                os.remove(path)

@@ -98,7 +98,7 @@ def removed_on_error(scratch: Scratch) -> Iterator[None]:
         yield
     except BaseException as error:
         if isinstance(error, RunError) and str(scratch.path / "results") in error.message:
-            scratch.remove.detach()  # The command that repeats the failure needs as-run.yaml.
+            scratch.leave()  # The command that repeats the failure needs as-run.yaml.
         scratch.remove()  # A notebook keeps the traceback, and with it this frame.
         raise
 

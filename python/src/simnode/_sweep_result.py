@@ -14,7 +14,7 @@ from numpy.typing import NDArray
 
 from . import _notebook, _tidy
 from ._errors import SimnodeWarning
-from ._tables import Scratch, Table, Tables, as_table
+from ._tables import Scratch, Table, Tables, as_table, gone
 
 
 @dataclass(frozen=True, eq=False)
@@ -54,6 +54,13 @@ class SweepResult:
         """The unit of each parameter and result of `tidy`. It is "" if none is declared."""
         return _tidy.units_of(self.tables, self.summary)
 
+    def params(self, point: int) -> dict[str, object]:
+        """Return the parameters of a point with their units, ready for `params=` or `evaluate`."""
+        count = len(self.summary["points"])
+        if not (0 <= point < count and point == int(point)):
+            raise IndexError(f"there is no point {point}; the points are 0 to {count - 1}")
+        return _tidy.params_at(int(point), self.tables, self.summary)
+
     @property
     def report(self) -> Path:
         """The path of report.html. A temporary one lasts until Python exits."""
@@ -61,6 +68,8 @@ class SweepResult:
         return self._written_report()
 
     def _written_report(self) -> Path:
+        if not self.out.is_dir():
+            raise gone(self.out)
         return self.out / "report.html"
 
     @property

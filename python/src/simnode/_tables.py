@@ -9,7 +9,6 @@ import os
 import re
 import shutil
 import tempfile
-import weakref
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any, TypeAlias
@@ -17,6 +16,7 @@ from typing import Any, TypeAlias
 import numpy as np
 from numpy.typing import NDArray
 
+from ._cleanup import Cleanup
 from ._errors import SimnodeError
 
 Arrays: TypeAlias = "dict[str, NDArray[Any]]"
@@ -62,8 +62,18 @@ class Scratch:
     """A temporary directory that is removed when this object is collected, or Python exits."""
 
     def __init__(self) -> None:
-        self.path = Path(tempfile.mkdtemp(prefix="simnode-"))
-        self.remove = weakref.finalize(self, _remove, self.path, os.getpid())
+        # The cleanup comes first, since Ctrl-C can come at any point.
+        self.path = Path(tempfile.gettempdir(), f"simnode-{os.urandom(8).hex()}").absolute()
+        self._cleanup = Cleanup(self, _remove, self.path)
+        self.path.mkdir(0o700)
+
+    def remove(self) -> None:
+        """Remove the directory now."""
+        self._cleanup.early()
+
+    def leave(self) -> None:
+        """Never remove the directory."""
+        self._cleanup.cancel()
 
     def keep(self) -> None:
         """Keep the directory until Python exits."""
@@ -73,9 +83,17 @@ class Scratch:
 _kept: set[Scratch] = set()
 
 
-def _remove(path: Path, owner: int) -> None:
-    if os.getpid() == owner:  # not in a fork
-        shutil.rmtree(path, ignore_errors=True)
+def _remove(path: Path) -> None:
+    shutil.rmtree(path, ignore_errors=True)
+
+
+def gone(out: Path) -> SimnodeError:
+    """Return the error for the report of a result whose directory no longer exists."""
+    return SimnodeError(
+        f"there is no report, because {out} is gone. A temporary directory is removed with the "
+        "original result, so a pickled copy, such as one from a worker process, has only the "
+        "tables: pass out= to the call, with a directory for each result"
+    )
 
 
 class Tables(Mapping[str, Table]):
@@ -163,6 +181,11 @@ class Tables(Mapping[str, Table]):
             if is_readable and self._stamps[name] is not None:
                 self.arrays(name)
         return {**vars(self), "_scratch": None, "_frames": {}}
+
+
+def is_dict_file(name: str) -> bool:
+    """Report whether a file is one to which a scenario dict was written."""
+    return _DICT_FILE.fullmatch(name) is not None
 
 
 def without_dict_file(errors: Iterable[str]) -> list[str]:

@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from ._tables import Arrays, Tables, read_csv, without_dict_file
+from ._values import Verbatim, with_unit
 
 _OWN_COLUMNS = ("point", "replication", "seed", "error")
 _RESERVED = (*_OWN_COLUMNS, "end", "warm_up", "inputs")
@@ -42,6 +43,34 @@ def units_of(tables: Tables, summary: Mapping[str, Any]) -> dict[str, str]:
     columns = tables.arrays("tidy_columns")
     described = zip(columns["name"], columns["role"], columns["unit"], strict=True)
     return {name: unit for name, role, unit in described if role != "run"}
+
+
+def params_at(point: int, tables: Tables, summary: Mapping[str, Any]) -> dict[str, object]:
+    """Return the parameters of a point. An earlier release has stored only the varied ones."""
+    values = dict(summary["points"][point]["params"])
+    if "tidy_columns" in tables:
+        columns, tidy = tables.arrays("tidy_columns"), tables.arrays("tidy")
+        rows = (tidy["point"] == point).nonzero()[0]
+        if not len(rows):
+            raise IndexError(f"point {point} has no runs: the sweep has ended early")
+        described = zip(*(columns[key] for key in ("name", "role", "path", "unit")), strict=True)
+        values = {
+            path: with_unit(tidy[name].item(rows[0]), unit)
+            for name, role, path, unit in described
+            if role in ("varied", "fixed")
+        }
+    return {
+        path.removeprefix("params."): _as_value(value)
+        for path, value in values.items()
+        if path.startswith("params.")
+    }
+
+
+def _as_value(cell: object) -> object:
+    """Return a cell for `params=`. A table has a list or a mapping as its text in YAML."""
+    return (
+        Verbatim(cell) if isinstance(cell, str) and cell[:1] + cell[-1:] in ("[]", "{}") else cell
+    )
 
 
 def from_runs(runs: Arrays, summary: Mapping[str, Any]) -> tuple[Arrays, dict[str, str]]:

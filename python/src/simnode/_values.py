@@ -94,12 +94,28 @@ def scalar_text(value: object) -> str:
     )
 
 
+class Verbatim(str):
+    """A list or a mapping that the program has written in YAML, and gets back as it is."""
+
+
+def with_unit(value: Any, unit: str) -> Any:
+    """Return a number with a unit as a text such as "90 s", and any other value as it is."""
+    if isinstance(value, bool) or not isinstance(value, numbers.Real):
+        return value
+    # Optimisers, and pandas in a column with gaps, make floats of whole numbers.
+    if float(value).is_integer() and abs(float(value)) < 2**53:
+        value = int(float(value))
+    return f"{scalar_text(value)} {unit}" if unit else value
+
+
 def yaml_text(value: object) -> str:
     """Return a value as one line of YAML. A string stays one string, whatever it contains."""
     if isinstance(value, np.ndarray):
         value = list(value) if value.ndim else value[()]
     if value is None:
         return "null"
+    if isinstance(value, Verbatim):
+        return str(value)
     if isinstance(value, Mapping):
         entries = (f"{_quoted(_key_text(k, value))}: {yaml_text(v)}" for k, v in value.items())
         return "{" + ", ".join(entries) + "}"
