@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/geo/netdraw"
+	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/internal/spans"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record/report"
@@ -25,13 +26,15 @@ func (r Run) page(s *Summary, drawn *drawings) ([]byte, error) {
 		return nil, err
 	}
 	title := program.Model.Name + ": " + program.Model.Summary
-	if program.ResultsInfo() != nil { // The model says little about what is simulated.
+	name := asrun.ShownName(s.Scenario)
+	// Such a model says little about what is simulated.
+	if program.ResultsInfo() != nil && name != asrun.FromPython {
 		title = strings.TrimSuffix(filepath.Base(s.Scenario), filepath.Ext(s.Scenario))
 	}
 	counted := spans.Run(program.Iterations()).Last()
 	horizon := program.Horizon(r.Outcome.End)
 	doc := report.Report{
-		Title: cmp.Or(r.Scenario.Title, title), Model: s.Model, Scenario: s.Scenario, Facts: s.facts(), Overrides: setupOverrides(r.Scenario.Set),
+		Title: cmp.Or(r.Scenario.Title, title), Model: s.Model, Scenario: name, Facts: s.facts(), Overrides: setupOverrides(r.Scenario.Set),
 		Own: own, Results: s.labelled(others, "", counted, r.titles(s)), End: horizon, Pictures: drawn.pictures, Maps: drawn.maps, ModelPlots: program.Plots,
 		Warnings: s.Warnings, Files: r.Recorder.Outputs(), WarmUp: program.WarmUp,
 		Iterations: program.Iterations(), Clock: spans.ClockOf(program),

@@ -12,6 +12,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/bytesize"
 	"github.com/simnode/simnode/internal/base/numeral"
+	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/sim"
@@ -135,7 +136,7 @@ func (s *Summary) facts() []report.Fact {
 		wall += ", not counting " + s.leftOut
 	}
 	facts := []report.Fact{
-		{Name: "scenario", Value: s.Scenario},
+		{Name: "scenario", Value: asrun.ShownName(s.Scenario)},
 		{Name: "model", Value: s.Model},
 		{Name: "seed", Value: strconv.FormatUint(s.Seed, 10)},
 		{Name: "regions", Value: strconv.Itoa(s.Regions)},

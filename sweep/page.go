@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stats"
@@ -37,7 +38,9 @@ type page struct {
 	*Summary
 	opening
 	Heading string
-	Facts   []report.Fact
+	// ShownName is the name of the scenario.
+	ShownName string
+	Facts     []report.Fact
 	// Level is the confidence, such as "95 %".
 	Level    string
 	Overview []overview
@@ -144,7 +147,7 @@ func (s *Summary) findingsAbout(output string) []finding {
 func newPage(s *Summary) *page {
 	p := &page{
 		Summary: s, Heading: cmp.Or(s.Title, "Sweep of "+s.Model), Level: s.level(),
-		Script: template.JS(pageScript),
+		ShownName: asrun.ShownName(s.Scenario), Script: template.JS(pageScript),
 	}
 	if len(s.Points) == 0 {
 		p.sortWarnings()
