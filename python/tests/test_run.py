@@ -176,7 +176,7 @@ def test_the_notebook_view_escapes_text():
 
 def test_a_report_outlasts_its_result():
     for call in simnode.run, functools.partial(simnode.sweep, replications=2):
-        report = call("queue-mm1", end="10 min").report
+        report = call("queue-mm1", end="20 min").report
         gc.collect()
         assert re.search(r"Share who had to wait.{0,200}?\d %", report.read_text(), re.DOTALL)
 

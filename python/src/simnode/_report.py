@@ -6,7 +6,7 @@ import json
 import os
 import tempfile
 import warnings
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
@@ -44,28 +44,32 @@ class LateReport:
             os.replace(again / PAGE, self._out / PAGE)
         self._due = False
 
-    def write_or_warn(self) -> None:
+    def write_or_warn(self, stacklevel: int = 3) -> None:
         """Write the report for a caller who may want only the other files."""
         try:
             self.write()
         except SimnodeError as error:
             self._due = False
-            warnings.warn(f"{PAGE} is missing: {error}", SimnodeWarning, stacklevel=3)
+            warnings.warn(f"{PAGE} is missing: {error}", SimnodeWarning, stacklevel=stacklevel)
 
 
 class Outputs(list[str]):
     """The list summary["outputs"], which names the report. Reading a path asks for that."""
 
-    def __init__(self, paths: list[str], report: LateReport) -> None:
+    def __init__(self, paths: Iterable[str], report: LateReport | None = None) -> None:
         super().__init__(paths)
-        self._report = report
+        self._report = report  # dataclasses.asdict makes a copy from the paths alone.
+
+    def _ask(self) -> None:
+        if self._report:
+            self._report.write_or_warn(stacklevel=4)
 
     def __iter__(self) -> Iterator[str]:
-        self._report.write_or_warn()
+        self._ask()
         return super().__iter__()
 
     def __getitem__(self, index: Any) -> Any:
-        self._report.write_or_warn()
+        self._ask()
         return super().__getitem__(index)
 
     def __reduce__(self) -> tuple[Any, ...]:
