@@ -7,6 +7,7 @@ import (
 	"html/template"
 	"math"
 	"math/rand/v2"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -144,9 +145,17 @@ func (s *Summary) findingsAbout(output string) []finding {
 	return list
 }
 
+// subject names what was swept: the scenario's file or, if the user has named none, the model.
+func (s *Summary) subject() string {
+	if s.Scenario == "" || asrun.ShownName(s.Scenario) == asrun.FromPython {
+		return s.Model
+	}
+	return strings.TrimSuffix(filepath.Base(s.Scenario), filepath.Ext(s.Scenario))
+}
+
 func newPage(s *Summary) *page {
 	p := &page{
-		Summary: s, Heading: cmp.Or(s.Title, "Sweep of "+s.Model), Level: s.level(),
+		Summary: s, Heading: cmp.Or(s.Title, "Sweep of "+s.subject()), Level: s.level(),
 		ShownName: asrun.ShownName(s.Scenario), Script: template.JS(pageScript),
 	}
 	if len(s.Points) == 0 {

@@ -57,6 +57,7 @@ func TestSharesAreOutputsOnlyIfNamed(t *testing.T) {
 			t.Errorf("%q: got the outputs %q, want %d shares", c.outputs, got.Outputs, c.shares)
 		}
 		if c.shares == 1 {
+			wantInOrder(t, pageWith(t, got), "<h1>Sweep of line<")
 			wantInOrder(t, openingOf(t, got), "Share of time working (m1)", " %")
 		}
 	}
