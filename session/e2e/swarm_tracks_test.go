@@ -172,7 +172,7 @@ func TestTracksAndPicturesOfSwarmsAreTheSameInEveryLayout(t *testing.T) {
 	s, want := withPictures(t, start(func(*session.Options) {}))
 	pictures := want["pictures"]
 	if s.Digest != plain.Digest || pictures != untracked["pictures"] ||
-		!strings.Contains(pictures, "All 300 agents at 7s") || !strings.Contains(pictures, ">frog 0<") {
+		!strings.Contains(pictures, "All 300 agents at 7s") || !strings.Contains(pictures, ">frog (0)<") {
 		t.Fatalf("digests %s and %s, pictures %.2000s", plain.Digest, s.Digest, pictures)
 	}
 	same := func(name string, run session.Run) {
