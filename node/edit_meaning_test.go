@@ -204,3 +204,56 @@ func TestMistypedEditsAreFaultsOfTheModel(t *testing.T) {
 		}
 	}
 }
+
+func TestEntitiesThatWereLeavingSightLeaveItAfterTheFirstKindIsDropped(t *testing.T) {
+	watchers := func(b *sim.Builder) []sim.Kind[diary] {
+		b.SetSpace(sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 10, Y: 10}}})
+		k := sim.DefineKind[diary](b, "watcher", "")
+		leave := sim.DefineEvent[bool](b, "leave", sim.Planned)
+		look := sim.DefineEvent[sim.None](b, "look", sim.Planned)
+		sim.OnStart(k, func(c *sim.Context, _ *diary) { c.Publish(sim.At(c.Position())) })
+		sim.Handle(k, leave, func(c *sim.Context, _ *diary, forGood bool) {
+			if forGood {
+				c.Remove()
+			} else {
+				c.Hide()
+			}
+		})
+		sim.Handle(k, look, func(c *sim.Context, d *diary, _ sim.None) {
+			d.note(c, len(c.Near(20, sim.AnyKind)))
+		})
+		watcher := sim.Add(k, sim.Vec{X: 1, Y: 1}, diary{})
+		look.Init(b, watcher, editedAt, sim.None{})
+		look.Init(b, watcher, editedAt.Add(2*sim.Second), sim.None{})
+		for _, forGood := range []bool{false, true} {
+			other := sim.Add(k, sim.Vec{X: 9, Y: 9}, diary{})
+			leave.Init(b, other, editedAt.Add(-500*sim.Millisecond), forGood)
+		}
+		return []sim.Kind[diary]{k}
+	}
+	store := stoppedHalfway(t, func(b *sim.Builder) {
+		sim.DefineKind[sim.None](b, "first", "")
+		watchers(b)
+	})
+	expectDiaries(t, store, func(b *sim.Builder) []sim.Kind[diary] {
+		b.Dropped("kind first")
+		return watchers(b)
+	}, "1 at 5: 2", "1 at 7: 0")
+}
+
+func TestPendingMovesOnAGridSurviveTheDroppingOfManyKinds(t *testing.T) {
+	idle := []string{"a", "b", "c", "d", "e"}
+	payload, shown := smallValue{20, 1}, smallValue{-3, 4}
+	store := stoppedHalfway(t, func(b *sim.Builder) {
+		for _, name := range idle {
+			sim.DefineKind[sim.None](b, name, "")
+		}
+		carrying(b, payload, shown)
+	})
+	expectDiaries(t, store, func(b *sim.Builder) []sim.Kind[diary] {
+		for _, name := range idle {
+			b.Dropped("kind " + name)
+		}
+		return carrying(b, payload, shown)
+	}, "1 at 7: {Cured:20 Dead:1}", "1 at 7: 6 times [{Cured:-3 Dead:4}]")
+}

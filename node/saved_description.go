@@ -81,7 +81,10 @@ func (g *regionReading) described(data []byte) error {
 		gone:          map[sim.EntityID]bool{},
 		counts:        map[string]uint64{},
 		kinds:         g.kinds,
-		layers:        &sim.Program{Kinds: g.prog.Kinds, Tiles: mapping.StoredTiles(g.prog.Tiles)},
+		layers: &sim.Program{
+			Kinds: make([]*sim.KindInfo, len(stored.Kinds)), // only their number is read
+			Tiles: mapping.StoredTiles(g.prog.Tiles),
+		},
 	}
 	return nil
 }
@@ -178,11 +181,14 @@ func (c *converter) rest(d *reader, kind byte) {
 	switch kind {
 	case savedWaiting:
 		p := d.publication(c.kinds)
-		if c.isDropped(p.kind) {
+		// A publication that hides or removes its entity has no kind and no attributes.
+		if c.gone[p.id] || (!p.hide && c.isDropped(p.kind)) {
 			return
 		}
 		p.id = c.mapping.Entity(p.id)
-		err = c.convertPublic(&p.kind, &p.public)
+		if !p.hide {
+			err = c.convertPublic(&p.kind, &p.public)
+		}
 		c.buf = appendPublication(append(c.buf[:0], kind), &p)
 	case savedRemnant:
 		m := d.remnant(c.kinds)
