@@ -9,6 +9,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"io"
+	"reflect"
 	"slices"
 	"strings"
 )
@@ -141,11 +142,27 @@ func (e *executable) storedAddresses() (map[uint64]bool, error) {
 		if err != nil {
 			return nil, err
 		}
-		for ; len(data) >= 8; data = data[8:] {
-			if address := binary.LittleEndian.Uint64(data); address-e.base < uint64(len(e.code)) {
+		for at := 0; at+8 <= len(data); at += 8 {
+			address := binary.LittleEndian.Uint64(data[at:])
+			if address-e.base < uint64(len(e.code)) && !isNameOfType(data, at) {
 				stored[address] = true
 			}
 		}
 	}
 	return stored, nil
+}
+
+// isNameOfType reports whether the word at an offset is the last of a type's description. That holds
+// the offset of the type's name, and among thousands of those, one may equal a function's address.
+func isNameOfType(data []byte, at int) bool {
+	// Two pointers lie between that word and these three bytes.
+	const distance = 2*8 + 3
+	if at < distance {
+		return false
+	}
+	head := data[at-distance:]
+	alignment, fieldAlignment := head[0], head[1]
+	kind := reflect.Kind(head[2])
+	isAlignment := slices.Contains([]byte{1, 2, 4, 8}, alignment) && fieldAlignment == alignment
+	return isAlignment && kind > reflect.Invalid && kind <= reflect.UnsafePointer
 }
