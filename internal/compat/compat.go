@@ -55,7 +55,7 @@ const (
 // ManyLabels is a correction since release 1.0.0. A stored run keeps its labels.
 const ManyLabels = "labels of parts on over 1,000 platforms"
 
-// TimeShares is an addition since release 1.0.0. A stored run has not measured them, and goes on so.
+// TimeShares adds the result time_shares. A stored run of release 1.0.0 continues without it.
 const TimeShares = "results, which lack the shares of machines' time"
 
 // Since returns the entries of p.Model.Corrections[known:] that can affect the program's scenario.

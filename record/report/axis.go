@@ -21,7 +21,7 @@ type scale struct {
 	start, end float64
 	// titleLines is the title as layOut has wrapped it.
 	titleLines []string
-	// turned says that layOut has turned the labels across the axis.
+	// turned is set if the labels stand at an angle, because they do not fit side by side.
 	turned bool
 }
 

@@ -15,8 +15,8 @@ type Map struct {
 	Frames         []Frame
 	// Shown is the index of the frame that is shown at first.
 	Shown int
-	// Bare says that the map shows no values, or none behind an answer. The page opens with it only
-	// if it has no other picture or plot.
+	// Bare is set if the map shows nothing from which an answer is computed. The report opens with
+	// such a map only if it has no other picture or plot.
 	Bare bool
 }
 

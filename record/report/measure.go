@@ -25,7 +25,7 @@ type measure struct {
 	factor float64
 	// per is the time to which counts refer. It is zero for series that do not count.
 	per rate
-	// isMean says that each bin is the mean of a sample.
+	// isMean is set if the series are samples, whose plot shows the mean of each bin.
 	isMean bool
 }
 

@@ -32,7 +32,7 @@ type excerpt struct {
 	period period
 	// iteration names the iteration, unless it is the one that counts.
 	iteration string
-	// narrowed says that times without a change are left out.
+	// narrowed is set if the plots leave out the times in which nothing changes.
 	narrowed bool
 }
 

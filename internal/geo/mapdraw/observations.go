@@ -25,7 +25,7 @@ type Observed struct {
 	Title string
 	Stats sim.Stats
 	Spots []Spot
-	// IsAside says that the scenario asks for results, but for none of this series.
+	// IsAside is set if the scenario has results, and none of them comes from this series.
 	IsAside bool
 }
 
