@@ -1,11 +1,13 @@
 package command
 
 import (
+	"bufio"
 	"bytes"
 	"cmp"
 	"encoding/binary"
 	"encoding/json"
 	"fmt"
+	"io"
 	"math"
 	"net/url"
 	"path/filepath"
@@ -183,25 +185,39 @@ func (c columnsRead) first() (row []float64) {
 // and whether that is an error.
 func (run *formRun) tryColumns(t *testing.T, kind string, attributes ...string) (reply []byte, failed bool) {
 	const errorFrame, callFrame = 0, 1
-	var requests, replies bytes.Buffer
+	requests, toServer := io.Pipe()
+	fromServer, replies := io.Pipe()
+	config := lockstep.Config{Models: testModels(), Locate: filepath.Clean, ExitCode: codeOf, Notify: func(string) {}}
+	served := make(chan error)
+	go func() { served <- lockstep.Serve(t.Context(), requests, replies, config) }()
+	// The end of the requests means that the client has gone, so it must follow the last reply.
+	defer func() {
+		toServer.Close()
+		if err := <-served; err != nil {
+			t.Error(err)
+		}
+	}()
+
+	in := bufio.NewReader(fromServer)
+	if _, err := in.ReadString('\n'); err != nil {
+		t.Fatalf("reading the greeting: %v", err)
+	}
 	for _, call := range []map[string]any{
 		{"call": "open", "new": 1, "scenario": run.file()},
 		{"call": "advance", "id": 1, "to": run.lookTime.String()},
 		{"call": "read", "id": 1, "kinds": []string{kind}, "attributes": attributes},
 	} {
 		body, _ := json.Marshal(call)
-		requests.Write(binary.LittleEndian.AppendUint64(nil, callFrame<<32|uint64(len(body))))
-		requests.Write(body)
-	}
-	config := lockstep.Config{Models: testModels(), Locate: filepath.Clean, ExitCode: codeOf, Notify: func(string) {}}
-	if err := lockstep.Serve(t.Context(), &requests, &replies, config); err != nil {
-		t.Fatal(err)
-	}
-	_, rest, _ := bytes.Cut(replies.Bytes(), []byte("\n")) // the greeting
-	for len(rest) > 0 && !failed {
-		failed = binary.LittleEndian.Uint32(rest[4:]) == errorFrame
-		end := 8 + binary.LittleEndian.Uint32(rest)
-		reply, rest = rest[8:end], rest[end:]
+		_, err := toServer.Write(append(binary.LittleEndian.AppendUint64(nil, callFrame<<32|uint64(len(body))), body...))
+		var header struct{ Size, Kind uint32 }
+		err = cmp.Or(err, binary.Read(in, binary.LittleEndian, &header))
+		reply = make([]byte, header.Size)
+		if err = cmp.Or(err, binary.Read(in, binary.LittleEndian, reply)); err != nil {
+			t.Fatalf("calling %s: %v", body, err)
+		}
+		if failed = header.Kind == errorFrame; failed {
+			break
+		}
 	}
 	return reply, failed
 }
