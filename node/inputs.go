@@ -95,6 +95,7 @@ func (r *region) queueInputs() {
 			rank++
 		}
 	}
+	r.queueFall(c.at)
 	// A cut must come later, even if nothing was queued: a receiver might migrate here.
 	r.now, c.from = c.at, c.at+1
 	c.settle()
@@ -102,6 +103,9 @@ func (r *region) queueInputs() {
 
 func (r *region) queueInput(in *sim.Input, rank int) {
 	w, m := r.world, &r.inputs.msg
+	if journal.IsStretch(in) {
+		return
+	}
 	if r.id == 0 {
 		r.dropped++
 	}
@@ -110,6 +114,28 @@ func (r *region) queueInput(in *sim.Input, rank int) {
 		m.Dst = uint64(at)
 		r.queue.Push(m)
 		r.dropped--
+	}
+}
+
+// queueFall queues an event for each of the region's entities whose periods get shorter at time t,
+// so that it brings its turns forward. Like a start, the event has the sequence number 0.
+func (r *region) queueFall(t sim.Time) {
+	declared := &r.world.declared.Stretch
+	if declared.Falls == nil {
+		return
+	}
+	kinds := sim.KindSet(declared.Falls(int64(t)))
+	if kinds == 0 {
+		return
+	}
+	if r.ents.byKind == nil {
+		r.ents.indexKinds(len(r.kinds))
+	}
+	m := &r.inputs.msg
+	*m = sim.Message{Time: t, Seq: uint64(declared.Event)}
+	for _, member := range r.members(kinds, nil) {
+		m.Key, m.Dst = sim.MakeKey(sim.System, sim.EntityID(member.Lot)), member.Value
+		r.queue.Push(m)
 	}
 }
 

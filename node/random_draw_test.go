@@ -43,6 +43,8 @@ type recipe struct {
 	Watching *watchRecipe
 	// Inputs is nil but for the models of drawInputRecipe.
 	Inputs []sim.Input
+	// Stretch is how far periodic events stretch. It is 0 but for the models of drawStretchRecipe.
+	Stretch int
 	// Apart, if not 0, is the seed of drawApart.
 	Apart uint64
 	// Buffers is true for the models of drawBufferRecipe.

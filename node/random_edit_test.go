@@ -128,7 +128,8 @@ func (m *randomModel) kindName(kind uint16) uint64 {
 func TestRandomModelsResumeAfterEdits(t *testing.T) {
 	t.Parallel()
 	withInputs := func(seed uint64) *recipe { return drawInputRecipe(t, seed) }
-	draws := []func(uint64) *recipe{drawRecipe, drawLayeredRecipe, drawReachRecipe, drawLayeredRecipe, withInputs}
+	stretched := func(seed uint64) *recipe { return drawStretchRecipe(t, seed) }
+	draws := []func(uint64) *recipe{drawRecipe, drawLayeredRecipe, drawReachRecipe, drawLayeredRecipe, withInputs, stretched}
 	first, end := tier.CostlySeeds(60)
 	met := map[string]int{}
 	for seed := first; seed < end; seed++ {

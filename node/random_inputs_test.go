@@ -124,6 +124,10 @@ func (r *reference) queueInputs() {
 	inputs = rowsOf(inputs)
 	for i := range inputs {
 		in := &inputs[i]
+		if journal.IsStretch(in) {
+			r.markStretch(in.Time)
+			continue
+		}
 		ev := refEvent{to: in.Entity}
 		rank := i - slices.IndexFunc(inputs, func(o sim.Input) bool { return o.Time == in.Time })
 		for kind := uint16(0); int(kind) < len(r.prog.Kinds) && !r.prog.InputEvent(&ev.Message, r, kind, in, rank); kind++ {

@@ -25,6 +25,7 @@ type core struct {
 	At        sim.Time
 	// Retried is 1 + the last step in which the entity acted on an answer.
 	Retried sim.Time
+	Turns   [len(turnEvents{})]sim.Turn
 }
 
 func (s *core) fold(x uint64) { s.Hash = sim.Digest(s.Hash, x, s.Hash>>7) }
@@ -107,6 +108,7 @@ type randomModel struct {
 	*layers
 	reach
 	outside outsideEvents
+	turns   turnEvents
 	space   *spatial.Space
 	// buffers is nil unless the recipe has Buffers.
 	buffers *buffers
@@ -252,6 +254,7 @@ func (m *randomModel) declare(b *sim.Builder) {
 	if m.Inputs != nil {
 		m.outside.declare(b)
 	}
+	m.declareTurns(b)
 	publics := []func(){
 		func() {
 			m.mood = sim.DefinePublic[mood](b)
@@ -336,9 +339,16 @@ func handleAll[S any](m *randomModel, k sim.Kind[S], as func(*sim.Context, *S) a
 	if m.Inputs != nil {
 		handleInputs(&m.outside, k, m.Edition, as)
 	}
-	sim.OnStart(k, func(c *sim.Context, s *S) { as(c, s).start() })
+	changeTurns := handleTurns(m, k, as)
+	sim.OnStart(k, func(c *sim.Context, s *S) {
+		as(c, s).start()
+		changeTurns(c, s, 1)
+	})
 	sim.OnFork(k, func(c *sim.Context, s *S) { as(c, s).onFork() })
-	sim.Handle(k, m.tick, func(c *sim.Context, s *S, _ sim.None) { as(c, s).onTick() })
+	sim.Handle(k, m.tick, func(c *sim.Context, s *S, _ sim.None) {
+		as(c, s).onTick()
+		changeTurns(c, s, 0.1)
+	})
 	sim.Handle(k, m.loop, func(c *sim.Context, _ *S, _ sim.None) { c.Again(0) })
 	for _, e := range m.notes {
 		sim.Handle(k, e, func(c *sim.Context, s *S, n letter) { as(c, s).onNote(n) })
@@ -535,7 +545,7 @@ func (a agent) spawn(at sim.Vec) {
 	if a.Kin++; a.space != nil && a.Limits.Speed == 0 && a.r.Bernoulli(0.5) {
 		at = a.place(a.r)
 	}
-	child := core{Hash: a.Hash, Kin: a.Kin + 1, Known: a.Known}
+	child := core{Hash: a.Hash, Kin: a.Kin + 1, Known: a.Known, Turns: a.Turns}
 	if a.r.Bernoulli(0.3) {
 		child.Kin, a.Kin = a.Kin-1, 3
 	}

@@ -204,6 +204,10 @@ func (r *reference) push(ev refEvent) {
 }
 
 func (r *reference) handle(ev refEvent) {
+	if ev.Key == 0 {
+		r.lowerStretch(ev.Time)
+		return
+	}
 	e := r.ents[ev.to]
 	if e == nil || e.gone || r.refuses(e, &ev) {
 		if ev.Key < sim.PhaseKey(0) { // a removed entity just misses its turn

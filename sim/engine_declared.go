@@ -23,6 +23,8 @@ func (p *Program) Declared() declared.Program {
 		Seats:       p.seats,
 		Expected:    p.expected,
 
+		Stretch: p.declaredStretch(),
+
 		Sides:   p.sides,
 		Margins: p.margins,
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/base/block"
+	"github.com/simnode/simnode/internal/base/stretch"
 )
 
 // Journal holds the inputs of a run. Those before its fence are final, and the engine runs no event
@@ -19,6 +20,8 @@ type Journal struct {
 	live  bool
 	// forgotten is nil until the journal has rolled over.
 	forgotten atomic.Pointer[ForgottenInputs]
+	// timeline holds the changes of the stretch in final. It is nil without any.
+	timeline atomic.Pointer[stretch.Timeline]
 
 	mu sync.Mutex
 	// final holds the inputs before the fence, in order. Its elements never change.
@@ -37,6 +40,7 @@ func NewJournal(table []Input) *Journal {
 	}
 	slices.SortStableFunc(table, compareInputs)
 	j := &Journal{final: table}
+	j.noteStretches(table)
 	j.fence.Store(int64(Never))
 	return j
 }
@@ -59,6 +63,7 @@ func (j *Journal) Open(t Time) *Journal {
 	}
 	n := countBefore(all, t)
 	open.final = all[:n:n]
+	open.noteStretches(open.final)
 	open.waiting = slices.Concat(all[n:], open.waiting)
 	open.sent = j.sent
 	return open
@@ -85,7 +90,7 @@ func sameInput(a, b Input) bool {
 // a table has them.
 func startsWith(list []Input, in Input) bool {
 	found := len(list) > 0 && sameInput(list[0], in)
-	if found || in.Entity != 0 || len(in.Values) != 1 {
+	if found || in.Entity != 0 || len(in.Values) != 1 || in.isStretch() {
 		return found
 	}
 	block.Rows(in.Values[0].Text, func(id uint64, values []block.Value) bool {
@@ -118,6 +123,7 @@ func (j *Journal) Extend(inputs []Input, fence Time) {
 			j.final = make([]Input, 0, max(n, 32)) // enough for a short episode
 		}
 		j.final = append(j.final, j.waiting[:n]...)
+		j.noteStretches(j.waiting[:n])
 		if n == len(j.waiting) {
 			j.waiting = j.waiting[:0]
 		} else {
@@ -182,13 +188,10 @@ func (j *Journal) forget(f ForgottenInputs) {
 	j.sent = max(j.sent, f.Count)
 	// Readers still have the old list, so it is not changed.
 	n := countBefore(j.final, f.Before)
-	var listed []Input
-	for _, in := range j.final[:n] {
-		if in.listed {
-			listed = append(listed, in)
-		}
+	j.final = slices.Concat(outlasting(j.final[:n]), j.final[n:])
+	if j.stretches() != nil {
+		j.timeline.Store(new(addStretches(nil, j.final)))
 	}
-	j.final = slices.Concat(listed, j.final[n:])
 }
 
 // Fence returns the time before which no input can be added.

@@ -185,7 +185,8 @@ type Builder struct {
 	// reserved holds the rosters and row groups that have yet to be added, in order.
 	reserved []reservation
 	// adding has the table and the row for which an entity is being made.
-	adding ParamError
+	adding    ParamError
+	periodics []*periodic
 	omitter
 }
 
@@ -478,6 +479,7 @@ func (b *Builder) runSetup(params any) (err error) {
 	for _, settle := range b.later {
 		settle()
 	}
+	b.settlePeriodics()
 	b.prog.takeCensus()
 	b.settleTiles()
 	b.prog.drawTiles()
@@ -513,6 +515,7 @@ func (b *Builder) check() {
 	if p.Limits.LocalSends && p.Space.Kind == NoSpace && p.Placed == nil {
 		b.warn("Limits.LocalSends has no effect without a space or a network: place the entities with Network.Place, or turn it off")
 	}
+	b.checkStretch()
 	b.checkWatching()
 	b.checkReserved()
 	b.checkEntities()

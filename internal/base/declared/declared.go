@@ -7,6 +7,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/agents"
+	"github.com/simnode/simnode/internal/base/stretch"
 )
 
 // Program is what a setup has declared. The lists are indexed by the numbers of the declarations.
@@ -47,6 +48,8 @@ type Program struct {
 	// KeepMembers points into the program, and is nil without groups. If it is set, a member that
 	// leaves does not change the lists that handlers already hold.
 	KeepMembers *bool
+
+	Stretch stretch.Declared
 
 	Sides []Side
 	// Margins is the function that sim.Builder.Margins was given, which may be nil.

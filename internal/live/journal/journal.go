@@ -13,7 +13,7 @@ import (
 
 // IsBlock reports whether an input is a block, which stands for one input to each of many entities.
 // These inputs share the block's time, participant, sequence and name, and take effect in order.
-func IsBlock(in *sim.Input) bool { return in.Entity == 0 && len(in.Values) == 1 }
+func IsBlock(in *sim.Input) bool { return in.Entity == 0 && len(in.Values) == 1 && !IsStretch(in) }
 
 // SetRows turns an input into a block. Each row has an entity and a value for each field.
 func SetRows(in *sim.Input, fields int, rows iter.Seq2[sim.EntityID, []sim.InputValue]) {
