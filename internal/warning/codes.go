@@ -35,6 +35,7 @@ const (
 	RoughClosure     = "rough-closure"
 	NotFinite        = "not-finite"
 	IncompleteResult = "incomplete-result"
+	ReducedDetail    = "reduced-detail"
 	IncompleteOutput = "incomplete-output"
 	RenamedColumn    = "renamed-column"
 	Speed            = "speed"
@@ -111,6 +112,7 @@ func Kinds() []Kind {
 		{RoughClosure, biasing, "The effect of a timed change of roads is rough, or consists of waiting for its end."},
 		{NotFinite, biasing, "A result is infinite, not a number, or missing in some runs."},
 		{IncompleteResult, biasing, "A result covers only some of the time or of the rows."},
+		{ReducedDetail, biasing, "A paced run has stretched periods or skipped steps, or the run repeats one that has."},
 		{IncompleteOutput, harmless, "Tracks, files of agents, curves or maps lack something, but the results do not."},
 		{RenamedColumn, harmless, "A column has another name than expected, because that name is taken."},
 		{Speed, harmless, "The run is slower than it could be, or cannot have the layout that was asked for."},
