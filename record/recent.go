@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -133,7 +134,7 @@ func appendJournal(b []byte, j *sim.Journal) []byte {
 	if gone.Before > 0 {
 		b = appendSection(b, tagForgotten, appendForgotten(nil, gone))
 	}
-	sent = slices.DeleteFunc(sent, func(in sim.Input) bool { return in.Time < gone.Before })
+	sent = slices.DeleteFunc(sent, func(in sim.Input) bool { return in.Time < gone.Before && !journal.IsStretch(&in) })
 	return appendSection(b, tagInputs, appendInputs(nil, sent))
 }
 

@@ -89,7 +89,7 @@ func (l *loader) readInputs(p *sim.Program) {
 	p.Journal = sim.NewJournal(readInputTable(r, p))
 	p.Journal.Forget(gone)
 	if l.lastTable != nil && r.problemCount == 0 {
-		l.lastTable.Store(&readTable{p.Inputs, p.Names, slices.Clone(p.EntityKind), p.Journal})
+		l.lastTable.Store(&readTable{tableInputsOf(p).all, p.Names, slices.Clone(p.EntityKind), p.Journal})
 	}
 }
 
@@ -104,7 +104,8 @@ type readTable struct {
 
 func (t *readTable) suits(p *sim.Program) bool {
 	same := func(a, b *sim.InputInfo) bool { return a.Name == b.Name && reflect.DeepEqual(a.Fields, b.Fields) }
-	return t != nil && slices.Equal(t.kinds, p.EntityKind) && maps.Equal(t.names, p.Names) && slices.EqualFunc(t.inputs, p.Inputs, same)
+	return t != nil && slices.Equal(t.kinds, p.EntityKind) && maps.Equal(t.names, p.Names) &&
+		slices.EqualFunc(t.inputs, tableInputsOf(p).all, same)
 }
 
 // journal hashes the inputs of a run. It adds nothing if there are none.

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/base/stretch"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
@@ -22,6 +23,7 @@ import (
 type inputTable struct {
 	*tableReader
 	program                                    *sim.Program
+	known                                      tableInputs
 	time, entity, input, participant, sequence *column
 	// fields holds the column of each field of each input. Fields of one name but of different
 	// types or units read the same cells through different columns.
@@ -42,7 +44,7 @@ var jsonLine = regexp.MustCompile(`^\x{feff}?\s*\{\s*"`)
 
 // readInputTable returns the inputs of a table in the order of its rows.
 func readInputTable(r *tableReader, p *sim.Program) []sim.Input {
-	t := &inputTable{tableReader: r, program: p, numbered: map[inputNumber]int{}}
+	t := &inputTable{tableReader: r, program: p, known: tableInputsOf(p), numbered: map[inputNumber]int{}}
 	indexes := t.declareColumns()
 	ahead := bufio.NewReader(t.tableReader.input)
 	t.tableReader.input = ahead
@@ -54,8 +56,12 @@ func readInputTable(r *tableReader, p *sim.Program) []sim.Input {
 		return nil
 	}
 	for row := range t.rows {
-		if len(p.Inputs) > 0 {
+		if len(t.known.all) > 0 {
 			break
+		}
+		if slices.ContainsFunc(row, func(c cell) bool { return c.Text == stretch.Input }) {
+			t.problem(row[0].Line, 1, "", nothingStretches(p))
+			return nil
 		}
 		t.problem(row[0].Line, 1, "", faultf("remove the table, or use it with the scenario that it was written for",
 			"model %s accepts no inputs in this scenario", p.Model.Name))
@@ -78,11 +84,12 @@ func (t *inputTable) declareColumns() map[*sim.InputInfo][]int {
 	}
 	when := endField()
 	when.name = "time"
-	columns := []*field{when, text("entity", false), text("input", len(t.program.Inputs) <= 1), text("participant", true),
+	onlyStretch := t.known.stretch != nil && len(t.program.Inputs) == 0
+	columns := []*field{when, text("entity", onlyStretch), text("input", len(t.program.Inputs) <= 1), text("participant", true),
 		{name: "sequence", kind: uintField, typ: reflect.TypeFor[uint64](), measure: quantity.NewMeasure(""), optional: true}}
 	indexes := map[*sim.InputInfo][]int{}
 	t.choices = map[string][]string{}
-	for _, info := range t.program.Inputs {
+	for _, info := range t.known.all {
 		t.addChoices("input", info.Name)
 		for i := range info.Fields {
 			f := inputField(&info.Fields[i])
@@ -111,7 +118,7 @@ func (t *inputTable) bindColumns(indexes map[*sim.InputInfo][]int) {
 	t.sequence = c[4]
 	t.fields = map[*sim.InputInfo][]*column{}
 	users := map[*column][]string{}
-	for _, info := range t.program.Inputs {
+	for _, info := range t.known.all {
 		for _, i := range indexes[info] {
 			t.fields[info], users[c[i]] = append(t.fields[info], c[i]), append(users[c[i]], info.Name)
 		}
@@ -130,8 +137,8 @@ func (t *inputTable) isJournal() bool { return t.participant.at >= 0 && t.sequen
 
 func (t *inputTable) inputName(row []cell) string {
 	name := unguarded(t.input.in(row).Text)
-	if name == "" && len(t.program.Inputs) == 1 {
-		return t.program.Inputs[0].Name
+	if name == "" && len(t.program.Inputs) <= 1 && len(t.known.all) > 0 {
+		return t.known.all[0].Name
 	}
 	return name
 }
@@ -146,8 +153,18 @@ func (t *inputTable) readInput(row []cell) bool {
 	if v := t.readCell(t.sequence, row); v.IsValid() {
 		in.Sequence = v.Uint()
 	}
-	info, err := t.program.Input(t.inputName(row))
-	in.Entity = t.readReceiver(row, info)
+	info, err := t.known.find(t.program, t.inputName(row))
+	switch {
+	case t.inputName(row) == stretch.Input && err != nil:
+		t.refuse(t.input, row, nothingStretches(t.program))
+		return false
+	case err != nil && len(t.program.Inputs) == 0:
+		err = fmt.Errorf("unknown input %s: this scenario accepts only %s", quote(t.inputName(row)), stretch.Input)
+	case err == nil && info == t.known.stretch:
+		t.checkNoReceiver(row)
+	default:
+		in.Entity = t.readReceiver(row, info)
+	}
 	if err != nil {
 		t.refuse(t.input, row, faultf("", "%v", err))
 		return false

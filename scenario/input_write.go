@@ -42,6 +42,7 @@ func rolledBefore(table *bufio.Reader) sim.Time {
 type InputWriter struct {
 	out     io.Writer
 	program *sim.Program
+	known   tableInputs
 	// fields holds the headings after sim.InputColumns. Fields of one name share a column.
 	fields []string
 	names  map[sim.EntityID]string
@@ -50,12 +51,12 @@ type InputWriter struct {
 
 // NewInputWriter writes the header of a table of inputs.
 func NewInputWriter(w io.Writer, p *sim.Program) (*InputWriter, error) {
-	t := &InputWriter{out: w, program: p, names: map[sim.EntityID]string{}}
+	t := &InputWriter{out: w, program: p, known: tableInputsOf(p), names: map[sim.EntityID]string{}}
 	if before := p.Journal.Forgotten().Before; before > 0 {
 		t.buffer = fmt.Appendf(t.buffer, rolledLine+"\n", int64(before))
 	}
 	t.buffer = append(t.buffer, strings.Join(sim.InputColumns(), ",")...)
-	for _, info := range p.Inputs {
+	for _, info := range t.known.all {
 		for _, f := range info.Fields {
 			if !slices.Contains(t.fields, f.Name) {
 				t.fields, t.buffer = append(t.fields, f.Name), appendCell(append(t.buffer, ','), f.Name)
@@ -98,7 +99,7 @@ func (t *InputWriter) flush() error {
 }
 
 func (t *InputWriter) row(in *sim.Input) error {
-	info, err := t.program.Input(in.Name)
+	info, err := t.known.find(t.program, in.Name)
 	if err != nil {
 		return err
 	}
@@ -106,7 +107,10 @@ func (t *InputWriter) row(in *sim.Input) error {
 		return fmt.Errorf("input %s at %v has %d values for %d fields", in.Name, in.Time, len(in.Values), len(info.Fields))
 	}
 	b := append(appendSeconds(t.buffer, int64(in.Time)), ',')
-	b = append(appendCell(append(t.appendEntity(b, in.Entity), ','), in.Name), ',')
+	if info != t.known.stretch {
+		b = t.appendEntity(b, in.Entity)
+	}
+	b = append(appendCell(append(b, ','), in.Name), ',')
 	if in.Participant != "" {
 		b = appendCell(b, in.Participant)
 	}

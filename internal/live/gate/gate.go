@@ -94,6 +94,9 @@ type State struct {
 	Size  int           `json:"size,omitempty"`
 	// Forgotten describes the inputs that Pages has lost; see roll.go.
 	Forgotten sim.ForgottenInputs `json:"forgotten,omitzero"`
+	// Stretches holds the latest changes of the stretch among the forgotten inputs, since the run
+	// still needs them. Size leaves them out.
+	Stretches []sim.Input `json:"stretches,omitempty"`
 }
 
 const pageSize = 128
@@ -251,7 +254,7 @@ func (s *State) Check() error {
 			return errors.New("the inputs of the participants are damaged")
 		}
 	}
-	if f := s.Forgotten; f.Before < 0 || f.Before > s.Fence() || f.Count < 0 {
+	if f := s.Forgotten; f.Before < 0 || f.Before > s.Fence() || f.Count < len(s.Stretches) {
 		return fmt.Errorf("the journal has rolled over at %v, but the participants are at %v", f.Before, s.Fence())
 	}
 	return CheckTerms(terms)
@@ -325,6 +328,14 @@ func (s *State) Since(n int) (inputs []sim.Input) {
 	return inputs
 }
 
+// All returns the inputs that a journal of this state has.
+func (s *State) All() []sim.Input {
+	if s == nil {
+		return nil
+	}
+	return slices.Concat(s.Stretches, s.Since(0))
+}
+
 // Has reports whether an input of a participant was accepted.
 func (s *State) Has(participant string, sequence uint64) bool {
 	for _, page := range slices.Backward(s.Pages) {
@@ -343,6 +354,7 @@ func (s *State) Journal(table *sim.Journal) *sim.Journal {
 		return table
 	}
 	j := table.Open(0)
+	j.Extend(s.Stretches, s.Forgotten.Before)
 	j.Forget(s.Forgotten)
 	s.Update(j)
 	return j

@@ -6,6 +6,8 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/stretch"
+	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -27,7 +29,7 @@ func (s *State) SizeBefore(t sim.Time) (size int) {
 
 // Segment returns what the state loses if it forgets the inputs before t.
 func (s *State) Segment(t sim.Time) *State {
-	segment := &State{Forgotten: s.Forgotten}
+	segment := &State{Forgotten: s.Forgotten, Stretches: s.Stretches}
 	segment.add(slices.DeleteFunc(s.Since(0), func(in sim.Input) bool { return in.Time >= t }))
 	return segment
 }
@@ -57,18 +59,38 @@ func (s *State) forget(c Change) (*State, error) {
 		gone.Count++
 		gone.Next[in.Participant] = max(gone.Next[in.Participant], in.Sequence+1)
 	}
-	next := &State{Participants: s.Participants, Forgotten: gone}
+	next := s.emptied(gone, stretchesBefore(s.All(), c.Forget))
 	next.add(rest)
 	return next, nil
 }
 
+// emptied returns a state with the same participants, and no inputs since a roll-over.
+func (s *State) emptied(gone sim.ForgottenInputs, stretches []sim.Input) *State {
+	return &State{Participants: s.Participants, Forgotten: gone, Stretches: stretches}
+}
+
+// stretchesBefore returns the changes of the stretch that outlast a roll-over at t. They are those
+// that a sim.Journal keeps.
+func stretchesBefore(inputs []sim.Input, t sim.Time) (kept []sim.Input) {
+	for i := range inputs {
+		if in := &inputs[i]; in.Time < t && journal.IsStretch(in) {
+			kept = append(kept, *in)
+		}
+	}
+	return kept[max(len(kept)-stretch.Kept, 0):]
+}
+
 // Restored is like New, for a checkpoint of a run whose journal may have rolled over.
 func Restored(terms []Terms, at sim.Time, sent []sim.Input, gone sim.ForgottenInputs) *State {
-	s := New(terms, at, sent)
-	if s == nil {
+	isForgotten := func(in sim.Input) bool { return in.Time < gone.Before }
+	s := New(terms, at, slices.DeleteFunc(slices.Clone(sent), isForgotten))
+	if s == nil && gone.Before == 0 {
 		return nil
 	}
+	s = cmp.Or(s, new(State))
+	s.Stretches = stretchesBefore(sent, gone.Before)
 	s.Forgotten = gone
+	s.Forgotten.Count = max(gone.Count, len(s.Stretches))
 	for i := range s.Participants {
 		p := &s.Participants[i]
 		p.Next = max(p.Next, gone.Next[p.Name])
@@ -79,7 +101,7 @@ func Restored(terms []Terms, at sim.Time, sent []sim.Input, gone sim.ForgottenIn
 // Recall returns a state that also holds the forgotten inputs from t on. It calls read to get a
 // segment by name. The inputs get new indices, so no journal may be following s.
 func (s *State) Recall(t sim.Time, read func(name string) (*State, error)) (*State, error) {
-	gone := s.Forgotten
+	gone, stretches := s.Forgotten, s.Stretches
 	if gone.Before <= t {
 		return s, nil
 	}
@@ -96,13 +118,13 @@ func (s *State) Recall(t sim.Time, read func(name string) (*State, error)) (*Sta
 			return s, fmt.Errorf("the inputs before %v are damaged", gone.Before)
 		}
 		inputs = append(inputs, segment.Since(0)...)
-		gone = segment.Forgotten
+		gone, stretches = segment.Forgotten, segment.Stretches
 	}
 	// Each participant's inputs must be in the order in which they were sent.
 	slices.SortStableFunc(inputs, func(a, b sim.Input) int {
 		return cmp.Compare(a.Sequence, b.Sequence)
 	})
-	whole := &State{Participants: s.Participants, Forgotten: gone}
+	whole := s.emptied(gone, stretches)
 	whole.add(inputs)
 	return whole, nil
 }
