@@ -76,6 +76,9 @@ func toCompile(f *scenarioFile, o Options) *keptSetup {
 	if o.Cache == nil || o.Keep != nil || o.request != nil || !onDisk {
 		return nil
 	}
+	if o.Paging != nil { // The file belongs to one run.
+		return nil
+	}
 	key := fmt.Sprintf("%q %q %q %q %q %t %v %x", f.path, o.Set, o.End, o.Pace, o.Vary, o.Seed == "",
 		o.Rules, sha256.Sum256(f.text))
 	c := &keptSetup{key: key, read: &readFiles{states: map[string]fileState{}}}

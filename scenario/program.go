@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/callsite"
+	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
@@ -88,6 +89,9 @@ func (l *loader) newProgram(seed uint64, antithetic bool) (p *sim.Program, err e
 		var doc *Document
 		doc, params = l.newDocument()
 		defer l.closeDocument(doc)
+	}
+	if file := l.options.Paging; file != nil {
+		params = paging.Params{Of: params, File: file}
 	}
 	if keep := l.options.Keep; keep != nil && !antithetic {
 		return sim.NewSizedProgram(l.scenario.Model, params, l.space, seed, l.end, keep, l.options.Entities)

@@ -3,6 +3,7 @@ package scenario
 import (
 	"fmt"
 
+	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/rules/analysis"
 	"github.com/simnode/simnode/sim"
@@ -33,6 +34,8 @@ type Options struct {
 	Keep sim.Keep
 	// Entities is the number of entities if it is known, or 0. With Keep, it saves memory.
 	Entities int
+	// Paging, unless nil, is the file in which the programs keep their states without pointers.
+	Paging *paging.File
 	// Tables supplies the large tables that a bundle names. If it is nil, such a bundle is refused,
 	// unless it is a file with the directory "tables" beside it.
 	Tables TableStore

@@ -20,10 +20,10 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// replan sets up the run in a run directory, with the changes that o requests. It updates the
-// settings in memory only.
-func replan(ctx context.Context, d *saved.Dir, o *Options) (p *plan.Plan, err error) {
-	s := &d.Settings
+// replan sets up the run in a run directory, with the changes that the options request. It
+// updates the settings in memory only.
+func (w *workspace) replan(ctx context.Context, d *saved.Dir) (p *plan.Plan, err error) {
+	s, o := &d.Settings, &w.Options
 	if err := s.CheckArch(o.Models); err != nil {
 		return nil, d.Errorf("%v", err)
 	}
@@ -52,6 +52,9 @@ func replan(ctx context.Context, d *saved.Dir, o *Options) (p *plan.Plan, err er
 	loader := plan.Loader{Models: o.Models}
 	if nodes > 0 {
 		loader.Keep = plan.Outline
+	}
+	if loader.Paging, err = w.openPaging(s.Values(), nodes); err != nil {
+		return nil, err
 	}
 	loader.Team = plan.TeamFor(ctx, control.Spec{Workers: cmp.Or(o.Workers, s.Workers), Regions: cmp.Or(o.Regions, s.Regions)})
 	p, err = loader.LoadOverridden(ctx, d, before)

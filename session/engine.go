@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/run/host"
 	"github.com/simnode/simnode/internal/run/live"
@@ -56,6 +57,8 @@ func (e *engine) execute(ctx context.Context) (*summary.Summary, error) {
 	switch {
 	case w.abandoned:
 		return nil, err
+	case errors.As(err, new(*paging.Error)): // The recorded files belong to its checkpoints.
+		return nil, errors.Join(w.pagingFailure(), e.simulation.Recorder.Close())
 	case out == nil && ctx.Err() != nil && errors.Is(err, ctx.Err()):
 		return nil, errors.Join(ErrNotStarted, e.abandon())
 	case out == nil:

@@ -48,6 +48,9 @@ type Options struct {
 	Out string
 	// Data is the run directory, which makes the run resumable. The program must call Init.
 	Data string
+	// PagingDir is the directory for the file of a run whose setting "paging" is "on". The default is
+	// Data, or else Out. It is not stored with the run, and Submit ignores it.
+	PagingDir string
 	// By default, it is an error if Data already holds a run. Fresh deletes that run instead, and
 	// Resume resumes it if it is a run of File.
 	Fresh, Resume bool

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/filelock"
+	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/run/plan"
@@ -33,6 +34,8 @@ type workspace struct {
 	// out is the output directory as it is shown to the user.
 	out     string
 	outLock io.Closer
+	// paging is nil unless the run pages in this process.
+	paging *paging.File
 	// dir and writer are nil without a run directory.
 	dir    *saved.Dir
 	writer *saved.Writer
@@ -77,11 +80,11 @@ func (w *workspace) open(ctx context.Context) (err error) {
 	if w.policy, err = w.Options.policy(saved.DefaultPolicy()); err != nil {
 		return err
 	}
+	w.out = cmp.Or(w.Out, filepath.Join("out", ScenarioName(w.File)))
 	if w.plan, err = w.newPlan(ctx); err != nil {
 		return err
 	}
 	w.plan.Repeats(w.repeatedDigest())
-	w.out = cmp.Or(w.Out, filepath.Join("out", ScenarioName(w.File)))
 	switch err := w.plan.Check(); {
 	case err != nil:
 		return err
@@ -98,14 +101,17 @@ func (w *workspace) open(ctx context.Context) (err error) {
 }
 
 // newPlan sets up the scenario file, and packs it only if something will set it up again.
-func (w *workspace) newPlan(ctx context.Context) (*plan.Plan, error) {
-	switch {
+func (w *workspace) newPlan(ctx context.Context) (_ *plan.Plan, err error) {
+	request := w.request()
+	switch request.Paging, err = w.openPaging(w.settingsAtFirst(), w.Nodes); {
+	case err != nil:
+		return nil, err
 	case w.Nodes > 0:
-		return w.request().Pack(ctx, plan.Outline)
+		return request.Pack(ctx, plan.Outline)
 	case w.Data == "" && w.View == nil:
-		return w.request().Load(ctx, nil)
+		return request.Load(ctx, nil)
 	}
-	return w.request().Pack(ctx, nil)
+	return request.Pack(ctx, nil)
 }
 
 // createRun creates the run directory of a new run.
@@ -161,7 +167,7 @@ func (w *workspace) restore(ctx context.Context, where, out string) error {
 			return err
 		}
 		trial := *d
-		p, err := replan(ctx, &trial, &w.Options)
+		p, err := w.replan(ctx, &trial)
 		if err == nil {
 			err = w.accept(p)
 		}
@@ -209,7 +215,7 @@ func (w *workspace) resume(ctx context.Context) (err error) {
 		return err
 	}
 	knownArchive := d.Settings.Policy.Archive
-	if w.plan, err = replan(ctx, d, &w.Options); err != nil {
+	if w.plan, err = w.replan(ctx, d); err != nil {
 		return err
 	}
 	if given != nil {
@@ -316,7 +322,7 @@ func (w *workspace) lockStoredOutput() error {
 // refused returns the error for a run that could not be opened, or was stopped meanwhile.
 func (w *workspace) refused(ctx context.Context, err error) error {
 	if ctx.Err() == nil {
-		return err
+		return cmp.Or(w.pagingFailure(), err)
 	}
 	if call := w.model.here.Load(); call != nil {
 		w.Notify("warning: " + call.String())

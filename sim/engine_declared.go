@@ -24,6 +24,7 @@ func (p *Program) Declared() declared.Program {
 		Expected:    p.expected,
 
 		Stretch: p.declaredStretch(),
+		Paging:  p.paging,
 
 		Sides:   p.sides,
 		Margins: p.margins,

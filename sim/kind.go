@@ -5,6 +5,7 @@ import (
 	"strings"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/sim/internal/codec"
 )
 
@@ -133,6 +134,9 @@ func (b *Builder) defineKind(name, doc string, t reflect.Type, newPages func(n i
 		}
 	}
 	info := &KindInfo{Name: name, Doc: doc, codec: c, size: t.Size(), newPages: newPages}
+	if p.paging != nil && paging.CanHold(t) {
+		info.paging = p.paging
+	}
 	info.initial, info.needsAdd = info.NewStore(), err == nil && c.IsShareable()
 	p.Kinds = append(p.Kinds, info)
 	return uint16(len(p.Kinds) - 1)
@@ -249,6 +253,9 @@ const doubledLists = 1 << 19
 func (b *Builder) add(kind uint16, pos Vec) uint32 {
 	p := b.prog
 	i := p.Kinds[kind].initial.Add()
+	if err := p.paging.Err(); err != nil {
+		panic(err) // runSetup returns it
+	}
 	switch n := len(p.EntityKind); {
 	case n < cap(p.EntityKind):
 	case b.keep != nil:

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim/internal/tagcheck"
@@ -376,11 +377,14 @@ func NewAntitheticProgram(m Model, params any, space Space, seed uint64, end Tim
 }
 
 func build(p *Program, params any, o omitter) (*Program, error) {
+	if paged, ok := params.(paging.Params); ok {
+		params, p.paging = paged.Of, paged.File
+	}
 	b := &Builder{prog: p, omitter: o}
 	if p.Model.setup == nil {
 		return b.prog, fmt.Errorf("model %q has no setup: create it with sim.Define", p.Model.Name)
 	}
-	given := &setupInput{cloneParams(params), p.Space, p.End, p.Seed, p.Antithetic}
+	given := &setupInput{cloneParams(params), p.Space, p.End, p.Seed, p.Antithetic, p.paging}
 	p.again = given
 	if !o.omits() {
 		given.keepForForks(p)
@@ -415,11 +419,12 @@ type setupInput struct {
 	end        Time
 	seed       uint64
 	antithetic bool
+	paging     *paging.File
 }
 
 // program returns a program for setup to fill.
 func (in *setupInput) program(m Model) *Program {
-	return &Program{Model: m, Seed: in.seed, End: in.end, Space: in.space, Antithetic: in.antithetic}
+	return &Program{Model: m, Seed: in.seed, End: in.end, Space: in.space, Antithetic: in.antithetic, paging: in.paging}
 }
 
 // Rebuild runs setup again and returns a program like p that has not run. An engine needs it to
@@ -457,13 +462,15 @@ func (p *Program) Rebuild() (*Program, error) {
 }
 
 // runSetup turns a Breach that setup ran into (a bad argument to a random draw, a negative time)
-// into an error.
+// into an error, and likewise a paging file that cannot grow.
 func (b *Builder) runSetup(params any) (err error) {
 	defer func() {
 		switch r := recover().(type) {
 		case nil:
 		case *Breach:
 			err = fmt.Errorf("setup of model %s: %w", b.prog.Model.Name, r)
+		case *paging.Error:
+			err = r
 		default:
 			panic(r)
 		}

@@ -10,6 +10,8 @@
 package setting
 
 import (
+	"fmt"
+
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/loadbalance"
 )
@@ -22,6 +24,13 @@ const (
 	Record  = "record"
 	Sync    = "sync"
 	Balance = "balance"
+	Paging  = "paging"
+)
+
+// The values of a setting that is a Switch.
+const (
+	On  = "on"
+	Off = "off"
 )
 
 // All returns the declarations of all settings.
@@ -78,6 +87,16 @@ func All() []Setting {
 			Expected: "auto, off or every=T",
 			Check:    parsesWith(loadbalance.ParsePolicy),
 		},
+		{
+			Name:        Paging,
+			Placeholder: "on|off",
+			Help:        "keep states in a file on disk, so that a run can outgrow its memory; Linux only",
+			Default:     Off,
+			Example:     Off,
+			Expected:    "on or off",
+			Check:       checkSwitch,
+			Traits:      Switch,
+		},
 	}
 }
 
@@ -114,6 +133,8 @@ const (
 	ChangesOutput
 	// AppliesToSweeps marks a setting that sweep.Spec has too. A sweep refuses all others.
 	AppliesToSweeps
+	// Switch marks a setting that is On or Off. Its flag alone turns it on.
+	Switch
 )
 
 // Has reports whether the setting has the trait.
@@ -152,6 +173,13 @@ func namesWhere(wanted func(Setting) bool) []string {
 		}
 	}
 	return names
+}
+
+func checkSwitch(text string) error {
+	if text != On && text != Off {
+		return fmt.Errorf("%.40q: expected %s or %s", text, On, Off)
+	}
+	return nil
 }
 
 // parsesWith returns a check that accepts the texts which parse accepts.

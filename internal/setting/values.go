@@ -14,6 +14,9 @@ type Values map[string]string
 // Names returns the names in v, sorted.
 func (v Values) Names() []string { return slices.Sorted(maps.Keys(v)) }
 
+// IsOn reports whether a Switch is on.
+func (v Values) IsOn(name string) bool { return v[name] == On }
+
 // Over returns the values of v, and those of base for the settings that v lacks.
 func (v Values) Over(base Values) Values {
 	merged := Values{}

@@ -68,6 +68,7 @@ func (f *RunFlags) addLocal(flags *pflag.FlagSet) {
 	f.addSchedule(flags)
 	flags.StringVar(&f.Checkpoints.Archive, "archive", "", "copy each checkpoint to `WHERE`: a directory, preferably on another disk, or an s3://, gs:// or azblob:// URL")
 	flags.StringVar(&f.grace, "grace", "", "time `T` allowed for the final checkpoint after SIGTERM or Ctrl-C (default 30s)")
+	flags.StringVar(&f.PagingDir, "paging-dir", "", "`DIR` on a local disk for the file of --paging (default: the run directory, or else the output directory)")
 	flags.BoolVar(&f.quiet, "no-progress", false, "do not show progress")
 	f.addParticipants(flags)
 	f.live.add(flags)
@@ -89,7 +90,7 @@ func (f *RunFlags) AddForPods(cmd *cobra.Command) {
 
 // Parse completes the options from the flags that were given.
 func (f *RunFlags) Parse(flags *pflag.FlagSet) error {
-	err := NotEmpty(flags, append(setting.Names(), "name", "out", "data", "from", "archive", "view")...)
+	err := NotEmpty(flags, append(setting.Names(), "name", "out", "data", "from", "archive", "view", "paging-dir")...)
 	duration := func(name, text, also string, least sim.Duration) sim.Duration {
 		if err != nil || !flags.Changed(name) {
 			return 0

@@ -43,6 +43,9 @@ func (f *RunFlags) addSetting(flags *pflag.FlagSet, s setting.Setting) {
 		help += " (default: " + s.Default + ")"
 	}
 	flags.Var(settingFlag{s, &f.Options}, s.Name, help)
+	if s.Has(setting.Switch) {
+		flags.Lookup(s.Name).NoOptDefVal = setting.On
+	}
 }
 
 // tuningNames returns the names of the settings that tune the engine, such as sync.

@@ -135,7 +135,7 @@ func TestEverySettingReachesRanksArchivesAndJobs(t *testing.T) {
 
 	for _, name := range setting.NamesWithout(setting.AppliesToSweeps) {
 		flag := "--" + name
-		r := simnode(t.Context(), "submit", file, "--replications=2", flag, want[name],
+		r := simnode(t.Context(), "submit", file, "--replications=2", flag+"="+want[name],
 			"--cluster", cluster)
 		if refusal := flag + " does not apply to a sweep"; !strings.Contains(r.stderr, refusal) {
 			t.Errorf("got exit %d and %q, want %q", r.code, r.stderr, refusal)

@@ -7,6 +7,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/agents"
+	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/base/stretch"
 )
 
@@ -50,6 +51,8 @@ type Program struct {
 	KeepMembers *bool
 
 	Stretch stretch.Declared
+	// Paging is the file of the states without pointers, or nil if the run does not page.
+	Paging *paging.File
 
 	Sides []Side
 	// Margins is the function that sim.Builder.Margins was given, which may be nil.

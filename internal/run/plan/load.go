@@ -7,6 +7,7 @@ import (
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/internal/warning"
@@ -25,6 +26,8 @@ type Request struct {
 	File   string
 	Models []sim.Model
 	Spec   control.Spec
+	// Paging is nil unless the run pages in this process; see OpenPaging.
+	Paging *paging.File
 }
 
 // Load sets the scenario up with the states that keep names; nil keeps all. A program that lacks
@@ -43,7 +46,7 @@ func (r Request) Load(ctx context.Context, keep sim.Keep) (*Plan, error) {
 		}
 		p, err := newPlan(r.File, s, nil, r.Spec)
 		p.asRun, p.keep = asRun, keep
-		p.tables = options.Tables
+		p.tables, p.paging = options.Tables, r.Paging
 		p.follow(resident)
 		return p, err
 	})
@@ -68,6 +71,7 @@ func (r Request) Pack(ctx context.Context, keep sim.Keep) (*Plan, error) {
 		p, err := newPlan(r.File, b.Scenario, b.Data, r.Spec)
 		p.keep, p.tables = keep, options.Tables
 		p.parsed = options.Parsed
+		p.paging = r.Paging
 		return p, err
 	})
 }
@@ -84,6 +88,7 @@ func (r Request) IsSweep(ctx context.Context) bool {
 func (r Request) fetch(ctx context.Context) (options scenario.Options, err error) {
 	options = overrides(r.Models, r.Spec)
 	options.Team = TeamFor(ctx, r.Spec)
+	options.Paging = r.Paging
 	places := tablestore.OfScenario(r.File)
 	options.Tables = places.Open
 	if !archive.IsObjectStore(r.File) {

@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/internal/outdir/agentfiles"
 	"github.com/simnode/simnode/internal/run/spotcheck"
@@ -44,6 +45,8 @@ type Plan struct {
 	asRun *scenario.AsRun
 	// keep is what Program was set up with; nil keeps all states.
 	keep sim.Keep
+	// paging is what Program was set up with, or nil.
+	paging *paging.File
 	// sample is set by SpotCheck.
 	sample *spotcheck.Sample
 	// note and repeats are summary.Run.Note and Repeats.
@@ -124,6 +127,9 @@ func (p *Plan) OptionsWith(models []sim.Model) scenario.Options {
 	options.Tables = p.tables
 	return options
 }
+
+// Paging returns the file in which the plan's programs keep their states, or nil.
+func (p *Plan) Paging() *paging.File { return p.paging }
 
 // TableStore returns the store of the large tables that the plan's bundle names.
 func (p *Plan) TableStore() scenario.TableStore { return p.tables }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/run/spotcheck"
@@ -44,6 +45,8 @@ type Loader struct {
 	// Keep names the states to keep; nil keeps all.
 	Keep sim.Keep
 	Team parallel.Team
+	// Paging is nil unless the run pages in this process; see OpenPaging.
+	Paging *paging.File
 }
 
 // Load sets up the scenario of a run directory. It fails if this program cannot continue the run;
@@ -95,7 +98,7 @@ func (l Loader) Unpack(ctx context.Context, d *saved.Dir) (*Plan, error) {
 	d.FindRules()
 	name := d.Settings.Name
 	spec := d.Settings.Spec()
-	from := Unpacker{d.Tables()}
+	from := Unpacker{d.Tables(), l.Paging}
 	options := overrides(l.Models, spec)
 	options.Keep, options.Team = l.Keep, l.Team
 	return interruptibly(ctx, name, func() (*Plan, error) {

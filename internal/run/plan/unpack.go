@@ -7,6 +7,7 @@ import (
 	"runtime/debug"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/scenario"
@@ -14,7 +15,11 @@ import (
 )
 
 // An Unpacker sets up packed scenarios whose large tables are in a store.
-type Unpacker struct{ Tables scenario.TableStore }
+type Unpacker struct {
+	Tables scenario.TableStore
+	// Paging is nil unless the run pages in this process; see OpenPaging.
+	Paging *paging.File
+}
 
 // Unpack sets up a packed scenario.
 func (u Unpacker) Unpack(name string, bundle []byte, models []sim.Model, spec control.Spec) (*Plan, error) {
@@ -50,12 +55,14 @@ func (u Unpacker) unpackSized(
 
 func (u Unpacker) unpackWith(name string, bundle []byte, spec control.Spec, options scenario.Options) (*Plan, error) {
 	options.Tables = u.Tables
+	options.Paging = u.Paging
 	s, err := scenario.LoadBundle(bundle, options)
 	if err != nil {
 		return nil, err
 	}
 	p, err := newPlan(name, s, bundle, spec)
 	p.keep, p.tables = options.Keep, u.Tables
+	p.paging = u.Paging
 	return p, err
 }
 
@@ -75,7 +82,7 @@ func (p *Plan) SetUpShare(ctx context.Context, keep sim.Keep) error {
 
 // AnotherProgram sets a packed plan up again with the given states, and leaves the plan unchanged.
 func (p *Plan) AnotherProgram(keep sim.Keep) (*sim.Program, error) {
-	again, err := Unpacker{p.tables}.unpack(p.Name, p.Bundle, []sim.Model{p.Model}, p.Spec, keep)
+	again, err := Unpacker{p.tables, p.paging}.unpack(p.Name, p.Bundle, []sim.Model{p.Model}, p.Spec, keep)
 	if err != nil {
 		return nil, err
 	}
@@ -97,7 +104,7 @@ func (p *Plan) setUpAgain(ctx context.Context, spec control.Spec, keep sim.Keep)
 	name := p.Name
 	bundle := p.Bundle
 	models := []sim.Model{p.Model}
-	from := Unpacker{p.tables}
+	from := Unpacker{p.tables, p.paging}
 	entities := len(p.Program.EntityKind)
 	p.Program = nil
 	if entities > huge && keep != nil {

@@ -16,6 +16,7 @@ import (
 
 // A sample runs the whole scenario in one process, and nodes may have been chosen to avoid just
 // that. So a run on several nodes takes no new sample of a scenario that exceeds either of these.
+// Nor does a run that pages, which would write all its states to the disk several times.
 const (
 	maxEntities = 500_000
 	MaxBytes    = 128_000_000
@@ -138,7 +139,8 @@ func (sc *Scenario) whole(end sim.Time) (*sim.Program, error) {
 
 // takeIfUseful sets s.Start, provided that the sample will be stored and is affordable.
 func (sc *Scenario) takeIfUseful(ctx context.Context, s *Sample, purpose Purpose) error {
-	if purpose != Run || sc.NoRoom != nil || (sc.Nodes > 1 && sc.isLarge()) {
+	isShort := sc.Nodes > 1 || footprint.Pages(sc.Program)
+	if purpose != Run || sc.NoRoom != nil || (isShort && sc.isLarge()) {
 		return nil
 	}
 	if sc.Nodes > 1 {

@@ -44,9 +44,13 @@ func Of(p *sim.Program) uint64 {
 	return bytes
 }
 
-// Rest is Of without the states of a program that holds them all already.
+// Rest is Of without the states that a program pages, and without those of a program that holds
+// them all already.
 func Rest(p *sim.Program) uint64 {
-	if p.IsPartial() {
+	switch {
+	case p.IsPartial() && Pages(p):
+		return Of(p) - PageableOf(p).Bytes
+	case p.IsPartial():
 		return Of(p)
 	}
 	return uint64(len(p.EntityKind))*entityBytes + OfAgents(p)
