@@ -55,7 +55,7 @@ var doors = map[string][]string{
 		"Job.Nodes", "State.Claims", "State.JobOn", "Coordinator.PositionOf", "Coordinator.StatusOf",
 	},
 	"k8s/client":    {"Upload.Files"},
-	"record/report": {"Report.Clock", "Series.AnswerUnit"},
+	"record/report": {"Report.Clock", "Report.Stretch", "Series.AnswerUnit"},
 	"saved/replica": {"Store.OnAttempt"},
 }
 

@@ -8,6 +8,7 @@ import (
 	"context"
 	"encoding/json"
 
+	"github.com/simnode/simnode/internal/live/stretched"
 	"github.com/simnode/simnode/internal/run/host"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
@@ -108,7 +109,7 @@ func Run(ctx context.Context, setup Setup, o Options) (Result, error) {
 	r.Timeline = timelineOf(p, recorder)
 	final := out.Final(m)
 	r.Results, r.Infinite, r.NullBooleans, err = summary.ResultsAndNulls(final)
-	r.Warnings = simulation.Warnings(out, final)
+	r.Warnings = append(o.stretchWarnings(p, out.End), simulation.Warnings(out, final)...)
 	if err == nil {
 		err = r.readFlows(final)
 	}
@@ -116,6 +117,18 @@ func Run(ctx context.Context, setup Setup, o Options) (Result, error) {
 		err = r.readMargins(final)
 	}
 	return r, cmp.Or(m.err, err)
+}
+
+// stretchWarnings returns the warning of a run that has given up detail before a time, or none.
+func (o Options) stretchWarnings(p *sim.Program, end sim.Time) []string {
+	account := stretched.Of(p, end)
+	switch {
+	case account == nil:
+		return nil
+	case o.From != nil:
+		return []string{account.ForkWarning(o.From.At)}
+	}
+	return []string{account.Warning()}
 }
 
 func seriesOf(p *sim.Program, recorder *record.Recorder) map[string]sim.Stats {

@@ -111,7 +111,7 @@ func (s *splitter) extend(ctx context.Context, p *sim.Program, from path, seed u
 	}
 	peak.Reach(out.End)
 	if len(s.result.Warnings) == 0 { // one trial's warnings represent all
-		s.result.Warnings = out.Warnings
+		s.result.Warnings = append(s.stretchWarnings(p, p.Horizon(out.End)), out.Warnings...)
 	}
 	s.result.Events += out.Events
 	// Like Events, the digest covers each trial from its restore on. Stored sweeps hold this digest.

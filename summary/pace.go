@@ -22,6 +22,8 @@ type Pace struct {
 	// that keeps its pace wakes for small batches, and what large ones would cost is not known.
 	Possible float64  `json:"possible,omitempty"`
 	Lateness Lateness `json:"lateness"`
+	// FullDetail is set if the model allows its periods to stretch, and none has.
+	FullDetail bool `json:"full_detail,omitempty"`
 }
 
 // Lateness describes the wall time from when events were due until they had run, in seconds.
@@ -87,6 +89,9 @@ func (p *Pace) facts() []report.Fact {
 			" (a lower bound: a run without a pace shows the limit)"
 	case p.Possible > 0:
 		pace += "; the run could hold only about " + plain(p.Possible)
+	}
+	if p.FullDetail {
+		pace += "; no detail was given up"
 	}
 	late := fmt.Sprintf("median %s, 99th percentile %s, at most %s",
 		shortTime(p.Lateness.Median), shortTime(p.Lateness.P99), shortTime(p.Lateness.Max))

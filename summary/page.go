@@ -37,7 +37,7 @@ func (r Run) page(s *Summary, drawn *drawings) ([]byte, error) {
 		Title: cmp.Or(r.Scenario.Title, title), Model: s.Model, Scenario: name, Facts: s.facts(), Overrides: setupOverrides(r.Scenario.Set),
 		Own: own, Results: s.labelled(others, "", counted, r.titles(s)), End: horizon, Pictures: drawn.pictures, Maps: drawn.maps, ModelPlots: program.Plots,
 		Warnings: s.Warnings, Files: r.Recorder.Outputs(), WarmUp: program.WarmUp,
-		Iterations: program.Iterations(), Clock: spans.ClockOf(program),
+		Iterations: program.Iterations(), Clock: spans.ClockOf(program), Stretch: s.Stretch,
 	}
 	doc.Facts = append(doc.Facts, s.Profile.facts()...)
 	if s.Interrupted {

@@ -35,7 +35,11 @@ func (s *Summary) shortText() ([]byte, error) {
 	if last := spans.LastAmong(s.Spans); last != "" {
 		b.WriteString(", results of " + last)
 	}
-	b.WriteString("\n\n")
+	b.WriteString("\n")
+	if s.Stretch != nil {
+		fmt.Fprintf(&b, "Detail was %s.\n", s.Stretch.Headline())
+	}
+	b.WriteString("\n")
 	answers := s.answers(shortAnswers)
 	table := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
 	for _, path := range answers {

@@ -79,6 +79,8 @@ type Summary struct {
 	WarningDetails []Warning `json:"warning_details,omitempty"`
 	// AcceptWarnings is the scenario's list accept_warnings.
 	AcceptWarnings []string `json:"accept_warnings,omitempty"`
+	// Stretch is nil unless the run has given up detail.
+	Stretch *Stretch `json:"stretch,omitempty"`
 
 	// End is EndTime in ticks.
 	End sim.Time `json:"-"`
@@ -236,6 +238,7 @@ func (s *Summary) Text() ([]byte, error) {
 		heading = "more results"
 		lines = append(lines, fmt.Sprintf("%-*s %s", width, f.Name, f.Value))
 	}
+	printFacts(&b, s.stretchFacts())
 	printList(&b, "results", lines)
 	bare := *s
 	bare.leftOut = "" // programs read this text, and expect only a duration after "wall"

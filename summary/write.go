@@ -109,6 +109,7 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 		WarmUp: program.WarmUp.Seconds(), leftOut: describePauses(r.Paused),
 		Dropped: out.Dropped, AcceptWarnings: r.Scenario.AcceptWarnings,
 	}
+	r.addStretch(s)
 	s.AddWarnings(slices.Concat(r.Scenario.Warnings, out.Warnings, r.Recorder.Warnings(), warnings,
 		r.programWarnings(s.Digest))...)
 	if described := program.ResultsInfo(); described != nil {
@@ -123,6 +124,9 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 	if s.Limit != nil {
 		s.Limit.Sync = r.sync()
 		s.Limit.Pace = newPace(out.Timing, out.Spent)
+		if s.Limit.Pace != nil {
+			s.Limit.Pace.FullDetail = r.keptFullDetail(s)
+		}
 		s.Limit.ExactSumsWouldPay = r.exactSumsWouldPay(s.Limit)
 	}
 	if program.Profile {

@@ -100,13 +100,15 @@ func (v *Viewer) answer(ctx context.Context, c Call) (any, error) {
 		return v.series(ctx, d)
 	case "marks":
 		return v.marks(ctx, d, q)
+	case "stretch":
+		return v.stretch(ctx, d)
 	case "load":
 		return v.load(ctx)
 	case "pictures":
 		return v.pictures(ctx, d)
 	}
 	return nil, errorf(NotFound, "unknown view call %q: expected about, state, control, frame, figures, base, terrain, entity, "+
-		"road, trace, events, causes, lanes, tracks, search, closest, series, marks, load or pictures", clip(c.Name))
+		"road, trace, events, causes, lanes, tracks, search, closest, series, marks, stretch, load or pictures", clip(c.Name))
 }
 
 // limitOf parses the query parameter limit.

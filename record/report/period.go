@@ -19,7 +19,7 @@ const (
 
 // wholeRun returns the period that all bins of the series cover.
 func (v *view) wholeRun() period {
-	d := period{warmUp: v.WarmUp, end: cmp.Or(v.SeriesEnd, v.End), clock: v.Clock}
+	d := period{warmUp: v.WarmUp, end: cmp.Or(v.SeriesEnd, v.End), clock: v.Clock, stretched: v.shaded}
 	if len(v.Iterations) > 0 {
 		d.iterations = v.Iterations[0]
 	}
@@ -73,6 +73,7 @@ func (e excerpt) edge(bin int) sim.Time {
 func (e excerpt) cut(from, to int) excerpt {
 	start, stop := e.edge(from), e.edge(to)
 	e.period.from += start
+	e.period.start += start
 	e.period.end = stop - start
 	e.period.warmUp = max(e.period.warmUp-start, 0)
 	e.series = slices.Clone(e.series)

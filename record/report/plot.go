@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/simnode/simnode/internal/live/stretched"
 	"github.com/simnode/simnode/internal/spans"
 	"github.com/simnode/simnode/picture"
 	"github.com/simnode/simnode/sim"
@@ -43,12 +44,18 @@ type period struct {
 	// isIteration says that the plot lies within one iteration, from whose start times count.
 	isIteration bool
 	clock       spans.Clock
+	// start is the time of the run at the left edge, whatever the iteration.
+	start sim.Time
+	// stretched holds the spans of reduced detail, in times of the run.
+	stretched []stretched.Span
 }
 
 // binSeconds returns the length of one of n bins.
 func (d period) binSeconds(n int) float64 { return max(d.end, 1).Seconds() / float64(max(n, 1)) }
 
-func (d period) svg(p *plot) string { return d.shadeWarmUp(p) + d.markIterations(p) }
+func (d period) svg(p *plot) string {
+	return d.shadeWarmUp(p) + d.shadeStretch(p) + d.markIterations(p)
+}
 
 // markIterations numbers the iterations and draws a line at the start of each, as far as there is
 // room.
@@ -108,6 +115,10 @@ func PlotLine(l Line, end sim.Time, label string, zero bool) ([]byte, error) {
 // PlotLoad draws the events of each region over simulated time. If there are more regions than
 // colours, it draws the maximum, mean and minimum instead.
 func PlotLoad(load [][]float64, end sim.Time) ([]byte, error) {
+	return plotLoad(load, period{end: end})
+}
+
+func plotLoad(load [][]float64, d period) ([]byte, error) {
 	var lines []Line
 	bins := 0
 	for i, values := range load {
@@ -117,7 +128,6 @@ func PlotLoad(load [][]float64, end sim.Time) ([]byte, error) {
 	if len(load) > picture.Categories {
 		lines = envelope(load, bins)
 	}
-	d := period{end: end}
 	per := rateFor(d)
 	for i, l := range lines {
 		lines[i].Values = scaled(l.Values, per.seconds/d.binSeconds(len(l.Values)))
@@ -166,6 +176,9 @@ func plotLines(lines []Line, d period, label string, zero bool) ([]byte, error) 
 	p.x = d.timeScale()
 	if d.warmUp > 0 {
 		p.x.title += "; the warm-up is shaded"
+	}
+	if len(d.stretchedShares()) > 0 {
+		p.x.title += "; reduced detail is tinted red"
 	}
 	if d.iterations.Count > 0 {
 		p.x.title += "; iterations are numbered"

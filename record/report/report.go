@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/numeral"
+	"github.com/simnode/simnode/internal/live/stretched"
 	"github.com/simnode/simnode/internal/spans"
 	"github.com/simnode/simnode/internal/titles"
 	"github.com/simnode/simnode/picture"
@@ -51,6 +52,8 @@ type Report struct {
 	Iterations []sim.Iterations
 	// Clock gives plots their dates and times of day.
 	Clock spans.Clock
+	// Stretch, unless nil, heads the page, and plots shade its spans.
+	Stretch *stretched.Account
 	// Rate is the number of events per simulated second in each bin, over all regions.
 	Rate []float64
 	// Load is, for each region, the number of events in each bin.
@@ -171,6 +174,8 @@ type view struct {
 	MoreWarnings []string
 	// Omitted holds each section's note about what it leaves out.
 	Omitted struct{ Pictures, Maps, Warnings, OwnPlots, Plots, Series, Regions string }
+	// shaded holds the spans of Stretch that plots show.
+	shaded []stretched.Span
 }
 
 // Figure is a drawing with its title and caption. Note replaces a drawing that cannot be shown.
@@ -200,7 +205,7 @@ type seriesRow struct{ Name, Span, Unit, Doc, Kind, Count, Total, Mean, Deviatio
 type longRunRow struct{ Name, Unit, Mean, Interval, Warmup string }
 
 func newView(r Report) *view {
-	v := &view{Report: r}
+	v := &view{Report: r, shaded: r.Stretch.Joined(maxShades)}
 	var err error
 	if v.Tree, err = newTree(r.Results); err != nil {
 		v.NoTree = fmt.Sprintf("The results cannot be shown: %v.", err)
@@ -308,7 +313,7 @@ func (v *view) spanOf(s Series) string {
 
 func (v *view) addPlots() {
 	if drawable(v.Rate) {
-		svg, err := PlotLine(Line{Values: v.Rate}, v.End, "events (per simulated second)", true)
+		svg, err := plotLines([]Line{{Values: v.Rate}}, v.simulated(), "events (per simulated second)", true)
 		v.Rates = append(v.Rates, newFigure("Event rate", "", svg, err))
 	}
 	remaining := plotBudget
@@ -357,7 +362,7 @@ func (v *view) addLoads() {
 		v.Loads = append(v.Loads, newFigure("Events by region", "", svg, err))
 	}
 	if len(v.Load) > 1 {
-		svg, err := PlotLoad(v.Load, v.End)
+		svg, err := plotLoad(v.Load, v.simulated())
 		v.Loads = append(v.Loads, newFigure("Load by region over simulated time", "", svg, err))
 		v.Loads[len(v.Loads)-1].Legend = loadLegend(len(v.Load))
 	}

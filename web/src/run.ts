@@ -4,6 +4,7 @@ import { day, formatDate, formatDuration, formatTick, formatTime, secondOfDay } 
 import type { Host } from "./host";
 import { Meter } from "./meter";
 import { Poll } from "./poll";
+import type { Stretch } from "./stretch/answer";
 import { Iterations } from "./time/iterations";
 import { roundDuration, watchablePace } from "./time/presets";
 
@@ -27,6 +28,7 @@ export class Run {
   /** known has what was last heard of some entities, for their labels and for those that no frame has. */
   readonly known = new Map<string, Brief>();
   readonly meter = new Meter();
+  stretch: Stretch = { possible: false, factor: 1 };
   /** iterations is absent unless the run has several. */
   readonly iterations?: Iterations;
   /** reveal is set by the map, which brings entities into sight. */
@@ -34,6 +36,7 @@ export class Run {
 
   private readonly statePoll = new Poll(() => this.readState());
   private readonly loadPoll = new Poll(() => this.readLoad());
+  private readonly stretchPoll = new Poll(() => this.readStretch());
   private commands: Promise<unknown> = Promise.resolve();
   /** turn is odd while a command is under way. A state that was read during one is stale. */
   private turn = 0;
@@ -57,6 +60,7 @@ export class Run {
   close(): void {
     this.statePoll.stop();
     this.loadPoll.stop();
+    this.stretchPoll.stop();
   }
 
   get title(): string {
@@ -250,6 +254,8 @@ export class Run {
     this.state = state;
     this.lost = undefined;
     if (state.phase !== before.phase) this.loadPoll.hurry();
+    const hasMoved = state.phase !== before.phase || (this.still && version !== this.version);
+    if (this.stretch.possible && hasMoved) this.stretchPoll.hurry();
     if (this.still) for (const resolve of this.waiters.splice(0)) resolve();
     // An address has its own selection.
     if (this.still && state.last && version !== this.version && !this.visiting) this.selectEvent(state.last.entity);
@@ -262,6 +268,17 @@ export class Run {
     if (!this.state.hit && selected.length && (follow || selected !== this.eventSelection)) return;
     void this.inspect(id);
     this.eventSelection = this.page.address.selected;
+  }
+
+  private async readStretch(): Promise<number> {
+    if (this.page.needsToken) return Infinity;
+    // readState tells of a failure.
+    const stretch = await this.get<Stretch>("stretch").catch(() => undefined);
+    if (!stretch) return 2000;
+    this.stretch = stretch;
+    if (!stretch.possible) return Infinity;
+    this.page.changed();
+    return this.still ? 5000 : 400;
   }
 
   private async readLoad(): Promise<number> {

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/live/journal"
+	"github.com/simnode/simnode/internal/live/stretched"
 	"github.com/simnode/simnode/internal/run/host"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/node"
@@ -278,7 +279,12 @@ func (m *memory) results() (results, error) {
 		return results{}, err
 	}
 	values, _, err := summary.Results(final)
-	warnings := warning.Unaccepted(append(m.prog.RunWarnings(), final.Warnings()...), m.accept)
+	warnings := append(m.prog.RunWarnings(), final.Warnings()...)
+	now, _ := m.status()
+	if account := stretched.Of(m.prog, now); account != nil {
+		warnings = append(warnings, account.Warning())
+	}
+	warnings = warning.Unaccepted(warnings, m.accept)
 	return results{values: values, series: seriesValues(final), warnings: warnings}, err
 }
 

@@ -19,6 +19,7 @@ import (
 	"github.com/simnode/simnode/internal/geo/crowd"
 	"github.com/simnode/simnode/internal/geo/relief"
 	"github.com/simnode/simnode/internal/geo/tracks"
+	"github.com/simnode/simnode/internal/live/stretched"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stored"
 )
@@ -55,6 +56,8 @@ type header struct {
 	Terrain             *relief.Grid
 	Networks            []network        `json:",omitempty"`
 	Iterations          []sim.Iterations `json:",omitempty"`
+	// Stretch is nil unless the run has given up detail.
+	Stretch *stretched.Account `json:",omitempty"`
 	// Records holds the values of the series, in the recorder's own form.
 	Records json.RawMessage
 	// Chunks holds the time at which each chunk starts. The first is 0.
@@ -115,6 +118,7 @@ func NewWriter(out io.Writer, p *sim.Program, end sim.Time) *Writer {
 
 		Networks:   networksOf(p),
 		Iterations: p.Iterations(),
+		Stretch:    stretched.Of(p, end),
 	}
 	declared := p.Declared()
 	for i, k := range p.Kinds {

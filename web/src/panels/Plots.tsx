@@ -97,7 +97,7 @@ function PlotView({ run, plot, sources, onRemove }: { run: Run; plot: Plot; sour
   const chart = (height?: number) => (
     <>
       <Chart title={plot.title} lines={lines} dark={run.page.dark} range={zoomed ?? [0, end]} now={run.state.now.s} height={height}
-        formatX={run.tick} origin={run.origin} onZoom={setZoomed} />
+        formatX={run.tick} origin={run.origin} stretched={run.stretch.account?.spans} onZoom={setZoomed} />
       {zoomed && (
         <p class="muted">
           {zoomed.map((t) => run.time(t, 0)).join(" to ")} · <button class="link" onClick={() => setZoomed(undefined)}>Show the whole run</button>

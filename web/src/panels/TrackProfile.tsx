@@ -47,6 +47,7 @@ export function TrackProfile({
           range={[from, to]}
           formatX={run.tick}
           origin={run.origin}
+          stretched={run.stretch.account?.spans}
         />
       )}
     </div>

@@ -2,6 +2,7 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 import uPlot from "uplot";
 import { alarm, categories, font, theme } from "../colours";
 import { formatNumber } from "../format";
+import type { Span } from "../stretch/answer";
 import { letterWidth, timeTicks, valueLabels } from "./axes";
 import type { Caption } from "./picture";
 
@@ -15,6 +16,8 @@ interface Props {
   /** range is that of x, in seconds, and now is marked. */
   range: [number, number];
   now?: number;
+  /** stretched are the times of reduced detail, which are tinted. */
+  stretched?: Span[];
   formatX: (seconds: number) => string;
   origin?: number;
   stepped?: boolean;
@@ -48,7 +51,7 @@ export function Chart(props: Props) {
 
   const drawn = useRef<unknown[]>([]);
   useLayoutEffect(() => {
-    const wanted = [now, ...range, ...lines.map((line) => line.y)];
+    const wanted = [now, props.stretched, ...range, ...lines.map((line) => line.y)];
     if (wanted.some((value, i) => value !== drawn.current[i])) plot.current!.setData(joined(lines));
     drawn.current = wanted;
   });
@@ -92,7 +95,11 @@ function options(props: () => Props, width: number): uPlot.Options {
       })),
     ],
     legend: { markers: { dash: (_, i) => (["solid", "dashed", "dotted", "double"] as const)[(lines[i - 1]?.run ?? 0) % dashes.length] } },
-    hooks: { draw: [(chart) => markNow(chart, props().now)], setSelect: [(chart) => zoom(chart, props())] },
+    hooks: {
+      drawAxes: [(chart) => tint(chart, props().stretched)],
+      draw: [(chart) => markNow(chart, props().now)],
+      setSelect: [(chart) => zoom(chart, props())],
+    },
   };
 }
 
@@ -117,6 +124,18 @@ function zoom(chart: uPlot, { onZoom, range }: Props): void {
   chart.setSelect({ left: 0, top: 0, width: 0, height: 0 }, false);
   const margin = Math.max(0, least - (to - from)) / 2;
   if (least > 0) onZoom?.([Math.max(range[0], from - margin), Math.min(range[1], to + margin)]);
+}
+
+function tint(chart: uPlot, spans: Span[] = []): void {
+  const { left, top, width, height } = chart.bbox;
+  chart.ctx.save();
+  chart.ctx.fillStyle = `${alarm}33`;
+  for (const span of spans) {
+    const from = Math.max(chart.valToPos(span.from_s, "x", true), left);
+    const to = Math.min(chart.valToPos(span.to_s, "x", true), left + width);
+    if (from < to) chart.ctx.fillRect(from, top, Math.max(to - from, devicePixelRatio), height);
+  }
+  chart.ctx.restore();
 }
 
 function markNow(chart: uPlot, now: number | undefined): void {

@@ -3,6 +3,7 @@ import { parseSeconds } from "../format";
 import { EntityLink, Payload, Why } from "../parts/fields";
 import { IconButton } from "../parts/Icon";
 import type { Run } from "../run";
+import { Detail } from "../stretch/Detail";
 
 /** Notices tell why the run has stopped, and of all that went wrong. */
 export function Notices({ run }: { run: Run }) {
@@ -32,6 +33,7 @@ export function Notices({ run }: { run: Run }) {
       )}
       {visited && <div class="notice" role="status">This link has moved the run to {run.time(parseSeconds(visited.time))}, for all viewers.</div>}
       {run.still && <Stop run={run} />}
+      <Detail run={run} />
     </div>
   );
 }

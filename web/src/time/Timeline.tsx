@@ -5,6 +5,7 @@ import { useFeed } from "../feed";
 import { clamp, exactTime, formatField, formatNumber, parseSeconds } from "../format";
 import { timeTicks } from "../parts/axes";
 import type { Run } from "../run";
+import { Shades } from "../stretch/Detail";
 import { roundDuration } from "./presets";
 
 interface Mark { time: Moment; text: string; entities?: string[] }
@@ -40,6 +41,7 @@ export function Timeline({ run }: { run: Run }) {
           <div class="reached" style={{ width: at(state.reached.s) }} />
           <div class="passed" style={{ width: at(state.now.s) }} />
         </div>
+        <Shades run={run} />
         {iterations && <span class="name muted">iteration</span>}
         {iterations?.numbered(length, trackWidth).map((n) => <span class="iteration" style={{ left: at(iterations.startOf(n)) }}>{n}</span>)}
         {!iterations && timeTicks(0, length, trackWidth, run.tick, run.origin).map((t) => <span class="tick" style={{ left: at(t) }}>{run.tick(t)}</span>)}
