@@ -143,6 +143,9 @@ type (
 		Sweep SweepProgress
 		// Federation is nil unless the job takes part in one, and in what Watch sends.
 		Federation *Federation
+		// Stretch is the factor by which the run now stretches its periods to hold its pace. It is
+		// 0 at full detail.
+		Stretch int
 	}
 
 	// NodeStatus describes a node.

@@ -311,6 +311,7 @@ func (b backend) progressOf(ctx context.Context, job *control.Job) api.Progress 
 	b.progressSource.last.fill(job.ID, job.Epoch, now)
 	p.Now = now.Now
 	p.End = now.End
+	p.Stretch = stretchOf(job, now.Now)
 	p.Events = now.Events
 	p.Rate = now.Rate
 	p.Reason = now.Waits

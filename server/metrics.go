@@ -130,7 +130,12 @@ func (c *collector) coordinator(s samples, status *loopStatus) {
 	s.counter("balance_changes_total", "New maps adopted under this coordinator.", n.Balances)
 	s.counter("takeovers_total", "Jobs taken over from another coordinator.", n.Takeovers)
 	for i := range status.runs {
-		s.run(&status.runs[i].CoordinatorStatus)
+		k := &status.runs[i].CoordinatorStatus
+		s.run(k)
+		if k.Running {
+			factor := max(stretchOf(c.n.machine.state.Load().Job(k.Job), k.Floor), 1)
+			s.gauge("job_stretch", "Factor by which a paced job stretches its periods; 1 at full detail.", float64(factor), jobLabel, k.Job)
+		}
 	}
 	if len(status.runs) > 0 && status.runs[0].Running {
 		s.oldestRun(&status.runs[0].CoordinatorStatus)

@@ -12,6 +12,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/base/parallel"
+	"github.com/simnode/simnode/internal/live/stretched"
 	"github.com/simnode/simnode/internal/run/host"
 	"github.com/simnode/simnode/internal/run/live"
 	"github.com/simnode/simnode/internal/run/plan"
@@ -34,6 +35,8 @@ type engine struct {
 	saver      *saver
 	began      time.Time
 	last       atomic.Pointer[Progress]
+	// mayStretch spares other runs the search of their journal.
+	mayStretch bool
 }
 
 func (e *engine) execute(ctx context.Context) (*summary.Summary, error) {
@@ -43,6 +46,7 @@ func (e *engine) execute(ctx context.Context) (*summary.Summary, error) {
 		return nil, err
 	}
 	e.began = time.Now()
+	e.mayStretch = w.plan.Program.Declared().Stretch.Most() > 1
 	e.Clock.Add(w.start.Wall)
 	e.Clock.Start()
 	e.last.Store(&Progress{Now: w.start.At, Pace: w.plan.Pace})
@@ -191,6 +195,10 @@ func (e *engine) report(n node.Progress) {
 	speed := e.Speed()
 	p := Progress{Phase: control.Running, Now: n.Now, End: n.End, Events: n.Events, Pace: speed.Pace, Wall: e.w.start.Wall + time.Since(e.began)}
 	p.Reason = e.w.gate.waiting(e.Arrival())
+	if journal := e.w.plan.Program.Journal; e.mayStretch && journal != nil {
+		inputs, _ := journal.Final()
+		p.Stretch = stretched.Present(n.Now, inputs)
+	}
 	if speed.Paused {
 		p.Phase = control.Paused
 	}

@@ -127,6 +127,9 @@ func (p *progress) show(n node.Progress, elapsed time.Duration, pace float64) {
 		n.Events, elapsed = n.Events-p.originEvents, elapsed-o.elapsed
 	}
 	line := progressText(n, done, elapsed, left) + paceText(speed, pace)
+	if p.record.Stretch = p.seen.Stretch; p.seen.Stretch > 0 { // first, since a terminal cuts the end off
+		line = "detail " + stretchText(p.seen.Stretch) + "  " + line
+	}
 	if p.bar {
 		full := int(done * barWidth)
 		line = "[" + strings.Repeat("#", full) + strings.Repeat(".", barWidth-full) + "] " + line
@@ -206,6 +209,9 @@ func paceText(speed, pace float64) string {
 	}
 	return fmt.Sprintf("  pace %g", pace)
 }
+
+// stretchText describes the detail of a run that stretches.
+func stretchText(factor int) string { return fmt.Sprintf("reduced: periods x%d", factor) }
 
 // close erases the bar.
 func (p *progress) close() {

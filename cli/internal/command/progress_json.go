@@ -18,6 +18,8 @@ type progressRecord struct {
 	Runs   int     `json:"runs,omitempty"`
 	Failed int     `json:"failed,omitempty"`
 	Left   int     `json:"left,omitempty"`
+	// Stretch is 0 at full detail.
+	Stretch int `json:"stretch,omitempty"`
 }
 
 // addProgressJSON adds the flag that makes progress readable for programs.

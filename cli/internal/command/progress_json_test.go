@@ -2,10 +2,14 @@ package command
 
 import (
 	"bytes"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -23,5 +27,19 @@ func TestProgressForProgramsIsALineOfJSONEach(t *testing.T) {
 `
 	if out.String() != want {
 		t.Errorf("got\n%swant\n%s", &out, want)
+	}
+}
+
+func TestProgressAndStatusNameThePresentStretch(t *testing.T) {
+	var out bytes.Buffer
+	p := (&Console{Stderr: &out, progressJSON: true}).NewProgress(false)
+	p.clock = func() time.Time { return p.made.Add(barEvery) }
+	now := session.Progress{Phase: control.Running, Now: 1, End: 4, Wall: time.Second, Stretch: 4}
+	p.update("", now)
+	if got := out.String(); !strings.Contains(got, `"text":"detail reduced: periods x4  25 %`) || !strings.Contains(got, `"stretch":4`) {
+		t.Errorf("the progress is %s", got)
+	}
+	if !slices.Contains(reached(now), [2]string{"detail", "reduced: periods x4"}) || newProgressJSON(now).Stretch != 4 {
+		t.Errorf("the status is %v", reached(now))
 	}
 }

@@ -127,6 +127,8 @@ type progressJSON struct {
 	Reason string  `json:"reason,omitempty"`
 	// Sweep is omitted for a single run.
 	Sweep api.SweepProgress `json:"sweep,omitzero"`
+	// Stretch is omitted at full detail.
+	Stretch int `json:"stretch,omitempty"`
 }
 
 func newStatusJSON(k api.ClusterStatus, jobs []api.JobStatus) statusJSON {
@@ -155,7 +157,7 @@ func newProgressJSON(p api.Progress) progressJSON {
 	if max(now, end) >= 1 {
 		now, end = toMillis(now), toMillis(end) // a shorter run keeps its full precision
 	}
-	return progressJSON{p.Phase, now, end, p.Events, math.Round(p.Rate), toMillis(p.Wall.Seconds()), p.Pace, p.Reason, p.Sweep}
+	return progressJSON{p.Phase, now, end, p.Events, math.Round(p.Rate), toMillis(p.Wall.Seconds()), p.Pace, p.Reason, p.Sweep, p.Stretch}
 }
 
 // toMillis rounds seconds to milliseconds.
@@ -253,6 +255,9 @@ func reached(p api.Progress) (facts [][2]string) {
 	}
 	if p.Pace > 0 {
 		facts = append(facts, [2]string{"pace", fmt.Sprintf("%g", p.Pace)})
+	}
+	if p.Stretch > 0 {
+		facts = append(facts, [2]string{"detail", stretchText(p.Stretch)})
 	}
 	if p.Wall > 0 {
 		facts = append(facts, [2]string{"wall", p.Wall.Round(time.Millisecond).String()})

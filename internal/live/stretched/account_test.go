@@ -94,6 +94,20 @@ func TestJoinedSpansCoverAllAndKeepTheLongestGaps(t *testing.T) {
 	}
 }
 
+func TestThePresentFactorIsThatOfTheTimeline(t *testing.T) {
+	for seed := range uint64(500) {
+		_, timeline, _, now := drawAccount(seed)
+		var inputs []sim.Input
+		for _, c := range timeline {
+			inputs = append(inputs, journal.Stretch(sim.Time(c.At), c.Factor), sim.Input{Time: sim.Time(c.At), Name: "steer"})
+		}
+		got := Present(at(now), slices.Collect(slices.Chunk(inputs, 3))...)
+		if want := timeline.At(int64(at(now))); got == 1 || max(got, 1) != want {
+			t.Fatalf("seed %d: the factor at %d s of %v is %d", seed, now, timeline, got)
+		}
+	}
+}
+
 // boats returns a program with an event for each of some largest factors.
 func boats(t *testing.T, most ...int) *sim.Program {
 	type boat struct{ Turns [6]sim.Turn }

@@ -13,6 +13,7 @@ from . import _notebook
 from ._errors import SimnodeError
 from ._report import PAGE, LateReport, Outputs
 from ._results import Results, reader_in, units_of
+from ._stretch import Stretch
 from ._tables import Scratch, Table, Tables, gone
 
 
@@ -61,6 +62,11 @@ class RunResult:
     def units(self) -> dict[str, str]:
         """The unit of each result by its path. It is "" if none is declared."""
         return units_of(cast(Results, self.results), self.summary)
+
+    @property
+    def stretch(self) -> Stretch | None:
+        """When the run has given up detail to hold a pace, and how much. It is None if never."""
+        return cast("Stretch | None", self.summary.get("stretch"))
 
     @property
     def report(self) -> Path:

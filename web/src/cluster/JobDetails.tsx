@@ -5,7 +5,7 @@ import type { Job, Milestone } from "./answers";
 import { Estimates, FailedRuns } from "./Sweep";
 import { JobResults } from "./JobResults";
 import { formatWall, linkTo, List, StateBadge } from "./parts";
-import { describeExtent, extent, hasEnded, limitOf } from "./progress";
+import { describeDetail, describeExtent, extent, hasEnded, limitOf } from "./progress";
 import type { Watcher } from "./watcher";
 
 const mostNamedNodes = 8;
@@ -20,6 +20,7 @@ export function JobDetails(props: { page: Host; watcher: Watcher; job: Job }): J
   const wallS = details?.elapsed_ms ? details.elapsed_ms / 1000 : progress.wallS;
   const facts = Object.entries({
     Progress: describeExtent(job),
+    Detail: describeDetail(job),
     "Limited by": limitOf(job, watcher.nodes, watcher.speed(job)),
     Reason: job.reason,
     Events:

@@ -5,7 +5,7 @@ import type { Host } from "../host";
 import type { Job, Node } from "./answers";
 import { JobDetails } from "./JobDetails";
 import { Bar, formatBytes, formatWall, linkTo, List, StateBadge } from "./parts";
-import { describeExtent, extent } from "./progress";
+import { describeDetail, describeExtent, extent } from "./progress";
 import { Watcher } from "./watcher";
 
 interface Props {
@@ -112,6 +112,7 @@ function Jobs({ page, watcher }: Props): JSX.Element {
         </td>
         <td>{left === undefined ? "" : formatDuration(Math.ceil(left))}</td>
         <td>
+          {job.progress?.stretch && <div>detail {describeDetail(job)}</div>}
           {failed > 0 && `${formatNumber(failed)} failed`}
           {job.recoveries && `${job.recoveries} ${job.recoveries > 1 ? "recoveries" : "recovery"}`}
         </td>

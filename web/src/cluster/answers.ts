@@ -42,6 +42,8 @@ export interface Progress {
   eventsPerS?: number;
   wallS?: number;
   pace?: number;
+  /** stretch is absent at full detail. */
+  stretch?: number;
   reason?: string;
   checkpointTrouble?: string;
   load?: { measured?: boolean; imbalance?: number; regions?: { node?: string; busy?: number }[] };

@@ -29,6 +29,11 @@ export function describeExtent(job: Job): string {
   return `${format(done)} of ${format(total)}${job.spec?.sweep ? " runs" : ""}`;
 }
 
+/** describeDetail is empty unless the job stretches its periods now. */
+export function describeDetail({ progress }: Job): string {
+  return progress?.stretch ? `reduced: periods ×${progress.stretch}` : "";
+}
+
 /** limitOf says what keeps a job from going faster. speed is the growth of its extent per second. */
 export function limitOf(job: Job, nodes: Node[], speed?: number): string {
   const { reason, pace, load } = job.progress ?? {};
