@@ -36,8 +36,12 @@ func (r *region) checkJump(to sim.Vec, now sim.Time) {
 	if anchor := v.position(r.slot, before); anchor != from {
 		far = w.space.Distance(anchor, to)
 	}
-	// A step may move an entity by as much as the speed allows in its length.
-	if far > reach+w.margins.Tolerance+fp.Unfused(w.limits.Speed*w.prog.Steps.Every.Seconds()) {
+	// A step may move an entity by as much as the speed allows in the time since the last step.
+	step := w.prog.Steps.Every
+	if w.declared.Stretch.Skips != nil {
+		step = r.ctx.SinceLastStep()
+	}
+	if far > reach+w.margins.Tolerance+fp.Unfused(w.limits.Speed*step.Seconds()) {
 		r.breach("published position jumps %g m in %v, more than the declared speed of %g m/s allows; declare speed 0 if positions may jump",
 			far, now.Sub(before), w.limits.Speed)
 	}

@@ -73,7 +73,10 @@ func handleInputs[S any](o *outsideEvents, k sim.Kind[S], e edition, as func(*si
 // them at the times of their births and of other events.
 func drawInputRecipe(t testing.TB, seed uint64) *recipe {
 	r := new(sim.NewRand(seed, 55))
-	p := oneOf(r, drawRecipe, drawRecipe, drawLayeredRecipe, drawReachRecipe)(seed)
+	return addInputs(t, oneOf(r, drawRecipe, drawRecipe, drawLayeredRecipe, drawReachRecipe)(seed), r)
+}
+
+func addInputs(t testing.TB, p *recipe, r *sim.Rand) *recipe {
 	p.Inputs = []sim.Input{}
 	trial := runReference(p.program(t))
 	for i := range 1 + r.IntN(oneOf[int64](r, 5, 100)) {
@@ -126,6 +129,7 @@ func (r *reference) queueInputs() {
 		in := &inputs[i]
 		if journal.IsStretch(in) {
 			r.markStretch(in.Time)
+			r.stretches = append(r.stretches, *in)
 			continue
 		}
 		ev := refEvent{to: in.Entity}

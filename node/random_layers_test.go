@@ -13,6 +13,8 @@ type layerRecipe struct {
 	Every      sim.Duration
 	Activation sim.Activation
 	Phases     int
+	// Skips is the argument of AllowSkippedSteps. It is 0 but for the models of drawStretchRecipe.
+	Skips int
 	// Lattice is that of the fields and the grid; its Width is 0 if there are none.
 	Lattice  sim.Lattice
 	HasGrid  bool
@@ -147,6 +149,7 @@ func (m *randomModel) declareLayers(b *sim.Builder) {
 	l.totals = []*sim.Total{sim.DefineTotal(b, "total", "1", "")}
 	if l.Every > 0 {
 		b.SetSteps(l.Every, l.Activation)
+		b.AllowSkippedSteps(max(l.Skips, 1))
 		l.totals = append(l.totals, sim.DefineStepTotal(b, "step-total", "1", ""))
 	} else if m.Limits.Lookahead > 0 {
 		l.claims[0].SetDelay(sim.Duration(m.Seed%3) * 200 * sim.Millisecond)
@@ -181,7 +184,7 @@ func (l *layers) declareFields(b *sim.Builder) {
 		})
 	}
 	if l.Diffuses {
-		heat.Diffuse(l.phases[1], 0.5)
+		heat.Diffuse(l.phases[1], l.diffusingShare())
 	}
 	if l.Box.Width > 0 {
 		l.declareAir(b)
@@ -192,6 +195,11 @@ func (l *layers) declareFields(b *sim.Builder) {
 		}
 	}
 }
+
+func (l *layerRecipe) diffusingShare() float64 { return 0.5 / float64(max(l.Skips, 1)) }
+
+// maySkip reports whether a recipe, which may be nil, allows skipped steps.
+func (l *layerRecipe) maySkip() bool { return l != nil && l.Skips > 1 }
 
 func (l *layers) declareAir(b *sim.Builder) {
 	l.air = sim.DefineField3(b, "air", "", l.Box)
@@ -206,7 +214,7 @@ func (l *layers) declareAir(b *sim.Builder) {
 		})
 	}
 	if l.Phases > 1 {
-		l.air.DiffuseAndDecay(l.phases[1], 0.5, 0.1)
+		l.air.DiffuseAndDecay(l.phases[1], l.diffusingShare(), 0.1)
 	}
 }
 
@@ -297,6 +305,9 @@ func (a agent) somePlace(f *sim.CellField) sim.Vec {
 
 func (a agent) onPhase() {
 	a.fold(uint64(a.c.Step()) ^ uint64(a.c.Source()))
+	if a.Layers.maySkip() {
+		a.fold(uint64(a.c.SinceLastStep()))
+	}
 	a.useLayers()
 	if a.r.Bernoulli(0.3) {
 		a.do(action(a.r.Pick(a.habits.Weights)))

@@ -149,7 +149,11 @@ func (a agent) reach() (sim.Vec, float64) {
 	if !a.Published {
 		return a.c.Position(), 0
 	}
-	return a.Anchor, a.Limits.Speed * a.c.Now().Sub(a.At).Seconds()
+	passed := a.c.Now().Sub(a.At)
+	if a.Layers.maySkip() {
+		passed += a.c.SinceLastStep()
+	}
+	return a.Anchor, a.Limits.Speed * passed.Seconds()
 }
 
 // hop jumps: mostly as far as is allowed, and sometimes by a motion that started in the past.

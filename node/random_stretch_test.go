@@ -8,8 +8,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// TestRandomModelsEqualReferenceWhenStretched does the same with periodic events, under a random
-// journal of stretches.
+// TestRandomModelsEqualReferenceWhenStretched does the same with periodic events and skipped
+// steps, under a random journal of stretches.
 func TestRandomModelsEqualReferenceWhenStretched(t *testing.T) {
 	compareSeeds(t, 150, func(seed uint64) *recipe { return drawStretchRecipe(t, seed) })
 }
@@ -18,16 +18,35 @@ func TestRandomModelsEqualReferenceWhenStretched(t *testing.T) {
 // inputs, of turns and of one another.
 func drawStretchRecipe(t testing.TB, seed uint64) *recipe {
 	r := new(sim.NewRand(seed, 56))
-	p := drawInputRecipe(t, seed)
+	p := drawLayeredRecipe(seed)
+	if p.Layers.Every > 0 && r.Bernoulli(0.5) {
+		addInputs(t, p, r)
+	} else {
+		p = drawInputRecipe(t, seed)
+	}
+	grain := p.Step
+	if l := p.Layers; l != nil && l.Every > 0 {
+		l.Skips, grain = oneOf(r, 1, 2, 3, 3, 5, 5, 8, sim.MaxStretch), oneOf(r, l.Every, l.Every, p.Step)
+	}
 	p.Stretch = oneOf(r, 2, 3, 8, sim.MaxStretch)
 	for i := range 1 + r.IntN(oneOf[int64](r, 4, 40)) {
-		steps := sim.Time(p.Step) * sim.Time(r.IntN(int64(p.End)/int64(p.Step)+1))
+		steps := sim.Time(grain) * sim.Time(r.IntN(int64(p.End)/int64(grain)+1))
 		at := oneOf(r, 0, steps, steps, sim.Time(r.IntN(int64(p.End))), oneOf(r, p.Inputs...).Time)
 		in := journal.Stretch(at, oneOf(r, 1, 1, 2, 3, 5, 20, sim.MaxStretch))
 		in.Participant, in.Sequence = "aa", uint64(i+1)
 		p.Inputs = append(p.Inputs, in)
 	}
 	return p
+}
+
+// stretchOfSteps returns the largest stretch that the steps of a program follow.
+func stretchOfSteps(p *sim.Program) int64 {
+	for _, part := range p.Declared().Stretch.Parts {
+		if part.Name == "steps" {
+			return int64(part.Most)
+		}
+	}
+	return 1
 }
 
 // turnEvents holds the periodic events of a model that stretches.

@@ -19,6 +19,9 @@ func (r *reference) openPhase(t sim.Time) {
 			return
 		}
 		r.phasesFrom = at + 1
+		if !r.runsStep(int64(at) / int64(steps.Every)) {
+			continue
+		}
 		for _, e := range r.order {
 			if rank := uint64(e.id); !e.gone && steps.Phases[phase].Kinds>>e.kind&1 != 0 {
 				if steps.Activation == sim.OneAfterAnother {
@@ -28,6 +31,43 @@ func (r *reference) openPhase(t sim.Time) {
 			}
 		}
 	}
+}
+
+// stepFactor returns how far the steps stretch at the start of one.
+func (r *reference) stepFactor(step int64) int64 {
+	factor := int64(1)
+	for _, in := range r.stretches {
+		if int64(in.Time) <= step*int64(r.prog.Steps.Every) {
+			factor = in.Values[0].Whole
+		}
+	}
+	return min(factor, r.stepStretch)
+}
+
+// runsStep reports whether a step is due, or must run because a change has left too long a gap.
+func (r *reference) runsStep(step int64) bool {
+	factor := r.stepFactor(step)
+	lastDue, nextDue := step, step
+	for lastDue%r.stepFactor(lastDue) != 0 {
+		lastDue--
+	}
+	for nextDue%factor != 0 {
+		nextDue++
+	}
+	return lastDue == step || (factor != r.stepFactor(step-1) && nextDue-lastDue > r.stepStretch)
+}
+
+// sinceLastStep gives Context.SinceLastStep its meaning. It is 0 without steps.
+func (r *reference) sinceLastStep(now sim.Time) sim.Duration {
+	every := r.prog.Steps.Every
+	if every == 0 {
+		return 0
+	}
+	since := every
+	for step := int64(now)/int64(every) - 1; step > 0 && !r.runsStep(step); step-- {
+		since += every
+	}
+	return since
 }
 
 // applyWrites applies the writes that become visible before t.

@@ -24,6 +24,9 @@ type reference struct {
 	large [][]byte
 	// phasesFrom is the time from which phases have not been opened.
 	phasesFrom sim.Time
+	// stretches holds the inputs that change the stretch, which the steps follow up to stepStretch.
+	stretches   []sim.Input
+	stepStretch int64
 	// patches and changes are not visible yet.
 	patches []sim.Patch
 	changes []sim.Change
@@ -127,6 +130,7 @@ func newReference(p *sim.Program) *reference {
 		r.post(ev.Entity, ev.At, ev.Event, p.Events[ev.Event].Priority, ev.Body)
 	}
 	r.queueInputs()
+	r.stepStretch = stretchOfSteps(p)
 	return r
 }
 
@@ -360,7 +364,7 @@ func (r *reference) Publish(m sim.Motion, public sim.Body) {
 	if l.Speed > 0 {
 		r.require(r.space.Speed(m) <= l.Speed*(1+1e-9), "is above")
 		far := r.space.Distance(r.space.Position(e.motion, e.at), r.space.Position(m, now))
-		r.require(far <= l.Speed*(now.Sub(e.at)+r.prog.Steps.Every).Seconds()+tolerance(r.prog.Space, l), "jumps")
+		r.require(far <= l.Speed*(now.Sub(e.at)+r.sinceLastStep(now)).Seconds()+tolerance(r.prog.Space, l), "jumps")
 	}
 	r.require(r.prog.Kinds[e.kind].Leave == nil, "cannot publish")
 	e.motion, e.at = m, now

@@ -23,6 +23,8 @@ type stepping struct {
 	at    sim.Time
 	// isOpen is set once turns has been filled for the phase.
 	isOpen bool
+	// isSkipped is set if the open phase belongs to a skipped step, and so has no turns.
+	isSkipped bool
 	// turns lists the entities to activate: the key of the event, and the place of the entity.
 	turns []lots.Entry
 	// done counts the turns that have been taken.
@@ -120,6 +122,10 @@ func (r *region) openPhase() {
 		r.ents.indexKinds(len(r.kinds))
 	}
 
+	if s.isSkipped = r.world.skipsStep(s.at); s.isSkipped {
+		s.turns = s.turns[:0]
+		return
+	}
 	s.turns = r.members(phase.Kinds, s.turns)
 	if p.Steps.Activation == sim.AllAtOnce {
 		if r.world.stepwise {
@@ -134,10 +140,18 @@ func (r *region) openPhase() {
 	s.turns = s.sorter.Sort(s.turns)
 }
 
+// skipsStep reports whether the step that contains a time before the fence is skipped.
+func (w *world) skipsStep(t sim.Time) bool {
+	skips := w.declared.Stretch.Skips
+	return skips != nil && skips(int64(t))
+}
+
 // closePhase moves on to the next phase, and passes on the sums of this one.
 func (r *region) closePhase() {
 	s := &r.steps
-	r.observeStep()
+	if !s.isSkipped {
+		r.observeStep()
+	}
 	s.seek(r.world.prog, s.at+1)
 	r.sealer.sums = append(r.sealer.sums, s.sums...)
 	s.sums = s.sums[:0]

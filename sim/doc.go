@@ -26,7 +26,8 @@
 //     [Context.Self], [Context.Source], [Context.Again], [Context.Cancel], [Ref], [DefineGroup], [Group].
 //   - Keep time: [Time], [Duration], [FromSeconds], [ParseDuration], [Context.Now], [Context.Stop],
 //     [Builder.SetStopEvery], [Builder.SetLatestEnd], [Builder.OnWallClock], [Clock].
-//   - Give up detail to keep a pace: [DefinePeriodic], [Periodic], [Turn], [MaxStretch].
+//   - Give up detail to keep a pace: [DefinePeriodic], [Periodic], [Turn], [MaxStretch],
+//     [Builder.AllowSkippedSteps], [Context.SinceLastStep].
 //   - Draw random numbers: [Context.Rand], [Rand], [Shuffle], [Builder.Stream], [Builder.Seed], [NewRand],
 //     [Context.RestartStream].
 //   - Draw waits anew in a fork: [OnFork], [Event.Withdraw], [Withdrawn].

@@ -63,9 +63,9 @@ func (g *Grid[A]) details(t *Tile, state unsafe.Pointer, _ Time) []DetailGroup {
 // details has what Read and Previous return.
 func (t *Total) details(_ *Tile, state unsafe.Pointer, now Time) []DetailGroup {
 	own := *(*totalTile)(state) // a copy, since reading caches the sum
-	groups := []DetailGroup{{Fields: own.read(now).fields()}}
+	groups := []DetailGroup{{Fields: t.readAt(&own, now).fields()}}
 	if t.perStep {
-		groups = append(groups, DetailGroup{"previous", t.previous(&own, now).fields()})
+		groups = append(groups, DetailGroup{"previous", own.readBefore(new(t.prog.placeOf(now))).fields()})
 	}
 	return groups
 }

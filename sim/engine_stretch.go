@@ -34,6 +34,9 @@ func (p *Program) declaredStretch() stretch.Declared {
 	if len(p.periodics) > 0 {
 		d.Falls = p.fallingKinds
 	}
+	if p.Steps.maySkip() {
+		d.Skips = p.skipsStep
+	}
 	return d
 }
 

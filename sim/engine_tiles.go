@@ -161,6 +161,7 @@ type shared struct {
 	displacedCheck Ref
 	// grownUntil caches Steps.growthTime of the time grownAt.
 	grownAt, grownUntil Time
+	place               knownPlace
 	// grid is the grid if any kind occupies it, or nil.
 	grid occupancy
 	// besideGrid is CellField.besideGrid of the field that was read last.

@@ -52,7 +52,8 @@ func (w *Window) advance() { w.Cell.X, w.index = w.Cell.X+1, w.index+1 }
 // new values are visible from the next phase on, with either kind of activation.
 //
 // The Context is that of the tile of 64 x 64 cells that is being computed. next may use it to draw
-// random numbers, to read other fields and to add to totals.
+// random numbers, to read other fields and to add to totals. After skipped steps it runs once, and
+// can read Context.SinceLastStep.
 func (f *CellField) Stencil(p Phase, radius int, next func(c *Context, w *Window) float64) {
 	f.mustBeFlat("Stencil")
 	f.checkRadius(radius, MaxStencilRadius)
@@ -94,9 +95,13 @@ func (f *CellField) SetEdge(value float64) {
 // Diffuse spreads the values in phase p of every step: each cell passes a share of its value, from
 // 0 to 1, in equal parts to its four neighbours, or six in three dimensions. What would leave a
 // bounded lattice stays, unless the field has SetEdge.
+//
+// After skipped steps, a cell passes on their shares too. So the share times the argument of
+// AllowSkippedSteps must not exceed 1.
 func (f *CellField) Diffuse(p Phase, share float64) { f.DiffuseAndDecay(p, share, 0) }
 
-// DiffuseAndDecay is Diffuse, after which each cell loses the fraction decay of its value.
+// DiffuseAndDecay is Diffuse, after which each cell loses the fraction decay of its value, and
+// that again for each step that was skipped.
 func (f *CellField) DiffuseAndDecay(p Phase, share, decay float64) {
 	if !(share >= 0 && share <= 1) {
 		f.b.errorf("%s diffuses a fraction of %g: it must be from 0 to 1", f.what, share)
@@ -104,13 +109,13 @@ func (f *CellField) DiffuseAndDecay(p Phase, share, decay float64) {
 	if !(decay >= 0 && decay <= 1) {
 		f.b.errorf("%s decays by a fraction of %g: it must be from 0 to 1", f.what, decay)
 	}
-	kept := (1 - share) * (1 - decay)
 	if f.isDeep {
-		f.diffuse3(p, kept, share/6*(1-decay))
+		f.diffuse3(p, f.newDiffusion(share, decay, 6))
 		return
 	}
-	part := share / 4 * (1 - decay)
-	f.addStencil(p, 1, true, func(_ *Context, w *Window, first int, row []float64) {
+	d := f.newDiffusion(share, decay, 4)
+	f.addStencil(p, 1, true, func(c *Context, w *Window, first int, row []float64) {
+		kept, part := d.weights(c)
 		n := len(row)
 		below, above := w.values[first-windowStride:][:n], w.values[first+windowStride:][:n]
 		left := w.values[first-1:][:n]
@@ -120,6 +125,39 @@ func (f *CellField) DiffuseAndDecay(p Phase, share, decay float64) {
 			row[x] = fp.Unfused(kept*here[x]) + fp.Unfused(part*((left[x]+right[x])+(below[x]+above[x])))
 		}
 	})
+}
+
+// diffusion holds the weights of a cell and of each of its neighbours, by the number of steps that
+// were just skipped.
+type diffusion struct{ kept, part []float64 }
+
+// newDiffusion returns a diffusion that is filled at the end of setup.
+func (f *CellField) newDiffusion(share, decay, neighbours float64) *diffusion {
+	b, d := f.b, new(diffusion)
+	b.later = append(b.later, func() {
+		most := max(b.prog.Steps.most, 1)
+		if share*float64(most) > 1 {
+			b.errorf("%s diffuses a fraction of %g in each step, and so more than all of a cell in %d steps at once: "+
+				"allow a stretch of the steps of at most %d, or divide the fraction among several phases",
+				f.what, share, most, int(1/share))
+		}
+		left := 1.0
+		for steps := 1; steps <= most; steps++ {
+			passed := fp.Unfused(share * float64(steps))
+			left *= 1 - decay
+			d.kept = append(d.kept, (1-passed)*left)
+			d.part = append(d.part, passed/neighbours*left)
+		}
+	})
+	return d
+}
+
+func (d *diffusion) weights(c *Context) (kept, part float64) {
+	skipped := 0
+	if len(d.kept) > 1 {
+		skipped = c.place().covered - 1
+	}
+	return d.kept[skipped], d.part[skipped]
 }
 
 // stencilRow computes one row of a tile. It starts at w.Cell, which is w.values[first].

@@ -44,10 +44,10 @@ func (f *CellField) Stencil3(p Phase, radius int, next func(c *Context, w *Windo
 	})
 }
 
-// diffuse3 declares a stencil that weighs a cell with kept, and each of its six neighbours with
-// part.
-func (f *CellField) diffuse3(p Phase, kept, part float64) {
-	f.addStencil3(p, 1, true, func(_ *Context, w *Window3, row []float64) {
+// diffuse3 declares the stencil of a diffusion among six neighbours.
+func (f *CellField) diffuse3(p Phase, d *diffusion) {
+	f.addStencil3(p, 1, true, func(c *Context, w *Window3, row []float64) {
+		kept, part := d.weights(c)
 		from := func(offset int) []float64 { return w.values[w.index+offset:][:len(row)] }
 		here := from(0)
 		left, right := from(-1), from(1)

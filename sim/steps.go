@@ -32,6 +32,8 @@ type Steps struct {
 
 	// phasesEnd is the offset of the last answer that the model's own phases can lead to.
 	phasesEnd Duration
+	// most is the argument of AllowSkippedSteps, or 0.
+	most int
 }
 
 // PhaseInfo is a declared phase.
@@ -92,7 +94,7 @@ func (b *Builder) onPhase(kind uint16, p Phase, h Handler) {
 	b.faultf("kind %s takes part in a phase that DefinePhase did not return", b.prog.Kinds[kind].Name)
 }
 
-// Step returns the number of the current step, from 0.
+// Step returns the number of the current step, from 0. Skipped steps count too.
 func (c *Context) Step() int64 {
 	every := c.shared.prog.Steps.Every
 	if every == 0 {
@@ -102,6 +104,7 @@ func (c *Context) Step() int64 {
 }
 
 // Next returns the first time after now at which the phase runs. Events of that time run before it.
+// With [Builder.AllowSkippedSteps], the step of that time may be skipped.
 func (p Phase) Next(c *Context) Time {
 	s := &c.shared.prog.Steps
 	for _, phase := range s.Phases {
@@ -122,6 +125,8 @@ func (b *Builder) settleSteps() {
 	if s.Every == 0 {
 		if len(s.Phases) > 0 {
 			b.faultf("phase %s needs steps: call SetSteps", b.prog.Events[s.Phases[0].Event].Name)
+		} else if s.maySkip() {
+			b.faultf("AllowSkippedSteps needs steps: call SetSteps, or use DefinePeriodic for events")
 		}
 		return
 	}
@@ -140,7 +145,7 @@ func (b *Builder) settleSteps() {
 	if s.Activation == OneAfterAnother {
 		l.Lookahead = 0
 	}
-	l.Hop = max(l.Hop, l.Speed*s.Every.Seconds())
+	l.Hop = max(l.Hop, l.Speed*s.longest().Seconds())
 }
 
 // reviewLastStep warns of an end that lets only some of a step's phases run.

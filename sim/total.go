@@ -14,6 +14,7 @@ import (
 // lookahead after it is added, and the result does not depend on the order of the numbers.
 //
 // In a model with steps, the sum at the end of each step is recorded as a sample of the same name.
+// A skipped step has no sample.
 type Total struct {
 	name string
 	// tile holds the total, and index numbers it among the totals.
@@ -23,7 +24,7 @@ type Total struct {
 	// perStep is set if the total starts anew with each step.
 	perStep bool
 	series  Sample
-	steps   *Steps
+	prog    *Program
 }
 
 // Tally describes the numbers of a Total. All of it is 0 if there are none.
@@ -45,7 +46,7 @@ func DefineTotal(b *Builder, name, unit, doc string) *Total {
 		Draw(k, Style[totalTile]{Hidden: true, Label: func(id EntityID, _ *totalTile) string { return p.Tiles[id-p.FirstTile].layer.(*Total).name }})
 		b.totals = &k
 	}
-	t := &Total{name: name, tile: uint32(len(p.Tiles)), index: p.totals, kind: b.totals.id, steps: &p.Steps}
+	t := &Total{name: name, tile: uint32(len(p.Tiles)), index: p.totals, kind: b.totals.id, prog: p}
 	p.totals++
 	b.addTile(Tile{Kind: t.kind, PatchWords: int(unsafe.Sizeof(accumulator{}) / 8), layer: t})
 	b.later = append(b.later, func() {
@@ -58,7 +59,8 @@ func DefineTotal(b *Builder, name, unit, doc string) *Total {
 	return t
 }
 
-// DefineStepTotal declares a total that starts anew with each step.
+// DefineStepTotal declares a total that starts anew with each step. What events add to it during a
+// skipped step counts for the next step that runs.
 func DefineStepTotal(b *Builder, name, unit, doc string) *Total {
 	t := DefineTotal(b, name, unit, doc)
 	t.perStep = true
@@ -122,32 +124,39 @@ func (t *Total) add(c *Context, v float64) {
 }
 
 // Read returns the numbers of the run so far or, for a total of DefineStepTotal, those of the
-// current step so far.
-func (t *Total) Read(c *Context) Tally { return (*totalTile)(c.shared.tile(t.tile)).read(c.now) }
+// current step so far. During a skipped step, it returns those of the last step that ran.
+func (t *Total) Read(c *Context) Tally {
+	state := (*totalTile)(c.shared.tile(t.tile))
+	if t.spansSkipped() {
+		return state.readIn(c.place())
+	}
+	return state.read(c.now)
+}
 
-// Previous returns the numbers of the previous step, for a total of DefineStepTotal.
+// spansSkipped reports whether the numbers of one step may come from skipped steps too.
+func (t *Total) spansSkipped() bool { return t.perStep && t.prog.Steps.maySkip() }
+
+// readAt is Read without a context.
+func (t *Total) readAt(state *totalTile, now Time) Tally {
+	if t.spansSkipped() {
+		return state.readIn(new(t.prog.placeOf(now)))
+	}
+	return state.read(now)
+}
+
+// Previous returns the numbers of the previous step that ran, for a total of DefineStepTotal.
 func (t *Total) Previous(c *Context) Tally {
 	if !t.perStep {
 		panic(breach("Previous: total %s covers the whole run: declare it with DefineStepTotal", t.name))
 	}
-	return t.previous((*totalTile)(c.shared.tile(t.tile)), c.now)
-}
-
-func (t *Total) previous(state *totalTile, now Time) Tally {
-	switch {
-	case now < state.until:
-		return state.previous
-	case now.Sub(state.until) < t.steps.Every:
-		return state.read(0)
-	}
-	return Tally{}
+	return (*totalTile)(c.shared.tile(t.tile)).readBefore(c.place())
 }
 
 // Of returns what Read would have returned at the last instant of the run.
 func (t *Total) Of(f *Final) (last Tally) {
 	eachFinalTile(f, t.kind, func(tile *Tile, state unsafe.Pointer) {
 		if tile.layer == t {
-			last = (*totalTile)(state).read(f.End - 1)
+			last = t.readAt((*totalTile)(state), f.End-1)
 		}
 	})
 	return last
@@ -160,11 +169,12 @@ func (t *Total) turn(state *totalTile, now Time) *accumulator {
 	case !t.perStep:
 		state.until = Never
 	default:
-		state.previous = state.read(0)
-		if now.Sub(state.until) >= t.steps.Every {
-			state.previous = Tally{}
+		step := t.prog.placeOf(now)
+		if state.until <= step.from {
+			state.previous = state.readBefore(&step)
+			state.current = accumulator{}
 		}
-		state.current, state.until = accumulator{}, (now - now%Time(t.steps.Every)).Add(t.steps.Every)
+		state.until = step.end
 	}
 	state.isRounded = false
 	return &state.current
@@ -270,11 +280,11 @@ func (a *accumulator) extend(least, most float64) {
 
 // totalTile is the state of a total.
 type totalTile struct {
-	// until is the end of the step that current belongs to, Never in a total over the whole run, or
-	// 0 before the first number.
+	// until is the end of the step in which current last grew, Never in a total over the whole run,
+	// or 0 before the first number.
 	until   Time
 	current accumulator
-	// previous belongs to the step before that of current.
+	// previous belongs to the last step that ran before the numbers of current.
 	previous Tally
 
 	// rounded caches the sum of current while isRounded is set.
@@ -294,6 +304,22 @@ func (t *totalTile) read(now Time) Tally {
 		t.rounded, t.isRounded = t.current.sum.Value(), true
 	}
 	return Tally{t.current.count, t.rounded, t.current.min, t.current.max}
+}
+
+// readIn returns what Total.Read does during a step.
+func (t *totalTile) readIn(step *stepPlace) Tally {
+	if step.isSkipped {
+		return t.readBefore(step)
+	}
+	return t.read(step.from)
+}
+
+// readBefore returns the numbers of the last step that ran before a given one.
+func (t *totalTile) readBefore(step *stepPlace) Tally {
+	if t.until > step.from {
+		return t.previous
+	}
+	return t.read(step.previousFrom)
 }
 
 // AppendState implements StateCodec.

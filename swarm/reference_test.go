@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
@@ -45,12 +46,54 @@ type world struct {
 	hasClaims bool
 	// granted holds the claims that have won in the first run. The reference checks them.
 	granted *sync.Map
+	// stretch is how far the steps may stretch, or 0. stretches holds the journal of such a world.
+	stretch   int
+	stretches []sim.Input
 }
 
 // grant names a claim by the claimant's hash and the target's name.
 type grant struct{ by, target uint64 }
 
-const steps = 6
+// steps returns the length of the run, of which a stretch may skip most.
+func (w world) steps() int64 {
+	if w.stretch > 0 {
+		return 12
+	}
+	return 6
+}
+
+// drawStretches lets the world skip steps. Changes come at their starts, and among their phases.
+func (w *world) drawStretches(r *rand.Rand) {
+	w.stretch = 2 + r.IntN(4)
+	for range 1 + r.IntN(6) {
+		at := sim.Second.Mul(r.Int64N(w.steps())) + sim.Duration(r.IntN(2)*r.IntN(26))
+		w.stretches = append(w.stretches, journal.Stretch(sim.Time(at), 1+r.IntN(6)))
+	}
+}
+
+// program returns the world, which stores its initial creatures in started.
+func (w world) program(t *testing.T, started *sync.Map) (*swarm.Swarm[memory], *sim.Program) {
+	s, p, err := program(w.space, w.steps(), w.spec(started), w.finishSetup)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if w.stretch > 0 {
+		p.Journal = sim.NewJournal(slices.Clone(w.stretches))
+	}
+	return s, p
+}
+
+// timesSince returns the time since the last step, for each step that runs.
+func (w world) timesSince(t *testing.T) (times []sim.Duration) {
+	_, p := w.program(t, new(sync.Map))
+	skips, since := p.Declared().Stretch.Skips, sim.Duration(0)
+	for step := range w.steps() {
+		if since += sim.Second; skips == nil || !skips(int64(sim.Second.Mul(step))) {
+			times, since = append(times, since), 0
+		}
+	}
+	return times
+}
 
 func drawWorld(r *rand.Rand) world {
 	sight := float64(1 + r.IntN(5))
@@ -150,14 +193,14 @@ func (w *world) onPeriodicAxes(v sim.Vec, f func(x, low, length float64) float64
 type wish struct{ by, target memory }
 
 // allPairs is the reference for one phase.
-func (w world) allPairs(t *testing.T, before []creature) (after []creature) {
+func (w world) allPairs(t *testing.T, before []creature, since sim.Duration) (after []creature) {
 	var wishes []wish
 	for _, c := range before {
 		if c.kind == 2 {
 			after = append(after, c)
 			continue
 		}
-		var impressions uint64
+		impressions := uint64(since - sim.Second)
 		for _, other := range before {
 			offset := w.onPeriodicAxes(other.at.Plus(c.at.Times(-1)),
 				func(x, _, length float64) float64 { return x - length*math.Round(x/length) })
@@ -220,7 +263,7 @@ func (w world) settle(t *testing.T, all []creature, wishes []wish) []creature {
 
 func (w world) step(t *swarm.Turn[memory], a *swarm.Agent[memory]) {
 	sums, count := t.SumNear()
-	impressions := uint64(count + t.CountNear())
+	impressions := uint64(count+t.CountNear()) + uint64(t.Context().SinceLastStep()-sim.Second)
 	for other := range t.Near() {
 		impressions += impression(other.Kind(), other.Position.Plus(a.Position.Times(-1)), other.State)
 		if w.hasClaims && wants(a.State, other.State) {
@@ -288,6 +331,7 @@ func (w world) spec(started *sync.Map) swarm.Spec[memory] {
 
 func (w world) finishSetup(b *sim.Builder, s *swarm.Swarm[memory]) {
 	s.DivideFrom(12)
+	b.AllowSkippedSteps(max(w.stretch, 1))
 	if w.phases == 2 {
 		s.AddPhase(b, "again", w.step, w.step)
 	}
@@ -304,7 +348,8 @@ type ending struct {
 
 func (w world) run(t *testing.T, o node.Options) ending {
 	var started sync.Map
-	s, out, err := run(t, w.space, steps, o, w.spec(&started), w.finishSetup)
+	s, p := w.program(t, &started)
+	out, err := node.Run(t.Context(), p, o)
 	if err != nil {
 		t.Fatalf("%+v: %v", w, err)
 	}
@@ -320,27 +365,36 @@ func (w world) run(t *testing.T, o node.Options) ending {
 
 // savedAt returns a checkpoint of the world.
 func (w world) savedAt(t *testing.T, at sim.Time) *node.Image {
-	_, p, err := program(w.space, steps, w.spec(new(sync.Map)), w.finishSetup)
-	if err != nil {
-		t.Fatal(err)
-	}
+	_, p := w.program(t, new(sync.Map))
 	return imageAt(t, p, at)
 }
 
 //simnode:race
-func TestSwarmsEqualAllPairsInRandomLayouts(t *testing.T) {
-	first, end := tier.Seeds(90)
+func TestSwarmsEqualAllPairsInRandomLayouts(t *testing.T) { compareWorlds(t, 90, drawWorld) }
+
+func TestSwarmsEqualAllPairsWhenStepsAreSkipped(t *testing.T) {
+	compareWorlds(t, 30, func(r *rand.Rand) world {
+		w := drawWorld(r)
+		w.drawStretches(r)
+		return w
+	})
+}
+
+func compareWorlds(t *testing.T, seeds uint64, draw func(*rand.Rand) world) {
+	first, end := tier.Seeds(seeds)
 	divided := 0
 	for seed := first; seed < end; seed++ {
 		r := rand.New(rand.NewPCG(seed, 0))
-		w := drawWorld(r)
+		w := draw(r)
 		one := w.run(t, node.Options{})
 		want := one.first
 		if len(want) != w.counts[0]+w.counts[1]+w.counts[2] {
 			t.Fatalf("seed %d: %d agents have started, want %v", seed, len(want), w.counts)
 		}
-		for range steps * w.phases {
-			want = w.allPairs(t, want)
+		for _, since := range w.timesSince(t) {
+			for range w.phases {
+				want = w.allPairs(t, want, since)
+			}
 		}
 		got := slices.Collect(maps.Values(one.last))
 		isMissing := func(c creature) bool { return !slices.Contains(got, c) }
@@ -358,7 +412,7 @@ func TestSwarmsEqualAllPairsInRandomLayouts(t *testing.T) {
 			o.Sync = lbts.Speculative
 		case 1: // in the middle of a step, or between its phases
 			offset := []sim.Duration{sim.Duration(r.IntN(26)), 300 * sim.Millisecond}[r.IntN(2)]
-			o.Restore = w.savedAt(t, sim.Time(sim.Second.Mul(1+r.Int64N(4))+offset)).Restore()
+			o.Restore = w.savedAt(t, sim.Time(sim.Second.Mul(1+r.Int64N(w.steps()-2))+offset)).Restore()
 		}
 		if other := w.run(t, o); other.digest != one.digest || !maps.Equal(other.last, one.last) {
 			t.Fatalf("seed %d: digest %x in %d regions, and %x in one", seed, other.digest, o.Regions, one.digest)

@@ -13,6 +13,7 @@ type Params struct {
 	Separate   float64        `default:"0.015" min:"0" max:"1" doc:"weight of the vector away from birds that are too close"`
 	Match      float64        `default:"0.05" min:"0" max:"1" doc:"weight of the neighbours' headings"`
 	Summed     bool           `default:"false" added:"yes" doc:"sum over the neighbours without building a list, which is faster and rounds differently"`
+	Stretch    int            `default:"0" min:"0" max:"1000" added:"yes" doc:"a paced run that is behind may run only one step in so many; 0 for never"`
 }
 
 // bird has a heading of length 1.
@@ -22,6 +23,7 @@ func setup(b *sim.Builder, p *Params) error {
 	b.SetSpace(sim.Space{Kind: sim.Torus, Dims: 2, Periodic: [3]bool{true, true}, Bounds: sim.Box{Max: sim.Vec{X: p.Side, Y: p.Side}}})
 	b.AllowSpeculation()
 	b.SetSteps(sim.Second, p.Activation)
+	b.AllowSkippedSteps(max(p.Stretch, 1))
 	b.SetLimits(sim.Limits{Range: p.Sight, Speed: 1})
 	birds, public := sim.DefineKind[bird](b, "bird", "flies one metre per step"), sim.DefinePublic[bird](b)
 	sum := sim.DefineNearSum[bird](b)
@@ -47,7 +49,7 @@ func setup(b *sim.Builder, p *Params) error {
 			}
 		}
 		s.Heading = s.Heading.Plus(turn.Times(1 / float64(max(seen, 1)))).Unit()
-		public.Publish(c, sim.At(at.Plus(s.Heading)), *s)
+		public.Publish(c, sim.At(at.Plus(s.Heading.Times(c.SinceLastStep().Seconds()))), *s)
 		neighbours.Add(c, float64(seen))
 	})
 	for r, i := b.Stream("birds"), 0; i < p.Birds; i++ {

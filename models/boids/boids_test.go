@@ -111,6 +111,17 @@ func TestSummedFlockIsTheSameInRegionsAndUnderAudit(t *testing.T) {
 	}
 }
 
+func TestALoneBirdFliesAsFarWhenStepsAreSkipped(t *testing.T) {
+	set := []string{"params.birds=1", "params.stretch=4", modeltest.Steps(9)}
+	_, full := modeltest.Run(t, modeltest.Open(t, Model(), "boids", set...), 1, 1)
+	_, coarse := modeltest.Run(t, modeltest.Open(t, Model(), "boids", append(set, modeltest.Stretched(t, 8))...), 1, 1)
+	want, _ := full.Positions(1)
+	got, _ := coarse.Positions(1)
+	if got.Plus(want.Times(-1)).Length() > 1e-9 || full.Events-coarse.Events != 2*6 {
+		t.Errorf("it ends at %v after %d events, and at %v after %d without skipping", got, coarse.Events, want, full.Events)
+	}
+}
+
 func compareHeadings(t *testing.T, summed string) {
 	const steps = 12
 	for _, activation := range []sim.Activation{sim.OneAfterAnother, sim.AllAtOnce} {

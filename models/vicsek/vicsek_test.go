@@ -64,3 +64,14 @@ func TestOrderGivesWayToNoiseAsInAPlainLoop(t *testing.T) {
 		}
 	}
 }
+
+func TestAFlockThatEndsInASkippedStepStillCountsItsNeighbours(t *testing.T) {
+	set := []string{"params.birds=500", "params.side=500 m", "params.stretch=4", modeltest.Stretched(t, 4)}
+	ending := func(steps int) map[string]any {
+		return modeltest.SameInRegions(t, modeltest.Open(t, vicsek.Model(), "vicsek", append(set, modeltest.Steps(steps))...))
+	}
+	ran, skipped := ending(9), ending(11)
+	if ran["in_sight"] != skipped["in_sight"] || ran["order"] != skipped["order"] || ran["in_sight"].(float64) < 10 {
+		t.Errorf("the results are %v after step 8, and %v after two skipped steps", ran, skipped)
+	}
+}

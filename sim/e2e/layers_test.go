@@ -28,11 +28,14 @@ func activations(t *testing.T, test func(t *testing.T, how sim.Activation)) {
 	}
 }
 
-func trySteps(t testing.TB, seed uint64, steps int, setup func(b *sim.Builder)) (*sim.Final, error) {
+func trySteps(t testing.TB, seed uint64, steps int, setup func(b *sim.Builder), inputs ...sim.Input) (*sim.Final, error) {
 	model := sim.Define(sim.Model{Name: "trial"}, func(b *sim.Builder, _ *struct{}) error { setup(b); return nil })
 	p, err := sim.NewProgram(model, model.NewParams(), sim.Space{}, seed, sim.Time(sim.Second.Mul(int64(steps))))
 	if err != nil {
 		return nil, err
+	}
+	if inputs != nil {
+		p.Journal = sim.NewJournal(slices.Clone(inputs))
 	}
 	rec, err := record.New(p, record.Options{})
 	if err != nil {

@@ -51,6 +51,9 @@ type Declared struct {
 	// entity of those kinds gets an event of type Event. Falls is nil without periodic events.
 	Falls func(at int64) (kinds uint64)
 	Event uint16
+	// Skips reports whether the step that contains a time before the fence is skipped. It is nil if
+	// no step may be.
+	Skips func(at int64) bool
 }
 
 // Most returns the factor beyond which no part stretches further, which is 1 without parts.

@@ -2,6 +2,7 @@
 package modeltest
 
 import (
+	"fmt"
 	"math"
 	"os"
 	"path/filepath"
@@ -93,4 +94,12 @@ func SameMean(t testing.TB, what string, got, want *stats.Moments) {
 	if err := math.Hypot(got.StdErr(), want.StdErr()); got.N < 2 || !(math.Abs(got.Mean-want.Mean) <= 4*err) {
 		t.Errorf("%s: the mean is %.6g, not %.6g +- %.2g", what, got.Mean, want.Mean, 4*err)
 	}
+}
+
+// Stretched returns the setting for a table of inputs that holds the stretch at a factor.
+func Stretched(t testing.TB, factor int) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "stretch.csv")
+	check(t, os.WriteFile(path, fmt.Appendf(nil, "time,input,factor\n0 s,stretch,%d\n", factor), 0o600))
+	return "inputs=" + path
 }
