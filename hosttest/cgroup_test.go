@@ -15,12 +15,12 @@ import (
 
 // cgroup is a memory cgroup of version 1 below that of the test, whose own limit thus still holds.
 type cgroup struct {
-	t   *testing.T
+	t   testing.TB
 	dir string
 }
 
 // newCgroup creates a cgroup with a limit in bytes and without swap space, or skips the test.
-func newCgroup(t *testing.T, limit int) cgroup {
+func newCgroup(t testing.TB, limit int) cgroup {
 	t.Helper()
 	tier.Slow(t)
 	own, _ := os.ReadFile("/proc/self/cgroup")
@@ -62,7 +62,7 @@ func (g cgroup) kills() int {
 }
 
 // numberAfter returns the number that follows a label in a file.
-func numberAfter(t *testing.T, file, label string) (n int) {
+func numberAfter(t testing.TB, file, label string) (n int) {
 	t.Helper()
 	text, err := os.ReadFile(file)
 	if _, rest, _ := strings.Cut(string(text), label); err == nil {

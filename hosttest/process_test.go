@@ -30,7 +30,7 @@ const programEnv = "SIMNODE_UNDER_TEST"
 func TestMain(m *testing.M) {
 	if program() != "" {
 		os.Args[0] = "simnode"
-		cli.Main(append(models.All(), bulky())...)
+		cli.Main(append(models.All(), bulky(), ledger())...)
 	}
 	self, err := os.Executable()
 	// The tests mostly wait, so three fit on two processors. With more, their nodes starve.

@@ -7,9 +7,11 @@ import (
 	"os"
 	"runtime/debug"
 	"runtime/metrics"
+	"strings"
 	"time"
 
 	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/base/wait"
 )
 
@@ -21,6 +23,10 @@ const (
 	fastestGrowth = 4 << 20
 	// minGarbage is the minimum room for garbage, in bytes, even for a small process.
 	minGarbage = 2 << 20
+	// pagedGarbage is the room for garbage, in bytes, that even a small process takes from its pages.
+	pagedGarbage = 8 << 20
+	// pagingCheck is the time between two checks whether the process pages.
+	pagingCheck = 500 * time.Millisecond
 	// sharersVariable is the environment variable with the number of processes that share the room
 	// for garbage.
 	sharersVariable = "SIMNODE_MEMORY_SHARERS"
@@ -35,6 +41,8 @@ type memory struct {
 	// heaps, stacks and files in a tmpfs, but not cached or mapped files on a disk, such as the
 	// tables of a checkpoint store.
 	used int64
+	// mapped is the memory of mapped files on a disk, which is not a part of used.
+	mapped int64
 	// exhausted is set if used is near the limit, or soon will be at its current rate of growth.
 	exhausted bool
 }
@@ -45,10 +53,12 @@ func (c cgroup) memory() memory {
 	if limit == 0 {
 		return memory{}
 	}
-	m := memory{limit: limit, used: c.usedBy(c.dirs[tightest])}
+	m := memory{limit: limit}
+	m.used, m.mapped = c.usedBy(c.dirs[tightest])
 	for _, parent := range c.dirs[tightest+1:] {
 		if most := c.limitOf(parent); most < noLimit {
-			free := max(most-c.usedBy(parent), 1)
+			used, _ := c.usedBy(parent)
+			free := max(most-used, 1)
 			m.limit = min(m.limit, m.used+free)
 		}
 	}
@@ -89,13 +99,16 @@ func (c cgroup) limitIn(dir, file string) int64 {
 	return min(cmp.Or(number(c.text(dir, file)), noLimit), noLimit)
 }
 
-// usedBy returns the memory of a group that the system cannot reclaim.
-func (c cgroup) usedBy(dir string) int64 {
+// usedBy returns the memory of a group that the system cannot reclaim, and that of its mapped
+// files on a disk. The system's counter of mapped files includes those in a tmpfs.
+func (c cgroup) usedBy(dir string) (used, mapped int64) {
 	stat := c.text(dir, "memory.stat")
+	anonymous, shared, files := "anon", "shmem", "file_mapped"
 	if c.v1 {
-		return counter(stat, "total_rss") + counter(stat, "total_shmem")
+		anonymous, shared, files = "total_rss", "total_shmem", "total_mapped_file"
 	}
-	return counter(stat, "anon") + counter(stat, "shmem")
+	inTmpfs := counter(stat, shared)
+	return counter(stat, anonymous) + inTmpfs, max(counter(stat, files)-inTmpfs, 0)
 }
 
 // Kills returns how many processes of this cgroup the system has killed for lack of memory.
@@ -142,8 +155,21 @@ func KeepWithinMemory() {
 		return
 	}
 	sharers := max(number(os.Getenv(sharersVariable)), 1)
-	c.watch(nil, func(m memory) { debug.SetMemoryLimit(softLimit(m, readHeap(), sharers)) })
+	pages, checked := false, time.Time{}
+	c.watch(nil, func(m memory) {
+		if time.Since(checked) >= pagingCheck {
+			pages, checked = c.pages(), time.Now()
+		}
+		limit := softLimit
+		if pages {
+			limit = softLimitWithPages
+		}
+		debug.SetMemoryLimit(limit(m, readHeap(), sharers))
+	})
 }
+
+// pages reports whether this process has mapped a paging file.
+func (c cgroup) pages() bool { return strings.Contains(c.text("proc/self/maps"), paging.FilePrefix) }
 
 // watch calls see once and, if there is a limit, keeps calling it from a goroutine until stop is
 // closed. The less memory is free, the shorter the interval.
@@ -202,4 +228,13 @@ func softLimit(m memory, h heap, sharers int64) int64 {
 	}
 	free := m.limit - m.limit/10 - m.used
 	return h.needed + max((h.garbage+free)/sharers, h.needed/16, minGarbage)
+}
+
+// softLimitWithPages is the limit of a process that pages. The system would evict states to make
+// room for garbage, and reading them back costs more than a collection. So mapped pages count as
+// used, but they fill any limit, and must leave enough room to keep collections from being frequent.
+func softLimitWithPages(m memory, h heap, sharers int64) int64 {
+	most := softLimit(m, h, sharers)
+	m.used += m.mapped
+	return min(max(softLimit(m, h, sharers), h.needed+max(h.needed/8, pagedGarbage)), most)
 }

@@ -71,8 +71,10 @@ func (r *region) digest() (sum uint64, err error) {
 		}
 	}()
 	sum = r.removedDigest
+	pass := r.world.newPass()
 	r.ents.each(func(_ uint32, e *entity) {
 		last = e
+		r.readAhead(pass, e)
 		sum += r.entityDigest(e)
 	})
 	return sum, nil

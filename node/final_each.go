@@ -34,6 +34,8 @@ type decodedSpan struct {
 
 // stateDecoder decodes the states of one kind in one pass.
 type stateDecoder struct {
+	// kind makes stores on the heap, since results may keep a state longer than its store.
+	kind  *sim.KindInfo
 	store *sim.Store
 	// states counts the states in store, and bytes their encoded size beyond that of their type.
 	states, bytes int
@@ -51,8 +53,11 @@ func (a *Assembly) decode(s stateSpan, d *stateDecoder) (*decodedSpan, error) {
 		copy(aligned, records)
 		return &decodedSpan{first: unsafe.Pointer(&aligned[0]), stride: s.recordSize()}, nil
 	}
+	if d.kind == nil {
+		d.kind = a.prog.Declared().Unpaged(s.kind()).(*sim.KindInfo)
+	}
 	if d.store == nil || d.states+s.count() > spanStates || d.bytes > storeBytes {
-		*d = stateDecoder{store: k.NewStore(), hooked: k.HasStateCodec(), encoded: d.encoded}
+		*d = stateDecoder{kind: d.kind, store: d.kind.NewStore(), hooked: k.HasStateCodec(), encoded: d.encoded}
 	}
 	index, size := uint32(d.states), int(d.store.Size())
 	for i := range s.count() {

@@ -44,6 +44,7 @@ func (w *world) populateGroup(ctx context.Context, group int, groupOf []int, own
 			initial[k] = kind.InitialStore().Alias()
 		}
 	}
+	pass := w.newPass()
 	next := -1 // the entity's index in own
 	for i, region := range owner {
 		if i&(1<<16-1) == 0 && ctx.Err() != nil {
@@ -70,6 +71,9 @@ func (w *world) populateGroup(ctx context.Context, group int, groupOf []int, own
 		e := r.ents.at(slot)
 		e.state = own.states[next]
 		if initial[kind] != nil {
+			if pass != nil {
+				pass.Visit(int(kind), initial[kind].At(e.state), initial[kind].Size())
+			}
 			e.state = r.kinds[kind].store.Take(initial[kind], e.state)
 		}
 		at := makePlace(r.id, slot, 0)

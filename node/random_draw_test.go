@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -295,12 +296,16 @@ func tameRecipe(seed uint64) *recipe {
 
 func tameProgram(t testing.TB, seed uint64) *sim.Program { return tameRecipe(seed).program(t) }
 
-func (p *recipe) program(t testing.TB) *sim.Program {
+func (p *recipe) program(t testing.TB) *sim.Program { return p.programIn(t, nil) }
+
+// programIn sets the model up with its plain states in a file, which may be nil.
+func (p *recipe) programIn(t testing.TB, file *paging.File) *sim.Program {
 	build := sim.NewProgram
 	if p.Antithetic {
 		build = sim.NewAntitheticProgram
 	}
-	prog, err := build(sim.Define(sim.Model{Name: "random"}, setUpWithAppointments), p, sim.Space{}, p.Seed, p.End)
+	params := paging.Params{Of: p, File: file}
+	prog, err := build(sim.Define(sim.Model{Name: "random"}, setUpWithAppointments), params, sim.Space{}, p.Seed, p.End)
 	if err != nil {
 		t.Fatalf("seed %d: %v", p.Seed, err)
 	}

@@ -4,11 +4,13 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"os"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/lbts"
@@ -74,6 +76,9 @@ func compareSeeds(t *testing.T, all uint64, draw func(seed uint64) *recipe) {
 			t.Errorf("the seeds must bring about %s", what)
 		}
 	}
+	if met["paged layouts"] == 0 && end-first >= 50 && paging.Supported {
+		t.Error("the seeds must bring about paged layouts")
+	}
 }
 
 // trial is the state of one random model's comparison across layouts.
@@ -91,6 +96,10 @@ type trial struct {
 	sync lbts.Sync
 	// freedom is that of the next layout.
 	freedom choice.Freedom
+	// paging is the file of the next layout, or nil.
+	paging *paging.File
+	// layouts counts the calls of next.
+	layouts uint64
 	// moreWorkers is added to the few workers of a layout in one process.
 	moreWorkers int
 }
@@ -189,6 +198,7 @@ func (x *trial) next() (e ending) {
 		x.recipe.Apart = x.rand.Uint64() | 1
 	}
 	x.freedom = choice.Freedom{Dealing: oneOf(x.rand, choice.NeverDeal, choice.DealInTurn), AlwaysPolls: x.rand.Bernoulli(0.3)}
+	x.drawPaging()
 	taken, start := &memoryStore{}, "from the start"
 	if x.count("resumes", x.from != nil); x.from != nil {
 		start = fmt.Sprintf("resumed at %v", x.from.at)
@@ -201,8 +211,24 @@ func (x *trial) next() (e ending) {
 	if x.from, x.shelf = nil, taken; len(taken.taken) > 0 && x.rand.Bernoulli(0.7) {
 		x.from = oneOf(x.rand, taken.taken...)
 	}
-	e.layout += fmt.Sprintf(", %v, %+v, %s", x.sync, x.freedom, start)
+	x.count("paged layouts", x.paging.Usage().Peak > 0)
+	x.paging.Collect() // the final states must survive this
+	e.layout += fmt.Sprintf(", %v, %+v, paging %t, %s", x.sync, x.freedom, x.paging != nil, start)
 	return e
+}
+
+// drawPaging lets a third of the layouts page, with even their smallest stores in the file. It has a
+// stream of its own, so that a seed has the same layouts on every system.
+func (x *trial) drawPaging() {
+	x.layouts++
+	x.paging = nil
+	if r := sim.NewRand(x.recipe.Seed, sim.EntityID(100+x.layouts)); !paging.Supported || !r.Bernoulli(1.0/3) {
+		return
+	}
+	var err error
+	if x.paging, err = paging.OpenTrial(os.TempDir(), paging.Trial{All: true}); err != nil {
+		x.t.Fatal(err)
+	}
 }
 
 // rewind cuts the observations back to a checkpoint, or to the start.
@@ -241,7 +267,7 @@ func (x *trial) inOneProcess(regions int, taken *memoryStore) ending {
 		}
 	}
 	e := ending{layout: fmt.Sprintf("%d regions, %d workers, balanced %t", regions, o.Workers, o.Balance.Mode != loadbalance.Off)}
-	p := x.recipe.program(x.t)
+	p := x.recipe.programIn(x.t, x.paging)
 	if p.Journal != nil {
 		from := sim.Time(0)
 		if o.Restore != nil {
@@ -265,7 +291,7 @@ func (x *trial) inCluster(regions int, taken *memoryStore) ending {
 	x.count("clusters", true)
 	for hop, from, on := 0.0, x.from, x.shelf; ; {
 		c := &checkpointed{shelf: taken, got: x.got, odds: 0.15}
-		program := func() *sim.Program { return x.recipe.program(x.t) }
+		program := func() *sim.Program { return x.recipe.programIn(x.t, x.paging) }
 		sheets := x.drawSheets(members * (regions / members))
 		seed := x.rand.Uint64()
 		ctx := choice.WithFreedom(x.t.Context(), x.freedom)

@@ -62,7 +62,7 @@ func (e *engine) execute(ctx context.Context) (*summary.Summary, error) {
 	case w.abandoned:
 		return nil, err
 	case errors.As(err, new(*paging.Error)): // The recorded files belong to its checkpoints.
-		return nil, errors.Join(w.pagingFailure(), e.simulation.Recorder.Close())
+		return nil, errors.Join(cmp.Or(w.pagingFailure(), err), e.simulation.Recorder.Close())
 	case out == nil && ctx.Err() != nil && errors.Is(err, ctx.Err()):
 		return nil, errors.Join(ErrNotStarted, e.abandon())
 	case out == nil:

@@ -55,9 +55,13 @@ func sourceOf(p *plan.Plan, models []sim.Model) view.Source {
 		load = func(o scenario.Options) (*scenario.Scenario, error) { return scenario.Load(path, o) }
 	}
 	journal := p.Program.Journal
-	setUp := func(keep sim.Keep) (*sim.Program, error) {
+	file := p.Paging()
+	setUp := func(keep sim.Keep) (_ *sim.Program, err error) {
 		o := options
 		o.Keep = keep
+		if o.Paging, err = file.Another(); err != nil {
+			return nil, err
+		}
 		again, err := load(o)
 		if err != nil {
 			return nil, err

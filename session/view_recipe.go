@@ -9,6 +9,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
@@ -29,11 +30,13 @@ type recipe struct {
 	model  sim.Model
 	bundle []byte
 	tables scenario.TableStore
+	// paging is nil unless the run pages in this process.
+	paging *paging.File
 }
 
 func recipeOf(p *plan.Plan) recipe {
 	r := recipe{parameters: p.Parameters(), file: p.Name, spec: p.Spec, model: p.Model,
-		bundle: p.Bundle, tables: p.TableStore()}
+		bundle: p.Bundle, tables: p.TableStore(), paging: p.Paging()}
 	switch {
 	case len(p.Spec.Participants) > 0:
 		r.fixed = "it has live participants or feeds, which would not take part; " +
@@ -76,7 +79,12 @@ func (r recipe) plan(set []string) (*plan.Plan, error) {
 		r.override(path, value)
 	}
 	r.spec.Nodes, r.spec.Pace = 0, scenario.NoPace
-	return inMemory(plan.Unpacker{Tables: r.tables}.UnpackOutline(r.file, r.bundle, []sim.Model{r.model}, r.spec))
+	file, err := r.paging.Another()
+	if err != nil {
+		return nil, api.Errorf(api.Invalid, "%v", err)
+	}
+	from := plan.Unpacker{Tables: r.tables, Paging: file}
+	return inMemory(from.UnpackOutline(r.file, r.bundle, []sim.Model{r.model}, r.spec))
 }
 
 // inMemory completes the setup of an outline, for a run without output.

@@ -40,6 +40,11 @@ func (p *Program) Declared() declared.Program {
 	d.AppendState = func(dst []byte, kind uint16, state unsafe.Pointer) []byte {
 		return p.Kinds[kind].codec.Append(dst, state)
 	}
+	d.Unpaged = func(kind uint16) any {
+		k := *p.Kinds[kind]
+		k.paging = nil
+		return &k
+	}
 	if p.groups != nil {
 		d.KeepMembers = &p.groups.keepsLists
 	}

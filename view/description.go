@@ -45,7 +45,7 @@ func describe(source *Source) (*description, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := &description{prog: p, entities: len(p.EntityKind), bytes: footprint.Of(p)}
+	d := &description{prog: p, entities: len(p.EntityKind), bytes: footprint.InMemory(p)}
 	d.population = footprint.Population(p)
 	var starts []sim.Vec
 	if len(p.Networks) > 0 {

@@ -53,6 +53,8 @@ type Program struct {
 	Stretch stretch.Declared
 	// Paging is the file of the states without pointers, or nil if the run does not page.
 	Paging *paging.File
+	// Unpaged returns a copy of a *sim.KindInfo whose new stores are on the heap.
+	Unpaged func(kind uint16) any
 
 	Sides []Side
 	// Margins is the function that sim.Builder.Margins was given, which may be nil.

@@ -65,5 +65,6 @@ func (a *Arena) Next(f *File, size uintptr) unsafe.Pointer {
 	}
 	piece := unsafe.Pointer(&a.rest[0])
 	a.rest = a.rest[n:]
+	prepare(uintptr(piece), size)
 	return piece
 }

@@ -72,6 +72,15 @@ func OpenTrial(dir string, trial Trial) (*File, error) {
 	return f, nil
 }
 
+// Another opens a file in the same directory, for a run on the side whose failure must not stop this
+// one. It returns nil if f is nil.
+func (f *File) Another() (*File, error) {
+	if f == nil {
+		return nil, nil
+	}
+	return OpenTrial(f.dir, f.trial)
+}
+
 // Nearest returns dir if it exists, and otherwise the directory in which it would be created. A
 // file without a name is as good there, and a run that is refused then leaves nothing behind.
 func Nearest(dir string) string {

@@ -74,6 +74,11 @@ func mapWindow(file *os.File, offset, size int64) ([]byte, error) {
 
 func unmap(memory []byte) { _ = unix.Munmap(memory) }
 
+// readAhead starts to read pages, and does not wait for them. Any address is harmless.
+func readAhead(address, bytes uintptr) {
+	_, _, _ = unix.Syscall(unix.SYS_MADVISE, address, bytes, unix.MADV_WILLNEED)
+}
+
 func usageOfProcess() Usage {
 	const blockSize = 512
 	var u unix.Rusage

@@ -20,4 +20,5 @@ func reserve(*os.File, extent) error                   { return errors.ErrUnsupp
 func discard(*os.File, extent) error                   { return errors.ErrUnsupported }
 func mapWindow(*os.File, int64, int64) ([]byte, error) { return nil, errors.ErrUnsupported }
 func unmap([]byte)                                     {}
+func readAhead(_, _ uintptr)                           {}
 func usageOfProcess() Usage                            { return Usage{} }

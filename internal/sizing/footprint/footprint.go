@@ -44,14 +44,18 @@ func Of(p *sim.Program) uint64 {
 	return bytes
 }
 
-// Rest is Of without the states that a program pages, and without those of a program that holds
-// them all already.
-func Rest(p *sim.Program) uint64 {
-	switch {
-	case p.IsPartial() && Pages(p):
+// InMemory is Of without the states that a program pages.
+func InMemory(p *sim.Program) uint64 {
+	if Pages(p) {
 		return Of(p) - PageableOf(p).Bytes
-	case p.IsPartial():
-		return Of(p)
+	}
+	return Of(p)
+}
+
+// Rest is InMemory without the states of a program that holds them all already.
+func Rest(p *sim.Program) uint64 {
+	if p.IsPartial() {
+		return InMemory(p)
 	}
 	return uint64(len(p.EntityKind))*entityBytes + OfAgents(p)
 }
