@@ -2,7 +2,10 @@ package checkpoint
 
 import (
 	"fmt"
+	"io/fs"
 	"maps"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 )
@@ -140,14 +143,19 @@ func (s *Store) confirmRemoved(ids []increment) error {
 
 // sumTables adds the checksums of new tables to the sums file, and drops those of deleted tables.
 func (s *Store) sumTables() error {
-	u := sums{Memory: s.sums.Memory}
+	u := sums{Memory: s.sums.Memory, summed: map[string]fs.FileInfo{}}
 	known := len(s.sums.Files)
 	for _, t := range s.db.Tables() {
 		name := fmt.Sprintf("%06d.sst", t.ID)
 		if i, ok := s.sums.find(name); ok {
 			u.Files = append(u.Files, s.sums.Files[i])
+			u.summed[name] = s.sums.summed[name]
 			known--
 			continue
+		}
+		info, err := os.Stat(filepath.Join(s.dir, dbName, name))
+		if err == nil && info.Size() >= largeTable {
+			u.summed[name] = info
 		}
 		f, err := sumFile(s.dir, name)
 		if err != nil {

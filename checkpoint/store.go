@@ -13,6 +13,7 @@ import (
 	"sync"
 
 	"github.com/simnode/simnode/internal/base/filelock"
+	"github.com/simnode/simnode/internal/base/garbage"
 	"github.com/simnode/simnode/internal/base/stray"
 	"github.com/simnode/simnode/stored"
 )
@@ -64,6 +65,8 @@ type Store struct {
 	db       database
 	ballast  sync.Mutex
 	room     room
+	// leftovers paces the collection of the copies that writing leaves on the heap.
+	leftovers garbage.Pacer
 	// commitMu serializes commits, pruning and compaction. It guards dropped and sums.
 	commitMu sync.Mutex
 	// compactMu is read-locked by each open Writer and locked by compact, because the database

@@ -22,6 +22,9 @@ type sums struct {
 	// Memory is the memory limit in bytes with which the database was opened. A repair needs at
 	// least this limit to replay the logs.
 	Memory int64 `json:"memory,omitempty"`
+
+	// summed describes, by name, the large tables that this process has hashed, as they were then.
+	summed map[string]fs.FileInfo
 }
 
 type fileSum struct {
@@ -33,6 +36,8 @@ type fileSum struct {
 const (
 	sumsName = "sums"
 	dbName   = "db"
+	// largeTable is the size in bytes from which a table is too costly to hash twice.
+	largeTable = 1 << 20
 )
 
 func (u *sums) find(name string) (int, bool) {
@@ -90,7 +95,17 @@ func (u *sums) bytes() (total int64) {
 	return total
 }
 
-// sumAll returns the sums of a closed database. Files listed in sealed must be unchanged.
+// isAsSummed reports whether a file still has the size and the time of modification that it had
+// when this process hashed it.
+func (u *sums) isAsSummed(dir, name string) bool {
+	now, err := os.Stat(filepath.Join(dir, dbName, name))
+	was := u.summed[name]
+	return err == nil && was != nil && was.Size() == now.Size() && was.ModTime().Equal(now.ModTime())
+}
+
+// sumAll returns the sums of a closed database. Files listed in sealed must be unchanged. Hashing
+// is half the cost of a checkpoint, so a file that nothing has written to keeps its sum, which the
+// next Open verifies.
 func sumAll(dir string, sealed *sums) (*sums, error) {
 	names, err := dbFiles(dir)
 	if err != nil {
@@ -98,11 +113,16 @@ func sumAll(dir string, sealed *sums) (*sums, error) {
 	}
 	u := &sums{Clean: true}
 	for _, name := range names {
+		i, isSealed := sealed.find(name)
+		if isSealed && sealed.isAsSummed(dir, name) {
+			u.Files = append(u.Files, sealed.Files[i])
+			continue
+		}
 		f, err := sumFile(dir, name)
 		if err != nil {
 			return nil, err
 		}
-		if i, ok := sealed.find(name); ok && sealed.Files[i] != f {
+		if isSealed && sealed.Files[i] != f {
 			return nil, damaged(dir, filepath.Join(dbName, name), "the file does not have the size and SHA-256 it had when it was written")
 		}
 		u.Files = append(u.Files, f)

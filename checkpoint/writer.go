@@ -26,6 +26,9 @@ const (
 	maxNumber = 1<<63 - 1
 	// spaceCheckBytes is the number of bytes written between checks of the free space.
 	spaceCheckBytes = 512 << 10
+	// copiesOfChunk is how many times its size a written chunk leaves on the heap: with the caller,
+	// in the batch, in a memtable, and in the builder of a table's index.
+	copiesOfChunk = 4
 )
 
 // Writer writes one part of a checkpoint. It is not safe for concurrent use, and must be ended with
@@ -178,6 +181,7 @@ func (w *Writer) Put(region int, kind byte, data []byte) error {
 		return fmt.Errorf("checkpoint %d: a chunk of region %d has %d bytes; the limit is %d",
 			w.id.number, region, len(data), MaxChunk)
 	}
+	w.s.leftovers.Made(copiesOfChunk * len(data))
 	done, err := w.s.use()
 	if err != nil {
 		return err
