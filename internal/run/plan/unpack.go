@@ -7,6 +7,7 @@ import (
 	"runtime/debug"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/garbage"
 	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/limits"
@@ -109,7 +110,7 @@ func (p *Plan) setUpAgain(ctx context.Context, spec control.Spec, keep sim.Keep)
 	p.Program = nil
 	if entities > huge && keep != nil {
 		debug.FreeOSMemory() // the new lists of all entities may not fit where the old ones were
-	} else if entities > large {
+	} else if entities > large || garbage.IsHeapLarge() {
 		runtime.GC()
 	}
 	again, err := interruptibly(ctx, name, func() (*Plan, error) {

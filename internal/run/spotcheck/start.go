@@ -13,6 +13,7 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
+	"github.com/simnode/simnode/internal/base/garbage"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/recovery/schema"
 	"github.com/simnode/simnode/internal/recovery/stuck"
@@ -35,6 +36,8 @@ const (
 	// overtime is the factor by which a sample may exceed its time limit to complete its last
 	// instant.
 	overtime = 4
+	// leastHashRate is the bytes of states per second that even a busy machine hashes.
+	leastHashRate = 16 << 20
 	// maxSeries is the number of series that have a hash of their own.
 	maxSeries = 64
 )
@@ -129,7 +132,8 @@ func takeUntil(ctx context.Context, p *sim.Program, end sim.Time) (_ Start, shor
 		return Start{}, 0
 	}
 	limit := max(mostWall, 2*time.Since(began))
-	defer time.AfterFunc(overtime*limit, cancel).Stop()
+	timer := time.AfterFunc(overtime*limit, cancel)
+	defer timer.Stop()
 	began = time.Now()
 	tooSlow := func(now sim.Time) bool {
 		took := time.Since(began)
@@ -150,7 +154,15 @@ func takeUntil(ctx context.Context, p *sim.Program, end sim.Time) (_ Start, shor
 				reached.Store(int64(now))
 			}
 		}
-		return r.finish(ctx, min(now, end-1)+1, math.MaxUint64)
+		at := min(now, end-1) + 1
+		if err := r.advance(ctx, at, func(sim.Time) bool { return false }); err != nil {
+			return Start{}, err
+		}
+		// A sample that is left behind while it hashes its states would keep them beside the run's.
+		if garbage.IsHeapLarge() && timer.Stop() {
+			timer.Reset(overtime*limit + time.Duration(garbage.HeapBytes()/leastHashRate)*time.Second)
+		}
+		return r.finish(ctx, at, math.MaxUint64)
 	})
 	if err != nil && ctx.Err() != nil {
 		return Start{}, sim.Time(reached.Load())
