@@ -22,11 +22,14 @@ type captureTurns struct {
 	blocked bool
 	// mayOutlastRun lets a checkpoint finish after the run has ended.
 	mayOutlastRun bool
+	// mostBacklog is the constant of that name, except in tests.
+	mostBacklog int64
 }
 
 // Capture is a checkpoint in progress: the state of the local regions at a cut, written while they
 // continue to run. An entity that is about to change is saved first (copy-on-write). The others are
-// saved in small batches between their region's time slices.
+// saved in small batches between their region's time slices. Workers wait while the writer is far
+// behind, and give the checkpoint up if the writer has stalled.
 //
 // Next and Write must be called from one goroutine. Keep and Abandon must be called from the
 // goroutine that calls the Part, or after Write has returned.
@@ -39,6 +42,7 @@ type Capture struct {
 	// written first, so that their queues thaw early; then the rest, one region at a time.
 	current int
 	ended   bool
+	backlog *backlog
 	// compressBuf is a scratch buffer for compressing chunks.
 	compressBuf []byte
 	// pauses records each period for which the capture kept a region from running.
@@ -69,6 +73,8 @@ type regionCapture struct {
 	events, added eventChunk
 	held          uint64
 	info          CapturedRegion
+	// written holds chunks that the region gets back when it is next reserved.
+	written [][]byte
 }
 
 // eventChunk is a chunk of events being filled, with the base for delta-encoding the next event.
@@ -126,11 +132,13 @@ func (c *scheduler) beginCapture(n uint64, t sim.Time) (*Capture, error) {
 		return nil, fmt.Errorf("internal error: checkpoint %d at %v while %d is being written", n, t, c.capture.active.number)
 	}
 	k := &Capture{scheduler: c, number: n, at: t}
+	k.backlog = &backlog{most: c.capture.mostBacklog, preempt: c.preempt}
 	for i, r := range c.own {
 		if !r.track.on {
 			return nil, errors.New("internal error: checkpoint requested in a run without checkpoints")
 		}
 		started := time.Now()
+		r.track.backlog = k.backlog
 		s := r.freeze(n, t)
 		k.pauses = append(k.pauses, time.Since(started))
 		if i == 0 {
@@ -246,12 +254,17 @@ func (k *Capture) Next(put Put) (more bool, err error) {
 	}
 	s, given := k.regions[k.current], put
 	put = func(region int, kind byte, data []byte) error {
+		defer k.backlog.written.Add(1)
 		return putInPieces(given, region, kind, data, &k.compressBuf)
+	}
+	if k.backlog.isFull() {
+		if err := k.writeBacklog(put); err != nil {
+			return false, err
+		}
 	}
 	switch s.phase {
 	case descriptionPhase:
-		s.phase = eventsPhase
-		if err := k.describe(s.r, put); err != nil {
+		if err := k.describe(s, put); err != nil {
 			return false, err
 		}
 		fallthrough
@@ -274,8 +287,13 @@ func (k *Capture) Next(put Put) (more bool, err error) {
 	return k.current < len(k.regions), nil
 }
 
-// describe writes the chunks that let an edited program read a region.
-func (k *Capture) describe(r *region, put Put) error {
+// describe writes the chunks that let an edited program read a region, unless that has been done.
+func (k *Capture) describe(s *regionCapture, put Put) error {
+	if s.phase != descriptionPhase {
+		return nil
+	}
+	s.phase = eventsPhase
+	r := s.r
 	if err := put(r.id, chunkDescription, r.world.description().chunk(r.id)); err != nil {
 		return err
 	}
@@ -289,6 +307,8 @@ func (k *Capture) obstacle() error {
 	switch {
 	case k.sinkErr != nil:
 		return k.sinkErr
+	case k.backlog.isGivenUp.Load():
+		return errStalled
 	case k.ended, k.scheduler.over && !k.final && !k.scheduler.capture.mayOutlastRun:
 		return ErrOver
 	}
@@ -358,21 +378,48 @@ func (k *Capture) writeEntities(s *regionCapture, put Put) error {
 	// With expensive handlers, one batch per time slice would take hours. After a long wait,
 	// continue to save for a quarter of the time waited.
 	for more && err == nil && waited >= preemptAfter/2 && time.Since(started) < waited/4 {
+		if k.backlog.isFull() {
+			break
+		}
 		more, err = s.saveBatch()
 	}
 	k.pauses = append(k.pauses, time.Since(started))
-	chunks := s.r.track.takeChunks(!more)
+	chunks := s.takeChunks(!more)
 	s.info.Digest = s.r.track.sum + s.counts.removedDigest
 	c.release(s.r.id)
 	if !more {
 		s.phase = restPhase
 	}
-	for _, data := range chunks {
-		if err == nil {
-			err = put(s.r.id, ChunkEntities, data)
-		}
+	if err != nil {
+		return err
 	}
-	return err
+	return s.writeChunks(chunks, put)
+}
+
+// takeChunks exchanges the written chunks for those to write. The region must be reserved.
+func (s *regionCapture) takeChunks(last bool) [][]byte {
+	t := &s.r.track
+	t.spare = append(t.spare, s.written[:min(len(s.written), mostSpare-len(t.spare))]...)
+	s.written = nil
+	chunks := t.takeChunks(last)
+	if last {
+		t.spare = nil
+	}
+	return chunks
+}
+
+// writeChunks writes chunks of entities, and keeps a few of them in s.written.
+func (s *regionCapture) writeChunks(chunks [][]byte, put Put) error {
+	for i, data := range chunks {
+		if err := put(s.r.id, ChunkEntities, data); err != nil {
+			return err
+		}
+		if s.phase != restPhase && len(s.written) < mostSpare && cap(data) <= mostChunkRoom {
+			s.written = append(s.written, data)
+		}
+		chunks[i] = nil
+	}
+	return nil
 }
 
 // thaw lets the region's queue reuse its frozen chunks.
@@ -480,5 +527,6 @@ func (k *Capture) end(how func(*tracker)) {
 	k.ended = true
 	c.mu.Lock()
 	c.capture.active = nil
+	c.changed() // workers may be waiting for the writer
 	c.mu.Unlock()
 }

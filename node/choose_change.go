@@ -119,6 +119,7 @@ func (c *localRun) image(t sim.Time) (*Image, error) {
 	c.w.eachRegion(func(i int, _ *region) {
 		k.regions[i].phase = eventsPhase // only this program reads the image, so it needs no description
 		one := Capture{scheduler: k.scheduler, number: k.number, at: t, regions: k.regions[i : i+1], final: true}
+		one.backlog = k.backlog
 		_, errs[i] = one.Write(func(region int, kind byte, data []byte) error {
 			m.Regions[region] = append(m.Regions[region], ImageChunk{k.number, kind, data})
 			return nil

@@ -64,13 +64,42 @@ func (w *world) endErasSoon() {
 	}
 }
 
-// RunPatient is like Run, but lets every checkpoint that was started finish.
+// MostBacklog is the size in bytes of the chunks at which workers wait for a writer.
+const MostBacklog = mostBacklog
+
+// Held returns the memory of the chunks that the regions hold for the writer.
+func (k *Capture) Held() (bytes int) {
+	for _, s := range k.regions {
+		k.scheduler.reserve(s.r.id)
+		for _, chunk := range slices.Concat(s.r.track.sealed, s.r.track.spare) {
+			bytes += cap(chunk)
+		}
+		k.scheduler.release(s.r.id)
+	}
+	return bytes
+}
+
+// RunOutlasted is like Run, but lets every checkpoint that was started finish.
+func RunOutlasted(ctx context.Context, p *sim.Program, o Options) (*Outcome, error) {
+	c, err := prepare(ctx, p, o)
+	if err != nil {
+		return nil, err
+	}
+	c.capture.mayOutlastRun = true
+	return c.runToEnd(ctx, o)
+}
+
+// RunPatient is like RunOutlasted, but polls Due often. With an even number of regions, the workers
+// wait for the writer after each chunk.
 func RunPatient(ctx context.Context, p *sim.Program, o Options) (*Outcome, error) {
 	c, err := prepare(ctx, p, o)
 	if err != nil {
 		return nil, err
 	}
 	c.capture.mayOutlastRun = true
+	if c.w.regions%2 == 0 {
+		c.capture.mostBacklog = 1
+	}
 	if c.saver != nil {
 		c.w.endErasSoon()
 	}

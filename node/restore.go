@@ -2,6 +2,7 @@ package node
 
 import (
 	"fmt"
+	"runtime"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -230,6 +231,7 @@ func (w *world) takeEntity(d *reader, s *saved, to int, at sim.Time) {
 		d.fail("entity %d: %v", s.id, err)
 		return
 	}
+	w.countRestored(len(s.state))
 	w.dir.set(s.id, makePlace(to, slot, gen))
 	if s.flags&savedPublished == 0 {
 		return
@@ -248,6 +250,19 @@ func (w *world) takeEntity(d *reader, s *saved, to int, at sim.Time) {
 		list := r.view.ghostLists.blank()
 		list.add(to)
 		r.view.ghostLists.set(slot, list)
+	}
+}
+
+// manyRestored is the number of bytes of restored states from which those of setup are worth a
+// collection.
+const manyRestored = 16 << 20
+
+// countRestored counts the bytes of a restored state. A large model collects the states that setup
+// has made, or else it would hold both. Only now is their size known, with that of their slices.
+func (w *world) countRestored(bytes int) {
+	before := w.restoredBytes
+	if w.restoredBytes += bytes; before < manyRestored && w.restoredBytes >= manyRestored {
+		runtime.GC()
 	}
 }
 

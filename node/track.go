@@ -53,6 +53,10 @@ const (
 	// fullEvery makes each third attempt in a row a full checkpoint, which succeeds in a store that
 	// has lost the earlier ones. The other attempts stay small, in case the store lacks room.
 	fullEvery = 3
+	// mostChunkRoom is the most bytes that a chunk starts with. One entity may make a chunk huge.
+	mostChunkRoom = 4 * chunkSize
+	// mostSpare is the most written chunks that a region keeps for their memory.
+	mostSpare = 16
 )
 
 // tracker tracks which entities of a region the next checkpoint must save.
@@ -95,6 +99,10 @@ type tracker struct {
 	near deltaBase
 	// sealed holds the chunks that are full.
 	sealed [][]byte
+	// backlog counts them, with those of the capture's other regions.
+	backlog *backlog
+	// spare holds chunks that have been written, whose memory serves again.
+	spare [][]byte
 	// at is the time of the capture.
 	at sim.Time
 }
@@ -210,6 +218,7 @@ func (t *tracker) dropCapture() {
 	t.due = nil
 	t.buf = nil
 	t.sealed = nil
+	t.spare = nil
 }
 
 // abandon ends a checkpoint that was not committed, and restores the tracking state from before it.
@@ -246,17 +255,32 @@ func (r *region) save(slot uint32) {
 	t.sum += digest - t.digests[slot]
 	t.digests[slot] = digest
 	if len(t.buf) >= chunkSize {
-		t.sealed = append(t.sealed, t.buf)
-		t.buf = make([]byte, 0, min(cap(t.buf), 4*chunkSize)) // one entity may have made it huge
+		t.seal()
 	}
 }
 
-// saveDue saves up to n entities that are due, and reports whether more remain.
+// seal leaves the current chunk to the writer, and starts another.
+func (t *tracker) seal() {
+	if !t.backlog.add(t.buf) {
+		t.buf = t.buf[:0]
+		return
+	}
+	t.sealed = append(t.sealed, t.buf)
+	if last := len(t.spare) - 1; last >= 0 {
+		t.buf = t.spare[last][:0]
+		t.spare = t.spare[:last]
+		return
+	}
+	t.buf = make([]byte, 0, min(cap(t.buf), mostChunkRoom))
+}
+
+// saveDue saves up to n entities that are due, and reports whether more remain. It ends early if
+// the backlog is full.
 func (r *region) saveDue(n int) bool {
 	t := &r.track
 	for ; t.scan < len(t.due); t.scan++ {
 		for t.due[t.scan] != 0 {
-			if n--; n < 0 {
+			if n--; n < 0 || (len(t.sealed) > 0 && t.backlog.isFull()) {
 				return true
 			}
 			r.save(uint32(t.scan*64 + bits.TrailingZeros64(t.due[t.scan])))
@@ -268,10 +292,11 @@ func (r *region) saveDue(n int) bool {
 // takeChunks removes and returns the full chunks and, if last is set, the unfinished one.
 func (t *tracker) takeChunks(last bool) [][]byte {
 	if last && len(t.buf) > 0 {
-		t.sealed = append(t.sealed, t.buf)
+		t.seal()
 		t.buf = nil
 	}
 	out := t.sealed
+	t.backlog.remove(out)
 	t.sealed = nil
 	return out
 }
