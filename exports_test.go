@@ -55,6 +55,7 @@ var doors = map[string][]string{
 		"Job.Nodes", "State.Claims", "State.JobOn", "Coordinator.PositionOf", "Coordinator.StatusOf",
 	},
 	"k8s/client":    {"Upload.Files"},
+	"node":          {"Spent.Paging"},
 	"record/report": {"Report.Clock", "Report.Stretch", "Series.AnswerUnit"},
 	"saved/replica": {"Store.OnAttempt"},
 }

@@ -51,6 +51,7 @@ func (p *Part) summary(at sim.Time) ([]byte, error) {
 		}
 		r.applyWrites(at)
 	}
+	paged := p.appendPaging(nil) // before the digest reads all states
 	digest, err := p.w.digest()
 	if err != nil {
 		return nil, err
@@ -75,7 +76,8 @@ func (p *Part) summary(at sim.Time) ([]byte, error) {
 		piece[len(piece)-1] = 1
 	}
 	piece = t.outlook.append(piece)
-	piece = le.AppendUint32(p.appendSpent(piece), uint32(len(p.own)))
+	piece = append(p.appendSpent(piece), paged...)
+	piece = le.AppendUint32(piece, uint32(len(p.own)))
 	for i, r := range p.own {
 		piece = appendLoad(piece, r.id, t.Regions[i])
 	}
@@ -273,6 +275,7 @@ func (a *Assembly) readSummary(from int, d *reader) {
 	o.Speculative = d.Uint8() != 0 || o.Speculative
 	o.outlook.add(d.outlook())
 	o.Spent[from] = d.spent()
+	o.Spent[from].Paging = d.paging()
 	for range d.count(minLoadSize) {
 		region := d.region(MaxRegions)
 		l := RegionLoad{Events: d.Uint64(), Entities: int(d.Uint64()), Busy: time.Duration(d.Uint64())}

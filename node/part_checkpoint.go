@@ -95,6 +95,7 @@ func (p *Part) EndRestore() error {
 	at := p.options.Restore.At
 	p.restoring = nil
 	p.w.finishRestore(at)
+	p.delays.paging = p.w.markPaging()
 	p.setCap(at)
 	p.polls.phase = p.w.summedPhase(at)
 	p.stopAsked = p.w.past.stopAsked

@@ -90,8 +90,8 @@ func (l *loader) newProgram(seed uint64, antithetic bool) (p *sim.Program, err e
 		doc, params = l.newDocument()
 		defer l.closeDocument(doc)
 	}
-	if file := l.options.Paging; file != nil {
-		params = paging.Params{Of: params, File: file}
+	if o := &l.options; o.Paging != nil || o.Observer != nil {
+		params = paging.Params{Of: params, File: o.Paging, Observer: o.Observer}
 	}
 	if keep := l.options.Keep; keep != nil && !antithetic {
 		return sim.NewSizedProgram(l.scenario.Model, params, l.space, seed, l.end, keep, l.options.Entities)

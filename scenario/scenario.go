@@ -36,6 +36,8 @@ type Options struct {
 	Entities int
 	// Paging, unless nil, is the file in which the programs keep their states without pointers.
 	Paging *paging.File
+	// Observer, unless nil, follows the growth of the states during setup.
+	Observer paging.Observer
 	// Tables supplies the large tables that a bundle names. If it is nil, such a bundle is refused,
 	// unless it is a file with the directory "tables" beside it.
 	Tables TableStore

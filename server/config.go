@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/cluster"
 	"github.com/simnode/simnode/cluster/certs"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/saved"
@@ -97,6 +98,10 @@ type Config struct {
 	// KeepCrashOutput lets the node call debug.SetCrashOutput, so that its next process can tell
 	// whether the system has refused it memory.
 	KeepCrashOutput bool
+	// pagingDir is where jobs page. If it is empty, they do so in Dir.
+	pagingDir string
+	// pagingTrial changes the paging files in tests.
+	pagingTrial paging.Trial
 	// keepFailed is how long a failed job can be resumed. 0 means team.DefaultKeepFailed.
 	keepFailed time.Duration
 	// certFiles names the files of Certs, for the node's monitor.
@@ -156,6 +161,7 @@ func (s Settings) Config() (c Config, logFormat string, err error) {
 	c.JobNodes, c.RankWait = r.Count("job-nodes", c.Expected, control.MaxMembers), r.Limit("rank-wait", defaultRankWait, "all", 0)
 	c.Control.PauseLimit = r.Limit("pause-limit", 0, "none", math.MaxInt64)
 	c.keepFailed = r.Limit("keep-failed", 0, "forever", control.MaxTimeLimit)
+	c.pagingDir = r.Text("paging-dir", "")
 	c.certFiles.ca = r.Text("ca", "")
 	c.certFiles.cert = r.Text("cert", "")
 	c.certFiles.key = r.Text("key", "")

@@ -14,6 +14,7 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/agents"
+	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/recovery/storing"
 	"github.com/simnode/simnode/internal/run/crash"
@@ -58,6 +59,8 @@ type executorHost struct {
 	wake func()
 	// unpacker sets up the bundles of jobs.
 	unpacker plan.Unpacker
+	// pagingFile creates a paging file.
+	pagingFile func() (*paging.File, error)
 	// archive is nil if the node has no archive.
 	archive *lazyArchive
 	// runName returns the name of a job's run in the archive.
@@ -107,8 +110,10 @@ type executor struct {
 	backlog bool
 	// resigned is the reason why this node can no longer work, or nil while it can.
 	resigned atomic.Pointer[string]
-	journals journals
-	watches  modelWatches
+	// lastPaging is the file of the last task that has paged, or nil.
+	lastPaging atomic.Pointer[paging.File]
+	journals   journals
+	watches    modelWatches
 }
 
 var (
@@ -129,6 +134,8 @@ type task struct {
 	// uses them only once ready is set.
 	plan *plan.Plan
 	run  *saved.Run
+	// paging is nil unless the job pages.
+	paging *paging.File
 	// start is the state of the recording at the checkpoint that the epoch resumes from.
 	start        saved.Recording
 	part         *node.Part
@@ -181,11 +188,14 @@ func (e *executor) Prepare(job *control.Job, me int) {
 		dropped := s.ctx.Err() != nil
 		if err != nil || dropped {
 			s.release()
+			s.paging.Collect()
 		}
 		if dropped {
 			return
 		}
-		err = blameDisk(err)
+		if err != nil {
+			err = cmp.Or(s.pagingFault(), blameDisk(err))
+		}
 		if bad, ok := errors.AsType[*unreadable](err); ok {
 			e.input(bad.asInput(s)) // the coordinator starts another epoch
 			return
@@ -205,8 +215,13 @@ func (e *executor) prepare(s *task, data []byte) error {
 	if e.parent != nil {
 		member.RegionsIn, member.ParsedIn = e.parent.RegionsIn, e.parent.ParsedIn
 	}
-	var err error
-	if s.plan, err = e.unpacker.UnpackFor(member, data, e.models); err != nil {
+	err := e.openPaging(s)
+	if err != nil {
+		return err
+	}
+	unpacker := e.unpacker
+	unpacker.Paging = s.paging
+	if s.plan, err = unpacker.UnpackFor(member, data, e.models); err != nil {
 		return err
 	}
 	if s.ctx.Err() != nil {
@@ -424,6 +439,7 @@ func (e *executor) Collect() control.Collected {
 			c.Fault = fmt.Errorf("the results cannot be written: %w", err)
 		}
 	}
+	c.Fault = cmp.Or(c.Fault, s.pagingFault())
 	if why := e.resigned.Load(); why != nil && c.Fault == nil {
 		c.Fault = &control.Unable{Err: errors.New(*why)}
 	}
@@ -546,7 +562,11 @@ func (e *executor) Drop(reason string) {
 	e.log.Info("job dropped", "job", s.job.ID, "epoch", s.job.Epoch, "reason", reason)
 	s.cancel()
 	if s.ready.Load() {
-		e.group.Go(s.release)
+		file := s.paging
+		e.group.Go(func() {
+			s.release()
+			file.Collect()
+		})
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/internal/team"
 	"github.com/simnode/simnode/server/internal/oom"
 )
@@ -20,7 +21,7 @@ const (
 	// The first time may be due to another process, or to the regions of a lost node.
 	fatalDeaths = 2
 
-	ranOutOfMemory = "ran out of memory"
+	ranOutOfMemory = footprint.RanOut
 	memoryRemedy   = "give the nodes more memory, use more nodes, or make the model smaller"
 )
 
@@ -48,14 +49,15 @@ func (n *Node) watchMemory() {
 		case deaths >= fatalDeaths && n.outgrows(job):
 		case deaths >= fatalDeaths:
 			n.abort(job, fmt.Sprintf("%s %s, which has killed node %s %d times; %s",
-				job.ID, ranOutOfMemory, n.Name(), deaths, memoryRemedy))
+				job.ID, ranOutOfMemory, n.Name(), deaths, n.memoryRemedyFor(job)))
 		case !slices.Contains(job.Members, n.Name()):
 			guard.Rest()
 			wait.For(n.ctx, updated)
 			continue
 		default:
 			if err := guard.Check(key); err != nil && !n.outgrows(job) && n.isToBlame(job) {
-				n.abort(job, fmt.Sprintf("%s %s on node %s: %v; %s", job.ID, ranOutOfMemory, n.Name(), err, memoryRemedy))
+				n.abort(job, fmt.Sprintf("%s %s on node %s: %v; %s",
+					job.ID, ranOutOfMemory, n.Name(), err, n.memoryRemedyFor(job)))
 			}
 		}
 		n.awaitNextSample(job, guard)

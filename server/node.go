@@ -174,6 +174,7 @@ func (n *Node) startComponents(ctx context.Context) error {
 		},
 		disk:          c.disk,
 		parent:        c.Parent,
+		pagingFile:    c.openPagingFile,
 		unpacker:      n.unpacker(),
 		job:           func(id string) *control.Job { return n.machine.state.Load().Job(id) },
 		commitCommand: n.commitCommand,

@@ -142,6 +142,7 @@ func (r *rank) execute(ctx context.Context, o session.Options) (end *ending, err
 		return end, nil
 	}
 	endWatch()
+	r.warnOfMemory(p)
 	dir, release, err := claimScratch(r.config)
 	if err != nil {
 		return nil, err

@@ -48,6 +48,7 @@ func SettingsOfNode() []Setting {
 		{Name: "health", Value: "HOST:PORT", Doc: "listen address for /healthz, /readyz and /metrics over plain HTTP, without credentials (default none)"},
 		{Name: "join", Value: "HOST:PORT,...", Doc: "comma-separated nodes to join, retried periodically; all addresses of a DNS name are used"},
 		{Name: "data", Value: "DIR", Doc: "persistent directory for the Raft log, checkpoints and results (default simnode-data)"},
+		{Name: "paging-dir", Value: "DIR", Doc: "directory on a local disk for the states of jobs with --paging (default: --data)"},
 		{Name: "archive", Value: "WHERE", Doc: "archive for job checkpoints, the same on all nodes: a shared directory, or an s3://, gs:// or azblob:// URL (default none)"},
 		{Name: "grace", Value: "T", Doc: "time to wait on shutdown for a final checkpoint and for other nodes to take the regions, " +
 			"and for a stuck handler when a job is being stopped (default 30s)"},

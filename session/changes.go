@@ -49,7 +49,7 @@ func (w *workspace) replan(ctx context.Context, d *saved.Dir) (p *plan.Plan, err
 	if o.Regions == 0 { // regions without nodes ask for one process
 		nodes = cmp.Or(nodes, s.Nodes)
 	}
-	loader := plan.Loader{Models: o.Models}
+	loader := plan.Loader{Models: o.Models, Observer: w.observer(nodes)}
 	if nodes > 0 {
 		loader.Keep = plan.Outline
 	}

@@ -140,6 +140,7 @@ func (r *local) perform(ctx context.Context, w *workspace) (*summary.Summary, er
 	r.backend = b
 	w.model.grace.Store(int64(w.policy.Grace))
 	w.warn(w.plan, false)
+	w.warnOfMemory()
 	if w.View != nil {
 		r.show(w)
 	}

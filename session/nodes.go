@@ -106,6 +106,10 @@ func (n *nodes) run(ctx context.Context, recordIn string) (s *summary.Summary, e
 	labels := label.Deal(control.Labels(control.ApartOf(p.Program)), p.Spec.Nodes)
 	spec := n.spec()
 	n.shareSetup(ctx, &brief, spec.Regions)
+	advised := adviceOnMemory(p)
+	if ctx, err = n.w.withPagingDir(ctx); err != nil {
+		return nil, err
+	}
 	p.FreeProgram() // the nodes set the scenario up themselves
 	brief.Temporary = n.w.dir == nil && n.w.View == nil
 	if brief.Gate, err = n.w.gate.packed(); err != nil {
@@ -136,7 +140,7 @@ func (n *nodes) run(ctx context.Context, recordIn string) (s *summary.Summary, e
 	if n.Job == nil && ctx.Err() != nil {
 		err = ErrNotStarted
 	}
-	return s, err
+	return s, advised(err)
 }
 
 // shareSetup writes files that spare the nodes work which this process has done. Without the files

@@ -2,11 +2,16 @@ package session
 
 import (
 	"cmp"
+	"context"
 	"fmt"
+	"path/filepath"
+	"strings"
 
 	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/setting"
+	"github.com/simnode/simnode/internal/sizing/footprint"
+	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/usage"
 )
@@ -17,8 +22,11 @@ func (w *workspace) openPaging(settings setting.Values, nodes int) (_ *paging.Fi
 	switch isOn := settings.IsOn(setting.Paging); {
 	case !isOn && w.PagingDir != "":
 		return nil, usage.Errorf("--paging-dir needs --paging")
-	case !isOn || nodes > 0:
+	case !isOn:
 		return nil, nil
+	case nodes > 0: // They open their own files. This one shows that they can.
+		_, err = plan.OpenPaging(settings, w.PagingDir, cmp.Or(w.Data, w.out))
+		return nil, err
 	case w.paging == nil:
 		w.paging, err = plan.OpenPaging(settings, w.PagingDir, cmp.Or(w.Data, w.out))
 	}
@@ -46,4 +54,47 @@ func (w *workspace) pagingFailure() error {
 		return err
 	}
 	return fmt.Errorf("%w. The run's checkpoints are safe; resume with: %s", err, w.resumeCommand())
+}
+
+// withPagingDir returns the context for the start of local nodes, which page where one process would.
+func (w *workspace) withPagingDir(ctx context.Context) (context.Context, error) {
+	if !w.plan.Spec.Values().IsOn(setting.Paging) {
+		return ctx, nil
+	}
+	dir, err := filepath.Abs(cmp.Or(w.PagingDir, paging.Nearest(cmp.Or(w.Data, w.out))))
+	return paging.WithDir(ctx, dir), err
+}
+
+// observer returns the observer of a setup, or nil for the outline of a run on nodes.
+func (w *workspace) observer(nodes int) paging.Observer {
+	if w.alarm == nil {
+		w.alarm = footprint.NewAlarm(w.Notify)
+	}
+	if nodes > 0 {
+		return nil
+	}
+	return w.alarm
+}
+
+// warnOfMemory tells the user if a run that is set up is unlikely to fit. Local nodes share the memory.
+func (w *workspace) warnOfMemory() {
+	if w.alarm != nil {
+		w.alarm.Finish(w.plan.Program, w.plan.Spec.Values().IsOn(setting.Paging))
+	}
+}
+
+// adviceOnMemory returns a function that extends the error of local nodes if they have run out of
+// memory. They cannot tell whether paging would help, since they submit the job without a setup.
+func adviceOnMemory(p *plan.Plan) func(error) error {
+	var saving uint64
+	if !p.Spec.Values().IsOn(setting.Paging) {
+		saving = footprint.Saving(p.Program)
+	}
+	return func(err error) error {
+		if err == nil || !strings.Contains(err.Error(), footprint.RanOut) || strings.Contains(err.Error(), "--paging") {
+			return err
+		}
+		_, limit := limits.MemoryGauge()()
+		return fmt.Errorf("%w%s", err, footprint.PagingAdvice(saving, uint64(limit)))
+	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/run/plan"
+	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/session/supervisor"
@@ -36,6 +37,8 @@ type workspace struct {
 	outLock io.Closer
 	// paging is nil unless the run pages in this process.
 	paging *paging.File
+	// alarm is nil until the run is being set up.
+	alarm *footprint.Alarm
 	// dir and writer are nil without a run directory.
 	dir    *saved.Dir
 	writer *saved.Writer
@@ -103,6 +106,7 @@ func (w *workspace) open(ctx context.Context) (err error) {
 // newPlan sets up the scenario file, and packs it only if something will set it up again.
 func (w *workspace) newPlan(ctx context.Context) (_ *plan.Plan, err error) {
 	request := w.request()
+	request.Observer = w.observer(w.Nodes)
 	switch request.Paging, err = w.openPaging(w.settingsAtFirst(), w.Nodes); {
 	case err != nil:
 		return nil, err

@@ -134,7 +134,7 @@ func (b *Builder) defineKind(name, doc string, t reflect.Type, newPages func(n i
 		}
 	}
 	info := &KindInfo{Name: name, Doc: doc, codec: c, size: t.Size(), newPages: newPages}
-	if p.paging != nil && paging.CanHold(t) {
+	if info.isPageable = paging.CanHold(t); info.isPageable {
 		info.paging = p.paging
 	}
 	info.initial, info.needsAdd = info.NewStore(), err == nil && c.IsShareable()
@@ -255,6 +255,10 @@ func (b *Builder) add(kind uint16, pos Vec) uint32 {
 	i := p.Kinds[kind].initial.Add()
 	if err := p.paging.Err(); err != nil {
 		panic(err) // runSetup returns it
+	}
+	if i%pageSize == pageSize-1 && b.observer != nil {
+		k := p.Kinds[kind]
+		b.observer.Adding(pageSize, k.size, k.isPageable && p.paging == nil)
 	}
 	switch n := len(p.EntityKind); {
 	case n < cap(p.EntityKind):

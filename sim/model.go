@@ -158,8 +158,10 @@ type Limits struct {
 
 // Builder is what setup declares a model with. Faults are collected and reported together.
 type Builder struct {
-	prog *Program
-	errs []error
+	// observer is nil unless someone follows the growth of the states.
+	observer paging.Observer
+	prog     *Program
+	errs     []error
 	// streams counts the calls of Stream by name.
 	streams map[string]int
 	// given holds the streams that it has returned, and seedRead is set by Seed.
@@ -377,10 +379,11 @@ func NewAntitheticProgram(m Model, params any, space Space, seed uint64, end Tim
 }
 
 func build(p *Program, params any, o omitter) (*Program, error) {
+	b := &Builder{prog: p, omitter: o}
 	if paged, ok := params.(paging.Params); ok {
 		params, p.paging = paged.Of, paged.File
+		b.observer = paged.Observer
 	}
-	b := &Builder{prog: p, omitter: o}
 	if p.Model.setup == nil {
 		return b.prog, fmt.Errorf("model %q has no setup: create it with sim.Define", p.Model.Name)
 	}

@@ -17,7 +17,7 @@ import (
 // It depends on wall time, so it differs from run to run.
 type Limit struct {
 	// By is "handlers" if they have at least two thirds of the time, and otherwise the largest of
-	// the other shares: "ghosts", "cuts", "recording" or "waiting".
+	// the other shares: "ghosts", "cuts", "recording", "waiting" or "pages".
 	By string `json:"by"`
 	// WaitingFor is what most of the waiting was for: "pace", "participants", "regions" of the one
 	// process, "messages" between nodes, or "node". It is empty if nothing was waited for.
@@ -45,6 +45,8 @@ type Shares struct {
 	Cuts      float64 `json:"cuts"`
 	Recording float64 `json:"recording"`
 	Waiting   float64 `json:"waiting"`
+	// Pages is the least share of waiting for pages. Handlers does not include it.
+	Pages float64 `json:"pages,omitempty"`
 }
 
 // NodeShares is the Shares of one node.
@@ -152,7 +154,9 @@ func sharesOf(s node.Spent, wall time.Duration) (shares Shares) {
 		left -= d
 		return d.Seconds() / wall.Seconds()
 	}
-	shares.Handlers = take(s.Handlers)
+	pages := min(s.Paging.Waited, s.Handlers)
+	shares.Pages = take(pages)
+	shares.Handlers = take(s.Handlers - pages)
 	shares.Ghosts = take(s.Ghosts)
 	shares.Cuts = take(s.Cuts)
 	shares.Recording, shares.Waiting = take(s.Recording), take(wall)
@@ -183,6 +187,7 @@ func byShare(a, b sharePart) int { return cmp.Compare(*a.share, *b.share) }
 func (s *Shares) parts() []sharePart {
 	return []sharePart{
 		{"handlers", &s.Handlers}, {"ghosts", &s.Ghosts}, {"cuts", &s.Cuts}, {"recording", &s.Recording}, {"waiting", &s.Waiting},
+		{"pages", &s.Pages},
 	}
 }
 
@@ -212,6 +217,10 @@ func (l *Limit) String() string {
 			verdict = waiting
 		case p.name == "waiting":
 			p.name = waiting
+		case p.name == "pages" && l.By == "pages":
+			verdict = "waiting for pages"
+		case p.name == "pages":
+			p.name = "waiting for pages"
 		}
 		if *p.share >= 0.01 {
 			list = append(list, fmt.Sprintf("%s %.0f %%", p.name, 100**p.share))

@@ -79,6 +79,8 @@ type Summary struct {
 	WarningDetails []Warning `json:"warning_details,omitempty"`
 	// AcceptWarnings is the scenario's list accept_warnings.
 	AcceptWarnings []string `json:"accept_warnings,omitempty"`
+	// Paging is nil unless the run has kept states in a paging file.
+	Paging *Paging `json:"paging,omitempty"`
 	// Stretch is nil unless the run has given up detail.
 	Stretch *Stretch `json:"stretch,omitempty"`
 
@@ -162,6 +164,7 @@ func (s *Summary) facts() []report.Fact {
 		{Name: "rate", Value: Group(uint64(s.EventsPerSec)) + " events/s"},
 		{Name: "peak RSS", Value: formatRSS(s.PeakRSS)},
 	}...)
+	facts = append(facts, s.Paging.facts()...)
 	if s.Limit != nil {
 		facts = append(facts, report.Fact{Name: "limited by", Value: s.Limit.String()})
 	}

@@ -129,6 +129,7 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 		}
 		s.Limit.ExactSumsWouldPay = r.exactSumsWouldPay(s.Limit)
 	}
+	s.Paging = newPaging(out.Spent)
 	if program.Profile {
 		s.Profile = newProfile(out.Profile)
 	}

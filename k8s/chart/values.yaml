@@ -58,7 +58,8 @@ run:
   balance: ""
   sync: ""
   # Settings of the run as strings, keyed by flag name, such as {sync: conservative}. If a setting also has a key
-  # of its own, that key takes precedence.
+  # of its own, that key takes precedence. {paging: "on"} keeps the states in a file in /data, which is on the disk of
+  # the pod's machine: reserve that space with resources.requests.ephemeral-storage.
   settings: {}
   checkpointEvery: ""
   checkpointEverySim: ""

@@ -46,6 +46,17 @@ func (p *Pod) noteRemoval(status corev1.PodStatus, end *corev1.ContainerStateTer
 	}
 }
 
+// noteLackOfMemory adds the advice of the client that has started a pod, if the pod lacked memory.
+func (p *Pod) noteLackOfMemory(advice string) {
+	switch {
+	case advice == "":
+	case p.Reason == "Evicted" && strings.Contains(p.Message, "low on resource: memory"):
+		p.advice += "; " + advice
+	case p.Reason == "OOMKilled", strings.HasPrefix(p.Message, "out of memory"):
+		p.Message = strings.TrimPrefix(p.Message+"; "+advice, "; ")
+	}
+}
+
 // adviceOnRemoval returns what prevents a removal that is likely to recur, or "".
 func adviceOnRemoval(reason, message string) string {
 	says := func(text string) bool { return strings.Contains(message, text) }

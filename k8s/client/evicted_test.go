@@ -83,3 +83,18 @@ func TestFailedJobSaysWhyKubernetesEndedItsPods(t *testing.T) {
 	s.set("jobs/town", "status.conditions", []object{{"type": "Failed", "status": "True", "reason": "DeadlineExceeded"}})
 	wantReason("DeadlineExceeded", "--value job.activeDeadlineSeconds")
 }
+
+func TestAPodThatLackedMemoryGetsTheAdviceOfItsClient(t *testing.T) {
+	const advice = "--paging would help"
+	for want, p := range map[string]Pod{
+		"OOMKilled: out of memory; " + advice: {Reason: "OOMKilled", Message: "out of memory"},
+		"OOMKilled: " + advice:                {Reason: "OOMKilled"},
+		"Evicted: low on resource: memory; reserve it; " + advice: {
+			Reason: "Evicted", Message: "low on resource: memory", advice: "reserve it"},
+		"the fuse has blown": {Message: "the fuse has blown"},
+	} {
+		if p.noteLackOfMemory(advice); p.advised() != want {
+			t.Errorf("got %q, want %q", p.advised(), want)
+		}
+	}
+}

@@ -13,6 +13,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
+	"github.com/simnode/simnode/internal/run/study"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -399,6 +400,7 @@ func newPod(object *corev1.Pod) Pod {
 		p.Reason, p.Message = process.Waiting.Reason, process.Waiting.Message
 	}
 	p.noteRemoval(status, process.Terminated)
+	p.noteLackOfMemory(object.Annotations[study.MemoryAdvice])
 	p.Lost = p.State != Done && p.State != Failed && isLost(object, time.Now())
 	return p
 }

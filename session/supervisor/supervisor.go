@@ -25,6 +25,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/base/filelock"
+	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/limits"
 )
@@ -134,6 +135,9 @@ func (p *Cluster) Start(ctx context.Context, o Options) error {
 	}
 	p.args = []string{"node", "--temporary", "--output", "json", "--tokens", tokens, "--workers", strconv.Itoa(o.Workers),
 		"--job-nodes", strconv.Itoa(n), "--log-level", "warn"}
+	if dir := paging.DirIn(ctx); dir != "" {
+		p.args = append(p.args, "--paging-dir", dir)
+	}
 	for i := range n {
 		if err := ctx.Err(); err != nil {
 			return err

@@ -21,12 +21,16 @@ type outline struct {
 	entities, holders, agents int
 	// bytes includes agentBytes.
 	bytes, agentBytes uint64
+	paging            pagingJSON
+	// saves is set if paging is worth recommending.
+	saves bool
 }
 
 func outlineOf(p *sim.Program) outline {
 	o := outline{
 		entities: len(p.EntityKind) - len(p.Tiles), agents: footprint.Agents(p),
 		bytes: footprint.Of(p), agentBytes: footprint.OfAgents(p),
+		paging: pagingJSON{footprint.PageableOf(p).Bytes, footprint.UnpagedOf(p)}, saves: footprint.Saving(p) > 0,
 	}
 	d := p.Declared()
 	for kind, table := range d.Agents {
@@ -88,7 +92,7 @@ func (r *sampledRun) describeMemory(latency time.Duration, room uint64) *planJSO
 	p := &planJSON{
 		Scenario: r.plan.Name, Model: program.Model.Name, EndTime: program.Horizon(0).Seconds(),
 		Lookahead: program.Limits.Lookahead.Seconds(), Setup: r.setup.Seconds(), Latency: latency.Seconds(), run: r,
-		Warnings: warning.Unaccepted(r.plan.Warnings, r.plan.AcceptWarnings),
+		Warnings: warning.Unaccepted(r.plan.Warnings, r.plan.AcceptWarnings), Paging: r.outline.paging,
 	}
 	memory.Empty = r.resident
 	memory.Peak = memory.Empty + memory.Undivided + r.expectMemory(p)
@@ -98,8 +102,11 @@ func (r *sampledRun) describeMemory(latency time.Duration, room uint64) *planJSO
 	idle := forecast.Sample{Periods: make([]forecast.Period, 1)}
 	for _, l := range r.layouts {
 		row := layoutJSON{Nodes: l.Nodes, Workers: l.Workers, Regions: l.Regions, Memory: idle.PerNode(l, memory)}
+		row.PagedMemory = idle.PerNode(l, r.withPaging(memory))
 		if l.Nodes == 1 {
-			row.Memory += r.outline.agentBytes / 2 // the garbage of their steps, as on nodes
+			garbage := r.outline.agentBytes / 2 // that of their steps, as on nodes
+			row.Memory += garbage
+			row.PagedMemory += garbage
 		}
 		p.Layouts = append(p.Layouts, row)
 	}
@@ -118,6 +125,7 @@ func (r *sampledRun) describeMemory(latency time.Duration, room uint64) *planJSO
 	default:
 		p.Advice = "Use larger machines, or try a larger --nodes."
 	}
+	p.Advice += p.pagingAdvice(room)
 	p.Advice += " For time estimates, make the model smaller with --set, or run plan with more memory."
 	return p
 }

@@ -37,10 +37,11 @@ type planJSON struct {
 	Latency            float64      `json:"latency_s"`
 	Layouts            []layoutJSON `json:"layouts"`
 	// Recommended is an index into Layouts.
-	Recommended int      `json:"recommended"`
-	Advice      string   `json:"advice"`
-	Assumptions []string `json:"assumptions"`
-	Warnings    []string `json:"warnings,omitempty"`
+	Recommended int        `json:"recommended"`
+	Advice      string     `json:"advice"`
+	Assumptions []string   `json:"assumptions"`
+	Warnings    []string   `json:"warnings,omitempty"`
+	Paging      pagingJSON `json:"paging"`
 
 	run *sampledRun
 	// holders counts those of Entities that only hold agents.
@@ -63,6 +64,8 @@ type layoutJSON struct {
 	Sync string `json:"sync,omitempty"`
 	// EventsPerRound is 0 unless the regions speculate.
 	EventsPerRound float64 `json:"events_per_round,omitempty"`
+	// PagedMemory is Memory with paging, without the states that are in use.
+	PagedMemory uint64 `json:"paged_memory_bytes"`
 }
 
 func (r *sampledRun) describe(costs choice.Costs) *planJSON {
@@ -70,7 +73,7 @@ func (r *sampledRun) describe(costs choice.Costs) *planJSON {
 	p := &planJSON{
 		Scenario: r.plan.Name, Model: program.Model.Name, EndTime: s.End.Seconds(), Sampled: s.Covered().Seconds(), Reached: s.Reached().Seconds(),
 		Lookahead: program.Limits.Lookahead.Seconds(), Setup: r.setup.Seconds(), Latency: costs.Latency.Seconds(),
-		Assumptions: r.assumptions(), run: r,
+		Assumptions: r.assumptions(), Paging: r.outline.paging, run: r,
 		Warnings: warning.Unaccepted(r.plan.Warnings, r.plan.AcceptWarnings),
 	}
 	p.Events, p.EventsPerLookahead = s.Events()
@@ -109,6 +112,7 @@ func (r *sampledRun) describe(costs choice.Costs) *planJSON {
 		row.Wall = row.Time.Total()
 		if r.memory.Peak > 0 {
 			row.Memory = s.PerNode(l, r.memory)
+			row.PagedMemory = s.PerNode(l, r.withPaging(r.memory))
 		}
 		row.Setup = p.Setup
 		if l.Nodes > 1 {
@@ -278,10 +282,10 @@ func (p *planJSON) print(w io.Writer) error {
 	if p.holders == 0 || p.Entities > p.holders {
 		facts = append(facts, [2]string{"entities", summary.Group(uint64(p.Entities - p.holders))})
 	}
-	for _, fact := range append(facts, [][2]string{
+	for _, fact := range slices.Concat(facts, [][2]string{
 		{"events", events}, {"setup", roughly(p.Setup) + ", in addition to each time below; twice that on nodes"},
 		{"latency", sim.FromSeconds(p.Latency).String() + " for a round trip"},
-	}...) {
+	}, p.pagingFacts()) {
 		fmt.Fprintf(&b, "%-10s %s\n", fact[0], summary.OneLine(fact[1]))
 	}
 	fmt.Fprint(&b, "\nEstimates for the whole run:")

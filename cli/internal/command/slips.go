@@ -110,6 +110,9 @@ func (e *Env) insteadOfFlag(cmd *cobra.Command, name string) string {
 	if cmd.Name() == "submit" && slices.Contains([]string{"feed", "emit", "hla", "dis"}, name) {
 		return fmt.Sprintf("; submit the job with --participant NAME, and then use %s feed", e.Program)
 	}
+	if cmd.Name() == "submit" && name == "paging-dir" {
+		return "; each node chooses its own disk: give that flag to the nodes, and only --paging to submit"
+	}
 	takesScenario := cmd.Flags().Lookup("set") != nil
 	meant := flagFor(name)
 	if meant != name && cmd.Flags().Lookup(meant) != nil {

@@ -49,6 +49,9 @@ func whyLacking(flag, verb string) string {
 	case "data", "archive":
 		return "a run always keeps its checkpoints in the job's store: omit the flag, or choose the " +
 			"store with --claim or --store"
+	case "paging-dir":
+		return "a pod pages to its volume /data: omit the flag, or mount another disk with the values " +
+			"extraVolumes and extraVolumeMounts, and add --value extraArgs=[--paging-dir=DIR]"
 	case "resume":
 		return "a job always continues the work in its store: omit the flag"
 	case "nodes":

@@ -64,6 +64,8 @@ type k8sFlags struct {
 	base            forkBase
 	// sweep is what packScenario has loaded, or nil for a run.
 	sweep *sweep.Sweep
+	// plan is what packScenario has loaded, or nil for a sweep.
+	plan  *session.Plan
 	build buildFlags
 }
 
@@ -234,6 +236,10 @@ func (e *env) release(cmd *cobra.Command, f *k8sFlags, args []string) (*k8sRelea
 	}
 	r.tables = tablestore.OfScenario(f.run.File).Open
 	f.pinFork(r)
+	if f.plan != nil {
+		e.adviseOnMemory(f.plan, r, all)
+		f.plan = nil
+	}
 	switch {
 	case k8s.Get(all, "scenario.location") != "":
 	case archive.IsObjectStore(f.run.File):
@@ -407,6 +413,7 @@ func (e *env) packScenario(cmd *cobra.Command, f *k8sFlags, shape string) ([]byt
 	if err := e.WarnOfInput(plan.Warnings, plan.AcceptWarnings); err != nil {
 		return nil, err
 	}
+	f.plan = plan
 	e.own = e.modelOfRun(plan)
 	return plan.Bundle, cmp.Or(plan.Check(), plan.CheckDownload(f.run.Out))
 }

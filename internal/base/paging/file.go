@@ -48,6 +48,8 @@ type File struct {
 type Params struct {
 	Of   any
 	File *File
+	// Observer may be set without File. Only the first run of setup calls it.
+	Observer Observer
 }
 
 // Trial changes a file for tests.

@@ -150,6 +150,7 @@ func keepMeasurements(s, stored *summary.Summary) {
 	s.EventsPerSec = stored.EventsPerSec
 	s.PeakRSS = stored.PeakRSS
 	s.Limit = stored.Limit
+	s.Paging = stored.Paging
 	s.Balance = stored.Balance
 	s.Profile = stored.Profile
 }

@@ -28,6 +28,8 @@ type Request struct {
 	Spec   control.Spec
 	// Paging is nil unless the run pages in this process; see OpenPaging.
 	Paging *paging.File
+	// Observer may be nil; see scenario.Options.
+	Observer paging.Observer
 }
 
 // Load sets the scenario up with the states that keep names; nil keeps all. A program that lacks
@@ -88,7 +90,7 @@ func (r Request) IsSweep(ctx context.Context) bool {
 func (r Request) fetch(ctx context.Context) (options scenario.Options, err error) {
 	options = overrides(r.Models, r.Spec)
 	options.Team = TeamFor(ctx, r.Spec)
-	options.Paging = r.Paging
+	options.Paging, options.Observer = r.Paging, r.Observer
 	places := tablestore.OfScenario(r.File)
 	options.Tables = places.Open
 	if !archive.IsObjectStore(r.File) {
@@ -115,6 +117,7 @@ func newPlan(name string, s *scenario.Scenario, bundle []byte, spec control.Spec
 	if level == record.Off && s.AgentRecord.Every > 0 {
 		s.Warnings = append(s.Warnings, notRecorded("record.agents"))
 	}
+	s.Warnings = append(s.Warnings, uselessPaging(s.Program, spec.Values())...)
 	return &Plan{Scenario: s, Name: name, Spec: spec, Level: level, Bundle: bundle}, usage.Wrap(err)
 }
 

@@ -2,9 +2,13 @@ package plan
 
 import (
 	"cmp"
+	"fmt"
 
 	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/setting"
+	"github.com/simnode/simnode/internal/sizing/footprint"
+	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -17,4 +21,17 @@ func OpenPaging(settings setting.Values, chosen, usual string) (*paging.File, er
 	}
 	file, err := paging.Open(cmp.Or(chosen, paging.Nearest(usual)))
 	return file, usage.Wrap(err)
+}
+
+// uselessPaging returns a warning if a run is to page, but has little that can be paged.
+func uselessPaging(p *sim.Program, settings setting.Values) []string {
+	if !settings.IsOn(setting.Paging) || !footprint.HasLittleToPage(p) {
+		return nil
+	}
+	why := "its states are small beside the rest of the run"
+	if kinds := footprint.UnpagedOf(p); len(kinds) > 0 {
+		why = fmt.Sprintf("kind %s cannot be paged: %s", kinds[0].Kind, kinds[0].Why)
+	}
+	return []string{warning.Markf(warning.UnusedInput, setting.Paging,
+		"--paging: saves little or no memory in model %s, because %s; simnode plan says what can be paged", p.Model.Name, why)}
 }

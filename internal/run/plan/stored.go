@@ -47,6 +47,8 @@ type Loader struct {
 	Team parallel.Team
 	// Paging is nil unless the run pages in this process; see OpenPaging.
 	Paging *paging.File
+	// Observer may be nil; see scenario.Options.
+	Observer paging.Observer
 }
 
 // Load sets up the scenario of a run directory. It fails if this program cannot continue the run;
@@ -101,6 +103,7 @@ func (l Loader) Unpack(ctx context.Context, d *saved.Dir) (*Plan, error) {
 	from := Unpacker{d.Tables(), l.Paging}
 	options := overrides(l.Models, spec)
 	options.Keep, options.Team = l.Keep, l.Team
+	options.Observer = l.Observer
 	return interruptibly(ctx, name, func() (*Plan, error) {
 		p, err := from.unpackWith(name, bundle, spec, options)
 		if err != nil { // it would blame the user's file for a damaged copy

@@ -35,3 +35,6 @@ func FromContext(ctx context.Context) *Order {
 	o, _ := ctx.Value(key{}).(*Order)
 	return o
 }
+
+// MemoryAdvice is the annotation of a pod that says what would help if the pod runs out of memory.
+const MemoryAdvice = "simnode.io/memory-advice"

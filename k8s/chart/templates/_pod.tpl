@@ -134,6 +134,7 @@ spec:
 {{- define "simnode.volumes" -}}
 - {name: tmp, emptyDir: {}}
 {{- if eq .Values.shape "run" }}
+{{- /* It must be on a disk, since a run may page to it. */}}
 - {name: data, emptyDir: {}}
 {{- end }}
 {{- with include "simnode.claim" . }}

@@ -1,0 +1,65 @@
+package command
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/base/paging"
+	"github.com/simnode/simnode/internal/sizing/footprint"
+	"github.com/simnode/simnode/internal/sizing/forecast"
+)
+
+// shownUnpaged limits the kinds that cannot be paged in the text of a plan.
+const shownUnpaged = 3
+
+// pagingJSON says how much of a model could be paged.
+type pagingJSON struct {
+	// Bytes is the size of the scenario's states that can be paged.
+	Bytes   uint64              `json:"bytes"`
+	Unpaged []footprint.Unpaged `json:"unpaged_kinds"`
+}
+
+// withPaging returns what would have been measured if the run had paged.
+func (r *sampledRun) withPaging(m forecast.Memory) forecast.Memory {
+	m.Peak = max(m.Peak-min(r.outline.paging.Bytes, m.Peak), m.Empty+m.Undivided)
+	return m
+}
+
+// pagingFacts returns the lines of the text about paging.
+func (p *planJSON) pagingFacts() [][2]string {
+	text := "no states could be paged"
+	if p.Paging.Bytes > 0 {
+		text = bytesize.Format(p.Paging.Bytes) + " of states could be paged"
+	}
+	if one := p.Layouts[0]; p.run.outline.saves && one.PagedMemory > 0 {
+		text += fmt.Sprintf("; with --paging, one process needs %s, and room for the states in use",
+			bytesize.Format(one.PagedMemory))
+	} else if p.Paging.Bytes > 0 && paging.Supported {
+		text += ", which would save little"
+	}
+	facts := [][2]string{{"paging", text}}
+	for i, u := range p.Paging.Unpaged {
+		if i == shownUnpaged {
+			return append(facts, [2]string{"", "nor " + Counted(len(p.Paging.Unpaged)-i, "more kind") + "; see -o json"})
+		}
+		facts = append(facts, [2]string{"", fmt.Sprintf("not kind %s: %s", u.Kind, u.Why)})
+	}
+	return facts
+}
+
+// pagingAdvice returns a sentence if paging would make do with fewer nodes than are recommended, each
+// with the given bytes.
+func (p *planJSON) pagingAdvice(room uint64) string {
+	fewest := slices.IndexFunc(p.Layouts, func(l layoutJSON) bool { return l.PagedMemory <= room })
+	recommended := p.Layouts[p.Recommended]
+	switch {
+	case !p.run.outline.saves || fewest < 0 || p.run.sweep != "":
+		return ""
+	case p.Layouts[fewest].Nodes == 1:
+		return " With --paging, it fits into one process on this machine."
+	case p.Layouts[fewest].Nodes < recommended.Nodes || recommended.Memory > room:
+		return fmt.Sprintf(" With --paging, it fits into %d nodes like this machine.", p.Layouts[fewest].Nodes)
+	}
+	return ""
+}
