@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/node/internal/eventqueue"
 	"github.com/simnode/simnode/sim"
 )
@@ -61,6 +62,8 @@ type regionCapture struct {
 	blobs [][]byte
 	taken slotSet
 	used  uint32
+	// pass is nil unless the run pages.
+	pass *paging.Pass
 
 	counts   counts
 	waiting  []publication
@@ -161,7 +164,7 @@ func (r *region) freeze(n uint64, at sim.Time) *regionCapture {
 		r: r, queue: r.queue.Freeze(), blobs: slices.Clone(r.blobs.data), taken: t.taken, used: r.ents.used,
 		counts:   r.counts,
 		entities: r.ents.len(), events: eventChunk{kind: ChunkEvents}, added: eventChunk{kind: ChunkAdded}, held: t.held,
-		writes: r.ownWrites(),
+		writes: r.ownWrites(), pass: r.world.newPass(),
 	}
 	s.info = CapturedRegion{Region: r.id, Base: t.base(), Entities: uint64(s.entities), Events: uint64(r.queue.Len())}
 	if r.view != nil {
@@ -437,7 +440,7 @@ func (s *regionCapture) saveBatch() (more bool, err error) {
 			err = fmt.Errorf("a state in region %d could not be encoded: %v", s.r.id, v)
 		}
 	}()
-	return s.r.saveDue(batchEntities), nil
+	return s.r.saveDue(batchEntities, s.pass), nil
 }
 
 // writeRest writes the region's counts, remnants, pending publications and writes, and orphaned

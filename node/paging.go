@@ -13,6 +13,9 @@ func (r *region) readAhead(pass *paging.Pass, e *entity) {
 }
 
 func (r *region) visitState(pass *paging.Pass, e *entity) {
+	if e.flags&flagLive == 0 {
+		return
+	}
 	store := r.kinds[e.kind].store
 	pass.Visit(r.id*len(r.kinds)+int(e.kind), store.At(e.state), store.Size())
 }

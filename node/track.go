@@ -4,6 +4,7 @@ import (
 	"math"
 	"math/bits"
 
+	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/node/internal/eventqueue"
 	"github.com/simnode/simnode/sim"
 )
@@ -276,14 +277,16 @@ func (t *tracker) seal() {
 
 // saveDue saves up to n entities that are due, and reports whether more remain. It ends early if
 // the backlog is full.
-func (r *region) saveDue(n int) bool {
+func (r *region) saveDue(n int, pass *paging.Pass) bool {
 	t := &r.track
 	for ; t.scan < len(t.due); t.scan++ {
 		for t.due[t.scan] != 0 {
 			if n--; n < 0 || (len(t.sealed) > 0 && t.backlog.isFull()) {
 				return true
 			}
-			r.save(uint32(t.scan*64 + bits.TrailingZeros64(t.due[t.scan])))
+			slot := uint32(t.scan*64 + bits.TrailingZeros64(t.due[t.scan]))
+			r.readAhead(pass, r.ents.at(slot))
+			r.save(slot)
 		}
 	}
 	return false
