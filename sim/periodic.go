@@ -21,8 +21,12 @@ type Periodic[S any] struct {
 	turnOf   func(*S) *Turn
 }
 
-// Turn is the part of a state that a Periodic keeps. The zero Turn has nothing pending.
+// Turn is the part of a state that a Periodic keeps. The zero Turn has nothing pending, and neither
+// has one that was copied from another entity.
 type Turn struct {
+	owner EntityID
+	// last is the time from which the next Since counts.
+	last Time
 	// from is the time at which the pending turn was scheduled.
 	from Time
 	// period is 0 if the pending turn cannot move.
@@ -33,8 +37,9 @@ type Turn struct {
 	since  Duration
 }
 
-// Since returns the time from the previous turn to the current one. For a first turn, it counts
-// from the call that has scheduled it, or from time 0 if that was Event.Init.
+// Since returns the time from the previous turn to the current one. If no turn was pending in
+// between, as at the start or after Stop, it counts from the call of Start or Schedule. It is 0 in
+// a first turn that neither has scheduled, such as one from Event.Init.
 func (t *Turn) Since() Duration { return t.since }
 
 // periodic is a Periodic without the type of its state.
@@ -58,8 +63,7 @@ func DefinePeriodic[S any](k Kind[S], e Event[None], most int, turnOf func(s *S)
 // Start schedules a turn after exactly d, in place of any pending one.
 func (p Periodic[S]) Start(c *Context, s *S, d Duration) {
 	t := p.turnOf(s)
-	t.cancel(c)
-	t.from, t.period = c.now, 0
+	t.beginWait(c, 0)
 	t.next = p.periodic.event.Schedule(c, d, None{})
 }
 
@@ -76,21 +80,37 @@ func (p *periodic) schedule(c *Context, t *Turn, period Duration) {
 	if period <= 0 {
 		panic(breach("period %v of event %s must be above 0", period, c.shared.prog.EventName(p.event.id)))
 	}
-	t.cancel(c)
-	t.from, t.period = c.now, period
+	t.beginWait(c, period)
 	t.next = p.event.ScheduleAt(c, p.due(c, t, 0), None{})
 }
 
-// isPending is false for a Turn that a spawned entity has copied from its parent.
-func (t *Turn) isPending(c *Context) bool {
-	return t.next != Ref{} && (&Message{Key: t.next.Key}).Source() == c.self
+// own resets a Turn that is not the entity's yet, and reports whether it already was.
+func (t *Turn) own(c *Context) bool {
+	if t.owner == c.self {
+		return true
+	}
+	*t = Turn{owner: c.self, last: c.now}
+	return false
 }
+
+func (t *Turn) isPending(c *Context) bool { return t.owner == c.self && t.next != Ref{} }
 
 func (t *Turn) cancel(c *Context) {
 	if t.isPending(c) {
 		c.Cancel(t.next)
 	}
 	t.next = Ref{}
+}
+
+// beginWait makes room for another turn. If that replaces a pending one, Since goes on counting.
+func (t *Turn) beginWait(c *Context, period Duration) {
+	t.own(c)
+	if !t.isPending(c) {
+		t.last = c.now
+	}
+	t.cancel(c)
+	t.from = c.now
+	t.period = period
 }
 
 // due returns the time of the entity's first turn at the present stretch that lies more than a
@@ -109,25 +129,26 @@ func (p *periodic) due(c *Context, t *Turn, after uint64) Time {
 // arrive reports whether the event that is being handled is a turn. Otherwise the stretch has risen
 // since it was scheduled, and the turn is put off.
 func (p *periodic) arrive(c *Context, t *Turn) bool {
+	isFirst := !t.own(c)
+	// An edit of the model may renumber the event, which the low bits of Seq hold.
 	isScheduled := t.next.At == c.now && t.next.Key == c.cur.Key && t.next.Seq>>16 == c.cur.Seq>>16
-	switch {
-	case isScheduled && t.period > 0:
-		if at := p.due(c, t, 0); at > c.now && c.stretch() > 1 {
+	if isScheduled && t.period > 0 {
+		if at := p.due(c, t, 0); at > c.now {
 			t.next = p.event.ScheduleAt(c, at, None{})
 			return false
 		}
 		t.passed += uint64(c.now.Sub(t.from) / t.period)
-	case !isScheduled && t.since > 0 && c.cur.Source() == c.self:
-		c.shared.prog.notes.warn("the model repeats the periodic event %q without its Periodic, so that it "+
-			"never stretches: call Periodic.Schedule, or Periodic.Start after a pause", c.shared.prog.EventName(p.event.id))
 	}
-	t.since = c.now.Sub(t.from)
+	if !isFirst && !t.isPending(c) && c.cur.Source() == c.self {
+		c.shared.prog.notes.warn("the model repeats the periodic event %q without its Periodic, so that it "+
+			"never stretches: call Periodic.Schedule, or Periodic.Start after a pause",
+			c.shared.prog.EventName(p.event.id))
+	}
 	if isScheduled {
 		t.next = Ref{}
 	}
-	if !t.isPending(c) {
-		t.from = c.now
-	}
+	t.since = c.now.Sub(t.last)
+	t.last = c.now
 	return true
 }
 
@@ -136,8 +157,12 @@ func (p *periodic) bringForward(c *Context, t *Turn) {
 	if !t.isPending(c) || t.period == 0 {
 		return
 	}
-	if at := p.due(c, t, uint64(c.now.Sub(t.from)/t.period)); at < t.next.At {
-		c.Cancel(t.next)
+	at := p.due(c, t, uint64(c.now.Sub(t.from)/t.period))
+	if at >= t.next.At {
+		return
+	}
+	// The handler of a fork may have withdrawn the turn. One at Never was not queued at all.
+	if c.Cancel(t.next) || t.next.At == Never {
 		t.next = p.event.ScheduleAt(c, at, None{})
 	}
 }
