@@ -74,7 +74,7 @@ func Runs(
 ) (Result, error) {
 	ctx, stop := footprint.Watch(ctx, footprint.NewGuard(ctx))
 	defer stop()
-	result, err := compareAll(ctx, setup, regions, progress)
+	result, err := compareAlsoStretched(ctx, setup, regions, progress)
 	if full := stop(); full != nil {
 		return Result{}, tooLarge(full)
 	}
