@@ -42,6 +42,7 @@ func TestShippedScenariosAgree(t *testing.T) {
 		"lanchester":       {"--end", "220 s", "--set", "params.split=true", "--set", "params.blue=20", "--set", "params.red=12"},
 		"harbour":          {"--end", "10 min"},
 		"harbour-live":     nil,
+		"harbour-surge":    {"--end", "3 min", "--set", "params.boats=10", "--set", "params.surge=40"},
 		"pursuit":          nil,
 		"radar":            {"--end", "15 min"},
 		"rescue":           {"--end", "1 h"},
@@ -57,7 +58,7 @@ func TestShippedScenariosAgree(t *testing.T) {
 	counts := []int{1, 2, 3, 4, 8}
 	// To save time.
 	threeOnly := []string{"boids", "epidemic-town", "epidemic-world", "exercise", "grid-chain", "grid-fault", "grid-rbts2", "grid-rts79", "harbour", "harbour-live", "pursuit", "rescue", "survey",
-		"cartpole", "city", "dispatch", "emergency", "ising", "lanchester", "radar", "schelling", "traffic", "traffic-town", "vicsek", "wildfire", "wolf-sheep"}
+		"cartpole", "city", "harbour-surge", "dispatch", "emergency", "ising", "lanchester", "radar", "schelling", "traffic", "traffic-town", "vicsek", "wildfire", "wolf-sheep"}
 	if tier.IsLong() {
 		threeOnly = nil
 		for name := range short {

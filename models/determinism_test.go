@@ -45,6 +45,7 @@ func shipped() map[string]scenario.Options {
 		"lanchester":     {End: "4 min", Set: []string{"params.split=true", "params.blue=20", "params.red=12"}},
 		"harbour":        {End: "4 min"},
 		"harbour-live":   {End: "4 min"},
+		"harbour-surge":  {End: "3 min", Set: []string{"params.boats=10", "params.surge=40"}},
 		"pursuit":        {End: "35 s"},
 		"radar":          {End: "15 min", Set: []string{"params.raiders=3"}},
 		"rescue":         {End: "40 min"},

@@ -48,6 +48,8 @@ func All() []Example {
 			[]string{"data/harbour/ais.csv", "data/harbour/README.md"}},
 		{"harbour-live", "platforms", "vessels that follow live reports, and continue by dead reckoning for a forecast, without Go",
 			nil},
+		{"harbour-surge", "platforms", "a live exercise that stretches its scans to hold its pace through a surge of boats, without Go",
+			nil},
 		{"ising", "ising", "spins that flip one at a time, with a magnetisation of 0.9113", nil},
 		{"lanchester", "platforms", "two forces that meet and fight, as aggregates or as single units", nil},
 		{"life-r-pentomino", "life", "the r-pentomino in the Game of Life, until it settles", []string{"data/r-pentomino.rle"}},

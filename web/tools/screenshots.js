@@ -23,6 +23,7 @@ const pictures = [
   ["rescue", "rescue", "00:50:00", "select=1"],
   ["harbour", "harbour", "2024-06-01 08:20:00", "select=1"],
   ["harbour-live", `harbour-live --inputs ${process.env.AIS_INPUTS}`, "2020-06-30 00:15:00", "select=1"],
+  ["harbour-surge", "harbour-surge", "200 s", "tab=plots"],
   ["exercise", "exercise", "00:10:00", "select=1"],
   ["pursuit", "pursuit", "21 s", "select=1"],
   ["survey", "survey", "840 s", "select=2"],

@@ -14,11 +14,12 @@ import (
 
 // shorter has the overrides that make long scenarios quick.
 var shorter = map[string][]string{
-	"city":      {"params.mornings=1", "params.demand=0.1"},
-	"dispatch":  {"end=2 d"},
-	"emergency": {"end=2 d", "warm_up=1 d"},
-	"harbour":   {"end=10 min"},
-	"radar":     {"end=5 min"},
+	"city":          {"params.mornings=1", "params.demand=0.1"},
+	"dispatch":      {"end=2 d"},
+	"emergency":     {"end=2 d", "warm_up=1 d"},
+	"harbour":       {"end=10 min"},
+	"harbour-surge": {"end=150 s", "params.boats=5", "params.surge=10"},
+	"radar":         {"end=5 min"},
 }
 
 // small names the scenarios of the usual tier. Each name in a scenario takes a compilation.
