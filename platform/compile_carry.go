@@ -210,7 +210,7 @@ func (t *template) ownAttributes() []attribute {
 
 func (s *scope) spawn(c *script.Call) *script.Expr {
 	_, spawn, _ := s.spawning(c)
-	return script.NewAction(spawn)
+	return script.NewAddition(spawn)
 }
 
 // spawning compiles a call that names a template and gives values for the template's variables. The

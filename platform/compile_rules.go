@@ -63,6 +63,7 @@ func (r *rule) compile(t *template, misspelt bool) {
 		r.node.Get(triggers[1]).Key().Errorf("for an additional condition, use if",
 			"the rule has both %s and %s", triggers[0], triggers[1])
 	}
+	r.readStretch(t, misspelt)
 	switch {
 	case has("on"):
 		r.compileOn(t)
@@ -73,6 +74,9 @@ func (r *rule) compile(t *template, misspelt bool) {
 	default:
 		in := t.scope()
 		in.unknownIt = len(triggers) == 0
+		if has("every") {
+			in.periodic = r
+		}
 		test := r.compileIf(in)
 		if t.compiler.compileTrigger(test, func() { r.compileTimer(t) }) {
 			r.at, r.every = nil, nil
@@ -220,12 +224,7 @@ func (r *rule) compileTimer(t *template) {
 				"every is read when a wait begins, so changes in its mean during a long wait are missed")
 		}
 	}
-	r.timer = defineEvent(c, r.name, sim.Planned, func(p *Platform, _ sim.None) {
-		r.fire(p)
-		if r.every != nil && !r.spent(p) {
-			r.repeat(p)
-		}
-	})
+	r.timer = defineEvent(c, r.name, sim.Planned, r.ring)
 }
 
 func (t *template) duration(node scenario.Node, in *scope, limits reflect.StructTag) *script.Expr {
@@ -240,11 +239,23 @@ func (t *template) duration(node scenario.Node, in *scope, limits reflect.Struct
 // compileBody compiles what happens once the rule is triggered. test is the rule's "if" condition.
 func (r *rule) compileBody(t *template, in *scope, test *script.Expr, name string) (act func(*Platform)) {
 	c := t.compiler
+	var body script.Reading
+	var additions []script.Addition
 	c.scripts.Under(c.scripts.If(test, true), func() {
-		act = r.compileAction(t, in)
-		if node := r.node.Get("after"); node.Written() {
-			act = r.delayed(t, name+"-after", t.duration(node, in, `min:"0 s"`), in.it,
-				timed(r.label, act))
+		var delay *script.Expr
+		body = c.scripts.Read(func() *script.Expr {
+			additions = c.scripts.Additions(func() { act = r.compileAction(t, in) })
+			if node := r.node.Get("after"); node.Written() {
+				delay = t.duration(node, in, `min:"0 s"`)
+			}
+			return nil
+		})
+		record := in.it
+		if in.periodic != nil {
+			record = r.defineTurns(t, slices.Concat(body.Names, r.test.Names))
+		}
+		if delay != nil {
+			act = r.delayed(t, name+"-after", delay, record, timed(r.label, act))
 		}
 	})
 	if node := r.node.Get("once"); node.Written() && c.values.flag(node) {
@@ -258,6 +269,7 @@ func (r *rule) compileBody(t *template, in *scope, test *script.Expr, name strin
 			}
 		}
 	}
+	r.warnOfSums(additions, body.Names)
 	if !r.node.Get("if").Written() {
 		return timed(r.label, act)
 	}
@@ -315,9 +327,13 @@ func (r *rule) delayed(
 		copy(unsafe.Slice((*byte)(p.frame.It), size), kept.It)
 		act(p)
 	})
+	prefix := "it."
+	if r.turns != nil {
+		prefix = ""
+	}
 	if it != nil {
 		sim.DrawPayload(c.builder, due, func(kept *payload) []sim.Field {
-			return inspector{w}.recordFields("it.", it.Fields, unsafe.Pointer(unsafe.SliceData(kept.It)))
+			return inspector{w}.recordFields(prefix, it.Fields, unsafe.Pointer(unsafe.SliceData(kept.It)))
 		})
 	}
 	r.delays = append(r.delays, t.addSingleWait(delay, moveAll(due)))

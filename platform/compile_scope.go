@@ -24,6 +24,8 @@ type scope struct {
 	// it is the record of the rule, if any. With unknownIt, a problem has hidden what it is.
 	it        *script.Layout
 	unknownIt bool
+	// periodic is the rule whose body is being compiled, if that rule has the key every.
+	periodic *rule
 	// element is the type of "it" in the order of a list.
 	element script.Type
 	// withoutParts is set for what is computed before the parts start.
@@ -76,6 +78,8 @@ func (s *scope) Help(name string) string {
 		return "write params." + name
 	case name == "it" && s.template != nil:
 		return "it is available only in rules with on, and in settings whose description mentions it"
+	case name == elapsedName && s.template != nil:
+		return "it is available only in a rule with every, under if, after, do and columns"
 	case s.template == nil && name == "now":
 		return "this value is fixed before the run, so it cannot depend on the time"
 	case s.template == nil && isOwnName(name):
@@ -106,7 +110,8 @@ func (s *scope) Lookup(name string, want script.Type) *script.Expr {
 		return global
 	}
 	hidden := s.compiler.names.incomplete || (s.template != nil && s.template.incomplete())
-	if e := cmp.Or(s.function(name), s.clockAttribute(name)); e != nil || !hidden || script.IsBuiltin(name) {
+	e := cmp.Or(s.function(name), s.clockAttribute(name), s.elapsed(name))
+	if e != nil || !hidden || script.IsBuiltin(name) {
 		return e
 	}
 	return script.Failed()
@@ -206,6 +211,9 @@ func (s *scope) Names() []string {
 		for _, a := range append(t.ownAttributes(), clockAttributes()...) {
 			names = append(names, a.name)
 		}
+	}
+	if s.periodic != nil {
+		names = append(names, elapsedName)
 	}
 	for _, f := range functions() {
 		if s.offers(f) {

@@ -142,7 +142,7 @@ func (s *scope) count(c *script.Call) *script.Expr {
 	}
 	o, label := s.seriesOf(c, n)
 	key := label.key
-	return script.NewAction(func(f *script.Frame) {
+	return script.NewAddition(func(f *script.Frame) {
 		x := n.Number(f)
 		if x != math.Trunc(x) || math.Abs(x) > 1<<53 {
 			c.Fail(f, "count is given %g, which is not a whole number: use observe, and take the sum", x)
@@ -164,7 +164,9 @@ func (s *scope) gauge(c *script.Call) *script.Expr {
 	case c.Has("value"):
 		return c.Report("keep one; a label is written label=...", "gauge has both a value and by")
 	}
-	return s.write(c, "by", sim.OpAdd)
+	change := s.write(c, "by", sim.OpAdd)
+	change.Adds = true
+	return change
 }
 
 // write compiles a call that gives the number in one of its arguments to a series.

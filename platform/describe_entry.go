@@ -25,7 +25,7 @@ func describeSetting(f reflect.StructField) manual.Entry {
 		e.Type, e.Unit = numberIn(f.Tag.Get("unit"))
 	case *sim.Duration:
 		e.Type, e.Unit = numberIn("s")
-	case *int:
+	case *int, *Stretch:
 		e.Type = "whole number"
 	case *bool:
 		e.Type = "true or false"

@@ -80,11 +80,26 @@ func (r *rule) movePeriod(p *Platform, to Retime) {
 		return
 	}
 	due := sim.Never
-	for _, was := range r.timer.Withdraw(p.context) {
-		due = was.At
+	if r.turns != nil {
+		due = r.turns.Due(p)
+	} else {
+		for _, was := range r.timer.Withdraw(p.context) {
+			due = was.At
+		}
 	}
-	if at := to(due); at != sim.Never {
-		r.timer.ScheduleAt(p.context, at, sim.None{})
+	at := to(due)
+	if at == sim.Never && r.turns != nil {
+		r.turns.Stop(p)
+	}
+	r.fireAt(p, at)
+}
+
+// moveFirst moves the event of the key at.
+func (r *rule) moveFirst(p *Platform, to Retime) {
+	if r.turns == nil {
+		moveAll(r.timer)(p, to)
+	} else if due := r.turns.Due(p); due != sim.Never {
+		r.turns.Start(p, to(due).Sub(p.Now()))
 	}
 }
 

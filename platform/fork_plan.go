@@ -284,7 +284,7 @@ func (r *rule) forkValue(t *template, key scenario.Entry, at sim.Time) forkValue
 	case "at":
 		if r.at != nil && r.at.Const && !r.repeatsAt(at) {
 			v.effect = ifRetimed
-			v.waits = []*wait{{length: r.at, move: moveAll(r.timer)}}
+			v.waits = []*wait{{length: r.at, move: r.moveFirst}}
 		}
 	case "every":
 		if r.repeatsAt(at) || r.at.Const {

@@ -64,6 +64,7 @@ type Part struct {
 // The types of settings are
 //
 //   - bool, int, float64, sim.Duration, string and []string, which are fixed before the run;
+//   - Stretch, for DefinePeriodic;
 //   - sim.Time, which is also fixed, and may be written as a time of day or a date;
 //   - Number and Formula, which may draw random numbers and use the platform's variables;
 //   - sim.Vec, sim.EntityID, Side, Group, Template, Area, Route and Selection, written as names;

@@ -1,6 +1,8 @@
 package platform
 
 import (
+	"unsafe"
+
 	"github.com/simnode/simnode/internal/base/profile"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
@@ -18,7 +20,13 @@ type rule struct {
 	// at and every are nil unless it has a timer.
 	at, every *script.Expr
 	timer     sim.Event[sim.None]
-	when      *script.Expr
+	// turns schedules the timer of a rule that may stretch or reads elapsed. Otherwise it is nil.
+	turns *Periodic
+	// stretch is the value of that key, or 0.
+	stretch Stretch
+	// elapsed is the layout of turnRecord, once a script has asked for that name.
+	elapsed *script.Layout
+	when    *script.Expr
 	// trigger and test are the keys when and if, as they were last compiled.
 	trigger, test script.Reading
 	// await, unless nil, keeps the timer of a rate up to date when an event ends. The condition
@@ -56,17 +64,50 @@ func (r *rule) startTimer(p *Platform) {
 		at := sim.Time(sim.FromSeconds(r.at.Number(&p.frame)))
 		if at < p.Now() && r.every != nil {
 			r.repeat(p)
-		} else if at >= p.Now() && at != sim.Never {
-			r.timer.ScheduleAt(p.context, at, sim.None{})
+		} else if at >= p.Now() {
+			r.fireAt(p, at)
 		}
 	case r.every != nil:
 		r.repeat(p)
 	}
 }
 
-func (r *rule) repeat(p *Platform) {
-	if at := p.Now().Add(max(sim.FromSeconds(r.every.Number(&p.frame)), 1)); at != sim.Never {
+// fireAt sets the timer to a time that no stretch changes.
+func (r *rule) fireAt(p *Platform, at sim.Time) {
+	switch {
+	case at == sim.Never:
+	case r.turns != nil:
+		r.turns.Start(p, at.Sub(p.Now()))
+	default:
 		r.timer.ScheduleAt(p.context, at, sim.None{})
+	}
+}
+
+func (r *rule) repeat(p *Platform) {
+	period := max(sim.FromSeconds(r.every.Number(&p.frame)), 1)
+	switch at := p.Now().Add(period); {
+	case at == sim.Never:
+	case r.turns != nil:
+		r.turns.Schedule(p, period)
+	default:
+		r.timer.ScheduleAt(p.context, at, sim.None{})
+	}
+}
+
+// turnRecord is the record of a rule with turns. Scripts know its field without "it".
+type turnRecord struct {
+	Elapsed sim.Duration `param:"elapsed"`
+}
+
+// ring handles the event of the timer.
+func (r *rule) ring(p *Platform, _ sim.None) {
+	if r.turns != nil {
+		p.frame.It = p.reserve(unsafe.Sizeof(turnRecord{}))
+		*(*turnRecord)(p.frame.It) = turnRecord{r.turns.arrive(p).Since}
+	}
+	r.fire(p)
+	if r.every != nil && !r.spent(p) {
+		r.repeat(p)
 	}
 }
 

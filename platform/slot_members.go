@@ -146,7 +146,9 @@ func Command[A any](s *Slot, name, doc string, run func(p *Platform, args A)) *M
 	m.compile = func(c *script.Call) *script.Expr {
 		s.template.mayPublish = true
 		args, _ := passed[A](s, m, c)
-		return script.NewAction(func(f *script.Frame) { run(platformOf(f), *args(f)) })
+		call := script.NewAction(func(f *script.Frame) { run(platformOf(f), *args(f)) })
+		call.Adds = s.part.Role == StoreRole && (name == "add" || name == "take")
+		return call
 	}
 	m.run = func(p *Platform, args unsafe.Pointer) { run(p, *(*A)(args)) }
 	m.size = unsafe.Sizeof(*new(A))

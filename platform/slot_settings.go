@@ -199,6 +199,8 @@ func (s *Slot) readSetting(f reflect.StructField, node scenario.Node, to any) {
 		}
 	case *int:
 		*to = whole(node, s.fixedNumber(f.Tag, node, plainType()))
+	case *Stretch:
+		*to = c.values.stretch(node)
 	case *sim.Vec:
 		*to, _ = c.places.position(node)
 	case *Selection:

@@ -109,6 +109,7 @@ func TestForksDrawWaitsWithoutMemoryAnew(t *testing.T) {
 		`rules: [{rate: "min(now / (1 s), 1) * 0.1/h", FAULT}]`,
 		`rules: [{every: exponential(10 h), FAULT}]`,
 		`rules: [{every: params.life, FAULT}]`,
+		`rules: [{every: params.life, stretch: 4, FAULT}]`,
 		`rules: [{every: 2 * exponential(10) * 1 h / 2, FAULT}]`,
 		`rules: [{every: "weibull(10 h, 1)", FAULT}]`,
 		`rules: [{every: exponential(2 * life), FAULT}], vars: {life: 5 h}`,
@@ -244,6 +245,9 @@ func TestChangedParamsOfRulesTakeEffectFromTheForkOn(t *testing.T) {
 		{"100 h", "2 h", "every: params.x", 500, 0},     // at 2, 4, 6, 8 and 10 h
 		{"100 h", "30 min", "every: params.x", 2000, 0}, // overdue, so at once
 		{"45 min", "5 h", "every: params.x", 300, 0},    // at 0:45, 5:45 and 10:45
+		{"45 min", "5 h", "every: params.x, stretch: 4", 300, 0},
+		{"45 min", "inf", "every: params.x, stretch: 4", 100, 0},
+		{"20 h", "9 h", "at: params.x, every: 1 h, stretch: 4", 200, 0},
 		{"1 h", "4 h", "at: 5 h, every: params.x", 200, 0},
 		{"20 h", "9 h", "at: params.x, every: 1 h", 200, 0},
 		{"2 h", "20 h", "at: params.x", 0, 0},

@@ -17,6 +17,7 @@ const (
 	Unreachable       = "unreachable"
 	IdlePart          = "idle-part"
 	MissedChange      = "missed-change"
+	StretchedSum      = "stretched-sum"
 	FailingScript     = "failing-script"
 	DoubtfulCounts    = "doubtful-counts"
 
@@ -94,6 +95,7 @@ func Kinds() []Kind {
 		{Unreachable, biasing, "Part of a network is cut off, or some trips have no route."},
 		{IdlePart, biasing, "A part cannot do its work, since nothing uses or matches it."},
 		{MissedChange, biasing, "A rule or part would not notice a change or an interruption."},
+		{StretchedSum, biasing, "A rule adds an amount in each turn, so the sum is too small while its period is stretched."},
 		{FailingScript, biasing, "A script fails whenever it is evaluated."},
 		{DoubtfulCounts, biasing, "Traffic counts are ignored, or compared under an assumption."},
 

@@ -107,6 +107,8 @@ func randomScenario(t *testing.T, r *rand.Rand, s randomSpace) *platformtest.Cas
 	c := platformtest.New(t, platforms.Model(), text, s.files(r)...)
 	p := c.Load().Program
 	c.Inputs = platformtest.RandomInputs(p, r, 60, p.End)
+	// The changes come early, so that a shortened run has them too.
+	c.Inputs = append(c.Inputs, compare.RandomStretches(r.Uint64(), sim.Time(80*sim.Second), 8)...)
 	return c
 }
 

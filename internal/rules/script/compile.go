@@ -83,6 +83,8 @@ type Compiler struct {
 	fleetingUses int
 	// names collects the names for Read. Otherwise it is nil.
 	names *[]string
+	// additions collects the statements for Additions. Otherwise it is nil.
+	additions *[]Addition
 	// work counts towards maxWork.
 	work int
 }

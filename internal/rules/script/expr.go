@@ -133,6 +133,8 @@ type Expr struct {
 	Choices Choices
 	// Yields is set for a name of the scope that a script may also use for a local.
 	Yields bool
+	// Adds is set for an action whose effects add up over its calls, as those of a count do.
+	Adds bool
 	// Assign, if the expression is a variable, compiles the storing of a value of its type.
 	Assign func(value *Expr) func(*Frame)
 
@@ -230,6 +232,9 @@ func ConstantPosition(x sim.Vec) *Expr {
 
 // NewAction returns a call that has an effect and no value.
 func NewAction(do func(*Frame)) *Expr { return &Expr{Type: Type{Kind: Action}, Do: do} }
+
+// NewAddition returns an action whose effects add up.
+func NewAddition(do func(*Frame)) *Expr { return &Expr{Type: Type{Kind: Action}, Do: do, Adds: true} }
 
 // NewFunction returns a name that can be called.
 func NewFunction(call func(*Call) *Expr) *Expr { return &Expr{Type: Type{Kind: Function}, Call: call} }

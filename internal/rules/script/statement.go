@@ -126,8 +126,10 @@ func (u *unit) statement(s syntax.Stmt) statement {
 
 // action compiles an expression that stands alone.
 func (u *unit) action(n syntax.Expr) func(*Frame) {
-	e := u.expr(n, Want{Type: Type{Kind: Function}})
+	e := u.Read(func() *Expr { return u.expr(n, Want{Type: Type{Kind: Function}}) })
 	switch {
+	case e.Adds:
+		u.noteAddition(n, e)
 	case e.Type.Kind == Function:
 		u.start(n).Report("call it with brackets", "this does nothing")
 	case e.OK() && e.Do == nil:
@@ -216,11 +218,14 @@ func (u *unit) assign(s *syntax.AssignStmt) func(*Frame) {
 		u.start(s.LHS).Report("call the function under \"do\"",
 			"this has a side effect, but only a value is expected here")
 	}
-	if value := u.assignedValue(s, Want{Type: target.Type, Choices: target.Choices}); target.OK() &&
-		value.OK() {
-		return target.Assign(value)
+	value := u.Read(func() *Expr { return u.assignedValue(s, Want{Type: target.Type, Choices: target.Choices}) })
+	if !target.OK() || !value.OK() {
+		return nil
 	}
-	return nil
+	if target.Type.Kind == Number && buildsOnTarget(s) {
+		u.noteAddition(s.LHS, value)
+	}
+	return target.Assign(value.Expr)
 }
 
 func (u *unit) assignHelp(target syntax.Expr) string {

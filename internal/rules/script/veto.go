@@ -32,6 +32,9 @@ func It(l *Layout) *Expr {
 	}
 }
 
+// FieldOfIt compiles a field of the record in Frame.It.
+func FieldOfIt(l *Layout, f Field) *Expr { return It(l).field(f) }
+
 // field compiles the reading of a field of the record e.
 func (e *Expr) field(f Field) *Expr {
 	value := f.Load(e.Record)

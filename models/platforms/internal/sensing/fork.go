@@ -26,6 +26,10 @@ func (s *sensor) declareForks() {
 		if !s.state.Of(p).Scanning {
 			return
 		}
+		if s.turns != nil {
+			s.turns.Start(p, to(s.turns.Due(p)).Sub(p.Now()))
+			return
+		}
 		due := sim.Never
 		for _, was := range s.scan.Withdraw(p.Context()) {
 			due = was.At

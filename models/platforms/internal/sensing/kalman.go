@@ -135,6 +135,8 @@ func (k *kalman) listenTo(s *sensor, index int) {
 	if period, _ := s.Every.Range(); k.Timeout > 0 && period > k.Timeout.Seconds() {
 		k.slot.Setting("timeout").Warn(warning.DoubtfulValue,
 			"give "+k.slot.String()+" a longer timeout", "tracks are dropped between two scans of %s", s.slot)
+	} else {
+		s.warnOfTimeout(k.slot, k.Timeout)
 	}
 	add := func(p *platform.Platform, at sim.Vec, truth sim.EntityID) {
 		state := k.state.Of(p)

@@ -24,9 +24,10 @@ type sensorSettings struct {
 	MinElevation float64 `param:"min_elevation" unit:"deg" min:"-90 deg" max:"90 deg" default:"-90 deg" doc:"the minimum angle above the horizontal that it covers"`
 	MaxElevation float64 `param:"max_elevation" unit:"deg" min:"-90 deg" max:"90 deg" default:"90 deg" doc:"the maximum angle above the horizontal that it covers"`
 
-	Every     platform.Number `unit:"s" above:"0 s" optional:"yes" read:"use" doc:"the time between scans; if omitted, entries and exits are detected at their exact times"`
-	First     platform.Number `unit:"s" min:"0 s" optional:"yes" read:"use" doc:"the time from when it starts working to the first scan; one period by default"`
-	LoseAfter platform.Number `param:"lose_after" min:"1" enum:"never" optional:"yes" read:"use" doc:"the number of consecutive missed scans after which a contact is lost; 1 by default, or 3 with a probability or law"`
+	Every     platform.Number  `unit:"s" above:"0 s" optional:"yes" read:"use" doc:"the time between scans; if omitted, entries and exits are detected at their exact times"`
+	Stretch   platform.Stretch `optional:"yes" doc:"the largest factor, from 1 to 1000, by which a paced run that is behind may lengthen the time between scans"`
+	First     platform.Number  `unit:"s" min:"0 s" optional:"yes" read:"use" doc:"the time from when it starts working to the first scan; one period by default"`
+	LoseAfter platform.Number  `param:"lose_after" min:"1" enum:"never" optional:"yes" read:"use" doc:"the number of consecutive missed scans after which a contact is lost; 1 by default, or 3 with a probability or law"`
 
 	Probability platform.Formula[detection] `min:"0" max:"1" optional:"yes" doc:"the probability that a scan detects the contact \"it\", as in exp(-it.distance / 2 km); multiplied by the probability from a law or radar"`
 	Law         string                      `enum:"definite-range,inverse-cube" optional:"yes" doc:"a search law that derives the range and the probability from sweep_width"`
@@ -58,7 +59,7 @@ type sensorState struct {
 
 type heldContact struct {
 	ID sim.EntityID
-	// Missed counts the scans since it was detected.
+	// Missed counts the scans since it was detected, also those that a stretch has skipped.
 	Missed int
 }
 
@@ -73,7 +74,9 @@ type sensor struct {
 	// weather is nil unless the visibility counts, and watch is nil if the sensor scans.
 	weather platform.Weather
 	watch   *platform.Watch
-	scan    sim.Event[sim.None]
+	// A sensor with the setting stretch has turns, and any other that scans has the event scan.
+	turns *platform.Periodic
+	scan  sim.Event[sim.None]
 	// facing is the platform's last motion over the ground, if the sector turns with it.
 	facing platform.State[sim.Motion]
 	// equation is nil unless the sensor is a radar or passive.
@@ -99,6 +102,8 @@ func SensorPart() platform.Part {
 			"With a sweep width W, the definite-range law detects everything within W/2. Under the inverse-cube law, a " +
 			"scan detects a target at distance r with probability 1 - exp(-W² v T / (8π r³)), where T is the period and v " +
 			"is sweep_speed. The range is then 25 W by default, which cuts off 1 % of W.\n\n" +
+			"A scan that comes after n periods, because of \"stretch\", stands for n scans: it detects with probability " +
+			"1 - (1 - p)ⁿ, and a miss counts n times. It has the false alarms of one scan.\n\n" +
 			"If \"power\" is set, the sensor is a radar; if \"passive\" is set, it detects emitters. Both kinds require " +
 			"scans, derive their own range, and report each contact's signal-to-noise ratio as snr. A radar also has the " +
 			"function range_for(cross_section, probability).\n\n" +
@@ -218,6 +223,9 @@ func (s *sensor) check() {
 			if c.scans {
 				s.slot.Setting(c.setting).Errorf(addScans, "with this setting, the times of entry and exit cannot be exact")
 			}
+		}
+		if s.written("stretch") {
+			s.slot.Setting("stretch").Key().Errorf(addScans+", or remove stretch", "the sensor has no period that could stretch")
 		}
 		if s.sight.terrain != nil {
 			s.slot.Errorf(addScans+", or terrain: false", "with terrain, the times of entry and exit cannot be exact")

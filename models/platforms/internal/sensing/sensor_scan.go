@@ -4,6 +4,7 @@ import (
 	"math"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/models/platforms/internal/kinematics"
 	"github.com/simnode/simnode/models/platforms/internal/sortedlist"
 	"github.com/simnode/simnode/platform"
@@ -30,7 +31,13 @@ func (s *sensor) lawRange() float64 {
 }
 
 func (s *sensor) installScans() {
-	s.scan = platform.DefineEvent(s.slot, "scan", sim.Interaction, s.scanned)
+	if s.Stretch > 0 {
+		s.turns = platform.DefinePeriodic(s.slot, "scan", sim.Interaction, s.Stretch,
+			func(p *platform.Platform, turn platform.Turn) { s.scanned(p, turn.Periods) })
+	} else {
+		s.scan = platform.DefineEvent(s.slot, "scan", sim.Interaction,
+			func(p *platform.Platform, _ sim.None) { s.scanned(p, 1) })
+	}
 	s.slot.OnStart(s.startScans)
 	s.slot.OnSwitch(func(p *platform.Platform, working bool) {
 		if s.startScans(p); !working {
@@ -39,10 +46,12 @@ func (s *sensor) installScans() {
 	})
 }
 
-// startScans schedules the first scan, unless one is still due from before a short pause.
+// startScans schedules the first scan, unless one is still due from before a short pause. A scan
+// that a stretch has put off is replaced, since it would stand for scans during the pause.
 func (s *sensor) startScans(p *platform.Platform) {
 	state := s.state.Of(p)
-	if state.Scanning || !s.slot.Working(p) {
+	isPutOff := s.turns != nil && s.turns.Due(p) < p.Now()
+	if (state.Scanning && !isPutOff) || !s.slot.Working(p) {
 		return
 	}
 	first := s.First
@@ -50,16 +59,25 @@ func (s *sensor) startScans(p *platform.Platform) {
 		first = s.Every
 	}
 	state.Scanning = true
-	s.scan.Schedule(p.Context(), first.Duration(p), sim.None{})
+	if s.turns != nil {
+		s.turns.Start(p, first.Duration(p))
+	} else {
+		s.scan.Schedule(p.Context(), first.Duration(p), sim.None{})
+	}
 }
 
-func (s *sensor) scanned(p *platform.Platform, _ sim.None) {
+// scanned makes a scan that stands for a number of scans, which is 1 unless the run stretches.
+func (s *sensor) scanned(p *platform.Platform, scans int) {
 	state := s.state.Of(p)
 	if state.Scanning = s.slot.Working(p); !state.Scanning {
 		return
 	}
 	period := max(s.Every.Duration(p), 1)
-	s.scan.Schedule(p.Context(), period, sim.None{})
+	if s.turns != nil {
+		s.turns.Schedule(p, period)
+	} else {
+		s.scan.Schedule(p.Context(), period, sim.None{})
+	}
 	prefetch.Slice(state.Held)
 	reach := s.reachNow(p, state)
 	chancy := s.Law == inverseCube || s.Probability.Given() || (s.equation != nil && s.equation.detector.below != nil)
@@ -70,7 +88,7 @@ func (s *sensor) scanned(p *platform.Platform, _ sim.None) {
 	}
 	near := p.Near(s.sight.groundReach(reach), s.Sees)
 	for i := range state.Held {
-		state.Held[i].Missed++
+		state.Held[i].Missed += scans
 	}
 	// The formula of the probability may read the contacts in the middle of a scan.
 	var fresh *[]platform.Contact
@@ -80,8 +98,8 @@ func (s *sensor) scanned(p *platform.Platform, _ sim.None) {
 	for i := range near {
 		other := &near[i]
 		if s.equation != nil {
-			s.measure(p, other, reach, jams, fresh)
-		} else if plain || (s.covers(p, state, other, reach) && (!chancy || p.Rand().Bernoulli(s.chance(p, other, period)))) {
+			s.measure(p, other, reach, jams, scans, fresh)
+		} else if plain || (s.covers(p, state, other, reach) && (!chancy || s.draws(p, other, period, scans))) {
 			s.detect(p, state, other, fresh)
 		}
 	}
@@ -152,6 +170,29 @@ func (s *sensor) chance(p *platform.Platform, other *sim.Seen, period sim.Durati
 		chance *= s.Probability.Of(p, detection{p.Contact(other), math.Inf(1)})
 	}
 	return chance
+}
+
+// draws decides at random whether some scans detect a platform that they cover.
+func (s *sensor) draws(p *platform.Platform, other *sim.Seen, period sim.Duration, scans int) bool {
+	return p.Rand().Bernoulli(atLeastOnce(s.chance(p, other, period), scans))
+}
+
+// atLeastOnce returns the probability that any of some scans detects, given that of one scan.
+func atLeastOnce(chance float64, scans int) float64 {
+	if scans == 1 {
+		return chance
+	}
+	return 1 - fp.Pow(1-chance, float64(scans))
+}
+
+// warnOfTimeout warns if a tracker would drop its tracks between two stretched scans.
+func (s *sensor) warnOfTimeout(tracker *platform.Slot, timeout sim.Duration) {
+	period, _ := s.Every.Range()
+	if longest := sim.FromSeconds(period * float64(s.Stretch)); s.Stretch > 1 && timeout > 0 && longest > timeout {
+		tracker.Setting("timeout").Warn(warning.DoubtfulValue,
+			"give "+tracker.String()+" a longer timeout, or the sensor a lower stretch",
+			"tracks are dropped between two scans of %s, which may stretch to %v", s.slot, longest)
+	}
 }
 
 // groundVelocity returns the velocity of a motion in m/s to the east and to the north.

@@ -105,6 +105,9 @@ func installTracker(slot *platform.Slot, set *trackerSettings) {
 func (t *tracker) listenTo(s platform.Sensor, bit uint32) {
 	if f, ok := s.(follower); !ok || !f.Follows() {
 		scanner, builtIn := s.(*sensor)
+		if builtIn {
+			scanner.warnOfTimeout(t.slot, t.Timeout)
+		}
 		s.Detected().Listen(t.slot, func(p *platform.Platform, c *platform.Contact) {
 			if builtIn {
 				t.reserve(p, c.ID, scanner.state.Of(p).Held)
