@@ -35,8 +35,8 @@ type engine struct {
 	saver      *saver
 	began      time.Time
 	last       atomic.Pointer[Progress]
-	// mayStretch spares other runs the search of their journal.
-	mayStretch bool
+	// mostStretch is the largest factor that the model follows.
+	mostStretch int
 }
 
 func (e *engine) execute(ctx context.Context) (*summary.Summary, error) {
@@ -46,7 +46,7 @@ func (e *engine) execute(ctx context.Context) (*summary.Summary, error) {
 		return nil, err
 	}
 	e.began = time.Now()
-	e.mayStretch = w.plan.Program.Declared().Stretch.Most() > 1
+	e.mostStretch = w.plan.Program.Declared().Stretch.Most()
 	e.Clock.Add(w.start.Wall)
 	e.Clock.Start()
 	e.last.Store(&Progress{Now: w.start.At, Pace: w.plan.Pace})
@@ -195,9 +195,9 @@ func (e *engine) report(n node.Progress) {
 	speed := e.Speed()
 	p := Progress{Phase: control.Running, Now: n.Now, End: n.End, Events: n.Events, Pace: speed.Pace, Wall: e.w.start.Wall + time.Since(e.began)}
 	p.Reason = e.w.gate.waiting(e.Arrival())
-	if journal := e.w.plan.Program.Journal; e.mayStretch && journal != nil {
+	if journal := e.w.plan.Program.Journal; e.mostStretch > 1 && journal != nil {
 		inputs, _ := journal.Final()
-		p.Stretch = stretched.Present(n.Now, inputs)
+		p.Stretch = min(stretched.Present(n.Now, inputs), e.mostStretch)
 	}
 	if speed.Paused {
 		p.Phase = control.Paused
