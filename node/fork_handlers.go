@@ -59,7 +59,8 @@ func (r *region) runForkHandlers(handlers []sim.ForkHandler, at sim.Time) {
 	slices.SortFunc(slots, func(a, b uint32) int {
 		return cmp.Compare(r.ents.at(a).id, r.ents.at(b).id)
 	})
-	context := sim.NewContext(&forkEngine{region: r})
+	engine := &forkEngine{region: r}
+	context := sim.NewContext(engine)
 	context.Bind(r.world.prog, nil)
 	restoredAt := r.now
 	r.now, r.msg = at, new(sim.Message)
@@ -67,6 +68,7 @@ func (r *region) runForkHandlers(handlers []sim.ForkHandler, at sim.Time) {
 		e := r.ents.at(slot)
 		e.zeroDelays = 0
 		r.slot, r.self = slot, e
+		engine.beginEntity()
 		*r.msg = sim.Message{
 			Time: at, Key: sim.MakeKey(sim.System, e.id), Dst: uint64(makePlace(r.id, slot, e.gen)),
 		}
@@ -81,34 +83,59 @@ func (r *region) runForkHandlers(handlers []sim.ForkHandler, at sim.Time) {
 // forkEngine is the sim.Engine of fork handlers.
 type forkEngine struct {
 	region *region
-	// scheduled holds, by slot, the events that entities have scheduled for themselves. It is nil
-	// until a handler asks for them.
-	scheduled [][]sim.Message
+	// pending holds the events that entities had scheduled for themselves when a handler first asked
+	// for them. Those of a slot are pending[starts[slot]:starts[slot+1]]. starts is nil until then.
+	pending []sim.Message
+	starts  []uint32
+	// own holds those of the current entity, and the events that it has scheduled since.
+	own []sim.Message
+}
+
+// beginEntity fills own for the current entity.
+func (f *forkEngine) beginEntity() {
+	if slot := f.region.slot; f.starts != nil {
+		f.own = append(f.own[:0], f.pending[f.starts[slot]:f.starts[slot+1]]...)
+	}
+}
+
+// listPending sorts by counting, since a slice for each entity would take more than its state.
+func (f *forkEngine) listPending() {
+	r := f.region
+	eachOwn := func(visit func(slot uint32, m *sim.Message)) {
+		for m := range r.queue.All {
+			if slot := place(m.Dst).slot(); slot < r.ents.used && m.Source() == r.ents.at(slot).id {
+				visit(slot, m)
+			}
+		}
+	}
+	f.starts = make([]uint32, r.ents.used+1)
+	eachOwn(func(slot uint32, _ *sim.Message) { f.starts[slot]++ })
+	for slot := range r.ents.used {
+		f.starts[slot+1] += f.starts[slot]
+	}
+	f.pending = make([]sim.Message, f.starts[r.ents.used])
+	eachOwn(func(slot uint32, m *sim.Message) {
+		f.starts[slot]--
+		f.pending[f.starts[slot]] = *m
+	})
 }
 
 // Scheduled serves sim.Event.Withdraw.
 func (f *forkEngine) Scheduled() []sim.Message {
-	r := f.region
-	if f.scheduled == nil {
-		f.scheduled = make([][]sim.Message, r.ents.used)
-		for m := range r.queue.All {
-			slot := place(m.Dst).slot()
-			if slot < r.ents.used && m.Source() == r.ents.at(slot).id {
-				f.scheduled[slot] = append(f.scheduled[slot], *m)
-			}
-		}
+	if f.starts == nil {
+		f.listPending()
+		f.beginEntity()
 	}
-	slices.SortFunc(f.scheduled[r.slot], func(a, b sim.Message) int {
+	slices.SortFunc(f.own, func(a, b sim.Message) int {
 		return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.Key, b.Key), cmp.Compare(a.Seq, b.Seq))
 	})
-	return f.scheduled[r.slot]
+	return f.own
 }
 
 func (f *forkEngine) Schedule(d sim.Duration, event uint16, p sim.Priority, b sim.Body) sim.Ref {
 	ref := f.region.Schedule(d, event, p, b)
-	if f.scheduled != nil {
-		own := &f.scheduled[f.region.slot]
-		*own = append(*own, sim.Message{Time: ref.At, Key: ref.Key, Seq: ref.Seq, Body: b})
+	if f.starts != nil {
+		f.own = append(f.own, sim.Message{Time: ref.At, Key: ref.Key, Seq: ref.Seq, Body: b})
 	}
 	return ref
 }
