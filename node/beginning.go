@@ -6,6 +6,8 @@ import (
 	"math"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/base/garbage"
+	"github.com/simnode/simnode/internal/recovery/streamed"
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/sim"
 )
@@ -38,11 +40,15 @@ func beginningOf(ctx context.Context, p *sim.Program) (*Beginning, error) {
 		return nil, err
 	}
 	b, r := &Beginning{Events: map[sim.InitialEvent]int{}}, s.r
+	take := streamed.EventsOf(ctx)
+	if take == nil {
+		take = func(e sim.InitialEvent) { b.Events[e]++ }
+	}
 	copy(r.kinds, withHandlers(r.kinds, func(t eventType, h sim.Handler) sim.Handler {
 		if t.event == sim.StartEvent {
 			return h
 		}
-		return func(c *sim.Context, _ unsafe.Pointer, m *sim.Message) { b.count(r, c.Self(), m) }
+		return func(c *sim.Context, _ unsafe.Pointer, m *sim.Message) { r.passInitial(take, c.Self(), m) }
 	}))
 	for s.now == 0 && s.End() > 0 {
 		if _, err := s.Run(1, nil); err != nil || ctx.Err() != nil {
@@ -51,7 +57,7 @@ func beginningOf(ctx context.Context, p *sim.Program) (*Beginning, error) {
 	}
 	r.queue.Extract(nil, func(m *sim.Message, cancelled bool) bool {
 		if slot := place(m.Dst).slot(); !cancelled && slot < r.ents.used {
-			b.count(r, r.ents.at(slot).id, m)
+			r.passInitial(take, r.ents.at(slot).id, m)
 		}
 		return true
 	})
@@ -62,13 +68,14 @@ func beginningOf(ctx context.Context, p *sim.Program) (*Beginning, error) {
 		e.rng = p.Stream(e.id)
 		e.seq, e.digest = 0, 0
 	})
-	image, err := s.Image()
+	b.States = observed.sum
+	var chunks garbage.Pacer
+	err = s.c.eachChunk(s.now, func(_ int, chunk ImageChunk) {
+		b.States = sim.DigestBytes(b.States, chunk.Data)
+		chunks.Made(cap(chunk.Data))
+	})
 	if err != nil {
 		return nil, err
-	}
-	b.States = observed.sum
-	for _, chunk := range image.Regions[0] {
-		b.States = sim.DigestBytes(b.States, chunk.Data)
 	}
 	for _, series := range p.Series {
 		b.States = sim.Digest(b.States, math.Float64bits(series.Start), 0)
@@ -76,7 +83,8 @@ func beginningOf(ctx context.Context, p *sim.Program) (*Beginning, error) {
 	return b, nil
 }
 
-func (b *Beginning) count(r *region, receiver sim.EntityID, m *sim.Message) {
+// passInitial passes an event of the model to take.
+func (r *region) passInitial(take func(sim.InitialEvent), receiver sim.EntityID, m *sim.Message) {
 	if m.Priority() > sim.Statistics {
 		return // not an event of the model's own
 	}
@@ -84,7 +92,7 @@ func (b *Beginning) count(r *region, receiver sim.EntityID, m *sim.Message) {
 	if r.isLarge(m) {
 		e.Body = sim.Body{A: r.digestBlob(m)}
 	}
-	b.Events[e]++
+	take(e)
 }
 
 // observationHash is a sink that keeps only a hash.

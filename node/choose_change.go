@@ -100,6 +100,17 @@ func (c *localRun) totalLoad() RegionLoad {
 // image captures all of the state at time t. All earlier events must have run, and no worker may be
 // running. The next checkpoint of these regions is a full one.
 func (c *localRun) image(t sim.Time) (*Image, error) {
+	m := &Image{At: t, Regions: make([][]ImageChunk, c.w.regions)}
+	err := c.eachChunk(t, func(region int, chunk ImageChunk) { m.Regions[region] = append(m.Regions[region], chunk) })
+	if err != nil {
+		return nil, err
+	}
+	return m, nil
+}
+
+// eachChunk passes the chunks of an image to take, which may keep them. It calls take for several
+// regions at once.
+func (c *localRun) eachChunk(t sim.Time, take func(region int, chunk ImageChunk)) error {
 	c.mu.Lock() // excludes looks
 	if !c.w.rs[0].track.on {
 		c.w.trackChanges()
@@ -111,21 +122,20 @@ func (c *localRun) image(t sim.Time) (*Image, error) {
 	k, err := c.beginCapture(1, t)
 	c.mu.Unlock()
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer k.Abandon()
-	m := &Image{At: t, Regions: make([][]ImageChunk, c.w.regions)}
 	errs := make([]error, len(k.regions))
 	c.w.eachRegion(func(i int, _ *region) {
 		k.regions[i].phase = eventsPhase // only this program reads the image, so it needs no description
 		one := Capture{scheduler: k.scheduler, number: k.number, at: t, regions: k.regions[i : i+1], final: true}
 		one.backlog = k.backlog
 		_, errs[i] = one.Write(func(region int, kind byte, data []byte) error {
-			m.Regions[region] = append(m.Regions[region], ImageChunk{k.number, kind, data})
+			take(region, ImageChunk{k.number, kind, data})
 			return nil
 		})
 	})
-	return m, cmp.Or(errs...)
+	return cmp.Or(errs...)
 }
 
 // free drops the regions, so that a large model does not take its memory twice.

@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"math"
 	"os"
 	"slices"
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/internal/recovery/streamed"
 	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/usage"
@@ -103,20 +105,52 @@ func (d *Dir) image(ctx context.Context, where string, c Choice) (*Image, error)
 	}
 	s := &d.Settings
 	image := &Image{
-		Number: m.Number, Image: node.Image{At: m.At, Regions: make([][]node.ImageChunk, len(regions))}, Recording: recording.State,
+		Number: m.Number, Image: node.Image{At: m.At}, Recording: recording.State,
 		Model: s.Model, ModelVersion: s.ModelVersion, Bundle: bundle, Seed: m.Seed, End: s.End, Set: s.Set,
 		Sample: PointOf(m).Sample,
 	}
+	if image.Regions, err = readRegions(ctx, image, regions); err != nil {
+		return nil, err
+	}
+	return image, nil
+}
+
+// readRegions returns the chunks of an image, or nil if the caller has taken them as a stream.
+func readRegions(ctx context.Context, image *Image, regions []Region) ([][]node.ImageChunk, error) {
+	if stream := streamed.CheckpointOf(ctx); stream != nil {
+		chunks, err := copyChunks(ctx, regions, stream.Above)
+		if !errors.Is(err, errLarge) {
+			return chunks, err
+		}
+		var readers []streamed.Region
+		for _, g := range regions {
+			readers = append(readers, g.Read)
+		}
+		if stream.Take(image, readers) {
+			return nil, nil
+		}
+	}
+	return copyChunks(ctx, regions, math.MaxInt)
+}
+
+var errLarge = errors.New("the checkpoint is too large to hold")
+
+// copyChunks returns errLarge if the chunks have more than room bytes.
+func copyChunks(ctx context.Context, regions []Region, room int) ([][]node.ImageChunk, error) {
+	chunks := make([][]node.ImageChunk, len(regions))
 	for i, g := range regions {
 		err := g.Read(func(number uint64, kind byte, data []byte) error {
-			image.Regions[i] = append(image.Regions[i], node.ImageChunk{Number: number, Kind: kind, Data: slices.Clone(data)})
+			if room -= len(data); room < 0 {
+				return errLarge
+			}
+			chunks[i] = append(chunks[i], node.ImageChunk{Number: number, Kind: kind, Data: slices.Clone(data)})
 			return ctx.Err()
 		})
 		if err != nil {
 			return nil, err
 		}
 	}
-	return image, nil
+	return chunks, nil
 }
 
 // forkPoint returns the newest of some checkpoints that is not a closing one, from which a fork
