@@ -6,13 +6,13 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"maps"
 	"reflect"
 	"strings"
 	"sync"
 
 	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/internal/reading/paramstruct"
+	"github.com/simnode/simnode/internal/recovery/streamed"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
@@ -26,26 +26,33 @@ import (
 // original is the program of the run that took a checkpoint. It is safe for concurrent use.
 type original struct {
 	shape shape
+	// hooks lacks the handlers, which would keep all that their setup has made in memory.
 	hooks sim.ForkHooks
 	// timetables describes the events of its setup.
 	timetables declared.Timetables
 	// at is the time of the checkpoint.
 	at        sim.Time
-	beginning func() (*node.Beginning, error)
+	beginning func() (beginning, error)
+	// collect is Snapshot.collect.
+	collect func()
 	// plans maps the hash of the changed values to a func() (sim.ForkPlan, error).
 	plans sync.Map
 }
 
-func newOriginal(p *sim.Program, at sim.Time) *original {
-	o := &original{shape: shapeOf(p), hooks: p.Fork, timetables: p.Declared().Timetables, at: at}
-	o.beginning = sync.OnceValues(func() (*node.Beginning, error) { return o.beginningWith(nil) })
+// newOriginal releases p.
+func newOriginal(p *sim.Program, at sim.Time, collect func()) *original {
+	o := &original{shape: shapeOf(p), timetables: p.Declared().Timetables, at: at, collect: collect}
+	o.hooks = sim.ForkHooks{Params: p.Fork.Params, SetUp: p.Fork.SetUp, Planner: p.Fork.Planner}
+	o.beginning = sync.OnceValues(func() (beginning, error) { return o.beginningWith(nil) })
+	p.Release() // a planner may refer to it
 	return o
 }
 
-// admit prepares p to continue the original run, or names the changes that keep it from doing so.
-func (o *original) admit(p *sim.Program) error {
+// admit prepares p, whose shape is now, to continue the original run, or names the changes that keep
+// it from doing so.
+func (o *original) admit(p *sim.Program, now shape) error {
 	hooks := &p.Fork
-	misfit := o.shape.admits(shapeOf(p))
+	misfit := o.shape.admits(now)
 	plan, err := o.plan(hooks, misfit == nil)
 	if err != nil {
 		return err
@@ -105,6 +112,7 @@ func (o *original) planChanges(changes []change, fits bool) (sim.ForkPlan, error
 	if fits && len(undeclared) == 0 {
 		return plan, nil
 	}
+	defer o.collect()
 	if err := o.compareShapes(changes); err != nil {
 		return plan, fmt.Errorf("a fork cannot change %s: %w",
 			blame(changes, o.compareShapes, err), err)
@@ -162,6 +170,7 @@ func (o *original) programWith(changes []change) (_ *sim.Program, err error) {
 			err = fmt.Errorf("the model's setup panicked: %v", v)
 		}
 	}()
+	o.collect()
 	was := reflect.ValueOf(o.hooks.Params).Elem()
 	params := reflect.New(was.Type())
 	params.Elem().Set(was)
@@ -174,12 +183,40 @@ func (o *original) programWith(changes []change) (_ *sim.Program, err error) {
 	return o.hooks.SetUp(params.Interface())
 }
 
-func (o *original) beginningWith(changes []change) (*node.Beginning, error) {
+// beginning is a node.Beginning in a few bytes.
+type beginning struct {
+	states, events uint64
+	// untimed is events without the times that precede the checkpoint.
+	untimed uint64
+}
+
+func (o *original) beginningWith(changes []change) (beginning, error) {
 	p, err := o.programWith(changes)
 	if err != nil {
-		return nil, err
+		return beginning{}, err
 	}
-	return node.BeginningOf(context.Background(), p)
+	var b beginning
+	add := func(e sim.InitialEvent) { // a sum does not depend on the order
+		b.events += digestOf(e)
+		if e.At < o.at {
+			e.At = 0
+		}
+		b.untimed += digestOf(e)
+	}
+	rest, err := node.BeginningOf(streamed.WithEvents(context.Background(), add), p)
+	if err != nil {
+		return beginning{}, err
+	}
+	b.states = rest.States
+	return b, nil
+}
+
+func digestOf(e sim.InitialEvent) uint64 {
+	var h uint64
+	for _, word := range [...]uint64{uint64(e.At), uint64(e.Event), e.Body.A, e.Body.B, e.Body.C, e.Body.D} {
+		h = sim.Finish(h^word, e.Entity)
+	}
+	return h
 }
 
 func (o *original) compareShapes(changes []change) error {
@@ -196,26 +233,14 @@ func (o *original) compareBeginnings(changes []change) error {
 	switch err = cmp.Or(failed, err); {
 	case err != nil:
 		return fmt.Errorf("the original run could not start with the value (%w)", err)
-	case was.States != now.States:
+	case was.states != now.states:
 		return errStates
-	case !maps.Equal(withoutPastTimes(was, o.at), withoutPastTimes(now, o.at)):
+	case was.untimed != now.untimed:
 		return errEvents
-	case !maps.Equal(was.Events, now.Events):
+	case was.events != now.events:
 		return errPastTimes
 	}
 	return nil
-}
-
-// withoutPastTimes counts the events of b, treating every event before now as if it were at time 0.
-func withoutPastTimes(b *node.Beginning, now sim.Time) map[sim.InitialEvent]int {
-	counts := make(map[sim.InitialEvent]int, len(b.Events))
-	for e, n := range b.Events {
-		if e.At < now {
-			e.At = 0
-		}
-		counts[e] += n
-	}
-	return counts
 }
 
 // change is a parameter of a Go model to which a fork gives another value.
@@ -256,8 +281,8 @@ func (c change) name() string { return "params." + c.field.Path }
 
 func (c change) differs() bool { return !reflect.DeepEqual(contentOf(c.was), contentOf(c.now)) }
 
-// streamed is a sim.Rows of any type.
-type streamed interface {
+// streamedTable is a sim.Rows of any type.
+type streamedTable interface {
 	RowType() reflect.Type
 	Source() sim.RowSource
 }
@@ -267,7 +292,7 @@ func contentOf(param reflect.Value) any {
 	if file, ok := param.Interface().(sim.File); ok {
 		return sim.File{Name: file.Name, Data: file.Data}
 	}
-	table, ok := param.Interface().(streamed)
+	table, ok := param.Interface().(streamedTable)
 	if !ok || table.Source() == nil {
 		return param.Interface()
 	}

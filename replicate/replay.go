@@ -11,7 +11,7 @@ func (o Options) Program(setup Setup) (*sim.Program, error) {
 	if o.From != nil {
 		setup = o.From.withInputs(setup)
 	}
-	simulation, image, err := o.open(setup, o.Seed)
+	simulation, image, err := o.open(setup, o.Seed, func(*sim.Program) {})
 	if err != nil {
 		return nil, err
 	}
@@ -21,5 +21,5 @@ func (o Options) Program(setup Setup) (*sim.Program, error) {
 
 // Start returns the regions with which a fork begins, and the state for record.Fork.
 func (s *Snapshot) Start() (regions *node.Restore, recording []byte) {
-	return s.image.Image.Fork(), s.image.Recording
+	return s.regions.Fork(), s.image.Recording
 }

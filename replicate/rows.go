@@ -29,6 +29,14 @@ func (m *measured) Rows(series int, yield func(sim.Time, sim.EntityID, []byte) b
 	m.Recorder.Rows(series, yield)
 }
 
+// pastRows is replay for the results of a fork, which still holds its final states.
+func (s *Snapshot) pastRows(ctx context.Context, fork *sim.Program) (*record.Recorder, error) {
+	if s.isLarge.Load() && !s.HasReplayed() {
+		return nil, errReplayFirst
+	}
+	return s.replay(ctx, fork)
+}
+
 // replay repeats the original run up to the checkpoint, once. That is the only source of its rows
 // that always exists: checkpoints leave them to a file that is removed when the run finishes.
 func (s *Snapshot) replay(ctx context.Context, fork *sim.Program) (*record.Recorder, error) {
@@ -41,6 +49,7 @@ func (s *Snapshot) replay(ctx context.Context, fork *sim.Program) (*record.Recor
 		return nil, fmt.Errorf("the model's results read the rows of a table from before checkpoint %d, which requires all "+
 			"inputs since the start, but the run's journal has rolled over: use results that need no table", s.Number)
 	}
+	defer s.collect()
 	p, err := s.originalProgram(fork)
 	if err != nil {
 		return nil, err

@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 
 	"github.com/simnode/simnode/internal/live/stretched"
 	"github.com/simnode/simnode/internal/run/host"
@@ -77,12 +78,27 @@ func Run(ctx context.Context, setup Setup, o Options) (Result, error) {
 	if o.Split != nil {
 		return split(ctx, setup, o)
 	}
-	simulation, image, err := o.open(setup, o.Seed)
+	r, err := o.run(ctx, setup, false)
+	if errors.Is(err, errReplayFirst) {
+		return o.run(ctx, setup, true)
+	}
+	return r, err
+}
+
+// run runs a replication that is not split. readsPast is set for a fork whose results are known to
+// read rows from before its checkpoint.
+func (o *Options) run(ctx context.Context, setup Setup, readsPast bool) (Result, error) {
+	simulation, image, err := o.open(setup, o.Seed, dropStates)
 	if err != nil {
 		return Result{}, err
 	}
 	p, recorder := simulation.Program, simulation.Recorder
 	defer func() { _ = recorder.Discard() }() // for the unfinished tables of a run that fails
+	if !readsPast {
+		o.From.replayIfLikely(ctx, simulation)
+	} else if _, err := o.From.replay(ctx, p); err != nil {
+		return Result{}, err
+	}
 	if err := o.Tables.begin(p, recorder); err != nil {
 		return Result{}, err
 	}
@@ -103,7 +119,7 @@ func Run(ctx context.Context, setup Setup, o Options) (Result, error) {
 	if r.Early, err = early.finish(out.End); err != nil {
 		return Result{}, err
 	}
-	m := &measured{Recorder: recorder, past: func() (*record.Recorder, error) { return o.From.replay(ctx, p) }}
+	m := &measured{Recorder: recorder, past: func() (*record.Recorder, error) { return o.From.pastRows(ctx, p) }}
 	r.WarmUp = p.WarmUp
 	r.Entities = out.Entities
 	r.Timeline = timelineOf(p, recorder)
@@ -144,11 +160,12 @@ func seriesOf(p *sim.Program, recorder *record.Recorder) map[string]sim.Stats {
 	return series
 }
 
-// open sets a run up. The image is nil unless the run is a fork.
-func (o *Options) open(setup Setup, seed uint64) (*host.Simulation, *node.Image, error) {
+// open sets a run up. The checkpoint is nil unless the run is a fork, for which trim is as in
+// Snapshot.open.
+func (o *Options) open(setup Setup, seed uint64, trim func(*sim.Program)) (*host.Simulation, checkpoint, error) {
 	if o.From != nil {
-		simulation, err := o.From.open(setup)
-		return simulation, &o.From.image.Image, err
+		simulation, err := o.From.open(setup, trim)
+		return simulation, o.From.regions, err
 	}
 	p, err := setup(seed, o.Antithetic)
 	if err != nil {
@@ -158,8 +175,8 @@ func (o *Options) open(setup Setup, seed uint64) (*host.Simulation, *node.Image,
 	return simulation, nil, err
 }
 
-// branch makes a simulation continue from an image, if there is one, with new random streams.
-func (o *Options) branch(simulation *host.Simulation, from *node.Image, seed uint64) {
+// branch makes a simulation continue from a checkpoint, if there is one, with new random streams.
+func (o *Options) branch(simulation *host.Simulation, from checkpoint, seed uint64) {
 	if from != nil {
 		simulation.Branch(from, seed)
 		simulation.Program.Antithetic = o.Antithetic

@@ -21,10 +21,12 @@ import (
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/sweep"
 )
 
 func TestMain(m *testing.M) {
 	session.Init()
+	sweep.Init(quietVault())
 	tier.CollectLess()
 	goleak.VerifyTestMain(m)
 }

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/run/host"
-	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
@@ -31,7 +30,7 @@ type path struct {
 	antithetic bool
 	peak       *record.Peak
 	// image is nil if the run has ended.
-	image *node.Image
+	image checkpoint
 }
 
 func split(ctx context.Context, setup Setup, o Options) (_ Result, err error) {
@@ -76,7 +75,7 @@ func (s *splitter) stage(ctx context.Context, parents []path, level float64) (hi
 
 // root runs a path from the start of the replication.
 func (s *splitter) root(ctx context.Context, seed uint64, level float64) (path, error) {
-	simulation, image, err := s.open(s.setup, seed)
+	simulation, image, err := s.open(s.setup, seed, dropStates)
 	if err != nil {
 		return path{}, err
 	}
@@ -116,7 +115,11 @@ func (s *splitter) extend(ctx context.Context, p *sim.Program, from path, seed u
 	s.result.Events += out.Events
 	// Like Events, the digest covers each trial from its restore on. Stored sweeps hold this digest.
 	s.result.Digest = sim.Digest(s.result.Digest, out.DigestSinceRestore, uint64(out.End))
-	return path{from.seed, from.antithetic, peak, image}, nil
+	extended := path{seed: from.seed, antithetic: from.antithetic, peak: peak}
+	if image != nil {
+		extended.image = image
+	}
+	return extended, nil
 }
 
 // CheckSplit reports an error if the model lacks the series to split on. A setup that fails is left

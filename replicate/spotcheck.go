@@ -29,15 +29,23 @@ func PackChecked(
 func PackImage(
 	ctx context.Context, image *saved.Image, models []sim.Model,
 ) (data []byte, note string, err error) {
+	if note, err = CheckImage(ctx, image, models); err != nil {
+		return nil, "", err
+	}
+	data, err = encodeImage(image)
+	return data, note, err
+}
+
+// CheckImage is the check of PackImage alone. It does not read image.Regions.
+func CheckImage(ctx context.Context, image *saved.Image, models []sim.Model) (note string, err error) {
 	about := fmt.Sprintf("checkpoint %d at %v", image.Number, spoken.Time(image.At))
 	run := plan.Forked{Image: image, Models: models, Cache: new(scenario.TableCache),
 		Tables: tablestore.Places{Stores: []string{image.Source}}.Open}
 	if note, err = run.SpotCheck(ctx); err != nil {
-		return nil, "", fmt.Errorf("cannot continue from %s: %w", about, err)
+		return "", fmt.Errorf("cannot continue from %s: %w", about, err)
 	}
 	if note != "" {
 		note = "the forks start from " + about + ": " + note
 	}
-	data, err = encodeImage(image)
-	return data, note, err
+	return note, nil
 }

@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-
-	"github.com/simnode/simnode/stored"
 )
 
 // pointKey is the same for points, in sweeps of one family, that have the same values and seeds.
@@ -37,7 +35,7 @@ func (e *execution) joinFamily(ctx context.Context) ([]*earlierRuns, error) {
 	if len(e.Template.Factors) == 0 {
 		return nil, nil
 	}
-	family := fingerprint(e.Template.Family(), e.Antithetic, e.Split, stored.Hash(e.Spec.Fork))
+	family := fingerprint(e.Template.Family(), e.Antithetic, e.Split, e.Spec.forkHash())
 	mark := func(id string) string { return family + "-" + id + familySuffix }
 	var all []*earlierRuns
 	builds, rowsName := map[string]*earlierRuns{}, rowsPattern()

@@ -17,7 +17,6 @@ import (
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/scenarios"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
 )
@@ -80,7 +79,7 @@ func (e *execution) putOrigin(ctx context.Context) error {
 	if _, exists := e.store.sizes[name]; exists {
 		return nil
 	}
-	began := origin{Spec: e.Spec, Fork: stored.Hash(e.Spec.Fork)}
+	began := origin{Spec: e.Spec, Fork: e.Spec.forkHash()}
 	began.Spec.Fork = nil
 	return e.store.write(ctx, name, began)
 }
@@ -148,10 +147,11 @@ func (s *Sweep) findByOrigin(ctx context.Context, store *outputStore, notify fun
 func (s *Sweep) continuing(began origin, id string) (*Sweep, error) {
 	models := []sim.Model{s.Template.Model}
 	_, differs := scenario.Match(began.Spec.Identity(models), s.Spec.Identity(models), scenario.SameValues)
-	if differs != nil || began.Fork != stored.Hash(s.Spec.Fork) {
+	if differs != nil || began.Fork != s.Spec.forkHash() {
 		return nil, nil
 	}
 	began.Spec.Fork = s.Spec.Fork
+	began.Spec.forkFile = s.Spec.forkFile
 	began.Spec.LargeTables = s.Spec.LargeTables
 	was, err := Open(began.Spec, models)
 	if err != nil {

@@ -1,9 +1,7 @@
 package sweep
 
 import (
-	"bytes"
 	"context"
-	"fmt"
 	"io"
 	"slices"
 
@@ -11,18 +9,10 @@ import (
 	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
-	"github.com/simnode/simnode/stored"
-	"github.com/simnode/simnode/usage"
 )
 
-const (
-	// referencePrefix starts a Spec.Fork that has only the SHA-256 and the size of the checkpoint.
-	referencePrefix = "simnode fork by hash "
-	// largeFork is the size in bytes above which a ledger holds a checkpoint beside its Spec.
-	largeFork = 4 << 20
-	// parcelDir is the store of large tables within a ledger.
-	parcelDir = "inputs"
-)
+// parcelDir is the store of large tables within a ledger.
+const parcelDir = "inputs"
 
 // Parcel is what another machine needs in order to open a sweep.
 type Parcel struct {
@@ -46,52 +36,24 @@ func (s *Sweep) Parcel(maxFork int) Parcel {
 			p.Tables = append(p.Tables, t)
 		}
 	}
-	if len(s.Spec.Fork) <= maxFork {
-		return p
+	fork, content := s.Spec.forkContent()
+	p.Spec.forkFile = nil
+	if fork.Bytes <= int64(maxFork) {
+		// After an error, the copying of the parcel meets that error again, and reports it.
+		if data, err := readAll(content, fork.Bytes); err == nil {
+			p.Spec.Fork = data
+			return p
+		}
 	}
-	fork := scenario.LargeTable{SHA256: stored.Hash(s.Spec.Fork), Bytes: int64(len(s.Spec.Fork))}
-	p.Spec.Fork = fmt.Appendf(nil, "%s%s %d", referencePrefix, fork.SHA256, fork.Bytes)
+	p.Spec.Fork = referenceTo(fork)
 	p.Tables = append(p.Tables, fork)
 	p.From = func(t scenario.LargeTable) (io.ReaderAt, error) {
 		if t == fork {
-			return bytes.NewReader(s.Spec.Fork), nil
+			return content, nil
 		}
 		return s.Spec.LargeTables.Open(t)
 	}
 	return p
-}
-
-// resolveFork replaces a reference to a checkpoint by the checkpoint.
-func (s *Spec) resolveFork() error {
-	reference, ok := bytes.CutPrefix(s.Fork, []byte(referencePrefix))
-	if !ok {
-		return nil
-	}
-	data, err := readReferenced(string(reference), s.LargeTables)
-	if err != nil {
-		return usage.Errorf("the sweep's checkpoint %s cannot be read: %w; start the sweep again",
-			s.From, err)
-	}
-	s.Fork = data
-	return nil
-}
-
-func readReferenced(reference string, from tablestore.Places) ([]byte, error) {
-	var t scenario.LargeTable
-	if _, err := fmt.Sscan(reference, &t.SHA256, &t.Bytes); err != nil {
-		return nil, err
-	}
-	content, err := from.Open(t)
-	if err != nil {
-		return nil, err
-	}
-	// Only a size that the file really has is allocated.
-	if n, _ := content.ReadAt(make([]byte, 1), t.Bytes-1); n == 0 {
-		return nil, io.ErrUnexpectedEOF
-	}
-	data := make([]byte, t.Bytes)
-	_, err = io.ReadFull(io.NewSectionReader(content, 0, t.Bytes), data)
-	return data, err
 }
 
 // parcelStore returns the store of large tables in the output of a part.

@@ -266,6 +266,9 @@ func (p *Pool) start(alone bool) (*process, error) {
 		endWithParent(w.cmd)
 	}
 	w.cmd.Env = env
+	if f := p.sweep.Spec.temporaryFork(); f != nil {
+		w.cmd.ExtraFiles = append(w.cmd.ExtraFiles, f)
+	}
 	w.cmd.Stderr, w.cmd.WaitDelay = &w.stderr, time.Second
 	in, noInput := w.cmd.StdinPipe()
 	out, noOutput := w.cmd.StdoutPipe()

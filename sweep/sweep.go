@@ -18,6 +18,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 
@@ -33,7 +34,8 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// Spec defines a sweep. It can be stored and sent: only large tables stay where they are.
+// Spec defines a sweep. It can be stored and sent: only large tables and large checkpoints
+// stay where they are.
 type Spec struct {
 	// Name is the scenario as the user gave it.
 	Name string `json:"name"`
@@ -50,8 +52,13 @@ type Spec struct {
 	Replications int      `json:"replications,omitempty"`
 	// From is DIR, DIR@N or DIR@TIME of a checkpoint that every replication starts from.
 	From string `json:"from,omitempty"`
-	// Fork is that checkpoint, packed, or a reference to it; see Sweep.Parcel.
+	// Fork is that checkpoint, packed, or a reference to it. Load and Open leave a reference to a
+	// large one, which another process can open only from a Sweep.Parcel.
 	Fork []byte `json:"fork,omitempty"`
+	// forkFile has the checkpoint if Fork is a reference, once the spec has been opened.
+	forkFile io.ReaderAt
+	// unwritten is the reason why Load has left a large checkpoint in Fork, or nil.
+	unwritten error
 	// ForkNote is the warning about a checkpoint that another program has written. Load sets it.
 	ForkNote string `json:"fork_note,omitempty"`
 	// Rules is the rule version of that checkpoint or of stored rows, or 0 for the latest.
@@ -135,7 +142,9 @@ func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error)
 		return w, err
 	}
 	if w.fork != nil {
+		defer releaseMemory()
 		w.warnOfMissingFiles()
+		w.warnOfHeldFork()
 		w.warnOfLateStart(choice.At)
 		w.warnOfRules(ctx)
 	}
@@ -155,7 +164,7 @@ func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error)
 func (s *Spec) readFork(
 	ctx context.Context, choice saved.Choice, models []sim.Model,
 ) ([]byte, error) {
-	image, err := choice.ReadImage(ctx, s.From)
+	image, err := s.readImage(ctx, choice)
 	if err != nil {
 		return nil, err
 	}
@@ -165,7 +174,7 @@ func (s *Spec) readFork(
 	if err := s.LargeTables.Fetch(ctx, image.Bundle); err != nil {
 		return nil, storeError(err)
 	}
-	if s.Fork, s.ForkNote, err = replicate.PackImage(ctx, image, models); err != nil {
+	if err := s.packFork(ctx, image, models); err != nil {
 		return nil, err
 	}
 	s.End, err = endAfter(image.At, s.End)
@@ -174,10 +183,7 @@ func (s *Spec) readFork(
 
 // readSentFork is readFork for a checkpoint that another machine has read and checked.
 func (s *Spec) readSentFork(ctx context.Context) ([]byte, error) {
-	if err := s.resolveFork(); err != nil {
-		return nil, err
-	}
-	fork, err := replicate.UnpackWith(s.Fork, s.LargeTables.Open)
+	fork, err := s.openFork()
 	if err != nil {
 		return nil, err
 	}
@@ -251,12 +257,9 @@ func openWithCache(s Spec, models []sim.Model, cache *scenario.TableCache) (*Swe
 	if err != nil {
 		return nil, err
 	}
-	if err := s.resolveFork(); err != nil {
-		return nil, err
-	}
 	w := &Sweep{Spec: s, Template: t, Sweep: t.Sweep, Program: "simnode", wanted: slices.Clone(t.Sweep.Outputs)}
 	if s.Fork != nil {
-		if w.fork, err = replicate.UnpackWith(s.Fork, s.LargeTables.Open); err != nil {
+		if w.fork, err = w.Spec.openFork(); err != nil {
 			return nil, err
 		}
 		w.fork.Cache = cache
@@ -264,7 +267,7 @@ func openWithCache(s Spec, models []sim.Model, cache *scenario.TableCache) (*Swe
 	for _, target := range w.Until {
 		w.wanted = append(w.wanted, target.Output)
 	}
-	w.setID(fingerprint(t.Hash, w.Common, w.Antithetic, w.Split, stored.Hash(s.Fork)))
+	w.setID(fingerprint(t.Hash, w.Common, w.Antithetic, w.Split, w.Spec.forkHash()))
 	w.followed, w.block = slices.Clone(w.OverTime), w.blockSize()
 	if w.Fit != nil {
 		if w.Fit.Output != "" {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/run/tablestore"
+	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )
@@ -43,10 +44,12 @@ type initLine struct {
 	Init        workerInit
 	LargeTables tablestore.Places
 	ForkBytes   int
+	// InheritsFork is set if Spec.Fork refers to the file with the descriptor forkDescriptor.
+	InheritsFork bool `json:",omitempty"`
 }
 
 func (g *workerInit) writeTo(w io.Writer) error {
-	line := initLine{*g, g.Spec.LargeTables, len(g.Spec.Fork)}
+	line := initLine{*g, g.Spec.LargeTables, len(g.Spec.Fork), g.Spec.temporaryFork() != nil}
 	line.Init.Spec.Fork = nil
 	if err := json.NewEncoder(w).Encode(line); err != nil || line.ForkBytes == 0 {
 		return err
@@ -69,6 +72,9 @@ func (g *workerInit) readFrom(r *bufio.Reader) error {
 	}
 	*g = line.Init
 	g.Spec.LargeTables = line.LargeTables
+	if line.InheritsFork {
+		g.Spec.forkFile = temporaryFile{os.NewFile(forkDescriptor, "the temporary checkpoint")}
+	}
 	if line.ForkBytes > 0 {
 		g.Spec.Fork = make([]byte, line.ForkBytes)
 		_, err = io.ReadFull(r, g.Spec.Fork)
@@ -145,6 +151,11 @@ func serveSweep(input *bufio.Reader, out io.Writer, models []sim.Model) error {
 	r.tables = g.Tables
 	ctx, endWatch := replies.watchModel()
 	defer endWatch()
+	if s.fork != nil {
+		ctx, stop := context.WithCancel(ctx)
+		defer stop()
+		limits.CollectEarly(ctx)
+	}
 	for {
 		line, err := input.ReadBytes('\n')
 		if err != nil || len(line) == 1 {

@@ -70,7 +70,7 @@ func Unrecorded(p *sim.Program, from *node.Restore, sink sim.Sink) *Simulation {
 }
 
 // Branch makes the simulation continue from an image with the random streams of another seed.
-func (s *Simulation) Branch(image *node.Image, seed uint64) {
+func (s *Simulation) Branch(image interface{ Fork() *node.Restore }, seed uint64) {
 	// Scramble the seed: otherwise the original run's seed would repeat that run's first random
 	// numbers.
 	s.Program.Seed = sim.Finish(seed, 1)

@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"runtime"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/garbage"
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/saved"
@@ -50,6 +52,9 @@ func (f Forked) SpotCheck(ctx context.Context) (note string, err error) {
 		return "", nil // replicate.Snapshot.Check refuses the fork.
 	}
 	original := spotcheck.Scenario{SetUp: func(end sim.Time) (*sim.Program, error) {
+		if garbage.IsHeapLarge() {
+			runtime.GC() // for the previous program
+		}
 		p, err := f.programUntil(exactly(end))
 		return p, usage.Wrap(err)
 	}}
