@@ -56,6 +56,9 @@ titles:
     title: Time at close quarters
     rank: 2
     doc: The time that all boats together spent within 100 m of another.
+  close_quarters:
+    title: Turns at close quarters
+    doc: The time since a lookout's last turn, for each turn in which another boat was within 100 m.
   visitors:
     title: Visitors
     rank: 3
