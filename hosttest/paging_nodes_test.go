@@ -4,57 +4,52 @@ package hosttest
 
 import (
 	"encoding/json"
-	"os/exec"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
-	"github.com/simnode/simnode/internal/base/paging"
+	"github.com/simnode/simnode/cli"
 )
 
-// TestNodesPageAModelOfThreeTimesTheirMemory gives two local nodes and their parent a third of the
-// model's memory. Without paging, the run must say beforehand what would help.
-func TestNodesPageAModelOfThreeTimesTheirMemory(t *testing.T) {
-	const size = 900e6
-	g, c := newCgroup(t, size/3), &cluster{t: t, dir: t.TempDir()}
-	if _, err := paging.Open(c.dir); err != nil {
-		t.Skip(err)
-	}
-	file := c.scenario(strings.Replace(bulkyScenario(size), "end: 4 s", "end: 1500 ms", 1))
-	want := c.alone(file)
-	limited := func(flags ...string) *exec.Cmd {
-		args := append(g.enter(program(), "run", file, "--workers", "2", "-o", "json", "--no-progress"), flags...)
-		cmd := exec.CommandContext(t.Context(), args[0], args[1:]...)
-		cmd.Dir = c.dir
-		return cmd
-	}
-
-	var said strings.Builder
-	onNodes := limited("--nodes", "2", "--paging")
-	onNodes.Stderr = &said
-	out, err := onNodes.Output()
-	if err != nil || g.kills() > 0 {
-		t.Fatalf("%v, after %d kills:\n%s", err, g.kills(), &said)
-	}
-	var cost struct {
-		Paging struct {
-			Bytes    float64
-			ReadBack float64 `json:"read_back_bytes"`
+// TestNodesPageAModelOfThreeTimesTheirLimit runs 768 MiB of states in 256 MiB: on a rank that takes
+// a checkpoint, as in a pod, and on two local nodes. It needs a TMPDIR on a disk.
+func TestNodesPageAModelOfThreeTimesTheirLimit(t *testing.T) {
+	g, c := newCgroup(t, 256*mib), &cluster{t: t, dir: t.TempDir()}
+	file := c.scenario("model: ledger\nseed: 1\nend: 4 s\nparams: {share: 0.01}\n")
+	want := c.alone(file).Digest
+	for name, command := range map[string]string{
+		"rank": "node --job " + file + " --archive store --data scratch --bind 127.0.0.1:0 --api 127.0.0.1:0 " +
+			"--workers 1 --checkpoint-every-sim 2s",
+		"local nodes": "run " + file + " --nodes 2 --workers 2",
+	} {
+		began := time.Now()
+		m := c.measure(slices.Concat(g.enter(program()), strings.Fields(command), []string{"--paging"})...)
+		m.wantDigest(t, want)
+		var s struct{ Paging struct{ Bytes int64 } }
+		if err := json.Unmarshal(m.stdout, &s); err != nil || s.Paging.Bytes < 700*mib {
+			t.Errorf("%s: %v; the summary has %d paged bytes", name, err, s.Paging.Bytes)
 		}
-	}
-	if err := json.Unmarshal(out, &cost); err != nil || cost.Paging.Bytes < 0.8*size || cost.Paging.ReadBack == 0 {
-		t.Errorf("%v; the summary says of paging: %+v", err, cost.Paging)
-	}
-	if got := parse(t, out); got.Digest != want.Digest || string(got.Results) != string(want.Results) {
-		t.Errorf("got digest %s, want %s", got.Digest, want.Digest)
-	}
-	if strings.Contains(said.String(), "lack of memory") {
-		t.Errorf("a false alarm: %s", &said)
-	}
-
-	for _, flags := range [][]string{nil, {"--nodes", "2"}} {
-		out, err := limited(flags...).CombinedOutput()
-		if err == nil || !strings.Contains(string(out), "may be killed") || !strings.Contains(string(out), "--paging would keep") {
-			t.Errorf("%q without paging: %v:\n%s", flags, err, out)
+		if g.kills() > 0 || strings.Contains(m.stderr, "lack of memory") {
+			t.Errorf("%s: %d kills, or a false alarm:\n%s", name, g.kills(), last(m.stderr))
 		}
+		t.Logf("%s: %v", name, time.Since(began).Round(time.Second))
+	}
+}
+
+// TestARunThatCannotFitRecommendsPagingBeforeItIsKilled also checks that a swarm gets other advice.
+func TestARunThatCannotFitRecommendsPagingBeforeItIsKilled(t *testing.T) {
+	g, c := newCgroup(t, 256*mib), &cluster{t: t, dir: t.TempDir()}
+	file := c.scenario("model: ledger\nend: 1 s\n")
+	for command, want := range map[string]string{
+		file:                "--paging would keep",
+		file + " --nodes 2": "--paging would keep",
+		"vicsek --end 2s --set params.birds=20000000 --set params.side=150km": "swarms cannot be paged",
+	} {
+		m := c.measure(append(g.enter(program(), "run"), strings.Fields(command)...)...)
+		if m.code == cli.Done || !strings.Contains(m.stderr, "may be killed") || !strings.Contains(m.stderr, want) {
+			t.Errorf("%s: got exit code %d, want a failure and %q:\n%s", command, m.code, want, last(m.stderr))
+		}
+		t.Logf("%s:\n%s", command, last(m.stderr))
 	}
 }

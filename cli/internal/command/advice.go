@@ -94,7 +94,7 @@ func podAdvice() [][2]string {
 		{`free some space, or choose another disk with --paging-dir`,
 			"reserve the disk space that a pod needs with --value resources.requests.ephemeral-storage=SIZE"},
 		{`choose a directory on a local disk with --paging-dir`,
-			"mount a disk with the values extraVolumes and extraVolumeMounts, and name it in extraArgs as --paging-dir=DIR"},
+			"mount a disk with the values extraVolumes and extraVolumeMounts, and add --value extraArgs=[--paging-dir=DIR]"},
 		{`choose another directory with --out`, "choose another --name or --path"},
 		{`choose another place with --out or, in a run without files, with TMPDIR`,
 			"check the free space of the store and of the pod's node"},

@@ -31,9 +31,9 @@ func TestLocalNodesPageAndKeepTheSettingInAResume(t *testing.T) {
 	tier.Full(t)
 	skipIfShort(t)
 	t.Parallel()
-	dir := dirThatPages(t, "model: bulky\nend: 20 s\nparams: {entities: 12000, placed: true}\n")
+	dir := dirThatPages(t, "model: bulky\nend: 20 s\nparams: {entities: 12000, placed: true}\nrecord: {level: raw}\n")
 	want, _ := measured(t, dir, "run", "s.yaml", "--out", "ref")
-	first := leg{args: []string{"run", "s.yaml", "--data", "d", "--nodes", "2", "--pace", "0.1", "--paging"}}
+	first := leg{args: []string{"run", "s.yaml", "--data", "d", "--out", "o", "--nodes", "2", "--pace", "0.1", "--paging"}}
 	if code, said := first.run(t, dir); code != Stopped {
 		t.Fatalf("exit %d: %s", code, said)
 	}

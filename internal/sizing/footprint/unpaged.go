@@ -56,7 +56,8 @@ func firstPointer(t reflect.Type, field string) string {
 func HasLittleToPage(p *sim.Program) bool {
 	d := p.Declared()
 	for kind, state := range d.States {
-		if d.Entities[kind].Count == 0 && state.Size() >= entityBytes/9 && paging.CanHold(state) {
+		mayBeSpawned := d.Entities[kind].Count == 0 && !p.Kinds[kind].Tiles
+		if mayBeSpawned && state.Size() >= entityBytes/9 && paging.CanHold(state) {
 			return false
 		}
 	}
