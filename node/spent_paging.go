@@ -22,9 +22,9 @@ func (w *world) markPaging() pagingMark {
 	return pagingMark{file, file.Usage(), cputime.Runnable()}
 }
 
-// cost takes the mean time that the workers have spent in handlers since the mark. They were blocked
-// for as much of it as exceeds the time in which any thread could run. Other threads, such as those
-// that write checkpoints, make that an underestimate.
+// cost takes the mean time that the workers have spent in handlers since the mark. They were
+// blocked for as much of it as exceeds the time in which any thread could run. Other threads, such
+// as those that write checkpoints, make that an underestimate.
 func (m pagingMark) cost(handlers time.Duration, workers int) paging.Cost {
 	if m.file == nil {
 		return paging.Cost{}

@@ -56,7 +56,7 @@ func (w *workspace) pagingFailure() error {
 	return fmt.Errorf("%w. The run's checkpoints are safe; resume with: %s", err, w.resumeCommand())
 }
 
-// withPagingDir returns the context for the start of local nodes, which page where one process would.
+// withPagingDir returns the context for starting local nodes. They page where one process would.
 func (w *workspace) withPagingDir(ctx context.Context) (context.Context, error) {
 	if !w.plan.Spec.Values().IsOn(setting.Paging) {
 		return ctx, nil
@@ -76,7 +76,7 @@ func (w *workspace) observer(nodes int) paging.Observer {
 	return w.alarm
 }
 
-// warnOfMemory tells the user if a run that is set up is unlikely to fit. Local nodes share the memory.
+// warnOfMemory tells the user if a run is unlikely to fit. Local nodes share the memory.
 func (w *workspace) warnOfMemory() {
 	if w.alarm != nil {
 		w.alarm.Finish(w.plan.Program, w.plan.Spec.Values().IsOn(setting.Paging))

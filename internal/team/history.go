@@ -27,8 +27,8 @@ type Study struct {
 	Span float64 `json:"span,omitempty"`
 	// Runs is the number of runs of a sweep, or 0.
 	Runs int `json:"runs,omitempty"`
-	// Pageable is the size in bytes of the states that paging would save a run, or 0 if the run pages
-	// or would gain little.
+	// Pageable is the size in bytes of the states that paging would save a run, or 0 if the run
+	// pages or would gain little.
 	Pageable uint64 `json:"pageable,omitempty"`
 }
 

@@ -21,7 +21,9 @@ const (
 // ledger is a model with states of 4 KiB, of which a twentieth are active.
 func ledger() sim.Model {
 	type account struct{ Entries [512]uint64 }
-	model := sim.Model{Name: "ledger", Summary: "has large states", Doc: "A model for tests.", Source: "none", Check: "none", Version: 1}
+	model := sim.Model{
+		Name: "ledger", Summary: "has large states", Doc: "A model for tests.", Source: "none", Check: "none", Version: 1,
+	}
 	return sim.Define(model, func(b *sim.Builder, _ *struct{}) error {
 		b.SetEnd(sim.Time(20 * sim.Second))
 		b.SetLimits(sim.Limits{Lookahead: sim.Second})

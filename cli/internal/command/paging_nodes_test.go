@@ -17,7 +17,7 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
-// dirThatPages returns a directory with the scenario s.yaml, or skips a test whose files are in memory.
+// dirThatPages returns a directory with the scenario s.yaml, or skips the test on a tmpfs.
 func dirThatPages(t *testing.T, scenario string) string {
 	t.Helper()
 	dir := tempDirWith(t, map[string]string{"s.yaml": scenario})

@@ -48,8 +48,8 @@ func (p *planJSON) pagingFacts() [][2]string {
 	return facts
 }
 
-// pagingAdvice returns a sentence if paging would make do with fewer nodes than are recommended, each
-// with the given bytes.
+// pagingAdvice returns a sentence if paging would make do with fewer nodes than are recommended,
+// each with the given bytes.
 func (p *planJSON) pagingAdvice(room uint64) string {
 	fewest := slices.IndexFunc(p.Layouts, func(l layoutJSON) bool { return l.PagedMemory <= room })
 	recommended := p.Layouts[p.Recommended]

@@ -25,9 +25,9 @@ func (c *Cost) Add(more Cost) {
 	c.Waited += more.Waited
 }
 
-// CostSince returns the cost between an earlier reading and u. The system does not time page faults,
-// so the caller gives the time for which all workers together were blocked in handlers. That counts
-// as far as the reads from the disk can explain it.
+// CostSince returns the cost between an earlier reading and u. The system does not time page
+// faults, so the caller gives the time for which all workers together were blocked in handlers.
+// That counts as far as the reads from the disk can explain it.
 func (u Usage) CostSince(earlier Usage, blocked time.Duration, workers int) Cost {
 	c := Cost{Bytes: u.Peak, ReadBack: u.ReadBack - earlier.ReadBack}
 	reads := min(u.Waits-earlier.Waits, c.ReadBack/int64(os.Getpagesize()))

@@ -25,8 +25,8 @@ func Saving(p *sim.Program) uint64 {
 	return bytes
 }
 
-// PagingAdvice returns a clause to append to a message about lack of memory, or "". A saving of less
-// than a quarter of the memory that was too little is not the cause.
+// PagingAdvice returns a clause to append to a message about lack of memory, or "". A saving of
+// less than a quarter of the memory that was too little is not the cause.
 func PagingAdvice(saving, memory uint64) string {
 	if !paging.Supported || saving <= negligible || saving < memory/4 {
 		return ""
@@ -110,7 +110,7 @@ func (a *Alarm) Adding(entities int, size uintptr, canBePaged bool) {
 // HasRoom implements paging.Observer.
 func (a *Alarm) HasRoom(bytes uint64) bool { return Check(bytes) == nil }
 
-// Finish speaks if the rest of a program that is set up is unlikely to fit, and turns the alarm off.
+// Finish speaks if a program that is set up is unlikely to fit, and turns the alarm off.
 func (a *Alarm) Finish(p *sim.Program, pages bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
