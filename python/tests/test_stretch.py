@@ -14,7 +14,9 @@ BOAT = {
     },
     "platforms": [{"template": "boat", "count": 2, "at": ["0 m", "0 m"]}],
 }
-CHANGES = pd.DataFrame({"time": [20, 60], "entity": "", "input": "stretch", "factor": [4, 1]})
+CHANGES = pd.DataFrame(
+    {"time": ["20 s", "60 s"], "entity": "", "input": "stretch", "factor": [4, 1]}
+)
 
 
 def test_a_stretched_run_warns_and_lists_its_spans():
@@ -23,7 +25,8 @@ def test_a_stretched_run_warns_and_lists_its_spans():
     assert result.stretch["spans"] == [{"from_s": 20, "to_s": 60, "factor": 4}]
     assert result.stretch["parts"][0]["estimated_share_given_up"] == pytest.approx(0.3)
     assert "detail was reduced" in result._repr_html_()
-    assert simnode.load("out").stretch == result.stretch
+    with pytest.warns(SimnodeWarning, match="reduced-detail"):
+        assert simnode.load("out").stretch == result.stretch
     assert simnode.run(BOAT).stretch is None
 
 

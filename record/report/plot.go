@@ -178,7 +178,7 @@ func plotLines(lines []Line, d period, label string, zero bool) ([]byte, error) 
 		p.x.title += "; the warm-up is shaded"
 	}
 	if len(d.stretchedShares()) > 0 {
-		p.x.title += "; reduced detail is tinted red"
+		p.x.title += "; reduced detail is tinted orange"
 	}
 	if d.iterations.Count > 0 {
 		p.x.title += "; iterations are numbered"

@@ -19,8 +19,9 @@ export function Detail({ run }: { run: Run }): JSX.Element | null {
         {factor > 1 && <div class="parts">{account.parts.map(({ name }) => name).join(", ")}</div>}
       </summary>
       <p>
-        To hold its pace, the run has made periods up to {account.largest} times as long, for{" "}
-        {extent}. Those times are tinted. The results differ from those of a run without a pace.
+        Periods were up to {account.largest} times as long during {extent}, which is tinted on the
+        timeline. A paced run stretches its periods when it falls behind, and then has other
+        results.
       </p>
       <p>Left out, estimated from the time alone:</p>
       <ul>
