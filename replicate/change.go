@@ -48,8 +48,8 @@ func newOriginal(p *sim.Program, at sim.Time, collect func()) *original {
 	return o
 }
 
-// admit prepares p, whose shape is now, to continue the original run, or names the changes that keep
-// it from doing so.
+// admit prepares p, whose shape is now, to continue the original run, or names the changes that
+// keep it from doing so.
 func (o *original) admit(p *sim.Program, now shape) error {
 	hooks := &p.Fork
 	misfit := o.shape.admits(now)

@@ -25,23 +25,22 @@ func BenchmarkMemoryOfAFork(b *testing.B) {
 	run := peakOf(b, dir, "./population", "run", "study.yaml")
 	peakOf(b, dir, "./population", "run", "study.yaml", "--end", "31d", "--data", "base",
 		"--checkpoint-every-sim", "30d", "--keep-every", "1")
-	sweep := func(workers string) float64 {
-		return peakOf(b, dir, "./population", "sweep", "policies.yaml", "--from", "base@30d", "--fresh",
-			"--replications", "1", "--set", "sweep.vary={params.policy: [none, close_work]}", "--workers", workers)
-	}
-	var one, two float64
+	var fork peak
 	for b.Loop() {
-		one = sweep("1")
-		two = sweep("2")
+		fork = peakOf(b, dir, "./population", "sweep", "policies.yaml", "--from", "base@30d", "--fresh",
+			"--replications", "1", "--vary", "params.policy=none,close_work", "--workers", "1")
 	}
-	b.ReportMetric(run, "run-MiB")
-	b.ReportMetric(one, "fork-MiB")
-	b.ReportMetric(one/run, "fork/run")
-	b.ReportMetric(two-one, "further-worker-MiB")
+	b.ReportMetric(run.total, "run-MiB")
+	b.ReportMetric(fork.total, "fork-MiB")
+	b.ReportMetric(fork.total/run.total, "fork/run")
+	b.ReportMetric(fork.children, "worker-MiB")
 }
 
-// peakOf runs a command, and returns the most MiB that it and its descendants have had resident.
-func peakOf(b *testing.B, dir, program string, args ...string) float64 {
+// peak has the most MiB that were resident in a process with its children, and in those alone.
+type peak struct{ total, children float64 }
+
+// peakOf runs a command.
+func peakOf(b *testing.B, dir, program string, args ...string) peak {
 	var output bytes.Buffer
 	cmd := exec.CommandContext(b.Context(), program, args...)
 	cmd.Dir = dir
@@ -50,32 +49,34 @@ func peakOf(b *testing.B, dir, program string, args ...string) float64 {
 	check(b, cmd.Start())
 	ended := make(chan error)
 	go func() { ended <- cmd.Wait() }()
-	for pages := 0; ; {
+	var most peak
+	for {
 		select {
 		case <-time.After(20 * time.Millisecond):
-			pages = max(pages, residentPages(fmt.Sprint(cmd.Process.Pid)))
+			own, children := resident(fmt.Sprint(cmd.Process.Pid))
+			most = peak{max(most.total, own+children), max(most.children, children)}
 		case err := <-ended:
 			if err != nil {
 				b.Fatalf("%v: %v\n%s", cmd, err, &output)
 			}
-			peak := float64(pages*os.Getpagesize()) / (1 << 20)
-			b.Logf("%.0f MiB in %.0f s: %v", peak, time.Since(began).Seconds(), cmd)
-			return peak
+			b.Logf("%.0f MiB in %.0f s: %v", most.total, time.Since(began).Seconds(), cmd)
+			return most
 		}
 	}
 }
 
-// residentPages counts those of a process and its descendants. One that has just ended has none.
-func residentPages(pid string) (pages int) {
-	var size int
+// resident returns the MiB of a process and of its descendants. One that has just ended has none.
+func resident(pid string) (own, descendants float64) {
+	var size, pages int
 	statm, _ := os.ReadFile("/proc/" + pid + "/statm")
 	_, _ = fmt.Sscan(string(statm), &size, &pages)
 	lists, _ := filepath.Glob("/proc/" + pid + "/task/*/children")
 	for _, list := range lists {
 		children, _ := os.ReadFile(list)
 		for child := range strings.FieldsSeq(string(children)) {
-			pages += residentPages(child)
+			ofChild, further := resident(child)
+			descendants += ofChild + further
 		}
 	}
-	return pages
+	return float64(pages*os.Getpagesize()) / (1 << 20), descendants
 }

@@ -192,7 +192,7 @@ func TestACheckpointInAFileGivesTheForksOfOneInMemory(t *testing.T) {
 		t.Errorf("got %+v from a file, and %+v from memory", got, want)
 	}
 
-	// The worker of a part inherits the temporary file, and that of the merge opens the ledger's copy.
+	// A part's worker inherits the temporary file. The merge's worker opens the ledger's copy.
 	_, err = inFile.Run(ctx, sweep.Options{Out: parts, Part: sweep.Part{Index: 0, Of: 2}, Workers: 1})
 	check(t, err)
 	found, err := sweep.FindParts(ctx, []string{parts}, quietVault())
