@@ -155,3 +155,24 @@ func TestAPagingDirectoryMustBeUsedAndMustExist(t *testing.T) {
 		}
 	}
 }
+
+func TestAReplayPagesToAFileOfItsOwn(t *testing.T) {
+	file, err := paging.OpenTrial(t.TempDir(), paging.Trial{All: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	o := colony(t)
+	request := o.request()
+	request.Paging = file
+	p, err := request.Pack(t.Context(), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	replay, err := sourceOf(p, o.Models).Setup()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if own := replay.Declared().Paging; own == file || own.Usage().Peak == 0 {
+		t.Errorf("the replay has used %+v, want its states in another file than the run's", own.Usage())
+	}
+}
