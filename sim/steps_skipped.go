@@ -51,7 +51,8 @@ type stepPlace struct {
 
 // placeOf returns the place of the step that contains a time before the fence.
 func (p *Program) placeOf(t Time) stepPlace {
-	rule, timeline, every := p.Steps.rule(), p.Journal.stretches(), Time(p.Steps.Every)
+	rule, timeline := p.Steps.rule(), p.Journal.stretches()
+	every := Time(p.Steps.Every)
 	step := int64(t / every)
 	previous := rule.Previous(timeline, step)
 	start := Time(step) * every
