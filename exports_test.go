@@ -53,9 +53,11 @@ var doors = map[string][]string{
 	"control": {
 		"Command.Team", "Command.Turn", "Job.Team", "State.Team", "Submit.Team",
 		"Job.Nodes", "State.Claims", "State.JobOn", "Coordinator.PositionOf", "Coordinator.StatusOf",
+		"Position.Reading",
 	},
+	"lbts":          {"Standing.Governor", "Timekeeper.Gauge"},
 	"k8s/client":    {"Upload.Files"},
-	"node":          {"Spent.Paging"},
+	"node":          {"Spent.Paging", "Options.Governor", "Lens.Gauge"},
 	"record/report": {"Report.Clock", "Report.Stretch", "Series.AnswerUnit"},
 	"saved/replica": {"Store.OnAttempt"},
 }

@@ -93,7 +93,7 @@ func (s *State) predictor(nodes []Node, expected int) *team.Predictor {
 
 func (j *Job) predict(p *team.Predictor, nodes []Node) team.Prediction {
 	at := team.Situation{Pace: j.Pace, TimeLimit: millis(j.Spec.TimeLimit)}
-	at.IsPaused, at.HasParticipants = j.Phase == Paused, j.Gate != nil
+	at.IsPaused, at.HasParticipants = j.Phase == Paused, len(j.Spec.Participants) > 0
 	if i := slices.IndexFunc(nodes, Node.Able); i >= 0 {
 		at.Workers = int(j.workersAt(nodes[i]))
 	}

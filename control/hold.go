@@ -3,6 +3,7 @@ package control
 import (
 	"time"
 
+	"github.com/simnode/simnode/internal/live/governor"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )
@@ -95,6 +96,8 @@ type Position struct {
 	Cutting bool
 	// Ending is set if the run is complete at Now, and waits for its participants to leave.
 	Ending bool
+	// Reading is zero unless the job has a governor.
+	Reading governor.Reading
 }
 
 // Position is PositionOf the run that has had its nodes longest.
@@ -118,6 +121,12 @@ func (c *conductor) position() Position {
 		p.Now = r.endingAt
 	} else if r.job.Gate != nil && r.stopAsked() {
 		p.Now = min(p.Now, r.stopAt) // the floor may lie beyond the time at which the run stops
+	}
+	if r.job.Gate.IsGoverned() {
+		p.Reading = r.timekeeper.Gauge(&r.pace)
+		p.Reading.Now, p.Reading.Ending = min(p.Now, r.fence()), p.Ending
+		p.Reading.Pace, p.Reading.Epoch = r.job.Pace, r.job.Epoch
+		p.Reading.Paused = r.steered || r.job.Phase == Paused
 	}
 	p.Steered = c.hold.Job == r.job.ID
 	p.Held = p.Steered && !c.hold.fresh && r.atHold() && r.solver.Drained() && r.failure == nil

@@ -53,6 +53,8 @@ func (r *run) standing() lbts.Standing {
 		Events: r.handled,
 		Paused: r.steered || (r.isBraked() && !r.stopping),
 		Ending: r.endingAt > 0 || r.reached() >= lbts.ClosingTime(r.shape.End),
+
+		Governor: r.job.Gate.Role(),
 	}
 }
 
@@ -60,7 +62,7 @@ func (r *run) standing() lbts.Standing {
 // a paced run get their rows at once.
 func (c *conductor) floorEvery() time.Duration {
 	switch r := c.run; {
-	case r.job.Gate == nil || !r.pace.IsKept(r.solver.Floor()):
+	case len(r.job.Spec.Participants) == 0 || !r.pace.IsKept(r.solver.Floor()):
 		return c.cfg.FloorEvery
 	case r.solver.Floor() >= r.pace.Line():
 		return 0

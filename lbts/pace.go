@@ -57,13 +57,16 @@ func (p *Pace) Room() sim.Duration {
 func (p *Pace) in(d time.Duration) sim.Duration { return sim.FromSeconds(d.Seconds() * p.factor) }
 
 // Move advances the cap to the wall time now. All events before reached have run.
-func (p *Pace) Move(now time.Duration, reached sim.Time) {
+func (p *Pace) Move(now time.Duration, reached sim.Time) { p.move(now, reached, CatchUp) }
+
+// move is Move for a run that may make up for catchUp.
+func (p *Pace) move(now time.Duration, reached sim.Time, catchUp time.Duration) {
 	// A long gap means that the process was suspended, not that it was slow.
 	p.spent += min(max(now-p.seen, 0), CatchUp)
 	p.lost += max(now-p.seen-CatchUp, 0)
 	p.seen = now
 	next := p.from.Add(p.in(p.spent))
-	if most := reached.Add(p.Room()); next > most {
+	if most := reached.Add(p.in(catchUp)); next > most {
 		most = max(most, p.line)
 		p.lost += max(now-p.due(most), 0)
 		p.restart(most)

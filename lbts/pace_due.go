@@ -4,6 +4,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/simnode/simnode/internal/live/governor"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -33,6 +34,8 @@ type Standing struct {
 	Paused bool
 	// Ending is set once the run only waits for its last checkpoint or for participants to leave.
 	Ending bool
+	// Governor says whether the run changes its own stretch, and waits at Fence only for that.
+	Governor governor.Role
 }
 
 // next returns the first time at which the run has something to do.

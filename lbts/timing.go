@@ -4,6 +4,7 @@ import (
 	"math/bits"
 	"time"
 
+	"github.com/simnode/simnode/internal/live/governor"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -29,6 +30,8 @@ type Timing struct {
 type Timekeeper struct {
 	timing Timing
 	late   histogram
+	// work is the part of Timing.Busy in which events were due, and not a cut or the governor.
+	work time.Duration
 	// begun is set by the first Note.
 	begun bool
 
@@ -52,7 +55,7 @@ func (k *Timekeeper) Note(p *Pace, now time.Duration, s Standing) {
 	case k.last.isHeld():
 		k.counted = s.Events
 		p.Hold(now)
-		if !k.last.Paused {
+		if !k.last.Paused && k.last.Governor != governor.Fencing {
 			k.timing.ForParticipants += now - k.at
 		}
 	case !k.last.Ending:
@@ -74,7 +77,7 @@ func (k *Timekeeper) Note(p *Pace, now time.Duration, s Standing) {
 func (k *Timekeeper) Move(p *Pace, now time.Duration, s Standing) {
 	k.Note(p, now, s)
 	if k.paced && !s.isHeld() {
-		p.Move(now, s.Floor)
+		p.move(now, s.Floor, s.catchUp())
 		k.Note(p, now, s)
 	}
 }
@@ -83,10 +86,13 @@ func (k *Timekeeper) countWall(d time.Duration) {
 	switch next := k.last.next(); {
 	case next >= k.line:
 		k.timing.ForPace += d
-	case next == k.last.Fence:
+	case k.last.waitsForParticipant():
 		k.timing.ForParticipants += d
 	default:
 		k.timing.Busy += d
+		if next < min(k.last.Cut, k.last.Fence) {
+			k.work += d
+		}
 	}
 }
 

@@ -88,6 +88,8 @@ func (c *localRun) standing() lbts.Standing {
 		Events: c.slices.handled,
 		Paused: c.speed.Paused || c.speedPending,
 		Ending: c.endingAt > 0 || c.reached() >= lbts.ClosingTime(c.w.prog.End),
+
+		Governor: c.governorsRole(),
 	}
 }
 

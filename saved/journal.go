@@ -20,11 +20,15 @@ import (
 // The journal file of a run with participants starts with journalHeader. Its next line is a
 // gate.State, and each further one a gate.Change. A line is JSON, after its CRC-32 and a space.
 // One that has rolled over or has a block has rolledHeader, so that a program which would misread
-// it refuses it.
+// it refuses it. For the same reason, one with a governor has governedHeader.
 const (
-	journalHeader = "simnode run, journal 1\n"
-	rolledHeader  = "simnode run, journal 2\n"
+	journalHeader  = "simnode run, journal 1\n"
+	rolledHeader   = "simnode run, journal 2\n"
+	governedHeader = "simnode run, journal 3\n"
 )
+
+// leastWaste is the size of the governor's bounds from which the file may be rewritten without them.
+const leastWaste = 1 << 20
 
 // Journal is the open journal file of a run directory.
 type Journal struct {
@@ -35,15 +39,14 @@ type Journal struct {
 	size int64
 	// blocks is set once the file has a block.
 	blocks bool
+	// waste is the length of the lines that only raise the governor's bound.
+	waste int64
 }
 
-// Gate returns the state of the run's participants for a start at p, or nil if it has none. A
-// directory that was made from an archive or export has no journal, and gets what p's checkpoint
-// holds.
+// Gate returns the state of the run's participants and governor for a start at p, or nil if it has
+// neither. A directory that was made from an archive or export has no journal, and gets what p's
+// checkpoint holds.
 func (d *Dir) Gate(p Point) (*gate.State, error) {
-	if len(d.Settings.Participants) == 0 {
-		return nil, nil
-	}
 	state, err := d.storedGate()
 	if err != nil {
 		return nil, err
@@ -87,10 +90,11 @@ func (d *Dir) storedGate() (*gate.State, error) {
 	return state, nil
 }
 
-// checkReaches returns an error if the journal's state ends before a checkpoint's time.
+// checkReaches returns an error if the journal's state ends before a checkpoint's time. The
+// governor's bound may be earlier; see Journal.Commit.
 func (d *Dir) checkReaches(state *gate.State, at sim.Time) error {
-	if state.Fence() < at {
-		return d.damagedJournal(fmt.Errorf("it ends at %v, before the checkpoint at %v", state.Fence(), at))
+	if fence := state.ParticipantsFence(); fence < at {
+		return d.damagedJournal(fmt.Errorf("it ends at %v, before the checkpoint at %v", fence, at))
 	}
 	return nil
 }
@@ -103,16 +107,16 @@ func (d *Dir) damagedJournal(why error) error {
 // gate returns the state of the participants that a checkpoint at a time holds.
 func (r Recording) gate(terms []gate.Terms, at sim.Time) (*gate.State, error) {
 	sent, gone, err := record.Journal(r.State)
+	if err != nil && len(terms) == 0 {
+		return nil, nil // opening the recording reports its damage
+	}
 	return gate.Restored(terms, at, sent, gone), err
 }
 
 // readJournal ignores a last line that a crash has left incomplete: it was never acknowledged.
 func readJournal(data []byte) (state *gate.State, err error) {
-	data, ok := bytes.CutPrefix(data, []byte(journalHeader))
-	if !ok {
-		data, ok = bytes.CutPrefix(data, []byte(rolledHeader))
-	}
-	if !ok {
+	header, data, _ := bytes.Cut(data, []byte("\n"))
+	if !slices.Contains([]string{journalHeader, rolledHeader, governedHeader}, string(header)+"\n") {
 		return nil, errors.New("it does not have a journal header that this version supports")
 	}
 	for number := 2; len(data) > 0 && err == nil; number++ {
@@ -164,6 +168,10 @@ func (j *Journal) replace(state *gate.State) error {
 	if j.blocks = hasBlock(state.Since(0)); j.blocks || state.Forgotten.Before > 0 {
 		header = rolledHeader
 	}
+	if state.IsGoverned() {
+		header = governedHeader
+	}
+	j.waste = 0
 	data, err := appendLine([]byte(header), state)
 	if err == nil {
 		err = stored.WriteFile(j.path, data)
@@ -180,7 +188,16 @@ func hasBlock(inputs []sim.Input) bool {
 }
 
 // Commit is Append for any change, also a roll-over. next is the state after the change.
+//
+// A bound of the governor is stored only if the run has participants, since they may have seen what
+// happened before it. Otherwise a resume may decide anew from its checkpoint or the last change on.
 func (j *Journal) Commit(c gate.Change, next *gate.State) error {
+	if c.IsMereBound() && len(next.Participants) == 0 {
+		return nil
+	}
+	if j.waste > max(leastWaste, j.size/2) {
+		return j.replace(next)
+	}
 	if c.Forget != 0 || j.file == nil || (!j.blocks && hasBlock(c.Inputs)) {
 		return j.replace(next)
 	}
@@ -200,6 +217,9 @@ func (j *Journal) Append(c gate.Change) error {
 		return errors.Join(err, j.file.Truncate(j.size))
 	}
 	j.size += int64(len(line))
+	if c.IsMereBound() {
+		j.waste += int64(len(line))
+	}
 	return nil
 }
 

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/live/governor"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stored"
 )
@@ -93,5 +94,41 @@ func TestOnlyARolledJournalHasVersion2AndAFailedRollOverLosesNothing(t *testing.
 	data, _ = os.ReadFile(d.file(journalFile))
 	if got, _ := readJournal(data); err != nil || !strings.HasPrefix(string(data), "simnode run, journal 2\n") || got.Fence() != 5 || len(got.Since(0)) != 2 {
 		t.Errorf("%s, %v", data, err)
+	}
+}
+
+func TestTheGovernorsBoundsDoNotFillTheJournal(t *testing.T) {
+	for _, terms := range [][]gate.Terms{nil, {{Name: "a"}}} {
+		d := &Dir{Path: t.TempDir(), Settings: Settings{Participants: terms}}
+		state := gate.New(terms, 0, nil).Governed(0)
+		j, err := d.OpenJournal(state)
+		commit := func(factor int, bound sim.Time) {
+			c := state.Governor.Change(governor.Decision{Factor: factor, Bound: bound}, 100)
+			if err == nil {
+				state, _ = state.Apply(c)
+				err = j.Commit(c, state)
+			}
+		}
+		commit(1, 1)
+		commit(1, 2)
+		commit(4, 3)
+		commit(4, 4)
+		j.waste += leastWaste
+		commit(4, 5)
+		if err = errors.Join(err, j.Close()); err != nil {
+			t.Fatal(err)
+		}
+		wantBound, wantLines := sim.Time(3), 4
+		if terms != nil {
+			wantBound, wantLines = 5, 2
+		}
+		data, _ := os.ReadFile(d.file(journalFile))
+		stored, err := d.Gate(Point{})
+		if err != nil || stored.Governor.Bound != wantBound || stored.Governor.Factor != 4 || len(stored.All()) != 2 {
+			t.Fatalf("participants %v: got %+v and error %v, want the bound %v", terms, stored, err, wantBound)
+		}
+		if text := string(data); !strings.HasPrefix(text, governedHeader) || strings.Count(text, "\n") != wantLines {
+			t.Errorf("participants %v: got\n%swant version 3 and %d lines", terms, text, wantLines)
+		}
 	}
 }

@@ -53,7 +53,9 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 	if err != nil {
 		return "", api.Errorf(api.Invalid, "%v", err)
 	}
+	var mayStretch, wantsGovernor bool
 	job, err := b.trySetup(ctx, s, func(p *plan.Plan) error {
+		mayStretch, wantsGovernor = p.Program.Declared().Stretch.Most() > 1, p.WantsGovernor()
 		if err := b.checkResumable(p.Scenario, from, archived); err != nil {
 			return err
 		}
@@ -86,7 +88,7 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 		}
 	}
 	bundles := [][]byte{s.Bundle}
-	if packed, err := b.startingGate(ctx, from, s.Spec.Participants); err != nil {
+	if packed, err := b.startingGate(ctx, from, s.Spec.Participants, mayStretch, wantsGovernor); err != nil {
 		return "", err
 	} else if len(packed) > 0 {
 		job.Gate, bundles = stored.Hash(packed), append(bundles, packed)
@@ -401,6 +403,9 @@ func (b backend) changed(ctx context.Context, job *control.Job, updated <-chan s
 // SetPace implements api.Backend.
 func (b backend) SetPace(ctx context.Context, id string, pace float64) error {
 	_, err := b.commitCommand(ctx, control.Command{SetPace: &control.SetPace{Job: id, Pace: pace}})
+	if err == nil && pace > 0 {
+		b.tellNoStretch(id)
+	}
 	return err
 }
 

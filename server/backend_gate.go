@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/run/live"
 	"github.com/simnode/simnode/participant"
+	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )
 
@@ -157,17 +158,37 @@ func (g *jobGate) exchange(ctx context.Context, q *participant.Request) (*partic
 	return g.keeper.Exchange(ctx, *q)
 }
 
-// startingGate returns the packed gate of a job that resumes a run with participants, or nil.
-func (b backend) startingGate(ctx context.Context, from *control.Origin, terms []gate.Terms) ([]byte, error) {
-	switch {
-	case b.config.Parent != nil:
+// startingGate returns the packed gate of a job that has a governor, or that resumes a run with
+// participants. It returns nil for any other job.
+func (b backend) startingGate(
+	ctx context.Context, from *control.Origin, terms []gate.Terms, mayStretch, wantsGovernor bool,
+) (_ []byte, err error) {
+	if b.config.Parent != nil {
 		return []byte(b.config.Parent.Gate), nil
-	case from == nil || len(terms) == 0:
+	}
+	state, at := gate.New(terms, 0, nil), sim.Time(0)
+	if from != nil && (len(terms) > 0 || mayStretch) {
+		if state, err = b.archivedGate(ctx, from, terms); err != nil {
+			return nil, cmp.Or[error](ctx.Err(), api.Errorf(api.Conflict, "%v", err))
+		}
+		at = from.Checkpoint.At
+	}
+	if wantsGovernor {
+		state = state.Governed(at)
+	}
+	if state == nil || (from == nil && !wantsGovernor) {
 		return nil, nil
 	}
-	packed, err := b.archivedGate(ctx, from, terms)
-	if err != nil {
-		return nil, cmp.Or[error](ctx.Err(), api.Errorf(api.Conflict, "%v", err))
+	return state.Pack()
+}
+
+// tellNoStretch warns that a pace has come too late for a job whose model could stretch.
+func (b backend) tellNoStretch(id string) {
+	s := b.exec.published.Load()
+	if b.config.Parent != nil || s == nil || s.job.ID != id || !s.ready.Load() {
+		return
 	}
-	return packed, nil
+	if !s.job.Gate.IsGoverned() && s.plan.Pace == 0 && s.plan.StretchLimits().Most > 1 {
+		b.log.Warn("the job began without a pace, so it does not stretch if it falls behind this one: submit it with --pace", "job", id)
+	}
 }

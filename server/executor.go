@@ -237,6 +237,7 @@ func (e *executor) prepare(s *task, data []byte) error {
 		return err
 	}
 	p := s.plan.Program
+	s.plan.SetGoverned(s.job.Gate.IsGoverned())
 	if s.job.Gate != nil {
 		if p.Journal, err = e.journals.open(s.ctx, s.job.ID, e.job, p.Journal); err != nil {
 			return err

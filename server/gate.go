@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -16,7 +17,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// gates holds the gates of the active jobs that have participants, if this node is the leader.
+// gates holds the gates of the active jobs that have participants or a governor, if this node is
+// the leader.
 type gates struct {
 	node  *Node
 	group sync.WaitGroup
@@ -112,31 +114,34 @@ type jobGate struct {
 	failure error
 }
 
-// keep makes the keeper once the job runs, and deals with silent participants.
+// keep makes the keeper once the job runs, and deals with silent participants and the stretch.
 func (g *jobGate) keep(job *control.Job) {
 	if _, ok := g.position.Await(g.life, func(p control.Position) bool { return p.Job == g.id }); !ok {
 		return
 	}
 	crash.Blame(g.life, job)
-	var p *sim.Program
+	var p *plan.Plan
 	if s := g.node.exec.published.Load(); s != nil && s.job.ID == g.id && s.ready.Load() {
-		p = s.plan.Program
+		p = s.plan
 	} else { // the leader is no member
-		g.failure = guard("the setup of "+g.id, func() error {
-			unpacked, err := g.node.unpacker().UnpackOutline(job.Name, g.node.bundle(job.Bundle), g.node.config.Models, plan.SpecOf(job))
-			if err == nil {
-				p = unpacked.Program
-			}
+		g.failure = guard("the setup of "+g.id, func() (err error) {
+			p, err = g.node.unpacker().UnpackOutline(job.Name, g.node.bundle(job.Bundle), g.node.config.Models, plan.SpecOf(job))
 			return err
 		})
 	}
 	if g.failure != nil {
 		close(g.ready)
+		if job.Gate.IsGoverned() { // Otherwise the job would wait at its fence without a word.
+			_ = g.Stop(g.life, fmt.Sprintf("coordinator %s cannot set the job up to govern its stretch: %v", g.node.config.Name, g.failure))
+		}
 		return
 	}
-	g.keeper = gatekeeper.New(g.liveJob, g, p)
+	g.keeper = gatekeeper.New(g.liveJob, g, p.Program)
 	close(g.ready)
-	g.keeper.Watch(g.life, func(message string) { g.node.log.Warn(message, "job", g.id) })
+	warn := func(message string) { g.node.log.Warn(message, "job", g.id) }
+	how := gatekeeper.Governing{Gauge: g.liveJob, Limits: p.StretchLimits(), Lead: gatekeeper.LeadOnNodes, Notify: warn}
+	defer wait.Beside(g.life, func(ctx context.Context) { g.keeper.Govern(ctx, how) })()
+	g.keeper.Watch(g.life, warn)
 }
 
 // Gate implements gatekeeper.Owner.

@@ -59,9 +59,9 @@ func (s *journals) update(state *control.State) {
 	}
 }
 
-// archivedGate returns the packed gate of a job that resumes from a checkpoint of an archived run,
+// archivedGate returns the gate of a job that resumes from a checkpoint of an archived run,
 // whose recording holds the inputs so far.
-func (b backend) archivedGate(ctx context.Context, from *control.Origin, terms []gate.Terms) (packed []byte, err error) {
+func (b backend) archivedGate(ctx context.Context, from *control.Origin, terms []gate.Terms) (state *gate.State, err error) {
 	parent := filepath.Join(b.config.Dir, fetchedDir)
 	if err := os.MkdirAll(parent, 0o700); err != nil {
 		return nil, err
@@ -71,7 +71,6 @@ func (b backend) archivedGate(ctx context.Context, from *control.Origin, terms [
 		return nil, err
 	}
 	defer os.RemoveAll(dir)
-	var state *gate.State
 	number := from.Checkpoint.Number
 	_, err = callWithTimeout(ctx, b.exec.archive.times.Copy, func(ctx context.Context) error {
 		a, err := b.exec.archive.run(ctx, from.Run)
@@ -83,5 +82,5 @@ func (b backend) archivedGate(ctx context.Context, from *control.Origin, terms [
 	if err != nil {
 		return nil, fmt.Errorf("the inputs in checkpoint %d of archived run %s cannot be read: %w", number, from.Run, err)
 	}
-	return state.Pack()
+	return state, nil
 }

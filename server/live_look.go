@@ -10,6 +10,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/live/governor"
 	"github.com/simnode/simnode/internal/run/live"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
@@ -154,6 +155,18 @@ func (j *liveJob) query(ctx context.Context, t sim.Time, do func(*control.Job, c
 
 func (j *liveJob) notRunning() error {
 	return &api.NotRunning{Text: j.id + " is being set up, recovered or finished; retry the request"}
+}
+
+// Gauge implements live.Gauge.
+func (j *liveJob) Gauge(ctx context.Context, t sim.Time, patience time.Duration) (governor.Reading, error) {
+	if _, err := j.Await(ctx, t, patience); err != nil {
+		return governor.Reading{}, err
+	}
+	at := j.position.Get()
+	if at.Job != j.id {
+		return governor.Reading{}, j.notRunning()
+	}
+	return at.Reading, nil
 }
 
 // Await implements live.Reader.

@@ -118,7 +118,7 @@ func (h *executorHost) recordOptions(s *task, dir string) record.Options {
 // setUpAdder lets the member sum the increments of counters, if the recording allows that.
 // Participants would have to wait for the deferred observations at each step.
 func (h *executorHost) setUpAdder(s *task, o *node.PartOptions) (err error) {
-	if s.job.Gate != nil {
+	if len(s.job.Spec.Participants) > 0 {
 		return nil
 	}
 	options := h.recordOptions(s, "")

@@ -113,6 +113,9 @@ func (e *engine) prepare(ctx context.Context) (node.Options, error) {
 		s.Sink = nil
 	}
 	e.Attach(s, &o, w.View != nil || w.gate != nil)
+	if w.plan.IsGoverned() {
+		o.Governor = w.gate.role
+	}
 	if w.View != nil && w.start.At == 0 && movesFitInMemory(s.Program) {
 		e.KeepMoves(s)
 	}

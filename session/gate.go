@@ -11,7 +11,6 @@ import (
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/run/gatekeeper"
-	"github.com/simnode/simnode/internal/run/live"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/participant"
@@ -26,6 +25,8 @@ type localGate struct {
 	run    *local
 	keeper *gatekeeper.Keeper
 	state  atomic.Pointer[gate.State]
+	// governing is used only if the run has a governor.
+	governing gatekeeper.Governing
 	// journal follows state. The run in this process and its replays share it.
 	journal *sim.Journal
 
@@ -37,14 +38,19 @@ type localGate struct {
 	closed bool
 }
 
-// openGate gives the run its participants, if it has any.
-func (r *local) openGate(w *workspace, run live.Reader) (err error) {
-	g, state := &localGate{run: r}, gate.New(w.plan.Spec.Participants, 0, nil)
+// openGate gives the run its participants and its governor, if it has any.
+func (r *local) openGate(w *workspace, run backend) (err error) {
+	r.noStretch.Store(new(w.whyNoStretch()))
+	state := cmp.Or(w.resumedGate, gate.New(w.plan.Spec.Participants, 0, nil))
+	w.resumedGate = nil
+	if w.plan.IsGoverned() {
+		state = state.Governed(w.start.At)
+	}
 	if state == nil {
 		return nil
 	}
+	g := &localGate{run: r, governing: r.governing(run)}
 	if w.dir != nil {
-		state, w.resumedGate = cmp.Or(w.resumedGate, state), nil
 		if g.file, err = w.dir.OpenJournal(state); err != nil {
 			return fmt.Errorf("the journal cannot be written: %w", err)
 		}
@@ -60,8 +66,12 @@ func (r *local) openGate(w *workspace, run live.Reader) (err error) {
 
 // readGate reads the journal of a run that resumes, before anything is changed.
 func (w *workspace) readGate() (err error) {
-	if w.resumedGate, err = w.dir.Gate(w.start); err != nil || w.resumedGate == nil {
+	if w.resumedGate, err = w.dir.Gate(w.start); err != nil {
 		return err
+	}
+	w.plan.SetGoverned(w.resumedGate.IsGoverned() || w.plan.WantsGovernor())
+	if w.resumedGate == nil {
+		return nil
 	}
 	if size := w.resumedGate.Size; size > gate.MaxJournal && w.plan.Spec.Nodes > 0 {
 		return w.dir.Errorf("%d MiB of inputs follow the checkpoint at %v, but nodes can start with at most %d: "+
@@ -70,14 +80,15 @@ func (w *workspace) readGate() (err error) {
 	return nil
 }
 
-// watch deals with silent participants and a full journal once the run is running, until stop is
-// called.
+// watch deals with silent participants, a full journal and the stretch once the run is running,
+// until stop is called.
 func (g *localGate) watch() (stop func()) {
 	if g == nil {
 		return func() {}
 	}
 	return wait.Beside(context.Background(), func(ctx context.Context) {
 		if wait.For(ctx, g.run.running) {
+			defer g.govern(ctx)()
 			g.keeper.Watch(ctx, g.run.workspace.Notify)
 		}
 	})
@@ -202,10 +213,10 @@ func Join(ctx context.Context, run Run, name string) (*participant.Client, error
 // live sources go on meanwhile.
 func (e *engine) hurry(ctx context.Context) (stop func()) {
 	w := e.w
-	if w.gate == nil || w.plan.Pace == 0 || w.Paused {
+	if len(w.plan.Spec.Participants) == 0 || w.plan.Pace == 0 || w.Paused {
 		return func() {}
 	}
-	fence := w.gate.Gate().Fence()
+	fence := w.gate.Gate().ParticipantsFence()
 	if fence <= w.start.At || fence >= w.plan.Program.End {
 		return func() {}
 	}

@@ -56,6 +56,8 @@ type local struct {
 	job atomic.Pointer[viewJob]
 	// lost says which participant has stopped the run by being lost, if one has.
 	lost atomic.Pointer[string]
+	// noStretch is the result of whyNoStretch until the run has had a pace.
+	noStretch atomic.Pointer[string]
 
 	mu       sync.Mutex
 	progress Progress
@@ -174,6 +176,7 @@ func (r *local) newBackend() backend {
 }
 
 func (r *local) publish(p Progress) {
+	r.tellNoStretch(p.Pace)
 	r.mu.Lock()
 	begins := r.progress.Phase == control.Initialising && p.Phase != control.Initialising
 	if begins {

@@ -136,8 +136,7 @@ func (s *Stored) openRun(ctx context.Context, dir string) (*viewJob, error) {
 				s.Notify(fmt.Sprintf("%s is shown starting at %v: %v", dir, participants.Forgotten.Before, err))
 			}
 		}
-		p.Program.Journal = p.Program.Journal.With(participants.All())
-		p.Program.Journal.Forget(participants.Forgotten)
+		p.Program.Journal = participants.Closed(p.Program.Journal)
 	}
 	j, source := &viewJob{spec: p.Spec, out: d.Out(), recipe: recipeOf(p)}, sourceOf(p, s.Models)
 	source.Checkpoints = func(context.Context) ([]view.Checkpoint, error) { return origins, nil }

@@ -49,7 +49,7 @@ type workspace struct {
 	continues *summary.Summary
 	// committed is the last time that Options.Advanced was given.
 	committed sim.Time
-	// gate is nil without participants.
+	// gate is nil without participants and without a governor.
 	gate *localGate
 	// resumedGate is the state with which that gate opens, or nil for a new run.
 	resumedGate *gate.State
@@ -70,6 +70,7 @@ type workspace struct {
 // open prepares a new or resumed run, up to its first event. A refusal changes nothing.
 func (w *workspace) open(ctx context.Context) (err error) {
 	if w.plan != nil {
+		w.plan.SetGoverned(w.plan.WantsGovernor())
 		return nil
 	}
 	switch err := w.check(); {
@@ -88,6 +89,7 @@ func (w *workspace) open(ctx context.Context) (err error) {
 		return err
 	}
 	w.plan.Repeats(w.repeatedDigest())
+	w.plan.SetGoverned(w.plan.WantsGovernor())
 	switch err := w.plan.Check(); {
 	case err != nil:
 		return err

@@ -24,6 +24,7 @@ const (
 	Record  = "record"
 	Sync    = "sync"
 	Balance = "balance"
+	Stretch = "stretch"
 	Paging  = "paging"
 )
 
@@ -86,6 +87,16 @@ func All() []Setting {
 			Example:  "every=30s",
 			Expected: "auto, off or every=T",
 			Check:    parsesWith(loadbalance.ParsePolicy),
+		},
+		{
+			Name:        Stretch,
+			Placeholder: "MOST",
+			Help: "how far a paced run that falls behind may stretch the periods that its model allows: " +
+				"auto, off, or a largest factor",
+			Default:  "auto",
+			Example:  "4",
+			Expected: "auto, off or a whole number from 1 to 1000",
+			Check:    parsesWith(ParseStretch),
 		},
 		{
 			Name:        Paging,

@@ -88,6 +88,8 @@ type Participant struct {
 // State is the state of a gate. It is never modified in place. A nil State has no participants.
 type State struct {
 	Participants []Participant `json:"participants"`
+	// Governor is nil unless the run changes its own stretch; see governor.go.
+	Governor *Governor `json:"governor,omitempty"`
 	// Pages holds the inputs in the order of their acceptance. All pages but the last are full, so
 	// a change copies little.
 	Pages [][]sim.Input `json:"pages,omitempty"`
@@ -107,7 +109,7 @@ func New(terms []Terms, at sim.Time, sent []sim.Input) *State {
 	if len(terms)+len(sent) == 0 {
 		return nil
 	}
-	s := &State{}
+	s := &State{Governor: restoredGovernor(at, sent)}
 	for _, t := range terms {
 		p := Participant{Terms: t, Bound: at, Next: 1}
 		for i := range sent {
@@ -188,6 +190,9 @@ func (s *State) Apply(c Change) (*State, error) {
 	if c.Forget != 0 {
 		return s.forget(c)
 	}
+	if c.Participant == GovernorName {
+		return s.govern(c)
+	}
 	was := s.Find(c.Participant)
 	if was == nil {
 		return s, fmt.Errorf("the run has no participant %q", c.Participant)
@@ -248,6 +253,9 @@ func (s *State) Check() error {
 			return fmt.Errorf("participant %.70q is at %v", p.Name, p.Bound)
 		}
 	}
+	if g := s.Governor; g != nil && (g.Bound < 0 || g.Bound == sim.Never || g.Factor < 0 || g.Next == 0) {
+		return fmt.Errorf("the stretch is %d at %v", g.Factor, g.Bound)
+	}
 	for i, page := range s.Pages {
 		if len(page) == 0 || len(page) > pageSize || (len(page) < pageSize && i < len(s.Pages)-1) ||
 			slices.ContainsFunc(page, func(in sim.Input) bool { return in.Time < 0 }) {
@@ -261,7 +269,10 @@ func (s *State) Check() error {
 }
 
 // Fence returns the earliest time for which an input can still come, or Never.
-func (s *State) Fence() sim.Time {
+func (s *State) Fence() sim.Time { return min(s.ParticipantsFence(), s.governorsFence()) }
+
+// ParticipantsFence returns the earliest time for which a participant can still send, or Never.
+func (s *State) ParticipantsFence() sim.Time {
 	fence := sim.Never
 	for i := 0; s != nil && i < len(s.Participants); i++ {
 		if p := &s.Participants[i]; p.Gone == "" {
@@ -357,6 +368,16 @@ func (s *State) Journal(table *sim.Journal) *sim.Journal {
 	j.Extend(s.Stretches, s.Forgotten.Before)
 	j.Forget(s.Forgotten)
 	s.Update(j)
+	return j
+}
+
+// Closed is like Journal, for a run that takes no more inputs.
+func (s *State) Closed(table *sim.Journal) *sim.Journal {
+	if s == nil {
+		return table
+	}
+	j := table.With(s.All())
+	j.Forget(s.Forgotten)
 	return j
 }
 

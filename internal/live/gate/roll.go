@@ -66,7 +66,7 @@ func (s *State) forget(c Change) (*State, error) {
 
 // emptied returns a state with the same participants, and no inputs since a roll-over.
 func (s *State) emptied(gone sim.ForgottenInputs, stretches []sim.Input) *State {
-	return &State{Participants: s.Participants, Forgotten: gone, Stretches: stretches}
+	return &State{Participants: s.Participants, Governor: s.Governor, Forgotten: gone, Stretches: stretches}
 }
 
 // stretchesBefore returns the changes of the stretch that outlast a roll-over at t. They are those
@@ -88,6 +88,7 @@ func Restored(terms []Terms, at sim.Time, sent []sim.Input, gone sim.ForgottenIn
 		return nil
 	}
 	s = cmp.Or(s, new(State))
+	s.Governor = restoredGovernor(at, sent)
 	s.Stretches = stretchesBefore(sent, gone.Before)
 	s.Forgotten = gone
 	s.Forgotten.Count = max(gone.Count, len(s.Stretches))

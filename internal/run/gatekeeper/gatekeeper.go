@@ -134,7 +134,7 @@ func (k *Keeper) check(q *participant.Request) error {
 	state := k.owner.Gate()
 	p := state.Find(q.Participant)
 	switch {
-	case state == nil:
+	case state == nil || len(state.Participants) == 0:
 		return invalid("the run has no participants: start it with --participant")
 	case p == nil:
 		var names []string

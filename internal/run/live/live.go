@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/live/governor"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
@@ -27,6 +28,7 @@ var ErrEnded = errors.New("the run has ended")
 // Admit can affect the results.
 type Run interface {
 	Reader
+	Gauge
 	// Admit lets a change of the run's participants or inputs take effect.
 	Admit(ctx context.Context, c gate.Change) error
 	// SetPace limits the simulated seconds per second of wall time. 0 means no limit.
@@ -48,6 +50,12 @@ type Reader interface {
 	Rows(ctx context.Context, series int, from int64, t sim.Time) (*record.Rows, error)
 	// WatchRows calls the function of that name with the run's recorder.
 	WatchRows(ctx context.Context, series int, from int64) (*record.Rows, error)
+}
+
+// Gauge is the part of a Run that its governor reads.
+type Gauge interface {
+	// Gauge waits as Reader.Await does, and returns a reading.
+	Gauge(ctx context.Context, t sim.Time, patience time.Duration) (governor.Reading, error)
 }
 
 // Viewed is a Run whose viewer is in this process. Local nodes are not, since their leader has the

@@ -11,6 +11,7 @@ import (
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/geo/tracks"
 	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/live/governor"
 	"github.com/simnode/simnode/internal/run/host"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/participant"
@@ -185,6 +186,18 @@ func (p *Process) Await(ctx context.Context, t sim.Time, patience time.Duration)
 	defer cancel()
 	at := p.lens.Await(soon, t)
 	return at, ctx.Err()
+}
+
+// Gauge implements Gauge.
+func (p *Process) Gauge(ctx context.Context, t sim.Time, patience time.Duration) (governor.Reading, error) {
+	if _, err := p.Await(ctx, t, patience); err != nil {
+		return governor.Reading{}, err
+	}
+	r, isSetUp := p.lens.Gauge()
+	if !isSetUp {
+		return r, node.ErrNotRunning
+	}
+	return r, nil
 }
 
 // Look implements view.Run.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/live/governor"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/record"
@@ -69,6 +70,12 @@ func (r *Relay) Await(ctx context.Context, t sim.Time, patience time.Duration) (
 	return a.Arrival, cmp.Or(err, ctx.Err())
 }
 
+// Gauge implements Gauge.
+func (r *Relay) Gauge(ctx context.Context, t sim.Time, patience time.Duration) (governor.Reading, error) {
+	a, err := r.call(ctx, Call{Gauge: true, Time: t, Patience: patience})
+	return a.Reading, cmp.Or(err, ctx.Err())
+}
+
 // Read implements Reader.
 func (r *Relay) Read(ctx context.Context, q node.Question) (*node.Answer, error) {
 	a, err := r.call(ctx, Call{Look: &q})
@@ -93,7 +100,8 @@ type Call struct {
 	Commit *gate.Change   `json:"commit,omitempty"`
 	Look   *node.Question `json:"look,omitempty"`
 	Rows   *RowsCall      `json:"rows,omitempty"`
-	// Time is that of Rows and of Await.
+	Gauge  bool           `json:"gauge,omitempty"`
+	// Time is that of Rows, Gauge and Await.
 	Time     sim.Time      `json:"time,omitempty"`
 	Patience time.Duration `json:"patience,omitempty"`
 }
@@ -108,9 +116,10 @@ type RowsCall struct {
 
 // Answer holds the result of a Call.
 type Answer struct {
-	Look    *node.Answer `json:"look,omitempty"`
-	Rows    *record.Rows `json:"rows,omitempty"`
-	Arrival node.Arrival `json:"arrival,omitzero"`
+	Look    *node.Answer     `json:"look,omitempty"`
+	Rows    *record.Rows     `json:"rows,omitempty"`
+	Arrival node.Arrival     `json:"arrival,omitzero"`
+	Reading governor.Reading `json:"reading,omitzero"`
 }
 
 // On makes the call.
@@ -124,6 +133,8 @@ func (c *Call) On(ctx context.Context, run Run) (a Answer, err error) {
 		a.Rows, err = run.WatchRows(ctx, c.Rows.Series, c.Rows.From)
 	case c.Rows != nil:
 		a.Rows, err = run.Rows(ctx, c.Rows.Series, c.Rows.From, c.Time)
+	case c.Gauge:
+		a.Reading, err = run.Gauge(ctx, c.Time, min(c.Patience, LongestWait))
 	default:
 		a.Arrival, err = run.Await(ctx, c.Time, min(c.Patience, LongestWait))
 	}

@@ -103,6 +103,12 @@ func (p *Plan) runLastInstant(
 			return run, err
 		}
 	}
+	sent, err := d.Gate(from)
+	if err != nil {
+		return run, err
+	}
+	p.isGoverned = sent.IsGoverned()
+	p.Program.Journal = sent.Closed(p.Program.Journal)
 	o, err := p.EngineOptions(0)
 	if err != nil {
 		return run, err

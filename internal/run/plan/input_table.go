@@ -19,11 +19,13 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// This file keeps the table of inputs in an output directory. A run with participants writes it,
-// and a run that replays it leaves it there.
+// This file keeps the table of inputs in an output directory. A run with participants or a
+// governor writes it, and a run that replays it leaves it there.
 
 // writesTable reports whether the run writes a table of inputs.
-func (p *Plan) writesTable() bool { return len(p.Spec.Participants) > 0 && p.Level >= record.Summary }
+func (p *Plan) writesTable() bool {
+	return (len(p.Spec.Participants) > 0 || p.isGoverned) && p.Level >= record.Summary
+}
 
 // tableName returns the name of that file. It does not depend on the recording, which a resume may
 // change.

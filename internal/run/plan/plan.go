@@ -51,6 +51,8 @@ type Plan struct {
 	sample *spotcheck.Sample
 	// note and repeats are summary.Run.Note and Repeats.
 	note, repeats string
+	// isGoverned is set by SetGoverned.
+	isGoverned bool
 	// keptTable is set if the output directory has kept the table of inputs that the run replays.
 	keptTable bool
 	// table is the name of that table once Program has been freed.

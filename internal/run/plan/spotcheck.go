@@ -49,7 +49,7 @@ func (p *Plan) lend(ctx context.Context) *spotcheck.Scenario {
 	return &spotcheck.Scenario{
 		Program: p.Program,
 		NoRoom:  p.CheckRoom(),
-		Open:    len(p.Spec.Participants) > 0,
+		Open:    len(p.Spec.Participants) > 0 || p.isGoverned || p.WantsGovernor(),
 		SetUp: func(end sim.Time) (*sim.Program, error) {
 			spec := p.Spec
 			if end != planned {

@@ -1,0 +1,30 @@
+package lbts
+
+import (
+	"time"
+
+	"github.com/simnode/simnode/internal/live/governor"
+)
+
+// waitsForParticipant reports whether the run has come to a fence that is not the governor's alone.
+func (s Standing) waitsForParticipant() bool {
+	return s.next() == s.Fence && s.Governor != governor.Fencing
+}
+
+// catchUp returns the wall time that the run may make up for. A run that stretches can get back to
+// its schedule after a burst of work, which it cannot after a wait for a participant.
+func (s Standing) catchUp() time.Duration {
+	if s.Governor == governor.Absent || s.waitsForParticipant() {
+		return CatchUp
+	}
+	return governor.CatchUp
+}
+
+// Gauge returns the part of a governor's reading that the pace knows, as of the last Note.
+func (k *Timekeeper) Gauge(p *Pace) governor.Reading {
+	r := governor.Reading{Paused: k.last.Paused, Line: p.Line(), Work: k.work, Events: k.last.Events}
+	if next := k.last.next(); p.factor > 0 && next < p.line {
+		r.Behind = p.behind(next)
+	}
+	return r
+}
