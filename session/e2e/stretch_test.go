@@ -160,7 +160,7 @@ func TestARunDoesNotStretchUnlessItMayAndMust(t *testing.T) {
 func TestTheSettingLimitsTheStretchAndTheUserIsToldIfThatIsTooLittle(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()
-	o, said := overloaded(t, "1 h")
+	o, said := overloaded(t, "2 min")
 	o.Extra, o.Pace = map[string]string{"stretch": "2"}, "200"
 	run := session.Start(t.Context(), o)
 	until(t, run, func(session.Progress) bool { return said.count("at its largest stretch, 2") > 0 })

@@ -72,7 +72,7 @@ func (g *Governor) Change(d governor.Decision, end sim.Time) Change {
 		c.Next++
 	}
 	if c.Bound == end {
-		c.Gone = "the run may go to its end"
+		c.Bound, c.Gone = min(end, sim.Never-1), "the run may go to its end"
 	}
 	return c
 }

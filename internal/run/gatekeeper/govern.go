@@ -69,6 +69,9 @@ func (g *governing) turn(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if r.Now < g.wake { // After a rollback, the run counts as arrived while it repeats its past.
+		_ = wait.Sleep(ctx, time.Millisecond) // the commit sees the end of ctx
+	}
 	was := g.keeper.owner.Gate().Governor
 	lead := max(g.Lead, min(4*g.slowest, longestLead))
 	d := g.governor.Decide(time.Since(g.began), r, was.State, lead)
