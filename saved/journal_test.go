@@ -132,3 +132,15 @@ func TestTheGovernorsBoundsDoNotFillTheJournal(t *testing.T) {
 		}
 	}
 }
+
+func TestAStoredJournalWithAGovernorOpens(t *testing.T) {
+	data, err := os.ReadFile("testdata/stored/unreleased/journal-3")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := readJournal(data)
+	want := gate.Governor{State: governor.State{Bound: 2972327709, Factor: 8, Since: 2482059947}, Next: 3}
+	if err != nil || *s.Governor != want || len(s.All()) != 2 {
+		t.Errorf("got %+v and error %v, want two changes and %+v", s, err, want)
+	}
+}
