@@ -10,7 +10,7 @@ import (
 
 // stretchOf returns api.Progress.Stretch for a job that has reached a time.
 func stretchOf(job *control.Job, now sim.Time) int {
-	if job == nil || job.Gate == nil {
+	if job == nil || !job.Gate.IsGoverned() {
 		return 0
 	}
 	return stretched.Present(now, slices.Concat([][]sim.Input{job.Gate.Stretches}, job.Gate.Pages)...)

@@ -127,7 +127,8 @@ func (p *progress) show(n node.Progress, elapsed time.Duration, pace float64) {
 		n.Events, elapsed = n.Events-p.originEvents, elapsed-o.elapsed
 	}
 	line := progressText(n, done, elapsed, left) + paceText(speed, pace)
-	if p.record.Stretch = p.seen.Stretch; p.seen.Stretch > 0 { // first, since a terminal cuts the end off
+	p.record.Stretch = p.seen.Stretch
+	if p.seen.Stretch > 0 { // first, since a terminal cuts the end off
 		line = "detail " + stretchText(p.seen.Stretch) + "  " + line
 	}
 	if p.bar {
