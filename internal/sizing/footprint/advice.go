@@ -95,7 +95,8 @@ func (a *Alarm) Adding(entities int, size uintptr, canBePaged bool) {
 	if a.unchecked += uint64(entities) * uint64(size+entityBytes); a.unchecked < checkEvery || a.say == nil {
 		return
 	}
-	if a.unchecked = 0; a.guard.Check() == nil {
+	a.unchecked = 0
+	if a.guard.Check() == nil {
 		return
 	}
 	grown, left := a.guard.read()
@@ -132,7 +133,8 @@ func ShortageHere(p *sim.Program, shares int, pages bool) string {
 	if room.Shortage(p) == "" { // the program is negligible
 		return ""
 	}
-	if room.Free = Free(); room.Shortage(p) == "" {
+	room.Free = Free()
+	if room.Shortage(p) == "" {
 		return ""
 	}
 	debug.FreeOSMemory() // garbage counts as used until it is returned
