@@ -221,7 +221,7 @@ func (n *Node) viewSource(ctx context.Context, job *control.Job, bundle []byte) 
 				return err
 			}
 			p = unpacked.Program
-			if job.Gate != nil || len(job.Spec.Participants) > 0 { // an ended job may have lost its gate
+			if job.Gate != nil {
 				once.Do(func() { journal, noJournal = n.exec.journals.open(ctx, job.ID, n.exec.job, p.Journal) })
 				p.Journal = journal
 			}

@@ -54,6 +54,7 @@ func wantReplayOfJob(t *testing.T, job *session.Job) {
 	if factors := factorsIn(t, out); again.Digest != s.Digest || len(factors) < 2 {
 		t.Errorf("got the digest %s in a replay of the factors %v, want %s", again.Digest, factors, s.Digest)
 	}
+	wantSameAccount(t, s, again)
 }
 
 //simnode:race

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 	"sync"
@@ -124,6 +125,15 @@ func wantReplay(t *testing.T, out string, s *summary.Summary) {
 	if again.Digest != s.Digest {
 		t.Errorf("got the digest %s in a replay, want %s", again.Digest, s.Digest)
 	}
+	wantSameAccount(t, s, again)
+}
+
+// wantSameAccount checks that a stretched run and its replay tell of the same loss of detail.
+func wantSameAccount(t *testing.T, s, again *summary.Summary) {
+	t.Helper()
+	if s.Stretch == nil || !reflect.DeepEqual(s.Stretch, again.Stretch) {
+		t.Errorf("got the stretch %+v in the run and %+v in its replay, want the same", s.Stretch, again.Stretch)
+	}
 }
 
 //simnode:race
@@ -215,6 +225,9 @@ func wantForkAtFullDetail(t *testing.T, o session.Options) {
 			return s.Program, nil
 		}, replicate.Options{From: from})
 		check(t, err)
+		if !strings.Contains(strings.Join(r.Warnings, ""), "for the full answer, fork from") {
+			t.Errorf("got the warnings %q, want one that the fork's start was stretched", r.Warnings)
+		}
 		return r.Series["turns"].Sum
 	}
 	if got := turnsUntil(from.At+1+seconds(1)) - turnsUntil(from.At+1); got != 200 {
