@@ -272,22 +272,19 @@ func TestAPeriodOfZeroEndsTheRun(t *testing.T) {
 	}
 }
 
-// checkpointAt returns the first checkpoint of a run. Unlike that of node.RunUntil, it describes
-// its model, so that an edited one can read it.
-func checkpointAt(t *testing.T, p *sim.Program, every sim.Duration) *node.Image {
+// closingCheckpoint returns the checkpoint at the end of a run. Unlike that of node.RunUntil, it
+// describes its model, so that an edited one can read it.
+func closingCheckpoint(t *testing.T, p *sim.Program) *node.Image {
 	image := &node.Image{Regions: make([][]node.ImageChunk, 1)}
-	var number uint64
 	save := func(k *node.Capture, _ []byte) error {
+		image.At = k.At()
 		_, err := k.Write(func(_ int, kind byte, data []byte) error {
-			if k.Number() == 1 {
-				image.At = k.At()
-				image.Regions[0] = append(image.Regions[0], node.ImageChunk{Number: 1, Kind: kind, Data: data})
-			}
+			image.Regions[0] = append(image.Regions[0], node.ImageChunk{Number: 1, Kind: kind, Data: slices.Clone(data)})
 			return nil
 		})
 		return err
 	}
-	checkpoints := &node.Checkpoints{Every: every, Number: func() uint64 { number++; return number }, Save: save}
+	checkpoints := &node.Checkpoints{Closing: true, Number: func() uint64 { return 1 }, Save: save}
 	if _, err := node.Run(t.Context(), p, node.Options{Regions: 1, Checkpoints: checkpoints}); err != nil {
 		t.Fatal(err)
 	}
@@ -306,11 +303,11 @@ func TestAnEditCanMakeAnEventPeriodic(t *testing.T) {
 		sim.Add(k, sim.Vec{}, earlierTicker{})
 		return nil
 	})
-	p, err := sim.NewProgram(earlier, earlier.NewParams(), sim.Space{}, 1, second(tickersEnd))
+	p, err := sim.NewProgram(earlier, earlier.NewParams(), sim.Space{}, 1, second(59)/2)
 	if err != nil {
 		t.Fatal(err)
 	}
-	image := checkpointAt(t, p, 30*sim.Second)
+	image := closingCheckpoint(t, p)
 	m := &tickers{count: 1, most: 4}
 	if p, err = m.program(); err != nil {
 		t.Fatal(err)
