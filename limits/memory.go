@@ -103,12 +103,14 @@ func (c cgroup) limitIn(dir, file string) int64 {
 // files on a disk. The system's counter of mapped files includes those in a tmpfs.
 func (c cgroup) usedBy(dir string) (used, mapped int64) {
 	stat := c.text(dir, "memory.stat")
-	anonymous, shared, files := "anon", "shmem", "file_mapped"
+	prefix, anonymous := "", "anon"
+	files := "file_mapped"
 	if c.v1 {
-		anonymous, shared, files = "total_rss", "total_shmem", "total_mapped_file"
+		prefix, anonymous = "total_", "rss"
+		files = "mapped_file"
 	}
-	inTmpfs := counter(stat, shared)
-	return counter(stat, anonymous) + inTmpfs, max(counter(stat, files)-inTmpfs, 0)
+	inTmpfs := counter(stat, prefix+"shmem")
+	return counter(stat, prefix+anonymous) + inTmpfs, max(counter(stat, prefix+files)-inTmpfs, 0)
 }
 
 // Kills returns how many processes of this cgroup the system has killed for lack of memory.

@@ -58,8 +58,8 @@ func (p *Pass) Visit(store int, state unsafe.Pointer, size uintptr) {
 	}
 }
 
-// prepare has the system zero the first pages of a new piece together. One at a time costs more,
-// and each would count as a wait for the disk.
+// prepare has the system zero the first pages of a new piece together. Otherwise each would count
+// as a major fault, and so as a wait for the disk.
 func prepare(piece, size uintptr) {
 	end := piece + min(size, mostAhead)
 	for at := piece &^ uintptr(os.Getpagesize()-1); at < end; at += aheadStep {
