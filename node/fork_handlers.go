@@ -93,7 +93,8 @@ type forkEngine struct {
 
 // beginEntity fills own for the current entity.
 func (f *forkEngine) beginEntity() {
-	if slot := f.region.slot; f.starts != nil {
+	if f.starts != nil {
+		slot := f.region.slot
 		f.own = append(f.own[:0], f.pending[f.starts[slot]:f.starts[slot+1]]...)
 	}
 }
