@@ -79,7 +79,9 @@ func (c *scheduler) awaitWriter() {
 		return
 	}
 	defer time.AfterFunc(left, c.announceChange).Stop()
+	began := time.Now()
 	c.sleep()
+	c.delays.cuts += time.Since(began) / time.Duration(c.workers)
 }
 
 // announceChange calls changed for a caller that does not hold mu.

@@ -74,8 +74,6 @@ type chooser struct {
 	wanted int
 	// wantedFor is the number of events per lookahead that speaks for it.
 	wantedFor uint64
-	// stuck is set once a change has failed.
-	stuck bool
 	// earlier is the total load of the regions before the last change.
 	earlier RegionLoad
 	// drawn holds the regions at the start, which the model's pictures show whatever is chosen.
@@ -187,7 +185,7 @@ func (c *localRun) hastenReview() {
 	if ch == nil || ch.before == nil || ch.isOverdue || c.ready.looking > 0 || c.interrupted || c.over {
 		return
 	}
-	mayGrow := !ch.fixedRegions && !ch.stuck && ch.pick == nil && c.w.regions < ch.MostRegions
+	mayGrow := !ch.fixedRegions && ch.pick == nil && c.w.regions < ch.MostRegions
 	if mayGrow && c.busyTime()-ch.busy > ch.patience {
 		ch.isOverdue = true
 		c.setHold(true)
@@ -284,7 +282,7 @@ func (c *localRun) period(t sim.Time) choice.Period {
 	p.AllowsPlainRounds = c.allowsPlainRounds()
 	p.Searches = choice.Searches(w.prog)
 	p.Size = w.changeCost()
-	p.Movable = !ch.fixedRegions && !ch.stuck
+	p.Movable = !ch.fixedRegions
 	p.Changes = ch.Changes
 	p.Rest = w.prog.End.Sub(t).Seconds() / length.Seconds()
 	p.StateBytes = w.usualStateBytes

@@ -5,13 +5,13 @@ import (
 	"context"
 	"fmt"
 	"runtime"
-	"slices"
 
 	"github.com/simnode/simnode/sim"
 )
 
 // A run changes its number of regions as a resume does: it ends at a cut, and a new localRun
-// restores an image of that moment. The model is not set up again, and no event is repeated.
+// restores an image of that moment. The model is not set up again, and no event is repeated. The
+// states are not in the image, but are handed over.
 
 // collectFrom is the cost of a change from which the old regions are collected first.
 const collectFrom = 100_000
@@ -28,36 +28,19 @@ func (c *localRun) changeRegions(ctx context.Context, o *Options) (*localRun, er
 	changed.ChooseRegions = false
 	changed.dealer = c.w.dealer
 
-	// Only a model's own encoding of its states can fail, or lose a part of them.
-	ownCodec := slices.ContainsFunc(c.w.prog.Kinds, hasOwnCodec)
 	load, outlook := c.totalLoad(), c.w.outlook()
 	wasDealt := c.w.placement.IsDealt
-	var next *localRun
-	image, err := c.image(t)
-	if err == nil {
-		if !ownCodec && o.Lens == nil {
-			c.free()
-		}
-		prog := ch.prog
-		changed.Restore = image.Restore()
-		next, err = prepare(ctx, &prog, changed)
+	if o.Lens != nil {
+		defer o.Lens.detach(c)()
 	}
-	switch {
-	case err == nil:
-		if ownCodec {
-			c.exchangeStates(next.w)
-		}
-		next.w.earlierOutlook = outlook
-		o.Regions, o.Workers = changed.Regions, changed.Workers
-		ch.Choice, ch.earlier = Choice{PerLookahead: ch.wantedFor, Changes: ch.Changes + 1, At: t}, load
-	case ownCodec:
-		ch.stuck = true
-		if next, err = c.inSameRegions(ctx, *o, t); err != nil {
-			return nil, err
-		}
-	default:
-		return nil, fmt.Errorf("internal error: changing to %d regions at %v: %w; please report it, and set the number of regions", ch.wanted, t, err)
+	next, err := c.moveTo(ctx, changed, t)
+	if err != nil {
+		return nil, fmt.Errorf("internal error: changing to %d regions at %v: %w; please report it, and set the number of regions",
+			ch.wanted, t, err)
 	}
+	next.w.earlierOutlook = outlook
+	o.Regions, o.Workers = changed.Regions, changed.Workers
+	ch.Choice, ch.earlier = Choice{PerLookahead: ch.wantedFor, Changes: ch.Changes + 1, At: t}, load
 	next.takeOver(c, t)
 	if next.w.placement.IsDealt && !wasDealt {
 		next.balanced.add(next.w.entityCount(), 0)
@@ -69,18 +52,28 @@ func (c *localRun) changeRegions(ctx context.Context, o *Options) (*localRun, er
 		}
 		next.setCut(t)
 	}
+	if o.Lens != nil {
+		o.Lens.attach(next)
+	}
 	return next, nil
 }
 
-// inSameRegions returns a localRun that continues at time t in the regions of c.
-func (c *localRun) inSameRegions(ctx context.Context, o Options, t sim.Time) (*localRun, error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.capture.blocked = true // looks must not use these regions under the old lock
-	return newLocalRun(ctx, c.w, o, t)
+// moveTo moves all of the state at time t into the regions of a new localRun.
+func (c *localRun) moveTo(ctx context.Context, o Options, t sim.Time) (*localRun, error) {
+	for _, r := range c.w.rs {
+		c.takeInbox(r)
+		r.applyWrites(t) // while the tiles still have their states
+	}
+	c.w.startHandover(o.Regions)
+	image, err := c.image(t)
+	if err != nil {
+		return nil, err
+	}
+	o.Restore = image.restoreOnce(c.w.handover)
+	c.free()
+	prog := c.chooser.prog
+	return prepare(ctx, &prog, o)
 }
-
-func hasOwnCodec(k *sim.KindInfo) bool { return !k.Tiles && k.HasStateCodec() }
 
 // totalLoad returns the sum of the loads of all regions, including those before earlier changes.
 func (c *localRun) totalLoad() RegionLoad {
@@ -143,29 +136,12 @@ func (c *localRun) free() {
 	cost := c.w.changeCost()
 	c.w.rs = nil
 	c.w.dir = nil
+	c.w.handover = nil
 	c.own = nil
 	c.mail.spare = nil
 	c.mail.spareInbox = nil
 	c.rounds.all, c.rounds.byRegion = nil, nil
 	if cost >= collectFrom {
 		runtime.GC()
-	}
-}
-
-// exchangeStates gives w the original of each state that the model encodes itself, and keeps the
-// restored one for looks. A fault in that encoding thus cannot make results depend on the choice.
-func (c *localRun) exchangeStates(w *world) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for _, old := range c.w.rs {
-		old.ents.each(func(_ uint32, was *entity) {
-			if !hasOwnCodec(w.prog.Kinds[was.kind]) {
-				return
-			}
-			r, slot := w.locate(was.id)
-			e := r.ents.at(slot)
-			from, to := old.kinds[e.kind].store, r.kinds[e.kind].store
-			e.state, was.state = to.Take(from, was.state), from.Take(to, e.state)
-		})
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"runtime"
 	"slices"
 	"strconv"
 	"testing"
@@ -141,14 +142,14 @@ func (s *lossy) LoadState(data []byte) error {
 }
 
 func TestAFaultyEncodingDoesNotReachResults(t *testing.T) {
-	for broken, regions := range map[bool]int{false: 1, true: 4} {
+	for _, broken := range []bool{false, true} {
 		setup := tickers(1000, never, func(_ *sim.Context, s *[1]lossy) {
 			s[0] = lossy{s[0].kept + s[0].lost, s[0].lost + 1, broken}
 		})
 		got := mustRun(t, loadProgram(t, 20*sim.Second, setup), choosing())
 		compareOutcomes(t, fmt.Sprint("broken: ", broken), got, mustRun(t, loadProgram(t, 20*sim.Second, setup), node.Options{}))
-		if len(got.Regions) != regions {
-			t.Errorf("broken: %t: %d regions, want %d", broken, len(got.Regions), regions)
+		if len(got.Regions) != 1 {
+			t.Errorf("broken: %t: %d regions, want 1", broken, len(got.Regions))
 		}
 	}
 }
@@ -212,7 +213,14 @@ func TestChangesOfRegionsLeaveResultsAlone(t *testing.T) {
 				return s.save(k, lines, false)
 			},
 		}
-		out, err := node.RunRestless(t.Context(), recipe.program(t), o, func() int { return 1 + int(r.IntN(4)) })
+		x := trial{t: t, recipe: recipe}
+		x.drawPaging()
+		out, err := node.RunRestless(t.Context(), recipe.programIn(t, x.paging), o, func() int {
+			if x.paging != nil && r.Bernoulli(0.3) {
+				runtime.GC() // frees any pages that a change has lost
+			}
+			return 1 + int(r.IntN(4))
+		})
 		if fmt.Sprint(err) != fmt.Sprint(failure) {
 			t.Fatalf("seed %d: %v, want %v", seed, err, failure)
 		}

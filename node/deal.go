@@ -83,7 +83,7 @@ func (c *localRun) reviewDealing(t sim.Time) {
 	for i, r := range w.rs {
 		regions[i] = r.activity()
 	}
-	w.dealer.Movable = ch != nil && !ch.fixedRegions && !ch.stuck
+	w.dealer.Movable = ch != nil && !ch.fixedRegions
 	w.deal = w.dealer.Review(t, regions)
 	if !w.dealer.Movable || !w.dealer.IsDealt {
 		return

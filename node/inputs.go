@@ -180,7 +180,7 @@ func (l *Lens) Arrival() Arrival { return l.state.Get().Arrival }
 
 // attach makes the lens show a run.
 func (l *Lens) attach(c *localRun) {
-	l.run.Store(&shownRun{c})
+	l.run.Store(&shownRun{local: c})
 	l.arrive(l.Arrival())
 }
 

@@ -46,6 +46,8 @@ type Restore struct {
 
 	// reseed gives every entity a new random stream. Image.Fork sets it.
 	reseed bool
+	// handover is nil unless the records hold its tickets in place of states.
+	handover handover
 }
 
 // ErrOver is the error of a checkpoint that was still being written when the run ended.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 
 	"github.com/simnode/simnode/internal/base/latest"
@@ -106,15 +107,43 @@ var ErrStyle = errors.New("a label, derived attribute, figure or detail of the m
 type Lens struct {
 	run   atomic.Pointer[shownRun]
 	state latest.Value[lensState]
+	// using is read-locked while a localRun is in use, and locked to detach it.
+	using sync.RWMutex
 }
 
 // shownRun keeps localRun out of a type argument, for which each importer would compile all
 // methods of the embedded scheduler again.
-type shownRun struct{ local *localRun }
+type shownRun struct {
+	// local is nil during a change of regions.
+	local *localRun
+	// progress is that from before the change, and changed is closed after it.
+	progress Progress
+	changed  chan struct{}
+}
+
+// detach takes a run away from the lens, whose looks wait until done is called. They then see the
+// run that has been attached meanwhile, if any.
+func (l *Lens) detach(c *localRun) (done func()) {
+	l.using.Lock()
+	defer l.using.Unlock()
+	changing := &shownRun{progress: c.progress(), changed: make(chan struct{})}
+	l.run.Store(changing)
+	return func() {
+		l.run.CompareAndSwap(changing, nil)
+		close(changing.changed)
+	}
+}
 
 // Look answers a question.
 func (l *Lens) Look(q Question) (*Answer, error) {
+	l.using.RLock()
 	run := l.run.Load()
+	if run != nil && run.local == nil {
+		l.using.RUnlock()
+		<-run.changed
+		return l.Look(q)
+	}
+	defer l.using.RUnlock()
 	if run == nil {
 		return nil, ErrNotRunning
 	}
@@ -123,9 +152,14 @@ func (l *Lens) Look(q Question) (*Answer, error) {
 
 // Progress returns the run's current progress, or false if it is not set up yet.
 func (l *Lens) Progress() (Progress, bool) {
+	l.using.RLock()
+	defer l.using.RUnlock()
 	run := l.run.Load()
-	if run == nil {
+	switch {
+	case run == nil:
 		return Progress{}, false
+	case run.local == nil:
+		return run.progress, true
 	}
 	return run.local.progress(), true
 }

@@ -110,3 +110,5 @@ func (c *roundCounter) count(r *region, bound sim.Time, events uint64, busy time
 		c.rounds++
 	}
 }
+
+func hasOwnCodec(k *sim.KindInfo) bool { return !k.Tiles && k.HasStateCodec() }

@@ -59,7 +59,7 @@ func (w *world) prepareRestore() {
 	w.setUpAgain = wholeSetUp(w.prog)
 	for _, r := range w.local() {
 		for k := range r.kinds {
-			r.kinds[k].store = w.prog.Kinds[k].NewStore()
+			r.kinds[k].store = w.newStore(k)
 		}
 		for range w.fixed(r.id) {
 			r.ents.add()
@@ -111,6 +111,7 @@ func (w *world) finishRestore(at sim.Time) {
 		r.steps.seek(w.prog, at)
 		r.inputs.seek(w.prog.Journal, at)
 	}
+	w.endHandover()
 	w.linkTiles()
 	w.unshared = true
 	w.setUpAgain = nil
@@ -225,13 +226,11 @@ func (w *world) takeEntity(d *reader, s *saved, to int, at sim.Time) {
 	gen := e.gen
 	*e = s.header
 	e.gen, e.flags = gen, flagLive
-	store := r.kinds[s.kind].store
-	e.state = store.Add()
-	if err := store.Load(e.state, s.state); err != nil {
+	var err error
+	if e.state, err = r.loadState(s.kind, s.state); err != nil {
 		d.fail("entity %d: %v", s.id, err)
 		return
 	}
-	w.countRestored(len(s.state))
 	w.dir.set(s.id, makePlace(to, slot, gen))
 	if s.flags&savedPublished == 0 {
 		return

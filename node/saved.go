@@ -88,7 +88,7 @@ func (r *region) appendSaved(dst []byte, near *deltaBase, slot uint32) ([]byte, 
 		return s.append(dst, near), 0
 	}
 	seed := r.world.prog.Seed
-	encoded := r.kinds[s.kind].store.Append(s.rng.AppendState(r.world.scratch(r.id)), s.header.state)
+	encoded := r.appendState(s.rng.AppendState(r.world.scratch(r.id)), &s.header)
 	digest := digestSaved(&s.header, encoded, r.kinds[s.kind].undigested)
 	s.flags, s.state = savedLive, encoded[streamSize:]
 	if n, ok := drawn(seed, s.id, encoded); ok {

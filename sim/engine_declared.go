@@ -26,6 +26,8 @@ func (p *Program) Declared() declared.Program {
 		Stretch: p.declaredStretch(),
 		Paging:  p.paging,
 
+		StartHandover: startHandover,
+
 		Sides:   p.sides,
 		Margins: p.margins,
 	}

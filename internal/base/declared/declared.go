@@ -46,6 +46,9 @@ type Program struct {
 	OnOverdraft func(context any, warn func(Overdraft))
 	// AppendState appends the encoding of a state.
 	AppendState func(dst []byte, kind uint16, state unsafe.Pointer) []byte
+	// StartHandover empties all stores of a kind into a Handover. With moves, the states get new
+	// addresses, and each page is freed once it is empty.
+	StartHandover func(stores []any, moves bool) Handover
 	// KeepMembers points into the program, and is nil without groups. If it is set, a member that
 	// leaves does not change the lists that handlers already hold.
 	KeepMembers *bool

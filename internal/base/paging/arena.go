@@ -40,6 +40,22 @@ type Arena struct {
 // block stands for a range of the file, which is freed once the block is unreachable.
 type block struct {
 	earlier *block
+	// joined is set in a block without a range, which only keeps those of other arenas.
+	joined []*block
+}
+
+// Join is like Share, but keeps the pieces of several arenas valid.
+func Join(arenas []Arena) Arena {
+	b := new(block)
+	for _, a := range arenas {
+		if a.newest != nil {
+			b.joined = append(b.joined, a.newest)
+		}
+	}
+	if b.joined == nil {
+		return Arena{}
+	}
+	return Arena{newest: b}
 }
 
 // Share returns an arena that keeps the pieces of a valid, and takes further ones of its own.
