@@ -27,10 +27,12 @@ func ledger() sim.Model {
 		Accounts int64   `default:"786432" min:"100" doc:"number of states"`
 		Share    float64 `default:"0.05" above:"0" max:"1" doc:"share of the accounts that are active"`
 		Opening  int64   `default:"0" min:"0" doc:"accounts that each audit opens"`
+
+		Lookahead sim.Duration `default:"100 ms" above:"0 s" max:"100 ms" doc:"the declared lookahead"`
 	}
 	type account struct{ Entries [128]uint64 }
 	return sim.Define(sim.Model{Name: "ledger", Version: 1}, func(b *sim.Builder, p *params) error {
-		b.SetLimits(sim.Limits{Lookahead: 100 * sim.Millisecond})
+		b.SetLimits(sim.Limits{Lookahead: p.Lookahead})
 		b.AllowSpeculation()
 		accounts := sim.DefineKind[account](b, "account", "keeps its last entries")
 		pay := sim.DefineEvent[sim.None](b, "pay", sim.Planned)
