@@ -164,7 +164,10 @@ func (r *region) freeze(n uint64, at sim.Time) *regionCapture {
 		r: r, queue: r.queue.Freeze(), blobs: slices.Clone(r.blobs.data), taken: t.taken, used: r.ents.used,
 		counts:   r.counts,
 		entities: r.ents.len(), events: eventChunk{kind: ChunkEvents}, added: eventChunk{kind: ChunkAdded}, held: t.held,
-		writes: r.ownWrites(), pass: r.world.newPass(),
+		writes: r.ownWrites(),
+	}
+	if r.world.handover == nil { // otherwise no state is read
+		s.pass = r.world.newPass()
 	}
 	s.info = CapturedRegion{Region: r.id, Base: t.base(), Entities: uint64(s.entities), Events: uint64(r.queue.Len())}
 	if r.view != nil {
