@@ -28,7 +28,7 @@ func allocated() uint64 {
 
 // regionsInTurn returns a pick for RunRestless that changes the regions three times.
 func regionsInTurn(before func()) func() int {
-	list := []int{1, 3, 2}
+	list := []int{1, 3, 2, 0} // 0 keeps the regions
 	return func() int {
 		before()
 		n := list[0]
