@@ -4,7 +4,8 @@ import "github.com/simnode/simnode/internal/live/governor"
 
 // Gauge returns a reading for the run's governor, or false if the run is not set up yet.
 func (l *Lens) Gauge() (governor.Reading, bool) {
-	run := l.run.Load()
+	run, release := l.use()
+	defer release()
 	if run == nil {
 		return governor.Reading{}, false
 	}

@@ -83,6 +83,9 @@ func TestLooksWaitForAChangeOfRegions(t *testing.T) {
 				t.Errorf("after %d events, a look gives %+v, %v and %+v", events, a, err, p)
 				return
 			}
+			if r, ok := o.Lens.Gauge(); !ok {
+				t.Errorf("after %d events, the governor gets no reading: %+v", events, r)
+			}
 			events = p.Events
 			select {
 			case <-ended:

@@ -134,16 +134,24 @@ func (l *Lens) detach(c *localRun) (done func()) {
 	}
 }
 
-// Look answers a question.
-func (l *Lens) Look(q Question) (*Answer, error) {
-	l.using.RLock()
-	run := l.run.Load()
-	if run != nil && run.local == nil {
+// use waits for the end of a change of regions, and returns the run, which is nil if there is none.
+// The run is not detached before the caller has called release.
+func (l *Lens) use() (run *shownRun, release func()) {
+	for {
+		l.using.RLock()
+		run = l.run.Load()
+		if run == nil || run.local != nil {
+			return run, l.using.RUnlock
+		}
 		l.using.RUnlock()
 		<-run.changed
-		return l.Look(q)
 	}
-	defer l.using.RUnlock()
+}
+
+// Look answers a question.
+func (l *Lens) Look(q Question) (*Answer, error) {
+	run, release := l.use()
+	defer release()
 	if run == nil {
 		return nil, ErrNotRunning
 	}
