@@ -26,7 +26,7 @@ type regionVisitor interface {
 	setUp() (*sim.Program, error)
 	// dropped receives a live entity whose kind the edit has dropped, as it is stored.
 	dropped(s *saved)
-	// entity receives a live entity.
+	// entity receives a live entity, which is valid only during the call.
 	entity(d *reader, s *saved)
 	// event receives a pending event, whose Dst is the ID of its receiver.
 	event(d *reader, m *sim.Message, blob []byte, cancelled bool)
@@ -182,8 +182,9 @@ func (g *regionReading) chunk(number uint64, kind byte, data []byte) error {
 // increment holds.
 func (g *regionReading) entities(data []byte) error {
 	d := newReader(data)
+	var s saved // it escapes, and one for each entity would be much garbage
 	for near := d.begin(); d.Len() > 0; {
-		s := d.saved(&near, g.kinds)
+		s = d.saved(&near, g.kinds)
 		if d.Err() != nil {
 			break
 		}

@@ -57,11 +57,16 @@ func (w *workspace) replan(ctx context.Context, d *saved.Dir) (p *plan.Plan, err
 		return nil, err
 	}
 	loader.Team = plan.TeamFor(ctx, control.Spec{Workers: cmp.Or(o.Workers, s.Workers), Regions: cmp.Or(o.Regions, s.Regions)})
-	p, err = loader.LoadOverridden(ctx, d, before)
+	overrides := o.File == "" && (given.Any(setting.OverridesScenario) || len(o.Set) > 0)
+	first := loader
+	if overrides { // only the second setup runs, so the first needs no states
+		first.Keep = plan.Outline
+	}
+	p, err = first.LoadOverridden(ctx, d, before)
 	if err != nil {
 		return nil, err
 	}
-	if o.File == "" && (given.Any(setting.OverridesScenario) || len(o.Set) > 0) {
+	if overrides {
 		was := p
 		override(s, o)
 		if p, err = loader.Unpack(ctx, d); err != nil {

@@ -114,6 +114,8 @@ func (w *workspace) newPlan(ctx context.Context) (_ *plan.Plan, err error) {
 		return nil, err
 	case w.Nodes > 0:
 		return request.Pack(ctx, plan.Outline)
+	case w.Data != "" && w.Resume && saved.HoldsRun(w.Data): // it is only compared with that run
+		return request.Pack(ctx, plan.Outline)
 	case w.Data == "" && w.View == nil:
 		return request.Load(ctx, nil)
 	}
