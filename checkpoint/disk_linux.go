@@ -161,3 +161,23 @@ func freeMappings() int {
 	}
 	return max(free, 0)
 }
+
+// releaseMappings takes the pages of some files out of the process, and leaves them in the system's
+// cache. The files must stay mapped meanwhile.
+func releaseMappings(paths map[string]bool) {
+	maps, err := os.ReadFile("/proc/self/maps")
+	if err != nil {
+		return
+	}
+	for line := range strings.Lines(string(maps)) {
+		path := strings.TrimSuffix(line[max(strings.IndexByte(line, '/'), 0):], "\n")
+		if !paths[path] {
+			continue
+		}
+		var start, end uintptr
+		var access string
+		if _, err := fmt.Sscanf(line, "%x-%x %s", &start, &end, &access); err == nil && strings.HasSuffix(access, "s") {
+			_, _, _ = unix.Syscall(unix.SYS_MADVISE, start, end-start, unix.MADV_DONTNEED) // a hint
+		}
+	}
+}

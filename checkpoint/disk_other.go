@@ -38,3 +38,6 @@ func freeDescriptors(most int) int { return openUpTo(most) }
 func mappingLimit() int { return math.MaxInt32 }
 
 func freeMappings() int { return math.MaxInt32 }
+
+// releaseMappings does nothing on this system.
+func releaseMappings(map[string]bool) {}

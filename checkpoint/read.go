@@ -163,6 +163,7 @@ func (s *Store) readRegion(p *Part, region int, f func(kind byte, data []byte) e
 		if err := r.chunk(it, uint32(i)); err != nil {
 			return err
 		}
+		s.noteMapped(len(r.data))
 		root.Write(r.data[:chunkHeader])
 		if err := f(r.data[0], r.data[chunkHeader:]); err != nil {
 			return err

@@ -67,6 +67,7 @@ type Store struct {
 	room     room
 	// leftovers paces the collection of the copies that writing leaves on the heap.
 	leftovers garbage.Pacer
+	mapped    mappedPages
 	// commitMu serializes commits, pruning and compaction. It guards dropped and sums.
 	commitMu sync.Mutex
 	// compactMu is read-locked by each open Writer and locked by compact, because the database

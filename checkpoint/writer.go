@@ -187,6 +187,7 @@ func (w *Writer) Put(region int, kind byte, data []byte) error {
 		return err
 	}
 	defer done()
+	w.s.noteMapped(len(data))
 	if w.err = w.put(w.region(region), kind, data); w.err != nil {
 		w.batch.Cancel() // ends the pending writes
 	}
