@@ -124,6 +124,8 @@ type sampledRun struct {
 	// unstarted is nil unless a sample has ended in its first instant, having taken grown bytes.
 	unstarted *forecast.Unstarted
 	grown     uint64
+	// live is the heap after the sample, without garbage. It is 0 unless paging saves memory.
+	live uint64
 }
 
 func (e *Env) plan(ctx context.Context, f planFlags) (*planJSON, error) {
@@ -163,6 +165,7 @@ func (e *Env) plan(ctx context.Context, f planFlags) (*planJSON, error) {
 	}
 	peak := uint64(summary.PeakRSS())
 	r.memory.Peak = peak - min(r.sample.ImageBytes, peak)
+	r.noteLiveHeap()
 	process := r.chooseRegions()
 	for _, l := range r.layouts {
 		err := sampler.Divide(ctx, l)

@@ -2,9 +2,11 @@ package command
 
 import (
 	"fmt"
+	"runtime"
 	"slices"
 
 	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/base/garbage"
 	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/internal/sizing/forecast"
@@ -20,8 +22,21 @@ type pagingJSON struct {
 	Unpaged []footprint.Unpaged `json:"unpaged_kinds"`
 }
 
+// noteLiveHeap sets live. The peak of a sample includes garbage in proportion to the states, which a
+// run that pages does not make.
+func (r *sampledRun) noteLiveHeap() {
+	if r.outline.saves {
+		runtime.GC()
+		heap := garbage.HeapBytes()
+		r.live = heap - min(r.sample.ImageBytes, heap)
+	}
+}
+
 // withPaging returns what would have been measured if the run had paged.
 func (r *sampledRun) withPaging(m forecast.Memory) forecast.Memory {
+	if r.live > 0 {
+		m.Peak = min(m.Peak, r.resident+max(r.live, r.outline.bytes))
+	}
 	m.Peak = max(m.Peak-min(r.outline.paging.Bytes, m.Peak), m.Empty+m.Undivided)
 	return m
 }
