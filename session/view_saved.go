@@ -17,6 +17,7 @@ import (
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -126,7 +127,7 @@ func (s *Stored) openRun(ctx context.Context, dir string) (*viewJob, error) {
 	if err != nil {
 		return nil, err
 	}
-	participants, err := d.Gate(saved.Point{})
+	participants, err := d.Gate(newestRecording(ctx, origins))
 	if err != nil {
 		return nil, err
 	}
@@ -171,6 +172,20 @@ func (s *Stored) openRun(ctx context.Context, dir string) (*viewJob, error) {
 		return nil, err
 	}
 	return j, nil
+}
+
+// newestRecording returns the recorder's state in the newest checkpoint, which has the only copy of
+// the inputs in a directory that was imported.
+func newestRecording(ctx context.Context, origins []view.Checkpoint) (p saved.Point) {
+	if len(origins) == 0 {
+		return p
+	}
+	keep := func(_ *node.Restore, state []byte) error {
+		p.Recording.State = state
+		return nil
+	}
+	_ = origins[len(origins)-1].Read(ctx, keep) // the replay reports a damaged checkpoint
+	return p
 }
 
 // openRecording plays an output directory without its scenario.

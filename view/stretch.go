@@ -26,7 +26,7 @@ func (v *Viewer) stretch(ctx context.Context, d *description) (*stretchAnswer, e
 		return nil, err
 	}
 	until := max(st.Now, at.time)
-	if !st.Over {
+	if until < d.prog.End {
 		until = until.Add(1) // the present instant has its factor too
 	}
 	answer := &stretchAnswer{Possible: d.prog.Declared().Stretch.Most() > 1}
