@@ -76,7 +76,7 @@ func (r Run) outside() string {
 	if l := newLimit(r.Outcome.Spent, r.Wall, ""); l != nil && r.Outcome.Timing.Pace > 0 {
 		return awaited(r.Outcome.Timing, l.Waiting)
 	}
-	if r.Scenario.Program.Journal.Live() {
+	if r.Scenario.Program.Journal.Live() && !r.OnlyStretches {
 		return "participants"
 	}
 	return ""

@@ -81,9 +81,13 @@ func awaited(t lbts.Timing, waiting float64) string {
 	return "participants"
 }
 
-func (p *Pace) facts() []report.Fact {
+func (p *Pace) facts(hasStretched bool) []report.Fact {
 	pace := plain(p.Asked)
 	switch {
+	case hasStretched && p.Possible >= p.Asked:
+		pace += "; the run has needed reduced detail to keep up"
+	case hasStretched && p.Possible > 0:
+		pace += "; even with reduced detail, the run could hold only about " + plain(p.Possible)
 	case p.Possible >= p.Asked:
 		pace += "; the run could hold at least " + plain(p.Possible) +
 			" (a lower bound: a run without a pace shows the limit)"

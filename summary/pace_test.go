@@ -70,7 +70,7 @@ func TestPossiblePaceOfARunThatKeptItsPaceIsCalledALowerBound(t *testing.T) {
 	} {
 		timing := lbts.Timing{Pace: 2, Covered: 20 * sim.Second, Busy: busy}
 		timing.ForPace = max(10*time.Second-busy, 0)
-		if got := newPace(timing, nil).facts()[0].Value; !strings.Contains(got, want) {
+		if got := newPace(timing, nil).facts(false)[0].Value; !strings.Contains(got, want) {
 			t.Errorf("busy for %v: got %q, want %q", busy, got, want)
 		}
 	}

@@ -96,7 +96,8 @@ func TestAStretchedRunSaysSoBeforeAllElse(t *testing.T) {
 				t.Errorf("accepting %v, the stretch is missing in %.200q", accepts, top)
 			}
 		}
-		if strings.Contains(full, "no detail was given up") || !strings.Contains(page, "tinted") {
+		if strings.Contains(full, "no detail was given up") || strings.Contains(full, "could hold at least") ||
+			!strings.Contains(page, "tinted") {
 			t.Errorf("the plots are not tinted, or the pace denies the stretch:\n%s", full)
 		}
 	}

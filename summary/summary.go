@@ -169,7 +169,7 @@ func (s *Summary) facts() []report.Fact {
 		facts = append(facts, report.Fact{Name: "limited by", Value: s.Limit.String()})
 	}
 	if s.Limit != nil && s.Limit.Pace != nil {
-		facts = append(facts, s.Limit.Pace.facts()...)
+		facts = append(facts, s.Limit.Pace.facts(s.Stretch != nil)...)
 	}
 	if s.Limit != nil && s.Limit.ExactSumsWouldPay {
 		facts = append(facts, report.Fact{Name: "samples", Value: "all values go to one node; " +

@@ -60,6 +60,8 @@ type Run struct {
 	Repeats string
 	// Inputs is the name of the table of inputs that the output directory holds, if any.
 	Inputs string
+	// OnlyStretches is set if the journal is open for changes of the stretch, and for no participant.
+	OnlyStretches bool
 	// PageLater leaves the report page to the caller. The summary lists it all the same.
 	PageLater bool
 	// Team draws the maps, and becomes sim.Final.Team. No file depends on the team.

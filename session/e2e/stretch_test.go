@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/live/journal"
@@ -22,6 +23,7 @@ import (
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/view"
 )
 
 type patrolBoat struct {
@@ -196,15 +198,46 @@ func TestAStretchedRunResumesForksAndGetsALaterEnd(t *testing.T) {
 	// A directory that is made from a checkpoint has no journal file.
 	quick := []sim.Model{quickPatrol()}
 	copied := session.Options{Models: quick, Data: imported(t, o.Data), Pace: "none", Out: t.TempDir()}
+	wantViewOfStretch(t, copied.Data)
 	wantReplay(t, copied.Out, complete(t, copied))
 
 	resumed := session.Options{Models: quick, Data: o.Data, Pace: "none"}
-	wantReplay(t, o.Out, complete(t, resumed))
+	unpaced := complete(t, resumed)
+	wantReplay(t, o.Out, unpaced)
+	if limit := fmt.Sprint(unpaced.Limit); strings.Contains(limit, "participants") {
+		t.Errorf("a run without participants is limited by %s", limit)
+	}
 	if factors := factorsIn(t, o.Out); factors[len(factors)-1] != "1" {
 		t.Errorf("got the factors %v, want 1 at last without a pace", factors)
 	}
 	resumed.End = "11 min"
 	wantReplay(t, o.Out, complete(t, resumed))
+}
+
+// wantViewOfStretch checks that the view of a stopped run has its inputs, also beyond its checkpoint.
+func wantViewOfStretch(t *testing.T, data string) {
+	t.Helper()
+	v, err := session.OpenView("127.0.0.1:0", nil)
+	check(t, err)
+	defer v.Close()
+	check(t, v.Show(t.Context(), session.Stored{Dirs: []string{data}, Models: []sim.Model{quickPatrol()}}))
+	c, err := api.NewClient(api.ClientOptions{Address: v.Address})
+	check(t, err)
+	defer c.Close()
+	s, err := c.Control(t.Context(), "job-1", view.Command{Action: "goto", To: "9 min"})
+	for err == nil && s.Phase == view.Moving {
+		s, err = api.ViewAnswer[view.State](c.View(t.Context(), "job-1", view.Call{Name: "state"}))
+	}
+	check(t, err)
+	type answer struct {
+		Factor  int
+		Account *summary.Stretch
+	}
+	got, err := api.ViewAnswer[answer](c.View(t.Context(), "job-1", view.Call{Name: "stretch"}))
+	check(t, err)
+	if wasStretched := got.Account.At(seconds(539)) > 1; got.Account == nil || (got.Factor > 1) != wasStretched {
+		t.Errorf("got the factor %d after %+v, want the stretch of the stopped run", got.Factor, got.Account)
+	}
 }
 
 // wantForkAtFullDetail checks that a fork from the newest checkpoint of a run takes every turn.

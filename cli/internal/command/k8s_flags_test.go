@@ -36,7 +36,7 @@ func reachingPods(inputs string) map[string][]string {
 		"--inputs=" + inputs + " > --set=inputs="}
 	return map[string][]string{
 		"run": slices.Concat(both, []string{
-			"--pace=2", "--record=raw", "--sync=conservative", "--balance=off", "--grace=7s",
+			"--pace=2", "--stretch=4", "--record=raw", "--sync=conservative", "--balance=off", "--grace=7s",
 			"--checkpoint-every=auto", "--checkpoint-every-sim=1min", "--mtbf=3h", "--keep=5",
 			"--keep-every=2", "--paging > --paging=on", "--tracks= > --set=record.tracks=[]",
 			"--profile > --set=record.profile=true",

@@ -204,6 +204,9 @@ func insteadOfArgument(cmd *cobra.Command, file, extra string) string {
 	if _, err := strconv.Atoi(extra); err == nil && cmd.Flags().Lookup("replications") != nil {
 		return start + " --replications " + extra
 	}
+	if (extra == "on" || extra == "off") && cmd.Flags().Changed("paging") {
+		return "write --paging=" + extra
+	}
 	if _, _, isUnit := units.Read(extra); isUnit && cmd.Flags().NFlag() > 0 {
 		return fmt.Sprintf("write a number and its unit without a space, as in 3%s", extra)
 	}

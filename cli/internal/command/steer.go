@@ -247,8 +247,8 @@ func (e *Env) paceCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "pace",
 		Short: "Change the pace of a run",
-		Long: `Limits a run, or its replay, to X simulated seconds per second: 1 is real time, none is unlimited. It does not
-change the results, and a paused run stays paused.`,
+		Long: `Limits a run, or its replay, to X simulated seconds per second: 1 is real time, none is unlimited. A paused run
+stays paused. The results change only if the model may stretch its periods, and the run falls behind.`,
 	}
 	return e.onView(cmd, "X", func(ctx context.Context, v *jobView, text string) error {
 		pace, err := strconv.ParseFloat(text, 64)

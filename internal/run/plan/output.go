@@ -155,6 +155,7 @@ func (p *Plan) Summarize(r summary.Run) (*summary.Summary, error) {
 	if p.writesTable() || p.keptTable {
 		r.Inputs = p.tableName()
 	}
+	r.OnlyStretches = p.isGoverned && len(p.Spec.Participants) == 0
 	p.tellResident(&r)
 	return r.Write()
 }
