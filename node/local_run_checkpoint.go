@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
@@ -193,6 +194,7 @@ func (c *localRun) finishCheckpoints() error {
 	if s == nil {
 		return nil
 	}
+	defer c.countAsCut(time.Now())
 	<-s.saved
 	if k := s.taken; k != nil {
 		s.taken, s.lost = nil, true

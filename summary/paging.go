@@ -45,6 +45,8 @@ func (p *Paging) facts() []report.Fact {
 	switch waited := time.Duration(p.Waited * float64(time.Second)).Round(time.Millisecond); {
 	case p.ReadBack == 0:
 		text += "the run has not waited for pages"
+	case waited == 0 && p.ReadBack < p.Bytes/100: // the reads may have been of other files
+		text += "the run has hardly waited for pages"
 	case waited == 0:
 		text += fmt.Sprintf("the run has waited for pages, and read %s back", readBack)
 	default:

@@ -19,6 +19,8 @@ func TestTheSummarySaysWhenARunHasWaitedForPages(t *testing.T) {
 	}{
 		{[]node.Spent{spent("", 0, 0)},
 			"400.0 MB of states on disk; the run has not waited for pages", "handlers (handlers 100 %)"},
+		{[]node.Spent{spent("", 20e3, 0)},
+			"400.0 MB of states on disk; the run has hardly waited for pages", "handlers (handlers 100 %)"},
 		{[]node.Spent{spent("", 2e9, time.Second)},
 			"400.0 MB of states on disk; the run has waited at least 1s for pages, and read 2.0 GB back",
 			"handlers (handlers 90 %, waiting for pages 10 %)"},
