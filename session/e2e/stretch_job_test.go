@@ -2,12 +2,14 @@ package e2e
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/server"
 	"github.com/simnode/simnode/session"
@@ -41,8 +43,12 @@ func patrolCluster(t *testing.T) (nodes []*server.Node, c *api.Client) {
 // wantReplayOfJob stops a job, and checks that its results give its digest.
 func wantReplayOfJob(t *testing.T, job *session.Job) {
 	t.Helper()
+	// A stop alone does not wait long for the regions to reach the same time.
+	check(t, job.Pause(t.Context()))
+	_, err := job.Save(t.Context())
+	check(t, err)
 	check(t, job.Stop(t.Context()))
-	_, err := job.Wait(t.Context())
+	_, err = job.Wait(t.Context())
 	check(t, err)
 	out := t.TempDir()
 	s, err := job.Results(t.Context(), out)
@@ -52,7 +58,9 @@ func wantReplayOfJob(t *testing.T, job *session.Job) {
 		End: fmt.Sprintf("%d ns", int64(s.End)),
 	})
 	if factors := factorsIn(t, out); again.Digest != s.Digest || len(factors) < 2 {
-		t.Errorf("got the digest %s in a replay of the factors %v, want %s", again.Digest, factors, s.Digest)
+		table, _ := os.ReadFile(filepath.Join(out, "inputs.csv"))
+		t.Errorf("got the digest %s and %d events in a replay up to %v, want %s and %d; the inputs are\n%s",
+			again.Digest, again.Events, s.End, s.Digest, s.Events, table)
 	}
 	wantSameAccount(t, s, again)
 }
@@ -86,6 +94,10 @@ func TestAJobStretchesThroughAChangeOfLeaderAndAResume(t *testing.T) {
 	}
 	job, err = session.Submit(t.Context(), c, "", session.Options{From: runs[0].Name, Pace: "none"})
 	check(t, err)
-	until(t, job, func(p session.Progress) bool { return p.Now > saved.At && p.Events > 0 && p.Stretch <= 1 })
+	until(t, job, func(p session.Progress) bool {
+		at = p.Now
+		return p.Phase == control.Running && p.Now > saved.At && p.Stretch <= 1
+	})
+	until(t, job, func(p session.Progress) bool { return p.Now > at+seconds(1) })
 	wantReplayOfJob(t, job)
 }
