@@ -102,7 +102,7 @@ func (t *Turn) cancel(c *Context) {
 	t.next = Ref{}
 }
 
-// beginWait makes room for another turn. If that replaces a pending one, Since goes on counting.
+// beginWait makes room for another turn. If that replaces a pending one, Since keeps counting.
 func (t *Turn) beginWait(c *Context, period Duration) {
 	t.own(c)
 	if !t.isPending(c) {

@@ -7,7 +7,7 @@
 // freed or closed by hand.
 //
 // A full disk ends a setup with an [Error]. Later, stores fall back to the heap so that nothing is
-// left half done, and whoever runs the engine must stop it; see [File.Watch].
+// left half done, and the caller of the engine must stop it; see [File.Watch].
 package paging
 
 import (
@@ -94,7 +94,7 @@ func Nearest(dir string) string {
 	}
 }
 
-// Error says that a file could not grow.
+// Error is the error of a file that could not grow.
 type Error struct {
 	Dir string
 	// Bytes is what the file held by then.

@@ -61,7 +61,7 @@ func (g *Governor) note(in *sim.Input) {
 	g.Next = in.Sequence + 1
 }
 
-// Change returns the change that carries out a decision. A governor's first change states the factor
+// Change returns the change that applies a decision. A governor's first change states the factor
 // even if that is 1. This marks the run's table of inputs, so that a replay adds no changes.
 func (g *Governor) Change(d governor.Decision, end sim.Time) Change {
 	c := Change{Participant: GovernorName, Next: g.Next, Bound: min(d.Bound, end)}

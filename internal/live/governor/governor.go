@@ -99,7 +99,7 @@ func New(limits Limits) *Governor {
 }
 
 // Decide takes a reading at a wall time. lead is the wall time for which the run should be able to
-// go on without another decision. The caller need not carry a decision out.
+// continue without another decision. The caller need not apply a decision.
 func (g *Governor) Decide(at time.Duration, r Reading, s State, lead time.Duration) Decision {
 	factor := max(s.Factor, 1)
 	g.control.follow(factor)

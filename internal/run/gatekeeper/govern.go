@@ -13,7 +13,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// The lead is the wall time for which a run can go on without its governor. A change of the stretch
+// The lead is the wall time for which a run can continue without its governor. A change of the stretch
 // takes effect after that much of the run's former work.
 const (
 	// LeadInProcess is the least lead in one process, and LeadOnNodes where each bound is in a log.
@@ -30,11 +30,11 @@ type Governing struct {
 	Limits governor.Limits
 	// Lead is the least lead.
 	Lead time.Duration
-	// Notify is told once that the run stretches, and once that this is not enough.
+	// Notify is called once when the run stretches, and once when that is not enough.
 	Notify func(message string)
 }
 
-// Govern carries out the decisions of the run's governor, until the run may go to its end or ctx is
+// Govern applies the decisions of the run's governor, until the run may go to its end or ctx is
 // done. It returns at once if the run has no governor. All that it must remember is in the gate, so
 // another keeper can take over at any time.
 func (k *Keeper) Govern(ctx context.Context, how Governing) {
@@ -90,7 +90,7 @@ func (g *governing) turn(ctx context.Context) error {
 	return nil
 }
 
-// commit makes a change. If the journal does not take another factor, the run goes on at the old one.
+// commit makes a change. If the journal does not take another factor, the run keeps the old one.
 func (g *governing) commit(ctx context.Context, c gate.Change) error {
 	owner := g.keeper.owner
 	if len(c.Inputs) > 0 {
