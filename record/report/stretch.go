@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/picture"
 )
 
@@ -30,8 +31,8 @@ func (d period) shadeStretch(p *plot) string {
 	const leastWidth = 1.5 // pixels
 	var outlines strings.Builder
 	for _, share := range d.stretchedShares() {
-		left := p.x.pixel(p.x.high * share[0])
-		right := max(p.x.pixel(p.x.high*share[1]), left+leastWidth)
+		left := p.x.pixel(fp.Unfused(p.x.high * share[0]))
+		right := max(p.x.pixel(fp.Unfused(p.x.high*share[1])), left+leastWidth)
 		fmt.Fprintf(&outlines, "M%.5g,%.5gH%.5gV%.5gH%.5g", left, p.y.start, right, p.y.end, left)
 	}
 	return path(outlines.String(), picture.Alarm.Fill()+` fill-opacity="0.18"`)

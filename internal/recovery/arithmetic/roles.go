@@ -30,7 +30,7 @@ const harmlessCode = `
 	spatial/boxes.go spatial/candidates.go spatial/cells.go spatial/chart.go spatial/prefetch.go
 	spatial/rebuild.go spatial/sieve.go spatial/encounter.go spatial/watch.go
 	api archive checkpoint cli cluster control internal/sizing k8s limits
-	internal/base/cputime loadbalance server view watchdog`
+	internal/base/cputime internal/live/governor loadbalance server view watchdog`
 
 // checkedCode lists the exceptions within harmlessCode: packages that compute a run's inputs.
 const checkedCode = `
