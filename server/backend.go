@@ -400,15 +400,6 @@ func (b backend) changed(ctx context.Context, job *control.Job, updated <-chan s
 	}
 }
 
-// SetPace implements api.Backend.
-func (b backend) SetPace(ctx context.Context, id string, pace float64) error {
-	_, err := b.commitCommand(ctx, control.Command{SetPace: &control.SetPace{Job: id, Pace: pace}})
-	if err == nil && pace > 0 {
-		b.tellNoStretch(id)
-	}
-	return err
-}
-
 // Save implements api.Backend.
 func (b backend) Save(ctx context.Context, id string) error {
 	_, err := b.commitCommand(ctx, control.Command{Save: &control.Save{Job: id}})

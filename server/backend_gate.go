@@ -182,6 +182,15 @@ func (b backend) startingGate(
 	return state.Pack()
 }
 
+// SetPace implements api.Backend.
+func (b backend) SetPace(ctx context.Context, id string, pace float64) error {
+	_, err := b.commitCommand(ctx, control.Command{SetPace: &control.SetPace{Job: id, Pace: pace}})
+	if err == nil && pace > 0 {
+		b.tellNoStretch(id)
+	}
+	return err
+}
+
 // tellNoStretch warns that a pace has come too late for a job whose model could stretch.
 func (b backend) tellNoStretch(id string) {
 	s := b.exec.published.Load()

@@ -157,7 +157,10 @@ func newProgressJSON(p api.Progress) progressJSON {
 	if max(now, end) >= 1 {
 		now, end = toMillis(now), toMillis(end) // a shorter run keeps its full precision
 	}
-	return progressJSON{p.Phase, now, end, p.Events, math.Round(p.Rate), toMillis(p.Wall.Seconds()), p.Pace, p.Reason, p.Sweep, p.Stretch}
+	return progressJSON{
+		Phase: p.Phase, Time: now, End: end, Events: p.Events, Rate: math.Round(p.Rate),
+		Wall: toMillis(p.Wall.Seconds()), Pace: p.Pace, Reason: p.Reason, Sweep: p.Sweep, Stretch: p.Stretch,
+	}
 }
 
 // toMillis rounds seconds to milliseconds.

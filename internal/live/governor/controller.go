@@ -135,8 +135,8 @@ func aim(debt, cycle float64) float64 {
 }
 
 // overload returns the load if it calls for a higher factor, or else 0. Work may come in lumps, so
-// the load is measured over a whole cycle: from one costly interval to the latest, which must have
-// begun with the run still in debt. Either end is left out in turn, so a single stall never counts.
+// the load is measured over a whole cycle: from one costly interval to the latest, at whose start
+// the run must still be in debt. Either end is left out in turn, so a single stall never counts.
 func (c *controller) overload() (load, cycle float64) {
 	n := len(c.intervals)
 	if n < 2 || c.intervals[n-1].debt < tolerance {
