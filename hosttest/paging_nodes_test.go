@@ -53,3 +53,16 @@ func TestARunThatCannotFitRecommendsPagingBeforeItIsKilled(t *testing.T) {
 		t.Logf("%s:\n%s", command, last(m.stderr))
 	}
 }
+
+// TestARunThatSpawnsTooMuchRecommendsPaging then follows that advice.
+func TestARunThatSpawnsTooMuchRecommendsPaging(t *testing.T) {
+	g, c := newCgroup(t, 256*mib), &cluster{t: t, dir: t.TempDir()}
+	file := c.scenario("model: ledger\nend: 200 s\nparams: {accounts: 100, opening: 2000, audits: 200}\n")
+	for _, flags := range []string{"--workers 1", "--nodes 2"} {
+		m := c.measure(append(g.enter(program(), "run", file), strings.Fields(flags)...)...)
+		if m.code == cli.Done || !strings.Contains(m.stderr, "of kind account take the memory, --paging") {
+			t.Errorf("%s: got exit code %d, want a failure and advice:\n%s", flags, m.code, last(m.stderr))
+		}
+	}
+	c.measure(g.enter(program(), "run", file, "--workers", "1", "--paging")...).wantDigest(t, c.alone(file).Digest)
+}

@@ -27,6 +27,7 @@ func ledger() sim.Model {
 		Accounts int64   `default:"786432" min:"100" doc:"number of states"`
 		Share    float64 `default:"0.05" above:"0" max:"1" doc:"share of the accounts that are active"`
 		Opening  int64   `default:"0" min:"0" doc:"accounts that each audit opens"`
+		Audits   int64   `default:"0" min:"0" doc:"further audits, one in each second"`
 
 		Lookahead sim.Duration `default:"100 ms" above:"0 s" max:"100 ms" doc:"the declared lookahead"`
 	}
@@ -67,6 +68,9 @@ func ledger() sim.Model {
 		}
 		for _, at := range []sim.Time{0, b.PeekEnd() / 10, b.PeekEnd() - 1} {
 			audit.Init(b, 1, at, sim.None{})
+		}
+		for second := range p.Audits {
+			audit.Init(b, 1, sim.Time(sim.Second.Mul(second)), sim.None{})
 		}
 		return nil
 	})

@@ -10,6 +10,7 @@ import (
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/setting"
 	"github.com/simnode/simnode/internal/sizing/footprint"
+	"github.com/simnode/simnode/internal/team"
 	"github.com/simnode/simnode/limits"
 )
 
@@ -47,12 +48,12 @@ func (c *Config) openPagingFile() (*paging.File, error) {
 	return paging.OpenTrial(cmp.Or(c.pagingDir, c.Dir), c.pagingTrial)
 }
 
-// savingOf returns team.Study.Pageable.
-func savingOf(p *plan.Plan) uint64 {
-	if p.Spec.Values().IsOn(setting.Paging) {
-		return 0
+// notePaging adds to a study what paging would save, unless the run pages already.
+func notePaging(study *team.Study, p *plan.Plan) {
+	if !p.Spec.Values().IsOn(setting.Paging) {
+		study.Pageable = footprint.Saving(p.Program)
+		study.Growing = fmt.Sprintf("%.100s", footprint.GrowingOf(p.Program).Kind)
 	}
-	return footprint.Saving(p.Program)
 }
 
 // memoryRemedyFor returns the advice for a job that does not fit into this node's memory.
@@ -62,7 +63,9 @@ func (n *Node) memoryRemedyFor(job *control.Job) string {
 		limit = n.config.memory.Read().Limit
 	}
 	members := uint64(max(len(job.Members), 1))
-	return memoryRemedy + footprint.PagingAdvice(job.Team.Study.Pageable, uint64(limit)*members)
+	study := &job.Team.Study
+	advice := footprint.PagingAdvice(study.Pageable, uint64(limit)*members)
+	return memoryRemedy + cmp.Or(advice, footprint.GrowthAdvice(study.Growing))
 }
 
 // warnOfMemory tells beforehand that a rank's share is unlikely to fit, since the system may kill

@@ -113,11 +113,13 @@ func TestAPagedJobKeepsItsCheckpointWhenTheDiskFills(t *testing.T) {
 
 func TestTheRemedyNamesPagingOnlyWhereItHelps(t *testing.T) {
 	n := &Node{config: Config{memory: &oom.System{Read: func() oom.Sample { return oom.Sample{Limit: 1e9} }}}}
-	for pageable, helps := range map[uint64]bool{0: false, 0.4e9: false, 3e9: true} {
+	for study, helps := range map[team.Study]bool{
+		{}: false, {Pageable: 0.4e9}: false, {Pageable: 3e9}: true, {Growing: "account"}: true,
+	} {
 		job := &control.Job{Members: []string{"a", "b"}}
-		job.Team.Study = team.Study{Pageable: pageable}
+		job.Team.Study = study
 		if got := n.memoryRemedyFor(job); strings.Contains(got, "--paging") != helps {
-			t.Errorf("with %d bytes: %s", pageable, got)
+			t.Errorf("with %+v: %s", study, got)
 		}
 	}
 }

@@ -21,7 +21,7 @@ import (
 // could end the process of the node that takes the submission.
 func studyOf(p *plan.Plan, s api.Submission) team.Study {
 	study := team.Study{Entities: footprint.Population(p.Program), Variant: variantOf(s.Bundle, s.Spec)}
-	study.Pageable = savingOf(p)
+	notePaging(&study, p)
 	kind := "open run"
 	if p.Program.End != sim.Never {
 		kind, study.Span = "run", p.Program.End.Seconds()

@@ -83,18 +83,27 @@ func (w *workspace) warnOfMemory() {
 	}
 }
 
+// watchGrowth tells the user if a run in this process outgrows the memory, until stop is called.
+func (w *workspace) watchGrowth(ctx context.Context) (stop func()) {
+	if w.alarm != nil && w.alarm.HasRung() {
+		return func() {}
+	}
+	return footprint.WatchGrowth(ctx, w.plan.Program, w.Notify)
+}
+
 // adviceOnMemory returns a function that extends the error of local nodes if they have run out of
 // memory. They cannot tell whether paging would help, since they submit the job without a setup.
 func adviceOnMemory(p *plan.Plan) func(error) error {
-	var saving uint64
-	if !p.Spec.Values().IsOn(setting.Paging) {
-		saving = footprint.Saving(p.Program)
+	if p.Spec.Values().IsOn(setting.Paging) {
+		return func(err error) error { return err }
 	}
+	saving, growing := footprint.Saving(p.Program), footprint.GrowingOf(p.Program).Kind
 	return func(err error) error {
 		if err == nil || !strings.Contains(err.Error(), footprint.RanOut) || strings.Contains(err.Error(), "--paging") {
 			return err
 		}
 		_, limit := limits.MemoryGauge()()
-		return fmt.Errorf("%w%s", err, footprint.PagingAdvice(saving, uint64(limit)))
+		advice := cmp.Or(footprint.PagingAdvice(saving, uint64(limit)), footprint.GrowthAdvice(growing))
+		return fmt.Errorf("%w%s", err, advice)
 	}
 }

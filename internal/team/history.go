@@ -30,11 +30,13 @@ type Study struct {
 	// Pageable is the size in bytes of the states that paging would save a run, or 0 if the run
 	// pages or would gain little.
 	Pageable uint64 `json:"pageable,omitempty"`
+	// Growing names a kind whose spawned entities paging would keep on disk, if the run has one.
+	Growing string `json:"growing,omitempty"`
 }
 
 func (s Study) check() error {
 	isNegative := s.Entities < 0 || s.Runs < 0 || !(s.Span >= 0)
-	if isNegative || max(len(s.Model), len(s.Variant)) > maxStudyText {
+	if isNegative || max(len(s.Model), len(s.Variant), len(s.Growing)) > maxStudyText {
 		return fmt.Errorf("invalid study %.1000v", s)
 	}
 	return nil

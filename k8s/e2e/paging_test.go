@@ -54,11 +54,17 @@ func TestAPodPagesAModelOfThreeTimesItsMemory(t *testing.T) {
 	s.simnode("k8s", "run", file, "--claim", "store", "--ranks", "1", "--workers", "1", "--memory", "256Mi", "--paging",
 		"--value", "job.backoffLimitPerIndex=0", "--out", out)
 	s.sameResults(out, s.local("run", file))
-	var summary struct{ Paging struct{ Bytes int64 } }
+	var summary struct {
+		Paging struct {
+			Bytes    int64
+			ReadBack int64 `json:"read_back_bytes"`
+		}
+	}
 	data, err := os.ReadFile(filepath.Join(out, "summary.json"))
 	s.must("", err)
 	s.must("", json.Unmarshal(data, &summary))
-	if summary.Paging.Bytes < 700<<20 {
-		t.Errorf("the pod has paged only %d bytes", summary.Paging.Bytes)
+	// Without a limit that holds, no page would be read back.
+	if summary.Paging.Bytes < 700<<20 || summary.Paging.ReadBack < 10<<20 {
+		t.Errorf("the pod has paged too little: %+v", summary.Paging)
 	}
 }

@@ -93,7 +93,11 @@ func TestPlanSaysHowMuchCouldBePaged(t *testing.T) {
 		t.Errorf("got %+v and %+v", p.Paging, one)
 	}
 	text := printed(t, p)
-	for _, want := range []string{"30.7 MB of states could be paged; with --paging", "With --paging, it fits into one process"} {
+	for _, want := range []string{
+		"30.7 MB of states could be paged; with --paging",
+		"With --paging, it fits into one process",
+		"each spawned entity of kind block adds 1.0 kB",
+	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("want %q in\n%s", want, text)
 		}

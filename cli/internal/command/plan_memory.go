@@ -30,7 +30,10 @@ func outlineOf(p *sim.Program) outline {
 	o := outline{
 		entities: len(p.EntityKind) - len(p.Tiles), agents: footprint.Agents(p),
 		bytes: footprint.Of(p), agentBytes: footprint.OfAgents(p),
-		paging: pagingJSON{footprint.PageableOf(p).Bytes, footprint.UnpagedOf(p)}, saves: footprint.Saving(p) > 0,
+		paging: pagingJSON{
+			Bytes: footprint.PageableOf(p).Bytes, Unpaged: footprint.UnpagedOf(p), Growing: footprint.GrowingOf(p),
+		},
+		saves: footprint.Saving(p) > 0,
 	}
 	d := p.Declared()
 	for kind, table := range d.Agents {

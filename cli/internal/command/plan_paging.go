@@ -20,6 +20,8 @@ type pagingJSON struct {
 	// Bytes is the size of the scenario's states that can be paged.
 	Bytes   uint64              `json:"bytes"`
 	Unpaged []footprint.Unpaged `json:"unpaged_kinds"`
+	// Growing is the kind whose spawned entities could be paged too, if there is one.
+	Growing footprint.Growing `json:"spawned,omitzero"`
 }
 
 // noteLiveHeap sets live. The peak of a sample includes garbage in proportion to the states, which a
@@ -43,17 +45,23 @@ func (r *sampledRun) withPaging(m forecast.Memory) forecast.Memory {
 
 // pagingFacts returns the lines of the text about paging.
 func (p *planJSON) pagingFacts() [][2]string {
-	text := "no states could be paged"
+	text, growing := "no states could be paged", p.Paging.Growing
 	if p.Paging.Bytes > 0 {
 		text = bytesize.Format(p.Paging.Bytes) + " of states could be paged"
+	} else if growing.Kind != "" {
+		text = "setup adds no states that could be paged"
 	}
 	if one := p.Layouts[0]; p.run.outline.saves && one.PagedMemory > 0 {
 		text += fmt.Sprintf("; with --paging, one process needs %s, and room for the states in use",
 			bytesize.Format(one.PagedMemory))
-	} else if p.Paging.Bytes > 0 && paging.Supported {
+	} else if p.Paging.Bytes > 0 && paging.Supported && growing.Kind == "" {
 		text += ", which would save little"
 	}
 	facts := [][2]string{{"paging", text}}
+	if growing.Kind != "" {
+		facts = append(facts, [2]string{"", fmt.Sprintf("each spawned entity of kind %s adds %s that could be paged",
+			growing.Kind, bytesize.Format(growing.Bytes))})
+	}
 	for i, u := range p.Paging.Unpaged {
 		if i == shownUnpaged {
 			return append(facts, [2]string{"", "nor " + Counted(len(p.Paging.Unpaged)-i, "more kind") + "; see -o json"})

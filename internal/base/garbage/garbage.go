@@ -42,7 +42,7 @@ func (p *Pacer) Made(bytes int) {
 	}
 	p.made += p.unseen
 	p.unseen = 0
-	if p.made >= max(read("/gc/heap/live:bytes")/share, leastBytes) && os.Getenv("GOGC") == "" {
+	if p.made >= max(LiveBytes()/share, leastBytes) && os.Getenv("GOGC") == "" {
 		runtime.GC()
 	}
 }
@@ -52,6 +52,9 @@ func IsHeapLarge() bool { return HeapBytes() > 2*leastBytes }
 
 // HeapBytes returns the size of all objects, including those that are garbage.
 func HeapBytes() uint64 { return read("/memory/classes/heap/objects:bytes") }
+
+// LiveBytes returns the size of the objects that the last collection has kept.
+func LiveBytes() uint64 { return read("/gc/heap/live:bytes") }
 
 func read(name string) uint64 {
 	s := []metrics.Sample{{Name: name}}

@@ -73,6 +73,8 @@ type Alarm struct {
 	// say is nil once the alarm has spoken or is off.
 	say   func(string)
 	guard *Guard
+	// hasRung is set once it has spoken.
+	hasRung bool
 	// pageable counts the bytes of the states that paging would save, and unchecked those of the
 	// entities since the last look at the memory.
 	pageable, unchecked uint64
@@ -120,9 +122,17 @@ func (a *Alarm) Finish(p *sim.Program, pages bool) {
 	}
 }
 
+// HasRung reports whether the alarm has spoken.
+func (a *Alarm) HasRung() bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.hasRung
+}
+
 func (a *Alarm) ring(text string) {
 	if text != "" {
 		a.say(text)
+		a.hasRung = true
 	}
 	a.say = nil
 }

@@ -3,10 +3,13 @@
 package footprint
 
 import (
+	"runtime"
 	"runtime/debug"
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/sim"
@@ -93,4 +96,43 @@ func TestWhatCannotBePagedIsExplained(t *testing.T) {
 	if HasLittleToPage(programOf[large](t, 10, 0, nil, nil)) || HasLittleToPage(programOf[large](t, 0, 0, nil, nil)) {
 		t.Error("large states count as little, or those that handlers will spawn")
 	}
+}
+
+func TestOnlyLargeStatesWithoutPointersCountAsGrowing(t *testing.T) {
+	for name, c := range map[string]struct {
+		program *sim.Program
+		want    Growing
+	}{
+		"all are spawned":    {programOf[large](t, 0, 0, nil, nil), Growing{"thing", 1024}},
+		"most of the model":  {programOf[large](t, 10, 0, nil, nil), Growing{"thing", 1024}},
+		"one beside a swarm": {programOf[large](t, 1, 1e6, nil, nil), Growing{}},
+		"strings":            {programOf[named](t, 0, 0, nil, nil), Growing{}},
+		"small states":       {programOf[int64](t, 0, 0, nil, nil), Growing{}},
+	} {
+		if got := GrowingOf(c.program); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestARunThatOutgrowsTheMemoryHearsOfPaging(t *testing.T) {
+	p := programOf[large](t, 0, 0, nil, nil)
+	synctest.Test(t, func(t *testing.T) {
+		var said []string
+		saysAfterGrowingBy := func(bytes int) []string {
+			states := make([]byte, bytes)
+			runtime.GC()
+			stop := WatchGrowth(WithMost(t.Context(), 100e6), p, func(text string) { said = append(said, text) })
+			time.Sleep(time.Minute)
+			stop()
+			runtime.KeepAlive(states)
+			return said
+		}
+		if got := saysAfterGrowingBy(50e6); len(got) > 0 {
+			t.Errorf("with half of the memory, the run says %q", got)
+		}
+		if got := saysAfterGrowingBy(80e6); len(got) != 1 || !strings.Contains(got[0], "of kind thing take the memory, --paging") {
+			t.Errorf("with four fifths of the memory, the run says %q", got)
+		}
+	})
 }

@@ -51,7 +51,8 @@ function StatePlot({ run, trace }: { run: Run; trace: Trace }) {
         </select>
       </label>
       <Chart title={`History of ${name}`} lines={[{ label: name, x, y: changing.get(name)! }]} dark={run.page.dark} stepped height={120}
-        range={[x[0], Math.max(x.at(-1)!, x[0] + 1e-6)]} formatX={run.tick} origin={run.origin} stretched={run.stretch.account?.spans} />
+        range={[x[0], Math.max(x.at(-1)!, x[0] + 1e-6)]} formatX={run.tick} origin={run.origin}
+        stretched={run.stretch.account?.spans} />
     </>
   );
 }

@@ -1,0 +1,80 @@
+package footprint
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/base/garbage"
+	"github.com/simnode/simnode/internal/base/paging"
+	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/sim"
+)
+
+// Setup does not show how many entities the handlers will spawn. So this file names the kind with
+// which a model could outgrow its memory, and words its advice as a condition.
+
+// growthEvery is the time between two looks at the memory of a run that may grow.
+const growthEvery = 50 * time.Millisecond
+
+// Growing is a kind of which paging would keep at least a third of each further entity on disk.
+type Growing struct {
+	// Kind is "" if the model has no such kind.
+	Kind string `json:"kind"`
+	// Bytes is the size of one state.
+	Bytes uint64 `json:"state_bytes"`
+}
+
+// GrowingOf returns the one with the largest state. A kind counts if setup adds none of its
+// entities, or if they make up a third of the program.
+func GrowingOf(p *sim.Program) (largest Growing) {
+	if !paging.Supported || Pages(p) {
+		return largest
+	}
+	d, whole := p.Declared(), Of(p)
+	for kind, state := range d.States {
+		size, count := uint64(state.Size()), d.Entities[kind].Count
+		isLikely := count == 0 || count*size >= whole/3
+		isLarge := size >= entityBytes/2 && size > largest.Bytes
+		if isLikely && isLarge && paging.CanHold(state) && !p.Kinds[kind].Tiles {
+			largest = Growing{p.Kinds[kind].Name, size}
+		}
+	}
+	return largest
+}
+
+// GrowthAdvice is like PagingAdvice, for the Kind of a Growing.
+func GrowthAdvice(kind string) string {
+	if kind == "" {
+		return ""
+	}
+	return fmt.Sprintf("; if spawned entities of kind %s take the memory, --paging would keep their states "+
+		"in a file on disk", kind)
+}
+
+// WatchGrowth says, once, that a run in this process is about to outgrow the memory. It watches only
+// if paging could help, until stop is called. It starts no collection, so the run loses no time.
+func WatchGrowth(ctx context.Context, p *sim.Program, say func(string)) (stop func()) {
+	kind := GrowingOf(p).Kind
+	if kind == "" {
+		return func() {}
+	}
+	most, passed := mostOf(ctx), Of(p)
+	return wait.Beside(ctx, func(ctx context.Context) {
+		for wait.Sleep(ctx, growthEvery) == nil {
+			live := garbage.LiveBytes()
+			if live < passed+negligible {
+				continue
+			}
+			passed = live
+			held, _ := heap()
+			room := min(min(Free(), mostBytes)+held, most)
+			if left := room - min(live, room); live > 3*left {
+				say(fmt.Sprintf("the run may be killed for lack of memory: it has grown to %s, and %s is left%s",
+					bytesize.Format(live), bytesize.Format(left), GrowthAdvice(kind)))
+				return
+			}
+		}
+	})
+}
