@@ -69,7 +69,7 @@ func referencePages(t *testing.T) map[string]string {
 
 // packagesForUsers returns the packages that layers_test.go lists. Of a tree, it returns the root.
 func packagesForUsers(t *testing.T) []string {
-	list := regexp.MustCompile("forUsers = `([^`]+)`").FindStringSubmatch(read(t, moduleRoot+"/layers_test.go"))
+	list := regexp.MustCompile("forUsers = `([^`]+)`").FindStringSubmatch(read(t, moduleRoot+"/internal/moduletest/layers_test.go"))
 	if list == nil {
 		t.Fatal("layers_test.go has no list forUsers")
 	}

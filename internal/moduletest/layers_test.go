@@ -1,7 +1,7 @@
-// Package simnode_test holds tests of the module as a whole.
-package simnode_test
+package moduletest
 
 import (
+	"go/ast"
 	"go/parser"
 	"go/token"
 	"os"
@@ -57,7 +57,7 @@ session
 server
 chaos examples
 cli
-cmd examples/flock examples/embed examples/tide examples/population examples/tumour hosttest k8s/e2e
+cmd examples/flock examples/embed examples/tide examples/population examples/tumour hosttest k8s/e2e internal/moduletest
 `
 
 //simnode:norace it only runs the go command
@@ -170,6 +170,21 @@ func TestTheRootListsThePackagesForUsers(t *testing.T) {
 		if !strings.Contains(read(t, "doc.go"), "  "+row) {
 			t.Errorf("the table in doc.go has no row %q", row)
 		}
+	}
+}
+
+func TestTheMapOfTheREADMEHasEveryFolderWithGoCode(t *testing.T) {
+	_, section, _ := strings.Cut(read(t, "README.md"), "\n## The folders\n")
+	section, _, _ = strings.Cut(section, "\n#")
+	missing := map[string]bool{}
+	eachFileOfSource(t, func(name string, _ *ast.File) {
+		folder, _, isInFolder := strings.Cut(name, "/")
+		if isInFolder && folder != ".ci" && !strings.Contains(section, "`"+folder+"`") {
+			missing[folder] = true
+		}
+	})
+	for folder := range missing {
+		t.Errorf("the map in README.md lacks %s", folder)
 	}
 }
 

@@ -1,4 +1,4 @@
-package simnode_test
+package moduletest
 
 import (
 	"go/parser"
