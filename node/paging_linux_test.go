@@ -8,6 +8,7 @@ import (
 	"testing"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/node"
@@ -42,7 +43,7 @@ func herd(t *testing.T, file *paging.File, end sim.Time, keep sim.Keep) *sim.Pro
 		return nil
 	})
 	space := sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 1000, Y: 10}}}
-	p, err := sim.NewPartialProgram(model, paging.Params{Of: new(sim.None), File: file}, space, 1, end, keep)
+	p, err := sim.NewProgramWith(model, new(sim.None), space, 1, end, keep, declared.Setup{Paging: file})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/sim"
 )
@@ -300,12 +301,9 @@ func (p *recipe) program(t testing.TB) *sim.Program { return p.programIn(t, nil)
 
 // programIn sets the model up with its plain states in a file, which may be nil.
 func (p *recipe) programIn(t testing.TB, file *paging.File) *sim.Program {
-	build := sim.NewProgram
-	if p.Antithetic {
-		build = sim.NewAntitheticProgram
-	}
-	params := paging.Params{Of: p, File: file}
-	prog, err := build(sim.Define(sim.Model{Name: "random"}, setUpWithAppointments), params, sim.Space{}, p.Seed, p.End)
+	model := sim.Define(sim.Model{Name: "random"}, setUpWithAppointments)
+	setup := declared.Setup{Antithetic: p.Antithetic, Paging: file}
+	prog, err := sim.NewProgramWith(model, p, sim.Space{}, p.Seed, p.End, nil, setup)
 	if err != nil {
 		t.Fatalf("seed %d: %v", p.Seed, err)
 	}

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/callsite"
-	"github.com/simnode/simnode/internal/base/paging"
+	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
@@ -80,23 +80,19 @@ func (l *loader) newProgram(seed uint64, antithetic bool) (p *sim.Program, err e
 			p, err = nil, fmt.Errorf("the model's setup panicked: %s (at %s)", shorten(fmt.Sprint(r)), callsite.Find())
 		}
 	}()
-	build := sim.NewProgram
-	if antithetic {
-		build = sim.NewAntitheticProgram
-	}
 	params := l.params
 	if l.hasSections {
 		var doc *Document
 		doc, params = l.newDocument()
 		defer l.closeDocument(doc)
 	}
-	if o := &l.options; o.Paging != nil || o.Observer != nil {
-		params = paging.Params{Of: params, File: o.Paging, Observer: o.Observer}
+	setup := declared.Setup{Antithetic: antithetic, Paging: l.options.Paging, Observer: l.options.Observer}
+	var keep sim.Keep
+	if l.options.Keep != nil && !antithetic {
+		keep = l.options.Keep
+		setup.Entities = l.options.Entities
 	}
-	if keep := l.options.Keep; keep != nil && !antithetic {
-		return sim.NewSizedProgram(l.scenario.Model, params, l.space, seed, l.end, keep, l.options.Entities)
-	}
-	return build(l.scenario.Model, params, l.space, seed, l.end)
+	return sim.NewProgramWith(l.scenario.Model, params, l.space, seed, l.end, keep, setup)
 }
 
 // setupProblems reports each error of the model's setup at the place in the input that caused it.

@@ -107,7 +107,8 @@ func (n *nodes) run(ctx context.Context, recordIn string) (s *summary.Summary, e
 	spec := n.spec()
 	n.shareSetup(ctx, &brief, spec.Regions)
 	advised := adviceOnMemory(p)
-	if ctx, err = n.w.withPagingDir(ctx); err != nil {
+	pagingDir, err := n.w.nodesPagingDir()
+	if err != nil {
 		return nil, err
 	}
 	p.FreeProgram() // the nodes set the scenario up themselves
@@ -132,7 +133,7 @@ func (n *nodes) run(ctx context.Context, recordIn string) (s *summary.Summary, e
 	defer func() { n.cluster.Stop((err == nil && n.w.Profile == "") || errors.Is(err, ErrNotStarted)) }()
 	options := supervisor.Options{
 		Nodes: spec.Nodes, Workers: spec.Workers, Paced: p.Pace > 0, Ticket: service.Ticket(), Labels: strings.Join(labels, " "),
-		Profile: n.w.Profile,
+		Profile: n.w.Profile, PagingDir: pagingDir,
 	}
 	if err = n.cluster.Start(ctx, options); err == nil {
 		s, err = n.supervise(ctx, api.Submission{Name: "run", Bundle: p.Bundle, Spec: spec})

@@ -56,13 +56,13 @@ func (w *workspace) pagingFailure() error {
 	return fmt.Errorf("%w. The run's checkpoints are safe; resume with: %s", err, w.resumeCommand())
 }
 
-// withPagingDir returns the context for starting local nodes. They page where one process would.
-func (w *workspace) withPagingDir(ctx context.Context) (context.Context, error) {
+// nodesPagingDir returns where local nodes page, which is where one process would, or "".
+func (w *workspace) nodesPagingDir() (paging.Dir, error) {
 	if !w.plan.Spec.Values().IsOn(setting.Paging) {
-		return ctx, nil
+		return "", nil
 	}
 	dir, err := filepath.Abs(cmp.Or(w.PagingDir, paging.Nearest(cmp.Or(w.Data, w.out))))
-	return paging.WithDir(ctx, dir), err
+	return paging.Dir(dir), err
 }
 
 // observer returns the observer of a setup, or nil for the outline of a run on nodes.

@@ -53,6 +53,6 @@ func (in *setupInput) keepForForks(p *Program) {
 	model := p.Model
 	p.Fork.Params = in.params
 	p.Fork.SetUp = func(params any) (*Program, error) {
-		return build(in.program(model), cloneParams(params), omitter{})
+		return build(in.program(model), cloneParams(params), omitter{}, nil)
 	}
 }

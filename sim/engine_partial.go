@@ -58,7 +58,7 @@ func NewPartialProgram(m Model, params any, space Space, seed uint64, end Time, 
 // NewSizedProgram is NewPartialProgram for a caller that knows the number of entities, which saves
 // memory. A wrong number changes no result.
 func NewSizedProgram(m Model, params any, space Space, seed uint64, end Time, keep Keep, entities int) (*Program, error) {
-	return build(&Program{Model: m, Seed: seed, End: end, Space: space}, params, omitter{keep: keep, expected: entities})
+	return NewProgramWith(m, params, space, seed, end, keep, declared.Setup{Entities: entities})
 }
 
 // IsPartial reports whether setup has left out any state.

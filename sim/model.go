@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/warning"
@@ -369,21 +370,26 @@ func (b *Builder) faultf(format string, args ...any) {
 // NewProgram runs the setup of m and checks what it declared; all faults come back joined. params
 // is what NewParams returned, filled. An end of Never means that the scenario gives none.
 func NewProgram(m Model, params any, space Space, seed uint64, end Time) (*Program, error) {
-	return build(&Program{Model: m, Seed: seed, End: end, Space: space}, params, omitter{})
+	return NewProgramWith(m, params, space, seed, end, nil, declared.Setup{})
 }
 
 // NewAntitheticProgram is NewProgram with mirrored random streams: where setup or an entity would
 // draw the uniform u, it draws 1-u.
 func NewAntitheticProgram(m Model, params any, space Space, seed uint64, end Time) (*Program, error) {
-	return build(&Program{Model: m, Seed: seed, End: end, Space: space, Antithetic: true}, params, omitter{})
+	return NewProgramWith(m, params, space, seed, end, nil, declared.Setup{Antithetic: true})
 }
 
-func build(p *Program, params any, o omitter) (*Program, error) {
-	b := &Builder{prog: p, omitter: o}
-	if paged, ok := params.(paging.Params); ok {
-		params, p.paging = paged.Of, paged.File
-		b.observer = paged.Observer
-	}
+// NewProgramWith runs the setup of m with the engine's own options, and is no promise to users.
+// Unless keep is nil, the program may be partial.
+func NewProgramWith(
+	m Model, params any, space Space, seed uint64, end Time, keep Keep, o declared.Setup,
+) (*Program, error) {
+	p := &Program{Model: m, Seed: seed, End: end, Space: space, Antithetic: o.Antithetic, paging: o.Paging}
+	return build(p, params, omitter{keep: keep, expected: o.Entities}, o.Observer)
+}
+
+func build(p *Program, params any, o omitter, observer paging.Observer) (*Program, error) {
+	b := &Builder{prog: p, omitter: o, observer: observer}
 	if p.Model.setup == nil {
 		return b.prog, fmt.Errorf("model %q has no setup: create it with sim.Define", p.Model.Name)
 	}
@@ -397,7 +403,7 @@ func build(p *Program, params any, o omitter) (*Program, error) {
 	}
 	if b.refill != 0 {
 		o.whole |= b.refill
-		return build(given.program(p.Model), given.params, o)
+		return build(given.program(p.Model), given.params, o, nil)
 	}
 	b.omitter = (omitter{})
 	if p.lackingLabels() == 0 {
@@ -439,7 +445,7 @@ func (p *Program) Rebuild() (*Program, error) {
 	}
 	in := p.input
 	q := in.program(p.Model)
-	if _, err := build(q, cloneParams(in.params), omitter{}); err != nil {
+	if _, err := build(q, cloneParams(in.params), omitter{}, nil); err != nil {
 		return nil, fmt.Errorf("setting model %s up again: %w", p.Model.Name, err)
 	}
 	q.Title = p.Title

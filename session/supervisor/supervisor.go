@@ -97,6 +97,8 @@ type Options struct {
 	Labels string
 	// Profile, unless empty, starts the names of the nodes' CPU profiles. A killed node writes none.
 	Profile string
+	// PagingDir is empty unless the nodes page.
+	PagingDir paging.Dir
 }
 
 // Address is what a node prints when it has started.
@@ -135,8 +137,8 @@ func (p *Cluster) Start(ctx context.Context, o Options) error {
 	}
 	p.args = []string{"node", "--temporary", "--output", "json", "--tokens", tokens, "--workers", strconv.Itoa(o.Workers),
 		"--job-nodes", strconv.Itoa(n), "--log-level", "warn"}
-	if dir := paging.DirIn(ctx); dir != "" {
-		p.args = append(p.args, "--paging-dir", dir)
+	if o.PagingDir != "" {
+		p.args = append(p.args, "--paging-dir", string(o.PagingDir))
 	}
 	for i := range n {
 		if err := ctx.Err(); err != nil {

@@ -11,6 +11,18 @@ import (
 	"github.com/simnode/simnode/internal/base/stretch"
 )
 
+// Setup holds the engine's options for a model's setup.
+type Setup struct {
+	// Antithetic mirrors the random streams.
+	Antithetic bool
+	// Entities is the expected number of entities of a partial program, or 0.
+	Entities int
+	// Paging, unless nil, takes the states without pointers.
+	Paging *paging.File
+	// Observer may be set without Paging. Only the first run of setup calls it.
+	Observer paging.Observer
+}
+
 // Program is what a setup has declared. The lists are indexed by the numbers of the declarations.
 type Program struct {
 	States   []reflect.Type

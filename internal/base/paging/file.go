@@ -43,15 +43,6 @@ type File struct {
 	space space
 }
 
-// Params stands in place of a model's parameters in sim.NewProgram and its variants, and makes the
-// program page.
-type Params struct {
-	Of   any
-	File *File
-	// Observer may be set without File. Only the first run of setup calls it.
-	Observer Observer
-}
-
 // Trial changes a file for tests.
 type Trial struct {
 	// All puts even the smallest stores into the file, and accepts a directory in memory.

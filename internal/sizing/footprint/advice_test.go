@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/sim"
 )
@@ -35,7 +36,7 @@ func programOf[S any](t *testing.T, n, agents int, keep sim.Keep, observer pagin
 		b.ExpectAgents(agents, 100)
 		return nil
 	})
-	p, err := sim.NewPartialProgram(m, paging.Params{Of: m.NewParams(), Observer: observer}, sim.Space{}, 1, 1, keep)
+	p, err := sim.NewProgramWith(m, m.NewParams(), sim.Space{}, 1, 1, keep, declared.Setup{Observer: observer})
 	if err != nil {
 		t.Fatal(err)
 	}
