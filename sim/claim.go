@@ -3,6 +3,7 @@ package sim
 import (
 	"fmt"
 	"math"
+	"reflect"
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/declared"
@@ -95,7 +96,7 @@ func (a *answering) answer(c *Context, r *request, v verdict, ticket uint64) Ans
 
 func newAnswering(b *Builder, name string) answering {
 	b.prog.HasClaims = true
-	event := defineEvent[request](b, name+"-answer", answerClass)
+	event := b.defineEvent(name+"-answer", answerClass, reflect.TypeFor[request]())
 	b.handleByDefault(event, "has made a claim on %s, but has no handler for the answer: set one with OnAnswer", name)
 	return answering{event: event}
 }
@@ -190,8 +191,8 @@ type claimant struct {
 func DefineClaim(b *Builder, name string) *Claim {
 	cl := &Claim{answering: newAnswering(b, name), b: b}
 	cl.decide = func(c *Context, _ Cell, ticket uint64) bool { return c.shared.isMarked(ticket, c.now) }
-	cl.claimed = defineEvent[claimant](b, name, claimClass)
-	cl.granted = defineEvent[claimant](b, name+"-granted", System)
+	cl.claimed = b.defineEvent(name, claimClass, reflect.TypeFor[claimant]())
+	cl.granted = b.defineEvent(name+"-granted", System, reflect.TypeFor[claimant]())
 	b.handleByDefault(cl.claimed, "is the target of claim %s, but cannot decide on it: set a handler with OnClaim", name)
 	b.later = append(b.later, func() {
 		b.handleInAllKinds(cl.granted, func(c *Context, _ unsafe.Pointer, m *Message) { c.shared.mark(m.Body.B, c.now) })

@@ -36,28 +36,24 @@ type forkEngine interface {
 // Withdraw cancels all events e that the entity has scheduled for itself, and returns them in the
 // order in which they would have run. Only a handler of OnFork may call it.
 func (e Event[P]) Withdraw(c *Context) []Withdrawn[P] {
+	var list []Withdrawn[P]
+	for _, w := range c.withdraw(e.id) {
+		list = append(list, Withdrawn[P]{w.At, *(*P)(w.Payload)})
+	}
+	return list
+}
+
+func (c *Context) withdraw(event uint16) (list []Withdrawn[unsafe.Pointer]) {
 	engine, ok := c.eng.(forkEngine)
 	if !ok {
 		panic(breach("Withdraw may only be called in a handler of OnFork: " +
 			"elsewhere, keep the event's Ref and call Cancel"))
 	}
-	var list []Withdrawn[P]
+	info := c.shared.prog.Events[event]
 	for _, m := range engine.Scheduled() {
-		if m.Event() == e.id && c.Cancel(Ref{At: m.Time, Key: m.Key, Seq: m.Seq}) {
-			list = append(list, Withdrawn[P]{m.Time, e.payloadOf(c, &m)})
+		if m.Event() == event && c.Cancel(Ref{At: m.Time, Key: m.Key, Seq: m.Seq}) {
+			list = append(list, Withdrawn[unsafe.Pointer]{m.Time, info.payloadOf(c, &m)})
 		}
 	}
 	return list
-}
-
-func (e Event[P]) payloadOf(c *Context, m *Message) P {
-	info := c.shared.prog.Events[e.id]
-	if !info.Large() {
-		return *(*P)(unsafe.Pointer(&m.Body))
-	}
-	payload, err := info.Decode(c.eng.Payload(m))
-	if err != nil {
-		panic(breach("the payload is damaged: %v", err))
-	}
-	return *(*P)(payload)
 }

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"reflect"
 	"unsafe"
 
 	"github.com/simnode/simnode/hugepages"
@@ -86,8 +87,8 @@ func DefineGrid[A comparable](b *Builder, name string, l Lattice, capacity Capac
 	b.prog.Kinds[g.kind].Style.Hidden = true
 	g.answering = newAnswering(b, name)
 	g.decide = g.decideClaim
-	g.check = defineEvent[request](b, name+"-check", answerClass)
-	g.moveIfWon = defineEvent[request](b, name+"-move", answerClass)
+	g.check = b.defineEvent(name+"-check", answerClass, reflect.TypeFor[request]())
+	g.moveIfWon = b.defineEvent(name+"-move", answerClass, reflect.TypeFor[request]())
 	b.later = append(b.later, g.settle)
 	return g
 }

@@ -147,7 +147,7 @@ func DefineEvent[P any](b *Builder, name string, prio Priority) Event[P] {
 	if prio > Statistics {
 		b.faultf("event %s: priority %d: use one of the five classes", name, prio)
 	}
-	e := Event[P]{id: defineEvent[P](b, name, prio), prio: prio}
+	e := Event[P]{id: b.defineEvent(name, prio, reflect.TypeFor[P]()), prio: prio}
 	if c := b.prog.Events[e.id].codec; !c.Unpadded() {
 		e.codec = c
 	}
@@ -155,20 +155,20 @@ func DefineEvent[P any](b *Builder, name string, prio Priority) Event[P] {
 }
 
 // defineEvent declares a type of event of any class, and returns its number.
-func defineEvent[P any](b *Builder, name string, prio Priority) uint16 {
+func (b *Builder) defineEvent(name string, prio Priority, payload reflect.Type) uint16 {
 	b.shouldBeInSetup("DefineEvent")
 	p := b.prog
-	c, err := codec.New(reflect.TypeFor[P]())
+	c, err := codec.New(payload)
 	switch {
 	case err != nil:
 		reason, _, _ := strings.Cut(err.Error(), ", or give the type the methods") // not for payloads
-		b.faultf("event %s: payload %v: %s", name, reflect.TypeFor[P](), reason)
+		b.faultf("event %s: payload %v: %s", name, payload, reason)
 	case c.UsesHooks():
-		b.faultf("event %s: payload %v cannot use AppendState and LoadState: send strings and slices instead", name, reflect.TypeFor[P]())
+		b.faultf("event %s: payload %v cannot use AppendState and LoadState: send strings and slices instead", name, payload)
 	case len(p.Events) == StartEvent:
 		b.faultf("event %s: a model has at most %d types of event", name, StartEvent)
 	}
-	size := unsafe.Sizeof(*new(P))
+	size := payload.Size()
 	p.Events = append(p.Events, &EventInfo{Name: name, Priority: prio, Size: int(size), Variable: !c.Plain(), codec: c})
 	return uint16(len(p.Events) - 1)
 }
@@ -190,11 +190,7 @@ func Handle[S, P any](k Kind[S], e Event[P], h func(c *Context, s *S, p P)) {
 	}
 	info := k.b.prog.Events[e.id]
 	k.b.setHandler(k.id, e.id, func(c *Context, state unsafe.Pointer, m *Message) {
-		payload, err := info.Decode(c.eng.Payload(m))
-		if err != nil {
-			panic(breach("the payload is damaged: %v", err))
-		}
-		h(c, (*S)(state), *(*P)(payload))
+		h(c, (*S)(state), *(*P)(info.payloadOf(c, m)))
 	})
 }
 
@@ -295,22 +291,29 @@ func (b *Builder) SetWeight(id EntityID, weight float64) {
 
 // Init schedules event e of an entity of the scenario for itself at time at.
 func (e Event[P]) Init(b *Builder, id EntityID, at Time, payload P) {
+	if b.checkInitial(e.id, id, at) {
+		ev := InitialEvent{At: at, Entity: id, Event: e.id}
+		codec.PutPlain(unsafe.Pointer(&ev.Body), &payload, e.codec)
+		b.addInitial(ev)
+	}
+}
+
+// checkInitial reports whether Init may schedule an event, and otherwise tells the user why not.
+func (b *Builder) checkInitial(event uint16, id EntityID, at Time) bool {
 	p := b.prog
 	if b.done {
 		p.notes.warn("the model calls Event.Init of event %q during the run, which schedules "+
-			"nothing: in a handler, call Schedule or Send", p.Events[e.id].Name)
-		return
+			"nothing: in a handler, call Schedule or Send", p.Events[event].Name)
+		return false
 	}
 	if id == 0 || int(id) > len(p.EntityKind) || at < 0 {
 		b.errorf("initial event %s of entity %d at %v: the entity must exist and the time must be 0 or later",
-			p.Events[e.id].Name, id, at)
-		return
+			p.Events[event].Name, id, at)
+		return false
 	}
-	if p.Events[e.id].Large() {
-		b.faultf("initial event %s: payloads of initial events are at most %d bytes, without strings and slices", p.Events[e.id].Name, InlinePayload)
-		return
+	if p.Events[event].Large() {
+		b.faultf("initial event %s: payloads of initial events are at most %d bytes, without strings and slices", p.Events[event].Name, InlinePayload)
+		return false
 	}
-	ev := InitialEvent{At: at, Entity: id, Event: e.id}
-	e.put(unsafe.Pointer(&ev.Body), &payload)
-	b.addInitial(ev)
+	return true
 }

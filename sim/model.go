@@ -181,8 +181,8 @@ type Builder struct {
 	// done is set once setup has returned.
 	done    bool
 	hasGrid bool
-	// totals is the kind of the tiles of totals, or nil if there are none.
-	totals *Kind[totalTile]
+	// totalsKind is the kind of the tiles of totals, if the model has any.
+	totalsKind uint16
 	// refill holds the kinds for which setup must run again, keeping all their states.
 	refill KindSet
 	slices sliceLog

@@ -12,28 +12,37 @@ import (
 // MaxPayload is the largest size in bytes of an encoded payload with strings or slices.
 const MaxPayload = 1 << 20
 
+// body leaves all but the usual case to functions without type parameters, as the other methods of
+// Event do. Each package compiles those methods again for every payload that it can reach.
 func (e Event[P]) body(c *Context, payload *P) (b Body) {
 	switch {
 	case e.codec != nil && !e.codec.Plain():
-		return encodedBody(c, e.id, *payload)
+		copied := *payload // only this copy escapes to the heap
+		return encodedBody(c, e.id, unsafe.Pointer(&copied))
 	case unsafe.Sizeof(*payload) > InlinePayload:
-		large := &c.shared.large // b would escape, and cost every payload an allocation
-		*large = Body{}
-		e.put(unsafe.Pointer(unsafe.SliceData(c.eng.NewPayload(large, int(unsafe.Sizeof(*payload))))), payload)
-		return *large
-	default:
-		e.put(unsafe.Pointer(&b), payload)
+		return largeBody(c, unsafe.Pointer(payload), int(unsafe.Sizeof(*payload)), e.codec)
 	}
+	codec.PutPlain(unsafe.Pointer(&b), payload, e.codec)
 	return b
 }
 
-// encodedBody takes a copy of the payload, so that payloads of fixed size do not escape.
-//
-//go:noinline
-func encodedBody[P any](c *Context, event uint16, payload P) (b Body) {
+// largeBody stores a payload of fixed size. padded is nil if the payload has no padding.
+func largeBody(c *Context, payload unsafe.Pointer, size int, padded *codec.Codec) Body {
+	b := &c.shared.large // a local Body would escape to the heap
+	*b = Body{}
+	memory := c.eng.NewPayload(b, size)
+	if padded == nil {
+		copy(memory, unsafe.Slice((*byte)(payload), size))
+	} else {
+		padded.CopyFields(unsafe.Pointer(unsafe.SliceData(memory)), payload)
+	}
+	return *b
+}
+
+func encodedBody(c *Context, event uint16, payload unsafe.Pointer) (b Body) {
 	s := c.shared
 	e := s.prog.Events[event]
-	data := e.codec.Append(s.encoded[:0], unsafe.Pointer(&payload))
+	data := e.codec.Append(s.encoded[:0], payload)
 	if len(data) > MaxPayload {
 		panic(breach("event %s has a payload of %d bytes, but at most %d are allowed: split it into several events",
 			e.Name, len(data), MaxPayload))
@@ -43,8 +52,17 @@ func encodedBody[P any](c *Context, event uint16, payload P) (b Body) {
 	return b
 }
 
-// put copies a payload of fixed size to zeroed memory.
-func (e Event[P]) put(dst unsafe.Pointer, payload *P) { codec.PutPlain(dst, payload, e.codec) }
+// payloadOf returns a pointer to the payload of m, which is an event of this type.
+func (e *EventInfo) payloadOf(c *Context, m *Message) unsafe.Pointer {
+	if !e.Large() {
+		return unsafe.Pointer(&m.Body)
+	}
+	payload, err := e.Decode(c.eng.Payload(m))
+	if err != nil {
+		panic(breach("the payload is damaged: %v", err))
+	}
+	return payload
+}
 
 // Large reports whether the payload is not in the Body, but in memory from Engine.NewPayload.
 func (e *EventInfo) Large() bool { return e.Size > InlinePayload || e.Variable }

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"cmp"
+	"reflect"
 	"slices"
 	"unsafe"
 
@@ -42,10 +43,11 @@ type Turn struct {
 // a first turn that neither has scheduled, such as one from Event.Init.
 func (t *Turn) Since() Duration { return t.since }
 
-// periodic is a Periodic without the type of its state.
+// periodic is a Periodic without generic types, which every importer would compile again.
 type periodic struct {
 	kind   uint16
-	event  Event[None]
+	event  uint16
+	class  Priority
 	most   int
 	turnOf func(state unsafe.Pointer) *Turn
 }
@@ -55,7 +57,7 @@ type periodic struct {
 // this event. The handler is set with Handle as usual, reads [Turn.Since] rather than assuming the
 // period, and calls [Periodic.Schedule] rather than Context.Again.
 func DefinePeriodic[S any](k Kind[S], e Event[None], most int, turnOf func(s *S) *Turn) Periodic[S] {
-	p := &periodic{k.id, e, most, func(state unsafe.Pointer) *Turn { return turnOf((*S)(state)) }}
+	p := &periodic{k.id, e.id, e.prio, most, func(state unsafe.Pointer) *Turn { return turnOf((*S)(state)) }}
 	k.b.addPeriodic(p)
 	return Periodic[S]{p, turnOf}
 }
@@ -64,7 +66,7 @@ func DefinePeriodic[S any](k Kind[S], e Event[None], most int, turnOf func(s *S)
 func (p Periodic[S]) Start(c *Context, s *S, d Duration) {
 	t := p.turnOf(s)
 	t.beginWait(c, 0)
-	t.next = p.periodic.event.Schedule(c, d, None{})
+	t.next = c.eng.Schedule(d, p.periodic.event, p.periodic.class, Body{})
 }
 
 // Schedule schedules the next turn in place of any pending one. It comes after one period, or after
@@ -78,10 +80,14 @@ func (p Periodic[S]) Stop(c *Context, s *S) { p.turnOf(s).cancel(c) }
 
 func (p *periodic) schedule(c *Context, t *Turn, period Duration) {
 	if period <= 0 {
-		panic(breach("period %v of event %s must be above 0", period, c.shared.prog.EventName(p.event.id)))
+		panic(breach("period %v of event %s must be above 0", period, c.shared.prog.EventName(p.event)))
 	}
 	t.beginWait(c, period)
-	t.next = p.event.ScheduleAt(c, p.due(c, t, 0), None{})
+	t.next = p.scheduleAt(c, p.due(c, t, 0))
+}
+
+func (p *periodic) scheduleAt(c *Context, at Time) Ref {
+	return c.eng.Schedule(at.Sub(c.now), p.event, p.class, Body{})
 }
 
 // own resets a Turn that is not the entity's yet, and reports whether it already was.
@@ -134,7 +140,7 @@ func (p *periodic) arrive(c *Context, t *Turn) bool {
 	isScheduled := t.next.At == c.now && t.next.Key == c.cur.Key && t.next.Seq>>16 == c.cur.Seq>>16
 	if isScheduled && t.period > 0 {
 		if at := p.due(c, t, 0); at > c.now {
-			t.next = p.event.ScheduleAt(c, at, None{})
+			t.next = p.scheduleAt(c, at)
 			return false
 		}
 		t.passed += uint64(c.now.Sub(t.from) / t.period)
@@ -142,7 +148,7 @@ func (p *periodic) arrive(c *Context, t *Turn) bool {
 	if !isFirst && !t.isPending(c) && c.cur.Source() == c.self {
 		c.shared.prog.notes.warn("the model repeats the periodic event %q without its Periodic, so that it "+
 			"never stretches: call Periodic.Schedule, or Periodic.Start after a pause",
-			c.shared.prog.EventName(p.event.id))
+			c.shared.prog.EventName(p.event))
 	}
 	if isScheduled {
 		t.next = Ref{}
@@ -163,13 +169,13 @@ func (p *periodic) bringForward(c *Context, t *Turn) {
 	}
 	// The handler of a fork may have withdrawn the turn. One at Never was not queued at all.
 	if c.Cancel(t.next) || t.next.At == Never {
-		t.next = p.event.ScheduleAt(c, at, None{})
+		t.next = p.scheduleAt(c, at)
 	}
 }
 
 func (b *Builder) addPeriodic(p *periodic) {
 	b.mustBeInSetup("DefinePeriodic")
-	name := "event " + b.prog.EventName(p.event.id) + " of kind " + b.prog.Kinds[p.kind].Name
+	name := "event " + b.prog.EventName(p.event) + " of kind " + b.prog.Kinds[p.kind].Name
 	if slices.ContainsFunc(b.periodics, func(o *periodic) bool { return o.kind == p.kind && o.event == p.event }) {
 		b.faultf("%s is declared periodic twice", name)
 	}
@@ -185,14 +191,14 @@ func (b *Builder) settlePeriodics() {
 	}
 	// The order of the turns that come forward decides ties, so it must survive edits of the model.
 	slices.SortStableFunc(list, func(x, y *periodic) int {
-		return cmp.Compare(prog.EventName(x.event.id), prog.EventName(y.event.id))
+		return cmp.Compare(prog.EventName(x.event), prog.EventName(y.event))
 	})
 	byKind := make([][]*periodic, len(prog.Kinds))
 	for _, p := range list {
 		b.guardTurns(p)
 		byKind[p.kind] = append(byKind[p.kind], p)
 	}
-	prog.stretching.Event = defineEvent[None](b, "stretch-falls", System)
+	prog.stretching.Event = b.defineEvent("stretch-falls", System, reflect.TypeFor[None]())
 	for kind, own := range byKind {
 		if len(own) == 0 {
 			continue
@@ -208,13 +214,13 @@ func (b *Builder) settlePeriodics() {
 
 func (b *Builder) guardTurns(p *periodic) {
 	kind := b.prog.Kinds[p.kind]
-	if int(p.event.id) >= len(kind.Handlers) || kind.Handlers[p.event.id] == nil {
+	if int(p.event) >= len(kind.Handlers) || kind.Handlers[p.event] == nil {
 		b.faultf("event %s is declared periodic for kind %s, which does not handle it: call Handle",
-			b.prog.EventName(p.event.id), kind.Name)
+			b.prog.EventName(p.event), kind.Name)
 		return
 	}
-	handle := kind.Handlers[p.event.id]
-	kind.Handlers[p.event.id] = func(c *Context, state unsafe.Pointer, m *Message) {
+	handle := kind.Handlers[p.event]
+	kind.Handlers[p.event] = func(c *Context, state unsafe.Pointer, m *Message) {
 		if p.arrive(c, p.turnOf(state)) {
 			handle(c, state, m)
 		}

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"reflect"
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/warning"
@@ -72,7 +73,7 @@ func (b *Builder) SetSteps(every Duration, how Activation) {
 // DefinePhase adds a phase to the end of every step.
 func DefinePhase(b *Builder, name string) Phase {
 	b.mustBeInSetup("DefinePhase")
-	p := Phase{defineEvent[None](b, name, phaseClass)}
+	p := Phase{b.defineEvent(name, phaseClass, reflect.TypeFor[None]())}
 	b.prog.Steps.Phases = append(b.prog.Steps.Phases, PhaseInfo{Event: p.event})
 	return p
 }

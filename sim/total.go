@@ -41,12 +41,12 @@ func (t Tally) Mean() float64 { return t.Sum / float64(max(t.Count, 1)) }
 // DefineTotal declares a total over the whole run.
 func DefineTotal(b *Builder, name, unit, doc string) *Total {
 	p := b.prog
-	if b.totals == nil {
+	if p.totals == 0 {
 		k := DefineKind[totalTile](b, "totals", "holds a total")
 		Draw(k, Style[totalTile]{Hidden: true, Label: func(id EntityID, _ *totalTile) string { return p.Tiles[id-p.FirstTile].layer.(*Total).name }})
-		b.totals = &k
+		b.totalsKind = k.id
 	}
-	t := &Total{name: name, tile: uint32(len(p.Tiles)), index: p.totals, kind: b.totals.id, prog: p}
+	t := &Total{name: name, tile: uint32(len(p.Tiles)), index: p.totals, kind: b.totalsKind, prog: p}
 	p.totals++
 	b.addTile(Tile{Kind: t.kind, PatchWords: int(unsafe.Sizeof(accumulator{}) / 8), layer: t})
 	b.later = append(b.later, func() {
@@ -70,10 +70,10 @@ func DefineStepTotal(b *Builder, name, unit, doc string) *Total {
 // recordTotals adds a phase at the last instant of each step, in which the totals are recorded.
 func (b *Builder) recordTotals() {
 	p := b.prog
-	if b.totals == nil || p.Steps.Every == 0 {
+	if p.totals == 0 || p.Steps.Every == 0 {
 		return
 	}
-	OnPhase(*b.totals, DefinePhase(b, "end-of-step"), func(c *Context, _ *totalTile) {
+	b.onPhase(b.totalsKind, DefinePhase(b, "end-of-step"), func(c *Context, _ unsafe.Pointer, _ *Message) {
 		t := p.Tiles[c.self-p.FirstTile].layer.(*Total)
 		t.series.Observe(c, t.Read(c).Sum)
 	})

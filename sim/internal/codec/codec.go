@@ -430,9 +430,17 @@ func PutPlain[T any](dst unsafe.Pointer, v *T, padded *Codec) {
 		*(*T)(dst) = *v
 		return
 	}
-	for _, r := range padded.fields {
+	padded.CopyFields(dst, unsafe.Pointer(v))
+}
+
+// CopyFields copies a plain value without its padding. Inlined, it would be compiled again for every
+// type of payload.
+//
+//go:noinline
+func (c *Codec) CopyFields(dst, src unsafe.Pointer) {
+	for _, r := range c.fields {
 		copy(unsafe.Slice((*byte)(unsafe.Add(dst, r.Offset)), r.size),
-			unsafe.Slice((*byte)(unsafe.Add(unsafe.Pointer(v), r.Offset)), r.size))
+			unsafe.Slice((*byte)(unsafe.Add(src, r.Offset)), r.size))
 	}
 }
 
