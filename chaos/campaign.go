@@ -9,7 +9,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/simnode/simnode/internal/base/tally"
 	"github.com/simnode/simnode/limits"
 )
 
@@ -136,7 +135,6 @@ func Campaign(ctx context.Context, o Options) *Report {
 		})
 	}
 	group.Wait()
-	tally.Report(ctx, &c.report.Counts.shares)
 	c.report.Elapsed = time.Since(start)
 	slices.SortFunc(c.report.Findings, func(a, b *Finding) int { return cmp.Compare(a.Seed, b.Seed) })
 	return &c.report

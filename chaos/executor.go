@@ -9,7 +9,6 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/internal/run/holders"
-	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
@@ -134,12 +133,12 @@ func (e *executor) prepare(s *task, b *control.Bundle) (err error) {
 	o := node.PartOptions{
 		Checkpoints: true, Map: s.job.Map(), Sheets: s.job.Sheets, Hop: s.job.Hop, Memory: &e.p.frames, Window: e.w.settings.window,
 		Owner: s.job.Owner, Me: s.me, Workers: e.p.workers, Observe: true, Trace: s.spec.trace, TurnEvents: e.w.settings.sliceEvents,
-		Wake: func() { s.woken = true }, Adder: e.w.settings.adder,
+		Wake: func() { s.woken = true }, Adder: e.w.settings.adder, Freedom: e.w.settings.freedom,
 	}
 	if r := s.job.Restore; r != nil {
 		o.Restore = &node.RestoredFrom{At: r.At}
 	}
-	s.part, err = node.NewPart(choice.WithFreedom(context.Background(), e.w.settings.freedom), s.prog, o)
+	s.part, err = node.NewPart(context.Background(), s.prog, o)
 	if err != nil {
 		return err
 	}

@@ -19,10 +19,10 @@ func TestJobsThatTakeTurnsGiveTheirOwnResults(t *testing.T) {
 	r := Campaign(t.Context(), o)
 	check(t, r)
 	turns := r.Counts.Queue
-	t.Logf("%d seeds in %v: %+v, %+v", r.Seeds, r.Elapsed, turns, r.Counts.shares)
-	for _, n := range r.Counts.shares.All() {
+	t.Logf("%d seeds in %v: %+v, %+v", r.Seeds, r.Elapsed, turns, r.Counts.Shares)
+	for _, n := range r.Counts.Shares.All() {
 		if *n == 0 && !tier.IsReduced() {
-			t.Errorf("the seeds do not bring about all of %+v", r.Counts.shares)
+			t.Errorf("the seeds do not bring about all of %+v", r.Counts.Shares)
 		}
 	}
 	if min(turns.Passed, turns.Outranked, turns.LeftPaused, turns.OutOfTime) == 0 && !tier.IsReduced() {

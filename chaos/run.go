@@ -66,7 +66,7 @@ type Counts struct {
 	Queue    QueueCounts
 	Inputs   InputCounts
 	Lasting  LastingCounts
-	shares   tally.Shares
+	Shares   tally.Shares
 }
 
 // Add adds o to c.
@@ -78,7 +78,7 @@ func (c *Counts) Add(o *Counts) {
 	c.Queue.add(o.Queue)
 	c.Inputs.add(o.Inputs)
 	c.Lasting.add(o.Lasting)
-	c.shares.Add(&o.shares)
+	c.Shares.Add(&o.Shares)
 	for r := range c.Kills {
 		for p := range c.Kills[r] {
 			c.Kills[r][p] += o.Kills[r][p]
@@ -124,7 +124,7 @@ func (w *world) count(c *Counts) {
 	c.Older = w.lost
 	c.Widenings = w.widenings
 	c.Queue = w.turns
-	c.shares = w.shares
+	c.Shares = w.shares
 	c.Inputs = w.inputs
 	c.Lasting = w.lastingCounts
 	c.HandOvers = w.moves.handovers

@@ -24,23 +24,28 @@ type Beginning struct {
 // BeginningOf runs only the start handlers of a program. The program cannot be used afterwards.
 // It fails if they would fill the memory.
 func BeginningOf(ctx context.Context, p *sim.Program) (*Beginning, error) {
+	return StreamBeginning(ctx, p, nil)
+}
+
+// StreamBeginning runs only the start handlers of a program, and passes each event to take. Only
+// if take is nil does it fill Beginning.Events.
+func StreamBeginning(ctx context.Context, p *sim.Program, take streamed.Events) (*Beginning, error) {
 	if err := footprint.Check(footprint.Rest(p)); err != nil {
 		return nil, err
 	}
-	ctx, stop := footprint.Watch(ctx, footprint.NewGuard(ctx))
+	ctx, stop := footprint.Watch(ctx, footprint.NewGuard())
 	defer stop()
-	b, err := beginningOf(ctx, p)
+	b, err := beginningOf(ctx, p, take)
 	return b, cmp.Or(stop(), err)
 }
 
-func beginningOf(ctx context.Context, p *sim.Program) (*Beginning, error) {
+func beginningOf(ctx context.Context, p *sim.Program, take streamed.Events) (*Beginning, error) {
 	var observed observationHash
 	s, err := NewStepper(ctx, p, nil, &observed)
 	if err != nil {
 		return nil, err
 	}
 	b, r := &Beginning{Events: map[sim.InitialEvent]int{}}, s.r
-	take := streamed.EventsOf(ctx)
 	if take == nil {
 		take = func(e sim.InitialEvent) { b.Events[e]++ }
 	}

@@ -52,6 +52,9 @@ func RunRestless(ctx context.Context, p *sim.Program, o Options, pick func() int
 	return c.runToEnd(ctx, o)
 }
 
+// LimitRoom lowers the bytes that the sample may take.
+func (s *Sampler) LimitRoom(bytes uint64) { s.room = bytes }
+
 // LimitStates lowers the size in bytes of the largest state that the member sends.
 func (p *Part) LimitStates(size int) { p.w.members.maxState = size }
 

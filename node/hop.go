@@ -138,6 +138,7 @@ func (c *localRun) catchUp(ctx context.Context, o Options, t sim.Time) (*world, 
 	quiet := Options{
 		Regions: o.Regions, Workers: o.Workers, Trace: o.Trace, Tracks: o.Tracks, Places: o.Places, Bins: o.Bins, ChainLimit: o.ChainLimit,
 		Balance: o.Balance, StopWait: time.Nanosecond, hop: o.hop, timers: o.timers,
+		Export: o.Export, Freedom: o.Freedom, Ledger: o.Ledger,
 	}
 	if c.speculative {
 		quiet.Sync = lbts.Speculative

@@ -8,7 +8,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// A run whose context has a parallel.Ledger measures its work and critical path. It has one worker,
+// A run with Options.Ledger measures its work and critical path. It has one worker,
 // is conservative, and does one thing at a time.
 
 // timedWindow returns the end of the current window, or Never if the run has no ledger. A window

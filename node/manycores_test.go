@@ -1,7 +1,6 @@
 package node_test
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"sync/atomic"
@@ -25,17 +24,17 @@ import (
 var tolls = node.Tolls{Cut: 1_400_000, Survey: 800, Move: 6000, Ghost: 260, Sample: 1700}
 
 // run runs a load with the layout that it gets without flags. It returns the handlers' time.
-func (l workload) run(ctx context.Context, t *testing.T, mode loadbalance.Mode) (float64, *node.Outcome) {
+func (l workload) run(t *testing.T, mode loadbalance.Mode, ledger *parallel.Ledger) (float64, *node.Outcome) {
 	var work atomic.Int64
 	p := l.program(t, &work)
 	o := node.Options{
 		Regions: choice.FirstRegions(p, 1, l.Workers), ChooseRegions: true, Workers: l.Workers,
-		Balance: loadbalance.Policy{Mode: mode},
+		Balance: loadbalance.Policy{Mode: mode}, Ledger: ledger,
 	}
 	if !l.TollFree {
 		o = tolls.On(o)
 	}
-	out, err := node.Run(ctx, p, o)
+	out, err := node.Run(t.Context(), p, o)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -44,7 +43,7 @@ func (l workload) run(ctx context.Context, t *testing.T, mode loadbalance.Mode) 
 
 func (l workload) speedup(t *testing.T, mode loadbalance.Mode) (speedup float64, out *node.Outcome) {
 	synctest.Test(t, func(t *testing.T) {
-		work, outcome := l.run(t.Context(), t, mode)
+		work, outcome := l.run(t, mode, nil)
 		speedup, out = work/float64(outcome.Elapsed), outcome
 	})
 	return speedup, out
@@ -54,7 +53,7 @@ func (l workload) speedup(t *testing.T, mode loadbalance.Mode) (speedup float64,
 func (l workload) computedSpeedup(t *testing.T) (speedup float64) {
 	synctest.Test(t, func(t *testing.T) {
 		ledger := parallel.NewLedger(l.Workers)
-		work, _ := l.run(parallel.WithLedger(t.Context(), ledger), t, loadbalance.Auto)
+		work, _ := l.run(t, loadbalance.Auto, ledger)
 		estimates := ledger.Close(0)
 		speedup = work / float64(estimates[len(estimates)-2].Total())
 	})

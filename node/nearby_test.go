@@ -70,13 +70,13 @@ func TestOnlyASendToAStrangerRollsTheJobBack(t *testing.T) {
 
 // The summary tells that entities were dealt out from their moves without a new map.
 func TestDealingMovesEntitiesWithoutANewMap(t *testing.T) {
-	ctx := choice.WithFreedom(t.Context(), choice.Freedom{Dealing: choice.DealInTurn})
+	freedom := choice.Freedom{Dealing: choice.DealInTurn}
 	program := func() *sim.Program { return stripProgram(t, 3*sim.Minute, nil) }
-	alone, err := node.Run(ctx, program(), node.Options{Regions: 2})
+	alone, err := node.Run(t.Context(), program(), node.Options{Regions: 2, Freedom: freedom})
 	if err != nil {
 		t.Fatal(err)
 	}
-	cluster := newTestClusterIn(ctx, t, 1, 2, 1, program, &tape{}, func(int, *node.PartOptions) {})
+	cluster := newTestClusterWith(t, 1, 2, 1, program, &tape{}, func(_ int, o *node.PartOptions) { o.Freedom = freedom })
 	for layout, out := range map[string]*node.Outcome{"one process": alone, "two members": cluster.run()} {
 		if b := out.Balanced; b.Moved == 0 || b.Map.Version() != 1 {
 			t.Errorf("%s: %d entities moved at %d cuts, and the map has version %d", layout, b.Moved, out.Cuts, b.Map.Version())

@@ -64,13 +64,6 @@ func newTestCluster(t testing.TB, seed uint64, members, each int, program func()
 }
 
 func newTestClusterWith(t testing.TB, seed uint64, members, each int, program func() *sim.Program, sink sim.Sink, adjust func(m int, o *node.PartOptions)) *testCluster {
-	return newTestClusterIn(context.Background(), t, seed, members, each, program, sink, adjust)
-}
-
-func newTestClusterIn(
-	ctx context.Context, t testing.TB, seed uint64, members, each int, program func() *sim.Program, sink sim.Sink,
-	adjust func(m int, o *node.PartOptions),
-) *testCluster {
 	r := sim.NewRand(seed, 1234)
 	c := &testCluster{t: t, rand: &r, nextObs: make([]uint64, members)}
 	for m := range members {
@@ -82,7 +75,7 @@ func newTestClusterIn(
 		o := node.PartOptions{Owner: c.owner, Me: m, Workers: 1, Observe: true, Trace: true, Bins: 10}
 		adjust(m, &o)
 		c.windows = o.Window > 0
-		p, err := node.NewPart(ctx, program(), o)
+		p, err := node.NewPart(context.Background(), program(), o)
 		if err != nil {
 			t.Fatal(err)
 		}

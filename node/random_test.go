@@ -275,7 +275,8 @@ func (x *trial) inOneProcess(regions int, taken *memoryStore) ending {
 		}
 		defer sendLive(p, from, sim.NewRand(r.Uint64(), 0))()
 	}
-	out, err := node.RunPatient(choice.WithFreedom(x.t.Context(), x.freedom), p, o)
+	o.Freedom = x.freedom
+	out, err := node.RunPatient(x.t.Context(), p, o)
 	if e.out = out; err != nil {
 		e.failure = err.Error()
 	}
@@ -294,8 +295,8 @@ func (x *trial) inCluster(regions int, taken *memoryStore) ending {
 		program := func() *sim.Program { return x.recipe.programIn(x.t, x.paging) }
 		sheets := x.drawSheets(members * (regions / members))
 		seed := x.rand.Uint64()
-		ctx := choice.WithFreedom(x.t.Context(), x.freedom)
-		c.testCluster = newTestClusterIn(ctx, x.t, seed, members, regions/members, program, x.got, func(_ int, o *node.PartOptions) {
+		c.testCluster = newTestClusterWith(x.t, seed, members, regions/members, program, x.got, func(_ int, o *node.PartOptions) {
+			o.Freedom = x.freedom
 			if o.Window = []int{-1, 1, 4, 64}[seed%4]; x.sync == lbts.Speculative {
 				o.Window = -1
 			}

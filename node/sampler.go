@@ -48,6 +48,8 @@ type Sampler struct {
 	habits map[eventType]*habit
 	start  trialStart
 	guard  *footprint.Guard
+	// room, unless 0, limits the bytes that the sample may take, for tests.
+	room uint64
 }
 
 // NewSampler sets a program up. Of the options it uses Sink, Trace and Tracks.
@@ -82,7 +84,7 @@ func NewSampler(ctx context.Context, p *sim.Program, o Options) (*Sampler, error
 // error of type *Failure is the model's fault.
 func (s *Sampler) Run(ctx context.Context, limit time.Duration) (*forecast.Sample, error) {
 	s.probeEvery = limit / samplePeriods / periodProbes
-	s.guard = footprint.NewGuard(ctx)
+	s.guard = footprint.NewGuardWithin(s.room)
 	err := s.runStart(ctx, max(limit, leastStartTime))
 	if err = cmp.Or(ctx.Err(), err); err != nil {
 		return nil, err

@@ -91,7 +91,8 @@ func sampleInLittleRoom(t *testing.T, setup func(*sim.Builder)) (*forecast.Sampl
 		t.Fatal(err)
 	}
 	debug.FreeOSMemory()
-	return s.Run(footprint.WithMost(t.Context(), 16<<20), time.Hour)
+	s.LimitRoom(16 << 20)
+	return s.Run(t.Context(), time.Hour)
 }
 
 //simnode:race

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/cputime"
-	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/internal/sizing/forecast"
@@ -70,11 +69,11 @@ func (s *Sampler) takeTrialStart() {
 }
 
 // Try measures the engine's own work in one process of the given layout. limit is the approximate
-// wall time to spend. Try may be called once, after Run. ctx must have a new ledger for the
+// wall time to spend. Try may be called once, after Run. o.Ledger must be a new ledger for the
 // layout's workers. Try uses o.Reducer and the options that NewSampler uses. It returns nil if the
 // sample is too small or cannot be continued, or as soon as ctx is done or the memory runs out.
 func (s *Sampler) Try(ctx context.Context, l forecast.Layout, o Options, limit time.Duration) *forecast.Trial {
-	ctx, stop := footprint.Watch(ctx, footprint.NewGuard(ctx))
+	ctx, stop := footprint.Watch(ctx, footprint.NewGuard())
 	defer stop()
 	var trial *forecast.Trial
 	if !wait.For(ctx, wait.Go(func() { trial = s.try(ctx, l, o, limit) })) {
@@ -92,7 +91,7 @@ func (s *Sampler) try(ctx context.Context, l forecast.Layout, o Options, limit t
 		return nil
 	}
 	o = Options{
-		Sink: o.Sink, Reducer: o.Reducer, Trace: o.Trace, Tracks: o.Tracks,
+		Sink: o.Sink, Reducer: o.Reducer, Trace: o.Trace, Tracks: o.Tracks, Ledger: o.Ledger,
 		Regions: l.Regions, Workers: 1, Restore: from.image.Restore(), StopWait: limit,
 	}
 	c, err := prepare(ctx, &from.prog, o)
@@ -104,7 +103,7 @@ func (s *Sampler) try(ctx context.Context, l forecast.Layout, o Options, limit t
 	mark := cputime.Now()
 	err = c.execute(ctx, o)
 	wall, alone := cputime.Since(mark)
-	estimates, reached := parallel.LedgerOf(ctx).Close(0), c.progress().Now
+	estimates, reached := o.Ledger.Close(0), c.progress().Now
 	events := c.w.eventCount() - from.events
 	if err != nil || reached <= from.image.At || events == 0 {
 		return nil

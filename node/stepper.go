@@ -6,7 +6,6 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/live/journal"
-	"github.com/simnode/simnode/internal/recovery/schema"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )
@@ -87,9 +86,6 @@ func newStepper(ctx context.Context, p *sim.Program, o Options) (*Stepper, error
 	s := &Stepper{c: c, r: c.w.rs[0]}
 	if o.Restore != nil {
 		s.now = o.Restore.At
-	}
-	if starts := schema.StartsOf(ctx); starts != nil {
-		s.r.noteStarts(starts)
 	}
 	return s, nil
 }

@@ -13,8 +13,9 @@ type startEngine struct {
 	starts *schema.Starts
 }
 
-// noteStarts reports to starts what the region's start handlers schedule and send.
-func (r *region) noteStarts(starts *schema.Starts) {
+// NoteStarts reports to starts what the start handlers schedule and send. Call it before Run.
+func (s *Stepper) NoteStarts(starts *schema.Starts) {
+	r := s.r
 	engine := &startEngine{r, starts}
 	for i := range r.kinds {
 		start := r.kinds[i].start

@@ -12,7 +12,6 @@ import (
 
 	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/internal/reading/paramstruct"
-	"github.com/simnode/simnode/internal/recovery/streamed"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
@@ -203,7 +202,7 @@ func (o *original) beginningWith(changes []change) (beginning, error) {
 		}
 		b.untimed += digestOf(e)
 	}
-	rest, err := node.BeginningOf(streamed.WithEvents(context.Background(), add), p)
+	rest, err := node.StreamBeginning(context.Background(), p, add)
 	if err != nil {
 		return beginning{}, err
 	}

@@ -42,20 +42,29 @@ func ReadImage(ctx context.Context, where string, number uint64) (*Image, error)
 }
 
 // ReadImage is like the function ReadImage.
-func (c Choice) ReadImage(ctx context.Context, where string) (image *Image, err error) {
+func (c Choice) ReadImage(ctx context.Context, where string) (*Image, error) {
+	return c.StreamImage(ctx, where, nil)
+}
+
+// StreamImage reads the chosen checkpoint. A stream, if given, takes the regions of a large one.
+func (c Choice) StreamImage(
+	ctx context.Context, where string, stream *streamed.Checkpoint[Image],
+) (image *Image, err error) {
 	if IsArchive(where) || (!HoldsRun(where) && len(ArchivesIn(where)) > 0) {
 		if where, c.Number, err = c.FindArchived(ctx, where); err != nil {
 			return nil, err
 		}
 	}
-	if image, err = readImage(ctx, where, c); err != nil {
+	if image, err = readImage(ctx, where, c, stream); err != nil {
 		return nil, err
 	}
 	image.Source = where
 	return image, nil
 }
 
-func readImage(ctx context.Context, where string, c Choice) (_ *Image, err error) {
+func readImage(
+	ctx context.Context, where string, c Choice, stream *streamed.Checkpoint[Image],
+) (_ *Image, err error) {
 	path := where
 	if IsArchive(where) || isFile(where) {
 		if path, err = os.MkdirTemp("", "simnode-fork-"); err != nil {
@@ -76,20 +85,22 @@ func readImage(ctx context.Context, where string, c Choice) (_ *Image, err error
 	}
 	d, err := Inspect(ctx, path, false, func(string) {})
 	if errors.Is(err, checkpoint.ErrInUse) {
-		return readLiveImage(ctx, where, c)
+		return readLiveImage(ctx, where, c, stream)
 	}
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = cmp.Or(err, d.Close()) }()
-	image, err := d.image(ctx, where, c)
+	image, err := d.image(ctx, where, c, stream)
 	if IsDamage(err) {
 		err = usage.Errorf("%s: %w; checkpoint verify lists the intact checkpoints", where, err)
 	}
 	return image, err
 }
 
-func (d *Dir) image(ctx context.Context, where string, c Choice) (*Image, error) {
+func (d *Dir) image(
+	ctx context.Context, where string, c Choice, stream *streamed.Checkpoint[Image],
+) (*Image, error) {
 	m, err := d.find(c.Number)
 	if err == nil && c.Number == Latest {
 		m, err = c.among(where, d.usable())
@@ -109,15 +120,17 @@ func (d *Dir) image(ctx context.Context, where string, c Choice) (*Image, error)
 		Model: s.Model, ModelVersion: s.ModelVersion, Bundle: bundle, Seed: m.Seed, End: s.End, Set: s.Set,
 		Sample: PointOf(m).Sample,
 	}
-	if image.Regions, err = readRegions(ctx, image, regions); err != nil {
+	if image.Regions, err = readRegions(ctx, image, regions, stream); err != nil {
 		return nil, err
 	}
 	return image, nil
 }
 
 // readRegions returns the chunks of an image, or nil if the caller has taken them as a stream.
-func readRegions(ctx context.Context, image *Image, regions []Region) ([][]node.ImageChunk, error) {
-	if stream := streamed.CheckpointOf(ctx); stream != nil {
+func readRegions(
+	ctx context.Context, image *Image, regions []Region, stream *streamed.Checkpoint[Image],
+) ([][]node.ImageChunk, error) {
+	if stream != nil {
 		chunks, err := copyChunks(ctx, regions, stream.Above)
 		if !errors.Is(err, errLarge) {
 			return chunks, err

@@ -15,6 +15,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/stray"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/recovery/streamed"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -26,10 +27,12 @@ import (
 var errChanged = errors.New("it changed while it was being copied")
 
 // readLiveImage reads a checkpoint from a run directory that is in use.
-func readLiveImage(ctx context.Context, where string, c Choice) (image *Image, err error) {
+func readLiveImage(
+	ctx context.Context, where string, c Choice, stream *streamed.Checkpoint[Image],
+) (image *Image, err error) {
 	const tries, pause = 10, 100 * time.Millisecond
 	for range tries {
-		if image, err = readFromCopy(ctx, where, c); !errors.Is(err, errChanged) && !IsDamage(err) {
+		if image, err = readFromCopy(ctx, where, c, stream); !errors.Is(err, errChanged) && !IsDamage(err) {
 			return image, err
 		}
 		if err := wait.Sleep(ctx, pause); err != nil {
@@ -40,7 +43,9 @@ func readLiveImage(ctx context.Context, where string, c Choice) (image *Image, e
 		"or fork from its --archive", where, err)
 }
 
-func readFromCopy(ctx context.Context, where string, c Choice) (_ *Image, err error) {
+func readFromCopy(
+	ctx context.Context, where string, c Choice, stream *streamed.Checkpoint[Image],
+) (_ *Image, err error) {
 	temp, err := os.MkdirTemp("", "simnode-fork-")
 	if err != nil {
 		return nil, err
@@ -62,7 +67,7 @@ func readFromCopy(ctx context.Context, where string, c Choice) (_ *Image, err er
 	}
 	defer func() { err = cmp.Or(err, d.Close()) }()
 	d.Path = where // for messages; the scenario's file never changes
-	return d.image(ctx, where, c)
+	return d.image(ctx, where, c, stream)
 }
 
 // fileVersion tells whether a file has changed.

@@ -14,6 +14,7 @@ import (
 	"github.com/simnode/simnode/cluster/certs"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/paging"
+	"github.com/simnode/simnode/internal/run/crash"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/saved"
@@ -98,6 +99,8 @@ type Config struct {
 	// KeepCrashOutput lets the node call debug.SetCrashOutput, so that its next process can tell
 	// whether the system has refused it memory.
 	KeepCrashOutput bool
+	// Monitor, if not nil, gives a standing node a process that reports its crashes.
+	Monitor *crash.Options
 	// pagingDir is where jobs page. If it is empty, they do so in Dir.
 	pagingDir string
 	// pagingTrial changes the paging files in tests.

@@ -1,7 +1,6 @@
 package server
 
 import (
-	"context"
 	"os"
 	"slices"
 	"time"
@@ -21,8 +20,8 @@ const (
 )
 
 // watchCrashes reports the crash of the node's previous process, and starts a monitor for this one
-// if ctx asks for it. It must run before the node takes a job, and before watchMemory.
-func (n *Node) watchCrashes(ctx context.Context) {
+// if Config.Monitor is set. It must run before the node takes a job, and before watchMemory.
+func (n *Node) watchCrashes() {
 	c := &n.config
 	if c.Control.Disposable {
 		return
@@ -34,8 +33,7 @@ func (n *Node) watchCrashes(ctx context.Context) {
 		// The log refuses the report if the monitor has made it already.
 		n.group.Go(func() { _ = n.commitCommand(n.ctx, control.Command{Team: &team.Command{Crash: report}}) })
 	}
-	terminationLog, wanted := crash.Wanted(ctx)
-	if !wanted {
+	if c.Monitor == nil {
 		return
 	}
 	orders := crash.Orders{Cluster: c.Cluster, Node: c.Name, Protocol: Protocol, Files: []string{file}}
@@ -43,8 +41,8 @@ func (n *Node) watchCrashes(ctx context.Context) {
 	orders.CA = c.certFiles.ca
 	orders.Cert = c.certFiles.cert
 	orders.Key = c.certFiles.key
-	if terminationLog != "" {
-		orders.Files = append(orders.Files, terminationLog)
+	if c.Monitor.TerminationLog != "" {
+		orders.Files = append(orders.Files, c.Monitor.TerminationLog)
 	}
 	monitor, err := crash.Start(orders)
 	if err != nil {

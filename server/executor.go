@@ -263,8 +263,9 @@ func (e *executor) prepare(s *task, data []byte) error {
 		o.SetUpAgain = s.plan.AnotherProgram
 		s.undelivered.Store(int64(len(s.job.Members)))
 	}
-	ctx := choice.WithFreedom(s.ctx, choice.FreedomFor(spec.Balance))
-	if s.part, err = node.NewPart(agents.WithExport(ctx, s.export), program, o); err != nil {
+	o.Freedom = choice.FreedomFor(spec.Balance)
+	o.Export = s.export
+	if s.part, err = node.NewPart(s.ctx, program, o); err != nil {
 		return err
 	}
 	if s.records() {

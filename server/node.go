@@ -226,7 +226,7 @@ func (n *Node) startComponents(ctx context.Context) error {
 	n.exec.unacknowledged = n.cluster.Backlog
 	close(late.ready)
 
-	n.watchCrashes(ctx)
+	n.watchCrashes()
 	n.group.Go(func() { n.loop.run(n.ctx) })
 	if c.Spin && runtime.GOMAXPROCS(0) == 1 {
 		n.group.Go(n.loop.spin)

@@ -56,7 +56,7 @@ func (w *workspace) replan(ctx context.Context, d *saved.Dir) (p *plan.Plan, err
 	if loader.Paging, err = w.openPaging(s.Values(), nodes); err != nil {
 		return nil, err
 	}
-	loader.Team = plan.TeamFor(ctx, control.Spec{Workers: cmp.Or(o.Workers, s.Workers), Regions: cmp.Or(o.Regions, s.Regions)})
+	loader.Team = plan.TeamFor(control.Spec{Workers: cmp.Or(o.Workers, s.Workers), Regions: cmp.Or(o.Regions, s.Regions)}, w.ledger)
 	overrides := o.File == "" && (given.Any(setting.OverridesScenario) || len(o.Set) > 0)
 	first := loader
 	if overrides { // only the second setup runs, so the first needs no states

@@ -74,12 +74,11 @@ func (e *engine) execute(ctx context.Context) (*summary.Summary, error) {
 	case err == nil && out.Interrupted && w.dir != nil:
 		return nil, errors.Join(errSuspended, e.simulation.Recorder.Close())
 	}
-	ledger := parallel.LedgerOf(ctx)
-	ledger.Enter(parallel.Files)
+	w.ledger.Enter(parallel.Files)
 	if err := errors.Join(err, e.simulation.Recorder.Finish(out.End)); err != nil {
 		return nil, err
 	}
-	ledger.Enter(parallel.Report)
+	w.ledger.Enter(parallel.Report)
 	regions := len(out.Regions)
 	return w.plan.Summarize(summary.Run{
 		Dir:      w.out,
@@ -90,7 +89,7 @@ func (e *engine) execute(ctx context.Context) (*summary.Summary, error) {
 		Wall:     wall,
 		Paused:   paused,
 		From:     w.start.At,
-		Team:     plan.TeamFor(ctx, w.plan.Spec),
+		Team:     plan.TeamFor(w.plan.Spec, w.ledger),
 	})
 }
 
@@ -103,6 +102,7 @@ func (e *engine) prepare(ctx context.Context) (node.Options, error) {
 	}
 	o.Progress = e.report
 	o.StopWait = stopWait
+	o.Ledger = w.ledger
 	if w.Advanced != nil {
 		o.Advanced = w.advance
 	}
@@ -145,7 +145,7 @@ func (e *engine) open(ctx context.Context, workers int) (err error) {
 		}
 		return usage.Wrap(err)
 	}
-	e.simulation.Recorder.SetWorkers(ctx, workers)
+	e.simulation.Recorder.SetTeam(parallel.Team{Workers: workers, Ledger: w.ledger})
 	return nil
 }
 

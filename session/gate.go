@@ -58,7 +58,7 @@ func (r *local) openGate(w *workspace, run backend) (err error) {
 	p := w.plan.Program
 	g.state.Store(state)
 	g.journal, g.keeper = state.Journal(p.Journal), gatekeeper.New(run, g, p)
-	g.keeper.Limit = cmp.Or(w.journalLimit, g.keeper.Limit)
+	g.keeper.Limit = cmp.Or(w.Internal.JournalLimit, g.keeper.Limit)
 	p.Journal, w.gate = g.journal, g
 	g.table, err = w.plan.OpenLiveTable(w.out, w.Notify)
 	return err

@@ -13,7 +13,6 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
-	"github.com/simnode/simnode/internal/run/gatekeeper"
 	"github.com/simnode/simnode/internal/run/live"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
@@ -75,7 +74,6 @@ func Start(ctx context.Context, o Options) Run { return startIn(ctx, &workspace{
 func startIn(ctx context.Context, w *workspace) *local {
 	w.SetValues(w.Values()) // moves a setting from Extra to its own field, if it has one
 	w.Program = cmp.Or(w.Program, "simnode")
-	w.journalLimit = gatekeeper.LimitIn(ctx)
 	if w.Notify == nil {
 		w.Notify = func(string) {}
 	}

@@ -39,12 +39,12 @@ func (r *local) performMeasured(ctx context.Context, w *workspace) (_ *summary.S
 		return nil, err
 	}
 	w.Pace = "none"
-	ledger := parallel.NewLedger(w.Scaling)
+	w.ledger = parallel.NewLedger(w.Scaling)
 	collected := collectorTime()
 	began := cputime.Now()
-	s, err := r.perform(parallel.WithLedger(ctx, ledger), w)
+	s, err := r.perform(ctx, w)
 	if err == nil {
-		s.Scaling = scalingOf(ledger.Close(collectorTime() - collected))
+		s.Scaling = scalingOf(w.ledger.Close(collectorTime() - collected))
 		s.Scaling.ProcessorShare, s.Scaling.Slowed = cputime.Slowed(cputime.Since(began))
 	}
 	return s, err

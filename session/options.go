@@ -106,6 +106,8 @@ type Options struct {
 	HungAfter time.Duration
 	// Disk replaces the disk operations on Data in tests.
 	Disk checkpoint.Disk
+	// Internal is for simnode itself, and is not kept compatible.
+	Internal plan.Internal
 }
 
 func (o *Options) check() error {
@@ -163,7 +165,7 @@ func (o *Options) spec() control.Spec {
 }
 
 func (o *Options) request() plan.Request {
-	return plan.Request{File: o.File, Models: o.Models, Spec: o.spec()}
+	return plan.Request{File: o.File, Models: o.Models, Spec: o.spec(), Resident: o.Internal.Resident}
 }
 
 // outlines returns a loader of run directories for a process that does not run the whole scenario.

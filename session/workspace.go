@@ -12,6 +12,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/filelock"
 	"github.com/simnode/simnode/internal/base/paging"
+	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/run/plan"
@@ -53,8 +54,8 @@ type workspace struct {
 	gate *localGate
 	// resumedGate is the state with which that gate opens, or nil for a new run.
 	resumedGate *gate.State
-	// journalLimit replaces gate.MaxJournal in tests.
-	journalLimit int
+	// ledger times the run. It is nil without Options.Scaling.
+	ledger *parallel.Ledger
 	// abandoned is set if the engine did not stop in time and still uses the workspace.
 	abandoned bool
 	// origin is the job of a view that is run again. Such a run, like one from the editor, comes with
@@ -108,6 +109,7 @@ func (w *workspace) open(ctx context.Context) (err error) {
 // newPlan sets up the scenario file, and packs it only if something will set it up again.
 func (w *workspace) newPlan(ctx context.Context) (_ *plan.Plan, err error) {
 	request := w.request()
+	request.Ledger = w.ledger
 	request.Observer = w.observer(w.Nodes)
 	switch request.Paging, err = w.openPaging(w.settingsAtFirst(), w.Nodes); {
 	case err != nil:

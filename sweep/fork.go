@@ -80,14 +80,14 @@ func (s *Spec) temporaryFork() *os.File {
 // readImage reads the checkpoint in s.From. It streams a large one into a temporary file, sets
 // s.Fork to refer to that, and returns an image without regions.
 func (s *Spec) readImage(ctx context.Context, choice saved.Choice) (*saved.Image, error) {
-	take := func(image any, regions []streamed.Region) bool {
+	take := func(image *saved.Image, regions []streamed.Region) bool {
 		var t scenario.LargeTable
-		s.forkFile, t, s.unwritten = writeTemporary(image.(*saved.Image), untilDone(ctx, regions))
+		s.forkFile, t, s.unwritten = writeTemporary(image, untilDone(ctx, regions))
 		s.Fork = referenceTo(t)
 		return s.unwritten == nil
 	}
-	stream := &streamed.Checkpoint{Above: largeFork, Take: take}
-	return choice.ReadImage(streamed.WithCheckpoint(ctx, stream), s.From)
+	stream := &streamed.Checkpoint[saved.Image]{Above: largeFork, Take: take}
+	return choice.StreamImage(ctx, s.From, stream)
 }
 
 // untilDone returns regions whose reading ends once ctx is done.

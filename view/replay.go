@@ -52,6 +52,8 @@ type library struct {
 	source *Source
 	// program describes the model, whose drawing all replays share.
 	program func() (*description, error)
+	// room, unless 0, limits the bytes that a replay may take, for tests.
+	room uint64
 
 	mu     sync.Mutex
 	images []image // sorted by time
@@ -111,7 +113,7 @@ func (l *library) open(ctx context.Context, origins []Checkpoint, prepare func(*
 	if err := footprint.Check(d.bytes); err != nil {
 		return nil, noRoom(err)
 	}
-	guard := footprint.NewGuard(ctx)
+	guard := footprint.NewGuardWithin(l.room)
 	asked := ctx
 	ctx, stop := footprint.Watch(ctx, guard) // a checkpoint may hold far more than the start
 	defer func() {

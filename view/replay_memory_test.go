@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -36,7 +35,8 @@ func TestAReplayCountsAgentsAndStopsBeforeTheMemoryIsFull(t *testing.T) {
 
 	debug.FreeOSMemory()
 	l := hoardLibrary(0, 0)
-	r, err := l.open(footprint.WithMost(t.Context(), 16<<20), []Checkpoint{{}}, nil)
+	l.room = 16 << 20
+	r, err := l.open(t.Context(), []Checkpoint{{}}, nil)
 	second := 0
 	for ; err == nil && second < 60; second++ {
 		err = l.reach(t.Context(), r, position{time: seconds(second)})

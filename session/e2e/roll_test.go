@@ -18,7 +18,6 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/live/gate"
-	"github.com/simnode/simnode/internal/run/gatekeeper"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/replicate"
@@ -52,7 +51,8 @@ const (
 )
 
 func startWithSmallJournal(t *testing.T, o session.Options) session.Run {
-	return session.Start(gatekeeper.WithLimit(t.Context(), smallJournal), o)
+	o.Internal.JournalLimit = smallJournal
+	return session.Start(t.Context(), o)
 }
 
 func twinIn(t testing.TB, dir string) session.Options {

@@ -52,9 +52,8 @@ Exit codes: 0 all seeds passed, 1 a seed failed, 2 bad usage, 130 interrupted.`,
 			if first+o.Seeds < first {
 				return usage.Errorf("--seed %d: %d seeds would overflow the seed range", first, o.Seeds)
 			}
-			var shares tally.Shares
-			r := chaos.Campaign(tally.Into(cmd.Context(), &shares), o)
-			if err := Print(e, r, shares, first, format.Text == "json"); err != nil {
+			r := chaos.Campaign(cmd.Context(), o)
+			if err := Print(e, r, first, format.Text == "json"); err != nil {
 				return err
 			}
 			switch {
@@ -176,9 +175,9 @@ type chaosFindingJSON struct {
 }
 
 // Print prints the report of a campaign.
-func Print(e *command.Env, r *chaos.Report, shares tally.Shares, first uint64, asJSON bool) error {
+func Print(e *command.Env, r *chaos.Report, first uint64, asJSON bool) error {
 	if asJSON {
-		return e.PrintJSON(newReportJSON(r, shares, first))
+		return e.PrintJSON(newReportJSON(r, first))
 	}
 	var b strings.Builder
 	for _, f := range r.Findings {
@@ -197,7 +196,7 @@ func Print(e *command.Env, r *chaos.Report, shares tally.Shares, first uint64, a
 	fmt.Fprintf(&b, "%d hand-overs (%d nodes joined, %d drained), %d kills and elections aimed at them\n", c.HandOvers, c.Joined, c.Drained, c.Upsets)
 	fmt.Fprintf(&b, "%d jobs overtook one that could not start; %d were suspended for another, %d while paused; %d ran out of time\n",
 		c.Queue.Passed, c.Queue.Outranked, c.Queue.LeftPaused, c.Queue.OutOfTime)
-	printShares(&b, shares)
+	printShares(&b, r.Counts.Shares)
 	fmt.Fprintf(&b, "%d faults did not heal; a job had to wait for the repair of %d; jobs were set aside %d times\n",
 		c.Lasting.Faults, c.Lasting.Repaired, c.Lasting.SetAside)
 	if in := c.Inputs; in != (chaos.InputCounts{}) {
@@ -237,14 +236,14 @@ func printKills(b *strings.Builder, kills *chaos.Kills) {
 	_ = w.Flush() // writing to a Builder cannot fail
 }
 
-func newReportJSON(r *chaos.Report, shares tally.Shares, first uint64) *ReportJSON {
+func newReportJSON(r *chaos.Report, first uint64) *ReportJSON {
 	c := &r.Counts
 	out := &ReportJSON{
 		Seed: first, Seeds: r.Seeds, Twice: r.Again, Steps: r.Steps, Seconds: r.Time.Seconds(), Wall: r.Elapsed.Seconds(),
 		Counts: chaosCountsJSON{
 			c.Nodes, c.Jobs, c.Recoveries, c.Failed, c.Faults, c.Crashes, c.Elections, c.Takeovers, c.Frames, c.FramesLost, c.Turns, c.Bounds, c.Cuts,
 			c.Migrated, c.Balances, c.HandOvers, c.Joined, c.Drained, c.Upsets, c.Widenings, c.Commits, c.Abandoned, c.Restores, c.Unfit, c.Surrendered, nil,
-			chaosQueueJSON(c.Queue), shares, chaosInputsJSON(c.Inputs),
+			chaosQueueJSON(c.Queue), c.Shares, chaosInputsJSON(c.Inputs),
 			chaosLastingJSON(c.Lasting),
 		},
 		Findings: []chaosFindingJSON{},

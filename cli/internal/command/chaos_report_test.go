@@ -22,9 +22,10 @@ func TestChaosPrintsFindings(t *testing.T) {
 	report := &chaos.Report{Seeds: 13, Findings: []*chaos.Finding{f}}
 	report.Counts.Commits, report.Counts.Kills[1][6] = 4711, 815
 	shares := tally.Shares{Grew: 7}
+	report.Counts.Shares = shares
 	var b bytes.Buffer
 	e := &command.Env{Console: command.Console{Stdout: &b}}
-	if err := chaoscmd.Print(e, report, shares, 0, false); err != nil {
+	if err := chaoscmd.Print(e, report, 0, false); err != nil {
 		t.Fatal(err)
 	}
 	text := b.String()
@@ -36,7 +37,7 @@ func TestChaosPrintsFindings(t *testing.T) {
 		}
 	}
 	b.Reset()
-	if err := chaoscmd.Print(e, report, shares, 0, true); err != nil {
+	if err := chaoscmd.Print(e, report, 0, true); err != nil {
 		t.Fatal(err)
 	}
 	var out chaoscmd.ReportJSON

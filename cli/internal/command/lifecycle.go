@@ -11,8 +11,10 @@ import (
 
 	"github.com/simnode/simnode/internal/run/attempts"
 	"github.com/simnode/simnode/internal/run/crash"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/sweep"
 )
 
 // lifecycle decides how the process exits, and records the reason in the termination log and the
@@ -29,6 +31,10 @@ type lifecycle struct {
 	attempt *attempts.Attempt
 	// requests receives the parent's further commands. It is nil unless the program is resident.
 	requests chan<- []byte
+	// resident is what a resident program asks of the current run, and otherwise nil.
+	resident *plan.Resident
+	// spares holds the workers that a resident program keeps between sweeps, and is otherwise nil.
+	spares *sweep.Spares
 }
 
 // takeProcess records that the command line owns the whole process, and opens the termination log.
@@ -48,16 +54,16 @@ func (l *lifecycle) hasTerminationLog() bool { return l.termination != nil }
 // termination log, the crash output goes to the log instead.
 func (l *lifecycle) mayKeepCrashOutput() bool { return l.ownsProcess && !l.hasTerminationLog() }
 
-// withMonitor returns the context for the start of a node, which then has a monitor if it is a
-// standing node and owns the process. The monitor passes a crash on to the termination log.
-func (l *lifecycle) withMonitor(ctx context.Context) context.Context {
+// monitor returns the options of a standing node's monitor, or nil if the node does not own the
+// process. The monitor passes a crash on to the termination log.
+func (l *lifecycle) monitor() *crash.Options {
 	switch {
 	case !l.ownsProcess:
-		return ctx
+		return nil
 	case l.hasTerminationLog():
-		return crash.WithMonitor(ctx, cmp.Or(os.Getenv("SIMNODE_TERMINATION_LOG"), "/dev/termination-log"))
+		return &crash.Options{TerminationLog: cmp.Or(os.Getenv("SIMNODE_TERMINATION_LOG"), "/dev/termination-log")}
 	}
-	return crash.WithMonitor(ctx, "")
+	return &crash.Options{}
 }
 
 // end records how a command has ended, and returns the exit code. It calls report to print err and

@@ -142,7 +142,8 @@ func (e *Env) node(ctx context.Context, flags *pflag.FlagSet, f *nodeFlags) erro
 		return nil
 	}
 	started, cancel := context.WithTimeout(ctx, time.Minute)
-	n, err := server.Start(e.life.withMonitor(started), config)
+	config.Monitor = e.life.monitor()
+	n, err := server.Start(started, config)
 	cancel()
 	if errors.Is(err, context.Canceled) && ctx.Err() != nil {
 		return nil // the node was stopped before it had started

@@ -147,7 +147,7 @@ func (e *Env) plan(ctx context.Context, f planFlags) (*planJSON, error) {
 		cancel := afterDelay(firstLine, func() { progress.Say(line) })
 		defer cancel()
 	}
-	room, guard := footprint.Free(), footprint.NewGuard(ctx)
+	room, guard := footprint.Free(), footprint.NewGuard()
 	mark := cputime.Now()
 	r.sample, err = sampler.Run(ctx, f.sample)
 	r.busyNote = forecast.BusyNote(cputime.Since(mark))
@@ -207,8 +207,7 @@ func (r *sampledRun) try(ctx context.Context, s *node.Sampler, l forecast.Layout
 	if l.Regions == 1 {
 		return nil
 	}
-	ctx = parallel.WithLedger(ctx, parallel.NewLedger(l.Workers))
-	options, err := r.options(ctx)
+	options, err := r.options(parallel.NewLedger(l.Workers))
 	if err != nil {
 		return err
 	}
@@ -218,9 +217,10 @@ func (r *sampledRun) try(ctx context.Context, s *node.Sampler, l forecast.Layout
 }
 
 // options returns the options of a sample or a trial, with a recorder that writes no files.
-func (r *sampledRun) options(ctx context.Context) (node.Options, error) {
+// Only a trial has a ledger.
+func (r *sampledRun) options(ledger *parallel.Ledger) (node.Options, error) {
 	p := r.plan.Program
-	o := node.Options{Trace: r.plan.Traces(), Tracks: p.Tracks}
+	o := node.Options{Trace: r.plan.Traces(), Tracks: p.Tracks, Ledger: ledger}
 	if !o.Trace && o.Tracks == nil && len(p.Series) == 0 {
 		return o, nil
 	}
@@ -228,7 +228,7 @@ func (r *sampledRun) options(ctx context.Context) (node.Options, error) {
 	if err != nil {
 		return o, err
 	}
-	simulation.Recorder.SetWorkers(ctx, 1)
+	simulation.Recorder.SetTeam(parallel.Team{Workers: 1, Ledger: ledger})
 	o.Sink = simulation.Sink
 	o.Reducer = simulation.Recorder
 	return o, nil
@@ -269,7 +269,7 @@ func (r *sampledRun) setUp(ctx context.Context, o session.Options) (_ *node.Samp
 			return nil, err
 		}
 	}
-	options, err := r.options(ctx)
+	options, err := r.options(nil)
 	if err != nil {
 		return nil, err
 	}

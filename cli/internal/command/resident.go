@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/simnode/simnode/internal/base/cputime"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/recovery/arithmetic"
 	"github.com/simnode/simnode/internal/run/plan"
@@ -70,9 +71,9 @@ func (e *Env) executeProcess() int {
 	}
 	requests := make(chan []byte, 1)
 	e.life.requests = requests
-	spares := new(sweep.Spares)
-	defer spares.Close()
-	ctx := context.WithValue(e.life.untilSignal(), sparesKey{}, spares)
+	e.life.spares = new(sweep.Spares)
+	defer e.life.spares.Close()
+	ctx := e.life.untilSignal()
 	// This ballast is never touched, so it takes no physical memory. It spares small runs a garbage
 	// collection every few megabytes.
 	defer runtime.KeepAlive(make([]byte, 16<<20))
@@ -138,7 +139,8 @@ func (e *Env) perform(ctx context.Context, r residentRequest, resident *plan.Res
 			return ending{Code: e.exit(err)}
 		}
 	}
-	ctx = plan.WithResident(ctx, resident)
+	resident.Began = cputime.Now()
+	e.life.resident = resident
 	// A command may leave labels on its goroutine.
 	<-wait.Go(func() {
 		if r.Args == nil {
@@ -159,7 +161,10 @@ func (e *Env) executeAgain(ctx context.Context, args []string) int {
 	next := &Env{
 		Console: Console{Program: e.Program, Stdout: os.Stdout, Stderr: os.Stderr, FirstLine: e.FirstLine},
 		Models:  e.Models, args: args, extras: e.extras,
-		life: lifecycle{ownsProcess: true, termination: e.life.termination},
+		life: lifecycle{
+			ownsProcess: true, termination: e.life.termination,
+			resident: e.life.resident, spares: e.life.spares,
+		},
 	}
 	next.naming = naming{program: e.program, commands: e.commands, mention: e.mention}
 	next.watchStdout()

@@ -138,6 +138,7 @@ func (e *Env) follow(ctx context.Context, f *RunFlags, p *progress, format strin
 	}
 	defer live.close()
 	e.refuseIfStrict(&f.Options)
+	f.Internal.Resident = e.life.resident
 	endSetUp := p.whileSettingUp()
 	run := session.Start(ctx, f.Options)
 	wait := live.start(ctx, run, f)

@@ -270,16 +270,13 @@ func (f *SweepFlags) out(s *sweep.Sweep) string {
 	return cmp.Or(f.options.Out, filepath.Join("out", session.ScenarioName(s.Spec.Name)+"-sweep"))
 }
 
-// sparesKey is the key of the context under which a resident program keeps its *sweep.Spares.
-type sparesKey struct{}
-
 // runSweep runs or merges a sweep, shows its progress and prints its summary.
 func (e *Env) runSweep(ctx context.Context, s *sweep.Sweep, f *SweepFlags, run func(context.Context, sweep.Options) (*sweep.Summary, error)) error {
 	p, o := e.NewProgress(f.quiet), f.options
 	o.Out = f.out(s)
 	var last sweep.Progress
 	o.Brief = true
-	o.Spares, _ = ctx.Value(sparesKey{}).(*sweep.Spares)
+	o.Spares = e.life.spares
 	if f.format.Text == "json" {
 		o.JSON = afterProgress{p, e.Stdout}
 	}

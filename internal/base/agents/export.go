@@ -1,9 +1,6 @@
 package agents
 
-import (
-	"context"
-	"iter"
-)
+import "iter"
 
 // OpExported is the sim.Op of an observation of sim.TraceSeries whose Row holds a Receipt.
 const OpExported = 0x7e
@@ -36,22 +33,6 @@ type Export struct {
 	// Final exports the agents of a job's member once its regions have stopped at the end of the run.
 	// The member's part of the engine sets it.
 	Final func(end int64) Receipt
-}
-
-type exportKey struct{}
-
-// WithExport returns the context for the one run that is to make an export, which may be nil.
-func WithExport(ctx context.Context, e *Export) context.Context {
-	if e == nil {
-		return ctx
-	}
-	return context.WithValue(ctx, exportKey{}, e)
-}
-
-// ExportOf returns the export of a context, or nil.
-func ExportOf(ctx context.Context) *Export {
-	e, _ := ctx.Value(exportKey{}).(*Export)
-	return e
 }
 
 // Part returns a batch with the agents from index from up to index to. It shares the memory of b.

@@ -1,7 +1,6 @@
 package parallel
 
 import (
-	"context"
 	"math"
 	"runtime"
 	"time"
@@ -89,19 +88,6 @@ func (l *Ledger) Elapsed(stages ...Stage) (total time.Duration) {
 		total += l.estimates[len(l.estimates)-2].Times[stage]
 	}
 	return total
-}
-
-type ledgerKey struct{}
-
-// WithLedger returns the context of a run that is timed by l.
-func WithLedger(ctx context.Context, l *Ledger) context.Context {
-	return context.WithValue(ctx, ledgerKey{}, l)
-}
-
-// LedgerOf returns the ledger of a context, or nil.
-func LedgerOf(ctx context.Context) *Ledger {
-	l, _ := ctx.Value(ledgerKey{}).(*Ledger)
-	return l
 }
 
 // Enter starts a stage, and returns the previous stage. The ledger may be nil.

@@ -1,9 +1,6 @@
 // Package tally counts how the jobs of simulated clusters have shared their nodes. Package chaos
-// counts, and its command prints the counts. They travel in a context, since chaos exports no
-// further names.
+// counts, and its command prints the counts.
 package tally
-
-import "context"
 
 // Shares counts what jobs did beside one another.
 type Shares struct {
@@ -41,19 +38,5 @@ func (s *Shares) Add(o *Shares) {
 	theirs := o.All()
 	for i, n := range s.All() {
 		*n += *theirs[i]
-	}
-}
-
-type key struct{}
-
-// Into returns a context whose campaign adds its counts to s when it ends.
-func Into(ctx context.Context, s *Shares) context.Context {
-	return context.WithValue(ctx, key{}, s)
-}
-
-// Report adds s to the counts of a context, if it has any.
-func Report(ctx context.Context, s *Shares) {
-	if sum, ok := ctx.Value(key{}).(*Shares); ok {
-		sum.Add(s)
 	}
 }

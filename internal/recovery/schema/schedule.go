@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"compress/flate"
-	"context"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -320,19 +319,6 @@ type Starts struct{ byOrigin, bySpawned outlines }
 
 // outlines is indexed by kind, and then by type of event.
 type outlines [][]declared.Outline
-
-type startsKey struct{}
-
-// WithStarts returns a context in which a node.Stepper reports to s.
-func WithStarts(ctx context.Context, s *Starts) context.Context {
-	return context.WithValue(ctx, startsKey{}, s)
-}
-
-// StartsOf returns what WithStarts was given, or nil.
-func StartsOf(ctx context.Context) *Starts {
-	s, _ := ctx.Value(startsKey{}).(*Starts)
-	return s
-}
 
 // Add notes an event from an entity of the given kind.
 func (s *Starts) Add(kind uint16, spawned bool, e sim.InitialEvent) {

@@ -72,7 +72,7 @@ type Result struct {
 func Runs(
 	ctx context.Context, setup func() (*sim.Program, error), regions []int, progress func(node.Progress),
 ) (Result, error) {
-	ctx, stop := footprint.Watch(ctx, footprint.NewGuard(ctx))
+	ctx, stop := footprint.Watch(ctx, footprint.NewGuard())
 	defer stop()
 	result, err := compareAlsoStretched(ctx, setup, regions, progress)
 	if full := stop(); full != nil {

@@ -1,7 +1,6 @@
 package crash
 
 import (
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -31,18 +30,10 @@ type Orders struct {
 // Peer is a node that may be the leader.
 type Peer struct{ Name, Address string }
 
-type wishKey struct{}
-
-// WithMonitor asks the node that is started with the returned context to have a monitor. The
-// program must own the process, and call Init. terminationLog gets the trace too, unless empty.
-func WithMonitor(ctx context.Context, terminationLog string) context.Context {
-	return context.WithValue(ctx, wishKey{}, terminationLog)
-}
-
-// Wanted returns what WithMonitor was given, and whether it was called.
-func Wanted(ctx context.Context) (terminationLog string, wanted bool) {
-	terminationLog, wanted = ctx.Value(wishKey{}).(string)
-	return terminationLog, wanted
+// Options configures a node's monitor. The program must own the process, and call Init.
+type Options struct {
+	// TerminationLog, unless empty, is a file that gets the trace too.
+	TerminationLog string
 }
 
 // Output is a node's end of the pipe to its monitor.

@@ -85,7 +85,8 @@ func (s *Simulation) Run(ctx context.Context, o node.Options) (*node.Outcome, er
 	}
 	o.Sink = s.Sink
 	o.Restore = s.From
-	return node.Run(agents.WithExport(ctx, s.Agents), s.Program, o)
+	o.Export = s.Agents
+	return node.Run(ctx, s.Program, o)
 }
 
 // Complete runs the program to its end, and finishes the recording if there is one. If ctx is done

@@ -130,7 +130,7 @@ func (p *Plan) runLastInstant(
 		Path:     d.Out(),
 		Recorder: simulation.Recorder,
 		From:     from.At,
-		Team:     TeamFor(ctx, p.Spec),
+		Team:     TeamFor(p.Spec, nil),
 	}
 	if run.Outcome, err = simulation.Complete(ctx, o); err != nil {
 		return run, errors.Join(err, simulation.Recorder.Close())

@@ -2,7 +2,6 @@ package plan
 
 import (
 	"cmp"
-	"context"
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/cputime"
@@ -49,10 +48,11 @@ func (p *Plan) Layout(program *sim.Program) node.Options {
 
 // TeamFor returns the workers that set a run up in this process, and write its results. By
 // default there is one worker per processor, but at most one per region, as for the events.
-func TeamFor(ctx context.Context, spec control.Spec) parallel.Team {
+// ledger is nil unless the run is timed.
+func TeamFor(spec control.Spec, ledger *parallel.Ledger) parallel.Team {
 	processors := limits.Processors()
 	workers := min(cmp.Or(spec.Workers, spec.Regions, processors), processors)
-	return parallel.Team{Workers: workers, Ledger: parallel.LedgerOf(ctx)}
+	return parallel.Team{Workers: workers, Ledger: ledger}
 }
 
 // EngineOptions returns the options of the engine that follow from the plan. scaling, if not 0, is

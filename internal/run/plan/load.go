@@ -8,6 +8,7 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/paging"
+	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/internal/warning"
@@ -30,6 +31,19 @@ type Request struct {
 	Paging *paging.File
 	// Observer may be nil; see scenario.Options.
 	Observer paging.Observer
+	// Ledger, unless nil, times the setup.
+	Ledger *parallel.Ledger
+	// Resident is nil unless the process performs one run after another. Only Load follows it.
+	Resident *Resident
+}
+
+// Internal holds the options of a session that only simnode itself sets.
+type Internal struct {
+	// Resident is nil unless the process performs one run after another.
+	Resident *Resident
+	// JournalLimit, unless 0, is the size in bytes at which the journal of a run in this process is
+	// full. It lets tests reach a roll-over with few inputs.
+	JournalLimit int
 }
 
 // Load sets the scenario up with the states that keep names; nil keeps all. A program that lacks
@@ -40,7 +54,7 @@ func (r Request) Load(ctx context.Context, keep sim.Keep) (*Plan, error) {
 		if err != nil {
 			return nil, err
 		}
-		resident := residentIn(ctx)
+		resident := cmp.Or(r.Resident, new(Resident))
 		options.Keep, options.Cache = keep, resident.Cache
 		s, asRun, err := scenario.LoadAsRun(r.File, options)
 		if err != nil {
@@ -89,7 +103,7 @@ func (r Request) IsSweep(ctx context.Context) bool {
 // store.
 func (r Request) fetch(ctx context.Context) (options scenario.Options, err error) {
 	options = overrides(r.Models, r.Spec)
-	options.Team = TeamFor(ctx, r.Spec)
+	options.Team = TeamFor(r.Spec, r.Ledger)
 	options.Paging, options.Observer = r.Paging, r.Observer
 	places := tablestore.OfScenario(r.File)
 	options.Tables = places.Open

@@ -31,7 +31,7 @@ func (r *repeater) Repeat(until sim.Time, sink sim.Sink) error {
 		return err
 	}
 	p.End = until
-	ctx, stop := footprint.Watch(r.ctx, footprint.NewGuard(r.ctx))
+	ctx, stop := footprint.Watch(r.ctx, footprint.NewGuard())
 	_, err = host.Unrecorded(p, nil, sink).Run(ctx, r.plan.Layout(p))
 	if stop() != nil {
 		return nil // the recorder notices that values are missing

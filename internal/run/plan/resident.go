@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"context"
 	"time"
 
 	"github.com/simnode/simnode/internal/base/cputime"
@@ -33,8 +32,8 @@ type Resident struct {
 	Small *SmallRun
 	// UseOneProcessor is called before a run that is like Small.
 	UseOneProcessor func()
-
-	began cputime.Mark
+	// Began is when the command of the run began.
+	Began cputime.Mark
 }
 
 // SmallRun is what is known before its first event of a run that has turned out to be small.
@@ -60,22 +59,6 @@ type Origin struct {
 	Warnings []string `json:"warnings"`
 }
 
-type residentKey struct{}
-
-// WithResident returns a context in which Request.Load makes a plan that follows r.
-func WithResident(ctx context.Context, r *Resident) context.Context {
-	r.began = cputime.Now()
-	return context.WithValue(ctx, residentKey{}, r)
-}
-
-// residentIn returns the Resident of a context, or else one that asks for nothing.
-func residentIn(ctx context.Context) *Resident {
-	if r, ok := ctx.Value(residentKey{}).(*Resident); ok {
-		return r
-	}
-	return new(Resident)
-}
-
 // follow applies r to a plan that has just been loaded.
 func (p *Plan) follow(r *Resident) {
 	p.resident, p.size = r, sizeOf(p.Program)
@@ -99,7 +82,7 @@ func (p *Plan) tellResident(run *summary.Run) {
 	if r == nil {
 		return
 	}
-	_, took := cputime.Since(r.began)
+	_, took := cputime.Since(r.Began)
 	if run.Outcome.Events <= smallEvents && took < smallRun {
 		r.Small = p.size
 	}

@@ -52,6 +52,9 @@ type Scenario struct {
 	Nodes int
 	// Open is set if the result depends on what no sample has: participants, or a sweep's other runs.
 	Open bool
+
+	// room, unless 0, limits the bytes that a check may take, for tests.
+	room uint64
 }
 
 // Verdict is the outcome of a check that lets this program continue.
@@ -143,10 +146,11 @@ func (sc *Scenario) takeIfUseful(ctx context.Context, s *Sample, purpose Purpose
 	if purpose != Run || sc.NoRoom != nil || (isShort && sc.isLarge()) {
 		return nil
 	}
+	room := sc.room
 	if sc.Nodes > 1 {
-		ctx = footprint.WithMost(ctx, sharedRoom)
+		room = sharedRoom
 	}
-	start, err := sc.take(ctx)
+	start, err := sc.take(ctx, room)
 	s.setStart(start)
 	return err
 }

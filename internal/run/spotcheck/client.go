@@ -84,7 +84,7 @@ func (sc *Scenario) TakeForClient(ctx context.Context) Start {
 	if sc.NoRoom != nil || sc.isLarge() {
 		return Start{}
 	}
-	start, _ := sc.take(footprint.WithMost(ctx, sharedRoom)) // the job reports what is wrong with the setup
+	start, _ := sc.take(ctx, sharedRoom) // the job reports what is wrong with the setup
 	return start
 }
 

@@ -37,7 +37,7 @@ func (c *comparison) decideEdit(ctx context.Context, sc *Scenario) (Verdict, err
 		common = append(common, mapping.NewTally())
 	}
 	// New kinds and events may add many events.
-	again, err := runUntil(ctx, p, was.At, 4*(was.Events+mostEvents), common...)
+	again, err := sc.runUntil(ctx, p, was.At, 4*(was.Events+mostEvents), common...)
 	if errors.Is(err, footprint.ErrFull) {
 		c.skipped = err
 		return c.decide()

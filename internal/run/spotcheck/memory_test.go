@@ -7,7 +7,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -56,9 +55,13 @@ func TestAgentsCountTowardsALargeScenario(t *testing.T) {
 //simnode:race
 func TestASampleAndItsRepetitionStopWhenTheMemoryRunsOut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		ctx := footprint.WithMost(t.Context(), 16<<20)
+		inLittleRoom := func() *Scenario {
+			sc := breeder(t, 20_000, 0)
+			sc.room = 16 << 20
+			return sc
+		}
 		debug.FreeOSMemory()
-		v, err := breeder(t, 20_000, 0).Check(ctx, nil, Run)
+		v, err := inLittleRoom().Check(t.Context(), nil, Run)
 		if err != nil || v.Sample.At < short/2 || v.Sample.At >= short {
 			t.Fatalf("got %+v and %v, want a sample that ends before the births", v.Sample, err)
 		}
@@ -66,7 +69,7 @@ func TestASampleAndItsRepetitionStopWhenTheMemoryRunsOut(t *testing.T) {
 		time.Sleep(time.Second) // for the handler that was left behind
 		was := storedBy(t, "other", accepted(t, breeder(t, 0, 0), nil, Run).Sample)
 		debug.FreeOSMemory()
-		v, err = breeder(t, 20_000, 0).Check(ctx, was, Run)
+		v, err = inLittleRoom().Check(t.Context(), was, Run)
 		if want := "is skipped: the model outgrows the memory"; err != nil || !strings.Contains(v.Note, want) {
 			t.Errorf("got %q and %v, want %q", v.Note, err, want)
 		}

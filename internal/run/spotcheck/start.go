@@ -100,31 +100,32 @@ func (s Start) showsSameRun(again Start, end sim.Time) bool {
 
 // take computes the start of the run. If a handler takes too long or the memory runs out, take tries
 // again and ends before that. If it happens at once, or the model fails, the Start is zero.
-func (sc *Scenario) take(ctx context.Context) (Start, error) {
+// room, unless 0, limits the bytes that the handlers may take.
+func (sc *Scenario) take(ctx context.Context, room uint64) (Start, error) {
 	end := sc.Program.End
 	p, err := sc.whole(end)
 	if err != nil {
 		return Start{}, err
 	}
-	s, shorter := takeUntil(ctx, p, end)
+	s, shorter := takeUntil(ctx, p, end, room)
 	if shorter == 0 || ctx.Err() != nil {
 		return s, nil
 	}
 	if p, err = sc.whole(end); err != nil {
 		return Start{}, err
 	}
-	s, _ = takeUntil(ctx, p, shorter)
+	s, _ = takeUntil(ctx, p, shorter, room)
 	return s, nil
 }
 
 // takeUntil computes a Start that ends no later than end. If that takes too much time or memory,
 // the Start is zero, and shorter is an end that was reached within the limits.
-func takeUntil(ctx context.Context, p *sim.Program, end sim.Time) (_ Start, shorter sim.Time) {
+func takeUntil(ctx context.Context, p *sim.Program, end sim.Time, room uint64) (_ Start, shorter sim.Time) {
 	ctx, leave := stuck.Exclude(ctx) // a slow sample is left behind, and holds nothing up
 	defer leave()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	ctx, stop := footprint.Watch(ctx, footprint.NewGuard(ctx))
+	ctx, stop := footprint.Watch(ctx, footprint.NewGuardWithin(room))
 	defer stop()
 	began := time.Now()
 	r, err := newRun(ctx, p)
@@ -177,7 +178,7 @@ func (sc *Scenario) repeat(ctx context.Context, was Start) (Start, error) {
 	if err != nil {
 		return Start{}, err
 	}
-	again, err := runUntil(ctx, p, was.At, 4*was.Events+leastEvents)
+	again, err := sc.runUntil(ctx, p, was.At, 4*was.Events+leastEvents)
 	if err != nil && !errors.Is(err, footprint.ErrFull) {
 		return Start{}, ctx.Err()
 	}
@@ -186,10 +187,10 @@ func (sc *Scenario) repeat(ctx context.Context, was Start) (Start, error) {
 
 // runUntil computes a Start that ends at a given time, and also adds it to the given tallies. It
 // fails once the run has more than most events, or the memory runs out.
-func runUntil(
+func (sc *Scenario) runUntil(
 	ctx context.Context, p *sim.Program, at sim.Time, most uint64, tallies ...*schema.Tally,
 ) (Start, error) {
-	ctx, stop := footprint.Watch(ctx, footprint.NewGuard(ctx))
+	ctx, stop := footprint.Watch(ctx, footprint.NewGuardWithin(sc.room))
 	s, err := await(ctx, func() (Start, error) {
 		r, err := newRun(ctx, p, tallies...)
 		if err != nil {
@@ -241,8 +242,11 @@ func newRun(ctx context.Context, p *sim.Program, others ...*schema.Tally) (*run,
 	r := &run{recorder: simulation.Sink, observed: xxhash.New(), tallies: tallies}
 	r.series = make([]uint32, min(len(p.Series), maxSeries))
 	simulation.Sink = r
-	r.Stepped, err = simulation.InSteps(schema.WithStarts(ctx, &r.starts))
-	return r, err
+	if r.Stepped, err = simulation.InSteps(ctx); err != nil {
+		return nil, err
+	}
+	r.NoteStarts(&r.starts)
+	return r, nil
 }
 
 // countEvents makes the handlers of a program add their events to the tallies.

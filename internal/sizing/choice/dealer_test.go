@@ -243,10 +243,3 @@ func TestOnlyAutomaticBalancingMayDeal(t *testing.T) {
 		}
 	}
 }
-
-func TestAContextCarriesItsFreedom(t *testing.T) {
-	want := Freedom{Dealing: DealInTurn, AlwaysPolls: true}
-	if got, plain := FreedomOf(WithFreedom(t.Context(), want)), FreedomOf(t.Context()); got != want || plain != (Freedom{}) {
-		t.Errorf("got %+v, and %+v without any; want %+v and none", got, plain, want)
-	}
-}

@@ -1,10 +1,6 @@
 package choice
 
-import (
-	"context"
-
-	"github.com/simnode/simnode/loadbalance"
-)
+import "github.com/simnode/simnode/loadbalance"
 
 // Dealing says when the entities of a run are dealt out to its regions.
 type Dealing uint8
@@ -33,19 +29,6 @@ func FreedomFor(balance string) (f Freedom) {
 	if policy, err := loadbalance.ParsePolicy(balance); err == nil && policy.Mode == loadbalance.Auto {
 		f.Dealing = DealByCounts
 	}
-	return f
-}
-
-type freedomKey struct{}
-
-// WithFreedom returns a context for setting up a run with f.
-func WithFreedom(ctx context.Context, f Freedom) context.Context {
-	return context.WithValue(ctx, freedomKey{}, f)
-}
-
-// FreedomOf returns the argument of WithFreedom, or the zero value.
-func FreedomOf(ctx context.Context) Freedom {
-	f, _ := ctx.Value(freedomKey{}).(Freedom)
 	return f
 }
 

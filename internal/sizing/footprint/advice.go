@@ -82,8 +82,7 @@ type Alarm struct {
 
 // NewAlarm returns an alarm for the growth of the process from now on.
 func NewAlarm(say func(string)) *Alarm {
-	size, _ := heap()
-	return &Alarm{say: say, guard: &Guard{most: mostBytes, began: size, passed: size}}
+	return &Alarm{say: say, guard: NewGuard()}
 }
 
 // Adding implements paging.Observer.

@@ -73,7 +73,7 @@ func TestTheAlarmRingsOnceDuringSetup(t *testing.T) {
 	for _, canBePaged := range []bool{true, false} {
 		var said []string
 		alarm := NewAlarm(func(text string) { said = append(said, text) })
-		alarm.guard = NewGuard(WithMost(t.Context(), 20e6))
+		alarm.guard = NewGuardWithin(20e6)
 		var p *sim.Program
 		if canBePaged {
 			p = programOf[large](t, 120_000, 1e12, nil, alarm)
@@ -123,7 +123,7 @@ func TestARunThatOutgrowsTheMemoryHearsOfPaging(t *testing.T) {
 		saysAfterGrowingBy := func(bytes int) []string {
 			states := make([]byte, bytes)
 			runtime.GC()
-			stop := WatchGrowth(WithMost(t.Context(), 100e6), p, func(text string) { said = append(said, text) })
+			stop := watchGrowthWithin(t.Context(), p, 100e6, func(text string) { said = append(said, text) })
 			time.Sleep(time.Minute)
 			stop()
 			runtime.KeepAlive(states)

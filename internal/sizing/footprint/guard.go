@@ -1,6 +1,7 @@
 package footprint
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -31,24 +32,14 @@ type Guard struct {
 	began, passed uint64
 }
 
-type mostKey struct{}
-
-// WithMost returns a context in which the room of a Guard is at most so many bytes.
-func WithMost(ctx context.Context, bytes uint64) context.Context {
-	return context.WithValue(ctx, mostKey{}, min(bytes, mostOf(ctx)))
-}
-
-func mostOf(ctx context.Context) uint64 {
-	if bytes, ok := ctx.Value(mostKey{}).(uint64); ok {
-		return bytes
-	}
-	return mostBytes
-}
-
 // NewGuard returns a guard of the growth from now on.
-func NewGuard(ctx context.Context) *Guard {
+func NewGuard() *Guard { return NewGuardWithin(0) }
+
+// NewGuardWithin returns a guard whose room is at most so many bytes. With 0, only the free memory
+// limits the room.
+func NewGuardWithin(room uint64) *Guard {
 	size, _ := heap()
-	return &Guard{most: mostOf(ctx), began: size, passed: size}
+	return &Guard{most: cmp.Or(room, mostBytes), began: size, passed: size}
 }
 
 // heap returns the bytes that Go holds, and those that it has given back but keeps mapped.

@@ -56,11 +56,15 @@ func GrowthAdvice(kind string) string {
 // WatchGrowth says, once, that a run in this process is about to outgrow the memory. It watches only
 // if paging could help, until stop is called. It starts no collection, so the run loses no time.
 func WatchGrowth(ctx context.Context, p *sim.Program, say func(string)) (stop func()) {
+	return watchGrowthWithin(ctx, p, mostBytes, say)
+}
+
+func watchGrowthWithin(ctx context.Context, p *sim.Program, most uint64, say func(string)) (stop func()) {
 	kind := GrowingOf(p).Kind
 	if kind == "" {
 		return func() {}
 	}
-	most, passed := mostOf(ctx), Of(p)
+	passed := Of(p)
 	return wait.Beside(ctx, func(ctx context.Context) {
 		for wait.Sleep(ctx, growthEvery) == nil {
 			live := garbage.LiveBytes()

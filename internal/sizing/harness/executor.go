@@ -20,9 +20,9 @@ type withoutRestore struct{ control.Executor }
 // Prepare implements control.Executor.
 func (h *host) Prepare(job *control.Job, me int) {
 	c := h.c
-	ctx := choice.WithFreedom(c.t.Context(), choice.FreedomFor(job.Spec.Balance))
-	part, err := node.NewPart(ctx, c.Program(me, h.pay), node.PartOptions{
+	part, err := node.NewPart(c.t.Context(), c.Program(me, h.pay), node.PartOptions{
 		Owner: job.Owner, Me: me, Workers: c.Workers, Observe: c.Costs.RecordedByte > 0, Wake: func() { h.add(nil, 0) },
+		Freedom: choice.FreedomFor(job.Spec.Balance),
 	})
 	if err != nil {
 		h.Drop(err.Error())
