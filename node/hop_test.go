@@ -9,6 +9,7 @@ import (
 	"time"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
@@ -66,6 +67,24 @@ func TestAJumpAfterARestIsSeenInAnyLayout(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestTheLedgerTimesEventsAfterARollback(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		y := restThenHop(hopLimits)
+		watch := y.Actors[0].Cue
+		y.Actors[0].Cue = func(c *sim.Context, s *actorState, p *modelDefs, n int64) {
+			if c.Now() == sim.Time(55*sim.Second) {
+				time.Sleep(time.Second)
+			}
+			watch(c, s, p, n)
+		}
+		ledger := parallel.NewLedger(2)
+		mustRun(t, y.program(t, 60*sim.Second), node.Options{Regions: 2, Ledger: ledger})
+		if got := ledger.Close(0)[0].Times[parallel.Events]; got != time.Second {
+			t.Errorf("the events took %v, want 1s", got)
+		}
+	})
 }
 
 // The checkpoint holds a jump that is not visible yet: the entity is still seen where it was.
