@@ -5,20 +5,15 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 )
 
 // A job that cannot get its nodes does not keep the others from idle ones. But a job that passes it
 // is suspended as soon as that lets it start. So no node idles, no job starves, and neither depends
-// on a prediction. Predictions only choose the jobs that pass: first those that end in time.
+// on a prediction.
 
 // maxPassed limits Share.Passes. A job that is farther back in the queue cannot suspend the jobs
 // that pass it until it has moved up.
 const maxPassed = 8
-
-// shortFirstWithin is how soon a blocked job must be about to start for short jobs to go before
-// longer ones. Otherwise they could keep those waiting for as long as a twin lives.
-const shortFirstWithin = time.Hour
 
 // admitQueue gives the queued jobs their least numbers of nodes, as far as there are nodes.
 func (s *schedule) admitQueue() {
@@ -28,8 +23,7 @@ func (s *schedule) admitQueue() {
 	var blocked []*job
 	// reasons says why jobs were blocked since the last admission. It is never iterated.
 	reasons := map[demand]string{}
-	for i := range queue {
-		j := queue[i]
+	for _, j := range queue {
 		d := s.demandOf(j)
 		if reasons[d] == "" {
 			if s.admit(j, j.Least) {
@@ -39,9 +33,7 @@ func (s *schedule) admitQueue() {
 			reasons[d] = s.whyBlocked(j)
 		}
 		j.Waits = reasons[d]
-		if blocked = append(blocked, j); len(blocked) == 1 {
-			s.putShortFirst(queue[i+1:], j)
-		}
+		blocked = append(blocked, j)
 	}
 	for _, j := range queue {
 		if len(j.Nodes) > 0 {
@@ -122,61 +114,24 @@ func (s *schedule) markLacking(queue []*job) {
 // and the oldest that lacks nodes. Otherwise owners who have used less would take each node that
 // becomes free, and that job would never have its turn.
 func passedBy(j *job, blocked []*job) (ids []string) {
-	var before []*job
 	var oldest *job
 	for _, other := range blocked {
 		if other.Priority != j.Priority {
 			continue
 		}
 		wasJumped := j.isAwaited && !other.isAwaited // it would take the nodes back at once
-		if other.place < j.place && (other.lacksNodes || !wasJumped) {
-			before = append(before, other)
+		isOwedNodes := other.place < j.place && (other.lacksNodes || !wasJumped)
+		if isOwedNodes && len(ids) < maxPassed {
+			ids = append(ids, other.ID)
 		}
 		if other.lacksNodes && other.Number < cmp.Or(oldest, j).Number {
 			oldest = other
 		}
 	}
-	slices.SortFunc(before, func(a, b *job) int { return cmp.Compare(a.place, b.place) })
-	for _, other := range before[:min(len(before), maxPassed)] {
-		ids = append(ids, other.ID)
-	}
 	if oldest != nil && !slices.Contains(ids, oldest.ID) {
 		ids = append(ids, oldest.ID)
 	}
 	return ids
-}
-
-// putShortFirst reorders the jobs behind a blocked one. Within each priority, those come first that
-// are predicted to end before it can start.
-func (s *schedule) putShortFirst(behind []*job, blocked *job) {
-	start, isKnown := s.earliestStart(blocked)
-	if !isKnown || start > shortFirstWithin {
-		return
-	}
-	s.shortGoFirst = true
-	endsInTime := func(j *job) bool { return j.Left != nil && j.Left(j.Least) <= start }
-	slices.SortStableFunc(behind, func(a, b *job) int {
-		return cmp.Or(cmp.Compare(b.Priority, a.Priority), firstIf(endsInTime(a), endsInTime(b)))
-	})
-}
-
-// earliestStart predicts after what time enough jobs will have ended for a blocked job to start.
-func (s *schedule) earliestStart(blocked *job) (start time.Duration, isKnown bool) {
-	left := func(j *job) time.Duration { return j.Left(max(len(j.Holds), len(j.Nodes))) }
-	ending := slices.DeleteFunc(slices.Clone(s.jobs), func(j *job) bool {
-		return len(j.Nodes) == 0 || j.Left == nil
-	})
-	slices.SortStableFunc(ending, func(a, b *job) int { return cmp.Compare(left(a), left(b)) })
-	gone := s.yielders(blocked)
-	for _, j := range ending {
-		if !slices.Contains(gone, j) {
-			gone = append(gone, j)
-		}
-		if s.fits(blocked, blocked.Least, gone) {
-			return left(j), true
-		}
-	}
-	return 0, false
 }
 
 // admit gives a job without nodes so many, or none, and reports which. It suspends no job that it
@@ -210,7 +165,7 @@ func (s *schedule) yielders(j *job) (list []*job) {
 			continue
 		}
 		hasPassed := j.Standing == Queued && slices.Contains(other.Passed, j.ID)
-		if other.LeftPaused || other.Priority < j.Priority || (hasPassed && !s.shortGoFirst) {
+		if other.LeftPaused || other.Priority < j.Priority || hasPassed {
 			list = append(list, other)
 		}
 	}

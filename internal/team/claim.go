@@ -38,7 +38,7 @@ type Claim struct {
 	Passed []string
 	// LeftPaused is set if the job has been paused for so long that it makes way for any other.
 	LeftPaused bool
-	// Left is Prediction.Left.
+	// Left is Prediction.Left. Foresee needs it, but Schedule does not.
 	Left func(nodes int) time.Duration
 	// From is Prediction.From.
 	From string

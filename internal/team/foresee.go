@@ -77,13 +77,12 @@ func (p *play) follow() (isAtRest bool) {
 	})
 	c := Cluster{Policy: p.policy}
 	for _, j := range p.jobs {
-		claim := j.Claim
-		if claim.Left != nil {
-			claim.Left = j.left
-		}
-		c.Claims = append(c.Claims, &claim)
+		c.Claims = append(c.Claims, &j.Claim)
 	}
 	plan := Schedule(c)
+	if p.suspend(plan) {
+		return false
+	}
 	isAtRest = true
 	for _, j := range p.jobs {
 		share := plan.Of(j.ID)
@@ -103,6 +102,20 @@ func (p *play) follow() (isAtRest bool) {
 		}
 	}
 	return isAtRest
+}
+
+// suspend queues the jobs that yield, and reports whether there were any. As in a cluster, others
+// start only by the next plan. Otherwise large jobs could pass and suspend each other in a circle.
+func (p *play) suspend(plan Plan) (hasSuspended bool) {
+	for _, j := range p.jobs {
+		if other := plan.Of(j.ID).YieldsTo; other != "" {
+			j.Standing = Queued
+			j.Holds = nil
+			j.Passed = slices.DeleteFunc(slices.Clone(j.Passed), func(id string) bool { return id != other })
+			hasSuspended = true
+		}
+	}
+	return hasSuspended
 }
 
 // endNext advances to the next end of a job, and reports whether there is one.

@@ -53,9 +53,6 @@ type schedule struct {
 	isCoveted map[string]bool
 	// isPassed holds the jobs that an active one has passed.
 	isPassed map[string]bool
-	// shortGoFirst is set once the rest of the queue is out of order. Its jobs then suspend none that
-	// has passed them, which would pass them again.
-	shortGoFirst bool
 }
 
 // job is a claim with its share so far.

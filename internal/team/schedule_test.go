@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"pgregory.net/rapid"
 
@@ -234,18 +233,6 @@ func TestJobGetsTheNodeThatItWantsFromOneThatCanSpareIt(t *testing.T) {
 	f.expect(t, "picky:a wide:bc")
 }
 
-func TestShortJobPassesBeforeALongOne(t *testing.T) {
-	takes := func(d time.Duration) func(int) time.Duration { return func(int) time.Duration { return d } }
-	f := &floor{nodes: "ab"}
-	f.add(team.Claim{ID: "first", Left: takes(time.Hour)})
-	f.expect(t, "first:a")
-	f.add(team.Claim{ID: "large", Least: 2})
-	f.add(team.Claim{ID: "unknown"})
-	f.add(team.Claim{ID: "long", Left: takes(2 * time.Hour)})
-	f.add(team.Claim{ID: "short", Left: takes(time.Minute)})
-	f.expect(t, "first:a large: long: short:b unknown:")
-}
-
 func TestOwnerAtTheLimitMakesRoomForAnUrgentJob(t *testing.T) {
 	f := &floor{nodes: "abcd"}
 	f.Policy.Owners = map[string]team.Limits{"ann": {Nodes: 2}}
@@ -285,9 +272,6 @@ func drawClaim(t *rapid.T, f *floor, id string) team.Claim {
 		c.Wanted = c.Usable[len(c.Usable)-1:]
 	}
 	c.Least = rapid.IntRange(1, len(c.Usable)).Draw(t, "least")
-	if minutes := rapid.IntRange(0, 3).Draw(t, "minutes"); minutes > 0 {
-		c.Left = func(int) time.Duration { return time.Duration(minutes) * time.Minute }
-	}
 	return c
 }
 

@@ -60,9 +60,10 @@ func drawTruth(r *rand.Rand, i int) *truth {
 // streamJob is a job with what becomes of it.
 type streamJob struct {
 	*truth
-	id    string
-	job   team.Job
-	claim team.Claim
+	id     string
+	number uint64
+	job    team.Job
+	claim  team.Claim
 	// work is its true time on one node, and worked the share of that behind it.
 	work, worked float64
 	// wrongTime and wrongNodes replace the predictions in a stream that is misled.
@@ -94,7 +95,7 @@ func drawStream(seed uint64, count int) (jobs []*streamJob) {
 		m, burst := models[r.IntN(len(models))], 0.0
 		width, length := float64(1+2*r.IntN(2)), float64(1+r.IntN(2))
 		for range 1 + r.IntN(4) {
-			j := &streamJob{truth: m, id: fmt.Sprint("job-", len(jobs)), submitted: now}
+			j := &streamJob{truth: m, id: fmt.Sprint("job-", len(jobs)), number: uint64(len(jobs)), submitted: now}
 			j.job.Study = team.Study{Model: m.name, Entities: int(1000 * width), Span: 3600 * length}
 			j.work = m.alone * math.Pow(width, 1.15) * length * math.Exp(0.1*r.NormFloat64())
 			if r.IntN(30) == 0 {
@@ -205,19 +206,38 @@ func (s *stream) foresee(of *streamJob) team.Outlook {
 func (s *stream) submit(j *streamJob) {
 	j.submitted, j.started = s.now, -1
 	j.claim = team.Claim{ID: j.id, Owner: j.owner, Least: j.least, Usable: strings.Split(streamNodes, "")}
+	j.claim.Number = j.number
 	s.jobs, s.planAt = append(s.jobs, j), s.now
 	j.outlook = s.foresee(j)
 	j.left = j.claim.Left
 }
 
-// follow carries out a plan.
-func (s *stream) follow() {
-	plan, held := team.Schedule(s.claims()), 0
-	s.planAt = math.Inf(1)
+// suspend queues the jobs that yield, and reports whether there were any.
+func (s *stream) suspend(plan team.Plan) (hasSuspended bool) {
 	for _, j := range s.jobs {
-		held += len(j.claim.Holds)
+		if other := plan.Of(j.id).YieldsTo; other != "" {
+			s.charge(j)
+			j.stalled = handoverTime
+			j.claim.Standing = team.Queued
+			j.claim.Holds = nil
+			j.claim.Passed = slices.DeleteFunc(j.claim.Passed, func(id string) bool { return id != other })
+			hasSuspended = true
+		}
 	}
-	idle := len(streamNodes) - held
+	return hasSuspended
+}
+
+// follow carries out a plan. As in a cluster, a job starts only once the others have made way.
+func (s *stream) follow() {
+	idle := len(streamNodes)
+	for _, j := range s.jobs {
+		idle -= len(j.claim.Holds)
+	}
+	plan := team.Schedule(s.claims())
+	for s.suspend(plan) {
+		plan = team.Schedule(s.claims())
+	}
+	s.planAt = math.Inf(1)
 	for _, j := range s.jobs {
 		share, c := plan.Of(j.id), &j.claim
 		nodes := sorted(share.Nodes)
@@ -229,9 +249,6 @@ func (s *stream) follow() {
 		case onlyGrows && s.now < j.changed+growthPause:
 			s.planAt = min(s.planAt, j.changed+growthPause)
 			continue
-		case len(nodes) == 0:
-			s.charge(j)
-			c.Standing, s.planAt = team.Queued, s.now
 		case c.Standing == team.Queued:
 			c.Standing, c.Passed = team.Running, share.Passes
 			j.stalled += setupTime
