@@ -9,25 +9,60 @@ import (
 // span, so a run keeps its pace below a load of 1. Predictions assume that all work can stretch.
 // That is cautious for a fall, and a rise that turns out too small is followed by another.
 const (
-	// tolerance is the debt from which the stretch rises.
-	tolerance = 0.25
-	// settled is the debt below which the stretch may fall.
-	settled = 0.05
 	// full is the load that counts as overload, and comfortable the load that a change aims at.
 	full, comfortable = 0.95, 0.85
+	// severalCycles is the number of cycles over which lumps of work even out.
+	severalCycles = 4
+	// mostIntervals bounds the memory. At that number, the oldest droppedIntervals go.
+	mostIntervals, droppedIntervals = 4096, 1024
+)
+
+// The debt says which changes are possible.
+const (
+	// settled is the debt below which the stretch may fall.
+	settled = 0.05
+	// tolerance is the debt from which the stretch rises.
+	tolerance = 0.25
+	// pressing is the debt from which the stretch rises further if the repayment is too slow.
+	pressing = 0.5
+	// overwhelming is the debt from which an overload at the largest factor is reported.
+	overwhelming = 1.0
+)
+
+// A rise repays the debt.
+const (
 	// repayment is the time in which a rise should repay the debt.
 	repayment = 2.0
 	// leastLoad is the lowest load that a rise aims at.
 	leastLoad = 1.0 / 3
 	// leastWork is the work on which a rise must be based.
 	leastWork = 0.1
-	// leastCycle and mostCycle bound the cycle as far as it comes from failed falls.
-	leastCycle, mostCycle = 0.4, 30.0
 	// mostAveraged is the longest time over which a rise averages lumps that last a while.
 	mostAveraged = 8.0
+)
+
+// A fall is predicted from the recent load. If it has missed a lump of work, the cycle doubles.
+const (
+	// recentCycles is the number of cycles on which a fall is based.
+	recentCycles = 2
+	// leastSaving is the part of the factor, in per cent, for which a fall is worth a change.
+	leastSaving = 10
+	// A fall has missed a lump if the load exceeds lumpLoad within lumpDelay and several cycles.
+	lumpLoad, lumpDelay = 1.5, 2.0
+	// leastCycle and mostCycle bound the cycle as far as it comes from failed falls.
+	leastCycle, mostCycle = 0.4, 30.0
+)
+
+// A trial is a fall that is not predicted to hold. A rest follows if it fails.
+const (
+	// trialMargin is how much trials in a row may raise a load that is not comfortable.
+	trialMargin = 0.04
 	// firstRest is the time without trials after one has failed. It doubles up to mostRest.
 	firstRest, mostRest = 40.0, 320.0
-	mostIntervals       = 4096
+	// restCycles is the number of cycles that each rest lasts longer.
+	restCycles = 10
+	// A rest ends early if the load or the rate of events shrinks below these shares.
+	shrunkLoad, shrunkRate = 0.85, 0.8
 )
 
 // interval is the time between two readings.
@@ -99,12 +134,14 @@ func (c *controller) add(in interval, behind float64, isCurrent bool) {
 	in.debt = c.debt
 	c.clock += in.span
 	c.debt = min(max(c.debt+in.work-in.span, 0), max(behind, 0))
-	if c.factor == 1 && c.clock-c.fall.at > firstRest+4*c.cycle { // The next overload is another.
+	if c.factor == 1 && c.clock-c.fall.at > firstRest+severalCycles*c.cycle {
+		// The overload is over, and says nothing about the next one.
 		c.cycle, c.averaged = 0, 0
+		c.fall = fall{}
 		c.rest = rest{}
 	}
 	if len(c.intervals) == mostIntervals {
-		c.intervals = slices.Delete(c.intervals, 0, mostIntervals/4)
+		c.intervals = slices.Delete(c.intervals, 0, droppedIntervals)
 	}
 	if isCurrent {
 		c.intervals = append(c.intervals, in)
@@ -126,12 +163,12 @@ func (c *controller) choose(granted, step float64) int {
 // isOverwhelmed reports whether the run falls further behind at the largest factor.
 func (c *controller) isOverwhelmed() bool {
 	load, _ := c.overload()
-	return c.factor == c.most && load > 1 && c.debt > 4*tolerance
+	return c.factor == c.most && load > 1 && c.debt > overwhelming
 }
 
 // aim returns the load at which a debt is repaid in time, by work that repeats within a cycle.
 func aim(debt, cycle float64) float64 {
-	return max(comfortable-debt/max(repayment, 4*cycle), leastLoad)
+	return max(comfortable-debt/max(repayment, severalCycles*cycle), leastLoad)
 }
 
 // overload returns the load if it calls for a higher factor, or else 0. Work may come in lumps, so
@@ -143,7 +180,7 @@ func (c *controller) overload() (load, cycle float64) {
 		return 0, 0
 	}
 	limit := full
-	if debt := c.intervals[n-1].debt; c.factor > 1 && debt > 2*tolerance {
+	if debt := c.intervals[n-1].debt; c.factor > 1 && debt > pressing {
 		limit = aim(debt, c.cycle) / comfortable * full
 	}
 	isCostly := func(in interval) bool { return in.work > limit*in.span }
@@ -174,13 +211,14 @@ func (c *controller) needed(load, target float64) int {
 func (c *controller) raise(load, cycle, granted float64) int {
 	last := c.fall
 	c.fall = fall{}
-	switch since := c.clock - last.at; {
-	case last.trial > 0 && since < firstRest+4*c.cycle:
+	isSoon := c.clock-last.at < lumpDelay+severalCycles*max(c.cycle, leastCycle)
+	switch {
+	case last.trial > 0:
 		c.beginRest()
 		if c.needed(load, 1) <= last.from { // Otherwise the work has grown meanwhile.
 			return last.from
 		}
-	case last.from > 0 && since < 2+4*max(c.cycle, leastCycle) && load > 1.5:
+	case last.from > 0 && isSoon && load > lumpLoad:
 		// The fall was predicted to hold, so its measurement has missed a lump of work.
 		c.cycle = max(cycle, c.cycle, min(2*max(c.cycle, leastCycle), mostCycle))
 		c.averaged = min(c.cycle, mostAveraged)
@@ -191,21 +229,21 @@ func (c *controller) raise(load, cycle, granted float64) int {
 	return c.needed(load, aim(debt, c.cycle))
 }
 
-// lower returns the lowest factor that is predicted to hold, unless that saves less than a tenth.
+// lower returns the lowest factor that is predicted to hold, unless that saves too little.
 func (c *controller) lower(cycle float64) int {
 	load, recent := c.recentLoad(cycle)
-	if recent.span < 2*cycle {
+	if recent.span < recentCycles*cycle {
 		return c.factor
 	}
 	rate := recent.events / recent.span
-	if load < 0.85*c.rest.load || rate < 0.8*c.rest.rate {
+	if load < shrunkLoad*c.rest.load || rate < shrunkRate*c.rest.rate {
 		c.rest = rest{} // The work has shrunk.
 	}
-	if factor := c.needed(load, comfortable); 10*factor <= 9*c.factor {
+	if factor := c.needed(load, comfortable); 100*(c.factor-factor) >= leastSaving*c.factor {
 		c.fall = fall{at: c.clock, from: c.factor, load: load}
 		return factor
 	}
-	if recent.span < 4*cycle || recent.load() > 1.02 {
+	if recent.span < severalCycles*cycle {
 		return c.factor
 	}
 	return c.try(load, rate)
@@ -213,10 +251,11 @@ func (c *controller) lower(cycle float64) int {
 
 // try may return a lower factor than the prediction allows, which is too cautious if some work
 // cannot stretch, or if small batches keep a punctual run busy. The steps double while the load
-// does not follow them.
+// does not follow them, but none takes more than half of the factor.
 func (c *controller) try(load, rate float64) int {
 	last := c.fall
-	if last.trial > 0 && last.at >= c.rest.until-c.rest.length && load > max(comfortable, last.load+0.04) {
+	loadHasFollowed := load > max(comfortable, last.load+trialMargin)
+	if last.trial > 0 && last.at >= c.rest.until-c.rest.length && loadHasFollowed {
 		c.beginRest()
 	}
 	if c.clock < c.rest.until {
@@ -233,19 +272,19 @@ func (c *controller) try(load, rate float64) int {
 }
 
 func (c *controller) beginRest() {
-	length := min(max(2*c.rest.length, firstRest), mostRest) + 10*c.cycle
+	length := min(max(2*c.rest.length, firstRest), mostRest) + restCycles*c.cycle
 	c.rest = rest{until: c.clock + length, length: length}
 }
 
-// recentLoad returns the highest load of the last one to two cycles, which is never below the mean
-// however the lumps of work lie. It also returns the sum of the last four cycles.
+// recentLoad returns the highest load of the last one to recentCycles cycles, which is never below
+// the mean however the lumps of work lie. It also returns the sum of the last several cycles.
 func (c *controller) recentLoad(cycle float64) (load float64, sum interval) {
 	for _, in := range slices.Backward(c.intervals) {
-		isRecent := sum.span < 2*cycle
+		isRecent := sum.span < recentCycles*cycle
 		if sum.extend(in); isRecent && sum.span >= cycle {
 			load = max(load, sum.load())
 		}
-		if sum.span >= 4*cycle {
+		if sum.span >= severalCycles*cycle {
 			break
 		}
 	}
