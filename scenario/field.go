@@ -51,6 +51,8 @@ type field struct {
 	key, optional bool
 	// also holds a column's further headings, the preferred one first.
 	also []string
+	// synonyms holds the words that the model declares for the column's whole table.
+	synonyms synonyms
 	// heading replaces a column's name and further headings in the file, if it is not empty.
 	heading string
 	// required is set for a column that a file must have, even if its cells may be empty.
@@ -259,6 +261,10 @@ func (f *field) setColumns(row reflect.Type) error {
 	}
 	if len(f.columns) == 0 {
 		return fmt.Errorf("row type %v has no field with a col tag", row)
+	}
+	shared := declaredSynonyms(f.columns)
+	for _, c := range f.columns {
+		c.synonyms = shared
 	}
 	return f.setPresences(row)
 }

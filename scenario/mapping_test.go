@@ -17,10 +17,10 @@ type cable struct {
 	To     string       `col:"to"`
 	Length float64      `col:"length" unit:"km" default:"0 km"`
 	PerKM  float64      `col:"faults_per_km_year" default:"0"`
-	Faults float64      `col:"faults_per_year" default:"0"`
+	Faults float64      `col:"faults_per_year" synonyms:"fault failure" default:"0"`
 	Repair sim.Duration `col:"repair_time" unit:"h" default:"1 h"`
 	Switch sim.Duration `col:"switching_time" unit:"h" default:"1 h"`
-	Device string       `col:"device" default:"" enum:"breaker,recloser,fuse,switch,tie"`
+	Device string       `col:"device" synonyms:"device protection, breaker CB, tie N/O" default:"" enum:"breaker,recloser,fuse,switch,tie"`
 	Open   bool         `col:"open" default:"false"`
 }
 

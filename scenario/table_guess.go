@@ -15,14 +15,16 @@ import (
 // maxGuessedHeadings bounds the headings of a table whose meaning is guessed.
 const maxGuessedHeadings = 200
 
-// synonyms returns groups of words that headings use for the same thing.
-func synonyms() []string {
-	return []string{
+// synonyms holds groups of words that tables use for the same thing. The words are in lower case,
+// with spaces between them.
+type synonyms []string
+
+// commonSynonyms returns the groups that hold in a table of any subject.
+func commonSynonyms() synonyms {
+	return synonyms{
 		"name id identifier code label ref key tag",
 		"from origin start source sending upstream",
 		"to destination dest end target receiving downstream",
-		"fault failure outage lambda",
-		"device protection protective switchgear",
 		"time timestamp date when hour",
 		"length len distance",
 		"load demand",
@@ -31,12 +33,27 @@ func synonyms() []string {
 		"x easting", "y northing",
 		"customer consumer client",
 		"count number quantity qty",
-		"transient temporary momentary",
-		"repair mttr restoration",
-		"transformer xfmr trafo",
 		"entity receiver recipient",
 		"year yr annual",
 	}
+}
+
+// declaredSynonyms returns the groups in the tags of a table's columns.
+func declaredSynonyms(columns []*field) (groups synonyms) {
+	for _, c := range columns {
+		if own := c.tag.Get("synonyms"); own != "" {
+			groups = append(groups, strings.Split(strings.ToLower(own), ",")...)
+		}
+	}
+	return groups
+}
+
+// match reports whether two words are in one group.
+func (s synonyms) match(a, b string) bool {
+	has := func(group, word string) bool {
+		return strings.Contains(group, word) && slices.Contains(strings.Fields(group), word)
+	}
+	return slices.ContainsFunc(s, func(group string) bool { return has(group, a) && has(group, b) })
 }
 
 // termsOf splits a name into words in the singular, also where a capital begins one.
@@ -69,7 +86,7 @@ const (
 	leastScore = 45
 )
 
-func termScore(a, b string) int {
+func (s synonyms) termScore(a, b string) int {
 	short := min(len(a), len(b))
 	switch {
 	case a == b:
@@ -77,22 +94,19 @@ func termScore(a, b string) int {
 	case short >= 3 && (strings.HasPrefix(a, b) || strings.HasPrefix(b, a)),
 		short >= 4 && spelling.Distance([]rune(a), []rune(b)) <= min(short/4, 2):
 		return 80
-	}
-	for _, group := range synonyms() {
-		if strings.Contains(group, a) && hasWord(group, a) && hasWord(group, b) {
-			return 70
-		}
+	case s.match(a, b), commonSynonyms().match(a, b):
+		return 70
 	}
 	return 0
 }
 
 // coverage returns how well some terms occur among others, on average.
-func coverage(terms, among []string) int {
+func (s synonyms) coverage(terms, among []string) int {
 	sum := 0
 	for _, a := range terms {
 		best := 0
 		for _, b := range among {
-			best = max(best, termScore(a, b))
+			best = max(best, s.termScore(a, b))
 		}
 		sum += best
 	}
@@ -107,9 +121,9 @@ func (f *field) wordScore(heading string) int {
 	stem, unit := cutBrackets(heading)
 	name, terms := termsOf(f.name), termsOf(stem)
 	_, periods := ratePeriods(unit)
-	score := coverage(name, slices.Concat(terms, periods))
+	score := f.synonyms.coverage(name, slices.Concat(terms, periods))
 	for _, other := range f.also {
-		score = max(score, coverage(termsOf(other), terms)*9/10)
+		score = max(score, f.synonyms.coverage(termsOf(other), terms)*9/10)
 	}
 	if f.resembles(heading) {
 		score = max(score, 80)
@@ -117,7 +131,7 @@ func (f *field) wordScore(heading string) int {
 	if score == 0 {
 		return 0
 	}
-	return score + coverage(terms, name)*3/10
+	return score + f.synonyms.coverage(terms, name)*3/10
 }
 
 // guess is a heading that may stand for a column.
@@ -227,18 +241,23 @@ func (t *tableReader) speaksOfAnother(c *column, heading string) bool {
 	stem, _ := cutBrackets(heading)
 	own := termsOf(c.name)
 	return slices.ContainsFunc(termsOf(stem), func(term string) bool {
-		if coverage([]string{term}, own) > 0 {
+		if c.synonyms.coverage([]string{term}, own) > 0 {
 			return false
 		}
 		if term == "rate" {
 			return c.measure.Name == "" && c.namedPeriods() == nil && len(own) > 1
 		}
-		return term == "id" || (termScore(term, "transient") > 0 && t.hasColumn("transient"))
+		return term == "id" || t.namesShare(term)
 	})
 }
 
-func (t *tableReader) hasColumn(name string) bool {
-	return slices.ContainsFunc(t.columns, func(c *column) bool { return c.name == name })
+// namesShare reports whether a word stands for the whole name of a column of shares. Beside such a
+// column "late", the heading "Late trips" is no number of trips.
+func (t *tableReader) namesShare(term string) bool {
+	return slices.ContainsFunc(t.columns, func(c *column) bool {
+		isShare := c.max != nil && c.max.value == 1
+		return isShare && len(words(c.name)) == 1 && c.synonyms.termScore(term, c.name) > 0
+	})
 }
 
 // noGuess stands in a proposal for a value that the user has to fill in.
@@ -278,7 +297,7 @@ func (t *tableReader) guessValue(f *field, text string) string {
 	}
 	best, bestScore := noGuess, 0
 	for _, choice := range t.choicesOf(f) {
-		switch score := choiceScore(choice, text); {
+		switch score := f.synonyms.choiceScore(choice, text); {
 		case score > bestScore:
 			best, bestScore = choice, score
 		case score == bestScore:
@@ -304,22 +323,21 @@ func guessTruth(f *field, text string) string {
 }
 
 // choiceScore rates a text as another spelling or an abbreviation of a choice.
-func choiceScore(choice, text string) int {
+func (s synonyms) choiceScore(choice, text string) int {
 	short, long := fold(text), fold(choice)
-	usual := map[string]string{"cb": "breaker", "nop": "tie", "ds": "switch", "disconnector": "switch"}
 	switch {
 	case len(text) > maxHeading || short == "" || long == "":
 		return 0
 	case short == long:
 		return 2 * fullScore
-	case usual[short] == long, strings.EqualFold(text, "N/O") && long == "tie":
+	case s.match(short, long), s.match(strings.ToLower(text), long):
 		return fullScore
 	case strings.HasPrefix(long, short):
 		return 90
 	case len(short) > 1 && short[0] == long[0] && isSubsequence(short, long):
 		return 60
 	}
-	if score := coverage(termsOf(choice), termsOf(text)); score >= leastScore {
+	if score := s.coverage(termsOf(choice), termsOf(text)); score >= leastScore {
 		return score
 	}
 	return 0

@@ -55,7 +55,7 @@ type Unit struct {
 	MW    float64      `col:"mw" unit:"MW" above:"0 MW" max:"1000 GW" doc:"capacity of one unit"`
 	Count int          `col:"count" default:"1" min:"0" max:"1000000" doc:"number of such units"`
 	MTTF  sim.Duration `col:"mttf" min:"0 s" fork:"yes" doc:"mean time to failure; 0 means that the unit never fails"`
-	MTTR  sim.Duration `col:"mttr" min:"0 s" fork:"yes" doc:"mean time to repair"`
+	MTTR  sim.Duration `col:"mttr" synonyms:"repair mttr restoration" min:"0 s" fork:"yes" doc:"mean time to repair"`
 	Bus   string       `col:"bus" default:"" needs:"buses" doc:"with a buses table: the bus that the units feed"`
 
 	Profile string `col:"profile" default:"" added:"yes" needs:"profiles" doc:"the profile that the output follows; without one it is constant"`
@@ -87,12 +87,12 @@ type Line struct {
 
 	Length      float64      `col:"length" unit:"km" default:"0 km" min:"0 km" added:"yes" needs:"lines" doc:"length, for a rate per km"`
 	FaultsPerKM float64      `col:"faults_per_km_year" default:"0" min:"0" added:"yes" needs:"lines" doc:"unless empty, replaces params.faults_per_km_year"`
-	Faults      float64      `col:"faults_per_year" default:"0" min:"0" added:"yes" needs:"lines" doc:"rate of the whole line, instead of a rate per km"`
-	Repair      sim.Duration `col:"repair_time" unit:"h" default:"0 s" min:"0 s" added:"yes" needs:"lines" doc:"unless empty, replaces params.repair_time"`
-	Transformer bool         `col:"transformer" default:"false" added:"yes" needs:"lines" doc:"whether a transformer is in series with the line"`
+	Faults      float64      `col:"faults_per_year" synonyms:"fault failure outage lambda" default:"0" min:"0" added:"yes" needs:"lines" doc:"rate of the whole line, instead of a rate per km"`
+	Repair      sim.Duration `col:"repair_time" synonyms:"repair mttr restoration" unit:"h" default:"0 s" min:"0 s" added:"yes" needs:"lines" doc:"unless empty, replaces params.repair_time"`
+	Transformer bool         `col:"transformer" synonyms:"transformer xfmr trafo" default:"false" added:"yes" needs:"lines" doc:"whether a transformer is in series with the line"`
 
-	Transient     float64      `col:"transient" default:"0" min:"0" max:"1" added:"yes" needs:"sources" doc:"unless empty, replaces params.transient"`
-	Device        string       `col:"device" default:"" enum:"none,breaker,recloser,fuse,switch,tie" added:"yes" needs:"sources" doc:"device at the end towards the source; a tie is open at both ends"`
+	Transient     float64      `col:"transient" synonyms:"transient temporary momentary" default:"0" min:"0" max:"1" added:"yes" needs:"sources" doc:"unless empty, replaces params.transient"`
+	Device        string       `col:"device" synonyms:"device protection protective switchgear,breaker cb,tie nop n/o,switch ds disconnector" default:"" enum:"none,breaker,recloser,fuse,switch,tie" added:"yes" needs:"sources" doc:"device at the end towards the source; a tie is open at both ends"`
 	FarDevice     string       `col:"far_device" default:"" enum:"none,breaker,recloser,fuse,switch" added:"yes" needs:"sources" doc:"device at the end away from the source"`
 	Switching     sim.Duration `col:"switching_time" unit:"h" default:"" above:"0 s" added:"yes" needs:"sources" doc:"replaces params.switching_time for its devices"`
 	DeadTime      sim.Duration `col:"dead_time" default:"" above:"0 s" added:"yes" needs:"sources" doc:"replaces params.dead_time"`
@@ -108,7 +108,7 @@ type Line struct {
 // Fault is a row of the faults table.
 type Fault struct {
 	At       sim.Duration `col:"at" time:"point" min:"0 s" doc:"time at which the fault begins"`
-	Kind     string       `col:"kind" enum:"line,agent,transient" doc:"what fails; transient is a fault of a line in a distribution network"`
+	Kind     string       `col:"kind" synonyms:"transient temporary momentary" enum:"line,agent,transient" doc:"what fails; transient is a fault of a line in a distribution network"`
 	Name     string       `col:"name" doc:"name of the line, or of the agent's bus"`
 	Duration sim.Duration `col:"duration" default:"0 s" min:"0 s" doc:"how long the fault lasts; if empty, for ever"`
 
@@ -125,7 +125,7 @@ type ProfileHour struct {
 type Change struct {
 	Plan      string       `col:"plan" doc:"name of the plan, which may have several rows"`
 	Line      string       `col:"line" doc:"name of the line to change, or of a new tie"`
-	Device    string       `col:"device" default:"" enum:"none,breaker,recloser,fuse,switch,tie,removed" doc:"its new device; only a tie can be removed"`
+	Device    string       `col:"device" synonyms:"device protection protective switchgear,breaker cb,tie nop n/o,switch ds disconnector" default:"" enum:"none,breaker,recloser,fuse,switch,tie,removed" doc:"its new device; only a tie can be removed"`
 	FarDevice string       `col:"far_device" default:"" enum:"none,breaker,recloser,fuse,switch" doc:"its new far_device"`
 	Switching sim.Duration `col:"switching_time" unit:"h" default:"" above:"0 s" doc:"its new switching_time"`
 	From      string       `col:"from" default:"" doc:"bus at one end of a new tie"`

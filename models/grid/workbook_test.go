@@ -65,3 +65,10 @@ func TestNoMisleadingMappingIsProposed(t *testing.T) {
 	twoLoads := table("buses", buses+"\nB3,1,2,1", "Peak load (kW),Average load (kW)", ",")
 	wantMessage(t, `^[^{]*Peak load[^{]*$`, "grid-rbts2", twoLoads, table("lines", lines, "length (km)", "1"))
 }
+
+func TestProposalsKnowTheWordsOfPowerGrids(t *testing.T) {
+	lines := modeltest.Table(t, "lines", "ID,from,to,Switchgear,Trafo,MTTR (h)\n"+
+		"a,B2,B3,C.B.,no,1\nb,B3,B4,DS,yes,1\nc,B4,B5,N/O,no,1")
+	const want = `Switchgear: device, Trafo: transformer, "MTTR.*: repair_time.*: breaker, DS: switch, N/O: tie`
+	wantMessage(t, want, "grid-rbts2", lines)
+}

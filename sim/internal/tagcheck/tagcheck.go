@@ -15,7 +15,7 @@ import (
 const (
 	// known are the tags that simnode reads.
 	known = "above added also col default doc enum fork geo hash heading key max min needs of optional " +
-		"param required size step stored table time unit unless was zero"
+		"param required size step stored synonyms table time unit unless was zero"
 	// foreign are the tags of libraries that a model is likely to use too.
 	foreign = "bson csv db json mapstructure msgpack parquet protobuf toml validate xml yaml"
 	// switches are the tags that act only with the value "yes".
