@@ -22,6 +22,7 @@ const (
 
 // Dial opens a session over TCP, with TLS unless config is nil. The context bounds only that. The
 // client sends four heartbeats a second, and tries for ten seconds to resume a broken connection.
+// Only tests dial. The client is in this package because it shares link and frame with the server.
 func Dial(ctx context.Context, address string, config *tls.Config) (*Client, error) {
 	connect := new(net.Dialer).DialContext
 	if config != nil {
