@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/reading/flaw"
 	"github.com/simnode/simnode/scenario/internal/workbook"
@@ -23,6 +24,8 @@ type Problem struct {
 	Text string
 	// Help says what is allowed, and suggests the closest valid spelling.
 	Help string
+
+	remedy diagnosis.Remedy
 }
 
 // String prints "file:line:column: field: text; help", with "file.xlsx#Sheet!D7" for a cell.
@@ -60,6 +63,17 @@ func (p Problems) Error() string {
 	return strings.Join(lines, "\n")
 }
 
+// Unwrap returns the advice among the problems that a command may word in its own flags.
+func (p Problems) Unwrap() []error {
+	var remedies []error
+	for _, q := range p {
+		if q.remedy.Action != "" {
+			remedies = append(remedies, q.remedy)
+		}
+	}
+	return remedies
+}
+
 // maxProblems bounds how many problems are listed; the others are counted.
 const maxProblems = 200
 
@@ -82,12 +96,15 @@ type problemList struct {
 }
 
 func newProblem(at place, field string, f *fault) Problem {
-	return Problem{at.File, at.Line, at.Column, field, oneLine(f.Text), oneLine(f.Help)}
+	return Problem{
+		File: at.File, Line: at.Line, Column: at.Column, Field: field,
+		Text: oneLine(f.Text), Help: oneLine(f.Help), remedy: f.Remedy,
+	}
 }
 
 func (p Problem) place() place { return place{File: p.File, Line: p.Line, Column: p.Column} }
 
-func (p Problem) fault() *fault { return &fault{Text: p.Text, Help: p.Help} }
+func (p Problem) fault() *fault { return &fault{Text: p.Text, Help: p.Help, Remedy: p.remedy} }
 
 func comparePlaces(a, b Problem) int {
 	return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line), cmp.Compare(a.Column, b.Column))

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/simnode/simnode/internal/base/diagnosis"
 )
 
 // Flaw is what is wrong with a value.
@@ -13,10 +15,21 @@ type Flaw struct {
 	Text string
 	// Help says what is allowed. It may be empty.
 	Help string
+	// Remedy is the part of Help that names a flag, if any.
+	Remedy diagnosis.Remedy
 }
 
 // New returns a Flaw whose text is formatted as by fmt.Sprintf.
-func New(help, format string, args ...any) *Flaw { return &Flaw{fmt.Sprintf(format, args...), help} }
+func New(help, format string, args ...any) *Flaw {
+	return &Flaw{Text: fmt.Sprintf(format, args...), Help: help}
+}
+
+// Advise appends a remedy to the help, and returns f.
+func (f *Flaw) Advise(remedy diagnosis.Remedy) *Flaw {
+	f.Help += remedy.Text
+	f.Remedy = remedy
+	return f
+}
 
 // String joins the text and the help.
 func (f *Flaw) String() string { return strings.TrimSuffix(f.Text+"; "+f.Help, "; ") }
