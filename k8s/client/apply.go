@@ -14,7 +14,6 @@ import (
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
 	"github.com/simnode/simnode/internal/run/spotcheck"
-	"github.com/simnode/simnode/internal/run/study"
 	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/usage"
 )
@@ -43,15 +42,10 @@ const (
 // parallelism. A different job with the same name is a usage error. upload may be nil.
 //
 // The Job owns all other objects except the claim, so they are deleted with it.
-//
-// k8s run passes a study.Order in ctx, with which a different or failed job is replaced instead.
 func (c *Client) Apply(ctx context.Context, objects []map[string]any, upload *Upload, resize bool) (Outcome, error) {
 	r, err := newRelease(objects)
 	if err != nil {
 		return 0, err
-	}
-	if order := study.FromContext(ctx); order != nil {
-		return c.carryOut(ctx, order, r, upload, resize)
 	}
 	job := r.job
 	old, err := c.job(ctx, job.Name)

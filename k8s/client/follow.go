@@ -81,11 +81,16 @@ const (
 // Meanwhile Follow reports changes of the pods through Notify and, if progress is set, forwards the
 // progress lines of one pod.
 func (c *Client) Follow(ctx context.Context, name string, progress bool) (*Job, error) {
+	return c.FollowOrder(ctx, nil, name, progress)
+}
+
+// FollowOrder is Follow for the job that CarryOut has given an order. It fails if another command
+// replaces that job, or if its pods cannot start. A nil order accepts any job.
+func (c *Client) FollowOrder(ctx context.Context, order *study.Order, name string, progress bool) (*Job, error) {
 	j, err := c.Status(ctx, name)
 	if err != nil {
 		return nil, err
 	}
-	order := study.FromContext(ctx)
 	if order != nil && order.Identity != identityOf(j.object) {
 		return nil, replaced(name)
 	}

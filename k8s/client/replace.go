@@ -30,10 +30,15 @@ const (
 	writtenAnnotation = "simnode.io/scenario"
 )
 
-// carryOut is Apply for an order.
-func (c *Client) carryOut(
-	ctx context.Context, order *study.Order, r release, upload *Upload, resize bool,
+// CarryOut starts the job of a release as Apply does, but replaces a different or failed job of the
+// order's study.
+func (c *Client) CarryOut(
+	ctx context.Context, order *study.Order, objects []map[string]any, upload *Upload, resize bool,
 ) (Outcome, error) {
+	r, err := newRelease(objects)
+	if err != nil {
+		return 0, err
+	}
 	if err := r.noteScenario(order.Given.Bundle); err != nil {
 		return 0, err
 	}

@@ -69,7 +69,7 @@ func (s *server) prepare(q request) ([]object, *study.Order) {
 func (s *server) order(q request) (Outcome, error) {
 	s.t.Helper()
 	objects, order := s.prepare(q)
-	return s.Apply(study.NewContext(s.t.Context(), order), objects, nil, false)
+	return s.CarryOut(s.t.Context(), order, objects, nil, false)
 }
 
 // arrives checks the outcome of a request, and that the client says something.
@@ -311,7 +311,7 @@ func TestJobThatApplyHasCreatedIsAttachedToAndReplaced(t *testing.T) {
 	s.run()
 	repacked, order := s.prepare(request{text: "end: 1 h # packed into other bytes"})
 	order.AsBefore = objects
-	if got, err := s.Apply(study.NewContext(t.Context(), order), repacked, nil, false); got != Attached || err != nil {
+	if got, err := s.CarryOut(t.Context(), order, repacked, nil, false); got != Attached || err != nil {
 		t.Errorf("outcome %d, %v", got, err)
 	}
 	s.arrives(request{values: "ranks=3"}, Created, "--ranks was 2 and is now 3")
@@ -322,15 +322,15 @@ func TestJobThatApplyHasCreatedIsAttachedToAndReplaced(t *testing.T) {
 func TestFollowGivesUpOnAMissingImageAndOnAReplacedJob(t *testing.T) {
 	s := newServer(t)
 	objects, order := s.prepare(request{values: "image=a:11"})
-	ctx := study.NewContext(t.Context(), order)
-	_, err := s.Apply(ctx, objects, nil, false)
+	ctx := t.Context()
+	_, err := s.CarryOut(ctx, order, objects, nil, false)
 	must(t, err)
 	s.setPod(pod("town-0", 0, "a", process("waiting", object{"reason": "ImagePullBackOff"})))
-	_, err = s.Follow(ctx, "town", false)
+	_, err = s.FollowOrder(ctx, order, "town", false)
 	wantRefusal(t, err, "check --image a:11 and the value imagePullSecrets; a corrected command replaces the job")
 	s.arrives(request{values: "image=a:1"}, Created, "--image was a:11 and is now a:1")
 	s.end(conditionComplete, "")
-	if _, err := s.Follow(ctx, "town", false); err == nil || !strings.Contains(err.Error(), "has replaced job town") {
+	if _, err := s.FollowOrder(ctx, order, "town", false); err == nil || !strings.Contains(err.Error(), "has replaced job town") {
 		t.Errorf("got %v", err)
 	}
 }
@@ -346,7 +346,7 @@ func TestReplacementSurvivesAKillAndARace(t *testing.T) {
 			mine := request{text: "end: 60 min", values: "ranks=3"}
 			objects, order := s.prepare(mine)
 			theirs, theirOrder := s.prepare(request{text: "end: 3600 s", values: "ranks=5"})
-			ctx, cancel := context.WithCancel(study.NewContext(t.Context(), order))
+			ctx, cancel := context.WithCancel(t.Context())
 			var requests atomic.Int32
 			s.before = func(w http.ResponseWriter, r *http.Request, key string) bool {
 				switch {
@@ -355,11 +355,11 @@ func TestReplacementSurvivesAKillAndARace(t *testing.T) {
 					cancel()
 					return true
 				default:
-					_, _ = s.Apply(study.NewContext(t.Context(), theirOrder), theirs, nil, false)
+					_, _ = s.CarryOut(t.Context(), theirOrder, theirs, nil, false)
 				}
 				return s.refusesStaleDeletion(w, r, key)
 			}
-			_, err := s.Apply(ctx, objects, nil, false)
+			_, err := s.CarryOut(ctx, order, objects, nil, false)
 			cancel()
 			if reached = requests.Load() >= turn; kill || err != nil {
 				requests.Store(turn)

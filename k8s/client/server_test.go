@@ -218,7 +218,7 @@ func (s *server) serveExec(w http.ResponseWriter, r *http.Request) {
 	case sends != nil:
 		_, _ = streams[1].Write(sends)
 	default:
-		err = SendResults(tablestore.WithKnown(r.Context(), command[5:]), where, streams[1])
+		err = SendResultsWithout(r.Context(), where, command[5:], streams[1])
 	}
 	status := `{"status": "Success"}`
 	if err != nil {

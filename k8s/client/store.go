@@ -57,10 +57,13 @@ func openParent(ctx context.Context, where string) (a *archive.Archive, name str
 }
 
 // SendResults writes the result files in a directory or below a URL to w as a tar stream, the
-// summary last. as-run.inputs.zip has gaps for the large tables that the client has; see
-// tablestore.WithKnown.
+// summary last.
 func SendResults(ctx context.Context, where string, w io.Writer) error {
-	tables := tablestore.Known(ctx)
+	return SendResultsWithout(ctx, where, nil, w)
+}
+
+// SendResultsWithout is SendResults with gaps in as-run.inputs.zip for tables that the client has.
+func SendResultsWithout(ctx context.Context, where string, tables tablestore.Known, w io.Writer) error {
 	a, dir, err := openParent(ctx, where)
 	if err != nil {
 		return err

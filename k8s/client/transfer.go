@@ -20,6 +20,7 @@ import (
 	"k8s.io/streaming/pkg/httpstream"
 
 	"github.com/simnode/simnode/internal/outdir/agentfiles"
+	"github.com/simnode/simnode/internal/run/study"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/summary"
 )
@@ -28,6 +29,11 @@ import (
 // where they replace those of an earlier run, and returns the content of summary.json. The
 // directory's files change only after all new files have arrived.
 func (c *Client) Fetch(ctx context.Context, j *Job, dir string) ([]byte, error) {
+	return c.FetchAfter(ctx, nil, j, dir)
+}
+
+// FetchAfter is Fetch after a visit, whose error leaves the files in dir as they are.
+func (c *Client) FetchAfter(ctx context.Context, visit study.Visit, j *Job, dir string) ([]byte, error) {
 	lock, err := c.lockOutput(ctx, dir)
 	if err != nil {
 		return nil, err
@@ -42,7 +48,7 @@ func (c *Client) Fetch(ctx context.Context, j *Job, dir string) ([]byte, error) 
 	}
 	defer os.RemoveAll(arriving)
 
-	names, err := c.receiveResults(ctx, j, dir, arriving)
+	names, err := c.receiveResults(ctx, visit, j, dir, arriving)
 	if err != nil {
 		return nil, fmt.Errorf("fetching the results of job %s: %w", j.Name, err)
 	}
@@ -63,7 +69,7 @@ func (c *Client) Fetch(ctx context.Context, j *Job, dir string) ([]byte, error) 
 // receiveResults writes the results of a job to the empty directory arriving, and returns their
 // names. It takes large tables from this machine if it can, as from the output directory dir.
 func (c *Client) receiveResults(
-	ctx context.Context, j *Job, dir, arriving string,
+	ctx context.Context, visit study.Visit, j *Job, dir, arriving string,
 ) (names []string, err error) {
 	var local localTables
 	unpack := func(r io.Reader) (err error) {
@@ -71,6 +77,9 @@ func (c *Client) receiveResults(
 		return err
 	}
 	err = c.withTransferPod(ctx, j.place, func(t transfer) (err error) {
+		if err := t.host(ctx, visit); err != nil {
+			return err
+		}
 		if local, err = t.findTables(ctx, j.Results, dir); err != nil {
 			return err
 		}

@@ -65,9 +65,8 @@ func (t transfer) ask(ctx context.Context, answer any, args ...string) error {
 	return nil
 }
 
-// host carries out the study.Visit in ctx, if there is one.
-func (t transfer) host(ctx context.Context) error {
-	visit := study.VisitIn(ctx)
+// host carries out a visit, which may be nil.
+func (t transfer) host(ctx context.Context, visit study.Visit) error {
 	if visit == nil {
 		return nil
 	}
@@ -108,9 +107,6 @@ func (c *Client) withTransferPod(ctx context.Context, p place, use func(transfer
 		}
 		if err = c.createTransferPod(ctx, pod, p); err == nil {
 			err = c.awaitTransferPod(ctx, pod.Name, patience)
-		}
-		if err == nil {
-			err = transfer{c, pod}.host(ctx)
 		}
 		if err == nil {
 			err = use(transfer{c, pod})

@@ -12,6 +12,7 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/base/bytesize"
 	"github.com/simnode/simnode/internal/base/sharing"
+	"github.com/simnode/simnode/internal/run/study"
 	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/scenario"
 )
@@ -30,6 +31,8 @@ type Upload struct {
 	Tables scenario.TableStore
 	// Files go to the shared place too.
 	Files []tablestore.SharedFile
+	// Visit, unless nil, questions the pod before the upload.
+	Visit study.Visit
 }
 
 func (c *Client) upload(ctx context.Context, job *batchJob, u *Upload) error {
@@ -41,6 +44,9 @@ func (c *Client) upload(ctx context.Context, job *batchJob, u *Upload) error {
 }
 
 func (t transfer) upload(ctx context.Context, p place, u *Upload) error {
+	if err := t.host(ctx, u.Visit); err != nil {
+		return err
+	}
 	file := within(p.where(), u.Name)
 	tables := tablestore.SharedTables(scenario.LargeTables(u.Data), u.Tables)
 	err := t.share(ctx, p, slices.Concat(tables, u.Files))

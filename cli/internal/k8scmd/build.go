@@ -244,7 +244,7 @@ func askArchitecture(ctx context.Context, c *client.Client, r *k8sRelease) (arch
 		}
 		return err
 	}
-	err = uploadFor(study.WithVisit(ctx, visit), c, r.forUpload(), &client.Upload{})
+	err = uploadFor(ctx, c, r.forUpload(), &client.Upload{Visit: visit})
 	return arch, err
 }
 

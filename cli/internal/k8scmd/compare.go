@@ -154,13 +154,13 @@ type resultsCheck struct {
 	author spotcheck.Client
 }
 
-// during returns the context for Client.Fetch. If the scenario is known, a difference ends the
+// visit returns the visit before a fetch, or nil. If the scenario is known, a difference ends the
 // fetch before any file is replaced.
-func (r *resultsCheck) during(ctx context.Context) context.Context {
+func (r *resultsCheck) visit(ctx context.Context) study.Visit {
 	if r.job.State != client.Done { // only complete results say whose they are
-		return ctx
+		return nil
 	}
-	return study.WithVisit(ctx, func(ask study.Ask) error {
+	return func(ask study.Ask) error {
 		if _, err := ask(&r.author.Sample, "author", r.job.Shape, r.job.Results); err != nil || r.own == nil {
 			return err
 		}
@@ -168,7 +168,7 @@ func (r *resultsCheck) during(ctx context.Context) context.Context {
 			return usage.Errorf("%s: %s", r.describe(d), r.own.freshRemedy())
 		}
 		return ctx.Err()
-	})
+	}
 }
 
 func (r *resultsCheck) describe(d *spotcheck.Difference) string {

@@ -15,7 +15,6 @@ import (
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/internal/run/attempts"
 	"github.com/simnode/simnode/internal/run/spotcheck"
-	"github.com/simnode/simnode/internal/run/study"
 	"github.com/simnode/simnode/k8s/client"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
@@ -59,7 +58,7 @@ func otherBuild(t *testing.T, version, result int) *spotcheck.Client {
 
 // visit does what Client.Fetch does first, at results by the given program.
 func visit(ctx context.Context, check *resultsCheck, author *spotcheck.Sample) error {
-	return study.VisitIn(check.during(ctx))(func(answer any, _ ...string) (bool, error) {
+	return check.visit(ctx)(func(answer any, _ ...string) (bool, error) {
 		return true, json.Unmarshal([]byte(spotcheck.Encode(author)), answer)
 	})
 }

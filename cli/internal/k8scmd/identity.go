@@ -16,13 +16,13 @@ import (
 	"github.com/simnode/simnode/stored"
 )
 
-// startRelease gives the study of a release its job, according to the study.Order in ctx. A bundle
-// that is too large for a ConfigMap is uploaded to the store under name.
+// startRelease gives the study of a release its job, according to an order. A bundle that is
+// too large for a ConfigMap is uploaded to the store.
 func (e *env) startRelease(
-	ctx context.Context, c *client.Client, r *k8sRelease, f *k8sFlags, name string, say func(string),
+	ctx context.Context, c *client.Client, order *study.Order, r *k8sRelease, f *k8sFlags, say func(string),
 ) error {
 	packed, args := c.Scenario(ctx, r.Name)
-	upload, err := r.planUpload(name, args)
+	upload, err := r.planUpload(releaseName(f.run.File), args)
 	if err != nil {
 		return err
 	}
@@ -34,7 +34,6 @@ func (e *env) startRelease(
 	if err != nil {
 		return err
 	}
-	order := study.FromContext(ctx)
 	order.Given = scenario.Identity{Bundle: r.packed, Options: scenario.Options{
 		Models: e.Models, Seed: f.run.Seed, End: f.run.End, Set: f.run.Set, Tables: r.tables,
 	}}
@@ -45,7 +44,7 @@ func (e *env) startRelease(
 	if note != "" && !order.Fresh {
 		say("warning: " + note)
 	}
-	outcome, err := c.Apply(ctx, objects, r.withFork(upload), k8s.Get(r.Values, "sweep.parallelism") != nil)
+	outcome, err := c.CarryOut(ctx, order, objects, r.withFork(upload), k8s.Get(r.Values, "sweep.parallelism") != nil)
 	if err != nil {
 		return err
 	}
@@ -72,7 +71,7 @@ func (r *k8sRelease) objectsWith(
 	if existing == nil || own == nil {
 		return nil, "", nil
 	}
-	// The overrides are arguments of the pods, which Client.Apply compares.
+	// The overrides are arguments of the pods, which Client.CarryOut compares.
 	was := scenario.Identity{Bundle: existing, Options: given.Options}
 	note, differs := scenario.Match(was, given, scenario.SameText)
 	if differs != nil {
@@ -84,17 +83,17 @@ func (r *k8sRelease) objectsWith(
 	return objects, note, err
 }
 
-// sameCommand names the command that attaches to the job of ctx, or continues it.
-func sameCommand(ctx context.Context) string {
-	if order := study.FromContext(ctx); order != nil && order.Fresh {
+// sameCommand names the command that attaches to the job of an order, or continues it.
+func sameCommand(order *study.Order) string {
+	if order != nil && order.Fresh {
 		return "the same command without --fresh (which would start over again)"
 	}
 	return "the same command"
 }
 
 // hintRestart says how to go on after a job has failed or was ended early.
-func (e *env) hintRestart(ctx context.Context) {
-	if order := study.FromContext(ctx); order != nil && order.Fresh {
+func (e *env) hintRestart(order *study.Order) {
+	if order != nil && order.Fresh {
 		e.Notify("to continue from what is stored, repeat or correct the command, and omit --fresh")
 		return
 	}

@@ -118,20 +118,19 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 the API server 
 			}
 			lock.Close()
 		}
-		ctx = study.NewContext(ctx, order)
-		if err := e.startRelease(ctx, c, r, f, releaseName(f.run.File), kube.Notify); err != nil {
+		if err := e.startRelease(ctx, c, order, r, f, kube.Notify); err != nil {
 			return err
 		}
-		j, err := c.Follow(ctx, r.Name, !quiet)
+		j, err := c.FollowOrder(ctx, order, r.Name, !quiet)
 		if err == nil {
-			err = e.k8sResults(ctx, c, j, out, format.Text)
+			err = e.k8sResults(ctx, c, order, j, out, format.Text)
 		}
 		if err == nil {
 			err = f.design.WriteRunsCSV(resultsDir(out, j))
 		}
 		if errors.Is(err, context.Canceled) || errors.As(err, new(*client.UnreachableError)) {
 			kube.Notify(fmt.Sprintf("job %s stays on the cluster; attach to it again with %s, or stop it with: %s",
-				r.Name, sameCommand(ctx), e.k8sHint(kube, "stop", r.Name)))
+				r.Name, sameCommand(order), e.k8sHint(kube, "stop", r.Name)))
 		}
 		return err
 	})
@@ -197,7 +196,7 @@ results so far and exits with 130.
 		default:
 			return fmt.Errorf("job %s is %s and has no results yet; see %s", j.Name, j.State, e.k8sHint(kube, "status", j.Name))
 		}
-		if err := e.k8sResults(ctx, c, j, out, format.Text); err != nil {
+		if err := e.k8sResults(ctx, c, nil, j, out, format.Text); err != nil {
 			return err
 		}
 		return design.WriteRunsCSV(resultsDir(out, j))
@@ -208,25 +207,25 @@ results so far and exits with 130.
 func resultsDir(out string, j *client.Job) string { return cmp.Or(out, filepath.Join("out", j.Name)) }
 
 // k8sResults fetches and prints the results of a job that has ended, or returns an error that
-// explains why it has none.
-func (e *env) k8sResults(ctx context.Context, c *client.Client, j *client.Job, dir, format string) error {
+// explains why it has none. order is nil unless this command has started or attached to the job.
+func (e *env) k8sResults(ctx context.Context, c *client.Client, order *study.Order, j *client.Job, dir, format string) error {
 	dir = resultsDir(dir, j)
 	switch {
 	case j.State == client.Stopped:
-		return &session.StoppedError{State: "job " + j.Name + " is stopped", Command: sameCommand(ctx)}
+		return &session.StoppedError{State: "job " + j.Name + " is stopped", Command: sameCommand(order)}
 	case j.State == client.Done:
 		return e.fetchK8sResults(ctx, c, j, dir, format)
 	case j.ExitCode != command.Interrupted:
-		return e.failureOf(ctx, j)
+		return e.failureOf(order, j)
 	}
 	if err := e.fetchK8sResults(ctx, c, j, dir, format); err != nil {
 		if ctx.Err() != nil || errors.As(err, new(*client.UnreachableError)) {
 			return err
 		}
 		e.Notify(err.Error())
-		return e.failureOf(ctx, j)
+		return e.failureOf(order, j)
 	}
-	e.hintRestart(ctx)
+	e.hintRestart(order)
 	return &command.ExitError{
 		Err:  fmt.Errorf("job %s was stopped early by simnode stop; %s contains its results so far", j.Name, dir),
 		Code: command.Interrupted,
@@ -235,7 +234,7 @@ func (e *env) k8sResults(ctx context.Context, c *client.Client, j *client.Job, d
 
 func (e *env) fetchK8sResults(ctx context.Context, c *client.Client, j *client.Job, dir, format string) error {
 	check := &resultsCheck{job: j, own: e.own}
-	text, err := c.Fetch(check.during(ctx), j, dir)
+	text, err := c.FetchAfter(ctx, check.visit(ctx), j, dir)
 	if err != nil {
 		return err
 	}
@@ -265,12 +264,12 @@ func (e *env) fetchK8sResults(ctx context.Context, c *client.Client, j *client.J
 
 // failureOf returns the error of a failed job. It prints the advice first, so that the reason is
 // the last line.
-func (e *env) failureOf(ctx context.Context, j *client.Job) error {
+func (e *env) failureOf(order *study.Order, j *client.Job) error {
 	code := command.Failed
 	if slices.Contains([]int{command.BadUsage, command.Interrupted}, j.ExitCode) {
 		code = j.ExitCode
 	}
-	e.hintRestart(ctx)
+	e.hintRestart(order)
 	why := j.Reason
 	if why == "" && len(j.Messages) > 0 {
 		why = j.Messages[0]

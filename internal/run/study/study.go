@@ -3,14 +3,10 @@
 // A study is a run or a sweep in its place in a store. It outlasts the Jobs that work on it.
 package study
 
-import (
-	"context"
+import "github.com/simnode/simnode/scenario"
 
-	"github.com/simnode/simnode/scenario"
-)
-
-// An Order lets Client.Apply replace the Job of a study, and makes Client.Follow keep to the Job
-// that Apply has started or found.
+// An Order lets Client.CarryOut replace the Job of a study, and makes Client.FollowOrder keep to
+// the Job that CarryOut has started or found.
 type Order struct {
 	// Fresh deletes the checkpoints and results of the study first.
 	Fresh bool
@@ -19,21 +15,8 @@ type Order struct {
 	// AsBefore, unless nil, holds the objects of the release with the packed scenario of the
 	// existing Job, which another program may have packed into other bytes.
 	AsBefore []map[string]any
-	// Identity is that of the Job which works for this order. Apply sets it.
+	// Identity is that of the Job which works for this order. CarryOut sets it.
 	Identity string
-}
-
-type key struct{}
-
-// NewContext returns a context that carries an order.
-func NewContext(ctx context.Context, o *Order) context.Context {
-	return context.WithValue(ctx, key{}, o)
-}
-
-// FromContext returns the order that ctx carries, or nil.
-func FromContext(ctx context.Context) *Order {
-	o, _ := ctx.Value(key{}).(*Order)
-	return o
 }
 
 // MemoryAdvice is the annotation of a pod that says what would help if the pod runs out of memory.

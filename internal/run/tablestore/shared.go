@@ -347,15 +347,5 @@ func LargeInputs(ctx context.Context, where string) ([]LargeInput, error) {
 	return large, err
 }
 
-type knownKey struct{}
-
-// WithKnown returns a context for sending results to a client that has the tables with these hashes.
-func WithKnown(ctx context.Context, hashes []string) context.Context {
-	return context.WithValue(ctx, knownKey{}, hashes)
-}
-
-// Known returns the hashes that WithKnown has put into a context.
-func Known(ctx context.Context) []string {
-	hashes, _ := ctx.Value(knownKey{}).([]string)
-	return hashes
-}
+// Known holds the hashes of the large tables that a client has, and need not be sent.
+type Known []string
