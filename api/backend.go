@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/view"
 )
@@ -118,6 +119,10 @@ type (
 		Old string
 	}
 
+	// Cause is a string that stands for a kind of reason, such as "queued" or "stopped". Unlike the
+	// wording of a reason, it is stable. docs/reference/json-output.md lists the values.
+	Cause = diagnosis.Cause
+
 	// Progress is the progress of a job.
 	Progress struct {
 		Phase control.Phase
@@ -134,6 +139,8 @@ type (
 		// Reason says why the job failed or ended early, what it is waiting for, or which members
 		// are silent.
 		Reason string
+		// Cause is empty if there is no word for Reason, or if the node is of an earlier release.
+		Cause Cause
 		// CheckpointTrouble describes the last checkpoint that could not be stored. It is cleared
 		// when a later one is stored.
 		CheckpointTrouble string

@@ -9,6 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/wait"
 )
 
@@ -26,7 +27,8 @@ type Probes struct {
 func ServeProbes(address string, ready func() error, metrics prometheus.Gatherer) (*Probes, error) {
 	l, err := net.Listen("tcp", address)
 	if err != nil {
-		return nil, fmt.Errorf("cannot listen for health checks: %w; choose another address with --health", err)
+		return nil, fmt.Errorf("cannot listen for health checks: %w; %w", err,
+			diagnosis.OtherPort.As("choose another address with --health"))
 	}
 	if ready == nil {
 		ready = func() error { return nil }

@@ -45,6 +45,7 @@ func (c *Client) Watch(ctx context.Context, job string, see func(Progress) error
 		}
 		if !told && (errors.Is(err, errSilent) || time.Since(lost) > min(c.options.Patience/10, 3*time.Second)) {
 			told, last.Reason = true, "lost contact with the cluster; retrying: "+strings.Join(strings.Fields(err.Error()), " ")
+			last.Cause = ""
 			if err := see(last); err != nil {
 				return err
 			}

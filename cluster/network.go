@@ -13,6 +13,7 @@ import (
 
 	"github.com/simnode/simnode/cluster/link"
 	"github.com/simnode/simnode/cluster/transport"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/oserror"
 	"github.com/simnode/simnode/internal/base/request"
 )
@@ -197,7 +198,8 @@ func advertised(c *Config, tcp *net.TCPAddr) (netip.AddrPort, error) {
 	}
 	a, ok := netip.AddrFromSlice(ip)
 	if !ok {
-		return netip.AddrPort{}, fmt.Errorf("no address to advertise for %q; set --advertise", c.Bind)
+		return netip.AddrPort{}, fmt.Errorf("no address to advertise for %q; %w", c.Bind,
+			diagnosis.AdvertiseAddress.As("set --advertise"))
 	}
 	return netip.AddrPortFrom(a.Unmap(), uint16(n)), nil
 }

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/sim"
@@ -71,7 +70,7 @@ func (r *run) awaitedParticipants() string {
 	if r.endingAt == 0 && !r.atFence() {
 		return ""
 	}
-	return strings.TrimPrefix(r.job.Gate.Waiting(r.fence(), r.endingAt > 0), "waiting for ")
+	return r.job.Gate.Awaited(r.fence(), r.endingAt > 0)
 }
 
 // awaitsLeaving reports whether a run that is complete at end must wait for its participants to

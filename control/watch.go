@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -50,7 +51,7 @@ func (c *conductor) watchMember(i int) {
 	if silent >= c.cfg.SilentAfter && !m.silenceWarned {
 		m.silenceWarned = true
 		c.note(Warn, fmt.Sprintf("node %s has been silent for %v", m.name, silent.Round(100*time.Millisecond)),
-			"job", r.job.ID, "said", m.lastMessage(), "awaited", c.awaited())
+			"job", r.job.ID, "said", m.lastMessage(), "awaited", c.awaited().String())
 	}
 }
 
@@ -93,7 +94,7 @@ func (c *conductor) watchFloor() {
 		return
 	}
 	r.floorWarned = true
-	fields := []string{"job", r.job.ID, "awaited", c.awaited()}
+	fields := []string{"job", r.job.ID, "awaited", c.awaited().String()}
 	var absent []string
 	for _, a := range r.solver.Absent(uint64(max(c.clock.now-c.cfg.SilentAfter, 0) / time.Millisecond)) {
 		if absent = append(absent, a.String()); len(absent) == maxListed {
@@ -128,64 +129,11 @@ func (c *conductor) watchStep() {
 		return
 	}
 	r.waitingWarned = true
-	c.note(Warn, fmt.Sprintf("%s has waited for %v", r.job.ID, long.Round(100*time.Millisecond)), "job", r.job.ID, "awaited", c.awaited())
+	c.note(Warn, fmt.Sprintf("%s has waited for %v", r.job.ID, long.Round(100*time.Millisecond)), "job", r.job.ID, "awaited", c.awaited().String())
 }
 
 // maxListed limits the length of the lists in a note.
 const maxListed = 16
-
-// awaited describes what the job is waiting for, and from which nodes.
-func (c *conductor) awaited() string {
-	r := c.run
-	var who []string
-	switch r.step {
-	case stepRunning:
-		if r.withholding || r.atHold() {
-			return r.withholdReason()
-		}
-		if participants := r.awaitedParticipants(); participants != "" {
-			return participants
-		}
-		who = r.floorHolders()
-	case stepRecovering:
-		if c.waiting != "" {
-			return c.waiting
-		}
-	case stepFinishing:
-		who = []string{r.job.Members[r.job.Recorder]}
-	default:
-		for _, i := range r.unanswered() {
-			who = append(who, r.members[i].name)
-		}
-	}
-	if len(who) > maxListed {
-		who = append(who[:maxListed], "others")
-	}
-	if len(who) == 0 {
-		return string(r.step)
-	}
-	return string(r.step) + ": " + strings.Join(who, ", ")
-}
-
-// withholdReason describes why the coordinator is deliberately withholding grants.
-func (r *run) withholdReason() string {
-	if r.heldForHandover() {
-		return "regions to be handed over"
-	}
-	switch r.job.Phase {
-	case Paused:
-		return "the job to be resumed"
-	case Suspending:
-		return "a final checkpoint"
-	}
-	var who []string
-	for i := range r.members {
-		if r.members[i].status.Backlog && len(who) < maxListed {
-			who = append(who, r.members[i].name)
-		}
-	}
-	return "queued output to drain: " + strings.Join(who, ", ")
-}
 
 // floorHolders describes the regions that hold the floor back.
 func (r *run) floorHolders() (list []string) {
@@ -244,6 +192,8 @@ type CoordinatorStatus struct {
 	Unsaved string
 	// Awaited describes what the job is waiting for, and from which nodes.
 	Awaited string
+	// Wait is Awaited for users. It is zero for the normal waits of a running job.
+	Wait diagnosis.Reason
 	// Lacks says which nodes a recovery is waiting for, and why. It is empty if there are none.
 	Lacks   string
 	Members []MemberStatus
@@ -289,7 +239,9 @@ func (c *conductor) status() CoordinatorStatus {
 	r := c.run
 	s.Job = r.job.ID
 	s.Epoch = r.job.Epoch
-	s.Awaited = c.awaited()
+	awaited := c.awaited()
+	s.Awaited = awaited.String()
+	s.Wait = diagnosis.Reason{Text: awaited.forUsers(), Cause: awaited.cause}
 	s.Lacks = r.rollback.lacks
 	s.Cut = r.cut
 	s.CutAt = r.cutAt

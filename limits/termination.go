@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 )
 
 const (
@@ -88,7 +89,8 @@ func ifKilled(m memory) string {
 	}
 	seen := fmt.Sprintf("%s of the limit of %s last seen in use", bytesize.MiB(m.used), bytesize.MiB(m.limit))
 	if m.exhausted {
-		return "out of memory: " + seen + "; raise the memory limit, or use more nodes or fewer workers"
+		return "out of memory: " + seen + "; raise the memory limit, or use more nodes or fewer workers" +
+			diagnosis.Diagnosis{Cause: diagnosis.KilledForMemory}.Line()
 	}
 	return "killed by SIGKILL or out of memory: " + seen + "; if the reason is OOMKilled, raise the memory limit"
 }
@@ -100,7 +102,9 @@ func (l *TerminationLog) Explain(message string) string {
 		return message
 	}
 	if n := l.group.kills() - l.kills; n > 0 {
-		return fmt.Sprintf("%s (processes killed: %d)\n%s", l.group.outOfMemory(), n, message)
+		text, d := diagnosis.Cut(message)
+		d.Cause = diagnosis.KilledForMemory
+		return fmt.Sprintf("%s (processes killed: %d)\n%s%s", l.group.outOfMemory(), n, text, d.Line())
 	}
 	return message
 }
@@ -116,8 +120,12 @@ func (l *TerminationLog) End(message string) {
 		return
 	}
 	if message = l.Explain(message); len(message) >= maxMessage {
-		const more = " ..."
-		message = strings.ToValidUTF8(message[:maxMessage-len(more)-1], "") + more
+		text, d := diagnosis.Cut(message)
+		more := " ..."
+		if line := d.Line(); len(line) < maxMessage/2 {
+			more += line
+		}
+		message = strings.ToValidUTF8(text[:min(len(text), maxMessage-len(more)-1)], "") + more
 	}
 	l.write(message)
 	_ = debug.SetCrashOutput(nil, debug.CrashOptions{})

@@ -60,6 +60,7 @@ func (r *Recorder) compareAgents(s *saved) error {
 	if r.options.Agents || r.options.Level == Off || s.find(r.output(agentfiles.Index, nil)) < 0 {
 		return nil
 	}
+	resume := resumeWith("record.agents=end")
 	return &ChangeError{What: "recording of agents", Saved: "on", Asked: "off",
-		Remedy: "to keep their files and write only the final ones, resume with --set record.agents=end"}
+		Remedy: "to keep their files and write only the final ones, " + resume.Text, action: resume}
 }

@@ -10,6 +10,7 @@ import (
 	"runtime"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -49,8 +50,8 @@ func (r *Recorder) keep(s *series, o *sim.Observation) error {
 		return nil
 	}
 	if err := r.keepFurther(s, o); err != nil {
-		return fmt.Errorf("keeping the rows of table %s for the results: %w: make room there, or "+
-			"choose another place with --out or, in a run without files, with TMPDIR", s.info.Name, err)
+		return fmt.Errorf("keeping the rows of table %s for the results: %w: make room there, or %w", s.info.Name, err,
+			diagnosis.MoreOutputSpace.As("choose another place with --out or, in a run without files, with TMPDIR"))
 	}
 	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -143,6 +144,16 @@ type ChangeError struct {
 	What, Saved, Asked string
 	// Remedy is advice for the user. If it is empty, the advice is to use the saved settings.
 	Remedy string
+
+	// action is the part of Remedy that names a flag, or nil.
+	action error
+}
+
+// Unwrap returns the advice that a command may word in its own flags, or nil.
+func (e *ChangeError) Unwrap() error { return e.action }
+
+func resumeWith(override string) diagnosis.Remedy {
+	return diagnosis.ResumeWith.As("resume with --set " + override).With(override)
 }
 
 func (e *ChangeError) Error() string {

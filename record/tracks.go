@@ -66,8 +66,9 @@ func (r *Recorder) compareTracks(s *saved) error {
 	case now == s.tracked:
 		return nil
 	case s.tracked == "":
+		resume := resumeWith("'record.tracks=[]'")
 		return &ChangeError{What: "recording of tracks", Saved: "off", Asked: "on",
-			Remedy: "earlier motion was not recorded: resume with --set 'record.tracks=[]', or start a new run"}
+			Remedy: "earlier motion was not recorded: " + resume.Text + ", or start a new run", action: resume}
 	case now == "":
 		return &ChangeError{What: "recording of tracks", Saved: "on", Asked: "off",
 			Remedy: "the tracks have been started and would be lost: resume with the saved settings"}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/run/attempts"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
@@ -48,7 +49,7 @@ func CutChoice(text string) (where string, c Choice, err error) {
 // among returns the chosen one of a run's checkpoints, which are sorted by time.
 func (c Choice) among(where string, list []*checkpoint.Manifest) (*checkpoint.Manifest, error) {
 	if len(list) == 0 {
-		return nil, usage.Errorf("%s has no checkpoint yet", archive.Shown(where))
+		return nil, lacksCheckpoint("%s has no checkpoint yet", archive.Shown(where))
 	}
 	if c == (Choice{}) {
 		return forkPoint(where, list)
@@ -65,9 +66,14 @@ func (c Choice) among(where string, list []*checkpoint.Manifest) (*checkpoint.Ma
 	if c.Number == Latest {
 		wanted = fmt.Sprintf("at %v", c.At)
 	}
-	return nil, usage.Errorf("%s has no checkpoint %s, only %s: choose one of them, or run with "+
-		"--checkpoint-every-sim and --keep-every 1; a run that is faster than it can save also needs --pace",
-		archive.Shown(where), wanted, strings.Join(have, ", "))
+	return nil, lacksCheckpoint("%s has no checkpoint %s, only %s: choose one of them, or %w; "+
+		"a run that is faster than it can save also needs --pace",
+		archive.Shown(where), wanted, strings.Join(have, ", "),
+		diagnosis.KeepCheckpoints.As("run with --checkpoint-every-sim and --keep-every 1"))
+}
+
+func lacksCheckpoint(format string, args ...any) error {
+	return diagnosis.NoCheckpoint.Wrap(usage.Errorf(format, args...))
 }
 
 // FindArchived returns the archived run that has the chosen checkpoint, and its number. where is

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/filelock"
 	"github.com/simnode/simnode/usage"
 )
@@ -53,7 +54,7 @@ func awaitRecorder(dir string) error {
 	lock, err := lockRecording(context.Background(), dir)
 	if errors.Is(err, context.DeadlineExceeded) {
 		return usage.Errorf("a node of an earlier run is still writing to %s: stop its process, "+
-			"or choose another directory with --out", dir)
+			"or %w", dir, diagnosis.OtherOut())
 	}
 	// Ignore other errors: if the directory cannot be locked, no node has recorded into it.
 	return lock.Close()

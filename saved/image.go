@@ -174,6 +174,6 @@ func forkPoint(where string, list []*checkpoint.Manifest) (*checkpoint.Manifest,
 			return m, nil
 		}
 	}
-	return nil, usage.Errorf("%s has no checkpoint yet, apart from the one at its end: to fork from "+
+	return nil, lacksCheckpoint("%s has no checkpoint yet, apart from the one at its end: to fork from "+
 		"there, use %[1]s@%d and a later end", where, list[len(list)-1].Number)
 }

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 
 	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/filelock"
 	"github.com/simnode/simnode/internal/outdir/agentfiles"
 	"github.com/simnode/simnode/internal/outdir/asrun"
@@ -44,7 +45,7 @@ func LockOutput(dir string) (io.Closer, error) {
 	case err != nil:
 		return nil, &record.DirError{Dir: dir, Err: err}
 	case !mine:
-		return nil, usage.Errorf("%w to %s: choose another directory with --out", ErrOutputLocked, dir)
+		return nil, usage.Errorf("%w to %s: %w", ErrOutputLocked, dir, diagnosis.OtherOut())
 	}
 	return lock, nil
 }
@@ -71,8 +72,8 @@ func ClaimOutput(dir, data string) error {
 		return nil
 	}
 	if len(owner) > 0 && needsOutput(string(owner), dir) {
-		return usage.Errorf("%s contains the output of the unfinished run in %s: choose another directory with --out, "+
-			"or resume that run first", dir, owner)
+		return usage.Errorf("%s contains the output of the unfinished run in %s: %w, "+
+			"or resume that run first", dir, owner, diagnosis.OtherOut())
 	}
 	if err := os.WriteFile(name, []byte(data), 0o666); err != nil {
 		return &record.DirError{Dir: dir, Err: err}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -214,5 +215,7 @@ func refuseDamaged(number uint64, err error, intact uint64) error {
 	if intact == 0 {
 		return usage.Errorf("checkpoint %d cannot be used: %w; no older checkpoint is intact", number, err)
 	}
-	return usage.Errorf("checkpoint %d cannot be used: %w; the newest intact checkpoint is %d: select it with --at %d", number, err, intact, intact)
+	at := fmt.Sprint(intact)
+	return usage.Errorf("checkpoint %d cannot be used: %w; the newest intact checkpoint is %s: %w",
+		number, err, at, diagnosis.OtherCheckpoint.As("select it with --at "+at).With(at))
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
@@ -66,8 +67,13 @@ type defaultsState struct {
 const (
 	// maxVersionText separates the names of versions from the contents of files, in bytes.
 	maxVersionText = 80
-	startOverHelp  = "start over with --fresh, or with a new job or archive"
+	startOverHelp  = warning.StartOver + ", or with a new job or archive"
 )
+
+// rejectStored refuses a stored run. help says how to continue it, short of starting over.
+func (l *loader) rejectStored(path, help, format string, args ...any) {
+	l.add(l.place(path), path, faultf(help+", or ", format, args...).Advise(diagnosis.NewRun.As(startOverHelp)))
+}
 
 // declaredFields yields the parameters of a Go model and the columns of its tables, with their paths.
 func (l *loader) declaredFields() iter.Seq2[string, *field] {
@@ -150,7 +156,7 @@ func (l *loader) reviewFields() {
 	if l.stored == nil || l.hasSections {
 		return
 	}
-	const help = "declare it as before, or " + startOverHelp
+	const help = "declare it as before"
 	model := l.scenario.Model.Name
 	declared := maps.Collect(l.declaredFields())
 	for _, path := range slices.Sorted(maps.Keys(l.stored.Fields)) {
@@ -160,15 +166,15 @@ func (l *loader) reviewFields() {
 		newDefault, kept := l.newDefaults[path]
 		switch {
 		case f == nil && given:
-			l.reject(path, help, "the run started with this parameter, but model %s does not have "+
+			l.rejectStored(path, help, "the run started with this parameter, but model %s does not have "+
 				"it any more", model)
 		case f == nil:
 		case (given || kept) && !f.canReplace(was):
-			l.reject(path, help, "the run started with the type %q, but model %s now declares %q",
+			l.rejectStored(path, help, "the run started with the type %q, but model %s now declares %q",
 				was.Type, model, f.typeText())
 		case given || !kept:
 		case f.defaultText != "" && f.name == paramName(path) && f.checkDefault() != nil:
-			l.reject(path, help, "the run started with the default %s, which model %s does not "+
+			l.rejectStored(path, help, "the run started with the default %s, which model %s does not "+
 				"allow any more", quote(f.defaultText), model)
 		default:
 			l.warnOfKept(path, quote(f.defaultText), quote(newDefault))
@@ -190,10 +196,10 @@ func (l *loader) reviewNewParams() {
 		switch {
 		case known || l.isGiven(path):
 		case !f.hasDefault:
-			l.reject(path, "give it a default, or "+startOverHelp,
+			l.rejectStored(path, "give it a default",
 				"the run started before the model had this parameter")
 		case namesFile && !packed:
-			l.reject(path, "make the default empty, or "+startOverHelp, "the run started before the "+
+			l.rejectStored(path, "make the default empty", "the run started before the "+
 				"model had this parameter, and has no copy of its default %s", quote(f.defaultText))
 		}
 	}
@@ -283,7 +289,7 @@ func (l *loader) reviewVersions() {
 		return
 	}
 	if gone := joinMissing(was.Versions, l.chosen.Versions); gone != "" {
-		l.reject("model", "use the program that started the run, or "+startOverHelp,
+		l.rejectStored("model", "use the program that started the run",
 			"the run started with version %s, but this program has %s",
 			gone, cmp.Or(joinMissing(l.chosen.Versions, was.Versions), "none"))
 	}

@@ -13,8 +13,10 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/run/plan"
+	"github.com/simnode/simnode/internal/run/study"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
@@ -280,6 +282,7 @@ func displayedJob(job *control.Job) *control.Job {
 func (b backend) progressOf(ctx context.Context, job *control.Job) api.Progress {
 	p := api.Progress{Phase: job.Phase, Reason: job.Reason}
 	if job.Phase.Ended() {
+		p.Cause = diagnoseEnd(job).Cause
 		if r, err := decodeResult(job); err == nil && r != nil {
 			p.Now = r.Reached
 			p.End = r.End
@@ -301,7 +304,9 @@ func (b backend) progressOf(ctx context.Context, job *control.Job) api.Progress 
 	if !job.Active() {
 		p.Wall, p.Reason = 0, job.Explanation()
 		if job.Waiting() {
-			p.Reason = b.waits(job)
+			p.Reason, p.Cause = b.waits(job)
+		} else if job.Cause == control.LacksNodes {
+			p.Cause = diagnosis.LacksNodes
 		}
 		return p
 	}
@@ -317,6 +322,7 @@ func (b backend) progressOf(ctx context.Context, job *control.Job) api.Progress 
 	p.Events = now.Events
 	p.Rate = now.Rate
 	p.Reason = now.Waits
+	p.Cause = now.Cause
 	p.CheckpointTrouble = now.Unsaved
 	p.Sweep, p.Reason = now.Sweep, cmp.Or(p.Reason, job.Explanation())
 	if !now.LacksNodes { // or the reason names them already

@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/cluster"
 	"github.com/simnode/simnode/cluster/certs"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/run/crash"
 	"github.com/simnode/simnode/limits"
@@ -191,7 +192,8 @@ func (c *Config) checkCertificate(r *settings.Reader) {
 	if err == nil {
 		return
 	}
-	err = r.Values["cert"].Wrap(fmt.Errorf("%v; other nodes will reject it: check --name, --cert and --key, or issue a certificate with simnode certs %s", err, c.Name))
+	remedy := diagnosis.OtherCertificate.As("check --name, --cert and --key, or issue a certificate with simnode certs " + c.Name)
+	err = remedy.Wrap(r.Values["cert"].Wrap(fmt.Errorf("%v; other nodes will reject it: %v", err, remedy)))
 	joinsOthers := slices.ContainsFunc(c.Join, func(address string) bool { return address != c.Bind && address != c.Advertise })
 	if joinsOthers || c.Expected > 1 || c.Role == control.Works {
 		r.Fail(err)

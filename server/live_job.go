@@ -81,7 +81,7 @@ func (j *liveJob) Status(ctx context.Context) (view.Status, error) {
 		j.now.Store(int64(at.Now))
 		s.Held, s.Waiting = s.Paused && at.Held, job.Gate.Waiting(at.Now, at.Ending)
 		if k := j.node.gates.keeper(j.id); k != nil {
-			s.Waiting = k.Explain(s.Waiting)
+			s.Waiting = k.Explain(s.Waiting, at.Ending)
 		}
 	}
 	s.Now = sim.Time(j.now.Load())

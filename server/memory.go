@@ -2,14 +2,15 @@ package server
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/wait"
-	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/internal/team"
 	"github.com/simnode/simnode/server/internal/oom"
 )
@@ -21,7 +22,8 @@ const (
 	// The first time may be due to another process, or to the regions of a lost node.
 	fatalDeaths = 2
 
-	ranOutOfMemory = footprint.RanOut
+	// ranOutOfMemory also marks a note in Job.Stops, which the log stores as text. It must not change.
+	ranOutOfMemory = "ran out of memory"
 	memoryRemedy   = "give the nodes more memory, use more nodes, or make the model smaller"
 )
 
@@ -48,16 +50,16 @@ func (n *Node) watchMemory() {
 		switch {
 		case deaths >= fatalDeaths && n.outgrows(job):
 		case deaths >= fatalDeaths:
-			n.abort(job, fmt.Sprintf("%s %s, which has killed node %s %d times; %s",
-				job.ID, ranOutOfMemory, n.Name(), deaths, n.memoryRemedyFor(job)))
+			n.abort(job, diagnosis.OutOfMemory.Wrap(fmt.Errorf("%s %s, which has killed node %s %d times; %s",
+				job.ID, ranOutOfMemory, n.Name(), deaths, n.memoryRemedyFor(job))))
 		case !slices.Contains(job.Members, n.Name()):
 			guard.Rest()
 			wait.For(n.ctx, updated)
 			continue
 		default:
 			if err := guard.Check(key); err != nil && !n.outgrows(job) && n.isToBlame(job) {
-				n.abort(job, fmt.Sprintf("%s %s on node %s: %v; %s",
-					job.ID, ranOutOfMemory, n.Name(), err, n.memoryRemedyFor(job)))
+				n.abort(job, diagnosis.OutOfMemory.Wrap(fmt.Errorf("%s %s on node %s: %v; %s",
+					job.ID, ranOutOfMemory, n.Name(), err, n.memoryRemedyFor(job))))
 			}
 		}
 		n.awaitNextSample(job, guard)
@@ -153,6 +155,7 @@ func (n *Node) withMemoryNote(end *control.End) *control.End {
 		if strings.Contains(stop, ranOutOfMemory) {
 			noted := *end
 			noted.Reason = fmt.Sprintf("%.8000s; at %s", end.Reason, stop)
+			noted.Result, _ = json.Marshal(result{Diagnosis: diagnosis.Diagnosis{Cause: diagnosis.OutOfMemory}}) // never fails
 			return &noted
 		}
 	}

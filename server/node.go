@@ -22,6 +22,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/cluster"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/filelock"
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/base/wait"
@@ -112,7 +113,8 @@ func (n *Node) open() error {
 	}
 	for _, dir := range []string{n.config.Dir, filepath.Join(n.config.Dir, "jobs"), filepath.Join(n.config.Dir, logDir)} {
 		if err := os.MkdirAll(dir, 0o700); err != nil {
-			return fmt.Errorf("the data directory cannot be created: %w; choose another one with --data", err)
+			return fmt.Errorf("the data directory cannot be created: %w; %w", err,
+				diagnosis.OtherDataDir.As("choose another one with --data"))
 		}
 	}
 	n.held = filelock.New(filepath.Join(n.config.Dir, ".lock"))
@@ -210,14 +212,14 @@ func (n *Node) startComponents(ctx context.Context) error {
 
 	listener, err := net.Listen("tcp", c.API)
 	if err != nil {
-		return fmt.Errorf("the API cannot listen: %w; choose another address with --api (%s)", err, settingHint("api"))
+		return fmt.Errorf("the API cannot listen: %w; %w", err, otherAddress("api"))
 	}
 	n.apiAt = listener.Addr()
 	late := &lateLinks{ready: make(chan struct{}), done: n.ctx.Done()}
 	n.peers.links = late
 	if n.cluster, err = cluster.Start(ctx, n.clusterConfig(boot)); err != nil {
 		if listen, ok := errors.AsType[*net.OpError](err); ok && listen.Op == "listen" {
-			err = fmt.Errorf("cannot listen for cluster traffic: %w; choose another address with --bind (%s)", err, settingHint("bind"))
+			err = fmt.Errorf("cannot listen for cluster traffic: %w; %w", err, otherAddress("bind"))
 		}
 		return errors.Join(err, listener.Close())
 	}
@@ -595,4 +597,9 @@ func (r *refusals) total() uint64 {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.n
+}
+
+// otherAddress returns the remedy for a setting whose address cannot be listened on.
+func otherAddress(setting string) diagnosis.Remedy {
+	return diagnosis.OtherPort.As(fmt.Sprintf("choose another address with --%s (%s)", setting, settingHint(setting)))
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/simnode/simnode/cluster/link"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/nodeloop"
 )
@@ -36,15 +37,17 @@ func (l *jobLinks) Send(to string, payload []byte) error {
 	epoch := heard.Message.Head().Epoch
 	if _, known := l.failing.LoadOrStore(epoch, true); !known {
 		content, advice := describeMessage(heard.Message)
-		reason := fmt.Sprintf("node %s cannot send %s to node %s, since %s is too large for one message: %s",
+		reason := fmt.Errorf("node %s cannot send %s to node %s, since %s is too large for one message: %s",
 			l.node.Name(), content, to, bytesize.Format(uint64(len(payload))), advice)
 		l.node.group.Go(func() {
 			defer l.failing.Delete(epoch)
-			l.node.abortEpoch(epoch, reason)
+			l.node.abortEpoch(epoch, diagnosis.MoreNodes.As(useMoreNodes).Wrap(reason))
 		})
 	}
 	return link.ErrFull
 }
+
+const useMoreNodes = "use more nodes"
 
 // describeMessage says what a message holds, and how a user can make it smaller.
 func describeMessage(m control.Message) (content, advice string) {
@@ -52,11 +55,11 @@ func describeMessage(m control.Message) (content, advice string) {
 	switch m := m.(type) {
 	case *control.Batch:
 		return "the events and publications of one time slice",
-			"send fewer or smaller events at once, or use more nodes"
+			"send fewer or smaller events at once, or " + useMoreNodes
 	case *control.Parcel:
-		return fmt.Sprintf("the entities that migrate at %v", m.At), "use more nodes, or --balance off"
+		return fmt.Sprintf("the entities that migrate at %v", m.At), useMoreNodes + ", or --balance off"
 	case *control.Observed:
-		return "the observations of one time slice", "record less at once, or use more nodes"
+		return "the observations of one time slice", "record less at once, or " + useMoreNodes
 	case *control.Restored:
 		return "entities of a checkpoint", divide
 	case *control.Final:
@@ -67,7 +70,7 @@ func describeMessage(m control.Message) (content, advice string) {
 
 // abortEpoch fails the job that runs in an epoch. It returns once the epoch has ended, or the node
 // stops.
-func (n *Node) abortEpoch(epoch uint64, reason string) {
+func (n *Node) abortEpoch(epoch uint64, reason error) {
 	for range wait.Poll(n.ctx, tickEvery) {
 		jobs := n.machine.state.Load().Jobs
 		i := slices.IndexFunc(jobs, func(j *control.Job) bool { return j.Epoch == epoch && j.Active() })

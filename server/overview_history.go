@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )
@@ -177,7 +178,7 @@ func changesOf(was, job *control.Job) (list []milestone) {
 	if job.Phase != was.Phase {
 		seen := displayedJob(job)
 		text := seen.Status()
-		if strings.HasPrefix(seen.Reason, text) { // such as "stopped by a user"
+		if diagnoseEnd(seen).Cause == diagnosis.Stopped { // the reason says so, as in "stopped by a user"
 			text = seen.Reason
 		} else if seen.Reason != "" {
 			text += ": " + seen.Reason

@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/cluster/link"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/run/live"
@@ -201,7 +202,8 @@ type progress struct {
 	Events uint64   `json:"events"`
 	Rate   float64  `json:"rate"`
 	// Waits describes what the job is waiting for.
-	Waits string `json:"waits,omitempty"`
+	Waits string          `json:"waits,omitempty"`
+	Cause diagnosis.Cause `json:"cause,omitempty"`
 	// LacksNodes is set if the job cannot recover on the nodes that are there.
 	LacksNodes bool `json:"lacks_nodes,omitempty"`
 	// Unsaved describes the last abandoned checkpoint, until a later one is committed.

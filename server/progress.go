@@ -11,6 +11,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -29,9 +30,12 @@ func (f *progressSource) own(job string) *progress {
 	p := measure(&s.CoordinatorStatus, job)
 	p.Rate, p.Load = s.rate, currentLoad(s.Load)
 	if k := f.gates.keeper(job); k != nil {
-		p.Waits, p.Federation = k.Explain(p.Waits), api.FederationOf(k.Federates())
+		p.Federation = api.FederationOf(k.Federates())
+		if p.Cause == diagnosis.AwaitsParticipants {
+			p.Waits = k.Explain(p.Waits, p.Now >= p.End)
+		}
 	}
-	p.Waits = cmp.Or(f.stuckReport.about(job), p.Waits)
+	p.waitFor(diagnosis.StuckCall, f.stuckReport.about(job))
 	return p
 }
 
@@ -41,7 +45,7 @@ func measure(c *control.CoordinatorStatus, job string) *progress {
 	if !c.Leading || c.Job != job {
 		return nil
 	}
-	p := &progress{Waits: describeWait(c.Awaited), Unsaved: c.Unsaved, Events: eventsOf(c)}
+	p := &progress{Waits: c.Wait.Text, Cause: c.Wait.Cause, Unsaved: c.Unsaved, Events: eventsOf(c)}
 	if c.Running {
 		p.Now, p.End = min(c.Floor, c.End), c.End
 	}
@@ -52,9 +56,9 @@ func measure(c *control.CoordinatorStatus, job string) *progress {
 		}
 	}
 	if len(silent) > 0 {
-		p.Waits = "nothing heard from " + strings.Join(silent, ", ")
+		p.waitFor(diagnosis.SilentNodes, "nothing heard from "+strings.Join(silent, ", "))
 	}
-	p.Waits = cmp.Or(c.Lacks, p.Waits)
+	p.waitFor(diagnosis.LacksNodes, c.Lacks)
 	p.LacksNodes = c.Lacks != ""
 	return p
 }
@@ -67,38 +71,26 @@ func eventsOf(c *control.CoordinatorStatus) (n uint64) {
 	return n
 }
 
-// describeWait describes for users what a coordinator is waiting for. It returns "" for the normal
-// waits of a running job.
-func describeWait(awaited string) string {
-	what, who, named := strings.Cut(awaited, ": ")
-	if !named {
-		who = "the nodes"
+// waitFor replaces what the job is waiting for, unless the text is empty.
+func (p *progress) waitFor(cause diagnosis.Cause, text string) {
+	if text != "" {
+		p.Cause = cause
+		p.Waits = text
 	}
-	for _, p := range []struct{ what, text string }{
-		{"reports", ""},
-		{"members to complete a cut", ""},
-		{"the job to be resumed", ""},
-		{"members to stop for this coordinator", "waiting for %s to be ready"},
-		{"members to complete a cut that the last coordinator began", "waiting for %s to reach the point where the last coordinator left off"},
-		{"members to drain their messages and report their state", "waiting for %s to be ready"},
-		{"the recorder to complete the results", "waiting for %s to complete the results"},
-		{"the log to commit the end of the job", "finishing"},
-		{"nodes to resume from the last checkpoint", "waiting for %s to resume from the last checkpoint"},
-		{"members to restore the checkpoint", "waiting for %s to restore the checkpoint"},
-		{"queued output to drain", "waiting for %s to drain queued output"},
-	} {
-		if what != p.what {
-			continue
-		}
-		if strings.Contains(p.text, "%s") {
-			return fmt.Sprintf(p.text, who)
-		}
-		return p.text
+}
+
+// diagnoseEnd returns the diagnosis that belongs to the Reason of a job from displayedJob.
+func diagnoseEnd(job *control.Job) (d diagnosis.Diagnosis) {
+	r, _ := decodeResult(job) // nil after an error
+	if r != nil {
+		d = r.Diagnosis
 	}
-	if awaited == "" {
-		return ""
+	// Only forgottenJob gives a sweep results and a reason but no cause. It cannot tell a stop.
+	isForgotten := job.Spec.Sweep && r != nil && job.Cause == ""
+	if job.Phase == control.Done && job.Reason != "" && !isForgotten {
+		d.Cause = diagnosis.Stopped
 	}
-	return "waiting for " + awaited
+	return d
 }
 
 // lastKnown remembers the progress of the jobs that were queried, because a coordinator does not

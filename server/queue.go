@@ -9,6 +9,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/team"
 )
 
@@ -36,11 +37,12 @@ func (b backend) Move(ctx context.Context, id string, to control.Phase) error {
 }
 
 // waits describes what a job in the queue is waiting for.
-func (n *Node) waits(job *control.Job) string {
+func (n *Node) waits(job *control.Job) (string, diagnosis.Cause) {
 	if why := n.obstacle(job); why != "" {
-		return why + n.adviceOnMissingNodes(job)
+		return why + n.adviceOnMissingNodes(job), ""
 	}
-	return cmp.Or(n.plan().Of(job.ID).Waits, "waiting for the coordinator")
+	planned := n.plan().Of(job.ID)
+	return cmp.Or(planned.Waits, "waiting for the coordinator"), planned.Cause
 }
 
 // plan returns the schedule as far as this node can tell it. The coordinator also knows which

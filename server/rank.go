@@ -16,6 +16,7 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/cluster"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/filelock"
 	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/internal/base/wait"
@@ -163,7 +164,8 @@ func claimScratch(c Config) (dir string, release func(), err error) {
 	}
 	switch {
 	case err != nil:
-		return "", nil, &RankError{fmt.Errorf("the data directory cannot be used: %w; choose another one with --data", err)}
+		return "", nil, &RankError{fmt.Errorf("the data directory cannot be used: %w; %w", err,
+			diagnosis.OtherDataDir.As("choose another one with --data"))}
 	case !mine:
 		return "", nil, usage.Errorf("another rank named %s is running in %s: give each its own --name", c.Name, c.Dir)
 	}
@@ -207,8 +209,8 @@ func (r *rank) runNode(ctx context.Context) (*ending, error) {
 		job := rankJob(state)
 		if job != nil && !r.store.isOwn(job) {
 			n.CloseWithin(leaveTimeout)
-			return nil, usage.Errorf("the other ranks are running a different scenario or version of the model: " +
-				"give all of them the same program, --job, input files, seed, end and overrides")
+			return nil, usage.Errorf("the other ranks are running a different scenario or version of the model: %w",
+				diagnosis.SameScenario.As("give all of them the same program, --job, input files, seed, end and overrides"))
 		}
 		r.store.noteWork(job)
 		leader, _ := n.cluster.Leader()

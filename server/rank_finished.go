@@ -11,6 +11,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/outdir/agentfiles"
 	"github.com/simnode/simnode/internal/run/plan"
@@ -173,8 +174,8 @@ func copyFileTo(w io.Writer, path string) error {
 // reportCheck logs the note of a spot check, and adds the remedy to a refusal.
 func (r *rank) reportCheck(p *plan.Plan, note string, err error) error {
 	if usage.Is(err) {
-		return usage.Errorf("%s: %v: use that program, or another --archive (on Kubernetes, "+
-			"another --name or --path)", r.store, err)
+		return usage.Errorf("%s: %v: use that program, or %w", r.store, err,
+			diagnosis.OtherArchive.As("another --archive (on Kubernetes, another --name or --path)"))
 	}
 	if note = spotcheck.JoinNotes(note, warning.Read(p.Uncorrected).Text); note != "" {
 		r.log.Warn(note)

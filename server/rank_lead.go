@@ -140,7 +140,7 @@ func (r *rank) finish(ctx context.Context, b backend, job *control.Job) (*ending
 		return nil, err
 	}
 	if job.Phase == control.Failed || logged == nil || logged.Recorder == "" {
-		return &ending{Failure: job.Reason}, nil
+		return &ending{Failure: job.Reason, Diagnosis: diagnoseEnd(job)}, nil
 	}
 	holder := cmp.Or(b.holder(ctx, job.ID, logged), logged.Recorder)
 	if !b.nodes.isAlive(holder) {

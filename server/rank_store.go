@@ -17,6 +17,7 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/run/attempts"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/run/spotcheck"
@@ -54,6 +55,8 @@ type ending struct {
 	// Out is the location of the result files.
 	Out     string `json:"out,omitempty"`
 	Failure string `json:"failure,omitempty"`
+	// Diagnosis is that of Failure.
+	Diagnosis diagnosis.Diagnosis `json:"diagnosis,omitzero"`
 	// Sample identifies the program. It is nil in endings that earlier releases wrote.
 	Sample *spotcheck.Sample `json:"sample,omitempty"`
 	// Author describes the program that has computed the results anew, if one has. Clients on
@@ -63,7 +66,7 @@ type ending struct {
 
 func (e *ending) summary() (*summary.Summary, error) {
 	if e.Summary == "" {
-		return nil, errors.New(summary.OneLine(e.Failure))
+		return nil, e.Diagnosis.Wrap(errors.New(summary.OneLine(e.Failure)))
 	}
 	return summary.Parse([]byte(e.Summary))
 }
@@ -173,8 +176,8 @@ func (s *rankStore) key() string { return rankKey + s.given.Hash + "/" }
 func (s *rankStore) isOwn(job *control.Job) bool { return strings.HasPrefix(job.Key, s.key()) }
 
 func (s *rankStore) otherRun(how string) error {
-	return usage.Errorf("%s contains a run with %s: use the original settings, or another --archive (on Kubernetes, "+
-		"another --name, or k8s run --fresh to start over)", s, how)
+	return usage.Errorf("%s contains a run with %s: use the original settings, or %w", s, how,
+		diagnosis.OtherArchive.As("another --archive (on Kubernetes, another --name, or k8s run --fresh to start over)"))
 }
 
 // callWithShortTimeout calls f with the timeout for archive calls that transfer little data.

@@ -14,6 +14,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/stray"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stored"
@@ -42,6 +43,8 @@ type result struct {
 	Events uint64   `json:"events"`
 	// Interrupted is set if a user stopped the run early.
 	Interrupted bool `json:"interrupted,omitempty"`
+	// Diagnosis belongs to the reason of a job that has failed.
+	Diagnosis diagnosis.Diagnosis `json:"diagnosis,omitzero"`
 	// Aborted is set if Node.abort has ended the job.
 	Aborted bool `json:"aborted,omitempty"`
 	// Wall is the wall time that the run took.

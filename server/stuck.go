@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/recovery/stuck"
@@ -149,7 +151,7 @@ func (n *Node) pollActive(state *control.State, job *control.Job, w *jobWatch) *
 		reason := fmt.Sprintf("%s did not release the nodes within %v (%s): on node %s, %v",
 			job.ID, grace, demand, n.Name(), call)
 		if job.Phase == control.Stopping {
-			n.abort(job, reason)
+			n.abort(job, errors.New(reason))
 		} else {
 			n.suspendOverdue(job, reason)
 		}
@@ -212,14 +214,15 @@ func (n *Node) suspendOverdue(job *control.Job, reason string) {
 
 // abort fails a job without waiting for its members, and keeps its checkpoints. If the log does not
 // take the command, the job stays active and the caller tries again.
-func (n *Node) abort(job *control.Job, reason string) {
+func (n *Node) abort(job *control.Job, why error) {
+	reason := why.Error()
 	if c := job.Newest(); c != nil && n.config.Parent == nil {
 		reason += fmt.Sprintf("; checkpoint %d at %v is kept", c.Number, spoken.Time(c.At))
 	}
 	ctx, cancel := context.WithTimeout(n.ctx, proposeTimeout)
 	defer cancel()
 	p := backend{n}.progressOf(ctx, job)
-	reached := result{Reached: p.Now, End: p.End, Events: p.Events, Wall: p.Wall, Aborted: true}
+	reached := result{Reached: p.Now, End: p.End, Events: p.Events, Wall: p.Wall, Aborted: true, Diagnosis: diagnosis.Of(why)}
 	end := &control.End{Job: job.ID, Epoch: job.Epoch, Phase: control.Failed, Reason: reason}
 	end.Result, _ = json.Marshal(reached) // never fails
 	if n.commitCommand(ctx, control.Command{End: n.withOutcome(end)}) == nil {

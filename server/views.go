@@ -176,7 +176,8 @@ func (n *Node) viewable(id string) (*control.Job, error) {
 	case job.Gate == nil && len(job.Spec.Participants) > 0:
 		return nil, api.Errorf(api.Conflict, "%v", errNoInputs(id))
 	case job.Waiting() && state.Current() != job && len(n.plan().Of(id).Ready) == 0:
-		return nil, api.Errorf(api.Conflict, "%s is %s: it can be viewed once it is active", id, n.waits(job))
+		why, _ := n.waits(job)
+		return nil, api.Errorf(api.Conflict, "%s is %s: it can be viewed once it is active", id, why)
 	}
 	return job, nil
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/live/stretched"
@@ -199,7 +200,9 @@ func (e *engine) report(n node.Progress) {
 	e.StopClockIfHeld(n)
 	speed := e.Speed()
 	p := Progress{Phase: control.Running, Now: n.Now, End: n.End, Events: n.Events, Pace: speed.Pace, Wall: e.w.start.Wall + time.Since(e.began)}
-	p.Reason = e.w.gate.waiting(e.Arrival())
+	if p.Reason = e.w.gate.waiting(e.Arrival()); p.Reason != "" {
+		p.Cause = diagnosis.AwaitsParticipants
+	}
 	if journal := e.w.plan.Program.Journal; e.mostStretch > 1 && journal != nil {
 		inputs, _ := journal.Final()
 		p.Stretch = min(stretched.Present(n.Now, inputs), e.mostStretch)

@@ -113,7 +113,7 @@ func (g *localGate) waiting(at node.Arrival) string {
 	if g == nil {
 		return ""
 	}
-	return g.keeper.Explain(g.Gate().Waiting(at.Now, at.Ending))
+	return g.keeper.Explain(g.Gate().Waiting(at.Now, at.Ending), at.Ending)
 }
 
 func (g *localGate) Gate() *gate.State { return g.state.Load() }

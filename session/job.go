@@ -254,7 +254,7 @@ func (j *Job) Wait(ctx context.Context) (*summary.Summary, error) {
 		}
 	}
 	if p := j.final.Load(); p.Phase == control.Failed {
-		return nil, errors.New(summary.OneLine(p.Reason))
+		return nil, p.Cause.Wrap(errors.New(summary.OneLine(p.Reason)))
 	}
 	return j.Results(ctx, "")
 }

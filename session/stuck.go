@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/recovery/stuck"
 )
 
@@ -79,7 +80,7 @@ func (m *modelWatch) explain(err error) error {
 
 // reportStuck passes on a warning of the nodes about a call of the model.
 func (n *nodes) reportStuck(p Progress) {
-	if p.Phase.Ended() || !stuck.IsNamedIn(p.Reason) {
+	if p.Cause != diagnosis.StuckCall {
 		n.w.model.onNodes.Store(nil)
 		return
 	}

@@ -2,9 +2,9 @@ package sim
 
 import (
 	"reflect"
-	"strings"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/sim/internal/codec"
 )
@@ -161,7 +161,8 @@ func (b *Builder) defineEvent(name string, prio Priority, payload reflect.Type) 
 	c, err := codec.New(payload)
 	switch {
 	case err != nil:
-		reason, _, _ := strings.Cut(err.Error(), ", or give the type the methods") // not for payloads
+		// Unlike a state, a payload cannot encode itself.
+		reason := diagnosis.Of(err).Reword(err.Error(), func(diagnosis.Remedy) string { return codec.UsePlainData })
 		b.faultf("event %s: payload %v: %s", name, payload, reason)
 	case c.UsesHooks():
 		b.faultf("event %s: payload %v cannot use AppendState and LoadState: send strings and slices instead", name, payload)

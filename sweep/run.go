@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/filelock"
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/base/wait"
@@ -214,11 +215,11 @@ func thisBuild() (string, error) {
 }
 
 // startOver says how to get rid of earlier runs. A part may be a pod.
-func (e *execution) startOver() string {
+func (e *execution) startOver() diagnosis.Remedy {
 	if e.Part.Of > 0 {
-		return "start over with sweep --fresh or, on Kubernetes, with k8s run --fresh"
+		return diagnosis.StartOver.As("start over with sweep --fresh or, on Kubernetes, with k8s run --fresh")
 	}
-	return "start over with sweep --fresh"
+	return diagnosis.StartOver.As("start over with sweep --fresh")
 }
 
 // verifyBuilds repeats a replication of each other executable in the ledger. A model that was
@@ -247,13 +248,13 @@ func (e *execution) verifyBuilds(ctx context.Context, d *Drive) error {
 			return err
 		case now.Timeout > 0:
 			return usage.Errorf("%s has runs of another program, and replication %d of point %d, repeated to "+
-				"compare them, failed: %s; raise it, or %s",
+				"compare them, failed: %s; raise it, or %w",
 				e.Out, was.Replication, was.Point, now.Error, e.startOver())
 		case !same && was.predates(len(e.Template.Model.Corrections)):
 			d.differs = true
 		case !same:
 			return usage.Errorf("%s has runs of another program or architecture, "+
-				"for which this one gets different results (replication %d of point %d): use that program, or %s",
+				"for which this one gets different results (replication %d of point %d): use that program, or %w",
 				e.Out, was.Replication, was.Point, e.startOver())
 		}
 	}

@@ -122,3 +122,9 @@ func Reword(line string, change func(text string) string) string {
 	w.Text = change(w.Text)
 	return w.String()
 }
+
+// StartOver is the remedy in the stored warnings about a run that keeps earlier rules.
+const StartOver = "start over with --fresh"
+
+// WithStartOver returns a line with other words for StartOver.
+func WithStartOver(line, words string) string { return strings.ReplaceAll(line, StartOver, words) }

@@ -41,10 +41,11 @@ func (c *Client) judge(
 	}
 	active := old.State == Running && old.object.DeletionTimestamp == nil
 	refusal := fmt.Sprintf("job %s in namespace %s (%s)", old.Name, c.Namespace, old.State)
-	stop := fmt.Sprintf("stop it with k8s stop %s -n %s and repeat this command", old.Name, c.Namespace)
+	stopArgs := old.Name
 	if old.object.Labels[queueLabel] != "" {
-		stop = strings.Replace(stop, " -n ", " --delete -n ", 1)
+		stopArgs += " --delete"
 	}
+	stop := fmt.Sprintf("stop it with k8s stop %s -n %s and repeat this command", stopArgs, c.Namespace)
 	if there := (place{job: next}); there.String() != old.place.String() {
 		moved := fmt.Sprintf("its place was %s and is now %s", old.place, there)
 		if active {

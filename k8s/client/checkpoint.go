@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/internal/base/atomicfile"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/usage"
@@ -57,8 +58,8 @@ func SendCheckpoint(ctx context.Context, where, at string, w io.Writer) error {
 	}
 	run, number, err := choice.FindArchived(ctx, where)
 	if errors.Is(err, archive.ErrNone) || errors.Is(err, os.ErrNotExist) {
-		return fmt.Errorf("%s has no checkpoint yet: wait for one, or run with --checkpoint-every-sim",
-			archive.Shown(where))
+		return diagnosis.NoCheckpoint.Wrap(fmt.Errorf("%s has no checkpoint yet: wait for one, or %w",
+			archive.Shown(where), diagnosis.TakeCheckpoints.As("run with --checkpoint-every-sim")))
 	}
 	if err != nil {
 		return err

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/simnode/simnode/internal/base/diagnosis"
 )
 
 // This file explains pods that Kubernetes has ended or refused. The process in such a pod knows
@@ -37,7 +39,7 @@ func (p *Pod) noteRemoval(status corev1.PodStatus, end *corev1.ContainerStateTer
 	if end == nil || end.Reason == "ContainerStatusUnknown" { // the kubelet has made that end up
 		return
 	}
-	said := Pod{Message: strings.TrimSpace(end.Message)}
+	said := Pod{Message: fromPod(end.Message).Text}
 	if end.Reason != "Error" {
 		said.Reason = end.Reason
 	}
@@ -52,7 +54,7 @@ func (p *Pod) noteLackOfMemory(advice string) {
 	case advice == "":
 	case p.Reason == "Evicted" && strings.Contains(p.Message, "low on resource: memory"):
 		p.advice += "; " + advice
-	case p.Reason == "OOMKilled", strings.HasPrefix(p.Message, "out of memory"):
+	case p.Reason == "OOMKilled", p.cause == diagnosis.KilledForMemory:
 		p.Message = strings.TrimPrefix(p.Message+"; "+advice, "; ")
 	}
 }
@@ -64,8 +66,7 @@ func adviceOnRemoval(reason, message string) string {
 	case reason == "Evicted" && says("low on resource: memory"):
 		return "reserve the memory that a pod needs with --memory"
 	case reason == "Evicted" && says("low on resource: ephemeral-storage"):
-		return "reserve the disk space that a pod needs with " +
-			"--value resources.requests.ephemeral-storage=SIZE"
+		return reserveDisk
 	case reason == "Evicted" && says("EmptyDir"):
 		return "raise the sizeLimit of that volume in the value extraVolumes"
 	case reason == "Evicted" && says("ephemeral") && says("limit"):

@@ -14,6 +14,7 @@ import (
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/sharing"
 	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/usage"
@@ -90,7 +91,8 @@ func (c *Client) usersDuring(ctx context.Context, read func() error) (map[string
 }
 
 func nothingAt(p place) error {
-	return usage.Errorf("no simnode data is stored at %s: k8s list shows the paths, and --path selects one", p)
+	return diagnosis.NothingStored.Wrap(usage.Errorf(
+		"no simnode data is stored at %s: k8s list shows the paths, and --path selects one", p))
 }
 
 // unexplained reports whether a job has failed, and either its pods do not say why or its results

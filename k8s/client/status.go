@@ -13,6 +13,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/run/study"
 	"github.com/simnode/simnode/usage"
 )
@@ -99,6 +100,8 @@ type Pod struct {
 	// Message explains the wait, or is the termination message. If Kubernetes has ended the pod,
 	// its explanation comes first.
 	Message string `json:"message,omitempty"`
+	// cause is that of the termination message.
+	cause diagnosis.Cause
 	// advice says how to keep Kubernetes from ending further pods for the same reason.
 	advice string
 	// Lost is set if the pod has not ended and its node does not answer. State is then outdated.
@@ -212,7 +215,7 @@ func (j *Job) reasonOfPods() string {
 			continue
 		}
 		// A rank or part that gives up does not know why its earlier pods were asked to stop.
-		if removals := j.removals(); removals != "" && strings.Contains(p.Message, "giving up") {
+		if removals := j.removals(); removals != "" && p.cause == diagnosis.TooManyStarts {
 			return p.Message + "\n" + removals
 		}
 		return p.Message
@@ -383,7 +386,9 @@ func newPod(object *corev1.Pod) Pod {
 		p.heldBy = sidecarOf(status)
 		p.uncounted = end.ExitCode == 0 && status.Phase == corev1.PodFailed
 		p.ExitCode = new(int(end.ExitCode))
-		p.Message = cmp.Or(strings.TrimSpace(end.Message), p.Message)
+		said := fromPod(end.Message)
+		p.Message = cmp.Or(said.Text, p.Message)
+		p.cause = said.Cause
 		if end.ExitCode != 0 {
 			p.State = Failed
 		}

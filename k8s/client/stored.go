@@ -225,6 +225,7 @@ func (c *content) lastJob(ctx context.Context) (last LastJob, err error) {
 			last.Reason = cause.Name + ": " + cause.Outcome()
 			if cause.End != nil {
 				last.ExitCode = cause.End.Code
+				last.Reason = cause.End.Diagnosis.Reword(last.Reason, wordRemedy)
 			}
 		}
 	}

@@ -11,7 +11,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/client-go/tools/remotecommand"
@@ -185,7 +184,8 @@ func (c *Client) exec(ctx context.Context, pod string, command []string, stdin i
 	case err == nil:
 		return nil
 	case errors.As(err, new(exec.CodeExitError)):
-		return fmt.Errorf("pod %s: %s", pod, cmp.Or(strings.TrimPrefix(strings.TrimSpace(stderr.String()), "simnode: "), err.Error()))
+		said := fromPod(stderr.String())
+		err = said.Cause.Wrap(errors.New(cmp.Or(said.Text, err.Error())))
 	case ctx.Err() != nil || errors.As(err, new(*apierrors.StatusError)):
 		return c.classify(ctx, err)
 	}

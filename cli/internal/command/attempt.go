@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/run/attempts"
 	"github.com/simnode/simnode/server"
 	"github.com/simnode/simnode/usage"
@@ -59,9 +60,9 @@ func (l *lifecycle) beginAttempt(ctx context.Context, o attempts.Options, lackin
 		}
 	}
 	if n := l.attempt.Fruitless(); most > 0 && n >= most {
-		return fmt.Errorf("giving up: %s was started %s in a row and %s; the last attempts ended as follows: %s; "+
+		return diagnosis.TooManyStarts.Wrap(fmt.Errorf("giving up: %s was started %s in a row and %s; the last attempts ended as follows: %w; "+
 			"give it more memory, disk space or time, %s, and start the job again; %s sets this limit",
-			o.Name, Counted(n, "time"), lacking, l.attempt.EarlierEnds(), remedy, maxStartsVariable)
+			o.Name, Counted(n, "time"), lacking, l.attempt.EarlierEnds(), remedy, maxStartsVariable))
 	}
 	return nil
 }

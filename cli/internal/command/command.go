@@ -117,8 +117,6 @@ type Env struct {
 	extras Extras
 	life   lifecycle
 	hooks  testHooks
-	// started is set once a command runs. Earlier errors concern its flags or arguments.
-	started bool
 }
 
 // testHooks replace parts of a command's surroundings in tests. The zero value replaces nothing.
@@ -161,7 +159,7 @@ func (e *ExitError) Unwrap() error { return e.Err }
 // exit prints an error, if necessary, and returns its exit code.
 func (e *Env) exit(err error) int {
 	e.printError(err)
-	if err != nil && !e.started {
+	if err != nil && e.running == nil {
 		return BadUsage
 	}
 	return codeOf(err)
@@ -175,9 +173,9 @@ func (c *Console) printError(err error) {
 	case errors.As(err, new(*session.StoppedError)):
 		fmt.Fprintln(c.Stderr, summary.Printable(c.named(err.Error())))
 	case errors.As(err, &problems):
-		fmt.Fprintln(c.Stderr, summary.Printable(c.named(problems.Error())))
+		fmt.Fprintln(c.Stderr, summary.Printable(c.named(c.errorText(problems))))
 	default:
-		c.Notify(strings.TrimSpace(err.Error()))
+		c.Notify(strings.TrimSpace(c.errorText(err)))
 	}
 }
 
@@ -252,12 +250,11 @@ func (e *Env) root() *cobra.Command {
 	return root
 }
 
-// WrapRun wraps a command's function. The wrapper sets started and checks that the platform and
+// WrapRun wraps a command's function. The wrapper sets running and checks that the platform and
 // the build support the command.
 func (e *Env) WrapRun(run func(cmd *cobra.Command, args []string) error) func(*cobra.Command, []string) error {
 	return func(cmd *cobra.Command, args []string) error {
-		e.started = true
-		e.adviseFor(cmd)
+		e.running = cmd
 		if err := cmp.Or(checkPlatform(runtime.GOOS, cmd), e.extras.checkGateways(cmd), checkObjectStores(cmd, args)); err != nil {
 			return err
 		}

@@ -42,6 +42,8 @@ type Console struct {
 	accept []string
 	// warned holds the warnings that were printed before the run.
 	warned []string
+	// running is nil until a command runs. Earlier errors concern its flags or arguments.
+	running *cobra.Command
 	naming
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/run/attempts"
 	"github.com/simnode/simnode/internal/run/crash"
 	"github.com/simnode/simnode/internal/run/plan"
@@ -87,5 +88,5 @@ func terminationMessage(cmd *cobra.Command, err error) string {
 	if err == nil {
 		return cmd.CommandPath() + ": done"
 	}
-	return summary.Printable(strings.TrimSpace(err.Error()))
+	return summary.Printable(strings.TrimSpace(err.Error())) + diagnosis.Of(err).Line()
 }

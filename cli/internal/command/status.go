@@ -123,8 +123,9 @@ type progressJSON struct {
 	Rate   float64       `json:"events_per_s"`
 	Wall   float64       `json:"wall_s"`
 	// Pace is the limit in simulated seconds per wall second. 0 means unlimited.
-	Pace   float64 `json:"pace,omitempty"`
-	Reason string  `json:"reason,omitempty"`
+	Pace   float64   `json:"pace,omitempty"`
+	Reason string    `json:"reason,omitempty"`
+	Cause  api.Cause `json:"cause,omitempty"`
 	// Sweep is omitted for a single run.
 	Sweep api.SweepProgress `json:"sweep,omitzero"`
 	// Stretch is omitted at full detail.
@@ -159,7 +160,7 @@ func newProgressJSON(p api.Progress) progressJSON {
 	}
 	return progressJSON{
 		Phase: p.Phase, Time: now, End: end, Events: p.Events, Rate: math.Round(p.Rate),
-		Wall: toMillis(p.Wall.Seconds()), Pace: p.Pace, Reason: p.Reason, Sweep: p.Sweep, Stretch: p.Stretch,
+		Wall: toMillis(p.Wall.Seconds()), Pace: p.Pace, Reason: p.Reason, Cause: p.Cause, Sweep: p.Sweep, Stretch: p.Stretch,
 	}
 }
 

@@ -19,7 +19,7 @@ func (c *Console) warnWith(say func(line string)) func(warnings []string) {
 	return func(warnings []string) {
 		c.warned = warnings
 		for _, w := range warnings {
-			say("warning: " + summary.OneLine(w))
+			say(c.warningText(w))
 		}
 	}
 }
@@ -37,7 +37,7 @@ func (c *Console) warnOfRun(s *summary.Summary, say func(line string)) {
 	}
 	for _, w := range s.Warnings {
 		if !slices.Contains(c.warned, w) {
-			say("warning: " + summary.OneLine(w))
+			say(c.warningText(w))
 		}
 	}
 }

@@ -4,14 +4,13 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
@@ -81,7 +80,7 @@ func (e *Env) watch(ctx context.Context, job *session.Job, format, out string, p
 			return e.printSweep(ctx, job, *status.Progress, format, out)
 		}
 		// The summary alone would not show that the time limit has ended the job.
-		if status.Spec.TimeLimit > 0 && strings.HasPrefix(status.Reason, "stopped ") {
+		if status.Spec.TimeLimit > 0 && status.State == string(control.OutcomeStopped) {
 			e.Notify(summary.OneLine(job.ID + " was " + status.Reason))
 		}
 		s, err := job.Wait(ctx)
@@ -105,7 +104,7 @@ func (p *progress) update(job string, now session.Progress) {
 	}
 	// In lock-step a run waits for its participants many times a second, which is no news.
 	waiting := ""
-	if gate.IsWaiting(now.Reason) {
+	if now.Cause == diagnosis.AwaitsParticipants {
 		waiting, now.Reason = now.Reason, ""
 	}
 	changed := now.Phase != p.seen.Phase || now.Reason != p.seen.Reason
@@ -198,9 +197,9 @@ func (t *checkpointTrouble) announce(p *progress, now api.Progress) {
 func phaseText(job string, p api.Progress) string {
 	line := fmt.Sprintf("%s is %s", job, p.Phase)
 	switch {
-	case p.Phase == control.Done && strings.HasPrefix(p.Reason, "stopped "):
+	case p.Cause == diagnosis.Stopped:
 		line = job + " was " + p.Reason
-	case strings.HasPrefix(p.Reason, "queued "):
+	case p.Cause == diagnosis.Queued:
 		line = job + " is " + p.Reason
 	case p.Reason != "":
 		line += ": " + p.Reason

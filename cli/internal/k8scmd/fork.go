@@ -16,6 +16,7 @@ import (
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/cli/internal/command"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/sharing"
 	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/k8s"
@@ -137,8 +138,7 @@ func (b *forkBase) stored(ctx context.Context, name string, at client.Access) (*
 	if err == nil {
 		err = b.client.Inspect(ctx, j)
 	}
-	isEmpty := usage.Is(err) && strings.HasPrefix(err.Error(), "no simnode data is stored")
-	if isEmpty || errors.As(err, new(*client.NotFoundError)) {
+	if diagnosis.Of(err).Cause == diagnosis.NothingStored || errors.As(err, new(*client.NotFoundError)) {
 		return nil, nil
 	}
 	return j, err
@@ -180,19 +180,13 @@ func (b *forkBase) fetch(
 
 // explainMissing turns a pod's report that it has no such checkpoint into one about the job.
 func explainMissing(j *client.Job, err error) error {
-	where := archive.Shown(placeOf(j, "/checkpoints"))
-	_, rest, isMissing := strings.Cut(err.Error(), " has no checkpoint ")
-	if !isMissing {
+	said, ok := errors.AsType[*diagnosis.Error](err)
+	if !ok || diagnosis.Of(said).Cause != diagnosis.NoCheckpoint {
 		return err
 	}
-	rest = strings.NewReplacer(
-		placeOf(j, "/checkpoints"), j.Name,
-		where, j.Name,
-		"or run with --checkpoint-every-sim and --keep-every 1", "or repeat its k8s run with --fresh, "+
-			"--checkpoint-every-sim and --keep-every 1",
-		"or run with --checkpoint-every-sim", "or repeat its k8s run with --fresh and --checkpoint-every-sim",
-	).Replace(rest)
-	return usage.Errorf("job %s has no checkpoint %s", j.Name, rest)
+	where := placeOf(j, "/checkpoints")
+	byName := strings.NewReplacer(where, j.Name, archive.Shown(where), j.Name)
+	return usage.Errorf("job %s", byName.Replace(said.Error()))
 }
 
 // placeOf returns a directory in the place of a job, as its pods name it.

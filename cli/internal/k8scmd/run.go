@@ -183,7 +183,7 @@ results so far and exits with 130.
 		}
 		if j.State != client.Failed {
 			for _, m := range j.Messages {
-				e.Notify(e.FromPod(m))
+				e.Notify(m)
 			}
 		} else if j.ExitCode == command.BadUsage && !j.Gone && !cmd.Flags().Changed("path") {
 			// Its pods may have refused what is stored.
@@ -274,5 +274,5 @@ func (e *env) failureOf(order *study.Order, j *client.Job) error {
 	if why == "" && len(j.Messages) > 0 {
 		why = j.Messages[0]
 	}
-	return &command.ExitError{Err: fmt.Errorf("job %s failed: %s", j.Name, cmp.Or(e.FromPod(why), "no reason was recorded")), Code: code}
+	return &command.ExitError{Err: fmt.Errorf("job %s failed: %s", j.Name, cmp.Or(why, "no reason was recorded")), Code: code}
 }

@@ -45,8 +45,7 @@ func (e *env) k8sClientCommand(cmd *cobra.Command, run func(context.Context, *cl
 
 // withClient calls use with a client of the cluster that the flags select.
 func (e *env) withClient(cmd *cobra.Command, kube *kubeFlags, use func(*client.Client) error) error {
-	p := e.NewProgress(true)
-	c, err := kube.open(cmd, func(line string) { p.Say(e.FromPod(line)) })
+	c, err := kube.open(cmd, e.NewProgress(true).Say)
 	if err == nil {
 		defer c.Close()
 		err = use(c)
@@ -115,10 +114,10 @@ func (e *env) showK8sJob(j *client.Job) error {
 		facts = append(facts, []string{"stored", storedSize(j.Stored)})
 	}
 	for _, m := range j.Messages {
-		facts = append(facts, []string{"why", e.FromPod(m)})
+		facts = append(facts, []string{"why", e.Named(m)})
 	}
 	if j.Reason != "" && !slices.Contains(j.Messages, j.Reason) {
-		for line := range strings.Lines(e.FromPod(j.Reason)) {
+		for line := range strings.Lines(e.Named(j.Reason)) {
 			facts = append(facts, []string{"why", strings.TrimSpace(line)})
 		}
 	}
@@ -135,7 +134,7 @@ func (e *env) showK8sJob(j *client.Job) error {
 		if p.Lost {
 			state = "lost"
 		}
-		rows = append(rows, []string{strconv.Itoa(p.Rank), p.Name, state, p.Node, exit, strings.ReplaceAll(e.FromPod(p.Why()), "\n", "; ")})
+		rows = append(rows, []string{strconv.Itoa(p.Rank), p.Name, state, p.Node, exit, strings.ReplaceAll(e.Named(p.Why()), "\n", "; ")})
 	}
 	fmt.Fprintln(e.Stdout)
 	return e.Table(rows)

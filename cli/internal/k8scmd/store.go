@@ -15,6 +15,7 @@ import (
 
 	"github.com/simnode/simnode/cli/internal/command"
 	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/k8s/client"
 	"github.com/simnode/simnode/summary"
@@ -251,7 +252,10 @@ func (e *env) k8sStoreCommand() *cobra.Command {
 	cmd.AddCommand(&cobra.Command{
 		Use: "get-checkpoint WHERE AT", Short: "Like get, for a checkpoint", Args: cobra.ExactArgs(2),
 		RunE: e.WrapRun(func(cmd *cobra.Command, args []string) error {
-			return client.SendCheckpoint(cmd.Context(), args[0], args[1], e.Stdout)
+			if err := client.SendCheckpoint(cmd.Context(), args[0], args[1], e.Stdout); err != nil {
+				return fmt.Errorf("%w%s", err, diagnosis.Of(err).Line())
+			}
+			return nil
 		}),
 	})
 	cmd.AddCommand(&cobra.Command{

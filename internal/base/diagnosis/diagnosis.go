@@ -41,15 +41,16 @@ type Diagnosis struct {
 	Remedies []Remedy `json:"remedies,omitempty"`
 }
 
-type diagnosed struct {
+// Error is an error with a diagnosis.
+type Error struct {
 	error
 	diagnosis Diagnosis
 }
 
-func (e *diagnosed) Unwrap() error { return e.error }
+func (e *Error) Unwrap() error { return e.error }
 
 // Wrap returns an error with the text of err that carries the diagnosis.
-func (d Diagnosis) Wrap(err error) error { return &diagnosed{error: err, diagnosis: d} }
+func (d Diagnosis) Wrap(err error) error { return &Error{error: err, diagnosis: d} }
 
 // Wrap returns an error with the text of err that carries the cause.
 func (c Cause) Wrap(err error) error { return Diagnosis{Cause: c}.Wrap(err) }
@@ -62,7 +63,7 @@ func Of(err error) (d Diagnosis) {
 	switch err := err.(type) {
 	case Remedy:
 		d.Remedies = []Remedy{err}
-	case *diagnosed:
+	case *Error:
 		d = err.diagnosis.Join(Of(err.error))
 	case interface{ Unwrap() error }:
 		d = Of(err.Unwrap())

@@ -301,23 +301,26 @@ func (p *Participant) Absence() string { return "participant " + p.Name + takesP
 // IsAbsence reports whether a text holds one of Absence.
 func IsAbsence(text string) bool { return strings.Contains(text, takesPartNoMore) }
 
-const waitingFor = "waiting for participant"
-
-// IsWaiting reports whether a text comes from Waiting.
-func IsWaiting(text string) bool { return strings.HasPrefix(text, waitingFor) }
-
 // Waiting describes Holding for the user. It returns "" if the run waits for nobody.
 func (s *State) Waiting(now sim.Time, ending bool) string {
+	if who := s.Awaited(now, ending); who != "" {
+		return "waiting for " + who
+	}
+	return ""
+}
+
+// Awaited names the participants of Holding, or returns "".
+func (s *State) Awaited(now sim.Time, ending bool) string {
 	var names []string
 	for _, p := range s.Holding(now, ending) {
 		names = append(names, p.Name)
 	}
-	text := waitingFor + " "
+	text := "participant "
 	switch {
 	case len(names) == 0:
 		return ""
 	case len(names) > 1:
-		text = waitingFor + "s "
+		text = "participants "
 	}
 	text += strings.Join(names, ", ")
 	if ending {

@@ -17,6 +17,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/atomicfile"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/usage"
 )
@@ -82,7 +83,7 @@ func Check(dir string) error {
 			continue
 		}
 		return usage.Errorf("%s was edited or is not from a run, and would be replaced: "+
-			"rename it, or choose another directory with --out", path)
+			"rename it, or %w", path, diagnosis.OtherOut())
 	}
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/usage"
 )
@@ -39,7 +40,7 @@ func (s Set) Check(dir string, names []string) error {
 		for _, suffix := range []string{"", ".partial"} {
 			if path := filepath.Join(dir, name+suffix); s.hasPath(path) || s.hasContent(path) {
 				return usage.Errorf("%s is the scenario or one of its input files, and the output "+
-					"would replace or remove it: choose another directory with --out", path)
+					"would replace or remove it: %w", path, diagnosis.OtherOut())
 			}
 		}
 	}

@@ -3,7 +3,6 @@ package stuck
 import (
 	"context"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/simnode/simnode/internal/base/wait"
@@ -56,9 +55,6 @@ func (t *Timer) Note(call Call, stopping bool) (warn bool) {
 func (t *Timer) Overdue(grace time.Duration) bool {
 	return t.Call.Found() && min(t.Call.Age, time.Duration(t.stopPolls-1)*PollEvery) >= grace
 }
-
-// IsNamedIn reports whether a text holds a Call or a Warning.
-func IsNamedIn(text string) bool { return strings.Contains(text, notReturned) }
 
 // Follow polls on a new goroutine until end is called. After each poll, it calls warn if there is a
 // new warning, and then calls see. The run counts as stopping once ctx is done.

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/wait"
 )
 
@@ -190,8 +191,9 @@ func (a *Attempt) Note(note string) {
 
 // End stores the exit code and the termination message. Later calls of any method have no effect.
 func (a *Attempt) End(code int, message string) {
+	text, d := diagnosis.Cut(message)
 	await(a.update(func(r *Record) bool {
-		r.End = &End{At: time.Now().UTC(), Code: code, Message: shorten(message, maxText)}
+		r.End = &End{At: time.Now().UTC(), Code: code, Message: shorten(text, maxText), Diagnosis: d}
 		return true
 	}))
 }

@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/simnode/simnode/internal/base/diagnosis"
 )
 
 // Record describes one attempt. Its text comes from a store, and may contain any characters.
@@ -40,8 +42,9 @@ type End struct {
 	At time.Time `json:"at"`
 	// Code is the exit code.
 	Code int `json:"code"`
-	// Message is the termination message.
-	Message string `json:"message"`
+	// Message is the text of the termination message.
+	Message   string              `json:"message"`
+	Diagnosis diagnosis.Diagnosis `json:"diagnosis,omitzero"`
 }
 
 // The exit codes after which a scheduler starts a process again.

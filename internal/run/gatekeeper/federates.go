@@ -1,7 +1,6 @@
 package gatekeeper
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/internal/live/gate"
@@ -27,14 +26,15 @@ func (k *Keeper) Federates() (list []participant.Federate) {
 }
 
 // Explain adds to a text of gate.State.Waiting the federates for which its participants wait in
-// turn. It returns any other text as it is.
-func (k *Keeper) Explain(waiting string) string {
-	if !gate.IsWaiting(waiting) {
-		return waiting
+// turn. ending says that the run is complete, and waits for all to leave.
+func (k *Keeper) Explain(waiting string, ending bool) string {
+	if waiting == "" {
+		return ""
 	}
 	var names []string
-	for _, p := range k.owner.Gate().Participants {
-		if list := k.shown(p); len(list) > 0 && slices.Contains(strings.Fields(strings.ReplaceAll(waiting, ",", " ")), p.Name) {
+	state := k.owner.Gate()
+	for _, p := range state.Holding(state.ParticipantsFence(), ending) {
+		if list := k.shown(p); len(list) > 0 {
 			names = append(names, list[0].WaitsFor...)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/atomicfile"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/internal/outdir/dataset"
 	"github.com/simnode/simnode/record"
@@ -59,8 +60,8 @@ func (p *Plan) checkTable(dir string) error {
 	defer f.Close()
 	header := "\n" + strings.Join(sim.InputColumns(), ",") // after a roll-over, it is the second line
 	if start, _ := io.ReadAll(io.LimitReader(f, 128)); !strings.Contains("\n"+string(start), header) {
-		return usage.Errorf("%s was not written by a run and would be overwritten: rename it, or choose another directory with --out",
-			path)
+		return usage.Errorf("%s was not written by a run and would be overwritten: rename it, or %w",
+			path, diagnosis.OtherOut())
 	}
 	return nil
 }

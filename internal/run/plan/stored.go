@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/compat/ruleset"
@@ -63,8 +64,8 @@ func (l Loader) Load(ctx context.Context, d *saved.Dir) (*Plan, error) {
 	}
 	corrected := slices.IndexFunc(l.Models, func(m sim.Model) bool { return m.Name == s.Model && len(m.Corrections) > 0 })
 	if corrected >= 0 && errors.As(err, new(scenario.Problems)) {
-		return nil, d.Errorf("this program rejects the run's scenario, and model %s has been corrected (%s): resume with the program "+
-			"that started the run, or fix this and start over with run --fresh: %v", s.Model, strings.Join(l.Models[corrected].Corrections, "; "), err)
+		return nil, diagnosis.Of(err).Wrap(d.Errorf("this program rejects the run's scenario, and model %s has been corrected (%s): resume with the program "+
+			"that started the run, or fix this and start over with run --fresh: %v", s.Model, strings.Join(l.Models[corrected].Corrections, "; "), err))
 	}
 	if err != nil {
 		return nil, err

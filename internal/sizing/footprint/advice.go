@@ -12,9 +12,6 @@ import (
 
 // This file tells users that memory is short, and decides when paging is worth their attention.
 
-// RanOut is part of the reason of every job that fails for lack of memory.
-const RanOut = "ran out of memory"
-
 // Saving returns the bytes that paging would take out of memory. It is 0 if the program pages
 // already, or if that is less than a third of the program.
 func Saving(p *sim.Program) uint64 {

@@ -17,6 +17,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/declared"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 )
 
 // hooks is sim.StateCodec: the methods by which a type encodes itself.
@@ -150,7 +151,8 @@ func (c *Codec) add(t reflect.Type, offset uintptr, path string, within []reflec
 	if path != "" {
 		what = fmt.Sprintf("field %s of type %v", path, t)
 	}
-	return fmt.Errorf("%s is not plain data: use numbers, booleans, strings, arrays, slices and structs, or give the type the methods AppendState and LoadState", what)
+	return fmt.Errorf("%s is not plain data: %w", what,
+		diagnosis.UsePlainData.As(UsePlainData+", or give the type the methods AppendState and LoadState"))
 }
 
 // addField adds a part of the type that may have hooks of its own.
@@ -451,3 +453,6 @@ func Padded[T any]() *Codec {
 	}
 	return nil
 }
+
+// UsePlainData is the advice for a type that cannot be encoded.
+const UsePlainData = "use numbers, booleans, strings, arrays, slices and structs"
