@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"unicode/utf8"
+
+	"github.com/simnode/simnode/internal/base/diagnosis"
 )
 
 func TestOutOfMemoryIsReportedOnlyNearTheLimit(t *testing.T) {
@@ -62,14 +64,19 @@ func TestKilledChildrenAreReported(t *testing.T) {
 	}
 	root[events].Data = []byte("oom_kill 3\n")
 	l.End("the run failed")
-	if got := read(t, name); got != "out of memory (processes killed: 2)\nthe run failed\n" {
+	if got := read(t, name); got != "out of memory (processes killed: 2)\nthe run failed\n"+
+		`diagnosis: {"cause":"killed-for-memory"}`+"\n" {
 		t.Errorf("%q", got)
 	}
 }
 
 func TestALongMessageKeepsItsBeginning(t *testing.T) {
 	l, name := open(t)
-	l.End("why " + strings.Repeat("é", maxMessage))
+	line := diagnosis.Of(diagnosis.OtherOut()).Line()
+	l.End("why " + strings.Repeat("é", maxMessage) + line)
+	if got := read(t, name); !strings.HasSuffix(got, " ..."+line+"\n") {
+		t.Errorf("the diagnosis is lost: %q", got)
+	}
 	if got := read(t, name); len(got) > maxMessage || !utf8.ValidString(got) || !strings.HasPrefix(got, "why é") {
 		t.Errorf("%d bytes: %q", len(got), got)
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 )
@@ -13,8 +14,6 @@ import (
 // values is probably not a column of choices at all.
 const maxProposedValues = 40
 
-const proposalStart = "to read the table as it is"
-
 // withProposal adds a mapping to the help of a fault, unless an earlier message has one or there is
 // nothing to propose. The mapping is the table's whole entry, on one line that can be pasted.
 func (t *tableReader) withProposal(f *fault) *fault {
@@ -22,17 +21,19 @@ func (t *tableReader) withProposal(f *fault) *fault {
 		return f
 	}
 	t.proposed = true
-	if help := t.proposal(); help != "" {
-		return &fault{Text: f.Text, Help: strings.TrimPrefix(f.Help+"; "+help, "; ")}
+	helped := &fault{Text: f.Text, Help: strings.TrimPrefix(f.Help+"; ", "; ")}
+	if e := t.fittingEntry(); e != nil {
+		helped.Help += fmt.Sprintf("the mapping of %s fits this table: rename it to %s, or repeat it under that name",
+			quote(e.Key), yamltree.Quote(t.mapping.key))
+		return helped
+	}
+	if proposal := t.proposal(); proposal != "" {
+		return helped.Advise(diagnosis.MapColumns.As(proposal))
 	}
 	return f
 }
 
 func (t *tableReader) proposal() string {
-	if e := t.fittingEntry(); e != nil {
-		return fmt.Sprintf("the mapping of %s fits this table: rename it to %s, or repeat it under that name",
-			quote(e.Key), yamltree.Quote(t.mapping.key))
-	}
 	proposed := &node{Kind: yamltree.Mapping}
 	if t.mapping.written != nil {
 		proposed = t.mapping.written.Clone()
@@ -60,8 +61,8 @@ func (t *tableReader) proposal() string {
 	if proposed.Flow() == before {
 		return ""
 	}
-	return fmt.Sprintf("%s, %s and put it into the scenario's section %q: %s: %s",
-		proposalStart, verb, mappingsKey, yamltree.Quote(t.mapping.key), proposed.Flow())
+	return fmt.Sprintf("to read the table as it is, %s and put it into the scenario's section %q: %s: %s",
+		verb, mappingsKey, yamltree.Quote(t.mapping.key), proposed.Flow())
 }
 
 // showProposals adds the warnings that propose a mapping to the problems of a refused scenario,
@@ -71,10 +72,9 @@ func (r *problemList) showProposals() {
 		return
 	}
 	for _, w := range r.warnings {
-		help := warning.Read(w.Help).Text
-		shown := func(p Problem) bool { return p.File == w.File && strings.Contains(p.Help, proposalStart) }
-		if strings.Contains(help, proposalStart) && !slices.ContainsFunc(r.list, shown) {
-			r.add(w.place(), w.Field, faultf(help, "note that %s", w.Text))
+		shown := func(p Problem) bool { return p.File == w.File && p.remedy.Action == diagnosis.MapColumns }
+		if w.remedy.Action == diagnosis.MapColumns && !slices.ContainsFunc(r.list, shown) {
+			r.add(w.place(), w.Field, &fault{Text: "note that " + w.Text, Help: warning.Read(w.Help).Text, Remedy: w.remedy})
 		}
 	}
 }

@@ -122,6 +122,8 @@ type Config struct {
 	heartbeat time.Duration
 	// disposable is set for the node of a rank.
 	disposable *cluster.Disposable
+	// lastFault is set for the node of a rank.
+	lastFault *lastFault
 	// Version is the version of the program, for display.
 	Version string
 	// warnings holds warnings about the settings, which are logged when the node starts.

@@ -34,7 +34,8 @@ type executorHost struct {
 	// models lists the models that a scenario may name.
 	models []sim.Model
 	// frames provides the memory for event frames. It is nil in some tests.
-	frames *nodeloop.Frames
+	frames    *nodeloop.Frames
+	lastFault *lastFault
 	// self is the name of the node.
 	self string
 	// workers is the number of regions that this node runs in parallel, unless the job overrides
@@ -201,6 +202,7 @@ func (e *executor) Prepare(job *control.Job, me int) {
 		}
 		p := control.Prepared{Epoch: job.Epoch}
 		if err != nil {
+			e.lastFault.note(err)
 			p.Err, p.Elsewhere = err.Error(), errors.As(err, new(*control.Unable))
 		}
 		e.input(p)
@@ -441,6 +443,7 @@ func (e *executor) Collect() control.Collected {
 		}
 	}
 	c.Fault = cmp.Or(c.Fault, s.pagingFault())
+	e.lastFault.note(c.Fault)
 	if why := e.resigned.Load(); why != nil && c.Fault == nil {
 		c.Fault = &control.Unable{Err: errors.New(*why)}
 	}

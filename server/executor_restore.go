@@ -160,6 +160,7 @@ func (e *executor) Retrieve() {
 		case errors.As(err, &bad):
 			e.input(bad.asInput(s))
 		case err != nil:
+			e.lastFault.note(err)
 			elsewhere := errors.As(err, new(*control.Unable)) || errors.As(err, new(*schema.Refusal))
 			e.input(control.RestoreEnded{Epoch: s.job.Epoch, Err: err.Error(), Elsewhere: elsewhere})
 		default:

@@ -156,6 +156,7 @@ func (n *Node) startComponents(ctx context.Context) error {
 	n.exec = &executor{executorHost: executorHost{
 		models:    c.Models,
 		frames:    &n.frames,
+		lastFault: c.lastFault,
 		self:      c.Name,
 		workers:   c.Workers,
 		capacity:  max(c.Capacity, 0),

@@ -3,6 +3,7 @@
 package server
 
 import (
+	"fmt"
 	"strings"
 	"sync/atomic"
 	"syscall"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/setting"
 	"github.com/simnode/simnode/internal/team"
@@ -122,4 +124,17 @@ func TestTheRemedyNamesPagingOnlyWhereItHelps(t *testing.T) {
 			t.Errorf("with %+v: %s", study, got)
 		}
 	}
+}
+
+func TestARankWhoseDiskIsFullEndsWithTheRemedy(t *testing.T) {
+	r := newRanked(t)
+	r.options.Paging = true
+	r.change = func(c *Config) {
+		c.Control.UnableWait = 50 * time.Millisecond
+		c.pagingTrial = paging.Trial{All: true, Allocate: func(int64) error { return syscall.ENOSPC }}
+	}
+	r.start("a", 1)
+	_, err := r.wait("a")
+	action := func(r diagnosis.Remedy) string { return string(r.Action) }
+	wantParts(t, diagnosis.Of(err).Reword(fmt.Sprint(err), action), "the disk is full; more-paging-space")
 }

@@ -1,78 +1,14 @@
 package server
 
 import (
-	"go/ast"
-	"go/constant"
-	"go/parser"
-	"go/token"
-	"go/types"
-	"path/filepath"
-	"slices"
-	"strings"
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/sim"
 )
-
-// Descriptions of waits hide the protocol's terms from users.
-func TestDescribeWait(t *testing.T) {
-	for awaited, want := range map[string]string{
-		"": "", "reports": "", "reports: region 3 of node a at 1s with a bound of 2s": "", "members to complete a cut: b": "",
-		"members to stop for this coordinator: a, b":                   "waiting for a, b to be ready",
-		"members to stop for this coordinator":                         "waiting for the nodes to be ready",
-		"the recorder to complete the results: c":                      "waiting for c to complete the results",
-		"the log to commit the end of the job":                         "finishing",
-		"queued output to drain: b":                                    "waiting for b to drain queued output",
-		"the job to be resumed":                                        "",
-		"something else: a":                                            "waiting for something else: a",
-		"members to complete a cut that the last coordinator began: a": "waiting for a to reach the point where the last coordinator left off",
-		"members to drain their messages and report their state":       "waiting for the nodes to be ready",
-	} {
-		if got := describeWait(awaited); got != want {
-			t.Errorf("%q becomes %q, not %q", awaited, got, want)
-		}
-	}
-	// describeWait covers every step that package control names.
-	steps := coordinatorSteps(t)
-	if len(steps) < 7 {
-		t.Fatalf("%d constants of type step found in package control", len(steps))
-	}
-	for _, step := range steps {
-		if got := describeWait(step + ": a"); strings.Contains(got, "member") || strings.Contains(got, step) {
-			t.Errorf("step %q is told as %q", step, got)
-		}
-	}
-}
-
-// coordinatorSteps returns the values of all constants of type step in package control, which does
-// not export them.
-func coordinatorSteps(t *testing.T) (steps []string) {
-	t.Helper()
-	paths, err := filepath.Glob("../control/*.go")
-	if err != nil {
-		t.Fatal(err)
-	}
-	fset := token.NewFileSet()
-	var files []*ast.File
-	for _, path := range slices.DeleteFunc(paths, func(p string) bool { return strings.HasSuffix(p, "_test.go") }) {
-		f, err := parser.ParseFile(fset, path, nil, parser.SkipObjectResolution)
-		if err != nil {
-			t.Fatal(err)
-		}
-		files = append(files, f)
-	}
-	// The constants need no imports, so the errors about missing ones are ignored.
-	config := types.Config{IgnoreFuncBodies: true, Error: func(error) {}}
-	pkg, _ := config.Check("control", fset, files, nil)
-	for _, name := range pkg.Scope().Names() {
-		if c, ok := pkg.Scope().Lookup(name).(*types.Const); ok && c.Type().String() == "control.step" {
-			steps = append(steps, constant.StringVal(c.Val()))
-		}
-	}
-	return steps
-}
 
 func TestSilentMemberIsNamed(t *testing.T) {
 	c := &control.CoordinatorStatus{Leading: true, Job: "job-1", Running: true, Floor: 5, End: 9, Awaited: "reports", Members: []control.MemberStatus{
@@ -81,7 +17,7 @@ func TestSilentMemberIsNamed(t *testing.T) {
 		t.Errorf("%+v", p)
 	}
 	c.Members[1].Silent = 13 * time.Second
-	if p := measure(c, "job-1"); p == nil || p.Waits != "nothing heard from b for 10 s" {
+	if p := measure(c, "job-1"); p == nil || p.Waits != "nothing heard from b for 10 s" || p.Cause != diagnosis.SilentNodes {
 		t.Errorf("%+v", p)
 	}
 	c.Unsaved = "checkpoint 5 was abandoned"
@@ -122,6 +58,22 @@ func TestStopText(t *testing.T) {
 	} {
 		if got := stopText(&control.Job{}, at); got != want {
 			t.Errorf("%q, not %q", got, want)
+		}
+	}
+}
+
+func TestAnEndedJobHasACauseWhateverItsReasonSays(t *testing.T) {
+	forgotten, err := forgottenJob("job-1", &result{Sweep: api.SweepProgress{Left: 1}})
+	must(t, err)
+	for job, want := range map[*control.Job]diagnosis.Cause{
+		{Phase: control.Done}:                                                 "",
+		{Phase: control.Done, Reason: "halted"}:                               diagnosis.Stopped,
+		{Phase: control.Done, Result: []byte(`{"interrupted":true}`)}:         diagnosis.Stopped,
+		{Phase: control.Failed, Reason: "stopped working, ran out of memory"}: "",
+		forgotten: "",
+	} {
+		if got := diagnoseEnd(displayedJob(job)).Cause; got != want {
+			t.Errorf("%s (%s) has the cause %q, want %q", job.Phase, job.Reason, got, want)
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
+	"sync/atomic"
 	"time"
 
 	"github.com/simnode/simnode/api"
@@ -60,6 +61,16 @@ type RankError struct{ Err error }
 func (e *RankError) Error() string { return e.Err.Error() }
 func (e *RankError) Unwrap() error { return e.Err }
 
+// lastFault keeps the diagnosis of the last error with a remedy that a rank's node has told its
+// coordinator. Only the error's text reaches the reason of the job. A nil *lastFault keeps nothing.
+type lastFault struct{ diagnosis atomic.Value }
+
+func (f *lastFault) note(err error) {
+	if d := diagnosis.Of(err); f != nil && d.Remedies != nil {
+		f.diagnosis.Store(d)
+	}
+}
+
 type rank struct {
 	config Config
 	log    *slog.Logger
@@ -87,6 +98,7 @@ func RunRank(ctx context.Context, c Config, o session.Options, see func(job stri
 	ctx, ended := withAttempt(ctx, c)
 	defer func() { ended(err) }()
 	r := &rank{config: c, log: c.logger(), see: see, failed: make(chan error, 1)}
+	r.config.lastFault = new(lastFault)
 	r.config.Failed = func(err error) {
 		select {
 		case r.failed <- err:
@@ -96,6 +108,8 @@ func RunRank(ctx context.Context, c Config, o session.Options, see func(job stri
 	end, err := r.execute(ctx, o)
 	switch {
 	case end != nil:
+		own, _ := r.config.lastFault.diagnosis.Load().(diagnosis.Diagnosis)
+		end.Diagnosis = end.Diagnosis.Join(own)
 		return end.summary()
 	case ctx.Err() != nil && !errors.As(err, new(*session.StoppedError)):
 		return nil, r.stopped("")

@@ -241,6 +241,7 @@ func (r *recording) run() {
 	if errors.Is(err, errDropped) {
 		return
 	}
+	r.lastFault.note(err)
 	r.close(err)
 	r.wake()
 	r.input(control.Recording{Epoch: r.task.job.Epoch, Err: err.Error(), Elsewhere: errors.As(err, new(*control.Unable))})

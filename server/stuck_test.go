@@ -249,7 +249,9 @@ func TestAJobThatFillsTheMemoryFails(t *testing.T) {
 	})
 	user := client(t, n)
 	job := submit(t, user, file(t, "model: probe\n"), control.Spec{Pace: "0.001"})
-	wantParts(t, inState(t, user, job, "failed").Reason, "job-1 ran out of memory on node a", memoryRemedy)
+	failed := inState(t, user, job, "failed")
+	wantParts(t, failed.Reason, "job-1 ran out of memory on node a", memoryRemedy)
+	wantParts(t, string(failed.Progress.Cause), "out-of-memory")
 }
 
 func TestAJobFailsWhenItHasKilledANodeTwice(t *testing.T) {

@@ -13,11 +13,11 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/label"
 	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/internal/base/stray"
 	"github.com/simnode/simnode/internal/base/wait"
-	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/outdir/agentfiles"
 	"github.com/simnode/simnode/internal/run/live"
 	"github.com/simnode/simnode/internal/sizing/choice"
@@ -247,11 +247,12 @@ func (n *nodes) report(p Progress) {
 	// The session itself reports the start and the end.
 	if n.steerable && (p.Phase == control.Running || p.Phase == control.Paused) {
 		p.Wall, p.CheckpointTrouble = p.Wall+n.w.start.Wall, ""
-		if !strings.HasPrefix(p.Reason, "nothing heard") && !gate.IsWaiting(p.Reason) {
-			p.Reason = "" // reportLoss gives a better message
-		}
-		if g := n.w.gate; g != nil {
-			p.Reason = g.keeper.Explain(p.Reason)
+		switch {
+		case p.Cause == diagnosis.AwaitsParticipants && n.w.gate != nil:
+			p.Reason = n.w.gate.keeper.Explain(p.Reason, p.Now >= p.End)
+		case p.Cause != diagnosis.SilentNodes: // reportLoss gives a better message
+			p.Reason = ""
+			p.Cause = ""
 		}
 		n.w.advance(p.Now)
 		n.publish(p)

@@ -5,8 +5,8 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
-	"strings"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/setting"
@@ -99,7 +99,7 @@ func adviceOnMemory(p *plan.Plan) func(error) error {
 	}
 	saving, growing := footprint.Saving(p.Program), footprint.GrowingOf(p.Program).Kind
 	return func(err error) error {
-		if err == nil || !strings.Contains(err.Error(), footprint.RanOut) || strings.Contains(err.Error(), "--paging") {
+		if diagnosis.Of(err).Cause != diagnosis.OutOfMemory {
 			return err
 		}
 		_, limit := limits.MemoryGauge()()

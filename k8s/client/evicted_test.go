@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/simnode/simnode/internal/base/diagnosis"
 )
 
 // endedBy returns the status of a failed pod. Its process has the given end, unless that is nil.
@@ -71,7 +73,8 @@ func TestFailedJobSaysWhyKubernetesEndedItsPods(t *testing.T) {
 		}
 	}
 	s.setPod(pod("a", 1, "n1", endedBy("Evicted", overLimit, object{"exitCode": 75})))
-	s.setPod(pod("b", 1, "n1", process("terminated", object{"exitCode": 1, "message": "giving up: 20 starts"})))
+	s.setPod(pod("b", 1, "n1", process("terminated", object{"exitCode": 1, "message": "giving up: 20 starts" +
+		diagnosis.Diagnosis{Cause: diagnosis.TooManyStarts}.Line()})))
 	s.end("Failed", "failed with exit code 1")
 	wantReason("giving up: 20 starts", "ephemeral local storage", "--value resources.limits.ephemeral-storage")
 
@@ -91,6 +94,7 @@ func TestAPodThatLackedMemoryGetsTheAdviceOfItsClient(t *testing.T) {
 		"OOMKilled: " + advice:                {Reason: "OOMKilled"},
 		"Evicted: low on resource: memory; reserve it; " + advice: {
 			Reason: "Evicted", Message: "low on resource: memory", advice: "reserve it"},
+		"full; " + advice:    {Message: "full", cause: diagnosis.KilledForMemory},
 		"the fuse has blown": {Message: "the fuse has blown"},
 	} {
 		if p.noteLackOfMemory(advice); p.advised() != want {

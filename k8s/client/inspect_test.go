@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
+	"github.com/simnode/simnode/internal/run/attempts"
 	"github.com/simnode/simnode/k8s"
 )
 
@@ -333,5 +335,31 @@ func TestRefusedJobDoesNotHideTheResultsAtItsPlace(t *testing.T) {
 	}
 	if j := s.inspected(accessWith("storage.path=town")); j.State != Done || !strings.HasPrefix(j.Messages[0], earlierResults) {
 		t.Errorf("the place: %+v", j)
+	}
+}
+
+func TestRemediesOfPodsAreWordedForK8sRun(t *testing.T) {
+	const text = "in use: choose another directory with --out"
+	const worded = "in use: choose another --name or --path"
+	line := diagnosis.Of(diagnosis.OtherOut()).Line()
+	unknown := diagnosis.Of(diagnosis.Action("later").As("choose")).Line()
+	s := startStored(t, fileSet{})
+	for message, want := range map[string]string{text + line: worded, text: text, text + unknown: text} {
+		s.setPod(pod("a", 0, "n1", process("terminated", object{"exitCode": 2, "message": message + "\n"})))
+		j, err := s.Status(t.Context(), "town")
+		must(t, err)
+		if got := j.Pods[0].Message; got != want {
+			t.Errorf("%q is shown as %q", message, got)
+		}
+	}
+
+	where := t.TempDir()
+	a, err := attempts.Begin(t.Context(), attempts.Options{
+		Where: where + "/" + checkpointsDir, Name: "a", Progress: attempts.RunProgress,
+	})
+	must(t, err)
+	a.End(2, text+line)
+	if stored, err := DescribePlace(t.Context(), where); err != nil || stored.Last.Reason != "a: exit code 2: "+worded {
+		t.Errorf("the store says %+v, %v", stored, err)
 	}
 }

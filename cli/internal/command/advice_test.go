@@ -3,6 +3,7 @@
 package command
 
 import (
+	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
@@ -17,6 +18,8 @@ import (
 	"testing"
 
 	"github.com/spf13/cobra"
+
+	"github.com/simnode/simnode/internal/base/diagnosis"
 )
 
 // programNamed returns the command line of a program, and its commands.
@@ -87,52 +90,21 @@ func textsOfSource(t *testing.T) []sourceText {
 	return texts
 }
 
-var (
-	flagInText  = regexp.MustCompile(`^\(?--([a-z][a-z-]*[a-z])\b`)
-	endOfClause = regexp.MustCompile(`[;:] |\n`)
-)
-
-// strayFlags returns the flags in a text that belong neither to own nor to a command that the text
-// names before them, in the same clause.
-func strayFlags(root, own *cobra.Command, text string) (stray []string) {
-	for _, clause := range endOfClause.Split(text, -1) {
-		owners := []*cobra.Command{own}
-		words := strings.Fields(clause)
-		for i, word := range words {
-			if cmd, _, _ := root.Find(words[i:min(i+2, len(words))]); cmd != root && word[0] != '-' {
-				owners = append(owners, cmd)
-			}
-			m := flagInText.FindStringSubmatch(word)
-			has := func(cmd *cobra.Command) bool { return cmd.Flags().Lookup(m[1]) != nil }
-			if m != nil && !slices.ContainsFunc(owners, has) {
-				stray = append(stray, m[1])
-			}
+func TestACommandWordsRemediesInItsOwnFlags(t *testing.T) {
+	t.Parallel()
+	e, root := programNamed("simnode")
+	err := fmt.Errorf("%w; %w", diagnosis.OtherCheckpoint.As("take 3").With("3"), diagnosis.NewRun.As("begin anew"))
+	for name, want := range map[string]string{
+		"resume": "take 3; start over with run --fresh, or with a new job or archive\nwarning: start over with run --fresh",
+		"sweep":  "after the run's name, write @3; begin anew\nwarning: start over with --fresh",
+	} {
+		e.running, _, _ = root.Find([]string{name})
+		if got := e.errorText(err) + "\n" + e.warningText("start over with --fresh"); got != want {
+			t.Errorf("%s says %q, want %q", name, got, want)
 		}
 	}
-	return stray
-}
-
-func TestAdviceOfPodsSuitsK8sRun(t *testing.T) {
-	t.Parallel()
-	// Ranks and parts do not run this code, or the chart leaves them no way to these messages.
-	elsewhere := strings.Fields(`api/ chaos/ cli/ k8s/ session/ view/ internal/team/
-		internal/run/gatekeeper/ cluster/transport/mismatch.go saved/image_live.go server/archive.go
-		server/archiver.go server/backend_ server/drain.go server/health.go server/internal/settings/
-		server/settings.go server/tables.go`)
-	// These are no advice of a pod, or name the flags of another program.
-	others := regexp.MustCompile(`osmium extract|^--typeface|--config file$|set --tokens$|^--job needs`)
-	e, root := programNamed("simnode")
-	k8sRun, _, _ := root.Find([]string{"k8s", "run"})
-	e.adviseFor(k8sRun)
-	for _, s := range textsOfSource(t) {
-		isBelow := func(prefix string) bool { return strings.HasPrefix(s.file, prefix) }
-		if slices.ContainsFunc(elsewhere, isBelow) || others.MatchString(s.text) ||
-			!strings.Contains(s.text, "--") {
-			continue
-		}
-		if stray := strayFlags(root, k8sRun, e.FromPod(s.text)); stray != nil {
-			t.Errorf("%s: k8s run has no --%s: extend podAdvice for %q", s.file, stray[0], s.text)
-		}
+	if text, d := diagnosis.Cut(terminationMessage(root, err)); text != err.Error() || len(d.Remedies) != 2 {
+		t.Errorf("the termination message has %q and %v", text, d)
 	}
 }
 
@@ -177,12 +149,6 @@ func TestMessagesAndHelpUseTheProgramsName(t *testing.T) {
 		}
 	}
 	checkHelp(root)
-
-	resume, _, _ := root.Find([]string{"resume"})
-	e.adviseFor(resume)
-	if got, want := e.named("start over with --fresh"), "start over with run --fresh"; got != want {
-		t.Errorf("resume says %q, want %q", got, want)
-	}
 
 	var out strings.Builder
 	e.Stderr = &out

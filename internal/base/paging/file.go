@@ -18,6 +18,7 @@ import (
 	"sync"
 
 	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/oserror"
 )
 
@@ -93,15 +94,17 @@ type Error struct {
 	Err   error
 }
 
-func (e *Error) Unwrap() error { return e.Err }
+const moreSpace = "free some space, or choose another disk with --paging-dir"
+
+func (e *Error) Unwrap() []error { return []error{e.Err, diagnosis.MorePagingSpace.As(moreSpace)} }
 
 func (e *Error) Error() string {
 	cause := e.Err.Error()
 	if oserror.IsDiskFull(e.Err) {
 		cause = "the disk is full"
 	}
-	return fmt.Sprintf("the paging file in %s cannot grow beyond %s: %s; free some space, or choose another disk with --paging-dir",
-		e.Dir, bytesize.Format(uint64(e.Bytes)), cause)
+	return fmt.Sprintf("the paging file in %s cannot grow beyond %s: %s; %s",
+		e.Dir, bytesize.Format(uint64(e.Bytes)), cause, moreSpace)
 }
 
 // Err returns an *Error from the moment at which the file could not grow, and nil before.

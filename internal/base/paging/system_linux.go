@@ -8,6 +8,8 @@ import (
 	"os"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/simnode/simnode/internal/base/diagnosis"
 )
 
 // Supported reports whether this system can page.
@@ -21,7 +23,8 @@ func create(dir string, mayBeInMemory bool) (*os.File, error) {
 		if path, ok := errors.AsType[*fs.PathError](why); ok {
 			why = path.Err
 		}
-		return fmt.Errorf("cannot page to %s: %w; choose a directory on a local disk with --paging-dir", dir, why)
+		return fmt.Errorf("cannot page to %s: %w; %w", dir, why,
+			diagnosis.OtherPagingDisk.As("choose a directory on a local disk with --paging-dir"))
 	}
 	var system unix.Statfs_t
 	if err := unix.Statfs(dir, &system); err != nil {

@@ -95,7 +95,7 @@ func TestCountOutlivesTheRecordsAndNamesTheLastEnds(t *testing.T) {
 		}
 	}
 	a := p.begin("a")
-	if ends := a.EarlierEnds(); a.Fruitless() != 20 || !strings.HasPrefix(ends, "2 x (exit code 75: told to end), 5 x (killed without warning") {
+	if ends := a.EarlierEnds().Error(); a.Fruitless() != 20 || !strings.HasPrefix(ends, "2 x (exit code 75: told to end), 5 x (killed without warning") {
 		t.Errorf("%d fruitless starts: %s", a.Fruitless(), ends)
 	}
 	if files, _ := os.ReadDir(filepath.Join(p.dir, Dir)); len(files) != keptPerName {

@@ -2,12 +2,14 @@ package attempts
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"path"
 	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -34,10 +36,12 @@ func (a *Attempt) Fruitless() int {
 	return a.record.Fruitless
 }
 
-// EarlierEnds says in one line how the last few of those attempts ended, the newest first.
-func (a *Attempt) EarlierEnds() string {
+// EarlierEnds says in one line how the last few of those attempts ended, the newest first. The
+// error carries their remedies.
+func (a *Attempt) EarlierEnds() error {
 	const maxOutcome = 300
 	var outcomes []string
+	var all diagnosis.Diagnosis
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	times, left := map[string]int{}, a.record.Fruitless
@@ -46,6 +50,9 @@ func (a *Attempt) EarlierEnds() string {
 			continue
 		}
 		left--
+		if r.End != nil {
+			all = all.Join(r.End.Diagnosis)
+		}
 		outcome := shorten(strings.Join(strings.Fields(r.Outcome()), " "), maxOutcome)
 		if times[outcome]++; times[outcome] == 1 {
 			outcomes = append(outcomes, outcome)
@@ -54,7 +61,7 @@ func (a *Attempt) EarlierEnds() string {
 	for i, outcome := range outcomes {
 		outcomes[i] = fmt.Sprintf("%d x (%s)", times[outcome], outcome)
 	}
-	return strings.Join(outcomes, ", ")
+	return all.Wrap(errors.New(strings.Join(outcomes, ", ")))
 }
 
 // RunProgress describes the progress in the archive of ranks. It changes with the simulated time of

@@ -254,13 +254,10 @@ func TestExplainNamesTheFederatesOfThoseWhoHoldTheRun(t *testing.T) {
 	k, _ := newKeeper(t, pilot, gate.Terms{Name: "pilot2"})
 	exchange(t, k, request{Participant: "pilot", Federates: &[]participant.Federate{{Name: "run", WaitsFor: []string{"a"}}, {Name: "a"}}})
 	exchange(t, k, request{Participant: "pilot2", Federates: &[]participant.Federate{{Name: "run", WaitsFor: []string{"b"}}}})
-	for text, want := range map[string]string{
-		"waiting for participant pilot2":         " (federate b)",
-		"waiting for participants pilot, pilot2": " (federates a, b)",
-		"paused by pilot":                        "",
-	} {
-		if got := k.Explain(text); got != text+want {
-			t.Errorf("got %q, want %q", got, text+want)
+	exchange(t, k, request{Participant: "pilot", Bound: second})
+	for ending, want := range map[bool]string{false: "waiting (federate b)", true: "waiting (federates a, b)"} {
+		if got := k.Explain("waiting", ending); got != want {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 	exchange(t, k, request{Participant: "pilot2", Leave: true})
