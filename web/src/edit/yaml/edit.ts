@@ -80,9 +80,9 @@ function checked(source: Source, text: string, expected: Value, path: Path): Sou
   const asExpected = same(valueAt(result.root.value, compared), valueAt(expected, compared));
   if (asExpected && !result.broken) return result;
 
-  const alias = /\*\S+(?= has no anchor)/.exec(result.broken)?.[0];
+  const alias = result.cause?.missingAnchor;
   if (alias) {
-    throw new Error(`The file uses this value elsewhere, as ${alias}. Change those places first.`);
+    throw new Error(`The file uses this value elsewhere, as *${alias}. Change those places first.`);
   }
   const what = path.join(".") || "the file";
   throw new Error(`The page cannot change ${what} as it is written. Please use a text editor.`);

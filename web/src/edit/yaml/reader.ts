@@ -63,9 +63,9 @@ class Reader {
     return { root, anchors: this.anchors, entries: this.entries };
   }
 
-  private fail(at: number, why: string): never {
+  private fail(at: number, why: string, cause?: Cause): never {
     const before = this.text.slice(0, Math.min(at, this.text.length - 1));
-    throw new Error(`Line ${before.split("\n").length}: ${why}.`);
+    throw new Error(`Line ${before.split("\n").length}: ${why}.`, { cause });
   }
 
   private parse(piece: string, base: number): Parsed {
@@ -101,7 +101,9 @@ class Reader {
 
   private fillAlias(node: Node, name: string): void {
     const anchored = this.anchors.get(name);
-    if (!anchored) this.fail(node.from, `the alias *${name} has no anchor above it`);
+    if (!anchored) {
+      this.fail(node.from, `the alias *${name} has no anchor above it`, { missingAnchor: name });
+    }
     node.style = "*";
     node.value = anchored.value;
     node.size = anchored.size;
@@ -201,3 +203,6 @@ class Reader {
     return node;
   }
 }
+
+/** Cause is the data beside the text of an error of read. */
+export type Cause = { missingAnchor: string };

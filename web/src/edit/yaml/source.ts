@@ -1,6 +1,6 @@
 import type { Path } from "../answers";
 import { emptyNode, type Node, rootHead } from "./node";
-import { read, type Tree } from "./reader";
+import { type Cause, read, type Tree } from "./reader";
 import { matchAt, normalised } from "./syntax";
 
 /** Source is a YAML text that has been read. It finds nodes and lines, and never changes. */
@@ -9,6 +9,7 @@ export class Source {
   readonly plain: string;
   /** broken says why the text is not YAML. The root is then empty. */
   readonly broken: string = "";
+  readonly cause?: Cause;
   private readonly tree: Tree;
 
   /** An earlier version of the text makes reading quicker. Aliases may use the given anchors. */
@@ -23,6 +24,7 @@ export class Source {
     } catch (error) {
       this.tree = { root: emptyNode(rootHead), anchors: new Map(), entries: new Map() };
       this.broken = (error as Error).message;
+      this.cause = (error as Error).cause as Cause | undefined;
     }
   }
 
