@@ -16,7 +16,6 @@ import (
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/run/plan"
-	"github.com/simnode/simnode/internal/run/study"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"

@@ -128,7 +128,7 @@ func TestTheRemedyNamesPagingOnlyWhereItHelps(t *testing.T) {
 
 func TestARankWhoseDiskIsFullEndsWithTheRemedy(t *testing.T) {
 	r := newRanked(t)
-	r.options.Paging = true
+	r.options.Extra = paged().Extra
 	r.change = func(c *Config) {
 		c.Control.UnableWait = 50 * time.Millisecond
 		c.pagingTrial = paging.Trial{All: true, Allocate: func(int64) error { return syscall.ENOSPC }}

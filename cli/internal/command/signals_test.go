@@ -17,6 +17,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/summary"
 )
@@ -120,7 +122,7 @@ func TestClosedOutputKeepsTheExitCode(t *testing.T) {
 
 func TestCancelledCommandsExitAsInterrupted(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
-	e, err := &Env{Console: Console{Stderr: io.Discard}, started: true}, fmt.Errorf("checkpoint 1, region 0: %w", context.Canceled)
+	e, err := &Env{Console: Console{Stderr: io.Discard, running: new(cobra.Command)}}, fmt.Errorf("checkpoint 1, region 0: %w", context.Canceled)
 	if code := e.exit(replaceCanceled(ctx, err)); code != Failed {
 		t.Errorf("exit %d without a signal", code)
 	}

@@ -187,7 +187,9 @@ func (e *Env) validateJSON(file string, s *session.Plan, warnings []string, err 
 		v.Notes, v.outsideJSON = s.Notes, outsideJSON{p.Inputs, p.Agents}
 	case errors.As(err, &problems):
 		for _, p := range problems {
-			v.Problems = append(v.Problems, problemJSON(p))
+			v.Problems = append(v.Problems, problemJSON{
+				File: p.File, Line: p.Line, Column: p.Column, Field: p.Field, Text: p.Text, Help: p.Help,
+			})
 		}
 	default:
 		return err

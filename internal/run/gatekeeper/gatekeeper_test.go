@@ -254,7 +254,7 @@ func TestExplainNamesTheFederatesOfThoseWhoHoldTheRun(t *testing.T) {
 	k, _ := newKeeper(t, pilot, gate.Terms{Name: "pilot2"})
 	exchange(t, k, request{Participant: "pilot", Federates: &[]participant.Federate{{Name: "run", WaitsFor: []string{"a"}}, {Name: "a"}}})
 	exchange(t, k, request{Participant: "pilot2", Federates: &[]participant.Federate{{Name: "run", WaitsFor: []string{"b"}}}})
-	exchange(t, k, request{Participant: "pilot", Bound: second})
+	exchange(t, k, request{Participant: "pilot", Until: second})
 	for ending, want := range map[bool]string{false: "waiting (federate b)", true: "waiting (federates a, b)"} {
 		if got := k.Explain("waiting", ending); got != want {
 			t.Errorf("got %q, want %q", got, want)
