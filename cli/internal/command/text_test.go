@@ -12,6 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
@@ -264,4 +265,16 @@ func TestQuietDisplayNamesWhatHoldsTimeBack(t *testing.T) {
 			t.Errorf("got %q, not %q", &b, want)
 		}
 	})
+}
+
+func TestTheCauseDecidesHowAPhaseIsTold(t *testing.T) {
+	for want, p := range map[string]session.Progress{
+		"j was halted":              {Phase: control.Done, Reason: "halted", Cause: diagnosis.Stopped},
+		"j is behind k":             {Phase: control.Running, Reason: "behind k", Cause: diagnosis.Queued},
+		"j is done: stopped by ann": {Phase: control.Done, Reason: "stopped by ann"}, // an older node
+	} {
+		if got := phaseText("j", p); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
 }
