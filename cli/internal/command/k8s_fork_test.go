@@ -11,6 +11,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -104,7 +105,10 @@ func (s *storeServer) exec(w http.ResponseWriter, r *http.Request, pod map[strin
 	root.SetIn(streams[0])
 	status := `{"status": "Success"}`
 	if err := root.ExecuteContext(r.Context()); err != nil {
-		e.printError(err)
+		// A pod names its files by where the claim is mounted.
+		claims, _ := filepath.Abs("claims")
+		claim := regexp.MustCompile(regexp.QuoteMeta(filepath.ToSlash(claims)) + "/[^/]+")
+		e.Notify(claim.ReplaceAllString(err.Error(), "/store"))
 		status = `{"status": "Failure", "reason": "NonZeroExitCode",
 			"details": {"causes": [{"reason": "ExitCode", "message": "1"}]}}`
 	}
