@@ -22,7 +22,6 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/cluster"
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/filelock"
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/base/wait"
@@ -113,8 +112,7 @@ func (n *Node) open() error {
 	}
 	for _, dir := range []string{n.config.Dir, filepath.Join(n.config.Dir, "jobs"), filepath.Join(n.config.Dir, logDir)} {
 		if err := os.MkdirAll(dir, 0o700); err != nil {
-			return fmt.Errorf("the data directory cannot be created: %w; %w", err,
-				diagnosis.OtherDataDir.As("choose another one with --data"))
+			return fmt.Errorf("the data directory cannot be created: %w; %w", err, otherDataDir())
 		}
 	}
 	n.held = filelock.New(filepath.Join(n.config.Dir, ".lock"))
@@ -598,9 +596,4 @@ func (r *refusals) total() uint64 {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.n
-}
-
-// otherAddress returns the remedy for a setting whose address cannot be listened on.
-func otherAddress(setting string) diagnosis.Remedy {
-	return diagnosis.OtherPort.As(fmt.Sprintf("choose another address with --%s (%s)", setting, settingHint(setting)))
 }

@@ -42,7 +42,7 @@ func (n *Node) waits(job *control.Job) (string, diagnosis.Cause) {
 		return why + n.adviceOnMissingNodes(job), ""
 	}
 	planned := n.plan().Of(job.ID)
-	return cmp.Or(planned.Waits, "waiting for the coordinator"), ""
+	return cmp.Or(planned.Waits, "waiting for the coordinator"), planned.Cause
 }
 
 // plan returns the schedule as far as this node can tell it. The coordinator also knows which

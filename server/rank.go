@@ -178,8 +178,7 @@ func claimScratch(c Config) (dir string, release func(), err error) {
 	}
 	switch {
 	case err != nil:
-		return "", nil, &RankError{fmt.Errorf("the data directory cannot be used: %w; %w", err,
-			diagnosis.OtherDataDir.As("choose another one with --data"))}
+		return "", nil, &RankError{fmt.Errorf("the data directory cannot be used: %w; %w", err, otherDataDir())}
 	case !mine:
 		return "", nil, usage.Errorf("another rank named %s is running in %s: give each its own --name", c.Name, c.Dir)
 	}

@@ -2,9 +2,11 @@ package server
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/server/internal/settings"
 	"github.com/simnode/simnode/textfile"
 )
@@ -118,4 +120,13 @@ func Gather(flags map[string]string, env func(string) (string, bool), file strin
 		s.gossipKey = settings.Value{Text: v, From: EnvGossipKey}
 	}
 	return s, err
+}
+
+// otherAddress returns the remedy for a setting whose address cannot be listened on.
+func otherAddress(setting string) diagnosis.Remedy {
+	return diagnosis.OtherPort.As(fmt.Sprintf("choose another address with --%s (%s)", setting, settingHint(setting)))
+}
+
+func otherDataDir() diagnosis.Remedy {
+	return diagnosis.OtherDataDir.As("choose another one with --data")
 }

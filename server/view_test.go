@@ -281,6 +281,7 @@ func TestViewOfAJobsLife(t *testing.T) {
 	refused("job-9", "no job")
 	queued := submit(t, w.c, file(t, viewedPhold), control.Spec{Nodes: len(nodes)})
 	refused(queued, "is queued behind "+w.job)
+	wantParts(t, string(inState(t, w.c, queued, "queued").Progress.Cause), "queued")
 	made := decoded[api.Parameters](t, w.call(api.ParametersCall, ""), nil)
 	if !strings.Contains(made.Fixed, "cluster") || len(made.Parameters) < 3 || made.Parameters[1].Value != w.prog.End.String() {
 		t.Errorf("parameters: %+v", made)

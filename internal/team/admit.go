@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/simnode/simnode/internal/base/diagnosis"
 )
 
 // A job that cannot get its nodes does not keep the others from idle ones. But a job that passes it
@@ -22,17 +24,18 @@ func (s *schedule) admitQueue() {
 	s.markLacking(queue)
 	var blocked []*job
 	// reasons says why jobs were blocked since the last admission. It is never iterated.
-	reasons := map[demand]string{}
+	reasons := map[demand]diagnosis.Reason{}
 	for _, j := range queue {
 		d := s.demandOf(j)
-		if reasons[d] == "" {
+		if reasons[d].Text == "" {
 			if s.admit(j, j.Least) {
 				clear(reasons)
 				continue
 			}
 			reasons[d] = s.whyBlocked(j)
 		}
-		j.Waits = reasons[d]
+		j.Waits = reasons[d].Text
+		j.Cause = reasons[d].Cause
 		blocked = append(blocked, j)
 	}
 	for _, j := range queue {
@@ -216,22 +219,23 @@ func (s *schedule) suspend(j, other *job) {
 }
 
 // whyBlocked says why a queued job gets no nodes.
-func (s *schedule) whyBlocked(j *job) string {
+func (s *schedule) whyBlocked(j *job) diagnosis.Reason {
 	limit := s.policy.Of(j.Owner).Nodes
 	if limit > 0 && j.Least > limit {
-		return fmt.Sprintf("it needs %d nodes, but the limit for %s is %d: "+
+		return diagnosis.Reason{Text: fmt.Sprintf("it needs %d nodes, but the limit for %s is %d: "+
 			"stop it and submit it with fewer --nodes, or have the limit raised",
-			j.Least, Name(j.Owner), limit)
+			j.Least, Name(j.Owner), limit)}
 	}
 	if s.room(j.Owner, s.owned[j.Owner]) < j.Least {
 		own := s.names(func(other *job) bool { return other.Owner == j.Owner && len(other.Nodes) > 0 })
-		return fmt.Sprintf("queued behind %s: the limit of nodes for %s is %d", own, Name(j.Owner), limit)
+		why := fmt.Sprintf("queued behind %s: the limit of nodes for %s is %d", own, Name(j.Owner), limit)
+		return diagnosis.Reason{Text: why, Cause: diagnosis.Queued}
 	}
 	why := "queued behind " + s.names(func(other *job) bool { return len(other.Nodes) > 0 })
 	if n := s.countAvailable(j, nil); n > 0 {
 		why += fmt.Sprintf(": it needs %d nodes, and could have %d", j.Least, n)
 	}
-	return why
+	return diagnosis.Reason{Text: why, Cause: diagnosis.Queued}
 }
 
 // awaitsHandover says why a queued job cannot start on the nodes that it is to have.

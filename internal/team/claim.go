@@ -1,6 +1,10 @@
 package team
 
-import "time"
+import (
+	"time"
+
+	"github.com/simnode/simnode/internal/base/diagnosis"
+)
 
 // Standing says whether a job has nodes, and whether it can do without them.
 type Standing byte
@@ -66,6 +70,8 @@ type Share struct {
 	Passes []string
 	// Waits says why a queued job cannot start.
 	Waits string
+	// Cause is diagnosis.Queued if Waits names the jobs that it is behind.
+	Cause diagnosis.Cause
 }
 
 // Plan is the answer of Schedule.
