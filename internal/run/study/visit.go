@@ -1,6 +1,5 @@
 package study
 
-
 // Ask runs a command of "k8s store" in a pod, and decodes the JSON that it prints. known is false
 // if the pod's image lacks the command.
 type Ask func(answer any, args ...string) (known bool, err error)
