@@ -2,12 +2,10 @@ package summary
 
 import (
 	"encoding/json"
-	"math"
 	"slices"
 
 	"github.com/simnode/simnode/internal/titles"
 	"github.com/simnode/simnode/record/report"
-	"github.com/simnode/simnode/sim"
 )
 
 // setAnswerUnits gives each series the unit in which the scenario asks for a result of it. The
@@ -25,7 +23,7 @@ func (r Run) setAnswerUnits(series []report.Series, s *Summary) {
 			if !slices.Contains(results.Sources[answer], one.Name) {
 				continue
 			}
-			isPercentage := unit == "%" && isMeanInPerCent(values[answer], one.Stats)
+			isPercentage := titles.IsMeanInPercent(singleValue(values[answer]), unit, one.Stats)
 			if _, suits := titles.Conversion(one.Kind, one.Unit, unit); suits || isPercentage {
 				series[i].AnswerUnit = titles.Unit(unit)
 				break
@@ -34,11 +32,32 @@ func (r Run) setAnswerUnits(series []report.Series, s *Summary) {
 	}
 }
 
-// isMeanInPerCent reports whether a result is the mean of a series or of one of its labels. A
-// percentage such as busy.mean / capacity.mean makes no share of either series.
-func isMeanInPerCent(result any, stats sim.Stats) bool {
+// ShownUnit has the Unit in which people see a result, and the Factor that converts its values.
+type ShownUnit = titles.Shown
+
+// addShownUnits sets ShownUnits.
+func (s *Summary) addShownUnits() {
+	values, _ := s.values() // Results has just been encoded
+	s.ShownUnits = map[string]ShownUnit{}
+	for _, path := range s.answers(shortAnswers) {
+		if shown := s.shownUnit(path, values); shown.Unit != "" {
+			s.ShownUnits[path] = shown
+		}
+	}
+}
+
+func (s *Summary) shownUnit(path string, values map[string]any) ShownUnit {
+	title := titles.Find(s.Titles, path)
+	title.Unit = s.unitOf(path)
+	return titles.Show(title, func(path string) *titles.Values { return singleValue(values[path]) })
+}
+
+// singleValue returns nil for a result that is no number.
+func singleValue(result any) *titles.Values {
 	number, _ := result.(json.Number)
-	value, err := number.Float64()
-	isMean := func(s sim.Stats) bool { return math.Abs(value/100/s.Mean-1) < 1e-9 }
-	return err == nil && (isMean(stats) || slices.ContainsFunc(stats.ByLabel, isMean))
+	x, err := number.Float64()
+	if err != nil {
+		return nil
+	}
+	return &titles.Values{Min: x, Max: x, Typical: x}
 }

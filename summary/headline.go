@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/base/numeral"
 	"github.com/simnode/simnode/internal/spans"
 	"github.com/simnode/simnode/internal/timeshares"
@@ -113,17 +114,21 @@ func (s *Summary) answer(path string, values map[string]any) report.Fact {
 	case bool:
 		fact.Value = map[bool]string{true: "yes", false: "no"}[value]
 	case json.Number:
-		number, _ := value.Float64()
-		unit, interval := wording.Unit(s.unitOf(path)), intervalOf(path, values)
-		isShare := titles.IsShare(title.Title) || timeshares.IsShare(path)
-		switch {
-		case unit != "":
-			fact.Value = withUnit(value, unit, report.Rounded, report.Rounded) + interval
-		case isShare && number >= 0 && number <= 1 && interval == "":
-			fact.Value = report.Rounded(100*number) + " %"
-		default:
-			fact.Value = report.RoundedJSON(value) + interval
+		shown := s.shownUnit(path, values)
+		format := report.RoundedJSON
+		switch shown.Unit {
+		case "":
+			fact.Value = format(value)
+		case titles.Percent:
+			format = func(n json.Number) string {
+				x, _ := n.Float64()
+				return report.Rounded(fp.Unfused(x * shown.Factor))
+			}
+			fact.Value = format(value) + " " + shown.Unit
+		default: // A long time keeps its seconds beside the longer unit.
+			fact.Value = withUnit(value, wording.Unit(s.unitOf(path)), report.Rounded, report.Rounded)
 		}
+		fact.Value += intervalOf(path, values, format)
 	default:
 		fact.Value = inline(value)
 	}
@@ -131,12 +136,12 @@ func (s *Summary) answer(path string, values map[string]any) report.Fact {
 }
 
 // intervalOf returns the text that follows the mean of a sim.Interval, or "" for any other result.
-func intervalOf(path string, values map[string]any) string {
+func intervalOf(path string, values map[string]any, format func(json.Number) string) string {
 	group, isMean := strings.CutSuffix(path, ".mean")
 	low, hasLow := values[group+".low"].(json.Number)
 	high, hasHigh := values[group+".high"].(json.Number)
 	if !isMean || !hasLow || !hasHigh || values[group+".confidence"] == nil {
 		return ""
 	}
-	return fmt.Sprintf(" [%s, %s]", report.RoundedJSON(low), report.RoundedJSON(high))
+	return fmt.Sprintf(" [%s, %s]", format(low), format(high))
 }

@@ -83,6 +83,10 @@ type Summary struct {
 	Paging *Paging `json:"paging,omitempty"`
 	// Stretch is nil unless the run has given up detail.
 	Stretch *Stretch `json:"stretch,omitempty"`
+	// Title is the scenario's title, if it has one.
+	Title string `json:"title,omitempty"`
+	// ShownUnits has, by their paths, the first answers that are shown with a unit.
+	ShownUnits map[string]ShownUnit `json:"shown_units,omitempty"`
 
 	// End is EndTime in ticks.
 	End sim.Time `json:"-"`

@@ -109,7 +109,7 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 		Digest: fmt.Sprintf("%016x", out.Digest), Wall: r.Wall.Seconds(), PeakRSS: PeakRSS(),
 		Outputs: []string{}, Results: results, End: out.End, Planned: program.Horizon(out.End), Limit: r.limit(),
 		WarmUp: program.WarmUp.Seconds(), leftOut: describePauses(r.Paused),
-		Dropped: out.Dropped, AcceptWarnings: r.Scenario.AcceptWarnings,
+		Dropped: out.Dropped, AcceptWarnings: r.Scenario.AcceptWarnings, Title: r.Scenario.Title,
 	}
 	r.addStretch(s)
 	s.AddWarnings(slices.Concat(r.Scenario.Warnings, out.Warnings, r.Recorder.Warnings(), warnings,
@@ -119,6 +119,7 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 	}
 	s.describeSpans(program)
 	r.addTitles(s)
+	s.addShownUnits()
 	s.SwarmAgents = r.swarmAgents()
 	if out.Choice != nil {
 		s.Layout = describeChoice(out.Choice, r.Regions)

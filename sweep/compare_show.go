@@ -53,10 +53,14 @@ func (s *Summary) differences(outputs []string, points []Point) finding {
 		Columns: append([]string{"Output", "Point"}, s.differenceColumns()...),
 	}
 	for _, name := range outputs {
+		title := s.title(name)
+		if s.ShownUnits[name].Unit != "" {
+			title += " (" + strings.TrimSpace(s.differenceSuffix(name)) + ")"
+		}
 		for _, p := range points {
 			if o := p.Outputs[name]; o != nil && o.Difference != nil {
 				cells := s.differenceCells(p.Point, o.Difference)
-				f.Rows = append(f.Rows, append([]string{s.title(name), p.Label()}, cells...))
+				f.Rows = append(f.Rows, append([]string{title, p.Label()}, cells...))
 			}
 		}
 	}

@@ -37,7 +37,7 @@ var (
 type page struct {
 	// Summary has the units in which the page shows the outputs.
 	*Summary
-	opening
+	firstScreen
 	Heading string
 	// ShownName is the name of the scenario.
 	ShownName string
@@ -53,7 +53,7 @@ type page struct {
 	Delays, Maps, Found, OverTime []template.HTML
 	// answerNames are the outputs with which the page opens.
 	answerNames []string
-	// factors is that of Summary.inShownUnits.
+	// factors is that of Summary.inUnits.
 	factors map[string]Number
 	// sample lists the points in tables and scatter plots.
 	sample []int
@@ -105,7 +105,16 @@ func (s *Summary) Page() ([]byte, error) {
 		return b.String()
 	}
 	p := newPage(s)
-	room := pageBytes - len(render("page", p))
+	found := p.findingsAbout("")
+	if p.Comparison != nil {
+		found = append(found, p.candidates(p.answerNames))
+	}
+	found = append(found, p.warnedPoints()...)
+	delays := p.delays()
+	maps := p.flowFindings(maxStreets)
+	overTime := p.overTime()
+	data := p.asData(delays, maps, slices.Concat(found, overTime)).Line()
+	room := pageBytes - len(render("page", p)) - len(data)
 	fitting := func(findings []finding) (list []template.HTML) {
 		for _, f := range findings {
 			if text := render("finding", f); len(text) <= room {
@@ -114,14 +123,10 @@ func (s *Summary) Page() ([]byte, error) {
 		}
 		return list
 	}
-	found := p.findingsAbout("")
-	if p.Comparison != nil {
-		found = append(found, p.candidates(p.answerNames))
-	}
-	p.Delays = fitting(p.delays())
-	p.Found = fitting(append(found, p.warnedPoints()...))
-	p.Maps = fitting(p.flowFindings(maxStreets))
-	p.OverTime = fitting(p.overTime())
+	p.Delays = fitting(delays)
+	p.Found = fitting(found)
+	p.Maps = fitting(maps)
+	p.OverTime = fitting(overTime)
 	for i := range min(len(p.Overview), pageOutputs) {
 		text := render("output", p.section(i))
 		if room -= len(text); room < 0 {
@@ -133,7 +138,7 @@ func (s *Summary) Page() ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("making the report: %w", err)
 	}
-	return []byte(text), nil
+	return []byte(text + data), nil
 }
 
 // findingsAbout returns those of the design about an output, or with "" about the whole sweep.
@@ -162,12 +167,11 @@ func newPage(s *Summary) *page {
 		p.sortWarnings()
 		return p
 	}
-	listed := s.firstShown(pageListed)
-	p.Summary, p.factors = s.inShownUnits(listed)
+	p.Summary, p.factors = s.inUnits(s.chooseUnits())
 	p.Facts = p.facts()
 	p.Varied = s.varied()
 	p.sample = s.sample()
-	for _, name := range listed {
+	for _, name := range s.firstShown(pageListed) {
 		lowest, highest := p.extremes(name)
 		p.Overview = append(p.Overview, overview{name, p.withUnit(name), p.row(name, lowest), p.row(name, highest)})
 	}

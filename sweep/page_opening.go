@@ -22,8 +22,8 @@ const (
 	cardPoints = 4
 )
 
-// opening is the top of the page: the answers, and how they change with what was varied.
-type opening struct {
+// firstScreen is the top of the page: the answers, and how they change with what was varied.
+type firstScreen struct {
 	// Doubts are the first warnings that can bias an answer, and MoreDoubts the rest of them.
 	Doubts, MoreDoubts []string
 	// Notices are the other warnings.
@@ -122,6 +122,9 @@ func (p *page) addAnswers() {
 		plots = p.responses()
 	}
 	p.mentionOtherAnswers()
+	if p.WarmUp > 0 {
+		p.Reading += " Statistics are collected from " + p.WarmUpText() + ", the end of the warm-up."
+	}
 	lead := min(len(plots), openingPlots)
 	p.LeadPlots, p.MorePlots = plots[:lead], plots[lead:]
 }
@@ -213,7 +216,7 @@ func (p *page) addEffects() (plots []report.Figure) {
 			for _, e := range of.Effects[:min(len(of.Effects), listed)] {
 				size := quantity(e.weight(), p.unitSuffix(name))
 				if e.Total != nil {
-					size = quantity(e.Total.times(100), " "+percent)
+					size = quantity(e.Total.times(100), " "+titles.Percent)
 				}
 				c.Lines = append(c.Lines, cardLine{Text: withoutParams(e.Parameter) + ": " + size})
 			}

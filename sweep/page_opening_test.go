@@ -113,9 +113,10 @@ func TestPageShowsSharesAsPercentages(t *testing.T) {
 		"busy.mean": between(0.1, 0.3), "busy.min": between(0, 0), "busy.max": between(1, 1),
 		"lost": between(0.1, 0.3), "price": between(0.1, 3),
 	}}}}
-	s.declared.Model = []sim.ResultTitle{{Result: "lost", Title: "Share lost"}, {Result: "price", Title: "Share price"}}
+	s.Outputs = slices.Sorted(maps.Keys(s.Points[0].Outputs))
+	s.Titles = []sim.ResultTitle{{Result: "lost", Title: "Share lost"}, {Result: "price", Title: "Share price"}}
 	for name, want := range map[string]string{"late.mean": "%", "size.mean": "", "busy.mean": "", "lost": "%", "price": ""} {
-		if got, _ := s.shownUnit(name); got != want {
+		if got := s.chooseUnits()[name].Unit; got != want {
 			t.Errorf("%s is shown in %q, want %q", name, got, want)
 		}
 	}

@@ -4,29 +4,21 @@ import (
 	"maps"
 	"math"
 	"slices"
-	"strings"
 
-	"github.com/simnode/simnode/internal/base/numeral"
-	"github.com/simnode/simnode/internal/timeshares"
 	"github.com/simnode/simnode/internal/titles"
 	"github.com/simnode/simnode/internal/wording"
 )
 
-// percent is the unit in which the page shows a share.
-const percent = "%"
-
-// inShownUnits returns a copy of the summary in which some outputs have the units that are easiest
-// to read: a share is a percentage, and a long time is not in seconds. factors has, for each output
-// that has changed, the number by which its values were multiplied.
-func (s *Summary) inShownUnits(outputs []string) (_ *Summary, factors map[string]Number) {
+// inUnits returns a copy of the summary in which some outputs have other units. factors has, for
+// each output that has changed, the number by which its values were multiplied.
+func (s *Summary) inUnits(units map[string]titles.Shown) (_ *Summary, factors map[string]Number) {
 	shown := *s
 	shown.units = map[string]string{}
 	factors = map[string]Number{}
-	for _, name := range outputs {
-		unit, factor := s.shownUnit(name)
-		shown.units[name] = wording.Unit(unit)
-		if factor != 1 {
-			factors[name] = factor
+	for name, u := range units {
+		shown.units[name] = u.Unit
+		if u.Factor != 1 {
+			factors[name] = Number(u.Factor)
 		}
 	}
 	if len(factors) == 0 {
@@ -50,43 +42,36 @@ func (s *Summary) inShownUnits(outputs []string) (_ *Summary, factors map[string
 	return &shown, factors
 }
 
-// shownUnit returns the unit in which the page shows an output, and the factor that converts to it.
-func (s *Summary) shownUnit(name string) (string, Number) {
-	lowest, highest := s.extremes(name)
-	low, high := s.Points[lowest].Outputs[name], s.Points[highest].Outputs[name]
-	if low == nil || high == nil {
-		return s.unit(name), 1
+// chooseUnits returns Summary.ShownUnits. It judges an output at the points with the lowest and the
+// highest mean, which a brief summary has too.
+func (s *Summary) chooseUnits() map[string]titles.Shown {
+	if len(s.Points) == 0 {
+		return nil
 	}
-	if (low.Proportion && high.Proportion) || s.isShare(name, lowest, highest) {
-		return percent, 100
-	}
-	largest := max(math.Abs(float64(low.Mean)), math.Abs(float64(high.Mean)))
-	unit, size := numeral.LongerUnit(largest, s.unit(name))
-	return unit, Number(1 / size)
-}
-
-// isShare reports whether an output without a unit lies from 0 to 1 at some points, and either its
-// title calls it a share, or it is the mean of a sample of noughts and ones.
-func (s *Summary) isShare(name string, points ...int) bool {
-	isCalledShare := titles.IsShare(s.declared.Declared(name)) || timeshares.IsShare(name)
-	series, isMean := strings.CutSuffix(name, ".mean")
-	hasBoth := false
-	for _, i := range points {
-		at := s.Points[i].Outputs
-		if s.unit(name) != "" || !(at[name].Min >= 0 && at[name].Max <= 1) {
-			return false
+	units := map[string]titles.Shown{}
+	for _, name := range s.firstShown(pageListed) {
+		title := titles.Find(s.Titles, name)
+		title.Unit = s.unit(name)
+		lowest, highest := s.extremes(name)
+		shown := titles.Show(title, func(path string) *titles.Values {
+			return valuesOfBoth(s.Points[lowest].Outputs[path], s.Points[highest].Outputs[path])
+		})
+		if shown.Unit != "" {
+			units[name] = shown
 		}
-		least, most := at[series+".min"], at[series+".max"]
-		isWhole := least.isWhole() && most.isWhole() && at[series+".sum"].isWhole()
-		isMean = isMean && isWhole && least.Min >= 0 && most.Max <= 1
-		hasBoth = hasBoth || (isMean && least.Min == 0 && most.Max == 1)
 	}
-	return isCalledShare || (isMean && hasBoth)
+	return units
 }
 
-// isWhole reports whether the output exists, and its extremes are whole numbers.
-func (o *Output) isWhole() bool {
-	return o != nil && math.Mod(float64(o.Min), 1) == 0 && math.Mod(float64(o.Max), 1) == 0
+func valuesOfBoth(a, b *Output) *titles.Values {
+	if a == nil || b == nil {
+		return nil
+	}
+	return &titles.Values{
+		Min: float64(min(a.Min, b.Min)), Max: float64(max(a.Max, b.Max)),
+		Typical:     max(math.Abs(float64(a.Mean)), math.Abs(float64(b.Mean))),
+		AreBooleans: a.Proportion && b.Proportion,
+	}
 }
 
 // scaled returns the distribution of the values multiplied by a positive factor.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/titles"
 	"github.com/simnode/simnode/record/report"
 )
 
@@ -100,11 +101,11 @@ func (p *page) verdictOf(name string, o *Output) string {
 }
 
 // differenceSuffix returns what follows a difference in an output.
-func (p *page) differenceSuffix(name string) string {
-	if p.unit(name) == percent {
+func (s *Summary) differenceSuffix(name string) string {
+	if s.unit(name) == titles.Percent {
 		return " percentage points"
 	}
-	return p.unitSuffix(name)
+	return s.unitSuffix(name)
 }
 
 // signedInterval returns the joint interval, as in "[-1.5, +6.0]", or "" if there is none.

@@ -66,6 +66,8 @@ type Summary struct {
 	WarningDetails []summary.Warning `json:"warning_details,omitempty"`
 	// AcceptWarnings is the scenario's list accept_warnings.
 	AcceptWarnings []string `json:"accept_warnings,omitempty"`
+	// ShownUnits has, by their names, the outputs that the report and a terminal show with a unit.
+	ShownUnits map[string]summary.ShownUnit `json:"shown_units,omitempty"`
 
 	Factors []scenario.Factor `json:"-"`
 	// bands are those that the report draws.
@@ -175,7 +177,7 @@ func (e Estimate) String() string {
 const maxLines = 60
 
 // Print writes the summary as "json", or else as text with as much as fits on a screen. The
-// format summary.Short shows only the answers, if there are any, and uses the titles.
+// format summary.Short shows only the answers, if there are any, and uses Titles and ShownUnits.
 func (s *Summary) Print(w io.Writer, format string) error {
 	const maxShown, streetsShown = 5, 3
 	if format == "json" {
@@ -185,9 +187,12 @@ func (s *Summary) Print(w io.Writer, format string) error {
 		}
 		return err
 	}
-	if format != summary.Short {
+	if format == summary.Short {
+		s, _ = s.inUnits(s.ShownUnits)
+	} else {
 		s = new(*s)
 		s.Titles = nil
+		s.ShownUnits = nil
 	}
 	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	warmUp := ""

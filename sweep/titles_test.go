@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"encoding/json"
 	"os"
 	"path/filepath"
 	"strings"
@@ -62,5 +63,23 @@ titles: {height.max: {title: Top, rank: 1}}`), 0o600))
 	table, _, _ = strings.Cut(table, "</table>")
 	if !strings.Contains(table, "<td>Top") || strings.Contains(table, "height") {
 		t.Errorf("want only the answer, got\n%s", table)
+	}
+}
+
+func TestATerminalHasTheUnitsOfTheReportAlsoForAFetchedSummary(t *testing.T) {
+	s := staffing([2]float64{1, 1}, [2]float64{2, 1})
+	piped := printed(t, s)
+	s.ShownUnits = s.chooseUnits()
+	data, err := summary.Encode(s)
+	check(t, err)
+	var fetched Summary
+	check(t, json.Unmarshal(data, &fetched))
+	for _, each := range []*Summary{s, &fetched} {
+		var b strings.Builder
+		check(t, each.Print(&b, summary.Short))
+		wantInOrder(t, b.String(), "Wait (h)", " 12.0", "Late (%)", "Late (percentage points)", " -10.0 ")
+	}
+	if got := printed(t, s); got != piped {
+		t.Errorf("a pipe gets\n%s\nwant\n%s", got, piped)
 	}
 }

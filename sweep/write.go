@@ -96,6 +96,7 @@ func (d *Drive) write(ctx context.Context, dir string) (_ *Summary, err error) {
 		}
 	}
 	flows.finish()
+	w.summary.ShownUnits = w.summary.chooseUnits()
 	page, err := w.summary.Page()
 	if err == nil {
 		err = summary.WriteFile(dir, summary.Page, page)

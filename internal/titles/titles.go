@@ -105,10 +105,6 @@ func (s Set) Declared(path string) string {
 	return ""
 }
 
-// IsShare reports whether a title calls its result a share. If that has no unit and lies from 0 to
-// 1, it is shown as a percentage.
-func IsShare(title string) bool { return strings.HasPrefix(title, "Share ") }
-
 // Check says why a title of the scenario, or its unit, has no effect on a run with these results.
 // It returns nil if it has one.
 func (s Set) Check(t sim.ResultTitle, paths []string) *flaw.Flaw {

@@ -20,7 +20,6 @@ from jupyter_client.manager import AsyncKernelManager
 from test_cleanup import wait_removed
 
 import simnode
-from simnode._opening import Opening
 
 EXAMPLES = Path(__file__).resolve().parent.parent / "examples"
 # Calls an hour, minutes of handling and the wage of each team in staffing.yaml.
@@ -130,19 +129,26 @@ def test_the_hidden_file_of_a_dict_is_not_shown():
     late, at_once = simnode.run(SHOP), simnode.run(SHOP, out="out")
     for result in late, at_once, simnode.sweep(SHOP, replications=2, workers=1):
         report = result.report.read_text(encoding="utf-8")
-        assert "platforms" in Opening(report).title
+        assert "platforms" in before_fold(result._repr_html_())
         assert ".simnode-" not in report.replace("<wbr>", "") + result._repr_html_()
 
 
-def test_a_film_shows_the_frame_that_its_report_opens_with():
-    frames = "".join(
-        f'<input title="at {name}"{mark}><svg><text>{name}</text></svg>'
-        for name, mark in [("dawn", ""), ("noon", " checked"), ("dusk", "")]
-    )
-    film = f"<figure><svg><text>map</text></svg>{frames}<figcaption>Choose</figcaption></figure>"
-    shown = Opening(f"</header>{film}").html
-    assert drawings(shown) == [["map", "noon"]]
-    assert "at noon" in shown
+def test_a_share_is_a_percentage_because_the_summary_says_so():
+    titles = {"lost": {"title": "Share lost"}}
+    scenario = SHOP | {"results": {"lost": "1 / 8"}, "titles": titles}
+    for result in simnode.run(scenario, out="a"), simnode.sweep(scenario, replications=2, out="b"):
+        assert answers(result._repr_html_()) == {"Share lost": "12.5 %"}
+        result.report.unlink()
+        assert answers(result._repr_html_()) == {"Share lost": "12.5 %"}
+        del result.summary["shown_units"]
+        assert answers(result._repr_html_()) == {"Share lost": "0.125"}
+
+
+def test_a_sweep_shows_its_verdicts():
+    vary, baseline = {"traffic": [0.2, 0.8]}, {"sweep.baseline": 0}
+    result = simnode.sweep("queue-mm1", vary, replications=5, end="30 min", set=baseline)
+    table = before_fold(result._repr_html_()).partition("Compared with traffic = 0.2")[2]
+    assert "<td>traffic = 0.8</td><td>higher by " in table
 
 
 def erlang_late(agents, calls, minutes):

@@ -15,7 +15,7 @@ import (
 
 // This file chooses the units in which the page shows a series.
 
-const percent = "%"
+const percent = titles.Percent
 
 // measure says how the values of some series are shown.
 type measure struct {
@@ -105,24 +105,10 @@ func magnitude(v float64) float64 {
 
 // wantedUnit returns the unit of the series' answer. Without one, a share is wanted in per cent.
 func (s Series) wantedUnit() string {
-	if s.AnswerUnit == "" && s.isShare() {
+	if s.AnswerUnit == "" && titles.SeriesIsShare(s.Name, s.Kind, s.Unit, s.Stats) {
 		return percent
 	}
 	return string(s.AnswerUnit)
-}
-
-// isShare reports whether the title calls the series a share, or it is a sample of noughts and
-// ones. Of all values from 0 to 1, only those have the variance mean * (1 - mean).
-func (s Series) isShare() bool {
-	st := s.Stats
-	if titles.IsShare(s.Name) && !s.counts() {
-		return namedUnit(s.Unit) == "" && st.Min >= 0 && st.Max <= 1
-	}
-	if s.Kind != sim.SampleSeries || namedUnit(s.Unit) != "" || st.Min != 0 || st.Max != 1 {
-		return false
-	}
-	n := float64(st.Count)
-	return math.Abs(st.Variance*(n-1)/n/(st.Mean*(1-st.Mean))-1) < 1e-6
 }
 
 // conversion returns the factor that converts values between two units, if they have one dimension.

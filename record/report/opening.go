@@ -1,8 +1,12 @@
 package report
 
 import (
+	"fmt"
+	"html/template"
 	"slices"
+	"strings"
 
+	"github.com/simnode/simnode/internal/outdir/opening"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -97,4 +101,68 @@ func (v *view) takeLeadPlots(plots []timePlot, least detail) (rest []timePlot) {
 		}
 	}
 	return rest
+}
+
+// Remarks returns the sentences that follow the answers.
+func (v *view) Remarks() (list []string) {
+	if span := v.Counted(); span != "" {
+		list = append(list, "Results, maps and plots are of "+span+", unless they are marked.")
+	}
+	if end := v.OwnWarmUp(); end != 0 {
+		list = append(list, fmt.Sprintf("Statistics are collected from %v, the end of the warm-up.", end))
+	}
+	if len(v.Own) > 0 {
+		list = append(list, "Results are rounded; summary.json has them at full precision.")
+	}
+	return list
+}
+
+// asData returns the top of the page for notebooks.
+func (v *view) asData() *opening.Opening {
+	section := opening.Section{Remark: strings.Join(v.Remarks(), " ")}
+	for _, f := range v.Own {
+		answer := opening.Answer{Title: f.Name, Value: clip(f.Value), Lines: []string{clip(f.Doc)}}
+		section.Answers = append(section.Answers, answer)
+	}
+	var figures []Figure
+	if v.Lead != nil {
+		figures = append(figures, v.Lead.still())
+	}
+	for _, p := range v.LeadPlots {
+		figures = append(figures, p.Figure)
+	}
+	o := &opening.Opening{Title: clip(v.Title)}
+	o.Add(section, Standalone(figures...)...)
+	return o
+}
+
+// still returns a map with the frame that the page shows at first.
+func (m mapFigure) still() Figure {
+	for _, frame := range m.Frames {
+		if frame.Shown {
+			m.SVG = template.HTML(strings.TrimSuffix(string(m.SVG), "</svg>")) + frame.SVG + "</svg>"
+			m.Caption = frame.Label
+		}
+	}
+	return m.Figure
+}
+
+// Standalone gives drawings what they otherwise have from the page: namespaces, and light colours.
+// It leaves out the figures that could not be drawn.
+func Standalone(figures ...Figure) (list []opening.Figure) {
+	const namespace = ` xmlns="http://www.w3.org/2000/svg"`
+	const start = "<svg" + namespace + ` xmlns:xlink="http://www.w3.org/1999/xlink"`
+	end := "<style>:root { " + string(style()) + " color: var(--ink); }</style></svg>"
+	for _, f := range figures {
+		if rest, isDrawn := strings.CutPrefix(string(f.SVG), "<svg"); isDrawn {
+			rest = strings.TrimPrefix(rest, namespace) // the maps of a sweep have kept it
+			svg := start + strings.TrimSuffix(strings.TrimSpace(rest), "</svg>") + end
+			alone := opening.Figure{Title: f.Title, Caption: f.Caption, SVG: []byte(svg)}
+			for _, e := range f.Legend {
+				alone.Legend = append(alone.Legend, opening.Key{Colour: string(e.Colour), Name: e.Name})
+			}
+			list = append(list, alone)
+		}
+	}
+	return list
 }

@@ -108,9 +108,10 @@ func Template(text string) (*template.Template, error) {
 	return template.New("page").Funcs(template.FuncMap{"breaks": breaks, "clip": clip, "style": style}).Parse(layout + text)
 }
 
-// style returns the CSS variables that the page's light mode shares with the pictures.
+// style returns the CSS variables of the page's light mode, most of which the pictures share.
 func style() template.CSS {
-	return template.CSS(fmt.Sprintf("--typeface: %s; --text: %dpx; --ink: %v; --paper: %v; --rule: %v; --accent: %v; --alarm: %v;",
+	return template.CSS(fmt.Sprintf("--typeface: %s; --text: %dpx; --ink: %v; --paper: %v; --rule: %v; --accent: %v; --alarm: %v;"+
+		" --quiet: #5c6670; --card: #f5f7f9; --grid: #e3e7eb;",
 		picture.Typeface, picture.TextSize, picture.Ink, picture.Paper, picture.Rule, picture.Category(0), picture.Alarm))
 }
 
@@ -122,9 +123,11 @@ func Write(w io.Writer, r Report) error {
 		return fmt.Errorf("report: %w", err)
 	}
 	var b bytes.Buffer
-	if err := t.Execute(&b, newView(r)); err != nil {
+	v := newView(r)
+	if err := t.Execute(&b, v); err != nil {
 		return fmt.Errorf("report: %w", err)
 	}
+	b.WriteString(v.asData().Line())
 	if _, err := w.Write(b.Bytes()); err != nil {
 		return fmt.Errorf("report: %w", err)
 	}

@@ -53,7 +53,8 @@ func write(t testing.TB, r Report) string {
 	if err := Write(&b, r); err != nil {
 		t.Fatal(err)
 	}
-	return b.String()
+	shown, _, _ := strings.Cut(b.String(), "<!--simnode opening ")
+	return shown
 }
 
 // svgs returns the drawings of a page.

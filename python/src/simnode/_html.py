@@ -6,10 +6,10 @@ the notebook's colours.
 
 from __future__ import annotations
 
-import base64
 import html
 import math
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
 
 _MOST_ROWS = 40
 _LEFT = 'style="text-align:left"'
@@ -43,35 +43,33 @@ def answers(rows: Sequence[tuple[str, str, Sequence[str]]]) -> str:
 
 def heading(text: str) -> str:
     """Return a line in bold, which unlike a real heading stays out of a notebook's contents."""
-    return f'<p style="margin:0.6em 0 0.3em"><b>{_text(text)}</b></p>'
-
-
-def paragraph(text: str) -> str:
-    """Return a paragraph of plain text."""
-    return f'<p style="margin:0.4em 0">{_text(text)}</p>'
+    return text and f'<p style="margin:0.6em 0 0.3em"><b>{_text(text)}</b></p>'
 
 
 def remark(text: str) -> str:
     """Return a paragraph of small text."""
-    return f'<p style="margin:0.4em 0;{_QUIET}">{_text(text)}</p>'
+    return text and f'<p style="margin:0.4em 0;{_QUIET}">{_text(text)}</p>'
 
 
-def figure(title: str, svg: str, width: int, legend: Sequence[tuple[str, str]], note: str) -> str:
+def figure(drawn: Mapping[str, Any]) -> str:
     """Return a drawing on white paper, with the colours and names of its legend.
 
     As an image, a drawing keeps its styles and ids to itself, and untrusted notebooks show it too.
     """
-    source = "data:image/svg+xml;base64," + base64.b64encode(svg.encode()).decode()
+    title = _text(drawn["title"])
+    source = "data:image/svg+xml;base64," + html.escape(drawn["svg_base64"])
     keys = " ".join(
-        f'<span style="color:{_text(colour)}">■</span>&nbsp;{_text(name)}&ensp;'
-        for colour, name in legend
+        f'<span style="color:{_text(key["colour"])}">■</span>&nbsp;{_text(key["name"])}&ensp;'
+        for key in drawn.get("legend", ())
     )
     return (
         '<div style="display:inline-block;vertical-align:top;box-sizing:border-box;'
-        f"width:{width}px;max-width:100%;margin:0.3em 0.5em 0.3em 0;padding:0.4em 0.6em;"
-        f'border-radius:4px;background:#ffffff;color:#1d2329"><div><b>{_text(title)}</b></div>'
-        f'<img src="{source}" alt="{_text(title)}" style="width:100%;margin:0">'
-        f'<div style="font-size:0.9em">{keys}</div><div style="{_QUIET}">{_text(note)}</div></div>'
+        "max-width:min(720px,100%);margin:0.3em 0.5em 0.3em 0;padding:0.4em 0.6em;"
+        f'border-radius:4px;background:#ffffff;color:#1d2329"><div><b>{title}</b></div>'
+        f'<img src="{source}" alt="{title}" style="max-width:100%;margin:0">'
+        # These lines wrap at the width of the image.
+        f'<div style="width:0;min-width:100%"><div style="font-size:0.9em">{keys}</div>'
+        f'<div style="{_QUIET}">{_text(drawn["caption"])}</div></div></div>'
     )
 
 

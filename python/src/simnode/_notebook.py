@@ -1,25 +1,26 @@
 """What a notebook shows for a result: the opening of its report, and the rest in a fold.
 
-Without a report, the answers come from the summary.
+Without a report, or with one of a release up to 1.1.0, the answers come from the summary.
 """
 
 from __future__ import annotations
 
 import json
-import re
 from collections.abc import Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from . import _html
 from ._errors import SimnodeError
-from ._opening import Opening
 from ._tables import is_dict_file
 from ._titles import Titles
 
 if TYPE_CHECKING:
     from ._run_result import RunResult
     from ._sweep_result import SweepResult
+
+# The last line of a report has its opening as JSON; see internal/outdir/opening.
+_OPENING_MARK = b"\n<!--simnode opening "
 
 
 def show_run(result: RunResult) -> str:
@@ -38,22 +39,7 @@ def show_run(result: RunResult) -> str:
     ]
     folded = _html.remark(facts) + _html.table(["result", "value", *titles.header], rows)
     opening = _opening(result, "digest")
-    title = opening.title or result._title or title_in(vars(result)["out"]) or _name(result)
-    return _page(result, title, opening, _run_answers(titles, values), folded)
-
-
-def title_in(out: Path) -> str:
-    """Return the title of the scenario in an output directory, or "". A run's summary lacks it."""
-    try:
-        text = (out / "as-run.yaml").read_text(encoding="utf-8")
-        if quoted := re.search(r'(?m)^title: (".*")$', text):
-            return str(json.loads(quoted[1]))
-    except (OSError, ValueError):
-        return ""
-    if quoted := re.search(r"(?m)^title: '(.*)'$", text):
-        return quoted[1].replace("''", "'")
-    plain = re.search(r"(?m)^title: ([^|>].*)$", text)
-    return plain[1] if plain else ""
+    return _page(result, _name(result), opening, _run_answers(titles, values), folded)
 
 
 def _name(result: RunResult) -> str:
@@ -85,21 +71,33 @@ def show_sweep(result: SweepResult) -> str:
         f"Each value is the mean of the runs, with its {100 * result.confidence:g} % "
         "confidence interval."
     )
-    opening = _opening(result, "points")
-    title = opening.title or result.summary.get("title") or result.model
-    return _page(result, title, opening, answers, folded)
+    return _page(result, result.model, _opening(result, "points"), answers, folded)
 
 
 def _page(
-    result: RunResult | SweepResult, title: str, opening: Opening, answers: str, folded: str
+    result: RunResult | SweepResult, name: str, opening: dict[str, Any], answers: str, folded: str
 ) -> str:
-    first = opening.html if opening.has_answers else answers + opening.html
-    if opening.title:
+    title = opening.get("title") or result.summary.get("title") or name
+    sections = opening.get("sections", ())
+    first = "" if any("answers" in each for each in sections) else answers
+    first += "".join(map(_section, sections))
+    if opening:
         folded += _html.remark("The result's attribute report is the path of the whole report.")
     return _html.page(title, first, result.warnings, "More results", folded)
 
 
-def _opening(result: RunResult | SweepResult, key: str) -> Opening:
+def _section(section: Mapping[str, Any]) -> str:
+    answers = [(a["title"], a["value"], a.get("lines", ())) for a in section.get("answers", ())]
+    return (
+        _html.heading(section.get("title", ""))
+        + _html.answers(answers)
+        + _html.remark(section.get("remark", ""))
+        + _html.table(section.get("columns", ()), section.get("rows", ()))
+        + "".join(map(_html.figure, section.get("figures", ())))
+    )
+
+
+def _opening(result: RunResult | SweepResult, key: str) -> dict[str, Any]:
     """Return the opening of a result's report, or an empty one.
 
     A later run may have taken the directory. Its summary then differs in `key`.
@@ -108,10 +106,11 @@ def _opening(result: RunResult | SweepResult, key: str) -> Opening:
         report = result._written_report()
         stored = json.loads(report.with_name("summary.json").read_bytes())
         if all(stored.get(name) == result.summary.get(name) for name in (key, "results")):
-            return Opening(report.read_text(encoding="utf-8"))
+            data = report.read_bytes().partition(_OPENING_MARK)[2]
+            return dict(json.loads(data.rstrip().removesuffix(b"-->")))
     except (OSError, ValueError, SimnodeError):
         pass
-    return Opening("")
+    return {}
 
 
 def _run_answers(titles: Titles, values: Mapping[str, object]) -> str:

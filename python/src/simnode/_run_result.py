@@ -39,8 +39,6 @@ class RunResult:
     tables: Tables = field(repr=False)
     """The recorded tables: series, timeline, the model's own and, at level raw, events."""
     _late_report: LateReport | None = field(default=None, repr=False)
-    _title: str = field(default="", repr=False)
-    """The scenario's title in a copy, which may outlast the files that have it."""
 
     if not TYPE_CHECKING:  # Otherwise, a type checker would accept any attribute.
 
@@ -48,9 +46,6 @@ class RunResult:
             if name == "out" and self._late_report:  # Whoever has the directory may look for it.
                 self._late_report.write_or_warn()
             return super().__getattribute__(name)
-
-    def __getstate__(self) -> dict[str, Any]:
-        return {**vars(self), "_title": self._title or _notebook.title_in(vars(self)["out"])}
 
     def __setstate__(self, state: dict[str, Any]) -> None:
         # A copy of the results is a plain dict, which knows no paths.

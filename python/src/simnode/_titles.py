@@ -15,6 +15,7 @@ class Titles:
     def __init__(self, summary: Mapping[str, Any]) -> None:
         self._by_path = {title["result"]: title for title in summary.get("titles", ())}
         self._units = summary.get("units", {})
+        self._shown = summary.get("shown_units", {})
         self._own = summary.get("own_results", ())
         self.header = ["unit", "meaning", "path"] if self._by_path or self._units else []
 
@@ -49,10 +50,10 @@ class Titles:
             return "yes" if value else "no"
         if not isinstance(value, int | float):
             return "\N{EN DASH}" if value is None else str(value)
-        unit = self._unit(path)
-        if not unit and self.name(path).startswith("Share ") and 0 <= value <= 1:
-            unit, value = "%", 100.0 * value
-            low, high = (100.0 * x if isinstance(x, int | float) else x for x in (low, high))
+        shown = self._shown.get(path, {"unit": self._unit(path), "factor": 1})
+        unit, factor = shown["unit"], shown["factor"]
+        value *= factor
+        low, high = (factor * x if isinstance(x, int | float) else x for x in (low, high))
         if not (isinstance(low, int | float) and isinstance(high, int | float) and low < high):
             return f"{_rounded(value)} {unit}".strip()
         # Two digits of the interval's half width.
