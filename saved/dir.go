@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/filelock"
 	"github.com/simnode/simnode/internal/base/stray"
 	"github.com/simnode/simnode/internal/run/spotcheck"
@@ -70,7 +71,7 @@ func HoldsRun(path string) bool { return isFile(filepath.Join(path, settingsFile
 // it aborts the call.
 func Create(path string, fresh bool, ready func() error) (*Dir, error) {
 	if err := os.MkdirAll(path, 0o777); err != nil {
-		return nil, usage.Errorf("--data: %w: choose a writable directory", err)
+		return nil, usage.Errorf("%w: %w: choose a writable directory", diagnosis.Flag("--data"), err)
 	}
 	d := &Dir{Path: path}
 	// Check before locking, which would leave a lock file in an unrelated directory.
@@ -128,7 +129,7 @@ func (d *Dir) readSettings(f format, lock bool) (err error) {
 
 // Errorf returns a usage error about the directory.
 func (d *Dir) Errorf(format string, args ...any) error {
-	return usage.Errorf("run directory %s: %s", d.Path, fmt.Sprintf(format, args...))
+	return usage.Errorf("run directory %s: %w", d.Path, fmt.Errorf(format, args...))
 }
 
 // damaged is Errorf for an error for which IsDamage holds.
@@ -182,7 +183,7 @@ func (d *Dir) Close() error {
 func (d *Dir) leftovers() (names []string, err error) {
 	entries, err := stray.ReadDirWithout(d.Path)
 	if err != nil {
-		return nil, usage.Errorf("--data: %w", err)
+		return nil, usage.Errorf("%w: %w", diagnosis.Flag("--data"), err)
 	}
 	known := append(runEntries(), lockFile, resultsName)
 	for _, e := range entries {
@@ -208,7 +209,7 @@ func (d *Dir) clear(fresh bool, ready func() error) error {
 		return err
 	}
 	if err := d.remove(append(runEntries(), leftovers...)); err != nil {
-		return usage.Errorf("--data: %w", err)
+		return usage.Errorf("%w: %w", diagnosis.Flag("--data"), err)
 	}
 	return nil
 }
@@ -244,7 +245,8 @@ func (d *Dir) occupiedError() error {
 			what += " that has finished"
 		}
 	}
-	return d.Errorf("it contains %s: continue it with \"resume %s\" or run --resume, start over with run --fresh, or choose another directory", what, usage.Quote(d.Path))
+	return d.Errorf("it contains %s: continue it with \"resume %s\" or %w, %w, or choose another directory", what, usage.Quote(d.Path),
+		diagnosis.UseFlag.As("run --resume").With("--resume"), diagnosis.StartOver.As("start over with run --fresh"))
 }
 
 // Begin stores the bundle and settings of a new run, and opens its checkpoint store.

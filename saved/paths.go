@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 
 	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/fileurl"
 	"github.com/simnode/simnode/usage"
 )
@@ -50,7 +51,8 @@ func ResolveArchive(where, data string) (location string, err error) {
 // data, except under its results subdirectory.
 func ResolveOut(out, data string) (string, error) {
 	if results := filepath.Join(data, resultsName); isInside(out, data) && !isInside(out, results) {
-		return "", usage.Errorf("--out %s is inside the run directory %s: choose %s or a location outside it", out, data, results)
+		return "", usage.Errorf("%w %s is inside the run directory %s: choose %s or a location outside it",
+			diagnosis.Flag("--out"), out, data, results)
 	}
 	return filepath.Abs(out)
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 )
@@ -42,10 +43,11 @@ func (l *loader) readParam(f *field, e *entry, to reflect.Value) {
 	case f.hasDefault:
 		e = l.defaultEntry(f)
 	case l.root.Present("sweep").Present("vary").Get(path) != nil:
-		l.add(l.place("params"), path, faultf("use the sweep command, or choose a value with --set "+path+"=VALUE",
-			"it has a value only in a sweep"))
+		l.add(l.place("params"), path, faultf("use the sweep command, or choose a value with ",
+			"it has a value only in a sweep").Advise(diagnosis.Set(path+"=VALUE")))
 	case !l.sweeping && l.sweep.Design == tableDesign:
-		l.add(l.place("params"), path, faultf("use the sweep command, or choose a value with --set "+path+"=VALUE", "missing, and only a sweep reads sweep.table"))
+		l.add(l.place("params"), path, faultf("use the sweep command, or choose a value with ",
+			"missing, and only a sweep reads sweep.table").Advise(diagnosis.Set(path+"=VALUE")))
 	default:
 		l.add(l.place("params"), path, faultf(f.help(), "missing, and it has no default"))
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 )
 
@@ -25,7 +26,8 @@ func (sr sweepReader) readBaseline(n *node) {
 		sr.reject(baselineKey, "remove it", "design %s has no baseline", name)
 	case !sr.sweeping:
 	case sr.points < 2:
-		sr.reject(baselineKey, "add vary, or use --vary", "there is no other point to compare with")
+		sr.add(sr.place(baselineKey), baselineKey,
+			faultf("add vary, or use ", "there is no other point to compare with").Advise(diagnosis.Flag("--vary")))
 	case n.Kind == yamltree.Mapping && !sr.sweep.combines():
 		sr.reject(baselineKey, "specify the number of a point", "design %s samples its values", name)
 	case n.Kind == yamltree.Mapping:

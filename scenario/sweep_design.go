@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/design"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
@@ -147,7 +148,8 @@ func (sr sweepReader) countPoints(given int) {
 	case given == 0 && name != fitDesign:
 		sr.reject("sweep.design", "add, for example, points: 64", "design %s needs a number of points", name)
 	case len(sr.sizes) == 0 && sr.sweeping:
-		sr.reject("sweep.design", "add vary, or use --vary", "design %s has nothing to vary", name)
+		sr.add(sr.place("sweep.design"), "sweep.design",
+			faultf("add vary, or use ", "design %s has nothing to vary", name).Advise(diagnosis.Flag("--vary")))
 	case name == sobolDesign && len(sr.sizes) > design.MaxSobolAxes:
 		sr.reject("sweep.design", "use design latin", "design sobol varies at most %d parameters, not %d", design.MaxSobolAxes, len(sr.sizes))
 	case (name == saltelliDesign || name == fitDesign) && len(sr.sizes) > design.MaxSaltelliAxes:

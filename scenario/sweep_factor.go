@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
@@ -202,14 +203,15 @@ func (sr sweepReader) conflict(f *factor) *fault {
 	if !sr.sweeping {
 		return nil
 	}
-	help := "to fix it at one value, use --vary " + path + "=VALUE"
+	conflict := faultf("to fix it at one value, use ", "is varied, so it cannot also be set").
+		Advise(diagnosis.VaryValue.As("--vary " + path + "=VALUE").With(path))
 	for _, s := range sr.options.Set {
 		if set, _, _ := strings.Cut(s, "="); within(strings.TrimSpace(set), path) && !f.listed {
-			return faultf(help, "is varied, so --set cannot also set it")
+			return conflict
 		}
 	}
 	if path == "end" && sr.options.End != "" {
-		return faultf(help, "is varied, so --end cannot also set it")
+		return conflict
 	}
 	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/usage"
@@ -29,10 +30,10 @@ func (w *workspace) checkSameRun(ctx context.Context, given *plan.Plan) error {
 		if given.Model.Name == d.Settings.Model && given.Model.Version != d.Settings.ModelVersion {
 			how = "the program that started it"
 		}
-		return d.Errorf("it contains another run, of %s (model %s; %v): --resume needs the same model, "+
-			"seed, end, parameters and input files; continue that run with %s, start over with --fresh, "+
+		return d.Errorf("it contains another run, of %s (model %s; %v): %w needs the same model, "+
+			"seed, end, parameters and input files; continue that run with %s, start over with %w, "+
 			"or choose another directory",
-			d.Settings.Name, d.Settings.Model, err, how)
+			d.Settings.Name, d.Settings.Model, err, diagnosis.Flag("--resume"), how, diagnosis.Flag("--fresh"))
 	}
 	if note != "" && d.Finished() { // Any other run has it among its warnings.
 		w.Notify(fmt.Sprintf("%s: %s: %s", w.Program, w.Data, note))

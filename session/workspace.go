@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/filelock"
 	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/base/parallel"
@@ -323,8 +324,7 @@ func (w *workspace) lockOutput() (err error) {
 func (w *workspace) lockStoredOutput() error {
 	owner := w.otherOwner()
 	if w.Out == "" && owner != "" && w.plan.Level >= record.Summary && saved.HasResults(w.out) {
-		return w.dir.Errorf("%s holds the results of the run in %s: choose another directory with --out",
-			w.out, owner)
+		return w.dir.Errorf("%s holds the results of the run in %s: %w", w.out, owner, diagnosis.OtherOut())
 	}
 	return w.lockOutput()
 }

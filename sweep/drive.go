@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/resultpath"
 	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/internal/timeshares"
@@ -305,7 +306,7 @@ func checkCount[T any](outputs map[string]T) error {
 	hasLabel := func(name string) bool { return strings.Contains(name, "."+resultpath.ByLabel+".") }
 	example := slices.IndexFunc(names, func(name string) bool { return hasLabel(name) && !isDetail(name) })
 	return usage.Errorf("the model has more than %d numeric results: choose among them with sweep.outputs, "+
-		"naming each that you need, as in --set 'sweep.outputs=[%s]'", maxOutputs, names[max(example, 0)])
+		"naming each that you need, as in %w", maxOutputs, diagnosis.Set("'sweep.outputs=["+names[max(example, 0)]+"]'"))
 }
 
 // Progress returns the current progress. It can be called at any time.

@@ -23,6 +23,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/internal/warning"
@@ -222,7 +223,7 @@ func endAfter(from sim.Time, end string) (string, error) {
 	}
 	length, err := scenario.ParseInputValue(nil, &sim.InputField{Type: sim.DurationInput}, text)
 	if err != nil {
-		return "", usage.Errorf("--end: %w", err)
+		return "", usage.Errorf("%w: %w", diagnosis.Flag("--end"), err)
 	}
 	return from.Add(sim.Duration(length.Whole)).String(), nil
 }

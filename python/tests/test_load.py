@@ -133,7 +133,7 @@ def test_the_jobs_of_a_cluster_are_loaded(program, monkeypatch):
         sweep = simnode.load("job-2", token=token)
         simnode.load("job-2", token=token, out="many")
         assert simnode.load("job-2", token=token, out="many").run_count == 2
-        with pytest.raises(simnode.SimnodeError, match=f"no job .*status --cluster {cluster} "):
+        with pytest.raises(simnode.SimnodeError, match=f"(?s)no job .*--cluster {cluster}"):
             simnode.load("none", cluster=cluster, token=token)
     assert run.out == Path("fetched").resolve()
     assert_same(run, simnode.run("s.yaml"), but=["out", "summary", "wall_s"])

@@ -66,7 +66,7 @@ def test_errors_carry_the_message_and_the_exit_code(monkeypatch):
     assert caught.value.exit_code == pickle.loads(pickle.dumps(caught.value)).exit_code == 2
     with pytest.raises(simnode.UsageError, match=r"^scenario: params\.servers"):
         simnode.run({"model": "queue", "end": "1 h", "params": {"servers": 0}})
-    with pytest.raises(simnode.UsageError, match="--resume needs --data"):
+    with pytest.raises(simnode.UsageError, match="resume= needs data="):
         simnode.run("queue-mm1", resume=True)
     assert os.listdir() == ["temporary"]
     assert os.listdir("temporary") == []
@@ -183,3 +183,28 @@ def test_a_report_outlasts_its_result():
 
 def test_the_flag_for_no_progress_is_accepted():
     assert simnode.run("queue-mm1", end="20 min", flags=["--no-progress"]).events
+
+
+@pytest.mark.parametrize(
+    ("call", "arguments", "message"),
+    [
+        (simnode.run, {"params": {"server": 2}}, "^params.server: "),
+        (simnode.run, {"set": {"recrod": 2}}, "^set=: recrod: "),
+        (simnode.run, {"end": "soon"}, "^end=: "),
+        (simnode.run, {"regions": -1}, "regions="),
+        (simnode.run, {"record": "much"}, "record="),
+        (simnode.Simulation, {"params": {"server": 2}}, "^params.server: "),
+        (simnode.sweep, {"vary": {"server": [1]}}, "^vary=: "),
+        (simnode.sweep, {"replications": -1}, "replications="),
+        (simnode.sweep, {"vary": {"servers": [1]}, "params": {"servers": 2}}, "use vary={'params"),
+    ],
+)
+def test_an_error_names_arguments_and_no_flags(call, arguments, message):
+    with pytest.raises(simnode.UsageError, match=message) as caught:
+        call("queue-mm1", **arguments)
+    assert "--" not in caught.value.message.removesuffix("--help")
+
+
+def test_a_value_that_looks_like_a_flag_stays_in_an_error():
+    with pytest.raises(simnode.UsageError, match=r'^params.servers: .*"--set"'):
+        simnode.run("queue-mm1", params={"servers": "--set"})

@@ -6,6 +6,7 @@ package command
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -20,6 +21,7 @@ import (
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/cli/internal/lockstep"
 	"github.com/simnode/simnode/internal/run/crash"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/record"
@@ -168,15 +170,25 @@ func (e *Env) exit(err error) int {
 // printError prints a command's error, unless it is nil or has been printed.
 func (c *Console) printError(err error) {
 	var problems scenario.Problems
+	var message string
 	switch {
 	case err == nil, errors.As(err, new(printedError)):
+		return
 	case errors.As(err, new(*session.StoppedError)):
-		fmt.Fprintln(c.Stderr, summary.Printable(c.named(err.Error())))
+		message = c.named(err.Error())
 	case errors.As(err, &problems):
-		fmt.Fprintln(c.Stderr, summary.Printable(c.named(c.errorText(problems))))
+		message = c.named(c.errorText(problems))
 	default:
-		c.Notify(strings.TrimSpace(c.errorText(err)))
+		message = c.Program + ": " + c.named(strings.TrimSpace(c.errorText(err)))
 	}
+	failure := lockstep.NewFailure(err, message)
+	// The Python package asks with a variable, which the program of an earlier release ignores.
+	if c.progressJSON && os.Getenv("SIMNODE_FAILURE_JSON") != "" {
+		data, _ := json.Marshal(failure) // texts cannot fail
+		fmt.Fprintf(c.Stderr, "\x00simnode failed %s\n", data)
+		return
+	}
+	fmt.Fprintln(c.Stderr, failure.Message)
 }
 
 // codeOf returns the exit code of a command that has run and returned err.

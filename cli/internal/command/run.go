@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
@@ -97,7 +98,8 @@ func (f *RunFlags) checkData(flags *pflag.FlagSet) error {
 		why = ""
 	}
 	if i := slices.IndexFunc(names, flags.Changed); i >= 0 && f.Data == "" {
-		return usage.Errorf("--%s needs --data, the directory for checkpoints%s", names[i], why)
+		return usage.Errorf("%w needs %w, the directory for checkpoints%s",
+			diagnosis.Flag("--"+names[i]), diagnosis.Flag("--data"), why)
 	}
 	return nil
 }

@@ -3,6 +3,7 @@ package command
 // This file answers a mistyped command line with the command that was meant.
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -14,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/internal/reading/filetype"
 	"github.com/simnode/simnode/scenario"
@@ -102,7 +104,12 @@ func (e *Env) flagError(cmd *cobra.Command, err error) error {
 	} else if strings.Contains(text, `"-o, --output"`) && cmd.Flags().Lookup("out") != nil {
 		text += "; the output directory is --out"
 	}
-	return fmt.Errorf("%s; see %s --help", text, cmd.CommandPath())
+	extended := fmt.Errorf("%s; see %s --help", text, cmd.CommandPath())
+	if invalid, ok := errors.AsType[*pflag.InvalidValueError](err); ok {
+		flag := "--" + invalid.GetFlag().Name
+		return diagnosis.UseFlag.As(fmt.Sprintf("%q flag", flag)).With(flag).Wrap(extended)
+	}
+	return extended
 }
 
 // insteadOfFlag returns advice that starts with a semicolon, or "".

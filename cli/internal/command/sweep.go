@@ -19,6 +19,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/node"
@@ -238,7 +239,8 @@ func stoppedOr(ctx context.Context, err error, when string) error {
 	if !errors.Is(err, context.Canceled) {
 		when += fmt.Sprintf(" (%v)", err)
 	}
-	return &session.StoppedError{State: "stopped " + when, Command: "the same command"}
+	stopped := &session.StoppedError{State: "stopped " + when, Command: "the same command"}
+	return diagnosis.Repeat.As("resume with: " + stopped.Command).Wrap(stopped)
 }
 
 func (e *Env) sweepOnly(ctx context.Context, s *sweep.Sweep, f *SweepFlags) error {
@@ -315,7 +317,8 @@ func (e *Env) runSweep(ctx context.Context, s *sweep.Sweep, f *SweepFlags, run f
 	case err != nil && ctx.Err() != nil:
 		return stoppedOr(ctx, err, "after "+runs)
 	case errors.As(err, new(*sweep.Failure)):
-		return fmt.Errorf("%w\nfinished runs are stored; to continue past failures, add --set sweep.on_error=skip", err)
+		return fmt.Errorf("%w\nfinished runs are stored; to continue past failures, add %w",
+			err, diagnosis.Set("sweep.on_error=skip"))
 	case err != nil && o.Part.Of > 0 && (errors.As(err, new(*sweep.StoreError)) || (!usage.Is(err) && !errors.As(err, new(scenario.Problems)))):
 		return &server.RankError{Err: err} // the storage failed; another pod may succeed
 	case err != nil:

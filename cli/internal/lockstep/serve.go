@@ -17,7 +17,6 @@ import (
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -215,10 +214,10 @@ func (s *server) failure(err error) []byte {
 	}
 	refused, _ := errors.AsType[refusal](err)
 	text, _ := json.Marshal(struct {
-		Message string   `json:"message"`
+		Failure
 		Code    int      `json:"code"`
 		Refused []string `json:"refused,omitempty"`
-	}{summary.Printable(err.Error()), s.ExitCode(err), refused}) // texts and numbers cannot fail
+	}{NewFailure(err, err.Error()), s.ExitCode(err), refused}) // texts and numbers cannot fail
 	return append(make([]byte, headerSize), text...)
 }
 

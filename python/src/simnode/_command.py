@@ -15,11 +15,12 @@ from pathlib import Path
 from typing import Any
 
 from ._errors import RunError, SimnodeWarning, UsageError, exit_error
+from ._failure import worded
 from ._inputs import Frames
 from ._program import Child, StrPath, find_program
 from ._progress import Display, Progress
 from ._repeats import COSTLY_SECONDS, Past, Repetitions, differences, facts_of, point_of
-from ._resident import BEGUN_MARK, ENDED_MARK, Build, Pool, Process, pool_of
+from ._resident import BEGUN_MARK, ENDED_MARK, FAILED_MARK, Build, Pool, Process, pool_of
 from ._scenario import Scenario, ScenarioFile, with_file
 from ._tables import Table
 from ._values import scalar_text
@@ -31,8 +32,6 @@ _SUMMARY_START = '{\n  "scenario": '
 # The number of lines of standard error that an exception carries.
 _KEPT_LINES = 400
 _INTERRUPTED = 130
-_RESUME = "resume with: the same command"
-_NOTHING_KEPT = "its runs are not kept: with out=, the same call continues a sweep that was stopped"
 _TOO_COSTLY = (
     "this run followed others in its process, and is too costly to repeat in a fresh one: "
     "use %s check to test that the model carries nothing from run to run"
@@ -103,18 +102,14 @@ def execute(
     pool = None if alone else pool_of(path)
 
     def attempt(file: ScenarioFile) -> tuple[ScenarioFile, _Outcome]:
-        arguments = [verb, *user_flags, *own_flags, "--progress-json", "--output=json"]
+        arguments = [verb, "--progress-json", *user_flags, *own_flags, "--output=json"]
         if verb == "sweep" and (file.temporary or frames.files):
             arguments.append("--repeat-as-run")
         arguments += ["--", file.argument]
         if any("\0" in word for word in arguments):
             raise UsageError("an argument contains a NUL character")
-
-        def tidy(line: str) -> str:
-            is_lost = verb == "sweep" and frames.kept is None
-            return file.tidy(line.replace(_RESUME, _NOTHING_KEPT) if is_lost else line)
-
-        command = _Command(path, arguments, {"report_later": report_later is not None}, tidy)
+        wishes = {"report_later": report_later is not None}
+        command = _Command(path, arguments, wishes, file.tidy, frames.kept is not None)
         outcome = command.perform(display) if pool is None else command.perform_in(pool, display)
         outcome.check(path)
         return file, outcome
@@ -165,11 +160,12 @@ class _Outcome:
     begun: bool
     """Whether a process that was waiting has acknowledged the command."""
     seconds: float
+    problems: Sequence[Mapping[str, str]]
     doubts: list[str] = dataclasses.field(default_factory=list)
 
     def check(self, program: str) -> None:
         if self.code != 0:
-            raise exit_error(program, self.code, "\n".join(self.lines))
+            raise exit_error(program, self.code, "\n".join(self.lines))._about(self.problems)
 
     def facts(self, program: str) -> dict[str, object]:
         return facts_of(None if self.code else _summary(program, self.printed)[0])
@@ -184,6 +180,7 @@ class _Command:
     wishes: Mapping[str, object]
     """The keys of a request that concern the report."""
     tidy: Callable[[str], str]
+    keeps_runs: bool = True
 
     def perform(self, display: Display | None, resident: bool = False) -> _Outcome:
         """Perform it in a new process."""
@@ -249,7 +246,7 @@ class _Command:
         try:
             if request is not None:
                 process.ask(request)
-            listener = _Listener(process.child, self.tidy, display)
+            listener = _Listener(process.child, self, display)
             code = listener.follow()
             printed = process.take_printed()
         except BaseException:
@@ -259,7 +256,14 @@ class _Command:
             process.child.close()
         took = time.monotonic() - began
         return _Outcome(
-            process, code, listener.lines, printed, listener.ending, listener.begun, took
+            process,
+            code,
+            listener.lines,
+            printed,
+            listener.ending,
+            listener.begun,
+            took,
+            listener.problems,
         )
 
 
@@ -294,10 +298,11 @@ def _pass_on(line: str) -> None:
 class _Listener:
     """Sorts the program's standard error into progress, notices and plain lines."""
 
-    def __init__(self, child: Child, tidy: Callable[[str], str], display: Display | None) -> None:
-        self._child, self._tidy = child, tidy
+    def __init__(self, child: Child, command: _Command, display: Display | None) -> None:
+        self._child, self._command = child, command
         self._display, self._silent = display or Display(), display is None
         self.begun = False
+        self.problems: Sequence[Mapping[str, str]] = ()
         self.ending: dict[str, Any] = {}
         self.lines: collections.deque[str] = collections.deque()
 
@@ -328,6 +333,12 @@ class _Listener:
             if line.endswith(BEGUN_MARK):
                 self.begun = True
                 continue
+            line, failed, failure = line.partition(FAILED_MARK)
+            if failed:
+                described = json.loads(failure)
+                self.problems = described.get("problems", ())
+                self._keep(line + worded(described, self._command.keeps_runs))
+                continue
             line, ended, ending = line.partition(ENDED_MARK)
             if ended:
                 if line:  # A model has printed it without a newline.
@@ -346,13 +357,13 @@ class _Listener:
                     pass
                 case {"notice": str(text)}:
                     self._display.clear()
-                    _log.warning("%s", self._tidy(text))
+                    _log.warning("%s", self._command.tidy(text))
                 case _:
                     self._keep(line)
         return self._child.process.wait()
 
     def _keep(self, line: str) -> None:
-        self.lines.append(self._tidy(line))
+        self.lines.append(self._command.tidy(line))
         if len(self.lines) > _KEPT_LINES:
             self._display.clear()
             oldest = self.lines.popleft()

@@ -20,6 +20,7 @@ from typing import Any, NoReturn, cast
 
 from ._cleanup import Cleanup
 from ._errors import InputError, RunError, SimnodeError, UsageError, exit_error
+from ._failure import worded
 from ._program import Child, StrPath, find_program
 
 _log = logging.getLogger("simnode")
@@ -152,7 +153,8 @@ class Connection:
             failure = json.loads(into[HEADER.size :])
             if "refused" in failure:
                 raise InputError(failure["message"], failure["refused"])
-            raise type(exit_error("", failure["code"], ""))(failure["message"])
+            kind = type(exit_error("", failure["code"], ""))
+            raise kind(worded(failure))._about(failure.get("problems", ()))
         return into
 
     def _write(self, request: bytes | bytearray) -> None:

@@ -4,17 +4,24 @@ from __future__ import annotations
 
 import re
 import signal
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 
 class SimnodeError(Exception):
     """The base of all errors of this package. Its text is the program's own message."""
+
+    _problems: Sequence[Mapping[str, str]] = ()
+    """The file and the field of each problem that the program has found in a scenario."""
 
     def __init__(self, message: str, exit_code: int | None = None) -> None:
         super().__init__(message)
         self.message = message
         self.exit_code = exit_code
         """The program's exit code, minus the signal that killed it, or None if it did not exit."""
+
+    def _about(self, problems: Sequence[Mapping[str, str]]) -> SimnodeError:
+        self._problems = problems
+        return self
 
 
 class ProgramNotFoundError(SimnodeError):

@@ -19,8 +19,6 @@ from ._sweep_result import SweepResult, sweep_result
 from ._tables import Scratch, without_dict_file
 
 _JOB_ID = re.compile(r"job-\d+")
-# The commands that the program's messages suggest.
-_HINT = re.compile(r"\b(watch job-\d+|status(?= lists))")
 # What a run or a sweep leaves in a directory, also before it has finished.
 _OF_RESULTS = ("summary.json", "as-run.yaml", "ledger", "settings")
 _OUTCOME = ("model", "seed", "digest", "end_time_s", "results", "points")
@@ -185,6 +183,6 @@ class _Client:
             message = f"the program {self._program!r} cannot be started: {error.strerror}"
             raise ProgramNotFoundError(message) from error
         if done.returncode != 0:
-            message = _HINT.sub(lambda hint: f"{hint[0]} --cluster {self._cluster}", done.stderr)
+            message = f"{done.stderr}(in a shell, this cluster is --cluster {self._cluster})"
             raise exit_error(self._program, done.returncode, message)
         return done.stdout

@@ -10,7 +10,7 @@ from __future__ import annotations
 import os
 import re
 import sys
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -112,12 +112,14 @@ def doubts(scenario: Mapping[str, object]) -> list[str]:
     ]
 
 
-def explanations(scenario: object, message: str) -> list[str]:
+def explanations(scenario: object, problems: Sequence[Mapping[str, str]]) -> list[str]:
     """Return a line for each value that a refusal is about, and that PyYAML may have changed."""
     if not isinstance(scenario, Mapping):
-        return [_WRITTEN_BACK] if _is_written_back(scenario, message) else []
+        files = [os.path.basename(each["file"]) for each in problems]
+        return [_WRITTEN_BACK] if _is_written_back(scenario, files) else []
     scalars = _scalars_from_pyyaml(scenario)
-    blamed = [each for each in scalars if f" {each.path}:" in message]
+    fields = [each["field"] for each in problems]
+    blamed = [each for each in scalars if each.path in fields]
     # A script that is refused may use a param, a table or a variable that was changed.
     used = set(re.findall(r"\w+", " ".join(str(each.value) for each in blamed)))
 
@@ -126,15 +128,15 @@ def explanations(scenario: object, message: str) -> list[str]:
         # The keys of a table's rows decide what its other settings must be.
         group = scalar.path.rpartition(".")[0]
         group = group.removesuffix("rows") if group.startswith("tables.") else group
-        in_group = scalar.is_key and f" {group}" in message
+        in_group = scalar.is_key and any(field.startswith(group) for field in fields)
         return scalar in blamed or in_group or (named is not None and named[1] in used)
 
     return [each.explain() for each in scalars if each.origin() and is_cause(each)][:5]
 
 
-def _is_written_back(file: object, message: str) -> bool:
+def _is_written_back(file: object, refused: Sequence[str]) -> bool:
     """Report whether a refusal is about a file whose rules PyYAML has written."""
-    if not isinstance(file, str | os.PathLike) or f"{os.path.basename(file)}:" not in message:
+    if not isinstance(file, str | os.PathLike) or os.path.basename(file) not in refused:
         return False
     try:
         return re.search(rb"(?m)^[ -]+true:", Path(file).expanduser().read_bytes()) is not None

@@ -18,6 +18,7 @@ from ._repeats import Repetitions
 
 BEGUN_MARK = "\0simnode begun"
 ENDED_MARK = "\0simnode ended "
+FAILED_MARK = "\0simnode failed "
 _VARIABLE = "SIMNODE_RESIDENT"
 
 
@@ -29,6 +30,7 @@ class Process:
         self._stdout = tempfile.TemporaryFile(buffering=0)  # noqa: SIM115
         Cleanup(self, self._stdout.close)
         variables = {} if request is None else {_VARIABLE: json.dumps(request)}
+        variables["SIMNODE_FAILURE_JSON"] = "1"
         self.child = Child(command, stdout=self._stdout, stderr=PIPE, variables=variables)
         self.first_point: object = None
         """What its first run was given, apart from the seed. Only `Repetitions` needs it."""

@@ -71,7 +71,7 @@ def with_file(
         with _scenario_file(scenario, frames) as file:
             return use(file)
     except UsageError as error:
-        if lines := _pyyaml.explanations(scenario, error.message):
+        if lines := _pyyaml.explanations(scenario, error._problems):
             raise UsageError("\n".join([error.message, *lines]), error.exit_code) from None
         raise
 

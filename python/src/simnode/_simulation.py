@@ -141,7 +141,8 @@ class Simulation:
                     session=session or None,
                 )
             except SimnodeError as error:
-                raise type(error)(file.tidy(error.message), error.exit_code) from None
+                message = file.tidy(error.message)
+                raise type(error)(message, error.exit_code)._about(error._problems) from None
             return [file.tidy(text) for text in answer.get("warnings", [])]
 
         try:
