@@ -154,9 +154,9 @@ func Standalone(figures ...Figure) (list []opening.Figure) {
 	const start = "<svg" + namespace + ` xmlns:xlink="http://www.w3.org/1999/xlink"`
 	end := "<style>:root { " + string(style()) + " color: var(--ink); }</style></svg>"
 	for _, f := range figures {
-		if rest, isDrawn := strings.CutPrefix(string(f.SVG), "<svg"); isDrawn {
+		if rest, isDrawn := strings.CutPrefix(strings.TrimSpace(string(f.SVG)), "<svg"); isDrawn {
 			rest = strings.TrimPrefix(rest, namespace) // the maps of a sweep have kept it
-			svg := start + strings.TrimSuffix(strings.TrimSpace(rest), "</svg>") + end
+			svg := start + strings.TrimSuffix(rest, "</svg>") + end
 			alone := opening.Figure{Title: f.Title, Caption: f.Caption, SVG: []byte(svg)}
 			for _, e := range f.Legend {
 				alone.Legend = append(alone.Legend, opening.Key{Colour: string(e.Colour), Name: e.Name})

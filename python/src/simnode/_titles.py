@@ -52,13 +52,13 @@ class Titles:
             return "\N{EN DASH}" if value is None else str(value)
         shown = self._shown.get(path, {"unit": self._unit(path), "factor": 1})
         unit, factor = shown["unit"], shown["factor"]
-        value *= factor
+        number: float = value * factor
         low, high = (factor * x if isinstance(x, int | float) else x for x in (low, high))
         if not (isinstance(low, int | float) and isinstance(high, int | float) and low < high):
-            return f"{_rounded(value)} {unit}".strip()
+            return f"{_rounded(number)} {unit}".strip()
         # Two digits of the interval's half width.
         decimals = min(15, max(0, 1 - math.floor(math.log10((high - low) / 2))))
-        mean = f"{value:.{decimals}f} {unit}".strip()
+        mean = f"{number:.{decimals}f} {unit}".strip()
         return f"{mean} [{low:.{decimals}f}, {high:.{decimals}f}]"
 
     def _unit(self, path: str) -> str:
