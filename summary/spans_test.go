@@ -31,7 +31,8 @@ func TestEachFigureOfARunWithIterationsNamesItsOwn(t *testing.T) {
 	text, _ := s.Text()
 	files["text"] = string(text)
 	short, _ := s.shortText()
-	for _, shown := range []string{string(short), files[Page]} {
+	page, _, _ := strings.Cut(files[Page], "</html>")
+	for _, shown := range []string{string(short), page} {
 		if n := strings.Count(shown, "iteration 3 of 3"); n != 1 {
 			t.Errorf("the last iteration is named %d times, want once:\n%.2000s", n, shown)
 		}
