@@ -20,6 +20,7 @@ internal/reading/quantity internal/reading/timetable internal/timeshares interna
 
 // libraryHelpers lists what those libraries may import besides: more code of the same sort.
 const libraryHelpers = `
+internal/base/diagnosis
 internal/base/bytesize internal/base/numeral internal/base/resultpath internal/base/stray internal/base/units
 internal/geo/crs internal/geo/geodata internal/geo/netdraw internal/geo/osm internal/geo/raster
 internal/geo/sidefiles
