@@ -117,7 +117,6 @@ func TestStatusSaysWhoseJobsAreTheCallers(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestChangesAreLoggedWithTheirCaller(t *testing.T) {
 	t.Parallel()
 	f := newFake()

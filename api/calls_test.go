@@ -81,8 +81,6 @@ func TestPhasesOnTheWire(t *testing.T) {
 
 // One port serves gRPC over unencrypted HTTP/2, gRPC-web, and the Connect protocol in binary and
 // JSON.
-//
-//simnode:race
 func TestProtocolsOnOnePort(t *testing.T) {
 	_, address := serve(t, Config{Backend: newFake(), Access: Access{Tokens: testTokens(t)}})
 	protocols := &http.Protocols{}
@@ -172,7 +170,6 @@ func TestJSONAsCurlSendsIt(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestLifecycle(t *testing.T) {
 	f := newFake()
 	_, address := serve(t, openConfig(f))
@@ -516,7 +513,6 @@ func TestLogs(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestHealthReadyMetrics(t *testing.T) {
 	f := newFake()
 	registry := prometheus.NewRegistry()
@@ -596,8 +592,6 @@ func TestConcurrentStreamLimit(t *testing.T) {
 
 // Connections that send nothing, or never finish their request, time out. Other clients are served
 // meanwhile.
-//
-//simnode:race
 func TestHalfOpenConnections(t *testing.T) {
 	config := openConfig(newFake())
 	config.Limits = Limits{Header: time.Second, Body: time.Second} // a real client must meet them too
@@ -748,7 +742,6 @@ func TestShutdown(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestSubmitIsNotRepeatedAfterTimeout(t *testing.T) {
 	f := newFake()
 	f.hold = make(chan struct{})

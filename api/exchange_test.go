@@ -64,7 +64,6 @@ func TestClassesOfErrorsReachAParticipant(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestCallsOfParticipantsAreGuarded(t *testing.T) {
 	_, address := serve(t, Config{Backend: &exchanger{fake: newFake()}, Access: Access{Tokens: testTokens(t)}})
 	const good = `{"participant": "pilot"}`

@@ -58,7 +58,6 @@ func mustSay(t *testing.T, err error, parts ...string) {
 	}
 }
 
-//simnode:race
 func TestEveryCallSkipsANodeWithoutLeader(t *testing.T) {
 	bad, good := newFake(), newFake()
 	bad.jobs, bad.err = nil, Errorf(Conflict, "the wrong node was asked")

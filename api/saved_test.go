@@ -53,7 +53,6 @@ func TestStatusReportsCheckpoints(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestSaveAndSuspend(t *testing.T) {
 	f := newFake()
 	f.jobs = savedJobs()

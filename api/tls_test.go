@@ -82,8 +82,6 @@ func (a *authority) issue(t *testing.T) tls.Certificate {
 }
 
 // Only a valid token or a certificate from the right CA grants access.
-//
-//simnode:race
 func TestTLS(t *testing.T) {
 	ca, other := newAuthority(t), newAuthority(t)
 	config := openConfig(newFake())
@@ -133,8 +131,6 @@ func TestTLS(t *testing.T) {
 
 // A server that closes with part of a request unread resets the connection. The larger the request,
 // the more likely that is.
-//
-//simnode:race
 func TestClearTextIsExplainedDespiteResets(t *testing.T) {
 	ca := newAuthority(t)
 	config := openConfig(newFake())

@@ -8,7 +8,6 @@ import (
 	"github.com/simnode/simnode/view"
 )
 
-//simnode:race
 func TestViewIsGuarded(t *testing.T) {
 	config := openConfig(newFake())
 	config.Access = Access{Tokens: testTokens(t)}

@@ -122,7 +122,6 @@ func TestS3RoleIsAssumed(t *testing.T) {
 	}
 }
 
-//simnode:race stores
 func TestS3SignsByTheStoresClockIfOursIsWrong(t *testing.T) {
 	a := openMocked(t, "s3", "", func(w http.ResponseWriter, r *http.Request) {
 		now := time.Now().Add(time.Hour)
@@ -134,7 +133,6 @@ func TestS3SignsByTheStoresClockIfOursIsWrong(t *testing.T) {
 	must(t, a.Get(t.Context(), "x", io.Discard))
 }
 
-//simnode:race stores
 func TestS3RetriesEndWithTheirBudget(t *testing.T) {
 	var requests atomic.Int32
 	a := openMocked(t, "s3", "rate_limiter_capacity=1", func(w http.ResponseWriter, _ *http.Request) {

@@ -25,7 +25,6 @@ func answerWith(body string) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, body) }
 }
 
-//simnode:race stores
 func TestAFalseSuccessIsTriedAgain(t *testing.T) {
 	forEachStore(t, func(t *testing.T, a *Archive, s *fakeStore) {
 		for _, body := range []string{
@@ -50,7 +49,6 @@ func TestAFalseSuccessIsTriedAgain(t *testing.T) {
 	})
 }
 
-//simnode:race stores
 func TestS3RetriesByTheCodeOfAnError(t *testing.T) {
 	a, s := openFake(t, "s3", "")
 	for code, retried := range map[string]bool{
@@ -66,7 +64,6 @@ func TestS3RetriesByTheCodeOfAnError(t *testing.T) {
 	}
 }
 
-//simnode:race stores
 func TestGoogleUploadWithAnotherChecksumFails(t *testing.T) {
 	a := openMocked(t, "gs", "", answerWith(`{"crc32c": "AAAAAA=="}`))
 	if err := calls(t.Context(), a)["write"](); !strings.Contains(fmt.Sprint(err), "checksum is") {
@@ -74,7 +71,6 @@ func TestGoogleUploadWithAnotherChecksumFails(t *testing.T) {
 	}
 }
 
-//simnode:race stores
 func TestTheStoreSetsThePauseBeforeARetry(t *testing.T) {
 	for _, c := range []struct {
 		name, value string

@@ -380,7 +380,6 @@ func sameTree(t testing.TB, dir string, before map[string]string) {
 	}
 }
 
-//simnode:race stores
 func TestInvalidLocationsAndNames(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "f")

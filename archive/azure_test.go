@@ -112,7 +112,6 @@ func (n *namespace) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	fmt.Fprint(w, "</Blobs></EnumerationResults>")
 }
 
-//simnode:race stores
 func TestClearInAHierarchicalNamespace(t *testing.T) {
 	for mark, kept := range map[string]string{
 		"<Properties><ResourceType>directory</ResourceType></Properties>": "name2/ name2/files/",

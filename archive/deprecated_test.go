@@ -48,7 +48,6 @@ func TestCopyIncrementsRefusesDamage(t *testing.T) {
 	}
 }
 
-//simnode:race stores
 func TestCopyIncrementsRestartsAfterAConflict(t *testing.T) {
 	from := openWithRun(t, "mem://")
 	m := archived(t, from, newSource(t, 1), 1, 1)[0]
@@ -59,7 +58,6 @@ func TestCopyIncrementsRestartsAfterAConflict(t *testing.T) {
 	}
 }
 
-//simnode:race stores
 func TestCopyIncrementsDoesNotBlameTheSourceForAFailedWrite(t *testing.T) {
 	from := openWithRun(t, "mem://")
 	m := archived(t, from, newSource(t, 1), 1, 1)[0]

@@ -31,7 +31,6 @@ func sendWithoutLength(w http.ResponseWriter, r *http.Request, proceed http.Hand
 	panic(http.ErrAbortHandler)
 }
 
-//simnode:race stores
 func TestADownloadWithoutALengthContinuesFromAnyByte(t *testing.T) {
 	const content = "0123"
 	forEachStore(t, func(t *testing.T, a *Archive, s *fakeStore) {
@@ -59,7 +58,6 @@ func TestADownloadWithoutALengthContinuesFromAnyByte(t *testing.T) {
 	})
 }
 
-//simnode:race stores
 func TestADownloadWithoutALengthKeepsItsLimit(t *testing.T) {
 	a := openMocked(t, "gs", "", func(w http.ResponseWriter, r *http.Request) {
 		sendWithoutLength(w, r, answerWith("0123"), "chunked", -1)
@@ -72,7 +70,6 @@ func TestADownloadWithoutALengthKeepsItsLimit(t *testing.T) {
 	}
 }
 
-//simnode:race stores
 func TestAContinuedDownloadIsCheckedAsAWhole(t *testing.T) {
 	for _, scheme := range []string{"s3", "gs"} {
 		for altered := 1; altered <= 3; altered++ {
@@ -94,7 +91,6 @@ func TestAContinuedDownloadIsCheckedAsAWhole(t *testing.T) {
 	}
 }
 
-//simnode:race stores
 func TestAnArchiveIsIntactThroughAProxyThatDropsLengths(t *testing.T) {
 	a, s := openFake(t, "s3", "")
 	s.fault = func(w http.ResponseWriter, r *http.Request, _ int, proceed http.HandlerFunc) {

@@ -87,7 +87,6 @@ func useObjects(t *testing.T, a *Archive) error {
 	return nil
 }
 
-//simnode:race stores
 func TestATransientFaultInAnyRequestChangesNothing(t *testing.T) {
 	tier.Full(t)
 	forEachStore(t, func(t *testing.T, a *Archive, s *fakeStore) {
@@ -119,7 +118,6 @@ func TestATransientFaultInAnyRequestChangesNothing(t *testing.T) {
 	})
 }
 
-//simnode:race stores
 func TestAFailingRequestIsTriedAFewTimes(t *testing.T) {
 	forEachStore(t, func(t *testing.T, a *Archive, s *fakeStore) {
 		for name, call := range calls(t.Context(), a) {
@@ -199,14 +197,12 @@ func TestAnUploadHoldsAtMostThreeParts(t *testing.T) {
 	})
 }
 
-//simnode:race stores
 func TestGoogleGetsTheRestOfAPartThatItKeptOnlyPartly(t *testing.T) {
 	a, s := openFake(t, "gs", "")
 	s.keepsAtMost = 1
 	must(t, useObjects(t, a))
 }
 
-//simnode:race stores
 func TestAnUploadThatTheStoreHasLostStartsAgain(t *testing.T) {
 	forEachStore(t, func(t *testing.T, a *Archive, s *fakeStore) {
 		lost := map[string]http.HandlerFunc{"s3": refuse("s3", 404, "NoSuchUpload"), "gs": refuse("gs", 410, "gone"), "azblob": refuse("azblob", 400, "InvalidBlockList")}
@@ -220,7 +216,6 @@ func TestAnUploadThatTheStoreHasLostStartsAgain(t *testing.T) {
 	})
 }
 
-//simnode:race stores
 func TestS3CompletionFailsInSpiteOfItsStatus(t *testing.T) {
 	for answer, want := range map[string]string{
 		"": "overloaded or failing", "<html/>": "overloaded or failing",
@@ -306,7 +301,6 @@ func TestACutDownloadContinuesUnlessTheObjectChanged(t *testing.T) {
 	})
 }
 
-//simnode:race stores
 func TestADownloadWithAWrongChecksumFails(t *testing.T) {
 	for _, scheme := range []string{"s3", "gs"} {
 		a, s := openFake(t, scheme, "")
@@ -320,7 +314,6 @@ func TestADownloadWithAWrongChecksumFails(t *testing.T) {
 	}
 }
 
-//simnode:race stores
 func TestS3DownloadIsCheckedByEachKindOfChecksum(t *testing.T) {
 	for kind, sum := range map[string]string{ // the published values for "123456789"
 		"crc32": "cbf43926", "crc32c": "e3069283", "crc64nvme": "ae8b14860a799888", "sha1": "f7c3bc1d808e04732adf679965ccc34ca7ae3441",
@@ -340,7 +333,6 @@ func TestS3DownloadIsCheckedByEachKindOfChecksum(t *testing.T) {
 	}
 }
 
-//simnode:race stores
 func TestRedirectsAreFollowedIfTheyKeepTheMethod(t *testing.T) {
 	for _, scheme := range []string{"s3", "gs"} {
 		for status, follows := range map[int]bool{http.StatusTemporaryRedirect: true, http.StatusFound: false} {
@@ -361,14 +353,12 @@ func TestRedirectsAreFollowedIfTheyKeepTheMethod(t *testing.T) {
 	}
 }
 
-//simnode:race stores
 func TestTheSizeOfAnUploadIsOnlyAHint(t *testing.T) {
 	a, _ := openFake(t, "s3", "")
 	must(t, a.PutTable(t.Context(), stored.Hash(bundle), -1, writeBytes(bundle)))
 	must(t, a.GetTable(t.Context(), stored.Hash(bundle), io.Discard))
 }
 
-//simnode:race stores
 func TestADownloadOfUnknownSizeIsWhole(t *testing.T) {
 	for _, scheme := range schemes {
 		var got strings.Builder
@@ -383,7 +373,6 @@ func TestADownloadOfUnknownSizeIsWhole(t *testing.T) {
 	}
 }
 
-//simnode:race stores
 func TestSubdirectoriesAreListedAcrossEmptyPages(t *testing.T) {
 	forEachStore(t, func(t *testing.T, a *Archive, s *fakeStore) {
 		for _, key := range []string{"a/run", "a/parts/1", "b/run", "c/other", "d", "e/run", "f/run"} {
@@ -395,7 +384,6 @@ func TestSubdirectoriesAreListedAcrossEmptyPages(t *testing.T) {
 	})
 }
 
-//simnode:race stores
 func TestAGarbledListingIsAnError(t *testing.T) {
 	for _, scheme := range schemes {
 		for _, answer := range []string{
@@ -414,7 +402,6 @@ func TestAGarbledListingIsAnError(t *testing.T) {
 	}
 }
 
-//simnode:race stores
 func TestKeysAreEscapedAsInExistingArchives(t *testing.T) {
 	forEachStore(t, func(t *testing.T, a *Archive, s *fakeStore) {
 		for key, names := range map[string][3]string{ // in the order of schemes
@@ -441,7 +428,6 @@ func TestKeysAreEscapedAsInExistingArchives(t *testing.T) {
 	})
 }
 
-//simnode:race stores
 func TestMemoryWritesALargeObjectWholeOrNotAtAll(t *testing.T) {
 	checkWritesWholeOrNotAtAll(t, openAt(t, "mem://"))
 }

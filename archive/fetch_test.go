@@ -27,7 +27,6 @@ func TestFetchInto(t *testing.T) {
 	}
 }
 
-//simnode:race stores
 func TestReadFile(t *testing.T) {
 	a := openWithRun(t, "mem://")
 	archived(t, a, newSource(t, 1), 1, 3)

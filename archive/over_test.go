@@ -39,7 +39,6 @@ func TestOverUsesAndClosesTheCallersBucket(t *testing.T) {
 	}
 }
 
-//simnode:race stores
 func TestOverWritesALargeObjectWholeOrNotAtAll(t *testing.T) {
 	a := Over(memblob.OpenBucket(nil), "my bucket")
 	checkWritesWholeOrNotAtAll(t, a)

@@ -54,7 +54,6 @@ func openMock(t *testing.T, statuses ...int) (*Archive, *mockStore) {
 	return openMocked(t, "s3", "", store.ServeHTTP), store
 }
 
-//simnode:race stores
 func TestConflictsAreRetriedAndMissingFeaturesNamed(t *testing.T) {
 	for _, c := range []struct {
 		statuses []int
@@ -75,7 +74,6 @@ func TestConflictsAreRetriedAndMissingFeaturesNamed(t *testing.T) {
 	}
 }
 
-//simnode:race stores
 func TestConflictRestartsAMultipartUpload(t *testing.T) {
 	a, store := openMock(t, http.StatusConflict)
 	_, err := a.put(t.Context(), "x", 3*minUploadPart, false, writeBytes(make([]byte, 3*minUploadPart)))

@@ -113,7 +113,6 @@ func TestSignaturesSurviveGooglesFrontEnd(t *testing.T) {
 	}
 }
 
-//simnode:race stores
 func TestStoreThatOverwritesIsRefusedBeforeARunIsWritten(t *testing.T) {
 	for _, c := range []struct {
 		ignores bool
@@ -134,7 +133,6 @@ func TestStoreThatOverwritesIsRefusedBeforeARunIsWritten(t *testing.T) {
 	}
 }
 
-//simnode:race stores
 func TestNothingIsPrinted(t *testing.T) {
 	printed, err := os.Create(filepath.Join(t.TempDir(), "stderr"))
 	must(t, err)

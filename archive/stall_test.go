@@ -135,7 +135,6 @@ func TestDownloadContinuesWhereItStalledUnlessTheObjectChanged(t *testing.T) {
 	}
 }
 
-//simnode:race stores
 func TestSlowResponseOfEachStoreIsNotCutOff(t *testing.T) {
 	for scheme, listing := range map[string]string{"s3": "<ListBucketResult/>", "gs": "{}", "azblob": "<EnumerationResults><Blobs/></EnumerationResults>"} {
 		withFakeClock(t, scheme, func(w http.ResponseWriter, _ *http.Request) {
@@ -212,7 +211,6 @@ func TestOnlyWaitingForTheStoreWithoutProgressCounts(t *testing.T) {
 	})
 }
 
-//simnode:race stores
 func TestALargeUploadGetsTimeToLeaveTheBuffersOnItsWay(t *testing.T) {
 	for _, scheme := range schemes {
 		for timeouts, want := range map[time.Duration]error{3: nil, 5: ErrStalled} {

@@ -95,7 +95,6 @@ func calls(ctx context.Context, a *Archive) map[string]func() error {
 	}
 }
 
-//simnode:race stores
 func TestRefusalsComeWithAdviceAndAreNoDamage(t *testing.T) {
 	for _, c := range []struct {
 		scheme     string
@@ -191,7 +190,6 @@ func clientOf(a *Archive) *rest {
 	}
 }
 
-//simnode:race stores
 func TestMissingCredentialsAreNamed(t *testing.T) {
 	isolate(t)
 	t.Setenv("AWS_ACCESS_KEY_ID", "")
@@ -209,7 +207,6 @@ func TestMissingCredentialsAreNamed(t *testing.T) {
 	}
 }
 
-//simnode:race stores
 func TestGoogleKeyComesFromAFileOrAVariable(t *testing.T) {
 	isolate(t)
 	var tokens atomic.Int32

@@ -34,8 +34,6 @@ func check(t *testing.T, r *Report) {
 //
 // On two EPYC cores, simnode chaos --seeds 1000 takes 21 s. That covers 5 simulated hours, 4,000
 // nodes, 14,000 faults, 1,260 failovers, 5,000 new maps and 190 handovers.
-//
-//simnode:race
 func TestChaos(t *testing.T) {
 	t.Parallel()
 	o := Options{Seeds: tier.Size[uint64](4, 100), Again: 10}

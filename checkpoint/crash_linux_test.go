@@ -92,8 +92,6 @@ func child() {
 
 // TestCommitsSurviveKills repeatedly kills a process that writes checkpoints, at random
 // moments. A checkpoint reported as committed must be intact; any other must be intact or absent.
-//
-//simnode:race
 func TestCommitsSurviveKills(t *testing.T) {
 	t.Parallel()
 	kills := tier.Sizes(4, 8, 50)

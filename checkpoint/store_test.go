@@ -309,7 +309,6 @@ func TestAbortedIsNeverSeen(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestPartsAndCopies(t *testing.T) {
 	t.Parallel()
 	a, b := mustOpen(t, small(t.TempDir())), mustOpen(t, small(t.TempDir()))

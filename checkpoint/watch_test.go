@@ -60,8 +60,6 @@ func TestHungDiskIsDetected(t *testing.T) {
 }
 
 // Ending the watch of a hung disk does not block, and suppresses the callback.
-//
-//simnode:race
 func TestWatchOfAHangingDiskEnds(t *testing.T) {
 	dir := t.TempDir()
 	synctest.Test(t, func(t *testing.T) {

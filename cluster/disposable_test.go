@@ -40,8 +40,6 @@ func (n *testNode) usable() (count int) {
 }
 
 // Any of the nodes may get the permit, and not always the one with the lowest name.
-//
-//simnode:race
 func TestTooFewNodesFormOneClusterThatLateOnesJoin(t *testing.T) {
 	eachSeed(t, func(t *testing.T, rnd *rand.Rand) {
 		tc := memCluster(t, 0, nil)

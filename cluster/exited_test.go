@@ -83,8 +83,6 @@ func TestRefusingNodeThatIsHeardIsAlive(t *testing.T) {
 }
 
 // A death that gossip declares is reported after a delay, so that a busy node can return first.
-//
-//simnode:race
 func TestDeathIsReportedAfterAGracePeriod(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)

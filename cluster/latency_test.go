@@ -164,8 +164,6 @@ func TestTimeoutsFollowNetworkLatency(t *testing.T) {
 
 // Neither an extended lease nor responses from non-voters let a leader without a majority serve
 // reads.
-//
-//simnode:race
 func TestOnlyVotersConfirmALeader(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc, speeds := pacedCluster(t, 3, 2)

@@ -192,7 +192,6 @@ func TestRealLeaderIsLostAndComesBack(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestRealMessages(t *testing.T) {
 	t.Parallel()
 	nodes := realCluster(t, 2, nil)

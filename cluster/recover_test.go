@@ -22,8 +22,6 @@ func (tc *testCluster) recoverNode(i int, dryRun bool) {
 
 // Three of five voters lose their disks, twice. The second survivor and a worker rejoin by
 // themselves.
-//
-//simnode:race
 func TestLostMajorityIsExplainedAndRecovered(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc, _ := pacedCluster(t, 5, 1)

@@ -22,7 +22,6 @@ import (
 
 // These tests run the real Raft and memberlist in simulated time, over an in-memory network.
 
-//simnode:race
 func TestThreeNodesForm(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)
@@ -280,7 +279,6 @@ func TestClusterSurvivesFlappingNodes(t *testing.T) {
 	})
 }
 
-//simnode:race
 func TestVoterThatIsGoneIsReplaced(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 6, nil)
@@ -429,7 +427,6 @@ func TestLastVoterLeavesAndKeepsItsLog(t *testing.T) {
 	})
 }
 
-//simnode:race
 func TestStepDownTransfersLeadership(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)
@@ -472,8 +469,6 @@ func TestSeparatelyBootstrappedClustersDoNotMerge(t *testing.T) {
 }
 
 // Of two separately bootstrapped clusters that accept no commands yet, one yields to the other.
-//
-//simnode:race
 func TestUnusedClusterYields(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 0, nil)
@@ -853,8 +848,6 @@ func (d deafNet) Layer(byte) (net.Listener, error) { return d.network.Layer(99) 
 
 // A node that shuts down gracefully is not treated as crashed: it keeps its vote and returns to its
 // place.
-//
-//simnode:race
 func TestRestAndComeBack(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, func(i int, c *Config) { c.Release = fmt.Sprint("v", i, strings.Repeat("x", 100*i)) })
@@ -902,8 +895,6 @@ func TestRestAndComeBack(t *testing.T) {
 
 // Shutting down all nodes gracefully, one after another, logs no warning, and leadership always
 // passes to a live node.
-//
-//simnode:race
 func TestGracefulShutdownLogsNoWarning(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)

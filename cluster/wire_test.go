@@ -37,7 +37,6 @@ func TestLargestMetadataFits(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestUnreachedNodesGetTheRestOfTheMetadata(t *testing.T) {
 	for _, m := range []meta{fullMeta(), {version: 3, boot: "b", role: control.Both}} {
 		m.health = control.Health{Faults: control.DiskFull, Unreached: strings.Repeat("node,", 200) + "node"}

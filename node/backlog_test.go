@@ -61,8 +61,6 @@ func TestWorkersWaitForASlowWriter(t *testing.T) {
 }
 
 // A checkpoint whose writer fails or stalls while the workers wait costs only itself.
-//
-//simnode:race
 func TestARunOutlivesTheWriterThatItWaitsFor(t *testing.T) {
 	want := mustRun(t, bulkyProgram(t), node.Options{})
 	for _, stalls := range []bool{false, true} {

@@ -39,8 +39,6 @@ func changes(out *node.Outcome) uint64 {
 // TestBalancedRunsEqualReference checks that, for any sequence of maps, every cut leaves each
 // entity with one owner and the right ghosts, and that the digest and observations match the
 // reference.
-//
-//simnode:race
 func TestBalancedRunsEqualReference(t *testing.T) {
 	t.Parallel()
 	seeds := tier.Sizes(4, 12, 40)

@@ -187,8 +187,6 @@ func TestPausesAndCheckpointsSurviveAChangeOfRegions(t *testing.T) {
 }
 
 // Random models change their regions and synchronization again and again, beside checkpoints and rollbacks.
-//
-//simnode:race
 func TestChangesOfRegionsLeaveResultsAlone(t *testing.T) {
 	t.Parallel()
 	changes := 0

@@ -135,7 +135,6 @@ func fail(t *testing.T, p *sim.Program, o node.Options) (*node.Failure, *node.Ou
 	return f, out
 }
 
-//simnode:race
 func TestFailureNamesEverything(t *testing.T) {
 	for _, x := range faults() {
 		t.Run(x.name, func(t *testing.T) {
@@ -428,7 +427,6 @@ func (s *failingSink) Observe([]sim.Observation) error {
 	return nil
 }
 
-//simnode:race
 func TestSinkErrorEndsTheRun(t *testing.T) {
 	for _, w := range failureLayouts() {
 		y := faulty(func(c *sim.Context, _ *actorState, p *modelDefs) {

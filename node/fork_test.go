@@ -12,8 +12,6 @@ import (
 
 // Random models that are resumed from one image after another, with their original random streams,
 // end like an uninterrupted run.
-//
-//simnode:race
 func TestImagesHoldTheWholeRun(t *testing.T) {
 	for seed := range tier.Size[uint64](4, 12) {
 		whole, got := &tape{}, &tape{}
@@ -40,8 +38,6 @@ func TestImagesHoldTheWholeRun(t *testing.T) {
 
 // The outcomes of RunUntil and of a Stepper are that of Run, also after a restore that follows the
 // removal of entities.
-//
-//simnode:race
 func TestEveryWayToRunHasTheSameOutcome(t *testing.T) {
 	summary := func(o *node.Outcome) string {
 		return fmt.Sprintf("digest %x, end %v, stopped %t, interrupted %t, %d dropped, %d entities, warnings %q",

@@ -113,7 +113,6 @@ func TestAResumeJustAfterAJump(t *testing.T) {
 	compareOutcomes(t, "three members", got, want)
 }
 
-//simnode:race
 func TestRollbackStartsFromTheNewestCheckpoint(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		y, s, starts := restThenHop(hopLimits), &memoryStore{}, 0
@@ -132,7 +131,6 @@ func TestRollbackStartsFromTheNewestCheckpoint(t *testing.T) {
 	})
 }
 
-//simnode:race
 func TestPauseTimeSurvivesARollback(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const until = sim.Time(55 * sim.Second)

@@ -45,8 +45,6 @@ func interruptAfter(t *testing.T, after time.Duration, p *sim.Program, o node.Op
 
 // TestInterruptIsPrompt checks that checkpoints, progress and the interrupt take effect on time,
 // and that all regions end at the same simulated time.
-//
-//simnode:race
 func TestInterruptIsPrompt(t *testing.T) {
 	// With a processor of its own, an idle worker would spin before each step of the fake clock.
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))

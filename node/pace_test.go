@@ -14,8 +14,6 @@ import (
 
 // TestPace checks, under a fake clock, that a paced run takes the expected wall time and has the
 // same result as an unpaced one.
-//
-//simnode:race
 func TestPace(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for name, program := range scenarios() {
@@ -46,8 +44,6 @@ func ticker(t testing.TB, end sim.Duration, work func(at sim.Time) time.Duration
 
 // TestTooSlowForPace checks that a run that falls behind its pace runs at full speed, and later
 // catches up by at most one second.
-//
-//simnode:race
 func TestTooSlowForPace(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		start := time.Now()
@@ -113,7 +109,6 @@ func TestPacedCheckpoints(t *testing.T) {
 	})
 }
 
-//simnode:race
 func TestEventsRunWhenTheyAreDue(t *testing.T) {
 	for i, lookahead := range []sim.Duration{0, 1, sim.Millisecond, sim.Hour} {
 		for _, pace := range []float64{0.7, 1, 60} {

@@ -93,7 +93,6 @@ func TestStatesOutliveTheirProgramAndGoWithTheOutcome(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestAFullDiskAtAMigrationEndsTheRun(t *testing.T) {
 	var full atomic.Bool
 	file := openPaging(t, func(int64) error {

@@ -265,8 +265,6 @@ func drawBufferRecipe(seed uint64) *recipe {
 }
 
 // TestRandomModelsEqualReferenceWithBuffers runs such models in random layouts.
-//
-//simnode:race
 func TestRandomModelsEqualReferenceWithBuffers(t *testing.T) { compareSeeds(t, 8, drawBufferRecipe) }
 
 // The reference starts from a program's states, so those are checked here, partial ones too.

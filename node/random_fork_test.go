@@ -76,7 +76,6 @@ func runReferenceFork(p *sim.Program, at sim.Time) refOutcome {
 	return r.finish()
 }
 
-//simnode:race
 func TestRandomModelsEqualReferenceInForks(t *testing.T) {
 	t.Parallel()
 	first, end := tier.CostlySeeds(60)

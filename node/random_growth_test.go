@@ -61,8 +61,6 @@ func drawGrowingRecipe(seed uint64) *recipe {
 }
 
 // TestRandomModelsEqualReferenceWithGrowingStates runs such models in random layouts.
-//
-//simnode:race
 func TestRandomModelsEqualReferenceWithGrowingStates(t *testing.T) {
 	compareSeeds(t, 40, drawGrowingRecipe)
 }

@@ -343,8 +343,6 @@ func (c *testCluster) remapAtRandom() {
 
 // These models are too large for the reference engine and for the cache, so they exercise
 // prefetching and the concurrent survey of regions at cuts.
-//
-//simnode:race
 func TestLargeRandomModelsHaveOneAnswer(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()

@@ -105,8 +105,6 @@ func TestTenSeeds(t *testing.T) {
 }
 
 // TestOwnersAndGhostsAtEveryCut checks owners and ghosts at every cut of random models.
-//
-//simnode:race
 func TestOwnersAndGhostsAtEveryCut(t *testing.T) {
 	t.Parallel()
 	seeds := uint64(60)
@@ -176,8 +174,6 @@ func (s *checkedSink) Observe(obs []sim.Observation) error {
 
 // TestInterrupted interrupts runs midway. The sink must have exactly the observations before the
 // end, and the states must match a run that ends there.
-//
-//simnode:race
 func TestInterrupted(t *testing.T) {
 	const end = 10 * sim.Second
 	// stopped adds an actor that calls stop at half-seconds.
@@ -247,8 +243,6 @@ func timeOf(line string) (at sim.Time) {
 
 // TestProgress checks, under a fake clock, that progress is reported ten times a second for a model
 // that runs in real time.
-//
-//simnode:race
 func TestProgress(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		y := &script{Limits: sim.Limits{Lookahead: sim.Second}, Actors: []actor{{
@@ -605,8 +599,6 @@ var errStop = errors.New("stop")
 
 // TestSinkErrorWhileInterrupted checks that the sink's error is not lost if the run is also
 // interrupted.
-//
-//simnode:race
 func TestSinkErrorWhileInterrupted(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()

@@ -131,7 +131,6 @@ func relayRing(places sim.EntityID, handle func(c *sim.Context)) func(b *sim.Bui
 	}
 }
 
-//simnode:race
 func TestSamplerCountsEventsWindowsAndThoseFromOtherNodes(t *testing.T) {
 	two, four := forecast.Layout{Nodes: 2, Workers: 1, Regions: 4}, forecast.Layout{Nodes: 4, Workers: 1, Regions: 8}
 	for _, end := range []sim.Duration{20 * sim.Second, sim.Day} {
@@ -177,7 +176,6 @@ func TestSamplerEndsPeriodsBetweenCrowdedInstants(t *testing.T) {
 	})
 }
 
-//simnode:race
 func TestSamplerReportsWhatKeepsItFromASample(t *testing.T) {
 	for name, handle := range map[string]func(*sim.Context){
 		"panic": func(*sim.Context) { panic("broken") }, "exit": func(*sim.Context) { runtime.Goexit() },
@@ -206,7 +204,6 @@ func (slowSink) Observe(obs []sim.Observation) error {
 	return nil
 }
 
-//simnode:race
 func TestSpentTellsHandlersFromRecording(t *testing.T) {
 	for _, o := range []node.Options{{}, {Sink: slowSink{}, Trace: true}} {
 		synctest.Test(t, func(t *testing.T) {

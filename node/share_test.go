@@ -66,8 +66,6 @@ func TestMembersSetUpTheirShares(t *testing.T) {
 
 // Large states stay in the pages of setup, which all regions then share. Entities that migrate,
 // spawn and go must not disturb each other there.
-//
-//simnode:race
 func TestLargeStatesInSharedPages(t *testing.T) {
 	type state struct{ Words [80]uint64 }
 	m := sim.Define(sim.Model{Name: "m"}, func(b *sim.Builder, _ *struct{}) error {

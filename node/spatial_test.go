@@ -403,7 +403,6 @@ func TestRandomStreamsSurviveMigration(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestResultIsIndependentOfThreads(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(0))
 	y := wanderers(torus(80, 80), 50, 5, 10)
@@ -532,8 +531,6 @@ func TestQueriesDoNotLeakMemory(t *testing.T) {
 
 // TestStopEndsAllRegionsAtOneTime checks that when an entity in one region calls Stop, all regions
 // stop at the next multiple of the declared interval.
-//
-//simnode:race
 func TestStopEndsAllRegionsAtOneTime(t *testing.T) {
 	const second = sim.Second
 	program := func(end, ask sim.Duration, others int) *sim.Program {

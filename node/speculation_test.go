@@ -87,7 +87,6 @@ func warned(t *testing.T, warns bool, fail func()) *sim.Program {
 	})
 }
 
-//simnode:race
 func TestAHandlerThatFailsTooEarlyHasNotFailed(t *testing.T) {
 	for reason, end := range map[string]func(){"panicked: unwarned": func() { panic("unwarned") }, "exited its goroutine": runtime.Goexit} {
 		for workers := 1; workers <= 2; workers++ {
@@ -262,8 +261,6 @@ func TestTheRunChoosesItsSynchronization(t *testing.T) {
 }
 
 // These regions are large enough for the pipeline, and for days that follow the events.
-//
-//simnode:race
 func TestLargeRegionsSpeculate(t *testing.T) {
 	t.Parallel()
 	program := func() *sim.Program { return pholdWithLookahead(t, 41_000, sim.Microsecond, 3*sim.Second) }

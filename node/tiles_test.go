@@ -134,7 +134,6 @@ func TestPilesOfChangesEqualTheReference(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestCheckpointsLeaveOutUnchangedTiles(t *testing.T) {
 	t.Parallel()
 	p := steppedProgram(t, 1e9, func(b *sim.Builder) {
@@ -170,7 +169,6 @@ func TestCheckpointsLeaveOutUnchangedTiles(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestAFieldInThreeDimensionsIsShownByItsMiddleLevel(t *testing.T) {
 	p := steppedProgram(t, 2, func(b *sim.Builder) {
 		f := sim.DefineField3(b, "air", "", sim.Lattice3{Width: 20, Height: 3, Depth: 40, Size: 2})

@@ -11,7 +11,6 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-//simnode:race
 func TestDoubtfulActionsAreWarnedOfOnce(t *testing.T) {
 	east := sim.Vec{X: 1}
 	for name, c := range map[string]struct {

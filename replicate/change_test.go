@@ -187,7 +187,6 @@ func TestBuiltInModelsDrawWaitsAnew(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestServersThatAForkAddsBeginAtOnce(t *testing.T) {
 	s := newStudy(t, "{model: queue, end: 1 h, params: {traffic: 0, customers: 5, service_time: 1 d}}")
 	r, err := s.with("params.servers=3").fork(s.snapshot(30 * sim.Minute))

@@ -47,7 +47,6 @@ func (f *forgetful) LoadState(data []byte) error {
 	return nil
 }
 
-//simnode:race
 func TestCompareNamesWhatAResumeChanges(t *testing.T) {
 	for name, c := range map[string]struct {
 		setup func() (*sim.Program, error)

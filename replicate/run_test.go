@@ -179,7 +179,6 @@ func TestAntitheticMirrorsEveryStream(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestFailuresAreErrors(t *testing.T) {
 	_, err := replicate.Run(t.Context(), load(t, clocks, "params.quirk=results"), replicate.Options{})
 	wantError(t, err, "results panicked")

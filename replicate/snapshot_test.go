@@ -118,7 +118,6 @@ func sum(values []float64) (total float64) {
 	return total
 }
 
-//simnode:race
 func TestForksDoNotDependOnRegions(t *testing.T) {
 	for _, text := range []string{queue, crowd} {
 		setup, o := load(t, text), replicate.Options{From: snapshot(t, save(t, text, "")), Antithetic: true}

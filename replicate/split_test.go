@@ -72,7 +72,6 @@ func TestSplittingIsUnbiasedAndRepeatable(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestSplittingSeesExactlyTheRun(t *testing.T) {
 	for _, c := range []struct {
 		series, quirk string

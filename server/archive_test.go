@@ -134,8 +134,6 @@ func TestResumeFromArchiveAfterAllDisksAreLost(t *testing.T) {
 }
 
 // A member and its partner are lost with their disks. The third member resumes from the archive.
-//
-//simnode:race
 func TestRecoveryFromArchiveAfterMemberAndPartnerAreLost(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()

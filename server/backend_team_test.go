@@ -7,7 +7,6 @@ import (
 	"github.com/simnode/simnode/internal/team"
 )
 
-//simnode:race
 func TestAnyNodeLearnsThePolicyFromTheLeader(t *testing.T) {
 	t.Parallel()
 	nodes := testCluster(t, 2, oneVoter)

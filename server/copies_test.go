@@ -82,7 +82,6 @@ func (x *headAndWorkers) lose(n *Node) {
 	}
 }
 
-//simnode:race
 func TestAJobWithOneRegionSurvivesItsNode(t *testing.T) {
 	t.Parallel()
 	x, a := startOneRegion(t, time.Hour)

@@ -12,8 +12,6 @@ import (
 
 // A node that cannot store its checkpoint part does not delay the run. The problem is reported
 // until a checkpoint is committed.
-//
-//simnode:race
 func TestCheckpointsThatCannotBeStored(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()

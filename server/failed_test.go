@@ -91,7 +91,6 @@ func awaitRemoved(t *testing.T, n *Node, dir, job string) {
 	})
 }
 
-//simnode:race
 func TestFailedJobContinuesOnceItIsMended(t *testing.T) {
 	t.Parallel()
 	for _, where := range []string{"handler", "results"} {

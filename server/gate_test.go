@@ -226,7 +226,6 @@ func TestJobIsSteeredWhileAParticipantHoldsTime(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestSilentParticipantIsReleasedOrStopsTheJob(t *testing.T) {
 	t.Parallel()
 	c := client(t, testNode(t, "a", nil))

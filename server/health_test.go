@@ -38,7 +38,6 @@ func shownAs(t *testing.T, c *api.Client, name, state string) (problem string) {
 	return problem
 }
 
-//simnode:race
 func TestUnwritableNodeIsShownAndLeftOutUntilItHeals(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()

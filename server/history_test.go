@@ -91,7 +91,6 @@ func TestResultsOutliveTheListOfJobs(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestArchivedResultsOutliveTheRecordersDisk(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()

@@ -74,7 +74,6 @@ func TestAPagedJobLeavesANodeWhoseDiskIsFull(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestAPagedJobKeepsItsCheckpointWhenTheDiskFills(t *testing.T) {
 	t.Parallel()
 	var isFull atomic.Bool

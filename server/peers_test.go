@@ -88,8 +88,6 @@ func TestPeersAnswer(t *testing.T) {
 }
 
 // A request times out if its response never comes or its link stays full.
-//
-//simnode:race
 func TestPeersTimeOut(t *testing.T) {
 	for _, full := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {

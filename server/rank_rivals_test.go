@@ -124,8 +124,6 @@ func (r *ranked) detach() *ranked {
 }
 
 // A group that has all its ranks starts at once, as does each of two that start at the same time.
-//
-//simnode:race
 func TestYoungerOfTwoGroupsGivesWay(t *testing.T) {
 	tier.Full(t)
 	r := newImpatient(t)
@@ -241,8 +239,6 @@ func TestRankWaitSetting(t *testing.T) {
 }
 
 // Only one rank coordinates, so the cluster forms before the other rank is there.
-//
-//simnode:race
 func TestRunWaitsForARankThatOnlyWorks(t *testing.T) {
 	tier.Full(t)
 	r := newRanked(t)

@@ -6,7 +6,6 @@ import (
 	"time"
 )
 
-//simnode:race
 func TestRanksOfARunThatLacksSomeAreNotReady(t *testing.T) {
 	r := newRanked(t)
 	r.change = func(c *Config) { c.RankWait = 100 * time.Millisecond }

@@ -340,7 +340,6 @@ func TestRankRefusesAnOutputThatCannotBeWritten(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestProbesAnswerWithAndWithoutANode(t *testing.T) {
 	t.Parallel()
 	p, err := ServeProbes("127.0.0.1:0")

@@ -38,7 +38,6 @@ func TestFinalStatesWaitForTheRecorder(t *testing.T) {
 	})
 }
 
-//simnode:race
 func TestFinalStatesWaitForTheLink(t *testing.T) {
 	e, held := new(executor), maxResultInFlight+3
 	e.unacknowledged = func(string) int { held--; return held }

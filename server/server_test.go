@@ -270,7 +270,6 @@ const (
 	phold = "model: phold\nend: 20 s\nparams: {entities: 400, destinations: spatial}\nrecord: {level: raw}\n"
 )
 
-//simnode:race
 func TestRunEqualsOneProcess(t *testing.T) {
 	t.Parallel()
 	path := file(t, phold)
@@ -397,8 +396,6 @@ func reach(t testing.TB, c *api.Client, job string, at sim.Time) {
 const slowly = "model: probe\nend: 20 s\nparams: {mode: slow, pause: 2000}\nrecord: {level: raw}\n"
 
 // Leadership changes repeatedly among nodes that own regions.
-//
-//simnode:race
 func TestLeaderChangesKeepResults(t *testing.T) {
 	t.Parallel()
 	path, want := undisturbed(t)
@@ -426,7 +423,6 @@ func TestLeaderChangesKeepResults(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestPauseResumeStop(t *testing.T) {
 	t.Parallel()
 	// The digest of a stopped job needs all regions at one time, however long that takes.
@@ -547,8 +543,6 @@ func TestResultsOfAnyNodeAtOnce(t *testing.T) {
 }
 
 // A restarted node still has its jobs and their results.
-//
-//simnode:race
 func TestRestartKeepsResults(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -599,8 +593,6 @@ func TestRunDirectoryIsRefused(t *testing.T) {
 }
 
 // Nodes and clients authenticate with certificates, and tokens have roles.
-//
-//simnode:race
 func TestTLSAndTokens(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

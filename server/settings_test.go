@@ -62,7 +62,6 @@ func TestFlagBeforeEnvironmentBeforeFile(t *testing.T) {
 	})
 }
 
-//simnode:race stores
 func TestSettingsOfAllKinds(t *testing.T) {
 	key := base64.StdEncoding.EncodeToString(make([]byte, 32))
 	dir := t.TempDir()

@@ -9,7 +9,6 @@ import (
 	"github.com/simnode/simnode/partition"
 )
 
-//simnode:race
 func TestEveryNodeReportsTheLoad(t *testing.T) {
 	t.Parallel()
 	nodes := testCluster(t, 2, nil)

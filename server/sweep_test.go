@@ -286,7 +286,6 @@ func TestStoppedSweepKeepsItsResults(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestSweepIsAJob(t *testing.T) {
 	t.Parallel()
 	n := testNode(t, "a", withTurnstile)

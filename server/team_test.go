@@ -48,8 +48,6 @@ func hasNodes(t *testing.T, n *Node, want ...int) {
 
 // A twin, a long run and a sweep of two owners share five nodes, and one of them loses a node with
 // its disk. The others do not roll back, and each has the results that it has alone.
-//
-//simnode:race
 func TestTeamSharesFiveNodesAndLosesOne(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()

@@ -78,7 +78,6 @@ func wantFullDisk(t *testing.T, err error) {
 	}
 }
 
-//simnode:race
 func TestAFullDiskInSetupLeavesNothingBehind(t *testing.T) {
 	o := colony(t)
 	o.Extra, o.Data = pagingSet(setting.On), o.Out+"-data"
@@ -89,7 +88,6 @@ func TestAFullDiskInSetupLeavesNothingBehind(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestARunResumesAfterItsPagingDiskWasFull(t *testing.T) {
 	for _, then := range []string{"", setting.Off} {
 		var full atomic.Bool
@@ -131,7 +129,6 @@ func TestARunResumesAfterItsPagingDiskWasFull(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestARepeatedCommandPagesItsFirstSetupToo(t *testing.T) {
 	o := colony(t)
 	o.Extra, o.Data, o.Resume = pagingSet(setting.On), t.TempDir(), true
@@ -144,7 +141,6 @@ func TestARepeatedCommandPagesItsFirstSetupToo(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestAPagingDirectoryMustBeUsedAndMustExist(t *testing.T) {
 	o := colony(t)
 	o.PagingDir = filepath.Join(t.TempDir(), "missing")

@@ -36,7 +36,6 @@ func TestRunFromBeforeACorrectionGoesOnAndKeepsItsWarning(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestLaterResumesStillNameAnEarlierBuild(t *testing.T) {
 	p := openedPlan(t, blocksOnNodes(t, 0, new(int)))
 	was := &spotcheck.Sample{Build: "earlier"}

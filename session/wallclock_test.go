@@ -16,7 +16,6 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-//simnode:race
 func TestWallClockReportsTheLag(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		began, behind := time.Now(), make(chan time.Duration, 10)
@@ -66,7 +65,6 @@ func TestWallClockEventsThatFailOrHangDisturbNoOther(t *testing.T) {
 	})
 }
 
-//simnode:race
 func TestWallClockContinuesWhileARunIsPaused(t *testing.T) {
 	clocks := make(chan sim.Clock)
 	model := sim.Define(sim.Model{Name: "beating"}, func(b *sim.Builder, _ *struct{}) error {

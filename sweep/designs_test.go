@@ -224,7 +224,6 @@ func TestFitFindsOptimaAndNamesDoubts(t *testing.T) {
 	mentions(t, got.Warnings, "nothing was fitted")
 }
 
-//simnode:race
 func TestStoppedFitGivesItsBestSoFar(t *testing.T) {
 	s := designed(t, fitRanges+"{minimize: bowl, survey: 4}", "")
 	ledger, closeFiles := NewScratchLedger(t.TempDir())

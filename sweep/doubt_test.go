@@ -240,7 +240,6 @@ func stopWhen(t *testing.T, o Options, reached func(Progress) bool) (context.Con
 // hanging.
 const hung = 1
 
-//simnode:race
 func TestTimeoutFailsRunsThatHang(t *testing.T) {
 	places := []string{"setup", "handler", "results"}
 	for _, where := range tier.Pick(places[1:2], places) {
@@ -321,7 +320,6 @@ func TestStatusNamesASlowRun(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestStoppedSweepWritesPartialResults(t *testing.T) {
 	set, release := hanging(t)
 	s, out, want := oddSweep(t, "replications: 6, outputs: [u]", set...), t.TempDir(), t.TempDir()

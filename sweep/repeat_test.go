@@ -137,7 +137,6 @@ func TestFewCostlyRunsAreNotRepeatedAndTheUserIsTold(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestForksThatAreRepeatedWithoutTheirCheckpointGetAWarning(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "as-run.yaml")
 	check(t, os.WriteFile(file, []byte("model: dice\nas_run:\n  from: base@2\n"), 0o600))

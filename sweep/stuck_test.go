@@ -5,7 +5,6 @@ import (
 	"testing"
 )
 
-//simnode:race
 func TestATimeoutNamesTheStuckHandler(t *testing.T) {
 	t.Parallel()
 	set, _ := hanging(t)

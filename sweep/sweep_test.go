@@ -143,7 +143,6 @@ func sameResults(t *testing.T, how, got, want string) {
 	}
 }
 
-//simnode:race
 func TestSameResultsOnAnyWorkersAndParts(t *testing.T) {
 	sections := []string{
 		"replications: 50, vary: {params.mean: [1, 2, 3]}, common: true",

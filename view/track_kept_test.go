@@ -30,7 +30,6 @@ func (b *bench) arrive(to sim.Time) {
 	b.await(func(*State) bool { return !b.run.moves.Wants() || b.run.moves.Until.Load() >= int64(to) })
 }
 
-//simnode:race
 func TestKeptMovesGiveTheTracksOfAReplayWithoutRunningOne(t *testing.T) {
 	for name, c := range map[string]struct {
 		setup

@@ -96,7 +96,6 @@ func script(t *testing.T, s setup, lines []expected) {
 	}
 }
 
-//simnode:race
 func TestSteps(t *testing.T) {
 	script(t, walkers(nil), []expected{
 		{Command{Action: "pause"}, "paused 0s+0 run 0s"},
@@ -119,7 +118,6 @@ func TestSteps(t *testing.T) {
 	})
 }
 
-//simnode:race
 func TestBreakpoints(t *testing.T) {
 	add := func(b Breakpoint) Command { return Command{Action: "break", Breakpoint: &b} }
 	next, none := Command{Action: "continue"}, Command{Action: "unbreak"}
@@ -162,8 +160,6 @@ func TestARunThatItsEntitiesStop(t *testing.T) {
 }
 
 // The view of a failed run can go back to any time before the failure.
-//
-//simnode:race
 func TestAFailingModel(t *testing.T) {
 	s := walkers(func(_ *sim.Builder, c *sim.Context) {
 		if c.Now() == second(22) {
@@ -196,7 +192,6 @@ func TestAFailingModel(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestEntityAndTrace(t *testing.T) {
 	b := watch(t, walkers(nil), 3)
 	b.goTo(second(12))
@@ -290,7 +285,6 @@ func TestEmptyCellsAreNotInFrames(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestSeriesAndMarks(t *testing.T) {
 	s := walkers(nil)
 	live := watch(t, s, 2)
@@ -343,7 +337,6 @@ func TestAReplayThatCannotFitIsRefused(t *testing.T) {
 	ask[Entity](b, "entity", "id=1")
 }
 
-//simnode:race
 func TestASlowRunIsBehind(t *testing.T) {
 	release := make(chan struct{})
 	b := watch(t, walkers(func(*sim.Builder, *sim.Context) { <-release }), 1)

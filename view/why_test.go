@@ -67,7 +67,6 @@ func pedigreeOf(c *Causes) string {
 	return names
 }
 
-//simnode:race
 func TestCausesAreThoseThatEventsCarry(t *testing.T) {
 	b := watch(t, pedigrees(), 2)
 	b.goTo(sim.Time(18 * sim.Second))

@@ -33,7 +33,6 @@ func TestLateCallIsNoticedOnce(t *testing.T) {
 	})
 }
 
-//simnode:race
 func TestCallThatReturnsIsNotLate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for took := range 8 * steps {

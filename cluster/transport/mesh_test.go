@@ -124,8 +124,6 @@ func TestResetsLoseAndDuplicateNothing(t *testing.T) {
 }
 
 // Messages from an old connection are delivered before those from a new one.
-//
-//simnode:race
 func TestOrderAcrossConnections(t *testing.T) {
 	n := newNetwork()
 	blocked, release := make(chan struct{}), make(chan struct{})
@@ -191,8 +189,6 @@ func TestHalfOpenConnectionIsRedialled(t *testing.T) {
 }
 
 // On a slow network, a frame may take longer than DeadAfter without breaking the connection.
-//
-//simnode:race
 func TestSlowFrameIsNotMistakenForSilence(t *testing.T) {
 	t.Parallel()
 	n := newNetwork()
@@ -235,8 +231,6 @@ func TestRestartCallsReplaced(t *testing.T) {
 }
 
 // Boot creates the link, so a caller that waits for the boot ID need not send anything.
-//
-//simnode:race
 func TestBootCreatesTheLink(t *testing.T) {
 	n := newNetwork()
 	a := start(t, n, "a", "1")
@@ -248,8 +242,6 @@ func TestBootCreatesTheLink(t *testing.T) {
 }
 
 // A process that another has replaced under the same name is refused, and learns why.
-//
-//simnode:race
 func TestReplacedProcessIsRefused(t *testing.T) {
 	n := newNetwork()
 	a := start(t, n, "a", "1")
@@ -286,7 +278,6 @@ func TestForgottenLinkStartsOver(t *testing.T) {
 	b.wants(t, "a", 7, sizes)
 }
 
-//simnode:race
 func TestOtherVersionIsRefused(t *testing.T) {
 	n := newNetwork()
 	a := start(t, n, "a", "1")
@@ -311,7 +302,6 @@ func TestOtherVersionIsRefused(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestOtherClusterIsRefused(t *testing.T) {
 	n := newNetwork()
 	a := start(t, n, "a", "1")
@@ -332,8 +322,6 @@ func TestOtherClusterIsRefused(t *testing.T) {
 }
 
 // The node at an address must be the intended one, and the dialler must be known to it.
-//
-//simnode:race
 func TestWrongNodeIsRefused(t *testing.T) {
 	n := newNetwork()
 	a, b := start(t, n, "a", "1"), start(t, n, "b", "1")
@@ -359,7 +347,6 @@ func TestWrongNodeIsRefused(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestNodeThatMoves(t *testing.T) {
 	n := newNetwork()
 	a, b := start(t, n, "a", "1"), start(t, n, "b", "1")
@@ -452,8 +439,6 @@ func TestCloseEndsWaiters(t *testing.T) {
 }
 
 // A node that connects is dialled back immediately, regardless of the backoff.
-//
-//simnode:race
 func TestNodeThatComesBackIsDialledAtOnce(t *testing.T) {
 	n := newNetwork()
 	a := start(t, n, "a", "1", func(_ *Options, m *MeshOptions) { m.BackoffMin, m.BackoffMax = time.Hour, time.Hour })

@@ -7,7 +7,6 @@ import (
 	"time"
 )
 
-//simnode:race
 func TestBothSidesNameATLSMismatch(t *testing.T) {
 	n := newNetwork()
 	a := start(t, n, "a", "1", secure(newAuthority(t).config(t, "", "a")))

@@ -104,7 +104,6 @@ func TestLayers(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestStreamsAreCapped(t *testing.T) {
 	n := newNetwork()
 	a := start(t, n, "a", "1")
@@ -128,7 +127,6 @@ func TestStreamsAreCapped(t *testing.T) {
 	b.wants(t, "a", 10, sizes)
 }
 
-//simnode:race
 func TestCertificatesNameNodes(t *testing.T) {
 	ca, other := newAuthority(t), newAuthority(t)
 	n := newNetwork()
@@ -192,7 +190,6 @@ func TestCertificatesNameNodes(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestUsersCertificateServesNoNode(t *testing.T) {
 	dir := t.TempDir()
 	// The certificate of "old" lists the host b, because b has no certificate yet.
@@ -303,8 +300,6 @@ func flood(addr string, way int, ended <-chan struct{}) {
 }
 
 // A malformed frame from an admitted node closes its connection, but not the link.
-//
-//simnode:race
 func TestMalformedFrameClosesOnlyItsConnection(t *testing.T) {
 	n := newNetwork()
 	a, b := start(t, n, "a", "1"), start(t, n, "b", "1")
@@ -426,8 +421,6 @@ func descriptors(t testing.TB) int {
 
 // A hundred nodes that join and leave leak nothing on the remaining node, once it has forgotten
 // them.
-//
-//simnode:race
 func TestJoinsAndLeavesLeaveNothing(t *testing.T) {
 	n := newNetwork()
 	a := start(t, n, "a", "1")

@@ -50,7 +50,6 @@ func (s *server) orphan() {
 	}
 }
 
-//simnode:race kubernetes
 func TestJobOwnsAllButTheClaim(t *testing.T) {
 	s := newServer(t)
 	s.start(Created, everything()...)
@@ -62,7 +61,6 @@ func TestJobOwnsAllButTheClaim(t *testing.T) {
 	s.wantOwned()
 }
 
-//simnode:race kubernetes
 func TestDeleteLeavesThePodsTheirObjectsUntilTheyEnd(t *testing.T) {
 	s := newServer(t)
 	s.start(Created)
@@ -72,7 +70,6 @@ func TestDeleteLeavesThePodsTheirObjectsUntilTheyEnd(t *testing.T) {
 	}
 }
 
-//simnode:race kubernetes
 func TestJobRunsEvenIfItCannotOwn(t *testing.T) {
 	s := newServer(t)
 	s.refuses["PATCH secrets/town"] = http.StatusForbidden
@@ -82,7 +79,6 @@ func TestJobRunsEvenIfItCannotOwn(t *testing.T) {
 	}
 }
 
-//simnode:race kubernetes
 func TestObjectsWithoutAnOwnerAreTakenOver(t *testing.T) {
 	s := newServer(t)
 	s.start(Created)
@@ -165,7 +161,6 @@ func TestOnlyOneOfTwoCreatesTheJob(t *testing.T) {
 	}
 }
 
-//simnode:race kubernetes
 func TestStorageValuesAreAppliedOrRefused(t *testing.T) {
 	const claim = "persistentvolumeclaims/town-store"
 	for _, outcome := range []Outcome{Attached, Created} {
@@ -202,8 +197,6 @@ func TestStorageValuesAreAppliedOrRefused(t *testing.T) {
 }
 
 // The hashes are those of the releases, whose pods are not told their address.
-//
-//simnode:race kubernetes
 func TestJobsOfOlderChartsKeepTheirIdentity(t *testing.T) {
 	s := newServer(t)
 	for value, want := range map[string]string{
@@ -219,7 +212,6 @@ func TestJobsOfOlderChartsKeepTheirIdentity(t *testing.T) {
 	}
 }
 
-//simnode:race kubernetes
 func TestMissingClaimIsRefusedBeforeAnythingIsCreated(t *testing.T) {
 	s := newServer(t)
 	_, err := s.Apply(t.Context(), s.release("storage.existingClaim=shraed"), nil, true)
@@ -227,7 +219,6 @@ func TestMissingClaimIsRefusedBeforeAnythingIsCreated(t *testing.T) {
 	s.wrote()
 }
 
-//simnode:race kubernetes
 func TestScenarioIsThatOfTheExistingJob(t *testing.T) {
 	s := newServer(t)
 	if packed, args := s.Scenario(t.Context(), "town"); packed != nil || args != nil {

@@ -41,7 +41,6 @@ func TestKubeconfig(t *testing.T) {
 	}
 }
 
-//simnode:race kubernetes
 func TestApplyAgain(t *testing.T) {
 	s := newServer(t)
 	s.start(Created)
@@ -64,7 +63,6 @@ func TestApplyAgain(t *testing.T) {
 	s.wrote("PATCH jobs/town", "PATCH jobs/town")
 }
 
-//simnode:race kubernetes
 func TestParallelismMayChange(t *testing.T) {
 	s := newServer(t)
 	s.start(Created, "shape=sweep")
@@ -77,7 +75,6 @@ func TestParallelismMayChange(t *testing.T) {
 	}
 }
 
-//simnode:race kubernetes
 func TestKueueDecidesOnSuspension(t *testing.T) {
 	s := newServer(t)
 	s.start(Created, "queueName=q")
@@ -89,7 +86,6 @@ func TestKueueDecidesOnSuspension(t *testing.T) {
 	s.wrote()
 }
 
-//simnode:race kubernetes
 func TestRefusedReleaseLeavesNothing(t *testing.T) {
 	for want, prepare := range map[string]func(*server){
 		"belongs to something else": func(s *server) { s.set("services/town", "metadata.name", "town") },
@@ -107,7 +103,6 @@ func TestRefusedReleaseLeavesNothing(t *testing.T) {
 	}
 }
 
-//simnode:race kubernetes
 func TestDeleteKeepsOnlyTheClaim(t *testing.T) {
 	s := newServer(t)
 	s.start(Created, "networkPolicy.enabled=true", "monitoring.podMonitor=true", "scenario.builtin=", "scenario.text=x")
@@ -172,7 +167,6 @@ func TestFollow(t *testing.T) {
 	}
 }
 
-//simnode:race kubernetes
 func TestFollowEndsEarly(t *testing.T) {
 	for want, event := range map[string]func(s *server, cancel func()){
 		"canceled":     func(_ *server, cancel func()) { cancel() },

@@ -21,7 +21,6 @@ func endedBy(reason, message string, end object) object {
 
 const overLimit = "Pod ephemeral local storage usage exceeds the total limit of containers 1Gi. "
 
-//simnode:race kubernetes
 func TestStatusSaysWhyKubernetesEndedAPod(t *testing.T) {
 	asked := object{"exitCode": 75, "reason": "Error", "message": "asked to stop"}
 	unknown := object{"exitCode": 137, "reason": "ContainerStatusUnknown", "message": "not located"}
@@ -58,7 +57,6 @@ func TestStatusSaysWhyKubernetesEndedAPod(t *testing.T) {
 	}
 }
 
-//simnode:race kubernetes
 func TestFailedJobSaysWhyKubernetesEndedItsPods(t *testing.T) {
 	s := newServer(t)
 	s.start(Created)

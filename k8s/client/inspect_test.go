@@ -60,7 +60,6 @@ func lostPod() object {
 	return p
 }
 
-//simnode:race kubernetes
 func TestClaimLeadsToTheWorkOfAJobThatIsGone(t *testing.T) {
 	s := startStored(t, fileSet{summaryKey: sweepSummary}, "image=first:1")
 	s.loseJob()
@@ -104,8 +103,6 @@ func TestClaimLeadsToTheWorkOfAJobThatIsGone(t *testing.T) {
 }
 
 // In the fake server, the UID of every Job is "uid".
-//
-//simnode:race kubernetes
 func TestFollowAsksTheStoreAboutAJobThatIsGone(t *testing.T) {
 	done := fileSet{summaryKey: runSummary}
 	for _, c := range []struct {
@@ -137,7 +134,6 @@ func TestFollowAsksTheStoreAboutAJobThatIsGone(t *testing.T) {
 	}
 }
 
-//simnode:race kubernetes
 func TestResultsCountAlthoughAPodIsLost(t *testing.T) {
 	for name, c := range map[string]struct {
 		shape     string
@@ -159,7 +155,6 @@ func TestResultsCountAlthoughAPodIsLost(t *testing.T) {
 	}
 }
 
-//simnode:race kubernetes
 func TestResultsOfAnEarlierSweepDoNotCount(t *testing.T) {
 	s := startStored(t, union(fileSet{summaryKey: sweepSummary}, attempt(1, "earlier", "part-1", 0, ""), attempt(2, "uid", "part-1", killed, "")), "shape=sweep")
 	s.setPod(lostPod())
@@ -168,7 +163,6 @@ func TestResultsOfAnEarlierSweepDoNotCount(t *testing.T) {
 	}
 }
 
-//simnode:race kubernetes
 func TestOnlyPodsOnSilentNodesAreLost(t *testing.T) {
 	conditions := func(ready, reason, containers string) []object {
 		return []object{{"type": "Ready", "status": ready, "reason": reason}, {"type": "ContainersReady", "status": containers}}
@@ -214,7 +208,6 @@ func TestStopSaysThatItWaitsForALostPod(t *testing.T) {
 	}
 }
 
-//simnode:race kubernetes
 func TestReasonOfAFailureComesFromPodsOrTheStore(t *testing.T) {
 	s := startStored(t, attempt(1, "uid", "town-1", 74, "disk full"))
 	s.set("jobs/town", "status.failedIndexes", "1")
@@ -232,7 +225,6 @@ func TestReasonOfAFailureComesFromPodsOrTheStore(t *testing.T) {
 	s.wrote()
 }
 
-//simnode:race kubernetes
 func TestEraseRefusesAPlaceInUse(t *testing.T) {
 	s := startStored(t, fileSet{summaryKey: runSummary})
 	erase := func(name string, onlyShow bool, want string, assignments ...string) {
@@ -264,7 +256,6 @@ func TestEraseRefusesAPlaceInUse(t *testing.T) {
 	erase("town", false, "no simnode data")
 }
 
-//simnode:race kubernetes
 func TestTransferPodWaitsForNothingOfTheJob(t *testing.T) {
 	s := startStored(t, nil, "schedulerName=volcano", "scenario.builtin=", "scenario.text=x",
 		`podLabels={kueue.x-k8s.io/podset: main, scheduling.x-k8s.io/pod-group: g, azure.workload.identity/use: "true"}`,
@@ -288,7 +279,6 @@ func TestTransferPodWaitsForNothingOfTheJob(t *testing.T) {
 	}
 }
 
-//simnode:race kubernetes
 func TestStatusNeedsNoRightToStartPods(t *testing.T) {
 	s := startStored(t, nil)
 	s.end("Failed", "too often")
@@ -298,7 +288,6 @@ func TestStatusNeedsNoRightToStartPods(t *testing.T) {
 	}
 }
 
-//simnode:race kubernetes
 func TestImageOfAnEarlierReleaseIsNamed(t *testing.T) {
 	s := startStored(t, fileSet{summaryKey: runSummary}, "image=old:1")
 	s.sends = []byte("Copy files from and to a store, inside a pod\n")
@@ -312,7 +301,6 @@ func TestImageOfAnEarlierReleaseIsNamed(t *testing.T) {
 	}
 }
 
-//simnode:race kubernetes
 func TestWorkThatEndsWhileItIsReadHasNotFailed(t *testing.T) {
 	s := startStored(t, attempt(1, "uid", "town-0", killed, ""))
 	s.before = func(_ http.ResponseWriter, _ *http.Request, key string) bool {
@@ -326,7 +314,6 @@ func TestWorkThatEndsWhileItIsReadHasNotFailed(t *testing.T) {
 	}
 }
 
-//simnode:race kubernetes
 func TestRefusedJobDoesNotHideTheResultsAtItsPlace(t *testing.T) {
 	s := startStored(t, fileSet{summaryKey: runSummary})
 	s.end("Failed", "failed with exit code 2")

@@ -105,7 +105,6 @@ func TestLoginMayTakeLongerThanARequest(t *testing.T) {
 	}
 }
 
-//simnode:race kubernetes
 func TestRequestsTimeOut(t *testing.T) {
 	s := newServer(t)
 	s.requestTimeout = 10 * time.Millisecond
@@ -128,7 +127,6 @@ func TestOneRetryAfterA401(t *testing.T) {
 	}
 }
 
-//simnode:race kubernetes
 func TestAwaitOutlastsALoginThatFailsForAWhile(t *testing.T) {
 	g := newGuarded(t, "good", plugin(t.TempDir(), "[ -e asked ] || { touch asked; exit 1; }; give good"))
 	g.poll, g.silence = time.Millisecond, time.Hour

@@ -74,7 +74,6 @@ func TestLogsNeitherRepeatNorLoseLines(t *testing.T) {
 	}
 }
 
-//simnode:race kubernetes
 func TestLogsGoOnAfterARotation(t *testing.T) {
 	s := newServer(t)
 	s.kubelet([]string{"0.1 old", "0.2 new"}, func(w http.ResponseWriter, _ *http.Request, n int, text string) {
@@ -89,8 +88,6 @@ func TestLogsGoOnAfterARotation(t *testing.T) {
 }
 
 // The first stream brings a line and then stays open, like that of a lost machine.
-//
-//simnode:race kubernetes
 func TestLogsEnd(t *testing.T) {
 	replace := func(s *server) { s.exit("b", 0) }
 	for name, c := range map[string]struct {
@@ -134,7 +131,6 @@ func TestLogsEnd(t *testing.T) {
 	}
 }
 
-//simnode:race kubernetes
 func TestLogsHaveTheLastWordsOfAPodWhoseJobHasFailed(t *testing.T) {
 	s := newServer(t)
 	s.kubelet([]string{"1 first", "2 last"}, func(w http.ResponseWriter, _ *http.Request, n int, text string) {
@@ -151,7 +147,6 @@ func TestLogsHaveTheLastWordsOfAPodWhoseJobHasFailed(t *testing.T) {
 	}
 }
 
-//simnode:race kubernetes
 func TestLogsWaitForAKubeletThatIsAway(t *testing.T) {
 	s := newServer(t)
 	s.kubelet([]string{"1 back"}, func(w http.ResponseWriter, _ *http.Request, n int, text string) {

@@ -112,7 +112,6 @@ func (s *server) hasResults() bool {
 	return err == nil
 }
 
-//simnode:race kubernetes
 func TestJobIsReplacedForWhatDoesNotChangeTheAnswer(t *testing.T) {
 	s := studyWithResults(t)
 	q := request{values: "image=a:1"}

@@ -26,7 +26,6 @@ func (s *server) serveReview(w http.ResponseWriter, r *http.Request) {
 	fmt.Fprintf(w, `{"status": {"allowed": %t}}`, !slices.Contains(s.lacks, a.Verb+" "+path.Join(a.Resource, a.Subresource)))
 }
 
-//simnode:race kubernetes
 func TestAllMissingRightsAreNamedBeforeAnythingIsCreated(t *testing.T) {
 	s := newServer(t)
 	s.lacks = []string{"get jobs", "create secrets", "patch secrets", "create pods/exec", "create podmonitors", "list events"}
@@ -38,7 +37,6 @@ func TestAllMissingRightsAreNamedBeforeAnythingIsCreated(t *testing.T) {
 	}
 }
 
-//simnode:race kubernetes
 func TestRunNeedsNoRightsToWhatItDoesNotUse(t *testing.T) {
 	s := newServer(t)
 	s.lacks = []string{"create secrets", "get persistentvolumeclaims", "delete jobs", "get pods/exec", "list events"}
@@ -46,7 +44,6 @@ func TestRunNeedsNoRightsToWhatItDoesNotUse(t *testing.T) {
 	s.start(Created, "security.existingSecret=mine", "storage.existingClaim=mine")
 }
 
-//simnode:race kubernetes
 func TestRunStartsIfRightsCannotBeChecked(t *testing.T) {
 	s := newServer(t)
 	s.before = func(w http.ResponseWriter, _ *http.Request, key string) bool {
@@ -58,7 +55,6 @@ func TestRunStartsIfRightsCannotBeChecked(t *testing.T) {
 	s.start(Created)
 }
 
-//simnode:race kubernetes
 func TestRoleCoversEveryObjectOfARelease(t *testing.T) {
 	text, err := Role("123")
 	var role rbacv1.Role

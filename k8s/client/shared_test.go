@@ -81,7 +81,6 @@ func TestSharedFileTravelsOnceAndGoesWithItsLastStudy(t *testing.T) {
 	wantFiles(t, filepath.Join(s.store, sharing.Dir, filesDir))
 }
 
-//simnode:race kubernetes
 func TestSharedPlaceDropsReplacedProgramsAndCutFiles(t *testing.T) {
 	s, sent := newServer(t), 0
 	table := sharedText("a table", &sent)
@@ -102,7 +101,6 @@ func TestSharedPlaceDropsReplacedProgramsAndCutFiles(t *testing.T) {
 	wantFiles(t, filepath.Join(s.store, sharing.Dir, filesDir), left...)
 }
 
-//simnode:race kubernetes
 func TestStudyThatIsRefusedTheSharedPlaceKeepsItsOwn(t *testing.T) {
 	s := newServer(t)
 	writeFiles(t, s.store, fileSet{sharing.Dir: "not a directory"})
@@ -165,7 +163,6 @@ func storeInputs(t *testing.T, o session.Options, bundle []byte, results string)
 	return whole
 }
 
-//simnode:race kubernetes
 func TestFetchTakesLargeTablesFromThisMachine(t *testing.T) {
 	o, bundle := largeScenario(t)
 	table := scenario.LargeTables(bundle)[0]

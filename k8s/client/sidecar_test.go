@@ -36,7 +36,6 @@ func TestJobEndsBesideASidecar(t *testing.T) {
 	}
 }
 
-//simnode:race kubernetes
 func TestHeldPodIsDeletedIfTheJobWaitsForIt(t *testing.T) {
 	for _, code := range []int{0, 75, 137} {
 		s := newServer(t)
@@ -55,7 +54,6 @@ func TestHeldPodIsDeletedIfTheJobWaitsForIt(t *testing.T) {
 	}
 }
 
-//simnode:race kubernetes
 func TestHeldPodThatCannotBeDeletedEndsTheWait(t *testing.T) {
 	s := newServer(t)
 	s.start(Created)
@@ -67,7 +65,6 @@ func TestHeldPodThatCannotBeDeletedEndsTheWait(t *testing.T) {
 	}
 }
 
-//simnode:race kubernetes
 func TestPartIsDoneAlthoughItsSidecarFailedItsPod(t *testing.T) {
 	s := newServer(t)
 	s.start(Created, "shape=sweep", "sweep.parts=2")
@@ -85,7 +82,6 @@ func TestPartIsDoneAlthoughItsSidecarFailedItsPod(t *testing.T) {
 	}
 }
 
-//simnode:race kubernetes
 func TestFollowEndsASweepWhosePartFailedTooOften(t *testing.T) {
 	s := newServer(t)
 	s.start(Created, "shape=sweep", "sweep.parts=2")

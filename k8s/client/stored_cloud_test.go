@@ -67,14 +67,12 @@ func objectStore(t *testing.T, files fileSet) (query string, left func() []strin
 	return "?region=r&endpoint=" + web.URL, left
 }
 
-//simnode:race kubernetes
 func TestOnlyWhatSimnodeWroteIsListedAndErasedInABucket(t *testing.T) {
 	all, _ := sharedStore()
 	query, left := objectStore(t, all)
 	checkSurveyAndErase(t, func(path string) string { return "s3://b" + path + query }, left)
 }
 
-//simnode:race kubernetes
 func TestObjectStoreNeedsNoJob(t *testing.T) {
 	query, left := objectStore(t, fileSet{"team/town/" + summaryKey: runSummary, "town/" + summaryKey: sweepSummary})
 	s := newServer(t)
@@ -95,7 +93,6 @@ func TestObjectStoreNeedsNoJob(t *testing.T) {
 	}
 }
 
-//simnode:race kubernetes
 func TestAPodWithoutAHomeFetchesALargeTableOnce(t *testing.T) {
 	o, bundle := largeScenario(t)
 	table := scenario.LargeTables(bundle)[0]
@@ -118,7 +115,6 @@ func TestAPodWithoutAHomeFetchesALargeTableOnce(t *testing.T) {
 	must(t, load(fileSet{}))
 }
 
-//simnode:race kubernetes
 func TestStudiesInABucketShareATable(t *testing.T) {
 	tier.Full(t)
 	o, bundle := largeScenario(t)

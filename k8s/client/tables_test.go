@@ -57,7 +57,6 @@ func largeScenario(t *testing.T) (session.Options, []byte) {
 	return o, plan.Bundle
 }
 
-//simnode:race kubernetes
 func TestALargeTableIsUploadedOnce(t *testing.T) {
 	o, bundle := largeScenario(t)
 	table := scenario.LargeTables(bundle)[0]
@@ -85,10 +84,8 @@ func TestALargeTableIsUploadedOnce(t *testing.T) {
 	wantFiles(t, filepath.Join(s.store, ".shared", "tables"))
 }
 
-//simnode:race kubernetes
 func TestFetchCheckpoint(t *testing.T) { checkFetchCheckpoint(t, false) }
 
-//simnode:race kubernetes
 func TestFetchCheckpointWithASharedTable(t *testing.T) {
 	tier.Full(t)
 	checkFetchCheckpoint(t, true)

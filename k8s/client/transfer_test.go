@@ -78,7 +78,6 @@ func TestFetch(t *testing.T) {
 	}
 }
 
-//simnode:race kubernetes
 func TestFetchBringsTheScenarioAsItRan(t *testing.T) {
 	s, j, dir := finished(t)
 	writeFiles(t, dir, map[string]string{asrun.Scenario: string(asrun.Seal([]byte("earlier\n")))})
@@ -94,7 +93,6 @@ func TestFetchBringsTheScenarioAsItRan(t *testing.T) {
 	}
 }
 
-//simnode:race kubernetes
 func TestBadStreamChangesNothing(t *testing.T) {
 	stream := func(headers ...tar.Header) []byte {
 		var b bytes.Buffer
@@ -156,7 +154,6 @@ func TestSplitPlace(t *testing.T) {
 	}
 }
 
-//simnode:race kubernetes
 func TestTransferPodIsNoRank(t *testing.T) {
 	objects := newServer(t).release("podLabels.identity=store", "storage.url=s3://b/p?region=r", "storage.credentialsSecret=keys")
 	job, err := identify(unstructured.Unstructured{Object: objects[len(objects)-1]})

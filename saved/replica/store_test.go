@@ -215,7 +215,6 @@ func TestCopiesThatCannotBeMade(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestCopyOfAnEarlierEpochIsRefused(t *testing.T) {
 	p := newPair(t)
 	p.b.Begin(8)

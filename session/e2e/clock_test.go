@@ -12,7 +12,6 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
-//simnode:race
 func TestWallTimeLeavesOutPauses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx := t.Context()

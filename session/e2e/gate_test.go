@@ -66,7 +66,6 @@ func push(cart string, right any) participant.Input {
 	return participant.Input{Entity: cart, Name: "push", Values: map[string]any{"right": right}}
 }
 
-//simnode:race
 func TestAParticipantThatOnlyStepsGetsTheFreeRun(t *testing.T) {
 	for _, file := range []string{"boids", "wolf-sheep", "traffic-town", "wildfire", "lanchester"} {
 		o := session.Options{Models: models.All(), File: file, Record: "off", Out: t.TempDir(), End: "30 s"}
@@ -118,7 +117,6 @@ func TestBadInputsAreRefusedByNameAndTheRunGoesOn(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestSimultaneousInputsAreOrderedByParticipant(t *testing.T) {
 	digests := map[string]bool{}
 	for _, order := range [][]string{{"a", "b"}, {"b", "a"}} {
@@ -245,7 +243,6 @@ func TestAParticipantDoesAnUnfinishedStepAgain(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestASilentParticipantIsNamedAndThenReleasedOrStopsTheRun(t *testing.T) {
 	for _, release := range []bool{true, false} {
 		var mu sync.Mutex

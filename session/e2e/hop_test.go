@@ -42,7 +42,6 @@ func hoppers(starts *atomic.Int64) sim.Model {
 	})
 }
 
-//simnode:race
 func TestLongJumpsGiveOneAnswerInEveryBackend(t *testing.T) {
 	tier.Full(t)
 	file := filepath.Join(t.TempDir(), "s.yaml")

@@ -192,7 +192,6 @@ func imported(t *testing.T, data string) string {
 	return dir
 }
 
-//simnode:race
 func TestARunWithParticipantsGoesOnFromItsDirectoryArchiveAndExport(t *testing.T) {
 	o := stoppedTill(t)
 	copied := t.TempDir()

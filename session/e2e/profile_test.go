@@ -202,7 +202,6 @@ func checkAdvances(t *testing.T, times []sim.Time, end sim.Time) {
 	}
 }
 
-//simnode:race
 func TestAdvancedSeesEachCommittedTime(t *testing.T) {
 	o := dozing(t)
 	o.Regions, o.Workers = 2, 2

@@ -65,7 +65,6 @@ func wantReplayOfJob(t *testing.T, job *session.Job) {
 	wantSameAccount(t, s, again)
 }
 
-//simnode:race
 func TestAJobStretchesThroughAChangeOfLeaderAndAResume(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()

@@ -184,7 +184,6 @@ func TestTheSettingLimitsTheStretchAndTheUserIsToldIfThatIsTooLittle(t *testing.
 	}
 }
 
-//simnode:race
 func TestAStretchedRunResumesForksAndGetsALaterEnd(t *testing.T) {
 	t.Parallel()
 	o, said := overloaded(t, "10 min")

@@ -17,7 +17,6 @@ func (*documentParams) Sections() []string            { return nil }
 func (*documentParams) Schema() map[string]any        { return nil }
 func (p *documentParams) Read(doc *scenario.Document) { p.doc = doc }
 
-//simnode:race
 func TestSetupAndResultsKeepToTheWorkerLimit(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "s.yaml")
 	if err := os.WriteFile(path, []byte("{model: idle, end: 1 s}"), 0o600); err != nil {

@@ -120,7 +120,6 @@ func beacons() sim.Model {
 	})
 }
 
-//simnode:race
 func TestTracksFollowTheOrderInWhichEventsRan(t *testing.T) {
 	o := session.Options{Models: []sim.Model{beacons()}, Out: t.TempDir(), File: scenarioFile(t,
 		"model: beacons\nstart: 2001-09-09 01:46:40\nend: 12 s\nrecord: {tracks: [geojson], level: raw, formats: [csv, parquet]}\n")}

@@ -303,7 +303,6 @@ func TestEditorNamesWhatIsNoFile(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestARunFromTheEditorHasTheDigestOfTheFile(t *testing.T) {
 	for _, text := range []string{flock, "model: phold\nend: 2 s\nparams: {entities: 20}\n"} {
 		e := editText(t, text)

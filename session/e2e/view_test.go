@@ -58,8 +58,6 @@ func TestViewLeadsARunWithoutPausingIt(t *testing.T) {
 
 // A view falls back to the start if a checkpoint cannot be read, so only this test shows that
 // checkpoints are readable.
-//
-//simnode:race
 func TestReplaysStartAtStoredCheckpoints(t *testing.T) {
 	ctx, o := t.Context(), viewedOptions(t)
 	o.Data, o.Regions, o.Paused = filepath.Join(t.TempDir(), "data"), 4, true

@@ -79,7 +79,6 @@ func TestStatusShowsTheFederationsOfAnRTI(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestRunNamesTheFederateItWaitsForAndResumesWithoutIt(t *testing.T) {
 	t.Parallel()
 	data := filepath.Join(t.TempDir(), "data")

@@ -10,8 +10,6 @@ import (
 )
 
 // The jobs of alice and bob run side by side. The worker b is not the leader.
-//
-//simnode:race
 func TestATeamSeesWhoHasWhichNodeAndKeepsToItsLimits(t *testing.T) {
 	t.Parallel()
 	const secret = "-0123456789abcdef"

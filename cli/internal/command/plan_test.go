@@ -25,7 +25,6 @@ func planOf(t *testing.T, args ...string) (p planJSON) {
 	return p
 }
 
-//simnode:race
 func TestPlanOfAShortRunHasItsEventsAndWritesNothing(t *testing.T) {
 	file, _ := probeFile(t, "record: {level: raw}\n")
 	t.Chdir(filepath.Dir(file))

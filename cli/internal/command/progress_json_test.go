@@ -13,7 +13,6 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-//simnode:race
 func TestProgressForProgramsIsALineOfJSONEach(t *testing.T) {
 	var out bytes.Buffer
 	p := (&Console{Stderr: &out, progressJSON: true}).NewProgress(false)

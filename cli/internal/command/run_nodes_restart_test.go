@@ -85,8 +85,6 @@ func (r *onNodes) ends(code int) {
 
 // The node processes of a run are killed one after another, including the coordinator's. The run
 // recovers from a checkpoint, and its results equal those of an uninterrupted run.
-//
-//simnode:race
 func TestRunSurvivesSuccessiveNodeKills(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()

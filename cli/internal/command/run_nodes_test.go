@@ -208,8 +208,6 @@ func TestRunNodesInterrupted(t *testing.T) {
 }
 
 // A run whose parent process is killed leaves no node processes or node data behind.
-//
-//simnode:race
 func TestRunNodesKilled(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()
@@ -266,8 +264,6 @@ func TestRunNodesRefuses(t *testing.T) {
 }
 
 // A manually started node forms a single-node cluster and serves the cluster commands.
-//
-//simnode:race
 func TestNodeServesCommands(t *testing.T) {
 	t.Parallel()
 	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\n", "node.yaml": "cluster_name: north\nlog_level: warn\n"})

@@ -64,7 +64,6 @@ func TestASignalEndsASweepWhoseStoreHangs(t *testing.T) {
 	}
 }
 
-//simnode:race stores
 func TestAPartWhoseStoreFailsHasItsOwnExitCode(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()

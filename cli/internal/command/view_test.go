@@ -122,7 +122,6 @@ func (v *viewed) steerAround() {
 	v.says(Done, "pace none requested", "pace", "none")
 }
 
-//simnode:race
 func TestSteeringChangesNoResult(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()

@@ -14,7 +14,6 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-//simnode:race
 func TestTimesAreReadAsInATableOfInputs(t *testing.T) {
 	for _, text := range []string{"time,n\n8:02:30 am,1\n1:30,2\n90,3\n", "time (min),n\n1:30,1\n2.5,2\n", "time (mm:ss),n\n1:30,1\n"} {
 		const scenario = "start: 2020-06-30 08:00\nend: 91 min\n"
@@ -32,7 +31,6 @@ func TestTimesAreReadAsInATableOfInputs(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestMissingColumnsAreNamedOnce(t *testing.T) {
 	for _, c := range []struct {
 		options, text, said string
@@ -103,7 +101,6 @@ func TestResumedRunRepeatsWithoutItsPaceAndThenKeepsIt(t *testing.T) {
 	x.hasSaid("origin=now: the run continues at 1h")
 }
 
-//simnode:race
 func TestMarksThatMaySeparateThousandsAreNamed(t *testing.T) {
 	for _, c := range []struct{ lines, speeds, said string }{
 		{"1;1;1.500\n2;2;2.500\n", "[1.5 2.5]", `line 2: "1.500" is read as a decimal fraction`},
@@ -124,7 +121,6 @@ func TestMarksThatMaySeparateThousandsAreNamed(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestFileThatWasEditedOrIsAnotherFeedsIsRefused(t *testing.T) {
 	for _, pace := range []float64{0, 10} {
 		synctest.Test(t, func(t *testing.T) {

@@ -22,7 +22,6 @@ import (
 
 const second = sim.Time(sim.Second)
 
-//simnode:race
 func TestLinesAsPeopleWriteThemGiveTheSameInputs(t *testing.T) {
 	const plain = "time,n,speed,text\n1.5,1,2.5,\"é, \"\"b\"\"\"\n3,2,,\n"
 	wide, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(plain)
@@ -51,7 +50,6 @@ func TestLinesAsPeopleWriteThemGiveTheSameInputs(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestBadLinesAreCountedAndTheFirstNamed(t *testing.T) {
 	x := newTrial(t, "end: 10 s").start(0)
 	text := "a title\ntime,n,colour\n1,1,red\n\n2,2\n2,x,red\nsoon,3,red\n" + strings.Repeat("y", 3*maxLine) + "\n3,\"4,red\n{\"n\":\n" +
@@ -65,7 +63,6 @@ func TestBadLinesAreCountedAndTheFirstNamed(t *testing.T) {
 		"line 8 is bad: it is longer than 16 KiB", "line 9 is bad: its quotes", "only counted", `"colour"`, `"size"`)
 }
 
-//simnode:race
 func TestRefusalsNameTheirLines(t *testing.T) {
 	x := newTrial(t, "end: 10 s").start(0)
 	counts, _ := x.play(x.open("-", strings.NewReader("n,entity\n1,log\n2,lag\nx,log\n")))()
@@ -178,7 +175,6 @@ func TestTimePassesWithoutLinesAndFollowsPausesAndThePace(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestLiveLinesAreOnTimeWithinTheDelay(t *testing.T) {
 	for _, c := range []struct {
 		options, start string
@@ -361,7 +357,6 @@ func TestBadSpecsAreRefusedByName(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestFeedKnowsThatItHasLeft(t *testing.T) {
 	x := newTrial(t, "end: 1 h").start(1)
 	for _, want := range []bool{false, true} {

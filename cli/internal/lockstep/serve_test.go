@@ -163,7 +163,6 @@ func toGroup(numbers []float64, rest ...byte) []byte {
 	return append(appendWords([]byte{9, 0, 0, 0, 0, 0, 0, 0}, numbers), rest...)
 }
 
-//simnode:race
 func TestAFailureEndsOnlyItsRunAndASnapshotRevivesIt(t *testing.T) {
 	for what, want := range map[string]string{"panic": "as ordered (in entity 1", "exit": "runtime.Goexit"} {
 		c := serve(t, 0)
@@ -221,7 +220,6 @@ func TestAnInterruptedRunTakesInputsFromWhereItStopped(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestAStepEndsAtTheNextAskAndAnswersOnlyThoseWhoAsked(t *testing.T) {
 	const (
 		count = 0
@@ -282,7 +280,6 @@ func TestAFailureInOneOfManyEnvironmentsNamesItUntilAReset(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestAStreamThatIsNoRequestEndsTheServer(t *testing.T) {
 	c := serve(t, 0)
 	if _, err := c.out.Write([]byte("hello, world\n")); err != nil {
@@ -331,7 +328,6 @@ func (c *client) survives(request []byte) {
 	}
 }
 
-//simnode:race
 func TestDamagedRequestsAreAnswered(t *testing.T) {
 	valid := fuzzed()
 	for seed := range uint64(10) {

@@ -54,7 +54,6 @@ func TestEachEndsAsItsTaskDoes(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestALedgerComputesTheTimeOfATeam(t *testing.T) {
 	rapid.Check(t, func(r *rapid.T) {
 		tasks := rapid.SliceOf(rapid.IntRange(0, 50)).Draw(r, "tasks")

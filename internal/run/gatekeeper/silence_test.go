@@ -50,7 +50,6 @@ func TestSilenceStopsTheRunOrReleasesTheParticipant(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestCallsRestartTheSilence(t *testing.T) {
 	watched(t, []gate.Terms{{Name: "pilot", Silence: time.Second}}, func(t *testing.T, k *Keeper, run *fakeRun, _ chan string) {
 		for range 5 {
@@ -64,8 +63,6 @@ func TestCallsRestartTheSilence(t *testing.T) {
 }
 
 // The tower has no limit, and holds the run.
-//
-//simnode:race
 func TestSilenceCountsOnlyWhileTheRunWaitsForTheParticipant(t *testing.T) {
 	watched(t, []gate.Terms{{Name: "pilot", Silence: time.Second}, tower}, func(t *testing.T, k *Keeper, run *fakeRun, _ chan string) {
 		exchange(t, k, request{Participant: "pilot", Until: second})
@@ -82,7 +79,6 @@ func TestSilenceCountsOnlyWhileTheRunWaitsForTheParticipant(t *testing.T) {
 	})
 }
 
-//simnode:race
 func TestParticipantInALongCallIsNotSilent(t *testing.T) {
 	watched(t, []gate.Terms{{Name: "pilot", Silence: time.Second}}, func(t *testing.T, k *Keeper, run *fakeRun, _ chan string) {
 		k.called("pilot", 1)
@@ -98,7 +94,6 @@ func TestParticipantInALongCallIsNotSilent(t *testing.T) {
 	})
 }
 
-//simnode:race
 func TestCompleteRunIsNotStopped(t *testing.T) {
 	watched(t, []gate.Terms{{Name: "pilot", Silence: time.Second}}, func(t *testing.T, k *Keeper, run *fakeRun, notices chan string) {
 		exchange(t, k, request{Participant: "pilot", Until: end})

@@ -87,7 +87,6 @@ func with(pdu []byte, offset int, value byte) []byte {
 	return pdu
 }
 
-//simnode:race
 func TestExpendablesHitNothing(t *testing.T) {
 	const target = `model: platforms
 space: {kind: earth}

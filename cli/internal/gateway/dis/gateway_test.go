@@ -72,8 +72,6 @@ func TestASensorSeesWhatIsReceivedAndTheJournalRepeatsIt(t *testing.T) {
 }
 
 // Another participant reads where the entities truly are.
-//
-//simnode:race
 func TestBothSidesReckonRightlyAtAnyPace(t *testing.T) {
 	for _, pace := range []float64{0.5, 1, 20} {
 		synctest.Test(t, func(t *testing.T) {
@@ -148,7 +146,6 @@ func plot(t *testing.T, s entityState, options string, pace float64, end sim.Dur
 	return worst, x
 }
 
-//simnode:race
 func TestARadarHasAnEntityWithinTheThreshold(t *testing.T) {
 	at := sim.Vec{X: 7, Y: 80, Z: 9000}
 	for _, c := range []struct {
@@ -180,7 +177,6 @@ func TestARadarHasAnEntityWithinTheThreshold(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestAnEntityThatClimbsAboveItsMaxSpeedIsNamed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, at := bandit(1), sim.Vec{X: 7, Y: 80}
@@ -192,7 +188,6 @@ func TestAnEntityThatClimbsAboveItsMaxSpeedIsNamed(t *testing.T) {
 	})
 }
 
-//simnode:race
 func TestAnEntityAboveItsMaxSpeedIsNotLeftBehind(t *testing.T) {
 	// A ship of the scenario goes at 51 m/s at most. The faster one must be replaced.
 	for speed, within := range map[float64]float64{70: 40, 400: 6 * 400} {
@@ -238,7 +233,6 @@ func TestAPausedRunKeepsItsEntitiesAliveAndFrozen(t *testing.T) {
 	})
 }
 
-//simnode:race
 func TestAResumedRunKeepsTheEntitiesThatAreStillSent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g, w := wired(t, "")
@@ -290,7 +284,6 @@ func TestPDUsGoThroughSockets(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestWhatDoesNotFitTheRunIsRefused(t *testing.T) {
 	for options, want := range map[string]string{"": "--pace", ",origin=1:2": "flat", ",force.blu=1": `"blue"`, ",type.shp=1": `"ship"`} {
 		g, _ := wired(t, options)

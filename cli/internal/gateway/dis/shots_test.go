@@ -28,7 +28,6 @@ func (w *wire) events() []written {
 	return slices.DeleteFunc(slices.Clone(w.written), func(s written) bool { return s.data[2] == entityStateType })
 }
 
-//simnode:race
 func TestADetonationRemovesTheFrigateOfExerciseAlsoInAReplay(t *testing.T) {
 	frigate := entityID{1, 7400, 2}
 	near, far := centred(sim.Vec{X: -122, Y: 36.7003}), centred(sim.Vec{X: -122, Y: 36.7006})
@@ -101,7 +100,6 @@ func duel(t *testing.T) (sent []written) {
 	return sent
 }
 
-//simnode:race
 func TestRulesAnswerFireWithFireAndDetonations(t *testing.T) {
 	got := ""
 	for _, pdu := range duel(t)[1:] {
@@ -175,7 +173,6 @@ func TestAnExerciseStartsFreezesAndStopsTheRun(t *testing.T) {
 	})
 }
 
-//simnode:race
 func TestWhatIsNotUsedIsCountedByType(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g, w := wired(t, ",rate=1")

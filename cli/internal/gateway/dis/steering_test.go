@@ -7,7 +7,6 @@ import (
 	"time"
 )
 
-//simnode:race
 func TestWhatAnOrderAsksInVainIsNamedOnce(t *testing.T) {
 	const sends = 2
 	noon := clockTime{Hours: 12}

@@ -17,7 +17,6 @@ func (x *trial) connectEvolved() *peer {
 	return p
 }
 
-//simnode:race
 func TestRetractionHandlesAreOptionalOnlyInHLAEvolved(t *testing.T) {
 	t.Parallel()
 	getsHandle := func(p *peer) bool {
@@ -45,7 +44,6 @@ func TestRetractionHandlesAreOptionalOnlyInHLAEvolved(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestRunStartsWithoutAnEvolvedFederateThatWasResigned(t *testing.T) {
 	t.Parallel()
 	x := startWith(t, optionsFor(t, harbour), ",every=1s,settle=1h,linger=1ms")

@@ -83,7 +83,6 @@ func TestInputsTakeEffectAtTheirStampsAndRowsComeBack(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestDigestDependsOnNoArrivalAndIsThatOfTheReplay(t *testing.T) {
 	t.Parallel()
 	var digests []string
@@ -123,7 +122,6 @@ func TestDigestDependsOnNoArrivalAndIsThatOfTheReplay(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestSensorSeesAnObjectThatIsReckonedUntilItIsDeleted(t *testing.T) {
 	t.Parallel()
 	x := start(t, "")
@@ -140,7 +138,6 @@ func TestSensorSeesAnObjectThatIsReckonedUntilItIsDeleted(t *testing.T) {
 	x.end(p)
 }
 
-//simnode:race
 func TestLiveObjectsLeaveTheRecordedOnesTheirKeys(t *testing.T) {
 	t.Parallel()
 	var set []string
@@ -160,7 +157,6 @@ func TestLiveObjectsLeaveTheRecordedOnesTheirKeys(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestLateSubscribersAndRequestsGetWholeStatesAndOthersChanges(t *testing.T) {
 	t.Parallel()
 	x := start(t, ",federates=2")
@@ -177,7 +173,6 @@ func TestLateSubscribersAndRequestsGetWholeStatesAndOthersChanges(t *testing.T) 
 	x.end(early, late)
 }
 
-//simnode:race
 func TestMoreAttributesThanOneRequestReads(t *testing.T) {
 	t.Parallel()
 	scenario := "model: platforms\nend: 2 s\nplatforms: [{template: t4, name: Last}]\ntemplates:\n"
@@ -197,7 +192,6 @@ func TestMoreAttributesThanOneRequestReads(t *testing.T) {
 	x.end(p)
 }
 
-//simnode:race
 func TestRegionGetsAnObjectWhileItIsInside(t *testing.T) {
 	t.Parallel()
 	x := start(t, "")
@@ -233,7 +227,6 @@ func TestCrashedFederateLosesItsObjectsAndTheOthersGoOn(t *testing.T) {
 	x.hasSaid("was lost")
 }
 
-//simnode:race
 func TestBadMessagesAreNamedAndNothingIsReadForNobody(t *testing.T) {
 	t.Parallel()
 	x := start(t, "")
@@ -285,7 +278,6 @@ func TestFederateThatFloodsTheFutureIsRefusedAndTheRunGoesOn(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestFederateThatKnowsNeitherTheRunNorTime(t *testing.T) {
 	t.Parallel()
 	module := func(name string) []byte {
@@ -318,7 +310,6 @@ func TestFederateThatKnowsNeitherTheRunNorTime(t *testing.T) {
 	x.hasSaid(`expects "HLAinteger64Time"`)
 }
 
-//simnode:race
 func TestFederateThatStaysIsToldOfTheEnd(t *testing.T) {
 	t.Parallel()
 	x := startWith(t, optionsFor(t, harbour), ",every=5s,settle=1h,linger=1ms")

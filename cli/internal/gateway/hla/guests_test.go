@@ -6,7 +6,6 @@ import (
 	"testing"
 )
 
-//simnode:race
 func TestAnObjectAboveItsMaxSpeedIsNamedOnce(t *testing.T) {
 	t.Parallel()
 	// A ship goes at 200 m/s at most, and the space has no heights.
@@ -28,7 +27,6 @@ func TestAnObjectAboveItsMaxSpeedIsNamedOnce(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestAnObjectWithoutAVelocityIsNamedForItsPositionsUnlessItJumps(t *testing.T) {
 	t.Parallel()
 	for positions, want := range map[[4]float64]int{{0, 500, 1000, 1500}: 1, {0, 100, 9000, 9100}: 0} {

@@ -61,7 +61,6 @@ func (p *peer) next(name string) *fedpb.CallbackRequest {
 	return list[len(list)-1]
 }
 
-//simnode:race
 func TestRPRPlatformsAndShotsPassInLogicalTimeAndAreReplayed(t *testing.T) {
 	t.Parallel()
 	x := startWith(t, optionsFor(t, skirmish), patient+",origin=0:0,fom=testdata/rpr.xml")
@@ -173,7 +172,6 @@ func TestAnRPRFederateJoinsAPausedRunAndSteersIt(t *testing.T) {
 	x.hasSaid("entity types: tower 0 (unknown), boat 1.3 (guessed), ship 1.3 (guessed);")
 }
 
-//simnode:race
 func TestRPRExpendablesAndRepeatedDetonationsHitNothing(t *testing.T) {
 	t.Parallel()
 	const scenario = `model: platforms
@@ -203,7 +201,6 @@ platforms: [{template: boat, name: Tern, at: [0 m, 0 m]}]
 	}
 }
 
-//simnode:race
 func TestRPRPlatformsStayOutWithoutAnOriginOrIfToldSo(t *testing.T) {
 	t.Parallel()
 	for option, want := range map[string]string{"": "as in origin=", ",rpr=no": "which the run does not use"} {

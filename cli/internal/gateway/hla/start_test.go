@@ -31,7 +31,6 @@ func (p *peer) requests(c *class) {
 		Subject: fedpb.NewHandle(c.handle), Members: fedpb.NewHandleSet(c.handles...)}})
 }
 
-//simnode:race
 func TestObjectsComeBeforeTheStartPointAndTimeZeroStaysOpen(t *testing.T) {
 	t.Parallel()
 	x := start(t, "")
@@ -68,7 +67,6 @@ func TestLateJoinerThatHoldsTheRunIsAnsweredAndNobodyElse(t *testing.T) {
 	x.end(early, late)
 }
 
-//simnode:race
 func TestTrackThatBeginsLaterIsNoObjectAtTheStart(t *testing.T) {
 	t.Parallel()
 	o := optionsFor(t, "model: platforms\nend: 5 s\ntemplates: {ship: {}}\nplatforms: [{template: ship, tracks: t.csv}]\n")
@@ -81,7 +79,6 @@ func TestTrackThatBeginsLaterIsNoObjectAtTheStart(t *testing.T) {
 	x.end(p)
 }
 
-//simnode:race
 func TestRunStartsWithoutAFederateThatTheMOMHasResigned(t *testing.T) {
 	t.Parallel()
 	x := start(t, "")
@@ -121,7 +118,6 @@ func (p *peer) achieves(label string) {
 		SynchronizationPointAchieved: &fedpb.PointAchieved{Label: label, Successfully: true}})
 }
 
-//simnode:race
 func TestRunWaitsForEveryPhaseOfAStartUp(t *testing.T) {
 	t.Parallel()
 	x := startWith(t, optionsFor(t, harbour), ",every=1s,federates=2,settle=1ms,linger=1h")
@@ -146,7 +142,6 @@ func TestRunWaitsForEveryPhaseOfAStartUp(t *testing.T) {
 	x.hasSaid("use settle=T")
 }
 
-//simnode:race
 func TestPointForTheEndDoesNotHoldAFederationThatAdvances(t *testing.T) {
 	t.Parallel()
 	x := startWith(t, optionsFor(t, harbour), ",every=1s,federates=2,settle=1ms,linger=1h")

@@ -35,7 +35,6 @@ func TestABadCallGetsAnExceptionAndTheSessionGoesOn(t *testing.T) {
 	})
 }
 
-//simnode:race
 func TestHandshakesAreRefusedWithAReason(t *testing.T) {
 	withRig(t, func(r *rig) {
 		p := r.peer(0)
@@ -57,7 +56,6 @@ func TestHandshakesAreRefusedWithAReason(t *testing.T) {
 	})
 }
 
-//simnode:race
 func TestIdleConnectionsLockNobodyOutAndFillNoLog(t *testing.T) {
 	withRig(t, func(r *rig) {
 		start := time.Now()
@@ -140,7 +138,6 @@ func TestAFloodSlowsDownToItsSubscriberAndHoldsUpNobodyElse(t *testing.T) {
 	})
 }
 
-//simnode:race
 func TestALocalClientThatDoesNotReadIsLost(t *testing.T) {
 	withRig(t, func(r *rig) {
 		c := Local(r)

@@ -45,7 +45,6 @@ func TestLocalAndRemoteClientsBehaveAlike(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestAResponseAndItsCallbackAreOneWriteOfTheStandardsBytes(t *testing.T) {
 	withRig(t, func(r *rig) {
 		p := r.session()
@@ -130,8 +129,6 @@ func TestEverythingArrivesOnceAcrossCutsAndTheWrapOfNumbers(t *testing.T) {
 }
 
 // Clients look the number up among the frames that they keep, and they keep no heartbeats.
-//
-//simnode:race
 func TestResumingNamesTheLastCallAndIgnoresItsRepetition(t *testing.T) {
 	withRig(t, func(r *rig) {
 		p := r.session().resume(none, none)
@@ -152,7 +149,6 @@ func TestResumingNamesTheLastCallAndIgnoresItsRepetition(t *testing.T) {
 	})
 }
 
-//simnode:race
 func TestResumingWithAGapLosesTheSession(t *testing.T) {
 	for _, ask := range [][2]uint32{{1, 3}, {9, 1}} {
 		withRig(t, func(r *rig) {
@@ -180,7 +176,6 @@ func TestSilenceLosesASessionEvenInTheMiddleOfAFrame(t *testing.T) {
 	})
 }
 
-//simnode:race
 func TestABreachOfTheProtocolLosesTheSession(t *testing.T) {
 	for want, breach := range map[string]func(*peer){
 		"unknown type 99":    func(p *peer) { p.send(99, 1, nil) },
@@ -196,7 +191,6 @@ func TestABreachOfTheProtocolLosesTheSession(t *testing.T) {
 	}
 }
 
-//simnode:race
 func TestAFailedCallbackIsReportedOnceAsText(t *testing.T) {
 	withRig(t, func(r *rig) {
 		p := r.session()
@@ -236,7 +230,6 @@ func TestStoppingSendsWhatIsQueuedAndOutwaitsNobody(t *testing.T) {
 	})
 }
 
-//simnode:race
 func TestADismissedPeerIsAnsweredUntilItKnowsAndThenKeptFromResuming(t *testing.T) {
 	withRig(t, func(r *rig) {
 		p, start := r.session(), time.Now()
