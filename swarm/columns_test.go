@@ -1,7 +1,6 @@
 package swarm_test
 
 import (
-	"encoding/binary"
 	"fmt"
 	"maps"
 	"math"
@@ -223,19 +222,23 @@ func TestABatchKeepsValuesExactAndAllocatesNothingPerAgent(t *testing.T) {
 	table, odd := p.Declared().Agents[0], agents.Selection{Kinds: 2, Sample: agents.Share(0.5)}
 	columns := []int{agents.ID, table.Find("big"), table.Find("debt")}
 	var b agents.Batch
-	var got [3][]byte
+	type values struct {
+		ids, bigs []uint64
+		debts     []int16
+	}
+	var got values
 	allocations := testing.AllocsPerRun(2, func() {
 		b.Select(table, unsafe.Pointer(&rows), odd)
-		for i, column := range columns {
-			got[i] = b.AppendBytes(got[i][:0], column)
-		}
+		got.ids = agents.Append(got.ids[:0], &b, columns[0])
+		got.bigs = agents.Append(got.bigs[:0], &b, columns[1])
+		got.debts = agents.Append(got.debts[:0], &b, columns[2])
 	})
-	var want [3][]byte
+	var want values
 	for _, r := range rows {
 		if id := uint64(r.State.X); id%2 == 1 && odd.Sample.Has(id) {
-			for i, value := range []any{id, r.State.Big, r.State.Debt} {
-				want[i], _ = binary.Append(want[i], binary.NativeEndian, value)
-			}
+			want.ids = append(want.ids, id)
+			want.bigs = append(want.bigs, r.State.Big)
+			want.debts = append(want.debts, r.State.Debt)
 		}
 	}
 	if !reflect.DeepEqual(got, want) || b.Len() < 200 || b.Len() > 300 || allocations > float64(len(columns)) {

@@ -99,33 +99,6 @@ func Append[N Number](list []N, b *Batch, column int) []N {
 	return list
 }
 
-// AppendBytes appends the memory of a column's values, each of the column's own type and size.
-func (b *Batch) AppendBytes(data []byte, column int) []byte {
-	switch c := &b.Table.Columns()[column]; {
-	case c.Type == reflect.Float64:
-		return appendMemory[float64](data, b, column)
-	case c.Type == reflect.Float32:
-		return appendMemory[float32](data, b, column)
-	case c.Size() == 1:
-		return appendMemory[uint8](data, b, column)
-	case c.Size() == 2:
-		return appendMemory[uint16](data, b, column)
-	case c.Size() == 4:
-		return appendMemory[uint32](data, b, column)
-	}
-	return appendMemory[uint64](data, b, column)
-}
-
-func appendMemory[N Number](data []byte, b *Batch, column int) []byte {
-	if b.Len() == 0 {
-		return data
-	}
-	size := b.Len() * int(unsafe.Sizeof(N(0)))
-	data = slices.Grow(data, size)[:len(data)+size]
-	Append(unsafe.Slice((*N)(unsafe.Pointer(&data[len(data)-size])), b.Len())[:0], b, column)
-	return data
-}
-
 func convert[To, From Number](to []To, from []From) {
 	for i, v := range from {
 		to[i] = To(v)

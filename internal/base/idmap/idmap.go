@@ -14,9 +14,6 @@ type Map struct {
 
 type entry struct{ key, value uint64 }
 
-// Len returns the number of keys.
-func (m *Map) Len() int { return m.n }
-
 // Get returns the value of a key, and whether the key is present.
 func (m *Map) Get(key uint64) (value uint64, ok bool) {
 	if m.n == 0 {

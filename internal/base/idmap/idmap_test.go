@@ -32,8 +32,8 @@ func TestMapEqualsGoMap(t *testing.T) {
 			}
 			key = keys[r.IntN(len(keys))]
 			value, had := want[key]
-			if got, ok := m.Get(key); got != value || ok != had || m.Len() != len(want) {
-				t.Fatalf("seed %d: key %x has %d, %t among %d; want %d, %t among %d", seed, key, got, ok, m.Len(), value, had, len(want))
+			if got, ok := m.Get(key); got != value || ok != had || m.n != len(want) {
+				t.Fatalf("seed %d: key %x has %d, %t among %d; want %d, %t among %d", seed, key, got, ok, m.n, value, had, len(want))
 			}
 		}
 		if _, ok := m.Get(0); ok {
