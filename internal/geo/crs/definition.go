@@ -205,7 +205,6 @@ func (d *Definition) projection(e ellipsoid) chain {
 	}
 	p := parameters{
 		lat0:    angle("lat0"),
-		lon0:    angle("lon0"),
 		lat1:    angle("lat1", "lat0"),
 		lat2:    angle("lat2", "lat1", "lat0"),
 		k:       cmp.Or(given["k"], 1),

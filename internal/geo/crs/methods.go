@@ -12,7 +12,7 @@ import (
 // meridian and the equator to metres from its origin.
 
 // parameters holds a projection's parameters, in radians and metres.
-type parameters struct{ lat0, lon0, lat1, lat2, k, x0, y0, azimuth, skew float64 }
+type parameters struct{ lat0, lat1, lat2, k, x0, y0, azimuth, skew float64 }
 
 // parameterNames has a line for each parameter: its name in the table, and its names in WKT.
 const parameterNames = `

@@ -62,8 +62,8 @@ type Result struct {
 	Frames [][]int
 	// Sent counts the messages that each member has sent in the whole run.
 	Sent []int
-	// Cuts counts those of the whole run, and Checkpoints those that were committed.
-	Cuts, Checkpoints int
+	// Checkpoints counts the committed checkpoints.
+	Checkpoints int
 }
 
 // boot is the boot ID of all nodes.
@@ -186,7 +186,7 @@ func (c *cluster) result(prog *sim.Program) (r Result) {
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	r.Digest, r.Cuts = out.Digest, out.Cuts
+	r.Digest = out.Digest
 	r.Speedup = float64(c.work) * float64(c.Nodes) / float64(took)
 	r.Coordinator = c.leaderAt[1].since(c.leaderAt[0])
 	if newest := c.state.Current().Newest(); newest != nil {
