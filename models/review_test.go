@@ -18,7 +18,7 @@ func TestBuiltInModelsKeepTheirPromises(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			setup := func() (*sim.Program, error) { return load(t, name, 1).Program, nil }
 			p := load(t, name, 1).Program
-			out, err := host.Unrecorded(p, nil, nil).Complete(t.Context(), node.Options{Regions: 1})
+			out, err := host.Unrecorded(p, nil).Complete(t.Context(), node.Options{Regions: 1})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -102,7 +102,7 @@ func (s *splitter) child(ctx context.Context, parent path, seed uint64, level fl
 // extend runs a copy of a path until it has reached the level or its end.
 func (s *splitter) extend(ctx context.Context, p *sim.Program, from path, seed uint64, level float64) (path, error) {
 	peak := from.peak.Clone()
-	trial := host.Unrecorded(p, nil, peak)
+	trial := host.Unrecorded(p, peak)
 	s.branch(trial, from.image, seed)
 	out, image, err := trial.RunUntil(ctx, s.Split.Every, func() bool { return peak.Max >= level })
 	if err != nil {

@@ -13,8 +13,8 @@ import (
 )
 
 // spotCheck is Plan.SpotCheck for the run in the run directory.
-func (w *workspace) spotCheck(ctx context.Context, p *plan.Plan, was *spotcheck.Sample, finished bool) error {
-	note, err := p.SpotCheckOn(ctx, p.Spec.Nodes, was, finished)
+func (w *workspace) spotCheck(ctx context.Context, was *spotcheck.Sample) error {
+	note, err := w.plan.SpotCheckOn(ctx, w.plan.Spec.Nodes, was, false)
 	return w.reportCheck(note, err)
 }
 

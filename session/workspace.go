@@ -152,7 +152,7 @@ func (w *workspace) createRun(ctx context.Context) (err error) {
 	if err := w.beginDir(ctx, s, w.plan.Bundle); err != nil {
 		return err
 	}
-	if err := w.spotCheck(ctx, w.plan, nil, false); err != nil {
+	if err := w.spotCheck(ctx, nil); err != nil {
 		return err
 	}
 	return w.openWriter(ctx, true)
@@ -245,7 +245,7 @@ func (w *workspace) resume(ctx context.Context) (err error) {
 	if w.start, err = w.findStart(ctx, how); err != nil {
 		return err
 	}
-	if err := w.spotCheck(ctx, w.plan, w.start.Sample, false); err != nil {
+	if err := w.spotCheck(ctx, w.start.Sample); err != nil {
 		return err
 	}
 	if err := w.checkRecording(); err != nil {

@@ -48,7 +48,7 @@ func (c *comparison) stateFlaw(ctx context.Context, d *Difference) string {
 	if err != nil {
 		return ""
 	}
-	s, err := host.Unrecorded(p, nil, nil).InSteps(ctx)
+	s, err := host.Unrecorded(p, nil).InSteps(ctx)
 	if err != nil || s.StepTo(ctx, d.Time, nil) != nil {
 		return ""
 	}

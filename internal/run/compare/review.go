@@ -71,7 +71,7 @@ func (r *review) copyParams() reflect.Value {
 
 // runUntil runs a program up to a time without recording it.
 func (r *review) runUntil(p *sim.Program, t sim.Time) (*host.Stepped, error) {
-	s, err := host.Unrecorded(p, nil, nil).InSteps(r.ctx)
+	s, err := host.Unrecorded(p, nil).InSteps(r.ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -64,9 +64,9 @@ func Fork(p *sim.Program, from *node.Restore, recording []byte) (*Simulation, er
 	return &Simulation{Program: p, Recorder: r, Sink: r, From: from}, nil
 }
 
-// Unrecorded opens a program without a recorder. from and sink may be nil.
-func Unrecorded(p *sim.Program, from *node.Restore, sink sim.Sink) *Simulation {
-	return &Simulation{Program: p, Sink: sink, From: from}
+// Unrecorded opens a program without a recorder. sink may be nil.
+func Unrecorded(p *sim.Program, sink sim.Sink) *Simulation {
+	return &Simulation{Program: p, Sink: sink}
 }
 
 // Branch makes the simulation continue from an image with the random streams of another seed.

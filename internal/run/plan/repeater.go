@@ -32,7 +32,7 @@ func (r *repeater) Repeat(until sim.Time, sink sim.Sink) error {
 	}
 	p.End = until
 	ctx, stop := footprint.Watch(r.ctx, footprint.NewGuard())
-	_, err = host.Unrecorded(p, nil, sink).Run(ctx, r.plan.Layout(p))
+	_, err = host.Unrecorded(p, sink).Run(ctx, r.plan.Layout(p))
 	if stop() != nil {
 		return nil // the recorder notices that values are missing
 	}
