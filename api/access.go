@@ -10,6 +10,7 @@ import (
 
 	"github.com/simnode/simnode/api/simnodev1/simnodev1connect"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/reading/flaw"
 )
 
 // Access configures authentication. The zero value refuses every request except those to public
@@ -175,8 +176,5 @@ func loopback(host string) bool {
 // clip truncates untrusted text for use in a message.
 func clip(s string) string {
 	const most = 60
-	if len(s) <= most {
-		return s
-	}
-	return strings.ToValidUTF8(s[:most], "") + "..."
+	return flaw.Clip(s, most)
 }

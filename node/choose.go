@@ -193,7 +193,7 @@ func (c *localRun) hastenReview() {
 }
 
 // busyTime returns the wall time of the time slices that have ended. Regions may be running.
-func (c *localRun) busyTime() (sum time.Duration) {
+func (c *scheduler) busyTime() (sum time.Duration) {
 	for _, r := range c.own {
 		sum += c.stats[r.id].Busy
 	}

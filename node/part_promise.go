@@ -41,10 +41,7 @@ func (p *Part) chooseExchanges() {
 	if lookaheads <= 0 {
 		return
 	}
-	var busy time.Duration
-	for _, r := range p.own {
-		busy += p.stats[r.id].Busy
-	}
+	busy := p.busyTime()
 	work := (busy - s.busy) / time.Duration(p.workers) / time.Duration(lookaheads)
 	exchange := exchangeWeight * float64(exchangeTime) * float64(len(p.neighbours))
 	s.measuredAt, s.busy = now, busy

@@ -11,6 +11,7 @@ import (
 	"github.com/simnode/simnode/internal/reading/timetable"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -247,9 +248,7 @@ func (l *lookup) reportGaps(gaps []string) {
 	}
 	const help = `add rows, or set "otherwise" to a value`
 	text := "no row covers " + gaps[0]
-	if len(gaps) > 1 {
-		text += fmt.Sprintf(" (and %d more like it)", len(gaps)-1)
-	}
+	text += wording.MoreLikeIt(len(gaps) - 1)
 	if l.Otherwise != nil {
 		l.node.Key().Errorf(help, "%s", text)
 	} else {

@@ -9,6 +9,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -68,7 +69,7 @@ func (f *forkPlanner) Plan(original sim.ForkPlanner, at sim.Time) (plan sim.Fork
 		plan.Warnings = append(plan.Warnings,
 			warning.Markf(warning.SharedDraws, "", "all forks share the exponential times that the run "+
 				"has drawn at %s, so they may vary too little: write exponential(FIXED MEAN) directly as the wait, "+
-				"or use a rule with rate", firstFew(shared)))
+				"or use a rule with rate", wording.Some(shared)))
 	}
 	compared := newComparison(was.source, now.source)
 	for _, path := range slices.Sorted(maps.Keys(after)) {
@@ -97,14 +98,6 @@ func (f *forkPlanner) Plan(original sim.ForkPlanner, at sim.Time) (plan sim.Fork
 	return plan, nil
 }
 
-func firstFew(names []string) string {
-	const shown = 5
-	if len(names) > shown {
-		return fmt.Sprintf("%s and %d more", strings.Join(names[:shown], ", "), len(names)-shown)
-	}
-	return strings.Join(names, ", ")
-}
-
 // addMissing adds an empty value for each path that only the other scenario has. The effect of the
 // other scenario's value then decides.
 func addMissing(values, other map[string]forkValue) {
@@ -118,7 +111,7 @@ func addMissing(values, other map[string]forkValue) {
 // changeName names the causes of a change. It adds path if the causes lie outside the value at that
 // path.
 func changeName(causes []string, path string) string {
-	name := firstFew(causes)
+	name := wording.Some(causes)
 	if strings.HasPrefix(name, path) {
 		return name
 	}

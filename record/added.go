@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -64,9 +65,7 @@ func (r *Recorder) warnOfAdded(s *series, what string, names []string, added []s
 			list = append(list, fmt.Sprintf("%q at %v", names[i], at))
 		}
 	}
-	if len(list) > mostNamed {
-		list = append(list[:mostNamed], fmt.Sprintf("and %d more", len(list)-mostNamed))
-	}
+	list = wording.Abridge(list, mostNamed)
 	if len(list) > 0 {
 		r.warnings = append(r.warnings, warning.Markf(warning.IncompleteResult, s.info.Name,
 			"%s %q got new %s: %s",

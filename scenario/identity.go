@@ -12,6 +12,7 @@ import (
 
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 )
 
@@ -176,9 +177,7 @@ func (c *comparison) compare(strictness Strictness) error {
 		return nil
 	}
 	const most = 5
-	if more := len(c.differences) - most; more > 0 {
-		c.differences = append(c.differences[:most], fmt.Sprintf("and %d more", more))
-	}
+	c.differences = wording.Abridge(c.differences, most)
 	return errors.New(strings.Join(c.differences, "; "))
 }
 

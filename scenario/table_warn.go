@@ -10,6 +10,7 @@ import (
 
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/scenario/internal/workbook"
 )
 
@@ -50,9 +51,7 @@ func (t *tableReader) warn(code string, at cell, name string, f *fault) {
 
 // warnOf gives one warning for the cells in d, at the first of them.
 func (t *tableReader) warnOf(code string, d warnedCells, name string, f *fault) {
-	if d.count > 1 {
-		f.Text += fmt.Sprintf(" (and %d more like it)", d.count-1)
-	}
+	f.Text += wording.MoreLikeIt(d.count - 1)
 	t.warn(code, d.first, name, f)
 }
 
@@ -280,7 +279,7 @@ func (t *tableReader) warnOfColumns(unused []int) {
 		return
 	}
 	var names []string
-	for _, i := range unused[:min(len(unused), maxNamedColumns)] {
+	for _, i := range unused {
 		name := quote(t.header[i].Text)
 		if t.header[i].Text == "" && t.sheet != nil {
 			name = workbook.ColumnName(t.sheet.Column(i)) + " (no heading)"
@@ -289,9 +288,7 @@ func (t *tableReader) warnOfColumns(unused []int) {
 		}
 		names = append(names, name)
 	}
-	if more := len(unused) - len(names); more > 0 {
-		names = append(names, fmt.Sprintf("and %d more", more))
-	}
+	names = wording.Abridge(names, maxNamedColumns)
 	text, help := "the column %s is not used", "begin a heading with "+notesPrefix+" to keep its column as notes"
 	if t.mapping.written != nil {
 		help += ", or list it under " + t.mapping.path(ignoreKey)

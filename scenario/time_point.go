@@ -8,6 +8,7 @@ import (
 
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -104,9 +105,7 @@ func (b *binder) latePoints(end sim.Time) (warnings []Problem) {
 	}
 	warn := func(at place, path string, v reflect.Value, count int) {
 		f := faultf("use an earlier time, or extend the run", "%v is not before the end of the run, %v", v, end)
-		if count > 1 {
-			f.Text += fmt.Sprintf(" (and %d more like it)", count-1)
-		}
+		f.Text += wording.MoreLikeIt(count - 1)
 		warnings = append(warnings, newWarning(warning.AfterEnd, at, path, f))
 	}
 	for _, f := range b.fields {

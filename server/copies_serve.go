@@ -139,13 +139,7 @@ func (c *copies) write(w io.Writer, id partID, what content) error {
 	case what.Increment == 0:
 		return json.NewEncoder(w).Encode(l)
 	}
-	f, err := os.Open(held.increment(what.Increment, id.Part))
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-	_, err = io.Copy(w, f)
-	return err
+	return copyFileTo(w, held.increment(what.Increment, id.Part))
 }
 
 // writeStored is write for a part that this node has stored as a member.

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/wording"
 )
 
 // Edge joins two nodes of a network. A parameter of type []Edge is a table of edges. For a table
@@ -195,10 +196,7 @@ func (n *Network) moreUnknown(edges []Edge) string {
 			count++
 		}
 	}
-	if count == 0 {
-		return ""
-	}
-	return fmt.Sprintf(" (and %d more like it)", count)
+	return wording.MoreLikeIt(count)
 }
 
 // badRow makes the error of the row with index i.

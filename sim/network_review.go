@@ -1,11 +1,11 @@
 package sim
 
 import (
-	"fmt"
 	"math"
 	"reflect"
 
 	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/wording"
 )
 
 // reviewEdges warns of edges that are valid, but seldom meant. table names their source.
@@ -14,9 +14,7 @@ func (n *Network) reviewEdges(table string) {
 		if len(edges) == 0 {
 			return
 		}
-		if len(edges) > 1 {
-			flaw += fmt.Sprintf(" (and %d more like it)", len(edges)-1)
-		}
+		flaw += wording.MoreLikeIt(len(edges) - 1)
 		e := n.edges[edges[0]]
 		n.b.Warn(code, table, "%s, row %d: the edge from %q to %q %s: %s",
 			table, e.Edge+1, n.names[e.From], n.names[e.To], flaw, help)

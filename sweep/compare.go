@@ -3,13 +3,13 @@ package sweep
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/record"
 )
 
@@ -246,16 +246,6 @@ func (c *comparer) noteUnmatched(output string) {
 	}
 }
 
-// unmatchedText names the first few outputs whose differences leave out runs.
-func (c *comparer) unmatchedText() string {
-	const most = 5
-	text := strings.Join(c.unmatchedOutputs[:min(len(c.unmatchedOutputs), most)], ", ")
-	if more := len(c.unmatchedOutputs) - most; more > 0 {
-		text += fmt.Sprintf(" and %d more", more)
-	}
-	return text
-}
-
 // screen keeps a point as a candidate unless a rival beats it in a one-sided test (Nelson, Swann,
 // Goldsman and Song 2001). The true best has Comparisons chances to be beaten by accident. A rival
 // must win by more than the margins.
@@ -292,7 +282,7 @@ func (c *comparer) finish(context.Context, string) error {
 		s.AddWarnings(warning.Markf(warning.NotFinite, "sweep.baseline",
 			"at %d of %d points, some runs could not be paired "+
 				"with the baseline's; the differences in %s exclude them, and so do not equal the differences of the means",
-			c.unmatched, c.Comparisons, c.unmatchedText()))
+			c.unmatched, c.Comparisons, wording.Some(c.unmatchedOutputs)))
 	}
 	return nil
 }

@@ -177,13 +177,18 @@ func (s *Sweep) withDefaultsOf(run []byte) *Sweep {
 	}
 	spec := s.Spec
 	spec.Bundle = bundle
-	now, err := Open(spec, []sim.Model{s.Template.Model})
+	return s.withSpec(spec)
+}
+
+// withSpec returns the sweep with another specification, or nil if that cannot be opened.
+func (s *Sweep) withSpec(spec Spec) *Sweep {
+	other, err := Open(spec, []sim.Model{s.Template.Model})
 	if err != nil {
 		return nil
 	}
-	now.Program = s.Program
-	now.AsRun = s.AsRun
-	return now
+	other.Program = s.Program
+	other.AsRun = s.AsRun
+	return other
 }
 
 // findExample returns s with the copy of its built-in scenario that a release without origins has

@@ -10,7 +10,6 @@ import (
 
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/compat/ruleset"
-	"github.com/simnode/simnode/sim"
 )
 
 // ruleVersion returns the rule version of a successful row.
@@ -46,13 +45,7 @@ func (s *Sweep) withRules(v ruleset.Version) *Sweep {
 	}
 	spec := s.Spec
 	spec.Rules = v
-	other, err := Open(spec, []sim.Model{s.Template.Model})
-	if err != nil {
-		return nil
-	}
-	other.Program = s.Program
-	other.AsRun = s.AsRun
-	return other
+	return s.withSpec(spec)
 }
 
 // withStoredRules returns s under the rule version of the rows in a store, if its own version would

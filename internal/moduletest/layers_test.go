@@ -17,7 +17,7 @@ const module = "github.com/simnode/simnode/"
 // layers lists the packages from the bottom up. A package may
 // import packages on earlier lines and, on its own line, only packages under the same entry.
 const layers = `
-internal/base/diagnosis internal/base/agents internal/base/stretch internal/warning
+internal/base/diagnosis internal/wording internal/base/agents internal/base/stretch internal/warning
 internal/base/tier internal/base/tally internal/base/request internal/base/annex internal/base/condition internal/base/stray internal/base/garbage internal/base/sharing internal/base/atomicfile internal/base/bytesize internal/base/numeral internal/base/spoken internal/base/wire internal/base/exactsum internal/base/idmap internal/base/lots internal/base/spelling internal/base/label internal/base/latest internal/base/wait internal/base/resultpath internal/base/timeheap internal/base/tree internal/base/parallel internal/compat/ruleset
 internal/base/callsite internal/base/units internal/reading/flaw internal/reading/filetype internal/base/oserror internal/base/fileurl internal/base/block
 internal/base/paging
@@ -26,7 +26,7 @@ internal/reading/asciigrid internal/reading/csvtext stats picture k8s/image inte
 internal/outdir/inputs internal/outdir/agentfiles internal/geo/crs internal/geo/sidefiles
 sim/internal/codec internal/geo/raster
 sim
-internal/rules/analysis internal/recovery/arithmetic internal/geo/relief internal/spans internal/timeshares internal/wording internal/compat
+internal/rules/analysis internal/recovery/arithmetic internal/geo/relief internal/spans internal/timeshares internal/compat
 internal/titles
 internal/live/feedstate internal/live/journal internal/orbit internal/reading/quantity spatial design internal/geo/osm internal/geo/netdraw internal/geo/places internal/geo/crowd internal/geo/worldmap internal/rules/script internal/rules/manual internal/sizing/footprint
 internal/reading/timetable internal/recovery/schema internal/rules/rename partition internal/geo/tracks internal/geo/geodata

@@ -25,7 +25,7 @@ internal/base/bytesize internal/base/numeral internal/base/resultpath internal/b
 internal/geo/crs internal/geo/geodata internal/geo/netdraw internal/geo/osm internal/geo/raster
 internal/geo/sidefiles
 internal/reading/asciigrid internal/reading/csvtext internal/reading/flaw internal/geo/raster/internal/geotiff
-internal/rules/analysis
+internal/rules/analysis internal/wording
 `
 
 // publicHelpers lists packages of the engine that anyone can import, and that do not touch a run:

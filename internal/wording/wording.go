@@ -1,4 +1,4 @@
-// Package wording writes units and lists as a reader would say them.
+// Package wording writes units, counts and lists as a reader would say them.
 package wording
 
 import (
@@ -16,6 +16,31 @@ func Unit(unit string) string {
 		return unit
 	}
 	return "per " + cmp.Or(periods[per], per)
+}
+
+// Counted returns a number with a noun whose plural ends in s, as in "1 node" and "2 nodes".
+func Counted[N int | int64](n N, noun string) string {
+	if n != 1 {
+		noun += "s"
+	}
+	return fmt.Sprintf("%d %s", n, noun)
+}
+
+// MoreLikeIt returns the remark that follows the first of several findings, or "" without others.
+func MoreLikeIt(others int) string {
+	if others <= 0 {
+		return ""
+	}
+	return fmt.Sprintf(" (and %d more like it)", others)
+}
+
+// Abridge replaces the items after the first most with one item such as "and 2 more". It does not
+// change its argument.
+func Abridge(items []string, most int) []string {
+	if len(items) <= most {
+		return items
+	}
+	return append(items[:most:most], fmt.Sprintf("and %d more", len(items)-most))
 }
 
 // Some lists the first names, and counts the rest, as in "a, b, c, d, e and 2 more".

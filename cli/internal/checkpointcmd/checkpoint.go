@@ -14,6 +14,7 @@ import (
 
 	"github.com/simnode/simnode/cli/internal/command"
 	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/session"
@@ -53,7 +54,7 @@ func exactly(n int) cobra.PositionalArgs {
 			if n == 1 {
 				are = "is"
 			}
-			return fmt.Errorf("%s %s given, but %d %s needed: %s", command.Counted(len(args), "argument"), were, n, are, cmd.UseLine())
+			return fmt.Errorf("%s %s given, but %d %s needed: %s", wording.Counted(len(args), "argument"), were, n, are, cmd.UseLine())
 		}
 		return nil
 	}
@@ -232,7 +233,7 @@ func (e *env) printEntity(s *entityJSON, last sim.Time) error {
 		facts = append(facts, [2]string{"position", fmt.Sprintf("%g, %g, %g", p[0], p[1], p[2])})
 	}
 	facts = append(facts, [2]string{"sequence", strconv.FormatUint(s.Sequence, 10)}, [2]string{"last event", last.String()},
-		[2]string{"digest", s.Digest}, [2]string{"pending", command.Counted(len(s.Pending), "event")})
+		[2]string{"digest", s.Digest}, [2]string{"pending", wording.Counted(len(s.Pending), "event")})
 	for _, f := range facts {
 		if err := e.Printf("%-11s %s\n", f[0], summary.OneLine(f[1])); err != nil {
 			return err
@@ -281,7 +282,7 @@ func (e *env) checkpointPrune() *cobra.Command {
 		if format.Text == "json" {
 			return e.PrintJSON(map[string]any{"removed": append([]uint64{}, gone...), "kept": kept})
 		}
-		return e.Printf("removed %s, kept %d\n", command.Counted(len(gone), "checkpoint"), kept)
+		return e.Printf("removed %s, kept %d\n", wording.Counted(len(gone), "checkpoint"), kept)
 	})
 	return cmd
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/run/attempts"
+	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/server"
 	"github.com/simnode/simnode/usage"
 )
@@ -62,7 +63,7 @@ func (l *lifecycle) beginAttempt(ctx context.Context, o attempts.Options, lackin
 	if n := l.attempt.Fruitless(); most > 0 && n >= most {
 		return diagnosis.TooManyStarts.Wrap(fmt.Errorf("giving up: %s was started %s in a row and %s; the last attempts ended as follows: %w; "+
 			"give it more memory, disk space or time, %s, and start the job again; %s sets this limit",
-			o.Name, Counted(n, "time"), lacking, l.attempt.EarlierEnds(), remedy, maxStartsVariable))
+			o.Name, wording.Counted(n, "time"), lacking, l.attempt.EarlierEnds(), remedy, maxStartsVariable))
 	}
 	return nil
 }

@@ -168,11 +168,3 @@ func (f *clientFlags) tls() (*tls.Config, error) {
 	}
 	return config, nil
 }
-
-// Counted formats n followed by the noun what, in the plural unless n is 1.
-func Counted(n int, what string) string {
-	if n != 1 {
-		what += "s"
-	}
-	return fmt.Sprintf("%d %s", n, what)
-}

@@ -14,6 +14,7 @@ import (
 	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/internal/sizing/forecast"
 	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
@@ -196,7 +197,7 @@ func (p *planJSON) advice() string {
 		text += fmt.Sprintf(" That is only %.1f times as fast as one worker, so fewer may be enough.", speedup)
 	}
 	if chosen.EventsPerRound > 0 {
-		text += fmt.Sprintf(" With --sync speculative, a round contains about %s.", Counted(int(chosen.EventsPerRound), "event"))
+		text += fmt.Sprintf(" With --sync speculative, a round contains about %s.", wording.Counted(int(chosen.EventsPerRound), "event"))
 	}
 	switch {
 	case p.isFull:
@@ -229,7 +230,7 @@ func whyNot(fastest, chosen layoutJSON) string {
 }
 
 func (l layoutJSON) name() string {
-	workers := Counted(l.Workers, "worker")
+	workers := wording.Counted(l.Workers, "worker")
 	if l.Nodes == 1 {
 		return "one process with " + workers
 	}

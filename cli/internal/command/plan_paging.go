@@ -10,6 +10,7 @@ import (
 	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/internal/sizing/forecast"
+	"github.com/simnode/simnode/internal/wording"
 )
 
 // shownUnpaged limits the kinds that cannot be paged in the text of a plan.
@@ -64,7 +65,7 @@ func (p *planJSON) pagingFacts() [][2]string {
 	}
 	for i, u := range p.Paging.Unpaged {
 		if i == shownUnpaged {
-			return append(facts, [2]string{"", "nor " + Counted(len(p.Paging.Unpaged)-i, "more kind") + "; see -o json"})
+			return append(facts, [2]string{"", "nor " + wording.Counted(len(p.Paging.Unpaged)-i, "more kind") + "; see -o json"})
 		}
 		facts = append(facts, [2]string{"", fmt.Sprintf("not kind %s: %s", u.Kind, u.Why)})
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/internal/wording"
 )
 
 // shownNodes returns the nodes that a job has or, once it has ended, that it last had.
@@ -20,9 +21,9 @@ func neededNodes(j api.JobStatus) string {
 	case j.Phase.Ended() || (j.MinNodes <= 1 && j.MaxNodes == 0):
 		return ""
 	case j.MaxNodes == 0:
-		return "at least " + Counted(j.MinNodes, "node")
+		return "at least " + wording.Counted(j.MinNodes, "node")
 	case j.MaxNodes == j.MinNodes:
-		return Counted(j.MinNodes, "node")
+		return wording.Counted(j.MinNodes, "node")
 	}
 	return fmt.Sprintf("%d to %d nodes", j.MinNodes, j.MaxNodes)
 }

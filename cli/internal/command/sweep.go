@@ -22,6 +22,7 @@ import (
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/server"
@@ -472,7 +473,7 @@ func planRows(s *sweep.Sweep, p *sweep.Plan) [][]string {
 	}
 	return [][]string{
 		{"points", fmt.Sprintf("%s (%s)", summary.Group(uint64(p.Points)), p.Design)}, {"runs", runs}, {"one run", about + roughly(p.RunTime)},
-		{"time", about + took + " on " + Counted(p.Workers, "worker")}, {"memory", memory},
+		{"time", about + took + " on " + wording.Counted(p.Workers, "worker")}, {"memory", memory},
 	}
 }
 

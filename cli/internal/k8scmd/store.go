@@ -17,6 +17,7 @@ import (
 	"github.com/simnode/simnode/internal/base/bytesize"
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/run/tablestore"
+	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/k8s/client"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
@@ -81,7 +82,7 @@ func (f *storeFlags) inspect(ctx context.Context, c *client.Client, name string)
 }
 
 func storedSize(s *client.Stored) string {
-	return fmt.Sprintf("%s in %s", bytesize.Format(uint64(max(s.Bytes, 0))), command.Counted(s.Files, "file"))
+	return fmt.Sprintf("%s in %s", bytesize.Format(uint64(max(s.Bytes, 0))), wording.Counted(s.Files, "file"))
 }
 
 func (e *env) k8sCheckpointCommand() *cobra.Command {
@@ -195,7 +196,7 @@ func describeErased(c *client.Client, erased *client.Erased, dryRun bool) string
 	} else {
 		fmt.Fprintf(&b, "%s the %s at %s (%s): %s\n", verb, s.Shape, erased.Place, s.State, storedSize(s))
 		if s.Others > 0 {
-			fmt.Fprintf(&b, "keeping %s there that simnode did not write\n", command.Counted(s.Others, "file"))
+			fmt.Fprintf(&b, "keeping %s there that simnode did not write\n", wording.Counted(s.Others, "file"))
 		}
 	}
 	if len(erased.Objects) > 0 {

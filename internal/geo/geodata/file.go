@@ -24,6 +24,7 @@ import (
 	"github.com/simnode/simnode/internal/geo/osm"
 	"github.com/simnode/simnode/internal/geo/sidefiles"
 	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/textfile"
 )
@@ -354,9 +355,7 @@ func (t *tally) appendTo(list []*Problem) []*Problem {
 	if t.count == 0 {
 		return list
 	}
-	if t.count > 1 {
-		t.first.Text += fmt.Sprintf(" (and %d more like it)", t.count-1)
-	}
+	t.first.Text += wording.MoreLikeIt(t.count - 1)
 	return append(list, t.first)
 }
 

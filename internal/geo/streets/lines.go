@@ -11,6 +11,7 @@ import (
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/geo/osm"
 	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -194,7 +195,7 @@ func (r *lineReader) noteTwins() {
 	}
 	if lone > 0 && lone < len(paired) {
 		r.losef("treated %s without a reversed duplicate as two-way (set oneway to be sure)",
-			counted(lone, "line"))
+			wording.Counted(lone, "line"))
 	}
 }
 

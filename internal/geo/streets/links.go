@@ -10,6 +10,7 @@ import (
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/geo/osm"
 	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -138,11 +139,11 @@ func (b *builder) readLinks(features []geodata.Feature) error {
 		b.losef("skipped %d of %d features that are not roads", others, len(features))
 	}
 	if closed > 0 {
-		b.losef("skipped %s with a capacity or lanes of 0, or closed", counted(closed, "link"))
+		b.losef("skipped %s with a capacity or lanes of 0, or closed", wording.Counted(closed, "link"))
 	}
 	if added > 0 {
 		b.losef("guessed from, to, free_time_s or capacity_per_h of %s, in the direction drawn",
-			counted(added, "link"))
+			wording.Counted(added, "link"))
 	}
 	b.straighten()
 	// A file that has neither property says nothing about turns, and gets the usual ones.

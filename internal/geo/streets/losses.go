@@ -8,6 +8,7 @@ import (
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/reading/flaw"
 	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/wording"
 )
 
 // losses counts what a reader has dropped or guessed, for the file's one warning about that.
@@ -55,29 +56,21 @@ func (b *builder) doubt(key, value string) {
 func (b *builder) warnOfLosses() {
 	l := &b.losses
 	if l.closed > 0 {
-		b.losef("closed %s with a capacity, lanes or speed of 0", counted(l.closed, "road"))
+		b.losef("closed %s with a capacity, lanes or speed of 0", wording.Counted(l.closed, "road"))
 	}
 	if l.reversible > 0 {
-		b.losef("skipped %s", counted(l.reversible, "reversible road"))
+		b.losef("skipped %s", wording.Counted(l.reversible, "reversible road"))
 	}
 	if l.conditional > 0 {
-		b.losef("ignored the conditional rules of %s", counted(l.conditional, "road"))
+		b.losef("ignored the conditional rules of %s", wording.Counted(l.conditional, "road"))
 	}
 	if l.doubted > 0 {
 		b.losef("used guesses for %s with unrecognised values, such as %s",
-			counted(l.doubted, "road"), strings.Join(l.examples, ", "))
+			wording.Counted(l.doubted, "road"), strings.Join(l.examples, ", "))
 	}
 	if len(l.clauses) > 0 {
 		b.warnf(imperfectMap, "%s", strings.Join(l.clauses, "; "))
 	}
-}
-
-// counted returns a number with a noun, as in "1 way" and "2 ways".
-func counted(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
 }
 
 // imperfectMap is the Help of the warning that counts what a map lacks.

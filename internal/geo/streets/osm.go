@@ -9,6 +9,7 @@ import (
 	"github.com/simnode/simnode/internal/geo/crs"
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/geo/osm"
+	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -125,7 +126,7 @@ func (b *builder) meshOf(d *osm.Data) (m *mesh, vertexOf []int32) {
 	b.notef("%d of %d highways are open to %s; %d of those are cut off where the file lacks nodes",
 		open, highways, b.Profile, cut)
 	if cut > 0 {
-		b.losef("cut off %s where the file lacks nodes", counted(cut, "way"))
+		b.losef("cut off %s where the file lacks nodes", wording.Counted(cut, "way"))
 	}
 	return m, vertexOf
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/osm"
+	"github.com/simnode/simnode/internal/wording"
 )
 
 // mostMembers bounds the members of a turn restriction, and the steps at one of its vertices.
@@ -73,7 +74,7 @@ func (b *builder) restrictions(
 			"and %d whose roads are closed or missing", used, all, timed, elsewhere)
 	}
 	if used < all {
-		b.losef("skipped %d of %s", all-used, counted(all, "turn restriction"))
+		b.losef("skipped %d of %s", all-used, wording.Counted(all, "turn restriction"))
 	}
 	return bans, passages
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -18,11 +19,7 @@ func (r *Refusal) Error() string { return abridge(r.reasons, "; ") }
 
 func abridge(phrases []string, separator string) string {
 	const most = 5
-	text := strings.Join(phrases[:min(len(phrases), most)], separator)
-	if len(phrases) > most {
-		text += fmt.Sprintf("%sand %d more", separator, len(phrases)-most)
-	}
-	return text
+	return strings.Join(wording.Abridge(phrases, most), separator)
 }
 
 // Compare returns a phrase for each way in which a program's declarations differ from the stored

@@ -14,6 +14,7 @@ import (
 	"sync"
 
 	"github.com/simnode/simnode/internal/sizing/footprint"
+	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
@@ -315,12 +316,10 @@ func (d *Difference) between(runs [2]*audit, lines [2][]string) *Difference {
 	}
 	for i, own := range [2][]string{a, b} {
 		const most = 10
-		switch {
-		case len(own) == 0:
+		if len(own) == 0 {
 			own = []string{"does none of these"}
-		case len(own) > most:
-			own = append(own[:most:most], fmt.Sprintf("and %d more", len(own)-most))
 		}
+		own = wording.Abridge(own, most)
 		for k, line := range own {
 			own[k] = excerpt(line, lines[1-i])
 		}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )
@@ -47,10 +48,7 @@ func (r *review) testRates(final func() *sim.Final) {
 	if len(rates) == 0 {
 		return
 	}
-	others := ""
-	if len(rates) > 1 {
-		others = fmt.Sprintf(" (and %d more like it)", len(rates)-1)
-	}
+	others := wording.MoreLikeIt(len(rates) - 1)
 	r.warn(warning.WarmUp, rates[0], "result %s%s divides by f.End, but its series leaves out the "+
 		"warm-up, so it is wrong in a scenario with warm_up: divide by f.Period()", rates[0], others)
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/internal/wording"
 )
 
 // This file finds the cells that the text after # chooses.
@@ -158,13 +159,10 @@ func sheetNames(sheets []*sheetEntry) (names []string) {
 func list(names []string) string {
 	const most = 30
 	var quoted []string
-	for _, name := range names[:min(len(names), most)] {
+	for _, name := range names {
 		quoted = append(quoted, flaw.Quote(name))
 	}
-	if len(names) > most {
-		quoted = append(quoted, fmt.Sprintf("and %d more", len(names)-most))
-	}
-	return strings.Join(quoted, ", ")
+	return strings.Join(wording.Abridge(quoted, most), ", ")
 }
 
 // onlySheet returns the one visible sheet that has data.

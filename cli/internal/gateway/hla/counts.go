@@ -7,6 +7,7 @@ import (
 
 	"github.com/simnode/simnode/cli/internal/gateway/exchange"
 	"github.com/simnode/simnode/cli/internal/gateway/hla/fedpro"
+	"github.com/simnode/simnode/internal/wording"
 )
 
 // Counts says what has passed between a run and its federation. Received is the sum of Applied,
@@ -42,22 +43,15 @@ func (c Counts) String() string {
 		}
 		return fmt.Sprintf(format, n)
 	}
-	sent := count(c.Updates, "update")
+	sent := wording.Counted(c.Updates, "update")
 	if c.Interactions > 0 {
-		sent += ", " + count(c.Interactions, "interaction")
+		sent += ", " + wording.Counted(c.Interactions, "interaction")
 	}
-	return fmt.Sprintf("%s received: %d applied, %d bad", count(c.Received, "message"), c.Applied, c.Bad) +
+	return fmt.Sprintf("%s received: %d applied, %d bad", wording.Counted(c.Received, "message"), c.Applied, c.Bad) +
 		some(", %d ignored", c.Ignored) + some(", %d dropped", c.Dropped) +
 		some(", %d at or after the end", c.Unreached) +
-		"; " + sent + " and " + count(c.Rows, "row") + " sent" + some(", %d not sent", c.Unsent) +
+		"; " + sent + " and " + wording.Counted(c.Rows, "row") + " sent" + some(", %d not sent", c.Unsent) +
 		some("; unused classes: %d", c.Unused) + c.NotUsed.Clause()
-}
-
-func count(n int64, noun string) string {
-	if n != 1 {
-		noun += "s"
-	}
-	return fmt.Sprint(n, " ", noun)
 }
 
 // maxNamed is how many problems of each topic are named.
