@@ -2,6 +2,7 @@ package k8s
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -186,8 +187,5 @@ func expected(schema *jsonschema.Schema, location []string, pattern string) stri
 			schema = schema.Ref
 		}
 	}
-	if schema.Description == "" {
-		return "a value matching " + pattern
-	}
-	return schema.Description
+	return cmp.Or(schema.Description, "a value matching "+pattern)
 }

@@ -245,10 +245,7 @@ func (m *Matrix) zeroCycle() *ZeroCycle {
 
 // zeroCycleFrom searches breadth-first along edges of zero lookahead for a path back to start.
 func (m *Matrix) zeroCycleFrom(start int) []int {
-	before := make([]int, m.n)
-	for i := range before {
-		before[i] = -1
-	}
+	before := slices.Repeat([]int{-1}, m.n)
 	queue := []int{start}
 	for len(queue) > 0 {
 		at := queue[0]
@@ -276,9 +273,7 @@ func pathTo(before []int, start, end int) []int {
 		path = append(path, at)
 	}
 	path = append(path, start)
-	for i, j := 0, len(path)-1; i < j; i, j = i+1, j-1 {
-		path[i], path[j] = path[j], path[i]
-	}
+	slices.Reverse(path)
 	return path
 }
 

@@ -2,6 +2,7 @@ package node
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/internal/recovery/stuck"
@@ -48,12 +49,7 @@ func isHandler(f stuck.Frame) bool {
 	if own {
 		engine = []string{"node.", "node/", "sim.", "internal/base/", "internal/recovery/"}
 	}
-	for _, prefix := range engine {
-		if strings.HasPrefix(name, prefix) {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(engine, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
 }
 
 // heldEvent returns the event of a worker whose stack has shown it inside a handler.

@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"encoding/json"
+	"maps"
 	"sync"
 	"sync/atomic"
 
@@ -86,11 +87,7 @@ func (m *machine) set(state *control.State) {
 	m.mu.Lock()
 	close(m.updated)
 	m.updated = make(chan struct{})
-	for id := range m.began {
-		if state.Job(id) == nil {
-			delete(m.began, id)
-		}
-	}
+	maps.DeleteFunc(m.began, func(id string, _ int64) bool { return state.Job(id) == nil })
 	m.mu.Unlock()
 	m.changed(state)
 }

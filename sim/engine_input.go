@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 	"strconv"
@@ -87,11 +88,7 @@ func (p *Program) EntityNamed(text string) (EntityID, error) {
 	}
 	help := "expected an ID, or a name defined in the scenario"
 	if len(p.Names) <= maxSuggested {
-		names := make([]string, 0, len(p.Names))
-		for name := range p.Names {
-			names = append(names, name)
-		}
-		slices.Sort(names)
+		names := slices.Sorted(maps.Keys(p.Names))
 		if near := spelling.Nearest(text, names); near != "" {
 			help = fmt.Sprintf("did you mean %q?", near)
 		}

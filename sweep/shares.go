@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/simnode/simnode/internal/base/resultpath"
@@ -49,11 +50,7 @@ func (s *Sweep) takeShares(results map[string]any) map[string]any {
 	shares := map[string]any{}
 	flatten(shares, timeshares.Result, results[timeshares.Result])
 	delete(results, timeshares.Result)
-	for name := range shares {
-		if !s.names(name) {
-			delete(shares, name)
-		}
-	}
+	maps.DeleteFunc(shares, func(name string, _ any) bool { return !s.names(name) })
 	if s.namesAllShares() {
 		shares[allShares] = nil
 	}

@@ -3,6 +3,7 @@ package view
 import (
 	"encoding/binary"
 	"math"
+	"slices"
 
 	"github.com/simnode/simnode/internal/geo/netdraw"
 	"github.com/simnode/simnode/node"
@@ -129,10 +130,7 @@ func (e *edges) append(data []byte, answered node.ArcStates) []byte {
 		total += len(chosen)
 	}
 	none := node.ArcState{Value: float32(math.NaN())}
-	states := make(node.ArcStates, 2*total)
-	for i := range states {
-		states[i] = none
-	}
+	states := slices.Repeat(node.ArcStates{none}, 2*total)
 	for _, s := range answered {
 		if int(s.Index) < len(states) {
 			states[s.Index] = s

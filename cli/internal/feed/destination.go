@@ -140,7 +140,7 @@ type socketDestination struct {
 	host *Host
 	stop context.CancelFunc
 	// done is closed once no connection is left or can come.
-	done chan struct{}
+	done <-chan struct{}
 	// joined is signalled for each connection.
 	joined chan struct{}
 
@@ -158,12 +158,11 @@ type reader struct {
 }
 
 func serveRows(ctx context.Context, s *socket, h *Host, header []byte) *socketDestination {
-	d := &socketDestination{host: h, done: make(chan struct{}), joined: make(chan struct{}, 1)}
+	d := &socketDestination{host: h, joined: make(chan struct{}, 1)}
 	ctx, d.stop = context.WithCancel(ctx)
-	go func() {
-		defer close(d.done)
+	d.done = wait.Go(func() {
 		s.serve(ctx, h, func(c net.Conn) { d.send(ctx, c, header) })
-	}()
+	})
 	return d
 }
 

@@ -3,6 +3,7 @@
 package resultpath
 
 import (
+	"cmp"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -38,9 +39,7 @@ func Find[T any](in map[string]T, path string) (key string, found bool) {
 // Column returns the name of the column for a path or another name. Characters that could confuse a
 // CSV or Parquet reader become underscores.
 func Column(name string) string {
-	if name == "" {
-		name = "column"
-	}
+	name = cmp.Or(name, "column")
 	return strings.Map(func(r rune) rune {
 		if r == utf8.RuneError || unicode.IsSpace(r) || unicode.IsControl(r) || strings.ContainsRune(",;\"'`\\.", r) {
 			return '_'

@@ -46,7 +46,7 @@ type Attempt struct {
 	// earlier holds the kept records of the same name, oldest first.
 	earlier []Record
 	// saved is closed when the latest write, and therefore every write, has returned.
-	saved chan struct{}
+	saved <-chan struct{}
 }
 
 // Begin records the start of an attempt, and removes old records. It returns a usable Attempt even
@@ -145,16 +145,13 @@ func (a *Attempt) update(change func(*Record) bool) <-chan struct{} {
 	}
 	r := a.record
 	before := a.saved
-	saved := make(chan struct{})
-	a.saved = saved
-	go func() {
-		defer close(saved)
+	a.saved = wait.Go(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), saveTimeout)
 		defer cancel()
 		<-before // an older state must not replace this one
 		_ = withStore(ctx, a.where, func(s *archive.Archive) error { return put(ctx, s, r) })
-	}()
-	return saved
+	})
+	return a.saved
 }
 
 // await waits for a write, unless its disk hangs.
