@@ -56,6 +56,7 @@ func (p *Probes) Close() error {
 }
 
 // notReady is the prefix of the response of a node that is not ready. The reason follows it.
+// The prefix and the text of ErrUnhealthy are stored marks, which clients of all releases read.
 const notReady = "not ready: "
 
 // ErrUnhealthy begins the error of Backend.Ready for a node that has a leader, but also a fault.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 )
 
 // checkTransition checks a transition of the replicated state: the jobs that ended, new epochs and
@@ -92,7 +93,7 @@ func (w *world) checkFallback(job *control.Job, newest *control.Checkpoint) {
 // hadToFail reports whether a job had to fail because each of its checkpoints has a part
 // without a good copy.
 func (w *world) hadToFail(job *control.Job) bool {
-	if job.Newest() == nil || !strings.Contains(job.Reason, "no good copy is left") {
+	if job.Newest() == nil || !strings.Contains(job.Reason, diagnosis.NoGoodCopyMark) {
 		return false
 	}
 	return !slices.ContainsFunc(job.Checkpoints, func(c control.Checkpoint) bool { return w.readable(job, &c) })
@@ -180,8 +181,7 @@ func (w *world) checkModelFailure(job *control.Job, x *wanted) {
 // checkDone compares a finished job with the reference.
 func (w *world) checkDone(job *control.Job, x *wanted) {
 	if job.Result == nil {
-		setAside := strings.Contains(job.Reason, "without results") // checkSetAside has checked why
-		if !x.stopped || (job.Epoch != 0 && !job.Away && !setAside) {
+		if !x.stopped || (job.Epoch != 0 && !job.Away && !x.endedAside) {
 			w.fail("%s is done without a result: %s", job.ID, job.Reason)
 		}
 		return
@@ -245,7 +245,7 @@ func (t *truth) checkNote(p *process, n control.Note) {
 	text := n.Text
 	name, rest, _ := strings.Cut(strings.TrimPrefix(text, "node "), " ")
 	m := t.w.byName(name)
-	if m < 0 || !strings.Contains(rest, "the job rolls back") || (!strings.Contains(rest, "was last heard") && !strings.Contains(rest, "was never heard")) {
+	if m < 0 || !strings.Contains(rest, diagnosis.LostMark) || !strings.Contains(rest, diagnosis.RollBackMark) {
 		return
 	}
 	now, cfg := t.w.now, &t.w.settings.config

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 )
 
 // A lasting fault harms one node or one link, and leaves a majority of the voters and a worker
@@ -123,8 +124,11 @@ func (w *world) doubtful() []string {
 // and that it keeps its checkpoints.
 func (w *world) checkSetAside(c *control.SetAside, was, job *control.Job) {
 	w.lastingCounts.SetAside++
+	if x := w.user.of(job); x != nil && was.Phase == control.Stopping && job.Phase == control.Done {
+		x.endedAside = true
+	}
 	// No fault keeps a process from running a job, so it can only be a lack of nodes.
-	if c.Cause != control.LacksNodes || strings.Contains(c.Reason, "cannot be restored") {
+	if c.Cause != control.LacksNodes || strings.Contains(c.Reason, diagnosis.NotRestoredMark) {
 		w.fail("%s was set aside without need: %s", job.ID, c.Reason)
 	}
 	if newest := job.Newest(); newest != nil && w.readable(job, newest) && w.hasWorkerFor(was) {

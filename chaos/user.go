@@ -39,6 +39,8 @@ type wanted struct {
 	resumeKey string
 	stopped   bool
 	done      bool
+	// endedAside is set if a SetAside, which checkSetAside has checked, has ended the job.
+	endedAside bool
 	// brakes counts the active faults that keep the job paused.
 	brakes int
 	// steered describes the last control.Hold that advanced the paused job.

@@ -3,6 +3,7 @@ package control
 import (
 	"fmt"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -138,7 +139,7 @@ func (a *Agent) restoreEnded(in RestoreEnded) {
 	switch {
 	case in.Err != "":
 		s.elsewhere = in.Elsewhere
-		a.fail("the checkpoint cannot be restored: " + in.Err)
+		a.fail("the checkpoint " + diagnosis.NotRestoredMark + ": " + in.Err)
 	case s.retrieving && !s.restored:
 		s.restored = true
 		a.sendCoordinator(&Retrieved{s.header()})

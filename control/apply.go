@@ -194,6 +194,7 @@ func count[T any](list []T, matches func(T) bool) (n int) {
 	return n
 }
 
+// noBundle is a stored mark, and must not change: a refusal passes between nodes as text.
 const noBundle = "is not here or not whole"
 
 // BundleMissing reports whether refusal, the error text of a Submit, says that the job's bundle is

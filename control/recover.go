@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/spoken"
 )
 
@@ -95,7 +96,7 @@ func (c *conductor) rollBack(reason string) {
 	r.step = stepRecovering
 	c.planKnown = false
 	c.counts.Losses++
-	where := "rolls back to " + r.job.rollbackTarget()
+	where := diagnosis.RollBackMark + r.job.rollbackTarget()
 	if len(r.rollback.damaged) > 0 {
 		where = "resumes from another copy or an older checkpoint" // recover finds out which
 	}

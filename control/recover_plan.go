@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/internal/team"
 )
@@ -233,7 +234,7 @@ func missingPart(job *Job, c *Checkpoint, i int, hopeless bool) string {
 	}
 	why := "no such node is available"
 	if hopeless {
-		why = "no good copy is left"
+		why = diagnosis.NoGoodCopyMark
 	}
 	regions := "no region"
 	if n := len(p.Regions); n > 0 {

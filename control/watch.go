@@ -69,7 +69,7 @@ func (c *conductor) lossReason(m *member, silent time.Duration) string {
 	if !m.everHeard {
 		when = fmt.Sprintf("was never heard from in the %v since node %s became coordinator", ago, c.self)
 	}
-	return fmt.Sprintf("node %s of %s %s and is lost", m.name, r.job.ID, when)
+	return fmt.Sprintf("node %s of %s %s", m.name, r.job.ID, when) + diagnosis.LostMark
 }
 
 func (m *member) lastMessage() string {

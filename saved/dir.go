@@ -96,7 +96,8 @@ func openAs(f format, path string, lock bool) (*Dir, error) {
 		if IsArchive(path) {
 			return nil, usage.Errorf("%s is an archive: create a run directory from it with checkpoint import", path)
 		}
-		return nil, d.Errorf("it contains no run: specify the directory passed to run --data, which has the file %s", settingsFile)
+		return nil, d.Errorf("it contains no run: specify the directory passed to %w, which has the file %s",
+			diagnosis.UseFlag.As("run --data").With("--data"), settingsFile)
 	}
 	if err := d.readSettings(f, lock); err != nil {
 		return nil, errors.Join(err, d.Close())

@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 )
 
@@ -33,12 +34,11 @@ func (b *binder) applySets(only string) {
 			continue
 		}
 		if !ok || path == "" {
-			b.add(at, join("", s), faultf("write --set path=value, such as --set params.radars=10", "missing %s", missingPart(ok)))
+			b.add(at, join("", s), malformedOverride("missing %s", missingPart(ok)))
 			continue
 		}
 		if !isPath(path) {
-			b.add(at, join("", path), faultf("write --set path=value, such as --set params.radars=10",
-				"%s is not a valid path", quote(path)))
+			b.add(at, join("", path), malformedOverride("%s is not a valid path", quote(path)))
 			continue
 		}
 		v := b.parseSet(at, path, value)
@@ -118,4 +118,8 @@ func (ps *paramSet) defaultList(steps []string) *node {
 	n := f.defaultList()
 	n.MoveTo(place{File: setFlag})
 	return n
+}
+
+func malformedOverride(format string, args ...any) *fault {
+	return faultf("write path=value, as in ", format, args...).Advise(diagnosis.Set("params.radars=10"))
 }

@@ -139,7 +139,7 @@ func (v *rivals) waitsFor(there int) string {
 	case there >= v.config.JobNodes:
 		return ""
 	case v.config.RankWait == 0:
-		return count + "; there is no time limit (--rank-wait all)"
+		return count + "; there is no time limit (--rank-wait all or, on Kubernetes, the value run.rankWait=all)"
 	case !v.waitIsOver():
 		return fmt.Sprintf("%s; after %v the run starts without the others", count, v.config.RankWait)
 	}

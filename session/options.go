@@ -9,6 +9,7 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/setting"
@@ -119,9 +120,9 @@ func (o *Options) check() error {
 	case o.File != "" && (o.From != "" || o.At != saved.Latest), o.File == "" && o.Fresh:
 		return usage.Errorf("specify either a scenario file to start, or an archive or checkpoint to resume")
 	case o.Fresh && o.Resume:
-		return usage.Errorf("--fresh starts over and --resume continues: use only one")
+		return usage.Errorf("%w starts over and %w continues: use only one", diagnosis.Flag("--fresh"), diagnosis.Flag("--resume"))
 	case o.Data == "" && (o.Fresh || o.Resume || o.Checkpoints.Archive != "" || (o.Nodes == 0 && o.Checkpoints != saved.Policy{})):
-		return usage.Errorf("checkpoints and resuming need --data, the directory for checkpoints")
+		return usage.Errorf("checkpoints and resuming need %w, the directory for checkpoints", diagnosis.Flag("--data"))
 	case o.Checkpoints.Never && o.Data != "":
 		return usage.Errorf("--checkpoint-every none requires --nodes without --data; to take only a final checkpoint, use a long interval such as 1000d")
 	case o.Paused && o.View == nil:

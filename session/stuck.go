@@ -32,7 +32,7 @@ func (w *workspace) watchModel(ctx context.Context) (_ context.Context, overdue 
 	ctx, leave := watch.Include(ctx)
 	expired := make(chan error, 1)
 	o := w.Options
-	warn := func(warning string) { o.Notify("warning: " + warning) }
+	warn := func(warning string) { o.Notify(diagnosis.WarningMark + warning) }
 	endFollowing := watch.Follow(ctx, warn, func(t *stuck.Timer) {
 		if !t.Call.Found() {
 			w.model.here.Store(nil)
@@ -85,6 +85,6 @@ func (n *nodes) reportStuck(p Progress) {
 		return
 	}
 	if before := n.w.model.onNodes.Swap(&p.Reason); before == nil || *before != p.Reason {
-		n.w.Notify("warning: " + p.Reason)
+		n.w.Notify(diagnosis.WarningMark + p.Reason)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/run/host"
 	"github.com/simnode/simnode/internal/run/live"
@@ -40,7 +41,7 @@ func (s *Stored) rerunByAnyRules(ctx context.Context, p *plan.Plan, stored *summ
 	if ruleset.Decide(ruleset.Evidence{Clue: ruleset.DigestOfOutput, Fits: hasDigest}) == 0 {
 		return nil, refusal
 	}
-	s.Notify("warning: " + tried)
+	s.Notify(diagnosis.WarningMark + tried)
 	return j, nil
 }
 

@@ -335,7 +335,7 @@ func (w *workspace) refused(ctx context.Context, err error) error {
 		return cmp.Or(w.pagingFailure(), err)
 	}
 	if call := w.model.here.Load(); call != nil {
-		w.Notify("warning: " + call.String())
+		w.Notify(diagnosis.WarningMark + call.String())
 	}
 	switch {
 	case w.Resume:

@@ -104,8 +104,8 @@ func TestTheSpotCheckNamesAFieldOfTheAgentsOnce(t *testing.T) {
 		tally.AddState(0, 1, block.UnsafePointer())
 		return tally
 	}
-	got := tally(1).Differences(tally(2).Hashes())
-	if !slices.Equal(got, []string{"field Sum of swarm sea"}) || !schema.IsAboutSwarm(got[0]) {
+	got, inSwarm := tally(1).Differences(tally(2).Hashes())
+	if !slices.Equal(got, []string{"field Sum of swarm sea"}) || !inSwarm {
 		t.Errorf("got %q", got)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/run/attempts"
 	"github.com/simnode/simnode/saved"
@@ -117,11 +118,11 @@ func (c *crew) warnOfOtherSweep(ctx context.Context, parts []Part) {
 		}
 		var last marker
 		if err := c.store.read(ctx, markerName(part), &last); err != nil {
-			c.Notify(fmt.Sprintf("warning: cannot tell which sweep part %v has run: %v", part, err))
+			c.Notify(diagnosis.WarningMark + fmt.Sprintf("cannot tell which sweep part %v has run: %v", part, err))
 			return
 		}
 		if last.Rule != c.rule {
-			c.Notify(fmt.Sprintf("warning: part %v ran with a different scenario, input file, seed or "+
+			c.Notify(diagnosis.WarningMark + fmt.Sprintf("part %v ran with a different scenario, input file, seed or "+
 				"sweep setting than this part, so nothing is merged: run all parts with the same ones, "+
 				"or finish the sweep of the part that started last with %s sweep merge %s --complete",
 				part, c.Program, usage.Quote(c.Out)))

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
@@ -113,7 +114,7 @@ func (s *Sweep) asStored(ctx context.Context, o Options) (*Sweep, error) {
 	found.Template.AcceptWarnings = s.Template.AcceptWarnings
 	for _, line := range warning.Unaccepted(found.Template.Warnings, s.Template.AcceptWarnings) {
 		if !slices.Contains(s.Template.Warnings, line) {
-			o.Notify("warning: " + line)
+			o.Notify(diagnosis.WarningMark + line)
 		}
 	}
 	return found, nil
@@ -129,7 +130,7 @@ func (s *Sweep) findByOrigin(ctx context.Context, store *outputStore, notify fun
 		if err := store.read(ctx, id+originSuffix, &began); errors.As(err, new(*StoreError)) {
 			return nil, err
 		} else if err != nil {
-			notify("warning: " + err.Error())
+			notify(diagnosis.WarningMark + err.Error())
 			continue
 		}
 		found, err := s.continuing(began, id)

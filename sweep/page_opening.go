@@ -42,7 +42,10 @@ type card struct {
 }
 
 // cardLine is a text, followed by a verdict that stands out and by the mark that qualifies both.
-type cardLine struct{ Text, Verdict, Mark string }
+type cardLine struct {
+	Text, Verdict, Mark string
+	IsUnclear           bool
+}
 
 // chooseAnswers returns the outputs with which the page opens. Without ranks, these are the outputs
 // that the sweep names and the scenario's own results, or else single values and means.
@@ -266,7 +269,7 @@ func (p *page) lineAt(prefix, name string, index int) cardLine {
 	line := cardLine{Text: prefix + p.where(index) + ": " + quantity(o.Estimate, "")}
 	warned := []int{point.Point}
 	if p.Comparison != nil && finite(float64(o.Mean)) {
-		line.Verdict = p.verdictOf(name, o)
+		line.Verdict, line.IsUnclear = p.verdictOf(name, o)
 	}
 	if o.Difference != nil {
 		warned = append(warned, p.Comparison.Baseline)

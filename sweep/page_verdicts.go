@@ -54,8 +54,8 @@ func (p *page) Verdicts() *verdicts {
 			break
 		}
 		row := verdictRow{Where: p.where(i)}
-		if caveat := p.caveat(point.Point, p.Comparison.Baseline); caveat != "" {
-			row.Mark = "These verdicts come" + strings.TrimPrefix(caveat, ", but") + "."
+		if runs := p.warnedRuns(point.Point, p.Comparison.Baseline); runs != "" {
+			row.Mark = "These verdicts come with warnings in " + runs + "."
 		}
 		for _, name := range p.answerNames {
 			row.Cells = append(row.Cells, p.verdictCell(name, point.Outputs[name]))
@@ -71,7 +71,8 @@ func (p *page) Verdicts() *verdicts {
 func (p *page) isBaseline(point Point) bool { return point.Point == p.Comparison.Baseline }
 
 func (p *page) verdictCell(name string, o *Output) cardLine {
-	cell := cardLine{Verdict: p.verdictOf(name, o)}
+	var cell cardLine
+	cell.Verdict, cell.IsUnclear = p.verdictOf(name, o)
 	if d := o.Difference; d != nil {
 		if interval := d.signedInterval(); interval != "" {
 			cell.Text = interval + p.differenceSuffix(name)
@@ -82,22 +83,22 @@ func (p *page) verdictCell(name string, o *Output) cardLine {
 }
 
 // verdictOf says in plain words how an output differs from that of the baseline.
-func (p *page) verdictOf(name string, o *Output) string {
+func (p *page) verdictOf(name string, o *Output) (verdict string, isUnclear bool) {
 	d := o.Difference
 	switch {
 	case d == nil:
-		return "baseline"
+		return "baseline", false
 	case !finite(float64(d.Mean)):
-		return "no comparison"
+		return "no comparison", true
 	case !finite(float64(d.Joint[0])):
-		return "no verdict from a single run"
+		return "no verdict from a single run", true
 	case d.verdict() == "same":
-		return "no difference"
+		return "no difference", true
 	case d.verdict() == "unclear":
-		return "no clear difference"
+		return "no clear difference", true
 	}
 	size := Estimate{Mean: d.Mean, Interval: d.Joint}.meanText()
-	return d.verdict() + " by " + strings.TrimPrefix(size, "-") + p.differenceSuffix(name)
+	return d.verdict() + " by " + strings.TrimPrefix(size, "-") + p.differenceSuffix(name), false
 }
 
 // differenceSuffix returns what follows a difference in an output.
@@ -110,19 +111,22 @@ func (s *Summary) differenceSuffix(name string) string {
 
 // signedInterval returns the joint interval, as in "[-1.5, +6.0]", or "" if there is none.
 func (d *Difference) signedInterval() string {
-	text := Estimate{Mean: d.Mean, Interval: d.Joint}.intervalText()
+	_, low, high := Estimate{Mean: d.Mean, Interval: d.Joint}.texts()
+	if low == "" {
+		return ""
+	}
 	if d.Joint[0] > 0 {
-		text = strings.Replace(text, "[", "[+", 1)
+		low = "+" + low
 	}
 	if d.Joint[1] > 0 {
-		text = strings.Replace(text, ", ", ", +", 1)
+		high = "+" + high
 	}
-	return text
+	return "[" + low + ", " + high + "]"
 }
 
 // meanText is the mean as in String, but with three digits if there is no interval.
 func (e Estimate) meanText() string {
-	if mean, _, hasInterval := strings.Cut(e.String(), " ["); hasInterval {
+	if mean, low, _ := e.texts(); low != "" {
 		return mean
 	}
 	return report.Rounded(float64(e.Mean))
@@ -130,8 +134,8 @@ func (e Estimate) meanText() string {
 
 // intervalText is the interval as in String, or "".
 func (e Estimate) intervalText() string {
-	if _, interval, has := strings.Cut(e.String(), " ["); has {
-		return "[" + interval
+	if _, low, high := e.texts(); low != "" {
+		return "[" + low + ", " + high + "]"
 	}
 	return ""
 }

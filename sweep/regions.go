@@ -1,6 +1,10 @@
 package sweep
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/simnode/simnode/internal/base/diagnosis"
+)
 
 // completeOptions returns o with its defaults. If the runs cannot be divided into regions, each
 // processor gets a run instead.
@@ -11,7 +15,7 @@ func (s *Sweep) completeOptions(o Options) Options {
 	}
 	o.Regions = 1
 	o = o.withDefaults()
-	o.Notify(fmt.Sprintf("warning: --regions %d is not used, because the scenario has lookahead 0 "+
+	o.Notify(diagnosis.WarningMark + fmt.Sprintf("--regions %d is not used, because the scenario has lookahead 0 "+
 		"and runs in one region: omit the flag, or set a lookahead such as 1 ms", asked))
 	return o
 }

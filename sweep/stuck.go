@@ -8,6 +8,7 @@ import (
 	"io"
 	"sync"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/recovery/stuck"
 )
 
@@ -59,7 +60,7 @@ func (w *process) takeNote(line []byte, task Row) {
 	}
 	w.stuck = note.Stuck
 	if note.Warn {
-		w.notify(fmt.Sprintf("warning: in replication %d of point %d, %s",
+		w.notify(diagnosis.WarningMark + fmt.Sprintf("in replication %d of point %d, %s",
 			task.Replication, task.Point, note.Stuck))
 	}
 }

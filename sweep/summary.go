@@ -162,15 +162,20 @@ func (n *Number) UnmarshalJSON(data []byte) error {
 
 // String formats e with as many digits as the interval justifies, such as "9.41 [8.95, 9.87]".
 func (e Estimate) String() string {
+	mean, _, _ := e.texts()
+	return strings.TrimSpace(mean + " " + e.intervalText())
+}
+
+// texts returns the rounded mean and the ends of the interval, which are empty if there is none.
+func (e Estimate) texts() (mean, from, to string) {
 	low, high := float64(e.Interval[0]), float64(e.Interval[1])
 	switch {
 	case !finite(float64(e.Mean)):
-		return "-"
+		return "-", "", ""
 	case !(high-low > 1e-11*math.Abs(high)): // Varied values are rounded to 12 digits.
-		return fmt.Sprintf("%.8g", e.Mean)
+		return fmt.Sprintf("%.8g", e.Mean), "", ""
 	}
-	mean, from, to := stats.Format(float64(e.Mean), low, high)
-	return mean + " [" + from + ", " + to + "]"
+	return stats.Format(float64(e.Mean), low, high)
 }
 
 // maxLines is how many estimates Print shows as text.

@@ -42,6 +42,14 @@ func (s *Summary) point(number int) *Point {
 // caveat returns what to append to a statement about some points. It is empty unless their runs
 // have given a warning that can bias a result.
 func (s *Summary) caveat(points ...int) string {
+	if runs := s.warnedRuns(points...); runs != "" {
+		return ", but with warnings in " + runs
+	}
+	return ""
+}
+
+// warnedRuns says how many runs of the points have warned, or returns "".
+func (s *Summary) warnedRuns(points ...int) string {
 	const maxNamed = 3
 	var parts []string
 	for _, number := range points {
@@ -49,10 +57,7 @@ func (s *Summary) caveat(points ...int) string {
 			parts = append(parts, fmt.Sprintf("%d of %d runs of point %d", p.Warned, p.N, number))
 		}
 	}
-	if len(parts) == 0 {
-		return ""
-	}
-	text := ", but with warnings in " + strings.Join(parts[:min(len(parts), maxNamed)], " and ")
+	text := strings.Join(parts[:min(len(parts), maxNamed)], " and ")
 	if len(parts) > maxNamed {
 		text += " and at other points"
 	}

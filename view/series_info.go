@@ -27,7 +27,7 @@ func describeSeries(s *sim.SeriesInfo, results *sim.ResultsInfo) answeredSeries 
 	for _, answer := range results.Own {
 		unit, sources := results.Units[answer], results.Sources[answer]
 		factor, suits := titles.Conversion(s.Kind, s.Unit, unit)
-		if unit == "%" && s.Unit == "" && s.Kind == sim.SampleSeries && len(sources) == 1 {
+		if titles.MayBeShare(s, unit, sources) {
 			factor, suits = 100, true
 		}
 		if suits && slices.Contains(sources, s.Name) {

@@ -89,3 +89,9 @@ func IsMeanInPercent(result *Values, unit string, stats sim.Stats) bool {
 	isMean := func(s sim.Stats) bool { return math.Abs(result.Typical/100/s.Mean-1) < 1e-9 }
 	return isMean(stats) || slices.ContainsFunc(stats.ByLabel, isMean)
 }
+
+// MayBeShare reports whether a result with this unit and these source series can make a series a
+// share. It serves the view of a run, which has no values yet.
+func MayBeShare(s *sim.SeriesInfo, unit string, sources []string) bool {
+	return unit == Percent && s.Unit == "" && s.Kind == sim.SampleSeries && len(sources) == 1
+}

@@ -123,7 +123,7 @@ func Reword(line string, change func(text string) string) string {
 	return w.String()
 }
 
-// StartOver is the remedy in the stored warnings about a run that keeps earlier rules.
+// StartOver is a stored mark: the remedy in stored warnings, and in the refusals of a cluster.
 const StartOver = "start over with --fresh"
 
 // WithStartOver returns a line with other words for StartOver.

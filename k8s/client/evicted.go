@@ -39,7 +39,8 @@ func (p *Pod) noteRemoval(status corev1.PodStatus, end *corev1.ContainerStateTer
 	if end == nil || end.Reason == "ContainerStatusUnknown" { // the kubelet has made that end up
 		return
 	}
-	said := Pod{Message: fromPod(end.Message).Text}
+	text, _ := fromPod(end.Message)
+	said := Pod{Message: text}
 	if end.Reason != "Error" {
 		said.Reason = end.Reason
 	}

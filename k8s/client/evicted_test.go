@@ -76,6 +76,12 @@ func TestFailedJobSaysWhyKubernetesEndedItsPods(t *testing.T) {
 	s.end("Failed", "failed with exit code 1")
 	wantReason("giving up: 20 starts", "ephemeral local storage", "--value resources.limits.ephemeral-storage")
 
+	s.setPod(pod("a", 1, "n1", process("terminated", object{"exitCode": 1, "message": "full: free some"})))
+	s.setPod(pod("b", 1, "n1", process("terminated", object{"exitCode": 1, "message": "full: free some" +
+		diagnosis.Of(diagnosis.MorePagingSpace.As("free some")).Line()})))
+	wantReason("full: " + reserveDisk)
+
+	s.setPod(pod("a", 1, "n1", endedBy("Evicted", overLimit, object{"exitCode": 75})))
 	s.setPod(pod("b", 1, "n1", endedBy("OutOfmemory", "Pod was rejected", nil)))
 	s.set("jobs/town", "status.failedIndexes", "0-1")
 	s.end("Failed", "too many")

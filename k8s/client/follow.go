@@ -133,7 +133,7 @@ type follower struct {
 	misconfigured time.Time
 
 	mu sync.Mutex
-	// ended holds, by exit code, the first pod that was seen to end with it.
+	// ended holds, by exit code, the first pod that was seen to end with it, preferring a diagnosis.
 	ended map[int]Pod
 }
 
@@ -142,7 +142,10 @@ func (f *follower) report(p Pod) {
 	f.notified.pod(fmt.Sprint(f.unit, " ", p.Rank), p)
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if p.ExitCode != nil && f.ended[*p.ExitCode].ExitCode == nil {
+	if p.ExitCode == nil {
+		return
+	}
+	if first, ok := f.ended[*p.ExitCode]; !ok || (p.hasDiagnosis && !first.hasDiagnosis) {
 		f.ended[*p.ExitCode] = p
 	}
 }
@@ -285,7 +288,8 @@ func (c *Client) watchPods(ctx context.Context, selector string, changed func(Po
 // showProgress forwards the progress lines of one live pod after another. It ignores a log that
 // cannot be read, which is no reason to stop following the job.
 func (c *Client) showProgress(ctx context.Context, live <-chan Pod, unit string) {
-	// The log also contains the pod's log records and its summary.
+	// The log also contains the pod's log records and its summary. It is only text, so these
+	// beginnings of progress lines are stored marks.
 	isProgress := regexp.MustCompile(`^(\d+ %  |[\d,]+ runs, |(job-\d+|the run) is |setting up |checkpointing recovered)|; the run continues and will retry$`)
 	for {
 		var p Pod

@@ -10,9 +10,9 @@ const reserveDisk = "reserve the disk space that a pod needs with " +
 	"--value resources.requests.ephemeral-storage=SIZE"
 
 // fromPod reads the last words of a pod's process, and words their remedies for k8s run.
-func fromPod(message string) diagnosis.Reason {
+func fromPod(message string) (string, diagnosis.Diagnosis) {
 	text, d := diagnosis.Cut(strings.TrimPrefix(strings.TrimSpace(message), "simnode: "))
-	return diagnosis.Reason{Text: d.Reword(text, wordRemedy), Cause: d.Cause}
+	return d.Reword(text, wordRemedy), d
 }
 
 // wordRemedy words a remedy for a user of k8s run, who does not write the pods' command line.

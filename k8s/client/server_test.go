@@ -23,6 +23,7 @@ import (
 
 	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/k8s"
+	"github.com/simnode/simnode/usage"
 )
 
 type object = map[string]any
@@ -224,6 +225,9 @@ func (s *server) serveExec(w http.ResponseWriter, r *http.Request) {
 	if err != nil {
 		fmt.Fprintln(streams[2], "simnode:", err)
 		status = `{"status": "Failure", "reason": "NonZeroExitCode", "details": {"causes": [{"reason": "ExitCode", "message": "1"}]}}`
+		if usage.Is(err) {
+			status = strings.Replace(status, `"1"`, `"2"`, 1)
+		}
 	}
 	fmt.Fprint(streams[3], status)
 }

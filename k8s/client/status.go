@@ -100,8 +100,9 @@ type Pod struct {
 	// Message explains the wait, or is the termination message. If Kubernetes has ended the pod,
 	// its explanation comes first.
 	Message string `json:"message,omitempty"`
-	// cause is that of the termination message.
-	cause diagnosis.Cause
+	// cause and hasDiagnosis describe the termination message.
+	cause        diagnosis.Cause
+	hasDiagnosis bool
 	// advice says how to keep Kubernetes from ending further pods for the same reason.
 	advice string
 	// Lost is set if the pod has not ended and its node does not answer. State is then outdated.
@@ -209,8 +210,10 @@ func (c *Client) readPods(ctx context.Context, j *Job) error {
 }
 
 // reasonOfPods returns why the pod that failed the job has ended, or "" if it no longer exists.
+// A pod with a diagnosis comes first, since the other ranks know only the text of its failure.
 func (j *Job) reasonOfPods() string {
-	for _, p := range j.Pods {
+	diagnosed := slices.DeleteFunc(slices.Clone(j.Pods), func(p Pod) bool { return !p.hasDiagnosis })
+	for _, p := range slices.Concat(diagnosed, j.Pods) {
 		if p.ExitCode == nil || *p.ExitCode != j.ExitCode || p.Message == "" {
 			continue
 		}
@@ -386,9 +389,10 @@ func newPod(object *corev1.Pod) Pod {
 		p.heldBy = sidecarOf(status)
 		p.uncounted = end.ExitCode == 0 && status.Phase == corev1.PodFailed
 		p.ExitCode = new(int(end.ExitCode))
-		said := fromPod(end.Message)
-		p.Message = cmp.Or(said.Text, p.Message)
+		text, said := fromPod(end.Message)
+		p.Message = cmp.Or(text, p.Message)
 		p.cause = said.Cause
+		p.hasDiagnosis = !said.IsZero()
 		if end.ExitCode != 0 {
 			p.State = Failed
 		}

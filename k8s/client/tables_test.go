@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/usage"
 )
 
 func TestMain(m *testing.M) {
@@ -132,6 +133,9 @@ func checkFetchCheckpoint(t *testing.T, shared bool) {
 	must(t, os.RemoveAll(filepath.Join(later, checkpointsDir)))
 
 	refused("30d", "no checkpoint at")
+	if _, err := s.FetchCheckpoint(t.Context(), j, "30d", dir); !usage.Is(err) {
+		t.Errorf("the pod's exit code is lost: %v", err)
+	}
 	var whole bytes.Buffer
 	must(t, SendCheckpoint(t.Context(), ranks, "latest", &whole))
 	s.locked(func() { s.sends = whole.Bytes()[:whole.Len()/2] })

@@ -180,12 +180,13 @@ func (c *Client) exec(ctx context.Context, pod string, command []string, stdin i
 	// client-go would also log the errors that it returns
 	quiet := klog.NewContext(ctx, klog.Logger{})
 	err = either.StreamWithContext(quiet, remotecommand.StreamOptions{Stdin: stdin, Stdout: stdout, Stderr: &stderr})
-	switch {
+	switch exit, hasExited := errors.AsType[exec.CodeExitError](err); {
 	case err == nil:
 		return nil
-	case errors.As(err, new(exec.CodeExitError)):
-		said := fromPod(stderr.String())
-		err = said.Cause.Wrap(errors.New(cmp.Or(said.Text, err.Error())))
+	case hasExited:
+		text, said := fromPod(stderr.String())
+		exit.Err = errors.New(cmp.Or(text, err.Error()))
+		err = said.Cause.Wrap(exit)
 	case ctx.Err() != nil || errors.As(err, new(*apierrors.StatusError)):
 		return c.classify(ctx, err)
 	}

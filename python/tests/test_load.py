@@ -3,6 +3,7 @@ import json
 import pickle
 import re
 import shutil
+import socket
 import subprocess
 import sys
 import warnings
@@ -127,7 +128,7 @@ def test_the_jobs_of_a_cluster_are_loaded(program, monkeypatch):
         with pytest.raises(simnode.UsageError, match="fetched holds other results"):
             simnode.load("job-2", cluster=cluster, token=token, out="fetched")
         run = simnode.load("fetched")
-        with pytest.raises(simnode.SimnodeError, match="token"):
+        with pytest.raises(simnode.SimnodeError, match="use token="):
             simnode.load("job-1", cluster=cluster)
         monkeypatch.setenv("SIMNODE_CLUSTER", cluster)
         sweep = simnode.load("job-2", token=token)
@@ -229,3 +230,13 @@ def test_wrong_places_and_damaged_files_are_named():
     for name, message in ("log", "log.csv is missing"), ("timeline", "timeline.csv is damaged"):
         with pytest.raises(simnode.SimnodeError, match=message):
             loaded.tables[name]
+
+
+def test_an_error_of_the_client_names_arguments():
+    with socket.socket() as closed:
+        closed.bind(("127.0.0.1", 0))
+        address = f"127.0.0.1:{closed.getsockname()[1]}"
+        with pytest.raises(simnode.UsageError, match="cert= and key= need ca="):
+            simnode.load("job-1", cluster=address, cert="client.pem")
+        with pytest.raises(simnode.SimnodeError, match="with cluster= or"):
+            simnode.load("job-1", cluster=address)

@@ -68,6 +68,18 @@ def test_a_run_shows_the_answers_and_the_first_plots_of_its_report():
     assert_keeps_to_itself(page)
 
 
+def test_an_earlier_report_stands_whole_in_the_fold_if_it_fits():
+    result = simnode.run("queue-mm1", out="out")
+    assert "<iframe" not in result._repr_html_()
+    earlier = result.report.read_bytes().partition(b"<!--simnode opening")[0]
+    result.report.write_bytes(earlier)
+    framed = re.search(r'<details>.*<iframe sandbox="" [^>]*srcdoc="([^"]*)"', result._repr_html_())
+    assert html.unescape(framed[1]) == earlier.decode()
+    result.report.write_bytes(earlier + b" " * 400_000)
+    assert "<iframe" not in result._repr_html_()
+    assert "attribute report" in result._repr_html_()
+
+
 @pytest.mark.parametrize("loss", ["not recorded", "deleted", "taken by another run"])
 def test_a_run_without_its_report_still_shows_its_answers(loss):
     expected = answers(simnode.run("emergency", end="9 d")._repr_html_())

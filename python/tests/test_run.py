@@ -190,6 +190,8 @@ def test_the_flag_for_no_progress_is_accepted():
     [
         (simnode.run, {"params": {"server": 2}}, "^params.server: "),
         (simnode.run, {"set": {"recrod": 2}}, "^set=: recrod: "),
+        (simnode.run, {"set": {"a..b": 2}}, "as in set={"),
+        (simnode.sweep, {"from_": "nowhere"}, "passed to data="),
         (simnode.run, {"end": "soon"}, "^end=: "),
         (simnode.run, {"regions": -1}, "regions="),
         (simnode.run, {"record": "much"}, "record="),

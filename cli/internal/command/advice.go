@@ -75,21 +75,24 @@ func (c *Console) lacksFlag(name string) bool {
 
 // errorText returns the text of an error, with remedies that the running command can follow.
 func (c *Console) errorText(err error) string {
-	return diagnosis.Of(err).Reword(err.Error(), func(r diagnosis.Remedy) string {
-		switch {
-		case r.Action == diagnosis.NewRun && c.lacksFlag("fresh"):
-			return "start over with run --fresh, or with a new job or archive"
-		case r.Action == diagnosis.OtherCheckpoint && c.lacksFlag("at"):
+	text := diagnosis.Of(err).Reword(err.Error(), func(r diagnosis.Remedy) string {
+		if r.Action == diagnosis.OtherCheckpoint && c.lacksFlag("at") {
 			return "after the run's name, write @" + r.Detail
 		}
 		return ""
 	})
+	return c.withStartOver(text)
 }
 
 // warningText returns the line that shows a warning.
 func (c *Console) warningText(line string) string {
+	return diagnosis.WarningMark + summary.OneLine(c.withStartOver(line))
+}
+
+// withStartOver words the mark warning.StartOver for the running command.
+func (c *Console) withStartOver(text string) string {
 	if c.lacksFlag("fresh") {
-		line = warning.WithStartOver(line, "start over with run --fresh")
+		return warning.WithStartOver(text, "start over with run --fresh")
 	}
-	return "warning: " + summary.OneLine(line)
+	return text
 }

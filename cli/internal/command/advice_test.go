@@ -93,17 +93,17 @@ func textsOfSource(t *testing.T) []sourceText {
 func TestACommandWordsRemediesInItsOwnFlags(t *testing.T) {
 	t.Parallel()
 	e, root := programNamed("simnode")
-	err := fmt.Errorf("%w; %w", diagnosis.OtherCheckpoint.As("take 3").With("3"), diagnosis.NewRun.As("begin anew"))
+	err := fmt.Errorf("%w; start over with --fresh", diagnosis.OtherCheckpoint.As("take 3").With("3"))
 	for name, want := range map[string]string{
-		"resume": "take 3; start over with run --fresh, or with a new job or archive\nwarning: start over with run --fresh",
-		"sweep":  "after the run's name, write @3; begin anew\nwarning: start over with --fresh",
+		"resume": "take 3; start over with run --fresh\nwarning: start over with run --fresh",
+		"sweep":  "after the run's name, write @3; start over with --fresh\nwarning: start over with --fresh",
 	} {
 		e.running, _, _ = root.Find([]string{name})
 		if got := e.errorText(err) + "\n" + e.warningText("start over with --fresh"); got != want {
 			t.Errorf("%s says %q, want %q", name, got, want)
 		}
 	}
-	if text, d := diagnosis.Cut(terminationMessage(root, err)); text != err.Error() || len(d.Remedies) != 2 {
+	if text, d := diagnosis.Cut(terminationMessage(root, err)); text != err.Error() || len(d.Remedies) != 1 {
 		t.Errorf("the termination message has %q and %v", text, d)
 	}
 }

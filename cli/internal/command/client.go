@@ -14,6 +14,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/cluster/certs"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/textfile"
 	"github.com/simnode/simnode/usage"
@@ -129,7 +130,7 @@ func (f *clientFlags) connect(cmd *cobra.Command) (*api.Client, error) {
 	f.cluster = cmp.Or(f.cluster, defaultCluster())
 	config, err := f.tls()
 	if err != nil {
-		return nil, usage.Wrap(err)
+		return nil, usage.Wrap(diagnosis.WithFlags(err, "--ca", "--cert", "--key"))
 	}
 	if err := certs.CheckPrivate(f.key); err != nil {
 		cmd.PrintErrf("%s: warning: %v\n", cmd.Root().Name(), err)
@@ -139,6 +140,16 @@ func (f *clientFlags) connect(cmd *cobra.Command) (*api.Client, error) {
 		return nil, usage.Wrap(err)
 	}
 	return c, nil
+}
+
+// withClientFlags adds the flags that an error may mention if a node is out of reach, or does not
+// know the caller.
+func withClientFlags(err error) error {
+	refusal, isRefusal := errors.AsType[*api.Error](err)
+	if errors.As(err, new(*api.Unreachable)) || (isRefusal && refusal.Kind == api.Unauthenticated) {
+		return diagnosis.WithFlags(err, "--cluster", "--token", "--ca", "--cert", "--key")
+	}
+	return err
 }
 
 // tls returns the TLS configuration, or nil for a plaintext connection.

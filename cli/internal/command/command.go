@@ -181,9 +181,10 @@ func (c *Console) printError(err error) {
 	default:
 		message = c.Program + ": " + c.named(strings.TrimSpace(c.errorText(err)))
 	}
-	failure := lockstep.NewFailure(err, message)
+	failure := lockstep.NewFailure(withClientFlags(err), message)
 	// The Python package asks with a variable, which the program of an earlier release ignores.
-	if c.progressJSON && os.Getenv("SIMNODE_FAILURE_JSON") != "" {
+	// It says "always" to the client commands, which have no --progress-json.
+	if asked := os.Getenv("SIMNODE_FAILURE_JSON"); asked == "always" || (asked != "" && c.progressJSON) {
 		data, _ := json.Marshal(failure) // texts cannot fail
 		fmt.Fprintf(c.Stderr, "\x00simnode failed %s\n", data)
 		return

@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/recovery/stuck"
 )
 
@@ -17,7 +18,7 @@ func (l *lifecycle) watchModel(cmd *cobra.Command, notify func(string)) (end fun
 	watch := stuck.NewWatch()
 	ctx, _ := watch.Include(cmd.Context()) // the process ends with the command
 	cmd.SetContext(ctx)
-	warn := func(warning string) { notify("warning: " + warning) }
+	warn := func(warning string) { notify(diagnosis.WarningMark + warning) }
 	return watch.Follow(ctx, warn, func(t *stuck.Timer) {
 		if t.Overdue(stuck.DefaultGrace) {
 			message := fmt.Sprint("interrupted: ", t.Call)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
@@ -57,7 +58,7 @@ func (c *Console) WithoutRepeats(s *summary.Summary, format string) *summary.Sum
 // among them.
 func (c *Console) notingWarnings(say func(line string)) func(line string) {
 	return func(line string) {
-		if warning, ok := strings.CutPrefix(line, "warning: "); ok {
+		if warning, ok := strings.CutPrefix(line, diagnosis.WarningMark); ok {
 			c.warned = append(slices.Clip(c.warned), warning)
 		}
 		say(line)

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/scenario"
@@ -340,7 +341,7 @@ func sendAll(r run, c *call, a *answer, inputs []participant.Input) error {
 	if j, ok := r.(*joined); ok {
 		a.Warnings, j.warnings = j.warnings, nil
 		if err != nil && a.Warnings != nil {
-			j.server.Notify("warning: " + a.Warnings[0]) // an error has no place for it
+			j.server.Notify(diagnosis.WarningMark + a.Warnings[0]) // an error has no place for it
 		}
 	}
 	return err

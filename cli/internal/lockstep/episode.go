@@ -6,6 +6,7 @@ import (
 	"slices"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
 )
@@ -174,7 +175,7 @@ func (m *memory) awaitAgents(last bool) error {
 func (m *memory) warnOfRemoval(a *agent) {
 	if s := m.server; !s.warnedOfRemoval && s.Notify != nil {
 		s.warnedOfRemoval = true
-		s.Notify(fmt.Sprintf("warning: the entity of agent %q was removed without Agent.End, so its "+
+		s.Notify(diagnosis.WarningMark + fmt.Sprintf("the entity of agent %q was removed without Agent.End, so its "+
 			"last step has no new observation or reward: call End before Remove", a.name))
 	}
 }

@@ -41,6 +41,9 @@ type Diagnosis struct {
 	Remedies []Remedy `json:"remedies,omitempty"`
 }
 
+// IsZero reports whether the diagnosis says nothing.
+func (d Diagnosis) IsZero() bool { return d.Cause == "" && len(d.Remedies) == 0 }
+
 // Error is an error with a diagnosis.
 type Error struct {
 	error

@@ -10,7 +10,7 @@ const lastLine = "\ndiagnosis: "
 
 // Line returns what a pod appends to the text of a message, or "" if there is nothing to say.
 func (d Diagnosis) Line() string {
-	if d.Cause == "" && len(d.Remedies) == 0 {
+	if d.IsZero() {
 		return ""
 	}
 	data, _ := json.Marshal(d) // strings cannot fail

@@ -13,5 +13,13 @@ const (
 // Flag returns the mention of a flag such as --data.
 func Flag(flag string) Remedy { return UseFlag.As(flag).With(flag) }
 
+// WithFlags makes err carry the mentions of flags that its text may contain.
+func WithFlags(err error, flags ...string) error {
+	for _, flag := range flags {
+		err = Flag(flag).Wrap(err)
+	}
+	return err
+}
+
 // Set returns the flag for an override PATH=VALUE, which is quoted for a shell.
 func Set(override string) Remedy { return SetValue.As("--set " + override).With(override) }

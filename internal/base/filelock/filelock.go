@@ -16,6 +16,7 @@ import (
 
 	"github.com/gofrs/flock"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/oserror"
 )
 
@@ -94,7 +95,7 @@ func (l *Lock) Close() error {
 // Warn passes a warning to notify if lock is a Lock that does not exclude other machines.
 func Warn(lock io.Closer, notify func(string)) {
 	if l, _ := lock.(*Lock); l.IsLocal() {
-		notify(fmt.Sprintf("warning: the file system of %s has no file locks: make sure that no "+
+		notify(diagnosis.WarningMark + fmt.Sprintf("the file system of %s has no file locks: make sure that no "+
 			"%s uses this directory at the same time", filepath.Dir(l.Path()), notExcluded))
 	}
 }

@@ -293,6 +293,7 @@ func (s *State) Holding(now sim.Time, ending bool) (list []Participant) {
 	return list
 }
 
+// takesPartNoMore is a stored mark, and must not change: a refusal reaches a participant as text.
 const takesPartNoMore = " takes part no more: "
 
 // Absence tells a participant that is gone why it is refused.

@@ -52,15 +52,10 @@ func (p place) shown() place {
 	return p
 }
 
-// IsAboutSwarm reports whether a phrase of this package is about the state of a swarm's agents.
-func IsAboutSwarm(phrase string) bool {
-	return strings.HasPrefix(phrase, declared.Swarm+" ") || strings.Contains(phrase, " of "+declared.Swarm+" ")
-}
-
-// onceForSwarms leaves out the repetitions of a phrase for the further places of an agent's state.
+// onceForSwarms leaves out the repetitions of a phrase, which the copies of an agent's state cause.
 func onceForSwarms(phrases []string) (kept []string) {
 	for _, phrase := range phrases {
-		if !IsAboutSwarm(phrase) || !slices.Contains(kept, phrase) {
+		if !slices.Contains(kept, phrase) {
 			kept = append(kept, phrase)
 		}
 	}

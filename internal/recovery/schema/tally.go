@@ -41,6 +41,8 @@ type sum struct {
 	// must never change.
 	name, shown string
 	value       uint64
+	// isOfAgent is set for a part of the state of a swarm's agents.
+	isOfAgent bool
 }
 
 func keyOf(name string) uint32 { return uint32(hashText(name)) }
@@ -166,7 +168,9 @@ func (d *Description) hasValueInBody(event int) bool {
 func (t *Tally) leavesOf(c conversion, was, now place) (tallies []leafTally) {
 	for source, l := range t.mapping.leafPairs(c, was, now) {
 		if l, ok := l.limitedTo(source); ok {
-			tallies = append(tallies, leafTally{l, t.newSum(source.at.String(), l.at.String())})
+			s := t.newSum(source.at.String(), l.at.String())
+			_, s.isOfAgent = l.at.ofAgent()
+			tallies = append(tallies, leafTally{l, s})
 		}
 	}
 	return tallies
@@ -297,8 +301,9 @@ func (h Hashes) find(key uint32) (hash uint32, known bool) {
 	return 0, len(h) < mostHashes*hashSize
 }
 
-// Differences names what has another hash in the stored program's run.
-func (t *Tally) Differences(stored Hashes) (names []string) {
+// Differences names what has another hash in the stored program's run, and reports whether the
+// state of a swarm's agents is among that.
+func (t *Tally) Differences(stored Hashes) (names []string, inSwarm bool) {
 	own := map[uint32]uint32{}
 	for _, s := range t.sums {
 		own[s.key()] += s.hash()
@@ -306,9 +311,10 @@ func (t *Tally) Differences(stored Hashes) (names []string) {
 	for _, s := range t.sums {
 		if hash, known := stored.find(s.key()); known && hash != own[s.key()] {
 			names = append(names, s.shown)
+			inSwarm = inSwarm || s.isOfAgent
 		}
 	}
-	return onceForSwarms(names)
+	return onceForSwarms(names), inSwarm
 }
 
 // Excuse says why even a harmless edit of these declarations may give other values, or returns "".

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/simnode/simnode/internal/recovery/schema"
 	"github.com/simnode/simnode/internal/sizing/footprint"
@@ -15,9 +14,9 @@ import (
 // any case, since they cover the layout of states and the numbers of events.
 
 // intended returns the advice for values that differ.
-func intended(differences []string) string {
+func intended(inSwarm bool) string {
 	remedy := "translate the stored ones with sim.Convert"
-	if slices.ContainsFunc(differences, schema.IsAboutSwarm) {
+	if inSwarm {
 		remedy = "give them their earlier ones"
 	}
 	return "if constants have other numbers now, " + remedy + "; if you mean the change, and the stored " +
@@ -66,8 +65,9 @@ func (c *comparison) decideEdit(ctx context.Context, sc *Scenario) (Verdict, err
 func (c *comparison) compareByName(m *schema.Mapping, common *schema.Tally) (Verdict, error) {
 	was := c.was
 	var differences []string
+	var inSwarm bool
 	if was.ByName != nil {
-		differences = common.Differences(was.ByName)
+		differences, inSwarm = common.Differences(was.ByName)
 	} else {
 		differences = was.olderDifferences(c.now.Start, m)
 		c.change.Unchecked = "its states were not compared, because the run's sample is from an " +
@@ -82,7 +82,7 @@ func (c *comparison) compareByName(m *schema.Mapping, common *schema.Tally) (Ver
 		reason := fmt.Sprintf("apart from its edited declarations, this program gives different "+
 			"values in the first %v (%v)", was.At, c.change.Values)
 		return Verdict{}, refuse(fmt.Errorf("the run is from %v, and %s; %s",
-			was.author(), c.change.withStarts(reason), intended(differences)))
+			was.author(), c.change.withStarts(reason), intended(inSwarm)))
 	}
 	return c.verdict(""), nil
 }

@@ -25,6 +25,7 @@ from ._scenario import Scenario, ScenarioFile, with_file
 from ._tables import Table
 from ._values import scalar_text
 
+_WARNING_MARK = "warning: "  # A stored mark; see internal/base/diagnosis/marks.go.
 _log = logging.getLogger("simnode")
 
 # A model may print too, so the summary is found by its first key.
@@ -291,7 +292,7 @@ def _summary(program: str, printed: str) -> tuple[dict[str, Any], str]:
 
 
 def _pass_on(line: str) -> None:
-    if not line.startswith("warning: "):  # The summary has the warnings too.
+    if not line.startswith(_WARNING_MARK):  # The summary has the warnings too.
         print(line, file=sys.stderr)
 
 
@@ -351,7 +352,7 @@ class _Listener:
                 case {"progress": {"done": _, "text": _} as facts}:
                     known = (field.name for field in dataclasses.fields(Progress))
                     self._display.show(Progress(**{k: facts[k] for k in known if k in facts}))
-                case {"notice": str(text)} if text.startswith("warning: "):
+                case {"notice": str(text)} if text.startswith(_WARNING_MARK):
                     self._keep(text)
                 case {"notice": str()} if self._silent:
                     pass

@@ -13,6 +13,7 @@ _NOTHING_KEPT = "its runs are not kept: with out=, the same call continues a swe
 _FRESH = "flags=['--fresh']"
 _ARGUMENTS = {"seed", "end", "set", "vary", "replications", "inputs", "record"}
 _ARGUMENTS |= {"regions", "workers", "nodes", "out", "data", "resume"}
+_ARGUMENTS |= {"cluster", "token", "ca", "cert", "key"}
 # The program gets these arguments through --set, under a path that already names them.
 _NAMED_BY_PATH = ("params", "warm_up", "end", "inputs", "sweep.keep_tables", "sweep.outputs")
 

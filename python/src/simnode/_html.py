@@ -12,6 +12,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 _MOST_ROWS = 40
+_MOST_FRAME_BYTES = 400_000
 _LEFT = 'style="text-align:left"'
 _QUIET = "opacity:0.75;font-size:0.9em"
 
@@ -71,6 +72,15 @@ def figure(drawn: Mapping[str, Any]) -> str:
         f'<div style="width:0;min-width:100%"><div style="font-size:0.9em">{keys}</div>'
         f'<div style="{_QUIET}">{_text(drawn["caption"])}</div></div></div>'
     )
+
+
+def frame(document: str) -> str:
+    """Return a whole page in a sandbox, or nothing if it is too large for a notebook."""
+    source = html.escape(document)
+    if len(source.encode()) > _MOST_FRAME_BYTES:
+        return ""
+    style = "width:100%;height:40em;border:0;background:#ffffff"
+    return f'<iframe sandbox="" title="Report" style="{style}" srcdoc="{source}"></iframe>'
 
 
 def page(title: str, opening: str, warnings: Sequence[str], label: str, folded: str) -> str:

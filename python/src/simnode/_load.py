@@ -12,7 +12,9 @@ from typing import Any
 
 from ._command import flags_of, local_path
 from ._errors import ProgramNotFoundError, SimnodeWarning, UsageError, exit_error
+from ._failure import worded
 from ._program import StrPath, find_program
+from ._resident import FAILED_MARK
 from ._run_result import RunResult, run_result
 from ._stored import find_results, unpack_tables
 from ._sweep_result import SweepResult, sweep_result
@@ -137,8 +139,9 @@ class _Client:
         self._program, self._cluster = find_program(program), cluster
         paths = {flag: local_path(flag, path) for flag, path in files.items() if path is not None}
         self._flags = flags_of(cluster=cluster, output="json", **paths)
-        # As a flag, the token would be in the process list.
-        self._environment = None if token is None else {**os.environ, "SIMNODE_TOKEN": token}
+        self._environment = {**os.environ, "SIMNODE_FAILURE_JSON": "always"}
+        if token is not None:  # As a flag, the token would be in the process list.
+            self._environment["SIMNODE_TOKEN"] = token
 
     def fetch(self, job: str, directory: Path) -> None:
         """Download the results of the job with this ID or name."""
@@ -183,6 +186,9 @@ class _Client:
             message = f"the program {self._program!r} cannot be started: {error.strerror}"
             raise ProgramNotFoundError(message) from error
         if done.returncode != 0:
-            message = f"{done.stderr}(in a shell, this cluster is --cluster {self._cluster})"
+            message, failed, failure = done.stderr.partition(FAILED_MARK)
+            if failed:
+                message += worded(json.loads(failure.partition("\n")[0])) + "\n"
+            message += f"(in a shell, this cluster is --cluster {self._cluster})"
             raise exit_error(self._program, done.returncode, message)
         return done.stdout

@@ -1,6 +1,7 @@
 """What a notebook shows for a result: the opening of its report, and the rest in a fold.
 
 Without a report, or with one of a release up to 1.1.0, the answers come from the summary.
+Such an earlier report stands whole in the fold.
 """
 
 from __future__ import annotations
@@ -38,8 +39,8 @@ def show_run(result: RunResult) -> str:
         [titles.name(path), values[path], *titles.cells(path)] for path in titles.in_order(values)
     ]
     folded = _html.remark(facts) + _html.table(["result", "value", *titles.header], rows)
-    opening = _opening(result, "digest")
-    return _page(result, _name(result), opening, _run_answers(titles, values), folded)
+    report = _report(result, "digest")
+    return _page(result, _name(result), report, _run_answers(titles, values), folded)
 
 
 def _name(result: RunResult) -> str:
@@ -71,17 +72,20 @@ def show_sweep(result: SweepResult) -> str:
         f"Each value is the mean of the runs, with its {100 * result.confidence:g} % "
         "confidence interval."
     )
-    return _page(result, result.model, _opening(result, "points"), answers, folded)
+    return _page(result, result.model, _report(result, "points"), answers, folded)
 
 
 def _page(
-    result: RunResult | SweepResult, name: str, opening: dict[str, Any], answers: str, folded: str
+    result: RunResult | SweepResult, name: str, report: bytes, answers: str, folded: str
 ) -> str:
+    opening = _opening(report)
     title = opening.get("title") or result.summary.get("title") or name
     sections = opening.get("sections", ())
     first = "" if any("answers" in each for each in sections) else answers
     first += "".join(map(_section, sections))
-    if opening:
+    if report and not opening:
+        folded = _html.frame(report.decode(errors="replace")) + folded
+    if report:
         folded += _html.remark("The result's attribute report is the path of the whole report.")
     return _html.page(title, first, result.warnings, "More results", folded)
 
@@ -97,8 +101,15 @@ def _section(section: Mapping[str, Any]) -> str:
     )
 
 
-def _opening(result: RunResult | SweepResult, key: str) -> dict[str, Any]:
-    """Return the opening of a result's report, or an empty one.
+def _opening(report: bytes) -> dict[str, Any]:
+    try:
+        return dict(json.loads(report.partition(_OPENING_MARK)[2].rstrip().removesuffix(b"-->")))
+    except ValueError:
+        return {}
+
+
+def _report(result: RunResult | SweepResult, key: str) -> bytes:
+    """Return a result's report, which is empty if there is none.
 
     A later run may have taken the directory. Its summary then differs in `key`.
     """
@@ -106,11 +117,10 @@ def _opening(result: RunResult | SweepResult, key: str) -> dict[str, Any]:
         report = result._written_report()
         stored = json.loads(report.with_name("summary.json").read_bytes())
         if all(stored.get(name) == result.summary.get(name) for name in (key, "results")):
-            data = report.read_bytes().partition(_OPENING_MARK)[2]
-            return dict(json.loads(data.rstrip().removesuffix(b"-->")))
+            return report.read_bytes()
     except (OSError, ValueError, SimnodeError):
         pass
-    return {}
+    return b""
 
 
 def _run_answers(titles: Titles, values: Mapping[str, object]) -> str:

@@ -141,7 +141,7 @@ def _describe(place: Path) -> str:
         return f"is not itself a run or sweep: load one of {', '.join(inner[:10])}{more}"
     return (
         f"has no {_SUMMARY}: pass the output directory of a finished run or sweep; "
-        "a run with --record off leaves none"
+        "a run with record='off' leaves none"
     )
 
 

@@ -193,7 +193,7 @@ func (s *survey) tidy(rows []countRow) []countRow {
 		r := &rows[i]
 		// A run that began without these columns must keep its interval and its links.
 		if r.Time+r.Direction != "" && s.slot.World().RoadRules().Lacks(ruleset.GatesAndNames) {
-			s.warnOnce(i, "start over with --fresh",
+			s.warnOnce(i, warning.StartOver,
 				"the columns time and direction are not used, because the run began without them")
 			r.Time, r.Direction = "", ""
 		}
