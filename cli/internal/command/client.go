@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"net/url"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -26,7 +27,7 @@ type clientFlags struct {
 	cluster, token, ca, cert, key string
 	format                        *Word
 	// wait is a flag of submit and watch only.
-	wait waitFlag
+	wait time.Duration
 }
 
 // defaultCluster returns the default API address of a node on this machine.
@@ -135,7 +136,7 @@ func (f *clientFlags) connect(cmd *cobra.Command) (*api.Client, error) {
 	if err := certs.CheckPrivate(f.key); err != nil {
 		cmd.PrintErrf("%s: warning: %v\n", cmd.Root().Name(), err)
 	}
-	c, err := api.NewClient(api.ClientOptions{Address: f.cluster, Token: f.token, TLS: config, Patience: f.wait.Duration})
+	c, err := api.NewClient(api.ClientOptions{Address: f.cluster, Token: f.token, TLS: config, Patience: f.wait})
 	if err != nil {
 		return nil, usage.Wrap(err)
 	}

@@ -187,28 +187,24 @@ func (e *Env) copyExample(
 
 // writeMissing writes the files that dir lacks. It writes nothing if any has other content there.
 func writeMissing(dir string, files map[string][]byte) error {
-	type file struct {
-		path string
-		data []byte
-	}
-	var missing []file
+	var missing []string
 	for _, name := range slices.Sorted(maps.Keys(files)) {
-		data := files[name]
 		path := filepath.Join(dir, name)
 		switch there, err := os.ReadFile(path); {
 		case errors.Is(err, fs.ErrNotExist):
-			missing = append(missing, file{path, data})
+			missing = append(missing, name)
 		case err != nil:
 			return err
-		case !bytes.Equal(there, data):
+		case !bytes.Equal(there, files[name]):
 			return fmt.Errorf("%s already exists with different content", path)
 		}
 	}
-	for _, f := range missing {
-		if err := os.MkdirAll(filepath.Dir(f.path), 0o777); err != nil {
+	for _, name := range missing {
+		path := filepath.Join(dir, name)
+		if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
 			return err
 		}
-		if err := os.WriteFile(f.path, f.data, 0o666); err != nil {
+		if err := os.WriteFile(path, files[name], 0o666); err != nil {
 			return err
 		}
 	}

@@ -19,12 +19,7 @@ import (
 // Count is a flag whose value is an integer from 1 to most. 0 means that the flag was not given.
 type Count struct{ N, Most int }
 
-func (c *Count) String() string {
-	if c.N == 0 {
-		return ""
-	}
-	return strconv.Itoa(c.N)
-}
+func (c *Count) String() string { return unlessZero(c.N) }
 
 func (c *Count) Type() string { return "N" }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/summary"
 )
 
@@ -38,9 +39,8 @@ a JSON object.
 		if f.format.Text == "json" {
 			show = e.logJSON
 		}
-		ctx, cancel := context.WithCancel(ctx)
+		ctx, cancel := wait.Either(ctx, e.Unread)
 		defer cancel()
-		defer context.AfterFunc(e.Unread, cancel)()
 		err := c.Logs(ctx, q, show)
 		if e.Unread.Err() == nil {
 			return err

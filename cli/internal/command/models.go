@@ -2,7 +2,6 @@ package command
 
 import (
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 	"text/tabwriter"
@@ -154,8 +153,7 @@ func (e *Env) describeModel(m sim.Model) error {
 	if lines := describeOutside(defaultProgram(m)); len(lines) > 0 {
 		fmt.Fprintf(&b, "\nInputs and agents (with the default parameters)\n  %s\n", strings.Join(lines, "\n  "))
 	}
-	_, err = io.WriteString(e.Stdout, b.String())
-	return err
+	return e.Printf("%s", &b)
 }
 
 // lineWidth is the width, in bytes, at which descriptions are wrapped.

@@ -15,19 +15,13 @@ import (
 // defaultSilence is how long a run waits for a participant whose flag does not say.
 const defaultSilence = time.Minute
 
-// participantsFlag adds to a list of participants.
-type participantsFlag struct{ list *[]participant.Terms }
-
 func (f *RunFlags) addParticipants(flags *pflag.FlagSet) {
-	flags.Var(participantsFlag{&f.Participants}, "participant",
+	flags.Func("participant",
 		"wait for an external program that sends inputs: `NAME`[,silence=T|none][,lost=stop|release] "+
-			"(repeatable; default silence=1m,lost=stop)")
+			"(repeatable; default silence=1m,lost=stop)", f.parseParticipant)
 }
 
-func (participantsFlag) String() string { return "" }
-func (participantsFlag) Type() string   { return "NAME" }
-
-func (f participantsFlag) Set(text string) error {
+func (f *RunFlags) parseParticipant(text string) error {
 	parts := strings.Split(text, ",")
 	terms := participant.Terms{Name: strings.TrimSpace(parts[0]), Silence: defaultSilence}
 	for _, part := range parts[1:] {
@@ -47,6 +41,6 @@ func (f participantsFlag) Set(text string) error {
 			return fmt.Errorf("%q: expected silence=T, silence=none, lost=stop or lost=release", part)
 		}
 	}
-	*f.list = append(*f.list, terms)
-	return gate.CheckTerms(*f.list)
+	f.Participants = append(f.Participants, terms)
+	return gate.CheckTerms(f.Participants)
 }

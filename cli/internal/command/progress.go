@@ -2,6 +2,7 @@ package command
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"io"
 	"math"
@@ -12,6 +13,7 @@ import (
 
 	"golang.org/x/term"
 
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
@@ -53,7 +55,7 @@ type progress struct {
 	running bool
 	// seen and trouble are the values that update received last.
 	seen    session.Progress
-	trouble checkpointTrouble
+	trouble string
 	// standstill is used only by a quiet display.
 	standstill standstill
 	// earlier and later are two samples, some seconds apart, from which the speed is computed.
@@ -237,14 +239,9 @@ func (p *progress) Say(line string) {
 // afterDelay is like time.AfterFunc, but cancel also waits for a call of f that has begun, so that
 // nothing is printed after a command has ended. cancel may be called more than once.
 func afterDelay(delay time.Duration, f func()) (cancel func()) {
-	done := make(chan struct{})
-	timer := time.AfterFunc(delay, func() {
-		defer close(done)
-		f()
-	})
-	return sync.OnceFunc(func() {
-		if !timer.Stop() {
-			<-done
+	return wait.Beside(context.Background(), func(ctx context.Context) {
+		if wait.Sleep(ctx, delay) == nil {
+			f()
 		}
 	})
 }

@@ -166,7 +166,7 @@ func (e *Env) executeAgain(ctx context.Context, args []string) int {
 			resident: e.life.resident, spares: e.life.spares,
 		},
 	}
-	next.naming = naming{program: e.program, commands: e.commands, mention: e.mention}
+	next.naming = e.naming
 	next.watchStdout()
 	root := next.bareRoot()
 	build := map[string]func() *cobra.Command{"run": next.runCommand, "sweep": next.sweepCommand}

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
@@ -143,7 +144,7 @@ func (e *Env) follow(ctx context.Context, f *RunFlags, p *progress, format strin
 	f.Internal.Resident = e.life.resident
 	endSetUp := p.whileSettingUp()
 	run := session.Start(ctx, f.Options)
-	wait := live.start(ctx, run, f)
+	awaitEnd := live.start(ctx, run, f)
 	var endAnnouncing func()
 	untilEnd := context.WithoutCancel(ctx)
 	// Follow fails only if its context is done, which untilEnd never is.
@@ -158,7 +159,7 @@ func (e *Env) follow(ctx context.Context, f *RunFlags, p *progress, format strin
 		endAnnouncing()
 	}
 	endSetUp()
-	s, err := wait()
+	s, err := awaitEnd()
 	if err == nil && format == "json" {
 		e.warnOfRun(s, p.Say)
 	}
@@ -167,16 +168,12 @@ func (e *Env) follow(ctx context.Context, f *RunFlags, p *progress, format strin
 
 // announceStop acknowledges an interrupt immediately, because a handler may take long to return.
 func announceStop(ctx context.Context, p *progress) (end func()) {
-	said := make(chan struct{})
-	stop := context.AfterFunc(ctx, func() {
-		defer close(said)
-		p.Say("stopping; press Ctrl-C again to quit")
-	})
-	return func() {
-		if !stop() {
-			<-said
+	return wait.Beside(ctx, func(either context.Context) {
+		<-either.Done()
+		if ctx.Err() != nil {
+			p.Say("stopping; press Ctrl-C again to quit")
 		}
-	}
+	})
 }
 
 // printSummary prints a run's summary, or returns err if the run failed.

@@ -198,7 +198,8 @@ func (e *Env) listJobs(k api.ClusterStatus, jobs []api.JobStatus) error {
 		if c := j.Checkpoint; c != nil && (!j.Phase.Ended() || !j.KeptUntil.IsZero()) {
 			saved = fmt.Sprintf("%d at %v", c.Number, spoken.Time(c.At))
 		}
-		starts, ends := predictedCells(j, time.Now())
+		starts := howSoon(j.PredictedStart, time.Now())
+		ends := howSoon(j.PredictedEnd, time.Now())
 		rows = append(rows, []string{j.ID, j.Name, j.State, done, events, saved, strings.Join(shownNodes(j), ","),
 			j.Owner, unlessZero(j.Spec.Priority), unlessZero(j.Place), starts, ends, inOneLine(e.named(cmp.Or(reason, j.ArchiveTrouble)))})
 	}
@@ -271,9 +272,7 @@ func reached(p api.Progress) (facts [][2]string) {
 
 // savedFacts returns the facts about a job's checkpoints.
 func savedFacts(j api.JobStatus) (facts [][2]string) {
-	if j.From != "" {
-		facts = append(facts, [2]string{"from", j.From})
-	}
+	facts = append(facts, [2]string{"from", j.From})
 	if j.Checkpoint != nil {
 		facts = append(facts, [2]string{"saved", checkpointText(j.Checkpoint)})
 	}
@@ -284,9 +283,7 @@ func savedFacts(j api.JobStatus) (facts [][2]string) {
 	if j.Archived > 0 {
 		facts = append(facts, [2]string{"archived", fmt.Sprintf("checkpoint %d", j.Archived)})
 	}
-	if j.Recoveries > 0 {
-		facts = append(facts, [2]string{"recoveries", strconv.Itoa(j.Recoveries)})
-	}
+	facts = append(facts, [2]string{"recoveries", unlessZero(j.Recoveries)})
 	for _, stop := range j.Stops {
 		facts = append(facts, [2]string{"stop", stop})
 	}
@@ -301,9 +298,7 @@ func (e *Env) describeJob(j api.JobStatus) error {
 	}
 	facts = append(facts, [2]string{"nodes", strings.Join(shownNodes(j), ", ")}, [2]string{"needs", neededNodes(j)},
 		[2]string{"recorder", j.Recorder}, [2]string{"apart", control.Untied(j.LackingLabels)})
-	if j.Regions > 0 {
-		facts = append(facts, [2]string{"regions", strconv.Itoa(j.Regions)})
-	}
+	facts = append(facts, [2]string{"regions", unlessZero(j.Regions)})
 	reason := j.Reason
 	if p := j.Progress; p != nil {
 		facts = append(facts, reached(*p)...)

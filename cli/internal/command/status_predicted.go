@@ -16,11 +16,6 @@ type predictedJSON struct {
 	From string `json:"from"`
 }
 
-// predictedCells says how soon a job starts and ends, for a list. What is not known is empty.
-func predictedCells(j api.JobStatus, now time.Time) (starts, ends string) {
-	return howSoon(j.PredictedStart, now), howSoon(j.PredictedEnd, now)
-}
-
 // predictedFacts says when a job that has not ended starts and ends.
 func predictedFacts(j api.JobStatus, now time.Time) (facts [][2]string) {
 	isOldCluster := j.MinNodes == 0

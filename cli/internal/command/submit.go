@@ -70,8 +70,8 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 	flags.BoolVar(&once, "once", false, "submit a single run even if the scenario has a sweep section")
 	flags.Var((*priority)(&f.Priority), "priority",
 		"priority from -1000 to 1000: a higher-priority job runs first, and takes nodes from jobs of lower priority (default 0)")
-	flags.Var((*timeLimit)(&f.TimeLimit), "time-limit",
-		"stop the job, with its results so far, after it has used the nodes for wall time T (default: no limit)")
+	flags.Func("time-limit",
+		"stop the job, with its results so far, after it has used the nodes for wall time `T` (default: no limit)", f.parseTimeLimit)
 	flags.BoolVar(&watch, "watch", false, "follow the job until it finishes and print its summary instead of its ID")
 	flags.BoolVar(&f.quiet, "no-progress", false, "do not show progress with --watch")
 	flags.StringVar(&f.Out, "out", "", "with --watch, download the results to `DIR` when the job has finished")
@@ -79,7 +79,7 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 		"--key K does the same unless --cert or SIMNODE_CERT is set")
 	e.AddSummaryFlags(cmd)
 	client := e.clientFlags(cmd)
-	client.wait.add(flags, "the cluster to become available")
+	client.addWait(flags, "the cluster to become available")
 	submit := func(ctx context.Context, c *api.Client, cf *clientFlags, args []string) error {
 		if len(args) > 0 {
 			f.File = e.Locate(args[0])
@@ -91,7 +91,7 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 		f.Notify = e.Notify
 		f.Warn = e.Warn
 		e.refuseIfStrict(&f.Options)
-		f.Patience = cf.wait.Duration
+		f.Patience = cf.wait
 		job, err := e.submitJob(cmd, c, name, f, design, once)
 		switch {
 		case err != nil:
@@ -144,18 +144,12 @@ func (p *priority) Set(text string) error {
 	return nil
 }
 
-// timeLimit is the value of --time-limit.
-type timeLimit time.Duration
-
-func (l *timeLimit) String() string { return "" }
-func (l *timeLimit) Type() string   { return "T" }
-
-func (l *timeLimit) Set(text string) error {
+func (f *RunFlags) parseTimeLimit(text string) error {
 	d, err := sim.ParseDuration(text)
 	if err != nil || d <= 0 || time.Duration(d) > control.MaxTimeLimit {
 		return errors.New("use a wall time with its unit, such as 90m or 2h, of at most 100 years")
 	}
-	*l = timeLimit(d)
+	f.TimeLimit = time.Duration(d)
 	return nil
 }
 

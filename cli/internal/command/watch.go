@@ -34,12 +34,12 @@ JOB defaults to your only unfinished job, or to your last if all have finished.
 	}
 	cmd.Flags().BoolVar(&quiet, "no-progress", false, "do not show progress")
 	f := e.clientFlags(cmd)
-	f.wait.add(cmd.Flags(), "the cluster and the job to become available")
+	f.addWait(cmd.Flags(), "the cluster and the job to become available")
 	e.AddSummaryFlags(cmd)
 	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {
 		return f.call(cmd, args, func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
-			if f.wait.Duration > 0 {
-				if err := session.Patiently(ctx, f.wait.Duration, e.Notify, func() error { return hasJob(ctx, c, args) }); err != nil {
+			if f.wait > 0 {
+				if err := session.Patiently(ctx, f.wait, e.Notify, func() error { return hasJob(ctx, c, args) }); err != nil {
 					return err
 				}
 			}
@@ -110,7 +110,7 @@ func (p *progress) update(job string, now session.Progress) {
 	changed := now.Phase != p.seen.Phase || now.Reason != p.seen.Reason
 	was := p.seen
 	p.seen = now
-	p.trouble.announce(p, now)
+	p.announceTrouble(now)
 	switch {
 	case now.Phase == control.Paused && job == "":
 		p.showPaused(now, changed || now.Now != was.Now)
@@ -175,17 +175,14 @@ func (s *standstill) end() {
 	}
 }
 
-// checkpointTrouble is the reason why a job's last checkpoint could not be stored, or empty.
-type checkpointTrouble string
-
-// announce prints a message when the trouble changes. It does not announce a recovery while the job
-// is not running or a node is silent, because the state is then unknown.
-func (t *checkpointTrouble) announce(p *progress, now api.Progress) {
-	next := checkpointTrouble(now.CheckpointTrouble)
-	if next == *t || (next == "" && (now.Phase != control.Running || now.Reason != "")) {
+// announceTrouble says why checkpoints cannot be stored, if that has changed. It does not announce
+// a recovery while the job is not running or a node is silent, because the state is then unknown.
+func (p *progress) announceTrouble(now api.Progress) {
+	next := now.CheckpointTrouble
+	if next == p.trouble || (next == "" && (now.Phase != control.Running || now.Reason != "")) {
 		return
 	}
-	*t = next
+	p.trouble = next
 	if next == "" {
 		p.Say("checkpointing recovered")
 		return
