@@ -56,7 +56,7 @@ func (c *Client) Apply(ctx context.Context, objects []map[string]any, upload *Up
 		}
 	}
 	if absent {
-		if err = c.launch(ctx, job, r.all, upload); err == nil {
+		if err = c.launch(ctx, r, upload); err == nil {
 			return Created, nil
 		}
 		// Whatever stood in the way may be the work of another k8s run that was faster.
@@ -100,10 +100,9 @@ func identityOf(job *batchJob) string { return job.Annotations[identityAnnotatio
 // launch creates all objects of a release, of which the Job is the last. Only one of several
 // clients can create the Job, and until then each only adds what is missing, so none changes what
 // the Job's pods use.
-func (c *Client) launch(
-	ctx context.Context, job *batchJob, all []unstructured.Unstructured, upload *Upload,
-) error {
-	others, last := all[:len(all)-1], all[len(all)-1]
+func (c *Client) launch(ctx context.Context, r release, upload *Upload) error {
+	job := r.job
+	others, last := r.others(), r.all[len(r.all)-1]
 	// Check everything first, so that a refused release leaves nothing behind.
 	var missing, present []unstructured.Unstructured
 	for _, o := range others {

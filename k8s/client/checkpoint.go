@@ -39,7 +39,8 @@ func (c *Client) FetchCheckpoint(
 	where := parent + checkpointsDir + query
 	err = atomicfile.CreateDir(dir, ".fetch", func(temp string) (err error) {
 		unpack := func(r io.Reader) error { return unpackArchive(r, temp) }
-		if err := c.receive(ctx, j.place, unpack, "get-checkpoint", where, at); err != nil {
+		fetch := func(t transfer) error { return t.receive(ctx, unpack, "get-checkpoint", where, at) }
+		if err := c.withTransferPod(ctx, j.place, fetch); err != nil {
 			return err
 		}
 		m, err = onlyCheckpoint(ctx, temp)

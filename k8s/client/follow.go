@@ -256,9 +256,7 @@ func (f *follower) concludeGone(ctx context.Context) error {
 	}
 	f.mu.Unlock()
 	if j.Shape == "run" && j.Succeeded > 0 {
-		j.State = Done
-		j.ExitCode = 0
-		j.Reason = ""
+		j.markDone()
 	} else if j.State != Failed || j.unexplained() {
 		f.consult(ctx, j)
 	}

@@ -38,10 +38,8 @@ func (c *Client) Inspect(ctx context.Context, j *Job) error {
 			c.consult(ctx, j)
 		}
 		if j.State == Failed && j.placeNamed && j.Stored != nil && j.Stored.State == Done {
-			j.State = Done
-			j.ExitCode = 0
 			j.Messages = []string{earlierResults + j.Reason}
-			j.Reason = ""
+			j.markDone()
 		}
 		return ctx.Err()
 	}
@@ -126,9 +124,7 @@ func (c *Client) consult(ctx context.Context, j *Job) {
 	own := s.isOf(j)
 	switch {
 	case s.State == Done && (j.Succeeded > 0 || (own && s.Last.Succeeded)):
-		j.State = Done
-		j.ExitCode = 0
-		j.Reason = ""
+		j.markDone()
 	case !own || s.Last.Reason == "" || j.Reason != "":
 	case j.State == Failed:
 		j.Reason = s.Last.Reason

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/usage"
@@ -32,7 +31,7 @@ func (c *Client) Logs(ctx context.Context, name string, rank int, follow bool, p
 	if rank < 0 || rank >= j.Ranks {
 		return usage.Errorf("job %s has no %s %d: choose --rank from 0 to %d", name, j.Unit(), rank, j.Ranks-1)
 	}
-	r := &rankLog{Client: c, job: j, uid: j.object.UID, rank: rank, print: print, passed: map[string]bool{}, notified: newOnce(c.notify)}
+	r := &rankLog{Client: c, job: j, rank: rank, print: print, passed: map[string]bool{}, notified: newOnce(c.notify)}
 	started := r.started()
 	for _, p := range started[:max(len(started)-1, 0)] {
 		r.passed[p.uid] = true
@@ -53,9 +52,8 @@ func (c *Client) Logs(ctx context.Context, name string, rank int, follow bool, p
 // rankLog follows the pods of one rank.
 type rankLog struct {
 	*Client
-	// job is the latest status of the Job with this uid.
+	// job is the latest status of the Job, and never that of a successor with its name.
 	job   *Job
-	uid   types.UID
 	rank  int
 	print func(line string) error
 	// passed holds the UIDs of the pods whose log is not, or no longer, to be read.
@@ -63,16 +61,14 @@ type rankLog struct {
 	notified *once
 }
 
-// jobGoneError ends the log of a job that was deleted, as ttlSecondsAfterFinished does.
-type jobGoneError struct{}
-
-func (jobGoneError) Error() string { return "the job is gone" }
+// errJobGone ends the log of a job that was deleted, as ttlSecondsAfterFinished does.
+var errJobGone = errors.New("the job is gone")
 
 // refresh updates the job's status, and says what the job waits for.
 func (r *rankLog) refresh(ctx context.Context) error {
 	j, err := r.Status(ctx, r.job.Name)
-	if errors.As(err, new(*NotFoundError)) || (err == nil && j.object.UID != r.uid) {
-		return jobGoneError{}
+	if errors.As(err, new(*NotFoundError)) || (err == nil && j.object.UID != r.job.object.UID) {
+		return errJobGone
 	} else if err != nil {
 		return err
 	}
@@ -138,7 +134,7 @@ func (r *rankLog) follow(ctx context.Context) error {
 			err = r.followPod(ctx, last)
 		}
 		switch {
-		case errors.Is(err, jobGoneError{}):
+		case errors.Is(err, errJobGone):
 			r.notify(fmt.Sprintf("job %s was deleted", r.job.Name))
 			return nil
 		case err != nil:
@@ -214,7 +210,7 @@ func (r *rankLog) readWatched(ctx context.Context, log *podLog, follow bool) err
 				continue
 			}
 			err := watcher.refresh(reading)
-			if _, _, goesOn := watcher.standing(log.pod.uid); !goesOn || errors.Is(err, jobGoneError{}) {
+			if _, _, goesOn := watcher.standing(log.pod.uid); !goesOn || errors.Is(err, errJobGone) {
 				cancel()
 			}
 		}

@@ -125,8 +125,7 @@ func (c *Client) awaitEarlier(ctx context.Context, job, what string, gone func()
 // awaitEarlierPods waits for the pods of an earlier Job of this name to end. A kubelet keeps an
 // immutable Secret for as long as one of its pods uses it, and would give a new pod the old keys.
 func (c *Client) awaitEarlierPods(ctx context.Context, job string) error {
-	// A pod that is this long past its grace period is on a lost machine, which gets no new pod.
-	const overdue = 30 * time.Second
+	// A pod that is overdue is on a lost machine, which gets no new pod.
 	return c.awaitEarlier(ctx, job, "the pods", func() (bool, error) {
 		var list corev1.PodList
 		err := c.do(ctx, c.request("GET", pods()).Param("labelSelector", instanceLabel+"="+job), nil, &list)

@@ -232,7 +232,7 @@ func (c *Client) isEmpty(ctx context.Context, p place) bool {
 func (c *Client) succeed(ctx context.Context, r release, upload *Upload, resize bool) (Outcome, error) {
 	err := c.removeOutgrownSecret(ctx, r)
 	if err == nil {
-		err = c.launch(ctx, r.job, r.all, upload)
+		err = c.launch(ctx, r, upload)
 	}
 	if err == nil {
 		c.removeLeftovers(ctx, r)

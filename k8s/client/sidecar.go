@@ -57,9 +57,7 @@ func (j *Job) countUncounted() {
 // concludeIfDone marks a job as Done if enough of its pods are.
 func (j *Job) concludeIfDone() {
 	if j.Succeeded >= j.Ranks || (j.Shape == "run" && j.Succeeded > 0) {
-		j.State = Done
-		j.ExitCode = 0
-		j.Reason = ""
+		j.markDone()
 		j.Messages = nil
 	}
 }

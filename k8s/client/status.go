@@ -314,6 +314,13 @@ func count(n *int32) int {
 
 func suspended(job *batchJob) bool { return job.Spec.Suspend != nil && *job.Spec.Suspend }
 
+// markDone takes back any failure.
+func (j *Job) markDone() {
+	j.State = Done
+	j.ExitCode = 0
+	j.Reason = ""
+}
+
 func newJob(object *batchJob) *Job {
 	j := &Job{
 		Name: object.Name, Namespace: object.Namespace, Shape: object.Labels[componentLabel], State: Waiting,
@@ -355,9 +362,7 @@ func newJob(object *batchJob) *Job {
 	}
 	// A rank succeeds only after the results and the ending of the whole run are stored.
 	if j.Shape == "run" && j.Succeeded > 0 {
-		j.State = Done
-		j.ExitCode = 0
-		j.Reason = ""
+		j.markDone()
 		j.Messages = nil
 	}
 	return j

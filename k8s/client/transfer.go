@@ -91,13 +91,6 @@ func (c *Client) receiveResults(
 	return names, local.fillGaps(arriving)
 }
 
-// receive runs a command in a pod of its own, and passes its output to read.
-func (c *Client) receive(
-	ctx context.Context, p place, read func(io.Reader) error, args ...string,
-) error {
-	return c.withTransferPod(ctx, p, func(t transfer) error { return t.receive(ctx, read, args...) })
-}
-
 // receive runs a command, and passes its output to read.
 func (t transfer) receive(ctx context.Context, read func(io.Reader) error, args ...string) error {
 	r, w := io.Pipe()

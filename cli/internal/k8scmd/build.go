@@ -92,15 +92,11 @@ func (b *buildFlags) check(flags *pflag.FlagSet) error {
 // handOver compiles the program for this machine, and lets it carry out the command.
 func (e *env) handOver(ctx context.Context, b *buildFlags) error {
 	c := compiler{b.dir, runtime.GOOS, runtime.GOARCH}
-	listing, err := c.list(ctx)
+	importPath, needs, err := c.checkPackage(ctx)
 	if err != nil {
 		return err
 	}
-	importPath, err := c.checkListing(listing)
-	if err != nil {
-		return err
-	}
-	if !slices.Contains(listing, "github.com/simnode/simnode/internal/run/study") {
+	if !slices.Contains(needs, "github.com/simnode/simnode/internal/run/study") {
 		return usage.Errorf("program %s does not call cli.Main of a version of simnode that has --build: "+
 			"require version %s or later in its go.mod", importPath, version.Number)
 	}

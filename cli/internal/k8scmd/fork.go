@@ -115,7 +115,6 @@ func isStoredRun(path string) bool {
 func (b *forkBase) locate(
 	ctx context.Context, r *k8sRelease, name string,
 ) (j *client.Job, shared bool, err error) {
-	image, _ := r.Values["image"].(string)
 	if j, err = b.client.Status(ctx, name); err == nil {
 		shared, err = b.sharesStore(ctx, r, j)
 		return j, shared, err
@@ -128,7 +127,7 @@ func (b *forkBase) locate(
 			return j, true, err
 		}
 	}
-	j, err = b.stored(ctx, name, client.Access{DefaultImage: image})
+	j, err = b.stored(ctx, name, client.Access{DefaultImage: r.text("image")})
 	return j, false, err
 }
 

@@ -55,7 +55,7 @@ func compileProgram(
 ) (p *program, err error) {
 	p = &program{}
 	for _, arch := range architectures {
-		if p.name, err = forLinux(dir, arch).checkPackage(ctx); err != nil {
+		if p.name, _, err = forLinux(dir, arch).checkPackage(ctx); err != nil {
 			return nil, err
 		}
 	}
@@ -112,37 +112,29 @@ func forLinux(dir, arch string) compiler { return compiler{dir, "linux", arch} }
 
 func (c compiler) platform() string { return c.system + "/" + c.arch }
 
-// checkPackage returns the package's import path, or an error if the package cannot be a job.
-func (c compiler) checkPackage(ctx context.Context) (string, error) {
-	words, err := c.list(ctx)
-	if err != nil {
-		return "", err
-	}
-	return c.checkListing(words)
-}
-
-// list returns the package's name and import path, followed by the packages that it needs.
-func (c compiler) list(ctx context.Context) ([]string, error) {
+// checkPackage returns the package's import path and the packages that it needs, or an error if the
+// package cannot be a job.
+func (c compiler) checkPackage(ctx context.Context) (importPath string, needs []string, _ error) {
 	const format = `{{.Name}} {{.ImportPath}} {{join .Deps " "}}`
 	listing, err := c.run(ctx, "list", "-buildvcs=false", "-f", format, ".")
-	return strings.Fields(listing), err
-}
-
-func (c compiler) checkListing(words []string) (string, error) {
+	if err != nil {
+		return "", nil, err
+	}
+	words := strings.Fields(listing)
 	imports := func(pkg string) bool { return slices.Contains(words, "github.com/simnode/simnode/"+pkg) }
 	switch {
 	case len(words) < 2 || words[0] != "main":
-		return "", usage.Errorf("the directory %s holds no main package: "+
+		return "", nil, usage.Errorf("the directory %s holds no main package: "+
 			"specify the directory of the program that calls cli.Main", c.dir)
 	case imports("k8s/client"):
 	case imports("cli"):
-		return "", usage.Errorf("with the build tag nok8s, program %s %s: remove the tag from GOFLAGS",
+		return "", nil, usage.Errorf("with the build tag nok8s, program %s %s: remove the tag from GOFLAGS",
 			words[1], lacksCommands)
 	case imports("cli/light"):
-		return "", usage.Errorf("program %s calls light.Main, so it %s: %s",
+		return "", nil, usage.Errorf("program %s calls light.Main, so it %s: %s",
 			words[1], lacksCommands, command.UseFull)
 	}
-	return words[1], nil
+	return words[1], words[2:], nil
 }
 
 // build compiles the package to file, and returns the file's content.

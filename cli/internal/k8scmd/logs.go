@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/k8s/client"
 	"github.com/simnode/simnode/summary"
 )
@@ -25,9 +26,8 @@ func (e *env) k8sLogsCommand() *cobra.Command {
 	cmd.Flags().IntVar(&rank, "rank", 0, "rank or part `I`, counting from 0")
 	cmd.Flags().BoolVarP(&follow, "follow", "f", false, "stream new lines, including those of replacement pods, until the rank ends")
 	return e.k8sClientCommand(cmd, func(ctx context.Context, c *client.Client, _ *kubeFlags, args []string) error {
-		ctx, cancel := context.WithCancel(ctx)
+		ctx, cancel := wait.Either(ctx, e.Unread)
 		defer cancel()
-		defer context.AfterFunc(e.Unread, cancel)()
 		err := c.Logs(ctx, args[0], rank, follow, func(line string) error { return e.Printf("%s\n", summary.Printable(line)) })
 		if e.Unread.Err() != nil {
 			return nil

@@ -148,8 +148,7 @@ func (r *k8sRelease) planUpload(name string, args []string) (*client.Upload, err
 		return nil, err
 	}
 	upload := &client.Upload{Name: dir + name + ".simnode", Data: r.packed, Tables: r.tables}
-	place, _ := k8s.Get(r.Values, "storage.path").(string)
-	k8s.Set(r.Values, "scenario.location", cmp.Or(place, r.Name)+"/"+upload.Name)
+	k8s.Set(r.Values, "scenario.location", r.path()+"/"+upload.Name)
 	return upload, nil
 }
 
