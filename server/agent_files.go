@@ -47,13 +47,7 @@ func (h *executorHost) inOwnRun(s *task, bytes int64, f func(context.Context, *a
 	times, began := h.archive.times, time.Now()
 	timeout := times.Copy * time.Duration(1+bytes>>30)
 	for pause := times.Pause; ; pause = min(2*pause, maxRetryDelay) {
-		left, err := callWithTimeout(s.ctx, timeout, func(ctx context.Context) error {
-			a, err := h.archive.run(ctx, h.runName(s.job.ID))
-			if err != nil {
-				return err
-			}
-			return f(ctx, a)
-		})
+		left, err := h.archive.inRun(s.ctx, timeout, h.runName(s.job.ID), f)
 		if err == nil || left != nil || time.Since(began) > times.Copy || s.ctx.Err() != nil {
 			return err
 		}

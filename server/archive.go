@@ -82,6 +82,19 @@ func (v *lazyArchive) run(ctx context.Context, name string) (*archive.Archive, e
 	return a.Sub(name)
 }
 
+// inRun calls f with the run of the given name. Its timeout and results are those of callWithTimeout.
+func (v *lazyArchive) inRun(
+	ctx context.Context, timeout time.Duration, name string, f func(context.Context, *archive.Archive) error,
+) (left <-chan struct{}, err error) {
+	return callWithTimeout(ctx, timeout, func(ctx context.Context) error {
+		a, err := v.run(ctx, name)
+		if err != nil {
+			return err
+		}
+		return f(ctx, a)
+	})
+}
+
 func (v *lazyArchive) close() error {
 	if v == nil {
 		return nil

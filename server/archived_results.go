@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/saved"
@@ -69,11 +70,7 @@ func (n *Node) putResultFile(ctx context.Context, id string, f api.File) (hash s
 func (n *Node) putResultObject(ctx context.Context, id, name string, content io.ReaderAt, size int64) error {
 	startedGiB := 1 + size>>30
 	timeout := n.exec.archive.times.Copy * time.Duration(startedGiB)
-	left, err := callWithTimeout(ctx, timeout, func(ctx context.Context) error {
-		a, err := n.exec.archive.run(ctx, n.exec.runName(id))
-		if err != nil {
-			return err
-		}
+	left, err := n.exec.archive.inRun(ctx, timeout, n.exec.runName(id), func(ctx context.Context, a *archive.Archive) error {
 		return a.Put(ctx, resultKey(name), content, size)
 	})
 	if left != nil {
@@ -89,11 +86,8 @@ func (n *Node) archivedRecord(ctx context.Context, id string) (*jobRecord, error
 	}
 	var data bytes.Buffer
 	var found bool
-	_, err := callWithTimeout(ctx, n.exec.archive.times.Look, func(ctx context.Context) error {
-		a, err := n.exec.archive.run(ctx, n.exec.runName(id))
-		if err != nil {
-			return err
-		}
+	timeout := n.exec.archive.times.Look
+	_, err := n.exec.archive.inRun(ctx, timeout, n.exec.runName(id), func(ctx context.Context, a *archive.Archive) error {
 		objects, err := a.List(ctx, archivedResultsDir)
 		_, found = objects[recordName]
 		if err != nil || !found {

@@ -90,14 +90,6 @@ func (a *archiver) has() (list []uint64, trouble string) {
 	return slices.Sorted(maps.Keys(a.put)), a.trouble
 }
 
-// status returns the newest checkpoint that this archiver has completed in the archive, and the
-// error of its last attempt, if any.
-func (a *archiver) status() (noted uint64, trouble string) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	return a.noted, a.trouble
-}
-
 func (a *archiver) records() bool { return a.me == a.job.Recorder }
 
 // catchUp copies until the newest checkpoint is in the archive, or a copy fails.

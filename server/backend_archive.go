@@ -45,31 +45,30 @@ func (b backend) Archives(ctx context.Context) (string, []api.ArchivedRun, error
 
 // archivedRun describes a run in the archive. Any error goes into the Problem field.
 func archivedRun(ctx context.Context, all *archive.Archive, name string) api.ArchivedRun {
-	out := api.ArchivedRun{Name: name}
-	err := func() error {
-		a, err := all.Sub(name)
-		if err != nil {
-			return err
-		}
-		run, err := a.Run(ctx)
-		if err != nil {
-			return err
-		}
-		s, err := saved.ArchivedSettings(a, run)
-		if err != nil {
-			return err
-		}
-		out.Title, out.Model = s.Name, s.Model
-		list, err := a.Checkpoints(ctx)
-		for _, c := range list {
-			out.Checkpoints = append(out.Checkpoints, api.ArchivedCheckpoint{Number: c.Manifest.Number, At: c.Manifest.At, Committed: c.Manifest.Written})
-		}
-		return err
-	}()
+	a, s, err := openArchivedRun(ctx, all, name)
+	if err != nil {
+		return api.ArchivedRun{Name: name, Problem: err.Error()}
+	}
+	out := api.ArchivedRun{Name: name, Title: s.Name, Model: s.Model}
+	list, err := a.Checkpoints(ctx)
+	for _, c := range list {
+		out.Checkpoints = append(out.Checkpoints, api.ArchivedCheckpoint{Number: c.Manifest.Number, At: c.Manifest.At, Committed: c.Manifest.Written})
+	}
 	if err != nil {
 		out.Problem = err.Error()
 	}
 	return out
+}
+
+func openArchivedRun(ctx context.Context, all *archive.Archive, name string) (a *archive.Archive, s saved.Settings, err error) {
+	if a, err = all.Sub(name); err != nil {
+		return nil, s, err
+	}
+	run, err := a.Run(ctx)
+	if err == nil {
+		s, err = saved.ArchivedSettings(a, run)
+	}
+	return a, s, err
 }
 
 // ArchiveTrouble implements api.Backend.
@@ -108,11 +107,7 @@ func (b backend) origin(ctx context.Context, s *api.Submission) (from *control.O
 	var settings saved.Settings
 	var bundle []byte
 	var c *archive.Checkpoint
-	_, err = callWithTimeout(ctx, b.exec.archive.times.Copy, func(ctx context.Context) error {
-		a, err := b.exec.archive.run(ctx, name)
-		if err != nil {
-			return err
-		}
+	_, err = b.exec.archive.inRun(ctx, b.exec.archive.times.Copy, name, func(ctx context.Context, a *archive.Archive) error {
 		run, err := a.Run(ctx)
 		if errors.Is(err, archive.ErrNone) {
 			return api.Errorf(api.NotFound, "there is no run %q in the archive of node %s; simnode archives lists them", name, b.config.Name)

@@ -272,17 +272,11 @@ func (c *copies) fill(ctx context.Context, job *control.Job, gap team.MoveCopy) 
 	if gap.To = c.place(ctx, c.takers(job, gap.Part), id, root, job.Epoch); gap.To == "" {
 		return errors.New("no other node can store it")
 	}
-	if err := c.logMove(ctx, gap); err != nil {
+	if err := c.commitTeam(ctx, &team.Command{MoveCopy: &gap}); err != nil {
 		return err
 	}
 	c.log.Info("a part of a checkpoint has a second copy again", "job", job.ID, "checkpoint", gap.Number, "holder", gap.To)
 	return nil
-}
-
-func (c *copies) logMove(ctx context.Context, move team.MoveCopy) error {
-	ctx, cancel := context.WithTimeout(ctx, proposeTimeout)
-	defer cancel()
-	return c.commitCommand(ctx, control.Command{Team: &team.Command{MoveCopy: &move}})
 }
 
 // Copies says where the newest checkpoint of a job is, for package api.

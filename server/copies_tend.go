@@ -89,7 +89,7 @@ func (c *copies) reportVanished(job *control.Job) (found bool) {
 		}
 		found = true
 		gone := team.MoveCopy{Job: job.ID, Number: newest.Number, Part: part, From: self}
-		if c.isCurrent(job) && c.logMove(c.ctx, gone) == nil {
+		if c.isCurrent(job) && c.commitTeam(c.ctx, &team.Command{MoveCopy: &gone}) == nil {
 			c.log.Warn("this node has lost its copy of a checkpoint", "job", job.ID, "checkpoint", newest.Number)
 		}
 	}

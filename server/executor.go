@@ -319,19 +319,14 @@ func (e *executor) claimRecording(s *task) (func(), error) {
 	}
 	previous, _ := e.recordings.Swap(s.job.ID, ended)
 	before, writing := previous.(chan struct{})
-	if !writing {
+	if !writing || wait.For(s.ctx, before) {
 		return end, nil
 	}
-	select {
-	case <-before:
-		return end, nil
-	case <-s.ctx.Done():
-		go func() { // the next recording must still wait for the previous one
-			<-before
-			end()
-		}()
-		return nil, errDropped
-	}
+	go func() { // the next recording must still wait for the previous one
+		<-before
+		end()
+	}()
+	return nil, errDropped
 }
 
 // release frees a task's resources. It waits for running handlers.
@@ -543,20 +538,20 @@ func (e *executor) Drop(reason string) {
 
 // Record implements control.Executor.
 func (e *executor) Record(from int, n uint64, data []byte) error {
-	return e.recorded(func(r *recording) { r.put(work{kind: frameWork, from: from, n: n, data: data}) })
+	return e.giveRecorder(work{kind: frameWork, from: from, n: n, data: data})
 }
 
 // Floor implements control.Executor.
 func (e *executor) Floor(at sim.Time, frames []uint64) error {
-	return e.recorded(func(r *recording) { r.put(work{kind: floorWork, at: at, frames: frames}) })
+	return e.giveRecorder(work{kind: floorWork, at: at, frames: frames})
 }
 
 // RecordFinal implements control.Executor.
 func (e *executor) RecordFinal(from int, data []byte, last bool) error {
-	return e.recorded(func(r *recording) { r.put(work{kind: finalWork, from: from, data: data, last: last}) })
+	return e.giveRecorder(work{kind: finalWork, from: from, data: data, last: last})
 }
 
-func (e *executor) recorded(f func(*recording)) error {
+func (e *executor) giveRecorder(w work) error {
 	s, err := e.current()
 	if err != nil {
 		return err
@@ -564,7 +559,7 @@ func (e *executor) recorded(f func(*recording)) error {
 	if s.recording == nil {
 		return fmt.Errorf("internal error: member %d of %s is not the recorder; please report it", s.me, s.job.ID)
 	}
-	f(s.recording)
+	s.recording.put(w)
 	return nil
 }
 

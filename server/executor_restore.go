@@ -17,10 +17,12 @@ import (
 // record opens a task's recording, or continues the recording of the checkpoint that the task
 // resumes from.
 func (e *executor) record(s *task) (err error) {
-	c, source := restoreCheckpoint(s.job), recordingSource(s.job)
+	c := restoreCheckpoint(s.job)
 	var origin control.Source
 	if from := s.job.Restore; from != nil {
-		if c == nil || source < 0 || !s.reads(from.Sources[source]) {
+		isRecorders := func(source control.Source) bool { return c != nil && source.Part == c.Recorder }
+		source := slices.IndexFunc(from.Sources, isRecorders)
+		if source < 0 || !s.reads(from.Sources[source]) {
 			return fmt.Errorf("internal error: this node is the recorder, "+
 				"but is not assigned to read the output recorded up to %v; please report it", from.At)
 		}
@@ -133,16 +135,6 @@ func restoreCheckpoint(job *control.Job) *control.Checkpoint {
 		}
 	}
 	return nil
-}
-
-// recordingSource returns the index in job.Restore.Sources of the source that reads the recorder's
-// part of the checkpoint, or -1 if there is none.
-func recordingSource(job *control.Job) int {
-	c := restoreCheckpoint(job)
-	if c == nil {
-		return -1
-	}
-	return slices.IndexFunc(job.Restore.Sources, func(s control.Source) bool { return s.Part == c.Recorder })
 }
 
 // Retrieve implements control.Executor.

@@ -34,19 +34,19 @@ func (n *Node) expireFailed() {
 		}
 		state := n.machine.state.Load()
 		if setting := n.keepFailed(state); setting != nil {
-			_ = n.commitTeam(setting)
+			_ = n.commitTeam(n.ctx, setting)
 		}
 		for _, job := range state.Jobs {
 			isOver := job.Team.IsKept() && time.Now().UnixMilli() >= job.Team.KeptUntil
-			if isOver && n.commitTeam(&team.Command{Expire: &team.Expire{Job: job.ID}}) == nil {
+			if isOver && n.commitTeam(n.ctx, &team.Command{Expire: &team.Expire{Job: job.ID}}) == nil {
 				n.log.Info("the time to resume a failed job is over; its checkpoints are removed", "job", job.ID)
 			}
 		}
 	}
 }
 
-func (n *Node) commitTeam(c *team.Command) error {
-	ctx, cancel := context.WithTimeout(n.ctx, proposeTimeout)
+func (n *Node) commitTeam(ctx context.Context, c *team.Command) error {
+	ctx, cancel := context.WithTimeout(ctx, proposeTimeout)
 	defer cancel()
 	return n.commitCommand(ctx, control.Command{Team: c})
 }

@@ -151,7 +151,7 @@ func TestFailedSweepContinuesWithItsFinishedRuns(t *testing.T) {
 	wantParts(t, inState(t, user, job.ID, "failed").Reason, "too large", "continues with its finished runs")
 	countRows := func() (finished, failed int) {
 		for _, batch := range n.machine.state.Load().Job(job.ID).Rows {
-			must(t, replayRows(t.Context(), [][]byte{batch}, rowCounter{finished: &finished, failed: &failed}))
+			must(t, replayRows(t.Context(), [][]byte{batch}, rowCounter{finished: &finished, failed: &failed}.Append))
 		}
 		return finished, failed
 	}

@@ -137,13 +137,7 @@ func (e *executor) fromArchive(s *task, c *control.Checkpoint, part int, f func(
 	}
 	began := time.Now()
 	for pause := e.archive.times.Pause; ; pause = min(2*pause, maxRetryDelay) {
-		left, err := callWithTimeout(s.ctx, e.archive.times.Copy, func(ctx context.Context) error {
-			a, err := e.archive.run(ctx, e.archivedRun(s.job, c))
-			if err != nil {
-				return err
-			}
-			return f(ctx, a)
-		})
+		left, err := e.archive.inRun(s.ctx, e.archive.times.Copy, e.archivedRun(s.job, c), f)
 		switch {
 		case s.ctx.Err() != nil:
 			return errDropped
@@ -167,11 +161,8 @@ func (e *executor) fromArchive(s *task, c *control.Checkpoint, part int, f func(
 // noteArchiveError records text as the reason why the archive cannot be read, and logs the reason
 // if it is new. An empty text clears the reason.
 func (e *executor) noteArchiveError(s *task, text string) {
-	was := ""
-	if p := s.trouble.Swap(&text); p != nil {
-		was = *p
-	}
-	if text != was && text != "" {
+	was := s.trouble.Swap(&text)
+	if text != "" && (was == nil || *was != text) {
 		e.log.Warn("cannot read the archive; retrying", "job", s.job.ID, "error", text)
 	}
 }

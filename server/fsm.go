@@ -58,10 +58,7 @@ func begins(was, now *control.Job) bool {
 }
 
 func encodeAnswer(a control.Answered) []byte {
-	data, err := json.Marshal(a)
-	if err != nil {
-		panic(err) // unreachable: an answer holds only strings
-	}
+	data, _ := json.Marshal(a) // an answer holds only strings
 	return data
 }
 

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/live/gate"
@@ -156,11 +157,8 @@ func (g *jobGate) Gate() *gate.State {
 // is checked against a state that has the outcome.
 func (g *jobGate) Commit(ctx context.Context, c gate.Change) error {
 	if e := g.node.exec; c.Forget != 0 && e.archive != nil {
-		_, err := callWithTimeout(ctx, e.archive.times.Copy, func(ctx context.Context) error {
-			a, err := e.archive.run(ctx, e.runName(g.id))
-			if err == nil {
-				c.Segment, err = saved.ArchiveSegment(ctx, a, g.Gate(), c.Forget)
-			}
+		_, err := e.archive.inRun(ctx, e.archive.times.Copy, e.runName(g.id), func(ctx context.Context, a *archive.Archive) (err error) {
+			c.Segment, err = saved.ArchiveSegment(ctx, a, g.Gate(), c.Forget)
 			return err
 		})
 		if err != nil {

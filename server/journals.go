@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"sync"
 
+	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/live/gate"
@@ -72,11 +73,8 @@ func (b backend) archivedGate(ctx context.Context, from *control.Origin, terms [
 	}
 	defer os.RemoveAll(dir)
 	number := from.Checkpoint.Number
-	_, err = callWithTimeout(ctx, b.exec.archive.times.Copy, func(ctx context.Context) error {
-		a, err := b.exec.archive.run(ctx, from.Run)
-		if err == nil {
-			state, err = saved.ArchivedGate(ctx, a, number, terms, checkpoint.Options{Dir: filepath.Join(dir, "part"), Log: b.log})
-		}
+	_, err = b.exec.archive.inRun(ctx, b.exec.archive.times.Copy, from.Run, func(ctx context.Context, a *archive.Archive) (err error) {
+		state, err = saved.ArchivedGate(ctx, a, number, terms, checkpoint.Options{Dir: filepath.Join(dir, "part"), Log: b.log})
 		return err
 	})
 	if err != nil {

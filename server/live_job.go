@@ -2,7 +2,6 @@ package server
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"strconv"
 	"sync/atomic"
@@ -156,7 +155,7 @@ func (j *liveJob) Continue(context.Context) error {
 // move changes the job's phase. A conflict with a concurrent change is not an error.
 func (j *liveJob) move(to control.Phase) error {
 	_, err := backend{j.node}.commitCommand(j.life, control.Command{Move: &control.Move{Job: j.id, To: to}})
-	if e, ok := errors.AsType[*api.Error](err); ok && e.Kind == api.Conflict {
+	if hasKind(err, api.Conflict) {
 		return nil
 	}
 	return err

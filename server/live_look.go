@@ -3,7 +3,6 @@ package server
 import (
 	"cmp"
 	"context"
-	"errors"
 	"sync"
 	"time"
 
@@ -127,7 +126,7 @@ func (j *liveJob) ask(ctx context.Context, do func(*control.Job, control.Positio
 		if at.Job == j.id && at.Epoch == job.Epoch {
 			err = do(job, at)
 		}
-		if e, ok := errors.AsType[*api.Error](err); !ok || e.Kind != api.Unavailable || time.Now().After(end) {
+		if !hasKind(err, api.Unavailable) || time.Now().After(end) {
 			return err
 		}
 		if wait.Sleep(ctx, readyEvery) != nil {

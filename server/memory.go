@@ -78,7 +78,7 @@ func (n *Node) outgrows(job *control.Job) bool {
 	}
 	reason := fmt.Sprintf("%s %s on node %s, and now needs %d nodes", job.ID, ranOutOfMemory, n.Name(), nodes)
 	outgrow := &team.Outgrow{Job: job.ID, Epoch: job.Epoch, Nodes: nodes, Reason: reason}
-	if n.commitTeam(&team.Command{Outgrow: outgrow}) == nil {
+	if n.commitTeam(n.ctx, &team.Command{Outgrow: outgrow}) == nil {
 		n.log.Warn(reason, "job", job.ID)
 	}
 	return true

@@ -69,14 +69,14 @@ func (c *collector) saved(s samples) {
 		s.gauge("recoveries", "Number of times a job rolled back to a checkpoint or to its start.", float64(job.Recoveries), jobLabel, job.ID)
 		if n := job.Newest(); n != nil {
 			s.gauge("checkpoint_number", "Newest checkpoint of a job.", float64(n.Number), jobLabel, job.ID)
-			s.gauge("checkpoint_time_seconds", "Simulated time of the newest checkpoint of a job.", seconds(n.At), jobLabel, job.ID)
+			s.gauge("checkpoint_time_seconds", "Simulated time of the newest checkpoint of a job.", n.At.Seconds(), jobLabel, job.ID)
 		}
 		if n := archivedUpTo(job); n > 0 {
 			s.gauge("archived_checkpoint_number", "Newest checkpoint of a job in the archive.", float64(n), jobLabel, job.ID)
 		}
 	}
 	if a := c.n.exec.archiver.Load(); a != nil {
-		_, trouble := a.status()
+		_, trouble := a.has()
 		s.gauge("archive_trouble", "1 if this node cannot copy checkpoints to the archive.", boolValue(trouble != ""), jobLabel, a.job.ID)
 	}
 }
@@ -153,28 +153,26 @@ func (s samples) run(k *control.CoordinatorStatus) {
 	if !k.Running {
 		return
 	}
-	s.gauge("job_simulated_seconds", "Simulated time before which all events of a job have run.", seconds(k.Floor), jobLabel, k.Job)
+	s.gauge("job_simulated_seconds", "Simulated time before which all events of a job have run.", k.Floor.Seconds(), jobLabel, k.Job)
 	s.gauge("load_imbalance", "Load of the busiest worker relative to the mean.", k.Load.Imbalance, jobLabel, k.Job)
 	s.gauge("balance_pause_seconds", "How long the run stopped for the last new map.", k.Load.Pause.Seconds(), jobLabel, k.Job)
 }
 
 // oldestRun collects the metrics that name no job.
 func (s samples) oldestRun(k *control.CoordinatorStatus) {
-	s.gauge("simulated_seconds", "Simulated time before which all events of the oldest run have run.", seconds(k.Floor))
-	s.gauge("cap_seconds", "Simulated time that no region passes before the next cut, stop time or end.", seconds(k.Cap))
+	s.gauge("simulated_seconds", "Simulated time before which all events of the oldest run have run.", k.Floor.Seconds())
+	s.gauge("cap_seconds", "Simulated time that no region passes before the next cut, stop time or end.", k.Cap.Seconds())
 	for i, l := range k.Load.Regions {
 		s.gauge("region_busy_ratio", "Fraction of recent wall time in which a worker ran a region.", l.Busy, "region", strconv.Itoa(i))
 	}
 	for i, r := range k.Regions {
 		id := strconv.Itoa(i)
 		s.gauge("region_lag_seconds", "How far the bound of a region is below simnode_cap_seconds.", lag(k.Cap, r.Given), "region", id)
-		s.gauge("region_effective_seconds", "Time of the earliest event that a region has or may still receive.", seconds(r.Effective), "region", id)
+		s.gauge("region_effective_seconds", "Time of the earliest event that a region has or may still receive.", r.Effective.Seconds(), "region", id)
 	}
 }
 
-func lag(to, given sim.Time) float64 { return max(seconds(to)-seconds(given), 0) }
-
-func seconds(t sim.Time) float64 { return t.Seconds() }
+func lag(to, given sim.Time) float64 { return max(to.Seconds()-given.Seconds(), 0) }
 
 func (c *collector) agent(s samples, status *loopStatus) {
 	n := &status.agentCounts
@@ -203,8 +201,8 @@ func (c *collector) regions(s samples) {
 		s.gauge("region_queue", "Events that are pending in a region.", float64(r.Queued), "region", id)
 		s.gauge("region_entities", "Entities in a region.", float64(r.Entities), "region", id)
 		s.gauge("region_ghosts", "Ghosts in a region.", float64(r.Ghosts), "region", id)
-		s.gauge("region_grant_seconds", "Bound below which a region may run.", seconds(r.Bound), "region", id)
-		s.gauge("region_next_seconds", "Time of the next event of a region.", seconds(r.Next), "region", id)
+		s.gauge("region_grant_seconds", "Bound below which a region may run.", r.Bound.Seconds(), "region", id)
+		s.gauge("region_next_seconds", "Time of the next event of a region.", r.Next.Seconds(), "region", id)
 	}
 }
 

@@ -214,7 +214,7 @@ func (n *Node) startComponents(ctx context.Context) error {
 		return fmt.Errorf("the API cannot listen: %w; %w", err, otherAddress("api"))
 	}
 	n.apiAt = listener.Addr()
-	late := &lateLinks{ready: make(chan struct{}), done: n.ctx.Done()}
+	late := &lateLinks{ready: make(chan struct{}), ctx: n.ctx}
 	n.peers.links = late
 	if n.cluster, err = cluster.Start(ctx, n.clusterConfig(boot)); err != nil {
 		if listen, ok := errors.AsType[*net.OpError](err); ok && listen.Op == "listen" {
@@ -274,28 +274,24 @@ func settingHint(name string) string {
 // is closed.
 type lateLinks struct {
 	ready chan struct{}
-	done  <-chan struct{}
+	ctx   context.Context
 	links
 }
 
 // Send implements links.
 func (l *lateLinks) Send(to string, payload []byte) error {
-	select {
-	case <-l.ready:
-		return l.links.Send(to, payload)
-	case <-l.done:
+	if !wait.For(l.ctx, l.ready) {
 		return context.Canceled
 	}
+	return l.links.Send(to, payload)
 }
 
 // Boot implements links.
 func (l *lateLinks) Boot(of string) string {
-	select {
-	case <-l.ready:
-		return l.links.Boot(of)
-	case <-l.done:
+	if !wait.For(l.ctx, l.ready) {
 		return ""
 	}
+	return l.links.Boot(of)
 }
 
 func (n *Node) clusterConfig(boot string) cluster.Config {
@@ -569,10 +565,7 @@ func (n *Node) stopComponents(ctx context.Context) error {
 	} else {
 		errs = append(errs, ctx.Err())
 	}
-	if n.exec != nil {
-		errs = append(errs, n.exec.archive.close())
-	}
-	return errors.Join(append(errs, n.held.Close())...)
+	return errors.Join(append(errs, n.exec.archive.close(), n.held.Close())...)
 }
 
 // refusals counts refused messages, and limits their logging to once a second.

@@ -38,7 +38,7 @@ func (b backend) Move(ctx context.Context, id string, to control.Phase) error {
 
 // waits describes what a job in the queue is waiting for.
 func (n *Node) waits(job *control.Job) (string, diagnosis.Cause) {
-	if why := n.obstacle(job); why != "" {
+	if why := job.Obstacle(n.nodes.except(""), n.jobNodes()); why != "" {
 		return why + n.adviceOnMissingNodes(job), ""
 	}
 	planned := n.plan().Of(job.ID)
@@ -79,11 +79,6 @@ func (n *Node) adviceOnMissingNodes(job *control.Job) string {
 	}
 	const advice = "; to start without the missing nodes, stop it and submit it with --nodes %d"
 	return fmt.Sprintf(advice, available)
-}
-
-// obstacle says why a job in the queue could not start if it had its turn, or returns "".
-func (n *Node) obstacle(job *control.Job) string {
-	return job.Obstacle(n.nodes.except(""), n.jobNodes())
 }
 
 // withOutcome returns a copy of an End that says how its job ends in the eyes of users.

@@ -77,15 +77,7 @@ func (s *rankStore) storedRun(ctx context.Context, from string, end *ending) (no
 		return none, nil
 	}
 	name, _, _ := api.ParseFrom(from) // rankStore.newest has written it
-	a, err := s.Sub(name)
-	if err != nil {
-		return none, err
-	}
-	run, err := a.Run(ctx)
-	if err != nil {
-		return none, err
-	}
-	settings, err := saved.ArchivedSettings(a, run)
+	a, settings, err := openArchivedRun(ctx, s.Archive, name)
 	if err != nil {
 		return none, err
 	}

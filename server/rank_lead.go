@@ -146,10 +146,9 @@ func (r *rank) finish(ctx context.Context, b backend, job *control.Job) (*ending
 	if !b.nodes.isAlive(holder) {
 		return nil, errResultsLost
 	}
-	if _, err := b.resultAt(ctx, holder, job.ID); err != nil {
-		if refusal, ok := errors.AsType[*api.Error](err); ok && refusal.Kind == api.NotFound {
-			return nil, errResultsLost
-		}
+	if _, err := b.resultAt(ctx, holder, job.ID); hasKind(err, api.NotFound) {
+		return nil, errResultsLost
+	} else if err != nil {
 		return nil, err
 	}
 	results, err := b.Results(ctx, job.ID)

@@ -56,7 +56,7 @@ func (n *Node) resumeRemoval() {
 	n.log.Info("resuming the removal of this node", "node", n.config.Name)
 	for refusals := 0; isRemoved(n.config.Dir); {
 		_, err := n.drainSelf(n.ctx, request{Ask: askRemove})
-		if refusal, ok := errors.AsType[*api.Error](err); ok && refusal.Kind == api.Conflict {
+		if hasKind(err, api.Conflict) {
 			refusals++
 		}
 		if refusals > maxRefusals {

@@ -179,10 +179,7 @@ func (s store) open(id, name string) (*os.File, error) {
 	if !slices.ContainsFunc(r.Files, func(f api.File) bool { return f.Name == name }) {
 		return nil, api.Errorf(api.NotFound, "%s has no file %q", id, name)
 	}
-	dir, err := s.job(id)
-	if err != nil {
-		return nil, err
-	}
+	dir, _ := s.job(id) // load has checked the ID
 	return os.OpenInRoot(filesOf(dir), name)
 }
 

@@ -212,7 +212,11 @@ func (w *sweeper) complete(ctx context.Context, job *control.Job) ([]byte, error
 		return nil, err
 	}
 	builds := newSweepBuilds(client)
-	if err := replayRows(ctx, job.Rows, buildsLedger{files, builds}); err != nil {
+	restore := func(r sweep.Row) error {
+		builds.addRow(r)
+		return files.Append(r)
+	}
+	if err := replayRows(ctx, job.Rows, restore); err != nil {
 		return nil, fmt.Errorf("restoring finished runs from the cluster log: %w", err)
 	}
 	ledger, d := &loggedLedger{Ledger: files}, newDispatcher(w.Node, job, s, builds)

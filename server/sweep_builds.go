@@ -189,15 +189,3 @@ func (d *dispatcher) awaitAllRefused(ctx context.Context) error {
 	}
 	return nil
 }
-
-// buildsLedger is a ledger that shows its new rows to a sweepBuilds.
-type buildsLedger struct {
-	sweep.Ledger
-	builds *sweepBuilds
-}
-
-// Append implements sweep.Ledger.
-func (l buildsLedger) Append(r sweep.Row) error {
-	l.builds.addRow(r)
-	return l.Ledger.Append(r)
-}

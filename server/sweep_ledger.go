@@ -69,14 +69,14 @@ func (l *loggedLedger) replicate(ctx context.Context, commit func(batch []byte) 
 	return err
 }
 
-// replayRows appends the rows of committed batches to a ledger.
-func replayRows(ctx context.Context, batches [][]byte, to sweep.Ledger) error {
+// replayRows calls each for the rows of committed batches.
+func replayRows(ctx context.Context, batches [][]byte, each func(sweep.Row) error) error {
 	var zip gzip.Reader
 	for _, batch := range batches {
 		if err := cmp.Or(ctx.Err(), zip.Reset(bytes.NewReader(batch))); err != nil {
 			return err
 		}
-		if err := readRows(&zip, to.Append); err != nil {
+		if err := readRows(&zip, each); err != nil {
 			return err
 		}
 	}
