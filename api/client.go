@@ -310,25 +310,25 @@ func (c *Client) convertError(ctx context.Context, node *endpoint, err error) er
 	return c.unreachable(node, err)
 }
 
-// unary is a method of clusterClient that has one request and one response.
-type unary[Q, A any] func(clusterClient, context.Context, *connect.Request[Q]) (*connect.Response[A], error)
+// unary is a method of the client C that has one request and one response.
+type unary[C, Q, A any] func(C, context.Context, *connect.Request[Q]) (*connect.Response[A], error)
 
 // call makes a unary call, with failover. The timeout of each attempt is timeoutFactor times
 // ClientOptions.Call.
-func call[Q, A any](ctx context.Context, c *Client, why intent, timeoutFactor int, q *Q, do unary[Q, A]) (*A, error) {
+func call[Q, A any](ctx context.Context, c *Client, why intent, timeoutFactor int, q *Q, do unary[clusterClient, Q, A]) (*A, error) {
 	var out *A
 	err := c.each(ctx, why, func(node *endpoint) (err error) {
-		out, err = callAt(ctx, node, time.Duration(timeoutFactor)*c.options.Call, q, do)
+		out, err = callAt(ctx, clientOf(node), time.Duration(timeoutFactor)*c.options.Call, q, do)
 		return err
 	})
 	return out, err
 }
 
 // callAt makes one attempt of a unary call.
-func callAt[Q, A any](ctx context.Context, node *endpoint, timeout time.Duration, q *Q, do unary[Q, A]) (*A, error) {
+func callAt[C, Q, A any](ctx context.Context, client C, timeout time.Duration, q *Q, do unary[C, Q, A]) (*A, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	a, err := do(clientOf(node), ctx, connect.NewRequest(q))
+	a, err := do(client, ctx, connect.NewRequest(q))
 	if err != nil {
 		return nil, err
 	}
@@ -368,7 +368,7 @@ func (c *Client) Submit(ctx context.Context, s Submission) (job string, err erro
 				return err
 			}
 		}
-		a, err = callAt(ctx, node, 20*c.options.Call, q, clusterClient.Submit)
+		a, err = callAt(ctx, clientOf(node), 20*c.options.Call, q, clusterClient.Submit)
 		if err == nil || isDialError(err) || s.Key != "" {
 			return err
 		}

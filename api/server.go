@@ -83,13 +83,12 @@ const (
 
 // Server serves the API.
 type Server struct {
-	config  Config
-	limits  Limits
-	log     *slog.Logger
-	rules   map[string]Role
-	errors  *connect.ErrorWriter
-	handler http.Handler
-	http    *http.Server
+	config Config
+	limits Limits
+	log    *slog.Logger
+	rules  map[string]Role
+	errors *connect.ErrorWriter
+	http   *http.Server
 	// team is nil unless the backend is a node of a cluster.
 	team teamBackend
 	// unprotectedAt is when jobs were last known to be open to others than their owners.
@@ -108,13 +107,12 @@ func New(c Config) *Server {
 	s.team, _ = c.Backend.(teamBackend)
 	s.submits, s.streams = make(chan struct{}, s.limits.Submits), make(chan struct{}, s.limits.Streams)
 	s.closing, s.close = context.WithCancel(context.Background())
-	s.handler = s.guard(s.routes())
 	protocols := &http.Protocols{}
 	protocols.SetHTTP1(true)
 	protocols.SetHTTP2(true)
 	protocols.SetUnencryptedHTTP2(c.TLS == nil)
 	s.http = &http.Server{
-		Handler: s.handler, TLSConfig: c.TLS, Protocols: protocols,
+		Handler: s.guard(s.routes()), TLSConfig: c.TLS, Protocols: protocols,
 		ReadHeaderTimeout: s.limits.Header, IdleTimeout: s.limits.Idle, MaxHeaderBytes: 16 << 10,
 		HTTP2:    &http.HTTP2Config{MaxConcurrentStreams: 64, SendPingTimeout: s.limits.Idle, PingTimeout: s.limits.Header, WriteByteTimeout: s.limits.Write},
 		ErrorLog: slog.NewLogLogger(s.log.Handler(), slog.LevelDebug),
@@ -123,7 +121,7 @@ func New(c Config) *Server {
 }
 
 // Handler returns the server's handler, including access control, for use with another http.Server.
-func (s *Server) Handler() http.Handler { return s.handler }
+func (s *Server) Handler() http.Handler { return s.http.Handler }
 
 // Serve accepts connections until Shutdown, and then returns nil. It closes l.
 func (s *Server) Serve(l net.Listener) error {
@@ -195,8 +193,5 @@ func bodyLimit(path string) int64 {
 
 // plain sends a response of one line of text.
 func plain(w http.ResponseWriter, code int, text string) {
-	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
-	w.Header().Set("X-Content-Type-Options", "nosniff")
-	w.WriteHeader(code)
-	_, _ = w.Write([]byte(text + "\n"))
+	http.Error(w, text, code) // it serves for any status
 }

@@ -109,14 +109,9 @@ func fromOwner(o *pb.Owner) OwnerStatus {
 	}
 }
 
-// teamMethod is a method of teamClient.
-type teamMethod[Q, A any] func(
-	teamClient, context.Context, *connect.Request[Q],
-) (*connect.Response[A], error)
-
 // callTeam makes a call of the service Team, with failover.
 func callTeam[Q, A any](
-	ctx context.Context, c *Client, why intent, q *Q, do teamMethod[Q, A],
+	ctx context.Context, c *Client, why intent, q *Q, do unary[teamClient, Q, A],
 ) (out *A, _ error) {
 	err := c.each(ctx, why, func(node *endpoint) (err error) {
 		if out, err = callTeamAt(ctx, c, node, q, do); lacksTeam(err) {
@@ -130,16 +125,10 @@ func callTeam[Q, A any](
 
 // callTeamAt makes one attempt of a call of the service Team.
 func callTeamAt[Q, A any](
-	ctx context.Context, c *Client, node *endpoint, q *Q, do teamMethod[Q, A],
+	ctx context.Context, c *Client, node *endpoint, q *Q, do unary[teamClient, Q, A],
 ) (*A, error) {
-	ctx, cancel := context.WithTimeout(ctx, c.options.Call)
-	defer cancel()
 	token := connect.WithInterceptors(bearerToken(c.options.Token))
-	a, err := do(simnodev1connect.NewTeamClient(c.http, node.url, token), ctx, connect.NewRequest(q))
-	if err != nil {
-		return nil, err
-	}
-	return a.Msg, nil
+	return callAt(ctx, simnodev1connect.NewTeamClient(c.http, node.url, token), c.options.Call, q, do)
 }
 
 // lacksTeam reports whether a node has answered that it does not serve Team.

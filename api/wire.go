@@ -108,7 +108,7 @@ func toSpec(s control.Spec) *pb.Spec {
 		Sweep:        s.Sweep,
 		Priority:     int32(max(math.MinInt32, min(s.Priority, math.MaxInt32))),
 		TimeLimitMs:  s.TimeLimit,
-		Participants: toTerms(s.Participants),
+		Participants: convert(s.Participants, toTerms),
 	}
 	settingFields(out).Store(s.Values())
 	return out
@@ -127,7 +127,7 @@ func fromSpec(s *pb.Spec) control.Spec {
 		Sweep:        s.Sweep,
 		Priority:     int(s.Priority),
 		TimeLimit:    s.TimeLimitMs,
-		Participants: fromTerms(s.Participants),
+		Participants: convert(s.Participants, fromTerms),
 	}
 	out.SetValues(settingFields(s).Load())
 	return out
@@ -145,18 +145,12 @@ func settingFields(s *pb.Spec) setting.Fields {
 	}
 }
 
-func toTerms(list []participant.Terms) (out []*pb.Participant) {
-	for _, t := range list {
-		out = append(out, &pb.Participant{Name: t.Name, SilenceNs: int64(t.Silence), Release: t.Release})
-	}
-	return out
+func toTerms(t participant.Terms) *pb.Participant {
+	return &pb.Participant{Name: t.Name, SilenceNs: int64(t.Silence), Release: t.Release}
 }
 
-func fromTerms(list []*pb.Participant) (out []participant.Terms) {
-	for _, t := range list {
-		out = append(out, participant.Terms{Name: t.GetName(), Silence: time.Duration(t.GetSilenceNs()), Release: t.GetRelease()})
-	}
-	return out
+func fromTerms(t *pb.Participant) participant.Terms {
+	return participant.Terms{Name: t.GetName(), Silence: time.Duration(t.GetSilenceNs()), Release: t.GetRelease()}
 }
 
 // clampCount limits n to the range from 0 to 1<<30, so that it fits a uint32 field.

@@ -100,9 +100,7 @@ func (endedRun) Look(context.Context, node.Question) (*node.Answer, error) { ret
 
 // Close ends replays and waits for them. The run stays as it is, paused or not.
 func (v *Viewer) Close() {
-	v.mu.Lock()
-	v.close()
-	v.mu.Unlock()
+	v.locked(v.close)
 	if v.working.Wait(); v.source.recording != nil {
 		_ = v.source.recording.Close() // it was only read
 	}
