@@ -29,14 +29,12 @@ func newBalance(b node.Balanced) *Balance {
 func (b *Balance) hasDealt() bool { return b.Changes == 0 && b.Moved > 0 }
 
 func (b *Balance) String() string {
-	changes := Group(b.Changes) + " changes"
+	changes := counted(b.Changes, "change")
 	switch {
 	case b.hasDealt():
 		changes = "dealt out to regions without borders"
 	case b.Changes == 0:
 		return "no changes"
-	case b.Changes == 1:
-		changes = "1 change"
 	}
 	return fmt.Sprintf("%s, %s entities moved, at most %s at once, longest pause %.1f ms",
 		changes, Group(uint64(b.Moved)), Group(uint64(b.MostMoved)), 1000*b.LongestPause)

@@ -18,16 +18,6 @@ import (
 // maxWarnings is the maximum number of non-finite results that warnings name individually.
 const maxWarnings = 100
 
-// encodeResults encodes a model's results as JSON, or as an empty object if there are none. JSON
-// has no NaN or infinities, so each of these becomes null, with a warning that names it.
-//
-// To leave struct tags, embedding and the like to encoding/json, two copies of the results are
-// encoded, with different digits substituted for such numbers. The nulls go where the two texts
-// differ.
-func encodeResults(results map[string]any) (data json.RawMessage, warnings []string, err error) {
-	return new(nuller).encode(results)
-}
-
 // ResultsAndInfinities is like Results, for a sweep. Instead of warnings it returns the sign of
 // each infinite result, keyed by a name such as queues.2.wait.
 func ResultsAndInfinities(f *sim.Final) (data json.RawMessage, signs map[string]int, err error) {
@@ -39,21 +29,25 @@ func ResultsAndInfinities(f *sim.Final) (data json.RawMessage, signs map[string]
 // without a value, which are the keys of the results that hold a nil *bool.
 func ResultsAndNulls(f *sim.Final) (data json.RawMessage, signs map[string]int, booleans []string, err error) {
 	n := new(nuller)
-	data, _, err = askResults(f, func(results map[string]any) (json.RawMessage, []string, error) {
-		for name, v := range results {
-			if v == (*bool)(nil) {
-				booleans = append(booleans, name)
-			}
-		}
-		return n.encode(results)
-	})
-	slices.Sort(booleans)
-	return data, n.signs, booleans, err
+	data, _, err = askResults(f, n)
+	slices.Sort(n.booleans)
+	return data, n.signs, n.booleans, err
 }
 
+// encode encodes a model's results as JSON, or as an empty object if there are none. JSON
+// has no NaN or infinities, so each of these becomes null, with a warning that names it.
+//
+// To leave struct tags, embedding and the like to encoding/json, two copies of the results are
+// encoded, with different digits substituted for such numbers. The nulls go where the two texts
+// differ.
 func (n *nuller) encode(results map[string]any) (data json.RawMessage, warnings []string, err error) {
 	if results == nil {
 		return json.RawMessage("{}"), nil, nil
+	}
+	for name, v := range results {
+		if v == (*bool)(nil) {
+			n.booleans = append(n.booleans, name)
+		}
 	}
 	data, err = Encode(results)
 	if _, found := nonFinite(err); !found {
@@ -200,6 +194,7 @@ type nuller struct {
 	warnings           []string
 	unnamed            uint64
 	signs              map[string]int
+	booleans           []string // the results that hold a nil *bool
 }
 
 // value reads the next value. path has the form .queues[2].wait, and dotted the form

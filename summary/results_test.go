@@ -25,7 +25,7 @@ func TestNonFiniteResultsBecomeNullAndAreNamed(t *testing.T) {
 		Share   ratio
 	}
 	nan := math.NaN()
-	data, warnings, err := encodeResults(map[string]any{
+	data, warnings, err := new(nuller).encode(map[string]any{
 		"a": nan, "big": uint64(math.MaxUint64), "by": map[int][2]float64{7: {3, math.Inf(1)}}, "own": ratio{},
 		"queues": []queue{{inner{float32(math.Inf(-1))}, &nan, nan, nan, ratio{1, 2}}},
 	})
@@ -46,7 +46,7 @@ func TestNonFiniteResultsBecomeNullAndAreNamed(t *testing.T) {
 }
 
 func TestWarningsAreLimited(t *testing.T) {
-	_, warnings, err := encodeResults(map[string]any{"stats": sim.Stats{Bins: slices.Repeat([]float64{math.NaN()}, maxWarnings+5)}})
+	_, warnings, err := new(nuller).encode(map[string]any{"stats": sim.Stats{Bins: slices.Repeat([]float64{math.NaN()}, maxWarnings+5)}})
 	if err != nil || len(warnings) != maxWarnings+1 || !strings.HasPrefix(warnings[maxWarnings], "5 more") {
 		t.Errorf("%v, %q", err, warnings)
 	}
@@ -55,7 +55,7 @@ func TestWarningsAreLimited(t *testing.T) {
 func TestCyclicResultsAreAnError(t *testing.T) {
 	loop := map[string]any{}
 	loop["again"] = loop
-	if _, _, err := encodeResults(map[string]any{"a": math.NaN(), "b": loop}); err == nil {
+	if _, _, err := new(nuller).encode(map[string]any{"a": math.NaN(), "b": loop}); err == nil {
 		t.Error("no error")
 	}
 }
@@ -72,7 +72,7 @@ func TestPrintable(t *testing.T) {
 
 func TestSummariesHoldNoControlCharacters(t *testing.T) {
 	const text = "a\x1b\x00\r\x7f\u009b\nforged"
-	results, warnings, err := encodeResults(map[string]any{text: map[string]any{text: []any{text, map[string]any{text: math.NaN()}}}})
+	results, warnings, err := new(nuller).encode(map[string]any{text: map[string]any{text: []any{text, map[string]any{text: math.NaN()}}}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -2,7 +2,6 @@ package summary
 
 import (
 	"github.com/simnode/simnode/internal/live/stretched"
-	"github.com/simnode/simnode/record/report"
 )
 
 // Stretch says when a run has stretched its periods or skipped steps, and how much detail that has
@@ -24,13 +23,4 @@ func (r Run) addStretch(s *Summary) {
 // keptFullDetail reports whether the run was allowed to stretch, and has not.
 func (r Run) keptFullDetail(s *Summary) bool {
 	return s.Stretch == nil && r.Scenario.Program.Declared().Stretch.Most() > 1
-}
-
-// stretchFacts returns the line that precedes the results of a run that has stretched, even if the
-// scenario accepts the warning.
-func (s *Summary) stretchFacts() []report.Fact {
-	if s.Stretch == nil {
-		return nil
-	}
-	return []report.Fact{{Name: "detail", Value: s.Stretch.Headline()}}
 }

@@ -245,7 +245,9 @@ func (s *Summary) Text() ([]byte, error) {
 		heading = "more results"
 		lines = append(lines, fmt.Sprintf("%-*s %s", width, f.Name, f.Value))
 	}
-	printFacts(&b, s.stretchFacts())
+	if s.Stretch != nil { // even if the scenario accepts the warning
+		printFacts(&b, []report.Fact{{Name: "detail", Value: s.Stretch.Headline()}})
+	}
 	printList(&b, "results", lines)
 	bare := *s
 	bare.leftOut = "" // programs read this text, and expect only a duration after "wall"

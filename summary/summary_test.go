@@ -39,7 +39,7 @@ func TestTextOfAnyResults(t *testing.T) {
 	}
 	results := rapid.MapOfN(rapid.String(), value(2), 0, 20)
 	rapid.Check(t, func(t *rapid.T) {
-		encoded, _, err := encodeResults(results.Draw(t, "results"))
+		encoded, _, err := new(nuller).encode(results.Draw(t, "results"))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -266,13 +266,11 @@ func streamFile(dir, name string, fill func(*os.File) error) error {
 
 // Results asks the model for its results and encodes them as Summary.Results and Summary.Warnings.
 func Results(f *sim.Final) (encoded json.RawMessage, warnings []string, err error) {
-	encoded, warnings, err = askResults(f, encodeResults)
+	encoded, warnings, err = askResults(f, new(nuller))
 	return encoded, append(f.Warnings(), warnings...), err
 }
 
-type resultEncoder func(map[string]any) (json.RawMessage, []string, error)
-
-func askResults(f *sim.Final, encode resultEncoder) (encoded json.RawMessage, warnings []string, err error) {
+func askResults(f *sim.Final, n *nuller) (encoded json.RawMessage, warnings []string, err error) {
 	var results map[string]any
 	err = askModel(f, "results", func() (err error) {
 		results, err = f.Program.Results(f)
@@ -281,7 +279,7 @@ func askResults(f *sim.Final, encode resultEncoder) (encoded json.RawMessage, wa
 	if err != nil {
 		return nil, nil, err
 	}
-	if encoded, warnings, err = encode(results); err != nil {
+	if encoded, warnings, err = n.encode(results); err != nil {
 		return nil, nil, fmt.Errorf("model %s: its results cannot be written as JSON: %w", f.Program.Model.Name, err)
 	}
 	return encoded, warnings, nil

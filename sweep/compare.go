@@ -98,7 +98,7 @@ type comparer struct {
 	// unmatched counts the points with a difference that leaves out runs of either side.
 	unmatched int
 	// unmatchedOutputs holds the outputs that have such a difference.
-	unmatchedOutputs []string
+	unmatchedOutputs map[string]bool
 	// baselineWarned counts the runs of the baseline whose warnings mark verdicts.
 	baselineWarned int
 }
@@ -110,6 +110,7 @@ func (w *writer) newComparer(ctx context.Context, dir string) (_ *comparer, err 
 		Best: map[string]*Best{},
 	}}
 	c.Label = s.label(c.Baseline)
+	c.unmatchedOutputs = map[string]bool{}
 	for _, name := range outputs {
 		c.Best[name] = &Best{Candidates{Points: []int{}}, Candidates{Points: []int{}}}
 	}
@@ -221,7 +222,7 @@ func (c *comparer) addPoint(_ context.Context, p *Point) error {
 			o.Difference = d
 			if c.Paired && x.n > 0 && x.n < max(here.units.N, base.units.N) {
 				unmatched = true
-				c.noteUnmatched(name)
+				c.unmatchedOutputs[name] = true
 			}
 			cells = slices.Concat([]any{name, d.N},
 				numberCells(d.Mean, d.StdErr, d.Interval[0], d.Interval[1], d.Joint[0], d.Joint[1]),
@@ -238,12 +239,6 @@ func (c *comparer) addPoint(_ context.Context, p *Point) error {
 		c.unmatched++
 	}
 	return nil
-}
-
-func (c *comparer) noteUnmatched(output string) {
-	if at, isKnown := slices.BinarySearch(c.unmatchedOutputs, output); !isKnown {
-		c.unmatchedOutputs = slices.Insert(c.unmatchedOutputs, at, output)
-	}
 }
 
 // screen keeps a point as a candidate unless a rival beats it in a one-sided test (Nelson, Swann,
@@ -282,7 +277,7 @@ func (c *comparer) finish(context.Context, string) error {
 		s.AddWarnings(warning.Markf(warning.NotFinite, "sweep.baseline",
 			"at %d of %d points, some runs could not be paired "+
 				"with the baseline's; the differences in %s exclude them, and so do not equal the differences of the means",
-			c.unmatched, c.Comparisons, wording.Some(c.unmatchedOutputs)))
+			c.unmatched, c.Comparisons, wording.Some(slices.Sorted(maps.Keys(c.unmatchedOutputs)))))
 	}
 	return nil
 }

@@ -10,7 +10,6 @@ import (
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/replicate"
-	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
 )
@@ -208,12 +207,8 @@ func (s *Sweep) checkCurves(r Row) error {
 	if !lacks {
 		return nil
 	}
-	hint := ""
-	if near := scenario.Nearest(name, r.Declared); near != "" {
-		hint = fmt.Sprintf("did you mean %q? ", near)
-	}
 	return usage.Errorf("%s: model %s has no series %q to follow over time at point %d: %sit has %s",
-		s.Spec.Name, s.Template.Model.Name, name, r.Point, hint,
+		s.Spec.Name, s.Template.Model.Name, name, r.Point, didYouMean(name, r.Declared),
 		cmp.Or(strings.Join(r.Declared, ", "), "none"))
 }
 

@@ -287,14 +287,18 @@ func (s *Sweep) checkOutputs(r Row) error {
 			continue
 		}
 		names := slices.DeleteFunc(slices.Sorted(maps.Keys(r.Outputs)), standsForAnyLabel)
-		hint := ""
-		if near := scenario.Nearest(name, names); near != "" {
-			hint = fmt.Sprintf("did you mean %q? ", near)
-		}
+		hint := didYouMean(name, names)
 		names = append(names[:min(len(names), 30)], "series.NAME.mean (or count, sum, min, max, last)")
 		return usage.Errorf("%s: model %s produced no output %q at point %d: %sits outputs are %s", s.Spec.Name, s.Template.Model.Name, name, r.Point, hint, strings.Join(names, ", "))
 	}
 	return cmp.Or(s.checkCurves(r), s.checkObserved(r), s.checkTables(r))
+}
+
+func didYouMean(name string, names []string) string {
+	if near := scenario.Nearest(name, names); near != "" {
+		return fmt.Sprintf("did you mean %q? ", near)
+	}
+	return ""
 }
 
 // checkCount refuses too many outputs. Its example is one of them, if possible a label's mean.

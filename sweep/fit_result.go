@@ -211,12 +211,7 @@ func (w *fitWriter) isIdle(factor, axis int) (idle bool) {
 // observedCharts compares each series at a point with its observations.
 func (w *fitWriter) observedCharts(p fitPoint) (charts []report.Chart) {
 	for i, o := range w.Sweep.Fit.Observed {
-		unit, name := 1.0, "s"
-		for k, larger := range []sim.Duration{sim.Minute, sim.Hour, 24 * sim.Hour} {
-			if slices.Max(o.Times) >= 3*larger {
-				unit, name = larger.Seconds(), []string{"min", "h", "d"}[k]
-			}
-		}
+		axis, unit := timeAxis(max(slices.Max(o.Times), sim.Minute).Seconds()) // never in milliseconds
 		curves := []report.Curve{{Name: "mean of the best fit"}, {Name: "observed"}}
 		for k := 0; k < len(o.Times); k += len(o.Times)/pagePoints + 1 {
 			x, m := o.Times[k].Seconds()/unit, p.simulated[i][k]
@@ -228,7 +223,7 @@ func (w *fitWriter) observedCharts(p fitPoint) (charts []report.Chart) {
 			slices.SortStableFunc(c.Marks, func(a, b report.Mark) int { return cmp.Compare(a.X, b.X) })
 		}
 		charts = append(charts, report.Chart{Title: "Fitted and observed " + o.Series,
-			X: report.Axis{Label: "time (" + name + ")"}, Y: report.Axis{Label: o.Series}, Curves: curves})
+			X: axis, Y: report.Axis{Label: o.Series}, Curves: curves})
 	}
 	return charts
 }

@@ -6,6 +6,7 @@ import (
 	"html/template"
 	"slices"
 
+	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/record/report"
 )
 
@@ -62,10 +63,7 @@ func (s *Summary) flowFindings(streets int) (list []finding) {
 
 // flowText says what the table of a comparison holds.
 func (s *Summary) flowText(c FlowComparison) string {
-	runs := fmt.Sprintf("%d runs", c.N)
-	if c.N == 1 {
-		runs = "1 run"
-	}
+	runs := wording.Counted(c.N, "run")
 	if p := s.point(c.Point); p != nil && p.N > c.N {
 		runs = fmt.Sprintf("%d of %d runs", c.N, p.N)
 	}

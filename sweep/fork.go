@@ -151,9 +151,7 @@ func (s *Spec) openFork() (*replicate.Snapshot, error) {
 	t, isReference := s.forkReference()
 	if !isReference {
 		s.forkFile = nil
-		return replicate.UnpackWith(s.Fork, s.LargeTables.Open)
-	}
-	if err := s.findFork(t); err != nil {
+	} else if err := s.findFork(t); err != nil {
 		return nil, usage.Errorf("the sweep's checkpoint %s cannot be read: %w; start the sweep again",
 			s.From, err)
 	}

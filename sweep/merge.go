@@ -2,11 +2,9 @@ package sweep
 
 import (
 	"context"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/sim"
@@ -105,13 +103,12 @@ func noParts(where string) error {
 }
 
 func (p *outputStore) markers(ctx context.Context) (list []marker, err error) {
-	for _, name := range slices.Sorted(maps.Keys(p.sizes)) {
-		if strings.HasSuffix(name, ".part") {
-			list = append(list, marker{})
-			if err := p.read(ctx, name, &list[len(list)-1]); err != nil {
-				return nil, err
-			}
+	for _, stem := range p.stems(".part") {
+		var m marker
+		if err := p.read(ctx, stem+".part", &m); err != nil {
+			return nil, err
 		}
+		list = append(list, m)
 	}
 	if len(list) == 0 {
 		return nil, noParts(p.String())

@@ -58,7 +58,7 @@ func (m *mirror) send(ctx context.Context) (err error) {
 		return err
 	}
 	for _, name := range m.ledger.files() {
-		m.sent[name], err = m.store.upload(ctx, filepath.Dir(m.ledger.dir), ledgerDir+"/"+name, m.sent[name])
+		m.sent[name], err = m.store.upload(ctx, ledgerDir+"/"+name, filepath.Join(m.ledger.dir, name), m.sent[name])
 		if err != nil {
 			return err
 		}

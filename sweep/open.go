@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/replicate"
 	"github.com/simnode/simnode/usage"
 )
@@ -84,6 +83,3 @@ func (s *section) Extremes() []notableRun {
 	}
 	return nil
 }
-
-// Text is the value of the output.
-func (r notableRun) Text() string { return report.Number(r.Value) }

@@ -55,6 +55,7 @@ func (s *Summary) factor(index int) factor {
 	f.axis = report.Axis{Label: f.Name, Log: from.Log}
 	f.drawn = !s.listsValues()
 	categories := map[string]int{}
+	largest := 0.0
 	for _, p := range s.Points {
 		v := p.Values[index]
 		if !from.Numeric {
@@ -64,10 +65,7 @@ func (s *Summary) factor(index int) factor {
 			v.Number = float64(categories[v.Text])
 		}
 		f.values = append(f.values, v.Number)
-	}
-	largest := 0.0
-	for _, x := range f.values {
-		largest = max(largest, math.Abs(x))
+		largest = max(largest, math.Abs(v.Number))
 	}
 	unit, size := f.unit, 1.0
 	if from.Numeric {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/simnode/simnode/internal/titles"
 	"github.com/simnode/simnode/internal/wording"
+	"github.com/simnode/simnode/record/report"
 )
 
 // inUnits returns a copy of the summary in which some outputs have other units. factors has, for
@@ -130,7 +131,7 @@ func (s *section) RunValue(r notableRun) string {
 	if factor, has := s.factors[s.Name]; has {
 		r.Value *= float64(factor)
 	}
-	return r.Text() + s.unitSuffix(s.Name)
+	return report.Number(r.Value) + s.unitSuffix(s.Name)
 }
 
 // unitSuffix returns what follows a value of an output.

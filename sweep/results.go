@@ -122,7 +122,7 @@ func (e *execution) publish(ctx context.Context, dir string, names []string) (er
 		if e.dir == e.Out {
 			err = os.Rename(filepath.Join(dir, name), filepath.Join(e.dir, name))
 		} else {
-			_, err = e.store.upload(ctx, dir, name, -1)
+			err = e.store.putFile(ctx, name, filepath.Join(dir, name))
 		}
 		if err != nil {
 			return err

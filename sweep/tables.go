@@ -15,7 +15,6 @@ import (
 	"github.com/simnode/simnode/internal/base/atomicfile"
 	"github.com/simnode/simnode/internal/outdir/dataset"
 	"github.com/simnode/simnode/replicate"
-	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
 )
@@ -115,12 +114,8 @@ func (s *Sweep) checkTables(r Row) error {
 		if written || r.DeclaredTables == nil || slices.Contains(r.DeclaredTables, table) {
 			continue
 		}
-		hint := ""
-		if near := scenario.Nearest(table, r.DeclaredTables); near != "" {
-			hint = fmt.Sprintf("did you mean %q? ", near)
-		}
 		return usage.Errorf("%s: sweep.keep_tables: model %s has no table %q at point %d: %sit has %s",
-			s.Spec.Name, s.Template.Model.Name, table, r.Point, hint,
+			s.Spec.Name, s.Template.Model.Name, table, r.Point, didYouMean(table, r.DeclaredTables),
 			cmp.Or(strings.Join(r.DeclaredTables, ", "), "none"))
 	}
 	return nil

@@ -50,16 +50,8 @@ func (p *outputStore) downloadTable(ctx context.Context, f TableFile, to dataset
 
 // putFile copies a local file to the store.
 func (p *outputStore) putFile(ctx context.Context, key, path string) error {
-	f, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-	info, err := f.Stat()
-	if err != nil {
-		return err
-	}
-	return p.Put(ctx, key, f, info.Size())
+	_, err := p.upload(ctx, key, path, -1)
+	return err
 }
 
 // keepTables connects the drive and the pool to the tables in the ledger.

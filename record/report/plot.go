@@ -142,7 +142,6 @@ func envelope(load [][]float64, bins int) []Line {
 	bottom := make([]float64, bins)
 	for i := range bins {
 		top[i] = math.Inf(-1)
-		mean[i] = math.NaN()
 		bottom[i] = math.Inf(1)
 		total, n := 0.0, 0
 		for _, values := range load {
@@ -151,9 +150,7 @@ func envelope(load [][]float64, bins int) []Line {
 				total, n = total+values[i], n+1
 			}
 		}
-		if n > 0 {
-			mean[i] = total / float64(n)
-		}
+		mean[i] = total / float64(n) // NaN if all were NaN
 	}
 	return []Line{{top, 1}, {mean, 0}, {bottom, 2}}
 }

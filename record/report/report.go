@@ -320,7 +320,6 @@ func (v *view) addPlots() {
 		v.Rates = append(v.Rates, newFigure("Event rate", "", svg, err))
 	}
 	remaining := plotBudget
-	shown := 0
 	all := 0
 	v.addModelPlots(&remaining)
 	for _, s := range v.Series {
@@ -328,7 +327,7 @@ func (v *view) addPlots() {
 			continue
 		}
 		all++
-		if shown == maxPlots || remaining < 0 {
+		if len(v.Plots) == maxPlots || remaining < 0 {
 			continue
 		}
 		e := v.excerptOf(s)
@@ -336,10 +335,9 @@ func (v *view) addPlots() {
 		f := e.describe(newFigure(clip(s.Name), clip(s.Doc), svg, err))
 		if remaining.spend(len(svg), f.Title, f.Caption) {
 			v.Plots = append(v.Plots, timePlot{f, detailOf(e.series...)})
-			shown++
 		}
 	}
-	v.Omitted.Plots = omitted(shown, all, "plots of series", v.whereIs("timeline"))
+	v.Omitted.Plots = omitted(len(v.Plots), all, "plots of series", v.whereIs("timeline"))
 	v.addConvergence(&remaining)
 }
 

@@ -186,10 +186,7 @@ func flat(v any) string {
 	case json.Number:
 		return RoundedJSON(v)
 	case map[string]any, []any:
-		data, err := json.Marshal(v)
-		if err != nil {
-			return "–"
-		}
+		data, _ := json.Marshal(v) // it was decoded from JSON
 		return string(data)
 	}
 	return fmt.Sprint(v)
