@@ -39,8 +39,6 @@ const maxRetryDelay = 30 * time.Second
 type lazyArchive struct {
 	where string
 	times ArchiveTiming
-	// keepsClosing is set if jobs take a closing checkpoint, as those of ranks do.
-	keepsClosing bool
 	// failing is set if the last attempt to copy a checkpoint has failed.
 	failing atomic.Bool
 

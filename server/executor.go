@@ -63,6 +63,8 @@ type executorHost struct {
 	pagingFile func() (*paging.File, error)
 	// archive is nil if the node has no archive.
 	archive *lazyArchive
+	// takesClosing is set if jobs archive a closing checkpoint, as those of ranks do.
+	takesClosing bool
 	// runName returns the name of a job's run in the archive.
 	runName func(job string) string
 	// job returns a job from the replicated state, or nil.

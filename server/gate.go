@@ -48,7 +48,6 @@ func (s *gates) follow() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	var open []*jobGate
-	var observers []observer
 	for _, job := range s.node.machine.state.Load().Jobs {
 		if !s.leading || job.Gate == nil || !job.Active() {
 			continue
@@ -58,7 +57,6 @@ func (s *gates) follow() {
 			g = s.openGate(job)
 		}
 		open = append(open, g)
-		observers = append(observers, observer{g.id, &g.position})
 	}
 	for _, g := range s.open {
 		if !slices.Contains(open, g) {
@@ -66,7 +64,7 @@ func (s *gates) follow() {
 		}
 	}
 	s.open = open
-	s.node.loop.observers.Store(&observers)
+	s.node.loop.observers.Store(&open)
 }
 
 func (s *gates) openGate(job *control.Job) *jobGate {

@@ -40,7 +40,9 @@ func (n *Node) tidy() {
 	n.machine.await(n.ctx, func(state *control.State) bool {
 		// A job that is deleted, or resumed to end again, leaves the count as it was.
 		listed := slices.DeleteFunc(slices.Clone(state.Jobs), func(j *control.Job) bool { return !j.Phase.Ended() })
-		if ended := countEnded(state); ended != counted || !slices.Equal(listed, seen) {
+		unfinished := len(state.Jobs) - len(listed)
+		ended := state.NextJob - uint64(unfinished) // forgotten jobs included
+		if ended != counted || !slices.Equal(listed, seen) {
 			seen, counted = listed, ended
 			n.history.loop.Wake()
 			n.progressSource.last.forgetEnded(state)
@@ -135,15 +137,4 @@ func forgottenJob(id string, r *result) (job *control.Job, err error) {
 	}
 	job.Result, err = json.Marshal(r)
 	return job, err
-}
-
-// countEnded returns the number of jobs that have ended, forgotten ones included.
-func countEnded(state *control.State) uint64 {
-	ended := state.NextJob
-	for _, job := range state.Jobs {
-		if !job.Phase.Ended() {
-			ended--
-		}
-	}
-	return ended
 }

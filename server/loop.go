@@ -12,7 +12,6 @@ import (
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/alarm"
-	"github.com/simnode/simnode/internal/base/latest"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/nodeloop"
 )
@@ -73,19 +72,13 @@ type loop struct {
 	// state is the last replicated state that was put into the inbox.
 	state atomic.Pointer[control.State]
 	// observers are given the positions of their jobs after every turn.
-	observers atomic.Pointer[[]observer]
+	observers atomic.Pointer[[]*jobGate]
 }
 
 // positionRequest asks for the coordinator's position in a job.
 type positionRequest struct {
 	job   string
 	reply chan control.Position
-}
-
-// observer follows the coordinator's position in a job.
-type observer struct {
-	job      string
-	position *latest.Value[control.Position]
 }
 
 // runStatus is what the coordinator knows of a run.
@@ -133,7 +126,7 @@ func newLoop(self, boot string, cfg control.Config, exec *executor, log *slog.Lo
 		Self: self, Boot: boot, Agent: &timedAgent{agent: l.agent, waits: l.grantWaits}, Coordinator: l.coord, Host: l, BacklogBytes: maxOutboxBytes,
 	})
 	l.state.Store(&control.State{})
-	l.observers.Store(new([]observer))
+	l.observers.Store(new([]*jobGate))
 	l.publish(0)
 	return l
 }
@@ -284,7 +277,7 @@ func (l *loop) take() bool {
 func (l *loop) turn() {
 	l.core.Turn(time.Since(l.start), &l.taken)
 	for _, o := range *l.observers.Load() {
-		o.position.Set(l.coord.PositionOf(o.job))
+		o.position.Set(l.coord.PositionOf(o.id))
 	}
 }
 

@@ -184,9 +184,7 @@ func (n *Node) startComponents(ctx context.Context) error {
 		ask:           n.peers.ask,
 	}}
 	n.exec.copies = newCopies(n)
-	if n.exec.archive != nil {
-		n.exec.archive.keepsClosing = c.Control.Closing
-	}
+	n.exec.takesClosing = n.exec.archive != nil && c.Control.Closing
 	if c.Failed == nil {
 		c.Failed = failed(c.Name)
 	}
@@ -263,12 +261,6 @@ func (n *Node) startComponents(ctx context.Context) error {
 // counts as lost. It is short because package cluster reports a node as dead only after a timeout
 // of its own, or when it knows that the node's process has ended.
 const lostAfter = 300 * time.Millisecond
-
-// settingHint names the environment variable and the file key of a setting, for error messages.
-func settingHint(name string) string {
-	s := Setting{Name: name}
-	return fmt.Sprintf("%s, or %s in the --config file", s.Env(), s.Key())
-}
 
 // lateLinks stands in for the links while the cluster starts. Its methods block until ready or done
 // is closed.

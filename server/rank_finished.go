@@ -32,12 +32,10 @@ func takesCheckpoints(spec control.Spec) bool {
 	return spec.Checkpoints.Every > 0 || spec.Checkpoints.EverySim > 0
 }
 
-func (e *executorHost) takesClosing() bool { return e.archive != nil && e.archive.keepsClosing }
-
 // awaitClosing waits until the job's closing checkpoint is in the archive, since the end of the job
 // removes what the copy needs. It gives up once a copy has failed.
 func (e *executorHost) awaitClosing(s *task) {
-	if !e.takesClosing() || e.readLog(s.ctx) != nil {
+	if !e.takesClosing || e.readLog(s.ctx) != nil {
 		return
 	}
 	ctx, cancel := context.WithTimeout(s.ctx, e.archive.times.Copy)

@@ -124,7 +124,9 @@ func Gather(flags map[string]string, env func(string) (string, bool), file strin
 
 // otherAddress returns the remedy for a setting whose address cannot be listened on.
 func otherAddress(setting string) diagnosis.Remedy {
-	return diagnosis.OtherPort.As(fmt.Sprintf("choose another address with --%s (%s)", setting, settingHint(setting)))
+	s := Setting{Name: setting}
+	const text = "choose another address with --%s (%s, or %s in the --config file)"
+	return diagnosis.OtherPort.As(fmt.Sprintf(text, s.Name, s.Env(), s.Key()))
 }
 
 func otherDataDir() diagnosis.Remedy {

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -106,12 +107,7 @@ func (b *sweepBuilds) next(build string, takers []control.Node) (work bool, repe
 
 // isPresent reports whether any responding node has the given build. b.mu must be held.
 func (b *sweepBuilds) isPresent(build string) bool {
-	for _, has := range b.nodes {
-		if has == build && build != "" {
-			return true
-		}
-	}
-	return false
+	return build != "" && slices.Contains(slices.Collect(maps.Values(b.nodes)), build)
 }
 
 // refusesAll reports whether takers is not empty and the builds of all its nodes were refused.

@@ -210,21 +210,15 @@ func (l *Limit) String() string {
 	}
 	parts := l.parts()
 	slices.SortStableFunc(parts, func(a, b sharePart) int { return byShare(b, a) })
-	verdict, list := l.By, []string{}
+	longNames := map[string]string{"waiting": waiting, "pages": "waiting for pages"}
+	var list []string
 	for _, p := range parts {
-		switch {
-		case p.name == "waiting" && l.By == "waiting":
-			verdict = waiting
-		case p.name == "waiting":
-			p.name = waiting
-		case p.name == "pages" && l.By == "pages":
-			verdict = "waiting for pages"
-		case p.name == "pages":
-			p.name = "waiting for pages"
+		if p.name != l.By { // the verdict has the long name already
+			p.name = cmp.Or(longNames[p.name], p.name)
 		}
 		if *p.share >= 0.01 {
 			list = append(list, fmt.Sprintf("%s %.0f %%", p.name, 100**p.share))
 		}
 	}
-	return verdict + " (" + strings.Join(list, ", ") + ")"
+	return cmp.Or(longNames[l.By], l.By) + " (" + strings.Join(list, ", ") + ")"
 }

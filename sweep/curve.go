@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/replicate"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
@@ -208,7 +209,7 @@ func (s *Sweep) checkCurves(r Row) error {
 		return nil
 	}
 	return usage.Errorf("%s: model %s has no series %q to follow over time at point %d: %sit has %s",
-		s.Spec.Name, s.Template.Model.Name, name, r.Point, didYouMean(name, r.Declared),
+		s.Spec.Name, s.Template.Model.Name, name, r.Point, spelling.DidYouMean(name, r.Declared),
 		cmp.Or(strings.Join(r.Declared, ", "), "none"))
 }
 

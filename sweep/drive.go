@@ -15,10 +15,10 @@ import (
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/resultpath"
+	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/internal/timeshares"
 	"github.com/simnode/simnode/internal/titles"
-	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
@@ -287,18 +287,11 @@ func (s *Sweep) checkOutputs(r Row) error {
 			continue
 		}
 		names := slices.DeleteFunc(slices.Sorted(maps.Keys(r.Outputs)), standsForAnyLabel)
-		hint := didYouMean(name, names)
+		hint := spelling.DidYouMean(name, names)
 		names = append(names[:min(len(names), 30)], "series.NAME.mean (or count, sum, min, max, last)")
 		return usage.Errorf("%s: model %s produced no output %q at point %d: %sits outputs are %s", s.Spec.Name, s.Template.Model.Name, name, r.Point, hint, strings.Join(names, ", "))
 	}
 	return cmp.Or(s.checkCurves(r), s.checkObserved(r), s.checkTables(r))
-}
-
-func didYouMean(name string, names []string) string {
-	if near := scenario.Nearest(name, names); near != "" {
-		return fmt.Sprintf("did you mean %q? ", near)
-	}
-	return ""
 }
 
 // checkCount refuses too many outputs. Its example is one of them, if possible a label's mean.
@@ -333,7 +326,7 @@ func (d *Drive) Progress() Progress {
 			for name, m := range t.outputs {
 				p.Estimates[name] = m.estimate(s.Confidence)
 			}
-			p.Titles = s.titles(slices.Sorted(maps.Keys(t.outputs)), t.own, t.units)
+			p.Titles = s.titleSet(t.own, t.units).Apply(slices.Sorted(maps.Keys(t.outputs)))
 		}
 	}
 	each := fewest

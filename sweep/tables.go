@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/atomicfile"
+	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/outdir/dataset"
 	"github.com/simnode/simnode/replicate"
 	"github.com/simnode/simnode/sim"
@@ -115,7 +116,7 @@ func (s *Sweep) checkTables(r Row) error {
 			continue
 		}
 		return usage.Errorf("%s: sweep.keep_tables: model %s has no table %q at point %d: %sit has %s",
-			s.Spec.Name, s.Template.Model.Name, table, r.Point, didYouMean(table, r.DeclaredTables),
+			s.Spec.Name, s.Template.Model.Name, table, r.Point, spelling.DidYouMean(table, r.DeclaredTables),
 			cmp.Or(strings.Join(r.DeclaredTables, ", "), "none"))
 	}
 	return nil

@@ -10,15 +10,10 @@ import (
 	"github.com/simnode/simnode/internal/timeshares"
 	"github.com/simnode/simnode/internal/titles"
 	"github.com/simnode/simnode/record/report"
-	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )
 
-// titles applies the titles to some outputs. own and units are those of a Row.
-func (s *Sweep) titles(outputs, own []string, units map[string]string) []sim.ResultTitle {
-	return s.titleSet(own, units).Apply(outputs)
-}
-
+// titleSet returns what decides the titles of outputs. own and units are those of a Row.
 func (s *Sweep) titleSet(own []string, units map[string]string) titles.Set {
 	return titles.Set{
 		Model:    slices.Concat(s.Template.Model.Titles, timeshares.Titles()),

@@ -15,10 +15,15 @@ func Help(got, what string, allowed []string) string {
 	if len(allowed) == 0 {
 		list = "there are no " + what
 	}
+	return DidYouMean(got, allowed) + list
+}
+
+// DidYouMean suggests the value closest to got, followed by a space, or returns "" if none is close.
+func DidYouMean(got string, allowed []string) string {
 	if near := Nearest(got, allowed); near != "" {
-		return fmt.Sprintf("did you mean %q? %s", near, list)
+		return fmt.Sprintf("did you mean %q? ", near)
 	}
-	return list
+	return ""
 }
 
 // List joins values with commas. It quotes those that could not be seen or told apart otherwise.
