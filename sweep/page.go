@@ -233,16 +233,20 @@ func (*page) Count(n int) string { return report.Number(float64(n)) }
 
 // extremes returns the indexes of the first points with the lowest and the highest mean.
 func (s *Summary) extremes(name string) (lowest, highest int) {
+	low := s.mean(name, 0)
+	high := low
 	for i := range s.Points {
 		switch mean := s.mean(name, i); {
 		case !finite(mean):
-		case !finite(s.mean(name, lowest)):
+		case !finite(low):
 			lowest = i
 			highest = i
-		case mean < s.mean(name, lowest):
-			lowest = i
-		case mean > s.mean(name, highest):
-			highest = i
+			low = mean
+			high = mean
+		case mean < low:
+			lowest, low = i, mean
+		case mean > high:
+			highest, high = i, mean
 		}
 	}
 	return lowest, highest
