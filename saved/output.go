@@ -145,11 +145,11 @@ func listedFiles(dir string) (paths []string) {
 
 // OutputOwner returns the run directory whose output is in dir, or "" if there is none.
 func OutputOwner(dir string) string {
-	owner, err := os.ReadFile(filepath.Join(dir, outputLock))
-	if err != nil || len(owner) == 0 {
+	owner := ownerOf(dir)
+	if owner == "" {
 		return ""
 	}
-	d, err := Open(string(owner), false)
+	d, err := Open(owner, false)
 	if err != nil {
 		return "" // the run directory was removed or moved
 	}

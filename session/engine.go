@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/base/parallel"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/live/stretched"
 	"github.com/simnode/simnode/internal/run/host"
 	"github.com/simnode/simnode/internal/run/live"
@@ -173,27 +174,19 @@ func (e *engine) abandon() error {
 // outlasts the grace period.
 func (e *engine) runWithinGrace(ctx context.Context, o node.Options) (*node.Outcome, error) {
 	var out *node.Outcome
-	done := make(chan error, 1)
+	var err error
+	done := make(chan struct{})
 	go func() {
-		var err error
 		out, err = e.simulation.Run(ctx, o)
-		done <- err
+		close(done)
 	}()
-	var expired <-chan time.Time
-	for stopping := ctx.Done(); ; {
-		select {
-		case err := <-done:
-			return out, err
-		case <-stopping:
-			stopping = nil
-			if e.w.dir != nil {
-				expired = time.After(e.w.policy.Grace)
-			}
-		case <-expired:
-			e.w.abandoned = true
-			return nil, unsavedError{fmt.Errorf("stopped; the final checkpoint was not written within %v", e.w.policy.Grace)}
-		}
+	isSaving := !wait.For(ctx, done) && e.w.dir != nil
+	if isSaving && !wait.Within(context.Background(), e.w.policy.Grace, done) {
+		e.w.abandoned = true
+		return nil, unsavedError{fmt.Errorf("stopped; the final checkpoint was not written within %v", e.w.policy.Grace)}
 	}
+	<-done
+	return out, err
 }
 
 func (e *engine) report(n node.Progress) {

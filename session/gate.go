@@ -88,7 +88,7 @@ func (g *localGate) watch() (stop func()) {
 	}
 	return wait.Beside(context.Background(), func(ctx context.Context) {
 		if wait.For(ctx, g.run.running) {
-			defer g.govern(ctx)()
+			defer wait.Beside(ctx, func(ctx context.Context) { g.keeper.Govern(ctx, g.governing) })()
 			g.keeper.Watch(ctx, g.run.workspace.Notify)
 		}
 	})

@@ -68,7 +68,7 @@ func (n *nodes) execute(ctx context.Context) (s *summary.Summary, err error) {
 	}
 	if w.dir != nil {
 		n.writer = w.writer
-		return n.run(ctx, w.out)
+		return n.run(ctx, w.dir, w.out)
 	}
 	run := w.plan.Saved(w.policy)
 	scratch := &saved.Dir{Path: n.cluster.Dir(), Settings: run.Settings}
@@ -82,7 +82,7 @@ func (n *nodes) execute(ctx context.Context) (s *summary.Summary, err error) {
 		return nil, err
 	}
 	salvager := record.NewSalvager(w.plan.Program, w.plan.RecordOptions(w.out, false))
-	s, err = n.run(ctx, scratch.Out())
+	s, err = n.run(ctx, scratch, scratch.Out())
 	_ = scratch.Close() // its checkpoints are about to be removed
 	switch {
 	case n.recorded:
@@ -96,8 +96,8 @@ func (n *nodes) execute(ctx context.Context) (s *summary.Summary, err error) {
 	return s, err
 }
 
-// run starts the nodes, runs the job on them, and stops them.
-func (n *nodes) run(ctx context.Context, recordIn string) (s *summary.Summary, err error) {
+// run starts the nodes, runs the job on them, and stops them. They find the large tables in dir.
+func (n *nodes) run(ctx context.Context, dir *saved.Dir, recordIn string) (s *summary.Summary, err error) {
 	p := n.w.plan
 	n.waits = newExchangeWatch(p)
 	brief := p.Brief()
@@ -116,7 +116,7 @@ func (n *nodes) run(ctx context.Context, recordIn string) (s *summary.Summary, e
 	if brief.Gate, err = n.w.gate.packed(); err != nil {
 		return nil, err
 	}
-	if brief.Tables, err = n.tableDir(); err != nil {
+	if brief.Tables, err = filepath.Abs(dir.TableDir()); err != nil {
 		return nil, err
 	}
 	if p.Level >= record.Summary {

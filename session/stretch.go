@@ -1,9 +1,6 @@
 package session
 
 import (
-	"context"
-
-	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/live/governor"
 	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/internal/run/gatekeeper"
@@ -17,11 +14,6 @@ func (r *local) governing(b backend) gatekeeper.Governing {
 		how.Lead = gatekeeper.LeadOnNodes
 	}
 	return how
-}
-
-// govern changes the stretch until stop is called, if the run has a governor.
-func (g *localGate) govern(ctx context.Context) (stop func()) {
-	return wait.Beside(ctx, func(ctx context.Context) { g.keeper.Govern(ctx, g.governing) })
 }
 
 func (g *localGate) role() governor.Role { return g.Gate().Role() }

@@ -3,21 +3,11 @@ package session
 import (
 	"context"
 	"io"
-	"path/filepath"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/usage"
 )
-
-// tableDir returns the directory in which the nodes find the large tables.
-func (n *nodes) tableDir() (string, error) {
-	if n.w.dir != nil {
-		return filepath.Abs(n.w.dir.TableDir())
-	}
-	return filepath.Abs((&saved.Dir{Path: n.cluster.Dir()}).TableDir())
-}
 
 // tableUpload is what a cluster needs beside the bundle of a job.
 type tableUpload struct {

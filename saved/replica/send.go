@@ -211,10 +211,8 @@ func (c *copier) file(ctx context.Context, dir, name string, from, to int64) err
 	defer f.Close()
 	for begun := false; from < to || !begun; begun = true {
 		piece := make([]byte, min(to-from, copyPieceSize))
-		if len(piece) > 0 {
-			if _, err := f.ReadAt(piece, from); err != nil {
-				return fmt.Errorf("copying %s: %w", name, err)
-			}
+		if _, err := f.ReadAt(piece, from); err != nil {
+			return fmt.Errorf("copying %s: %w", name, err)
 		}
 		head, err := json.Marshal(copyPiece{name, from})
 		if err != nil {

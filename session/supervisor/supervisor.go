@@ -27,6 +27,7 @@ import (
 	"github.com/simnode/simnode/internal/base/filelock"
 	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/base/version"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/limits"
 )
 
@@ -308,16 +309,12 @@ func (p *Cluster) Stop(kill bool) {
 			_ = c.cmd.Process.Kill()
 		}
 	}
-	patience := time.NewTimer(childExitTimeout)
-	defer patience.Stop()
+	patience, cancel := context.WithTimeout(context.Background(), childExitTimeout) // for all nodes
+	defer cancel()
 	for _, c := range p.children {
-		select {
-		case <-c.ended:
-			continue
-		case <-patience.C:
-			patience.Reset(0) // the deadline has passed for the remaining nodes too
+		if !wait.For(patience, c.ended) {
+			c.kill()
 		}
-		c.kill()
 	}
 }
 

@@ -56,13 +56,11 @@ func Begin(ctx context.Context, o Options) (*Attempt, error) {
 	ctx, cancel := context.WithTimeout(ctx, beginTimeout)
 	defer cancel()
 	var err error
-	begun := make(chan struct{})
-	a := &Attempt{where: o.Where, record: r, saved: begun}
-	go func() { // a directory on a disk that hangs ignores ctx
-		defer close(begun)
+	a := &Attempt{where: o.Where, record: r}
+	a.saved = wait.Go(func() { // a directory on a disk that hangs ignores ctx
 		err = withStore(ctx, o.Where, func(s *archive.Archive) error { return a.begin(ctx, s, r, o) })
-	}()
-	if !wait.For(ctx, begun) {
+	})
+	if !wait.For(ctx, a.saved) {
 		return a, fmt.Errorf("%s: %w", archive.Shown(o.Where), ctx.Err())
 	}
 	return a, err

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/run/host"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
@@ -132,12 +133,10 @@ func (a *audit) Observe(obs []sim.Observation) error {
 			others = append(others, o)
 		}
 	}
-	select {
-	case a.batches <- accounts:
-		return a.recorder.Observe(others)
-	case <-a.ctx.Done():
+	if !wait.Send(a.ctx, a.batches, accounts) {
 		return a.ctx.Err()
 	}
+	return a.recorder.Observe(others)
 }
 
 // next returns the account of the next event, or nil when the run has ended.

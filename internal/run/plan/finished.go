@@ -98,10 +98,8 @@ func (p *Plan) NewResults(
 func (p *Plan) runLastInstant(
 	ctx context.Context, d *saved.Dir, from saved.Point,
 ) (run summary.Run, err error) {
-	if p.Program.IsPartial() {
-		if err := p.setUpAgain(ctx, p.Spec, nil); err != nil {
-			return run, err
-		}
+	if err := p.SetUpWhole(ctx); err != nil {
+		return run, err
 	}
 	sent, err := d.Gate(from)
 	if err != nil {

@@ -92,8 +92,12 @@ func replaceTable(path string, p *sim.Program) ([]byte, error) {
 	return table.Bytes(), nil
 }
 
-// finishTable writes the table of a run that has ended, and gives as-run.yaml its own copy.
-func (p *Plan) finishTable(dir string) error {
+// KeepInputs writes the table of a run that has ended, if it has one, and gives as-run.yaml its own
+// copy. Summarize calls it. A job that has failed calls it too, so that the failure can be replayed.
+func (p *Plan) KeepInputs(dir string) error {
+	if !p.writesTable() {
+		return nil
+	}
 	table, err := replaceTable(filepath.Join(dir, p.tableName()), p.Program)
 	if err != nil {
 		return err
@@ -103,15 +107,6 @@ func (p *Plan) finishTable(dir string) error {
 		_, err = asRun.WithTable(p.tableName(), table).Write(dir)
 	}
 	return err
-}
-
-// KeepInputs leaves the table of inputs in the output directory of a job that has failed, so that
-// the failure can be replayed. Summarize does that for any other job.
-func (p *Plan) KeepInputs(dir string) error {
-	if !p.writesTable() {
-		return nil
-	}
-	return p.finishTable(dir)
 }
 
 // LiveTable is the table of inputs while a run on this machine takes them, so that a run that dies

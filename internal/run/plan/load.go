@@ -60,9 +60,8 @@ func (r Request) Load(ctx context.Context, keep sim.Keep) (*Plan, error) {
 		if err != nil {
 			return nil, err
 		}
-		p, err := newPlan(r.File, s, nil, r.Spec)
-		p.asRun, p.keep = asRun, keep
-		p.tables, p.paging = options.Tables, r.Paging
+		p, err := newPlan(r.File, s, nil, r.Spec, options)
+		p.asRun = asRun
 		p.follow(resident)
 		return p, err
 	})
@@ -84,10 +83,8 @@ func (r Request) Pack(ctx context.Context, keep sim.Keep) (*Plan, error) {
 		if err != nil {
 			return nil, err
 		}
-		p, err := newPlan(r.File, b.Scenario, b.Data, r.Spec)
-		p.keep, p.tables = keep, options.Tables
+		p, err := newPlan(r.File, b.Scenario, b.Data, r.Spec, options)
 		p.parsed = options.Parsed
-		p.paging = r.Paging
 		return p, err
 	})
 }
@@ -121,7 +118,7 @@ func overrides(models []sim.Model, spec control.Spec) scenario.Options {
 		Rules: spec.Rules}
 }
 
-func newPlan(name string, s *scenario.Scenario, bundle []byte, spec control.Spec) (*Plan, error) {
+func newPlan(name string, s *scenario.Scenario, bundle []byte, spec control.Spec, o scenario.Options) (*Plan, error) {
 	s.Record.Level = cmp.Or(spec.Record, s.Record.Level)
 	level, err := record.ParseLevel(s.Record.Level)
 	if level == record.Off && s.Program.Tracks != nil {
@@ -132,7 +129,10 @@ func newPlan(name string, s *scenario.Scenario, bundle []byte, spec control.Spec
 		s.Warnings = append(s.Warnings, notRecorded("record.agents"))
 	}
 	s.Warnings = append(s.Warnings, uselessPaging(s.Program, spec.Values())...)
-	return &Plan{Scenario: s, Name: name, Spec: spec, Level: level, Bundle: bundle}, usage.Wrap(err)
+	return &Plan{
+		Scenario: s, Name: name, Spec: spec, Level: level, Bundle: bundle,
+		keep: o.Keep, tables: o.Tables, paging: o.Paging,
+	}, usage.Wrap(err)
 }
 
 // interruptibly calls setUp, but abandons it when ctx is done, because a model's setup may take

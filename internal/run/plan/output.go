@@ -147,10 +147,8 @@ func (p *Plan) Summarize(r summary.Run) (*summary.Summary, error) {
 		}
 	}
 	r.Note, r.Repeats = cmp.Or(r.Note, p.note), cmp.Or(r.Repeats, p.repeats)
-	if p.writesTable() {
-		if err := p.finishTable(cmp.Or(r.Path, r.Dir)); err != nil {
-			return nil, err
-		}
+	if err := p.KeepInputs(cmp.Or(r.Path, r.Dir)); err != nil {
+		return nil, err
 	}
 	if p.writesTable() || p.keptTable {
 		r.Inputs = p.tableName()

@@ -24,13 +24,13 @@ type Unpacker struct {
 
 // Unpack sets up a packed scenario.
 func (u Unpacker) Unpack(name string, bundle []byte, models []sim.Model, spec control.Spec) (*Plan, error) {
-	return u.unpack(name, bundle, models, spec, nil)
+	return u.unpack(name, bundle, models, spec, nil, 0)
 }
 
 // UnpackOutline is Unpack for a process that does not run the whole scenario. The program of a
 // large one is partial, and cannot run before Plan.SetUpShare.
 func (u Unpacker) UnpackOutline(name string, bundle []byte, models []sim.Model, spec control.Spec) (*Plan, error) {
-	return u.unpack(name, bundle, models, spec, Outline)
+	return u.unpack(name, bundle, models, spec, Outline, 0)
 }
 
 // OutlineBytes is the size of all states up to which a second setup is not worth its time.
@@ -39,12 +39,8 @@ const OutlineBytes = 8 << 20
 // Outline is a sim.Keep that keeps all states only if they are few.
 func Outline(id sim.EntityID, size uintptr) bool { return uint64(id)*uint64(size) <= OutlineBytes }
 
-func (u Unpacker) unpack(name string, bundle []byte, models []sim.Model, spec control.Spec, keep sim.Keep) (*Plan, error) {
-	return u.unpackSized(name, bundle, models, spec, keep, 0)
-}
-
-// unpackSized is unpack with scenario.Options.Entities.
-func (u Unpacker) unpackSized(
+// unpack sets up a bundle. entities is scenario.Options.Entities, or 0 if that is not known.
+func (u Unpacker) unpack(
 	name string, bundle []byte, models []sim.Model, spec control.Spec, keep sim.Keep, entities int,
 ) (*Plan, error) {
 	options := overrides(models, spec)
@@ -61,10 +57,7 @@ func (u Unpacker) unpackWith(name string, bundle []byte, spec control.Spec, opti
 	if err != nil {
 		return nil, err
 	}
-	p, err := newPlan(name, s, bundle, spec)
-	p.keep, p.tables = options.Keep, u.Tables
-	p.paging = u.Paging
-	return p, err
+	return newPlan(name, s, bundle, spec, options)
 }
 
 // SetUpShare replaces the plan's Program by one with the states that keep names. It fails if
@@ -83,7 +76,7 @@ func (p *Plan) SetUpShare(ctx context.Context, keep sim.Keep) error {
 
 // AnotherProgram sets a packed plan up again with the given states, and leaves the plan unchanged.
 func (p *Plan) AnotherProgram(keep sim.Keep) (*sim.Program, error) {
-	again, err := Unpacker{p.tables, p.paging}.unpack(p.Name, p.Bundle, []sim.Model{p.Model}, p.Spec, keep)
+	again, err := Unpacker{p.tables, p.paging}.unpack(p.Name, p.Bundle, []sim.Model{p.Model}, p.Spec, keep, 0)
 	if err != nil {
 		return nil, err
 	}
@@ -114,7 +107,7 @@ func (p *Plan) setUpAgain(ctx context.Context, spec control.Spec, keep sim.Keep)
 		runtime.GC()
 	}
 	again, err := interruptibly(ctx, name, func() (*Plan, error) {
-		return from.unpackSized(name, bundle, models, spec, keep, entities)
+		return from.unpack(name, bundle, models, spec, keep, entities)
 	})
 	if err == nil {
 		p.Program = again.Program
