@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
 )
@@ -216,8 +217,8 @@ func (sr sweepReader) readReplications(keys sweepKeys) {
 		s.Fewest = cmp.Or(keys.Replications, 30)
 		s.Most = s.Fewest
 	case keys.Replications > 0:
-		sr.reject("sweep.replications",
-			"limit until with fewest and most, or replace it with --replications", "cannot be combined with until")
+		conflict := faultf("limit until with fewest and most, or replace it with ", "cannot be combined with until")
+		sr.add(sr.place("sweep.replications"), "sweep.replications", conflict.Advise(diagnosis.Flag("--replications")))
 	default:
 		s.Most = cmp.Or(keys.Most, max(keys.Fewest, 100_000))
 		if s.Fewest = cmp.Or(keys.Fewest, min(s.Most, 30)); s.Fewest > s.Most {

@@ -276,15 +276,6 @@ func (e *Env) WrapRun(run func(cmd *cobra.Command, args []string) error) func(*c
 	}
 }
 
-// didYouMean suggests the entry of names that is closest to a misspelled name. It returns "" if no
-// entry is close.
-func didYouMean(name string, names []string) string {
-	if near := scenario.Nearest(name, names); near != "" {
-		return fmt.Sprintf("did you mean %q? ", near)
-	}
-	return ""
-}
-
 // AtMostOneName accepts one argument or none.
 func AtMostOneName(cmd *cobra.Command, args []string) error {
 	if len(args) > 1 {

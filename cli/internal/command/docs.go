@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/cli/internal/site"
+	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/usage"
 )
@@ -61,7 +62,7 @@ question, such as: docs how do I resume a run.`,
 		case found:
 		case *asText, strings.HasSuffix(name, ".md") && !strings.Contains(name, " "):
 			return usage.Errorf("the manual has no page %q: %s%s docs --print lists the pages",
-				name, didYouMean(name, slices.Sorted(maps.Keys(manual.Pages))), e.Program)
+				name, spelling.DidYouMean(name, slices.Sorted(maps.Keys(manual.Pages))), e.Program)
 		default:
 			start = url.URL{Path: "/", RawQuery: "q=" + url.QueryEscape(words)}
 		}

@@ -16,6 +16,7 @@ import (
 
 	"github.com/simnode/simnode/cli/internal/gomod"
 	"github.com/simnode/simnode/examples"
+	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/scenarios"
 	"github.com/simnode/simnode/usage"
@@ -123,7 +124,7 @@ func (e *Env) listExamples(format string) error {
 func (e *Env) writeExample(name, dir, checkout, format string) error {
 	i := slices.Index(e.exampleNames(), name)
 	if i < 0 {
-		return usage.Errorf("unknown example %q: %savailable: %s", name, didYouMean(name, e.exampleNames()), strings.Join(e.exampleNames(), ", "))
+		return usage.Errorf("unknown example %q: %savailable: %s", name, spelling.DidYouMean(name, e.exampleNames()), strings.Join(e.exampleNames(), ", "))
 	}
 	x := e.examples()[i]
 	if x.Kind == "model" {

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/server"
 	"github.com/simnode/simnode/textfile"
 	"github.com/simnode/simnode/usage"
@@ -46,7 +47,7 @@ func (w *Word) Type() string   { return w.name }
 
 func (w *Word) Set(text string) error {
 	if !slices.Contains(w.allowed, text) {
-		return fmt.Errorf("%sallowed: %s", didYouMean(text, w.allowed), strings.Join(w.allowed, ", "))
+		return fmt.Errorf("%sallowed: %s", spelling.DidYouMean(text, w.allowed), strings.Join(w.allowed, ", "))
 	}
 	w.Text = text
 	return nil

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/rules/manual"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -67,7 +68,7 @@ func (e *Env) listModels() error {
 func (e *Env) findModel(name string) (sim.Model, error) {
 	i := slices.IndexFunc(e.Models, func(m sim.Model) bool { return m.Name == name })
 	if i < 0 {
-		return sim.Model{}, usage.Errorf("unknown model %q: %savailable models: %s", name, didYouMean(name, e.modelNames()), strings.Join(e.modelNames(), ", "))
+		return sim.Model{}, usage.Errorf("unknown model %q: %savailable models: %s", name, spelling.DidYouMean(name, e.modelNames()), strings.Join(e.modelNames(), ", "))
 	}
 	return e.Models[i], nil
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/rules/manual"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
@@ -114,7 +115,7 @@ func findTopics(all []manual.Topic, name string) ([]manual.Topic, error) {
 		return nil, usage.Errorf("%q is not a part, service or topic, but is described under: %s", name, strings.Join(related, ", "))
 	}
 	names := topicNames(all)
-	return nil, usage.Errorf("unknown part %q: %savailable parts, services and topics: %s", name, didYouMean(name, names), strings.Join(names, ", "))
+	return nil, usage.Errorf("unknown part %q: %savailable parts, services and topics: %s", name, spelling.DidYouMean(name, names), strings.Join(names, ", "))
 }
 
 func (e *Env) listTopics(topics []manual.Topic) error {

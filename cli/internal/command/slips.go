@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
+	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/internal/reading/filetype"
 	"github.com/simnode/simnode/scenario"
@@ -34,13 +35,13 @@ func KnownCommand(cmd *cobra.Command, args []string) error {
 	typed, path := args[0], cmd.CommandPath()
 	if cmd.HasParent() {
 		return fmt.Errorf("unknown command %q: %savailable commands are %s; see %s --help",
-			typed, didYouMean(typed, names), strings.Join(names, ", "), path)
+			typed, spelling.DidYouMean(typed, names), strings.Join(names, ", "), path)
 	}
 	if file, ok := scenarioNamed(typed); ok {
 		return fmt.Errorf("%q is a scenario, not a command; use: %s run %s",
 			typed, path, asArgument(file))
 	}
-	hint := didYouMean(typed, names)
+	hint := spelling.DidYouMean(typed, names)
 	if meant := commandFor(typed); meant != "" {
 		hint = fmt.Sprintf("did you mean %q? ", meant)
 	}
