@@ -70,7 +70,18 @@ func (e *Env) check(ctx context.Context, f *RunFlags, list, format string) error
 	if out.Regions, err = regionsToCompare(list, plan.Program); err != nil {
 		return err
 	}
-	setup := func() (*sim.Program, error) { return plan.AnotherProgram(nil) }
+	// The setup must not keep the plan, whose program may be large.
+	name := plan.Name
+	bundle := plan.Bundle
+	spec := plan.Spec
+	unpacker := session.Unpacker{Tables: plan.TableStore()}
+	setup := func() (*sim.Program, error) {
+		p, err := unpacker.Unpack(name, bundle, e.Models, spec)
+		if err != nil {
+			return nil, err
+		}
+		return p.Program, nil
+	}
 	p := e.NewProgress(f.quiet)
 	result, err := replicate.Compare(ctx, setup, out.Regions, func(now node.Progress) {
 		if !p.quiet {
