@@ -5,8 +5,15 @@
 #   -dwarf=false, -s  leave out what only a debugger reads; stack traces and profiles still have names
 #   noblob            leaves out archive.Over, which the program never calls, and with it gRPC
 #   -vet=off          leaves vet to the stage lint of .ci/run
-FLAGS = '-gcflags=all=-dwarf=false$(ONE_THREAD)' -ldflags=-s -tags=noblob -vet=off $(COLLECT_LESS)
+COMPILER = -dwarf=false$(ONE_THREAD)
+FLAGS = '-gcflags=all=$(COMPILER)' $(INLINE_LESS) -ldflags=-s -tags=noblob -vet=off $(COLLECT_LESS)
 SETTINGS = CGO_ENABLED=$${CGO_ENABLED:-0} GOFLAGS="$(strip $(FLAGS)) $$(go env GOFLAGS)"
+
+# These libraries talk to Kubernetes, clouds, DNS and monitors, and no simulation waits for their
+# code. Without inlining, they compile a fifth faster.
+COLD = k8s.io sigs.k8s.io github.com/aws github.com/Azure cloud.google.com github.com/miekg \
+	go.opentelemetry.io github.com/prometheus
+INLINE_LESS = $(foreach prefix,$(COLD),'-gcflags=$(prefix)...=$(COMPILER) -l')
 
 CORES := $(shell getconf _NPROCESSORS_ONLN 2>/dev/null)
 
@@ -23,11 +30,13 @@ endif
 
 # The program as ./simnode.
 build:
-	$(SETTINGS) go build -o simnode ./cmd/simnode
+	@echo go build -o simnode ./cmd/simnode
+	@$(SETTINGS) go build -o simnode ./cmd/simnode
 
 # The program in GOBIN, which is ~/go/bin by default.
 install:
-	$(SETTINGS) go install ./cmd/simnode
+	@echo go install ./cmd/simnode
+	@$(SETTINGS) go install ./cmd/simnode
 
 # Installs the program, and simulates a day of US air traffic.
 run: install
@@ -41,7 +50,7 @@ run: install
 		echo "To call it as simnode, run: export PATH=\"$$(dirname "$$program"):\$$PATH\""
 
 test:
-	$(SETTINGS) go test ./...
+	@$(SETTINGS) go test ./...
 
 # Lets your own go commands reuse what make has compiled: eval "$(make -s env)"
 env:
