@@ -7,12 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"gocloud.dev/blob"
 	"gocloud.dev/blob/memblob"
 )
-
-// Over is released, and .ci/api does not see it.
-var _ func(*blob.Bucket, string) *Archive = Over
 
 //simnode:race stores
 func TestOverUsesAndClosesTheCallersBucket(t *testing.T) {

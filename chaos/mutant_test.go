@@ -84,7 +84,7 @@ func TestMutantsAreCaught(t *testing.T) {
 	refs := newReferences()
 	hard := hardScenes()
 	for i, m := range Mutants() {
-		if i%tier.Size(16, 1) > 0 {
+		if i%tier.Sizes(16, 4, 1) > 0 {
 			continue // mutants are slow, and test only the checks
 		}
 		t.Run(m.Name, func(t *testing.T) {

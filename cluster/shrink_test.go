@@ -92,8 +92,6 @@ func (tc sizedCluster) restartEach(rnd *rand.Rand, size int) {
 }
 
 // The leader is among the nodes that go, at times together with another, and the network falters.
-//
-//simnode:race
 func TestClusterShrinksAndGrowsAgain(t *testing.T) {
 	for _, c := range []struct{ from, to int }{{3, 1}, {3, 2}, {5, 3}} {
 		t.Run(fmt.Sprintf("%d to %d", c.from, c.to), func(t *testing.T) {

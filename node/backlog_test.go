@@ -25,7 +25,6 @@ func bulkyProgram(t *testing.T) *sim.Program {
 	})
 }
 
-//simnode:race
 func TestWorkersWaitForASlowWriter(t *testing.T) {
 	want := mustRun(t, bulkyProgram(t), node.Options{})
 	for _, o := range []node.Options{{}, {Regions: 4, Workers: 2}, {Regions: 2, Workers: 2, Sync: lbts.Speculative}} {

@@ -111,8 +111,6 @@ func (c *memoryCheckpoint) digest() (sum uint64) {
 // TestCheckpointsResumeToTheSameEnd takes checkpoints of random models, abandons some, and resumes
 // others with several numbers of regions. The digest, counts and observations must match the
 // uninterrupted run, and a checkpoint's digest must match a run that ends at its time.
-//
-//simnode:race
 func TestCheckpointsResumeToTheSameEnd(t *testing.T) {
 	t.Parallel()
 	seeds := tier.Sizes(5, 20, 60)

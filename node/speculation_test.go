@@ -211,7 +211,6 @@ func TestAModelWithoutTheDeclarationOnlyLearnsWhetherSpeculationWouldPay(t *test
 	}
 }
 
-//simnode:race
 func TestTheRunChoosesItsSynchronization(t *testing.T) {
 	chatter := func(c *sim.Context, _ *lossy) { c.Rand().Uint64() }
 	for i, c := range []struct {

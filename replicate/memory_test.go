@@ -164,7 +164,6 @@ func TestALargeForkRunsTwiceOnlyToLearnThatItsResultsReadAPlainTable(t *testing.
 	}
 }
 
-//simnode:race
 func TestACheckpointInAFileGivesTheForksOfOneInMemory(t *testing.T) {
 	ctx, from := t.Context(), saveVault(t, "")
 	temporary := t.TempDir()

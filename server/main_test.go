@@ -31,6 +31,7 @@ func TestMain(m *testing.M) {
 	if err != nil {
 		panic(err)
 	}
+	tier.CollectLess()
 	goleak.VerifyTestMain(tier.WithNodes{M: m})
 }
 

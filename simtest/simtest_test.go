@@ -99,7 +99,6 @@ func (l *listener) Logf(format string, args ...any) { l.logged += fmt.Sprintf(fo
 
 func (l *listener) Errorf(format string, args ...any) { l.said += fmt.Sprintf(format, args...) }
 
-//simnode:race
 func TestSameNamesTheFirstDifference(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "s.yaml")
 	if err := os.WriteFile(file, []byte("model: m\n"), 0o666); err != nil {

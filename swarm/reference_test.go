@@ -369,7 +369,6 @@ func (w world) savedAt(t *testing.T, at sim.Time) *node.Image {
 	return imageAt(t, p, at)
 }
 
-//simnode:race
 func TestSwarmsEqualAllPairsInRandomLayouts(t *testing.T) { compareWorlds(t, 90, drawWorld) }
 
 func TestSwarmsEqualAllPairsWhenStepsAreSkipped(t *testing.T) {

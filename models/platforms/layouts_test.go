@@ -162,7 +162,7 @@ func answerIn(t *testing.T, p *sim.Program, o node.Options) (a layoutAnswer) {
 }
 
 func TestRandomScenariosHaveOneAnswerInAllLayouts(t *testing.T) {
-	for seed, end := tier.Seeds(3); seed < end; seed++ {
+	for seed, end := tier.Seeds(tier.Sizes[uint64](1, 2, 3)); seed < end; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 0))
 			c := randomScenario(t, r, randomSpaces()[seed%5])

@@ -43,6 +43,7 @@ func TestMain(m *testing.M) {
 	if err := flag.Set("test.parallel", strconv.Itoa(max(5, runtime.GOMAXPROCS(0)))); err != nil {
 		panic(err)
 	}
+	tier.CollectLess()
 	goleak.VerifyTestMain(tier.WithNodes{M: m})
 }
 

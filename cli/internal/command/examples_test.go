@@ -79,7 +79,9 @@ func TestExampleModelIsAModule(t *testing.T) {
 func TestExampleModelsPassTheirTestsWithoutANetwork(t *testing.T) {
 	tier.Full(t)
 	skipIfShort(t)
-	for _, m := range examples.Models() {
+	// Each model is linked again here, and its own folder runs the same tests.
+	all := examples.Models()
+	for _, m := range all[:tier.Sizes(1, 1, len(all))] {
 		dir := t.TempDir()
 		if r := simnode(t.Context(), "examples", m.Name, "--out", dir); r.code != Done {
 			t.Fatalf("%s: %+v", m.Name, r)

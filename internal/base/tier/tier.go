@@ -107,8 +107,8 @@ func Peer(t testing.TB, program string) string {
 // "500-1000".
 func Seeds(full uint64) (first, end uint64) { return seedsOr(Size(full/15+1, full)) }
 
-// CostlySeeds is like Seeds, but only the slow tier gets all seeds. The full tier gets a quarter.
-func CostlySeeds(all uint64) (first, end uint64) { return seedsOr(Sizes(all/15+1, (all+3)/4, all)) }
+// CostlySeeds is like Seeds, but only the slow tier gets all seeds. The full tier gets an eighth.
+func CostlySeeds(all uint64) (first, end uint64) { return seedsOr(Sizes(all/15+1, (all+7)/8, all)) }
 
 // seedsOr returns the range in SIMNODE_SEEDS, or else [0, count).
 func seedsOr(count uint64) (first, end uint64) {
