@@ -39,7 +39,11 @@ func (b backend) Move(ctx context.Context, id string, to control.Phase) error {
 // waits describes what a job in the queue is waiting for.
 func (n *Node) waits(job *control.Job) (string, diagnosis.Cause) {
 	if why := job.Obstacle(n.nodes.except(""), n.jobNodes()); why != "" {
-		return why + n.adviceOnMissingNodes(job), ""
+		cause := diagnosis.LacksNodes
+		if job.Phase == control.Paused { // a user holds it
+			cause = ""
+		}
+		return why + n.adviceOnMissingNodes(job), cause
 	}
 	planned := n.plan().Of(job.ID)
 	return cmp.Or(planned.Waits, "waiting for the coordinator"), planned.Cause

@@ -38,8 +38,9 @@ func TestJobsThatTakeTurnsEqualOneProcess(t *testing.T) {
 	if s := inState(t, c, low, "queued"); s.Phase != control.Running || s.Place != 1 || s.Progress.Reason != "queued behind "+high {
 		t.Errorf("the outranked job: %+v, %+v", s, s.Progress)
 	}
-	if s := inState(t, c, tooLarge, "queued"); s.Place != 2 || s.Progress.Reason != "waiting for 30 worker nodes, 2 available; "+
-		"to start without the missing nodes, stop it and submit it with --nodes 2" {
+	if s := inState(t, c, tooLarge, "queued"); s.Place != 2 || s.Progress.Cause != "lacks-nodes" ||
+		s.Progress.Reason != "waiting for 30 worker nodes, 2 available; "+
+			"to start without the missing nodes, stop it and submit it with --nodes 2" {
 		t.Errorf("the job that cannot start: %+v, %+v", s, s.Progress)
 	}
 
