@@ -203,7 +203,7 @@ func (sr sweepReader) conflict(f *factor) *fault {
 	if !sr.sweeping {
 		return nil
 	}
-	conflict := faultf("to fix it at one value, use ", "is varied, so it cannot also be set").
+	conflict := faultf("to fix it at one value, replace that override with ", "is varied, so it cannot also be set").
 		Advise(diagnosis.VaryValue.As("--vary " + path + "=VALUE").With(path))
 	for _, s := range sr.options.Set {
 		if set, _, _ := strings.Cut(s, "="); within(strings.TrimSpace(set), path) && !f.listed {

@@ -43,7 +43,7 @@ func TestBadSweepGivesOneProblem(t *testing.T) {
 		"vary: {params.range: [1 km, 1000 m]}":                                      "twice",
 		"vary: {params.radars: [101, 102]}":                                         "out of range",
 		"vary: {seed: [1]}":                                                         "cannot be varied",
-		"vary: {params.loud: [true]}":                                               "--set cannot",
+		"vary: {params.loud: [true]}":                                               "cannot also be set",
 		"vary: {params.share: {from: 0, to: 1, step: 1e-99}}":                       "100 million",
 		"until: {output: x, relative: 0.1, confidence: 95}":                         "0.95",
 		"vary: {params.radars: [1, 2], end: [1 s]}, linked: [[params.radars, end]]": "same length",
