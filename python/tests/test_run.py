@@ -198,7 +198,7 @@ def test_the_flag_for_no_progress_is_accepted():
         (simnode.Simulation, {"params": {"server": 2}}, "^params.server: "),
         (simnode.sweep, {"vary": {"server": [1]}}, "^vary=: "),
         (simnode.sweep, {"replications": -1}, "replications="),
-        (simnode.sweep, {"vary": {"servers": [1]}, "params": {"servers": 2}}, "use vary={'params"),
+        (simnode.sweep, {"vary": {"servers": [1]}, "params": {"servers": 2}}, "with vary={'param"),
     ],
 )
 def test_an_error_names_arguments_and_no_flags(call, arguments, message):
