@@ -18,7 +18,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [format, install, lint, tests, program, python, page, arm64, race, chaos]
+        stage: [format, install, lint, tags, tests, program, python, page, arm64, race, chaos]
         include:
           # These Debian packages need root, which the stages do not have here.
           - {stage: page, packages: fonts-dejavu-core}
@@ -28,7 +28,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # .ci/api compares with the commits of the releases
+          fetch-depth: 0 # .ci/api compares with the commit of the last release
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
