@@ -41,6 +41,8 @@ type crew struct {
 	observed time.Time
 	// progress is the sum over the shares that this process has run.
 	progress Progress
+	// replaced is execution.replaced for all those shares.
+	replaced []string
 }
 
 // runInCrew runs a part, and then sees to it that the sweep gets merged.
@@ -85,7 +87,8 @@ func (c *crew) complete(ctx context.Context, share Part) (result *Summary, allSt
 		c.progress, p.Events = p, p.Events+before.Events
 		c.Progress(p)
 	}
-	if _, err := c.run(ctx, o, nil, false); err != nil {
+	e := c.newExecution(o)
+	if _, err := e.run(ctx, nil, false); err != nil {
 		return nil, false, err
 	}
 	// In this order, a share that finishes meanwhile is in at least one of the listings.
@@ -96,7 +99,8 @@ func (c *crew) complete(ctx context.Context, share Part) (result *Summary, allSt
 	if err != nil {
 		return nil, false, err
 	}
-	left := unfinished([]*outputStore{c.store}, c.rule, share.Of)
+	c.replaced = append(c.replaced, e.replaced...)
+	left := unfinished([]*outputStore{c.store}, c.rule, share.Of, c.acceptsFinisher)
 	if len(left) == 0 {
 		result, err = c.merge(ctx, share)
 		return result, true, err
@@ -107,6 +111,12 @@ func (c *crew) complete(ctx context.Context, share Part) (result *Summary, allSt
 	})
 	c.warnOfOtherSweep(ctx, absent)
 	return nil, len(absent) == 0, nil
+}
+
+// acceptsFinisher reports whether a part is finished if a build has finished it. Where this program
+// has replaced the build in its own share, it is about to do so in the other shares too.
+func (c *crew) acceptsFinisher(_ Part, build string) bool {
+	return len(c.replaced) == 0 || (build != "" && !slices.Contains(c.replaced, build))
 }
 
 // warnOfOtherSweep says so if one of the given parts has last worked on another sweep. That is no
@@ -142,7 +152,7 @@ func (c *crew) merge(ctx context.Context, share Part) (*Summary, error) {
 		c.Notify(fmt.Sprintf("waiting up to %v for another process that is writing to %s", c.LostAfter, c.store))
 	})
 	for began := time.Now(); ; {
-		result, err := c.run(ctx, o, []*outputStore{c.store}, share == c.Part && time.Since(began) < c.LostAfter)
+		result, err := c.newExecution(o).run(ctx, []*outputStore{c.store}, share == c.Part && time.Since(began) < c.LostAfter)
 		if !errors.Is(err, saved.ErrOutputLocked) {
 			return result, err
 		}

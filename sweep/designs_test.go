@@ -101,21 +101,6 @@ func TestExtendedDesignReusesEqualRuns(t *testing.T) {
 	}
 }
 
-func TestEarlierDesignOfAnotherProgramIsCheckedFirst(t *testing.T) {
-	for edit, reused := range map[string]int{"": 4, "yes": 0} {
-		o := Options{Out: t.TempDir(), Workers: 1}
-		t.Setenv("DICE_EDIT", "")
-		ran(t, diceSweep(t, "replications: 2, outputs: [zero], vary: {params.mean: [1, 2]}"), o)
-		files, _ := filepath.Glob(filepath.Join(o.Out, ledgerDir, "*.rows"))
-		build, _ := thisBuild()
-		check(t, os.Rename(files[0], strings.Replace(files[0], build, strings.Repeat("0", 16), 1)))
-		t.Setenv("DICE_EDIT", edit)
-		if _, p := ran(t, diceSweep(t, "replications: 2, outputs: [zero], vary: {params.mean: [1, 2, 3]}"), o); p.Reused != reused {
-			t.Errorf("edit %q: %+v", edit, p)
-		}
-	}
-}
-
 func TestReleasedLedgersKeepTheirNames(t *testing.T) {
 	s := designed(t, "model: epidemic\nend: 10 d\nsweep: {replications: 2, design: sobol, points: 3, "+
 		"vary: {params.beta: {from: 1, to: 3}, params.infected: [1, 2]}}", "")

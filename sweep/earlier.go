@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/simnode/simnode/internal/compat/ruleset"
 )
 
 // pointKey is the same for points, in sweeps of one family, that have the same values and seeds.
@@ -24,45 +26,71 @@ type earlierRuns struct {
 	ledger *fileLedger
 	// points has the numbers under which a key is stored.
 	points map[string][]int
+	// own is set if the executable is this one.
+	own bool
 
-	mu sync.Mutex
-	// agrees says whether this executable gets the same results. It is nil until that is known.
-	agrees *bool
+	// verified guards the spot check of the first row that is used, and refusal is its outcome.
+	verified sync.Once
+	refusal  error
+}
+
+// familyMark returns the name of the file that makes the sweep with an id a member of this sweep's
+// family.
+func (s *Sweep) familyMark() func(id string) string {
+	family := fingerprint(s.Template.Family(), s.Antithetic, s.Split, s.Spec.forkHash())
+	return func(id string) string { return family + "-" + id + familySuffix }
+}
+
+// familyFiles lists the files of rows of the other members of the sweep's family, sorted.
+func (s *Sweep) familyFiles(store *outputStore) (names []string) {
+	if len(s.Template.Factors) == 0 {
+		return nil
+	}
+	mark, rowsName := s.familyMark(), rowsPattern()
+	for _, name := range slices.Sorted(maps.Keys(store.sizes)) {
+		id, _, _ := strings.Cut(name, "-")
+		if _, related := store.sizes[mark(id)]; related && id != s.id && rowsName.MatchString(name) {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // joinFamily marks the sweep as a member of its family, and indexes the rows of the other members.
+// It returns the rows of the preferred build first.
 func (e *execution) joinFamily(ctx context.Context) ([]*earlierRuns, error) {
 	if len(e.Template.Factors) == 0 {
 		return nil, nil
 	}
-	family := fingerprint(e.Template.Family(), e.Antithetic, e.Split, e.Spec.forkHash())
-	mark := func(id string) string { return family + "-" + id + familySuffix }
+	names := e.familyFiles(e.store)
+	builds := e.ledger.counted.builds
+	if builds == nil {
+		builds = buildsOf(names)
+	}
 	var all []*earlierRuns
-	builds, rowsName := map[string]*earlierRuns{}, rowsPattern()
-	for _, name := range slices.Sorted(maps.Keys(e.store.sizes)) {
-		id, _, _ := strings.Cut(name, "-")
-		if _, related := e.store.sizes[mark(id)]; !related || id == e.id || !rowsName.MatchString(name) {
-			continue
+	for _, build := range builds {
+		runs := &earlierRuns{ledger: newFileLedger(e.ledger.dir, ""), points: map[string][]int{}, own: build == e.build}
+		runs.ledger.counted = e.ledger.counted
+		for _, name := range names {
+			if buildOf(name) != build {
+				continue
+			}
+			if err := e.store.download(ctx, name, e.ledger.dir); err != nil {
+				return nil, err
+			}
+			if err := runs.load(name); err != nil {
+				return nil, err
+			}
 		}
-		build := strings.Split(name, "-")[1]
-		if builds[build] == nil {
-			builds[build] = &earlierRuns{ledger: newFileLedger(e.ledger.dir, ""), points: map[string][]int{}}
-			all = append(all, builds[build])
-		}
-		if err := e.store.download(ctx, name, e.ledger.dir); err != nil {
-			return nil, err
-		}
-		if err := builds[build].load(name); err != nil {
-			return nil, err
+		if len(runs.points) > 0 {
+			all = append(all, runs)
 		}
 	}
-	if own := builds[e.build]; own != nil {
-		own.agrees = new(true)
-	}
-	if _, marked := e.store.sizes[mark(e.id)]; marked {
+	mark := e.familyMark()(e.id)
+	if _, marked := e.store.sizes[mark]; marked {
 		return all, nil
 	}
-	return all, e.store.Put(ctx, ledgerDir+"/"+mark(e.id), bytes.NewReader(nil), 0)
+	return all, e.store.Put(ctx, ledgerDir+"/"+mark, bytes.NewReader(nil), 0)
 }
 
 func (r *earlierRuns) load(name string) error {
@@ -78,7 +106,9 @@ func (r *earlierRuns) load(name string) error {
 
 // findEarlier returns the successful runs of other designs that equal replications of a point,
 // which must be sorted.
-func (e *execution) findEarlier(ctx context.Context, in []*earlierRuns, point int, replications []int) (map[int]Row, error) {
+func (e *execution) findEarlier(
+	ctx context.Context, d *Drive, in []*earlierRuns, point int, replications []int,
+) (map[int]Row, error) {
 	found, key := map[int]Row{}, e.pointKey(point)
 	for _, runs := range in {
 		for _, was := range runs.points[key] {
@@ -88,37 +118,32 @@ func (e *execution) findEarlier(ctx context.Context, in []*earlierRuns, point in
 			}
 			for _, i := range replications {
 				r, have := rows[i]
-				if !have || r.Error != "" || !e.reusable(r) {
+				_, isFound := found[i]
+				if isFound || !have || r.Error != "" || !e.reusable(r) {
+					continue
+				}
+				if !runs.own && !e.followsSameRules(r) {
 					continue
 				}
 				r.Point = point
 				r.At = e.Template.Position(point)
-				if agrees, err := e.agreesWith(ctx, runs, r); err != nil {
-					return nil, err
-				} else if agrees {
-					found[i] = r
+				if !runs.own {
+					runs.verified.Do(func() { runs.refusal = e.verify(ctx, d, r) })
 				}
+				if runs.refusal != nil {
+					return nil, runs.refusal
+				}
+				found[i] = r
 			}
 		}
 	}
 	return found, nil
 }
 
-// agreesWith repeats the first run that would be taken from another executable.
-func (e *execution) agreesWith(ctx context.Context, runs *earlierRuns, was Row) (bool, error) {
-	runs.mu.Lock()
-	defer runs.mu.Unlock()
-	if runs.agrees == nil {
-		_, same, err := e.repeat(ctx, was)
-		if err != nil {
-			return false, err
-		}
-		runs.agrees = &same
-		if !same {
-			e.Notify(e.Out + " has runs of an earlier design from a program that gets different results: they are ignored")
-		}
-	}
-	return *runs.agrees, nil
+// followsSameRules reports whether a row has all corrections of this program, and the sweep's rule
+// version.
+func (s *Sweep) followsSameRules(r Row) bool {
+	return !r.predates(len(s.Template.Model.Corrections)) && r.ruleVersion() == ruleset.At(s.Spec.Rules).Version()
 }
 
 // adopt copies the missing runs that earlier designs have to rows and to the ledger, so that

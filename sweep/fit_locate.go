@@ -26,12 +26,12 @@ func (s *Sweep) Locate(ctx context.Context, point int, o Options) error {
 		return err
 	}
 	defer os.RemoveAll(dir)
-	ledger, err := s.copyLedger(ctx, o.Out, dir)
+	o = s.completeOptions(o)
+	ledger, err := s.copyLedger(ctx, o, dir)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = ledger.flush() }() // it is thrown away
-	o = s.completeOptions(o)
 	pool := s.NewPool(o.Workers, o.Regions)
 	defer pool.Close()
 	tell := sync.OnceFunc(func() {
@@ -51,18 +51,21 @@ func (s *Sweep) Locate(ctx context.Context, point int, o Options) error {
 	return usage.Errorf("the fit ends before point %d: expected a point from 0 to %d", point, len(d.counts)-1)
 }
 
-// copyLedger returns a ledger in dir with the sweep's rows in out, which need not exist.
-func (s *Sweep) copyLedger(ctx context.Context, out, dir string) (*fileLedger, error) {
+// copyLedger returns a ledger in dir with the sweep's rows in o.Out, which need not exist.
+func (s *Sweep) copyLedger(ctx context.Context, o Options, dir string) (*fileLedger, error) {
 	ledger := newFileLedger(dir, "")
 	ledger.keyOf = s.pointKey
-	if _, err := os.Stat(filepath.Join(out, ledgerDir)); err != nil && !archive.IsURL(out) {
+	if _, err := os.Stat(filepath.Join(o.Out, ledgerDir)); err != nil && !archive.IsURL(o.Out) {
 		return ledger, nil
 	}
-	store, err := openOutputStore(ctx, out)
+	store, err := openOutputStore(ctx, o.Out)
 	if err != nil {
 		return nil, err
 	}
 	defer store.Close()
+	if ledger.counted, _, err = s.chooseRows(ctx, store, o); err != nil {
+		return nil, err
+	}
 	for _, name := range store.rowFiles(s.id, Part{}) {
 		if err := store.download(ctx, name, dir); err != nil {
 			return nil, err

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/base/diagnosis"
@@ -86,6 +87,7 @@ func (e *execution) putOrigin(ctx context.Context) error {
 }
 
 // asStored returns the sweep in o.Out that another program has begun for the same command, or else s.
+// For a user's own model that takes a request, since the stored sweep keeps its defaults and rules.
 func (s *Sweep) asStored(ctx context.Context, o Options) (*Sweep, error) {
 	if _, err := os.Stat(filepath.Join(o.Out, ledgerDir)); o.Fresh || (err != nil && !archive.IsURL(o.Out)) {
 		return s, nil
@@ -95,20 +97,18 @@ func (s *Sweep) asStored(ctx context.Context, o Options) (*Sweep, error) {
 		return nil, err
 	}
 	defer store.Close()
-	found := s.withStoredRules(ctx, store)
-	if found == nil && store.hasRows(s.id) {
-		return s, nil
-	}
-	if found == nil {
-		found, err = s.findByOrigin(ctx, store, o.Notify)
-	}
+	all, err := store.readTurns(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if found == nil {
-		found = s.findExample(ctx, store, o.Out)
-	}
-	if found == nil {
+	found, err := s.findStored(ctx, store, all, o)
+	switch isAside := s.isOwnModel() && !o.Resume; {
+	case errors.As(err, new(*StoreError)), err != nil && !isAside:
+		return nil, err
+	case found == nil:
+		return s, nil
+	case isAside:
+		o.adviseOf(found.offerIn(store, all))
 		return s, nil
 	}
 	found.Template.AcceptWarnings = s.Template.AcceptWarnings
@@ -120,10 +120,35 @@ func (s *Sweep) asStored(ctx context.Context, o Options) (*Sweep, error) {
 	return found, nil
 }
 
-// findByOrigin returns s under the id of the stored sweep that it continues, or nil.
-func (s *Sweep) findByOrigin(ctx context.Context, store *outputStore, notify func(string)) (*Sweep, error) {
-	for _, id := range store.stems(originSuffix) {
-		if !store.hasRows(id) {
+// findStored returns s as another program has stored it, or nil if s needs no change to continue.
+func (s *Sweep) findStored(ctx context.Context, store *outputStore, all turns, o Options) (*Sweep, error) {
+	hasRows := store.hasRows(s.id)
+	if s.isOwnModel() {
+		offered := s.offerIn(store, all)
+		if offered.finished && len(offered.builds) == 0 && hasRows {
+			return nil, nil
+		}
+		hasRows = hasRows && len(offered.builds) > 0 // or else this program has only begun anew
+	}
+	if found := s.withStoredRules(ctx, store); found != nil || hasRows {
+		return found, nil
+	}
+	if found, err := s.findByOrigin(ctx, store, all, o.Notify); found != nil || err != nil {
+		return found, err
+	}
+	return s.findExample(ctx, store, o.Out), nil
+}
+
+// findByOrigin returns s under the id of the latest stored sweep that it continues, or nil.
+func (s *Sweep) findByOrigin(ctx context.Context, store *outputStore, all turns, notify func(string)) (*Sweep, error) {
+	ids := store.stems(originSuffix)
+	started := map[string]time.Time{}
+	for _, id := range ids {
+		started[id] = all.latestStart(buildsOf(store.rowFiles(id, Part{})))
+	}
+	slices.SortStableFunc(ids, func(a, b string) int { return started[b].Compare(started[a]) })
+	for _, id := range ids {
+		if id == s.id || !store.hasRows(id) {
 			continue
 		}
 		var began origin

@@ -32,6 +32,12 @@ func TestAStoredSweepIsFoundAfterTheParametersOfItsModelHaveChanged(t *testing.T
 	if _, err := first.Run(t.Context(), o); err != nil {
 		t.Fatal(err)
 	}
+	attribute(t, o.Out, "a")
+	anew := open(edited)
+	if found, err := anew.asStored(t.Context(), o.withDefaults()); found != anew || !strings.Contains(said, "--resume") {
+		t.Errorf("without a request, the new default is not used: %v; it says %q", err, said)
+	}
+	o.Resume = true
 	found, err := open(edited).asStored(t.Context(), o)
 	if err != nil || found.rule != first.rule || !strings.Contains(said, `keeps "10"`) {
 		t.Errorf("the same command does not continue: %v; it says %q", err, said)

@@ -39,6 +39,8 @@ type fileLedger struct {
 	prefix string
 	// keyOf, unless nil, gives the key that the rows of a point must have.
 	keyOf func(point int) string
+	// counted hides the rows of some builds.
+	counted counted
 
 	mu    sync.Mutex
 	index map[spanKey][]span
@@ -122,7 +124,8 @@ func (l *fileLedger) addToIndex(point, replication int, line span) {
 	}
 }
 
-// Read implements Ledger. Files have no order, so two rows of a replication are combined.
+// Read implements Ledger. Files have no order, so two rows of a replication are combined, unless
+// both have succeeded and the build of one is preferred.
 func (l *fileLedger) Read(point, from, to int) (map[int]Row, error) {
 	key := ""
 	if l.keyOf != nil {
@@ -140,6 +143,7 @@ func (l *fileLedger) readKeyed(key string, point, from, to int) (map[int]Row, er
 	}
 	l.mu.Unlock()
 	rows := map[int]Row{}
+	ranks := map[int]int{}
 	for _, s := range spans {
 		content, err := l.read(s)
 		if err != nil {
@@ -150,13 +154,19 @@ func (l *fileLedger) readKeyed(key string, point, from, to int) (map[int]Row, er
 			if p, i, data, ok := decodeLine(line); !ok || p != point || i < from || i >= to || json.Unmarshal(data, &r) != nil || r.Replication != i || r.Point != p {
 				continue
 			}
-			if key != "" && r.Key != key {
+			rank := l.counted.rank(r, s.name)
+			if rank < 0 || (key != "" && r.Key != key) {
 				continue
 			}
-			if was, twice := rows[r.Replication]; twice {
+			switch was, twice := rows[r.Replication]; {
+			case !twice:
+			case rank == ranks[r.Replication] || was.Error != "" || r.Error != "":
 				r = was.combine(r)
+			case rank > ranks[r.Replication]:
+				continue
 			}
 			rows[r.Replication] = r
+			ranks[r.Replication] = l.counted.rank(r, s.name)
 		}
 	}
 	return rows, nil

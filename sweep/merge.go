@@ -19,6 +19,8 @@ type Parts struct {
 	// Outdated lists those of them that have last worked on another sweep.
 	Outdated []Part
 	stores   []*outputStore
+	// builds lists the builds that the parts have counted, those of the latest part first.
+	builds []string
 }
 
 // FindParts opens the directories and object stores that parts have written to. If one was used for
@@ -33,6 +35,7 @@ func FindParts(ctx context.Context, sources []string, models []sim.Model) (_ *Pa
 	var first marker
 	// current says of each part that has started whether it has worked on the chosen sweep.
 	current := map[Part]bool{}
+	var chosen []marker
 	for i, where := range sources {
 		if _, err := os.Stat(filepath.Join(where, ledgerDir)); err != nil && !archive.IsURL(where) {
 			return nil, noParts(where)
@@ -56,12 +59,21 @@ func FindParts(ctx context.Context, sources []string, models []sim.Model) (_ *Pa
 		}
 		for _, m := range markers {
 			current[m.Part] = current[m.Part] || m.Rule == first.Rule
+			if m.Rule == first.Rule {
+				chosen = append(chosen, m)
+			}
 		}
 	}
 	if len(sources) == 0 {
 		return nil, usage.Errorf("nothing to merge: specify the directories of the parts")
 	}
-	p.Unfinished = unfinished(p.stores, first.Rule, first.Part.Of)
+	p.noteBuilds(chosen)
+	p.Unfinished = unfinished(p.stores, first.Rule, first.Part.Of, func(part Part, build string) bool {
+		// A part that another program has begun anew is not finished.
+		return !slices.ContainsFunc(chosen, func(m marker) bool {
+			return m.Part == part && m.Builds != nil && !slices.Contains(m.Builds, build)
+		})
+	})
 	for _, part := range p.Unfinished {
 		if is, started := current[part]; started && !is {
 			p.Outdated = append(p.Outdated, part)
@@ -87,11 +99,33 @@ func FindParts(ctx context.Context, sources []string, models []sim.Model) (_ *Pa
 	return p, err
 }
 
-// unfinished lists those of the n parts of a sweep that have finished in none of the stores.
-func unfinished(stores []*outputStore, rule string, n int) (parts []Part) {
+// noteBuilds sets p.builds from the markers of the sweep's parts.
+func (p *Parts) noteBuilds(markers []marker) {
+	slices.SortStableFunc(markers, func(a, b marker) int { return b.Started.Compare(a.Started) })
+	p.builds = []string{}
+	for _, m := range markers {
+		p.builds = append(p.builds, m.Builds...)
+	}
+	if slices.ContainsFunc(markers, func(m marker) bool { return m.Builds == nil }) {
+		for _, store := range p.stores {
+			p.builds = append(p.builds, store.releasedBuilds()...)
+		}
+	}
+}
+
+// unfinished lists those of the n parts of a sweep that no accepted build has finished in one of
+// the stores.
+func unfinished(stores []*outputStore, rule string, n int, accepts func(part Part, build string) bool) (parts []Part) {
+	finished := map[Part]bool{}
+	for _, store := range stores {
+		for part, builds := range store.finishers(rule) {
+			if slices.ContainsFunc(builds, func(build string) bool { return accepts(part, build) }) {
+				finished[part] = true
+			}
+		}
+	}
 	for i := range min(n, maxParts) {
-		part := Part{i, n}
-		if !slices.ContainsFunc(stores, func(p *outputStore) bool { return p.hasFinished(rule, part) }) {
+		if part := (Part{i, n}); !finished[part] {
 			parts = append(parts, part)
 		}
 	}
@@ -120,10 +154,11 @@ func (p *outputStore) markers(ctx context.Context) (list []marker, err error) {
 // whole sweep.
 func (p *Parts) Merge(ctx context.Context, o Options) (*Summary, error) {
 	o.Part, o.Fresh = Part{}, false
+	o.ofParts = p.builds
 	if err := p.Sweep.checkOptions(o, true); err != nil {
 		return nil, err
 	}
-	return p.Sweep.run(ctx, p.Sweep.completeOptions(o), p.stores, true)
+	return p.Sweep.newExecution(p.Sweep.completeOptions(o)).run(ctx, p.stores, true)
 }
 
 // Close closes the directories and object stores.

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/record"
@@ -26,12 +27,11 @@ func (e *execution) shared() bool { return e.Part.Of > 0 || e.Merge }
 // claim prepares Out for this sweep before its first run: it removes existing results and writes
 // the scenario. However the sweep ends, older results cannot then be mistaken for its own.
 func (e *execution) claim(ctx context.Context) error {
-	mark := e.rule + resultsSuffix
 	names, err := e.store.List(ctx, ledgerDir)
 	if err != nil {
 		return err
 	}
-	_, claimed := names[mark]
+	mark, claimed := e.resultsMark(names)
 	// Another part has claimed Out, and may have merged since.
 	if claimed && e.Part.Of > 0 {
 		return nil
@@ -48,6 +48,17 @@ func (e *execution) claim(ctx context.Context) error {
 		return err
 	}
 	return e.store.Put(ctx, ledgerDir+"/"+mark, bytes.NewReader(nil), 0)
+}
+
+// resultsMark returns the name of this sweep's and program's .results file, and whether it is among
+// names.
+func (e *execution) resultsMark(names map[string]int64) (mark string, exists bool) {
+	if e.isOwnModel() { // All builds of a program must choose the same name.
+		mark = "-" + slices.Min(version.Builds())
+	}
+	mark = e.rule + mark + resultsSuffix
+	_, exists = names[mark]
+	return mark, exists
 }
 
 // removeResults removes the result files, and the .results files other than mark among names, the
@@ -144,6 +155,8 @@ func (e *execution) writeFinalResults(ctx context.Context, d *Drive, ended error
 	}
 	s, err := e.writeResults(ctx, d)
 	switch {
+	case ended == nil && err == nil:
+		return s, e.putTurn(ctx, true)
 	case ended == nil:
 		return s, err
 	case err != nil:

@@ -6,11 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -20,7 +18,6 @@ import (
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/outdir/dataset"
-	"github.com/simnode/simnode/internal/recovery/arithmetic"
 	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/record"
@@ -46,6 +43,10 @@ type Options struct {
 	Regions int
 	// Fresh discards the rows that Out has.
 	Fresh bool
+	// Resume also uses the rows of the program that has worked in Out before this one, provided that
+	// one of its runs repeats. It matters only for a user's own model or part: the rows of a built-in
+	// model are always used.
+	Resume bool
 	// Brief saves memory: the returned Summary has Params and Outputs only for the points that Page
 	// and the text form of Print show. The files are complete.
 	Brief bool
@@ -57,6 +58,12 @@ type Options struct {
 	Notify func(string)
 	// Spares, unless nil, supplies the workers of earlier sweeps, and keeps those of this one.
 	Spares *Spares
+	// Advise, unless nil, gets the messages that name a flag, in place of Notify. It is for simnode's
+	// own commands, and no promise.
+	Advise func(text string, remedy diagnosis.Remedy)
+
+	// ofParts is set for a merge on request. It lists the builds that the parts have counted.
+	ofParts []string
 }
 
 func (o Options) withDefaults() Options {
@@ -76,6 +83,11 @@ func (o Options) withDefaults() Options {
 			notify(text)
 		}
 	}
+	advise, once := o.Advise, new(sync.Once)
+	if advise == nil {
+		advise = func(text string, _ diagnosis.Remedy) { o.Notify(text) }
+	}
+	o.Advise = func(text string, remedy diagnosis.Remedy) { once.Do(func() { advise(text, remedy) }) }
 	return o
 }
 
@@ -94,12 +106,15 @@ func (s *Sweep) Run(ctx context.Context, o Options) (*Summary, error) {
 	if o.Merge && o.Part.Of > 0 {
 		return s.runInCrew(ctx, o)
 	}
-	return s.run(ctx, o, nil, o.Part.Of == 0)
+	return s.newExecution(o).run(ctx, nil, o.Part.Of == 0)
 }
 
 // checkOptions refuses, before anything is written, what a sweep cannot do. stored is as for
 // checkOutput.
 func (s *Sweep) checkOptions(o Options, stored bool) error {
+	if o.Fresh && o.Resume {
+		return usage.Errorf("--fresh discards the stored runs, and --resume uses them: choose one")
+	}
 	if o.Fresh && o.Part.Of > 0 {
 		return usage.Errorf("--fresh would discard the rows of other parts too: remove %s/%s before starting them", o.Out, ledgerDir)
 	}
@@ -120,14 +135,23 @@ type execution struct {
 	build string
 	// samples holds one successful row of each build in the ledger.
 	samples map[string]*Row
+	// hasFinished is set if this program has finished the sweep before, with the rows that now count.
+	hasFinished bool
+	// replaced lists the builds that have rows of this share which do not count.
+	replaced []string
 	// unsent is set if dir has rows that the object store has not accepted.
 	unsent bool
 }
 
+func (s *Sweep) newExecution(o Options) *execution {
+	return &execution{Sweep: s, Options: o, dir: o.Out, samples: map[string]*Row{}}
+}
+
 // run runs a part or a whole sweep, and also uses the rows in sources. If lock is set, it locks a
 // directory against other writers.
-func (s *Sweep) run(ctx context.Context, o Options, sources []*outputStore, lock bool) (_ *Summary, err error) {
-	e := &execution{Sweep: s, Options: o, dir: o.Out, pool: s.NewPool(o.Workers, o.Regions), samples: map[string]*Row{}}
+func (e *execution) run(ctx context.Context, sources []*outputStore, lock bool) (_ *Summary, err error) {
+	o := e.Options
+	e.pool = e.NewPool(o.Workers, o.Regions)
 	e.pool.SetNotify(o.Notify)
 	e.pool.SetPools(o.Part.Of)
 	e.pool.spares = o.Spares
@@ -178,6 +202,9 @@ func (e *execution) openLedger(ctx context.Context, sources []*outputStore) (err
 	if e.Fit != nil { // With other data or replications, it has placed its points elsewhere.
 		e.ledger.keyOf = e.pointKey
 	}
+	if e.ledger.counted, e.hasFinished, err = e.chooseRows(ctx, e.store, e.Options); err != nil {
+		return err
+	}
 	local := dataset.Store(filepath.Join(e.ledger.dir, tablesDir))
 	e.tables = &ledgerTables{local: local, out: e.store, sources: sources}
 	// Which part owns a run depends on the rule, so after a change any part may have it.
@@ -188,6 +215,10 @@ func (e *execution) openLedger(ctx context.Context, sources []*outputStore) (err
 	var names []string
 	for _, p := range append(sources, e.store) {
 		for _, name := range p.rowFiles(e.id, share) {
+			if !e.ledger.counted.has(buildOf(name)) {
+				e.replaced = append(e.replaced, buildOf(name))
+				continue
+			}
 			if err := p.download(ctx, name, e.ledger.dir); err != nil {
 				return err
 			}
@@ -201,7 +232,7 @@ func (e *execution) openLedger(ctx context.Context, sources []*outputStore) (err
 			return err
 		}
 		if sample != nil {
-			e.samples[strings.Split(name, "-")[1]] = sample
+			e.samples[buildOf(name)] = sample
 		}
 	}
 	return nil
@@ -212,64 +243,6 @@ func thisBuild() (string, error) {
 		return build, nil
 	}
 	return "", errors.New("a sweep must read its own executable, and cannot: check its permissions")
-}
-
-// startOver says how to get rid of earlier runs. A part may be a pod.
-func (e *execution) startOver() diagnosis.Remedy {
-	if e.Part.Of > 0 {
-		return diagnosis.StartOver.As("start over with sweep --fresh or, on Kubernetes, with k8s run --fresh")
-	}
-	return diagnosis.StartOver.As("start over with sweep --fresh")
-}
-
-// verifyBuilds repeats a replication of each other executable in the ledger. A model that was
-// edited without a new version, or another architecture, would otherwise mix its numbers with this
-// one's. Only the runs from before a correction of the model may differ.
-func (e *execution) verifyBuilds(ctx context.Context, d *Drive) error {
-	var repeated rowRules
-	for _, build := range slices.Sorted(maps.Keys(e.samples)) {
-		was := e.samples[build]
-		if build == e.build {
-			continue
-		}
-		if err := arithmetic.Check(e.Template.Model, was.Arithmetic); err != nil && was.Arithmetic != "" {
-			return usage.Errorf("%s has a run of another program: %v", e.Out, err)
-		}
-		repeated.add(*was)
-		now, same, err := e.repeat(ctx, *was)
-		// The rows of an earlier program do not show that flows are missing.
-		d.mu.Lock()
-		for _, f := range now.Flows {
-			d.addNetwork(f.Network)
-		}
-		d.mu.Unlock()
-		switch {
-		case err != nil:
-			return err
-		case now.Timeout > 0:
-			return usage.Errorf("%s has runs of another program, and replication %d of point %d, repeated to "+
-				"compare them, failed: %s; raise it, or %w",
-				e.Out, was.Replication, was.Point, now.Error, e.startOver())
-		case !same && was.predates(len(e.Template.Model.Corrections)):
-			d.differs = true
-		case !same:
-			return usage.Errorf("%s has runs of another program or architecture, "+
-				"for which this one gets different results (replication %d of point %d): use that program, or %w",
-				e.Out, was.Replication, was.Point, e.startOver())
-		}
-	}
-	if text := e.mixedRules(ctx, repeated, d.differs); text != "" {
-		e.Notify(e.Out + ": " + text)
-	}
-	return nil
-}
-
-// repeat runs a stored replication again, and reports whether it has the same results.
-func (e *execution) repeat(ctx context.Context, was Row) (now Row, same bool, _ error) {
-	w := <-e.pool.idle
-	defer func() { e.pool.idle <- w }()
-	r, err := e.pool.replicate(ctx, &w, Row{Point: was.Point, Replication: was.Replication, At: was.At})
-	return r.Row, e.sameResults(was, r.Row), err
 }
 
 // drive completes the ledger.
@@ -297,8 +270,11 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 	if err := e.putOrigin(ctx); err != nil {
 		return nil, err
 	}
+	if err := e.putTurn(ctx, e.hasFinished); err != nil {
+		return nil, err
+	}
 	if e.Part.Of > 0 {
-		m := marker{Part: e.Part, Rule: e.rule, Started: time.Now()}
+		m := marker{Part: e.Part, Rule: e.rule, Started: time.Now(), Builds: e.ledger.counted.builds}
 		if err := e.putParcel(ctx); err != nil {
 			return nil, err
 		}
@@ -321,7 +297,7 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 			if err := verify(); err != nil {
 				return nil, err
 			}
-			return e.findEarlier(ctx, earlier, point, replications)
+			return e.findEarlier(ctx, d, earlier, point, replications)
 		}
 	}
 	endMirror := func() error { return nil }
@@ -345,5 +321,5 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 	if err = cmp.Or(unsent, err, unflushed); err != nil || e.Part.Of == 0 {
 		return d, err
 	}
-	return d, e.store.finish(ctx, e.rule, e.Part)
+	return d, e.store.finish(ctx, e.Sweep, e.Part)
 }

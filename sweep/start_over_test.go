@@ -1,33 +1,9 @@
 package sweep
 
 import (
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
-
-	"github.com/simnode/simnode/usage"
 )
-
-// A part may be a pod.
-func TestPartOfAChangedProgramSaysHowToStartOverOnKubernetes(t *testing.T) {
-	for _, part := range []Part{{}, {0, 1}} {
-		t.Setenv("DICE_EDIT", "")
-		s, o := diceSweep(t, "replications: 3"), Options{Out: t.TempDir(), Part: part}
-		_, err := s.Run(t.Context(), o)
-		check(t, err)
-		build, _ := thisBuild()
-		files, _ := filepath.Glob(filepath.Join(o.Out, ledgerDir, "*.rows"))
-		for _, file := range files {
-			check(t, os.Rename(file, strings.Replace(file, build, strings.Repeat("0", 16), 1)))
-		}
-		t.Setenv("DICE_EDIT", "yes")
-		_, err = s.Run(t.Context(), o)
-		if !usage.Is(err) || !strings.Contains(err.Error(), "--fresh") || strings.Contains(err.Error(), "k8s run --fresh") != (part.Of > 0) {
-			t.Errorf("part %v: %v", part, err)
-		}
-	}
-}
 
 func TestSweepFromBeforeACorrectionGoesOnAndSaysSo(t *testing.T) {
 	for _, edit := range []string{"", "yes"} { // without an edit, the repeated run matches
@@ -35,9 +11,8 @@ func TestSweepFromBeforeACorrectionGoesOnAndSaysSo(t *testing.T) {
 		var said []string
 		o := Options{Out: t.TempDir(), Workers: 1, Notify: func(text string) { said = append(said, text) }}
 		ran(t, diceSweep(t, "replications: 2"), o)
-		build, _ := thisBuild()
-		files, _ := filepath.Glob(filepath.Join(o.Out, ledgerDir, "*.rows"))
-		check(t, os.Rename(files[0], strings.Replace(files[0], build, strings.Repeat("0", 16), 1)))
+		attribute(t, o.Out, "a")
+		o.Resume = true
 		t.Setenv("DICE_EDIT", edit)
 		s := diceSweep(t, "replications: 3")
 		s.Template.Model.Corrections = []string{"loaded dice"}

@@ -28,15 +28,18 @@ import (
 //	RULE.sweep                     the Spec
 //	inputs/tables/SHA256           a large table or checkpoint that a Spec names; see Parcel
 //	IofN.part                      which sweep part I of N has last worked on
-//	RULE-IofN.done                 empty; that part has stored all its rows, even if restarted
-//	RULE.results                   empty; any results in the store are of that sweep
+//	RULE-IofN[-BUILD].done         empty; that part has stored all its rows, even if restarted
+//	RULE[-BUILD].results           empty; any results in the store are of that sweep
+//	BUILD.turn                     whose rows that executable has last counted; see turn
 //	ID-BUILD-IofN-RANDOM.rows      rows of the sweeps with that id, computed by that executable
 //	ID.origin                      how the first sweep with that id was written; see origin
 //	FAMILY-ID.family               empty; sweeps of one family differ only in their points
-//	ID-IofN.memory                 the runs that were filling the memory of that part; see suspects
+//	ID-IofN[-BUILD].memory         the runs that were filling the memory of that part; see suspects
 //	tables/HASH.table              a table of a run, which rows name; see dataset.Store
 //	alive/RULE-IofN.beat           heartbeat of whoever runs or merges that share; see crew
 //	alive/RULE-IofN-MACHINE.watch  heartbeat of that part while it waits for the others
+//
+// Only a user's own model has turns, and the builds in brackets.
 //
 // Parts can share a store. Rows of other sweeps are kept, and are reused if those sweeps are run
 // again, or by a sweep of their family that has a point with the same values and seeds.
@@ -46,6 +49,8 @@ const (
 	resultsSuffix  = ".results"
 	originSuffix   = ".origin"
 	familySuffix   = ".family"
+	doneSuffix     = ".done"
+	turnSuffix     = ".turn"
 	suspectsSuffix = ".memory"
 )
 
@@ -68,6 +73,8 @@ type marker struct {
 	Part    Part      `json:"part"`
 	Rule    string    `json:"rule"`
 	Started time.Time `json:"started"`
+	// Builds is turn.Builds. It is nil for a built-in model, and in the releases up to 1.1.
+	Builds []string `json:"builds,omitempty"`
 }
 
 type outputStore struct {
@@ -161,29 +168,35 @@ func (p *outputStore) read(ctx context.Context, name string, v any) error {
 
 func markerName(part Part) string { return fmt.Sprintf("%dof%d.part", part.Index, part.Of) }
 
-func doneName(rule string, part Part) string {
-	return fmt.Sprintf("%s-%dof%d.done", rule, part.Index, part.Of)
-}
-
-// hasFinished reports whether a part had finished when the store was opened.
-func (p *outputStore) hasFinished(rule string, part Part) bool {
-	_, done := p.sizes[doneName(rule, part)]
-	return done
+// finishers returns the builds with which each part of a sweep had finished when the store was
+// opened. A mark without a build gives "".
+func (p *outputStore) finishers(rule string) map[Part][]string {
+	builds := map[Part][]string{}
+	for _, stem := range p.stems(doneSuffix) {
+		rest, ours := strings.CutPrefix(stem, rule+"-")
+		share, build, _ := strings.Cut(rest, "-")
+		var part Part
+		if _, err := fmt.Sscanf(share, "%dof%d", &part.Index, &part.Of); ours && err == nil {
+			builds[part] = append(builds[part], build)
+		}
+	}
+	return builds
 }
 
 // finish records that a part has finished. It does not replace an existing .done file, because a
 // concurrent listing could then miss the file.
-func (p *outputStore) finish(ctx context.Context, rule string, part Part) error {
-	if p.hasFinished(rule, part) {
+func (p *outputStore) finish(ctx context.Context, s *Sweep, part Part) error {
+	name := fmt.Sprintf("%s-%dof%d%s%s", s.rule, part.Index, part.Of, s.buildSuffix(), doneSuffix)
+	if _, done := p.sizes[name]; done {
 		return nil
 	}
-	return p.Put(ctx, ledgerDir+"/"+doneName(rule, part), bytes.NewReader(nil), 0)
+	return p.Put(ctx, ledgerDir+"/"+name, bytes.NewReader(nil), 0)
 }
 
 // clear removes the ledgers of all sweeps.
 func (p *outputStore) clear(ctx context.Context) error {
-	suffixes := []string{".rows", ".sweep", ".part", ".done", resultsSuffix, familySuffix, originSuffix,
-		suspectsSuffix, beatSuffix, watchSuffix, dataset.Suffix}
+	suffixes := []string{".rows", ".sweep", ".part", doneSuffix, resultsSuffix, familySuffix, originSuffix,
+		turnSuffix, suspectsSuffix, beatSuffix, watchSuffix, dataset.Suffix}
 	for name := range p.sizes {
 		if strings.HasPrefix(name, parcelDir+"/") || slices.Contains(suffixes, filepath.Ext(name)) {
 			if err := p.Delete(ctx, ledgerDir+"/"+name); err != nil {

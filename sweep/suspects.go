@@ -63,7 +63,7 @@ type suspects struct {
 
 func (e *execution) loadSuspects(ctx context.Context) (*suspects, error) {
 	s := &suspects{
-		store: e.store, file: fmt.Sprintf("%s-%dof%d%s", e.id, e.Part.Index, e.Part.Of, suspectsSuffix),
+		store: e.store, file: fmt.Sprintf("%s-%dof%d%s%s", e.id, e.Part.Index, e.Part.Of, e.buildSuffix(), suspectsSuffix),
 		notify: e.Notify, limit: limits.Memory(), inherited: map[runID]suspicion{}, named: map[runID]suspicion{},
 	}
 	if _, exists := e.store.sizes[s.file]; !exists {

@@ -280,18 +280,18 @@ func TestStoredRowsAreReusedOnlyIfTheyFit(t *testing.T) {
 		ran(t, s, Options{Out: want, Workers: tier.Size(1, 0)})
 		sameResults(t, fmt.Sprint("step ", i), out, want)
 	}
+	attribute(t, out, "a")
 	files, _ := filepath.Glob(filepath.Join(out, ledgerDir, "*.rows"))
-	build, _ := thisBuild()
 	data, err := os.ReadFile(files[0])
 	check(t, err)
 	data[20] ^= 1
-	check(t, errors.Join(os.Remove(files[0]), os.WriteFile(strings.Replace(files[0], build, strings.Repeat("0", 16), 1), data[:len(data)-1], 0o600)))
+	check(t, os.WriteFile(files[0], data[:len(data)-1], 0o600))
 	s := diceSweep(t, "replications: 5")
-	if _, p := ran(t, s, Options{Out: out}); p.Reused != 3 {
+	if _, p := ran(t, s, Options{Out: out, Resume: true}); p.Reused != 3 {
 		t.Errorf("rows of another build, one damaged and one torn: %+v", p)
 	}
 	t.Setenv("DICE_EDIT", "yes")
-	if _, err := s.Run(t.Context(), Options{Out: out}); !usage.Is(err) || !strings.Contains(err.Error(), "different results") {
+	if _, err := s.Run(t.Context(), Options{Out: out, Resume: true}); !usage.Is(err) || !strings.Contains(err.Error(), "different results") {
 		t.Errorf("rows of a model that has been edited: %v", err)
 	}
 }

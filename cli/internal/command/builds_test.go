@@ -212,10 +212,11 @@ func TestForksAndPartsOfAnotherBuildAreRefusedOrNamed(t *testing.T) {
 	b.prints(append(sweep, "--part", "2/2")...)
 	wantBuildsNamed(t, succeeds(t, "sweep", "merge", parts, "--out", t.TempDir(), "-o", "json"), true)
 
-	// A part that finds all its runs done by another build says so when it merges.
+	// A part uses the runs of another build only on request, and then says so when it merges.
 	whole := []string{"sweep", scenario, "--replications", "2", "--part", "0/1", "--merge", "--out", t.TempDir(), "-o", "json"}
 	wantBuildsNamed(t, succeeds(t, whole...), false)
-	wantBuildsNamed(t, b.prints(whole...), true)
+	wantBuildsNamed(t, b.prints(append(whole, "--resume")...), true)
+	wantBuildsNamed(t, b.prints(whole...), false)
 }
 
 func TestChildrenAreTheRunningExecutableAfterARebuild(t *testing.T) {

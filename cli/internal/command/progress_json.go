@@ -4,6 +4,9 @@ import (
 	"encoding/json"
 
 	"github.com/spf13/cobra"
+
+	"github.com/simnode/simnode/internal/base/diagnosis"
+	"github.com/simnode/simnode/summary"
 )
 
 // progressRecord is a line of --progress-json that tells how far a run or sweep has come.
@@ -27,6 +30,18 @@ func (c *Console) addProgressJSON(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&c.progressJSON, "progress-json", false,
 		"print progress and notices on standard error as JSON lines, for programs")
 	cmd.MarkFlagsMutuallyExclusive("progress-json", "no-progress")
+}
+
+// advise is Say for a line with a remedy, which a program may put in its own words.
+func (p *progress) advise(line string, remedy diagnosis.Remedy) {
+	if !p.json {
+		p.Say(line)
+		return
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	notice := map[string]any{"notice": summary.Printable(line), "remedies": []diagnosis.Remedy{remedy}}
+	_ = json.NewEncoder(p.w).Encode(notice) // as in encode
 }
 
 // encode prints an object with one key as a line.

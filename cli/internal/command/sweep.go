@@ -118,6 +118,7 @@ func (e *Env) sweepCommand() *cobra.Command {
 --replications and --vary. Writes a table of all runs, means with confidence intervals, and a report.
 
 Each run is stored when it ends. After Ctrl-C or a crash, the same command continues with the missing runs.
+After a rebuild of your own Go model it computes all runs anew, unless you add --resume.
 A sweep that is stopped, or ended by a failed run, writes its results so far and marks them as partial.
 Results do not depend on --workers, --regions, --part or interruptions.
 
@@ -138,6 +139,7 @@ Exit codes: 0 done, 1 a run failed, 2 bad usage or scenario, 74 the storage of a
 	flags.StringVar(&f.view, "view", "", "with --only: open that run in the live view instead; --view=`HOST:PORT` chooses its address")
 	flags.Lookup("view").NoOptDefVal = "127.0.0.1"
 	flags.BoolVar(&f.options.Fresh, "fresh", false, "discard the runs stored in --out")
+	flags.BoolVar(&f.options.Resume, "resume", false, "also use the runs that the previous build of your own model has stored in --out")
 	f.AddRunsCSV(flags)
 	f.pinned.add(flags)
 	flags.BoolVar(&f.asRun, "repeat-as-run", false,
@@ -251,7 +253,7 @@ func (e *Env) sweepOnly(ctx context.Context, s *sweep.Sweep, f *SweepFlags) erro
 	if cmp.Or(badPoint, bad) != nil || point < 0 || point >= s.Template.Points || replication < 0 {
 		return usage.Errorf("--only %q: expected POINT:REPLICATION such as 0:17, with a point from 0 to %d", f.only, s.Template.Points-1)
 	}
-	o := sweep.Options{Out: f.out(s), Workers: f.workers.N, Regions: f.regions.N, Notify: e.Notify}
+	o := sweep.Options{Out: f.out(s), Workers: f.workers.N, Regions: f.regions.N, Resume: f.options.Resume, Notify: e.Notify}
 	if f.options.Out == "" && filepath.Base(f.Spec.Name) == asrun.Scenario {
 		o.Out = filepath.Dir(f.Spec.Name)
 	}
@@ -287,6 +289,7 @@ func (e *Env) runSweep(ctx context.Context, s *sweep.Sweep, f *SweepFlags, run f
 	o.Workers = f.workers.N
 	o.Regions = f.regions.N
 	o.Notify = e.notingWarnings(p.Say)
+	o.Advise = p.advise
 	o.Progress = func(now sweep.Progress) {
 		last = now
 		if now.Timing.Slow() && now.Timing.Finished > 0 && s.Timeout == 0 && !f.quiet {

@@ -18,6 +18,8 @@ const (
 	// NewRun discards the stored run, or leaves it and starts another.
 	NewRun       Action = "new-run"
 	OtherArchive Action = "other-archive"
+	// OmitResume leaves the work of another program aside.
+	OmitResume Action = "omit-resume"
 	// ResumeWith overrides a key of a stored run. The detail is PATH=VALUE, quoted for a shell.
 	ResumeWith Action = "resume-with"
 	// OtherCheckpoint has the number of the checkpoint as its detail.

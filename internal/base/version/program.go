@@ -10,17 +10,21 @@ import (
 // of one image, or of one --build. They count as one program.
 const BuildsVariable = "SIMNODE_BUILDS"
 
-// IsThisProgram reports whether a value of Build stands for the running executable, or for a build
-// that was compiled together with it.
-func IsThisProgram(build string) bool {
-	return isSameProgram(Build(), build, os.Getenv(BuildsVariable))
-}
+// Builds returns the builds of this program: first that of the running executable, and then any
+// that were compiled together with it. It is empty if the executable cannot be read.
+func Builds() []string { return buildsOf(Build(), os.Getenv(BuildsVariable)) }
 
-func isSameProgram(own, other, listed string) bool {
-	if own == "" || other == "" {
-		return false
+// IsThisProgram reports whether a value of Build is among Builds.
+func IsThisProgram(build string) bool { return slices.Contains(Builds(), build) }
+
+func buildsOf(own, listed string) []string {
+	if own == "" {
+		return nil
 	}
-	// A list without this build is left over from another program, such as that of the image.
 	together := strings.Split(listed, ",")
-	return own == other || (slices.Contains(together, own) && slices.Contains(together, other))
+	if !slices.Contains(together, own) {
+		return []string{own} // The list is left over from another program, such as the image's.
+	}
+	others := slices.DeleteFunc(together, func(build string) bool { return build == own || build == "" })
+	return append([]string{own}, others...)
 }

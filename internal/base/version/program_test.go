@@ -1,22 +1,20 @@
 package version
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
-func TestBuildsAreOneProgramOnlyIfBothAreListed(t *testing.T) {
-	for _, c := range []struct {
-		own, other, listed string
-		want               bool
-	}{
-		{"a", "a", "", true},
-		{"a", "b", "", false},
-		{"a", "b", "a,b", true},
-		{"a", "b", "b,c", false},
-		{"a", "b", "a,c", false},
-		{"", "", "", false},
-		{"a", "", "a,", false},
+func TestAListOfBuildsCountsOnlyIfItHasThisOne(t *testing.T) {
+	for _, c := range []struct{ own, listed, want string }{
+		{"a", "", "a"},
+		{"a", "b,a", "a b"},
+		{"a", "b,c", "a"},
+		{"a", "a,", "a"},
+		{"", "", ""},
 	} {
-		if got := isSameProgram(c.own, c.other, c.listed); got != c.want {
-			t.Errorf("%+v: got %v", c, got)
+		if got := strings.Join(buildsOf(c.own, c.listed), " "); got != c.want {
+			t.Errorf("%+v: got %q", c, got)
 		}
 	}
 }

@@ -32,17 +32,25 @@ func (b Build) String() string {
 	return "the build of an earlier release"
 }
 
+// programName is String, but gives all builds of this program the name of the running one.
+func (b Build) programName() string {
+	if version.IsThisProgram(b.Hash) {
+		b = ThisBuild()
+	}
+	return b.String()
+}
+
 // BuildsWarning returns the warning for results that several builds have computed, or that another
 // build has requested. It returns "" if all builds have the same name. requester may be nil.
 func BuildsWarning(computed []Build, requester *Build) string {
 	var names []string
 	for _, b := range computed {
-		names = append(names, b.String())
+		names = append(names, b.programName())
 	}
 	slices.Sort(names)
 	names = slices.Compact(names)
 	text := "these results were computed by " + strings.Join(names, " and ")
-	if requester != nil && len(names) > 0 && !slices.Contains(names, requester.String()) {
+	if requester != nil && len(names) > 0 && !slices.Contains(names, requester.programName()) {
 		text += fmt.Sprintf(", but requested by %v", requester)
 	} else if len(names) < 2 {
 		return ""

@@ -1,0 +1,246 @@
+package sweep
+
+import (
+	"bytes"
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/simnode/simnode/internal/base/version"
+	"github.com/simnode/simnode/usage"
+)
+
+// attribute makes all that this build has stored in out the work of the build with the given digit.
+func attribute(t *testing.T, out, digit string) {
+	t.Helper()
+	other := strings.Repeat(digit, 16)
+	swap := func(text []byte) []byte { return bytes.ReplaceAll(text, []byte(version.Build()), []byte(other)) }
+	store, err := openOutputStore(t.Context(), out)
+	check(t, err)
+	defer store.Close()
+	for name := range store.sizes {
+		path := filepath.Join(out, ledgerDir, name)
+		switch filepath.Ext(name) {
+		case turnSuffix, ".part":
+			var content json.RawMessage
+			check(t, store.read(t.Context(), name, &content))
+			check(t, store.write(t.Context(), name, json.RawMessage(swap(content))))
+		case ".rows":
+			was, err := os.ReadFile(path)
+			check(t, err)
+			var now []byte
+			for line := range bytes.Lines(was) {
+				var r Row
+				_, _, data, _ := decodeLine(line)
+				check(t, json.Unmarshal(swap(data), &r))
+				line, err = encodeLine(r)
+				check(t, err)
+				now = append(now, line...)
+			}
+			check(t, os.WriteFile(path, now, 0o600))
+		}
+		check(t, os.Rename(path, string(swap([]byte(path)))))
+	}
+}
+
+// asReleased makes the ledger in out look like one of a release that stored no turns.
+func asReleased(t *testing.T, out string) {
+	t.Helper()
+	store, err := openOutputStore(t.Context(), out)
+	check(t, err)
+	defer store.Close()
+	check(t, store.Delete(t.Context(), ledgerDir+"/"+version.Build()+turnSuffix))
+	for name := range store.sizes {
+		switch path := filepath.Join(out, ledgerDir, name); filepath.Ext(name) {
+		case doneSuffix, resultsSuffix:
+			check(t, os.Rename(path, strings.Replace(path, "-"+version.Build(), "", 1)))
+		case ".part":
+			var m marker
+			check(t, store.read(t.Context(), name, &m))
+			m.Builds = nil
+			check(t, store.write(t.Context(), name, m))
+		}
+	}
+	attribute(t, out, "0")
+}
+
+// told runs a sweep, and also returns all that it has said.
+func told(t *testing.T, s *Sweep, o Options) (result *Summary, last Progress, said string) {
+	t.Helper()
+	o.Notify = func(text string) { said += text + "\n" }
+	result, last = ran(t, s, o)
+	return result, last, said
+}
+
+func TestRunsOfAnotherProgramCountOnlyOnRequest(t *testing.T) {
+	type step struct {
+		replications    string
+		resume          bool
+		reused          int
+		advised, warned bool
+		// becomes is the build to which the work so far is then attributed.
+		becomes string
+	}
+	for name, steps := range map[string][]step{
+		"anew": {
+			{replications: "3", becomes: "a"},
+			{replications: "3", advised: true},
+			{replications: "4", reused: 3},
+		},
+		"a request holds for one command": {
+			{replications: "3", becomes: "a"},
+			{replications: "4", resume: true, reused: 3, warned: true},
+			{replications: "4", resume: true, reused: 4, warned: true},
+			{replications: "4", reused: 1, advised: true},
+		},
+		"what was left aside does not come back": {
+			{replications: "5", becomes: "a"},
+			{replications: "2", advised: true},
+			{replications: "3", resume: true, reused: 2, becomes: "b"},
+			{replications: "5", resume: true, reused: 3, warned: true},
+		},
+		"what was taken over is passed on": {
+			{replications: "2", becomes: "a"},
+			{replications: "3", resume: true, reused: 2, warned: true, becomes: "b"},
+			{replications: "4", resume: true, reused: 3, warned: true},
+		},
+	} {
+		out := t.TempDir()
+		for i, want := range steps {
+			result, p, said := told(t, diceSweep(t, "replications: "+want.replications), Options{Out: out, Resume: want.resume})
+			got := want
+			got.reused = p.Reused
+			got.advised = strings.Count(said, "add --resume") == 1
+			got.warned = strings.Contains(strings.Join(result.Warnings, " "), "[other-program]")
+			if got != want {
+				t.Errorf("%s, step %d: got %+v, want %+v; it said %q", name, i, got, want, said)
+			}
+			if want.becomes != "" {
+				attribute(t, out, want.becomes)
+			}
+		}
+	}
+}
+
+func TestTheAdviceToResumeStillWorksAfterANewStart(t *testing.T) {
+	out := t.TempDir()
+	s := diceSweep(t, "replications: 6")
+	ran(t, s, Options{Out: out})
+	attribute(t, out, "a")
+	if _, p, said := told(t, s, Options{Out: out, Part: Part{0, 3}}); p.Reused != 0 || !strings.Contains(said, "--resume") {
+		t.Fatalf("got %+v and %q", p, said)
+	}
+	if _, p := ran(t, s, Options{Out: out, Resume: true}); p.Reused != 6 {
+		t.Errorf("got %+v, want all runs reused", p)
+	}
+}
+
+func TestBuildsOfOneProgramShareTheirRuns(t *testing.T) {
+	out := t.TempDir()
+	s := diceSweep(t, "replications: 3")
+	ran(t, s, Options{Out: out})
+	attribute(t, out, "a")
+	t.Setenv(version.BuildsVariable, strings.Repeat("a", 16)+","+version.Build())
+	if result, p, said := told(t, s, Options{Out: out}); p.Reused != 3 || said != "" || len(result.Warnings) > 0 {
+		t.Errorf("got %+v, %q and the warnings %q", p, said, result.Warnings)
+	}
+}
+
+func TestPartsOfAnEditedModelGiveItsResults(t *testing.T) {
+	for _, c := range []struct{ merge, released bool }{{false, false}, {true, false}, {false, true}, {true, true}} {
+		out, want := t.TempDir(), t.TempDir()
+		s := diceSweep(t, "replications: 4")
+		part := func(i int) *Summary {
+			result, _ := ran(t, s, Options{Out: out, Part: Part{i, 2}, Merge: c.merge})
+			return result
+		}
+		t.Setenv("DICE_EDIT", "")
+		part(0)
+		part(1)
+		if c.released {
+			asReleased(t, out)
+		} else {
+			attribute(t, out, "a")
+		}
+		t.Setenv("DICE_EDIT", "yes")
+		if part(0) != nil {
+			t.Errorf("%+v: the first part has merged", c)
+		}
+		if _, err := os.Stat(filepath.Join(out, "points.csv")); err == nil {
+			t.Errorf("%+v: the earlier results are still there", c)
+		}
+		if part(1) == nil {
+			mergeIn(t, out)
+		}
+		ran(t, s, Options{Out: want})
+		sameResults(t, "the edited model", out, want)
+	}
+}
+
+func mergeIn(t *testing.T, out string) (result *Summary, last Progress) {
+	t.Helper()
+	parts, err := FindParts(t.Context(), []string{out}, testModels())
+	check(t, err)
+	defer parts.Close()
+	if len(parts.Unfinished) > 0 {
+		t.Fatalf("the parts %v are unfinished", parts.Unfinished)
+	}
+	result, err = parts.Merge(t.Context(), Options{Out: out, Workers: 1, Progress: func(p Progress) { last = p }})
+	check(t, err)
+	return result, last
+}
+
+func TestPartsOfDifferentProgramsAreMerged(t *testing.T) {
+	for _, c := range []struct{ merge, released bool }{{false, false}, {true, false}, {false, true}} {
+		out := t.TempDir()
+		s := diceSweep(t, "replications: 4")
+		ran(t, s, Options{Out: out, Part: Part{0, 2}, Merge: c.merge})
+		if c.released {
+			asReleased(t, out)
+		} else {
+			attribute(t, out, "a")
+		}
+		result, p := ran(t, s, Options{Out: out, Part: Part{1, 2}, Merge: c.merge})
+		if !c.merge {
+			result, p = mergeIn(t, out)
+		}
+		// Only sweep merge is a request, and uses the other program's runs.
+		if result == nil || result.Runs != 4 || (len(result.Warnings) == 0) != c.merge || (!c.merge && p.Reused != 4) {
+			t.Errorf("%+v: got %+v after %+v", c, result, p)
+		}
+	}
+}
+
+func TestARequestIsRefusedIfARunDoesNotRepeat(t *testing.T) {
+	for _, after := range []string{"[1, 2]", "[1, 2, 3]"} {
+		design := func(means string) *Sweep { return diceSweep(t, "replications: 2, vary: {params.mean: "+means+"}") }
+		o := Options{Out: t.TempDir(), Workers: 1, Resume: true}
+		t.Setenv("DICE_EDIT", "")
+		ran(t, design("[1, 2]"), o)
+		attribute(t, o.Out, "a")
+		t.Setenv("DICE_EDIT", "yes")
+		if _, err := design(after).Run(t.Context(), o); !usage.Is(err) || !strings.Contains(err.Error(), "without --resume") {
+			t.Errorf("%s: got %v", after, err)
+		}
+		o.Resume = false
+		if _, p := ran(t, design(after), o); p.Reused != 0 {
+			t.Errorf("%s: without the request, got %+v", after, p)
+		}
+	}
+}
+
+func TestAnEarlierDesignOfAnotherProgramCountsOnlyOnRequest(t *testing.T) {
+	out := t.TempDir()
+	ran(t, diceSweep(t, "replications: 2, vary: {params.mean: [1, 2]}"), Options{Out: out})
+	attribute(t, out, "a")
+	s := diceSweep(t, "replications: 2, vary: {params.mean: [1, 2, 3]}")
+	if _, p := ran(t, s, Options{Out: out, Resume: true}); p.Reused != 4 {
+		t.Errorf("on request: got %+v", p)
+	}
+	// This build has now copied those runs to files of its own.
+	if _, p, said := told(t, s, Options{Out: out}); p.Reused != 2 || !strings.Contains(said, "--resume") {
+		t.Errorf("without one: got %+v and %q", p, said)
+	}
+}
