@@ -59,6 +59,9 @@ type Config struct {
 	// Labels holds the node's labels, separated by commas; see control.Node. They are announced in
 	// gossip.
 	Labels string
+	// Program identifies the node's program in up to 16 bytes; see control.Node. It is announced in
+	// gossip.
+	Program string
 	// Expected is how many nodes whose Role lets them coordinate must be present before a cluster
 	// is bootstrapped. The default is 1. It must be the same on all nodes, and more than half the
 	// eventual number of such nodes; otherwise two clusters may be bootstrapped.

@@ -25,7 +25,9 @@ type meta struct {
 	draining bool
 	// labels becomes its Labels.
 	labels string
-	health control.Health
+	// program becomes its Program.
+	program string
+	health  control.Health
 	// release is the program's release, for display.
 	release string
 	// leaving announces a permanent removal, and stopping a shutdown after which the node may
@@ -49,12 +51,13 @@ const (
 	maxAPI  = 200
 	// maxRelease is the number of bytes of the release that are announced.
 	maxRelease = 64
+	maxProgram = 16
 )
 
 var roles = []control.Role{control.Both, control.Coordinates, control.Works}
 
-// append appends the encoding of m to b. It fits into maxMeta, since it has four strings of at
-// most 64, 200, 64 and 100 bytes, and less than 60 other bytes. The names of unreached nodes get
+// append appends the encoding of m to b. It fits into maxMeta, since it has five strings of at
+// most 64, 200, 64, 100 and 16 bytes, and at most 60 other bytes. The names of unreached nodes get
 // the space that is left.
 func (m *meta) append(b []byte) []byte {
 	b = binary.AppendUvarint(b, uint64(m.version))
@@ -68,7 +71,7 @@ func (m *meta) append(b []byte) []byte {
 	for _, v := range []uint64{uint64(m.workers), m.instance, m.formation, m.term, math.Float64bits(m.capacity)} {
 		b = binary.AppendUvarint(b, v)
 	}
-	for _, s := range []string{m.boot, m.api, m.release, m.labels} {
+	for _, s := range []string{m.boot, m.api, m.release, m.labels, m.program} {
 		b = append(b, byte(len(s)))
 		b = append(b, s...)
 	}
@@ -124,7 +127,10 @@ func parseMeta(b []byte, version int) (m meta, err error) {
 	for _, f := range []struct {
 		to  *string
 		max int
-	}{{&m.boot, maxBoot}, {&m.api, maxAPI}, {&m.release, maxRelease}, {&m.labels, label.MaxList}} {
+	}{
+		{&m.boot, maxBoot}, {&m.api, maxAPI}, {&m.release, maxRelease}, {&m.labels, label.MaxList},
+		{&m.program, maxProgram},
+	} {
 		text := r.Bytes(int(r.Uint8()))
 		if r.Err() != nil || len(text) > f.max {
 			return m, fmt.Errorf("%w: a string is truncated or too long", errMeta)

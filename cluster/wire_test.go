@@ -18,7 +18,7 @@ import (
 func fullMeta() meta {
 	return meta{
 		version: 3, boot: strings.Repeat("b", maxBoot), role: control.Works, workers: 1 << 20, api: strings.Repeat("a", maxAPI),
-		capacity: 0.5, draining: true,
+		capacity: 0.5, draining: true, program: strings.Repeat("p", maxProgram),
 		leaving: true, running: true, bootstrapped: true, stopping: true, release: strings.Repeat("v", maxRelease), instance: 1<<64 - 1, formation: 1<<64 - 1, term: 1<<64 - 1,
 	}
 }

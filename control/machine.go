@@ -104,6 +104,8 @@ type Node struct {
 	Capacity float64
 	// Labels holds the node's labels, separated by commas; see Apart.
 	Labels string
+	// Program identifies the node's program, or is empty; see Job.Programs.
+	Program string
 	Health
 }
 

@@ -35,8 +35,8 @@ const (
 )
 
 // clientOf returns the client of a submission, or nil if the client has not identified itself. A
-// client with another version of the model is refused, and a client of another build is asked for a
-// sample.
+// client with another version of the model is refused, and a client of another program is asked for
+// a sample.
 func (b backend) clientOf(s api.Submission) (*spotcheck.Client, error) {
 	sent, err := session.DecodeSubmitter(s.Client)
 	if err != nil {
@@ -48,7 +48,7 @@ func (b backend) clientOf(s api.Submission) (*spotcheck.Client, error) {
 	if err := sent.CheckVersion(b.config.Models); err != nil {
 		return nil, api.Errorf(api.Invalid, "%v", err)
 	}
-	if !sent.Sampled && !sent.Sample.IsOwn() {
+	if !sent.Sampled && !version.IsThisProgram(sent.Sample.Build) {
 		return nil, api.ErrSampleWanted
 	}
 	return &spotcheck.Client{Sample: sent.Sample, Sampled: sent.Sampled}, nil
@@ -210,21 +210,25 @@ func (e *executorHost) withSample(run *saved.Run, job *control.Job) *saved.Run {
 	return &sampled
 }
 
-// buildsNote returns the summary's warning about the programs of a job that has ended, or "".
-func (r *recording) buildsNote() (string, error) {
+// buildsNote is what a summary says about the programs of its job. Both texts may be empty.
+type buildsNote struct{ warning, headline string }
+
+// buildsNote returns the note for a job that has ended.
+func (r *recording) buildsNote() (buildsNote, error) {
 	if r.parent != nil {
-		return r.parent.Note, nil
+		return buildsNote{warning: r.parent.Note}, nil
 	}
 	// A short run can end before this node has read which builds have joined the run.
 	if err := r.readLog(r.task.ctx); err != nil {
-		return "", errDropped
+		return buildsNote{}, errDropped
 	}
 	sample, err := spotcheck.Decode[spotcheck.Sample](r.loggedSample(r.task.job))
 	if sample == nil {
-		return "", err
+		return buildsNote{}, err
 	}
 	client, err := session.DecodeSubmitter(r.task.job.Client)
-	return sample.Warning(client), err
+	headline := spotcheck.Headline(r.task.plan.Model, sample.Builds(), client.Build())
+	return buildsNote{sample.Warning(client), headline}, err
 }
 
 // readLog waits until this node has applied all that the Raft log has committed. It fails only when

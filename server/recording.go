@@ -493,7 +493,7 @@ func (r *recording) conclude() ([]byte, error) {
 	return r.keep(s, finalLoad(out), failure)
 }
 
-func (r *recording) summarise(out *node.Outcome, note string) (*summary.Summary, error) {
+func (r *recording) summarise(out *node.Outcome, note buildsNote) (*summary.Summary, error) {
 	job := r.task.job
 	out.Timing = r.timing.Get()
 	out.Elapsed = r.task.clock.Elapsed()
@@ -511,7 +511,8 @@ func (r *recording) summarise(out *node.Outcome, note string) (*summary.Summary,
 	}
 	run := summary.Run{Path: r.dir, Regions: len(job.Owner), Workers: r.workersOf(job), Recorder: r.recorder, Outcome: out, Wall: out.Elapsed}
 	run.Paused = r.task.clock.pauses.Elapsed()
-	run.Note = note
+	run.Note = note.warning
+	run.OtherProgram = note.headline
 	run.Team.Workers = min(cmp.Or(job.Spec.Workers, r.workers), limits.Processors())
 	if p := r.parent; p != nil {
 		plan.Name = p.Name

@@ -104,7 +104,7 @@ func submit(
 	var id string
 	err := Patiently(ctx, o.Patience, o.Notify, func() (err error) {
 		if err = upload.send(ctx, c); err == nil {
-			id, err = own.submit(ctx, c, s)
+			id, err = own.submit(ctx, c, s, &o)
 		}
 		return err
 	})

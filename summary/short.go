@@ -31,6 +31,7 @@ func (s *Summary) shortText() ([]byte, error) {
 		return nil, err
 	}
 	var b bytes.Buffer
+	s.printOtherProgram(&b)
 	fmt.Fprintf(&b, "%s: model %s, seed %d", oneLine(s.Scenario), oneLine(s.Model), s.Seed)
 	if last := spans.LastAmong(s.Spans); last != "" {
 		b.WriteString(", results of " + last)

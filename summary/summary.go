@@ -87,6 +87,9 @@ type Summary struct {
 	Title string `json:"title,omitempty"`
 	// ShownUnits has, by their paths, the first answers that are shown with a unit.
 	ShownUnits map[string]ShownUnit `json:"shown_units,omitempty"`
+	// OtherProgram is the first line of a job whose nodes have another build of a user's model than
+	// its client.
+	OtherProgram string `json:"other_program,omitempty"`
 
 	// End is EndTime in ticks.
 	End sim.Time `json:"-"`
@@ -229,6 +232,13 @@ func (s *Summary) Print(w io.Writer, format string) error {
 	return nil
 }
 
+// printOtherProgram prints that line even if the scenario accepts the warning about builds.
+func (s *Summary) printOtherProgram(b *bytes.Buffer) {
+	if s.OtherProgram != "" {
+		fmt.Fprintln(b, OneLine(s.OtherProgram))
+	}
+}
+
 // Text returns the summary as human-readable text.
 func (s *Summary) Text() ([]byte, error) {
 	var b bytes.Buffer
@@ -245,6 +255,7 @@ func (s *Summary) Text() ([]byte, error) {
 		heading = "more results"
 		lines = append(lines, fmt.Sprintf("%-*s %s", width, f.Name, f.Value))
 	}
+	s.printOtherProgram(&b)
 	if s.Stretch != nil { // even if the scenario accepts the warning
 		printFacts(&b, []report.Fact{{Name: "detail", Value: s.Stretch.Headline()}})
 	}

@@ -56,6 +56,8 @@ type Run struct {
 	ShowSync bool
 	// Note is a warning from the spot check of a resumed run, if any.
 	Note string
+	// OtherProgram becomes Summary.OtherProgram.
+	OtherProgram string
 	// Repeats is the digest of the run that this one repeats, if any. Another digest is a warning.
 	Repeats string
 	// Inputs is the name of the table of inputs that the output directory holds, if any.
@@ -111,6 +113,7 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 		WarmUp: program.WarmUp.Seconds(), leftOut: describePauses(r.Paused),
 		Dropped: out.Dropped, AcceptWarnings: r.Scenario.AcceptWarnings, Title: r.Scenario.Title,
 	}
+	s.OtherProgram = r.OtherProgram
 	r.addStretch(s)
 	s.AddWarnings(slices.Concat(r.Scenario.Warnings, out.Warnings, r.Recorder.Warnings(), warnings,
 		r.programWarnings(s.Digest))...)

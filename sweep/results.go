@@ -53,8 +53,8 @@ func (e *execution) claim(ctx context.Context) error {
 // resultsMark returns the name of this sweep's and program's .results file, and whether it is among
 // names.
 func (e *execution) resultsMark(names map[string]int64) (mark string, exists bool) {
-	if e.isOwnModel() { // All builds of a program must choose the same name.
-		mark = "-" + slices.Min(version.Builds())
+	if e.isOwnModel() {
+		mark = "-" + version.SharedBuild()
 	}
 	mark = e.rule + mark + resultsSuffix
 	_, exists = names[mark]

@@ -68,6 +68,9 @@ type Summary struct {
 	AcceptWarnings []string `json:"accept_warnings,omitempty"`
 	// ShownUnits has, by their names, the outputs that the report and a terminal show with a unit.
 	ShownUnits map[string]summary.ShownUnit `json:"shown_units,omitempty"`
+	// OtherProgram is the first line if another build of a user's model has computed runs than the
+	// one that asked for them.
+	OtherProgram string `json:"other_program,omitempty"`
 
 	Factors []scenario.Factor `json:"-"`
 	// bands are those that the report draws.
@@ -200,6 +203,9 @@ func (s *Summary) Print(w io.Writer, format string) error {
 		s.ShownUnits = nil
 	}
 	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+	if s.OtherProgram != "" {
+		fmt.Fprintln(t, summary.OneLine(s.OtherProgram))
+	}
 	warmUp := ""
 	if s.WarmUp > 0 {
 		warmUp = fmt.Sprintf(", each counted after a warm-up of %v", sim.FromSeconds(s.WarmUp))

@@ -188,6 +188,7 @@ func (w *writer) warnings(ctx context.Context) (list []string) {
 	if text := w.Sweep.mixedRules(ctx, d.rules, w.differs); text != "" {
 		add(warning.EarlierRules, "", "%s", text)
 	}
+	s.OtherProgram = spotcheck.Headline(w.Sweep.Template.Model, d.builds, w.Requester)
 	if text := spotcheck.BuildsWarning(d.builds, w.Requester); text != "" {
 		add(warning.OtherProgram, "", "%s", text)
 	}

@@ -90,6 +90,7 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 		f.MaxNodes = maxNodes.N
 		f.Notify = e.Notify
 		f.Warn = e.Warn
+		f.Internal.WarnOfNodes = e.warnOfNodes
 		e.refuseIfStrict(&f.Options)
 		f.Patience = cf.wait
 		job, err := e.submitJob(cmd, c, name, f, design, once)
@@ -119,6 +120,16 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 		return client.call(cmd, args, submit)
 	})
 	return cmd
+}
+
+// warnOfNodes prints the warning that the nodes have another program. With --strict, it refuses the
+// job.
+func (c *Console) warnOfNodes(text string) error {
+	if err := c.CheckStrict([]string{text}); err != nil {
+		return usage.Errorf("%s\nno job was submitted: %w", text, err)
+	}
+	c.Notify(c.warningText(text))
+	return nil
 }
 
 // submittedText announces a job. The cluster does not say whether a job with a key is new.

@@ -14,6 +14,14 @@ const BuildsVariable = "SIMNODE_BUILDS"
 // that were compiled together with it. It is empty if the executable cannot be read.
 func Builds() []string { return buildsOf(Build(), os.Getenv(BuildsVariable)) }
 
+// SharedBuild returns the one of Builds by which all of them name their program, or "".
+func SharedBuild() string {
+	if builds := Builds(); len(builds) > 0 {
+		return slices.Min(builds)
+	}
+	return ""
+}
+
 // IsThisProgram reports whether a value of Build is among Builds.
 func IsThisProgram(build string) bool { return slices.Contains(Builds(), build) }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/version"
+	"github.com/simnode/simnode/internal/recovery/arithmetic"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )
@@ -57,6 +58,29 @@ func BuildsWarning(computed []Build, requester *Build) string {
 	}
 	return text + ", and a spot check cannot show that these programs have the same model: if the " +
 		"model was edited, start over with one build"
+}
+
+// Headline returns the first line for results of model m that another program than the requester
+// has computed, at least in part. It returns "" for a built-in model, or if requester is nil.
+func Headline(m sim.Model, computed []Build, requester *Build) string {
+	if requester == nil || arithmetic.IsBuiltIn(m) {
+		return ""
+	}
+	var others []string
+	extent := ""
+	for _, b := range computed {
+		if b.programName() == requester.programName() {
+			extent = " partly"
+		} else {
+			others = append(others, b.programName())
+		}
+	}
+	if len(others) == 0 {
+		return ""
+	}
+	slices.Sort(others)
+	return fmt.Sprintf("These results are%s from another program (%s) than the one that asked for them (%v).",
+		extent, strings.Join(slices.Compact(others), " and "), requester)
 }
 
 // Builds returns the builds that have computed the run. The build that took the sample is last.

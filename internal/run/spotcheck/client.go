@@ -25,8 +25,8 @@ type Client struct {
 	Sampled bool `json:"sampled,omitempty"`
 	// CheckedBy is the hash of the build that has accepted the job.
 	CheckedBy string `json:"checked_by,omitempty"`
-	// Same is set if the build CheckedBy has computed the whole run with the same results as the
-	// client.
+	// Same is set if the build CheckedBy has computed the whole run of a built-in model with the same
+	// results as the client.
 	Same bool `json:"same,omitempty"`
 
 	// compared is set once this program has repeated the sample, and agrees if it got the same.
@@ -137,7 +137,7 @@ func (c *Client) NeedsRepeat(m sim.Model) bool {
 // compare returns a usage error if a repetition differs from the client's sample, unless the model
 // was corrected since the client was built. It sets Same; end is Scenario.end.
 func (c *Client) compare(again Start, m sim.Model, end sim.Time) error {
-	c.Same = c.Sample.showsSameRun(again, end)
+	c.Same = arithmetic.IsBuiltIn(m) && c.Sample.showsSameRun(again, end)
 	what := c.Sample.difference(again, true)
 	c.compared = true
 	c.agrees = what == ""
