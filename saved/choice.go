@@ -80,7 +80,7 @@ func lacksCheckpoint(format string, args ...any) error {
 // that run or the archive of ranks, in which a run has a new name after each loss of its cluster.
 // The number is Latest if a run's checkpoints cannot be listed, which a restore then reports.
 func (c Choice) FindArchived(ctx context.Context, where string) (string, uint64, error) {
-	runs, err := runsOfRanks(ctx, where)
+	runs, builds, err := runsOfRanks(ctx, where)
 	if err != nil {
 		return "", 0, err
 	}
@@ -105,6 +105,9 @@ func (c Choice) FindArchived(ctx context.Context, where string) (string, uint64,
 			return "", 0, err
 		}
 		for _, found := range all {
+			if builds != nil && !PointOf(found.Manifest).Sample.IsBy(builds) {
+				continue
+			}
 			list = append(list, found.Manifest)
 			runOf[found.Manifest] = run
 		}
@@ -118,23 +121,28 @@ func (c Choice) FindArchived(ctx context.Context, where string) (string, uint64,
 }
 
 // runsOfRanks returns the locations of the runs in an archive, if it is one of ranks. The runs of a
-// standing cluster have nothing to do with each other.
-func runsOfRanks(ctx context.Context, where string) (runs []string, _ error) {
+// standing cluster have nothing to do with each other. builds, unless nil, lists those whose
+// work the last ranks have used.
+func runsOfRanks(ctx context.Context, where string) (runs, builds []string, _ error) {
 	if !archive.IsURL(where) && len(ArchivesIn(where)) == 0 {
-		return nil, nil
+		return nil, nil, nil
 	}
 	a, err := archive.Open(ctx, where)
 	if err != nil {
-		return nil, usage.Wrap(err)
+		return nil, nil, usage.Wrap(err)
 	}
 	defer a.Close()
 	dirs, err := a.Dirs(ctx, "")
 	if err != nil || (!slices.Contains(dirs, "ranks") && !slices.Contains(dirs, attempts.Dir)) {
-		return nil, usage.Wrap(err)
+		return nil, nil, usage.Wrap(err)
+	}
+	programs, err := attempts.ReadPrograms(ctx, a)
+	if err != nil {
+		return nil, nil, usage.Wrap(err)
 	}
 	names, err := a.Names(ctx)
 	for _, name := range names {
 		runs = append(runs, archive.Join(where, name))
 	}
-	return runs, usage.Wrap(err)
+	return runs, programs.Latest, usage.Wrap(err)
 }

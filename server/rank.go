@@ -90,7 +90,8 @@ type rank struct {
 
 // RunRank runs a node until the run that o describes has ended, and returns its summary. All
 // c.Expected ranks need the same o and c.Archive. The results go to o.Out, by default "results" in
-// the archive. see is called with the progress.
+// the archive. see is called with the progress. With a user's model, the ranks use the work of
+// another program only if o.Resume is set.
 //
 // When ctx is done, the rank takes a checkpoint, hands its work over and returns a
 // *session.StoppedError.
@@ -143,7 +144,7 @@ func (r *rank) execute(ctx context.Context, o session.Options) (end *ending, err
 		r.run.Spec.Pace = strconv.FormatFloat(p.Pace, 'f', -1, 64)
 	}
 	r.out = cmp.Or(o.Out, archive.Join(r.config.Archive, "results"))
-	if r.store, err = openRankStore(ctx, r.config, p, r.out); err != nil {
+	if r.store, err = openRankStore(ctx, r.config, p, r.out, o.Resume); err != nil {
 		return nil, err
 	}
 	defer r.store.Close()
@@ -151,6 +152,9 @@ func (r *rank) execute(ctx context.Context, o session.Options) (end *ending, err
 	r.config.Control.Closing = p.TakesClosing() && takesCheckpoints(r.run.Spec)
 	if end, err = r.spotCheck(ctx, p, end); err != nil {
 		return nil, err
+	}
+	if err := r.store.noteProgram(ctx); err != nil && end == nil {
+		return nil, &RankError{err}
 	}
 	if end != nil {
 		r.log.Info("the run has already finished", "results", end.Out)
@@ -222,8 +226,8 @@ func (r *rank) runNode(ctx context.Context) (*ending, error) {
 		job := rankJob(state)
 		if job != nil && !r.store.isOwn(job) {
 			n.CloseWithin(leaveTimeout)
-			return nil, usage.Errorf("the other ranks are running a different scenario or version of the model: %w",
-				diagnosis.SameScenario.As("give all of them the same program, --job, input files, seed, end and overrides"))
+			return nil, usage.Errorf("the other ranks are running a different scenario or program: %w",
+				diagnosis.SameScenario.As("give all of them the same program, --job, --resume, input files, seed, end and overrides"))
 		}
 		r.store.noteWork(job)
 		leader, _ := n.cluster.Leader()

@@ -81,6 +81,7 @@ func TestARankGivesAFinishedRunNewResults(t *testing.T) {
 		}
 	}
 
+	r.options.Resume = true
 	r.options.Models = henhouse("")
 	r.start("a", 2)
 	if _, err := r.wait("a"); err == nil || !strings.Contains(err.Error(), "keeps its stored results") {

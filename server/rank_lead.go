@@ -82,6 +82,12 @@ func (r *rank) step(ctx context.Context, b backend, v *rivals) error {
 	if job == nil && !v.mayStart(b.nodes.working()) {
 		return nil
 	}
+	if overtaken, err := r.store.isOvertaken(ctx); err != nil {
+		return err
+	} else if overtaken {
+		return r.store.end(ctx, state.ID, &ending{Failure: "the ranks of another program have finished " +
+			"the run in this archive meanwhile: start these ranks again to replace its results"})
+	}
 	if job == nil || (job.Unreadable && state.NextJob < maxSubmissions) {
 		return r.submit(ctx, b, state, job)
 	}
@@ -113,7 +119,7 @@ func (r *rank) submit(ctx context.Context, b backend, state *control.State, befo
 	if r.config.RankWait > 0 {
 		s.Spec.Nodes = 1
 	}
-	if s.From, _, err = r.store.newest(ctx, state.Jobs); err != nil {
+	if s.From, _, err = r.store.newest(ctx, state.Jobs, nil); err != nil {
 		return err
 	}
 	id, err := b.Submit(ctx, s)
@@ -124,6 +130,9 @@ func (r *rank) submit(ctx context.Context, b backend, state *control.State, befo
 		return err
 	}
 	r.log.Info("run submitted", "job", id, "from", cmp.Or(s.From, "the beginning"), "ranks", b.nodes.working(), "expected", r.config.JobNodes)
+	if err := r.store.reopen(ctx); err != nil {
+		r.log.Warn("cannot remove the ending of the earlier run", "error", err)
+	}
 	for _, note := range r.store.stops(ctx) {
 		b.noteStop(note)
 	}

@@ -317,7 +317,7 @@ func (v *rivals) read(ctx context.Context, all map[string]int64, own string) err
 			_ = json.Unmarshal(r.data, &r.rankBeat) // a damaged heartbeat falls silent like any other
 		}
 		var err error
-		if r.end, err = v.store.ending(ctx, id); err != nil {
+		if r.end, err = v.store.endingOfRival(ctx, id); err != nil {
 			return err
 		}
 		v.seen[id] = r

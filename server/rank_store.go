@@ -50,6 +50,8 @@ type ending struct {
 	// Final is set if the run is complete. Any other ending applies only to its cluster, so that
 	// the run can be tried again.
 	Final bool `json:"final,omitempty"`
+	// Cluster is the ID of the cluster that has written the ending, if that is known.
+	Cluster string `json:"cluster,omitempty"`
 	// Summary is the run summary in JSON. It is empty if Failure is set.
 	Summary string `json:"summary,omitempty"`
 	// Out is the location of the result files.
@@ -69,6 +71,12 @@ func (e *ending) summary() (*summary.Summary, error) {
 		return nil, e.Diagnosis.Wrap(errors.New(summary.OneLine(e.Failure)))
 	}
 	return summary.Parse([]byte(e.Summary))
+}
+
+// hasBuild reports whether the build with the given hash has computed a part of the run.
+func (e *ending) hasBuild(hash string) bool {
+	hasHash := func(b spotcheck.Build) bool { return b.Hash == hash }
+	return e.Sample == nil || slices.ContainsFunc(e.Sample.Builds(), hasHash)
 }
 
 // withAttempt makes sure that ctx carries an attempt. The command line has begun its own. For any
@@ -103,6 +111,11 @@ type rankStore struct {
 	given scenario.Identity
 	// settings are those of given.
 	settings saved.Settings
+	model    sim.Model
+	// resume is set if the user has asked for the work of another program.
+	resume bool
+	// programs says whose work counts, if the model is a user's.
+	programs attempts.Programs
 	// matched holds the other hashes under which the run has been found.
 	matched sync.Map
 	// until is the scenario's end time.
@@ -116,7 +129,7 @@ type rankStore struct {
 
 // openRankStore opens the archive. It checks that the archive and the output are usable, so that a
 // problem shows before the run and not at its end.
-func openRankStore(ctx context.Context, c Config, p *plan.Plan, out string) (*rankStore, error) {
+func openRankStore(ctx context.Context, c Config, p *plan.Plan, out string, resume bool) (*rankStore, error) {
 	for _, where := range []string{c.Archive, out} {
 		if err := checkWritable(ctx, where, c.Name); err != nil {
 			return nil, &RankError{err}
@@ -129,9 +142,12 @@ func openRankStore(ctx context.Context, c Config, p *plan.Plan, out string) (*ra
 	s := &rankStore{
 		Archive: a, log: c.logger(), name: c.Name, given: p.Identity(c.Models),
 		settings: p.Saved(saved.Policy{}).Settings, until: p.Program.End,
-		attempt: attempts.FromContext(ctx),
+		model: p.Program.Model, resume: resume, attempt: attempts.FromContext(ctx),
 	}
-	if _, err = s.ending(ctx, ""); err == nil {
+	if err = s.choosePrograms(ctx); err == nil {
+		_, err = s.ending(ctx, "")
+	}
+	if err == nil {
 		_, err = s.runs(ctx)
 	}
 	if err == nil {
@@ -170,8 +186,13 @@ func checkWritable(ctx context.Context, where, name string) error {
 	})
 }
 
-// key returns the key prefix of this run's jobs.
-func (s *rankStore) key() string { return rankKey + s.given.Hash + "/" }
+// key returns the key prefix of this run's jobs. It names the program, unless others may take part.
+func (s *rankStore) key() string {
+	if s.hasUsersModel() && !s.resume {
+		return rankKey + s.given.Hash + "-" + s.programs.Latest[0] + "/"
+	}
+	return rankKey + s.given.Hash + "/"
+}
 
 func (s *rankStore) isOwn(job *control.Job) bool { return strings.HasPrefix(job.Key, s.key()) }
 
@@ -186,15 +207,48 @@ func callWithShortTimeout(ctx context.Context, f func(context.Context) error) er
 	return err
 }
 
-// ending returns the run's final ending, or else the ending of the given cluster, or else nil.
-func (s *rankStore) ending(ctx context.Context, cluster string) (*ending, error) {
+// ending returns the run's final ending, or else the ending of the rank's own cluster, or else nil.
+// own is "" if the rank has no cluster.
+func (s *rankStore) ending(ctx context.Context, own string) (*ending, error) {
+	e, err := s.readEnding(ctx, finished)
+	if err != nil {
+		return nil, err
+	}
+	if e != nil && own != "" && e.Cluster == own {
+		return e, nil
+	}
+	if e == nil || s.isAside(e.Sample) {
+		// This one has no results to protect, and a corrected scenario may follow.
+		return s.readEnding(ctx, own)
+	}
+	if err := s.matchEnding(ctx, e); err != nil {
+		return nil, err
+	}
+	return e, nil
+}
+
+// endingOfRival is ending for another cluster, which may be another program's.
+func (s *rankStore) endingOfRival(ctx context.Context, cluster string) (*ending, error) {
+	if e, err := s.ending(ctx, ""); e != nil || err != nil {
+		return e, err
+	}
+	e, err := s.readEnding(ctx, cluster)
+	if e == nil || s.isAside(e.Sample) {
+		return nil, err
+	}
+	return e, nil
+}
+
+// readEnding returns the ending of the given name, or nil if there is none.
+func (s *rankStore) readEnding(ctx context.Context, name string) (*ending, error) {
+	if name == "" {
+		return nil, nil
+	}
 	var data bytes.Buffer
 	err := callWithShortTimeout(ctx, func(ctx context.Context) error {
 		all, err := s.List(ctx, endingsDir)
-		for _, name := range []string{finished, cluster} {
-			if _, ok := all[name]; ok {
-				return s.Get(ctx, endingsDir+"/"+name, &data)
-			}
+		if _, ok := all[name]; ok {
+			return s.Get(ctx, endingsDir+"/"+name, &data)
 		}
 		return err
 	})
@@ -205,18 +259,23 @@ func (s *rankStore) ending(ctx context.Context, cluster string) (*ending, error)
 	if err := stored.Unseal(endingHeader, data.Bytes(), e); err != nil {
 		return nil, usage.Errorf("a file in %s/%s is damaged: %v; remove it to repeat the end of the run", s, endingsDir, err)
 	}
-	if !e.Final { // it has no results to protect, and a corrected scenario may follow
-		return e, nil
-	}
-	if err := s.matchEnding(ctx, e); err != nil {
-		return nil, err
-	}
 	return e, nil
+}
+
+// reopen removes a final ending that does not count for this rank, so that the archive no longer
+// passes for finished. The result files stay until new ones replace them.
+func (s *rankStore) reopen(ctx context.Context) error {
+	stale, err := s.readEnding(ctx, finished)
+	if stale == nil || !s.isAside(stale.Sample) {
+		return err
+	}
+	return callWithShortTimeout(ctx, func(ctx context.Context) error { return s.Delete(ctx, endingsDir+"/"+finished) })
 }
 
 func (s *rankStore) end(ctx context.Context, cluster string, e *ending) error {
 	e.Hash = s.given.Hash
 	e.Sample = s.sample
+	e.Cluster = cluster
 	if e.Final {
 		cluster = finished
 		e.Run = &s.settings
@@ -233,8 +292,8 @@ func (s *rankStore) end(ctx context.Context, cluster string, e *ending) error {
 	})
 }
 
-// runs returns the archived runs by name. It fails unless all have this scenario and recording
-// level.
+// runs returns the archived runs by name, except those that are set aside. It fails unless all have
+// this scenario and recording level.
 func (s *rankStore) runs(ctx context.Context) (map[string]*archive.Archive, error) {
 	names, err := s.Names(ctx)
 	if err != nil {
@@ -254,6 +313,15 @@ func (s *rankStore) runs(ctx context.Context) (map[string]*archive.Archive, erro
 		if err != nil {
 			return nil, usage.Wrap(err)
 		}
+		if s.hasUsersModel() && settings.Model == s.model.Name {
+			sample, err := newestSample(ctx, a)
+			if err != nil {
+				return nil, err
+			}
+			if sample == nil || s.isAside(sample) {
+				continue
+			}
+		}
 		if err := s.match(ctx, &settings, a.Bundle); err != nil {
 			return nil, err
 		}
@@ -267,8 +335,8 @@ func (s *rankStore) runs(ctx context.Context) (map[string]*archive.Archive, erro
 
 // newest returns RUN@NUMBER and the manifest of the checkpoint with the latest simulated time
 // before the scenario's end, or "" and nil. It skips damaged checkpoints, and any that a job in
-// jobs found unreadable.
-func (s *rankStore) newest(ctx context.Context, jobs []*control.Job) (from string, best *checkpoint.Manifest, err error) {
+// jobs found unreadable. Unless end is nil, the checkpoint is one of the programs of that ending.
+func (s *rankStore) newest(ctx context.Context, jobs []*control.Job, end *ending) (from string, best *checkpoint.Manifest, err error) {
 	runs, err := s.runs(ctx)
 	if err != nil {
 		return "", nil, err
@@ -282,6 +350,9 @@ func (s *rankStore) newest(ctx context.Context, jobs []*control.Job) (from strin
 		}
 		for _, c := range list {
 			m := c.Manifest
+			if end != nil && s.hasUsersModel() && !end.hasBuild(saved.PointOf(m).Sample.Build) {
+				continue
+			}
 			unreadable := slices.ContainsFunc(jobs, func(j *control.Job) bool {
 				return j.Unreadable && j.From != nil && j.From.Run == name && j.From.Checkpoint.Number == m.Number
 			})

@@ -81,7 +81,7 @@ func checkOrigin(ctx context.Context, p *plan.Plan, from *control.Origin, m *che
 // archive's ending or newest checkpoint. end is nil unless the run has finished, and is returned
 // with this program's results. If end is nil, spotCheck keeps a sample for the ending to come.
 func (r *rank) spotCheck(ctx context.Context, p *plan.Plan, end *ending) (*ending, error) {
-	from, newest, err := r.store.newest(ctx, nil)
+	from, newest, err := r.store.newest(ctx, nil, end)
 	if err == nil {
 		p, err = r.storedPlan(ctx, p, from, saved.RulesOf(newest), end)
 	}

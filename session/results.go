@@ -1,12 +1,14 @@
 package session
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
+	"path"
 	"slices"
 	"strings"
 
@@ -132,6 +134,7 @@ func download(
 	if err != nil || !slices.ContainsFunc(files, func(f api.File) bool { return f.Name == summary.File }) {
 		return err
 	}
+	out.removeEarlier(ctx, files)
 	data, err := text(missing)
 	if err != nil {
 		return err
@@ -184,6 +187,25 @@ func openOutput(ctx context.Context, where string) (output, error) {
 		}
 		return atomicfile.Write(path, o, fill)
 	}}, nil
+}
+
+// removeEarlier removes from a store the files that its summary lists and that the new results lack.
+// A directory has lost them when it was opened.
+func (out output) removeEarlier(ctx context.Context, files []api.File) {
+	var text bytes.Buffer
+	if out.store == nil || out.store.Get(ctx, summary.File, &text) != nil {
+		return
+	}
+	earlier, err := summary.Parse(text.Bytes())
+	if err != nil {
+		return // it is not the summary of a run
+	}
+	for _, location := range earlier.Outputs {
+		name := path.Base(location)
+		if isOutputName(name) && !slices.ContainsFunc(files, func(f api.File) bool { return f.Name == name }) {
+			_ = out.store.Delete(ctx, name) // a run can do without the right to delete
+		}
+	}
 }
 
 // upload writes an object through a temporary file, since a store may need to read the content more

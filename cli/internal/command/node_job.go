@@ -28,6 +28,7 @@ func (e *Env) addJobFlags(cmd *cobra.Command) *jobFlags {
 	flags.StringVar(&f.Out, "out", "", "directory or object store `WHERE` for the results (default: results in --archive)")
 	flags.Var(&f.regions, "regions", "number of regions (default: two per worker)")
 	flags.BoolVar(&f.quiet, "no-progress", false, "do not show progress")
+	flags.BoolVar(&f.Resume, "resume", false, "also use the work that another build of your own model has left in --archive")
 	f.AddOverrides(flags)
 	f.addRecord(own)
 	addAgentShorthands(flags)

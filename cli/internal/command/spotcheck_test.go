@@ -89,6 +89,7 @@ func TestChangedProgramIsRefusedAndRebuiltOneAccepted(t *testing.T) {
 	rank := []string{"node", "--job", at("s.yaml"), "--bind", "127.0.0.1:0", "--api", "127.0.0.1:0",
 		"--data", at("rank"), "--archive", at("store")}
 	succeeds(t, rank...)
+	rank = append(rank, "--resume")
 	b.says(true, BadUsage, differs, rank...)
 	b.says(false, Done, matches, rank...)
 
