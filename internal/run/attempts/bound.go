@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/internal/base/diagnosis"
-	"github.com/simnode/simnode/sim"
 )
 
 // A scheduler cannot tell an eviction that the work itself provokes, by needing more than any
@@ -76,7 +76,7 @@ func RunProgress(ctx context.Context, a *archive.Archive) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	var newest sim.Time
+	var newest checkpoint.Manifest // that of another program may have a later simulated time
 	for _, name := range names {
 		run, _ := a.Sub(name) // Names returns only valid names
 		numbers, err := run.Numbers(ctx)
@@ -86,7 +86,9 @@ func RunProgress(ctx context.Context, a *archive.Archive) (string, error) {
 		for _, number := range slices.Backward(numbers) {
 			c, err := run.Checkpoint(ctx, number)
 			if err == nil {
-				newest = max(newest, c.Manifest.At)
+				if !c.Manifest.Written.Before(newest.Written) {
+					newest = *c.Manifest
+				}
 				break
 			}
 			if !isGone(err) {
@@ -94,7 +96,7 @@ func RunProgress(ctx context.Context, a *archive.Archive) (string, error) {
 			}
 		}
 	}
-	return fmt.Sprintf("checkpoint at %d ns", int64(newest)), nil
+	return fmt.Sprintf("checkpoint at %d ns", int64(newest.At)), nil
 }
 
 // SweepProgress describes the progress in the output of a sweep. It changes with each run that any
