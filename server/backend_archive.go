@@ -3,6 +3,7 @@ package server
 import (
 	"cmp"
 	"context"
+	"encoding/hex"
 	"errors"
 	"time"
 
@@ -139,7 +140,9 @@ func (b backend) origin(ctx context.Context, s *api.Submission) (from *control.O
 	}
 	s.Name, s.Bundle = cmp.Or(s.Name, settings.Name), bundle
 	changes := s.Spec.Values().Without(setting.ChangesOutput)
+	end := s.Spec.End // Only ranks give one, after plan.CheckLaterEnd.
 	s.Spec.SetValues(changes.Over(settings.Values()))
+	s.Spec.End = cmp.Or(end, s.Spec.End)
 	s.Spec.Set = settings.Set
 	s.Spec.Rules = saved.RulesOf(c.Manifest)
 	if s.Spec.Participants, err = gate.ChangeTerms(settings.Participants, s.Spec.Participants); err != nil {
@@ -151,7 +154,11 @@ func (b backend) origin(ctx context.Context, s *api.Submission) (from *control.O
 	}
 	from = control.NewOrigin(name, *start)
 	from.After = settings.After
-	return from, c.Manifest, settings.Identity(bundle), nil
+	run = settings.Identity(bundle)
+	if end != "" {
+		run.Hash = "" // it is that of the earlier end
+	}
+	return from, c.Manifest, run, nil
 }
 
 // pickCheckpoint returns the given checkpoint of a run, or the newest if number is 0.
@@ -183,6 +190,7 @@ func (b backend) checkResumable(sc *scenario.Scenario, from *control.Origin, run
 		return nil
 	}
 	known := len(sc.Warnings)
+	run.Hash = cmp.Or(run.Hash, hex.EncodeToString(sc.Hash[:]))
 	if err := sc.CheckStored(run); err != nil {
 		return api.Errorf(api.Conflict, "archived run %s: %v: resume with the program that started it", from.Run, err)
 	}
