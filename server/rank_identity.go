@@ -2,7 +2,9 @@ package server
 
 import (
 	"bytes"
+	"cmp"
 	"context"
+	"errors"
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/compat/ruleset"
@@ -12,7 +14,8 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// match returns an error unless a stored run is the rank's own. read returns that run's bundle.
+// match returns an error unless a stored run is the rank's own, or can be continued to the rank's
+// later end. read returns that run's bundle.
 func (s *rankStore) match(
 	ctx context.Context, run *saved.Settings, read func(context.Context) ([]byte, error),
 ) error {
@@ -24,30 +27,67 @@ func (s *rankStore) match(
 		return err
 	}
 	note, err := scenario.Match(run.Identity(bundle), s.given, scenario.SameResults)
+	if err != nil && plan.DiffersInEndAlone(run.Identity(bundle), s.given, s.until) {
+		return s.matchLaterEnd(run, bundle)
+	}
 	if err != nil {
 		return s.otherRun("a different scenario (" + err.Error() + ")")
 	}
-	s.matched.Store(run.Hash, true)
+	s.matched.Store(run.Hash, false)
 	if note != "" {
 		s.log.Warn(note)
 	}
 	return nil
 }
 
-// matchEnding returns an error unless an ending is that of the rank's run.
+var errOtherEnd = errors.New("cannot be continued")
+
+// matchLaterEnd is match for a run that differs in its end alone.
+func (s *rankStore) matchLaterEnd(run *saved.Settings, bundle []byte) error {
+	unpacker, spec := plan.Unpacker{Tables: s.given.Options.Tables}, run.Spec()
+	was, err := unpacker.UnpackOutline(run.Name, bundle, s.given.Options.Models, spec)
+	if err != nil {
+		return usage.Errorf("%s contains a run that %w by this program: %w", s, errOtherEnd, err)
+	}
+	spec.End = plan.EndText(s.until)
+	later, err := unpacker.UnpackOutline(run.Name, bundle, s.given.Options.Models, spec)
+	if err == nil {
+		err = cmp.Or(was.CheckStored(run.Identity(bundle)), plan.CheckLaterEnd(was, later))
+	}
+	if err != nil {
+		return usage.Errorf("%s contains a run that ends at %v, and %w to %v: %v: keep that end, or use %w",
+			s, was.Program.End, errOtherEnd, s.until, err, otherArchive())
+	}
+	s.matched.Store(run.Hash, true)
+	return nil
+}
+
+// endsEarlier reports whether match has found that the run with a hash ends before the rank's.
+func (s *rankStore) endsEarlier(hash string) bool {
+	earlier, _ := s.matched.Load(hash)
+	return earlier == true
+}
+
+// matchEnding returns an error unless an ending is that of the rank's run, perhaps with an earlier
+// end.
 func (s *rankStore) matchEnding(ctx context.Context, e *ending) error {
-	if e.Hash == s.given.Hash {
+	if _, known := s.matched.Load(e.Hash); known || e.Hash == s.given.Hash {
 		return nil
 	}
-	// Archived runs have the defaults that the results were computed with.
-	if runs, err := s.runs(ctx); err != nil || len(runs) > 0 {
+	runs, err := s.runs(ctx)
+	if err != nil {
 		return err
 	}
 	if e.Run == nil {
 		noBundle := func(context.Context) ([]byte, error) { return nil, nil }
-		return s.match(ctx, &saved.Settings{Hash: e.Hash}, noBundle)
+		err = s.match(ctx, &saved.Settings{Hash: e.Hash}, noBundle)
+	} else {
+		err = s.match(ctx, e.Run, func(ctx context.Context) ([]byte, error) { return s.scenarioOf(ctx, e) })
 	}
-	return s.match(ctx, e.Run, func(ctx context.Context) ([]byte, error) { return s.scenarioOf(ctx, e) })
+	if len(runs) > 0 && usage.Is(err) && !errors.Is(err, errOtherEnd) {
+		return nil // Archived runs have the defaults that the results were computed with.
+	}
+	return err
 }
 
 // putScenario stores the bundle that the final ending names.

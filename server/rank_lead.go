@@ -14,6 +14,8 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/run/plan"
+	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
 )
@@ -108,7 +110,7 @@ func (r *rank) step(ctx context.Context, b backend, v *rivals) error {
 // submit submits the run, from the newest usable archived checkpoint if there is one. before is the
 // job that the new job replaces, or nil. If the cluster refuses the run, submit writes the refusal
 // as the ending.
-func (r *rank) submit(ctx context.Context, b backend, state *control.State, before *control.Job) (err error) {
+func (r *rank) submit(ctx context.Context, b backend, state *control.State, before *control.Job) error {
 	s := r.run
 	s.Key = r.store.key()
 	s.MaxNodes = control.MaxMembers // the ranks have no other job, so all take part
@@ -119,8 +121,15 @@ func (r *rank) submit(ctx context.Context, b backend, state *control.State, befo
 	if r.config.RankWait > 0 {
 		s.Spec.Nodes = 1
 	}
-	if s.From, _, err = r.store.newest(ctx, state.Jobs, nil); err != nil {
+	from, newest, err := r.store.newest(ctx, state.Jobs, nil)
+	if err != nil {
 		return err
+	}
+	if s.From = from; newest != nil && r.store.endsEarlier(newest.Scenario) {
+		s.Spec.End = plan.EndText(r.store.until)
+		r.log.Info("the stored run continues to a later end", "was", saved.PlannedEnd(newest), "now", r.store.until)
+	} else if newest != nil {
+		s.Spec.End = "" // the archived run has its own
 	}
 	id, err := b.Submit(ctx, s)
 	if refusal, ok := errors.AsType[*api.Error](err); ok && (refusal.Kind == api.Invalid || refusal.Kind == api.Conflict) && rankJob(b.machine.state.Load()) == before {

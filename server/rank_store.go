@@ -73,12 +73,6 @@ func (e *ending) summary() (*summary.Summary, error) {
 	return summary.Parse([]byte(e.Summary))
 }
 
-// hasBuild reports whether the build with the given hash has computed a part of the run.
-func (e *ending) hasBuild(hash string) bool {
-	hasHash := func(b spotcheck.Build) bool { return b.Hash == hash }
-	return e.Sample == nil || slices.ContainsFunc(e.Sample.Builds(), hasHash)
-}
-
 // withAttempt makes sure that ctx carries an attempt. The command line has begun its own. For any
 // other caller of RunRank it begins one, and end records how RunRank has ended.
 func withAttempt(ctx context.Context, c Config) (_ context.Context, end func(error)) {
@@ -116,7 +110,7 @@ type rankStore struct {
 	resume bool
 	// programs says whose work counts, if the model is a user's.
 	programs attempts.Programs
-	// matched holds the other hashes under which the run has been found.
+	// matched holds the other hashes under which the run has been found; see endsEarlier.
 	matched sync.Map
 	// until is the scenario's end time.
 	until sim.Time
@@ -197,8 +191,11 @@ func (s *rankStore) key() string {
 func (s *rankStore) isOwn(job *control.Job) bool { return strings.HasPrefix(job.Key, s.key()) }
 
 func (s *rankStore) otherRun(how string) error {
-	return usage.Errorf("%s contains a run with %s: use the original settings, or %w", s, how,
-		diagnosis.OtherArchive.As("another --archive (on Kubernetes, another --name, or k8s run --fresh to start over)"))
+	return usage.Errorf("%s contains a run with %s: use the original settings, or %w", s, how, otherArchive())
+}
+
+func otherArchive() error {
+	return diagnosis.OtherArchive.As("another --archive (on Kubernetes, another --name, or k8s run --fresh to start over)")
 }
 
 // callWithShortTimeout calls f with the timeout for archive calls that transfer little data.
@@ -217,14 +214,15 @@ func (s *rankStore) ending(ctx context.Context, own string) (*ending, error) {
 	if e != nil && own != "" && e.Cluster == own {
 		return e, nil
 	}
-	if e == nil || s.isAside(e.Sample) {
-		// This one has no results to protect, and a corrected scenario may follow.
-		return s.readEnding(ctx, own)
+	if e != nil && !s.isAside(e.Sample) {
+		if err := s.matchEnding(ctx, e); err != nil {
+			return nil, err
+		}
+		if !s.endsEarlier(e.Hash) {
+			return e, nil
+		}
 	}
-	if err := s.matchEnding(ctx, e); err != nil {
-		return nil, err
-	}
-	return e, nil
+	return s.readEnding(ctx, own) // It has no results to protect, and a corrected scenario may follow.
 }
 
 // endingOfRival is ending for another cluster, which may be another program's.
@@ -266,7 +264,7 @@ func (s *rankStore) readEnding(ctx context.Context, name string) (*ending, error
 // passes for finished. The result files stay until new ones replace them.
 func (s *rankStore) reopen(ctx context.Context) error {
 	stale, err := s.readEnding(ctx, finished)
-	if stale == nil || !s.isAside(stale.Sample) {
+	if stale == nil || (!s.isAside(stale.Sample) && !s.endsEarlier(stale.Hash)) {
 		return err
 	}
 	return callWithShortTimeout(ctx, func(ctx context.Context) error { return s.Delete(ctx, endingsDir+"/"+finished) })
@@ -335,7 +333,7 @@ func (s *rankStore) runs(ctx context.Context) (map[string]*archive.Archive, erro
 
 // newest returns RUN@NUMBER and the manifest of the checkpoint with the latest simulated time
 // before the scenario's end, or "" and nil. It skips damaged checkpoints, and any that a job in
-// jobs found unreadable. Unless end is nil, the checkpoint is one of the programs of that ending.
+// jobs found unreadable. Unless end is nil, the checkpoint is one that has led to that ending.
 func (s *rankStore) newest(ctx context.Context, jobs []*control.Job, end *ending) (from string, best *checkpoint.Manifest, err error) {
 	runs, err := s.runs(ctx)
 	if err != nil {
@@ -350,7 +348,7 @@ func (s *rankStore) newest(ctx context.Context, jobs []*control.Job, end *ending
 		}
 		for _, c := range list {
 			m := c.Manifest
-			if end != nil && s.hasUsersModel() && !end.hasBuild(saved.PointOf(m).Sample.Build) {
+			if end != nil && !s.hasLedTo(m, end) {
 				continue
 			}
 			unreadable := slices.ContainsFunc(jobs, func(j *control.Job) bool {
@@ -362,6 +360,15 @@ func (s *rankStore) newest(ctx context.Context, jobs []*control.Job, end *ending
 		}
 	}
 	return from, best, nil
+}
+
+// hasLedTo reports whether a checkpoint has the end and one of the programs of a final ending.
+func (s *rankStore) hasLedTo(m *checkpoint.Manifest, e *ending) bool {
+	isAuthor := func(b spotcheck.Build) bool { return b.Hash == saved.PointOf(m).Sample.Build }
+	if s.hasUsersModel() && e.Sample != nil && !slices.ContainsFunc(e.Sample.Builds(), isAuthor) {
+		return false
+	}
+	return !s.endsEarlier(m.Scenario)
 }
 
 // prune removes the runs that earlier clusters named state.Cluster have archived, except the run in

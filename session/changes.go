@@ -3,11 +3,8 @@ package session
 import (
 	"cmp"
 	"context"
-	"errors"
-	"fmt"
 	"reflect"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/simnode/simnode/control"
@@ -16,8 +13,6 @@ import (
 	"github.com/simnode/simnode/internal/setting"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/saved"
-	"github.com/simnode/simnode/scenario"
-	"github.com/simnode/simnode/sim"
 )
 
 // replan sets up the run in a run directory, with the changes that the options request. It
@@ -72,7 +67,7 @@ func (w *workspace) replan(ctx context.Context, d *saved.Dir) (p *plan.Plan, err
 		if p, err = loader.Unpack(ctx, d); err != nil {
 			return nil, err
 		}
-		if err := sameRun(was.Scenario, p.Scenario); err != nil {
+		if err := plan.CheckSameRun(was.Scenario, p.Scenario); err != nil {
 			return nil, d.Errorf("%v: only end, pace, record and the number of regions and workers may change; for other changes, start a new run", err)
 		}
 		if was.Program.End != p.Program.End && p.Program.DependsOnEnd() {
@@ -111,57 +106,10 @@ func override(s *saved.Settings, o *Options) {
 	s.SetValues(o.Values().Over(s.Values()))
 }
 
-// sameRun returns an error that lists the differences between two scenarios that a resume does not
-// allow.
-func sameRun(was, now *scenario.Scenario) error {
-	var list []string
-	differs := func(what string, a, b any) {
-		if a != b {
-			list = append(list, fmt.Sprintf("%s was %v and is now %v", what, a, b))
-		}
-	}
-	differs("model", was.Model.Name, now.Model.Name)
-	differs("title", strconv.Quote(was.Title), strconv.Quote(now.Title))
-	differs("seed", was.Seed, now.Seed)
-	differs("warm_up", was.Program.WarmUp, now.Program.WarmUp)
-	differs("space", was.Space, now.Space)
-	for i, s := range was.Settings {
-		if i < len(now.Settings) {
-			differs("params."+s.Name, s.Text, now.Settings[i].Text)
-		}
-	}
-	for _, set := range now.Set {
-		if strings.HasPrefix(strings.TrimSpace(set), "mappings") && !slices.Contains(was.Set, set) {
-			list = append(list, "the mappings of tables differ")
-			break
-		}
-	}
-	if !reflect.DeepEqual(was.Program.Journal.All(), now.Program.Journal.All()) {
-		list = append(list, "the table of inputs differs")
-	}
-	if len(list) > 0 {
-		return errors.New(strings.Join(list, "; "))
-	}
-	if was.Program.End != now.Program.End && !sameSetup(was.Program, now.Program) {
-		return fmt.Errorf("with end %v instead of %v, model %s has different initial entities or events", now.Program.End, was.Program.End, was.Model.Name)
-	}
-	return nil
-}
-
 // sameRecording reports whether two plans of one run write the same files.
 func sameRecording(a, b *plan.Plan) bool {
 	p, q := a.Program, b.Program
 	sameTimeline := p.Interval == q.Interval && slices.Equal(p.ByLabel, q.ByLabel)
 	return sameTimeline && p.ExactSums == q.ExactSums && reflect.DeepEqual(a.Record, b.Record) &&
 		reflect.DeepEqual(p.Tracks, q.Tracks) && a.AgentRecord == b.AgentRecord
-}
-
-// sameSetup reports whether two programs start with the same limits, entities and events.
-func sameSetup(a, b *sim.Program) bool {
-	// A run that may last longer than planned stops itself, but need not once it is given an end.
-	sameStops := a.StopEvery == b.StopEvery || a.Horizon(0) < a.End
-	if a.Limits != b.Limits || !sameStops || !slices.Equal(a.EntityKind, b.EntityKind) || !slices.Equal(a.EntityPos, b.EntityPos) {
-		return false
-	}
-	return a.StatesDigest() == b.StatesDigest()
 }

@@ -9,8 +9,16 @@ import (
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/usage"
 )
+
+func identityOf(d *saved.Dir) (scenario.Identity, error) {
+	bundle, err := d.Bundle()
+	run := d.Settings.Identity(bundle)
+	run.Options.Tables = d.Tables()
+	return run, err
+}
 
 // checkSameRun returns an error unless given is nil or the run in the run directory.
 func (w *workspace) checkSameRun(ctx context.Context, given *plan.Plan) error {
@@ -18,12 +26,10 @@ func (w *workspace) checkSameRun(ctx context.Context, given *plan.Plan) error {
 		return nil
 	}
 	d := w.dir
-	bundle, err := d.Bundle()
+	run, err := identityOf(d)
 	if err != nil {
 		return err
 	}
-	run := d.Settings.Identity(bundle)
-	run.Options.Tables = d.Tables()
 	note, err := given.Match(ctx, run, w.Models)
 	if err != nil {
 		how := strconv.Quote("resume " + usage.Quote(d.Path))
@@ -31,8 +37,8 @@ func (w *workspace) checkSameRun(ctx context.Context, given *plan.Plan) error {
 			how = "the program that started it"
 		}
 		return d.Errorf("it contains another run, of %s (model %s; %v): %w needs the same model, "+
-			"seed, end, parameters and input files; continue that run with %s, start over with %w, "+
-			"or choose another directory",
+			"seed, parameters and input files, and no earlier end; continue that run with %s, "+
+			"start over with %w, or choose another directory",
 			d.Settings.Name, d.Settings.Model, err, diagnosis.Flag("--resume"), how, diagnosis.Flag("--fresh"))
 	}
 	if note != "" && d.Finished() { // Any other run has it among its warnings.
@@ -51,7 +57,11 @@ func (w *workspace) adoptArchived(ctx context.Context, found *saved.Archived, ow
 	}
 	s := found.Settings
 	other := &archive.OtherRunError{Where: found.Where, Have: s.ID, Want: own.ID}
-	switch _, err := w.plan.Match(ctx, s.Identity(bundle), w.Models); {
+	_, err = w.plan.Match(ctx, s.Identity(bundle), w.Models)
+	if err != nil && w.Resume && plan.DiffersInEndAlone(s.Identity(bundle), w.plan.Identity(w.Models), w.plan.Program.End) {
+		err = nil // askLaterEnd decides
+	}
+	switch {
 	case err != nil:
 		return usage.Errorf("%w (%v)", other, err)
 	case w.Resume && found.Checkpoints > 0:

@@ -1,12 +1,14 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/lbts"
@@ -14,7 +16,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// This file continues a finished run to a later end.
+// This file continues a run to a later end.
 
 // endOptions returns only the options that set the end, or nil if there are none.
 func (o *Options) endOptions() *Options {
@@ -30,15 +32,11 @@ func (o *Options) endOptions() *Options {
 	return &only
 }
 
-// askLaterEnd sets w.continues if the run has finished and the options give it a later end. It
-// changes the end in the settings in memory only. given is the plan of run --resume, or nil.
-func (w *workspace) askLaterEnd(ctx context.Context, given *plan.Plan) error {
-	d, asked := w.dir, w.endOptions()
-	if !d.Finished() || asked == nil {
-		return nil
-	}
-	finished, err := d.Summary()
-	if err != nil || (given != nil && given.Program.End <= finished.End) {
+// askLaterEnd gives the run in d the later end that the command asks for, in memory only, and sets
+// w.continues if the run has finished. given is the plan of run --resume, or nil.
+func (w *workspace) askLaterEnd(ctx context.Context, d *saved.Dir, given *plan.Plan) error {
+	asked, err := w.askedEnd(d, given)
+	if asked == nil {
 		return err
 	}
 	was, err := outlines(w.Models).Load(ctx, d)
@@ -51,20 +49,51 @@ func (w *workspace) askLaterEnd(ctx context.Context, given *plan.Plan) error {
 	if err != nil {
 		return err
 	}
-	if later.Program.End == was.Program.End {
+	if later.Program.End == was.Program.End && given == nil {
 		w.End = "" // A repeated command gets the summary again.
 		return nil
 	}
-	if later.Program.End <= finished.End {
-		return nil
+	if d.Finished() {
+		if err := w.continueFinished(was, later); err != nil || w.continues == nil {
+			return err
+		}
+	} else if err := plan.CheckLaterEnd(was, later); err != nil {
+		return d.Errorf("its run ends at %v, and cannot be continued to %v: %v: keep that end, or start "+
+			"over with %w", was.Program.End, later.Program.End, err, diagnosis.Flag("--fresh"))
+	}
+	d.Settings = trial.Settings
+	d.Settings.Hash = later.HexHash()
+	d.Settings.Declarations = later.Declarations
+	return nil
+}
+
+// askedEnd returns the options that give the run in d another end, or nil. For the resume of an
+// unfinished run, the end is an override like any other.
+func (w *workspace) askedEnd(d *saved.Dir, given *plan.Plan) (*Options, error) {
+	if given == nil && d.Finished() {
+		return w.endOptions(), nil
+	}
+	if given == nil || given.HexHash() == d.Settings.Hash {
+		return nil, nil
+	}
+	run, err := identityOf(d)
+	if err != nil || !plan.DiffersInEndAlone(run, given.Identity(w.Models), given.Program.End) {
+		return nil, err
+	}
+	return &Options{End: cmp.Or(w.End, plan.EndText(given.Program.End))}, nil
+}
+
+// continueFinished sets w.continues if the finished run has not reached the end of later.
+func (w *workspace) continueFinished(was, later *plan.Plan) error {
+	d := w.dir
+	finished, err := d.Summary()
+	if err != nil || later.Program.End <= finished.End {
+		return err
 	}
 	if why := w.whyNotLater(was, later, finished.End); why != "" {
 		return d.Errorf("the run has finished at %v, and cannot be continued to %v: %s: "+
 			"start a new run with that end", finished.End, later.Program.End, why)
 	}
-	d.Settings = trial.Settings
-	d.Settings.Hash = later.HexHash()
-	d.Settings.Declarations = later.Declarations
 	w.continues = finished
 	if !d.HasOutput(finished) {
 		return nil
@@ -86,7 +115,7 @@ func (w *workspace) whyNotLater(was, later *plan.Plan, reached sim.Time) string 
 		}
 		return dependsOnEnd(was) + ", so --at cannot be used"
 	}
-	if err := sameRun(was.Scenario, later.Scenario); err != nil {
+	if err := plan.CheckSameRun(was.Scenario, later.Scenario); err != nil {
 		return err.Error()
 	}
 	return ""

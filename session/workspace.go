@@ -178,6 +178,9 @@ func (w *workspace) restore(ctx context.Context, where, out string) error {
 			return err
 		}
 		trial := *d
+		if err := w.askLaterEnd(ctx, &trial, w.plan); err != nil {
+			return err
+		}
 		p, err := w.replan(ctx, &trial)
 		if err == nil {
 			err = w.accept(p)
@@ -205,7 +208,7 @@ func (w *workspace) resume(ctx context.Context) (err error) {
 	if given != nil {
 		w.acceptWarnings = new(given.AcceptWarnings)
 	}
-	if err := w.askLaterEnd(ctx, given); err != nil {
+	if err := w.askLaterEnd(ctx, d, given); err != nil {
 		return err
 	}
 	if err := w.checkSameRun(ctx, given); err != nil {
