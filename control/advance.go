@@ -36,7 +36,7 @@ func (c *conductor) advance() {
 	}
 	c.steer()
 	r.timekeeper.Note(&r.pace, c.clock.now, r.standing())
-	floor := min(r.reached(), r.closingTime(), r.restingTime())
+	floor := min(r.reached(), r.closingTime(), r.restingTime(), r.owedTime())
 	c.scheduleCheckpoint(floor)
 	r.advanceCutForBalance()
 	r.updateLimit(c.clock.now)
@@ -51,7 +51,7 @@ func (c *conductor) advance() {
 		return
 	case floor < r.cap || r.held(floor):
 	case r.stopAt <= floor && r.stopAt < r.shape.End && r.stopAsked():
-		if !c.awaitsLeaving(r.stopAt) {
+		if !r.awaitsCommit() && !c.awaitsLeaving(r.stopAt) {
 			c.finishAt(r.stopAt, EndStopped, "")
 		}
 		return
@@ -60,12 +60,13 @@ func (c *conductor) advance() {
 		if at < r.shape.End {
 			how = EndInterrupted
 		}
-		if !r.awaitsClosing() && !c.awaitsLeaving(at) {
+		if !r.awaitsCommit() && !c.awaitsLeaving(at) {
 			c.finishAt(at, how, "")
 		}
 		return
 	case r.checkpoints.due && !r.checkpointReady(): // its number is not reserved yet
-	case floor == r.closingTime() && !r.checkpoints.due: // another is open, or the job is not running yet
+	case floor == min(r.closingTime(), r.owedTime()) && !r.checkpoints.due:
+		// Another is open, or the job is not running yet.
 	case r.solver.Drained() && c.planned(floor):
 		c.startCut(floor)
 		return

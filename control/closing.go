@@ -15,10 +15,10 @@ func (r *run) closingTime() sim.Time {
 	return at
 }
 
-// awaitsClosing reports whether the end must wait for the closing checkpoint to be committed or
-// abandoned.
-func (r *run) awaitsClosing() bool {
-	return r.checkpoints.closing && r.checkpoints.open != nil && !r.stopping
+// awaitsCommit reports whether the end must wait for the closing checkpoint, or the last one by
+// simulated time, to be committed or abandoned.
+func (r *run) awaitsCommit() bool {
+	return (r.checkpoints.closing || r.takesEvery()) && r.checkpoints.open != nil && !r.stopping
 }
 
 // A checkpoint must lie before the end of its run. A run is therefore granted its last instant only

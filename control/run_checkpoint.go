@@ -94,6 +94,22 @@ func (r *run) nextCheckpointTime(t sim.Time) sim.Time {
 	return r.checkpoints.simAt
 }
 
+// takesEvery reports whether the run must not skip a checkpoint by simulated time. One whose
+// checkpoints fail goes on without them.
+func (r *run) takesEvery() bool {
+	isEnding := r.stopping || r.failure != nil
+	return r.job.Spec.Checkpoints.EverySim > 0 && r.job.Pace == 0 && !r.checkpoints.failing && !isEnding
+}
+
+// owedTime returns the time at which the run must stay until it has started a checkpoint there, or
+// sim.Never. None is owed after the last event.
+func (r *run) owedTime() sim.Time {
+	if !r.takesEvery() || r.reached() >= lbts.ClosingTime(r.shape.End) {
+		return sim.Never
+	}
+	return r.checkpoints.simAt
+}
+
 // scheduleCheckpoint decides whether a checkpoint is due, and if so proposes to reserve its number
 // in the log. With Checkpoints.EverySim, it reserves the number in advance.
 func (c *conductor) scheduleCheckpoint(floor sim.Time) {

@@ -313,7 +313,7 @@ func (w *world) changeCost() uint64 {
 // that is being written delays that, since it reads the regions.
 func (c *localRun) isChangeDue() bool {
 	s := c.saver
-	return c.chooser != nil && c.chooser.wanted > 0 && (s == nil || (!s.saving && s.taken == nil))
+	return c.chooser != nil && c.chooser.wanted > 0 && (s == nil || !s.isBusy())
 }
 
 // complete adds to an outcome what the run did in earlier regions. Their load is divided evenly

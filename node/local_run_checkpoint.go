@@ -13,7 +13,8 @@ import (
 // Checkpoints configures when a single-process run takes checkpoints and how they are written. It
 // does not affect results.
 type Checkpoints struct {
-	// Every is the simulated time between checkpoints; 0 disables periodic checkpoints.
+	// Every is the simulated time between checkpoints; 0 disables periodic checkpoints. An unpaced
+	// run takes one at each multiple up to its last event, and waits there for the previous one.
 	Every sim.Duration
 	// Due, if not nil, is polled several times a second and reports whether to take a checkpoint
 	// now. A checkpoint that falls due while another is being written is taken afterwards.
@@ -87,6 +88,19 @@ func newSaver(o *Checkpoints, at, end sim.Time) *saver {
 	return s
 }
 
+// isBusy reports whether a checkpoint is in progress.
+func (s *saver) isBusy() bool { return s.saving || s.taken != nil }
+
+// takesEvery reports whether the run must not skip a periodic checkpoint.
+func (c *localRun) takesEvery() bool {
+	return c.saver != nil && c.saver.Every > 0 && !c.speed.followsClock()
+}
+
+// awaitsCheckpoint reports whether the end must wait, since it would cancel a periodic checkpoint.
+func (c *localRun) awaitsCheckpoint() bool {
+	return c.takesEvery() && c.saver.isBusy() && !c.interrupted
+}
+
 // isClosingDue reports whether the run has reached the time of its closing checkpoint.
 func (c *localRun) isClosingDue(floor sim.Time) bool {
 	s := c.saver
@@ -96,7 +110,7 @@ func (c *localRun) isClosingDue(floor sim.Time) bool {
 // cutForClosing starts the closing checkpoint. It reports false if that has to wait for another.
 func (c *localRun) cutForClosing() bool {
 	s := c.saver
-	if s.saving || s.taken != nil {
+	if s.isBusy() {
 		return false
 	}
 	at := s.closeAt
@@ -116,7 +130,7 @@ func (s *saver) isDue(t sim.Time) bool {
 		s.wanted = true
 		s.next = lbts.NextMultiple(t, s.Every)
 	}
-	return s.wanted && !s.saving && s.taken == nil
+	return s.wanted && !s.isBusy()
 }
 
 // pollCheckpoint polls Due, and forces a cut if a checkpoint is wanted and none is in progress.
@@ -128,7 +142,7 @@ func (c *localRun) pollCheckpoint() {
 	due := s.Due != nil && s.Due()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if s.wanted = s.wanted || due; s.wanted && !s.saving && s.taken == nil && !c.interrupted && !c.over {
+	if s.wanted = s.wanted || due; s.wanted && !s.isBusy() && !c.interrupted && !c.over {
 		c.setHold(true)
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync/atomic"
 	"time"
 
 	"github.com/simnode/simnode/archive"
@@ -71,23 +70,16 @@ func LookAt(ctx context.Context, where string) (found *Archived, err error) {
 }
 
 // archiver copies a Writer's checkpoints to the archive in the background. If several are committed
-// during one copy, only the newest is copied next.
+// during one copy, only the newest is copied next, after any that Policy.KeepEvery retains.
 type archiver struct {
 	w      *Writer
 	store  *checkpoint.Store
 	out    string
 	to     *archive.Archive
 	copier *Copier // nil until the archive has been reached
-	// next is the checkpoint that waits to be copied, or nil.
-	next   atomic.Pointer[heldCheckpoint]
+	queue  copyQueue
 	loop   *wait.Loop
 	cancel context.CancelFunc
-}
-
-// heldCheckpoint is a checkpoint that is protected from pruning until release is called.
-type heldCheckpoint struct {
-	*checkpoint.Manifest
-	release func()
 }
 
 // OpenArchive starts copying checkpoints to the run's archive, if it has one. An unreachable
@@ -110,7 +102,7 @@ func (w *Writer) OpenArchive(ctx context.Context, required bool) error {
 		w.notify(fmt.Sprintf("archive %s cannot be used: %v; the run continues and will retry at each checkpoint", to, err))
 	}
 	ctx, a.cancel = context.WithCancel(context.WithoutCancel(ctx))
-	a.loop = wait.Start(wait.Schedule{}, func(previous error) error { return a.copyNext(ctx, previous) })
+	a.loop = wait.Start(wait.Schedule{}, func(previous error) error { return a.copyQueued(ctx, previous) })
 	w.archiver = a
 	return nil
 }
@@ -137,35 +129,53 @@ func (a *archiver) begin(ctx context.Context) error {
 	return nil
 }
 
-// offer queues a checkpoint for copying, replacing any that is already queued. It does nothing if
-// the store refuses to hold the checkpoint.
+// offer queues a checkpoint for copying. It does nothing if the store refuses to hold it.
 func (a *archiver) offer(m *checkpoint.Manifest) {
 	release, err := a.store.Hold(m.Number)
 	if err != nil {
 		return // already pruned, so a newer checkpoint exists
 	}
-	if old := a.next.Swap(&heldCheckpoint{m, release}); old != nil {
-		old.release()
-	}
+	a.queue.push(heldCheckpoint{m, release}, uint64(a.w.run.Settings.Policy.KeepEvery))
 	a.loop.Wake()
 }
 
-// copyNext copies the queued checkpoint. It tells the user of each failure, and of a recovery.
-func (a *archiver) copyNext(ctx context.Context, previous error) error {
-	m := a.next.Swap(nil)
-	if m == nil { // the attempt before has taken it
-		return previous
+// copyQueued copies the queued checkpoints. It tells the user of each failure, and of a recovery.
+func (a *archiver) copyQueued(ctx context.Context, previous error) error {
+	for m, ok := a.queue.pop(); ok; m, ok = a.queue.pop() {
+		err := a.copy(ctx, m.Manifest)
+		m.release()
+		switch {
+		case ctx.Err() != nil: // CloseArchive has reported the cancellation
+		case err != nil:
+			a.w.notify(fmt.Sprintf("checkpoint %d was not copied to archive %s: %v; will retry at the next checkpoint", m.Number, a.to, err))
+			a.skipToNewest()
+		case previous != nil:
+			a.w.notify(fmt.Sprintf("archiving recovered: checkpoint %d at %v", m.Number, spoken.Time(m.At)))
+		}
+		previous = err
 	}
-	err := a.copy(ctx, m.Manifest)
-	m.release()
-	switch {
-	case ctx.Err() != nil: // CloseArchive has reported the cancellation
-	case err != nil:
-		a.w.notify(fmt.Sprintf("checkpoint %d was not copied to archive %s: %v; will retry at the next checkpoint", m.Number, a.to, err))
-	case previous != nil:
-		a.w.notify(fmt.Sprintf("archiving recovered: checkpoint %d at %v", m.Number, spoken.Time(m.At)))
+	return previous
+}
+
+func (a *archiver) skipToNewest() {
+	if n := a.queue.dropOlder(); n > 0 {
+		a.w.notify(fmt.Sprintf("archive %s has fallen behind, and will lack %d of the kept checkpoints", a.to, n))
 	}
-	return err
+}
+
+// catchUp waits for the copies of all but the newest checkpoint, and returns the time that is left
+// for that one. After a closing checkpoint, each copy has the timeout. Otherwise they share half.
+func (a *archiver) catchUp(timeout time.Duration) time.Duration {
+	defer a.skipToNewest()
+	began := time.Now()
+	if !a.queue.endsWithClosing() {
+		a.queue.await(1, timeout/2)
+		return timeout - time.Since(began)
+	}
+	for n := a.queue.len(); n > 1 && a.queue.await(n-1, timeout); {
+		n = a.queue.len()
+	}
+	return timeout
 }
 
 func (a *archiver) copy(ctx context.Context, m *checkpoint.Manifest) (err error) {
@@ -207,6 +217,7 @@ func (w *Writer) CloseArchive(timeout time.Duration) {
 		return
 	}
 	defer a.cancel()
+	timeout = a.catchUp(timeout)
 	done := a.loop.Stop()
 	endsWithin := func(d time.Duration) bool { return wait.Within(context.Background(), d, done) }
 	if newest := w.Newest(); newest != nil && newest.Number > w.after && !endsWithin(min(timeout, lingerTimeout)) {

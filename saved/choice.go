@@ -66,8 +66,7 @@ func (c Choice) among(where string, list []*checkpoint.Manifest) (*checkpoint.Ma
 	if c.Number == Latest {
 		wanted = fmt.Sprintf("at %v", c.At)
 	}
-	return nil, lacksCheckpoint("%s has no checkpoint %s, only %s: choose one of them, or %w; "+
-		"a run that is faster than it can save also needs --pace",
+	return nil, lacksCheckpoint("%s has no checkpoint %s, only %s: choose one of them, or %w",
 		archive.Shown(where), wanted, strings.Join(have, ", "),
 		diagnosis.KeepCheckpoints.As("run with --checkpoint-every-sim and --keep-every 1"))
 }

@@ -17,7 +17,6 @@ import (
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
@@ -30,27 +29,6 @@ import (
 
 func takesCheckpoints(spec control.Spec) bool {
 	return spec.Checkpoints.Every > 0 || spec.Checkpoints.EverySim > 0
-}
-
-// awaitClosing waits until the job's closing checkpoint is in the archive, since the end of the job
-// removes what the copy needs. It gives up once a copy has failed.
-func (e *executorHost) awaitClosing(s *task) {
-	if !e.takesClosing || e.readLog(s.ctx) != nil {
-		return
-	}
-	ctx, cancel := context.WithTimeout(s.ctx, e.archive.times.Copy)
-	defer cancel()
-	for range wait.Poll(ctx, minPollInterval/5) {
-		job := e.job(s.job.ID)
-		if job == nil || len(job.Checkpoints) == 0 || e.archive.failing.Load() {
-			return
-		}
-		last := job.Checkpoints[len(job.Checkpoints)-1]
-		isPending := last.Epoch == s.job.Epoch && archivedUpTo(job) != last.Number
-		if !isPending || last.At != lbts.ClosingTime(s.run.End) {
-			return
-		}
-	}
 }
 
 // withOwnResults returns the ending of a finished run with this program's results. If it cannot
