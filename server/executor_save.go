@@ -94,6 +94,7 @@ func (e *executor) beginSave(
 		if c := e.copies; v.err == nil && partner == "" && c != nil && !c.config.Control.Disposable {
 			holder = c.findHolder(ctx, s.job, v.part, began)
 		}
+		e.awaitKept(ctx, s)
 		done(v.part, holder, v.err)
 	})
 	return nil
