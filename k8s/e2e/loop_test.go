@@ -66,7 +66,6 @@ func (s *shop) wantTakings(run *step, price int) {
 //simnode:norace it needs a real Kubernetes, whose pods run another build
 func TestRunEditForkAndAddReplications(t *testing.T) {
 	s := newShop(t)
-	// A run that is faster than it can save skips checkpoints, but never its first.
 	const weekly = "--checkpoint-every-sim 7d --keep-every 1"
 	const base = "--ranks 2 " + weekly
 
