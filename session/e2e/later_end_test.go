@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -148,6 +149,87 @@ func TestFinishedRunContinuesToALaterEnd(t *testing.T) {
 			b.expectAsPlanned(got, next.End)
 			if b.first.Set == nil {
 				b.expectAsPlanned(b.run(session.Options{Data: next.Data, End: "2 h", Regions: 1}), "2 h")
+			}
+		})
+	}
+}
+
+// endIn edits the end in the scenario file.
+func (b *belfry) endIn(end string) {
+	text, err := os.ReadFile(b.first.File)
+	check(b, err)
+	text = regexp.MustCompile(`end: .*`).ReplaceAll(text, []byte("end: "+end))
+	check(b, os.WriteFile(b.first.File, text, 0o666))
+}
+
+// stopEarly leaves the run unfinished.
+func (b *belfry) stopEarly() {
+	o := b.first
+	o.Pace = "0.001"
+	run := b.start(o)
+	until(b.T, run, func(p session.Progress) bool { return p.Phase == control.Running })
+	stopForResume(b.T, run)
+	b.first.Pace = "none"
+}
+
+func TestALaterEndInTheFileContinuesTheRun(t *testing.T) {
+	for name, begin := range map[string]func(*belfry){
+		"finished":   func(b *belfry) { b.run(b.first) },
+		"unfinished": (*belfry).stopEarly,
+		"archive": func(b *belfry) {
+			b.first.Checkpoints.Archive = b.TempDir()
+			b.run(b.first)
+			b.first.Data, b.first.Out = b.TempDir(), b.TempDir()
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			b := newBelfry(t)
+			b.first.Resume = true
+			begin(b)
+			b.endIn("30 min")
+			if _, err := b.start(b.first).Wait(t.Context()); !usage.Is(err) {
+				t.Errorf("an earlier end: %v", err)
+			}
+			b.endIn("100 min")
+			for range 2 {
+				got := b.run(b.first)
+				if n := b.early.Load(); n > 0 && name != "unfinished" {
+					t.Errorf("%d events of the first hour were handled again", n)
+				}
+				b.expectAsPlanned(got, "")
+			}
+		})
+	}
+}
+
+func TestAnUnfinishedRunWhoseSetupReadsTheEndRefusesALaterOneInTheFile(t *testing.T) {
+	b := newBelfry(t)
+	b.first.Resume, b.first.Set = true, []string{"params.quirk=reads"}
+	b.stopEarly()
+	b.endIn("2 h")
+	if _, err := b.start(b.first).Wait(t.Context()); !usage.Is(err) || !strings.Contains(err.Error(), "depends on the end") {
+		t.Errorf("error %v", err)
+	}
+	b.endIn("1 h")
+	b.expectAsPlanned(b.run(b.first), "")
+}
+
+func TestAnUnpacedRunStoresEveryCheckpointBySimulatedTime(t *testing.T) {
+	for _, nodes := range []int{0, 2} {
+		t.Run(fmt.Sprint(nodes, " nodes"), func(t *testing.T) {
+			if nodes > 0 {
+				tier.Full(t)
+			}
+			b := newBelfry(t)
+			const every = 40 * sim.Second // some intervals have no event
+			b.first.End, b.first.Nodes = "301 s", nodes
+			b.first.Checkpoints = saved.Policy{EverySim: every, KeepEvery: 1, Archive: b.TempDir()}
+			b.expectAsPlanned(b.run(b.first), b.first.End)
+			for at := every; at < 5*sim.Minute; at += every {
+				_, number, err := saved.Choice{At: sim.Time(at)}.FindArchived(t.Context(), b.first.Checkpoints.Archive)
+				if err != nil || number != uint64(at/every) {
+					t.Errorf("at %v: checkpoint %d, %v", at, number, err)
+				}
 			}
 		})
 	}
