@@ -18,8 +18,14 @@ program:
   name: model
   # The SHA-256 of its executable for amd64, arm64 or both, such as {amd64: 9f86d0...}. Empty means the image's program.
   sha256: {}
+  # Its builds, with commas, which count as one program.
+  builds: ""
 # Set by "simnode k8s run": describes the program that has started the Job. Pods with another model refuse to run.
 client: ""
+# Set by "simnode k8s run": the user whose study this is. Others need --take-over to replace, stop or delete it.
+owner: ""
+# Also use the stored work of another program. Otherwise a run or a sweep of your own Go model computes anew after an edit.
+resume: false
 
 # Number of pods of a run or a cluster.
 ranks: 3

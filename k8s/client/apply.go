@@ -13,6 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
+	"github.com/simnode/simnode/internal/base/version"
+	"github.com/simnode/simnode/internal/run/attempts"
 	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/usage"
@@ -119,7 +121,7 @@ func (c *Client) launch(ctx context.Context, r release, upload *Upload) error {
 	if err := c.checkClaimExists(ctx, job, others); err != nil {
 		return err
 	}
-	if err := c.create(ctx, last, dryRun, nil); err != nil {
+	if err := c.createJob(ctx, last, dryRun, nil); err != nil {
 		return err
 	}
 	if err := c.awaitEarlierPods(ctx, job.Name); err != nil {
@@ -141,7 +143,7 @@ func (c *Client) launch(ctx context.Context, r release, upload *Upload) error {
 		}
 	}
 	var created batchJob
-	if err := c.create(ctx, last, forReal, &created); err != nil {
+	if err := c.createJob(ctx, last, forReal, &created); err != nil {
 		return err
 	}
 	// The job runs, and an interrupt must not leave its objects without an owner.
@@ -215,7 +217,7 @@ func identify(o unstructured.Unstructured) (*batchJob, error) {
 }
 
 // withoutOwnFacts returns a pod template without the variables by which the chart tells a pod its
-// address, its Job and its client. Jobs of older charts lack them, and are the same jobs.
+// address, its Job, its client and its owner. Jobs of older charts lack them, and are the same jobs.
 func withoutOwnFacts(template any) any {
 	var pod map[string]any
 	if data, err := json.Marshal(template); err != nil || utiljson.Unmarshal(data, &pod) != nil {
@@ -228,7 +230,9 @@ func withoutOwnFacts(template any) any {
 		env, _ := container["env"].([]any)
 		env = slices.DeleteFunc(env, func(v any) bool {
 			variable, _ := v.(map[string]any)
-			facts := []any{"SIMNODE_POD_IP", "SIMNODE_BATCH_JOB", spotcheck.Variable}
+			facts := []any{
+				"SIMNODE_POD_IP", "SIMNODE_BATCH_JOB", spotcheck.Variable, version.BuildsVariable, attempts.OwnerVariable,
+			}
 			return slices.Contains(facts, variable["name"]) || variable["value"] == "[$(SIMNODE_POD_IP)]:7374"
 		})
 		if delete(container, "env"); len(env) > 0 {

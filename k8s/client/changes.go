@@ -28,18 +28,16 @@ const scenarioMount = "/scenario/"
 //
 // It refuses another study only for a job that is known to hold one. Any other job says nothing
 // about the store, where an earlier one may have worked, so that is left to the pods of next.
+// isAnew is set if those pods will set the stored work aside, whatever its scenario.
 func (c *Client) judge(
-	ctx context.Context, order *study.Order, old *Job, next *batchJob,
+	ctx context.Context, order *study.Order, old *Job, next *batchJob, isAnew bool,
 ) (news string, err error) {
 	news = fmt.Sprintf("replacing job %s (%s)", old.Name, old.State)
 	changes := changedSettings(old.object, next)
 	if len(changes) == 0 && old.Reason != "" { // the user may not have seen it
 		news = fmt.Sprintf("replacing job %s (failed: %s)", old.Name, old.Reason)
 	}
-	if order.Fresh {
-		return withDetails(news+" to start over", changes), nil
-	}
-	active := old.State == Running && old.object.DeletionTimestamp == nil
+	active := old.isRunning()
 	refusal := fmt.Sprintf("job %s in namespace %s (%s)", old.Name, c.Namespace, old.State)
 	stopArgs := old.Name
 	if old.object.Labels[queueLabel] != "" {
@@ -53,6 +51,9 @@ func (c *Client) judge(
 				refusal, moved, stop)
 		}
 		return withDetails(news, append(changes, moved, "the earlier place keeps its data")), nil
+	}
+	if isAnew && changedShape(old.object, next) == "" {
+		return withDetails(news, changes), nil
 	}
 	difference := c.otherStudy(ctx, order.Given, old, next)
 	bothSweeps := old.Shape == "sweep" && next.Labels[componentLabel] == "sweep"

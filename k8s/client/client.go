@@ -14,6 +14,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -56,6 +57,8 @@ type Client struct {
 	config *rest.Config
 	rest   *rest.RESTClient
 	notify func(string)
+	// kubeconfigUser is the name of the context's user, which the cluster may know by another.
+	kubeconfigUser string
 	// poll is the minimum interval between two polls in await.
 	poll time.Duration
 	// outageTimeout is how long await tolerates an unreachable server.
@@ -96,6 +99,9 @@ func Open(o Options) (*Client, error) {
 			strings.Join(rules.GetLoadingPrecedence(), ", "))
 	}
 	c := &Client{notify: o.Notify, poll: 500 * time.Millisecond, outageTimeout: 2 * time.Minute, requestTimeout: 30 * time.Second, silence: 5 * time.Second}
+	if context := merged.Contexts[cmp.Or(o.Context, merged.CurrentContext)]; context != nil {
+		c.kubeconfigUser = context.AuthInfo
+	}
 	if c.notify == nil {
 		c.notify = func(string) {}
 	}

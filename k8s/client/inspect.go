@@ -54,6 +54,7 @@ func (c *Client) Inspect(ctx context.Context, j *Job) error {
 	j.Stored = s
 	j.Shape = s.Shape
 	j.State = s.State
+	j.Owner = s.Owner
 	switch names := releasesOf(users[j.place.String()]); {
 	case s.State == Done:
 		if s.Last.Reason != "" && !s.Last.Succeeded {

@@ -57,6 +57,8 @@ type place struct {
 	image string
 	// avoid lists nodes that may be lost.
 	avoid []string
+	// makeRoom, unless nil, is called while a full quota refuses a transfer pod.
+	makeRoom func() error
 }
 
 // where returns the place's path or URL, as pods name it.

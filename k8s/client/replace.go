@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -53,20 +54,21 @@ func (c *Client) CarryOut(
 	if err != nil {
 		return 0, err
 	}
-	var news string
-	if old != nil {
-		alike := r
-		if order.AsBefore != nil {
-			if alike, err = newRelease(order.AsBefore); err != nil {
-				return 0, err
-			}
+	alike := r
+	if old != nil && order.AsBefore != nil {
+		if alike, err = newRelease(order.AsBefore); err != nil {
+			return 0, err
 		}
+	}
+	if old != nil {
 		foreign := identityOf(old.object) == "" // attach refuses it
-		if foreign || (!order.Fresh && old.serves(alike.job)) {
+		isSame := old.serves(alike.job) && !order.IsOther(starterOf(old.object))
+		if foreign || (isSame && !order.Fresh) {
 			order.Identity = identityOf(old.object)
 			return c.attach(ctx, old.object, alike.job, alike.others(), resize)
 		}
-		if news, err = c.judge(ctx, order, old, alike.job); err != nil {
+		what := fmt.Sprintf("job %s in namespace %s (%s)", old.Name, c.Namespace, old.State)
+		if err := checkOwner(order, what, old.Owner); err != nil {
 			return 0, err
 		}
 	}
@@ -74,9 +76,9 @@ func (c *Client) CarryOut(
 		return 0, err
 	}
 	if order.Fresh {
-		err = c.startOver(ctx, old, r.job, news)
-	} else if err = c.checkShape(ctx, old, r.job); err == nil {
-		err = c.retire(ctx, old, news)
+		err = c.startOver(ctx, order, old, alike.job)
+	} else {
+		err = c.makeWay(ctx, order, old, alike.job)
 	}
 	if err != nil {
 		return 0, err
@@ -128,30 +130,38 @@ func (c *Client) checkReplacement(ctx context.Context, old *Job, r release) erro
 	if err := c.checkClaimExists(ctx, r.job, r.others()); err != nil {
 		return err
 	}
-	// The server looks at the name last.
-	if err := c.create(ctx, r.all[len(r.all)-1], dryRun, nil); !apierrors.IsAlreadyExists(err) {
+	// The server looks at the name last, and at the quota before. The old Job will make room there.
+	err := c.create(ctx, r.all[len(r.all)-1], dryRun, nil)
+	if apierrors.IsAlreadyExists(err) || (old != nil && fullQuota(err) != "") {
+		return nil
+	}
+	return err
+}
+
+// makeWay retires a job, which may be nil, unless the order must leave its study alone.
+func (c *Client) makeWay(ctx context.Context, order *study.Order, old *Job, next *batchJob) error {
+	found, err := c.examine(ctx, order, old, next)
+	if err != nil {
 		return err
 	}
-	return nil
+	isAnew := found.other != nil && !order.Resume
+	var news string
+	if old != nil {
+		if news, err = c.judge(ctx, order, old, next, isAnew); err != nil {
+			return err
+		}
+	}
+	if isAnew {
+		c.notify(anewNotice(place{job: next}, found.other))
+	}
+	return c.retire(ctx, old, news)
 }
 
 // checkShape refuses a sweep at the place of a run, and the reverse, since one would overwrite the
-// results of the other. If old, which may be nil, has the same place, judge has decided that.
-func (c *Client) checkShape(ctx context.Context, old *Job, next *batchJob) error {
-	p := place{job: next}
-	if (old != nil && old.place.String() == p.String()) || c.isEmpty(ctx, p) {
-		return nil
-	}
-	var s *Stored
-	err := c.ask(ctx, p, &s, "show", p.where())
-	if errors.As(err, new(*earlierImageError)) {
-		return nil
-	}
-	if err != nil {
-		return fmt.Errorf("looking for an earlier study at %s: %w", p, err)
-	}
-	shape := next.Labels[componentLabel]
-	if s == nil || s.Shape == shape {
+// results of the other. s is what the place holds.
+func checkShape(p place, s *Stored) error {
+	shape := p.job.Labels[componentLabel]
+	if s.Shape == shape {
 		return nil
 	}
 	// A sweep's results would keep an unfinished run from being continued. Without a summary, a place
@@ -177,8 +187,13 @@ func (c *Client) retire(ctx context.Context, old *Job, news string) error {
 }
 
 // startOver retires a job, which may be nil, and deletes the work at the place of the next one.
-func (c *Client) startOver(ctx context.Context, old *Job, next *batchJob, news string) error {
+func (c *Client) startOver(ctx context.Context, order *study.Order, old *Job, next *batchJob) error {
 	p := place{job: next}
+	var news string
+	if old != nil {
+		news = withDetails(fmt.Sprintf("replacing job %s (%s) to start over", old.Name, old.State),
+			changedSettings(old.object, next))
+	}
 	if c.isEmpty(ctx, p) {
 		return c.retire(ctx, old, news)
 	}
@@ -195,9 +210,23 @@ func (c *Client) startOver(ctx context.Context, old *Job, next *batchJob, news s
 	if err := c.checkNoForks(ctx, p); err != nil {
 		return err
 	}
+	retire := sync.OnceValue(func() error { return c.retire(ctx, old, news) })
+	isHere := old != nil && old.place.String() == p.String()
+	if isHere {
+		p.makeRoom = retire
+	}
 	// The pod comes first, so that a wrong image or store shows while the study is untouched.
 	return c.withTransferPod(ctx, p, func(t transfer) error {
-		if err := c.retire(ctx, old, news); err != nil {
+		var was *Stored
+		if err := t.ask(ctx, &was, "show", p.where()); err != nil {
+			return err
+		}
+		if was != nil && !isHere {
+			if err := checkOwner(order, "the study at "+p.String(), was.Owner); err != nil {
+				return err
+			}
+		}
+		if err := retire(); err != nil {
 			return err
 		}
 		if err := c.awaitEarlierPods(ctx, next.Name); err != nil {
@@ -206,7 +235,6 @@ func (c *Client) startOver(ctx context.Context, old *Job, next *batchJob, news s
 		if err := c.checkUnused(ctx, p); err != nil {
 			return err
 		}
-		var was *Stored
 		if err := t.ask(ctx, &was, "delete", p.where()); err != nil {
 			return err
 		}

@@ -14,6 +14,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
+	"github.com/simnode/simnode/internal/run/attempts"
 	"github.com/simnode/simnode/internal/run/study"
 	"github.com/simnode/simnode/usage"
 )
@@ -53,6 +54,8 @@ type Job struct {
 	// Shape is "run" or "sweep".
 	Shape string `json:"shape"`
 	State State  `json:"state"`
+	// Owner comes from the Job or, if that is Gone, from the store.
+	Owner study.Owner `json:"owner,omitempty"`
 	// Ranks is the number of ranks, or of a sweep's parts.
 	Ranks int `json:"ranks"`
 	// Active is the number of them that have a pod.
@@ -326,6 +329,7 @@ func newJob(object *batchJob) *Job {
 		Name: object.Name, Namespace: object.Namespace, Shape: object.Labels[componentLabel], State: Waiting,
 		Ranks: count(object.Spec.Completions), Active: int(object.Status.Active), Succeeded: int(object.Status.Succeeded),
 		Created: object.CreationTimestamp.UTC(), Results: object.Annotations[resultsAnnotation], object: object, place: place{job: object},
+		Owner: study.Owner(variableOf(object, attempts.OwnerVariable)),
 	}
 	switch {
 	case object.DeletionTimestamp != nil:

@@ -18,6 +18,7 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/base/sharing"
 	"github.com/simnode/simnode/internal/run/attempts"
+	"github.com/simnode/simnode/internal/run/study"
 	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/summary"
@@ -64,6 +65,12 @@ type Stored struct {
 	Bytes int64 `json:"bytes"`
 	// Others is the number of other files among those.
 	Others int `json:"other_files,omitempty"`
+	// Programs are those of --build. Only a survey sets them, and includes them in Files and Bytes.
+	Programs study.StoredPrograms `json:"programs,omitzero"`
+	// Owner is the last one for whom pods have worked there.
+	Owner study.Owner `json:"owner,omitempty"`
+	// Program has worked there last. It is nil if none has.
+	Program *study.Program `json:"program,omitempty"`
 	// Last is the last job that has worked there.
 	Last LastJob `json:"last_job,omitzero"`
 }
@@ -195,44 +202,43 @@ func (c *content) describe(ctx context.Context) (_ *Stored, err error) {
 	if c.shape == "" && (c.has(resultsDir+"/ledger/") || c.has(resultsDir+"/"+attempts.Dir+"/")) {
 		s.Shape = "sweep"
 	}
-	if s.Last, err = c.lastJob(ctx); err != nil {
+	history, err := c.attempts(ctx)
+	if err != nil {
 		return nil, err
 	}
+	s.Last = c.lastJob(ctx, history)
+	work := worked(history.Records)
+	s.Owner = ownerOf(work)
+	if len(work) > 0 {
+		s.Program = new(programOf(work[len(work)-1]))
+	} else if c.shape != "" {
+		s.Program = new(study.Program)
+	}
 	switch failed := s.Last.Reason != "" && s.Last.ExitCode != codeInterrupted; {
-	case c.shape != "" && !c.partial:
+	case c.shape != "" && !c.partial && !awaitsResults(work, 0):
 		s.State = Done
 	case failed:
 		s.State = Failed
-	case c.shape != "":
+	case c.shape != "" && c.partial && !awaitsResults(work, codeInterrupted):
 		s.State = Partial
 	}
 	return s, nil
 }
 
-// lastJob reads the attempts of ranks and of parts, since a place may have been used for both.
-func (c *content) lastJob(ctx context.Context) (last LastJob, err error) {
-	for _, dir := range []string{checkpointsDir, resultsDir} {
-		h, err := attempts.Read(ctx, archive.Join(c.where, dir))
-		if err != nil {
-			return last, err
-		}
-		if len(h.Records) == 0 || h.Records[len(h.Records)-1].Started.Before(last.Started) {
-			continue
-		}
-		last = LastJob{UID: h.LastJob(), Started: h.Records[len(h.Records)-1].Started.UTC()}
-		last.Succeeded = slices.ContainsFunc(h.Latest(last.UID), func(r attempts.Record) bool { return r.End != nil && r.End.Code == 0 })
-		if cause := h.Cause(last.UID); cause != nil {
-			last.Reason = cause.Name + ": " + cause.Outcome()
-			if cause.End != nil {
-				last.ExitCode = cause.End.Code
-				last.Reason = cause.End.Diagnosis.Reword(last.Reason, wordRemedy)
-			}
+func (c *content) lastJob(ctx context.Context, h *attempts.History) LastJob {
+	if len(h.Records) == 0 && c.shape == "" {
+		return LastJob{Reason: c.failureOfRanks(ctx)}
+	}
+	last := LastJob{UID: h.LastJob(), Started: startOf(h)}
+	last.Succeeded = slices.ContainsFunc(h.Latest(last.UID), func(r attempts.Record) bool { return r.End != nil && r.End.Code == 0 })
+	if cause := h.Cause(last.UID); cause != nil {
+		last.Reason = cause.Name + ": " + cause.Outcome()
+		if cause.End != nil {
+			last.ExitCode = cause.End.Code
+			last.Reason = cause.End.Diagnosis.Reword(last.Reason, wordRemedy)
 		}
 	}
-	if last.Started.IsZero() && c.shape == "" {
-		last.Reason = c.failureOfRanks(ctx)
-	}
-	return last, nil
+	return last
 }
 
 // failureOfRanks returns the failure in one of the ranks' endings, or "" if it can read none.
@@ -274,7 +280,7 @@ func SurveyStore(ctx context.Context, top string) ([]Stored, error) {
 		names, err := a.Dirs(ctx, dir)
 		if dir != "" && slices.ContainsFunc(names, marksPlace) {
 			var s *Stored
-			if s, err = DescribePlace(ctx, archive.Join(top, dir)); s != nil {
+			if s, err = describeWithPrograms(ctx, archive.Join(top, dir)); s != nil {
 				s.Path = dir
 				found = append(found, *s)
 				names = slices.DeleteFunc(names, marksPlace)
@@ -292,6 +298,23 @@ func SurveyStore(ctx context.Context, top string) ([]Stored, error) {
 	}
 	err = visit("", 0)
 	return found, err
+}
+
+// describeWithPrograms is DescribePlace for a survey. Programs lie outside the place, but are often
+// most of what a study keeps in a store.
+func describeWithPrograms(ctx context.Context, where string) (*Stored, error) {
+	s, err := DescribePlace(ctx, where)
+	if s == nil {
+		return nil, err
+	}
+	sizes, err := tablestore.ProgramSizes(ctx, where)
+	for _, size := range sizes {
+		s.Programs.Files++
+		s.Programs.Bytes += size
+	}
+	s.Files += s.Programs.Files
+	s.Bytes += s.Programs.Bytes
+	return s, err
 }
 
 // marksPlace reports whether a directory of that name may lie directly in a place.

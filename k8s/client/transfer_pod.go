@@ -105,7 +105,14 @@ func (c *Client) withTransferPod(ctx context.Context, p place, use func(transfer
 		if err != nil {
 			return err
 		}
-		if err = c.createTransferPod(ctx, pod, p); err == nil {
+		err = c.awaitQuota(ctx, "a pod to access "+storeName(p), func() error {
+			err := c.createTransferPod(ctx, pod.DeepCopy(), p)
+			if fullQuota(err) != "" && p.makeRoom != nil {
+				return cmp.Or(p.makeRoom(), err)
+			}
+			return err
+		})
+		if err == nil {
 			err = c.awaitTransferPod(ctx, pod.Name, patience)
 		}
 		if err == nil {
@@ -140,7 +147,8 @@ func (c *Client) removeEndedTransferPods(ctx context.Context) {
 }
 
 // createTransferPod creates the pod with the first resources that the namespace admits: small
-// ones, those of the job, or the defaults of a LimitRange.
+// ones, those of the job, or the defaults of a LimitRange. If none is admitted, the error is
+// that of a full quota, provided that there was one.
 func (c *Client) createTransferPod(ctx context.Context, pod *corev1.Pod, p place) error {
 	container := &pod.Spec.Containers[0]
 	small := corev1.ResourceRequirements{ // a quota may demand all four
@@ -153,7 +161,9 @@ func (c *Client) createTransferPod(ctx context.Context, pod *corev1.Pod, p place
 		if !apierrors.IsForbidden(err) && !apierrors.IsInvalid(err) {
 			return err
 		}
-		first = cmp.Or(first, err)
+		if first == nil || (fullQuota(first) == "" && fullQuota(err) != "") {
+			first = err
+		}
 	}
 	return fmt.Errorf("starting a pod to access %s: %w", storeName(p), first)
 }

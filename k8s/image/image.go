@@ -18,6 +18,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/usage"
 )
@@ -44,6 +45,8 @@ type settings struct {
 	WorkingDir   string
 	ExposedPorts map[string]struct{}
 	Entrypoint   []string
+	// Env is set only in an image with several executables.
+	Env []string `json:",omitempty"`
 }
 
 type platform struct {
@@ -87,11 +90,23 @@ func (m Image) Platforms() ([]string, error) {
 
 func (m Image) executables() [][]byte { return append([][]byte{m.Executable}, m.OtherExecutables...) }
 
+// variables tells each of several executables that the others are the same program.
+func (m Image) variables() []string {
+	if len(m.OtherExecutables) == 0 {
+		return nil
+	}
+	var builds []string
+	for _, executable := range m.executables() {
+		builds = append(builds, version.BuildOf(executable))
+	}
+	return []string{version.BuildsVariable + "=" + strings.Join(builds, ",")}
+}
+
 // Write writes the archive and returns the digest of the image's manifest or, with several
 // executables, of its index. For an invalid tag or executable, it writes nothing and returns a
 // usage error.
 func (m Image) Write(w io.Writer) (digest string, err error) {
-	name, version, err := parseTag(m.Tag)
+	name, label, err := parseTag(m.Tag)
 	if err != nil {
 		return "", err
 	}
@@ -105,7 +120,7 @@ func (m Image) Write(w io.Writer) (digest string, err error) {
 	}
 	l := layout{entries: []entry{{"blobs/", 0o755, nil}, {"blobs/sha256/", 0o755, nil}}}
 	for i, executable := range m.executables() {
-		if err := l.addPlatform(platforms[i], m.files(executable, licences)); err != nil {
+		if err := l.addPlatform(platforms[i], m.files(executable, licences), m.variables()); err != nil {
 			return "", err
 		}
 	}
@@ -114,10 +129,10 @@ func (m Image) Write(w io.Writer) (digest string, err error) {
 	if len(l.manifests) > 1 {
 		top = l.addBlob("index.v1+json", encodeIndex(l.manifests...))
 	}
-	tag := name + ":" + version
+	tag := name + ":" + label
 	top.Annotations = map[string]string{
 		"io.containerd.image.name":          tag,
-		"org.opencontainers.image.ref.name": version,
+		"org.opencontainers.image.ref.name": label,
 	}
 	forDocker := map[string]any{
 		"Config":   l.configs[0].path(),
@@ -144,7 +159,7 @@ func (l *layout) addBlob(kind string, data []byte) descriptor {
 	return d
 }
 
-func (l *layout) addPlatform(name string, files []entry) error {
+func (l *layout) addPlatform(name string, files []entry, variables []string) error {
 	var root bytes.Buffer
 	if err := writeTar(&root, files); err != nil {
 		return err
@@ -154,7 +169,7 @@ func (l *layout) addPlatform(name string, files []entry) error {
 	config := l.addBlob("config.v1+json", encode(map[string]any{
 		"architecture": arch, "os": system,
 		"config": settings{
-			User: "65532:65532", WorkingDir: "/data", Entrypoint: []string{"/simnode"},
+			User: "65532:65532", WorkingDir: "/data", Entrypoint: []string{"/simnode"}, Env: variables,
 			ExposedPorts: map[string]struct{}{"7373/tcp": {}, "7374/tcp": {}, "7374/udp": {}, "7375/tcp": {}},
 		},
 		"rootfs": map[string]any{"type": "layers", "diff_ids": []string{layer.Digest}},

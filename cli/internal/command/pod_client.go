@@ -69,12 +69,5 @@ func (e *Env) checkClientOfPart(ctx context.Context, s *sweep.Sweep, unloaded er
 	if unloaded != nil {
 		return explainToClient(client, unloaded)
 	}
-	if err := session.CheckSweepClient(ctx, s, client); err != nil {
-		return explainToClient(client, err)
-	}
-	if s.Spec.Fork != nil { // nobody could repeat its sample from the results alone
-		client = nil
-	}
-	e.life.attempt.SetProgram(spotcheck.Encode(client.OwnSample(s.Template.Model)))
-	return nil
+	return explainToClient(client, session.CheckSweepClient(ctx, s, client))
 }

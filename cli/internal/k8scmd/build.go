@@ -20,7 +20,6 @@ import (
 
 	"github.com/simnode/simnode/cli/internal/command"
 	"github.com/simnode/simnode/internal/base/version"
-	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/internal/run/study"
 	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/k8s"
@@ -175,11 +174,10 @@ func (e *env) addProgram(
 				return err
 			},
 		})
-		if e.own != nil {
-			e.own.alike = append(e.own.alike, spotcheck.Build{Hash: version.BuildOf(executable)})
-		}
+		e.builds = append(e.builds, version.BuildOf(executable))
 	}
-	r.Values["program"] = map[string]any{"name": b.name, "sha256": hashes}
+	builds := strings.Join(e.program().Builds, ",")
+	r.Values["program"] = map[string]any{"name": b.name, "sha256": hashes, "builds": builds}
 	return upload, nil
 }
 
@@ -296,5 +294,6 @@ func (r *k8sRelease) helmAdvice() string {
 	for _, arch := range slices.Sorted(maps.Keys(hashes)) {
 		advice += fmt.Sprintf(" --set-string program.sha256.%s=%v", arch, hashes[arch])
 	}
-	return advice
+	builds := strings.ReplaceAll(r.text("program.builds"), ",", `\,`) // Helm splits at a comma
+	return advice + " --set-string " + usage.Quote("program.builds="+builds)
 }

@@ -52,8 +52,6 @@ func whyLacking(flag, verb string) string {
 	case "paging-dir":
 		return "a pod pages to its volume /data: omit the flag, or mount another disk with the values " +
 			"extraVolumes and extraVolumeMounts, and add --value extraArgs=[--paging-dir=DIR]"
-	case "resume":
-		return "a job always continues the work in its store: omit the flag"
 	case "nodes":
 		return "the processes of a run are pods: use --ranks"
 	case "part", "merge":

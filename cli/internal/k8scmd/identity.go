@@ -14,6 +14,7 @@ import (
 	"github.com/simnode/simnode/k8s/client"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/stored"
+	"github.com/simnode/simnode/usage"
 )
 
 // startRelease gives the study of a release its job, according to an order. A bundle that is
@@ -29,6 +30,10 @@ func (e *env) startRelease(
 	if upload, err = e.addProgram(ctx, c, r, &f.build, upload, args); err != nil {
 		return err
 	}
+	if err := e.completeOrder(ctx, c, order, f); err != nil {
+		return err
+	}
+	r.Values["owner"] = string(order.User)
 	r.Values["client"] = spotcheck.Encode(e.own.describe(ctx))
 	objects, err := r.Objects()
 	if err != nil {
@@ -48,17 +53,26 @@ func (e *env) startRelease(
 	if err != nil {
 		return err
 	}
-	if outcome != client.Created && f.build.dir == "" { // a pinned program is part of the Job
-		if err := e.own.checkStarter(ctx, r.Name, args); err != nil {
-			return err
-		}
-	}
 	verb := map[client.Outcome]string{client.Created: "created", client.Attached: "attached to", client.Continued: "continuing"}[outcome]
 	say(fmt.Sprintf("%s job %s in namespace %s", verb, r.Name, c.Namespace))
 	if err := c.Remember(ctx, objects); err != nil && ctx.Err() == nil {
 		say(fmt.Sprintf("warning: once the job is gone, k8s results may need --path and --image: %v", err))
 	}
 	return nil
+}
+
+// completeOrder tells an order who gives it, and with which program.
+func (e *env) completeOrder(ctx context.Context, c *client.Client, order *study.Order, f *k8sFlags) (err error) {
+	if f.resume && order.Fresh {
+		return usage.Errorf("--resume uses the stored work, and --fresh deletes it: use only one")
+	}
+	order.Resume = f.resume
+	order.CheckResume = e.own.checkResume
+	if spotcheck.NeedsRequest(e.own.model, spotcheck.Build{}) {
+		order.Program = new(e.program())
+	}
+	order.User, err = c.User(ctx)
+	return err
 }
 
 // objectsWith renders a release with the packed scenario of its existing job, since another program

@@ -36,6 +36,8 @@ type env struct {
 	*command.Env
 	// own is the scenario of FILE as this program sets it up. It is nil until FILE is packed.
 	own *ownModel
+	// builds lists the other builds that --build has made of this program.
+	builds []string
 }
 
 // Command returns the parent of the k8s commands.
@@ -58,7 +60,7 @@ func Command(shared *command.Env) *cobra.Command {
 type k8sFlags struct {
 	name, namespace string
 	files, values   []string
-	once            bool
+	once, resume    bool
 	run             *command.RunFlags
 	design          *command.SweepFlags
 	base            forkBase
@@ -88,7 +90,7 @@ func k8sValueFlags() []valueFlag {
 		{"path", "storage.path", ""}, {"grace", "graceSeconds", ""},
 		{"ranks", "ranks", "run cluster"}, {"secret", "security.existingSecret", "run cluster"},
 		{"packed-at", "scenario.location", "run sweep"}, {"regions", "regions", "run sweep"},
-		{"set", "scenario.set", "run sweep"},
+		{"set", "scenario.set", "run sweep"}, {"resume", "resume", "run sweep"},
 		{"checkpoint-every", "run.checkpointEvery", "run"}, {"checkpoint-every-sim", "run.checkpointEverySim", "run"},
 		{"mtbf", "run.mtbf", "run"}, {"keep", "run.keep", "run"}, {"keep-every", "run.keepEvery", "run"},
 		{"parts", "sweep.parts", "sweep"}, {"parallelism", "sweep.parallelism", "sweep"},
@@ -165,6 +167,8 @@ func (e *env) releaseFlags(cmd *cobra.Command) *k8sFlags {
 	flags.String("packed-at", "",
 		"`PLACE` where the pods find the output of k8s pack for FILE: a path within the store, or an object store's URL")
 	flags.String("secret", "", "`NAME` of a Secret with the certificate, gossip key and tokens (default: a new one)")
+	flags.BoolVar(&f.resume, "resume", false,
+		"also use the stored work of another program, such as your Go model before an edit")
 	flags.String("queue", "", "`NAME` of a Kueue queue")
 	flags.StringArrayVar(&f.files, "values", nil, "YAML `FILE` with values of the Helm chart; other flags override it (repeatable)")
 	flags.StringArrayVar(&f.values, "value", nil, "set a value of the Helm chart with `key=value`, such as storage.size=50Gi (repeatable)")
@@ -331,6 +335,8 @@ func (f *k8sFlags) valueOf(flag *pflag.Flag) any {
 		return math.Ceil(f.run.Checkpoints.Grace.Seconds())
 	case "yes":
 		return f.design.Yes
+	case "resume":
+		return f.resume
 	}
 	return flag.Value.String()
 }
@@ -352,6 +358,7 @@ func (f *k8sFlags) takeOverrides(values map[string]any) {
 	r.Regions = number("regions")
 	d.Spec.Vary = list("sweep.vary")
 	d.Replications.N = number("sweep.replications")
+	f.resume = text("resume") == "true"
 	d.Yes = text("sweep.allowManyPoints") == "true"
 }
 
@@ -403,7 +410,7 @@ func (e *env) packScenario(cmd *cobra.Command, f *k8sFlags, shape string) ([]byt
 			return nil, err
 		}
 		f.sweep = s
-		e.own = modelOfSweep(s)
+		e.own = e.modelOfSweep(s)
 		return s.Spec.Bundle, s.CheckOutput(f.run.Out)
 	}
 	plan, err := session.PackOutline(cmd.Context(), f.run.Options)

@@ -79,11 +79,14 @@ func (e *env) k8sRunCommand() *cobra.Command {
 		Short: "Run a scenario or a sweep on Kubernetes and fetch its results",
 		Long: `Applies the manifests of k8s render with kubectl's kubeconfig, follows the job, fetches its results and prints its summary.
 
-Ctrl-C leaves the job running. The same command attaches to it again, and continues it after k8s stop.
+Ctrl-C leaves the job running, and k8s results --wait follows it again. The same command continues it after k8s stop.
 
 The name stands for a study, which outlasts its Job. With another image, other resources, ranks, parts or replications,
-or after a failure, the command replaces the Job and continues the study. Another scenario, seed, end or --set is
-refused, unless a sweep has ended or stopped: a new sweep then starts. --fresh starts over; omit it to attach again.
+with a later end of a run, or after a failure, the command replaces the Job and continues the study. Another scenario,
+seed or --set is refused, unless a sweep has ended or stopped: a new sweep then starts. --fresh starts over.
+
+After an edit of your own Go model, the command computes anew and keeps the stored work aside; --resume uses that work.
+A study that is still running with another program is left alone, and so is another user's without --take-over.
 
 The pods refuse to run if the image has another model than this program. With --build DIR, the main package in DIR is
 compiled, takes over this command, and travels to the pods through the store, so any image of simnode will do.
@@ -100,11 +103,13 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 the API server 
 	cmd.Flags().StringVar(&out, "out", "", "fetch the results to `DIR` (default out/NAME)")
 	cmd.Flags().BoolVar(&quiet, "no-progress", false, "do not show progress")
 	cmd.Flags().BoolVar(&order.Fresh, "fresh", false, "delete the checkpoints and results of this study and start over")
+	cmd.Flags().BoolVar(&order.TakeOver, "take-over", false, "replace the study even if it is another user's")
 	e.k8sClientCommand(cmd, func(ctx context.Context, c *client.Client, kube *kubeFlags, args []string) error {
 		if err := command.NotEmpty(cmd.Flags(), "out"); err != nil {
 			return err
 		}
 		f.namespace, f.run.Out = c.Namespace, out
+		order.Command = func(words ...string) string { return e.k8sHint(kube, words...) }
 		f.base.client = c
 		defer f.base.close()
 		r, err := e.release(cmd, f, args)
@@ -129,12 +134,22 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 the API server 
 			err = f.design.WriteRunsCSV(resultsDir(out, j))
 		}
 		if errors.Is(err, context.Canceled) || errors.As(err, new(*client.UnreachableError)) {
-			kube.Notify(fmt.Sprintf("job %s stays on the cluster; attach to it again with %s, or stop it with: %s",
-				r.Name, sameCommand(order), e.k8sHint(kube, "stop", r.Name)))
+			kube.Notify(e.leftRunning(kube, r.Name, out))
 		}
 		return err
 	})
 	return e.addBuildFlags(cmd, &f.build)
+}
+
+// leftRunning says how to return to a job that a command has ceased to follow. Unlike k8s run, that
+// command works whatever has been edited meanwhile.
+func (e *env) leftRunning(kube *kubeFlags, name, out string) string {
+	follow := []string{"results", name, "--wait"}
+	if out != "" {
+		follow = append(follow, "--out", usage.Quote(out))
+	}
+	return fmt.Sprintf("job %s stays on the cluster; follow it with: %s; or stop it with: %s",
+		name, e.k8sHint(kube, follow...), e.k8sHint(kube, "stop", name))
 }
 
 // planUpload gives a bundle that is too large for a ConfigMap its place in the store. It returns
@@ -153,13 +168,13 @@ func (r *k8sRelease) planUpload(name string, args []string) (*client.Upload, err
 }
 
 func (e *env) k8sResultsCommand() *cobra.Command {
-	out := ""
+	out, waits := "", false
 	cmd := &cobra.Command{
 		Use:   "results NAME [flags]",
 		Short: "Fetch the results of a job on Kubernetes from its store",
 		Long: `Fetches the files of a finished run or sweep from its store, and prints its summary. The job may also have been
 created with k8s render or Helm. If it failed, the exit code is that of its run. After simnode stop, it fetches the
-results so far and exits with 130.
+results so far and exits with 130. With --wait, it first follows the job until it ends.
 
 ` + k8sGoneHelp + k8sCodes,
 		Args: oneRelease,
@@ -169,6 +184,7 @@ results so far and exits with 130.
 	design := command.NewSweepFlags()
 	design.AddRunsCSV(cmd.Flags())
 	cmd.Flags().StringVar(&out, "out", "", "fetch the results to `DIR` (default out/NAME)")
+	cmd.Flags().BoolVar(&waits, "wait", false, "wait for the job to end, and show its progress")
 	return e.k8sClientCommand(cmd, func(ctx context.Context, c *client.Client, kube *kubeFlags, args []string) error {
 		if err := cmp.Or(command.NotEmpty(cmd.Flags(), "out", "runs-csv"), design.CheckRunsCSV()); err != nil {
 			return err
@@ -179,6 +195,11 @@ results so far and exits with 130.
 		}
 		if cmd.Flags().Changed("runs-csv") && j.Shape != "sweep" {
 			return usage.Errorf("--runs-csv does not apply to job %s, which is a single run: omit it", j.Name)
+		}
+		if waits && !j.Gone && j.State != client.Done && j.State != client.Failed {
+			if j, err = c.Follow(ctx, j.Name, true); err != nil {
+				return err
+			}
 		}
 		if j.State != client.Failed {
 			for _, m := range j.Messages {
@@ -192,8 +213,10 @@ results so far and exits with 130.
 		case j.State == client.Done || j.State == client.Failed:
 		case j.Gone:
 			return fmt.Errorf("the work of job %s is %s and has no results yet; k8s run with the same store and path continues it", j.Name, j.State)
+		case j.State == client.Stopped:
+			return fmt.Errorf("job %s is stopped and has no results yet; the k8s run command that started it continues it", j.Name)
 		default:
-			return fmt.Errorf("job %s is %s and has no results yet; see %s", j.Name, j.State, e.k8sHint(kube, "status", j.Name))
+			return fmt.Errorf("job %s is %s and has no results yet; add --wait, or see %s", j.Name, j.State, e.k8sHint(kube, "status", j.Name))
 		}
 		if err := e.k8sResults(ctx, c, nil, j, out, format.Text); err != nil {
 			return err
@@ -232,8 +255,15 @@ func (e *env) k8sResults(ctx context.Context, c *client.Client, order *study.Ord
 }
 
 func (e *env) fetchK8sResults(ctx context.Context, c *client.Client, j *client.Job, dir, format string) error {
-	check := &resultsCheck{job: j, own: e.own}
-	text, err := c.FetchAfter(ctx, check.visit(ctx), j, dir)
+	var author *study.Program
+	askAuthor := func(ask study.Ask) (err error) {
+		if j.State == client.Done {
+			author = new(study.Program)
+			_, err = ask(author, "program-of", j.Shape, j.Results)
+		}
+		return err
+	}
+	text, err := c.FetchAfter(ctx, askAuthor, j, dir)
 	if err != nil {
 		return err
 	}
@@ -242,9 +272,7 @@ func (e *env) fetchK8sResults(ctx context.Context, c *client.Client, j *client.J
 		if err != nil {
 			return err
 		}
-		if err := e.finishCheck(ctx, check, s.Model, dir, s.Warnings, s.AddWarnings); err != nil {
-			return err
-		}
+		s.AddWarnings(e.authorWarnings(s.Model, author)...)
 		err = e.WithoutRepeats(s, format).Print(e.Stdout, e.SummaryFormat(format))
 		return cmp.Or(err, e.CheckStrict(s.Warnings))
 	}
@@ -252,9 +280,7 @@ func (e *env) fetchK8sResults(ctx context.Context, c *client.Client, j *client.J
 	if err := json.Unmarshal(text, &s); err != nil {
 		return fmt.Errorf("%s is not the summary of a sweep: %w", filepath.Join(dir, summary.File), err)
 	}
-	if err := e.finishCheck(ctx, check, s.Model, dir, s.Warnings, s.AddWarnings); err != nil {
-		return err
-	}
+	s.AddWarnings(e.authorWarnings(s.Model, author)...)
 	if err = s.Print(e.Stdout, e.SummaryFormat(format)); err == nil && format != "json" {
 		err = cmp.Or(e.Printf("\n%s has %s\n", dir, strings.Join(s.Files(), ", ")), e.NameReport(dir))
 	}

@@ -95,9 +95,9 @@ func (e *env) listK8sJobs(ctx context.Context, c *client.Client, format string) 
 	case len(jobs) == 0:
 		return e.Printf("no jobs in namespace %s; k8s list shows what earlier jobs have stored\n", c.Namespace)
 	}
-	rows := [][]string{{"NAME", "SHAPE", "STATE", "ACTIVE", "DONE", "CREATED"}}
+	rows := [][]string{{"NAME", "SHAPE", "STATE", "ACTIVE", "DONE", "CREATED", "OWNER"}}
 	for _, j := range jobs {
-		rows = append(rows, []string{j.Name, j.Shape, string(j.State), strconv.Itoa(j.Active), fmt.Sprintf("%d/%d", j.Succeeded, j.Ranks), command.Stamp(j.Created)})
+		rows = append(rows, []string{j.Name, j.Shape, string(j.State), strconv.Itoa(j.Active), fmt.Sprintf("%d/%d", j.Succeeded, j.Ranks), command.Stamp(j.Created), string(j.Owner)})
 	}
 	return e.Table(rows)
 }
@@ -108,6 +108,9 @@ func (e *env) showK8sJob(j *client.Job) error {
 		facts[0][1] += " (deleted; this status comes from its store)"
 	} else {
 		facts = append(facts, []string{j.Unit() + "s", fmt.Sprintf("%d, %d active, %d done", j.Ranks, j.Active, j.Succeeded)}, []string{"created", command.Stamp(j.Created)})
+	}
+	if j.Owner != "" {
+		facts = append(facts, []string{"owner", string(j.Owner)})
 	}
 	facts = append(facts, []string{"results", j.Results})
 	if j.Stored != nil {
@@ -140,6 +143,19 @@ func (e *env) showK8sJob(j *client.Job) error {
 	return e.Table(rows)
 }
 
+// checkOwner refuses to do what verb says to the study of another user.
+func checkOwner(ctx context.Context, c *client.Client, j *client.Job, verb string) error {
+	if j.Owner == "" {
+		return nil
+	}
+	user, err := c.User(ctx)
+	if err != nil || j.Owner.Admits(user) {
+		return err
+	}
+	return usage.Errorf("job %s in namespace %s belongs to %s, and you are %s, so it stays as it is: "+
+		"add --take-over if you mean to %s it", j.Name, j.Namespace, j.Owner, user, verb)
+}
+
 func (e *env) k8sStopCommand() *cobra.Command {
 	remove := false
 	cmd := &cobra.Command{
@@ -155,7 +171,14 @@ k8s delete removes those.
 		Args: oneRelease,
 	}
 	cmd.Flags().BoolVar(&remove, "delete", false, "remove the job and its other objects, but not the claim")
+	takesOver := cmd.Flags().Bool("take-over", false, "stop the job even if it is another user's")
 	return e.k8sClientCommand(cmd, func(ctx context.Context, c *client.Client, _ *kubeFlags, args []string) error {
+		// Without a Job, the command itself says what is wrong.
+		if j, err := c.Status(ctx, args[0]); err == nil && !*takesOver {
+			if err := checkOwner(ctx, c, j, "stop"); err != nil {
+				return err
+			}
+		}
 		if remove {
 			removed, err := c.Delete(ctx, args[0])
 			if err == nil {

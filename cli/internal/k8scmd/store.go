@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -123,7 +124,7 @@ func (e *env) k8sListCommand() *cobra.Command {
 		Short: "List the runs and sweeps in the stores on Kubernetes",
 		Long: `Lists the runs and sweeps in stores, whether or not their Jobs still exist. It searches the claims that simnode has
 created in the namespace and the stores of its jobs, or only the store specified with --claim or --store. It starts
-a short-lived pod for each store.
+a short-lived pod for each store. SIZE includes the programs of --build that a study keeps.
 
 Exit codes: 0 done, 1 a store cannot be read, 2 bad usage or missing permission, 3 the API server is unreachable.`,
 		Args: command.NoArguments,
@@ -142,10 +143,11 @@ Exit codes: 0 done, 1 a store cannot be read, 2 bad usage or missing permission,
 		case len(all) == 0:
 			_, err = fmt.Fprintln(e.Stdout, "no stored runs or sweeps; use --claim or --store for another store")
 		default:
-			rows := [][]string{{"STORE", "PATH", "SHAPE", "STATE", "SIZE", "LAST START", "USED BY"}}
+			rows := [][]string{{"STORE", "PATH", "SHAPE", "STATE", "SIZE", "PROGRAMS", "LAST START", "OWNER", "USED BY"}}
 			for _, w := range all {
 				rows = append(rows, []string{
-					w.Claim + w.URL, w.Path, w.Shape, string(w.State), bytesize.Format(uint64(max(w.Bytes, 0))), command.Stamp(w.Last.Started), strings.Join(w.Jobs, ","),
+					w.Claim + w.URL, w.Path, w.Shape, string(w.State), bytesize.Format(uint64(max(w.Bytes, 0))),
+					strconv.Itoa(w.Programs.Files), command.Stamp(w.Last.Started), string(w.Owner), strings.Join(w.Jobs, ","),
 				})
 			}
 			err = e.Table(rows)
@@ -168,10 +170,16 @@ Large tables and programs go too, unless another run or sweep in the store uses 
 	}
 	format, store := command.FormatFlag(cmd), newStoreFlags(cmd, true)
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "only show what would be deleted")
+	takesOver := cmd.Flags().Bool("take-over", false, "delete the study even if it is another user's")
 	return e.k8sClientCommand(cmd, func(ctx context.Context, c *client.Client, _ *kubeFlags, args []string) error {
 		j, err := store.locate(ctx, c, args[0])
 		if err != nil {
 			return err
+		}
+		if !dryRun && !*takesOver {
+			if err := checkOwnerOfWork(ctx, c, j); err != nil {
+				return err
+			}
 		}
 		erased, err := c.Erase(ctx, j, dryRun)
 		switch {
@@ -183,6 +191,16 @@ Large tables and programs go too, unless another run or sweep in the store uses 
 		_, unprinted := fmt.Fprint(e.Stdout, summary.Printable(describeErased(c, erased, dryRun)))
 		return cmp.Or(err, unprinted)
 	})
+}
+
+// checkOwnerOfWork refuses to delete the study of another user, whose Job may be gone.
+func checkOwnerOfWork(ctx context.Context, c *client.Client, j *client.Job) error {
+	if j.Gone {
+		if err := c.Inspect(ctx, j); err != nil {
+			return err
+		}
+	}
+	return checkOwner(ctx, c, j, "delete")
 }
 
 func describeErased(c *client.Client, erased *client.Erased, dryRun bool) string {

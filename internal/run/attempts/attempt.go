@@ -14,6 +14,7 @@ import (
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/base/diagnosis"
+	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/base/wait"
 )
 
@@ -24,6 +25,9 @@ const (
 	// exiting.
 	saveTimeout = 3 * time.Second
 )
+
+// OwnerVariable holds Record.Owner in the pods of a Kubernetes Job.
+const OwnerVariable = "SIMNODE_OWNER"
 
 // Options describe the attempt of this process.
 type Options struct {
@@ -52,7 +56,10 @@ type Attempt struct {
 // Begin records the start of an attempt, and removes old records. It returns a usable Attempt even
 // with an error, since the store may work again by the end.
 func Begin(ctx context.Context, o Options) (*Attempt, error) {
-	r := Record{Name: o.Name, Job: o.Job, Started: time.Now().UTC().Truncate(time.Microsecond)}
+	r := Record{
+		Name: o.Name, Job: o.Job, Started: time.Now().UTC().Truncate(time.Microsecond),
+		Owner: os.Getenv(OwnerVariable), Builds: version.Builds(), Commit: version.Commit(),
+	}
 	ctx, cancel := context.WithTimeout(ctx, beginTimeout)
 	defer cancel()
 	var err error
@@ -168,10 +175,10 @@ func (a *Attempt) SetWaiting(waiting bool) {
 	})
 }
 
-// SetProgram sets Record.Program, which is stored with the next write.
-func (a *Attempt) SetProgram(program string) {
+// SetUnmerged sets Record.Unmerged, which is stored with the next write.
+func (a *Attempt) SetUnmerged() {
 	a.update(func(r *Record) bool {
-		r.Program = program
+		r.Unmerged = true
 		return false
 	})
 }

@@ -31,8 +31,13 @@ type Record struct {
 	Waiting bool `json:"waiting,omitempty"`
 	// Notes say why a rank left a cluster. Each starts with the time.
 	Notes []string `json:"notes,omitempty"`
-	// Program is the encoded spotcheck.Sample of a part's program, which outlives its pod here.
-	Program string `json:"program,omitempty"`
+	// Owner is the user for whom the process works, if that is known.
+	Owner string `json:"owner,omitempty"`
+	// Builds and Commit are version.Builds and version.Commit. Earlier releases store neither.
+	Builds []string `json:"builds,omitempty"`
+	Commit string   `json:"commit,omitempty"`
+	// Unmerged is set if a part is done, but has left the results to another part.
+	Unmerged bool `json:"unmerged,omitempty"`
 	// End is nil if the process is still running, was killed or has crashed.
 	End *End `json:"end,omitempty"`
 }

@@ -55,7 +55,7 @@ spec:
     {{- include "simnode.programArgs" . | nindent 4 }}
     {{- end }}
     {{- include "simnode.args" . | nindent 4 }}
-  {{- if or $advertise $secret .Values.extraEnv (ne .Values.shape "cluster") }}
+  {{- if or $advertise $secret .Values.extraEnv (.Values.program).builds (ne .Values.shape "cluster") }}
   env:
     {{- if ne .Values.shape "cluster" }}
     # Starts without progress are counted for each Job, so that a recreated Job starts at 0.
@@ -64,6 +64,12 @@ spec:
     {{- end }}
     {{- with .Values.client }}
     - {name: SIMNODE_CLIENT, value: {{ replace "$" "$$" . | quote }}}
+    {{- end }}
+    {{- with .Values.owner }}
+    - {name: SIMNODE_OWNER, value: {{ replace "$" "$$" . | quote }}}
+    {{- end }}
+    {{- with (.Values.program).builds }}
+    - {name: SIMNODE_BUILDS, value: {{ quote . }}}
     {{- end }}
     {{- if $advertise }}
     # A node that listens on all addresses can only guess its own. The brackets also work for IPv4.

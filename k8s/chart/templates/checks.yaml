@@ -13,6 +13,9 @@
   {{- if $given }}
     {{- fail "a standing cluster takes no scenario: remove it from the values, and send it with simnode submit" }}
   {{- end }}
+  {{- if .Values.resume }}
+    {{- fail "resume does not apply to a standing cluster: remove it from the values, and use simnode resume JOB" }}
+  {{- end }}
   {{- if gt (int .Values.cluster.expect) (int .Values.ranks) }}
     {{- fail "cluster.expect is greater than ranks, so the cluster would never start: lower it" }}
   {{- end }}

@@ -1,0 +1,157 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/simnode/simnode/internal/base/version"
+	"github.com/simnode/simnode/internal/run/spotcheck"
+	"github.com/simnode/simnode/internal/run/study"
+	"github.com/simnode/simnode/usage"
+)
+
+// Pods use the work of another program only with --resume, and otherwise set it aside themselves.
+// This file finds that out before they start, in order to tell the user, and to leave a study alone
+// that is still running.
+
+// variableOf returns the value of a variable that the pods of a Job get, or "".
+func variableOf(job *batchJob, name string) string {
+	for _, v := range containerOf(job).Env {
+		if v.Name == name {
+			return strings.ReplaceAll(v.Value, "$$", "$")
+		}
+	}
+	return ""
+}
+
+// starterOf returns the program that has started a Job.
+func starterOf(job *batchJob) study.Program {
+	if builds := variableOf(job, version.BuildsVariable); builds != "" {
+		return study.Program{Builds: strings.Split(builds, ",")}
+	}
+	starter, _ := spotcheck.Decode[spotcheck.Client](variableOf(job, spotcheck.Variable))
+	if starter == nil {
+		return study.Program{}
+	}
+	return study.Program{Builds: []string{starter.Sample.Build}}
+}
+
+// findings is what an order meets at the place of its study.
+type findings struct {
+	// stored is nil if there is nothing, or no need to look.
+	stored *Stored
+	// other is the program of the stored work, if the new pods need a request to use that.
+	other *study.Program
+}
+
+// examine looks at the place of next, and refuses an order that would harm the work there. old is
+// the Job that next would replace, or nil.
+func (c *Client) examine(
+	ctx context.Context, order *study.Order, old *Job, next *batchJob,
+) (found findings, err error) {
+	p := place{job: next}
+	isHere := old != nil && old.place.String() == p.String()
+	if isHere && old.isRunning() { // its pods may leave no room for another in a quota
+		isOthers := order.IsOther(starterOf(old.object))
+		if isOthers && !order.Resume {
+			return found, stillRunning(order, old)
+		}
+		if !isOthers && containerOf(old.object).Image == containerOf(next).Image {
+			return found, nil
+		}
+	}
+	if (isHere && order.Program == nil) || c.isEmpty(ctx, p) {
+		return found, nil
+	}
+	err = c.withTransferPod(ctx, p, func(t transfer) (err error) {
+		if found, err = t.find(ctx, order, p); err != nil {
+			return fmt.Errorf("looking for an earlier study at %s: %w", p, err)
+		}
+		if isHere {
+			return t.protect(ctx, order, old, found)
+		}
+		return nil
+	})
+	switch {
+	case errors.As(err, new(*earlierImageError)):
+		return findings{}, nil
+	case err != nil || isHere || found.stored == nil:
+		return found, err
+	}
+	if err := checkOwner(order, "the study at "+p.String(), found.stored.Owner); err != nil {
+		return found, err
+	}
+	return found, checkShape(p, found.stored)
+}
+
+// find describes the work at a place. The pod has the image of the new Job.
+func (t transfer) find(ctx context.Context, order *study.Order, p place) (found findings, err error) {
+	if err := t.ask(ctx, &found.stored, "show", p.where()); err != nil {
+		return found, err
+	}
+	if order.Program == nil || found.stored == nil || found.stored.Program == nil {
+		return found, nil
+	}
+	var ofPods study.Program
+	if _, pinned := commandOf(p.job); len(pinned) > 0 {
+		ofPods = *order.Program
+	} else if err := t.ask(ctx, &ofPods, "program"); err != nil {
+		return found, err
+	}
+	if !ofPods.Is(*found.stored.Program) {
+		found.other = found.stored.Program
+	}
+	return found, nil
+}
+
+// protect refuses to replace a job of another program whose study is still running, unless the
+// order asks to resume it and the spot check allows that.
+func (t transfer) protect(ctx context.Context, order *study.Order, old *Job, found findings) error {
+	s := found.stored
+	if s == nil || s.Program == nil {
+		return nil
+	}
+	isBetweenPods := (old.State == Waiting || old.State == Queued) && s.isOf(old)
+	isOthers := found.other != nil || order.IsOther(starterOf(old.object))
+	switch {
+	case !isOthers || !(old.isRunning() || isBetweenPods):
+		return nil
+	case !order.Resume:
+		return stillRunning(order, old)
+	}
+	err := t.host(ctx, func(ask study.Ask) error {
+		return order.CheckResume(ctx, ask, old.Results, *s.Program)
+	})
+	if usage.Is(err) {
+		return usage.Errorf("this program cannot continue job %s, which keeps running: %v\n%s",
+			old.Name, err, remedyLines(order, old, ""))
+	}
+	return err
+}
+
+func (j *Job) isRunning() bool { return j.State == Running && j.object.DeletionTimestamp == nil }
+
+func stillRunning(order *study.Order, old *Job) error {
+	const resume = "  to continue it with this program, repeat the command with --resume\n"
+	return usage.Errorf("job %s in namespace %s is still running with another program, and stays as it is\n%s",
+		old.Name, old.Namespace, remedyLines(order, old, resume))
+}
+
+// remedyLines lists what a user can do about a running job of another program.
+func remedyLines(order *study.Order, old *Job, resume string) string {
+	stop := []string{"stop", old.Name}
+	if old.object.Labels[queueLabel] != "" {
+		stop = append(stop, "--delete")
+	}
+	return "  to follow it: " + order.Command("results", old.Name, "--wait") + "\n" + resume +
+		"  to compute anew and keep its work, stop it first: " + order.Command(stop...) + "\n" +
+		"  to start over and delete its work, repeat the command with --fresh"
+}
+
+// anewNotice is what a user is told first if the work at a place is that of another program.
+func anewNotice(p place, other *study.Program) string {
+	return fmt.Sprintf("computing anew: the work at %s is from another program (%v), and is kept "+
+		"aside; to reuse it, add --resume", p, other)
+}
