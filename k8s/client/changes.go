@@ -28,7 +28,7 @@ const scenarioMount = "/scenario/"
 //
 // It refuses another study only for a job that is known to hold one. Any other job says nothing
 // about the store, where an earlier one may have worked, so that is left to the pods of next.
-// isAnew is set if those pods will set the stored work aside, whatever its scenario.
+// isAnew is set if those pods will set the stored work of their model aside, whatever its scenario.
 func (c *Client) judge(
 	ctx context.Context, order *study.Order, old *Job, next *batchJob, isAnew bool,
 ) (news string, err error) {
@@ -52,10 +52,12 @@ func (c *Client) judge(
 		}
 		return withDetails(news, append(changes, moved, "the earlier place keeps its data")), nil
 	}
-	if isAnew && changedShape(old.object, next) == "" {
+	model := clientOf(old.object).Model
+	isSameModel := model == "" || model == clientOf(next).Model
+	if isAnew && isSameModel && changedShape(old.object, next) == "" {
 		return withDetails(news, changes), nil
 	}
-	difference := c.otherStudy(ctx, order.Given, old, next)
+	difference := c.otherStudy(ctx, order, old, next)
 	bothSweeps := old.Shape == "sweep" && next.Labels[componentLabel] == "sweep"
 	switch {
 	case ctx.Err() != nil:
@@ -104,9 +106,8 @@ func (s *Stored) isOf(j *Job) bool {
 }
 
 // otherStudy says how the study of a job differs from the given one, or returns "".
-func (c *Client) otherStudy(
-	ctx context.Context, given scenario.Identity, old *Job, next *batchJob,
-) string {
+func (c *Client) otherStudy(ctx context.Context, order *study.Order, old *Job, next *batchJob) string {
+	given := order.Given
 	if text := changedShape(old.object, next); text != "" {
 		return text
 	}
@@ -129,7 +130,11 @@ func (c *Client) otherStudy(
 	if old.Shape == "sweep" { // as package sweep does, since only its points can be set up
 		strictness = scenario.SameValues
 	}
-	if _, err := scenario.Match(stored, given, strictness); err != nil {
+	_, err = scenario.Match(stored, given, strictness)
+	if err != nil && order.AllowLaterEnd != nil {
+		err = order.AllowLaterEnd(stored, given, err)
+	}
+	if err != nil {
 		return err.Error()
 	}
 	// Ranks cannot change the recording of a stored run.

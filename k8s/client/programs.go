@@ -31,11 +31,16 @@ func starterOf(job *batchJob) study.Program {
 	if builds := variableOf(job, version.BuildsVariable); builds != "" {
 		return study.Program{Builds: strings.Split(builds, ",")}
 	}
+	return study.Program{Builds: []string{clientOf(job).Build}}
+}
+
+// clientOf describes the client that has started a Job. It is zero for an earlier release.
+func clientOf(job *batchJob) spotcheck.Sample {
 	starter, _ := spotcheck.Decode[spotcheck.Client](variableOf(job, spotcheck.Variable))
 	if starter == nil {
-		return study.Program{}
+		return spotcheck.Sample{}
 	}
-	return study.Program{Builds: []string{starter.Sample.Build}}
+	return starter.Sample
 }
 
 // findings is what an order meets at the place of its study.

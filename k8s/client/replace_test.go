@@ -30,6 +30,12 @@ type request struct {
 	fresh  bool
 	// location, unless empty, is where the packed scenario lies instead of in a ConfigMap.
 	location string
+	// program is the build of a client with a user's model, or empty for a built-in model.
+	program          string
+	user             study.Owner
+	resume, takeOver bool
+	// spotCheck is the outcome of the check before a resume.
+	spotCheck error
 }
 
 // prepare returns the objects of a request, and its order.
@@ -56,6 +62,10 @@ func (s *server) prepare(q request) ([]object, *study.Order) {
 	if q.values != "" {
 		values = append(values, strings.Split(q.values, "; ")...)
 	}
+	if q.program != "" {
+		values = append(values, `client='{"sample": {"build": "`+q.program+`"}}'`)
+	}
+	values = append(values, "owner="+string(q.user), fmt.Sprint("resume=", q.resume))
 	objects := s.release(values...)
 	r, err := newRelease(objects)
 	must(s.t, err)
@@ -63,7 +73,16 @@ func (s *server) prepare(q request) ([]object, *study.Order) {
 	o.Seed = lastOf(flags["seed"])
 	o.End = lastOf(flags["end"])
 	o.Set = flags["set"]
-	return objects, &study.Order{Fresh: q.fresh, Given: scenario.Identity{Bundle: bundle.Data, Options: o}}
+	order := &study.Order{
+		Fresh: q.fresh, Resume: q.resume, User: q.user, TakeOver: q.takeOver,
+		Given:       scenario.Identity{Bundle: bundle.Data, Options: o},
+		CheckResume: func(context.Context, study.Ask, string, study.Program) error { return q.spotCheck },
+		Command:     func(words ...string) string { return "k8s " + strings.Join(words, " ") },
+	}
+	if q.program != "" {
+		order.Program = new(starterOf(r.job))
+	}
+	return objects, order
 }
 
 func (s *server) order(q request) (Outcome, error) {

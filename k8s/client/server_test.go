@@ -50,6 +50,8 @@ type server struct {
 	sends []byte
 	// earlier makes the pods those of a release without a shared place.
 	earlier bool
+	// program is the build of the pods' image.
+	program string
 	// lacks holds the rights that the user is told to lack, as in "create pods/exec".
 	lacks []string
 	// keepsGarbage stops the deletion of objects whose Job is gone.
@@ -196,9 +198,12 @@ func (s *server) serveExec(w http.ResponseWriter, r *http.Request) {
 	}
 	defer conn.Close()
 	var sends []byte
-	s.locked(func() { sends = s.sends })
+	var program string
+	s.locked(func() { sends, program = s.sends, s.program })
 	command := r.URL.Query()["command"]
-	switch where := s.local(command[4]); {
+	switch where := s.local(command[min(4, len(command)-1)]); {
+	case command[3] == "program":
+		fmt.Fprintf(streams[1], `{"builds": [%q]}`, program)
 	case s.earlier && slices.Contains([]string{"use", "tidy", "inputs"}, command[3]):
 		fmt.Fprintln(streams[1], "Work on a store, inside a pod")
 	case command[3] == "put":

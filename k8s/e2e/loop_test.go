@@ -50,7 +50,7 @@ func (s *shop) edit(from, to string) {
 	s.must("", os.WriteFile(file, bytes.Replace(text, []byte(from), []byte(to), 1), 0o666))
 }
 
-// wantTakings waits for a run, in which 100 tills sell once an hour for 20 days.
+// wantTakings waits for a run, in which 100 tills sell once an hour for 20 days at a mean price.
 func (s *shop) wantTakings(run *step, price int) {
 	s.Helper()
 	run.wait()
@@ -66,7 +66,6 @@ func (s *shop) wantTakings(run *step, price int) {
 //simnode:norace it needs a real Kubernetes, whose pods run another build
 func TestRunEditForkAndAddReplications(t *testing.T) {
 	s := newShop(t)
-	// A run that is faster than it can save skips checkpoints, but never its first.
 	const weekly = "--checkpoint-every-sim 7d --keep-every 1"
 	const base = "--ranks 2 " + weekly
 
@@ -84,9 +83,13 @@ func TestRunEditForkAndAddReplications(t *testing.T) {
 		t.Errorf("no pod was killed: %+v", ends)
 	}
 
-	s.edit("const price = 2", "const price = 5")
-	again := s.k8sRun(base + " --fresh")
+	s.edit("const surcharge = 0", "const surcharge = 6")
+	again := s.k8sRun(base)
 	s.wantTakings(again, 5)
+	again.said("computing anew", "add --resume")
+	if list := s.simnode("k8s", "list", "--claim", "store", "-o", "json"); !strings.Contains(list, `"programs"`) {
+		t.Errorf("the list lacks the programs:\n%s", list)
+	}
 
 	const design = " --from day@7d --vary params.share=1,0.5 --replications "
 	for _, want := range []struct {
@@ -116,9 +119,25 @@ func TestRunEditForkAndAddReplications(t *testing.T) {
 		t.Errorf("the pods' forks give\n%s\nand those on one machine\n%s", got, want)
 	}
 
-	s.edit("const price = 5", "const price = 7")
-	stale := s.k8sRun(base)
-	if <-stale.ended; exitCode(stale.err) != 2 {
-		t.Errorf("another model got the stored results, or no refusal: %v\n%s", stale.err, &stale.stdout)
+	s.editWhileItRuns()
+}
+
+// editWhileItRuns checks that no refused command disturbs a job.
+func (s *shop) editWhileItRuns() {
+	const slow = "--name slow --ranks 1 --checkpoint-every 1s"
+	paced := s.k8sRun(slow + " --pace 1000")
+	s.awaitLog("slow", "checkpoint archived")
+	job := s.get("job/slow", "{.metadata.uid}")
+
+	s.edit("const price = 2", "const price = 4")
+	for flags, says := range map[string]string{"": "k8s results slow --wait", " --resume": "keeps running"} {
+		refused := s.k8sRun(slow + flags)
+		if <-refused.ended; exitCode(refused.err) != 2 || s.get("job/slow", "{.metadata.uid}") != job {
+			s.Fatalf("with %q, the job was not left alone: %v", flags, refused.err)
+		}
+		refused.said(says)
 	}
+	s.simnode("k8s", "stop", "slow")
+	<-paced.ended
+	s.wantTakings(s.k8sRun(slow), 7)
 }

@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -31,6 +32,7 @@ type study struct {
 type step struct {
 	*study
 	stdout bytes.Buffer
+	stderr bytes.Buffer
 	ended  chan struct{}
 	// err is valid once ended is closed.
 	err error
@@ -43,7 +45,7 @@ func (s *study) start(line string) *step {
 	p := &step{study: s, ended: make(chan struct{})}
 	cmd.Dir = s.dir
 	cmd.Stdout = &p.stdout
-	cmd.Stderr = s.Output()
+	cmd.Stderr = io.MultiWriter(s.Output(), &p.stderr)
 	began := time.Now()
 	s.must("", cmd.Start())
 	go func() {
@@ -60,6 +62,16 @@ func (p *step) wait() {
 	p.Helper()
 	<-p.ended
 	p.must("", p.err)
+}
+
+// said checks the standard error of a command that has ended.
+func (p *step) said(texts ...string) {
+	p.Helper()
+	for _, text := range texts {
+		if !strings.Contains(p.stderr.String(), text) {
+			p.Errorf("the command has not said %q", text)
+		}
+	}
 }
 
 // summary waits for a command with -o json.

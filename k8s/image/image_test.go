@@ -11,10 +11,12 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/usage"
 )
@@ -137,18 +139,30 @@ func TestOneNameForSeveralArchitectures(t *testing.T) {
 	if top.Digest != digest || top.MediaType != mediaType+"index.v1+json" || name != m.Tag {
 		t.Errorf("the archive's image is %+v", top)
 	}
+	decode := func(d descriptor, v any) {
+		if err := json.Unmarshal(all[d.path()].data, v); err != nil {
+			t.Fatalf("%s: %v", d.Digest, err)
+		}
+	}
+	builds := "SIMNODE_BUILDS=" + version.BuildOf(m.Executable) + "," + version.BuildOf(m.OtherExecutables[0])
 	for i, arch := range []string{"arm64", "amd64"} {
+		var manifest struct {
+			Config descriptor
+			Layers []descriptor
+		}
+		var got config
+		platform := listed(top.path(), 2)[i]
+		decode(platform, &manifest)
+		decode(manifest.Config, &got)
 		alone := example()
 		alone.Executable = m.executables()[i]
-		b.Reset()
-		want, _ := alone.Write(&b)
-		if got := listed(top.path(), 2)[i]; got.Digest != want || got.Platform.Architecture != arch {
-			t.Errorf("%s: got %+v, want the digest %s", arch, got, want)
+		want, _ := load(t, alone)
+		want.Config.Env = []string{builds}
+		if !reflect.DeepEqual(got, want) || platform.Platform.Architecture != arch {
+			t.Errorf("%s: got %+v for %+v, want %+v", arch, got, platform.Platform, want)
 		}
-		for name, e := range untar(t, b.Bytes()) {
-			if strings.HasPrefix(name, "blobs/") && !bytes.Equal(all[name].data, e.data) {
-				t.Errorf("%s: %s is missing", arch, name)
-			}
+		if layer := manifest.Layers[0]; "sha256:"+stored.Hash(all[layer.path()].data) != want.RootFS.DiffIDs[0] {
+			t.Errorf("%s: the layer is missing or wrong", arch)
 		}
 	}
 	m.OtherExecutables = [][]byte{m.Executable}

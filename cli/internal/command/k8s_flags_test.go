@@ -32,7 +32,7 @@ func podArgs(t *testing.T, manifests string) (args []string) {
 // reachingPods returns examples of the flags of run and of sweep that concern the pods. After " > "
 // follows the start of what a pod gets, unless that is the flag itself.
 func reachingPods(inputs string) map[string][]string {
-	both := []string{"--seed=7", "--end=1h", "--set=title=x", "--regions=2", "--workers=2",
+	both := []string{"--seed=7", "--end=1h", "--set=title=x", "--regions=2", "--workers=2", "--resume",
 		"--inputs=" + inputs + " > --set=inputs="}
 	return map[string][]string{
 		"run": slices.Concat(both, []string{

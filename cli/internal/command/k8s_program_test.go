@@ -12,6 +12,8 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/base/version"
+	"github.com/simnode/simnode/internal/run/attempts"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/session"
@@ -22,7 +24,8 @@ import (
 // podOfShape returns the command line of a pod, the place of its results, and the description of
 // its client, which has the same model in another build.
 func podOfShape(t *testing.T, shape string) (args []string, results string, client *spotcheck.Client) {
-	file, results := probeFile(t, "end: 10 s\n")
+	file, _ := probeFile(t, "end: 10 s\n")
+	results = filepath.Join(t.TempDir(), "results")
 	if shape == "sweep" {
 		s, err := sweep.Load(t.Context(), sweep.Spec{Name: file, Replications: 2}, testModels())
 		if err != nil {
@@ -43,7 +46,7 @@ func podOfShape(t *testing.T, shape string) (args []string, results string, clie
 	return append(args, "--out", results), results, client
 }
 
-func TestAPodRefusesAClientWithAnotherModelAndLeavesItsOwnSample(t *testing.T) {
+func TestAPodRefusesAClientWithAnotherModelAndLeavesItsOwnProgram(t *testing.T) {
 	tier.Full(t)
 	for _, shape := range []string{"run", "sweep"} {
 		args, results, client := podOfShape(t, shape)
@@ -59,18 +62,28 @@ func TestAPodRefusesAClientWithAnotherModelAndLeavesItsOwnSample(t *testing.T) {
 				t.Errorf("%s: want %q in %+v", shape, want, r)
 			}
 		}
-		if r := simnode(t.Context(), "k8s", "store", "author", shape, results); r.stdout != "null\n" {
-			t.Errorf("%s: the author of no results is %+v", shape, r)
+		ask := func(words ...string) string { return succeeds(t, append([]string{"k8s", "store"}, words...)...) }
+		if author := ask("program-of", shape, results); author != "{}\n" {
+			t.Errorf("%s: the author of no results is %s", shape, author)
 		}
 
 		t.Setenv(spotcheck.Variable, spotcheck.Encode(client))
+		t.Setenv(attempts.OwnerVariable, "ann")
+		t.Setenv(version.BuildsVariable, version.Build()+",abcd")
 		if r := simnode(t.Context(), args...); r.code != Done {
 			t.Fatalf("%s: %+v", shape, r)
 		}
-		r := simnode(t.Context(), "k8s", "store", "author", shape, results)
-		author, err := spotcheck.Decode[spotcheck.Sample](r.stdout)
-		if err != nil || author == nil || !author.IsOwn() || author.At == 0 {
-			t.Errorf("%s: the author is %+v: %v", shape, r, err)
+		work := map[string]string{"run": "stored-run", "sweep": "stored-rows"}[shape]
+		for want, answer := range map[string]string{
+			`"abcd"`:          ask("program-of", shape, results),
+			`"owner": "ann"`:  ask("show", filepath.Dir(results)),
+			`"state": "done"`: ask("show", filepath.Dir(results)),
+			`"digest"`:        ask(work, results, version.Build()),
+			"null":            ask(work, results, "0123"),
+		} {
+			if !strings.Contains(answer, want) {
+				t.Errorf("%s: want %s in %.300s", shape, want, answer)
+			}
 		}
 	}
 }

@@ -18,7 +18,8 @@ import (
 // kubeconfig for it.
 func apiServer(t *testing.T) (web *httptest.Server, kubeconfig string) {
 	const job = `{"metadata": {"name": "town", "namespace": "default", "labels": {"app.kubernetes.io/name": "simnode", "app.kubernetes.io/component": "run"}},
-		"spec": {"completions": 2}, "status": {"conditions": [{"type": "Failed", "status": "True", "message": "pod town-1 failed with exit code 2"}]}}`
+		"spec": {"completions": 2, "template": {"spec": {"containers": [{"name": "simnode", "env": [{"name": "SIMNODE_OWNER", "value": "ann"}]}]}}},
+		"status": {"conditions": [{"type": "Failed", "status": "True", "message": "pod town-1 failed with exit code 2"}]}}`
 	const pod = `{"metadata": {"name": "town-1", "uid": "1", "annotations": {"batch.kubernetes.io/job-completion-index": "1"}},
 		"status": {"containerStatuses": [{"name": "simnode", "state": {"terminated": {"exitCode": 2, "message": "no such model\u001b"}}}]}}`
 	answers := map[string]string{"jobs/town": job, "jobs": `{"items": [` + job + `]}`, "pods": `{"items": [` + pod + `]}`, "pods/town-1/log": "a line\x1b\n"}
@@ -55,7 +56,15 @@ func TestK8sClientCommands(t *testing.T) {
 	check("logs town --rank 1", Done, `a line\x1b`)
 	check("logs town", Failed, "rank 0 has no pod")
 	check("logs", BadUsage, "needs the name of a job")
+	t.Setenv("USER", "bob")
+	check("status town", Done, "owner      ann")
+	check("stop town", BadUsage, "belongs to ann, and you are bob")
+	check("delete town", BadUsage, "add --take-over")
+	check("stop town --take-over", Done, "job town is failed")
+	t.Setenv("USER", "ann")
 	check("stop town", Done, "job town is failed")
+	check("run phold --resume --fresh", BadUsage, "use only one")
+	check("results town --wait", BadUsage, "job town failed")
 	check("results town", BadUsage, `job town failed: no such model\x1b`)
 	check("results town", BadUsage, "repeat or correct the k8s run command")
 	check("results town", BadUsage, "add --path PATH to fetch them")

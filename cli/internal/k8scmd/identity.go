@@ -68,6 +68,7 @@ func (e *env) completeOrder(ctx context.Context, c *client.Client, order *study.
 	}
 	order.Resume = f.resume
 	order.CheckResume = e.own.checkResume
+	order.AllowLaterEnd = e.own.allowLaterEnd
 	if spotcheck.NeedsRequest(e.own.model, spotcheck.Build{}) {
 		order.Program = new(e.program())
 	}

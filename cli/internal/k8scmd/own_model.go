@@ -7,11 +7,13 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/recovery/arithmetic"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/internal/run/study"
 	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/sweep"
@@ -29,6 +31,8 @@ type ownModel struct {
 	// checkResume makes the spot check that the pods of --resume will make, while the job that they
 	// would replace still runs. Whatever this machine cannot compare is left to the pods.
 	checkResume func(ctx context.Context, ask study.Ask, results string, by study.Program) error
+	// allowLaterEnd is study.Order.AllowLaterEnd.
+	allowLaterEnd func(stored, given scenario.Identity, differs error) error
 }
 
 // program returns this program, with the builds that --build has made of it.
@@ -45,7 +49,7 @@ func (e *env) program() study.Program {
 func (e *env) modelOfRun(p *session.Plan) *ownModel {
 	// A sample uses up the plan.
 	unpacker := plan.Unpacker{Tables: (*plan.Plan)(p).TableStore()}
-	name, model, spec := p.Name, p.Model, p.Spec
+	name, model, ownSpec, end := p.Name, p.Model, p.Spec, p.Program.End
 	describe := func(ctx context.Context) *spotcheck.Client {
 		used := (*plan.Plan)(p)
 		p = nil
@@ -57,6 +61,7 @@ func (e *env) modelOfRun(p *session.Plan) *ownModel {
 		if err != nil || was == nil || was.Sample.Arithmetic != arithmetic.Of(model) {
 			return err
 		}
+		spec := ownSpec
 		spec.Rules = was.Sample.RuleVersion()
 		stored, err := unpacker.UnpackOutline(name, was.Bundle, e.Models, spec)
 		if err != nil {
@@ -65,7 +70,32 @@ func (e *env) modelOfRun(p *session.Plan) *ownModel {
 		_, err = stored.CheckFor(ctx, spotcheck.Run, asOnSeveralNodes, was.Sample)
 		return err
 	}
-	return &ownModel{model: model, describe: describe, checkResume: checkResume}
+	allowLaterEnd := func(stored, given scenario.Identity, differs error) error {
+		if !plan.DiffersInEndAlone(stored, given, end) {
+			return differs
+		}
+		spec := ownSpec
+		spec.Seed, spec.End, spec.Set = stored.Options.Seed, stored.Options.End, stored.Options.Set
+		if err := e.checkLaterEnd(unpacker, stored.Bundle, spec, end); err != nil {
+			return fmt.Errorf("%w, but %w", differs, err)
+		}
+		return nil
+	}
+	return &ownModel{model: model, describe: describe, checkResume: checkResume, allowLaterEnd: allowLaterEnd}
+}
+
+// checkLaterEnd returns the reason why ranks would not continue a run to another end.
+func (e *env) checkLaterEnd(unpacker plan.Unpacker, bundle []byte, spec control.Spec, end sim.Time) error {
+	was, err := unpacker.UnpackOutline("", bundle, e.Models, spec)
+	if err != nil {
+		return err
+	}
+	spec.End = plan.EndText(end)
+	later, err := unpacker.UnpackOutline("", bundle, e.Models, spec)
+	if err != nil {
+		return err
+	}
+	return plan.CheckLaterEnd(was, later)
 }
 
 func (e *env) modelOfSweep(s *sweep.Sweep) *ownModel {

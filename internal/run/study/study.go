@@ -24,6 +24,9 @@ type Order struct {
 	// CheckResume returns a usage error if the spot check would refuse the work of a program, whose
 	// results will be at the given location. It must be set with Resume.
 	CheckResume func(ctx context.Context, ask Ask, results string, by Program) error
+	// AllowLaterEnd is nil for a sweep. It takes the error with which scenario.Match has told a stored
+	// run from the given one, and returns nil if the given one only continues it to a later end.
+	AllowLaterEnd func(stored, given scenario.Identity, differs error) error
 	// Command returns a k8s command line for the same cluster. It must be set with Program.
 	Command func(words ...string) string
 	// Given is the scenario as the command describes it.

@@ -8,6 +8,9 @@ import (
 
 const price = 2
 
+// surcharge applies from day 10 on, which is later than a spot check looks.
+const surcharge = 0
+
 type params struct {
 	Share float64 `param:"share" default:"1" min:"0" max:"1" doc:"share of the customers who buy"`
 }
@@ -21,6 +24,9 @@ func setup(b *sim.Builder, p *params) error {
 	sim.Handle(tills, serve, func(c *sim.Context, t *till, _ sim.None) {
 		if c.Rand().Float64() < p.Share {
 			t.Takings += price
+			if c.Now() >= sim.Time(10*sim.Day) {
+				t.Takings += surcharge
+			}
 		}
 		c.Again(sim.Hour)
 	})
