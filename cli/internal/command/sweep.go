@@ -301,6 +301,8 @@ func (e *Env) runSweep(ctx context.Context, s *sweep.Sweep, f *SweepFlags, run f
 	p.close()
 	if result != nil {
 		err = cmp.Or(err, f.WriteRunsCSV(o.Out))
+	} else {
+		e.life.attempt.SetUnmerged()
 	}
 	runs := fmt.Sprintf("%s runs", summary.Group(uint64(last.Done)))
 	if last.Reused > 0 {
