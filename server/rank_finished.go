@@ -60,7 +60,7 @@ func (r *rank) withOwnResults(
 	if err != nil {
 		return nil, fmt.Errorf("%w; %s keeps its stored results", err, r.store)
 	}
-	if end, err = r.storeResults(ctx, end, s, verdict.Sample.Alone()); err != nil {
+	if end, err = r.storeResults(ctx, end, s); err != nil {
 		return nil, &RankError{fmt.Errorf("writing the new results: %w", err)}
 	}
 	return end, r.reportCheck(p, verdict.Note, nil)
@@ -93,10 +93,7 @@ func (r *rank) fetchClosing(
 }
 
 // storeResults replaces the run's results and its ending by those of a summary with local files.
-// author describes this program.
-func (r *rank) storeResults(
-	ctx context.Context, was *ending, s *summary.Summary, author *spotcheck.Sample,
-) (*ending, error) {
+func (r *rank) storeResults(ctx context.Context, was *ending, s *summary.Summary) (*ending, error) {
 	text, err := s.JSON()
 	if err != nil {
 		return nil, err
@@ -132,7 +129,7 @@ func (r *rank) storeResults(
 	if text, err = s.JSON(); err != nil {
 		return nil, err
 	}
-	end := &ending{Summary: string(text), Out: archive.Shown(r.out), Final: true, Author: author}
+	end := &ending{Summary: string(text), Out: archive.Shown(r.out), Final: true}
 	r.store.sample = was.Sample.WithOwnResults()
 	return end, r.store.end(ctx, "", end)
 }

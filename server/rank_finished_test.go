@@ -99,7 +99,7 @@ func TestARankGivesAFinishedRunNewResults(t *testing.T) {
 	}
 	wantStored(`"dozens": 40`)
 	end := r.finalEnding()
-	if a := end.Author; a == nil || !a.IsOwn() || a.Digest != end.Sample.Digest || a.Results == end.Sample.Results {
-		t.Errorf("the results are by %+v, and the events by %+v", a, end.Sample)
+	if by := end.Sample.ResultsBy; by == nil || !end.Sample.HasOwnResults() || end.Sample.IsOwn() {
+		t.Errorf("the results are by %+v, and the events by %+v", by, end.Sample)
 	}
 }

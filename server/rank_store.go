@@ -61,9 +61,6 @@ type ending struct {
 	Diagnosis diagnosis.Diagnosis `json:"diagnosis,omitzero"`
 	// Sample identifies the program. It is nil in endings that earlier releases wrote.
 	Sample *spotcheck.Sample `json:"sample,omitempty"`
-	// Author describes the program that has computed the results anew, if one has. Clients on
-	// Kubernetes compare themselves with it.
-	Author *spotcheck.Sample `json:"author,omitempty"`
 }
 
 func (e *ending) summary() (*summary.Summary, error) {

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/recovery/arithmetic"
@@ -28,9 +27,6 @@ type Client struct {
 	// Same is set if the build CheckedBy has computed the whole run with the same results as the
 	// client.
 	Same bool `json:"same,omitempty"`
-
-	// compared is set once this program has repeated the sample, and agrees if it got the same.
-	compared, agrees bool
 }
 
 // Difference says how this program's model differs from that of a Client. Its text is for the nodes
@@ -139,37 +135,10 @@ func (c *Client) NeedsRepeat(m sim.Model) bool {
 func (c *Client) compare(again Start, m sim.Model, end sim.Time) error {
 	c.Same = c.Sample.showsSameRun(again, end)
 	what := c.Sample.difference(again, true)
-	c.compared = true
-	c.agrees = what == ""
 	if what == "" || c.Sample.Corrections < len(m.Corrections) {
 		return nil
 	}
 	return usage.Wrap(&Difference{other: c.Sample, model: m, what: what})
-}
-
-// OwnSample describes this program, which has model m and works for the client. The sample has the
-// client's Start if this program is known to compute the same. c may be nil.
-func (c *Client) OwnSample(m sim.Model) *Sample {
-	s := identify(m)
-	if c != nil && (c.agrees || c.Sample.IsOwn()) {
-		s.Start = c.Sample.Start
-		s.Arithmetic = c.Sample.Arithmetic
-	}
-	return s
-}
-
-// ResultsWarning returns the warning for a program that hands out results which the program of c
-// has computed, or "". alike lists further builds that are known to have this program's source.
-func (c *Client) ResultsWarning(alike []Build) string {
-	s := &c.Sample
-	isOwn := func(b Build) bool { return b.String() == ThisBuild().String() || slices.Contains(alike, b) }
-	switch {
-	case !slices.ContainsFunc(s.Builds(), func(b Build) bool { return !isOwn(b) }):
-		return ""
-	case c.Same || slices.ContainsFunc(s.Builds(), isOwn):
-		return s.buildsWarning(nil)
-	}
-	return noteSkipped(BuildsWarning(s.Builds(), new(ThisBuild())), !c.compared)
 }
 
 // Encode returns the text in which a sample or a client is sent and logged. It is empty for nil.

@@ -94,12 +94,3 @@ func (s *Sample) WithOwnResults() *Sample {
 	next.ResultsBy = new(ThisBuild())
 	return &next
 }
-
-// Alone returns a sample with only the last program of s and its Start, for a Client.
-func (s *Sample) Alone() *Sample {
-	return &Sample{
-		Build: s.Build, Program: s.Program, Commit: s.Commit,
-		Model: s.Model, ModelVersion: s.ModelVersion, Corrections: s.Corrections,
-		Start: s.Start, Arithmetic: s.Arithmetic,
-	}
-}
