@@ -151,12 +151,12 @@ func remedyLines(order *study.Order, old *Job, resume string) string {
 		stop = append(stop, "--delete")
 	}
 	return "  to follow it: " + order.Command("results", old.Name, "--wait") + "\n" + resume +
-		"  to compute anew and keep its work, stop it first: " + order.Command(stop...) + "\n" +
+		"  to compute anew and keep its work, first stop it: " + order.Command(stop...) + "\n" +
 		"  to start over and delete its work, repeat the command with --fresh"
 }
 
 // anewNotice is what a user is told first if the work at a place is that of another program.
 func anewNotice(p place, other *study.Program) string {
-	return fmt.Sprintf("computing anew: the work at %s is from another program (%v), and is kept "+
-		"aside; to reuse it, add --resume", p, other)
+	return fmt.Sprintf("computing anew whatever this program has not stored itself: the work at %s is "+
+		"from another program (%v), and is kept aside; to reuse it, add --resume", p, other)
 }

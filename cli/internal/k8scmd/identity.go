@@ -112,6 +112,11 @@ func (e *env) hintRestart(order *study.Order) {
 		e.Notify("to continue from what is stored, repeat or correct the command, and omit --fresh")
 		return
 	}
+	if order != nil && order.Resume {
+		e.Notify("to continue from what is stored, repeat or correct the command; " +
+			"to compute anew without the work of another program, omit --resume")
+		return
+	}
 	e.Notify("to continue from what is stored, repeat or correct the k8s run command; " +
 		"to start over, add --fresh")
 }
