@@ -182,7 +182,7 @@ func misbehave(c *sim.Context, mode string, wait sim.Sample, tick sim.Event[sim.
 
 func testModels() []sim.Model {
 	if os.Getenv(asProgram) != "" {
-		return append(models.All(), probe(), colony(), bulky(), census(), metronome())
+		return append(models.All(), probe(), colony(), bulky(), census(), metronome(), ferry())
 	}
 	return append(models.All(), probe(), colony())
 }

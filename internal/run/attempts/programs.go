@@ -3,9 +3,7 @@ package attempts
 import (
 	"bytes"
 	"context"
-	"os"
 	"slices"
-	"strings"
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/base/version"
@@ -56,7 +54,7 @@ func (p Programs) Write(ctx context.Context, a *archive.Archive) error {
 
 // IsOtherLatest reports whether another program than this one has started last.
 func (p Programs) IsOtherLatest() bool {
-	return len(p.Latest) > 0 && !slices.Contains(OwnBuilds(), p.Latest[0])
+	return len(p.Latest) > 0 && !version.IsThisProgram(p.Latest[0])
 }
 
 // Started returns p as it is once this program has started.
@@ -64,20 +62,11 @@ func (p Programs) Started(resume bool) Programs {
 	if p.IsOtherLatest() {
 		p.Before = p.Latest
 	}
-	p.Latest = OwnBuilds()
+	p.Latest = version.Builds()
 	for _, build := range p.Before {
 		if resume && !slices.Contains(p.Latest, build) {
 			p.Latest = append(p.Latest, build)
 		}
 	}
 	return p
-}
-
-// OwnBuilds returns the builds that count as this program, sorted.
-func OwnBuilds() []string {
-	builds := strings.Split(os.Getenv(version.BuildsVariable), ",")
-	builds = slices.DeleteFunc(builds, func(b string) bool { return !version.IsThisProgram(b) })
-	builds = append(builds, version.Build())
-	slices.Sort(builds)
-	return slices.Compact(builds)
 }
