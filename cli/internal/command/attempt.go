@@ -27,12 +27,14 @@ const (
 )
 
 // beginRank records the start of a rank, and returns the context for server.RunRank.
-func (l *lifecycle) beginRank(ctx context.Context, c server.Config, notify func(string)) (context.Context, error) {
+func (l *lifecycle) beginRank(
+	ctx context.Context, c server.Config, resume bool, notify func(string),
+) (context.Context, error) {
 	if c.Archive == "" {
 		return ctx, nil
 	}
-	err := l.beginAttempt(ctx, attempts.Options{Where: c.Archive, Name: c.Name, Progress: attempts.RunProgress},
-		"no newer checkpoint was stored", "use more ranks or checkpoint more often", notify)
+	o := attempts.Options{Where: c.Archive, Name: c.Name, Resume: resume, Progress: attempts.RunProgress}
+	err := l.beginAttempt(ctx, o, "no newer checkpoint was stored", "use more ranks or checkpoint more often", notify)
 	return attempts.NewContext(ctx, l.attempt), err
 }
 
@@ -42,8 +44,8 @@ func (l *lifecycle) beginPart(ctx context.Context, f *SweepFlags, notify func(st
 		return ctx, nil
 	}
 	name := fmt.Sprint("part-", f.options.Part.Index)
-	err := l.beginAttempt(ctx, attempts.Options{Where: f.options.Out, Name: name, Progress: attempts.SweepProgress},
-		"no further run was stored", "use fewer --workers or shorter runs", notify)
+	o := attempts.Options{Where: f.options.Out, Name: name, Resume: f.options.Resume, Progress: attempts.SweepProgress}
+	err := l.beginAttempt(ctx, o, "no further run was stored", "use fewer --workers or shorter runs", notify)
 	return attempts.NewContext(ctx, l.attempt), err
 }
 

@@ -67,7 +67,7 @@ func (f *jobFlags) check(flags *pflag.FlagSet) error {
 // rank implements the node command with --job.
 func (e *Env) rank(ctx context.Context, config server.Config, f *jobFlags, format string) error {
 	e.life.markBatch()
-	ctx, err := e.life.beginRank(ctx, config, e.Notify)
+	ctx, err := e.life.beginRank(ctx, config, f.Resume, e.Notify)
 	if err != nil {
 		return err
 	}

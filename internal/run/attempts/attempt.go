@@ -35,6 +35,8 @@ type Options struct {
 	Where string
 	// Name and Job are those of the Record.
 	Name, Job string
+	// Resume is that of the Record.
+	Resume bool
 	// Progress describes the work in the store. It is RunProgress or SweepProgress.
 	Progress func(context.Context, *archive.Archive) (string, error)
 }
@@ -57,7 +59,7 @@ type Attempt struct {
 // with an error, since the store may work again by the end.
 func Begin(ctx context.Context, o Options) (*Attempt, error) {
 	r := Record{
-		Name: o.Name, Job: o.Job, Started: time.Now().UTC().Truncate(time.Microsecond),
+		Name: o.Name, Job: o.Job, Resume: o.Resume, Started: time.Now().UTC().Truncate(time.Microsecond),
 		Owner: os.Getenv(OwnerVariable), Builds: version.Builds(), Commit: version.Commit(),
 	}
 	ctx, cancel := context.WithTimeout(ctx, beginTimeout)

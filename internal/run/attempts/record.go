@@ -36,6 +36,8 @@ type Record struct {
 	// Builds and Commit are version.Builds and version.Commit. Earlier releases store neither.
 	Builds []string `json:"builds,omitempty"`
 	Commit string   `json:"commit,omitempty"`
+	// Resume is set if the process may use the work of other programs.
+	Resume bool `json:"resume,omitempty"`
 	// Unmerged is set if a part is done, but has left the results to another part.
 	Unmerged bool `json:"unmerged,omitempty"`
 	// End is nil if the process is still running, was killed or has crashed.
