@@ -28,7 +28,7 @@ func worked(records []attempts.Record) []attempts.Record {
 }
 
 func programOf(r attempts.Record) study.Program {
-	return study.Program{Builds: r.Builds, Commit: r.Commit}
+	return study.Program{Builds: r.Builds, Commit: r.Commit, Resumed: r.Resume}
 }
 
 // ownerOf returns the last owner that the attempts name, or "".

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -28,10 +29,8 @@ func variableOf(job *batchJob, name string) string {
 
 // starterOf returns the program that has started a Job.
 func starterOf(job *batchJob) study.Program {
-	if builds := variableOf(job, version.BuildsVariable); builds != "" {
-		return study.Program{Builds: strings.Split(builds, ",")}
-	}
-	return study.Program{Builds: []string{clientOf(job).Build}}
+	builds := cmp.Or(variableOf(job, version.BuildsVariable), clientOf(job).Build)
+	return study.Program{Builds: strings.Split(builds, ","), Resumed: lastOf(flagsOf(job)["resume"]) == "true"}
 }
 
 // clientOf describes the client that has started a Job. It is zero for an earlier release.
@@ -105,8 +104,8 @@ func (t transfer) find(ctx context.Context, order *study.Order, p place) (found 
 	} else if err := t.ask(ctx, &ofPods, "program"); err != nil {
 		return found, err
 	}
-	if !ofPods.Is(*found.stored.Program) {
-		found.other = found.stored.Program
+	if by := found.stored.Program; !ofPods.Is(*by) || (by.Resumed && !order.Resume) {
+		found.other = by
 	}
 	return found, nil
 }
@@ -140,7 +139,7 @@ func (j *Job) isRunning() bool { return j.State == Running && j.object.DeletionT
 
 func stillRunning(order *study.Order, old *Job) error {
 	const resume = "  to continue it with this program, repeat the command with --resume\n"
-	return usage.Errorf("job %s in namespace %s is still running with another program, and stays as it is\n%s",
+	return usage.Errorf("job %s in namespace %s is still running with the work of another program, and stays as it is\n%s",
 		old.Name, old.Namespace, remedyLines(order, old, resume))
 }
 
@@ -157,6 +156,10 @@ func remedyLines(order *study.Order, old *Job, resume string) string {
 
 // anewNotice is what a user is told first if the work at a place is that of another program.
 func anewNotice(p place, other *study.Program) string {
-	return fmt.Sprintf("computing anew whatever this program has not stored itself: the work at %s is "+
-		"from another program (%v), and is kept aside; to reuse it, add --resume", p, other)
+	how := fmt.Sprintf("is from another program (%v)", other)
+	if other.Resumed {
+		how = fmt.Sprintf("may be from other programs (%v has used --resume)", other)
+	}
+	return fmt.Sprintf("computing anew whatever this program has not stored itself: the work at %s %s, "+
+		"and is kept aside; to reuse it, add --resume", p, how)
 }

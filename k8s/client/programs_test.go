@@ -62,6 +62,15 @@ func TestRunningStudyOfAnotherProgramIsLeftAlone(t *testing.T) {
 	if said := strings.Join(s.said, "\n"); strings.Contains(said, "anew") {
 		t.Errorf("with --resume: %s", said)
 	}
+
+	// Without the request, the pods would set the work of both programs aside.
+	s.run()
+	s.arrives(resumed, Attached, "")
+	s.refused(request{program: "b", user: "ann"}, "still running")
+	s.end(conditionComplete, "")
+	done := by("b", attempt(2, "uid", "town-0", 0, ""))
+	writeFiles(t, filepath.Join(s.store, "town"), edited(done, func(r *attempts.Record) { r.Resume = true }))
+	s.arrives(request{program: "b", user: "ann"}, Created, "computing anew")
 }
 
 func TestAnotherProgramSaysFirstThatItComputesAnew(t *testing.T) {

@@ -14,7 +14,6 @@ import (
 	"github.com/simnode/simnode/k8s/client"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/stored"
-	"github.com/simnode/simnode/usage"
 )
 
 // startRelease gives the study of a release its job, according to an order. A bundle that is
@@ -63,9 +62,6 @@ func (e *env) startRelease(
 
 // completeOrder tells an order who gives it, and with which program.
 func (e *env) completeOrder(ctx context.Context, c *client.Client, order *study.Order, f *k8sFlags) (err error) {
-	if f.resume && order.Fresh {
-		return usage.Errorf("--resume uses the stored work, and --fresh deletes it: use only one")
-	}
 	order.Resume = f.resume
 	order.CheckResume = e.own.checkResume
 	order.AllowLaterEnd = e.own.allowLaterEnd

@@ -108,6 +108,9 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 the API server 
 		if err := command.NotEmpty(cmd.Flags(), "out"); err != nil {
 			return err
 		}
+		if f.resume && order.Fresh {
+			return usage.Errorf("--resume uses the stored work, and --fresh deletes it: use only one")
+		}
 		f.namespace, f.run.Out = c.Namespace, out
 		order.Command = func(words ...string) string { return e.k8sHint(kube, words...) }
 		f.base.client = c

@@ -13,6 +13,8 @@ type Program struct {
 	Builds []string `json:"builds,omitempty"`
 	// Commit is version.Commit, which only a program without a user's code has.
 	Commit string `json:"commit,omitempty"`
+	// Resumed is set if the program has worked with --resume, so that its work may include another's.
+	Resumed bool `json:"resumed,omitempty"`
 }
 
 // ThisProgram returns the running program.

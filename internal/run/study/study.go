@@ -38,8 +38,10 @@ type Order struct {
 	Identity string
 }
 
-// IsOther reports whether the order needs a request to use the work of a program.
-func (o *Order) IsOther(p Program) bool { return o.Program != nil && !o.Program.Is(p) }
+// IsOther reports whether the work of a program is, or may include, another's than the order's.
+func (o *Order) IsOther(p Program) bool {
+	return o.Program != nil && (!o.Program.Is(p) || (p.Resumed && !o.Resume))
+}
 
 // Owner names the user who has started a study. It is empty if that is not known, as for the studies
 // of Helm, of plain manifests and of earlier releases.
