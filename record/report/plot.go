@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strconv"
 	"strings"
 	"unicode"
 
@@ -229,19 +230,23 @@ func downsample(values []float64) []float64 {
 // svg draws the bins as steps along the whole time axis, with a gap where a value is missing.
 func (l Line) svg(p *plot) string {
 	edge := func(bin int) float64 { return p.x.high * float64(bin) / float64(len(l.Values)) }
-	var steps strings.Builder
+	var steps []byte
+	// A line has many steps, and fmt would take a good part of the time of a small run.
+	add := func(command byte, pixel float64) {
+		steps = strconv.AppendFloat(append(steps, command), pixel, 'g', 5, 64)
+	}
 	for i, v := range l.Values {
 		switch {
 		case !fits(v):
 			continue
 		case i > 0 && fits(l.Values[i-1]):
-			fmt.Fprintf(&steps, "V%.5g", p.y.pixel(v))
+			add('V', p.y.pixel(v))
 		default:
-			steps.WriteString("M" + p.point(edge(i), v))
+			steps = append(steps, "M"+p.point(edge(i), v)...)
 		}
-		fmt.Fprintf(&steps, "H%.5g", p.x.pixel(edge(i+1)))
+		add('H', p.x.pixel(edge(i+1)))
 	}
-	return path(steps.String(), stroke(picture.Category(l.Colour), lineWidth))
+	return path(string(steps), stroke(picture.Category(l.Colour), lineWidth))
 }
 
 // PlotRegions draws a bar for the events of each region.

@@ -11,6 +11,7 @@ import (
 	"math"
 	"regexp"
 	"strings"
+	"sync"
 
 	"github.com/simnode/simnode/internal/base/numeral"
 	"github.com/simnode/simnode/internal/live/stretched"
@@ -108,6 +109,9 @@ func Template(text string) (*template.Template, error) {
 	return template.New("page").Funcs(template.FuncMap{"breaks": breaks, "clip": clip, "style": style}).Parse(layout + text)
 }
 
+// pageTemplate is parsed once, since a process may write the reports of many small runs.
+var pageTemplate = sync.OnceValues(func() (*template.Template, error) { return Template(page) })
+
 // style returns the CSS variables of the page's light mode, most of which the pictures share.
 func style() template.CSS {
 	return template.CSS(fmt.Sprintf("--typeface: %s; --text: %dpx; --ink: %v; --paper: %v; --rule: %v; --accent: %v; --alarm: %v;"+
@@ -118,7 +122,7 @@ func style() template.CSS {
 // Write writes the page to w, which is the only source of errors. Results that JSON cannot encode
 // (NaN, an infinity) are replaced by a note.
 func Write(w io.Writer, r Report) error {
-	t, err := Template(page)
+	t, err := pageTemplate()
 	if err != nil {
 		return fmt.Errorf("report: %w", err)
 	}
