@@ -46,6 +46,8 @@ type Pool struct {
 	tables dataset.Store
 	// spares may be nil.
 	spares *Spares
+	// workerPerRun is Options.WorkerPerRun.
+	workerPerRun bool
 }
 
 // NewPool returns a pool that runs up to workers replications at once, each in the given number of

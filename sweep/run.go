@@ -57,6 +57,9 @@ type Options struct {
 	Notify func(string)
 	// Spares, unless nil, supplies the workers of earlier sweeps, and keeps those of this one.
 	Spares *Spares
+	// WorkerPerRun gives each run of a user's own model or part a new process. That takes longer,
+	// but no package variable can then carry a value from run to run.
+	WorkerPerRun bool
 }
 
 func (o Options) withDefaults() Options {
@@ -131,6 +134,7 @@ func (s *Sweep) run(ctx context.Context, o Options, sources []*outputStore, lock
 	e.pool.SetNotify(o.Notify)
 	e.pool.SetPools(o.Part.Of)
 	e.pool.spares = o.Spares
+	e.pool.workerPerRun = o.WorkerPerRun
 	defer e.pool.Close()
 	if archive.IsURL(o.Out) {
 		if e.dir, err = os.MkdirTemp("", "simnode-sweep-"); err != nil {

@@ -38,6 +38,10 @@ const (
 	residentMemory = 256 << 20
 )
 
+// wantsWorkerPerRun returns sweep.Options.WorkerPerRun. The Python package asks for it with a
+// variable, which a program of an earlier release ignores.
+func wantsWorkerPerRun() bool { return os.Getenv("SIMNODE_WORKER_PER_RUN") != "" }
+
 // residentRequest asks for one command, run or sweep.
 type residentRequest struct {
 	// Program is the file that the parent has started, and watches for changes.

@@ -280,6 +280,7 @@ func (e *Env) runSweep(ctx context.Context, s *sweep.Sweep, f *SweepFlags, run f
 	var last sweep.Progress
 	o.Brief = true
 	o.Spares = e.life.spares
+	o.WorkerPerRun = wantsWorkerPerRun()
 	if f.format.Text == "json" {
 		o.JSON = afterProgress{p, e.Stdout}
 	}
