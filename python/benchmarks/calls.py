@@ -1,9 +1,10 @@
 """Measures a call of simnode.run against a replication of a sweep, and against SimPy.
 
-Usage: python calls.py [--calls N] [--rounds N]
+Usage: python calls.py [--calls N] [--rounds N] [--own PROGRAM SCENARIO]
 
 Each figure is processor time, of Python and the programs together, after all have ended. It is the
 difference between a long loop and a short one, and the median of rounds in which all take turns.
+With --own, it measures a program with your own Go model instead of the queues.
 """
 
 from __future__ import annotations
@@ -90,10 +91,22 @@ def loops(n: int) -> dict[str, Callable[[], object]]:
     }
 
 
+def own_loops(n: int, program: str, scenario: str) -> dict[str, Callable[[], object]]:
+    """Return the ways to compute n runs of a user's Go model."""
+    import simnode
+
+    warnings.simplefilter("ignore", simnode.SimnodeWarning)
+    return {
+        "own call": lambda: [simnode.run(scenario, seed=i, program=program) for i in range(n)],
+        "own sweep": lambda: simnode.sweep(scenario, replications=n, workers=1, program=program),
+    }
+
+
 def seconds(name: str, n: int) -> float:
     """Return the processor time of a Python process that runs a loop, and of its children."""
     before = sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
-    subprocess.run([sys.executable, __file__, "--loop", name, "--calls", str(n)], check=True)
+    command = [sys.executable, *sys.argv, "--loop", name, "--calls", str(n)]
+    subprocess.run(command, check=True)
     return sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - before
 
 
@@ -102,12 +115,14 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--calls", type=int, default=200)
     parser.add_argument("--rounds", type=int, default=3)
+    parser.add_argument("--own", nargs=2, metavar=("PROGRAM", "SCENARIO"))
     parser.add_argument("--loop", help="run only this loop, without measuring it")
     args = parser.parse_args()
+    ways = own_loops(args.calls, *args.own) if args.own else loops(args.calls)
     if args.loop:
-        loops(args.calls)[args.loop]()
+        ways[args.loop]()
         return
-    names = [name for name in loops(0) if "SimPy" not in name or importlib.util.find_spec("simpy")]
+    names = [name for name in ways if "SimPy" not in name or importlib.util.find_spec("simpy")]
     found: dict[str, list[float]] = {name: [] for name in names}
     for _ in range(args.rounds):
         for name, times in found.items():

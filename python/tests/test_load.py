@@ -39,7 +39,7 @@ STUDY = {
 def assert_same(loaded, made, but=()):
     assert type(loaded) is type(made)
     for field in dataclasses.fields(made):
-        if field.name not in ("tables", "_late_report", *but):
+        if field.name not in ("tables", *but):
             assert getattr(loaded, field.name) == getattr(made, field.name), field.name
     assert loaded.units == made.units
     assert list(loaded.tables) == list(made.tables)

@@ -14,7 +14,6 @@ from test_program import descendants, linux, python, script, wait_gone
 
 import simnode
 from simnode import _resident
-from simnode._repeats import Past, Repetitions
 
 SHOP = """
 model: platforms
@@ -26,25 +25,18 @@ platforms: [{template: shop}]
 """
 LIBRARY = "templates: {shop: {rules: [{rate: 2 * rates(now), do: 'observe(sold, 1)'}]}}"
 
-# It speaks the protocol, and has a model with the fault that its scenario names.
-CARELESS = """
+# It answers as a user's model does that was built with an earlier release.
+EARLIER = """
 import json, os, sys
 requests = open(int(os.environ["SIMNODE_PARENT_PIPE"]))
-args, runs, first = sys.argv[1:], 0, None
 while True:
-    given = next((word for word in args if word.startswith("--set=")), "")
-    runs, first = runs + 1, first or given
-    x = {"counts": runs, "remembers": first, "none": given}[args[-1]]
     numbers = dict.fromkeys(["seed", "end_time_s", "events", "entities", "wall_s"], 0)
-    summary = {"scenario": "", "model": "", "digest": "", "outputs": [], "results": {"x": x}}
-    print(json.dumps(summary | numbers | {"pid": os.getpid()}, indent=2), flush=True)
-    if "SIMNODE_RESIDENT" not in os.environ:
-        break
+    summary = {"scenario": "", "model": "", "digest": "", "results": {"pid": os.getpid()}}
+    print(json.dumps(summary | numbers, indent=2), flush=True)
     print('\\0simnode ended {"code": 0, "stays": true, "built_in": false}', file=sys.stderr)
-    if not (line := requests.readline()):
+    if not requests.readline():
         break
     print("\\0simnode begun", file=sys.stderr)
-    args = json.loads(line)["args"]
 """
 
 
@@ -54,18 +46,6 @@ def small(**arguments):
 
 def waiting(program):
     return [each.child.process.pid for each in _resident._pools[program]._waiting]
-
-
-def written(result):
-    """Returns the output directory without asking for the report."""
-    return vars(result)["out"]
-
-
-@pytest.fixture
-def careless():
-    Path("careless").write_text(f"#!{sys.executable} -S\n{CARELESS}")
-    Path("careless").chmod(0o755)
-    return Path("careless")
 
 
 def test_calls_share_a_process_and_equal_a_run_of_its_own(program):
@@ -86,21 +66,36 @@ def test_calls_share_a_process_and_equal_a_run_of_its_own(program):
         assert (got.out / name).read_bytes() == (want.out / name).read_bytes()
 
 
-def test_a_report_is_written_when_it_is_asked_for():
+def test_a_report_is_written_with_its_result():
     Path("shop.yaml").write_text("model: queue\nend: 20 min\n")
-    results = [simnode.run("shop.yaml", params={"servers": 2}) for _ in range(3)]
+    results = [simnode.run("shop.yaml", seed=i, params={"servers": 2}) for i in range(3)]
     os.remove("shop.yaml")
-    assert pickle.loads(pickle.dumps(results[0])).digest == results[0].digest
-    assert not any((written(each) / "report.html").exists() for each in results)
-    page = results[0].report.read_text()
-    assert all(text in page for text in (results[0].digest, "shop.yaml", "params.servers=2"))
-    assert (results[1].out / "report.html").exists()
-    assert all(map(os.path.exists, results[2].summary["outputs"]))
-    stored = json.loads((results[2].out / "summary.json").read_text())
-    assert stored["outputs"] == results[2].summary["outputs"]
-    assert (written(small(out="o")) / "report.html").exists()
+    for result in results:
+        page = result.report.read_text()
+        assert all(text in page for text in (result.digest, "shop.yaml", "params.servers=2"))
+        assert all(map(os.path.exists, result.summary["outputs"]))
+        stored = json.loads((result.out / "summary.json").read_text())
+        assert stored["outputs"] == result.summary["outputs"]
     with pytest.raises(simnode.SimnodeError, match="recording level"):
         _ = small(record="off").report
+
+
+@pytest.mark.parametrize("call", [simnode.run, simnode.sweep])
+def test_the_report_of_a_later_call_with_the_same_out_is_refused(call):
+    more = {"flags": ["--fresh"], "replications": 2} if call is simnode.sweep else {}
+    first, again = (call("queue-mm1", end="20 min", seed=1, out="o", **more) for _ in range(2))
+    assert first.report == again.report
+    later = call("queue-mm1", end="20 min", seed=2, out="o", **more)
+    assert later.report.exists()
+    with pytest.raises(simnode.SimnodeError, match="not the report of this result"):
+        _ = first.report
+
+
+@pytest.mark.parametrize("name", ["_report.LateReport", "_command.Unreported", "_resident.Build"])
+def test_the_classes_in_pickles_of_earlier_releases_load(name):
+    module, kind = name.split(".")
+    # NEWOBJ and BUILD, with the state {"a": 1}.
+    assert pickle.loads(f"csimnode.{module}\n{kind}\n)\x81}}Va\nK\1sb.".encode("latin-1")).a == 1
 
 
 def test_edits_are_noticed_whatever_the_size_and_time(program):
@@ -135,7 +130,7 @@ def test_another_directory_or_environment_gets_another_process(program, monkeypa
 
 
 @pytest.mark.skipif(sys.platform == "win32", reason="cannot replace an open file")
-def test_a_rebuilt_program_is_used_and_the_earlier_one_writes_its_reports(program):
+def test_a_rebuilt_program_is_used_and_earlier_reports_stay(program):
     shutil.copy(program, "model")
     result = small(program="./model")
     os.replace(script("new", "echo rebuilt >&2; exit 1"), "model")
@@ -203,30 +198,7 @@ def test_no_waiting_process_is_left(end):
         wait_gone([child])
 
 
-def test_a_variable_that_accumulates_is_found_at_the_second_call(careless):
-    simnode.run("counts", program=careless)
-    with pytest.warns(simnode.SimnodeWarning, match="runs do not repeat.* differs in x"):
-        assert simnode.run("counts", program=careless).results == {"x": 1}
-    assert simnode.run("counts", program=careless).results == {"x": 1}
-
-
-def test_a_variable_that_is_computed_once_is_found_at_another_point(careless):
-    for seed in range(3):
-        simnode.run("remembers", seed=seed, params={"n": 1}, program=careless)
-    with pytest.warns(simnode.SimnodeWarning, match="runs do not repeat"):
-        result = simnode.run("remembers", params={"n": 2}, program=careless)
-    assert result.results == {"x": "--set=params.n=2"}
-
-
-def test_a_model_that_repeats_keeps_its_process(careless):
-    pids = [simnode.run("none", params={"n": n}, program=careless).summary["pid"] for n in range(7)]
-    assert len(set(pids)) == 2
-
-
-def test_repetitions_become_rarer():
-    repetitions, due = Repetitions(), []
-    for run in range(1, 100):
-        if repetitions.due(Past.BEGAN_AT_THIS_POINT, failed=run in (50, 51)):
-            repetitions.note(Past.BEGAN_AT_THIS_POINT, run == 50, 0.0)
-            due.append(run)
-    assert due == [1, 8, 16, 32, 50]
+def test_an_own_model_of_an_earlier_release_gets_a_process_for_each_run():
+    Path("earlier").write_text(f"#!{sys.executable} -S\n{EARLIER}")
+    Path("earlier").chmod(0o755)
+    assert len({simnode.run("any", program="./earlier").results["pid"] for _ in range(3)}) == 3

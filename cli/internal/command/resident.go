@@ -28,6 +28,9 @@ import (
 // release ignores. The program ends the command's standard error with endedMark and an ending,
 // instead of exiting. Further requests are lines on the pipe from the parent, and are acknowledged
 // with begunMark. The other side is python/src/simnode/_resident.py.
+//
+// A program with a user's own code exits after one command, since that code may keep values in
+// package variables. Nor can it be started ahead: its main function may read files that change.
 const (
 	residentVariable = "SIMNODE_RESIDENT"
 	begunMark        = "\x00simnode begun"
@@ -50,10 +53,6 @@ type residentRequest struct {
 	// command has those of the process instead.
 	Dir  string   `json:"dir"`
 	Args []string `json:"args"`
-	// ReportLater is plan.Resident.ReportLater.
-	ReportLater bool `json:"report_later"`
-	// ReportOf names a file with the Unreported of an earlier ending, or is empty.
-	ReportOf string `json:"report_of"`
 }
 
 // ending says how a command has ended.
@@ -61,9 +60,14 @@ type ending struct {
 	Code int `json:"code"`
 	// Stays is set if the program waits for another request.
 	Stays bool `json:"stays"`
-	// BuiltIn is set if all models have only simnode's own code, which keeps nothing between runs.
-	BuiltIn    bool         `json:"built_in"`
-	Unreported *plan.Origin `json:"unreported"`
+	// BuiltIn is the result of hasOnlyBuiltInModels. Earlier releases stay even without it.
+	BuiltIn bool `json:"built_in"`
+}
+
+// hasOnlyBuiltInModels reports whether all models have only simnode's own code, which keeps nothing
+// between runs.
+func (e *Env) hasOnlyBuiltInModels() bool {
+	return !slices.ContainsFunc(e.Models, func(m sim.Model) bool { return !arithmetic.IsBuiltIn(m) })
 }
 
 // executeProcess executes the command line of the process and, if the parent asks for that, further
@@ -82,16 +86,17 @@ func (e *Env) executeProcess() int {
 	// collection every few megabytes.
 	defer runtime.KeepAlive(make([]byte, 16<<20))
 	run := &plan.Resident{Cache: new(scenario.TableCache)}
-	builtIn := !slices.ContainsFunc(e.Models, func(m sim.Model) bool { return !arithmetic.IsBuiltIn(m) })
+	builtIn := e.hasOnlyBuiltInModels()
 	for {
 		run = &plan.Resident{Cache: run.Cache, Small: run.Small}
-		end := e.perform(ctx, request, run)
-		end.BuiltIn = builtIn
+		end := ending{Code: e.perform(ctx, request, run), BuiltIn: builtIn}
 		// After a failure or an interrupt, the model may still be running.
 		clean := ctx.Err() == nil && (end.Code == Done || end.Code == BadUsage)
-		// A waiting process must not keep a directory from being removed or unmounted.
-		end.Stays = clean && summary.PeakRSS() <= residentMemory && os.Chdir(os.TempDir()) == nil
-		text, _ := json.Marshal(end) // it has only texts, numbers and bools
+		if builtIn && clean && summary.PeakRSS() <= residentMemory {
+			// A waiting process must not keep a directory from being removed or unmounted.
+			end.Stays = os.Chdir(os.TempDir()) == nil
+		}
+		text, _ := json.Marshal(end) // it has only a number and bools
 		fmt.Fprintf(os.Stderr, "%s%s\n", endedMark, text)
 		if !end.Stays {
 			return end.Code
@@ -128,35 +133,22 @@ func nextRequest(ctx context.Context, requests <-chan []byte) (r residentRequest
 	return r, false
 }
 
-// perform executes the command of a request.
-func (e *Env) perform(ctx context.Context, r residentRequest, resident *plan.Resident) (end ending) {
-	resident.ReportLater = r.ReportLater
+// perform executes the command of a request, and returns its exit code.
+func (e *Env) perform(ctx context.Context, r residentRequest, resident *plan.Resident) (code int) {
 	// As in the workers of a sweep, no thread then spins or is woken.
 	resident.UseOneProcessor = func() { runtime.GOMAXPROCS(1) }
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(0))
-	if r.ReportOf != "" {
-		data, err := os.ReadFile(r.ReportOf)
-		if err == nil {
-			err = json.Unmarshal(data, &resident.ReportOf)
-		}
-		if err != nil {
-			return ending{Code: e.exit(err)}
-		}
-	}
 	resident.Began = cputime.Now()
 	e.life.resident = resident
 	// A command may leave labels on its goroutine.
 	<-wait.Go(func() {
 		if r.Args == nil {
-			end.Code = e.execute(ctx, os.Args)
+			code = e.execute(ctx, os.Args)
 		} else {
-			end.Code = e.executeAgain(ctx, r.Args)
+			code = e.executeAgain(ctx, r.Args)
 		}
 	})
-	if end.Code == Done {
-		end.Unreported = resident.Unreported
-	}
-	return end
+	return code
 }
 
 // executeAgain is execute for a later command of the process. It builds only that command, since

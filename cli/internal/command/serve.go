@@ -34,6 +34,7 @@ Exit codes: 0 standard input was closed, 2 bad usage or a broken stream, 130 int
 		}
 		return interrupted(cmd.Context(), lockstep.Serve(cmd.Context(), in, out, lockstep.Config{
 			Models: e.Models, Program: e.Program, Notify: e.Notify, Locate: e.Locate, Attach: e.attach, ExitCode: codeOf,
+			BuiltIn: e.hasOnlyBuiltInModels(),
 		}))
 	})
 	return cmd

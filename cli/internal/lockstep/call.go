@@ -99,6 +99,8 @@ type answer struct {
 	Warnings []string `json:"warnings,omitempty"`
 	// SeriesValues accompanies the results.
 	SeriesValues map[string]*float64 `json:"series_values,omitempty"`
+	// BuiltIn answers open with Config.BuiltIn. Only then may the client open further runs.
+	BuiltIn bool `json:"built_in,omitempty"`
 
 	// arrays, unless nil, appends what follows the JSON.
 	arrays func([]byte) []byte
@@ -145,6 +147,7 @@ func (s *server) dispatch(c *call, a *answer) (r run, err error) {
 		return nil, s.rows(c, a)
 	case "open":
 		r, a.Warnings, err = s.open(c)
+		a.BuiltIn = s.BuiltIn
 	case "join":
 		r, err = s.attach(c)
 	case "fork":

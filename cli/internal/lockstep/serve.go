@@ -23,6 +23,8 @@ import (
 // Config is what the command line gives a server.
 type Config struct {
 	Models []sim.Model
+	// BuiltIn is set if Models have only simnode's own code, which keeps nothing between runs.
+	BuiltIn bool
 	// Program is the command that messages suggest.
 	Program string
 	// Notify receives messages for the user, from any goroutine.

@@ -39,7 +39,7 @@ func (p *Plan) Bins() int {
 
 // Places reports whether the report needs to know where observations happen.
 func (p *Plan) Places() bool {
-	return p.Bins() > 0 && p.Program.Space.Kind != sim.NoSpace && !p.unplaced
+	return p.Bins() > 0 && p.Program.Space.Kind != sim.NoSpace
 }
 
 // RecordOptions returns the options for recording into dir, for a run with or without checkpoints.

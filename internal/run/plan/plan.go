@@ -63,8 +63,6 @@ type Plan struct {
 	resident *Resident
 	// size is that of Program before it has run. Only Load sets it.
 	size *SmallRun
-	// unplaced is set if the run is so likely to leave out its report that it collects no places.
-	unplaced bool
 }
 
 // Check returns an error if the scenario cannot run with the settings in Spec.

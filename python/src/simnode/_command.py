@@ -8,7 +8,7 @@ import json
 import logging
 import os
 import sys
-import time
+import types
 import warnings
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
@@ -19,8 +19,7 @@ from ._failure import worded
 from ._inputs import Frames
 from ._program import Child, StrPath, find_program
 from ._progress import Display, Progress
-from ._repeats import COSTLY_SECONDS, Past, Repetitions, differences, facts_of, point_of
-from ._resident import BEGUN_MARK, ENDED_MARK, FAILED_MARK, Build, Pool, Process, pool_of
+from ._resident import BEGUN_MARK, ENDED_MARK, FAILED_MARK, Pool, Process, pool_of
 from ._scenario import Scenario, ScenarioFile, with_file
 from ._tables import Table
 from ._values import scalar_text
@@ -32,18 +31,8 @@ _log = logging.getLogger("simnode")
 _SUMMARY_START = '{\n  "scenario": '
 # The number of lines of standard error that an exception carries.
 _KEPT_LINES = 400
-_INTERRUPTED = 130
-_TOO_COSTLY = (
-    "this run followed others in its process, and is too costly to repeat in a fresh one: "
-    "use %s check to test that the model carries nothing from run to run"
-)
-_DO_NOT_REPEAT = (
-    "runs do not repeat, so the results of earlier calls cannot be trusted: this run was repeated "
-    "in a fresh process, and differs in {}. The model may carry a package variable from run to "
-    "run, or depend on the clock or the order of a map: keep what changes in the states of "
-    "entities, and test the model with {} check. This result is that of the fresh process, and "
-    "every further call gets one, which is slower"
-)
+
+Unreported = types.SimpleNamespace  # Pickled results of earlier releases name this class.
 
 
 def flags_of(**values: object) -> list[str]:
@@ -71,14 +60,6 @@ def inputs_file(inputs: StrPath | Table | None, frames: Frames) -> Path | None:
     return None if inputs is None else frames.write(inputs, "inputs")
 
 
-@dataclasses.dataclass(frozen=True)
-class Unreported:
-    """What it takes to write the report that a run has left out."""
-
-    build: Build
-    origin: object
-
-
 def execute(
     program: StrPath | None,
     verb: str,
@@ -87,12 +68,8 @@ def execute(
     user_flags: Sequence[str],
     display: Display,
     frames: Frames,
-    report_later: Callable[[Unreported], object] | None = None,
 ) -> dict[str, Any]:
-    """Run `program verb scenario`, issue its warnings and return its summary.
-
-    With `report_later`, a run may leave out its report. That function is then called.
-    """
+    """Run `program verb scenario`, issue its warnings and return its summary."""
     if isinstance(user_flags, str):
         raise UsageError(f"flags= takes a list, such as {user_flags.split()!r}")
     if "--no-progress" in user_flags:  # The program would refuse it beside --progress-json.
@@ -109,9 +86,8 @@ def execute(
         arguments += ["--", file.argument]
         if any("\0" in word for word in arguments):
             raise UsageError("an argument contains a NUL character")
-        wishes = {"report_later": report_later is not None}
-        command = _Command(path, arguments, wishes, file.tidy, frames.kept is not None)
-        outcome = command.perform(display) if pool is None else command.perform_in(pool, display)
+        command = _Command(path, arguments, file.tidy, frames.kept is not None)
+        outcome = command.perform(display, pool)
         outcome.check(path)
         return file, outcome
 
@@ -123,127 +99,57 @@ def execute(
     summary["warnings"] = [file.tidy(text) for text in summary.get("warnings", [])]
     for detail in summary.get("warning_details", []):
         detail["text"] = file.tidy(detail["text"])
-    for text in summary["warnings"] + outcome.doubts:
+    for text in summary["warnings"]:
         warnings.warn(text, SimnodeWarning, stacklevel=3)
-    if report_later and pool and (origin := outcome.ending.get("unreported")):
-        report_later(Unreported(pool.build, origin))
     return summary
-
-
-def repeat_for_report(
-    build: Build, directory: Path, origin: Path, arguments: Sequence[str]
-) -> dict[str, Any]:
-    """Repeat a run silently, and return its summary. `directory` takes temporary files."""
-    path = build.locate(directory)
-    arguments = ["run", "--progress-json", "--output=json", *arguments]
-    command = _Command(path, arguments, {"report_of": str(origin)}, str)
-    pool = pool_of(path) if path == build.path else None
-    if pool is not None and pool.repetitions.needless:
-        outcome = command.perform_in(pool, None)
-    else:
-        outcome = command.perform(None, resident=True)
-        outcome.process.child.close()
-    outcome.check(path)
-    return _summary(path, outcome.printed)[0]
 
 
 @dataclasses.dataclass
 class _Outcome:
     """How a command has ended."""
 
-    process: Process
     code: int
     lines: Sequence[str]
     """The end of its standard error."""
     printed: str
-    ending: Mapping[str, Any]
-    """What a resident program has said. It is empty for any other."""
     begun: bool
     """Whether a process that was waiting has acknowledged the command."""
-    seconds: float
     problems: Sequence[Mapping[str, str]]
-    doubts: list[str] = dataclasses.field(default_factory=list)
 
     def check(self, program: str) -> None:
         if self.code != 0:
             raise exit_error(program, self.code, "\n".join(self.lines))._about(self.problems)
 
-    def facts(self, program: str) -> dict[str, object]:
-        return facts_of(None if self.code else _summary(program, self.printed)[0])
-
 
 @dataclasses.dataclass(frozen=True)
 class _Command:
-    """A command line. Its methods show nothing if their display is None."""
+    """A command line."""
 
     program: str
     arguments: Sequence[str]
-    wishes: Mapping[str, object]
-    """The keys of a request that concern the report."""
     tidy: Callable[[str], str]
     keeps_runs: bool = True
 
-    def perform(self, display: Display | None, resident: bool = False) -> _Outcome:
-        """Perform it in a new process."""
-        request = {"program": self.program, **self.wishes} if resident else None
-        return self._follow(Process([self.program, *self.arguments], request), display)
-
-    def perform_in(self, pool: Pool, display: Display | None) -> _Outcome:
-        """Perform it in a waiting process if there is one, and leave one waiting."""
-        repetitions = pool.repetitions
-        if repetitions.differed or not _is_unicode([pool.directory, *self.arguments]):
-            return self.perform(display)
-        # A sweep's runs have workers of their own, which it checks itself.
-        checked = self.arguments[0] == "run" and not repetitions.needless
-        point = point_of(self.arguments) if checked else None
-        outcome = self._perform_in_used(pool, display)
-        if outcome is None:
-            outcome = self.perform(display, resident=True)
-        elif checked:
-            outcome = self._check(outcome, point, repetitions)
-        repetitions.needless = outcome.ending.get("built_in", repetitions.needless)
-        process = outcome.process
-        process.first_point = process.first_point or point
-        costly = checked and not repetitions.needless and outcome.seconds >= COSTLY_SECONDS
-        if outcome.ending.get("stays") and not costly and not repetitions.differed:
-            pool.keep(process)
-        else:
-            process.child.close()
-        return outcome
-
-    def _perform_in_used(self, pool: Pool, display: Display | None) -> _Outcome | None:
-        process = pool.take()
-        if process is None:
-            return None
-        request = {"dir": pool.directory, "args": self.arguments, **self.wishes}
-        outcome = self._follow(process, display, request)
-        return outcome if outcome.begun else None
-
-    def _check(self, used: _Outcome, point: object, repetitions: Repetitions) -> _Outcome:
-        """Return the outcome of a run in a used process or, if that is due, of its repetition."""
-        same = used.process.first_point == point
-        past = Past.BEGAN_AT_THIS_POINT if same else Past.BEGAN_AT_OTHER_POINT
-        failed = used.code != 0
-        stopped = used.code < 0 or used.code == _INTERRUPTED
-        if stopped or not repetitions.due(past, failed):
-            return used
-        if used.seconds >= COSTLY_SECONDS:
-            if repetitions.skip():
-                _log.warning(_TOO_COSTLY, self.program)
-            return used
-        used.process.child.close()  # The fresh process takes its place.
-        facts = used.facts(self.program)  # The repetition replaces the files.
-        fresh = self.perform(None, resident=True)
-        repetitions.note(past, failed, fresh.seconds)
-        if names := differences(facts, fresh.facts(self.program)):
-            repetitions.differed = True
-            fresh.doubts.append(_DO_NOT_REPEAT.format(", ".join(names), self.program))
-        return fresh
+    def perform(self, display: Display, pool: Pool | None) -> _Outcome:
+        """Perform it in a waiting process of the pool if there is one, or else in a new one."""
+        command = [self.program, *self.arguments]
+        if pool is None or not _is_unicode([pool.directory, *self.arguments]):
+            return self._follow(Process(command, None), display, None)
+        if waiting := pool.take():
+            request = {"dir": pool.directory, "args": self.arguments}
+            outcome = self._follow(waiting, display, pool, request)
+            if outcome.begun:
+                return outcome
+        return self._follow(Process(command, {"program": self.program}), display, pool)
 
     def _follow(
-        self, process: Process, display: Display | None, request: Mapping[str, object] | None = None
+        self,
+        process: Process,
+        display: Display,
+        pool: Pool | None,
+        request: Mapping[str, object] | None = None,
     ) -> _Outcome:
-        began = time.monotonic()
+        """Wait for the end of the command, and leave the process to the pool if it may stay."""
         try:
             if request is not None:
                 process.ask(request)
@@ -253,19 +159,12 @@ class _Command:
         except BaseException:
             process.child.close()
             raise
-        if not listener.ending.get("stays"):
+        # A user's model that was built with an earlier release offers to stay too.
+        if pool and listener.ending.get("stays") and listener.ending.get("built_in"):
+            pool.keep(process)
+        else:
             process.child.close()
-        took = time.monotonic() - began
-        return _Outcome(
-            process,
-            code,
-            listener.lines,
-            printed,
-            listener.ending,
-            listener.begun,
-            took,
-            listener.problems,
-        )
+        return _Outcome(code, listener.lines, printed, listener.begun, listener.problems)
 
 
 def _is_unicode(texts: Sequence[str]) -> bool:
@@ -299,9 +198,9 @@ def _pass_on(line: str) -> None:
 class _Listener:
     """Sorts the program's standard error into progress, notices and plain lines."""
 
-    def __init__(self, child: Child, command: _Command, display: Display | None) -> None:
+    def __init__(self, child: Child, command: _Command, display: Display) -> None:
         self._child, self._command = child, command
-        self._display, self._silent = display or Display(), display is None
+        self._display = display
         self.begun = False
         self.problems: Sequence[Mapping[str, str]] = ()
         self.ending: dict[str, Any] = {}
@@ -354,8 +253,6 @@ class _Listener:
                     self._display.show(Progress(**{k: facts[k] for k in known if k in facts}))
                 case {"notice": str(text)} if text.startswith(_WARNING_MARK):
                     self._keep(text)
-                case {"notice": str()} if self._silent:
-                    pass
                 case {"notice": str(text)}:
                     self._display.clear()
                     _log.warning("%s", self._command.tidy(text))
@@ -367,9 +264,7 @@ class _Listener:
         self.lines.append(self._command.tidy(line))
         if len(self.lines) > _KEPT_LINES:
             self._display.clear()
-            oldest = self.lines.popleft()
-            if not self._silent:
-                _pass_on(oldest)
+            _pass_on(self.lines.popleft())
 
 
 def _record(line: str) -> object:

@@ -60,8 +60,9 @@ def _widen(pipe: io.FileIO) -> int:
 class Connection:
     """A process that hosts runs. It ends when this object is collected. Threads take turns."""
 
-    def __init__(self, program: str, timeout: float | None) -> None:
+    def __init__(self, program: str, timeout: float | None, sharing_key: object = None) -> None:
         self.program = program
+        self._sharing_key = sharing_key
         self.requests = 0
         """The number of requests so far. While it is unchanged, no run has advanced."""
         self.ended: SimnodeError | None = None
@@ -232,6 +233,11 @@ class Connection:
         self._pending = True
         raise type(self.ended)(self.ended.message, self.ended.exit_code) from None
 
+    def share(self) -> None:
+        """Let later simulations use this process, if `connect` was asked for a shared one."""
+        if self._sharing_key is not None:
+            _shared[self._sharing_key] = weakref.ref(self)
+
     def close(self) -> None:
         """End the process."""
         self._pending, self.ended = True, UsageError("the simulation is closed")
@@ -302,7 +308,7 @@ _shared: dict[object, weakref.ref[Connection]] = {}
 
 
 def connect(program: StrPath | None, shared: bool, timeout: float | None) -> Connection:
-    """Return a new process, or an equivalent shared one."""
+    """Return a new process, or an equivalent one whose `share` has been called."""
     if timeout is not None and not (isinstance(timeout, int | float) and timeout > 0):
         raise UsageError(f"timeout= takes a number of seconds above 0, not {timeout!r}")
     path = find_program(program)
@@ -311,8 +317,7 @@ def connect(program: StrPath | None, shared: bool, timeout: float | None) -> Con
     key = (path, os.stat(path).st_mtime_ns, os.getcwd(), timeout)
     connection = _shared[key]() if key in _shared else None
     if connection is None or connection.ended or connection._listener.over.is_set():
-        connection = Connection(path, timeout)
-        _shared[key] = weakref.ref(connection)
+        return Connection(path, timeout, key)
     return connection
 
 

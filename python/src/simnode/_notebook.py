@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any
 
 from . import _html
 from ._errors import SimnodeError
+from ._report import report_in
 from ._tables import is_dict_file
 from ._titles import Titles
 
@@ -39,8 +40,7 @@ def show_run(result: RunResult) -> str:
         [titles.name(path), values[path], *titles.cells(path)] for path in titles.in_order(values)
     ]
     folded = _html.remark(facts) + _html.table(["result", "value", *titles.header], rows)
-    report = _report(result, "digest")
-    return _page(result, _name(result), report, _run_answers(titles, values), folded)
+    return _page(result, _name(result), _run_answers(titles, values), folded)
 
 
 def _name(result: RunResult) -> str:
@@ -72,12 +72,11 @@ def show_sweep(result: SweepResult) -> str:
         f"Each value is the mean of the runs, with its {100 * result.confidence:g} % "
         "confidence interval."
     )
-    return _page(result, result.model, _report(result, "points"), answers, folded)
+    return _page(result, result.model, answers, folded)
 
 
-def _page(
-    result: RunResult | SweepResult, name: str, report: bytes, answers: str, folded: str
-) -> str:
+def _page(result: RunResult | SweepResult, name: str, answers: str, folded: str) -> str:
+    report = _report(result)
     opening = _opening(report)
     title = opening.get("title") or result.summary.get("title") or name
     sections = opening.get("sections", ())
@@ -108,19 +107,12 @@ def _opening(report: bytes) -> dict[str, Any]:
         return {}
 
 
-def _report(result: RunResult | SweepResult, key: str) -> bytes:
-    """Return a result's report, which is empty if there is none.
-
-    A later run may have taken the directory. Its summary then differs in `key`.
-    """
+def _report(result: RunResult | SweepResult) -> bytes:
+    """Return a result's report, which is empty if there is none."""
     try:
-        report = result._written_report()
-        stored = json.loads(report.with_name("summary.json").read_bytes())
-        if all(stored.get(name) == result.summary.get(name) for name in (key, "results")):
-            return report.read_bytes()
-    except (OSError, ValueError, SimnodeError):
-        pass
-    return b""
+        return report_in(result.out, result.summary).read_bytes()
+    except (OSError, SimnodeError):
+        return b""
 
 
 def _run_answers(titles: Titles, values: Mapping[str, object]) -> str:

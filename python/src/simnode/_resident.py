@@ -2,24 +2,24 @@
 
 from __future__ import annotations
 
-import contextlib
 import json
 import os
 import sys
 import tempfile
 import threading
+import types
 from collections.abc import Mapping, Sequence
-from pathlib import Path
 from subprocess import PIPE
 
 from ._cleanup import Cleanup
 from ._program import Child
-from ._repeats import Repetitions
 
 BEGUN_MARK = "\0simnode begun"
 ENDED_MARK = "\0simnode ended "
 FAILED_MARK = "\0simnode failed "
 _VARIABLE = "SIMNODE_RESIDENT"
+
+Build = types.SimpleNamespace  # Pickled results of earlier releases name this class.
 
 
 class Process:
@@ -31,9 +31,8 @@ class Process:
         Cleanup(self, self._stdout.close)
         variables = {} if request is None else {_VARIABLE: json.dumps(request)}
         variables["SIMNODE_FAILURE_JSON"] = "1"
+        variables["SIMNODE_WORKER_PER_RUN"] = "1"
         self.child = Child(command, stdout=self._stdout, stderr=PIPE, variables=variables)
-        self.first_point: object = None
-        """What its first run was given, apart from the seed. Only `Repetitions` needs it."""
 
     def ask(self, request: Mapping[str, object]) -> None:
         """Send another command. A program that has just ended does not acknowledge it."""
@@ -48,34 +47,6 @@ class Process:
         return printed.decode(errors="replace")
 
 
-class Build:
-    """A program's file as it is now. Where the system allows that, it outlasts a rebuild."""
-
-    def __init__(self, path: str) -> None:
-        self.path = path
-        self.stamp = _stamp(path)
-        self._descriptor: int | None = None
-        if sys.platform != "win32":  # There, an open file could not be replaced.
-            with contextlib.suppress(OSError):
-                file = open(path, "rb", buffering=0)  # noqa: SIM115
-                Cleanup(self, file.close)
-                self._descriptor = file.fileno()
-
-    def locate(self, directory: Path) -> str:
-        """Return the path of this build, which is a copy in `directory` if it has been replaced."""
-        if sys.platform == "win32" or self._descriptor is None or _stamp(self.path) == self.stamp:
-            return self.path
-        copy = directory / os.path.basename(self.path)
-        with open(copy, "wb") as file:
-            while data := os.pread(self._descriptor, 1 << 20, file.tell()):
-                file.write(data)
-        copy.chmod(0o700)
-        return str(copy)
-
-    def __getstate__(self) -> dict[str, object]:
-        return {**vars(self), "_descriptor": None}
-
-
 def _stamp(path: str) -> tuple[int, ...]:
     try:
         found = os.stat(path)
@@ -87,10 +58,16 @@ def _stamp(path: str) -> tuple[int, ...]:
 class Pool:
     """The waiting processes of one build that have the same working directory and environment."""
 
-    def __init__(self, build: Build, repetitions: Repetitions) -> None:
-        self.build, self.repetitions = build, repetitions
-        self.directory, self.environment = _surroundings()
+    def __init__(self, path: str) -> None:
+        self._path = path
+        self._stamp = _stamp(path)
+        self.directory, self._environment = _surroundings()
         self._waiting: list[Process] = []
+
+    def is_current(self) -> bool:
+        """Report whether a new process would have the same build, directory and environment."""
+        is_same_build = self._stamp == _stamp(self._path)
+        return is_same_build and (self.directory, self._environment) == _surroundings()
 
     def take(self) -> Process | None:
         """Return the process that has waited least, which is the caller's from now on."""
@@ -118,10 +95,8 @@ def _surroundings() -> tuple[str, object]:
 def pool_of(path: str) -> Pool:
     """Return the pool of a program. It replaces one whose processes differ from a new one."""
     pool = _pools.get(path)
-    if pool is None or pool.build.stamp != _stamp(path):
-        pool = _pools[path] = Pool(Build(path), Repetitions())
-    elif (pool.directory, pool.environment) != _surroundings():
-        pool = _pools[path] = Pool(pool.build, pool.repetitions)
+    if pool is None or not pool.is_current():
+        pool = _pools[path] = Pool(path)
     return pool
 
 

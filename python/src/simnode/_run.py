@@ -6,11 +6,10 @@ import datetime
 from collections.abc import Mapping, Sequence
 from typing import Literal
 
-from ._command import Unreported, execute, flags_of, inputs_file, local_path
+from ._command import execute, flags_of, inputs_file, local_path
 from ._inputs import Frames
 from ._program import StrPath
 from ._progress import Progress, ProgressOption, display_for
-from ._report import LateReport
 from ._run_result import RunResult, run_result
 from ._scenario import Scenario
 from ._tables import Table
@@ -39,8 +38,8 @@ def run(
 ) -> RunResult:
     """Run a scenario to completion, as `simnode run` does.
 
-    The program keeps running for the next call, so a loop of small runs is fast. Without `out`,
-    the report of a short run is written only when the result's `report` or `out` is used.
+    A program with only built-in models keeps running for the next call, so a loop of small runs is
+    fast. Each run of your own Go model or part gets a new process.
 
     Args:
         scenario: a path, the name of a built-in scenario, or a dict with the keys of a file.
@@ -66,8 +65,6 @@ def run(
     data = None if data is None else local_path("data", data)
     display, frames = display_for(progress), Frames(data and data / "results")
     scratch = frames.scratch
-    unreported: list[Unreported] = []
-    later = unreported.append if out is None else None
     try:
         # A resumed run continues the files of the earlier one, so those must not be temporary.
         out = (data or scratch.path) / "results" if out is None else local_path("out", out)
@@ -85,11 +82,10 @@ def run(
             resume=True if resume else None,
             record=record,
         )
-        summary = execute(program, "run", scenario, own, flags, display, frames, later)
+        summary = execute(program, "run", scenario, own, flags, display, frames)
     except BaseException:
         scratch.remove()  # A notebook keeps the traceback, and with it this frame.
         raise
     end_s = float(summary["end_time_s"])
     display.finish(Progress(1.0, "done", end_s, end_s, summary["events"]))
-    report = LateReport(unreported[0], summary, out) if unreported else None
-    return run_result(summary, out, scratch, late_report=report)
+    return run_result(summary, out, scratch)

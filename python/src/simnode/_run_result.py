@@ -7,14 +7,13 @@ import os
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from . import _notebook
-from ._errors import SimnodeError
-from ._report import PAGE, LateReport, Outputs
+from ._report import report_in
 from ._results import Results, reader_in, units_of
 from ._stretch import Stretch
-from ._tables import Scratch, Table, Tables, gone
+from ._tables import Scratch, Table, Tables
 
 
 @dataclass(frozen=True, eq=False)
@@ -38,14 +37,6 @@ class RunResult:
     """The output directory. A temporary one lasts as long as this result or its `tables`."""
     tables: Tables = field(repr=False)
     """The recorded tables: series, timeline, the model's own and, at level raw, events."""
-    _late_report: LateReport | None = field(default=None, repr=False)
-
-    if not TYPE_CHECKING:  # Otherwise, a type checker would accept any attribute.
-
-        def __getattribute__(self, name: str) -> Any:
-            if name == "out" and self._late_report:  # Whoever has the directory may look for it.
-                self._late_report.write_or_warn()
-            return super().__getattribute__(name)
 
     def __setstate__(self, state: dict[str, Any]) -> None:
         # A copy of the results is a plain dict, which knows no paths.
@@ -65,25 +56,9 @@ class RunResult:
 
     @property
     def report(self) -> Path:
-        """The path of report.html, which is written now if the run has left it out.
-
-        A temporary one lasts until Python exits.
-        """
-        path = self._written_report()
+        """The path of report.html. A temporary one lasts until Python exits."""
+        path = report_in(self.out, self.summary)
         self.tables._keep_files()
-        return path
-
-    def _written_report(self) -> Path:
-        if self._late_report:
-            self._late_report.write()
-        path = self.out / PAGE
-        if self.tables and not self.out.is_dir():
-            raise gone(self.out)
-        if not path.is_file():
-            raise SimnodeError(
-                f"there is no {path}: run the scenario again with out=, a recording level "
-                "other than off, and without record.report: false"
-            )
         return path
 
     @property
@@ -114,16 +89,12 @@ class RunResult:
         return _notebook.show_run(self)
 
 
-def run_result(
-    summary: dict[str, Any], out: Path, scratch: Scratch, late_report: LateReport | None = None
-) -> RunResult:
+def run_result(summary: dict[str, Any], out: Path, scratch: Scratch) -> RunResult:
     """Return the run that has left `summary`, and its files in `out`."""
     files = _table_files(out, summary.get("outputs") or [])
     files |= {swarm["dir"]: out / swarm["dir"] for swarm in summary.get("agent_files", ())}
     tables = Tables(files, scratch)
     results = summary.get("results") or {}
-    if late_report:
-        summary["outputs"] = Outputs(summary["outputs"], late_report)
     return RunResult(
         model=summary["model"],
         seed=summary["seed"],
@@ -137,7 +108,6 @@ def run_result(
         summary=summary,
         out=out,
         tables=tables,
-        _late_report=late_report,
     )
 
 

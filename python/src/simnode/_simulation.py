@@ -71,7 +71,7 @@ class Simulation:
         view: the address HOST:PORT of a live view, or True for the default address.
         pace: the maximum number of simulated seconds per second.
         shared: whether a run in memory shares its process with others. Threads that step runs at
-            the same time need a process each.
+            the same time need a process each. A run of your own Go model or part always has one.
         timeout: how many seconds to wait for a reply before killing the process.
 
     The other arguments are those of `simnode.run`.
@@ -143,6 +143,8 @@ class Simulation:
             except SimnodeError as error:
                 message = file.tidy(error.message)
                 raise type(error)(message, error.exit_code)._about(error._problems) from None
+            if answer.get("built_in"):  # A user's code may keep values in package variables.
+                self._live().connection.share()
             return [file.tidy(text) for text in answer.get("warnings", [])]
 
         try:

@@ -14,7 +14,8 @@ from numpy.typing import NDArray
 
 from . import _notebook, _tidy
 from ._errors import SimnodeWarning
-from ._tables import Scratch, Table, Tables, as_table, gone
+from ._report import report_in
+from ._tables import Scratch, Table, Tables, as_table
 
 
 @dataclass(frozen=True, eq=False)
@@ -64,13 +65,9 @@ class SweepResult:
     @property
     def report(self) -> Path:
         """The path of report.html. A temporary one lasts until Python exits."""
+        path = report_in(self.out, self.summary)
         self.tables._keep_files()
-        return self._written_report()
-
-    def _written_report(self) -> Path:
-        if not self.out.is_dir():
-            raise gone(self.out)
-        return self.out / "report.html"
+        return path
 
     @property
     def points(self) -> Table:

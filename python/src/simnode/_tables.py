@@ -87,15 +87,6 @@ def _remove(path: Path) -> None:
     shutil.rmtree(path, ignore_errors=True)
 
 
-def gone(out: Path) -> SimnodeError:
-    """Return the error for the report of a result whose directory no longer exists."""
-    return SimnodeError(
-        f"there is no report, because {out} is gone. A temporary directory is removed with the "
-        "original result, so a pickled copy, such as one from a worker process, has only the "
-        "tables: pass out= to the call, with a directory for each result"
-    )
-
-
 class Tables(Mapping[str, Table]):
     """The tables of a result by name. Each is read when it is first used."""
 

@@ -1,0 +1,94 @@
+"""Runs testdata/shop, a user's Go model whose answers are right only in a new process."""
+
+import concurrent.futures
+import multiprocessing
+import os
+import re
+import shutil
+import subprocess
+from pathlib import Path
+
+import pytest
+from test_program import linux
+
+import simnode
+
+pytestmark = pytest.mark.skipif(not shutil.which("go"), reason="needs Go")
+
+SHOP = {"model": "shop", "end": "5 s"}
+PRICES = [1, 1, 2, 3, 4, 5]
+
+
+@pytest.fixture(scope="module")
+def builds(tmp_path_factory):
+    """The model with a highest price of 30, and after an edit to 20."""
+    paths = {highest: tmp_path_factory.mktemp("build") / "shop" for highest in (30, 20)}
+    for highest, path in paths.items():
+        command = ["go", "build", f"-ldflags=-s -X main.highest={highest}", "-o", path]
+        subprocess.run(command, cwd=Path(__file__).parent / "testdata" / "shop", check=True)
+    return paths
+
+
+@pytest.fixture(autouse=True)
+def build(builds, monkeypatch, _own_directory):
+    """Replaces the program, as go build does."""
+
+    def replace(highest):
+        os.replace(shutil.copy(builds[highest], "new"), "shop")
+
+    replace(30)
+    monkeypatch.setenv("SIMNODE", os.path.abspath("shop"))
+    return replace
+
+
+def income(price):
+    return simnode.run(SHOP, params={"price": price}).results["income"]
+
+
+def shown_income(page):
+    text = re.sub(r"<style.*?</style>|<[^>]+>", " ", page, flags=re.DOTALL)
+    return int(re.search(r"income\s+(\d+)", text)[1])
+
+
+def test_each_run_has_a_new_process_also_in_threads():
+    assert list(map(income, PRICES)) == PRICES
+    with concurrent.futures.ThreadPoolExecutor(2) as threads:
+        assert list(threads.map(income, PRICES)) == PRICES
+
+
+@linux
+@pytest.mark.filterwarnings("ignore:.*fork:DeprecationWarning")
+def test_each_run_of_a_fork_has_a_new_process():
+    income(9)
+    with multiprocessing.get_context("fork").Pool(2) as forks:
+        assert forks.map(income, PRICES) == PRICES
+
+
+@pytest.mark.parametrize("flags", [[], ["--fresh"]])
+def test_each_run_of_a_sweep_has_a_new_process(flags):
+    options = {"replications": 2, "workers": 1, "flags": flags}
+    evaluated = simnode.evaluate(SHOP, [{"price": price} for price in PRICES], **options)
+    assert list(evaluated.mean("income")) == PRICES
+    swept = simnode.sweep(SHOP, {"price": [1, 2, 3]}, **options)
+    assert list(swept.mean("income")) == [1, 2, 3]
+    assert {*evaluated.mean("sales"), *swept.mean("sales")} == {1}
+
+
+def test_each_simulation_has_a_new_process():
+    simulations = [simnode.Simulation(SHOP, params={"price": price}) for price in (2, 3)]
+    assert [each.finish()["income"] for each in simulations] == [2, 3]
+
+
+def test_a_report_keeps_its_answer_when_files_and_the_program_change(build):
+    results = []
+    for fee in 700, 900:
+        Path("fee.txt").write_text(str(fee))
+        results.append(simnode.run(SHOP, params={"price": 40}))
+    build(20)
+    results.append(simnode.run(SHOP, params={"price": 40}))
+    os.remove("fee.txt")
+    os.remove("shop")
+    for result, want in zip(results, [730, 930, 920], strict=True):
+        assert result.results["income"] == want
+        assert shown_income(result._repr_html_()) == want
+        assert shown_income(result.report.read_text(encoding="utf-8")) == want
