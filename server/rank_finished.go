@@ -17,7 +17,6 @@ import (
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
@@ -30,27 +29,6 @@ import (
 
 func takesCheckpoints(spec control.Spec) bool {
 	return spec.Checkpoints.Every > 0 || spec.Checkpoints.EverySim > 0
-}
-
-// awaitClosing waits until the job's closing checkpoint is in the archive, since the end of the job
-// removes what the copy needs. It gives up once a copy has failed.
-func (e *executorHost) awaitClosing(s *task) {
-	if !e.takesClosing || e.readLog(s.ctx) != nil {
-		return
-	}
-	ctx, cancel := context.WithTimeout(s.ctx, e.archive.times.Copy)
-	defer cancel()
-	for range wait.Poll(ctx, minPollInterval/5) {
-		job := e.job(s.job.ID)
-		if job == nil || len(job.Checkpoints) == 0 || e.archive.failing.Load() {
-			return
-		}
-		last := job.Checkpoints[len(job.Checkpoints)-1]
-		isPending := last.Epoch == s.job.Epoch && archivedUpTo(job) != last.Number
-		if !isPending || last.At != lbts.ClosingTime(s.run.End) {
-			return
-		}
-	}
 }
 
 // withOwnResults returns the ending of a finished run with this program's results. If it cannot
@@ -82,7 +60,7 @@ func (r *rank) withOwnResults(
 	if err != nil {
 		return nil, fmt.Errorf("%w; %s keeps its stored results", err, r.store)
 	}
-	if end, err = r.storeResults(ctx, end, s, verdict.Sample.Alone()); err != nil {
+	if end, err = r.storeResults(ctx, end, s); err != nil {
 		return nil, &RankError{fmt.Errorf("writing the new results: %w", err)}
 	}
 	return end, r.reportCheck(p, verdict.Note, nil)
@@ -115,10 +93,7 @@ func (r *rank) fetchClosing(
 }
 
 // storeResults replaces the run's results and its ending by those of a summary with local files.
-// author describes this program.
-func (r *rank) storeResults(
-	ctx context.Context, was *ending, s *summary.Summary, author *spotcheck.Sample,
-) (*ending, error) {
+func (r *rank) storeResults(ctx context.Context, was *ending, s *summary.Summary) (*ending, error) {
 	text, err := s.JSON()
 	if err != nil {
 		return nil, err
@@ -154,7 +129,7 @@ func (r *rank) storeResults(
 	if text, err = s.JSON(); err != nil {
 		return nil, err
 	}
-	end := &ending{Summary: string(text), Out: archive.Shown(r.out), Final: true, Author: author}
+	end := &ending{Summary: string(text), Out: archive.Shown(r.out), Final: true}
 	r.store.sample = was.Sample.WithOwnResults()
 	return end, r.store.end(ctx, "", end)
 }
