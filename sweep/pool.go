@@ -180,7 +180,7 @@ func (p *Pool) attempt(ctx context.Context, w **process, task Row, alone bool) (
 	if alone {
 		p.guard.endWorkers()
 	}
-	if *w != nil && ((*w).gone() || (*w).starved.Load()) {
+	if *w != nil && ((*w).gone() || (*w).starved.Load() || p.isUsedUp(*w)) {
 		(*w).end()
 		*w = nil
 	}
@@ -200,6 +200,11 @@ func (p *Pool) attempt(ctx context.Context, w **process, task Row, alone bool) (
 		dead.end()
 	}
 	return r, dead, err
+}
+
+// isUsedUp reports whether a worker has performed the only run that it may.
+func (p *Pool) isUsedUp(w *process) bool {
+	return p.workerPerRun && !p.repetitions.needless && w.firstPoint != nil
 }
 
 // process is a worker process.

@@ -155,7 +155,7 @@ func (p *Pool) replicateAndCheck(ctx context.Context, w **process, task Row) (Ro
 	if err == nil && r.past > noRuns {
 		r.Row, err = p.check(ctx, w, task, r)
 	}
-	if *w != nil && (p.workerPerRun || p.prefersFreshWorkers(r, (*w).startup)) {
+	if *w != nil && p.prefersFreshWorkers(r, (*w).startup) {
 		(*w).end()
 	}
 	return r.Row, err
