@@ -92,3 +92,44 @@ def test_a_report_keeps_its_answer_when_files_and_the_program_change(build):
         assert result.results["income"] == want
         assert shown_income(result._repr_html_()) == want
         assert shown_income(result.report.read_text(encoding="utf-8")) == want
+
+
+def study(call, prices, **arguments):
+    points = {"price": prices} if call is simnode.sweep else [{"price": each} for each in prices]
+    return call(SHOP, points, replications=1, workers=1, out="study", **arguments)
+
+
+def stored_rows():
+    return {path: path.read_bytes() for path in Path("study").rglob("*.rows")}
+
+
+@pytest.mark.parametrize("call", [simnode.sweep, simnode.evaluate])
+def test_a_rebuilt_model_computes_anew_and_keeps_the_earlier_runs(call, build, caplog):
+    assert list(study(call, [5, 10, 40]).mean("income")) == [5, 10, 30]
+    earlier = stored_rows()
+    assert earlier
+    assert "resume" not in caplog.text
+    build(20)
+    assert list(study(call, [5, 10, 40]).mean("income")) == [5, 10, 20]
+    assert caplog.messages[0].endswith("to use them, add resume=True")
+    assert stored_rows().items() > earlier.items()
+
+
+@pytest.mark.parametrize("call", [simnode.sweep, simnode.evaluate])
+def test_resume_uses_the_runs_of_the_previous_build_if_they_pass_the_spot_check(call, build):
+    study(call, [5, 10, 40])
+    build(20)
+    with pytest.warns(simnode.SimnodeWarning):
+        assert list(study(call, [5, 10, 40], resume=True).mean("income")) == [5, 10, 30]
+    shutil.rmtree("study")
+    study(call, [40])
+    build(30)
+    with pytest.raises(simnode.UsageError, match="own runs, without resume=True"):
+        study(call, [40], resume=True)
+    assert list(study(call, [40]).mean("income")) == [30]
+
+
+@pytest.mark.parametrize("call", [simnode.sweep, simnode.evaluate])
+def test_resume_needs_out(call):
+    with pytest.raises(simnode.UsageError, match="stored in out="):
+        call(SHOP, [{}], resume=True)

@@ -210,3 +210,11 @@ def test_an_error_names_arguments_and_no_flags(call, arguments, message):
 def test_a_value_that_looks_like_a_flag_stays_in_an_error():
     with pytest.raises(simnode.UsageError, match=r'^params.servers: .*"--set"'):
         simnode.run("queue-mm1", params={"servers": "--set"})
+
+
+def test_a_later_end_continues_a_stored_run():
+    simnode.run("queue-mm1", end="20 min", data="data")
+    longer = simnode.run("queue-mm1", end="40 min", data="data", resume=True)
+    want = simnode.run("queue-mm1", end="40 min")
+    assert (longer.end_time_s, longer.digest, longer.results) == (2400, want.digest, want.results)
+    assert longer.digest in longer.report.read_text(encoding="utf-8")

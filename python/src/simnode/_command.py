@@ -253,7 +253,8 @@ class _Listener:
                     self._display.show(Progress(**{k: facts[k] for k in known if k in facts}))
                 case {"notice": str(text)} if text.startswith(_WARNING_MARK):
                     self._keep(text)
-                case {"notice": str(text)}:
+                case {"notice": str(text), **more}:
+                    text = worded({"message": text, "remedies": more.get("remedies", ())})
                     self._display.clear()
                     _log.warning("%s", self._command.tidy(text))
                 case _:

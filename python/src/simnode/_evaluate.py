@@ -8,13 +8,13 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ._command import execute, flags_of, inputs_file, local_path
+from ._command import execute, flags_of, inputs_file
 from ._errors import UsageError
 from ._inputs import Frames, is_frame
 from ._program import StrPath, find_program
 from ._progress import Progress, ProgressOption, display_for
 from ._scenario import Scenario
-from ._sweep import removed_on_error
+from ._sweep import checked_out, removed_on_error
 from ._sweep_result import SweepResult, sweep_result
 from ._tables import Table
 from ._values import Duration, duration_text, set_texts, warm_up_texts, with_unit, yaml_text
@@ -37,6 +37,7 @@ def evaluate(
     regions: int | None = None,
     workers: int | None = None,
     out: StrPath | None = None,
+    resume: bool = False,
     flags: Sequence[str] = (),
     progress: ProgressOption = False,
     program: StrPath | None = None,
@@ -60,7 +61,7 @@ def evaluate(
 
     The other arguments and the exceptions are those of `sweep`.
     """
-    out = None if out is None else local_path("out", out)
+    out = checked_out(out, resume)
     display, frames = display_for(progress), Frames(out)
     scratch = frames.scratch
     with removed_on_error(scratch):
@@ -81,6 +82,7 @@ def evaluate(
             regions=regions,
             workers=workers,
             out=out,
+            resume=True if resume else None,
             runs_csv=runs,
         )
         try:

@@ -1,4 +1,4 @@
-"""Words an error of the program in the arguments of this package.
+"""Words an error or a notice of the program in the arguments of this package.
 
 The program says which parts of its message name a flag, and what each means; see
 cli/internal/lockstep/failure.go. The message of a program that does not say so stays as it is.
@@ -12,8 +12,9 @@ from typing import Any
 _NOTHING_KEPT = "its runs are not kept: with out=, the same call continues a sweep that was stopped"
 _FRESH = "flags=['--fresh']"
 _ARGUMENTS = {"seed", "end", "set", "vary", "replications", "inputs", "record"}
-_ARGUMENTS |= {"regions", "workers", "nodes", "out", "data", "resume"}
+_ARGUMENTS |= {"regions", "workers", "nodes", "out", "data"}
 _ARGUMENTS |= {"cluster", "token", "ca", "cert", "key"}
+_OTHER_ARGUMENTS = {"fresh": _FRESH, "from": "from_=", "resume": "resume=True"}
 # The program gets these arguments through --set, under a path that already names them.
 _NAMED_BY_PATH = ("params", "warm_up", "end", "inputs", "sweep.keep_tables", "sweep.outputs")
 
@@ -32,7 +33,7 @@ def worded(failure: Mapping[str, Any], keeps_runs: bool = True) -> str:
 
 def _argument(flag: str) -> str:
     name = flag.removeprefix("--")
-    return f"{name}=" if name in _ARGUMENTS else {"fresh": _FRESH, "from": "from_="}.get(name, flag)
+    return f"{name}=" if name in _ARGUMENTS else _OTHER_ARGUMENTS.get(name, flag)
 
 
 def _place(flag: str, field: str) -> str:
@@ -50,6 +51,7 @@ def _remedy(action: str, detail: str, keeps_runs: bool) -> str | None:
         "vary-value": f"vary={{{path!r}: [VALUE]}}",
         "resume-with": f"resume with set={{{path!r}: {value!r}}}",
         "start-over": f"start over with {_FRESH}",
+        "omit-resume": "compute this program's own runs, without resume=True",
         "new-run": f"start over with {_FRESH}, or with another data=",
         "other-output": "choose another directory with out=",
         "more-output-space": "choose another place with out=, or with TMPDIR",

@@ -6,6 +6,7 @@ import contextlib
 import datetime
 import os
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from pathlib import Path
 from typing import Any
 
 from ._command import execute, flags_of, inputs_file, local_path
@@ -35,6 +36,7 @@ def sweep(
     regions: int | None = None,
     workers: int | None = None,
     out: StrPath | None = None,
+    resume: bool = False,
     flags: Sequence[str] = (),
     progress: ProgressOption = True,
     program: StrPath | None = None,
@@ -54,10 +56,12 @@ def sweep(
         workers: the number of concurrent runs.
         out: the output directory; by default a temporary one. A sweep that was stopped
             continues with its remaining runs.
+        resume: also use the runs that the previous build of your own Go model or part has stored
+            in `out`. Without it, a rebuilt program computes its own, and keeps the earlier ones.
 
     The other arguments and the exceptions are those of `run`.
     """
-    out = None if out is None else local_path("out", out)
+    out = checked_out(out, resume)
     display, frames = display_for(progress), Frames(out)
     scratch = frames.scratch
     with removed_on_error(scratch):
@@ -83,12 +87,20 @@ def sweep(
             regions=regions,
             workers=workers,
             out=out,
+            resume=True if resume else None,
             runs_csv=runs,
             **{"from": None if from_ is None else os.fspath(from_)},
         )
         summary = execute(program, "sweep", scenario, own, flags, display, frames)
     display.finish(Progress(1.0, "done", runs=summary["runs"], failed=summary["failed"]))
     return sweep_result(summary, out, runs, scratch, _text_columns(vary or {}, summary))
+
+
+def checked_out(out: StrPath | None, resume: bool) -> Path | None:
+    """Return the argument `out` of a sweep as an absolute path."""
+    if out is None and resume:
+        raise UsageError("resume=True uses the runs that are stored in out=: pass that directory")
+    return None if out is None else local_path("out", out)
 
 
 @contextlib.contextmanager
