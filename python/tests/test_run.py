@@ -66,7 +66,7 @@ def test_errors_carry_the_message_and_the_exit_code(monkeypatch):
     assert caught.value.exit_code == pickle.loads(pickle.dumps(caught.value)).exit_code == 2
     with pytest.raises(simnode.UsageError, match=r"^scenario: params\.servers"):
         simnode.run({"model": "queue", "end": "1 h", "params": {"servers": 0}})
-    with pytest.raises(simnode.UsageError, match="resume= needs data="):
+    with pytest.raises(simnode.UsageError, match="resume=True needs data="):
         simnode.run("queue-mm1", resume=True)
     assert os.listdir() == ["temporary"]
     assert os.listdir("temporary") == []
