@@ -49,6 +49,10 @@ const (
 	keepsStart = "platforms that started before the fork keep the old value, except in waits that are redrawn"
 )
 
+// prepareHelp names the original run, since a fork cannot add a rule with a timer.
+const prepareHelp = "for a change that a rule can make, repeat the original run with a rule after the " +
+	"checkpoint's time, such as {at: 2 h, do: x = params.later}, and vary params.later in its forks"
+
 // forkPlanner implements sim.ForkPlanner. It changes nothing, since runs may share it.
 type forkPlanner struct {
 	source    *sources
@@ -68,8 +72,8 @@ func (f *forkPlanner) Plan(original sim.ForkPlanner, at sim.Time) (plan sim.Fork
 	if shared := was.sharedDraws; len(shared) > 0 && at > 0 {
 		plan.Warnings = append(plan.Warnings,
 			warning.Markf(warning.SharedDraws, "", "all forks share the exponential times that the run "+
-				"has drawn at %s, so they may vary too little: write exponential(FIXED MEAN) directly as the wait, "+
-				"or use a rule with rate", wording.Some(shared)))
+				"has drawn at %s, so they may vary too little: repeat the original run with "+
+				"exponential(FIXED MEAN) written directly as the wait, or use a rule with rate there", wording.Some(shared)))
 	}
 	compared := newComparison(was.source, now.source)
 	for _, path := range slices.Sorted(maps.Keys(after)) {
@@ -131,11 +135,16 @@ func planChange(plan *sim.ForkPlan, name string, was, now forkValue) error {
 	if retimed < len(was.waits) && was.effect == onNextUse {
 		caveats = append(caveats, keepsWaits)
 	}
-	switch effect := min(was.effect, now.effect); {
+	effect := min(was.effect, now.effect)
+	isRefused := effect == noEffect || (effect == ifRetimed && retimed == 0)
+	switch {
+	case isRefused && was.node.Exists() != now.node.Exists():
+		return fmt.Errorf("a fork cannot change %s: it can be neither added nor removed after the "+
+			"start: undo that, or sweep from the start; %s", name, prepareHelp)
 	case effect == noEffect:
-		return fmt.Errorf("a fork cannot change %s: the states in the checkpoint were computed from the old value: "+
-			"keep it, make the change in a rule at a later time, or sweep from the start", name)
-	case effect == ifRetimed && retimed == 0:
+		return fmt.Errorf("a fork cannot change %s: the states in the checkpoint were computed from "+
+			"the old value: keep it, or sweep from the start; %s", name, prepareHelp)
+	case isRefused:
 		return fmt.Errorf("a fork cannot change %s: a wait in progress can only become exponential, or "+
 			"change from one fixed and finite length to another: keep the value, or sweep from the start", name)
 	case effect == onSpawned:
