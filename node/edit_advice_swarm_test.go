@@ -23,9 +23,21 @@ func adviceOnSwarms() []advised {
 	type (
 		fish    struct{ Shape, Sum float64 }
 		shorter struct{ Sum float64 }
+		homing  struct{ Home sim.Vec }
+		tagged  struct {
+			Shape float64 `default:"2"`
+			Sum   float64
+			Home  sim.Vec `default:""`
+		}
 	)
 	convert := func(b *sim.Builder) { sim.Convert(b, "kind sea", "sum", func(fish, *shorter) {}) }
 	return []advised{
+		{advice: "field Shape of swarm sea is new and would start from zero, since OnStart, Start",
+			was: sea[shorter](0), now: sea[fish](0), remedies: []part{sea[tagged](0)}},
+		{advice: "field Home of swarm sea has new parts that would start from zero: tag it `default:\"\"` if",
+			was: sea[sim.None](0), now: sea[homing](0), remedies: []part{sea[struct {
+				Home sim.Vec `default:""`
+			}](0)}},
 		{advice: "sim.Convert cannot convert the agents of swarm sea",
 			was: sea[fish](0), now: parts(sea[shorter](0), convert),
 			remedies: []part{parts(sea[shorter](0), dropped("field Shape of swarm sea"))}},

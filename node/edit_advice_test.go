@@ -247,15 +247,16 @@ func adviceOnFields() []advised {
 				kindWith("ward", struct {
 					Healed int `was:"Cured"`
 				}{}),
-				parts(kindWith("ward", struct{ Healed int }{}), dropped("field Cured of kind ward")),
+				parts(kindWith("ward", struct{ Healed int }{1}), dropped("field Cured of kind ward")),
 			}},
 		{advice: `or compute other fields from it with sim.Convert(b, "kind ward", ...)`,
 			was: ward, now: kindWith("ward", weekly{}),
 			remedies: []part{parts(kindWith("ward", weekly{}), converted(toWeekly))}},
 		{advice: `or read it in the old type of conversion "recount"`,
-			was:      kindWith("ward", struct{ Cured, Beds int }{}),
-			now:      parts(kindWith("ward", weekly{}), converted(toWeekly)),
-			remedies: []part{parts(kindWith("ward", weekly{}), converted(func(struct{ Cured, Beds int }, *weekly) {}))}},
+			was: kindWith("ward", struct{ Cured, Beds int }{}),
+			now: parts(kindWith("ward", weekly{}), converted(toWeekly)),
+			remedies: []part{parts(kindWith("ward", weekly{}),
+				converted(func(_ struct{ Cured, Beds int }, s *weekly) { s.PerWeek = 7 }))}},
 		{advice: "or each of its fields as in `was:\"Stats.Cured\"`",
 			was: kindWith("ward", nested{}), now: ward, remedies: []part{
 				kindWith("ward", struct {
@@ -330,11 +331,18 @@ func adviceOnDefaults() []advised {
 			was: empty, now: breeding(plain{1.5}), remedies: []part{breeding(tagged{1.5}), breeding(zero{1.5})}},
 		{advice: "tag it `default:\"\"`, and compute any other value with sim.Convert",
 			was: empty, now: breeding(list{[]int{1}}), remedies: []part{breeding(zeroList{[]int{1}}), filled}},
+		{advice: "tag it `default:\"VALUE\"` with the value for what is stored, or `default:\"\"` for zero",
+			was: startedWard(sim.None{}), now: startedWard(plain{1.5}),
+			remedies: []part{startedWard(tagged{1.5}), startedWard(zero{1.5})}},
+		{advice: "no field to tag: keep its type, or make the new parts fields of a struct",
+			was: startedWard(sim.None{}), now: startedWard(1.5), remedies: []part{startedWard(tagged{1.5})}},
 		{advice: "`default:\"1,5\"`, which is no value of float64: write a number",
 			was: empty, now: breeding(misspelt{}), remedies: []part{breeding(tagged{})}},
 		{advice: `write default:"" for zero`, was: empty, now: breeding(badList{}), remedies: []part{filled}},
 		{advice: "let it encode the zero value",
-			was: kindWith("ward", sim.None{}), now: cured(brittle{new(byte)}), remedies: []part{cured(alarms{})}},
+			was: kindWith("ward", sim.None{}), now: cured(brittle{new(byte)}), remedies: []part{kindWith("ward", struct {
+				Cured alarms `default:""`
+			}{})}},
 	}
 }
 

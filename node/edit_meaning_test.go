@@ -54,7 +54,7 @@ func TestStatesFollowWhatTheirAuthorSays(t *testing.T) {
 		hours  struct{ Beds []bed }
 		inDays struct {
 			Cured int32
-			Days  []float64
+			Days  []float64 `default:""`
 		}
 		doubling struct{ Days []float64 }
 	)

@@ -119,7 +119,7 @@ type (
 	}
 	editedValue struct {
 		Dead  float64
-		Added bool
+		Added bool `default:""`
 		Cured int16
 	}
 )

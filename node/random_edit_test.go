@@ -110,7 +110,8 @@ func (m *randomModel) definePlainKind(b *sim.Builder, i int) sim.Kind[core] {
 	fields := []reflect.StructField{{Name: "Core", Type: reflect.TypeFor[core]()}}
 	added := []any{int8(0), []string{}, 0.0}
 	for _, i := range m.order(int(m.Edition)) {
-		fields = append(fields, reflect.StructField{Name: fmt.Sprint("Added", i), Type: reflect.TypeOf(added[i])})
+		fields = append(fields, reflect.StructField{
+			Name: fmt.Sprint("Added", i), Type: reflect.TypeOf(added[i]), Tag: `default:""`})
 	}
 	return sim.DefineKindOf[core](b, name, "", reflect.StructOf(fields))
 }

@@ -3,6 +3,7 @@ package node_test
 import (
 	"fmt"
 	"reflect"
+	"slices"
 	"unsafe"
 
 	"github.com/simnode/simnode/sim"
@@ -39,8 +40,8 @@ type (
 		}
 	}
 	counting3 struct {
-		Heart  core `was:"Core"`
-		Tenths int64
+		Heart  core    `was:"Core"`
+		Tenths int64   `default:""`
 		Yield  float64 `was:"Stats.Yield" default:"2.5"`
 		Share  int16
 	}
@@ -60,7 +61,13 @@ func (m *randomModel) defineCountingKind(b *sim.Builder, name string) sim.Kind[c
 		})
 	}
 	states := []any{counting1{}, counting2{}, counting3{}}
-	return sim.DefineKindOf[core](b, name, "", reflect.TypeOf(states[m.Edition-1]))
+	fields := slices.Collect(reflect.TypeOf(states[m.Edition-1]).Fields())
+	for i := range fields {
+		if fields[i].Name == "Share" && !m.Shares {
+			fields[i].Tag = `default:""`
+		}
+	}
+	return sim.DefineKindOf[core](b, name, "", reflect.StructOf(fields))
 }
 
 func (m *randomModel) addPlain(k sim.Kind[core], kind int, at sim.Vec) sim.EntityID {

@@ -66,7 +66,9 @@ func (g *regionReading) described(data []byte) error {
 		if err != nil {
 			return fmt.Errorf("setting model %s up again for its new fields: %w", g.prog.Model.Name, err)
 		}
-		mapping.UseSetup(p)
+		if err := mapping.UseSetup(p); err != nil {
+			return fmt.Errorf("model %s was edited: %w", g.prog.Model.Name, err)
+		}
 	}
 	g.kinds = kindLimits{len(stored.Kinds), len(stored.Publics)}
 	if err := g.to.edited(mapping, region == 0); err != nil {

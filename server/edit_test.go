@@ -16,7 +16,10 @@ import (
 
 type (
 	ward       struct{ Cured, Dead int }
-	editedWard struct{ Visits, Dead, Cured int }
+	editedWard struct {
+		Visits      int `default:""`
+		Dead, Cured int
+	}
 )
 
 // hospital returns a model in which each of 30 wards cures two patients and loses one, at the start

@@ -64,7 +64,7 @@ func TestAnEditOfTheAgentsStateIsOneItem(t *testing.T) {
 			`b.Dropped("field Shape of swarm sea")`)
 		check(seaOf[shorter](t, isRich, drop), dropped)
 		check(seaOf[renamed](t, isRich, nothing), "field Shape of swarm sea is now named Form",
-			"swarm sea has the new field Age, which starts from zero, since it has no tag default")
+			"swarm sea has the new field Age, which starts as setup gives it")
 		check(seaOf[retyped](t, isRich, nothing), "refused: field Shape of swarm sea was float64 and is now "+
 			"int8, which cannot take the stored values without loss: keep its type, or, to lose the stored "+
 			`values, give it another name and call b.Dropped("field Shape of swarm sea")`)

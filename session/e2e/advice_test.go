@@ -102,7 +102,12 @@ type forkedParams struct {
 func (e coop) model() sim.Model { return coopWith[coopParams, sim.None](e) }
 
 // withField returns the model with a new field, so that its samples are compared by name.
-func (e coop) withField() sim.Model { return coopWith[coopParams, struct{ Age int }](e) }
+func (e coop) withField() sim.Model {
+	type aged struct {
+		Age int `default:""`
+	}
+	return coopWith[coopParams, aged](e)
+}
 
 // A command runs in a project, and returns its results.
 type command func(project) (string, error)

@@ -36,6 +36,8 @@ type place struct {
 	// goType and tag are those of the part in the running program. They are zero for a column.
 	goType reflect.Type
 	tag    reflect.StructTag
+	// declarer is that of the last field in the path.
+	declarer declarer
 }
 
 const theState = "the state"
@@ -46,15 +48,19 @@ func (p place) field(name string) place {
 	}
 	p.path += name
 	f, _ := declared.FieldOf(p.goType, name)
+	p.declarer = declarerOf(p.goType, f)
 	p.goType, p.tag = f.Type, f.Tag
 	return p
 }
 
-// element returns the place of the elements of a list.
+// element returns the place of the elements of a list. Of the list's tags, they keep a zero default.
 func (p place) element() place {
 	p.path += declared.EachElement
 	p.stored += declared.EachElement
-	p.goType, p.tag = declared.Part(p.goType, declared.EachElement), ""
+	p.goType = declared.Part(p.goType, declared.EachElement)
+	if text, ok := p.tag.Lookup("default"); !ok || text != "" {
+		p.tag = ""
+	}
 	return p
 }
 
@@ -82,13 +88,13 @@ func (m *Mapping) converterOf(at place, from, to typeID) converter {
 		m.noteSource(at, at.stored)
 		return nil
 	case was.Form == formStruct && len(was.Fields) == 0:
-		m.change("%v is now %s, and starts from zero", at, m.now.Types.text(to))
+		m.change("%v is now %s, and starts like a new field", at, m.now.Types.text(to))
 		return m.firstValue(at, to, true)
 	case listFits(was, now):
 		if was.Form != now.Form || was.Len != now.Len {
 			m.noteConversion(at, from, to)
 		}
-		return m.listConverter(at, was, now)
+		return m.listConverter(at, from, to)
 	case was.Form == now.Form && was.Size == now.Size && was.Form != formArray:
 		m.noteSource(at, at.stored)
 		return m.renumberer(at, now)
@@ -166,13 +172,17 @@ func listFits(was, now *dataType) bool {
 	return false
 }
 
-func (m *Mapping) listConverter(at place, was, now *dataType) converter {
+func (m *Mapping) listConverter(at place, from, to typeID) converter {
+	was, now := &m.stored.Types[from], &m.now.Types[to]
 	convert := m.converterOf(at.element(), was.Elem, now.Elem)
 	var added converter
 	if was.Len < now.Len {
-		added = m.firstValue(at.element(), now.Elem, false)
-		if _, hasDefault := at.tag.Lookup("default"); !hasDefault && !m.hasDefaults(at.element(), now.Elem) {
-			m.noteOpen(at, was.Len)
+		earlier := len(m.open)
+		_, hasDefault := at.tag.Lookup("default")
+		added = m.firstValue(at.element(), now.Elem, !hasDefault)
+		if len(m.open) > earlier { // The open parts are only in the added elements.
+			m.open = m.open[:earlier]
+			m.noteOpen(at, to, was.Len)
 		}
 	}
 	if convert == nil && was.Form == now.Form && was.Len == now.Len {

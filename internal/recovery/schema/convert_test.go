@@ -39,6 +39,9 @@ func drawTypes(r *rand.Rand, depth int) (was, now reflect.Type) {
 	return reflect.SliceOf(was), reflect.SliceOf(now)
 }
 
+// orZero lets the new parts of a field start from zero.
+const orZero = `default:""`
+
 func drawStructs(r *rand.Rand, depth int) (reflect.Type, reflect.Type) {
 	var stored, edited []reflect.StructField
 	for i := range 1 + r.IntN(5) {
@@ -47,7 +50,7 @@ func drawStructs(r *rand.Rand, depth int) (reflect.Type, reflect.Type) {
 		if i == 0 || r.IntN(4) > 0 {
 			stored = append(stored, reflect.StructField{Name: name, Type: was})
 		}
-		edited = slices.Insert(edited, r.IntN(i+1), reflect.StructField{Name: name, Type: now})
+		edited = slices.Insert(edited, r.IntN(i+1), reflect.StructField{Name: name, Type: now, Tag: orZero})
 	}
 	return reflect.StructOf(stored), reflect.StructOf(edited)
 }
@@ -86,7 +89,7 @@ func fillBoth(r *rand.Rand, was, now reflect.Value) {
 // stateOf returns a program whose only kind holds a type, and a store with one such value.
 func stateOf(t testing.TB, of reflect.Type) (*Description, *sim.Store, reflect.Value) {
 	state := reflect.StructOf([]reflect.StructField{
-		{Name: "First", Type: reflect.TypeFor[bool]()}, {Name: "Value", Type: of},
+		{Name: "First", Type: reflect.TypeFor[bool]()}, {Name: "Value", Type: of, Tag: orZero},
 	})
 	p := programOf(t, func(b *sim.Builder) {
 		sim.Add(sim.DefineKindOf[bool](b, "ward", "", state), sim.Vec{}, false)

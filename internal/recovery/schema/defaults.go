@@ -20,7 +20,7 @@ func (m *Mapping) newField(at place, id typeID) converter {
 func (m *Mapping) noteNewField(at place, id typeID) {
 	text, hasDefault := m.defaultOf(at, id)
 	hasDefaults := m.hasDefaults(at, id)
-	at = at.shown()
+	at, isOfAgent := at.ofAgent()
 	switch {
 	case hasDefault && text != "":
 		m.change("%s has the new field %s, which starts from %s", at.owner, at.path, text)
@@ -32,10 +32,9 @@ func (m *Mapping) noteNewField(at place, id typeID) {
 	case hasDefaults:
 		m.change("%s has the new field %s, which starts from its defaults", at.owner, at.path)
 	case m.function != "":
-		m.change("%s has the new field %s, which is zero unless %s sets it", at.owner, at.path, m.function)
-	case at.whole == theState:
-		m.change("%s has the new field %s, which starts from zero unless setup gives it a value",
-			at.owner, at.path)
+		m.change("%s has the new field %s, which starts as %s leaves it", at.owner, at.path, m.function)
+	case at.whole == theState, isOfAgent:
+		m.change("%s has the new field %s, which starts as setup gives it", at.owner, at.path)
 	default:
 		m.change("%s has the new field %s, which starts from zero, since it has no tag default",
 			at.owner, at.path)
@@ -61,7 +60,8 @@ func (m *Mapping) firstValue(at place, id typeID, isOpen bool) converter {
 	isOpen = isOpen && !hasDefault
 	var parts []converter
 	switch {
-	case m.now.Types.hasFields(id):
+	// A struct such as sim.Vec is one part, since the author cannot tag its fields.
+	case m.now.Types.hasFields(id) && (!isOfSimnode(at.goType) || m.hasDefaults(at, id)):
 		for _, f := range t.Fields {
 			parts = append(parts, m.firstValue(at.field(f.Name), f.Type, isOpen))
 		}
@@ -69,7 +69,7 @@ func (m *Mapping) firstValue(at place, id typeID, isOpen bool) converter {
 		parts = slices.Repeat([]converter{m.firstValue(at.element(), t.Elem, isOpen)}, t.Len)
 	default:
 		if isOpen {
-			m.noteOpen(at, 0)
+			m.noteOpen(at, id, 0)
 		}
 		return func(dst, _ []byte) ([]byte, error) { return m.now.Types.appendZero(dst, id) }
 	}
@@ -152,27 +152,25 @@ func parseDefault(t *dataType, text string) ([]byte, error) {
 	return appendUint(nil, x, t.Size), nil
 }
 
-// defaultText is the reverse of parseDefault. It reports false for a type that has no defaults.
-func defaultText(t *dataType, value []byte) (string, bool) {
+// defaultText is the reverse of parseDefault.
+func defaultText(t *dataType, value []byte) string {
 	x := readUint(value)
 	switch {
 	case t.Role == roleTime && sim.Time(x) == sim.Never:
-		return "never", true
+		return "never"
 	case t.Role == roleTime, t.Role == roleDuration:
-		return sim.Duration(x).String(), true
+		return sim.Duration(x).String()
 	case t.Form == formString:
-		return string(value[lengthSize:]), true
+		return string(value[lengthSize:])
 	case t.Form == formBool:
-		return strconv.FormatBool(x != 0), true
+		return strconv.FormatBool(x != 0)
 	case t.Form == formInt:
 		unused := 64 - 8*t.Size
-		return strconv.FormatInt(int64(x)<<unused>>unused, 10), true
+		return strconv.FormatInt(int64(x)<<unused>>unused, 10)
 	case t.Form == formUint:
-		return strconv.FormatUint(x, 10), true
+		return strconv.FormatUint(x, 10)
 	case t.Form == formFloat && t.Size == 4:
-		return strconv.FormatFloat(float64(math.Float32frombits(uint32(x))), 'g', -1, 32), true
-	case t.Form == formFloat:
-		return strconv.FormatFloat(math.Float64frombits(x), 'g', -1, 64), true
+		return strconv.FormatFloat(float64(math.Float32frombits(uint32(x))), 'g', -1, 32)
 	}
-	return "", false
+	return strconv.FormatFloat(math.Float64frombits(x), 'g', -1, 64)
 }

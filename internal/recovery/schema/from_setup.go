@@ -3,6 +3,7 @@ package schema
 import (
 	"bytes"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -10,88 +11,122 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// An entity that setup adds starts a new part of its state with the value from setup, as the
-// entities of a new kind do. Where setup has values but none clearly belongs to the part, it must
-// not start from zero unless the author says so.
+// A new part of a state takes its value from a default, from a conversion, or from setup. It never
+// just starts from zero, since OnStart, a Spawn or an earlier handler may have been meant to set it.
 
 // openPart is a part of a state that was not stored and has no default.
 type openPart struct {
 	at place
+	of *dataType
 	// skip is the number of stored elements if the part is the rest of an array, and otherwise 0.
 	skip int
-	// example is a value other than zero that setup gives to the part, or nil. It has the type of.
+	// example is a value other than zero that setup gives to the part. It is nil if there is none, or
+	// if a function of the author has the last word.
 	example []byte
-	of      typeID
 }
 
-func (m *Mapping) noteOpen(at place, skip int) {
-	if at.whole == theState {
-		m.open = append(m.open, openPart{at: at, skip: skip})
+func (m *Mapping) noteOpen(at place, of typeID, skip int) {
+	if t := &m.now.Types[of]; at.whole == theState && t.encoded != 0 {
+		m.open = append(m.open, openPart{at: at, of: t, skip: skip})
 	}
 }
 
 // NeedsSetup reports whether State needs UseSetup, because states have new parts without defaults.
 func (m *Mapping) NeedsSetup() bool {
-	return slices.ContainsFunc(m.states, func(c conversion) bool { return len(c.open) > 0 })
+	return slices.ContainsFunc(m.states, conversion.takesFromSetup)
 }
 
+func (c conversion) takesFromSetup() bool { return len(c.open) > 0 && !c.isComputed }
+
 // UseSetup gives the mapping the states with which the program starts. p must hold all of them, and
-// must not run.
-func (m *Mapping) UseSetup(p *sim.Program) {
+// must not run before State does. The error is a *Refusal of the new parts that get no value at all.
+func (m *Mapping) UseSetup(p *sim.Program) error {
 	m.setup = p
 	storedKinds := m.kinds.inverse(len(m.now.Kinds))
 	var state []byte
 	for i, kind := range p.EntityKind {
-		if storedKinds[kind] == missing || len(m.states[storedKinds[kind]].open) == 0 {
+		if storedKinds[kind] == missing || !m.states[storedKinds[kind]].takesFromSetup() {
 			continue
 		}
 		c := m.states[storedKinds[kind]]
 		state = p.Kinds[kind].InitialStore().Append(state[:0], p.EntityState[i])
 		for j := range c.open {
 			if part := &c.open[j]; part.example == nil {
-				value, of := m.firstSet(c.to, state, part)
-				part.example, part.of = bytes.Clone(value), of
+				part.example = bytes.Clone(m.firstSet(c.to, state, part))
 			}
 		}
 	}
+	var unset []openPart
+	for _, c := range m.states {
+		for _, part := range c.open {
+			if part.example == nil && !c.isComputed && !c.mayStayZero(part) {
+				unset = append(unset, part)
+			}
+		}
+	}
+	return refuseZero(unset)
+}
+
+// mayStayZero reports whether a part is beyond the author's tags and needs none. The fields that
+// an upgrade adds are made to start from zero.
+func (c conversion) mayStayZero(part openPart) bool {
+	return part.at.declarer == bySimnode || (part.at.declarer == byNobody && c.isComputed)
 }
 
 // fill completes a converted state with the values from setup.
 func (m *Mapping) fill(c conversion, id sim.EntityID, state []byte) ([]byte, error) {
 	var own []byte
+	var unset []openPart
 	for i := range c.open {
 		part := &c.open[i]
-		if part.example == nil {
-			continue
-		}
-		if own == nil && id <= m.lastKept {
-			p := m.setup
-			own = p.Kinds[p.EntityKind[id-1]].InitialStore().Append(nil, p.EntityState[id-1])
-		}
 		targets, _, isFixed := m.now.Types.locate(c.to, state, part)
-		if own != nil && isFixed && !c.isComputed {
+		switch {
+		case part.example != nil && id <= m.lastKept && isFixed:
+			if p := m.setup; own == nil {
+				own = p.Kinds[p.EntityKind[id-1]].InitialStore().Append(nil, p.EntityState[id-1])
+			}
 			state = m.takeFrom(own, state, c.to, part)
-			continue
-		}
-		// A function may have set the part, and setup may leave it zero for this entity.
-		value, of := part.example, part.of
-		if own != nil {
-			value, of = m.firstSet(c.to, own, part)
-		}
-		if computed, _ := m.firstSet(c.to, state, part); len(targets) > 0 && value != nil && computed == nil {
-			return nil, m.zeroRefusal(part, of, value)
+		case len(targets) == 0, c.mayStayZero(*part):
+		case !c.isComputed, m.firstSet(c.to, state, part) == nil:
+			unset = append(unset, *part)
 		}
 	}
-	return state, nil
+	return state, refuseZero(unset)
 }
 
-func (m *Mapping) zeroRefusal(part *openPart, of typeID, value []byte) error {
-	if text, ok := defaultText(&m.now.Types[of], value); ok && part.skip == 0 {
-		return newRefusal(fmt.Sprintf("%v is new and would start from zero here, but setup gives it "+
-			"values such as %s: tag it `default:%q`, or `default:\"\"` for zero", part.at, text, text))
+// refuseZero returns a *Refusal that asks for the defaults of the parts, or nil if there are none.
+func refuseZero(parts []openPart) error {
+	if len(parts) == 0 {
+		return nil
 	}
-	return newRefusal(fmt.Sprintf("%v has new parts that would start from zero here, but setup gives "+
-		"them other values: tag it `default:\"\"`, and compute any other value with sim.Convert", part.at))
+	var reasons []string
+	for _, part := range parts {
+		reasons = append(reasons, part.askForDefault())
+	}
+	return newRefusal(onceForSwarms(reasons)...)
+}
+
+func (part openPart) askForDefault() string {
+	_, problem := parseDefault(part.of, "0")
+	takesText := !errors.Is(problem, errNoDefaults)
+	switch {
+	case part.at.declarer == byNobody:
+		return fmt.Sprintf("%v has new parts that would start from zero, and no field to tag: keep its "+
+			"type, or make the new parts fields of a struct, with the tag default", part.at)
+	case takesText && part.example != nil:
+		text := defaultText(part.of, part.example)
+		return fmt.Sprintf("%v is new and would start from zero here, but setup gives it values such "+
+			"as %s: tag it `default:%q`, or `default:\"\"` for zero", part.at, text, text)
+	case takesText:
+		return fmt.Sprintf("%v is new and would start from zero, since OnStart, Start and earlier "+
+			"handlers do not run again: tag it `default:\"VALUE\"` with the value for what is stored, or "+
+			"`default:\"\"` for zero", part.at)
+	case part.at.swarm != "":
+		return fmt.Sprintf("%v has new parts that would start from zero: tag it `default:\"\"` if that "+
+			"is right", part.at)
+	}
+	return fmt.Sprintf("%v has new parts that would start from zero: tag it `default:\"\"`, and "+
+		"compute any other value with sim.Convert", part.at)
 }
 
 // takeFrom returns a state in which a part has the values that it has in another.
@@ -108,15 +143,15 @@ func (m *Mapping) takeFrom(source, state []byte, id typeID, part *openPart) (tak
 }
 
 // firstSet returns the first value of a part that is not zero, or nil.
-func (m *Mapping) firstSet(id typeID, state []byte, part *openPart) (value []byte, of typeID) {
+func (m *Mapping) firstSet(id typeID, state []byte, part *openPart) []byte {
 	values, of, _ := m.now.Types.locate(id, state, part)
 	zero, _ := m.now.Types.appendZero(nil, of) // State refuses a type that cannot encode its zero
 	for _, value := range values {
 		if len(value) > 0 && !bytes.Equal(value, zero) {
-			return value, of
+			return value
 		}
 	}
-	return nil, of
+	return nil
 }
 
 // locate returns the values of a part within a valid encoding, and their type. isFixed is set

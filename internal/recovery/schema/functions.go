@@ -21,6 +21,8 @@ type conversion struct {
 	open []openPart
 	// isComputed is set if a function of the author takes part.
 	isComputed bool
+	// inPlace lists those functions that could be applied to the present values too.
+	inPlace []*inPlace
 }
 
 // conversionOf leads from a stored type through the functions of sim.Convert to a present one.
@@ -52,6 +54,11 @@ func (m *Mapping) conversionOf(at place, from, to typeID) conversion {
 		})
 		m.adopt(carrier, &c)
 
+		if reads, ok := m.now.Types.hasLeavesOf(to, types.table, old); ok {
+			doubt := &inPlace{function: f, at: at, reads: reads, keepsType: carry == nil}
+			c.inPlace = append(c.inPlace, doubt)
+			m.inPlace = append(m.inPlace, doubt)
+		}
 		chain = append(chain, calling(f, read, carry))
 		// The numbers of declarations and entities are the present ones from here on.
 		input = &Mapping{stored: carrier.now, now: m.now, edits: m.edits}

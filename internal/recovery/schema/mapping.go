@@ -20,6 +20,8 @@ type Mapping struct {
 	edits declared.Edits
 	// setup is the argument of UseSetup, or nil.
 	setup *sim.Program
+	// inPlace holds those of all conversions.
+	inPlace []*inPlace
 
 	// open and sources collect those of a conversion.
 	open    []openPart

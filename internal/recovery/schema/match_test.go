@@ -150,17 +150,17 @@ func expectState(t *testing.T, was, now setup) (changes []string) {
 
 func TestARenamedFieldKeepsItsValue(t *testing.T) {
 	type renamed struct {
-		Cured  string
+		Cured  string  `default:""`
 		Healed float64 `was:"Cured"`
-		Alarms alarms
+		Alarms alarms  `default:""`
 	}
 	edited := kindOf("ward", renamed{Healed: -20})
 	got := expectState(t, kindOf("ward", struct{ Cured int }{-20}), edited)
 	want := []string{
 		"field Cured of kind ward is now named Healed",
-		"kind ward has the new field Cured, which starts from zero unless setup gives it a value",
+		"kind ward has the new field Cured, which starts from zero",
 		"field Healed of kind ward is converted from int64 to float64",
-		"kind ward has the new field Alarms, which starts from zero unless setup gives it a value",
+		"kind ward has the new field Alarms, which starts from zero",
 	}
 	if fmt.Sprint(got) != fmt.Sprint(want) {
 		t.Errorf("%q\nwant %q", got, want)

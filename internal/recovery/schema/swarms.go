@@ -10,7 +10,7 @@ import (
 // A swarm keeps copies of its agents in many places of its blocks and of their events, none of
 // which the author has declared. So messages and edits name an agent's fields by the swarm.
 
-const swarmPackage = "github.com/simnode/simnode/swarm"
+const swarmPackage = module + "swarm"
 
 // swarmOfKind returns the name of the swarm whose blocks have a kind, or "".
 func (d *Description) swarmOfKind(number int) string {

@@ -33,6 +33,11 @@ type Tally struct {
 	// spawned is the hash of the IDs of spawned entities. It only explains differences.
 	spawned sum
 	mapping *Mapping
+
+	// read has the sums of the fields that each function reads.
+	read map[*inPlace][]*sum
+	// rewritten holds the kinds whose conversions would change stored fields of the tallied states.
+	rewritten map[string]bool
 }
 
 // sum is the hash of one named thing.
@@ -59,6 +64,8 @@ type kindTally struct {
 	events   []eventTally
 	// first is the first ID from setup, and stride the distance of those whose states are hashed.
 	first, stride uint64
+	// noteRewrite may be nil.
+	noteRewrite func(state unsafe.Pointer)
 }
 
 type eventTally struct {
@@ -111,6 +118,9 @@ func (m *Mapping) NewTally() *Tally {
 		ids:     stableIDs(m.stored.firstTile()),
 		spawned: sum{name: "the IDs of spawned entities"},
 		mapping: m,
+
+		read:      map[*inPlace][]*sum{},
+		rewritten: map[string]bool{},
 	}
 	for was, now := range m.kinds {
 		if now != missing && !m.stored.Kinds[was].Tiles {
@@ -141,6 +151,7 @@ func (t *Tally) addKind(storedNumber, number int) {
 	k.fields = t.leavesOf(m.states[storedNumber],
 		place{owner: "kind " + was.Name, whole: "the state"},
 		place{owner: "kind " + now.Name, whole: "the state", swarm: m.now.swarmOfKind(number)})
+	k.noteRewrite = t.rewriteNoter(m.states[storedNumber], number)
 	k.events = make([]eventTally, len(m.now.Events))
 	for i, event := range m.events {
 		if event == missing {
@@ -173,7 +184,7 @@ func (t *Tally) leavesOf(c conversion, was, now place) (tallies []leafTally) {
 			tallies = append(tallies, leafTally{l, s})
 		}
 	}
-	return tallies
+	return append(tallies, t.readLeaves(c, was, now)...)
 }
 
 func (t *Tally) seriesOf(was, now series) seriesTally {
@@ -247,6 +258,9 @@ func (t *Tally) AddState(kind uint16, id sim.EntityID, state unsafe.Pointer) {
 	t.noteID(id)
 	if !t.ids.has(id) || (uint64(id)-k.first)%k.stride == 0 {
 		t.addLeaves(k.fields, state, seed)
+		if k.noteRewrite != nil {
+			k.noteRewrite(state)
+		}
 	}
 }
 

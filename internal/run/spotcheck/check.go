@@ -97,6 +97,9 @@ func (sc *Scenario) Check(ctx context.Context, was *Sample, purpose Purpose) (Ve
 			c.skipped = err
 		}
 	}
+	if err := c.checkConversions(ctx, sc); err != nil {
+		return Verdict{}, err
+	}
 	switch {
 	case purpose == View: // A replay is compared with the run's digest.
 		return c.verdict(""), nil

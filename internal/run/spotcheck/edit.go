@@ -23,6 +23,43 @@ func intended(inSwarm bool) string {
 		"states keep their meaning, describe it in the model's Corrections; otherwise"
 }
 
+// refusal refuses the run of s for what schema has found in an edit.
+func (s *Sample) refusal(why error) error {
+	return refuse(fmt.Errorf("%w; the run is from %v", why, s.author()))
+}
+
+// checkConversions refuses a sim.Convert that may not be meant for the run. It repeats the stored
+// sample only if the names do not settle that.
+func (c *comparison) checkConversions(ctx context.Context, sc *Scenario) error {
+	was := c.was
+	if was.Declarations == nil || !c.change.IsEdit() || c.change.Purpose == Report {
+		return nil
+	}
+	mapping := was.Declarations.mappingTo(c.now.Declarations)
+	if mapping == nil || !mapping.ConvertsInPlace() {
+		return nil
+	}
+	tally := mapping.NewTally()
+	var stored schema.Hashes
+	if was.At > 0 && was.ByName != nil && c.skipped == nil {
+		p, err := sc.whole(was.End)
+		if err != nil {
+			return err
+		}
+		repeated := was.Declarations.mappingTo(declarationsOf(p)).NewTally()
+		if _, err := sc.runUntil(ctx, p, was.At, was.mostEventsAfterEdit(), repeated); err == nil {
+			tally, stored = repeated, was.ByName
+		}
+	}
+	if err := tally.CheckConversions(stored); err != nil {
+		return cmp.Or(ctx.Err(), was.refusal(err))
+	}
+	return nil
+}
+
+// mostEventsAfterEdit limits a repetition, to which new kinds and events may add many events.
+func (s Start) mostEventsAfterEdit() uint64 { return 4 * (s.Events + mostEvents) }
+
 // decideEdit repeats the stored sample, and compares what both programs have by name.
 func (c *comparison) decideEdit(ctx context.Context, sc *Scenario) (Verdict, error) {
 	was := c.was
@@ -33,10 +70,13 @@ func (c *comparison) decideEdit(ctx context.Context, sc *Scenario) (Verdict, err
 	var common []*schema.Tally
 	mapping := was.Declarations.mappingTo(declarationsOf(p))
 	if mapping != nil {
+		// The restore would refuse this too, but only once a job has taken over this program's sample.
+		if err := mapping.UseSetup(p); err != nil && c.change.Purpose != Report {
+			return Verdict{}, was.refusal(err)
+		}
 		common = append(common, mapping.NewTally())
 	}
-	// New kinds and events may add many events.
-	again, err := sc.runUntil(ctx, p, was.At, 4*(was.Events+mostEvents), common...)
+	again, err := sc.runUntil(ctx, p, was.At, was.mostEventsAfterEdit(), common...)
 	if errors.Is(err, footprint.ErrFull) {
 		c.skipped = err
 		return c.decide()

@@ -96,15 +96,15 @@ func workAt(shift int) func(*sim.Context, *machine) {
 
 // rebuilt is machine with reordered, widened, renamed and new fields.
 type rebuilt struct {
-	Repairs int
+	Repairs int `default:""`
 	Wear    float32
-	Calls   []call `was:"Visits"`
-	Hours   [4]float64
+	Calls   []call     `was:"Visits"`
+	Hours   [4]float64 `default:""`
 }
 
 type call struct {
 	Name    string
-	Cost    int
+	Cost    int   `default:"7"`
 	Minutes int64 `was:"Length"`
 }
 
