@@ -84,7 +84,7 @@ func measureNodes(b *testing.B, clusters, n int, scenario string, flags ...strin
 
 // peakResident returns the most resident memory that the process has had, in bytes.
 func (p *process) peakResident() float64 {
-	data, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.cmd.Process.Pid))
+	data, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.working()))
 	var kilobytes float64
 	if err == nil {
 		_, rest, _ := strings.Cut(string(data), "VmHWM:")

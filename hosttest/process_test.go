@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strconv"
 	"syscall"
 	"testing"
@@ -149,10 +150,27 @@ func (p *process) alive() bool {
 	return err == nil && !bytes.Contains(state, []byte(") Z "))
 }
 
+// working returns the ID of the process that does the work. For a standing node, that is the child
+// of the process that was started, its monitor.
+func (p *process) working() int {
+	pid := p.cmd.Process.Pid
+	if p.args[0] != "node" || slices.Contains(p.args, "--job") {
+		return pid
+	}
+	tasks, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/children", pid)) // the pattern is well formed
+	for _, task := range tasks {
+		children, _ := os.ReadFile(task) // the thread may have ended
+		if _, err := fmt.Sscan(string(children), &pid); err == nil {
+			break
+		}
+	}
+	return pid
+}
+
 // resident returns the resident memory of the process, in bytes.
 func (p *process) resident() (bytes int) {
 	p.t.Helper()
-	data, err := os.ReadFile(fmt.Sprintf("/proc/%d/statm", p.cmd.Process.Pid))
+	data, err := os.ReadFile(fmt.Sprintf("/proc/%d/statm", p.working()))
 	var all, pages int
 	if err == nil {
 		_, err = fmt.Sscan(string(data), &all, &pages)

@@ -115,7 +115,8 @@ func (n *Node) serveSteer(ctx context.Context, id string, to control.Phase) (*re
 	if to == control.Paused {
 		command.Action = "pause"
 	}
-	_, err := v.Control(ctx, command)
+	body, _ := json.Marshal(command) // never fails
+	_, err := v.Serve(ctx, view.Call{Name: view.ControlCall, Body: body})
 	return &response{Steered: err == nil}, api.ViewError(err)
 }
 

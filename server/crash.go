@@ -1,6 +1,8 @@
 package server
 
 import (
+	"cmp"
+	"context"
 	"os"
 	"slices"
 	"time"
@@ -17,10 +19,12 @@ const (
 	announceEvery = 250 * time.Millisecond
 	// maxAnnounced limits the nodes that a monitor asks.
 	maxAnnounced = 16
+	// predecessorWait is how long a node with a monitor waits for the lock of its data directory.
+	predecessorWait = 3 * time.Second
 )
 
-// watchCrashes reports the crash of the node's previous process, and starts a monitor for this one
-// if Config.Monitor is set. It must run before the node takes a job, and before watchMemory.
+// watchCrashes reports the crash of the node's previous process, and tells any monitor about this
+// one. It must run before the node takes a job, and before watchMemory.
 func (n *Node) watchCrashes() {
 	c := &n.config
 	if c.Control.Disposable {
@@ -28,41 +32,63 @@ func (n *Node) watchCrashes() {
 	}
 	file := oom.CrashFile(n.memoryNote())
 	trace, _ := os.ReadFile(file)
-	if report := crash.Explain(trace, c.Name); report != nil {
+	report := crash.Explain(trace, c.Name, nil)
+	if n.monitor != nil {
+		report = cmp.Or(n.monitor.Earlier.Crash, report)
+		n.startMonitoring(file)
+	}
+	if report != nil {
 		n.log.Error("a job has ended the previous process of this node", "job", report.Job, "cause", report.Cause)
 		// The log refuses the report if the monitor has made it already.
 		n.group.Go(func() { _ = n.commitCommand(n.ctx, control.Command{Team: &team.Command{Crash: report}}) })
 	}
-	if c.Monitor == nil {
-		return
-	}
-	orders := crash.Orders{Cluster: c.Cluster, Node: c.Name, Protocol: Protocol, Files: []string{file}}
-	orders.Address, orders.API = n.Address(), n.API()
-	orders.CA = c.certFiles.ca
-	orders.Cert = c.certFiles.cert
-	orders.Key = c.certFiles.key
-	if c.Monitor.TerminationLog != "" {
-		orders.Files = append(orders.Files, c.Monitor.TerminationLog)
-	}
-	monitor, err := crash.Start(orders)
-	if err != nil {
-		n.log.Warn("the node has no monitor: a job that ends its process will not show the cause", "error", err)
-		return
-	}
-	c.KeepCrashOutput = false // the monitor keeps it
-	n.group.Go(func() { n.announcePeers(monitor) })
 }
 
-// announcePeers keeps the monitor's list of nodes up to date, and ends it when the node stops. A
-// node that has just joined may get a job at once, so a change of the state is a reason to look.
-func (n *Node) announcePeers(monitor *crash.Output) {
-	defer monitor.Close()
+func (n *Node) startMonitoring(traceFile string) {
+	c := &n.config
+	orders := crash.Orders{
+		Cluster: c.Cluster, Node: c.Name, Protocol: Protocol, Address: n.Address(), API: n.API(),
+		CA: c.certFiles.ca, Cert: c.certFiles.cert, Key: c.certFiles.key,
+		TraceFile: traceFile, TerminationLog: c.Monitor.TerminationLog,
+	}
+	if err := n.monitor.Start(orders); err != nil {
+		n.log.Warn("a job that crashes this node will not show the cause", "error", err)
+	}
+	c.KeepCrashOutput = false // the monitor keeps it
+	n.group.Go(n.announcePeers)
+}
+
+// beginSweep is Link.Begin for the leader that drives a sweep. A job that runs on the node stays the
+// suspect, since a sweep has nearly all its code run by worker processes.
+func (n *Node) beginSweep(ctx context.Context, job *control.Job) error {
+	if own := n.machine.state.Load().JobOn(n.config.Name); own != nil && own.ID != job.ID {
+		return nil
+	}
+	return n.monitor.Begin(ctx, job)
+}
+
+// lockData locks the data directory. When a monitor is killed, its node takes a moment longer to end,
+// and the operator may have started the next one meanwhile.
+func (n *Node) lockData() (isMine bool, err error) {
+	limit := time.Now().Add(predecessorWait)
+	for {
+		isMine, err = n.held.TryLock()
+		if isMine || err != nil || n.monitor == nil || time.Now().After(limit) {
+			return isMine, err
+		}
+		time.Sleep(pollInterval)
+	}
+}
+
+// announcePeers keeps the monitor's list of nodes up to date. A node that has just joined may get a
+// job at once, so a change of the state is a reason to look.
+func (n *Node) announcePeers() {
 	var known []crash.Peer
 	for n.ctx.Err() == nil {
 		_, updated := n.machine.watch()
 		if peers := n.possibleLeaders(); !slices.Equal(peers, known) {
 			known = peers
-			monitor.Announce(peers)
+			n.monitor.Announce(peers)
 		}
 		if len(known) > 0 {
 			updated = nil

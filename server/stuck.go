@@ -21,6 +21,7 @@ import (
 
 // A member that is stuck in a call of the model cannot play its part in ending or suspending the
 // job. So the member logs the end or the suspension itself, and abandons the stuck goroutine.
+// Only the end of its process stops that goroutine, so a node with a monitor then restarts.
 
 const (
 	// makeWayFactor multiplies the grace period for a call that holds up a suspension. Nobody has
@@ -45,6 +46,8 @@ type modelWatches struct {
 	current atomic.Pointer[string]
 	// leftBehind is set while a call of a job that has lost the nodes is still running.
 	leftBehind atomic.Bool
+	// restarting is set once the node has decided to end such a call by a restart.
+	restarting atomic.Bool
 }
 
 // jobWatch covers all epochs of a job. Only Node.watchModels uses its fields.
@@ -116,9 +119,17 @@ func (n *Node) watchModels() {
 
 // pollInactive reports whether a job that does not have the nodes has left a call behind.
 func (n *Node) pollInactive(id string, w *jobWatch) bool {
-	if w.timer.Note(w.Poll(false), false) {
+	isUrgent := w.timer.Call.Found() && n.monitor != nil // a call that has returned needs no restart
+	call := w.Poll(isUrgent)
+	if !call.Found() {
+		call = w.Excluded().Poll(isUrgent) // the job's sample may have got further than the job
+	}
+	if w.timer.Note(call, false) && n.monitor == nil {
 		n.log.Warn("model code from an earlier job is still running; restart this node to free its resources",
 			"job", id, "call", w.timer.Warning)
+	}
+	if call.Found() && call.Age >= n.stuckGrace() {
+		n.restartAfter(id, call, func() {})
 	}
 	w.quiet++
 	if w.timer.Call.Found() {
@@ -141,7 +152,7 @@ func (n *Node) pollActive(state *control.State, job *control.Job, w *jobWatch) *
 		n.log.Warn(w.timer.Warning, "job", job.ID)
 	}
 	call := w.timer.Call
-	grace := cmp.Or(n.config.Grace, stuck.DefaultGrace)
+	grace := n.stuckGrace()
 	if job.Phase != control.Stopping {
 		grace *= makeWayFactor
 	}
@@ -150,11 +161,13 @@ func (n *Node) pollActive(state *control.State, job *control.Job, w *jobWatch) *
 	if enforced && w.timer.Overdue(grace) {
 		reason := fmt.Sprintf("%s did not release the nodes within %v (%s): on node %s, %v",
 			job.ID, grace, demand, n.Name(), call)
-		if job.Phase == control.Stopping {
-			n.abort(job, errors.New(reason))
-		} else {
-			n.suspendOverdue(job, reason)
-		}
+		n.restartAfter(job.ID, call, func() {
+			if job.Phase == control.Stopping {
+				n.abort(job, errors.New(reason))
+			} else {
+				n.suspendOverdue(job, reason)
+			}
+		})
 	}
 	if w.timer.Warning == "" {
 		return nil
@@ -165,6 +178,24 @@ func (n *Node) pollActive(state *control.State, job *control.Job, w *jobWatch) *
 	report := request{Ask: askStuck, Job: job.ID, From: n.Name(), Warning: warning}
 	_, _ = n.askLeader(ctx, report) // the next poll sends the warning again
 	return &warning
+}
+
+func (n *Node) stuckGrace() time.Duration { return cmp.Or(n.config.Grace, stuck.DefaultGrace) }
+
+// restartAfter calls release, which takes the nodes from a job that is stuck in a call. A node with a
+// monitor then shuts down gracefully, and returns in a new process. It stops taking jobs first,
+// since the next one would get it at once.
+func (n *Node) restartAfter(job string, call stuck.Call, release func()) {
+	isLeaving := n.windingDown.Load() || n.drain.started()
+	if n.monitor == nil || isLeaving || n.exec.watches.restarting.Swap(true) {
+		release()
+		return
+	}
+	n.cluster.SetDraining(true)
+	release()
+	n.log.Warn("the node restarts to end a call of the model", "job", job, "call", call.String())
+	n.monitor.Return()
+	n.drain.release()
 }
 
 // demandOn says why the active job is to give up the nodes, or returns "".
@@ -233,6 +264,10 @@ func (n *Node) abort(job *control.Job, why error) {
 // awaitUnlessStuck waits for done, but gives up if a call is stuck. It polls the watches itself,
 // because the node is stopping and Node.watchModels has returned.
 func (e *executor) awaitUnlessStuck(ctx context.Context, done <-chan struct{}) error {
+	if e.watches.restarting.Load() {
+		wait.Within(ctx, stuck.PollEvery, done)
+		return nil
+	}
 	for waited := time.Duration(0); !wait.Within(ctx, stuck.PollEvery, done); waited += stuck.PollEvery {
 		if ctx.Err() != nil {
 			return fmt.Errorf("model code is still running: %w%s", ctx.Err(), e.watches.note())

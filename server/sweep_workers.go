@@ -105,6 +105,9 @@ func (n *Node) startSweepWorkers(job *control.Job, id string) *sweepWorkers {
 	c.lease = time.AfterFunc(workersLease, func() { c.end(errors.New("it lost contact with the coordinator")) })
 	n.currentWorkers.group.Go(func() {
 		defer cancel()
+		if n.monitor.Begin(c.ctx, job) != nil {
+			return
+		}
 		s, err := n.openSweep(crash.Blame(c.ctx, job), job)
 		if err != nil {
 			c.end(err)

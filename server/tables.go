@@ -88,20 +88,31 @@ func (n *Node) unpackSweep(bundle []byte) (*sweep.Sweep, error) {
 	if len(tables) == 0 {
 		return session.UnpackSweep(bundle, n.config.Models)
 	}
-	a, err := n.exec.archive.all(n.ctx)
+	store, err := n.storeOf(tables)
 	if err != nil {
 		return nil, err
 	}
+	return session.UnpackSweepFrom([]string{store}, bundle, n.config.Models)
+}
+
+// storeOf returns a directory in whose tablesDir other processes can read large tables.
+func (n *Node) storeOf(tables []scenario.LargeTable) (string, error) {
+	if len(tables) == 0 {
+		return n.config.Dir, nil
+	}
+	a, err := n.exec.archive.all(n.ctx)
+	if err != nil {
+		return "", err
+	}
 	for _, t := range tables {
 		if _, err := n.archivedTable(t); err != nil {
-			return nil, fmt.Errorf("the sweep's %s/%s cannot be read: %w", tablesDir, t.SHA256, err)
+			return "", fmt.Errorf("the job's %s/%s cannot be read: %w", tablesDir, t.SHA256, err)
 		}
 	}
-	store := n.config.Dir
 	if dir := a.TableDir(); dir != "" {
-		store = filepath.Dir(dir)
+		return filepath.Dir(dir), nil
 	}
-	return session.UnpackSweepFrom([]string{store}, bundle, n.config.Models)
+	return n.config.Dir, nil
 }
 
 // pruneTables removes the copies that no job needs and that have not been opened lately.

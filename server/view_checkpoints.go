@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"slices"
 
 	"github.com/simnode/simnode/checkpoint"
@@ -17,26 +18,47 @@ import (
 const maxChunkBytesPerResponse = 8 << 20
 
 // checkpoints is view.Source.Checkpoints.
-func (j *liveJob) checkpoints(context.Context) (list []view.Checkpoint, _ error) {
+func (j *liveJob) checkpoints(context.Context) ([]view.Checkpoint, error) {
+	n := j.node
+	reader := checkpointReader{job: j.id, parent: n.config.Parent, log: n.log, isAlive: n.nodes.isAlive, ask: n.askNode}
+	return reader.origins(j.storedCheckpoints()), nil
+}
+
+// storedCheckpoints returns the checkpoints of the job that can be read.
+func (j *liveJob) storedCheckpoints() []control.Checkpoint {
 	job, _, _ := j.job()
 	// The nodes remove the checkpoints of an ended job, but the parent of a local run keeps them.
 	if job == nil || (job.Phase.Ended() && j.node.config.Parent == nil) {
-		return nil, nil
+		return nil
 	}
-	for _, c := range job.Checkpoints {
+	return job.Checkpoints
+}
+
+// checkpointReader reads the checkpoints of a job for its view.
+type checkpointReader struct {
+	job string
+	// parent is Config.Parent.
+	parent  *saved.Remote
+	log     *slog.Logger
+	isAlive func(node string) bool
+	ask     func(ctx context.Context, node string, q request) (*response, error)
+}
+
+func (r checkpointReader) origins(stored []control.Checkpoint) (list []view.Checkpoint) {
+	for _, c := range stored {
 		list = append(list, view.Checkpoint{Number: c.Number, At: c.At, Read: func(ctx context.Context, restore func(*node.Restore, []byte) error) error {
-			return j.read(ctx, &c, restore)
+			return r.read(ctx, &c, restore)
 		}})
 	}
-	return list, nil
+	return list
 }
 
 // read is view.Checkpoint.Read.
-func (j *liveJob) read(ctx context.Context, c *control.Checkpoint, restore func(*node.Restore, []byte) error) error {
+func (r checkpointReader) read(ctx context.Context, c *control.Checkpoint, restore func(*node.Restore, []byte) error) error {
 	from := &node.Restore{At: c.At}
 	var recording saved.Recording
 	for i := range c.Parts {
-		p, store, err := j.findPart(ctx, c, i)
+		p, store, err := r.findPart(ctx, c, i)
 		if err == nil && i == c.Recorder {
 			recording, err = saved.ReadRecording(store, c.Number, i)
 		}
@@ -47,14 +69,14 @@ func (j *liveJob) read(ctx context.Context, c *control.Checkpoint, restore func(
 			from.Regions = append(from.Regions, g.Read)
 		}
 	}
-	j.node.log.Debug("starting a replay from a checkpoint", "job", j.id, "checkpoint", c.Number)
+	r.log.Debug("starting a replay from a checkpoint", "job", r.job, "checkpoint", c.Number)
 	return restore(from, recording.State)
 }
 
 // findPart returns a part of a checkpoint, and a store that has it.
-func (j *liveJob) findPart(ctx context.Context, c *control.Checkpoint, i int) (p *checkpoint.Part, store saved.PartReader, err error) {
+func (r checkpointReader) findPart(ctx context.Context, c *control.Checkpoint, i int) (p *checkpoint.Part, store saved.PartReader, err error) {
 	part := &c.Parts[i]
-	if parent := j.node.config.Parent; parent != nil {
+	if parent := r.parent; parent != nil {
 		p, err = saved.CommittedPart(parent, c.Number, i, part.Root)
 		return p, parent, err
 	}
@@ -64,11 +86,11 @@ func (j *liveJob) findPart(ctx context.Context, c *control.Checkpoint, i int) (p
 	}
 	// If the member is down, try its partner first, because a request to a dead node takes long to
 	// fail.
-	if !j.node.nodes.isAlive(part.Member) {
+	if !r.isAlive(part.Member) {
 		slices.Reverse(holders)
 	}
 	for _, name := range holders {
-		store = remoteStore{ctx, j.node, name, j.id}
+		store = remoteStore{ctx, r.ask, name, r.job}
 		if p, err = saved.CommittedPart(store, c.Number, i, part.Root); err == nil {
 			break
 		}
@@ -79,13 +101,13 @@ func (j *liveJob) findPart(ctx context.Context, c *control.Checkpoint, i int) (p
 // remoteStore is a saved.PartReader that reads a job's checkpoints from a node.
 type remoteStore struct {
 	ctx         context.Context
-	node        *Node
+	ask         func(ctx context.Context, node string, q request) (*response, error)
 	holder, job string
 }
 
 // Part implements saved.PartReader.
 func (s remoteStore) Part(number uint64, part int) (*checkpoint.Part, error) {
-	a, err := s.node.askNode(s.ctx, s.holder, request{Ask: askPart, Job: s.job, Number: number, Part: part})
+	a, err := s.ask(s.ctx, s.holder, request{Ask: askPart, Job: s.job, Number: number, Part: part})
 	if err != nil {
 		return nil, err
 	}
@@ -98,7 +120,7 @@ func (s remoteStore) Part(number uint64, part int) (*checkpoint.Part, error) {
 // Read implements saved.PartReader.
 func (s remoteStore) Read(number uint64, part, region int, yield func(number uint64, kind byte, data []byte) error) error {
 	for q := (request{Ask: askChunks, Job: s.job, Number: number, Part: part, Region: region}); ; {
-		a, err := s.node.askNode(s.ctx, s.holder, q)
+		a, err := s.ask(s.ctx, s.holder, q)
 		if err != nil {
 			return err
 		}

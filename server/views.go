@@ -42,7 +42,7 @@ type views struct {
 
 // viewer is the view of a job.
 type viewer struct {
-	*view.Viewer
+	jobView
 	job string
 	// resumed is how often the job had been resumed after a failure when the viewer was made.
 	resumed int
@@ -50,22 +50,44 @@ type viewer struct {
 	close   context.CancelFunc
 	// called is the time of the last call. It is guarded by views.mu.
 	called time.Time
+}
+
+// jobView is an ownView or an asideView. Its methods are those of a view.Viewer.
+type jobView interface {
+	Serve(context.Context, view.Call) ([]byte, error)
+	Steers() bool
+	Close()
+}
+
+// ownView is a view in this process.
+type ownView struct {
+	*view.Viewer
 	// parameters answers api.ParametersCall.
 	parameters func() ([]byte, error)
 }
 
 // Serve answers a call.
-func (v *viewer) Serve(ctx context.Context, c view.Call) ([]byte, error) {
+func (v ownView) Serve(ctx context.Context, c view.Call) ([]byte, error) {
 	if c.Name == api.ParametersCall {
 		return v.parameters()
 	}
 	return v.Viewer.Serve(ctx, c)
 }
 
-func (n *Node) parametersOf(job *control.Job, bundle []byte) ([]byte, error) {
+// scene is what a view needs to set its job up.
+type scene struct {
+	job      *control.Job
+	bundle   []byte
+	models   []sim.Model
+	unpacker plan.Unpacker
+	// openJournal returns a journal with a table of inputs, which follows the job's gate.
+	openJournal func(table *sim.Journal) (*sim.Journal, error)
+}
+
+func (s scene) parameters() ([]byte, error) {
 	a := api.Parameters{Fixed: "it is a cluster job; submit it again with --set"}
-	err := guard("the setup of "+job.ID, func() error {
-		unpacked, err := n.unpacker().UnpackOutline(job.Name, bundle, n.config.Models, plan.SpecOf(job))
+	err := guard("the setup of "+s.job.ID, func() error {
+		unpacked, err := s.unpacker.UnpackOutline(s.job.Name, s.bundle, s.models, plan.SpecOf(s.job))
 		if err == nil {
 			a.Parameters = unpacked.Parameters()
 		}
@@ -136,8 +158,11 @@ func (s *views) open(id string) (*viewer, error) {
 	s.makeRoom()
 	v := &viewer{job: id, resumed: job.Team.Resumed, called: time.Now()}
 	v.ctx, v.close = context.WithCancel(s.node.ctx)
-	v.Viewer = view.New(s.node.viewSource(v.ctx, job, bundle))
-	v.parameters = sync.OnceValues(func() ([]byte, error) { return s.node.parametersOf(job, bundle) })
+	if s.node.runsAside(bundle, job.Spec) {
+		v.jobView = s.node.viewAside(v.ctx, v.close, job, bundle)
+	} else {
+		v.jobView = s.node.viewHere(v.ctx, job, bundle)
+	}
 	s.list = append(s.list, v)
 	s.group.Go(func() { s.keep(v) })
 	return v, nil
@@ -172,7 +197,7 @@ func (n *Node) viewable(id string) (*control.Job, error) {
 		return nil, api.Errorf(api.Conflict, "%s is a sweep, which has no view: submit one of its runs as a job", id)
 	case job.Team.Crashed:
 		return nil, api.Errorf(api.Conflict, "%s has ended the process of a node, and its replay would end "+
-			"the leader's: run its scenario with simnode run --view instead", id)
+			"too: run its scenario with simnode run --view instead", id)
 	case job.Gate == nil && len(job.Spec.Participants) > 0:
 		return nil, api.Errorf(api.Conflict, "%v", errNoInputs(id))
 	case job.Waiting() && state.Current() != job && len(n.plan().Of(id).Ready) == 0:
@@ -208,35 +233,44 @@ func (s *views) keep(v *viewer) {
 	s.list = slices.DeleteFunc(s.list, func(other *viewer) bool { return other == v })
 }
 
-// viewSource describes a job to a viewer that lives as long as ctx.
-func (n *Node) viewSource(ctx context.Context, job *control.Job, bundle []byte) view.Source {
+// viewHere returns a view of a job in this process, which lives as long as ctx.
+func (n *Node) viewHere(ctx context.Context, job *control.Job, bundle []byte) ownView {
+	s := scene{job: job, bundle: bundle, models: n.config.Models, unpacker: n.unpacker()}
+	s.openJournal = func(table *sim.Journal) (*sim.Journal, error) {
+		return n.exec.journals.open(ctx, job.ID, n.exec.job, table)
+	}
 	run := n.liveJob(ctx, job.ID)
+	source := view.Source{Checkpoints: run.checkpoints}
+	live.Show(run, &source)
+	return s.newView(source)
+}
+
+// newView returns the view of a source that lacks only its setup.
+func (s scene) newView(source view.Source) ownView {
+	job := s.job
 	// The replays share one journal, which the first makes from its table of inputs.
 	var once sync.Once
 	var journal *sim.Journal
 	var noJournal error
 	setUp := func(unpack func(string, []byte, []sim.Model, control.Spec) (*plan.Plan, error)) (p *sim.Program, err error) {
 		err = guard("the setup of "+job.ID, func() error {
-			unpacked, err := unpack(job.Name, bundle, n.config.Models, plan.SpecOf(job))
+			unpacked, err := unpack(job.Name, s.bundle, s.models, plan.SpecOf(job))
 			if err != nil {
 				return err
 			}
 			p = unpacked.Program
 			if job.Gate != nil {
-				once.Do(func() { journal, noJournal = n.exec.journals.open(ctx, job.ID, n.exec.job, p.Journal) })
+				once.Do(func() { journal, noJournal = s.openJournal(p.Journal) })
 				p.Journal = journal
 			}
 			return noJournal
 		})
 		return p, err
 	}
-	source := view.Source{
-		Checkpoints: run.checkpoints, MostEntities: maxReplayEntities,
-		Setup:   func() (*sim.Program, error) { return setUp(n.unpacker().Unpack) },
-		Outline: func() (*sim.Program, error) { return setUp(n.unpacker().UnpackOutline) },
-	}
-	live.Show(run, &source)
-	return source
+	source.MostEntities = maxReplayEntities
+	source.Setup = func() (*sim.Program, error) { return setUp(s.unpacker.Unpack) }
+	source.Outline = func() (*sim.Program, error) { return setUp(s.unpacker.UnpackOutline) }
+	return ownView{view.New(source), sync.OnceValues(s.parameters)}
 }
 
 // bundles remembers the bundles of recent jobs. The replicated state drops a bundle when its job

@@ -19,7 +19,6 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/internal/run/crash"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/sweep"
@@ -30,7 +29,10 @@ import (
 const asProgram = "SIMNODE_TEST_AS_PROGRAM"
 
 func TestMain(m *testing.M) {
-	crash.Init()
+	if tests, err := strconv.Atoi(os.Getenv(asProgram)); err == nil && os.Getenv(asOwner) != "" {
+		go endWith(tests)
+		Everything.Main(append(testModels(), hazard())...)
+	}
 	session.Init()
 	sweep.Init(testModels())
 	if tests, err := strconv.Atoi(os.Getenv(asProgram)); err == nil {
@@ -56,7 +58,6 @@ func runWithoutProgress(ctx context.Context, args []string, stdout, stderr io.Wr
 		extras:  Everything,
 		Models:  testModels(),
 	}
-	e.life.ownsProcess = os.Getenv(asOwner) != ""
 	return e.execute(ctx, args)
 }
 

@@ -58,15 +58,22 @@ type Extras struct {
 
 // Main implements cli.Main.
 func (x Extras) Main(models ...sim.Model) {
-	crash.Init()
+	monitor := crash.Attach()
 	models = withOwnParts(models)
 	limits.KeepWithinMemory()
 	session.Init()
 	sweep.Init(models)
+	if node := crash.AttachAside(); node != nil {
+		server.ServeAside(node, models)
+	}
 	e := &Env{
 		Console: Console{Stdout: os.Stdout, Stderr: os.Stderr, FirstLine: firstLine},
 		Models:  models,
 		extras:  x,
+	}
+	e.life.monitor = monitor
+	if monitor == nil && e.startsStandingNode(os.Args[1:]) {
+		becomeMonitor()
 	}
 	if err := e.life.takeProcess(); err != nil {
 		fmt.Fprintln(e.Stderr, summary.Printable(err.Error()))

@@ -23,6 +23,8 @@ import (
 type lifecycle struct {
 	// ownsProcess is set if the command line is all that the process does.
 	ownsProcess bool
+	// monitor is nil unless the process is a standing node, and a child of its monitor.
+	monitor *crash.Link
 	// termination is nil unless the process has a termination log.
 	termination *limits.TerminationLog
 	// batch is set if the process is a rank or a part of a sweep. The batch scheduler must replace
@@ -55,21 +57,23 @@ func (l *lifecycle) hasTerminationLog() bool { return l.termination != nil }
 // termination log, the crash output goes to the log instead.
 func (l *lifecycle) mayKeepCrashOutput() bool { return l.ownsProcess && !l.hasTerminationLog() }
 
-// monitor returns the options of a standing node's monitor, or nil if the node does not own the
-// process. The monitor passes a crash on to the termination log.
-func (l *lifecycle) monitor() *crash.Options {
-	switch {
-	case !l.ownsProcess:
+// monitorOptions returns the options of a node that has a monitor, or nil. The monitor passes a crash
+// on to the termination log.
+func (l *lifecycle) monitorOptions() *crash.Options {
+	if l.monitor == nil {
 		return nil
-	case l.hasTerminationLog():
-		return &crash.Options{TerminationLog: cmp.Or(os.Getenv("SIMNODE_TERMINATION_LOG"), "/dev/termination-log")}
 	}
-	return &crash.Options{}
+	options := &crash.Options{Link: l.monitor}
+	if l.hasTerminationLog() {
+		options.TerminationLog = cmp.Or(os.Getenv("SIMNODE_TERMINATION_LOG"), "/dev/termination-log")
+	}
+	return options
 }
 
 // end records how a command has ended, and returns the exit code. It calls report to print err and
 // to get the exit code. The termination log is written first, because printing may block.
 func (l *lifecycle) end(ctx context.Context, cmd *cobra.Command, err error, report func(error) int) int {
+	l.monitor.Exit()
 	message := terminationMessage(cmd, err)
 	l.termination.End(message)
 	code := report(err)
@@ -79,6 +83,7 @@ func (l *lifecycle) end(ctx context.Context, cmd *cobra.Command, err error, repo
 
 // abort writes the termination message and exits, without waiting for the command.
 func (l *lifecycle) abort(code int, message string) {
+	l.monitor.Exit()
 	l.termination.End(summary.Printable(message))
 	os.Exit(code)
 }

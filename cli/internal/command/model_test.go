@@ -3,7 +3,6 @@ package command
 import (
 	"errors"
 	"fmt"
-	"log"
 	"math"
 	"os"
 	"path/filepath"
@@ -19,7 +18,7 @@ import (
 
 // probeParams are the parameters of the probe model. Mode selects how it misbehaves.
 type probeParams struct {
-	Mode      string       `param:"mode" default:"fine" enum:"fine,slow,panic,breach,chain,results-error,results-panic,results-nan,picture-error,picture-panic,picture-name,hang,nan,setup-hang,setup-goexit,drop,recursion,log-fatal" doc:"what goes wrong"`
+	Mode      string       `param:"mode" default:"fine" enum:"fine,slow,panic,breach,chain,results-error,results-panic,results-nan,picture-error,picture-panic,picture-name,hang,nan,setup-hang,setup-goexit,drop" doc:"what goes wrong"`
 	Lookahead sim.Duration `param:"lookahead" default:"100 ms"`
 	Reach     float64      `param:"reach" unit:"m" default:"10 m"`
 	Entities  int          `param:"entities" default:"20" min:"1"`
@@ -133,14 +132,6 @@ func probe() sim.Model {
 		})
 }
 
-// descend recurses without end, unless n is 0.
-func descend(n int) int {
-	if n == 0 {
-		return 0
-	}
-	return 1 + descend(n+1)
-}
-
 // sendToRemoved makes entity 1 send 37 events to entity 2, which removes itself.
 func sendToRemoved(c *sim.Context, tick sim.Event[sim.None]) {
 	switch c.Self() {
@@ -156,11 +147,6 @@ func sendToRemoved(c *sim.Context, tick sim.Event[sim.None]) {
 // misbehave commits the fault that mode selects.
 func misbehave(c *sim.Context, mode string, wait sim.Sample, tick sim.Event[sim.None]) {
 	switch mode {
-	case "recursion":
-		debug.SetMaxStack(1 << 20)
-		c.Logf("depth %d", descend(1))
-	case "log-fatal":
-		log.Fatal("no way")
 	case "panic":
 		var none []int
 		_ = none[c.Self()]

@@ -388,10 +388,28 @@ func (s *State) Closed(table *sim.Journal) *sim.Journal {
 // Update brings a journal that was made from an earlier state up to date. Calls for one journal
 // must not be concurrent. If the state has forgotten inputs that the journal lacks, the journal is
 // left unchanged.
-func (s *State) Update(j *sim.Journal) {
-	if s == nil || s.Forgotten.Before > max(j.Fence(), j.Forgotten().Before) {
+func (s *State) Update(j *sim.Journal) { s.News(j.Extended()).AddTo(j) }
+
+// News is what Update takes from a state, for a journal in another process.
+type News struct {
+	Inputs    []sim.Input
+	Fence     sim.Time
+	Forgotten sim.ForgottenInputs
+}
+
+// News returns what a journal lacks that was extended by so many inputs. It is nil if s is.
+func (s *State) News(extended int) *News {
+	if s == nil {
+		return nil
+	}
+	return &News{Inputs: s.Since(extended), Fence: s.Fence(), Forgotten: s.Forgotten}
+}
+
+// AddTo is the second half of Update. n may be nil.
+func (n *News) AddTo(j *sim.Journal) {
+	if n == nil || n.Forgotten.Before > max(j.Fence(), j.Forgotten().Before) {
 		return
 	}
-	j.Forget(s.Forgotten)
-	j.Extend(s.Since(j.Extended()), s.Fence())
+	j.Forget(n.Forgotten)
+	j.Extend(n.Inputs, n.Fence)
 }

@@ -53,6 +53,8 @@ type Watch struct {
 	// Eager makes all polls of Follow urgent, for a process that may be killed without notice.
 	Eager bool
 	label string
+	// Excluded returns the watch of the work that was excluded from this one.
+	Excluded func() *Watch
 
 	mu sync.Mutex
 	// probes is weak, so that the watch does not keep the regions of an earlier rollback in memory.
@@ -66,7 +68,7 @@ type Watch struct {
 }
 
 // NewWatch returns a Watch that includes no goroutines yet; see Watch.Include.
-func NewWatch() *Watch { return &Watch{label: rand.Text()} }
+func NewWatch() *Watch { return &Watch{label: rand.Text(), Excluded: sync.OnceValue(NewWatch)} }
 
 type watchKey struct{}
 
@@ -81,6 +83,9 @@ func (w *Watch) Include(ctx context.Context) (_ context.Context, leave func()) {
 
 // Exclude is the opposite of Watch.Include, for work that no run waits for.
 func Exclude(ctx context.Context) (_ context.Context, leave func()) {
+	if w, ok := ctx.Value(watchKey{}).(*Watch); ok {
+		return w.Excluded().Include(ctx)
+	}
 	return NewWatch().Include(ctx)
 }
 

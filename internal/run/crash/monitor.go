@@ -1,172 +1,127 @@
 package crash
 
 import (
-	"bufio"
-	"bytes"
 	"context"
-	"crypto/rand"
-	"encoding/json"
-	"errors"
-	"io"
+	"fmt"
 	"os"
 	"os/signal"
-	"strings"
+	"runtime"
 	"syscall"
-	"time"
 
-	"github.com/simnode/simnode/cluster/certs"
-	"github.com/simnode/simnode/cluster/link"
-	"github.com/simnode/simnode/cluster/transport"
-	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/base/request"
-	"github.com/simnode/simnode/internal/base/version"
-	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/team"
 )
 
-const (
-	// ordersVariable is the environment variable that makes a process a monitor, and has its Orders.
-	ordersVariable = "SIMNODE_MONITOR"
-	// peersMark starts a line of Output.Announce. Any other line is part of a trace.
-	peersMark = 0
-	// maxTrace is the number of bytes of a trace after which a monitor drops the rest.
-	maxTrace = 256 << 10
-	// maxExcerpt is how much of a termination log Kubernetes keeps. It would drop the start.
-	maxExcerpt = 4096
-	// innermostFrames is how many frames a monitor waits for. Go prints 50 without delay.
-	innermostFrames = 40
-	// readSize limits how far a monitor reads beyond what it needs.
-	readSize = 512
-	// reportFor is how long a monitor looks for a leader, askFor how long it waits for one node, and
-	// askEvery the interval between its rounds.
-	reportFor = 30 * time.Second
-	askFor    = 2 * time.Second
-	askEvery  = 50 * time.Millisecond
-)
+// fatalDeaths is how many processes of one node may die without a known cause while it works for one
+// job, before the job gets the blame. The node's own test for a lack of memory needs two.
+const fatalDeaths = 3
 
-// Init does the work of a monitor and exits, if Start has started this process.
-func Init() {
-	var o Orders
-	if json.Unmarshal([]byte(os.Getenv(ordersVariable)), &o) != nil {
-		return
-	}
-	version.RestoreName()
-	signal.Ignore(syscall.SIGPIPE) // the node may have ended
-	o.monitor(os.Stdin, os.Stdout)
-	os.Exit(0)
+// Monitor runs this process's command line in a child, which must call Attach.
+type Monitor struct {
+	// Stops delivers the signals that ask the node to stop.
+	Stops <-chan os.Signal
+
+	// aborts delivers the signals that make a Go program print its stacks and exit.
+	aborts chan os.Signal
+	// deaths counts the processes that have died without a known cause during the same attempt.
+	deaths  int
+	attempt string
 }
 
-// monitor returns once the node has ended or restarted, and any crash is reported. A byte to
-// restart makes the node restart.
-func (o *Orders) monitor(node io.Reader, restart io.Writer) {
-	lines := bufio.NewReaderSize(node, readSize)
-	var peers []Peer
-	for next, _ := lines.Peek(1); len(next) > 0 && next[0] == peersMark; next, _ = lines.Peek(1) {
-		line, _ := lines.ReadBytes('\n')
-		_ = json.Unmarshal(line[1:], &peers)
-	}
-	if _, err := lines.Peek(1); err != nil {
-		return
-	}
-	trace := readStart(lines)
-	o.store(trace)
-	c := Explain(trace, o.Node)
-	ended := wait.Go(func() {
-		if c != nil && canRestart {
-			orderRestart(restart)
-		}
-		_, _ = io.Copy(io.Discard, lines)
-	})
-	defer func() { <-ended }()
-	if c != nil {
-		ctx, cancel := context.WithTimeout(context.Background(), reportFor)
-		defer cancel()
-		_ = o.Report(ctx, c, peers) // the node reports too, once it has restarted
-	}
-}
-
-// orderRestart returns once the node has closed its end of the pipe, by restarting or ending. Until
-// then it cannot exit, since it waits to write the rest of its trace.
-func orderRestart(node io.Writer) {
-	orders := make([]byte, readSize)
-	for err := error(nil); err == nil; {
-		_, err = node.Write(orders)
-	}
-}
-
-// readStart reads a trace until it has the innermost frames of the goroutine that has crashed. Go
-// takes seconds to print all of a stack that has overflowed, and the job must not move on meanwhile.
-func readStart(node io.Reader) (trace []byte) {
-	piece := make([]byte, readSize)
-	for len(trace) < maxTrace {
-		n, err := node.Read(piece)
-		trace = append(trace, piece[:n]...)
-		_, header, stack := firstGoroutine(string(trace))
-		isWhole := header != "" && bytes.Contains(trace, []byte(header+"\n"+stack+"\n\n"))
-		if err != nil || isWhole || strings.Count(stack, "\n") >= 2*innermostFrames {
-			break
-		}
-	}
-	return trace
-}
-
-// store writes the start of a trace to the files.
-func (o *Orders) store(trace []byte) {
-	for _, name := range o.Files {
-		_ = os.WriteFile(name, trace, 0o600) // the node's output has it too
-		trace = trace[:min(len(trace), maxExcerpt)]
-	}
-}
-
-// Report gives a crash to the leader among peers, as the node would have, with its certificate.
-func (o *Orders) Report(ctx context.Context, c *team.Crash, peers []Peer) error {
-	if len(peers) == 0 {
-		return errors.New("no other node can lead")
-	}
-	command, err := control.MarshalCommand(control.Command{
-		Key: rand.Text(), At: time.Now().UnixMilli(), Team: &team.Command{Crash: c},
-	})
+// Run returns the node's exit code once the node has ended for good. A process that a signal has
+// ended has the code 128 plus the signal's number. Run fails if the first process cannot start.
+func (m *Monitor) Run() (code int, err error) {
+	runtime.LockOSThread() // Linux kills the child when the thread ends that has started it
+	defer runtime.UnlockOSThread()
+	m.aborts = make(chan os.Signal, 1)
+	signal.Notify(m.aborts, syscall.SIGQUIT, syscall.SIGABRT, syscall.SIGSEGV, syscall.SIGBUS,
+		syscall.SIGILL, syscall.SIGFPE, syscall.SIGTRAP)
+	defer signal.Stop(m.aborts)
+	c, err := startChild(Earlier{})
 	if err != nil {
-		return err
+		return 0, err
 	}
-	self := link.Identity{Cluster: o.Cluster, Name: o.Node, Boot: rand.Text(), Version: uint32(o.Protocol)}
-	options := transport.Options{Self: self, Bind: "127.0.0.1:0"} // it only dials
-	if o.CA != "" {
-		files, err := certs.Load(o.CA, o.Cert, o.Key, nil)
-		if err != nil {
-			return err
+	for {
+		m.follow(c)
+		c.storeTrace()
+		if !c.isToReturn() {
+			c.writeTerminationLog()
+			c.awaitOutput(finalOutputWait)
+			return c.code(), nil
 		}
-		options.TLS = files.Config()
+		if c, err = startChild(m.reportEnd(c)); err != nil {
+			fmt.Fprintln(os.Stderr, "the node cannot be restarted:", err)
+			return 1, nil
+		}
 	}
-	t, err := transport.Listen(options)
-	if err != nil {
-		return err
-	}
-	defer t.Close()
-	for range wait.Poll(ctx, askEvery) {
-		for _, peer := range peers {
-			if err = ask(t, peer, command); err == nil {
-				return nil
+}
+
+// follow passes signals on to a child until it has ended.
+func (m *Monitor) follow(c *child) {
+	statuses, traces, ended := c.statuses, c.traces, c.ended
+	for statuses != nil || traces != nil || ended != nil {
+		select {
+		case s := <-m.Stops:
+			c.isSignalled = true
+			_, _ = c.signals.Write([]byte{byte(s.(syscall.Signal))}) // it may have ended
+		case s := <-m.aborts:
+			c.isSignalled = true
+			_ = c.process.Signal(s) // it may have ended
+		case s, ok := <-statuses:
+			if !ok {
+				statuses = nil
+				continue
 			}
+			c.status = s
+		case c.trace = <-traces:
+			traces = nil
+			if ended != nil && c.isToReturn() && c.explain() != nil {
+				_ = c.process.Kill() // the rest of the trace may take seconds
+			}
+		case c.end = <-ended:
+			ended = nil
+			c.limitReads()
 		}
 	}
-	return errors.Join(ctx.Err(), err)
+	_ = c.signals.Close()
 }
 
-// ask has a node append a command to the log. It fails unless the node is the leader.
-func ask(t *transport.Transport, to Peer, command []byte) error {
-	conn, err := t.Dial(request.Stream, to.Name, to.Address, askFor)
-	if err != nil {
-		return err
+// reportEnd tells the operator and the leader why a child that is to return has ended. It returns
+// what the next child must know.
+func (m *Monitor) reportEnd(c *child) Earlier {
+	o, peers := c.status.Orders, c.status.Peers
+	earlier := Earlier{Address: o.Address, API: o.API}
+	if c.status.Exits {
+		return earlier
 	}
-	defer conn.Close()
-	_ = conn.SetDeadline(time.Now().Add(askFor))
-	if err := request.Write(conn, request.Apply, request.WithTimeout(askFor, command)); err != nil {
-		return err
+	c.awaitOutput(lastLineWait)
+	if earlier.Crash = m.blame(c); earlier.Crash != nil {
+		go func() {
+			ctx, cancel := context.WithTimeout(context.Background(), reportFor)
+			defer cancel()
+			_ = o.Report(ctx, earlier.Crash, peers) // the next child reports too
+		}()
 	}
-	status, answer, err := request.Read(conn, maxTrace)
-	if err == nil && status != request.OK {
-		err = errors.New(string(answer))
+	fmt.Fprintf(os.Stderr, "\nnode %s is restarted, since its process has ended: %s\n", o.Node, c.cause())
+	return earlier
+}
+
+// blame returns the report for a child that has died, or nil if its job may go on.
+func (m *Monitor) blame(c *child) *team.Crash {
+	if report := c.explain(); report != nil {
+		return report
 	}
-	return err
+	suspect, node := *c.status.Suspect, c.status.Orders.Node
+	if len(c.trace) == 0 && c.end.Signal() != syscall.SIGKILL {
+		return because(suspect, c.cause(), node)
+	}
+	if attempt := fmt.Sprint(suspect, c.status.Fits); attempt != m.attempt {
+		m.attempt = attempt
+		m.deaths = 0
+	}
+	m.deaths++
+	if m.deaths < fatalDeaths {
+		return nil
+	}
+	what := fmt.Sprintf("it has died %d times during this job, last by %s", m.deaths, c.cause())
+	return because(suspect, what, node)
 }

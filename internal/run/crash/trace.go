@@ -1,19 +1,25 @@
-// Package crash finds out which job has ended a node's process, and tells the cluster.
+// Package crash keeps a standing node alive when a job ends its process, and fails that job.
 //
-// The goroutines that work for a job carry a label, which Go prints in the trace of a crash. A
-// standing node sends that trace to its monitor, an idle process of the same program. The monitor
-// writes it to a file, and reports to the leader. On Linux it also has the node restart within its
-// process, so that a job cannot take nodes from the cluster. A node that starts reports from the
-// file, because the leader may have crashed too.
+// The process that the operator starts is the node's monitor, and the node is its child. The node
+// tells the monitor through a Link which job it has begun last, and whether it means to exit. After
+// any other end, the monitor starts the node again and reports the job to the leader. The new process
+// reports it too, because the leader may have crashed as well.
+//
+// A leader also works for jobs of which it is no member. So the goroutines of a job carry a label,
+// which Go prints in the trace of a crash, and which counts for more than the job that began last.
 package crash
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"path"
+	"runtime/debug"
 	"runtime/pprof"
 	"strings"
+	"syscall"
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/recovery/stuck"
@@ -24,10 +30,12 @@ const (
 	labelKey = "job"
 	// labelFormat holds the job's ID, and Submitted and Resumed of a team.Crash.
 	labelFormat = "%s %d %d"
-	// logFatal starts the trace that fatalWriter writes.
-	logFatal = "log.Fatal: "
 	// maxMessage limits the bytes of a panic's message in a cause.
 	maxMessage = 500
+	// maxTrace is the number of bytes of a trace after which a monitor drops the rest.
+	maxTrace = 256 << 10
+	// innermostFrames is how many frames a monitor waits for. Go prints 50 without delay.
+	innermostFrames = 40
 )
 
 // Blame makes a job answer for the calling goroutine, for those that it starts from now on, and for
@@ -42,25 +50,83 @@ func Blame(ctx context.Context, job *control.Job) context.Context {
 // Absolve undoes Blame for the calling goroutine.
 func Absolve() { pprof.SetGoroutineLabels(context.Background()) }
 
-// Explain returns the report for the trace that a node has left, of which the start is enough. It
-// returns nil unless a job is to blame. A lack of memory, a signal from outside and a fault in the
-// store of checkpoints may not recur on another node.
-func Explain(trace []byte, node string) *team.Crash {
-	before, header, stack := firstGoroutine(string(trace))
-	_, label, _ := strings.Cut(header, `"`+labelKey+`": "`)
-	c := new(team.Crash)
-	if _, err := fmt.Sscanf(label, labelFormat, &c.Job, &c.Submitted, &c.Resumed); err != nil {
-		return nil
+// readStart reads a trace until it has the innermost frames of the goroutine that has crashed. Go
+// takes seconds to print all of a stack that has overflowed, and the job must not move on meanwhile.
+func readStart(node io.Reader) (trace []byte) {
+	piece := make([]byte, 4096)
+	for len(trace) < maxTrace {
+		n, err := node.Read(piece)
+		trace = append(trace, piece[:n]...)
+		_, header, stack := firstGoroutine(string(trace))
+		isWhole := header != "" && bytes.Contains(trace, []byte(header+"\n"+stack+"\n\n"))
+		if err != nil || isWhole || strings.Count(stack, "\n") >= 2*innermostFrames {
+			break
+		}
 	}
+	return trace
+}
+
+// Explain returns the report for the trace that a node has left, of which the start is enough. It
+// returns nil unless a job is to blame. A lack of memory, SIGQUIT and a fault in the store of
+// checkpoints may not recur on another node.
+//
+// suspect, unless nil, answers for a goroutine without a label, such as that of a timer or of a
+// signal. A panic in simnode's own code on such a goroutine is no job's fault.
+func Explain(trace []byte, node string, suspect *team.Crash) *team.Crash {
+	before, header, stack := firstGoroutine(string(trace))
 	what, frame := whatHappened(before+stack), culprit(stack)
 	isStore := strings.HasPrefix(frame.Function, stuck.Module+"checkpoint.") ||
 		strings.HasPrefix(frame.Function, "github.com/dgraph-io/")
-	if what == "" || frame.Function == "" || isStore {
+	if what == "" || isStore {
 		return nil
 	}
-	cause := fmt.Sprintf("%s in %v, on node %s", what, stuck.Stack{frame}, node)
-	c.Cause = strings.ToValidUTF8(cause[:min(len(cause), team.MaxCause)], "")
-	return c
+	_, label, _ := strings.Cut(header, `"`+labelKey+`": "`)
+	var c team.Crash
+	_, err := fmt.Sscanf(label, labelFormat, &c.Job, &c.Submitted, &c.Resumed)
+	switch {
+	case err == nil && frame.Function != "":
+		return because(c, fmt.Sprintf("%s in %v", what, stuck.Stack{frame}), node)
+	case suspect != nil && isUsersOwn(frame.Function):
+		return because(*suspect, fmt.Sprintf("%s in %v", what, stuck.Stack{frame}), node)
+	case suspect != nil && strings.HasPrefix(what, "SIG"):
+		return because(*suspect, what, node)
+	}
+	return nil
+}
+
+// causeOf says what has ended a process. line is the last of its standard error.
+func causeOf(trace []byte, end syscall.WaitStatus, line string) string {
+	before, _, stack := firstGoroutine(string(trace))
+	switch what := whatHappened(before + stack); {
+	case what != "" && stack != "":
+		return fmt.Sprintf("%s in %v", what, stuck.Stack{culprit(stack)})
+	case len(trace) > 0:
+		return "a fatal error or a signal, whose trace is in the node's output"
+	case end.Signaled():
+		return fmt.Sprintf("signal %d (%v)", end.Signal(), end.Signal())
+	case line == "":
+		return fmt.Sprintf("os.Exit or log.Fatal with exit code %d", end.ExitStatus())
+	}
+	return fmt.Sprintf("os.Exit or log.Fatal with exit code %d, after the output %q", end.ExitStatus(), line)
+}
+
+// because returns the report that a job has ended the process of a node.
+func because(job team.Crash, what, node string) *team.Crash {
+	cause := fmt.Sprintf("%s, on node %s", what, node)
+	job.Cause = strings.ToValidUTF8(cause[:min(len(cause), team.MaxCause)], "")
+	return &job
+}
+
+// isUsersOwn reports whether a function belongs to the module of a user's program.
+func isUsersOwn(function string) bool {
+	if strings.HasPrefix(function, "main.") {
+		return true
+	}
+	info, ok := debug.ReadBuildInfo()
+	if !ok || info.Main.Path == "" || strings.HasPrefix(function, stuck.Module) {
+		return false
+	}
+	return strings.HasPrefix(function, info.Main.Path)
 }
 
 // firstGoroutine splits a trace at the goroutine that has crashed. Goroutine 0 is a thread's own.
@@ -80,13 +146,12 @@ func firstGoroutine(trace string) (before, header, stack string) {
 // message, so the runtime's frames must tell.
 func whatHappened(trace string) string {
 	first, _, _ := strings.Cut(trace, "\n")
-	for _, kind := range []string{"panic", "log.Fatal", "SIGSEGV", "SIGILL", "SIGFPE"} {
-		if message, ok := strings.CutPrefix(first, kind+": "); ok {
-			return fmt.Sprintf("%s (%s)", kind, message[:min(len(message), maxMessage)])
-		}
-	}
-	if strings.HasPrefix(first, "SIG") {
+	kind, message, _ := strings.Cut(first, ": ")
+	switch {
+	case kind == "SIGQUIT":
 		return ""
+	case kind == "panic", strings.HasPrefix(kind, "SIG"):
+		return fmt.Sprintf("%s (%s)", kind, message[:min(len(message), maxMessage)])
 	}
 	lines := "\n" + trace
 	for _, known := range []struct{ function, what string }{
@@ -114,7 +179,7 @@ func culprit(stack string) (innermost stuck.Frame) {
 		}
 		line, _, _ := strings.Cut(path.Base(lines[i]), " ")
 		frame := stuck.Frame{Function: lines[i-1][:arguments], Line: strings.TrimSpace(line)}
-		if !isStandard(frame.Function) && !strings.Contains(frame.Function, "crash.fatalWriter.") {
+		if !isStandard(frame.Function) {
 			return frame
 		}
 		innermost = cmp.Or(innermost, frame)
