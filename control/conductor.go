@@ -26,7 +26,6 @@ type conductor struct {
 	// losses counts how often each node was lost, to delay the return of a node that keeps failing.
 	// It is never iterated.
 	losses map[string]int
-	deaths deaths
 	// proposed is the last proposal made through propose, which uses it to suppress repeats.
 	proposed proposal
 	// moving is the last proposal to stop or suspend the job.

@@ -435,7 +435,7 @@ func (c *conductor) advanceSteps() {
 				c.ask()
 			}
 		case stepRecovering:
-			c.recoverRun()
+			c.recover(r.job, &r.rollback, c.absent)
 		case stepSettling:
 			if r.all(func(m *member) bool { return m.full != nil }) {
 				c.startSolver()

@@ -127,9 +127,13 @@ func callWithTimeout(ctx context.Context, d time.Duration, f func(context.Contex
 
 // checkAgentPlace returns an error if a job writes agents, and this node has no place for them.
 func (h *executorHost) checkAgentPlace(p *plan.Plan) error {
-	if p.WritesAgents() && h.parent == nil && h.archive == nil {
-		return errors.New("record.agents: each node writes its own agents to the cluster's archive, " +
-			"and this node has none: start all nodes with the same --archive, or use run --nodes")
+	if p.WritesAgents() && !h.hasAgentPlace() {
+		return errNoAgentPlace
 	}
 	return nil
 }
+
+func (h *executorHost) hasAgentPlace() bool { return h.parent != nil || h.archive != nil }
+
+var errNoAgentPlace = errors.New("record.agents: each node writes its own agents to the cluster's archive, " +
+	"and this node has none: start all nodes with the same --archive, or use run --nodes")

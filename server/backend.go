@@ -15,7 +15,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/wait"
-	"github.com/simnode/simnode/internal/run/plan"
+	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
@@ -41,7 +41,7 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 	}
 	var from *control.Origin
 	var manifest *checkpoint.Manifest
-	var archived scenario.Identity
+	var archived saved.Settings
 	if s.From != "" {
 		if from, manifest, archived, err = b.origin(ctx, &s); err != nil {
 			return "", err
@@ -54,20 +54,13 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 	if err != nil {
 		return "", api.Errorf(api.Invalid, "%v", err)
 	}
-	var mayStretch, wantsGovernor bool
-	job, err := b.trySetup(ctx, s, func(p *plan.Plan) error {
-		mayStretch, wantsGovernor = p.Program.Declared().Stretch.Most() > 1, p.WantsGovernor()
-		if err := b.checkResumable(p.Scenario, from, archived); err != nil {
-			return err
-		}
-		if err := p.CheckClient(ctx, client); err != nil {
-			return err
-		}
-		return checkOrigin(ctx, p, from, manifest)
+	passed, err := b.check(ctx, s.Bundle, &check{
+		Name: s.Name, Spec: s.Spec, Client: client, From: from, Archived: archived, Sample: saved.PointOf(manifest).Sample,
 	})
 	if err != nil {
 		return "", err
 	}
+	job := &passed.Job
 	job.Key = s.Key
 	job.Name = cmp.Or(s.Name, session.ScenarioName(path))
 	job.Spec = s.Spec
@@ -77,7 +70,6 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 		study := &job.Team.Study
 		study.Span = max(study.Span-from.Checkpoint.At.Seconds(), 0)
 	}
-	job.Client = accepted(client)
 	pace := job.Pace
 	if p := b.config.Parent; p != nil {
 		job.After = p.After
@@ -89,7 +81,7 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 		}
 	}
 	bundles := [][]byte{s.Bundle}
-	if packed, err := b.startingGate(ctx, from, s.Spec.Participants, mayStretch, wantsGovernor); err != nil {
+	if packed, err := b.startingGate(ctx, from, s.Spec.Participants, passed.MayStretch, passed.WantsGovernor); err != nil {
 		return "", err
 	} else if len(packed) > 0 {
 		job.Gate, bundles = stored.Hash(packed), append(bundles, packed)
@@ -132,36 +124,6 @@ func (b backend) enqueue(ctx context.Context, job *control.Submit, bundles ...[]
 		answer, err = b.commitCommand(ctx, submit)
 	}
 	return answer.Job, err
-}
-
-// trySetup sets up a submission as the job's members will, and returns a command with what
-// follows from the scenario. It calls the function more for additional checks of the plan.
-func (b backend) trySetup(ctx context.Context, s api.Submission, more func(*plan.Plan) error) (*control.Submit, error) {
-	if p := b.config.Parent; p != nil && p.MostRegions > 0 {
-		return &control.Submit{MostRegions: p.MostRegions, Pace: p.Pace}, nil
-	}
-	job := new(control.Submit)
-	err := guardUntil(ctx, "the scenario's setup", func() error {
-		p, err := b.unpacker().UnpackOutline(s.Name, s.Bundle, b.config.Models, s.Spec)
-		if err != nil {
-			return err
-		}
-		if err := cmp.Or(p.Check(), b.exec.checkAgentPlace(p)); err != nil {
-			return err
-		}
-		job.MostRegions = p.MostRegions()
-		job.Pace = p.Pace
-		job.Apart = control.ApartOf(p.Program)
-		job.Team.Study = studyOf(p, s)
-		return more(p)
-	})
-	if ctx.Err() != nil {
-		return nil, ctx.Err()
-	}
-	if err != nil && !errors.As(err, new(*api.Error)) {
-		err = api.Errorf(api.Invalid, "%v", err)
-	}
-	return job, err
 }
 
 // upload appends a bundle to the Raft log in pieces. Repeating a piece has no effect.

@@ -96,7 +96,7 @@ func (b backend) ArchiveTrouble(ctx context.Context, id string) string {
 // origin finds the archived checkpoint that a submission resumes from. It fills in s with the
 // archived run's scenario and all choices that can change a result. run identifies the archived
 // run, for checkResumable.
-func (b backend) origin(ctx context.Context, s *api.Submission) (from *control.Origin, m *checkpoint.Manifest, run scenario.Identity, err error) {
+func (b backend) origin(ctx context.Context, s *api.Submission) (from *control.Origin, m *checkpoint.Manifest, run saved.Settings, err error) {
 	name, number, bad := api.ParseFrom(s.From)
 	if bad != nil {
 		return nil, nil, run, bad
@@ -151,7 +151,7 @@ func (b backend) origin(ctx context.Context, s *api.Submission) (from *control.O
 	}
 	from = control.NewOrigin(name, *start)
 	from.After = settings.After
-	return from, c.Manifest, settings.Identity(bundle), nil
+	return from, c.Manifest, settings, nil
 }
 
 // pickCheckpoint returns the given checkpoint of a run, or the newest if number is 0.
@@ -178,16 +178,12 @@ func pickCheckpoint(ctx context.Context, a *archive.Archive, name string, number
 
 // checkResumable returns an error unless sc can continue the archived run and ends after the
 // checkpoint that it resumes from. It returns nil if from is nil, since nothing is resumed.
-func (b backend) checkResumable(sc *scenario.Scenario, from *control.Origin, run scenario.Identity) error {
+func checkResumable(sc *scenario.Scenario, from *control.Origin, run scenario.Identity) error {
 	if from == nil {
 		return nil
 	}
-	known := len(sc.Warnings)
 	if err := sc.CheckStored(run); err != nil {
 		return api.Errorf(api.Conflict, "archived run %s: %v: resume with the program that started it", from.Run, err)
-	}
-	for _, warning := range sc.Warnings[known:] {
-		b.config.logger().Warn(warning, "run", from.Run)
 	}
 	if from.Checkpoint.At >= sc.Program.End {
 		return api.Errorf(api.Conflict, "checkpoint %d of run %s is at %v, but the run ends at %v: choose an older one", from.Checkpoint.Number, from.Run, spoken.Time(from.Checkpoint.At), sc.Program.End)

@@ -100,7 +100,7 @@ type Config struct {
 	// KeepCrashOutput lets the node call debug.SetCrashOutput, so that its next process can tell
 	// whether the system has refused it memory.
 	KeepCrashOutput bool
-	// Monitor, if not nil, gives a standing node a process that reports its crashes.
+	// Monitor, if not nil, connects a standing node to the parent process that restarts it.
 	Monitor *crash.Options
 	// pagingDir is where jobs page. If it is empty, they do so in Dir.
 	pagingDir string

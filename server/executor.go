@@ -36,6 +36,8 @@ type executorHost struct {
 	// frames provides the memory for event frames. It is nil in some tests.
 	frames    *nodeloop.Frames
 	lastFault *lastFault
+	// monitor is Node.monitor.
+	monitor *crash.Link
 	// self is the name of the node.
 	self string
 	// workers is the number of regions that this node runs in parallel, unless the job overrides
@@ -213,6 +215,9 @@ func (e *executor) Prepare(job *control.Job, me int) {
 
 // prepare sets up a task. It may take a long time.
 func (e *executor) prepare(s *task, data []byte) error {
+	if err := e.monitor.Begin(s.ctx, s.job); err != nil {
+		return err
+	}
 	spec := s.job.Spec
 	member := plan.Member{Job: s.job, Index: s.me, Workers: e.workers}
 	if e.parent != nil {

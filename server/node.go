@@ -25,6 +25,7 @@ import (
 	"github.com/simnode/simnode/internal/base/filelock"
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/run/crash"
 	"github.com/simnode/simnode/nodeloop"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/server/internal/settings"
@@ -40,6 +41,8 @@ type Node struct {
 	logLines *logBuffer
 	store    store
 	held     *filelock.Lock
+	// monitor is nil unless Config.Monitor is set.
+	monitor *crash.Link
 	// tableCopies serializes the changes to tablesDir.
 	tableCopies sync.Mutex
 
@@ -90,6 +93,9 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 	for _, warning := range c.warnings {
 		n.log.Warn(warning.Error())
 	}
+	if c.Monitor != nil {
+		n.monitor = c.Monitor.Link
+	}
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	if err := n.open(); err != nil {
 		n.cancel()
@@ -116,7 +122,7 @@ func (n *Node) open() error {
 		}
 	}
 	n.held = filelock.New(filepath.Join(n.config.Dir, ".lock"))
-	mine, err := n.held.TryLock()
+	mine, err := n.lockData()
 	if err != nil {
 		return fmt.Errorf("the data directory cannot be locked: %w", err)
 	}
@@ -155,6 +161,7 @@ func (n *Node) startComponents(ctx context.Context) error {
 		models:    c.Models,
 		frames:    &n.frames,
 		lastFault: c.lastFault,
+		monitor:   n.monitor,
 		self:      c.Name,
 		workers:   c.Workers,
 		capacity:  max(c.Capacity, 0),

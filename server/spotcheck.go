@@ -8,6 +8,7 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/run/plan"
+	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/usage"
 )
@@ -65,12 +66,12 @@ func (e *executor) startingPoint(s *task) (saved.Point, error) {
 }
 
 // checkOrigin refuses to resume an archived run that this program would compute differently.
-func checkOrigin(ctx context.Context, p *plan.Plan, from *control.Origin, m *checkpoint.Manifest) error {
+func checkOrigin(ctx context.Context, p *plan.Plan, from *control.Origin, sample *spotcheck.Sample) error {
 	if from == nil {
 		return nil
 	}
 	// The job may get any number of members, and they log the note.
-	_, err := p.SpotCheckOn(ctx, control.MaxMembers, saved.PointOf(m).Sample, false)
+	_, err := p.SpotCheckOn(ctx, control.MaxMembers, sample, false)
 	if usage.Is(err) {
 		return api.Errorf(api.Conflict, "archived run %s: %v: resume with that program", from.Run, err)
 	}

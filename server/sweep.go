@@ -1,7 +1,6 @@
 package server
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -142,6 +141,9 @@ func (w *sweeper) serveTerm(ctx context.Context) {
 func (w *sweeper) runTurn(ctx context.Context, job *control.Job) {
 	ctx, cancel := w.while(crash.Blame(ctx, job), job.ID, func(j *control.Job) bool { return !j.Phase.Ended() })
 	defer cancel()
+	if w.beginSweep(ctx, job) != nil {
+		return
+	}
 	w.log.Info("coordinating a sweep", "job", job.ID)
 	end := &control.End{Job: job.ID, Phase: control.Done}
 	err := guard("the sweep", func() (err error) {
@@ -341,15 +343,13 @@ func (r *sweepRun) progress() *progress {
 
 // submitSweep checks a sweep and adds it to the queue.
 func (b backend) submitSweep(ctx context.Context, s api.Submission, client *spotcheck.Client) (string, error) {
-	w, err := b.unpackSweep(s.Bundle)
-	if err == nil {
-		err = session.CheckSweepClient(ctx, w, client)
-	}
+	passed, err := b.check(ctx, s.Bundle, &check{Name: s.Name, Spec: s.Spec, Client: client})
 	if err != nil {
-		return "", api.Errorf(api.Invalid, "%v", err)
+		return "", err
 	}
-	name := cmp.Or(s.Name, session.ScenarioName(w.Spec.Name))
-	job := &control.Submit{Key: s.Key, Name: name, Spec: s.Spec, Client: accepted(client)}
-	job.Team.MaxNodes, job.Team.Study = s.MaxNodes, studyOfSweep(w, s.Spec)
+	job := &passed.Job
+	job.Key = s.Key
+	job.Spec = s.Spec
+	job.Team.MaxNodes = s.MaxNodes
 	return b.enqueue(ctx, job, s.Bundle)
 }

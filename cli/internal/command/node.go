@@ -100,12 +100,12 @@ func (e *Env) node(ctx context.Context, flags *pflag.FlagSet, f *nodeFlags) erro
 	if err != nil {
 		return usage.Wrap(err)
 	}
-	restart := crash.Resume()
-	if restart != nil {
-		fmt.Fprintf(e.Stderr, "\nnode %s has restarted after the crash above\n", config.Name)
-		config.Bind = crash.KeepPort(config.Bind, restart.Address)
-		config.API = crash.KeepPort(config.API, restart.API)
+	var earlier crash.Earlier
+	if e.life.monitor != nil {
+		earlier = e.life.monitor.Earlier
 	}
+	config.Bind = crash.KeepPort(config.Bind, earlier.Address)
+	config.API = crash.KeepPort(config.API, earlier.API)
 	// Temporary nodes serve no probes: the nodes of a local run share their environment.
 	if config.Health != "" && !f.temporary {
 		if config.Probes, err = server.ServeProbes(config.Health); err != nil {
@@ -131,8 +131,8 @@ func (e *Env) node(ctx context.Context, flags *pflag.FlagSet, f *nodeFlags) erro
 			}
 		}
 	}
-	if e.life.hasTerminationLog() {
-		config.Failed = func(err error) { // like the default, plus the termination message
+	if e.life.hasTerminationLog() || e.life.monitor != nil {
+		config.Failed = func(err error) { // like the default, but tells the log and the monitor
 			message := fmt.Sprintf("node %s is exiting: %v", config.Name, err)
 			e.Notify(message)
 			e.life.abort(Failed, message)
@@ -142,7 +142,7 @@ func (e *Env) node(ctx context.Context, flags *pflag.FlagSet, f *nodeFlags) erro
 		return nil
 	}
 	started, cancel := context.WithTimeout(ctx, time.Minute)
-	config.Monitor = e.life.monitor()
+	config.Monitor = e.life.monitorOptions()
 	n, err := server.Start(started, config)
 	cancel()
 	if errors.Is(err, context.Canceled) && ctx.Err() != nil {
@@ -151,7 +151,7 @@ func (e *Env) node(ctx context.Context, flags *pflag.FlagSet, f *nodeFlags) erro
 	if err != nil {
 		return err
 	}
-	if restart == nil {
+	if earlier.Address == "" {
 		if err := e.printListening(n, f.format.Text); err != nil {
 			return errors.Join(err, n.Close())
 		}
