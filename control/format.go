@@ -27,6 +27,7 @@ func logFormat() stored.Format[stored.Document] {
 		markUnordered, // version 9 adds the order in which jobs end, and their clients and samples
 		func(stored.Document) error { return nil }, // version 10 adds jobs that are set aside
 		func(stored.Document) error { return nil }, // version 11 adds jobs that run side by side
+		func(stored.Document) error { return nil }, // version 12 keeps every job that has ended
 	}}
 }
 
