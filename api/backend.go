@@ -76,8 +76,8 @@ type (
 		Bundle []byte
 		Spec   control.Spec
 		// From names a run in the receiving node's archive to resume: NAME for its newest
-		// checkpoint, or NAME@NUMBER. Bundle must then be empty, and so must Spec's Seed, End,
-		// Set and Record, which come from the archived run.
+		// checkpoint, or NAME@NUMBER. Bundle must then be empty, and so must Spec's Seed, Set
+		// and Record, which come from the archived run. So does an empty End.
 		From string
 		// Key is an optional idempotency key. While the cluster keeps a job with this key, another
 		// submission with the key returns that job's ID and adds no job.

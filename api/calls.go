@@ -90,7 +90,7 @@ func noJob(job string, known []*control.Job, stale string) *Error {
 	number := control.JobNumber(job)
 	for _, j := range known {
 		if number > 0 && number < control.JobNumber(j.ID) {
-			return Errorf(NotFound, "%s was deleted, or is not among the last %d finished jobs", job, control.KeptJobs)
+			return Errorf(NotFound, "%s was deleted, or the date until which it was kept has passed", job)
 		}
 	}
 	if stale != "" {
@@ -100,7 +100,7 @@ func noJob(job string, known []*control.Job, stale string) *Error {
 }
 
 // job looks up a job by ID, after a read barrier. It skips the barrier for a job that has ended
-// and cannot be resumed. stale is the reason why the result may be stale, or "".
+// and is not kept, as in a local run. stale is the reason why the result may be stale, or "".
 func (s *Server) job(ctx context.Context, id string) (j *control.Job, stale string, _ *Error) {
 	if id == "" {
 		return nil, "", Errorf(Invalid, "no job specified; pass a job ID such as job-1")
@@ -115,7 +115,16 @@ func (s *Server) job(ctx context.Context, id string) (j *control.Job, stale stri
 	return j, stale, nil
 }
 
+// jobFinder is a Backend that finds a job faster than it lists all.
+type jobFinder interface {
+	// FindJob returns a job of Backend.Jobs, or nil.
+	FindJob(id string) *control.Job
+}
+
 func (s *Server) find(id string) *control.Job {
+	if b, ok := s.config.Backend.(jobFinder); ok {
+		return b.FindJob(id)
+	}
 	for _, j := range s.config.Backend.Jobs() {
 		if j.ID == id {
 			return j
@@ -393,12 +402,14 @@ func checkSubmission(s Submission) *Error {
 
 // checkFrom validates a submission that resumes an archived run.
 func checkFrom(s Submission) *Error {
+	s.Spec.End = "" // a run may continue to another end
+	isEnd := func(name string) bool { return name == "end" }
 	switch {
 	case len(s.Bundle) > 0:
 		return Errorf(Invalid, "specify either a scenario or an archived run, not both")
 	case s.Spec.Values().Any(setting.ChangesOutput) || len(s.Spec.Set) > 0:
 		return Errorf(Invalid, "an archived run keeps its original settings: %s and set cannot be used with from",
-			strings.Join(setting.NamesWith(setting.ChangesOutput), ", "))
+			strings.Join(slices.DeleteFunc(setting.NamesWith(setting.ChangesOutput), isEnd), ", "))
 	}
 	_, _, err := ParseFrom(s.From)
 	return err
@@ -466,10 +477,6 @@ func printable(s string) bool {
 
 func (c calls) Pause(ctx context.Context, r *connect.Request[pb.PauseRequest]) (*connect.Response[pb.PauseResponse], error) {
 	return answer(&pb.PauseResponse{}, c.move(ctx, r.Msg.Job, control.Paused))
-}
-
-func (c calls) Resume(ctx context.Context, r *connect.Request[pb.ResumeRequest]) (*connect.Response[pb.ResumeResponse], error) {
-	return answer(&pb.ResumeResponse{}, c.move(ctx, r.Msg.Job, control.Running))
 }
 
 func (c calls) Stop(ctx context.Context, r *connect.Request[pb.StopRequest]) (*connect.Response[pb.StopResponse], error) {
@@ -545,10 +552,6 @@ func (s *Server) move(ctx context.Context, id string, to control.Phase) error {
 			b.Steer(ctx, id, to)
 		}
 		return nil
-	case j.Team.IsKept() && to == control.Running:
-	case j.Phase == control.Failed && to == control.Running && !j.Spec.Sweep:
-		return wireError(Errorf(Conflict, "%s has ended (%s) and cannot be %s, since the nodes keep no checkpoint for it; "+
-			"submit it again or, if the archive has its checkpoints, use submit --from to continue from them", id, j.Phase, verb))
 	case j.Phase.Ended():
 		return wireError(Errorf(Conflict, "%s has ended (%s) and cannot be %s", id, j.Phase, verb))
 	case to == control.Running && j.Phase != control.Paused && j.Phase != control.Suspended,

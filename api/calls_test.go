@@ -809,7 +809,7 @@ func TestRemovedJob(t *testing.T) {
 	c := newTestClient(t, ClientOptions{Address: address})
 	b.jobs = b.jobs[1:]
 	var e *Error
-	if _, err := c.Results(t.Context(), "job-1"); !errors.As(err, &e) || e.Kind != NotFound || e.Text != "job-1 was deleted, or is not among the last 64 finished jobs" {
+	if _, err := c.Results(t.Context(), "job-1"); !errors.As(err, &e) || e.Kind != NotFound || e.Text != "job-1 was deleted, or the date until which it was kept has passed" {
 		t.Error(err)
 	}
 	for _, id := range []string{"job-9", "job-01", "job-0", "job-", "first"} {

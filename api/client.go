@@ -81,7 +81,7 @@ type JobStatus struct {
 	PredictedFrom string
 	// Locked says why the caller may not change the job, if only owners and administrators may.
 	Locked string
-	// KeptUntil is the time until which a failed job can be resumed. It is zero for any other job.
+	// KeptUntil is when a job that has ended is deleted. It is zero for any other job.
 	KeptUntil time.Time
 }
 

@@ -117,7 +117,7 @@ func TestArchivesAndFrom(t *testing.T) {
 	}
 	for want, s := range map[string]Submission{
 		"not both":                                {From: "x", Bundle: packed(t)},
-		"seed, end, record and set cannot be":     {From: "x", Spec: control.Spec{End: "1 h"}},
+		"seed, record and set cannot be":          {From: "x", Spec: control.Spec{Seed: "1"}},
 		"is not a valid name for an archived run": {From: "../x"},
 		"expected a checkpoint number after @":    {From: "x@0"},
 	} {

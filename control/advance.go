@@ -18,6 +18,9 @@ func (r *run) setCap(t sim.Time) {
 	cuts := lbts.Cuts{Regions: len(r.job.Owner), End: r.shape.End, Every: r.shape.CutEvery, StopEvery: r.shape.StopEvery}
 	r.cap, r.stopAt = cuts.Next(t, t)
 	r.cap = min(r.cap, r.nextCheckpointTime(t), r.balance.Next(t), r.closingTime())
+	if r.stopping { // the cut was that of the stop's checkpoint
+		r.cap = t
+	}
 	r.checkpoints.capLowered = false
 	r.limit = -1
 }
@@ -36,6 +39,7 @@ func (c *conductor) advance() {
 	}
 	c.steer()
 	r.timekeeper.Note(&r.pace, c.clock.now, r.standing())
+	r.noteStop(c.clock.now)
 	floor := min(r.reached(), r.closingTime(), r.restingTime())
 	c.scheduleCheckpoint(floor)
 	r.advanceCutForBalance()
@@ -55,7 +59,7 @@ func (c *conductor) advance() {
 			c.finishAt(r.stopAt, EndStopped, "")
 		}
 		return
-	case r.stopping || r.cap >= r.shape.End || floor >= r.shape.End:
+	case (r.stopping && !r.checkpoints.due) || r.cap >= r.shape.End || floor >= r.shape.End:
 		at, how := min(floor, r.shape.End), EndReached
 		if at < r.shape.End {
 			how = EndInterrupted
@@ -101,17 +105,26 @@ func (r *run) stopAsked() bool {
 	return false
 }
 
+// noteStop brings the cap forward once the job is stopping. Some region may already have run to the
+// largest bound granted, so all regions stop there.
+func (r *run) noteStop(now time.Duration) {
+	if r.job.Phase != Stopping || r.stopping {
+		return
+	}
+	r.stopping = true
+	r.stoppingSince = now
+	if r.checkpoints.atStop && r.lastCheckpointTime() < r.cutAt {
+		r.cutSoon()
+		return
+	}
+	r.cap = min(r.cap, r.maxGranted())
+	r.pace.Lift(r.cap)
+}
+
 // updateLimit gives the solver the time that no bound may exceed. That is the run's cap, or an
 // earlier time because of a stop, withheld grants, a model failure, the pace, the horizon, the
 // fence or the last instant.
 func (r *run) updateLimit(now time.Duration) {
-	if r.job.Phase == Stopping && !r.stopping {
-		// Some region may already have run to the largest bound granted, so all regions stop there.
-		r.stopping = true
-		r.stoppingSince = now
-		r.cap = min(r.cap, r.maxGranted())
-		r.pace.Lift(r.cap)
-	}
 	r.advanceCutForCheckpoint()
 	braked := (r.isBraked() || r.backlogs > 0) && !r.stopping
 	if braked && !r.withholding {

@@ -57,9 +57,13 @@ func (s *State) apply(cmd *Command) (job string, err error) {
 	case cmd.Upload != nil:
 		return "", s.upload(cmd.Upload)
 	case cmd.Submit != nil:
-		return s.submit(cmd.Submit, cmd.At)
+		return s.submit(cmd)
 	case cmd.Start != nil:
 		return cmd.Start.Job, s.start(cmd.Start, cmd.Turn)
+	case cmd.Resume != nil:
+		return cmd.Resume.Job, s.resume(cmd.Resume)
+	case cmd.Move != nil && cmd.Before12:
+		return cmd.Move.Job, s.moveBefore12(cmd.Move)
 	case cmd.Move != nil:
 		return cmd.Move.Job, s.move(cmd.Move)
 	case cmd.Begin != nil:
@@ -92,7 +96,7 @@ func (s *State) apply(cmd *Command) (job string, err error) {
 	case cmd.SetAside != nil:
 		return cmd.SetAside.Job, s.setAside(cmd.SetAside)
 	case cmd.Team != nil:
-		return s.applyTeam(cmd.Team, cmd.At)
+		return s.applyTeam(cmd)
 	}
 	return cmd.End.Job, s.end(cmd.End)
 }
@@ -118,12 +122,17 @@ func (s *State) Bundle(hash string) *Bundle {
 
 // Job returns the job with the given ID, or nil.
 func (s *State) Job(id string) *Job {
-	for _, j := range s.Jobs {
-		if j.ID == id {
-			return j
-		}
+	if i, found := s.search(id); found {
+		return s.Jobs[i]
 	}
 	return nil
+}
+
+// search returns the index of a job in s.Jobs, where the numbers in the IDs ascend.
+func (s *State) search(id string) (index int, found bool) {
+	return slices.BinarySearchFunc(s.Jobs, id, func(j *Job, id string) int {
+		return cmp.Or(cmp.Compare(len(j.ID), len(id)), strings.Compare(j.ID, id))
+	})
 }
 
 func (s *State) upload(c *Upload) error {
@@ -164,19 +173,27 @@ func (s *State) dropBundle(hash string) {
 	s.Bundles = slices.DeleteFunc(slices.Clone(s.Bundles), func(b *Bundle) bool { return b.Hash == hash })
 }
 
-// needed reports whether a job that may still run needs a bundle.
-func (s *State) needed(hash string) bool {
-	return slices.ContainsFunc(s.Jobs, func(j *Job) bool { return j.Bundle == hash && j.mayRun() })
+// neededBundles returns the hashes of the bundles of unfinished and kept jobs. The map must not be
+// iterated.
+func (s *State) neededBundles() map[string]bool {
+	needed := map[string]bool{}
+	for _, j := range s.Jobs {
+		if !j.Phase.Ended() || j.Team.IsKept() {
+			needed[j.Bundle] = true
+		}
+	}
+	return needed
 }
 
 // dropIdle drops the oldest bundles that no job needs, until at most MaxIdle of them remain.
 func (s *State) dropIdle() {
-	idle := count(s.Bundles, func(b *Bundle) bool { return !s.needed(b.Hash) })
+	needed := s.neededBundles()
+	idle := count(s.Bundles, func(b *Bundle) bool { return !needed[b.Hash] })
 	if idle <= MaxIdle {
 		return
 	}
 	s.Bundles = slices.DeleteFunc(slices.Clone(s.Bundles), func(b *Bundle) bool {
-		if idle <= MaxIdle || s.needed(b.Hash) {
+		if idle <= MaxIdle || needed[b.Hash] {
 			return false
 		}
 		idle--
@@ -199,10 +216,11 @@ const noBundle = "is not here or not whole"
 
 // BundleMissing reports whether refusal, the error text of a Submit, says that the job's bundle is
 // not in the state. This can happen even after an upload, because a bundle is dropped when the last
-// job that needs it ends.
+// job that needs it is deleted.
 func BundleMissing(refusal string) bool { return strings.Contains(refusal, noBundle) }
 
-func (s *State) submit(c *Submit, at int64) (string, error) {
+func (s *State) submit(cmd *Command) (string, error) {
+	c := cmd.Submit
 	if i := slices.IndexFunc(s.Jobs, func(j *Job) bool { return j.Key == c.Key }); i >= 0 && c.Key != "" {
 		if j := s.Jobs[i]; j.Bundle != c.Bundle || !j.Spec.equal(&c.Spec) || j.Team.MaxNodes != c.Team.MaxNodes {
 			return "", fmt.Errorf("key %q belongs to %s, which has a different scenario or settings: choose another key", c.Key, j.ID)
@@ -213,15 +231,18 @@ func (s *State) submit(c *Submit, at int64) (string, error) {
 	if b == nil || !b.Complete {
 		return "", fmt.Errorf("bundle %s %s: upload it before the job", short(c.Bundle), noBundle)
 	}
-	if waiting := count(s.Jobs, (*Job).mayRun); waiting >= MaxJobs {
-		return "", fmt.Errorf("the queue is full (%d jobs are unfinished, or have failed and are kept): "+
-			"stop or delete one, or try again later", waiting)
+	full := cmp.Or(s.checkQueue(), s.checkRoom())
+	if cmd.Before12 {
+		full = s.checkQueueBefore12()
+	}
+	if full != nil {
+		return "", full
 	}
 	s.NextJob++
 	j := &Job{
 		ID: fmt.Sprintf("job-%d", s.NextJob), Name: c.Name, User: c.User, Key: c.Key, Bundle: c.Bundle, Spec: c.Spec,
-		MostRegions: c.MostRegions, Apart: c.Apart, Pace: c.Pace, Submitted: at, Phase: Initialising, Client: c.Client,
-		Written: c.Written,
+		MostRegions: c.MostRegions, Apart: c.Apart, Pace: c.Pace, Submitted: cmd.At, Phase: Initialising, Client: c.Client,
+		Written: c.Written, Closing: c.Closing,
 	}
 	j.Team = team.Job{Request: c.Team, OwnerUse: s.Team.Usage.Owners[c.User]}
 	if err := s.admit(j); err != nil {
@@ -243,7 +264,7 @@ func (s *State) submit(c *Submit, at int64) (string, error) {
 func (s *State) find(id string) (*Job, error) {
 	j := s.Job(id)
 	if j == nil {
-		return nil, fmt.Errorf("no job %q: it was never submitted, or has been removed from the history", id)
+		return nil, fmt.Errorf("no job %q: it was never submitted, or has been deleted or has expired", id)
 	}
 	n := *j
 	return &n, nil
@@ -252,10 +273,8 @@ func (s *State) find(id string) (*Job, error) {
 // put replaces the job that has j's ID with j.
 func (s *State) put(j *Job) {
 	s.Jobs = slices.Clone(s.Jobs)
-	for i := range s.Jobs {
-		if s.Jobs[i].ID == j.ID {
-			s.Jobs[i] = j
-		}
+	if i, found := s.search(j.ID); found {
+		s.Jobs[i] = j
 	}
 }
 
@@ -325,7 +344,8 @@ func (c *Command) check() error {
 	n := 0
 	for _, set := range []bool{c.Found != nil, c.Upload != nil, c.Submit != nil, c.Start != nil, c.Move != nil, c.End != nil,
 		c.Begin != nil, c.Commit != nil, c.Save != nil, c.Recover != nil, c.Archived != nil, c.Rebalance != nil, c.SetPace != nil, c.Sweep != nil, c.NoteStop != nil,
-		c.Defer != nil, c.Spend != nil, c.Take != nil, c.SetSample != nil, c.SetAside != nil, c.Team != nil} {
+		c.Defer != nil, c.Spend != nil, c.Take != nil, c.SetSample != nil, c.SetAside != nil, c.Team != nil,
+		c.Resume != nil} {
 		if set {
 			n++
 		}
@@ -373,6 +393,8 @@ func (c *Command) check() error {
 		return c.Take.check()
 	case c.SetAside != nil:
 		return c.SetAside.check()
+	case c.Resume != nil:
+		return c.Resume.check()
 	case c.Team != nil:
 		return c.Team.Check()
 	case c.Spend != nil:

@@ -405,6 +405,7 @@ func (s *State) recover(c *Recover, turn *team.Turn) error {
 	j.Asked = j.Asked || (c.Reason == "" && c.Hop == 0 && !j.Away)
 	j.Hop = max(j.Hop, c.Hop)
 	j.Away, j.Deferred = false, false
+	j.Result = nil
 	if c.Reason != "" {
 		j.Recoveries++
 		if len(c.Damaged) == 0 { // damage is not counted, because the number of copies is finite

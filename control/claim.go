@@ -9,7 +9,8 @@ import (
 )
 
 // Claims describes the active jobs, and the queued ones that nothing but other jobs keeps from
-// starting, for the schedule. A job that names no number of nodes waits until there are expected.
+// starting, for the schedule. A job that names no number of nodes waits until the cluster has had
+// the expected number.
 func (s *State) Claims(nodes []Node, expected int) team.Cluster {
 	return s.claims(nodes, expected, nil)
 }
@@ -19,7 +20,7 @@ func (s *State) claims(nodes []Node, expected int, overdue []string) team.Cluste
 	jobs := slices.DeleteFunc(slices.Clone(s.Jobs), func(j *Job) bool { return !j.Active() && !j.Waiting() })
 	slices.SortStableFunc(jobs, compareRanks)
 	cluster := team.Cluster{Policy: s.Team.Policy}
-	all := prospects{nodes: nodes, expected: expected, held: s.heldNodes(), ofNew: map[newJob]*prospect{}}
+	all := prospects{nodes: nodes, expected: s.Team.Awaited(expected), held: s.heldNodes(), ofNew: map[newJob]*prospect{}}
 	all.overdue = overdue
 	predictor := s.predictor(nodes, expected)
 	for _, j := range jobs {
@@ -93,6 +94,9 @@ func (s *State) predictor(nodes []Node, expected int) *team.Predictor {
 
 func (j *Job) predict(p *team.Predictor, nodes []Node) team.Prediction {
 	at := team.Situation{Pace: j.Pace, TimeLimit: millis(j.Spec.TimeLimit)}
+	if at.TimeLimit > 0 {
+		at.TimeLimit += millis(j.Team.LimitFrom)
+	}
 	at.IsPaused, at.HasParticipants = j.Phase == Paused, len(j.Spec.Participants) > 0
 	if i := slices.IndexFunc(nodes, Node.Able); i >= 0 {
 		at.Workers = int(j.workersAt(nodes[i]))

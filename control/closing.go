@@ -15,10 +15,25 @@ func (r *run) closingTime() sim.Time {
 	return at
 }
 
-// awaitsClosing reports whether the end must wait for the closing checkpoint to be committed or
-// abandoned.
+// awaitsClosing reports whether the end must wait for the closing checkpoint, or that of a stop, to
+// be committed or abandoned.
 func (r *run) awaitsClosing() bool {
-	return r.checkpoints.closing && r.checkpoints.open != nil && !r.stopping
+	if r.stopping {
+		return r.checkpoints.atStop && r.checkpoints.open != nil
+	}
+	return r.checkpoints.closing && r.checkpoints.open != nil
+}
+
+// scheduleStopCheckpoint is scheduleCheckpoint for a run that is stopping. Its last cut saves it at
+// the time that it has reached, unless checkpoints cannot be stored at present.
+func (c *conductor) scheduleStopCheckpoint(floor sim.Time) {
+	r := c.run
+	s := &r.checkpoints
+	hasNewWork := floor > r.cutAt && floor < r.shape.End && !s.savedStop
+	s.due = s.atStop && hasNewWork && s.open == nil && !s.failing && r.failure == nil
+	if s.due && !r.numberReserved() {
+		c.reserveNumber()
+	}
 }
 
 // A checkpoint must lie before the end of its run. A run is therefore granted its last instant only

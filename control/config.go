@@ -28,8 +28,8 @@ type Config struct {
 	// bound granted; see lbts.Horizon. A stopped job waits up to twice Horizon for all regions to
 	// reach that bound, and otherwise ends with them at different times. 0 disables both limits.
 	Horizon time.Duration
-	// ExpectedNodes is the number of worker nodes that a job waits for, unless Spec.Nodes is set.
-	// The default is 1.
+	// ExpectedNodes is the number of worker nodes that a job waits for, unless Spec.Nodes is set
+	// or the cluster has had that many before. The default is 1.
 	ExpectedNodes int
 	// SaveWait is how long the parts of a checkpoint may take to become durable before the
 	// checkpoint is abandoned. The default is 5 minutes.
@@ -61,7 +61,7 @@ type Config struct {
 	// suspended. The default is 1 minute.
 	PauseLimit time.Duration
 	// Closing makes each job take a checkpoint at lbts.ClosingTime, and wait for it before it ends.
-	// It must be the same on all nodes.
+	// It must be the same on all nodes. Job.Closing does that for one job.
 	Closing bool
 	// Disposable is set if the cluster exists for one run, whose checkpoints are kept elsewhere. A
 	// job that cannot continue then fails instead of being suspended.

@@ -202,13 +202,16 @@ func (c *Coordinator) firstRun() string {
 	return ""
 }
 
-// expectedNodes returns the number of worker nodes that a job waits for by default.
+// expectedNodes returns the number of worker nodes that the cluster is expected to have.
 func (c *Coordinator) expectedNodes() int {
 	if c.size > 0 {
 		return min(c.cfg.ExpectedNodes, c.size)
 	}
 	return c.cfg.ExpectedNodes
 }
+
+// awaitedNodes returns the number of worker nodes that a job waits for by default.
+func (c *Coordinator) awaitedNodes() int { return c.state.Team.Awaited(c.expectedNodes()) }
 
 // proposeBy proposes cmd under the name what and notes that in last, unless last shows the same
 // name less than Config.AskEvery ago. Independent proposals each use their own last, so that they

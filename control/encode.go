@@ -79,12 +79,12 @@ func strict(data []byte, v any) error {
 
 func (s *State) check() error {
 	switch {
-	case len(s.Jobs) > MaxJobs+KeptJobs:
-		return fmt.Errorf("%d jobs: the limit is %d", len(s.Jobs), MaxJobs+KeptJobs)
+	case len(s.Jobs) > maxListedJobs:
+		return fmt.Errorf("%d jobs: the limit is %d", len(s.Jobs), maxListedJobs)
 	case len(s.Keys) > keptKeys:
 		return fmt.Errorf("%d answers: the limit is %d", len(s.Keys), keptKeys)
-	case len(s.Bundles) > MaxJobs+MaxIdle:
-		return fmt.Errorf("%d bundles: the limit is %d", len(s.Bundles), MaxJobs+MaxIdle)
+	case len(s.Bundles) > maxListedJobs+MaxIdle:
+		return fmt.Errorf("%d bundles: the limit is %d", len(s.Bundles), maxListedJobs+MaxIdle)
 	}
 	for _, b := range s.Bundles {
 		if err := b.check(); err != nil {

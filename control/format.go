@@ -27,7 +27,7 @@ func logFormat() stored.Format[stored.Document] {
 		markUnordered, // version 9 adds the order in which jobs end, and their clients and samples
 		func(stored.Document) error { return nil }, // version 10 adds jobs that are set aside
 		func(stored.Document) error { return nil }, // version 11 adds jobs that run side by side
-		func(stored.Document) error { return nil }, // version 12 keeps every job that has ended
+		markBefore12, // version 12 keeps every job that has ended
 	}}
 }
 
@@ -46,6 +46,14 @@ func allowOutOfTurn(d stored.Document) (err error) {
 func markUnordered(d stored.Document) error {
 	if d.Fields["end"] != nil || d.Fields["move"] != nil {
 		d.Fields["unordered"] = json.RawMessage("true")
+	}
+	return nil
+}
+
+// markBefore12 sets Command.Before12.
+func markBefore12(d stored.Document) error {
+	if d.Kind == commandDocument {
+		d.Fields["before_12"] = json.RawMessage("true")
 	}
 	return nil
 }

@@ -25,7 +25,7 @@ func (s *State) roomFor(j *Job) error {
 	}
 	if size > maxGates {
 		return fmt.Errorf("the cluster holds at most %d MiB of inputs for all its jobs: "+
-			"stop a job with participants that is queued or suspended, or delete one that has failed", maxGates>>20)
+			"stop a job with participants that is queued or suspended, or delete one that has ended", maxGates>>20)
 	}
 	return nil
 }

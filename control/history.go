@@ -8,19 +8,18 @@ import (
 	"github.com/simnode/simnode/internal/team"
 )
 
-// A job that fails with work behind it is kept: it has ended, but retains its checkpoints or rows,
-// its bundle and its gate, and a user may resume it. Until it expires or is deleted, it counts
-// towards MaxJobs and not towards KeptJobs. Logs before version 11 set no time to keep jobs for.
+// However a job ends, it is kept with its result, its checkpoints and its bundle until it is deleted
+// or expires. Nothing else removes a job: a cluster that has no room refuses new ones.
 
 // ends reports whether a job has ended between its old state, was, and its new state, now.
 func ends(was, now *Job) bool {
 	return was != nil && now != nil && !was.Phase.Ended() && now.Phase.Ended()
 }
 
-// mayRun reports whether the job has not ended, or is kept.
-func (j *Job) mayRun() bool { return !j.Phase.Ended() || j.Team.IsKept() }
+// mayRun reports whether the job has not ended, or can be resumed.
+func (j *Job) mayRun() bool { return !j.Phase.Ended() || j.Team.IsResumable() }
 
-// retire keeps or releases a job that cmd has just ended.
+// retire keeps a job that cmd has just ended.
 func (s *State) retire(id string, cmd *Command) {
 	j := *s.Job(id)
 	if !cmd.Unordered {
@@ -28,27 +27,41 @@ func (s *State) retire(id string, cmd *Command) {
 	}
 	// A job whose results could not be computed is Done, but has failed in the eyes of users.
 	failed := j.Phase == Failed || (cmd.End != nil && cmd.End.Outcome == OutcomeFailed)
-	hasWork := len(j.Rows) > 0 || (j.Newest() != nil && !j.Unreadable)
-	if failed && hasWork && s.Team.KeepFailed > 0 {
-		j.Team.KeptUntil = cmd.At + s.Team.KeepFailed
-		s.put(&j)
+	if cmd.Before12 {
+		s.retireBefore12(&j, failed, cmd.At)
 		return
 	}
-	s.release(&j)
+	if s.Team.KeepEnded > 0 {
+		j.Team.KeptUntil = cmd.At + s.Team.KeepEnded
+	}
+	if j.Spec.Sweep {
+		j.Team.Closed = j.Outcome() == OutcomeDone
+	} else {
+		j.Team.Closed = len(j.Spec.Participants) > 0 && !failed
+	}
+	if j.Team.Closed {
+		j.Rows = nil
+	}
+	s.put(&j)
+	s.dropGates()
 }
 
-// release drops the rows of a job that will not run again, and its bundle unless another job needs
-// that bundle. If there are more than KeptJobs such jobs, it also drops those that ended first.
-func (s *State) release(j *Job) {
-	j.Rows = nil
-	s.put(j)
-	s.dropGates()
-	if !s.needed(j.Bundle) {
-		s.dropBundle(j.Bundle)
+// keepEnded sets the time for which jobs are kept. It starts that time for the jobs that have ended
+// without a date, as in an earlier release, which did not keep what they would need to continue.
+func (s *State) keepEnded(c *team.KeepEnded, cmd *Command) {
+	s.Team.KeepEnded = c.Millis
+	if cmd.Before12 {
+		return
 	}
-	ended := s.endedJobs()
-	dropped := ended[:max(len(ended)-KeptJobs, 0)]
-	s.Jobs = slices.DeleteFunc(s.Jobs, func(x *Job) bool { return slices.Contains(dropped, x) })
+	s.Jobs = slices.Clone(s.Jobs)
+	for i, j := range s.Jobs {
+		if j.Phase.Ended() && !j.Team.IsKept() {
+			dated := *j
+			dated.Team.KeptUntil = cmd.At + c.Millis
+			dated.Team.Closed = true
+			s.Jobs[i] = &dated
+		}
+	}
 }
 
 // endedJobs returns the jobs that will not run again, by EndOrder and then in order of submission.
@@ -58,40 +71,20 @@ func (s *State) endedJobs() []*Job {
 	return ended
 }
 
-// resumeFailed returns a kept job to the queue. State.Outcomes still counts its failure.
-func (s *State) resumeFailed(j *Job) error {
-	if err := s.admit(j); err != nil {
-		return err
-	}
-	j.takeUp(true)
-	j.Away = true
-	j.Losses = nil
-	j.EndOrder = 0
-	j.Reason = ""
-	j.Result = nil
-	j.Team.Need = 0
-	j.Team.OwnerUse = s.Team.Usage.Owners[j.User]
-	j.Team.Account.Delayed = true // the work since the checkpoint is done twice
-	j.Team.Failure = team.Failure{Resumed: j.Team.Resumed + 1}
-	s.put(j)
-	return nil
-}
-
-// expire lets a kept job go whose time is over at a wall time.
-func (s *State) expire(c *team.Expire, at int64) error {
+// expire deletes a job whose time is over at the time of the command.
+func (s *State) expire(c *team.Expire, cmd *Command) error {
 	j, err := s.find(c.Job)
 	if err != nil {
 		return err
 	}
-	if !j.Team.IsKept() || at < j.Team.KeptUntil {
-		return fmt.Errorf("%s is not a failed job whose time is over", j.ID)
+	if !j.Team.IsKept() || cmd.At < j.Team.KeptUntil {
+		return fmt.Errorf("%s is not an ended job whose time is over", j.ID)
 	}
-	j.Team.KeptUntil = 0
-	j.Checkpoints = nil
-	j.Restore = nil
-	j.Damaged = nil
-	s.release(j)
-	return nil
+	if cmd.Before12 {
+		s.expireBefore12(j)
+		return nil
+	}
+	return s.delete(&team.Delete{Job: j.ID})
 }
 
 func (s *State) delete(c *team.Delete) error {
@@ -103,8 +96,40 @@ func (s *State) delete(c *team.Delete) error {
 		return fmt.Errorf("%s is %s and cannot be deleted; simnode stop %[1]s ends it", j.ID, j.Status())
 	}
 	s.Jobs = slices.DeleteFunc(slices.Clone(s.Jobs), func(x *Job) bool { return x.ID == j.ID })
-	if j.Team.IsKept() && !s.needed(j.Bundle) {
+	if j.Team.IsKept() && !s.neededBundles()[j.Bundle] {
 		s.dropBundle(j.Bundle)
 	}
 	return nil
+}
+
+// checkQueue returns an error if no further job may be unfinished.
+func (s *State) checkQueue() error {
+	if n := count(s.Jobs, func(j *Job) bool { return !j.Phase.Ended() }); n >= MaxJobs {
+		return fmt.Errorf("the queue is full (%d jobs are unfinished): stop one, or try again later", n)
+	}
+	return nil
+}
+
+// checkRoom returns an error if the jobs that have ended leave no room in the state for a new one.
+func (s *State) checkRoom() error {
+	sizes := make(map[string]int, len(s.Bundles)) // looked up, never iterated
+	for _, b := range s.Bundles {
+		sizes[b.Hash] = b.Size
+	}
+	var ended []team.Stored
+	total := 0
+	for _, j := range s.Jobs {
+		if !j.Phase.Ended() {
+			continue
+		}
+		size := len(j.Result) + len(j.Sample) + sizes[j.Bundle]
+		delete(sizes, j.Bundle) // jobs share a bundle
+		total += size
+		ended = append(ended, team.Stored{Job: j.ID, Owner: j.User, Bytes: int64(size)})
+	}
+	if len(s.Jobs) < maxListedJobs && total < maxEndedBytes {
+		return nil
+	}
+	return fmt.Errorf("the cluster's log is full: it holds at most %d jobs, and %d MiB of the scenarios "+
+		"and summaries of those that have ended: %s", maxListedJobs, maxEndedBytes>>20, team.WhoStores(ended))
 }

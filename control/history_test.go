@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"testing"
+
+	"github.com/simnode/simnode/internal/team"
 )
 
 // replayed applies a command as a log of the given version has stored it.
@@ -34,12 +36,12 @@ func overtaken(t *testing.T, version int) (s *State, bundle string) {
 	return s, bundle
 }
 
-func TestJobsThatEndedLastAreKept(t *testing.T) {
+func TestEarlierLogKeepsTheJobsThatEndedLast(t *testing.T) {
 	t.Parallel()
-	for _, version := range []int{8, logFormat().Version()} {
+	for _, version := range []int{8, 11} {
 		s, _ := overtaken(t, version)
 		s = must(t, s, Command{Key: "note", NoteStop: &NoteStop{Job: "job-3", Text: "a late note"}})
-		s = must(t, s, Command{Key: "end", End: &End{Job: "job-1", Phase: Failed}})
+		s = replayed(t, s, 11, Command{End: &End{Job: "job-1", Phase: Failed}})
 		snapshot, err := MarshalState(s)
 		if err != nil {
 			t.Fatal(err)
@@ -47,7 +49,7 @@ func TestJobsThatEndedLastAreKept(t *testing.T) {
 		if s, err = UnmarshalState(snapshot); err != nil {
 			t.Fatal(err)
 		}
-		s = must(t, s, Command{Key: "stop", Move: &Move{Job: "job-2", To: Stopping}})
+		s = replayed(t, s, 11, Command{Move: &Move{Job: "job-2", To: Stopping}})
 		got := fmt.Sprintln(len(s.Jobs), s.Jobs[0].ID, s.Jobs[1].ID, s.Jobs[2].ID)
 		if want := fmt.Sprintln(KeptJobs, "job-1 job-2 job-5"); got != want {
 			t.Errorf("after a log of version %d: got %q, want %q", version, got, want)
@@ -68,6 +70,57 @@ func TestOldLogGivesItsJobsTheSameIDs(t *testing.T) {
 		s = replayed(t, s, 8, Command{Submit: &Submit{Key: "key of job-1", Bundle: bundle}})
 		if j := s.Job(fmt.Sprint("job-", KeptJobs+3)); j == nil || j.Key != "key of job-1" {
 			t.Errorf("the next job is %+v, want one with the key of job-1", j)
+		}
+	}
+}
+
+func TestJobsOfAnEarlierLogGetADate(t *testing.T) {
+	t.Parallel()
+	keep := Command{At: 100, Team: &team.Command{KeepEnded: &team.KeepEnded{Millis: keptFor}}}
+	s := replayed(t, withCheckpoint(t), 11, failing(1))
+	s = replayed(t, s, 11, Command{Move: &Move{Job: "job-1", To: Running}})
+	s = replayed(t, s, 11, failing(1))
+	s = replayed(t, s, 11, Command{Submit: &Submit{Bundle: s.Job("job-1").Bundle}})
+	s = replayed(t, s, 11, Command{Move: &Move{Job: "job-2", To: Stopping}})
+	if s = replayed(t, s, 11, keep); s.Job("job-2").Team.IsKept() {
+		t.Error("the earlier release gave the stopped job no date")
+	}
+	expire := Command{At: 5 + keptFor, Team: &team.Command{Expire: &team.Expire{Job: "job-1"}}}
+	if j := replayed(t, s, 11, expire).Job("job-1"); j == nil || j.Newest() != nil {
+		t.Errorf("the earlier release listed an expired job without checkpoints, not %+v", j)
+	}
+	s = do(t, s, keep)
+	if failed, stopped := s.Jobs[0].Team, s.Jobs[1].Team; failed.KeptUntil != 5+keptFor || stopped.KeptUntil != 100+keptFor {
+		t.Errorf("the jobs are kept until %d and %d", failed.KeptUntil, stopped.KeptUntil)
+	}
+	refused(t, s, Command{Key: "stopped", Resume: &Resume{Job: "job-2"}}, "an earlier release")
+	do(t, s, resuming())
+}
+
+// withEnded returns a state with jobs of two owners that have ended with a result.
+func withEnded(t *testing.T, jobs int, result []byte) (*State, Command) {
+	s, bundle := withBundle(t)
+	for n := range jobs {
+		s.NextJob++
+		j := &Job{ID: fmt.Sprint("job-", s.NextJob), User: "bob", Bundle: bundle, Phase: Done, Result: result}
+		if n == 0 {
+			j.User = "alice"
+		}
+		j.Team.KeptUntil = 1
+		s.Jobs = append(s.Jobs, j)
+	}
+	return s, Command{Key: "submit", Submit: &Submit{Bundle: bundle}}
+}
+
+func TestFullLogRefusesNewJobsAndNamesWhoHoldsWhat(t *testing.T) {
+	t.Parallel()
+	for jobs, result := range map[int][]byte{maxListedJobs: nil, maxEndedBytes / MaxResult: make([]byte, MaxResult)} {
+		s, submit := withEnded(t, jobs, result)
+		refused(t, s, submit, fmt.Sprintf("in %d of the jobs", jobs-1))
+		refused(t, s, submit, "alice: ")
+		s = do(t, do(t, s, Command{Team: &team.Command{Delete: &team.Delete{Job: "job-7"}}}), submit)
+		if len(s.Jobs) != jobs {
+			t.Errorf("%d jobs are listed, want %d", len(s.Jobs), jobs)
 		}
 	}
 }

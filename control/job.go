@@ -53,7 +53,7 @@ type Job struct {
 	Bundle string `json:"bundle"`
 	// Spec holds the user's settings for the run.
 	Spec Spec `json:"spec"`
-	// Written stands for the scenario of a job with a key, once the bundle has been dropped; see
+	// Written stands for the scenario of a job with a key, if the bundle has been dropped; see
 	// scenario.Written. Earlier releases did not set it.
 	Written string `json:"written,omitempty"`
 	// Client describes the program that submitted the job, as the server encodes it. It may be empty.
@@ -69,6 +69,9 @@ type Job struct {
 	// Pace is the maximum number of simulated seconds per second of wall time, or 0 for no limit.
 	// It does not affect results.
 	Pace float64 `json:"pace,omitempty"`
+	// Closing makes the run take a checkpoint at lbts.ClosingTime, from which it can continue to a
+	// later end.
+	Closing bool `json:"closing,omitempty"`
 	// Submitted is the wall time of submission in Unix milliseconds. It is for display only.
 	Submitted int64 `json:"submitted"`
 
@@ -133,7 +136,7 @@ type Job struct {
 	// writes its results. No node runs it meanwhile.
 	Away bool `json:"away,omitempty"`
 	// Rows holds batches of a sweep's finished runs, as the server encodes them. It is nil once the
-	// job has ended.
+	// job cannot run again.
 	Rows [][]byte `json:"rows,omitempty"`
 	// Gate holds the job's participants and their inputs. It is nil if there are none.
 	Gate *gate.State `json:"gate,omitempty"`
@@ -146,7 +149,8 @@ type Job struct {
 	// Unreadable is set if the job failed because none of its checkpoints could be read, which is
 	// not the scenario's fault.
 	Unreadable bool `json:"unreadable,omitempty"`
-	// Result is the recorder's result for a job that has ended. It may be nil.
+	// Result is the recorder's result for a job that has ended. It may be nil. A job that is
+	// resumed keeps it until it has nodes.
 	Result []byte `json:"result,omitempty"`
 }
 
@@ -165,8 +169,8 @@ type Spec struct {
 	Pace string `json:"pace,omitempty"`
 	// Regions is the total number of regions, or 0 for the default of two per worker.
 	Regions int `json:"regions,omitempty"`
-	// Nodes is the least number of nodes to start on. With 0, one is enough once the cluster has its
-	// expected size.
+	// Nodes is the least number of nodes to start on. With 0, one is enough once the cluster has had
+	// its expected size.
 	Nodes int `json:"nodes,omitempty"`
 	// Workers is the number of workers on each node, or 0 for one per processor.
 	Workers int `json:"workers,omitempty"`

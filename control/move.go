@@ -76,9 +76,6 @@ func (s *State) move(c *Move) error {
 	if err != nil {
 		return err
 	}
-	if j.Team.IsKept() && *c == (Move{Job: j.ID, To: Running}) {
-		return s.resumeFailed(j)
-	}
 	if !movable(j, c) {
 		return fmt.Errorf("%s is %s: it cannot become %s", j.ID, j.Phase, c.To)
 	}

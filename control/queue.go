@@ -84,13 +84,13 @@ func (s *State) Current() (current *Job) {
 // that number, and the job starts without it, as the job would continue without it later.
 func (j *Job) Obstacle(nodes []Node, expected int) string {
 	need := max(cmp.Or(j.Spec.Nodes, expected), 1)
-	present := count(nodes, func(n Node) bool { return n.Able() && !n.Draining })
+	available := present(nodes)
 	switch {
 	case j.Phase == Paused:
 		return "held in the queue until it is resumed"
-	case !j.Away && present < need:
-		return fmt.Sprintf("waiting for %d worker nodes, %d available", need, present)
-	case present == 0:
+	case !j.Away && available < need:
+		return fmt.Sprintf("waiting for %d worker nodes, %d available", need, available)
+	case available == 0:
 		return "waiting for nodes to resume on"
 	case len(j.Takers(nodes)) == 0:
 		return j.WithUnhealthy("waiting for a usable worker node", nodes)
@@ -102,6 +102,11 @@ func (j *Job) Obstacle(nodes []Node, expected int) string {
 		return j.WithUnhealthy("waiting for a node that holds its checkpoint: it needs "+missing.needs, nodes)
 	}
 	return ""
+}
+
+// present counts the worker nodes that are staying, healthy or not.
+func present(nodes []Node) int {
+	return count(nodes, func(n Node) bool { return n.Able() && !n.Draining })
 }
 
 func (c *Defer) check() error {

@@ -14,8 +14,12 @@ type checkpointState struct {
 	// due is set while a checkpoint is wanted. capLowered is set once the cap has been lowered for
 	// it.
 	due, capLowered bool
-	// closing is Config.Closing.
+	// closing is Config.Closing or Job.Closing.
 	closing bool
+	// atStop is set if a stopped run takes a checkpoint before it ends, because it can be resumed.
+	atStop bool
+	// savedStop is set once that checkpoint has been started.
+	savedStop bool
 	// simAt is the simulated time at which the next checkpoint is due, or sim.Never.
 	simAt sim.Time
 	// failing is set from an abandoned checkpoint until the next commit.
@@ -99,7 +103,11 @@ func (r *run) nextCheckpointTime(t sim.Time) sim.Time {
 func (c *conductor) scheduleCheckpoint(floor sim.Time) {
 	r := c.run
 	s, spec := &r.checkpoints, &r.job.Spec.Checkpoints
-	if r.stopping || r.failure != nil || s.open != nil || r.job.Phase == Initialising || floor >= r.shape.End || r.heldAtStart() {
+	if r.stopping {
+		c.scheduleStopCheckpoint(floor)
+		return
+	}
+	if r.failure != nil || s.open != nil || r.job.Phase == Initialising || floor >= r.shape.End || r.heldAtStart() {
 		s.due = false
 		return
 	}
@@ -152,6 +160,7 @@ func (c *conductor) startCheckpoint() {
 	s := &r.checkpoints
 	s.open = &openCheckpoint{number: s.number, at: r.cutAt, started: c.clock.now, asked: r.job.Asked, final: r.job.Phase == Suspending, handover: r.handoverDue()}
 	s.used = s.number
+	s.savedStop = r.stopping
 	r.agenda.Save = s.number
 	for i := range r.members {
 		r.members[i].stored = nil

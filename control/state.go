@@ -15,8 +15,7 @@ type State struct {
 	NextJob uint64 `json:"next_job"`
 	// LastEpoch is the highest epoch of any job. It never decreases.
 	LastEpoch uint64 `json:"last_epoch"`
-	// Jobs holds all jobs that have not ended and the KeptJobs that ended last, in order of
-	// submission.
+	// Jobs holds all jobs that have neither expired nor been deleted, in order of submission.
 	Jobs []*Job `json:"jobs"`
 	// Bundles holds the jobs' bundles, both complete and partly uploaded.
 	Bundles []*Bundle `json:"bundles"`
@@ -48,7 +47,7 @@ type Answered struct {
 
 // Limits of the replicated state.
 const (
-	// KeptJobs is the number of ended jobs that are retained.
+	// KeptJobs is the number of ended jobs that a log before version 12 retained.
 	KeptJobs = 64
 	// MaxJobs is the maximum number of jobs that have not ended.
 	MaxJobs = 1024
@@ -68,6 +67,10 @@ const (
 	MaxKey = 200
 	// MaxUser is the maximum length of a user's name in bytes.
 	MaxUser = 64
+	// maxListedJobs is the length of State.Jobs at which submissions are refused.
+	maxListedJobs = 10_000
+	// maxEndedBytes is the size of the ended jobs' bundles and results at which they are refused.
+	maxEndedBytes = 512 << 20
 	// keptKeys is the maximum length of State.Keys.
 	keptKeys = 4096
 	// maxText is the maximum length in bytes of a reason, and of a job's settings together.
@@ -83,6 +86,8 @@ type Command struct {
 	// Unordered marks an End or Move from a log that dropped jobs in order of submission. A replay
 	// must drop the same jobs, because that frees their keys and so decides the IDs of later jobs.
 	Unordered bool `json:"unordered,omitempty"`
+	// Before12 marks a command from a log that did not keep all ended jobs; see history_before12.go.
+	Before12 bool `json:"before_12,omitempty"`
 
 	// Turn accompanies a Start, Recover or Sweep that lets its job run beside others. Without it, as
 	// in a log before version 11, a job can leave the queue only if it is State.Current.
@@ -111,6 +116,7 @@ type Command struct {
 	Spend     *Spend     `json:"spend,omitempty"`
 	Take      *Take      `json:"take,omitempty"`
 	SetAside  *SetAside  `json:"set_aside,omitempty"`
+	Resume    *Resume    `json:"resume,omitempty"`
 }
 
 type (
@@ -139,6 +145,8 @@ type (
 		MostRegions int     `json:"most_regions"`
 		Pace        float64 `json:"pace,omitempty"`
 		Apart       []Apart `json:"apart,omitempty"`
+		// Closing becomes Job.Closing.
+		Closing bool `json:"closing,omitempty"`
 		// After is the highest checkpoint number already used in the store that the job writes to.
 		// The job uses higher numbers.
 		After uint64 `json:"after,omitempty"`

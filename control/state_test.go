@@ -95,8 +95,8 @@ func TestLifecycle(t *testing.T) {
 		t.Errorf("epoch %d", s.Job("job-3").Epoch)
 	}
 	s = must(t, s, Command{Key: "e3", End: &End{Job: "job-3", Epoch: 2, Phase: Failed, Reason: "why"}})
-	if len(s.Bundles) != 0 {
-		t.Error("a bundle that no job needs is kept")
+	if len(s.Bundles) != 1 {
+		t.Error("the bundle of the jobs that have ended is gone")
 	}
 }
 
@@ -131,9 +131,7 @@ func TestBoundsOfTheState(t *testing.T) {
 	for k := range MaxJobs {
 		s = must(t, s, Command{Key: fmt.Sprint("x", k), Move: &Move{Job: fmt.Sprint("job-", k+1), To: Stopping}})
 	}
-	if len(s.Jobs) != KeptJobs || s.Jobs[0].ID != fmt.Sprint("job-", MaxJobs-KeptJobs+1) || len(s.Bundles) != 0 {
-		t.Errorf("%d jobs kept, from %s on, and %d bundles", len(s.Jobs), s.Jobs[0].ID, len(s.Bundles))
-	}
+	must(t, s, Command{Key: "more", Submit: &Submit{Bundle: hash}}) // ended jobs have no place in the queue
 	for k := range 3 * MaxIdle {
 		data := fmt.Append(nil, "bundle", k)
 		s = must(t, s, Command{Key: fmt.Sprint("b", k), Upload: &Upload{Hash: hashOf(data), Size: len(data), Data: data}})

@@ -34,7 +34,7 @@ func TestSweepStaysCurrentAndKeepsRows(t *testing.T) {
 	apply("too many rows", false, rows)
 	apply("stop", true, Command{Move: &Move{Job: "job-2", To: Stopping}})
 	apply("late rows", false, rows)
-	if s.Job("job-2").Rows != nil || s.Current().ID != "job-1" {
-		t.Errorf("the sweep has kept its rows or its turn")
+	if s.Job("job-2").Rows == nil || s.Current().ID != "job-1" {
+		t.Errorf("the stopped sweep has lost its rows, or kept its turn")
 	}
 }

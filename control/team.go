@@ -76,8 +76,9 @@ func (s *State) admit(j *Job) error {
 	return s.Team.Policy.Of(j.User).Admit(j.User, j.leastNodes(), j.Spec.Priority, queued)
 }
 
-// applyTeam executes a command that was proposed at a wall time.
-func (s *State) applyTeam(c *team.Command, at int64) (job string, err error) {
+// applyTeam executes a command whose operation is Team.
+func (s *State) applyTeam(cmd *Command) (job string, err error) {
+	c := cmd.Team
 	switch {
 	case c.SetLimits != nil:
 		s.Team.Policy, err = s.Team.Policy.With(c.SetLimits)
@@ -90,14 +91,17 @@ func (s *State) applyTeam(c *team.Command, at int64) (job string, err error) {
 	case c.Outgrow != nil:
 		return c.Outgrow.Job, s.outgrow(c.Outgrow)
 	case c.Charge != nil:
-		return c.Charge.Job, s.charge(c.Charge, at)
+		return c.Charge.Job, s.charge(c.Charge, cmd.At)
 	case c.Swept != nil:
 		return c.Swept.Job, s.swept(c.Swept)
-	case c.KeepFailed != nil:
-		s.Team.KeepFailed = c.KeepFailed.Millis
+	case c.Form != nil:
+		s.Team.Formed = true
+		return "", nil
+	case c.KeepEnded != nil:
+		s.keepEnded(c.KeepEnded, cmd)
 		return "", nil
 	case c.Expire != nil:
-		return c.Expire.Job, s.expire(c.Expire, at)
+		return c.Expire.Job, s.expire(c.Expire, cmd)
 	case c.Delete != nil:
 		return c.Delete.Job, s.delete(c.Delete)
 	case c.Crash != nil:

@@ -27,8 +27,8 @@ type turns struct {
 	recoverable *Job
 
 	// obstacle is the last note on why the first job in the queue cannot start.
-	obstacle            string
-	deferring, takingUp proposal
+	obstacle                     string
+	deferring, takingUp, forming proposal
 }
 
 // sameClaims reports whether two states are sure to give the same plan. Most commands, such as
@@ -45,7 +45,8 @@ func sameClaims(a, b *State) bool {
 	if a == nil || b == nil {
 		return false
 	}
-	return slices.EqualFunc(a.Jobs, b.Jobs, same) && reflect.DeepEqual(a.Team.Policy, b.Team.Policy)
+	return a.Team.Formed == b.Team.Formed && slices.EqualFunc(a.Jobs, b.Jobs, same) &&
+		reflect.DeepEqual(a.Team.Policy, b.Team.Policy)
 }
 
 // refreshPlan runs on each tick, and replaces a plan that time may have outdated.
@@ -85,7 +86,7 @@ func (c *Coordinator) surveyStranded() (overdue []string) {
 	}
 	for _, job := range c.state.Jobs {
 		resumes := job.Waiting() && job.Away && !job.Spec.Sweep && job.Phase != Paused
-		if !resumes || job.Obstacle(c.nodes, c.expectedNodes()) == "" {
+		if !resumes || job.Obstacle(c.nodes, c.awaitedNodes()) == "" {
 			continue
 		}
 		j := c.conduct(job.ID)
@@ -162,15 +163,19 @@ func (c *Coordinator) noteObstacle(queue []*Job) {
 	if len(queue) == 0 || !c.haveGossip {
 		return
 	}
-	if why := queue[0].ID + " is " + queue[0].Obstacle(c.nodes, c.expectedNodes()); why != c.obstacle {
+	if why := queue[0].ID + " is " + queue[0].Obstacle(c.nodes, c.awaitedNodes()); why != c.obstacle {
 		c.obstacle = why
 		c.note(Info, why)
 	}
 }
 
 // watchQueue runs on each tick. It moves the jobs that cannot start to the end of the queue, and
-// returns those to it that were set aside for lack of nodes.
+// returns those to it that were set aside for lack of nodes. It also logs that the cluster has
+// formed. The ranks of one run wait for each other at every start.
 func (c *Coordinator) watchQueue() {
+	if n := c.awaitedNodes(); n > 1 && !c.cfg.Disposable && present(c.nodes) >= n {
+		c.proposeBy(&c.forming, "form", Command{Team: &team.Command{Form: &team.Form{}}})
+	}
 	if c.differs {
 		c.proposeBy(&c.deferring, fmt.Sprintf("defer/%d", c.state.Applied), Command{Defer: &Defer{c.deferred}})
 	}
@@ -212,7 +217,7 @@ func (c *conductor) endTurn(job *Job) {
 		return
 	case job.Phase == Stopping || (job.Phase == Suspending && !hindered):
 		return
-	case limit > 0 && c.account.spent >= limit:
+	case limit > 0 && c.account.spent-millis(job.Team.LimitFrom) >= limit:
 		move.To, move.Cause = Stopping, OutOfTime
 	case next != "" && job.Phase == Running:
 		move.Cause, move.By = Outranked, next

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/saved"
@@ -92,17 +93,20 @@ func (a *archiver) has() (list []uint64, trouble string) {
 
 func (a *archiver) records() bool { return a.me == a.job.Recorder }
 
+// isIdle reports whether this member has done its share of archiving the newest checkpoint.
+func (a *archiver) isIdle() bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.newest == 0 || (a.put[a.newest] && (!a.records() || a.noted >= a.newest))
+}
+
 // catchUp copies until the newest checkpoint is in the archive, or a copy fails.
 func (a *archiver) catchUp(error) error {
 	times := a.e.archive.times
-	for a.ctx.Err() == nil {
+	for a.ctx.Err() == nil && !a.isIdle() {
 		a.mu.Lock()
 		newest := a.newest
-		idle := a.put[newest] && (!a.records() || a.noted >= newest)
 		a.mu.Unlock()
-		if idle || newest == 0 {
-			break
-		}
 		left, err := callWithTimeout(a.ctx, times.Look, a.openRun)
 		if err == nil {
 			left, err = callWithTimeout(a.ctx, times.Copy, func(ctx context.Context) error { return a.copyPart(ctx, newest) })
@@ -149,9 +153,19 @@ func (a *archiver) note(err error) {
 // openRun creates the job's run in the archive, unless it has done so already.
 func (a *archiver) openRun(ctx context.Context) error {
 	to, err := a.e.archive.run(ctx, a.e.runName(a.job.ID))
-	if err == nil && a.copier == nil {
-		a.copier, err = saved.NewCopier(ctx, to, a.about, a.job.Epoch, a.start)
+	if err != nil || a.copier != nil {
+		return err
 	}
+	about := *a.about
+	if a.job.Team.Resumed > 0 { // another end would give the run another ID
+		run, err := to.Run(ctx)
+		if err == nil {
+			about.Settings.ID = run.ID
+		} else if !errors.Is(err, archive.ErrNone) {
+			return err
+		}
+	}
+	a.copier, err = saved.NewCopier(ctx, to, &about, a.job.Epoch, a.start)
 	return err
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/run/plan"
+	"github.com/simnode/simnode/internal/team"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
@@ -42,6 +43,7 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 	var from *control.Origin
 	var manifest *checkpoint.Manifest
 	var archived scenario.Identity
+	end := s.Spec.End
 	if s.From != "" {
 		if from, manifest, archived, err = b.origin(ctx, &s); err != nil {
 			return "", err
@@ -54,9 +56,11 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 	if err != nil {
 		return "", api.Errorf(api.Invalid, "%v", err)
 	}
-	var mayStretch, wantsGovernor bool
+	var mayStretch, wantsGovernor, takesClosing bool
+	var run runFacts
 	job, err := b.trySetup(ctx, s, func(p *plan.Plan) error {
 		mayStretch, wantsGovernor = p.Program.Declared().Stretch.Most() > 1, p.WantsGovernor()
+		takesClosing, run = p.TakesClosing(), factsOf(p)
 		if err := b.checkResumable(p.Scenario, from, archived); err != nil {
 			return err
 		}
@@ -68,13 +72,20 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	if from != nil {
+		if err := b.setOriginsEnd(ctx, &s, end, from, run); err != nil {
+			return "", err
+		}
+	}
+	job.Closing = takesClosing && s.Spec.Checkpoints != (control.Checkpoints{}) && !b.config.Control.Disposable
 	job.Key = s.Key
 	job.Name = cmp.Or(s.Name, session.ScenarioName(path))
 	job.Spec = s.Spec
 	job.Team.MaxNodes = s.MaxNodes
 	job.From = from
-	if from != nil {
-		study := &job.Team.Study
+	if study := &job.Team.Study; from != nil && end != "" {
+		*study = team.Study{} // it describes the archived run
+	} else if from != nil {
 		study.Span = max(study.Span-from.Checkpoint.At.Seconds(), 0)
 	}
 	job.Client = accepted(client)
@@ -105,7 +116,7 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 // is the scenario, and the second, if any, that of job.Gate.
 func (b backend) enqueue(ctx context.Context, job *control.Submit, bundles ...[]byte) (string, error) {
 	job.Bundle, job.User = stored.Hash(bundles[0]), api.Caller(ctx)
-	if err := b.identify(job, bundles[0]); err != nil {
+	if err := cmp.Or(b.identify(job, bundles[0]), b.checkSpace(ctx, job)); err != nil {
 		return "", err
 	}
 	hashes := []string{stored.Hash(bundles[0]), job.Gate}
@@ -245,7 +256,7 @@ func (b backend) Cluster() api.ClusterStatus {
 func (b backend) Jobs() []*control.Job {
 	var list []*control.Job
 	for _, job := range b.machine.state.Load().Jobs {
-		list = append(list, displayedJob(job))
+		list = append(list, b.ended.displayed(job))
 	}
 	return list
 }
@@ -256,8 +267,11 @@ func (b backend) job(id string) *control.Job {
 	if job == nil {
 		return nil
 	}
-	return displayedJob(job)
+	return b.ended.displayed(job)
 }
+
+// FindJob is job, for package api.
+func (b backend) FindJob(id string) *control.Job { return b.job(id) }
 
 // displayedJob returns a job as it is shown to users. A job whose model could not compute its
 // results is shown as failed, although it ran to its end. A job that was stopped gets a reason
@@ -279,21 +293,10 @@ func displayedJob(job *control.Job) *control.Job {
 
 // progressOf returns the progress of a job.
 func (b backend) progressOf(ctx context.Context, job *control.Job) api.Progress {
-	p := api.Progress{Phase: job.Phase, Reason: job.Reason}
 	if job.Phase.Ended() {
-		p.Cause = diagnoseEnd(job).Cause
-		if r, err := decodeResult(job); err == nil && r != nil {
-			p.Now = r.Reached
-			p.End = r.End
-			p.Events = r.Events
-			p.Wall = r.Wall
-			p.Sweep = r.Sweep
-			if r.Wall > 0 {
-				p.Rate = float64(r.Events) / r.Wall.Seconds()
-			}
-		}
-		return p
+		return finalProgress(job)
 	}
+	p := api.Progress{Phase: job.Phase, Reason: job.Reason}
 	if began := b.machine.beganAt(job.ID); began > 0 {
 		p.Wall = max(time.Since(time.UnixMilli(began)), 0)
 	}
@@ -330,9 +333,9 @@ func (b backend) progressOf(ctx context.Context, job *control.Job) api.Progress 
 	return p
 }
 
-// decodeResult returns a job's result as the Raft log holds it, or nil if there is none.
+// decodeResult returns the result of a job that has ended as the Raft log holds it, or else nil.
 func decodeResult(job *control.Job) (*result, error) {
-	if len(job.Result) == 0 {
+	if len(job.Result) == 0 || !job.Phase.Ended() {
 		return nil, nil
 	}
 	r := &result{}
@@ -411,61 +414,6 @@ func (b backend) Save(ctx context.Context, id string) error {
 	return err
 }
 
-// Logs implements api.Backend.
-func (b backend) Logs(ctx context.Context, q api.LogQuery) (<-chan api.LogLine, error) {
-	const backlog = 64
-	if q.Node == "" || q.Node == b.config.Name {
-		return stream(ctx, b.Node, backlog, func(ctx context.Context, out chan<- api.LogLine) { b.ownLogs(ctx, q, out) }), nil
-	}
-	first, err := b.peers.ask(ctx, q.Node, request{Ask: askLogs, Last: q.Lines})
-	if err != nil {
-		return nil, err
-	}
-	return stream(ctx, b.Node, backlog, func(ctx context.Context, out chan<- api.LogLine) { b.otherLogs(ctx, q, first, out) }), nil
-}
-
-func (b backend) ownLogs(ctx context.Context, q api.LogQuery, out chan<- api.LogLine) {
-	at := b.logLines.before(q.Lines)
-	for {
-		lines, next, updated := b.logLines.after(at, maxLinesPerResponse)
-		if !passLines(ctx, lines, out) {
-			return
-		}
-		at = next
-		if len(lines) == 0 && !(q.Follow && wait.For(ctx, updated)) {
-			return
-		}
-	}
-}
-
-func passLines(ctx context.Context, lines []api.LogLine, out chan<- api.LogLine) bool {
-	for _, line := range lines {
-		if !wait.Send(ctx, out, line) {
-			return false
-		}
-	}
-	return true
-}
-
-// otherLogs streams the log lines of another node, starting with the lines in response a. It
-// returns after the last line, or keeps polling if q.Follow is set. A failed request ends the
-// stream without an error.
-func (b backend) otherLogs(ctx context.Context, q api.LogQuery, a *response, out chan<- api.LogLine) {
-	for {
-		if !passLines(ctx, a.Lines, out) || (len(a.Lines) == 0 && !q.Follow) {
-			return
-		}
-		if len(a.Lines) == 0 && wait.Sleep(ctx, watchEvery) != nil {
-			return
-		}
-		next, err := b.peers.ask(ctx, q.Node, request{Ask: askLogs, After: a.After})
-		if err != nil {
-			return
-		}
-		a = next
-	}
-}
-
 // Ready implements api.Backend.
 func (b backend) Ready() error {
 	err := b.checkJoined()
@@ -500,6 +448,10 @@ func (n *Node) serve(ctx context.Context, q *request) (*response, error) {
 		return &response{Progress: n.progressSource.own(q.Job)}, nil
 	case askUsage:
 		return &response{Usage: readUsage()}, nil
+	case askSpace:
+		return &response{Space: n.space()}, nil
+	case askStored:
+		return &response{Stored: n.storedBytes()}, nil
 	case askPolicy:
 		return n.servePolicy(ctx)
 	case askTrend:

@@ -10,7 +10,6 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/setting"
 	"github.com/simnode/simnode/saved"
@@ -176,8 +175,8 @@ func pickCheckpoint(ctx context.Context, a *archive.Archive, name string, number
 	}
 }
 
-// checkResumable returns an error unless sc can continue the archived run and ends after the
-// checkpoint that it resumes from. It returns nil if from is nil, since nothing is resumed.
+// checkResumable returns an error unless sc can continue the archived run. It returns nil if from
+// is nil, since nothing is resumed.
 func (b backend) checkResumable(sc *scenario.Scenario, from *control.Origin, run scenario.Identity) error {
 	if from == nil {
 		return nil
@@ -188,9 +187,6 @@ func (b backend) checkResumable(sc *scenario.Scenario, from *control.Origin, run
 	}
 	for _, warning := range sc.Warnings[known:] {
 		b.config.logger().Warn(warning, "run", from.Run)
-	}
-	if from.Checkpoint.At >= sc.Program.End {
-		return api.Errorf(api.Conflict, "checkpoint %d of run %s is at %v, but the run ends at %v: choose an older one", from.Checkpoint.Number, from.Run, spoken.Time(from.Checkpoint.At), sc.Program.End)
 	}
 	return nil
 }

@@ -106,8 +106,8 @@ type Config struct {
 	pagingDir string
 	// pagingTrial changes the paging files in tests.
 	pagingTrial paging.Trial
-	// keepFailed is how long a failed job can be resumed. 0 means team.DefaultKeepFailed.
-	keepFailed time.Duration
+	// keepEnded is how long a job is kept once it has ended. 0 means team.DefaultKeepEnded.
+	keepEnded time.Duration
 	// certFiles names the files of Certs, for the node's monitor.
 	certFiles struct{ ca, cert, key string }
 	// memory, if not nil, replaces the memory of the process in tests.
@@ -166,7 +166,8 @@ func (s Settings) Config() (c Config, logFormat string, err error) {
 	}
 	c.JobNodes, c.RankWait = r.Count("job-nodes", c.Expected, control.MaxMembers), r.Limit("rank-wait", defaultRankWait, "all", 0)
 	c.Control.PauseLimit = r.Limit("pause-limit", 0, "none", math.MaxInt64)
-	c.keepFailed = r.Limit("keep-failed", 0, "forever", control.MaxTimeLimit)
+	c.keepEnded = r.Limit("keep-failed", 0, "forever", control.MaxTimeLimit)
+	c.keepEnded = r.Limit("keep-ended", c.keepEnded, "forever", control.MaxTimeLimit)
 	c.pagingDir = r.Text("paging-dir", "")
 	c.certFiles.ca = r.Text("ca", "")
 	c.certFiles.cert = r.Text("cert", "")

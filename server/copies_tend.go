@@ -12,16 +12,15 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/base/stray"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/run/holders"
 	"github.com/simnode/simnode/internal/team"
 	"github.com/simnode/simnode/saved/replica"
 )
 
-// hasCopies reports whether a job has a checkpoint that the nodes keep.
+// hasCopies reports whether a job has a checkpoint that the nodes keep in two copies.
 func hasCopies(job *control.Job) bool {
-	return job.Newest() != nil && (!job.Phase.Ended() || keepsCheckpoints(job))
+	return job.Newest() != nil && (!job.Phase.Ended() || job.Team.IsResumable())
 }
 
 // absence returns how long a holder may be away before it is replaced. It also sets the rhythm in
@@ -38,26 +37,48 @@ func (c *copies) tend() {
 	every := max(c.absence()/5, pollInterval)
 	defer wait.Beside(c.ctx, func(ctx context.Context) {
 		var gaps map[team.MoveCopy]time.Time
+		round := 0
 		for range wait.Poll(ctx, every) {
-			gaps = c.mend(gaps)
+			round++
+			gaps = c.mend(c.jobsToTend(round), gaps)
 		}
 	})()
+	round := 0
 	for range wait.Poll(c.ctx, every) {
+		round++
 		c.exec.closeIdleStores()
-		entries, _ := stray.ReadDirWithout(filepath.Join(c.config.Dir, checkpointsDir)) // there may be none
-		for _, entry := range entries {
-			if err := c.removeStale(entry.Name()); err != nil {
-				c.log.Debug("old copies of checkpoints cannot be removed", "job", entry.Name(), "error", err)
+		for _, job := range c.jobsToTend(round) {
+			if err := c.removeStale(job.ID); err != nil {
+				c.log.Debug("old copies of checkpoints cannot be removed", "job", job.ID, "error", err)
 			}
 		}
 	}
 }
 
-// mend gives a second copy to the parts of which this node has long had the only one, and reports
-// the copies that it should have and has not. It returns since when it has seen each gap.
-func (c *copies) mend(seen map[team.MoveCopy]time.Time) map[team.MoveCopy]time.Time {
+// jobsToTend returns the jobs to look after in a round. Ended jobs take turns if there are many.
+func (c *copies) jobsToTend(round int) []*control.Job {
+	const endedInRound = 128
+	jobs := slices.Clone(c.machine.state.Load().Jobs)
+	rounds := uint64(1 + len(jobs)/endedInRound)
+	return slices.DeleteFunc(jobs, func(job *control.Job) bool {
+		return job.Phase.Ended() && control.JobNumber(job.ID)%rounds != uint64(round)%rounds
+	})
+}
+
+// mend gives a second copy to the parts of some jobs of which this node has long had the only one,
+// and reports the copies that it should have and has not. It returns since when it has seen each gap.
+func (c *copies) mend(jobs []*control.Job, seen map[team.MoveCopy]time.Time) map[team.MoveCopy]time.Time {
+	isTended := map[string]bool{}
+	for _, job := range jobs {
+		isTended[job.ID] = true
+	}
 	gaps := map[team.MoveCopy]time.Time{}
-	for _, job := range c.machine.state.Load().Jobs {
+	for gap, since := range seen {
+		if !isTended[gap.Job] && c.exec.job(gap.Job) != nil {
+			gaps[gap] = since
+		}
+	}
+	for _, job := range jobs {
 		if !hasCopies(job) || c.reportVanished(job) {
 			continue
 		}
@@ -186,7 +207,7 @@ func (c *copies) removeStaleStore(job *control.Job) error {
 // lastCopies returns the parts of a job's newest checkpoint that would have no copy without this
 // node and the others that are draining, unless the job is active and so takes another checkpoint.
 func (c *copies) lastCopies(job *control.Job) []team.MoveCopy {
-	if job.Active() || job.Newest() == nil || (job.Phase.Ended() && !job.Team.IsKept()) {
+	if job.Active() || !hasCopies(job) {
 		return nil
 	}
 	self := control.Node{Name: c.config.Name, Alive: true}
@@ -209,5 +230,5 @@ func (c *copies) passOn(ctx context.Context) error {
 
 func onlyCopyError(job *control.Job, why string) error {
 	return fmt.Errorf("it holds the only copy of part of the checkpoint of %s, which is %s, and %s; "+
-		"start another node, or give the job up, first", job.ID, job.Status(), why)
+		"start another node, or delete the job, first", job.ID, job.Status(), why)
 }

@@ -65,6 +65,8 @@ type executorHost struct {
 	archive *lazyArchive
 	// takesClosing is set if jobs archive a closing checkpoint, as those of ranks do.
 	takesClosing bool
+	// disposable is control.Config.Disposable.
+	disposable bool
 	// runName returns the name of a job's run in the archive.
 	runName func(job string) string
 	// job returns a job from the replicated state, or nil.

@@ -26,7 +26,8 @@ func (e *executor) discard(job string, failed bool) error {
 	return errors.Join(err, record.Release(filesOf(dir)))
 }
 
-// prune removes the checkpoints of jobs that have ended or are no longer in the replicated state.
+// prune removes the checkpoints of the jobs that are no longer in the replicated state. A cluster
+// for one run removes them as soon as a job ends.
 func (e *executor) prune(state *control.State) error {
 	dir := filepath.Join(e.store.dir, checkpointsDir)
 	entries, err := stray.ReadDirWithout(dir)
@@ -35,34 +36,16 @@ func (e *executor) prune(state *control.State) error {
 	}
 	var errs []error
 	for _, entry := range entries {
-		if keepsCheckpoints(state.Job(entry.Name())) {
-			continue
-		}
 		// A job that state lacks counts as forgotten only if its ID was assigned. Otherwise this
 		// node may not have read the job from the Raft log yet.
-		if job := state.Job(entry.Name()); (job != nil && job.Phase.Ended()) || (job == nil && wasAssigned(entry.Name(), state)) {
-			errs = append(errs, e.discard(entry.Name(), job != nil && job.Phase == control.Failed))
+		switch job := state.Job(entry.Name()); {
+		case job == nil && wasAssigned(entry.Name(), state):
+			errs = append(errs, e.discard(entry.Name(), false))
+		case job != nil && job.Phase.Ended() && e.disposable:
+			errs = append(errs, e.discard(entry.Name(), job.Phase == control.Failed))
 		}
 	}
 	return errors.Join(errs...)
-}
-
-// keepsCheckpoints reports whether a job, which may be nil, has ended but keeps its checkpoints.
-func keepsCheckpoints(job *control.Job) bool {
-	return job != nil && (job.Team.IsKept() || brokeOff(job))
-}
-
-// brokeOff reports whether a job, which may be nil, has ended before its recorder could finish. Its
-// checkpoints are then all that is left of its work, and stay as long as the job is listed.
-func brokeOff(job *control.Job) bool {
-	if job == nil || !job.Phase.Ended() || job.Newest() == nil {
-		return false
-	}
-	if job.Phase == control.Done && job.Away {
-		return false // a user has discarded a suspended job
-	}
-	r, _ := decodeResult(job) // nil after an error
-	return r == nil || r.Recorder == ""
 }
 
 // wasAssigned reports whether the cluster has already assigned the job ID, according to state.

@@ -215,6 +215,7 @@ func (e *executor) Committed(n uint64, kept []control.Checkpoint) {
 	job := s.job.ID
 	run := e.withSample(s.run, s.job)
 	store := s.replicaStore
+	e.useStore(job)
 	commit := func() error { return store.Commit(run.Manifest(&kept[i], wall)) }
 	if e.parent != nil {
 		commit = func() error { return e.parent.CommitAfter(kept[i], wall) }

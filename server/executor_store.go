@@ -20,6 +20,9 @@ const checkpointsDir = "checkpoints"
 // storeIdle is how long the store of a job that has left this node stays open after its last use.
 const storeIdle = 10 * time.Second
 
+// endedStoreIdle is storeIdle for a job that has ended. Many short jobs may end in that time.
+const endedStoreIdle = time.Second
+
 // stores holds the open checkpoint stores: that of the job which was prepared last, and those of
 // earlier jobs, from which other nodes read.
 type stores struct {
@@ -150,13 +153,38 @@ func (e *executor) closeStores(isDue func(*openStore) bool) {
 	}
 	e.stores.mu.Unlock()
 	for job, epoch := range due {
-		_ = e.withoutStore(job, epoch, func() error { return nil }) // a failure to close is logged
+		_ = e.withoutStore(job, epoch, func() error { // a failure to close is logged
+			if e.hasEnded(job) {
+				return checkpoint.GiveSpace(replica.DatabaseDir(e.checkpointsOf(job))) // nothing more is written
+			}
+			return nil
+		})
+	}
+}
+
+func (e *executor) hasEnded(id string) bool {
+	if e.job == nil { // it is nil in some tests
+		return false
+	}
+	job := e.job(id)
+	return job != nil && job.Phase.Ended()
+}
+
+// useStore keeps the store of a job open for a while, if it is open.
+func (e *executor) useStore(job string) {
+	e.stores.mu.Lock()
+	defer e.stores.mu.Unlock()
+	if o := e.stores.open[job]; o != nil {
+		o.used = time.Now()
 	}
 }
 
 // closeIdleStores frees the memory and the descriptors of the stores of earlier jobs.
 func (e *executor) closeIdleStores() {
 	e.closeStores(func(o *openStore) bool {
+		if a := e.archiver.Load(); e.hasEnded(o.Job()) && (a == nil || a.replicaStore != o.Store || a.isIdle()) {
+			return o.readers == 0 && time.Since(o.used) > endedStoreIdle
+		}
 		return o.Store != e.replicaStore.Load() && o.readers == 0 && time.Since(o.used) > storeIdle
 	})
 }

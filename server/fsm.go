@@ -84,7 +84,10 @@ func (m *machine) set(state *control.State) {
 	m.mu.Lock()
 	close(m.updated)
 	m.updated = make(chan struct{})
-	maps.DeleteFunc(m.began, func(id string, _ int64) bool { return state.Job(id) == nil })
+	maps.DeleteFunc(m.began, func(id string, _ int64) bool {
+		job := state.Job(id)
+		return job == nil || job.Phase.Ended()
+	})
 	m.mu.Unlock()
 	m.changed(state)
 }

@@ -66,13 +66,15 @@ func (n *Node) wasEmptied() bool {
 // lacksRoomForCheckpoints reports whether an unfinished job takes checkpoints that this node could
 // not store. A small disk is no fault as long as nothing needs it.
 func (n *Node) lacksRoomForCheckpoints() bool {
-	c := &n.config
 	saves := func(job *control.Job) bool {
 		return !job.Phase.Ended() && !job.Spec.Sweep && job.Spec.Checkpoints != control.Checkpoints{}
 	}
-	if c.Role == control.Coordinates || !slices.ContainsFunc(n.machine.state.Load().Jobs, saves) {
-		return false
-	}
+	return n.config.Role != control.Coordinates && slices.ContainsFunc(n.machine.state.Load().Jobs, saves) && n.lacksRoom()
+}
+
+// lacksRoom reports whether this node's disk is too full for a checkpoint.
+func (n *Node) lacksRoom() bool {
+	c := &n.config
 	dir := filepath.Join(c.Dir, checkpointsDir) // it may be on a disk of its own
 	if _, err := os.Stat(dir); errors.Is(err, os.ErrNotExist) {
 		dir = c.Dir

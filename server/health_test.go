@@ -202,29 +202,3 @@ func TestFullDiskIsNotTakenForADamagedCopy(t *testing.T) {
 		t.Errorf("damage gives a %T", err)
 	}
 }
-
-func TestCheckpointsOutliveAJobThatBrokeOff(t *testing.T) {
-	recorded := []byte(`{"recorder": "a"}`)
-	for name, c := range map[string]struct {
-		job  control.Job
-		kept bool
-	}{
-		"done":                    {control.Job{Phase: control.Done, Result: recorded}, false},
-		"failed in the model":     {control.Job{Phase: control.Failed, Result: recorded}, false},
-		"stopped while suspended": {control.Job{Phase: control.Done, Away: true}, false},
-		"stopped without nodes":   {control.Job{Phase: control.Done}, true},
-		"failed in the engine":    {control.Job{Phase: control.Failed, Result: []byte("{}")}, true},
-	} {
-		e := &executor{executorHost: executorHost{store: store{t.TempDir()}}}
-		dir := filepath.Join(e.store.dir, checkpointsDir, "job-1")
-		c.job.ID = "job-1"
-		c.job.Checkpoints = []control.Checkpoint{{Number: 1}}
-		state := &control.State{NextJob: 1, Jobs: []*control.Job{&c.job}}
-		if err := errors.Join(os.MkdirAll(dir, 0o700), e.prune(state)); err != nil {
-			t.Fatal(err)
-		}
-		if _, err := os.Stat(dir); (err == nil) != c.kept {
-			t.Errorf("%s: kept is %t", name, err == nil)
-		}
-	}
-}

@@ -32,11 +32,11 @@ func startHistory(n *Node) *history {
 	return h
 }
 
-// tidy hands the results of ended jobs to the history and removes their checkpoints, until the node
-// stops.
+// tidy hands the results of ended jobs to the history, and removes the checkpoints of forgotten
+// ones, until the node stops.
 func (n *Node) tidy() {
 	var seen []*control.Job
-	counted := uint64(0)
+	counted, isPruned := uint64(0), false
 	n.machine.await(n.ctx, func(state *control.State) bool {
 		// A job that is deleted, or resumed to end again, leaves the count as it was.
 		listed := slices.DeleteFunc(slices.Clone(state.Jobs), func(j *control.Job) bool { return !j.Phase.Ended() })
@@ -44,11 +44,17 @@ func (n *Node) tidy() {
 		ended := state.NextJob - uint64(unfinished) // forgotten jobs included
 		if ended != counted || !slices.Equal(listed, seen) {
 			seen, counted = listed, ended
+			isPruned = false
 			n.history.loop.Wake()
 			n.progressSource.last.forgetEnded(state)
+			n.ended.follow(state)
 		}
-		if err := n.exec.prune(state); err != nil {
-			n.log.Warn("checkpoints of finished jobs cannot be removed", "error", err)
+		if isPruned {
+			return false
+		}
+		err := n.exec.prune(state)
+		if isPruned = err == nil; !isPruned {
+			n.log.Warn("checkpoints of deleted jobs cannot be removed", "error", err)
 		}
 		return false
 	})
@@ -90,15 +96,20 @@ func (h *history) archive(id string, job *control.Job) error {
 	if n.exec.archive == nil || n.config.disposable != nil { // ranks deliver their results themselves
 		return nil
 	}
+	var logged *result
+	if job != nil {
+		logged = n.ended.describe(job).result
+	}
+	if logged.is(h.settled[id]) {
+		return nil
+	}
 	own, err := n.store.load(id)
 	if own == nil || own.is(h.settled[id]) {
 		return err
 	}
-	if job != nil {
-		if logged, _ := decodeResult(job); !own.is(logged) {
-			h.settled[id] = own // the job has ended with the result of another attempt
-			return nil
-		}
+	if job != nil && !own.is(logged) {
+		h.settled[id] = own // the job has ended with the result of another attempt
+		return nil
 	}
 	record, err := n.archivedRecord(n.ctx, id)
 	if err != nil {
@@ -113,7 +124,7 @@ func (h *history) archive(id string, job *control.Job) error {
 			return err
 		}
 	}
-	recorded := *job // the record outlasts the time in which the job can be resumed
+	recorded := *job // the record outlasts the time for which the job is kept
 	recorded.Team.KeptUntil, recorded.Rows = 0, nil
 	if err := n.putResults(n.ctx, recorded, own); err != nil {
 		return err

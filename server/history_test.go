@@ -11,22 +11,13 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/session"
-	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/summary"
 )
 
-// forgetEndedJobs ends so many further jobs, without results, that the cluster lists no earlier one.
+// forgetEndedJobs deletes all jobs.
 func forgetEndedJobs(t *testing.T, n *Node) {
-	b := backend{n}
-	bundle := []byte("never set up")
-	for range control.KeptJobs {
-		must(t, b.upload(t.Context(), stored.Hash(bundle), bundle))
-		submit := &control.Submit{Bundle: stored.Hash(bundle), Spec: control.Spec{Nodes: 99}}
-		answer, err := b.commitCommand(t.Context(), control.Command{Submit: submit})
-		must(t, err)
-		stop := &control.Move{Job: answer.Job, To: control.Stopping}
-		_, err = b.commitCommand(t.Context(), control.Command{Move: stop})
-		must(t, err)
+	for _, job := range n.machine.state.Load().Jobs {
+		must(t, client(t, n).Delete(t.Context(), job.ID))
 	}
 }
 

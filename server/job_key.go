@@ -44,7 +44,7 @@ func (b backend) identify(job *control.Submit, bundle []byte) error {
 // matchJob returns an error that says how a submission differs from a job, if it does.
 func (b backend) matchJob(job *control.Job, given submitted, written string) error {
 	bundle := b.bundle(job.Bundle)
-	if bundle == nil { // the job has ended
+	if bundle == nil { // the job has ended under an earlier release
 		if !given.wasSubmittedAs(job, written) {
 			return errors.New("the as-run.yaml among its results shows its scenario and input files")
 		}

@@ -40,7 +40,7 @@ func (c *collector) sweeps(s samples) {
 		switch running := c.n.sweeper.driving(job.ID); {
 		case !job.Spec.Sweep:
 		case job.Phase.Ended():
-			if r, err := decodeResult(job); err == nil && r != nil {
+			if r := c.n.ended.describe(job).result; r != nil {
 				s.sweep(job.ID, r.Sweep)
 			}
 		case running != nil:

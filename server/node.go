@@ -67,7 +67,7 @@ type Node struct {
 	currentWorkers currentWorkers
 	views          views
 	gates          gates
-	bundles        bundles
+	ended          endedJobs
 	// adopting is held while results are copied from another node.
 	adopting sync.Mutex
 	// unwatch stops watchDisk.
@@ -191,6 +191,7 @@ func (n *Node) startComponents(ctx context.Context) error {
 	c.OrderFor = cmp.Or(c.OrderFor, 30*time.Second)
 	c.Control.ExpectedNodes = cmp.Or(c.Control.ExpectedNodes, c.JobNodes)
 	c.Control.Disposable = c.Control.Disposable || c.disposable != nil || c.Parent != nil
+	n.exec.disposable = c.Control.Disposable
 	c.Control.LostAfter = cmp.Or(c.Control.LostAfter, lostAfter)
 	if c.Parent != nil {
 		c.Control.Closing = c.Parent.Closing
@@ -202,7 +203,6 @@ func (n *Node) startComponents(ctx context.Context) error {
 		n.exec.journals.update(s)
 		n.loop.put(control.Applied{State: s})
 		n.gates.follow()
-		n.bundles.remember(s)
 	})
 	n.exec.bundle = n.bundle
 	n.history = startHistory(n)
@@ -232,7 +232,7 @@ func (n *Node) startComponents(ctx context.Context) error {
 	}
 	n.group.Go(n.propose)
 	n.group.Go(n.tidy)
-	n.group.Go(n.expireFailed)
+	n.group.Go(n.expireEnded)
 	n.group.Go(n.exec.copies.tend)
 	n.group.Go(n.watchModels)
 	n.group.Go(n.watchMemory)
@@ -342,7 +342,7 @@ func (n *Node) apiConfig() api.Config {
 
 // lead is called when this node becomes the leader.
 func (n *Node) lead(term uint64) {
-	if setting := n.keepFailed(n.machine.state.Load()); setting != nil { // before any job can fail
+	if setting := n.keepEnded(n.machine.state.Load()); setting != nil { // before any job can end
 		n.commandQueue.put(control.Command{Key: rand.Text(), Team: setting})
 	}
 	n.loop.put(control.Lead{Term: term})

@@ -78,6 +78,8 @@ const (
 	askUsage    = "usage"
 	askTrend    = "trend"
 	askPolicy   = "policy"
+	askSpace    = "space"
+	askStored   = "stored"
 	// askCancel cancels the call with the same ID. It has no response.
 	askCancel = "cancel"
 )
@@ -154,6 +156,9 @@ type response struct {
 	Progress *progress `json:"progress,omitempty"`
 	Result   *result   `json:"result,omitempty"`
 	Data     []byte    `json:"data,omitempty"`
+	// Space answers askSpace, and Stored askStored.
+	Space  space            `json:"space,omitzero"`
+	Stored map[string]int64 `json:"stored,omitempty"`
 	// Policy answers askPolicy.
 	Policy team.Policy `json:"policy,omitzero"`
 	// Timing covers a sweep's runs on the node.

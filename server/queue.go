@@ -18,6 +18,10 @@ const stopWait = 2 * time.Second
 
 // Move implements api.Backend.
 func (b backend) Move(ctx context.Context, id string, to control.Phase) error {
+	if to == control.Running {
+		_, err := b.Resume(ctx, id, api.Resumption{})
+		return err
+	}
 	if b.Steer(ctx, id, to) {
 		return nil
 	}
@@ -38,7 +42,8 @@ func (b backend) Move(ctx context.Context, id string, to control.Phase) error {
 
 // waits describes what a job in the queue is waiting for.
 func (n *Node) waits(job *control.Job) (string, diagnosis.Cause) {
-	if why := job.Obstacle(n.nodes.except(""), n.jobNodes()); why != "" {
+	awaited := n.machine.state.Load().Team.Awaited(n.jobNodes())
+	if why := job.Obstacle(n.nodes.except(""), awaited); why != "" {
 		cause := diagnosis.LacksNodes
 		if job.Phase == control.Paused { // a user holds it
 			cause = ""
@@ -125,7 +130,7 @@ func (c *collector) jobs(s samples) {
 		if !job.Phase.Ended() {
 			unfinished++
 		}
-		s.gauge("job_state", "1 for the state of each job that the cluster keeps.", 1, jobLabel, job.ID, "state", displayedJob(job).Status(), "owner", job.User)
+		s.gauge("job_state", "1 for the state of each job that the cluster keeps.", 1, jobLabel, job.ID, "state", c.n.ended.displayed(job).Status(), "owner", job.User)
 	}
 	s.gauge("jobs", "Unfinished jobs.", float64(unfinished))
 	s.gauge("jobs_queued", "Jobs waiting in the queue.", float64(len(control.Queue(state.Jobs))))

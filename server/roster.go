@@ -17,7 +17,7 @@ type roster struct {
 	size atomic.Int64
 }
 
-// jobNodes returns the number of worker nodes that a job waits for by default.
+// jobNodes returns the number of worker nodes that the cluster is expected to have.
 func (n *Node) jobNodes() int {
 	return min(n.config.JobNodes, cmp.Or(int(n.nodes.size.Load()), n.config.JobNodes))
 }

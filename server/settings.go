@@ -60,11 +60,13 @@ func SettingsOfNode() []Setting {
 		{Name: "label", Value: "LABEL,...", Doc: "comma-separated labels that a scenario can use to pin the regions of some " +
 			"entities to this node (default none)"},
 		{Name: "expect", Value: "N", Doc: "number of coordinator nodes expected at bootstrap, the same on all nodes (default 1)"},
-		{Name: "job-nodes", Value: "N", Doc: "number of worker nodes a job waits for by default (default: --expect)"},
+		{Name: "job-nodes", Value: "N", Doc: "number of worker nodes that jobs wait for when the cluster first starts, " +
+			"and that a run gets until its speed is known (default: --expect)"},
 		{Name: "pause-limit", Value: "T", Doc: "how long a job may stay paused while another job could start before it is " +
 			"suspended, or none for no limit (default 1m)"},
-		{Name: "keep-failed", Value: "T", Doc: "how long a failed job keeps its checkpoints and can be resumed, " +
+		{Name: "keep-ended", Value: "T", Doc: "how long a job that has ended keeps its results and checkpoints, " +
 			"or forever; the leader's value applies (default 7d)"},
+		{Name: "keep-failed", Value: "T", Doc: "another name for --keep-ended"},
 		{Name: "rank-wait", Value: "T", Doc: "with --job: time to wait for all ranks before the run starts with those present, " +
 			"or all to wait indefinitely (default 2m)"},
 		{Name: "ca", Value: "FILE", Doc: "CA certificate of the cluster; see simnode certs"},

@@ -15,9 +15,12 @@ import (
 func (b backend) Progress(id string) (api.Progress, bool) {
 	ctx, cancel := context.WithTimeout(b.ctx, time.Second)
 	defer cancel()
-	job := b.job(id)
+	job := b.machine.state.Load().Job(id)
 	if job == nil {
 		return api.Progress{}, false
+	}
+	if job.Phase.Ended() {
+		return b.ended.describe(job).progress, true
 	}
 	p := b.progressOf(ctx, job)
 	if len(job.Owner) > 0 {
@@ -74,17 +77,13 @@ func finalLoad(out *node.Outcome) *loadReading {
 	return l
 }
 
-// readLoad returns a job's current or final load, or nil if that is unknown.
+// readLoad returns the load of a job that has not ended, or nil if that is unknown.
 func (b backend) readLoad(ctx context.Context, job *control.Job) *loadReading {
-	switch {
-	case job.Phase.Ended():
-		if r, err := decodeResult(job); err == nil && r != nil {
-			return r.Load
-		}
-	case !job.Away && job.Phase != control.Suspended:
-		if p, _ := b.progressSource.progress(ctx, job.ID); p != nil {
-			return p.Load
-		}
+	if job.Away || job.Phase == control.Suspended {
+		return nil
+	}
+	if p, _ := b.progressSource.progress(ctx, job.ID); p != nil {
+		return p.Load
 	}
 	return nil
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/simnode/simnode/sweep"
 )
 
-// The tables that a sweep keeps are too large for the Raft log. Until the job ends, a run's tables
+// The tables that a sweep keeps are too large for the Raft log. While the job may run, its tables
 // stay on the node that wrote them, and the leader copies them before it counts the run. The next
 // leader looks for them on all nodes, and repeats the runs whose tables it does not find.
 
@@ -48,7 +48,7 @@ func (n *Node) removeKeptTables() {
 		state := n.machine.state.Load()
 		for _, e := range entries {
 			job := state.Job(e.Name())
-			if (job != nil && job.Phase.Ended() && !job.Team.IsKept()) || (job == nil && wasAssigned(e.Name(), state)) {
+			if (job != nil && job.Phase.Ended() && !job.Team.IsResumable()) || (job == nil && wasAssigned(e.Name(), state)) {
 				_ = os.RemoveAll(string(n.keptTables(e.Name())))
 			}
 		}

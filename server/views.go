@@ -24,8 +24,6 @@ const (
 	maxReplayEntities = 2_000_000
 	// viewerIdle is how long a viewer is kept without a call.
 	viewerIdle = 10 * time.Minute
-	// keptBundleBytes limits the total size of the bundles that a node remembers.
-	keptBundleBytes = control.MaxBundle
 )
 
 // views holds a node's viewers. There are none unless the node is the leader.
@@ -128,9 +126,6 @@ func (s *views) open(id string) (*viewer, error) {
 	}
 	bundle := s.node.bundle(job.Bundle)
 	if bundle == nil {
-		bundle = s.node.bundles.find(job.Bundle)
-	}
-	if bundle == nil {
 		return nil, api.Errorf(api.Conflict, "%s has ended and the coordinator no longer has its scenario: submit it again to view it", id)
 	}
 	s.makeRoom()
@@ -190,7 +185,7 @@ func (s *views) needed(v *viewer) bool {
 }
 
 // keep waits and then closes a viewer: when the viewer is cancelled, its job is forgotten, has
-// crashed or is resumed after a failure, or the viewer has had no call for viewerIdle and steers no
+// crashed or is resumed after its end, or the viewer has had no call for viewerIdle and steers no
 // job in progress.
 func (s *views) keep(v *viewer) {
 	defer v.Close()
@@ -237,47 +232,4 @@ func (n *Node) viewSource(ctx context.Context, job *control.Job, bundle []byte) 
 	}
 	live.Show(run, &source)
 	return source
-}
-
-// bundles remembers the bundles of recent jobs. The replicated state drops a bundle when its job
-// ends, but a view needs it afterwards.
-type bundles struct {
-	mu   sync.Mutex
-	list []*control.Bundle // oldest first
-}
-
-// remember adds the bundles of the active runs. It is called with every new state.
-func (b *bundles) remember(state *control.State) {
-	for _, job := range state.Jobs {
-		if job.Active() && !job.Spec.Sweep {
-			b.add(state.Bundle(job.Bundle))
-		}
-	}
-}
-
-// add makes a bundle, which may be nil, the newest, and evicts old ones.
-func (b *bundles) add(bundle *control.Bundle) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if bundle == nil || (len(b.list) > 0 && b.list[len(b.list)-1].Hash == bundle.Hash) {
-		return
-	}
-	b.list = append(slices.DeleteFunc(b.list, func(old *control.Bundle) bool { return old.Hash == bundle.Hash }), bundle)
-	size := 0
-	for i, kept := range slices.Backward(b.list) {
-		if size += kept.Size; size > keptBundleBytes || len(b.list)-i > control.KeptJobs {
-			b.list = slices.Delete(b.list, 0, i+1)
-			return
-		}
-	}
-}
-
-// find returns the data of a bundle, or nil.
-func (b *bundles) find(hash string) []byte {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if i := slices.IndexFunc(b.list, func(kept *control.Bundle) bool { return kept.Hash == hash }); i >= 0 {
-		return b.list[i].Data
-	}
-	return nil
 }

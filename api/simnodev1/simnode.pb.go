@@ -502,7 +502,7 @@ type Job struct {
 	PredictedFrom string `protobuf:"bytes,32,opt,name=predicted_from,json=predictedFrom,proto3" json:"predicted_from,omitempty"`
 	// Why the caller may not change it, if only owners and administrators may; otherwise empty.
 	Locked string `protobuf:"bytes,33,opt,name=locked,proto3" json:"locked,omitempty"`
-	// Until when it can be resumed, if it has failed and is kept; otherwise 0.
+	// When it is deleted with its results and checkpoints, if it has ended; otherwise 0.
 	KeptUntilMs   int64 `protobuf:"varint,34,opt,name=kept_until_ms,json=keptUntilMs,proto3" json:"kept_until_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2712,8 +2712,13 @@ func (*PauseResponse) Descriptor() ([]byte, []int) {
 }
 
 type ResumeRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Job           string                 `protobuf:"bytes,1,opt,name=job,proto3" json:"job,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Job   string                 `protobuf:"bytes,1,opt,name=job,proto3" json:"job,omitempty"`
+	// The new end time, such as "6 h". A job that has finished needs a later one.
+	End string `protobuf:"bytes,2,opt,name=end,proto3" json:"end,omitempty"`
+	// The wall time for which the job may have nodes from now on, or 0 to keep its limit.
+	TimeLimitMs   int64  `protobuf:"varint,3,opt,name=time_limit_ms,json=timeLimitMs,proto3" json:"time_limit_ms,omitempty"`
+	Priority      *int32 `protobuf:"varint,4,opt,name=priority,proto3,oneof" json:"priority,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2755,8 +2760,33 @@ func (x *ResumeRequest) GetJob() string {
 	return ""
 }
 
+func (x *ResumeRequest) GetEnd() string {
+	if x != nil {
+		return x.End
+	}
+	return ""
+}
+
+func (x *ResumeRequest) GetTimeLimitMs() int64 {
+	if x != nil {
+		return x.TimeLimitMs
+	}
+	return 0
+}
+
+func (x *ResumeRequest) GetPriority() int32 {
+	if x != nil && x.Priority != nil {
+		return *x.Priority
+	}
+	return 0
+}
+
 type ResumeResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Set if the job has the requested settings. A node of an earlier release ignores them.
+	Applied bool `protobuf:"varint,1,opt,name=applied,proto3" json:"applied,omitempty"`
+	// Why the job gives up its checkpoints and starts again from its scenario, or empty.
+	Afresh        string `protobuf:"bytes,2,opt,name=afresh,proto3" json:"afresh,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2789,6 +2819,20 @@ func (x *ResumeResponse) ProtoReflect() protoreflect.Message {
 // Deprecated: Use ResumeResponse.ProtoReflect.Descriptor instead.
 func (*ResumeResponse) Descriptor() ([]byte, []int) {
 	return file_simnode_proto_rawDescGZIP(), []int{33}
+}
+
+func (x *ResumeResponse) GetApplied() bool {
+	if x != nil {
+		return x.Applied
+	}
+	return false
+}
+
+func (x *ResumeResponse) GetAfresh() string {
+	if x != nil {
+		return x.Afresh
+	}
+	return ""
 }
 
 type StopRequest struct {
@@ -4211,10 +4255,16 @@ const file_simnode_proto_rawDesc = "" +
 	"\rsample_wanted\x18\x02 \x01(\bR\fsampleWanted\" \n" +
 	"\fPauseRequest\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\tR\x03job\"\x0f\n" +
-	"\rPauseResponse\"!\n" +
+	"\rPauseResponse\"\x85\x01\n" +
 	"\rResumeRequest\x12\x10\n" +
-	"\x03job\x18\x01 \x01(\tR\x03job\"\x10\n" +
-	"\x0eResumeResponse\"\x1f\n" +
+	"\x03job\x18\x01 \x01(\tR\x03job\x12\x10\n" +
+	"\x03end\x18\x02 \x01(\tR\x03end\x12\"\n" +
+	"\rtime_limit_ms\x18\x03 \x01(\x03R\vtimeLimitMs\x12\x1f\n" +
+	"\bpriority\x18\x04 \x01(\x05H\x00R\bpriority\x88\x01\x01B\v\n" +
+	"\t_priority\"B\n" +
+	"\x0eResumeResponse\x12\x18\n" +
+	"\aapplied\x18\x01 \x01(\bR\aapplied\x12\x16\n" +
+	"\x06afresh\x18\x02 \x01(\tR\x06afresh\"\x1f\n" +
 	"\vStopRequest\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\tR\x03job\"\x0e\n" +
 	"\fStopResponse\"N\n" +
@@ -4467,6 +4517,7 @@ func file_simnode_proto_init() {
 	if File_simnode_proto != nil {
 		return
 	}
+	file_simnode_proto_msgTypes[32].OneofWrappers = []any{}
 	file_simnode_proto_msgTypes[48].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{

@@ -6,32 +6,38 @@ import (
 	"time"
 )
 
-// DefaultKeepFailed is how long a failed job is kept, unless the nodes have another setting.
-const DefaultKeepFailed = 7 * 24 * time.Hour
+// DefaultKeepEnded is how long a job that has ended is kept, unless the nodes have another setting.
+const DefaultKeepEnded = 7 * 24 * time.Hour
 
 // MaxCause is the maximum length of Crash.Cause in bytes.
 const MaxCause = 2048
 
-// Failure is what a cluster keeps about the failures of one job.
-type Failure struct {
-	// KeptUntil is the wall time in Unix milliseconds until which the job, which has failed, keeps
-	// what it needs to continue. It is 0 for any other job.
+// Ended is what a cluster keeps about the ends of one job.
+type Ended struct {
+	// KeptUntil is the wall time in Unix milliseconds at which the job, which has ended, expires. It
+	// is 0 for any other job.
 	KeptUntil int64 `json:"kept_until,omitempty"`
-	// Resumed counts how often the job was resumed after a failure.
+	// Closed is set if the job has ended and cannot run again: a complete sweep, a run whose
+	// participants have left, or a job whose checkpoints an earlier release has removed.
+	Closed bool `json:"closed,omitempty"`
+	// Resumed counts how often the job was resumed after it had ended, or with another end.
 	Resumed int `json:"resumed,omitempty"`
 	// Crashed is set if the job has failed by ending the process of a node.
 	Crashed bool `json:"crashed,omitempty"`
 }
 
-// IsKept reports whether the job has failed and can be resumed.
-func (f *Failure) IsKept() bool { return f.KeptUntil != 0 }
+// IsKept reports whether the job has ended, and has a date at which it expires.
+func (e *Ended) IsKept() bool { return e.KeptUntil != 0 }
 
-// KeepFailed sets State.KeepFailed, for the jobs that fail from then on.
-type KeepFailed struct {
+// IsResumable reports whether the job has ended, and keeps what it needs to run again.
+func (e *Ended) IsResumable() bool { return e.IsKept() && !e.Closed }
+
+// KeepEnded sets State.KeepEnded, for the jobs that end from then on.
+type KeepEnded struct {
 	Millis int64 `json:"millis"`
 }
 
-// Expire lets a failed job go, provided that its time is over at the time of the command.
+// Expire deletes a job that has ended, provided that its time is over at the time of the command.
 type Expire struct {
 	Job string `json:"job"`
 }
@@ -51,9 +57,9 @@ type Crash struct {
 	Cause string `json:"cause"`
 }
 
-func (k *KeepFailed) check() error {
+func (k *KeepEnded) check() error {
 	if k.Millis < 1 {
-		return errors.New("failed jobs must be kept for a positive time")
+		return errors.New("ended jobs must be kept for a positive time")
 	}
 	return nil
 }

@@ -84,12 +84,18 @@ func (l Limits) Admit(owner string, nodes, priority, queued int) error {
 	case l.Nodes > 0 && nodes > l.Nodes:
 		return fmt.Errorf("the job needs %d nodes, but the limit for %s is %d: lower --nodes",
 			nodes, who, l.Nodes)
-	case l.Priority != nil && priority > *l.Priority:
-		return fmt.Errorf("priority %d is above the limit for %s: submit with --priority=%d or less",
-			priority, who, *l.Priority)
 	case l.Queued > 0 && queued >= l.Queued:
 		return fmt.Errorf("the limit of queued jobs for %s is %d, and has been reached: "+
 			"stop one, or try again once one has started", who, l.Queued)
+	}
+	return l.AdmitPriority(owner, priority)
+}
+
+// AdmitPriority returns why the limits refuse a priority, or nil.
+func (l Limits) AdmitPriority(owner string, priority int) error {
+	if l.Priority != nil && priority > *l.Priority {
+		return fmt.Errorf("priority %d is above the limit for %s: use --priority=%d or less",
+			priority, Name(owner), *l.Priority)
 	}
 	return nil
 }

@@ -16,8 +16,19 @@ type State struct {
 	Usage  Usage  `json:"usage,omitzero"`
 	// History holds what finished jobs have measured.
 	History History `json:"history,omitzero"`
-	// KeepFailed is how long a job that fails can be resumed, in milliseconds. With 0, it cannot.
-	KeepFailed int64 `json:"keep_failed,omitempty"`
+	// KeepEnded is how long a job is kept once it has ended, in milliseconds. It is 0 in a cluster
+	// for one run, whose jobs neither expire nor resume.
+	KeepEnded int64 `json:"keep_failed,omitempty"`
+	// Formed is set once the cluster has had its expected size. No job waits for that size again.
+	Formed bool `json:"formed,omitempty"`
+}
+
+// Awaited returns the number of nodes that a job waits for by default, if so many are expected.
+func (s *State) Awaited(expected int) int {
+	if s.Formed {
+		return 1
+	}
+	return expected
 }
 
 // Request is what a submission says about the nodes for its job, beyond the least number.
@@ -40,7 +51,7 @@ func (r *Request) Check(least int) error {
 // Job is what a cluster keeps about the share of one job.
 type Job struct {
 	Request
-	Failure
+	Ended
 	// Nodes are the nodes of a sweep, while it is active.
 	Nodes []string `json:"nodes,omitempty"`
 	// Need is the number of nodes that a sweep has work for, or 0 if that is not known.
@@ -54,6 +65,8 @@ type Job struct {
 	OwnerUse int64 `json:"owner_use,omitempty"`
 	// Account is the latest that was logged.
 	Account Account `json:"account,omitzero"`
+	// LimitFrom is the value of Account.Millis from which the job's time limit counts.
+	LimitFrom int64 `json:"limit_from,omitempty"`
 	// ChargedAt is the wall time of Account in Unix milliseconds. It is for display only.
 	ChargedAt int64 `json:"charged_at,omitempty"`
 	// Pays limits the nodes of an active job without MaxNodes.
@@ -99,13 +112,17 @@ type Command struct {
 	Swept     *Swept     `json:"swept,omitempty"`
 	Outgrow   *Outgrow   `json:"outgrow,omitempty"`
 
-	KeepFailed *KeepFailed `json:"keep_failed,omitempty"`
-	Expire     *Expire     `json:"expire,omitempty"`
-	Delete     *Delete     `json:"delete,omitempty"`
-	Crash      *Crash      `json:"crash,omitempty"`
+	KeepEnded *KeepEnded `json:"keep_failed,omitempty"`
+	Expire    *Expire    `json:"expire,omitempty"`
+	Delete    *Delete    `json:"delete,omitempty"`
+	Crash     *Crash     `json:"crash,omitempty"`
 
 	MoveCopy *MoveCopy `json:"move_copy,omitempty"`
+	Form     *Form     `json:"form,omitempty"`
 }
+
+// Form sets State.Formed.
+type Form struct{}
 
 // Charge replaces a job's account by a later one, and adds the difference to its owner's use.
 type Charge struct {
@@ -158,8 +175,8 @@ func (c *Command) Check() error {
 	if c.Swept != nil {
 		results = append(results, Account{Done: c.Swept.Done}.check())
 	}
-	if c.KeepFailed != nil {
-		results = append(results, c.KeepFailed.check())
+	if c.KeepEnded != nil {
+		results = append(results, c.KeepEnded.check())
 	}
 	if c.Expire != nil {
 		results = append(results, nil)
@@ -172,6 +189,9 @@ func (c *Command) Check() error {
 	}
 	if c.MoveCopy != nil {
 		results = append(results, c.MoveCopy.check())
+	}
+	if c.Form != nil {
+		results = append(results, nil)
 	}
 	if len(results) != 1 {
 		return fmt.Errorf("a command must contain exactly one operation, not %d", len(results))

@@ -105,7 +105,7 @@ type ClusterClient interface {
 	Submit(context.Context, *connect.Request[simnodev1.SubmitRequest]) (*connect.Response[simnodev1.SubmitResponse], error)
 	// Pause holds a running job at its current time. Role operate.
 	Pause(context.Context, *connect.Request[simnodev1.PauseRequest]) (*connect.Response[simnodev1.PauseResponse], error)
-	// Resume continues a paused or suspended job, or a failed one that is kept. Role operate.
+	// Resume continues a job that is paused or suspended, or has ended and is kept. Role operate.
 	Resume(context.Context, *connect.Request[simnodev1.ResumeRequest]) (*connect.Response[simnodev1.ResumeResponse], error)
 	// Stop ends a job early. Its results are complete up to that time. Role operate.
 	Stop(context.Context, *connect.Request[simnodev1.StopRequest]) (*connect.Response[simnodev1.StopResponse], error)
@@ -342,7 +342,7 @@ type ClusterHandler interface {
 	Submit(context.Context, *connect.Request[simnodev1.SubmitRequest]) (*connect.Response[simnodev1.SubmitResponse], error)
 	// Pause holds a running job at its current time. Role operate.
 	Pause(context.Context, *connect.Request[simnodev1.PauseRequest]) (*connect.Response[simnodev1.PauseResponse], error)
-	// Resume continues a paused or suspended job, or a failed one that is kept. Role operate.
+	// Resume continues a job that is paused or suspended, or has ended and is kept. Role operate.
 	Resume(context.Context, *connect.Request[simnodev1.ResumeRequest]) (*connect.Response[simnodev1.ResumeResponse], error)
 	// Stop ends a job early. Its results are complete up to that time. Role operate.
 	Stop(context.Context, *connect.Request[simnodev1.StopRequest]) (*connect.Response[simnodev1.StopResponse], error)

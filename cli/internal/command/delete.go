@@ -16,8 +16,8 @@ func (e *Env) deleteCommand() *cobra.Command {
 		Use:   "delete JOB [flags]",
 		Short: "Delete a cluster job that has ended, with its checkpoints and results",
 		Long: `Removes a job that has ended from the list, and its checkpoints and results from all nodes. A node that is down
-removes them when it returns. A failed job can then no longer be resumed. The archive keeps its copies, so status and
-results still find the job there.
+removes them when it returns. The archive keeps its copies, so status and results still find the job there.
+A job that nobody deletes is kept until the date that status shows.
 
 ` + clientCodes,
 		Args: func(cmd *cobra.Command, args []string) error {

@@ -11,9 +11,11 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -22,7 +24,7 @@ func (e *Env) resumeCommand() *cobra.Command {
 	f := e.NewRunFlags()
 	at := ""
 	job := ""
-	cmd := &cobra.Command{Short: "Resume a run from a checkpoint, or a paused, suspended or failed job", Args: oneJob}
+	cmd := &cobra.Command{Short: "Resume a run from a checkpoint, or a job that is paused, suspended or has ended", Args: oneJob}
 	cmd.Use = "resume DIR|WHERE|JOB [flags]"
 	cmd.Long = `Resumes the run in DIR (created by run --data) from its newest checkpoint and continues checkpointing.
 The results and recorded files are bit-identical to those of an uninterrupted run, on any number of regions
@@ -32,8 +34,9 @@ With a later --end, a finished run continues too.
 Given an archive WHERE (a directory or URL used with --archive), restores the run into the new directory
 --data and continues archiving to WHERE.
 
-Given a cluster JOB, resumes that job if it is paused or suspended, or has failed and is still kept, and
-says from which simulated time it continues. JOB is optional if only one job is unfinished.
+Given a cluster JOB, resumes that job if it is paused, suspended, stopped or failed, and says from which
+simulated time it continues. A job that is done needs a later --end. --time-limit and --priority replace the
+job's own. JOB is optional if only one job is unfinished.
 
 Instead of the argument, use --data DIR, --from WHERE or --job JOB to state which of the three you mean.
 
@@ -53,6 +56,9 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or unusable directory, 3 clust
 	flags.StringVar(&f.Data, "data", "", "run directory `DIR` to resume, or a new or empty one to restore an archived run into")
 	flags.StringVar(&f.From, "from", "", "archive `WHERE` to restore the run from")
 	flags.StringVar(&job, "job", "", "cluster `JOB` to resume")
+	flags.Var((*priority)(&f.Priority), "priority", "new priority of a cluster job, from -1000 to 1000")
+	flags.Func("time-limit", "stop a cluster job after it has used the nodes for a further wall time `T` "+
+		"(default: the job's limit, which starts anew if the job has ended)", f.parseTimeLimit)
 	flags.StringVar(&f.Out, "out", "", "new output directory `DIR`; the output recorded so far is copied there")
 	f.addTuning(flags, defaultOfResume)
 	f.addLocal(flags)
@@ -69,7 +75,14 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or unusable directory, 3 clust
 			args = []string{job}
 		}
 		if isJob {
-			return client.call(cmd, args, e.move("resume", control.Running, (*session.Job).Continue))
+			with := api.Resumption{End: f.End, TimeLimit: f.TimeLimit}
+			if flags.Changed("priority") {
+				with.Priority = &f.Priority
+			}
+			if err := NotEmpty(flags, "end"); err != nil {
+				return err
+			}
+			return client.call(cmd, args, e.resumeJob(with))
 		}
 		f.At, err = saved.ParseNumber(at)
 		if err := cmp.Or(needsUnix(runtime.GOOS, "resuming from a directory or archive"), err, f.Parse(flags), f.setSource(args)); err != nil {
@@ -78,6 +91,34 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or unusable directory, 3 clust
 		return e.run(cmd.Context(), f, client.format.Text)
 	})
 	return cmd
+}
+
+// resumeJob asks a cluster to resume a job, and says from where the job continues.
+func (e *Env) resumeJob(with api.Resumption) clientFunc {
+	return func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
+		job, err := pickLive(ctx, c, args)
+		var start, afresh string
+		if err == nil {
+			start, err = describeStart(ctx, session.Attach(c, job))
+		}
+		if err == nil {
+			afresh, err = c.Resume(ctx, job, with)
+		}
+		if err != nil && with == (api.Resumption{}) {
+			start = ""
+			job, err = orSteerReplay(ctx, c, args, "continue", job, err)
+		}
+		if err != nil {
+			return err
+		}
+		text := summary.OneLine(job) + ": resume requested"
+		if afresh != "" {
+			text += "; it is computed again from the start, because " + summary.OneLine(afresh)
+		} else if start != "" {
+			text += "; it continues from " + start
+		}
+		return e.printRequested(f, job, string(control.Running), text)
+	}
 }
 
 // checkIsOneRun refuses the archive of a cluster or of ranks, and names the runs in it.
@@ -109,14 +150,17 @@ func meansJob(cmd *cobra.Command, client *clientFlags, args []string) (bool, err
 	flags := cmd.Flags()
 	var ofJob, ofRun string
 	flags.Visit(func(f *pflag.Flag) {
-		if slices.Contains([]string{"job", "cluster", "token", "ca", "cert", "key"}, f.Name) {
+		if slices.Contains([]string{"job", "cluster", "token", "ca", "cert", "key", "time-limit", "priority"}, f.Name) {
 			ofJob = f.Name
-		} else if f.Name != "output" {
+		} else if f.Name != "output" && f.Name != "end" {
 			ofRun = cmp.Or(ofRun, f.Name)
 		}
 	})
 	name := cmp.Or(args...)
 	isRun := (name != "" && (saved.HoldsRun(name) || saved.IsArchive(name))) || flags.Changed("data") || flags.Changed("from")
+	if flags.Changed("end") && ofJob == "" && (isRun || !control.IsJobID(name)) {
+		ofRun = cmp.Or(ofRun, "end")
+	}
 	switch kept := FirstGiven(flags, tuningNames()...); {
 	case len(args) > 0 && (flags.Changed("job") || flags.Changed("from")):
 		return false, usage.Errorf("--job and --from replace the argument %q: use only one", name)
@@ -138,8 +182,8 @@ func meansJob(cmd *cobra.Command, client *clientFlags, args []string) (bool, err
 	return !isRun, nil
 }
 
-// hasLiveJob reports whether a cluster answers promptly that it has a job with that ID that may
-// still run.
+// hasLiveJob reports whether a cluster answers promptly that it has a job with that ID that is
+// unfinished or has failed.
 func hasLiveJob(cmd *cobra.Command, client *clientFlags, id string) bool {
 	c, err := client.connect(cmd)
 	if err != nil {
@@ -149,5 +193,5 @@ func hasLiveJob(cmd *cobra.Command, client *clientFlags, id string) bool {
 	ctx, cancel := context.WithTimeout(cmd.Context(), 2*time.Second)
 	defer cancel()
 	s, err := session.Attach(c, id).Status(ctx)
-	return err == nil && (!s.Phase.Ended() || !s.KeptUntil.IsZero())
+	return err == nil && (!s.Phase.Ended() || (s.Phase == control.Failed && !s.KeptUntil.IsZero()))
 }

@@ -27,9 +27,12 @@ func (e *Env) statusCommand() *cobra.Command {
 		Long: `Lists the jobs of a cluster, or describes one. For a job in an HLA federation, it also shows each federate's time,
 lookahead and request, and what it is waiting for.
 
+A job that has ended is kept until the date shown. The table has the newest 100 of them, unless --all is given.
+
 ` + clientCodes,
 		Args: oneJob,
 	}
+	all := cmd.Flags().Bool("all", false, "list all jobs that have ended, however many (always so with -o json)")
 	return e.clientCommand(cmd, func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
 		job := cmp.Or(args...)
 		k, jobs, err := e.askStatus(ctx, c, job)
@@ -41,7 +44,7 @@ lookahead and request, and what it is waiting for.
 		case job != "":
 			return e.describeJob(jobs[0])
 		}
-		return e.listJobs(k, jobs)
+		return e.listJobs(k, jobs, *all)
 	})
 }
 
@@ -109,7 +112,7 @@ type jobJSON struct {
 	Nodes    []string `json:"nodes,omitempty"`
 	MinNodes int      `json:"min_nodes,omitempty"`
 	MaxNodes int      `json:"max_nodes,omitempty"`
-	// KeptUntil is the time until which a failed job can be resumed.
+	// KeptUntil is when a job that has ended is deleted.
 	KeptUntil string `json:"kept_until,omitempty"`
 	// Predicted is omitted if neither the start nor the end is known.
 	Predicted predictedJSON `json:"predicted,omitzero"`
@@ -175,14 +178,38 @@ func Stamp(t time.Time) string {
 	return t.UTC().Format(time.RFC3339)
 }
 
-func (e *Env) listJobs(k api.ClusterStatus, jobs []api.JobStatus) error {
+// mostEndedShown is the number of ended jobs in the table of status, without --all.
+const mostEndedShown = 100
+
+// withoutOldest returns jobs without those that have ended and are not among the newest.
+func withoutOldest(jobs []api.JobStatus) (shown []api.JobStatus) {
+	ended := 0
+	for _, j := range slices.Backward(jobs) {
+		if j.Phase.Ended() {
+			ended++
+		}
+		if !j.Phase.Ended() || ended <= mostEndedShown {
+			shown = append(shown, j)
+		}
+	}
+	slices.Reverse(shown)
+	return shown
+}
+
+func (e *Env) listJobs(k api.ClusterStatus, jobs []api.JobStatus, all bool) error {
 	if err := e.Printf("cluster %s, leader %s\n", summary.OneLine(k.Cluster), summary.OneLine(cmp.Or(k.Leader, "none"))); err != nil {
 		return err
 	}
 	if len(jobs) == 0 {
 		return e.Printf("no jobs\n")
 	}
-	rows := [][]string{{"JOB", "NAME", "PHASE", "DONE", "EVENTS", "SAVED", "NODES", "OWNER", "PRIORITY", "PLACE", "STARTS", "ENDS", "REASON"}}
+	if shown := withoutOldest(jobs); !all && len(shown) < len(jobs) {
+		if err := e.Printf("older jobs that have ended: %d; --all lists them\n", len(jobs)-len(shown)); err != nil {
+			return err
+		}
+		jobs = shown
+	}
+	rows := [][]string{{"JOB", "NAME", "PHASE", "DONE", "EVENTS", "SAVED", "NODES", "OWNER", "PRIORITY", "PLACE", "STARTS", "ENDS", "KEPT", "REASON"}}
 	for _, j := range jobs {
 		done := ""
 		events := ""
@@ -195,18 +222,26 @@ func (e *Env) listJobs(k api.ClusterStatus, jobs []api.JobStatus) error {
 			reason = cmp.Or(reason, p.Reason, p.CheckpointTrouble)
 		}
 		saved := ""
-		if c := j.Checkpoint; c != nil && (!j.Phase.Ended() || !j.KeptUntil.IsZero()) {
+		if c := j.Checkpoint; c != nil && (!j.Phase.Ended() || c.Copies != nil) {
 			saved = fmt.Sprintf("%d at %v", c.Number, spoken.Time(c.At))
 		}
 		starts := howSoon(j.PredictedStart, time.Now())
 		ends := howSoon(j.PredictedEnd, time.Now())
 		rows = append(rows, []string{j.ID, j.Name, j.State, done, events, saved, strings.Join(shownNodes(j), ","),
-			j.Owner, unlessZero(j.Spec.Priority), unlessZero(j.Place), starts, ends, inOneLine(e.named(cmp.Or(reason, j.ArchiveTrouble)))})
+			j.Owner, unlessZero(j.Spec.Priority), unlessZero(j.Place), starts, ends, keptUntil(j), inOneLine(e.named(cmp.Or(reason, j.ArchiveTrouble)))})
 	}
-	if err := e.Table(withoutEmpty(rows, "OWNER", "PRIORITY", "PLACE", "STARTS", "ENDS")); err != nil {
+	if err := e.Table(withoutEmpty(rows, "OWNER", "PRIORITY", "PLACE", "STARTS", "ENDS", "KEPT")); err != nil {
 		return err
 	}
 	return cmp.Or(e.describeCurrentLoad(jobs), e.describeFederates(jobs...))
+}
+
+// keptUntil returns the day on which a job is deleted, in UTC, or "".
+func keptUntil(j api.JobStatus) string {
+	if j.KeptUntil.IsZero() {
+		return ""
+	}
+	return j.KeptUntil.UTC().Format(time.DateOnly)
 }
 
 // inOneLine joins the lines of a reason, for a cell of a table.

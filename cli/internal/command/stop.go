@@ -18,7 +18,7 @@ func (e *Env) stopCommand() *cobra.Command {
 	return e.moveCommand("stop", control.Stopping, (*session.Job).Stop, "Stop a cluster job, or a run with --view, early",
 		`Stops a job at the simulated time it has reached. The output recorded so far is finalized and the summary is marked
 as interrupted. A sweep keeps the results of its finished runs. Any other job that is queued or suspended ends
-without results.`)
+without results. The job keeps its checkpoints, and simnode resume continues it.`)
 }
 
 func (e *Env) pauseCommand() *cobra.Command {
@@ -40,28 +40,28 @@ func (e *Env) moveCommand(name string, to control.Phase, ask func(*session.Job, 
 func (e *Env) move(name string, to control.Phase, ask func(*session.Job, context.Context) error) clientFunc {
 	return func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
 		job, err := pickLive(ctx, c, args)
-		start := ""
-		if err == nil && to == control.Running {
-			start, err = describeStart(ctx, session.Attach(c, job))
-		}
 		if err == nil {
 			err = ask(session.Attach(c, job), ctx)
 		}
-		action := map[control.Phase]string{control.Paused: "pause", control.Running: "continue"}[to]
-		if err != nil && action != "" && clusterCode(err) != Unreachable {
-			if ended, done := steerReplay(ctx, c, args, view.Command{Action: action}); done {
-				job, err = ended, nil
-			}
+		if to == control.Paused {
+			job, err = orSteerReplay(ctx, c, args, "pause", job, err)
 		}
 		if err != nil {
 			return err
 		}
-		text := fmt.Sprintf("%s: %s requested", summary.OneLine(job), name)
-		if start != "" {
-			text += "; it continues from " + start
-		}
-		return e.printRequested(f, job, string(to), text)
+		return e.printRequested(f, job, string(to), fmt.Sprintf("%s: %s requested", summary.OneLine(job), name))
 	}
+}
+
+// orSteerReplay returns job and err, unless the request has failed and the action succeeds on the
+// replay that a view shows of a job that has ended.
+func orSteerReplay(ctx context.Context, c *api.Client, args []string, action, job string, err error) (string, error) {
+	if err != nil && clusterCode(err) != Unreachable {
+		if ended, done := steerReplay(ctx, c, args, view.Command{Action: action}); done {
+			return ended, nil
+		}
+	}
+	return job, err
 }
 
 // describeStart says from when a job would continue if it were resumed now. It returns "" if that
@@ -76,7 +76,7 @@ func describeStart(ctx context.Context, job *session.Job) (string, error) {
 		return fmt.Sprintf("checkpoint %d at %v", j.Checkpoint.Number, spoken.Time(j.Checkpoint.At)), nil
 	case j.Phase == control.Paused && j.Progress != nil && j.Progress.Now > 0:
 		return j.Progress.Now.String(), nil
-	case j.Phase == control.Suspended, j.Phase == control.Paused && j.Epoch == 0:
+	case j.Phase == control.Suspended, j.Phase.Ended(), j.Phase == control.Paused && j.Epoch == 0:
 		return "the start", nil
 	}
 	return "", nil

@@ -103,7 +103,7 @@ func TestFailedJobContinuesOnceItIsMended(t *testing.T) {
 			})
 			user := client(t, nodes[1])
 			job := o.start(user)
-			wantParts(t, o.finish(user, job, "failed").Reason, "a bug", "simnode resume job-1 continues from checkpoint 1")
+			wantParts(t, o.finish(user, job, "failed").Reason, "a bug", "simnode resume job-1 continues from checkpoint ")
 			awaitArchivedResults(t, nodes[0], job)
 			o.mended.Store(true)
 			must(t, user.Move(t.Context(), job, control.Running))
@@ -120,23 +120,23 @@ func TestFailedJobContinuesOnceItIsMended(t *testing.T) {
 				record, _ := nodes[0].archivedRecord(t.Context(), job)
 				return record != nil && record.Result.Summary != ""
 			})
-			awaitRemoved(t, nodes[0], checkpointsDir, job)
 		})
 	}
 }
 
-func TestFailedJobLosesItsCheckpointsAtTheStatedTime(t *testing.T) {
+func TestEndedJobGoesAtTheStatedTime(t *testing.T) {
 	t.Parallel()
-	o := &orchard{t: t, where: "handler"}
+	o := &orchard{t: t}
 	n := testNode(t, "a", func(c *Config) {
 		o.configure(c)
-		c.keepFailed = time.Millisecond
+		c.keepEnded = time.Millisecond
 	})
 	user := client(t, n)
 	job := o.start(user)
-	o.finish(user, job, "failed")
+	must(t, user.SetPace(t.Context(), job, 0))
+	awaitRemoved(t, n, "jobs", job)
 	awaitRemoved(t, n, checkpointsDir, job)
-	wantParts(t, fmt.Sprint(user.Move(t.Context(), job, control.Running)), "keep no checkpoint")
+	wantParts(t, fmt.Sprint(user.Move(t.Context(), job, control.Running)), "no job")
 }
 
 func TestFailedSweepContinuesWithItsFinishedRuns(t *testing.T) {
@@ -242,7 +242,7 @@ func TestDeleteReachesANodeThatWasDown(t *testing.T) {
 	user := client(t, head)
 	job := session.Attach(user, o.start(user))
 	wantParts(t, fmt.Sprint(job.Delete(t.Context())), "simnode stop job-1")
-	if kept := time.Until(o.finish(user, job.ID, "failed").KeptUntil); kept.Round(time.Hour) != team.DefaultKeepFailed {
+	if kept := time.Until(o.finish(user, job.ID, "failed").KeptUntil); kept.Round(time.Hour) != team.DefaultKeepEnded {
 		t.Errorf("the job is kept for %v", kept)
 	}
 	must(t, worker.Close())

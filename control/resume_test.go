@@ -16,10 +16,10 @@ func do(t *testing.T, s *State, c Command) *State {
 	return must(t, s, c)
 }
 
-// withCheckpoint returns a state that keeps failed jobs, and whose job-1 has a checkpoint.
+// withCheckpoint returns a state that keeps ended jobs, and whose job-1 has a checkpoint.
 func withCheckpoint(t *testing.T) *State {
 	s := running(t, Checkpoints{Every: 1})
-	s = do(t, s, Command{Team: &team.Command{KeepFailed: &team.KeepFailed{Millis: keptFor}}})
+	s = do(t, s, Command{Team: &team.Command{KeepEnded: &team.KeepEnded{Millis: keptFor}}})
 	s = do(t, s, Command{Begin: &Begin{Job: "job-1", Epoch: 1, Number: 1}})
 	return do(t, s, Command{Commit: saved(1, 1, 10, 1)})
 }
@@ -28,14 +28,16 @@ func failing(epoch uint64) Command {
 	return Command{At: 5, End: &End{Job: "job-1", Epoch: epoch, Phase: Failed, Reason: "a bug", Outcome: OutcomeFailed}}
 }
 
-func resuming() Command { return Command{Key: "resume", Move: &Move{Job: "job-1", To: Running}} }
+func resuming() Command { return Command{Key: "resume", Resume: &Resume{Job: "job-1"}} }
 
-func TestFailedJobOutlastsTheHistoryAndResumes(t *testing.T) {
+func TestEndedJobOutlastsLaterOnesAndResumes(t *testing.T) {
 	t.Parallel()
 	inResults := failing(1)
 	inResults.End.Phase = Done
-	for _, end := range []Command{failing(1), inResults} {
+	done := Command{At: 5, End: &End{Job: "job-1", Epoch: 1, Phase: Done, Result: []byte("result")}}
+	for _, end := range []Command{failing(1), inResults, done} {
 		s := do(t, withCheckpoint(t), end)
+		counted := s.Outcomes
 		for range KeptJobs + 1 {
 			s = do(t, s, Command{Submit: &Submit{Bundle: s.Job("job-1").Bundle}})
 			s = do(t, s, Command{Move: &Move{Job: fmt.Sprint("job-", s.NextJob), To: Stopping}})
@@ -47,25 +49,58 @@ func TestFailedJobOutlastsTheHistoryAndResumes(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if len(s.Jobs) != KeptJobs+1 || s.Job("job-1").Team.KeptUntil != 5+keptFor {
+		if len(s.Jobs) != KeptJobs+2 || s.Job("job-1").Team.KeptUntil != 5+keptFor {
 			t.Fatalf("%d jobs, and the first is %+v", len(s.Jobs), s.Jobs[0])
 		}
 		refused(t, s, Command{Key: "late", Move: &Move{Job: "job-1", To: Running, Cause: LacksNodes}}, "cannot become")
 		s = do(t, do(t, s, resuming()), Command{Recover: recovery(1, 1, 10)})
-		if j := s.Job("job-1"); !j.Active() || j.Reason != "" || j.Team.IsKept() || s.Outcomes.Failed != 1 {
-			t.Errorf("after %d failures, the job is %+v", s.Outcomes.Failed, j)
+		if j := s.Job("job-1"); !j.Active() || j.Reason != "" || j.Team.IsKept() || j.Result != nil || s.Outcomes != counted {
+			t.Errorf("after %+v, the job is %+v", s.Outcomes, j)
 		}
 	}
 }
 
-func TestFailedJobOfAnEarlierLogIsNotKept(t *testing.T) {
+func TestResumeChangesTheSettingsWithinTheOwnersLimits(t *testing.T) {
 	t.Parallel()
 	s := withCheckpoint(t)
-	s.Team.KeepFailed = 0
-	s = replayed(t, s, 10, failing(1))
-	refused(t, s, resuming(), "cannot become")
-	if len(s.Bundles) != 0 {
-		t.Error("its bundle is kept")
+	s = do(t, s, Command{Team: &team.Command{SetLimits: &team.SetLimits{Limits: team.Limits{Priority: new(3)}}}})
+	s = do(t, s, Command{Team: &team.Command{Charge: &team.Charge{Job: "job-1", Account: team.Account{Millis: 70}}}})
+	s = do(t, s, Command{Move: &Move{Job: "job-1", To: Paused}})
+	refused(t, s, Command{Key: "end", Resume: &Resume{Job: "job-1", End: "2 h"}}, "simnode suspend job-1")
+	suspended := do(t, do(t, s, Command{Move: &Move{Job: "job-1", To: Suspending}}),
+		Command{Move: &Move{Job: "job-1", To: Suspended, Epoch: 1}})
+	for _, s := range []*State{suspended, do(t, s, failing(1))} {
+		refused(t, s, Command{Key: "urgent", Resume: &Resume{Job: "job-1", Priority: new(4)}}, "above the limit")
+		resume := Resume{Job: "job-1", End: "2 h", TimeLimit: 50, Priority: new(3)}
+		j := do(t, s, Command{Resume: &resume}).Job("job-1")
+		got := fmt.Sprintln(j.Status(), j.Spec.End, j.Spec.TimeLimit, j.Team.LimitFrom, j.Spec.Priority, len(j.Checkpoints))
+		if want := "queued 2 h 50 70 3 1\n"; got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+		resume.Afresh = true
+		if s = do(t, s, Command{Resume: &resume}); s.Job("job-1").Newest() != nil || s.check() != nil {
+			t.Errorf("%v; the job is %+v", s.check(), s.Job("job-1"))
+		}
+	}
+}
+
+func TestResumedJobThatIsStoppedInTheQueueKeepsItsResult(t *testing.T) {
+	t.Parallel()
+	s := do(t, withCheckpoint(t), Command{End: &End{Job: "job-1", Epoch: 1, Phase: Done, Result: []byte("result")}})
+	s = do(t, do(t, s, resuming()), Command{Move: &Move{Job: "job-1", To: Stopping}})
+	if j := s.Job("job-1"); string(j.Result) != "result" || !j.Team.IsResumable() {
+		t.Errorf("the job is %+v", j)
+	}
+}
+
+func TestJobThatNeverStartedResumesAsANewOne(t *testing.T) {
+	t.Parallel()
+	s := withCheckpoint(t)
+	s = do(t, s, Command{Submit: &Submit{Bundle: s.Job("job-1").Bundle}})
+	s = do(t, s, Command{Move: &Move{Job: "job-2", To: Stopping}})
+	s = do(t, s, Command{Resume: &Resume{Job: "job-2"}})
+	if j := s.Job("job-2"); j.Phase != Initialising || j.Away || !j.Waiting() {
+		t.Errorf("the job is %+v", j)
 	}
 }
 
@@ -78,7 +113,7 @@ func TestResumptionCountsAgainstTheLimitOfQueuedJobs(t *testing.T) {
 	do(t, do(t, s, Command{Move: &Move{Job: "job-2", To: Stopping}}), resuming())
 }
 
-func TestFailedJobGoesWhenItExpiresOrIsDeleted(t *testing.T) {
+func TestEndedJobGoesWhenItExpiresOrIsDeleted(t *testing.T) {
 	t.Parallel()
 	remove := Command{Key: "delete", Team: &team.Command{Delete: &team.Delete{Job: "job-1"}}}
 	expire := Command{Key: "expire", At: 4 + keptFor, Team: &team.Command{Expire: &team.Expire{Job: "job-1"}}}
@@ -92,9 +127,8 @@ func TestFailedJobGoesWhenItExpiresOrIsDeleted(t *testing.T) {
 	expire.At++
 	refused(t, do(t, s, resuming()), expire, "whose time is over")
 	s = do(t, s, expire)
-	refused(t, s, resuming(), "cannot become")
-	if err := s.check(); err != nil || s.Job("job-1").Newest() != nil || len(s.Bundles) != 0 {
-		t.Errorf("%v; the job is %+v", err, s.Job("job-1"))
+	if len(s.Jobs)+len(s.Bundles) != 0 {
+		t.Errorf("%d jobs and %d bundles are left", len(s.Jobs), len(s.Bundles))
 	}
 }
 
