@@ -45,7 +45,7 @@ func (a *archive) committed(job string, number uint64) {
 // copy archives a checkpoint and records that in the log. It gives up, without a retry, if the job
 // has ended, the checkpoint is no longer kept or a part cannot be copied.
 func (a *archive) copy(id string, number uint64) {
-	job := a.w.log.last().Job(id)
+	job := a.w.log.lastOf(id)
 	if job == nil || job.Phase.Ended() {
 		return
 	}

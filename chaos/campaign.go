@@ -38,6 +38,7 @@ func (o *Options) settings(seed uint64) *settings {
 	s.participants = o.Participants
 	if o.Queue {
 		s.drawQueue(newStream(seed, streamQueue), newStream(seed, streamTeam))
+		s.drawEnds(newStream(seed, streamEnds))
 	}
 	return s
 }

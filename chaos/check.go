@@ -33,7 +33,7 @@ func (w *world) checkTransition(before, after *control.State) {
 			w.checkDone(job, x)
 		}
 		w.checkLeft(was, job, x)
-		x.done = !w.user.resumesFailed(x, was, job)
+		x.done = !w.user.followUp(x, job)
 	}
 	w.checkNewEpoch(before, after)
 	w.checkCommit(before, after)
@@ -180,7 +180,7 @@ func (w *world) checkModelFailure(job *control.Job, x *wanted) {
 
 // checkDone compares a finished job with the reference.
 func (w *world) checkDone(job *control.Job, x *wanted) {
-	if job.Result == nil {
+	if job.Result == nil || job.Away { // a resumed job may still have its earlier result
 		if !x.stopped || (job.Epoch != 0 && !job.Away && !x.endedAside) {
 			w.fail("%s is done without a result: %s", job.ID, job.Reason)
 		}
@@ -190,6 +190,7 @@ func (w *world) checkDone(job *control.Job, x *wanted) {
 	if o == nil {
 		return
 	}
+	w.checkLastCheckpoint(job, x, o, ref)
 	switch {
 	case o.How == control.EndInterrupted && !x.stopped:
 		w.fail("%s was interrupted at %v, though nobody stopped it", job.ID, o.End)
@@ -249,7 +250,7 @@ func (t *truth) checkNote(p *process, n control.Note) {
 		return
 	}
 	now, cfg := t.w.now, &t.w.settings.config
-	job := t.w.log.last().Job(n.Fields[slices.Index(n.Fields, "job")+1])
+	job := t.w.log.lastOf(n.Fields[slices.Index(n.Fields, "job")+1])
 	silent := now - t.w.user.of(job).heard[p.i][m]
 	least := scaled(cfg.LostAfter, 1/p.rate) - scaled(cfg.SilentAfter, float64(p.clockJumps)/p.rate)
 	if silent < least-t.w.settings.tick {

@@ -125,7 +125,11 @@ func (e *executor) prepare(s *task, b *control.Bundle) (err error) {
 	if s.spec, err = parseSpec(b.Data); err != nil {
 		return err
 	}
-	if s.prog, err = newProgram(s.spec.program, -1, s.job.Gate.Journal(nil), nil); err != nil {
+	end, err := endIn(s.job.Spec)
+	if err != nil {
+		return err
+	}
+	if s.prog, err = newProgram(s.spec.program, end, s.job.Gate.Journal(nil), nil); err != nil {
 		return err
 	}
 	keepApart(s.prog, s.job)

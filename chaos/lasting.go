@@ -170,12 +170,15 @@ func (w *world) operate() {
 	}
 }
 
-// asksForRepair reports whether a job lacks a node with its checkpoint, or waits for a checkpoint
-// that it reports it cannot store.
+// asksForRepair reports whether a job lacks a node with its checkpoint or one that a new
+// cluster expects, or waits for a checkpoint that it reports it cannot store.
 func (w *world) asksForRepair() bool {
 	state := w.log.last()
 	for _, job := range state.Jobs {
 		if job.Away && !job.Phase.Ended() && job.Newest() != nil && !w.readable(job, job.Newest()) {
+			return true
+		}
+		if job.Waiting() && job.Spec.Nodes == 0 && !w.wasWhole && !state.Team.Formed {
 			return true
 		}
 	}

@@ -223,7 +223,7 @@ func (l *replog) commit(c control.Command) {
 	before := l.last()
 	after, answer := before.Apply(l.w.mutant.logged(c, before))
 	after = l.w.mutant.applied(before, after)
-	if answer.Error == "" && (c.Team == nil || c.Team.Charge == nil) {
+	if answer.Error == "" && (c.Team == nil || (c.Team.Charge == nil && c.Team.Form == nil)) {
 		l.advances++
 	}
 	l.states, l.answers = append(l.states, after), append(l.answers, answer)
@@ -239,11 +239,25 @@ func (l *replog) commit(c control.Command) {
 	if c.SetAside != nil && answer.Error == "" {
 		l.w.checkSetAside(c.SetAside, before.Job(answer.Job), after.Job(answer.Job))
 	}
+	if after != before {
+		l.w.checkKept(c, before, after)
+	}
 	l.w.checkTransition(before, after)
 	l.w.checkShares(c.Key, before, after)
 	for i := range l.w.hosts {
 		l.w.after(l.r.exp(l.w.settings.replicate), func() { l.replicateTo(i) })
 	}
+}
+
+// lastOf returns a job as the log has it or, if it is gone, last had it. It returns nil if there was
+// no such job.
+func (l *replog) lastOf(id string) *control.Job {
+	for i := len(l.states) - 1; i >= 0 && control.IsJobID(id); i-- {
+		if job := l.states[i].Job(id); job != nil {
+			return job
+		}
+	}
+	return nil
 }
 
 // replicateTo gives node i the committed commands that it lacks, unless i is dead, under a lag

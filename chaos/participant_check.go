@@ -72,7 +72,7 @@ func (w *world) rerunReference(x *wanted) {
 
 // referenceOf returns the reference of a job.
 func (w *world) referenceOf(x *wanted) (*reference, error) {
-	if len(x.participants) > 0 {
+	if len(x.participants) > 0 || x.earlyEnd > 0 {
 		return &x.ownReference, nil
 	}
 	return w.references.of(x.program, x.trace)

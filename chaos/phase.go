@@ -186,7 +186,7 @@ func (w *world) snipeAt(job *control.Job, now phase) {
 	for _, a := range w.awaited {
 		if a.phase == now {
 			w.after(0, func() {
-				if now, ok := w.phase(w.log.last().Job(job.ID)); ok && now == a.phase {
+				if now, ok := w.phase(w.log.lastOf(job.ID)); ok && now == a.phase {
 					w.come(a)
 				}
 			})
@@ -200,7 +200,7 @@ func (w *world) snipeAt(job *control.Job, now phase) {
 		if s.phase != now || (s.fault.saved && !saved) || !w.shots.Bernoulli(0.4) {
 			continue
 		}
-		w.after(0, func() { w.shoot(s, w.log.last().Job(job.ID)) })
+		w.after(0, func() { w.shoot(s, w.log.lastOf(job.ID)) })
 	}
 }
 

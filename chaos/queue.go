@@ -82,7 +82,7 @@ func (w *world) checkTurns(before, after *control.State) {
 			w.turns.Passed++
 		}
 		if job.Cause != was.Cause {
-			w.checkCause(job, after.Job(job.By))
+			w.checkCause(job, w.log.lastOf(job.By))
 		}
 	}
 }
@@ -107,6 +107,9 @@ func (w *world) checkCause(job, next *control.Job) {
 	case control.OutOfTime:
 		w.turns.OutOfTime++
 		x.stopped = true
+		if x.isResumed {
+			w.fail("%s is out of time again, though it has got a new limit", job.ID)
+		}
 		if job.Spec.TimeLimit == 0 {
 			w.fail("%s is out of time, and has no limit", job.ID)
 		}

@@ -50,6 +50,8 @@ const (
 	streamStyle
 	streamAims
 	streamTeam
+	streamEnds
+	streamSequels
 )
 
 func newStream(seed uint64, subsystem sim.EntityID) *stream {
@@ -127,13 +129,16 @@ type settings struct {
 	jobs []jobSettings
 	// limits lists what the operator sets.
 	limits []limitChange
-	// keepsFailed makes the cluster keep failed jobs, and the user resume them.
-	keepsFailed bool
+	// keepEnded is how long the cluster keeps the jobs that end. With 0, the user leaves them alone.
+	keepEnded time.Duration
 	// participants gives every job that can start participants.
 	participants bool
 }
 
 type jobSettings struct {
+	// followsLoss submits the job before its time if a worker is lost.
+	followsLoss    bool
+	sequel         sequel
 	apart          []control.Apart
 	program        uint64
 	regions, nodes int

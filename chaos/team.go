@@ -47,7 +47,6 @@ func (s *settings) drawTeam(r *stream) {
 		j.apart, j.regions = nil, 0
 		j.study = team.Study{Model: j.study.Model, Runs: pick(r, 1, j.sweepRuns, 100_000)}
 	}
-	s.keepsFailed = true
 	for range pick(r, 0, 0, 1, 2, 4) {
 		s.limits = append(s.limits, drawLimits(r, pick(r, owners...), workers))
 	}
@@ -122,7 +121,7 @@ func (u *user) limited(c *team.SetLimits) {
 // exceeds a limit. A refused job is submitted again.
 func (u *user) submitted(x *wanted, answer control.Answered) {
 	w, limits := u.w, u.limits[x.owner]
-	if control.BundleMissing(answer.Error) { // another job with the same bundle has ended
+	if control.BundleMissing(answer.Error) { // another job with the same bundle is gone
 		w.after(0, func() { u.submit(x) })
 		return
 	}

@@ -34,6 +34,7 @@ func (w *world) isUntroubled() bool {
 // that the first job in the queue does not wait for jobs that should make way.
 func (w *world) watchNodes(every time.Duration) {
 	state := w.log.last()
+	w.wasWhole = w.wasWhole || (w.isCalm() && len(w.workersFor(new(control.Job))) >= w.settings.config.ExpectedNodes)
 	var moving []*control.Job
 	for _, job := range activeJobs(state) {
 		if w.isOnItsWay(job) {
@@ -88,7 +89,7 @@ func (w *world) couldStart(job *control.Job) bool {
 		return false
 	}
 	if !job.Away {
-		return len(w.workersFor(job)) >= job.Spec.Nodes
+		return len(w.workersFor(job)) >= w.awaitedNodes(job)
 	}
 	return job.Newest() == nil || w.readable(job, job.Newest())
 }

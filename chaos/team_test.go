@@ -131,7 +131,7 @@ func TestMutantsOfSharingAreCaught(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()
 	refs := newReferences()
-	for _, mutants := range []map[string]teamMutant{shareMutants(), turnMutants()} {
+	for _, mutants := range []map[string]teamMutant{shareMutants(), turnMutants(), endMutants()} {
 		for name, m := range mutants {
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()

@@ -53,6 +53,7 @@ func (w *world) checkStart(v view, key, id string, nodes []string) {
 	if job.Active() {
 		return
 	}
+	w.checkFormed(v, job)
 	least := min(w.user.of(job).least(), v.usable(job))
 	if need := job.Team.Need; need > 0 {
 		least = min(least, need) // a sweep has work for no more
@@ -67,7 +68,7 @@ func (w *world) checkStart(v view, key, id string, nodes []string) {
 			continue
 		}
 		t.passed = append(t.passed, other.ID)
-		if standsBefore(other, job) && other.Obstacle(v.nodes, 1) == "" && !w.fits(v, other, true) {
+		if standsBefore(other, job) && other.Obstacle(v.nodes, v.state.Team.Awaited(w.settings.config.ExpectedNodes)) == "" && !w.fits(v, other, true) {
 			t.owed = append(t.owed, other.ID)
 		}
 	}

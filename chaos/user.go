@@ -21,6 +21,10 @@ type user struct {
 	aims *stream
 	// steps is the random stream that decides when and how far a paused job is advanced.
 	steps *stream
+	// ends is the random stream that decides when the user acts on a job that has ended.
+	ends *stream
+	// keepFor is how long the user has asked the cluster to keep such jobs, or 0.
+	keepFor time.Duration
 	// limits holds each owner's limits, as the log has accepted them. It is never iterated.
 	limits map[string]team.Limits
 	// wanted lists the jobs that the user submits.
@@ -35,10 +39,9 @@ type wanted struct {
 	job string
 	// submitKey is the key of the command that submits the job.
 	submitKey string
-	// resumeKey is that of the command that resumes the job after a failure.
-	resumeKey string
-	stopped   bool
-	done      bool
+	afterEnd
+	stopped bool
+	done    bool
 	// endedAside is set if a SetAside, which checkSetAside has checked, has ended the job.
 	endedAside bool
 	// brakes counts the active faults that keep the job paused.
@@ -56,7 +59,8 @@ type wanted struct {
 	swept int
 
 	participants []*participant
-	// ownReference is the reference of a job with participants, which shares none with other seeds.
+	// ownReference is the reference of a job with participants or an early end, which shares none
+	// with other seeds.
 	ownReference reference
 	// rolledAt is the time before which the log has agreed to forget the inputs.
 	rolledAt sim.Time
@@ -70,6 +74,7 @@ func newUser(w *world, seed uint64) *user {
 	u := &user{w: w, r: newStream(seed, streamUser), steps: newStream(seed, streamSteps)}
 	u.limits = map[string]team.Limits{}
 	u.aims = newStream(seed, streamAims)
+	u.ends = newStream(seed, streamSequels)
 	for _, j := range w.settings.jobs {
 		x := &wanted{jobSettings: j, spec: jobSpec{j.program, j.trace}, heldAt: map[sim.Time]bool{}}
 		x.heard = square[time.Duration](len(w.hosts))
@@ -81,7 +86,11 @@ func newUser(w *world, seed uint64) *user {
 func (u *user) begin() {
 	r := newStream(u.w.seed, streamParticipants)
 	for _, x := range u.wanted {
-		u.w.at(x.at, func() { u.submit(x) })
+		u.w.at(x.at, func() {
+			if x.submitKey == "" {
+				u.submit(x)
+			}
+		})
 		if u.w.settings.participants && x.nodes != tooManyNodes && !x.isSweep() {
 			u.w.drawParticipants(r, x)
 		}
@@ -89,8 +98,8 @@ func (u *user) begin() {
 	for _, c := range u.w.settings.limits {
 		u.w.at(c.at, func() { u.setLimits(c.SetLimits) })
 	}
-	if u.w.settings.keepsFailed {
-		u.keepFailedJobs()
+	if u.w.settings.keepEnded > 0 {
+		u.keepEndedJobs()
 	}
 	u.w.startRollOvers()
 	u.w.after(0, u.poll)
@@ -101,6 +110,8 @@ func (u *user) begin() {
 func (u *user) poll() {
 	u.tendQueue()
 	u.tendLimits()
+	u.tendEnded()
+	u.submitAfterLoss()
 	for _, job := range u.w.log.last().Jobs {
 		x := u.of(job)
 		if x.isSweep() {
@@ -128,10 +139,10 @@ func (u *user) submit(x *wanted) {
 	x.job = ""
 	x.submitKey = u.ask(control.Command{Submit: &control.Submit{
 		Name: "chaos", Bundle: stored.Hash(x.spec.bundle()), Pace: x.pace, Apart: x.apart,
-		User: x.owner, Team: team.Request{MaxNodes: x.maxNodes, Study: x.study},
+		User: x.owner, Team: team.Request{MaxNodes: x.maxNodes, Study: x.study}, Closing: x.sequel == extends,
 		Spec: control.Spec{
 			Regions: x.regions, Nodes: x.nodes, Checkpoints: x.checkpoints, Balance: x.balance, Priority: x.priority, TimeLimit: x.timeLimit.Milliseconds(),
-			Participants: x.terms(), Sync: u.w.settings.synchronization.String(), Sweep: x.isSweep(),
+			Participants: x.terms(), Sync: u.w.settings.synchronization.String(), Sweep: x.isSweep(), End: endText(x.earlyEnd),
 		},
 	}}, x.spec.bundle())
 }
@@ -139,10 +150,14 @@ func (u *user) submit(x *wanted) {
 // ask proposes a command and returns its key at once. Retries are scheduled until the command is in
 // the log. For a submission, an attempt uploads the bundle instead if the log does not hold it.
 func (u *user) ask(c control.Command, bundle []byte) string {
-	u.keys++
-	c.Key = fmt.Sprintf("user/%d", u.keys)
+	c.Key = u.nextKey()
 	u.try(c, bundle)
 	return c.Key
+}
+
+func (u *user) nextKey() string {
+	u.keys++
+	return fmt.Sprintf("user/%d", u.keys)
 }
 
 func (u *user) try(c control.Command, bundle []byte) {
@@ -150,8 +165,7 @@ func (u *user) try(c control.Command, bundle []byte) {
 		return
 	}
 	if c.Submit != nil && u.w.log.last().Bundle(c.Submit.Bundle) == nil {
-		u.keys++
-		u.w.log.user(control.Command{Key: fmt.Sprintf("user/%d", u.keys), Upload: &control.Upload{Hash: c.Submit.Bundle, Size: len(bundle), Data: bundle}})
+		u.w.log.user(control.Command{Key: u.nextKey(), Upload: &control.Upload{Hash: c.Submit.Bundle, Size: len(bundle), Data: bundle}})
 	} else {
 		u.w.log.user(c)
 	}

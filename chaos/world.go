@@ -39,6 +39,8 @@ type world struct {
 
 	// begunFaults and activeFaults count the faults so far and at present, except those of users.
 	begunFaults, activeFaults int
+	// wasWhole is set once all expected nodes have been steady together.
+	wasWhole bool
 	// disturbedAt is when such a fault last began or ended, or the leader last changed.
 	disturbedAt time.Duration
 

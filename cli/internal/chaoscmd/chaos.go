@@ -212,8 +212,9 @@ func Print(e *command.Env, r *chaos.Report, first uint64, asJSON bool) error {
 func printShares(b *strings.Builder, s tally.Shares) {
 	fmt.Fprintf(b, "%d jobs started beside others, and %d went on while another rolled back; jobs grew %d times and shrank %d times\n",
 		s.Overlapped, s.Spared, s.Grew, s.Shrank)
-	fmt.Fprintf(b, "%d jobs passed one that waited for nodes, and %d made way for it; %d sweeps got nodes; %d failed jobs were resumed\n",
-		s.Passed, s.GaveWay, s.Sweeps, s.Resumed)
+	fmt.Fprintf(b, "%d jobs passed one that waited for nodes, and %d made way for it; %d sweeps got nodes\n", s.Passed, s.GaveWay, s.Sweeps)
+	fmt.Fprintf(b, "%d ended jobs were resumed (%d to a later end), %d deleted and %d expired; %d starts lacked an expected node\n",
+		s.Resumed, s.Extended, s.Deleted, s.Expired, s.Shorthanded)
 	fmt.Fprintf(b, "%d submissions exceeded a limit; %d limits were set below what their owner had\n", s.Refused, s.Lowered)
 }
 

@@ -21,15 +21,21 @@ type Shares struct {
 	Lowered uint64 `json:"lowered"`
 	// Sweeps counts the times that a sweep got nodes.
 	Sweeps uint64 `json:"sweeps"`
-	// Resumed counts the failed jobs that returned to the queue.
-	Resumed uint64 `json:"resumed"`
+	// Resumed counts the ended jobs that returned to the queue, and Extended those with a later end.
+	Resumed  uint64 `json:"resumed"`
+	Extended uint64 `json:"extended"`
+	// Deleted and Expired count the ended jobs that were removed.
+	Deleted uint64 `json:"deleted"`
+	Expired uint64 `json:"expired"`
+	// Shorthanded counts the decisions to start a job while the cluster lacked an expected node.
+	Shorthanded uint64 `json:"shorthanded"`
 }
 
 // All returns the counts.
 func (s *Shares) All() []*uint64 {
 	return []*uint64{
 		&s.Overlapped, &s.Grew, &s.Shrank, &s.Passed, &s.GaveWay, &s.Spared, &s.Refused, &s.Lowered,
-		&s.Sweeps, &s.Resumed,
+		&s.Sweeps, &s.Resumed, &s.Extended, &s.Deleted, &s.Expired, &s.Shorthanded,
 	}
 }
 
