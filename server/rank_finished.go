@@ -35,7 +35,7 @@ func takesCheckpoints(spec control.Spec) bool {
 // awaitClosing waits until the job's closing checkpoint is in the archive, since the end of the job
 // removes what the copy needs. It gives up once a copy has failed.
 func (e *executorHost) awaitClosing(s *task) {
-	if !e.takesClosing || e.readLog(s.ctx) != nil {
+	if !(e.takesClosing || s.job.Closing) || e.archive == nil || e.readLog(s.ctx) != nil {
 		return
 	}
 	ctx, cancel := context.WithTimeout(s.ctx, e.archive.times.Copy)

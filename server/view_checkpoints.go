@@ -7,6 +7,7 @@ import (
 
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/view"
@@ -19,11 +20,14 @@ const maxChunkBytesPerResponse = 8 << 20
 // checkpoints is view.Source.Checkpoints.
 func (j *liveJob) checkpoints(context.Context) (list []view.Checkpoint, _ error) {
 	job, _, _ := j.job()
-	// The nodes remove the checkpoints of an ended job, but the parent of a local run keeps them.
-	if job == nil || (job.Phase.Ended() && j.node.config.Parent == nil) {
+	// The parent of a local run keeps the checkpoints that its nodes remove.
+	if job == nil || (!hasCopies(job) && j.node.config.Parent == nil) {
 		return nil, nil
 	}
 	for _, c := range job.Checkpoints {
+		if job.Closing && c.At == lbts.ClosingTime(finalProgress(job).End) {
+			continue // a replay from the closing checkpoint would show no rows or tracks
+		}
 		list = append(list, view.Checkpoint{Number: c.Number, At: c.At, Read: func(ctx context.Context, restore func(*node.Restore, []byte) error) error {
 			return j.read(ctx, &c, restore)
 		}})

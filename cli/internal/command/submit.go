@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -43,7 +44,8 @@ A scenario with a sweep section, or any with --replications, --vary or --fork, i
 share its runs, and the results are those of the sweep command. --once submits a single run instead.
 
 With --from NAME, resumes a run from the cluster's archive instead, on any number of nodes and regions. It uses
-the newest checkpoint, or the one selected with NAME@NUMBER; simnode archives lists the runs.
+the newest checkpoint, or the one selected with NAME@NUMBER; simnode archives lists the runs. With a
+later --end, a finished run continues too.
 
 Results do not depend on nodes, regions, workers or checkpoints. A job that loses a node resumes on the
 remaining nodes from its last checkpoint, or from the beginning if it has none.
@@ -58,7 +60,7 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 	f.addRecord(cmd)
 	addAgentShorthands(flags)
 	flags.Var(&f.regions, "regions", "number of regions (default: two per worker; 1 with zero lookahead or in a sweep)")
-	flags.Var(&f.nodes, "nodes", "least number of nodes for the job (default 1, once the cluster has its expected size)")
+	flags.Var(&f.nodes, "nodes", "least number of nodes for the job (default 1, once the cluster has had its expected size)")
 	flags.Var(&maxNodes, "max-nodes", "greatest number of nodes for the job (default: as many as pay)")
 	flags.Var(&f.workers, "workers", "number of regions, or runs of a sweep, each node runs in parallel (default: its number of CPUs)")
 	f.addTuning(flags, defaultOfSubmit)
@@ -187,11 +189,8 @@ func submitted(cmd *cobra.Command, args []string) error {
 	if len(args) > 0 {
 		return fmt.Errorf("specify either a scenario (%q) or --from, not both", args[0])
 	}
-	if flags.Changed("end") {
-		return errors.New("--end cannot be used with --from: the run keeps its original settings; " +
-			"for another end, use resume ARCHIVE/RUN --data DIR --end TIME")
-	}
 	fixed := append(setting.NamesWith(setting.ChangesOutput), "inputs", "agents", "agent-sample", "set")
+	fixed = slices.DeleteFunc(fixed, func(name string) bool { return name == "end" })
 	if name := FirstGiven(flags, fixed...); name != "" {
 		return fmt.Errorf("--%s cannot be used with --from: the run keeps its original settings", name)
 	}
