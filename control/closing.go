@@ -15,13 +15,13 @@ func (r *run) closingTime() sim.Time {
 	return at
 }
 
-// awaitsClosing reports whether the end must wait for the closing checkpoint, or that of a stop, to
-// be committed or abandoned.
-func (r *run) awaitsClosing() bool {
+// awaitsCommit reports whether the end must wait for a checkpoint to be committed or abandoned: that
+// of a stop, the closing one, or the last one by simulated time.
+func (r *run) awaitsCommit() bool {
 	if r.stopping {
 		return r.checkpoints.atStop && r.checkpoints.open != nil
 	}
-	return r.checkpoints.closing && r.checkpoints.open != nil
+	return (r.checkpoints.closing || r.takesEvery()) && r.checkpoints.open != nil
 }
 
 // scheduleStopCheckpoint is scheduleCheckpoint for a run that is stopping. Its last cut saves it at

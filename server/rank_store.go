@@ -50,6 +50,8 @@ type ending struct {
 	// Final is set if the run is complete. Any other ending applies only to its cluster, so that
 	// the run can be tried again.
 	Final bool `json:"final,omitempty"`
+	// Cluster is the ID of the cluster that has written the ending, if that is known.
+	Cluster string `json:"cluster,omitempty"`
 	// Summary is the run summary in JSON. It is empty if Failure is set.
 	Summary string `json:"summary,omitempty"`
 	// Out is the location of the result files.
@@ -59,9 +61,6 @@ type ending struct {
 	Diagnosis diagnosis.Diagnosis `json:"diagnosis,omitzero"`
 	// Sample identifies the program. It is nil in endings that earlier releases wrote.
 	Sample *spotcheck.Sample `json:"sample,omitempty"`
-	// Author describes the program that has computed the results anew, if one has. Clients on
-	// Kubernetes compare themselves with it.
-	Author *spotcheck.Sample `json:"author,omitempty"`
 }
 
 func (e *ending) summary() (*summary.Summary, error) {
@@ -103,7 +102,12 @@ type rankStore struct {
 	given scenario.Identity
 	// settings are those of given.
 	settings saved.Settings
-	// matched holds the other hashes under which the run has been found.
+	model    sim.Model
+	// resume is set if the user has asked for the work of another program.
+	resume bool
+	// programs says whose work counts, if the model is a user's.
+	programs attempts.Programs
+	// matched holds the other hashes under which the run has been found; see endsEarlier.
 	matched sync.Map
 	// until is the scenario's end time.
 	until sim.Time
@@ -116,7 +120,7 @@ type rankStore struct {
 
 // openRankStore opens the archive. It checks that the archive and the output are usable, so that a
 // problem shows before the run and not at its end.
-func openRankStore(ctx context.Context, c Config, p *plan.Plan, out string) (*rankStore, error) {
+func openRankStore(ctx context.Context, c Config, p *plan.Plan, out string, resume bool) (*rankStore, error) {
 	for _, where := range []string{c.Archive, out} {
 		if err := checkWritable(ctx, where, c.Name); err != nil {
 			return nil, &RankError{err}
@@ -129,9 +133,12 @@ func openRankStore(ctx context.Context, c Config, p *plan.Plan, out string) (*ra
 	s := &rankStore{
 		Archive: a, log: c.logger(), name: c.Name, given: p.Identity(c.Models),
 		settings: p.Saved(saved.Policy{}).Settings, until: p.Program.End,
-		attempt: attempts.FromContext(ctx),
+		model: p.Program.Model, resume: resume, attempt: attempts.FromContext(ctx),
 	}
-	if _, err = s.ending(ctx, ""); err == nil {
+	if err = s.choosePrograms(ctx); err == nil {
+		_, err = s.ending(ctx, "")
+	}
+	if err == nil {
 		_, err = s.runs(ctx)
 	}
 	if err == nil {
@@ -170,14 +177,22 @@ func checkWritable(ctx context.Context, where, name string) error {
 	})
 }
 
-// key returns the key prefix of this run's jobs.
-func (s *rankStore) key() string { return rankKey + s.given.Hash + "/" }
+// key returns the key prefix of this run's jobs. It names the program, unless others may take part.
+func (s *rankStore) key() string {
+	if s.hasUsersModel() && !s.resume {
+		return rankKey + s.given.Hash + "-" + s.programs.Latest[0] + "/"
+	}
+	return rankKey + s.given.Hash + "/"
+}
 
 func (s *rankStore) isOwn(job *control.Job) bool { return strings.HasPrefix(job.Key, s.key()) }
 
 func (s *rankStore) otherRun(how string) error {
-	return usage.Errorf("%s contains a run with %s: use the original settings, or %w", s, how,
-		diagnosis.OtherArchive.As("another --archive (on Kubernetes, another --name, or k8s run --fresh to start over)"))
+	return usage.Errorf("%s contains a run with %s: use the original settings, or %w", s, how, otherArchive())
+}
+
+func otherArchive() error {
+	return diagnosis.OtherArchive.As("another --archive (on Kubernetes, another --name, or k8s run --fresh to start over)")
 }
 
 // callWithShortTimeout calls f with the timeout for archive calls that transfer little data.
@@ -186,15 +201,49 @@ func callWithShortTimeout(ctx context.Context, f func(context.Context) error) er
 	return err
 }
 
-// ending returns the run's final ending, or else the ending of the given cluster, or else nil.
-func (s *rankStore) ending(ctx context.Context, cluster string) (*ending, error) {
+// ending returns the run's final ending, or else the ending of the rank's own cluster, or else nil.
+// own is "" if the rank has no cluster.
+func (s *rankStore) ending(ctx context.Context, own string) (*ending, error) {
+	e, err := s.readEnding(ctx, finished)
+	if err != nil {
+		return nil, err
+	}
+	if e != nil && own != "" && e.Cluster == own {
+		return e, nil
+	}
+	if e != nil && !s.isAside(e.Sample) {
+		if err := s.matchEnding(ctx, e); err != nil {
+			return nil, err
+		}
+		if !s.endsEarlier(e.Hash) {
+			return e, nil
+		}
+	}
+	return s.readEnding(ctx, own) // It has no results to protect, and a corrected scenario may follow.
+}
+
+// endingOfRival is ending for another cluster, which may be another program's.
+func (s *rankStore) endingOfRival(ctx context.Context, cluster string) (*ending, error) {
+	if e, err := s.ending(ctx, ""); e != nil || err != nil {
+		return e, err
+	}
+	e, err := s.readEnding(ctx, cluster)
+	if e == nil || s.isAside(e.Sample) {
+		return nil, err
+	}
+	return e, nil
+}
+
+// readEnding returns the ending of the given name, or nil if there is none.
+func (s *rankStore) readEnding(ctx context.Context, name string) (*ending, error) {
+	if name == "" {
+		return nil, nil
+	}
 	var data bytes.Buffer
 	err := callWithShortTimeout(ctx, func(ctx context.Context) error {
 		all, err := s.List(ctx, endingsDir)
-		for _, name := range []string{finished, cluster} {
-			if _, ok := all[name]; ok {
-				return s.Get(ctx, endingsDir+"/"+name, &data)
-			}
+		if _, ok := all[name]; ok {
+			return s.Get(ctx, endingsDir+"/"+name, &data)
 		}
 		return err
 	})
@@ -205,18 +254,23 @@ func (s *rankStore) ending(ctx context.Context, cluster string) (*ending, error)
 	if err := stored.Unseal(endingHeader, data.Bytes(), e); err != nil {
 		return nil, usage.Errorf("a file in %s/%s is damaged: %v; remove it to repeat the end of the run", s, endingsDir, err)
 	}
-	if !e.Final { // it has no results to protect, and a corrected scenario may follow
-		return e, nil
-	}
-	if err := s.matchEnding(ctx, e); err != nil {
-		return nil, err
-	}
 	return e, nil
+}
+
+// reopen removes a final ending that does not count for this rank, so that the archive no longer
+// passes for finished. The result files stay until new ones replace them.
+func (s *rankStore) reopen(ctx context.Context) error {
+	stale, err := s.readEnding(ctx, finished)
+	if stale == nil || (!s.isAside(stale.Sample) && !s.endsEarlier(stale.Hash)) {
+		return err
+	}
+	return callWithShortTimeout(ctx, func(ctx context.Context) error { return s.Delete(ctx, endingsDir+"/"+finished) })
 }
 
 func (s *rankStore) end(ctx context.Context, cluster string, e *ending) error {
 	e.Hash = s.given.Hash
 	e.Sample = s.sample
+	e.Cluster = cluster
 	if e.Final {
 		cluster = finished
 		e.Run = &s.settings
@@ -233,8 +287,8 @@ func (s *rankStore) end(ctx context.Context, cluster string, e *ending) error {
 	})
 }
 
-// runs returns the archived runs by name. It fails unless all have this scenario and recording
-// level.
+// runs returns the archived runs by name, except those that are set aside. It fails unless all have
+// this scenario and recording level.
 func (s *rankStore) runs(ctx context.Context) (map[string]*archive.Archive, error) {
 	names, err := s.Names(ctx)
 	if err != nil {
@@ -254,6 +308,15 @@ func (s *rankStore) runs(ctx context.Context) (map[string]*archive.Archive, erro
 		if err != nil {
 			return nil, usage.Wrap(err)
 		}
+		if s.hasUsersModel() && settings.Model == s.model.Name {
+			sample, err := newestSample(ctx, a)
+			if err != nil {
+				return nil, err
+			}
+			if sample == nil || s.isAside(sample) {
+				continue
+			}
+		}
 		if err := s.match(ctx, &settings, a.Bundle); err != nil {
 			return nil, err
 		}
@@ -267,8 +330,8 @@ func (s *rankStore) runs(ctx context.Context) (map[string]*archive.Archive, erro
 
 // newest returns RUN@NUMBER and the manifest of the checkpoint with the latest simulated time
 // before the scenario's end, or "" and nil. It skips damaged checkpoints, and any that a job in
-// jobs found unreadable.
-func (s *rankStore) newest(ctx context.Context, jobs []*control.Job) (from string, best *checkpoint.Manifest, err error) {
+// jobs found unreadable. Unless end is nil, the checkpoint is one that has led to that ending.
+func (s *rankStore) newest(ctx context.Context, jobs []*control.Job, end *ending) (from string, best *checkpoint.Manifest, err error) {
 	runs, err := s.runs(ctx)
 	if err != nil {
 		return "", nil, err
@@ -282,6 +345,9 @@ func (s *rankStore) newest(ctx context.Context, jobs []*control.Job) (from strin
 		}
 		for _, c := range list {
 			m := c.Manifest
+			if end != nil && !s.hasLedTo(m, end) {
+				continue
+			}
 			unreadable := slices.ContainsFunc(jobs, func(j *control.Job) bool {
 				return j.Unreadable && j.From != nil && j.From.Run == name && j.From.Checkpoint.Number == m.Number
 			})
@@ -291,6 +357,15 @@ func (s *rankStore) newest(ctx context.Context, jobs []*control.Job) (from strin
 		}
 	}
 	return from, best, nil
+}
+
+// hasLedTo reports whether a checkpoint has the end and one of the programs of a final ending.
+func (s *rankStore) hasLedTo(m *checkpoint.Manifest, e *ending) bool {
+	isAuthor := func(b spotcheck.Build) bool { return b.Hash == saved.PointOf(m).Sample.Build }
+	if s.hasUsersModel() && e.Sample != nil && !slices.ContainsFunc(e.Sample.Builds(), isAuthor) {
+		return false
+	}
+	return !s.endsEarlier(m.Scenario)
 }
 
 // prune removes the runs that earlier clusters named state.Cluster have archived, except the run in

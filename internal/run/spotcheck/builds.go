@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/version"
+	"github.com/simnode/simnode/internal/recovery/arithmetic"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )
@@ -32,23 +33,54 @@ func (b Build) String() string {
 	return "the build of an earlier release"
 }
 
+// programName is String, but gives all builds of this program the name of the running one.
+func (b Build) programName() string {
+	if version.IsThisProgram(b.Hash) {
+		b = ThisBuild()
+	}
+	return b.String()
+}
+
 // BuildsWarning returns the warning for results that several builds have computed, or that another
 // build has requested. It returns "" if all builds have the same name. requester may be nil.
 func BuildsWarning(computed []Build, requester *Build) string {
 	var names []string
 	for _, b := range computed {
-		names = append(names, b.String())
+		names = append(names, b.programName())
 	}
 	slices.Sort(names)
 	names = slices.Compact(names)
 	text := "these results were computed by " + strings.Join(names, " and ")
-	if requester != nil && len(names) > 0 && !slices.Contains(names, requester.String()) {
+	if requester != nil && len(names) > 0 && !slices.Contains(names, requester.programName()) {
 		text += fmt.Sprintf(", but requested by %v", requester)
 	} else if len(names) < 2 {
 		return ""
 	}
 	return text + ", and a spot check cannot show that these programs have the same model: if the " +
 		"model was edited, start over with one build"
+}
+
+// Headline returns the first line for results of model m that another program than the requester
+// has computed, at least in part. It returns "" for a built-in model, or if requester is nil.
+func Headline(m sim.Model, computed []Build, requester *Build) string {
+	if requester == nil || arithmetic.IsBuiltIn(m) {
+		return ""
+	}
+	var others []string
+	extent := ""
+	for _, b := range computed {
+		if b.programName() == requester.programName() {
+			extent = " partly"
+		} else {
+			others = append(others, b.programName())
+		}
+	}
+	if len(others) == 0 {
+		return ""
+	}
+	slices.Sort(others)
+	return fmt.Sprintf("These results are%s from another program (%s) than the one that asked for them (%v).",
+		extent, strings.Join(slices.Compact(others), " and "), requester)
 }
 
 // Builds returns the builds that have computed the run. The build that took the sample is last.
