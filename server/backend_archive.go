@@ -11,7 +11,6 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/setting"
 	"github.com/simnode/simnode/saved"
@@ -183,8 +182,8 @@ func pickCheckpoint(ctx context.Context, a *archive.Archive, name string, number
 	}
 }
 
-// checkResumable returns an error unless sc can continue the archived run and ends after the
-// checkpoint that it resumes from. It returns nil if from is nil, since nothing is resumed.
+// checkResumable returns an error unless sc can continue the archived run. It returns nil if from
+// is nil, since nothing is resumed.
 func checkResumable(sc *scenario.Scenario, from *control.Origin, run scenario.Identity) error {
 	if from == nil {
 		return nil
@@ -192,9 +191,6 @@ func checkResumable(sc *scenario.Scenario, from *control.Origin, run scenario.Id
 	run.Hash = cmp.Or(run.Hash, hex.EncodeToString(sc.Hash[:]))
 	if err := sc.CheckStored(run); err != nil {
 		return api.Errorf(api.Conflict, "archived run %s: %v: resume with the program that started it", from.Run, err)
-	}
-	if from.Checkpoint.At >= sc.Program.End {
-		return api.Errorf(api.Conflict, "checkpoint %d of run %s is at %v, but the run ends at %v: choose an older one", from.Checkpoint.Number, from.Run, spoken.Time(from.Checkpoint.At), sc.Program.End)
 	}
 	return nil
 }

@@ -38,8 +38,10 @@ type checked struct {
 	// Refusal is nil if the submission has passed.
 	Refusal *api.Error
 	// Job has what follows from the scenario and the client. Only a sweep has its Name.
-	Job                       control.Submit
-	MayStretch, WantsGovernor bool
+	Job control.Submit
+	// Run and the next three fields describe the plan of a run.
+	Run                                     runFacts
+	MayStretch, WantsGovernor, TakesClosing bool
 	// Warnings are for the node's log.
 	Warnings []string
 }
@@ -126,6 +128,8 @@ func (c *check) ofRun(ctx context.Context, bundle []byte, unpacker plan.Unpacker
 		out.Job.Team.Study = studyOf(p, api.Submission{Bundle: bundle, Spec: c.Spec})
 		out.MayStretch = p.Program.Declared().Stretch.Most() > 1
 		out.WantsGovernor = p.WantsGovernor()
+		out.TakesClosing = p.TakesClosing()
+		out.Run = factsOf(p)
 		known := len(p.Scenario.Warnings)
 		if err := checkResumable(p.Scenario, c.From, c.Archived.Identity(bundle)); err != nil {
 			return err

@@ -8,6 +8,7 @@ import (
 
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/view"
@@ -27,11 +28,14 @@ func (j *liveJob) checkpoints(context.Context) ([]view.Checkpoint, error) {
 // storedCheckpoints returns the checkpoints of the job that can be read.
 func (j *liveJob) storedCheckpoints() []control.Checkpoint {
 	job, _, _ := j.job()
-	// The nodes remove the checkpoints of an ended job, but the parent of a local run keeps them.
-	if job == nil || (job.Phase.Ended() && j.node.config.Parent == nil) {
+	// The parent of a local run keeps the checkpoints that its nodes remove.
+	if job == nil || (!hasCopies(job) && j.node.config.Parent == nil) {
 		return nil
 	}
-	return job.Checkpoints
+	// A replay from the closing checkpoint would show no rows or tracks.
+	return slices.DeleteFunc(slices.Clone(job.Checkpoints), func(c control.Checkpoint) bool {
+		return job.Closing && c.At == lbts.ClosingTime(finalProgress(job).End)
+	})
 }
 
 // checkpointReader reads the checkpoints of a job for its view.
