@@ -15,10 +15,25 @@ func (r *run) closingTime() sim.Time {
 	return at
 }
 
-// awaitsCommit reports whether the end must wait for the closing checkpoint, or the last one by
-// simulated time, to be committed or abandoned.
+// awaitsCommit reports whether the end must wait for a checkpoint to be committed or abandoned: that
+// of a stop, the closing one, or the last one by simulated time.
 func (r *run) awaitsCommit() bool {
-	return (r.checkpoints.closing || r.takesEvery()) && r.checkpoints.open != nil && !r.stopping
+	if r.stopping {
+		return r.checkpoints.atStop && r.checkpoints.open != nil
+	}
+	return (r.checkpoints.closing || r.takesEvery()) && r.checkpoints.open != nil
+}
+
+// scheduleStopCheckpoint is scheduleCheckpoint for a run that is stopping. Its last cut saves it at
+// the time that it has reached, unless checkpoints cannot be stored at present.
+func (c *conductor) scheduleStopCheckpoint(floor sim.Time) {
+	r := c.run
+	s := &r.checkpoints
+	hasNewWork := floor > r.cutAt && floor < r.shape.End && !s.savedStop
+	s.due = s.atStop && hasNewWork && s.open == nil && !s.failing && r.failure == nil
+	if s.due && !r.numberReserved() {
+		c.reserveNumber()
+	}
 }
 
 // A checkpoint must lie before the end of its run. A run is therefore granted its last instant only

@@ -435,7 +435,7 @@ func (c *conductor) advanceSteps() {
 				c.ask()
 			}
 		case stepRecovering:
-			c.recoverRun()
+			c.recover(r.job, &r.rollback, c.absent)
 		case stepSettling:
 			if r.all(func(m *member) bool { return m.full != nil }) {
 				c.startSolver()
@@ -537,7 +537,8 @@ func (c *conductor) startSolver() {
 		return
 	}
 	r.startSync()
-	r.checkpoints.closing = c.cfg.Closing
+	r.checkpoints.closing = c.cfg.Closing || r.job.Closing
+	r.checkpoints.atStop = !c.cfg.Disposable && len(r.job.Spec.Participants) == 0
 	for i := range r.members {
 		c.probeLink(i)
 	}

@@ -25,13 +25,14 @@ import (
 	"github.com/simnode/simnode/internal/base/filelock"
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/run/crash"
 	"github.com/simnode/simnode/nodeloop"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/server/internal/settings"
 )
 
 // Protocol is the version of the protocol between nodes. Nodes with another version are refused.
-const Protocol = 20
+const Protocol = 21
 
 // Node is a node of a cluster. Its methods may be called from any goroutine.
 type Node struct {
@@ -40,6 +41,8 @@ type Node struct {
 	logLines *logBuffer
 	store    store
 	held     *filelock.Lock
+	// monitor is nil unless Config.Monitor is set.
+	monitor *crash.Link
 	// tableCopies serializes the changes to tablesDir.
 	tableCopies sync.Mutex
 
@@ -67,7 +70,7 @@ type Node struct {
 	currentWorkers currentWorkers
 	views          views
 	gates          gates
-	bundles        bundles
+	ended          endedJobs
 	// adopting is held while results are copied from another node.
 	adopting sync.Mutex
 	// unwatch stops watchDisk.
@@ -89,6 +92,9 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 	n.log = slog.New(&bufferHandler{logLines: n.logLines, level: c.Level, also: c.Log})
 	for _, warning := range c.warnings {
 		n.log.Warn(warning.Error())
+	}
+	if c.Monitor != nil {
+		n.monitor = c.Monitor.Link
 	}
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	if err := n.open(); err != nil {
@@ -116,7 +122,7 @@ func (n *Node) open() error {
 		}
 	}
 	n.held = filelock.New(filepath.Join(n.config.Dir, ".lock"))
-	mine, err := n.held.TryLock()
+	mine, err := n.lockData()
 	if err != nil {
 		return fmt.Errorf("the data directory cannot be locked: %w", err)
 	}
@@ -155,6 +161,7 @@ func (n *Node) startComponents(ctx context.Context) error {
 		models:    c.Models,
 		frames:    &n.frames,
 		lastFault: c.lastFault,
+		monitor:   n.monitor,
 		self:      c.Name,
 		workers:   c.Workers,
 		capacity:  max(c.Capacity, 0),
@@ -191,6 +198,7 @@ func (n *Node) startComponents(ctx context.Context) error {
 	c.OrderFor = cmp.Or(c.OrderFor, 30*time.Second)
 	c.Control.ExpectedNodes = cmp.Or(c.Control.ExpectedNodes, c.JobNodes)
 	c.Control.Disposable = c.Control.Disposable || c.disposable != nil || c.Parent != nil
+	n.exec.disposable = c.Control.Disposable
 	c.Control.LostAfter = cmp.Or(c.Control.LostAfter, lostAfter)
 	if c.Parent != nil {
 		c.Control.Closing = c.Parent.Closing
@@ -202,7 +210,6 @@ func (n *Node) startComponents(ctx context.Context) error {
 		n.exec.journals.update(s)
 		n.loop.put(control.Applied{State: s})
 		n.gates.follow()
-		n.bundles.remember(s)
 	})
 	n.exec.bundle = n.bundle
 	n.history = startHistory(n)
@@ -232,7 +239,7 @@ func (n *Node) startComponents(ctx context.Context) error {
 	}
 	n.group.Go(n.propose)
 	n.group.Go(n.tidy)
-	n.group.Go(n.expireFailed)
+	n.group.Go(n.expireEnded)
 	n.group.Go(n.exec.copies.tend)
 	n.group.Go(n.watchModels)
 	n.group.Go(n.watchMemory)
@@ -343,7 +350,7 @@ func (n *Node) apiConfig() api.Config {
 
 // lead is called when this node becomes the leader.
 func (n *Node) lead(term uint64) {
-	if setting := n.keepFailed(n.machine.state.Load()); setting != nil { // before any job can fail
+	if setting := n.keepEnded(n.machine.state.Load()); setting != nil { // before any job can end
 		n.commandQueue.put(control.Command{Key: rand.Text(), Team: setting})
 	}
 	n.loop.put(control.Lead{Term: term})
