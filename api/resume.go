@@ -22,7 +22,8 @@ type Resumption struct {
 // resumer is a Backend that can resume a job that has ended, or with other settings.
 type resumer interface {
 	// Resume returns the reason why the job gives up its checkpoints and starts again, or "".
-	Resume(ctx context.Context, job string, with Resumption) (afresh string, err error)
+	// isOwner is set if the caller is the job's owner or an administrator.
+	Resume(ctx context.Context, job string, with Resumption, isOwner bool) (afresh string, err error)
 }
 
 func (c calls) Resume(
@@ -38,7 +39,10 @@ func (c calls) Resume(
 	}
 	b, canChange := c.config.Backend.(resumer)
 	isHalted := j.Phase.Ended() || j.Phase == control.Paused || j.Phase == control.Suspended
+	isOwner := callerOf(ctx).owns(j)
 	switch {
+	case j.Cause == control.OtherProgram && !isOwner:
+		return nil, wireError(Errorf(Forbidden, "%s would continue with another program, and %s", j.ID, lockText(j)))
 	case with == (Resumption{}) && !(canChange && isHalted):
 		return answer(&pb.ResumeResponse{}, c.move(ctx, j.ID, control.Running))
 	case !canChange:
@@ -48,7 +52,7 @@ func (c calls) Resume(
 		return nil, wireError(Errorf(Conflict, "%s is %s, and keeps its settings meanwhile: "+
 			"simnode suspend %[1]s or simnode stop %[1]s first", j.ID, j.Status()))
 	}
-	afresh, err := b.Resume(ctx, j.ID, with)
+	afresh, err := b.Resume(ctx, j.ID, with, isOwner)
 	return answer(&pb.ResumeResponse{Applied: true, Afresh: afresh}, c.clientError("Resume", err))
 }
 

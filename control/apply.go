@@ -242,7 +242,7 @@ func (s *State) submit(cmd *Command) (string, error) {
 	j := &Job{
 		ID: fmt.Sprintf("job-%d", s.NextJob), Name: c.Name, User: c.User, Key: c.Key, Bundle: c.Bundle, Spec: c.Spec,
 		MostRegions: c.MostRegions, Apart: c.Apart, Pace: c.Pace, Submitted: cmd.At, Phase: Initialising, Client: c.Client,
-		Written: c.Written, Closing: c.Closing,
+		Written: c.Written, Closing: c.Closing, Programs: c.Programs,
 	}
 	j.Team = team.Job{Request: c.Team, OwnerUse: s.Team.Usage.Owners[c.User]}
 	if err := s.admit(j); err != nil {
@@ -440,6 +440,7 @@ func (c *Submit) check() error {
 		checkText("job key", c.Key, 0, MaxKey),
 		checkText("user name", c.User, 0, MaxUser),
 		checkText("client description", c.Client, 0, maxText),
+		checkPrograms(c.Programs),
 	); err != nil {
 		return err
 	}

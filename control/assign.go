@@ -26,7 +26,7 @@ func ableOf(nodes []Node) []Node {
 
 // usableOf returns the nodes that can own regions of the job together, sorted by name.
 func (j *Job) usableOf(nodes []Node) []Node {
-	able := slices.DeleteFunc(ableOf(nodes), j.excludes)
+	able := slices.DeleteFunc(ableOf(nodes), func(n Node) bool { return j.excludes(n) || j.lacksProgram(n) })
 	return slices.DeleteFunc(Diagnose(able, j), func(n Node) bool { return !n.usable() })
 }
 

@@ -3,6 +3,7 @@ package control
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/simnode/simnode/internal/team"
 	"github.com/simnode/simnode/loadbalance"
@@ -45,11 +46,15 @@ type prospects struct {
 }
 
 // newJob holds all that the prospect depends on if a job has neither run nor labels.
-type newJob struct{ nodes, workers int }
+type newJob struct {
+	nodes, workers int
+	programs       string
+}
 
 // of returns the prospect of a job, or nil if the job cannot start.
 func (all prospects) of(j *Job) *prospect {
-	like, isNew := newJob{j.Spec.Nodes, j.Spec.Workers}, j.Phase == Initialising && j.Epoch == 0 && len(j.Apart) == 0
+	like := newJob{j.Spec.Nodes, j.Spec.Workers, strings.Join(j.Programs, ",")}
+	isNew := j.Phase == Initialising && j.Epoch == 0 && len(j.Apart) == 0
 	if p, isKnown := all.ofNew[like]; isKnown && isNew {
 		return p
 	}

@@ -20,6 +20,8 @@ type Resume struct {
 	TimeLimit int64 `json:"time_limit_ms,omitempty"`
 	// Priority, unless nil, replaces Spec.Priority.
 	Priority *int `json:"priority,omitempty"`
+	// Programs, unless empty, replaces Job.Programs of a job that has no nodes.
+	Programs []string `json:"programs,omitempty"`
 }
 
 func (c *Resume) check() error {
@@ -30,7 +32,7 @@ func (c *Resume) check() error {
 	if c.Afresh && c.End == "" {
 		return fmt.Errorf("%.64q can lose its checkpoints only for another end", c.Job)
 	}
-	return cmp.Or(checkText("job", c.Job, 1, 64), spec.Check())
+	return cmp.Or(checkText("job", c.Job, 1, 64), spec.Check(), checkPrograms(c.Programs))
 }
 
 func (s *State) resume(c *Resume) error {
@@ -41,17 +43,20 @@ func (s *State) resume(c *Resume) error {
 	if err := s.revise(j, c); err != nil {
 		return err
 	}
-	if !j.Phase.Ended() {
+	switch {
+	case j.Phase == Suspended && j.Cause == OtherProgram: // it may never have started
+		j.takeUp(true)
+	case !j.Phase.Ended():
 		s.put(j)
 		return s.move(&Move{Job: j.ID, To: Running})
-	}
-	if !j.Team.IsResumable() {
+	case !j.Team.IsResumable():
 		return fmt.Errorf("%s is %s, and cannot be resumed: %s", j.ID, j.Status(), j.whyClosed())
+	default:
+		if err := cmp.Or(s.checkQueue(), s.admit(j)); err != nil {
+			return err
+		}
+		s.requeue(j)
 	}
-	if err := cmp.Or(s.checkQueue(), s.admit(j)); err != nil {
-		return err
-	}
-	s.requeue(j)
 	if j.Epoch == 0 && len(j.Rows) == 0 {
 		j.Phase, j.Away = Initialising, false
 	}
@@ -70,6 +75,9 @@ func (s *State) revise(j *Job, c *Resume) error {
 		if err := s.Team.Policy.Of(j.User).AdmitPriority(j.User, *c.Priority); err != nil {
 			return err
 		}
+	}
+	if len(c.Programs) > 0 && !j.Active() {
+		j.Programs = c.Programs
 	}
 	j.Spec.TimeLimit = cmp.Or(c.TimeLimit, j.Spec.TimeLimit)
 	if c.TimeLimit > 0 || j.Phase.Ended() {

@@ -12,7 +12,7 @@ import (
 type SetAside struct {
 	Job   string `json:"job"`
 	Epoch uint64 `json:"epoch"`
-	// Cause is LacksNodes or Blocked.
+	// Cause is LacksNodes, Blocked or OtherProgram.
 	Cause  Cause  `json:"cause"`
 	Reason string `json:"reason"`
 	// Excluded is appended to Job.Excluded.
@@ -31,7 +31,7 @@ func (c *SetAside) check() error {
 		checkFindings(c.Excluded, c.Damaged))
 }
 
-func (c Cause) setsAside() bool { return c == LacksNodes || c == Blocked }
+func (c Cause) setsAside() bool { return c == LacksNodes || c == Blocked || c == OtherProgram }
 
 func (s *State) setAside(c *SetAside) error {
 	j, err := s.find(c.Job)
@@ -41,17 +41,18 @@ func (s *State) setAside(c *SetAside) error {
 	if j.Epoch != c.Epoch {
 		return fmt.Errorf("%s is in epoch %d, not %d: it cannot be suspended", j.ID, j.Epoch, c.Epoch)
 	}
-	switch j.Phase {
-	case Initialising, Suspended, Done, Failed:
+	switch {
+	case c.Cause == OtherProgram && j.wantsNodes():
+	case j.Phase == Initialising, j.Phase == Suspended, j.Phase.Ended(), c.Cause == OtherProgram:
 		return fmt.Errorf("%s is %s: it cannot be suspended", j.ID, j.Phase)
-	case Stopping:
+	case j.Phase == Stopping:
 		j.Phase = Done
 		j.Reason = cmp.Or(j.Explanation(), "stopped") + ", without results: " + c.Reason
 		s.Outcomes.add(j.Outcome())
 		s.put(j)
 		return nil
 	}
-	if j.Phase == Running || j.Cause == Outranked {
+	if j.Phase == Running || j.Cause == Outranked || c.Cause == OtherProgram {
 		j.Cause = c.Cause
 	} else {
 		j.Cause = Blocked // a user has halted the job, so it must not resume by itself

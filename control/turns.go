@@ -14,7 +14,7 @@ const replanEvery = time.Second
 
 // turns is the coordinator's state for keeping the queue moving.
 type turns struct {
-	// planKnown is set while the fields up to recoverable are valid for the state and the nodes.
+	// planKnown is set while the fields up to withoutProgram are valid for the state and the nodes.
 	planKnown bool
 	plan      team.Plan
 	plannedAt time.Duration
@@ -25,10 +25,12 @@ type turns struct {
 	differs  bool
 	// recoverable is a job that was set aside and whose nodes are back, or nil.
 	recoverable *Job
+	// withoutProgram is a job whose program no worker has, or nil.
+	withoutProgram *Job
 
 	// obstacle is the last note on why the first job in the queue cannot start.
-	obstacle                     string
-	deferring, takingUp, forming proposal
+	obstacle                                    string
+	deferring, takingUp, forming, losingProgram proposal
 }
 
 // sameClaims reports whether two states are sure to give the same plan. Most commands, such as
@@ -40,6 +42,7 @@ func sameClaims(a, b *State) bool {
 		}
 		sameTurn := x.ID == y.ID && x.Phase == y.Phase && x.Away == y.Away && x.Deferred == y.Deferred
 		sameNodes := x.Epoch == y.Epoch && x.Team.Need == y.Team.Need && slices.Equal(x.Team.Nodes, y.Team.Nodes)
+		sameNodes = sameNodes && x.Cause == y.Cause && slices.Equal(x.Programs, y.Programs)
 		return sameTurn && sameNodes && x.Team.Account == y.Team.Account && x.Pace == y.Pace
 	}
 	if a == nil || b == nil {
@@ -140,6 +143,7 @@ func (c *conductor) amend(claim *team.Claim) {
 func (c *Coordinator) surveyQueue(claims []*team.Claim) {
 	queue := Queue(c.state.Jobs)
 	c.recoverable = firstRecoverable(c.state.Jobs, c.nodes)
+	c.withoutProgram = firstWithoutProgram(c.state.Jobs, c.nodes)
 	c.isAwaited = slices.ContainsFunc(claims, func(claim *team.Claim) bool { return claim.Standing == team.Queued })
 	c.deferred = nil
 	hasClaim := make(map[string]bool, len(claims)) // looked up, never iterated
@@ -178,6 +182,9 @@ func (c *Coordinator) watchQueue() {
 	}
 	if c.differs {
 		c.proposeBy(&c.deferring, fmt.Sprintf("defer/%d", c.state.Applied), Command{Defer: &Defer{c.deferred}})
+	}
+	if j := c.withoutProgram; j != nil && !c.cfg.Disposable {
+		c.setAsideWithoutProgram(j)
 	}
 	if j := c.recoverable; j != nil {
 		resume := Command{Move: &Move{Job: j.ID, To: Running, Cause: LacksNodes}}

@@ -6,11 +6,9 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/recovery/arithmetic"
 	"github.com/simnode/simnode/internal/run/crash"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/scenario"
@@ -34,16 +32,7 @@ type asideOrders struct {
 // runsAside reports whether the checks and views of a bundle need a process aside. Only the program
 // of a node with a monitor is known to call ServeAside.
 func (n *Node) runsAside(bundle []byte, spec control.Spec) bool {
-	isOwn := func(m sim.Model) bool { return !arithmetic.IsBuiltIn(m) }
-	if n.monitor == nil || !slices.ContainsFunc(n.config.Models, isOwn) {
-		return false
-	}
-	given, err := readSubmitted(bundle, spec)
-	if err != nil {
-		return false
-	}
-	model, ok := scenario.BundleModel(given.Bundle, scenario.Options{Models: n.config.Models, Set: given.Set})
-	return !ok || isOwn(model)
+	return n.monitor != nil && n.isOfOwnModel(bundle, spec)
 }
 
 // startAside starts a process aside that is killed when ctx is done, and gives it its orders.

@@ -106,6 +106,7 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 // is the scenario, and the second, if any, that of job.Gate.
 func (b backend) enqueue(ctx context.Context, job *control.Submit, bundles ...[]byte) (string, error) {
 	job.Bundle, job.User = stored.Hash(bundles[0]), api.Caller(ctx)
+	b.bindToPrograms(job, bundles[0])
 	if err := cmp.Or(b.identify(job, bundles[0]), b.checkSpace(ctx, job)); err != nil {
 		return "", err
 	}

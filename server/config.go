@@ -16,6 +16,7 @@ import (
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/run/crash"
+	"github.com/simnode/simnode/internal/team"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/saved"
@@ -108,6 +109,8 @@ type Config struct {
 	pagingTrial paging.Trial
 	// keepEnded is how long a job is kept once it has ended. 0 means team.DefaultKeepEnded.
 	keepEnded time.Duration
+	// takesAnyProgram is set for a rank that may use the work of other programs.
+	takesAnyProgram bool
 	// certFiles names the files of Certs, for the node's monitor.
 	certFiles struct{ ca, cert, key string }
 	// memory, if not nil, replaces the memory of the process in tests.
@@ -166,7 +169,8 @@ func (s Settings) Config() (c Config, logFormat string, err error) {
 	}
 	c.JobNodes, c.RankWait = r.Count("job-nodes", c.Expected, control.MaxMembers), r.Limit("rank-wait", defaultRankWait, "all", 0)
 	c.Control.PauseLimit = r.Limit("pause-limit", 0, "none", math.MaxInt64)
-	c.keepEnded = r.Limit("keep-failed", 0, "forever", control.MaxTimeLimit)
+	// A short time for failed jobs has never been a request to delete results.
+	c.keepEnded = max(r.Limit("keep-failed", 0, "forever", control.MaxTimeLimit), team.DefaultKeepEnded)
 	c.keepEnded = r.Limit("keep-ended", c.keepEnded, "forever", control.MaxTimeLimit)
 	c.pagingDir = r.Text("paging-dir", "")
 	c.certFiles.ca = r.Text("ca", "")

@@ -19,7 +19,7 @@ const stopWait = 2 * time.Second
 // Move implements api.Backend.
 func (b backend) Move(ctx context.Context, id string, to control.Phase) error {
 	if to == control.Running {
-		_, err := b.Resume(ctx, id, api.Resumption{})
+		_, err := b.Resume(ctx, id, api.Resumption{}, false)
 		return err
 	}
 	if b.Steer(ctx, id, to) {

@@ -100,6 +100,7 @@ func RunRank(ctx context.Context, c Config, o session.Options, see func(job stri
 	defer func() { ended(err) }()
 	r := &rank{config: c, log: c.logger(), see: see, failed: make(chan error, 1)}
 	r.config.lastFault = new(lastFault)
+	r.config.takesAnyProgram = o.Resume
 	r.config.Failed = func(err error) {
 		select {
 		case r.failed <- err:

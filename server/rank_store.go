@@ -18,6 +18,7 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/diagnosis"
+	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/run/attempts"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/run/spotcheck"
@@ -177,15 +178,20 @@ func checkWritable(ctx context.Context, where, name string) error {
 	})
 }
 
-// key returns the key prefix of this run's jobs. It names the program, unless others may take part.
+// key returns the key prefix of this run's jobs. It tells whether the work of other programs counts.
 func (s *rankStore) key() string {
-	if s.hasUsersModel() && !s.resume {
-		return rankKey + s.given.Hash + "-" + s.programs.Latest[0] + "/"
+	if s.hasUsersModel() && s.resume {
+		return rankKey + s.given.Hash + "-resumed/"
 	}
 	return rankKey + s.given.Hash + "/"
 }
 
-func (s *rankStore) isOwn(job *control.Job) bool { return strings.HasPrefix(job.Key, s.key()) }
+// isOwn reports whether a job is this run, and has not begun without this program. Ranks that start
+// together may have different builds.
+func (s *rankStore) isOwn(job *control.Job) bool {
+	hasProgram := len(job.Programs) == 0 || slices.Contains(job.Programs, version.SharedBuild())
+	return hasProgram && strings.HasPrefix(job.Key, s.key())
+}
 
 func (s *rankStore) otherRun(how string) error {
 	return usage.Errorf("%s contains a run with %s: use the original settings, or %w", s, how, otherArchive())

@@ -13,7 +13,8 @@ import (
 
 // Resume continues a job that is paused, suspended or has ended, for package api. Every such request
 // of a user comes here. afresh is the reason why the job gives up its checkpoints, or "".
-func (b backend) Resume(ctx context.Context, id string, with api.Resumption) (afresh string, err error) {
+// Only for its owner or an administrator does the job take the programs that the nodes now have.
+func (b backend) Resume(ctx context.Context, id string, with api.Resumption, isOwner bool) (afresh string, err error) {
 	if with == (api.Resumption{}) && b.Steer(ctx, id, control.Running) {
 		return "", nil
 	}
@@ -23,6 +24,9 @@ func (b backend) Resume(ctx context.Context, id string, with api.Resumption) (af
 			return "", err
 		}
 		resume.Afresh = afresh != ""
+		if isOwner && len(job.Programs) > 0 {
+			resume.Programs = b.programs()
+		}
 		if job.Unreadable {
 			afresh = "none of its checkpoints can be read"
 		}
