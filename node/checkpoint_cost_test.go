@@ -104,7 +104,8 @@ func TestCheckpointMemoryIsWhatChangesMeanwhile(t *testing.T) {
 		t.Fatal(err)
 	}
 	s := &memoryStore{}
-	if _, err := node.RunPatient(context.Background(), p, node.Options{Regions: 1, Workers: 1, Checkpoints: &node.Checkpoints{
+	const pace = 1e9 // An unpaced run would wait for the writer at 20 s.
+	if _, err := node.RunPatient(context.Background(), p, node.Options{Regions: 1, Workers: 1, Pace: pace, Checkpoints: &node.Checkpoints{
 		Every: 10 * sim.Second, Number: s.next, Save: func(k *node.Capture, _ []byte) error {
 			<-measured
 			return s.save(k, 0, false)

@@ -49,14 +49,16 @@ func (r *ranked) finalEnding() (end ending) {
 	return end
 }
 
-// disown makes the finished run that of another build.
+// disown makes the finished run that of another build, of a release that recorded no programs.
 func (r *ranked) disown() {
 	path := filepath.Join(r.archive, endingsDir, finished)
 	end := r.finalEnding()
+	end.Sample.Others = end.Sample.Builds() // those of the checkpoints
 	end.Sample.Build = "other"
 	end.Sample.Commit = ""
 	data, err := stored.Seal(endingHeader, &end)
-	if err := errors.Join(err, os.WriteFile(path, data, 0o666)); err != nil {
+	programs := filepath.Join(r.archive, "ranks", "programs")
+	if err := errors.Join(err, os.WriteFile(path, data, 0o666), os.RemoveAll(programs)); err != nil {
 		r.Fatal(err)
 	}
 }
