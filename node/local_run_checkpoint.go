@@ -67,8 +67,8 @@ type saver struct {
 	closeAt sim.Time
 	// taken is the capture that is waiting for the sink's snapshot, if any.
 	taken *Capture
-	// saving is set while a checkpoint is being written.
-	saving bool
+	// saving is the capture that is being written, if any.
+	saving *Capture
 	// lost is set if the last checkpoint was abandoned because the run ended.
 	lost bool
 	// saved is closed when the writer of the last checkpoint has finished.
@@ -89,16 +89,21 @@ func newSaver(o *Checkpoints, at, end sim.Time) *saver {
 }
 
 // isBusy reports whether a checkpoint is in progress.
-func (s *saver) isBusy() bool { return s.saving || s.taken != nil }
+func (s *saver) isBusy() bool { return s.saving != nil || s.taken != nil }
 
 // takesEvery reports whether the run must not skip a periodic checkpoint.
 func (c *localRun) takesEvery() bool {
 	return c.saver != nil && c.saver.Every > 0 && !c.speed.followsClock()
 }
 
-// awaitsCheckpoint reports whether the end must wait, since it would cancel a periodic checkpoint.
+// awaitsCheckpoint reports whether the next periodic checkpoint and the end must wait for the one in
+// progress. They do not wait for one that the run has given up.
 func (c *localRun) awaitsCheckpoint() bool {
-	return c.takesEvery() && c.saver.isBusy() && !c.interrupted
+	if !c.takesEvery() || c.interrupted {
+		return false
+	}
+	s := c.saver
+	return s.taken != nil || (s.saving != nil && !s.saving.backlog.isGivenUp.Load())
 }
 
 // isClosingDue reports whether the run has reached the time of its closing checkpoint.
@@ -169,7 +174,7 @@ func (c *localRun) startWriter() {
 	s := c.saver
 	k := s.taken
 	s.taken = nil
-	s.saving = true
+	s.saving = k
 	s.saved = make(chan struct{})
 	done := s.saved
 	var state []byte
@@ -195,7 +200,7 @@ func (c *localRun) writeCheckpoint(k *Capture, state []byte, broken error) {
 		k.Keep()
 	}
 	c.mu.Lock()
-	c.saver.saving, c.saver.lost = false, errors.Is(err, ErrOver)
+	c.saver.saving, c.saver.lost = nil, errors.Is(err, ErrOver)
 	c.changed() // the closing checkpoint may be waiting
 	c.mu.Unlock()
 }
