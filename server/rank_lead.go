@@ -125,7 +125,8 @@ func (r *rank) submit(ctx context.Context, b backend, state *control.State, befo
 	if err != nil {
 		return err
 	}
-	if s.From = from; newest != nil && r.store.endsEarlier(newest.Scenario) {
+	s.From = from
+	if newest != nil && r.store.endsEarlier(newest.Scenario) {
 		s.Spec.End = plan.EndText(r.store.until)
 		r.log.Info("the stored run continues to a later end", "was", saved.PlannedEnd(newest), "now", r.store.until)
 	} else if newest != nil {
