@@ -317,8 +317,8 @@ func (c change) check(at sim.Time) error {
 	}
 	if c.field.Tag.Get("time") == "point" && c.was.CanInt() {
 		if first := sim.Time(min(c.was.Int(), c.now.Int())); first < at {
-			return fmt.Errorf("the time %v has passed: keep the value, choose an earlier checkpoint, "+
-				"or sweep from the start", first)
+			return fmt.Errorf("the time %v has passed: keep the value, or choose an earlier checkpoint",
+				first)
 		}
 	}
 	return nil

@@ -82,7 +82,8 @@ func (m *Mapping) fill(c conversion, id sim.EntityID, state []byte) ([]byte, err
 		targets, _, isFixed := m.now.Types.locate(c.to, state, part)
 		switch {
 		case part.example != nil && id <= m.lastKept && isFixed:
-			if p := m.setup; own == nil {
+			if own == nil {
+				p := m.setup
 				own = p.Kinds[p.EntityKind[id-1]].InitialStore().Append(nil, p.EntityState[id-1])
 			}
 			state = m.takeFrom(own, state, c.to, part)

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -214,5 +215,32 @@ func TestTheStoredFormStays(t *testing.T) {
 	text, _ := json.Marshal(Of(p))
 	if err := json.Unmarshal(text, &read); err != nil || !read.Equal(d) {
 		t.Errorf("after Release and JSON: %s, %v", text, err)
+	}
+}
+
+// Nobody could tag the state that an upgrade adds to the platforms of a user's program.
+func TestOnlyTheFieldsThatSimnodeAddsMayStartFromZero(t *testing.T) {
+	platformWith := func(parts ...reflect.Type) setup {
+		fields := []reflect.StructField{{Name: "Core", Type: reflect.TypeFor[bool]()}}
+		for _, part := range parts {
+			fields = append(fields, reflect.StructField{Name: "pump", PkgPath: module + "platform", Type: part})
+		}
+		return func(b *sim.Builder) {
+			sim.Add(sim.DefineKindOf[bool](b, "post", "", reflect.StructOf(fields)), sim.Vec{}, false)
+		}
+	}
+	for part, want := range map[reflect.Type]string{
+		reflect.TypeFor[sim.Turn]():               "<nil>",
+		reflect.TypeFor[struct{ Flow float64 }](): "field pump.Flow of kind post is new",
+		reflect.TypeFor[float64]():                "no field to tag",
+	} {
+		edited := programOf(t, platformWith(part))
+		m, err := Match(afterStoring(t, Of(programOf(t, platformWith()))), Of(edited))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := fmt.Sprint(m.UseSetup(edited)); !strings.Contains(got, want) {
+			t.Errorf("%v: %s\nwant %s", part, got, want)
+		}
 	}
 }
