@@ -273,11 +273,6 @@ func (n *Node) watchCheckpointErrors(ctx context.Context) func(job string) error
 func (n *Node) checkRemovable(state *control.State, permanent bool) error {
 	isSelf := func(node control.Node) bool { return node.Name == n.config.Name }
 	for _, job := range state.Jobs {
-		for _, gap := range n.exec.copies.lastCopies(job) {
-			if permanent && len(n.exec.copies.takers(job, gap.Part)) == 0 {
-				return onlyCopyError(job, "no other node can store it")
-			}
-		}
 		if job.Spec.Sweep || !slices.Contains(job.Nodes(), n.config.Name) {
 			continue
 		}
@@ -290,5 +285,15 @@ func (n *Node) checkRemovable(state *control.State, permanent bool) error {
 			return fmt.Errorf("%s has no other node, and other jobs need the rest; start another node, or suspend a job first", job.ID)
 		}
 	}
-	return n.cluster.CheckMajority(permanent)
+	if err := n.cluster.CheckMajority(permanent); err != nil || !permanent {
+		return err
+	}
+	for _, job := range state.Jobs {
+		for _, gap := range n.exec.copies.lastCopies(job) {
+			if len(n.exec.copies.takers(job, gap.Part)) == 0 {
+				return onlyCopyError(job, "no other node can store it")
+			}
+		}
+	}
+	return nil
 }
