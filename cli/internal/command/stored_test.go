@@ -174,7 +174,7 @@ func TestStoredClustersResumeTheirJobs(t *testing.T) {
 		call := func(args ...string) result {
 			return simnode(s.Context(), append(args, "--cluster", a.at.API)...)
 		}
-		eventually(s.T, func() bool { return call("resume", "job-2").code == Done })
+		eventually(s.T, func() bool { return call("resume", "job-2", "--time-limit", "1h").code == Done })
 		call("pace", "none", "job-2") // it fails if the job has already ended
 		watched := call("watch", "job-2", "-o", "json")
 		if watched.code != Done {
