@@ -279,3 +279,14 @@ func TestAReleasedNodeGetsNoJobWhoseMaxNodesItWouldIgnore(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyItsOwnerContinuesAJobWithAnotherProgram(t *testing.T) {
+	f := newTeamFake(false)
+	f.jobs = append(f.jobs, &control.Job{ID: "job-7", User: "alice", Phase: control.Suspended, Cause: team.OtherProgram})
+	post := postAs(t, f, teamTokens)
+	for token, want := range map[string]int{bobToken: http.StatusForbidden, aliceToken: http.StatusOK, adminToken: http.StatusOK} {
+		if code, text := post(token, "/simnode.v1.Cluster/Resume", `{"job":"job-7"}`); code != want {
+			t.Errorf("%s: %d %s", token, code, text)
+		}
+	}
+}

@@ -8,6 +8,7 @@ import (
 
 	pb "github.com/simnode/simnode/api/simnodev1"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/team"
 )
 
 // Resumption holds the settings that a job gets when it is resumed. The zero value changes none.
@@ -41,7 +42,7 @@ func (c calls) Resume(
 	isHalted := j.Phase.Ended() || j.Phase == control.Paused || j.Phase == control.Suspended
 	isOwner := callerOf(ctx).owns(j)
 	switch {
-	case j.Cause == control.OtherProgram && !isOwner:
+	case j.Cause == team.OtherProgram && !isOwner:
 		return nil, wireError(Errorf(Forbidden, "%s would continue with another program, and %s", j.ID, lockText(j)))
 	case with == (Resumption{}) && !(canChange && isHalted):
 		return answer(&pb.ResumeResponse{}, c.move(ctx, j.ID, control.Running))

@@ -248,7 +248,7 @@ func (c *Cluster) meta() meta {
 		version: c.c.Version, boot: c.c.Boot, role: c.c.Role, workers: c.c.Workers, api: c.c.API,
 		capacity: c.c.Capacity, labels: c.c.Labels, draining: c.draining, health: c.health,
 		release: c.c.Release[:min(len(c.c.Release), maxRelease)],
-		program: c.c.Program[:min(len(c.c.Program), maxProgram)],
+		program: string(c.c.Program[:min(len(c.c.Program), maxProgram)]),
 		leaving: c.leaving, stopping: c.stopping, formation: formation, bootstrapped: bootstrapped, term: c.term, instance: c.instance,
 	}
 	m.running = c.rep != nil

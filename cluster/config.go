@@ -16,6 +16,7 @@ import (
 	"github.com/simnode/simnode/cluster/transport"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/label"
+	"github.com/simnode/simnode/internal/team"
 )
 
 // MaxVoters is the maximum number of Raft voters.
@@ -61,7 +62,7 @@ type Config struct {
 	Labels string
 	// Program identifies the node's program in up to 16 bytes; see control.Node. It is announced in
 	// gossip.
-	Program string
+	Program team.Program
 	// Expected is how many nodes whose Role lets them coordinate must be present before a cluster
 	// is bootstrapped. The default is 1. It must be the same on all nodes, and more than half the
 	// eventual number of such nodes; otherwise two clusters may be bootstrapped.

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/team"
 )
 
 // notifyMembers schedules a call of Events.Members with the nodes known at the time of that call.
@@ -43,7 +44,7 @@ func (c *Cluster) members() (nodes []control.Node, doubt time.Duration) {
 			Name: p.name, Boot: p.meta.boot, Role: p.meta.role, Workers: p.meta.workers,
 			Alive: (p.alive || d > 0) && !c.outsider(own, p), Leaving: p.meta.leaving || p.meta.stopping,
 			Draining: p.meta.draining, Capacity: p.meta.capacity, Labels: p.meta.labels,
-			Health: p.meta.health, Program: p.meta.program,
+			Health: p.meta.health, Program: team.Program(p.meta.program),
 		})
 	}
 	return nodes, doubt

@@ -440,7 +440,7 @@ func (c *Submit) check() error {
 		checkText("job key", c.Key, 0, MaxKey),
 		checkText("user name", c.User, 0, MaxUser),
 		checkText("client description", c.Client, 0, maxText),
-		checkPrograms(c.Programs),
+		c.Programs.Check(),
 	); err != nil {
 		return err
 	}

@@ -2,8 +2,8 @@ package control
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/simnode/simnode/internal/team"
 	"github.com/simnode/simnode/loadbalance"
@@ -53,7 +53,7 @@ type newJob struct {
 
 // of returns the prospect of a job, or nil if the job cannot start.
 func (all prospects) of(j *Job) *prospect {
-	like := newJob{j.Spec.Nodes, j.Spec.Workers, strings.Join(j.Programs, ",")}
+	like := newJob{j.Spec.Nodes, j.Spec.Workers, fmt.Sprint(j.Programs)}
 	isNew := j.Phase == Initialising && j.Epoch == 0 && len(j.Apart) == 0
 	if p, isKnown := all.ofNew[like]; isKnown && isNew {
 		return p

@@ -58,9 +58,8 @@ type Job struct {
 	Written string `json:"written,omitempty"`
 	// Client describes the program that submitted the job, as the server encodes it. It may be empty.
 	Client string `json:"client,omitempty"`
-	// Programs lists the values of Node.Program with which a node may work for the job. It is empty,
-	// and admits all nodes, for a built-in model and in a log before version 12.
-	Programs []string `json:"programs,omitempty"`
+	// Programs is empty for a built-in model, and in a log before version 12.
+	Programs team.Programs `json:"programs,omitempty"`
 	// Sample is the spot check of a run with the builds that have passed it, as the server encodes
 	// it. It is empty until the first recorder has set the job up.
 	Sample string `json:"sample,omitempty"`

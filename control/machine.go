@@ -1,5 +1,7 @@
 package control
 
+import "github.com/simnode/simnode/internal/team"
+
 // Input is an event that is passed to a Coordinator or an Agent.
 type Input interface{ input() }
 
@@ -105,7 +107,7 @@ type Node struct {
 	// Labels holds the node's labels, separated by commas; see Apart.
 	Labels string
 	// Program identifies the node's program, or is empty; see Job.Programs.
-	Program string
+	Program team.Program
 	Health
 }
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/simnode/simnode/internal/team"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -30,9 +31,6 @@ const (
 	LacksNodes Cause = "lacks nodes"
 	// Blocked is the cause of a suspension for the problem in Job.By, until a user resumes the job.
 	Blocked Cause = "blocked"
-	// OtherProgram is the cause of a suspension because no worker has one of Job.Programs. It lasts
-	// until the job's owner or an administrator resumes the job.
-	OtherProgram Cause = "other program"
 )
 
 // Explanation says who or what has stopped the job, or why the coordinator has suspended it. It is
@@ -56,7 +54,7 @@ func (j *Job) Explanation() string {
 		return j.By + "; it continues by itself when the nodes are back"
 	case Blocked:
 		return fmt.Sprintf("%s; its work is kept, and simnode resume %s tries again", j.By, j.ID)
-	case OtherProgram:
+	case team.OtherProgram:
 		return fmt.Sprintf("%s; its work is kept: its owner or an administrator can continue it with the "+
 			"new program by simnode resume %s", j.By, j.ID)
 	}

@@ -3,40 +3,24 @@ package control
 import (
 	"fmt"
 	"slices"
+
+	"github.com/simnode/simnode/internal/team"
 )
 
 // A user's own model is compiled into the nodes' program, so a restart can replace it. A job of such
 // a model therefore runs only on the programs that the nodes had when it was submitted, or when its
 // owner last resumed it.
 
-// maxPrograms is the greatest length of Job.Programs, and maxProgram that of an entry.
-const (
-	maxPrograms = 64
-	maxProgram  = 64
-)
-
 // ProgramsOf returns the value of Job.Programs that admits own and all workers among nodes.
-func ProgramsOf(nodes []Node, own string) []string {
-	programs := []string{own}
+func ProgramsOf(nodes []Node, own team.Program) team.Programs {
+	programs := team.Programs{own}
 	for _, n := range ableOf(nodes) {
-		if !slices.Contains(programs, n.Program) && len(programs) < maxPrograms {
+		if !slices.Contains(programs, n.Program) && len(programs) < team.MaxPrograms {
 			programs = append(programs, n.Program)
 		}
 	}
 	slices.Sort(programs)
 	return programs
-}
-
-func checkPrograms(programs []string) error {
-	if len(programs) > maxPrograms {
-		return fmt.Errorf("a job has %d programs: the limit is %d", len(programs), maxPrograms)
-	}
-	for _, program := range programs {
-		if err := checkText("program", program, 0, maxProgram); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // lacksProgram reports whether a node has none of the job's programs.
@@ -69,6 +53,6 @@ func (c *Coordinator) setAsideWithoutProgram(job *Job) {
 	if c.losingProgram.what != what {
 		c.note(Warn, job.ID+" is suspended: "+reason, "job", job.ID)
 	}
-	aside := &SetAside{Job: job.ID, Epoch: job.Epoch, Cause: OtherProgram, Reason: reason}
+	aside := &SetAside{Job: job.ID, Epoch: job.Epoch, Cause: team.OtherProgram, Reason: reason}
 	c.proposeBy(&c.losingProgram, what, Command{SetAside: aside})
 }

@@ -4,10 +4,12 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/simnode/simnode/internal/team"
 )
 
 // withPrograms returns workers with the given programs.
-func withPrograms(programs ...string) []Node {
+func withPrograms(programs ...team.Program) []Node {
 	nodes := workers(make([]Health, len(programs))...)
 	for i := range nodes {
 		nodes[i].Program = programs[i]
@@ -34,11 +36,11 @@ func TestAJobWaitsForItsOwnerOnceItsProgramIsGone(t *testing.T) {
 	t.Parallel()
 	s := withCheckpoint(t)
 	running := *s.Job("job-1")
-	running.Programs = []string{"old"}
+	running.Programs = team.Programs{"old"}
 	s.put(&running)
 	for _, job := range []Submit{
-		{Programs: []string{"old"}},
-		{Programs: []string{"old"}, Spec: Spec{Sweep: true}},
+		{Programs: team.Programs{"old"}},
+		{Programs: team.Programs{"old"}, Spec: Spec{Sweep: true}},
 		{}, // a built-in model
 	} {
 		job.Bundle = running.Bundle
@@ -52,7 +54,7 @@ func TestAJobWaitsForItsOwnerOnceItsProgramIsGone(t *testing.T) {
 	}
 
 	mixed := withPrograms("new", "old")
-	if got := causes(settle(t, s, mixed)); slices.Contains(got, OtherProgram) {
+	if got := causes(settle(t, s, mixed)); slices.Contains(got, team.OtherProgram) {
 		t.Errorf("while a node has the program, the causes are %q", got)
 	}
 	if takers := s.Job("job-2").Takers(mixed); len(takers) != 1 || takers[0].Program != "old" {
@@ -61,7 +63,7 @@ func TestAJobWaitsForItsOwnerOnceItsProgramIsGone(t *testing.T) {
 
 	restarted := withPrograms("new", "new")
 	s = settle(t, s, restarted)
-	if got := causes(s); !slices.Equal(got, []Cause{OtherProgram, OtherProgram, OtherProgram, ""}) {
+	if got := causes(s); !slices.Equal(got, []Cause{team.OtherProgram, team.OtherProgram, team.OtherProgram, ""}) {
 		t.Fatalf("after the restart, the causes are %q", got)
 	}
 	snapshot, err := MarshalState(s)

@@ -21,7 +21,7 @@ type Resume struct {
 	// Priority, unless nil, replaces Spec.Priority.
 	Priority *int `json:"priority,omitempty"`
 	// Programs, unless empty, replaces Job.Programs of a job that has no nodes.
-	Programs []string `json:"programs,omitempty"`
+	Programs team.Programs `json:"programs,omitempty"`
 }
 
 func (c *Resume) check() error {
@@ -32,7 +32,7 @@ func (c *Resume) check() error {
 	if c.Afresh && c.End == "" {
 		return fmt.Errorf("%.64q can lose its checkpoints only for another end", c.Job)
 	}
-	return cmp.Or(checkText("job", c.Job, 1, 64), spec.Check(), checkPrograms(c.Programs))
+	return cmp.Or(checkText("job", c.Job, 1, 64), spec.Check(), c.Programs.Check())
 }
 
 func (s *State) resume(c *Resume) error {
@@ -44,7 +44,7 @@ func (s *State) resume(c *Resume) error {
 		return err
 	}
 	switch {
-	case j.Phase == Suspended && j.Cause == OtherProgram: // it may never have started
+	case j.Phase == Suspended && j.Cause == team.OtherProgram: // it may never have started
 		j.takeUp(true)
 	case !j.Phase.Ended():
 		s.put(j)

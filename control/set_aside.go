@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+
+	"github.com/simnode/simnode/internal/team"
 )
 
 // SetAside is the command that takes the nodes from a job which cannot continue at present. The job
@@ -12,7 +14,7 @@ import (
 type SetAside struct {
 	Job   string `json:"job"`
 	Epoch uint64 `json:"epoch"`
-	// Cause is LacksNodes, Blocked or OtherProgram.
+	// Cause is LacksNodes, Blocked or team.OtherProgram.
 	Cause  Cause  `json:"cause"`
 	Reason string `json:"reason"`
 	// Excluded is appended to Job.Excluded.
@@ -31,7 +33,7 @@ func (c *SetAside) check() error {
 		checkFindings(c.Excluded, c.Damaged))
 }
 
-func (c Cause) setsAside() bool { return c == LacksNodes || c == Blocked || c == OtherProgram }
+func (c Cause) setsAside() bool { return c == LacksNodes || c == Blocked || c == team.OtherProgram }
 
 func (s *State) setAside(c *SetAside) error {
 	j, err := s.find(c.Job)
@@ -42,8 +44,8 @@ func (s *State) setAside(c *SetAside) error {
 		return fmt.Errorf("%s is in epoch %d, not %d: it cannot be suspended", j.ID, j.Epoch, c.Epoch)
 	}
 	switch {
-	case c.Cause == OtherProgram && j.wantsNodes():
-	case j.Phase == Initialising, j.Phase == Suspended, j.Phase.Ended(), c.Cause == OtherProgram:
+	case c.Cause == team.OtherProgram && j.wantsNodes():
+	case j.Phase == Initialising, j.Phase == Suspended, j.Phase.Ended(), c.Cause == team.OtherProgram:
 		return fmt.Errorf("%s is %s: it cannot be suspended", j.ID, j.Phase)
 	case j.Phase == Stopping:
 		j.Phase = Done
@@ -52,7 +54,7 @@ func (s *State) setAside(c *SetAside) error {
 		s.put(j)
 		return nil
 	}
-	if j.Phase == Running || j.Cause == Outranked || c.Cause == OtherProgram {
+	if j.Phase == Running || j.Cause == Outranked || c.Cause == team.OtherProgram {
 		j.Cause = c.Cause
 	} else {
 		j.Cause = Blocked // a user has halted the job, so it must not resume by itself

@@ -146,7 +146,7 @@ type (
 		Pace        float64 `json:"pace,omitempty"`
 		Apart       []Apart `json:"apart,omitempty"`
 		// Programs becomes Job.Programs.
-		Programs []string `json:"programs,omitempty"`
+		Programs team.Programs `json:"programs,omitempty"`
 		// Closing becomes Job.Closing.
 		Closing bool `json:"closing,omitempty"`
 		// After is the highest checkpoint number already used in the store that the job writes to.

@@ -299,7 +299,7 @@ func (n *Node) clusterConfig(boot string) cluster.Config {
 	out := cluster.Config{
 		Name: c.Name, Cluster: c.Cluster, Boot: boot, Bind: c.Bind, Advertise: c.Advertise, API: advertised, Join: c.Join,
 		Dir: filepath.Join(c.Dir, logDir), Role: c.Role, Workers: c.Workers, Capacity: c.Capacity, Labels: c.Labels, Expected: c.Expected, GossipKey: c.GossipKey,
-		Program: version.SharedBuild(),
+		Program: ownProgram(),
 		Version: Protocol, Release: c.Version, Log: n.log, FSM: n.machine, Timing: c.Timing, Failed: c.Failed, Disposable: c.disposable,
 		Volatile: c.Parent != nil, // the parent keeps the journal and the checkpoints
 		Events: cluster.Events{

@@ -7,6 +7,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/recovery/arithmetic"
+	"github.com/simnode/simnode/internal/team"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
@@ -27,8 +28,10 @@ func (n *Node) isOfOwnModel(bundle []byte, spec control.Spec) bool {
 	return !ok || isOwn(model)
 }
 
+func ownProgram() team.Program { return team.Program(version.SharedBuild()) }
+
 // programs returns the programs of this node and of the workers.
-func (n *Node) programs() []string { return control.ProgramsOf(n.nodes.all(), version.SharedBuild()) }
+func (n *Node) programs() team.Programs { return control.ProgramsOf(n.nodes.all(), ownProgram()) }
 
 // bindToPrograms keeps a job of a user's own model on the programs that the nodes now have.
 //

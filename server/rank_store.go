@@ -18,7 +18,6 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/diagnosis"
-	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/run/attempts"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/run/spotcheck"
@@ -189,7 +188,7 @@ func (s *rankStore) key() string {
 // isOwn reports whether a job is this run, and has not begun without this program. Ranks that start
 // together may have different builds.
 func (s *rankStore) isOwn(job *control.Job) bool {
-	hasProgram := len(job.Programs) == 0 || slices.Contains(job.Programs, version.SharedBuild())
+	hasProgram := len(job.Programs) == 0 || slices.Contains(job.Programs, ownProgram())
 	return hasProgram && strings.HasPrefix(job.Key, s.key())
 }
 
