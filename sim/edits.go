@@ -53,7 +53,11 @@ func (b *Builder) Dropped(what string) {
 //	})
 //
 // Old lists the stored fields that f reads, which the model then need not keep. f finds in now all
-// that carries over by name. It must depend on its arguments alone.
+// that carries over by name. It must depend on its arguments alone. A new field of a state that f
+// may leave zero needs the tag default:"".
+//
+// Give a field a new name with its new meaning. If it keeps its name, a run is refused unless the
+// spot check shows that the run has other values there.
 //
 // A run remembers the name of each conversion, so the call may stay in the model, under that name.
 // Several apply in the order of the calls, each to the New of the one before.
