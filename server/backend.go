@@ -74,7 +74,8 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 	job.Spec = s.Spec
 	job.Team.MaxNodes = s.MaxNodes
 	job.From = from
-	if study := &job.Team.Study; from != nil && end != "" {
+	study := &job.Team.Study
+	if from != nil && end != "" {
 		*study = team.Study{} // it describes the archived run
 	} else if from != nil {
 		study.Span = max(study.Span-from.Checkpoint.At.Seconds(), 0)

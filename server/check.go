@@ -93,7 +93,8 @@ func (b backend) checkAside(ctx context.Context, bundle []byte, c *check) (out c
 func serveCheck(node *crash.Pipe, o *asideOrders, unpacker plan.Unpacker, models []sim.Model) {
 	go func() {
 		var out checked
-		if ctx := context.Background(); o.Check.Spec.Sweep {
+		ctx := context.Background()
+		if o.Check.Spec.Sweep {
 			out = o.Check.ofSweep(ctx, func() (*sweep.Sweep, error) {
 				return session.UnpackSweepFrom([]string{o.Store}, o.Bundle, models)
 			})

@@ -58,7 +58,8 @@ func startChild(earlier Earlier) (*child, error) {
 		known, _ := json.Marshal(earlier) // never fails
 		cmd.Args[0] = os.Args[0]
 		cmd.Env = append(os.Environ(), monitorVariable+"="+string(known))
-		cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, os.Stdout, toOutput
+		cmd.Stdin, cmd.Stdout = os.Stdin, os.Stdout
+		cmd.Stderr = toOutput
 		cmd.ExtraFiles = []*os.File{toStatuses, toTraces, signals}
 		cmd.SysProcAttr = endWithParent()
 		err = cmd.Start()

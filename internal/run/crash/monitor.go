@@ -57,7 +57,9 @@ func (m *Monitor) Run() (code int, err error) {
 
 // follow passes signals on to a child until it has ended.
 func (m *Monitor) follow(c *child) {
-	statuses, traces, ended := c.statuses, c.traces, c.ended
+	statuses := c.statuses
+	traces := c.traces
+	ended := c.ended
 	for statuses != nil || traces != nil || ended != nil {
 		select {
 		case s := <-m.Stops:
