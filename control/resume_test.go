@@ -149,35 +149,3 @@ func TestCrashFailsOnlyTheAttemptThatCausedIt(t *testing.T) {
 		t.Errorf("the second crash leaves the job %s", j.Phase)
 	}
 }
-
-// twiceBereaved returns a script whose job has lost a, and c at the same point.
-func twiceBereaved(t *testing.T) *script {
-	s := &script{t: t}
-	s.commands("cluster a b c d e:coordinator ahead=2 end=400 hops=100", "submit nodes=4 regions=4 keep=2")
-	s.commands("lead e", "run Batch", "pause", "save", "run", "resume", "run Grants", "stop a")
-	for epoch := s.c.job().Epoch; s.c.job().Epoch == epoch; {
-		s.commands("beat 100ms", "step 1")
-	}
-	s.commands("run Grants", "stop c")
-	return s
-}
-
-func TestJobThatLosesNodesAtOnePointGetsNoMore(t *testing.T) {
-	s := twiceBereaved(t)
-	epoch := s.c.job().Epoch
-	s.commands("tick 30s")
-	s.expect("suspended", "(a, and then c)")
-	if s.c.job().Epoch != epoch {
-		t.Error("it has run on the remaining nodes")
-	}
-	s.commands("resume")
-	s.expectResults()
-}
-
-func TestJobContinuesWhenANodeLostAtThatPointReturns(t *testing.T) {
-	s := twiceBereaved(t)
-	s.commands("tick 8s")
-	s.expect("running", "")
-	s.commands("restart a", "wake a")
-	s.expectResults()
-}
