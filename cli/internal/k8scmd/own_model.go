@@ -49,7 +49,9 @@ func (e *env) program() study.Program {
 func (e *env) modelOfRun(p *session.Plan) *ownModel {
 	// A sample uses up the plan.
 	unpacker := plan.Unpacker{Tables: (*plan.Plan)(p).TableStore()}
-	name, model, ownSpec, end := p.Name, p.Model, p.Spec, p.Program.End
+	name, model := p.Name, p.Model
+	ownSpec := p.Spec
+	end := p.Program.End
 	describe := func(ctx context.Context) *spotcheck.Client {
 		used := (*plan.Plan)(p)
 		p = nil
@@ -75,7 +77,9 @@ func (e *env) modelOfRun(p *session.Plan) *ownModel {
 			return differs
 		}
 		spec := ownSpec
-		spec.Seed, spec.End, spec.Set = stored.Options.Seed, stored.Options.End, stored.Options.Set
+		spec.Seed = stored.Options.Seed
+		spec.End = stored.Options.End
+		spec.Set = stored.Options.Set
 		if err := e.checkLaterEnd(unpacker, stored.Bundle, spec, end); err != nil {
 			return fmt.Errorf("%w, but %w", differs, err)
 		}
