@@ -68,6 +68,9 @@ func (w *world) checkStart(v view, key, id string, nodes []string) {
 			continue
 		}
 		t.passed = append(t.passed, other.ID)
+		if slices.Contains(other.Team.Passed, id) {
+			continue // it has made way for this job, and must not take the nodes back
+		}
 		if standsBefore(other, job) && other.Obstacle(v.nodes, v.state.Team.Awaited(w.settings.config.ExpectedNodes)) == "" && !w.fits(v, other, true) {
 			t.owed = append(t.owed, other.ID)
 		}
