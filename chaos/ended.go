@@ -141,7 +141,7 @@ func (u *user) followUp(x *wanted, job *control.Job) bool {
 	case x.isSweep() && job.Outcome() == control.OutcomeDone:
 		return false
 	}
-	resume := &control.Resume{Job: job.ID, TimeLimit: resumedLimit.Milliseconds()}
+	resume := &team.Resume{Job: job.ID, TimeLimit: resumedLimit.Milliseconds()}
 	if x.earlyEnd > 0 {
 		resume.End = endText(u.w.endOf(x))
 	}

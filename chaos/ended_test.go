@@ -72,7 +72,7 @@ func endMutants() map[string]teamMutant {
 		},
 		"a resumed job keeps its end": {Mutant{command: func(c control.Command, _ *control.State) control.Command {
 			if c.Resume != nil {
-				c.Resume = &control.Resume{Job: c.Resume.Job}
+				c.Resume = &team.Resume{Job: c.Resume.Job}
 			}
 			return c
 		}}, keeping(long, []jobSettings{{nodes: 1, sequel: extends}}), "the undisturbed run"},

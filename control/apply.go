@@ -62,7 +62,7 @@ func (s *State) apply(cmd *Command) (job string, err error) {
 		return cmd.Start.Job, s.start(cmd.Start, cmd.Turn)
 	case cmd.Resume != nil:
 		return cmd.Resume.Job, s.resume(cmd.Resume)
-	case cmd.Move != nil && cmd.Before12:
+	case cmd.Move != nil && bool(cmd.Before12):
 		return cmd.Move.Job, s.moveBefore12(cmd.Move)
 	case cmd.Move != nil:
 		return cmd.Move.Job, s.move(cmd.Move)
@@ -394,7 +394,7 @@ func (c *Command) check() error {
 	case c.SetAside != nil:
 		return c.SetAside.check()
 	case c.Resume != nil:
-		return c.Resume.check()
+		return checkResume(c.Resume)
 	case c.Team != nil:
 		return c.Team.Check()
 	case c.Spend != nil:

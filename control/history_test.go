@@ -93,7 +93,7 @@ func TestJobsOfAnEarlierLogGetADate(t *testing.T) {
 	if failed, stopped := s.Jobs[0].Team, s.Jobs[1].Team; failed.KeptUntil != 5+keptFor || stopped.KeptUntil != 100+keptFor {
 		t.Errorf("the jobs are kept until %d and %d", failed.KeptUntil, stopped.KeptUntil)
 	}
-	refused(t, s, Command{Key: "stopped", Resume: &Resume{Job: "job-2"}}, "an earlier release")
+	refused(t, s, Command{Key: "stopped", Resume: &team.Resume{Job: "job-2"}}, "an earlier release")
 	do(t, s, resuming())
 }
 

@@ -71,7 +71,7 @@ type Job struct {
 	Pace float64 `json:"pace,omitempty"`
 	// Closing makes the run take a checkpoint at lbts.ClosingTime, from which it can continue to a
 	// later end.
-	Closing bool `json:"closing,omitempty"`
+	Closing team.Flag `json:"closing,omitempty"`
 	// Submitted is the wall time of submission in Unix milliseconds. It is for display only.
 	Submitted int64 `json:"submitted"`
 

@@ -7,22 +7,7 @@ import (
 	"github.com/simnode/simnode/internal/team"
 )
 
-// Resume is a user's request that a job continue which is paused, suspended or has ended. The server
-// has checked it against the job's scenario and result, which the state cannot read.
-type Resume struct {
-	Job string `json:"job"`
-	// End, unless empty, replaces Spec.End of a job that has no nodes.
-	End string `json:"end,omitempty"`
-	// Afresh drops the checkpoints, which cannot serve that end. The run starts from its scenario.
-	Afresh bool `json:"afresh,omitempty"`
-	// TimeLimit, unless 0, replaces Spec.TimeLimit and counts from now on. So does the old limit of a
-	// job that has ended.
-	TimeLimit int64 `json:"time_limit_ms,omitempty"`
-	// Priority, unless nil, replaces Spec.Priority.
-	Priority *int `json:"priority,omitempty"`
-}
-
-func (c *Resume) check() error {
+func checkResume(c *team.Resume) error {
 	spec := Spec{End: c.End, TimeLimit: c.TimeLimit}
 	if c.Priority != nil {
 		spec.Priority = *c.Priority
@@ -33,7 +18,7 @@ func (c *Resume) check() error {
 	return cmp.Or(checkText("job", c.Job, 1, 64), spec.Check())
 }
 
-func (s *State) resume(c *Resume) error {
+func (s *State) resume(c *team.Resume) error {
 	j, err := s.find(c.Job)
 	if err != nil {
 		return err
@@ -63,8 +48,8 @@ func (s *State) resume(c *Resume) error {
 	return nil
 }
 
-// revise gives j the settings of a Resume.
-func (s *State) revise(j *Job, c *Resume) error {
+// revise gives j the settings of a team.Resume.
+func (s *State) revise(j *Job, c *team.Resume) error {
 	if c.Priority != nil {
 		j.Spec.Priority = *c.Priority
 		if err := s.Team.Policy.Of(j.User).AdmitPriority(j.User, *c.Priority); err != nil {

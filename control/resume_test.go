@@ -28,7 +28,7 @@ func failing(epoch uint64) Command {
 	return Command{At: 5, End: &End{Job: "job-1", Epoch: epoch, Phase: Failed, Reason: "a bug", Outcome: OutcomeFailed}}
 }
 
-func resuming() Command { return Command{Key: "resume", Resume: &Resume{Job: "job-1"}} }
+func resuming() Command { return Command{Key: "resume", Resume: &team.Resume{Job: "job-1"}} }
 
 func TestEndedJobOutlastsLaterOnesAndResumes(t *testing.T) {
 	t.Parallel()
@@ -66,12 +66,12 @@ func TestResumeChangesTheSettingsWithinTheOwnersLimits(t *testing.T) {
 	s = do(t, s, Command{Team: &team.Command{SetLimits: &team.SetLimits{Limits: team.Limits{Priority: new(3)}}}})
 	s = do(t, s, Command{Team: &team.Command{Charge: &team.Charge{Job: "job-1", Account: team.Account{Millis: 70}}}})
 	s = do(t, s, Command{Move: &Move{Job: "job-1", To: Paused}})
-	refused(t, s, Command{Key: "end", Resume: &Resume{Job: "job-1", End: "2 h"}}, "simnode suspend job-1")
+	refused(t, s, Command{Key: "end", Resume: &team.Resume{Job: "job-1", End: "2 h"}}, "simnode suspend job-1")
 	suspended := do(t, do(t, s, Command{Move: &Move{Job: "job-1", To: Suspending}}),
 		Command{Move: &Move{Job: "job-1", To: Suspended, Epoch: 1}})
 	for _, s := range []*State{suspended, do(t, s, failing(1))} {
-		refused(t, s, Command{Key: "urgent", Resume: &Resume{Job: "job-1", Priority: new(4)}}, "above the limit")
-		resume := Resume{Job: "job-1", End: "2 h", TimeLimit: 50, Priority: new(3)}
+		refused(t, s, Command{Key: "urgent", Resume: &team.Resume{Job: "job-1", Priority: new(4)}}, "above the limit")
+		resume := team.Resume{Job: "job-1", End: "2 h", TimeLimit: 50, Priority: new(3)}
 		j := do(t, s, Command{Resume: &resume}).Job("job-1")
 		got := fmt.Sprintln(j.Status(), j.Spec.End, j.Spec.TimeLimit, j.Team.LimitFrom, j.Spec.Priority, len(j.Checkpoints))
 		if want := "queued 2 h 50 70 3 1\n"; got != want {
@@ -98,7 +98,7 @@ func TestJobThatNeverStartedResumesAsANewOne(t *testing.T) {
 	s := withCheckpoint(t)
 	s = do(t, s, Command{Submit: &Submit{Bundle: s.Job("job-1").Bundle}})
 	s = do(t, s, Command{Move: &Move{Job: "job-2", To: Stopping}})
-	s = do(t, s, Command{Resume: &Resume{Job: "job-2"}})
+	s = do(t, s, Command{Resume: &team.Resume{Job: "job-2"}})
 	if j := s.Job("job-2"); j.Phase != Initialising || j.Away || !j.Waiting() {
 		t.Errorf("the job is %+v", j)
 	}

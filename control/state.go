@@ -87,7 +87,7 @@ type Command struct {
 	// must drop the same jobs, because that frees their keys and so decides the IDs of later jobs.
 	Unordered bool `json:"unordered,omitempty"`
 	// Before12 marks a command from a log that did not keep all ended jobs; see history_before12.go.
-	Before12 bool `json:"before_12,omitempty"`
+	Before12 team.Flag `json:"before_12,omitempty"`
 
 	// Turn accompanies a Start, Recover or Sweep that lets its job run beside others. Without it, as
 	// in a log before version 11, a job can leave the queue only if it is State.Current.
@@ -106,17 +106,17 @@ type Command struct {
 	Save    *Save    `json:"save,omitempty"`
 	Recover *Recover `json:"recover,omitempty"`
 
-	Archived  *Archived  `json:"archived,omitempty"`
-	Rebalance *Rebalance `json:"rebalance,omitempty"`
-	SetPace   *SetPace   `json:"set_pace,omitempty"`
-	SetSample *SetSample `json:"set_sample,omitempty"`
-	Sweep     *Sweep     `json:"sweep,omitempty"`
-	NoteStop  *NoteStop  `json:"note_stop,omitempty"`
-	Defer     *Defer     `json:"defer,omitempty"`
-	Spend     *Spend     `json:"spend,omitempty"`
-	Take      *Take      `json:"take,omitempty"`
-	SetAside  *SetAside  `json:"set_aside,omitempty"`
-	Resume    *Resume    `json:"resume,omitempty"`
+	Archived  *Archived    `json:"archived,omitempty"`
+	Rebalance *Rebalance   `json:"rebalance,omitempty"`
+	SetPace   *SetPace     `json:"set_pace,omitempty"`
+	SetSample *SetSample   `json:"set_sample,omitempty"`
+	Sweep     *Sweep       `json:"sweep,omitempty"`
+	NoteStop  *NoteStop    `json:"note_stop,omitempty"`
+	Defer     *Defer       `json:"defer,omitempty"`
+	Spend     *Spend       `json:"spend,omitempty"`
+	Take      *Take        `json:"take,omitempty"`
+	SetAside  *SetAside    `json:"set_aside,omitempty"`
+	Resume    *team.Resume `json:"resume,omitempty"`
 }
 
 type (
@@ -146,7 +146,7 @@ type (
 		Pace        float64 `json:"pace,omitempty"`
 		Apart       []Apart `json:"apart,omitempty"`
 		// Closing becomes Job.Closing.
-		Closing bool `json:"closing,omitempty"`
+		Closing team.Flag `json:"closing,omitempty"`
 		// After is the highest checkpoint number already used in the store that the job writes to.
 		// The job uses higher numbers.
 		After uint64 `json:"after,omitempty"`

@@ -77,13 +77,15 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 			return "", err
 		}
 	}
-	job.Closing = takesClosing && s.Spec.Checkpoints != (control.Checkpoints{}) && !b.config.Control.Disposable
+	saves := s.Spec.Checkpoints != (control.Checkpoints{})
+	job.Closing = team.Flag(takesClosing && saves && !b.config.Control.Disposable)
 	job.Key = s.Key
 	job.Name = cmp.Or(s.Name, session.ScenarioName(path))
 	job.Spec = s.Spec
 	job.Team.MaxNodes = s.MaxNodes
 	job.From = from
-	if study := &job.Team.Study; from != nil && end != "" {
+	study := &job.Team.Study
+	if from != nil && end != "" {
 		*study = team.Study{} // it describes the archived run
 	} else if from != nil {
 		study.Span = max(study.Span-from.Checkpoint.At.Seconds(), 0)

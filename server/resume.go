@@ -8,6 +8,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/internal/run/plan"
+	"github.com/simnode/simnode/internal/team"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -17,7 +18,7 @@ func (b backend) Resume(ctx context.Context, id string, with api.Resumption) (af
 	if with == (api.Resumption{}) && b.Steer(ctx, id, control.Running) {
 		return "", nil
 	}
-	resume := &control.Resume{Job: id, TimeLimit: with.TimeLimit.Milliseconds(), Priority: with.Priority}
+	resume := &team.Resume{Job: id, TimeLimit: with.TimeLimit.Milliseconds(), Priority: with.Priority}
 	if job := b.job(id); job != nil {
 		if resume.End, afresh, err = b.checkResume(ctx, job, with.End); err != nil {
 			return "", err

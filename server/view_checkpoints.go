@@ -25,7 +25,7 @@ func (j *liveJob) checkpoints(context.Context) (list []view.Checkpoint, _ error)
 		return nil, nil
 	}
 	for _, c := range job.Checkpoints {
-		if job.Closing && c.At == lbts.ClosingTime(finalProgress(job).End) {
+		if bool(job.Closing) && c.At == lbts.ClosingTime(finalProgress(job).End) {
 			continue // a replay from the closing checkpoint would show no rows or tracks
 		}
 		list = append(list, view.Checkpoint{Number: c.Number, At: c.At, Read: func(ctx context.Context, restore func(*node.Restore, []byte) error) error {

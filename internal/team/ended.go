@@ -47,6 +47,24 @@ type Delete struct {
 	Job string `json:"job"`
 }
 
+// Resume is a user's request that a job continue which is paused, suspended or has ended. The server
+// has checked it against the job's scenario and result, which the state cannot read.
+type Resume struct {
+	Job string `json:"job"`
+	// End, unless empty, replaces Spec.End of a job that has no nodes.
+	End string `json:"end,omitempty"`
+	// Afresh drops the checkpoints, which cannot serve that end. The run starts from its scenario.
+	Afresh bool `json:"afresh,omitempty"`
+	// TimeLimit, unless 0, replaces Spec.TimeLimit and counts from now on. So does the old limit of a
+	// job that has ended.
+	TimeLimit int64 `json:"time_limit_ms,omitempty"`
+	// Priority, unless nil, replaces Spec.Priority.
+	Priority *int `json:"priority,omitempty"`
+}
+
+// Flag is the type of the switches in package control that are no promise to users.
+type Flag bool
+
 // Crash fails a job whose code has ended the process of a node.
 type Crash struct {
 	Job string `json:"job"`
