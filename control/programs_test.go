@@ -75,7 +75,7 @@ func TestAJobWaitsForItsOwnerOnceItsProgramIsGone(t *testing.T) {
 	}
 	refused(t, s, Command{Key: "back", Move: &Move{Job: "job-1", To: Running, Cause: LacksNodes}}, "cannot become")
 	for _, id := range []string{"job-1", "job-2", "job-3"} {
-		s = do(t, s, Command{Resume: &Resume{Job: id, Programs: ProgramsOf(restarted, "new")}})
+		s = do(t, s, Command{Resume: &team.Resume{Job: id, Programs: ProgramsOf(restarted, "new")}})
 		j := settle(t, s, restarted).Job(id)
 		if hasRun := id == "job-1"; !j.Waiting() || j.Away != hasRun || (j.Newest() != nil) != hasRun || len(j.Takers(restarted)) != 2 {
 			t.Errorf("after its resume, %s is %+v", id, j)

@@ -68,7 +68,8 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 			return "", err
 		}
 	}
-	job.Closing = passed.TakesClosing && s.Spec.Checkpoints != (control.Checkpoints{}) && !b.config.Control.Disposable
+	saves := s.Spec.Checkpoints != (control.Checkpoints{})
+	job.Closing = team.Flag(passed.TakesClosing && saves && !b.config.Control.Disposable)
 	job.Key = s.Key
 	job.Name = cmp.Or(s.Name, session.ScenarioName(path))
 	job.Spec = s.Spec
