@@ -272,8 +272,8 @@ func TestTheAdviceOfARefusedResumeArrives(t *testing.T) {
 	doubled := coop{bonus: 1}.withField()
 	corrected := coop{bonus: 1, corrections: []string{"hens lay two eggs"}}.withField()
 	p.followInCopies([]refusal{
-		{`params.hens was 1 and is now 2): --resume needs the same model, seed, end, parameters and ` +
-			`input files; continue that run with "resume `, runAgain(same, "params.hens=2"), []remedy{
+		{`params.hens was 1 and is now 2): --resume needs the same model, seed, parameters and input ` +
+			`files, and no earlier end; continue that run with "resume `, runAgain(same, "params.hens=2"), []remedy{
 			asBefore, {runElsewhere(same, "params.hens=2"), 120}, {runFresh(same, "params.hens=2"), 120},
 		}},
 		{"continue that run with the program that started it, " + orFresh, runAgain(raised),

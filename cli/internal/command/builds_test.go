@@ -67,6 +67,12 @@ func withTwoBuilds(t *testing.T) (b rebuilt, scenario string) {
 	return b, filepath.Join(b.dir, "s.yaml")
 }
 
+// asOneProgram returns the variable with which the copy and the test binary count as one program.
+func (b rebuilt) asOneProgram() string {
+	b.t.Helper()
+	return version.BuildsVariable + "=" + version.Build() + "," + version.BuildOf([]byte(read2(b.t, b.path)))
+}
+
 func TestClientWithAnotherModelIsRefusedOrNamed(t *testing.T) {
 	tier.Full(t)
 	b, scenario := withTwoBuilds(t)
@@ -108,7 +114,8 @@ func TestNodeWithAnotherModelComputesNothing(t *testing.T) {
 func TestNodesThatJoinARunAreLeftOutOrNamed(t *testing.T) {
 	tier.Full(t)
 	b, scenario := withTwoBuilds(t)
-	a := daemonAt(t, b.dir, "a", onLoopback()...)
+	b.env = []string{b.asOneProgram()}
+	a := daemonWith(t, b.dir, "a", b.env, onLoopback()...)
 	cluster, join := "--cluster="+a.at.API, "--join="+a.at.Address
 	succeeds(t, "submit", scenario, cluster, "--wait=2m", "--set", longerThanSample, "--pace", "0.001", "--max-nodes", "3")
 	eventually(t, func() bool { return strings.Contains(succeeds(t, "status", "job-1", cluster), "running") })
@@ -129,8 +136,9 @@ func TestNodesThatJoinARunAreLeftOutOrNamed(t *testing.T) {
 func TestAJobTakesNewDeclarationsOnlyFromAllItsNodes(t *testing.T) {
 	tier.Full(t)
 	b, scenario := withTwoBuilds(t)
-	b.env = []string{extendedProbe + "=visits"}
-	a := daemonAt(t, b.dir, "a", onLoopback()...)
+	oneProgram := b.asOneProgram()
+	b.env = []string{oneProgram, extendedProbe + "=visits"}
+	a := daemonWith(t, b.dir, "a", []string{oneProgram}, onLoopback()...)
 	onJob := func(command string) []string { return []string{command, "job-1", "--cluster", a.at.API} }
 	awaitStatus := func(text string) {
 		t.Helper()
