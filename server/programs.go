@@ -31,12 +31,21 @@ func (n *Node) isOfOwnModel(bundle []byte, spec control.Spec) bool {
 func ownProgram() team.Program { return team.Program(version.SharedBuild()) }
 
 // programs returns the programs of this node and of the workers.
-func (n *Node) programs() team.Programs { return control.ProgramsOf(n.nodes.all(), ownProgram()) }
+func (n *Node) programs() team.Programs {
+	nodes := slices.Clone(n.nodes.all())
+	if n.config.disposable != nil {
+		// A rank that has just joined is not yet listed as alive.
+		for i := range nodes {
+			nodes[i].Alive = true
+		}
+	}
+	return control.ProgramsOf(nodes, ownProgram())
+}
 
 // bindToPrograms keeps a job of a user's own model on the programs that the nodes now have.
 //
-// If another program has submitted a job with the same key, that job's answer is not the one that
-// the client asks for. The job then gets a key that is derived from the client's build.
+// If another program has submitted or computed a job with the same key, that job's answer is not the
+// one that the client asks for. The job then gets a key that is derived from both programs.
 func (n *Node) bindToPrograms(job *control.Submit, bundle []byte) {
 	if n.config.Parent != nil || n.config.takesAnyProgram || !n.isOfOwnModel(bundle, job.Spec) {
 		return
@@ -44,10 +53,12 @@ func (n *Node) bindToPrograms(job *control.Submit, bundle []byte) {
 	job.Programs = n.programs()
 	build := buildOfClient(job.Client)
 	isOthers := func(j *control.Job) bool {
-		return j.Key == job.Key && !slices.Contains([]string{build, ""}, buildOfClient(j.Client))
+		hasOtherClient := !slices.Contains([]string{build, ""}, buildOfClient(j.Client))
+		hasOtherNodes := len(j.Programs) > 0 && !slices.Contains(j.Programs, ownProgram())
+		return j.Key == job.Key && (hasOtherClient || hasOtherNodes)
 	}
 	if job.Key != "" && build != "" && slices.ContainsFunc(n.machine.state.Load().Jobs, isOthers) {
-		job.Key = fmt.Sprintf("%.30s~%.16s", job.Key, stored.Hash([]byte(job.Key+build)))
+		job.Key = fmt.Sprintf("%.30s~%.16s", job.Key, stored.Hash([]byte(job.Key+build+string(ownProgram()))))
 	}
 }
 

@@ -213,6 +213,18 @@ func TestPartsOfDifferentProgramsAreMerged(t *testing.T) {
 	}
 }
 
+func TestAMergeSaysThatItsRunsAreFromAnotherProgram(t *testing.T) {
+	out := t.TempDir()
+	ran(t, diceSweep(t, "replications: 4"), Options{Out: out, Part: Part{0, 1}})
+	if own, _ := mergeIn(t, out); own.OtherProgram != "" || len(own.Warnings) > 0 {
+		t.Errorf("its own runs: got %+v", own)
+	}
+	attribute(t, out, "a")
+	if other, _ := mergeIn(t, out); other.OtherProgram == "" || len(other.Warnings) == 0 {
+		t.Errorf("the runs of another program: got %+v", other)
+	}
+}
+
 func TestARequestIsRefusedIfARunDoesNotRepeat(t *testing.T) {
 	for _, after := range []string{"[1, 2]", "[1, 2, 3]"} {
 		design := func(means string) *Sweep { return diceSweep(t, "replications: 2, vary: {params.mean: "+means+"}") }

@@ -258,7 +258,8 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 	e.pool.guard.keep(suspects)
 	d := &Drive{Sweep: e.Sweep, Ledger: e.ledger, Part: e.Part, Parallel: e.Workers, Brief: e.Brief}
 	e.keepTables(d, merging)
-	if !merging || e.Merge { // a part that merges was asked for the runs of its own model
+	// A part that merges was asked for the runs of its own model, and a user's model may be edited.
+	if !merging || e.Merge || e.isOwnModel() {
 		d.Requester = new(spotcheck.ThisBuild())
 	}
 	verify := sync.OnceValue(func() error { return e.verifyBuilds(ctx, d) })

@@ -111,7 +111,7 @@ func TestNodeWithAnotherModelComputesNothing(t *testing.T) {
 	}
 }
 
-func TestNodesThatJoinARunAreLeftOutOrNamed(t *testing.T) {
+func TestBuildsOfOneProgramThatJoinARunMustPassTheSpotCheck(t *testing.T) {
 	tier.Full(t)
 	b, scenario := withTwoBuilds(t)
 	b.env = []string{b.asOneProgram()}
@@ -127,7 +127,7 @@ func TestNodesThatJoinARunAreLeftOutOrNamed(t *testing.T) {
 
 	succeeds(t, "pace", "none", cluster)
 	summary := succeeds(t, "watch", "job-1", cluster, "-o", "json")
-	wantBuildsNamed(t, summary, true)
+	wantBuildsNamed(t, summary, false)
 	if digest := digestOfRun(t, scenario); !strings.Contains(summary, digest) {
 		t.Errorf("expected digest %s: %s", digest, summary)
 	}

@@ -184,8 +184,10 @@ func (l editLoop) onAStandingCluster() {
 			t.Errorf("after its resume, %s has the takings %s", job, got)
 		}
 	}
-	again := submit + "--watch --job-key second -o json --cluster " + node.at.API
-	if got, _ := l.answer(true, again); got != takingsAfter {
-		t.Errorf("with the key of the earlier program's job, the takings are %s", got)
+	for _, key := range []string{"first", "second"} {
+		again := submit + "--watch -o json --job-key " + key + " --cluster " + node.at.API
+		if got, _ := l.answer(true, again); got != takingsAfter {
+			t.Errorf("with the key of the earlier program's %s job, the takings are %s", key, got)
+		}
 	}
 }

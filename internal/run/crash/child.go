@@ -169,9 +169,14 @@ func (t *tail) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
+// lastLine returns "" for a line of the node's own log, which says nothing about the end.
 func (t *tail) lastLine() string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	text := bytes.TrimSpace(t.end)
-	return string(text[bytes.LastIndexByte(text, '\n')+1:])
+	line := text[bytes.LastIndexByte(text, '\n')+1:]
+	if bytes.HasPrefix(line, []byte("time=")) || bytes.HasPrefix(line, []byte(`{"time":`)) {
+		return ""
+	}
+	return string(line)
 }

@@ -171,6 +171,10 @@ func TestTheEndOfTheOutputIsPartOfTheCause(t *testing.T) {
 	if got := causeOf(nil, 0, output.lastLine()); !strings.HasSuffix(got, `after the output "no way"`) {
 		t.Error(got)
 	}
+	output.end = []byte("time=2027-01-04T02:32:54.671Z level=INFO msg=\"job dropped\"\n")
+	if got := output.lastLine(); got != "" {
+		t.Errorf("a line of the node's log is given as the cause: %s", got)
+	}
 }
 
 func TestASuspectAnswersOnlyForItsOwnCodeOnAGoroutineWithoutALabel(t *testing.T) {
