@@ -269,12 +269,14 @@ func TestRecoveryOnOtherNumberOfNodes(t *testing.T) {
 	}
 	t.Parallel()
 	sizes := map[int]int{}
-	for _, gone := range [][]int{{0, 2}, {1}} {
+	for _, gone := range [][]int{{0, 2}, {1}, {}} {
 		list := scene{
 			rare: true,
 			settings: func(r *stream, s *settings) {
 				frequentCheckpoints(r, s)
-				s.jobs[0].nodes = 2
+				if len(gone) > 0 {
+					s.jobs[0].nodes = 2
+				}
 			},
 			plan: func(r *stream, p *plan) {
 				at := r.in(time.Second, 2*time.Second)

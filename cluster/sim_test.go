@@ -39,7 +39,7 @@ func TestThreeNodesForm(t *testing.T) {
 			n.events.mu.Lock()
 			got := fmt.Sprint(n.events.members)
 			n.events.mu.Unlock()
-			if got != "[{n0 n0-1 both 2 true false false 0  {0 }} {n1 n1-1 both 2 true false false 0  {0 }} {n2 n2-1 both 2 true false false 0  {0 }}]" {
+			if got != "[{n0 n0-1 both 2 true false false 0   {0 }} {n1 n1-1 both 2 true false false 0   {0 }} {n2 n2-1 both 2 true false false 0   {0 }}]" {
 				t.Errorf("%s knows %s", n.config.Name, got)
 			}
 		}
