@@ -164,7 +164,8 @@ def test_the_results_of_earlier_releases_are_loaded():
     assert len(summaries) >= 10
     warnings.simplefilter("ignore", simnode.SimnodeWarning)
     for summary in summaries:
-        result = pickle.loads(pickle.dumps(simnode.load(summary.parent)))
+        is_stopped = '"interrupted": true' in summary.read_text()
+        result = pickle.loads(pickle.dumps(simnode.load(summary.parent, partial=is_stopped)))
         assert result.model in result._repr_html_()
         assert isinstance(result.units, dict)
         if isinstance(result, simnode.RunResult):
