@@ -14,8 +14,8 @@ import (
 // that simnode requires.
 //
 //go:embed flock/main.go flock/model_test.go flock/*.yaml
-//go:embed population/*.go population/*.yaml population/plot.py population/generate/main.go
-//go:embed tumour/*.go tumour/tumour.yaml
+//go:embed population/main.go population/model*.go population/*.yaml population/plot.py population/generate/main.go
+//go:embed tumour/main.go tumour/model*.go tumour/tumour.yaml
 var files embed.FS
 
 // Model is an example in Go.

@@ -244,7 +244,7 @@ func (e *executor) prepare(s *task, data []byte) error {
 		Owner: s.job.Owner, Sheets: s.job.Sheets, Map: s.job.Map(), Me: s.me, Workers: e.workers, Bins: s.plan.Bins(), Wake: e.wake,
 		Trace: s.plan.Traces(), Capacity: e.capacity, Hop: s.job.Hop, Checkpoints: true, // any job may be handed over
 	}
-	if err := s.setUpShare(&o); err != nil {
+	if err := s.plan.SetUpMember(s.ctx, s.job, &o); err != nil {
 		return err
 	}
 	p := s.plan.Program
@@ -294,24 +294,6 @@ func (e *executor) prepare(s *task, data []byte) error {
 		})
 	}
 	s.part.Start()
-	return nil
-}
-
-// setUpShare gives a partial program the states of this member's entities, if it lacks any. A
-// restore takes them from the checkpoint instead.
-func (s *task) setUpShare(o *node.PartOptions) error {
-	if !s.plan.Program.IsPartial() || s.job.Restore != nil {
-		return nil
-	}
-	keep, err := o.Share(s.ctx, s.plan.Program)
-	if err != nil {
-		return err
-	}
-	for i := range len(s.plan.Program.EntityKind) {
-		if id := sim.EntityID(i + 1); keep(id, 0) && !s.plan.Program.HasState(id) {
-			return s.plan.SetUpShare(s.ctx, keep)
-		}
-	}
 	return nil
 }
 

@@ -74,11 +74,12 @@ var startsRuns = regexp.MustCompile(
 
 // mayStartRuns lists what may be called outside internal/run/host, by file.
 var mayStartRuns = map[string]string{
-	"server/executor.go":                  "node.NewPart",    // a member has a part of a run
-	"chaos/executor.go":                   "node.NewPart",    // and so has a simulated member
-	"internal/sizing/harness/executor.go": "node.NewPart",    // and a member on the virtual clock
-	"chaos/reference.go":                  "node.Run",        // the oracle shares as little as possible
-	"cli/internal/command/plan.go":        "node.NewSampler", // it measures the engine
+	"server/executor.go":                   "node.NewPart",    // a member has a part of a run
+	"chaos/executor.go":                    "node.NewPart",    // and so has a simulated member
+	"internal/sizing/harness/synthetic.go": "node.NewPart",    // and a member on the virtual clock
+	"internal/run/wholerun/nodes.go":       "node.NewPart",    // with a real scenario too
+	"chaos/reference.go":                   "node.Run",        // the oracle shares as little as possible
+	"cli/internal/command/plan.go":         "node.NewSampler", // it measures the engine
 }
 
 func TestOnlyPackageHostOpensARecorderOrStartsTheEngine(t *testing.T) {

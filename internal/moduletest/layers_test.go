@@ -51,7 +51,7 @@ summary platform internal/rules/platformtest
 models internal/run/compare internal/run/spotcheck internal/rules/renametest
 api saved
 internal/run/plan internal/run/live
-internal/run/gatekeeper
+internal/run/gatekeeper internal/run/wholerun
 replicate k8s/client
 sweep simtest
 session

@@ -1,7 +1,10 @@
 // Package cputime measures how long work would take if nothing else ran on the machine.
 package cputime
 
-import "time"
+import (
+	"runtime"
+	"time"
+)
 
 // Mark is a reading of the wall clock and of the processor time of this process.
 type Mark struct {
@@ -20,6 +23,20 @@ func Since(m Mark) (wall, alone time.Duration) {
 		return wall, min(wall, now-m.used)
 	}
 	return wall, wall
+}
+
+// Used returns the processor time of this process since m. It also works on the clock of synctest.
+func Used(m Mark) time.Duration { return used() - m.used }
+
+// Of calls work, and returns the processor time of the calling goroutine, less that of reading the
+// clock. Outside Linux it counts all goroutines.
+func Of(work func()) time.Duration {
+	runtime.LockOSThread()
+	defer runtime.UnlockOSThread()
+	first := usedByThread()
+	second := usedByThread()
+	work()
+	return max(usedByThread()-second-(second-first), 0)
 }
 
 // Slowed takes the results of Since. It returns the share of the wall time for which the work had a

@@ -84,6 +84,24 @@ func (u Unpacker) UnpackFor(m Member, bundle []byte, models []sim.Model) (*Plan,
 	return u.unpackWith(m.Job.Name, bundle, spec, options)
 }
 
+// SetUpMember gives a partial program the states of a member's entities, if it lacks any. A restore
+// takes them from the checkpoint instead.
+func (p *Plan) SetUpMember(ctx context.Context, job *control.Job, o *node.PartOptions) error {
+	if !p.Program.IsPartial() || job.Restore != nil {
+		return nil
+	}
+	keep, err := o.Share(ctx, p.Program)
+	if err != nil {
+		return err
+	}
+	for i := range len(p.Program.EntityKind) {
+		if id := sim.EntityID(i + 1); keep(id, 0) && !p.Program.HasState(id) {
+			return p.SetUpShare(ctx, keep)
+		}
+	}
+	return nil
+}
+
 // likelyShare returns the states to keep in the first setup, and the total number of entities,
 // which is 0 if unknown.
 func (m Member) likelyShare() (keep sim.Keep, entities int) {

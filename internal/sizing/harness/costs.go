@@ -54,5 +54,14 @@ func Whole(checkpointEvery sim.Duration) Costs {
 	return c
 }
 
+// OfScenarios returns the costs for a Scenario: those of Whole, without the work that is then measured.
+func OfScenarios() Costs {
+	c := Whole(0)
+	c.Survey = 0
+	c.ParcelByte = 0
+	c.RecordedByte = 0
+	return c
+}
+
 // forBytes returns the time of so many bytes.
 func forBytes(n int, each float64) time.Duration { return time.Duration(float64(n) * each) }

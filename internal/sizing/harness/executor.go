@@ -11,8 +11,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// This file completes a node.Part to a control.Executor. Recording and checkpoints only take their
-// time, and store nothing.
+// This file completes a node.Part to a control.Executor. Checkpoints only take their time, and
+// store nothing.
 
 // withoutRestore stands for the methods of an executor that a job without failures never calls.
 type withoutRestore struct{ control.Executor }
@@ -20,15 +20,18 @@ type withoutRestore struct{ control.Executor }
 // Prepare implements control.Executor.
 func (h *host) Prepare(job *control.Job, me int) {
 	c := h.c
-	part, err := node.NewPart(c.t.Context(), c.Program(me, h.pay), node.PartOptions{
-		Owner: job.Owner, Me: me, Workers: c.Workers, Observe: c.Costs.RecordedByte > 0, Wake: func() { h.add(nil, 0) },
+	part, err := c.Scenario.NewPart(job, node.PartOptions{
+		Owner: job.Owner, Me: me, Workers: c.Workers, Wake: func() { h.add(nil, 0) },
 		Freedom: choice.FreedomFor(job.Spec.Balance),
-	})
+	}, h.pay)
 	if err != nil {
 		h.Drop(err.Error())
 		return
 	}
 	h.Part, h.job = part, job
+	if me == job.Recorder {
+		h.recording = newRecording(c.t.TempDir(), c.Scenario.Program(), len(job.Members))
+	}
 	part.Start()
 	h.add(control.Prepared{Epoch: job.Epoch}, 0)
 }
@@ -40,16 +43,42 @@ func (h *host) entities() (n int) {
 	return n
 }
 
-// Cut implements control.Executor.
-func (h *host) Cut(t sim.Time) ([][]byte, error) {
-	costs := &h.c.Costs
-	h.charge(costs.Cut + costs.Survey*time.Duration(h.entities()/h.c.Workers))
-	return h.Part.Cut(t)
+// Collect implements control.Executor. Its time counts as recording, since it encodes the observations.
+func (h *host) Collect() (c control.Collected) {
+	h.perform(&h.spent.Recording, func() { c = h.Part.Collect() })
+	return c
 }
 
-// Samples implements control.Executor. It also takes the time of the coordinator's plan.
-func (h *host) Samples(t sim.Time) [][]loadbalance.Sample {
-	samples := h.Part.Samples(t)
+// Release implements control.Deferrer.
+func (h *host) Release(floor sim.Time, summed bool) {
+	h.perform(&h.spent.Recording, func() { h.Part.Release(floor, summed) })
+}
+
+// Cut implements control.Executor.
+func (h *host) Cut(t sim.Time) (parcels [][]byte, err error) {
+	costs := &h.c.Costs
+	h.cutBegan = h.c.now()
+	h.charge(&h.spent.Cuts, costs.Cut+costs.Survey*time.Duration(h.entities()/h.c.Workers))
+	h.perform(&h.spent.Cuts, func() { parcels, err = h.Part.Cut(t) })
+	return parcels, err
+}
+
+// TakeParcel implements control.Executor.
+func (h *host) TakeParcel(from int, data []byte) (err error) {
+	h.perform(&h.spent.Cuts, func() { err = h.Part.TakeParcel(from, data) })
+	return err
+}
+
+// EndCut implements control.Executor.
+func (h *host) EndCut() (next []sim.Time, err error) {
+	h.perform(&h.spent.Cuts, func() { next, err = h.Part.EndCut() })
+	h.spent.InCuts += h.c.now() - h.cutBegan
+	return next, err
+}
+
+// Samples implements control.Executor. It also waits for as long as the coordinator's plan takes.
+func (h *host) Samples(t sim.Time) (samples [][]loadbalance.Sample) {
+	h.perform(&h.spent.Cuts, func() { samples = h.Part.Samples(t) })
 	time.Sleep(h.c.Costs.Sample * time.Duration(h.c.Nodes*len(slices.Concat(samples...))))
 	return samples
 }
@@ -65,29 +94,32 @@ func (h *host) Checkpoint(n uint64, _ sim.Time, _ int) {
 	time.AfterFunc(h.c.Costs.Sync, func() { h.add(saved, 0) })
 }
 
-// Record implements control.Executor.
-func (h *host) Record(_ int, _ uint64, frame []byte) error {
-	h.charge(forBytes(len(frame), h.c.Costs.RecordedByte))
-	return nil
-}
-
-// Finish implements control.Executor. The run is over once all members have been told.
+// Finish implements control.Executor.
 func (h *host) Finish(at sim.Time, _ control.Ending, reason string) {
 	c := h.c
 	if reason != "" {
 		h.Drop(reason)
+		return
 	}
 	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.endedAt = at
-	c.finished++
-	if c.finished == c.Nodes {
-		c.finish()
+	c.elapsed = c.now()
+	c.mu.Unlock()
+	if h.recording != nil {
+		h.recording.end = at
+	}
+	var err error
+	h.perform(&h.spent.Results, func() {
+		err = h.Result(at, func(piece []byte, last bool) error {
+			h.add(control.FinalPart{Epoch: h.job.Epoch, Data: piece, Last: last}, 0)
+			return nil
+		})
+	})
+	if err != nil {
+		h.Drop(err.Error())
 	}
 }
 
 func (h *host) Drop(reason string)                     { h.c.fail(h.name + ": " + reason) }
-func (h *host) Floor(sim.Time, []uint64) error         { return nil }
 func (h *host) Committed(uint64, []control.Checkpoint) {}
 func (h *host) Abandon(uint64)                         {}
 func (h *host) TakeRestored(int, []byte, bool) error   { return nil }

@@ -1,23 +1,23 @@
 // Package harness runs a job on a cluster of any size, on the virtual clock of synctest. Members and
 // coordinator are the production code: node.Part, nodeloop.Loop and the state machines of control.
-// Only sleeps advance the clock, so a speedup does not depend on the machine that computes it.
+// Only sleeps advance the clock. A synthetic load takes the times of Costs, so its speedup does not
+// depend on the machine that computes it. Package wholerun adds real scenarios, whose own work takes
+// the processor time that it needs here.
 //
 // Each node has one core for each worker. With one worker, its messages take that core from the
-// handlers. The replicated log takes no time, nothing fails, and setup is not measured. Links have no
-// limit of bandwidth and no jitter.
+// handlers. The replicated log takes no time, and nothing fails. Links have no limit of bandwidth and
+// no jitter.
 package harness
 
 import (
 	"crypto/sha256"
 	"fmt"
-	"slices"
 	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
@@ -30,6 +30,8 @@ type Job struct {
 	Nodes, Workers int
 	// Program sets the model up for a member, whose handlers take their time with pay.
 	Program func(member int, pay Pay) *sim.Program
+	// Scenario, unless nil, replaces Program.
+	Scenario Scenario
 	// Balance is the policy of load balancing, as a user writes it.
 	Balance string
 	Costs   Costs
@@ -37,6 +39,34 @@ type Job struct {
 	From, To sim.Time
 	// Grain is how much work a member collects before it sleeps, which saves real time.
 	Grain time.Duration
+}
+
+// Scenario is a real model with its recorder. With one, the work of recording, cuts and results takes
+// the processor time that it needs, in addition to any that Costs gives it.
+type Scenario interface {
+	// Spec returns the settings of the job, which include the number of regions.
+	Spec() control.Spec
+	// NewPart sets a member up, whose handlers take their time with pay. That takes no time on the
+	// virtual clock.
+	NewPart(job *control.Job, o node.PartOptions, pay Pay) (*node.Part, error)
+	// Program returns the recorder's program.
+	Program() *sim.Program
+	// Record merges observations, and records those before the floor; see node.Merger.
+	Record(frames []node.ObservationFrame, floor sim.Time, counts []uint64) error
+	// Conclude ends the recording, and writes the results.
+	Conclude(out *node.Outcome) error
+}
+
+// Spent says how a node has spent its core.
+type Spent struct {
+	Handlers, Messages, Recording, Cuts, Results time.Duration
+	// InCuts is the wall time from the start of each cut to its end.
+	InCuts time.Duration
+}
+
+// Total returns the node's processor time.
+func (s Spent) Total() time.Duration {
+	return s.Handlers + s.Messages + s.Recording + s.Cuts + s.Results
 }
 
 // Counts holds what one node has sent and received.
@@ -50,8 +80,14 @@ type Counts struct {
 // Result is what a run has measured.
 type Result struct {
 	Digest uint64
-	// Elapsed is the wall time of the whole run.
-	Elapsed time.Duration
+	// Elapsed is the wall time until the last event, and Ending the further time until the results.
+	Elapsed, Ending time.Duration
+	// Spent has an element for each node, whether or not it is a member. Leader and Recorder are
+	// indexes of Spent.
+	Spent            []Spent
+	Leader, Recorder int
+	// Outcome is what the recorder has assembled.
+	Outcome *node.Outcome
 	// Speedup is the work that was paid from Job.From to Job.To, divided by the mean wall time that the
 	// members took for that span.
 	Speedup float64
@@ -75,22 +111,24 @@ const stallAfter = 24 * time.Hour
 // cluster is a run in progress.
 type cluster struct {
 	Job
-	t       *testing.T
-	byName  map[string]*host // looked up, never iterated
-	hosts   []*host
-	members []*host
-	leader  *host
-	began   time.Time
-	done    chan struct{}
-	finish  func()
+	// isReal is set if the caller has given a Scenario.
+	isReal bool
+	t      *testing.T
+	byName map[string]*host // looked up, never iterated
+	hosts  []*host
+	leader *host
+	began  time.Time
+	done   chan struct{}
+	finish func()
 	// state belongs to the leader's goroutine.
 	state *control.State
 
 	// mu guards the fields below, and the counts and cores of all hosts.
-	mu       sync.Mutex
-	work     time.Duration
-	finished int
-	endedAt  sim.Time
+	mu   sync.Mutex
+	work time.Duration
+	// elapsed is Result.Elapsed, and outcome is Result.Outcome.
+	elapsed time.Duration
+	outcome *node.Outcome
 	// passed counts the members that have passed Job.From, and those that have passed Job.To.
 	passed [2]int
 	// leaderAt holds the leader's counts at the times when half of the members had.
@@ -103,8 +141,12 @@ func Run(t *testing.T, job Job) (result Result) {
 		c := &cluster{Job: job, t: t, byName: map[string]*host{}, state: &control.State{}, began: time.Now()}
 		c.done = make(chan struct{})
 		c.finish = sync.OnceFunc(func() { close(c.done) })
-		prog := job.Program(0, func(sim.Time, time.Duration) {})
-		c.submit(choice.FirstRegions(prog, job.Nodes, job.Workers))
+		if c.Scenario == nil {
+			c.Scenario = newSynthetic(t.Context(), job)
+		} else {
+			c.isReal = true
+		}
+		c.submit()
 
 		var hosts sync.WaitGroup
 		for _, h := range c.hosts {
@@ -112,38 +154,35 @@ func Run(t *testing.T, job Job) (result Result) {
 		}
 		stall := time.AfterFunc(stallAfter, func() { c.fail("the run has stalled") })
 		<-c.done
-		elapsed := c.now()
+		ended := c.now()
 		stall.Stop()
 		hosts.Wait()
 		time.Sleep(time.Minute) // until all timers have fired
 		if !t.Failed() {
-			result = c.result(prog)
-			result.Elapsed = elapsed
+			result = c.result(ended)
 		}
 	})
 	return result
 }
 
-// submit creates the hosts, and starts a job on them.
-func (c *cluster) submit(regions int) {
-	start := &control.Start{Job: "job-1"}
+// submit creates the hosts, and submits a job. The coordinator chooses its members.
+func (c *cluster) submit() {
+	var nodes []control.Node
 	for i := range c.Nodes {
 		h := c.addHost(fmt.Sprintf("n%04d", i))
-		c.members = append(c.members, h)
-		start.Members, start.Boots = append(start.Members, h.name), append(start.Boots, boot)
-		start.Owner = append(start.Owner, slices.Repeat([]int{i}, regions/c.Nodes)...)
+		nodes = append(nodes, control.Node{Name: h.name, Boot: boot, Role: control.Both, Workers: c.Workers, Alive: true})
 	}
 	if c.Costs.LeaderWorks {
-		c.leader = c.members[c.Nodes/2]
+		c.leader = c.hosts[c.Nodes/2]
 	} else {
-		c.leader = c.addHost("leader")
+		c.leader = c.addHost("spare")
+		nodes = append(nodes, control.Node{Name: c.leader.name, Boot: boot, Role: control.Coordinates, Alive: true})
 	}
 	bundle := []byte("load")
 	hash := fmt.Sprintf("%x", sha256.Sum256(bundle))
-	spec := control.Spec{Balance: c.Balance, Checkpoints: control.Checkpoints{EverySim: c.Costs.CheckpointEvery}}
 	c.apply(control.Command{Key: "upload", Upload: &control.Upload{Hash: hash, Size: len(bundle), Data: bundle}})
-	c.apply(control.Command{Key: "submit", Submit: &control.Submit{Bundle: hash, Spec: spec}})
-	c.apply(control.Command{Key: "start", Start: start})
+	c.apply(control.Command{Key: "submit", Submit: &control.Submit{Bundle: hash, Spec: c.Scenario.Spec()}})
+	c.leader.add(control.Members{Nodes: nodes}, 0)
 	c.leader.add(control.Lead{Term: 1}, 0)
 }
 
@@ -166,30 +205,27 @@ func (c *cluster) fail(reason string) {
 
 func (c *cluster) now() time.Duration { return time.Since(c.began) }
 
-// result assembles the members' results and counts.
-func (c *cluster) result(prog *sim.Program) (r Result) {
-	assembly := node.NewAssembly(prog, c.Nodes)
+// result collects the counts of a run that has ended at the given wall time.
+func (c *cluster) result(ended time.Duration) Result {
+	job := c.state.Current()
+	r := Result{
+		Digest: c.outcome.Digest, Outcome: c.outcome, Elapsed: c.elapsed, Ending: ended - c.elapsed,
+		Leader: c.leader.index, Recorder: c.byName[job.Members[job.Recorder]].index,
+		Coordinator: c.leaderAt[1].since(c.leaderAt[0]),
+	}
 	var took time.Duration
-	for i, h := range c.members {
-		err := h.Result(c.endedAt, func(piece []byte, last bool) error {
-			_, err := assembly.Take(i, piece, last)
-			return err
-		})
-		if err != nil {
-			c.t.Fatal(err)
-		}
+	for _, name := range job.Members {
+		h := c.byName[name]
 		took += h.passedAt[1] - h.passedAt[0]
 		r.Members = append(r.Members, h.countsAt[1].since(h.countsAt[0]))
-		r.Frames, r.Sent = append(r.Frames, h.framesTo), append(r.Sent, h.sent)
+		r.Frames = append(r.Frames, h.framesTo)
+		r.Sent = append(r.Sent, h.sent)
 	}
-	out, err := assembly.Outcome(c.endedAt, control.EndReached)
-	if err != nil {
-		c.t.Fatal(err)
+	for _, h := range c.hosts {
+		r.Spent = append(r.Spent, h.spent)
 	}
-	r.Digest = out.Digest
-	r.Speedup = float64(c.work) * float64(c.Nodes) / float64(took)
-	r.Coordinator = c.leaderAt[1].since(c.leaderAt[0])
-	if newest := c.state.Current().Newest(); newest != nil {
+	r.Speedup = float64(c.work) * float64(len(job.Members)) / float64(took)
+	if newest := job.Newest(); newest != nil {
 		r.Checkpoints = int(newest.Number)
 	}
 	return r

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/cputime"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/nodeloop"
 	"github.com/simnode/simnode/sim"
@@ -36,6 +37,12 @@ type host struct {
 	charged, freeAt time.Duration
 	// unslept is the work of handlers that has not taken its time yet.
 	unslept time.Duration
+
+	spent Spent
+	// cutBegan is the wall time at which the newest cut started.
+	cutBegan time.Duration
+	// recording is nil unless the host is the recorder.
+	recording *recording
 
 	counts   Counts
 	framesTo []int
@@ -71,11 +78,14 @@ func (h *host) serve() {
 			if h.Part != nil {
 				h.Stop()
 			}
+			if h.recording != nil {
+				h.recording.assembly.Close()
+			}
 			return
 		case <-ticks:
 			h.add(control.Tick{}, 0)
 		case <-h.bell:
-			h.charge(h.swapInbox(&inbox))
+			h.charge(&h.spent.Messages, h.swapInbox(&inbox))
 			loop.Turn(h.c.now(), &inbox)
 			if wait := loop.Wait(); wait > 0 && !h.isHolding.Swap(true) {
 				time.AfterFunc(wait, h.endHolding)
@@ -114,15 +124,26 @@ func (h *host) add(in control.Input, cost time.Duration) {
 	}
 }
 
-// charge takes time on the message loop.
-func (h *host) charge(d time.Duration) {
+// charge takes time on the message loop, and adds it to a field of h.spent.
+func (h *host) charge(account *time.Duration, d time.Duration) {
 	if d == 0 {
 		return
 	}
 	h.c.mu.Lock()
-	h.charged, h.freeAt = h.charged+d, h.c.now()+d
+	*account += d
+	h.charged += d
+	h.freeAt = h.c.now() + d
 	h.c.mu.Unlock()
 	time.Sleep(d)
+}
+
+// perform calls work, which must not block. For a real scenario, it then charges the processor time.
+func (h *host) perform(account *time.Duration, work func()) {
+	if h.c.isReal {
+		h.charge(account, cputime.Of(work))
+	} else {
+		work()
+	}
 }
 
 // pay takes the time of a handler and, on a single core, of the messages that interrupt it.
@@ -131,6 +152,7 @@ func (h *host) pay(now sim.Time, work time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	h.notePassing(now)
+	h.spent.Handlers += work
 	if now >= c.From && now < c.To {
 		c.work += work
 	}
@@ -192,7 +214,7 @@ func (h *host) Send(name string, payload []byte) error {
 		eachEnd += forBytes(len(payload), c.Costs.ParcelByte)
 	}
 	c.mu.Unlock()
-	h.charge(eachEnd)
+	h.charge(&h.spent.Messages, eachEnd)
 	if c.Costs.Latency == 0 || c.Costs.Message == 0 { // timers of one instant may fire in any order
 		to.add(decoded.Input, eachEnd+c.Costs.Protocol)
 	} else {
