@@ -92,7 +92,10 @@ func (r *run) setStatus(m *member, status Asides) {
 		r.backlogs++
 	}
 	r.handled += status.Events - m.status.Events
-	m.status, r.hop = status, max(r.hop, status.Hop)
+	m.status = status
+	if status.Hop > r.hop {
+		r.hop, r.hopCause = status.Hop, status.Rollback
+	}
 	r.inexact = r.inexact || status.Deferred.Inexact
 }
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )
@@ -207,7 +208,10 @@ func (a *Agent) sendFrames(c *Collected) {
 	}
 	s.status.StopAsked = s.status.StopAsked || c.StopAsked
 	s.status.Backlog = c.Backlog
-	s.status.Hop = max(s.status.Hop, c.Hop)
+	if c.Hop > s.status.Hop {
+		s.status.Hop = c.Hop
+		s.status.Rollback = diagnosis.Rollback(fitText(string(c.Rollback), maxLoss))
+	}
 	s.status.Events = max(s.status.Events, c.Events)
 	if f := c.Failure; f != nil && (s.status.Failure == nil || f.before(s.status.Failure)) {
 		s.status.Failure = f

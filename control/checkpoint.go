@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/team"
 	"github.com/simnode/simnode/sim"
 )
@@ -173,6 +174,8 @@ type (
 		Damaged []Damage `json:"damaged,omitempty"`
 		// Hop, if not 0, is the new Job.Hop.
 		Hop float64 `json:"hop,omitempty"`
+		// Rollback says what has required Hop.
+		Rollback diagnosis.Rollback `json:"rollback,omitempty"`
 		// OutOfTurn lets a job resume that is not the current one. Only the migration of an older
 		// log sets it, so that its commands have the effect that they had.
 		OutOfTurn bool `json:"out_of_turn,omitempty"`
@@ -404,6 +407,7 @@ func (s *State) recover(c *Recover, turn *team.Turn) error {
 	// After a handover, request a checkpoint: the new members need copies of their own.
 	j.Asked = j.Asked || (c.Reason == "" && c.Hop == 0 && !j.Away)
 	j.Hop = max(j.Hop, c.Hop)
+	j.Rollback = cmp.Or(j.Rollback, c.Rollback)
 	j.Away, j.Deferred = false, false
 	j.Result = nil
 	if c.Reason != "" {

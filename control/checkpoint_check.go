@@ -88,6 +88,7 @@ func (c *Recover) check() error {
 		return fmt.Errorf("hop of %g m: it must not be negative", c.Hop)
 	}
 	return cmp.Or(
+		checkText("rollback", string(c.Rollback), 0, maxLoss),
 		checkFindings(c.Excluded, c.Damaged),
 		c.Restore.check(),
 		checkMembers(c.Members, c.Boots, c.Owner, c.Recorder))

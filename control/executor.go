@@ -1,6 +1,7 @@
 package control
 
 import (
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/sim"
@@ -116,6 +117,8 @@ type Collected struct {
 	// Hop, if not 0, reports that an entity has jumped beyond the ghost margins. Its region has
 	// stopped there, as after a Failure, and the job must roll back with this value as Job.Hop.
 	Hop float64
+	// Rollback says what has required Hop.
+	Rollback diagnosis.Rollback
 	// Fault is an error of the engine itself. If it wraps an *Unable, it affects only this node.
 	Fault error
 }

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/setting"
@@ -109,6 +110,8 @@ type Job struct {
 	// Hop is the jump in metres that the ghost margins must allow for. It is 0 until an entity has
 	// jumped farther than its model declares. It changes no result.
 	Hop float64 `json:"hop,omitempty"`
+	// Rollback says what has first required a Hop.
+	Rollback diagnosis.Rollback `json:"rollback,omitempty"`
 
 	// Checkpoints are the retained checkpoints, in order of number.
 	Checkpoints []Checkpoint `json:"checkpoints,omitempty"`

@@ -1,6 +1,7 @@
 package control
 
 import (
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/sim"
@@ -253,6 +254,8 @@ type Asides struct {
 	// Hop, if not 0, reports that an entity has jumped beyond the ghost margins. It is the value
 	// that Job.Hop must take; see Collected.Hop.
 	Hop float64
+	// Rollback says what has required Hop, and is empty without one.
+	Rollback diagnosis.Rollback
 	// Window is the member's Promiser.WindowWidth.
 	Window sim.Duration
 	// Speculated is zero unless the member is a Speculator.

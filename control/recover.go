@@ -23,6 +23,8 @@ type rollback struct {
 	unreached string
 	// hop is the new Job.Hop if a jump beyond the ghost margins caused the rollback, or else 0.
 	hop float64
+	// hopCause says what has required hop.
+	hopCause diagnosis.Rollback
 	// lacks says what the recovery is waiting for, or is empty.
 	lacks string
 }
@@ -108,13 +110,14 @@ func (c *conductor) rollBack(reason string) {
 // most, since Job.Hop at least doubles each time.
 func (c *conductor) widenMargins() bool {
 	r := c.run
-	r.rollback.hop = max(r.rollback.hop, r.hop)
+	if r.hop > r.rollback.hop {
+		r.rollback.hop, r.rollback.hopCause = r.hop, r.hopCause
+	}
 	if r.rollback.hop == 0 {
 		return false
 	}
 	r.step, r.rollback.since = stepRecovering, c.clock.now
-	c.note(Warn, "an entity jumps farther than the model declares as Limits.Hop, or does more than its hints expect: "+
-		"the job is rerun with wider margins from "+r.job.rollbackTarget(), "job", r.job.ID)
+	c.note(Warn, string(r.rollback.hopCause)+": the job is rerun with wider margins from "+r.job.rollbackTarget(), "job", r.job.ID)
 	return true
 }
 
@@ -167,7 +170,7 @@ func (c *conductor) recover(job *Job, l *rollback, absent func(Node) bool) {
 	rec.Reason = l.reason
 	rec.Excluded = l.excluded
 	rec.Damaged = l.damaged
-	rec.Hop = l.hop
+	rec.Hop, rec.Rollback = l.hop, l.hopCause
 	c.propose(fmt.Sprintf("recover/%s/%d", job.ID, job.Epoch), Command{Recover: rec, Turn: c.turn()})
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )
@@ -41,6 +42,8 @@ type run struct {
 	// reported.
 	backlogs int
 	hop      float64
+	// hopCause says what has required hop.
+	hopCause diagnosis.Rollback
 	// asked is when the current step's request was last sent.
 	asked time.Duration
 

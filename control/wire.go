@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/wire"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
@@ -200,7 +201,7 @@ func appendAsides(dst []byte, a *Asides) []byte {
 		dst = text(number(number(appendTime(dst, f.Time), f.Key), f.Seq), f.Text)
 	}
 	if a.Hop != 0 {
-		dst = float(dst, a.Hop)
+		dst = text(float(dst, a.Hop), string(a.Rollback))
 	}
 	if a.Window != 0 {
 		dst = appendDuration(dst, a.Window)
@@ -434,6 +435,7 @@ func (r *reader) asides() Asides {
 		if a.Hop = r.float("hop"); a.Hop <= 0 {
 			r.fail("a hop of %g m", a.Hop)
 		}
+		a.Rollback = diagnosis.Rollback(r.text("rollback"))
 	}
 	if bits&asideWindow != 0 {
 		if a.Window = r.duration("window"); a.Window == 0 {

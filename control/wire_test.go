@@ -48,7 +48,7 @@ func drawMessage(t *rapid.T) Message {
 			a.Failure = &Failure{moment(), number(), number(), text()}
 		}
 		if flag() {
-			a.Hop = 1 + float64(number())
+			a.Hop, a.Rollback = 1+float64(number()), "a jump"
 		}
 		if flag() {
 			a.Window = sim.Duration(moment())

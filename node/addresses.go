@@ -63,7 +63,7 @@ func (r *region) needAddress(to sim.EntityID) {
 		return
 	}
 	if at := w.dir.find(to); at == nowhere || !w.isLocal(at.region()) {
-		r.guessedWrong("sends to a spawned one", "which it cannot see")
+		r.guessedWrong("sends to a spawned entity that is out of sight, against the hint ExpectNearbySends")
 	}
 }
 

@@ -76,7 +76,7 @@ func (p *Part) summary(at sim.Time) ([]byte, error) {
 		piece[len(piece)-1] = 1
 	}
 	piece = t.outlook.append(piece)
-	piece = append(p.appendSpent(piece), paged...)
+	piece = append(p.appendSpent(piece, at), paged...)
 	piece = le.AppendUint32(piece, uint32(len(p.own)))
 	for i, r := range p.own {
 		piece = appendLoad(piece, r.id, t.Regions[i])

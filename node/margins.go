@@ -27,13 +27,13 @@ func (r *region) needSight(radius float64) {
 	if r.isUsualQuery(radius) || m.Covers(r.id, r.Position(), radius) {
 		return
 	}
-	r.guessedWrong(fmt.Sprintf("queries a radius of %.3g m", radius), "beyond the margin of its region")
+	r.guessedWrong(fmt.Sprintf("queries a radius of %.3g m, beyond the margin of its region", radius))
 }
 
 // guessedWrong aborts the handler, and has the run roll back. With wider margins, it guesses no more.
-func (r *region) guessedWrong(does, where string) {
-	m := &r.world.margins
-	reason := fmt.Sprintf("an entity %s at %v, %s", does, r.now, where)
+func (r *region) guessedWrong(does string) {
+	m, p := &r.world.margins, r.world.prog
+	reason := fmt.Sprintf("at %v, event %s of kind %s %s", r.now, p.EventName(r.msg.Event()), p.Kinds[r.self.kind].Name, does)
 	// Record the failure first, in case the model recovers the panic.
 	r.fail(&Failure{Time: r.now, Reason: reason, hop: wider(max(m.Hop, m.FreeHop(0)))})
 	r.breach("%s", reason)

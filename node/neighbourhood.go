@@ -143,6 +143,6 @@ type strangers struct {
 func (r *region) needNeighbour(region int, t sim.Time) {
 	m := r.world.members
 	if s := m.strangers; s != nil && !s.near.has(m.owner[region]) && t.Sub(r.now) < s.width {
-		r.guessedWrong("affects another", "in a region that does not adjoin its own")
+		r.guessedWrong("affects a distant entity, against the hint ExpectNearbySends")
 	}
 }

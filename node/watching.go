@@ -18,7 +18,7 @@ func (w *world) chooseWatching(hop float64) {
 // breachWatching fails the run or, if the model has given only a hint, rolls it back.
 func (r *region) breachWatching(format string, args ...any) {
 	if r.world.declared.WatchingIsHint {
-		r.guessedWrong("does more than the model expects", "in event "+r.world.prog.EventName(r.msg.Event()))
+		r.guessedWrong("does more than the hint ExpectWatching allows")
 	}
 	r.breach(format, args...)
 }

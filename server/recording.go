@@ -496,6 +496,7 @@ func (r *recording) conclude() ([]byte, error) {
 func (r *recording) summarise(out *node.Outcome, note buildsNote) (*summary.Summary, error) {
 	job := r.task.job
 	out.Timing = r.timing.Get()
+	out.Rollback = job.Rollback
 	out.Elapsed = r.task.clock.Elapsed()
 	// The recording may take a processor from one of this node's workers, for which all others wait.
 	each := time.Duration(max(r.workersOf(job)/len(job.Members), 1))

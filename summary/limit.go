@@ -9,8 +9,6 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/record"
-	"github.com/simnode/simnode/sim"
 )
 
 // Limit says what limited the speed of a run, since it started or was last resumed or handed over.
@@ -34,7 +32,13 @@ type Limit struct {
 	Pace *Pace `json:"pace,omitempty"`
 	// Copies names the cause if the regions held several ghosts for each entity.
 	Copies string `json:"copies,omitempty"`
-	// ExactSumsWouldPay is set if record.exact_sums would relieve a recorder that slows the run.
+	// FewerNodes is set if the run has had more nodes than its work can use.
+	FewerNodes *FewerNodes `json:"fewer_nodes,omitempty"`
+	// Rollback names the cause if the run has repeated work, for example because a hint was wrong.
+	Rollback string `json:"rollback,omitempty"`
+	// ExactSumsWouldPay is never set.
+	//
+	// Deprecated: nodes sum their samples without being asked.
 	ExactSumsWouldPay bool `json:"exact_sums_would_pay,omitempty"`
 }
 
@@ -80,28 +84,6 @@ func (r Run) outside() string {
 		return "participants"
 	}
 	return ""
-}
-
-// exactSumsWouldPay reports whether recording takes a tenth of the time on several nodes, and most
-// of what they send are values of samples that they could sum.
-func (r Run) exactSumsWouldPay(l *Limit) bool {
-	p := r.Scenario.Program
-	if len(l.Nodes) < 2 || l.Recording < 0.1 || p.ExactSums || p.Journal.Live() {
-		return false
-	}
-	var values, others int64
-	if r.Level == record.Raw {
-		others = int64(r.Outcome.Events)
-	}
-	for i, s := range p.Series {
-		if s.Kind == sim.SampleSeries {
-			values += r.Recorder.Stats(i).Count
-		} else if s.Kind != sim.CounterSeries {
-			others += r.Recorder.Stats(i).Count
-		}
-	}
-	const leastPerNode = 100_000
-	return values > others && values >= leastPerNode*int64(len(l.Nodes))
 }
 
 // newLimit judges the times of all processes. wall is that of the run without pauses, and outside

@@ -1,13 +1,13 @@
 package summary
 
 import (
-	"cmp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -50,32 +50,33 @@ func TestLimitNamesWhatHeldTheRunUp(t *testing.T) {
 	}
 }
 
-func TestExactSumsAreAdvisedOnlyIfSamplesHoldUpNodes(t *testing.T) {
-	obs := slices.Repeat([]sim.Observation{{Op: sim.OpSet}}, 200_000)
+func TestFewerNodesAreAdvisedIfALookaheadHoldsLittleWork(t *testing.T) {
+	const nodes, windows = 16, 10_000
 	for _, c := range []struct {
-		kind        sim.SeriesKind
-		nodes       int
-		recording   float64
-		exact, want bool
+		// work is that of all nodes in a lookahead, and waited the time of each.
+		work, waited time.Duration
+		outside      string
+		want         string
 	}{
-		{sim.SampleSeries, 2, 0.3, false, true},
-		{sim.SampleSeries, 2, 0.3, true, false},
-		{sim.SampleSeries, 2, 0.05, false, false},
-		{sim.SampleSeries, 0, 0.3, false, false},
-		{sim.GaugeSeries, 2, 0.3, false, false},
+		{200 * time.Microsecond, time.Millisecond, "", "16 do not pay, since a lookahead holds only 0.2 ms of work for them all: use one process"},
+		{3 * time.Millisecond, time.Millisecond, "", "holds only 3 ms of work for them all: about 8 would pay"},
+		{200 * time.Microsecond, time.Millisecond, "pace", ""},
+		// The nodes wait, but not for lack of work.
+		{80 * time.Millisecond, 10 * time.Millisecond, "", ""},
+		// The run is too short to judge.
+		{20 * time.Microsecond, 50 * time.Microsecond, "", ""},
 	} {
-		p := &sim.Program{End: 1, ExactSums: c.exact, Series: []*sim.SeriesInfo{{Kind: c.kind}}}
-		recorder, err := record.New(p, record.Options{})
-		if err != nil {
-			t.Fatal(err)
+		busy := c.work * windows / nodes
+		each := node.Spent{Node: "n", Wall: busy + c.waited*windows, Handlers: busy}
+		each.Work = choice.Work{Events: 10 * windows, Windows: windows, Busy: busy}
+		r := Run{Scenario: &scenario.Scenario{Program: &sim.Program{}}, Workers: nodes, Wall: each.Wall}
+		r.Outcome = &node.Outcome{Spent: slices.Repeat([]node.Spent{each}, nodes)}
+		got := ""
+		if fewer := r.fewerNodes(newLimit(r.Outcome.Spent, r.Wall, c.outside)); fewer != nil {
+			got = fewer.String()
 		}
-		if err := cmp.Or(recorder.Observe(obs), recorder.Finish(1)); err != nil {
-			t.Fatal(err)
-		}
-		r := Run{Scenario: &scenario.Scenario{Program: p}, Recorder: recorder}
-		l := &Limit{Shares: Shares{Recording: c.recording}, Nodes: make([]NodeShares, c.nodes)}
-		if got := r.exactSumsWouldPay(l); got != c.want {
-			t.Errorf("%+v: got %v", c, got)
+		if !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
+			t.Errorf("%v of work and %v of waiting: got %q, want %q", c.work, c.waited, got, c.want)
 		}
 	}
 }

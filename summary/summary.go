@@ -178,9 +178,11 @@ func (s *Summary) facts() []report.Fact {
 	if s.Limit != nil && s.Limit.Pace != nil {
 		facts = append(facts, s.Limit.Pace.facts(s.Stretch != nil)...)
 	}
-	if s.Limit != nil && s.Limit.ExactSumsWouldPay {
-		facts = append(facts, report.Fact{Name: "samples", Value: "all values go to one node; " +
-			"with record.exact_sums, each node would sum its own"})
+	if s.Limit != nil && s.Limit.FewerNodes != nil {
+		facts = append(facts, report.Fact{Name: "nodes", Value: s.Limit.FewerNodes.String()})
+	}
+	if s.Limit != nil && s.Limit.Rollback != "" {
+		facts = append(facts, report.Fact{Name: "rollback", Value: s.Limit.Rollback + "; the run repeated work, with the same results"})
 	}
 	if s.Layout != "" {
 		facts = append(facts, report.Fact{Name: "layout", Value: s.Layout})

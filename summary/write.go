@@ -133,7 +133,8 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 		if s.Limit.Pace != nil {
 			s.Limit.Pace.FullDetail = r.keptFullDetail(s)
 		}
-		s.Limit.ExactSumsWouldPay = r.exactSumsWouldPay(s.Limit)
+		s.Limit.FewerNodes = r.fewerNodes(s.Limit)
+		s.Limit.Rollback = string(out.Rollback)
 	}
 	s.Paging = newPaging(out.Spent)
 	if program.Profile {

@@ -58,6 +58,9 @@ func TestLongJumpsGiveOneAnswerInEveryBackend(t *testing.T) {
 		}
 		s, err := r.Wait(t.Context())
 		check(t, err)
+		if isDivided := o.Regions != 1; strings.Contains(s.Limit.Rollback, "an entity jumps 9 m") != isDivided {
+			t.Errorf("%d regions and %d nodes: the cause of a rollback is %q", o.Regions, o.Nodes, s.Limit.Rollback)
+		}
 		events, err := os.ReadFile(filepath.Join(o.Out, "events.csv"))
 		check(t, err)
 		return []string{s.Digest, strings.Join(s.Warnings, "\n"), string(events)}, counted.Load()
@@ -76,6 +79,31 @@ func TestLongJumpsGiveOneAnswerInEveryBackend(t *testing.T) {
 	} {
 		if got, starts := run(c.Options); !slices.Equal(got, want) || starts != c.starts {
 			t.Errorf("%s: %d starts, want %d; results %.200q, want %.200q", name, starts, c.starts, got, want)
+		}
+	}
+}
+
+func TestAWrongHintIsNamedInTheSummary(t *testing.T) {
+	model := sim.Define(sim.Model{Name: "posts", Summary: "posts that move", Version: 1}, func(b *sim.Builder, _ *struct{}) error {
+		b.SetSpace(sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 1000, Y: 1000}}})
+		b.SetLimits(sim.Limits{Lookahead: sim.Second, Range: 50, Speed: 2})
+		posts, scan := sim.DefineKind[sim.None](b, "post", ""), sim.DefineEvent[sim.None](b, "scan", sim.Planned)
+		posts.ExpectWatching()
+		sim.OnStart(posts, func(c *sim.Context, _ *sim.None) { scan.Schedule(c, sim.Minute, sim.None{}) })
+		sim.Handle(posts, scan, func(c *sim.Context, _ *sim.None, _ sim.None) { c.Publish(sim.At(c.Position())) })
+		for i := range 10 {
+			sim.Add(posts, sim.Vec{X: 100 * float64(i)}, sim.None{})
+		}
+		return nil
+	})
+	file := filepath.Join(t.TempDir(), "s.yaml")
+	check(t, os.WriteFile(file, []byte("model: posts\nend: 2 min\n"), 0o666))
+	for regions, want := range map[int]string{1: "", 2: "at 1m0s, event scan of kind post does more than the hint ExpectWatching allows"} {
+		o := session.Options{Models: []sim.Model{model}, File: file, Out: t.TempDir(), Regions: regions}
+		s, err := session.Start(t.Context(), o).Wait(t.Context())
+		check(t, err)
+		if s.Limit.Rollback != want {
+			t.Errorf("%d regions: the cause of a rollback is %q, want %q", regions, s.Limit.Rollback, want)
 		}
 	}
 }

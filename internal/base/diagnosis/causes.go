@@ -23,6 +23,10 @@ const (
 	NoCheckpoint    Cause = "no-checkpoint"
 )
 
+// A Rollback says what has first made a run roll back and repeat work, although nothing had failed: a
+// wrong hint, or an entity beyond the margins of its region. It is empty if nothing has.
+type Rollback string
+
 // A Reason is a text for users with its cause, which may be empty.
 type Reason struct {
 	Text  string
