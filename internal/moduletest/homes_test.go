@@ -80,6 +80,7 @@ var mayStartRuns = map[string]string{
 	"internal/run/wholerun/nodes.go":       "node.NewPart",    // with a real scenario too
 	"chaos/reference.go":                   "node.Run",        // the oracle shares as little as possible
 	"cli/internal/command/plan.go":         "node.NewSampler", // it measures the engine
+	"internal/run/wholerun/planned.go":     "node.NewSampler", // and is compared with the virtual clock
 }
 
 func TestOnlyPackageHostOpensARecorderOrStartsTheEngine(t *testing.T) {

@@ -21,6 +21,11 @@ func (m Measured) String() string {
 	fmt.Fprintf(&b, "%d nodes: a speedup of %.1f, %.1f without packing, and %.1f for the events\n", m.Nodes, m.Speedup(),
 		ratio(m.Alone.Total(), m.Taken.Total()-m.Taken.Packing), ratio(m.Alone.Events, m.Taken.Events))
 	fmt.Fprintf(&b, "%v; %d members, %d cuts\n", m.Taken, len(m.Members), m.Outcome.Cuts)
+	fmt.Fprintf(&b, "plan estimates %.1f for the events:", m.planned.speedup())
+	for _, term := range m.planned.onNodes.Terms() {
+		fmt.Fprintf(&b, " %s %.2f s", term.Name, *term.Seconds)
+	}
+	b.WriteString("\n")
 	sorted := slices.SortedFunc(slices.Values(m.Spent), func(a, b harness.Spent) int { return cmp.Compare(a.Total(), b.Total()) })
 	fmt.Fprintf(&b, "%-9s %9s %9s %9s %9s %9s %9s %9s", "ms", "handlers", "messages", "recording", "cuts", "results", "all", "in cuts")
 	writeRow(&b, "median", sorted[(len(sorted)-1)/2])

@@ -40,6 +40,7 @@ type Measured struct {
 	Nodes        int
 	Alone, Taken Times
 	harness.Result
+	planned planned
 }
 
 // Speedup returns that of the whole command.
@@ -69,11 +70,16 @@ func Measure(t *testing.T, models []sim.Model, usual string) (all []Measured) {
 		t.Fatal(err)
 	}
 	t.Logf("one region: %v; %d events", alone.Times, alone.events)
-	for _, nodes := range counts {
+	estimates, err := estimate(t.Context(), request, counts)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, nodes := range counts {
 		m, dir := runOnNodes(t, request, nodes, alone)
 		if t.Failed() {
 			break
 		}
+		m.planned = estimates[i]
 		t.Log(m)
 		if m.Digest != alone.digest {
 			t.Errorf("%d nodes have the digest %016x, and one region %016x", nodes, m.Digest, alone.digest)
