@@ -98,7 +98,7 @@ func TestAWrongHintIsNamedInTheSummary(t *testing.T) {
 	})
 	file := filepath.Join(t.TempDir(), "s.yaml")
 	check(t, os.WriteFile(file, []byte("model: posts\nend: 2 min\n"), 0o666))
-	for regions, want := range map[int]string{1: "", 2: "at 1m0s, event scan of kind post does more than the hint ExpectWatching allows"} {
+	for regions, want := range map[int]string{1: "", 2: "at 1m, event scan of kind post does more than the hint ExpectWatching allows"} {
 		o := session.Options{Models: []sim.Model{model}, File: file, Out: t.TempDir(), Regions: regions}
 		s, err := session.Start(t.Context(), o).Wait(t.Context())
 		check(t, err)
