@@ -25,7 +25,7 @@ func TestSumsLeaveOnlyBehindTheFloor(t *testing.T) {
 		return []pendingObs{{0, obs}}
 	}
 	adder := new(firstOnly)
-	q := frameQueue{adder: adder}
+	q := frameQueue{adder: adder, unsummed: leastIncrements}
 	expect := func(step string, status control.Deferred, sent ...[]pendingObs) {
 		want := appendObservations(nil, slices.Concat(sent...))
 		if !bytes.Equal(q.released, want) || q.status() != status {

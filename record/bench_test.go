@@ -1,6 +1,7 @@
 package record
 
 import (
+	"cmp"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -81,12 +82,30 @@ func BenchmarkSample(b *testing.B) {
 	b.ReportMetric(float64(b.Elapsed())/float64(b.N*len(obs)), "ns/observation")
 }
 
+// BenchmarkShortRun compares the kinds of sums in a whole recording of 3,000 values, as in a sweep.
+func BenchmarkShortRun(b *testing.B) {
+	obs := make([]sim.Observation, 3000)
+	for i := range obs {
+		obs[i] = sim.Observation{Time: sim.Time(i), Op: sim.OpSet, Value: rand.ExpFloat64()}
+	}
+	for name, exact := range map[string]bool{"exact": true, "rounded": false} {
+		p := &sim.Program{End: 3000, ExactSums: exact, Series: []*sim.SeriesInfo{{Kind: sim.SampleSeries}}}
+		b.Run(name, func(b *testing.B) {
+			for b.Loop() {
+				r, err := New(p, Options{})
+				if err = cmp.Or(err, r.Observe(obs), r.Finish(p.End)); err != nil {
+					b.Fatal(err)
+				}
+			}
+		})
+	}
+}
+
 // BenchmarkJob measures a value on its member and on the recorder of a job with checkpoints, without
 // frames and merging. A region has 20,000 values between two releases.
 func BenchmarkJob(b *testing.B) {
-	for _, name := range []string{"counter", "sample", "exact"} {
+	for _, name := range []string{"counter", "sample"} {
 		p := summingProgram(1000)
-		p.ExactSums = name == "exact"
 		obs := slices.Repeat([]sim.Observation{{Time: 100, Value: 1}}, 20_000)
 		if name != "counter" {
 			for i := range obs {

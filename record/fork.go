@@ -18,11 +18,7 @@ func Fork(p *sim.Program, state []byte) (*Recorder, error) { return ForkAt(p, st
 
 // ForkAt is Fork with the time of the state's checkpoint; see Options.ResumeAt.
 func ForkAt(p *sim.Program, state []byte, at sim.Time) (*Recorder, error) {
-	r, err := prepare(p, Options{ResumeAt: at})
-	if err != nil {
-		return nil, err
-	}
-	s, err := decodeState(state, p, r.series)
+	r, s, err := decodeSaved(p, Options{ResumeAt: at}, state)
 	if change, ok := errors.AsType[*ChangeError](err); ok {
 		remedy := strings.TrimSuffix(change.Remedy, orNewRun)
 		change.Remedy = "do not change the parameters that determine it; if the model was edited, " + remedy
@@ -111,19 +107,33 @@ func regrid(m meter, from, to grid, until sim.Time) {
 	case *gauge:
 		m.bins, m.cursor = spread(m.bins, from, to, m.since), to.cursor()
 	case *sample:
-		sums, counts := make([]float64, to.n), make([]int64, to.n)
-		exact := m.exact.withNewBins(to.n)
-		for i := range from.bin(until) + 1 {
-			bin := to.bin(from.start(i)/2 + min(from.stop(i), until)/2)
-			sums[bin] += m.sums[i]
-			counts[bin] += m.counts[i]
-			if exact != nil {
-				exact.bins[bin].merge(&m.exact.bins[i])
-			}
-		}
-		m.sums, m.counts = sums, counts
-		m.exact = exact
+		m.regrid(from, to, until)
 	}
+}
+
+// regrid moves each bin as a whole to the new bin that holds its middle.
+func (s *sample) regrid(from, to grid, until sim.Time) {
+	moved := withSums(&sample{counts: make([]int64, to.n)}, s.rounded == nil).(*sample)
+	newBin := func(i int) int { return to.bin(from.start(i)/2 + min(from.stop(i), until)/2) }
+	reached := s.counts[:from.bin(until)+1]
+	for i, n := range reached {
+		moved.counts[newBin(i)] += n
+		if s.rounded != nil {
+			moved.rounded.bins[newBin(i)] += s.rounded.bins[i]
+		}
+	}
+	s.counts = moved.counts
+	if s.rounded != nil {
+		s.rounded.bins = moved.rounded.bins
+		return
+	}
+	moved.sums.counted = *s.sums.all()
+	for i, sum := range s.sums.bins(reached) {
+		if reached[i] > 0 {
+			moved.sums.addToBin(newBin(i), sum, moved.counts)
+		}
+	}
+	s.sums = moved.sums
 }
 
 // spread divides each bin among the new bins in proportion to their overlap before until.

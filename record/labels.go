@@ -1,6 +1,7 @@
 package record
 
 import (
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"math"
@@ -41,7 +42,7 @@ type labeled struct {
 func newLabeled(info *sim.SeriesInfo, g grid, warmUp sim.Time) *labeled {
 	plain := &sim.SeriesInfo{Kind: info.Kind}
 	l := &labeled{total: newMeter(plain, g, warmUp), each: make([]meter, len(info.Labels)),
-		kind: info.Kind, warmUp: warmUp}
+		kind: info.Kind, warmUp: warmUp, exact: true}
 	if isKeyed(info) {
 		l.byKey = map[uint64]int{}
 	}
@@ -157,52 +158,62 @@ func (l *labeled) load(r *reader, now sim.Time) {
 
 // smallSample is a sample without bins and quantiles.
 type smallSample struct {
-	moments        moments
-	total          sum
+	count          int64
 	min, max, last float64
-	// exact replaces total, and all of moments but the weight, unless it is nil.
-	exact *exactSums
+	sums           exactSums
+	// rounded replaces sums, unless it is nil.
+	rounded *roundedSums
 }
 
 func (s *smallSample) observe(o *sim.Observation, _ int, counts bool) {
 	if !counts {
 		return
 	}
-	if s.moments.weight == 0 {
+	if s.count == 0 {
 		s.min, s.max = o.Value, o.Value
 	}
+	s.count++
 	s.min = min(s.min, o.Value)
 	s.max = max(s.max, o.Value)
 	s.last = o.Value
-	if s.exact != nil {
-		s.moments.weight++
-		s.exact.add(o.Value)
-		return
+	if s.rounded != nil {
+		s.rounded.add(o.Value)
+	} else {
+		s.sums.add(o.Value)
 	}
-	s.moments.add(o.Value, 1)
-	s.total.add(o.Value)
 }
 
 func (s *smallSample) stats(sim.Time) sim.Stats {
-	st := sim.Stats{Count: int64(s.moments.weight), Sum: s.total.value(), Mean: s.moments.mean, Min: s.min, Max: s.max, Last: s.last}
-	if st.Count > 1 {
-		st.Variance = s.moments.squares / float64(st.Count-1)
+	st := sim.Stats{Count: s.count, Min: s.min, Max: s.max, Last: s.last}
+	if s.rounded != nil {
+		st.Sum, st.Mean, st.Variance = s.rounded.statistics(s.count)
+	} else {
+		st.Sum, st.Mean, st.Variance = s.sums.long().statistics(s.count)
 	}
-	return s.exact.complete(st)
+	return st
 }
 
+// save writes rounded sums in any case, since their weight is the count.
 func (s *smallSample) save(b []byte) []byte {
-	b = appendFloats(s.total.save(s.moments.save(b)), []float64{s.min, s.max, s.last})
-	return s.exact.save(b)
+	rounded := cmp.Or(s.rounded, &roundedSums{moments: moments{weight: float64(s.count)}})
+	b = appendFloats(rounded.total.save(rounded.moments.save(b)), []float64{s.min, s.max, s.last})
+	if s.rounded != nil {
+		return b
+	}
+	return s.sums.long().save(b)
 }
 
 func (s *smallSample) load(r *reader, _ sim.Time) {
-	s.moments.load(r)
-	s.total.load(r)
+	rounded := cmp.Or(s.rounded, new(roundedSums))
+	rounded.moments.load(r)
+	rounded.total.load(r)
+	s.count = int64(rounded.moments.weight)
 	s.min = r.float()
 	s.max = r.float()
 	s.last = r.float()
-	s.exact.load(r)
+	if s.rounded == nil {
+		s.sums.ownRest().load(r)
+	}
 }
 
 func (s *series) hasLabels() bool { return len(s.info.Labels) > 0 || isKeyed(s.info) }

@@ -13,6 +13,10 @@ const (
 	maxPlace = 72
 	// maxTerms is how many terms a digit takes before it may overflow.
 	maxTerms = 1 << 29
+	// usualDigits is enough for the sum of values of a similar size, or of their squares.
+	usualDigits = 12
+	// exponentBias turns a stored exponent into that of the lowest bit of the mantissa.
+	exponentBias = 1075
 )
 
 // longSum is a sum without rounding. Unlike exactsum.Sum, it can hold squares, and has only the
@@ -25,14 +29,17 @@ type longSum struct {
 	terms int32
 }
 
+// storedExponent returns the exponent in the bits of a float64. It is 0 for a subnormal number.
+func storedExponent(b uint64) int32 { return int32(b >> 52 & 0x7ff) }
+
 // split returns m and e such that the absolute value of a finite number is m * 2^e.
 func split(v float64) (m uint64, e int32) {
 	b := math.Float64bits(v)
-	m, e = b&(1<<52-1), int32(b>>52&0x7ff)
+	m, e = b&(1<<52-1), storedExponent(b)
 	if e == 0 {
-		return m, -1074
+		return m, 1 - exponentBias
 	}
-	return m | 1<<52, e - 1075
+	return m | 1<<52, e - exponentBias
 }
 
 func (s *longSum) add(v float64) {
@@ -72,7 +79,7 @@ func (s *longSum) merge(other *longSum) {
 // reserve returns n digits from a place on, with room for a number of terms.
 func (s *longSum) reserve(place int32, n int, terms int32) []int64 {
 	if s.terms+terms > maxTerms {
-		*s = s.carried()
+		*s = s.carried(nil)
 	}
 	s.terms += terms
 	if len(s.digits) == 0 {
@@ -90,9 +97,9 @@ func (s *longSum) reserve(place int32, n int, terms int32) []int64 {
 }
 
 // carried returns the one form of the sum in which all digits fit into an int32, and neither the
-// first nor the last is 0.
-func (s *longSum) carried() longSum {
-	d, first := slices.Concat(s.digits, []int64{0}), s.first
+// first nor the last is 0. It appends the digits to an empty buffer.
+func (s *longSum) carried(buffer []int64) longSum {
+	d, first := append(append(buffer, s.digits...), 0), s.first
 	for i := range len(d) - 1 {
 		low := int64(int32(d[i]))
 		d[i+1] += (d[i] - low) >> 32
@@ -110,24 +117,70 @@ func (s *longSum) carried() longSum {
 	return longSum{digits: d, first: first}
 }
 
-// over returns the sum divided by n.
-func (s *longSum) over(n int64) *big.Rat {
-	above, below := new(big.Int), big.NewInt(n)
-	for _, digit := range slices.Backward(s.digits) {
-		above.Lsh(above, 32).Add(above, big.NewInt(digit))
+// over returns the float that is nearest to the sum divided by n, which must be positive.
+func (s *longSum) over(n int64) float64 {
+	c := s.carried(make([]int64, 0, usualDigits))
+	if len(c.digits) == 0 {
+		return 0
 	}
-	above.Lsh(above, 32*uint(max(s.first, 0)))
-	below.Lsh(below, 32*uint(max(-s.first, 0)))
-	return new(big.Rat).SetFrac(above, below)
+	// Each bin needs a quotient, so the usual ones do without big numbers. Their sums fit into 128
+	// bits, and they are far from the limits of floats.
+	isShort := len(c.digits) < 4 || (len(c.digits) == 4 && c.digits[3] != math.MinInt32)
+	if !isShort || c.first < -20 || c.first > 20 {
+		return nearestQuotient(s.integer(), big.NewInt(n), s.first)
+	}
+	sign := c.digits[len(c.digits)-1]>>63 | 1
+	var high, low uint64
+	for _, digit := range slices.Backward(c.digits) {
+		var carry uint64
+		high = high<<32 | low>>32
+		low, carry = bits.Add64(low<<32, uint64(sign*digit), 0)
+		high += uint64(sign*digit>>63) + carry
+	}
+	return float64(sign) * math.Ldexp(wideQuotient(high, low, uint64(n)), 32*int(c.first))
 }
 
-func nearest(x *big.Rat) float64 {
-	v, _ := x.Float64()
+// wideQuotient returns the float that is nearest to (high*2^64 + low) / n.
+func wideQuotient(high, low, n uint64) float64 {
+	exponent := 0
+	if high == 0 {
+		high, low, exponent = low, 0, -64
+	}
+	// With the highest bits of both numbers in their top places, the quotient has at least 63 bits.
+	up, nUp := bits.LeadingZeros64(high), bits.LeadingZeros64(n)
+	high, low = high<<up|low>>(64-up), low<<up
+	quotient, remainder := bits.Div64(high>>1, high<<63|low>>1, n<<nUp)
+	if remainder != 0 || low&1 != 0 {
+		quotient |= 1 // breaks a tie in rounding to 53 bits
+	}
+	return math.Ldexp(float64(quotient), exponent-up+1+nUp)
+}
+
+// integer returns the sum in the units of its first digit.
+func (s *longSum) integer() *big.Int {
+	sum, term := new(big.Int), new(big.Int)
+	for _, digit := range slices.Backward(s.digits) {
+		sum.Lsh(sum, 32).Add(sum, term.SetInt64(digit))
+	}
+	return sum
+}
+
+// nearestQuotient returns the float that is nearest to above * 2^(32*place) / below.
+func nearestQuotient(above, below *big.Int, place int32) float64 {
+	x := new(big.Float).SetInt(above)
+	x.SetMantExp(x, 32*int(place))
+	// The exact quotient lies between this one and the next, so a bit beyond both stands for the rest.
+	quotient := new(big.Float).SetPrec(62).SetMode(big.ToZero).Quo(x, new(big.Float).SetInt(below))
+	if quotient.Acc() != big.Exact {
+		rest := new(big.Float).SetMantExp(big.NewFloat(float64(x.Sign())), quotient.MantExp(nil)-63)
+		quotient.SetPrec(64).Add(quotient, rest)
+	}
+	v, _ := quotient.Float64()
 	return v
 }
 
 func (s *longSum) save(b []byte) []byte {
-	c := s.carried()
+	c := s.carried(make([]int64, 0, usualDigits))
 	b = binary.AppendUvarint(b, uint64(c.first+maxPlace))
 	b = binary.AppendUvarint(b, uint64(len(c.digits)))
 	for _, digit := range c.digits {
@@ -138,7 +191,8 @@ func (s *longSum) save(b []byte) []byte {
 
 func (s *longSum) load(r *reader) {
 	place := r.integer(2 * maxPlace)
-	*s = longSum{first: int32(place - maxPlace), digits: make([]int64, r.integer(2*maxPlace-place))}
+	n := int(r.integer(2*maxPlace - place))
+	*s = longSum{first: int32(place - maxPlace), digits: slices.Grow(s.digits[:0], n)[:n]}
 	for i := range s.digits {
 		s.digits[i] = int64(int32(r.integer(math.MaxUint32)))
 	}

@@ -30,7 +30,7 @@ func newMeter(info *sim.SeriesInfo, g grid, warmUp sim.Time) meter {
 		return &gauge{level: info.Start, min: info.Start, max: info.Start, warmUp: warmUp,
 			asked: info.At, cursor: g.cursor(), bins: make([]float64, g.n)}
 	case sim.SampleSeries:
-		return &sample{sums: make([]float64, g.n), counts: make([]int64, g.n)}
+		return &sample{counts: make([]int64, g.n)}
 	}
 	return &counter{bins: make([]float64, g.n), rows: true}
 }
@@ -69,46 +69,51 @@ func (c *counter) stats(sim.Time) sim.Stats {
 
 // sample computes the distribution of the observed values.
 type sample struct {
-	moments   moments
-	total     sum
 	quantiles quantiles
 	last      float64
-	sums      []float64
-	counts    []int64
-	// exact replaces moments, total and sums, unless it is nil.
-	exact *exactSums
+	// counts holds the number of values in each bin.
+	counts []int64
+	sums   sampleSums
+	// rounded replaces sums, unless it is nil.
+	rounded *roundedSums
 }
 
 func (s *sample) observe(o *sim.Observation, bin int, counts bool) { s.add(o.Value, bin, counts) }
 
 func (s *sample) add(v float64, bin int, counts bool) {
-	if s.exact != nil {
-		s.addExactly(v, bin, counts)
-		return
-	}
+	s.counts[bin]++
 	if counts {
-		s.moments.add(v, 1)
-		s.total.add(v)
 		s.quantiles.add(v)
 		s.last = v
 	}
-	s.sums[bin] += v
-	s.counts[bin]++
+	if s.rounded != nil {
+		s.rounded.bins[bin] += v
+		if counts {
+			s.rounded.add(v)
+		}
+		return
+	}
+	if bin > s.sums.openBin {
+		s.sums.reach(bin, s.counts)
+	}
+	if counts {
+		s.sums.recent.add(v)
+	} else {
+		s.sums.open.add(v)
+	}
 }
 
 func (s *sample) stats(sim.Time) sim.Stats {
-	st := sim.Stats{Count: s.quantiles.n, Sum: s.total.value(), Mean: s.moments.mean, Min: s.quantiles.min,
-		Max: s.quantiles.max, Last: s.last, Quantiles: s.quantiles.values(), Bins: make([]float64, len(s.sums)), BinCounts: s.counts}
-	if st.Count > 1 {
-		st.Variance = s.moments.squares / float64(st.Count-1)
+	st := sim.Stats{Count: s.quantiles.n, Min: s.quantiles.min, Max: s.quantiles.max, Last: s.last,
+		Quantiles: s.quantiles.values(), BinCounts: s.counts}
+	if s.rounded != nil {
+		st.Sum, st.Mean, st.Variance = s.rounded.statistics(st.Count)
+		st.Bins = s.rounded.means(s.counts)
+		return st
 	}
-	for i, n := range s.counts {
-		st.Bins[i] = math.NaN()
-		if n > 0 {
-			st.Bins[i] = s.sums[i] / float64(n)
-		}
-	}
-	return s.exact.complete(st)
+	st.Sum, st.Mean, st.Variance = s.sums.all().statistics(st.Count)
+	st.Bins = s.sums.means(s.counts)
+	return st
 }
 
 // gauge tracks a level over time. Durations are computed in whole ticks before conversion to float.

@@ -112,11 +112,7 @@ func CheckResume(p *sim.Program, o Options, state []byte) error {
 // not open.
 func planResume(p *sim.Program, o Options, state []byte) (*Recorder, *saved, error) {
 	o.Resumable = true
-	r, err := prepare(p, o)
-	if err != nil {
-		return nil, nil, err
-	}
-	s, err := decodeState(state, p, r.series)
+	r, s, err := decodeSaved(p, o, state)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -14,7 +14,7 @@ const siftBatch = 1024
 
 // sifted is a batch of observations, prepared so that little is left to do in order.
 type sifted struct {
-	// valid is false if an observation may be rejected. The lists are then incomplete.
+	// valid is false if the observations must be taken one by one. The lists are then incomplete.
 	valid bool
 	// values holds the observations for which isBareValue holds, and others the rest.
 	values []binnedValue
@@ -55,6 +55,8 @@ func (r *Recorder) sift(to *sifted, obs []sim.Observation) {
 			return
 		case r.isBareValue(o):
 			values = append(values, binnedValue{o.Value, int32(cursor.at(o.Time)), o.Series, r.counts(o)})
+		case r.isBatchOfBareValues(o): // it must keep its place among them
+			return
 		case r.surelyAccepts(o):
 			others = append(others, o)
 		default:
@@ -88,6 +90,10 @@ func (r *Recorder) takeBatch(b *sifted, obs []sim.Observation) error {
 func (r *Recorder) isBareValue(o *sim.Observation) bool {
 	return int(o.Series) < len(r.series) && r.series[o.Series].bare &&
 		o.Op < sim.OpRow && math.Abs(o.Value) <= math.MaxFloat64
+}
+
+func (r *Recorder) isBatchOfBareValues(o *sim.Observation) bool {
+	return int(o.Series) < len(r.series) && r.series[o.Series].bare && r.series[o.Series].hasBatch(o)
 }
 
 // surelyAccepts reports whether o is valid whatever comes before it. It returns false for a new

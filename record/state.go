@@ -1,7 +1,6 @@
 package record
 
 import (
-	"cmp"
 	"encoding/binary"
 	"math"
 	"path/filepath"
@@ -267,7 +266,7 @@ func decodeState(state []byte, p *sim.Program, series []*series) (*saved, error)
 	s.curves = s.model.underPresentNames(readNamed(all[tagCurves]))
 	s.further = s.model.underPresentNames(readNamed(all[tagFurtherRows]))
 	s.summed = s.model.underPresentNames(readNamed(all[tagSummed]))
-	return s, cmp.Or(all.checkRead(), s.compareSums(series))
+	return s, all.checkRead()
 }
 
 func (s *saved) readRun(all *sections) error {
@@ -445,25 +444,40 @@ func (c *counter) load(r *reader, _ sim.Time) {
 	r.floats(c.bins)
 }
 
+// save writes rounded sums in any case, as zeros if the sample has exact ones.
 func (s *sample) save(b []byte) []byte {
-	b = s.quantiles.save(s.total.save(s.moments.save(b)))
-	b = appendFloats(appendFloat(b, s.last), s.sums)
+	rounded := s.roundedOrZero()
+	b = s.quantiles.save(rounded.total.save(rounded.moments.save(b)))
+	b = appendFloats(appendFloat(b, s.last), rounded.bins)
 	for _, n := range s.counts {
 		b = binary.AppendUvarint(b, uint64(n))
 	}
-	return s.exact.save(b)
+	if s.rounded != nil {
+		return b
+	}
+	return s.sums.save(b, s.counts)
 }
 
 func (s *sample) load(r *reader, _ sim.Time) {
-	s.moments.load(r)
-	s.total.load(r)
+	rounded := s.roundedOrZero()
+	rounded.moments.load(r)
+	rounded.total.load(r)
 	s.quantiles.load(r)
 	s.last = r.float()
-	r.floats(s.sums)
+	r.floats(rounded.bins)
 	for i := range s.counts {
 		s.counts[i] = r.integer(math.MaxInt64)
 	}
-	s.exact.load(r)
+	if s.rounded == nil {
+		s.sums.load(r, s.counts)
+	}
+}
+
+func (s *sample) roundedOrZero() *roundedSums {
+	if s.rounded != nil {
+		return s.rounded
+	}
+	return &roundedSums{bins: make([]float64, len(s.counts))}
 }
 
 func (g *gauge) save(b []byte) []byte {

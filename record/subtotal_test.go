@@ -61,6 +61,24 @@ func (s *memberSink) endPeriod() error {
 	return s.recorder.Observe(rest)
 }
 
+// orderedStatistics is Statistics, but does not show the order in which a sample got its few values.
+func orderedStatistics(r *Recorder) []byte {
+	for _, s := range r.series {
+		meters := []meter{total(s.meter)}
+		if l, ok := s.meter.(*labeled); ok {
+			meters = append(meters, l.each...)
+		}
+		for _, m := range meters {
+			if values, ok := m.(*sample); ok {
+				inOrder := values.quantiles.exact
+				values.quantiles.exact = slices.Sorted(slices.Values(inOrder))
+				defer func() { values.quantiles.exact = inOrder }()
+			}
+		}
+	}
+	return r.Statistics()
+}
+
 // checkSubtotals compares a recording of subtotals with one of every increment.
 func checkSubtotals(t *testing.T, start func() *Recorder, want *Recorder, wantErr error) {
 	r := start()
@@ -81,7 +99,7 @@ func checkSubtotals(t *testing.T, start func() *Recorder, want *Recorder, wantEr
 		if got, ok := errors.AsType[*ObservationError](err); !ok || *got != *rejected {
 			t.Errorf("subtotals: error %v, want %v", err, wantErr)
 		}
-	} else if !bytes.Equal(r.Statistics(), want.Statistics()) {
+	} else if !bytes.Equal(orderedStatistics(r), orderedStatistics(want)) {
 		t.Errorf("subtotals: the statistics differ; error %v, want %v", err, wantErr)
 	}
 	if s.summed == 0 {

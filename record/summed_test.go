@@ -6,13 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"math/big"
 	"math/rand/v2"
 	"slices"
 	"sort"
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -110,8 +110,6 @@ func finishedStats(t *testing.T, r *Recorder, rest []sim.Observation) (text stri
 func TestWhatIsReceivedAndSpooledDoesNotGrowWithTheValues(t *testing.T) {
 	measure := func(n int) (received int, spooled int64) {
 		h := newHistory(n)
-		// The rare key would keep its exact quantiles.
-		h.obs = slices.DeleteFunc(h.obs, func(o sim.Observation) bool { return o.Series == 5 })
 		state, received := h.recordOnMembers(t, summingProgram(1000), h.options(t))
 		files, err := Files(state)
 		noError(t, err)
@@ -212,44 +210,62 @@ func TestBinsWithFractionsAreNotJoined(t *testing.T) {
 	}
 }
 
-func TestExactSumsRoundOnce(t *testing.T) {
-	random := rand.New(rand.NewPCG(3, 4))
-	for _, draw := range []func() float64{
-		random.NormFloat64,
-		func() float64 { return 1e15 + random.Float64() },
-		func() float64 { return math.Ldexp(random.NormFloat64(), random.IntN(1500)-1080) },
-		func() float64 { return math.Ldexp(random.Float64(), -1060) },
-		func() float64 { return -math.MaxFloat64 },
-	} {
-		const n = 50
-		var parts [3]exactSums
-		var values []*big.Rat
-		total, squares := new(big.Rat), new(big.Rat)
-		for i := range n {
-			v := draw()
-			parts[i%2].add(v)
-			values = append(values, new(big.Rat).SetFloat64(v))
-			total.Add(total, values[i])
-		}
-		mean := new(big.Rat).Quo(total, big.NewRat(n, 1))
-		for _, v := range values {
-			v.Sub(v, mean)
-			squares.Add(squares, v.Mul(v, v))
-		}
-		parts[2].load(newReader(parts[1].save(nil)))
-		parts[0].total.terms = maxTerms
-		parts[0].merge(&parts[2])
-		st := parts[0].complete(sim.Stats{Count: n})
-		got := [3]float64{st.Sum, st.Mean, st.Variance}
-		want := [3]float64{nearest(total), nearest(mean), nearest(squares.Quo(squares, big.NewRat(n-1, 1)))}
-		if got != want {
-			t.Errorf("sum, mean and variance are %v, want %v", got, want)
+// Members pool a few values, just enough for exact quantiles, and too many for those.
+func TestBatchesGiveTheStatisticsOfSingleValues(t *testing.T) {
+	for _, n := range []int{600, 6 * exactValues, 7 * exactValues, 400_000} {
+		h := newHistory(n)
+		p := summingProgram(1000, "keyed sample", "labeled sample")
+		o := h.options(t)
+		state, _ := h.recordOnMembers(t, p, o)
+		r, err := Resume(p, o, state)
+		noError(t, err)
+		plain, err := New(p, Options{Bins: o.Bins})
+		noError(t, err)
+		if got, want := finishedStats(t, r, h.between(900, 1000)), finishedStats(t, plain, h.obs); got != want {
+			t.Errorf("%d values: got\n%swant\n%s", n, got, want)
 		}
 	}
 }
 
+//simnode:race
+func TestWorkersKeepBatchesInTheirPlace(t *testing.T) {
+	p := summingProgram(1000)
+	h := newHistory(120_000)
+	o := Options{Bins: 500}
+	adder, err := NewAdder(p, o, 1)
+	noError(t, err)
+	r, err := New(p, o)
+	noError(t, err)
+	r.SetWorkers(t.Context(), 2)
+	plain, err := New(p, o)
+	noError(t, err)
+	if got, want := finishedStats(t, r, adder.Sum(slices.Clone(h.obs))), finishedStats(t, plain, h.obs); got != want {
+		t.Errorf("got\n%swant\n%s", got, want)
+	}
+}
+
+func TestRecordingThatRoundsItsSumsContinuesToRound(t *testing.T) {
+	h := newHistory(6000)
+	o := h.options(t)
+	rounding := summingProgram(1000, "keyed sample")
+	rounding.ExactSums = false
+	state, _ := h.recordOnMembers(t, rounding, o)
+	plain, err := New(rounding, Options{Bins: o.Bins})
+	noError(t, err)
+	p := summingProgram(1000, "keyed sample")
+	r, err := Resume(p, o, state)
+	noError(t, err)
+	if got, want := finishedStats(t, r, h.between(900, 1000)), finishedStats(t, plain, h.obs); got != want {
+		t.Errorf("got\n%swant\n%s", got, want)
+	}
+	p.Rules = ruleset.ExactSums - 1
+	if err := CheckResume(p, o, state); !errors.As(err, new(*ChangeError)) {
+		t.Errorf("setting the key for a run of earlier rules: error %v", err)
+	}
+}
+
 func TestTruncatedBatchIsRejected(t *testing.T) {
-	row := newSampleAdder().appendBatch(nil, []float64{1, -2.5, 3})
+	row := newSampleAdder().appendBatch(nil, &valueGroup{count: 5}, []float64{1, -2.5, 3})
 	for n := range len(row) + 1 {
 		r, err := New(summingProgram(1000), Options{})
 		noError(t, err)

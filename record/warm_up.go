@@ -26,9 +26,12 @@ func postponeWarmUp(m meter, warmUp sim.Time) {
 	case *counter:
 		*m = counter{rows: m.rows, bins: m.bins}
 	case *sample:
-		*m = sample{sums: m.sums, counts: m.counts, exact: m.exact.onlyBins()}
+		m.sums.forgetCounted()
+		m.rounded.forgetCounted()
+		*m = sample{sums: m.sums, counts: m.counts, rounded: m.rounded}
 	case *smallSample:
-		*m = smallSample{exact: m.exact.onlyBins()}
+		m.rounded.forgetCounted()
+		*m = smallSample{rounded: m.rounded}
 	case *gauge:
 		*m = gauge{level: m.level, since: m.since, warmUp: warmUp,
 			asked: m.asked, at: m.at, cursor: m.cursor, bins: m.bins}

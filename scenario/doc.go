@@ -38,7 +38,6 @@
 //	  report: true          # write report.html
 //	  interval: 1 d         # the time that each row of the timeline covers
 //	  by_label: [cases]     # the series that get a curve for each label
-//	  exact_sums: false     # add the values of samples without rounding, on each node
 //	  steady_state: false   # the model settles: estimate long-run means in the report
 //	  details: false        # at level raw, also payloads and log lines
 //	  profile: false        # list the wall time of the handlers

@@ -60,7 +60,7 @@ func (l *loader) checkedReading(seed uint64, antithetic bool) *sim.Program {
 	program.TraceDetails = l.record.traceDetails
 	program.Profile = l.isProfiled()
 	l.checkProgram(program)
-	program.ExactSums = l.record.exactSums
+	program.ExactSums = l.record.exactSums || program.Rules >= ruleset.ExactSums
 	l.recordReader().setTimeline(program)
 	if l.hasSections && !l.document.hasDescribedTable && !strings.HasSuffix(l.inputsName(), ".parquet") {
 		program.Unaffected = append(slices.Clip(program.Unaffected), ruleset.ParquetMetadata.String())

@@ -30,10 +30,11 @@ type recordExtras struct {
 	traceDetails bool
 	profile      bool
 	steadyState  bool
-	exactSums    bool
-	agents       AgentRecord
-	tracks       trackSettings
-	timeline     timelineSettings
+	// exactSums matters only to runs that lack ruleset.ExactSums.
+	exactSums bool
+	agents    AgentRecord
+	tracks    trackSettings
+	timeline  timelineSettings
 }
 
 // hash adds the keys that change the stored runs of a sweep to its hash, if they are set.

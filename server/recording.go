@@ -115,18 +115,13 @@ func (h *executorHost) recordOptions(s *task, dir string) record.Options {
 	return options
 }
 
-// setUpAdder lets the member sum the increments of counters, if the recording allows that.
+// setUpAdder lets the member sum its counters and samples, if the recording allows that.
 // Participants would have to wait for the deferred observations at each step.
 func (h *executorHost) setUpAdder(s *task, o *node.PartOptions) (err error) {
 	if len(s.job.Spec.Participants) > 0 {
 		return nil
 	}
-	options := h.recordOptions(s, "")
-	if h.parent != nil && !s.plan.Program.ExactSums {
-		// One machine can keep every value, and then continues to any end without repeating the run.
-		options.Repeater = nil
-	}
-	s.adder, err = record.NewAdder(s.plan.Program, options, len(s.job.Members))
+	s.adder, err = record.NewAdder(s.plan.Program, h.recordOptions(s, ""), len(s.job.Members))
 	if s.adder != nil {
 		o.Adder = s.adder
 	}

@@ -21,7 +21,7 @@ const countingScenario = `model: platforms
 end: 100 s
 lookahead: 25 s
 space: {kind: plane, max: [10 km, 10 km]}
-record: {report: false, exact_sums: true}
+record: {report: false}
 templates:
   meter:
     rules: [{every: exponential(0.1 s), do: "count(a); count(a, 3); count(a); count(b, label=now > 50 s); observe(d, now)"}]
@@ -59,7 +59,7 @@ func TestMembersThatSumIncrementsChangeNoFile(t *testing.T) {
 const summingScenario = `model: platforms
 end: 100 s
 lookahead: 2 s
-record: {report: false, interval: 10 s, exact_sums: true}
+record: {report: false, interval: 10 s}
 templates:
   meter:
     rules: [{every: exponential(0.1 s), do: "count(a); count(a, 3); observe(b, now); observe(b, now / 3)"}]

@@ -384,7 +384,8 @@ func NewAntitheticProgram(m Model, params any, space Space, seed uint64, end Tim
 func NewProgramWith(
 	m Model, params any, space Space, seed uint64, end Time, keep Keep, o declared.Setup,
 ) (*Program, error) {
-	p := &Program{Model: m, Seed: seed, End: end, Space: space, Antithetic: o.Antithetic, paging: o.Paging}
+	p := &Program{Model: m, Seed: seed, End: end, Space: space, Antithetic: o.Antithetic, paging: o.Paging,
+		ExactSums: true}
 	return build(p, params, omitter{keep: keep, expected: o.Entities}, o.Observer)
 }
 
@@ -433,7 +434,8 @@ type setupInput struct {
 
 // program returns a program for setup to fill.
 func (in *setupInput) program(m Model) *Program {
-	return &Program{Model: m, Seed: in.seed, End: in.end, Space: in.space, Antithetic: in.antithetic, paging: in.paging}
+	return &Program{Model: m, Seed: in.seed, End: in.end, Space: in.space, Antithetic: in.antithetic, paging: in.paging,
+		ExactSums: true}
 }
 
 // Rebuild runs setup again and returns a program like p that has not run. An engine needs it to

@@ -22,14 +22,24 @@ func (r Row) ruleVersion() ruleset.Version {
 }
 
 // Following returns the sweep that continues from a successful stored row: s under the row's rule
-// version if s could not use the row otherwise, or else s itself.
+// version if s could not use the row otherwise, or else s with the row's kind of sums.
 func (s *Sweep) Following(ctx context.Context, row Row) *Sweep {
-	kept := s
-	if s.mustFollow(row) {
-		kept = cmp.Or(s.withRules(row.ruleVersion()), s)
-	}
+	kept := cmp.Or(s.withRules(s.rulesAfter(row)), s)
 	kept.warnOfRules(ctx)
 	return kept
+}
+
+// rulesAfter returns the rule version with which the sweep continues from a successful stored row.
+// Exact sums correct nothing, so a sweep that began without them ends without them.
+func (s *Sweep) rulesAfter(row Row) ruleset.Version {
+	own := ruleset.At(s.Spec.Rules).Version()
+	switch {
+	case s.mustFollow(row):
+		return row.ruleVersion()
+	case row.ruleVersion() < ruleset.ExactSums:
+		return min(own, ruleset.ExactSums-1)
+	}
+	return own
 }
 
 // mustFollow reports whether other rules than the row's would be refused: because the model lists
@@ -49,15 +59,17 @@ func (s *Sweep) withRules(v ruleset.Version) *Sweep {
 }
 
 // withStoredRules returns s under the rule version of the rows in a store, if its own version would
-// refuse them or give the sweep another id. Otherwise it returns nil.
+// refuse them, sum in another way or give the sweep another id. Otherwise it returns nil.
 func (s *Sweep) withStoredRules(ctx context.Context, store *outputStore) *Sweep {
 	rows := store.newestRules(ctx)
 	for _, id := range slices.Sorted(maps.Keys(rows)) {
-		refused := id == s.id && s.mustFollow(rows[id])
-		if store.hasRows(s.id) && !refused {
+		rules := rows[id].ruleVersion()
+		if id == s.id {
+			rules = s.rulesAfter(rows[id])
+		} else if store.hasRows(s.id) {
 			continue
 		}
-		if was := s.withRules(rows[id].ruleVersion()); was != nil && was.id == id {
+		if was := s.withRules(rules); was != nil && was.id == id {
 			was.warnOfRules(ctx)
 			return was
 		}

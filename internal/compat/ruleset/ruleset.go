@@ -1,5 +1,5 @@
 // Package ruleset lists the versions of the rules by which files become terrain, places, roads
-// and tables.
+// and tables, and by which values become statistics.
 //
 // Stored states hold positions on a terrain, and the numbers of links and trips. So a run follows
 // the version that it began with to its end, and its checkpoints record that version. Code that has
@@ -50,6 +50,10 @@ const (
 	// time zones, and indexes.
 	ParquetMetadata
 
+	// ExactSums adds the values of samples without rounding, whatever record.exact_sums says. Only
+	// last digits differ, so no run warns that it lacks this version.
+	ExactSums
+
 	// Latest is the version of new runs.
 	Latest Version = iota
 )
@@ -72,6 +76,8 @@ func (v Version) String() string {
 		return "trips at the border of a map, and roads with several names"
 	case ParquetMetadata:
 		return "durations, time zones and indexes in Parquet tables"
+	case ExactSums:
+		return "the last digits of means"
 	}
 	return fmt.Sprint("rule version ", uint8(v))
 }
