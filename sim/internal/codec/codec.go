@@ -30,8 +30,10 @@ type hooks interface {
 type Codec struct {
 	Type reflect.Type
 	// hook is set if the type has hooks.
-	hook   bool
-	fields []Field
+	hook bool
+	// hookWithin is set if a part of the type has hooks.
+	hookWithin bool
+	fields     []Field
 	// Slices lists the fields that are slices without hooks of their own.
 	Slices []*Field
 	// FixedSize is the encoded size in bytes if the type has a fixed one, otherwise -1.
@@ -46,7 +48,9 @@ type Field struct {
 	// elem encodes the elements of a slice or string, or the whole of a field that has hooks. It is
 	// nil for a range of memory.
 	elem *Codec
-	Type reflect.Type
+	// hooked is set if the field has hooks.
+	hooked bool
+	Type   reflect.Type
 	// path leads to a field of variable size from the outermost type.
 	path string
 }
@@ -77,7 +81,8 @@ func compile(t reflect.Type, path string, within []reflect.Type) (*Codec, error)
 		}
 		c.FixedSize = -1
 		c.MinSize += 8
-		if f.Type.Kind() == reflect.Slice && !f.isHooked() {
+		c.hookWithin = c.hookWithin || f.elem.UsesHooks()
+		if f.Type.Kind() == reflect.Slice && !f.hooked {
 			c.Slices = append(c.Slices, &c.fields[i])
 		}
 	}
@@ -117,9 +122,7 @@ func join(path, name string) string {
 func (c *Codec) Plain() bool { return !c.hook && c.FixedSize >= 0 }
 
 // UsesHooks reports whether the type or a part of the type has hooks.
-func (c *Codec) UsesHooks() bool {
-	return c.hook || slices.ContainsFunc(c.fields, func(f Field) bool { return f.elem != nil && f.elem.UsesHooks() })
-}
+func (c *Codec) UsesHooks() bool { return c.hook || c.hookWithin }
 
 // Unpadded reports whether values are one range of memory without padding.
 func (c *Codec) Unpadded() bool { return c.Plain() && uintptr(c.FixedSize) == c.Type.Size() }
@@ -161,7 +164,7 @@ func (c *Codec) addField(t reflect.Type, offset uintptr, path string, within []r
 		return c.add(t, offset, path, within)
 	}
 	e, err := compile(t, path, within)
-	c.fields = append(c.fields, Field{Offset: offset, size: t.Size(), elem: e, Type: t, path: path})
+	c.fields = append(c.fields, Field{Offset: offset, size: t.Size(), elem: e, hooked: true, Type: t, path: path})
 	return err
 }
 
@@ -246,21 +249,29 @@ func (c *Codec) Append(dst []byte, p unsafe.Pointer) []byte {
 
 // Append appends the encoding of the field of variable size at p.
 func (f *Field) Append(dst []byte, p unsafe.Pointer) []byte {
-	if f.isHooked() {
+	if f.hooked {
 		return f.elem.Append(dst, p)
 	}
-	v := Value(f.Type, p)
-	dst = binary.LittleEndian.AppendUint64(dst, uint64(v.Len()))
-	if v.Kind() == reflect.String {
-		return append(dst, v.String()...)
+	list := (*sequence)(p)
+	dst = binary.LittleEndian.AppendUint64(dst, uint64(list.length))
+	if list.length == 0 {
+		return dst
 	}
 	if f.elem.Unpadded() {
-		return append(dst, unsafe.Slice((*byte)(v.UnsafePointer()), v.Len()*f.elem.FixedSize)...)
+		return append(dst, unsafe.Slice((*byte)(list.first), list.length*f.elem.FixedSize)...)
 	}
-	for i := range v.Len() {
-		dst = f.elem.Append(dst, v.Index(i).Addr().UnsafePointer())
+	size := f.elem.Type.Size()
+	for i := range uintptr(list.length) {
+		dst = f.elem.Append(dst, unsafe.Add(list.first, i*size))
 	}
 	return dst
+}
+
+// sequence is how a string or a slice starts in memory. To reach it through package reflect would
+// cost more than to encode a short one.
+type sequence struct {
+	first  unsafe.Pointer
+	length int
 }
 
 // ErrShort says that an encoding ends before its value does.
@@ -318,7 +329,7 @@ func (f *Field) skip(data []byte) ([]byte, error) {
 		return nil, ErrShort
 	case f.elem == nil:
 		return data[f.size:], nil
-	case f.isHooked():
+	case f.hooked:
 		return f.elem.Skip(data)
 	}
 	n, data, err := ReadCount(data, f.elem.MinSize)
@@ -358,7 +369,7 @@ func ReadCount(data []byte, size int) (n int, rest []byte, err error) {
 }
 
 func (f *Field) loadVariable(p unsafe.Pointer, data []byte) ([]byte, error) {
-	if f.isHooked() {
+	if f.hooked {
 		return f.elem.Load(p, data)
 	}
 	v := Value(f.Type, p)

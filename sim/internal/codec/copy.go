@@ -41,13 +41,11 @@ func (c *Codec) IsShareable() bool {
 
 // isShareable reports whether a field is or holds memory that two values could both write to.
 func (f *Field) isShareable() bool {
-	return f.elem != nil && (f.isHooked() || f.Type.Kind() == reflect.Slice)
+	return f.elem != nil && (f.hooked || f.Type.Kind() == reflect.Slice)
 }
 
-func (f *Field) isHooked() bool { return f.elem.Type == f.Type }
-
 func (f *Field) detach(p unsafe.Pointer, index int, note Note) bool {
-	if f.isHooked() {
+	if f.hooked {
 		return f.elem.Detach(p)
 	}
 	v := Value(f.Type, p)
@@ -173,7 +171,7 @@ func (c *Codec) LossyHook(p unsafe.Pointer) (name string, found bool) {
 		return "the state", !whole
 	}
 	for i := range c.fields {
-		if f := &c.fields[i]; f.elem != nil && f.isHooked() {
+		if f := &c.fields[i]; f.elem != nil && f.hooked {
 			if _, whole := f.elem.Reload(unsafe.Add(p, f.Offset)); !whole {
 				return f.Name(), true
 			}
