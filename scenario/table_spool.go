@@ -83,8 +83,31 @@ func (s *spool) discard() {
 	*s = spool{discarded: true}
 }
 
-// each stores one row after another in cells, until yield returns false.
-func (s *spool) each(cells []reflect.Value, yield func() bool) error {
+// spooledCell is a field of the row that spool.each fills. Most fields are numbers of 64 bits,
+// which are faster to set through a pointer.
+type spooledCell struct {
+	reflect.Value
+	asInt   *int64
+	asFloat *float64
+}
+
+func newSpooledCell(field reflect.Value) spooledCell {
+	c := spooledCell{Value: field}
+	switch isWide := field.Type().Size() == 8; {
+	case isWide && field.CanInt():
+		c.asInt = (*int64)(field.Addr().UnsafePointer())
+	case isWide && field.CanFloat():
+		c.asFloat = (*float64)(field.Addr().UnsafePointer())
+	}
+	return c
+}
+
+// each stores one row after another in fields, until yield returns false.
+func (s *spool) each(fields []reflect.Value, yield func() bool) error {
+	var cells []spooledCell
+	for _, field := range fields {
+		cells = append(cells, newSpooledCell(field))
+	}
 	for _, block := range s.held {
 		if !eachSpooled(block, cells, yield) {
 			return nil
@@ -113,20 +136,24 @@ func setSpooledText(to reflect.Value, text []byte) {
 }
 
 // eachSpooled is spool.each for one block. It reports whether yield wants more rows.
-func eachSpooled(block []byte, cells []reflect.Value, yield func() bool) bool {
+func eachSpooled(block []byte, cells []spooledCell, yield func() bool) bool {
 	data := wire.NewReader(block)
 	for data.Len() > 0 {
-		for _, to := range cells {
-			switch {
+		for i := range cells {
+			switch to := &cells[i]; {
+			case to.asInt != nil:
+				*to.asInt = data.Varint()
+			case to.asFloat != nil:
+				*to.asFloat = math.Float64frombits(data.Uint64())
 			case to.CanInt():
 				to.SetInt(data.Varint())
 			case to.CanFloat():
 				to.SetFloat(math.Float64frombits(data.Uint64()))
 			case to.Kind() == reflect.String:
-				setSpooledText(to, data.Bytes(int(data.Uvarint())))
+				setSpooledText(to.Value, data.Bytes(int(data.Uvarint())))
 			default:
 				to.SetZero()
-				loadParsedCell(&data, to)
+				loadParsedCell(&data, to.Value)
 			}
 		}
 		if !yield() {

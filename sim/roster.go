@@ -178,8 +178,14 @@ const noGroup = -1
 func GroupRows[R any, K comparable](r *Roster[R], key func(row R) K, none ...K) *RowGroups[R, K] {
 	index := map[K]int32{}
 	groupOf := make([]int32, r.count)
+	var previous K
 	for i, row := range r.rows.All() {
 		k := key(row)
+		if i > 0 && k == previous { // the rows of a group often follow one another
+			groupOf[i] = groupOf[i-1]
+			continue
+		}
+		previous = k
 		if slices.Contains(none, k) {
 			groupOf[i] = noGroup
 			continue
