@@ -179,7 +179,8 @@ func (b *builder) splitPoints(points []Point, box sim.Box, share float64) (best 
 		total = float64(len(points))
 	}
 	for _, axis := range b.longestFirst(low, high) {
-		c, found := splitAlong(points, box, axis, total, share)
+		near := lumpDistant(points, axis, coordinate(low, axis), coordinate(high, axis), total, share)
+		c, found := splitAlong(near, box, axis, total, share)
 		if found && (!ok || c.off < best.off) {
 			best, ok = c, true
 		}

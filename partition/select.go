@@ -2,9 +2,54 @@ package partition
 
 import (
 	"math"
+	"slices"
 
 	"github.com/simnode/simnode/sim"
 )
+
+// lumpDistant returns fewer points for which splitAlong finds the same split. It keeps the points
+// near that split, and moves the weight of the others to the ends of the axis, low and high.
+func lumpDistant(points []Point, axis int, low, high, total, share float64) []Point {
+	const bins = 256
+	scale := bins / (high - low)
+	if len(points) < bins || scale == 0 || math.IsInf(scale, 0) {
+		return points
+	}
+	binOf := func(p *Point) int { return min(int((coordinate(p.Pos, axis)-low)*scale), bins-1) }
+	var before [bins + 1]float64 // the weight before each bin
+	for i := range points {
+		before[binOf(&points[i])+1] += points[i].Weight
+	}
+	for i := range bins {
+		before[i+1] += before[i]
+	}
+	middle := slices.IndexFunc(before[1:], func(weight float64) bool { return weight/total >= share })
+	// The split may lie in the nearest bin with weight on either side.
+	first, last := middle, middle
+	for first > 0 && before[first] == before[middle] {
+		first--
+	}
+	for last < bins-1 && before[last+1] == before[middle+1] {
+		last++
+	}
+	if before[last+1]-before[first] > total/8 || last-first > bins/8 {
+		return points // a copy would not pay
+	}
+	var near []Point
+	for i := range points {
+		if uint(binOf(&points[i])-first) <= uint(last-first) {
+			near = append(near, points[i])
+		}
+	}
+	lump := func(x, weight float64) Point { return Point{sim.Vec{X: x, Y: x, Z: x}, weight} }
+	if first > 0 {
+		near = append(near, lump(low, before[first]))
+	}
+	if last < bins-1 {
+		near = append(near, lump(high, total-before[last+1]))
+	}
+	return near
+}
 
 // splitAlong returns the split across an axis whose lower side is nearest to its share of the total
 // weight, or the lowest of several such splits. That is either the last split that falls short of
@@ -67,12 +112,17 @@ func pivot(points []Point, axis int, round uint64) float64 {
 
 // moveBelow moves the points below x to the front, and returns their number and weight.
 func moveBelow(points []Point, axis int, x float64) (n int, weight float64) {
+	// Swapping every point is faster than a branch that the processor cannot predict.
 	for i := range points {
-		if p := &points[i]; coordinate(p.Pos, axis) < x {
-			weight += p.Weight
-			*p, points[n] = points[n], *p
-			n++
+		below := 0
+		if coordinate(points[i].Pos, axis) < x {
+			below = 1
 		}
+		points[i], points[n] = points[n], points[i]
+		n += below
+	}
+	for i := range points[:n] {
+		weight += points[i].Weight
 	}
 	return n, weight
 }

@@ -98,6 +98,35 @@ func TestBuildEqualsSorting(t *testing.T) {
 	})
 }
 
+func TestLumpingDistantPointsChangesNoSplit(t *testing.T) {
+	box, lumped := space(t, "plane2").Everywhere(), 0
+	for seed := range uint64(600) {
+		r := rand.New(rand.NewPCG(seed, 2))
+		places := []int{2, 40, 300, 1 << 30}[r.IntN(4)]
+		weightless := []float64{0, 0.5, 0.98}[r.IntN(3)]
+		points := make([]Point, 256+r.IntN(500))
+		for i := range points {
+			points[i].Pos.X = math.Pow(float64(r.IntN(places)), float64(1+seed%3))
+			if i == 0 || r.Float64() >= weightless {
+				points[i].Weight = float64(1 + r.IntN(3))
+			}
+		}
+		share := []float64{0.5, 1.0 / 3, 0.001}[r.IntN(3)]
+		low, high, total := extent(points)
+		near := lumpDistant(slices.Clone(points), 0, low.X, high.X, total, share)
+		if len(near) < len(points) {
+			lumped++
+		}
+		got, _ := splitAlong(near, box, 0, total, share)
+		if want, _ := sortedSplit(points, box, 0, share); got != want {
+			t.Fatalf("seed %d: the split is %v, and by sorting %v", seed, got, want)
+		}
+	}
+	if lumped < 200 {
+		t.Errorf("only %d cases were lumped", lumped)
+	}
+}
+
 func TestQuantileIsLinear(t *testing.T) {
 	const n = 1 << 17
 	r := rand.New(rand.NewPCG(1, 2))
