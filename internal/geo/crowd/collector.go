@@ -185,7 +185,7 @@ func (c *Collector) Merge(part []byte) error {
 			s.Counts[kind] += int(r.Uvarint())
 		}
 	}
-	list := s.readAgents(&r)
+	list := s.readAgents(make([]Agent, 0, partSize), &r)
 	if r.Err() != nil {
 		return errInvalid
 	}

@@ -85,7 +85,7 @@ var errInvalid = errors.New("the recorded agents of a swarm are invalid")
 func Decode(data []byte) (*Snapshot, error) {
 	r := wire.NewReader(data)
 	s := readHead(&r)
-	s.Agents = s.readAgents(&r)
+	s.Agents = s.readAgents(nil, &r)
 	if r.Err() != nil {
 		return nil, errInvalid
 	}
@@ -116,10 +116,10 @@ func readHead(r *wire.Reader) *Snapshot {
 	return s
 }
 
-// readAgents reads all that r holds.
-func (s *Snapshot) readAgents(r *wire.Reader) (list []Agent) {
+// readAgents appends all that r holds to list.
+func (s *Snapshot) readAgents(list []Agent, r *wire.Reader) []Agent {
 	number := func() float64 { return wire.UnpackFloat(r.Uvarint()) }
-	var values []float32
+	values := make([]float32, 0, partSize*len(s.Attributes))
 	for id := uint64(0); r.Len() > 0 && r.Err() == nil; {
 		id += r.Uvarint()
 		a := Agent{ID: id, Kind: r.Uint8(), At: sim.Vec{X: number(), Y: number(), Z: number()}}

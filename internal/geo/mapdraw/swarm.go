@@ -3,6 +3,7 @@ package mapdraw
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -159,6 +160,13 @@ func (d *swarmPicture) document(s *sheet, body string) []byte {
 	return s.document(body, 10*height+s.Height, 1, "")
 }
 
+// dotStyle is what the dots of one path have in common.
+type dotStyle struct {
+	layer int
+	size  float64
+	ink   picture.Colour
+}
+
 // drawDots draws dots whose diameter is fill times their usual distance, within limits. Within a
 // layer, the less common colours lie on top.
 func drawDots(dots []dot, fill float64) string {
@@ -182,21 +190,21 @@ func drawDots(dots []dot, fill float64) string {
 		}
 		return width
 	}
-	byPath := func(a, b dot) int {
-		return cmp.Or(a.layer-b.layer, cmp.Compare(size(a), size(b)), uses[b.ink]-uses[a.ink], cmp.Compare(a.ink, b.ink))
+	paths := map[dotStyle][]stroke{}
+	for _, d := range dots {
+		style := dotStyle{d.layer, size(d), d.ink}
+		paths[style] = append(paths[style], stroke{d.x, d.y, d.x, d.y, 0})
 	}
-	// Short steps from dot to dot take fewer digits.
-	slices.SortStableFunc(dots, func(a, b dot) int {
-		return cmp.Or(byPath(a, b), int(a.y/cell)-int(b.y/cell), cmp.Compare(a.x, b.x))
+	styles := slices.SortedFunc(maps.Keys(paths), func(a, b dotStyle) int {
+		return cmp.Or(a.layer-b.layer, cmp.Compare(a.size, b.size), uses[b.ink]-uses[a.ink], cmp.Compare(a.ink, b.ink))
 	})
 	var svg []byte
-	var strokes []stroke
-	for i, d := range dots {
-		strokes = append(strokes, stroke{d.x, d.y, d.x, d.y, 0})
-		if i == len(dots)-1 || byPath(d, dots[i+1]) != 0 {
-			svg = appendPath(svg, strokes, d.ink, size(d), math.MaxInt)
-			strokes = strokes[:0]
-		}
+	for _, style := range styles {
+		// Short steps from dot to dot take fewer digits.
+		slices.SortStableFunc(paths[style], func(a, b stroke) int {
+			return cmp.Or(int(a.y0/cell)-int(b.y0/cell), cmp.Compare(a.x0, b.x0))
+		})
+		svg = appendPath(svg, paths[style], style.ink, style.size, math.MaxInt)
 	}
 	return string(svg)
 }
