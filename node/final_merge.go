@@ -1,8 +1,8 @@
 package node
 
 import (
-	"container/heap"
 	"fmt"
+	"slices"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -15,6 +15,8 @@ const (
 	spoolLimit = 4 << 20
 	// blockSize is the approximate size in bytes of the blocks in which states are read.
 	blockSize = 16 << 10
+	// endOfList follows all IDs.
+	endOfList = ^sim.EntityID(0)
 )
 
 // stateBlock is some consecutive spans of a stateList, with IDs from first to last.
@@ -35,18 +37,21 @@ type stateList struct {
 
 // advance checks that states with the IDs from first to last can be added next.
 func (l *stateList) advance(first, last sim.EntityID) error {
-	if first <= l.last || last < first {
+	if first <= l.last || last < first || last == endOfList {
 		return fmt.Errorf("%w: entity %d has two final states, or one out of order", errFrame, first)
 	}
 	l.last = last
 	return nil
 }
 
+// fullBlock returns the size in bytes from which a block ends.
+func (l *stateList) fullBlock() int { return min(blockSize, l.spool.limit) }
+
 func (l *stateList) add(s stateSpan) error {
 	if err := l.advance(s.first(), s.last()); err != nil {
 		return err
 	}
-	full := min(blockSize, l.spool.limit)
+	full := l.fullBlock()
 	if len(s) >= full && len(l.open.data) == 0 {
 		return l.store(s)
 	}
@@ -94,7 +99,7 @@ func (l *stateList) cursor() *stateCursor { return &stateCursor{spool: l.spool, 
 
 func (c *stateCursor) atEnd() bool { return len(c.rest) == 0 && len(c.blocks) == 0 }
 
-// nextID returns the ID of the next state, or at the end the largest number.
+// nextID returns the ID of the next state, or endOfList.
 func (c *stateCursor) nextID() sim.EntityID {
 	switch {
 	case len(c.rest) > 0:
@@ -102,7 +107,7 @@ func (c *stateCursor) nextID() sim.EntityID {
 	case len(c.blocks) > 0:
 		return c.blocks[0].first
 	}
-	return ^sim.EntityID(0)
+	return endOfList
 }
 
 // take returns the next span, which is valid until the next call.
@@ -118,28 +123,68 @@ func (c *stateCursor) take() (s stateSpan, err error) {
 	return s, nil
 }
 
-// cursorHeap is a heap.Interface of cursors, by their next IDs.
-type cursorHeap []*stateCursor
+// tournament finds the cursor that has the least next ID. Of 2n entries, those from n on stand for
+// the cursors, and each earlier entry k is the lesser of 2k and 2k+1.
+type tournament []contender
 
-func (h cursorHeap) Len() int           { return len(h) }
-func (h cursorHeap) Less(i, j int) bool { return h[i].nextID() < h[j].nextID() }
-func (h cursorHeap) Swap(i, j int)      { h[i], h[j] = h[j], h[i] }
-func (h *cursorHeap) Push(c any)        { *h = append(*h, c.(*stateCursor)) }
-
-func (h *cursorHeap) Pop() any {
-	c := (*h)[len(*h)-1]
-	*h = (*h)[:len(*h)-1]
-	return c
+type contender struct {
+	next   sim.EntityID
+	cursor int
 }
 
-// moveFirst moves the first span to a list, or its whole block if no other state falls within that.
-func (h cursorHeap) moveFirst(to *stateList) error {
-	c := h[0]
-	whole := len(c.rest) == 0
-	for _, child := range h[1:min(len(h), 3)] {
-		whole = whole && c.blocks[0].last < child.nextID()
+func newTournament(cursors []*stateCursor) tournament {
+	t := slices.Repeat(tournament{{next: endOfList}}, 2*max(len(cursors), 1))
+	for i, c := range cursors {
+		t.set(contender{c.nextID(), i})
 	}
-	if whole {
+	return t
+}
+
+func (t tournament) winner() contender { return t[1] }
+
+func (t tournament) set(c contender) {
+	k := len(t)/2 + c.cursor
+	for ; k > 1; k /= 2 {
+		t[k] = c
+		if other := t[k^1]; other.next < c.next {
+			c = other
+		}
+	}
+	t[k] = c
+}
+
+// leastBeside returns the least next ID of all other cursors.
+func (t tournament) leastBeside(cursor int) sim.EntityID {
+	least := endOfList
+	for k := len(t)/2 + cursor; k > 1; k /= 2 {
+		least = min(least, t[k^1].next)
+	}
+	return least
+}
+
+// merge moves the states of a.arrived to a.sorted.
+func (a *Assembly) merge() error {
+	var cursors []*stateCursor
+	for _, l := range a.arrived {
+		cursors = append(cursors, l.cursor())
+	}
+	a.arrived, a.few = nil, a.spool.small()
+	for t := newTournament(cursors); t.winner().next != endOfList; {
+		i := t.winner().cursor
+		c := cursors[i]
+		// A block within which no other state falls need not be read.
+		isApart := len(c.rest) == 0 && c.blocks[0].last < t.leastBeside(i)
+		if err := c.moveFirst(&a.sorted, isApart); err != nil {
+			return err
+		}
+		t.set(contender{c.nextID(), i})
+	}
+	return a.sorted.endBlock()
+}
+
+// moveFirst moves the next span to a list, or the next block.
+func (c *stateCursor) moveFirst(to *stateList, wholeBlock bool) error {
+	if wholeBlock {
 		b := c.blocks[0]
 		c.blocks = c.blocks[1:]
 		return to.addBlock(b)
@@ -151,40 +196,24 @@ func (h cursorHeap) moveFirst(to *stateList) error {
 	return to.add(s)
 }
 
-// merge moves the states of a.arrived to a.sorted.
-func (a *Assembly) merge() error {
-	var cursors cursorHeap
-	for _, l := range a.arrived {
-		if err := l.endBlock(); err != nil {
+// addStates checks the spans of a piece of a member's result, and stores them as blocks of its list.
+func (a *Assembly) addStates(to *stateList, data []byte) error {
+	checked := 0
+	for len(data) > 0 {
+		if err := a.checkSpan(data[checked:]); err != nil {
 			return err
 		}
-		heap.Push(&cursors, l.cursor())
-	}
-	a.arrived, a.few = nil, a.spool.small()
-	for len(cursors) > 0 {
-		if cursors[0].atEnd() {
-			heap.Pop(&cursors)
+		s := firstSpan(data[checked:])
+		if err := to.advance(s.first(), s.last()); err != nil {
+			return err
+		}
+		if checked += len(s); checked < to.fullBlock() && checked < len(data) {
 			continue
 		}
-		if err := cursors.moveFirst(&a.sorted); err != nil {
+		if err := to.store(data[:checked]); err != nil {
 			return err
 		}
-		heap.Fix(&cursors, 0)
-	}
-	return a.sorted.endBlock()
-}
-
-// addStates adds the spans of a piece of a member's result to its list.
-func (a *Assembly) addStates(to *stateList, data []byte) error {
-	for len(data) > 0 {
-		if err := a.checkSpan(data); err != nil {
-			return err
-		}
-		s := firstSpan(data)
-		if err := to.add(s); err != nil {
-			return err
-		}
-		data = data[len(s):]
+		data, checked = data[checked:], 0
 	}
 	return nil
 }
@@ -197,7 +226,7 @@ func (a *Assembly) checkSpan(s stateSpan) error {
 		return fmt.Errorf("%w: final states are truncated, or their head is damaged", errFrame)
 	}
 	store := a.stores[s.kind()]
-	if a.stateSize(s) == int(store.Size()) && a.prog.Kinds[s.kind()].IsFlat() {
+	if a.stateSize(s) == int(store.Size()) && a.kinds[s.kind()].IsFlat() {
 		return nil
 	}
 	for i := range s.count() {
