@@ -184,6 +184,8 @@ type Assembly struct {
 	// hasAgents is set if the program has swarms. agents is nil unless members have sent some.
 	hasAgents bool
 	agents    pictureCollectors
+	// kinds describes the states of each kind as members send them.
+	kinds []*sim.KindInfo
 	// stores has an empty store of each kind, which checks states.
 	stores []*sim.Store
 	// spool holds the blocks of all lists.
@@ -215,10 +217,13 @@ func NewAssemblyIn(dir string, p *sim.Program, members int) *Assembly {
 		spool:   spool{dir: dir, limit: spoolLimit},
 		decoded: map[sim.EntityID]*decodedSpan{},
 	}
-	a.hasAgents = p.Declared().Agents.Any()
+	declared := p.Declared()
+	a.hasAgents = declared.Agents.Any()
 	a.sorted.spool = &a.spool
 	a.arrived = slices.Repeat([]stateList{a.sorted}, members)
-	for _, k := range p.Kinds {
+	for kind := range p.Kinds {
+		k := declared.Sent(uint16(kind)).(*sim.KindInfo)
+		a.kinds = append(a.kinds, k)
 		a.stores = append(a.stores, k.NewStore())
 	}
 	return a
@@ -312,7 +317,8 @@ func (a *Assembly) Outcome(at sim.Time, how control.Ending) (*Outcome, error) {
 		return nil, err
 	}
 	o := a.totals.outcome(a.prog, min(at, a.prog.End), how == control.EndStopped)
-	o.states, o.position = a.each, a.position
+	o.states, o.finalStates = a.each, a.each
+	o.position = a.position
 	o.agents = func() pictureCollectors { return a.agents }
 	return o, nil
 }

@@ -9,17 +9,26 @@ import (
 
 // This file finds the states and positions that a model sees at the end of a run.
 
-// finalStates is States without the kinds that members would not send.
-func (o *Outcome) finalStates(yield func(id sim.EntityID, kind uint16, state unsafe.Pointer) bool) {
-	for kind := range o.prog.Kinds {
-		if !o.prog.IsFinalKind(uint16(kind)) {
-			o.states(func(id sim.EntityID, kind uint16, state unsafe.Pointer) bool {
-				return !o.prog.IsFinalKind(kind) || yield(id, kind, state)
-			})
-			return
-		}
+// finalStates yields the states as members would send them: only those of the final kinds, and
+// projected. The world must hold all regions of the run.
+func (w *world) finalStates(yield func(id sim.EntityID, kind uint16, state unsafe.Pointer) bool) {
+	project, areWhole := w.declared.Project, true
+	for kind := range w.prog.Kinds {
+		areWhole = areWhole && w.prog.IsFinalKind(uint16(kind)) && project[kind] == nil
 	}
-	o.states(yield)
+	if areWhole {
+		w.states(yield)
+		return
+	}
+	w.states(func(id sim.EntityID, kind uint16, state unsafe.Pointer) bool {
+		if !w.prog.IsFinalKind(kind) {
+			return true
+		}
+		if project[kind] != nil {
+			state = project[kind](state)
+		}
+		return yield(id, kind, state)
+	})
 }
 
 // position returns where an entity is at time t, and false if it does not exist or is of no final

@@ -34,8 +34,6 @@ type decodedSpan struct {
 
 // stateDecoder decodes the states of one kind in one pass.
 type stateDecoder struct {
-	// kind makes stores on the heap, since results may keep a state longer than its store.
-	kind  *sim.KindInfo
 	store *sim.Store
 	// states counts the states in store, and bytes their encoded size beyond that of their type.
 	states, bytes int
@@ -46,18 +44,15 @@ type stateDecoder struct {
 }
 
 func (a *Assembly) decode(s stateSpan, d *stateDecoder) (*decodedSpan, error) {
-	k := a.prog.Kinds[s.kind()]
+	k := a.kinds[s.kind()]
 	if k.IsFlat() {
 		records := s.records()
 		aligned := make([]byte, max((len(records)+7)&^7, 8)) // Go aligns multiples of 8 bytes
 		copy(aligned, records)
 		return &decodedSpan{first: unsafe.Pointer(&aligned[0]), stride: s.recordSize()}, nil
 	}
-	if d.kind == nil {
-		d.kind = a.prog.Declared().Unpaged(s.kind()).(*sim.KindInfo)
-	}
 	if d.store == nil || d.states+s.count() > spanStates || d.bytes > storeBytes {
-		*d = stateDecoder{kind: d.kind, store: d.kind.NewStore(), hooked: k.HasStateCodec(), encoded: d.encoded}
+		*d = stateDecoder{store: k.NewStore(), hooked: k.HasStateCodec(), encoded: d.encoded}
 	}
 	index, size := uint32(d.states), int(d.store.Size())
 	for i := range s.count() {

@@ -198,12 +198,16 @@ func (x *trial) compareSince(from *memoryCheckpoint, got ending) error {
 	if got.failure != "" {
 		return nil
 	}
-	states := comparedStates(got.out, p)
+	states, projections := comparedStates(got.out, p), p.Declared().Project
 	for _, e := range want.births {
 		if e.gone || p.Kinds[e.kind].Tiles {
 			continue
 		}
-		if right := comparedState(p, e.kind, e.state.At(0)); states[e.id] != right {
+		state := e.state.At(0)
+		if project := projections[e.kind]; project != nil {
+			state = project(state)
+		}
+		if right := comparedState(p, e.kind, state); states[e.id] != right {
 			return fmt.Errorf("entity %d ends as %+v\nwant %+v", e.id, states[e.id], right)
 		}
 	}

@@ -288,6 +288,13 @@ func (m *randomModel) declareRich(b *sim.Builder, i int) {
 func declareRichAs[S any](m *randomModel, b *sim.Builder, i int, template S, parts func(*S) (*rich, *tally)) {
 	richOf := func(s *S) *rich { r, _ := parts(s); return r }
 	k := sim.DefineKind[S](b, fmt.Sprint("rich", i), "")
+	if m.Seed%2 == 0 {
+		sim.Project(k, func(s *S) core {
+			shown := richOf(s).Core
+			shown.fold(uint64(len(richOf(s).List)))
+			return shown
+		})
+	}
 	resource := sim.DefineResource(b, k, sim.ResourceSpec[S, uint32]{
 		Name: fmt.Sprint("desk", i), Labels: []string{"desk"}, Servers: []int{1 + i%2},
 		Queue: func(s *S) *sim.Queue[uint32] { return &richOf(s).Line },

@@ -42,11 +42,7 @@ func (p *Program) Declared() declared.Program {
 	d.AppendState = func(dst []byte, kind uint16, state unsafe.Pointer) []byte {
 		return p.Kinds[kind].codec.Append(dst, state)
 	}
-	d.Unpaged = func(kind uint16) any {
-		k := *p.Kinds[kind]
-		k.paging = nil
-		return &k
-	}
+	d.Sent = func(kind uint16) any { return p.Kinds[kind].sent() }
 	if p.groups != nil {
 		d.KeepMembers = &p.groups.keepsLists
 	}
@@ -54,6 +50,7 @@ func (p *Program) Declared() declared.Program {
 	for _, k := range p.Kinds {
 		d.States = append(d.States, k.codec.Type)
 		d.Agents = append(d.Agents, k.agents)
+		d.Project = append(d.Project, k.project)
 	}
 	for _, e := range p.Events {
 		d.Payloads = append(d.Payloads, e.codec.Type)

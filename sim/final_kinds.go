@@ -1,6 +1,11 @@
 package sim
 
-import "unsafe"
+import (
+	"reflect"
+	"unsafe"
+
+	"github.com/simnode/simnode/sim/internal/codec"
+)
 
 // SetFinalKinds declares that results, pictures and files read the final states and positions of
 // only these kinds, or with 0 of none. Nodes then do not send the others to the recorder, and Final
@@ -26,12 +31,55 @@ func Condense[S any](k Kind[S], condense func(*S) *S) {
 	}
 }
 
+// Projection gives the results what they read of the final states of a kind; see Project.
+type Projection[V any] struct{ kind uint16 }
+
+// Project declares that results, pictures and files read only project(state) of each entity of a
+// kind. Nodes call the function for their own entities, and send its values in place of the states.
+// In every layout, Final then has those values, and Each refuses the kind. V must be a type that
+// could be a state. The function must neither change its argument nor panic.
+func Project[S, V any](k Kind[S], project func(s *S) V) Projection[V] {
+	k.b.mustBeInSetup("Project")
+	info, t := k.b.prog.Kinds[k.id], reflect.TypeFor[V]()
+	c, err := codec.New(t)
+	if err != nil {
+		k.b.faultf("kind %s: projection %v: %w", info.Name, t, err)
+	}
+	if info.project != nil {
+		k.b.faultf("kind %s is projected twice: return all that the results read in one struct", info.Name)
+	}
+	info.projected = &KindInfo{Name: info.Name, codec: c, size: t.Size(), newPages: newPages[V]}
+	info.project = func(state unsafe.Pointer) unsafe.Pointer {
+		return unsafe.Pointer(new(project((*S)(state))))
+	}
+	return Projection[V]{k.id}
+}
+
+// Each calls yield with the value of every entity of the kind at the end of the run, in the order
+// of IDs. It must not change the slices of a value.
+func (p Projection[V]) Each(f *Final, yield func(id EntityID, value V)) {
+	eachFinal(f, p.kind, func(id EntityID, value *V) { yield(id, *value) })
+}
+
 // AppendFinal is Append for a state that goes to the recorder.
 func (s *Store) AppendFinal(dst []byte, i uint32) []byte {
-	if s.kind.condense == nil {
-		return s.Append(dst, i)
+	switch k := s.kind; {
+	case k.project != nil:
+		return k.projected.codec.Append(dst, k.project(s.At(i)))
+	case k.condense != nil:
+		return k.codec.Append(dst, k.condensed(s.At(i)))
 	}
-	return s.kind.codec.Append(dst, s.kind.condensed(s.At(i)))
+	return s.Append(dst, i)
+}
+
+// sent describes what AppendFinal encodes. Its stores are on the heap.
+func (k *KindInfo) sent() *KindInfo {
+	if k.projected != nil {
+		return k.projected
+	}
+	unpaged := *k
+	unpaged.paging = nil
+	return &unpaged
 }
 
 // condensed returns the whole state after a panic. Its reader then panics, as in one process.

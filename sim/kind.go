@@ -112,9 +112,11 @@ type Event[P any] struct {
 
 // DefineKind declares a kind of entities.
 func DefineKind[S any](b *Builder, name, doc string) Kind[S] {
-	return Kind[S]{b, b.defineKind(name, doc, reflect.TypeFor[S](), func(n int) unsafe.Pointer {
-		return unsafe.Pointer(unsafe.SliceData(make([]S, n*pageSize)))
-	})}
+	return Kind[S]{b, b.defineKind(name, doc, reflect.TypeFor[S](), newPages[S])}
+}
+
+func newPages[S any](n int) unsafe.Pointer {
+	return unsafe.Pointer(unsafe.SliceData(make([]S, n*pageSize)))
 }
 
 // defineKind declares a kind whose state is of type t, and returns its number.

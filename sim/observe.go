@@ -185,7 +185,8 @@ type Final struct {
 	Program *Program
 	// Regions are the boxes of the regions, clipped to the space's bounds; empty without a space.
 	Regions []Box
-	// States gives the entities that exist at the end, in the order of ids.
+	// States gives the entities that exist at the end, in the order of ids. After Project, the state
+	// of an entity of that kind is the projected value.
 	States func(yield func(id EntityID, kind uint16, state unsafe.Pointer) bool)
 	// Positions is Position, but returns false for an entity that does not exist at the end. It is
 	// nil without a space.
@@ -211,12 +212,21 @@ type Measured interface {
 
 // Each calls yield for every entity of kind k at the end of the run, in the order of ids.
 func Each[S any](f *Final, k Kind[S], yield func(id EntityID, s *S)) {
-	if p := f.Program; p != nil && !p.IsFinalKind(k.id) {
+	if p := f.Program; p != nil && p.Kinds[k.id].project != nil {
+		panic(breach("the final states of kind %s are read, but Project replaces them: "+
+			"call Each of its Projection", p.Kinds[k.id].Name))
+	}
+	eachFinal(f, k.id, yield)
+}
+
+// eachFinal yields what f holds of each entity of a kind, which must be an S.
+func eachFinal[S any](f *Final, of uint16, yield func(id EntityID, s *S)) {
+	if p := f.Program; p != nil && !p.IsFinalKind(of) {
 		panic(breach("the final states of kind %s are read, but SetFinalKinds leaves it out: "+
-			"add it there", p.Kinds[k.id].Name))
+			"add it there", p.Kinds[of].Name))
 	}
 	f.States(func(id EntityID, kind uint16, state unsafe.Pointer) bool {
-		if kind == k.id {
+		if kind == of {
 			yield(id, (*S)(state))
 		}
 		return true

@@ -100,7 +100,8 @@ func (r *Resource[S, J]) reviewLabels(f *Final, k Kind[S]) {
 		}
 		onlyFirst = onlyFirst && (label == 0 || busy.Count == 0)
 	}
-	if !onlyFirst || !k.b.prog.ReadsStates() || !k.b.prog.IsFinalKind(k.id) {
+	p := k.b.prog
+	if !onlyFirst || !p.ReadsStates() || !p.IsFinalKind(k.id) || p.Kinds[k.id].project != nil {
 		return
 	}
 	queues := 0

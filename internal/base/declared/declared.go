@@ -68,8 +68,12 @@ type Program struct {
 	Stretch stretch.Declared
 	// Paging is the file of the states without pointers, or nil if the run does not page.
 	Paging *paging.File
-	// Unpaged returns a copy of a *sim.KindInfo whose new stores are on the heap.
-	Unpaged func(kind uint16) any
+
+	// Project holds the function of sim.Project for each kind, or nil.
+	Project []func(state unsafe.Pointer) unsafe.Pointer
+	// Sent returns a *sim.KindInfo for the final states of a kind as members send them. Its new
+	// stores are on the heap.
+	Sent func(kind uint16) any
 
 	Sides []Side
 	// Margins is the function that sim.Builder.Margins was given, which may be nil.

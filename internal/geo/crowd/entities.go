@@ -15,13 +15,16 @@ func OfEntities(f *sim.Final) *Snapshot {
 	c := &Collector{few: Few, quota: agents.Quota{Most: Drawn}}
 	s := &c.snapshot
 	indexes := make([]int, len(p.Kinds)) // in s.Kinds, or -1
+	project := p.Declared().Project
 	var colour sim.Attribute
 	for kind, info := range p.Kinds {
 		indexes[kind] = -1
 		if !info.Tiles && !info.Style.Hidden && p.IsFinalKind(uint16(kind)) {
 			indexes[kind] = len(s.Kinds)
 			s.Kinds = append(s.Kinds, info.Name)
-			colour, _ = p.Attribute(uint16(kind), info.Style.Colour)
+			if project[kind] == nil { // an attribute reads the whole state
+				colour, _ = p.Attribute(uint16(kind), info.Style.Colour)
+			}
 		}
 	}
 	s.Counts = make([]int, len(s.Kinds))

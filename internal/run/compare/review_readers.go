@@ -8,6 +8,7 @@ import (
 
 	"github.com/simnode/simnode/internal/run/host"
 	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -35,7 +36,7 @@ func (r *review) testReaders() {
 		if s.StepTo(r.ctx, stop, nil) != nil {
 			return
 		}
-		r.testDrawing(s.Outcome().Final(nil))
+		r.testDrawing(p, s.Outcome())
 	}
 	out, err := s.Finish()
 	if err != nil {
@@ -45,7 +46,7 @@ func (r *review) testReaders() {
 		r.warn(warning.DoubtfulCall, "drawing", "a label, an attribute, a figure or a detail changes "+
 			"a variable that handlers read, so watching a run changes its results: let it only read")
 	}
-	r.testResults(simulation.Final(out))
+	r.testResults(simulation.Final(out), out)
 	r.testRates(func() *sim.Final { return simulation.Final(out) })
 }
 
@@ -102,18 +103,17 @@ func edgeDrawer(n sim.DrawnNetwork, now sim.Time) drawer {
 	}}
 }
 
-func (r *review) testDrawing(f *sim.Final) {
-	p := f.Program
+func (r *review) testDrawing(p *sim.Program, out *node.Outcome) {
 	encode := p.Declared().AppendState
 	drawers := make([][]drawer, len(p.Kinds))
 	drawn := make([]int, len(p.Kinds))
 	var before, after []byte
-	f.States(func(id sim.EntityID, kind uint16, state unsafe.Pointer) bool {
+	out.States(func(id sim.EntityID, kind uint16, state unsafe.Pointer) bool {
 		if drawn[kind]++; drawn[kind] > mostDrawn || p.Kinds[kind].Tiles {
 			return true
 		}
 		if drawers[kind] == nil {
-			drawers[kind] = drawersOf(p, kind, f.End)
+			drawers[kind] = drawersOf(p, kind, out.End)
 		}
 		before = encode(before[:0], kind, state)
 		for _, d := range drawers[kind] {
@@ -130,12 +130,12 @@ func (r *review) testDrawing(f *sim.Final) {
 }
 
 // testResults tests that results, pictures and files leave the final states as they are.
-func (r *review) testResults(f *sim.Final) {
+func (r *review) testResults(f *sim.Final, out *node.Outcome) {
 	p := f.Program
-	before := hashStates(f)
+	before := hashStates(p, out)
 	test := func(what string, call func()) {
 		try(call)
-		after := hashStates(f)
+		after := hashStates(p, out)
 		for kind, k := range p.Kinds {
 			if before[kind] != after[kind] {
 				r.warn(warning.DoubtfulCall, k.Name, "the function for %s changes the states of kind "+
@@ -153,12 +153,12 @@ func (r *review) testResults(f *sim.Final) {
 }
 
 // hashStates returns a hash of the states of each kind.
-func hashStates(f *sim.Final) []uint64 {
-	encode := f.Program.Declared().AppendState
-	hashes := make([]uint64, len(f.Program.Kinds))
+func hashStates(p *sim.Program, out *node.Outcome) []uint64 {
+	encode := p.Declared().AppendState
+	hashes := make([]uint64, len(p.Kinds))
 	var data []byte
-	f.States(func(_ sim.EntityID, kind uint16, state unsafe.Pointer) bool {
-		if !f.Program.Kinds[kind].Tiles {
+	out.States(func(_ sim.EntityID, kind uint16, state unsafe.Pointer) bool {
+		if !p.Kinds[kind].Tiles {
 			data = encode(data[:0], kind, state)
 			hashes[kind] = sim.DigestBytes(hashes[kind], data)
 		}
