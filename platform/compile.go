@@ -147,6 +147,7 @@ func (c *compiler) compile() (*World, error) {
 	c.defineStep()
 	c.draw()
 	c.builder.Results(results)
+	c.world.projectUnread()
 	c.builder.SetForkPlanner(c.forkPlanner())
 	if !c.singleUse {
 		c.builder.SetReusable()

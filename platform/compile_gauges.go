@@ -98,6 +98,9 @@ func (w *World) checkSetters(o *series) {
 			return
 		}
 	}
+	for _, s := range setters {
+		s.template.isReadAtEnd = true
+	}
 	w.reviews = append(w.reviews, func(f *sim.Final) { w.reviewSetters(f, o, setters) })
 }
 

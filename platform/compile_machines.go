@@ -22,6 +22,7 @@ func (s *Slot) CountAsMachine(m *Machine) {
 	m.all = Shared[machines](s)
 	m.all.templates = append(m.all.templates, s.template)
 	s.template.machine = m
+	s.template.isReadAtEnd = true
 	if m.all.world == nil {
 		m.all.world = c.world
 		c.deferred.last = append(c.deferred.last, func() { m.all.define(c) })

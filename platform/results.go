@@ -109,14 +109,45 @@ type census struct {
 	strengths [maxSides + 1]float64
 }
 
+// presence is what the census reads of a platform. It has no padding, so nodes only copy it.
+type presence struct {
+	Strength float64
+	Side     uint32
+	// Count is 0 for a platform that is stowed, and otherwise 1.
+	Count uint32
+}
+
+func (t *template) presenceOf(state *core) presence {
+	if t.ride.template != nil && t.rideIn(state).Stage == rideStowed {
+		return presence{}
+	}
+	return presence{Strength: state.Public.Strength, Side: state.Public.Side, Count: 1}
+}
+
+// projectUnread leaves only their presence of the platforms whose states no result reads.
+func (w *World) projectUnread() {
+	for _, t := range w.templates {
+		if !t.isReadAtEnd {
+			sim.Project(t.kind, t.presenceOf)
+		}
+	}
+}
+
+// takeCensus adds the strengths in the order of IDs, so that no layout changes their rounding.
 func (w *World) takeCensus(f *sim.Final) (c census) {
 	f.States(func(_ sim.EntityID, kind uint16, state unsafe.Pointer) bool {
 		t := w.byKind[kind]
-		if t != nil && (t.ride.template == nil || t.rideIn((*core)(state)).Stage != rideStowed) {
-			public := (*core)(state).Public
-			c.strengths[public.Side] += public.Strength
-			c.counts[t.number]++
+		if t == nil {
+			return true
 		}
+		var p presence
+		if t.isReadAtEnd {
+			p = t.presenceOf((*core)(state))
+		} else {
+			p = *(*presence)(state)
+		}
+		c.strengths[p.Side] += p.Strength
+		c.counts[t.number] += int(p.Count)
 		return true
 	})
 	return c

@@ -310,6 +310,9 @@ func (s *Slot) runInstall() {
 	if !s.part.Reusable {
 		s.compiler.singleUse = true
 	}
+	if !s.part.SkipsEach {
+		s.template.isReadAtEnd = true
+	}
 	settings := s.readSettings()
 	for _, service := range s.namedServices() {
 		if service.broken {

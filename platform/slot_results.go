@@ -32,6 +32,7 @@ func (s *Slot) Outcome(name, unit string, of func(p *Platform, end sim.Time) flo
 	w := c.world
 	path := s.String() + "." + name
 	typ := s.numberType(unit)
+	s.template.isReadAtEnd = true
 	over := func(only sim.EntityID, pick func(stats.Moments) float64) func(*sim.Final) float64 {
 		return func(f *sim.Final) float64 {
 			f.WholeRun(path)

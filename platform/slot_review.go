@@ -19,7 +19,12 @@ func (s *Slot) OnResults(review func(f *sim.Final)) {
 
 // Each calls yield for the platforms of the slot's template that have started and exist at the
 // end. It runs outside any event, so yield can only read states.
-func (s *Slot) Each(f *sim.Final, yield func(p *Platform)) { s.template.each(f, yield) }
+func (s *Slot) Each(f *sim.Final, yield func(p *Platform)) {
+	if s.part.SkipsEach {
+		panic(&sim.Breach{Reason: "part " + s.part.Name + " calls Slot.Each: remove SkipsEach from its About"})
+	}
+	s.template.each(f, yield)
+}
 
 func (t *template) each(f *sim.Final, yield func(p *Platform)) {
 	sim.Each(f, t.kind, func(id sim.EntityID, state *core) {

@@ -46,6 +46,9 @@ type template struct {
 	lineage State[lineage]
 	// machine is nil unless the run measures how its platforms spend their time.
 	machine *Machine
+	// isReadAtEnd is set if the results may read the states of its platforms. Otherwise sim.Final has
+	// only the presence of each.
+	isReadAtEnd bool
 	// fields and size are those of the state after the core.
 	fields []reflect.StructField
 	size   uintptr

@@ -36,9 +36,15 @@ func Parts() []platform.Part {
 	for i := range parts {
 		parts[i].AllowSpeculation = true
 		parts[i].Reusable = true
+		parts[i].SkipsEach = !callsEach(parts[i].Name)
 		parts[i].Sends = sendsOf(parts[i].Name)
 	}
 	return parts
+}
+
+// callsEach reports whether a built-in part reads the final states of its platforms, for warnings.
+func callsEach(name string) bool {
+	return slices.Contains([]string{"resource", "dispatcher", "buffer", "tool"}, name)
 }
 
 // sendsOf returns About.Sends of a built-in part or service.
