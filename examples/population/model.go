@@ -142,6 +142,7 @@ func setup(b *sim.Builder, p *params) error {
 		}
 	})
 	m.addEntities(b)
+	b.SetFinalKinds(m.people.Set()) // for the map in the report; nodes need not send the places
 	b.Results(m.results)
 	return nil
 }

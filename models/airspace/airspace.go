@@ -173,6 +173,7 @@ func (m *airspace) declare(b *sim.Builder) {
 	if m.p.RecordHits {
 		m.detectionRows = sim.DefineTable[DetectionRow](b, "detections", "detections, written at each scan by the radar")
 	}
+	b.SetFinalKinds(m.radarKind.Set())
 	b.Results(m.results)
 	b.Pictures(m.pictures)
 }
