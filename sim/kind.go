@@ -245,10 +245,6 @@ func addState[S any](k Kind[S], pos Vec, state *S) (id EntityID, detached bool) 
 	return EntityID(len(k.b.prog.EntityKind)), info.codec.DetachNoting(own, k.b.noteSlice)
 }
 
-// doubledLists is the length up to which the lists of all entities grow by doubling. append wastes
-// less memory, but copies each entry five times.
-const doubledLists = 1 << 19
-
 func (b *Builder) add(kind uint16, pos Vec) uint32 {
 	p := b.prog
 	i := p.Kinds[kind].initial.Add()
@@ -261,10 +257,11 @@ func (b *Builder) add(kind uint16, pos Vec) uint32 {
 	}
 	switch n := len(p.EntityKind); {
 	case n < cap(p.EntityKind):
+	case n < longLists && n >= b.expected:
+		// append wastes less memory, but copies each entry five times, into pages that must be mapped.
+		b.resizeLists(min(max(4*n, 8), longLists))
 	case b.keep != nil:
 		b.growLists()
-	case n < doubledLists:
-		b.resizeLists(max(2*n, 8))
 	}
 	p.EntityKind = append(p.EntityKind, kind)
 	p.EntityState = append(p.EntityState, i)
