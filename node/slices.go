@@ -174,6 +174,9 @@ func (r *region) endSlice() sliceReport {
 	if r.ahead != nil {
 		report.obs = r.ahead.release(report.obs, report.next)
 	}
+	if f := r.world.formatter; f != nil {
+		f.FormatRows(report.obs)
+	}
 	return report
 }
 

@@ -51,7 +51,11 @@ func (c *csvWriter) format(rows rowSource, from, to int) {
 	task := &c.tasks[from/taskRows]
 	task.lines = task.lines[:0]
 	for i := from; i < to; i++ {
-		task.lines = c.appendLine(task.lines, rows.row(i, &task.row))
+		if line := rows.line(i); len(line) > 0 {
+			task.lines = append(task.lines, line...)
+		} else {
+			task.lines = c.appendLine(task.lines, rows.row(i, &task.row))
+		}
 	}
 }
 

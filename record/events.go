@@ -36,7 +36,8 @@ func (r *Recorder) trace(o *sim.Observation) error {
 		return r.spoolMove(o)
 	}
 	if r.lateEvents != nil {
-		if err := r.spool.add(o); err != nil {
+		plain := r.withoutLine(o)
+		if err := r.spool.add(&plain); err != nil {
 			return err
 		}
 	}
@@ -56,7 +57,8 @@ func (r *Recorder) eventRow(o *sim.Observation, b *rowBuffer) {
 	b.addText(r.kindName(o.Kind))
 	b.addText(r.eventName(m.Event()))
 	if r.prog.TraceDetails {
-		payload, log := o.Details()
+		plain := r.withoutLine(o)
+		payload, log := plain.Details()
 		b.add(textOrNull(payload))
 		b.add(textOrNull(log))
 	}

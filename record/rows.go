@@ -21,12 +21,15 @@ type rowSource interface {
 	// row returns the cells of row i, which may be in b. Several goroutines call it at once, each
 	// with a buffer of its own.
 	row(i int, b *rowBuffer) []cell
+	// line returns row i as a line of CSV, or nothing if it has yet to be formatted.
+	line(i int) []byte
 }
 
 // singleRow is a rowSource with one row.
 type singleRow []cell
 
 func (s singleRow) row(int, *rowBuffer) []cell { return s }
+func (singleRow) line(int) []byte              { return nil }
 
 // observedRows is a rowSource for observations of one series.
 type observedRows struct {
@@ -34,12 +37,15 @@ type observedRows struct {
 	obs      []*sim.Observation
 }
 
-func (s *observedRows) row(i int, b *rowBuffer) []cell {
+func (s *observedRows) row(i int, b *rowBuffer) []cell { return s.recorder.cells(s.obs[i], b) }
+
+// cells returns those of a table's row or a traced event, which are in b.
+func (r *Recorder) cells(o *sim.Observation, b *rowBuffer) []cell {
 	b.reset()
-	if o := s.obs[i]; o.Series == sim.TraceSeries {
-		s.recorder.eventRow(o, b)
+	if o.Series == sim.TraceSeries {
+		r.eventRow(o, b)
 	} else {
-		s.recorder.series[o.Series].tableRow(o, b)
+		r.series[o.Series].tableRow(o, b)
 	}
 	return b.cells
 }
@@ -108,6 +114,23 @@ func (q *rowQueue) add(o *sim.Observation) {
 		q.waiting = append(q.waiting, o.Series)
 	}
 	q.bySeries[i] = append(q.bySeries[i], o)
+}
+
+// observeRow passes a row of a table to the spool, the files, the participants and the results.
+func (r *Recorder) observeRow(s *series, o *sim.Observation) error {
+	plain := r.withoutLine(o)
+	if r.spool != nil && r.spools(s) {
+		if err := r.spool.add(&plain); err != nil {
+			return err
+		}
+	}
+	if r.live {
+		s.addRecent(&plain)
+	}
+	if s.table != nil {
+		r.queue.add(o)
+	}
+	return r.keep(s, &plain)
 }
 
 // growingTable returns the files to which the rows of a series are written during the run.

@@ -64,6 +64,8 @@ func (first numberedRows) row(i int, b *rowBuffer) []cell {
 	return b.cells
 }
 
+func (numberedRows) line(int) []byte { return nil }
+
 func TestParquetByColumnsEqualsTheLibraryByRows(t *testing.T) {
 	const calls, each = 7, groupRows/6 + 1
 	columns := []column{{"a", integer, false}, {"b", float64s, true}, {"c", text, false}}

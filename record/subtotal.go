@@ -65,16 +65,19 @@ func (s *series) labelAndValue(o *sim.Observation) (label uint64, value float64)
 	return uint64(index), value
 }
 
-// Adder replaces increments by subtotals on one member of a cluster, so that few observations
-// travel to the Recorder. It implements node.Adder, and is not safe for concurrent use.
+// Adder does the work of a Recorder that one member of a cluster can do for its own observations: it
+// sums increments and values, and formats rows. It implements node.Adder, and is not safe for
+// concurrent use.
 type Adder struct {
 	series []*series
 	// summed marks the counters among the series.
 	summed []bool
 	// samples is nil unless the program has samples with exact sums.
 	samples *sampleAdder
-	grid    grid
-	warmUp  sim.Time
+	// lines is nil unless the recording has rows in CSV files.
+	lines  *lineFormatter
+	grid   grid
+	warmUp sim.Time
 	// room is what is left of the member's share of exactLimit.
 	room float64
 	// subtotals is a buffer that Sum reuses.
@@ -129,14 +132,14 @@ type subtotalKey struct {
 }
 
 // NewAdder returns an Adder for one member of a cluster with the given number of members. o holds
-// the Recorder's options. NewAdder returns nil if the program has nothing to sum, or if the spool
-// must keep every value, as it must with Rebin and without a Repeater.
+// the Recorder's options. NewAdder returns nil if the program has nothing to sum or format, or if
+// the spool must keep every value, as it must with Rebin and without a Repeater.
 func NewAdder(p *sim.Program, o Options, members int) (*Adder, error) {
 	r, err := prepare(p, o)
 	if err != nil || (o.Rebin && o.Level > Off && o.Repeater == nil) {
 		return nil, err
 	}
-	a := &Adder{series: r.series, grid: r.cursor.grid, warmUp: r.warmUp,
+	a := &Adder{series: r.series, grid: r.cursor.grid, warmUp: r.warmUp, lines: newLineFormatter(r),
 		room: math.Floor(exactLimit / float64(members))}
 	for _, s := range r.series {
 		a.summed = append(a.summed, s.info.Kind == sim.CounterSeries)
@@ -144,7 +147,7 @@ func NewAdder(p *sim.Program, o Options, members int) (*Adder, error) {
 			a.samples = newSampleAdder()
 		}
 	}
-	if a.samples == nil && !slices.Contains(a.summed, true) {
+	if a.samples == nil && a.lines == nil && !slices.Contains(a.summed, true) {
 		return nil, nil
 	}
 	return a, nil
