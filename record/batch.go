@@ -128,7 +128,7 @@ func (s *sample) addBatch(b *batch, bin int, counts bool) {
 	if !counts {
 		return
 	}
-	s.sums.counted.merge(&b.sums)
+	s.sums.counted.ownRest().merge(&b.sums)
 	q := &s.quantiles
 	q.min, q.max = min(q.min, b.min+0), max(q.max, b.max+0) // adding 0 turns -0 into 0
 	b.distribute(q)
@@ -158,9 +158,9 @@ type sampleAdder struct {
 
 // valueGroup holds the values that share a subtotalKey.
 type valueGroup struct {
-	// count is the number of all values, and seen that of those which SumSamples has passed.
+	// count is the number of all values, and seen that of those which batchValues has passed.
 	count, seen int
-	// place is the index of the first value in the result of SumSamples.
+	// place is the index of the first value in the result of batchValues.
 	place int
 	// pool is an index into sampleAdder.pools.
 	pool     int
@@ -177,12 +177,17 @@ func (a *Adder) isExactValue(o *sim.Observation) bool {
 	return int(o.Series) < len(a.series) && a.series[o.Series].exact && o.Op != places.Op
 }
 
-// SumSamples shortens obs in place by summing the values of samples, if the program has ExactSums.
-// obs must be in event order. Unlike Sum, it does not depend on IsExact.
+// SumSamples shortens obs in place by summing the values of samples, if the program has ExactSums,
+// and by dropping places that no sample would keep. obs must be in event order. Unlike Sum, it does
+// not depend on IsExact.
 func (a *Adder) SumSamples(obs []sim.Observation) []sim.Observation {
-	if a.samples == nil {
-		return obs
+	if a.samples != nil {
+		obs = a.batchValues(obs)
 	}
+	return thinPlaces(obs)
+}
+
+func (a *Adder) batchValues(obs []sim.Observation) []sim.Observation {
 	a.groupValues(obs)
 	groups, pools := a.samples.groups, a.samples.pools
 	kept := obs[:0]

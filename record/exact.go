@@ -14,6 +14,8 @@ const (
 	windowOctaves = 32
 	// windowHeadroom is the number of those that lie above the value for which the window was moved.
 	windowHeadroom = 8
+	// fullSquares is the highest word of squares from which the window takes no more.
+	fullSquares = 1 << 62
 )
 
 // exactSums holds the sum of some values, and the sum of their squares. Most values of a sample have
@@ -35,7 +37,7 @@ func (e *exactSums) unit() int32 { return e.lowest - exponentBias }
 func (e *exactSums) add(v float64) {
 	b := math.Float64bits(v)
 	shift := uint32(storedExponent(b) - e.lowest)
-	if shift >= windowOctaves || e.lowest == 0 || e.squares[2] >= 1<<62 {
+	if shift >= windowOctaves || e.lowest == 0 || e.squares[2] >= fullSquares {
 		if v != 0 {
 			e.addOutside(v)
 		}
@@ -64,11 +66,31 @@ func (e *exactSums) addOutside(v float64) {
 		e.ownRest().add(v)
 		return
 	}
+	e.moveWindow(max(exponent+windowHeadroom+1-windowOctaves, 1))
+	e.add(v)
+}
+
+// moveWindow leaves the sums as they are, and the window empty.
+func (e *exactSums) moveWindow(lowest int32) {
 	if e.squares != [3]uint64{} {
 		e.addWindowTo(e.ownRest())
 	}
-	*e = exactSums{lowest: max(exponent+windowHeadroom+1-windowOctaves, 1), rest: e.rest}
-	e.add(v)
+	*e = exactSums{lowest: lowest, rest: e.rest}
+}
+
+func (e *exactSums) merge(other *exactSums) {
+	if other.rest != nil {
+		e.ownRest().merge(other.rest)
+	}
+	if e.lowest != other.lowest || e.squares[2] >= fullSquares {
+		e.moveWindow(other.lowest)
+	}
+	var carry uint64
+	e.total[0], carry = bits.Add64(e.total[0], other.total[0], 0)
+	e.total[1], _ = bits.Add64(e.total[1], other.total[1], carry)
+	e.squares[0], carry = bits.Add64(e.squares[0], other.squares[0], 0)
+	e.squares[1], carry = bits.Add64(e.squares[1], other.squares[1], carry)
+	e.squares[2], _ = bits.Add64(e.squares[2], other.squares[2], carry)
 }
 
 func (e *exactSums) ownRest() *longSums {
@@ -94,14 +116,6 @@ func (e *exactSums) addWindowTotalTo(to *longSum) {
 	}
 }
 
-// addTo adds both sums to others.
-func (e *exactSums) addTo(to *longSums) {
-	e.addWindowTo(to)
-	if e.rest != nil {
-		to.merge(e.rest)
-	}
-}
-
 // addTotalTo adds the sum of the values to another.
 func (e *exactSums) addTotalTo(to *longSum) {
 	e.addWindowTotalTo(to)
@@ -113,7 +127,10 @@ func (e *exactSums) addTotalTo(to *longSum) {
 // long returns a copy of the sums.
 func (e *exactSums) long() *longSums {
 	sums := new(longSums)
-	e.addTo(sums)
+	e.addWindowTo(sums)
+	if e.rest != nil {
+		sums.merge(e.rest)
+	}
 	return sums
 }
 

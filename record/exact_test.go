@@ -39,6 +39,9 @@ func TestExactSumsRoundOnce(t *testing.T) {
 		"past a window": func() float64 { return math.Ldexp(random.NormFloat64(), random.IntN(70)) },
 		"any":           func() float64 { return math.Ldexp(random.NormFloat64(), random.IntN(1500)-1080) },
 		"subnormal":     func() float64 { return math.Ldexp(random.Float64(), -1010-random.IntN(50)) },
+		"far from 1":    func() float64 { return math.Ldexp(random.NormFloat64(), 730+random.IntN(2)*-1480) },
+		"small":         func() float64 { return math.Ldexp(random.NormFloat64(), -725) },
+		"large":         func() float64 { return math.Ldexp(random.NormFloat64(), 870) },
 		"tiny squares":  func() float64 { return math.Ldexp(random.Float64(), -520) },
 		"largest":       func() float64 { return -math.MaxFloat64 },
 	} {
@@ -79,10 +82,20 @@ func TestExactSumsMakeRoomBeforeTheyOverflow(t *testing.T) {
 	want.add(255)
 	want.total.terms = maxTerms
 	want.add(255)
+	var other exactSums
+	other.add(1)
+	want.add(1)
+	full := sums
+	full.merge(&other)
+	full.add(255)
+	full.add(255)
 	sums.add(255)
 	sums.add(255)
-	if got := sums.long(); !slices.Equal(got.save(nil), want.save(nil)) {
-		t.Errorf("got %v, want %v", got, want)
+	sums.merge(&other)
+	for _, got := range []*longSums{sums.long(), full.long()} {
+		if !slices.Equal(got.save(nil), want.save(nil)) {
+			t.Errorf("got %v, want %v", got, want)
+		}
 	}
 }
 
@@ -95,5 +108,22 @@ func TestClosedBinsTakeAFewBytes(t *testing.T) {
 	}
 	if size := len(s.sums.closed); size > 16*bins {
 		t.Errorf("%d bins with values, and as many without, take %d bytes", bins, size)
+	}
+}
+
+func TestQuantilesOfFewValuesAreThoseOfTheSortedValues(t *testing.T) {
+	random := rand.New(rand.NewPCG(7, 8))
+	for range 200 {
+		var q quantiles
+		distinct := 1 << random.IntN(14)
+		for range 1 + random.IntN(1<<random.IntN(13)) {
+			q.add(float64(random.IntN(distinct)))
+		}
+		sorted := slices.Sorted(slices.Values(q.exact))
+		for i, got := range q.values() {
+			if want := q.at(sorted, ranks()[i]); got != want {
+				t.Fatalf("%d values: quantile %v is %v, want %v", q.n, ranks()[i], got, want)
+			}
+		}
 	}
 }

@@ -127,10 +127,10 @@ func (s *sample) regrid(from, to grid, until sim.Time) {
 		s.rounded.bins = moved.rounded.bins
 		return
 	}
-	moved.sums.counted = *s.sums.all()
+	moved.sums.counted.rest = s.sums.all()
 	for i, sum := range s.sums.bins(reached) {
 		if reached[i] > 0 {
-			moved.sums.addToBin(newBin(i), sum, moved.counts)
+			moved.sums.addToBin(newBin(i), sum.long(), moved.counts)
 		}
 	}
 	s.sums = moved.sums

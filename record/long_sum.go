@@ -123,37 +123,46 @@ func (s *longSum) over(n int64) float64 {
 	if len(c.digits) == 0 {
 		return 0
 	}
-	// Each bin needs a quotient, so the usual ones do without big numbers. Their sums fit into 128
-	// bits, and they are far from the limits of floats.
-	isShort := len(c.digits) < 4 || (len(c.digits) == 4 && c.digits[3] != math.MinInt32)
-	if !isShort || c.first < -20 || c.first > 20 {
-		return nearestQuotient(s.integer(), big.NewInt(n), s.first)
+	if len(c.digits) > 4 || c.digits[len(c.digits)-1] == math.MinInt32 {
+		return s.overSlowly(n)
 	}
-	sign := c.digits[len(c.digits)-1]>>63 | 1
-	var high, low uint64
+	var wide [2]uint64
 	for _, digit := range slices.Backward(c.digits) {
-		var carry uint64
-		high = high<<32 | low>>32
-		low, carry = bits.Add64(low<<32, uint64(sign*digit), 0)
-		high += uint64(sign*digit>>63) + carry
+		low, carry := bits.Add64(wide[0]<<32, uint64(digit), 0)
+		wide = [2]uint64{low, (wide[1]<<32 | wide[0]>>32) + uint64(digit>>63) + carry}
 	}
-	return float64(sign) * math.Ldexp(wideQuotient(high, low, uint64(n)), 32*int(c.first))
+	if v, ok := wideQuotient(wide, 32*c.first, n); ok {
+		return v
+	}
+	return s.overSlowly(n)
 }
 
-// wideQuotient returns the float that is nearest to (high*2^64 + low) / n.
-func wideQuotient(high, low, n uint64) float64 {
-	exponent := 0
+func (s *longSum) overSlowly(n int64) float64 {
+	return nearestQuotient(s.integer(), big.NewInt(n), s.first)
+}
+
+// wideQuotient returns the float that is nearest to wide * 2^unit / n, where wide is an integer like
+// exactSums.total. It refuses a unit with which the result could be near the limits of floats.
+func wideQuotient(wide [2]uint64, unit int32, n int64) (_ float64, ok bool) {
+	if unit < -800 || unit > 800 {
+		return 0, false
+	}
+	sign := uint64(int64(wide[1]) >> 63)
+	low, borrow := bits.Sub64(wide[0]^sign, sign, 0)
+	high, _ := bits.Sub64(wide[1]^sign, sign, borrow)
 	if high == 0 {
-		high, low, exponent = low, 0, -64
+		high, low = low, 0
+		unit -= 64
 	}
 	// With the highest bits of both numbers in their top places, the quotient has at least 63 bits.
-	up, nUp := bits.LeadingZeros64(high), bits.LeadingZeros64(n)
+	up, nUp := bits.LeadingZeros64(high), bits.LeadingZeros64(uint64(n))
 	high, low = high<<up|low>>(64-up), low<<up
-	quotient, remainder := bits.Div64(high>>1, high<<63|low>>1, n<<nUp)
+	quotient, remainder := bits.Div64(high>>1, high<<63|low>>1, uint64(n)<<nUp)
 	if remainder != 0 || low&1 != 0 {
 		quotient |= 1 // breaks a tie in rounding to 53 bits
 	}
-	return math.Ldexp(float64(quotient), exponent-up+1+nUp)
+	scale := math.Float64frombits(sign<<63 | uint64(1023+int(unit)-up+1+nUp)<<52)
+	return float64(quotient) * scale, true
 }
 
 // integer returns the sum in the units of its first digit.

@@ -96,11 +96,10 @@ func (s *sample) add(v float64, bin int, counts bool) {
 	if bin > s.sums.openBin {
 		s.sums.reach(bin, s.counts)
 	}
-	if counts {
-		s.sums.recent.add(v)
-	} else {
-		s.sums.open.add(v)
+	if counts != s.sums.recentCounts {
+		s.sums.setCounting(counts)
 	}
+	s.sums.open.recent.add(v)
 }
 
 func (s *sample) stats(sim.Time) sim.Stats {

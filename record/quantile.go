@@ -99,12 +99,45 @@ func (q *quantiles) values() (out [6]float64) {
 	if q.n == 0 {
 		return out
 	}
+	var needed []int
+	for _, p := range ranks() {
+		k := int(float64(p * float64(q.n-1)))
+		needed = append(needed, k, k+1)
+	}
 	sorted := slices.Clone(q.exact)
-	slices.Sort(sorted)
+	sortAround(sorted, 0, len(sorted), needed)
 	for i, p := range ranks() {
 		out[i] = q.at(sorted, p)
 	}
 	return out
+}
+
+// sortAround sorts values[from:to] only so far that the needed indexes have their values (C. Hoare,
+// "Find", 1961). Sorting all would be much of the work of a short run.
+func sortAround(values []float64, from, to int, needed []int) {
+	if !slices.ContainsFunc(needed, func(k int) bool { return from <= k && k < to }) {
+		return
+	}
+	if to-from <= 12 {
+		slices.Sort(values[from:to])
+		return
+	}
+	pivot, left, right := values[(from+to)/2], from, to-1
+	for left <= right {
+		for values[left] < pivot {
+			left++
+		}
+		for values[right] > pivot {
+			right--
+		}
+		if left <= right {
+			values[left], values[right] = values[right], values[left]
+			left++
+			right--
+		}
+	}
+	sortAround(values, from, right+1, needed)
+	sortAround(values, left, to, needed)
 }
 
 // at returns the quantile of probability p, by linear interpolation between two values.
