@@ -14,6 +14,7 @@ import (
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/models"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/server"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
@@ -204,5 +205,27 @@ func TestASweepOfAUsersModelFollowsTheRulesOfItsRows(t *testing.T) {
 	r.expectWarning(t, s.Following(t.Context(), ofFirstReleases).Template.Warnings)
 	if s.Following(t.Context(), sweep.Row{Rules: ruleset.Latest}) != s {
 		t.Error("a row of the latest rules changes the sweep")
+	}
+}
+
+func TestOnlyWhatBeganWithoutExactSumsLacksThem(t *testing.T) {
+	const earlier = ruleset.ExactSums - 1
+	for _, c := range []struct {
+		rules ruleset.Version
+		key   string
+		want  bool
+	}{{0, "false", true}, {earlier, "false", false}, {earlier, "true", true}} {
+		o := scenario.Options{Models: models.All(), Rules: c.rules, Set: []string{"record.exact_sums=" + c.key}}
+		s, err := scenario.Load("../../scenarios/queue-mm1.yaml", o)
+		check(t, err)
+		if s.Program.ExactSums != c.want || s.Uncorrected != "" {
+			t.Errorf("%+v: got %v, and the warning %q", c, s.Program.ExactSums, s.Uncorrected)
+		}
+	}
+	// The remaining runs of this sweep get the corrections of its model, but keep their sums.
+	s, err := sweep.Load(t.Context(), sweep.Spec{Name: releasedRuns()[0].file()}, models.All())
+	check(t, err)
+	if got := s.Following(t.Context(), sweep.Row{Rules: ruleset.RoadNetworks}).Spec.Rules; got != earlier {
+		t.Errorf("the sweep continues with %v, want %v", got, earlier)
 	}
 }
