@@ -133,10 +133,14 @@ func (s *Sweep) findStored(ctx context.Context, store *outputStore, all turns, o
 	if found := s.withStoredRules(ctx, store); found != nil || hasRows {
 		return found, nil
 	}
-	if found, err := s.findByOrigin(ctx, store, all, o.Notify); found != nil || err != nil {
-		return found, err
+	found, err := s.findByOrigin(ctx, store, all, o.Notify)
+	if found == nil && err == nil {
+		found = s.findExample(ctx, store, o.Out)
 	}
-	return s.findExample(ctx, store, o.Out), nil
+	if found == nil {
+		return nil, err
+	}
+	return found.withStoredSums(ctx, store), nil
 }
 
 // findByOrigin returns s under the id of the latest stored sweep that it continues, or nil.

@@ -30,13 +30,18 @@ func (s *Sweep) Following(ctx context.Context, row Row) *Sweep {
 }
 
 // rulesAfter returns the rule version with which the sweep continues from a successful stored row.
-// Exact sums correct nothing, so a sweep that began without them ends without them.
 func (s *Sweep) rulesAfter(row Row) ruleset.Version {
-	own := ruleset.At(s.Spec.Rules).Version()
-	switch {
-	case s.mustFollow(row):
+	if s.mustFollow(row) {
 		return row.ruleVersion()
-	case row.ruleVersion() < ruleset.ExactSums:
+	}
+	return s.rulesWithSumsOf(row)
+}
+
+// rulesWithSumsOf returns the sweep's rule version, or the last one without exact sums if the row
+// lacks those. They correct nothing, so a sweep that began without them ends without them.
+func (s *Sweep) rulesWithSumsOf(row Row) ruleset.Version {
+	own := ruleset.At(s.Spec.Rules).Version()
+	if row.ruleVersion() < ruleset.ExactSums {
 		return min(own, ruleset.ExactSums-1)
 	}
 	return own
@@ -75,6 +80,20 @@ func (s *Sweep) withStoredRules(ctx context.Context, store *outputStore) *Sweep 
 		}
 	}
 	return nil
+}
+
+// withStoredSums returns s, but without exact sums if its rows in a store lack them.
+func (s *Sweep) withStoredSums(ctx context.Context, store *outputStore) *Sweep {
+	row, isStored := store.newestRules(ctx)[s.id]
+	if !isStored {
+		return s
+	}
+	was := s.withRules(s.rulesWithSumsOf(row))
+	if was == nil {
+		return s
+	}
+	was.setID(s.id)
+	return was
 }
 
 // warnOfRules adds the warning about the corrections that the sweep's rule version lacks. Only a
