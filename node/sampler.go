@@ -54,7 +54,7 @@ type Sampler struct {
 
 // NewSampler sets a program up. Of the options it uses Sink, Trace and Tracks.
 func NewSampler(ctx context.Context, p *sim.Program, o Options) (*Sampler, error) {
-	s := &Sampler{prog: *p, sink: timedSink{Sink: o.Sink}, stride: 1, habits: map[eventType]*habit{}}
+	s := &Sampler{prog: *p, sink: timedSink{Sink: o.Sink, series: p.Series}, stride: 1, habits: map[eventType]*habit{}}
 	s.prog.EntityState, s.prog.Initial = nil, nil
 	s.start.prog = s.prog
 	s.prog.EntityPos = nil
@@ -160,7 +160,7 @@ func (s *Sampler) runPeriod(ctx context.Context, until sim.Time, bound func() si
 	events := r.events
 	windows := r.load.windows
 	sent := s.publications()
-	s.sink, s.open = timedSink{Sink: s.sink.Sink}, nil
+	s.sink, s.open = timedSink{Sink: s.sink.Sink, series: s.sink.series}, nil
 	for probing := false; r.next() < min(bound(), s.stepper.End()); probing = !probing {
 		if ctx.Err() != nil {
 			return ctx.Err()
@@ -181,6 +181,7 @@ func (s *Sampler) runPeriod(ctx context.Context, until sim.Time, bound func() si
 		Events: r.events - events, Publications: s.publications() - sent, Observations: s.sink.observations, Rows: s.sink.rows,
 		Windows: float64(max(r.load.windows-windows, min(r.events-events, 1))), Entities: r.ents.len(), Probes: len(s.open),
 	}
+	p.Summed = s.sink.summed
 	p.Population = s.population()
 	for _, probe := range s.open {
 		p.StateBytes += float64(s.plain[probe.to.kind].store.Size()) / float64(p.Probes)
@@ -214,16 +215,21 @@ func (s *Sampler) publications() uint64 {
 // timedSink counts and times what a sink receives.
 type timedSink struct {
 	sim.Sink
-	took               time.Duration
-	observations, rows uint64
+	series []*sim.SeriesInfo
+	took   time.Duration
+	// rows and summed are parts of observations; see forecast.Period.
+	observations, rows, summed uint64
 }
 
 // Observe implements sim.Sink.
 func (t *timedSink) Observe(obs []sim.Observation) error {
 	began := time.Now()
 	for i := range obs {
-		if obs[i].Op == sim.OpRow || obs[i].Series == sim.TraceSeries {
+		switch series := obs[i].Series; {
+		case series == sim.TraceSeries || t.series[series].Kind == sim.TableSeries:
 			t.rows++
+		case t.series[series].Kind != sim.GaugeSeries:
+			t.summed++
 		}
 	}
 	err := t.Sink.Observe(obs)

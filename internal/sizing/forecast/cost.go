@@ -117,6 +117,7 @@ func (p *Period) time(l Layout, c choice.Costs, speculative bool) (t Time) {
 		t.Cuts = onWorkers(work, c.ParallelCuts, l.Workers)
 	}
 	recording += each(float64(p.Observations), c.Merge)
+	shared := 0.0
 	if l.Nodes > 1 {
 		t.Waiting = each(windows, d.exchange(l.Nodes, events/windows, c))
 		if speculative {
@@ -124,12 +125,21 @@ func (p *Period) time(l Layout, c choice.Costs, speculative bool) (t Time) {
 		}
 		t.Messages = each(fp.Unfused(events*d.RemoteEvents)+fp.Unfused(publications*d.RemoteGhosts), c.Item) / workers
 		t.Cuts += each(cuts, cutMessages*c.OneWay()+time.Duration(cutMessages*l.Nodes)*c.Report)
-		recording += each(float64(p.Observations), c.Item)
+		shared, recording = p.recordingOnNodes(c)
 	}
 	// The recorder shares the processors of one node, and no worker can outrun it.
 	recorder := onWorkers(recording, c.ParallelRecording, l.Workers)
-	t.Recording = max(recording/float64(l.Workers), recorder-t.Total())
+	t.Recording = shared/workers + max(recording/float64(l.Workers), recorder-t.Total())
 	return t
+}
+
+// recordingOnNodes returns the seconds of recording that the nodes share, and those of the recorder.
+// Each node sums its counters and samples, and formats its rows.
+func (p *Period) recordingOnNodes(c choice.Costs) (shared, serial float64) {
+	summed, others := float64(p.Summed), float64(p.Observations-p.Summed)
+	statistics := p.Recording.Seconds() / max(summed+others, 1)
+	shared = each(summed, c.Item/2) + each(float64(p.Rows), c.Row)
+	return shared, each(others, c.Item+c.Merge) + fp.Unfused(others*statistics)
 }
 
 // exchange returns how long conservative nodes lose in a window with so many events.

@@ -45,6 +45,8 @@ type Period struct {
 	Events, Publications, Observations uint64
 	// Rows counts the observations that become a row of a file.
 	Rows uint64
+	// Summed counts the observations of counters and samples, which nodes sum for the recorder.
+	Summed uint64
 	// Windows is the number of lookaheads that start with an event. It is fractional if the period
 	// is shorter than a lookahead.
 	Windows float64

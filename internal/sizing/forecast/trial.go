@@ -84,6 +84,7 @@ func (s *Sample) periodLike(t *Trial) Period {
 	p.Recording = time.Duration(scale * float64(p.Recording))
 	p.Publications = uint64(scale * float64(p.Publications))
 	p.Observations = uint64(scale * float64(p.Observations))
+	p.Summed = uint64(scale * float64(p.Summed))
 	return p
 }
 
