@@ -1,5 +1,7 @@
 package sim
 
+import "github.com/simnode/simnode/internal/base/declared"
+
 // This file serves containers that divide, as the blocks of a swarm do.
 
 // ExpectDivision tells the engine that entities will spawn others far away to share their work, in
@@ -7,6 +9,13 @@ package sim
 func (b *Builder) ExpectDivision() {
 	b.mustBeInSetup("ExpectDivision")
 	b.prog.expected.Division = true
+}
+
+// ExpectBlocks tells the engine which cells the blocks of a swarm will use. It is a hint, and only
+// for package swarm.
+func (b *Builder) ExpectBlocks(blocks declared.Blocks) {
+	b.mustBeInSetup("ExpectBlocks")
+	b.prog.blocks = append(b.prog.blocks, blocks)
 }
 
 // CanSpawnAnywhere reports whether Spawn takes any position, as it does without a Limits.Speed.

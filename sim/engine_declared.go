@@ -21,6 +21,7 @@ func (p *Program) Declared() declared.Program {
 
 		NearbySends: p.nearbySends,
 		Seats:       p.seats,
+		Blocks:      p.blocks,
 		Expected:    p.expected,
 
 		Stretch: p.declaredStretch(),

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"unsafe"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/hugepages"
 	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/internal/base/idmap"
@@ -51,6 +52,17 @@ type Tile struct {
 	// state is the index of the tile's state in the initial store of its kind.
 	state  uint32
 	weight float32
+}
+
+// Surroundings returns the box from which an agent is expected to use the cells of a tile with a
+// place. An agent may move before it does, so the box has a margin of a quarter of the tile's side.
+func (p *Program) Surroundings(t *Tile) declared.Box {
+	c, half := t.Centre, fp.Unfused(0.75*t.Side)
+	bottom, top := p.Space.Bounds.Min.Z, p.Space.Bounds.Max.Z // a flat layer serves all heights
+	if f, isField := t.layer.(*CellField); isField && f.isDeep {
+		bottom, top = c.Z-half, c.Z+half
+	}
+	return declared.Box{Low: [3]float64{c.X - half, c.Y - half, bottom}, High: [3]float64{c.X + half, c.Y + half, top}}
 }
 
 // layer is what a grid, a field or a total does with its tiles.

@@ -51,6 +51,7 @@ type Program struct {
 	// NearbySends is the distance within which sends are expected to stay, in metres, or nil.
 	NearbySends *float64
 	Seats       []Seats
+	Blocks      []Blocks
 	Expected    Expected
 	// AddSums adds one patch of a total to another, given their words. It is nil without totals.
 	AddSums func(into, from []uint64)
@@ -95,6 +96,21 @@ type Seats struct {
 	First, Count uint64
 	At           func(index int) [3]float64
 }
+
+// Blocks describes the blocks of a swarm, whose agents use the cells of fields. Those of the scenario
+// have Seats. The others are parts, which a block has spawned.
+type Blocks struct {
+	// Kind is a sim.KindSet with the kind of the blocks.
+	Kind uint64
+	// SeatOfPart returns the seat of a part, given its position.
+	SeatOfPart func(position [3]float64) [3]float64
+	// SeatsOver returns boxes that hold the seats of all blocks whose agents can be in an area, or in
+	// sight of it.
+	SeatsOver func(area Box) []Box
+}
+
+// Box is a sim.Box.
+type Box struct{ Low, High [3]float64 }
 
 // IsStored reports whether a field belongs to the encoding of its struct. The tag is for
 // sim.File.Rules, so that a state may hold a File.
