@@ -68,7 +68,8 @@ func (r *region) pick(slots []uint32, t sim.Time, n int) []loadbalance.Sample {
 		}
 		list[i].Entities = float64(len(stretch))
 		if r.view != nil {
-			list[i].Pos = r.world.space.Wrap(r.world.placement.Seat(r.ents.at(slot).id, r.view.position(slot, t)))
+			e := r.ents.at(slot)
+			list[i].Pos = r.world.space.Wrap(r.world.placement.Seat(e.id, e.kind, r.view.position(slot, t)))
 		} else {
 			list[i].Pos = r.world.placement.OnLine(r.ents.at(slot).id)
 		}

@@ -33,6 +33,8 @@ type Placement struct {
 	line *line
 	// seats is empty unless the run divides some entities by their seats.
 	seats []declared.Seats
+	// blocks is empty unless the run divides the parts of swarms by their seats too.
+	blocks []declared.Blocks
 }
 
 // leastSeatedMembers is the size from which a job divides entities by their seats. In a smaller one,
@@ -57,14 +59,14 @@ func New(
 	ctx context.Context, p *sim.Program, space *spatial.Space, regions int, team parallel.Team, given Given,
 ) (pl *Placement, owner []uint16, err error) {
 	pl = &Placement{prog: p, regions: regions, entities: len(p.EntityKind), team: team, IsDealt: given.IsDealt}
-	if given.Members >= leastSeatedMembers && space != nil && p.Limits.Speed == 0 {
-		pl.seats = p.Declared().Seats
+	if given.Members > 1 && space != nil && p.Limits.Speed == 0 {
+		pl.chooseSeats(given.Members)
 	}
 	owner = make([]uint16, pl.entities)
 	if err := pl.setSheets(given.Sheets); err != nil || (space == nil && regions == 1) {
 		return pl, owner, err
 	}
-	position := func(i int) sim.Vec { return pl.Seat(sim.EntityID(i+1), p.EntityPos[i]) }
+	position := func(i int) sim.Vec { return pl.Seat(sim.EntityID(i+1), p.EntityKind[i], p.EntityPos[i]) }
 	if space == nil {
 		if pl.line, err = pl.newLine(); err != nil {
 			return nil, nil, err
@@ -95,6 +97,21 @@ func New(
 	return pl, owner, err
 }
 
+// chooseSeats decides which seats count in a job. A swarm on a field always sits together, so that a
+// member needs only its part of the field.
+func (pl *Placement) chooseSeats(members int) {
+	d := pl.prog.Declared()
+	if slices.ContainsFunc(pl.prog.Tiles, func(t sim.Tile) bool { return t.Side > 0 }) {
+		pl.blocks = d.Blocks
+	}
+	if members >= leastSeatedMembers || len(pl.blocks) > 0 {
+		pl.seats = d.Seats
+	}
+}
+
+// SeatedBlocks returns the swarms whose blocks are all divided by their seats.
+func (pl *Placement) SeatedBlocks() []declared.Blocks { return pl.blocks }
+
 // Shown returns the first map, or nil if it divides only IDs, which makes no picture.
 func (pl *Placement) Shown() *partition.Map {
 	if pl.line != nil && pl.line.starts != nil {
@@ -117,7 +134,7 @@ func (pl *Placement) RegionAt(id sim.EntityID, kind uint16, at sim.Vec) int {
 	if pl.IsDealt {
 		return pl.dealtTo(id)
 	}
-	return pl.Map.RegionIn(pl.SheetOf(id, kind), pl.Seat(id, at))
+	return pl.Map.RegionIn(pl.SheetOf(id, kind), pl.Seat(id, kind, at))
 }
 
 // IsByPosition reports whether an entity's region follows from its position alone.
@@ -131,10 +148,16 @@ func (pl *Placement) dealtTo(id sim.EntityID) int {
 }
 
 // Seat returns the point by which the map places an entity that is at a position.
-func (pl *Placement) Seat(id sim.EntityID, at sim.Vec) sim.Vec {
+func (pl *Placement) Seat(id sim.EntityID, kind uint16, at sim.Vec) sim.Vec {
 	for _, s := range pl.seats {
 		if index := uint64(id) - s.First; index < s.Count {
 			seat := s.At(int(index))
+			return sim.Vec{X: seat[0], Y: seat[1], Z: seat[2]}
+		}
+	}
+	for _, b := range pl.blocks {
+		if b.Kind>>kind&1 != 0 {
+			seat := b.SeatOfPart([3]float64{at.X, at.Y, at.Z})
 			return sim.Vec{X: seat[0], Y: seat[1], Z: seat[2]}
 		}
 	}
