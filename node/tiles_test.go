@@ -9,7 +9,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-func steppedProgram(t *testing.T, steps int64, setup func(b *sim.Builder)) *sim.Program {
+func steppedProgram(t testing.TB, steps int64, setup func(b *sim.Builder)) *sim.Program {
 	t.Helper()
 	model := sim.Define(sim.Model{Name: "stepped"}, func(b *sim.Builder, _ *struct{}) error {
 		b.SetSteps(sim.Second, sim.AllAtOnce)

@@ -16,19 +16,11 @@ const (
 // addListBit is set in the encoded tile of a patch that has declared.AddListWords.
 const addListBit = 1 << 31
 
-// append appends the encoding of the writes, which is the same in frames, parcels and checkpoints.
+// append appends the encoding of the writes, which is the same in parcels and checkpoints.
 func (w *writes) append(dst []byte) []byte {
 	dst = le.AppendUint32(dst, uint32(len(w.patches)))
 	for _, p := range w.patches {
-		tile := p.Tile
-		if len(p.Words) == declared.AddListWords {
-			tile |= addListBit
-		}
-		dst = le.AppendUint32(le.AppendUint64(dst, uint64(p.Visible)), tile)
-		dst = slices.Grow(dst, 8*len(p.Words))
-		for _, word := range p.Words {
-			dst = le.AppendUint64(dst, word)
-		}
+		dst = appendWords(appendPatchHead(dst, &p), p.Words)
 	}
 	dst = slices.Grow(le.AppendUint32(dst, uint32(len(w.changes))), changeSize*len(w.changes))
 	for i := range w.changes {
@@ -41,43 +33,84 @@ func (w *writes) append(dst []byte) []byte {
 	return dst
 }
 
+func appendPatchHead(dst []byte, p *sim.Patch) []byte {
+	tile := p.Tile
+	if len(p.Words) == declared.AddListWords {
+		tile |= addListBit
+	}
+	return le.AppendUint32(le.AppendUint64(dst, uint64(p.Visible)), tile)
+}
+
+// patchHead decodes a patch without its words, and makes room for those.
+func (d *reader) patchHead(p *sim.Program, held func(tile uint32) bool) sim.Patch {
+	patch := sim.Patch{Visible: d.time(), Tile: d.Uint32()}
+	isList := patch.Tile&addListBit != 0
+	patch.Tile &^= addListBit
+	switch {
+	case int(patch.Tile) >= len(p.Tiles), p.Tiles[patch.Tile].PatchWords == 0, !held(patch.Tile),
+		isList && p.Tiles[patch.Tile].Side == 0:
+		d.fail("a patch for tile %d", patch.Tile)
+	case isList:
+		patch.Words = make([]uint64, declared.AddListWords)
+	default:
+		patch.Words = make([]uint64, p.Tiles[patch.Tile].PatchWords)
+	}
+	return patch
+}
+
+func appendWords(dst []byte, words []uint64) []byte {
+	dst = slices.Grow(dst, 8*len(words))
+	for _, word := range words {
+		dst = le.AppendUint64(dst, word)
+	}
+	return dst
+}
+
+// words fills a list with what appendWords wrote.
+func (d *reader) words(list []uint64) {
+	data := d.Bytes(8 * len(list))
+	for i := range len(data) / 8 {
+		list[i] = le.Uint64(data[8*i:])
+	}
+}
+
 // writes decodes writes to the tiles of p, and appends them to w. held reports whether the receiver
 // may be sent a tile.
 func (d *reader) writes(p *sim.Program, held func(tile uint32) bool, w *writes) {
 	for range d.count(patchSize) {
-		patch := sim.Patch{Visible: d.time(), Tile: d.Uint32()}
-		isList := patch.Tile&addListBit != 0
-		patch.Tile &^= addListBit
-		if int(patch.Tile) >= len(p.Tiles) || p.Tiles[patch.Tile].PatchWords == 0 || !held(patch.Tile) ||
-			(isList && p.Tiles[patch.Tile].Side == 0) {
-			d.fail("a patch for tile %d", patch.Tile)
+		patch := d.patchHead(p, held)
+		if d.words(patch.Words); d.Err() != nil {
 			return
-		}
-		words := p.Tiles[patch.Tile].PatchWords
-		if isList {
-			words = declared.AddListWords
-		}
-		patch.Words = make([]uint64, words)
-		for i := range patch.Words {
-			patch.Words[i] = d.Uint64()
 		}
 		w.patches = append(w.patches, patch)
 	}
 	n := d.count(changeSize)
-	if n > cap(w.changes)-len(w.changes) {
-		w.changes = slices.Grow(w.changes, max(n, len(w.changes))) // append would not double a long list
-	}
+	w.growChanges(n)
 	for range n {
 		ch := sim.Change{
 			Visible: d.time(), Source: sim.EntityID(d.Uint64()), Ticket: d.Uint64(), Value: [2]uint64{d.Uint64(), d.Uint64()},
 			Tile: d.Uint32(), Cell: d.Uint16(), Op: d.Uint8(), Kind: d.Uint8(),
 		}
-		if !ch.Valid(p) || !held(ch.Tile) {
-			d.fail("change %d of cell %d in tile %d", ch.Op, ch.Cell, ch.Tile)
+		if !d.checkChange(p, held, &ch) {
 			return
 		}
 		w.changes = append(w.changes, ch)
 	}
+}
+
+// growChanges makes room for n more changes.
+func (w *writes) growChanges(n int) {
+	if n > cap(w.changes)-len(w.changes) {
+		w.changes = slices.Grow(w.changes, max(n, len(w.changes))) // append would not double a long list
+	}
+}
+
+// checkChange reports whether a decoded change can be applied, and fails otherwise.
+func (d *reader) checkChange(p *sim.Program, held func(tile uint32) bool, ch *sim.Change) bool {
+	if !ch.Valid(p) || !held(ch.Tile) {
+		d.fail("change %d of cell %d in tile %d", ch.Op, ch.Cell, ch.Tile)
+	}
+	return d.Err() == nil
 }
 
 func anyTile(uint32) bool { return true }
