@@ -241,7 +241,7 @@ func (w *world) readBatch(d *reader, a *arrival, to recipient) {
 		if o == nil {
 			o = to.inboxOf(a.to)
 		}
-		d.writes(w.prog, w.heldBy(a.to), &o.writes)
+		d.packedWrites(w.prog, w.heldBy(a.to), &o.writes)
 		a.published = a.published || o.writes.len() > 0
 	}
 	if w.checksPromises && d.Err() == nil {
