@@ -94,6 +94,7 @@ func (s *Swarm[S]) borrow(c *sim.Context, b state[S]) *Turn[S] {
 	t.block, t.extra = b.block, b.extra
 	t.owned = s.ownedBy(c, b)
 	t.guide.isBuilt = false
+	t.trail = t.trail[:0]
 	return t
 }
 

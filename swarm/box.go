@@ -13,6 +13,9 @@ func (b *box) contains(at *sim.Vec) bool {
 		at.Z >= b.low.Z && at.Z < b.high.Z
 }
 
+// encloses reports whether the box contains all of another, with its high sides.
+func (b *box) encloses(other *box) bool { return b.contains(&other.low) && b.contains(&other.high) }
+
 func (b *box) overlaps(other *box) bool {
 	return b.low.X <= other.high.X && other.low.X <= b.high.X &&
 		b.low.Y <= other.high.Y && other.low.Y <= b.high.Y &&

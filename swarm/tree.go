@@ -1,6 +1,7 @@
 package swarm
 
 import (
+	"math"
 	"slices"
 
 	"github.com/simnode/simnode/sim"
@@ -71,6 +72,49 @@ func (t tree) grafted(cuts tree) tree {
 		}
 	}
 	return t
+}
+
+// depthAt returns the number of cuts above the part that owns a position.
+func (t tree) depthAt(at sim.Vec) (cuts int) {
+	for n := &t[0]; n.Below != 0; cuts++ {
+		n = &t[int(n.Below)+oneIf(coordinates(at)[n.Axis] >= n.At)]
+	}
+	return cuts
+}
+
+// trail holds the nodes from the top of a tree down to where the last search has begun to branch.
+// The next search starts from there. A herd that migrates leaves a long chain of cuts behind it,
+// which each of its agents would otherwise walk.
+type trail []branch
+
+// branch is a node with the box that it stands for.
+type branch struct {
+	node int32
+	box  box
+}
+
+// lowestOver returns the lowest node of a tree that stands for all of an area. The trail must be
+// empty, or be of the same tree.
+func (path *trail) lowestOver(t tree, area *box) int32 {
+	p := *path
+	if len(p) == 0 {
+		p = append(p, branch{0, around(sim.Vec{}, math.Inf(1))})
+	}
+	for len(p) > 1 && !p[len(p)-1].box.encloses(area) {
+		p = p[:len(p)-1]
+	}
+	for n := &t[p[len(p)-1].node]; n.Below != 0; n = &t[p[len(p)-1].node] {
+		below, above := p[len(p)-1].box.halves(int(n.Axis), n.At)
+		if below.encloses(area) {
+			p = append(p, branch{n.Below, below})
+		} else if above.encloses(area) {
+			p = append(p, branch{n.Below + 1, above})
+		} else {
+			break
+		}
+	}
+	*path = p
+	return p[len(p)-1].node
 }
 
 // appendParts appends the blocks under node i that overlap an area.

@@ -49,6 +49,7 @@ type Turn[S any] struct {
 	laps               []sim.Vec
 	receivers          []sim.EntityID
 	guide              guide
+	trail              trail
 	parcels, forwards  post[Agent[S]]
 	claims, farClaims  post[claim[S]]
 }
