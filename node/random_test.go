@@ -330,9 +330,13 @@ func (x *trial) inCluster(regions int, taken *memoryStore) ending {
 
 // remapAtRandom gives some cuts a map that has nothing to do with the load.
 func (c *testCluster) remapAtRandom() {
-	if c.rand.Bernoulli(0.7) || c.shape.Map == nil { // dealt entities have no map
-		return
+	if !c.rand.Bernoulli(0.7) && c.shape.Map != nil { // dealt entities have no map
+		c.remap()
 	}
+}
+
+// remap gives the next cut a random map.
+func (c *testCluster) remap() {
 	old := new(partition.Map)
 	c.must(old.UnmarshalBinary(c.shape.Map))
 	encoded, _ := c.randomMap(old).MarshalBinary()

@@ -213,21 +213,39 @@ func (w *world) tileReach(t *sim.Tile) float64 {
 // findHolders computes the holders of all tiles for the current map.
 func (w *world) findHolders() {
 	w.holders = make([]uint64, len(w.prog.Tiles)*((w.regions+63)>>6))
+	holdsAll := w.regions == 1 || w.hasUnknownUsers()
 	var near []int
 	for i := range w.prog.Tiles {
 		t, set := &w.prog.Tiles[i], w.holdersOf(uint32(i))
-		// The position of an entity that divides says nothing of the cells that its agents use.
-		if t.Side == 0 || w.regions == 1 || w.declared.Expected.Division {
+		if t.Side == 0 || holdsAll {
 			for region := range w.regions {
 				set.add(region)
 			}
 			continue
 		}
 		near = w.placement.Map.Near(t.Centre, w.tileReach(t), near[:0])
-		for _, region := range near {
+		for _, region := range w.appendSwarmRegions(near, t) {
 			set.add(region)
 		}
 	}
+}
+
+// hasUnknownUsers reports whether any region may need any tile. That is so if entities divide, unless
+// their seats say which cells they use. Seats are a guess, which is not made if participants would
+// have to wait for a rollback.
+func (w *world) hasUnknownUsers() bool {
+	return w.declared.Expected.Division && (len(w.placement.SeatedBlocks()) == 0 || w.prog.Journal.Live())
+}
+
+// appendSwarmRegions appends the regions that can have a block whose agents use a tile.
+func (w *world) appendSwarmRegions(regions []int, t *sim.Tile) []int {
+	vec := func(x [3]float64) sim.Vec { return sim.Vec{X: x[0], Y: x[1], Z: x[2]} }
+	for _, blocks := range w.placement.SeatedBlocks() {
+		for _, seats := range blocks.SeatsOver(w.prog.Surroundings(t)) {
+			regions = w.placement.Map.Touching(sim.Box{Min: vec(seats.Low), Max: vec(seats.High)}, regions)
+		}
+	}
+	return regions
 }
 
 // tileOwner returns the region that owns a tile under the current map.

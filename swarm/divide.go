@@ -22,6 +22,9 @@ const (
 	fullBlock = 4000
 	// crowded is the number of agents in a block from which a run advises division.
 	crowded = 30_000
+	// A run advises against division once a chain of cuts has a link for each agentsPerLink agents.
+	// The empty blocks along it then take a noticeable share of the time.
+	agentsPerLink = 8
 	// fullSample is the number of agents of a full block by which its cut is chosen.
 	fullSample = 80
 	// mostLevels limits the cuts of one division to what fits an event.
@@ -142,14 +145,26 @@ func (s *Swarm[S]) adviseDividing(c *sim.Context, own []Agent[S]) {
 	if _, _, ok := s.layout.chooseCut(s.sampleOf(around(sim.Vec{}, maxCoordinate), own)); ok {
 		c.Advise(warning.Markf(warning.Speed, s.spec.Name,
 			"a block of swarm %s holds more than %d agents, which is slow and keeps "+
-				"workers idle: set Spec.Blocks to swarm.Dividing in a new run, whose results then differ as "+
-				"with another seed", s.spec.Name, crowded))
+				"workers idle: unless the crowd migrates, set Spec.Blocks to swarm.Dividing in a new run, whose "+
+				"results then differ as with another seed", s.spec.Name, crowded))
+	}
+}
+
+// adviseFixedBlocks warns if a root has a long chain of cuts above a block that divides. A swarm that
+// grows cuts all its parts, so only a crowd that keeps moving into the newest part makes such a chain.
+func (s *Swarm[S]) adviseFixedBlocks(c *sim.Context, parts tree, divided box) {
+	if parts.depthAt(divided.low) > max(s.total, s.full)/agentsPerLink {
+		c.Advise(warning.Markf(warning.Speed, s.spec.Name,
+			"swarm.Dividing does not pay for swarm %s, whose agents migrate and leave a trail of empty blocks that "+
+				"makes each step slower: remove Spec.Blocks in a new run, whose results then differ as with "+
+				"another seed", s.spec.Name))
 	}
 }
 
 // divide is the handler of a request at a root.
 func (s *Swarm[S]) divide(c *sim.Context, root *richBlock[S], r request) {
 	d := &root.Extra.Division
+	s.adviseFixedBlocks(c, d.Tree, r.Box)
 	r.Cuts.walk(0, r.Box, func(n *node, owned box) {
 		if n.Block != 0 {
 			return
@@ -164,7 +179,7 @@ func (s *Swarm[S]) divide(c *sim.Context, root *richBlock[S], r request) {
 		child.Extra.Division.IDStep = step
 		at := c.Position()
 		if c.CanSpawnAnywhere() {
-			at = s.layout.scatter(s.numberOf(c), d.Parts)
+			at = s.layout.positionOfPart(s.numberOf(c), d.Parts, owned)
 		}
 		n.Block = sim.Spawn(c, s.richBlocks, at, child)
 	})
@@ -217,13 +232,13 @@ func (s *Swarm[S]) forward(c *sim.Context, root *richBlock[S], l letter[Agent[S]
 
 // partsIn returns the parts of a root that overlap an area, also across the seams of a torus.
 func (t *Turn[S]) partsIn(c *sim.Context, area box) []sim.EntityID {
-	l := &t.swarm.layout
+	l, parts := &t.swarm.layout, t.extra.Division.Tree
 	whole := l.box(t.swarm.numberOf(c))
 	t.laps = append(l.appendLaps(t.laps[:0], area), sim.Vec{})
 	t.receivers = t.receivers[:0]
 	for _, lap := range t.laps {
 		if there := area.shifted(lap.Times(-1)); there.overlaps(&whole) {
-			t.receivers = t.extra.Division.Tree.appendParts(t.receivers, 0, &there)
+			t.receivers = parts.appendParts(t.receivers, t.trail.lowestOver(parts, &there), &there)
 		}
 	}
 	slices.Sort(t.receivers)

@@ -72,3 +72,23 @@ func TestBlocksDivideInAModelWithASpeedLimit(t *testing.T) {
 		t.Errorf("got %v and %+v, want more than %d blocks", err, out, s.Roots())
 	}
 }
+
+func TestARunSaysThatDivisionDoesNotPayForAHerdThatMigrates(t *testing.T) {
+	plane := sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 1e6, Y: 1e6}}}
+	for _, c := range []struct {
+		speed     float64
+		steps     int64
+		isAdvised bool
+	}{{80, 200, true}, {80, 20, false}, {0, 200, false}} {
+		gather := func(t *turn, a *agent) { a.Position = sim.Vec{X: t.Rand().Uniform(0, 60), Y: t.Rand().Uniform(0, 9)} }
+		herd := dots(250, gather, func(_ *turn, a *agent) { a.Position.X += c.speed })
+		herd.Blocks = swarm.Dividing
+		_, out, err := run(t, plane, c.steps, node.Options{}, herd, func(_ *sim.Builder, s *swarm.Swarm[float64]) { s.DivideFrom(200) })
+		if err != nil {
+			t.Fatal(err)
+		}
+		if strings.Contains(strings.Join(out.Warnings, ""), "does not pay") != c.isAdvised {
+			t.Errorf("%+v: got %d blocks and the warnings %q", c, out.Entities, out.Warnings)
+		}
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -43,6 +44,7 @@ func (s *Swarm[S]) addBlocks(b *sim.Builder) {
 		}
 	}
 	b.SetSeats(s.first, blocks, s.layout.seat)
+	b.ExpectBlocks(declared.Blocks{Kind: uint64(s.blocks.set), SeatOfPart: s.layout.seatOfPart, SeatsOver: s.seatsOver})
 	b.ExpectAgents(s.total, s.agentBytes())
 }
 
