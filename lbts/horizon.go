@@ -11,6 +11,9 @@ import (
 // time.
 const movesPerWorker = 4
 
+// mostGrowth limits the factor by which a horizon widens at once.
+const mostGrowth = 32
+
 // Horizon keeps regions close together in wall time. A checkpoint, a pause and an interrupt all
 // wait until the slowest region has caught up with the fastest, and one lookahead can hold hours of
 // work. The horizon therefore caps bounds at the floor plus the distance that the floor has
@@ -21,8 +24,10 @@ const movesPerWorker = 4
 type Horizon struct {
 	span     time.Duration
 	minMoves int
-	floor    sim.Time
-	width    sim.Duration
+	// growth is the largest factor by which the horizon widens at once.
+	growth int64
+	floor  sim.Time
+	width  sim.Duration
 	// from is the floor at the start of the current measurement.
 	from sim.Time
 	// since is the wall time at the start of the current measurement.
@@ -36,7 +41,9 @@ type Horizon struct {
 // NewHorizon returns the horizon of a run with up to the given number of workers. It starts one
 // tick wide, because a grant cannot be revoked. A span of 0 imposes no cap.
 func NewHorizon(span time.Duration, workers int, floor sim.Time, now time.Duration) Horizon {
-	return Horizon{span: span, minMoves: movesPerWorker * workers, floor: floor, width: 1, from: floor, since: now}
+	// Each widening waits for all workers, so many workers take fewer and larger steps.
+	growth := int64(min(max(workers/2, 2), mostGrowth))
+	return Horizon{span: span, minMoves: movesPerWorker * workers, growth: growth, floor: floor, width: 1, from: floor, since: now}
 }
 
 // Line returns the cap. It is after the floor, so the run can always advance.
@@ -60,7 +67,8 @@ func (h *Horizon) Move(now time.Duration, floor sim.Time) {
 		h.slowest -= h.slowest / 4
 		h.width = min(covered, doubled) // a jump over idle time says nothing about speed
 	case covered >= h.width:
-		h.width = doubled
+		fitting := int64(h.span / 2 / max(now-h.since, 1)) // so many widths take half a span
+		h.width = h.width.Mul(min(max(fitting, 2), h.growth))
 	default:
 		return
 	}

@@ -44,3 +44,26 @@ func TestHorizonIgnoresIdleTime(t *testing.T) {
 		t.Errorf("the line is at %v when nothing is left to run", h.Line())
 	}
 }
+
+// Each widening takes a round of messages with all members of a job.
+func TestTheHorizonOfManyWorkersWidensInFewMoves(t *testing.T) {
+	const span = 250 * time.Millisecond
+	for _, c := range []struct {
+		workers int
+		round   time.Duration
+		moves   int
+	}{
+		{4, time.Millisecond, 30},
+		{16, time.Millisecond, 10},
+		{64, time.Millisecond, 6},
+		{64, span / 4, 30}, // slow events must not be granted for long
+	} {
+		h, moves := NewHorizon(span, c.workers, 0, 0), 0
+		for ; h.width < sim.Second; moves++ {
+			h.Move(time.Duration(moves+1)*c.round, h.Line())
+		}
+		if moves != c.moves {
+			t.Errorf("%d workers with rounds of %v need %d moves for a second, want %d", c.workers, c.round, moves, c.moves)
+		}
+	}
+}
