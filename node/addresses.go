@@ -129,6 +129,8 @@ func (r migrator) addresses(leaving []migrant, renewals []ghostListChange) (list
 	if w := r.world; !w.hasOtherMembers() || w.members.addressing == toAll {
 		return nil
 	}
+	list = make([]address, 0, 2*(len(leaving)+len(renewals)))
+	var regions []int
 	destinations := make(map[uint32]int, len(leaving)) // looked up, never iterated
 	for _, l := range leaving {
 		destinations[l.slot] = l.to
@@ -139,7 +141,8 @@ func (r migrator) addresses(leaving []migrant, renewals []ghostListChange) (list
 			to = r.id
 		}
 		delete(destinations, renewal.slot)
-		list = r.appendAddresses(list, migrant{renewal.slot, to}, renewal.ghostList.appendWithout(nil, nil))
+		regions = renewal.ghostList.appendWithout(regions[:0], nil)
+		list = r.appendAddresses(list, migrant{renewal.slot, to}, regions)
 	}
 	for _, l := range leaving {
 		if _, keepsList := destinations[l.slot]; keepsList {
@@ -155,8 +158,9 @@ func (r migrator) appendAddresses(list []address, l migrant, ghostList []int) []
 	if !r.world.tellsViewers(id, r.view.published(l.slot)) {
 		return list
 	}
-	had := m.ownersOf([]int{m.me}, r.ghostRegions(l.slot))
-	wanted := m.ownersOf([]int{m.owner[l.to]}, ghostList)
+	const usualViewers = 32 // so many need no allocation
+	had := m.ownersOf(append(make([]int, 0, usualViewers), m.me), r.ghostRegions(l.slot))
+	wanted := m.ownersOf(append(make([]int, 0, usualViewers), m.owner[l.to]), ghostList)
 	for _, member := range wanted {
 		if member != m.me && (l.to != r.id || !slices.Contains(had, member)) {
 			list = append(list, address{member: member, move: move{id, l.to}})

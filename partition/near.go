@@ -24,14 +24,15 @@ const (
 func (m *Map) Near(p sim.Vec, r float64, out []int) []int {
 	p, r = m.space.Wrap(p), max(r, 0)
 	first := len(out)
-	if b := m.around(p, r); !inside(&b, &m.all) || len(m.roots) > 1 {
-		out = m.Touching(b, out)
-	} else if out = m.touching(0, &b, out); len(out) == first+1 {
+	around := m.around(p, r)
+	if !inside(&around, &m.all) || len(m.roots) > 1 {
+		out = m.Touching(around, out)
+	} else if out = m.touching(0, &around, out); len(out) == first+1 {
 		return out
 	}
-	near := out[:first]
+	near, longest := out[:first], m.longestUnits(&around)
 	for _, i := range out[first:] {
-		if b := &m.boxes[i]; m.detour(p, b) <= r || m.space.BoxDistance(p, *b) <= r {
+		if b := &m.boxes[i]; straightPath(p, b, longest) <= r || m.space.BoxDistance(p, *b) <= r {
 			near = append(near, i)
 		}
 	}
@@ -65,15 +66,21 @@ func inside(a, b *sim.Box) bool {
 	return b.Min.X < a.Min.X && a.Max.X < b.Max.X && b.Min.Y < a.Min.Y && a.Max.Y < b.Max.Y && b.Min.Z < a.Min.Z && a.Max.Z < b.Max.Z
 }
 
-// detour returns the length of a path from p to b along one axis after another. It is an upper
-// bound on the distance, and cheaper to compute.
-func (m *Map) detour(p sim.Vec, b *sim.Box) float64 {
-	dx, dy := max(b.Min.X-p.X, p.X-b.Max.X, 0), max(b.Min.Y-p.Y, p.Y-b.Max.Y, 0)
+// longestUnits returns, for each axis, the most metres that a unit of its coordinate measures
+// within a box. On the earth, altitude does not count.
+func (m *Map) longestUnits(b *sim.Box) sim.Vec {
 	if !m.earth {
-		return dx + dy + max(b.Min.Z-p.Z, p.Z-b.Max.Z, 0)
+		return sim.Vec{X: 1, Y: 1, Z: 1}
 	}
-	if dx > 0 {
-		dx *= fp.Cos(p.Y * degree)
-	}
-	return (dx + dy) * degreeLength
+	lowestLatitude := max(b.Min.Y, -b.Max.Y, 0)
+	return sim.Vec{X: fp.Unfused(degreeLength * fp.Cos(lowestLatitude*degree)), Y: degreeLength}
+}
+
+// straightPath returns the length of the path from p to b that is straight in coordinates, given the
+// length of their units. It is an upper bound on the distance, and cheaper to compute.
+func straightPath(p sim.Vec, b *sim.Box, unit sim.Vec) float64 {
+	dx := max(b.Min.X-p.X, p.X-b.Max.X, 0) * unit.X
+	dy := max(b.Min.Y-p.Y, p.Y-b.Max.Y, 0) * unit.Y
+	dz := max(b.Min.Z-p.Z, p.Z-b.Max.Z, 0) * unit.Z
+	return math.Sqrt(fp.Unfused(dx*dx) + fp.Unfused(dy*dy) + fp.Unfused(dz*dz))
 }
