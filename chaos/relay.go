@@ -25,12 +25,19 @@ func (p *process) armRelay() {
 
 // inspectEnvelope counts an envelope that has several letters, and lets the mutant alter it.
 func (w *world) inspectEnvelope(in control.Input) {
-	if e, ok := in.(control.Heard).Message.(*control.Envelope); ok && len(e.Letters) > 1 {
+	if e, ok := in.(control.Heard).Message.(*control.Envelope); ok && isShared(e) {
 		w.truth.sharedEnvelopes++
 		if w.mutant != nil && w.mutant.envelope != nil {
 			w.mutant.envelope(e)
 		}
 	}
+}
+
+// isShared reports whether an envelope has several letters, other than the coordinator's for one member.
+func isShared(e *control.Envelope) bool {
+	first := e.Letters[0]
+	isOthers := func(l control.Letter) bool { return l.Member != first.Member || control.ForCoordinator(l.Message) }
+	return slices.ContainsFunc(e.Letters[1:], isOthers)
 }
 
 func relayMutants() []*Mutant {

@@ -343,7 +343,7 @@ func (c *conductor) maybeSendFloor(floor sim.Time) {
 	if floor <= r.floorSent || (c.clock.now-r.floorSentAt < c.floorEvery() && floor < r.fence()) {
 		return
 	}
-	if c.clock.now-r.releasedAt >= ReportEvery(len(r.members)) { // each member answers with a report
+	if c.clock.now-r.releasedAt >= releaseEvery(len(r.members)) {
 		c.release(floor)
 	}
 	c.sendFloor(floor)

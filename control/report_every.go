@@ -9,3 +9,7 @@ import "time"
 func ReportEvery(members int) time.Duration {
 	return max(5*time.Millisecond, time.Duration(members)*100*time.Microsecond)
 }
+
+// releaseEvery returns the least wall time between two routine releases. Each member answers one with
+// a report and a frame for the recorder, which makes 1,500 messages a second in all.
+func releaseEvery(members int) time.Duration { return time.Duration(members) * 2 * time.Millisecond }

@@ -98,6 +98,10 @@ func (c *conductor) moveWindow() {
 	if end <= max(last, floor) || (end < farthest && end-last < (last-floor)/2) {
 		return
 	}
+	// Grants reach as far as a window within one lookahead, and go only to members with events.
+	if end < farthest && end.Sub(floor) < r.balance.lookahead && !r.sync.speculative {
+		return
+	}
 	// If the floor has jumped over a whole window, events are too far apart for one.
 	w.end = end
 	if floor-last > end-floor && !r.sync.speculative {

@@ -13,15 +13,9 @@ import (
 // Within a window from the coordinator, a Part needs no grants. It advances on promises
 // (part_promise.go) or by polls (part_poll.go), and reports seldom.
 
-const (
-	// reportsPerWindow is how often a member reports while it crosses a window. The coordinator's
-	// floor lags by up to two such strides.
-	reportsPerWindow = 8
-	// A narrow window, as before a cut, gets strides of shortStride lookaheads, but at least
-	// fewestReports. A report for each lookahead would cost the coordinator as much as grants do.
-	shortStride   = 2
-	fewestReports = 4
-)
+// reportsPerWindow is how often a member reports while it crosses a window. The coordinator moves
+// the window on once the floor has crossed a third of it, and so hears of that by the middle.
+const reportsPerWindow = 4
 
 // window is a Part's state of the windows.
 type window struct {
@@ -106,8 +100,10 @@ func (p *Part) retryWindow() {
 		return
 	}
 	p.setWindow(end)
-	rest := end.Sub(min(p.slowest(), end))
-	p.window.stride = max(rest/reportsPerWindow, min(rest/fewestReports, p.w.apart.Mul(shortStride)))
+	p.window.stride = end.Sub(min(p.slowest(), end)) / reportsPerWindow
+	if end >= p.pacing.cap { // no window follows before the cut
+		p.window.stride = sim.Forever
+	}
 	if p.near == nil {
 		p.changed()
 		return
@@ -157,5 +153,5 @@ func (p *Part) reportDue() bool {
 	if p.slowest() >= p.window.reportedAt.Add(p.window.stride) || p.npending > fullObservations/4 {
 		return true
 	}
-	return (p.workersStarted && time.Since(p.window.reported) > p.flushAfter()) || p.facesGap()
+	return (p.workersStarted && time.Since(p.window.reported) > p.flushAfterInWindow()) || p.facesGap()
 }

@@ -194,7 +194,7 @@ func (l *Loop) send(s control.Send) {
 		return
 	}
 	epoch := s.Message.Head().Epoch
-	if p := l.postOf(epoch); p == nil || !p.sendByRelay(s) {
+	if p := l.postOf(epoch); p == nil || !p.send(s) {
 		l.outbox.sendIn(epoch, s.To, s.Boot, control.Payload(KindControl, s.Message))
 	}
 }

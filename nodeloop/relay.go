@@ -10,7 +10,8 @@ import (
 )
 
 // This file takes the messages between the coordinator and the members of a large job through
-// relays, which combine reports and hand out grants. control/DESIGN.md says why that is safe.
+// relays, which combine reports and hand out grants. control/DESIGN.md says why that is safe. In a
+// job of any size, it puts a member's grants and window into one message.
 
 // Relays says how the members of a job are grouped. The last member of a group is its relay. Nodes
 // need not agree on it, since an envelope says where its letters go.
@@ -41,10 +42,10 @@ type post struct {
 	// me is this node's index among the members, or -1.
 	me int
 
-	// down holds the coordinator's letters for one group. It addresses members in their order, so one
-	// group at a time is enough.
-	down  []control.Letter
-	group int
+	// down holds the letters of the coordinator's current step, by the member that gets them first.
+	// addressed lists the members that have any.
+	down      [][]control.Letter
+	addressed []int
 
 	// up holds the reports that this node has yet to pass on, and upAt is when it last did.
 	up   control.Envelope
@@ -55,11 +56,14 @@ type post struct {
 
 // newPost returns the post for the epoch of a job.
 func (l *Loop) newPost(job *control.Job) *post {
+	relays := cmp.Or(l.cfg.Relays, defaultRelays(len(job.Members)))
+	relays.Group = max(relays.Group, 1)
 	return &post{
-		Relays: cmp.Or(l.cfg.Relays, defaultRelays(len(job.Members))),
+		Relays: relays,
 		loop:   l,
 		job:    job,
 		me:     slices.Index(job.Members, l.cfg.Self),
+		down:   make([][]control.Letter, len(job.Members)),
 	}
 }
 
@@ -95,9 +99,9 @@ func (p *post) find(name string) (int, bool) {
 	return i, ok
 }
 
-// sendByRelay sends a message for another node through a relay, or reports that it goes directly.
-func (p *post) sendByRelay(s control.Send) bool {
-	if p.Group < 2 || !control.Relayed(s.Message) {
+// send takes charge of a message for another node. It returns false if the message needs no post.
+func (p *post) send(s control.Send) bool {
+	if !control.Relayed(s.Message) {
 		return false
 	}
 	if control.ForCoordinator(s.Message) {
@@ -108,28 +112,40 @@ func (p *post) sendByRelay(s control.Send) bool {
 		return true
 	}
 	member, ok := p.find(s.To)
-	if !ok || p.direct(member, p.loop.cfg.Self) {
+	if !ok {
 		return false
 	}
-	group := member / p.Group
-	if group != p.group {
-		p.sendDown()
+	first := member
+	if !p.direct(member, p.loop.cfg.Self) {
+		first = p.relayOf(member / p.Group)
 	}
-	p.group, p.down = group, append(p.down, control.Letter{Member: member, Message: s.Message})
+	if len(p.down[first]) == 0 {
+		p.addressed = append(p.addressed, first)
+	}
+	p.down[first] = append(p.down[first], control.Letter{Member: member, Message: s.Message})
 	switch s.Message.(type) {
-	case *control.Grants, *control.Window, *control.Release:
+	case *control.Grants, *control.Window:
+	case *control.Release:
+		if first == member { // it must arrive before the parcels of a cut that follows
+			p.sendDown()
+		}
 	default:
 		p.sendDown() // the others are rare, and can be large
 	}
 	return true
 }
 
-// sendDown sends the letters that the coordinator has collected for a group.
+// sendDown sends the letters that the coordinator has collected, in one message for each member.
 func (p *post) sendDown() {
-	if len(p.down) > 0 {
-		p.sendLetters(p.relayOf(p.group), p.loop.cfg.Self, p.down...)
-		p.down = p.down[:0]
+	for _, member := range p.addressed {
+		if letters := p.down[member]; len(letters) == 1 && letters[0].Member == member {
+			p.loop.outbox.sendIn(p.job.Epoch, p.job.Members[member], "", control.Payload(KindControl, letters[0].Message))
+		} else {
+			p.sendLetters(member, p.loop.cfg.Self, letters...)
+		}
+		p.down[member] = slices.Delete(p.down[member], 0, len(p.down[member]))
 	}
+	p.addressed = p.addressed[:0]
 }
 
 // sendLetters sends an envelope to the process that is the given member.

@@ -116,6 +116,15 @@ func TestARelayHandsOutGrants(t *testing.T) {
 	g["b"].expect(t, 1, control.Heard{From: "x", Message: b})
 }
 
+func TestAMemberWithoutARelayGetsGrantsAndWindowInOnePayload(t *testing.T) {
+	g := newGroup()
+	grants, window, release := &control.Grants{Header: inTerm(1)}, &control.Window{Header: inTerm(1)}, &control.Release{Header: inTerm(1)}
+	g["x"].loop.perform([]control.Output{control.Send{To: "r", Message: grants}, control.Send{To: "r", Message: window}})
+	g["r"].expect(t, 1, control.Heard{From: "x", Message: grants}, control.Heard{From: "x", Message: window})
+	g["x"].say("r", release)
+	g["r"].expect(t, 1, from("x", release))
+}
+
 func TestSignsOfLifeNeedNoRelay(t *testing.T) {
 	g := newGroup()
 	ping, pong, broken := &control.Ping{Header: inTerm(1)}, &control.Pong{Header: inTerm(1)}, &control.Broken{Header: inTerm(1)}
