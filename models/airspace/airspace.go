@@ -179,10 +179,14 @@ func (m *airspace) declare(b *sim.Builder) {
 
 // populate adds routes, radars and the aircraft that are in the air at time 0.
 func (m *airspace) populate(b *sim.Builder) {
+	routeShare := 1.0
+	if m.p.Start == "steady" {
+		routeShare = steadyRouteShare
+	}
 	for i := range m.net.routes {
 		r := &m.net.routes[i]
 		id := sim.Add(m.routeKind, m.net.place(r.origin), routeState{Route: int32(i)})
-		b.SetWeight(id, r.perSecond*r.flightTime.Seconds())
+		b.SetWeight(id, routeShare*r.perSecond*r.flightTime.Seconds())
 	}
 	for i, a := range m.radar {
 		id := sim.Add(m.radarKind, m.net.place(a), radarState{Airport: a})
@@ -197,13 +201,14 @@ func (m *airspace) populate(b *sim.Builder) {
 	m.airborne = sim.DefineGauge(b, "airborne", "aircraft", "aircraft in the air", float64(m.atStart))
 }
 
-// These are the weights for the initial partition into regions. The unit is one aircraft that is
-// airborne all day, and a route weighs its mean number of airborne aircraft. A radar is heavy
-// because a scan sees a hundred aircraft, where an aircraft's look sees one or two. An aircraft
-// that is airborne at the start is light because it soon lands.
+// These are the weights for the initial partition into regions, in which an airborne aircraft
+// weighs 1.
 const (
-	aircraftWeight = 0.1
-	radarWeight    = 8
+	// A radar's scan sees a hundred aircraft, where an aircraft's look sees one or two.
+	radarWeight = 8
+	// A route weighs its mean number of airborne aircraft, but lies at its airport. If the run starts
+	// with aircraft in the air, those show better where the work is, and a route keeps only this share.
+	steadyRouteShare = 0.1
 )
 
 // addFlying adds the aircraft of route i that departed before time 0 and have not arrived. They
@@ -217,8 +222,7 @@ func (m *airspace) addFlying(b *sim.Builder, i int32) {
 			return
 		}
 		f := flight{Depart: t, Route: i}
-		id := sim.Add(m.aircraftKind, m.space.Position(m.motion(f), 0), f)
-		b.SetWeight(id, aircraftWeight)
+		sim.Add(m.aircraftKind, m.space.Position(m.motion(f), 0), f)
 		m.atStart++
 	}
 }
