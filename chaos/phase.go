@@ -130,6 +130,7 @@ func (w *world) killed(h *host) {
 		for _, r := range w.rolesOf(h, job) {
 			w.truth.kills[r][p]++
 		}
+		w.killedOnDuty(h, job)
 		if p == inMigrating {
 			w.truth.torn(h, job)
 		}

@@ -52,6 +52,7 @@ const (
 	streamTeam
 	streamEnds
 	streamSequels
+	streamDuty
 )
 
 func newStream(seed uint64, subsystem sim.EntityID) *stream {
@@ -204,6 +205,9 @@ func drawSettings(seed uint64) *settings {
 	s.drawApart(newStream(seed, streamApart))
 	if seed%relayShare == 0 {
 		s.drawRelays(newStream(seed, streamRelays))
+	}
+	if seed%dutyShare == dutyShare-1 {
+		s.drawDuty(newStream(seed, streamDuty))
 	}
 	return s
 }

@@ -34,8 +34,10 @@ func (w *world) checkProposal(p *process, c control.Command) {
 	switch {
 	case c.Start != nil:
 		w.checkStart(p.view, c.Key, c.Start.Job, c.Start.Members)
+		w.checkLeaderIsFirst(p, c.Start.Members)
 	case c.Recover != nil:
 		w.checkStart(p.view, c.Key, c.Recover.Job, c.Recover.Members)
+		w.checkLeaderIsFirst(p, c.Recover.Members)
 	case c.Sweep != nil:
 		w.checkStart(p.view, c.Key, c.Sweep.Job, c.Turn.Nodes)
 	case c.Move != nil && c.Move.To == control.Suspending:

@@ -46,6 +46,8 @@ type truth struct {
 	takeovers, midCut, atEnd uint64
 	// sharedEnvelopes counts the envelopes that arrived with several letters.
 	sharedEnvelopes uint64
+	// dutiesKilled describes each member of a large job that was killed.
+	dutiesKilled []duties
 }
 
 func newTruth(w *world) *truth {

@@ -69,7 +69,7 @@ func TestEveryEpochKeepsTiedRegionsOnTheirNodes(t *testing.T) {
 					}
 				}
 			}
-			p := job.assignRegions(nodes, readers, max(len(job.Owner), job.regionsFor(nodes)))
+			p := job.assignRegions(nodes, readers, max(len(job.Owner), job.regionsFor(nodes)), leader{})
 			if err := checkMembers(p.members, p.boots, p.owner, 0); err != nil || job.checkSheets(p.sheets, p.lacking, len(p.owner)) != nil ||
 				slices.ContainsFunc(readers, func(name string) bool { return !slices.Contains(p.members, name) }) {
 				t.Fatalf("%v on %v with readers %v: %+v: %v", job.Apart, nodes, readers, p, err)

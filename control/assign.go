@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/sizing/choice"
+	"github.com/simnode/simnode/internal/sizing/duty"
 )
 
 // Able reports whether the node can own regions. A draining node can, but gets them only as a last
@@ -48,8 +49,9 @@ func named(nodes []Node, name string) int {
 }
 
 // assign chooses the first members and region owners of a job.
-func assign(job *Job, nodes []Node) *Start {
-	p := job.assignRegions(nodes, nil, job.regionsFor(nodes))
+func assign(job *Job, offer pool) *Start {
+	nodes := offer.members(job)
+	p := job.assignRegions(nodes, nil, job.regionsFor(nodes), offer.leader)
 	return &Start{Job: job.ID, Members: p.members, Boots: p.boots, Owner: p.owner, Sheets: p.sheets, Lacking: p.lacking}
 }
 
@@ -101,7 +103,7 @@ type placement struct {
 // there are fewer regions than nodes, it leaves some nodes out: it keeps the readers of checkpoint
 // parts and a node for each label first, then current members, then the nodes with the greatest
 // weight. There are more regions than asked for if those nodes, or the sheets, need them.
-func (j *Job) assignRegions(nodes []Node, readers []string, regions int) (p placement) {
+func (j *Job) assignRegions(nodes []Node, readers []string, regions int, l leader) (p placement) {
 	preferring := func(names []string) []Node {
 		return slices.SortedStableFunc(slices.Values(nodes), func(a, b Node) int {
 			return cmp.Or(
@@ -124,6 +126,7 @@ func (j *Job) assignRegions(nodes []Node, readers []string, regions int) (p plac
 		nodes = preferring(needed)[:room]
 	}
 	nodes = j.orderMembers(nodes)
+	l.putFirst(nodes)
 	for _, n := range nodes {
 		p.members, p.boots = append(p.members, n.Name), append(p.boots, n.Boot)
 	}
@@ -143,6 +146,19 @@ func (j *Job) orderMembers(nodes []Node) (line []Node) {
 		}
 	}
 	return append(line, fresh...)
+}
+
+// leader is the node that plans an epoch, and will coordinate it.
+type leader struct {
+	name string
+	rule duty.Rule
+}
+
+// putFirst makes the leader member 0 of a large job, so that it gets the smallest region.
+func (l leader) putFirst(members []Node) {
+	if i := named(members, l.name); i > 0 && l.rule.IsLarge(len(members)) {
+		members[0], members[i] = members[i], members[0]
+	}
 }
 
 func isIn(list []string, name string) int {

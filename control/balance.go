@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/simnode/simnode/internal/sizing/duty"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/partition"
@@ -138,7 +139,7 @@ func (c *conductor) startBalancing() error {
 		r.balance.SetTimes(lookahead, r.shape.End)
 	}
 	r.balance.stopped = c.clock.now
-	r.balance.Observe(c.clock.now, at, r.counters())
+	r.balance.Observe(c.clock.now, at, c.counters())
 	if r.shape.Map == nil {
 		return nil
 	}
@@ -150,18 +151,33 @@ func (b *balancing) use(encoded []byte) error {
 	return b.current.UnmarshalBinary(encoded)
 }
 
-// counters returns the last reported load counters of all regions.
-func (r *run) counters() []loadbalance.Counters {
+// counters returns the last reported load counters of all regions. In a large job, it adds the
+// messages of the recorder and of the coordinator to their duties.
+func (c *conductor) counters() []loadbalance.Counters {
+	r := c.run
+	list := r.balance.counters
+	clear(list)
+	var frames uint64
 	for i := range r.members {
-		copy(r.balance.counters[r.first[i]:r.first[i+1]], r.members[i].status.Counters)
+		copy(list[r.first[i]:r.first[i+1]], r.members[i].status.Counters)
+		frames += r.members[i].status.Observed
 	}
-	return r.balance.counters
+	recorder := &list[r.first[r.job.Recorder]]
+	if !c.cfg.Duty.IsLarge(len(r.members)) {
+		recorder.Duty = 0 // if its node has a spare core, a small job would lose much
+		return list
+	}
+	recorder.Duty += duty.OfMessages(frames)
+	if self := r.find(c.self); self >= 0 {
+		list[r.first[self]].Duty += duty.OfMessages(c.messages)
+	}
+	return list
 }
 
 // observeLoad passes the current counters to the balancer.
-func (r *run) observeLoad(now time.Duration) {
-	if r.step == stepRunning || r.step == stepCutting {
-		r.balance.Observe(now, r.reached(), r.counters())
+func (c *conductor) observeLoad() {
+	if r := c.run; r.step == stepRunning || r.step == stepCutting {
+		r.balance.Observe(c.clock.now, r.reached(), c.counters())
 	}
 }
 
@@ -223,7 +239,7 @@ func (c *conductor) closeBalance() (*lbts.Matrix, error) {
 		return nil, nil
 	}
 	b.pause = c.clock.now - b.stopped
-	b.Adopted(c.clock.now, b.pause, r.counters())
+	b.Adopted(c.clock.now, b.pause, c.counters())
 	c.counts.Balances++
 	if err := b.use([]byte(r.agenda.Map)); err != nil {
 		return nil, err
@@ -249,7 +265,7 @@ func (c *conductor) planBalance(at sim.Time) {
 	for i := range r.members {
 		copy(samples[r.first[i]:r.first[i+1]], r.members[i].surveyed.Samples)
 	}
-	change := r.balance.Plan(c.clock.now, at, r.balance.current, r.counters(), samples)
+	change := r.balance.Plan(c.clock.now, at, r.balance.current, c.counters(), samples)
 	if change == nil {
 		return
 	}

@@ -41,7 +41,7 @@ func (c *conductor) tick() {
 	if c.run != nil {
 		c.watch()
 		c.run.keepPace(c.clock.now)
-		c.run.observeLoad(c.clock.now)
+		c.observeLoad()
 	}
 	if job := c.state.Job(c.id); job != nil && job.Active() && c.haveGossip {
 		c.keepAccount(job)
@@ -115,7 +115,7 @@ func (c *conductor) turn() *team.Turn {
 
 // startJob proposes the first epoch of a run.
 func (c *conductor) startJob(job *Job) {
-	start := assign(job, pool{c.nodes, c.isOffered}.members(job))
+	start := assign(job, c.poolOf(c.nodes, c.isOffered))
 	if from := job.Newest(); from != nil {
 		start.Restore = &Restore{Number: from.Number, At: from.At, Sources: make([]Source, len(from.Parts))}
 		for i := range from.Parts {
@@ -140,6 +140,7 @@ func (c *conductor) resumeSuspended(job *Job) {
 func (c *conductor) propose(what string, cmd Command) { c.proposeBy(&c.proposed, what, cmd) }
 
 func (c *conductor) send(m int, message Message) {
+	c.messages++
 	c.out = append(c.out, Send{To: c.run.job.Members[m], Message: message})
 }
 

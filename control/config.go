@@ -1,6 +1,10 @@
 package control
 
-import "time"
+import (
+	"time"
+
+	"github.com/simnode/simnode/internal/sizing/duty"
+)
 
 // Config holds the timing settings of the Coordinator and the Agent. They affect when something
 // happens, but never a result.
@@ -66,6 +70,8 @@ type Config struct {
 	// Disposable is set if the cluster exists for one run, whose checkpoints are kept elsewhere. A
 	// job that cannot continue then fails instead of being suspended.
 	Disposable bool
+	// Duty says which jobs make room for coordinating and recording. Their members must have the same.
+	Duty duty.Rule
 }
 
 func (c Config) withDefaults() Config {

@@ -25,6 +25,8 @@ type Coordinator struct {
 	// byEpoch finds the conductor of a message. It is never iterated.
 	byEpoch map[uint64]*conductor
 	counts  CoordinatorCounts
+	// messages counts those that it has sent and received, for all jobs.
+	messages uint64
 	// proposals counts the proposals of this term, which makes their keys unique.
 	proposals uint64
 	// inherited is the last epoch that began before this term.
@@ -140,6 +142,7 @@ func (c *Coordinator) route(h Heard) {
 		c.counts.OtherEpoch++
 		return
 	}
+	c.messages++
 	j.handleMessage(h)
 	j.hasNews = true
 }

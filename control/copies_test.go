@@ -42,7 +42,7 @@ func TestARecoveryAvoidsAHolderThatHasNotAnswered(t *testing.T) {
 	job := *s.c.job()
 	job.Checkpoints = slices.Clone(job.Checkpoints)
 	job.Newest().Parts = []CheckpointPart{{Member: "b", Partner: "a"}}
-	onlyC := pool{nodes, func(n Node) bool { return n.Name == "c" }}
+	onlyC := pool{there: nodes, offered: func(n Node) bool { return n.Name == "c" }}
 	for unreached, want := range map[string]string{"": "b", "b": "a"} {
 		rec, _ := (&rollback{unreached: unreached}).plan(&job, onlyC, holderWait{older: true})
 		if rec == nil || rec.Restore.Sources[0].Node != want || rec.Lost != 0 {
@@ -84,7 +84,7 @@ func TestTheNextEpochHasOnlyOfferedNodes(t *testing.T) {
 			nodes = append(nodes, Node{Name: name, Alive: true})
 		}
 		nodes[1].Role, nodes[1].Unreached = Coordinates, x.unreachedByB
-		p := pool{nodes, func(n Node) bool { return strings.Contains(x.offered, n.Name) }}
+		p := pool{there: nodes, offered: func(n Node) bool { return strings.Contains(x.offered, n.Name) }}
 		recovery, _ := planRecovery(job, p, nil, holderWait{older: true})
 		for _, rec := range []*Recover{recovery, planMove(job, p)} {
 			if got := fmt.Sprint(rec.Members, rec.Recorder, rec.Restore.Sources); got != x.want {

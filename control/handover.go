@@ -212,7 +212,7 @@ func (c *conductor) planHandover() *Recover {
 		return nil
 	}
 	stays := func(n Node) bool { return !slices.Contains(leaving, n.Name) }
-	return planMove(r.job, pool{able, stays})
+	return planMove(r.job, c.poolOf(able, stays))
 }
 
 // proven reports whether the process of member m wrote a part of the newest checkpoint, which shows

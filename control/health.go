@@ -158,7 +158,7 @@ func (c *conductor) worthReplacing(m *member) bool {
 	}
 	there := slices.DeleteFunc(slices.Clone(c.nodes), c.absent)
 	couldHave := func(n Node) bool { return c.plan.CouldHave(r.job.ID, n.Name) }
-	next, _ := planRecovery(r.job, pool{there, couldHave}, nil, holderWait{older: true})
+	next, _ := planRecovery(r.job, c.poolOf(there, couldHave), nil, holderWait{older: true})
 	if next == nil || next.Lost != 0 || slices.Contains(next.Members, m.name) {
 		return false
 	}

@@ -102,7 +102,7 @@ func TestPartIsReadFromItsCopyRatherThanFromANodeThatCannotStore(t *testing.T) {
 	saved := Checkpoint{Number: 1, Epoch: 1, Parts: []CheckpointPart{{Member: "a", Partner: "b"}}}
 	job := &Job{Members: []string{"a"}, Owner: []int{0}, Checkpoints: []Checkpoint{saved}}
 	isFree := func(n Node) bool { return n.Name != "b" }
-	nodes := pool{workers(Health{Faults: storeFails}, Health{}, Health{}), isFree}
+	nodes := pool{there: workers(Health{Faults: storeFails}, Health{}, Health{}), offered: isFree}
 	next, _ := planRecovery(job, nodes, nil, holderWait{})
 	if next == nil || next.Restore.Sources[0].Node != "b" || strings.Join(next.Members, "") != "c" {
 		t.Errorf("the next epoch is %+v", next)

@@ -773,5 +773,5 @@ func startAlone(job *Job, nodes []Node, expected int) (*Start, string) {
 	state := &State{Jobs: []*Job{job}}
 	ready := team.Schedule(state.Claims(nodes, expected)).Of(job.ID).Ready
 	isReady := func(n Node) bool { return slices.Contains(ready, n.Name) }
-	return assign(job, pool{nodes, isReady}.members(job)), ""
+	return assign(job, pool{there: nodes, offered: isReady}), ""
 }

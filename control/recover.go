@@ -140,7 +140,7 @@ func (c *conductor) recover(job *Job, l *rollback, absent func(Node) bool) {
 	}
 	waited := c.clock.now - l.since
 	wait := holderWait{archive: waited < c.cfg.ArchiveAfter, older: waited < c.cfg.HolderWait}
-	nodes := pool{there, c.isOffered}
+	nodes := c.poolOf(there, c.isOffered)
 	hasOffer := len(nodes.members(job)) > 0
 	if !hasOffer {
 		nodes.offered = nil // to find out whether an offer would help
@@ -152,7 +152,7 @@ func (c *conductor) recover(job *Job, l *rollback, absent func(Node) bool) {
 	if missing != nil && missing.permanent && job.Unsaved() {
 		// The job is configured without checkpoints. Had it taken none, it would start again from
 		// the scenario, so it does that instead of failing.
-		rec = nextEpoch(job, nodes.members(job), nil, nil, job.regionsFor)
+		rec = nodes.nextEpoch(job, nil, nil, job.regionsFor)
 		rec.Lost = job.lastCommitted()
 	}
 	if rec == nil {
@@ -174,7 +174,7 @@ func (c *conductor) recover(job *Job, l *rollback, absent func(Node) bool) {
 // plan is planRecovery. It does without a holder that has not answered, if that loses nothing.
 func (l *rollback) plan(job *Job, nodes pool, wait holderWait) (*Recover, *shortfall) {
 	if i := named(nodes.there, l.unreached); i >= 0 {
-		others := pool{slices.Delete(slices.Clone(nodes.there), i, i+1), nodes.offered}
+		others := pool{slices.Delete(slices.Clone(nodes.there), i, i+1), nodes.offered, nodes.leader}
 		if rec, _ := planRecovery(job, others, l.damaged, holderWait{older: true}); rec != nil && rec.Lost == 0 {
 			return rec, nil
 		}

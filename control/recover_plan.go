@@ -21,6 +21,12 @@ type pool struct {
 	there []Node
 	// offered reports whether the job may have a node as a member. nil offers all.
 	offered func(Node) bool
+	leader  leader
+}
+
+// poolOf returns the pool for an epoch that this coordinator proposes.
+func (c *Coordinator) poolOf(there []Node, offered func(Node) bool) pool {
+	return pool{there, offered, leader{c.self, c.cfg.Duty}}
 }
 
 // members returns the nodes that the job may have, and that can own its regions together.
@@ -85,14 +91,14 @@ func planRecovery(job *Job, nodes pool, damaged []Damage, wait holderWait) (*Rec
 	regions := job.regionsAfterLoss
 	newest := job.Newest()
 	if newest == nil {
-		return nextEpoch(job, able, nil, nil, regions), nil
+		return nodes.nextEpoch(job, nil, nil, regions), nil
 	}
 	damaged = append(slices.Clip(job.Damaged), damaged...)
 	from, restore, missing := chooseCheckpoint(job, nodes.access(job, able), damaged, wait)
 	if missing != nil {
 		return nil, missing
 	}
-	rec := nextEpoch(job, able, from, restore, regions)
+	rec := nodes.nextEpoch(job, from, restore, regions)
 	if from != newest {
 		rec.Lost = newest.Number
 	}
@@ -102,16 +108,17 @@ func planRecovery(job *Job, nodes pool, damaged []Damage, wait holderWait) (*Rec
 // nextEpoch chooses the members, owners and recorder of an epoch that resumes from the checkpoint
 // from, or starts from the scenario if that is nil. A draining or unhealthy node is a member only
 // if there is no better node.
-func nextEpoch(job *Job, able []Node, from *Checkpoint, restore *Restore, regions func([]Node) int) *Recover {
+func (p pool) nextEpoch(job *Job, from *Checkpoint, restore *Restore, regions func([]Node) int) *Recover {
+	able := p.members(job)
 	if takers := job.Takers(able); len(takers) > 0 {
 		able = takers
 	}
 	n := regions(able)
 	readers := slices.DeleteFunc(restore.holders(), func(name string) bool { return named(able, name) < 0 })
-	p := job.assignRegions(able, readers[:min(len(readers), n)], n)
+	placed := job.assignRegions(able, readers[:min(len(readers), n)], n, p.leader)
 	rec := &Recover{
 		Job: job.ID, Epoch: job.Epoch, Restore: restore,
-		Members: p.members, Boots: p.boots, Owner: p.owner, Sheets: p.sheets, Lacking: p.lacking,
+		Members: placed.members, Boots: placed.boots, Owner: placed.owner, Sheets: placed.sheets, Lacking: placed.lacking,
 	}
 	if from == nil {
 		rec.Recorder = max(slices.Index(rec.Members, job.Members[job.Recorder]), 0)
@@ -251,11 +258,11 @@ func planMove(job *Job, nodes pool) *Recover {
 		return nil
 	}
 	if from == nil {
-		return nextEpoch(job, able, nil, nil, job.regionsFor)
+		return nodes.nextEpoch(job, nil, nil, job.regionsFor)
 	}
 	restore, missing := sourcesOf(job, from, nodes.access(job, able), job.Damaged, holderWait{})
 	if missing != nil {
 		return nil
 	}
-	return nextEpoch(job, able, from, restore, job.regionsFor)
+	return nodes.nextEpoch(job, from, restore, job.regionsFor)
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/wire"
+	"github.com/simnode/simnode/internal/sizing/duty"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/sim"
 )
@@ -53,15 +54,17 @@ func appendCounters(dst []byte, list []loadbalance.Counters) []byte {
 	dst = number(dst, uint64(len(list)))
 	for _, c := range list {
 		dst = number(number(number(number(dst, uint64(c.Busy)), c.Events), uint64(c.Entities)), uint64(c.Ghosts))
+		dst = number(dst, uint64(c.Duty))
 	}
 	return dst
 }
 
 func (r *reader) counters() []loadbalance.Counters {
-	return readList(r, "counters", MaxRegions, 4, func() loadbalance.Counters {
+	return readList(r, "counters", MaxRegions, 5, func() loadbalance.Counters {
 		return loadbalance.Counters{
 			Busy: time.Duration(r.duration("busy time")), Events: r.number("events"),
 			Entities: r.index("entities", math.MaxInt32), Ghosts: r.index("ghosts", math.MaxInt32),
+			Duty: duty.Time(r.duration("time of duties")),
 		}
 	})
 }

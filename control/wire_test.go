@@ -42,7 +42,7 @@ func drawMessage(t *rapid.T) Message {
 	asides := func() Asides {
 		a := Asides{StopAsked: flag(), Backlog: flag(), Observed: number(), Events: number()}
 		if flag() {
-			a.Counters = []loadbalance.Counters{{Busy: time.Duration(moment()), Events: number(), Entities: 3, Ghosts: 4}}
+			a.Counters = []loadbalance.Counters{{Busy: time.Duration(moment()), Events: number(), Entities: 3, Duty: 7, Ghosts: 4}}
 		}
 		if flag() {
 			a.Failure = &Failure{moment(), number(), number(), text()}

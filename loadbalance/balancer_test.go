@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/sizing/duty"
 	"github.com/simnode/simnode/partition"
 	"github.com/simnode/simnode/sim"
 )
@@ -24,6 +25,8 @@ type rig struct {
 	plans    int
 	// pause is the time that a change takes, if above a millisecond.
 	pause time.Duration
+	// duty is the fraction of the time that the first node spends on duties.
+	duty float64
 }
 
 func newRig(t *testing.T, policy string, nodes []Node, speed []float64, points []Point) *rig {
@@ -43,6 +46,7 @@ func (r *rig) step() {
 		c, busy := &r.counters[i], time.Duration(n*float64(cost)/r.speed[i])
 		c.Busy, c.Events, c.Entities, longest = c.Busy+busy, c.Events+uint64(n), int(n), max(longest, busy)
 	}
+	r.counters[0].Duty += duty.Time(r.duty * float64(longest))
 	r.now, r.at = r.now+longest, r.at.Add(sim.Second)
 	if r.Observe(r.now, r.at, r.counters); !r.Due(r.now, r.at) {
 		return
@@ -67,6 +71,26 @@ func TestSlowNodeGetsLessWork(t *testing.T) {
 		}
 		if slow := sum(loadsOf(r.m, r.points)[2:]); math.Abs(slow-3000) > 450 || r.plans > 10 || r.Imbalance() > uneven {
 			t.Errorf("%s: the slow node has %v of 9000 after %d plans, imbalance %v", name, slow, r.plans, r.Imbalance())
+		}
+	}
+}
+
+func TestDutiesMoveWorkToOtherNodes(t *testing.T) {
+	for name, c := range map[string]struct {
+		workers    int
+		duty, want float64
+	}{
+		"half of the only worker": {1, 0.5, 3000},
+		"half of one of two":      {2, 0.5, 3857},
+		"all the time":            {1, 1, 1800},
+	} {
+		r := newRig(t, "auto", []Node{{2, c.workers, 0}, {2, c.workers, 0}}, equal(4), scatter(1, 9000, 0, side, 0, side))
+		r.duty = c.duty
+		for range 100 {
+			r.step()
+		}
+		if got := sum(loadsOf(r.m, r.points)[:2]); math.Abs(got-c.want) > 0.1*c.want || r.plans > 10 {
+			t.Errorf("%s: the node has %v of 9000 after %d plans, want about %v", name, got, r.plans, c.want)
 		}
 	}
 }

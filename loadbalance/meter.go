@@ -5,6 +5,8 @@ import (
 	"math"
 	"slices"
 	"time"
+
+	"github.com/simnode/simnode/internal/sizing/duty"
 )
 
 // Counters holds a region's cumulative work since setup, and its current numbers of entities and
@@ -13,6 +15,9 @@ type Counters struct {
 	Busy             time.Duration
 	Events           uint64
 	Entities, Ghosts int
+	// Duty is the time that the region's node has spent on coordinating and recording. Only the
+	// node's first region has it.
+	Duty duty.Time
 }
 
 // Node is a process with a block of consecutive regions.
@@ -32,6 +37,8 @@ type Load struct {
 	// events per second.
 	Busy, Events     float64
 	Entities, Ghosts int
+	// duty is the fraction of wall time that Counters.Duty takes.
+	duty float64
 }
 
 // meter turns counters into loads.
@@ -72,6 +79,7 @@ func (m *meter) add(now time.Duration, counters []Counters) {
 		l := &m.loads[i]
 		l.Busy = (l.Busy*past.Seconds() + (c.Busy - m.last[i].Busy).Seconds()) / span.Seconds()
 		l.Events = (l.Events*past.Seconds() + float64(c.Events-m.last[i].Events)) / span.Seconds()
+		l.duty = (l.duty*past.Seconds() + time.Duration(c.Duty-m.last[i].Duty).Seconds()) / span.Seconds()
 	}
 	m.restart(now, counters)
 	m.span, m.busiestShare = span, m.busiest().Busy
@@ -146,11 +154,24 @@ func (m *meter) weights(by Strategy) []float64 {
 	return list
 }
 
+// mostDuty is the largest part of a worker that duties count for. No map could relieve a node that
+// had no capacity left.
+const mostDuty = 0.75
+
+// speedOf returns the mean speed that its duties leave the workers of a node, given its first region.
+func (m *meter) speedOf(n Node, first int) float64 {
+	if m.loads == nil {
+		return n.speed()
+	}
+	return n.speed() * (1 - min(m.loads[first].duty, mostDuty)/n.workers())
+}
+
 // capacities returns the capacity of each region.
 func (m *meter) capacities() (list []float64) {
 	for _, n := range m.nodes {
+		speed := m.speedOf(n, len(list))
 		for range n.Regions {
-			list = append(list, n.speed()*n.workers()/float64(n.Regions))
+			list = append(list, speed*n.workers()/float64(n.Regions))
 		}
 	}
 	return list
@@ -163,10 +184,11 @@ func (m *meter) imbalance(weights []float64) float64 {
 	if !(mean > 0) {
 		return 1
 	}
+	first := 0
 	for _, n := range m.nodes {
-		own := weights[:n.Regions]
-		largest = max(largest, max(sum(own)/n.workers(), slices.Max(own))/n.speed())
-		weights = weights[n.Regions:]
+		own := weights[first : first+n.Regions]
+		largest = max(largest, max(sum(own)/n.workers(), slices.Max(own))/m.speedOf(n, first))
+		first += n.Regions
 	}
 	return largest / mean
 }

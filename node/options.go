@@ -9,6 +9,7 @@ import (
 	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/live/governor"
 	"github.com/simnode/simnode/internal/sizing/choice"
+	"github.com/simnode/simnode/internal/sizing/duty"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/loadbalance"
@@ -84,6 +85,8 @@ type Options struct {
 	hop float64
 	// dealer is that of the run before a change of regions, or nil.
 	dealer *choice.Dealer
+	// spared is the share that region 0 of a job leaves to the others.
+	spared duty.Share
 	// spare, if not nil, is a region that is no longer needed. The first one takes its memory.
 	spare *region
 	// timers is nil unless the run is profiled.

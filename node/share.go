@@ -6,6 +6,7 @@ import (
 	"runtime/debug"
 	"slices"
 
+	"github.com/simnode/simnode/internal/sizing/duty"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -22,7 +23,7 @@ func (o *PartOptions) Share(ctx context.Context, p *sim.Program) (sim.Keep, erro
 	if err != nil {
 		return nil, err
 	}
-	options := Options{Regions: len(o.Owner)}
+	options := Options{Regions: len(o.Owner), spared: o.Freedom.Duty.Spared(m.n)}
 	if err := Check(p, options); err != nil {
 		return nil, err
 	}
@@ -43,7 +44,12 @@ func (o *PartOptions) Share(ctx context.Context, p *sim.Program) (sim.Keep, erro
 // RegionsOfEntities returns the region in which each entity of the scenario starts, in the order of
 // IDs. p may be partial, and is left as it is.
 func RegionsOfEntities(ctx context.Context, p *sim.Program, regions int) ([]uint16, error) {
-	o := Options{Regions: regions}
+	return RegionsSparing(ctx, p, regions, 0)
+}
+
+// RegionsSparing is RegionsOfEntities for a job whose region 0 leaves a share to the others.
+func RegionsSparing(ctx context.Context, p *sim.Program, regions int, spared duty.Share) ([]uint16, error) {
+	o := Options{Regions: regions, spared: spared}
 	if err := Check(p, o); err != nil {
 		return nil, err
 	}

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/sizing/duty"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )
@@ -49,6 +50,14 @@ func Cut(ctx context.Context, s *spatial.Space, points []Point, regions int) (*M
 // CutWith is like Cut, but leaves the n splits of each level of the tree to the function each, which
 // may run them in parallel.
 func CutWith(ctx context.Context, s *spatial.Space, points []Point, regions int, each func(n int, split func(i int))) (*Map, error) {
+	return CutSparing(ctx, s, points, regions, 0, each)
+}
+
+// CutSparing is like CutWith, but region 0 leaves a share of its weight to the others. The share
+// must be less than 1.
+func CutSparing(
+	ctx context.Context, s *spatial.Space, points []Point, regions int, spared duty.Share, each func(n int, split func(i int)),
+) (*Map, error) {
 	if regions < 1 || regions > MaxRegions {
 		return nil, fmt.Errorf("%d regions: must be from 1 to %d", regions, MaxRegions)
 	}
@@ -70,7 +79,7 @@ func CutWith(ctx context.Context, s *spatial.Space, points []Point, regions int,
 	quantizeWeights(points, heaviest)
 	b := builder{space: s, m: &Map{space: s, version: 1}}
 	b.axes = b.m.Axes()
-	root := &subtree{points: points, box: s.Everywhere(), regions: regions}
+	root := &subtree{points: points, box: s.Everywhere(), regions: regions, spared: float64(spared)}
 	for level := []*subtree{root}; len(level) > 0; level = childrenOf(level) {
 		each(len(level), func(i int) { level[i].err = b.split(ctx, level[i]) })
 	}
@@ -104,6 +113,8 @@ type subtree struct {
 	points  []Point
 	box     sim.Box
 	regions int
+	// spared is the share that the first of the regions leaves to the others.
+	spared float64
 
 	// The rest is the outcome of builder.split.
 	node     node
@@ -128,7 +139,7 @@ func (b *builder) split(ctx context.Context, t *subtree) error {
 		return err
 	}
 	lower := t.regions / 2
-	share := float64(lower) / float64(t.regions)
+	share := (float64(lower) - t.spared) / (float64(t.regions) - t.spared)
 	c, ok := b.splitPoints(t.points, t.box, share)
 	if !ok {
 		c, ok = b.splitSpace(t.points, t.box, share)
@@ -140,7 +151,7 @@ func (b *builder) split(ctx context.Context, t *subtree) error {
 	below, _ := moveBelow(t.points, c.axis, c.at)
 	low, high := splitBox(t.box, &t.node)
 	t.children = []*subtree{
-		{points: t.points[:below], box: low, regions: lower},
+		{points: t.points[:below], box: low, regions: lower, spared: t.spared},
 		{points: t.points[below:], box: high, regions: t.regions - lower},
 	}
 	return nil

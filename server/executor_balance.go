@@ -1,16 +1,22 @@
 package server
 
 import (
+	"github.com/simnode/simnode/internal/sizing/duty"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/sim"
 )
 
 // Counters implements control.Executor.
 func (e *executor) Counters() []loadbalance.Counters {
-	if s, err := e.current(); err == nil {
-		return s.part.Counters()
+	s, err := e.current()
+	if err != nil {
+		return nil
 	}
-	return nil
+	list := s.part.Counters()
+	if s.recording != nil {
+		list[0].Duty = duty.Time(s.recording.working.Elapsed())
+	}
+	return list
 }
 
 // Remap implements control.Executor.

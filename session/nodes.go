@@ -153,7 +153,7 @@ func (n *nodes) shareSetup(ctx context.Context, brief *saved.Brief, regions int)
 	}
 	p := n.w.plan
 	needsRegions := p.Program.IsPartial() && regions > 0 && n.w.start.Manifest == nil
-	if needsRegions && p.WriteRegions(ctx, dir, regions) == nil {
+	if needsRegions && p.WriteRegions(ctx, dir, regions, p.Spec.Nodes) == nil {
 		brief.RegionsIn = dir
 	}
 	if p.WriteParsed(dir) {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/run/spotcheck"
+	"github.com/simnode/simnode/internal/sizing/duty"
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/node"
@@ -29,9 +30,9 @@ func regionsFile(dir string, regions int) string {
 	return filepath.Join(dir, fmt.Sprintf("regions-%d", regions))
 }
 
-// WriteRegions writes the regionsFile of the program into a directory.
-func (p *Plan) WriteRegions(ctx context.Context, dir string, regions int) error {
-	list, err := node.RegionsOfEntities(ctx, p.Program, regions)
+// WriteRegions writes the regionsFile of a job on some nodes into a directory.
+func (p *Plan) WriteRegions(ctx context.Context, dir string, regions, nodes int) error {
+	list, err := node.RegionsSparing(ctx, p.Program, regions, duty.Rule{}.Spared(min(nodes, regions)))
 	if err != nil {
 		return err
 	}

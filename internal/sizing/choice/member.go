@@ -1,6 +1,10 @@
 package choice
 
-import "github.com/simnode/simnode/loadbalance"
+import (
+	"github.com/simnode/simnode/loadbalance"
+
+	"github.com/simnode/simnode/internal/sizing/duty"
+)
 
 // Dealing says when the entities of a run are dealt out to its regions.
 type Dealing uint8
@@ -22,6 +26,8 @@ type Freedom struct {
 	AlwaysPolls bool
 	// ChecksPromises makes each delivery assert that it breaks no promise, as it does in tests.
 	ChecksPromises bool
+	// Duty says whether the job makes room for coordinating and recording.
+	Duty duty.Rule
 }
 
 // FreedomFor returns the freedom of a job with a policy of load balancing, as a user writes it.

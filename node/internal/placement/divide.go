@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/partition"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
@@ -19,7 +20,7 @@ func (pl *Placement) divide(ctx context.Context, space *spatial.Space, position 
 			points = pl.appendPoints(ctx, points, sheet, func(i int) sim.Vec { return space.Wrap(position(i)) })
 		}
 		var err error
-		if maps[sheet], err = partition.CutWith(ctx, space, points, regions, pl.team.Each); err != nil {
+		if maps[sheet], err = partition.CutSparing(ctx, space, points, regions, pl.spared, pl.team.Each); err != nil {
 			return nil, err
 		}
 	}
@@ -77,12 +78,13 @@ func (pl *Placement) assignByID(owner []uint16) {
 		total += pl.weight(i)
 	}
 	sum := 0.0
+	spared := float64(pl.spared)
 	for i := range owner {
 		share := float64(i) / float64(len(owner))
 		if total > 0 {
 			share = sum / total
 		}
-		owner[i] = uint16(min(int(share*float64(pl.regions)), pl.regions-1))
+		owner[i] = uint16(min(int(spared+fp.Unfused(share*(float64(pl.regions)-spared))), pl.regions-1))
 		sum += pl.weight(i)
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/internal/base/parallel"
+	"github.com/simnode/simnode/internal/sizing/duty"
 	"github.com/simnode/simnode/partition"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
@@ -33,6 +34,8 @@ type Placement struct {
 	line *line
 	// seats is empty unless the run divides some entities by their seats.
 	seats []declared.Seats
+	// spared is the share that region 0 of the first map leaves to the others.
+	spared duty.Share
 }
 
 // leastSeatedMembers is the size from which a job divides entities by their seats. In a smaller one,
@@ -50,6 +53,8 @@ type Given struct {
 	Members int
 	// IsDealt is set if the run starts with its entities dealt out.
 	IsDealt bool
+	// Spared is the share that region 0 should leave to the others.
+	Spared duty.Share
 }
 
 // New divides a program, whose space may be nil. It also returns the region of each scenario entity.
@@ -70,6 +75,11 @@ func New(
 			return nil, nil, err
 		}
 		space, position = pl.line.space, func(i int) sim.Vec { return pl.OnLine(sim.EntityID(i + 1)) }
+	}
+
+	// A sheet may have few regions, and the line of a network suits only equal ones.
+	if !pl.HasSheets() && (pl.line == nil || pl.line.net == nil) {
+		pl.spared = given.Spared
 	}
 
 	switch {
