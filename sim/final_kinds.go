@@ -55,6 +55,10 @@ func Project[S, V any](k Kind[S], project func(s *S) V) Projection[V] {
 	return Projection[V]{k.id}
 }
 
+func (p *Program) isProjected(kind uint16) bool {
+	return int(kind) < len(p.Kinds) && p.Kinds[kind].project != nil
+}
+
 // Each calls yield with the value of every entity of the kind at the end of the run, in the order
 // of IDs. It must not change the slices of a value.
 func (p Projection[V]) Each(f *Final, yield func(id EntityID, value V)) {

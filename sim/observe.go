@@ -212,7 +212,7 @@ type Measured interface {
 
 // Each calls yield for every entity of kind k at the end of the run, in the order of ids.
 func Each[S any](f *Final, k Kind[S], yield func(id EntityID, s *S)) {
-	if p := f.Program; p != nil && p.Kinds[k.id].project != nil {
+	if p := f.Program; p != nil && p.isProjected(k.id) {
 		panic(breach("the final states of kind %s are read, but Project replaces them: "+
 			"call Each of its Projection", p.Kinds[k.id].Name))
 	}

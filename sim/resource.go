@@ -101,7 +101,7 @@ func (r *Resource[S, J]) reviewLabels(f *Final, k Kind[S]) {
 		onlyFirst = onlyFirst && (label == 0 || busy.Count == 0)
 	}
 	p := k.b.prog
-	if !onlyFirst || !p.ReadsStates() || !p.IsFinalKind(k.id) || p.Kinds[k.id].project != nil {
+	if !onlyFirst || !p.ReadsStates() || !p.IsFinalKind(k.id) || p.isProjected(k.id) {
 		return
 	}
 	queues := 0
