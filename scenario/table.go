@@ -351,6 +351,9 @@ func (t *tableReader) countRow(row []cell) *fault {
 // readCell returns the value of a column in a row. It is invalid if the cell has a problem, or
 // leaves the column its zero value.
 func (t *tableReader) readCell(c *column, row []cell) reflect.Value {
+	if c.at < 0 && !c.key && c.parsedDefault.IsValid() {
+		return c.parsedDefault // a table often lacks most of its columns
+	}
 	v, at, fault := t.parseCell(c, row)
 	switch {
 	case fault == nil:

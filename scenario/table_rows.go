@@ -107,11 +107,11 @@ func namesTotal(label string) bool {
 // decide, since Total is also a name: the numbers have to add up. Doubtful rows are reported.
 func (t *tableReader) isSummary(row []cell) bool {
 	l := label(row)
-	if len(l.Text) <= 3 && !strings.EqualFold(l.Text, "sum") && l.Text != "All" && !t.scanner.AtEnd() {
-		return false // Most rows start with a short code or number, which cannot mean "total".
+	labelled := namesTotal(l.Text)
+	if !labelled && !t.scanner.AtEnd() {
+		return false
 	}
 	name := words(l.Text)
-	labelled := namesTotal(l.Text)
 	// SUM in capitals may well be a code.
 	bare := labelled && meansTotal(fold(l.Text)) && l.Text != "SUM"
 	unnamed := slices.ContainsFunc(t.columns, func(c *column) bool { return c.kind == textField && !c.optional && c.in(row).Text == "" })
