@@ -14,7 +14,7 @@
 //     [Builder.SetReusable], [Builder.AllowSpeculation], [Builder.SetSequential],
 //     [Program.AllowsSpeculation], [Program.IsSequential].
 //   - Help a run on many cores and nodes: [Kind.SetWatching], [Kind.ExpectWatching], [EventType],
-//     [Builder.ExpectNearbySends], [Builder.SetSeats], [Builder.ExpectAgents].
+//     [Builder.ExpectNearbySends], [Builder.ExpectHub], [Builder.SetSeats], [Builder.ExpectAgents].
 //   - Read and refuse parameters: [File], [Rows], [RowsOf], [Presence], [BadParam], [ParamError],
 //     [UnknownName], [NameError], [DuplicateError], [Warner], [Builder.Warn], [Builder.Warnf],
 //     [Builder.UnaffectedBy].

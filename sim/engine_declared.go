@@ -20,6 +20,7 @@ func (p *Program) Declared() declared.Program {
 		Origin:     &p.origin,
 
 		NearbySends: p.nearbySends,
+		Hub:         p.hub,
 		Seats:       p.seats,
 		Expected:    p.expected,
 

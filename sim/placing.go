@@ -96,6 +96,21 @@ func (b *Builder) ExpectNearbySends(metres float64) {
 	b.prog.nearbySends = &metres
 }
 
+// ExpectHub adds an exception to ExpectNearbySends: the scenario's entities at one position, such as
+// one that counts what all others have done, exchange events with the scenario's entities anywhere.
+// Their node then waits for all others, and those wait for it. A model has at most one hub.
+func (b *Builder) ExpectHub(at Vec) {
+	b.mustBeInSetup("ExpectHub")
+	if !finite(at.X) || !finite(at.Y) || !finite(at.Z) {
+		b.errorf("the position %v of the hub is not finite", at)
+	}
+	hub := [3]float64{at.X, at.Y, at.Z}
+	if b.prog.hub != nil && *b.prog.hub != hub {
+		b.errorf("there are hubs at %v and %v: give their entities one position", *b.prog.hub, hub)
+	}
+	b.prog.hub = &hub
+}
+
 // ExpectAgents tells the engine that the handlers of OnStart will create count agents, as entities
 // or within states, each of which then takes about so many bytes. The plan command, the spot check
 // and replays can then tell whether the model fits into memory before they create it. It is a

@@ -50,8 +50,10 @@ type Program struct {
 	WatchingIsHint bool
 	// NearbySends is the distance within which sends are expected to stay, in metres, or nil.
 	NearbySends *float64
-	Seats       []Seats
-	Expected    Expected
+	// Hub is the position whose entities are exempt from NearbySends, or nil.
+	Hub      *[3]float64
+	Seats    []Seats
+	Expected Expected
 	// AddSums adds one patch of a total to another, given their words. It is nil without totals.
 	AddSums func(into, from []uint64)
 	// OnOverdraft makes a bound *sim.Context pass to warn each overdraft that is its first so far.
