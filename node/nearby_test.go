@@ -9,12 +9,18 @@ import (
 )
 
 // stripProgram returns a model that expects nearby sends, on a strip of 8 km. Its entities greet those
-// that they see. From the tenth second on, the first also calls stray, unless that is nil.
-func stripProgram(t *testing.T, end sim.Duration, stray func(c *sim.Context, hello sim.Event[uint64])) *sim.Program {
+// that they see. From the tenth second on, the first also calls stray, unless that is nil. There
+// is at most one hub.
+func stripProgram(
+	t *testing.T, end sim.Duration, stray func(c *sim.Context, hello sim.Event[uint64]), hubs ...sim.Vec,
+) *sim.Program {
 	return loadProgram(t, end, func(b *sim.Builder) {
 		b.SetSpace(sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 8000, Y: 10}}})
 		b.SetLimits(sim.Limits{Lookahead: sim.Second, Range: 50, Speed: 1})
 		b.ExpectNearbySends(50)
+		for _, at := range hubs {
+			b.ExpectHub(at)
+		}
 		kind := sim.DefineKind[uint64](b, "greeter", "")
 		tick, hello := sim.DefineEvent[sim.None](b, "tick", sim.Planned), sim.DefineEvent[uint64](b, "hello", sim.Interaction)
 		sim.OnStart(kind, func(c *sim.Context, _ *uint64) {
@@ -41,17 +47,22 @@ func TestOnlyASendToAStrangerRollsTheJobBack(t *testing.T) {
 	sendTo := func(to sim.EntityID) func(*sim.Context, sim.Event[uint64]) {
 		return func(c *sim.Context, hello sim.Event[uint64]) { hello.Send(c, to, sim.Second, 7) }
 	}
+	sendLate := func(c *sim.Context, hello sim.Event[uint64]) { hello.Send(c, 200, 5*sim.Second, 7) }
 	for _, c := range []struct {
 		name      string
 		stray     func(*sim.Context, sim.Event[uint64])
+		hubs      []sim.Vec
 		rollbacks int
 	}{
-		{"all sends are nearby", nil, 0},
-		{"to the next member", sendTo(40), 0},
-		{"to the far end", sendTo(200), 1},
-		{"to the far end, beyond the window", func(c *sim.Context, hello sim.Event[uint64]) { hello.Send(c, 200, 5*sim.Second, 7) }, 0},
+		{"all sends are nearby", nil, nil, 0},
+		{"to the next member", sendTo(40), nil, 0},
+		{"to the far end", sendTo(200), nil, 1},
+		{"to a hub at the far end", sendTo(200), []sim.Vec{{X: 7960}}, 0},
+		{"from a hub to the far end", sendTo(200), []sim.Vec{{}}, 0},
+		{"past a hub", sendTo(200), []sim.Vec{{X: 4000}}, 1},
+		{"to the far end, beyond the window", sendLate, nil, 0},
 	} {
-		program := func() *sim.Program { return stripProgram(t, 20*sim.Second, c.stray) }
+		program := func() *sim.Program { return stripProgram(t, 20*sim.Second, c.stray, c.hubs...) }
 		want := mustRun(t, program(), node.Options{})
 		for seed := range uint64(3) {
 			var got *node.Outcome

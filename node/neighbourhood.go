@@ -63,6 +63,12 @@ func (w *world) findNeighbourhood(ctx context.Context, lookaheads int) neighbour
 	if !m.suitPromises(adjoin) {
 		return n
 	}
+	if isGuessed && w.declared.Hub != nil {
+		if !choice.SuitsHub(m.n) || w.regions > mostNearRegions {
+			return n
+		}
+		w.adjoinHub(adjoin)
+	}
 	var near []int
 	for region, owner := range m.owner {
 		if adjoin[m.me].has(owner) {
@@ -107,6 +113,17 @@ func (w *world) adjoiningMembers(ctx context.Context, width sim.Duration) (adjoi
 		}
 	}
 	return adjoin, isGuessed
+}
+
+// adjoinHub makes the member that has the position of the hub a neighbour of all. It asks the map,
+// which all members share, since the directory follows a new map only at the end of the cut.
+func (w *world) adjoinHub(adjoin []regionSet) {
+	at := w.declared.Hub
+	hub := w.members.owner[w.placement.Map.Region(sim.Vec{X: at[0], Y: at[1], Z: at[2]})]
+	for member := range adjoin {
+		adjoin[member].add(hub)
+		adjoin[hub].add(member)
+	}
 }
 
 // suitPromises reports whether all members have few enough neighbours, with few enough regions.

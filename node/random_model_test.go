@@ -193,6 +193,9 @@ func (m *randomModel) setUp(b *sim.Builder) (err error) {
 	if p.Seed%3 > 0 { // the hints are often wrong
 		b.ExpectNearbySends(p.Limits.Range)
 	}
+	if p.Seed%2 == 0 {
+		b.ExpectHub(sim.Vec{})
+	}
 	if m.declare(b); p.Layers != nil {
 		m.declareLayers(b)
 	}

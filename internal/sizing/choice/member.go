@@ -46,3 +46,7 @@ const (
 func SuitsPromises(neighbours, members int) bool {
 	return neighbours <= mostEqualNeighbours || (neighbours <= mostAdjoiningNeighbours && neighbours < members-1)
 }
+
+// SuitsHub reports whether promises are still faster than polls if a single member exchanges them
+// with all others.
+func SuitsHub(members int) bool { return members-1 <= mostAdjoiningNeighbours }
