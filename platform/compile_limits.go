@@ -25,6 +25,8 @@ type engineLimits struct {
 	conservative bool
 	// sends is the widest of About.Sends among the parts and services in the scenario.
 	sends Sends
+	// nearby is the greatest argument of Slot.SendsWithin, in metres.
+	nearby float64
 }
 
 // defaultLookahead is how late platforms see each other, unless a part needs less.
@@ -188,7 +190,7 @@ func (lim *engineLimits) giveHints() {
 	if lim.sends == SendsAnywhere || w.boarding != nil {
 		return
 	}
-	lim.builder.ExpectNearbySends(0)
+	lim.builder.ExpectNearbySends(lim.nearby)
 
 	isWatched := func(t *template) bool { return t.watchers != nil }
 	looksAndActs := func(t *template) bool { return t.looks.value > 0 && t.mayAct() }
