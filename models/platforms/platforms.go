@@ -52,7 +52,7 @@ func sendsOf(name string) platform.Sends {
 	switch name {
 	case "mover", "drifter", "orbiter", "passes", "sensor", "tracker", "kalman", "jammer", "machine", "store", "grid", "steady":
 		return platform.SendsNothing
-	case "radio", "heartbeat", "monitor":
+	case "radio", "heartbeat", "monitor", "roads":
 		return platform.SendsInSight
 	case "failure": // it sends nothing, but a failed emitter publishes, so no platform only watches
 		return platform.SendsInSight

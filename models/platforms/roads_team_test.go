@@ -128,3 +128,22 @@ func TestPlannersCanOutnumberTheDefaultAndTheTrips(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyTrafficWithoutPlannersAndDriversExpectsNearbySends(t *testing.T) {
+	const driver = "templates: {van: {parts: {drive: {is: driver, roads: city, speed: 9 m/s}}}}\n" +
+		"platforms: [{template: van, at: {x: 0 m, y: 0 m}}]\n"
+	for _, c := range []struct {
+		settings, more string
+		isNearby       bool
+	}{
+		{"trips: 5", "", true},
+		{"trips: 5, iterations: 2", "", false},
+		{"trips: 5, until_gap: 0.1", "", false},
+		{"trips: 5", driver, false},
+	} {
+		d := town(t, "s,t,120,10,1800 t,s,120,10,1800", c.settings, c.more).Load().Program.Declared()
+		if got := d.NearbySends != nil; got != c.isNearby || d.Hub == nil {
+			t.Errorf("%s %s: got nearby sends %t and the hub %v; want %t and a hub", c.settings, c.more, got, d.Hub, c.isNearby)
+		}
+	}
+}

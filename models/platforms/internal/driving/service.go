@@ -106,6 +106,11 @@ func installRoads(slot *platform.Slot, set *roadsSettings) {
 	m.streets.Streets = traffic.Network // with the scenario's changes
 	maps.services[slot.Name()] = m
 	slot.Delays(roads.Reaction)
+	if traffic.Iterations == 1 {
+		slot.SendsWithin(traffic.Reach(w.Space()))
+	} else {
+		slot.SendsAnywhere() // planners send to all junctions
+	}
 	results := traffic.Results()
 	counts := roads.Counts{Traffic: traffic, List: survey.simulated(&reader.demand, set.Interval)}
 	if set.Counts.Exists() {

@@ -97,17 +97,17 @@ func (m delayMeter) appendRow(rows []int32, number int32, tallies []tally, from 
 // lastDelays returns the delays of the last iteration, which the run must have reached.
 func (t *Traffic) lastDelays(f *sim.Final) delays {
 	intervals := 1
-	sim.Each(f, t.junctions, func(_ sim.EntityID, s *junction) {
+	junctions := t.finalJunctions(f)
+	for _, s := range junctions {
 		for k := range s.Queues {
 			intervals = max(intervals, len(s.Queues[k].Tallies)+1)
 		}
-	})
+	}
 	d := t.noDelays(intervals)
 	meter := delayMeter{interval: t.Interval, intervals: intervals, ignoresLuck: true}
 	var row []int32
 	var arrivals queue
-	sim.Each(f, t.junctions, func(id sim.EntityID, s *junction) {
-		here := t.junctionOf(id)
+	for here, s := range junctions {
 		for k, i := range slices.Concat(t.router.entries[here], t.router.exits[here]) {
 			q := &s.Queues[k]
 			isDriveway := int32(k) >= s.Entries
@@ -119,8 +119,8 @@ func (t *Traffic) lastDelays(f *sim.Final) delays {
 			default:
 				meter.estimateArrivals(arrivals.Tallies)
 			}
-			for w := range q.Waiting {
-				t.noteWait(s, &arrivals, &q.Waiting[w], f.End)
+			for _, arrived := range q.Arrivals {
+				t.noteWait(s.Iteration, &arrivals, arrived, f.End)
 			}
 			if isDriveway {
 				row = meter.appendRow(row[:0], 2*i+1, arrivals.Tallies, nil)
@@ -129,7 +129,7 @@ func (t *Traffic) lastDelays(f *sim.Final) delays {
 			}
 			d.addRows(row)
 		}
-	})
+	}
 	return d
 }
 

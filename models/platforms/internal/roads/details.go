@@ -46,7 +46,7 @@ func (v linkView) details(link int32, s *junction, now sim.Time) sim.DetailGroup
 func (v linkView) trafficFields(link int32, s *junction, now sim.Time) []sim.Field {
 	t := v.traffic
 	k := t.links[link].queue
-	current := t.intervalAt(s, now)
+	current := t.intervalAt(s.Iteration, now)
 	left := make([]int32, current+1)
 	total := int32(s.port(k).Passed)
 	left[current] = total

@@ -100,7 +100,9 @@ func (e *Ending) addCounter(t *Traffic) {
 	sim.OnStart(kind, func(c *sim.Context, _ *tripCounter) {
 		check.ScheduleAt(c, e.planned-sim.Time(notice), sim.None{})
 	})
-	e.counter = sim.Add(kind, t.Network.Junctions[0].At, tripCounter{})
+	at := t.Network.Junctions[0].At
+	e.counter = sim.Add(kind, at, tripCounter{})
+	t.builder.ExpectHub(at)
 }
 
 // countTrip reports that a trip of the last iteration has arrived, or has no route.

@@ -2,7 +2,6 @@ package roads
 
 import (
 	"slices"
-	"weak"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -97,29 +96,19 @@ func (p *planning) savingsOf(trip int32, j *journey, d *delays) finding {
 	return s
 }
 
-// survey holds the savings at one end of a run, without keeping its states in memory.
+// survey holds the savings at one end of a run.
 type survey struct {
 	savings
 	findings []finding
-	of       weak.Pointer[sim.Final]
-	end      sim.Time
 }
 
-// lastSurvey makes the survey once, however many results use it.
-func (p *planning) lastSurvey(f *sim.Final) *survey {
-	s := p.surveyed.Load()
-	if s == nil || s.end != f.End || s.of.Value() != f {
-		s = p.takeSurvey(f)
-		p.surveyed.Store(s)
-	}
-	return s
-}
+func (p *planning) lastSurvey(f *sim.Final) *survey { return p.surveyed.get(f, p.takeSurvey) }
 
 // takeSurvey finds what the trips of the last iteration could have saved. If a change has surprised
 // them, their routes are judged by the delays of the iteration before. An assignment has no survey.
 func (p *planning) takeSurvey(f *sim.Final) *survey {
 	t := p.traffic
-	all := &survey{of: weak.Make(f), end: f.End}
+	all := &survey{}
 	reached := f.End - t.startOf(int32(t.Iterations-1))
 	if reached <= 0 || t.assigned != nil {
 		return all
@@ -138,9 +127,9 @@ func (p *planning) takeSurvey(f *sim.Final) *survey {
 			offer(int32(trip), nil)
 		}
 	} else {
-		sim.Each(f, p.planners, func(id sim.EntityID, s *planner) {
+		p.plannerEnds.Each(f, func(_ sim.EntityID, s plannerEnd) {
 			for i := range s.Journeys {
-				offer(p.tripsOf(id)[i], &s.Journeys[i])
+				offer(s.Journeys[i].Vehicle.trip(), &s.Journeys[i])
 			}
 			if t.hasSurprises() {
 				measured = s.Delays

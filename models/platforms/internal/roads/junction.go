@@ -381,7 +381,7 @@ func (t *Traffic) clear(c *sim.Context, s *junction, q *queue) int32 {
 	before := len(q.Waiting)
 	q.Waiting = slices.DeleteFunc(q.Waiting, func(w waiter) bool {
 		if w.Guest == 0 {
-			t.noteWait(s, q, &w, c.Now())
+			t.noteWait(s.Iteration, q, w.Arrived, c.Now())
 			t.abandon(c, &w.Journey.Vehicle)
 		}
 		return w.Guest == 0

@@ -3,7 +3,6 @@ package roads
 import (
 	"cmp"
 	"slices"
-	"sync/atomic"
 
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
@@ -29,12 +28,13 @@ type planning struct {
 	gather, publish   sim.Event[news]
 	sharing, nextTrip sim.Event[sim.None]
 	planners          sim.Kind[planner]
+	plannerEnds       sim.Projection[plannerEnd]
 	firstPlanner      sim.EntityID
 	// convergence is nil unless the traffic iterates until a gap.
 	convergence *convergence
 	// planned lists the trips of each planner, in the order of departure.
 	planned  [][]int32
-	surveyed atomic.Pointer[survey]
+	surveyed oncePerEnd[*survey]
 }
 
 // news carries the delays of some queues, one row per queue. A row is the queue's number, as in
@@ -58,6 +58,7 @@ func (p *planning) addPlanners() {
 	planners := sim.DefineKind[planner](b, t.Name+".planner",
 		"chooses routes based on the travel times of the last iteration")
 	p.planners = planners
+	p.plannerEnds = sim.Project(planners, p.endOfPlanner)
 	sim.Draw(planners, sim.Style[planner]{Hidden: true})
 	t.closing = defineEvent(t, t.junctions, "close", sim.System, t.closeIteration)
 	p.gather = defineEvent(t, planners, "gather", sim.Interaction,

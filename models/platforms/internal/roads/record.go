@@ -1,7 +1,6 @@
 package roads
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/internal/compat/ruleset"
@@ -107,7 +106,7 @@ func (q *queue) tally(interval int) *tally {
 // current returns a queue's tally for the current interval, and makes sure that endInterval is
 // scheduled.
 func (t *Traffic) current(c *sim.Context, s *junction, q *queue) *tally {
-	interval := t.intervalAt(s, c.Now())
+	interval := t.intervalAt(s.Iteration, c.Now())
 	if !s.Reporting {
 		t.reportAfter(c, s, interval)
 	}
@@ -137,11 +136,11 @@ func (t *Traffic) noteQueue(c *sim.Context, s *junction, q *queue) {
 func (t *Traffic) notePassage(c *sim.Context, s *junction, k int32, w *waiter) {
 	q := &s.Queues[k]
 	if !t.isLast(s.Iteration) || t.converges() {
-		t.noteWait(s, q, w, c.Now())
+		t.noteWait(s.Iteration, q, w.Arrived, c.Now())
 	}
 	if !t.isLast(s.Iteration) {
 		if t.Rules.Has(ruleset.RoadNetworks) { // Only the view reads this count.
-			q.tally(t.intervalAt(s, c.Now())).Left++
+			q.tally(t.intervalAt(s.Iteration, c.Now())).Left++
 		}
 	} else if k < s.Entries {
 		now := t.current(c, s, q)
@@ -151,17 +150,17 @@ func (t *Traffic) notePassage(c *sim.Context, s *junction, k int32, w *waiter) {
 }
 
 // noteWait counts a vehicle's wait for the routes of the next iteration.
-func (t *Traffic) noteWait(s *junction, q *queue, w *waiter, now sim.Time) {
-	then := q.tally(t.intervalAt(s, w.Arrived))
+func (t *Traffic) noteWait(iteration int32, q *queue, arrived, now sim.Time) {
+	then := q.tally(t.intervalAt(iteration, arrived))
 	then.Came++
-	then.CameWait = then.CameWait.Add(now.Sub(w.Arrived))
+	then.CameWait = then.CameWait.Add(now.Sub(arrived))
 }
 
 // tallyPassed moves the counts of all ports to the tallies of the interval that contains a time.
 func (t *Traffic) tallyPassed(s *junction, at sim.Time) {
 	for k := range s.Entries {
 		if p := s.port(k); p.Passed > 0 {
-			s.Queues[k].tally(t.intervalAt(s, at)).addPassed(p, p.Passed)
+			s.Queues[k].tally(t.intervalAt(s.Iteration, at)).addPassed(p, p.Passed)
 		}
 	}
 }
@@ -170,7 +169,7 @@ func (t *Traffic) tallyPassed(s *junction, at sim.Time) {
 // link to the junction that has had traffic.
 func (t *Traffic) endInterval(c *sim.Context, s *junction, _ sim.None) {
 	here := t.junctionOf(c.Self())
-	interval := t.intervalAt(s, c.Now())
+	interval := t.intervalAt(s.Iteration, c.Now())
 	s.Reporting = false
 	if c.Now() < t.startOf(s.Iteration) { // the interval's iteration was closed
 		if c.Now() < t.end-1 {
@@ -212,29 +211,6 @@ func (t *Traffic) noteGridlock(c *sim.Context, s *junction, w *waiter, links int
 		Iteration: s.Iteration + 1, Junction: t.names[t.junctionOf(c.Self())],
 		Link: w.Journey.Vehicle.Link + 1, Links: links, Waited: c.Now().Sub(w.Arrived).Seconds(),
 	})
-}
-
-// tallies returns the tallies of each link at the end of the run, and the length of the longest
-// list. The caller must not modify the tallies.
-func (t *Traffic) tallies(f *sim.Final) (byLink [][]tally, intervals int) {
-	byLink = make([][]tally, len(t.links))
-	sim.Each(f, t.junctions, func(id sim.EntityID, s *junction) {
-		if !t.isLast(s.Iteration) {
-			return
-		}
-		for k, link := range t.router.entries[t.junctionOf(id)] {
-			q := queue{Tallies: s.Queues[k].Tallies}
-			if p := *s.port(int32(k)); p.Passed > 0 { // the run has ended within an interval
-				q.Tallies = slices.Clone(q.Tallies)
-				q.tally(t.intervalAt(s, f.End-1)).addPassed(&p, p.Passed)
-			}
-			// A queue that is not empty has a tally for the interval after the run's last.
-			q.Tallies = q.Tallies[:min(len(q.Tallies), t.intervalAt(s, f.End-1)+1)]
-			byLink[link] = q.Tallies
-			intervals = max(intervals, len(q.Tallies))
-		}
-	})
-	return byLink, intervals
 }
 
 func sum(tallies []tally) (all tally) {

@@ -60,11 +60,10 @@ func (t *timing) intoIteration(at sim.Time) sim.Time { return at - t.startOf(t.i
 
 func (t *timing) intervalsOfPeriod() int { return int((t.period-1)/t.interval) + 1 }
 
-// intervalAt returns the index of the interval that contains a time, within the junction's current
-// iteration.
-func (t *timing) intervalAt(s *junction, at sim.Time) int {
+// intervalAt returns the index of the interval of an iteration that contains a time.
+func (t *timing) intervalAt(iteration int32, at sim.Time) int {
 	// One expression keeps the function small enough to be inlined.
-	return int(min(max(at.Sub(t.startOf(s.Iteration)), 0)/t.interval, MaxIntervals-1))
+	return int(min(max(at.Sub(t.startOf(iteration)), 0)/t.interval, MaxIntervals-1))
 }
 
 // windowOf returns the window of an interval.

@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/spatial"
 )
 
 const (
@@ -88,6 +89,7 @@ type Traffic struct {
 	wake, closing      sim.Event[sim.None]
 	permits            []sim.Event[Ticket]
 	accounts
+	finals
 	postponing
 	recording
 }
@@ -104,6 +106,16 @@ func New(o Options, trips []Trip, assigned *Assignment) *Traffic {
 func (t *Traffic) entityOf(junction int32) sim.EntityID { return t.first + sim.EntityID(junction) }
 func (t *Traffic) junctionOf(id sim.EntityID) int32     { return int32(id - t.first) }
 
+// Reach returns the distance in metres within which junctions are expected to send to each other.
+func (t *Traffic) Reach(space *spatial.Space) float64 {
+	metres := float64(widestRing)
+	for i := range t.links {
+		l := &t.links[i]
+		metres = max(metres, space.Distance(t.Network.Junctions[l.from].At, t.Network.Junctions[l.to].At))
+	}
+	return metres
+}
+
 // Add declares the kinds, events and series, and adds the entities. The builder's end time must be
 // set already.
 func (t *Traffic) Add(b *sim.Builder, lookahead sim.Duration) {
@@ -112,6 +124,7 @@ func (t *Traffic) Add(b *sim.Builder, lookahead sim.Duration) {
 	t.lookahead = lookahead
 	t.junctions = sim.DefineKindOf[junction](b, t.Name+".junction",
 		"holds the queues of the roads that end there", reflect.TypeFor[junction]())
+	t.junctionEnds = sim.Project(t.junctions, endOfJunction)
 	t.arrival = defineJourneyEvent(t, "arrive", t.arrive)
 	t.departure = defineJourneyEvent(t, "depart", t.depart)
 	t.vacated = defineEvent(t, t.junctions, "room", sim.Interaction, t.takeVacancy)

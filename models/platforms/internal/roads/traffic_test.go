@@ -19,7 +19,7 @@ func TestJunctionFillsItsCacheLines(t *testing.T) {
 }
 
 // crowdedRun runs far too many trips on a random network of short links, some with lights.
-func crowdedRun(t *testing.T, seed uint64, regions int) (*Traffic, *sim.Final, uint64) {
+func crowdedRun(t *testing.T, seed uint64, regions int) (*Traffic, *sim.Final, *node.Outcome) {
 	r := rand.New(rand.NewPCG(seed, 4))
 	net := randomNetwork(r)
 	o := Options{Name: "t", Network: net, Spacing: 7.5, Patience: 5 * sim.Second, Interval: 7 * sim.Minute, Iterations: 1 + r.IntN(3), Period: 5 * sim.Minute}
@@ -55,25 +55,30 @@ func crowdedRun(t *testing.T, seed uint64, regions int) (*Traffic, *sim.Final, u
 	if err != nil {
 		t.Fatalf("seed %d: %v", seed, err)
 	}
-	return traffic, out.Final(recorder), uint64(out.Digest)
+	return traffic, out.Final(recorder), out
 }
 
 func TestEveryTripEndsAndLeavesItsRoomFree(t *testing.T) {
 	gridlocks := 0.0
 	for seed, end := tier.Seeds(40); seed < end; seed++ {
-		traffic, f, digest := crowdedRun(t, seed, 1)
+		traffic, f, out := crowdedRun(t, seed, 1)
 		arrived, unrouted := traffic.tripTime.Of(f).Count, traffic.unrouted.Of(f).Sum
 		if int(arrived)+int(unrouted) != len(traffic.trips) || traffic.driving.Of(f).Last != 0 {
 			t.Errorf("seed %d: of %d trips, %d have arrived and %g have no route; "+
 				"want none left over",
 				seed, len(traffic.trips), arrived, unrouted)
 		}
-		sim.Each(f, traffic.junctions, func(id sim.EntityID, s *junction) {
+		out.States(func(id sim.EntityID, _ uint16, state unsafe.Pointer) bool {
+			if int(traffic.junctionOf(id)) == len(traffic.Network.Junctions) {
+				return false
+			}
+			s := (*junction)(state)
 			for k, link := range traffic.router.exits[traffic.junctionOf(id)] {
 				if got, want := s.port(int32(k)).Room, traffic.links[link].room; got != want {
 					t.Errorf("seed %d: link %d has room for %d, not %d", seed, link, got, want)
 				}
 			}
+			return true
 		})
 		byLink, _ := traffic.tallies(f)
 		for link, tallies := range byLink {
@@ -83,10 +88,10 @@ func TestEveryTripEndsAndLeavesItsRoomFree(t *testing.T) {
 		}
 		gridlocks += traffic.gridlocks.Of(f).Sum
 		if seed%8 == 0 {
-			if _, _, other := crowdedRun(t, seed, 3); other != digest {
+			if _, _, other := crowdedRun(t, seed, 3); other.Digest != out.Digest {
 				t.Errorf("seed %d: the digest is %x in three regions, and %x in one; "+
 					"want equal digests",
-					seed, other, digest)
+					seed, other.Digest, out.Digest)
 			}
 		}
 	}
