@@ -20,6 +20,7 @@ func (p *Program) Declared() declared.Program {
 		Origin:     &p.origin,
 
 		NearbySends: p.nearbySends,
+		Hub:         p.hub,
 		Seats:       p.seats,
 		Blocks:      p.blocks,
 		Expected:    p.expected,
