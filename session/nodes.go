@@ -103,7 +103,7 @@ func (n *nodes) run(ctx context.Context, dir *saved.Dir, recordIn string) (s *su
 	brief := p.Brief()
 	brief.Out = n.w.out
 	brief.Paused = n.w.Paused
-	labels := label.Deal(control.Labels(control.ApartOf(p.Program)), p.Spec.Nodes)
+	labels := label.Deal(control.Labels(control.ApartOf(p.Program)))
 	spec := n.spec()
 	n.shareSetup(ctx, &brief, spec.Regions)
 	advised := adviceOnMemory(p)

@@ -30,9 +30,9 @@ func regionsFile(dir string, regions int) string {
 	return filepath.Join(dir, fmt.Sprintf("regions-%d", regions))
 }
 
-// WriteRegions writes the regionsFile of a job on some nodes into a directory.
-func (p *Plan) WriteRegions(ctx context.Context, dir string, regions, nodes int) error {
-	list, err := node.RegionsSparing(ctx, p.Program, regions, duty.Rule{}.Spared(min(nodes, regions)))
+// WriteRegions writes the regionsFile of the program, on Spec.Nodes nodes, into a directory.
+func (p *Plan) WriteRegions(ctx context.Context, dir string, regions int) error {
+	list, err := node.RegionsSparing(ctx, p.Program, regions, duty.Rule{}.Spared(min(p.Spec.Nodes, regions)))
 	if err != nil {
 		return err
 	}

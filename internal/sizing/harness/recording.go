@@ -2,6 +2,8 @@ package harness
 
 import (
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/sizing/duty"
+	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
@@ -21,6 +23,15 @@ type recording struct {
 
 func newRecording(dir string, p *sim.Program, members int) *recording {
 	return &recording{received: make([]uint64, members), assembly: node.NewAssemblyIn(dir, p, members), awaited: members}
+}
+
+// Counters implements control.Executor.
+func (h *host) Counters() []loadbalance.Counters {
+	list := h.Part.Counters()
+	h.c.mu.Lock()
+	defer h.c.mu.Unlock()
+	list[0].Duty = duty.Time(h.spent.Recording)
+	return list
 }
 
 // Record implements control.Executor.
