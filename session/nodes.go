@@ -103,7 +103,7 @@ func (n *nodes) run(ctx context.Context, dir *saved.Dir, recordIn string) (s *su
 	brief := p.Brief()
 	brief.Out = n.w.out
 	brief.Paused = n.w.Paused
-	labels := label.Deal(control.Labels(control.ApartOf(p.Program)))
+	labels := label.Deal(control.Labels(control.ApartOf(p.Program)), p.Spec.Nodes)
 	spec := n.spec()
 	n.shareSetup(ctx, &brief, spec.Regions)
 	advised := adviceOnMemory(p)
@@ -153,7 +153,7 @@ func (n *nodes) shareSetup(ctx context.Context, brief *saved.Brief, regions int)
 	}
 	p := n.w.plan
 	needsRegions := p.Program.IsPartial() && regions > 0 && n.w.start.Manifest == nil
-	if needsRegions && p.WriteRegions(ctx, dir, regions, p.Spec.Nodes) == nil {
+	if needsRegions && p.WriteRegions(ctx, dir, regions) == nil {
 		brief.RegionsIn = dir
 	}
 	if p.WriteParsed(dir) {

@@ -72,13 +72,12 @@ func TestEachCostLowersTheSpeedup(t *testing.T) {
 //
 //simnode:norace the tests of node and chaos run the same code with less work
 func TestALargeJobStartsWithFewMessages(t *testing.T) {
-	const nodes, most = 32, 40
+	const nodes, most = 32, 24
 	l := load{work: 200 * time.Microsecond, sends: local, lookaheads: 1}
 	r := harness.Run(t, harness.Job{
 		Nodes: nodes, Workers: 1, Balance: "off", Costs: harness.Network(), To: seconds(20), Grain: l.work / 110,
 		Program: func(member int, pay harness.Pay) *sim.Program { return l.program(t, nodes, member, pay) },
 	})
-	t.Log(r.Coordinator.Messages / nodes)
 	if each := r.Coordinator.Messages / nodes; each > most {
 		t.Errorf("the coordinator handles %d messages for each member in the first 20 lookaheads, want at most %d", each, most)
 	}
