@@ -37,14 +37,14 @@ type Load struct {
 	// events per second.
 	Busy, Events     float64
 	Entities, Ghosts int
-	// duty is the fraction of wall time that Counters.Duty takes.
-	duty float64
 }
 
 // meter turns counters into loads.
 type meter struct {
 	nodes []Node
 	loads []Load
+	// duties holds, by region, the smoothed fraction of wall time that Counters.Duty takes.
+	duties []float64
 	// last is the previous reading.
 	last []Counters
 	// read is the wall time of that reading, and span is the wall time over which loads is
@@ -61,6 +61,7 @@ func (m *meter) restart(now time.Duration, counters []Counters) {
 	m.span = 0
 	if m.loads == nil {
 		m.loads = make([]Load, len(counters))
+		m.duties = make([]float64, len(counters))
 	}
 	for i, c := range counters {
 		m.loads[i].Entities, m.loads[i].Ghosts = c.Entities, c.Ghosts
@@ -79,7 +80,7 @@ func (m *meter) add(now time.Duration, counters []Counters) {
 		l := &m.loads[i]
 		l.Busy = (l.Busy*past.Seconds() + (c.Busy - m.last[i].Busy).Seconds()) / span.Seconds()
 		l.Events = (l.Events*past.Seconds() + float64(c.Events-m.last[i].Events)) / span.Seconds()
-		l.duty = (l.duty*past.Seconds() + time.Duration(c.Duty-m.last[i].Duty).Seconds()) / span.Seconds()
+		m.duties[i] = (m.duties[i]*past.Seconds() + time.Duration(c.Duty-m.last[i].Duty).Seconds()) / span.Seconds()
 	}
 	m.restart(now, counters)
 	m.span, m.busiestShare = span, m.busiest().Busy
@@ -102,6 +103,7 @@ func (m *meter) isOutdated(counters []Counters) bool {
 func (m *meter) clone() meter {
 	c := *m
 	c.loads, c.last = slices.Clone(m.loads), slices.Clone(m.last)
+	c.duties = slices.Clone(m.duties)
 	return c
 }
 
@@ -160,10 +162,10 @@ const mostDuty = 0.75
 
 // speedOf returns the mean speed that its duties leave the workers of a node, given its first region.
 func (m *meter) speedOf(n Node, first int) float64 {
-	if m.loads == nil {
+	if m.duties == nil {
 		return n.speed()
 	}
-	return n.speed() * (1 - min(m.loads[first].duty, mostDuty)/n.workers())
+	return n.speed() * (1 - min(m.duties[first], mostDuty)/n.workers())
 }
 
 // capacities returns the capacity of each region.
