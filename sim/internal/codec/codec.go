@@ -257,6 +257,14 @@ func (f *Field) Append(dst []byte, p unsafe.Pointer) []byte {
 	if f.elem.Unpadded() {
 		return append(dst, unsafe.Slice((*byte)(v.UnsafePointer()), v.Len()*f.elem.FixedSize)...)
 	}
+	if size := f.elem.FixedSize; size >= 0 {
+		first, stride, n := v.UnsafePointer(), f.elem.Type.Size(), v.Len()
+		dst = slices.Grow(dst, n*size)
+		for i := range n {
+			f.elem.Put(dst[len(dst)+i*size:cap(dst)], unsafe.Add(first, uintptr(i)*stride))
+		}
+		return dst[:len(dst)+n*size]
+	}
 	for i := range v.Len() {
 		dst = f.elem.Append(dst, v.Index(i).Addr().UnsafePointer())
 	}
@@ -382,6 +390,13 @@ func (f *Field) loadVariable(p unsafe.Pointer, data []byte) ([]byte, error) {
 		size := n * f.elem.FixedSize
 		copy(unsafe.Slice((*byte)(v.UnsafePointer()), size), data)
 		return data[size:], nil
+	}
+	if size := f.elem.FixedSize; size >= 0 {
+		first, stride := v.UnsafePointer(), f.elem.Type.Size()
+		for i := range n {
+			f.elem.Get(unsafe.Add(first, uintptr(i)*stride), data[i*size:])
+		}
+		return data[n*size:], nil
 	}
 	for i := range n {
 		if data, err = f.elem.Load(v.Index(i).Addr().UnsafePointer(), data); err != nil {
