@@ -1,10 +1,6 @@
 package node
 
-import (
-	"time"
-
-	"github.com/simnode/simnode/sim"
-)
+import "time"
 
 // costs tells the balancer which of a region's entities take its time. Only slow events are timed.
 // With fast ones, a run can afford the plans that narrow a hot spot down step by step.
@@ -31,7 +27,7 @@ const (
 // startTiming is called before a time slice in a run with several regions.
 func (r *region) startTiming(origin time.Time) {
 	c := &r.costs
-	if c.isWorthwhile && r.steps.at == sim.Never {
+	if c.isWorthwhile {
 		c.origin, c.slot = origin, -1
 		c.on, r.needsSlowPath = true, true
 	}

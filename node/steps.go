@@ -227,7 +227,7 @@ func (r *region) deliver(m *sim.Message, slot uint32, e *entity, hash uint64) {
 	r.observed = 0
 	r.msg = m
 	r.self = e
-	if e.last < r.track.checkpointedAt || m.Time >= r.load.next || r.world.trace {
+	if e.last < r.track.checkpointedAt || m.Time >= r.load.next || r.world.trace || r.costs.on {
 		r.slowPath()
 		m, e = r.msg, r.self
 	}
