@@ -464,7 +464,12 @@ func readFrame(r *bufio.Reader, limit int, memory link.Memory) ([]byte, error) {
 		return nil, err
 	}
 	if n > r.Size() {
-		frame := make([]byte, n)
+		var frame []byte
+		if memory != nil {
+			frame = memory.Take(n)[:n]
+		} else {
+			frame = make([]byte, n)
+		}
 		_, err = io.ReadFull(r, frame)
 		return frame, err
 	}
