@@ -40,6 +40,16 @@ func (b box) joined(other box) box {
 	return box{vec(low), vec(high)}
 }
 
+// clipped returns the part of the box that lies in another.
+func (b box) clipped(other box) box {
+	low, high := coordinates(b.low), coordinates(b.high)
+	for i := range low {
+		low[i] = max(low[i], coordinates(other.low)[i])
+		high[i] = min(high[i], coordinates(other.high)[i])
+	}
+	return box{vec(low), vec(high)}
+}
+
 // halves returns the parts of the box below and above a coordinate.
 func (b box) halves(axis int, at float64) (below, above box) {
 	low, high := coordinates(b.low), coordinates(b.high)

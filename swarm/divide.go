@@ -23,8 +23,8 @@ const (
 	// crowded is the number of agents in a block from which a run advises division.
 	crowded = 30_000
 	// A run advises against division once a chain of cuts has a link for each agentsPerLink agents.
-	// The empty blocks along it then take a noticeable share of the time.
-	agentsPerLink = 8
+	// An empty block costs a fraction of an agent, so the advice comes before the chain costs much.
+	agentsPerLink = 16
 	// fullSample is the number of agents of a full block by which its cut is chosen.
 	fullSample = 80
 	// mostLevels limits the cuts of one division to what fits an event.
@@ -150,14 +150,14 @@ func (s *Swarm[S]) adviseDividing(c *sim.Context, own []Agent[S]) {
 	}
 }
 
-// adviseFixedBlocks warns if a root has a long chain of cuts above a block that divides. A swarm that
-// grows cuts all its parts, so only a crowd that keeps moving into the newest part makes such a chain.
+// adviseFixedBlocks warns if a root has a long chain of cuts above a block that divides. That takes
+// a crowd that keeps moving into the newest part, or one that grows in only one direction.
 func (s *Swarm[S]) adviseFixedBlocks(c *sim.Context, parts tree, divided box) {
 	if parts.depthAt(divided.low) > max(s.total, s.full)/agentsPerLink {
 		c.Advise(warning.Markf(warning.Speed, s.spec.Name,
-			"swarm.Dividing does not pay for swarm %s, whose agents migrate and leave a trail of empty blocks that "+
-				"makes each step slower: remove Spec.Blocks in a new run, whose results then differ as with "+
-				"another seed", s.spec.Name))
+			"the blocks of swarm %s divide in a long chain. If its agents migrate, swarm.Dividing does not pay, "+
+				"since they leave empty blocks behind that make each step slower: remove Spec.Blocks in a new run, "+
+				"whose results then differ as with another seed", s.spec.Name))
 	}
 }
 
@@ -221,9 +221,13 @@ func (s *Swarm[S]) followNews(c *sim.Context, t *Turn[S]) {
 func (s *Swarm[S]) forward(c *sim.Context, root *richBlock[S], l letter[Agent[S]]) {
 	t := s.borrow(c, root.state())
 	defer s.release(t)
+	var parts route
 	for i := range l.Items {
 		a := &l.Items[i]
-		t.parcels.addForEach(t.partsIn(c, around(a.Position, s.layout.reach)), l.From, a)
+		if !parts.from.contains(&a.Position) {
+			t.routeToParts(c, &parts, a.Position)
+		}
+		t.parcels.addForEach(parts.to, l.From, a)
 	}
 	t.parcels.send(func(to sim.EntityID, agents []Agent[S]) {
 		s.events.parcel.Send(c, to, l.Due.Sub(c.Now()), agents)

@@ -79,7 +79,7 @@ func TestARunSaysThatDivisionDoesNotPayForAHerdThatMigrates(t *testing.T) {
 		speed     float64
 		steps     int64
 		isAdvised bool
-	}{{80, 200, true}, {80, 20, false}, {0, 200, false}} {
+	}{{80, 200, true}, {80, 8, false}, {0, 200, false}} {
 		gather := func(t *turn, a *agent) { a.Position = sim.Vec{X: t.Rand().Uniform(0, 60), Y: t.Rand().Uniform(0, 9)} }
 		herd := dots(250, gather, func(_ *turn, a *agent) { a.Position.X += c.speed })
 		herd.Blocks = swarm.Dividing

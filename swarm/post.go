@@ -17,6 +17,7 @@ func (s *Swarm[S]) dispatch(c *sim.Context, t *Turn[S]) {
 	}
 	self, reach := c.Self(), s.layout.reach
 	inner, nearby := t.owned.grown(-reach), t.nearby()
+	var far route
 	for _, list := range [][]Agent[S]{t.next, t.born} {
 		for i := range list {
 			a := &list[i]
@@ -31,7 +32,10 @@ func (s *Swarm[S]) dispatch(c *sim.Context, t *Turn[S]) {
 				t.parcels.addForEach(receivers, self, a)
 			default:
 				s.wrap(a)
-				t.forwards.addForEach(t.rootsWithin(a.Position, reach), 0, a)
+				if !far.from.contains(&a.Position) {
+					t.routeToRoots(&far, a.Position)
+				}
+				t.forwards.addForEach(far.to, 0, a)
 			}
 		}
 	}
@@ -49,6 +53,35 @@ func (s *Swarm[S]) dispatch(c *sim.Context, t *Turn[S]) {
 	t.block.Started = true
 	s.finish(c, t)
 }
+
+// route holds the receivers of an agent that has gone far. The agents of a herd go to the same place,
+// so the route is kept for the next one.
+type route struct {
+	to []sim.EntityID
+	// from holds further positions with the same receivers. It may be empty.
+	from box
+}
+
+// routeToRoots makes a route lead to the roots that own or see a wrapped position.
+func (t *Turn[S]) routeToRoots(r *route, at sim.Vec) {
+	s := t.swarm
+	*r = route{to: append(r.to[:0], t.rootsWithin(at, s.layout.reach)...)}
+	if len(r.to) == 1 {
+		r.from = s.layout.unseenIn(s.layout.box(int(r.to[0] - s.first)))
+	}
+}
+
+// routeToParts makes a route lead to the parts of a root that own or see a wrapped position.
+func (t *Turn[S]) routeToParts(c *sim.Context, r *route, at sim.Vec) {
+	l := &t.swarm.layout
+	*r = route{to: t.partsIn(c, around(at, l.reach))}
+	if owned, ok := t.trail.lastPart(t.extra.Division.Tree); ok && len(r.to) == 1 {
+		r.from = l.unseenIn(owned.clipped(l.box(t.swarm.numberOf(c))))
+	}
+}
+
+// unseenIn returns the positions in a block that are surely out of the reach of all others.
+func (l *layout) unseenIn(owned box) box { return owned.grown(-l.reach - l.slack) }
 
 // rootsWithin returns the blocks of the layout that are within a distance of a wrapped position.
 func (t *Turn[S]) rootsWithin(at sim.Vec, distance float64) []sim.EntityID {
@@ -80,6 +113,8 @@ type post[T any] struct {
 	bags      [][]T
 	// places holds the index of each receiver.
 	places map[sim.EntityID]int
+	// last is the index that was used last, which saves looking it up again.
+	last int
 }
 
 // addForEach adds an item for all receivers but one.
@@ -88,15 +123,18 @@ func (p *post[T]) addForEach(receivers []sim.EntityID, except sim.EntityID, item
 		if to == except {
 			continue
 		}
-		i, isKnown := p.places[to]
-		if !isKnown {
-			i = p.newBag(to)
+		if p.last >= len(p.receivers) || p.receivers[p.last] != to {
+			p.last = p.placeOf(to)
 		}
-		p.bags[i] = append(p.bags[i], *item)
+		p.bags[p.last] = append(p.bags[p.last], *item)
 	}
 }
 
-func (p *post[T]) newBag(to sim.EntityID) int {
+// placeOf returns the index of a receiver, and gives a new one an empty bag.
+func (p *post[T]) placeOf(to sim.EntityID) int {
+	if i, isKnown := p.places[to]; isKnown {
+		return i
+	}
 	if p.places == nil {
 		p.places = map[sim.EntityID]int{}
 	}

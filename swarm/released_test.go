@@ -58,3 +58,26 @@ func TestSwarmsOfARelease(t *testing.T) {
 		}
 	}
 }
+
+// A herd walks over the borders of roots and the seams of the torus, while a few strays jump. The
+// digests are those of release fb6b626.
+func TestHerdsOfARelease(t *testing.T) {
+	start := func(t *turn, a *agent) { a.Position = sim.Vec{X: t.Rand().Uniform(0, 50), Y: t.Rand().Uniform(0, 30)} }
+	for speed, digest := range map[float64]uint64{3: 0xc31568e51581a730, 61: 0x1b4f47d964baa67b} {
+		herd := dots(5000, start, func(t *turn, a *agent) {
+			a.State += float64(t.CountNear())
+			a.Position = a.Position.Plus(sim.Vec{X: -speed, Y: speed / 3})
+			if a.ID()%500 == 0 {
+				a.Position = a.Position.Plus(t.Rand().Direction().Times(300))
+			}
+		})
+		herd.Blocks = swarm.Dividing
+		_, out, err := run(t, torus(), 20, node.Options{}, herd)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if out.Digest != digest {
+			t.Errorf("a speed of %g: got the digest %#x with %d blocks", speed, out.Digest, out.Entities)
+		}
+	}
+}

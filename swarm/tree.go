@@ -117,6 +117,15 @@ func (path *trail) lowestOver(t tree, area *box) int32 {
 	return p[len(p)-1].node
 }
 
+// lastPart returns the box of the node at which the last search has ended, if that is a part.
+func (path trail) lastPart(t tree) (owned box, ok bool) {
+	if len(path) == 0 {
+		return owned, false
+	}
+	last := &path[len(path)-1]
+	return last.box, t[last.node].Below == 0
+}
+
 // appendParts appends the blocks under node i that overlap an area.
 func (t tree) appendParts(list []sim.EntityID, i int32, area *box) []sim.EntityID {
 	low, high := coordinates(area.low), coordinates(area.high)
