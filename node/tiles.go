@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"math/bits"
+	"slices"
 	"unsafe"
 
 	"github.com/simnode/simnode/fp"
@@ -172,13 +173,27 @@ func (r *region) Patch(p sim.Patch) {
 		return
 	}
 	holders := r.world.holdersOf(p.Tile)
-	p.Shared = slotSet(holders).len() > 1
+	local := 0
+	for i := range r.world.regions {
+		if holders.has(i) && r.world.isLocal(i) {
+			local++
+		}
+	}
+	p.Shared = local > 1 // for other members, see hasUnsealedPatches
 	for i := range r.world.regions {
 		if holders.has(i) {
 			list := r.writesTo(i, p.Visible)
 			list.patches = append(list.patches, p)
 		}
 	}
+}
+
+// hasUnsealedPatches reports whether patches for other members still wait for the end of the time
+// slice. Until they have been encoded, no tile may take their words over.
+func (r *region) hasUnsealedPatches() bool {
+	return slices.ContainsFunc(r.out.receivers, func(region int) bool {
+		return !r.world.isLocal(region) && len(r.out.byRegion[region].writes.patches) > 0
+	})
 }
 
 // writesTo returns the list for a patch to a region, which may be r itself.

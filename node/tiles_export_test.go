@@ -23,6 +23,6 @@ func PackWrites(patches []sim.Patch, changes []sim.Change) []byte {
 func UnpackWrites(p *sim.Program, data []byte) ([]sim.Patch, []sim.Change, error) {
 	var w writes
 	d := newReader(data)
-	d.packedWrites(p, anyTile, &w)
+	d.packedWrites(p, anyTile, nil, &w)
 	return w.patches, w.changes, d.done()
 }

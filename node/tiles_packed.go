@@ -2,7 +2,6 @@ package node
 
 import (
 	"math"
-	"slices"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -41,10 +40,19 @@ func (w *writes) appendPacked(dst []byte) []byte {
 	return dst
 }
 
+// packedSize returns a number of bytes that appendPacked seldom exceeds.
+func (w *writes) packedSize() int {
+	size := 2*4 + changeSize*len(w.changes)
+	for i := range w.patches {
+		size += patchSize + 4 + 8*len(w.patches[i].Words)
+	}
+	return size
+}
+
 // packedWrites is reader.writes for what appendPacked wrote.
-func (d *reader) packedWrites(p *sim.Program, held func(tile uint32) bool, w *writes) {
+func (d *reader) packedWrites(p *sim.Program, held func(tile uint32) bool, memory *tileMemory, w *writes) {
 	for range d.count(patchSize) {
-		patch := d.patchHead(p, held)
+		patch := d.patchHead(p, held, memory)
 		if d.runs(patch.Words); d.Err() != nil {
 			return
 		}
@@ -117,7 +125,6 @@ func (d *reader) change(ch *sim.Change) {
 // appendRuns appends words as runs. A run has the number of its different words, the number of
 // further copies of the last of those, and the different words.
 func appendRuns(dst []byte, words []uint64) []byte {
-	dst = slices.Grow(dst, 4+8*len(words))
 	for len(words) > 0 {
 		most := min(len(words), math.MaxUint16)
 		different := 1

@@ -3,8 +3,10 @@ package node
 import (
 	"container/heap"
 	"slices"
+	"sync"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/prefetch"
 	"github.com/simnode/simnode/sim"
 )
@@ -183,7 +185,40 @@ func (r *region) apply(t sim.Time, patches []sim.Patch, changes []sim.Change) {
 			r.TouchTile(changes[i].Tile)
 		}
 	}
+	if len(patches) > 0 && r.hasUnsealedPatches() {
+		for i := range patches {
+			patches[i].Shared = true
+		}
+	}
 	r.ctx.Apply(t, patches, changes)
+	for i := range patches {
+		if !patches[i].Shared {
+			r.world.tileMemory.give(patches[i].Words)
+		}
+	}
+}
+
+// tileMemory recycles the values of fields' tiles: a patch from another member takes memory, and
+// the tile that it replaces gives its own back. It is safe for concurrent use.
+type tileMemory struct{ pool sync.Pool }
+
+// tileWords is the memory of such values.
+type tileWords [declared.FieldTileWords]uint64
+
+// take returns n words, which need not be 0.
+func (m *tileMemory) take(n int) []uint64 {
+	if m != nil && n == declared.FieldTileWords {
+		if words, ok := m.pool.Get().(*tileWords); ok {
+			return words[:]
+		}
+	}
+	return make([]uint64, n)
+}
+
+func (m *tileMemory) give(words []uint64) {
+	if len(words) == declared.FieldTileWords {
+		m.pool.Put((*tileWords)(words))
+	}
 }
 
 // ownWrites returns the pending writes to the region's own tiles, for a capture or other regions.

@@ -2,6 +2,7 @@ package node
 
 import (
 	"slices"
+	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/sim"
@@ -41,8 +42,8 @@ func appendPatchHead(dst []byte, p *sim.Patch) []byte {
 	return le.AppendUint32(le.AppendUint64(dst, uint64(p.Visible)), tile)
 }
 
-// patchHead decodes a patch without its words, and makes room for those.
-func (d *reader) patchHead(p *sim.Program, held func(tile uint32) bool) sim.Patch {
+// patchHead decodes a patch without its words, and makes room for those. memory may be nil.
+func (d *reader) patchHead(p *sim.Program, held func(tile uint32) bool, memory *tileMemory) sim.Patch {
 	patch := sim.Patch{Visible: d.time(), Tile: d.Uint32()}
 	isList := patch.Tile&addListBit != 0
 	patch.Tile &^= addListBit
@@ -53,32 +54,30 @@ func (d *reader) patchHead(p *sim.Program, held func(tile uint32) bool) sim.Patc
 	case isList:
 		patch.Words = make([]uint64, declared.AddListWords)
 	default:
-		patch.Words = make([]uint64, p.Tiles[patch.Tile].PatchWords)
+		patch.Words = memory.take(p.Tiles[patch.Tile].PatchWords)
 	}
 	return patch
 }
 
 func appendWords(dst []byte, words []uint64) []byte {
-	dst = slices.Grow(dst, 8*len(words))
-	for _, word := range words {
-		dst = le.AppendUint64(dst, word)
-	}
-	return dst
+	return append(dst, bytesOfWords(words)...)
+}
+
+// bytesOfWords returns the memory of words, which is their encoding on the machines that simnode runs on.
+func bytesOfWords(words []uint64) []byte {
+	return unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(words))), 8*len(words))
 }
 
 // words fills a list with what appendWords wrote.
 func (d *reader) words(list []uint64) {
-	data := d.Bytes(8 * len(list))
-	for i := range len(data) / 8 {
-		list[i] = le.Uint64(data[8*i:])
-	}
+	copy(bytesOfWords(list), d.Bytes(8*len(list)))
 }
 
 // writes decodes writes to the tiles of p, and appends them to w. held reports whether the receiver
 // may be sent a tile.
 func (d *reader) writes(p *sim.Program, held func(tile uint32) bool, w *writes) {
 	for range d.count(patchSize) {
-		patch := d.patchHead(p, held)
+		patch := d.patchHead(p, held, nil)
 		if d.words(patch.Words); d.Err() != nil {
 			return
 		}

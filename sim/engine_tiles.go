@@ -123,7 +123,7 @@ type Patch struct {
 	// Words may still change until Context.Seal.
 	Words []uint64
 	// Shared is set by the engine if it keeps Words anywhere else. Otherwise the tile may take them
-	// over.
+	// over. A field's tile then leaves in Words the memory that it no longer needs, or nil.
 	Shared bool
 }
 

@@ -29,8 +29,11 @@ type addList struct {
 	values [listedAdds]float64
 }
 
-// The engine knows the size of a list, so this must compile.
-var _ [declared.AddListWords * 8]byte = [unsafe.Sizeof(addList{})]byte{}
+// The engine knows the sizes of a list and of a tile, so these must compile.
+var (
+	_ [declared.AddListWords * 8]byte = [unsafe.Sizeof(addList{})]byte{}
+	_ [declared.FieldTileWords]byte   = [tileCells]byte{}
+)
 
 // adding is what a handler has added to a tile.
 type adding struct {

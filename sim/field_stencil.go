@@ -338,8 +338,10 @@ func (f *CellField) patch(s *shared, state unsafe.Pointer, p *Patch) {
 		copy(t.Values, values)
 	} else {
 		// A region keeps no more memory than its own stencils have asked for.
+		p.Words = sliceAs[uint64](t.Values)
 		if len(s.spare) < s.made {
 			s.spare = append(s.spare, t.Values)
+			p.Words = nil
 		}
 		t.Values = values
 	}

@@ -4,6 +4,10 @@ package declared
 // other patch has that length.
 const AddListWords = 127
 
+// FieldTileWords is the length of a patch that replaces the values of a tile of a field. No other
+// patch has that length.
+const FieldTileWords = 4096
+
 // Overdraft is the warning that additions have taken a cell of a field below 0.
 type Overdraft struct {
 	Time int64
