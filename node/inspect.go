@@ -62,7 +62,7 @@ func (d *reader) content(p *sim.Program) Content {
 		d.publication(kindsOf(p))
 	}
 	if len(p.Tiles) > 0 {
-		d.packedWrites(p, anyTile, new(writes))
+		d.packedWrites(p, anyTile, nil, new(writes))
 	}
 	return c
 }

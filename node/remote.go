@@ -62,6 +62,14 @@ func (p *piece) open() *piece {
 	return p
 }
 
+// reserve makes room for n more bytes.
+func (p *piece) reserve(n int, memory Memory) {
+	if old := p.data; cap(old)-len(old) < n {
+		p.data = append(memory.Take(len(old)+max(n, len(old))), old...)
+		memory.Give(old)
+	}
+}
+
 func appendSegment(dst []byte, from, to int, o *outbox) []byte {
 	dst = append(dst, segmentEvents)
 	dst = le.AppendUint16(dst, uint16(from))
@@ -241,7 +249,7 @@ func (w *world) readBatch(d *reader, a *arrival, to recipient) {
 		if o == nil {
 			o = to.inboxOf(a.to)
 		}
-		d.packedWrites(w.prog, w.heldBy(a.to), &o.writes)
+		d.packedWrites(w.prog, w.heldBy(a.to), &w.tileMemory, &o.writes)
 		a.published = a.published || o.writes.len() > 0
 	}
 	if w.checksPromises && d.Err() == nil {

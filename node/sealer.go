@@ -43,6 +43,7 @@ func (s *sealer) seal(out *outboxes) {
 		p.leastEvent = min(p.leastEvent, o.least)
 		p.data = appendSegment(p.data, s.region, j, o)
 		if len(w.prog.Tiles) > 0 {
+			p.reserve(o.writes.packedSize(), w.members.memory)
 			p.data = o.writes.appendPacked(p.data)
 		}
 		o.reset()
