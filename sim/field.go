@@ -91,13 +91,21 @@ func (f *CellField) Fill(value func(cell Cell) float64) {
 func (f *CellField) fill(value func(cell Cell3) float64) {
 	for z := range f.box.Depth {
 		for y := range f.Height {
-			for x := range f.Width {
-				at, v := f.spotOf(Cell3{x, y, z}), value(Cell3{x, y, z})
-				(*fieldTile)(f.b.initial(at.tile)).Values[at.i] = v
-				if v < 0 {
-					f.maySink = true
-				}
+			for x := 0; x < f.Width; x += f.side() {
+				f.fillRow(Cell3{x, y, z}, value)
 			}
+		}
+	}
+}
+
+// fillRow fills one row of a tile, given its first cell.
+func (f *CellField) fillRow(first Cell3, value func(cell Cell3) float64) {
+	at := f.spotOf(first)
+	row := (*fieldTile)(f.b.initial(at.tile)).Values[at.i:][:min(f.side(), f.Width-first.X)]
+	for i := range row {
+		row[i] = value(Cell3{first.X + i, first.Y, first.Z})
+		if row[i] < 0 {
+			f.maySink = true
 		}
 	}
 }
