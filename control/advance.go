@@ -92,7 +92,10 @@ func (r *run) setStatus(m *member, status Asides) {
 		r.backlogs++
 	}
 	r.handled += status.Events - m.status.Events
-	m.status, r.hop = status, max(r.hop, status.Hop)
+	m.status = status
+	if status.Hop > r.hop {
+		r.hop, r.hopCause = status.Hop, status.Rollback
+	}
 	r.inexact = r.inexact || status.Deferred.Inexact
 }
 
@@ -343,7 +346,7 @@ func (c *conductor) maybeSendFloor(floor sim.Time) {
 	if floor <= r.floorSent || (c.clock.now-r.floorSentAt < c.floorEvery() && floor < r.fence()) {
 		return
 	}
-	if c.clock.now-r.releasedAt >= ReportEvery(len(r.members)) { // each member answers with a report
+	if c.clock.now-r.releasedAt >= releaseEvery(len(r.members)) {
 		c.release(floor)
 	}
 	c.sendFloor(floor)

@@ -42,13 +42,13 @@ func drawMessage(t *rapid.T) Message {
 	asides := func() Asides {
 		a := Asides{StopAsked: flag(), Backlog: flag(), Observed: number(), Events: number()}
 		if flag() {
-			a.Counters = []loadbalance.Counters{{Busy: time.Duration(moment()), Events: number(), Entities: 3, Ghosts: 4}}
+			a.Counters = []loadbalance.Counters{{Busy: time.Duration(moment()), Events: number(), Entities: 3, Duty: 7, Ghosts: 4}}
 		}
 		if flag() {
 			a.Failure = &Failure{moment(), number(), number(), text()}
 		}
 		if flag() {
-			a.Hop = 1 + float64(number())
+			a.Hop, a.Rollback = 1+float64(number()), "a jump"
 		}
 		if flag() {
 			a.Window = sim.Duration(moment())

@@ -63,6 +63,12 @@ func (w *world) findNeighbourhood(ctx context.Context, lookaheads int) neighbour
 	if !m.suitPromises(adjoin) {
 		return n
 	}
+	if isGuessed && w.declared.Hub != nil {
+		if !choice.SuitsHub(m.n) || w.regions > mostNearRegions {
+			return n
+		}
+		w.adjoinHub(adjoin)
+	}
 	var near []int
 	for region, owner := range m.owner {
 		if adjoin[m.me].has(owner) {
@@ -109,6 +115,17 @@ func (w *world) adjoiningMembers(ctx context.Context, width sim.Duration) (adjoi
 	return adjoin, isGuessed
 }
 
+// adjoinHub makes the member that has the position of the hub a neighbour of all. It asks the map,
+// which all members share, since the directory follows a new map only at the end of the cut.
+func (w *world) adjoinHub(adjoin []regionSet) {
+	at := w.declared.Hub
+	hub := w.members.owner[w.placement.Map.Region(sim.Vec{X: at[0], Y: at[1], Z: at[2]})]
+	for member := range adjoin {
+		adjoin[member].add(hub)
+		adjoin[hub].add(member)
+	}
+}
+
 // suitPromises reports whether all members have few enough neighbours, with few enough regions.
 func (m *members) suitPromises(adjoin []regionSet) bool {
 	owned := make([]int, m.n)
@@ -143,6 +160,6 @@ type strangers struct {
 func (r *region) needNeighbour(region int, t sim.Time) {
 	m := r.world.members
 	if s := m.strangers; s != nil && !s.near.has(m.owner[region]) && t.Sub(r.now) < s.width {
-		r.guessedWrong("affects another", "in a region that does not adjoin its own")
+		r.guessedWrong("affects a distant entity, against the hint ExpectNearbySends")
 	}
 }

@@ -193,6 +193,9 @@ func (m *randomModel) setUp(b *sim.Builder) (err error) {
 	if p.Seed%3 > 0 { // the hints are often wrong
 		b.ExpectNearbySends(p.Limits.Range)
 	}
+	if p.Seed%2 == 0 {
+		b.ExpectHub(sim.Vec{})
+	}
 	if m.declare(b); p.Layers != nil {
 		m.declareLayers(b)
 	}
@@ -288,6 +291,13 @@ func (m *randomModel) declareRich(b *sim.Builder, i int) {
 func declareRichAs[S any](m *randomModel, b *sim.Builder, i int, template S, parts func(*S) (*rich, *tally)) {
 	richOf := func(s *S) *rich { r, _ := parts(s); return r }
 	k := sim.DefineKind[S](b, fmt.Sprint("rich", i), "")
+	if m.Seed%2 == 0 {
+		sim.Project(k, func(s *S) core {
+			shown := richOf(s).Core
+			shown.fold(uint64(len(richOf(s).List)))
+			return shown
+		})
+	}
 	resource := sim.DefineResource(b, k, sim.ResourceSpec[S, uint32]{
 		Name: fmt.Sprint("desk", i), Labels: []string{"desk"}, Servers: []int{1 + i%2},
 		Queue: func(s *S) *sim.Queue[uint32] { return &richOf(s).Line },

@@ -22,14 +22,29 @@ func (r Row) ruleVersion() ruleset.Version {
 }
 
 // Following returns the sweep that continues from a successful stored row: s under the row's rule
-// version if s could not use the row otherwise, or else s itself.
+// version if s could not use the row otherwise, or else s with the row's kind of sums.
 func (s *Sweep) Following(ctx context.Context, row Row) *Sweep {
-	kept := s
-	if s.mustFollow(row) {
-		kept = cmp.Or(s.withRules(row.ruleVersion()), s)
-	}
+	kept := cmp.Or(s.withRules(s.rulesAfter(row)), s)
 	kept.warnOfRules(ctx)
 	return kept
+}
+
+// rulesAfter returns the rule version with which the sweep continues from a successful stored row.
+func (s *Sweep) rulesAfter(row Row) ruleset.Version {
+	if s.mustFollow(row) {
+		return row.ruleVersion()
+	}
+	return s.rulesWithSumsOf(row)
+}
+
+// rulesWithSumsOf returns the sweep's rule version, or the last one without exact sums if the row
+// lacks those. They correct nothing, so a sweep that began without them ends without them.
+func (s *Sweep) rulesWithSumsOf(row Row) ruleset.Version {
+	own := ruleset.At(s.Spec.Rules).Version()
+	if row.ruleVersion() < ruleset.ExactSums {
+		return min(own, ruleset.ExactSums-1)
+	}
+	return own
 }
 
 // mustFollow reports whether other rules than the row's would be refused: because the model lists
@@ -49,20 +64,36 @@ func (s *Sweep) withRules(v ruleset.Version) *Sweep {
 }
 
 // withStoredRules returns s under the rule version of the rows in a store, if its own version would
-// refuse them or give the sweep another id. Otherwise it returns nil.
+// refuse them, sum in another way or give the sweep another id. Otherwise it returns nil.
 func (s *Sweep) withStoredRules(ctx context.Context, store *outputStore) *Sweep {
 	rows := store.newestRules(ctx)
 	for _, id := range slices.Sorted(maps.Keys(rows)) {
-		refused := id == s.id && s.mustFollow(rows[id])
-		if store.hasRows(s.id) && !refused {
+		rules := rows[id].ruleVersion()
+		if id == s.id {
+			rules = s.rulesAfter(rows[id])
+		} else if store.hasRows(s.id) {
 			continue
 		}
-		if was := s.withRules(rows[id].ruleVersion()); was != nil && was.id == id {
+		if was := s.withRules(rules); was != nil && was.id == id {
 			was.warnOfRules(ctx)
 			return was
 		}
 	}
 	return nil
+}
+
+// withStoredSums returns s, but without exact sums if its rows in a store lack them.
+func (s *Sweep) withStoredSums(ctx context.Context, store *outputStore) *Sweep {
+	row, isStored := store.newestRules(ctx)[s.id]
+	if !isStored {
+		return s
+	}
+	was := s.withRules(s.rulesWithSumsOf(row))
+	if was == nil {
+		return s
+	}
+	was.setID(s.id)
+	return was
 }
 
 // warnOfRules adds the warning about the corrections that the sweep's rule version lacks. Only a

@@ -36,9 +36,15 @@ func Parts() []platform.Part {
 	for i := range parts {
 		parts[i].AllowSpeculation = true
 		parts[i].Reusable = true
+		parts[i].SkipsEach = !callsEach(parts[i].Name)
 		parts[i].Sends = sendsOf(parts[i].Name)
 	}
 	return parts
+}
+
+// callsEach reports whether a built-in part reads the final states of its platforms, for warnings.
+func callsEach(name string) bool {
+	return slices.Contains([]string{"resource", "dispatcher", "buffer", "tool"}, name)
 }
 
 // sendsOf returns About.Sends of a built-in part or service.
@@ -46,7 +52,7 @@ func sendsOf(name string) platform.Sends {
 	switch name {
 	case "mover", "drifter", "orbiter", "passes", "sensor", "tracker", "kalman", "jammer", "machine", "store", "grid", "steady":
 		return platform.SendsNothing
-	case "radio", "heartbeat", "monitor":
+	case "radio", "heartbeat", "monitor", "roads":
 		return platform.SendsInSight
 	case "failure": // it sends nothing, but a failed emitter publishes, so no platform only watches
 		return platform.SendsInSight

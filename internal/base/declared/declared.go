@@ -50,9 +50,11 @@ type Program struct {
 	WatchingIsHint bool
 	// NearbySends is the distance within which sends are expected to stay, in metres, or nil.
 	NearbySends *float64
-	Seats       []Seats
-	Blocks      []Blocks
-	Expected    Expected
+	// Hub is the position whose entities are exempt from NearbySends, or nil.
+	Hub      *[3]float64
+	Seats    []Seats
+	Blocks   []Blocks
+	Expected Expected
 	// AddSums adds one patch of a total to another, given their words. It is nil without totals.
 	AddSums func(into, from []uint64)
 	// OnOverdraft makes a bound *sim.Context pass to warn each overdraft that is its first so far.
@@ -69,8 +71,12 @@ type Program struct {
 	Stretch stretch.Declared
 	// Paging is the file of the states without pointers, or nil if the run does not page.
 	Paging *paging.File
-	// Unpaged returns a copy of a *sim.KindInfo whose new stores are on the heap.
-	Unpaged func(kind uint16) any
+
+	// Project holds the function of sim.Project for each kind, or nil.
+	Project []func(state unsafe.Pointer) unsafe.Pointer
+	// Sent returns a *sim.KindInfo for the final states of a kind as members send them. Its new
+	// stores are on the heap.
+	Sent func(kind uint16) any
 
 	Sides []Side
 	// Margins is the function that sim.Builder.Margins was given, which may be nil.

@@ -1,6 +1,10 @@
 package choice
 
-import "github.com/simnode/simnode/loadbalance"
+import (
+	"github.com/simnode/simnode/loadbalance"
+
+	"github.com/simnode/simnode/internal/sizing/duty"
+)
 
 // Dealing says when the entities of a run are dealt out to its regions.
 type Dealing uint8
@@ -22,6 +26,8 @@ type Freedom struct {
 	AlwaysPolls bool
 	// ChecksPromises makes each delivery assert that it breaks no promise, as it does in tests.
 	ChecksPromises bool
+	// Duty says whether the job makes room for coordinating and recording.
+	Duty duty.Rule
 }
 
 // FreedomFor returns the freedom of a job with a policy of load balancing, as a user writes it.
@@ -46,3 +52,7 @@ const (
 func SuitsPromises(neighbours, members int) bool {
 	return neighbours <= mostEqualNeighbours || (neighbours <= mostAdjoiningNeighbours && neighbours < members-1)
 }
+
+// SuitsHub reports whether promises are still faster than polls if a single member exchanges them
+// with all others.
+func SuitsHub(members int) bool { return members-1 <= mostAdjoiningNeighbours }
