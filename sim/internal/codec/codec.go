@@ -394,6 +394,13 @@ func (f *Field) loadVariable(p unsafe.Pointer, data []byte) ([]byte, error) {
 		copy(unsafe.Slice((*byte)(v.UnsafePointer()), size), data)
 		return data[size:], nil
 	}
+	if size := f.elem.FixedSize; size >= 0 {
+		first, stride := v.UnsafePointer(), f.elem.Type.Size()
+		for i := range n {
+			f.elem.Get(unsafe.Add(first, uintptr(i)*stride), data[i*size:])
+		}
+		return data[n*size:], nil
+	}
 	for i := range n {
 		if data, err = f.elem.Load(v.Index(i).Addr().UnsafePointer(), data); err != nil {
 			return nil, err
