@@ -17,6 +17,8 @@ type pasture struct {
 	calves int
 	// far is the distance at which the agents also read the field.
 	far float64
+	// declared is Limits.Range.
+	declared float64
 }
 
 const pastureTiles = 12 * 12
@@ -26,6 +28,7 @@ func (x pasture) program(t *testing.T) *sim.Program {
 	return steppedProgram(t, x.steps, func(b *sim.Builder) {
 		food := sim.DefineField(b, "food", "", sim.Lattice{Width: side, Height: side, Periodic: true})
 		food.Regrow(1, 3)
+		b.SetLimits(sim.Limits{Range: x.declared})
 		graze := func(t *swarm.Turn[float64], a *swarm.Agent[float64]) {
 			c := t.Context()
 			if a.ID() == 1 && c.Step() == 0 {
@@ -113,6 +116,14 @@ func TestAgentsThatReadFarCellsGetThemAfterARollback(t *testing.T) {
 		t.Fatalf("no member has missed a tile: %v", first.failure)
 	}
 	if out := x.cluster(t, 4, func(o *node.PartOptions) { o.Hop = first.hop }).run(); out.Digest != want.Digest {
+		t.Errorf("digest %x, not %x", out.Digest, want.Digest)
+	}
+}
+
+func TestAgentsGetTheCellsInTheDeclaredRangeWithoutARollback(t *testing.T) {
+	x := pasture{blocks: 9, steps: 2, far: 130, declared: 130}
+	want := mustRun(t, x.program(t), node.Options{})
+	if out := x.cluster(t, 16, func(*node.PartOptions) {}).run(); out.Digest != want.Digest {
 		t.Errorf("digest %x, not %x", out.Digest, want.Digest)
 	}
 }

@@ -55,9 +55,11 @@ type Tile struct {
 }
 
 // Surroundings returns the box from which an agent is expected to use the cells of a tile with a
-// place. An agent may move before it does, so the box has a margin of a quarter of the tile's side.
+// place. An agent may move before it does, so the box has a margin of a quarter of the tile's side,
+// and of Limits.Range.
 func (p *Program) Surroundings(t *Tile) declared.Box {
-	c, half := t.Centre, fp.Unfused(0.75*t.Side)
+	across := p.Space.Bounds.Max.Plus(p.Space.Bounds.Min.Times(-1)).Length()
+	c, half := t.Centre, fp.Unfused(0.75*t.Side)+min(p.Limits.Range, across)
 	bottom, top := p.Space.Bounds.Min.Z, p.Space.Bounds.Max.Z // a flat layer serves all heights
 	if f, isField := t.layer.(*CellField); isField && f.isDeep {
 		bottom, top = c.Z-half, c.Z+half
