@@ -182,6 +182,7 @@ func (s *Sampler) runPeriod(ctx context.Context, until sim.Time, bound func() si
 		Windows: float64(max(r.load.windows-windows, min(r.events-events, 1))), Entities: r.ents.len(), Probes: len(s.open),
 	}
 	p.Summed = s.sink.summed
+	p.Changes, p.Patches = s.engine.changes.take(), s.engine.patches.take()
 	p.Population = s.population()
 	for _, probe := range s.open {
 		p.StateBytes += float64(s.plain[probe.to.kind].store.Size()) / float64(p.Probes)

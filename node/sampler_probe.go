@@ -227,6 +227,8 @@ func (w *world) polledPhases() float64 {
 func (w *world) division(probes []probe, regions []uint16, l forecast.Layout) forecast.Division {
 	d := forecast.Division{Lookahead: w.apart, CutEvery: w.margins.CutEvery, PolledPhases: w.polledPhases()}
 	d.Adjoining, d.IsLocal = w.adjoiningNodes()
+	d.HasHub = d.IsLocal && w.declared.Hub != nil
+	d.Dims = w.prog.Space.Dims
 	nodeOf := func(region int) int { return region * l.Nodes / l.Regions }
 	inRegion, onNode := make([]float64, l.Regions), make([]float64, l.Nodes)
 	list, published := make(regionSet, (l.Regions+63)/64), 0.0

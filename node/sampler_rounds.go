@@ -32,6 +32,8 @@ type probingEngine struct {
 	// isProbe is set during a probe. effects is valid only while isProbe is set.
 	isProbe bool
 	effects probedEffects
+	// changes and patches count the writes of the current period, whether or not in a probe.
+	changes, patches writeCount
 }
 
 // noteEffects puts a probingEngine between the handlers and the region. No event may have run yet.
@@ -74,7 +76,13 @@ func (p *probingEngine) Spawn(kind uint16, at sim.Vec) (sim.EntityID, unsafe.Poi
 
 func (p *probingEngine) Change(ch *sim.Change) {
 	p.effects.final = true
+	p.changes.add(p.world.prog, ch.Tile, usualChangeSize)
 	p.region.Change(ch)
+}
+
+func (p *probingEngine) Patch(patch sim.Patch) {
+	p.patches.add(p.world.prog, patch.Tile, 8*len(patch.Words))
+	p.region.Patch(patch)
 }
 
 // roundEnds returns forecast.Division.RoundEnds. owner has the regions of the scenario's entities

@@ -15,6 +15,11 @@ const (
 	cutMessages = 4
 	// regionWeight is the cost of an empty region at a cut, expressed as a number of entities.
 	regionWeight = 16
+	// itemBytes is the size of writes that take as long as one Costs.Item.
+	itemBytes = 48
+	// tileOverlap is the number of tiles by which the part that a node holds exceeds its share, along
+	// each axis.
+	tileOverlap = 1.5
 )
 
 // Time is a breakdown of the computed wall time of a run, in seconds.
@@ -124,6 +129,7 @@ func (p *Period) time(l Layout, c choice.Costs, speculative bool) (t Time) {
 			t.Waiting = each(windows, c.SpeculativeExchange(l.Nodes))
 		}
 		t.Messages = each(fp.Unfused(events*d.RemoteEvents)+fp.Unfused(publications*d.RemoteGhosts), c.Item) / workers
+		t.Messages += each((p.Changes.sent(l.Nodes, d.Dims)+p.Patches.sent(l.Nodes, d.Dims))/itemBytes, c.Item) / workers
 		t.Cuts += each(cuts, cutMessages*c.OneWay()+time.Duration(cutMessages*l.Nodes)*c.Report)
 		shared, recording = p.recordingOnNodes(c)
 	}
@@ -142,6 +148,17 @@ func (p *Period) recordingOnNodes(c choice.Costs) (shared, serial float64) {
 	return shared, each(others, c.Item+c.Merge) + fp.Unfused(others*statistics)
 }
 
+// sent returns the bytes that go to other nodes. Each node's share of the tiles is taken to be a
+// square or a cube, so nearly all nodes hold each tile if there are few.
+func (w Writes) sent(nodes, dims int) float64 {
+	if w.Tiles == 0 || dims == 0 {
+		return 0
+	}
+	side := math.Pow(float64(w.Tiles)/float64(nodes), 1/float64(dims))
+	holders := min(math.Pow(1+tileOverlap/side, float64(dims)), float64(nodes))
+	return fp.Unfused(float64(w.Bytes) * (holders - 1))
+}
+
 // exchange returns how long conservative nodes lose in a window with so many events.
 func (d Division) exchange(nodes int, events float64, c choice.Costs) time.Duration {
 	partners := min(d.Adjoining, (5*nodes+7)/8) // in a small grid, no node is an inner one
@@ -157,7 +174,9 @@ func (d Division) exchange(nodes int, events float64, c choice.Costs) time.Durat
 	switch {
 	case d.PolledPhases > 0:
 		return time.Duration(d.PolledPhases * float64(c.Poll(nodes, partners)))
-	case choice.SuitsPromises(neighbours, nodes):
+	case d.HasHub && choice.SuitsHub(nodes):
+		return c.Promises(nodes - 1)
+	case !d.HasHub && choice.SuitsPromises(neighbours, nodes):
 		return c.Promises(neighbours)
 	}
 	return c.Poll(nodes, partners)

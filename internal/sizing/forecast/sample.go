@@ -47,6 +47,8 @@ type Period struct {
 	Rows uint64
 	// Summed counts the observations of counters and samples, which nodes sum for the recorder.
 	Summed uint64
+	// Changes and Patches describe the writes to the cells of grids and fields.
+	Changes, Patches Writes
 	// Windows is the number of lookaheads that start with an event. It is fractional if the period
 	// is shorter than a lookahead.
 	Windows float64
@@ -59,6 +61,14 @@ type Period struct {
 	StateBytes float64
 	// Divisions says how the work divides in each layout.
 	Divisions map[Layout]Division
+}
+
+// Writes describes some writes, each of which goes to all nodes that hold its tile.
+type Writes struct {
+	// Bytes is about their size in frames.
+	Bytes uint64
+	// Tiles counts the different tiles that they go to.
+	Tiles int
 }
 
 func (p *Period) seconds() float64 { return p.To.Sub(p.From).Seconds() }
@@ -74,8 +84,10 @@ type Division struct {
 	RemoteEvents float64
 	// Adjoining is the number of nodes that border on an inner one, or 0 if there are no borders.
 	Adjoining int
-	// IsLocal is set if a node need not wait for any others.
-	IsLocal bool
+	// IsLocal is set if a node need not wait for any others, and HasHub if one waits for all the same.
+	IsLocal, HasHub bool
+	// Dims is the number of dimensions of the space.
+	Dims int
 	// Announced is the share of the events that spawn an entity of which all nodes must hear.
 	Announced float64
 	// PolledPhases is the share of the phases after which nodes poll. It is 0 for a model without steps.
