@@ -52,6 +52,7 @@ func TestAnInternalPackageWithOneUserLivesUnderThatUser(t *testing.T) {
 		"internal/base/annex":         "released signatures have its path",
 		"internal/base/tier":          "most packages' tests use it",
 		"internal/rules/platformtest": "several packages' tests use it",
+		"internal/sizing/harness":     "several packages' tests use it",
 	}
 	checked := 0
 	for name, users := range usersOfPackages(t) {

@@ -45,7 +45,7 @@ type job struct {
 func runOnNodes(t *testing.T, request plan.Request, nodes int, a *alone) (m Measured, dir string) {
 	runtime.GC()
 	request.Spec.Nodes, request.Spec.Workers = nodes, 1
-	j := &job{models: request.Models, tariff: &a.tariff, dir: t.TempDir()}
+	j := &job{models: request.Models, tariff: &a.tariff, shared: plan.Member{Workers: 1}, dir: t.TempDir()}
 	mark := cputime.Now()
 	if err := j.pack(t.Context(), request, t.TempDir()); err != nil {
 		t.Fatal(err)
@@ -89,7 +89,7 @@ func (j *job) NewPart(started *control.Job, o node.PartOptions, pay harness.Pay)
 
 	ctx := context.Background()
 	member := j.shared
-	member.Job, member.Index, member.Workers = started, o.Me, 1
+	member.Job, member.Index = started, o.Me
 	p, err := plan.Unpacker{Tables: j.packed.TableStore()}.UnpackFor(member, j.packed.Bundle, j.models)
 	if err != nil {
 		return nil, err
