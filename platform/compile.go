@@ -66,6 +66,8 @@ type compiler struct {
 	redrawn map[script.Place]bool
 	// singleUse is set if a part or service in the scenario is not reusable.
 	singleUse bool
+	// keepsStates is set if a part or service in the scenario may read the final state of any platform.
+	keepsStates bool
 }
 
 // deferred holds the work that must wait for a later step, in the order of those steps.
@@ -147,7 +149,7 @@ func (c *compiler) compile() (*World, error) {
 	c.defineStep()
 	c.draw()
 	c.builder.Results(results)
-	c.world.projectUnread()
+	c.projectUnread()
 	c.builder.SetForkPlanner(c.forkPlanner())
 	if !c.singleUse {
 		c.builder.SetReusable()

@@ -25,8 +25,8 @@ type About struct {
 	// Reusable declares that nothing which the part makes when it is installed changes during a
 	// run. The runs of a sweep share one setup only if all parts and services declare that.
 	Reusable bool
-	// SkipsEach declares that the part never calls Slot.Each. If all parts of a template declare that,
-	// nodes need not send the final states of its platforms to the recorder.
+	// SkipsEach declares that the part reads no final states, by Slot.Each or from sim.Final. If all
+	// parts and services declare that, nodes need not send the states of platforms to the recorder.
 	SkipsEach bool
 	// Sends tells to whom the part sends events. Runs in several regions are faster if no part in the
 	// scenario sends anywhere. It is a hint, which changes no result.

@@ -125,8 +125,9 @@ func (t *template) presenceOf(state *core) presence {
 }
 
 // projectUnread leaves only their presence of the platforms whose states no result reads.
-func (w *World) projectUnread() {
-	for _, t := range w.templates {
+func (c *compiler) projectUnread() {
+	for _, t := range c.world.templates {
+		t.isReadAtEnd = t.isReadAtEnd || c.keepsStates
 		if !t.isReadAtEnd {
 			sim.Project(t.kind, t.presenceOf)
 		}

@@ -48,7 +48,7 @@ func TestOnlyTemplatesThatAPartMayReadKeepTheirFinalStates(t *testing.T) {
 		seen      int
 	}{
 		"a part that reads nothing": {true, func(*platform.Slot) {}, nil, 0},
-		"a part that does not say":  {false, count, []string{"post"}, 3},
+		"a part that does not say":  {false, count, []string{"walker", "post"}, 3},
 		"an outcome":                {true, outcome, []string{"post"}, 0},
 		"guests":                    {false, func(s *platform.Slot) { s.Guests("g", count) }, []string{"walker", "post"}, 9},
 	} {

@@ -311,7 +311,7 @@ func (s *Slot) runInstall() {
 		s.compiler.singleUse = true
 	}
 	if !s.part.SkipsEach {
-		s.template.isReadAtEnd = true
+		s.compiler.keepsStates = true
 	}
 	settings := s.readSettings()
 	for _, service := range s.namedServices() {

@@ -19,7 +19,6 @@ func (s *Slot) Guests(name string, install func(guest *Slot)) {
 				at:       s.at,
 				stage:    installed,
 			}
-			t.isReadAtEnd = t.isReadAtEnd || !s.part.SkipsEach
 			install(guest)
 			if guest.start != nil || guest.switched != nil {
 				t.guests = append(t.guests, guest)
