@@ -160,7 +160,8 @@ func (s *longSums) statistics(n int64) (sum, mean, variance float64) {
 
 // variance returns (n*squares - total^2) / (n * (n-1)).
 func (s *longSums) variance(n int64) float64 {
-	total, squares, count := s.total.integer(), s.squares.integer(), big.NewInt(n)
+	total, squares := s.total.integer(), s.squares.integer()
+	count := big.NewInt(n)
 	place := min(2*s.total.first, s.squares.first)
 	total.Mul(total, total).Lsh(total, 32*uint(2*s.total.first-place))
 	squares.Mul(squares, count).Lsh(squares, 32*uint(s.squares.first-place))

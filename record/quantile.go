@@ -122,7 +122,8 @@ func sortAround(values []float64, from, to int, needed []int) {
 		slices.Sort(values[from:to])
 		return
 	}
-	pivot, left, right := values[(from+to)/2], from, to-1
+	pivot := values[(from+to)/2]
+	left, right := from, to-1
 	for left <= right {
 		for values[left] < pivot {
 			left++
