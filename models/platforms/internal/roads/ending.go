@@ -1,6 +1,13 @@
 package roads
 
-import "github.com/simnode/simnode/sim"
+import (
+	"cmp"
+	"slices"
+
+	"github.com/simnode/simnode/internal/compat/ruleset"
+	"github.com/simnode/simnode/internal/geo/streets"
+	"github.com/simnode/simnode/sim"
+)
 
 // Ending stops a run without an end of its own once all traffic has arrived. An entity counts the
 // trips of the last iteration that have ended, and looks at the count just before each time at
@@ -100,9 +107,19 @@ func (e *Ending) addCounter(t *Traffic) {
 	sim.OnStart(kind, func(c *sim.Context, _ *tripCounter) {
 		check.ScheduleAt(c, e.planned-sim.Time(notice), sim.None{})
 	})
-	at := t.Network.Junctions[0].At
+	at := t.placeOfCounter()
 	e.counter = sim.Add(kind, at, tripCounter{})
 	t.builder.ExpectHub(at)
+}
+
+// placeOfCounter returns the corner of the network that is farthest from the first region. The
+// counter's node hears from all others, so it should have little traffic, and not be the recorder.
+func (t *Traffic) placeOfCounter() sim.Vec {
+	if t.Rules.Version() < ruleset.ExactSums { // where the checkpoints of such a run have it
+		return t.Network.Junctions[0].At
+	}
+	northEast := func(a, b streets.Junction) int { return cmp.Compare(a.At.X+a.At.Y, b.At.X+b.At.Y) }
+	return slices.MaxFunc(t.Network.Junctions, northEast).At
 }
 
 // countTrip reports that a trip of the last iteration has arrived, or has no route.
