@@ -45,8 +45,8 @@ func (s *Slot) Transmits(d sim.Duration) { s.compiler.limits.fastest.lower(d, s.
 // not see.
 func (s *Slot) SendsAnywhere() { s.compiler.limits.sends = SendsAnywhere }
 
-// SendsWithin widens SendsInSight: the part also sends to entities of the scenario that are at most so
-// many metres away. See sim.Builder.ExpectNearbySends.
+// SendsWithin widens SendsInSight: the part also sends to entities of the scenario that are at most
+// so many metres away. See sim.Builder.ExpectNearbySends.
 func (s *Slot) SendsWithin(metres float64) {
 	s.compiler.limits.nearby = max(s.compiler.limits.nearby, min(metres, anyDistance))
 }

@@ -20,8 +20,8 @@ type probe struct {
 // in a ring that does not include its origin.
 const longestRing = 2000
 
-// widestRing is the width in metres that gridlocks seldom exceed. A turn may end anywhere on its ring,
-// and tells its origin from there. So a wider ring may make a job roll back once.
+// widestRing is the width in metres that gridlocks seldom exceed. A turn may end anywhere on its
+// ring, and tells its origin from there. So a wider ring may make a job roll back once.
 const widestRing = 2000
 
 // probeIfDue sends a probe if the first vehicle of a link has waited for room long enough. It
