@@ -139,7 +139,8 @@ func (r *region) MissTile(tile uint32) {
 	w := r.world
 	t := &w.prog.Tiles[tile]
 	far := max(w.space.BoxDistance(t.Centre, w.placement.Map.Box(r.id)), w.tileReach(t))
-	reason := fmt.Sprintf("an entity uses %s %.3g m from its region at %v", w.prog.Kinds[t.Kind].Name, far, r.now)
+	reason := fmt.Sprintf("at %v, an entity uses %s %.3g m from its region, which a greater Limits.Range would allow for",
+		r.now, w.prog.Kinds[t.Kind].Name, far)
 	// Record the failure first, in case the model recovers the panic.
 	r.fail(&Failure{Time: r.now, Reason: reason, hop: wider(far)})
 	r.breach("%s", reason)

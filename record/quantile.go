@@ -3,6 +3,8 @@ package record
 import (
 	"math"
 	"slices"
+
+	"github.com/simnode/simnode/internal/base/partsort"
 )
 
 const (
@@ -105,40 +107,11 @@ func (q *quantiles) values() (out [6]float64) {
 		needed = append(needed, k, k+1)
 	}
 	sorted := slices.Clone(q.exact)
-	sortAround(sorted, 0, len(sorted), needed)
+	partsort.Around(sorted, needed...) // sorting all would be much of the work of a short run
 	for i, p := range ranks() {
 		out[i] = q.at(sorted, p)
 	}
 	return out
-}
-
-// sortAround sorts values[from:to] only so far that the needed indexes have their values (C. Hoare,
-// "Find", 1961). Sorting all would be much of the work of a short run.
-func sortAround(values []float64, from, to int, needed []int) {
-	if !slices.ContainsFunc(needed, func(k int) bool { return from <= k && k < to }) {
-		return
-	}
-	if to-from <= 12 {
-		slices.Sort(values[from:to])
-		return
-	}
-	pivot := values[(from+to)/2]
-	left, right := from, to-1
-	for left <= right {
-		for values[left] < pivot {
-			left++
-		}
-		for values[right] > pivot {
-			right--
-		}
-		if left <= right {
-			values[left], values[right] = values[right], values[left]
-			left++
-			right--
-		}
-	}
-	sortAround(values, from, right+1, needed)
-	sortAround(values, left, to, needed)
 }
 
 // at returns the quantile of probability p, by linear interpolation between two values.

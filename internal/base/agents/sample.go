@@ -1,5 +1,7 @@
 package agents
 
+import "github.com/simnode/simnode/internal/base/partsort"
+
 // Rank orders agents at random, by their IDs alone. No two IDs have the same rank, and only the ID
 // 0, which no agent has, has the rank 0. Stored runs rely on it, so it must never change.
 func Rank(id uint64) uint64 {
@@ -49,37 +51,9 @@ func (q *Quota) Add(ids ...uint64) {
 // Sample returns the sample for the agents so far. It is 0 unless they are more than Most.
 func (q *Quota) Sample() Sample {
 	if len(q.ranks) > q.Most {
-		placeNth(q.ranks, q.Most)
+		partsort.Around(q.ranks, q.Most)
 		q.bound = Sample(q.ranks[q.Most] - 1)
 		q.ranks = q.ranks[:q.Most]
 	}
 	return q.bound
-}
-
-// placeNth puts at index n what sorting would put there, and all smaller values before it (C. A. R.
-// Hoare, "Algorithm 65: find", 1961). Ranks are random, so any pivot will do.
-func placeNth(ranks []uint64, n int) {
-	for low, high := 0, len(ranks)-1; low < high; {
-		pivot := ranks[n]
-		i, j := low, high
-		for i <= j {
-			for ranks[i] < pivot {
-				i++
-			}
-			for ranks[j] > pivot {
-				j--
-			}
-			if i <= j {
-				ranks[i], ranks[j] = ranks[j], ranks[i]
-				i++
-				j--
-			}
-		}
-		if j < n {
-			low = i
-		}
-		if n < i {
-			high = j
-		}
-	}
 }

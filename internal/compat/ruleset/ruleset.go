@@ -51,7 +51,8 @@ const (
 	ParquetMetadata
 
 	// ExactSums adds the values of samples without rounding, whatever record.exact_sums says. Only
-	// last digits differ, so no run warns that it lacks this version.
+	// last digits differ, so no run warns that it lacks this version. It also moves the entity that
+	// counts the trips of roads, which changes no result.
 	ExactSums
 
 	// Latest is the version of new runs.
