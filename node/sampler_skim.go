@@ -17,6 +17,8 @@ import (
 const (
 	// skimPeriods is the number of periods that are spread over the rest of the run.
 	skimPeriods = 12
+	// catchUpEvents is the number of events between a gap and the next period.
+	catchUpEvents = 256
 	// leastProbes is the number of probes from which a type of event is judged.
 	leastProbes = 8
 	// usualGap is the share of the probes of an onlooker that must have the same interval.
@@ -102,6 +104,10 @@ func (s *Sampler) skim(ctx context.Context, intervals map[eventType]sim.Duration
 		}
 		began := time.Now()
 		if err := s.skip(ctx, intervals, until); err != nil {
+			return err
+		}
+		// The first queries catch up with all that was published in the gap, so they are not measured.
+		if err := s.stepper.run(min(until.Add(step/2), s.stepper.End()), s.r.events+catchUpEvents); err != nil {
 			return err
 		}
 		skipping, s.sample.End = time.Since(began), s.expectedEnd()

@@ -109,7 +109,11 @@ func (p *Period) time(l Layout, c choice.Costs, speculative bool) (t Time) {
 	if workers > 1 {
 		// The probes of an even load also seem uneven, by chance.
 		uneven := max(d.Busiest-busiest(float64(p.Probes), workers), 0) + c.Straggling/workers
-		t.Imbalance = fp.Unfused((min(busiest(events/windows, workers)+uneven, 1) - 1/workers) * handlers)
+		share := busiest(events/windows, workers)
+		if d.PolledPhases > 0 && l.Nodes > 1 {
+			share = min(share, p.shareOfTurns(workers))
+		}
+		t.Imbalance = fp.Unfused((min(share+uneven, 1) - 1/workers) * handlers)
 		t.Waiting = each(windows, meeting)
 	}
 	// One worker of a node has the lock at a time, while the others run time slices.
@@ -189,6 +193,16 @@ func each(n float64, cost time.Duration) float64 { return fp.Unfused(n * cost.Se
 // workers (Amdahl's law).
 func onWorkers(work, share float64, workers int) float64 {
 	return fp.Unfused(work * (1 - share + share/float64(workers)))
+}
+
+// shareOfTurns returns the share of the busiest worker in a model with steps. The same entities
+// take turns in each step, so nodes get equal numbers of them and leave nothing to chance.
+func (p *Period) shareOfTurns(workers float64) float64 {
+	turns := float64(max(p.Entities, 1))
+	if p.Holders > 0 {
+		turns = float64(p.Holders)
+	}
+	return math.Ceil(turns/workers) / turns
 }
 
 // slices returns the number of time slices: one for each region and window, if there is an event.
