@@ -505,6 +505,7 @@ func BenchmarkRoundTrip(b *testing.B) {
 						if kind == "TLS" {
 							o.TLS = ca.config(b, "", name)
 						}
+						m.Link.Memory = nil // the same message is sent again and again
 						m.Received = func(_, _ string, message []byte) {
 							if name == "a" {
 								back <- struct{}{}
@@ -544,6 +545,7 @@ func BenchmarkThroughput(b *testing.B) {
 						if kind == "TLS" {
 							o.TLS = ca.config(b, "", name)
 						}
+						m.Link.Memory = nil // the same message is sent again and again
 						m.Received = func(_, _ string, _ []byte) { got.Add(1) }
 					}
 				}
