@@ -153,5 +153,5 @@ func (p *Part) reportDue() bool {
 	if p.slowest() >= p.window.reportedAt.Add(p.window.stride) || p.npending > fullObservations/4 {
 		return true
 	}
-	return (p.workersStarted && time.Since(p.window.reported) > p.flushAfterInWindow()) || p.facesGap()
+	return (p.workersStarted && time.Since(p.window.reported) > p.reportInWindowEvery()) || p.facesGap()
 }
