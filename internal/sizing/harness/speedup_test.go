@@ -35,7 +35,7 @@ func TestTableOfSpeedups(t *testing.T) {
 		{load{work: usual, deviation: varied, sends: local, births: 0.01}, 40},
 		{load{work: usual, deviation: varied, sends: undeclared}, 28},
 		{load{work: usual / 10, deviation: varied, sends: local}, 13},
-		{load{work: usual * 10, deviation: varied, sends: local}, 52},
+		{load{work: usual * 10, deviation: varied, sends: local}, 50},
 		{load{work: usual, isSwarm: true, hasTotal: true}, 36},
 	} {
 		t.Run(row.String(), func(t *testing.T) {

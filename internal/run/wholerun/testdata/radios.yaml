@@ -1,0 +1,19 @@
+# The radios of docs/PERFORMANCE.md: walkers look 100 m far every second, and about every ten seconds
+# each greets those within that range.
+model: platforms
+end: 45 s
+space: {kind: plane, max: [31623 m, 31623 m]}
+messages: {hello: {}}
+templates:
+  walker:
+    vars: {heard: 0}
+    parts:
+      move: {is: mover, speed: 10 m/s}
+      eye: {is: sensor, range: 100 m, every: 1 s, first: "uniform(0 s, 1 s)"}
+      vhf: {is: radio, range: 100 m}
+    rules:
+      - {on: start, do: move.wander(everywhere)}
+      - {on: eye.detected, if: it.distance < 30 m, do: count(close)}
+      - {every: "uniform(1 ms, 20 s)", do: vhf.send(hello())}
+      - {on: vhf.hello, do: heard += 1}
+platforms: [{template: walker, count: 100000, in: everywhere}]
