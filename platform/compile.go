@@ -203,6 +203,7 @@ func (c *compiler) assemble() {
 	}
 	for _, t := range w.templates {
 		t.compileRules()
+		t.compileProcesses()
 	}
 	for i := 0; i < len(c.deferred.later); i++ {
 		c.deferred.later[i]()

@@ -99,7 +99,7 @@ func (t *template) mergedValues() (values analysis.Mapping) {
 		last := lastWritten(t.line, key)
 		var value analysis.Value
 		switch {
-		case !last.Exists() || key == "extends" || key == "doc" || key == "rules":
+		case !last.Exists() || slices.Contains([]string{"extends", "doc", "rules", "process"}, key):
 			continue
 		case key == "parts":
 			value = t.mergedParts()

@@ -134,18 +134,30 @@ func (r *references) trigger(t *template, node scenario.Node, s *signal) {
 	if r == nil || !node.IsText() {
 		return
 	}
-	part, event, hasPart := strings.Cut(node.Text(), ".")
+	part, _, _ := strings.Cut(node.Text(), ".")
+	r.event(t, node.Text(), s, startOf(node), behind(part+".", node))
+	if s == nil {
+		r.fault(source(node))
+	}
+}
+
+// event notes the words of an event's name, whose signal may be nil. afterDot is where the second
+// word starts, if there is one.
+func (r *references) event(t *template, name string, s *signal, start, afterDot analysis.Written) {
+	if r == nil {
+		return
+	}
+	part, event, hasPart := strings.Cut(name, ".")
 	if slot := t.slot(part); slot != nil && hasPart {
-		r.Use(startOf(node), slot.symbol())
-		r.partSignal(slot, behind(part+".", node), event, s)
+		r.Use(start, slot.symbol())
+		r.partSignal(slot, afterDot, event, s)
 	}
 	switch {
 	case s == nil:
-		r.fault(source(node))
 	case !hasPart:
-		r.Use(startOf(node), analysis.EventKind.Named(s.name))
+		r.Use(start, analysis.EventKind.Named(s.name))
 	case r.c.messages.named(event) != nil && s.layout.Name == event:
-		r.Use(behind(part+".", node), analysis.MessageKind.Named(event))
+		r.Use(afterDot, analysis.MessageKind.Named(event))
 	}
 }
 

@@ -225,8 +225,8 @@ func (s *scope) spawning(
 		return nil, nil, nil
 	}
 	s.compiler.spawns(s.template, t.handle)
-	if c.Name == "spawn" && s.compiler.currentRule.repeats() &&
-		s.compiler.scripts.Guard != script.Unreachable {
+	repeats := s.compiler.currentRule.repeats() || c.IsInWhile()
+	if c.Name == "spawn" && repeats && s.compiler.scripts.Guard != script.Unreachable {
 		t.spawnedOften = true
 	}
 	var stores []func(f *script.Frame, child *core)

@@ -85,7 +85,7 @@ func (c *compiler) drawPlaces() {
 }
 
 // details compiles the function of sim.DrawDetails. It has a group for the platform, and one for
-// each part.
+// each part and process.
 func (t *template) details() func(sim.EntityID, *core, sim.Time) []sim.DetailGroup {
 	var own []detail
 	for _, a := range t.ownAttributes() {
@@ -106,6 +106,9 @@ func (t *template) details() func(sim.EntityID, *core, sim.Time) []sim.DetailGro
 			groups = append(groups, sim.DetailGroup{Fields: t.ownFields(p, own)})
 			for i, s := range t.slots {
 				groups = append(groups, sim.DetailGroup{Name: s.name, Fields: s.fields(p, attributes[i])})
+			}
+			for _, pr := range t.processes {
+				groups = append(groups, pr.details(p))
 			}
 		})
 		return groups

@@ -33,9 +33,12 @@ func (s *Slot) CountAsMachine(m *Machine) {
 // remove themselves. It is for Slot.Later.
 func (s *Slot) Stays() bool { return !s.template.moves && !s.template.spawned && !s.template.removes }
 
-// DelaysRule reports whether a rule waits with after upon one of the part's signals. It is for
-// Slot.Later.
+// DelaysRule reports whether a rule waits with after upon one of the part's signals, or a process
+// waits for durations. It is for Slot.Later.
 func (s *Slot) DelaysRule() bool {
+	if slices.ContainsFunc(s.template.processes, (*process).hasDurations) {
+		return true
+	}
 	isOwn := func(sig *signal) bool { return slices.Contains(s.signals, sig) }
 	return slices.ContainsFunc(s.template.rules, func(r *rule) bool {
 		return r.delays != nil && slices.ContainsFunc(r.triggers, isOwn)

@@ -158,9 +158,14 @@ func (sym *symbols) isPlatform(name string) bool {
 
 var callPattern = regexp.MustCompile(`([\pL_][\pL\d_]*)\s*\(`)
 
-// scriptsOf returns the text of the rules of a definition, and of the functions that they may call.
+// scripts returns the texts of the definition's own rules and processes.
+func (d *definition) scripts() []string {
+	return slices.Concat(d.node.Get("rules").Words(), d.node.Get("process").Words())
+}
+
+// scriptsOf returns the text of the scripts of a definition, and of the functions that they may call.
 func (sym *symbols) scriptsOf(d *definition) string {
-	texts := d.node.Get("rules").Words()
+	texts := d.scripts()
 	added := map[string]bool{}
 	for i := 0; i < len(texts) && len(sym.bodies) > 0; i++ {
 		for _, g := range callPattern.FindAllStringSubmatch(texts[i], -1) {

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"unsafe"
 
-	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
@@ -153,55 +152,6 @@ func (r *rule) compileOn(t *template) {
 			s.listen(t, listener{ruleRank, fire})
 		}
 	}
-}
-
-// signal returns the signal that a node names, or nil after a problem.
-func (t *template) signal(node scenario.Node) *signal {
-	name := node.Text()
-	var names, ofPart, meant []string
-	part, _, _ := strings.Cut(name, ".")
-	slots := append([]*Slot{t.compiler.common}, t.slots...)
-	if t.outside != nil {
-		slots = append(slots, t.outside)
-	}
-	for _, s := range slots {
-		for _, sig := range s.signals {
-			full := strings.TrimPrefix(s.name+"."+sig.name, ".")
-			if full == name {
-				return sig
-			}
-			if sig.name == name {
-				meant = append(meant, full)
-			}
-			if s.name == part {
-				ofPart = append(ofPart, full)
-			} else if !sig.standard {
-				names = append(names, full)
-			}
-		}
-	}
-	if s := t.slot(part); (s != nil && s.mayLackNames()) || !node.IsText() || t.incomplete() {
-		return nil
-	}
-	if ofPart != nil {
-		names = ofPart
-	}
-	help := spelling.Help(name, "events", names)
-	if meant != nil {
-		help = fmt.Sprintf("did you mean %q?", meant[0])
-	}
-	if name == "end" {
-		help = "no rule runs at the end; the results section can use a gauge's last value and a site's longest_gap"
-	}
-	m := t.compiler.messages.named(strings.TrimPrefix(name, outsideName+"."))
-	if m != nil && part == outsideName {
-		help = fmt.Sprintf("add \"accepts: [%s]\" to it", m.Name)
-	}
-	for _, m := range t.world.messages {
-		m.heard = m.heard || strings.HasSuffix("."+name, "."+m.Name) // one problem is enough
-	}
-	node.Errorf(help, "%s has no event %q", t.name, name)
-	return nil
 }
 
 func (r *rule) compileTimer(t *template) {

@@ -41,11 +41,14 @@ type forkValue struct {
 	template *template
 	// caveats name what a change does not reach, although it takes effect.
 	caveats []string
+	// course is empty unless the value is a process. A fork must not change it.
+	course string
 }
 
 const (
 	keepsWaits = "waits in progress end as originally scheduled"
 	keepsSpent = "the rule does not run again where it has already run once"
+	keepsPast  = "a process that is under way does not repeat the lines that it has passed"
 	keepsStart = "platforms that started before the fork keep the old value, except in waits that are redrawn"
 )
 
@@ -124,6 +127,10 @@ func changeName(causes []string, path string) string {
 
 // planChange adds to a plan what the change of one value needs.
 func planChange(plan *sim.ForkPlan, name string, was, now forkValue) error {
+	if was.course != now.course {
+		return fmt.Errorf("a fork cannot change %s: the platforms in the checkpoint wait at the lines of the old "+
+			"process: keep its text and vary the params that it uses, or sweep from the start", name)
+	}
 	retimed := 0
 	for i := range min(len(was.waits), len(now.waits)) {
 		if adapt := now.waits[i].adapterFrom(was.waits[i]); adapt != nil {
@@ -219,6 +226,10 @@ func (t *template) addValues(values map[string]forkValue, at sim.Time) {
 				for _, e := range r.node.Entries() {
 					values[fmt.Sprintf("%s[%d].%s", path, i, e.Key)] = r.forkValue(t, e, at)
 				}
+			}
+		case "process":
+			for i, pr := range t.processes {
+				values[fmt.Sprintf("%s[%d]", path, i)] = pr.forkValue(t)
 			}
 		case "vars":
 			for _, e := range t.merged(key) {
@@ -322,4 +333,27 @@ func (r *rule) effectOfBody(t *template, at sim.Time) effect {
 		return noEffect
 	}
 	return onNextUse
+}
+
+// forkValue describes the process for a fork, which can change only what its text refers to.
+func (pr *process) forkValue(t *template) forkValue {
+	v := forkValue{node: pr.node, template: t, effect: onNextUse, course: pr.node.Text()}
+	if len(pr.waits) == 0 {
+		v.effect = t.effectAtStart()
+		return v
+	}
+	v.caveats = []string{keepsPast}
+	if pr.passesKeptWait {
+		v.caveats = append(v.caveats, keepsWaits)
+	}
+	for _, w := range pr.waits {
+		if w.length != nil {
+			v.waits = append(v.waits, w.length)
+		}
+		v.course += fmt.Sprint(w.timed, w.conditions) // a param may be a duration or a condition
+	}
+	for _, l := range pr.locals {
+		v.course += l.Type.String()
+	}
+	return v
 }

@@ -78,6 +78,8 @@ func templateKeys() []key {
 		{"accepts", "the messages and the commands (PART.COMMAND) that are accepted as external inputs: a list, or for each " +
 			"the min, max, values and default of its fields, and with \"as\" another name; none removes an inherited one", acceptsShape()},
 		{"rules", "a list of rules, which follow the inherited ones", nil},
+		{"process", "a script that begins when the platform starts, and can use wait and while; or a list of such scripts, " +
+			"which run side by side, as do the inherited ones", oneOrMore()},
 	})
 }
 

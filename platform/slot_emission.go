@@ -69,7 +69,7 @@ func (t *template) readCrossSection() float64 {
 // greatestSignature is infinite if a rule may set a signature.
 func (t *template) greatestSignature() float64 {
 	for _, d := range t.line {
-		rules := strings.Join(d.node.Get("rules").Words(), "\n")
+		rules := strings.Join(d.scripts(), "\n")
 		for _, g := range assignmentPattern.FindAllStringSubmatch(rules, -1) {
 			if g[1] == "signature" {
 				return math.Inf(1)

@@ -35,6 +35,8 @@ type Member struct {
 	makes Template
 	// alwaysAccepted is set by AlwaysAccepted.
 	alwaysAccepted bool
+	// endings holds those from EndsWith and EndsLaterWith.
+	endings []*ending
 
 	// run carries out a command, whose arguments have size bytes. It is nil for other members.
 	run  func(p *Platform, args unsafe.Pointer)
@@ -57,10 +59,12 @@ type Use struct {
 	values  map[string]*script.Expr
 	report  func(help, format string, args ...any)
 	has     func(argument string) bool
-	// rule is nil unless the use is in a rule.
+	// rule is nil unless the use is in a rule or a process.
 	rule *rule
 	// trigger is nil unless that rule is on a signal.
 	trigger *signal
+	// awaits is the signal of its success, if a process waits for the command and for nothing else.
+	awaits *signal
 	// boundHelp says how to bound an argument by a value.
 	boundHelp func(argument, example string) string
 }
@@ -147,6 +151,7 @@ func Command[A any](s *Slot, name, doc string, run func(p *Platform, args A)) *M
 		s.template.mayPublish = true
 		args, _ := passed[A](s, m, c)
 		call := script.NewAction(func(f *script.Frame) { run(platformOf(f), *args(f)) })
+		call.Command = m
 		call.Adds = s.part.Role == StoreRole && (name == "add" || name == "take")
 		return call
 	}

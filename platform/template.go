@@ -15,6 +15,7 @@ const (
 	maxParts     = 32
 	maxVariables = 64
 	maxRules     = 64
+	maxProcesses = 16
 )
 
 // template is a definition with all that it inherits, of which there can be platforms.
@@ -60,6 +61,7 @@ type template struct {
 	added   []func(id sim.EntityID, name string)
 
 	rules, conditions []*rule
+	processes         []*process
 	ruling            State[ruling]
 	changed           []func(*Platform)
 	watchers          []*watcher
@@ -72,7 +74,7 @@ type template struct {
 	glances []*derived
 	// listed is set if an entry of platforms names it, and spawned if a part or rule can make one.
 	moves, listed, spawned bool
-	// spawnedOften is set if a rule with rate or every makes them.
+	// spawnedOften is set if a rule with rate or every makes them, or a while loop.
 	spawnedOften bool
 	// parents holds the templates that can spawn it. nil stands for any.
 	parents []*template

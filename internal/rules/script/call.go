@@ -24,6 +24,9 @@ type Call struct {
 }
 
 func (u *unit) call(n *syntax.CallExpr, want Want) *Expr {
+	if u.process != nil && callOf("wait", n) != nil {
+		return u.outcomeOf(n)
+	}
 	callee := u.expr(n.Fn, Want{Type: Type{Kind: Function}})
 	name := "this"
 	switch fn := n.Fn.(type) {

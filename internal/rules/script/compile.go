@@ -108,6 +108,8 @@ type unit struct {
 	faults       int
 	// exits counts the statements that may run and leave their block, by how they leave it.
 	exits [returned + 1]int
+	// process is nil unless the text can wait.
+	process *waiting
 
 	// The rest is for a function. body notes whether all its expressions are constant, and whether
 	// any of them drifts.
@@ -203,9 +205,13 @@ func (c *Compiler) Steady(s Source, scope Scope, want Want) *Expr {
 // Condition compiles something to wait for. If it drifts, it has Expr.Next.
 func (c *Compiler) Condition(s Source, scope Scope) *Expr {
 	u := &unit{Compiler: c, source: s, scope: scope, steady: true}
-	e := u.single(Want{Type: Type{Kind: Bool}})
+	return awaitable(u.single(Want{Type: Type{Kind: Bool}}), Place{unit: u})
+}
+
+// awaitable returns a condition, unless it changes at times that cannot be found.
+func awaitable(e *Expr, at Place) *Expr {
 	if e.Drifts && e.Next == nil {
-		return u.report(0,
+		return at.Report(
 			"compare a single distance, time_of_day itself, or a sum of times and levels (using <, <=, > or >=) with a "+
 				"value that changes only at events; or test the condition periodically, with \"every\" and \"if\"",
 			"the exact time at which this becomes true cannot be found")
@@ -375,6 +381,10 @@ func (u *unit) lookup(n *syntax.Ident, want Want) *Expr {
 		u.observeName(n, nil)
 		u.noteName("")
 		return e
+	}
+	if n.Name == "it" && u.process != nil {
+		u.observeName(n, nil)
+		return u.record(u.start(n))
 	}
 	if slices.Contains(want.Choices.Texts, n.Name) {
 		return u.text(n, n.Name, u.scope.Text(n.Name), want)

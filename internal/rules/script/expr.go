@@ -24,6 +24,10 @@ type Frame struct {
 	lists []byte
 	// beforeRun is set while a function of constants is computed during compilation.
 	beforeRun bool
+	// resumesAt is the number of the wait to which a process is returning, and otherwise 0.
+	resumesAt int
+	// outcome is that of the last wait.
+	outcome Outcome
 }
 
 // MaxSteps is how many turns all loops may take in one event.
@@ -135,6 +139,8 @@ type Expr struct {
 	Yields bool
 	// Adds is set for an action whose effects add up over its calls, as those of a count do.
 	Adds bool
+	// Command is the scope's own description of the command that the action gives, or nil.
+	Command any
 	// Assign, if the expression is a variable, compiles the storing of a value of its type.
 	Assign func(value *Expr) func(*Frame)
 

@@ -55,6 +55,10 @@ func (u *unit) nameHelp(name string, want Type) string {
 		return "call the function by its own name, as in sqrt(x)"
 	case "random", "rand":
 		return "write uniform(0, 1), chance(0.3) or another distribution"
+	case "wait":
+		if want.Kind == Function {
+			return "only a template's process can wait, and no function that it calls; a rule has \"after\""
+		}
 	case "time":
 		return "use now for the current time"
 	case "range":

@@ -136,10 +136,12 @@ func Words(text string) (words []Word, parsed bool) {
 	}
 	// The walk meets an expression before the names in that expression.
 	roles := map[syntax.Expr]Word{}
-	syntax.Walk(&syntax.File{Stmts: stmts}, func(n syntax.Node) bool {
+	var visit func(n syntax.Node) bool
+	visit = func(n syntax.Node) bool {
 		switch n := n.(type) {
-		case *syntax.WhileStmt:
-			return false // scripts have no while loops, and syntax.Walk cannot handle them
+		case *syntax.WhileStmt: // which syntax.Walk cannot enter
+			syntax.Walk(&syntax.IfStmt{Cond: n.Cond, True: n.Body}, visit)
+			return false
 		case *syntax.CallExpr:
 			roles[n.Fn] = Word{IsCalled: true}
 		case *syntax.DotExpr:
@@ -153,7 +155,8 @@ func Words(text string) (words []Word, parsed bool) {
 			words = append(words, word)
 		}
 		return true
-	})
+	}
+	syntax.Walk(&syntax.File{Stmts: stmts}, visit)
 	return words, true
 }
 

@@ -20,6 +20,8 @@ const (
 	continued
 	broken
 	returned
+	// suspended is the end of a statement of a process that waits.
+	suspended
 )
 
 type statement func(*Frame) flow
@@ -34,6 +36,8 @@ type local struct {
 	open bool
 	// usesTimeOfDay is set once it has been given a value with Expr.usesTimeOfDay.
 	usesTimeOfDay bool
+	// isHidden is set for a count of a loop that waits, and isRecord for "it" in a process.
+	isHidden, isRecord bool
 }
 
 // Script compiles statements. It returns nil if it has reported a fault.
@@ -75,11 +79,17 @@ func (u *unit) block(stmts []syntax.Stmt) statement {
 		return nil
 	}
 	list := make([]statement, len(stmts))
+	earlierWaits := u.waitsSoFar()
+	var lastWaits []int
 	for i, s := range stmts {
 		list[i] = u.statement(s)
+		lastWaits = append(lastWaits, u.waitsSoFar())
 	}
 	if len(list) == 1 {
 		return list[0]
+	}
+	if u.waitsSoFar() > earlierWaits {
+		return resumable(list, lastWaits)
 	}
 	return func(f *Frame) flow {
 		for _, s := range list {
@@ -102,6 +112,17 @@ func (u *unit) ending(end flow) statement {
 }
 
 func (u *unit) statement(s syntax.Stmt) statement {
+	if u.process == nil {
+		return u.plainStatement(s)
+	}
+	if loop, ok := s.(*syntax.WhileStmt); ok {
+		return u.while(loop)
+	}
+	return u.withWait(s, func() statement { return u.plainStatement(s) })
+}
+
+// plainStatement compiles a statement that any script may have.
+func (u *unit) plainStatement(s syntax.Stmt) statement {
 	switch s := s.(type) {
 	case *syntax.ExprStmt:
 		return simple(u.action(s.X))
@@ -118,9 +139,11 @@ func (u *unit) statement(s syntax.Stmt) statement {
 		return u.ending(map[syntax.Token]flow{syntax.BREAK: broken, syntax.CONTINUE: continued}[s.Token])
 	case *syntax.ReturnStmt:
 		return u.leave(s)
+	case *syntax.WhileStmt:
+		u.start(s).Report("use a for loop, or move the script to the template's process", "only a process can have while")
+		return nil
 	}
-	u.start(s).Report("use a for loop, and put shared code under functions",
-		"scripts do not support while, def or load")
+	u.start(s).Report("put shared code under functions", "scripts do not support def or load")
 	return nil
 }
 
@@ -162,7 +185,7 @@ func (u *unit) read(l *local, at Place) *Expr {
 	case l.field.Type.Kind == Invalid:
 		return Failed()
 	case !slices.Contains(u.assigned, l):
-		return at.Report("set it before the if or for", "%s may have no value here", l.field.Name)
+		return at.Report("set it before the if or the loop", "%s may have no value here", l.field.Name)
 	}
 	e := l.field.Load(l.memory)
 	e.closed = true
@@ -312,10 +335,13 @@ func (u *unit) branch(s *syntax.IfStmt) statement {
 	outer := slices.Clip(u.Tests)
 	before := slices.Clip(u.assigned)
 	exits := u.exits
+	earlierWaits := u.waitsSoFar()
+	u.assumeOutcome(s.Cond, true)
 	u.Tests = append(outer, Test{test, true})
 	yes, afterYes := u.guardedBlock(u.If(test.Expr, true), s.True)
-	ifYes := u.assigned
+	ifYes, lastOfYes := u.assigned, u.waitsSoFar()
 	u.assigned = before
+	u.assumeOutcome(s.Cond, false)
 	u.Tests = append(outer, Test{test, false})
 	no, afterNo := u.guardedBlock(u.If(test.Expr, false), s.False)
 	if !leaves(s.True) { // otherwise the test guards the rest of the block
@@ -331,6 +357,9 @@ func (u *unit) branch(s *syntax.IfStmt) statement {
 		u.assigned = slices.DeleteFunc(slices.Clone(ifYes), func(l *local) bool {
 			return !slices.Contains(ifNo, l)
 		})
+	}
+	if u.waitsSoFar() > earlierWaits {
+		return resumableBranch(is, yes, no, lastOfYes)
 	}
 	return func(f *Frame) flow {
 		if is(f) {
@@ -369,13 +398,12 @@ func (u *unit) loop(s *syntax.ForStmt) statement {
 		u.start(s.Vars).Report("write for x in ...", "expected one name")
 		return nil
 	}
-	turns, list, element, size := u.loopOver(s.X)
-	if l := u.local(id.Name); l != nil && l.field.Type != element && element.Kind != Invalid {
-		u.start(id).Report("choose another name", "%s is %v already", id.Name, l.field.Type)
+	if u.waitsWithin(s) {
+		return u.waitingLoop(s, id)
 	}
+	turns, list, element, size := u.loopOver(s.X)
 	before, at := slices.Clip(u.assigned), u.start(s)
-	l := u.declare(id, element)
-	l.read = true
+	l := u.loopVariable(id, element)
 	body, count := u.loopBody(s.Body, turns), turns.Number
 	u.assigned = before
 	return func(f *Frame) flow {
@@ -412,12 +440,26 @@ func (u *unit) loop(s *syntax.ForStmt) statement {
 	}
 }
 
+func (u *unit) loopVariable(id *syntax.Ident, element Type) *local {
+	if l := u.local(id.Name); l != nil && l.field.Type != element && element.Kind != Invalid {
+		u.start(id).Report("choose another name", "%s is %v already", id.Name, l.field.Type)
+	}
+	l := u.declare(id, element)
+	l.read = true
+	return l
+}
+
 // loopBody compiles the body of a loop, which its number of turns guards.
 func (u *unit) loopBody(stmts []syntax.Stmt, turns *Expr) statement {
-	runs, exits := Failed(), u.exits
 	if turns.Const {
-		runs = ConstantBool(turns.Number(nil) > 0)
+		return u.loopBodyIf(stmts, ConstantBool(turns.Number(nil) > 0))
 	}
+	return u.loopBodyIf(stmts, Failed())
+}
+
+// loopBodyIf compiles the body of a loop that runs only if a condition holds.
+func (u *unit) loopBodyIf(stmts []syntax.Stmt, runs *Expr) statement {
+	exits := u.exits
 	u.loops++
 	body, _ := u.guardedBlock(u.If(runs, true), stmts)
 	u.loops--
@@ -432,12 +474,10 @@ func (u *unit) loopBody(stmts []syntax.Stmt, turns *Expr) statement {
 func (u *unit) loopOver(
 	n syntax.Expr,
 ) (count *Expr, list func(*Frame) (unsafe.Pointer, int), element Type, size uintptr) {
-	if call, ok := n.(*syntax.CallExpr); ok {
-		if id, ok := call.Fn.(*syntax.Ident); ok && id.Name == "range" {
-			c := u.arguments("range", call)
-			c.Takes("count")
-			return c.Arg("count", Type{Kind: Number}), nil, Type{Kind: Number}, 0
-		}
+	if call := callOf("range", n); call != nil {
+		c := u.arguments("range", call)
+		c.Takes("count")
+		return c.Arg("count", Type{Kind: Number}), nil, Type{Kind: Number}, 0
 	}
 	e := u.list(n, "write range(n), or the name of a list")
 	if e.OK() {

@@ -163,6 +163,8 @@ func installPorter(slot *platform.Slot, set *porterSettings) {
 	put := platform.Command(slot, "put", "puts an item into the buffer, as soon as there is room", o.put)
 	get := platform.Command(slot, "get", "takes the oldest item from the buffer, as soon as there is one",
 		func(p *platform.Platform, a errandTerms) { o.begin(p, nil, a) })
+	platform.EndsWith(put, o.delivered, o.refused)
+	platform.EndsWith(get, o.got, o.refused)
 	put.OnUse(o.checkUse)
 	get.OnUse(o.checkUse)
 	slot.Later(func() {

@@ -246,8 +246,11 @@ func warnOfRing(f *sim.Final, ring []stuckWait) {
 			format = "%s, which is broken until %s mends it"
 		}
 		wanted := fmt.Sprintf(format, part, world.Describe(f, w.helper.who))
-		texts = append(texts,
-			fmt.Sprintf("%s has waited since %v for %s", world.Describe(f, w.who), w.since, wanted))
+		who := world.Describe(f, w.who)
+		if lines := world.WaitsForCommands(f, w.who); lines != "" {
+			who += ", at " + lines + ","
+		}
+		texts = append(texts, fmt.Sprintf("%s has waited since %v for %s", who, w.since, wanted))
 	}
 	if more := len(ring) - len(texts); more > 0 {
 		texts = append(texts, fmt.Sprintf("and %d more", more))

@@ -85,8 +85,10 @@ type ticket struct {
 	slot    *platform.Slot
 	state   platform.State[ticketState]
 	signals resourceSignals
-	lending *lending
-	number  int64
+	// withdrawn ends a request that is released before its grant.
+	withdrawn platform.Signal[resourceNews]
+	lending   *lending
+	number    int64
 	// resources are the parts that For names.
 	resources []*resource
 	// check finds out whether a request has reached its resource.
@@ -125,6 +127,7 @@ func installTicket(slot *platform.Slot, set *ticketSettings) {
 		slot:           slot,
 		state:          platform.DefineState[ticketState](slot),
 		signals:        defineResourceSignals(slot),
+		withdrawn:      platform.NewSignal[resourceNews](),
 		lending:        lendingOf(slot),
 		gone:           slot.World().Text("gone"),
 		leastAmount:    math.Inf(1),
@@ -142,6 +145,8 @@ func installTicket(slot *platform.Slot, set *ticketSettings) {
 		})
 	slot.Later(t.findResources)
 	request := platform.Command(slot, "request", "requests the resource", t.request)
+	platform.EndsWith(request, t.signals[granted], t.signals[refused], t.withdrawn)
+	platform.EndsLaterWith(request, "hold", t.signals[released], t.signals[refused], t.withdrawn)
 	request.OnUse(func(u platform.Use) {
 		if !u.Has("at") {
 			slot.Later(func() { t.checkDefaultOwner(u) })
@@ -313,6 +318,8 @@ func (t *ticket) release(p *platform.Platform) {
 	}
 	if state.Number != 0 {
 		t.signals[released].Raise(p, news)
+	} else {
+		t.withdrawn.Raise(p, news)
 	}
 	state.Owner, state.Number = 0, 0
 	t.lending.ask.Send(p, news.Owner, ticketMessage{Loan: state.Loan, Ends: true})

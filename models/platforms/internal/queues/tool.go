@@ -34,7 +34,7 @@ type tool struct {
 	slot               *platform.Slot
 	state              platform.State[toolState]
 	end                sim.Event[sim.None]
-	done               platform.Signal[sim.None]
+	done, dropped      platform.Signal[sim.None]
 	interrupted        platform.Signal[toolStop]
 	byShift, byFailure platform.Text
 	busy               lineSeries
@@ -60,6 +60,7 @@ func installTool(slot *platform.Slot, set *toolSettings) {
 		slot:         slot,
 		state:        platform.DefineState[toolState](slot),
 		done:         platform.DefineSignal[sim.None](slot, "done", "the work is finished"),
+		dropped:      platform.NewSignal[sim.None](),
 		interrupted:  platform.DefineSignal[toolStop](slot, "interrupted", "work under way has stopped"),
 		byShift:      slot.World().Text("shift"),
 		byFailure:    slot.World().Text("failure"),
@@ -77,6 +78,7 @@ func installTool(slot *platform.Slot, set *toolSettings) {
 	follows := slot.Follow("open", set.Open, t.applyOpen)
 	slot.OnOffOrFailed(t.update)
 	work := platform.Command(slot, "work", "works on a piece for a time", t.work)
+	platform.EndsWith(work, t.done, t.dropped)
 	platform.Command(slot, "cancel", "drops its piece, if it has one",
 		func(p *platform.Platform, _ sim.None) { t.cancel(p) })
 	platform.Attribute(slot, "loaded", "", "whether it has a piece that is not finished",
@@ -157,7 +159,10 @@ func (t *tool) interrupt(p *platform.Platform, manner string, reason platform.Te
 
 func (t *tool) cancel(p *platform.Platform) {
 	t.stop(p)
-	t.state.Of(p).Loaded = false
+	if state := t.state.Of(p); state.Loaded {
+		state.Loaded = false
+		t.dropped.Raise(p, sim.None{})
+	}
 }
 
 func (t *tool) stop(p *platform.Platform) {

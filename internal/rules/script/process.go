@@ -1,0 +1,236 @@
+package script
+
+import (
+	"math"
+	"slices"
+
+	"go.starlark.net/syntax"
+)
+
+// A process is a script that can wait. It has no goroutine: at a wait its statements return
+// suspended, and its host keeps the number of that wait with the locals. To go on, the host restores
+// the locals, and each block, branch and loop enters the statement that holds that wait.
+
+// Process is a compiled script that can wait.
+type Process struct {
+	// Waits is in the order of the text. The number of a wait is one more than its index.
+	Waits []*Wait
+	run   statement
+}
+
+// Start runs the script from its beginning, up to a wait or its end.
+func (p *Process) Start(f *Frame) { p.run(f) }
+
+// Resume goes on after a wait, whose locals must be in the frame again.
+func (p *Process) Resume(f *Frame, w *Wait, outcome Outcome) {
+	f.resumesAt = w.Number
+	f.outcome = outcome
+	p.run(f)
+}
+
+// waiting is what a unit needs to compile a process.
+type waiting struct {
+	compileWait func(*Wait) func(*Frame) Outcome
+	waits       []*Wait
+	// tested is the wait whose outcome the current statement uses.
+	tested *Wait
+	// endlessLoops counts the while loops around the current statement.
+	endlessLoops int
+}
+
+// Process compiles a script that can wait, or returns nil after a fault. compileWait returns the
+// function that begins a wait.
+func (c *Compiler) Process(s Source, scope Scope, compileWait func(*Wait) func(*Frame) Outcome) *Process {
+	u := &unit{Compiler: c, source: s, scope: scope, acts: true, process: &waiting{compileWait: compileWait}}
+	stmts, _ := u.parse()
+	run := u.statements(u.endingAtRemove(stmts))
+	if u.faults > 0 {
+		return nil
+	}
+	return &Process{Waits: u.process.waits, run: run}
+}
+
+// IsInWhile reports whether the place is being compiled within a while loop.
+func (p Place) IsInWhile() bool { return p.unit.process != nil && p.unit.process.endlessLoops > 0 }
+
+// endingAtRemove puts a return after each remove(), so that a platform that has left does no more.
+func (u *unit) endingAtRemove(stmts []syntax.Stmt) []syntax.Stmt {
+	for i, s := range stmts {
+		for _, inner := range blocksOf(s) {
+			*inner = u.endingAtRemove(*inner)
+		}
+		if alone, ok := s.(*syntax.ExprStmt); !ok || callOf("remove", alone.X) == nil {
+			continue
+		}
+		if i+1 < len(stmts) {
+			u.start(stmts[i+1]).Report("put it before remove()", "this never runs, since remove() ends the process")
+			return stmts
+		}
+		return append(stmts, &syntax.ReturnStmt{Return: syntax.Start(s)})
+	}
+	return stmts
+}
+
+// blocksOf returns the blocks that a statement holds directly.
+func blocksOf(s syntax.Stmt) []*[]syntax.Stmt {
+	switch s := s.(type) {
+	case *syntax.IfStmt:
+		return []*[]syntax.Stmt{&s.True, &s.False}
+	case *syntax.ForStmt:
+		return []*[]syntax.Stmt{&s.Body}
+	case *syntax.WhileStmt:
+		return []*[]syntax.Stmt{&s.Body}
+	}
+	return nil
+}
+
+// callOf returns n if it is a call of the function with that name, and otherwise nil.
+func callOf(name string, n syntax.Expr) *syntax.CallExpr {
+	if call, ok := n.(*syntax.CallExpr); ok {
+		if id, ok := call.Fn.(*syntax.Ident); ok && id.Name == name {
+			return call
+		}
+	}
+	return nil
+}
+
+// waitsWithin reports whether a statement of a process, or one within it, waits.
+func (u *unit) waitsWithin(s syntax.Stmt) bool {
+	if u.process == nil {
+		return false
+	}
+	return waitOf(s) != nil || slices.ContainsFunc(blocksOf(s), func(block *[]syntax.Stmt) bool {
+		return slices.ContainsFunc(*block, u.waitsWithin)
+	})
+}
+
+// waitsSoFar returns the number of the last wait that has been compiled, or 0.
+func (u *unit) waitsSoFar() int {
+	if u.process == nil {
+		return 0
+	}
+	return len(u.process.waits)
+}
+
+// resumable runs statements in turn, or from the one that holds the wait at which the frame resumes.
+// lastWaits has the number of the last wait up to the end of each statement.
+func resumable(list []statement, lastWaits []int) statement {
+	return func(f *Frame) flow {
+		first := 0
+		for lastWaits[first] < f.resumesAt {
+			first++
+		}
+		for _, s := range list[first:] {
+			if end := s(f); end != onward {
+				return end
+			}
+		}
+		return onward
+	}
+}
+
+// resumableBranch is an if statement whose blocks wait. The waits of yes end with lastOfYes.
+func resumableBranch(is func(*Frame) bool, yes, no statement, lastOfYes int) statement {
+	return func(f *Frame) flow {
+		isYes := f.resumesAt <= lastOfYes
+		if f.resumesAt == 0 {
+			isYes = is(f)
+		}
+		if isYes {
+			return yes(f)
+		}
+		return no(f)
+	}
+}
+
+func (u *unit) while(s *syntax.WhileStmt) statement {
+	if u.waitsWithin(s) {
+		u.forgetRecord()
+	}
+	before := slices.Clip(u.assigned)
+	u.process.endlessLoops++
+	defer func() { u.process.endlessLoops-- }()
+
+	var test *Expr
+	var afterTest []*local
+	head := u.withWait(s, func() statement {
+		test = u.value(s.Cond, Want{Type: Type{Kind: Bool}})
+		afterTest = slices.Clip(u.assigned)
+		u.assumeOutcome(s.Cond, true)
+		holds := test.Bool
+		return func(f *Frame) flow {
+			if holds(f) {
+				return onward
+			}
+			return broken
+		}
+	})
+	lastOfHead := u.waitsSoFar()
+	body := u.loopBodyIf(s.Body, test)
+	u.assigned = afterTest
+	if u.waitsSoFar() > lastOfHead {
+		u.assigned = before
+	}
+	return repeat(u.start(s), resumable([]statement{head, body}, []int{lastOfHead, u.waitsSoFar()}))
+}
+
+// waitingLoop compiles a for loop whose body waits. Its count and its turn are locals.
+func (u *unit) waitingLoop(s *syntax.ForStmt, id *syntax.Ident) statement {
+	if callOf("range", s.X) == nil {
+		u.start(s.X).Report("write \"for i in range(len(LIST))\", and LIST[i] for the element",
+			"a loop that waits cannot go through a list, which may change meanwhile")
+		return nil
+	}
+	turns, _, number, _ := u.loopOver(s.X)
+	u.forgetRecord()
+	before := slices.Clip(u.assigned)
+	count := u.hiddenLocal("turns", u.start(s))
+	done := u.hiddenLocal("turns_done", u.start(s))
+	index := u.loopVariable(id, number)
+	head := func(f *Frame) flow {
+		turn := (*float64)(done.memory(f))
+		if *turn >= *(*float64)(count.memory(f)) {
+			return broken
+		}
+		*(*float64)(index.memory(f)) = *turn
+		*turn++
+		return onward
+	}
+	lastOfHead := u.waitsSoFar()
+	body := u.loopBody(s.Body, turns)
+	u.assigned = before
+	loop := repeat(u.start(s), resumable([]statement{head, body}, []int{lastOfHead, u.waitsSoFar()}))
+	return func(f *Frame) flow {
+		if f.resumesAt == 0 {
+			*(*float64)(count.memory(f)) = math.Ceil(turns.Number(f))
+			*(*float64)(done.memory(f)) = 0
+		}
+		return loop(f)
+	}
+}
+
+// hiddenLocal declares a number that no script can name.
+func (u *unit) hiddenLocal(name string, at Place) *local {
+	l := &local{field: Field{Name: name, Type: Type{Kind: Number}}, memory: u.Reserve(1), at: at, isHidden: true}
+	u.assigned = append(u.assigned, l)
+	return l
+}
+
+// repeat runs the turns of a loop until one of them leaves it.
+func repeat(at Place, turn statement) statement {
+	return func(f *Frame) flow {
+		for {
+			f.Steps++
+			if f.Steps > MaxSteps {
+				at.Fail(f, "this loop has run %d times without waiting: let each turn wait for a duration, "+
+					"or for something that is not true yet", MaxSteps)
+			}
+			switch end := turn(f); end {
+			case broken:
+				return onward
+			case returned, suspended:
+				return end
+			}
+		}
+	}
+}

@@ -1,0 +1,269 @@
+package platform
+
+import (
+	"unsafe"
+
+	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/sim"
+)
+
+// process is a script of a template that can wait. All that it needs to go on is in the platform's
+// state, so checkpoints, forks, speculation and migration treat it like variables.
+type process struct {
+	// rule has the name, the place and the label. If the process waits for conditions, it also stands
+	// among the template's conditions.
+	*rule
+	// index is its place among the processes of its template.
+	index  int
+	script *script.Process
+	state  State[processState]
+	// waits is in the order of script.Process.Waits.
+	waits []*processWait
+	// locals holds those that any wait keeps.
+	locals []keptLocal
+	// timer ends a wait for a duration alone. deadline ends any other, late in its instant, so that
+	// what else the process waits for comes first.
+	timer, deadline sim.Event[sim.None]
+}
+
+type processState struct {
+	// Wait is the number of the wait that the process is at. It is 0 while the process runs, and
+	// after its end.
+	Wait int32
+	// Waits counts those that have begun at the time Since, when the last one did.
+	Waits int32
+	Since sim.Time
+	Timer sim.Ref
+	// Missed counts the messages that only this process could take, and that came while it was at
+	// another wait.
+	Missed int64
+}
+
+// processWait is a compiled call of wait.
+type processWait struct {
+	*script.Wait
+	// causes has an element for each argument.
+	causes []cause
+	// timed is the index of the cause that is a duration, or -1. length describes that duration.
+	timed  int
+	length *wait
+	// conditions holds the indexes of the causes that are conditions.
+	conditions []int
+	locals     []keptLocal
+}
+
+// cause is something that can end a wait. Only one of its first four fields is set.
+type cause struct {
+	duration, condition, command *script.Expr
+	event                        *signal
+	// ending says how the command ends.
+	ending *ending
+}
+
+// keptLocal is a local of a process with its field in the state.
+type keptLocal struct {
+	script.Local
+	offset, size uintptr
+	// padding holds the offsets of the bytes in a record that belong to no field.
+	padding []uintptr
+}
+
+func outcomeOf(cause int) script.Outcome {
+	if cause == 0 {
+		return script.Fulfilled
+	}
+	return script.Thwarted
+}
+
+// current returns the wait that the process is at, or nil.
+func (pr *process) current(p *Platform) *processWait {
+	if number := pr.state.Of(p).Wait; number > 0 {
+		return pr.waits[number-1]
+	}
+	return nil
+}
+
+func (pr *process) start(p *Platform) {
+	if !p.removed {
+		pr.script.Start(&p.frame)
+	}
+}
+
+// begin gives the commands of a wait, and suspends the process unless the wait is over already.
+func (pr *process) begin(p *Platform, w *processWait) script.Outcome {
+	if p.removed {
+		return script.Pending
+	}
+	p.signalsBeforeWait[pr.index] = int32(len(p.queue))
+	length := sim.Forever
+	for i := range w.causes {
+		if c := &w.causes[i]; c.command != nil {
+			c.command.Do(&p.frame)
+		} else if c.duration != nil {
+			length = sim.FromSeconds(c.duration.Number(&p.frame))
+		}
+	}
+	if i := w.holding(p); i >= 0 {
+		return outcomeOf(i)
+	}
+	if length == 0 && len(w.causes) == 1 {
+		return script.Fulfilled
+	}
+	state := pr.state.Of(p)
+	state.Wait = int32(w.Number)
+	state.countWait(p, w)
+	w.keepLocals(p)
+	if at := p.Now().Add(length); at != sim.Never {
+		state.Timer = pr.timerOf(w).ScheduleAt(p.context, at, sim.None{})
+	}
+	return script.Pending
+}
+
+// countWait ends a run in which a process waits only for what takes no time.
+func (s *processState) countWait(p *Platform, w *processWait) {
+	if s.Since != p.Now() {
+		s.Since, s.Waits = p.Now(), 0
+	}
+	s.Waits++
+	if s.Waits > script.MaxSteps {
+		w.Fail(&p.frame, "the process has waited %d times without any time passing: "+
+			"let each turn of its loop take some time", script.MaxSteps)
+	}
+}
+
+func (pr *process) timerOf(w *processWait) sim.Event[sim.None] {
+	if len(w.causes) == 1 {
+		return pr.timer
+	}
+	return pr.deadline
+}
+
+// resume ends the wait that the process is at, and runs the process up to the next.
+func (pr *process) resume(p *Platform, w *processWait, outcome script.Outcome) {
+	state := pr.state.Of(p)
+	if state.Timer != (sim.Ref{}) {
+		p.context.Cancel(state.Timer)
+		state.Timer = sim.Ref{}
+	}
+	state.Wait = 0
+	w.restoreLocals(p)
+	pr.script.Resume(&p.frame, w.Wait, outcome)
+}
+
+// ring handles the events timer and deadline.
+func (pr *process) ring(p *Platform, _ sim.None) {
+	pr.state.Of(p).Timer = sim.Ref{}
+	w := pr.current(p)
+	pr.resume(p, w, outcomeOf(w.timed))
+}
+
+// hearing is what a signal means to one wait.
+type hearing struct {
+	// outcome is script.Pending if the wait does not end with the signal.
+	outcome script.Outcome
+	// endsCommand is set if the signal ends a command of the wait, and isRefusal if it does so
+	// without success.
+	endsCommand, isRefusal bool
+}
+
+// processListener hears one signal for all waits of a process.
+type processListener struct {
+	*process
+	signal *signal
+	// byWait is indexed by processState.Wait.
+	byWait []hearing
+	// countsMissed is set if the signal is a message to which nothing else listens.
+	countsMissed bool
+}
+
+func (l *processListener) hear(p *Platform) {
+	state := l.state.Of(p)
+	switch h := l.byWait[state.Wait]; {
+	case p.removed:
+	case h.outcome == script.Pending:
+		if l.countsMissed {
+			state.Missed++
+		}
+	case h.endsCommand && p.heard < int(p.signalsBeforeWait[l.index]): // it ends an earlier command
+	case h.isRefusal && !l.current(p).IsTested && len(l.current(p).causes) == 1:
+		l.current(p).Fail(&p.frame, "the command was refused or cancelled, but the process would go on as if "+
+			"it had succeeded: write \"if not %s:\", and below it what happens then", l.current(p).Text)
+	default:
+		l.resume(p, l.current(p), h.outcome)
+	}
+}
+
+// holding returns the index of the first cause that is a true condition, or -1. The locals must be
+// in the frame.
+func (w *processWait) holding(p *Platform) int {
+	for _, i := range w.conditions {
+		if w.causes[i].condition.Bool(&p.frame) {
+			return i
+		}
+	}
+	return -1
+}
+
+// awaited returns the wait that the process is at, with its locals in the frame, if that has
+// conditions. Otherwise it returns nil.
+func (pr *process) awaited(p *Platform) *processWait {
+	w := pr.current(p)
+	if w == nil || w.conditions == nil {
+		return nil
+	}
+	w.restoreLocals(p)
+	return w
+}
+
+func (pr *process) conditionHolds(f *script.Frame) bool {
+	w := pr.awaited(platformOf(f))
+	return w != nil && w.holding(platformOf(f)) >= 0
+}
+
+func (pr *process) resumeByCondition(p *Platform) {
+	w := pr.awaited(p)
+	pr.resume(p, w, outcomeOf(w.holding(p)))
+}
+
+// nextChange returns the next time at which a condition of the current wait may change.
+func (pr *process) nextChange(f *script.Frame) sim.Time {
+	w := pr.awaited(platformOf(f))
+	if w == nil {
+		return sim.Never
+	}
+	next := sim.Never
+	for _, i := range w.conditions {
+		if condition := w.causes[i].condition; condition.Drifts {
+			next = min(next, condition.Next(f))
+		}
+	}
+	return next
+}
+
+func (l *keptLocal) in(p *Platform) unsafe.Pointer {
+	return unsafe.Add(unsafe.Pointer(p.core), l.offset)
+}
+
+func (w *processWait) keepLocals(p *Platform) {
+	for i := range w.locals {
+		l := &w.locals[i]
+		script.Copy(l.in(p), l.Memory(&p.frame), l.size)
+		for _, at := range l.padding {
+			*(*byte)(unsafe.Add(l.in(p), at)) = 0 // it is arbitrary, and states are part of the digest
+		}
+	}
+}
+
+func (w *processWait) restoreLocals(p *Platform) {
+	for i := range w.locals {
+		l := &w.locals[i]
+		script.Copy(l.Memory(&p.frame), l.in(p), l.size)
+	}
+}
+
+// moveTimer moves the end of a wait's duration, if the process is at that wait.
+func (pr *process) moveTimer(p *Platform, w *processWait, to Retime) {
+	if state := pr.state.Of(p); pr.current(p) == w && state.Timer != (sim.Ref{}) {
+		Reschedule(p, pr.timerOf(w), &state.Timer, to(state.Timer.At))
+	}
+}

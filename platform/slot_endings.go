@@ -1,0 +1,47 @@
+package platform
+
+// This file lets a process wait for the end of a part's command.
+
+// ending holds the signals that end a command.
+type ending struct {
+	// argument is empty unless the ending applies only to calls that have this argument.
+	argument string
+	done     *signal
+	refusals []*signal
+}
+
+// EndsWith lets a process wait for a command, as in wait(saw.work(5 min)). The wait is true once the
+// part raises done, and false once it raises one of the refusals. Each call of the command must end
+// with one of them, so raise a signal from NewSignal when the command is cancelled. done must be from
+// DefineSignal.
+func EndsWith[T any](command *Member, done Signal[T], refusals ...Signal[T]) {
+	EndsLaterWith(command, "", done, refusals...)
+}
+
+// EndsLaterWith follows EndsWith, and replaces its signals for the calls that have an argument which
+// prolongs the command, as hold does for a request. The process then gets no record with done.
+func EndsLaterWith[T any](command *Member, argument string, done Signal[T], refusals ...Signal[T]) {
+	e := &ending{argument: argument, done: done.s}
+	for _, s := range refusals {
+		e.refusals = append(e.refusals, s.s)
+	}
+	command.endings = append(command.endings, e)
+}
+
+// awaitLastUse returns how the call that was compiled last ends, or nil if no process can wait for
+// it. m may be nil. isAlone is set if the process waits for nothing else meanwhile.
+func (m *Member) awaitLastUse(isAlone bool) (found *ending) {
+	if m == nil {
+		return nil
+	}
+	use := &m.uses[len(m.uses)-1]
+	for _, e := range m.endings {
+		if e.argument == "" || use.Has(e.argument) {
+			found = e
+		}
+	}
+	if found != nil && isAlone {
+		use.awaits = found.done
+	}
+	return found
+}
