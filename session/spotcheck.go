@@ -52,7 +52,8 @@ func (w *workspace) checkRecording() error {
 	repeats, err := record.NeedsRepeat(p, o, state)
 	if repeats && w.plan.CheckRoom() == nil {
 		w.Notify(fmt.Sprintf("%s: repeating the run up to %v first, because its nodes have summed "+
-			"their values for another timeline; a multiple of the old end usually avoids that",
+			"their values for another timeline; to avoid that, keep record.interval and record.by_label, "+
+			"and choose a multiple of the old end",
 			w.Program, w.start.At))
 	}
 	return usage.Wrap(err)

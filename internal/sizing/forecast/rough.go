@@ -35,13 +35,17 @@ type Finished struct {
 // payingGain is the least speedup for which further nodes pay.
 const payingGain = 1.2
 
+// advisedGain is the least speedup over one process for which fewer nodes are advised. The work that
+// nodes measure includes their copies of each other's entities, so one process has less.
+const advisedGain = 2
+
 // PayingNodes returns the least of f.Nodes, half as many and so on that is nearly as fast as the best
-// of them. It takes the waits from the costs, but shortens them all if the run has waited less, as it
-// does where events run ahead.
+// of them, or 1 if those fewer nodes gain little over one process. It takes the waits from the costs,
+// but shortens them all if the run has waited less, as it does where events run ahead.
 func (f Finished) PayingNodes(c choice.Costs) int {
 	d := Division{Adjoining: 8, IsLocal: f.IsLocal}
 	seen := min(f.Waited.Seconds()/rough(f.Work, d, f.Nodes, f.Workers, c).Waiting, 1)
-	best, paying := math.Inf(1), f.Nodes
+	best, paying, ofPaying := math.Inf(1), f.Nodes, 0.0
 	for nodes := f.Nodes; nodes >= 1; nodes /= 2 {
 		t := rough(f.Work, d, nodes, f.Workers, c)
 		if nodes > 1 {
@@ -49,7 +53,11 @@ func (f Finished) PayingNodes(c choice.Costs) int {
 		}
 		if best = min(best, t.Total()); t.Total() <= payingGain*best {
 			paying = nodes
+			ofPaying = t.Total()
 		}
+	}
+	if paying < f.Nodes && advisedGain*ofPaying > rough(f.Work, d, 1, f.Workers, c).Total() {
+		return 1
 	}
 	return paying
 }
