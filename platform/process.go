@@ -119,15 +119,19 @@ func (pr *process) begin(p *Platform, w *processWait) script.Outcome {
 	return script.Pending
 }
 
+// maxWaits limits the waits of a process at one instant. It is reached before the engine's limit on
+// the events of an instant, whose message cannot name a line.
+const maxWaits = 250_000
+
 // countWait ends a run in which a process waits only for what takes no time.
 func (s *processState) countWait(p *Platform, w *processWait) {
 	if s.Since != p.Now() {
 		s.Since, s.Waits = p.Now(), 0
 	}
 	s.Waits++
-	if s.Waits > script.MaxSteps {
+	if s.Waits > maxWaits {
 		w.Fail(&p.frame, "the process has waited %d times without any time passing: "+
-			"let each turn of its loop take some time", script.MaxSteps)
+			"let each turn of its loop take some time", maxWaits)
 	}
 }
 

@@ -1,0 +1,223 @@
+package platforms_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/sim"
+)
+
+// A random process is drawn twice at once: as text, and as a Go function that the reference in
+// process_reference_test.go runs as a coroutine. Durations are random microseconds, so no two timers
+// end at one instant.
+
+const randomProcesses = 3
+
+// step is a piece of a process. Its function returns "break", "continue" or "".
+type step struct {
+	text string
+	run  func(*referenceProcess) string
+}
+
+type processDrawer struct {
+	*rand.Rand
+	// index is that of the process, which has its own tool, ticket and trace.
+	index int
+	// loops counts the loops so far, each of which has its own variable.
+	loops int
+}
+
+func action(text string, run func(*referenceProcess)) step {
+	return step{text, func(p *referenceProcess) string { run(p); return "" }}
+}
+
+func inTurn(steps ...step) step {
+	var lines []string
+	for _, s := range steps {
+		lines = append(lines, s.text)
+	}
+	return step{strings.Join(lines, "\n"), func(p *referenceProcess) string {
+		for _, s := range steps {
+			if end := s.run(p); end != "" {
+				return end
+			}
+		}
+		return ""
+	}}
+}
+
+func indented(s step) string { return "\n  " + strings.ReplaceAll(s.text, "\n", "\n  ") }
+
+func ifElse(test string, holds func(*referenceProcess) bool, yes, no step) step {
+	return step{"if " + test + ":" + indented(yes) + "\nelse:" + indented(no), func(p *referenceProcess) string {
+		if holds(p) {
+			return yes.run(p)
+		}
+		return no.run(p)
+	}}
+}
+
+func (d *processDrawer) duration() (text string, length sim.Duration) {
+	microseconds := 1 + d.IntN(3_000_000)
+	return fmt.Sprint(microseconds, " us"), sim.Duration(microseconds) * sim.Microsecond
+}
+
+// note mixes the time and a local into the trace.
+func (d *processDrawer) note(local string) step {
+	const format = "trace%d = (31 * trace%[1]d + round(now / 1 us) + %s + %d) %% 1000003"
+	mark := d.IntN(1000)
+	return action(fmt.Sprintf(format, d.index, local, mark), func(p *referenceProcess) {
+		p.trace = (31*p.trace + int(p.now/sim.Time(sim.Microsecond)) + p.locals[local] + mark) % 1000003
+	})
+}
+
+func (d *processDrawer) block(depth int, inLoop bool) step {
+	var steps []step
+	for range 1 + d.IntN(3) {
+		steps = append(steps, d.statement(depth, inLoop))
+	}
+	return inTurn(steps...)
+}
+
+func (d *processDrawer) statement(depth int, inLoop bool) step {
+	kinds := 13
+	if depth == 0 {
+		kinds = 6
+	}
+	inner := func() step { return d.block(depth-1, inLoop) }
+	timer, length := d.duration()
+	work, takes := d.duration()
+	switch d.IntN(kinds) {
+	case 0:
+		return action("wait("+timer+")", func(p *referenceProcess) { p.wait(awaited{length: length}) })
+	case 1:
+		return d.note("a")
+	case 2:
+		return action("a = (a + shared + 1) % 5", func(p *referenceProcess) {
+			p.locals["a"] = (p.locals["a"] + p.shared + 1) % 5
+		})
+	case 3:
+		return action("shared = (shared + 1) % 5", func(p *referenceProcess) { p.shared = (p.shared + 1) % 5 })
+	case 4:
+		return action(fmt.Sprintf("wait(turn%d.request(hold=%s))", d.index, work), func(p *referenceProcess) {
+			p.request(takes)
+			p.wait(awaited{event: p.named("released")})
+		})
+	case 5:
+		if !inLoop {
+			return d.note("a")
+		}
+		exit := []string{"break", "continue"}[d.IntN(2)]
+		leave := step{exit, func(*referenceProcess) string { return exit }}
+		return ifElse("a == shared", func(p *referenceProcess) bool { return p.locals["a"] == p.shared }, leave, d.note("a"))
+	case 6:
+		return ifElse("a % 2 == 0", func(p *referenceProcess) bool { return p.locals["a"]%2 == 0 }, inner(), inner())
+	case 7:
+		return ifElse("wait(shared == a, "+timer+")", func(p *referenceProcess) bool {
+			return p.wait(awaited{length: length, holds: func() bool { return p.shared == p.locals["a"] }})
+		}, inner(), inner())
+	case 8:
+		cancel := action(fmt.Sprintf("saw%d.cancel()", d.index), func(p *referenceProcess) { p.piece++ })
+		return ifElse(fmt.Sprintf("not wait(saw%d.work(%s), %s)", d.index, work, timer), func(p *referenceProcess) bool {
+			p.work(takes)
+			return !p.wait(awaited{length: length, event: p.named("done")})
+		}, inTurn(cancel, inner()), inner())
+	case 9:
+		other := (d.index + 1 + d.IntN(randomProcesses-1)) % randomProcesses
+		return ifElse(fmt.Sprintf("wait(%s, saw%d.done)", timer, other), func(p *referenceProcess) bool {
+			return !p.wait(awaited{length: length, event: fmt.Sprint("done", other)})
+		}, inner(), inner())
+	case 10:
+		release := action(fmt.Sprintf("turn%d.release()", d.index), (*referenceProcess).release)
+		hold := action("wait("+work+")", func(p *referenceProcess) { p.wait(awaited{length: takes}) })
+		return inTurn(ifElse(fmt.Sprintf("wait(turn%d.request(), %s)", d.index, timer), func(p *referenceProcess) bool {
+			p.request(sim.Forever)
+			return p.wait(awaited{length: length, event: p.named("granted")})
+		}, hold, d.note("a")), release)
+	}
+	return d.loop(depth)
+}
+
+func (d *processDrawer) loop(depth int) step {
+	d.loops++
+	name := fmt.Sprint("i", d.loops)
+	body := inTurn(d.block(depth-1, true), d.note(name))
+	if d.IntN(2) == 0 {
+		return step{"for " + name + " in range(a):" + indented(body), func(p *referenceProcess) string {
+			for i := range p.locals["a"] {
+				p.locals[name] = i
+				if body.run(p) == "break" {
+					break
+				}
+			}
+			return ""
+		}}
+	}
+	body = inTurn(action(name+" += 1", func(p *referenceProcess) { p.locals[name]++ }), body)
+	return step{fmt.Sprintf("%s = 0\nwhile %[1]s < shared:%s", name, indented(body)), func(p *referenceProcess) string {
+		p.locals[name] = 0
+		for p.locals[name] < p.shared && body.run(p) != "break" {
+		}
+		return ""
+	}}
+}
+
+// drawProcesses returns a scenario with some workers and one desk, and what the reference runs.
+func drawProcesses(r *rand.Rand, lookahead sim.Duration, workers int) (scenario string, processes []step) {
+	var vars, parts, scripts, results string
+	for i := range randomProcesses {
+		d := &processDrawer{Rand: r, index: i}
+		timer, length := d.duration()
+		pause := action("wait("+timer+")", func(p *referenceProcess) { p.wait(awaited{length: length}) })
+		turn := inTurn(pause, d.block(3, true), d.note("a"))
+		processes = append(processes, action("a = 1\nwhile true:"+indented(turn), func(p *referenceProcess) {
+			p.locals["a"] = 1
+			for turn.run(p) != "break" {
+			}
+		}))
+		vars += fmt.Sprintf(", trace%d: 0", i)
+		parts += fmt.Sprintf("\n      saw%d: tool\n      turn%[1]d: {is: ticket, for: till}", i)
+		scripts += "\n      - |" + strings.ReplaceAll(indented(processes[i]), "\n", "\n      ")
+		results += fmt.Sprintf("; observe(last%d, trace%[1]d)", i)
+	}
+	return fmt.Sprintf(`
+end: 101 s
+lookahead: %d ns
+space: {kind: plane, max: [1 km, 1 km]}
+templates:
+  desk: {parts: {till: resource}}
+  worker:
+    vars: {shared: 0%s}
+    parts:%s
+    rules: [{at: 100 s, do: "pass%s"}]
+    process:%s
+platforms: [{template: desk}, {template: worker, count: %d, in: everywhere}]
+`, int64(lookahead), vars, parts, results, scripts, workers), processes
+}
+
+func TestRandomProcessesAgreeWithTheReference(t *testing.T) {
+	for seed, end := tier.Seeds(tier.Sizes[uint64](40, 300, 3000)); seed < end; seed++ {
+		lookahead := sim.Duration(seed%2) * 10 * sim.Millisecond
+		text, processes := drawProcesses(rand.New(rand.NewPCG(seed, 0)), lookahead, 1)
+		r := caseOf(t, "%s", text).Run()
+		for i, trace := range referenceTraces(processes, lookahead, sim.Time(100*sim.Second)) {
+			r.Expect(fmt.Sprintf("last%d.mean", i), float64(trace), 0)
+		}
+		if t.Failed() {
+			t.Fatalf("seed %d:%s", seed, text)
+		}
+	}
+}
+
+func TestRandomProcessesHaveOneAnswerInAllLayouts(t *testing.T) {
+	for seed, end := tier.Seeds(tier.Sizes[uint64](2, 10, 100)); seed < end; seed++ {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			r := rand.New(rand.NewPCG(seed, 0))
+			text, _ := drawProcesses(r, 10*sim.Millisecond, 12)
+			compareLayouts(t, r, caseOf(t, "%s", text))
+		})
+	}
+}

@@ -1,0 +1,187 @@
+package platforms_test
+
+import (
+	"fmt"
+	"iter"
+	"slices"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// referenceWorld runs the processes of one worker as coroutines, with one sorted list of events. It
+// shares no code with package platform.
+type referenceWorld struct {
+	now       sim.Time
+	lookahead sim.Duration
+	agenda    []referenceEvent
+	processes []*referenceProcess
+	shared    int
+	// line holds the requests at the desk. The first one is being served.
+	line []*referenceRequest
+}
+
+type referenceEvent struct {
+	at sim.Time
+	do func()
+}
+
+type referenceRequest struct {
+	by   *referenceProcess
+	hold sim.Duration
+}
+
+type referenceProcess struct {
+	*referenceWorld
+	index, trace int
+	locals       map[string]int
+	// piece counts the pieces of its tool, and loan is its open request.
+	piece int
+	loan  *referenceRequest
+	// awaits is nil unless it waits, and hasTimedOut tells how the last wait ended.
+	awaits      *awaited
+	hasTimedOut bool
+	suspend     func(struct{}) bool
+	resume      func() (struct{}, bool)
+}
+
+// awaited is the first of a duration, a condition and an event. Each may be missing.
+type awaited struct {
+	length sim.Duration
+	holds  func() bool
+	event  string
+}
+
+// runIsOver unwinds the coroutines at the end.
+type runIsOver struct{}
+
+func referenceTraces(steps []step, lookahead sim.Duration, end sim.Time) (traces []int) {
+	w := &referenceWorld{lookahead: lookahead}
+	for i, s := range steps {
+		p := &referenceProcess{referenceWorld: w, index: i, locals: map[string]int{}}
+		var stop func()
+		p.resume, stop = iter.Pull(func(yield func(struct{}) bool) {
+			defer func() {
+				if r := recover(); r != nil && r != (runIsOver{}) {
+					panic(r)
+				}
+			}()
+			p.suspend = yield
+			s.run(p)
+		})
+		defer stop()
+		w.processes = append(w.processes, p)
+		p.resume()
+	}
+	for len(w.agenda) > 0 && w.agenda[0].at < end {
+		e := w.agenda[0]
+		w.agenda = w.agenda[1:]
+		w.now = e.at
+		e.do()
+		w.testConditions()
+	}
+	for _, p := range w.processes {
+		traces = append(traces, p.trace)
+	}
+	return traces
+}
+
+func (w *referenceWorld) after(d sim.Duration, do func()) {
+	e := referenceEvent{w.now.Add(d), do}
+	i := 0
+	for i < len(w.agenda) && w.agenda[i].at <= e.at {
+		i++
+	}
+	w.agenda = slices.Insert(w.agenda, i, e)
+}
+
+func (w *referenceWorld) testConditions() {
+	isDue := func(p *referenceProcess) bool { return p.awaits != nil && p.awaits.holds != nil && p.awaits.holds() }
+	for i := slices.IndexFunc(w.processes, isDue); i >= 0; i = slices.IndexFunc(w.processes, isDue) {
+		w.processes[i].resume()
+	}
+}
+
+func (w *referenceWorld) raise(event string) {
+	for _, p := range w.processes {
+		if p.awaits != nil && p.awaits.event == event {
+			p.resume()
+		}
+	}
+}
+
+func (p *referenceProcess) named(event string) string { return fmt.Sprint(event, p.index) }
+
+// wait returns false if the duration has ended first.
+func (p *referenceProcess) wait(a awaited) bool {
+	if a.holds != nil && a.holds() {
+		return true
+	}
+	p.awaits = &a
+	p.hasTimedOut = false
+	if a.length > 0 {
+		p.after(a.length, func() {
+			if p.awaits == &a {
+				p.hasTimedOut = true
+				p.resume()
+			}
+		})
+	}
+	if !p.suspend(struct{}{}) {
+		panic(runIsOver{})
+	}
+	p.awaits = nil
+	return !p.hasTimedOut
+}
+
+func (p *referenceProcess) work(takes sim.Duration) {
+	p.piece++
+	piece := p.piece
+	p.after(takes, func() {
+		if p.piece == piece {
+			p.raise(p.named("done"))
+		}
+	})
+}
+
+func (p *referenceProcess) request(hold sim.Duration) {
+	r := &referenceRequest{p, hold}
+	p.loan = r
+	p.after(p.lookahead, func() {
+		p.line = append(p.line, r)
+		if len(p.line) == 1 {
+			p.grant(r)
+		}
+	})
+}
+
+func (p *referenceProcess) release() {
+	r := p.loan
+	p.loan = nil
+	p.after(p.lookahead, func() { p.leave(r) })
+}
+
+func (w *referenceWorld) grant(r *referenceRequest) {
+	w.answer(r, "granted")
+	if r.hold != sim.Forever {
+		w.after(r.hold, func() {
+			w.answer(r, "released")
+			w.leave(r)
+		})
+	}
+}
+
+func (w *referenceWorld) leave(r *referenceRequest) {
+	i := slices.Index(w.line, r)
+	w.line = slices.Delete(w.line, i, i+1)
+	if i == 0 && len(w.line) > 0 {
+		w.grant(w.line[0])
+	}
+}
+
+func (w *referenceWorld) answer(r *referenceRequest, event string) {
+	w.after(w.lookahead, func() {
+		if r.by.loan == r {
+			w.raise(r.by.named(event))
+		}
+	})
+}
