@@ -185,6 +185,21 @@ func TestDeliveriesEqualABruteForceSearch(t *testing.T) {
 	}
 }
 
+func TestARadioNeedsNoDelayWithLookaheadZero(t *testing.T) {
+	r := platformtest.New(t, platforms.Model(), `
+end: 1 min
+lookahead: 0
+messages: {call: {}}
+templates:
+  post:
+    parts: {vhf: {is: radio, delay: 0 s, relay: true}}
+    rules: [{at: 1 s, do: vhf.send(call())}, {on: vhf.call, do: "observe(heard, now)"}]
+platforms: [{template: post, count: 3}]
+`).Run()
+	r.Expect("heard.count", 6, 0)
+	r.Expect("heard.max", 1, 0)
+}
+
 func TestRelaysTakeAMessageOnceWhateverTheDelays(t *testing.T) {
 	r := platformtest.New(t, platforms.Model(), `
 end: 210 s

@@ -43,11 +43,11 @@ func (r *radio) declareLimits() {
 	if least, _ := set.Delay.Range(); least >= sim.Duration(1).Seconds() {
 		r.leastDelay = sim.FromSeconds(least)
 		slot.Transmits(r.leastDelay)
-	} else if set.Delay.Given() {
+	} else if set.Delay.Given() && !(least >= 0 && slot.World().Instant()) {
 		delay := slot.Setting("delay")
 		help := fmt.Sprintf("set a lower bound, as in max(10 ms, %s); the larger the bound, the faster the run", delay.Text())
 		if _, fixed := set.Delay.Fixed(); fixed {
-			help = "write, for example, 10 ms"
+			help = `write, for example, 10 ms; a delay of 0 needs "lookahead: 0"`
 		}
 		delay.Errorf(help, "the minimum delay must be above 0 and known before the run")
 	}
