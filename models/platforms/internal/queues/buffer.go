@@ -83,6 +83,11 @@ type buffer struct {
 	refused  lineSeries
 	// waiting holds the gauges blocked and starved, by direction.
 	waiting [2]lineSeries
+	// follows is set if the capacity follows the time.
+	follows bool
+	// portions is defined only if hasPortions is set.
+	portions    platform.State[portionsState]
+	hasPortions bool
 }
 
 func BufferPart() platform.Part {
@@ -91,8 +96,8 @@ func BufferPart() platform.Part {
 		Summary: "holds items between a supplier, who waits while it is full, " +
 			"and a consumer, who waits while it is empty",
 		Doc: "Suppliers and consumers each use a porter. Items leave in the order in which they " +
-			"came, and porters are served in the order in which they asked. A buffer that is not " +
-			"working keeps its items, and all porters wait.",
+			"came, and porters are served in the order in which they asked: a small amount does not " +
+			"overtake a large one. A buffer that is not working keeps its items, and all porters wait.",
 		Example: "{is: buffer, capacity: 5}",
 	}, installBuffer)
 }
@@ -115,8 +120,9 @@ func installBuffer(slot *platform.Slot, set *bufferSettings) {
 	b.declareAttributes()
 	set.applyLabels(slot)
 	slot.Later(b.defineSeries)
+	slot.Later(b.definePortions)
 	slot.OnStart(b.start)
-	slot.Follow("capacity", set.Capacity, b.applyCapacity)
+	b.follows = slot.Follow("capacity", set.Capacity, b.applyCapacity)
 	slot.OnSwitch(func(p *platform.Platform, _ bool) { b.serve(p) })
 	b.declareForks()
 	builtin.Removal(slot).Listen(slot, b.close)
@@ -188,9 +194,8 @@ func (b *buffer) applyCapacity(p *platform.Platform) {
 	b.serve(p)
 }
 
-// receive handles a new errand. If others of its direction are waiting, it is not possible either.
-// item is nil for a get.
-func (b *buffer) receive(p *platform.Platform, e errand, item *platform.Message) {
+// receive handles a new errand. item is nil for a get, and for an amount.
+func (b *buffer) receive(p *platform.Platform, e errand, item *platform.Message, n portion) {
 	state := b.state.Of(p)
 	if users := &state.Users[e.Direction]; !slices.Contains(*users, e.By) {
 		if len(*users) == rememberedUsers {
@@ -198,8 +203,11 @@ func (b *buffer) receive(p *platform.Platform, e errand, item *platform.Message)
 		}
 		*users = append(*users, e.By)
 	}
-	if b.isPossible(p, e.Direction) {
-		b.carryOut(p, e, item, 0)
+	if len(state.Waiting[e.Direction]) == 0 && b.isPossible(p, e.Direction, n) {
+		b.carryOut(p, e, item, n, 0)
+		if b.hasPortions {
+			b.serve(p)
+		}
 		return
 	}
 	w := waitingErrand{Errand: e, Since: p.Now()}
@@ -208,6 +216,10 @@ func (b *buffer) receive(p *platform.Platform, e errand, item *platform.Message)
 	}
 	b.expireAfter(p, &w, e.Patience)
 	state.Waiting[e.Direction] = append(state.Waiting[e.Direction], w)
+	if b.hasPortions {
+		list := &b.portions.Of(p).Waiting[e.Direction]
+		*list = append(*list, n)
+	}
 	b.waiting[e.Direction].write(p, 1)
 }
 
@@ -223,47 +235,66 @@ func (b *buffer) expireAfter(p *platform.Platform, w *waitingErrand, patience si
 }
 
 // isPossible reports whether an errand could be carried out now.
-func (b *buffer) isPossible(p *platform.Platform, direction int) bool {
+func (b *buffer) isPossible(p *platform.Platform, direction int, n portion) bool {
 	switch state := b.state.Of(p); {
 	case !b.slot.Working(p):
 		return false
 	case state.Endless:
 		return true
 	case direction == putting:
-		return state.Level < state.Capacity || len(state.Waiting[getting]) > 0
+		return n.Amount <= state.Capacity-state.Level || b.canPair(p, direction, n)
 	default:
-		return state.Level > 0 || len(state.Waiting[putting]) > 0
+		return n.Amount <= state.Level || b.canPair(p, direction, n)
 	}
 }
 
+// canPair reports whether an errand and the first that waits opposite it are for one item each.
+// Together they leave the level as it is, so they need neither room nor stock.
+func (b *buffer) canPair(p *platform.Platform, direction int, n portion) bool {
+	return len(b.state.Of(p).Waiting[1-direction]) > 0 && n.Amount == 1 &&
+		b.firstPortion(p, 1-direction).Amount == 1
+}
+
 // carryOut completes an errand that is possible, and the opposite errand that has waited for it.
-func (b *buffer) carryOut(p *platform.Platform, e errand, item *platform.Message, waited sim.Duration) {
+func (b *buffer) carryOut(
+	p *platform.Platform, e errand, item *platform.Message, n portion, waited sim.Duration,
+) {
 	state := b.state.Of(p)
 	before := state.Level
-	if e.Direction == getting && len(state.Waiting[putting]) > 0 && state.Level <= state.Capacity {
-		w := b.dequeue(p, putting, 0)
-		b.move(p, w.Errand, &w.Item, p.Now().Sub(w.Since))
+	pairs := b.canPair(p, e.Direction, n)
+	// The item of a blocked supplier is not in the buffer yet, and so is not its newest.
+	takesNewest := n.Newest && state.Level > 0
+	if pairs && e.Direction == getting && state.Level <= state.Capacity && !takesNewest {
+		b.moveFirst(p, putting)
 	}
-	b.move(p, e, item, waited)
-	if e.Direction == putting && len(state.Waiting[getting]) > 0 {
-		w := b.dequeue(p, getting, 0)
-		b.move(p, w.Errand, &w.Item, p.Now().Sub(w.Since))
+	b.move(p, e, item, n, waited)
+	if pairs && e.Direction == putting {
+		b.moveFirst(p, getting)
 	}
 	b.level.change(p, state.Level-before)
 }
 
-// move stores or hands out an item, and answers the porter.
-func (b *buffer) move(p *platform.Platform, e errand, item *platform.Message, waited sim.Duration) {
+// moveFirst moves the item of the first errand that waits in a direction.
+func (b *buffer) moveFirst(p *platform.Platform, direction int) {
+	n := b.firstPortion(p, direction)
+	w := b.dequeue(p, direction, 0)
+	b.move(p, w.Errand, &w.Item, n, p.Now().Sub(w.Since))
+}
+
+// move stores or hands out a portion, and answers the porter.
+func (b *buffer) move(
+	p *platform.Platform, e errand, item *platform.Message, n portion, waited sim.Duration,
+) {
 	end := errandEnd{Porter: e.By.Porter, Waited: waited}
 	if e.Direction == getting {
-		b.state.Of(p).Passed++
+		b.state.Of(p).Passed += n.Amount
 		given := givenItem{End: end}
-		b.takeOldest(p, &given.Item)
+		b.take(p, &given.Item, n)
 		b.stocking.give.Send(p, e.By.ID, given)
 		return
 	}
 	if state := b.state.Of(p); !state.Endless {
-		state.Level++
+		state.Level += n.Amount
 		if b.Item != nil {
 			state.Items = append(state.Items, *item)
 		}
@@ -271,35 +302,53 @@ func (b *buffer) move(p *platform.Platform, e errand, item *platform.Message, wa
 	b.stocking.answer.Send(p, e.By.ID, end)
 }
 
-func (b *buffer) takeOldest(p *platform.Platform, item *platform.Message) {
+func (b *buffer) take(p *platform.Platform, item *platform.Message, n portion) {
 	state := b.state.Of(p)
 	if !state.Endless {
-		state.Level--
+		state.Level -= n.Amount
 	}
 	switch {
 	case b.Item == nil:
 	case state.Endless:
 		*item = b.Item.New(p)
 	default:
-		*item = state.Items[0]
-		state.Items = sortedlist.DeleteAt(state.Items, 0)
+		at := 0
+		if n.Newest {
+			at = len(state.Items) - 1
+		}
+		*item = state.Items[at]
+		state.Items = sortedlist.DeleteAt(state.Items, at)
 	}
 }
 
-// serve carries out the errands that a repair or a new capacity has made possible.
+// serve carries out the errands that have become possible while they waited.
 func (b *buffer) serve(p *platform.Platform) {
-	for _, direction := range [...]int{getting, putting} {
-		for len(b.state.Of(p).Waiting[direction]) > 0 && !p.Removed() && b.isPossible(p, direction) {
-			w := b.dequeue(p, direction, 0)
-			b.carryOut(p, w.Errand, &w.Item, p.Now().Sub(w.Since))
-		}
+	for b.serveFirst(p, getting) || b.serveFirst(p, putting) {
 	}
+}
+
+// serveFirst carries out the first errand that waits in a direction, and reports whether it could.
+func (b *buffer) serveFirst(p *platform.Platform, direction int) bool {
+	if len(b.state.Of(p).Waiting[direction]) == 0 || p.Removed() {
+		return false
+	}
+	n := b.firstPortion(p, direction)
+	if !b.isPossible(p, direction, n) {
+		return false
+	}
+	w := b.dequeue(p, direction, 0)
+	b.carryOut(p, w.Errand, &w.Item, n, p.Now().Sub(w.Since))
+	return true
 }
 
 func (b *buffer) dequeue(p *platform.Platform, direction, at int) waitingErrand {
 	list := &b.state.Of(p).Waiting[direction]
 	w := (*list)[at]
 	*list = sortedlist.DeleteAt(*list, at)
+	if b.hasPortions {
+		portions := &b.portions.Of(p).Waiting[direction]
+		*portions = sortedlist.DeleteAt(*portions, at)
+	}
 	b.expireAfter(p, &w, sim.Forever)
 	b.waiting[direction].write(p, -1)
 	return w
@@ -315,6 +364,7 @@ func (b *buffer) turnAway(p *platform.Platform, by bufferUser, reason platform.T
 			b.stocking.answer.Send(p, by.ID, errandEnd{by.Porter, p.Now().Sub(w.Since), reason})
 		}
 	}
+	b.serve(p) // the errand may have held up smaller ones
 }
 
 // close is called when the platform is removed.

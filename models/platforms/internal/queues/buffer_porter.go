@@ -3,6 +3,7 @@ package queues
 import (
 	"slices"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/platform"
@@ -40,7 +41,7 @@ type givenItem struct {
 type porterNews struct {
 	Owner  sim.EntityID  `param:"owner" doc:"the platform that owns the buffer"`
 	Waited sim.Duration  `param:"waited" doc:"how long it waited"`
-	Reason platform.Text `param:"reason" enum:"patience,cancelled,gone" doc:"why it was refused: its patience ran out, it was cancelled, or the owner is gone"`
+	Reason platform.Text `param:"reason" enum:"patience,cancelled,gone,amount" doc:"why it was refused: its patience ran out, it was cancelled, the owner is gone, or the amount can never fit"`
 }
 
 // stocking is what the buffers and porters of a scenario share.
@@ -54,6 +55,9 @@ type stocking struct {
 	give    platform.Exchange[givenItem]
 	// These are the reasons for which an errand is refused.
 	tooLate, cancelled, gone platform.Text
+	// portion and the reason tooMuch are defined only if a porter uses portions.
+	portion platform.Exchange[portionErrand]
+	tooMuch platform.Text
 }
 
 // stockingOf returns the scenario's stocking. The first call defines the events.
@@ -67,12 +71,12 @@ func stockingOf(slot *platform.Slot) *stocking {
 	all.gone = slot.World().Text("gone")
 	all.get = platform.DefineRequest(slot, "get", func(p *platform.Platform, e errand) {
 		if b := all.porters[e.By.Porter].bufferIn(p.Template()); b != nil {
-			b.receive(p, e, nil)
+			b.receive(p, e, nil, oneItem())
 		}
 	})
 	all.put = platform.DefineRequest(slot, "put", func(p *platform.Platform, d delivery) {
 		if b := all.porters[d.Errand.By.Porter].bufferIn(p.Template()); b != nil {
-			b.receive(p, d.Errand, &d.Item)
+			b.receive(p, d.Errand, &d.Item, oneItem())
 		}
 	})
 	all.cancel = platform.DefineRequest(slot, "cancel", func(p *platform.Platform, by bufferUser) {
@@ -113,6 +117,8 @@ type porter struct {
 	machine *platform.Machine
 	// putBit stands for the porter in the notes of the machine.
 	putBit uint32
+	// usesPortions is set if a put or a get has amount or newest.
+	usesPortions bool
 }
 
 func PorterPart() platform.Part {
@@ -130,6 +136,12 @@ type errandTerms struct {
 	At       sim.EntityID `param:"at" optional:"yes" doc:"the platform that owns the buffer; by default this platform if it has the buffer, otherwise the only one that does"`
 	HasAt    bool         `given:"at"`
 	Patience sim.Duration `param:"patience" min:"0 s" default:"inf" doc:"the maximum time to wait"`
+	Amount   float64      `param:"amount" min:"1" max:"1e9" default:"1" doc:"how many items it moves, all at once; only for a buffer without the setting item"`
+}
+
+type getArguments struct {
+	errandTerms
+	Newest bool `param:"newest" default:"false" doc:"whether it takes the item that came last, instead of the oldest"`
 }
 
 type putArguments struct {
@@ -162,7 +174,7 @@ func installPorter(slot *platform.Slot, set *porterSettings) {
 	slot.Later(o.findMachine)
 	put := platform.Command(slot, "put", "puts an item into the buffer, as soon as there is room", o.put)
 	get := platform.Command(slot, "get", "takes the oldest item from the buffer, as soon as there is one",
-		func(p *platform.Platform, a errandTerms) { o.begin(p, nil, a) })
+		func(p *platform.Platform, a getArguments) { o.begin(p, nil, a.errandTerms, a.Newest) })
 	put.OnUse(o.checkUse)
 	get.OnUse(o.checkUse)
 	slot.Later(func() {
@@ -204,6 +216,7 @@ func (o *porter) findBuffers() {
 // checkUse reports an item of the wrong type, and an errand whose buffer is ambiguous.
 func (o *porter) checkUse(u platform.Use) {
 	hasAt := u.Has("at")
+	o.usesPortions = o.usesPortions || u.Has("amount") || u.Has("newest")
 	o.slot.Later(func() {
 		switch {
 		case o.buffers == nil:
@@ -244,11 +257,11 @@ func (o *porter) put(p *platform.Platform, a putArguments) {
 			o.slot.Setting("for").Where(), o.slot, o.item.Name)
 		return
 	}
-	o.begin(p, &a.Item, a.errandTerms)
+	o.begin(p, &a.Item, a.errandTerms, false)
 }
 
 // begin sends the buffer a put or, if item is nil, a get.
-func (o *porter) begin(p *platform.Platform, item *platform.Message, a errandTerms) {
+func (o *porter) begin(p *platform.Platform, item *platform.Message, a errandTerms, newest bool) {
 	state := o.state.Of(p)
 	switch {
 	case p.Removed():
@@ -256,6 +269,14 @@ func (o *porter) begin(p *platform.Platform, item *platform.Message, a errandTer
 	case state.Owner != 0:
 		p.Decline("%s: %s is still waiting at %s: go on in a rule on got or delivered, "+
 			"or use a second porter", o.slot.Setting("for").Where(), o.slot, o.For)
+		return
+	case a.Amount != float64(fp.Int64(a.Amount)):
+		p.Decline("%s: %s has the amount %g, which is not a whole number: use round(...), or count "+
+			"in a smaller unit", o.slot.Setting("for").Where(), o.slot, a.Amount)
+		return
+	case a.Amount > 1 && o.item != nil:
+		p.Decline("%s: %s has the amount %g, but can carry only one %s: move one at a time, or remove "+
+			"the setting item of %s", o.slot.Setting("for").Where(), o.slot, a.Amount, o.item.Name, o.For)
 		return
 	case a.HasAt:
 	case o.bufferIn(p.Template()) != nil:
@@ -275,11 +296,17 @@ func (o *porter) begin(p *platform.Platform, item *platform.Message, a errandTer
 	if !slices.ContainsFunc(o.buffers, func(b *buffer) bool { return b.roll.Reaches(p, a.At) }) {
 		state.Check = o.check.Schedule(p.Context(), roundTrip(o.slot), sim.None{})
 	}
-	by := bufferUser{p.ID(), o.number}
+	e := errand{bufferUser{p.ID(), o.number}, putting, a.Patience}
 	if item == nil {
-		o.stocking.get.Send(p, a.At, errand{by, getting, a.Patience})
-	} else {
-		o.stocking.put.Send(p, a.At, delivery{errand{by, putting, a.Patience}, *item})
+		e.Direction = getting
+	}
+	switch n := (portion{int(a.Amount), newest}); {
+	case n != oneItem():
+		o.stocking.portion.Send(p, a.At, portionErrand{e, n})
+	case item == nil:
+		o.stocking.get.Send(p, a.At, e)
+	default:
+		o.stocking.put.Send(p, a.At, delivery{e, *item})
 	}
 }
 
