@@ -46,6 +46,7 @@ func (c *compiler) excludeCorrections() {
 		{compat.RosterGaps, read.gaps},
 		{compat.ManyLabels, c.hasSlot(exceedsLabels)},
 		{compat.TimeShares, false}, // a run that lacks it has a warning of its own
+		{ruleset.QueueTies.String(), c.world.instant && (queues || c.hasPart("buffer"))},
 	} {
 		if !correction.used {
 			c.builder.UnaffectedBy(correction.entry)

@@ -23,6 +23,9 @@ func (w *World) StartDate() (time.Time, bool) { return w.compiler.doc.Start() }
 // scenario.Document.Corrected.
 func (w *World) Corrected(entry string) bool { return w.compiler.doc.Corrected(entry) }
 
+// Rules returns the run's rule version, for the built-in parts.
+func (w *World) Rules() ruleset.Rules { return w.compiler.doc.Rules() }
+
 // RoadRules returns the rules of the run's roads, for the built-in parts.
 func (w *World) RoadRules() ruleset.Rules {
 	rules := w.compiler.doc.Rules()

@@ -102,6 +102,7 @@ func Model(own ...platform.Part) sim.Model {
 			ruleset.ParquetMetadata.String(),
 			compat.ManyLabels,
 			compat.TimeShares,
+			ruleset.QueueTies.String(),
 		},
 	}, slices.Concat(Parts(), own)...)
 }

@@ -1,5 +1,5 @@
 // Package ruleset lists the versions of the rules by which files become terrain, places, roads
-// and tables, and by which values become statistics.
+// and tables, by which values become statistics, and by which an instant ends.
 //
 // Stored states hold positions on a terrain, and the numbers of links and trips. So a run follows
 // the version that it began with to its end, and its checkpoints record that version. Code that has
@@ -55,6 +55,9 @@ const (
 	// counts the trips of roads, which changes no result.
 	ExactSums
 
+	// QueueTies judges a queue after all timers of its instant, if the lookahead is 0.
+	QueueTies
+
 	// Latest is the version of new runs.
 	Latest Version = iota
 )
@@ -79,6 +82,8 @@ func (v Version) String() string {
 		return "durations, time zones and indexes in Parquet tables"
 	case ExactSums:
 		return "the last digits of means"
+	case QueueTies:
+		return "ties at queues with lookahead 0"
 	}
 	return fmt.Sprint("rule version ", uint8(v))
 }

@@ -88,6 +88,8 @@ type buffer struct {
 	// portions is defined only if hasPortions is set.
 	portions    platform.State[portionsState]
 	hasPortions bool
+	// review is nil if errands are served at once.
+	review *sim.Event[sim.None]
 }
 
 func BufferPart() platform.Part {
@@ -112,7 +114,13 @@ func installBuffer(slot *platform.Slot, set *bufferSettings) {
 	}
 	b.stocking.buffers = append(b.stocking.buffers, b)
 	b.expire = platform.DefineEvent(slot, "expire", sim.Statistics,
-		func(p *platform.Platform, by bufferUser) { b.turnAway(p, by, b.stocking.tooLate) })
+		func(p *platform.Platform, by bufferUser) {
+			if b.review != nil && b.serveAny(p) {
+				b.expireAgain(p, by)
+				return
+			}
+			b.turnAway(p, by, b.stocking.tooLate)
+		})
 	checkWhole(slot, "capacity", set.Capacity)
 	if _, most := set.Level.Range(); most > 0 && set.Item != nil {
 		slot.Sends(set.Item)
@@ -121,9 +129,10 @@ func installBuffer(slot *platform.Slot, set *bufferSettings) {
 	set.applyLabels(slot)
 	slot.Later(b.defineSeries)
 	slot.Later(b.definePortions)
+	slot.Later(b.defineReview)
 	slot.OnStart(b.start)
 	b.follows = slot.Follow("capacity", set.Capacity, b.applyCapacity)
-	slot.OnSwitch(func(p *platform.Platform, _ bool) { b.serve(p) })
+	slot.OnSwitch(func(p *platform.Platform, _ bool) { b.changed(p) })
 	b.declareForks()
 	builtin.Removal(slot).Listen(slot, b.close)
 	slot.Later(func() {
@@ -191,7 +200,7 @@ func (b *buffer) whole(p *platform.Platform, setting string, n platform.Number) 
 
 func (b *buffer) applyCapacity(p *platform.Platform) {
 	b.state.Of(p).Capacity = b.whole(p, "capacity", b.Capacity)
-	b.serve(p)
+	b.changed(p)
 }
 
 // receive handles a new errand. item is nil for a get, and for an amount.
@@ -203,7 +212,7 @@ func (b *buffer) receive(p *platform.Platform, e errand, item *platform.Message,
 		}
 		*users = append(*users, e.By)
 	}
-	if len(state.Waiting[e.Direction]) == 0 && b.isPossible(p, e.Direction, n) {
+	if b.review == nil && len(state.Waiting[e.Direction]) == 0 && b.isPossible(p, e.Direction, n) {
 		b.carryOut(p, e, item, n, 0)
 		if b.hasPortions {
 			b.serve(p)
@@ -221,6 +230,9 @@ func (b *buffer) receive(p *platform.Platform, e errand, item *platform.Message,
 		*list = append(*list, n)
 	}
 	b.waiting[e.Direction].write(p, 1)
+	if b.review != nil {
+		b.changed(p)
+	}
 }
 
 // expireAfter sets when an errand gives up, and cancels any time that was set before.
@@ -323,8 +335,12 @@ func (b *buffer) take(p *platform.Platform, item *platform.Message, n portion) {
 
 // serve carries out the errands that have become possible while they waited.
 func (b *buffer) serve(p *platform.Platform) {
-	for b.serveFirst(p, getting) || b.serveFirst(p, putting) {
+	for b.serveAny(p) {
 	}
+}
+
+func (b *buffer) serveAny(p *platform.Platform) bool {
+	return b.serveFirst(p, getting) || b.serveFirst(p, putting)
 }
 
 // serveFirst carries out the first errand that waits in a direction, and reports whether it could.
@@ -364,7 +380,9 @@ func (b *buffer) turnAway(p *platform.Platform, by bufferUser, reason platform.T
 			b.stocking.answer.Send(p, by.ID, errandEnd{by.Porter, p.Now().Sub(w.Since), reason})
 		}
 	}
-	b.serve(p) // the errand may have held up smaller ones
+	if b.hasPortions { // the errand may have held up smaller ones
+		b.changed(p)
+	}
 }
 
 // close is called when the platform is removed.

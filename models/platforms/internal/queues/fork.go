@@ -140,7 +140,7 @@ func (l *line[T]) redrawPatience(
 	jobs := l.jobs(p)
 	for i := range jobs {
 		if j := &jobs[i]; chosen(j) {
-			j.cancelExpiry(p)
+			l.cancelExpiry(p, j)
 			j.Deadline = p.Now().Add(p.Context().Rand().ExpDuration(mean))
 			l.scheduleExpiry(p, j)
 		}

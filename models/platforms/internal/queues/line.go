@@ -112,9 +112,11 @@ type line[T any] struct {
 	// review serves the line after all arrivals of one instant, so that their order does not
 	// matter.
 	review sim.Event[sim.None]
-	// expire refuses a job at its deadline. It runs after review, so that the job can still be
+	// expire refuses a job at its deadline. The refusal follows review, so that the job can still be
 	// served at that instant.
 	expire sim.Event[int64]
+	// overdue is nil unless the line is judged last.
+	overdue *platform.State[overdueState]
 	// hurry, unless nil, does the work of a review at once if the rest of the instant cannot change
 	// its outcome, and reports whether it has.
 	hurry func(p *platform.Platform) bool
@@ -138,13 +140,13 @@ func newLine[T any](slot *platform.Slot, set lineSettings, s server[T]) *line[T]
 	ownerGone := w.Text("gone")
 	l.tooLate = w.Text("patience")
 	l.full = w.Text("full")
-	l.review = platform.DefineEvent(slot, "review", sim.Planned,
-		func(p *platform.Platform, _ sim.None) { l.serve(p) })
-	l.expire = platform.DefineEvent(slot, "expire", sim.Statistics,
-		func(p *platform.Platform, arrival int64) {
-			l.refuse(p, indexOfArrival(l.jobs(p), arrival), l.tooLate)
-			l.changed(p)
-		})
+	if judgesLast(w) {
+		l.defineLateEvents()
+	} else {
+		l.review = platform.DefineEvent(slot, "review", sim.Planned,
+			func(p *platform.Platform, _ sim.None) { l.serve(p) })
+		l.expire = platform.DefineEvent(slot, "expire", sim.Statistics, l.refuseLate)
+	}
 	l.declareAttributes()
 	slot.Follow("queue", set.Queue, l.changed)
 	slot.OnSwitch(func(p *platform.Platform, _ bool) { l.changed(p) })
@@ -158,7 +160,8 @@ func newLine[T any](slot *platform.Slot, set lineSettings, s server[T]) *line[T]
 }
 
 func (l *line[T]) declareAttributes() {
-	l.posted.waiting = l.slot.Post("waiting", "the length of the queue", l.waiting)
+	l.posted.waiting = l.slot.Post("waiting", "the length of the queue",
+		func(p *platform.Platform) int { return l.waiting(p) - l.overdueJobs(p) })
 	l.posted.busy = l.slot.Post("busy", "the capacity in use",
 		func(p *platform.Platform) int { return l.levels(p).Busy })
 	l.posted.capacity = l.slot.Post("capacity",
@@ -207,7 +210,11 @@ func (l *line[T]) scheduleExpiry(p *platform.Platform, j *job[T]) {
 	}
 }
 
-func (j *job[T]) cancelExpiry(p *platform.Platform) {
+func (l *line[T]) cancelExpiry(p *platform.Platform, j *job[T]) {
+	if j.Deadline == overdue {
+		j.Deadline = p.Now()
+		l.overdue.Of(p).Jobs--
+	}
 	if j.Expiry != (sim.Ref{}) {
 		p.Context().Cancel(j.Expiry)
 		j.Expiry = sim.Ref{}
@@ -218,7 +225,7 @@ func (j *job[T]) cancelExpiry(p *platform.Platform) {
 func (l *line[T]) remove(p *platform.Platform, at int) job[T] {
 	state := l.state.Of(p)
 	j := state.Jobs[at]
-	j.cancelExpiry(p)
+	l.cancelExpiry(p, &j)
 	state.Jobs = sortedlist.DeleteAt(state.Jobs, at)
 	return j
 }
@@ -249,6 +256,11 @@ func (l *line[T]) drop(p *platform.Platform, at int, outOfPatience bool) job[T] 
 func (l *line[T]) refuse(p *platform.Platform, at int, reason platform.Text) {
 	j := l.drop(p, at, reason == l.tooLate)
 	l.server.refuse(p, &j, reason)
+}
+
+func (l *line[T]) refuseLate(p *platform.Platform, arrival int64) {
+	l.refuse(p, indexOfArrival(l.jobs(p), arrival), l.tooLate)
+	l.changed(p)
 }
 
 // changed is called after each change of the jobs or of the load.

@@ -3,7 +3,6 @@ package queues
 import (
 	"slices"
 
-	"github.com/simnode/simnode/models/platforms/internal/basics"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -16,7 +15,7 @@ func (r *resource) allowHurry() {
 		return
 	}
 	ranks := func(t *ticket) bool { return t.For == r.slot.Name() && t.ranks }
-	canFall := r.follows || r.resizing.Used() || r.slot.Uses("switch_off") || basics.CanFail(r.slot)
+	canFall := r.resizing.Used() || canClose(r.slot, r.follows)
 	r.steady = !canFall && !slices.ContainsFunc(r.lending.tickets, ranks)
 	r.line.hurry = r.hurry
 }

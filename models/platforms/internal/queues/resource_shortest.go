@@ -14,7 +14,9 @@ func (r *resource) declarePostings() {
 	paused := r.slot.Post("paused",
 		"the number of interrupted requests that are waiting to resume", r.paused)
 	demand := r.slot.Post("demand", "the sum of waiting, paused and busy",
-		func(p *platform.Platform) int { return len(r.line.jobs(p)) + r.state.Of(p).Busy })
+		func(p *platform.Platform) int {
+			return len(r.line.jobs(p)) - r.line.overdueJobs(p) + r.state.Of(p).Busy
+		})
 	r.postedLoad = []*platform.Posting{posted.waiting, posted.busy, posted.capacity, paused}
 	if r.slot.World().Instant() {
 		r.postedLoad = []*platform.Posting{demand, posted.capacity}
