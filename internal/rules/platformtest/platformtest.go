@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/run/host"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/scenario"
@@ -23,6 +24,8 @@ type Case struct {
 	Set []string
 	// Inputs, unless nil, is the journal of its runs.
 	Inputs []sim.Input
+	// Rules is the rule version of a stored run, or 0.
+	Rules ruleset.Version
 }
 
 // New writes a scenario, without the line that names the model. Files are pairs of a name and a
@@ -48,7 +51,7 @@ func Open(t testing.TB, m sim.Model, path string, set ...string) *Case {
 }
 
 func (c *Case) load() (*scenario.Scenario, error) {
-	return scenario.Load(c.Path, scenario.Options{Models: []sim.Model{c.Model}, Set: c.Set})
+	return scenario.Load(c.Path, scenario.Options{Models: []sim.Model{c.Model}, Set: c.Set, Rules: c.Rules})
 }
 
 // Load returns the scenario, which must be valid.
