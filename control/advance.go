@@ -93,6 +93,10 @@ func (r *run) setStatus(m *member, status Asides) {
 	}
 	r.handled += status.Events - m.status.Events
 	m.status = status
+	if status.StopAt != 0 {
+		r.stopAt = sim.Time(status.StopAt)
+		r.cap = min(r.cap, r.stopAt)
+	}
 	if status.Hop > r.hop {
 		r.hop, r.hopCause = status.Hop, status.Rollback
 	}

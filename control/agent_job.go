@@ -207,6 +207,7 @@ func (a *Agent) sendFrames(c *Collected) {
 		return
 	}
 	s.status.StopAsked = s.status.StopAsked || c.StopAsked
+	s.status.StopAt.Add(c.StopAt)
 	s.status.Backlog = c.Backlog
 	if c.Hop > s.status.Hop {
 		s.status.Hop = c.Hop

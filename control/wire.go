@@ -6,6 +6,7 @@ import (
 	"math"
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
+	"github.com/simnode/simnode/internal/base/stopping"
 	"github.com/simnode/simnode/internal/base/wire"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
@@ -171,6 +172,7 @@ const (
 	asideWindow
 	asideSpeculated
 	asideDeferred
+	asideStopAt
 )
 
 func appendAsides(dst []byte, a *Asides) []byte {
@@ -196,6 +198,9 @@ func appendAsides(dst []byte, a *Asides) []byte {
 	if a.Deferred != (Deferred{}) {
 		bits |= asideDeferred
 	}
+	if a.StopAt != 0 {
+		bits |= asideStopAt
+	}
 	dst = appendCounters(number(number(append(dst, bits), a.Observed), a.Events), a.Counters)
 	if f := a.Failure; f != nil {
 		dst = text(number(number(appendTime(dst, f.Time), f.Key), f.Seq), f.Text)
@@ -214,6 +219,9 @@ func appendAsides(dst []byte, a *Asides) []byte {
 	d := &a.Deferred
 	if bits&asideDeferred != 0 {
 		dst = flag(appendTime(flag(dst, d.Any), d.From), d.Inexact)
+	}
+	if a.StopAt != 0 {
+		dst = appendTime(dst, sim.Time(a.StopAt))
 	}
 	return dst
 }
@@ -421,9 +429,6 @@ func (r *reader) reports() []lbts.Report {
 
 func (r *reader) asides() Asides {
 	bits := r.byte("asides")
-	if bits&^(asideStop|asideBacklog|asideFailure|asideHop|asideWindow|asideSpeculated|asideDeferred) != 0 {
-		r.fail("asides %#x are unknown", bits)
-	}
 	a := Asides{StopAsked: bits&asideStop != 0, Backlog: bits&asideBacklog != 0}
 	a.Observed = r.number("observed")
 	a.Events = r.number("events")
@@ -452,6 +457,11 @@ func (r *reader) asides() Asides {
 		a.Deferred = Deferred{r.flag("deferred"), r.time("first deferred"), r.flag("inexact")}
 		if a.Deferred == (Deferred{}) {
 			r.fail("deferred observations without content")
+		}
+	}
+	if bits&asideStopAt != 0 {
+		if a.StopAt = stopping.First(r.time("stop")); a.StopAt == 0 {
+			r.fail("a stop without a time")
 		}
 	}
 	return a

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/stopping"
 	"github.com/simnode/simnode/internal/base/tree"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/loadbalance"
@@ -41,6 +42,9 @@ func drawMessage(t *rapid.T) Message {
 	}
 	asides := func() Asides {
 		a := Asides{StopAsked: flag(), Backlog: flag(), Observed: number(), Events: number()}
+		if flag() {
+			a.StopAt = stopping.First(moment())
+		}
 		if flag() {
 			a.Counters = []loadbalance.Counters{{Busy: time.Duration(moment()), Events: number(), Entities: 3, Duty: 7, Ghosts: 4}}
 		}

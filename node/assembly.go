@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/stopping"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/partition"
 	"github.com/simnode/simnode/sim"
@@ -60,6 +61,7 @@ func (p *Part) summary(at sim.Time) ([]byte, error) {
 	piece := le.AppendUint64(nil, digest)
 	piece = le.AppendUint64(piece, t.Events)
 	piece = le.AppendUint64(piece, t.Dropped)
+	piece = le.AppendUint64(piece, uint64(t.FirstStop))
 	piece = le.AppendUint64(t.warnings.append(piece), uint64(t.Entities))
 	piece = le.AppendUint64(piece, uint64(p.cuts))
 	piece = le.AppendUint64(piece, uint64(p.migrated))
@@ -268,6 +270,7 @@ func (a *Assembly) readSummary(from int, d *reader) {
 	o.Digest += d.Uint64()
 	o.Events += d.Uint64()
 	o.Dropped += d.Uint64()
+	o.FirstStop.Add(stopping.First(d.time()))
 	o.warnings.add(new(d.warnings()))
 	o.Entities += int(d.Uint64())
 	o.Cuts = max(o.Cuts, int(d.Uint64()))

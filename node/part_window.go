@@ -129,6 +129,9 @@ func (p *Part) bound(i int) sim.Time {
 			p.bounds[i], p.granted = t, time.Now()
 		}
 	}
+	if p.stopAt != 0 {
+		return min(p.bounds[i], sim.Time(p.stopAt))
+	}
 	return min(p.bounds[i], p.sumsDue())
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"runtime"
 
+	"github.com/simnode/simnode/internal/base/stopping"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -299,6 +300,8 @@ func (x *restorer) rest(d *reader, kind byte) {
 		if d.Err() == nil {
 			w.past.add(c)
 		}
+	case savedFirstStop:
+		w.past.firstStop.Add(stopping.First(d.time()))
 	case savedWarnings:
 		list := d.warnings()
 		if d.Err() == nil {

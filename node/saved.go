@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"math"
 
+	"github.com/simnode/simnode/internal/base/stopping"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -252,6 +253,8 @@ const (
 	savedWarnings
 	// savedWrites: writes to one tile that are not visible yet.
 	savedWrites
+	// savedFirstStop: counts.firstStop, unless that is 0.
+	savedFirstStop
 )
 
 // counts holds the totals of a region that belong to no live entity, and also its stop request and
@@ -266,6 +269,8 @@ type counts struct {
 	removedDigest uint64
 	// stopAsked is set once an entity has called Stop.
 	stopAsked bool
+	// firstStop lacks the calls before a checkpoint of release 1.1.0 or earlier.
+	firstStop stopping.First
 	warnings  warnings
 }
 
@@ -277,6 +282,9 @@ func (c *counts) append(dst []byte) []byte {
 	dst = append(dst, 0)
 	if c.stopAsked {
 		dst[len(dst)-1] = 1
+	}
+	if c.firstStop != 0 {
+		dst = le.AppendUint64(append(dst, savedFirstStop), uint64(c.firstStop))
 	}
 	if c.warnings != (warnings{}) {
 		dst = c.warnings.append(append(dst, savedWarnings))
@@ -293,6 +301,7 @@ func (c *counts) add(o counts) {
 	c.dropped += o.dropped
 	c.removedDigest += o.removedDigest
 	c.stopAsked = c.stopAsked || o.stopAsked
+	c.firstStop.Add(o.firstStop)
 	c.warnings.add(&o.warnings)
 }
 

@@ -151,6 +151,8 @@ func (r *savedReader) rest(d *reader, kind byte) {
 	case savedCounts:
 		c := d.counts()
 		r.sum.Digest += c.removedDigest
+	case savedFirstStop:
+		d.time()
 	case savedWarnings:
 		d.warnings()
 	case savedWaiting:

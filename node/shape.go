@@ -14,7 +14,7 @@ import (
 // is done.
 func (w *world) shape(ctx context.Context) control.Shape {
 	s := control.Shape{
-		End: w.prog.End, CutEvery: w.margins.CutEvery, StopEvery: w.prog.StopEvery,
+		End: w.prog.End, CutEvery: w.margins.CutEvery, StopEvery: w.stopEvery(),
 		Lookahead: []sim.Duration{w.lookahead}, Digest: w.members.digest, Margin: w.margins.Usual,
 	}
 	if w.placement.Map != nil && !w.placement.IsDealt {

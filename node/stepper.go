@@ -246,7 +246,7 @@ func (s *Stepper) run(until sim.Time, last uint64) error {
 		r.inputs.refresh(r.world.prog.Journal)
 	}
 	if r.next() < min(until, s.End()) {
-		bound := min(until, s.End(), lbts.NextMultiple(r.next(), r.world.prog.StopEvery))
+		bound := min(until, s.End(), lbts.NextMultiple(r.next(), r.world.stopEvery()))
 		if s.repeater != nil {
 			s.repeater.runTwice(bound, last)
 		} else {

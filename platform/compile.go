@@ -66,6 +66,8 @@ type compiler struct {
 	redrawn map[script.Place]bool
 	// singleUse is set if a part or service in the scenario is not reusable.
 	singleUse bool
+	// stops is set if a script calls stop.
+	stops bool
 	// keepsStates is set if a part or service in the scenario may read the final state of any platform.
 	keepsStates bool
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
 )
@@ -86,7 +87,7 @@ func functions() []function {
 		{"print", "a, b, ...", onPlatforms, (*scope).print,
 			"writes a line to the trace of the event"},
 		{"stop", "", onPlatforms, (*scope).stop,
-			"ends the run at the next multiple of a thousandth of its length"},
+			"ends the run: after this instant with lookahead 0, otherwise at the next multiple of a thousandth of its length"},
 	}
 }
 
@@ -242,7 +243,12 @@ func (s *scope) remove(c *script.Call) *script.Expr {
 func (s *scope) stop(c *script.Call) *script.Expr {
 	c.Takes()
 	b := s.compiler.builder
-	b.SetStopEvery(max(sim.Duration(b.End())/1000, 1))
+	if w := s.compiler.world; w.instant && w.Rules().Has(ruleset.PromptStop) {
+		b.SetStopEvery(1)
+	} else {
+		b.SetStopEvery(max(sim.Duration(b.End())/1000, 1))
+	}
+	s.compiler.stops = true
 	return script.NewAction(func(f *script.Frame) { platformOf(f).context.Stop() })
 }
 

@@ -30,6 +30,9 @@ type Summary struct {
 	// EndTime is the simulated time that was reached, in seconds.
 	EndTime     float64 `json:"end_time_s"`
 	Interrupted bool    `json:"interrupted,omitempty"`
+	// AfterStop is the simulated time for which the run went on after the instant in which the model
+	// asked it to stop, in seconds.
+	AfterStop float64 `json:"after_stop_s,omitempty"`
 	// WarmUp is the simulated time from which the statistics count, in seconds.
 	WarmUp   float64 `json:"warm_up_s,omitempty"`
 	Events   uint64  `json:"events"`
@@ -141,6 +144,10 @@ func (s *Summary) facts() []report.Fact {
 		if s.Planned > 0 {
 			end = fmt.Sprintf("%v (interrupted; the scenario ends at %v)", s.End, s.Planned)
 		}
+	}
+	if s.AfterStop > 0 && !s.Interrupted {
+		end += fmt.Sprintf(" (the run went on for %v after the model asked it to stop)",
+			sim.FromSeconds(s.AfterStop))
 	}
 	wall := time.Duration(s.Wall * float64(time.Second)).Round(time.Millisecond).String()
 	if s.leftOut != "" {

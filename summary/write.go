@@ -114,6 +114,9 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 		Dropped: out.Dropped, AcceptWarnings: r.Scenario.AcceptWarnings, Title: r.Scenario.Title,
 	}
 	s.OtherProgram = r.OtherProgram
+	if over := sim.Time(out.FirstStop); over != 0 && over < out.End {
+		s.AfterStop = out.End.Sub(over - 1).Seconds()
+	}
 	r.addStretch(s)
 	s.AddWarnings(slices.Concat(r.Scenario.Warnings, out.Warnings, r.Recorder.Warnings(), warnings,
 		r.programWarnings(s.Digest))...)

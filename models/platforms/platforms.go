@@ -103,6 +103,7 @@ func Model(own ...platform.Part) sim.Model {
 			compat.ManyLabels,
 			compat.TimeShares,
 			ruleset.QueueTies.String(),
+			ruleset.PromptStop.String(),
 		},
 	}, slices.Concat(Parts(), own)...)
 }

@@ -58,6 +58,9 @@ const (
 	// QueueTies judges a queue after all timers of its instant, if the lookahead is 0.
 	QueueTies
 
+	// PromptStop ends a run of platforms after the instant of stop(), if the lookahead is 0.
+	PromptStop
+
 	// Latest is the version of new runs.
 	Latest Version = iota
 )
@@ -84,6 +87,8 @@ func (v Version) String() string {
 		return "the last digits of means"
 	case QueueTies:
 		return "ties at queues with lookahead 0"
+	case PromptStop:
+		return "time after stop() with lookahead 0"
 	}
 	return fmt.Sprint("rule version ", uint8(v))
 }
