@@ -90,8 +90,8 @@ func argumentLists(f manual.Entry) [][]string {
 		return [][]string{{"30 deg"}}
 	case "point(x, y[, z])":
 		return [][]string{{"1 m", "2 m"}, {"1 m", "2 m", "3 m"}}
-	case "put([item][, at][, patience])": // without an item, it needs one from before
-		return [][]string{{"call()"}, {"call()", "home", "1 s"}}
+	case "put([item][, at][, patience][, amount])": // without an item, it needs one from before
+		return [][]string{{"call()"}, {"call()", "home", "1 s", "1"}}
 	case "send(message[, to][, group])": // it takes only one of the two
 		return [][]string{{"call()"}, {"call()", "home"}, {"call()", "group=crew"}}
 	}
