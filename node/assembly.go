@@ -320,7 +320,8 @@ func (a *Assembly) Outcome(at sim.Time, how control.Ending) (*Outcome, error) {
 		return nil, err
 	}
 	o := a.totals.outcome(a.prog, min(at, a.prog.End), how == control.EndStopped)
-	o.states, o.finalStates = a.each, a.each
+	o.states, o.finalStates = a.wholeStates, a.wholeStates
+	o.sent = a.each
 	o.position = a.position
 	o.agents = func() pictureCollectors { return a.agents }
 	return o, nil

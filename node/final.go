@@ -9,9 +9,15 @@ import (
 
 // This file finds the states and positions that a model sees at the end of a run.
 
-// finalStates yields the states as members would send them: only those of the final kinds, and
-// projected. The world must hold all regions of the run.
+// finalStates yields the states of the final kinds. The world must hold all regions of the run.
 func (w *world) finalStates(yield func(id sim.EntityID, kind uint16, state unsafe.Pointer) bool) {
+	w.states(func(id sim.EntityID, kind uint16, state unsafe.Pointer) bool {
+		return !w.prog.IsFinalKind(kind) || yield(id, kind, state)
+	})
+}
+
+// sentStates yields the final states as members would send them, which is projected.
+func (w *world) sentStates(yield func(id sim.EntityID, kind uint16, state unsafe.Pointer) bool) {
 	project, areWhole := w.declared.Project, true
 	for kind := range w.prog.Kinds {
 		areWhole = areWhole && w.prog.IsFinalKind(uint16(kind)) && project[kind] == nil
@@ -20,14 +26,19 @@ func (w *world) finalStates(yield func(id sim.EntityID, kind uint16, state unsaf
 		w.states(yield)
 		return
 	}
-	w.states(func(id sim.EntityID, kind uint16, state unsafe.Pointer) bool {
-		if !w.prog.IsFinalKind(kind) {
-			return true
-		}
+	w.finalStates(func(id sim.EntityID, kind uint16, state unsafe.Pointer) bool {
 		if project[kind] != nil {
 			state = project[kind](state)
 		}
 		return yield(id, kind, state)
+	})
+}
+
+// wholeStates yields the final states that members have sent as they are, and not projected.
+func (a *Assembly) wholeStates(yield func(id sim.EntityID, kind uint16, state unsafe.Pointer) bool) {
+	project := a.prog.Declared().Project
+	a.each(func(id sim.EntityID, kind uint16, state unsafe.Pointer) bool {
+		return project[kind] != nil || yield(id, kind, state)
 	})
 }
 

@@ -216,7 +216,7 @@ func (x *trial) compareSince(from *memoryCheckpoint, got ending) error {
 
 func comparedStates(out *node.Outcome, p *sim.Program) map[sim.EntityID]any {
 	states := map[sim.EntityID]any{}
-	out.Final(nil).States(func(id sim.EntityID, kind uint16, state unsafe.Pointer) bool {
+	out.Final(nil).Sent(func(id sim.EntityID, kind uint16, state unsafe.Pointer) bool {
 		if !p.Kinds[kind].Tiles {
 			states[id] = comparedState(p, kind, state)
 		}

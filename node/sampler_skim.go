@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"math"
 	"slices"
 	"time"
 	"unsafe"
@@ -106,8 +107,7 @@ func (s *Sampler) skim(ctx context.Context, intervals map[eventType]sim.Duration
 		if err := s.skip(ctx, intervals, until); err != nil {
 			return err
 		}
-		// The first queries catch up with all that was published in the gap, so they are not measured.
-		if err := s.stepper.run(min(until.Add(step/2), s.stepper.End()), s.r.events+catchUpEvents); err != nil {
+		if err := s.catchUp(min(until.Add(step/2), s.stepper.End())); err != nil {
 			return err
 		}
 		skipping, s.sample.End = time.Since(began), s.expectedEnd()
@@ -120,6 +120,15 @@ func (s *Sampler) skim(ctx context.Context, intervals map[eventType]sim.Duration
 		}
 	}
 	return nil
+}
+
+// catchUp runs the first events after a gap, whose queries catch up with all that was published in
+// it. It ends between two instants, and before a time.
+func (s *Sampler) catchUp(before sim.Time) error {
+	if err := s.stepper.run(before, s.r.events+catchUpEvents); err != nil {
+		return err
+	}
+	return s.stepper.run(min(s.r.now+1, before), math.MaxUint64)
 }
 
 // skip runs up to a time without the onlookers, which go on from then at their usual instants.

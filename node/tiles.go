@@ -257,7 +257,7 @@ func (w *world) hasUnknownUsers() bool {
 func (w *world) appendSwarmRegions(regions []int, t *sim.Tile) []int {
 	vec := func(x [3]float64) sim.Vec { return sim.Vec{X: x[0], Y: x[1], Z: x[2]} }
 	for _, blocks := range w.placement.SeatedBlocks() {
-		for _, seats := range blocks.SeatsOver(w.prog.Surroundings(t)) {
+		for _, seats := range blocks.SeatsOver(w.declared.Surroundings(t)) {
 			regions = w.placement.Map.Touching(sim.Box{Min: vec(seats.Low), Max: vec(seats.High)}, regions)
 		}
 	}

@@ -249,3 +249,32 @@ func (pr *process) watchConditions(t *template) {
 func (pr *process) hasDurations() bool {
 	return slices.ContainsFunc(pr.waits, func(w *processWait) bool { return w.timed >= 0 })
 }
+
+// watchForMissedMessages makes the run warn of messages that the process loses, because nothing else
+// listens to them. It must run when all listeners are known.
+func (pr *process) watchForMissedMessages(t *template, listeners []*processListener) {
+	var example *signal
+	for _, l := range listeners {
+		s := l.signal
+		isMessage := s.layout != nil && t.compiler.messages.named(s.layout.Name) != nil
+		if isMessage && s.listeners[t.number][0].rank == ruleRank && s.scriptListeners(t) == 1 {
+			l.countsMissed = true
+			example = s
+		}
+	}
+	if example == nil {
+		return
+	}
+	t.isReadAtEnd = true
+	t.world.reviews = append(t.world.reviews, func(f *sim.Final) { pr.warnOfMissed(f, t, example.name) })
+}
+
+// scriptListeners returns the number of rules and processes of a template that listen to the signal.
+func (s *signal) scriptListeners(t *template) (n int) {
+	for _, l := range s.listeners[t.number] {
+		if l.rank == ruleRank {
+			n++
+		}
+	}
+	return n
+}

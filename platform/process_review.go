@@ -49,7 +49,7 @@ func (pr *process) details(p *Platform) sim.DetailGroup {
 // of the run. It is empty if there are none, and is for Slot.OnResults.
 func (w *World) WaitsForCommands(f *sim.Final, id sim.EntityID) string {
 	var lines []string
-	f.States(func(other sim.EntityID, kind uint16, state unsafe.Pointer) bool {
+	f.Sent(func(other sim.EntityID, kind uint16, state unsafe.Pointer) bool {
 		t := w.byKind[kind]
 		if other != id || t == nil {
 			return other < id
@@ -76,39 +76,13 @@ func (pr *process) hasCommands() bool {
 	return slices.ContainsFunc(pr.waits, (*processWait).hasCommands)
 }
 
-// watchForMissedMessages makes the run warn of messages that the process loses, because nothing else
-// listens to them. It must run when all listeners are known.
-func (pr *process) watchForMissedMessages(t *template, listeners []*processListener) {
-	var example *signal
-	for _, l := range listeners {
-		s := l.signal
-		isMessage := s.layout != nil && t.compiler.messages.named(s.layout.Name) != nil
-		if isMessage && s.listeners[t.number][0].rank == ruleRank && s.scriptListeners(t) == 1 {
-			l.countsMissed = true
-			example = s
-		}
+// warnOfMissed warns of the messages that the process has lost. example is the name of one.
+func (pr *process) warnOfMissed(f *sim.Final, t *template, example string) {
+	var missed int64
+	t.each(f, func(p *Platform) { missed += pr.state.Of(p).Missed })
+	if missed > 0 {
+		f.Warn(warning.MissedChange, t.name, "%s: the process of %s has lost %d of its messages, which came while "+
+			"it was not waiting for them: append each %s to a list in a rule, and let the process wait "+
+			"until that list has one", pr.node.Where(), t.name, missed, example)
 	}
-	if example == nil {
-		return
-	}
-	t.isReadAtEnd = true
-	t.world.reviews = append(t.world.reviews, func(f *sim.Final) {
-		var missed int64
-		t.each(f, func(p *Platform) { missed += pr.state.Of(p).Missed })
-		if missed > 0 {
-			f.Warn(warning.MissedChange, t.name, "%s: the process of %s has lost %d of its messages, which came while "+
-				"it was not waiting for them: append each %s to a list in a rule, and let the process wait "+
-				"until that list has one", pr.node.Where(), t.name, missed, example.name)
-		}
-	})
-}
-
-// scriptListeners returns the number of rules and processes of a template that listen to the signal.
-func (s *signal) scriptListeners(t *template) (n int) {
-	for _, l := range s.listeners[t.number] {
-		if l.rank == ruleRank {
-			n++
-		}
-	}
-	return n
 }

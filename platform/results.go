@@ -136,7 +136,7 @@ func (c *compiler) projectUnread() {
 
 // takeCensus adds the strengths in the order of IDs, so that no layout changes their rounding.
 func (w *World) takeCensus(f *sim.Final) (c census) {
-	f.States(func(_ sim.EntityID, kind uint16, state unsafe.Pointer) bool {
+	f.Sent(func(_ sim.EntityID, kind uint16, state unsafe.Pointer) bool {
 		t := w.byKind[kind]
 		if t == nil {
 			return true

@@ -71,7 +71,7 @@ func (w *World) Describe(f *sim.Final, id sim.EntityID) string {
 	if w.named[id] != nil {
 		return text
 	}
-	f.States(func(other sim.EntityID, kind uint16, _ unsafe.Pointer) bool {
+	f.Sent(func(other sim.EntityID, kind uint16, _ unsafe.Pointer) bool {
 		if other == id && w.byKind[kind] != nil {
 			text = w.byKind[kind].name + " " + text
 		}

@@ -74,7 +74,8 @@
 //     [Column], [DefineInputOf], [DefineAgentOf], [InputField], [InputType], [InputValue], [InputColumns].
 //   - Hold many agents in one entity, as package swarm does: [HoldAgents], [Agents],
 //     [Context.Restricted], [DrawDots], [Dot].
-//   - Divide such entities: [Builder.ExpectDivision], [Context.CanSpawnAnywhere], [Context.Advise].
+//   - Divide such entities: [Builder.ExpectDivision], [Builder.ExpectBlocks],
+//     [Context.CanSpawnAnywhere], [Context.Advise].
 //   - Claim for those agents: [DefineAgentClaims], [AgentClaims], [ClaimBatch], [AgentAnswer].
 //   - Keep an index beside the state: [Memo], [ForgetMemo], [Agenda], [Context.Revision].
 //   - Use all workers in setup and for results: [Team], [Kind.Reserve].

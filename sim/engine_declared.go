@@ -44,6 +44,7 @@ func (p *Program) Declared() declared.Program {
 	d.AppendState = func(dst []byte, kind uint16, state unsafe.Pointer) []byte {
 		return p.Kinds[kind].codec.Append(dst, state)
 	}
+	d.Surroundings = func(tile any) declared.Box { return p.surroundings(tile.(*Tile)) }
 	d.Sent = func(kind uint16) any { return p.Kinds[kind].sent() }
 	if p.groups != nil {
 		d.KeepMembers = &p.groups.keepsLists

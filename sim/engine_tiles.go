@@ -54,10 +54,10 @@ type Tile struct {
 	weight float32
 }
 
-// Surroundings returns the box from which an agent is expected to use the cells of a tile with a
+// surroundings returns the box from which an agent is expected to use the cells of a tile with a
 // place. An agent may move before it does, so the box has a margin of a quarter of the tile's side,
 // and of Limits.Range.
-func (p *Program) Surroundings(t *Tile) declared.Box {
+func (p *Program) surroundings(t *Tile) declared.Box {
 	across := p.Space.Bounds.Max.Plus(p.Space.Bounds.Min.Times(-1)).Length()
 	c, half := t.Centre, fp.Unfused(0.75*t.Side)+min(p.Limits.Range, across)
 	bottom, top := p.Space.Bounds.Min.Z, p.Space.Bounds.Max.Z // a flat layer serves all heights
@@ -364,7 +364,7 @@ func (b *Builder) settleTiles() {
 // eachFinalTile yields the tiles of one kind at the end of a run.
 func eachFinalTile(f *Final, kind uint16, yield func(t *Tile, state unsafe.Pointer)) {
 	p := f.Program
-	f.States(func(id EntityID, k uint16, state unsafe.Pointer) bool {
+	f.sent()(func(id EntityID, k uint16, state unsafe.Pointer) bool {
 		if k == kind {
 			yield(&p.Tiles[id-p.FirstTile], state)
 		}

@@ -5,6 +5,7 @@ import (
 	"sync"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/sim/internal/codec"
 )
 
@@ -185,9 +186,12 @@ type Final struct {
 	Program *Program
 	// Regions are the boxes of the regions, clipped to the space's bounds; empty without a space.
 	Regions []Box
-	// States gives the entities that exist at the end, in the order of ids. After Project, the state
-	// of an entity of that kind is the projected value.
+	// States gives the entities that exist at the end, in the order of ids. After a run on nodes, it
+	// lacks the kinds that have a Projection, so results read those with Projection.Each.
 	States func(yield func(id EntityID, kind uint16, state unsafe.Pointer) bool)
+	// Sent is for the engine. It is like States, but gives the projected values of those kinds, in
+	// every layout. If it is nil, States stands for it.
+	Sent declared.FinalStates[EntityID]
 	// Positions is Position, but returns false for an entity that does not exist at the end. It is
 	// nil without a space.
 	Positions func(id EntityID) (Vec, bool)
@@ -219,13 +223,20 @@ func Each[S any](f *Final, k Kind[S], yield func(id EntityID, s *S)) {
 	eachFinal(f, k.id, yield)
 }
 
+func (f *Final) sent() declared.FinalStates[EntityID] {
+	if f.Sent == nil {
+		return f.States
+	}
+	return f.Sent
+}
+
 // eachFinal yields what f holds of each entity of a kind, which must be an S.
 func eachFinal[S any](f *Final, of uint16, yield func(id EntityID, s *S)) {
 	if p := f.Program; p != nil && !p.IsFinalKind(of) {
 		panic(breach("the final states of kind %s are read, but SetFinalKinds leaves it out: "+
 			"add it there", p.Kinds[of].Name))
 	}
-	f.States(func(id EntityID, kind uint16, state unsafe.Pointer) bool {
+	f.sent()(func(id EntityID, kind uint16, state unsafe.Pointer) bool {
 		if kind == of {
 			yield(id, (*S)(state))
 		}

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/internal/warning"
 )
 
@@ -93,12 +94,16 @@ func (p *Program) resultsAfterWarmUp(f *Final) (map[string]any, error) {
 		return nil, nil
 	}
 	var readStates atomic.Bool // the results may divide their work among f.Team
-	states := f.States
-	defer func() { f.States = states }()
-	f.States = func(yield func(EntityID, uint16, unsafe.Pointer) bool) {
-		readStates.Store(true)
-		states(yield)
+	noting := func(each declared.FinalStates[EntityID]) declared.FinalStates[EntityID] {
+		return func(yield func(EntityID, uint16, unsafe.Pointer) bool) {
+			readStates.Store(true)
+			each(yield)
+		}
 	}
+	states, sent := f.States, f.Sent
+	defer func() { f.States, f.Sent = states, sent }()
+	f.Sent = noting(f.sent())
+	f.States = noting(states)
 	results, err := p.results(f)
 	switch {
 	case len(f.remarks.wholeRun) > 0:

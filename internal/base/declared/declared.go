@@ -23,6 +23,10 @@ type Setup struct {
 	Observer paging.Observer
 }
 
+// FinalStates yields a value for each entity that exists at the end of a run, in the order of IDs.
+// ID is sim.EntityID.
+type FinalStates[ID any] func(yield func(id ID, kind uint16, value unsafe.Pointer) bool)
+
 // Program is what a setup has declared. The lists are indexed by the numbers of the declarations.
 type Program struct {
 	States   []reflect.Type
@@ -51,10 +55,12 @@ type Program struct {
 	// NearbySends is the distance within which sends are expected to stay, in metres, or nil.
 	NearbySends *float64
 	// Hub is the position whose entities are exempt from NearbySends, or nil.
-	Hub      *[3]float64
-	Seats    []Seats
-	Blocks   []Blocks
-	Expected Expected
+	Hub    *[3]float64
+	Seats  []Seats
+	Blocks []Blocks
+	// Surroundings returns the box from which agents are expected to use the cells of a *sim.Tile.
+	Surroundings func(tile any) Box
+	Expected     Expected
 	// AddSums adds one patch of a total to another, given their words. It is nil without totals.
 	AddSums func(into, from []uint64)
 	// OnOverdraft makes a bound *sim.Context pass to warn each overdraft that is its first so far.

@@ -31,7 +31,7 @@ func OfEntities(f *sim.Final) *Snapshot {
 	if len(s.Kinds) == 1 && colour.Read != nil { // several kinds are told apart by their colours
 		s.Attributes = []Attribute{{Name: colour.Name}}
 	}
-	f.States(func(id sim.EntityID, kind uint16, state unsafe.Pointer) bool {
+	f.Sent(func(id sim.EntityID, kind uint16, state unsafe.Pointer) bool {
 		if indexes[kind] < 0 {
 			return true
 		}

@@ -80,7 +80,7 @@ func TestEachCostGoesIntoItsTerm(t *testing.T) {
 		{choice.Costs{Lock: 1000 * us}, Time{Lock: 0.2}},
 		{choice.Costs{Slice: 1000 * us}, Time{Handlers: 0.2}},
 		{choice.Costs{Merge: us}, Time{Recording: 4}},
-		{choice.Costs{Row: us / 2}, Time{Recording: 4}},
+		{choice.Costs{Row: us / 2}, Time{Recording: 1}},
 		{choice.Costs{Crowding: 0.2}, Time{Handlers: 2.5}},
 	} {
 		got := p.time(l, c.costs, false)
@@ -93,7 +93,7 @@ func TestEachCostGoesIntoItsTerm(t *testing.T) {
 			}
 		}
 	}
-	if got := p.time(l, choice.Costs{Row: 10 * us}, false).Total(); !near(got, 160, 1e-9) {
+	if got := p.time(l, choice.Costs{Merge: 20 * us}, false).Total(); !near(got, 160, 1e-9) {
 		t.Errorf("%v s, although the recorder takes 160", got)
 	}
 }
