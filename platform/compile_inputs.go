@@ -208,9 +208,12 @@ func (t *template) command(a *acceptance) (*Slot, *Member) {
 func (t *template) acceptCommand(a *acceptance, s *Slot, m *Member) {
 	w := t.world
 	f := newForm(s, a)
+	// An argument that a released command has gained is no field unless the scenario names it, since
+	// the fields of inputs are part of digests and journals.
+	isField := func(arg argument) bool { return arg.tag.Get("added") != "yes" || a.limits.Get(arg.Name).Written() }
 	use := Use{name: a.name, values: map[string]*script.Expr{}, report: a.at.Errorf,
 		has: func(name string) bool {
-			return slices.ContainsFunc(m.args, func(a argument) bool { return a.Name == name })
+			return slices.ContainsFunc(m.args, func(arg argument) bool { return arg.Name == name && isField(arg) })
 		}}
 	use.boundHelp = func(argument, example string) string {
 		return fmt.Sprintf("set a limit, as in \"accepts: {%s: {%s: {max: %s}}}\"", a.name, argument, example)
@@ -220,6 +223,10 @@ func (t *template) acceptCommand(a *acceptance, s *Slot, m *Member) {
 			a.at.Errorf("accept a message, and call "+a.name+" in a rule on it",
 				"the argument %s cannot be set by an external input", arg.Name)
 			return
+		}
+		if !isField(arg) {
+			f.keepDefault(arg)
+			continue
 		}
 		choices := words(arg.tag.Get("enum"))
 		if i == 0 && m.choices.Texts != nil {

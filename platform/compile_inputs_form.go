@@ -99,6 +99,14 @@ func (f *form) store(a argument, put func(to unsafe.Pointer, values []sim.InputV
 	})
 }
 
+// keepDefault gives an argument that is no field the default of its part.
+func (f *form) keepDefault(a argument) {
+	value := f.slot.compiler.values.fixed(f.slot.at.With(a.tag.Get("default")), script.Want{Type: a.Type})
+	f.stores = append(f.stores, func(record unsafe.Pointer, _ []sim.InputValue) {
+		a.Store(func(*script.Frame) unsafe.Pointer { return record }, value)(nil)
+	})
+}
+
 // defaultOf returns the default that the scenario or else the part gives, or a missing node.
 func (f *form) defaultOf(a argument) scenario.Node {
 	node := f.entry.limits.Get(a.Name).Get("default")

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/node"
+
+	"github.com/simnode/simnode/sim"
 )
 
 // The users a, b and c run their errands at 1 s, 2 s and 3 s.
@@ -90,4 +92,25 @@ platforms: [{template: shed}]
 		r.Expect("taken.max", want, 0)
 		r.Expect("level.max", float64(capacity), 0)
 	}
+}
+
+func TestAnInputHasAnAmountOnlyIfTheScenarioNamesIt(t *testing.T) {
+	const text = `
+end: 1 min
+templates:
+  yard:
+    accepts: {hand.get: {%s}}
+    parts: {stock: {is: buffer, level: 9}, hand: {is: porter, for: stock}}
+platforms: [{template: yard, name: north}]
+`
+	plain := caseOf(t, text, "")
+	if _, err := plain.Resolve(sim.Second, "north", "hand.get", map[string]any{"amount": 3}); err == nil {
+		t.Error("the input takes an amount")
+	}
+	plain.Send(sim.Second, "north", "hand.get", nil)
+	plain.Run().Expect("yard.stock.level.last", 8, 0)
+
+	named := caseOf(t, text, "amount: {max: 5}")
+	named.Send(sim.Second, "north", "hand.get", map[string]any{"amount": 3})
+	named.Run().Expect("yard.stock.level.last", 6, 0)
 }

@@ -136,12 +136,12 @@ type errandTerms struct {
 	At       sim.EntityID `param:"at" optional:"yes" doc:"the platform that owns the buffer; by default this platform if it has the buffer, otherwise the only one that does"`
 	HasAt    bool         `given:"at"`
 	Patience sim.Duration `param:"patience" min:"0 s" default:"inf" doc:"the maximum time to wait"`
-	Amount   float64      `param:"amount" min:"1" max:"1e9" default:"1" doc:"how many items it moves, all at once; only for a buffer without the setting item"`
+	Amount   float64      `param:"amount" min:"1" max:"1e9" default:"1" added:"yes" doc:"how many items it moves, all at once; only for a buffer without the setting item"`
 }
 
 type getArguments struct {
 	errandTerms
-	Newest bool `param:"newest" default:"false" doc:"whether it takes the item that came last, instead of the oldest"`
+	Newest bool `param:"newest" default:"false" added:"yes" doc:"whether it takes the item that came last, instead of the oldest"`
 }
 
 type putArguments struct {
