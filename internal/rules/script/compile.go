@@ -85,6 +85,8 @@ type Compiler struct {
 	names *[]string
 	// additions collects the statements for Additions. Otherwise it is nil.
 	additions *[]Addition
+	// changes collects the code for Changes. Otherwise it is nil.
+	changes *[]Change
 	// work counts towards maxWork.
 	work int
 }

@@ -90,6 +90,9 @@ func (l *ListVariable) method(c *Call, list *Expr) *Expr {
 	width := int(size / 8)
 	field := Field{Type: element}
 	memory := c.Reserve(element.Words())
+	if c.Name != "index" {
+		c.unit.noteChange(Change{Name: l.Name})
+	}
 	var index func(*Frame) int
 	switch c.Name {
 	case "clear":

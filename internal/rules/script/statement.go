@@ -130,6 +130,7 @@ func (u *unit) action(n syntax.Expr) func(*Frame) {
 	switch {
 	case e.Adds:
 		u.noteAddition(n, e)
+		u.noteCommand(n)
 	case e.Type.Kind == Function:
 		u.start(n).Report("call it with brackets", "this does nothing")
 	case e.OK() && e.Do == nil:
@@ -225,7 +226,7 @@ func (u *unit) assign(s *syntax.AssignStmt) func(*Frame) {
 	if target.Type.Kind == Number && buildsOnTarget(s) {
 		u.noteAddition(s.LHS, value)
 	}
-	return target.Assign(value.Expr)
+	return u.noteAssignment(s.LHS, value.Expr, target.Assign(value.Expr))
 }
 
 func (u *unit) assignHelp(target syntax.Expr) string {
