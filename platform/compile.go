@@ -149,6 +149,7 @@ func (c *compiler) compile() (*World, error) {
 	c.defineStep()
 	c.draw()
 	c.builder.Results(results)
+	c.reviewConditions()
 	c.projectUnread()
 	c.builder.SetForkPlanner(c.forkPlanner())
 	if !c.singleUse {
@@ -158,6 +159,7 @@ func (c *compiler) compile() (*World, error) {
 	c.warnOfUnused()
 	c.warnOfHiddenNames()
 	c.world.frameSlots = c.scripts.Slots
+	c.warnOfChangedTests()
 	return c.world, nil
 }
 

@@ -244,7 +244,9 @@ func (r *rule) compileBody(t *template, in *scope, test *script.Expr, name strin
 	c.scripts.Under(c.scripts.If(test, true), func() {
 		var delay *script.Expr
 		body = c.scripts.Read(func() *script.Expr {
-			additions = c.scripts.Additions(func() { act = r.compileAction(t, in) })
+			r.changes = c.scripts.Changes(func() {
+				additions = c.scripts.Additions(func() { act = r.compileAction(t, in) })
+			})
 			if node := r.node.Get("after"); node.Written() {
 				delay = t.duration(node, in, `min:"0 s"`)
 			}

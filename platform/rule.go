@@ -29,6 +29,8 @@ type rule struct {
 	when    *script.Expr
 	// trigger and test are the keys when and if, as they were last compiled.
 	trigger, test script.Reading
+	// changes holds what the action changes.
+	changes []script.Change
 	// await, unless nil, keeps the timer of a rate up to date when an event ends. The condition
 	// of such a rule is never true.
 	await func(*Platform)

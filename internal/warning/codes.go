@@ -17,6 +17,7 @@ const (
 	Unreachable       = "unreachable"
 	IdlePart          = "idle-part"
 	MissedChange      = "missed-change"
+	ChangedTest       = "changed-test"
 	StretchedSum      = "stretched-sum"
 	FailingScript     = "failing-script"
 	DoubtfulCounts    = "doubtful-counts"
@@ -26,6 +27,7 @@ const (
 	Unserved         = "unserved"
 	StillWaiting     = "still-waiting"
 	Deadlock         = "deadlock"
+	StillTrue        = "still-true"
 	EndlessRestart   = "endless-restart"
 	SharedGauge      = "shared-gauge"
 	LabelsLeftOut    = "labels-left-out"
@@ -95,6 +97,7 @@ func Kinds() []Kind {
 		{Unreachable, biasing, "Part of a network is cut off, or some trips have no route."},
 		{IdlePart, biasing, "A part cannot do its work, since nothing uses or matches it."},
 		{MissedChange, biasing, "A rule or part would not notice a change or an interruption."},
+		{ChangedTest, biasing, "A rule changes what a later rule of the same event tests, so both may run."},
 		{StretchedSum, biasing, "A rule adds an amount in each turn, so the sum is too small while its period is stretched."},
 		{FailingScript, biasing, "A script fails whenever it is evaluated."},
 		{DoubtfulCounts, biasing, "Traffic counts are ignored, or compared under an assumption."},
@@ -104,6 +107,7 @@ func Kinds() []Kind {
 		{Unserved, biasing, "Many have given up or were refused, and the waits leave them out."},
 		{StillWaiting, biasing, "Many still wait at the end, so a queue may keep growing."},
 		{Deadlock, biasing, "Requests wait for ever."},
+		{StillTrue, biasing, "A rule has left its own condition true, and so has not run again."},
 		{EndlessRestart, biasing, "Work needs longer than any stretch between its interruptions."},
 		{SharedGauge, biasing, "Several platforms set one gauge, and replace each other's level."},
 		{LabelsLeftOut, harmless, "A part's statistics have totals, but no label for each platform, or may get too many."},
