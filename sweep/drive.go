@@ -81,6 +81,8 @@ type Drive struct {
 	active  map[int]*tally
 	// own is Row.Own.
 	own []string
+	// onlyOwn is set once the runs have had too many outputs.
+	onlyOwn bool
 	// networks holds the names of the networks whose flows some run has had.
 	networks map[string]bool
 	// unfinished marks the points that a stopped Run left incomplete and whose stored rows Write
@@ -193,6 +195,7 @@ func (d *Drive) recordPoint(point, n int, t *tally) error {
 	for _, name := range t.networks {
 		d.addNetwork(name)
 	}
+	d.narrowColumns(t)
 	return checkCount(d.columns)
 }
 
@@ -277,6 +280,9 @@ func (d *Drive) count(t *tally, r Row) error {
 	}
 	d.progress.Events += r.Events
 	t.add(r)
+	if d.Sweep.mayKeepOnly(t.own) {
+		return nil // recordPoint chooses among the outputs
+	}
 	return checkCount(t.outputs)
 }
 

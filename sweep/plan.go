@@ -3,10 +3,8 @@ package sweep
 import (
 	"context"
 	"errors"
-	"maps"
 	"math"
 	"runtime"
-	"slices"
 	"time"
 
 	"github.com/simnode/simnode/fp"
@@ -56,8 +54,7 @@ func (s *Sweep) Plan(ctx context.Context, o Options, patience time.Duration) (*P
 		}
 		p.RunTime += r.Wall.Seconds() / float64(len(points))
 		p.Memory = max(p.Memory, r.Memory*int64(p.Workers))
-		names := slices.Collect(maps.Keys(r.Row.Outputs))
-		outputs = max(outputs, len(slices.DeleteFunc(names, func(name string) bool { return !s.shows(name) })))
+		outputs = max(outputs, s.countShown(r.Row))
 	}
 	if p.Memory > 0 {
 		p.Memory += s.ownMemory(min(outputs, maxOutputs))

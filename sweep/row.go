@@ -57,8 +57,11 @@ type Row struct {
 	NullBooleans []string `json:"null_booleans,omitempty"`
 	// Units is sim.ResultsInfo.Units, in the first replication of a point.
 	Units map[string]string `json:"units,omitempty"`
-	// Own is sim.ResultsInfo.Own, likewise.
+	// Own is sim.ResultsInfo.Own, likewise, and in a row with OnlyOwn.
 	Own []string `json:"own,omitempty"`
+	// OnlyOwn is set if the run had too many outputs, so that the row keeps only those of Own and
+	// those that the sweep names.
+	OnlyOwn bool `json:"only_own,omitempty"`
 	// Curves has the series that the sweep follows over time.
 	Curves map[string]Curve `json:"curves,omitempty"`
 	// Declared names series of the model, if one that the sweep follows is not among them.
@@ -129,6 +132,9 @@ func (r Row) combine(other Row) Row {
 		r.Tables = joinTables(r.Tables, other.Tables)
 		r.Corrections = min(r.Corrections, other.Corrections)
 		maps.Copy(r.Outputs, other.Outputs)
+		if other.OnlyOwn {
+			r.OnlyOwn, r.Own = true, other.Own
+		}
 		for name, c := range other.Curves {
 			r.setCurve(name, c)
 		}
@@ -250,6 +256,7 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 		if row.complete(r.wanted); row.Replication == 0 {
 			row.Units, row.Own = described.Units, described.Own
 		}
+		r.narrowRow(&row, described.Own)
 	}
 	row.Warnings = r.keptWarnings(result.Warnings, aboutInput)
 	return row

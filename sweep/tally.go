@@ -20,6 +20,8 @@ type tally struct {
 	outputs map[string]*outputStats
 	// own is Row.Own.
 	own []string
+	// onlyOwn is set if any row has Row.OnlyOwn.
+	onlyOwn bool
 	// units is Row.Units.
 	units map[string]string
 	// networks names the networks that have flows in any row.
@@ -40,6 +42,7 @@ func (t *tally) add(r Row) {
 	if r.Own != nil {
 		t.own = r.Own
 	}
+	t.onlyOwn = t.onlyOwn || r.OnlyOwn
 	if t.sweep.marks(r) || len(r.Unrepeatable) > 0 {
 		t.warned++
 	}
