@@ -12,11 +12,9 @@ type sum struct{ total, lost float64 }
 
 func (s *sum) add(x float64) {
 	t := s.total + x
-	if math.Abs(s.total) >= math.Abs(x) {
-		s.lost += (s.total - t) + x
-	} else {
-		s.lost += (x - t) + s.total
-	}
+	// Knuth's way to the rounding error needs no branch, which would often be mispredicted.
+	part := t - s.total
+	s.lost += (s.total - (t - part)) + (x - part)
 	s.total = t
 }
 
