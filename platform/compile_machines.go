@@ -72,7 +72,7 @@ func (all *machines) define(c *compiler) {
 		all.findUnnamed(c.roster.batches)
 	}
 	for a := range timeshares.Activities {
-		all.gauges[a] = sim.DefineKeyedSeries(c.builder, sim.GaugeSeries, "machines."+a.Key(), "",
+		all.gauges[a] = sim.DefineKeyedSeries(c.builder, sim.GaugeSeries, timeshares.SeriesPrefix+a.Key(), "",
 			fmt.Sprintf("the number of machines whose time counts as %q", a), all.name)
 	}
 	c.builder.Pictures(func(f *sim.Final) ([]sim.Picture, error) {
@@ -104,6 +104,7 @@ func (t *template) addMachineState() {
 
 // expr compiles the name time_shares in the section results.
 func (all *machines) expr() *script.Expr {
+	all.inResults = true
 	ofOne := script.NewFunction(func(call *script.Call) *script.Expr {
 		call.Takes("machine")
 		switch one := call.Arg("machine", platformType()); {

@@ -283,6 +283,9 @@ func (out *outputs) readResults() func(*sim.Final) (map[string]any, error) {
 	out.declareMargins(formulas)
 	info := out.describeResults(names, unitOf)
 	info.Sources = sources
+	if all := w.machines; all != nil && !all.inResults {
+		info.SkipShares = func() { all.skipped = true }
+	}
 	out.builder.DescribeResults(info)
 	out.doc.ListResults(func() []string { return slices.Concat(names, w.resultPaths()) })
 	return func(f *sim.Final) (map[string]any, error) {

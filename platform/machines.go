@@ -43,6 +43,8 @@ type machines struct {
 	unnamed map[sim.EntityID]*template
 	// measured is false in a stored run that began without the gauges.
 	measured bool
+	// inResults is set if the section results uses the shares, and skipped if nothing will.
+	inResults, skipped bool
 	// tooMany is set if the listed machines are pooled too.
 	tooMany bool
 }
@@ -58,6 +60,9 @@ func (m *Machine) Notes(p *Platform) *uint32 {
 
 // count moves a platform to the gauge of its activity, at the end of an event.
 func (m *Machine) count(p *Platform) {
+	if m.all.skipped {
+		return
+	}
 	var now timeshares.Activity
 	if !p.removed && p.core.Started {
 		now = m.Doing(p) + 1

@@ -13,6 +13,9 @@ type ResultsInfo struct {
 	// Sources lists, by path, the model's results from which a result is computed. The list is
 	// empty for a result or group that describes no period, such as a count at the end.
 	Sources map[string][]string
+	// SkipShares, unless nil, makes the later runs of the program and of those reseeded from it
+	// faster, by not measuring the shares of machines' time. Their other results stay the same.
+	SkipShares func()
 }
 
 // DescribeResults declares that the scenario defines the model's results and tables, and describes

@@ -228,6 +228,7 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 		if err == nil && o.Split == nil {
 			described = p.ResultsInfo()
 			program = p
+			r.skipUnreadShares(described)
 		}
 		return p, err
 	}, o)

@@ -3,10 +3,12 @@ package sweep
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/simnode/simnode/internal/base/resultpath"
 	"github.com/simnode/simnode/internal/compat"
 	"github.com/simnode/simnode/internal/timeshares"
+	"github.com/simnode/simnode/sim"
 )
 
 // The shares of machines' time are outputs only if the sweep names them. Seven for each machine
@@ -20,6 +22,20 @@ const allShares = timeshares.Result + "." + resultpath.ByLabel + "." + resultpat
 func (s *Sweep) namesAllShares() bool {
 	const name = timeshares.Result
 	return slices.Contains(s.Outputs, name) && !s.isTarget(name) && (s.Fit == nil || s.Fit.Output != name)
+}
+
+// skipUnreadShares spares the runs a measurement of shares that no row would keep. A fork is left
+// alone, since it continues the gauges of its checkpoint.
+func (s *Sweep) skipUnreadShares(described *sim.ResultsInfo) {
+	if described == nil || described.SkipShares == nil || s.fork != nil {
+		return
+	}
+	readsShares := func(name string) bool {
+		return strings.Contains(name, timeshares.Result) || strings.Contains(name, timeshares.SeriesPrefix)
+	}
+	if !slices.ContainsFunc(s.wanted, readsShares) && !slices.ContainsFunc(s.followed, readsShares) {
+		described.SkipShares()
+	}
 }
 
 // isShare tells the shares from the results of a Go model that has chosen the same names.

@@ -71,6 +71,20 @@ func TestUnnamedSharesAreNotStored(t *testing.T) {
 	}
 }
 
+func TestSharesAreMeasuredForWhateverReadsThem(t *testing.T) {
+	plain := lineOf(t, 3, "").Replicate(t.Context(), 0, 0, 1)
+	for keys, output := range map[string]string{
+		", outputs: [time_shares.working]":          "time_shares.working",
+		", outputs: [series.machines.working.mean]": "series.machines.working.mean",
+		"}\nresults: {used: time_shares.working":    "used",
+	} {
+		row := lineOf(t, 3, keys).Replicate(t.Context(), 0, 0, 1)
+		if x := number(row.Outputs[output]); !(x > 0) || row.Digest != plain.Digest {
+			t.Errorf("%s is %v, and the digest is %s for %s: %s", output, x, row.Digest, plain.Digest, row.Error)
+		}
+	}
+}
+
 func TestTooManyOutputsAreToldOneOfThem(t *testing.T) {
 	outputs := map[string]bool{"stay.of.red.count": true, "stay.of.red.mean": true}
 	for i := range maxOutputs {

@@ -16,6 +16,8 @@ import (
 const (
 	// Result is the name of the shares among the results.
 	Result = "time_shares"
+	// SeriesPrefix begins the names of the gauges from which the shares are computed.
+	SeriesPrefix = "machines."
 	// orderKey holds the names of the machines, in the line's order.
 	orderKey = "order"
 )
