@@ -46,3 +46,21 @@ platforms: [{template: heap}]
 		r.Expect("inner", 6+16+26, 0)
 	}
 }
+
+func TestAListKeepsItsLengthAndOrderAsItShrinksFromLongToShort(t *testing.T) {
+	r := scenarioOf(t, `
+end: 1 s
+templates:
+  clerk:
+    vars: {q: {list: position, max: 1000}}
+    rules:
+      - on: start
+        do: |
+          for i in range(1000): q.append(point(i * 1 m, 0 m))
+          for i in range(1000):
+            if len(q) == 1000 - i and q[0].x == i * 1 m and q[-1].x == 999 m: count(right)
+            q.pop(0)
+platforms: [{template: clerk}]
+`).Run()
+	r.Expect("right", 1000, 0)
+}

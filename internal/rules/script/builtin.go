@@ -210,6 +210,10 @@ func length(c *Call) *Expr {
 		_, n := list.List(f)
 		return float64(n)
 	}}
+	if l := list.variable; l != nil {
+		count := l.counter()
+		e.Number = func(f *Frame) float64 { return float64(count.of(*l.words(f))) } // saves a call
+	}
 	return e.From(list)
 }
 

@@ -40,13 +40,30 @@ type ListVariable struct {
 	At Place
 }
 
+// shortList is the number of words up to which moving a list costs less than allocating it anew.
+const shortList = 64
+
 func (l *ListVariable) words(f *Frame) *[]uint64 { return (*[]uint64)(unsafe.Add(f.Self, l.Offset)) }
+
+// counter counts the elements of a list without a division, which would take longer than the rest
+// of an access. It is 2^32 over the words of an element, rounded up, and is exact below 2^32 words.
+type counter uint64
+
+func (l *ListVariable) counter() counter {
+	_, size := l.Type.Element()
+	width := max(uint64(size/8), 1)
+	return counter((1<<32 + width - 1) / width)
+}
+
+func (c counter) of(words []uint64) int { return int(uint64(len(words)) * uint64(c) >> 32) }
 
 // Expr compiles the name of the list.
 func (l *ListVariable) Expr() *Expr {
 	_, size := l.Type.Element()
+	count := l.counter()
 	e := &Expr{Type: l.Type, variable: l, List: func(f *Frame) (unsafe.Pointer, int) {
-		return unsafe.Pointer(unsafe.SliceData(*l.words(f))), len(*l.words(f)) * 8 / int(size)
+		words := *l.words(f)
+		return unsafe.Pointer(unsafe.SliceData(words)), count.of(words)
 	}}
 	e.Assign = func(value *Expr) func(*Frame) {
 		return func(f *Frame) {
@@ -67,13 +84,16 @@ func (l *ListVariable) Expr() *Expr {
 // add adds an element whose size is given in words.
 func (l *ListVariable) add(f *Frame, at Place, element unsafe.Pointer, width int) {
 	words, it := l.words(f), f.It
-	n := len(*words) / width
-	if n == l.Max {
+	if len(*words) == l.Max*width {
 		at.Fail(f, "the list %s is full, with %d elements: increase its max, or test len(%[1]s) first",
-			l.Name, n)
+			l.Name, l.Max)
+	}
+	if l.Order == nil {
+		*words = append(*words, unsafe.Slice((*uint64)(element), width)...)
+		return
 	}
 	key := func(e *Expr, of unsafe.Pointer) float64 { f.It = of; return e.Number(f) }
-	i := sort.Search(n, func(i int) bool {
+	i := sort.Search(len(*words)/width, func(i int) bool {
 		for _, e := range l.Order {
 			if a, b := key(e, element), key(e, unsafe.Pointer(&(*words)[i*width])); a != b {
 				return a < b
@@ -128,7 +148,7 @@ func (l *ListVariable) method(c *Call, list *Expr) *Expr {
 	take := func(f *Frame) unsafe.Pointer {
 		i, words := index(f)*width, l.words(f)
 		Copy(memory(f), unsafe.Pointer(&(*words)[i]), size)
-		if i == 0 {
+		if i == 0 && len(*words) > shortList {
 			*words = (*words)[width:] // removing the first element needs no copying
 		} else {
 			*words = slices.Delete(*words, i, i+width)
@@ -149,11 +169,36 @@ func indexIn(list, index *Expr, at Place) func(*Frame) int {
 	return func(f *Frame) int {
 		i := index.Number(f)
 		_, n := list.List(f)
-		if i != math.Trunc(i) || i < float64(-n) || i >= float64(n) {
-			at.Fail(f, "the list %s has %d elements, so index %g does not exist: test its len first",
-				name, n, i)
+		return checkedIndex(f, at, name, i, n)
+	}
+}
+
+// checkedIndex returns the position that index i stands for in a list of n elements.
+func checkedIndex(f *Frame, at Place, list string, i float64, n int) int {
+	if i != math.Trunc(i) || i < float64(-n) || i >= float64(n) {
+		at.Fail(f, "the list %s has %d elements, so index %g does not exist: test its len first",
+			list, n, i)
+	}
+	if i < 0 {
+		return int(i) + n
+	}
+	return int(i)
+}
+
+// elementAt compiles the address of an element, with fewer calls than any other list needs.
+func (l *ListVariable) elementAt(index *Expr, at Place) Memory {
+	_, size := l.Type.Element()
+	count, number := l.counter(), index.Number
+	return func(f *Frame) unsafe.Pointer {
+		i := number(f)
+		words := *l.words(f)
+		k, n := 0, count.of(words)
+		if i >= 0 && i < float64(n) && i == float64(int(i)) {
+			k = int(i)
+		} else {
+			k = checkedIndex(f, at, l.Name, i, n)
 		}
-		return (int(i) + n) % n
+		return unsafe.Add(unsafe.Pointer(unsafe.SliceData(words)), uintptr(k)*size)
 	}
 }
 
@@ -217,7 +262,13 @@ func (u *unit) element(n *syntax.IndexExpr) *Expr {
 		first, _ := list.List(f)
 		return unsafe.Add(first, uintptr(k)*size)
 	}
+	if l := list.variable; l != nil {
+		memory = l.elementAt(i, u.at(n.Lbrack))
+	}
 	e := field.Load(memory)
+	if element.Kind == Record {
+		e.Record = memory // saves a call
+	}
 	if list.variable != nil && list.variable.Order == nil {
 		e.Assign = func(value *Expr) func(*Frame) {
 			kept := u.Reserve(element.Words()) // computing the value may change the list
