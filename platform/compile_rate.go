@@ -51,9 +51,13 @@ func (r *rule) compileRate(t *template) {
 		}
 	})
 	r.when = script.ConstantBool(false)
+	isFixed, ceiling := rate.Clocked && rate.Drifts, highest
+	if rate.Const {
+		isFixed, ceiling = true, rate.Number(nil)
+	}
 	r.await = func(p *Platform) {
 		s, next := state.Of(p), sim.Never
-		if rate.Clocked && rate.Drifts && s.Ceiling == highest && s.Next != (sim.Ref{}) && !r.spent(p) {
+		if isFixed && s.Ceiling == ceiling && s.Next != (sim.Ref{}) && !r.spent(p) {
 			return
 		}
 		most := max(rate.Number(&p.frame), highest)

@@ -175,6 +175,9 @@ func compare(at Place, op syntax.Token, a, b *Expr) *Expr {
 	switch kind := a.Type.Kind; {
 	case op == syntax.NEQ:
 		return not(compare(at, syntax.EQL, a, b))
+	case op == syntax.EQL && kind == Number && b.Const:
+		x, level := a.Number, b.Number(nil)
+		e.Bool = func(f *Frame) bool { return x(f) == level }
 	case op == syntax.EQL && kind == Number:
 		e.Bool = equal(a.Number, b.Number)
 	case op == syntax.EQL && kind == Bool:
@@ -205,6 +208,12 @@ func order(op syntax.Token, a, b *Expr) func(*Frame) bool {
 	case b.Const && op == syntax.GT:
 		level := y(nil)
 		return func(f *Frame) bool { return x(f) > level }
+	case b.Const && op == syntax.LE:
+		level := y(nil)
+		return func(f *Frame) bool { return x(f) <= level }
+	case b.Const && op == syntax.GE:
+		level := y(nil)
+		return func(f *Frame) bool { return x(f) >= level }
 	case op == syntax.LT:
 		return func(f *Frame) bool { return x(f) < y(f) }
 	case op == syntax.LE:
@@ -238,9 +247,17 @@ func arithmetic(at Place, op syntax.Token, a, b *Expr) *Expr {
 	switch op {
 	case syntax.PLUS:
 		e.Number = func(f *Frame) float64 { return x(f) + y(f) }
+		if b.Const {
+			term := y(nil)
+			e.Number = func(f *Frame) float64 { return x(f) + term }
+		}
 		e.Within(aLow+bLow, aHigh+bHigh)
 	case syntax.MINUS:
 		e.Number = func(f *Frame) float64 { return x(f) - y(f) }
+		if b.Const {
+			term := y(nil)
+			e.Number = func(f *Frame) float64 { return x(f) - term }
+		}
 		e.Within(aLow-bHigh, aHigh-bLow)
 	case syntax.STAR:
 		e.Type.Dim, possible = a.Type.Dim.Times(b.Type.Dim, 1)
