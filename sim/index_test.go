@@ -53,7 +53,8 @@ func TestEveryExportIsIndexedForUsersOrListedForTheEngine(t *testing.T) {
 	}
 	listed := strings.Fields(regexp.MustCompile(`(?m)^#.*`).ReplaceAllString(string(text), ""))
 	for _, name := range slices.Sorted(maps.Keys(all)) {
-		if !all.forUsers(name, index) && !slices.Contains(listed, name) {
+		isPromised := !slices.Contains(all[name].mentions, "declared") // no user can name its types
+		if isPromised && !all.forUsers(name, index) && !slices.Contains(listed, name) {
 			t.Errorf("%s is a new export: link it in the index in doc.go if models use it, or else move it under internal/", name)
 		}
 	}
