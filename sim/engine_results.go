@@ -1,5 +1,7 @@
 package sim
 
+import "github.com/simnode/simnode/internal/base/declared"
+
 // ResultsInfo describes results that the scenario defines, rather than the model's code. The path
 // of a result joins its keys with dots, as in wait.of.red.mean. The label "(any)" in a path stands
 // for every label.
@@ -15,7 +17,7 @@ type ResultsInfo struct {
 	Sources map[string][]string
 	// SkipShares, unless nil, makes the later runs of the program and of those reseeded from it
 	// faster, by not measuring the shares of machines' time. Their other results stay the same.
-	SkipShares func()
+	SkipShares declared.Skip
 }
 
 // DescribeResults declares that the scenario defines the model's results and tables, and describes

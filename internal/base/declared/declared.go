@@ -23,6 +23,9 @@ type Setup struct {
 	Observer paging.Observer
 }
 
+// Skip turns off a measurement that nothing will read. It must be called between runs.
+type Skip func()
+
 // Program is what a setup has declared. The lists are indexed by the numbers of the declarations.
 type Program struct {
 	States   []reflect.Type
