@@ -27,6 +27,9 @@ type Setup struct {
 // ID is sim.EntityID.
 type FinalStates[ID any] func(yield func(id ID, kind uint16, value unsafe.Pointer) bool)
 
+// Skip turns off a measurement that nothing will read. It must be called between runs.
+type Skip func()
+
 // Program is what a setup has declared. The lists are indexed by the numbers of the declarations.
 type Program struct {
 	States   []reflect.Type
