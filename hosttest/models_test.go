@@ -39,6 +39,7 @@ func TestShippedScenariosAgree(t *testing.T) {
 		"grid-rbts2":       {"--end", "3650 d"},
 		"grid-rts79":       {"--end", "1 d", "--set", "params.peak=4500 MW"},
 		"ising":            {"--end", "3 s", "--set", "params.side=16", "--set", "params.warmup=0s"},
+		"job-shop":         {"--end", "30 h", "--set", "warm_up=2h", "--set", "lookahead=100ms"},
 		"lanchester":       {"--end", "220 s", "--set", "params.split=true", "--set", "params.blue=20", "--set", "params.red=12"},
 		"harbour":          {"--end", "10 min"},
 		"harbour-live":     nil,
@@ -58,7 +59,7 @@ func TestShippedScenariosAgree(t *testing.T) {
 	counts := []int{1, 2, 3, 4, 8}
 	// To save time.
 	threeOnly := []string{"boids", "epidemic-town", "epidemic-world", "exercise", "grid-chain", "grid-fault", "grid-rbts2", "grid-rts79", "harbour", "harbour-live", "pursuit", "rescue", "survey",
-		"cartpole", "city", "harbour-surge", "dispatch", "emergency", "ising", "lanchester", "radar", "schelling", "traffic", "traffic-town", "vicsek", "wildfire", "wolf-sheep"}
+		"cartpole", "city", "harbour-surge", "dispatch", "emergency", "ising", "job-shop", "lanchester", "radar", "schelling", "traffic", "traffic-town", "vicsek", "wildfire", "wolf-sheep"}
 	if tier.IsLong() {
 		threeOnly = nil
 		for name := range short {

@@ -42,6 +42,7 @@ func shipped() map[string]scenario.Options {
 		"grid-rbts2":     {End: "3 d", Set: []string{"params.faults_per_km_year=200", "params.transient=0.3", "params.plan=recloser"}},
 		"grid-rts79":     {End: "10 d", Set: []string{"params.peak=3800 MW"}},
 		"ising":          {End: "3 s", Set: []string{"params.side=12", "params.temperature=3", "params.warmup=0 s"}},
+		"job-shop":       {End: "30 h", Set: []string{"warm_up=2 h", "lookahead=100 ms"}},
 		"lanchester":     {End: "4 min", Set: []string{"params.split=true", "params.blue=20", "params.red=12"}},
 		"harbour":        {End: "4 min"},
 		"harbour-live":   {End: "4 min"},

@@ -51,6 +51,7 @@ func All() []Example {
 		{"harbour-surge", "platforms", "a live exercise that stretches its scans to hold its pace through a surge of boats, without Go",
 			nil},
 		{"ising", "ising", "spins that flip one at a time, with a magnetisation of 0.9113", nil},
+		{"job-shop", "platforms", "jobs that queue at five groups of machines, each written as a process, without Go", nil},
 		{"lanchester", "platforms", "two forces that meet and fight, as aggregates or as single units", nil},
 		{"life-r-pentomino", "life", "the r-pentomino in the Game of Life, until it settles", []string{"data/r-pentomino.rle"}},
 		{"phold", "phold", "the standard benchmark of parallel discrete-event simulation", nil},

@@ -20,7 +20,7 @@ func shortRun(t *testing.T, name string, more ...string) *summary.Summary {
 	if strings.HasPrefix(name, "life") {
 		more = append(more, "--set", "params.report=[]")
 	}
-	if name == "emergency" {
+	if name == "emergency" || name == "job-shop" {
 		more = append(more, "--set", "warm_up=0s")
 	}
 	end := "20 s"

@@ -19,6 +19,7 @@ var shorter = map[string][]string{
 	"emergency":     {"end=2 d", "warm_up=1 d"},
 	"harbour":       {"end=10 min"},
 	"harbour-surge": {"end=150 s", "params.boats=5", "params.surge=10"},
+	"job-shop":      {"end=30 h", "warm_up=2 h"},
 	"radar":         {"end=5 min"},
 }
 
