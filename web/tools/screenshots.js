@@ -29,7 +29,7 @@ const pictures = [
   ["survey", "survey", "840 s", "select=2"],
   ["lanchester", "lanchester --set params.split=true", "230 s", "tab=plots"],
   ["dispatch", "dispatch", "2025-03-05 11:00:00", "tab=plots"],
-  ["job-shop", "job-shop --end 40d --set warm_up=0s", "39d 12:00:00", "tab=plots"],
+  ["job-shop", "job-shop --end 40d --set warm_up=0s", "39d 12:00:00", "tab=plots&plot=lead&plot=group.machines.waiting"],
   ["emergency", "emergency --end 14d", "2025-03-16 20:00:00", "tab=plots"],
   ["radar", "radar", "780 s", "select=1"],
   ["grid-chain", "grid-chain", "5.3 s", "select=3"],
