@@ -221,7 +221,7 @@ func (pr *process) listen(t *template) {
 			}
 		}
 	}
-	t.compiler.deferred.last = append(t.compiler.deferred.last, func() { pr.watchForMissedMessages(t, listeners) })
+	t.compiler.deferred.last = append(t.compiler.deferred.last, func() { pr.watchForMissed(t, listeners) })
 }
 
 // watchConditions has the conditions of the current wait tested like that of a rule. The rule has no
@@ -250,23 +250,26 @@ func (pr *process) hasDurations() bool {
 	return slices.ContainsFunc(pr.waits, func(w *processWait) bool { return w.timed >= 0 })
 }
 
-// watchForMissedMessages makes the run warn of messages that the process loses, because nothing else
-// listens to them. It must run when all listeners are known.
-func (pr *process) watchForMissedMessages(t *template, listeners []*processListener) {
-	var example *signal
+// watchForMissed makes the run warn of the messages and the ends of commands that the process waits
+// for by name, but loses. It must run when all listeners are known.
+func (pr *process) watchForMissed(t *template, listeners []*processListener) {
+	var names []string
+	isByName := func(h hearing) bool { return h.outcome != script.Pending && !h.endsCommand }
 	for _, l := range listeners {
 		s := l.signal
-		isMessage := s.layout != nil && t.compiler.messages.named(s.layout.Name) != nil
-		if isMessage && s.listeners[t.number][0].rank == ruleRank && s.scriptListeners(t) == 1 {
+		if !slices.ContainsFunc(l.byWait, isByName) || s.scriptListeners(t) > 1 {
+			continue
+		}
+		isMessage := t.compiler.messages.named(s.layout.Name) != nil
+		if s.endsCommand || (isMessage && s.listeners[t.number][0].rank == ruleRank) {
 			l.countsMissed = true
-			example = s
+			names = append(names, s.name)
 		}
 	}
-	if example == nil {
-		return
+	if names != nil {
+		t.isReadAtEnd = true
+		t.world.reviews = append(t.world.reviews, func(f *sim.Final) { pr.warnOfMissed(f, t, distinct(names)) })
 	}
-	t.isReadAtEnd = true
-	t.world.reviews = append(t.world.reviews, func(f *sim.Final) { pr.warnOfMissed(f, t, example.name) })
 }
 
 // scriptListeners returns the number of rules and processes of a template that listen to the signal.

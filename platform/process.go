@@ -34,7 +34,7 @@ type processState struct {
 	Waits int32
 	Since sim.Time
 	Timer sim.Ref
-	// Missed counts the messages that only this process could take, and that came while it was at
+	// Missed counts the events that only this process could take, and that came while it was at
 	// another wait.
 	Missed int64
 }
@@ -176,7 +176,7 @@ type processListener struct {
 	signal *signal
 	// byWait is indexed by processState.Wait.
 	byWait []hearing
-	// countsMissed is set if the signal is a message to which nothing else listens.
+	// countsMissed is set for a message or the end of a command, if no other script listens to it.
 	countsMissed bool
 }
 

@@ -76,13 +76,14 @@ func (pr *process) hasCommands() bool {
 	return slices.ContainsFunc(pr.waits, (*processWait).hasCommands)
 }
 
-// warnOfMissed warns of the messages that the process has lost. example is the name of one.
-func (pr *process) warnOfMissed(f *sim.Final, t *template, example string) {
+// warnOfMissed warns of the events that the process has lost, which have one of the names.
+func (pr *process) warnOfMissed(f *sim.Final, t *template, names []string) {
 	var missed int64
 	t.each(f, func(p *Platform) { missed += pr.state.Of(p).Missed })
 	if missed > 0 {
-		f.Warn(warning.MissedChange, t.name, "%s: the process of %s has lost %d of its messages, which came while "+
-			"it was not waiting for them: append each %s to a list in a rule, and let the process wait "+
-			"until that list has one", pr.node.Where(), t.name, missed, example)
+		f.Warn(warning.MissedChange, t.name, "%s: the process of %s has lost %d of its events %s, which came "+
+			"while it was waiting for something else: wait for a condition that lasts, as in wait(not saw.loaded), "+
+			"wait(turn.holds) or wait(crew.busy); append messages to a list in a rule, and wait until it has one",
+			pr.node.Where(), t.name, missed, strings.Join(names, " or "))
 	}
 }

@@ -12,6 +12,8 @@ type signal struct {
 	name, doc string
 	layout    *script.Layout
 	standard  bool
+	// endsCommand is set if it tells that a command has succeeded.
+	endsCommand bool
 	// listeners is indexed by the number of the template. Its parts come before its rules.
 	listeners [maxTemplates][]listener
 }

@@ -1,5 +1,11 @@
 package platform
 
+import (
+	"slices"
+
+	"github.com/simnode/simnode/sim"
+)
+
 // This file lets a process wait for the end of a part's command.
 
 // ending holds the signals that end a command.
@@ -22,6 +28,7 @@ func EndsWith[T any](command *Member, done Signal[T], refusals ...Signal[T]) {
 // prolongs the command, as hold does for a request. The process then gets no record with done.
 func EndsLaterWith[T any](command *Member, argument string, done Signal[T], refusals ...Signal[T]) {
 	e := &ending{argument: argument, done: done.s}
+	done.s.endsCommand = true
 	for _, s := range refusals {
 		e.refusals = append(e.refusals, s.s)
 	}
@@ -44,4 +51,18 @@ func (m *Member) awaitLastUse(isAlone bool) (found *ending) {
 		use.awaits = found.done
 	}
 	return found
+}
+
+// EachEnded is like Each, but for any part, and only for the platforms that have given their last
+// command: their processes have waited for commands and ended, and they have no rules or inputs.
+func (s *Slot) EachEnded(f *sim.Final, yield func(p *Platform)) {
+	t := s.template
+	if t.rules != nil || s.Accepts() || !slices.ContainsFunc(t.processes, (*process).hasCommands) {
+		return
+	}
+	t.each(f, func(p *Platform) {
+		if !slices.ContainsFunc(t.processes, func(pr *process) bool { return pr.current(p) != nil }) {
+			yield(p)
+		}
+	})
 }

@@ -143,11 +143,34 @@ func TestAProcessThatCannotGoOnEndsTheRunAtItsLine(t *testing.T) {
 func TestARunWarnsOfMessagesThatAProcessLoses(t *testing.T) {
 	const busy = "while true: wait(link.ping); wait(%d s)"
 	r := workerWith(t, "", fmt.Sprintf(busy, 15)).Run()
-	expectWarningOn(t, r.Final.Warnings(), "has lost", "has lost 2 of its messages")
+	expectWarningOn(t, r.Final.Warnings(), "has lost", "has lost 2 of its events ping")
 	r = workerWith(t, "", fmt.Sprintf(busy, 5)).Run()
 	expectWarningOn(t, r.Final.Warnings(), "has lost", "")
 	r = workerWith(t, "{on: link.ping, do: n += 1}", fmt.Sprintf(busy, 15)).Run()
 	expectWarningOn(t, r.Final.Warnings(), "has lost", "")
+}
+
+func TestARunWarnsOfAProcessThatHasMissedTheEndOfACommand(t *testing.T) {
+	for script, want := range map[string]string{
+		"saw.work(1 s); wait(2 s); wait(saw.done)":       "has lost 1 of its events done",
+		"saw.work(1 s); wait(2 s); wait(not saw.loaded)": "",
+		"saw.work(3 s); wait(2 s); wait(saw.done)":       "",
+	} {
+		expectWarningOn(t, workerWith(t, "", script).Run().Final.Warnings(), "has lost", want)
+	}
+}
+
+func TestARunWarnsOfAProcessThatEndsWhileItHoldsAResource(t *testing.T) {
+	const forEver = "worker.turn holds till for ever"
+	for script, want := range map[string]string{
+		"wait(turn.request()); wait(1 s)":                    forEver,
+		"other.request(hold=5 s); wait(turn.request(), 1 s)": forEver,
+		"wait(turn.request()); wait(1 s); turn.release()":    "",
+		"wait(turn.request()); wait(1 h)":                    "",
+		"turn.request(hold=1 h)":                             "",
+	} {
+		expectWarningOn(t, workerWith(t, "", script).Run().Final.Warnings(), "for ever", want)
+	}
 }
 
 func TestATimeLimitOnAHoldGetsAWarning(t *testing.T) {

@@ -82,7 +82,8 @@ func (w *Wait) Name(i int) (name string, lastWord Place) {
 // Arg compiles an argument as an action, a duration or a condition. A condition that drifts has
 // Expr.Next.
 func (w *Wait) Arg(i int) *Expr {
-	u, n, at := w.unit, w.call.Args[i], w.ArgAt(i)
+	u, n := w.unit, w.call.Args[i]
+	at := w.ArgAt(i)
 	duration := Want{Type: NumberOf("s")}
 	switch e := u.expr(n, Want{}); {
 	case !e.OK() || e.Type.Kind == Action:
@@ -98,9 +99,11 @@ func (w *Wait) Arg(i int) *Expr {
 	// of the last event is gone.
 	assigned := u.assigned
 	u.forgetRecord()
-	u.steady, u.acts = true, false
+	u.steady = true
+	u.acts = false
 	condition := u.value(n, Want{Type: Type{Kind: Bool}})
-	u.steady, u.acts = false, true
+	u.steady = false
+	u.acts = true
 	u.assigned = assigned
 	return awaitable(condition, at)
 }

@@ -45,7 +45,8 @@ const advisedGain = 2
 func (f Finished) PayingNodes(c choice.Costs) int {
 	d := Division{Adjoining: 8, IsLocal: f.IsLocal}
 	seen := min(f.Waited.Seconds()/rough(f.Work, d, f.Nodes, f.Workers, c).Waiting, 1)
-	best, paying, ofPaying := math.Inf(1), f.Nodes, 0.0
+	best := math.Inf(1)
+	paying, ofPaying := f.Nodes, 0.0
 	for nodes := f.Nodes; nodes >= 1; nodes /= 2 {
 		t := rough(f.Work, d, nodes, f.Workers, c)
 		if nodes > 1 {

@@ -259,3 +259,19 @@ func warnOfRing(f *sim.Final, ring []stuckWait) {
 		"deadlock from %v to the end: %s: request in the same order everywhere, add capacity, "+
 			"or set a patience", closed, strings.Join(texts, "; "))
 }
+
+// warnOfAbandonedLoans warns of platforms whose processes have ended while the ticket holds its
+// resource for ever.
+func (t *ticket) warnOfAbandonedLoans(f *sim.Final) {
+	holders := 0
+	t.slot.EachEnded(f, func(p *platform.Platform) {
+		if state := t.state.Of(p); state.Number > 0 && state.Loan.Hold == sim.Forever {
+			holders++
+		}
+	})
+	if holders > 0 {
+		f.Warn(warning.Deadlock, t.slot.String(), "%s holds %s for ever in %d platforms whose process has ended: "+
+			"call %s.release() or remove() on every way through the process, also after a wait that has timed out",
+			t.slot, t.For, holders, t.slot.Name())
+	}
+}

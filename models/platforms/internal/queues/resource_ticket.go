@@ -160,6 +160,7 @@ func installTicket(slot *platform.Slot, set *ticketSettings) {
 		}
 	})
 	slot.Later(t.warnOfUntimedWork)
+	slot.OnResults(t.warnOfAbandonedLoans)
 	watchMeasuredTimes(slot)
 	t.declareShortest()
 	slot.Later(func() { t.declareForks(request) })
