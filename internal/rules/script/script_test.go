@@ -152,7 +152,7 @@ func mistakes() map[string]string {
 		"if a = 1: pass":                   "to compare, write ==",
 		"if 1 < a < 2: pass":               "write a < b and b < c",
 		"out = 1,5":                        "write decimals with a point",
-		"while true: pass":                 "scripts do not support while",
+		"while true: pass":                 "only a process can have while",
 		"out = [1][0]":                     "scripts do not support list literals",
 		"break":                            "outside a loop",
 		"out = 1 / 0":                      "8: division by zero",
