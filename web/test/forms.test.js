@@ -297,6 +297,20 @@ test("rules that are no YAML are kept and not saved, and do not overwrite a chan
   assert.equal(await saved(), scenario.replace("count(starts)", "count(mine)"));
 });
 
+test("a process is edited as plain text, and its problems are shown", async () => {
+  await fresh("Templates", "boat");
+  const script = "while wait(eye.found, 5 min):\n  count(seen)  # it: any\n";
+  await forms.yaml("Process", script);
+  assert.equal(parse(await saved()).templates.boat.process, script);
+  assert.match(await saved(), /process: \|\n {6}while wait/);
+  assert.equal(await forms.box("Process").inputValue(), script);
+
+  await forms.yaml("Process", "wait(eye.fund)");
+  await forms.scope.getByText('did you mean "eye.found"').first().waitFor();
+  await forms.yaml("Process", "");
+  assert.equal(await saved(), scenario);
+});
+
 test("each example of a rule is valid", async () => {
   await fresh("Templates", "boat");
   await forms.scope.getByText("Add an example").click();

@@ -132,7 +132,7 @@ function nextStep({ book, draft, editor }: Panel): string {
   if (!draft.get(["platforms", 0])) {
     return "choose the Platform tool, and click on the map. Draw an area or a route too.";
   }
-  if (!anyHas("rules")) {
+  if (!anyHas("rules") && !templates.some((name) => book.written(name, "process"))) {
     return "add a rule to a template, which says where it goes or what it counts.";
   }
   if (editor.problems.some(({ warning }) => !warning)) return "fix what is listed under Problems.";

@@ -5,19 +5,26 @@ import { Name } from "./Box";
 import { Fold, Problems } from "./controls";
 import { Mapping } from "./Field";
 import { facts, freeName, sentence } from "./line";
+import { Process } from "./Process";
 import type { At } from "./panel";
 import { Rules } from "./Rules";
 
 export function Template({ panel, path }: At): JSX.Element {
   return (
     <>
-      <Mapping panel={panel} path={path} usual={["side", "extends"]} except={["parts", "rules"]} />
+      <Mapping
+        panel={panel}
+        path={path}
+        usual={["side", "extends"]}
+        except={["parts", "rules", "process"]}
+      />
       <h2>Parts</h2>
       <small>
         Parts give it its abilities: with a mover it can move, and with a sensor it sees others.
       </small>
       <Slots panel={panel} path={[...path, "parts"]} kind="part" />
       <Rules panel={panel} path={[...path, "rules"]} />
+      <Process panel={panel} path={[...path, "process"]} />
     </>
   );
 }
