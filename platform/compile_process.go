@@ -143,6 +143,10 @@ func (t *template) compileCause(call *script.Wait, i int) cause {
 	case script.Number:
 		notNegative, _ := c.common.limitOf(`min:"0 s"`, e.Type)
 		return cause{duration: notNegative.enforce(notNegative.postponed(e, at), func(f *script.Frame, problem string) {
+			if f == nil { // before the run
+				at.Report("limit it, as in max(..., 0 s)", "the duration of the wait: %s", problem)
+				return
+			}
 			at.Fail(f, "the duration of the wait: %s", problem)
 		})}
 	case script.Action:
@@ -221,7 +225,10 @@ func (pr *process) listen(t *template) {
 			}
 		}
 	}
-	t.compiler.deferred.last = append(t.compiler.deferred.last, func() { pr.watchForMissed(t, listeners) })
+	t.compiler.deferred.last = append(t.compiler.deferred.last, func() {
+		pr.watchForMissed(t, listeners)
+		pr.warnOfUnawaitedCommands(t)
+	})
 }
 
 // watchConditions has the conditions of the current wait tested like that of a rule. The rule has no
@@ -248,36 +255,4 @@ func (pr *process) watchConditions(t *template) {
 // hasDurations reports whether the process waits for a duration anywhere.
 func (pr *process) hasDurations() bool {
 	return slices.ContainsFunc(pr.waits, func(w *processWait) bool { return w.timed >= 0 })
-}
-
-// watchForMissed makes the run warn of the messages and the ends of commands that the process waits
-// for by name, but loses. It must run when all listeners are known.
-func (pr *process) watchForMissed(t *template, listeners []*processListener) {
-	var names []string
-	isByName := func(h hearing) bool { return h.outcome != script.Pending && !h.endsCommand }
-	for _, l := range listeners {
-		s := l.signal
-		if !slices.ContainsFunc(l.byWait, isByName) || s.scriptListeners(t) > 1 {
-			continue
-		}
-		isMessage := t.compiler.messages.named(s.layout.Name) != nil
-		if s.endsCommand || (isMessage && s.listeners[t.number][0].rank == ruleRank) {
-			l.countsMissed = true
-			names = append(names, s.name)
-		}
-	}
-	if names != nil {
-		t.isReadAtEnd = true
-		t.world.reviews = append(t.world.reviews, func(f *sim.Final) { pr.warnOfMissed(f, t, distinct(names)) })
-	}
-}
-
-// scriptListeners returns the number of rules and processes of a template that listen to the signal.
-func (s *signal) scriptListeners(t *template) (n int) {
-	for _, l := range s.listeners[t.number] {
-		if l.rank == ruleRank {
-			n++
-		}
-	}
-	return n
 }

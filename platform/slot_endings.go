@@ -42,6 +42,7 @@ func (m *Member) awaitLastUse(isAlone bool) (found *ending) {
 		return nil
 	}
 	use := &m.uses[len(m.uses)-1]
+	use.isAwaited = true
 	for _, e := range m.endings {
 		if e.argument == "" || use.Has(e.argument) {
 			found = e

@@ -63,6 +63,10 @@ type Use struct {
 	rule *rule
 	// trigger is nil unless that rule is on a signal.
 	trigger *signal
+	// at is the call, in a script.
+	at script.Place
+	// isAwaited is set if the call is an argument of a wait.
+	isAwaited bool
 	// awaits is the signal of its success, if a process waits for the command and for nothing else.
 	awaits *signal
 	// boundHelp says how to bound an argument by a value.
@@ -295,7 +299,7 @@ func (s *Slot) compileArguments(m *Member, c *script.Call, size uintptr) (
 	c.Takes(namesOf(m.args, func(a argument) string { return a.Name })...)
 	// Only this call writes to its memory, so an argument that is left out stays zero.
 	memory = c.Reserve(int(size+7) / 8)
-	use := Use{name: c.Name, values: map[string]*script.Expr{}, has: c.Has}
+	use := Use{name: c.Name, at: c.Place, values: map[string]*script.Expr{}, has: c.Has}
 	use.rule = s.compiler.currentRule
 	if r := use.rule; r != nil && r.triggers != nil {
 		use.trigger = r.triggers[len(r.triggers)-1]

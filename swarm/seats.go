@@ -70,9 +70,9 @@ func (l *layout) positionOfPart(root int, n uint64, owned box) sim.Vec {
 		from, to := a.edge(place[i]), a.edge(place[i]+1)
 		within := func(corner sim.Vec) float64 { return min(max(coordinates(corner)[i], from), to) }
 		offCentre := (within(owned.low) + within(owned.high) - from - to) / 2
-		seat := (from+to)/2 + fp.Unfused(partSpread*offCentre)
+		seat := fp.Unfused((from+to)/2) + fp.Unfused(partSpread*offCentre)
 		interval := min(math.Floor((at[i]-a.low)/a.length*miniatures), miniatures-1)
-		at[i] = a.low + (fp.Unfused(interval*a.length)+seat-a.low)/miniatures
+		at[i] = a.low + fp.Unfused((fp.Unfused(interval*a.length)+seat-a.low)/miniatures)
 	}
 	return vec(at)
 }
@@ -80,7 +80,7 @@ func (l *layout) positionOfPart(root int, n uint64, owned box) sim.Vec {
 // seatOfPart returns the seat that positionOfPart has put into a position.
 func (l *layout) seatOfPart(at [3]float64) [3]float64 {
 	for i, a := range l.axes {
-		_, share := math.Modf((at[i] - a.low) / a.length * miniatures)
+		_, share := math.Modf(fp.Unfused((at[i] - a.low) / a.length * miniatures))
 		at[i] = a.low + fp.Unfused(share*a.length)
 	}
 	return at
@@ -105,8 +105,8 @@ func (s *Swarm[S]) seatsOver(area declared.Box) (seats []declared.Box) {
 func (l *layout) seatsOfParts(root int) (all declared.Box) {
 	place := l.place(root)
 	for i, a := range l.axes {
-		centre := (a.edge(place[i]) + a.edge(place[i]+1)) / 2
-		half := fp.Unfused(partSpread*a.width)/2 + fp.Unfused(miniatures*l.slack)
+		centre := fp.Unfused((a.edge(place[i]) + a.edge(place[i]+1)) / 2)
+		half := fp.Unfused(partSpread*a.width/2) + fp.Unfused(miniatures*l.slack)
 		all.Low[i], all.High[i] = centre-half, centre+half
 	}
 	return all

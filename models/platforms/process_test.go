@@ -91,7 +91,13 @@ func TestAProcessGoesOnAtTheRightTime(t *testing.T) {
 func TestMistakesInAProcessAreRefused(t *testing.T) {
 	for script, want := range map[string]string{
 		"wait(5)":                                    "give it a unit",
-		"wait(-1 s)":                                 "the duration of the wait",
+		"wait(-1 s)":                                 "s.yaml:24:12: templates.worker.process: the duration of the wait",
+		"ready = false; wait(1 s, ready)":            "reads only the process's own locals",
+		"wait(saw.done | wear.down)":                 "write wait(a, b)",
+		"yield env.timeout(5)":                       "in place of yield",
+		"n = env.now":                                "write now for the time",
+		"with turn.request() as r: pass":             "neither with nor try",
+		"r = turn.request(); wait(r)":                "put the command itself into the wait",
 		"wait()":                                     "wait takes one or more things",
 		"wait(timeout=1 s)":                          "wait takes one or more things",
 		"wait(1 s, 2 s)":                             "at most one duration",
@@ -170,6 +176,21 @@ func TestARunWarnsOfAProcessThatEndsWhileItHoldsAResource(t *testing.T) {
 		"turn.request(hold=1 h)":                             "",
 	} {
 		expectWarningOn(t, workerWith(t, "", script).Run().Final.Warnings(), "for ever", want)
+	}
+}
+
+func TestACommandWithoutItsWaitGetsAWarning(t *testing.T) {
+	for script, warns := range map[string]bool{
+		"turn.request(hold=1 s); remove()":                       true,
+		"wait(turn.request(hold=1 s)); turn.request(); remove()": true,
+		"turn.request(hold=1 s); wait(turn.granted)":             false,
+		"saw.work(1 s); wait(not saw.loaded)":                    false,
+		"wait(turn.request()); turn.release()":                   false,
+	} {
+		warnings := fmt.Sprint(workerWith(t, "", script).Load().Warnings)
+		if strings.Contains(warnings, "goes on at once") != warns {
+			t.Errorf("%s: the warnings are %s", script, warnings)
+		}
 	}
 }
 

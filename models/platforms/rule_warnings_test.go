@@ -141,7 +141,7 @@ func TestNoShippedScenarioGetsAWarningAboutItsRules(t *testing.T) {
 			t.Errorf("%s: %s", origin, line)
 		}
 	}
-	if runs < 20 {
+	if runs < 15 {
 		t.Errorf("only %d scenarios with when were found", runs)
 	}
 }

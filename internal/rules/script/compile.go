@@ -190,7 +190,7 @@ func (u *unit) parse() ([]syntax.Stmt, bool) {
 	if e, ok := errors.AsType[syntax.Error](err); ok {
 		offset, message = u.offset(e.Pos), e.Msg
 	}
-	u.report(offset, syntaxHelp(u.source.Text, message), "not a valid script: %s", message)
+	u.report(offset, u.syntaxHelp(message), "not a valid script: %s", message)
 	return nil, false
 }
 
@@ -215,7 +215,8 @@ func awaitable(e *Expr, at Place) *Expr {
 	if e.Drifts && e.Next == nil {
 		return at.Report(
 			"compare a single distance, time_of_day itself, or a sum of times and levels (using <, <=, > or >=) with a "+
-				"value that changes only at events; or test the condition periodically, with \"every\" and \"if\"",
+				"value that changes only at events; or test the condition periodically, with \"every\" and \"if\"; "+
+				"another platform must tell of its own values with a message",
 			"the exact time at which this becomes true cannot be found")
 	}
 	return e
@@ -255,6 +256,8 @@ func (u *unit) fit(e *Expr, want Want, at Place) *Expr {
 		return e
 	case got.Kind == Function:
 		return at.Report("call it with brackets", "this is a function, not a value")
+	case e.Command != nil && u.process != nil:
+		return at.Report("put the command itself into the wait, as in wait(turn.request())", "this command has no value")
 	case got.Kind == Action:
 		return at.Report("write it as a statement of its own", "this action has no value")
 	case to.Kind == Invalid && got.Kind != Object:

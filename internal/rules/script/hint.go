@@ -13,13 +13,24 @@ import (
 
 var (
 	wordIs         = regexp.MustCompile(`\bis\b`)
+	wordYield      = regexp.MustCompile(`\byield\b`)
+	withOrTry      = regexp.MustCompile(`(?m)^\s*(with\s|try\s*:)`)
 	wordThenNumber = regexp.MustCompile(`^\s*\pL+ +\d`)
 )
 
 const powerHelp = "write pow(x, 2), or a unit such as m2 or m/s2"
 
-func syntaxHelp(text, message string) string {
+func (u *unit) syntaxHelp(message string) string {
+	text, key := u.source.Text, "do"
+	if u.process != nil {
+		key = "process"
+	}
 	switch {
+	case wordYield.MatchString(text):
+		return "in a process, write wait(x) in place of yield x, as in wait(5 min) or wait(turn.request())"
+	case withOrTry.MatchString(text):
+		return "scripts have neither with nor try: write wait(turn.request(hold=5 min)), " +
+			"or \"if not wait(5 min, wear.down):\" for an interrupt"
 	case strings.Contains(text, "&&") || strings.Contains(text, "||") || strings.Contains(message, "'!'"):
 		return "use the operators \"and\", \"or\" and \"not\""
 	case strings.Contains(message, "nesting"):
@@ -39,7 +50,7 @@ func syntaxHelp(text, message string) string {
 	case strings.Contains(message, "got int literal") && wordThenNumber.MatchString(text):
 		return "write a number first, and then its unit, as in 450 kt"
 	case strings.Contains(message, "want newline") && !strings.Contains(strings.TrimSpace(text), "\n"):
-		return "separate statements with ; or, after \"do: |\", write one on each line"
+		return "separate statements with ; or, after \"" + key + ": |\", write one on each line"
 	}
 	return "scripts are written like Python"
 }
@@ -55,6 +66,8 @@ func (u *unit) nameHelp(name string, want Type) string {
 		return "call the function by its own name, as in sqrt(x)"
 	case "random", "rand":
 		return "write uniform(0, 1), chance(0.3) or another distribution"
+	case "env":
+		return "write now for the time, wait(5 min) for a timeout, and spawn(TEMPLATE) for a new process"
 	case "wait":
 		if want.Kind == Function {
 			return "only a template's process can wait, and no function that it calls; a rule has \"after\""

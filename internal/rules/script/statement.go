@@ -143,7 +143,7 @@ func (u *unit) plainStatement(s syntax.Stmt) statement {
 		u.start(s).Report("use a for loop, or move the script to the template's process", "only a process can have while")
 		return nil
 	}
-	u.start(s).Report("put shared code under functions", "scripts do not support def or load")
+	u.start(s).Report("put shared code under functions, which cannot wait", "scripts do not support def or load")
 	return nil
 }
 

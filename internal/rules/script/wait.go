@@ -85,6 +85,10 @@ func (w *Wait) Arg(i int) *Expr {
 	u, n := w.unit, w.call.Args[i]
 	at := w.ArgAt(i)
 	duration := Want{Type: NumberOf("s")}
+	if either, ok := n.(*syntax.BinaryExpr); ok && (either.Op == syntax.PIPE || either.Op == syntax.AMP) {
+		return u.at(either.OpPos).Report("write wait(a, b) for the first of two, and two waits for both",
+			"%v does not join what a process waits for", either.Op)
+	}
 	switch e := u.expr(n, Want{}); {
 	case !e.OK() || e.Type.Kind == Action:
 		return e
@@ -105,6 +109,10 @@ func (w *Wait) Arg(i int) *Expr {
 	u.steady = false
 	u.acts = true
 	u.assigned = assigned
+	if condition.closed && !condition.Const {
+		return at.Report("declare the variable under the template's vars, so that a rule or another process can set it",
+			"this cannot change during the wait, since it reads only the process's own locals")
+	}
 	return awaitable(condition, at)
 }
 
