@@ -18,7 +18,7 @@ func finalPositions(t testing.TB, out *node.Outcome) map[sim.EntityID]sim.Vec {
 	if f.Positions == nil {
 		return nil
 	}
-	f.States(func(id sim.EntityID, _ uint16, _ unsafe.Pointer) bool {
+	f.Sent(func(id sim.EntityID, _ uint16, _ unsafe.Pointer) bool {
 		all[id] = f.Position(id)
 		return true
 	})
