@@ -139,7 +139,7 @@ func (p *post) send(s control.Send) bool {
 func (p *post) sendDown() {
 	for _, member := range p.addressed {
 		if letters := p.down[member]; len(letters) == 1 && letters[0].Member == member {
-			p.loop.outbox.sendIn(p.job.Epoch, p.job.Members[member], "", control.Payload(KindControl, letters[0].Message))
+			p.sendTo(member, letters[0].Message)
 		} else {
 			p.sendLetters(member, p.loop.cfg.Self, letters...)
 		}
@@ -151,7 +151,12 @@ func (p *post) sendDown() {
 // sendLetters sends an envelope to the process that is the given member.
 func (p *post) sendLetters(member int, coordinator string, letters ...control.Letter) {
 	e := &control.Envelope{Header: control.Header{Epoch: p.job.Epoch}, Coordinator: coordinator, Letters: letters}
-	p.loop.outbox.sendIn(p.job.Epoch, p.job.Members[member], p.job.Boots[member], control.Payload(KindControl, e))
+	p.sendTo(member, e)
+}
+
+// sendTo sends single letters and envelopes on one lane, so that none overtakes another.
+func (p *post) sendTo(member int, m control.Message) {
+	p.loop.outbox.sendIn(p.job.Epoch, p.job.Members[member], p.job.Boots[member], control.Payload(KindControl, m))
 }
 
 // unpack delivers or passes on the letters of an envelope.
