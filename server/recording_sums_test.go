@@ -71,7 +71,10 @@ func TestJobWithCheckpointsSendsSumsAndResumesWithAnotherTimeline(t *testing.T) 
 	tier.Full(t)
 	t.Parallel()
 	where, path := t.TempDir(), file(t, summingScenario)
-	nodes := testCluster(t, 2, func(c *Config) { c.Archive = where })
+	nodes := testCluster(t, 2, func(c *Config) {
+		c.Archive = where
+		keepLeader(c) // at a takeover, members send their values without sums
+	})
 	c := client(t, nodes[0])
 	// The job does not wait for its archive, so it must outlast its first checkpoint.
 	spec := control.Spec{End: "10000 s", Pace: "100", Regions: 2}
