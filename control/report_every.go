@@ -11,5 +11,7 @@ func ReportEvery(members int) time.Duration {
 }
 
 // releaseEvery returns the least wall time between two routine releases. Each member answers one with
-// a report and a frame for the recorder, which makes 1,500 messages a second in all.
-func releaseEvery(members int) time.Duration { return time.Duration(members) * 2 * time.Millisecond }
+// a report and a frame for the recorder, which makes at most 1,500 messages a second in all.
+func releaseEvery(members int) time.Duration {
+	return max(ReportEvery(members), time.Duration(members)*2*time.Millisecond)
+}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
@@ -71,14 +72,12 @@ func TestJobWithCheckpointsSendsSumsAndResumesWithAnotherTimeline(t *testing.T) 
 	tier.Full(t)
 	t.Parallel()
 	where, path := t.TempDir(), file(t, summingScenario)
-	nodes := testCluster(t, 2, func(c *Config) {
-		c.Archive = where
-		keepLeader(c) // at a takeover, members send their values without sums
-	})
+	nodes := testCluster(t, 2, func(c *Config) { c.Archive = where })
 	c := client(t, nodes[0])
 	// The job does not wait for its archive, so it must outlast its first checkpoint.
 	spec := control.Spec{End: "10000 s", Pace: "100", Regions: 2}
 	spec.Checkpoints = control.Checkpoints{EverySim: 80 * sim.Second, KeepLast: 32}
+	began := time.Now()
 	job := submit(t, c, path, spec)
 	archived(t, c, job, 1)
 	_, runs, err := c.Archives(t.Context())
@@ -94,8 +93,9 @@ func TestJobWithCheckpointsSendsSumsAndResumesWithAnotherTimeline(t *testing.T) 
 			t.Fatal(err)
 		}
 	}
-	// Without sums, the counter alone takes more than 10 kB a second.
-	if at := max(reached.Progress.Now, first.At); float64(sent) > 5000*at.Seconds() {
+	// Without sums, the counter alone takes more than 10 kB a simulated second. Members send their
+	// sums up to 200 times a wall second, so a slow machine sends more.
+	if at := max(reached.Progress.Now, first.At); float64(sent) > 5000*at.Seconds()+200e3*time.Since(began).Seconds() {
 		t.Errorf("the nodes have sent %d bytes by %v", sent, at)
 	}
 	var repeated atomic.Bool

@@ -66,9 +66,6 @@ func patientTiming() cluster.Timing {
 	return timing
 }
 
-// keepLeader keeps a busy machine from costing the leader its lease.
-func keepLeader(c *Config) { c.Timing.Heartbeat, c.Timing.Lease = 5*time.Second, 5*time.Second }
-
 // clusterName keeps tests apart. Nodes go on calling the address of a lost one, whose port a node of
 // another test may have by then.
 func clusterName(t testing.TB) string {

@@ -65,7 +65,8 @@ const shop = "model: shop\nend: 1 h\npace: 20\n"
 func (p *trap) configure(c *Config) {
 	c.Models = append(c.Models, p.model())
 	c.Grace = 100 * time.Millisecond
-	keepLeader(c) // one coordinator must see the stall for 10 s
+	// One coordinator must see the stall for 10 s, so a busy machine must not cost it its lease.
+	c.Timing.Heartbeat, c.Timing.Lease = 5*time.Second, 5*time.Second
 }
 
 func (p *trap) submit(c *api.Client, spec control.Spec) string {
