@@ -107,7 +107,7 @@ func (c dbaseColumn) value(cell string) string {
 		return ""
 	case c.kind == 'L':
 		return fmt.Sprint(strings.ContainsAny(cell, "TtYy"))
-	case c.kind == 'D' && len(cell) == len("20060102"):
+	case c.kind == 'D' && len(cell) == len("20060102") && utf8.RuneCountInString(cell) == len(cell):
 		return cell[:4] + "-" + cell[4:6] + "-" + cell[6:]
 	case c.kind == 'D':
 		return ruleset.Choose(c.rules, ruleset.MapUnits, earlierNumber(cell), cell)
