@@ -38,7 +38,7 @@ func (c *conductor) advance() {
 		return
 	}
 	c.steer()
-	r.timekeeper.Note(&r.pace, c.clock.now, r.standing())
+	r.timekeeper.Note(&r.pace, c.clock.wall, r.standing())
 	r.noteStop(c.clock.now)
 	floor := min(r.reached(), r.closingTime(), r.restingTime(), r.owedTime())
 	c.scheduleCheckpoint(floor)

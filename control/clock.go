@@ -10,12 +10,16 @@ type clock struct {
 	maxStep   time.Duration
 	lastInput time.Duration
 	now       time.Duration
-	started   bool
+	// wall is the time with all gaps, which a job's pace follows.
+	wall    time.Duration
+	started bool
 }
 
 func (c *clock) step(now time.Duration) {
 	if c.started {
-		c.now += min(max(now-c.lastInput, 0), c.maxStep)
+		gap := max(now-c.lastInput, 0)
+		c.now += min(gap, c.maxStep)
+		c.wall += gap
 	}
 	c.lastInput, c.started = now, true
 }

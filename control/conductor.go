@@ -40,7 +40,7 @@ type conductor struct {
 func (c *conductor) tick() {
 	if c.run != nil {
 		c.watch()
-		c.run.keepPace(c.clock.now)
+		c.run.keepPace(c.clock.wall)
 		c.observeLoad()
 	}
 	if job := c.state.Job(c.id); job != nil && job.Active() && c.haveGossip {

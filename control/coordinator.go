@@ -115,7 +115,7 @@ func (c *Coordinator) handleInput(in Input) {
 	case Due:
 		for _, j := range c.conductors {
 			if j.run != nil {
-				j.run.keepPace(c.clock.now)
+				j.run.keepPace(c.clock.wall)
 			}
 		}
 	case Tick:

@@ -54,7 +54,7 @@ func (c *conductor) steer() {
 		}
 	case r.steered:
 		r.steered = false
-		r.resetPace(r.job.Pace, max(r.maxGranted(), min(r.reached(), r.shape.End)), c.clock.now)
+		r.resetPace(r.job.Pace, max(r.maxGranted(), min(r.reached(), r.shape.End)), c.clock.wall)
 	}
 }
 
@@ -63,7 +63,7 @@ func (c *conductor) steer() {
 func (c *conductor) holdFrom(least sim.Time) {
 	r, h := c.run, &c.hold
 	r.steered, h.fresh = true, false
-	r.resetPace(1, max(least, h.Until, h.reached), c.clock.now)
+	r.resetPace(1, max(least, h.Until, h.reached), c.clock.wall)
 }
 
 // resetPace replaces the pace, without delaying a cut or stop that has already been decided on.

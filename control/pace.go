@@ -40,7 +40,7 @@ func (c *Coordinator) NextDue() (time.Duration, bool) {
 	if !found {
 		return 0, false
 	}
-	return first - c.clock.now + c.clock.lastInput, true
+	return first - c.clock.wall + c.clock.lastInput, true
 }
 
 // standing returns what the pace needs to know of the run. A backlog is no pause: it makes the run

@@ -161,3 +161,16 @@ func TestEventOfAJobIsGrantedWhenItIsDue(t *testing.T) {
 		t.Error("a paused job wakes its coordinator")
 	}
 }
+
+// The coordinator's own clock skips a standstill, so that no member seems silent. The pace must not.
+func TestAStandstillCountsForThePaceOfAJob(t *testing.T) {
+	shape := Shape{End: sim.Time(sim.Hour), CutEvery: sim.Forever, Lookahead: []sim.Duration{sim.Minute}}
+	d, _ := newDriverOf(t, Submit{Pace: 1}, shape, 0, 0)
+	d.pass(5*time.Second, true)
+	d.now += 4 * time.Second
+	d.near("after 10 s, of which 4 s were a standstill,", d.pass(time.Second, true), sim.Time(7*sim.Second))
+	lost := time.Duration(d.c.conductors[0].run.timekeeper.Timing().Lost)
+	if lost.Round(time.Second) != 3*time.Second {
+		t.Errorf("the job has lost %v, want 3 s", lost)
+	}
+}

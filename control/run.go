@@ -549,7 +549,7 @@ func (c *conductor) startSolver() {
 	// run before the recorder's floor. Nor before the last cut, which can lie beyond all grants.
 	least := max(r.maxGranted(), r.cutAt, r.members[r.job.Recorder].frozen.Floor)
 	r.resetWindows(least)
-	r.pace = lbts.NewPace(r.job.Pace, least, c.clock.now)
+	r.pace = lbts.NewPace(r.job.Pace, least, c.clock.wall)
 	if c.hold.Job == r.job.ID {
 		c.holdFrom(least)
 	} else if r.repeatsInputs() {

@@ -11,6 +11,7 @@ import (
 func wallTimes(t *lbts.Timing) []*time.Duration {
 	return []*time.Duration{
 		&t.Busy, &t.ForPace, &t.ForParticipants, &t.Unpaced, &t.Median, &t.P99, &t.Worst,
+		(*time.Duration)(&t.Lost),
 	}
 }
 

@@ -11,10 +11,12 @@ func (s Standing) waitsForParticipant() bool {
 	return s.next() == s.Fence && s.Governor != governor.Fencing
 }
 
-// catchUp returns the wall time that the run may make up for. A run that stretches can get back to
-// its schedule after a burst of work, which it cannot after a wait for a participant.
-func (s Standing) catchUp() time.Duration {
-	if s.Governor == governor.Absent || s.waitsForParticipant() {
+// catchUp returns the wall time that the run may make up for, when gap has passed since its pace
+// last moved. A run that stretches can get back to its schedule after a burst of work, or after its
+// machine has stood still, but not after a wait for a participant.
+func (s Standing) catchUp(gap time.Duration) time.Duration {
+	hasStoodStill := gap > CatchUp // during a wait, the pace moves many times a second
+	if s.Governor == governor.Absent || (s.waitsForParticipant() && !hasStoodStill) {
 		return CatchUp
 	}
 	return governor.CatchUp

@@ -61,9 +61,9 @@ func (p *Pace) Move(now time.Duration, reached sim.Time) { p.move(now, reached, 
 
 // move is Move for a run that may make up for catchUp.
 func (p *Pace) move(now time.Duration, reached sim.Time, catchUp time.Duration) {
-	// A long gap means that the process was suspended, not that it was slow.
-	p.spent += min(max(now-p.seen, 0), CatchUp)
-	p.lost += max(now-p.seen-CatchUp, 0)
+	gap := max(now-p.seen, 0)
+	p.spent += min(gap, catchUp)
+	p.lost += max(gap-catchUp, 0)
 	p.seen = now
 	next := p.from.Add(p.in(p.spent))
 	if most := reached.Add(p.in(catchUp)); next > most {

@@ -23,6 +23,8 @@ type Timing struct {
 	// Median, P99 and Worst describe the lateness of events: the wall time from when an event was
 	// due until the floor had passed it. Events that are passed at once count as the first of them.
 	Median, P99, Worst time.Duration
+	// Lost is the wall time that the run has given up making up for.
+	Lost governor.Lost
 }
 
 // Timekeeper follows a run's standing. It keeps pauses out of the run's pace, and measures its
@@ -77,7 +79,11 @@ func (k *Timekeeper) Note(p *Pace, now time.Duration, s Standing) {
 func (k *Timekeeper) Move(p *Pace, now time.Duration, s Standing) {
 	k.Note(p, now, s)
 	if k.paced && !s.isHeld() {
-		p.move(now, s.Floor, s.catchUp())
+		lostBefore := p.lost
+		p.move(now, s.Floor, s.catchUp(now-p.seen))
+		if !s.Ending {
+			k.timing.Lost += governor.Lost(p.lost - lostBefore)
+		}
 		k.Note(p, now, s)
 	}
 }

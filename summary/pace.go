@@ -22,6 +22,9 @@ type Pace struct {
 	// that keeps its pace wakes for small batches, and what large ones would cost is not known.
 	Possible float64  `json:"possible,omitempty"`
 	Lateness Lateness `json:"lateness"`
+	// Lost is the wall time in seconds that the run could not make up for, and so has stayed behind
+	// its schedule.
+	Lost float64 `json:"lost_s,omitempty"`
 	// FullDetail is set if the model allows its periods to stretch, and none has.
 	FullDetail bool `json:"full_detail,omitempty"`
 }
@@ -39,6 +42,7 @@ func newPace(t lbts.Timing, spent []node.Spent) *Pace {
 		return nil
 	}
 	p := &Pace{Asked: t.Pace, Lateness: Lateness{t.Median.Seconds(), t.P99.Seconds(), t.Worst.Seconds()}}
+	p.Lost = time.Duration(t.Lost).Seconds()
 	// Observations are recorded while the run waits, but would take that time at any pace.
 	var recording time.Duration
 	for _, s := range spent {
@@ -99,6 +103,9 @@ func (p *Pace) facts(hasStretched bool) []report.Fact {
 	}
 	late := fmt.Sprintf("median %s, 99th percentile %s, at most %s",
 		shortTime(p.Lateness.Median), shortTime(p.Lateness.P99), shortTime(p.Lateness.Max))
+	if p.Lost > 0 {
+		late = "the run has lost " + shortTime(p.Lost) + " for good; " + late
+	}
 	return []report.Fact{{Name: "pace", Value: pace}, {Name: "lateness", Value: late}}
 }
 

@@ -14,6 +14,9 @@ import (
 // CatchUp replaces lbts.CatchUp for a run that has a governor, unless it waits for a participant.
 const CatchUp = 10 * time.Second
 
+// Lost is wall time by which a paced run stays behind its original schedule for good.
+type Lost time.Duration
+
 // Role says what the governor has to do with a run's fence.
 type Role uint8
 
