@@ -9,6 +9,9 @@ type Margin struct {
 	Setting string `json:"setting"`
 	// Reached is the tolerance that the run has met. Size should shrink in proportion to it.
 	Reached float64 `json:"reached"`
+	// Unmet is set if the iteration has ended without meeting its setting, so that a tighter one
+	// would not help.
+	Unmet bool `json:"unmet,omitempty"`
 }
 
 // Margins declares how far results may be off. A sweep calls the function after the results of a

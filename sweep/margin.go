@@ -19,7 +19,7 @@ type Margin struct {
 	Size Number `json:"size"`
 	// Within is set if the margin could explain the verdict.
 	Within bool `json:"within"`
-	// Advice says what would decide a difference of this size, if Within is set.
+	// Advice says how to narrow the margin, if Within is set.
 	Advice string `json:"advice,omitempty"`
 }
 
@@ -27,12 +27,14 @@ type Margin struct {
 type margins struct {
 	size, reached stats.Moments
 	setting       string
+	isUnmet       bool
 }
 
 func (m *margins) add(one sim.Margin) {
 	m.size.Add(one.Size)
 	m.reached.Add(one.Reached)
 	m.setting = cmp.Or(m.setting, one.Setting)
+	m.isUnmet = m.isUnmet || one.Unmet
 }
 
 // marginOf returns nil if neither point has a margin. interval is that which decides the verdict.
@@ -53,23 +55,38 @@ func marginOf(a, b *observed, mean Number, interval [2]Number) *Margin {
 	// Runs that agree even in what they could still gain have the same error.
 	isSame := claim == 0 && x == y
 	if m.Within = claim < x+y && !isSame; m.Within {
-		reached := max(a.margins.reached.Mean, b.margins.reached.Mean)
-		// A difference of 0 has no size to aim at.
-		share := cmp.Or(claim/(2*max(x, y)), 0.1)
-		m.Advice = fmt.Sprintf("set %s to %s", cmp.Or(a.margins.setting, b.margins.setting),
-			roundedDown(reached*share))
+		m.Advice = adviceFor(&a.margins, &b.margins)
 	}
 	return m
 }
 
-// roundedDown returns the greatest of 1, 2 and 5 times a power of ten that is at most x.
-func roundedDown(x float64) string {
+// tightening is the factor by which the advice lowers the tolerance that the runs have reached. The
+// size of the difference is no guide: it changes with the tolerance, and the proportional one may
+// be beyond any run.
+const tightening = 4
+
+// adviceFor returns the next step towards deciding a difference between two points.
+func adviceFor(a, b *margins) string {
+	setting := cmp.Or(a.setting, b.setting)
+	if a.isUnmet || b.isUnmet {
+		return fmt.Sprintf("let the runs meet %s, which some have not; "+
+			"if more iterations do not help, the difference is too small to decide", setting)
+	}
+	reached := max(a.reached.Mean, b.reached.Mean)
+	return fmt.Sprintf("set %s to %s", setting, roundNumber(reached/tightening))
+}
+
+// roundNumber returns whichever of 1, 2 and 5 times a power of ten is nearest to x.
+func roundNumber(x float64) string {
 	digits, exponent, _ := strings.Cut(strconv.FormatFloat(x, 'e', 6, 64), "e")
-	first := digits[:1]
-	if first >= "5" {
-		first = "5"
-	} else if first >= "2" {
+	first := "10"
+	switch {
+	case digits < "1.4":
+		first = "1"
+	case digits < "3.2":
 		first = "2"
+	case digits < "7.1":
+		first = "5"
 	}
 	rounded, _ := strconv.ParseFloat(first+"e"+exponent, 64)
 	return strconv.FormatFloat(rounded, 'f', -1, 64)
@@ -90,8 +107,7 @@ func (m *Margin) remedy() string {
 	if !m.isWithin() {
 		return ""
 	}
-	return " To decide a difference of this size, " + m.Advice +
-		"; allow more iterations if the runs then warn."
+	return " To narrow that margin, " + m.Advice + "."
 }
 
 // markWithAdvice is markIn for a cell of a table.

@@ -35,15 +35,48 @@ func TestVerdictsWithinTheMarginsAreMarked(t *testing.T) {
 	dir := t.TempDir()
 	result, err := d.Write(t.Context(), dir)
 	check(t, err)
-	const mark = "lower, but the remaining gaps could explain ±4: set params.tolerance to 0.005"
+	const mark = "lower, but the remaining gaps could explain ±4: set params.tolerance to 0.01"
 	wantTexts(t, "text", printed(t, result), mark, "higher x mean=4", "same x mean=5", "same, but the remaining")
 	wantTexts(t, "page", string(content(t, dir, summary.Page)), mark)
 	wantTexts(t, "JSON", string(content(t, dir, summary.File)),
-		`"margin": { "size": 4, "within": true, "advice": "set params.tolerance to 0.005" }`)
+		`"margin": { "size": 4, "within": true, "advice": "set params.tolerance to 0.01" }`)
 	wantTexts(t, compareFile, string(content(t, dir, compareFile)), ",margin,within_margin,advice ",
-		",lower,true,false,0,0,4,true,set params.tolerance to 0.005", ",higher,false,true,0,0,4,false,")
+		",lower,true,false,0,0,4,true,set params.tolerance to 0.01", ",higher,false,true,0,0,4,false,")
 	if best := result.Comparison.Best["x"]; best.Lowest.Count != 4 || best.Highest.Count != 1 {
 		t.Errorf("the candidates are %+v, want all but one as the lowest", best)
+	}
+}
+
+func TestAdviceAsksForAGapWithinReach(t *testing.T) {
+	point := func(reached float64, isUnmet bool) *observed {
+		o := &observed{}
+		o.margins.add(sim.Margin{Size: 20, Setting: "until_gap", Reached: reached, Unmet: isUnmet})
+		return o
+	}
+	// The interval nearly touches 0, which no margin would stay below.
+	interval := [2]Number{0.01, 12}
+	for reached, want := range map[float64]string{
+		0.019: "0.005", 0.014: "0.005", 0.01: "0.002", 0.004: "0.001", 0.3: "0.1", 3e-6: "0.000001",
+	} {
+		got := marginOf(point(reached, false), point(reached/2, false), 6, interval).Advice
+		if got != "set until_gap to "+want {
+			t.Errorf("after a gap of %g the advice is %q, want a gap of %s", reached, got, want)
+		}
+	}
+	got := marginOf(point(0.01, false), point(0.01, true), 6, interval).Advice
+	if strings.Contains(got, "0.0") || !strings.Contains(got, "too small to decide") {
+		t.Errorf("for a gap that the runs have not met, the advice is %q", got)
+	}
+}
+
+func TestRunsThatMissTheirGapAreNotAskedForASmallerOne(t *testing.T) {
+	s := closureSweep(t, farmLinks, farmTrips, []string{"Farm"}, "until_gap: 0.0001, iterations: 3")
+	result, _ := ran(t, s, Options{Workers: 1})
+	for _, name := range []string{"city.trip_time", "hours"} {
+		m := result.Points[1].Outputs[name].Difference.Margin
+		if !m.isWithin() || !strings.HasPrefix(m.Advice, "let the runs meet until_gap of city") {
+			t.Errorf("%s has the margin %+v", name, m)
+		}
 	}
 }
 
@@ -112,7 +145,7 @@ func TestASmallDetourIsMarkedAndAClosedMainRoadIsNot(t *testing.T) {
 		t.Errorf("the margins of the delays are %+v and %+v", flows[0].Delay.Margin, flows[1].Delay.Margin)
 	}
 	for what, text := range map[string]string{"text": printed(t, result), "page": string(content(t, out, summary.Page))} {
-		wantTexts(t, what, text, " s per trip. To decide a difference of this size, set until_gap of city to 0.00",
+		wantTexts(t, what, text, " s per trip. To narrow that margin, set until_gap of city to 0.00",
 			" from the gaps")
 	}
 	if !strings.Contains(string(content(t, out, linksFile)), ",true\n") {

@@ -36,6 +36,7 @@ const (
 	Gridlock         = "gridlock"
 	UnfinishedTrips  = "unfinished-trips"
 	RoughClosure     = "rough-closure"
+	OverloadedLight  = "overloaded-light"
 	NotFinite        = "not-finite"
 	IncompleteResult = "incomplete-result"
 	ReducedDetail    = "reduced-detail"
@@ -116,6 +117,7 @@ func Kinds() []Kind {
 		{Gridlock, biasing, "Road traffic has locked up."},
 		{UnfinishedTrips, biasing, "Trips have not started or arrived by the end."},
 		{RoughClosure, biasing, "The effect of a timed change of roads is rough, or consists of waiting for its end."},
+		{OverloadedLight, biasing, "A traffic light whose plan is only assumed holds up the traffic."},
 		{NotFinite, biasing, "A result is infinite, not a number, or missing in some runs."},
 		{IncompleteResult, biasing, "A result covers only some of the time or of the rows."},
 		{ReducedDetail, biasing, "A paced run has stretched periods or skipped steps, or the run repeats one that has."},
@@ -143,6 +145,6 @@ func Kinds() []Kind {
 		{DoubtfulDesign, biasing, "A design or a sensitivity index may mislead."},
 		{DoubtfulFit, biasing, "A fit has not converged, or has no single optimum."},
 
-		{Other, biasing, "The warning has no code: a Go model gave it with Warnf, or release 1.0 stored it."},
+		{Other, biasing, "The warning has no code: a Go model gave it with Warnf, or it was stored without one."},
 	}
 }

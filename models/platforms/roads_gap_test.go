@@ -8,6 +8,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/rules/platformtest"
+	"github.com/simnode/simnode/models/platforms"
 )
 
 // narrowBridge takes 100 s by a bridge for 600 vehicles an hour, and 130 s by a wide bypass.
@@ -193,5 +194,36 @@ func TestAJamThatIsTooShortToLearnGetsAWarning(t *testing.T) {
 	} {
 		r := rushHour(t, links, closure+settings, "").Run()
 		expectWarningOn(t, r.Final.Warnings(), "is rough", want)
+	}
+}
+
+// An assumed plan lets 810 vehicles an hour through each street of 1,800.
+func TestAnOverloadedLightWithAnAssumedPlanGetsAWarning(t *testing.T) {
+	const plan = "junction,from,cycle,green\nt,a,60 s,20 s\n"
+	for _, c := range []struct {
+		name, settings         string
+		length, trips, seconds int
+		warns                  bool
+	}{
+		{"a busy hour", "", 2000, 1200, 3, true},
+		{"a link too short for the queue", "", 45, 1200, 3, true},
+		{"a brief peak", "", 2000, 120, 1, true},
+		{"short intervals", "interval: 20 s", 2000, 1200, 3, true},
+		{"traffic that fits", "", 2000, 600, 6, false},
+		{"short intervals of traffic that fits", "interval: 20 s", 2000, 600, 6, false},
+		{"a plan of the user's own", "signals: p.csv", 2000, 1200, 3, false},
+		{"no lights", "signals: none", 2000, 1200, 3, false},
+	} {
+		links := fmt.Sprintf("from,to,one_way,length (m),capacity (veh/h),signal\n"+
+			"s,a,yes,9000,3600,no\na,t,yes,%d,1800,yes\n", c.length)
+		text := "services: {city: {is: roads, file: l.csv, trips: t.csv, " + c.settings + "}}"
+		r := platformtest.New(t, platforms.Model(), text, "l.csv", links, "p.csv", plan,
+			"t.csv", tripsHeader+steadyTrips("s", c.trips, float64(c.seconds))).Run()
+		warns := slices.ContainsFunc(r.Final.Warnings(), func(w string) bool {
+			return strings.Contains(w, `junction "t" from "a"`) && strings.HasSuffix(w, "[overloaded-light: city]")
+		})
+		if warns != c.warns {
+			t.Errorf("%s: got the warnings %q", c.name, r.Final.Warnings())
+		}
 	}
 }

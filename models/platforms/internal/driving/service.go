@@ -222,7 +222,7 @@ func assign(
 		return nil
 	}
 	slot.Note("the equilibrium has a gap of %.2g after %d rounds", assigned.Gap, assigned.Rounds)
-	if assigned.Gap > set.Gap {
+	if assigned.Unmet {
 		slot.Setting("delays").Warn(warning.NoEquilibrium, "allow a larger gap",
 			"the equilibrium still has a gap of %.2g after %d rounds", assigned.Gap, assigned.Rounds)
 	}

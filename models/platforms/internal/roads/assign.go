@@ -23,6 +23,8 @@ type Assignment struct {
 	// Gap is the share of the total cost that would be saved if every trip took its cheapest route.
 	Gap    float64
 	Rounds int
+	// Unmet is set if the rounds have run out before the gap that was asked for.
+	Unmet bool
 	// Longest is the cost of the most expensive route that a trip takes, in seconds.
 	Longest float64
 	// routes holds the route of each trip, or nil if there is none.
@@ -119,6 +121,7 @@ func Assign(
 		}
 		a.measureGap(pairs)
 	}
+	a.Unmet = a.Gap > gap
 	a.routeTrips(d.Trips, pairs)
 	return &a.Assignment, nil
 }

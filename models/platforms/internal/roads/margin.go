@@ -34,11 +34,14 @@ func (x *finding) switching() float64 {
 // margin returns that of a result of the traffic.
 func (t *Traffic) margin(f *sim.Final, size float64) sim.Margin {
 	if t.assigned != nil {
-		return sim.Margin{Size: size, Setting: "the gap of " + t.Name, Reached: t.assigned.Gap}
+		return sim.Margin{
+			Size: size, Setting: "the gap of " + t.Name, Reached: t.assigned.Gap, Unmet: t.assigned.Unmet,
+		}
 	}
 	m := sim.Margin{Size: size, Setting: "until_gap of " + t.Name}
 	if s := t.plans.lastSurvey(f); s.Time > 0 {
 		m.Reached = s.gap()
+		m.Unmet = t.hasRunOut(f) && s.exceed(t.UntilGap)
 	}
 	return m
 }

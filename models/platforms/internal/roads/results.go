@@ -52,7 +52,7 @@ func (r *results) list() []Result {
 		list = append(list, Result{"last_gap", "", r.lastGap})
 	}
 	if t.UntilGap > 0 {
-		list = append(list, Result{"iterations", "", r.countIterations})
+		list = append(list, Result{"iterations", "", t.countIterations})
 	}
 	if t.Iterations == 1 {
 		return list
@@ -100,6 +100,7 @@ func (r *results) tripTime(f *sim.Final) float64 {
 	if r.traffic.HasQueues() {
 		r.warnOfGap(f)
 		r.warnOfShortChanges(f)
+		r.warnOfOverloadedLights(f)
 	}
 	return mean(r.traffic.tripTime.Of(f))
 }
@@ -111,7 +112,7 @@ func (r *results) warnOfGap(f *sim.Final) {
 	remedy := "add \"until_gap: 0.02\" to iterate until drivers avoid the jams"
 	if t.UntilGap > 0 {
 		remedy = "allow more iterations, or raise until_gap"
-		if int(r.countIterations(f)) == t.Iterations {
+		if t.hasRunOut(f) {
 			allowed = t.UntilGap
 		}
 	} else if t.Iterations > 1 {
@@ -154,11 +155,16 @@ func (r *results) warnOfShortChanges(f *sim.Final) {
 	}
 }
 
-func (r *results) countIterations(f *sim.Final) float64 {
-	if v := r.traffic.plans.convergence; v != nil {
+func (t *Traffic) countIterations(f *sim.Final) float64 {
+	if v := t.plans.convergence; v != nil {
 		return v.countIterations(f)
 	}
-	return float64(r.traffic.Iterations)
+	return float64(t.Iterations)
+}
+
+// hasRunOut reports whether traffic that iterates until a gap has used all its iterations.
+func (t *Traffic) hasRunOut(f *sim.Final) bool {
+	return t.UntilGap > 0 && int(t.countIterations(f)) == t.Iterations
 }
 
 func (r *results) countGridlocks(f *sim.Final) float64 {

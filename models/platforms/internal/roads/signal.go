@@ -10,7 +10,11 @@ import (
 
 // Signal is the plan of the lights at the end of a link: they turn green at Start in every Cycle,
 // and stay so for Green. The zero value is always green.
-type Signal struct{ Cycle, Start, Green sim.Duration }
+type Signal struct {
+	Cycle, Start, Green sim.Duration
+	// Assumed is set if the plan is not the scenario's own.
+	Assumed bool
+}
 
 // intoCycle returns how long ago the lights last turned green.
 func (s *Signal) intoCycle(t sim.Time) sim.Duration {
@@ -83,7 +87,7 @@ func UsualSignals(net *streets.Network, earth bool, cycle sim.Duration) []Signal
 		if l.Signal && (widest[l.From] == nil || l.Length > widestCrossing) {
 			skew := math.Remainder(quarterTurns(widest[l.To], earth), 1)
 			phase := sim.Duration(math.Round(quarterTurns(l, earth)-skew)) & 1
-			plans[i] = Signal{Cycle: cycle, Start: phase * cycle / 2, Green: cycle/2 - clearance}
+			plans[i] = Signal{Cycle: cycle, Start: phase * cycle / 2, Green: cycle/2 - clearance, Assumed: true}
 		}
 	}
 	return plans
