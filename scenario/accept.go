@@ -40,7 +40,7 @@ func (l *loader) accept(n *node, entry string) {
 		return
 	}
 	const help = `copy what stands in brackets at the end of the warning, such as "unused-input" ` +
-		`or "unused-input: params.speed"`
+		`or "unused-input: params.speed", or the list that --strict proposes`
 	if code == "" {
 		l.add(n.At, warning.AcceptKey, faultf(help, "expected a code, with at most one subject"))
 		return
@@ -67,6 +67,6 @@ func acceptSchema() object {
 		"type":  []string{"array", "string", "object", "null"},
 		"items": entry,
 		"description": "Warnings that are not shown, mark no verdict and pass --strict. " +
-			`Each is a code, or "code: subject".`,
+			`Each is a code, or "code: subject"; "only 1 code: subject" accepts no second one.`,
 	}
 }

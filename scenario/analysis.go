@@ -49,8 +49,14 @@ func (t *Template) AddWarnings(a *analysis.Analysis) { t.first.addWarnings(a, t.
 
 // addWarnings adds the warnings that the analysis does not have yet, up to a limit of maxWarnings.
 func (l *loader) addWarnings(a *analysis.Analysis, warnings []Problem) {
-	for _, w := range slices.SortedStableFunc(slices.Values(warnings), comparePlaces) {
-		if warning.Judge(w.String(), l.scenario.AcceptWarnings).Accepted {
+	warnings = slices.SortedStableFunc(slices.Values(warnings), comparePlaces)
+	var lines []string
+	for _, w := range warnings {
+		lines = append(lines, w.String())
+	}
+	details := warning.Details(lines, l.scenario.AcceptWarnings)
+	for i, w := range warnings {
+		if details[i].Accepted {
 			continue
 		}
 		p := w.analysed(l.file)

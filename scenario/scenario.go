@@ -79,7 +79,8 @@ type Scenario struct {
 	// Warnings describes unused input and assumptions made about the input, one line each.
 	// It includes those that are accepted.
 	Warnings []string
-	// AcceptWarnings is the list accept_warnings. Each entry is a code, or "code: subject".
+	// AcceptWarnings is the list accept_warnings. Each entry is a code or "code: subject",
+	// which may follow "only N".
 	AcceptWarnings []string
 	// Uncorrected is the warning that a stored run keeps earlier rules, or ""; see Document.Corrected.
 	Uncorrected string

@@ -47,14 +47,15 @@ func warningLines(warnings []Problem) []string {
 	if len(lines) <= maxWarnings {
 		return lines
 	}
-	// The rest is counted by code, so that accepting one code does not hide the others.
+	// The rest is counted by code, so that accepting one code does not hide the others. The count is
+	// the subject too, so that a list that accepts exactly this line accepts no further warnings.
 	more := map[string]int{}
 	for _, line := range lines[maxWarnings:] {
 		more[warning.Read(line).Code]++
 	}
 	lines = lines[:maxWarnings]
 	for _, code := range slices.Sorted(maps.Keys(more)) {
-		lines = append(lines, warning.Markf(code, "", "and %d more warnings", more[code]))
+		lines = append(lines, warning.Markf(code, fmt.Sprint(more[code], " more"), "and %d more warnings", more[code]))
 	}
 	return lines
 }

@@ -215,7 +215,7 @@ func TestStoredListsKeepTheirReading(t *testing.T) {
 func TestWarningsAreBounded(t *testing.T) {
 	got, _ := loadDepot(t, "params: {vans: t.csv, sizes: ["+strings.Repeat("1 500, ", 80)+"]}",
 		"name"+strings.Repeat(",\"x\ny\"", 500)+"\na"+strings.Repeat(",", 500))
-	rest := []string{"and 30 more warnings [assumed-value]", "and 1 more warnings [unused-input]"}
+	rest := []string{"and 30 more warnings [assumed-value: 30 more]", "and 1 more warnings [unused-input: 1 more]"}
 	if len(got) < maxWarnings || !slices.Equal(got[maxWarnings:], rest) {
 		t.Errorf("got %d warnings, ending in %q", len(got), got[len(got)-1])
 	}

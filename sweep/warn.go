@@ -121,8 +121,12 @@ func (d *summaryWarnings) addRow(r Row) {
 // endPoint returns the warnings of the rows that were added since its last call, apart from those
 // that are accepted.
 func (d *summaryWarnings) endPoint(accept []string) (list []RunWarning) {
+	var lines []string
 	for _, n := range d.ofPoint.list {
-		if w := warning.Judge(n.text, accept); !w.Accepted {
+		lines = append(lines, n.text)
+	}
+	for i, w := range warning.Details(lines, accept) {
+		if n := d.ofPoint.list[i]; !w.Accepted {
 			list = append(list, RunWarning{n.text, n.runs, w.Code, w.Subject, w.CanBias})
 		}
 	}
@@ -246,7 +250,7 @@ func (w *writer) warningsOfRuns() (list []string) {
 		}))
 	}
 	for _, code := range w.warned.ofSweep.more {
-		list = append(list, warning.Mark(code, "",
+		list = append(list, warning.Mark(code, "unlisted",
 			"the model produced more warnings; repeat individual runs to see them"))
 	}
 	return list

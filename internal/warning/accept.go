@@ -7,30 +7,74 @@ import (
 	"strings"
 )
 
-// AcceptKey is the key of a scenario that lists the warnings that its author has accepted. Each
-// entry is a code, or "code: subject".
+// AcceptKey is the key of a scenario that lists the warnings that its author has accepted.
 const AcceptKey = "accept_warnings"
 
+// onlyWord begins an entry that accepts a number of warnings.
+const onlyWord = "only "
+
+// entry is an item of the list AcceptKey. It is written "code", "code: subject", or one of these
+// after "only N".
+type entry struct {
+	code, subject string
+	// most is the number after onlyWord, or 0.
+	most int
+}
+
+func readEntry(text string) (e entry) {
+	if counted, isCounted := strings.CutPrefix(strings.TrimSpace(text), onlyWord); isCounted {
+		number, rest, _ := strings.Cut(counted, " ")
+		if most, err := strconv.Atoi(number); err == nil && most > 0 {
+			e.most, text = most, rest
+		}
+	}
+	e.code, e.subject = split(text)
+	return e
+}
+
 // CodeOf returns the code of an entry of AcceptKey.
-func CodeOf(entry string) string {
-	code, _ := split(entry)
-	return code
-}
+func CodeOf(entry string) string { return readEntry(entry).code }
 
-// isAccepted reports whether an entry names the warning. A subject also stands for what it
-// contains, as shop does for shop.tills.
-func (w Warning) isAccepted(entry string) bool {
-	code, subject := split(entry)
-	rest, found := strings.CutPrefix(w.Subject, subject)
+// accepts reports whether the entry accepts w, which is one of count warnings with its code and
+// subject. Without a number, a subject also stands for what it contains, as shop does for shop.tills.
+func (e entry) accepts(w Warning, count int) bool {
+	if e.code != w.Code {
+		return false
+	}
+	if e.most > 0 {
+		return e.subject == w.Subject && count <= e.most
+	}
+	rest, found := strings.CutPrefix(w.Subject, e.subject)
 	isWithin := found && (rest == "" || rest[0] == '.' || rest[0] == '[')
-	return code == w.Code && (subject == "" || isWithin)
+	return e.subject == "" || isWithin
 }
 
-// Judge is Read, and also sets Accepted.
-func Judge(line string, accept []string) Warning {
-	w := Read(line)
-	w.Accepted = slices.ContainsFunc(accept, w.isAccepted)
-	return w
+// mark is the code and the subject of a warning.
+type mark struct{ code, subject string }
+
+func (w Warning) mark() mark { return mark{w.Code, w.Subject} }
+
+// countMarks counts the distinct lines that have each mark.
+func countMarks(lines []string) map[mark]int {
+	counts := map[mark]int{}
+	for _, line := range slices.Compact(slices.Sorted(slices.Values(lines))) {
+		counts[Read(line).mark()]++
+	}
+	return counts
+}
+
+// Details returns all lines as data. An entry may accept only so many warnings, so the lines of a
+// run must be judged together.
+func Details(lines, accept []string) (details []Warning) {
+	counts := countMarks(lines)
+	for _, line := range lines {
+		w := Read(line)
+		w.Accepted = slices.ContainsFunc(accept, func(text string) bool {
+			return readEntry(text).accepts(w, counts[w.mark()])
+		})
+		details = append(details, w)
+	}
+	return details
 }
 
 // Marks reports whether the warning marks the verdicts of a sweep.
@@ -38,25 +82,17 @@ func (w Warning) Marks() bool { return w.CanBias && !w.Accepted }
 
 // AnyMarks reports whether one of the lines marks the verdicts of a sweep.
 func AnyMarks(lines, accept []string) bool {
-	return slices.ContainsFunc(lines, func(line string) bool { return Judge(line, accept).Marks() })
+	return slices.ContainsFunc(Details(lines, accept), Warning.Marks)
 }
 
 // Unaccepted returns the lines that are to be shown.
 func Unaccepted(lines, accept []string) (shown []string) {
-	for _, line := range lines {
-		if !Judge(line, accept).Accepted {
-			shown = append(shown, line)
+	for i, w := range Details(lines, accept) {
+		if !w.Accepted {
+			shown = append(shown, lines[i])
 		}
 	}
 	return shown
-}
-
-// Details returns all lines as data.
-func Details(lines, accept []string) (details []Warning) {
-	for _, line := range lines {
-		details = append(details, Judge(line, accept))
-	}
-	return details
 }
 
 // Lines returns the lines of details, followed by the further lines that are neither empty nor
@@ -93,19 +129,28 @@ func DescribeAccepted(details []Warning) string {
 	return strings.Join(codes, ", ")
 }
 
-// Refusal says why --strict fails with these lines, and how to accept them and no others.
-func Refusal(lines []string) string {
-	var entries []string
+// Entries returns the list that accepts these lines, and no further ones.
+func Entries(lines []string) (entries []string) {
+	counts := countMarks(lines)
 	for _, line := range lines {
 		w := Read(line)
-		entry := w.Code
+		text := fmt.Sprintf("%s%d %s", onlyWord, counts[w.mark()], w.Code)
 		if w.Subject != "" {
-			entry = strconv.Quote(w.Code + ": " + w.Subject)
+			text += ": " + w.Subject
 		}
-		if !slices.Contains(entries, entry) {
-			entries = append(entries, entry)
+		if !slices.Contains(entries, text) {
+			entries = append(entries, text)
 		}
 	}
-	return fmt.Sprintf("--strict allows no warnings: remove their causes, or accept them in the "+
-		"scenario with %s: [%s]", AcceptKey, strings.Join(entries, ", "))
+	return entries
+}
+
+// Refusal says why --strict fails with these lines, and how to accept them.
+func Refusal(lines []string) string {
+	var quoted []string
+	for _, text := range Entries(lines) {
+		quoted = append(quoted, strconv.Quote(text))
+	}
+	return fmt.Sprintf("--strict allows no warnings: remove their causes, or add them to the "+
+		"scenario's %s: [%s]", AcceptKey, strings.Join(quoted, ", "))
 }

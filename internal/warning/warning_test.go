@@ -53,8 +53,12 @@ func FuzzAUsersTextNeverChangesTheCode(f *testing.F) {
 		if w.Code != Deadlock || w.Text != text || w.String() != line {
 			t.Errorf("%q is read as %+v", line, w)
 		}
-		if !Judge(line, []string{Deadlock + ": " + w.Subject}).Accepted {
+		lines := []string{line}
+		if Unaccepted(lines, []string{Deadlock + ": " + w.Subject}) != nil {
 			t.Errorf("%q cannot be accepted by its subject", line)
+		}
+		if Unaccepted(lines, Entries(lines)) != nil {
+			t.Errorf("%q is not accepted by %q", line, Entries(lines))
 		}
 	})
 }
@@ -69,11 +73,51 @@ func TestAcceptingNeedsTheCodeAndAWholeSubject(t *testing.T) {
 		"still-waiting: tills":      false,
 		"unserved":                  false,
 		"unserved: shop.tills":      false,
+
+		"only 1 still-waiting: shop.tills": true,
+		"only 2 still-waiting: shop.tills": true,
+		"only 1 still-waiting: shop":       false,
+		"only 1 still-waiting":             false,
+		"only 0 still-waiting: shop.tills": false,
 	} {
 		accept := []string{entry}
 		shown := Unaccepted([]string{line}, accept)
 		if (len(shown) == 0) != want || AnyMarks([]string{line}, accept) == want {
 			t.Errorf("%q: shown %q, want accepted to be %v", entry, shown, want)
+		}
+	}
+}
+
+// Each subset of the warnings is seen in turn, and each other warning then joins it.
+func TestTheProposedListAcceptsNoFurtherWarning(t *testing.T) {
+	all := []string{
+		"plain", "plain too", Mark(AssumedValue, "", "of no subject"),
+		Mark(AssumedValue, "params.lines", "a breaker"), Mark(AssumedValue, "params.lines", "hidden rows"),
+		Mark(AssumedValue, "params.lines.repair_time", "2.125"), Mark(AssumedValue, "params.lines[0]", "a row"),
+		Mark(MissingValue, "params.lines", "no length"), Mark("only 1 jam", `a: "b", c`, "a model's own"),
+	}
+	for subset := range 1 << len(all) {
+		var seen, others []string
+		for i, line := range all {
+			if subset>>i&1 == 1 {
+				seen = append(seen, line)
+			} else {
+				others = append(others, line)
+			}
+		}
+		accept := Entries(seen)
+		if shown := Unaccepted(slices.Concat(seen, seen), accept); shown != nil {
+			t.Fatalf("%q does not accept %q", accept, shown)
+		}
+		for _, other := range others {
+			lines := append(slices.Clip(seen), other)
+			shown := Unaccepted(lines, accept)
+			if !slices.Contains(shown, other) || !AnyMarks(lines, accept) {
+				t.Fatalf("%q accepts %q too", accept, other)
+			}
+			if still := Unaccepted(lines, slices.Concat(accept, Entries(shown))); still != nil {
+				t.Fatalf("with the next list added to %q, %q is still shown", accept, still)
+			}
 		}
 	}
 }

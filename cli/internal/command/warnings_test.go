@@ -139,8 +139,9 @@ func TestStrictFailsUntilEveryWarningIsAccepted(t *testing.T) {
 			code   int
 			advice string
 		}{
-			{"", 2, `accept_warnings: ["unused-input: params.spare"]`},
-			{`accept_warnings: ["unused-input: params.spare"]`, 1, `["still-waiting: shop.tills"]`},
+			{"", 2, `accept_warnings: ["only 1 unused-input: params.spare"]`},
+			{`accept_warnings: ["only 1 unused-input: params.spare"]`, 1, `["only 1 still-waiting: shop.tills"]`},
+			{"accept_warnings: [only 1 unused-input: params.spare, only 1 still-waiting: shop.tills]", 0, ""},
 			{"accept_warnings:\n- unused-input\n- still-waiting: shop.tills", 0, ""},
 		} {
 			if err := os.WriteFile(file, []byte(overloaded+step.accept), 0o600); err != nil {
@@ -190,7 +191,7 @@ func TestValidateKnowsTheCodesOfWarnings(t *testing.T) {
 		want  string
 	}{
 		{"", 0, "remove it [unused-input: params.spare]"},
-		{"--strict", 2, `accept_warnings: ["unused-input: params.spare"]`},
+		{"--strict", 2, `accept_warnings: ["only 1 unused-input: params.spare"]`},
 		{"--strict -o json", 2, `"subject": "params.spare"`},
 		{"--strict -o json --set accept_warnings=unused-input", 0, `"accepted": true`},
 		{"--set accept_warnings=unused-imput", 2, `did you mean "unused-input"?`},
