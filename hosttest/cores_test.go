@@ -41,7 +41,12 @@ func (c speedCase) timed(b *testing.B, flags string) (r timedRun) {
 	return r
 }
 
-// BenchmarkManyCores prints the table of that name in docs/PERFORMANCE.md, from one run of each kind.
+// BenchmarkManyCores compares the speedups that --scaling computes with those of two real workers.
+// They are those of whole commands over --regions 1, from one run of each kind. The computed ones
+// fall by up to half while the host is busy.
+//
+// On two EPYC cores, a flock of 400,000 gains 1.58, against 1.41 computed for 2 cores, 9.3 for 16
+// and 16 for 64. The 100,000 platforms gain 1.28, against 1.72, 8.0 and 14.
 func BenchmarkManyCores(b *testing.B) {
 	if testing.Short() {
 		b.Skip("takes five minutes")

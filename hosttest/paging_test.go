@@ -43,7 +43,7 @@ func ledger() sim.Model {
 		sim.Handle(accounts, pay, func(c *sim.Context, s *account, _ sim.None) {
 			r := c.Rand()
 			to := active[r.IntN(int64(len(active)))]
-			r.Float64() // the digest in docs/PERFORMANCE.md depends on this draw
+			r.Float64() // the digest in BenchmarkPaging depends on this draw
 			receive.Send(c, to, 100*sim.Millisecond, s.Entries[r.IntN(128)])
 			c.Again(r.ExpDuration(sim.Second))
 		})
@@ -183,6 +183,12 @@ func TestAPagedRunSurvivesAFullDisk(t *testing.T) {
 
 // BenchmarkPaging compares the processor time of 768 MiB of states that page in 256 MiB with that of
 // a run without a limit. It needs the slow tier, and a TMPDIR on a disk.
+//
+// Both run on one worker, and the limit is that of a cgroup (v1). The paged run holds 70 MiB of
+// heap and 142 MiB of active pages, so a much lower limit would make it wait for the disk all the
+// time. With a checkpoint every 50 simulated seconds, their files displace active pages, and the
+// run reads 4 GB back. Only the run without a limit then takes a sample for the spot check, which
+// costs about 2 s.
 func BenchmarkPaging(b *testing.B) {
 	const digest = "9a9578427b8a5d2b"
 	for _, x := range []struct{ name, flags string }{{"plain", ""}, {"checkpoints", "--data run --fresh --checkpoint-every-sim 50s"}} {

@@ -55,6 +55,8 @@ func (c *cluster) peakOfRun(file, flags string) (peak float64, summary string) {
 
 // BenchmarkPeakOfSaving compares the peak memory of runs that save 768 MiB of states, or change
 // their regions, with that of plain runs.
+//
+// The states have 1 KiB each and do not compress. The peaks leave out mapped files.
 func BenchmarkPeakOfSaving(b *testing.B) {
 	const saving = "--data run --fresh --checkpoint-every-sim 1s"
 	digest := regexp.MustCompile(`digest +\w+`)

@@ -14,7 +14,7 @@ import (
 	"time"
 )
 
-// speedCase is a scenario whose speed docs/PERFORMANCE.md gives for two cores.
+// speedCase is a scenario whose speed is measured on two cores.
 type speedCase struct {
 	name, program, scenario string
 	flags                   []string
@@ -73,6 +73,10 @@ func inTurn(t *testing.T, names []string, way func(i int) summary) {
 func TestSpeedOnTwoCores(t *testing.T) { onTwoCores(t, speedCases(t)) }
 
 // TestSpeedWithTinyLookaheads does the same for models that speculate.
+//
+// The times are from the first event to the last, and repetitions differ by up to a third. On two
+// EPYC cores, the four cases gain 1.15, 1.59, 1.19 and 1.41 on two workers, and 0.40, 0.84, 0.80
+// and 0.94 on two nodes. They undo 1 to 4% of their events in one process, and up to 18% on nodes.
 func TestSpeedWithTinyLookaheads(t *testing.T) {
 	long(t, "five minutes")
 	radio, err := filepath.Abs("testdata/radio.yaml")
@@ -90,6 +94,11 @@ func TestSpeedWithTinyLookaheads(t *testing.T) {
 
 // TestSpeedOfRoadTraffic does the same for a grid of 100,488 links of 200 m. A million trips start
 // within an hour, and go up to 30 links along each axis.
+//
+// The trips make 64 million events. For docs/PERFORMANCE.md, SUMO 1.15 ran them outside this test
+// with --mesosim, in 452 s on one Xeon core. It was given the routes and wrote no files. The whole
+// process of simnode, which finds the routes and writes 170 MB, took 52 to 58 s in one region, and
+// 33 s on two workers.
 func TestSpeedOfRoadTraffic(t *testing.T) {
 	long(t, "three minutes")
 	onTwoCores(t, []speedCase{{"grid", program(), roadGrid(t, 1_000_000), nil}})

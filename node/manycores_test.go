@@ -20,7 +20,7 @@ import (
 // The tests of many cores run the real engine on the clock of synctest, where only sleeps take time.
 // Their speedups therefore do not depend on the machine. Locks and caches cost nothing.
 
-// tolls holds the nanoseconds that BenchmarkTolls has measured; see docs/PERFORMANCE.md.
+// tolls holds the nanoseconds that BenchmarkTolls has measured on a Xeon.
 var tolls = node.Tolls{Cut: 1_400_000, Survey: 800, Move: 6000, Ghost: 260, Sample: 1700}
 
 // run runs a load with the layout that it gets without flags. It returns the handlers' time.
@@ -60,6 +60,10 @@ func (l workload) computedSpeedup(t *testing.T) (speedup float64) {
 	return speedup
 }
 
+// Since locks and caches cost nothing, the speedups are upper bounds. In the slow tier, even events
+// of 0.1 s gain 15.8 on 16 workers. On 64, events of 20 ms with a hot spot gain 41 to 45, and
+// events of 50 µs with a moving one gain 29. A hot spot has 5% of the entities, at 20 times the
+// cost.
 func TestManyCoresAreBalanced(t *testing.T) {
 	const ms = time.Millisecond
 	for name, c := range map[string]struct {

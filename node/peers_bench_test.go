@@ -28,6 +28,9 @@ func figureOf(b *testing.B, cmd *exec.Cmd, pattern string) float64 {
 }
 
 // BenchmarkPHOLDAgainstNS3 compares one region on one worker with ns-3, if that is installed.
+//
+// PHOLD has one event for each entity, a lookahead of 0.1 s, a mean delay of 1 s and 50% remote
+// events. Setup is left out.
 func BenchmarkPHOLDAgainstNS3(b *testing.B) {
 	program := filepath.Join(b.TempDir(), "phold")
 	build := exec.Command("g++", "-std=c++20", "-O3", "-DNDEBUG", "-march=native", "testdata/phold_ns3.cc", "-o", program, "-lns3-core")

@@ -122,6 +122,12 @@ func pholdSizes() []int64 {
 //
 // The baseline makes the same random draws, but has no digest and breaks no ties. Setup is left
 // out; the engine's start events are timed but not counted.
+//
+// An event takes 615 instructions. That is the difference between runs of 65 s and 5 s, divided by
+// the additional events:
+//
+//	GODEBUG=asyncpreemptoff=1 GOMAXPROCS=1 GOGC=off valgrind --tool=cachegrind --cache-sim=no \
+//		simnode run phold --regions 1 --end 65s
 func BenchmarkPHOLDOneRegion(b *testing.B) {
 	for _, n := range pholdSizes() {
 		b.Run(fmt.Sprint(n), func(b *testing.B) {

@@ -14,6 +14,10 @@ import (
 
 // BenchmarkMemoryOfAFork compares the peak memory of all processes of a sweep with that of the run
 // that it forks, for the example population. SIMNODE_PEOPLE gives the size.
+//
+// The peak of a run depends on when its garbage is collected: with 5 million people, it has been
+// 2,110 and 3,077 MiB. Two forks from day 30 on one worker peak at 2,265 MiB, and each further
+// worker adds 2,132 MiB.
 func BenchmarkMemoryOfAFork(b *testing.B) {
 	const example = "../examples/population"
 	dir := b.TempDir()

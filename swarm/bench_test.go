@@ -173,6 +173,11 @@ func (f flock) forThisTier() flock {
 }
 
 // BenchmarkAgainstLoop compares turns in a second of processor time, with setup, on one worker.
+//
+// The birds have about ten neighbours, and use SumNear and Dividing. The plain loop has one random
+// stream, and sorts the birds into cells that cover only the flock. On a Xeon, the swarm has 0.97
+// of its speed with evenly spread birds. It has 0.84 with a million birds in 1% of the space, or
+// with ten hawks that see 30 times as far, and 1.3 while it grows from one bird.
 func BenchmarkAgainstLoop(b *testing.B) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	rate := func(run func() float64) float64 {

@@ -141,7 +141,7 @@ func compare(b *testing.B, firstName, secondName string, first, second func() fl
 //
 // The loop has unordered neighbours, one random stream and no digest. The engine collects and
 // orders observations, but writes no files. On an EPYC core, the engine has 0.39 of the loop's
-// speed with 1,000 birds, 0.29 with 10,000 and 100,000, and 0.19 to 0.22 with a million. With 50
+// speed with 1,000 birds, 0.29 with 10,000, and 0.27 to 0.29 with 100,000 or a million. With 50
 // birds in sight in place of 10, the ratio for 10,000 is 0.38.
 func BenchmarkAgainstLoop(b *testing.B) {
 	for _, c := range []struct{ birds, seen int }{{1000, 10}, {10_000, 10}, {100_000, 10}, {1_000_000, 10}, {10_000, 50}} {

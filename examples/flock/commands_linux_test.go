@@ -13,9 +13,15 @@ import (
 	"time"
 )
 
-// BenchmarkWholeCommands prints the table of that name in docs/PERFORMANCE.md. It is in this package
-// for the flock's plain loop. SIMNODE names the program to measure, and SIMNODE_BASELINE an earlier
-// one. The two sides of each ratio run in turns, and the figure is the median.
+// BenchmarkWholeCommands times whole commands, with their setup and results. It is in this package
+// for the flock's plain loop. SIMNODE names the program to measure, and SIMNODE_BASELINE another
+// one, which only the cases "baseline" and "swarm/sums" run. The two sides of each ratio run in
+// turns, and the figure is the median.
+//
+// On two Xeon cores, city and emergency without flags have 0.98 to 0.99 of the speed of one region.
+// While another program uses a core, these two and PHOLD have 0.89 to 0.98. A swarm of 100,000
+// birds with the default settings of vicsek has 0.86 of the loop's speed, and gains 1.75 on two
+// workers.
 func BenchmarkWholeCommands(b *testing.B) {
 	program, baseline := os.Getenv("SIMNODE"), os.Getenv("SIMNODE_BASELINE")
 	if program == "" || baseline == "" {

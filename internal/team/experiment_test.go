@@ -96,7 +96,17 @@ func tableOf(kinds []knowledge, all map[knowledge]*figures) string {
 	return "| " + strings.Join(append([]string{head}, rows...), " |\n| ") + " |"
 }
 
-// With -v, this prints the table of docs/PERFORMANCE.md, whose figures are those of the slow tier.
+// This plays generated streams of jobs through the schedule and the history, on a virtual clock.
+// With -v, it prints the errors and waits for predictions from finished jobs, from the costs of
+// plan, from nothing, and from times that are wrong by up to a factor of 100.
+//
+// The slow tier has ten streams of 400 jobs on eight nodes. Four owners repeat twelve studies in
+// four sizes. Times vary by a tenth, one job in thirty takes four times as long, one model becomes
+// ten times slower halfway, and a change of nodes costs 16 s.
+//
+// There, the end that is predicted at submission has a median error of 18%, against 40% with the
+// costs of plan alone. Learning saves 16% of the node time. It does not shorten the waits, since
+// jobs give back their spare nodes in any case, and results come 2% later.
 func TestLearningOnAStreamOfRepeatedStudies(t *testing.T) {
 	kinds, all := []knowledge{learning, costsOnly, nothing, misled}, map[knowledge]*figures{}
 	for _, k := range kinds {

@@ -171,6 +171,7 @@ func compareHeadings(t *testing.T, summed string) {
 // Each time is the best of two to four rounds, and a round is the median of at least three runs.
 // The code was first made to follow its declarations: a Schelling agent moves in the grid that its
 // neighbours read, dead animals leave field and schedule, and a bird's neighbours end at its sight.
+// The large model is about level with MASON by default, and ahead only in the case "large-summed".
 func BenchmarkStandard(b *testing.B) {
 	for _, size := range []struct {
 		name               string

@@ -10,6 +10,8 @@ import (
 
 // BenchmarkBalance runs two node processes with balance off and auto alternately, and reports the
 // median speedup.
+//
+// On two EPYC cores, crowd gains 1.39, and 1.07 with an even load.
 func BenchmarkBalance(b *testing.B) {
 	for _, c := range []struct{ name, flags string }{
 		{"uneven", ""},

@@ -157,6 +157,10 @@ func TestPacedRunOnNodesEmitsEachRowOnceAndReportsItsLateness(t *testing.T) {
 
 // BenchmarkOnTime compares the lateness of rows at a reader in another process with that of a plain
 // sleeping loop, which runs at the same time. It also measures the processor time of an idle run.
+//
+// A run writes 100 rows a second at pace 1, and lateness counts from the most punctual row. On a
+// quiet Xeon, the loop's median is 0.55 to 1.1 ms. An idle run takes 2.2% of a core in one process,
+// and 7.4% on two nodes.
 func BenchmarkOnTime(b *testing.B) {
 	for _, layout := range [][2]string{{"process", ""}, {"nodes", "--nodes 2"}} {
 		name, flags := layout[0], layout[1]

@@ -40,7 +40,8 @@ func Network() Costs {
 }
 
 // Whole adds the engine's own time, recording, checkpoints and a leader that works to Network.
-// docs/PERFORMANCE.md names the benchmarks that have measured these costs.
+// These costs are from the benchmarks Tolls, Move, ObservationFrames and Checkpoint of package
+// node, and Coordinator of package control.
 func Whole(checkpointEvery sim.Duration) Costs {
 	c := Network()
 	c.Protocol = 4 * time.Microsecond

@@ -18,8 +18,16 @@ var (
 	wholeCosts = flag.Bool("whole", false, "give TestTableOfSpeedups the costs of harness.Whole")
 )
 
-// TestTableOfSpeedups logs the table of many nodes in docs/PERFORMANCE.md. Without flags, it also
-// checks the targets.
+// TestTableOfSpeedups logs what the protocol allows, for loads whose nodes have equal work. The
+// speedups do not depend on the machine. Without flags, it also checks the targets.
+//
+//	work in a lookahead         64 nodes  with -whole  -nodes 256
+//	2 ms, with LocalSends       41        35           145
+//	the same with births        41        34           145
+//	without either              37        28           112
+//	0.2 ms                      17        6.3          28
+//	20 ms                       51        49           203
+//	a swarm with a total, 2 ms  37        32           118
 func TestTableOfSpeedups(t *testing.T) {
 	tier.Slow(t)
 	const usual, varied = 2 * time.Millisecond, 0.3
