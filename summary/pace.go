@@ -10,6 +10,7 @@ import (
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/sim"
 )
 
 // Pace says how well a run has kept its pace.
@@ -25,6 +26,9 @@ type Pace struct {
 	// Lost is the wall time in seconds that the run could not make up for, and so has stayed behind
 	// its schedule.
 	Lost float64 `json:"lost_s,omitempty"`
+	// Unmeasured is the simulated time, in seconds, that these figures leave out although the run
+	// had a pace. It is mostly that before a change of coordinator or a recovery.
+	Unmeasured float64 `json:"unmeasured_s,omitempty"`
 	// FullDetail is set if the model allows its periods to stretch, and none has.
 	FullDetail bool `json:"full_detail,omitempty"`
 }
@@ -36,20 +40,28 @@ type Lateness struct {
 	Max    float64 `json:"max_s"`
 }
 
-// newPace returns nil for a run that never had a pace.
-func newPace(t lbts.Timing, spent []node.Spent) *Pace {
+// clearlyLate is the lateness, and the lost time, that is more than jitter.
+const clearlyLate = 100 * time.Millisecond
+
+// newPace returns nil for a run that never had a pace. simulated is the time since the run's start
+// or resume.
+func newPace(t lbts.Timing, spent []node.Spent, simulated sim.Duration) *Pace {
 	if t.Pace == 0 {
 		return nil
 	}
 	p := &Pace{Asked: t.Pace, Lateness: Lateness{t.Median.Seconds(), t.P99.Seconds(), t.Worst.Seconds()}}
-	p.Lost = time.Duration(t.Lost).Seconds()
+	if lost := time.Duration(t.Lost); lost > clearlyLate {
+		p.Lost = lost.Seconds()
+	}
+	if rest := (simulated - t.Covered).Seconds(); t.Unpaced == 0 && rest/t.Pace > lbts.CatchUp.Seconds() {
+		p.Unmeasured = rest
+	}
 	// Observations are recorded while the run waits, but would take that time at any pace.
 	var recording time.Duration
 	for _, s := range spent {
 		recording = max(recording, s.Recording)
 	}
 	busy := t.Busy + min(recording, t.ForPace)
-	const clearlyLate = 100 * time.Millisecond
 	if t.Median > clearlyLate && t.ForParticipants > t.ForPace {
 		busy += t.ForParticipants // they limit the pace, as an emitter of many rows does
 	}
@@ -105,6 +117,10 @@ func (p *Pace) facts(hasStretched bool) []report.Fact {
 		shortTime(p.Lateness.Median), shortTime(p.Lateness.P99), shortTime(p.Lateness.Max))
 	if p.Lost > 0 {
 		late = "the run has lost " + shortTime(p.Lost) + " for good; " + late
+	}
+	if p.Unmeasured > 0 {
+		late += "; " + plain(threeDigits(p.Unmeasured)) + " simulated seconds are not measured, as before " +
+			"a resume, a recovery or a change of coordinator, and no time lost then was made up for"
 	}
 	return []report.Fact{{Name: "pace", Value: pace}, {Name: "lateness", Value: late}}
 }

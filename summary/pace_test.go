@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/live/governor"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/scenario"
@@ -36,7 +37,7 @@ func TestSummaryGivesLatenessAndThePossiblePace(t *testing.T) {
 		Pace: 1800, Covered: sim.Hour, Busy: 7 * time.Second,
 		Median: 123456, P99: 20 * time.Millisecond, Worst: 5 * time.Second,
 	}
-	data, err := (&Summary{Limit: &Limit{Pace: newPace(timing, nil)}, Results: []byte("{}")}).JSON()
+	data, err := (&Summary{Limit: &Limit{Pace: newPace(timing, nil, timing.Covered)}, Results: []byte("{}")}).JSON()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -51,12 +52,32 @@ func TestSummaryGivesLatenessAndThePossiblePace(t *testing.T) {
 	}
 }
 
+func TestLostAndUnmeasuredTimeIsNamed(t *testing.T) {
+	for _, c := range []struct {
+		lost, unpaced time.Duration
+		covered       sim.Duration
+		want          string
+	}{
+		{time.Millisecond, 0, 20 * sim.Second, "at most 0 ms"},
+		{3 * time.Second, 0, 20 * sim.Second, "the run has lost 3 s for good; median 0 ms, 99th percentile 0 ms, at most 0 ms"},
+		{0, 0, 15 * sim.Second, "5 simulated seconds are not measured, as before a resume, a recovery or a change of " +
+			"coordinator, and no time lost then was made up for"},
+		{0, time.Second, 15 * sim.Second, "at most 0 ms"},
+	} {
+		timing := lbts.Timing{Pace: 1, Covered: c.covered, Unpaced: c.unpaced, Lost: governor.Lost(c.lost)}
+		got := newPace(timing, nil, 20*sim.Second).facts(false)[1].Value
+		if !strings.HasSuffix(got, c.want) || strings.Contains(got, "for good") != (c.lost > time.Second) {
+			t.Errorf("%+v: the lateness is %q", c, got)
+		}
+	}
+}
+
 func TestParticipantsThatKeepARunLateLimitItsPace(t *testing.T) {
 	timing := lbts.Timing{Pace: 100, Covered: 50 * sim.Second, Busy: time.Second}
 	timing.ForParticipants = 4 * time.Second
 	for median, want := range map[time.Duration]float64{time.Millisecond: 50, time.Second: 10} {
 		timing.Median = median
-		if got := newPace(timing, nil).Possible; got != want {
+		if got := newPace(timing, nil, timing.Covered).Possible; got != want {
 			t.Errorf("late by %v: the run could hold %v, want %v", median, got, want)
 		}
 	}
@@ -70,7 +91,7 @@ func TestPossiblePaceOfARunThatKeptItsPaceIsCalledALowerBound(t *testing.T) {
 	} {
 		timing := lbts.Timing{Pace: 2, Covered: 20 * sim.Second, Busy: busy}
 		timing.ForPace = max(10*time.Second-busy, 0)
-		if got := newPace(timing, nil).facts(false)[0].Value; !strings.Contains(got, want) {
+		if got := newPace(timing, nil, timing.Covered).facts(false)[0].Value; !strings.Contains(got, want) {
 			t.Errorf("busy for %v: got %q, want %q", busy, got, want)
 		}
 	}

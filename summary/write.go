@@ -132,7 +132,7 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 	}
 	if s.Limit != nil {
 		s.Limit.Sync = r.sync()
-		s.Limit.Pace = newPace(out.Timing, out.Spent)
+		s.Limit.Pace = newPace(out.Timing, out.Spent, out.End.Sub(r.From))
 		if s.Limit.Pace != nil {
 			s.Limit.Pace.FullDetail = r.keptFullDetail(s)
 		}
