@@ -139,7 +139,7 @@ type (
 		// Reason says why the job failed or ended early, what it is waiting for, or which members
 		// are silent.
 		Reason string
-		// Cause is empty if there is no word for Reason, or if the node is of an earlier release.
+		// Cause is empty if there is no word for Reason, or if the node has sent none.
 		Cause Cause
 		// CheckpointTrouble describes the last checkpoint that could not be stored. It is cleared
 		// when a later one is stored.

@@ -57,7 +57,7 @@ func (c *Client) Drain(ctx context.Context, node string, see func(step string)) 
 }
 
 // Remove drains a node as Drain does, and makes the cluster smaller: the node stays out even if it
-// is restarted, and jobs no longer wait for it.
+// is restarted.
 func (c *Client) Remove(ctx context.Context, node string, see func(step string)) error {
 	return c.drain(ctx, node, true, see)
 }

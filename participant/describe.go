@@ -39,7 +39,7 @@ type Description struct {
 	// LeastKey is the least value of a field called key in the run's table of inputs, or 0 if none
 	// is negative. Keys below it are free for the entities of other simulators.
 	LeastKey int64 `json:"least_key,omitempty"`
-	// Punctual is set if the run accepts Request.Lead and Request.Watch. Older programs do not.
+	// Punctual is set if the run accepts Request.Lead and Request.Watch.
 	Punctual bool `json:"punctual,omitempty"`
 }
 

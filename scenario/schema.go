@@ -349,7 +349,7 @@ func recordSchema() object {
 			"by_label": object{"type": "array", "items": object{"type": "string"}, "uniqueItems": true,
 				"description": "The series that get a curve over time for each of their labels."},
 			"exact_sums": object{"type": "boolean",
-				"description": "Not needed: new runs always add the values of samples without rounding."},
+				"description": "Not needed: runs add the values of samples without rounding."},
 			"steady_state": object{"type": "boolean", "default": false,
 				"description": "The model reaches a steady state, so the report can estimate long-run means."},
 			"details": object{"type": "boolean", "default": false, "description": "At level raw, also write the payload and the log lines of each event."},

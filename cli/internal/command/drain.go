@@ -32,7 +32,7 @@ A drained node rejoins when it is restarted, which Kubernetes does immediately. 
 		},
 	}
 	cmd.Flags().BoolVar(&remove, "remove", false,
-		"shrink the cluster: the node does not rejoin if it is restarted, and jobs no longer wait for it")
+		"shrink the cluster: the node does not rejoin if it is restarted")
 	return e.clientCommand(cmd, func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
 		node := args[0]
 		drain := c.Drain
