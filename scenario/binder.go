@@ -133,7 +133,7 @@ func (b *binder) bindFile(f *field, path string, n *node, to reflect.Value) {
 		if refusal := refuseDirectory(n.Text, data); refusal != nil && !b.areOwn {
 			b.add(n.At, path, refusal)
 		}
-		data, problem := b.fileData(n.Text, data)
+		data, problem := b.fileData(path, n.Text, data)
 		if problem != nil {
 			b.add(n.At, path, problem)
 		}

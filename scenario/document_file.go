@@ -48,7 +48,9 @@ func readAs[T any](v Node, geographic bool, parse func(data []byte) (T, error)) 
 		}
 		if shown := v.doc.files.shownName(name); (geographic || sheetOf(name) != "") && workbook.Is(shown, inMemory(data)) {
 			var failed *fault
-			if f.value, failed = parseSheet(shown, data, parse); failed != nil {
+			var warnings problemList
+			defer v.doc.adopt(&warnings)
+			if f.value, failed = parseSheet(shown, data, parse, v.path, &warnings); failed != nil {
 				v.Errorf(failed.Help, "%s", failed.Text)
 			}
 			return failed == nil

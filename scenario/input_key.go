@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"maps"
 	"math"
-	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -74,38 +73,43 @@ func (l *loader) readInputs(p *sim.Program) {
 			return
 		}
 	}
+	mapping := l.mappings.use(inputsKey, name)
+	request := inputsRequest{name, mapping.text(), l.calendar, p.End}
+	table := l.sharedInputs.find(request, p)
+	if table != nil {
+		p.Journal = table.journal
+		l.calendar = table.calendar
+		l.warnings = append(l.warnings, table.warnings...)
+	} else {
+		before := len(l.warnings)
+		if !l.parseInputs(p, name, mapping) || (l.lastTable == nil && l.sharedInputs == nil) {
+			return
+		}
+		table = newReadTable(p, l.warnings[before:], l.calendar)
+		l.sharedInputs.keep(request, table)
+	}
+	if l.lastTable != nil {
+		l.lastTable.Store(table)
+	}
+}
+
+// parseInputs is readInputs from the file, and reports whether the table has no problem.
+func (l *loader) parseInputs(p *sim.Program, name string, mapping tableMapping) bool {
 	file, f := l.files.open(fileOf(l.files, name))
 	if f != nil {
 		l.add(l.place(inputsKey), inputsKey, f)
-		return
+		return false
 	}
 	defer file.Close()
 	table := bufio.NewReader(file)
 	gone := sim.ForgottenInputs{Before: rolledBefore(table)}
 	r := newTableReader(nil, inputsKey, shownName(l.files, name), table, &l.problemList)
 	r.calendar = &l.calendar
-	r.mapping = l.mappings.use(inputsKey, name)
+	r.mapping = mapping
 	r.rules = l.rules
 	p.Journal = sim.NewJournal(readInputTable(r, p))
 	p.Journal.Forget(gone)
-	if l.lastTable != nil && r.problemCount == 0 {
-		l.lastTable.Store(&readTable{tableInputsOf(p).all, p.Names, slices.Clone(p.EntityKind), p.Journal})
-	}
-}
-
-// readTable is a table of inputs with what its reading depended on, so that the replications of a
-// point can share it.
-type readTable struct {
-	inputs  []*sim.InputInfo
-	names   map[string]sim.EntityID
-	kinds   []uint16
-	journal *sim.Journal
-}
-
-func (t *readTable) suits(p *sim.Program) bool {
-	same := func(a, b *sim.InputInfo) bool { return a.Name == b.Name && reflect.DeepEqual(a.Fields, b.Fields) }
-	return t != nil && slices.Equal(t.kinds, p.EntityKind) && maps.Equal(t.names, p.Names) &&
-		slices.EqualFunc(t.inputs, tableInputsOf(p).all, same)
+	return r.problemCount == 0
 }
 
 // journal hashes the inputs of a run. It adds nothing if there are none.

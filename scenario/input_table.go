@@ -354,6 +354,7 @@ func (t *inputTable) warnOfInputs() {
 	case t.lines.count > 0:
 		t.warnOfTable()
 	case !t.isJournal():
+		t.warnOfSheet()
 		t.warn(warning.MissingValue,
 			t.header[0], "", faultf("add the rows; was it exported with a filter on?", "the table has a header but no rows"))
 	}

@@ -30,6 +30,8 @@ type loader struct {
 	apart    []apartEntry
 	// lastTable is the table of inputs that was last read. It is set only in a Variant.
 	lastTable *atomic.Pointer[readTable]
+	// sharedInputs is set only in a sweep.
+	sharedInputs *sharedInputs
 }
 
 // readerState is what a loader keeps for a model whose parameters are a Reader.

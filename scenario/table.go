@@ -138,6 +138,8 @@ type rowFindings struct {
 	oddRows oddCells
 	// usedSums is set once a row has been compared with the sums of the rows above it.
 	usedSums bool
+	// doubtedLine is the line of the last row, if isSummary has warned that it may be a total.
+	doubtedLine int
 	// hasValues records, for each column of the header, whether any row has a value in it.
 	hasValues []bool
 	// gaps counts the empty rows above data rows.
@@ -390,7 +392,9 @@ func (t *tableReader) parseCell(c *column, row []cell) (_ reflect.Value, at cell
 		if t.isDraft && c.numeric() {
 			c.addends = append(c.addends, magnitude(v))
 		}
-		c.addToSums(magnitude(v))
+		if c.numeric() {
+			c.addToSums(magnitude(v))
+		}
 		t.noteAssumptions(c, at, v)
 	}
 	return v, at, nil
@@ -401,7 +405,9 @@ func (t *tableReader) cellProblem(c *column, row []cell, f *fault) {
 	at := row[max(c.at, 0)]
 	if t.problemCount < maxTableProblems && t.sheetFault(c, c.in(row)) == nil {
 		f = c.withNumberHelp(at.Text, f)
-		switch {
+		switch merged := t.mergedHeaderHelp(row); {
+		case merged != "":
+			f.Help = merged
 		case csvtext.Filled(row) == 1 && len(row) > 2:
 			f.Help += "; if this row is a note or a subheading, remove it"
 		case t.count == 1 && c.numeric() && at.Text != "" && numberHelp(at.Text) == "" && !slices.ContainsFunc(row, func(x cell) bool { return c.looksValid(x.Text) }):

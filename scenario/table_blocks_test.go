@@ -83,7 +83,7 @@ func TestTablesDoNotDependOnWorkersOrBlocks(t *testing.T) {
 			accepted[reader.problemCount == 0]++
 			found := fmt.Sprintf("%v\n%+v\n%+v\n%v", rows, *reader.problems, *reader.tableFile(), reader.gaps)
 			for _, c := range reader.columns {
-				found += fmt.Sprintln(c.total, c.subtotal)
+				found += fmt.Sprintln(c.total, c.subtotal, c.totals)
 			}
 			return found
 		}

@@ -72,6 +72,8 @@ type cellFindings struct {
 	total float64
 	// subtotal is the sum since the last totals row.
 	subtotal float64
+	// totals notices numbers that are sums of earlier ones.
+	totals totalFinder
 	// addends holds the numbers that a draft has read, so that the sums are rounded in row order.
 	addends []float64
 	// converted holds the values of some cells by their text; see cachedValue.
@@ -81,6 +83,7 @@ type cellFindings struct {
 func (c *cellFindings) addToSums(x float64) {
 	c.total += x
 	c.subtotal += x
+	c.totals.add(x)
 }
 
 func (c *cellFindings) noteKey(key any, line int) {

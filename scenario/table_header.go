@@ -195,6 +195,9 @@ func (t *tableReader) readHeader(start csvtext.Scanner) bool {
 		t.mapping = tableMapping{}
 	}
 	t.renamings = t.mapping.renamings(t.header)
+	if t.refuseSplitHeader(above) {
+		return false
+	}
 	for _, f := range t.field.columns {
 		t.columns = append(t.columns, t.findColumn(f))
 	}

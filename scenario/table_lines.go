@@ -35,5 +35,10 @@ func (r *rowLines) of(row int) int {
 	return j.line + row - j.row
 }
 
+// has reports whether a data row is on a line.
+func (r *rowLines) has(line int) bool {
+	return r.is(sort.Search(r.count, func(row int) bool { return r.of(row) >= line }), line)
+}
+
 // is reports whether there is such a row, and it is on that line.
 func (r *rowLines) is(row, line int) bool { return row < r.count && r.of(row) == line }

@@ -135,6 +135,7 @@ func (t *tableReader) isSummary(row []cell) bool {
 			"%s looks like a note below the table", quote(l.Text)))
 		return true
 	case t.count > 1 && t.scanner.AtEnd() && t.mayBeTotal(row):
+		t.doubtedLine = row[0].Line
 		t.warn(warning.AssumedValue,
 			l, "", faultf("remove it or, if it is data, move it between other rows",
 				"%s is read as data, but contains the sum of the rows above it", quote(l.Text)))

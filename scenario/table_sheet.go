@@ -70,7 +70,8 @@ func sumOf(name string, data []byte) [32]byte {
 }
 
 // parseSheet passes a sheet of a workbook as CSV to a reader that is no tableReader.
-func parseSheet[T any](shown string, data []byte, parse func([]byte) (T, error)) (T, *fault) {
+// Its warnings about the key at path go to a list.
+func parseSheet[T any](shown string, data []byte, parse func([]byte) (T, error), path string, to *problemList) (T, *fault) {
 	var value T
 	sheet, f := workbook.Read(shown, inMemory(data))
 	if f != nil {
@@ -83,15 +84,17 @@ func parseSheet[T any](shown string, data []byte, parse func([]byte) (T, error))
 	} else if err != nil {
 		return value, faultf("", "%s: %s", sheet.Name, shorten(err.Error()))
 	}
+	warnOfWholeSheet(sheet, path, to)
 	return value, nil
 }
 
 // fileData returns the data of a file parameter, which is CSV if its name chooses a sheet.
-func (b *binder) fileData(name string, data []byte) ([]byte, *fault) {
+func (b *binder) fileData(path, name string, data []byte) ([]byte, *fault) {
 	if sheetOf(name) == "" || !workbook.Is(name, inMemory(data)) {
 		return data, nil
 	}
-	return parseSheet(shownName(b.files, name), data, func(csv []byte) ([]byte, error) { return csv, nil })
+	asItIs := func(csv []byte) ([]byte, error) { return csv, nil }
+	return parseSheet(shownName(b.files, name), data, asItIs, path, &b.problemList)
 }
 
 // tableSheet is the sheet that a tableReader reads.

@@ -29,14 +29,20 @@ func cleanAirports() []airport {
 	return []airport{{"A", 1.5, -2.125, 9847, ""}, {"É", 89, 4, 12000, ""}}
 }
 
-// bindSheet reads a table into a slice or a sim.Rows.
+// bindSheet is bindFrom for the workbooks in testdata.
 func bindSheet[T any](t *testing.T, name string) (rows T, _ *binder) {
+	t.Helper()
+	return bindFrom[T](t, diskSource{filepath.Join("testdata", "workbook", "s.yaml")}, name)
+}
+
+// bindFrom reads a table into a slice or a sim.Rows.
+func bindFrom[T any](t *testing.T, files source, name string) (rows T, _ *binder) {
 	t.Helper()
 	f, err := newField(reflect.StructField{Name: "Rows", Type: reflect.TypeFor[T](), Tag: `table:"yes"`}, "param")
 	if err != nil {
 		t.Fatal(err)
 	}
-	b := &binder{files: diskSource{filepath.Join("testdata", "workbook", "s.yaml")}}
+	b := &binder{files: files}
 	b.tables = map[string]*tableFile{}
 	b.bindTable(f, "rows", &node{Text: name}, reflect.ValueOf(&rows).Elem())
 	return rows, b

@@ -246,13 +246,9 @@ func (s *streamedTable) parseAgain(value reflect.Value, yield func() bool) error
 	t := *s.reader
 	calendar := s.calendar
 	t.stream, t.calendar = &textStream{file: t.stream.file, begin: t.stream.begin}, &calendar
-	n := 0
-	for row := range t.rows {
+	for row := range t.dataRows {
 		if t.stream.failure != nil {
 			break
-		}
-		if !t.lines.is(n, row[0].Line) {
-			continue // a totals row
 		}
 		value.SetZero()
 		for _, c := range t.columns {
@@ -262,7 +258,6 @@ func (s *streamedTable) parseAgain(value reflect.Value, yield func() bool) error
 			}
 			c.setPresence(value, c.in(row).Text)
 		}
-		n++
 		if !yield() {
 			return nil
 		}

@@ -90,7 +90,15 @@ func (t *tableReader) date(c *column, text string) (reflect.Value, *fault) {
 	if fault != nil {
 		return reflect.Value{}, fault
 	}
+	if c.kind == durationField && c.measure.Name == "s" && !c.isNearLimit(d) {
+		return reflect.ValueOf(d), nil // parse would take longer than the rest of the row.
+	}
 	return c.parse(d.String(), true)
+}
+
+// isNearLimit reports whether a duration is out of range, or so near that rounding may decide.
+func (f *field) isNearLimit(d sim.Duration) bool {
+	return f.excludes(d.Seconds()-1) || f.excludes(d.Seconds()+1)
 }
 
 // timeline is an undeclared column that holds the times of the rows, in a table whose rows the
@@ -195,10 +203,7 @@ func (t *tableReader) checkTimeline(tl timeline) {
 	step := t.field.step
 	var offset sim.Duration
 	n := 0
-	for row := range t.rows {
-		if !t.lines.is(n, row[0].Line) {
-			continue // a totals row
-		}
+	for row := range t.dataRows {
 		at := tl.in(row)
 		got, ok := tl.timeOf(at.Text)
 		if n == 0 && got == step {

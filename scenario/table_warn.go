@@ -58,6 +58,7 @@ func (t *tableReader) warnOf(code string, d warnedCells, name string, f *fault) 
 // warnOfTable warns of what was not used or was assumed in a table that has been read without
 // problems.
 func (t *tableReader) warnOfTable() {
+	t.warnOfSheet()
 	if t.lines.count == 0 {
 		t.warn(warning.MissingValue,
 			t.header[0], "", faultf("add the rows; was it exported with a filter on?",
@@ -82,11 +83,12 @@ func (t *tableReader) warnOfTable() {
 					quote(c.nonPercents.first.Text), quote(c.percents.first.Text)))
 		}
 	}
+	t.warnOfTotals()
 	t.warnOfDegrees()
 	t.warnOfMapping()
 	t.warnOfParquet()
 	unused, timed := t.checkTimelines(t.unusedColumns())
-	t.warnOfColumns(unused)
+	t.warnOfColumns(t.warnOfSplitTimes(unused))
 	// In a table of one column, an empty line is an empty cell.
 	if t.gaps.count > 0 && ((t.field.step > 0 && !timed) || len(t.header) == 1) {
 		t.warnOf(warning.MissingValue,

@@ -58,9 +58,13 @@ func (c *calendar) assumption(f *field, text string) *fault {
 		return f.measure.Assumption(text)
 	}
 	text = strings.TrimSpace(text)
-	d, half, clock := quantity.ReadClock(text)
-	half = half || f.onClock
 	date, dated := c.parseDate(text)
+	var d sim.Duration
+	var half, clock bool
+	if !dated {
+		d, half, clock = quantity.ReadClock(text)
+	}
+	half = half || f.onClock
 	_, offset := date.Zone()
 	switch start := c.startOfDay(); {
 	case clock && f.time == timeOfDay:

@@ -10,6 +10,10 @@ const (
 	AssumedValue      = "assumed-value"
 	MissingValue      = "missing-value"
 	RowsLeftOut       = "rows-left-out"
+	TotalAsData       = "total-as-data"
+	OutsideRange      = "outside-range"
+	StaleFormula      = "stale-formula"
+	SplitTime         = "split-time"
 	AfterEnd          = "after-end"
 	DoubtfulValue     = "doubtful-value"
 	DoubtfulGeography = "doubtful-geography"
@@ -90,6 +94,10 @@ func Kinds() []Kind {
 		{AssumedValue, biasing, "Another value is read under an assumption, or is filled in."},
 		{MissingValue, biasing, "A table has no rows, or a value is unknown or has no row."},
 		{RowsLeftOut, biasing, "Rows, points or features of a file are not used."},
+		{TotalAsData, biasing, "A row that sums up other rows of its table is read as data."},
+		{OutsideRange, biasing, "A row or column next to a named range of a workbook is not read."},
+		{StaleFormula, biasing, "A workbook asks to be recalculated, so the values of its formulas may be out of date."},
+		{SplitTime, biasing, "A table has days and times of day in two columns, of which only one is read."},
 		{AfterEnd, biasing, "Something is planned for a time that the run does not reach."},
 		{DoubtfulValue, biasing, "A value is valid, but implausible or at odds with another."},
 		{DoubtfulGeography, biasing, "A geographic file or its coordinates are read under an assumption."},

@@ -32,6 +32,39 @@ func ParseDate(text, offset string) (date time.Time, zoned, ok bool) {
 	if len(text) < len("2006/1/2") || (text[4] != '-' && text[4] != '/') {
 		return date, false, false
 	}
+	if date, zoned, ok = parseISODate(text, offset); ok {
+		return date, zoned, true
+	}
+	return parseAnyDate(text, offset)
+}
+
+// parseISODate is a faster ParseDate for what most logs hold: 2024-01-31 06:00, with or without a
+// T, seconds, and Z or an offset such as +01:00.
+func parseISODate(text, offset string) (date time.Time, zoned, ok bool) {
+	const minutes = "2006-01-02 15:04"
+	if len(text) < len(minutes) || Digits(text[len("2006-01-02 "):]) != 2 {
+		return date, false, false
+	}
+	separator := text[len(time.DateOnly):][:1]
+	if separator != " " && separator != "T" {
+		return date, false, false
+	}
+	layout := time.DateOnly + separator + "15:04"
+	rest := text[len(minutes):]
+	if strings.HasPrefix(rest, ":") {
+		layout += ":05"
+	}
+	if zoned = strings.ContainsAny(rest, "Z+-"); zoned {
+		layout += "Z07:00"
+	} else {
+		layout += "-0700"
+		text += offset
+	}
+	date, err := time.ParseInLocation(layout, text, time.UTC)
+	return date, zoned, err == nil
+}
+
+func parseAnyDate(text, offset string) (date time.Time, zoned, ok bool) {
 	g := datePattern.FindStringSubmatch(textfile.PlainSpaces(text))
 	if g == nil {
 		return date, false, false

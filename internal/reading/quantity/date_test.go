@@ -3,7 +3,31 @@ package quantity
 import (
 	"testing"
 	"time"
+
+	"pgregory.net/rapid"
 )
+
+func TestTheFastWayReadsADateAsThePatternDoes(t *testing.T) {
+	parts := [][]string{
+		{"2024-02-29", "2025-02-29", "0000-01-01", "2024-1-011", "2024/01/31", "+024-01-31"},
+		{" ", "T", "t", "  ", "_"},
+		{"06:30", "23:59", "24:00", "6:30", "06:60", "06:3"},
+		{"", ":05", ":60", ":5", ":05.25", ":05,5", ":05.0000000009", ":05.", ".5"},
+		{"", "Z", "z", "+01:00", "-00:00", "-05:30", "+24:00", "+25:00", "+01:60", "+0100", "+01", " PM", " UTC", " "},
+	}
+	rapid.Check(t, func(t *rapid.T) {
+		var text string
+		for _, choices := range parts {
+			text += rapid.SampledFrom(choices).Draw(t, "part")
+		}
+		offset := rapid.SampledFrom([]string{"+0000", "-0330"}).Draw(t, "offset")
+		got, gotZoned, ok := parseISODate(text, offset)
+		want, wantZoned, wantOK := parseAnyDate(text, offset)
+		if ok && (!wantOK || got.String() != want.String() || gotZoned != wantZoned) {
+			t.Fatalf("%q: got %v, %t, want %v, %t, %t", text, got, gotZoned, want, wantZoned, wantOK)
+		}
+	})
+}
 
 func TestDatesAreReadAsProgramsWriteThem(t *testing.T) {
 	for text, want := range map[string]string{

@@ -19,22 +19,25 @@ type definedName struct {
 	Name string `xml:"name,attr"`
 	// Refers is a formula, such as Lines!$A$3:$H$40.
 	Refers string `xml:",chardata"`
+	// totalsRows is the number of rows of totals that an Excel table has below that range.
+	totalsRows int
 }
 
-func (b *book) choose(choice string) (*sheetEntry, Range, *flaw.Flaw) {
+func (b *book) choose(choice string) (*sheetEntry, selection, *flaw.Flaw) {
 	if choice == "" {
 		sheet, f := b.onlySheet()
-		return sheet, wholeSheet(), f
+		return sheet, selection{Range: wholeSheet()}, f
 	}
 	if sheet := b.sheetCalled(choice); sheet != nil {
-		return sheet, wholeSheet(), nil
+		return sheet, selection{Range: wholeSheet()}, nil
 	}
 	if strings.ContainsAny(choice, "!:") {
-		return b.chooseRange(choice)
+		sheet, area, f := b.chooseRange(choice)
+		return sheet, selection{Range: area}, f
 	}
 	names, f := b.names()
 	if f != nil {
-		return nil, Range{}, f
+		return nil, selection{}, f
 	}
 	found := slices.DeleteFunc(slices.Clone(names), func(n definedName) bool {
 		return !sameName(n.Name, choice)
@@ -42,16 +45,16 @@ func (b *book) choose(choice string) (*sheetEntry, Range, *flaw.Flaw) {
 	const help = "name the sheet and the range instead, as in Sheet!A3:H40"
 	switch {
 	case len(found) == 0:
-		return nil, Range{}, b.noSheet(choice, names)
+		return nil, selection{}, b.noSheet(choice, names)
 	case len(found) > 1:
-		return nil, Range{}, flaw.New(help, "several sheets have a range %s", flaw.Quote(choice))
+		return nil, selection{}, flaw.New(help, "several sheets have a range %s", flaw.Quote(choice))
 	}
 	sheet, area, f := b.chooseRange(found[0].Refers)
 	if f != nil {
 		f = flaw.New(help, "the name %s stands for %s, which is not one range of a sheet",
 			flaw.Quote(choice), flaw.Quote(found[0].Refers))
 	}
-	return sheet, area, f
+	return sheet, selection{area, found[0].Name, found[0].totalsRows}, f
 }
 
 // chooseRange reads Sheet!A3:H40, or only a range.
@@ -129,7 +132,7 @@ func (b *book) readTable(sheet *sheetEntry, part string) (definedName, *flaw.Fla
 		area.Bottom -= int(table.TotalsRows)
 		table.Range = area.String()
 	}
-	return definedName{table.Name, sheet.Name + "!" + table.Range}, f
+	return definedName{table.Name, sheet.Name + "!" + table.Range, int(table.TotalsRows)}, f
 }
 
 func (b *book) noSheet(name string, names []definedName) *flaw.Flaw {

@@ -58,12 +58,13 @@ func attribute(e xml.StartElement, name string) string {
 type content struct {
 	value, text          []byte
 	hasValue, hasFormula bool
+	formula              formula
 }
 
 // read consumes the rest of an element. It joins the runs of a formatted text, and leaves out its
 // pronunciation.
 func (c *content) read(d *xml.Decoder) error {
-	*c = content{value: c.value[:0], text: c.text[:0]}
+	*c = content{value: c.value[:0], text: c.text[:0], formula: formula{text: c.formula.text[:0]}}
 	inner, phonetic := "", false
 	for depth := 1; depth > 0; {
 		token, err := d.RawToken()
@@ -76,7 +77,11 @@ func (c *content) read(d *xml.Decoder) error {
 			inner = e.Name.Local
 			phonetic = phonetic || inner == "rPh"
 			c.hasValue = c.hasValue || inner == "v"
-			c.hasFormula = c.hasFormula || inner == "f"
+			if inner == "f" {
+				c.hasFormula = true
+				c.formula.group = attribute(e, "si")
+				c.formula.cells = attribute(e, "ref")
+			}
 		case xml.EndElement:
 			depth--
 			inner = ""
@@ -84,6 +89,8 @@ func (c *content) read(d *xml.Decoder) error {
 		case xml.CharData:
 			if inner == "v" {
 				c.value = append(c.value, e...)
+			} else if inner == "f" {
+				c.formula.text = append(c.formula.text, e...)
 			} else if inner == "t" && !phonetic {
 				c.text = append(c.text, e...)
 			}
@@ -143,9 +150,12 @@ type sheetReader struct {
 	row, column int
 	hiddenRow   bool
 	content     content
+	summaries   summaryFinder
+	// outside counts the cells in the sheet's border.
+	outside int
 }
 
-func (b *book) readSheet(entry *sheetEntry, area Range) (*Sheet, *flaw.Flaw) {
+func (b *book) readSheet(entry *sheetEntry, chosen selection) (*Sheet, *flaw.Flaw) {
 	if entry.part == "" {
 		return nil, flaw.New("choose a sheet with cells", "the sheet %s is a chart or the like",
 			flaw.Quote(entry.Name))
@@ -153,7 +163,11 @@ func (b *book) readSheet(entry *sheetEntry, area Range) (*Sheet, *flaw.Flaw) {
 	if part := b.parts[entry.part]; part != nil && part.UncompressedSize64 > uint64(b.left) {
 		return nil, tooLarge() // before any time goes into its texts
 	}
+	area := chosen.Range
 	r := &sheetReader{book: b, sheet: &Sheet{Name: b.name + "#" + entry.Name}, area: area}
+	r.sheet.border.selection = chosen
+	r.sheet.needsCalculation = b.needsCalculation()
+	r.summaries = summaryFinder{latest: map[int]*summary{}, groups: map[string]bool{}}
 	var f *flaw.Flaw
 	if r.formats, f = b.readFormats(); f != nil {
 		return nil, f
@@ -191,6 +205,8 @@ func (r *sheetReader) readElement(d *xml.Decoder, e xml.StartElement) (consumed 
 		if merged, ok := parseRange(attribute(e, "ref")); ok {
 			s.merged = append(s.merged, merged)
 		}
+	case "sheetCalcPr":
+		s.needsCalculation = s.needsCalculation || isTrue(attribute(e, "fullCalcOnLoad"))
 	}
 	return false, nil
 }
@@ -218,20 +234,38 @@ func (r *sheetReader) readCell(d *xml.Decoder, e xml.StartElement) error {
 		return fmt.Errorf("a cell of row %d is out of place", r.row)
 	}
 	r.column = column
-	if err := r.content.read(d); err != nil || !r.area.has(row, column) {
+	if err := r.content.read(d); err != nil {
 		return err
 	}
-	text, kind, err := r.value(attribute(e, "t"), attribute(e, "s"))
-	if err != nil {
-		return fmt.Errorf("the cell %s %w", cellName(row, column), err)
-	}
+	return r.keepCell(e)
+}
+
+// keepCell adds the cell that has just been read to the sheet or to its border, if it belongs there.
+func (r *sheetReader) keepCell(e xml.StartElement) error {
 	s := r.sheet
-	if text != "" {
-		s.cells = append(s.cells, Cell{text, int32(row), int16(column), kind})
+	c := Cell{row: int32(r.row), column: int16(r.column)}
+	isInside := r.area.has(r.row, r.column)
+	if isInside || (r.outside < maxItems && s.border.wants(r.row, r.column)) {
+		var err error
+		c.Text, c.Kind, err = r.value(attribute(e, "t"), attribute(e, "s"))
+		if err != nil && isInside {
+			return fmt.Errorf("the cell %s %w", cellName(r.row, r.column), err)
+		}
+	}
+	if r.content.hasFormula {
+		c.Origin = r.summaries.originOf(&r.content.formula, r.row, r.column, s.cells, isInside && c.Text != "")
+	}
+	switch {
+	case c.Text == "":
+	case isInside:
+		s.cells = append(s.cells, c)
 		if r.hiddenRow {
-			s.Hidden = append(s.Hidden, row)
+			s.Hidden = append(s.Hidden, r.row)
 			r.hiddenRow = false
 		}
+	default:
+		s.border.add(c)
+		r.outside++
 	}
 	return nil
 }

@@ -33,7 +33,14 @@ type Cell struct {
 	row    int32
 	column int16
 	Kind   Kind
+	Origin Origin
 }
+
+// Row returns the cell's row in the sheet.
+func (c Cell) Row() int { return int(c.row) }
+
+// Column returns the cell's column in the sheet.
+func (c Cell) Column() int { return int(c.column) }
 
 // Sheet holds the chosen cells of a sheet. Rows and columns count from 1, as the sheet has them.
 type Sheet struct {
@@ -47,6 +54,9 @@ type Sheet struct {
 	// cell far to the right costs nothing.
 	columns []int
 	merged  []Range
+	border  border
+	// needsCalculation is set if the workbook or the sheet asks to be recalculated.
+	needsCalculation bool
 }
 
 // finish finds the columns, and refuses a sheet whose text would be too large. That of a small
@@ -81,6 +91,30 @@ func (s *Sheet) FirstRow() int { return int(s.cells[0].row) }
 // Column returns the column of the sheet that holds cell i of each row of the text, counted from 0.
 func (s *Sheet) Column(i int) int { return s.columns[min(max(i, 0), len(s.columns)-1)] }
 
+// Index is the inverse of Column.
+func (s *Sheet) Index(column int) int {
+	i, _ := slices.BinarySearch(s.columns, column)
+	return i
+}
+
+// HasSummaries reports whether any cell has the origin Summary.
+func (s *Sheet) HasSummaries() bool {
+	return slices.ContainsFunc(s.cells, func(c Cell) bool { return c.Origin == Summary })
+}
+
+// StaleCells returns the cells with formulas if the workbook asks to be recalculated.
+func (s *Sheet) StaleCells() (stale []Cell) {
+	if !s.needsCalculation {
+		return nil
+	}
+	for _, c := range s.cells {
+		if c.Origin != Typed && c.Kind != Uncalculated {
+			stale = append(stale, c)
+		}
+	}
+	return stale
+}
+
 // At returns a cell.
 func (s *Sheet) At(row, column int) Cell {
 	i, found := slices.BinarySearchFunc(s.cells, row, func(c Cell, row int) int {
@@ -102,6 +136,17 @@ func (s *Sheet) MergedInto(column, below int) (ranges []Range) {
 	}
 	slices.SortStableFunc(ranges, func(a, b Range) int { return a.Top - b.Top })
 	return ranges
+}
+
+// MergedOverRows returns a merged range of several rows that shows something, and that begins or
+// ends in a row.
+func (s *Sheet) MergedOverRows(row int) (Range, bool) {
+	for _, r := range s.merged {
+		if r.Top < r.Bottom && (r.Top == row || r.Bottom == row) && s.At(r.Top, r.Left).Text != "" {
+			return r, true
+		}
+	}
+	return Range{}, false
 }
 
 // Separator separates the cells in the result of Sheet.Text.

@@ -59,11 +59,11 @@ func Read(name string, file *io.SectionReader) (*Sheet, *flaw.Flaw) {
 	}
 	var choice string
 	b.name, choice = filetype.CutSheet(name)
-	sheet, area, f := b.choose(choice)
+	sheet, chosen, f := b.choose(choice)
 	if f != nil {
 		return nil, f
 	}
-	return b.readSheet(sheet, area)
+	return b.readSheet(sheet, chosen)
 }
 
 // book is an open workbook.
@@ -85,10 +85,19 @@ type index struct {
 		Date1904 string `xml:"date1904,attr"`
 	} `xml:"workbookPr"`
 	Calculation struct {
-		OnLoad string `xml:"fullCalcOnLoad,attr"`
+		OnLoad    string `xml:"fullCalcOnLoad,attr"`
+		Mode      string `xml:"calcMode,attr"`
+		OnSave    string `xml:"calcOnSave,attr"`
+		Completed string `xml:"calcCompleted,attr"`
 	} `xml:"calcPr"`
 	Sheets []*sheetEntry `xml:"sheets>sheet"`
 	Names  []definedName `xml:"definedNames>definedName"`
+}
+
+// needsCalculation reports whether the workbook was saved without calculating its formulas.
+func (x *index) needsCalculation() bool {
+	c := x.Calculation
+	return isTrue(c.OnLoad) || isFalse(c.Completed) || (c.Mode == "manual" && isFalse(c.OnSave))
 }
 
 type sheetEntry struct {
@@ -109,6 +118,8 @@ type relation struct {
 func (r relation) is(kind string) bool { return path.Base(r.Type) == kind }
 
 func isTrue(attribute string) bool { return attribute == "1" || attribute == "true" }
+
+func isFalse(attribute string) bool { return attribute == "0" || attribute == "false" }
 
 // partName returns the one spelling of the name of a file in the archive.
 func partName(name string) string {

@@ -1,0 +1,78 @@
+package scenario
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/simnode/simnode/internal/reading/csvtext"
+)
+
+// A header is one row. This file names the cause if a table is refused because its header has two.
+
+const oneRowHelp = "put all headings in one row, and remove the other row"
+
+// refuseSplitHeader reports a header of several rows, if the row that was taken for the header
+// lacks a heading that is needed or has one twice. above holds the rows above that row.
+func (t *tableReader) refuseSplitHeader(above [][]cell) (refused bool) {
+	if t.parquet != nil || !t.hasWrongHeadings() {
+		return false
+	}
+	if t.sheet != nil {
+		if merged, ok := t.sheet.MergedOverRows(t.header[0].Line); ok {
+			t.problem(merged.Top, t.sheet.Index(merged.Left)+1, "", faultf("unmerge the cells, "+oneRowHelp,
+				"the header has more than one row: the heading %s is merged over %v",
+				quote(t.sheet.At(merged.Top, merged.Left).Text), merged))
+			return true
+		}
+	}
+	ahead := t.scanner
+	below, _ := ahead.Next(nil)
+	for _, row := range append(slices.Clone(above[max(len(above)-1, 0):]), below) {
+		if h, ok := t.lackedHeadingIn(row); ok {
+			t.problem(h.Line, h.Column, "", faultf(oneRowHelp,
+				"the header has two rows: the heading %s is in %s %d, but others are in %[2]s %[4]d",
+				quote(h.Text), t.scanner.LineWord(), h.Line, t.header[0].Line))
+			return true
+		}
+	}
+	return false
+}
+
+// hasWrongHeadings reports whether the table is refused for a missing or repeated heading.
+func (t *tableReader) hasWrongHeadings() bool {
+	isAbsent := func(e *entry) bool { return !slices.Contains(t.renamings, renaming{entry: e}) }
+	isWrong := func(f *field) bool {
+		found, _ := t.mappedHeadings(f)
+		return len(found) > 1 || (len(found) == 0 && f.isRequired() && !t.ofPoints)
+	}
+	return slices.ContainsFunc(t.mapping.entries(headingsKey), isAbsent) ||
+		slices.ContainsFunc(t.field.columns, isWrong)
+}
+
+// lackedHeadingIn returns a cell of another row that names a column which the header lacks. A
+// title, which is a single cell, does not count.
+func (t *tableReader) lackedHeadingIn(row []cell) (cell, bool) {
+	if csvtext.Filled(row) < 2 {
+		return cell{}, false
+	}
+	mapped := t.withMappedHeadings(row)
+	for _, f := range t.field.columns {
+		inHeader, _ := t.mappedHeadings(f)
+		if found, _, _ := t.headings(f, mapped); len(found) > 0 && len(inHeader) == 0 {
+			return row[found[0]], true
+		}
+	}
+	return cell{}, false
+}
+
+// mergedHeaderHelp returns advice for a bad row of a sheet that belongs to the header, or "".
+func (t *tableReader) mergedHeaderHelp(row []cell) string {
+	if t.sheet == nil {
+		return ""
+	}
+	merged, ok := t.sheet.MergedOverRows(t.header[0].Line)
+	if !ok || row[0].Line > merged.Bottom {
+		return ""
+	}
+	return fmt.Sprintf("this row belongs to a header that is merged over %v: unmerge the cells, %s", merged, oneRowHelp)
+}

@@ -1,0 +1,232 @@
+package scenario
+
+import (
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/scenario/internal/workbook"
+)
+
+// This file warns of rows that have been read as data, although a formula or their numbers show
+// that they sum up other rows. isSummary has left out those whose label says so too.
+
+const (
+	// manyNumbers is the number of rows whose sum or mean is hardly ever matched by chance.
+	manyNumbers = 8
+	// exactly is the relative error of a sum of numbers that have all their digits.
+	exactly = 1e-6
+	// roughly is the relative error of a sum of numbers that were rounded when they were saved.
+	roughly = 0.005
+)
+
+// numberRun describes consecutive numbers of a column.
+type numberRun struct {
+	sum, largest float64
+	count        int
+	// nonZero counts the numbers other than 0.
+	nonZero int
+}
+
+func (r *numberRun) add(x float64) {
+	r.sum += x
+	r.count++
+	if x != 0 {
+		r.nonZero++
+	}
+	if x > r.largest {
+		r.largest = x
+	}
+}
+
+// equals reports whether x is the sum of at least two numbers of the run.
+func (r *numberRun) equals(x, tolerance float64) bool {
+	return x > r.largest && math.Abs(x-r.sum) < x*tolerance
+}
+
+// addsUpTo reports whether x is the sum of the run, and is no likely next number. The last numbers
+// of 1, 2, 3 and of 5, 10, 15, 30 are likely, and so is each in a series that doubles.
+func (r *numberRun) addsUpTo(x, tolerance float64) bool {
+	return r.equals(x, tolerance) && (x > 2*r.largest || (r.nonZero >= manyNumbers && x < 2*r.largest))
+}
+
+// totalFinder follows the numbers of a column, and notices those that sum up earlier ones.
+type totalFinder struct {
+	// all holds the numbers so far, and above those before the latest.
+	all, above numberRun
+	// group holds the numbers since the last sum.
+	group  numberRun
+	latest float64
+	// summed counts the numbers other than 0 that sums have covered.
+	summed int
+}
+
+// add reports whether x is the sum of all numbers so far, or of those since the last sum.
+func (f *totalFinder) add(x float64) (isSum bool) {
+	isSum = f.group.addsUpTo(x, exactly) || f.all.addsUpTo(x, exactly)
+	f.above = f.all
+	f.latest = x
+	f.all.add(x)
+	if isSum {
+		f.summed += f.group.nonZero
+	}
+	// A subtotal that could be a coincidence must not hide those of the later groups.
+	if isSum || f.group.equals(x, exactly) {
+		f.group = numberRun{}
+	} else {
+		f.group.add(x)
+	}
+	return isSum
+}
+
+// hasSums reports whether the sums that add has reported are too many for a coincidence.
+func (f *totalFinder) hasSums() bool { return f.summed >= manyNumbers }
+
+func (f *totalFinder) endsWithSum() bool { return f.above.addsUpTo(f.latest, roughly) }
+
+func (f *totalFinder) endsWithMean() bool {
+	if f.above.count < manyNumbers || f.latest >= f.above.largest {
+		return false
+	}
+	return math.Abs(f.latest-f.above.sum/float64(f.above.count)) < f.latest*exactly
+}
+
+// amountColumns returns the columns whose numbers someone may add up. It returns none if each row
+// needs a point in time, which a row of totals lacks.
+func (t *tableReader) amountColumns() (amounts []*column) {
+	for _, c := range t.columns {
+		switch {
+		case c.at < 0 || !c.numeric():
+		case c.time != "" && !c.optional && !t.ofPoints:
+			return nil
+		case c.time == "" && !c.dated && !c.isPlaneAxis() && c.measure.Compass == "":
+			amounts = append(amounts, c)
+		}
+	}
+	return amounts
+}
+
+// dataRows iterates over the rows that have been read as data.
+func (t *tableReader) dataRows(yield func([]cell) bool) {
+	n := 0
+	for row := range t.rows {
+		if !t.lines.is(n, row[0].Line) {
+			continue
+		}
+		n++
+		if !yield(row) {
+			return
+		}
+	}
+}
+
+// warnOfTotals gives one warning for all such rows. It reads the table again only if it has a
+// reason to.
+func (t *tableReader) warnOfTotals() {
+	amounts := t.amountColumns()
+	isSuspect := func(c *column) bool {
+		return c.totals.hasSums() || c.totals.endsWithSum() || c.totals.endsWithMean()
+	}
+	if !slices.ContainsFunc(amounts, isSuspect) && (t.sheet == nil || !t.sheet.HasSummaries()) {
+		return
+	}
+	var found warnedCells
+	var firstReason string
+	finders := make([]totalFinder, len(amounts))
+	lastLine := t.lines.of(t.lines.count - 1)
+	for row := range t.dataRows {
+		at, reason := t.sumIn(row, amounts, finders)
+		if reason == "" && row[0].Line == lastLine {
+			at, reason = t.finalTotalIn(row, amounts)
+		}
+		if formula, ok := t.summaryFormulaIn(row); ok {
+			at, reason = formula, "its formula sums up other rows"
+		}
+		if reason == "" || row[0].Line == t.doubtedLine {
+			continue
+		}
+		if found.note(at); found.count == 1 {
+			firstReason = reason
+		}
+	}
+	if found.count > 0 {
+		t.warnOf(warning.TotalAsData, found, "", faultf("remove the row or, if it is data, accept this warning",
+			"%s is read as data, but %s", quote(found.first.Text), firstReason))
+	}
+}
+
+// summaryFormulaIn returns the first cell that is read and has a formula such as SUM or AVERAGE
+// over its own column.
+func (t *tableReader) summaryFormulaIn(row []cell) (cell, bool) {
+	for _, c := range t.columns {
+		at := c.in(row)
+		if t.sheet != nil && at.Text != "" && t.sheet.At(at.Line, t.sheet.Column(c.at)).Origin == workbook.Summary {
+			return at, true
+		}
+	}
+	return cell{}, false
+}
+
+// amountIn returns the number that a row has in a column, if any.
+func (t *tableReader) amountIn(row []cell, c *column) (x float64, given bool) {
+	text := c.in(row).Text
+	if c.isMissing(text) {
+		return 0, false
+	}
+	v, fault := t.value(c, text)
+	return magnitude(v), fault == nil
+}
+
+// sumIn passes a row to the finders of the columns, and returns its first sum. The reason is empty
+// if it has none.
+func (t *tableReader) sumIn(row []cell, amounts []*column, finders []totalFinder) (at cell, reason string) {
+	for i, c := range amounts {
+		if !c.totals.hasSums() {
+			continue
+		}
+		if x, given := t.amountIn(row, c); given && finders[i].add(x) && reason == "" {
+			at, reason = c.in(row), "is the sum of rows above it"
+		}
+	}
+	return at, reason
+}
+
+// finalTotalIn returns a sum or a mean in the last row. The sum of a few numbers counts only if the
+// row has nothing but sums.
+func (t *tableReader) finalTotalIn(row []cell, amounts []*column) (at cell, reason string) {
+	const isSum = "is the sum of the rows above it"
+	hasOthers := false
+	for _, c := range amounts {
+		x, _ := t.amountIn(row, c)
+		switch f := &c.totals; {
+		case x == 0:
+		case f.endsWithSum() && f.above.nonZero >= manyNumbers:
+			return c.in(row), isSum
+		case f.endsWithMean() && hasManyDigits(c.in(row).Text):
+			return c.in(row), "is the mean of the rows above it"
+		case f.above.addsUpTo(x, exactly):
+			at, reason = c.in(row), isSum
+		case !f.above.equals(x, exactly):
+			hasOthers = true
+		}
+	}
+	if hasOthers {
+		return cell{}, ""
+	}
+	return at, reason
+}
+
+// hasManyDigits reports whether a number is a fraction with at least three significant digits. A
+// rounder number is often the mean of its column by chance.
+func hasManyDigits(text string) bool {
+	n := cellNumeral(text)
+	mark := "."
+	if n.ValidMarks() == quantity.DecimalComma || !strings.Contains(n.Body, ".") {
+		mark = ","
+	}
+	whole, fraction, _ := strings.Cut(n.Body, mark)
+	fraction = strings.TrimRight(fraction, "0")
+	return fraction != "" && len(strings.TrimLeft(whole+fraction, "0")) >= 3
+}
