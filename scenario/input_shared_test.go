@@ -114,10 +114,12 @@ func loadCallLog(t testing.TB, log string) *Scenario {
 }
 
 func TestARowWithADateCostsAboutAsMuchAsOneWithSeconds(t *testing.T) {
-	const rows = 1000
+	const rows = 500
+	// The difference between two sizes leaves out the cost of the scenario and the header.
 	allocations := func(layout string) float64 {
-		log := callLog(rows, layout)
-		return testing.AllocsPerRun(1, func() { loadCallLog(t, log) }) / rows
+		short, long := callLog(rows, layout), callLog(2*rows, layout)
+		more := testing.AllocsPerRun(1, func() { loadCallLog(t, long) })
+		return (more - testing.AllocsPerRun(1, func() { loadCallLog(t, short) })) / rows
 	}
 	seconds := allocations("")
 	want := loadCallLog(t, callLog(rows, "")).Hash

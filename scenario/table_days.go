@@ -23,7 +23,7 @@ const joinHelp = `join both in one column, as in "2026-03-02 08:05:30" (in a spr
 // time. It returns the remaining unused columns.
 func (t *tableReader) warnOfSplitTimes(unused []int) []int {
 	for _, c := range t.columns {
-		if c.at < 0 || (c.time != pointInTime && c.time != timeStamp) {
+		if c.at < 0 || !c.isPointInTime() {
 			continue
 		}
 		for k, i := range unused {

@@ -258,6 +258,8 @@ func TestAHeaderOfTwoRowsIsRefusedAsSuch(t *testing.T) {
 		`!A2: .*belongs to a header that is merged over A1:A2`, `!C2: .*belongs to a header`)
 	const units = "name,from,length\n,,km\na,b,4"
 	wantLines(t, "units", doubtsAbout[line](t, "b.xlsx", merged(units, "A1:A2", "B1:B2")))
+	wantLines(t, "among units", doubtsAbout[line](t, "t.csv", "name,from,length,Protection\n,,km,device\na,b,4,fuse"),
+		`"Protection" is not used`, `^t.csv:2:6: .*"device" is in the row of units.*unknown-name`)
 	wantLines(t, "title", doubtsAbout[line](t, "t.csv", "Names\nfrom,length (km)\nb,4"), `has no column "name"`)
 }
 

@@ -340,6 +340,7 @@ func (t *tableReader) readUnitRow() {
 		return
 	}
 	t.scanner = ahead
+	t.warnOfHeadingAmongUnits(row)
 	for _, c := range t.columns {
 		h := c.in(row)
 		if c.numeric() {

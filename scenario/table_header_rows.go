@@ -5,9 +5,10 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/reading/csvtext"
+	"github.com/simnode/simnode/internal/warning"
 )
 
-// A header is one row. This file names the cause if a table is refused because its header has two.
+// A header is one row. This file gives the messages for a table whose headings are in two.
 
 const oneRowHelp = "put all headings in one row, and remove the other row"
 
@@ -63,6 +64,15 @@ func (t *tableReader) lackedHeadingIn(row []cell) (cell, bool) {
 		}
 	}
 	return cell{}, false
+}
+
+// warnOfHeadingAmongUnits warns of the name of a missing column in the row of units.
+func (t *tableReader) warnOfHeadingAmongUnits(units []cell) {
+	h, ok := t.lackedHeadingIn(units)
+	if ok && t.columnAt(slices.Index(units, h)) == nil {
+		t.warn(warning.UnknownName, h, "", faultf("move it up into the row of the other headings",
+			"the heading %s is in the row of units, so its column is not used", quote(h.Text)))
+	}
 }
 
 // mergedHeaderHelp returns advice for a bad row of a sheet that belongs to the header, or "".

@@ -41,12 +41,17 @@ func (t *tableReader) findDates() {
 }
 
 // earliestDate returns the earliest date in a column. found is false unless the column has dates
-// and no other values or, in a recording, no more other values than dates.
+// and no other values or, in a recording, no more other values than dates. If the scenario has a
+// start, which date is the earliest does not matter, and any of them is returned.
 func (t *tableReader) earliestDate(c *column) (earliest time.Time, found bool) {
 	lead := 0
 	for row := range t.rows {
 		text := strings.TrimSpace(c.in(row).Text)
 		if c.isMissing(text) {
+			continue
+		}
+		if found && t.calendar.given && quantity.LooksLikeDate(text) {
+			lead++
 			continue
 		}
 		date, ok := t.parseDate(c, text)

@@ -200,6 +200,9 @@ func (t *tableReader) assumption(c *column, text string) *fault {
 	if _, offset := t.calendar.start.Zone(); c.utc && offset != 0 && !c.dated && strings.Contains(text, ":") {
 		return faultf("add the date, or specify start in UTC", "%s has no date, and is not read as UTC", quote(text))
 	}
+	if c.dated && c.isPointInTime() && (t.calendar.zoned || !t.calendar.given) {
+		return nil // This saves parsing each date again.
+	}
 	if c.unit == "%" || (c.clockUnit == "min" && quantity.IsShortClock(text)) {
 		return nil
 	}

@@ -25,6 +25,8 @@ const (
 	timeStamp = "stamp"
 )
 
+func (f *field) isPointInTime() bool { return f.time == pointInTime || f.time == timeStamp }
+
 // startOfDay returns the time of day of the given start.
 func (c *calendar) startOfDay() sim.Duration {
 	if !c.given {
@@ -69,7 +71,7 @@ func (c *calendar) assumption(f *field, text string) *fault {
 	switch start := c.startOfDay(); {
 	case clock && f.time == timeOfDay:
 		return nil
-	case (dated || (clock && half)) && f.time != pointInTime && f.time != timeStamp:
+	case (dated || (clock && half)) && !f.isPointInTime():
 		return faultf(`if you mean a duration, write it as one, such as "1 h"`,
 			"%s is a point in time, but the model does not declare one here; it is read as the time since the start",
 			quote(text))

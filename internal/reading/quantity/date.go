@@ -41,22 +41,25 @@ func ParseDate(text, offset string) (date time.Time, zoned, ok bool) {
 // parseISODate is a faster ParseDate for what most logs hold: 2024-01-31 06:00, with or without a
 // T, seconds, and Z or an offset such as +01:00.
 func parseISODate(text, offset string) (date time.Time, zoned, ok bool) {
-	const minutes = "2006-01-02 15:04"
-	if len(text) < len(minutes) || Digits(text[len("2006-01-02 "):]) != 2 {
+	const toMinutes, toSeconds = len("2006-01-02 15:04"), len(time.DateTime)
+	if len(text) < toMinutes || Digits(text[len("2006-01-02 "):]) != 2 {
 		return date, false, false
 	}
-	separator := text[len(time.DateOnly):][:1]
-	if separator != " " && separator != "T" {
-		return date, false, false
+	layout := "2006-01-02 15:04:05Z07:00"
+	if text[len(time.DateOnly)] == 'T' {
+		layout = time.RFC3339
 	}
-	layout := time.DateOnly + separator + "15:04"
-	rest := text[len(minutes):]
-	if strings.HasPrefix(rest, ":") {
-		layout += ":05"
+	rest := text[toMinutes:]
+	zoned = strings.ContainsAny(rest, "Z+-")
+	switch hasSeconds := strings.HasPrefix(rest, ":"); {
+	case hasSeconds && !zoned:
+		layout = layout[:toSeconds]
+	case !zoned:
+		layout = layout[:toMinutes]
+	case !hasSeconds:
+		layout = layout[:toMinutes] + layout[toSeconds:]
 	}
-	if zoned = strings.ContainsAny(rest, "Z+-"); zoned {
-		layout += "Z07:00"
-	} else {
+	if !zoned && offset != "+0000" {
 		layout += "-0700"
 		text += offset
 	}
