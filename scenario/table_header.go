@@ -195,6 +195,9 @@ func (t *tableReader) readHeader(start csvtext.Scanner) bool {
 		t.mapping = tableMapping{}
 	}
 	t.renamings = t.mapping.renamings(t.header)
+	if t.refuseSplitHeader(above) {
+		return false
+	}
 	for _, f := range t.field.columns {
 		t.columns = append(t.columns, t.findColumn(f))
 	}
@@ -337,6 +340,7 @@ func (t *tableReader) readUnitRow() {
 		return
 	}
 	t.scanner = ahead
+	t.warnOfHeadingAmongUnits(row)
 	for _, c := range t.columns {
 		h := c.in(row)
 		if c.numeric() {

@@ -41,12 +41,17 @@ func (t *tableReader) findDates() {
 }
 
 // earliestDate returns the earliest date in a column. found is false unless the column has dates
-// and no other values or, in a recording, no more other values than dates.
+// and no other values or, in a recording, no more other values than dates. If the scenario has a
+// start, which date is the earliest does not matter, and any of them is returned.
 func (t *tableReader) earliestDate(c *column) (earliest time.Time, found bool) {
 	lead := 0
 	for row := range t.rows {
 		text := strings.TrimSpace(c.in(row).Text)
 		if c.isMissing(text) {
+			continue
+		}
+		if found && t.calendar.given && quantity.LooksLikeDate(text) {
+			lead++
 			continue
 		}
 		date, ok := t.parseDate(c, text)
@@ -90,7 +95,15 @@ func (t *tableReader) date(c *column, text string) (reflect.Value, *fault) {
 	if fault != nil {
 		return reflect.Value{}, fault
 	}
+	if c.kind == durationField && c.measure.Name == "s" && !c.isNearLimit(d) {
+		return reflect.ValueOf(d), nil // parse would take longer than the rest of the row.
+	}
 	return c.parse(d.String(), true)
+}
+
+// isNearLimit reports whether a duration is out of range, or so near that rounding may decide.
+func (f *field) isNearLimit(d sim.Duration) bool {
+	return f.excludes(d.Seconds()-1) || f.excludes(d.Seconds()+1)
 }
 
 // timeline is an undeclared column that holds the times of the rows, in a table whose rows the
@@ -195,10 +208,7 @@ func (t *tableReader) checkTimeline(tl timeline) {
 	step := t.field.step
 	var offset sim.Duration
 	n := 0
-	for row := range t.rows {
-		if !t.lines.is(n, row[0].Line) {
-			continue // a totals row
-		}
+	for row := range t.dataRows {
 		at := tl.in(row)
 		got, ok := tl.timeOf(at.Text)
 		if n == 0 && got == step {

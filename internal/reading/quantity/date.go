@@ -32,6 +32,42 @@ func ParseDate(text, offset string) (date time.Time, zoned, ok bool) {
 	if len(text) < len("2006/1/2") || (text[4] != '-' && text[4] != '/') {
 		return date, false, false
 	}
+	if date, zoned, ok = parseISODate(text, offset); ok {
+		return date, zoned, true
+	}
+	return parseAnyDate(text, offset)
+}
+
+// parseISODate is a faster ParseDate for what most logs hold: 2024-01-31 06:00, with or without a
+// T, seconds, and Z or an offset such as +01:00.
+func parseISODate(text, offset string) (date time.Time, zoned, ok bool) {
+	const toMinutes, toSeconds = len("2006-01-02 15:04"), len(time.DateTime)
+	if len(text) < toMinutes || Digits(text[len("2006-01-02 "):]) != 2 {
+		return date, false, false
+	}
+	layout := "2006-01-02 15:04:05Z07:00"
+	if text[len(time.DateOnly)] == 'T' {
+		layout = time.RFC3339
+	}
+	rest := text[toMinutes:]
+	zoned = strings.ContainsAny(rest, "Z+-")
+	switch hasSeconds := strings.HasPrefix(rest, ":"); {
+	case hasSeconds && !zoned:
+		layout = layout[:toSeconds]
+	case !zoned:
+		layout = layout[:toMinutes]
+	case !hasSeconds:
+		layout = layout[:toMinutes] + layout[toSeconds:]
+	}
+	if !zoned && offset != "+0000" {
+		layout += "-0700"
+		text += offset
+	}
+	date, err := time.ParseInLocation(layout, text, time.UTC)
+	return date, zoned, err == nil
+}
+
+func parseAnyDate(text, offset string) (date time.Time, zoned, ok bool) {
 	g := datePattern.FindStringSubmatch(textfile.PlainSpaces(text))
 	if g == nil {
 		return date, false, false
