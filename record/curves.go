@@ -10,7 +10,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// curves holds the bins of each label of a series that sim.Program.ByLabel names.
+// curves holds the bins of each label of a series that sim.Program.ByLabel names, or that counts
+// the agents of a swarm.
 type curves struct {
 	kind sim.SeriesKind
 	grid grid
@@ -26,6 +27,36 @@ type curves struct {
 
 func newCurves(kind sim.SeriesKind, g grid, exact bool) *curves {
 	return &curves{kind: kind, grid: g, exact: exact, byLabel: map[uint64]meter{}}
+}
+
+// wantsCurves reports whether a series gets a curve for each label. A swarm's gauge needs no request
+// if the run has files or a report, since the sum of its kinds hides what becomes of them.
+func (r *Recorder) wantsCurves(s *series) bool {
+	if !s.hasLabels() {
+		return false
+	}
+	return slices.Contains(r.prog.ByLabel, s.info.Name) || (r.options.Level != Off && countsKinds(r.prog, s.info))
+}
+
+// countsKinds reports whether a series is the gauge of a swarm with several kinds of agents, which
+// has the name of the swarm's blocks.
+func countsKinds(p *sim.Program, info *sim.SeriesInfo) bool {
+	if info.Kind != sim.GaugeSeries || len(info.Labels) < 2 {
+		return false
+	}
+	blocks := slices.IndexFunc(p.Kinds, func(k *sim.KindInfo) bool { return k.Name == info.Name })
+	return blocks >= 0 && p.Declared().Agents[blocks] != nil
+}
+
+// dropUnaskedCurves lets a recording that has begun without the curves of a swarm go on without
+// them, unless the scenario asks for them. They would cost it a second pass or a warning.
+func (r *Recorder) dropUnaskedCurves(from *saved) {
+	for i, s := range r.series {
+		beganWithout := from.curves[s.info.Name] == nil && !from.lacks(i)
+		if beganWithout && !slices.Contains(r.prog.ByLabel, s.info.Name) {
+			s.curves = nil
+		}
+	}
 }
 
 func (c *curves) of(label uint64) meter {
@@ -69,7 +100,7 @@ func (r *Recorder) finishCurves(s *series, end sim.Time) {
 }
 
 // Curves iterates, after Finish, over the labels of a series and their statistics. It yields
-// nothing unless sim.Program.ByLabel names the series.
+// nothing unless sim.Program.ByLabel names the series, or the series counts the kinds of a swarm.
 func (r *Recorder) Curves(series int) iter.Seq2[string, sim.Stats] {
 	return func(yield func(string, sim.Stats) bool) {
 		s := r.series[series]

@@ -132,6 +132,7 @@ func planResume(p *sim.Program, o Options, state []byte) (*Recorder, *saved, err
 	if err := r.adoptEditions(s); err != nil {
 		return nil, nil, err
 	}
+	r.dropUnaskedCurves(s)
 	return r, s, r.compare(s)
 }
 

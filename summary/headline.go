@@ -116,17 +116,17 @@ func (s *Summary) answer(path string, values map[string]any) report.Fact {
 	case json.Number:
 		shown := s.shownUnit(path, values)
 		format := report.RoundedJSON
-		switch shown.Unit {
-		case "":
+		switch unit := s.unitOf(path); {
+		case shown.Unit == "":
 			fact.Value = format(value)
-		case titles.Percent:
+		case unit == "s" || shown.Factor == 1: // A long time keeps its seconds beside the longer unit.
+			fact.Value = withUnit(value, wording.Unit(unit), report.Rounded, report.Rounded)
+		default:
 			format = func(n json.Number) string {
 				x, _ := n.Float64()
 				return report.Rounded(fp.Unfused(x * shown.Factor))
 			}
 			fact.Value = format(value) + " " + shown.Unit
-		default: // A long time keeps its seconds beside the longer unit.
-			fact.Value = withUnit(value, wording.Unit(s.unitOf(path)), report.Rounded, report.Rounded)
 		}
 		fact.Value += intervalOf(path, values, format)
 	default:

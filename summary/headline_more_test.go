@@ -27,3 +27,19 @@ func TestHeadlineWordsRatesAndSharesAndPointsToOtherResults(t *testing.T) {
 		t.Errorf("got the share %v, want 75.0 %%", got)
 	}
 }
+
+func TestALargeAnswerHasALongerUnit(t *testing.T) {
+	for _, c := range []struct{ value, unit, want string }{
+		{"191859", "m", "192 km"},
+		{"9000", "m", "9,000 m"},
+		{"191859", "km", "191,859 km"},
+		{"-25000", "kg", "-25 t"},
+		{"5e7", "W", "50 MW"},
+		{"7200", "s", "7,200 s (2 h)"},
+	} {
+		s := &Summary{Units: map[string]string{"a": c.unit}}
+		if got := s.answer("a", map[string]any{"a": json.Number(c.value)}).Value; got != c.want {
+			t.Errorf("got %s, want %s", got, c.want)
+		}
+	}
+}

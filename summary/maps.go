@@ -46,6 +46,11 @@ func (r Run) draw(f *sim.Final) (d *drawings, err error) {
 			return nil, err
 		}
 	}
+	if len(d.pictures) == 0 && len(d.maps) == 0 {
+		if d.maps, err = fieldMaps(f); err != nil {
+			return nil, err
+		}
+	}
 	// The model's code is called sequentially. Drawing does not call the model, so it runs in
 	// parallel.
 	var observed drawings
@@ -122,6 +127,18 @@ func entityMaps(f *sim.Final) ([]report.Map, error) {
 	m, err := mapdraw.Swarm(p, 0, s, f.End)
 	m.Title = "The agents at the end"
 	return []report.Map{m}, err
+}
+
+// fieldMaps draws the final values of each field.
+func fieldMaps(f *sim.Final) (maps []report.Map, _ error) {
+	for _, field := range f.Program.DrawnFields() {
+		m, err := mapdraw.Field(f, field)
+		if err != nil {
+			return nil, err
+		}
+		maps = append(maps, m)
+	}
+	return maps, nil
 }
 
 // networkMap is what mapdraw.Network has made of a network.

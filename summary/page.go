@@ -48,6 +48,8 @@ func (r Run) page(s *Summary, drawn *drawings) ([]byte, error) {
 	warmUp := cmp.Or(sim.Duration(program.WarmUp), sim.AutoWarmup)
 	if program.Interval > 0 {
 		_, doc.SeriesEnd = program.Intervals(horizon)
+	} else if program.Steps.Every > 0 && horizon == program.End {
+		_, doc.SeriesEnd = program.Steps.Rows(horizon)
 	}
 	for i := range program.Series {
 		series := r.shownSeries(i, cmp.Or(doc.SeriesEnd, horizon))
@@ -113,17 +115,13 @@ func (r Run) shownSeries(i int, until sim.Time) report.Series {
 }
 
 // setupOverrides returns the overrides to show in the report. It omits those that the summary
-// already shows or that a resume may change, and returns nil if the rest exceed 4 KiB.
+// already shows or that a resume may change.
 func setupOverrides(set []string) []string {
-	set = slices.DeleteFunc(slices.Clone(set), func(s string) bool {
+	return slices.DeleteFunc(slices.Clone(set), func(s string) bool {
 		path, _, _ := strings.Cut(s, "=")
 		section, _, _ := strings.Cut(strings.TrimSpace(path), ".")
 		return slices.Contains([]string{"seed", "end", "pace", "record", "apart"}, section)
 	})
-	if len(set) == 0 || len(strings.Join(set, "")) > 4<<10 {
-		return nil
-	}
-	return set
 }
 
 // Overrides returns the overrides listed in an output directory's report, if it has one. The

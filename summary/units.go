@@ -74,8 +74,8 @@ func (s *Summary) withUnits(unitOf func(path string) string,
 	})
 }
 
-// withUnit formats a quantity. A large number of seconds is also shown in minutes, hours or days,
-// for which formatLonger is used.
+// withUnit formats a quantity. A large one is also shown in a longer unit, such as hours or
+// kilometres, for which formatLonger is used.
 func withUnit(n json.Number, unit string, format, formatLonger func(float64) string) string {
 	x, _ := n.Float64()
 	text := format(x) + " " + unit

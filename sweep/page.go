@@ -39,8 +39,6 @@ type page struct {
 	*Summary
 	firstScreen
 	Heading string
-	// ShownName is the name of the scenario.
-	ShownName string
 	Facts     []report.Fact
 	// Level is the confidence, such as "95 %".
 	Level    string
@@ -161,7 +159,7 @@ func (s *Summary) subject() string {
 func newPage(s *Summary) *page {
 	p := &page{
 		Summary: s, Heading: cmp.Or(s.Title, "Sweep of "+s.subject()), Level: s.level(),
-		ShownName: asrun.ShownName(s.Scenario), Script: template.JS(pageScript),
+		Script: template.JS(pageScript),
 	}
 	if len(s.Points) == 0 {
 		p.sortWarnings()
@@ -187,9 +185,6 @@ func (s *Summary) sample() []int {
 	n := pageCells / min(max(len(s.Outputs), 1), pageOutputs) / (10 + len(s.Factors))
 	return rand.New(rand.NewPCG(1, 1)).Perm(len(s.Points))[:min(n, pagePoints, len(s.Points))]
 }
-
-// Mark returns the suffix of the heading.
-func (p *page) Mark() string { return p.headingSuffix() }
 
 func (p *page) facts() []report.Fact {
 	fewest, most := p.Points[0].N, 0

@@ -11,7 +11,7 @@ import (
 // asData returns the top of the page for notebooks. The findings are those of the page's fields
 // Delays and Maps, and those that follow the verdicts.
 func (p *page) asData(delays, maps, later []finding) *opening.Opening {
-	o := &opening.Opening{Title: p.Heading + p.Mark()}
+	o := &opening.Opening{Title: p.Heading + p.headingSuffix()}
 	addFindings(o, delays)
 	answers := opening.Section{Remark: p.Reading}
 	for _, c := range p.Cards {

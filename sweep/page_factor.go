@@ -88,28 +88,13 @@ func (f *factor) text(point int) string {
 	unit, size := numeral.LongerUnit(x, f.unit)
 	number := report.Rounded(x / size)
 	if !f.drawn {
-		unit, size = exactUnit(x, f.unit)
+		unit, size = numeral.ExactUnit(x, f.unit)
 		number = report.Number(x / size)
 	}
 	if per, isRate := strings.CutPrefix(f.unit, "1/"); isRate {
 		return number + "/" + per
 	}
 	return strings.TrimSpace(number + " " + unit)
-}
-
-// exactUnit returns the longest unit in which a time is at least 1 and has at most one decimal.
-// Other quantities keep their unit.
-func exactUnit(x float64, unit string) (name string, size float64) {
-	longer := []struct {
-		name    string
-		seconds float64
-	}{{"d", 86400}, {"h", 3600}, {"min", 60}}
-	for _, u := range longer {
-		if unit == "s" && math.Abs(x) >= u.seconds && math.Mod(x, u.seconds/10) == 0 {
-			return u.name, u.seconds
-		}
-	}
-	return unit, 1
 }
 
 // longLabel shortens only a name that is too long for any page.

@@ -74,6 +74,23 @@ func TestPageOfASweep(t *testing.T) {
 	pageWith(t, &Summary{})
 }
 
+func TestPageSaysWhatWasSetAndVaried(t *testing.T) {
+	sets := []string{"params.fault=none", "params.mean=9", "sweep.replications=2"}
+	s, _ := ran(t, diceSweep(t, "vary: {params.mean: [1, 2, 4]}", sets...), Options{})
+	top, _, _ := strings.Cut(pageWith(t, s), "</header>")
+	for text, want := range map[string]bool{
+		`Set</td><th scope="row">params.fault</th><td>none<`:      true,
+		`Varied</td><th scope="row">params.mean</th><td>1; 2; 4<`: true,
+		"<td>9<":       false,
+		"replications": false,
+	} {
+		if strings.Contains(top, text) != want {
+			t.Errorf("the header has %q: %v", text, !want)
+		}
+	}
+	pageWith(t, madeUp(200, 1, "x", rising), "<td>1 x to 20 x<", "<td>10 values<")
+}
+
 func TestPageKeepsTextAsText(t *testing.T) {
 	pageWith(t, madeUp(20, 2, "\"></script><img>\x00\xff$", rising), "&lt;img&gt;")
 }

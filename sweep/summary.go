@@ -73,6 +73,8 @@ type Summary struct {
 	OtherProgram string `json:"other_program,omitempty"`
 
 	Factors []scenario.Factor `json:"-"`
+	// overrides are those that the report lists.
+	overrides []string
 	// bands are those that the report draws.
 	bands  []band
 	opener *opener

@@ -24,7 +24,7 @@ internal/base/callsite internal/base/units internal/reading/flaw internal/readin
 internal/base/paging
 internal/base/declared internal/base/stopping usage limits internal/base/filelock watchdog internal/recovery/stuck internal/recovery/storing hugepages prefetch textfile fp stored web internal/base/version internal/base/stopwatch internal/base/alarm internal/base/profile internal/base/cputime
 internal/reading/asciigrid internal/reading/csvtext stats picture k8s/image internal/outdir/asrun internal/outdir/opening internal/outdir/dataset
-internal/outdir/inputs internal/outdir/agentfiles internal/geo/crs internal/geo/sidefiles
+internal/outdir/header internal/outdir/inputs internal/outdir/agentfiles internal/geo/crs internal/geo/sidefiles
 sim/internal/codec internal/geo/raster
 sim
 internal/rules/analysis internal/recovery/arithmetic internal/geo/relief internal/spans internal/timeshares internal/compat

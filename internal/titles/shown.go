@@ -33,7 +33,7 @@ type Values struct {
 	AreBooleans bool
 }
 
-// Show chooses the unit of a result: a share is a percentage, and a long time is not in seconds.
+// Show chooses the unit of a result: a share is a percentage, and a large quantity has a longer unit.
 // valuesOf looks up any result by its path, and returns nil if that is no number.
 func Show(t sim.ResultTitle, valuesOf func(path string) *Values) Shown {
 	v := valuesOf(t.Result)

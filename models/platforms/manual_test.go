@@ -119,9 +119,9 @@ func TestTheHelpDeskOfTheManualHasTheWaitsThatItShows(t *testing.T) {
 }
 
 func TestTheScenarioOfTheReadmeRuns(t *testing.T) {
-	if runWithoutWarnings(t, yamlBlocks(t, "../README.md")[0]).Number("found_after.count") == 0 {
-		t.Error("no sheep is found")
-	}
+	r := runWithoutWarnings(t, yamlBlocks(t, "../README.md")[0])
+	r.Expect("found", 76, 1e-9)
+	r.Expect("still_missing", r.Number("platforms.sheep"), 0)
 }
 
 func TestTheScenariosWithInputsOfTheManualRun(t *testing.T) {

@@ -106,22 +106,39 @@ func ticks(low, high, step float64) (out []tick) {
 		if v > high+fp.Unfused(step*1e-9) {
 			break
 		}
-		out = append(out, tick{Value: v, Label: tickLabel(v, step)})
+		out = append(out, tick{Value: v})
+	}
+	exponents := needsExponents(step, max(math.Abs(low), math.Abs(high)))
+	for i, t := range out {
+		if exponents {
+			out[i].Label = exponentLabel(t.Value, step)
+		} else {
+			out[i].Label = tickLabel(t.Value, step)
+		}
 	}
 	return out
 }
+
+// needsExponents reports whether the labels of an axis would be too long without exponents. It
+// decides for all of them, so that an axis has one notation.
+func needsExponents(finest, greatest float64) bool { return finest < 0.99e-4 || greatest >= 1e10 }
 
 // tickLabel formats v with as many decimals as step needs.
 func tickLabel(v, step float64) string {
 	if v == 0 {
 		return "0"
 	}
-	if a := math.Abs(v); a >= 1e7 || step < 1e-4 {
-		digits := 1 + math.Floor(fp.Log10(a)+1e-9) - math.Floor(fp.Log10(step)+1e-9)
-		return strconv.FormatFloat(v, 'g', int(max(4, min(digits, 16))), 64)
-	}
 	decimals := max(0, int(math.Ceil(-fp.Log10(step)-1e-9)))
 	return numeral.Group(strconv.FormatFloat(v, 'f', decimals, 64))
+}
+
+// exponentLabel formats v with an exponent, and with as many digits as step needs.
+func exponentLabel(v, step float64) string {
+	if v == 0 {
+		return "0"
+	}
+	decimals := math.Floor(fp.Log10(math.Abs(v))+1e-9) - math.Floor(fp.Log10(step)+1e-9)
+	return strconv.FormatFloat(v, 'e', int(max(0, min(decimals, 15))), 64)
 }
 
 // Axis is an axis of a Chart.
@@ -180,22 +197,30 @@ func nameTicks(names []string) (out []tick) {
 
 // logTicks returns ticks at round numbers between 10^low and 10^high.
 func logTicks(low, high float64) (out []tick) {
-	add := func(v float64) {
+	add := func(v float64, label string) {
 		if at := fp.Log10(v); at >= low && at <= high {
-			out = append(out, tick{Value: at, Label: Number(v)})
+			out = append(out, tick{Value: at, Label: label})
 		}
 	}
 	from, to := fp.Pow(10, low), fp.Pow(10, high)
 	if high-low < 1 {
 		for _, t := range ticks(from, to, niceStep((to-from)/6)) {
-			add(t.Value)
+			add(t.Value, t.Label)
 		}
 		return out
 	}
+	label := tickLabel
+	if needsExponents(from, to) {
+		label = exponentLabel
+	}
+	multiples := []float64{1}
+	if high-low < 3 {
+		multiples = []float64{1, 2, 5}
+	}
 	for power := int(math.Floor(low)); float64(power) <= high; power += 1 + int(high-low)/8 {
-		if add(math.Pow10(power)); high-low < 3 {
-			add(2 * math.Pow10(power))
-			add(5 * math.Pow10(power))
+		for _, multiple := range multiples {
+			v := multiple * math.Pow10(power)
+			add(v, label(v, math.Pow10(power)))
 		}
 	}
 	return out

@@ -15,6 +15,8 @@ const (
 	resultBudget  budget = 400_000
 	seriesBudget  budget = 500_000
 	warningBudget budget = 20_000
+	// parameterBudget is for the table in the header.
+	parameterBudget budget = 30_000
 	// openWarningBudget is for the warnings on the first screen. Each counts lineLength more than
 	// its text, for the rest of its last line.
 	openWarningBudget budget = 10 * lineLength

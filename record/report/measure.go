@@ -45,8 +45,12 @@ func rateOf(unit string) (rate, bool) {
 	return r, known
 }
 
-// rateFor returns the time to which counts are best referred in a period.
-func rateFor(d period) rate {
+// rateFor returns the time to which counts are best referred: that of the wanted unit, or else one
+// that suits the length of a period.
+func rateFor(d period, wanted string) rate {
+	if r, ok := rateOf(wanted); ok {
+		return r
+	}
 	unit := "1/s"
 	switch length := sim.Duration(d.end); {
 	case length > 3*365*sim.Day:
@@ -58,6 +62,34 @@ func rateFor(d period) rate {
 	}
 	r, _ := rateOf(unit)
 	return r
+}
+
+// atMost returns the rate, or the length of a bin if that is shorter. A count is never scaled up:
+// ten that arrive together once a day, in a bin of five hours, are not 48 a day.
+func (r rate) atMost(binSeconds float64) rate {
+	const rounding = 1e-9
+	if r.seconds <= binSeconds*(1+rounding) {
+		return r
+	}
+	unit := binUnit(binSeconds)
+	number := significant(binSeconds/unit.seconds, 3)
+	if whole, ok := rateOf("1/" + unit.name); ok && number == "1" {
+		return rate{whole.name, binSeconds}
+	}
+	return rate{number + " " + unit.name, binSeconds}
+}
+
+// binUnit returns the longest unit of which a bin lasts at least one.
+func binUnit(seconds float64) timeUnit {
+	for _, unit := range []timeUnit{
+		{name: "d", seconds: 86400}, {name: "h", seconds: 3600}, {name: "min", seconds: 60},
+		{name: "s", seconds: 1}, {name: "ms", seconds: 1e-3}, {name: "us", seconds: 1e-6},
+	} {
+		if seconds >= unit.seconds {
+			return unit
+		}
+	}
+	return timeUnit{name: "ns", seconds: 1e-9}
 }
 
 // measureOf returns one measure for series that have the same unit, and either all count or all do
@@ -72,10 +104,7 @@ func measureOf(d period, series ...Series) measure {
 		m.isMean = m.isMean && s.Kind == sim.SampleSeries
 	}
 	if first.counts() {
-		m.per = rateFor(d)
-		if per, ok := rateOf(wanted); ok {
-			m.per = per
-		}
+		m.per = rateFor(d, wanted).atMost(d.binSeconds(len(first.Stats.Bins)))
 	}
 	for _, s := range series {
 		if wanted == percent && s.wantedUnit() != percent {
@@ -142,14 +171,7 @@ func suitableUnit(unit string, peak, mean float64) (name string, size float64) {
 		}
 		return numeral.LongerUnit(peak, unit)
 	}
-	name, size = unit, 1
-	thousands := map[string][]string{"m": {"km"}, "kg": {"t"}, "W": {"kW", "MW", "GW"}, "J": {"kJ", "MJ"}}
-	for _, larger := range thousands[unit] {
-		if peak/size >= 10*readable {
-			name, size = larger, size*1000
-		}
-	}
-	return name, size
+	return numeral.LongerUnit(peak, unit)
 }
 
 // namedUnit returns a unit, or "" for that of a plain number.
@@ -160,7 +182,7 @@ func namedUnit(unit string) string {
 	return unit
 }
 
-// String returns the unit of the bins, such as "min" or "flights per hour".
+// String returns the unit of the bins, such as "min" or "flights per 5 min".
 func (m measure) String() string {
 	if m.per.name == "" {
 		return m.unit
@@ -206,7 +228,7 @@ func scaled(values []float64, factor float64) []float64 {
 }
 
 // convert returns a series with its statistics in the measure. The long-run mean of a count, which
-// is per second, becomes a rate like the bins.
+// is per second, is referred to the measure's time.
 func (m measure) convert(s Series) Series {
 	if m.factor != 1 {
 		s.Unit = m.unit

@@ -33,6 +33,11 @@ func TestASeriesIsShownInTheUnitOfItsAnswerOrOfItsValues(t *testing.T) {
 		{counter, "ships", "", 10 * sim.Day, 20, "Queue (ships per day)", 4},
 		{counter, "", "1/h", 10 * sim.Day, 240, "Queue (per hour)", 2},
 		{counter, "kg", "t", 3650 * sim.Day, 5000, "Queue (t per year)", 1},
+		{counter, "pallets", "1/d", 10 * sim.Hour, 10, "Queue (pallets per 5 h)", 10},
+		{counter, "", "", 10 * sim.Minute, 7, "Queue (per 5 min)", 7},
+		{counter, "", "1/d", 2 * sim.Hour, 7, "Queue (per hour)", 7},
+		{counter, "", "", 500 * sim.Millisecond, 7, "Queue (per 250 ms)", 7},
+		{gauge, "m", "", sim.Day, 191859, "Queue (km)", 191.859},
 		{sim.TableSeries, "", "", sim.Minute, 60, "Queue (per second)", 2},
 	} {
 		s := Series{Kind: c.kind, Unit: c.unit, AnswerUnit: titles.Unit(c.answerUnit)}
@@ -92,6 +97,32 @@ func TestTablesHaveTheUnitsOfThePlots(t *testing.T) {
 	} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page lacks %q", want)
+		}
+	}
+}
+
+func TestEventsAreNotScaledUpBeyondTheirBins(t *testing.T) {
+	page := write(t, Report{End: sim.Time(sim.Second), Rate: []float64{20, 0}, Load: [][]float64{{4, 0}, {6, 0}}})
+	if n := strings.Count(page, "per simulated 500 ms"); n != 2 || strings.Contains(page, ">20<") {
+		t.Errorf("%d plots count the events of a bin, want 2, and none with 20 of them", n)
+	}
+}
+
+func TestAnAxisHasOneNotation(t *testing.T) {
+	for want, ticks := range map[string][]tick{
+		"0 5,000,000 10,000,000":  ticks(0, 1e7, 5e6),
+		"0 5e+09 1.0e+10 1.5e+10": ticks(0, 1.5e10, 5e9),
+		"0 5e-05 1.0e-04":         ticks(0, 1e-4, 5e-5),
+		"0 0.0001 0.0002":         ticks(0, 2e-4, 1e-4),
+		"1e-05 1e-04 1e-03 1e-02": logTicks(-5.1, -1.9),
+		"0.5 1 2 5 10 20":         logTicks(-0.4, 1.4),
+	} {
+		var labels []string
+		for _, tick := range ticks {
+			labels = append(labels, tick.Label)
+		}
+		if got := strings.Join(labels, " "); got != want {
+			t.Errorf("got %s, want %s", got, want)
 		}
 	}
 }

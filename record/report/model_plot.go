@@ -99,7 +99,7 @@ func plotTogether(title string, series []Series, d period) Figure {
 		f.Legend = legend
 	}
 	if len(series) == 1 {
-		f.Caption = clip(series[0].Doc)
+		f.Caption = captionOf(series[0])
 	}
 	return f
 }

@@ -5,11 +5,10 @@ import (
 	"cmp"
 	_ "embed" // the page
 	"fmt"
-	"html"
 	"html/template"
 	"io"
 	"math"
-	"regexp"
+	"slices"
 	"strings"
 	"sync"
 
@@ -104,9 +103,11 @@ var page string
 var layout string
 
 // Template parses a page in the style of the report. It may use the templates "head" (with a
-// title), "facts", "figure" and "note", and the functions clip and breaks, which shorten long text.
+// title), "header", "facts", "figure" and "note", and the functions clip and breaks, which shorten
+// long text.
 func Template(text string) (*template.Template, error) {
-	return template.New("page").Funcs(template.FuncMap{"breaks": breaks, "clip": clip, "style": style}).Parse(layout + text)
+	functions := template.FuncMap{"breaks": breaks, "clip": clip, "style": style, "parameterTable": newParameterTable}
+	return template.New("page").Funcs(functions).Parse(layout + text)
 }
 
 // pageTemplate is parsed once, since a process may write the reports of many small runs.
@@ -136,17 +137,6 @@ func Write(w io.Writer, r Report) error {
 		return fmt.Errorf("report: %w", err)
 	}
 	return nil
-}
-
-var overrideTag = regexp.MustCompile(`<code class="override">([^<]*)</code>`)
-
-// Overrides extracts Report.Overrides from a page that Write wrote.
-func Overrides(page []byte) (list []string) {
-	header, _, _ := bytes.Cut(page, []byte("</header>"))
-	for _, match := range overrideTag.FindAllSubmatch(header, -1) {
-		list = append(list, html.UnescapeString(string(match[1])))
-	}
-	return list
 }
 
 // breaks clips and escapes text, and allows a line break after each slash.
@@ -249,6 +239,9 @@ func (v *view) addStats() {
 	remaining := seriesBudget
 	for _, s := range v.Series {
 		m := measureOf(v.wholeRun(), s)
+		if s.counts() { // a long-run mean is not that of one bin
+			m.per = rateFor(v.wholeRun(), s.wantedUnit())
+		}
 		s = m.convert(s)
 		r := describe(s)
 		r.Span = v.spanOf(s)
@@ -320,7 +313,7 @@ func (v *view) spanOf(s Series) string {
 
 func (v *view) addPlots() {
 	if drawable(v.Rate) {
-		svg, err := plotLines([]Line{{Values: v.Rate}}, v.simulated(), "events (per simulated second)", true)
+		svg, err := plotEventRate(v.Rate, v.simulated())
 		v.Rates = append(v.Rates, newFigure("Event rate", "", svg, err))
 	}
 	remaining := plotBudget
@@ -336,13 +329,25 @@ func (v *view) addPlots() {
 		}
 		e := v.excerptOf(s)
 		svg, err := plotSeries(e.series[0], e.period)
-		f := e.describe(newFigure(clip(s.Name), clip(s.Doc), svg, err))
+		f := e.describe(newFigure(clip(s.Name), captionOf(s), svg, err))
 		if remaining.spend(len(svg), f.Title, f.Caption) {
 			v.Plots = append(v.Plots, timePlot{f, detailOf(e.series...)})
 		}
 	}
 	v.Omitted.Plots = omitted(len(v.Plots), all, "plots of series", v.whereIs("timeline"))
 	v.addConvergence(&remaining)
+}
+
+// captionOf returns the caption for the plot of one series, which joins the labels of the series.
+func captionOf(s Series) string {
+	if len(s.Stats.ByLabel) < 2 {
+		return clip(s.Doc)
+	}
+	note := "All labels together; record.by_label gives a curve for each."
+	if slices.ContainsFunc(s.Labels, func(label Series) bool { return drawable(label.Stats.Bins) }) {
+		note = "All labels together."
+	}
+	return strings.TrimSpace(asSentence(clip(s.Doc)) + " " + note)
 }
 
 func (v *view) addLoads() {

@@ -438,6 +438,26 @@ func TestOverridesAreReadBack(t *testing.T) {
 	}
 }
 
+func TestOverridesOfAReleasedPageAreRead(t *testing.T) {
+	page := `<header><p>Model queue · <code class="override">params.a=1 &#43; 2</code></p></header>`
+	if got := Overrides([]byte(page)); !reflect.DeepEqual(got, []string{"params.a=1 + 2"}) {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestLongAndManyOverridesAreNotHidden(t *testing.T) {
+	overrides := []string{"params.table=" + strings.Repeat("7", 1<<20)}
+	for range 1000 {
+		overrides = append(overrides, "params.a=1")
+	}
+	page := write(t, Report{Overrides: overrides})
+	for _, want := range []string{">params.table</th><td>777", "1001 parameters were set", "of 1,001 parameters are shown"} {
+		if !strings.Contains(page, want) || len(page) > 100_000 {
+			t.Errorf("the page of %d bytes lacks %q, or is too large", len(page), want)
+		}
+	}
+}
+
 func TestSamplesInDecibelsHaveNoTotal(t *testing.T) {
 	for unit, want := range map[string]string{"m": "30", "dB": "–", "dBm": "–"} {
 		var s Series

@@ -86,11 +86,15 @@ test("rates come from two answers, and begin anew after a recovery", () => {
 });
 
 test("a plot has the unit of its answer, or one that suits its values", () => {
-  const of = (info, value, length = 86400) => measureOf([{ kind: "sample", unit: "", ...info }], [value], length);
+  const of = (info, value, length = 86400, interval = length / 288) => measureOf([{ kind: "sample", unit: "", ...info }], [value], length, interval);
   assert.deepEqual(of({ unit: "s" }, 300_000), { text: "mean in d", factor: 1 / 86400 });
   assert.deepEqual(of({ unit: "s", answer_unit: "h", answer_factor: 1 / 3600 }, 300_000), { text: "mean in h", factor: 1 / 3600 });
   assert.deepEqual(of({ answer_unit: "%", answer_factor: 100 }, 0.7), { text: "%", factor: 100 });
   assert.deepEqual(of({ answer_unit: "%", answer_factor: 100 }, 7), { text: "mean", factor: 1 });
-  assert.deepEqual(of({ kind: "counter", unit: "ships" }, 5), { text: "ships per hour", factor: 3600 });
-  assert.deepEqual(of({ kind: "table" }, 5, 1e6), { text: "per day", factor: 86400 });
+  assert.deepEqual(of({ kind: "counter", unit: "ships" }, 5, 86400, 7200), { text: "ships per hour", factor: 3600 });
+  assert.deepEqual(of({ kind: "table" }, 5, 365 * 86400), { text: "per day", factor: 86400 });
+  // A count is not scaled up to a unit that is longer than its interval.
+  assert.deepEqual(of({ kind: "counter", unit: "ships" }, 5), { text: "ships per 5 min", factor: 300 });
+  assert.deepEqual(of({ kind: "table" }, 10, 60 * 86400), { text: "per 5 h", factor: 18000 });
+  assert.deepEqual(of({ kind: "table" }, 10, 12 * 86400), { text: "per hour", factor: 3600 });
 });

@@ -19,20 +19,40 @@ const (
 	wholeCategories = 6
 )
 
-// agentColours colours agents by the rules of the live view, which web/src/map/styling.ts has.
-type agentColours struct {
-	*crowd.Snapshot
-	// named holds the categories that the model has given to the attribute.
+// valueColours colours values by the rules of the live view, which web/src/map/styling.ts has.
+type valueColours struct {
+	// named holds the categories that the model has given to the values.
 	named []sim.Category
+	// areKinds is set if the values are the numbers of kinds.
+	areKinds bool
 	// least and most are the extremes of the finite values, and whole is set if all are integers.
 	least, most float64
 	whole       bool
 }
 
+func newValueColours() valueColours {
+	return valueColours{least: math.Inf(1), most: math.Inf(-1), whole: true}
+}
+
+// include widens the scale to a value.
+func (c *valueColours) include(v float64) {
+	if math.Abs(v) <= math.MaxFloat64 {
+		c.least, c.most = min(c.least, v), max(c.most, v)
+		c.whole = c.whole && v == math.Trunc(v)
+	}
+}
+
+// agentColours colours agents by their kind, or by their first attribute.
+type agentColours struct {
+	*crowd.Snapshot
+	valueColours
+}
+
 func newAgentColours(p *sim.Program, s *crowd.Snapshot) agentColours {
-	c := agentColours{Snapshot: s, least: math.Inf(1), most: math.Inf(-1), whole: true}
+	c := agentColours{Snapshot: s, valueColours: newValueColours()}
+	c.areKinds = len(s.Attributes) == 0
 	attribute := "kind"
-	if !c.isByKind() {
+	if !c.areKinds {
 		attribute = s.Attributes[0].Name
 	}
 	for _, a := range p.NamedAttributes() {
@@ -41,26 +61,21 @@ func newAgentColours(p *sim.Program, s *crowd.Snapshot) agentColours {
 		}
 	}
 	for _, a := range s.Agents {
-		if v := c.value(a); math.Abs(v) <= math.MaxFloat64 {
-			c.least, c.most = min(c.least, v), max(c.most, v)
-			c.whole = c.whole && v == math.Trunc(v)
-		}
+		c.include(c.value(a))
 	}
 	return c
 }
 
-func (c agentColours) isByKind() bool { return len(c.Attributes) == 0 }
-
-func (c agentColours) isCategorical() bool {
-	return c.isByKind() || (c.whole && c.least >= 0 && c.most < wholeCategories)
+func (c valueColours) isCategorical() bool {
+	return c.areKinds || (c.whole && c.least >= 0 && c.most < wholeCategories)
 }
 
-func (c agentColours) isLogarithmic() bool {
+func (c valueColours) isLogarithmic() bool {
 	return c.whole && c.least >= 0 && c.most > 1e5 && c.most > 1e3*c.least
 }
 
 func (c agentColours) value(a crowd.Agent) float64 {
-	if c.isByKind() {
+	if c.areKinds {
 		return float64(a.Kind)
 	}
 	return float64(a.Values[0])
@@ -68,7 +83,7 @@ func (c agentColours) value(a crowd.Agent) float64 {
 
 func (c agentColours) of(a crowd.Agent) picture.Colour { return c.ink(c.value(a)) }
 
-func (c agentColours) ink(v float64) picture.Colour {
+func (c valueColours) ink(v float64) picture.Colour {
 	switch {
 	case !(math.Abs(v) <= math.MaxFloat64):
 		return picture.None
@@ -98,21 +113,21 @@ func (c agentColours) legend() (svg string, height int) {
 	l := legendLines{x: 10, y: 18}
 	for kind, name := range c.Kinds {
 		label := report.Shorten(name, 40) + " (" + count(c.Counts[kind]) + ")"
-		if c.isByKind() {
+		if c.areKinds {
 			l.add(label, c.ink(float64(kind)))
 		} else {
 			l.add(label)
 		}
 	}
-	if !c.isByKind() {
-		c.explain(&l)
+	if !c.areKinds {
+		c.explain(&l, c.Attributes[0].Name, c.Attributes[0].Unit)
 	}
 	return l.svg, l.y + 10
 }
 
-func (c agentColours) explain(l *legendLines) {
-	a := c.Attributes[0]
-	name := "colour: " + report.Shorten(a.Name, 40)
+// explain adds the colours of a quantity to a legend.
+func (c valueColours) explain(l *legendLines, quantity, unit string) {
+	name := "colour: " + report.Shorten(quantity, 40)
 	switch {
 	case c.least > c.most:
 		l.add(name + " has no values")
@@ -124,14 +139,14 @@ func (c agentColours) explain(l *legendLines) {
 	case c.isCategorical() || c.least == c.most:
 		l.add(name)
 		for i := range int(c.most-c.least) + 1 {
-			l.add(withUnit(c.least+float64(i), a.Unit), c.ink(c.least+float64(i)))
+			l.add(withUnit(c.least+float64(i), unit), c.ink(c.least+float64(i)))
 		}
 	default:
 		var inks []picture.Colour
 		for step := range shades {
 			inks = append(inks, shade(step))
 		}
-		high := withUnit(c.most, a.Unit)
+		high := withUnit(c.most, unit)
 		if c.isLogarithmic() {
 			high += ", logarithmic"
 		}

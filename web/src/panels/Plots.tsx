@@ -76,10 +76,11 @@ function useOtherRuns(run: Run, ids: string[]): Source[] {
 
 function PlotView({ run, plot, sources, onRemove }: { run: Run; plot: Plot; sources: Source[]; onRemove?: () => void }) {
   const infos = plot.series.flatMap((name) => run.about.series.filter((info) => info.name === name));
+  const interval = Math.min(...sources.map(({ series }) => intervalOf(series)));
   const shown = infos.map((info) => {
     const alike = infos.filter((other) => other.unit === info.unit && isCount(other) === isCount(info));
     const values = sources.flatMap(({ series }) => alike.flatMap(({ name }) => series?.values[name] ?? []));
-    return measureOf(alike, values.filter((v) => v !== null), run.length);
+    return measureOf(alike, values.filter((v) => v !== null), run.length, interval);
   });
   const measures = new Set(shown.map(({ text }) => text));
   const lines = useMemo(() => sources.flatMap(({ run: id, series }, r) => infos.flatMap((info, s): Line[] => {
@@ -121,15 +122,20 @@ function PlotView({ run, plot, sources, onRemove }: { run: Run; plot: Plot; sour
   );
 }
 
+/** intervalOf returns the seconds that each value covers, or Infinity until a second time tells that. */
+function intervalOf(series?: Series): number {
+  return series && series.times_s.length > 1 ? series.times_s[1] - series.times_s[0] : Infinity;
+}
+
 /**
  * rates are the counts per second. One that is still being counted is left out, since it would look like a fall, and so is a first one,
  * until a second time tells the length of the interval.
  */
 function rates(series: Series, name: string): (number | null)[] {
   const values = series.values[name];
-  const interval = series.times_s[1] - series.times_s[0];
+  const interval = intervalOf(series);
   const unfinished = series.unfinished ? values.length - 1 : -1;
-  return values.map((count, i) => (count === null || i === unfinished || !(interval > 0) ? null : count / interval));
+  return values.map((count, i) => (count === null || i === unfinished || interval === Infinity ? null : count / interval));
 }
 
 function ModelPictures({ run }: { run: Run }) {

@@ -1,5 +1,6 @@
 // The units in which plots show series. It follows record/report/measure.go.
 import type { SeriesInfo } from "../answers";
+import { day, formatDuration, hour, minute } from "../format";
 
 /** Measure has the factor for the values of a series, or for its counts per second. */
 export interface Measure {
@@ -7,18 +8,21 @@ export interface Measure {
   factor: number;
 }
 
-const [minute, hour, day] = [60, 3600, 86400];
-
 export function isCount({ kind }: SeriesInfo): boolean {
   return kind === "counter" || kind === "table";
 }
 
-/** measureOf returns one measure for series of one unit, which all count or all do not. */
-export function measureOf(infos: SeriesInfo[], values: number[], runLength: number): Measure {
+/** measureOf returns one measure for series of one unit, which all count or all do not. Each value covers interval seconds. */
+export function measureOf(
+  infos: SeriesInfo[],
+  values: number[],
+  runLength: number,
+  interval: number,
+): Measure {
   const [first] = infos;
   const unit = first.unit === "1" ? "" : first.unit;
   if (isCount(first)) {
-    const per = rateFor(runLength);
+    const per = atMost(rateFor(runLength), interval);
     return { text: `${unit} per ${per.text}`.trim(), factor: per.factor };
   }
   const isShare = (info: SeriesInfo) => info.answer_unit === "%";
@@ -37,6 +41,19 @@ function rateFor(runLength: number): Measure {
   if (runLength > 4 * day) return { text: "day", factor: day };
   if (runLength > 3 * minute) return { text: "hour", factor: hour };
   return { text: "second", factor: 1 };
+}
+
+/** atMost returns the rate, or the interval if that is shorter, since a count is never scaled up. */
+function atMost(rate: Measure, interval: number): Measure {
+  if (rate.factor <= interval * (1 + 1e-9)) return rate;
+  const text = formatDuration(interval);
+  const names: Record<string, string> = {
+    "1 d": "day",
+    "1 h": "hour",
+    "1 min": "minute",
+    "1 s": "second",
+  };
+  return { text: names[text] ?? text, factor: interval };
 }
 
 function timeUnitFor(seconds: number[]): Measure {
