@@ -34,7 +34,7 @@ func TestEveryPlottedCountIsTheRecordedOne(t *testing.T) {
 
 func TestPlottedCountsOfWholeScenariosAreTheRecordedOnes(t *testing.T) {
 	tier.Full(t)
-	for _, name := range []string{"emergency", "dispatch", "job-shop", "epidemic-town"} {
+	for _, name := range []string{"emergency", "dispatch", "job-shop", "epidemic-town", "harbour", "grid-rts79"} {
 		loaded, err := scenario.Load(filepath.Join("..", "scenarios", name+".yaml"), scenario.Options{Models: models.All()})
 		if err != nil {
 			t.Fatal(err)

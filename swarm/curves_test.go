@@ -57,6 +57,7 @@ func TestARecordingWithoutCurvesGetsThemOnlyOnRequest(t *testing.T) {
 	// The recording of a gauge with the same labels has no curves, like those of earlier releases.
 	model := sim.Define(sim.Model{Name: "test"}, func(b *sim.Builder, _ *struct{}) error {
 		b.SetSteps(sim.Second, sim.AllAtOnce)
+		sim.Add(sim.DefineKind[int](b, "herd", ""), sim.Vec{}, 0)
 		sim.DefineLabeledGauge(b, "herd", "agents", "agents, by kind", []string{"healthy", "ill"})
 		return nil
 	})

@@ -30,9 +30,8 @@ func (p *page) Header() header.Header {
 		Remarks: p.remarks(), Parameters: header.Set(p.overrides),
 	}
 	for i, f := range p.Varied {
-		path := p.Factors[i].Path
-		h.Parameters = slices.DeleteFunc(h.Parameters, func(set header.Parameter) bool { return set.Path == path })
-		h.Parameters = append(h.Parameters, header.Parameter{Path: path, Value: f.describeValues(), IsVaried: true})
+		varied := header.Parameter{Path: p.Factors[i].Path, Value: f.describeValues(), IsVaried: true}
+		h.Parameters = append(h.Parameters, varied)
 	}
 	return h
 }

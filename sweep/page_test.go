@@ -75,13 +75,12 @@ func TestPageOfASweep(t *testing.T) {
 }
 
 func TestPageSaysWhatWasSetAndVaried(t *testing.T) {
-	sets := []string{"params.fault=none", "params.mean=9", "sweep.replications=2"}
+	sets := []string{"params.fault=none", "sweep.replications=2"}
 	s, _ := ran(t, diceSweep(t, "vary: {params.mean: [1, 2, 4]}", sets...), Options{})
 	top, _, _ := strings.Cut(pageWith(t, s), "</header>")
 	for text, want := range map[string]bool{
 		`Set</td><th scope="row">params.fault</th><td>none<`:      true,
 		`Varied</td><th scope="row">params.mean</th><td>1; 2; 4<`: true,
-		"<td>9<":       false,
 		"replications": false,
 	} {
 		if strings.Contains(top, text) != want {

@@ -102,7 +102,8 @@ func TestTablesHaveTheUnitsOfThePlots(t *testing.T) {
 }
 
 func TestEventsAreNotScaledUpBeyondTheirBins(t *testing.T) {
-	page := write(t, Report{End: sim.Time(sim.Second), Rate: []float64{20, 0}, Load: [][]float64{{4, 0}, {6, 0}}})
+	page := write(t, Report{End: sim.Time(sim.Second), Rate: []float64{20, 0}, Load: [][]float64{{4, 0}, {6, 0}},
+		RegionEvents: []uint64{4, 6}})
 	if n := strings.Count(page, "per simulated 500 ms"); n != 2 || strings.Contains(page, ">20<") {
 		t.Errorf("%d plots count the events of a bin, want 2, and none with 20 of them", n)
 	}

@@ -100,7 +100,7 @@ func TestWholePage(t *testing.T) {
 	for _, want := range []string{
 		"<title>A day</title>", "Model airspace · Scenario us.yaml", "<dt>events</dt><dd>34,000</dd>", ">Traffic<", "All of it.",
 		">19,203<", ">12,345<", "simulated time (h)", ">airborne (aircraft)<", ">delay, mean (s)<",
-		">(flights per hour)<", ">conflicts (per hour)<", ">(per simulated hour)<",
+		">(flights per 5 min)<", ">conflicts (per 5 min)<", ">(per simulated 5 min)<",
 		">(per simulated second)<", ">60.0 %<", ">1.25 s<", "| 0 | 1 |", `title="In the air."`, ">1,126<", "region 1", "prefers-color-scheme: dark",
 	} {
 		if !strings.Contains(page, want) {
