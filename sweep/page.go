@@ -39,7 +39,7 @@ type page struct {
 	*Summary
 	firstScreen
 	Heading string
-	Facts     []report.Fact
+	Facts   []report.Fact
 	// Level is the confidence, such as "95 %".
 	Level    string
 	Overview []overview
