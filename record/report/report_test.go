@@ -100,7 +100,7 @@ func TestWholePage(t *testing.T) {
 	for _, want := range []string{
 		"<title>A day</title>", "Model airspace · Scenario us.yaml", "<dt>events</dt><dd>34,000</dd>", ">Traffic<", "All of it.",
 		">19,203<", ">12,345<", "simulated time (h)", ">airborne (aircraft)<", ">delay, mean (s)<",
-		">(flights per hour)<", ">conflicts (per hour)<", ">(per simulated hour)<",
+		">(flights per 5 min)<", ">conflicts (per 5 min)<", ">(per simulated 5 min)<",
 		">(per simulated second)<", ">60.0 %<", ">1.25 s<", "| 0 | 1 |", `title="In the air."`, ">1,126<", "region 1", "prefers-color-scheme: dark",
 	} {
 		if !strings.Contains(page, want) {
@@ -435,6 +435,26 @@ func TestOverridesAreReadBack(t *testing.T) {
 	}
 	if got := Overrides(page.Bytes()); !reflect.DeepEqual(got, want) || strings.Contains(page.String(), "<b x") {
 		t.Errorf("got %q", got)
+	}
+}
+
+func TestOverridesOfAReleasedPageAreRead(t *testing.T) {
+	page := `<header><p>Model queue · <code class="override">params.a=1 &#43; 2</code></p></header>`
+	if got := Overrides([]byte(page)); !reflect.DeepEqual(got, []string{"params.a=1 + 2"}) {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestLongAndManyOverridesAreNotHidden(t *testing.T) {
+	overrides := []string{"params.table=" + strings.Repeat("7", 1<<20)}
+	for range 1000 {
+		overrides = append(overrides, "params.a=1")
+	}
+	page := write(t, Report{Overrides: overrides})
+	for _, want := range []string{">params.table</th><td>777", "1001 parameters were set", "of 1,001 parameters are shown"} {
+		if !strings.Contains(page, want) || len(page) > 100_000 {
+			t.Errorf("the page of %d bytes lacks %q, or is too large", len(page), want)
+		}
 	}
 }
 
