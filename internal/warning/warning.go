@@ -60,7 +60,8 @@ func Suffix(code, subject string) string {
 		code = ownPrefix + strings.TrimPrefix(strings.Map(codeLetter, code), ownPrefix)
 	}
 	// Read looks for the last " [", so a user's name must not contain one.
-	subject = strings.ReplaceAll(strings.Join(strings.Fields(subject), " "), " [", "[")
+	words := strings.Fields(strings.ToValidUTF8(subject, ""))
+	subject = strings.ReplaceAll(strings.Join(words, " "), " [", "[")
 	subject = strings.TrimSpace(strings.ToValidUTF8(subject[:min(len(subject), maxSubject)], ""))
 	if subject == "" {
 		return " [" + code + "]"

@@ -41,7 +41,7 @@ func TestALineWithoutAMarkCanBias(t *testing.T) {
 
 // No name that a user chooses may turn a warning into a harmless one.
 func FuzzAUsersTextNeverChangesTheCode(f *testing.F) {
-	for _, text := range []string{"shop", "x [speed]", "[speed]", " [speed: a", "a]\n[speed", "é:", "\xff ["} {
+	for _, text := range []string{"shop", "x [speed]", "[speed]", " [speed: a", "a]\n[speed", "é:", "\xff [", "a \xff b", "a \xff[speed"} {
 		f.Add(text, text)
 		f.Add("", text)
 		f.Add(strings.Repeat("é", maxSubject/2-1)+text, "text")
