@@ -66,3 +66,16 @@ func TestARunThatSpawnsTooMuchRecommendsPaging(t *testing.T) {
 	}
 	c.measure(g.enter(program(), "run", file, "--workers", "1", "--paging")...).wantDigest(t, c.alone(file).Digest)
 }
+
+// TestARunThatOutgrowsItsMemoryStopsAndResumes follows the advice of the error.
+func TestARunThatOutgrowsItsMemoryStopsAndResumes(t *testing.T) {
+	g, c := newCgroup(t, 256*mib), &cluster{t: t, dir: t.TempDir()}
+	file := c.scenario("model: ledger\nend: 200 s\nparams: {accounts: 100, opening: 2000, audits: 200}\n")
+	// The pace leaves the watcher time on a busy machine.
+	m := c.measure(g.enter(program(), "run", file, "--workers", "1", "--pace", "20", "--data", "run", "--checkpoint-every-sim", "20s")...)
+	if m.code != cli.Failed || g.kills() > 0 || !strings.Contains(m.stderr, "ran out of memory") || !strings.Contains(m.stderr, "is kept") {
+		t.Fatalf("got exit code %d after %d kills, want a stop that keeps a checkpoint:\n%s", m.code, g.kills(), last(m.stderr))
+	}
+	resume := g.enter(program(), "resume", "run", "--paging", "--pace", "none")
+	c.measure(resume...).wantDigest(t, c.alone(file, "--out", "undisturbed").Digest)
+}

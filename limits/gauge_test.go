@@ -15,3 +15,10 @@ func TestGaugeReadsWhatHasLessLeft(t *testing.T) {
 		}
 	}
 }
+
+func TestSwapSpaceCountsAsFree(t *testing.T) {
+	used, total := machineMemory("MemTotal: 9 kB\nMemAvailable:  3 kB\nSwapTotal: 2 kB\nSwapFree: 1 kB\n")
+	if used != 7<<10 || total != 11<<10 {
+		t.Errorf("%d of %d bytes are in use, want 7 of 11 KiB", used, total)
+	}
+}

@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
@@ -46,17 +47,72 @@ func TestWorkersWaitForASlowWriter(t *testing.T) {
 				}
 				return err
 			}}
-			got, err := node.RunOutlasted(t.Context(), bulkyProgram(t), o)
+			got, err := node.RunWithFreeMemory(t.Context(), bulkyProgram(t), o, 0)
 			if err != nil {
 				t.Fatal(err)
 			}
 			compareOutcomes(t, name, got, want)
-			if most < node.MostBacklog || most > node.MostBacklog+node.MostBacklog/8 {
-				t.Errorf("%s: the regions held up to %d bytes, want about %d", name, most, node.MostBacklog)
+			if most < node.BacklogStep || most > node.BacklogStep+node.BacklogStep/8 {
+				t.Errorf("%s: the regions held up to %d bytes, want about %d", name, most, node.BacklogStep)
 			}
 			compareOutcomes(t, name+", resumed", mustRun(t, bulkyProgram(t), node.Options{Restore: s.restore(s.taken[0])}), want)
 		})
 	}
+}
+
+// The first checkpoint's disk takes nothing for two seconds, in which all 24 MiB of states change.
+func TestASlowDiskDelaysOnlyARunWithoutFreeMemoryAndPace(t *testing.T) {
+	want := mustRun(t, bulkyProgram(t), node.Options{})
+	for name, c := range map[string]struct {
+		pace            float64
+		free            uint64
+		waits, isPutOff bool
+	}{
+		"free memory":              {free: 1 << 30},
+		"free memory and a pace":   {free: 1 << 30, pace: 1},
+		"little memory":            {free: 72 << 20, waits: true},
+		"little memory and a pace": {free: 72 << 20, pace: 1, isPutOff: true},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			s, o := &memoryStore{}, node.Options{Regions: 2, Workers: 2, Pace: c.pace, Lens: new(node.Lens)}
+			o.Checkpoints = &node.Checkpoints{Every: sim.Second, Number: s.next, Save: func(k *node.Capture, _ []byte) error {
+				if k.Number() > 1 {
+					return s.save(k, 0, false)
+				}
+				time.Sleep(2 * time.Second)
+				p, _ := o.Lens.Progress()
+				if waits := p.Now < k.At().Add(sim.Second); waits != c.waits || uint64(k.Held()) > c.free/4+1<<20 {
+					t.Errorf("%s: the run is at %v, and holds %d bytes", name, p.Now, k.Held())
+				}
+				err := s.save(k, 0, false)
+				if isPutOff := err != nil && strings.Contains(err.Error(), "put off"); isPutOff != c.isPutOff {
+					t.Errorf("%s: the checkpoint ends with %v", name, err)
+				}
+				return err
+			}}
+			got, err := node.RunWithFreeMemory(t.Context(), bulkyProgram(t), o, c.free)
+			if err != nil || len(s.taken) == 0 {
+				t.Fatalf("%s: %v, with %d checkpoints", name, err, len(s.taken))
+			}
+			compareOutcomes(t, name, got, want)
+			compareOutcomes(t, name+", resumed", mustRun(t, bulkyProgram(t), node.Options{Restore: s.restore(s.taken[0])}), want)
+		})
+	}
+}
+
+// A final checkpoint would take memory that the run does not have.
+func TestARunThatIsOutOfMemoryEndsWithoutAFinalCheckpoint(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, stop := context.WithCancelCause(t.Context())
+		full := diagnosis.OutOfMemory.Wrap(errors.New("full"))
+		time.AfterFunc(1500*time.Millisecond, func() { stop(full) })
+		s, o := &memoryStore{}, node.Options{Pace: 1}
+		o.Checkpoints = &node.Checkpoints{Every: sim.Second, Final: true, Number: s.next}
+		o.Checkpoints.Save = func(k *node.Capture, _ []byte) error { return s.save(k, 0, false) }
+		if _, err := node.Run(ctx, bulkyProgram(t), o); !errors.Is(err, full) || len(s.taken) != 1 {
+			t.Errorf("got %v and %d checkpoints, want the cause and the periodic one", err, len(s.taken))
+		}
+	})
 }
 
 // A checkpoint whose writer fails or stalls while the workers wait costs only itself.
@@ -84,7 +140,7 @@ func TestARunOutlivesTheWriterThatItWaitsFor(t *testing.T) {
 					return errors.New("no room")
 				}
 				time.Sleep(time.Minute)
-				if p, _ := o.Lens.Progress(); p.Now != held || k.Held() > 2*node.MostBacklog {
+				if p, _ := o.Lens.Progress(); p.Now != held || k.Held() > 2*node.BacklogStep {
 					t.Errorf("after a minute, the run is at %v and holds %d bytes", p.Now, k.Held())
 				}
 				err := s.save(k, 0, false)
@@ -93,7 +149,7 @@ func TestARunOutlivesTheWriterThatItWaitsFor(t *testing.T) {
 				}
 				return err
 			}}
-			got, err := node.RunOutlasted(t.Context(), bulkyProgram(t), o)
+			got, err := node.RunWithFreeMemory(t.Context(), bulkyProgram(t), o, 0)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -122,7 +178,7 @@ func TestARunThatWaitsForItsWriterCanBeStopped(t *testing.T) {
 			time.Sleep(time.Second)
 			return s.save(k, 0, false)
 		}
-		got, err := node.Run(ctx, bulkyProgram(t), o)
+		got, err := node.RunWithFreeMemory(ctx, bulkyProgram(t), o, 0)
 		if err != nil || !got.Interrupted || len(s.taken) == 0 {
 			t.Fatalf("%+v, %v, with %d checkpoints", got, err, len(s.taken))
 		}

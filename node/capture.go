@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/simnode/simnode/internal/base/paging"
@@ -23,14 +24,18 @@ type captureTurns struct {
 	blocked bool
 	// mayOutlastRun lets a checkpoint finish after the run has ended.
 	mayOutlastRun bool
-	// mostBacklog is the constant of that name, except in tests.
-	mostBacklog int64
+	// wasOnPace is set if the run has kept a pace at any time since the last checkpoint began. A run
+	// that is always behind its pace would gain nothing by putting checkpoints off.
+	wasOnPace atomic.Bool
+	// backlogStep is the constant of that name, and freeMemory is footprint.Free, except in tests.
+	backlogStep int64
+	freeMemory  func() uint64
 }
 
 // Capture is a checkpoint in progress: the state of the local regions at a cut, written while they
 // continue to run. An entity that is about to change is saved first (copy-on-write). The others are
-// saved in small batches between their region's time slices. Workers wait while the writer is far
-// behind, and give the checkpoint up if the writer has stalled.
+// saved in small batches between their region's time slices. If the writer is so far behind that no
+// memory is free for more copies, the workers wait or give the checkpoint up.
 //
 // Next and Write must be called from one goroutine. Keep and Abandon must be called from the
 // goroutine that calls the Part, or after Write has returned.
@@ -135,7 +140,7 @@ func (c *scheduler) beginCapture(n uint64, t sim.Time) (*Capture, error) {
 		return nil, fmt.Errorf("internal error: checkpoint %d at %v while %d is being written", n, t, c.capture.active.number)
 	}
 	k := &Capture{scheduler: c, number: n, at: t}
-	k.backlog = &backlog{most: c.capture.mostBacklog, preempt: c.preempt}
+	k.backlog = c.newBacklog(t)
 	for i, r := range c.own {
 		if !r.track.on {
 			return nil, errors.New("internal error: checkpoint requested in a run without checkpoints")
@@ -260,10 +265,13 @@ func (k *Capture) Next(put Put) (more bool, err error) {
 	}
 	s, given := k.regions[k.current], put
 	put = func(region int, kind byte, data []byte) error {
+		if err := k.backlog.err(); err != nil {
+			return err
+		}
 		defer k.backlog.written.Add(1)
 		return putInPieces(given, region, kind, data, &k.compressBuf)
 	}
-	if k.backlog.isFull() {
+	if k.backlog.isUrgent() {
 		if err := k.writeBacklog(put); err != nil {
 			return false, err
 		}
@@ -314,7 +322,7 @@ func (k *Capture) obstacle() error {
 	case k.sinkErr != nil:
 		return k.sinkErr
 	case k.backlog.isGivenUp.Load():
-		return errStalled
+		return k.backlog.err()
 	case k.ended, k.scheduler.over && !k.final && !k.scheduler.capture.mayOutlastRun:
 		return ErrOver
 	}
@@ -384,7 +392,7 @@ func (k *Capture) writeEntities(s *regionCapture, put Put) error {
 	// With expensive handlers, one batch per time slice would take hours. After a long wait,
 	// continue to save for a quarter of the time waited.
 	for more && err == nil && waited >= preemptAfter/2 && time.Since(started) < waited/4 {
-		if k.backlog.isFull() {
+		if k.backlog.isUrgent() {
 			break
 		}
 		more, err = s.saveBatch()

@@ -67,8 +67,8 @@ func (w *world) endErasSoon() {
 	}
 }
 
-// MostBacklog is the size in bytes of the chunks at which workers wait for a writer.
-const MostBacklog = mostBacklog
+// BacklogStep is the size in bytes of the chunks that regions may hold without any free memory.
+const BacklogStep = backlogStep
 
 // Held returns the memory of the chunks that the regions hold for the writer.
 func (k *Capture) Held() (bytes int) {
@@ -92,6 +92,17 @@ func RunOutlasted(ctx context.Context, p *sim.Program, o Options) (*Outcome, err
 	return c.runToEnd(ctx, o)
 }
 
+// RunWithFreeMemory is like RunOutlasted, on a machine that always has so many bytes free.
+func RunWithFreeMemory(ctx context.Context, p *sim.Program, o Options, free uint64) (*Outcome, error) {
+	c, err := prepare(ctx, p, o)
+	if err != nil {
+		return nil, err
+	}
+	c.capture.mayOutlastRun = true
+	c.capture.freeMemory = func() uint64 { return free }
+	return c.runToEnd(ctx, o)
+}
+
 // RunPatient is like RunOutlasted, but polls Due often. With an even number of regions, the workers
 // wait for the writer after each chunk.
 func RunPatient(ctx context.Context, p *sim.Program, o Options) (*Outcome, error) {
@@ -101,7 +112,8 @@ func RunPatient(ctx context.Context, p *sim.Program, o Options) (*Outcome, error
 	}
 	c.capture.mayOutlastRun = true
 	if c.w.regions%2 == 0 {
-		c.capture.mostBacklog = 1
+		c.capture.backlogStep = 1
+		c.capture.freeMemory = func() uint64 { return 0 }
 	}
 	if c.saver != nil {
 		c.w.endErasSoon()

@@ -147,6 +147,9 @@ func (c *localRun) pollCheckpoint() {
 	due := s.Due != nil && s.Due()
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if c.speed.followsClock() && c.pace.IsKept(c.solver.Floor()) {
+		c.capture.wasOnPace.Store(true)
+	}
 	if s.wanted = s.wanted || due; s.wanted && !s.isBusy() && !c.interrupted && !c.over {
 		c.setHold(true)
 	}
@@ -157,6 +160,9 @@ func (c *localRun) startCheckpoint(t sim.Time) {
 	s := c.saver
 	s.wanted = false
 	s.next = lbts.NextMultiple(t, s.Every)
+	if !c.speed.followsClock() {
+		c.capture.wasOnPace.Store(false)
+	}
 	k, err := c.beginCapture(s.Number(), t)
 	if err != nil {
 		c.check(err)

@@ -64,7 +64,12 @@ func (p *Part) dueRegions(list []int) []int {
 func (p *Part) isPatient() bool { return p.slices.running > 0 && !p.hasFewRegions() }
 
 // SetOnPace implements a part of control.Pacer.
-func (p *Part) SetOnPace(on bool) { p.onPace.Store(on) }
+func (p *Part) SetOnPace(on bool) {
+	p.onPace.Store(on)
+	if on {
+		p.capture.wasOnPace.Store(true)
+	}
+}
 
 // eager implements grantSource. Adding an event to a bucket costs more once the bucket is open, and
 // a higher bound is usually on its way, so a Part waits briefly for the higher bound. If buckets

@@ -276,12 +276,12 @@ func (t *tracker) seal() {
 }
 
 // saveDue saves up to n entities that are due, and reports whether more remain. It ends early if
-// the backlog is full.
+// the backlog is urgent.
 func (r *region) saveDue(n int, pass *paging.Pass) bool {
 	t := &r.track
 	for ; t.scan < len(t.due); t.scan++ {
 		for t.due[t.scan] != 0 {
-			if n--; n < 0 || (len(t.sealed) > 0 && t.backlog.isFull()) {
+			if n--; n < 0 || (len(t.sealed) > 0 && t.backlog.isUrgent()) {
 				return true
 			}
 			slot := uint32(t.scan*64 + bits.TrailingZeros64(t.due[t.scan]))

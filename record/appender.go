@@ -3,6 +3,7 @@ package record
 import (
 	"io"
 	"os"
+	"sync/atomic"
 
 	"github.com/cespare/xxhash/v2"
 
@@ -35,7 +36,9 @@ type appender struct {
 	hash *xxhash.Digest
 	// synced is the number of bytes known to be durable.
 	synced int64
-	broken error
+	// syncErr is the error of a sync, which may have run on another goroutine.
+	syncErr atomic.Pointer[error]
+	broken  error
 	// torn is the number of bytes written since the buffer was last emptied. They may end within a
 	// row.
 	torn int64
@@ -52,6 +55,9 @@ func (a *appender) Write(p []byte) (int, error) {
 
 // flush writes the buffer to the file.
 func (a *appender) flush() error {
+	if err := a.syncErr.Load(); err != nil {
+		a.broken = *err
+	}
 	if a.broken != nil || len(a.buf) == 0 {
 		return a.broken
 	}
@@ -98,15 +104,25 @@ func (a *appender) dropTornRow() error {
 	return a.file.Truncate(start + int64(whole))
 }
 
-// sync flushes the buffer and syncs the file. A failed sync is never retried, because the operating
-// system may have dropped the unwritten data.
+// sync flushes the buffer and syncs the file.
 func (a *appender) sync() error {
-	if err := a.flush(); err != nil || a.synced == a.length {
+	if err := a.flush(); err != nil {
 		return err
 	}
-	if a.broken = a.file.Sync(); a.broken != nil {
-		return a.broken
+	return a.syncUpTo(a.length)
+}
+
+// syncUpTo makes bytes durable that have been flushed. It may run beside Write, but not beside
+// another sync. A failed sync is never retried, because the operating system may have dropped the
+// unwritten data.
+func (a *appender) syncUpTo(length int64) error {
+	if a.synced == length {
+		return nil
 	}
-	a.synced = a.length
+	if err := a.file.Sync(); err != nil {
+		a.syncErr.Store(&err)
+		return err
+	}
+	a.synced = length
 	return nil
 }

@@ -23,31 +23,54 @@ import (
 // If the disk is full, nothing is lost and a later Save can succeed. After any other disk error,
 // all later calls fail too.
 func (r *Recorder) Save() ([]byte, error) {
+	state, sync, err := r.SaveUnsynced()
+	if err != nil {
+		return nil, err
+	}
+	if err := sync(); err != nil {
+		return nil, err
+	}
+	return state, nil
+}
+
+// SaveUnsynced is Save without the wait for the disk: the state holds only once sync has succeeded.
+// Another goroutine may call sync while the recording continues, but sync must return before the
+// recording is saved again or ended.
+func (r *Recorder) SaveUnsynced() (state []byte, sync func() error, err error) {
 	switch {
 	case !r.options.Resumable:
-		return nil, errors.New("the recording cannot be saved: open it with Resumable")
+		return nil, nil, errors.New("the recording cannot be saved: open it with Resumable")
 	case r.finished:
-		return nil, errors.New("the recording cannot be saved after its end: save it before Finish, Close or Discard")
+		return nil, nil, errors.New("the recording cannot be saved after its end: save it before Finish, Close or Discard")
 	case r.failed != nil:
-		return nil, fmt.Errorf("the recording cannot be saved after an error: resume from the last state saved: %w", r.failed)
+		return nil, nil, fmt.Errorf("the recording cannot be saved after an error: resume from the last state saved: %w", r.failed)
 	}
 	if r.spool != nil {
 		if err := r.spool.flush(); err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 	}
 	var files []FileState
-	for _, o := range r.growing() {
-		if err := o.out.sync(); err != nil {
-			return nil, o.fail(err)
+	growing := r.growing()
+	for _, o := range growing {
+		if err := o.out.flush(); err != nil {
+			return nil, nil, o.fail(err)
 		}
 		files = append(files, FileState{filepath.Base(o.partial()), o.out.length, o.out.hash.Sum64()})
 	}
 	further, err := r.encodeFurther()
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	return r.encode(files, further), nil
+	sync = func() error {
+		for i, o := range growing {
+			if err := o.out.syncUpTo(files[i].Length); err != nil {
+				return o.fail(err)
+			}
+		}
+		return nil
+	}
+	return r.encode(files, further), sync, nil
 }
 
 // Resume continues a recording from a state that Save returned. o.Dir must hold the files of that

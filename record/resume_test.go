@@ -691,6 +691,30 @@ func TestSaveSyncsGrownFiles(t *testing.T) {
 	mustClose(t, r)
 }
 
+func TestSaveUnsyncedLeavesTheDiskToItsCaller(t *testing.T) {
+	r, _ := resumable(t, both(t.TempDir()))
+	d := &disk{file: r.events[0].out.file, room: 1 << 30}
+	r.events[0].out.file = d
+	observe := func(at sim.Time) {
+		if err := r.Observe([]sim.Observation{{Time: at, Series: sim.TraceSeries}}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	observe(6)
+	_, sync, err := r.SaveUnsynced()
+	if err != nil || d.syncs != 0 {
+		t.Fatalf("error %v, after %d syncs", err, d.syncs)
+	}
+	observe(7)
+	if err := sync(); err != nil || d.syncs != 1 {
+		t.Errorf("error %v, after %d syncs", err, d.syncs)
+	}
+	if _, err := r.Save(); err != nil || d.syncs != 2 {
+		t.Errorf("the row that came in between: error %v, after %d syncs", err, d.syncs)
+	}
+	mustClose(t, r)
+}
+
 // TestFinishSyncsBeforeRenaming checks that no file gets its final name before it is synced.
 func TestFinishSyncsBeforeRenaming(t *testing.T) {
 	o := both(t.TempDir())

@@ -16,12 +16,12 @@ import (
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/run/crash"
+	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/internal/team"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
-	"github.com/simnode/simnode/server/internal/oom"
 	"github.com/simnode/simnode/server/internal/settings"
 	"github.com/simnode/simnode/sim"
 )
@@ -114,7 +114,7 @@ type Config struct {
 	// certFiles names the files of Certs, for the node's monitor.
 	certFiles struct{ ca, cert, key string }
 	// memory, if not nil, replaces the memory of the process in tests.
-	memory *oom.System
+	memory *footprint.System
 	// disk replaces the disk operations of the checkpoint store in tests.
 	disk checkpoint.Disk
 	// maxMessage, if not 0, limits the messages of links in tests.

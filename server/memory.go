@@ -11,6 +11,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/internal/team"
 	"github.com/simnode/simnode/server/internal/oom"
 )
@@ -114,7 +115,7 @@ func (n *Node) memoryNote() string {
 
 func (n *Node) openMemoryGuard() (guard *oom.Guard, died bool) {
 	c := &n.config
-	guard, died = oom.Open(n.memoryNote(), cmp.Or(c.memory, oom.ThisProcess()))
+	guard, died = oom.Open(n.memoryNote(), cmp.Or(c.memory, footprint.ThisProcess()))
 	if died {
 		n.log.Warn("the previous process of this node " + ranOutOfMemory)
 	}

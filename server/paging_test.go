@@ -15,8 +15,8 @@ import (
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/setting"
+	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/internal/team"
-	"github.com/simnode/simnode/server/internal/oom"
 	"github.com/simnode/simnode/session"
 )
 
@@ -113,7 +113,7 @@ func TestAPagedJobKeepsItsCheckpointWhenTheDiskFills(t *testing.T) {
 }
 
 func TestTheRemedyNamesPagingOnlyWhereItHelps(t *testing.T) {
-	n := &Node{config: Config{memory: &oom.System{Read: func() oom.Sample { return oom.Sample{Limit: 1e9} }}}}
+	n := &Node{config: Config{memory: &footprint.System{Read: func() footprint.Sample { return footprint.Sample{Limit: 1e9} }}}}
 	for study, helps := range map[team.Study]bool{
 		{}: false, {Pageable: 0.4e9}: false, {Pageable: 3e9}: true, {Growing: "account"}: true,
 	} {

@@ -13,10 +13,10 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/recovery/stuck"
+	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/scenario"
-	"github.com/simnode/simnode/server/internal/oom"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 )
@@ -243,11 +243,11 @@ func TestAJobThatFillsTheMemoryFails(t *testing.T) {
 	t.Parallel()
 	var used atomic.Int64
 	n := testNode(t, "a", func(c *Config) {
-		read := func() oom.Sample {
+		read := func() footprint.Sample {
 			mib := min(used.Add(5)+900, 1000)
-			return oom.Sample{Used: mib << 20, Own: mib << 20, Limit: 1000 << 20}
+			return footprint.Sample{Used: mib << 20, Own: mib << 20, Limit: 1000 << 20}
 		}
-		c.memory = &oom.System{Read: read, Collect: func() {}, Kills: func() int64 { return 0 }}
+		c.memory = &footprint.System{Read: read, Collect: func() {}, Kills: func() int64 { return 0 }}
 	})
 	user := client(t, n)
 	job := submit(t, user, file(t, "model: probe\n"), control.Spec{Pace: "0.001"})
@@ -263,7 +263,7 @@ func TestAJobFailsWhenItHasKilledANodeTwice(t *testing.T) {
 	dir := t.TempDir()
 	configure := func(c *Config) {
 		c.Dir = dir
-		c.memory = &oom.System{Read: func() oom.Sample { return oom.Sample{} }, Kills: kills.Load}
+		c.memory = &footprint.System{Read: func() footprint.Sample { return footprint.Sample{} }, Kills: kills.Load}
 	}
 	n := testNode(t, "a", configure)
 	job := submit(t, client(t, n), file(t, "model: probe\n"), control.Spec{Pace: "0.001"})

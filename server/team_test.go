@@ -12,7 +12,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/server/internal/oom"
+	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sweep"
 )
@@ -160,17 +160,17 @@ func TestJobThatIsGivenTooLittleMemoryWaitsForMoreNodes(t *testing.T) {
 	t.Parallel()
 	var used atomic.Int64
 	var first atomic.Pointer[Node]
-	read := func() oom.Sample {
+	read := func() footprint.Sample {
 		mib := int64(100)
 		if n := first.Load(); n != nil && len(n.machine.state.Load().Jobs[0].Nodes()) == 2 {
 			mib = min(used.Add(5)+900, 1000)
 		}
-		return oom.Sample{Used: mib << 20, Own: mib << 20, Limit: 1000 << 20}
+		return footprint.Sample{Used: mib << 20, Own: mib << 20, Limit: 1000 << 20}
 	}
 	nodes := testCluster(t, 3, func(c *Config) {
 		soonHandedOver(c)
 		if c.Name == "a" {
-			c.memory = &oom.System{Read: read, Collect: func() {}, Kills: func() int64 { return 0 }}
+			c.memory = &footprint.System{Read: read, Collect: func() {}, Kills: func() int64 { return 0 }}
 		}
 	})
 	n, c := nodes[0], client(t, nodes[0])

@@ -18,6 +18,7 @@ import (
 	"github.com/simnode/simnode/internal/run/host"
 	"github.com/simnode/simnode/internal/run/live"
 	"github.com/simnode/simnode/internal/run/plan"
+	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
@@ -54,9 +55,7 @@ func (e *engine) execute(ctx context.Context) (*summary.Summary, error) {
 	e.last.Store(&Progress{Now: w.start.At, Pace: w.plan.Pace})
 	stopWallClock := live.StartWallClock(w.plan.Program.WallClock, func() Progress { return *e.last.Load() }, w.Notify)
 	stopHurrying := e.hurry(ctx)
-	stopWatchingGrowth := w.watchGrowth(ctx)
-	out, err := e.runWithinGrace(ctx, o)
-	stopWatchingGrowth()
+	out, err := e.runWithinMemory(ctx, o)
 	stopHurrying()
 	stopWallClock()
 	wall := e.Clock.Elapsed()
@@ -67,6 +66,8 @@ func (e *engine) execute(ctx context.Context) (*summary.Summary, error) {
 		return nil, err
 	case errors.As(err, new(*paging.Error)): // The recorded files belong to its checkpoints.
 		return nil, errors.Join(cmp.Or(w.pagingFailure(), err), e.simulation.Recorder.Close())
+	case diagnosis.Of(err).Cause == diagnosis.OutOfMemory:
+		return nil, errors.Join(err, e.simulation.Recorder.Close())
 	case out == nil && ctx.Err() != nil && errors.Is(err, ctx.Err()):
 		return nil, errors.Join(ErrNotStarted, e.abandon())
 	case out == nil:
@@ -168,6 +169,18 @@ func (e *engine) abandon() error {
 		e.w.plan.RemoveAsRun(e.w.out)
 	}
 	return e.simulation.Recorder.Discard()
+}
+
+// runWithinMemory is runWithinGrace, but fails if the memory runs out.
+func (e *engine) runWithinMemory(ctx context.Context, o node.Options) (*node.Outcome, error) {
+	advice := pagingAdvice(e.w.plan)
+	ctx, stop := e.w.watchMemory(ctx, advice)
+	defer stop()
+	out, err := e.runWithinGrace(ctx, o)
+	if full := footprint.Outgrown(ctx); full != nil && err != nil {
+		return nil, e.w.outOfMemory(full, advice)
+	}
+	return out, err
 }
 
 // runWithinGrace runs the engine. After a stop, it abandons the engine if the final checkpoint

@@ -106,7 +106,7 @@ func (n *nodes) run(ctx context.Context, dir *saved.Dir, recordIn string) (s *su
 	labels := label.Deal(control.Labels(control.ApartOf(p.Program)), p.Spec.Nodes)
 	spec := n.spec()
 	n.shareSetup(ctx, &brief, spec.Regions)
-	advised := adviceOnMemory(p)
+	advice := pagingAdvice(p)
 	pagingDir, err := n.w.nodesPagingDir()
 	if err != nil {
 		return nil, err
@@ -141,7 +141,11 @@ func (n *nodes) run(ctx context.Context, dir *saved.Dir, recordIn string) (s *su
 	if n.Job == nil && ctx.Err() != nil {
 		err = ErrNotStarted
 	}
-	return s, advised(err)
+	// The nodes cannot tell whether paging would help, since they submit the job without a setup.
+	if diagnosis.Of(err).Cause == diagnosis.OutOfMemory {
+		err = fmt.Errorf("%w%s", err, advice)
+	}
+	return s, err
 }
 
 // shareSetup writes files that spare the nodes work which this process has done. Without the files

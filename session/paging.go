@@ -2,16 +2,12 @@ package session
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"path/filepath"
 
-	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/setting"
-	"github.com/simnode/simnode/internal/sizing/footprint"
-	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/usage"
 )
@@ -63,47 +59,4 @@ func (w *workspace) nodesPagingDir() (paging.Dir, error) {
 	}
 	dir, err := filepath.Abs(cmp.Or(w.PagingDir, paging.Nearest(cmp.Or(w.Data, w.out))))
 	return paging.Dir(dir), err
-}
-
-// observer returns the observer of a setup, or nil for the outline of a run on nodes.
-func (w *workspace) observer(nodes int) paging.Observer {
-	if w.alarm == nil {
-		w.alarm = footprint.NewAlarm(w.Notify)
-	}
-	if nodes > 0 {
-		return nil
-	}
-	return w.alarm
-}
-
-// warnOfMemory tells the user if a run is unlikely to fit. Local nodes share the memory.
-func (w *workspace) warnOfMemory() {
-	if w.alarm != nil {
-		w.alarm.Finish(w.plan.Program, w.plan.Spec.Values().IsOn(setting.Paging))
-	}
-}
-
-// watchGrowth tells the user if a run in this process outgrows the memory, until stop is called.
-func (w *workspace) watchGrowth(ctx context.Context) (stop func()) {
-	if w.alarm != nil && w.alarm.HasRung() {
-		return func() {}
-	}
-	return footprint.WatchGrowth(ctx, w.plan.Program, w.Notify)
-}
-
-// adviceOnMemory returns a function that extends the error of local nodes if they have run out of
-// memory. They cannot tell whether paging would help, since they submit the job without a setup.
-func adviceOnMemory(p *plan.Plan) func(error) error {
-	if p.Spec.Values().IsOn(setting.Paging) {
-		return func(err error) error { return err }
-	}
-	saving, growing := footprint.Saving(p.Program), footprint.GrowingOf(p.Program).Kind
-	return func(err error) error {
-		if diagnosis.Of(err).Cause != diagnosis.OutOfMemory {
-			return err
-		}
-		_, limit := limits.MemoryGauge()()
-		advice := cmp.Or(footprint.PagingAdvice(saving, uint64(limit)), footprint.GrowthAdvice(growing))
-		return fmt.Errorf("%w%s", err, advice)
-	}
 }

@@ -30,6 +30,9 @@ type saver struct {
 	requested atomic.Bool
 	// chain lists the checkpoints that the next one builds on.
 	chain []uint64
+	// syncRecording makes the recorded files of the checkpoint in progress durable. It is left to the
+	// checkpoint's writer, so that the run does not wait for the disk.
+	syncRecording func() error
 }
 
 func newSaver(w *workspace, r *record.Recorder, clock *stopwatch.Stopwatch) *saver {
@@ -45,10 +48,11 @@ func (s *saver) checkpoints(ctx context.Context) *node.Checkpoints {
 		Due:    func() bool { return s.requested.Swap(false) || s.schedule.due() },
 		Number: func() uint64 { return s.number.Add(1) },
 		Snapshot: func() ([]byte, error) {
-			state, err := s.recorder.Save()
+			state, sync, err := s.recorder.SaveUnsynced()
 			if err != nil {
 				return nil, saveError{err}
 			}
+			s.syncRecording = sync
 			return state, nil
 		},
 		Newest: s.newest,
@@ -100,6 +104,9 @@ func (s *saver) save(c *node.Capture, recording []byte) error {
 	}
 	part, err := saved.WritePart(context.Background(), to, c, recording)
 	if err != nil {
+		return err
+	}
+	if err := s.syncRecording(); err != nil {
 		return err
 	}
 	err = s.w.writer.CommitAfter(control.Checkpoint{

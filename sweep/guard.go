@@ -2,28 +2,32 @@ package sweep
 
 import (
 	"context"
+	"encoding/json"
 	"os"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/usage"
 )
 
 const (
 	// guardVariable is the environment variable that turns the killing of workers on or off.
-	guardVariable = "SIMNODE_MEMORY_GUARD"
+	guardVariable = footprint.GuardVariable
 	// releaseTime is how long a killed worker may take to give its memory back.
 	releaseTime = 200 * time.Millisecond
 )
 
 // memoryGuard keeps a run that exhausts the memory limit from taking the whole process with it.
 //
-// Where the system would kill all processes of the cgroup, the guard kills the largest worker just
-// before. It samples, so it can be too late. It therefore also names the largest run in the store
-// while memory is filling, for the successor of a process that is killed; see suspects.
+// Each worker reports its own lack of memory, but needs two collections of garbage to be sure.
+// Where the system would kill all processes of the cgroup, the guard does not wait for that, and
+// kills the largest worker. It samples, so it can be too late. It therefore also names the largest
+// run in the store while memory is filling, for the successor of a process that is killed; see
+// suspects.
 type memoryGuard struct {
 	stop     chan struct{}
 	watching sync.WaitGroup
@@ -156,8 +160,7 @@ func (g *memoryGuard) act(p limits.Pressure) (leftToSystem bool) {
 	case p.Full && g.kills:
 		if time.Since(g.killedAt) > releaseTime || p.Used > g.killedWith+p.Limit/100 {
 			g.killedAt, g.killedWith = time.Now(), p.Used
-			w.starved.Store(true)
-			_ = w.cmd.Process.Kill()
+			w.killForMemory()
 		}
 	case g.suspects != nil && w.run != nil && g.suspects.name(*w.run, w.alone):
 		g.save()
@@ -191,4 +194,24 @@ func (g *memoryGuard) save() {
 		defer freeze(w.cmd.Process)()
 	}
 	g.suspects.save()
+}
+
+// killForMemory kills a worker whose run then counts as out of memory.
+func (w *process) killForMemory() {
+	w.starved.Store(true)
+	_ = w.cmd.Process.Kill()
+}
+
+// outgrownLine is what a worker writes between replies if it has run out of memory.
+const outgrownLine = `{"Outgrown":true}`
+
+// watchMemory asks the parent to kill this worker if it runs out of memory, until stop is called.
+func (o *workerOutput) watchMemory() (stop func()) {
+	ctx, stop := footprint.WatchRun(context.Background(), func(string) {}) // the parent survives a kill
+	context.AfterFunc(ctx, func() {
+		if footprint.Outgrown(ctx) != nil {
+			_ = o.send(json.RawMessage(outgrownLine)) // writing the next reply will fail too
+		}
+	})
+	return stop
 }

@@ -327,6 +327,10 @@ func (w *process) runTask(ctx context.Context, task Row, timeout time.Duration) 
 		if i := bytes.Index(line, []byte(`{"Row":`)); i >= 0 && err == nil {
 			return r, json.Unmarshal(line[i:], &r)
 		}
+		if bytes.Contains(line, []byte(outgrownLine)) {
+			w.killForMemory()
+			return r, errors.New("the worker has run out of memory")
+		}
 		w.takeNote(line, task)
 	}
 	return r, cmp.Or(context.Cause(ctx), err)

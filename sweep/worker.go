@@ -151,6 +151,7 @@ func serveSweep(input *bufio.Reader, out io.Writer, models []sim.Model) error {
 	r.tables = g.Tables
 	ctx, endWatch := replies.watchModel()
 	defer endWatch()
+	defer replies.watchMemory()()
 	if s.fork != nil {
 		ctx, stop := context.WithCancel(ctx)
 		defer stop()

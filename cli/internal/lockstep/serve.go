@@ -14,6 +14,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
@@ -79,6 +80,8 @@ type server struct {
 // may leave such a handler and a read of in behind, so the process should then exit.
 func Serve(ctx context.Context, in io.Reader, out io.Writer, c Config) error {
 	s := &server{Config: c, in: bufio.NewReaderSize(in, 1<<16), out: out, objects: map[uint32]any{}}
+	ctx, stopWatching := footprint.WatchRun(ctx, c.Notify)
+	defer stopWatching()
 	s.life, s.end = context.WithCancelCause(ctx)
 	s.ctx, s.interrupt = context.WithCancel(s.life)
 	if _, err := out.Write(greeting()); err != nil {
@@ -88,9 +91,18 @@ func Serve(ctx context.Context, in io.Reader, out io.Writer, c Config) error {
 	s.watch()
 	s.awaitSessions()
 	if err := context.Cause(s.life); err != io.EOF {
-		return err
+		return cmp.Or(s.outOfMemory(), err)
 	}
 	return nil
+}
+
+// outOfMemory returns an error if the server ends for lack of memory, and otherwise nil.
+func (s *server) outOfMemory() error {
+	err := footprint.Outgrown(s.life)
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("%w; give it more memory, keep fewer runs and snapshots open, or make the model smaller", err)
 }
 
 func (s *server) answerAll() {
@@ -211,6 +223,7 @@ func (r refusal) Error() string {
 
 // failure returns an errorFrame.
 func (s *server) failure(err error) []byte {
+	err = cmp.Or(s.outOfMemory(), err)
 	if e, ok := errors.AsType[*participant.Error](err); ok && e.Invalid {
 		err = usage.Wrap(err)
 	}

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"reflect"
 	"runtime"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -236,6 +237,39 @@ func TestAPassReadsAheadOnlyWhileStatesFollowEachOther(t *testing.T) {
 		}
 		if share := found / visits; share < c.least || share > c.most {
 			t.Errorf("%s: a share of %.2f is read ahead, want %g to %g", name, share, c.least, c.most)
+		}
+	}
+}
+
+// A restore puts the states of each increment together, and the newest increment first.
+func TestAPassReadsAheadAfterARestore(t *testing.T) {
+	const size, states = 2048, 16384
+	memory := make([]byte, size*states)
+	r := rand.New(rand.NewPCG(1, 2))
+	for name, incrementOf := range map[string]func(i int) int{
+		"a few have changed": func(i int) int { return min(i%33, 1) },
+		"eight increments":   func(int) int { return r.IntN(8) },
+	} {
+		increments := make([][]int, 8)
+		for i := range states {
+			n := incrementOf(i)
+			increments[n] = append(increments[n], i)
+		}
+		placeOf := make([]int, states)
+		for place, i := range slices.Concat(increments...) {
+			placeOf[i] = place
+		}
+		requested, waits := map[uintptr]bool{}, 0
+		pass := &Pass{request: func(address, _ uintptr) { requested[address/aheadStep] = true }}
+		for _, place := range placeOf {
+			state := unsafe.Pointer(&memory[place*size])
+			if !requested[uintptr(state)/aheadStep] {
+				waits++
+			}
+			pass.Visit(0, state, size)
+		}
+		if waits > states/20 {
+			t.Errorf("%s: %d of %d states are not read ahead", name, waits, states)
 		}
 	}
 }

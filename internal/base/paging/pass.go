@@ -2,6 +2,7 @@ package paging
 
 import (
 	"os"
+	"slices"
 	"unsafe"
 )
 
@@ -12,14 +13,17 @@ const (
 	aheadStep = 128 << 10
 	// mostAhead is how many bytes before their use pages are requested.
 	mostAhead = 8 * aheadStep
+	// mostRuns is the number of runs that a pass follows in one store.
+	mostRuns = 16
 )
 
 // Pass reads ahead for a loop that visits many states, for as long as they follow each other in
-// memory. A state that is not in memory otherwise costs a wait for each page of the system. A Pass
-// is not safe for concurrent use.
+// memory. A state that is not in memory otherwise costs a wait for each page of the system. It
+// follows several runs of states at once, since a restore puts the states of each increment
+// together, and spawns and migrations put states in between. A Pass is not safe for concurrent use.
 type Pass struct {
-	// runs is indexed by the numbers of the stores.
-	runs []run
+	// runs is indexed by the numbers of the stores. The run that was visited last comes first.
+	runs [][mostRuns]run
 	// request is readAhead, except in tests.
 	request func(address, bytes uintptr)
 }
@@ -43,12 +47,10 @@ func (f *File) NewPass() *Pass {
 // state may also be on the heap.
 func (p *Pass) Visit(store int, state unsafe.Pointer, size uintptr) {
 	for len(p.runs) <= store {
-		p.runs = append(p.runs, run{})
+		p.runs = append(p.runs, [mostRuns]run{})
 	}
-	r, at := &p.runs[store], uintptr(state)
-	if at < r.end || at > r.end+widestGap {
-		*r = run{start: at, requested: at / aheadStep * aheadStep}
-	}
+	at := uintptr(state)
+	r := runFor(p.runs[store][:], at)
 	r.end = at + size
 	// What is read in vain after a run ends is at most twice as long as the run.
 	length := r.end - r.start
@@ -56,6 +58,21 @@ func (p *Pass) Visit(store int, state unsafe.Pointer, size uintptr) {
 		p.request(r.requested, aheadStep)
 		r.requested += aheadStep
 	}
+}
+
+// runFor moves the run that an address continues to the front, and returns it. If there is none, a
+// new run replaces the one that was visited least recently.
+func runFor(runs []run, at uintptr) *run {
+	found := run{start: at, requested: at / aheadStep * aheadStep}
+	i := slices.IndexFunc(runs, func(r run) bool { return r.end <= at && at <= r.end+widestGap })
+	if i >= 0 {
+		found = runs[i]
+	} else {
+		i = len(runs) - 1
+	}
+	copy(runs[1:], runs[:i])
+	runs[0] = found
+	return &runs[0]
 }
 
 // prepare has the system zero the first pages of a new piece together. Otherwise each would count

@@ -3,13 +3,10 @@
 package footprint
 
 import (
-	"runtime"
 	"runtime/debug"
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
-	"time"
 
 	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/internal/base/paging"
@@ -114,26 +111,4 @@ func TestOnlyLargeStatesWithoutPointersCountAsGrowing(t *testing.T) {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}
 	}
-}
-
-func TestARunThatOutgrowsTheMemoryHearsOfPaging(t *testing.T) {
-	p := programOf[large](t, 0, 0, nil, nil)
-	synctest.Test(t, func(t *testing.T) {
-		var said []string
-		saysAfterGrowingBy := func(bytes int) []string {
-			states := make([]byte, bytes)
-			runtime.GC()
-			stop := watchGrowthWithin(t.Context(), p, 100e6, func(text string) { said = append(said, text) })
-			time.Sleep(time.Minute)
-			stop()
-			runtime.KeepAlive(states)
-			return said
-		}
-		if got := saysAfterGrowingBy(50e6); len(got) > 0 {
-			t.Errorf("with half of the memory, the run says %q", got)
-		}
-		if got := saysAfterGrowingBy(80e6); len(got) != 1 || !strings.Contains(got[0], "of kind thing take the memory, --paging") {
-			t.Errorf("with four fifths of the memory, the run says %q", got)
-		}
-	})
 }

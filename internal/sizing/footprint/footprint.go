@@ -1,6 +1,7 @@
 // Package footprint tells from an outline whether a whole program would fit into this process, so
 // that what needs one can be refused or skipped before the system kills the process. A Guard stops
-// a model that grows beyond what its outline shows.
+// such a run on the side if it grows beyond what its outline shows, and a Watcher stops the run
+// itself near the limit.
 package footprint
 
 import (
@@ -76,16 +77,14 @@ func Check(bytes uint64) error {
 }
 
 // Free returns the bytes that the machine, the process's cgroup and its limit of data have left, or
-// the largest number if that is not known.
+// the largest number if that is not known. Swap space counts, since a process that uses it is slow
+// but is not killed.
 func Free() uint64 {
 	_, released := heap()
-	free := min(available(readProc("meminfo")),
-		belowDataLimit(readProc("self/limits"), readProc("self/status"), released))
-	once := make(chan struct{})
-	close(once)
-	limits.WatchPressure(once, 1, func(p limits.Pressure) {
-		free = min(free, uint64(max(p.Limit-p.Used, 0)))
-	})
+	free := belowDataLimit(readProc("self/limits"), readProc("self/status"), released)
+	if used, limit := limits.MemoryGauge()(); limit > 0 {
+		free = min(free, uint64(max(limit-used, 0)))
+	}
 	return free
 }
 
@@ -106,18 +105,4 @@ func belowDataLimit(limits, status string, released uint64) uint64 {
 	}
 	_, _ = fmt.Sscan(status, &kilobytes) // 0 if unknown
 	return most - min(kilobytes<<10, most) + released
-}
-
-// available reads the free memory from the text of /proc/meminfo. Swap space counts, since a
-// process that uses it is slow but is not killed.
-func available(meminfo string) (bytes uint64) {
-	for _, name := range []string{"MemAvailable:", "SwapFree:"} {
-		_, rest, _ := strings.Cut(meminfo, name)
-		var kilobytes uint64
-		if _, err := fmt.Sscan(rest, &kilobytes); err != nil {
-			return math.MaxUint64
-		}
-		bytes += kilobytes << 10
-	}
-	return bytes
 }

@@ -37,14 +37,6 @@ func TestOnlyWhatCannotFitIsRefused(t *testing.T) {
 	}
 }
 
-func TestSwapSpaceCountsAsFree(t *testing.T) {
-	for text, want := range map[string]uint64{"": math.MaxUint64, "MemTotal: 9 kB\nMemAvailable:  3 kB\nSwapFree: 1 kB\n": 4096} {
-		if got := available(text); got != want {
-			t.Errorf("%q: %d, want %d", text, got, want)
-		}
-	}
-}
-
 func TestTheLimitOfDataCounts(t *testing.T) {
 	const status = "VmSize: 90 kB\nVmData:\t 3 kB\n"
 	for limit, want := range map[string]uint64{"unlimited": math.MaxUint64, "4096": 1031, "100": 7} {

@@ -100,8 +100,9 @@ func Watch(ctx context.Context, g *Guard) (_ context.Context, stop func() error)
 	}
 }
 
-// Abandoned returns a flag that is set if a context from Watch ends before its stop is called. A
-// handler that goes on spawning should then be ended. The flag is nil for any other context.
+// Abandoned returns a flag that is set if a context from Watch ends before its stop is called, or
+// one from WatchRun for lack of memory. A handler that goes on spawning should then be ended. The
+// flag is nil for any other context.
 func Abandoned(ctx context.Context) *atomic.Bool {
 	flag, _ := ctx.Value(abandonedKey{}).(*atomic.Bool)
 	return flag

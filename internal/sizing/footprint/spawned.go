@@ -1,22 +1,14 @@
 package footprint
 
 import (
-	"context"
 	"fmt"
-	"time"
 
-	"github.com/simnode/simnode/internal/base/bytesize"
-	"github.com/simnode/simnode/internal/base/garbage"
 	"github.com/simnode/simnode/internal/base/paging"
-	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/sim"
 )
 
 // Setup does not show how many entities the handlers will spawn. So this file names the kind with
 // which a model could outgrow its memory, and words its advice as a condition.
-
-// growthEvery is the time between two looks at the memory of a run that may grow.
-const growthEvery = 50 * time.Millisecond
 
 // Growing is a kind of which paging would keep at least a third of each further entity on disk.
 type Growing struct {
@@ -51,34 +43,4 @@ func GrowthAdvice(kind string) string {
 	}
 	return fmt.Sprintf("; if spawned entities of kind %s take the memory, --paging would keep their states "+
 		"in a file on disk", kind)
-}
-
-// WatchGrowth says, once, that a run in this process is about to outgrow the memory. It watches only
-// if paging could help, until stop is called. It starts no collection, so the run loses no time.
-func WatchGrowth(ctx context.Context, p *sim.Program, say func(string)) (stop func()) {
-	return watchGrowthWithin(ctx, p, mostBytes, say)
-}
-
-func watchGrowthWithin(ctx context.Context, p *sim.Program, most uint64, say func(string)) (stop func()) {
-	kind := GrowingOf(p).Kind
-	if kind == "" {
-		return func() {}
-	}
-	passed := Of(p)
-	return wait.Beside(ctx, func(ctx context.Context) {
-		for wait.Sleep(ctx, growthEvery) == nil {
-			live := garbage.LiveBytes()
-			if live < passed+negligible {
-				continue
-			}
-			passed = live
-			held, _ := heap()
-			room := min(min(Free(), mostBytes)+held, most)
-			if left := room - min(live, room); live > 3*left {
-				say(fmt.Sprintf("the run may be killed for lack of memory: it has grown to %s, and %s is left%s",
-					bytesize.Format(live), bytesize.Format(left), GrowthAdvice(kind)))
-				return
-			}
-		}
-	})
 }

@@ -5,6 +5,8 @@ import (
 	"os"
 	"regexp"
 	"runtime/debug"
+
+	"github.com/simnode/simnode/internal/sizing/footprint"
 )
 
 // crashSuffix is appended to the note's path to name the file that KeepCrashOutput creates.
@@ -23,7 +25,7 @@ type note struct {
 	// Running is set while the process works for Job.
 	Running bool
 	// Seen is a recent sample, and Kills the value of System.Kills at that time.
-	Seen  Sample
+	Seen  footprint.Sample
 	Kills int64
 	// Exhausted is set while the memory is full, or about to be.
 	Exhausted bool
@@ -31,7 +33,7 @@ type note struct {
 
 // Open returns a guard that keeps its note at path, and reports whether the previous process has
 // died for lack of memory.
-func Open(path string, system *System) (g *Guard, died bool) {
+func Open(path string, system *footprint.System) (g *Guard, died bool) {
 	g = &Guard{system: system, path: path}
 	var left note
 	data, _ := os.ReadFile(path)
@@ -41,7 +43,7 @@ func Open(path string, system *System) (g *Guard, died bool) {
 		return g, false
 	}
 	// A container starts again in a new cgroup, which has counted no kills.
-	counted := system.Kills() > left.Kills && left.Seen.isOwn()
+	counted := system.Kills() > left.Kills && left.Seen.IsOwn()
 	died = left.Running && (left.Exhausted || counted || isFailedAllocation(crash))
 	left.Running = false
 	if died {
@@ -80,17 +82,17 @@ func (g *Guard) Deaths(job string) int {
 }
 
 // record rewrites the note if the sample differs significantly from the one in the note.
-func (g *Guard) record(job string, s Sample) {
+func (g *Guard) record(job string, s footprint.Sample) {
 	was := g.note
 	continues := was.Running && was.Job == job
 	growth := int64(0)
 	if continues {
 		growth = max(s.Own-g.last.Own, 0)
 	} else {
-		g.floor = 0
+		g.watcher = footprint.NewWatcher(g.system)
 	}
 	g.last = s
-	now := note{Job: job, Running: true, Seen: s, Exhausted: s.isFull(2 * growth)}
+	now := note{Job: job, Running: true, Seen: s, Exhausted: s.IsFull(2 * growth)}
 	now.Deaths = g.Deaths(job)
 	change := max(s.Used-was.Seen.Used, was.Seen.Used-s.Used)
 	if !continues || now.Exhausted != was.Exhausted || change > s.Limit/10 {

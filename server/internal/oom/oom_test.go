@@ -6,45 +6,20 @@ import (
 	"path/filepath"
 	"runtime"
 	"testing"
+
+	"github.com/simnode/simnode/internal/sizing/footprint"
 )
 
 // machine is a memory whose sizes are in MiB.
-type machine struct{ live, garbage, others, limit, kills int64 }
+type machine struct{ live, limit, kills int64 }
 
-func (m *machine) system() *System {
-	return &System{
-		Read: func() Sample {
-			own := m.live + m.garbage
-			return Sample{Used: (own + m.others) << 20, Limit: m.limit << 20, Own: own << 20}
+func (m *machine) system() *footprint.System {
+	return &footprint.System{
+		Read: func() footprint.Sample {
+			return footprint.Sample{Used: m.live << 20, Limit: m.limit << 20, Own: m.live << 20}
 		},
-		Collect: func() { m.garbage = 0 },
+		Collect: func() {},
 		Kills:   func() int64 { return m.kills },
-	}
-}
-
-func TestOnlyOwnGrowthAtTheLimitFails(t *testing.T) {
-	for name, c := range map[string]struct {
-		start machine
-		step  func(*machine)
-		fails bool
-	}{
-		"growth":          {machine{live: 900}, func(m *machine) { m.live += 4 }, true},
-		"garbage":         {machine{live: 500}, func(m *machine) { m.garbage = 490 }, false},
-		"a tight fit":     {machine{live: 960}, func(m *machine) { m.garbage = 30 }, false},
-		"others grow":     {machine{live: 900}, func(m *machine) { m.others += 4 }, false},
-		"others are huge": {machine{others: 950}, func(m *machine) { m.live += 2 }, false},
-	} {
-		m := c.start
-		m.limit = 1000
-		g, _ := Open(filepath.Join(t.TempDir(), "note"), m.system())
-		var err error
-		for i := 0; i < 24 && err == nil; i++ {
-			c.step(&m)
-			err = g.Check("job")
-		}
-		if (err != nil) != c.fails {
-			t.Errorf("%s: got error %v, want failure: %t", name, err, c.fails)
-		}
 	}
 }
 

@@ -1,0 +1,119 @@
+package footprint
+
+import (
+	"fmt"
+	"os"
+	"runtime/debug"
+	"time"
+
+	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/base/garbage"
+	"github.com/simnode/simnode/limits"
+)
+
+// This file holds the rule by which a process has run out of memory, whatever it runs.
+
+const (
+	// Memory is full once less than one part in lastShare is left, and less than mostLeft bytes.
+	// Garbage collection keeps a healthy process twice as far from its limit.
+	lastShare = 20
+	mostLeft  = 1 << 30
+	// A process that takes one part in growthShare of that last room is growing.
+	growthShare = 5
+	// A process that holds less than one part in ownShare of the used memory is not to blame.
+	ownShare = 10
+	// fastestGrowth is the assumed maximum growth of a process, in bytes per millisecond.
+	fastestGrowth = 4 << 20
+	// The bounds of the time between two samples.
+	minPause = 2 * time.Millisecond
+	maxPause = time.Second
+)
+
+// Sample is a reading of the memory in bytes. Limit is 0 if nothing is known.
+type Sample struct {
+	// Used and Limit describe the cgroup or the machine. Cached files and paged states are not in
+	// use, since the system can drop them.
+	Used, Limit int64
+	// Own is the part of Used that this process holds, and Live the part of Own that the last
+	// collection of garbage has kept.
+	Own, Live int64
+}
+
+func (s Sample) String() string {
+	return fmt.Sprintf("%s of %s in use", bytesize.MiB(s.Used), bytesize.MiB(s.Limit))
+}
+
+func (s Sample) lastRoom() int64 { return min(s.Limit/lastShare, mostLeft) }
+
+// IsFull reports whether the memory would be nearly used up after growing by growth bytes, and this
+// process holds a considerable share of it.
+func (s Sample) IsFull(growth int64) bool {
+	return s.Limit > 0 && s.Used+growth >= s.Limit-s.lastRoom() && s.IsOwn()
+}
+
+// IsOwn reports whether this process holds a considerable share of the used memory.
+func (s Sample) IsOwn() bool { return s.Own >= s.Used/ownShare }
+
+// hasGrownFrom reports whether the process has grown, and the system has not made room for that by
+// shrinking something else.
+func (s Sample) hasGrownFrom(before Sample) bool {
+	step := s.lastRoom() / growthShare
+	return s.Own >= before.Own+step && s.Used >= before.Used+step
+}
+
+// Pause returns the time until the next sample, which shrinks as the memory fills up.
+func (s Sample) Pause() time.Duration {
+	if s.Limit == 0 {
+		return maxPause
+	}
+	untilFull := time.Duration((s.Limit-s.Used)/fastestGrowth) * time.Millisecond
+	return min(max(untilFull, minPause), maxPause)
+}
+
+// System is the memory of a process.
+type System struct {
+	Read func() Sample
+	// Collect returns all garbage to the operating system.
+	Collect func()
+	// Kills counts the processes of the cgroup that were killed for lack of memory.
+	Kills func() int64
+}
+
+// ThisProcess returns the real System.
+func ThisProcess() *System {
+	gauge := limits.MemoryGauge()
+	read := func() Sample {
+		used, limit := gauge()
+		return Sample{Used: used, Limit: limit, Own: limits.Resident(os.Getpid()), Live: int64(garbage.LiveBytes())}
+	}
+	return &System{Read: read, Collect: debug.FreeOSMemory, Kills: limits.Kills}
+}
+
+// Watcher follows the memory during one run. It is not safe for concurrent use.
+type Watcher struct {
+	system *System
+	// filled is the sample after the first collection that has left the memory full. It is zero
+	// while the memory is not full.
+	filled Sample
+}
+
+// NewWatcher returns a watcher that has seen nothing yet.
+func NewWatcher(system *System) *Watcher { return &Watcher{system: system} }
+
+// Check is given each sample. It returns an error if the memory is full even without garbage, and
+// the process is still growing. So a run that only just fits continues.
+func (w *Watcher) Check(s Sample) error {
+	if s.IsFull(0) && s.hasGrownFrom(w.filled) {
+		w.system.Collect()
+		s = w.system.Read()
+	}
+	switch {
+	case !s.IsFull(0):
+		w.filled = Sample{}
+	case w.filled == Sample{}:
+		w.filled = s
+	case s.hasGrownFrom(w.filled):
+		return fmt.Errorf("%v, and growing", s)
+	}
+	return nil
+}

@@ -1,0 +1,98 @@
+package footprint
+
+import (
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/simnode/simnode/internal/base/diagnosis"
+)
+
+// machine is a memory whose sizes are in MiB. It changes by step before each sample of a watcher.
+type machine struct {
+	live, garbage, others, limit int64
+	step                         func(*machine)
+	collections                  int
+	isCollected                  bool
+}
+
+func (m *machine) system() *System {
+	read := func() Sample {
+		if !m.isCollected {
+			m.step(m)
+		}
+		m.isCollected = false
+		own := m.live + m.garbage
+		return Sample{Used: (own + m.others) << 20, Limit: m.limit << 20, Own: own << 20, Live: m.live << 20}
+	}
+	collect := func() {
+		m.garbage = 0
+		m.collections++
+		m.isCollected = true
+	}
+	return &System{Read: read, Collect: collect}
+}
+
+func TestOnlyOwnGrowthAtTheLimitFails(t *testing.T) {
+	grow := func(m *machine) { m.live += 4 }
+	displace := func(m *machine) {
+		m.live += 4
+		m.others -= 4
+	}
+	for name, c := range map[string]struct {
+		machine
+		fails bool
+	}{
+		"growth":                {machine{limit: 1000, live: 900, step: grow}, true},
+		"garbage":               {machine{limit: 1000, live: 500, step: func(m *machine) { m.garbage = 490 }}, false},
+		"a tight fit":           {machine{limit: 1000, live: 960, step: func(m *machine) { m.garbage = 30 }}, false},
+		"others grow":           {machine{limit: 1000, live: 900, step: func(m *machine) { m.others += 4 }}, false},
+		"others are huge":       {machine{limit: 1000, others: 950, step: func(m *machine) { m.live += 2 }}, false},
+		"others give way":       {machine{limit: 1000, live: 500, others: 470, step: displace}, false},
+		"gigabytes are left":    {machine{limit: 500e3, live: 480e3, step: func(m *machine) { m.live += 500 }}, false},
+		"a large machine fills": {machine{limit: 500e3, live: 498e3, step: func(m *machine) { m.live += 80 }}, true},
+		"nothing is known":      {machine{step: grow}, false},
+	} {
+		system := c.system()
+		w := NewWatcher(system)
+		var err error
+		for i := 0; i < 24 && err == nil; i++ {
+			err = w.Check(system.Read())
+		}
+		if (err != nil) != c.fails {
+			t.Errorf("%s: got error %v, want failure: %t", name, err, c.fails)
+		}
+	}
+}
+
+func TestARunHearsOnceOfItsGrowthAndStopsAtTheLimit(t *testing.T) {
+	for name, c := range map[string]struct {
+		guard   string
+		growsTo int64
+		notices int
+		stops   bool
+	}{
+		"it fits":           {growsTo: 700},
+		"it only just fits": {growsTo: 940, notices: 1},
+		"it does not fit":   {growsTo: 1000, notices: 1, stops: true},
+		"the guard is off":  {guard: "off", growsTo: 1000, notices: 1},
+	} {
+		t.Setenv(GuardVariable, c.guard)
+		synctest.Test(t, func(t *testing.T) {
+			m := &machine{limit: 1000, step: func(m *machine) { m.live = min(m.live+5, c.growsTo) }}
+			var said []string
+			ctx, stop := m.system().watchRun(t.Context(), func(text string) { said = append(said, text) })
+			time.Sleep(time.Minute)
+			stop()
+			err := Outgrown(ctx)
+			stops := diagnosis.Of(err).Cause == diagnosis.OutOfMemory && strings.Contains(err.Error(), "960 MiB of")
+			if stops != c.stops || Abandoned(ctx).Load() != c.stops || len(said) != c.notices {
+				t.Errorf("%s: the run ends with %v, after the notices %q", name, err, said)
+			}
+			if c.growsTo < 950 && m.collections > 0 {
+				t.Errorf("%s: the watcher has cost %d collections", name, m.collections)
+			}
+		})
+	}
+}
