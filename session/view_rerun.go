@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/internal/run/host"
 	"github.com/simnode/simnode/internal/run/live"
 	"github.com/simnode/simnode/internal/run/plan"
+	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/summary"
@@ -71,7 +72,12 @@ func (s *Stored) rerun(ctx context.Context, p *plan.Plan, stored *summary.Summar
 			}
 		}
 	}
+	ctx, stopWatching := footprint.WatchRun(ctx, s.Notify)
+	defer stopWatching()
 	out, err := simulation.Run(ctx, o)
+	if full := footprint.Outgrown(ctx); full != nil {
+		return nil, fmt.Errorf("%w; the view repeats the run, so give it more memory", full)
+	}
 	if err = cmp.Or(ctx.Err(), err); err != nil {
 		return nil, err
 	}

@@ -24,9 +24,11 @@ const (
 	ownShare = 10
 	// fastestGrowth is the assumed maximum growth of a process, in bytes per millisecond.
 	fastestGrowth = 4 << 20
-	// The bounds of the time between two samples.
-	minPause = 2 * time.Millisecond
-	maxPause = time.Second
+	// The time between two samples is fullPause while the memory is full, and otherwise lies between
+	// minPause and maxPause.
+	fullPause = 2 * time.Millisecond
+	minPause  = 10 * time.Millisecond
+	maxPause  = time.Second
 )
 
 // Sample is a reading of the memory in bytes. Limit is 0 if nothing is known.
@@ -65,6 +67,9 @@ func (s Sample) hasGrownFrom(before Sample) bool {
 func (s Sample) Pause() time.Duration {
 	if s.Limit == 0 {
 		return maxPause
+	}
+	if s.IsFull(0) {
+		return fullPause
 	}
 	untilFull := time.Duration((s.Limit-s.Used)/fastestGrowth) * time.Millisecond
 	return min(max(untilFull, minPause), maxPause)
