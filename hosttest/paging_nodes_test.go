@@ -71,8 +71,9 @@ func TestARunThatSpawnsTooMuchRecommendsPaging(t *testing.T) {
 func TestARunThatOutgrowsItsMemoryStopsAndResumes(t *testing.T) {
 	g, c := newCgroup(t, 256*mib), &cluster{t: t, dir: t.TempDir()}
 	file := c.scenario("model: ledger\nend: 200 s\nparams: {accounts: 100, opening: 2000, audits: 200}\n")
-	// The pace leaves the watcher time on a busy machine.
-	m := c.measure(g.enter(program(), "run", file, "--workers", "1", "--pace", "20", "--data", "run", "--checkpoint-every-sim", "20s")...)
+	// The pace leaves the watcher time on a busy machine. No checkpoint is due near the limit, since
+	// its buffers can fill the rest between two samples.
+	m := c.measure(g.enter(program(), "run", file, "--workers", "1", "--pace", "20", "--data", "run", "--checkpoint-every-sim", "65s")...)
 	if m.code != cli.Failed || g.kills() > 0 || !strings.Contains(m.stderr, "ran out of memory") || !strings.Contains(m.stderr, "is kept") {
 		t.Fatalf("got exit code %d after %d kills, want a stop that keeps a checkpoint:\n%s", m.code, g.kills(), last(m.stderr))
 	}

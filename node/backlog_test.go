@@ -101,6 +101,8 @@ func TestASlowDiskDelaysOnlyARunWithoutFreeMemoryAndPace(t *testing.T) {
 }
 
 // A final checkpoint would take memory that the run does not have.
+//
+//simnode:race
 func TestARunThatIsOutOfMemoryEndsWithoutAFinalCheckpoint(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, stop := context.WithCancelCause(t.Context())
