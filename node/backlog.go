@@ -11,8 +11,8 @@ import (
 )
 
 // Regions save entities before they change, and can do so faster than a disk takes them. This file
-// bounds those copies by the free memory. At the bound, the workers wait for the writer between time
-// slices, or put the checkpoint off if they have a pace to keep.
+// bounds those copies. At the bound, the workers wait for the writer between time slices. If they
+// have a pace to keep, they use free memory instead, and then put the checkpoint off.
 
 const (
 	// backlogStep is the size in bytes that a backlog may always have, and by which it may grow
@@ -75,9 +75,10 @@ func (b *backlog) isUrgent() bool { return b.bytes.Load() >= b.step && !b.isGive
 func (b *backlog) isFull() bool { return b.bytes.Load() >= b.most.Load() && !b.isGivenUp.Load() }
 
 // grow makes room for another step if enough memory is free, and reports whether it has. It asks
-// for each step, since other processes and the writer take from the same memory.
+// for each step, since other processes and the writer take from the same memory. A run without a
+// pace would only double its peak.
 func (b *backlog) grow(freeMemory func() uint64) bool {
-	if b.lacksMemory.Load() {
+	if !b.keepsPace || b.lacksMemory.Load() {
 		return false
 	}
 	most := b.bytes.Load() + b.step

@@ -61,14 +61,14 @@ func TestWorkersWaitForASlowWriter(t *testing.T) {
 }
 
 // The first checkpoint's disk takes nothing for two seconds, in which all 24 MiB of states change.
-func TestASlowDiskDelaysOnlyARunWithoutFreeMemoryAndPace(t *testing.T) {
+func TestASlowDiskDelaysOnlyARunWithoutAPace(t *testing.T) {
 	want := mustRun(t, bulkyProgram(t), node.Options{})
 	for name, c := range map[string]struct {
 		pace            float64
 		free            uint64
 		waits, isPutOff bool
 	}{
-		"free memory":              {free: 1 << 30},
+		"free memory":              {free: 1 << 30, waits: true},
 		"free memory and a pace":   {free: 1 << 30, pace: 1},
 		"little memory":            {free: 72 << 20, waits: true},
 		"little memory and a pace": {free: 72 << 20, pace: 1, isPutOff: true},

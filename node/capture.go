@@ -34,8 +34,8 @@ type captureTurns struct {
 
 // Capture is a checkpoint in progress: the state of the local regions at a cut, written while they
 // continue to run. An entity that is about to change is saved first (copy-on-write). The others are
-// saved in small batches between their region's time slices. If the writer is so far behind that no
-// memory is free for more copies, the workers wait or give the checkpoint up.
+// saved in small batches between their region's time slices. If the writer is far behind, the
+// workers wait or give the checkpoint up; see backlog.
 //
 // Next and Write must be called from one goroutine. Keep and Abandon must be called from the
 // goroutine that calls the Part, or after Write has returned.
