@@ -64,11 +64,13 @@ func rateFor(d period, wanted string) rate {
 	return r
 }
 
-// atMost returns the rate, or the length of a bin if that is shorter. A count is never scaled up:
-// ten that arrive together once a day, in a bin of five hours, are not 48 a day.
-func (r rate) atMost(binSeconds float64) rate {
+// forBins returns the rate if a bin lasts a whole number of its units, and otherwise the length of a
+// bin. So no count is overstated: ten that arrive together once a day are not 48 a day in a bin of
+// five hours, nor 16 a day in a bin of 30 hours that happens to hold two arrivals.
+func (r rate) forBins(binSeconds float64) rate {
 	const rounding = 1e-9
-	if r.seconds <= binSeconds*(1+rounding) {
+	units := binSeconds / r.seconds
+	if whole := math.Round(units); whole >= 1 && math.Abs(units-whole) <= units*rounding {
 		return r
 	}
 	unit := binUnit(binSeconds)
@@ -104,7 +106,7 @@ func measureOf(d period, series ...Series) measure {
 		m.isMean = m.isMean && s.Kind == sim.SampleSeries
 	}
 	if first.counts() {
-		m.per = rateFor(d, wanted).atMost(d.binSeconds(len(first.Stats.Bins)))
+		m.per = rateFor(d, wanted).forBins(d.binSeconds(len(first.Stats.Bins)))
 	}
 	for _, s := range series {
 		if wanted == percent && s.wantedUnit() != percent {

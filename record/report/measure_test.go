@@ -2,6 +2,7 @@ package report
 
 import (
 	"math"
+	"slices"
 	"strings"
 	"testing"
 
@@ -34,6 +35,7 @@ func TestASeriesIsShownInTheUnitOfItsAnswerOrOfItsValues(t *testing.T) {
 		{counter, "", "1/h", 10 * sim.Day, 240, "Queue (per hour)", 2},
 		{counter, "kg", "t", 3650 * sim.Day, 5000, "Queue (t per year)", 1},
 		{counter, "pallets", "1/d", 10 * sim.Hour, 10, "Queue (pallets per 5 h)", 10},
+		{counter, "", "1/d", 60 * sim.Hour, 20, "Queue (per 1.25 d)", 20},
 		{counter, "", "", 10 * sim.Minute, 7, "Queue (per 5 min)", 7},
 		{counter, "", "1/d", 2 * sim.Hour, 7, "Queue (per hour)", 7},
 		{counter, "", "", 500 * sim.Millisecond, 7, "Queue (per 250 ms)", 7},
@@ -124,6 +126,32 @@ func TestAnAxisHasOneNotation(t *testing.T) {
 		}
 		if got := strings.Join(labels, " "); got != want {
 			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}
+
+func TestASteadyCountIsPlottedForTheWholeRun(t *testing.T) {
+	bins := append([]float64{0}, slices.Repeat([]float64{100}, 89)...)
+	for kind, want := range map[sim.SeriesKind]int{sim.CounterSeries: 89, sim.GaugeSeries: 1} {
+		if _, last := changesOf(Series{Kind: kind, Stats: sim.Stats{Bins: bins}}); last != want {
+			t.Errorf("a %v last changes in bin %d, want %d", kind, last, want)
+		}
+	}
+}
+
+func TestACaptionSaysIfThePlotHidesPeaks(t *testing.T) {
+	weekly := slices.Repeat([]float64{700, 0, 0, 0, 0, 0, 0}, 1000)
+	for name, c := range map[string]struct {
+		series Series
+		says   bool
+	}{
+		"a brief level":      {Series{Kind: sim.GaugeSeries, Stats: sim.Stats{Max: 330, Bins: []float64{0, 112}}}, true},
+		"a lasting level":    {Series{Kind: sim.GaugeSeries, Stats: sim.Stats{Max: 330, Bins: []float64{0, 320}}}, false},
+		"each interval":      {Series{Kind: sim.CounterSeries, Stats: sim.Stats{Bins: weekly[:700]}}, false},
+		"averaged intervals": {Series{Kind: sim.CounterSeries, Stats: sim.Stats{Bins: weekly}}, true},
+	} {
+		if caption := captionOf(c.series); (caption != "") != c.says {
+			t.Errorf("%s: the caption is %q", name, caption)
 		}
 	}
 }

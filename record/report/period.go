@@ -135,12 +135,14 @@ func (e excerpt) eventful() (from, to int) {
 }
 
 // changesOf returns the first and the last bin that differ from the one before. If there is none,
-// first is greater than last. Only for a sample is it a change that values begin or pause.
+// first is greater than last. Only for a sample is it a change that values begin or pause. A count
+// that goes on at a steady rate changes too.
 func changesOf(s Series) (first, last int) {
 	bins := s.Stats.Bins
 	first = len(bins)
 	for i := 1; i < len(bins); i++ {
-		if fits(bins[i]) && bins[i] != bins[i-1] && (fits(bins[i-1]) || s.Kind == sim.SampleSeries) {
+		differs := bins[i] != bins[i-1] && (fits(bins[i-1]) || s.Kind == sim.SampleSeries)
+		if fits(bins[i]) && (differs || (s.counts() && bins[i] != 0)) {
 			first, last = min(first, i), i
 		}
 	}

@@ -129,7 +129,7 @@ func plotLoad(load [][]float64, d period) ([]byte, error) {
 	if len(load) > picture.Categories {
 		lines = envelope(load, bins)
 	}
-	per := rateFor(d, "").atMost(d.binSeconds(bins))
+	per := rateFor(d, "").forBins(d.binSeconds(bins))
 	for i, l := range lines {
 		lines[i].Values = scaled(l.Values, per.seconds/d.binSeconds(len(l.Values)))
 	}
@@ -138,7 +138,7 @@ func plotLoad(load [][]float64, d period) ([]byte, error) {
 
 // plotEventRate draws the events of all regions, given those per simulated second in each bin.
 func plotEventRate(perSecond []float64, d period) ([]byte, error) {
-	per := rateFor(d, "1/s").atMost(d.binSeconds(len(perSecond)))
+	per := rateFor(d, "1/s").forBins(d.binSeconds(len(perSecond)))
 	line := Line{Values: scaled(perSecond, per.seconds)}
 	return plotLines([]Line{line}, d, "events (per simulated "+per.name+")", true)
 }

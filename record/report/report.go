@@ -338,16 +338,36 @@ func (v *view) addPlots() {
 	v.addConvergence(&remaining)
 }
 
-// captionOf returns the caption for the plot of one series, which joins the labels of the series.
+// captionOf returns the caption for the plot of one series. It says what the plot joins or averages.
 func captionOf(s Series) string {
-	if len(s.Stats.ByLabel) < 2 {
+	var notes []string
+	switch {
+	case len(s.Stats.ByLabel) < 2:
+	case slices.ContainsFunc(s.Labels, func(label Series) bool { return drawable(label.Stats.Bins) }):
+		notes = append(notes, "All labels together.")
+	default:
+		notes = append(notes, "All labels together; record.by_label gives a curve for each.")
+	}
+	if hidesPeaks(s) {
+		notes = append(notes, "The line shows means over time, so brief peaks are higher.")
+	}
+	if len(notes) == 0 {
 		return clip(s.Doc)
 	}
-	note := "All labels together; record.by_label gives a curve for each."
-	if slices.ContainsFunc(s.Labels, func(label Series) bool { return drawable(label.Stats.Bins) }) {
-		note = "All labels together."
+	return strings.TrimSpace(asSentence(clip(s.Doc)) + " " + strings.Join(notes, " "))
+}
+
+// hidesPeaks reports whether the plot of a level or a count stays clearly below its greatest value.
+func hidesPeaks(s Series) bool {
+	const clearly = 1.25
+	highest := func(values []float64) float64 {
+		return slices.Max(append(slices.DeleteFunc(slices.Clone(values), math.IsNaN), 0))
 	}
-	return strings.TrimSpace(asSentence(clip(s.Doc)) + " " + note)
+	peak := s.Stats.Max
+	if s.counts() {
+		peak = highest(s.Stats.Bins)
+	}
+	return s.Kind != sim.SampleSeries && peak > clearly*highest(downsample(s.Stats.Bins))
 }
 
 func (v *view) addLoads() {

@@ -92,7 +92,8 @@ test("a plot has the unit of its answer, or one that suits its values", () => {
   assert.deepEqual(of({ answer_unit: "%", answer_factor: 100 }, 0.7), { text: "%", factor: 100 });
   assert.deepEqual(of({ answer_unit: "%", answer_factor: 100 }, 7), { text: "mean", factor: 1 });
   assert.deepEqual(of({ kind: "counter", unit: "ships" }, 5, 86400, 7200), { text: "ships per hour", factor: 3600 });
-  assert.deepEqual(of({ kind: "table" }, 5, 365 * 86400), { text: "per day", factor: 86400 });
+  assert.deepEqual(of({ kind: "table" }, 5, 576 * 86400), { text: "per day", factor: 86400 });
+  assert.equal(of({ kind: "table" }, 5, 360 * 86400).factor, 30 * 3600);
   // A count is not scaled up to a unit that is longer than its interval.
   assert.deepEqual(of({ kind: "counter", unit: "ships" }, 5), { text: "ships per 5 min", factor: 300 });
   assert.deepEqual(of({ kind: "table" }, 10, 60 * 86400), { text: "per 5 h", factor: 18000 });

@@ -22,7 +22,7 @@ export function measureOf(
   const [first] = infos;
   const unit = first.unit === "1" ? "" : first.unit;
   if (isCount(first)) {
-    const per = atMost(rateFor(runLength), interval);
+    const per = forIntervals(rateFor(runLength), interval);
     return { text: `${unit} per ${per.text}`.trim(), factor: per.factor };
   }
   const isShare = (info: SeriesInfo) => info.answer_unit === "%";
@@ -43,9 +43,11 @@ function rateFor(runLength: number): Measure {
   return { text: "second", factor: 1 };
 }
 
-/** atMost returns the rate, or the interval if that is shorter, since a count is never scaled up. */
-function atMost(rate: Measure, interval: number): Measure {
-  if (rate.factor <= interval * (1 + 1e-9)) return rate;
+/** forIntervals returns the rate if an interval lasts a whole number of its units, and else the interval, so that no count is overstated. */
+function forIntervals(rate: Measure, interval: number): Measure {
+  const units = interval / rate.factor;
+  const isWhole = Math.round(units) >= 1 && Math.abs(units - Math.round(units)) <= units * 1e-9;
+  if (isWhole || interval === Infinity) return rate;
   const text = formatDuration(interval);
   const names: Record<string, string> = {
     "1 d": "day",
