@@ -9,9 +9,9 @@ type Margin struct {
 	Setting string `json:"setting"`
 	// Reached is the tolerance that the run has met. Size should shrink in proportion to it.
 	Reached float64 `json:"reached"`
-	// Unmet is set if the iteration has ended without meeting its setting, so that a tighter one
-	// would not help.
-	Unmet bool `json:"unmet,omitempty"`
+	// Tightest is the lowest tolerance that is worth trying, or 0 if there is no such limit. It is
+	// Reached if the run has not met its setting.
+	Tightest float64 `json:"tightest,omitempty"`
 }
 
 // Margins declares how far results may be off. A sweep calls the function after the results of a

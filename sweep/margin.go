@@ -19,22 +19,21 @@ type Margin struct {
 	Size Number `json:"size"`
 	// Within is set if the margin could explain the verdict.
 	Within bool `json:"within"`
-	// Advice says how to narrow the margin, if Within is set.
+	// Advice says whether and how the margin can be narrowed, if Within is set.
 	Advice string `json:"advice,omitempty"`
 }
 
 // margins collects the margins of an output in the runs of a point.
 type margins struct {
-	size, reached stats.Moments
-	setting       string
-	isUnmet       bool
+	size, reached, tightest stats.Moments
+	setting                 string
 }
 
 func (m *margins) add(one sim.Margin) {
 	m.size.Add(one.Size)
 	m.reached.Add(one.Reached)
 	m.setting = cmp.Or(m.setting, one.Setting)
-	m.isUnmet = m.isUnmet || one.Unmet
+	m.tightest.Add(one.Tightest)
 }
 
 // marginOf returns nil if neither point has a margin. interval is that which decides the verdict.
@@ -62,18 +61,18 @@ func marginOf(a, b *observed, mean Number, interval [2]Number) *Margin {
 
 // tightening is the factor by which the advice lowers the tolerance that the runs have reached. The
 // size of the difference is no guide: it changes with the tolerance, and the proportional one may
-// be beyond any run.
-const tightening = 4
+// be beyond any run. A step of less than leastTightening is not worth another sweep.
+const tightening, leastTightening = 4, 1.6
 
 // adviceFor returns the next step towards deciding a difference between two points.
 func adviceFor(a, b *margins) string {
 	setting := cmp.Or(a.setting, b.setting)
-	if a.isUnmet || b.isUnmet {
-		return fmt.Sprintf("let the runs meet %s, which some have not; "+
-			"if more iterations do not help, the difference is too small to decide", setting)
-	}
 	reached := max(a.reached.Mean, b.reached.Mean)
-	return fmt.Sprintf("set %s to %s", setting, roundNumber(reached/tightening))
+	wanted := max(reached/tightening, a.tightest.Mean, b.tightest.Mean)
+	if wanted > reached/leastTightening {
+		return fmt.Sprintf("expect no verdict, since %s is about as low as these iterations get", setting)
+	}
+	return fmt.Sprintf("set %s to %s", setting, roundNumber(wanted))
 }
 
 // roundNumber returns whichever of 1, 2 and 5 times a power of ten is nearest to x.
@@ -107,7 +106,7 @@ func (m *Margin) remedy() string {
 	if !m.isWithin() {
 		return ""
 	}
-	return " To narrow that margin, " + m.Advice + "."
+	return " For a difference of this size, " + m.Advice + "."
 }
 
 // markWithAdvice is markIn for a cell of a table.

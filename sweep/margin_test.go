@@ -48,9 +48,9 @@ func TestVerdictsWithinTheMarginsAreMarked(t *testing.T) {
 }
 
 func TestAdviceAsksForAGapWithinReach(t *testing.T) {
-	point := func(reached float64, isUnmet bool) *observed {
+	point := func(reached, tightest float64) *observed {
 		o := &observed{}
-		o.margins.add(sim.Margin{Size: 20, Setting: "until_gap", Reached: reached, Unmet: isUnmet})
+		o.margins.add(sim.Margin{Size: 20, Setting: "until_gap", Reached: reached, Tightest: tightest})
 		return o
 	}
 	// The interval nearly touches 0, which no margin would stay below.
@@ -58,14 +58,18 @@ func TestAdviceAsksForAGapWithinReach(t *testing.T) {
 	for reached, want := range map[float64]string{
 		0.019: "0.005", 0.014: "0.005", 0.01: "0.002", 0.004: "0.001", 0.3: "0.1", 3e-6: "0.000001",
 	} {
-		got := marginOf(point(reached, false), point(reached/2, false), 6, interval).Advice
+		got := marginOf(point(reached, 0), point(reached/2, 0), 6, interval).Advice
 		if got != "set until_gap to "+want {
 			t.Errorf("after a gap of %g the advice is %q, want a gap of %s", reached, got, want)
 		}
 	}
-	got := marginOf(point(0.01, false), point(0.01, true), 6, interval).Advice
-	if strings.Contains(got, "0.0") || !strings.Contains(got, "too small to decide") {
-		t.Errorf("for a gap that the runs have not met, the advice is %q", got)
+	for tightest, want := range map[float64]string{
+		0.002: "set until_gap to 0.002", 0.003: "expect no verdict", 0.004: "expect no verdict",
+	} {
+		got := marginOf(point(0.004, 0.002), point(0.004, tightest), 6, interval).Advice
+		if !strings.HasPrefix(got, want) {
+			t.Errorf("with no gap below %g within reach, the advice is %q", tightest, got)
+		}
 	}
 }
 
@@ -74,7 +78,7 @@ func TestRunsThatMissTheirGapAreNotAskedForASmallerOne(t *testing.T) {
 	result, _ := ran(t, s, Options{Workers: 1})
 	for _, name := range []string{"city.trip_time", "hours"} {
 		m := result.Points[1].Outputs[name].Difference.Margin
-		if !m.isWithin() || !strings.HasPrefix(m.Advice, "let the runs meet until_gap of city") {
+		if !m.isWithin() || !strings.HasPrefix(m.Advice, "expect no verdict, since until_gap of city") {
 			t.Errorf("%s has the margin %+v", name, m)
 		}
 	}
@@ -145,7 +149,7 @@ func TestASmallDetourIsMarkedAndAClosedMainRoadIsNot(t *testing.T) {
 		t.Errorf("the margins of the delays are %+v and %+v", flows[0].Delay.Margin, flows[1].Delay.Margin)
 	}
 	for what, text := range map[string]string{"text": printed(t, result), "page": string(content(t, out, summary.Page))} {
-		wantTexts(t, what, text, " s per trip. To narrow that margin, set until_gap of city to 0.00",
+		wantTexts(t, what, text, " s per trip. For a difference of this size, set until_gap of city to 0.00",
 			" from the gaps")
 	}
 	if !strings.Contains(string(content(t, out, linksFile)), ",true\n") {

@@ -126,7 +126,8 @@ func (d *summaryWarnings) endPoint(accept []string) (list []RunWarning) {
 		lines = append(lines, n.text)
 	}
 	for i, w := range warning.Details(lines, accept) {
-		if n := d.ofPoint.list[i]; !w.Accepted {
+		if !w.Accepted {
+			n := d.ofPoint.list[i]
 			list = append(list, RunWarning{n.text, n.runs, w.Code, w.Subject, w.CanBias})
 		}
 	}

@@ -17,6 +17,9 @@ const (
 	marginFactor = 2
 	// exactGap is the gap of an assignment below which its results count as exact.
 	exactGap = 1e-6
+	// tightestGap is the lowest gap that is advised for queues. Whole vehicles that switch at random
+	// seldom get below it.
+	tightestGap = 0.002
 )
 
 // finding is what one trip of the sample could have saved. Its routes are nil if that is nothing.
@@ -34,14 +37,18 @@ func (x *finding) switching() float64 {
 // margin returns that of a result of the traffic.
 func (t *Traffic) margin(f *sim.Final, size float64) sim.Margin {
 	if t.assigned != nil {
-		return sim.Margin{
-			Size: size, Setting: "the gap of " + t.Name, Reached: t.assigned.Gap, Unmet: t.assigned.Unmet,
+		m := sim.Margin{Size: size, Setting: "the gap of " + t.Name, Reached: t.assigned.Gap}
+		if t.assigned.Unmet {
+			m.Tightest = m.Reached
 		}
+		return m
 	}
-	m := sim.Margin{Size: size, Setting: "until_gap of " + t.Name}
+	m := sim.Margin{Size: size, Setting: "until_gap of " + t.Name, Tightest: tightestGap}
 	if s := t.plans.lastSurvey(f); s.Time > 0 {
 		m.Reached = s.gap()
-		m.Unmet = t.hasRunOut(f) && s.exceed(t.UntilGap)
+		if t.hasRunOut(f) && s.exceed(t.UntilGap) {
+			m.Tightest = max(m.Reached, tightestGap)
+		}
 	}
 	return m
 }

@@ -108,17 +108,17 @@ func (r *results) tripTime(f *sim.Final) float64 {
 func (r *results) warnOfGap(f *sim.Final) {
 	t := r.traffic
 	s := t.plans.lastSurvey(f)
-	allowed := max(largeGap, t.UntilGap)
 	remedy := "add \"until_gap: 0.02\" to iterate until drivers avoid the jams"
 	if t.UntilGap > 0 {
 		remedy = "allow more iterations, or raise until_gap"
-		if t.hasRunOut(f) {
-			allowed = t.UntilGap
+		if t.Iterations == MaxIterations || t.UntilGap < tightestGap {
+			remedy = "raise until_gap"
 		}
 	} else if t.Iterations > 1 {
 		remedy = "use more iterations, or replace their number with \"until_gap: 0.02\""
 	}
-	if s.exceed(allowed) {
+	switch {
+	case s.exceed(max(largeGap, t.UntilGap)):
 		some := ""
 		if s.misleadMany() {
 			share := 100 * float64(s.Misled) / float64(s.Trips)
@@ -128,6 +128,11 @@ func (r *results) warnOfGap(f *sim.Final) {
 			"%s: the routes are not in equilibrium, so comparisons may even have the wrong sign; "+
 				"faster routes would save %.0f s per trip (a gap of %.3f)%s: %s",
 			t.Name, float64(s.Saved)/float64(s.Trips)/1000, s.gap(), some, remedy)
+	case t.hasRunOut(f) && s.exceed(t.UntilGap):
+		f.Warn(warning.NoEquilibrium, t.Name,
+			"%s: the routes are not in equilibrium to within until_gap: after %d iterations, "+
+				"faster routes would save %.2f s per trip (a gap of %.2g): %s",
+			t.Name, t.Iterations, float64(s.Saved)/float64(s.Trips)/1000, s.gap(), remedy)
 	}
 }
 

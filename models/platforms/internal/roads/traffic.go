@@ -20,9 +20,10 @@ const (
 	// Reaction is the delay before the room that a vehicle has freed can be taken again. It is also
 	// the minimum time on a link, and therefore the minimum delay between junctions.
 	Reaction = sim.Second
-	// MaxTrips limits a run, and MaxIntervals limits each iteration.
-	MaxTrips     = 1 << tripBits
-	MaxIntervals = 3000
+	// MaxTrips and MaxIterations limit a run, and MaxIntervals limits each iteration.
+	MaxTrips      = 1 << tripBits
+	MaxIterations = 200
+	MaxIntervals  = 3000
 	// longest limits the travel time and the headway of a link, in seconds.
 	longest = 1e6
 )
