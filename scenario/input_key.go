@@ -70,6 +70,7 @@ func (l *loader) readInputs(p *sim.Program) {
 	if l.lastTable != nil {
 		if last := l.lastTable.Load(); last.suits(p) {
 			p.Journal = last.journal
+			l.warnings = append(l.warnings, last.warnings...)
 			return
 		}
 	}

@@ -79,6 +79,19 @@ func TestASweepReadsEachTableOfInputsOnce(t *testing.T) {
 	}
 }
 
+func TestEachReplicationHasTheWarningsOfItsInputs(t *testing.T) {
+	v, err := sweepWithInputs(t, "inputs: [in.csv]").At(0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for seed := range uint64(3) {
+		v.pattern.Store(nil) // as for a setup that draws numbers
+		if _, warnings, err := v.ProgramAndWarnings(seed, false); len(warnings) != 1 {
+			t.Errorf("replication %d has the warnings %q, and the error %v", seed, warnings, err)
+		}
+	}
+}
+
 func TestAPointReadsInputsAgainIfTheyMeanSomethingElse(t *testing.T) {
 	_, _, err := pointOf(t, sweepWithInputs(t, "params.limit: [6, 4]"), 1)
 	wantError(t, err, "in.csv:2:1: inputs: input steer is rejected: too fast")

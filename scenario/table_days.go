@@ -43,8 +43,9 @@ func (t *tableReader) outcomeWithout(other, times *column) string {
 	heading := t.header[other.at].Text
 	first := t.firstText(other)
 	_, _, isClock := quantity.ReadClock(first)
+	isTimeOfDay := (isClock && hasWord(heading, "time", "hour", "clock")) || fold(heading) == "hour"
 	switch {
-	case times.dated && isClock && hasWord(heading, "time", "hour", "clock") && t.hasOnlyDays(times):
+	case times.dated && isTimeOfDay && t.hasOnlyDays(times):
 		return "has only dates, so each row is taken to be at midnight"
 	case !times.dated && (anyDate.MatchString(first) || hasWord(heading, "date", "day", "weekday")) &&
 		t.isWithinOneDay(times) && t.namesOtherDays(other):

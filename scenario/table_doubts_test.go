@@ -102,6 +102,8 @@ func TestNumbersShowARowOfTotals(t *testing.T) {
 	const nine = "2 9 7 5 3 10 8 6 4"
 	for numbers, want := range map[string][]string{
 		nine + " 54":                   {`^t.csv:11:1: rows: "54" is read as data, but is the sum .*\[total-as-data: rows\]$`},
+		"54 " + nine:                   {`^t.csv:2:1: .*is the sum of the rows below`},
+		"256 128 64 32 16 8 4 2 1 1":   nil,
 		nine + " 54 6 10":              {`^t.csv:11:1: .*is the sum`},
 		nine + " 54.1":                 {`^t.csv:11:1: .*is the sum`},
 		nine + " 4000 4054":            {`^t.csv:12:1: .*is the sum`},
@@ -128,15 +130,26 @@ func TestNumbersShowARowOfTotals(t *testing.T) {
 		wantLines(t, numbers, doubtsAbout[talk](t, "t.csv", table), want...)
 	}
 	for table, want := range map[string][]string{
-		"duration,calls\n4,1\n7,1\n9,2\n20,4":                {`^t.csv:5:1: .*is the sum`},
-		"duration,calls\n4,1\n7,1\n9,1\n20,1":                nil,
-		"clerk,duration\na,4\nb,7\nc,9\nDesk,20":             {`contains the sum`},
-		"duration;clerk\n4,5;a\n7,25;b\n9;c\n20,75;":         {`^t.csv:5:1: .*is the sum`},
-		"clerk,duration\na,4\nb,7\nc,9\nTotal,20":            nil,
-		"duration,calls\n4,1\n7,2\n9,3\n20,1\n1,1\n2,2\n3,4": nil,
+		"duration,calls\n4,1\n7,1\n9,2\n20,4":                                    {`^t.csv:5:1: .*is the sum`},
+		"duration,calls\n4,1\n7,1\n9,1\n20,1":                                    nil,
+		"clerk,duration\na,4\nb,7\nc,9\nDesk,20":                                 {`contains the sum`},
+		"duration;clerk\n4,5;a\n7,25;b\n9;c\n20,75;":                             {`^t.csv:5:1: .*is the sum`},
+		"clerk,duration\na,4\nb,7\nSubtotal,11\nc,9\nd,1\nSubtotal,10\nTotal,21": {`^t.csv:4:1: .*totals row`, `^t.csv:7:1: .*totals row`},
+		"clerk,duration\na,4\nb,7\nc,9\nTotal,20":                                nil,
+		"duration,calls\n4,1\n7,2\n9,3\n20,1\n1,1\n2,2\n3,4":                     nil,
 	} {
 		wantLines(t, table, doubtsAbout[talk](t, "t.csv", table), want...)
 	}
+}
+
+func TestALowerRowOfHeadingsThatReadsAsDataGetsAWarning(t *testing.T) {
+	type van struct {
+		Name string  `col:"name" optional:"yes"`
+		Fuel float64 `col:"fuel" default:"60"`
+	}
+	wantLines(t, "two rows", doubtsAbout[van](t, "t.csv", "name,Tank\n,fuel\na,1\n"),
+		`"Tank".*unused-input`, `^t.csv:2:2: .*looks like a heading.*unknown-name`)
+	wantLines(t, "data", doubtsAbout[van](t, "t.csv", "name,Cargo\na,fuel\nb,milk\n"), `"Cargo".*unused-input`)
 }
 
 func TestRandomNumbersAreSeldomTakenForTotals(t *testing.T) {
@@ -148,7 +161,7 @@ func TestRandomNumbersAreSeldomTakenForTotals(t *testing.T) {
 		for range 9 + r.IntN(50) {
 			f.add(float64(1 + int(2*r.ExpFloat64()))) // Small whole numbers coincide most often.
 		}
-		if f.hasSums() || f.endsWithSum() {
+		if f.hasSums() || f.startsWithSum() || f.endsWithSum() {
 			alarms++
 		}
 	}
@@ -277,6 +290,7 @@ func TestDaysAndTimesInTwoColumnsAreNamed(t *testing.T) {
 		{"day,time", "Mon,8 h", "Tue,9 h", firstDay},
 		{"date,time", "2026-03-03,08:10:30", "2026-03-03,08:15:30", firstDay},
 		{"clock,time", "08:10:30,2026-03-02", "08:15:30,2026-03-03", []string{`only dates, .* at midnight.*split-time`}},
+		{"hour,time", "8,2026-03-02", "9,2026-03-03", []string{`only dates, .* at midnight.*split-time`}},
 		{"date,time", "2026-03-02,08:10:30", "2026-03-02,08:15:30", harmless},
 		{"date,time", "2026-03-02,8 h", "2026-03-03,32 h", harmless},
 		{"date,time", "2026-03-02,2026-03-02 08:10", "2026-03-03,2026-03-03 08:10", harmless},

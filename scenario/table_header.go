@@ -337,6 +337,7 @@ func (t *tableReader) readUnitRow() {
 		found = found || (known && u.Dimension == c.measure.Dimension) || name == c.measure.Name
 	}
 	if !found {
+		t.warnOfHeadingInFirstRow(row)
 		return
 	}
 	t.scanner = ahead

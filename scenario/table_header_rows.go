@@ -29,7 +29,8 @@ func (t *tableReader) refuseSplitHeader(above [][]cell) (refused bool) {
 	ahead := t.scanner
 	below, _ := ahead.Next(nil)
 	for _, row := range append(slices.Clone(above[max(len(above)-1, 0):]), below) {
-		if h, ok := t.lackedHeadingIn(row); ok {
+		const title = 1 // cell
+		if h, ok := t.lackedHeadingIn(row); ok && csvtext.Filled(row) > title {
 			t.problem(h.Line, h.Column, "", faultf(oneRowHelp,
 				"the header has two rows: the heading %s is in %s %d, but others are in %[2]s %[4]d",
 				quote(h.Text), t.scanner.LineWord(), h.Line, t.header[0].Line))
@@ -50,12 +51,8 @@ func (t *tableReader) hasWrongHeadings() bool {
 		slices.ContainsFunc(t.field.columns, isWrong)
 }
 
-// lackedHeadingIn returns a cell of another row that names a column which the header lacks. A
-// title, which is a single cell, does not count.
+// lackedHeadingIn returns a cell of another row that names a column which the header lacks.
 func (t *tableReader) lackedHeadingIn(row []cell) (cell, bool) {
-	if csvtext.Filled(row) < 2 {
-		return cell{}, false
-	}
 	mapped := t.withMappedHeadings(row)
 	for _, f := range t.field.columns {
 		inHeader, _ := t.mappedHeadings(f)
@@ -72,6 +69,16 @@ func (t *tableReader) warnOfHeadingAmongUnits(units []cell) {
 	if ok && t.columnAt(slices.Index(units, h)) == nil {
 		t.warn(warning.UnknownName, h, "", faultf("move it up into the row of the other headings",
 			"the heading %s is in the row of units, so its column is not used", quote(h.Text)))
+	}
+}
+
+// warnOfHeadingInFirstRow warns of the name of a missing column in a first row without numbers. The
+// lower row of a header has empty cells, where the upper one has the whole heading.
+func (t *tableReader) warnOfHeadingInFirstRow(row []cell) {
+	h, ok := t.lackedHeadingIn(row)
+	if ok && csvtext.Filled(row) < csvtext.Filled(t.header) && t.columnAt(slices.Index(row, h)) == nil {
+		t.warn(warning.UnknownName, h, "", faultf(oneRowHelp,
+			"%s looks like a heading, but its row is read as data, and its column is not used", quote(h.Text)))
 	}
 }
 

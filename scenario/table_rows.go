@@ -118,11 +118,10 @@ func (t *tableReader) isSummary(row []cell) bool {
 	adds := (labelled || (unnamed && row[0].Text == "" && t.scanner.AtEnd())) && t.addsUp(row)
 	switch {
 	case adds && ((labelled && unnamed) || (bare && t.count > 1 && t.scanner.AtEnd())):
-		for _, c := range t.columns {
-			c.subtotal = 0
-		}
+		t.endGroup()
 		return true
 	case adds && (t.count > 1 || (bare && t.scanner.AtEnd())):
+		t.endGroup()
 		t.problem(l.Line, l.Column, "", faultf("remove it or, if it is data, move it elsewhere",
 			"this looks like a totals row: it contains the sum of the rows above it"))
 		return true
@@ -141,6 +140,13 @@ func (t *tableReader) isSummary(row []cell) bool {
 				"%s is read as data, but contains the sum of the rows above it", quote(l.Text)))
 	}
 	return false
+}
+
+// endGroup begins the rows of the next subtotal.
+func (t *tableReader) endGroup() {
+	for _, c := range t.columns {
+		c.subtotal = 0
+	}
 }
 
 // addsUp reports whether a number in the row is the sum of its column so far.

@@ -57,8 +57,10 @@ type totalFinder struct {
 	// all holds the numbers so far, and above those before the latest.
 	all, above numberRun
 	// group holds the numbers since the last sum.
-	group  numberRun
-	latest float64
+	group numberRun
+	// below holds the numbers after the first.
+	below         numberRun
+	first, latest float64
 	// summed counts the numbers other than 0 that sums have covered.
 	summed int
 }
@@ -66,6 +68,11 @@ type totalFinder struct {
 // add reports whether x is the sum of all numbers so far, or of those since the last sum.
 func (f *totalFinder) add(x float64) (isSum bool) {
 	isSum = f.group.addsUpTo(x, exactly) || f.all.addsUpTo(x, exactly)
+	if f.all.count == 0 {
+		f.first = x
+	} else {
+		f.below.add(x)
+	}
 	f.above = f.all
 	f.latest = x
 	f.all.add(x)
@@ -83,6 +90,10 @@ func (f *totalFinder) add(x float64) (isSum bool) {
 
 // hasSums reports whether the sums that add has reported are too many for a coincidence.
 func (f *totalFinder) hasSums() bool { return f.summed >= manyNumbers }
+
+func (f *totalFinder) startsWithSum() bool {
+	return f.below.nonZero >= manyNumbers && f.below.addsUpTo(f.first, exactly)
+}
 
 func (f *totalFinder) endsWithSum() bool { return f.above.addsUpTo(f.latest, roughly) }
 
@@ -127,7 +138,8 @@ func (t *tableReader) dataRows(yield func([]cell) bool) {
 func (t *tableReader) warnOfTotals() {
 	amounts := t.amountColumns()
 	isSuspect := func(c *column) bool {
-		return c.totals.hasSums() || c.totals.endsWithSum() || c.totals.endsWithMean()
+		f := &c.totals
+		return f.hasSums() || f.startsWithSum() || f.endsWithSum() || f.endsWithMean()
 	}
 	if !slices.ContainsFunc(amounts, isSuspect) && (t.sheet == nil || !t.sheet.HasSummaries()) {
 		return
@@ -138,6 +150,9 @@ func (t *tableReader) warnOfTotals() {
 	lastLine := t.lines.of(t.lines.count - 1)
 	for row := range t.dataRows {
 		at, reason := t.sumIn(row, amounts, finders)
+		if row[0].Line == t.lines.of(0) {
+			at, reason = firstTotalIn(row, amounts)
+		}
 		if reason == "" && row[0].Line == lastLine {
 			at, reason = t.finalTotalIn(row, amounts)
 		}
@@ -191,6 +206,16 @@ func (t *tableReader) sumIn(row []cell, amounts []*column, finders []totalFinder
 		}
 	}
 	return at, reason
+}
+
+// firstTotalIn returns a sum of all other rows in the first row.
+func firstTotalIn(row []cell, amounts []*column) (at cell, reason string) {
+	for _, c := range amounts {
+		if c.totals.startsWithSum() && !c.isMissing(c.in(row).Text) {
+			return c.in(row), "is the sum of the rows below it"
+		}
+	}
+	return cell{}, ""
 }
 
 // finalTotalIn returns a sum or a mean in the last row. The sum of a few numbers counts only if the
