@@ -17,8 +17,8 @@ const module = "github.com/simnode/simnode/"
 // layers lists the packages from the bottom up. A package may
 // import packages on earlier lines and, on its own line, only packages under the same entry.
 const layers = `
-internal/base/partsort
-internal/base/diagnosis internal/wording internal/base/agents internal/base/stretch internal/warning
+internal/base/partsort internal/wording
+internal/base/diagnosis internal/base/agents internal/base/stretch internal/warning
 internal/base/tier internal/base/tally internal/base/request internal/base/annex internal/base/condition internal/base/stray internal/base/garbage internal/base/sharing internal/base/atomicfile internal/base/bytesize internal/base/numeral internal/base/spoken internal/base/wire internal/base/exactsum internal/base/idmap internal/base/lots internal/base/spelling internal/base/label internal/base/latest internal/base/wait internal/base/resultpath internal/base/timeheap internal/base/tree internal/sizing/duty internal/base/parallel internal/compat/ruleset
 internal/base/callsite internal/base/units internal/reading/flaw internal/reading/filetype internal/base/oserror internal/base/fileurl internal/base/block
 internal/base/paging

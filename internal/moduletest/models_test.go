@@ -15,7 +15,7 @@ import (
 const modelLibraries = `
 internal/base/spelling internal/geo/streets internal/geo/worldmap internal/orbit
 internal/reading/filetype internal/rules/script internal/compat internal/compat/ruleset
-internal/reading/quantity internal/reading/timetable internal/timeshares internal/warning
+internal/reading/quantity internal/reading/timetable internal/timeshares internal/warning internal/wording
 `
 
 // libraryHelpers lists what those libraries may import besides: more code of the same sort.
@@ -25,7 +25,7 @@ internal/base/bytesize internal/base/numeral internal/base/resultpath internal/b
 internal/geo/crs internal/geo/geodata internal/geo/netdraw internal/geo/osm internal/geo/raster
 internal/geo/sidefiles
 internal/reading/asciigrid internal/reading/csvtext internal/reading/flaw internal/geo/raster/internal/geotiff
-internal/rules/analysis internal/wording
+internal/rules/analysis
 `
 
 // publicHelpers lists packages of the engine that anyone can import, and that do not touch a run:

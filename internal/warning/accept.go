@@ -5,12 +5,14 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/simnode/simnode/internal/wording"
 )
 
 // AcceptKey is the key of a scenario that lists the warnings that its author has accepted.
 const AcceptKey = "accept_warnings"
 
-// onlyWord begins an entry that accepts a number of warnings.
+// onlyWord begins an entry that accepts a number of findings.
 const onlyWord = "only "
 
 // entry is an item of the list AcceptKey. It is written "code", "code: subject", or one of these
@@ -35,8 +37,8 @@ func readEntry(text string) (e entry) {
 // CodeOf returns the code of an entry of AcceptKey.
 func CodeOf(entry string) string { return readEntry(entry).code }
 
-// accepts reports whether the entry accepts w, which is one of count warnings with its code and
-// subject. Without a number, a subject also stands for what it contains, as shop does for shop.tills.
+// accepts reports whether the entry accepts w, whose code and subject have count findings in
+// all. Without a number, a subject also stands for what it contains, as shop does for shop.tills.
 func (e entry) accepts(w Warning, count int) bool {
 	if e.code != w.Code {
 		return false
@@ -54,11 +56,13 @@ type mark struct{ code, subject string }
 
 func (w Warning) mark() mark { return mark{w.Code, w.Subject} }
 
-// countMarks counts the distinct lines that have each mark.
+// countMarks counts the findings that have each mark. One line may stand for several, such as the
+// cells of a column.
 func countMarks(lines []string) map[mark]int {
 	counts := map[mark]int{}
 	for _, line := range slices.Compact(slices.Sorted(slices.Values(lines))) {
-		counts[Read(line).mark()]++
+		w := Read(line)
+		counts[w.mark()] += wording.Findings(w.Text)
 	}
 	return counts
 }

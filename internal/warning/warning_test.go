@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/simnode/simnode/internal/wording"
 )
 
 func TestCodesAreDistinctAndReadBack(t *testing.T) {
@@ -117,6 +119,19 @@ func TestTheProposedListAcceptsNoFurtherWarning(t *testing.T) {
 			}
 			if still := Unaccepted(lines, slices.Concat(accept, Entries(shown))); still != nil {
 				t.Fatalf("with the next list added to %q, %q is still shown", accept, still)
+			}
+		}
+	}
+}
+
+func TestAFurtherCellOfAnAcceptedWarningIsShown(t *testing.T) {
+	line := func(cells int) []string {
+		return []string{Mark(AssumedValue, "t.x", `"a (and b)" is odd`+wording.MoreLikeIt(cells-1)+"; mend it")}
+	}
+	for seen := 1; seen < 4; seen++ {
+		for cells := 1; cells < 5; cells++ {
+			if isShown := Unaccepted(line(cells), Entries(line(seen))) != nil; isShown != (cells > seen) {
+				t.Errorf("%q shows the warning about %d cells: %v", Entries(line(seen)), cells, isShown)
 			}
 		}
 	}

@@ -26,12 +26,28 @@ func Counted[N int | int64](n N, noun string) string {
 	return fmt.Sprintf("%d %s", n, noun)
 }
 
+// moreLikeIt is a stored mark, since a warning is stored as one line of text.
+const moreLikeIt = " (and %d more like it)"
+
 // MoreLikeIt returns the remark that follows the first of several findings, or "" without others.
 func MoreLikeIt(others int) string {
 	if others <= 0 {
 		return ""
 	}
-	return fmt.Sprintf(" (and %d more like it)", others)
+	return fmt.Sprintf(moreLikeIt, others)
+}
+
+// Findings returns the number of findings that a text stands for, which is 1 unless it has the
+// remark of MoreLikeIt.
+func Findings(text string) int {
+	start, _, _ := strings.Cut(moreLikeIt, "%d")
+	for at := strings.LastIndex(text, start); at >= 0; at = strings.LastIndex(text[:at], start) {
+		var others int32
+		if _, err := fmt.Sscanf(text[at:], moreLikeIt, &others); err == nil && others > 0 {
+			return 1 + int(others)
+		}
+	}
+	return 1
 }
 
 // Abridge replaces the items after the first most with one item such as "and 2 more". It does not

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -26,11 +27,8 @@ func warnOfRows[R any](w *warnings, code, table string, rows []R, reason string,
 			found = append(found, row)
 		}
 	}
-	if len(found) > 1 {
-		reason += fmt.Sprintf(" (and %d more like it)", len(found)-1)
-	}
 	if len(found) > 0 {
-		w.add(code, table, reason)
+		w.add(code, table, reason+wording.MoreLikeIt(len(found)-1))
 		(*w)[len(*w)-1].Row = found[0] + 1
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -107,7 +108,7 @@ func (p *Params) Warnings() (warnings []sim.ParamError) {
 	warn := func(code string, rows []int, text, help string) {
 		if len(rows) > 0 {
 			reason := warning.Markf(code, "", "the road from %q to %q %s%s: %s",
-				p.Roads[rows[0]].From, p.Roads[rows[0]].To, text, andMore(len(rows)), help)
+				p.Roads[rows[0]].From, p.Roads[rows[0]].To, text, wording.MoreLikeIt(len(rows)-1), help)
 			warnings = append(warnings, sim.ParamError{
 				Path:   "params.roads",
 				Row:    rows[0] + 1,
@@ -166,12 +167,4 @@ func (p *Params) shortRoad(r *review) []sim.ParamError {
 		return []sim.ParamError{{Path: "params.roads", Row: 1, Reason: reason}}
 	}
 	return first
-}
-
-// andMore returns the suffix for a message that names only the first of count roads.
-func andMore(count int) string {
-	if count < 2 {
-		return ""
-	}
-	return fmt.Sprintf(" (and %d more like it)", count-1)
 }

@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -77,7 +78,7 @@ func newRoads(b *sim.Builder, p *Params) (*roads, error) {
 		if e.Length == 0 {
 			count := len(slices.DeleteFunc(slices.Clone(net.Edges()), func(e sim.Arc) bool { return e.Length > 0 }))
 			return nil, badRoad(i, "the road from %q to %q has no length%s: give it one, or give its junctions different positions in %s",
-				table[i].From, table[i].To, andMore(count), spec.NodesFrom)
+				table[i].From, table[i].To, wording.MoreLikeIt(count-1), spec.NodesFrom)
 		}
 		l := lane{from: e.From, to: e.To, cells: inCells(e.Length, maxCells+1), limit: p.limit(table[i]), unused: review.unused[i]}
 		for back := range 2 {
