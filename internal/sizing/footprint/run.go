@@ -69,7 +69,7 @@ func (s Sample) notice() string {
 		return ""
 	}
 	return fmt.Sprintf("the run may be killed for lack of memory: it has grown to %s, and %s is left",
-		bytesize.Format(uint64(s.Live)), bytesize.Format(uint64(left)))
+		bytesize.MiB(s.Live), bytesize.MiB(left))
 }
 
 // Outgrown returns the error with which WatchRun has ended ctx, and otherwise nil. Its cause is
