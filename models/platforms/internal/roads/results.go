@@ -111,7 +111,7 @@ func (r *results) warnOfGap(f *sim.Final) {
 	remedy := "add \"until_gap: 0.02\" to iterate until drivers avoid the jams"
 	if t.UntilGap > 0 {
 		remedy = "allow more iterations, or raise until_gap"
-		if t.Iterations == MaxIterations || t.UntilGap < tightestGap {
+		if t.Iterations == MaxIterations || s.gap() < tightestGap {
 			remedy = "raise until_gap"
 		}
 	} else if t.Iterations > 1 {
