@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -11,6 +13,7 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/run/attempts"
+	"github.com/simnode/simnode/internal/run/turns"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
 )
@@ -79,7 +82,7 @@ func lacksCheckpoint(format string, args ...any) error {
 // that run or the archive of ranks, in which a run has a new name after each loss of its cluster.
 // The number is Latest if a run's checkpoints cannot be listed, which a restore then reports.
 func (c Choice) FindArchived(ctx context.Context, where string) (string, uint64, error) {
-	runs, builds, err := runsOfRanks(ctx, where)
+	runs, err := runsOfRanks(ctx, where)
 	if err != nil {
 		return "", 0, err
 	}
@@ -89,6 +92,7 @@ func (c Choice) FindArchived(ctx context.Context, where string) (string, uint64,
 	}
 	var list []*checkpoint.Manifest
 	runOf := map[*checkpoint.Manifest]string{}
+	workOf := map[*checkpoint.Manifest]turns.Work{}
 	for _, run := range runs {
 		a, _, err := openArchive(ctx, run)
 		if err != nil {
@@ -104,11 +108,14 @@ func (c Choice) FindArchived(ctx context.Context, where string) (string, uint64,
 			return "", 0, err
 		}
 		for _, found := range all {
-			if builds != nil && !PointOf(found.Manifest).Sample.IsBy(builds) {
-				continue
-			}
 			list = append(list, found.Manifest)
 			runOf[found.Manifest] = run
+			workOf[found.Manifest] = WorkOf(path.Base(filepath.ToSlash(archive.Shown(run))), found.Manifest)
+		}
+	}
+	if !isOneRun {
+		if list, err = ofNewestTurn(ctx, where, list, workOf); err != nil {
+			return "", 0, usage.Wrap(err)
 		}
 	}
 	slices.SortStableFunc(list, func(a, b *checkpoint.Manifest) int { return cmp.Compare(a.At, b.At) })
@@ -120,28 +127,43 @@ func (c Choice) FindArchived(ctx context.Context, where string) (string, uint64,
 }
 
 // runsOfRanks returns the locations of the runs in an archive, if it is one of ranks. The runs of a
-// standing cluster have nothing to do with each other. builds, unless nil, lists those whose
-// work the last ranks have used.
-func runsOfRanks(ctx context.Context, where string) (runs, builds []string, _ error) {
+// standing cluster have nothing to do with each other.
+func runsOfRanks(ctx context.Context, where string) (runs []string, _ error) {
 	if !archive.IsURL(where) && len(ArchivesIn(where)) == 0 {
-		return nil, nil, nil
+		return nil, nil
 	}
 	a, err := archive.Open(ctx, where)
 	if err != nil {
-		return nil, nil, usage.Wrap(err)
+		return nil, usage.Wrap(err)
 	}
 	defer a.Close()
 	dirs, err := a.Dirs(ctx, "")
 	if err != nil || (!slices.Contains(dirs, "ranks") && !slices.Contains(dirs, attempts.Dir)) {
-		return nil, nil, usage.Wrap(err)
-	}
-	programs, err := attempts.ReadPrograms(ctx, a)
-	if err != nil {
-		return nil, nil, usage.Wrap(err)
+		return nil, usage.Wrap(err)
 	}
 	names, err := a.Names(ctx)
 	for _, name := range names {
 		runs = append(runs, archive.Join(where, name))
 	}
-	return runs, programs.Latest, usage.Wrap(err)
+	return runs, usage.Wrap(err)
+}
+
+// ofNewestTurn returns those checkpoints in an archive of ranks that the last ranks have counted.
+func ofNewestTurn(
+	ctx context.Context, where string, list []*checkpoint.Manifest, workOf map[*checkpoint.Manifest]turns.Work,
+) ([]*checkpoint.Manifest, error) {
+	a, err := archive.Open(ctx, where)
+	if err != nil {
+		return nil, err
+	}
+	defer a.Close()
+	all, err := turns.ReadRanks(ctx, a, nil)
+	newest, hasTurn := turns.Newest(all)
+	isAside := func(m *checkpoint.Manifest) bool { return hasTurn && !newest.Counts(workOf[m]) }
+	return slices.DeleteFunc(list, isAside), err
+}
+
+// WorkOf describes the run with a name in an archive of ranks, up to one of its checkpoints.
+func WorkOf(run string, m *checkpoint.Manifest) turns.Work {
+	return turns.Work{Name: run, Authors: PointOf(m).Sample.Hashes(), Extent: int64(m.Number), Stored: m.Written}
 }

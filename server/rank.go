@@ -23,6 +23,7 @@ import (
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/recovery/stuck"
 	"github.com/simnode/simnode/internal/run/plan"
+	"github.com/simnode/simnode/internal/run/turns"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
@@ -91,7 +92,7 @@ type rank struct {
 // RunRank runs a node until the run that o describes has ended, and returns its summary. All
 // c.Expected ranks need the same o and c.Archive. The results go to o.Out, by default "results" in
 // the archive. see is called with the progress. With a user's model, the ranks use the work of
-// another program only if o.Resume is set.
+// another program only if o.Resume or o.ResumeBuild is set.
 //
 // When ctx is done, the rank takes a checkpoint, hands its work over and returns a
 // *session.StoppedError.
@@ -100,6 +101,7 @@ func RunRank(ctx context.Context, c Config, o session.Options, see func(job stri
 	defer func() { ended(err) }()
 	r := &rank{config: c, log: c.logger(), see: see, failed: make(chan error, 1)}
 	r.config.lastFault = new(lastFault)
+	o.Resume = o.Resume || o.ResumeBuild != ""
 	r.config.takesAnyProgram = o.Resume
 	r.config.Failed = func(err error) {
 		select {
@@ -145,7 +147,8 @@ func (r *rank) execute(ctx context.Context, o session.Options) (end *ending, err
 		r.run.Spec.Pace = strconv.FormatFloat(p.Pace, 'f', -1, 64)
 	}
 	r.out = cmp.Or(o.Out, archive.Join(r.config.Archive, "results"))
-	if r.store, err = openRankStore(ctx, r.config, p, r.out, o.Resume); err != nil {
+	request := turns.OfThisProgram(o.Resume, o.ResumeBuild)
+	if r.store, err = openRankStore(ctx, r.config, p, r.out, request); err != nil {
 		return nil, err
 	}
 	defer r.store.Close()
@@ -154,7 +157,7 @@ func (r *rank) execute(ctx context.Context, o session.Options) (end *ending, err
 	if end, err = r.spotCheck(ctx, p, end); err != nil {
 		return nil, err
 	}
-	if err := r.store.noteProgram(ctx); err != nil && end == nil {
+	if err := r.store.putTurn(ctx); err != nil && end == nil {
 		return nil, &RankError{err}
 	}
 	if end != nil {

@@ -2,118 +2,113 @@ package server
 
 import (
 	"context"
-	"errors"
 	"slices"
+	"strings"
 
-	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/recovery/arithmetic"
-	"github.com/simnode/simnode/internal/run/attempts"
-	"github.com/simnode/simnode/internal/run/spotcheck"
+	"github.com/simnode/simnode/internal/run/rankwork"
+	"github.com/simnode/simnode/internal/run/turns"
 	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/usage"
 )
 
-// Ranks with a user's model use the work of other programs only with --resume. Each checkpoint and
-// ending names the builds that have computed it, and attempts.Programs lists the builds that count.
-// All other work is set aside: it stays in the archive, and ranks neither read nor prune it.
+// Ranks with a user's model choose once, at their start, whose work in the archive counts; see
+// package turns. All other work is set aside: ranks neither read it again nor remove it.
 
 func (s *rankStore) hasUsersModel() bool { return !arithmetic.IsBuiltIn(s.model) }
 
-// isAside reports whether the work that a sample describes does not count. sample may be nil.
-func (s *rankStore) isAside(sample *spotcheck.Sample) bool {
-	if sample == nil {
-		sample = new(spotcheck.Sample) // an earlier release
-	}
-	if sample.Model != "" && sample.Model != s.model.Name {
-		return false // it is another run, which is refused
-	}
-	return spotcheck.NeedsRequest(s.model, sample.Builds()...) && !sample.IsBy(s.programs.Latest)
-}
-
-// newestSample returns the sample of a run's newest intact checkpoint, or nil if there is none.
-func newestSample(ctx context.Context, run *archive.Archive) (*spotcheck.Sample, error) {
-	list, err := run.Checkpoints(ctx)
-	if errors.As(err, new(*archive.DamageError)) {
-		err = nil
-	}
-	if len(list) == 0 {
-		return nil, err
-	}
-	return saved.PointOf(list[len(list)-1].Manifest).Sample, err
-}
-
-// storedSamples describes all work in the archive, whether it counts or not.
-func (s *rankStore) storedSamples(ctx context.Context) (samples []*spotcheck.Sample, _ error) {
-	end, err := s.readEnding(ctx, finished)
-	if err != nil {
-		return nil, err
-	}
-	if end != nil && end.Sample == nil {
-		samples = append(samples, new(spotcheck.Sample))
-	} else if end != nil {
-		samples = append(samples, end.Sample)
-	}
-	names, err := s.Names(ctx)
-	for _, name := range names {
-		run, _ := s.Sub(name) // Names returns only valid names
-		sample, err := newestSample(ctx, run)
-		if err != nil {
-			return nil, err
-		}
-		if sample != nil {
-			samples = append(samples, sample)
-		}
-	}
-	return samples, err
-}
-
-// choosePrograms decides whose work counts, and says so if the run is computed anew for that reason.
-func (s *rankStore) choosePrograms(ctx context.Context) error {
+// chooseWork sets s.turn and s.aside, and tells the user what it has chosen.
+func (s *rankStore) chooseWork(ctx context.Context) error {
 	if !s.hasUsersModel() {
 		return nil
 	}
-	programs, err := attempts.ReadPrograms(ctx, s.Archive)
+	listing, err := rankwork.List(ctx, s.Archive)
 	if err != nil {
 		return err
 	}
-	samples, err := s.storedSamples(ctx)
+	choice, err := turns.Choose(listing.Store, s.request)
 	if err != nil {
-		return err
+		return usage.Errorf("%s: %w", s, err)
 	}
-	if programs.Latest == nil { // An earlier release has continued whatever it found.
-		for _, sample := range samples {
-			for _, build := range slices.Backward(sample.Builds()) {
-				programs.Latest = append(programs.Latest, build.Hash)
-			}
-		}
+	s.turn = choice.Turn
+	s.aside = map[string]bool{}
+	for name, newest := range listing.Newest {
+		s.aside[name] = s.isRunAside(name, newest)
 	}
-	s.programs = programs.Started(s.resume)
-	counts := func(sample *spotcheck.Sample) bool { return !s.isAside(sample) }
-	if len(samples) > 0 && !slices.ContainsFunc(samples, counts) && !s.resume {
-		s.log.Warn("the archive has work of another program, so this program computes the run anew; "+
-			"the earlier checkpoints stay, and --resume uses them", "archive", s.String())
+	if text, _ := choice.Notice(s.String(), "simnode prune "+usage.Quote(s.String())); text != "" {
+		s.log.Warn(text)
 	}
 	return nil
 }
 
-// noteProgram records in the archive that this program has started last.
-func (s *rankStore) noteProgram(ctx context.Context) error {
+// isRunAside reports whether no checkpoint counts of the archived run with a newest manifest. A run
+// of another model is not set aside, but refused.
+func (s *rankStore) isRunAside(name string, newest *checkpoint.Manifest) bool {
+	isOfModel := strings.HasPrefix(newest.Model, s.model.Name+" ")
+	return isOfModel && s.turn.Counted(saved.WorkOf(name, newest)) == 0
+}
+
+// hasWorkThatCounts reports whether an archived run of the rank's model has a checkpoint that counts.
+func (s *rankStore) hasWorkThatCounts(ctx context.Context, name string) (bool, error) {
+	if !s.hasUsersModel() {
+		return true, nil
+	}
+	newest, err := rankwork.NewestManifest(ctx, s.Archive, name)
+	return newest != nil && !s.isRunAside(name, newest), err
+}
+
+// countsCheckpoint reports whether a checkpoint of the archived run with a name counts.
+func (s *rankStore) countsCheckpoint(name string, m *checkpoint.Manifest) bool {
+	return !s.hasUsersModel() || s.turn.Counts(saved.WorkOf(name, m))
+}
+
+// countsEnding reports whether an ending counts. That of another model does, and is then refused.
+func (s *rankStore) countsEnding(e *ending) bool {
+	hasOtherModel := e.Sample != nil && e.Sample.Model != "" && e.Sample.Model != s.model.Name
+	return !s.hasUsersModel() || hasOtherModel || s.turn.Counts(rankwork.OfEnding(e.Sample, e.Summary))
+}
+
+// supersedes reports whether the archived run from makes another one needless. With a user's model,
+// both must have the same authors, and this program must be among them.
+func (s *rankStore) supersedes(ctx context.Context, from, other string) (bool, error) {
+	if !s.hasUsersModel() {
+		return true, nil
+	}
+	var authors [2][]string
+	for i, name := range []string{from, other} {
+		newest, err := rankwork.NewestManifest(ctx, s.Archive, name)
+		if newest == nil {
+			return false, err
+		}
+		authors[i] = slices.Sorted(slices.Values(saved.WorkOf(name, newest).Authors))
+	}
+	return slices.Equal(authors[0], authors[1]) && s.turn.IsOf(authors[0]), nil
+}
+
+// putTurn records in the archive that this program has started last, and what it has adopted.
+func (s *rankStore) putTurn(ctx context.Context) error {
 	if !s.hasUsersModel() {
 		return nil
 	}
-	return callWithShortTimeout(ctx, func(ctx context.Context) error { return s.programs.Write(ctx, s.Archive) })
+	return callWithShortTimeout(ctx, func(ctx context.Context) error { return turns.WriteRanks(ctx, s.Archive, s.turn) })
 }
 
 // isOvertaken reports whether a program that started after this rank has finished the run. A
 // straggler must not replace its results.
 func (s *rankStore) isOvertaken(ctx context.Context) (bool, error) {
-	var programs attempts.Programs
-	err := callWithShortTimeout(ctx, func(ctx context.Context) (err error) {
-		programs, err = attempts.ReadPrograms(ctx, s.Archive)
-		return err
-	})
-	if err != nil || !programs.IsOtherLatest() {
+	if end, err := s.readEnding(ctx, finished); end == nil {
 		return false, err
 	}
-	end, err := s.readEnding(ctx, finished)
-	return end != nil, err
+	var all []turns.Turn
+	err := callWithShortTimeout(ctx, func(ctx context.Context) (err error) {
+		all, err = turns.ReadRanks(ctx, s.Archive, nil)
+		return err
+	})
+	if err != nil {
+		return false, err
+	}
+	newest, hasTurn := turns.Newest(all)
+	return hasTurn && !newest.IsOf(version.Builds()), nil
 }

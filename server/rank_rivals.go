@@ -215,7 +215,7 @@ func (v *rivals) look(ctx context.Context, n *Node) (verdict, error) {
 	}
 	job := rankJob(state)
 	if seen.alone && job != nil && job.From != nil && len(state.Jobs) == 1 && job.Spec.Checkpoints.KeepEvery == 0 {
-		v.prune.Do(func() { n.group.Go(func() { v.store.prune(n.ctx, state, job.From.Run+"@") }) })
+		v.prune.Do(func() { n.group.Go(func() { v.store.prune(n.ctx, state, job.From.Run) }) })
 	}
 	return seen, err
 }

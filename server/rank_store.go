@@ -20,7 +20,9 @@ import (
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/run/attempts"
 	"github.com/simnode/simnode/internal/run/plan"
+	"github.com/simnode/simnode/internal/run/rankwork"
 	"github.com/simnode/simnode/internal/run/spotcheck"
+	"github.com/simnode/simnode/internal/run/turns"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
@@ -32,12 +34,11 @@ import (
 
 // Names of what ranks store in the archive, in addition to one archived run per submitted job.
 const (
-	endingsDir = "ranks/ended"
+	endingsDir = rankwork.EndingsDir
 	// scenariosDir holds the bundles that endings name, by their hashes.
 	scenariosDir = "ranks/scenarios"
-	// finished is the name of the run's final ending. Other endings are named after their clusters.
-	finished     = "finished"
-	endingHeader = "simnode ending 1 "
+	finished     = rankwork.Finished
+	endingHeader = rankwork.EndingHeader
 )
 
 // ending records how a run ended. It is written after the results, and makes all ranks exit.
@@ -103,10 +104,12 @@ type rankStore struct {
 	// settings are those of given.
 	settings saved.Settings
 	model    sim.Model
-	// resume is set if the user has asked for the work of another program.
-	resume bool
-	// programs says whose work counts, if the model is a user's.
-	programs attempts.Programs
+	// request is what the user has asked of the work of other programs.
+	request turns.Request
+	// turn says whose work counts, if the model is a user's.
+	turn turns.Turn
+	// aside marks the archived runs of which nothing counted at the rank's start.
+	aside map[string]bool
 	// matched holds the other hashes under which the run has been found; see endsEarlier.
 	matched sync.Map
 	// until is the scenario's end time.
@@ -120,7 +123,7 @@ type rankStore struct {
 
 // openRankStore opens the archive. It checks that the archive and the output are usable, so that a
 // problem shows before the run and not at its end.
-func openRankStore(ctx context.Context, c Config, p *plan.Plan, out string, resume bool) (*rankStore, error) {
+func openRankStore(ctx context.Context, c Config, p *plan.Plan, out string, r turns.Request) (*rankStore, error) {
 	for _, where := range []string{c.Archive, out} {
 		if err := checkWritable(ctx, where, c.Name); err != nil {
 			return nil, &RankError{err}
@@ -133,9 +136,9 @@ func openRankStore(ctx context.Context, c Config, p *plan.Plan, out string, resu
 	s := &rankStore{
 		Archive: a, log: c.logger(), name: c.Name, given: p.Identity(c.Models),
 		settings: p.Saved(saved.Policy{}).Settings, until: p.Program.End,
-		model: p.Program.Model, resume: resume, attempt: attempts.FromContext(ctx),
+		model: p.Program.Model, request: r, attempt: attempts.FromContext(ctx),
 	}
-	if err = s.choosePrograms(ctx); err == nil {
+	if err = s.chooseWork(ctx); err == nil {
 		_, err = s.ending(ctx, "")
 	}
 	if err == nil {
@@ -179,7 +182,7 @@ func checkWritable(ctx context.Context, where, name string) error {
 
 // key returns the key prefix of this run's jobs. It tells whether the work of other programs counts.
 func (s *rankStore) key() string {
-	if s.hasUsersModel() && s.resume {
+	if s.hasUsersModel() && s.request.Resume {
 		return rankKey + s.given.Hash + "-resumed/"
 	}
 	return rankKey + s.given.Hash + "/"
@@ -216,7 +219,7 @@ func (s *rankStore) ending(ctx context.Context, own string) (*ending, error) {
 	if e != nil && own != "" && e.Cluster == own {
 		return e, nil
 	}
-	if e != nil && !s.isAside(e.Sample) {
+	if e != nil && s.countsEnding(e) {
 		if err := s.matchEnding(ctx, e); err != nil {
 			return nil, err
 		}
@@ -233,7 +236,7 @@ func (s *rankStore) endingOfRival(ctx context.Context, cluster string) (*ending,
 		return e, err
 	}
 	e, err := s.readEnding(ctx, cluster)
-	if e == nil || s.isAside(e.Sample) {
+	if e == nil || !s.countsEnding(e) {
 		return nil, err
 	}
 	return e, nil
@@ -266,7 +269,7 @@ func (s *rankStore) readEnding(ctx context.Context, name string) (*ending, error
 // passes for finished. The result files stay until new ones replace them.
 func (s *rankStore) reopen(ctx context.Context) error {
 	stale, err := s.readEnding(ctx, finished)
-	if stale == nil || (!s.isAside(stale.Sample) && !s.endsEarlier(stale.Hash)) {
+	if stale == nil || (s.countsEnding(stale) && !s.endsEarlier(stale.Hash)) {
 		return err
 	}
 	return callWithShortTimeout(ctx, func(ctx context.Context) error { return s.Delete(ctx, endingsDir+"/"+finished) })
@@ -295,15 +298,18 @@ func (s *rankStore) end(ctx context.Context, cluster string, e *ending) error {
 // runs returns the archived runs by name, except those that are set aside. It fails unless all have
 // this scenario and recording level.
 func (s *rankStore) runs(ctx context.Context) (map[string]*archive.Archive, error) {
-	names, err := s.Names(ctx)
+	names, err := s.Dirs(ctx, "")
 	if err != nil {
 		return nil, err
 	}
 	runs := map[string]*archive.Archive{}
 	for _, name := range names {
-		a, _ := s.Sub(name) // Names returns only valid names
+		a, err := s.Sub(name)
+		if err != nil || s.aside[name] {
+			continue
+		}
 		run, err := a.Run(ctx)
-		if errors.Is(err, archive.ErrNone) { // the run was pruned meanwhile
+		if errors.Is(err, archive.ErrNone) { // the directory holds something else, or was pruned
 			continue
 		}
 		if err != nil {
@@ -313,12 +319,12 @@ func (s *rankStore) runs(ctx context.Context) (map[string]*archive.Archive, erro
 		if err != nil {
 			return nil, usage.Wrap(err)
 		}
-		if s.hasUsersModel() && settings.Model == s.model.Name {
-			sample, err := newestSample(ctx, a)
+		if settings.Model == s.model.Name {
+			counts, err := s.hasWorkThatCounts(ctx, name)
 			if err != nil {
 				return nil, err
 			}
-			if sample == nil || s.isAside(sample) {
+			if !counts {
 				continue
 			}
 		}
@@ -350,7 +356,7 @@ func (s *rankStore) newest(ctx context.Context, jobs []*control.Job, end *ending
 		}
 		for _, c := range list {
 			m := c.Manifest
-			if end != nil && !s.hasLedTo(m, end) {
+			if !s.countsCheckpoint(name, m) || (end != nil && !s.hasLedTo(m, end)) {
 				continue
 			}
 			unreadable := slices.ContainsFunc(jobs, func(j *control.Job) bool {
@@ -373,15 +379,20 @@ func (s *rankStore) hasLedTo(m *checkpoint.Manifest, e *ending) bool {
 	return !s.endsEarlier(m.Scenario)
 }
 
-// prune removes the runs that earlier clusters named state.Cluster have archived, except the run in
-// from (RUN@NUMBER), which the new job resumes. Errors are only logged.
+// prune removes the runs that earlier clusters named state.Cluster have archived, if the run from,
+// which the new job resumes, supersedes them. Errors are only logged.
 func (s *rankStore) prune(ctx context.Context, state *control.State, from string) {
 	earlier := regexp.MustCompile(`^` + regexp.QuoteMeta(state.Cluster) + `-([a-z2-7]{8})-job-\d+$`)
 	runs, err := s.runs(ctx)
 	for name, a := range runs {
-		if m := earlier.FindStringSubmatch(name); m != nil && m[1] != state.ID && !strings.HasPrefix(from, name+"@") {
-			err = errors.Join(err, a.Clear(ctx))
+		if m := earlier.FindStringSubmatch(name); m == nil || m[1] == state.ID || name == from {
+			continue
 		}
+		isSuperseded, failure := s.supersedes(ctx, from, name)
+		if isSuperseded {
+			failure = a.Clear(ctx)
+		}
+		err = errors.Join(err, failure)
 	}
 	if err != nil {
 		s.log.Warn("cannot remove superseded checkpoints", "error", err)

@@ -55,6 +55,9 @@ type Options struct {
 	// By default, it is an error if Data already holds a run. Fresh deletes that run instead, and
 	// Resume resumes it if it is a run of File.
 	Fresh, Resume bool
+	// ResumeBuild is for server.RunRank alone. It names the build of another program whose work the
+	// ranks adopt.
+	ResumeBuild string
 	// From is an archive to restore into Data or, with Submit, the name of a run in the cluster's
 	// archive.
 	From string
@@ -119,6 +122,8 @@ func (o *Options) check() error {
 		return usage.Errorf("nothing to run: specify a scenario file, or a run directory to resume")
 	case o.File != "" && (o.From != "" || o.At != saved.Latest), o.File == "" && o.Fresh:
 		return usage.Errorf("specify either a scenario file to start, or an archive or checkpoint to resume")
+	case o.ResumeBuild != "":
+		return usage.Errorf("a run directory holds the work of one run: set Resume, and leave ResumeBuild to ranks")
 	case o.Fresh && o.Resume:
 		return usage.Errorf("%w starts over and %w continues: use only one", diagnosis.Flag("--fresh"), diagnosis.Flag("--resume"))
 	case o.Data == "" && (o.Fresh || o.Resume || o.Checkpoints.Archive != "" || (o.Nodes == 0 && o.Checkpoints != saved.Policy{})):

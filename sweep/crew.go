@@ -115,7 +115,7 @@ func (c *crew) complete(ctx context.Context, share Part) (result *Summary, allSt
 
 // acceptsFinisher reports whether a part is finished if a build has finished it. Where this program
 // has replaced the build in its own share, it is about to do so in the other shares too.
-func (c *crew) acceptsFinisher(_ Part, build string) bool {
+func (c *crew) acceptsFinisher(build string) bool {
 	return len(c.replaced) == 0 || (build != "" && !slices.Contains(c.replaced, build))
 }
 

@@ -70,6 +70,8 @@ type Drive struct {
 	course  fitCourse
 	// differs is set if this executable has repeated a stored run with other results.
 	differs bool
+	// stale is the warning that a stored run of this program no longer repeats, or "".
+	stale string
 
 	mu sync.Mutex
 	// planned is the number of points. In a fit it is an upper bound until the searches have ended.

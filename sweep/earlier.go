@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/simnode/simnode/internal/compat/ruleset"
 )
@@ -26,12 +25,8 @@ type earlierRuns struct {
 	ledger *fileLedger
 	// points has the numbers under which a key is stored.
 	points map[string][]int
-	// own is set if the executable is this one.
-	own bool
-
-	// verified guards the spot check of the first row that is used, and refusal is its outcome.
-	verified sync.Once
-	refusal  error
+	// build is the executable.
+	build string
 }
 
 // familyMark returns the name of the file that makes the sweep with an id a member of this sweep's
@@ -63,14 +58,11 @@ func (e *execution) joinFamily(ctx context.Context) ([]*earlierRuns, error) {
 		return nil, nil
 	}
 	names := e.familyFiles(e.store)
-	builds := e.ledger.counted.builds
-	if builds == nil {
-		builds = buildsOf(names)
-	}
+	builds := buildsOf(names)
+	e.counted.sort(builds)
 	var all []*earlierRuns
 	for _, build := range builds {
-		runs := &earlierRuns{ledger: newFileLedger(e.ledger.dir, ""), points: map[string][]int{}, own: build == e.build}
-		runs.ledger.counted = e.ledger.counted
+		runs := &earlierRuns{ledger: e.newLedger(e.ledger.dir, "", e.counted), points: map[string][]int{}, build: build}
 		for _, name := range names {
 			if buildOf(name) != build {
 				continue
@@ -107,7 +99,7 @@ func (r *earlierRuns) load(name string) error {
 // findEarlier returns the successful runs of other designs that equal replications of a point,
 // which must be sorted.
 func (e *execution) findEarlier(
-	ctx context.Context, d *Drive, in []*earlierRuns, point int, replications []int,
+	ctx context.Context, checks *checker, in []*earlierRuns, point int, replications []int,
 ) (map[int]Row, error) {
 	found, key := map[int]Row{}, e.pointKey(point)
 	for _, runs := range in {
@@ -122,16 +114,13 @@ func (e *execution) findEarlier(
 				if isFound || !have || r.Error != "" || !e.reusable(r) {
 					continue
 				}
-				if !runs.own && !e.followsSameRules(r) {
+				if runs.build != e.build && !e.followsSameRules(r) {
 					continue
 				}
 				r.Point = point
 				r.At = e.Template.Position(point)
-				if !runs.own {
-					runs.verified.Do(func() { runs.refusal = e.verify(ctx, d, r) })
-				}
-				if runs.refusal != nil {
-					return nil, runs.refusal
+				if err := checks.checkBuild(ctx, runs.build, r); err != nil {
+					return nil, err
 				}
 				found[i] = r
 			}

@@ -5,10 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"sync"
 
-	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -53,17 +51,14 @@ func (s *Sweep) Locate(ctx context.Context, point int, o Options) error {
 
 // copyLedger returns a ledger in dir with the sweep's rows in o.Out, which need not exist.
 func (s *Sweep) copyLedger(ctx context.Context, o Options, dir string) (*fileLedger, error) {
-	ledger := newFileLedger(dir, "")
+	ledger := s.newLedger(dir, "", nil)
 	ledger.keyOf = s.pointKey
-	if _, err := os.Stat(filepath.Join(o.Out, ledgerDir)); err != nil && !archive.IsURL(o.Out) {
-		return ledger, nil
-	}
-	store, err := openOutputStore(ctx, o.Out)
-	if err != nil {
-		return nil, err
+	store, err := openIfUsed(ctx, o.Out)
+	if store == nil {
+		return ledger, err
 	}
 	defer store.Close()
-	if ledger.counted, _, err = s.chooseRows(ctx, store, o); err != nil {
+	if ledger.counted, err = s.chooseRows(ctx, store, o); err != nil {
 		return nil, err
 	}
 	for _, name := range store.rowFiles(s.id, Part{}) {

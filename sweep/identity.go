@@ -6,11 +6,9 @@ import (
 	"encoding/json"
 	"errors"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/base/diagnosis"
@@ -86,30 +84,26 @@ func (e *execution) putOrigin(ctx context.Context) error {
 	return e.store.write(ctx, name, began)
 }
 
-// asStored returns the sweep in o.Out that another program has begun for the same command, or else s.
-// For a user's own model that takes a request, since the stored sweep keeps its defaults and rules.
-func (s *Sweep) asStored(ctx context.Context, o Options) (*Sweep, error) {
-	if _, err := os.Stat(filepath.Join(o.Out, ledgerDir)); o.Fresh || (err != nil && !archive.IsURL(o.Out)) {
-		return s, nil
+// asStored chooses whose rows count in o.Out. It returns the sweep that another program has begun
+// there for the same command, if its rows count, or else s.
+func (s *Sweep) asStored(ctx context.Context, o Options) (*Sweep, *counted, error) {
+	var store *outputStore
+	var err error
+	if !o.Fresh {
+		if store, err = openIfUsed(ctx, o.Out); err != nil {
+			return nil, nil, err
+		}
 	}
-	store, err := openOutputStore(ctx, o.Out)
-	if err != nil {
-		return nil, err
+	if store != nil {
+		defer store.Close()
 	}
-	defer store.Close()
-	all, err := store.readTurns(ctx)
-	if err != nil {
-		return nil, err
+	c, err := s.chooseRows(ctx, store, o)
+	if err != nil || store == nil || (c != nil && len(c.Adopted()) == 0) {
+		return s, c, err
 	}
-	found, err := s.findStored(ctx, store, all, o)
-	switch isAside := s.isOwnModel() && !o.Resume; {
-	case errors.As(err, new(*StoreError)), err != nil && !isAside:
-		return nil, err
-	case found == nil:
-		return s, nil
-	case isAside:
-		o.adviseOf(found.offerIn(store, all))
-		return s, nil
+	found, err := s.findStored(ctx, store, c, o)
+	if found == nil {
+		return s, c, err
 	}
 	found.Template.AcceptWarnings = s.Template.AcceptWarnings
 	for _, line := range warning.Unaccepted(found.Template.Warnings, s.Template.AcceptWarnings) {
@@ -117,23 +111,18 @@ func (s *Sweep) asStored(ctx context.Context, o Options) (*Sweep, error) {
 			o.Notify(diagnosis.WarningMark + line)
 		}
 	}
-	return found, nil
+	return found, c, nil
 }
 
 // findStored returns s as another program has stored it, or nil if s needs no change to continue.
-func (s *Sweep) findStored(ctx context.Context, store *outputStore, all turns, o Options) (*Sweep, error) {
-	hasRows := store.hasRows(s.id)
-	if s.isOwnModel() {
-		offered := s.offerIn(store, all)
-		if offered.finished && len(offered.builds) == 0 && hasRows {
-			return nil, nil
-		}
-		hasRows = hasRows && len(offered.builds) > 0 // or else this program has only begun anew
-	}
+func (s *Sweep) findStored(ctx context.Context, store *outputStore, c *counted, o Options) (*Sweep, error) {
+	// A program with a user's model may have begun anew before its adoption, with its own defaults.
+	isContinued := func(build string) bool { return c == nil || slices.Contains(c.Adopted(), build) }
+	hasRows := slices.ContainsFunc(buildsOf(store.rowFiles(s.id, Part{})), isContinued)
 	if found := s.withStoredRules(ctx, store); found != nil || hasRows {
 		return found, nil
 	}
-	found, err := s.findByOrigin(ctx, store, all, o.Notify)
+	found, err := s.findByOrigin(ctx, store, c, o.Notify)
 	if found == nil && err == nil {
 		found = s.findExample(ctx, store, o.Out)
 	}
@@ -143,16 +132,19 @@ func (s *Sweep) findStored(ctx context.Context, store *outputStore, all turns, o
 	return found.withStoredSums(ctx, store), nil
 }
 
-// findByOrigin returns s under the id of the latest stored sweep that it continues, or nil.
-func (s *Sweep) findByOrigin(ctx context.Context, store *outputStore, all turns, notify func(string)) (*Sweep, error) {
-	ids := store.stems(originSuffix)
-	started := map[string]time.Time{}
+// findByOrigin returns s under the id of a stored sweep that it continues, or nil. Among several, it
+// takes that of the preferred build.
+func (s *Sweep) findByOrigin(ctx context.Context, store *outputStore, c *counted, notify func(string)) (*Sweep, error) {
+	ids := slices.DeleteFunc(store.stems(originSuffix), func(id string) bool { return !store.hasRows(id) })
+	place := map[string]int{}
 	for _, id := range ids {
-		started[id] = all.latestStart(buildsOf(store.rowFiles(id, Part{})))
+		builds := buildsOf(store.rowFiles(id, Part{}))
+		c.sort(builds)
+		place[id] = c.place(builds[0])
 	}
-	slices.SortStableFunc(ids, func(a, b string) int { return started[b].Compare(started[a]) })
+	slices.SortStableFunc(ids, func(a, b string) int { return place[a] - place[b] })
 	for _, id := range ids {
-		if id == s.id || !store.hasRows(id) {
+		if id == s.id {
 			continue
 		}
 		var began origin

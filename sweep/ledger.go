@@ -16,6 +16,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/stored"
 )
 
@@ -40,7 +41,9 @@ type fileLedger struct {
 	// keyOf, unless nil, gives the key that the rows of a point must have.
 	keyOf func(point int) string
 	// counted hides the rows of some builds.
-	counted counted
+	counted *counted
+	// rules is the rule version of the sweep, for counted.
+	rules ruleset.Version
 
 	mu    sync.Mutex
 	index map[spanKey][]span
@@ -67,6 +70,14 @@ func newFileLedger(dir, prefix string) *fileLedger {
 	return &fileLedger{dir: dir, prefix: prefix, index: map[spanKey][]span{}}
 }
 
+// newLedger returns a ledger in dir that shows only the rows which count for the sweep.
+func (s *Sweep) newLedger(dir, prefix string, c *counted) *fileLedger {
+	l := newFileLedger(dir, prefix)
+	l.counted = c
+	l.rules = ruleset.At(s.Spec.Rules).Version()
+	return l
+}
+
 // NewScratchLedger returns an empty ledger with its files in dir, for a caller that keeps rows
 // durably elsewhere.
 func NewScratchLedger(dir string) (_ Ledger, closeFiles func()) {
@@ -91,10 +102,13 @@ func decodeLine(line []byte) (point, replication int, data []byte, ok bool) {
 	return point, replication, fields[3], cmp.Or(badSum, badPoint, bad) == nil && uint32(sum) == crc32.ChecksumIEEE(line[len(fields[0])+1:])
 }
 
-// load indexes a file, and returns its first row that has succeeded, if any.
+// load indexes a file, and returns its first row that has succeeded and counts, if any.
 func (l *fileLedger) load(name string) (sample *Row, err error) {
 	err = l.scan(name, func(_ int, data []byte) {
-		if r := new(Row); sample == nil && json.Unmarshal(data, r) == nil && r.Error == "" {
+		if sample != nil {
+			return
+		}
+		if r := new(Row); json.Unmarshal(data, r) == nil && r.Error == "" && l.counted.rank(*r, name, l.rules) >= 0 {
 			sample = r
 		}
 	})
@@ -105,7 +119,7 @@ func (l *fileLedger) load(name string) (sample *Row, err error) {
 func (l *fileLedger) scan(name string, see func(point int, data []byte)) error {
 	content, err := os.ReadFile(filepath.Join(l.dir, name))
 	at := int64(0)
-	for line := range bytes.Lines(content) {
+	for line := range bytes.Lines(l.counted.cut(name, content)) {
 		if point, replication, data, ok := decodeLine(line); ok {
 			l.addToIndex(point, replication, span{name, at, at + int64(len(line))})
 			see(point, data)
@@ -125,7 +139,7 @@ func (l *fileLedger) addToIndex(point, replication int, line span) {
 }
 
 // Read implements Ledger. Files have no order, so two rows of a replication are combined, unless
-// both have succeeded and the build of one is preferred.
+// the build of one is preferred.
 func (l *fileLedger) Read(point, from, to int) (map[int]Row, error) {
 	key := ""
 	if l.keyOf != nil {
@@ -154,19 +168,20 @@ func (l *fileLedger) readKeyed(key string, point, from, to int) (map[int]Row, er
 			if p, i, data, ok := decodeLine(line); !ok || p != point || i < from || i >= to || json.Unmarshal(data, &r) != nil || r.Replication != i || r.Point != p {
 				continue
 			}
-			rank := l.counted.rank(r, s.name)
+			rank := l.counted.rank(r, s.name, l.rules)
 			if rank < 0 || (key != "" && r.Key != key) {
 				continue
 			}
 			switch was, twice := rows[r.Replication]; {
 			case !twice:
-			case rank == ranks[r.Replication] || was.Error != "" || r.Error != "":
+			case rank == ranks[r.Replication] || r.Build == was.Build:
 				r = was.combine(r)
+				rank = min(rank, ranks[r.Replication])
 			case rank > ranks[r.Replication]:
 				continue
 			}
 			rows[r.Replication] = r
-			ranks[r.Replication] = l.counted.rank(r, s.name)
+			ranks[r.Replication] = rank
 		}
 	}
 	return rows, nil

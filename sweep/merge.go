@@ -1,12 +1,10 @@
 package sweep
 
 import (
+	"cmp"
 	"context"
-	"os"
-	"path/filepath"
 	"slices"
 
-	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
 )
@@ -18,9 +16,11 @@ type Parts struct {
 	Unfinished []Part
 	// Outdated lists those of them that have last worked on another sweep.
 	Outdated []Part
+	// Replaced lists those of them that only a replaced program has finished: one whose work another
+	// program has begun anew, as after an edit of the model.
+	Replaced []Part
 	stores   []*outputStore
-	// builds lists the builds that the parts have counted, those of the latest part first.
-	builds []string
+	counted  *counted
 }
 
 // FindParts opens the directories and object stores that parts have written to. If one was used for
@@ -37,12 +37,9 @@ func FindParts(ctx context.Context, sources []string, models []sim.Model) (_ *Pa
 	current := map[Part]bool{}
 	var chosen []marker
 	for i, where := range sources {
-		if _, err := os.Stat(filepath.Join(where, ledgerDir)); err != nil && !archive.IsURL(where) {
-			return nil, noParts(where)
-		}
-		at, err := openOutputStore(ctx, where)
-		if err != nil {
-			return nil, err
+		at, err := openIfUsed(ctx, where)
+		if at == nil {
+			return nil, cmp.Or(err, noParts(where))
 		}
 		p.stores = append(p.stores, at)
 		markers, err := at.markers(ctx)
@@ -67,59 +64,62 @@ func FindParts(ctx context.Context, sources []string, models []sim.Model) (_ *Pa
 	if len(sources) == 0 {
 		return nil, usage.Errorf("nothing to merge: specify the directories of the parts")
 	}
-	p.noteBuilds(chosen)
-	p.Unfinished = unfinished(p.stores, first.Rule, first.Part.Of, func(part Part, build string) bool {
-		// A part that another program has begun anew is not finished.
-		return !slices.ContainsFunc(chosen, func(m marker) bool {
-			return m.Part == part && m.Builds != nil && !slices.Contains(m.Builds, build)
-		})
-	})
+	if err := p.open(ctx, sources, first.Rule, models); err != nil {
+		return p, err
+	}
+	finishes, err := p.chooseRows(ctx, chosen)
+	if err == nil && p.counted != nil {
+		// Rows that are now hidden may have given the sweep its rule version.
+		err = p.open(ctx, sources, first.Rule, models)
+	}
+	if err != nil {
+		return p, err
+	}
+	p.Unfinished = unfinished(p.stores, first.Rule, first.Part.Of, finishes)
+	neverFinished := unfinished(p.stores, first.Rule, first.Part.Of, func(string) bool { return true })
 	for _, part := range p.Unfinished {
 		if is, started := current[part]; started && !is {
 			p.Outdated = append(p.Outdated, part)
 		}
+		if _, isNew := slices.BinarySearchFunc(neverFinished, part, byIndex); !isNew {
+			p.Replaced = append(p.Replaced, part)
+		}
 	}
+	return p, nil
+}
+
+func byIndex(a, b Part) int { return a.Index - b.Index }
+
+// open sets p.Sweep to the sweep that the parts have stored under a rule.
+func (p *Parts) open(ctx context.Context, sources []string, rule string, models []sim.Model) (err error) {
 	var spec Spec
-	if err := p.stores[0].read(ctx, first.Rule+".sweep", &spec); err != nil {
-		return nil, err
+	if err := p.stores[0].read(ctx, rule+".sweep", &spec); err != nil {
+		return err
 	}
 	for _, where := range sources {
 		spec.LargeTables.Stores = append(spec.LargeTables.Stores, parcelStore(where))
 	}
 	if p.Sweep, err = Open(spec, models); err != nil {
-		return p, err
+		return err
 	}
 	p.Sweep.warnOfRules(ctx)
 	if was := p.Sweep.withStoredRules(ctx, p.stores[0]); was != nil {
 		p.Sweep = was
 	}
-	if !p.Sweep.takeRule(first.Rule, p.stores) {
-		err = usage.Errorf("this program sets up the sweep in %s differently, perhaps with another version of the model: merge with the program that ran the parts", p.stores[0])
+	if !p.Sweep.takeRule(rule, p.stores) {
+		return usage.Errorf("this program sets up the sweep in %s differently, perhaps with another version "+
+			"of the model: merge with the program that ran the parts", p.stores[0])
 	}
-	return p, err
-}
-
-// noteBuilds sets p.builds from the markers of the sweep's parts.
-func (p *Parts) noteBuilds(markers []marker) {
-	slices.SortStableFunc(markers, func(a, b marker) int { return b.Started.Compare(a.Started) })
-	p.builds = []string{}
-	for _, m := range markers {
-		p.builds = append(p.builds, m.Builds...)
-	}
-	if slices.ContainsFunc(markers, func(m marker) bool { return m.Builds == nil }) {
-		for _, store := range p.stores {
-			p.builds = append(p.builds, store.releasedBuilds()...)
-		}
-	}
+	return nil
 }
 
 // unfinished lists those of the n parts of a sweep that no accepted build has finished in one of
 // the stores.
-func unfinished(stores []*outputStore, rule string, n int, accepts func(part Part, build string) bool) (parts []Part) {
+func unfinished(stores []*outputStore, rule string, n int, accepts func(build string) bool) (parts []Part) {
 	finished := map[Part]bool{}
 	for _, store := range stores {
 		for part, builds := range store.finishers(rule) {
-			if slices.ContainsFunc(builds, func(build string) bool { return accepts(part, build) }) {
+			if slices.ContainsFunc(builds, accepts) {
 				finished[part] = true
 			}
 		}
@@ -154,7 +154,7 @@ func (p *outputStore) markers(ctx context.Context) (list []marker, err error) {
 // whole sweep.
 func (p *Parts) Merge(ctx context.Context, o Options) (*Summary, error) {
 	o.Part, o.Fresh = Part{}, false
-	o.ofParts = p.builds
+	o.counted = p.counted
 	if err := p.Sweep.checkOptions(o, true); err != nil {
 		return nil, err
 	}

@@ -3,21 +3,19 @@ package sweep
 import (
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
-	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/recovery/arithmetic"
+	"github.com/simnode/simnode/internal/run/turns"
+	"github.com/simnode/simnode/usage"
 )
 
-// A user's own model may have been edited between two builds, so its sweep counts only the rows of
-// this program. A request adds those of the program that has worked in the store before, with those
-// that this earlier program has counted. All other rows stay in the ledger, for their own builds.
+// A sweep of a user's own model chooses once, at its start, whose rows count; see package turns.
+// Each listing of a ledger is then cut down to those rows, so no other code meets the rest.
 
 // isOwnModel reports whether the sweep runs a user's own model or part.
 func (s *Sweep) isOwnModel() bool { return !arithmetic.IsBuiltIn(s.Template.Model) }
@@ -31,88 +29,88 @@ func (s *Sweep) buildSuffix() string {
 	return ""
 }
 
-// turn is the content of a .turn file: the latest work of a build in a store.
-type turn struct {
-	Started time.Time `json:"started"`
-	// Builds lists the builds whose rows have counted, the preferred first.
-	Builds []string `json:"builds"`
-	// Finished is set once those rows have given complete results.
-	Finished bool `json:"finished"`
+// counted says whose rows count in a sweep. A nil *counted stands for a built-in model, and counts
+// all rows alike.
+type counted struct {
+	turns.Turn
+	// authors lists the builds whose failed runs count too: those of this program and, in a merge,
+	// those of the parts. An adoption leaves out failed runs, which the edit may have mended.
+	authors []string
+	// isStored is set once the store has the turn.
+	isStored bool
 }
 
-// turns holds the turns in a store, by build. The releases up to 1.1 have left none.
-type turns map[string]turn
+func countedIn(t turns.Turn) *counted { return &counted{Turn: t, authors: t.Program} }
 
-func (p *outputStore) readTurns(ctx context.Context) (turns, error) {
-	all := turns{}
-	for _, build := range p.stems(turnSuffix) {
-		var t turn
-		if err := p.read(ctx, build+turnSuffix, &t); errors.As(err, new(*StoreError)) {
+// chooseRows decides whose rows count in a store, which may be nil, and hides all other rows.
+func (s *Sweep) chooseRows(ctx context.Context, store *outputStore, o Options) (*counted, error) {
+	if !s.isOwnModel() {
+		return nil, nil
+	}
+	var held turns.Store
+	if store != nil {
+		var err error
+		if held, err = store.readPrograms(ctx); err != nil {
 			return nil, err
-		} else if err != nil {
-			t = turn{Builds: []string{build}} // a damaged turn counts as the oldest
 		}
-		all[build] = t
 	}
-	return all, nil
+	choice, err := turns.Choose(held, turns.OfThisProgram(o.Resume, o.ResumeBuild))
+	if err != nil {
+		return nil, usage.Errorf("%s: %w", o.shownOut(), err)
+	}
+	if text, remedy := choice.Notice(o.shownOut(), s.Program+" prune "+usage.Quote(o.shownOut())); text != "" {
+		o.Advise(text, remedy)
+	}
+	c := countedIn(choice.Turn)
+	if store != nil {
+		store.keepOnly(c)
+	}
+	return c, nil
 }
 
-// releasedBuilds returns the builds that have stored rows, but no turn.
-func (p *outputStore) releasedBuilds() []string {
+// readPrograms returns the files of rows in the store's listing, and the turns.
+func (p *outputStore) readPrograms(ctx context.Context) (held turns.Store, _ error) {
+	held.Work = p.work()
+	for _, build := range turns.Stored(p.sizes) {
+		var t turns.Turn
+		err := p.read(ctx, build+turns.Suffix, &t)
+		_, isListed := p.sizes[build+turns.Suffix]
+		switch {
+		case errors.As(err, new(*StoreError)):
+			return held, err
+		case err != nil && !isListed:
+			continue
+		case err != nil: // a damaged turn counts as the oldest
+			t = turns.Alone([]string{build})
+		case t.Program == nil: // as in release 1.2
+			t.Program = []string{build}
+		}
+		held.Turns = append(held.Turns, t)
+	}
+	return held, nil
+}
+
+// work describes the files of rows that are not empty, sorted by name.
+func (p *outputStore) work() (all []turns.Work) {
 	rowsName := rowsPattern()
-	return buildsOf(slices.DeleteFunc(slices.Collect(maps.Keys(p.sizes)), func(name string) bool {
-		if !rowsName.MatchString(name) {
-			return true
-		}
-		_, hasTurn := p.sizes[buildOf(name)+turnSuffix]
-		return hasTurn
-	}))
-}
-
-// latestStart returns when one of the builds has last started.
-func (all turns) latestStart(builds []string) (latest time.Time) {
-	for _, build := range builds {
-		if started := all[build].Started; started.After(latest) {
-			latest = started
+	for _, name := range slices.Sorted(maps.Keys(p.sizes)) {
+		if size := p.sizes[name]; size > 0 && rowsName.MatchString(name) {
+			all = append(all, turns.Work{Name: name, Authors: []string{buildOf(name)}, Extent: size, Bytes: size})
 		}
 	}
-	return latest
+	return all
 }
 
-// offer is what a request would add to the rows of this program.
-type offer struct {
-	// builds lists the other builds, the preferred first.
-	builds []string
-	// finished is set if this program has finished the sweep with the rows of just these builds.
-	finished bool
-}
-
-// offerIn returns the offer of a store with the given turns. Once this program has finished the
-// sweep, the rows that it did without never come back.
-func (s *Sweep) offerIn(store *outputStore, all turns) offer {
-	stored := buildsOf(slices.Concat(store.rowFiles(s.id, Part{}), s.familyFiles(store)))
-	isStored := func(build string) bool { return slices.Contains(stored, build) }
-	others := func(builds []string) []string {
-		return slices.DeleteFunc(slices.Clone(builds), version.IsThisProgram)
+// keepOnly cuts the store's listing down to the rows that count.
+func (p *outputStore) keepOnly(c *counted) {
+	if c == nil {
+		return
 	}
-	var latest *turn
-	for _, build := range slices.Sorted(maps.Keys(all)) {
-		switch t := all[build]; {
-		case !slices.ContainsFunc(t.Builds, isStored):
-		case version.IsThisProgram(build) && t.Finished:
-			return offer{builds: others(t.Builds), finished: true}
-		case version.IsThisProgram(build):
-		case latest == nil || t.Started.After(latest.Started):
-			latest = &t
+	for _, w := range p.work() {
+		if p.sizes[w.Name] = c.Counted(w); p.sizes[w.Name] == 0 {
+			delete(p.sizes, w.Name)
 		}
 	}
-	if latest != nil {
-		return offer{builds: others(latest.Builds)}
-	}
-	if released := store.releasedBuilds(); slices.ContainsFunc(released, isStored) {
-		return offer{builds: others(released)}
-	}
-	return offer{}
 }
 
 // buildsOf returns the builds that have written files of rows, sorted.
@@ -126,81 +124,63 @@ func buildsOf(names []string) (builds []string) {
 
 func buildOf(rowFile string) string { return strings.Split(rowFile, "-")[1] }
 
-// adviseOf tells the user, once, that the runs of an offer are left aside.
-func (o Options) adviseOf(aside offer) {
-	if len(aside.builds) == 0 {
-		return
+// place returns the place of a build among those that count, or -1 if its rows do not count.
+func (c *counted) place(build string) int {
+	if c == nil {
+		return 0
 	}
-	resume := diagnosis.Flag("--resume")
-	o.Advise(fmt.Sprintf("%s has runs of this sweep from another program (%v), whose model may differ. "+
-		"They are kept, but this program (%v) computes its own; to use them, add %v",
-		o.Out, Build{Hash: aside.builds[0]}, Build{Hash: version.Build()}, resume), resume)
+	return slices.Index(c.Builds, build)
 }
 
-// counted says whose rows count in a sweep. The zero value counts all rows alike.
-type counted struct {
-	// builds has the preferred build first.
-	builds []string
-	// rules is the rule version of the sweep.
-	rules ruleset.Version
+// sort puts the preferred of some builds first.
+func (c *counted) sort(builds []string) {
+	slices.SortStableFunc(builds, func(a, b string) int { return c.place(a) - c.place(b) })
 }
 
-// counting returns the choice of this program's rows, and then of those of other builds.
-func (s *Sweep) counting(others []string) counted {
-	c := counted{builds: version.Builds(), rules: ruleset.At(s.Spec.Rules).Version()}
-	for _, build := range others {
-		if !slices.Contains(c.builds, build) {
-			c.builds = append(c.builds, build)
-		}
+// cut returns the start of a file of rows, as far as it counts.
+func (c *counted) cut(name string, content []byte) []byte {
+	if c == nil {
+		return content
 	}
-	return c
+	w := turns.Work{Name: name, Authors: []string{buildOf(name)}, Extent: int64(len(content))}
+	return content[:c.Counted(w)]
 }
-
-func (c counted) has(build string) bool { return c.builds == nil || slices.Contains(c.builds, build) }
 
 // rank returns a number that is lower for a row that is preferred, or -1 if the row does not count.
-// file is the name of the row's file.
-func (c counted) rank(r Row, file string) int {
-	if c.builds == nil {
+// The rows of this program come first, even its failures. file is the name of the row's file, and
+// rules is the rule version of the sweep.
+func (c *counted) rank(r Row, file string, rules ruleset.Version) int {
+	if c == nil {
 		return 0
 	}
 	build := r.Build
 	if build == "" { // as in early releases
 		build = buildOf(file)
 	}
-	// With a request, this build may have followed the earlier rules of another.
-	if build == c.builds[0] && r.Error == "" && r.ruleVersion() != c.rules {
+	place := c.place(build)
+	isOwn := slices.Contains(c.Program, build)
+	switch {
+	case place < 0, r.Error != "" && !slices.Contains(c.authors, build):
 		return -1
+	case r.Error != "" && isOwn:
+		return len(c.Program)
+	case r.Error != "":
+		return len(c.Builds) + 1
+	case place == 0 && r.ruleVersion() != rules: // it has followed the rules of an adopted build
+		return -1
+	case isOwn:
+		return place
 	}
-	return slices.Index(c.builds, build)
+	return place + 1
 }
 
-// chooseRows decides whose rows count in a store, and reports whether this program has finished the
-// sweep with those before.
-func (s *Sweep) chooseRows(ctx context.Context, store *outputStore, o Options) (_ counted, finished bool, _ error) {
-	if !s.isOwnModel() {
-		return counted{}, false, nil
-	}
-	if o.ofParts != nil {
-		return s.counting(o.ofParts), false, nil
-	}
-	all, err := store.readTurns(ctx)
-	if err != nil {
-		return counted{}, false, err
-	}
-	offered := s.offerIn(store, all)
-	if o.Resume || len(offered.builds) == 0 {
-		return s.counting(offered.builds), offered.finished, nil
-	}
-	o.adviseOf(offered)
-	return s.counting(nil), false, nil
-}
-
-// putTurn stores the turn of this build.
-func (e *execution) putTurn(ctx context.Context, finished bool) error {
-	if !e.isOwnModel() {
+// putTurn stores the turn of this build, unless this command has done so.
+func (e *execution) putTurn(ctx context.Context) error {
+	c := e.counted
+	if c == nil || c.isStored {
 		return nil
 	}
-	t := turn{Started: time.Now(), Builds: e.ledger.counted.builds, Finished: finished}
-	return e.store.write(ctx, e.build+turnSuffix, t)
+	err := e.store.write(ctx, e.build+turns.Suffix, c.Turn)
+	c.isStored = err == nil
+	return err
 }

@@ -155,8 +155,6 @@ func (e *execution) writeFinalResults(ctx context.Context, d *Drive, ended error
 	}
 	s, err := e.writeResults(ctx, d)
 	switch {
-	case ended == nil && err == nil:
-		return s, e.putTurn(ctx, true)
 	case ended == nil:
 		return s, err
 	case err != nil:

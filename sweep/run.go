@@ -43,10 +43,12 @@ type Options struct {
 	Regions int
 	// Fresh discards the rows that Out has.
 	Fresh bool
-	// Resume also uses the rows of the program that has worked in Out before this one, provided that
-	// one of its runs repeats. It matters only for a user's own model or part: the rows of a built-in
-	// model are always used.
+	// Resume continues this program's rows in Out, with those that it has adopted. A program without
+	// any adopts those of the newest other program, provided that one of its runs repeats. Resume
+	// matters only for a user's own model or part: the rows of a built-in model are always used.
 	Resume bool
+	// ResumeBuild, unless empty, adopts the rows of that build instead. It implies Resume.
+	ResumeBuild string
 	// Brief saves memory: the returned Summary has Params and Outputs only for the points that Page
 	// and the text form of Print show. The files are complete.
 	Brief bool
@@ -65,11 +67,15 @@ type Options struct {
 	// own commands, and no promise.
 	Advise func(text string, remedy diagnosis.Remedy)
 
-	// ofParts is set for a merge on request. It lists the builds that the parts have counted.
-	ofParts []string
+	// counted says whose rows count. Run and Merge set it once, for all their executions.
+	counted *counted
 }
 
+// shownOut returns Out without the parameters of a URL.
+func (o Options) shownOut() string { return archive.Shown(o.Out) }
+
 func (o Options) withDefaults() Options {
+	o.Resume = o.Resume || o.ResumeBuild != ""
 	o.Regions = max(o.Regions, 1)
 	o.Workers = cmp.Or(o.Workers, max(limits.Processors()/o.Regions, 1))
 	if o.LostAfter <= 0 {
@@ -86,11 +92,9 @@ func (o Options) withDefaults() Options {
 			notify(text)
 		}
 	}
-	advise, once := o.Advise, new(sync.Once)
-	if advise == nil {
-		advise = func(text string, _ diagnosis.Remedy) { o.Notify(text) }
+	if o.Advise == nil {
+		o.Advise = func(text string, _ diagnosis.Remedy) { o.Notify(text) }
 	}
-	o.Advise = func(text string, remedy diagnosis.Remedy) { once.Do(func() { advise(text, remedy) }) }
 	return o
 }
 
@@ -102,10 +106,11 @@ func (s *Sweep) Run(ctx context.Context, o Options) (*Summary, error) {
 	if err := s.checkOptions(o, false); err != nil {
 		return nil, err
 	}
-	s, err := s.asStored(ctx, o)
+	s, counted, err := s.asStored(ctx, o)
 	if err != nil {
 		return nil, err
 	}
+	o.counted = counted
 	if o.Merge && o.Part.Of > 0 {
 		return s.runInCrew(ctx, o)
 	}
@@ -138,8 +143,8 @@ type execution struct {
 	build string
 	// samples holds one successful row of each build in the ledger.
 	samples map[string]*Row
-	// hasFinished is set if this program has finished the sweep before, with the rows that now count.
-	hasFinished bool
+	// hasCopies is set if a merge has copied rows of another store to Out.
+	hasCopies bool
 	// replaced lists the builds that have rows of this share which do not count.
 	replaced []string
 	// unsent is set if dir has rows that the object store has not accepted.
@@ -202,12 +207,10 @@ func (e *execution) openLedger(ctx context.Context, sources []*outputStore) (err
 	if err != nil {
 		return err
 	}
-	e.ledger = newFileLedger(filepath.Join(e.dir, ledgerDir), fmt.Sprintf("%s-%s-%dof%d-", e.id, e.build, e.Part.Index, e.Part.Of))
+	prefix := fmt.Sprintf("%s-%s-%dof%d-", e.id, e.build, e.Part.Index, e.Part.Of)
+	e.ledger = e.newLedger(filepath.Join(e.dir, ledgerDir), prefix, e.counted)
 	if e.Fit != nil { // With other data or replications, it has placed its points elsewhere.
 		e.ledger.keyOf = e.pointKey
-	}
-	if e.ledger.counted, e.hasFinished, err = e.chooseRows(ctx, e.store, e.Options); err != nil {
-		return err
 	}
 	local := dataset.Store(filepath.Join(e.ledger.dir, tablesDir))
 	e.tables = &ledgerTables{local: local, out: e.store, sources: sources}
@@ -216,12 +219,15 @@ func (e *execution) openLedger(ctx context.Context, sources []*outputStore) (err
 	if slices.ContainsFunc(e.store.stems(".sweep"), func(rule string) bool { return rule != e.rule }) {
 		share = Part{}
 	}
+	e.replaced = slices.DeleteFunc(buildsOf(e.store.rowFiles(e.id, share)), func(build string) bool {
+		return e.counted.place(build) >= 0
+	})
 	var names []string
-	for _, p := range append(sources, e.store) {
+	for _, p := range append([]*outputStore{e.store}, sources...) {
+		p.keepOnly(e.counted)
 		for _, name := range p.rowFiles(e.id, share) {
-			if !e.ledger.counted.has(buildOf(name)) {
-				e.replaced = append(e.replaced, buildOf(name))
-				continue
+			if _, isInOut := e.store.sizes[name]; !isInOut {
+				e.hasCopies = true
 			}
 			if err := p.download(ctx, name, e.ledger.dir); err != nil {
 				return err
@@ -249,6 +255,33 @@ func thisBuild() (string, error) {
 	return "", errors.New("a sweep must read its own executable, and cannot: check its permissions")
 }
 
+// begin writes what Out needs before the first run.
+func (e *execution) begin(ctx context.Context, merging bool) error {
+	if err := e.claim(ctx); err != nil {
+		return err
+	}
+	if err := e.putOrigin(ctx); err != nil {
+		return err
+	}
+	// Rows without a turn would pass for those of an earlier release.
+	if !merging || e.hasCopies {
+		if err := e.putTurn(ctx); err != nil {
+			return err
+		}
+	}
+	if e.Part.Of == 0 {
+		return nil
+	}
+	if err := e.putParcel(ctx); err != nil {
+		return err
+	}
+	m := marker{Part: e.Part, Rule: e.rule, Started: time.Now()}
+	if e.counted != nil {
+		m.Builds = e.counted.Builds
+	}
+	return e.store.write(ctx, markerName(e.Part), m)
+}
+
 // drive completes the ledger.
 func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 	suspects, err := e.loadSuspects(ctx)
@@ -262,33 +295,29 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 	if !merging || e.Merge || e.isOwnModel() {
 		d.Requester = new(spotcheck.ThisBuild())
 	}
-	verify := sync.OnceValue(func() error { return e.verifyBuilds(ctx, d) })
+	checks, err := e.newChecker(ctx, d)
+	if err != nil {
+		return nil, err
+	}
+	// A program adopts the rows of others before it adds its own, and checks them before that.
+	check := sync.OnceValue(func() error { return checks.checkBuilds(ctx) })
+	adopt := sync.OnceValue(func() error {
+		if err := check(); err != nil {
+			return err
+		}
+		return e.putTurn(ctx)
+	})
 	// Any machine can merge the rows of one executable, as long as it adds no rows.
 	if !merging || len(e.samples) > 1 {
-		if err := verify(); err != nil {
+		if err := check(); err != nil {
 			return nil, err
 		}
 	}
-	if err := e.claim(ctx); err != nil {
+	if err := e.begin(ctx, merging); err != nil {
 		return nil, err
-	}
-	if err := e.putOrigin(ctx); err != nil {
-		return nil, err
-	}
-	if err := e.putTurn(ctx, e.hasFinished); err != nil {
-		return nil, err
-	}
-	if e.Part.Of > 0 {
-		m := marker{Part: e.Part, Rule: e.rule, Started: time.Now(), Builds: e.ledger.counted.builds}
-		if err := e.putParcel(ctx); err != nil {
-			return nil, err
-		}
-		if err := e.store.write(ctx, markerName(e.Part), m); err != nil {
-			return nil, err
-		}
 	}
 	d.Runner = func(ctx context.Context, point int, replications []int, done func(Row) error) error {
-		if err := verify(); err != nil {
+		if err := adopt(); err != nil {
 			return err
 		}
 		return e.pool.Run(ctx, point, replications, done)
@@ -299,10 +328,10 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 	}
 	if len(earlier) > 0 {
 		d.earlier = func(ctx context.Context, point int, replications []int) (map[int]Row, error) {
-			if err := verify(); err != nil {
+			if err := adopt(); err != nil {
 				return nil, err
 			}
-			return e.findEarlier(ctx, d, earlier, point, replications)
+			return e.findEarlier(ctx, checks, earlier, point, replications)
 		}
 	}
 	endMirror := func() error { return nil }
@@ -319,6 +348,9 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 	err = d.Run(ctx)
 	reports.Wake() // for the final numbers
 	<-reports.Stop()
+	if p := d.Progress(); err == nil && !merging && e.isOwnModel() && p.Done == p.Reused {
+		err = checks.checkInputs(ctx)
+	}
 	unsent, unflushed := endMirror(), e.ledger.flush()
 	if e.unsent = unsent != nil; !e.unsent && unflushed == nil {
 		e.pool.guard.settle(e.ledger)

@@ -17,6 +17,7 @@ import (
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/outdir/dataset"
+	"github.com/simnode/simnode/internal/run/turns"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/usage"
@@ -30,7 +31,8 @@ import (
 //	IofN.part                      which sweep part I of N has last worked on
 //	RULE-IofN[-BUILD].done         empty; that part has stored all its rows, even if restarted
 //	RULE[-BUILD].results           empty; any results in the store are of that sweep
-//	BUILD.turn                     whose rows that executable has last counted; see turn
+//	BUILD.turn                     whose rows that executable has last counted; see turns.Turn
+//	ID-BUILD.check                 which other builds that executable has checked; see passedChecks
 //	ID-BUILD-IofN-RANDOM.rows      rows of the sweeps with that id, computed by that executable
 //	ID.origin                      how the first sweep with that id was written; see origin
 //	FAMILY-ID.family               empty; sweeps of one family differ only in their points
@@ -50,7 +52,7 @@ const (
 	originSuffix   = ".origin"
 	familySuffix   = ".family"
 	doneSuffix     = ".done"
-	turnSuffix     = ".turn"
+	checkSuffix    = ".check"
 	suspectsSuffix = ".memory"
 )
 
@@ -73,7 +75,8 @@ type marker struct {
 	Part    Part      `json:"part"`
 	Rule    string    `json:"rule"`
 	Started time.Time `json:"started"`
-	// Builds is turn.Builds. It is nil for a built-in model, and in the releases up to 1.1.
+	// Builds is turns.Turn.Builds, so the first one has started the part. It is nil for a built-in
+	// model, and in the releases up to 1.1.
 	Builds []string `json:"builds,omitempty"`
 }
 
@@ -109,6 +112,14 @@ func openOutputStore(ctx context.Context, where string) (*outputStore, error) {
 		return nil, errors.Join(err, a.Close())
 	}
 	return p, nil
+}
+
+// openIfUsed is openOutputStore, but returns nil for a directory without a ledger.
+func openIfUsed(ctx context.Context, where string) (*outputStore, error) {
+	if _, err := os.Stat(filepath.Join(where, ledgerDir)); err != nil && !archive.IsURL(where) {
+		return nil, nil
+	}
+	return openOutputStore(ctx, where)
 }
 
 // openForWriting opens a store without listing it, and creates it if it is a directory.
@@ -196,7 +207,7 @@ func (p *outputStore) finish(ctx context.Context, s *Sweep, part Part) error {
 // clear removes the ledgers of all sweeps.
 func (p *outputStore) clear(ctx context.Context) error {
 	suffixes := []string{".rows", ".sweep", ".part", doneSuffix, resultsSuffix, familySuffix, originSuffix,
-		turnSuffix, suspectsSuffix, beatSuffix, watchSuffix, dataset.Suffix}
+		turns.Suffix, checkSuffix, suspectsSuffix, beatSuffix, watchSuffix, dataset.Suffix}
 	for name := range p.sizes {
 		if strings.HasPrefix(name, parcelDir+"/") || slices.Contains(suffixes, filepath.Ext(name)) {
 			if err := p.Delete(ctx, ledgerDir+"/"+name); err != nil {

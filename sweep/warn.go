@@ -185,6 +185,9 @@ func (w *writer) warnings(ctx context.Context) (list []string) {
 	if len(d.unrepeatable) > 0 {
 		add(warning.Unrepeatable, "", "%s", w.Sweep.unrepeatableWarning(d.unrepeatable))
 	}
+	if w.stale != "" {
+		add(warning.Unrepeatable, ledgerDir, "%s", w.stale)
+	}
 	if s.Partial {
 		add(warning.PartialSweep, "",
 			"these results are partial: the sweep ended early, with %d of %d points complete; "+

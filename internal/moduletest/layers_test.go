@@ -38,8 +38,8 @@ internal/sizing/choice internal/setting
 checkpoint internal/sizing/forecast
 internal/team
 archive
-control cluster/link cluster/logstore cluster/certs internal/run/attempts
-cluster/transport nodeloop internal/run/holders
+control cluster/link cluster/logstore cluster/certs internal/run/turns
+cluster/transport nodeloop internal/run/holders internal/run/attempts
 cluster internal/run/crash
 node/internal/eventqueue node/internal/margins node/internal/placement node/internal/poll scenario/internal/yamltree scenario/internal/parquettext scenario/internal/workbook internal/reading/paramstruct
 node scenarios
@@ -51,7 +51,7 @@ internal/geo/mapdraw
 summary platform internal/rules/platformtest
 models internal/run/compare internal/run/spotcheck internal/rules/renametest
 api saved
-internal/run/plan internal/run/live
+internal/run/plan internal/run/live internal/run/rankwork
 internal/run/gatekeeper internal/run/wholerun
 replicate k8s/client
 sweep simtest

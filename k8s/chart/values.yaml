@@ -24,8 +24,10 @@ program:
 client: ""
 # Set by "simnode k8s run": the user whose study this is. Others need --take-over to replace, stop or delete it.
 owner: ""
-# Also use the stored work of another program. Otherwise a run or a sweep of your own Go model computes anew after an edit.
+# After an edit of your own Go model, a run or a sweep computes anew. With resume, a program without work adopts that of the newest other.
 resume: false
+# Adopt the work of this build instead. The pods' logs list the builds. Write it in quotes, or with --set-string.
+resumeBuild: ""
 
 # Number of pods of a run or a cluster.
 ranks: 3

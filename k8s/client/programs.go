@@ -10,6 +10,7 @@ import (
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/internal/run/study"
+	"github.com/simnode/simnode/internal/run/turns"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -30,7 +31,8 @@ func variableOf(job *batchJob, name string) string {
 // starterOf returns the program that has started a Job.
 func starterOf(job *batchJob) study.Program {
 	builds := cmp.Or(variableOf(job, version.BuildsVariable), clientOf(job).Build)
-	return study.Program{Builds: strings.Split(builds, ","), Resumed: lastOf(flagsOf(job)["resume"]) == "true"}
+	resume := lastOf(flagsOf(job)["resume"])
+	return study.Program{Builds: strings.Split(builds, ","), Resumed: resume == "true" || turns.IsBuild(resume)}
 }
 
 // clientOf describes the client that has started a Job. It is zero for an earlier release.
@@ -48,6 +50,8 @@ type findings struct {
 	stored *Stored
 	// other is the program of the stored work, if the new pods need a request to use that.
 	other *study.Program
+	// notice tells the user whose work the new pods will adopt, and whose they will leave aside.
+	notice string
 }
 
 // examine looks at the place of next, and refuses an order that would harm the work there. old is
@@ -107,7 +111,28 @@ func (t transfer) find(ctx context.Context, order *study.Order, p place) (found 
 	if by := found.stored.Program; !ofPods.Is(*by) || (by.Resumed && !order.Resume) {
 		found.other = by
 	}
-	return found, nil
+	found.notice, err = t.foresee(ctx, order, p, ofPods)
+	if errors.As(err, new(*earlierImageError)) {
+		found.notice = noticeOfRelease(order, p, found.other)
+		return found, nil
+	}
+	return found, err
+}
+
+// foresee makes the choice that the pods of a program will make at a place, and returns its notice.
+// It refuses a build that has no work there.
+func (t transfer) foresee(ctx context.Context, order *study.Order, p place, ofPods study.Program) (string, error) {
+	shape := p.job.Labels[componentLabel]
+	var held turns.Store
+	if err := t.ask(ctx, &held, "programs", shape, workOf(p, shape)); err != nil {
+		return "", err
+	}
+	choice, err := turns.Choose(held, turns.Request{Program: ofPods.Builds, Resume: order.Resume, Build: order.ResumeBuild})
+	if err != nil {
+		return "", usage.Wrap(err)
+	}
+	notice, _ := choice.Notice(p.String(), order.Command("prune", p.job.Name))
+	return notice, nil
 }
 
 // protect refuses to replace a job of another program whose study is still running, unless the
@@ -125,9 +150,11 @@ func (t transfer) protect(ctx context.Context, order *study.Order, old *Job, fou
 	case !order.Resume:
 		return stillRunning(order, old)
 	}
-	err := t.host(ctx, func(ask study.Ask) error {
-		return order.CheckResume(ctx, ask, old.Results, *s.Program)
-	})
+	adopted := *s.Program
+	if order.ResumeBuild != "" && !adopted.Has(order.ResumeBuild) {
+		adopted = study.Program{Builds: []string{order.ResumeBuild}}
+	}
+	err := t.host(ctx, func(ask study.Ask) error { return order.CheckResume(ctx, ask, old.Results, adopted) })
 	if usage.Is(err) {
 		return usage.Errorf("this program cannot continue job %s, which keeps running: %v\n%s",
 			old.Name, err, remedyLines(order, old, ""))
@@ -138,7 +165,12 @@ func (t transfer) protect(ctx context.Context, order *study.Order, old *Job, fou
 func (j *Job) isRunning() bool { return j.State == Running && j.object.DeletionTimestamp == nil }
 
 func stillRunning(order *study.Order, old *Job) error {
-	const resume = "  to continue it with this program, repeat the command with --resume\n"
+	flag := "--resume"
+	// The client of a job without --build may be another build than its pods.
+	if builds := variableOf(old.object, version.BuildsVariable); builds != "" && !order.Program.Is(starterOf(old.object)) {
+		flag += "=" + starterOf(old.object).Builds[0]
+	}
+	resume := "  to continue it with this program, repeat the command with " + flag + "\n"
 	return usage.Errorf("job %s in namespace %s is still running with the work of another program, and stays as it is\n%s",
 		old.Name, old.Namespace, remedyLines(order, old, resume))
 }
@@ -154,12 +186,12 @@ func remedyLines(order *study.Order, old *Job, resume string) string {
 		"  to start over and delete its work, repeat the command with --fresh"
 }
 
-// anewNotice is what a user is told first if the work at a place is that of another program.
-func anewNotice(p place, other *study.Program) string {
-	how := fmt.Sprintf("is from another program (%v)", other)
-	if other.Resumed {
-		how = fmt.Sprintf("may be from other programs (%v has used --resume)", other)
+// noticeOfRelease is findings.notice for pods of release 1.2, which cannot name a build. other is
+// findings.other.
+func noticeOfRelease(order *study.Order, p place, other *study.Program) string {
+	if other == nil || order.Resume {
+		return ""
 	}
-	return fmt.Sprintf("computing anew whatever this program has not stored itself: the work at %s %s, "+
-		"and is kept aside; to reuse it, add --resume", p, how)
+	return fmt.Sprintf("computing anew whatever this program has not stored itself: the work at %s may be "+
+		"from another program (%v), and is kept aside; to reuse it, add --resume", p, other)
 }

@@ -151,8 +151,8 @@ func (c *Client) makeWay(ctx context.Context, order *study.Order, old *Job, next
 			return err
 		}
 	}
-	if isAnew {
-		c.notify(anewNotice(place{job: next}, found.other))
+	if found.notice != "" {
+		c.notify(found.notice)
 	}
 	return c.retire(ctx, old, news)
 }

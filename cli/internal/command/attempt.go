@@ -10,9 +10,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
+	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/run/attempts"
+	"github.com/simnode/simnode/internal/run/turns"
 	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/server"
+	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -28,12 +31,15 @@ const (
 
 // beginRank records the start of a rank, and returns the context for server.RunRank.
 func (l *lifecycle) beginRank(
-	ctx context.Context, c server.Config, resume bool, notify func(string),
+	ctx context.Context, c server.Config, run session.Options, notify func(string),
 ) (context.Context, error) {
 	if c.Archive == "" {
 		return ctx, nil
 	}
-	o := attempts.Options{Where: c.Archive, Name: c.Name, Resume: resume, Progress: attempts.RunProgress}
+	o := attempts.Options{
+		Where: c.Archive, Name: c.Name, Resume: run.Resume, ResumeBuild: run.ResumeBuild,
+		Turns: turns.RanksDir, Progress: attempts.RunProgress,
+	}
 	err := l.beginAttempt(ctx, o, "no newer checkpoint was stored", "use more ranks or checkpoint more often", notify)
 	return attempts.NewContext(ctx, l.attempt), err
 }
@@ -44,7 +50,10 @@ func (l *lifecycle) beginPart(ctx context.Context, f *SweepFlags, notify func(st
 		return ctx, nil
 	}
 	name := fmt.Sprint("part-", f.options.Part.Index)
-	o := attempts.Options{Where: f.options.Out, Name: name, Resume: f.options.Resume, Progress: attempts.SweepProgress}
+	o := attempts.Options{
+		Where: f.options.Out, Name: name, Resume: f.options.Resume, ResumeBuild: f.options.ResumeBuild,
+		Turns: attempts.LedgerDir, Progress: attempts.SweepProgress,
+	}
 	err := l.beginAttempt(ctx, o, "no further run was stored", "use fewer --workers or shorter runs", notify)
 	return attempts.NewContext(ctx, l.attempt), err
 }
@@ -62,12 +71,28 @@ func (l *lifecycle) beginAttempt(ctx context.Context, o attempts.Options, lackin
 			return usage.Errorf("%s=%q: expected a number of starts such as %d, or 0 for no limit", maxStartsVariable, text, defaultMaxStarts)
 		}
 	}
-	if n := l.attempt.Fruitless(); most > 0 && n >= most {
+	switch n := l.attempt.Fruitless(); {
+	case most == 0 || n < most:
+		return nil
+	case l.attempt.IsRebuilt():
+		return diagnosis.TooManyStarts.Wrap(fmt.Errorf("giving up: %s was started %s in a row without lasting "+
+			"progress, because its program was rebuilt between starts, and each new program computes anew: %s, "+
+			"or add %w; then start the job again; %s sets this limit",
+			o.Name, wording.Counted(n, "time"), rebuildRemedy(), diagnosis.Flag("--resume"), maxStartsVariable))
+	default:
 		return diagnosis.TooManyStarts.Wrap(fmt.Errorf("giving up: %s was started %s in a row and %s; the last attempts ended as follows: %w; "+
 			"give it more memory, disk space or time, %s, and start the job again; %s sets this limit",
 			o.Name, wording.Counted(n, "time"), lacking, l.attempt.EarlierEnds(), remedy, maxStartsVariable))
 	}
-	return nil
+}
+
+// rebuildRemedy says how the starts of a job can all be one program.
+func rebuildRemedy() string {
+	const once = "build the program once, before the job"
+	if version.IsStamped() {
+		return once + ", or with -buildvcs=false, so that a commit alone changes nothing"
+	}
+	return once
 }
 
 // endAttempt records the end of a rank or part.
@@ -89,7 +114,8 @@ func beginRefusedRank(ctx context.Context, cmd *cobra.Command) *attempts.Attempt
 		return cmp.Or(flags.Lookup(name).Value.String(), os.Getenv(server.Setting{Name: name}.Env()))
 	}
 	host, _ := os.Hostname()
-	o := attempts.Options{Where: setting("archive"), Name: cmp.Or(setting("name"), host), Job: job, Progress: attempts.RunProgress}
+	o := attempts.Options{Where: setting("archive"), Name: cmp.Or(setting("name"), host), Job: job,
+		Turns: turns.RanksDir, Progress: attempts.RunProgress}
 	if o.Where == "" {
 		return nil
 	}

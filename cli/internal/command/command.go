@@ -249,7 +249,7 @@ func (e *Env) bareRoot() *cobra.Command {
 func (e *Env) root() *cobra.Command {
 	root := e.bareRoot()
 	root.AddCommand(e.runCommand(), e.planCommand(), e.viewCommand(), e.editCommand(), e.sweepCommand(), e.nodeCommand(), e.validateCommand(), e.checkCommand(), e.examplesCommand(), e.modelsCommand(), e.partsCommand(), e.schemaCommand(), e.versionCommand(), e.completionCommand())
-	root.AddCommand(e.portableCommand(), e.docsCommand())
+	root.AddCommand(e.portableCommand(), e.docsCommand(), e.pruneCommand())
 	root.AddCommand(e.clusterCommands()...)
 	root.AddCommand(e.steeringCommands()...)
 	root.AddCommand(e.certsCommand(), e.recoverCommand(), e.rejoinCommand(), e.serveCommand())

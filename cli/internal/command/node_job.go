@@ -28,7 +28,7 @@ func (e *Env) addJobFlags(cmd *cobra.Command) *jobFlags {
 	flags.StringVar(&f.Out, "out", "", "directory or object store `WHERE` for the results (default: results in --archive)")
 	flags.Var(&f.regions, "regions", "number of regions (default: two per worker)")
 	flags.BoolVar(&f.quiet, "no-progress", false, "do not show progress")
-	flags.BoolVar(&f.Resume, "resume", false, "also use the work that another build of your own model has left in --archive")
+	AddResumeFlag(flags, &f.Resume, &f.ResumeBuild, "--archive")
 	f.AddOverrides(flags)
 	f.addRecord(own)
 	addAgentShorthands(flags)
@@ -67,7 +67,7 @@ func (f *jobFlags) check(flags *pflag.FlagSet) error {
 // rank implements the node command with --job.
 func (e *Env) rank(ctx context.Context, config server.Config, f *jobFlags, format string) error {
 	e.life.markBatch()
-	ctx, err := e.life.beginRank(ctx, config, f.Resume, e.Notify)
+	ctx, err := e.life.beginRank(ctx, config, f.Options, e.Notify)
 	if err != nil {
 		return err
 	}

@@ -34,7 +34,7 @@ func (c *Console) addProgressJSON(cmd *cobra.Command) {
 
 // advise is Say for a line with a remedy, which a program may put in its own words.
 func (p *progress) advise(line string, remedy diagnosis.Remedy) {
-	if !p.json {
+	if !p.json || remedy == (diagnosis.Remedy{}) {
 		p.Say(line)
 		return
 	}

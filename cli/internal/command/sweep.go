@@ -118,7 +118,7 @@ func (e *Env) sweepCommand() *cobra.Command {
 --replications and --vary. Writes a table of all runs, means with confidence intervals, and a report.
 
 Each run is stored when it ends. After Ctrl-C or a crash, the same command continues with the missing runs.
-After a rebuild of your own Go model it computes all runs anew, unless you add --resume.
+After a rebuild of your own Go model it computes all runs anew, unless you add --resume; see also prune.
 A sweep that is stopped, or ended by a failed run, writes its results so far and marks them as partial.
 Results do not depend on --workers, --regions, --part or interruptions.
 
@@ -139,7 +139,7 @@ Exit codes: 0 done, 1 a run failed, 2 bad usage or scenario, 74 the storage of a
 	flags.StringVar(&f.view, "view", "", "with --only: open that run in the live view instead; --view=`HOST:PORT` chooses its address")
 	flags.Lookup("view").NoOptDefVal = "127.0.0.1"
 	flags.BoolVar(&f.options.Fresh, "fresh", false, "discard the runs stored in --out")
-	flags.BoolVar(&f.options.Resume, "resume", false, "also use the runs that the previous build of your own model has stored in --out")
+	AddResumeFlag(flags, &f.options.Resume, &f.options.ResumeBuild, "--out")
 	f.AddRunsCSV(flags)
 	f.pinned.add(flags)
 	flags.BoolVar(&f.asRun, "repeat-as-run", false,
@@ -253,7 +253,10 @@ func (e *Env) sweepOnly(ctx context.Context, s *sweep.Sweep, f *SweepFlags) erro
 	if cmp.Or(badPoint, bad) != nil || point < 0 || point >= s.Template.Points || replication < 0 {
 		return usage.Errorf("--only %q: expected POINT:REPLICATION such as 0:17, with a point from 0 to %d", f.only, s.Template.Points-1)
 	}
-	o := sweep.Options{Out: f.out(s), Workers: f.workers.N, Regions: f.regions.N, Resume: f.options.Resume, Notify: e.Notify}
+	o := sweep.Options{
+		Out: f.out(s), Workers: f.workers.N, Regions: f.regions.N,
+		Resume: f.options.Resume, ResumeBuild: f.options.ResumeBuild, Notify: e.Notify,
+	}
 	if f.options.Out == "" && filepath.Base(f.Spec.Name) == asrun.Scenario {
 		o.Out = filepath.Dir(f.Spec.Name)
 	}
@@ -409,6 +412,11 @@ of a single machine. If the requested precision needs more runs than the parts h
 			return usage.Errorf("%d of %d parts, such as %v, ran with a different scenario, input file, seed or sweep setting "+
 				"than the part that started last: run all parts with the same ones, or add --complete to finish "+
 				"the sweep of that last part here", len(old), old[0].Of, old[0])
+		}
+		if old := parts.Replaced; len(old) > 0 && !complete {
+			return usage.Errorf("%d of %d parts, such as %v, are unfinished: the program that finished them has "+
+				"been replaced in other parts, and its model may differ; run them again, or add --complete to "+
+				"run the rest here", len(old), old[0].Of, old[0])
 		}
 		if left := parts.Unfinished; len(left) > 0 && !complete {
 			return usage.Errorf("%d of %d parts are missing or unfinished, such as %v: run them and list their directories, or add --complete to run the rest here", len(left), left[0].Of, left[0])

@@ -30,13 +30,13 @@ func (s Source) Module(name, dir string) (*Module, error) {
 	if err != nil {
 		return nil, err
 	}
-	m, err := s.newModule(name)
+	m, err := s.newModule(name, dir)
 	if err != nil {
 		return nil, err
 	}
 	if hasFile(dir, "go.mod") && m.differsFrom(dir) {
 		return &Module{
-			Commands: []string{s.editCommand(), "go mod tidy"},
+			Commands: []string{s.editCommand(dir), "go mod tidy"},
 			Notes:    []string{"kept the go.mod that was there"},
 		}, nil
 	}
@@ -44,7 +44,7 @@ func (s Source) Module(name, dir string) (*Module, error) {
 	return m, nil
 }
 
-func (s Source) newModule(name string) (*Module, error) {
+func (s Source) newModule(name, dir string) (*Module, error) {
 	if s.Checkout == "" {
 		text := fmt.Appendf(nil, "module %s\n\n%s\n\nrequire %s %s\n", name, goLine, simnode, s.Version)
 		return &Module{
@@ -63,7 +63,7 @@ func (s Source) newModule(name string) (*Module, error) {
 	if err != nil {
 		return nil, err
 	}
-	head := fmt.Appendf(nil, checkoutHead, name, simnode, s.Checkout)
+	head := fmt.Appendf(nil, checkoutHead, name, simnode, s.pathFrom(dir))
 	text := moduleLine.ReplaceAllLiteral(requirements, head)
 	return &Module{
 		Files: map[string][]byte{"go.mod": text, "go.sum": sums},
@@ -73,18 +73,30 @@ func (s Source) newModule(name string) (*Module, error) {
 
 const checkoutHead = `module %s
 
-// If the checkout moves, change this path. After updating the checkout, run go mod tidy.
+// If this directory or the checkout moves, change this path. After updating the checkout, run go mod tidy.
 replace %s => %q
 
 require %[2]s v0.0.0
 `
 
+// pathFrom returns the path by which the module in dir names the checkout. Go copies that path into
+// each executable, so it is relative where it can be: colleagues with one layout then get one build.
+func (s Source) pathFrom(dir string) string {
+	switch filepath.Dir(dir) {
+	case filepath.Dir(s.Checkout):
+		return "../" + filepath.Base(s.Checkout)
+	case s.Checkout:
+		return "../"
+	}
+	return s.Checkout
+}
+
 // editCommand returns the command that points an existing module to the source.
-func (s Source) editCommand() string {
+func (s Source) editCommand(dir string) string {
 	if s.Checkout == "" {
 		return "go get " + simnode + "@" + s.Version
 	}
-	return "go mod edit -replace " + usage.Quote(simnode+"="+s.Checkout)
+	return "go mod edit -replace " + usage.Quote(simnode+"="+s.pathFrom(dir))
 }
 
 // differsFrom reports whether dir has one of the module's files with other content.

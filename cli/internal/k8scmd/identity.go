@@ -63,6 +63,7 @@ func (e *env) startRelease(
 // completeOrder tells an order who gives it, and with which program.
 func (e *env) completeOrder(ctx context.Context, c *client.Client, order *study.Order, f *k8sFlags) (err error) {
 	order.Resume = f.resume
+	order.ResumeBuild = f.resumeBuild
 	order.CheckResume = e.own.checkResume
 	order.AllowLaterEnd = e.own.allowLaterEnd
 	if spotcheck.NeedsRequest(e.own.model, spotcheck.Build{}) {

@@ -52,7 +52,7 @@ func Command(shared *command.Env) *cobra.Command {
 	}
 	cmd.AddCommand(e.k8sRenderCommand(), e.k8sPackCommand(), e.k8sRoleCommand())
 	cmd.AddCommand(e.k8sImageCommand(), e.k8sRunCommand(), e.k8sStatusCommand(), e.k8sLogsCommand(), e.k8sStopCommand(), e.k8sResultsCommand(), e.k8sStoreCommand())
-	cmd.AddCommand(e.k8sCheckpointCommand(), e.k8sListCommand(), e.k8sDeleteCommand(), e.k8sStoredProgramCommand())
+	cmd.AddCommand(e.k8sCheckpointCommand(), e.k8sListCommand(), e.k8sDeleteCommand(), e.k8sPruneCommand(), e.k8sStoredProgramCommand())
 	return cmd
 }
 
@@ -61,6 +61,7 @@ type k8sFlags struct {
 	name, namespace string
 	files, values   []string
 	once, resume    bool
+	resumeBuild     string
 	run             *command.RunFlags
 	design          *command.SweepFlags
 	base            forkBase
@@ -167,8 +168,7 @@ func (e *env) releaseFlags(cmd *cobra.Command) *k8sFlags {
 	flags.String("packed-at", "",
 		"`PLACE` where the pods find the output of k8s pack for FILE: a path within the store, or an object store's URL")
 	flags.String("secret", "", "`NAME` of a Secret with the certificate, gossip key and tokens (default: a new one)")
-	flags.BoolVar(&f.resume, "resume", false,
-		"also use the stored work of another program, such as your Go model before an edit")
+	command.AddResumeFlag(flags, &f.resume, &f.resumeBuild, "the store")
 	flags.String("queue", "", "`NAME` of a Kueue queue")
 	flags.StringArrayVar(&f.files, "values", nil, "YAML `FILE` with values of the Helm chart; other flags override it (repeatable)")
 	flags.StringArrayVar(&f.values, "value", nil, "set a value of the Helm chart with `key=value`, such as storage.size=50Gi (repeatable)")
@@ -300,6 +300,9 @@ func (f *k8sFlags) chartValues(flags *pflag.FlagSet) (map[string]any, error) {
 			k8s.Set(values, v.key, f.valueOf(flag))
 		}
 	}
+	if flags.Changed("resume") {
+		values["resumeBuild"] = f.resumeBuild
+	}
 	for _, assignment := range f.values {
 		more, err := k8s.ParseValue(assignment)
 		if err != nil {
@@ -358,7 +361,8 @@ func (f *k8sFlags) takeOverrides(values map[string]any) {
 	r.Regions = number("regions")
 	d.Spec.Vary = list("sweep.vary")
 	d.Replications.N = number("sweep.replications")
-	f.resume = text("resume") == "true"
+	f.resumeBuild = text("resumeBuild")
+	f.resume = text("resume") == "true" || f.resumeBuild != ""
 	d.Yes = text("sweep.allowManyPoints") == "true"
 }
 

@@ -177,7 +177,7 @@ Large tables and programs go too, unless another run or sweep in the store uses 
 			return err
 		}
 		if !dryRun && !*takesOver {
-			if err := checkOwnerOfWork(ctx, c, j); err != nil {
+			if err := checkOwnerOfWork(ctx, c, j, "delete"); err != nil {
 				return err
 			}
 		}
@@ -193,14 +193,14 @@ Large tables and programs go too, unless another run or sweep in the store uses 
 	})
 }
 
-// checkOwnerOfWork refuses to delete the study of another user, whose Job may be gone.
-func checkOwnerOfWork(ctx context.Context, c *client.Client, j *client.Job) error {
+// checkOwnerOfWork refuses to delete or prune the study of another user, whose Job may be gone.
+func checkOwnerOfWork(ctx context.Context, c *client.Client, j *client.Job, verb string) error {
 	if j.Gone {
 		if err := c.Inspect(ctx, j); err != nil {
 			return err
 		}
 	}
-	return checkOwner(ctx, c, j, "delete")
+	return checkOwner(ctx, c, j, verb)
 }
 
 func describeErased(c *client.Client, erased *client.Erased, dryRun bool) string {
@@ -291,6 +291,7 @@ func (e *env) k8sStoreCommand() *cobra.Command {
 		return answer(readPacked(ctx, where))
 	})
 	cmd.AddCommand(e.programQuestions()...)
+	cmd.AddCommand(e.storePruneCommand())
 	add("list", "Describe the places below WHERE in JSON", func(ctx context.Context, where string) error {
 		return answer(client.SurveyStore(ctx, where))
 	})

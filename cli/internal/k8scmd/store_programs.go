@@ -20,8 +20,11 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/cli/internal/command"
 	"github.com/simnode/simnode/internal/run/attempts"
+	"github.com/simnode/simnode/internal/run/rankwork"
 	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/internal/run/study"
+	"github.com/simnode/simnode/internal/run/tablestore"
+	"github.com/simnode/simnode/internal/run/turns"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/sweep"
@@ -54,6 +57,16 @@ func (e *env) programQuestions() (all []*cobra.Command) {
 			}
 			return authorOfRun(ctx, args[1])
 		})
+	add("programs SHAPE WHERE", "List the work and the turns of a run's archive or a sweep's output", 2,
+		func(ctx context.Context, args []string) (any, error) {
+			if tablestore.IsMissingDir(args[1]) {
+				return turns.Store{}, nil
+			}
+			if args[0] == "sweep" {
+				return sweep.ReadPrograms(ctx, args[1])
+			}
+			return programsOfRanks(ctx, args[1])
+		})
 	add("stored-run WHERE BUILD...", "Describe the run of these builds beside the results in WHERE", 1,
 		func(ctx context.Context, args []string) (any, error) {
 			return findStoredRun(ctx, args[0], study.Program{Builds: args[1:]})
@@ -71,6 +84,16 @@ func openCheckpoints(ctx context.Context, results string) (*archive.Archive, err
 	return archive.Open(ctx, strings.TrimSuffix(location, "results")+"checkpoints"+results[len(location):])
 }
 
+func programsOfRanks(ctx context.Context, where string) (turns.Store, error) {
+	a, err := archive.Open(ctx, where)
+	if err != nil {
+		return turns.Store{}, err
+	}
+	defer a.Close()
+	listing, err := rankwork.List(ctx, a)
+	return listing.Store, err
+}
+
 // authorOfRun returns the program in the ending that ranks store with their checkpoints; see
 // server/rank_store.go.
 func authorOfRun(ctx context.Context, results string) (none study.Program, _ error) {
@@ -79,18 +102,18 @@ func authorOfRun(ctx context.Context, results string) (none study.Program, _ err
 		return none, err
 	}
 	defer a.Close()
-	endings, err := a.List(ctx, "ranks/ended")
-	if _, ok := endings["finished"]; !ok {
+	endings, err := a.List(ctx, rankwork.EndingsDir)
+	if _, ok := endings[rankwork.Finished]; !ok {
 		return none, err
 	}
 	var data bytes.Buffer
-	if err := a.Get(ctx, "ranks/ended/finished", &data); err != nil {
+	if err := a.Get(ctx, rankwork.EndingsDir+"/"+rankwork.Finished, &data); err != nil {
 		return none, err
 	}
 	var ending struct {
 		Sample spotcheck.Sample `json:"sample"`
 	}
-	if err := stored.Unseal("simnode ending 1 ", data.Bytes(), &ending); err != nil {
+	if err := stored.Unseal(rankwork.EndingHeader, data.Bytes(), &ending); err != nil {
 		return none, err
 	}
 	build := spotcheck.Build{Hash: ending.Sample.Build, Commit: ending.Sample.Commit}

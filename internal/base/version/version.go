@@ -50,6 +50,14 @@ func commitOf(info *debug.BuildInfo) string {
 	return ""
 }
 
+// IsStamped reports whether go build has written the commit of a user's repository into this
+// program. Each commit then gives another Build, even if no source has changed.
+func IsStamped() bool {
+	info := buildInfo()
+	isRevision := func(s debug.BuildSetting) bool { return s.Key == "vcs.revision" }
+	return info.Main.Path != module && slices.ContainsFunc(info.Settings, isRevision)
+}
+
 func buildInfo() *debug.BuildInfo {
 	if info, ok := debug.ReadBuildInfo(); ok {
 		return info

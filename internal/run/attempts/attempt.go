@@ -37,6 +37,10 @@ type Options struct {
 	Name, Job string
 	// Resume is that of the Record.
 	Resume bool
+	// ResumeBuild is the BUILD of --resume, or "".
+	ResumeBuild string
+	// Turns is the directory in the store that has the turns of programs with a user's model.
+	Turns string
 	// Progress describes the work in the store. It is RunProgress or SweepProgress.
 	Progress func(context.Context, *archive.Archive) (string, error)
 }
@@ -97,6 +101,7 @@ func (a *Attempt) begin(ctx context.Context, store *archive.Archive, r Record, o
 		r.Progress = progress
 	}
 	if n := len(earlier); n > 0 {
+		r.Rebuilt = o.isRebuilt(ctx, store, r, earlier)
 		r.Fruitless = r.fruitlessAfter(&earlier[n-1])
 	}
 	a.mu.Lock()

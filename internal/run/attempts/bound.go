@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/internal/base/diagnosis"
+	"github.com/simnode/simnode/internal/run/turns"
 )
 
 // A scheduler cannot tell an eviction that the work itself provokes, by needing more than any
@@ -20,12 +22,39 @@ import (
 // fruitlessAfter returns r.Fruitless, given the previous attempt of the same name.
 func (r *Record) fruitlessAfter(previous *Record) int {
 	switch {
-	case previous.Job != r.Job || previous.final() || r.Progress == "" || previous.Progress != r.Progress:
+	case previous.Job != r.Job || previous.final():
+		return 0
+	case r.Rebuilt: // whatever the previous attempt has stored is of no use
+		return previous.Fruitless + 1
+	case r.Progress == "" || previous.Progress != r.Progress:
 		return 0
 	case previous.Waiting:
 		return previous.Fruitless
 	}
 	return previous.Fruitless + 1
+}
+
+// isRebuilt returns r.Rebuilt, given the earlier attempts of the same name.
+func (o Options) isRebuilt(ctx context.Context, store *archive.Archive, r Record, earlier []Record) bool {
+	previous := earlier[len(earlier)-1]
+	adoptsPrevious := o.Resume && (o.ResumeBuild == "" || slices.Contains(previous.Builds, o.ResumeBuild))
+	isThisProgram := func(e Record) bool { return turns.Alone(r.Builds).IsOf(e.Builds) }
+	if adoptsPrevious || slices.ContainsFunc(earlier, isThisProgram) {
+		return false
+	}
+	// A built-in model has no turns, since all its builds share their work.
+	files, _ := store.List(ctx, o.Turns) // the work will meet the same error and report it
+	return slices.ContainsFunc(slices.Collect(maps.Keys(files)), func(name string) bool {
+		return path.Ext(name) == turns.Suffix
+	})
+}
+
+// IsRebuilt reports whether this attempt is a new program, which cannot use the work of the attempt
+// before.
+func (a *Attempt) IsRebuilt() bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.record.Rebuilt
 }
 
 // Fruitless returns the number of attempts just before this one that ended early with no progress
@@ -99,10 +128,13 @@ func RunProgress(ctx context.Context, a *archive.Archive) (string, error) {
 	return fmt.Sprintf("checkpoint at %d ns", int64(newest.At)), nil
 }
 
+// LedgerDir is the directory in the output of a sweep that has its runs and its turns.
+const LedgerDir = "ledger"
+
 // SweepProgress describes the progress in the output of a sweep. It changes with each run that any
 // part stores, and with each part that finishes.
 func SweepProgress(ctx context.Context, a *archive.Archive) (string, error) {
-	sizes, err := a.List(ctx, "ledger")
+	sizes, err := a.List(ctx, LedgerDir)
 	var rows, done int64
 	for name, size := range sizes {
 		switch path.Ext(name) {

@@ -38,6 +38,8 @@ type Record struct {
 	Commit string   `json:"commit,omitempty"`
 	// Resume is set if the process may use the work of other programs.
 	Resume bool `json:"resume,omitempty"`
+	// Rebuilt is set if the process is a new program, which cannot use the work of the attempt before.
+	Rebuilt bool `json:"rebuilt,omitempty"`
 	// Unmerged is set if a part is done, but has left the results to another part.
 	Unmerged bool `json:"unmerged,omitempty"`
 	// End is nil if the process is still running, was killed or has crashed.

@@ -88,6 +88,14 @@ func (s *Sample) Builds() []Build {
 	return append(slices.Clip(s.Others), s.ownBuild())
 }
 
+// Hashes returns the hashes of Builds.
+func (s *Sample) Hashes() (hashes []string) {
+	for _, b := range s.Builds() {
+		hashes = append(hashes, b.Hash)
+	}
+	return hashes
+}
+
 func (s *Sample) ownBuild() Build { return Build{Hash: s.Build, Commit: s.Commit} }
 
 // hasBuild reports whether the build with the given hash is among Builds.

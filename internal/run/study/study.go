@@ -16,6 +16,8 @@ type Order struct {
 	Fresh bool
 	// Resume lets the pods use the work of another program.
 	Resume bool
+	// ResumeBuild is the BUILD of --resume, or "".
+	ResumeBuild string
 	// User gives the order. It may replace the study of another owner only with TakeOver.
 	User     Owner
 	TakeOver bool

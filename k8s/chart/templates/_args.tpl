@@ -18,7 +18,7 @@
 {{- $s := .Values.scenario }}
 {{- /* 0 is a valid seed. */}}
 {{- $seed := ternary $s.seed (toJson $s.seed) (kindIs "string" $s.seed) }}
-{{- include "simnode.flags" (dict "out" (include "simnode.results" .) "seed" $seed "end" $s.end "set" $s.set "regions" .Values.regions "resume" .Values.resume) }}
+{{- include "simnode.flags" (dict "out" (include "simnode.results" .) "seed" $seed "end" $s.end "set" $s.set "regions" .Values.regions "resume" (.Values.resumeBuild | default .Values.resume)) }}
 {{- end }}
 
 {{/* The flags that the ranks of a run and of a cluster share. */}}

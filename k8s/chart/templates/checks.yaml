@@ -13,7 +13,7 @@
   {{- if $given }}
     {{- fail "a standing cluster takes no scenario: remove it from the values, and send it with simnode submit" }}
   {{- end }}
-  {{- if .Values.resume }}
+  {{- if or .Values.resume .Values.resumeBuild }}
     {{- fail "resume does not apply to a standing cluster: remove it from the values, and use simnode resume JOB" }}
   {{- end }}
   {{- if gt (int .Values.cluster.expect) (int .Values.ranks) }}

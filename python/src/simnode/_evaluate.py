@@ -14,7 +14,7 @@ from ._inputs import Frames, is_frame
 from ._program import StrPath, find_program
 from ._progress import Progress, ProgressOption, display_for
 from ._scenario import Scenario
-from ._sweep import checked_out, removed_on_error
+from ._sweep import checked_out, removed_on_error, resume_value
 from ._sweep_result import SweepResult, sweep_result
 from ._tables import Table
 from ._values import Duration, duration_text, set_texts, warm_up_texts, with_unit, yaml_text
@@ -37,7 +37,7 @@ def evaluate(
     regions: int | None = None,
     workers: int | None = None,
     out: StrPath | None = None,
-    resume: bool = False,
+    resume: bool | str = False,
     flags: Sequence[str] = (),
     progress: ProgressOption = False,
     program: StrPath | None = None,
@@ -82,7 +82,7 @@ def evaluate(
             regions=regions,
             workers=workers,
             out=out,
-            resume=True if resume else None,
+            resume=resume_value(resume),
             runs_csv=runs,
         )
         try:

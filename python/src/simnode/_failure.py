@@ -33,6 +33,8 @@ def worded(failure: Mapping[str, Any], keeps_runs: bool = True) -> str:
 
 def _argument(flag: str) -> str:
     name = flag.removeprefix("--")
+    if name.startswith("resume="):
+        return f"resume={name.removeprefix('resume=')!r}"
     return f"{name}=" if name in _ARGUMENTS else _OTHER_ARGUMENTS.get(name, flag)
 
 

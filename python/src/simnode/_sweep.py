@@ -36,7 +36,7 @@ def sweep(
     regions: int | None = None,
     workers: int | None = None,
     out: StrPath | None = None,
-    resume: bool = False,
+    resume: bool | str = False,
     flags: Sequence[str] = (),
     progress: ProgressOption = True,
     program: StrPath | None = None,
@@ -56,8 +56,9 @@ def sweep(
         workers: the number of concurrent runs.
         out: the output directory; by default a temporary one. A sweep that was stopped
             continues with its remaining runs.
-        resume: also use the runs that the previous build of your own Go model or part has stored
-            in `out`. Without it, a rebuilt program computes its own, and keeps the earlier ones.
+        resume: after a rebuild of your own Go model or part, adopt the runs in `out` of the newest
+            other program, unless this one has runs there. A text names the build to adopt. Without
+            it, a rebuilt program computes its own runs, and keeps the earlier ones.
 
     The other arguments and the exceptions are those of `run`.
     """
@@ -87,7 +88,7 @@ def sweep(
             regions=regions,
             workers=workers,
             out=out,
-            resume=True if resume else None,
+            resume=resume_value(resume),
             runs_csv=runs,
             **{"from": None if from_ is None else os.fspath(from_)},
         )
@@ -96,11 +97,16 @@ def sweep(
     return sweep_result(summary, out, runs, scratch, _text_columns(vary or {}, summary))
 
 
-def checked_out(out: StrPath | None, resume: bool) -> Path | None:
+def checked_out(out: StrPath | None, resume: bool | str) -> Path | None:
     """Return the argument `out` of a sweep as an absolute path."""
     if out is None and resume:
         raise UsageError("resume=True uses the runs that are stored in out=: pass that directory")
     return None if out is None else local_path("out", out)
+
+
+def resume_value(resume: bool | str) -> bool | str | None:
+    """Return the value of --resume, or None for no such flag."""
+    return (resume if isinstance(resume, str) else bool(resume)) or None
 
 
 @contextlib.contextmanager

@@ -1,0 +1,98 @@
+package command
+
+import (
+	"context"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/run/attempts"
+	"github.com/simnode/simnode/internal/run/rankwork"
+	"github.com/simnode/simnode/internal/run/turns"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/sweep"
+	"github.com/simnode/simnode/usage"
+)
+
+// PruneHelp says what prune and k8s prune keep.
+const PruneHelp = `After each rebuild of your own Go model, the runs and checkpoints of the earlier program are kept. This command
+removes them permanently. It keeps the results, and all work that the program which started last uses: its own, and
+what it has adopted with --resume.
+`
+
+func (e *Env) pruneCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "prune WHERE [flags]",
+		Short: "Remove the work of earlier programs from a sweep or an archive of ranks",
+		Long: "WHERE is the --out of a sweep, or the --archive of ranks.\n\n" + PruneHelp +
+			"Use it while no part of the sweep, and no rank of another program, is running.",
+		Args: func(cmd *cobra.Command, args []string) error {
+			if len(args) != 1 || args[0] == "" {
+				return usage.Errorf("expected one directory or object store: the --out of a sweep, or the --archive of ranks")
+			}
+			return nil
+		},
+	}
+	format := FormatFlag(cmd)
+	onlyShow := cmd.Flags().Bool("dry-run", false, "only list the programs and what would be removed")
+	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {
+		p, err := Prune(cmd.Context(), args[0], *onlyShow)
+		if err != nil {
+			return err
+		}
+		return e.PrintPruning(p, archive.Shown(args[0]), format.Text, *onlyShow)
+	})
+	return cmd
+}
+
+// Prune removes the work of other programs from the output of a sweep or the archive of ranks.
+func Prune(ctx context.Context, where string, onlyShow bool) (none turns.Pruning, _ error) {
+	noWork := usage.Errorf("%s has no work of a sweep or of ranks: specify the --out of a sweep, or the "+
+		"--archive of ranks", archive.Shown(where))
+	if info, err := os.Stat(where); !archive.IsURL(where) && (err != nil || !info.IsDir()) {
+		return none, noWork
+	}
+	a, err := archive.Open(ctx, where)
+	if err != nil {
+		return none, usage.Wrap(err)
+	}
+	defer a.Close()
+	switch dirs, err := a.Dirs(ctx, ""); {
+	case err != nil:
+		return none, err
+	case slices.Contains(dirs, attempts.LedgerDir):
+		return sweep.Prune(ctx, where, onlyShow)
+	case slices.ContainsFunc(dirs, func(dir string) bool { return strings.HasPrefix(turns.RanksDir, dir+"/") }):
+		return rankwork.Prune(ctx, a, onlyShow)
+	}
+	return none, noWork
+}
+
+// PrintPruning prints what has been removed from a store, or with onlyShow what would be.
+func (e *Env) PrintPruning(p turns.Pruning, where, format string, onlyShow bool) error {
+	if format == "json" {
+		return e.PrintJSON(p)
+	}
+	if len(p.Removed) == 0 {
+		return e.Printf("%s has no unused work of another program\n", summary.OneLine(where))
+	}
+	verb := "removed"
+	if onlyShow {
+		verb = "would be removed"
+	}
+	row := func(p turns.Program, fate string) []string {
+		return []string{p.Build, Stamp(p.Started), bytesize.Format(uint64(max(p.Bytes, 0))), fate}
+	}
+	rows := [][]string{{"BUILD", "LAST START", "SIZE", "WORK"}}
+	if p.Kept != nil {
+		rows = append(rows, row(*p.Kept, "kept"))
+	}
+	for _, program := range p.Removed {
+		rows = append(rows, row(program, verb))
+	}
+	return e.Table(rows)
+}

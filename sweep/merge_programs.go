@@ -1,0 +1,65 @@
+package sweep
+
+import (
+	"context"
+	"slices"
+	"strconv"
+
+	"github.com/simnode/simnode/internal/run/turns"
+)
+
+// chooseRows decides whose parts are merged, and hides all other rows. markers are those of the
+// parts that have last worked on the sweep. It reports whether a build's mark finishes a part.
+func (p *Parts) chooseRows(ctx context.Context, markers []marker) (finishes func(build string) bool, _ error) {
+	if !p.Sweep.isOwnModel() {
+		return func(string) bool { return true }, nil
+	}
+	var held turns.Store
+	for _, store := range p.stores {
+		more, err := store.readPrograms(ctx)
+		if err != nil {
+			return nil, err
+		}
+		held = held.Join(more)
+	}
+	turn, authors := turns.ChooseToMerge(held, turns.OfThisProgram(false, ""), p.sharesByBuild(markers))
+	p.counted = &counted{Turn: turn, authors: authors}
+	for _, store := range p.stores {
+		store.keepOnly(p.counted)
+	}
+	// The marks of the releases up to 1.1 name no build, and those builds have no turn.
+	hasReleased := slices.ContainsFunc(turn.Adopted(), func(build string) bool { return !held.HasTurn(build) })
+	return func(build string) bool {
+		return slices.Contains(turn.Builds, build) || (build == "" && hasReleased)
+	}, nil
+}
+
+// sharesByBuild returns the shares of the sweep on which each build has started.
+func (p *Parts) sharesByBuild(markers []marker) map[string][]turns.Share {
+	shares := map[string][]turns.Share{}
+	add := func(build string, part Part) {
+		if share := turns.Share(part); !slices.Contains(shares[build], share) {
+			shares[build] = append(shares[build], share)
+		}
+	}
+	for _, m := range markers {
+		if len(m.Builds) > 0 {
+			add(m.Builds[0], m.Part)
+		}
+	}
+	rowsName := rowsPattern()
+	for _, store := range p.stores {
+		for _, name := range store.rowFiles(p.Sweep.id, Part{}) {
+			m := rowsName.FindStringSubmatch(name)
+			index, _ := strconv.Atoi(m[3]) // the pattern admits only digits
+			of, _ := strconv.Atoi(m[4])
+			add(m[2], Part{index, of})
+		}
+		for part, builds := range store.finishers(p.Sweep.rule) {
+			for _, build := range builds {
+				add(build, part)
+			}
+		}
+	}
+	return shares
+}

@@ -1,0 +1,131 @@
+package sweep
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/run/turns"
+	"github.com/simnode/simnode/saved"
+)
+
+// ReadPrograms lists the programs that have worked in the directory or object store of a sweep. It
+// is for simnode's own commands, and no promise.
+func ReadPrograms(ctx context.Context, out string) (turns.Store, error) {
+	store, err := openOutputStore(ctx, out)
+	if err != nil {
+		return turns.Store{}, err
+	}
+	defer store.Close()
+	return store.readPrograms(ctx)
+}
+
+// Prune removes the runs of other programs than the one that has started last in out, except the
+// runs that this last program has adopted. With onlyShow it removes nothing. It is for simnode's own
+// commands, and no promise.
+func Prune(ctx context.Context, out string, onlyShow bool) (none turns.Pruning, _ error) {
+	if !onlyShow && !archive.IsURL(out) {
+		held, err := saved.LockOutput(out)
+		if err != nil {
+			return none, err
+		}
+		defer held.Close()
+	}
+	store, err := openOutputStore(ctx, out)
+	if err != nil {
+		return none, err
+	}
+	defer store.Close()
+	held, err := store.readPrograms(ctx)
+	if err != nil {
+		return none, err
+	}
+	tables, err := store.chargeTables(ctx, held)
+	if err != nil {
+		return none, err
+	}
+	p := turns.Prune(held)
+	if onlyShow {
+		return p, nil
+	}
+	// The turns go last, since rows without a turn would pass for those of an earlier release.
+	var names []string
+	for _, w := range p.Work {
+		names = slices.Concat(names, tables[w.Name], []string{w.Name})
+	}
+	names = append(names, store.marksOf(p.Builds)...)
+	for _, build := range p.Builds {
+		names = append(names, build+turns.Suffix)
+	}
+	for _, name := range names {
+		if err := store.Delete(ctx, ledgerDir+"/"+name); err != nil {
+			return p, err
+		}
+	}
+	return p, nil
+}
+
+// chargeTables assigns each kept table to one file of rows that names it, if possible to a file that
+// stays. It adds the tables to the sizes in held, and returns their names by file.
+func (p *outputStore) chargeTables(ctx context.Context, held turns.Store) (map[string][]string, error) {
+	isTable := func(name string) bool { return strings.HasPrefix(name, tablesDir+"/") }
+	newest, hasTurn := turns.Newest(held.Turns)
+	if !hasTurn || !slices.ContainsFunc(slices.Collect(maps.Keys(p.sizes)), isTable) {
+		return nil, nil
+	}
+	slices.SortStableFunc(held.Work, func(a, b turns.Work) int {
+		return int(min(newest.Counted(b), 1) - min(newest.Counted(a), 1))
+	})
+	byFile := map[string][]string{}
+	isCharged := map[string]bool{}
+	for i, w := range held.Work {
+		names, err := p.tablesNamedIn(ctx, w.Name)
+		if err != nil {
+			return nil, err
+		}
+		for _, name := range names {
+			if !isCharged[name] {
+				isCharged[name] = true
+				byFile[w.Name] = append(byFile[w.Name], name)
+				held.Work[i].Bytes += p.sizes[name]
+			}
+		}
+	}
+	return byFile, nil
+}
+
+// tablesNamedIn returns the names in the ledger of the tables that a file of rows names.
+func (p *outputStore) tablesNamedIn(ctx context.Context, file string) (names []string, _ error) {
+	var content bytes.Buffer
+	if err := p.Get(ctx, ledgerDir+"/"+file, &content); err != nil {
+		return nil, err
+	}
+	for line := range bytes.Lines(content.Bytes()) {
+		var row struct {
+			Tables []TableFile `json:"tables"`
+		}
+		if _, _, data, ok := decodeLine(line); ok && json.Unmarshal(data, &row) == nil {
+			for _, f := range row.Tables {
+				names = append(names, tablesDir+"/"+f.Name())
+			}
+		}
+	}
+	return names, nil
+}
+
+// marksOf returns the files in which some builds have noted their checks, suspects and finished parts.
+func (p *outputStore) marksOf(builds []string) (names []string) {
+	for _, name := range slices.Sorted(maps.Keys(p.sizes)) {
+		suffix := filepath.Ext(name)
+		build := strings.TrimSuffix(name[strings.LastIndex(name, "-")+1:], suffix)
+		if slices.Contains([]string{checkSuffix, suspectsSuffix, doneSuffix}, suffix) && slices.Contains(builds, build) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
