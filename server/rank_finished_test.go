@@ -49,12 +49,14 @@ func (r *ranked) finalEnding() (end ending) {
 	return end
 }
 
+const otherBuild = "0123456789abcdef"
+
 // disown makes the finished run that of another build, of a release that recorded no programs.
 func (r *ranked) disown() {
 	path := filepath.Join(r.archive, endingsDir, finished)
 	end := r.finalEnding()
 	end.Sample.Others = end.Sample.Builds() // those of the checkpoints
-	end.Sample.Build = "other"
+	end.Sample.Build = otherBuild
 	end.Sample.Commit = ""
 	data, err := stored.Seal(endingHeader, &end)
 	programs := filepath.Join(r.archive, "ranks", "programs")
@@ -83,7 +85,7 @@ func TestARankGivesAFinishedRunNewResults(t *testing.T) {
 		}
 	}
 
-	r.options.Resume = true
+	r.options.ResumeBuild = otherBuild
 	r.options.Models = henhouse("")
 	r.start("a", 2)
 	if _, err := r.wait("a"); err == nil || !strings.Contains(err.Error(), "keeps its stored results") {

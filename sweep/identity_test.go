@@ -34,11 +34,11 @@ func TestAStoredSweepIsFoundAfterTheParametersOfItsModelHaveChanged(t *testing.T
 	}
 	attribute(t, o.Out, "a")
 	anew := open(edited)
-	if found, err := anew.asStored(t.Context(), o.withDefaults()); found != anew || !strings.Contains(said, "--resume") {
+	if found, _, err := anew.asStored(t.Context(), o.withDefaults()); found != anew || !strings.Contains(said, "--resume") {
 		t.Errorf("without a request, the new default is not used: %v; it says %q", err, said)
 	}
 	o.Resume = true
-	found, err := open(edited).asStored(t.Context(), o)
+	found, _, err := open(edited).asStored(t.Context(), o.withDefaults())
 	if err != nil || found.rule != first.rule || !strings.Contains(said, `keeps "10"`) {
 		t.Errorf("the same command does not continue: %v; it says %q", err, said)
 	}
@@ -50,7 +50,7 @@ func TestAStoredSweepIsFoundAfterTheParametersOfItsModelHaveChanged(t *testing.T
 	later := edited
 	later.Version++
 	for _, other := range []*Sweep{open(edited, "params.mean=10,20"), open(later)} {
-		if found, err := other.asStored(t.Context(), o); found != other {
+		if found, _, err := other.asStored(t.Context(), o.withDefaults()); found != other {
 			t.Errorf("another sweep continues the stored one: %v", err)
 		}
 	}

@@ -3,27 +3,36 @@ package sweep
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/version"
+	"github.com/simnode/simnode/internal/run/turns"
 	"github.com/simnode/simnode/usage"
 )
+
+func buildNamed(digit string) string { return strings.Repeat(digit, 16) }
 
 // attribute makes all that this build has stored in out the work of the build with the given digit.
 func attribute(t *testing.T, out, digit string) {
 	t.Helper()
-	other := strings.Repeat(digit, 16)
-	swap := func(text []byte) []byte { return bytes.ReplaceAll(text, []byte(version.Build()), []byte(other)) }
+	renameBuild(t, out, version.Build(), buildNamed(digit))
+}
+
+func renameBuild(t *testing.T, out, from, to string) {
+	t.Helper()
+	swap := func(text []byte) []byte { return bytes.ReplaceAll(text, []byte(from), []byte(to)) }
 	store, err := openOutputStore(t.Context(), out)
 	check(t, err)
 	defer store.Close()
 	for name := range store.sizes {
 		path := filepath.Join(out, ledgerDir, name)
 		switch filepath.Ext(name) {
-		case turnSuffix, ".part":
+		case turns.Suffix, checkSuffix, ".part":
 			var content json.RawMessage
 			check(t, store.read(t.Context(), name, &content))
 			check(t, store.write(t.Context(), name, json.RawMessage(swap(content))))
@@ -33,10 +42,11 @@ func attribute(t *testing.T, out, digit string) {
 			var now []byte
 			for line := range bytes.Lines(was) {
 				var r Row
-				_, _, data, _ := decodeLine(line)
-				check(t, json.Unmarshal(swap(data), &r))
-				line, err = encodeLine(r)
-				check(t, err)
+				if _, _, data, ok := decodeLine(line); ok {
+					check(t, json.Unmarshal(swap(data), &r))
+					line, err = encodeLine(r)
+					check(t, err)
+				}
 				now = append(now, line...)
 			}
 			check(t, os.WriteFile(path, now, 0o600))
@@ -51,7 +61,7 @@ func asReleased(t *testing.T, out string) {
 	store, err := openOutputStore(t.Context(), out)
 	check(t, err)
 	defer store.Close()
-	check(t, store.Delete(t.Context(), ledgerDir+"/"+version.Build()+turnSuffix))
+	check(t, store.Delete(t.Context(), ledgerDir+"/"+version.Build()+turns.Suffix))
 	for name := range store.sizes {
 		switch path := filepath.Join(out, ledgerDir, name); filepath.Ext(name) {
 		case doneSuffix, resultsSuffix:
@@ -87,7 +97,7 @@ func TestRunsOfAnotherProgramCountOnlyOnRequest(t *testing.T) {
 		"anew": {
 			{replications: "3", becomes: "a"},
 			{replications: "3", advised: true},
-			{replications: "4", reused: 3},
+			{replications: "4", reused: 3, advised: true},
 		},
 		"a request holds for one command": {
 			{replications: "3", becomes: "a"},
@@ -98,8 +108,8 @@ func TestRunsOfAnotherProgramCountOnlyOnRequest(t *testing.T) {
 		"what was left aside does not come back": {
 			{replications: "5", becomes: "a"},
 			{replications: "2", advised: true},
-			{replications: "3", resume: true, reused: 2, becomes: "b"},
-			{replications: "5", resume: true, reused: 3, warned: true},
+			{replications: "3", resume: true, reused: 2, advised: true, becomes: "b"},
+			{replications: "5", resume: true, reused: 3, advised: true, warned: true},
 		},
 		"what was taken over is passed on": {
 			{replications: "2", becomes: "a"},
@@ -112,7 +122,7 @@ func TestRunsOfAnotherProgramCountOnlyOnRequest(t *testing.T) {
 			result, p, said := told(t, diceSweep(t, "replications: "+want.replications), Options{Out: out, Resume: want.resume})
 			got := want
 			got.reused = p.Reused
-			got.advised = strings.Count(said, "add --resume") == 1
+			got.advised = strings.Count(said, "--resume="+buildNamed("a")) == 1
 			got.warned = strings.Contains(strings.Join(result.Warnings, " "), "[other-program]")
 			if got != want {
 				t.Errorf("%s, step %d: got %+v, want %+v; it said %q", name, i, got, want, said)
@@ -132,7 +142,7 @@ func TestTheAdviceToResumeStillWorksAfterANewStart(t *testing.T) {
 	if _, p, said := told(t, s, Options{Out: out, Part: Part{0, 3}}); p.Reused != 0 || !strings.Contains(said, "--resume") {
 		t.Fatalf("got %+v and %q", p, said)
 	}
-	if _, p := ran(t, s, Options{Out: out, Resume: true}); p.Reused != 6 {
+	if _, p := ran(t, s, Options{Out: out, ResumeBuild: buildNamed("a")}); p.Reused != 6 {
 		t.Errorf("got %+v, want all runs reused", p)
 	}
 }
@@ -254,5 +264,128 @@ func TestAnEarlierDesignOfAnotherProgramCountsOnlyOnRequest(t *testing.T) {
 	// This build has now copied those runs to files of its own.
 	if _, p, said := told(t, s, Options{Out: out}); p.Reused != 2 || !strings.Contains(said, "--resume") {
 		t.Errorf("without one: got %+v and %q", p, said)
+	}
+}
+
+func TestAMergeLeavesThePartsOfAReplacedProgramUnfinished(t *testing.T) {
+	out := t.TempDir()
+	s := diceSweep(t, "replications: 4")
+	ran(t, s, Options{Out: out, Part: Part{0, 2}})
+	ran(t, s, Options{Out: out, Part: Part{1, 2}})
+	attribute(t, out, "a")
+	ran(t, s, Options{Out: out, Part: Part{0, 2}})
+	for _, merger := range []string{"the edited program", "a third program"} {
+		parts, err := FindParts(t.Context(), []string{out}, testModels())
+		check(t, err)
+		parts.Close()
+		if want := []Part{{1, 2}}; !slices.Equal(parts.Unfinished, want) || !slices.Equal(parts.Replaced, want) {
+			t.Errorf("for %s, %v are unfinished and %v replaced", merger, parts.Unfinished, parts.Replaced)
+		}
+		attribute(t, out, "b")
+	}
+	renameBuild(t, out, buildNamed("a"), version.Build())
+	if own, p := mergeIn(t, out); p.Reused != 4 || len(own.Warnings) > 0 {
+		t.Errorf("the first program has reused %d runs, and warns %q", p.Reused, own.Warnings)
+	}
+}
+
+func TestAMergeAdoptsOnlyToAddOrCopyRuns(t *testing.T) {
+	hasTurn := func(out string) bool {
+		_, err := os.Stat(filepath.Join(out, ledgerDir, version.Build()+turns.Suffix))
+		return err == nil
+	}
+	out, other := t.TempDir(), t.TempDir()
+	ran(t, diceSweep(t, "replications: 4"), Options{Out: out, Part: Part{0, 2}})
+	attribute(t, out, "a")
+	ran(t, diceSweep(t, "replications: 4"), Options{Out: other, Part: Part{0, 1}})
+	attribute(t, other, "a")
+	if mergeIn(t, other); hasTurn(other) {
+		t.Error("a merge that adds no run has stored a turn")
+	}
+	for source, to := range map[string]string{out: out, other: t.TempDir()} {
+		parts, err := FindParts(t.Context(), []string{source}, testModels())
+		check(t, err)
+		_, err = parts.Merge(t.Context(), Options{Out: to, Workers: 1})
+		if parts.Close(); err != nil || !hasTurn(to) {
+			t.Errorf("a merge that adds or copies runs has stored no turn (%v)", err)
+		}
+	}
+}
+
+// The edit makes every check fail, so a start that succeeds has made none.
+func TestAnAdoptionIsCheckedOnce(t *testing.T) {
+	out := t.TempDir()
+	s := diceSweep(t, "replications: 6")
+	ran(t, diceSweep(t, "replications: 3"), Options{Out: out})
+	attribute(t, out, "a")
+	t.Setenv("DICE_EDIT", "yes")
+	for range 2 {
+		if _, err := s.Run(t.Context(), Options{Out: out, Part: Part{0, 3}, Workers: 1, Resume: true}); !usage.Is(err) {
+			t.Fatalf("a refused program is not checked again: %v", err)
+		}
+	}
+	t.Setenv("DICE_EDIT", "")
+	ran(t, s, Options{Out: out, Part: Part{0, 3}, Resume: true})
+	t.Setenv("DICE_EDIT", "yes")
+	for i := 1; i < 3; i++ {
+		if _, p := ran(t, s, Options{Out: out, Part: Part{i, 3}, Resume: true}); p.Reused != 1 {
+			t.Errorf("part %d has reused %d runs", i, p.Reused)
+		}
+	}
+}
+
+func TestAnAdoptionLeavesOutTheRowsThatAFileGetsLater(t *testing.T) {
+	out := t.TempDir()
+	ran(t, diceSweep(t, "replications: 4"), Options{Out: out, Workers: 1})
+	attribute(t, out, "a")
+	files, _ := filepath.Glob(filepath.Join(out, ledgerDir, "*.rows"))
+	whole, err := os.ReadFile(files[0])
+	check(t, err)
+	check(t, os.WriteFile(files[0], whole[:bytes.IndexByte(whole, '\n')+20], 0o600))
+	ran(t, diceSweep(t, "replications: 1"), Options{Out: out, Resume: true})
+	check(t, os.WriteFile(files[0], whole, 0o600))
+	if _, p, said := told(t, diceSweep(t, "replications: 3"), Options{Out: out, Resume: true}); p.Reused != 1 || said == "" {
+		t.Errorf("%d runs are reused, and it says %q", p.Reused, said)
+	}
+	if _, p := ran(t, diceSweep(t, "replications: 4"), Options{Out: out, ResumeBuild: buildNamed("a")}); p.Reused != 4 {
+		t.Errorf("after the advice, %d runs are reused", p.Reused)
+	}
+}
+
+func TestAFinishedSweepNoticesThatItsRunsAreOutOfDate(t *testing.T) {
+	o := Options{Out: t.TempDir()}
+	s := diceSweep(t, "replications: 2")
+	ran(t, s, o)
+	for _, outside := range []string{"", "changed"} {
+		t.Setenv("DICE_EDIT", outside)
+		result, p := ran(t, s, o)
+		if warned := strings.Contains(strings.Join(result.Warnings, " "), "sim.File"); warned != (outside != "") || p.Reused != 2 {
+			t.Errorf("with %q outside the program: got %+v and the warnings %q", outside, p, result.Warnings)
+		}
+	}
+}
+
+func TestPruningKeepsWhatTheLastProgramUses(t *testing.T) {
+	out := t.TempDir()
+	ledger := func() string {
+		entries, err := os.ReadDir(filepath.Join(out, ledgerDir))
+		check(t, err)
+		return fmt.Sprint(entries)
+	}
+	for _, digit := range []string{"a", "b"} {
+		ran(t, diceSweep(t, "replications: 2"), Options{Out: out, Part: Part{0, 1}})
+		attribute(t, out, digit)
+	}
+	s := diceSweep(t, "replications: 3")
+	ran(t, s, Options{Out: out, Resume: true})
+	for _, onlyShow := range []bool{true, false} {
+		p, err := Prune(t.Context(), out, onlyShow)
+		check(t, err)
+		if len(p.Removed) != 1 || p.Removed[0].Build != buildNamed("a") || strings.Contains(ledger(), buildNamed("a")) != onlyShow {
+			t.Errorf("got %+v, and the ledger has %s", p, ledger())
+		}
+	}
+	if _, p, said := told(t, s, Options{Out: out, Resume: true}); p.Reused != 3 || said != "" {
+		t.Errorf("%d runs are reused, and it says %q", p.Reused, said)
 	}
 }

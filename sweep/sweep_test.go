@@ -290,6 +290,7 @@ func TestStoredRowsAreReusedOnlyIfTheyFit(t *testing.T) {
 	if _, p := ran(t, s, Options{Out: out, Resume: true}); p.Reused != 3 {
 		t.Errorf("rows of another build, one damaged and one torn: %+v", p)
 	}
+	attribute(t, out, "b")
 	t.Setenv("DICE_EDIT", "yes")
 	if _, err := s.Run(t.Context(), Options{Out: out, Resume: true}); !usage.Is(err) || !strings.Contains(err.Error(), "different results") {
 		t.Errorf("rows of a model that has been edited: %v", err)

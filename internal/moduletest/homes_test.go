@@ -49,10 +49,11 @@ func TestInternalHoldsOnlyLibrariesOutsideItsFolderRun(t *testing.T) {
 
 func TestAnInternalPackageWithOneUserLivesUnderThatUser(t *testing.T) {
 	stays := map[string]string{
-		"internal/base/annex":         "released signatures have its path",
-		"internal/base/tier":          "most packages' tests use it",
-		"internal/rules/platformtest": "several packages' tests use it",
-		"internal/sizing/harness":     "several packages' tests use it",
+		"internal/base/annex":          "released signatures have its path",
+		"internal/base/tier":           "most packages' tests use it",
+		"internal/rules/platformtest":  "several packages' tests use it",
+		"internal/run/turns/turnstest": "several packages' tests use it",
+		"internal/sizing/harness":      "several packages' tests use it",
 	}
 	checked := 0
 	for name, users := range usersOfPackages(t) {

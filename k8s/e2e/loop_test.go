@@ -86,7 +86,10 @@ func TestRunEditForkAndAddReplications(t *testing.T) {
 	s.edit("const surcharge = 0", "const surcharge = 6")
 	again := s.k8sRun(base)
 	s.wantTakings(again, 5)
-	again.said("computing anew", "add --resume")
+	again.said("does not use", "--resume=", "k8s prune day")
+	if removed := s.simnode("k8s", "prune", "day"); !strings.Contains(removed, "removed") {
+		t.Errorf("the first program's work is not removed:\n%s", removed)
+	}
 	if list := s.simnode("k8s", "list", "--claim", "store", "-o", "json"); !strings.Contains(list, `"programs"`) {
 		t.Errorf("the list lacks the programs:\n%s", list)
 	}

@@ -4,6 +4,7 @@ import concurrent.futures
 import multiprocessing
 import os
 import re
+import re
 import shutil
 import subprocess
 from pathlib import Path
@@ -111,8 +112,11 @@ def test_a_rebuilt_model_computes_anew_and_keeps_the_earlier_runs(call, build, c
     assert "resume" not in caplog.text
     build(20)
     assert list(study(call, [5, 10, 40]).mean("income")) == [5, 10, 20]
-    assert caplog.messages[0].endswith("to use them, add resume=True")
+    advice = re.search(r"as in resume='([0-9a-f]{16})'", caplog.messages[0])
+    assert advice
     assert stored_rows().items() > earlier.items()
+    # The program's own runs are preferred to those that it adopts.
+    assert list(study(call, [5, 10, 40], resume=advice[1]).mean("income")) == [5, 10, 20]
 
 
 @pytest.mark.parametrize("call", [simnode.sweep, simnode.evaluate])
