@@ -214,10 +214,17 @@ func count[T any](list []T, matches func(T) bool) (n int) {
 // noBundle is a stored mark, and must not change: a refusal passes between nodes as text.
 const noBundle = "is not here or not whole"
 
-// BundleMissing reports whether refusal, the error text of a Submit, says that the job's bundle is
-// not in the state. This can happen even after an upload, because a bundle is dropped when the last
-// job that needs it is deleted.
+// BundleMissing reports whether refusal, the error text of a Submit or Resume, says that the job's
+// bundle is not in the state. This can happen even after an upload, because a bundle is dropped
+// when all jobs that have it have ended.
 func BundleMissing(refusal string) bool { return strings.Contains(refusal, noBundle) }
+
+func (s *State) checkBundle(hash string) error {
+	if b := s.Bundle(hash); b == nil || !b.Complete {
+		return fmt.Errorf("bundle %s %s: upload it before the job", short(hash), noBundle)
+	}
+	return nil
+}
 
 func (s *State) submit(cmd *Command) (string, error) {
 	c := cmd.Submit
@@ -227,9 +234,8 @@ func (s *State) submit(cmd *Command) (string, error) {
 		}
 		return s.Jobs[i].ID, nil
 	}
-	b := s.Bundle(c.Bundle)
-	if b == nil || !b.Complete {
-		return "", fmt.Errorf("bundle %s %s: upload it before the job", short(c.Bundle), noBundle)
+	if err := s.checkBundle(c.Bundle); err != nil {
+		return "", err
 	}
 	full := cmp.Or(s.checkQueue(), s.checkRoom())
 	if cmd.Before12 {

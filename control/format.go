@@ -28,6 +28,7 @@ func logFormat() stored.Format[stored.Document] {
 		func(stored.Document) error { return nil }, // version 10 adds jobs that are set aside
 		func(stored.Document) error { return nil }, // version 11 adds jobs that run side by side
 		markBefore12, // version 12 keeps every job that has ended
+		markBefore13, // version 13 drops the bundles of ended jobs, and moves their dates
 	}}
 }
 
@@ -54,6 +55,14 @@ func markUnordered(d stored.Document) error {
 func markBefore12(d stored.Document) error {
 	if d.Kind == commandDocument {
 		d.Fields["before_12"] = json.RawMessage("true")
+	}
+	return nil
+}
+
+// markBefore13 sets Command.Before13.
+func markBefore13(d stored.Document) error {
+	if d.Kind == commandDocument {
+		d.Fields["before_13"] = json.RawMessage("true")
 	}
 	return nil
 }

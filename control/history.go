@@ -8,8 +8,10 @@ import (
 	"github.com/simnode/simnode/internal/team"
 )
 
-// However a job ends, it is kept with its result, its checkpoints and its bundle until it is deleted
-// or expires. Nothing else removes a job: a cluster that has no room refuses new ones.
+// However a job ends, it is kept with its result and its checkpoints until it is deleted or
+// expires. Nothing else removes a job: a cluster that has no room refuses new ones. The job's
+// bundle moves from the state to the nodes' disks, and must be uploaded again before the job
+// resumes.
 
 // ends reports whether a job has ended between its old state, was, and its new state, now.
 func ends(was, now *Job) bool {
@@ -32,7 +34,7 @@ func (s *State) retire(id string, cmd *Command) {
 		return
 	}
 	if s.Team.KeepEnded > 0 {
-		j.Team.KeptUntil = cmd.At + s.Team.KeepEnded
+		j.startKeeping(s.Team.KeepEnded, cmd)
 	}
 	if j.Spec.Sweep {
 		j.Team.Closed = j.Outcome() == OutcomeDone
@@ -46,22 +48,51 @@ func (s *State) retire(id string, cmd *Command) {
 	s.dropGates()
 }
 
-// keepEnded sets the time for which jobs are kept. It starts that time for the jobs that have ended
-// without a date, as in an earlier release, which did not keep what they would need to continue.
+// keepEnded sets the time for which jobs are kept, and derives the dates of the ended jobs from it.
 func (s *State) keepEnded(c *team.KeepEnded, cmd *Command) {
+	was := s.Team.KeepEnded
 	s.Team.KeepEnded = c.Millis
 	if cmd.Before12 {
 		return
 	}
 	s.Jobs = slices.Clone(s.Jobs)
 	for i, j := range s.Jobs {
-		if j.Phase.Ended() && !j.Team.IsKept() {
-			dated := *j
-			dated.Team.KeptUntil = cmd.At + c.Millis
-			dated.Team.Closed = true
-			s.Jobs[i] = &dated
+		if !j.Phase.Ended() {
+			continue
 		}
+		dated := *j
+		switch {
+		case !j.Team.IsKept(): // an earlier release did not keep what the job would need to continue
+			dated.Team.Closed = true
+			dated.startKeeping(c.Millis, cmd)
+		case bool(cmd.Before13):
+			continue
+		case j.Team.EndedAt == 0:
+			dated.adoptDate(was, cmd.At)
+			dated.Team.KeepFor(c.Millis)
+		default:
+			dated.Team.KeepFor(c.Millis)
+		}
+		s.Jobs[i] = &dated
 	}
+}
+
+// startKeeping keeps an ended job for so many milliseconds from the time of cmd.
+func (j *Job) startKeeping(millis int64, cmd *Command) {
+	j.Team.KeptUntil = cmd.At + millis
+	if !cmd.Before13 {
+		j.Team.EndedAt = cmd.At
+	}
+}
+
+// dropEndedBundle drops a bundle, unless a job has come to need it or is uploading it again.
+func (s *State) dropEndedBundle(hash string) error {
+	isNeeded := slices.ContainsFunc(s.Jobs, func(j *Job) bool { return j.Bundle == hash && !j.Phase.Ended() })
+	if b := s.Bundle(hash); isNeeded || (b != nil && !b.Complete) {
+		return fmt.Errorf("bundle %s is in use", short(hash))
+	}
+	s.dropBundle(hash)
+	return nil
 }
 
 // endedJobs returns the jobs that will not run again, by EndOrder and then in order of submission.

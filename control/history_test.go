@@ -124,3 +124,54 @@ func TestFullLogRefusesNewJobsAndNamesWhoHoldsWhat(t *testing.T) {
 		}
 	}
 }
+
+func keeping(at, millis int64) Command {
+	return Command{At: at, Team: &team.Command{KeepEnded: &team.KeepEnded{Millis: millis}}}
+}
+
+func TestDateOfAnEndedJobFollowsTheSetting(t *testing.T) {
+	t.Parallel()
+	s := do(t, withCheckpoint(t), failing(1))
+	for _, millis := range []int64{9 * keptFor, keptFor / 2, keptFor} {
+		s = do(t, s, keeping(100, millis))
+		expire := Command{Key: "expire", At: 4 + millis, Team: &team.Command{Expire: &team.Expire{Job: "job-1"}}}
+		refused(t, s, expire, "whose time is over")
+		expire.At++
+		do(t, s, expire)
+	}
+}
+
+func TestDateOfVersion12MovesOnlyToALaterTime(t *testing.T) {
+	t.Parallel()
+	ended := replayed(t, withCheckpoint(t), 12, failing(1))
+	raised := replayed(t, ended, 12, keeping(50, 9*keptFor))
+	if got := raised.Job("job-1").Team.Ended; got != (team.Ended{KeptUntil: 5 + keptFor}) {
+		t.Errorf("a snapshot of version 12 has the first date and no more, not %+v", got)
+	}
+	s := ended
+	for _, c := range []struct{ millis, want int64 }{{9 * keptFor, 5 + 9*keptFor}, {1, 5 + keptFor}} {
+		s = do(t, s, keeping(100, c.millis))
+		if got := s.Job("job-1").Team.KeptUntil; got != c.want {
+			t.Errorf("with %d ms, the job is kept until %d, want %d", c.millis, got, c.want)
+		}
+	}
+	if got := do(t, raised, keeping(100, 9*keptFor)).Job("job-1").Team.KeptUntil; got < 9*keptFor {
+		t.Errorf("after the setting was raised under version 12, the job is kept until %d", got)
+	}
+}
+
+func TestBundleLeavesOnlyWhileAllItsJobsHaveEnded(t *testing.T) {
+	t.Parallel()
+	s := withCheckpoint(t)
+	b := s.Bundles[0]
+	drop := Command{Key: "drop", Team: &team.Command{DropBundle: &team.DropBundle{Hash: b.Hash}}}
+	refused(t, s, drop, "in use")
+	s = do(t, do(t, s, failing(1)), drop)
+	if _, answer := s.Apply(resuming()); len(s.Bundles) != 0 || !BundleMissing(answer.Error) {
+		t.Fatalf("with %d bundles, the answer is %+v", len(s.Bundles), answer)
+	}
+	s = do(t, s, Command{Upload: &Upload{Hash: b.Hash, Size: b.Size, Data: b.Data[:1]}})
+	refused(t, s, drop, "in use")
+	s = do(t, s, Command{Upload: &Upload{Hash: b.Hash, Size: b.Size, Offset: 1, Data: b.Data[1:]}})
+	refused(t, do(t, s, resuming()), drop, "in use")
+}

@@ -35,7 +35,7 @@ func (s *State) resume(c *team.Resume) error {
 	case !j.Team.IsResumable():
 		return fmt.Errorf("%s is %s, and cannot be resumed: %s", j.ID, j.Status(), j.whyClosed())
 	default:
-		if err := cmp.Or(s.checkQueue(), s.admit(j)); err != nil {
+		if err := cmp.Or(s.checkQueue(), s.admit(j), s.checkBundle(j.Bundle)); err != nil {
 			return err
 		}
 		s.requeue(j)

@@ -17,7 +17,8 @@ type State struct {
 	LastEpoch uint64 `json:"last_epoch"`
 	// Jobs holds all jobs that have neither expired nor been deleted, in order of submission.
 	Jobs []*Job `json:"jobs"`
-	// Bundles holds the jobs' bundles, both complete and partly uploaded.
+	// Bundles holds the jobs' bundles, both complete and partly uploaded. The bundle of an ended
+	// job leaves once the nodes have it on disk.
 	Bundles []*Bundle `json:"bundles"`
 	// Keys holds the keys and answers of the most recent commands, so that a repeated command gets
 	// its first answer and is not applied twice.
@@ -88,6 +89,8 @@ type Command struct {
 	Unordered bool `json:"unordered,omitempty"`
 	// Before12 marks a command from a log that did not keep all ended jobs; see history_before12.go.
 	Before12 team.Flag `json:"before_12,omitempty"`
+	// Before13 marks a command from a log in which dates did not move; see history_before13.go.
+	Before13 team.Flag `json:"before_13,omitempty"`
 
 	// Turn accompanies a Start, Recover or Sweep that lets its job run beside others. Without it, as
 	// in a log before version 11, a job can leave the queue only if it is State.Current.

@@ -104,6 +104,8 @@ func (s *State) applyTeam(cmd *Command) (job string, err error) {
 		return c.Expire.Job, s.expire(c.Expire, cmd)
 	case c.Delete != nil:
 		return c.Delete.Job, s.delete(c.Delete)
+	case c.DropBundle != nil:
+		return "", s.dropEndedBundle(c.DropBundle.Hash)
 	case c.Crash != nil:
 		return c.Crash.Job, s.crash(c.Crash)
 	}

@@ -109,33 +109,35 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 func (b backend) enqueue(ctx context.Context, job *control.Submit, bundles ...[]byte) (string, error) {
 	job.Bundle, job.User = stored.Hash(bundles[0]), api.Caller(ctx)
 	b.bindToPrograms(job, bundles[0])
-	if err := cmp.Or(b.identify(job, bundles[0]), b.checkSpace(ctx, job)); err != nil {
+	if err := cmp.Or(b.identify(ctx, job, bundles[0]), b.checkSpace(ctx, job)); err != nil {
 		return "", err
 	}
-	hashes := []string{stored.Hash(bundles[0]), job.Gate}
-	for i, data := range bundles {
-		if b.bundle(hashes[i]) == nil {
-			if err := b.upload(ctx, hashes[i], data); err != nil {
-				return "", err
+	answer, err := b.commitWithBundles(ctx, control.Command{Submit: job}, bundles...)
+	return answer.Job, err
+}
+
+// commitWithBundles is commitCommand for a command that needs bundles in the replicated state. The
+// state may drop a bundle of ended jobs at any moment, and the bundle is then uploaded again.
+func (b backend) commitWithBundles(
+	ctx context.Context, cmd control.Command, bundles ...[]byte,
+) (answer control.Answered, err error) {
+	const attempts = 4
+	for attempt := range attempts {
+		for _, data := range bundles {
+			hash := stored.Hash(data)
+			if attempt == 0 && b.bundle(hash) != nil { // after a refusal, this node's state may be stale
+				continue
+			}
+			if err := b.upload(ctx, hash, data); err != nil {
+				return answer, err
 			}
 		}
-	}
-	submit := control.Command{Submit: job}
-	answer, err := b.commitCommand(ctx, submit)
-	for range 3 {
+		answer, err = b.commitCommand(ctx, cmd)
 		if err == nil || !control.BundleMissing(err.Error()) {
 			break
 		}
-		// Since enqueue found or uploaded the bundle, the replicated state has dropped it along
-		// with the last job that used it.
-		for i, data := range bundles {
-			if err := b.upload(ctx, hashes[i], data); err != nil {
-				return "", err
-			}
-		}
-		answer, err = b.commitCommand(ctx, submit)
 	}
-	return answer.Job, err
+	return answer, err
 }
 
 // upload appends a bundle to the Raft log in pieces. Repeating a piece has no effect.
@@ -415,6 +417,11 @@ func (n *Node) serve(ctx context.Context, q *request) (*response, error) {
 		return &response{Space: n.space()}, nil
 	case askStored:
 		return &response{Stored: n.storedBytes()}, nil
+	case askBundles:
+		return &response{Bundles: n.bundleFiles.among(q.Bundles)}, nil
+	case askBundle:
+		data, err := n.bundleFiles.readPiece(q.File, q.Offset)
+		return &response{Data: data}, err
 	case askPolicy:
 		return n.servePolicy(ctx)
 	case askTrend:

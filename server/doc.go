@@ -17,6 +17,7 @@
 //   - Memory is bounded. If a disk or another node is too slow, the run slows down.
 //   - A job gives the same summary, files and failure as a run in one process.
 //   - Names received over the network are never used as paths. Directories are named by validated
-//     job IDs, and only files that a job's result lists can be opened.
+//     job IDs and bundles by validated hashes, and only result files that a job's result lists
+//     can be opened.
 //   - Shutdown has a fixed order; see [Node.Shutdown].
 package server

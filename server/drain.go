@@ -144,8 +144,8 @@ func (n *Node) catchUp(ctx context.Context) error {
 	return backend{n}.Fresh(ctx)
 }
 
-// runDrain moves the node's regions, last copies and stored results to other nodes. If that fails,
-// the node stays in service.
+// runDrain moves the node's regions, last copies, bundle files and stored results to other nodes.
+// If that fails, the node stays in service.
 func (n *Node) runDrain(ctx context.Context, remove bool) {
 	n.log.Info("draining", "node", n.config.Name)
 	n.cluster.SetDraining(true)
@@ -154,6 +154,9 @@ func (n *Node) runDrain(ctx context.Context, remove bool) {
 	err := n.handOver(limited, true)
 	if err == nil {
 		err = n.exec.copies.passOn(limited)
+	}
+	if err == nil {
+		err = n.passOnBundles(limited)
 	}
 	if err == nil {
 		err = n.transferResults(ctx)

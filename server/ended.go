@@ -19,13 +19,13 @@ import (
 // expireEvery is the interval at which the leader looks for jobs whose time is over.
 const expireEvery = time.Second
 
-// keepEnded returns the command that makes this node's time to keep jobs the cluster's, and gives a
-// date to the ended jobs that lack one. It returns nil if there is nothing to change. A cluster for
+// keepEnded returns the command that makes this node's time to keep jobs the cluster's, and derives
+// the dates of the ended jobs from it. It returns nil if there is nothing to change. A cluster for
 // one run keeps no job: its checkpoints are elsewhere.
 func (n *Node) keepEnded(state *control.State) *team.Command {
 	millis := max(cmp.Or(n.config.keepEnded, team.DefaultKeepEnded).Milliseconds(), 1)
-	lacksDate := func(job *control.Job) bool { return job.Phase.Ended() && !job.Team.IsKept() }
-	isSet := state.Team.KeepEnded == millis && !slices.ContainsFunc(state.Jobs, lacksDate)
+	lacksEnd := func(job *control.Job) bool { return job.Phase.Ended() && job.Team.EndedAt == 0 }
+	isSet := state.Team.KeepEnded == millis && !slices.ContainsFunc(state.Jobs, lacksEnd)
 	if n.config.Control.Disposable || isSet {
 		return nil
 	}
@@ -42,6 +42,7 @@ func (n *Node) expireEnded() {
 		state := n.machine.state.Load()
 		if setting := n.keepEnded(state); setting != nil {
 			_ = n.commitTeam(n.ctx, setting)
+			continue // no job may expire by a date that this node's setting would move
 		}
 		for _, job := range state.Jobs {
 			if !job.Team.IsKept() || time.Now().UnixMilli() < job.Team.KeptUntil {

@@ -125,7 +125,10 @@ func (h *history) archive(id string, job *control.Job) error {
 		}
 	}
 	recorded := *job // the record outlasts the time for which the job is kept
-	recorded.Team.KeptUntil, recorded.Rows = 0, nil
+	recorded.Team.KeptUntil = 0
+	recorded.Team.EndedAt = 0
+	recorded.Team.Promised = 0
+	recorded.Rows = nil
 	if err := n.putResults(n.ctx, recorded, own); err != nil {
 		return err
 	}

@@ -2,6 +2,7 @@ package server
 
 import (
 	"bytes"
+	"context"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
@@ -17,7 +18,7 @@ import (
 
 // identify completes a submission that has a key. If it repeats the job with that key, it gets that
 // job's bundle, by which the replicated state recognises it: another program packs other bytes.
-func (b backend) identify(job *control.Submit, bundle []byte) error {
+func (b backend) identify(ctx context.Context, job *control.Submit, bundle []byte) error {
 	if job.Key == "" {
 		return nil
 	}
@@ -33,7 +34,7 @@ func (b backend) identify(job *control.Submit, bundle []byte) error {
 	if i < 0 || jobs[i].Spec.Sweep != job.Spec.Sweep {
 		return nil
 	}
-	if err := b.matchJob(jobs[i], given, job.Written); err != nil {
+	if err := b.matchJob(ctx, jobs[i], given, job.Written); err != nil {
 		return api.Errorf(api.Conflict, "key %q belongs to %s, which has a different scenario or "+
 			"settings (%v): choose another key", job.Key, jobs[i].ID, err)
 	}
@@ -42,9 +43,9 @@ func (b backend) identify(job *control.Submit, bundle []byte) error {
 }
 
 // matchJob returns an error that says how a submission differs from a job, if it does.
-func (b backend) matchJob(job *control.Job, given submitted, written string) error {
-	bundle := b.bundle(job.Bundle)
-	if bundle == nil { // the job has ended under an earlier release
+func (b backend) matchJob(ctx context.Context, job *control.Job, given submitted, written string) error {
+	bundle, err := b.findBundle(ctx, job)
+	if err != nil { // the job has ended under an earlier release, or its files are lost
 		if !given.wasSubmittedAs(job, written) {
 			return errors.New("the as-run.yaml among its results shows its scenario and input files")
 		}

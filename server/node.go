@@ -32,7 +32,7 @@ import (
 )
 
 // Protocol is the version of the protocol between nodes. Nodes with another version are refused.
-const Protocol = 21
+const Protocol = 22
 
 // Node is a node of a cluster. Its methods may be called from any goroutine.
 type Node struct {
@@ -45,6 +45,7 @@ type Node struct {
 	monitor *crash.Link
 	// tableCopies serializes the changes to tablesDir.
 	tableCopies sync.Mutex
+	bundleFiles bundleFiles
 
 	ctx    context.Context
 	cancel context.CancelFunc
@@ -89,6 +90,7 @@ type Node struct {
 // only the start.
 func Start(ctx context.Context, c Config) (*Node, error) {
 	n := &Node{config: c, logLines: newLogBuffer(), store: store{c.Dir}, drain: newDrain()}
+	n.bundleFiles.dir = filepath.Join(c.Dir, bundlesDir)
 	n.log = slog.New(&bufferHandler{logLines: n.logLines, level: c.Level, also: c.Log})
 	for _, warning := range c.warnings {
 		n.log.Warn(warning.Error())
@@ -240,6 +242,7 @@ func (n *Node) startComponents(ctx context.Context) error {
 	n.group.Go(n.propose)
 	n.group.Go(n.tidy)
 	n.group.Go(n.expireEnded)
+	n.group.Go(n.tendBundles)
 	n.group.Go(n.exec.copies.tend)
 	n.group.Go(n.watchModels)
 	n.group.Go(n.watchMemory)
@@ -408,14 +411,6 @@ func (n *Node) receive(from, boot string, payload []byte) error {
 			return errors.New("received a checkpoint copy, but no job with checkpoints is running here")
 		}
 		return k.Hear(from, p.Data)
-	}
-	return nil
-}
-
-// bundle returns the data of a complete bundle, or nil.
-func (n *Node) bundle(hash string) []byte {
-	if b := n.machine.state.Load().Bundle(hash); b != nil && b.Complete {
-		return b.Data
 	}
 	return nil
 }

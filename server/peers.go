@@ -80,6 +80,8 @@ const (
 	askPolicy   = "policy"
 	askSpace    = "space"
 	askStored   = "stored"
+	askBundles  = "bundles"
+	askBundle   = "bundle"
 	// askCancel cancels the call with the same ID. It has no response.
 	askCancel = "cancel"
 )
@@ -92,8 +94,10 @@ type request struct {
 	ID  uint64 `json:"id"`
 	Ask string `json:"ask"`
 	Job string `json:"job,omitempty"`
-	// File is the name of the result file to read.
+	// File is the name of the result file or of the bundle file to read.
 	File string `json:"file,omitempty"`
+	// Bundles lists the sorted hashes that askBundles asks about.
+	Bundles []string `json:"bundles,omitempty"`
 	// Offset is the position to read from, in bytes, or in chunks for askChunks.
 	Offset int64 `json:"offset,omitempty"`
 	// After requests the log lines after this line number.
@@ -159,6 +163,8 @@ type response struct {
 	// Space answers askSpace, and Stored askStored.
 	Space  space            `json:"space,omitzero"`
 	Stored map[string]int64 `json:"stored,omitempty"`
+	// Bundles answers askBundles with those of its hashes that have a file on the node.
+	Bundles []string `json:"bundles,omitempty"`
 	// Policy answers askPolicy.
 	Policy team.Policy `json:"policy,omitzero"`
 	// Timing covers a sweep's runs on the node.

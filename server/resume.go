@@ -20,8 +20,16 @@ func (b backend) Resume(ctx context.Context, id string, with api.Resumption, isO
 		return "", nil
 	}
 	resume := &team.Resume{Job: id, TimeLimit: with.TimeLimit.Milliseconds(), Priority: with.Priority}
+	var bundles [][]byte
 	if job := b.job(id); job != nil {
-		if resume.End, afresh, err = b.checkResume(ctx, job, with.End); err != nil {
+		var bundle []byte
+		if !job.Phase.Ended() || job.Team.IsResumable() {
+			if bundle, err = b.findBundle(ctx, job); err != nil {
+				return "", err
+			}
+			bundles = append(bundles, bundle)
+		}
+		if resume.End, afresh, err = b.checkResume(ctx, job, bundle, with.End); err != nil {
 			return "", err
 		}
 		resume.Afresh = afresh != ""
@@ -32,14 +40,16 @@ func (b backend) Resume(ctx context.Context, id string, with api.Resumption, isO
 			afresh = "none of its checkpoints can be read"
 		}
 	}
-	_, err = b.commitCommand(ctx, control.Command{Resume: resume})
+	_, err = b.commitWithBundles(ctx, control.Command{Resume: resume}, bundles...)
 	return afresh, err
 }
 
 // checkResume returns an error unless a job from displayedJob can continue to the end that a user
 // has given, or else to its own. It returns the end if that is new, and the reason why the job must
 // then start from its scenario, if any.
-func (b backend) checkResume(ctx context.Context, job *control.Job, end string) (newEnd, afresh string, err error) {
+func (b backend) checkResume(
+	ctx context.Context, job *control.Job, bundle []byte, end string,
+) (newEnd, afresh string, err error) {
 	hasFinished := job.Outcome() == control.OutcomeDone
 	switch {
 	case b.config.Control.Disposable && job.Phase.Ended():
@@ -50,7 +60,7 @@ func (b backend) checkResume(ctx context.Context, job *control.Job, end string) 
 	case job.Spec.Sweep, job.Phase.Ended() && !job.Team.IsResumable(), end == "" && !hasFinished:
 		return end, "", nil // the log decides
 	}
-	was, err := b.runOf(ctx, job.Name, b.bundle(job.Bundle), job.Spec)
+	was, err := b.runOf(ctx, job.Name, bundle, job.Spec)
 	if err != nil {
 		return "", "", err
 	}
@@ -58,7 +68,7 @@ func (b backend) checkResume(ctx context.Context, job *control.Job, end string) 
 	if end != "" {
 		spec := job.Spec
 		spec.End = end
-		if now, err = b.runOf(ctx, job.Name, b.bundle(job.Bundle), spec); err != nil {
+		if now, err = b.runOf(ctx, job.Name, bundle, spec); err != nil {
 			return "", "", err
 		}
 	}

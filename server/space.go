@@ -24,16 +24,31 @@ type space struct {
 	// IsFull is set if the node cannot write a file, and IsLow if it cannot store a checkpoint.
 	IsFull bool `json:"is_full,omitempty"`
 	IsLow  bool `json:"is_low,omitempty"`
+	// IsCrowded is set if IsLow is, and the bundle files of ended jobs take much of the disk.
+	IsCrowded bool `json:"is_crowded,omitempty"`
 }
 
 func (n *Node) space() space {
-	return space{IsFull: oserror.IsDiskFull(tryToWrite(n.config.Dir)), IsLow: n.lacksRoom()}
+	s := space{IsFull: oserror.IsDiskFull(tryToWrite(n.config.Dir)), IsLow: n.lacksRoom()}
+	if s.IsLow {
+		var total int64
+		for _, name := range n.bundleFiles.names() {
+			total += n.bundleFiles.size(name)
+		}
+		s.IsCrowded = total >= control.MaxBundle
+	}
+	return s
 }
 
 // storedBytes answers askStored with the size of this node's files, by job.
 func (n *Node) storedBytes() map[string]int64 {
 	sizes := map[string]int64{}
+	isCounted := map[string]bool{} // jobs share a bundle
 	for _, job := range n.machine.state.Load().Jobs {
+		if !isCounted[job.Bundle] {
+			isCounted[job.Bundle] = true
+			sizes[job.ID] = n.bundleFiles.size(job.Bundle)
+		}
 		for _, kind := range []string{"jobs", checkpointsDir, keptTablesDir} {
 			// What cannot be read is left out.
 			_ = filepath.Walk(filepath.Join(n.config.Dir, kind, job.ID), func(_ string, info fs.FileInfo, err error) error {
@@ -54,6 +69,9 @@ func (b backend) checkSpace(ctx context.Context, job *control.Submit) error {
 	isRepeat := job.Key != "" && slices.ContainsFunc(jobs, func(j *control.Job) bool { return j.Key == job.Key })
 	if isRepeat || b.config.Control.Disposable {
 		return nil
+	}
+	if err := b.checkLeadersSpace(ctx, jobs); err != nil {
+		return err
 	}
 	saves := !job.Spec.Sweep && job.Spec.Checkpoints != (control.Checkpoints{})
 	needsRoom := saves && slices.ContainsFunc(jobs, func(j *control.Job) bool { return j.Phase.Ended() })
@@ -78,6 +96,20 @@ func (b backend) checkSpace(ctx context.Context, job *control.Submit) error {
 	}
 	return api.Errorf(api.Conflict, "the disks of all worker nodes are full (%s), so the cluster takes no new job: %s",
 		strings.Join(full, ", "), b.whoStores(ctx, jobs, full))
+}
+
+// checkLeadersSpace refuses a new job before the bundle files of ended jobs leave no room for the
+// Raft log. The other nodes that may coordinate have the same files as the leader.
+func (b backend) checkLeadersSpace(ctx context.Context, jobs []*control.Job) error {
+	asking, cancel := context.WithTimeout(ctx, spaceTimeout)
+	defer cancel()
+	leader, _ := b.cluster.Leader()
+	a, err := b.askNode(asking, leader, request{Ask: askSpace})
+	if err != nil || !a.Space.IsCrowded {
+		return nil
+	}
+	return api.Errorf(api.Conflict, "the disk of coordinator %s is nearly full with the input files of ended jobs, "+
+		"so the cluster takes no new job: %s", leader, b.whoStores(ctx, jobs, []string{leader}))
 }
 
 // whoStores says whose jobs take the space on some nodes.

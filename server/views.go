@@ -146,9 +146,10 @@ func (s *views) open(id string) (*viewer, error) {
 	if v := s.touch(id); v != nil {
 		return v, nil
 	}
-	bundle := s.node.bundle(job.Bundle)
-	if bundle == nil {
-		return nil, api.Errorf(api.Conflict, "%s has ended and the coordinator no longer has its scenario: submit it again to view it", id)
+	bundle, err := s.node.ownBundle(job.Bundle)
+	if err != nil {
+		return nil, api.Errorf(api.Conflict, "%s has ended and the coordinator no longer has its scenario: "+
+			"submit it again to view it, or wait a moment if the coordinator is new to the cluster", id)
 	}
 	s.makeRoom()
 	v := &viewer{job: id, resumed: job.Team.Resumed, called: time.Now()}

@@ -17,6 +17,10 @@ type Ended struct {
 	// KeptUntil is the wall time in Unix milliseconds at which the job, which has ended, expires. It
 	// is 0 for any other job.
 	KeptUntil int64 `json:"kept_until,omitempty"`
+	// EndedAt is the wall time of the end in Unix milliseconds, from which KeptUntil is derived.
+	EndedAt int64 `json:"ended_at,omitempty"`
+	// Promised is the KeptUntil that release 1.2 has stored, or 0. The job never expires earlier.
+	Promised int64 `json:"promised,omitempty"`
 	// Closed is set if the job has ended and cannot run again: a complete sweep, a run whose
 	// participants have left, or a job whose checkpoints an earlier release has removed.
 	Closed bool `json:"closed,omitempty"`
@@ -32,7 +36,10 @@ func (e *Ended) IsKept() bool { return e.KeptUntil != 0 }
 // IsResumable reports whether the job has ended, and keeps what it needs to run again.
 func (e *Ended) IsResumable() bool { return e.IsKept() && !e.Closed }
 
-// KeepEnded sets State.KeepEnded, for the jobs that end from then on.
+// KeepFor derives the date of a job that is kept for so many milliseconds after its end.
+func (e *Ended) KeepFor(millis int64) { e.KeptUntil = max(e.EndedAt+millis, e.Promised) }
+
+// KeepEnded sets State.KeepEnded, and with it the dates of all jobs that have ended.
 type KeepEnded struct {
 	Millis int64 `json:"millis"`
 }
@@ -45,6 +52,11 @@ type Expire struct {
 // Delete removes a job that has ended. Each node then removes what it has stored for the job.
 type Delete struct {
 	Job string `json:"job"`
+}
+
+// DropBundle removes a bundle from the state that only ended jobs have. The nodes keep it on disk.
+type DropBundle struct {
+	Hash string `json:"hash"`
 }
 
 // Resume is a user's request that a job continue which is paused, suspended or has ended. The server

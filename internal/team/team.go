@@ -117,6 +117,8 @@ type Command struct {
 	Delete    *Delete    `json:"delete,omitempty"`
 	Crash     *Crash     `json:"crash,omitempty"`
 
+	DropBundle *DropBundle `json:"drop_bundle,omitempty"`
+
 	MoveCopy *MoveCopy `json:"move_copy,omitempty"`
 	Form     *Form     `json:"form,omitempty"`
 }
@@ -182,6 +184,9 @@ func (c *Command) Check() error {
 		results = append(results, nil)
 	}
 	if c.Delete != nil {
+		results = append(results, nil)
+	}
+	if c.DropBundle != nil {
 		results = append(results, nil)
 	}
 	if c.Crash != nil {
