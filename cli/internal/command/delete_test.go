@@ -40,3 +40,19 @@ func TestStatusListsTheNewestEndedJobsUnlessAllAreWanted(t *testing.T) {
 		t.Errorf("%d jobs are shown, from %s and %s on", len(shown), shown[0].ID, shown[1].ID)
 	}
 }
+
+func TestDeleteTakesSeveralJobsAndPassesOverThoseThatAreRefused(t *testing.T) {
+	a := daemonAt(t, t.TempDir(), "a", "--bind", "127.0.0.1:0", "--api", "127.0.0.1:0")
+	call := func(args string) result {
+		return simnode(t.Context(), append(strings.Fields(args), "--cluster", a.at.API)...)
+	}
+	for range 2 {
+		if r := call("submit queue-mm1 --once --end 1m --wait=60s --watch"); r.code != Done {
+			t.Fatalf("%+v", r)
+		}
+	}
+	r := call("delete job-1 job-9 job-2")
+	if r.code != BadUsage || r.stdout != "job-1: deleted\njob-2: deleted\n" || !strings.Contains(r.stderr, "job-9") {
+		t.Errorf("%+v", r)
+	}
+}
