@@ -16,6 +16,7 @@ import (
 	"github.com/simnode/simnode/cluster/transport"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/label"
+	"github.com/simnode/simnode/internal/recovery/upgrade"
 	"github.com/simnode/simnode/internal/team"
 )
 
@@ -79,6 +80,8 @@ type Config struct {
 	TLS *tls.Config
 	// Version is the protocol version. Nodes with another version are refused.
 	Version int
+	// CommitUpgrade, if not nil, must succeed before an entry or a snapshot is stored in Dir.
+	CommitUpgrade upgrade.Commit
 	// Release is the program's release, for display. Its first 64 bytes are announced in gossip.
 	Release string
 	// Timing holds timeouts and intervals. Zero fields default to those of LAN.

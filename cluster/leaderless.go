@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/simnode/simnode/internal/recovery/upgrade"
 )
 
 // electionGrace is how long a cluster may be leaderless before this is treated as a problem rather
@@ -70,6 +72,11 @@ func recoveryAdvice(survivors []string) string {
 // WhyNoLeader explains what prevents a leaderless cluster from electing a leader, and what an
 // operator can do about it. It returns "" if no obstacle is known.
 func (c *Cluster) WhyNoLeader() string {
+	// Voters of another release look unreachable, but must not be given up with simnode recover.
+	if err := c.net.Mismatch(); err != nil && c.c.Disposable == nil {
+		return fmt.Sprintf("its nodes run different releases (%v). %s",
+			err, upgrade.Steps(c.c.Cluster, c.c.Name))
+	}
 	if rep := c.replica(); rep != nil {
 		return c.census(rep).explain()
 	}

@@ -266,6 +266,7 @@ func (m *memNode) SendWait(context.Context, string, []byte) error { return error
 func (m *memNode) Backlog(string) int                             { return 0 }
 func (m *memNode) Boot(string) string                             { return "" }
 func (m *memNode) Drain(context.Context) error                    { return nil }
+func (m *memNode) Mismatch() error                                { return nil }
 func (m *memNode) Forget(string)                                  {}
 
 func (m *memNode) Close() error {

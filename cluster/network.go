@@ -9,6 +9,7 @@ import (
 	"net/netip"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/simnode/simnode/cluster/link"
@@ -44,6 +45,8 @@ type network interface {
 	Boot(of string) string
 	Drain(ctx context.Context) error
 	Forget(name string)
+	// Mismatch returns the error of a recent connection with a node of another protocol, or nil.
+	Mismatch() error
 	Close() error
 }
 
@@ -70,7 +73,19 @@ type realNetwork struct {
 	// refused is called when a peer's machine refuses connections to it. Links sets it before the
 	// first link exists.
 	refused func(peer string)
+	// mismatch is the latest, or nil if there has been none.
+	mismatch atomic.Pointer[mismatch]
 }
+
+// mismatch is a connection, in either direction, with a node of another protocol.
+type mismatch struct {
+	err error
+	at  time.Time
+}
+
+// mismatchLasts is how long a mismatch counts as recent. Nodes try to join each other several times
+// within it.
+const mismatchLasts = 30 * time.Second
 
 // listen opens TCP and UDP on one port.
 func listen(c *Config) (*realNetwork, error) {
@@ -126,6 +141,26 @@ func (w *realNetwork) event(e transport.Event) {
 	if e.What == transport.Unreachable && oserror.IsRefused(e.Err) {
 		w.refused(e.Peer)
 	}
+	if e.What == transport.Refused && errors.Is(e.Err, link.ErrVersion) {
+		err := fmt.Errorf("refusing %s: %w", e.Addr, e.Err)
+		w.mismatch.Store(&mismatch{err, time.Now()})
+	}
+}
+
+func (w *realNetwork) Dial(kind byte, name, addr string, timeout time.Duration) (net.Conn, error) {
+	conn, err := w.Transport.Dial(kind, name, addr, timeout)
+	if errors.Is(err, link.ErrVersion) {
+		w.mismatch.Store(&mismatch{err, time.Now()})
+	}
+	return conn, err
+}
+
+func (w *realNetwork) Mismatch() error {
+	last := w.mismatch.Load()
+	if last == nil || time.Since(last.at) > mismatchLasts {
+		return nil
+	}
+	return last.err
 }
 
 // logThrottle remembers what was logged within the last minute, so that repetitions can be logged

@@ -411,6 +411,9 @@ func TestOtherVersionIsRefusedByTheTransport(t *testing.T) {
 		if alive := n.Metrics().Alive; alive != 1 {
 			t.Errorf("%s counts %d live nodes, want only itself", n.config.Name, alive)
 		}
+		eventually(t, "both the dialler and the listener to know the steps", func() bool {
+			return strings.Contains(n.WhyNoLeader(), "undo the upgrade")
+		})
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/simnode/simnode/cluster/logstore"
 	"github.com/simnode/simnode/internal/base/filelock"
+	"github.com/simnode/simnode/internal/recovery/upgrade"
 )
 
 // stores is Raft's storage: on disk in production, and in memory in tests with simulated time.
@@ -73,7 +74,44 @@ func (d *disk) open() (opened, error) {
 	if err != nil {
 		return opened{}, errors.Join(fmt.Errorf("snapshots: %w", err), l.Close())
 	}
-	return opened{logs: l, stable: l, snaps: snaps, close: l.Close}, nil
+	store := opened{logs: l, stable: l, snaps: snaps, close: l.Close}
+	if commit := d.c.CommitUpgrade; commit != nil {
+		store.logs = upgradingLog{l, commit}
+		store.snaps = upgradingSnapshots{snaps, commit}
+	}
+	return store, nil
+}
+
+// upgradingLog commits an upgrade before it stores entries, which may be in a new format.
+type upgradingLog struct {
+	*logstore.Log
+	commit upgrade.Commit
+}
+
+func (l upgradingLog) StoreLog(entry *raft.Log) error { return l.StoreLogs([]*raft.Log{entry}) }
+
+func (l upgradingLog) StoreLogs(entries []*raft.Log) error {
+	if err := l.commit(); err != nil {
+		return err
+	}
+	return l.Log.StoreLogs(entries)
+}
+
+// upgradingSnapshots commits an upgrade before it stores a snapshot. A node that is far behind gets
+// a snapshot before any entry.
+type upgradingSnapshots struct {
+	raft.SnapshotStore
+	commit upgrade.Commit
+}
+
+func (s upgradingSnapshots) Create(
+	version raft.SnapshotVersion, index, term uint64,
+	servers raft.Configuration, serversIndex uint64, trans raft.Transport,
+) (raft.SnapshotSink, error) {
+	if err := s.commit(); err != nil {
+		return nil, err
+	}
+	return s.SnapshotStore.Create(version, index, term, servers, serversIndex, trans)
 }
 
 // volatileDisk is a disk whose files are never synced.

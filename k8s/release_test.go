@@ -179,6 +179,23 @@ func TestNodesAreToldTheirAddress(t *testing.T) {
 	}
 }
 
+func TestPodsOfAClusterNameTheStepsOfAnUpgrade(t *testing.T) {
+	t.Parallel()
+	r := fromFile("testdata/values/cluster.yaml")
+	Merge(r.Values, must(ParseValue("podAnnotations={own: kept}")))
+	set := byID(must(r.Objects()))["StatefulSet/sim"]
+	annotations := fmt.Sprint(Get(set, "spec.template.metadata.annotations"))
+	for _, want := range []string{
+		"own:kept",
+		"kubectl -n lab delete pod -l app.kubernetes.io/instance=sim\n",
+		"kubectl -n lab rollout undo statefulset/sim\n",
+	} {
+		if !strings.Contains(annotations, want) {
+			t.Errorf("%q is not in %s", want, annotations)
+		}
+	}
+}
+
 func TestTextStaysText(t *testing.T) {
 	t.Parallel()
 	r := fromFile("testdata/values/run-text.yaml")

@@ -6,16 +6,19 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"sync"
 
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/internal/base/stray"
+	"github.com/simnode/simnode/internal/recovery/upgrade"
 	"github.com/simnode/simnode/saved/replica"
 	"github.com/simnode/simnode/stored"
 )
 
 // dataFormat lists the migrations of the layout of a node's data directory. The Raft log and the
-// checkpoint stores in the directory have their own formats. A node runs the migrations in place as
-// soon as it has locked the directory, even a new one.
+// checkpoint stores in the directory have their own formats. A running node migrates its directory,
+// even a new one, just before its first addition to the Raft log. Until then it must leave the
+// directory readable for the earlier release; see package upgrade.
 func dataFormat() stored.Format[string] {
 	return stored.Format[string]{Oldest: 1, Migrations: []func(string) error{
 		func(string) error { return nil }, // in version 2 the log can hold sweeps
@@ -32,7 +35,7 @@ func dataFormat() stored.Format[string] {
 	}}
 }
 
-// The first migration creates formatFile. A directory without it has unmarkedVersion.
+// upgradeData creates formatFile. A directory without it has unmarkedVersion.
 const (
 	formatFile      = "format"
 	formatHeader    = "simnode node, format, sha256 "
@@ -54,19 +57,38 @@ func dataVersion(dir string, format stored.Format[string]) (int, error) {
 	return version, format.Check("data directory "+dir, version)
 }
 
-// upgradeData migrates a locked data directory to the current version of format.
+// upgradeData migrates a data directory to the current version of format. After a crash, it repeats
+// all migrations since the directory's version.
 func upgradeData(dir string, format stored.Format[string]) error {
 	have, err := dataVersion(dir, format)
+	if err != nil || have == format.Version() {
+		return err
+	}
+	if err := format.Upgrade("data directory "+dir, have, dir); err != nil {
+		return err
+	}
+	data, err := stored.Seal(formatHeader, format.Version())
 	if err != nil {
 		return err
 	}
-	return format.UpgradeInPlace("data directory "+dir, have, dir, func(version int) error {
-		data, err := stored.Seal(formatHeader, version)
-		if err != nil {
-			return err
+	return stored.WriteFile(filepath.Join(dir, formatFile), data)
+}
+
+// upgradeOnce returns a function that calls upgradeData for a locked directory, until that has
+// succeeded once.
+func upgradeOnce(dir string) upgrade.Commit {
+	var mu sync.Mutex
+	isUpgraded := false
+	return func() error {
+		mu.Lock()
+		defer mu.Unlock()
+		if isUpgraded {
+			return nil
 		}
-		return stored.WriteFile(filepath.Join(dir, formatFile), data)
-	})
+		err := upgradeData(dir, dataFormat())
+		isUpgraded = err == nil
+		return err
+	}
 }
 
 // refuseOtherFormat rejects a data directory whose layout or checkpoints have an unsupported

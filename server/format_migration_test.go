@@ -27,16 +27,17 @@ func TestDataDirectoryMigration(t *testing.T) {
 	if err := n.Close(); err != nil {
 		t.Fatal(err)
 	}
+	first, second := filepath.Join(dir, "first"), filepath.Join(dir, "second")
+	must(t, errors.Join(os.Mkdir(first, 0o700), os.Mkdir(second, 0o700)))
 	before := contents(t, dir)
 	// The format file must change, as the refusal below shows.
 	delete(before, filepath.Join(dir, formatFile))
 
 	crash, calls := errors.New("crash"), 0
-	log, jobs := filepath.Join(dir, logDir), filepath.Join(dir, "jobs")
 	next := dataFormat()
 	next.Migrations = append(next.Migrations, func(string) error {
 		calls++
-		for _, path := range []string{log, jobs} {
+		for _, path := range []string{first, second} {
 			if err := os.Rename(path, path+".d"); err != nil && !errors.Is(err, fs.ErrNotExist) {
 				return err
 			}
@@ -51,7 +52,7 @@ func TestDataDirectoryMigration(t *testing.T) {
 			t.Fatalf("got %v after %d migrations, want %v", err, calls, want)
 		}
 	}
-	after, moved := contents(t, dir), strings.NewReplacer(log, log+".d", jobs, jobs+".d")
+	after, moved := contents(t, dir), strings.NewReplacer(first, first+".d", second, second+".d")
 	for path, want := range before {
 		if got, ok := after[moved.Replace(path)]; !ok || got != want {
 			t.Errorf("%s was lost or changed", path)

@@ -59,7 +59,7 @@ func tryToWrite(dir string) error {
 // wasEmptied reports whether the files of the data directory have been removed, as by a clean-up of
 // scratch space. Writes to the open log still succeed, but only a restart makes it durable again.
 func (n *Node) wasEmptied() bool {
-	_, err := os.Stat(filepath.Join(n.config.Dir, formatFile))
+	_, err := os.Stat(n.held.Path())
 	return errors.Is(err, os.ErrNotExist)
 }
 

@@ -99,7 +99,7 @@ func TestOnlyNodeStartsANewStoreIfItsCheckpointsVanish(t *testing.T) {
 	moveJob(t, c, job, control.Running)
 	finishes(t, c, job, want)
 
-	if err := os.Remove(filepath.Join(n.config.Dir, formatFile)); err != nil {
+	if err := os.Remove(n.held.Path()); err != nil {
 		t.Fatal(err)
 	}
 	wantParts(t, shownAs(t, c, "a", "unhealthy"), "were removed", "restart it")

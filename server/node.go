@@ -107,7 +107,7 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 	return n, nil
 }
 
-// open creates, locks and migrates the data directory.
+// open creates and locks the data directory.
 func (n *Node) open() error {
 	if saved.HoldsRun(n.config.Dir) {
 		return fmt.Errorf("directory %s contains a run created by run --data: give the node its own directory with --data",
@@ -132,9 +132,6 @@ func (n *Node) open() error {
 	if n.held.IsLocal() {
 		n.log.Warn("the data directory has no file locks: make sure that no other node uses it",
 			"dir", n.config.Dir)
-	}
-	if err := upgradeData(n.config.Dir, dataFormat()); err != nil {
-		return errors.Join(err, n.held.Close())
 	}
 	// A killed process may have left fetched data behind.
 	if err := os.RemoveAll(filepath.Join(n.config.Dir, fetchedDir)); err != nil {
@@ -299,7 +296,7 @@ func (n *Node) clusterConfig(boot string) cluster.Config {
 	out := cluster.Config{
 		Name: c.Name, Cluster: c.Cluster, Boot: boot, Bind: c.Bind, Advertise: c.Advertise, API: advertised, Join: c.Join,
 		Dir: filepath.Join(c.Dir, logDir), Role: c.Role, Workers: c.Workers, Capacity: c.Capacity, Labels: c.Labels, Expected: c.Expected, GossipKey: c.GossipKey,
-		Program: ownProgram(),
+		Program: ownProgram(), CommitUpgrade: upgradeOnce(c.Dir),
 		Version: Protocol, Release: c.Version, Log: n.log, FSM: n.machine, Timing: c.Timing, Failed: c.Failed, Disposable: c.disposable,
 		Volatile: c.Parent != nil, // the parent keeps the journal and the checkpoints
 		Events: cluster.Events{

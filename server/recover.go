@@ -19,6 +19,9 @@ func Recover(dir string, dryRun bool) (cluster.Survivor, []*control.Job, error) 
 	}
 	m := newMachine(func(*control.State) {})
 	s, err := cluster.Recover(filepath.Join(dir, logDir), recovered{m}, dryRun)
+	if err == nil && !dryRun {
+		err = upgradeData(dir, dataFormat()) // the log now has a snapshot in this release's format
+	}
 	if err != nil {
 		return s, nil, fmt.Errorf("cannot recover from %s: %w", dir, err)
 	}

@@ -22,7 +22,7 @@ internal/base/diagnosis internal/base/agents internal/base/stretch internal/warn
 internal/base/tier internal/base/tally internal/base/request internal/base/annex internal/base/condition internal/base/stray internal/base/garbage internal/base/sharing internal/base/atomicfile internal/base/bytesize internal/base/numeral internal/base/spoken internal/base/wire internal/base/exactsum internal/base/idmap internal/base/lots internal/base/spelling internal/base/label internal/base/latest internal/base/wait internal/base/resultpath internal/base/timeheap internal/base/tree internal/sizing/duty internal/base/parallel internal/compat/ruleset
 internal/base/callsite internal/base/units internal/reading/flaw internal/reading/filetype internal/base/oserror internal/base/fileurl internal/base/block
 internal/base/paging
-internal/base/declared internal/base/stopping usage limits internal/base/filelock watchdog internal/recovery/stuck internal/recovery/storing hugepages prefetch textfile fp stored web internal/base/version internal/base/stopwatch internal/base/alarm internal/base/profile internal/base/cputime
+internal/base/declared internal/base/stopping usage limits internal/base/filelock watchdog internal/recovery/stuck internal/recovery/storing internal/recovery/upgrade hugepages prefetch textfile fp stored web internal/base/version internal/base/stopwatch internal/base/alarm internal/base/profile internal/base/cputime
 internal/reading/asciigrid internal/reading/csvtext stats picture k8s/image internal/outdir/asrun internal/outdir/opening internal/outdir/dataset
 internal/outdir/header internal/outdir/inputs internal/outdir/agentfiles internal/geo/crs internal/geo/sidefiles
 sim/internal/codec internal/geo/raster

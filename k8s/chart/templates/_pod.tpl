@@ -3,7 +3,11 @@
 metadata:
   labels:
     {{- include "simnode.labels" . | fromYaml | mergeOverwrite (deepCopy .Values.podLabels) | toYaml | nindent 4 }}
-  {{- with .Values.podAnnotations }}
+  {{- $annotations := deepCopy .Values.podAnnotations }}
+  {{- if eq .Values.shape "cluster" }}
+    {{- $_ := set $annotations "simnode.io/upgrade" (include "simnode.upgradeSteps" .) }}
+  {{- end }}
+  {{- with $annotations }}
   annotations:
     {{- toYaml . | nindent 4 }}
   {{- end }}
@@ -41,6 +45,20 @@ spec:
     {{- include "simnode.container" . | nindent 4 }}
   volumes:
     {{- include "simnode.volumes" . | nindent 4 }}
+{{- end }}
+
+{{/*
+For "kubectl describe pod", whose events give only the status code of a failed probe. It cuts lines after 138 characters.
+The node logs the same steps.
+*/}}
+{{- define "simnode.upgradeSteps" -}}
+{{- $kubectl := print "kubectl -n " .Release.Namespace -}}
+If this pod is not ready after an upgrade, the other pods may speak another protocol. Its log then says so.
+To finish the upgrade:
+  {{ $kubectl }} delete pod -l app.kubernetes.io/instance={{ .Release.Name }}
+To undo it, as long as no upgraded pod has been ready:
+  {{ $kubectl }} rollout undo statefulset/{{ .Release.Name }}
+  {{ $kubectl }} delete pod THIS-POD
 {{- end }}
 
 {{- define "simnode.container" -}}
