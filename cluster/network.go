@@ -142,7 +142,7 @@ func (w *realNetwork) event(e transport.Event) {
 		w.refused(e.Peer)
 	}
 	if e.What == transport.Refused && errors.Is(e.Err, link.ErrVersion) {
-		err := fmt.Errorf("refusing %s: %w", e.Addr, e.Err)
+		err := fmt.Errorf("refusing a connection from %s: %w", e.Addr, e.Err)
 		w.mismatch.Store(&mismatch{err, time.Now()})
 	}
 }
