@@ -116,7 +116,7 @@ func BenchmarkJob(b *testing.B) {
 				obs[i] = sim.Observation{Time: 100, Series: 3, Op: sim.OpSet, Value: rand.ExpFloat64()}
 			}
 		}
-		o := Options{Level: Summary, Dir: b.TempDir(), Resumable: true, Rebin: true, Repeater: new(history)}
+		o := Options{Level: Summary, Dir: b.TempDir(), Resumable: true, Rebin: true}
 		adder, err := NewAdder(p, o, 2)
 		if err != nil {
 			b.Fatal(err)

@@ -62,10 +62,12 @@ type Options struct {
 	// Rebin also keeps every observed value in the spool, at about 10 bytes each, so that a resumed
 	// run can have another end time or number of bins. Either change moves all bins, and only the
 	// original values give the exact result. Rebin requires Resumable, and has no effect at level
-	// off, which has no spool.
+	// off, which has no spool. The values that an Adder has summed are not kept: if a resume divides
+	// their bins, the new bins are estimated, with a warning.
 	Rebin bool
-	// Repeater lets an Adder sum values in spite of Rebin. If a resume then divides their bins, the
-	// Repeater supplies the values again. Without one, the new bins are estimated, with a warning.
+	// Repeater is ignored.
+	//
+	// Deprecated: No run is repeated for its timeline. See Rebin.
 	Repeater Repeater
 	// Places keeps a sample of where the observations happened, if the engine tells that; see
 	// Recorder.Places.

@@ -330,6 +330,7 @@ func (r *Recorder) restore(s *saved) error {
 	if err := restoreBins(s); err != nil {
 		return err
 	}
+	r.warnOfEstimates()
 	if err := r.restoreFurther(s); err != nil {
 		return err
 	}

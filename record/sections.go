@@ -56,6 +56,8 @@ const (
 	tagExactSums
 	// tagRenames has the marks of the model's renames, then the aliases of each earlier edition.
 	tagRenames
+	// tagEstimated has series.estimatedUntil, by the name of each series for which it is set.
+	tagEstimated
 	knownTags
 )
 

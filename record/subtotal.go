@@ -132,11 +132,10 @@ type subtotalKey struct {
 }
 
 // NewAdder returns an Adder for one member of a cluster with the given number of members. o holds
-// the Recorder's options. NewAdder returns nil if the program has nothing to sum or format, or if
-// the spool must keep every value, as it must with Rebin and without a Repeater.
+// the Recorder's options. NewAdder returns nil if the program has nothing to sum or format.
 func NewAdder(p *sim.Program, o Options, members int) (*Adder, error) {
 	r, err := prepare(p, o)
-	if err != nil || (o.Rebin && o.Level > Off && o.Repeater == nil) {
+	if err != nil {
 		return nil, err
 	}
 	a := &Adder{series: r.series, grid: r.cursor.grid, warmUp: r.warmUp, lines: newLineFormatter(r),

@@ -85,13 +85,10 @@ func checkSubtotals(t *testing.T, start func() *Recorder, want *Recorder, wantEr
 	s := &memberSink{recorder: r}
 	for m := range s.adders {
 		adder, err := NewAdder(r.prog, r.options, len(s.adders))
-		if err != nil || (adder == nil) != r.options.Rebin {
+		if err != nil || adder == nil {
 			t.Fatalf("adder %v, error %v", adder, err)
 		}
 		s.adders[m] = adder
-	}
-	if r.options.Rebin {
-		return
 	}
 	_, err := node.Run(t.Context(), r.prog, node.Options{Regions: 1, Sink: s})
 	err = errors.Join(err, s.endPeriod())

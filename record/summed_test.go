@@ -29,11 +29,8 @@ func summingProgram(end sim.Time, byLabel ...string) *sim.Program {
 	return p
 }
 
-// history holds the observations of a run, and counts how often they are repeated.
-type history struct {
-	obs     []sim.Observation
-	repeats int
-}
+// history holds the observations of a run.
+type history struct{ obs []sim.Observation }
 
 // newHistory returns n observations of summingProgram before the time 1000. Label 1 is rare.
 func newHistory(n int) *history {
@@ -68,11 +65,6 @@ func (h *history) between(from, to sim.Time) []sim.Observation {
 	return h.obs[index(from):index(to)]
 }
 
-func (h *history) Repeat(until sim.Time, sink sim.Sink) error {
-	h.repeats++
-	return sink.Observe(h.between(0, until))
-}
-
 // recordOnMembers records the time before 900 through two adders. It returns the saved state, and
 // the number of observations that have reached the recorder.
 func (h *history) recordOnMembers(t *testing.T, p *sim.Program, o Options) (state []byte, received int) {
@@ -96,7 +88,7 @@ func (h *history) recordOnMembers(t *testing.T, p *sim.Program, o Options) (stat
 }
 
 func (h *history) options(t *testing.T) Options {
-	return Options{Level: Summary, Dir: t.TempDir(), Bins: 10, Resumable: true, Rebin: true, Repeater: h}
+	return Options{Level: Summary, Dir: t.TempDir(), Bins: 10, Resumable: true, Rebin: true}
 }
 
 func finishedStats(t *testing.T, r *Recorder, rest []sim.Observation) (text string) {
@@ -130,65 +122,42 @@ func TestSummedSeriesResumeWithAnyTimeline(t *testing.T) {
 	state, _ := h.recordOnMembers(t, summingProgram(1000, curves...), o)
 	for name, c := range map[string]struct {
 		program *sim.Program
-		repeats int
+		// estimated and lateCurves count the series with such a warning.
+		estimated, lateCurves int
 	}{
-		"the same end":   {summingProgram(1000, curves...), 0},
-		"a multiple":     {summingProgram(3000, curves...), 0},
-		"a later end":    {summingProgram(1234, curves...), 1},
-		"an earlier end": {summingProgram(950), 1},
-		"new curves":     {summingProgram(1000, "keyed counter", "labeled sample"), 1},
+		"the same end":   {program: summingProgram(1000, curves...)},
+		"a multiple":     {program: summingProgram(3000, curves...)},
+		"a later end":    {program: summingProgram(1234, curves...), estimated: 6},
+		"an earlier end": {program: summingProgram(950), estimated: 6},
+		"new curves":     {program: summingProgram(1000, "keyed counter", "labeled sample"), lateCurves: 2},
 	} {
-		h.repeats = 0
 		r, err := Resume(c.program, o, state)
 		noError(t, err)
 		again, err := r.Save()
 		noError(t, err, r.Close())
-		r, err = Resume(c.program, o, again)
+		r, err = Resume(c.program, o, again) // the warnings must outlast a further resume
 		noError(t, err)
+		warnings := strings.Join(r.Warnings(), "\n")
+		if strings.Count(warnings, "is estimated") != c.estimated || strings.Count(warnings, "begin at") != c.lateCurves {
+			t.Errorf("%s: warnings %s", name, warnings)
+		}
 		plain, err := New(c.program, Options{Bins: o.Bins})
 		noError(t, err)
 		got := finishedStats(t, r, h.between(900, c.program.End))
 		want := finishedStats(t, plain, h.between(0, c.program.End))
-		if got != want || h.repeats != c.repeats {
-			t.Errorf("%s: %d repeats, want %d; got\n%swant\n%s", name, h.repeats, c.repeats, got, want)
+		if warnings == "" && got != want {
+			t.Errorf("%s: got\n%swant\n%s", name, got, want)
+		}
+		for i := range r.series {
+			if got, want := r.Stats(i), plain.Stats(i); got.Count != want.Count || got.Sum != want.Sum {
+				t.Errorf("%s: series %d has other totals: got %v, want %v", name, i, got, want)
+			}
 		}
 	}
 	rounding := summingProgram(1000)
 	rounding.ExactSums = false
 	if err := CheckResume(rounding, o, state); !errors.As(err, new(*ChangeError)) {
 		t.Errorf("resuming without exact sums: error %v", err)
-	}
-}
-
-func TestSummedSeriesOfAnEditedModelKeepsItsTotal(t *testing.T) {
-	h := newHistory(6000)
-	o := h.options(t)
-	state, _ := h.recordOnMembers(t, summingProgram(1000), o)
-	want, err := Fork(summingProgram(1234), state)
-	noError(t, err)
-	h.obs[3000].Value++
-	r, err := Resume(summingProgram(1234), o, state)
-	noError(t, err)
-	defer mustClose(t, r)
-	warnings := r.Warnings()
-	if r.Level(0) != want.Level(0) || len(warnings) != 1 || !strings.Contains(warnings[0], "estimated") {
-		t.Errorf("total %v, want %v; warnings %q", r.Level(0), want.Level(0), warnings)
-	}
-}
-
-func TestSummedSeriesThatCannotBeRepeatedKeepsItsTotal(t *testing.T) {
-	h := newHistory(6000)
-	o := h.options(t)
-	state, _ := h.recordOnMembers(t, summingProgram(1000), o)
-	want, err := Fork(summingProgram(1234), state)
-	noError(t, err)
-	o.Repeater = new(history)
-	r, err := Resume(summingProgram(1234), o, state)
-	noError(t, err)
-	defer mustClose(t, r)
-	warnings := strings.Join(r.Warnings(), "\n")
-	if r.Level(0) != want.Level(0) || !strings.Contains(warnings, "too large to repeat") {
-		t.Errorf("total %v, want %v; warnings %q", r.Level(0), want.Level(0), warnings)
 	}
 }
 
@@ -205,8 +174,8 @@ func TestBinsWithFractionsAreNotJoined(t *testing.T) {
 	r, err = Resume(summingProgram(2000), o, state)
 	noError(t, err)
 	defer mustClose(t, r)
-	if h.repeats != 1 {
-		t.Errorf("%d repeats, want 1", h.repeats)
+	if warnings := r.Warnings(); len(warnings) != 1 || !strings.Contains(warnings[0], "is estimated") {
+		t.Errorf("warnings %q, want one of an estimate", warnings)
 	}
 }
 

@@ -111,7 +111,6 @@ func (h *executorHost) recordOptions(s *task, dir string) record.Options {
 	temporary := s.job.Unsaved() || (h.parent != nil && h.parent.Temporary)
 	options := s.plan.RecordOptions(dir, !temporary)
 	options.Resumable = true // any job may be handed over
-	options.Repeater = s.plan.Repeater(s.ctx)
 	return options
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/models"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 )
@@ -98,23 +99,68 @@ func TestJobWithCheckpointsSendsSumsAndResumesWithAnotherTimeline(t *testing.T) 
 	if at := max(reached.Progress.Now, first.At); float64(sent) > 5000*at.Seconds()+200e3*time.Since(began).Seconds() {
 		t.Errorf("the nodes have sent %d bytes by %v", sent, at)
 	}
-	var repeated atomic.Bool
 	o := session.Options{From: filepath.Join(where, runs[0].Name), At: first.Number, Data: t.TempDir(),
 		Out: t.TempDir(), Models: models.All(), Pace: "none", Set: []string{"record.interval=7 s"}}
 	o.End = fmt.Sprintf("%d ns", int64(first.At.Add(10*sim.Second)))
-	o.Notify = func(line string) { repeated.CompareAndSwap(false, strings.Contains(line, "repeating")) }
 	got, err := session.Start(t.Context(), o).Wait(t.Context())
-	if err != nil || !repeated.Load() {
-		t.Fatalf("repeated: %v, error %v", repeated.Load(), err)
-	}
+	must(t, err)
+	wantParts(t, strings.Join(got.Warnings, "\n"), `timeline of "a"`, `timeline of "b"`, "is estimated")
 	want, err := local(t, path, control.Spec{End: o.End, Set: o.Set})
 	if err != nil || got.Digest != want.summary.Digest {
 		t.Fatalf("got %+v, want %+v; error %v", got, want.summary, err)
 	}
-	for _, name := range []string{"series.csv", "timeline.csv"} {
-		data, err := os.ReadFile(filepath.Join(o.Out, name))
-		if err != nil || string(data) != string(want.files[name]) {
-			t.Errorf("%s: error %v, got\n%swant\n%s", name, err, data, want.files[name])
+	const name = "series.csv"
+	data, err := os.ReadFile(filepath.Join(o.Out, name))
+	if err != nil || string(data) != string(want.files[name]) {
+		t.Errorf("%s: error %v, got\n%swant\n%s", name, err, data, want.files[name])
+	}
+}
+
+// busyCounter counts enough for its members to send sums. It adds its events at 20 s to handled.
+func busyCounter(handled *atomic.Int64) sim.Model {
+	return sim.Define(sim.Model{Name: "busy"}, func(b *sim.Builder, _ *struct{}) error {
+		b.SetLimits(sim.Limits{Lookahead: sim.Second})
+		meters := sim.DefineKind[int64](b, "meter", "")
+		tick := sim.DefineEvent[sim.None](b, "tick", sim.Planned)
+		pulses := sim.DefineCounter(b, "pulses", "1", "")
+		sim.Handle(meters, tick, func(c *sim.Context, ticks *int64, _ sim.None) {
+			if *ticks == 20 {
+				handled.Add(1)
+			}
+			*ticks++
+			for range 500 {
+				pulses.Add(c, 1)
+			}
+			c.Again(sim.Second)
+		})
+		for range 8 {
+			tick.Init(b, sim.Add(meters, sim.Vec{}, 0), 0, sim.None{})
 		}
+		return nil
+	})
+}
+
+func TestLaterEndRepeatsNothingAndEstimatesTheTimeline(t *testing.T) {
+	t.Parallel()
+	var handled atomic.Int64
+	known := []sim.Model{busyCounter(&handled)}
+	user := client(t, testCluster(t, 2, func(c *Config) { c.Models = known })[0])
+	bundle, err := scenario.Pack(file(t, "model: busy\nend: 30 s\n"), scenario.Options{Models: known})
+	must(t, err)
+	spec := control.Spec{Checkpoints: hourly()}
+	job, err := user.Submit(t.Context(), api.Submission{Name: "s.yaml", Bundle: bundle.Data, Spec: spec})
+	must(t, err)
+	waitForEnd(t, user, job)
+	before := handled.Load()
+	// The second end is a multiple of the first, and keeps its estimate.
+	for _, end := range []string{"70 s", "140 s"} {
+		_, err := user.Resume(t.Context(), job, api.Resumption{End: end})
+		must(t, err)
+		waitForEnd(t, user, job)
+		warnings := fetch(t, user, job).summary.Warnings
+		wantParts(t, strings.Join(warnings, "\n"), `timeline of "pulses"`, "is estimated")
+	}
+	if again := handled.Load() - before; again != 0 {
+		t.Errorf("%d events before the first end were handled again", again)
 	}
 }

@@ -109,7 +109,7 @@ func (e *engine) prepare(ctx context.Context) (node.Options, error) {
 	if w.Advanced != nil {
 		o.Advanced = w.advance
 	}
-	if err := e.open(ctx, o.Workers); err != nil {
+	if err := e.open(o.Workers); err != nil {
 		return o, err
 	}
 	s := e.simulation
@@ -137,15 +137,11 @@ func (e *engine) prepare(ctx context.Context) (node.Options, error) {
 }
 
 // open opens the recording, at the start of the run or at its checkpoint.
-func (e *engine) open(ctx context.Context, workers int) (err error) {
+func (e *engine) open(workers int) (err error) {
 	w, p := e.w, e.w.plan
 	recording := p.RecordOptions(w.out, w.dir != nil)
 	recording.ResumeAt = w.start.At
-	recording.Repeater = p.Repeater(ctx)
 	if e.simulation, err = p.Open(recording, w.start.Recording); err != nil {
-		if errors.Is(err, ctx.Err()) {
-			return ErrNotStarted
-		}
 		return usage.Wrap(err)
 	}
 	e.simulation.Recorder.SetTeam(parallel.Team{Workers: workers, Ledger: w.ledger})

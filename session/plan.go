@@ -182,9 +182,10 @@ func (p *Plan) RecordOptions(dir string, checkpoints bool) record.Options {
 	return p.inner().RecordOptions(dir, checkpoints)
 }
 
-// Repeater returns the record.Options.Repeater for a packed plan. It repeats the run in this
-// process. For a run that does not fit there, it supplies nothing, so the timeline is estimated.
-func (p *Plan) Repeater(ctx context.Context) record.Repeater { return p.inner().Repeater(ctx) }
+// Repeater returns nil.
+//
+// Deprecated: No run is repeated for its timeline. See record.Options.Rebin.
+func (p *Plan) Repeater(context.Context) record.Repeater { return nil }
 
 // OpenRecorder starts a recording, or truncates its files to a checkpoint and continues it. It then
 // removes the results of an earlier run, and writes the scenario as it runs.

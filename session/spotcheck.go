@@ -42,19 +42,11 @@ func (s *Stored) checkReplay(ctx context.Context, d *saved.Dir, p *plan.Plan) (b
 	return !verdict.Change.IsEdit(), nil
 }
 
-// checkRecording refuses a recording that cannot be resumed, and announces a repeat.
+// checkRecording refuses a recording that cannot be resumed.
 func (w *workspace) checkRecording() error {
 	state := w.start.Recording.State
 	if state == nil {
 		return nil
 	}
-	p, o := w.plan.Program, w.plan.RecordOptions(w.out, true)
-	repeats, err := record.NeedsRepeat(p, o, state)
-	if repeats && w.plan.CheckRoom() == nil {
-		w.Notify(fmt.Sprintf("%s: repeating the run up to %v first, because its nodes have summed "+
-			"their values for another timeline; to avoid that, keep record.interval and record.by_label, "+
-			"and choose a multiple of the old end",
-			w.Program, w.start.At))
-	}
-	return usage.Wrap(err)
+	return usage.Wrap(record.CheckResume(w.plan.Program, w.plan.RecordOptions(w.out, true), state))
 }

@@ -117,7 +117,6 @@ func (p *Plan) runLastInstant(
 	}
 	recording := p.RecordOptions(d.Out(), true)
 	recording.ResumeAt = from.At
-	recording.Repeater = p.Repeater(ctx)
 	simulation, err := p.Open(recording, from.Recording)
 	if err != nil {
 		return run, err

@@ -100,7 +100,7 @@ func (j *job) NewPart(started *control.Job, o node.PartOptions, pay harness.Pay)
 	o.Observe, o.Trace = p.IsObserved(), p.Traces()
 	o.Places, o.Bins = p.Places(), p.Bins()
 	o.Checkpoints = true
-	if err := j.setUpRecording(ctx, p, started, &o); err != nil {
+	if err := j.setUpRecording(p, started, &o); err != nil {
 		return nil, err
 	}
 	j.tariff.charge(p.Program, pay)
@@ -108,10 +108,9 @@ func (j *job) NewPart(started *control.Job, o node.PartOptions, pay harness.Pay)
 }
 
 // setUpRecording gives a member its adder, and opens the recording if the member is the recorder.
-func (j *job) setUpRecording(ctx context.Context, p *plan.Plan, started *control.Job, o *node.PartOptions) error {
+func (j *job) setUpRecording(p *plan.Plan, started *control.Job, o *node.PartOptions) error {
 	options := recordOptions(p, "")
 	options.Resumable = true
-	options.Repeater = p.Repeater(ctx)
 	adder, err := record.NewAdder(p.Program, options, len(started.Members))
 	if err != nil {
 		return err
