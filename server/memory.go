@@ -59,8 +59,8 @@ func (n *Node) watchMemory() {
 			continue
 		default:
 			if err := guard.Check(key); err != nil && !n.outgrows(job) && n.isToBlame(job) {
-				n.abort(job, diagnosis.OutOfMemory.Wrap(fmt.Errorf("%s %s on node %s: %v; %s",
-					job.ID, ranOutOfMemory, n.Name(), err, n.memoryRemedyFor(job))))
+				err = fmt.Errorf("%s %s on node %s: %w", job.ID, ranOutOfMemory, n.Name(), err)
+				n.abort(job, diagnosis.OutOfMemory.Wrap(footprint.Advise(err, n.memoryRemedyFor(job))))
 			}
 		}
 		n.awaitNextSample(job, guard)

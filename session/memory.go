@@ -53,7 +53,7 @@ func pagingAdvice(p *plan.Plan) string {
 
 // outOfMemory adds to the error of footprint.Outgrown what the user can do.
 func (w *workspace) outOfMemory(err error, advice string) error {
-	err = fmt.Errorf("%w; give it more memory, or make the model smaller%s", err, advice)
+	err = footprint.Advise(err, "give it more memory, or make the model smaller"+advice)
 	if w.writer == nil {
 		return err
 	}

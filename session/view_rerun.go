@@ -76,7 +76,7 @@ func (s *Stored) rerun(ctx context.Context, p *plan.Plan, stored *summary.Summar
 	defer stopWatching()
 	out, err := simulation.Run(ctx, o)
 	if full := footprint.Outgrown(ctx); full != nil {
-		return nil, fmt.Errorf("%w; the view repeats the run, so give it more memory", full)
+		return nil, footprint.Advise(full, "the view repeats the run, so give it more memory")
 	}
 	if err = cmp.Or(ctx.Err(), err); err != nil {
 		return nil, err

@@ -102,7 +102,7 @@ func (s *server) outOfMemory() error {
 	if err == nil {
 		return nil
 	}
-	return fmt.Errorf("%w; give it more memory, keep fewer runs and snapshots open, or make the model smaller", err)
+	return footprint.Advise(err, "give it more memory, keep fewer runs and snapshots open, or make the model smaller")
 }
 
 func (s *server) answerAll() {

@@ -68,12 +68,12 @@ func (s Sample) notice() string {
 	if s.Limit == 0 || s.Live <= max(3*left, negligible) {
 		return ""
 	}
-	return fmt.Sprintf("the run may be killed for lack of memory: it has grown to %s, and %s is left",
-		bytesize.MiB(s.Live), bytesize.MiB(left))
+	return fmt.Sprintf("the run may be killed for lack of memory: it has grown to %s, "+
+		"other processes hold %s, and %s is left", bytesize.MiB(s.Live), bytesize.MiB(s.others()), bytesize.MiB(left))
 }
 
 // Outgrown returns the error with which WatchRun has ended ctx, and otherwise nil. Its cause is
-// diagnosis.OutOfMemory. The caller adds the advice.
+// diagnosis.OutOfMemory. The caller adds the advice with Advise.
 func Outgrown(ctx context.Context) error {
 	if err := context.Cause(ctx); diagnosis.Of(err).Cause == diagnosis.OutOfMemory {
 		return err

@@ -1,6 +1,7 @@
 package footprint
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"runtime/debug"
@@ -29,6 +30,9 @@ const (
 	fullPause = 2 * time.Millisecond
 	minPause  = 10 * time.Millisecond
 	maxPause  = time.Second
+	// Memory that other processes have taken is expected back, until they have held it for between
+	// once and twice patience.
+	patience = 15 * time.Second
 )
 
 // Sample is a reading of the memory in bytes. Limit is 0 if nothing is known.
@@ -41,9 +45,8 @@ type Sample struct {
 	Own, Live int64
 }
 
-func (s Sample) String() string {
-	return fmt.Sprintf("%s of %s in use", bytesize.MiB(s.Used), bytesize.MiB(s.Limit))
-}
+// others returns the part of Used that this process does not hold.
+func (s Sample) others() int64 { return max(s.Used-s.Own, 0) }
 
 func (s Sample) lastRoom() int64 { return min(s.Limit/lastShare, mostLeft) }
 
@@ -82,6 +85,8 @@ type System struct {
 	Collect func()
 	// Kills counts the processes of the cgroup that were killed for lack of memory.
 	Kills func() int64
+	// Kin, unless nil, returns the bytes that the other processes of the same command hold.
+	Kin func() int64
 }
 
 // ThisProcess returns the real System.
@@ -91,7 +96,7 @@ func ThisProcess() *System {
 		used, limit := gauge()
 		return Sample{Used: used, Limit: limit, Own: limits.Resident(os.Getpid()), Live: int64(garbage.LiveBytes())}
 	}
-	return &System{Read: read, Collect: debug.FreeOSMemory, Kills: limits.Kills}
+	return &System{Read: read, Collect: debug.FreeOSMemory, Kills: limits.Kills, Kin: heldByKin}
 }
 
 // Watcher follows the memory during one run. It is not safe for concurrent use.
@@ -100,14 +105,18 @@ type Watcher struct {
 	// filled is the sample after the first collection that has left the memory full. It is zero
 	// while the memory is not full.
 	filled Sample
+	// lasting is what other processes have held all through the recent past.
+	lasting recentLeast
 }
 
 // NewWatcher returns a watcher that has seen nothing yet.
 func NewWatcher(system *System) *Watcher { return &Watcher{system: system} }
 
 // Check is given each sample. It returns an error if the memory is full even without garbage, and
-// the process is still growing. So a run that only just fits continues.
+// the process is still growing. So a run that only just fits continues, and so does a run that
+// would fit without what other commands have just taken. Advise adds the advice to the error.
 func (w *Watcher) Check(s Sample) error {
+	w.lasting.add(s.others(), time.Now())
 	if s.IsFull(0) && s.hasGrownFrom(w.filled) {
 		w.system.Collect()
 		s = w.system.Read()
@@ -118,7 +127,65 @@ func (w *Watcher) Check(s Sample) error {
 	case w.filled == Sample{}:
 		w.filled = s
 	case s.hasGrownFrom(w.filled):
-		return fmt.Errorf("%v, and growing", s)
+		return w.judge(s)
 	}
 	return nil
+}
+
+// judge returns the error for a process that has grown in a full memory, or nil if it may go on.
+func (w *Watcher) judge(s Sample) error {
+	strangers := s.others()
+	if w.system.Kin != nil {
+		strangers = max(strangers-w.system.Kin(), 0)
+	}
+	justTaken := max(strangers-w.lasting.least(), 0)
+	// When nothing is left, the system kills the largest process, which then cannot say why.
+	isAboutToBeKilled := s.Own > s.others() && s.Limit-s.Used < s.lastRoom()/growthShare
+	if s.IsFull(-justTaken) || isAboutToBeKilled {
+		return &lackError{sample: s, strangers: strangers}
+	}
+	w.filled = s
+	return nil
+}
+
+// recentLeast finds the least of the values of the current and the previous period of patience.
+type recentLeast struct {
+	current, previous int64
+	// began is the start of the current period, or zero before the first value.
+	began time.Time
+}
+
+func (r *recentLeast) add(value int64, now time.Time) {
+	switch {
+	case r.began.IsZero():
+		*r = recentLeast{current: value, previous: value, began: now}
+	case now.Sub(r.began) >= patience:
+		*r = recentLeast{current: value, previous: r.current, began: now}
+	default:
+		r.current = min(r.current, value)
+	}
+}
+
+func (r *recentLeast) least() int64 { return min(r.current, r.previous) }
+
+// lackError is the error of a Watcher.
+type lackError struct {
+	sample Sample
+	// strangers is the part of the used memory that other commands hold.
+	strangers int64
+}
+
+func (e *lackError) Error() string {
+	s := e.sample
+	return fmt.Sprintf("%s of %s in use, and growing; simnode holds %s, and other processes hold %s",
+		bytesize.MiB(s.Used), bytesize.MiB(s.Limit), bytesize.MiB(s.Used-e.strangers), bytesize.MiB(e.strangers))
+}
+
+// Advise appends a remedy to an error that wraps that of a Watcher. If other commands hold most of
+// the memory, it puts the remedy for that in the place of the given one.
+func Advise(err error, remedy string) error {
+	if e, ok := errors.AsType[*lackError](err); ok && e.strangers > e.sample.Used/2 {
+		remedy = "end the other processes, or give the run memory of its own"
+	}
+	return fmt.Errorf("%w; %s", err, remedy)
 }

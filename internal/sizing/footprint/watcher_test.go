@@ -96,3 +96,49 @@ func TestARunHearsOnceOfItsGrowthAndStopsAtTheLimit(t *testing.T) {
 		})
 	}
 }
+
+func TestARunOutlastsANeighbourOrNamesIt(t *testing.T) {
+	const smaller = "make the model smaller"
+	for name, c := range map[string]struct {
+		// The run grows from live by 3 MiB a second for 4 s, and again after a minute. The others
+		// come after the first sample, and stay for a time.
+		live, others int64
+		stay         time.Duration
+		areKin       bool
+		want         string
+	}{
+		"briefly":               {live: 330, others: 625, stay: 10 * time.Second},
+		"briefly, and smaller":  {live: 700, others: 255, stay: 10 * time.Second},
+		"for good":              {live: 330, others: 625, stay: time.Hour, want: "other processes hold 625 MiB; end the other"},
+		"for good, and smaller": {live: 700, others: 255, stay: time.Hour, want: "other processes hold 255 MiB; " + smaller},
+		"until nothing is left": {live: 700, others: 282, stay: 10 * time.Second, want: "other processes hold 282 MiB"},
+		"of the same command":   {live: 330, others: 625, stay: 10 * time.Second, areKin: true, want: "hold 0 MiB; " + smaller},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			m := &machine{limit: 1000, live: c.live, step: func(*machine) {}}
+			system := m.system()
+			if c.areKin {
+				system.Kin = func() int64 { return m.others << 20 }
+			}
+			w := NewWatcher(system)
+			err := w.Check(system.Read())
+			for age := time.Duration(0); age < 66*time.Second && err == nil; age += time.Second {
+				m.others = 0
+				if age < c.stay {
+					m.others = c.others
+				}
+				if age%time.Minute < 5*time.Second {
+					m.live += 3
+				}
+				err = w.Check(system.Read())
+				time.Sleep(time.Second)
+			}
+			if (err != nil) != (c.want != "") || (err != nil && !strings.Contains(Advise(err, smaller).Error(), c.want)) {
+				t.Errorf("%s: got %v, want %q", name, err, c.want)
+			}
+			if m.collections > 3 {
+				t.Errorf("%s: the watcher has cost %d collections", name, m.collections)
+			}
+		})
+	}
+}
