@@ -351,6 +351,8 @@ func (w *process) end() {
 			w.reason = w.cmd.ProcessState.String() + " (out of memory? try fewer --workers)"
 		case w.init != nil:
 			w.reason = cmp.Or(w.stderr.cause, w.stderr.last, w.cmd.ProcessState.String())
+		case w.stderr.cause == "" && w.stderr.last != "": // os.Exit or log.Fatal
+			w.reason = fmt.Sprintf("%v, after the output %q", w.cmd.ProcessState, w.stderr.last)
 		default:
 			w.reason = cmp.Or(w.stderr.cause, w.cmd.ProcessState.String())
 		}

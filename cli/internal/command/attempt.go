@@ -31,7 +31,7 @@ func (l *lifecycle) beginRank(
 	ctx context.Context, c server.Config, resume bool, notify func(string),
 ) (context.Context, error) {
 	if c.Archive == "" {
-		return ctx, nil
+		return ctx, l.earlierExit()
 	}
 	o := attempts.Options{Where: c.Archive, Name: c.Name, Resume: resume, Progress: attempts.RunProgress}
 	err := l.beginAttempt(ctx, o, "no newer checkpoint was stored", "use more ranks or checkpoint more often", notify)
@@ -41,7 +41,7 @@ func (l *lifecycle) beginRank(
 // beginPart is like beginRank, for a part of a sweep. It does nothing for any other sweep.
 func (l *lifecycle) beginPart(ctx context.Context, f *SweepFlags, notify func(string)) (context.Context, error) {
 	if f.options.Part.Of == 0 || f.options.Out == "" || f.only != "" {
-		return ctx, nil
+		return ctx, l.earlierExit()
 	}
 	name := fmt.Sprint("part-", f.options.Part.Index)
 	o := attempts.Options{Where: f.options.Out, Name: name, Resume: f.options.Resume, Progress: attempts.SweepProgress}
@@ -49,12 +49,15 @@ func (l *lifecycle) beginPart(ctx context.Context, f *SweepFlags, notify func(st
 	return attempts.NewContext(ctx, l.attempt), err
 }
 
-// beginAttempt records a start, and fails if too many before it were fruitless. lacking and remedy
-// complete that error.
+// beginAttempt records a start. It fails if the model has exited the previous process, or if too
+// many starts were fruitless. lacking and remedy complete the latter error.
 func (l *lifecycle) beginAttempt(ctx context.Context, o attempts.Options, lacking, remedy string, notify func(string)) (err error) {
 	o.Job = os.Getenv(batchJobVariable)
 	if l.attempt, err = attempts.Begin(ctx, o); err != nil && ctx.Err() == nil {
 		notify(fmt.Sprintf("cannot record this start: %v", err))
+	}
+	if err := l.earlierExit(); err != nil {
+		return err
 	}
 	most := defaultMaxStarts
 	if text := os.Getenv(maxStartsVariable); text != "" {

@@ -72,8 +72,10 @@ func (x Extras) Main(models ...sim.Model) {
 		extras:  x,
 	}
 	e.life.monitor = monitor
-	if monitor == nil && e.startsStandingNode(os.Args[1:]) {
-		becomeMonitor()
+	if monitor == nil {
+		if needed := e.monitorFor(os.Args[1:]); needed != nil {
+			becomeMonitor(needed)
+		}
 	}
 	if err := e.life.takeProcess(); err != nil {
 		fmt.Fprintln(e.Stderr, summary.Printable(err.Error()))

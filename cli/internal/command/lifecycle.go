@@ -1,8 +1,8 @@
 package command
 
 import (
-	"cmp"
 	"context"
+	"fmt"
 	"os"
 	"strings"
 	"sync/atomic"
@@ -23,7 +23,7 @@ import (
 type lifecycle struct {
 	// ownsProcess is set if the command line is all that the process does.
 	ownsProcess bool
-	// monitor is nil unless the process is a standing node, and a child of its monitor.
+	// monitor is nil unless the process is the child of a monitor; see monitorFor.
 	monitor *crash.Link
 	// termination is nil unless the process has a termination log.
 	termination *limits.TerminationLog
@@ -48,8 +48,15 @@ func (l *lifecycle) takeProcess() (err error) {
 	return err
 }
 
-// markBatch notes that the process is a rank or a part of a sweep.
-func (l *lifecycle) markBatch() { l.batch.Store(true) }
+// markBatch notes that the process is a rank or a part of a sweep. Any monitor gets the trace of a
+// crash from now on, by which it tells a crash from an exit.
+func (l *lifecycle) markBatch() {
+	l.batch.Store(true)
+	if options := l.monitorOptions(); options != nil {
+		// After an error, a crash is reported as an exit.
+		_ = l.monitor.Start(crash.Orders{TerminationLog: options.TerminationLog})
+	}
+}
 
 func (l *lifecycle) hasTerminationLog() bool { return l.termination != nil }
 
@@ -65,9 +72,29 @@ func (l *lifecycle) monitorOptions() *crash.Options {
 	}
 	options := &crash.Options{Link: l.monitor}
 	if l.hasTerminationLog() {
-		options.TerminationLog = cmp.Or(os.Getenv("SIMNODE_TERMINATION_LOG"), "/dev/termination-log")
+		options.TerminationLog = terminationLogPath()
 	}
 	return options
+}
+
+// terminationLogPath returns the file that limits.OpenTerminationLog would open, or "".
+func terminationLogPath() string {
+	const usual = "/dev/termination-log"
+	if name, isNamed := os.LookupEnv("SIMNODE_TERMINATION_LOG"); isNamed {
+		return name
+	}
+	if _, err := os.Stat(usual); err != nil {
+		return ""
+	}
+	return usual
+}
+
+// earlierExit returns an error if the model has exited the previous process of this rank or part.
+func (l *lifecycle) earlierExit() error {
+	if l.monitor == nil || l.monitor.Earlier.Exit == "" {
+		return nil
+	}
+	return fmt.Errorf("the model has ended the process: %s; correct the model or its input", l.monitor.Earlier.Exit)
 }
 
 // end records how a command has ended, and returns the exit code. It calls report to print err and

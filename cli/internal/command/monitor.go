@@ -11,24 +11,38 @@ import (
 	"github.com/simnode/simnode/internal/run/crash"
 )
 
-// startsStandingNode reports whether a command line starts a node of a standing cluster. It reads
-// only the flags, because the node must be the first to read a configuration that comes from a pipe.
-func (e *Env) startsStandingNode(args []string) bool {
-	if !slices.Contains(args, "node") {
-		return false
+// monitorFor returns the monitor that a command line needs, or nil. A node of a standing cluster
+// needs one. So does a rank or a part of a sweep that has a termination log: a model that exits the
+// process would leave the message for a kill there, and an exit code that may even mean success.
+//
+// monitorFor reads only the flags, because the node must be the first to read a configuration that
+// comes from a pipe.
+func (e *Env) monitorFor(args []string) *crash.Monitor {
+	mayBePart := slices.Contains(args, "sweep") && terminationLogPath() != ""
+	if !slices.Contains(args, "node") && !mayBePart {
+		return nil
 	}
 	trial := &Env{Console: Console{Program: usualProgram}, Models: e.Models, extras: e.extras}
 	cmd, flags, err := trial.root().Find(args)
-	if err != nil || cmd.Name() != "node" || cmd.ParseFlags(flags) != nil || checkPlatform(runtime.GOOS, cmd) != nil {
-		return false
+	if err != nil || cmd.ParseFlags(flags) != nil || checkPlatform(runtime.GOOS, cmd) != nil {
+		return nil
 	}
+	isNode := cmd.Name() == "node"
 	isTemporary, _ := cmd.Flags().GetBool("temporary")
-	return !isTemporary && !cmd.Flags().Changed("job")
+	isRank := isNode && cmd.Flags().Changed("job")
+	isPart := cmd.Name() == "sweep" && cmd.Flags().Changed("part")
+	switch {
+	case isNode && !isRank && !isTemporary:
+		return new(crash.Monitor)
+	case (isRank || isPart) && terminationLogPath() != "" && runtime.GOOS == "linux":
+		return &crash.Monitor{IsBatch: true}
+	}
+	return nil
 }
 
 // becomeMonitor runs the node in a child process, and exits with the node's exit code. It returns
 // only if no child can be started, and this process must then be the node.
-func becomeMonitor() {
+func becomeMonitor(monitor *crash.Monitor) {
 	stops := notifyStops()
 	if pipe := mustParentPipe(); pipe != nil {
 		go func() {
@@ -37,7 +51,8 @@ func becomeMonitor() {
 			stops <- syscall.SIGTERM
 		}()
 	}
-	code, err := (&crash.Monitor{Stops: stops}).Run()
+	monitor.Stops = stops
+	code, err := monitor.Run()
 	if err == nil {
 		os.Exit(code)
 	}

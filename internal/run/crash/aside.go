@@ -74,7 +74,7 @@ func StartAside(ctx context.Context) (*Aside, error) {
 	output := new(tail)
 	if err = errors.Join(err1, err2, err3); err == nil {
 		cmd.Env = append(os.Environ(), asideVariable+"=1")
-		cmd.Stdout, cmd.Stderr = os.Stdout, output
+		cmd.Stdout, cmd.Stderr = os.Stdout, relay{os.Stderr, output}
 		cmd.ExtraFiles = []*os.File{fromNode, toTraces, toNode}
 		cmd.WaitDelay = finalOutputWait
 		err = cmd.Start()
@@ -95,7 +95,7 @@ func StartAside(ctx context.Context) (*Aside, error) {
 			_ = cmd.Process.Kill() // the rest of the trace may take seconds
 		}
 		_ = cmd.Wait() // ProcessState has the outcome
-		a.cause = causeOf(trace, cmd.ProcessState.Sys().(syscall.WaitStatus), output.lastLine())
+		a.cause = causeOf(trace, cmd.ProcessState.Sys().(syscall.WaitStatus), output.lastWords())
 	}()
 	return a, nil
 }

@@ -1,12 +1,12 @@
 package crash
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"io"
 	"os"
+	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -23,9 +23,17 @@ const (
 	finalOutputWait = 2 * time.Second
 )
 
+const (
+	// maxTail is the number of bytes that a monitor keeps of a child's output.
+	maxTail = 8 << 10
+	// lastLines is the number of lines in which it looks for the child's last words.
+	lastLines = 5
+)
+
 // child is one process of a node.
 type child struct {
 	process *os.Process
+	earlier Earlier
 	// signals is the monitor's end of signalPipe, and reading has those of statusPipe and tracePipe.
 	signals *os.File
 	reading []*os.File
@@ -33,7 +41,7 @@ type child struct {
 	statuses chan status
 	traces   chan []byte
 	ended    chan syscall.WaitStatus
-	// output is the child's standard error, and copied is closed at its end.
+	// output is the end of what the child has printed, and copied is closed once it prints no more.
 	output tail
 	copied <-chan struct{}
 
@@ -44,7 +52,9 @@ type child struct {
 	isSignalled bool
 }
 
-func startChild(earlier Earlier) (*child, error) {
+// startChild keeps the end of the child's standard error and, if keepsStdout is set, of its
+// standard output too.
+func startChild(earlier Earlier, keepsStdout bool) (*child, error) {
 	cmd, err := version.Command(os.Args[1:]...)
 	if err != nil {
 		return nil, err
@@ -52,24 +62,28 @@ func startChild(earlier Earlier) (*child, error) {
 	statuses, toStatuses, err1 := os.Pipe()
 	traces, toTraces, err2 := os.Pipe()
 	signals, toSignals, err3 := os.Pipe()
-	output, toOutput, err4 := os.Pipe()
-	defer closeAll(toStatuses, toTraces, signals, toOutput)
-	if err = errors.Join(err1, err2, err3, err4); err == nil {
+	stderr, toStderr, err4 := os.Pipe()
+	stdout, toStdout, err5 := os.Pipe()
+	defer closeAll(toStatuses, toTraces, signals, toStderr, toStdout)
+	if err = errors.Join(err1, err2, err3, err4, err5); err == nil {
 		known, _ := json.Marshal(earlier) // never fails
 		cmd.Args[0] = os.Args[0]
 		cmd.Env = append(os.Environ(), monitorVariable+"="+string(known))
 		cmd.Stdin, cmd.Stdout = os.Stdin, os.Stdout
-		cmd.Stderr = toOutput
+		if keepsStdout {
+			cmd.Stdout = toStdout
+		}
+		cmd.Stderr = toStderr
 		cmd.ExtraFiles = []*os.File{toStatuses, toTraces, signals}
 		cmd.SysProcAttr = endWithParent()
 		err = cmd.Start()
 	}
 	if err != nil {
-		closeAll(statuses, traces, toSignals, output)
+		closeAll(statuses, traces, toSignals, stderr, stdout)
 		return nil, err
 	}
 	c := &child{
-		process: cmd.Process, signals: toSignals, reading: []*os.File{statuses, traces},
+		process: cmd.Process, earlier: earlier, signals: toSignals, reading: []*os.File{statuses, traces},
 		statuses: make(chan status), traces: make(chan []byte), ended: make(chan syscall.WaitStatus),
 	}
 	go c.readStatuses(statuses)
@@ -80,8 +94,11 @@ func startChild(earlier Earlier) (*child, error) {
 	}()
 	go func() { c.ended <- awaitEnd(cmd.Process) }()
 	c.copied = wait.Go(func() {
-		defer output.Close()
-		_, _ = io.Copy(&c.output, output)
+		defer closeAll(stdout, stderr)
+		var copies sync.WaitGroup
+		copies.Go(func() { _, _ = io.Copy(relay{os.Stdout, &c.output}, stdout) })
+		copies.Go(func() { _, _ = io.Copy(relay{os.Stderr, &c.output}, stderr) })
+		copies.Wait()
 	})
 	return c, nil
 }
@@ -125,6 +142,11 @@ func (c *child) isToReturn() bool {
 	return c.status.Suspect != nil
 }
 
+// hasExitedUnannounced reports whether a call such as os.Exit has ended the child.
+func (c *child) hasExitedUnannounced() bool {
+	return !c.status.Exits && !c.end.Signaled() && len(c.trace) == 0
+}
+
 func (c *child) explain() *team.Crash {
 	return Explain(c.trace, c.status.Orders.Node, c.status.Suspect)
 }
@@ -151,32 +173,52 @@ func (c *child) code() int {
 	return c.end.ExitStatus()
 }
 
-func (c *child) cause() string { return causeOf(c.trace, c.end, c.output.lastLine()) }
+func (c *child) cause() string { return causeOf(c.trace, c.end, c.output.lastWords()) }
 
-// tail passes output on to standard error, and keeps its end, where log.Fatal leaves its message.
+// tail keeps the end of a child's output, where log.Fatal leaves its message.
 type tail struct {
 	mu  sync.Mutex
 	end []byte
 }
 
-// Write never fails, so that the node goes on when nobody reads its output.
-func (t *tail) Write(p []byte) (int, error) {
+// relay passes output on to a file, and keeps its end in a tail.
+type relay struct {
+	to   *os.File
+	tail *tail
+}
+
+// Write never fails, so that the child goes on when nobody reads its output.
+func (r relay) Write(p []byte) (int, error) {
+	t := r.tail
 	t.mu.Lock()
 	t.end = append(t.end, p...)
-	t.end = t.end[max(len(t.end)-maxMessage, 0):]
+	t.end = t.end[max(len(t.end)-maxTail, 0):]
 	t.mu.Unlock()
-	_, _ = os.Stderr.Write(p)
+	_, _ = r.to.Write(p)
 	return len(p), nil
 }
 
-// lastLine returns "" for a line of the node's own log, which says nothing about the end.
-func (t *tail) lastLine() string {
+// lastWords returns the last lines of the output that stand together and are no routine lines of
+// the node's own log. Other goroutines may still write such lines after a call of log.Fatal.
+func (t *tail) lastWords() string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	text := bytes.TrimSpace(t.end)
-	line := text[bytes.LastIndexByte(text, '\n')+1:]
-	if bytes.HasPrefix(line, []byte("time=")) || bytes.HasPrefix(line, []byte(`{"time":`)) {
-		return ""
+	lines := strings.Split(strings.TrimSpace(string(t.end)), "\n")
+	lines = lines[max(len(lines)-lastLines, 0):]
+	end := len(lines)
+	for end > 0 && isRoutine(lines[end-1]) {
+		end--
 	}
-	return string(line)
+	start := end
+	for start > 0 && !isRoutine(lines[start-1]) {
+		start--
+	}
+	words := strings.Join(lines[start:end], "\n")
+	return strings.ToValidUTF8(words[max(len(words)-maxMessage, 0):], "")
+}
+
+// isRoutine reports whether a line is a record of package slog below the level of errors.
+func isRoutine(line string) bool {
+	isRecord := strings.HasPrefix(line, "time=") || strings.HasPrefix(line, `{"time":`)
+	return isRecord && !strings.Contains(line, "ERROR")
 }

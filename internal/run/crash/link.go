@@ -33,6 +33,9 @@ type Earlier struct {
 	Address, API string
 	// Crash is nil unless a job is to blame for the end of that process.
 	Crash *team.Crash
+	// Exit says how the model has ended the process of a rank or part. The new process must only
+	// fail with that reason.
+	Exit string `json:",omitempty"`
 }
 
 // status is what a monitor knows of its node.

@@ -19,6 +19,9 @@ const fatalDeaths = 3
 type Monitor struct {
 	// Stops delivers the signals that ask the node to stop.
 	Stops <-chan os.Signal
+	// IsBatch is set if the child is a rank or a part of a sweep, which its scheduler replaces. The
+	// monitor starts a second child only to report an exit that the first has not announced.
+	IsBatch bool
 
 	// aborts delivers the signals that make a Go program print its stacks and exit.
 	aborts chan os.Signal
@@ -36,19 +39,26 @@ func (m *Monitor) Run() (code int, err error) {
 	signal.Notify(m.aborts, syscall.SIGQUIT, syscall.SIGABRT, syscall.SIGSEGV, syscall.SIGBUS,
 		syscall.SIGILL, syscall.SIGFPE, syscall.SIGTRAP)
 	defer signal.Stop(m.aborts)
-	c, err := startChild(Earlier{})
+	c, err := startChild(Earlier{}, m.IsBatch)
 	if err != nil {
 		return 0, err
 	}
 	for {
 		m.follow(c)
 		c.storeTrace()
-		if !c.isToReturn() {
+		var earlier Earlier
+		switch {
+		case m.IsBatch && c.earlier.Exit == "" && c.hasExitedUnannounced():
+			c.awaitOutput(finalOutputWait)
+			earlier.Exit = c.cause()
+		case c.isToReturn():
+			earlier = m.reportEnd(c)
+		default:
 			c.writeTerminationLog()
 			c.awaitOutput(finalOutputWait)
 			return c.code(), nil
 		}
-		if c, err = startChild(m.reportEnd(c)); err != nil {
+		if c, err = startChild(earlier, m.IsBatch); err != nil {
 			fmt.Fprintln(os.Stderr, "the node cannot be restarted:", err)
 			return 1, nil
 		}

@@ -3,9 +3,11 @@
 package crash
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"log"
 	"os"
 	"os/exec"
@@ -24,6 +26,11 @@ import (
 // bugVariable makes the test program a monitor, whose node commits that bug.
 const bugVariable = "SIMNODE_TEST_BUG"
 
+// batchVariable makes that node a rank.
+const batchVariable = "SIMNODE_TEST_BATCH"
+
+func isBatch() bool { return os.Getenv(batchVariable) != "" }
+
 func TestMain(m *testing.M) {
 	bug := os.Getenv(bugVariable)
 	if bug == "" {
@@ -32,7 +39,7 @@ func TestMain(m *testing.M) {
 	if link := Attach(); link != nil {
 		beNode(link, bug)
 	}
-	code, err := new(Monitor).Run()
+	code, err := (&Monitor{IsBatch: isBatch()}).Run()
 	if err != nil {
 		panic(err)
 	}
@@ -42,7 +49,7 @@ func TestMain(m *testing.M) {
 // beNode commits a bug in each process, until one hears of a crash and prints it.
 func beNode(link *Link, bug string) {
 	go link.Signals(nil)
-	if c := link.Earlier.Crash; c != nil || (bug == "return" && link.Earlier.API != "") {
+	if c := link.Earlier.Crash; c != nil || link.Earlier.Exit != "" || (bug == "return" && link.Earlier.API != "") {
 		_ = json.NewEncoder(os.Stdout).Encode(link.Earlier)
 		link.Exit()
 		os.Exit(0)
@@ -53,7 +60,7 @@ func beNode(link *Link, bug string) {
 	if err := link.Start(orders); err != nil {
 		panic(err)
 	}
-	if bug != "idle" {
+	if bug != "idle" && !isBatch() {
 		_ = link.Begin(context.Background(), job)
 		Blame(context.Background(), job)
 	}
@@ -78,6 +85,9 @@ func commit(link *Link, bug string) {
 	case "fatal":
 		log.Print("all is well")
 		log.Fatal("no way")
+	case "print":
+		fmt.Println("no shelf")
+		os.Exit(75)
 	case "exit":
 		os.Exit(0)
 	case "abort":
@@ -166,14 +176,41 @@ func TestMonitorEndsWithANodeThatNoJobHasEnded(t *testing.T) {
 	}
 }
 
-func TestTheEndOfTheOutputIsPartOfTheCause(t *testing.T) {
-	output := tail{end: []byte("all is well\nno way\n")}
-	if got := causeOf(nil, 0, output.lastLine()); !strings.HasSuffix(got, `after the output "no way"`) {
-		t.Error(got)
+func TestTheLastWordsLeaveOutRoutineLinesOfTheLog(t *testing.T) {
+	const routine = "time=2027-01-04T02:32:54.671Z level=INFO msg=\"job dropped\"\n"
+	const failure = "time=2027-01-04T02:32:54.671Z level=ERROR msg=\"no way\""
+	for output, want := range map[string]string{
+		"no way\n":                                   "no way",
+		"old\n" + routine + "no way:\nnone\n":        "no way:\nnone",
+		"no way\n" + routine:                         "no way",
+		routine + failure + "\n":                     failure,
+		"old\n" + strings.Repeat(routine, lastLines): "",
+	} {
+		if got := (&tail{end: []byte(output)}).lastWords(); got != want {
+			t.Errorf("the last words of %q are %q, want %q", output, got, want)
+		}
 	}
-	output.end = []byte("time=2027-01-04T02:32:54.671Z level=INFO msg=\"job dropped\"\n")
-	if got := output.lastLine(); got != "" {
-		t.Errorf("a line of the node's log is given as the cause: %s", got)
+}
+
+//simnode:norace the processes only exit
+func TestMonitorOfABatchStartsAgainOnlyToReportAnExit(t *testing.T) {
+	t.Setenv(batchVariable, "1")
+	for bug, want := range map[string]struct {
+		code int
+		exit string
+	}{
+		"fatal":      {0, "no way"},
+		"print":      {0, `exit code 75, after the output "no shelf"`},
+		"kill":       {128 + 9, ""},
+		"panic":      {2, ""},
+		"on purpose": {74, ""},
+	} {
+		code, stdout, stderr := monitor(t, t.TempDir(), bug)
+		var got Earlier
+		_ = json.Unmarshal(bytes.TrimPrefix(stdout, []byte("no shelf\n")), &got) // there may be no report
+		if code != want.code || !strings.Contains(got.Exit, want.exit) || (got.Exit == "") != (want.exit == "") {
+			t.Errorf("%s: exit %d and the report %q, want %+v:\n%s", bug, code, got.Exit, want, stderr)
+		}
 	}
 }
 

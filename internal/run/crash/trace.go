@@ -7,6 +7,9 @@
 //
 // A leader also works for jobs of which it is no member. So the goroutines of a job carry a label,
 // which Go prints in the trace of a crash, and which counts for more than the job that began last.
+//
+// In a container, a rank or a part of a sweep has a monitor too. If a model exits its process, the
+// monitor starts one more, which fails with the model's last words as it would with any error.
 package crash
 
 import (
@@ -94,8 +97,8 @@ func Explain(trace []byte, node string, suspect *team.Crash) *team.Crash {
 	return nil
 }
 
-// causeOf says what has ended a process. line is the last of its standard error.
-func causeOf(trace []byte, end syscall.WaitStatus, line string) string {
+// causeOf says what has ended a process. words are the last of its output.
+func causeOf(trace []byte, end syscall.WaitStatus, words string) string {
 	before, _, stack := firstGoroutine(string(trace))
 	switch what := whatHappened(before + stack); {
 	case what != "" && stack != "":
@@ -104,10 +107,10 @@ func causeOf(trace []byte, end syscall.WaitStatus, line string) string {
 		return "a fatal error or a signal, whose trace is in the node's output"
 	case end.Signaled():
 		return fmt.Sprintf("signal %d (%v)", end.Signal(), end.Signal())
-	case line == "":
+	case words == "":
 		return fmt.Sprintf("os.Exit or log.Fatal with exit code %d", end.ExitStatus())
 	}
-	return fmt.Sprintf("os.Exit or log.Fatal with exit code %d, after the output %q", end.ExitStatus(), line)
+	return fmt.Sprintf("os.Exit or log.Fatal with exit code %d, after the output %q", end.ExitStatus(), words)
 }
 
 // because returns the report that a job has ended the process of a node.
