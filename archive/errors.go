@@ -3,8 +3,13 @@ package archive
 import (
 	"errors"
 	"fmt"
+	"io/fs"
+	"net/http"
 	"strings"
 	"time"
+
+	"github.com/simnode/simnode/internal/base/diagnosis"
+	"github.com/simnode/simnode/internal/base/oserror"
 )
 
 var (
@@ -93,4 +98,22 @@ func httpStatus(err error) int {
 		return e.status
 	}
 	return 0
+}
+
+// isFull reports whether err means that a disk, a bucket or a quota has no room left.
+func isFull(err error) bool {
+	e, ok := errors.AsType[*storeError](err)
+	if !ok {
+		return oserror.IsDiskFull(err)
+	}
+	// Ceph says QuotaExceeded, and MinIO says XMinioAdminBucketQuotaExceeded.
+	return e.status == http.StatusInsufficientStorage || strings.HasSuffix(e.code, "QuotaExceeded")
+}
+
+// fullError explains an error of the archive at where for which isFull holds.
+func fullError(where string, err error) error {
+	if e, ok := errors.AsType[*fs.PathError](err); ok {
+		err = e.Err // it does not matter which file was the first to find no room
+	}
+	return fmt.Errorf("archive %s is full: %w; %s", where, err, diagnosis.FullStoreMark)
 }

@@ -139,7 +139,9 @@ func openDir(dir string, mode os.FileMode) (*Archive, error) {
 	if err != nil {
 		return nil, fmt.Errorf("archive %s: %w", dir, err)
 	}
-	if err := os.MkdirAll(abs, mode); err != nil {
+	if err := os.MkdirAll(abs, mode); isFull(err) {
+		return nil, fullError(dir, err)
+	} else if err != nil {
 		return nil, fmt.Errorf("archive %s: %w: choose a writable directory", dir, err)
 	}
 	a := newArchive(&dirBucket{dir: abs, mode: mode, link: os.Link}, dir)

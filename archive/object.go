@@ -43,6 +43,9 @@ type object struct {
 }
 
 func (a *Archive) failed(doing, key string, err error) error {
+	if isFull(err) {
+		return fullError(a.where, err)
+	}
 	if e, ok := errors.AsType[*storeError](err); ok && e.advice != "" {
 		doing = e.advice + ": " + doing
 	}

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/simnode/simnode/archive"
@@ -39,8 +38,6 @@ const maxRetryDelay = 30 * time.Second
 type lazyArchive struct {
 	where string
 	times ArchiveTiming
-	// failing is set if the last attempt to copy a checkpoint has failed.
-	failing atomic.Bool
 
 	mu   sync.Mutex
 	open *archive.Archive

@@ -409,7 +409,11 @@ func TestArchiveThatHangs(t *testing.T) {
 	c := client(t, nodes[0])
 	job := submit(t, c, path, slower(4000))
 	await(t, c, job, "trouble", func(j *api.JobStatus) bool { return j.ArchiveTrouble != "" })
-	finishes(t, c, job, want)
+	runToEnd(t, c, job)
+	got := fetch(t, c, job)
+	wantParts(t, got.summary.Unarchived, "check that the archive responds")
+	got.summary.Unarchived = ""
+	same(t, got, want)
 	job = submit(t, c, path, slower(8000))
 	committed(t, nodes[0], job, 1)
 	endAll(t, nodes)

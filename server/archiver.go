@@ -56,8 +56,12 @@ type archiver struct {
 	// noted is the number of the newest checkpoint that this archiver has completed in the archive
 	// and noted in the Raft log. It stays 0 except on the recorder.
 	noted uint64
-	// trouble is the error of the last attempt, or empty if it succeeded.
+	// trouble says why the last attempt has failed. It is empty if that attempt has succeeded.
 	trouble string
+	// lastTrouble is the last trouble that was not empty.
+	lastTrouble string
+	// cause is the innermost error of the trouble.
+	cause string
 
 	// copier is not guarded by mu. Only the loop's attempts use it.
 	copier *saved.Copier
@@ -125,29 +129,6 @@ func (a *archiver) catchUp(error) error {
 		}
 	}
 	return nil
-}
-
-// note records the outcome of an attempt, and logs it if it differs from the previous one.
-func (a *archiver) note(err error) {
-	if a.ctx.Err() != nil {
-		return
-	}
-	text := ""
-	if err != nil {
-		text = err.Error()
-	}
-	a.e.archive.failing.Store(err != nil)
-	a.mu.Lock()
-	was := a.trouble
-	a.trouble = text
-	a.mu.Unlock()
-	switch {
-	case text == was:
-	case text == "":
-		a.e.log.Info("archiving recovered", "job", a.job.ID)
-	default:
-		a.e.log.Warn("cannot copy checkpoints to the archive; the run continues and will retry", "job", a.job.ID, "error", text)
-	}
 }
 
 // openRun creates the job's run in the archive, unless it has done so already.
@@ -289,13 +270,13 @@ func (e *executor) archiverFor(s *task) *archiver {
 		return nil
 	}
 	a := e.archiver.Load()
-	if a != nil && a.job.Epoch == s.job.Epoch {
-		return a
+	if a == nil || a.job.Epoch != s.job.Epoch {
+		a = startArchiver(e, s)
+		if old := e.archiver.Swap(a); old != nil {
+			old.stop()
+		}
 	}
-	a = startArchiver(e, s)
-	if old := e.archiver.Swap(a); old != nil {
-		old.stop()
-	}
+	s.archiver.Store(a)
 	return a
 }
 

@@ -56,7 +56,7 @@ func (e *executorHost) awaitCopy(
 	}
 	for range wait.Poll(ctx, minPollInterval/5) {
 		job := e.job(s.job.ID)
-		if job == nil || job.Newest() == nil || e.archive.failing.Load() {
+		if job == nil || job.Newest() == nil || s.archiver.Load().isFailing() {
 			return
 		}
 		last := job.Newest()

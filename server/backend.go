@@ -340,7 +340,7 @@ func (b backend) watch(ctx context.Context, id string, out chan<- api.Progress) 
 		if job == nil || b.checkCurrent(ctx) != nil {
 			return
 		}
-		if p := b.progressOf(ctx, job); first || p != last {
+		if p := b.followedProgress(ctx, job); first || p != last {
 			if !wait.Send(ctx, out, p) {
 				return
 			}

@@ -156,7 +156,9 @@ type task struct {
 	fetched     *fetched
 	// trouble is the reason why the archive cannot be read, if any.
 	trouble atomic.Pointer[string]
-	ended   bool
+	// archiver is that of the task's epoch. It is nil until there is a checkpoint to copy.
+	archiver atomic.Pointer[archiver]
+	ended    bool
 	// ready is set once prepare has succeeded.
 	ready atomic.Bool
 }

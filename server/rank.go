@@ -19,6 +19,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/filelock"
+	"github.com/simnode/simnode/internal/base/latest"
 	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/recovery/stuck"
@@ -82,6 +83,9 @@ type rank struct {
 	store *rankStore
 	// failed receives the error when the node cannot continue, such as after a disk failure.
 	failed chan error
+	// trouble says why this rank, as the leader, cannot start or finish the run. It is empty if the
+	// rank can.
+	trouble latest.Value[string]
 	// abandoned lists the formations of the clusters in which this rank has given way.
 	abandoned []uint64
 	// lastBind and lastAPI are the addresses of the rank's last node.
@@ -269,10 +273,16 @@ func (r *rank) runNode(ctx context.Context) (*ending, error) {
 
 // show reports the job's progress, or what the run is still waiting for.
 func (r *rank) show(ctx context.Context, n *Node, v *rivals, job *control.Job) {
-	if job != nil {
+	if trouble := r.trouble.Get(); trouble != "" {
+		phase := control.Stopping
+		if job == nil {
+			phase = control.Initialising
+		}
+		r.see("the run", api.Progress{Phase: phase, Reason: trouble})
+	} else if job != nil {
 		ctx, cancel := context.WithTimeout(ctx, rankPoll)
 		defer cancel()
-		r.see(job.ID, backend{n}.progressOf(ctx, job))
+		r.see(job.ID, backend{n}.followedProgress(ctx, job))
 	} else if why := v.waitsFor(n.nodes.working()); why != "" {
 		r.see("the run", api.Progress{Phase: control.Initialising, Reason: why})
 	}

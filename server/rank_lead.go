@@ -42,7 +42,9 @@ func rankJob(s *control.State) *control.Job {
 // Each step is safe to repeat, on this node or on the next leader. A failed step is retried; after
 // storeWait without success, lead passes the error to Config.Failed and returns.
 func (r *rank) lead(ctx context.Context, n *Node, v *rivals) {
-	worked, trouble := time.Now(), ""
+	defer r.trouble.Set("")
+	worked := time.Now()
+	cause := ""
 	for pause := rankTick; wait.Sleep(ctx, pause) == nil; {
 		var err error
 		if leader, _ := n.cluster.Leader(); leader == n.Name() {
@@ -52,14 +54,16 @@ func (r *rank) lead(ctx context.Context, n *Node, v *rivals) {
 		case err == nil || ctx.Err() != nil:
 			pause = rankTick
 			worked = time.Now()
-			trouble = ""
+			cause = ""
+			r.trouble.Set("")
 		case time.Since(worked) > storeWait:
 			r.config.Failed(err)
 			return
 		default:
 			pause = rankPoll
-			if trouble != err.Error() {
-				trouble = err.Error()
+			if cause != innermost(err) {
+				cause = innermost(err)
+				r.trouble.Set(describeTrouble(err))
 				r.log.Warn("cannot start or finish the run; retrying", "error", err)
 			}
 		}

@@ -93,6 +93,9 @@ type Summary struct {
 	// OtherProgram is the first line of a job whose nodes have another build of a user's model than
 	// its client.
 	OtherProgram string `json:"other_program,omitempty"`
+	// Unarchived says why checkpoints of a job are missing from its archive. It is no warning,
+	// because it changes no result.
+	Unarchived string `json:"unarchived,omitempty"`
 
 	// End is EndTime in ticks.
 	End sim.Time `json:"-"`
@@ -208,6 +211,9 @@ func (s *Summary) facts() []report.Fact {
 	}
 	if s.Balance != nil {
 		facts = append(facts, report.Fact{Name: "balance", Value: s.Balance.String()})
+	}
+	if s.Unarchived != "" {
+		facts = append(facts, report.Fact{Name: "archive", Value: s.Unarchived})
 	}
 	return append(facts, s.agentFileFacts()...)
 }

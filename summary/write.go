@@ -58,6 +58,8 @@ type Run struct {
 	Note string
 	// OtherProgram becomes Summary.OtherProgram.
 	OtherProgram string
+	// Unarchived becomes Summary.Unarchived.
+	Unarchived string
 	// Repeats is the digest of the run that this one repeats, if any. Another digest is a warning.
 	Repeats string
 	// Inputs is the name of the table of inputs that the output directory holds, if any.
@@ -114,6 +116,7 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 		Dropped: out.Dropped, AcceptWarnings: r.Scenario.AcceptWarnings, Title: r.Scenario.Title,
 	}
 	s.OtherProgram = r.OtherProgram
+	s.Unarchived = r.Unarchived
 	if over := sim.Time(out.FirstStop); over != 0 && over < out.End {
 		s.AfterStop = out.End.Sub(over - 1).Seconds()
 	}

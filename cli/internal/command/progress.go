@@ -56,6 +56,8 @@ type progress struct {
 	// seen and trouble are the values that update received last.
 	seen    session.Progress
 	trouble string
+	// troubleSaid is when the trouble was last printed.
+	troubleSaid time.Time
 	// standstill is used only by a quiet display.
 	standstill standstill
 	// earlier and later are two samples, some seconds apart, from which the speed is computed.

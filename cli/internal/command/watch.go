@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -98,6 +99,7 @@ func (e *Env) watch(ctx context.Context, job *session.Job, format, out string, p
 // update displays the changes in a run's progress. job is empty for a local run, whose phase
 // changes are not printed.
 func (p *progress) update(job string, now session.Progress) {
+	p.announceTrouble(now)
 	if p.quiet {
 		p.watchStandstill(now)
 		return
@@ -110,7 +112,6 @@ func (p *progress) update(job string, now session.Progress) {
 	changed := now.Phase != p.seen.Phase || now.Reason != p.seen.Reason
 	was := p.seen
 	p.seen = now
-	p.announceTrouble(now)
 	switch {
 	case now.Phase == control.Paused && job == "":
 		p.showPaused(now, changed || now.Now != was.Now)
@@ -175,19 +176,24 @@ func (s *standstill) end() {
 	}
 }
 
-// announceTrouble says why checkpoints cannot be stored, if that has changed. It does not announce
-// a recovery while the job is not running or a node is silent, because the state is then unknown.
+// troubleEvery is how often a lasting failure of checkpoints is repeated. k8s status relies on the
+// repetition, since it reads only the last minutes of a pod's log.
+const troubleEvery = time.Minute
+
+// announceTrouble says why checkpoints cannot be stored, if that has changed or was said long ago.
+// It does not announce a recovery while the job is not running or a node is silent, because the
+// state is then unknown.
 func (p *progress) announceTrouble(now api.Progress) {
 	next := now.CheckpointTrouble
-	if next == p.trouble || (next == "" && (now.Phase != control.Running || now.Reason != "")) {
-		return
+	switch {
+	case next != "" && (next != p.trouble || p.clock().Sub(p.troubleSaid) >= troubleEvery):
+		p.trouble = next
+		p.troubleSaid = p.clock()
+		p.Say(summary.OneLine(next) + diagnosis.RetryMark)
+	case next == "" && p.trouble != "" && now.Phase == control.Running && now.Reason == "":
+		p.trouble = ""
+		p.Say(diagnosis.RecoveredMark)
 	}
-	p.trouble = next
-	if next == "" {
-		p.Say("checkpointing recovered")
-		return
-	}
-	p.Say(summary.OneLine(now.CheckpointTrouble) + "; the run continues and will retry")
 }
 
 // phaseText describes a job's phase, with its reason if there is one.

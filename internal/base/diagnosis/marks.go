@@ -11,4 +11,11 @@ const (
 	// LostMark and RollBackMark are in a coordinator's note about a silent node.
 	LostMark     = " and is lost"
 	RollBackMark = "rolls back to "
+	// FullStoreMark is the remedy for a full store. k8s run finds it in the log and the summary of
+	// a pod, and puts its own words in its place.
+	FullStoreMark = "free some space in the store, or enlarge it"
+	// RetryMark ends the line by which a rank's log says that checkpoints are not stored, and
+	// RecoveredMark is the line that says that they are stored again.
+	RetryMark     = "; the run continues and will retry"
+	RecoveredMark = "checkpointing recovered"
 )
