@@ -177,16 +177,25 @@ func (c *Client) Upload(ctx context.Context, objects []map[string]any, upload *U
 	if err != nil {
 		return err
 	}
-	var own []unstructured.Unstructured
+	var all []unstructured.Unstructured
 	for _, object := range objects {
-		if o := (unstructured.Unstructured{Object: object}); isClaim(o) {
-			own = append(own, o)
-		}
+		all = append(all, unstructured.Unstructured{Object: object})
 	}
-	if err := c.checkClaimExists(ctx, job, own); err != nil {
+	if err := c.provideClaim(ctx, job, all); err != nil {
 		return err
 	}
-	for _, claim := range own {
+	return c.upload(ctx, job, upload)
+}
+
+// provideClaim creates the claim among the objects of a release, if it is missing.
+func (c *Client) provideClaim(ctx context.Context, job *batchJob, objects []unstructured.Unstructured) error {
+	if err := c.checkClaimExists(ctx, job, objects); err != nil {
+		return err
+	}
+	for _, claim := range objects {
+		if !isClaim(claim) {
+			continue
+		}
 		found, err := c.vet(ctx, claim, job.Name)
 		if err == nil && !found {
 			err = c.create(ctx, claim, forReal, nil)
@@ -195,7 +204,7 @@ func (c *Client) Upload(ctx context.Context, objects []map[string]any, upload *U
 			return err
 		}
 	}
-	return c.upload(ctx, job, upload)
+	return nil
 }
 
 // identify adds the identityAnnotation to a Job and decodes it. It rejects unknown fields, which

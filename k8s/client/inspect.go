@@ -41,6 +41,7 @@ func (c *Client) Inspect(ctx context.Context, j *Job) error {
 			j.Messages = []string{earlierResults + j.Reason}
 			j.markDone()
 		}
+		c.noteStoringTrouble(ctx, j)
 		return ctx.Err()
 	}
 	var s *Stored

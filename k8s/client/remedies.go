@@ -12,7 +12,14 @@ const reserveDisk = "reserve the disk space that a pod needs with " +
 // fromPod reads the last words of a pod's process, and words their remedies for k8s run.
 func fromPod(message string) (string, diagnosis.Diagnosis) {
 	text, d := diagnosis.Cut(strings.TrimPrefix(strings.TrimSpace(message), "simnode: "))
-	return d.Reword(text, wordRemedy), d
+	return wordFullStore(d.Reword(text, wordRemedy)), d
+}
+
+// wordFullStore words the remedy for a full store, if a text of a pod has it, for k8s run.
+func wordFullStore(text string) string {
+	return strings.ReplaceAll(text, diagnosis.FullStoreMark, "free some space with k8s prune NAME, which "+
+		"removes the work of earlier programs, or with k8s delete for other studies; or enlarge the store, "+
+		"which k8s run does for its own claim with --value storage.size=SIZE")
 }
 
 // wordRemedy words a remedy for a user of k8s run, who does not write the pods' command line.

@@ -76,9 +76,9 @@ func (c *Client) CarryOut(
 		return 0, err
 	}
 	if order.Fresh {
-		err = c.startOver(ctx, order, old, alike.job)
+		err = c.startOver(ctx, order, old, alike.job) // it would delete an upload, so that follows
 	} else {
-		err = c.makeWay(ctx, order, old, alike.job)
+		upload, err = c.makeWay(ctx, order, old, alike.job, r, upload)
 	}
 	if err != nil {
 		return 0, err
@@ -138,23 +138,30 @@ func (c *Client) checkReplacement(ctx context.Context, old *Job, r release) erro
 	return err
 }
 
-// makeWay retires a job, which may be nil, unless the order must leave its study alone.
-func (c *Client) makeWay(ctx context.Context, order *study.Order, old *Job, next *batchJob) error {
+// makeWay retires a job, which may be nil, unless the order must leave its study alone. A job is
+// retired only after the upload for the release r. makeWay returns the upload if that is still due.
+func (c *Client) makeWay(
+	ctx context.Context, order *study.Order, old *Job, next *batchJob, r release, upload *Upload,
+) (due *Upload, err error) {
 	found, err := c.examine(ctx, order, old, next)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	isAnew := found.other != nil && !order.Resume
 	var news string
 	if old != nil {
 		if news, err = c.judge(ctx, order, old, next, isAnew); err != nil {
-			return err
+			return nil, err
 		}
 	}
 	if isAnew {
 		c.notify(anewNotice(place{job: next}, found.other))
 	}
-	return c.retire(ctx, old, news)
+	retire := sync.OnceValue(func() error { return c.retire(ctx, old, news) })
+	if old == nil || upload == nil {
+		return upload, retire()
+	}
+	return nil, c.uploadAndRetire(ctx, r, upload, retire)
 }
 
 // checkShape refuses a sweep at the place of a run, and the reverse, since one would overwrite the

@@ -211,7 +211,6 @@ func (s *server) serveExec(w http.ResponseWriter, r *http.Request) {
 		_, _ = io.Copy(io.Discard, streams[0])
 	case command[3] == "put-table":
 		err = ReceiveTable(r.Context(), where, streams[0])
-		_, _ = io.Copy(io.Discard, streams[0])
 	case command[3] == "get-checkpoint" && sends == nil:
 		err = SendCheckpoint(r.Context(), where, command[5], streams[1])
 	case command[3] == "use" && sends == nil:

@@ -54,6 +54,7 @@ func HasTable(ctx context.Context, where string) (bool, error) {
 
 // ReceiveTable stores the file of a tar stream as the table STORE/SHA256, if it has that hash.
 func ReceiveTable(ctx context.Context, where string, r io.Reader) error {
+	defer drain(r)
 	a, hash, err := openParent(ctx, where)
 	if err != nil {
 		return err
@@ -65,7 +66,7 @@ func ReceiveTable(ctx context.Context, where string, r io.Reader) error {
 		return fmt.Errorf("receiving a table: %w", err)
 	}
 	tried := false
-	err = a.PutTable(ctx, hash, header.Size, func(w io.Writer) error {
+	return a.PutTable(ctx, hash, header.Size, func(w io.Writer) error {
 		if tried {
 			return errors.New("the transfer was interrupted: repeat the command")
 		}
@@ -73,8 +74,8 @@ func ReceiveTable(ctx context.Context, where string, r io.Reader) error {
 		_, err := io.Copy(w, in)
 		return err
 	})
-	if err == nil {
-		_, _ = in.Next() // Let the sender finish, even if another one has stored the table first.
-	}
-	return err
 }
+
+// drain lets the sender of a stream finish. A sender that is cut off would get a broken connection
+// or a timeout, and never learn how the command has ended.
+func drain(r io.Reader) { _, _ = io.Copy(io.Discard, r) }

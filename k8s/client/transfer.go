@@ -113,12 +113,14 @@ func (t transfer) receive(ctx context.Context, read func(io.Reader) error, args 
 	return err
 }
 
-// withOutputs makes a run's summary list the local files instead of those in the store.
+// withOutputs makes a run's summary list the local files instead of those in the store, and words
+// its advice for k8s run.
 func withOutputs(text []byte, dir string, names []string) ([]byte, error) {
 	s, err := summary.Parse(text)
 	if err != nil {
 		return nil, err
 	}
+	s.Unarchived = wordFullStore(s.Unarchived)
 	s.Outputs = nil
 	for _, name := range names {
 		if !agentfiles.IsKey(name) { // the index lists those
@@ -182,6 +184,9 @@ func (c *Client) exec(ctx context.Context, pod string, command []string, stdin i
 		err = said.Cause.Wrap(exit)
 	case ctx.Err() != nil || errors.As(err, new(*apierrors.StatusError)):
 		return c.classify(ctx, err)
+	case stderr.Len() > 0: // a command that fails before it has read its input breaks the connection
+		text, _ := fromPod(stderr.String())
+		err = errors.New(text)
 	}
 	return fmt.Errorf("pod %s: %w", pod, err)
 }

@@ -43,6 +43,38 @@ func (c *Client) upload(ctx context.Context, job *batchJob, u *Upload) error {
 	return nil
 }
 
+// uploadAndRetire uploads for a release, and then retires the job that the release replaces. Only a
+// quota without room for the transfer pod makes it retire the job first.
+func (c *Client) uploadAndRetire(ctx context.Context, r release, u *Upload, retire func() error) error {
+	if err := c.updateClaim(ctx, r.others()); err != nil {
+		return err
+	}
+	if err := c.provideClaim(ctx, r.job, r.others()); err != nil {
+		return err
+	}
+	// A study gives up its earlier programs when it gets new ones, and the old job may still need
+	// its program. So the new ones count as plain files until that job is gone.
+	plain := *u
+	plain.Files = slices.Clone(u.Files)
+	var programs []tablestore.SharedFile
+	for i, f := range u.Files {
+		if f.Program {
+			programs = append(programs, f)
+			plain.Files[i].Program = false
+		}
+	}
+	p := place{job: r.job, makeRoom: retire}
+	return c.withTransferPod(ctx, p, func(t transfer) error {
+		if err := t.upload(ctx, p, &plain); err != nil {
+			return fmt.Errorf("uploading to %s: %w", p, err)
+		}
+		if err := retire(); err != nil {
+			return err
+		}
+		return t.share(ctx, p, programs)
+	})
+}
+
 func (t transfer) upload(ctx context.Context, p place, u *Upload) error {
 	if err := t.host(ctx, u.Visit); err != nil {
 		return err
