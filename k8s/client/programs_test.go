@@ -8,9 +8,11 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/simnode/simnode/internal/run/attempts"
 	"github.com/simnode/simnode/internal/run/study"
+	"github.com/simnode/simnode/internal/run/turns"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -37,6 +39,10 @@ func runningStudy(t *testing.T) (*server, request) {
 	s.arrives(q, Created, "")
 	s.run()
 	writeFiles(t, filepath.Join(s.store, "town"), by("a", attempt(1, "uid", "town-0", killed, "")))
+	s.locked(func() {
+		s.held.Turns = []turns.Turn{turns.Alone([]string{"a"})}
+		s.held.Work = []turns.Work{{Name: "run", Authors: []string{"a"}, Extent: 1, Bytes: 1000}}
+	})
 	return s, q
 }
 
@@ -59,7 +65,7 @@ func TestRunningStudyOfAnotherProgramIsLeftAlone(t *testing.T) {
 	s.refused(resumed, "cannot continue job town, which keeps running: other events")
 	resumed.spotCheck = nil
 	s.arrives(resumed, Created, "--resume was not set and is now true")
-	if said := strings.Join(s.said, "\n"); strings.Contains(said, "anew") {
+	if said := strings.Join(s.said, "\n"); strings.Contains(said, "does not use") {
 		t.Errorf("with --resume: %s", said)
 	}
 
@@ -70,7 +76,7 @@ func TestRunningStudyOfAnotherProgramIsLeftAlone(t *testing.T) {
 	s.end(conditionComplete, "")
 	done := by("b", attempt(2, "uid", "town-0", 0, ""))
 	writeFiles(t, filepath.Join(s.store, "town"), edited(done, func(r *attempts.Record) { r.Resume = true }))
-	s.arrives(request{program: "b", user: "ann"}, Created, "computing anew")
+	s.arrives(request{program: "b", user: "ann"}, Created, "does not use")
 }
 
 func TestAnotherProgramSaysFirstThatItComputesAnew(t *testing.T) {
@@ -86,10 +92,34 @@ func TestAnotherProgramSaysFirstThatItComputesAnew(t *testing.T) {
 			// The pods of a refused --resume have stored no work.
 			writeFiles(t, filepath.Join(s.store, "town"), by("b", attempt(2, "x", "town-0", codeBadUsage, "")))
 			s.locked(func() { s.program = "b" })
-			s.arrives(request{program: "b", user: "ann", text: text}, Created, "add --resume")
-			if !strings.HasPrefix(s.said[0], "computing anew") {
+			s.arrives(request{program: "b", user: "ann", text: text}, Created, "to remove it, use k8s prune town")
+			if !strings.Contains(s.said[0], "--resume=") {
 				t.Errorf("%s: said %q", name, s.said)
 			}
+		}
+	}
+}
+
+func TestABuildWithoutWorkIsRefusedBeforeTheJobIsReplaced(t *testing.T) {
+	s, _ := runningStudy(t)
+	s.end(conditionComplete, "")
+	s.locked(func() { s.program = "b" })
+	s.refused(request{program: "b", user: "ann", resume: true, resumeBuild: "0123456789abcdef"}, "no work of build 0123456789abcdef")
+}
+
+func TestPruningWaitsUntilARunningJobHasChosenItsWork(t *testing.T) {
+	s, _ := runningStudy(t)
+	j, err := s.Status(t.Context(), "town")
+	must(t, err)
+	for _, started := range []time.Duration{-time.Hour, time.Hour} {
+		last := turns.Alone([]string{"b"})
+		last.Started = j.Created.Add(started)
+		s.locked(func() {
+			s.held.Turns[0].Started = j.Created.Add(-2 * time.Hour)
+			s.held.Turns = append(s.held.Turns[:1], last)
+		})
+		if p, err := s.Prune(t.Context(), j, false); (err == nil) != (started > 0) || len(p.Removed) != 1 {
+			t.Errorf("with a turn %v after the job's creation: got %+v, %v", started, p, err)
 		}
 	}
 }

@@ -34,6 +34,7 @@ type request struct {
 	program          string
 	user             study.Owner
 	resume, takeOver bool
+	resumeBuild      string
 	// spotCheck is the outcome of the check before a resume.
 	spotCheck error
 }
@@ -74,7 +75,7 @@ func (s *server) prepare(q request) ([]object, *study.Order) {
 	o.End = lastOf(flags["end"])
 	o.Set = flags["set"]
 	order := &study.Order{
-		Fresh: q.fresh, Resume: q.resume, User: q.user, TakeOver: q.takeOver,
+		Fresh: q.fresh, Resume: q.resume, ResumeBuild: q.resumeBuild, User: q.user, TakeOver: q.takeOver,
 		Given:       scenario.Identity{Bundle: bundle.Data, Options: o},
 		CheckResume: func(context.Context, study.Ask, string, study.Program) error { return q.spotCheck },
 		Command:     func(words ...string) string { return "k8s " + strings.Join(words, " ") },

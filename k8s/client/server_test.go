@@ -22,6 +22,7 @@ import (
 	"k8s.io/streaming/pkg/httpstream/wsstream"
 
 	"github.com/simnode/simnode/internal/run/tablestore"
+	"github.com/simnode/simnode/internal/run/turns"
 	"github.com/simnode/simnode/k8s"
 	"github.com/simnode/simnode/usage"
 )
@@ -52,6 +53,8 @@ type server struct {
 	earlier bool
 	// program is the build of the pods' image.
 	program string
+	// held is the work of programs in the store.
+	held turns.Store
 	// lacks holds the rights that the user is told to lack, as in "create pods/exec".
 	lacks []string
 	// keepsGarbage stops the deletion of objects whose Job is gone.

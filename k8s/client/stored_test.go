@@ -16,6 +16,7 @@ import (
 
 	"github.com/simnode/simnode/internal/run/attempts"
 	"github.com/simnode/simnode/internal/run/tablestore"
+	"github.com/simnode/simnode/internal/run/turns"
 	"github.com/simnode/simnode/stored"
 )
 
@@ -40,6 +41,10 @@ func (s *server) describe(ctx context.Context, verb, where string, w io.Writer) 
 		answer, err = DescribePlace(ctx, where)
 	case "delete":
 		answer, err = ErasePlace(ctx, where)
+	case "programs":
+		s.locked(func() { answer = s.held })
+	case "prune":
+		s.locked(func() { answer = turns.Prune(s.held) })
 	}
 	if err != nil {
 		return err

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -11,10 +12,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/base/version"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/run/turns/turnstest"
 	"github.com/simnode/simnode/sim"
 )
@@ -178,7 +181,7 @@ func (h *rankHistory) start(program, request string) {
 	h.noteWork(authors)
 }
 
-// run returns the log and the exit code of a rank, which may be killed once it has submitted the run.
+// run returns the log and the exit code of a rank, which may be killed after its first checkpoint.
 func (h *rankHistory) run(program string, args []string, isKilled bool) (string, int) {
 	b := h.programs[program]
 	b.dir = h.dir
@@ -189,12 +192,14 @@ func (h *rankHistory) run(program string, args []string, isKilled bool) (string,
 	if err := cmd.Start(); err != nil {
 		h.Fatal(err)
 	}
-	if isKilled {
-		// Its first checkpoint comes after the rank has removed an ending that does not count.
-		waitFor(h.T, stderr, "checkpoint archived")
-		_ = cmd.Process.Kill()
+	var code int
+	ended := wait.Go(func() { code = exitCode(cmd.Wait()) })
+	// A first checkpoint comes after the rank has removed an ending that does not count.
+	for !wait.Within(context.Background(), 5*time.Millisecond, ended) {
+		if isKilled && strings.Contains(stderr.String(), "checkpoint archived") {
+			_ = cmd.Process.Kill()
+		}
 	}
-	code := exitCode(cmd.Wait())
 	return stderr.String(), code
 }
 

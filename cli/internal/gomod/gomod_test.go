@@ -118,3 +118,28 @@ func TestDownloadedProgramRequiresItsVersion(t *testing.T) {
 		t.Errorf("simnode's go.mod lacks %q: %v", goLine, err)
 	}
 }
+
+//simnode:norace it only runs the go command
+func TestColleaguesWithOneLayoutGetOneModule(t *testing.T) {
+	t.Setenv("GOPROXY", "off")
+	for _, place := range []string{"../model", "model"} {
+		var texts []string
+		for range 2 {
+			source := Source{Checkout: tinyCheckout(t)}
+			dir := filepath.Join(source.Checkout, place)
+			m, err := source.Module("flock", dir)
+			if err != nil {
+				t.Fatal(err)
+			}
+			texts = append(texts, string(m.Files["go.mod"]))
+			write(t, dir, "go.mod", string(m.Files["go.mod"]))
+			write(t, dir, "model.go", `package model; import _ "`+simnode+`/sim"`)
+			if out, err := exec.Command("go", "build", "-C", dir).CombinedOutput(); err != nil {
+				t.Errorf("%s: %v\n%s", place, err, out)
+			}
+		}
+		if texts[0] != texts[1] {
+			t.Errorf("%s: got two modules: %q", place, texts)
+		}
+	}
+}

@@ -48,7 +48,8 @@ func ReadRanks(ctx context.Context, a *archive.Archive, work []Work) (all []Turn
 		if err != nil {
 			return nil, err
 		}
-		if _, isListed := files[build+Suffix]; found {
+		_, isListed := files[build+Suffix]
+		if found {
 			all = append(all, t)
 		} else if isListed { // a damaged turn counts as the oldest
 			all = append(all, Alone([]string{build}))
