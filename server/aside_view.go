@@ -57,8 +57,13 @@ type runAnswer struct {
 // pipeLinks implements links for a pipe.
 type pipeLinks struct{ pipe *crash.Pipe }
 
-func (l pipeLinks) Send(_ string, payload []byte) error { return l.pipe.Send(payload) }
-func (l pipeLinks) Boot(string) string                  { return "" }
+// Send fails only if the other process has ended. listen then returns, and its caller knows why.
+func (l pipeLinks) Send(_ string, payload []byte) error {
+	_ = l.pipe.Send(payload)
+	return nil
+}
+
+func (l pipeLinks) Boot(string) string { return "" }
 
 // listen passes the messages of a pipe to p, until the other process has ended.
 func (l pipeLinks) listen(p *peers) {
