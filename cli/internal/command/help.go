@@ -10,7 +10,7 @@ import (
 // groupCommands sorts the commands of root into the groups that --help shows.
 func groupCommands(root *cobra.Command) {
 	for _, g := range []struct{ id, title, commands string }{
-		{"run", "Run a scenario", "run sweep resume checkpoint serve"},
+		{"run", "Run a scenario", "run sweep resume checkpoint prune serve"},
 		{"federate", "Federate with other simulators", "rti fom"},
 		{"plan", "Plan a run", "plan"},
 		{"scenarios", "Write scenarios and models", "docs examples models parts edit validate check portable schema"},

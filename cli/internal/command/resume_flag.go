@@ -19,11 +19,12 @@ type resumeFlag struct {
 // AddResumeFlag adds --resume for the work in a store, which the help calls where.
 func AddResumeFlag(flags *pflag.FlagSet, resume *bool, build *string, where string) {
 	flags.Var(resumeFlag{resume, build}, "resume", "after a rebuild of your own model, adopt the work in "+where+
-		" of the newest other program, unless this one has work there; --resume=`BUILD` adopts that build's")
+		" of the newest other program, unless this one has work there; --resume=BUILD adopts that build's")
 	flags.Lookup("resume").NoOptDefVal = "true"
 }
 
-func (f resumeFlag) Type() string { return "BUILD" }
+// Type makes the help show the flag without a value.
+func (f resumeFlag) Type() string { return "bool" }
 
 func (f resumeFlag) String() string {
 	if f.resume == nil || !*f.resume {
