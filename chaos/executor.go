@@ -49,9 +49,11 @@ type task struct {
 	activeSlices int
 	// holding is set while no new time slice may start.
 	holding bool
-	woken   bool
-	ended   bool
-	gone    bool
+	// holdsValues is set if the last Collect has left values in the member's sums.
+	holdsValues bool
+	woken       bool
+	ended       bool
+	gone        bool
 	// windows is set once the member has had a window.
 	windows bool
 	// rounds is set once the member has had a speculative window.
@@ -137,7 +139,10 @@ func (e *executor) prepare(s *task, b *control.Bundle) (err error) {
 	o := node.PartOptions{
 		Checkpoints: true, Map: s.job.Map(), Sheets: s.job.Sheets, Hop: s.job.Hop, Memory: &e.p.frames, Window: e.w.settings.window,
 		Owner: s.job.Owner, Me: s.me, Workers: e.p.workers, Observe: true, Trace: s.spec.trace, TurnEvents: e.w.settings.sliceEvents,
-		Wake: func() { s.woken = true }, Adder: e.w.settings.adder, Freedom: e.w.settings.freedom,
+		Wake: func() { s.woken = true }, Freedom: e.w.settings.freedom,
+	}
+	if o.Adder, err = e.w.newAdder(s); err != nil {
+		return err
 	}
 	if r := s.job.Restore; r != nil {
 		o.Restore = &node.RestoredFrom{At: r.At}
@@ -315,6 +320,7 @@ func (e *executor) Collect() control.Collected {
 	s := e.current("collect")
 	s.woken = false
 	c := s.part.Collect()
+	s.holdsValues = c.Deferred.Any
 	if len(c.Batches) > 0 {
 		s.startSlices() // the member's vote may have completed a poll
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/sums"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
@@ -39,7 +40,7 @@ func newRecorder(w *world, s *task) (*recorder, error) {
 		return nil, err
 	}
 	n := len(s.job.Members)
-	r := &recorder{w: w, task: s, tape: &tape{w: w, ref: ref}, frames: make([]uint64, n), ended: make([]bool, n), given: make([]bool, n)}
+	r := &recorder{w: w, task: s, tape: &tape{w: w, ref: ref, prog: s.prog}, frames: make([]uint64, n), ended: make([]bool, n), given: make([]bool, n)}
 	r.merger, r.assembly = node.NewMerger(s.prog, n, r.tape), node.NewAssembly(s.prog, n)
 	return r, nil
 }
@@ -105,6 +106,7 @@ func (r *recorder) savePosition() error {
 	if done < v.at {
 		return nil
 	}
+	r.tape.compareSums(done)
 	if done > v.at || r.tape.n != r.tape.ref.below(v.at) {
 		return errors.New("what was recorded passed the time of a checkpoint, or is not all there")
 	}
@@ -151,6 +153,7 @@ func (r *recorder) result() ([]byte, error) {
 	if err := r.merger.Floor(r.at, r.frames); err != nil {
 		return nil, err
 	}
+	r.tape.compareSums(r.at)
 	o := &outcome{Seen: r.tape.n, End: r.at, How: r.how, Uneven: r.uneven}
 	if r.how == control.EndFailed {
 		return json.Marshal(o)
@@ -171,15 +174,29 @@ func (r *recorder) result() ([]byte, error) {
 
 // tape is a sink that compares each observation with the reference.
 type tape struct {
-	w   *world
-	ref *reference
-	n   int
+	w    *world
+	ref  *reference
+	prog *sim.Program
+	// n is the number of the reference's observations that the tape has passed.
+	n int
+	// summed holds the values and partial sums that compareSums has yet to see, and wanted the
+	// reference's.
+	summed, wanted []sim.Observation
 }
 
 // Observe implements sim.Sink.
 func (t *tape) Observe(obs []sim.Observation) error {
 	for i := range obs {
-		o := observed(&obs[i])
+		o := observed(t.prog, &obs[i])
+		if obs[i].Op == sums.Op {
+			t.w.partialSums++
+		}
+		if t.w.settings.sums && o.isSummed {
+			t.summed = append(t.summed, *cloneObservation(&obs[i]))
+			continue
+		} else if t.w.settings.sums {
+			t.skipValues(sim.Never)
+		}
 		if t.n >= len(t.ref.obs) {
 			t.w.fail("observation %d at %v, where the undisturbed run has %d", t.n, o.at, len(t.ref.obs))
 			return nil

@@ -26,25 +26,34 @@ type reference struct {
 	// failure is the model's failure, or nil.
 	failure *node.Failure
 	obs     []observation
+	// values has the originals of those obs that are summed, and nil for the others.
+	values []*sim.Observation
+	prog   *sim.Program
 }
 
 // observation is a sim.Observation, reduced to what the comparison needs.
 type observation struct {
 	at   sim.Time
 	hash uint64
+	// isSummed is set for a value of a counter or sample.
+	isSummed bool
 }
 
-func observed(o *sim.Observation) observation {
+func observed(p *sim.Program, o *sim.Observation) observation {
 	h := sim.Digest(uint64(o.Time), o.Key, o.Seq)
 	h = sim.Digest(h, uint64(o.Index)<<16|uint64(o.Series), uint64(o.Entity))
 	h = sim.Digest(h, math.Float64bits(o.Value), uint64(o.Kind)<<8|uint64(o.Op))
-	return observation{o.Time, sim.DigestBytes(h, o.Row)}
+	return observation{o.Time, sim.DigestBytes(h, o.Row), isSummed(p, o)}
 }
 
 // Observe implements sim.Sink.
 func (r *reference) Observe(obs []sim.Observation) error {
 	for i := range obs {
-		r.obs = append(r.obs, observed(&obs[i]))
+		o := observed(r.prog, &obs[i])
+		r.obs, r.values = append(r.obs, o), append(r.values, nil)
+		if o.isSummed {
+			r.values[len(r.values)-1] = cloneObservation(&obs[i])
+		}
 	}
 	return nil
 }
@@ -60,7 +69,7 @@ func runProgram(seed uint64, end sim.Time, trace bool, journal *sim.Journal, bir
 	if err != nil {
 		return nil, fmt.Errorf("program %d: %w", seed, err)
 	}
-	r := &reference{}
+	r := &reference{prog: p}
 	out, err := node.Run(context.Background(), p, node.Options{Regions: 1, Workers: 1, Sink: r, Trace: trace})
 	if err != nil && !errors.As(err, &r.failure) {
 		return nil, fmt.Errorf("program %d: %w", seed, err)

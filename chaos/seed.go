@@ -9,7 +9,6 @@ import (
 	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/internal/team"
 	"github.com/simnode/simnode/lbts"
-	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/nodeloop"
 	"github.com/simnode/simnode/sim"
 )
@@ -97,8 +96,8 @@ type settings struct {
 	freedom choice.Freedom
 	// window is node.PartOptions.Window. The narrower it is, the fewer members are neighbours.
 	window int
-	// adder is node.PartOptions.Adder.
-	adder node.Adder
+	// sums lets the members sum the values of counters and samples.
+	sums bool
 	// synchronization applies to all jobs.
 	synchronization lbts.Sync
 	// relays is zero unless the members are grouped.
@@ -203,6 +202,7 @@ func drawSettings(seed uint64) *settings {
 	s.drawFreedom(newStream(seed, streamFreedom))
 	s.synchronization = [8]lbts.Sync{5: lbts.Speculative, 7: lbts.Auto}[seed%8]
 	s.drawApart(newStream(seed, streamApart))
+	s.sums = seed%sumShare == 1
 	if seed%relayShare == 0 {
 		s.drawRelays(newStream(seed, streamRelays))
 	}

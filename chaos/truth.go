@@ -212,6 +212,9 @@ func (t *truth) died(p *process) {
 		}
 	}
 	if s := p.exec.task; s != nil {
+		if s.holdsValues {
+			p.w.killedWithValues++
+		}
 		s.gone = true
 	}
 }

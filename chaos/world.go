@@ -63,6 +63,10 @@ type world struct {
 	moves  moves
 	turns  QueueCounts
 	inputs InputCounts
+	// partialSums counts those that were recorded, and killedWithValues the processes that died while
+	// they held values for such sums.
+	partialSums, killedWithValues int
+
 	shares tally.Shares
 	// proposedTurns holds, by the key of a command that gives a queued job nodes, which jobs that one
 	// passes. It is never iterated.

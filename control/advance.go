@@ -347,11 +347,11 @@ func (c *conductor) maybeSendFloor(floor sim.Time) {
 	if r.failure != nil {
 		floor = min(floor, r.failure.Time)
 	}
-	if floor <= r.floorSent || (c.clock.now-r.floorSentAt < c.floorEvery() && floor < r.fence()) {
-		return
-	}
 	if c.clock.now-r.releasedAt >= releaseEvery(len(r.members)) {
 		c.release(floor)
+	}
+	if floor <= r.floorSent || (c.clock.now-r.floorSentAt < c.floorEvery() && floor < r.fence()) {
+		return
 	}
 	c.sendFloor(floor)
 }

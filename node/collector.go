@@ -17,12 +17,10 @@ const (
 	samplesPerBatch = 8
 )
 
-// Reducer consumes the observations whose order does not matter, so that they need not be merged.
-// *record.Recorder implements Reducer.
+// Reducer is the recorder behind a sink. If it is a *record.Recorder, and also the sink, the workers
+// sum the values of its counters and samples.
 type Reducer interface {
-	// Reduce is given the observations of a period, by region and in time order. It may remove some
-	// by shortening the lists in place. The sink receives the rest next, on the same goroutine.
-	// Periods with few observations or only one region go to the sink directly.
+	// Reduce is never called.
 	Reduce(regions [][]sim.Observation)
 	// LeastRank returns the rank below which the sink needs no further places of a series; see
 	// Options.Places. It is called on the sink's goroutine.
@@ -35,14 +33,12 @@ type collector struct {
 	team parallel.Team
 	// inOrder is set if the only region's observations stay in the order in which they were made.
 	inOrder bool
-	// reducer is nil if the sink receives every observation.
-	reducer Reducer
-	// waiting holds, by region and in time order, the observations not yet passed to the sink.
-	waiting [][]sim.Observation
-	// due holds, by region, the prefix of waiting that take passes on.
+	// waiting holds the observations not yet passed to the sink, in the lists that listOf names.
+	// Each list is in time order, unless hasUnsorted is set for that of no region.
+	waiting     [][]sim.Observation
+	hasUnsorted bool
+	// due holds the prefix of each list that take passes on.
 	due [][]sim.Observation
-	// dueCounts holds the lengths that the lists in due had before the reducer shortened them.
-	dueCounts []int
 	// batches holds the memory for merging several batches at the same time.
 	batches []batchMerger
 	// merged holds the result of merging the batches.
@@ -69,11 +65,19 @@ func obsLess(a, b *sim.Observation) bool {
 }
 
 // teamFor returns the team to use for the given number of observations.
-func (c *collector) teamFor(observations int) parallel.Team {
+func teamFor(team parallel.Team, observations int) parallel.Team {
 	if observations < mergeBatch {
 		return parallel.Team{}
 	}
-	return c.team
+	return team
+}
+
+// listOf returns the index in collector.waiting for a region, or for unordered.
+func listOf(region int) int {
+	if region == unordered {
+		return 0
+	}
+	return 1 + region
 }
 
 // add appends a region's observations. They are in time order, but zero-delay events may have run
@@ -86,13 +90,13 @@ func (c *collector) addPending(pending []pendingObs, regions []*region) {
 	if len(pending) == 0 {
 		return
 	}
-	c.makeRoom(len(regions))
+	c.makeRoom(listOf(len(regions) - 1))
 	byRegion, n := make([][]*pendingObs, len(regions)), 0
 	for i, p := range pending {
 		byRegion[p.region] = append(byRegion[p.region], &pending[i])
 		n += len(p.obs)
 	}
-	c.teamFor(n).Each(len(regions), func(region int) {
+	teamFor(c.team, n).Each(len(regions), func(region int) {
 		for _, p := range byRegion[region] {
 			c.add(region, p.obs)
 			regions[region].obs.recycle(p.obs)
@@ -100,35 +104,43 @@ func (c *collector) addPending(pending []pendingObs, regions []*region) {
 	})
 }
 
-func (c *collector) makeRoom(regions int) {
-	for len(c.waiting) < regions {
+// makeRoom adds lists up to the one with the given index.
+func (c *collector) makeRoom(list int) {
+	for len(c.waiting) <= list {
 		c.waiting = append(c.waiting, nil)
 		c.due = append(c.due, nil)
-		c.dueCounts = append(c.dueCounts, 0)
 	}
 }
 
 // extend appends room for n observations to a region's list, and returns the new elements for the
 // caller to fill in.
 func (c *collector) extend(region, n int) []sim.Observation {
-	c.makeRoom(region + 1)
-	had := len(c.waiting[region])
-	c.waiting[region] = withRoom(c.waiting[region], n)[:had+n]
-	return c.waiting[region][had:]
+	i := listOf(region)
+	c.makeRoom(i)
+	if region == unordered {
+		c.hasUnsorted = true
+	}
+	had := len(c.waiting[i])
+	c.waiting[i] = withRoom(c.waiting[i], n)[:had+n]
+	return c.waiting[i][had:]
 }
 
 // retract undoes extend.
 func (c *collector) retract(region, n int) {
-	c.waiting[region] = c.waiting[region][:len(c.waiting[region])-n]
+	list := &c.waiting[listOf(region)]
+	*list = (*list)[:len(*list)-n]
 }
 
 // take removes the observations before floor, passes them to sink in order, and returns their
 // number. At the sink's first error, it discards the rest of them and returns the error.
 func (c *collector) take(floor sim.Time, sink sim.Sink) (n int, err error) {
+	if c.hasUnsorted {
+		c.hasUnsorted = false
+		slices.SortFunc(c.waiting[listOf(unordered)], compareObs)
+	}
 	last := 0
 	for i, list := range c.waiting {
 		c.due[i] = list[:sort.Search(len(list), func(k int) bool { return list[k].Time >= floor })]
-		c.dueCounts[i] = len(c.due[i])
 		if len(c.due[i]) > 0 {
 			n += len(c.due[i])
 			last = i
@@ -141,10 +153,7 @@ func (c *collector) take(floor sim.Time, sink sim.Sink) (n int, err error) {
 		err = c.pass(c.due[last], sink)
 		c.dropDue(last)
 	default:
-		team := c.teamFor(n)
-		if c.reducer != nil && n >= mergeBatch {
-			c.reducer.Reduce(c.due)
-		}
+		team := teamFor(c.team, n)
 		team.Each(len(c.due), c.sortDue)
 		err = c.mergeDue(team, sink)
 		team.Each(len(c.due), c.dropDue)
@@ -158,7 +167,7 @@ func (c *collector) take(floor sim.Time, sink sim.Sink) (n int, err error) {
 func (c *collector) passAlone(
 	pending []pendingObs, r *region, floor sim.Time, sink sim.Sink,
 ) ([]pendingObs, error) {
-	c.makeRoom(1)
+	c.makeRoom(listOf(0))
 	if c.inOrder {
 		return nil, c.passInOrder(pending, r, floor, sink)
 	}
@@ -167,7 +176,7 @@ func (c *collector) passAlone(
 		if len(pending) > 1 {
 			next = min(floor, pending[1].obs[0].Time)
 		}
-		if len(c.waiting[0]) > 0 || obs[len(obs)-1].Time >= next {
+		if len(c.waiting[listOf(0)]) > 0 || obs[len(obs)-1].Time >= next {
 			break
 		}
 		sortObservations(obs)
@@ -199,9 +208,9 @@ func (c *collector) passInOrder(pending []pendingObs, r *region, floor sim.Time,
 	return nil
 }
 
-func (c *collector) sortDue(region int) {
+func (c *collector) sortDue(list int) {
 	if !c.inOrder {
-		sortObservations(c.due[region])
+		sortObservations(c.due[list])
 	}
 }
 
@@ -221,9 +230,9 @@ func sortObservations(list []sim.Observation) {
 	}
 }
 
-func (c *collector) dropDue(region int) {
-	c.waiting[region] = slices.Delete(c.waiting[region], 0, c.dueCounts[region])
-	c.due[region] = nil
+func (c *collector) dropDue(list int) {
+	c.waiting[list] = slices.Delete(c.waiting[list], 0, len(c.due[list]))
+	c.due[list] = nil
 }
 
 func (c *collector) pass(obs []sim.Observation, sink sim.Sink) error {

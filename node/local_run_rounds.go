@@ -43,6 +43,7 @@ func (c *localRun) runRounds(worker int) bool {
 	x := &c.rounds
 	floor := c.solver.Floor()
 	end := c.pacing.cap
+	raisesSums := c.maySum() && !c.w.runsAhead
 	started := time.Now()
 	c.beginRounds()
 	c.mu.Unlock()
@@ -63,6 +64,9 @@ func (c *localRun) runRounds(worker int) bool {
 		floor, due = sim.Never, x.preempted.Load()
 		for _, s := range x.all {
 			floor, due = min(floor, s.earliest), due || s.mustReport
+		}
+		if raisesSums && !due { // the floor of a round does not allow for a failure
+			c.w.sums.Raise(min(floor, end))
 		}
 	}
 	return true

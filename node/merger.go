@@ -33,8 +33,10 @@ func NewMerger(p *sim.Program, members int, sink sim.Sink) *Merger {
 	return m
 }
 
-// SetReducer lets r take observations in place of the sink.
-func (m *Merger) SetReducer(r Reducer) { m.collect.reducer = r }
+// SetReducer does nothing.
+//
+// Deprecated: The members sum their own values. See PartOptions.Adder.
+func (m *Merger) SetReducer(r Reducer) {}
 
 // ObservationFrame is the content of control.Collected.Observations.
 type ObservationFrame struct {
@@ -111,13 +113,13 @@ func (m *Merger) decode(blocks []frameBlock) error {
 	c, count := &m.collect, 0
 	for i, b := range blocks {
 		c.extend(b.region, b.count)
-		blocks[i].start = len(c.waiting[b.region]) - b.count
+		blocks[i].start = len(c.waiting[listOf(b.region)]) - b.count
 		count += b.count
 	}
-	c.teamFor(count).Each(len(blocks), func(i int) {
+	teamFor(c.team, count).Each(len(blocks), func(i int) {
 		b := &blocks[i]
 		d := newReader(b.data)
-		d.observations(m.prog, c.waiting[b.region][b.start:][:b.count], m.done)
+		d.observations(m.prog, c.waiting[listOf(b.region)][b.start:][:b.count], m.done)
 		b.err = d.done()
 	})
 	if bad := slices.IndexFunc(blocks, func(b frameBlock) bool { return b.err != nil }); bad >= 0 {

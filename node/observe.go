@@ -20,6 +20,8 @@ type obsBatch struct {
 	sieves []places.Sieve
 	// placed holds the ascending indexes of the places in obs, and of some that have been undone.
 	placed []int
+	// seen is the number of the first observations in obs that the sums have seen and left.
+	seen int
 }
 
 // take returns the batch's observations and starts a new batch.
@@ -28,13 +30,8 @@ func (b *obsBatch) take() []sim.Observation {
 		return nil
 	}
 	obs := b.obs
-	// Places are counted only now, because speculation could have undone them.
-	for _, i := range b.placed {
-		if i < len(obs) && obs[i].Op == places.Op {
-			b.sieves[obs[i].Series].Count(places.Rank(&obs[i]))
-		}
-	}
-	b.placed = b.placed[:0]
+	b.seen = 0
+	b.countPlaces()
 	if spare, ok := b.spare.Get().(*[]sim.Observation); ok {
 		b.obs = *spare
 	} else {
@@ -42,6 +39,16 @@ func (b *obsBatch) take() []sim.Observation {
 	}
 	b.rows = b.rows[len(b.rows):]
 	return obs
+}
+
+// countPlaces must wait until speculation can no longer undo the places.
+func (b *obsBatch) countPlaces() {
+	for _, i := range b.placed {
+		if i < len(b.obs) && b.obs[i].Op == places.Op {
+			b.sieves[b.obs[i].Series].Count(places.Rank(&b.obs[i]))
+		}
+	}
+	b.placed = b.placed[:0]
 }
 
 // recycle makes a slice that take returned available for reuse. Any goroutine may call it.
@@ -117,9 +124,9 @@ func (r *region) leastRank(series uint16) uint8 {
 }
 
 // raiseLeastRanks tells the regions which places are too common for the sample of the whole run.
-// Otherwise each region would send a sample of the same size.
+// Otherwise each region would send a sample of the same size. Sums do that by themselves.
 func (w *world) raiseLeastRanks(reducer Reducer) {
-	if reducer == nil || !w.places {
+	if reducer == nil || !w.places || w.sums != nil {
 		return
 	}
 	for series := range w.leastRanks {

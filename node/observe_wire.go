@@ -8,6 +8,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/agents"
 	"github.com/simnode/simnode/internal/geo/places"
+	"github.com/simnode/simnode/internal/sums"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -34,22 +35,23 @@ const (
 // usualObservationSize is the usual size of an encoded observation without its row, in bytes.
 const usualObservationSize = 16
 
-func appendObservations(dst []byte, pending []pendingObs) []byte {
-	n := 0
-	for _, p := range pending {
-		n += 1 + len(p.obs)
+// unordered replaces the region of a block whose observations are in no order.
+const unordered = MaxRegions
+
+// appendBlock appends a block with the observations of a region.
+func appendBlock(dst []byte, region int, obs []sim.Observation) []byte {
+	size := (1 + len(obs)) * usualObservationSize
+	for i := range obs {
+		size += len(obs[i].Row)
 	}
-	dst = slices.Grow(dst, n*usualObservationSize)
-	for _, p := range pending {
-		dst = le.AppendUint16(dst, uint16(p.region))
-		dst = le.AppendUint32(dst, uint32(len(p.obs)))
-		dst = le.AppendUint32(dst, 0)
-		start, before := len(dst), new(sim.Observation)
-		for i := range p.obs {
-			dst, before = appendObservation(dst, &p.obs[i], before), &p.obs[i]
-		}
-		le.PutUint32(dst[start-4:], uint32(len(dst)-start))
+	dst = le.AppendUint16(slices.Grow(dst, size), uint16(region))
+	dst = le.AppendUint32(dst, uint32(len(obs)))
+	dst = le.AppendUint32(dst, 0)
+	start, before := len(dst), new(sim.Observation)
+	for i := range obs {
+		dst, before = appendObservation(dst, &obs[i], before), &obs[i]
 	}
+	le.PutUint32(dst[start-4:], uint32(len(dst)-start))
 	return dst
 }
 
@@ -103,7 +105,7 @@ func appendObservation(dst []byte, o, before *sim.Observation) []byte {
 
 // observationBlock reads a block, without decoding its observations.
 func (d *reader) observationBlock() (region, count int, data []byte) {
-	region = d.region(MaxRegions)
+	region = d.region(unordered + 1)
 	count = d.count(1)
 	data = d.blob()
 	if count > len(data) {
@@ -155,7 +157,7 @@ func (d *reader) observations(p *sim.Program, list []sim.Observation, done sim.T
 	for i := range list {
 		o := &list[i]
 		d.observation(o, before, len(p.Kinds))
-		valid := int(o.Series) < len(p.Series) && (o.Op <= sim.OpRow || o.Op == places.Op)
+		valid := int(o.Series) < len(p.Series) && (o.Op <= sim.OpRow || o.Op == places.Op || o.Op == sums.Op)
 		if o.Series == sim.TraceSeries {
 			valid = o.Op <= sim.OpMove || o.Op == agents.OpExported
 		}

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"errors"
 	"math"
 	"math/rand/v2"
 	"reflect"
@@ -27,7 +28,7 @@ func TestObservationsSurviveAFrame(t *testing.T) {
 			want[i].Op, want[i].Row = sim.OpRow, le.AppendUint64(nil, word())
 		}
 	}
-	frame, m := appendObservations(nil, []pendingObs{{0, want}}), NewMerger(p, 1, nil)
+	frame, m := appendBlock(nil, 0, want), NewMerger(p, 1, nil)
 	for n := 1; n < len(frame); n++ {
 		if m.Take(0, 1, frame[:n]) == nil {
 			t.Fatalf("the first %d of %d bytes are accepted", n, len(frame))
@@ -36,7 +37,7 @@ func TestObservationsSurviveAFrame(t *testing.T) {
 	if err := m.Take(0, 1, frame); err != nil {
 		t.Fatal(err)
 	}
-	if got := m.collect.waiting[0]; m.Waiting() != len(want) || !reflect.DeepEqual(got, want) {
+	if got := m.collect.waiting[listOf(0)]; m.Waiting() != len(want) || !reflect.DeepEqual(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }
@@ -72,7 +73,7 @@ func TestFramesOfIncrementsAreShortAndDecodeTogether(t *testing.T) {
 		obs := timerObservations(member, 400, 5, func() float64 { return 1 })
 		want = append(want, obs...)
 		for i, half := range [][]sim.Observation{obs[:1002], obs[1002:]} {
-			data := appendObservations(nil, []pendingObs{{member, half[:7]}, {member, half[7:]}})
+			data := appendBlock(appendBlock(nil, member, half[:7]), member, half[7:])
 			if len(data) > 4*len(half) {
 				t.Errorf("%d increments take %d bytes", len(half), len(data))
 			}
@@ -84,7 +85,7 @@ func TestFramesOfIncrementsAreShortAndDecodeTogether(t *testing.T) {
 	if err := m.Floor(sim.Never, []uint64{2, 2, 2}); err != nil {
 		t.Fatal(err)
 	}
-	unknownSeries := appendObservations(nil, []pendingObs{{0, []sim.Observation{{Series: 5}}}})
+	unknownSeries := appendBlock(nil, 0, []sim.Observation{{Series: 5}})
 	for _, bad := range []ObservationFrame{frames[0], {0, 3, unknownSeries}} {
 		if m.TakeAll(append(slices.Clone(frames), bad)) == nil {
 			t.Fatalf("frame %d is accepted", bad.Number)
@@ -99,22 +100,44 @@ func TestFramesOfIncrementsAreShortAndDecodeTogether(t *testing.T) {
 	}
 }
 
+func TestUnorderedBlocksJoinTheOrderOfEvents(t *testing.T) {
+	var got listSink
+	want := timerObservations(0, 900, 2, rand.Float64)
+	shuffled := slices.Clone(want[600:])
+	rand.Shuffle(len(shuffled), func(i, k int) { shuffled[i], shuffled[k] = shuffled[k], shuffled[i] })
+	m := NewMerger(programWithSeries(2), 1, &got)
+	err := errors.Join(
+		m.Take(0, 1, appendBlock(appendBlock(nil, 0, want[:600]), unordered, shuffled[:500])),
+		m.Floor(want[300].Time, []uint64{1}),
+		m.Take(0, 2, appendBlock(nil, unordered, shuffled[500:])),
+		m.Floor(sim.Never, []uint64{2}))
+	if err != nil || !reflect.DeepEqual([]sim.Observation(got), want) {
+		t.Errorf("got %d observations and the error %v, want %d in event order", len(got), err, len(want))
+	}
+}
+
 // BenchmarkObservationFrames measures the way of a flock's observations from 128 regions to a sink.
 func BenchmarkObservationFrames(b *testing.B) {
 	const regions, each = 128, 2000
-	var pending []pendingObs
+	var lists [][]sim.Observation
 	for region := range regions {
 		obs := timerObservations(region, each, 1, func() float64 { return float64(rand.IntN(20)) })
-		pending = append(pending, pendingObs{region, obs})
+		lists = append(lists, obs)
 	}
-	frame := appendObservations(nil, pending)
+	encode := func(frame []byte) []byte {
+		for region, obs := range lists {
+			frame = appendBlock(frame, region, obs)
+		}
+		return frame
+	}
+	frame := encode(nil)
 	report := func(b *testing.B) {
 		b.ReportMetric(float64(b.Elapsed())/float64(b.N*regions*each), "ns/observation")
 		b.ReportMetric(float64(len(frame))/(regions*each), "B/observation")
 	}
 	b.Run("encode", func(b *testing.B) {
 		for b.Loop() {
-			frame = appendObservations(frame[:0], pending)
+			frame = encode(frame[:0])
 		}
 		report(b)
 	})

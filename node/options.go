@@ -32,7 +32,7 @@ type Options struct {
 	FreeProcessors func() (processors float64, known bool)
 	// Sink receives the observations in event order. If it is nil, none are collected.
 	Sink sim.Sink
-	// Reducer, if not nil, may take observations in place of Sink.
+	// Reducer, if not nil, spares Sink some observations.
 	Reducer Reducer
 	// Trace adds an observation for every event handled.
 	Trace bool

@@ -153,6 +153,9 @@ func (c *localRun) updateCap() {
 	if floor := c.solver.Floor(); floor != c.horizonFloor { // spares most reports the clock
 		c.horizonFloor = floor
 		c.horizon.Move(time.Since(c.created), floor)
+		if c.maySum() {
+			c.w.sums.Raise(min(c.reached(), c.goal))
+		}
 	}
 	if c.speed.followsClock() {
 		c.noteStanding()

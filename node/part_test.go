@@ -31,6 +31,8 @@ type testCluster struct {
 	reports int
 	// speculative, if not 0, is the width of windows in which the members speculate.
 	speculative sim.Duration
+	// sums is set if the members have an Adder.
+	sums bool
 
 	// cap is the next cut, stopAt the next time at which entities may end the run.
 	cap, stopAt sim.Time
@@ -223,7 +225,9 @@ func (c *testCluster) flush(m int) {
 			}
 			c.hop = max(c.hop, got.Hop)
 			c.reports++
-			c.must(c.solver.ReportAll(got.Reports))
+			if c.must(c.solver.ReportAll(got.Reports)); c.sums && c.hop == 0 && c.rand.Bernoulli(0.3) {
+				c.release()
+			}
 			c.grant()
 		})
 	}
@@ -302,7 +306,9 @@ func (c *testCluster) run() *node.Outcome {
 // tryRun runs to the end and returns the outcome, or nil after a failure or a long jump.
 func (c *testCluster) tryRun() *node.Outcome {
 	for {
-		c.settle()
+		if c.settle(); c.sums {
+			c.collectDeferred()
+		}
 		floor, end := c.solver.Floor(), c.shape.End
 		switch {
 		case c.hop > 0:

@@ -51,7 +51,7 @@ func TestRandomModelsEqualReferenceOnManyWorkers(t *testing.T) {
 		want := runReference(p.program(t))
 		one := x.inOneProcess(1, &memoryStore{})
 		x.rewind(nil)
-		x.moreWorkers = 63
+		x.moreWorkers, x.sums = 63, true
 		x.sync = []lbts.Sync{lbts.Conservative, lbts.Speculative}[seed%2]
 		got := x.inOneProcess(70, &memoryStore{})
 		if err := x.compare(got, one, &want); err != nil {
@@ -71,7 +71,7 @@ func compareSeeds(t *testing.T, all uint64, draw func(seed uint64) *recipe) {
 		}
 	}
 	t.Log(met)
-	for _, what := range []string{"failures", "stops", "drops", "warnings", "migrations", "new maps", "resumes", "clusters", "clusters that went back", "undone events"} {
+	for _, what := range []string{"failures", "stops", "drops", "warnings", "migrations", "new maps", "resumes", "clusters", "clusters that went back", "undone events", "partial sums"} {
 		if met[what] == 0 && end-first >= 50 {
 			t.Errorf("the seeds must bring about %s", what)
 		}
@@ -98,6 +98,8 @@ type trial struct {
 	freedom choice.Freedom
 	// paging is the file of the next layout, or nil.
 	paging *paging.File
+	// sums is set if the workers of the next layout sum values.
+	sums bool
 	// layouts counts the calls of next.
 	layouts uint64
 	// moreWorkers is added to the few workers of a layout in one process.
@@ -135,6 +137,7 @@ func compareLayouts(t testing.TB, p *recipe, met map[string]int) error {
 			return nil
 		}
 		x.sync = []lbts.Sync{lbts.Conservative, lbts.Speculative}[(p.Seed+uint64(i))%2]
+		x.drawSums()
 		got = x.next()
 	}
 }
@@ -160,8 +163,8 @@ func sameFailure(err error, want *node.Failure) error {
 // compare checks a layout's result against the reference. The wording of failures and warnings is
 // checked against the run in one region.
 func (x *trial) compare(got, one ending, want *refOutcome) error {
-	if i := firstDifference(x.got.lines, want.tape.lines); i >= 0 {
-		return fmt.Errorf("observation %d is\n%s\nin the reference\n%s\nfailure: %q", i, lineAt(x.got.lines, i), lineAt(want.tape.lines, i), got.failure)
+	if err := x.compareTapes(x.got.lines, want.tape.lines); err != nil {
+		return fmt.Errorf("%w\nfailure: %q", err, got.failure)
 	}
 	if got.failure != one.failure {
 		return fmt.Errorf("it fails with %q, one region with %q", got.failure, one.failure)
@@ -213,7 +216,7 @@ func (x *trial) next() (e ending) {
 	}
 	x.count("paged layouts", x.paging.Usage().Peak > 0)
 	x.paging.Collect() // the final states must survive this
-	e.layout += fmt.Sprintf(", %v, %+v, paging %t, %s", x.sync, x.freedom, x.paging != nil, start)
+	e.layout += fmt.Sprintf(", %v, %+v, paging %t, sums %t, %s", x.sync, x.freedom, x.paging != nil, x.sums, start)
 	return e
 }
 
@@ -275,7 +278,9 @@ func (x *trial) inOneProcess(regions int, taken *memoryStore) ending {
 		}
 		defer sendLive(p, from, sim.NewRand(r.Uint64(), 0))()
 	}
-	o.Freedom = x.freedom
+	if o.Freedom = x.freedom; x.sums {
+		o.Reducer = x.reducer(p)
+	}
 	out, err := node.RunPatient(x.t.Context(), p, o)
 	if e.out = out; err != nil {
 		e.failure = err.Error()
@@ -296,7 +301,9 @@ func (x *trial) inCluster(regions int, taken *memoryStore) ending {
 		sheets := x.drawSheets(members * (regions / members))
 		seed := x.rand.Uint64()
 		c.testCluster = newTestClusterWith(x.t, seed, members, regions/members, program, x.got, func(_ int, o *node.PartOptions) {
-			o.Freedom = x.freedom
+			if o.Freedom = x.freedom; x.sums {
+				o.Adder = x.adder(members)
+			}
 			if o.Window = []int{-1, 1, 4, 64}[seed%4]; x.sync == lbts.Speculative {
 				o.Window = -1
 			}
@@ -305,6 +312,7 @@ func (x *trial) inCluster(regions int, taken *memoryStore) ending {
 				o.Restore = &node.RestoredFrom{At: from.at}
 			}
 		})
+		c.sums = x.sums
 		if x.sync == lbts.Speculative && regions > 1 {
 			c.speculative = []sim.Duration{sim.Second / 3, sim.Hour}[seed%2]
 		}

@@ -127,6 +127,7 @@ func (s *speculator) settle(edge sim.Time) {
 	if r.speculating != nil {
 		s.endLog(edge)
 	}
+	r.keepValuesOfRound()
 	earliest := r.next()
 	for _, j := range r.out.receivers {
 		o, to := r.out.byRegion[j], s.rounds.byRegion[j]
@@ -143,7 +144,8 @@ func (s *speculator) settle(edge sim.Time) {
 		to.arrived = append(to.arrived, o)
 		to.arriving.Unlock()
 	}
-	s.earliest, s.mustReport = earliest, r.failure != nil || len(r.obs.obs) >= fullObservations/4
+	hasObservedMuch := len(r.obs.obs) >= fullObservations/4 || r.world.sums.IsHeavy()
+	s.earliest, s.mustReport = earliest, r.failure != nil || hasObservedMuch
 }
 
 func (s *speculator) takeArrived() {

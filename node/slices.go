@@ -162,22 +162,42 @@ type sliceReport struct {
 	// next is the time of the region's next event, and effect that of its next effect on others.
 	next, effect sim.Time
 	stats        RegionStats
-	obs          []sim.Observation
+	observed     pendingObs
 }
 
 // endSlice does the part of a report that needs no lock.
 func (r *region) endSlice() sliceReport {
-	report := sliceReport{next: r.next(), stats: r.stats(), obs: r.obs.take()}
+	report := sliceReport{next: r.next(), stats: r.stats()}
 	if r.world.needsEffects() {
 		report.effect = r.nextEffect()
 	}
-	if r.ahead != nil {
-		report.obs = r.ahead.release(report.obs, report.next)
-	}
-	if f := r.world.formatter; f != nil {
-		f.FormatRows(report.obs)
-	}
+	report.observed = r.takeObservations(report.next)
 	return report
+}
+
+// takeObservations returns the observations of a time slice that need the order of events. next is
+// the time of the region's next event.
+func (r *region) takeObservations(next sim.Time) pendingObs {
+	seen := r.obs.seen
+	obs := r.obs.take()
+	if r.ahead != nil {
+		obs = r.ahead.release(obs, next)
+	}
+	if r.world.sums != nil {
+		obs = r.keepValues(obs, seen)
+	}
+	taken := pendingObs{region: r.id, count: len(obs)}
+	switch {
+	case obs == nil:
+	case len(obs) == 0:
+		r.obs.recycle(obs)
+	case r.world.members == nil:
+		taken.obs = obs
+	default:
+		taken.encoded = r.encodeObservations(obs)
+		r.obs.recycle(obs)
+	}
+	return taken
 }
 
 // finishSlice passes r's batches on, reports to the grantSource, and queues r's observations.
@@ -197,10 +217,11 @@ func (c *scheduler) finishSlice(r *region, report *sliceReport) {
 	c.slices.handled += report.stats.Events - c.stats[r.id].Events
 	c.stats[r.id] = report.stats
 	c.grants.report(r, next)
-	if obs := report.obs; len(obs) > 0 {
-		c.pending = append(c.pending, pendingObs{r.id, obs})
-		if c.npending += len(obs); c.npending > c.w.fullBatch {
-			c.notifyFull()
-		}
+	if report.observed.count > 0 {
+		c.pending = append(c.pending, report.observed)
+		c.npending += report.observed.count
+	}
+	if c.npending > c.w.fullBatch || c.w.sums.IsHeavy() {
+		c.notifyFull()
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/parallel"
+	"github.com/simnode/simnode/internal/sums"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -121,11 +123,16 @@ func BenchmarkJob(b *testing.B) {
 		if err != nil {
 			b.Fatal(err)
 		}
-		sent := adder.Sum(slices.Clone(obs))
+		member := sums.New(newSumming(adder.recorder, 0), 1, 1, nil)
+		member.Raise(p.End)
+		sum := func() []sim.Observation {
+			member.Keep(0, obs)
+			return slices.Concat(member.Take(false, parallel.Team{})...)
+		}
+		sent := sum()
 		b.Run(name+"/member", func(b *testing.B) {
 			for b.Loop() {
-				adder.Count(obs)
-				sent = adder.Sum(append(sent[:0], obs...))
+				sum()
 			}
 			b.ReportMetric(float64(b.Elapsed())/float64(b.N*len(obs)), "ns/value")
 		})

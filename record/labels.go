@@ -7,15 +7,13 @@ import (
 	"math"
 	"slices"
 
+	"github.com/simnode/simnode/internal/sums"
 	"github.com/simnode/simnode/sim"
 )
 
 // labelsName is the name of the file of statistics by label. It contains a dot, so no table's file
 // can have the same name.
 const labelsName = "series.labels"
-
-// maxKeys bounds the labels of a sim.KeyedSeries. The quantiles of each take up to about 100 kB.
-const maxKeys = 1000
 
 // fewKeys is the number of keys up to which a scan is faster than a map.
 const fewKeys = 8
@@ -105,7 +103,7 @@ func (r *Recorder) keyedMeter(o *sim.Observation) *labeled {
 	}
 	s := r.series[o.Series]
 	l, ok := s.meter.(*labeled)
-	if !ok || l.byKey == nil || len(l.keys) == maxKeys || len(o.Row) != s.size {
+	if !ok || l.byKey == nil || len(l.keys) == sums.MaxKeys || len(o.Row) != s.size {
 		return nil
 	}
 	if s.curves != nil || (r.spool != nil && r.spools(s)) {
@@ -147,7 +145,7 @@ func (l *labeled) save(b []byte) []byte {
 func (l *labeled) load(r *reader, now sim.Time) {
 	l.total.load(r, now)
 	if l.levels.load(r); l.byKey != nil {
-		for range r.integer(maxKeys) {
+		for range r.integer(sums.MaxKeys) {
 			l.labelFor(r.Uvarint())
 		}
 	}
@@ -235,16 +233,33 @@ func (s *series) checkLabeled(o *sim.Observation) string {
 	} else if label >= len(s.info.Labels) {
 		return fmt.Sprintf("it has label %d, but the series has only %d", label, len(s.info.Labels))
 	}
-	if l, ok := s.meter.(*labeled); ok && len(l.keys) == maxKeys {
-		if _, known := l.byKey[key]; !known {
-			return fmt.Sprintf("label %q exceeds the limit of %d labels per series: use fewer, or write a table",
-				s.labelName(label, key), maxKeys)
-		}
-	}
 	if math.IsNaN(v) || math.IsInf(v, 0) {
 		return fmt.Sprintf("the value for label %q is %g: observe finite numbers", s.labelName(label, key), v)
 	}
 	return ""
+}
+
+// checkKey says so if a key is new and exceeds the limit, and otherwise returns "".
+func (s *series) checkKey(key uint64) string {
+	if l, ok := s.meter.(*labeled); ok && len(l.keys) == sums.MaxKeys {
+		if _, known := l.byKey[key]; !known {
+			return fmt.Sprintf("label %q exceeds the limit of %d labels per series: use fewer, or write a table",
+				s.info.KeyName(key), sums.MaxKeys)
+		}
+	}
+	return ""
+}
+
+// labelAndValue decodes a value. The label is an index or a key, or 0 if the series has none.
+func (s *series) labelAndValue(o *sim.Observation) (label uint64, value float64) {
+	if s.size == 0 {
+		return 0, o.Value
+	}
+	index, _, value := o.Labeled()
+	if s.size > sim.LabeledSize {
+		return keyOf(o), value
+	}
+	return uint64(index), value
 }
 
 // writeLabels writes a row for each label of each series. It creates no file if no series has

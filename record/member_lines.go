@@ -52,8 +52,8 @@ func newLineFormatter(r *Recorder) *lineFormatter {
 	return f
 }
 
-// FormatRows adds its line of CSV to each row of a table and each traced event in obs. Unlike the
-// other methods, it may be called by several goroutines at once.
+// FormatRows adds its line of CSV to each row of a table and each traced event in obs. It
+// may be called by several goroutines at once.
 func (a *Adder) FormatRows(obs []sim.Observation) {
 	f := a.lines
 	if f == nil || len(obs) == 0 {

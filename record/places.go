@@ -46,43 +46,6 @@ func (r *Recorder) place(o *sim.Observation) {
 	}
 }
 
-// thinPlaces keeps, of each series in obs, the places.Most + 1 places with the highest ranks. Those
-// raise the recorder's least rank beyond that of all others. The last observation is kept too.
-func thinPlaces(obs []sim.Observation) []sim.Observation {
-	if len(obs) <= places.Most {
-		return obs
-	}
-	// room holds, by series, how many places of each rank are kept.
-	room := map[uint16]*[places.TopRank + 1]int{}
-	for i := range obs {
-		if o := &obs[i]; o.Op == places.Op && o.Series != sim.TraceSeries {
-			if room[o.Series] == nil {
-				room[o.Series] = new([places.TopRank + 1]int)
-			}
-			room[o.Series][places.Rank(o)]++
-		}
-	}
-	for _, counts := range room {
-		left := places.Most + 1
-		for rank := places.TopRank; rank >= 0; rank-- {
-			counts[rank] = min(counts[rank], left)
-			left -= counts[rank]
-		}
-	}
-	kept := obs[:0]
-	for i := range obs {
-		if o := &obs[i]; o.Op == places.Op && o.Series != sim.TraceSeries && i < len(obs)-1 {
-			left := &room[o.Series][places.Rank(o)]
-			if *left == 0 {
-				continue
-			}
-			*left--
-		}
-		kept = append(kept, obs[i])
-	}
-	return kept
-}
-
 func (r *Recorder) appendPlaces(b []byte) []byte {
 	b = binary.AppendUvarint(b, uint64(r.placedSince))
 	for i := range r.places {

@@ -2,7 +2,6 @@ package record
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/binary"
 	"fmt"
 	"math"
@@ -89,33 +88,6 @@ func TestPlacesKeepTheirValuesAndOpenWithoutThem(t *testing.T) {
 		sample, since := r.Places(departures)
 		if got := fmt.Sprint(r.PlaceValues(departures)); got != want || len(sample) != 2 || since != 0 {
 			t.Errorf("got the values %s at %v since %v, want %s at two places since 0", got, sample, since, want)
-		}
-	}
-}
-
-func TestMembersSendOnlyPlacesThatCanMatter(t *testing.T) {
-	p, o := program(t, 100), Options{Places: true}
-	adder, err := NewAdder(p, o, 2)
-	noError(t, err)
-	// The first member has nearly all places, so the recorder must learn its least rank from it.
-	for _, n := range []int{places.Most + 100, 3000, 50_000} {
-		var all, first, sent []sim.Observation
-		for i := range n {
-			place := places.Of(&sim.Observation{Seq: uint64(i), Series: departures}, sim.Vec{X: float64(i)})
-			all = append(all, place)
-			if i%50 == 0 {
-				sent = append(sent, place)
-			} else {
-				first = append(first, place)
-			}
-		}
-		first = adder.Sum(first)
-		sent = append(sent, first...)
-		slices.SortFunc(sent, func(a, b sim.Observation) int { return cmp.Compare(a.Seq, b.Seq) })
-		got, _ := record(t, p, o, 100, sent).Places(departures)
-		want, _ := record(t, p, o, 100, all).Places(departures)
-		if !slices.Equal(got, want) || len(first) > places.Most+2 {
-			t.Errorf("of %d places, a member sent %d; the sample has %d, want %d", n, len(first), len(got), len(want))
 		}
 	}
 }

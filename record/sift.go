@@ -55,8 +55,6 @@ func (r *Recorder) sift(to *sifted, obs []sim.Observation) {
 			return
 		case r.isBareValue(o):
 			values = append(values, binnedValue{o.Value, int32(cursor.at(o.Time)), o.Series, r.counts(o)})
-		case r.isBatchOfBareValues(o): // it must keep its place among them
-			return
 		case r.surelyAccepts(o):
 			others = append(others, o)
 		default:
@@ -92,17 +90,13 @@ func (r *Recorder) isBareValue(o *sim.Observation) bool {
 		o.Op < sim.OpRow && math.Abs(o.Value) <= math.MaxFloat64
 }
 
-func (r *Recorder) isBatchOfBareValues(o *sim.Observation) bool {
-	return int(o.Series) < len(r.series) && r.series[o.Series].bare && r.series[o.Series].hasBatch(o)
-}
-
 // surelyAccepts reports whether o is valid whatever comes before it. It returns false for a new
-// key, which could exceed the limit on the number of keys.
+// key, which could exceed the limit on the number of keys, and for a partial sum.
 func (r *Recorder) surelyAccepts(o *sim.Observation) bool {
 	if o.Series == sim.TraceSeries || o.Op == places.Op {
 		return true
 	}
-	if r.check(o) != "" {
+	if r.checkAlone(o) != "" {
 		return false
 	}
 	if l, ok := r.series[o.Series].meter.(*labeled); ok && l.byKey != nil {

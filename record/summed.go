@@ -3,6 +3,7 @@ package record
 import (
 	"encoding/binary"
 
+	"github.com/simnode/simnode/internal/sums"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
@@ -24,13 +25,12 @@ func NeedsRepeat(p *sim.Program, o Options, state []byte) (bool, error) {
 	return false, CheckResume(p, o, state)
 }
 
-// spoolUnlessSummed spools the observations of a series up to its first subtotal or batch.
+// spoolUnlessSummed spools the observations of a series up to its first partial sum.
 func (r *Recorder) spoolUnlessSummed(s *series, o *sim.Observation) error {
 	if s.info.Kind == sim.CounterSeries {
 		_, value := s.labelAndValue(o)
-		s.magnitude += wholeSize(value)
+		s.magnitude += sums.WholeSize(value)
 	}
-	s.summed = s.summed || s.isSubtotal(o) || s.hasBatch(o)
 	if s.summed {
 		return nil
 	}
@@ -91,7 +91,7 @@ func (r *Recorder) canJoinBins(s *series, from *saved) bool {
 	if old == g {
 		return true
 	}
-	if s.magnitude > exactLimit {
+	if s.magnitude > sums.ExactLimit {
 		return false
 	}
 	for i := range old.bin(from.now) + 1 {

@@ -1,7 +1,6 @@
 package record
 
 import (
-	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -37,7 +36,7 @@ func newHistory(n int) *history {
 	h, random := &history{obs: make([]sim.Observation, n)}, rand.New(rand.NewPCG(1, 2))
 	for i := range h.obs {
 		o := sim.Observation{Time: sim.Time(i * 1000 / n), Seq: uint64(i), Series: uint16(i % 6),
-			Entity: sim.EntityID(random.IntN(2)), Value: float64(random.IntN(9) - 2)}
+			Entity: sim.EntityID(random.IntN(2 * testRegions)), Value: float64(random.IntN(9) - 2)}
 		if o.Series >= 3 {
 			o.Op, o.Value = sim.OpSet, o.Value*(1+random.Float64()/100)
 		}
@@ -74,13 +73,14 @@ func (h *history) recordOnMembers(t *testing.T, p *sim.Program, o Options) (stat
 	for member := range sim.EntityID(2) {
 		adder, err := NewAdder(p, o, 2)
 		noError(t, err)
-		isForeign := func(o sim.Observation) bool { return o.Entity != member }
+		regions := newSummedRegions(newSumming(adder.recorder, 0))
+		isForeign := func(o sim.Observation) bool { return o.Entity/testRegions != member }
 		for from := sim.Time(0); from < 900; from += 150 {
-			own := slices.DeleteFunc(slices.Clone(h.between(from, from+150)), isForeign)
-			sent = append(sent, adder.Sum(own)...)
+			regions.keep(slices.DeleteFunc(slices.Clone(h.between(from, from+150)), isForeign))
+			sent = append(sent, regions.take(from+150, false)...)
 		}
 	}
-	slices.SortFunc(sent, func(a, b sim.Observation) int { return cmp.Compare(a.Seq, b.Seq) })
+	sortAsEvents(sent)
 	noError(t, r.Observe(sent))
 	state, err = r.Save()
 	noError(t, err, r.Close())
@@ -180,7 +180,7 @@ func TestBinsWithFractionsAreNotJoined(t *testing.T) {
 }
 
 // Members pool a few values, just enough for exact quantiles, and too many for those.
-func TestBatchesGiveTheStatisticsOfSingleValues(t *testing.T) {
+func TestPartialSumsGiveTheStatisticsOfSingleValues(t *testing.T) {
 	for _, n := range []int{600, 6 * exactValues, 7 * exactValues, 400_000} {
 		h := newHistory(n)
 		p := summingProgram(1000, "keyed sample", "labeled sample")
@@ -197,18 +197,18 @@ func TestBatchesGiveTheStatisticsOfSingleValues(t *testing.T) {
 }
 
 //simnode:race
-func TestWorkersKeepBatchesInTheirPlace(t *testing.T) {
+func TestWorkersKeepPartialSumsInTheirPlace(t *testing.T) {
 	p := summingProgram(1000)
 	h := newHistory(120_000)
 	o := Options{Bins: 500}
-	adder, err := NewAdder(p, o, 1)
-	noError(t, err)
 	r, err := New(p, o)
 	noError(t, err)
+	regions := newSummedRegions(newSumming(r, 15_000)) // single values and sums are mixed
+	regions.keep(h.obs)
 	r.SetWorkers(t.Context(), 2)
 	plain, err := New(p, o)
 	noError(t, err)
-	if got, want := finishedStats(t, r, adder.Sum(slices.Clone(h.obs))), finishedStats(t, plain, h.obs); got != want {
+	if got, want := finishedStats(t, r, regions.take(p.End, false)), finishedStats(t, plain, h.obs); got != want {
 		t.Errorf("got\n%swant\n%s", got, want)
 	}
 }
@@ -233,14 +233,36 @@ func TestRecordingThatRoundsItsSumsContinuesToRound(t *testing.T) {
 	}
 }
 
-func TestTruncatedBatchIsRejected(t *testing.T) {
-	row := newSampleAdder().appendBatch(nil, &valueGroup{count: 5}, []float64{1, -2.5, 3})
-	for n := range len(row) + 1 {
-		r, err := New(summingProgram(1000), Options{})
+func TestDamagedPartialSumIsRejected(t *testing.T) {
+	p := summingProgram(1000, "keyed sample", "labeled counter")
+	start := func() *Recorder {
+		r, err := New(p, Options{Bins: 2})
 		noError(t, err)
-		err = r.Observe([]sim.Observation{{Series: 3, Op: sim.OpRow, Row: row[:n]}})
-		if (err == nil) != (n == len(row)) {
-			t.Errorf("%d of %d bytes: error %v", n, len(row), err)
+		return r
+	}
+	r, random := start(), rand.New(rand.NewPCG(3, 4))
+	regions := newSummedRegions(r.Summing(r))
+	regions.keep(newHistory(30_000).obs)
+	for _, o := range regions.take(p.End, false) {
+		whole := o.Row
+		noError(t, start().Observe([]sim.Observation{o}))
+		if o.Row = whole[:random.IntN(len(whole))]; start().Observe([]sim.Observation{o}) == nil {
+			t.Errorf("series %d: %d of %d bytes are accepted", o.Series, len(o.Row), len(whole))
 		}
+		for range 20 { // a changed byte may pass, but must not panic
+			o.Row, o.Series = slices.Clone(whole), uint16(random.IntN(len(p.Series)+1))
+			o.Row[random.IntN(min(len(whole), 30))] = byte(random.IntN(256))
+			_ = start().Observe([]sim.Observation{o})
+		}
+	}
+}
+
+func TestSmallJobsKeepEveryValue(t *testing.T) {
+	h := newHistory(6 * spooledValues / 2)
+	adder, err := NewAdder(summingProgram(1000), h.options(t), 2)
+	noError(t, err)
+	regions := newSummedRegions(adder.Summing())
+	if regions.keep(h.obs); len(regions.waiting) != len(h.obs) {
+		t.Errorf("%d of %d values are left", len(regions.waiting), len(h.obs))
 	}
 }

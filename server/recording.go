@@ -154,7 +154,6 @@ func newRecording(o executorHost, s *task, dir string) (r *recording, err error)
 	}
 	r.recorder.SetWorkers(s.ctx, o.workers)
 	r.merger = node.NewMerger(program, members, r.recorder)
-	r.merger.SetReducer(r.recorder)
 	// A local run that records nothing has no directory for files.
 	r.assembly = node.NewAssemblyIn(cmp.Or(dir, o.store.dir), program, members)
 	return r, nil

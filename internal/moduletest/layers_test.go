@@ -30,7 +30,7 @@ sim
 internal/rules/analysis internal/recovery/arithmetic internal/geo/relief internal/spans internal/timeshares internal/compat
 internal/titles
 internal/live/feedstate internal/live/journal internal/orbit internal/reading/quantity spatial design internal/geo/osm internal/geo/netdraw internal/geo/places internal/geo/crowd internal/geo/worldmap internal/rules/script internal/rules/manual internal/sizing/footprint
-internal/reading/timetable internal/recovery/schema internal/rules/rename partition internal/geo/tracks internal/geo/geodata
+internal/reading/timetable internal/recovery/schema internal/rules/rename partition internal/sums internal/geo/tracks internal/geo/geodata
 internal/recovery/streamed internal/geo/streets internal/live/stretched internal/live/governor
 geo swarm
 lbts loadbalance internal/live/gate

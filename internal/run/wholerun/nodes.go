@@ -134,7 +134,6 @@ func (j *job) setUpRecording(p *plan.Plan, started *control.Job, o *node.PartOpt
 	}
 	j.plan = p
 	j.merger = node.NewMerger(p.Program, len(started.Members), recorder)
-	j.merger.SetReducer(recorder)
 	return nil
 }
 

@@ -1,0 +1,79 @@
+package chaos
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/simnode/simnode/node"
+	recording "github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/sim"
+)
+
+// This file checks the counters and samples of jobs whose members sum them. The tape gets partial
+// sums in place of their values, so it compares the statistics at each checkpoint and at the end.
+
+// sumShare is the share of the seeds whose members sum.
+const sumShare = 3
+
+var summedBins = recording.Options{Bins: 7}
+
+// newAdder returns node.PartOptions.Adder for a task.
+func (w *world) newAdder(s *task) (node.Adder, error) {
+	if !w.settings.sums {
+		return nil, nil
+	}
+	a, err := recording.NewAdder(s.prog, summedBins, len(s.job.Members))
+	if a == nil {
+		return nil, err
+	}
+	return a, nil
+}
+
+// isSummed reports whether an observation belongs to a counter or sample.
+func isSummed(p *sim.Program, o *sim.Observation) bool {
+	if int(o.Series) >= len(p.Series) {
+		return false
+	}
+	kind := p.Series[o.Series].Kind
+	return kind == sim.CounterSeries || kind == sim.SampleSeries
+}
+
+// skipValues passes the reference's values before a time, up to its next other observation.
+func (t *tape) skipValues(before sim.Time) {
+	for ; t.n < len(t.ref.obs) && t.ref.obs[t.n].isSummed && t.ref.obs[t.n].at < before; t.n++ {
+		t.wanted = append(t.wanted, *t.ref.values[t.n])
+	}
+}
+
+// compareSums must be called when the tape has received everything before a time, and nothing else.
+func (t *tape) compareSums(at sim.Time) {
+	if !t.w.settings.sums {
+		return
+	}
+	t.skipValues(at)
+	if got, want := statisticsOf(t.prog, t.summed), statisticsOf(t.prog, t.wanted); got != want {
+		t.w.fail("the statistics up to %v are\n%s\nwhere the undisturbed run has\n%s", at, got, want)
+	}
+	t.summed, t.wanted = nil, nil
+}
+
+func statisticsOf(p *sim.Program, obs []sim.Observation) (text string) {
+	r, err := recording.New(p, summedBins)
+	if err != nil {
+		return err.Error()
+	}
+	if err := cmp.Or(r.Observe(obs), r.Finish(p.End)); err != nil {
+		return err.Error()
+	}
+	for i := range p.Series {
+		text += fmt.Sprintln(r.Stats(i))
+	}
+	return text
+}
+
+func cloneObservation(o *sim.Observation) *sim.Observation {
+	clone := *o
+	clone.Row = slices.Clone(o.Row)
+	return &clone
+}

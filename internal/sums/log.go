@@ -1,0 +1,209 @@
+package sums
+
+import (
+	"encoding/binary"
+	"math"
+	"slices"
+	"sort"
+	"sync"
+	"sync/atomic"
+
+	"github.com/simnode/simnode/internal/geo/places"
+	"github.com/simnode/simnode/sim"
+)
+
+// log holds the values of one region that are in no table yet.
+type log struct {
+	mu sync.Mutex
+	// values is in the order of time. Those before the index done have left the log.
+	values []Value
+	done   int
+	// restored holds the observations of values that have left the log, but could not be summed.
+	restored []sim.Observation
+	// added is, by series, the sum of the WholeSize of the region's increments.
+	added []float64
+
+	// first is the earliest time of the region's values that Take has not returned, wherever they
+	// are, and untaken is their number. last is the time of the latest value.
+	first, untaken, last atomic.Int64
+	_                    padding
+}
+
+// Keep moves the values that can be summed from obs to the region's log, and returns what is left
+// of obs. It also sums the region's earlier values, as far as Raise allows. Each observation of the
+// region must be passed to Keep once, in the order of time.
+func (s *Sums) Keep(region int, obs []sim.Observation) []sim.Observation {
+	l := &s.logs[region]
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	s.fold(region)
+	if l.added == nil {
+		l.added = make([]float64, len(s.series))
+	}
+	rest, had := obs[:0], len(l.values)
+	for i := range obs {
+		if !s.keep(l, &obs[i]) {
+			rest = append(rest, obs[i])
+		}
+	}
+	if added := l.values[had:]; len(added) > 0 {
+		l.first.Store(min(l.first.Load(), int64(added[0].Time)))
+		l.last.Store(int64(added[len(added)-1].Time))
+		l.untaken.Add(int64(len(added)))
+	}
+	return rest
+}
+
+// keep reports whether it has moved an observation to the log.
+func (s *Sums) keep(l *log, o *sim.Observation) bool {
+	if int(o.Series) >= len(s.series) {
+		s.check(o, nil)
+		return false
+	}
+	x := &s.series[o.Series]
+	if o.Op == places.Op {
+		l.append(o, places.Op, uint32(places.Rank(o)), 0)
+		return false // only its rank is in the log
+	}
+	if !x.IsSummed {
+		s.check(o, x.Keys)
+		return false
+	}
+	op, label, v, isValid := x.decode(o)
+	if !isValid {
+		s.isStopped.Store(true)
+		return false
+	}
+	if x.IsCounter {
+		if l.added[o.Series] += WholeSize(v); l.added[o.Series]*float64(len(s.logs)) >= ExactLimit {
+			s.forbid(x)
+		}
+		if x.isInexact.Load() {
+			return false
+		}
+	}
+	if x.unsummed.Load() > 0 && x.unsummed.Add(-1) >= 0 {
+		return false
+	}
+	l.append(o, op, label, v)
+	return true
+}
+
+// check stops the summing if the recorder may reject an observation. The recording ends there, and
+// its statistics must lack all later values.
+func (s *Sums) check(o *sim.Observation, keys *Keys) {
+	isValid := s.recording.Accepts(o)
+	if isValid && keys != nil {
+		_, isValid = keys.Number(keyOf(o))
+	}
+	if !isValid {
+		s.isStopped.Store(true)
+	}
+}
+
+// decode returns the contents of an observation of a series that is summed.
+func (x *series) decode(o *sim.Observation) (op sim.Op, label uint32, v float64, isValid bool) {
+	if x.rowSize == 0 {
+		return o.Op, 0, o.Value, o.Op < sim.OpRow && isFinite(o.Value)
+	}
+	if o.Op != sim.OpRow || len(o.Row) != x.rowSize {
+		return 0, 0, 0, false
+	}
+	index, op, v := o.Labeled()
+	isValid = index < x.Labels
+	if x.Keys != nil {
+		index, isValid = x.Keys.Number(keyOf(o))
+	}
+	return op, uint32(index), v, isValid && op < sim.OpRow && isFinite(v)
+}
+
+func isFinite(v float64) bool { return math.Abs(v) <= math.MaxFloat64 }
+
+func (l *log) append(o *sim.Observation, op sim.Op, label uint32, v float64) {
+	n := len(l.values)
+	if n == cap(l.values) {
+		l.values = slices.Grow(l.values, max(n, 16))
+	}
+	l.values = l.values[:n+1]
+	x := &l.values[n]
+	x.Time, x.Key, x.Seq, x.Index = o.Time, o.Key, o.Seq, o.Index
+	x.Entity, x.Kind, x.Series = o.Entity, o.Kind, o.Series
+	x.Op, x.Label, x.V = op, label, v
+}
+
+// fold moves the values that Raise has passed from a region's log to a table.
+func (s *Sums) fold(region int) {
+	l := &s.logs[region]
+	// A reason not to sum is noted before Raise passes its time, so the time must be read first.
+	safe := sim.Time(s.safe.Load())
+	isStopped := s.isStopped.Load()
+	waiting := l.values[l.done:]
+	due := waiting[:sort.Search(len(waiting), func(i int) bool { return waiting[i].Time >= safe })]
+	summed := 0
+	for i := range due {
+		switch x := &due[i]; {
+		case x.Op == places.Op:
+			s.countPlace(x)
+		case isStopped || s.series[x.Series].isInexact.Load():
+			l.restored = append(l.restored, s.restore(x))
+		default:
+			if summed < i {
+				due[summed] = *x
+			}
+			summed++
+		}
+	}
+	if summed > 0 {
+		s.add(region, due[:summed])
+	}
+	if l.done += len(due); 2*l.done >= len(l.values) {
+		l.values, l.done = l.values[:copy(l.values, l.values[l.done:])], 0
+	}
+}
+
+// takeLog folds a region's log, and returns the values that could not be summed. With all, those
+// include the rest of the log.
+func (s *Sums) takeLog(region int, all bool) (restored []sim.Observation) {
+	l := &s.logs[region]
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	s.fold(region)
+	restored, l.restored = l.restored, nil
+	waiting := l.values[l.done:]
+	if all {
+		for i := range waiting {
+			if x := &waiting[i]; x.Op != places.Op {
+				restored = append(restored, s.restore(x))
+			}
+		}
+		waiting, l.values, l.done = nil, l.values[:0], 0
+	}
+	// Each region in turn could grow to what all of them need together.
+	if cap(l.values) > max(4*int(l.untaken.Load()), leastForTeam) {
+		l.values, l.done = append([]Value(nil), waiting...), 0
+	}
+	first := sim.Never
+	if len(waiting) > 0 {
+		first = waiting[0].Time
+	}
+	l.first.Store(int64(first))
+	l.untaken.Store(int64(len(waiting)))
+	return restored
+}
+
+// restore returns the observation that a value was made from.
+func (s *Sums) restore(x *Value) sim.Observation {
+	of := &s.series[x.Series]
+	if of.rowSize == 0 {
+		return x.Observation(x.Op, x.V, nil)
+	}
+	row := make([]byte, of.rowSize)
+	if of.Keys != nil {
+		binary.LittleEndian.PutUint64(row[sim.LabeledSize:], of.Keys.Key(int(x.Label)))
+	} else {
+		binary.LittleEndian.PutUint32(row, x.Label)
+	}
+	row[4] = byte(x.Op)
+	binary.LittleEndian.PutUint64(row[5:], math.Float64bits(x.V))
+	return x.Observation(sim.OpRow, 0, row)
+}

@@ -1,0 +1,276 @@
+// Package sums lets the workers of a process sum the values of counters and samples, so that these
+// values need not be put in order.
+//
+// After a time slice, a worker moves the values of its region into the region's log. They stay there
+// until the floor has passed them, since another region may still fail at an earlier time. Then a
+// worker adds them to a table. From time to time, the process merges the tables of its workers into
+// partial sums, which reach the recorder as a few observations.
+//
+// The arithmetic is the recorder's: see Recording.
+package sums
+
+import (
+	"math"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"github.com/simnode/simnode/internal/base/parallel"
+	"github.com/simnode/simnode/internal/geo/places"
+	"github.com/simnode/simnode/sim"
+)
+
+const (
+	// Op marks an observation whose row holds a partial sum.
+	Op sim.Op = 0x7d
+	// ExactLimit bounds both a counter and the increments that are added to it out of order. Every
+	// partial sum is then a whole number of at most 2^53, so no addition rounds.
+	ExactLimit = 1 << 52
+
+	// heavyTable is the size in bytes, for each worker, from which the tables should be taken.
+	heavyTable = 2 << 20
+	// leastForTeam is the number of values from which Take uses its team.
+	leastForTeam = 1 << 12
+)
+
+// WholeSize returns the absolute value of a whole number, and infinity for any other.
+func WholeSize(v float64) float64 {
+	if v != math.Trunc(v) {
+		return math.Inf(1)
+	}
+	return math.Abs(v)
+}
+
+// Recording is what the sums must know of the recorder. Workers call its methods at the same time.
+type Recording interface {
+	// Series describes the series of the program.
+	Series() []Series
+	// Accepts reports whether the recorder takes an observation, if its key is within the limit.
+	Accepts(o *sim.Observation) bool
+	// NewTable returns an empty table.
+	NewTable() Table
+	// Merge uses up some tables, and returns their partial sums, in no order.
+	Merge(tables []Table, team parallel.Team) [][]sim.Observation
+}
+
+// Table holds the sums of some values.
+type Table interface {
+	// Add adds values of one region, in the order of time. It returns about how many bytes the table
+	// has grown by.
+	Add(values []Value) int
+}
+
+// Series describes a series.
+type Series struct {
+	// IsSummed is set for a counter, and for a sample whose sums are exact.
+	IsSummed bool
+	// IsCounter says that the values are summed only as long as they are small whole numbers.
+	IsCounter bool
+	// MayRound is set for a counter that already holds another number.
+	MayRound bool
+	// Labels is the number of declared labels.
+	Labels int
+	// Keys is nil unless the series is by key.
+	Keys *Keys
+	// Unsummed is the number of values that are left as they are, before any is summed.
+	Unsummed int
+}
+
+// Sums holds the values that the regions of one process have observed, and that the recorder lacks.
+// Take must be called by one goroutine at a time, and all other methods are safe for concurrent use.
+type Sums struct {
+	recording Recording
+	series    []series
+	logs      []log
+	// tables has one for each worker. One for each region would hold few values in each bin and label.
+	tables []table
+	// safe is the time before which no failure can take a value back.
+	safe atomic.Int64
+	// isStopped is set once there is an observation that will end the recording.
+	isStopped atomic.Bool
+	// isInexact is set once any counter's is.
+	isInexact atomic.Bool
+
+	_ padding
+	// weight is the size of all tables in bytes.
+	weight atomic.Int64
+
+	// sieving guards the sieves of the series.
+	sieving sync.Mutex
+	// leastRanks repeats the least ranks of the sieves.
+	leastRanks []atomic.Uint32
+}
+
+// padding keeps what different workers write in different cache lines.
+type padding [128]byte
+
+type series struct {
+	Series
+	// rowSize is 0 for a series without labels.
+	rowSize int
+	// isInexact is set once the order of a counter's increments matters.
+	isInexact atomic.Bool
+	// unsummed is what is left of Series.Unsummed.
+	unsummed atomic.Int64
+	// sieve counts the places of all regions.
+	sieve places.Sieve
+}
+
+type table struct {
+	mu sync.Mutex
+	// sums is nil while the table is empty.
+	sums   Table
+	weight int
+	_      padding
+}
+
+// New returns the sums of a process with so many workers, in a run with so many regions. They raise
+// leastRanks, which is by series, to the rank below which no further place is needed.
+func New(r Recording, regions, workers int, leastRanks []atomic.Uint32) *Sums {
+	described := r.Series()
+	s := &Sums{recording: r, series: make([]series, len(described)), logs: make([]log, regions),
+		tables: make([]table, workers), leastRanks: leastRanks}
+	for i, d := range described {
+		x := &s.series[i]
+		x.Series = d
+		x.unsummed.Store(int64(d.Unsummed))
+		if d.Keys != nil {
+			x.rowSize = keyedSize
+		} else if d.Labels > 0 {
+			x.rowSize = sim.LabeledSize
+		}
+		if d.MayRound {
+			s.forbid(x)
+		}
+	}
+	for i := range s.logs {
+		s.logs[i].first.Store(int64(sim.Never))
+	}
+	return s
+}
+
+// Raise says that every observation before t has been passed to Keep, and will be recorded.
+func (s *Sums) Raise(t sim.Time) {
+	for {
+		safe := s.safe.Load()
+		if int64(t) <= safe || s.safe.CompareAndSwap(safe, int64(t)) {
+			return
+		}
+	}
+}
+
+// ForbidCounters ends the summing of increments. It must be called before Raise passes the first
+// increment, in any process, whose addition could round.
+func (s *Sums) ForbidCounters() {
+	for i := range s.series {
+		if x := &s.series[i]; x.IsCounter {
+			s.forbid(x)
+		}
+	}
+}
+
+func (s *Sums) forbid(counter *series) {
+	if !counter.isInexact.Load() {
+		counter.isInexact.Store(true)
+		s.isInexact.Store(true)
+	}
+}
+
+// IsInexact reports whether the order of some counter's increments matters.
+func (s *Sums) IsInexact() bool { return s.isInexact.Load() }
+
+// IsHeavy reports whether the tables should be taken soon. s may be nil.
+func (s *Sums) IsHeavy() bool { return s != nil && s.weight.Load() > heavyTable*int64(len(s.tables)) }
+
+// IsFull reports whether workers must wait until the tables are taken. s may be nil.
+func (s *Sums) IsFull() bool { return s != nil && s.weight.Load() > 2*heavyTable*int64(len(s.tables)) }
+
+// First returns the time of the earliest value that Take has not returned, or Never. It may be too
+// late if Raise was called during the last Take.
+func (s *Sums) First() sim.Time {
+	first := sim.Never
+	for i := range s.logs {
+		first = min(first, sim.Time(s.logs[i].first.Load()))
+	}
+	return first
+}
+
+// IsAllSafe reports whether Raise has passed every value.
+func (s *Sums) IsAllSafe() bool {
+	safe := s.safe.Load()
+	for i := range s.logs {
+		if s.logs[i].last.Load() >= safe {
+			return false
+		}
+	}
+	return true
+}
+
+// Take returns observations that stand for the values which Raise has passed, in no order. With all,
+// it adds the other values as they were observed.
+func (s *Sums) Take(all bool, team parallel.Team) (lists [][]sim.Observation) {
+	var due []int
+	values := int64(0)
+	for i := range s.logs {
+		if first := s.logs[i].first.Load(); first < s.safe.Load() || (all && sim.Time(first) < sim.Never) {
+			due, values = append(due, i), values+s.logs[i].untaken.Load()
+		}
+	}
+	if values < leastForTeam {
+		team = parallel.Team{}
+	}
+	lists = make([][]sim.Observation, len(due))
+	team.Each(len(due), func(k int) { lists[k] = s.takeLog(due[k], all) })
+	if tables := s.takeTables(); len(tables) > 0 {
+		lists = append(lists, s.recording.Merge(tables, team)...)
+	}
+	return slices.DeleteFunc(lists, func(list []sim.Observation) bool { return len(list) == 0 })
+}
+
+func (s *Sums) takeTables() (taken []Table) {
+	for i := range s.tables {
+		t := &s.tables[i]
+		t.mu.Lock()
+		if t.sums != nil {
+			taken = append(taken, t.sums)
+			s.weight.Add(-int64(t.weight))
+			t.sums, t.weight = nil, 0
+		}
+		t.mu.Unlock()
+	}
+	return taken
+}
+
+// add adds values of a region to a table that no other worker is using.
+func (s *Sums) add(region int, values []Value) {
+	t := s.lockTable(region)
+	defer t.mu.Unlock()
+	if t.sums == nil {
+		t.sums = s.recording.NewTable()
+	}
+	if grown := t.sums.Add(values); grown > 0 {
+		t.weight += grown
+		s.weight.Add(int64(grown))
+	}
+}
+
+func (s *Sums) lockTable(region int) *table {
+	for k := range s.tables {
+		if t := &s.tables[(region+k)%len(s.tables)]; t.mu.TryLock() {
+			return t
+		}
+	}
+	t := &s.tables[region%len(s.tables)]
+	t.mu.Lock()
+	return t
+}
+
+// countPlace tells all regions which places have become too common for the sample of the whole run.
+// Otherwise each region would send a sample of the same size.
+func (s *Sums) countPlace(x *Value) {
+	s.sieving.Lock()
+	defer s.sieving.Unlock()
+	if sieve := &s.series[x.Series].sieve; sieve.Count(uint8(x.Label)) {
+		s.leastRanks[x.Series].Store(uint32(sieve.Least))
+	}
+}
