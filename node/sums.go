@@ -18,7 +18,7 @@ type summingReducer interface {
 // recorded in the order in which they were made.
 func (w *world) startSums(r sums.Recording) {
 	if r != nil && w.sink != nil && !w.prog.IsSequential() {
-		w.sums = sums.New(r, w.regions, w.team.Size(), w.leastRanks)
+		w.sums = sums.New(r, sums.Process{Regions: w.regions, IsLocal: w.isLocal, Workers: w.team.Size(), LeastRanks: w.leastRanks})
 	}
 }
 

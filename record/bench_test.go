@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/parallel"
-	"github.com/simnode/simnode/internal/sums"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -123,7 +122,7 @@ func BenchmarkJob(b *testing.B) {
 		if err != nil {
 			b.Fatal(err)
 		}
-		member := sums.New(newSumming(adder.recorder, 0), 1, 1, nil)
+		member := newSummedRegions(newSumming(adder.recorder, 0)).sums
 		member.Raise(p.End)
 		sum := func() []sim.Observation {
 			member.Keep(0, obs)

@@ -8,7 +8,6 @@ import (
 	"math/rand/v2"
 	"slices"
 	"sort"
-	"sync/atomic"
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/parallel"
@@ -84,7 +83,7 @@ type summedRegions struct {
 const testRegions = 4
 
 func newSummedRegions(r sums.Recording) *summedRegions {
-	return &summedRegions{sums: sums.New(r, testRegions, 3, make([]atomic.Uint32, len(r.Series())))}
+	return &summedRegions{sums: sums.New(r, sums.Process{Regions: testRegions, IsLocal: func(int) bool { return true }, Workers: 3})}
 }
 
 func (s *summedRegions) keep(obs []sim.Observation) {

@@ -14,6 +14,9 @@ import (
 
 // log holds the values of one region that are in no table yet.
 type log struct {
+	// worker is the one that usually runs the region.
+	worker int
+
 	mu sync.Mutex
 	// values is in the order of time. Those before the index done have left the log.
 	values []Value
@@ -33,13 +36,10 @@ type log struct {
 // of obs. It also sums the region's earlier values, as far as Raise allows. Each observation of the
 // region must be passed to Keep once, in the order of time.
 func (s *Sums) Keep(region int, obs []sim.Observation) []sim.Observation {
-	l := &s.logs[region]
+	l := s.logs[region]
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	s.fold(region)
-	if l.added == nil {
-		l.added = make([]float64, len(s.series))
-	}
+	s.fold(l)
 	rest, had := obs[:0], len(l.values)
 	for i := range obs {
 		if !s.keep(l, &obs[i]) {
@@ -132,8 +132,7 @@ func (l *log) append(o *sim.Observation, op sim.Op, label uint32, v float64) {
 }
 
 // fold moves the values that Raise has passed from a region's log to a table.
-func (s *Sums) fold(region int) {
-	l := &s.logs[region]
+func (s *Sums) fold(l *log) {
 	// A reason not to sum is noted before Raise passes its time, so the time must be read first.
 	safe := sim.Time(s.safe.Load())
 	isStopped := s.isStopped.Load()
@@ -154,7 +153,7 @@ func (s *Sums) fold(region int) {
 		}
 	}
 	if summed > 0 {
-		s.add(region, due[:summed])
+		s.add(l.worker, due[:summed])
 	}
 	if l.done += len(due); 2*l.done >= len(l.values) {
 		l.values, l.done = l.values[:copy(l.values, l.values[l.done:])], 0
@@ -163,11 +162,10 @@ func (s *Sums) fold(region int) {
 
 // takeLog folds a region's log, and returns the values that could not be summed. With all, those
 // include the rest of the log.
-func (s *Sums) takeLog(region int, all bool) (restored []sim.Observation) {
-	l := &s.logs[region]
+func (s *Sums) takeLog(l *log, all bool) (restored []sim.Observation) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	s.fold(region)
+	s.fold(l)
 	restored, l.restored = l.restored, nil
 	waiting := l.values[l.done:]
 	if all {

@@ -81,7 +81,8 @@ type Series struct {
 type Sums struct {
 	recording Recording
 	series    []series
-	logs      []log
+	// logs is by region, and has nil for the regions of other processes. own lists the others.
+	logs, own []*log
 	// tables has one for each worker. One for each region would hold few values in each bin and label.
 	tables []table
 	// safe is the time before which no failure can take a value back.
@@ -124,12 +125,21 @@ type table struct {
 	_      padding
 }
 
-// New returns the sums of a process with so many workers, in a run with so many regions. They raise
-// leastRanks, which is by series, to the rank below which no further place is needed.
-func New(r Recording, regions, workers int, leastRanks []atomic.Uint32) *Sums {
+// Process describes the process whose workers sum.
+type Process struct {
+	// Regions is the number of regions in the whole run, and IsLocal tells those of the process.
+	Regions int
+	IsLocal func(region int) bool
+	Workers int
+	// LeastRanks is by series. The sums raise it to the rank below which no further place is needed.
+	LeastRanks []atomic.Uint32
+}
+
+// New returns empty sums.
+func New(r Recording, p Process) *Sums {
 	described := r.Series()
-	s := &Sums{recording: r, series: make([]series, len(described)), logs: make([]log, regions),
-		tables: make([]table, workers), leastRanks: leastRanks}
+	s := &Sums{recording: r, series: make([]series, len(described)), logs: make([]*log, p.Regions),
+		tables: make([]table, p.Workers), leastRanks: p.LeastRanks}
 	for i, d := range described {
 		x := &s.series[i]
 		x.Series = d
@@ -143,8 +153,12 @@ func New(r Recording, regions, workers int, leastRanks []atomic.Uint32) *Sums {
 			s.forbid(x)
 		}
 	}
-	for i := range s.logs {
-		s.logs[i].first.Store(int64(sim.Never))
+	for region := range s.logs {
+		if p.IsLocal(region) {
+			l := &log{worker: len(s.own) % p.Workers, added: make([]float64, len(described))}
+			l.first.Store(int64(sim.Never))
+			s.logs[region], s.own = l, append(s.own, l)
+		}
 	}
 	return s
 }
@@ -189,8 +203,8 @@ func (s *Sums) IsFull() bool { return s != nil && s.weight.Load() > 2*heavyTable
 // late if Raise was called during the last Take.
 func (s *Sums) First() sim.Time {
 	first := sim.Never
-	for i := range s.logs {
-		first = min(first, sim.Time(s.logs[i].first.Load()))
+	for _, l := range s.own {
+		first = min(first, sim.Time(l.first.Load()))
 	}
 	return first
 }
@@ -198,8 +212,8 @@ func (s *Sums) First() sim.Time {
 // IsAllSafe reports whether Raise has passed every value.
 func (s *Sums) IsAllSafe() bool {
 	safe := s.safe.Load()
-	for i := range s.logs {
-		if s.logs[i].last.Load() >= safe {
+	for _, l := range s.own {
+		if l.last.Load() >= safe {
 			return false
 		}
 	}
@@ -209,11 +223,11 @@ func (s *Sums) IsAllSafe() bool {
 // Take returns observations that stand for the values which Raise has passed, in no order. With all,
 // it adds the other values as they were observed.
 func (s *Sums) Take(all bool, team parallel.Team) (lists [][]sim.Observation) {
-	var due []int
+	var due []*log
 	values := int64(0)
-	for i := range s.logs {
-		if first := s.logs[i].first.Load(); first < s.safe.Load() || (all && sim.Time(first) < sim.Never) {
-			due, values = append(due, i), values+s.logs[i].untaken.Load()
+	for _, l := range s.own {
+		if first := l.first.Load(); first < s.safe.Load() || (all && sim.Time(first) < sim.Never) {
+			due, values = append(due, l), values+l.untaken.Load()
 		}
 	}
 	if values < leastForTeam {
@@ -241,9 +255,9 @@ func (s *Sums) takeTables() (taken []Table) {
 	return taken
 }
 
-// add adds values of a region to a table that no other worker is using.
-func (s *Sums) add(region int, values []Value) {
-	t := s.lockTable(region)
+// add adds values to a table that no other worker is using, if possible to the one with the index.
+func (s *Sums) add(index int, values []Value) {
+	t := s.lockTable(index)
 	defer t.mu.Unlock()
 	if t.sums == nil {
 		t.sums = s.recording.NewTable()
@@ -254,13 +268,13 @@ func (s *Sums) add(region int, values []Value) {
 	}
 }
 
-func (s *Sums) lockTable(region int) *table {
+func (s *Sums) lockTable(index int) *table {
 	for k := range s.tables {
-		if t := &s.tables[(region+k)%len(s.tables)]; t.mu.TryLock() {
+		if t := &s.tables[(index+k)%len(s.tables)]; t.mu.TryLock() {
 			return t
 		}
 	}
-	t := &s.tables[region%len(s.tables)]
+	t := &s.tables[index]
 	t.mu.Lock()
 	return t
 }
