@@ -7,12 +7,12 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/models"
+	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
@@ -69,7 +69,7 @@ platforms: [{template: meter, count: 100}]
 `
 
 //simnode:race
-func TestJobWithCheckpointsSendsSumsAndResumesWithAnotherTimeline(t *testing.T) {
+func TestJobThatSumsResumesWithAnotherTimeline(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()
 	where, path := t.TempDir(), file(t, summingScenario)
@@ -78,7 +78,6 @@ func TestJobWithCheckpointsSendsSumsAndResumesWithAnotherTimeline(t *testing.T) 
 	// The job does not wait for its archive, so it must outlast its first checkpoint.
 	spec := control.Spec{End: "10000 s", Pace: "100", Regions: 2}
 	spec.Checkpoints = control.Checkpoints{EverySim: 80 * sim.Second, KeepLast: 32}
-	began := time.Now()
 	job := submit(t, c, path, spec)
 	archived(t, c, job, 1)
 	_, runs, err := c.Archives(t.Context())
@@ -86,18 +85,8 @@ func TestJobWithCheckpointsSendsSumsAndResumesWithAnotherTimeline(t *testing.T) 
 		t.Fatal(err)
 	}
 	first := runs[0].Checkpoints[0]
-	var sent uint64
-	reached := await(t, c, job, "progress", func(j *api.JobStatus) bool { return j.Progress != nil })
 	for _, n := range nodes {
-		sent += n.loop.published.Load().agentCounts.ObservedBytes
-		if err := n.Close(); err != nil {
-			t.Fatal(err)
-		}
-	}
-	// Without sums, the counter alone takes more than 10 kB a simulated second. Members send their
-	// sums up to 200 times a wall second, so a slow machine sends more.
-	if at := max(reached.Progress.Now, first.At); float64(sent) > 5000*at.Seconds()+200e3*time.Since(began).Seconds() {
-		t.Errorf("the nodes have sent %d bytes by %v", sent, at)
+		must(t, n.Close())
 	}
 	o := session.Options{From: filepath.Join(where, runs[0].Name), At: first.Number, Data: t.TempDir(),
 		Out: t.TempDir(), Models: models.All(), Pace: "none", Set: []string{"record.interval=7 s"}}
@@ -140,16 +129,64 @@ func busyCounter(handled *atomic.Int64) sim.Model {
 	})
 }
 
+// startBusyJob runs busyCounter on two nodes.
+func startBusyJob(t *testing.T, handled *atomic.Int64, end string) (nodes []*Node, user *api.Client, job string) {
+	known := []sim.Model{busyCounter(handled)}
+	nodes = testCluster(t, 2, func(c *Config) { c.Models = known })
+	user = client(t, nodes[0])
+	bundle, err := scenario.Pack(file(t, "model: busy\nend: "+end+"\n"), scenario.Options{Models: known})
+	must(t, err)
+	spec := control.Spec{Checkpoints: hourly()}
+	job, err = user.Submit(t.Context(), api.Submission{Name: "s.yaml", Bundle: bundle.Data, Spec: spec})
+	must(t, err)
+	return nodes, user, job
+}
+
+// The increments of one instant are released together, so no timing can add a message.
+//
+//simnode:race
+func TestMembersSendOneSumForEachInstantAtMost(t *testing.T) {
+	t.Parallel()
+	const instants, leftAsTheyAre = 100, 4096
+	nodes, user, job := startBusyJob(t, new(atomic.Int64), fmt.Sprint(instants, " s"))
+	waitForEnd(t, user, job)
+	var messages, bytes uint64
+	eventually(t, "the counts of both nodes", func() bool {
+		messages, bytes = 0, 0
+		for _, n := range nodes {
+			counts := n.loop.published.Load().agentCounts
+			messages, bytes = messages+counts.ObservedOut, bytes+counts.ObservedBytes
+		}
+		return bytes > leftAsTheyAre
+	})
+	// Without sums, the 400,000 increments would take a byte each.
+	if messages > 2*instants+16 || bytes > 2*leftAsTheyAre+2*instants*100 {
+		t.Errorf("the nodes have sent %d messages with %d bytes", messages, bytes)
+	}
+}
+
+func TestPausedJobShowsEveryValue(t *testing.T) {
+	t.Parallel()
+	nodes, user, job := startBusyJob(t, new(atomic.Int64), "10 years")
+	await(t, user, job, "many events", func(j *api.JobStatus) bool { return j.Progress != nil && j.Progress.Events > 1000 })
+	must(t, user.Move(t.Context(), job, control.Paused))
+	await(t, user, job, "the sums of all events", func(j *api.JobStatus) bool {
+		shown := 0.0
+		for _, n := range nodes {
+			if s := n.exec.published.Load(); s != nil && s.recording != nil {
+				for _, bin := range s.recording.recorder.Glance(record.Query{}).Bins[0] {
+					shown += *bin
+				}
+			}
+		}
+		return j.Phase == control.Paused && shown == 500*float64(j.Progress.Events)
+	})
+}
+
 func TestLaterEndRepeatsNothingAndEstimatesTheTimeline(t *testing.T) {
 	t.Parallel()
 	var handled atomic.Int64
-	known := []sim.Model{busyCounter(&handled)}
-	user := client(t, testCluster(t, 2, func(c *Config) { c.Models = known })[0])
-	bundle, err := scenario.Pack(file(t, "model: busy\nend: 30 s\n"), scenario.Options{Models: known})
-	must(t, err)
-	spec := control.Spec{Checkpoints: hourly()}
-	job, err := user.Submit(t.Context(), api.Submission{Name: "s.yaml", Bundle: bundle.Data, Spec: spec})
-	must(t, err)
+	_, user, job := startBusyJob(t, &handled, "30 s")
 	waitForEnd(t, user, job)
 	before := handled.Load()
 	// The second end is a multiple of the first, and keeps its estimate.

@@ -22,6 +22,9 @@ type Limit struct {
 	WaitingFor string `json:"waiting_for,omitempty"`
 	// Node is the node that was waited for, if WaitingFor is "node".
 	Node string `json:"node,omitempty"`
+	// Ordered names the busiest gauges and tables if By is "recording". One core puts all their
+	// changes and rows in order, whereas workers sum counters and samples.
+	Ordered []string `json:"ordered,omitempty"`
 	// Shares is the mean over the nodes.
 	Shares
 	// Nodes is empty for a run in one process.
@@ -202,5 +205,9 @@ func (l *Limit) String() string {
 			list = append(list, fmt.Sprintf("%s %.0f %%", p.name, 100**p.share))
 		}
 	}
-	return cmp.Or(longNames[l.By], l.By) + " (" + strings.Join(list, ", ") + ")"
+	verdict := cmp.Or(longNames[l.By], l.By) + " (" + strings.Join(list, ", ") + ")"
+	if len(l.Ordered) > 0 {
+		verdict += fmt.Sprintf(": one core puts all of %s in order, unlike a counter or sample", strings.Join(l.Ordered, ", "))
+	}
+	return verdict
 }

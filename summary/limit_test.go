@@ -80,3 +80,25 @@ func TestFewerNodesAreAdvisedIfALookaheadHoldsLittleWork(t *testing.T) {
 		}
 	}
 }
+
+func TestLimitNamesTheSeriesThatAreRecordedInOrder(t *testing.T) {
+	series := []*sim.SeriesInfo{{Name: "hits", Kind: sim.CounterSeries}, {Name: "load", Kind: sim.GaugeSeries},
+		{Name: "trips", Kind: sim.TableSeries}, {Name: "idle", Kind: sim.GaugeSeries}}
+	for _, c := range []struct {
+		counts []int64
+		events int64
+		want   []string
+	}{
+		{[]int64{500, 200, 300, 50}, 0, []string{"trips", "load"}},
+		{[]int64{500, 200, 300, 50}, 9000, nil},
+		{[]int64{0, 0, 0, 0}, 0, nil},
+	} {
+		if got := busiestInOrder(series, c.counts, c.events); !slices.Equal(got, c.want) {
+			t.Errorf("%v and %d events: got %q, want %q", c.counts, c.events, got, c.want)
+		}
+	}
+	l := &Limit{By: "recording", Shares: Shares{Recording: 1}, Ordered: []string{"trips", "load"}}
+	if got := l.String(); !strings.Contains(got, "all of trips, load in order") {
+		t.Errorf("the verdict is %q", got)
+	}
+}

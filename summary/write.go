@@ -140,6 +140,7 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 			s.Limit.Pace.FullDetail = r.keptFullDetail(s)
 		}
 		s.Limit.FewerNodes = r.fewerNodes(s.Limit)
+		s.Limit.Ordered = r.ordered(s.Limit)
 		s.Limit.Rollback = string(out.Rollback)
 	}
 	s.Paging = newPaging(out.Spent)

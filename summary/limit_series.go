@@ -1,0 +1,47 @@
+package summary
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/sim"
+)
+
+// mostOrdered is the length of Limit.Ordered at most.
+const mostOrdered = 3
+
+// ordered returns Limit.Ordered.
+func (r Run) ordered(l *Limit) []string {
+	if l.By != "recording" || r.Recorder == nil {
+		return nil
+	}
+	series := r.Scenario.Program.Series
+	counts, events := make([]int64, len(series)), int64(0)
+	for i := range series {
+		counts[i] = r.Recorder.Stats(i).Count
+	}
+	if r.Level == record.Raw {
+		events = int64(r.Outcome.Events)
+	}
+	return busiestInOrder(series, counts, events)
+}
+
+// busiestInOrder names the gauges and tables that have at least a tenth of all that was recorded,
+// which includes some events.
+func busiestInOrder(series []*sim.SeriesInfo, counts []int64, events int64) (names []string) {
+	all := events
+	var inOrder []int
+	for i, s := range series {
+		if all += counts[i]; s.Kind == sim.GaugeSeries || s.Kind == sim.TableSeries {
+			inOrder = append(inOrder, i)
+		}
+	}
+	slices.SortStableFunc(inOrder, func(a, b int) int { return cmp.Compare(counts[b], counts[a]) })
+	for _, i := range inOrder[:min(len(inOrder), mostOrdered)] {
+		if counts[i] > all/10 {
+			names = append(names, series[i].Name)
+		}
+	}
+	return names
+}
