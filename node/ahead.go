@@ -99,11 +99,7 @@ func (r *region) pass(limit sim.Time) {
 		r.queue, a.main = a.main, nil
 		r.now, r.load.next = now, nextCount
 		r.returnLeftovers()
-		obs := r.obs.take()
-		a.held = append(a.held, obs...)
-		if obs != nil {
-			r.obs.recycle(obs)
-		}
+		a.held = append(a.held, r.obs.take()...)
 	}()
 	for r.events < r.sliceEnd.Load() {
 		m := a.queue.Pop(limit)

@@ -98,8 +98,9 @@ func (c *collector) addPending(pending []pendingObs, regions []*region) {
 	}
 	teamFor(c.team, n).Each(len(regions), func(region int) {
 		for _, p := range byRegion[region] {
-			c.add(region, p.obs)
-			regions[region].obs.recycle(p.obs)
+			if c.add(region, p.obs); !p.isCopy {
+				regions[region].obs.recycle(p.obs)
+			}
 		}
 	})
 }

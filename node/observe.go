@@ -24,21 +24,22 @@ type obsBatch struct {
 	seen int
 }
 
-// take returns the batch's observations and starts a new batch.
+// take returns the batch's observations and starts a new batch. That uses the same memory, unless
+// renew is called.
 func (b *obsBatch) take() []sim.Observation {
-	if len(b.obs) == 0 {
-		return nil
-	}
-	obs := b.obs
-	b.seen = 0
 	b.countPlaces()
+	obs := b.obs
+	b.obs, b.rows, b.seen = b.obs[:0], b.rows[len(b.rows):], 0
+	return obs
+}
+
+// renew gives an empty batch other memory, for about n observations.
+func (b *obsBatch) renew(n int) {
 	if spare, ok := b.spare.Get().(*[]sim.Observation); ok {
 		b.obs = *spare
 	} else {
-		b.obs = make([]sim.Observation, 0, len(obs))
+		b.obs = make([]sim.Observation, 0, n)
 	}
-	b.rows = b.rows[len(b.rows):]
-	return obs
 }
 
 // countPlaces must wait until speculation can no longer undo the places.
@@ -51,7 +52,7 @@ func (b *obsBatch) countPlaces() {
 	b.placed = b.placed[:0]
 }
 
-// recycle makes a slice that take returned available for reuse. Any goroutine may call it.
+// recycle makes the memory that renew has replaced available for reuse. Any goroutine may call it.
 func (b *obsBatch) recycle(obs []sim.Observation) {
 	obs = obs[:0]
 	b.spare.Put(&obs)

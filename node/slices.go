@@ -1,6 +1,7 @@
 package node
 
 import (
+	"slices"
 	"time"
 
 	"github.com/simnode/simnode/internal/base/parallel"
@@ -183,19 +184,20 @@ func (r *region) takeObservations(next sim.Time) pendingObs {
 	if r.ahead != nil {
 		obs = r.ahead.release(obs, next)
 	}
+	made := len(obs)
 	if r.world.sums != nil {
 		obs = r.keepValues(obs, seen)
 	}
 	taken := pendingObs{region: r.id, count: len(obs)}
 	switch {
-	case obs == nil:
 	case len(obs) == 0:
-		r.obs.recycle(obs)
-	case r.world.members == nil:
-		taken.obs = obs
-	default:
+	case r.world.members != nil:
 		taken.encoded = r.encodeObservations(obs)
-		r.obs.recycle(obs)
+	case 2*len(obs) < made: // so few must not hold the memory of all
+		taken.obs, taken.isCopy = slices.Clone(obs), true
+	default:
+		taken.obs = obs
+		r.obs.renew(made)
 	}
 	return taken
 }

@@ -3,6 +3,7 @@ package record
 import (
 	"encoding/binary"
 	"math"
+	"slices"
 
 	"github.com/simnode/simnode/internal/sums"
 	"github.com/simnode/simnode/sim"
@@ -86,6 +87,7 @@ func (w *partialWriter) writeTotals(kind partialKind, label uint64, t *totals) {
 // appendDistribution appends up to exactValues values as they are, since the quantiles of so few are
 // exact. Of more values, it appends each bucket's distance from the previous one, and its count.
 func (q *quantiles) appendDistribution(b []byte) []byte {
+	b = slices.Grow(b, 8*len(q.exact))
 	for _, v := range q.exact {
 		b = binary.LittleEndian.AppendUint64(b, math.Float64bits(v))
 	}

@@ -3,7 +3,6 @@ package sums
 import (
 	"encoding/binary"
 	"math"
-	"slices"
 	"sort"
 	"sync"
 	"sync/atomic"
@@ -18,9 +17,8 @@ type log struct {
 	worker int
 
 	mu sync.Mutex
-	// values is in the order of time. Those before the index done have left the log.
-	values []Value
-	done   int
+	// values is in the order of time.
+	values queue
 	// restored holds the observations of values that have left the log, but could not be summed.
 	restored []sim.Observation
 	// added is, by series, the sum of the WholeSize of the region's increments.
@@ -40,16 +38,16 @@ func (s *Sums) Keep(region int, obs []sim.Observation) []sim.Observation {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	s.fold(l)
-	rest, had := obs[:0], len(l.values)
+	rest, had := obs[:0], l.values.count
 	for i := range obs {
 		if !s.keep(l, &obs[i]) {
 			rest = append(rest, obs[i])
 		}
 	}
-	if added := l.values[had:]; len(added) > 0 {
-		l.first.Store(min(l.first.Load(), int64(added[0].Time)))
-		l.last.Store(int64(added[len(added)-1].Time))
-		l.untaken.Add(int64(len(added)))
+	if added := l.values.count - had; added > 0 {
+		l.first.Store(min(l.first.Load(), int64(l.values.front()[0].Time)))
+		l.last.Store(int64(l.values.back().Time))
+		l.untaken.Add(int64(added))
 	}
 	return rest
 }
@@ -120,12 +118,7 @@ func (x *series) decode(o *sim.Observation) (op sim.Op, label uint32, v float64,
 func isFinite(v float64) bool { return math.Abs(v) <= math.MaxFloat64 }
 
 func (l *log) append(o *sim.Observation, op sim.Op, label uint32, v float64) {
-	n := len(l.values)
-	if n == cap(l.values) {
-		l.values = slices.Grow(l.values, max(n, 16))
-	}
-	l.values = l.values[:n+1]
-	x := &l.values[n]
+	x := l.values.push()
 	x.Time, x.Key, x.Seq, x.Index = o.Time, o.Key, o.Seq, o.Index
 	x.Entity, x.Kind, x.Series = o.Entity, o.Kind, o.Series
 	x.Op, x.Label, x.V = op, label, v
@@ -135,10 +128,21 @@ func (l *log) append(o *sim.Observation, op sim.Op, label uint32, v float64) {
 func (s *Sums) fold(l *log) {
 	// A reason not to sum is noted before Raise passes its time, so the time must be read first.
 	safe := sim.Time(s.safe.Load())
-	isStopped := s.isStopped.Load()
-	waiting := l.values[l.done:]
-	due := waiting[:sort.Search(len(waiting), func(i int) bool { return waiting[i].Time >= safe })]
-	summed := 0
+	for l.values.count > 0 && l.values.front()[0].Time < safe {
+		due := l.values.front()
+		if due[len(due)-1].Time >= safe {
+			due = due[:sort.Search(len(due), func(i int) bool { return due[i].Time >= safe })]
+		}
+		if summed := s.sift(l, due); len(summed) > 0 {
+			s.add(l.worker, summed)
+		}
+		l.values.pop(len(due))
+	}
+}
+
+// sift deals with the values that cannot be summed, and moves the others to the start of due.
+func (s *Sums) sift(l *log, due []Value) []Value {
+	isStopped, summed := s.isStopped.Load(), 0
 	for i := range due {
 		switch x := &due[i]; {
 		case x.Op == places.Op:
@@ -152,12 +156,7 @@ func (s *Sums) fold(l *log) {
 			summed++
 		}
 	}
-	if summed > 0 {
-		s.add(l.worker, due[:summed])
-	}
-	if l.done += len(due); 2*l.done >= len(l.values) {
-		l.values, l.done = l.values[:copy(l.values, l.values[l.done:])], 0
-	}
+	return due[:summed]
 }
 
 // takeLog folds a region's log, and returns the values that could not be summed. With all, those
@@ -167,25 +166,21 @@ func (s *Sums) takeLog(l *log, all bool) (restored []sim.Observation) {
 	defer l.mu.Unlock()
 	s.fold(l)
 	restored, l.restored = l.restored, nil
-	waiting := l.values[l.done:]
-	if all {
+	for all && l.values.count > 0 {
+		waiting := l.values.front()
 		for i := range waiting {
 			if x := &waiting[i]; x.Op != places.Op {
 				restored = append(restored, s.restore(x))
 			}
 		}
-		waiting, l.values, l.done = nil, l.values[:0], 0
-	}
-	// Each region in turn could grow to what all of them need together.
-	if cap(l.values) > max(4*int(l.untaken.Load()), leastForTeam) {
-		l.values, l.done = append([]Value(nil), waiting...), 0
+		l.values.pop(len(waiting))
 	}
 	first := sim.Never
-	if len(waiting) > 0 {
-		first = waiting[0].Time
+	if l.values.count > 0 {
+		first = l.values.front()[0].Time
 	}
 	l.first.Store(int64(first))
-	l.untaken.Store(int64(len(waiting)))
+	l.untaken.Store(int64(l.values.count))
 	return restored
 }
 
