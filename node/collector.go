@@ -98,7 +98,8 @@ func (c *collector) addPending(pending []pendingObs, regions []*region) {
 	}
 	teamFor(c.team, n).Each(len(regions), func(region int) {
 		for _, p := range byRegion[region] {
-			if c.add(region, p.obs); !p.isCopy {
+			c.add(region, p.obs)
+			if !p.isCopy {
 				regions[region].obs.recycle(p.obs)
 			}
 		}

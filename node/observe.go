@@ -29,7 +29,8 @@ type obsBatch struct {
 func (b *obsBatch) take() []sim.Observation {
 	b.countPlaces()
 	obs := b.obs
-	b.obs, b.rows, b.seen = b.obs[:0], b.rows[len(b.rows):], 0
+	b.obs, b.seen = b.obs[:0], 0
+	b.rows = b.rows[len(b.rows):]
 	return obs
 }
 

@@ -97,7 +97,8 @@ func (q *quantiles) appendDistribution(b []byte) []byte {
 	before := 0
 	for i, page := range q.counts {
 		for k := 0; page != nil && k < len(page); k++ {
-			if at := i<<pageBits + k; page[k] > 0 {
+			if page[k] > 0 {
+				at := i<<pageBits + k
 				b = binary.AppendUvarint(binary.AppendUvarint(b, uint64(at-before)), uint64(page[k]))
 				before = at
 			}
@@ -183,7 +184,8 @@ func (p *partialSum) countBuckets(q *quantiles) bool {
 		if q.counts == nil {
 			q.startHistogram()
 		}
-		q.n, q.min, q.max = q.n+p.count, least, most
+		q.n += p.count
+		q.min, q.max = least, most
 	}
 	at, left := uint64(0), uint64(p.count)
 	for data := p.distribution; len(data) > 0; {
@@ -270,7 +272,8 @@ func (p *partialSum) addToTotals(m meter) {
 			m.min, m.max = p.min, p.max
 		}
 		m.count += p.count
-		m.min, m.max, m.last = min(m.min, p.min), max(m.max, p.max), p.value
+		m.min, m.max = min(m.min, p.min), max(m.max, p.max)
+		m.last = p.value
 		m.sums.ownRest().merge(&p.sums)
 	}
 }

@@ -16,7 +16,9 @@ const (
 	// labelsPerTask is the number of labels whose totals one task merges.
 	labelsPerTask = 64
 	// These are the sizes in bytes that a table counts for its parts.
-	binBytes, totalsBytes, valueBytes = 128, 320, 16
+	binBytes    = 128
+	totalsBytes = 320
+	valueBytes  = 16
 )
 
 // summing implements sums.Recording.
@@ -358,7 +360,8 @@ type totals struct {
 
 func (t *totals) add(x *sums.Value, isCounter bool) {
 	if t.count == 0 {
-		t.min, t.max, t.last = x.V, x.V, *x
+		t.min, t.max = x.V, x.V
+		t.last = *x
 	} else if t.last.IsBefore(x) {
 		t.last = *x
 	}
@@ -399,7 +402,8 @@ func (q *quantiles) absorb(other *quantiles) {
 	if other.counts == nil {
 		return
 	}
-	q.n, q.min, q.max = q.n+other.n, min(q.min, other.min), max(q.max, other.max)
+	q.n += other.n
+	q.min, q.max = min(q.min, other.min), max(q.max, other.max)
 	for i, page := range other.counts {
 		if to := q.counts[i]; page != nil && to == nil {
 			q.counts[i] = page

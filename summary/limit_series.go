@@ -33,7 +33,8 @@ func busiestInOrder(series []*sim.SeriesInfo, counts []int64, events int64) (nam
 	all := events
 	var inOrder []int
 	for i, s := range series {
-		if all += counts[i]; s.Kind == sim.GaugeSeries || s.Kind == sim.TableSeries {
+		all += counts[i]
+		if s.Kind == sim.GaugeSeries || s.Kind == sim.TableSeries {
 			inOrder = append(inOrder, i)
 		}
 	}

@@ -119,9 +119,16 @@ func isFinite(v float64) bool { return math.Abs(v) <= math.MaxFloat64 }
 
 func (l *log) append(o *sim.Observation, op sim.Op, label uint32, v float64) {
 	x := l.values.push()
-	x.Time, x.Key, x.Seq, x.Index = o.Time, o.Key, o.Seq, o.Index
-	x.Entity, x.Kind, x.Series = o.Entity, o.Kind, o.Series
-	x.Op, x.Label, x.V = op, label, v
+	x.Time = o.Time
+	x.Key = o.Key
+	x.Seq = o.Seq
+	x.Entity = o.Entity
+	x.V = v
+	x.Label = label
+	x.Index = o.Index
+	x.Series = o.Series
+	x.Kind = o.Kind
+	x.Op = op
 }
 
 // fold moves the values that Raise has passed from a region's log to a table.

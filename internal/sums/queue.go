@@ -56,6 +56,7 @@ func (q *queue) pop(n int) {
 	if q.first = c.next; q.first == nil {
 		q.last = nil
 	}
-	c.next, c.from, c.to = nil, 0, 0
+	c.next = nil
+	c.from, c.to = 0, 0
 	spareChunks.Put(c)
 }
