@@ -32,7 +32,7 @@ func renameBuild(t *testing.T, out, from, to string) {
 	for name := range store.sizes {
 		path := filepath.Join(out, ledgerDir, name)
 		switch filepath.Ext(name) {
-		case turns.Suffix, checkSuffix, ".part":
+		case turns.Suffix, checkSuffix, ".part", filepath.Ext(usedFile):
 			var content json.RawMessage
 			check(t, store.read(t.Context(), name, &content))
 			check(t, store.write(t.Context(), name, json.RawMessage(swap(content))))
@@ -62,6 +62,7 @@ func asReleased(t *testing.T, out string) {
 	check(t, err)
 	defer store.Close()
 	check(t, store.Delete(t.Context(), ledgerDir+"/"+version.Build()+turns.Suffix))
+	check(t, store.Delete(t.Context(), ledgerDir+"/"+usedFile))
 	for name := range store.sizes {
 		switch path := filepath.Join(out, ledgerDir, name); filepath.Ext(name) {
 		case doneSuffix, resultsSuffix:
@@ -387,5 +388,37 @@ func TestPruningKeepsWhatTheLastProgramUses(t *testing.T) {
 	}
 	if _, p, said := told(t, s, Options{Out: out, Resume: true}); p.Reused != 3 || said != "" {
 		t.Errorf("%d runs are reused, and it says %q", p.Reused, said)
+	}
+}
+
+func TestPruningKeepsTheRunsBehindTheResultsOfAMerge(t *testing.T) {
+	for name, c := range map[string]struct {
+		partsOfA []int
+		merger   string
+	}{
+		"the replaced program merges": {[]int{0, 1}, "a"},
+		"two programs did the parts":  {[]int{1}, "b"},
+	} {
+		out := t.TempDir()
+		s := diceSweep(t, "replications: 4")
+		for _, i := range c.partsOfA {
+			ran(t, s, Options{Out: out, Part: Part{i, 2}})
+		}
+		attribute(t, out, "a")
+		ran(t, s, Options{Out: out, Part: Part{0, 2}})
+		attribute(t, out, "b")
+		renameBuild(t, out, buildNamed(c.merger), version.Build())
+		mergeIn(t, out)
+		p, err := Prune(t.Context(), out, false)
+		check(t, err)
+		if _, last := mergeIn(t, out); len(p.Removed) > 0 || len(p.Kept) != 2 || last.Reused != 4 {
+			t.Errorf("%s: %d runs are left after %+v", name, last.Reused, p)
+		}
+		// The next program removes the results, and with them the need for their runs.
+		attribute(t, out, c.merger)
+		ran(t, s, Options{Out: out, Part: Part{0, 2}})
+		if p, err := Prune(t.Context(), out, false); len(p.Removed) != 2 || err != nil {
+			t.Errorf("%s: without the results, got %+v (%v)", name, p, err)
+		}
 	}
 }

@@ -26,8 +26,8 @@ func ReadPrograms(ctx context.Context, out string) (turns.Store, error) {
 }
 
 // Prune removes the runs of other programs than the one that has started last in out, except the
-// runs that this last program has adopted. With onlyShow it removes nothing. It is for simnode's own
-// commands, and no promise.
+// runs that this last program has adopted, and those behind the results in out. With onlyShow it
+// removes nothing. It is for simnode's own commands, and no promise.
 func Prune(ctx context.Context, out string, onlyShow bool) (none turns.Pruning, _ error) {
 	if !onlyShow && !archive.IsURL(out) {
 		held, err := saved.LockOutput(out)
@@ -44,6 +44,11 @@ func Prune(ctx context.Context, out string, onlyShow bool) (none turns.Pruning, 
 	held, err := store.readPrograms(ctx)
 	if err != nil {
 		return none, err
+	}
+	if _, hasResults := store.sizes[usedFile]; hasResults {
+		if err := store.read(ctx, usedFile, &held.Results); err != nil {
+			return none, err
+		}
 	}
 	tables, err := store.chargeTables(ctx, held)
 	if err != nil {
@@ -74,13 +79,14 @@ func Prune(ctx context.Context, out string, onlyShow bool) (none turns.Pruning, 
 // stays. It adds the tables to the sizes in held, and returns their names by file.
 func (p *outputStore) chargeTables(ctx context.Context, held turns.Store) (map[string][]string, error) {
 	isTable := func(name string) bool { return strings.HasPrefix(name, tablesDir+"/") }
-	newest, hasTurn := turns.Newest(held.Turns)
-	if !hasTurn || !slices.ContainsFunc(slices.Collect(maps.Keys(p.sizes)), isTable) {
+	if len(held.Turns) == 0 || !slices.ContainsFunc(slices.Collect(maps.Keys(p.sizes)), isTable) {
 		return nil, nil
 	}
-	slices.SortStableFunc(held.Work, func(a, b turns.Work) int {
-		return int(min(newest.Counted(b), 1) - min(newest.Counted(a), 1))
-	})
+	goes := map[string]int{}
+	for _, w := range turns.Prune(held).Work {
+		goes[w.Name] = 1
+	}
+	slices.SortStableFunc(held.Work, func(a, b turns.Work) int { return goes[a.Name] - goes[b.Name] })
 	byFile := map[string][]string{}
 	isCharged := map[string]bool{}
 	for i, w := range held.Work {

@@ -80,6 +80,9 @@ func (e *execution) removeResults(ctx context.Context, names map[string]int64, m
 			keys = append(keys, ledgerDir+"/"+name)
 		}
 	}
+	if _, exists := names[usedFile]; exists { // it goes last
+		keys = slices.Insert(keys, 0, ledgerDir+"/"+usedFile)
+	}
 	for _, key := range slices.Backward(keys) {
 		if err := e.store.Delete(ctx, key); err != nil {
 			return err
@@ -167,6 +170,11 @@ func (e *execution) writeFinalResults(ctx context.Context, d *Drive, ended error
 func (e *execution) writeResults(ctx context.Context, d *Drive) (*Summary, error) {
 	if err := d.recordUnfinished(ctx); err != nil || d.runs == 0 {
 		return nil, err
+	}
+	if e.counted != nil {
+		if err := e.store.write(ctx, usedFile, e.counted.Turn); err != nil {
+			return nil, err
+		}
 	}
 	if err := e.publishTables(ctx, d); err != nil {
 		return nil, err

@@ -31,6 +31,7 @@ import (
 //	IofN.part                      which sweep part I of N has last worked on
 //	RULE-IofN[-BUILD].done         empty; that part has stored all its rows, even if restarted
 //	RULE[-BUILD].results           empty; any results in the store are of that sweep
+//	results.used                   whose rows the results have used, as a turns.Turn; see Prune
 //	BUILD.turn                     whose rows that executable has last counted; see turns.Turn
 //	ID-BUILD.check                 which other builds that executable has checked; see passedChecks
 //	ID-BUILD-IofN-RANDOM.rows      rows of the sweeps with that id, computed by that executable
@@ -41,7 +42,7 @@ import (
 //	alive/RULE-IofN.beat           heartbeat of whoever runs or merges that share; see crew
 //	alive/RULE-IofN-MACHINE.watch  heartbeat of that part while it waits for the others
 //
-// Only a user's own model has turns, and the builds in brackets.
+// Only a user's own model has turns, results.used, and the builds in brackets.
 //
 // Parts can share a store. Rows of other sweeps are kept, and are reused if those sweeps are run
 // again, or by a sweep of their family that has a point with the same values and seeds.
@@ -49,6 +50,7 @@ const (
 	ledgerDir      = "ledger"
 	sealHeader     = "simnode sweep, sha256 "
 	resultsSuffix  = ".results"
+	usedFile       = "results.used"
 	originSuffix   = ".origin"
 	familySuffix   = ".family"
 	doneSuffix     = ".done"
@@ -209,7 +211,7 @@ func (p *outputStore) clear(ctx context.Context) error {
 	suffixes := []string{".rows", ".sweep", ".part", doneSuffix, resultsSuffix, familySuffix, originSuffix,
 		turns.Suffix, checkSuffix, suspectsSuffix, beatSuffix, watchSuffix, dataset.Suffix}
 	for name := range p.sizes {
-		if strings.HasPrefix(name, parcelDir+"/") || slices.Contains(suffixes, filepath.Ext(name)) {
+		if name == usedFile || strings.HasPrefix(name, parcelDir+"/") || slices.Contains(suffixes, filepath.Ext(name)) {
 			if err := p.Delete(ctx, ledgerDir+"/"+name); err != nil {
 				return err
 			}

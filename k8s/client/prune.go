@@ -41,7 +41,7 @@ func (c *Client) checkPrunable(ctx context.Context, j *Job, shape string, p turn
 		return err
 	}
 	isAlone := slices.Equal(releasesOf(all[j.place.String()]), []string{j.Name})
-	hasTurn := !j.Gone && p.Kept.Started.After(j.Created)
+	hasTurn := !j.Gone && p.Kept[0].Started.After(j.Created)
 	if shape == "run" && isAlone && hasTurn {
 		return nil
 	}

@@ -20,8 +20,8 @@ import (
 
 // PruneHelp says what prune and k8s prune keep.
 const PruneHelp = `After each rebuild of your own Go model, the runs and checkpoints of the earlier program are kept. This command
-removes them permanently. It keeps the results, and all work that the program which started last uses: its own, and
-what it has adopted with --resume.
+removes them permanently. It keeps the results, the runs behind a sweep's results, and all work that the program which
+started last uses: its own, and what it has adopted with --resume.
 `
 
 func (e *Env) pruneCommand() *cobra.Command {
@@ -78,18 +78,21 @@ func (e *Env) PrintPruning(p turns.Pruning, where, format string, onlyShow bool)
 		return e.PrintJSON(p)
 	}
 	if len(p.Removed) == 0 {
-		return e.Printf("%s has no unused work of another program\n", summary.OneLine(where))
+		err := e.Printf("%s has no unused work of another program\n", summary.OneLine(where))
+		if err != nil || !onlyShow || len(p.Kept) == 0 {
+			return err
+		}
 	}
 	verb := "removed"
 	if onlyShow {
 		verb = "would be removed"
 	}
 	row := func(p turns.Program, fate string) []string {
-		return []string{p.Build, Stamp(p.Started), bytesize.Format(uint64(max(p.Bytes, 0))), fate}
+		return []string{p.Whose(), Stamp(p.Started), bytesize.Format(uint64(max(p.Bytes, 0))), fate}
 	}
 	rows := [][]string{{"BUILD", "LAST START", "SIZE", "WORK"}}
-	if p.Kept != nil {
-		rows = append(rows, row(*p.Kept, "kept"))
+	for _, program := range p.Kept {
+		rows = append(rows, row(program, "kept"))
 	}
 	for _, program := range p.Removed {
 		rows = append(rows, row(program, verb))

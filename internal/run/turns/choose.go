@@ -11,6 +11,9 @@ import (
 type Store struct {
 	Turns []Turn `json:"turns"`
 	Work  []Work `json:"work"`
+	// Results is the turn in which the results of a sweep were written, or zero. It need not be among
+	// Turns, since a merge that adds no runs stores no turn. Only Prune needs it.
+	Results Turn `json:"-"`
 }
 
 // Request is what a start asks of a store.
@@ -124,9 +127,13 @@ func aside(chosen Turn, others []Turn, work []Work) (programs []Program) {
 		p := Program{Build: other.name(), Started: other.Started}
 		hasMore := false
 		for _, w := range work {
-			if other.isAuthorOf(w) && other.Counts(w) && !chosen.Counts(w) {
+			switch {
+			case !other.isAuthorOf(w), chosen.Counts(w):
+			case other.Counts(w):
 				hasMore = true
 				p.Bytes += w.Bytes
+			case chosen.isAuthorOf(w) && containsAll(union(chosen.Program, other.Builds), w.Authors):
+				p.continuedBytes += w.Bytes
 			}
 		}
 		if hasMore {

@@ -40,9 +40,27 @@ func (t Turn) isNamed(build string) bool {
 type Program struct {
 	// Build is the BUILD of --resume.
 	Build string `json:"build"`
+	// Continues names the programs whose run this one has continued, the latest first. Only Prune
+	// sets it.
+	Continues []string `json:"continues,omitempty"`
 	// Started is the program's last start, or zero if that is not known.
 	Started time.Time `json:"started,omitzero"`
 	Bytes   int64     `json:"bytes"`
+
+	// continuedBytes is the size of what the starting program has computed from this work, in an
+	// adoption that has ended.
+	continuedBytes int64
+}
+
+// Whose names the authors of the work.
+func (p Program) Whose() string {
+	switch len(p.Continues) {
+	case 0:
+		return p.Build
+	case 1:
+		return fmt.Sprintf("%s, continuing %s", p.Build, p.Continues[0])
+	}
+	return fmt.Sprintf("%s, continuing %s and %d more", p.Build, p.Continues[0], len(p.Continues)-1)
 }
 
 func (p Program) String() string {
@@ -50,7 +68,11 @@ func (p Program) String() string {
 	if !p.Started.IsZero() {
 		about += p.Started.UTC().Format(", started 2006-01-02 15:04 UTC")
 	}
-	return fmt.Sprintf("build %s (%s)", p.Build, about)
+	text := fmt.Sprintf("build %s (%s)", p.Build, about)
+	if p.continuedBytes > 0 {
+		text += fmt.Sprintf(" with this program's continuation of it (%s)", bytesize.Format(uint64(p.continuedBytes)))
+	}
+	return text
 }
 
 func join(programs []Program) string {

@@ -2,13 +2,12 @@ package turns
 
 import "slices"
 
-// Pruning says what goes when the work of other programs is removed from a store. The work that
-// counts in the newest turn stays.
+// Pruning says what goes when the work of other programs is removed from a store.
 type Pruning struct {
-	// Kept is the program of the newest turn, with the size of all that stays. It is nil if the store
-	// has no turn, and then nothing goes.
-	Kept *Program `json:"kept"`
-	// Removed lists the programs whose work goes, the newest first.
+	// Kept lists the work that stays. The first entry is of the program that has started last, even
+	// if it has no work. Kept is empty if the store has no turn, and then nothing goes.
+	Kept []Program `json:"kept"`
+	// Removed lists the work that goes, that of the newest program first.
 	Removed []Program `json:"removed"`
 
 	// Work lists the work that goes.
@@ -17,40 +16,61 @@ type Pruning struct {
 	Builds []string `json:"-"`
 }
 
-// Prune decides what goes from a store.
+// Prune decides what goes from a store. The work that counts in the newest turn stays, and so does
+// the work behind the store's results.
 func Prune(s Store) Pruning {
-	p := Pruning{Removed: []Program{}}
+	p := Pruning{Kept: []Program{}, Removed: []Program{}}
 	newest, ok := Newest(s.Turns)
 	if !ok {
 		return p
 	}
-	p.Kept = &Program{Build: newest.name(), Started: newest.Started}
 	// Ranks of different builds may be at work on their joint run.
-	kept := newest.withJointWork(s.Work)
+	newest = newest.withJointWork(s.Work)
+	var kept []Work
 	for _, w := range s.Work {
-		if kept.Counted(w) > 0 {
-			p.Kept.Bytes += w.Bytes
+		if newest.Counted(w) > 0 || s.Results.Counted(w) > 0 {
+			kept = append(kept, w)
 		} else {
 			p.Work = append(p.Work, w)
 		}
 	}
-	_, others := s.programs(nil)
-	left := slices.Clone(p.Work)
-	for _, t := range others {
-		removed := Program{Build: t.name(), Started: t.Started}
-		before := len(left)
-		left = slices.DeleteFunc(left, func(w Work) bool {
-			if t.isAuthorOf(w) {
-				removed.Bytes += w.Bytes
-			}
-			return t.isAuthorOf(w)
-		})
-		if len(left) < before {
-			p.Removed = append(p.Removed, removed)
-		}
+	p.Kept = append(p.Kept, s.byAuthors(kept)...)
+	if len(p.Kept) == 0 || p.Kept[0].Build != newest.name() {
+		p.Kept = slices.Insert(p.Kept, 0, Program{Build: newest.name(), Started: newest.Started})
 	}
+	p.Removed = append(p.Removed, s.byAuthors(p.Work)...)
+	needed := union(newest.Builds, s.Results.Builds)
 	for _, t := range s.Turns {
-		p.Builds = union(p.Builds, without(t.Program, kept.Builds))
+		p.Builds = union(p.Builds, without(t.Program, needed))
 	}
 	return p
+}
+
+// byAuthors sums up work by the program that has computed it last, and by the programs that this one
+// has continued. The newest program comes first.
+func (s Store) byAuthors(work []Work) (sums []Program) {
+	_, programs := s.programs(nil)
+	programOf := func(build string) Turn {
+		if i := slices.IndexFunc(programs, func(t Turn) bool { return t.IsOf([]string{build}) }); i >= 0 {
+			return programs[i]
+		}
+		return Alone([]string{build})
+	}
+	for _, w := range work {
+		var names []string
+		for _, build := range slices.Backward(w.Authors) {
+			names = union(names, []string{programOf(build).name()})
+		}
+		i := slices.IndexFunc(sums, func(p Program) bool {
+			return p.Build == names[0] && slices.Equal(p.Continues, names[1:])
+		})
+		if i < 0 {
+			i = len(sums)
+			last := programOf(w.Authors[len(w.Authors)-1])
+			sums = append(sums, Program{Build: names[0], Continues: names[1:], Started: last.Started})
+		}
+		sums[i].Bytes += w.Bytes
+	}
+	slices.SortStableFunc(sums, func(a, b Program) int { return b.Started.Compare(a.Started) })
+	return sums
 }

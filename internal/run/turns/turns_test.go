@@ -208,3 +208,40 @@ func TestTheNoticeNamesTheNewestProgramsAndARefusalNamesAll(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+func TestAContinuationIsNamedAfterBothItsPrograms(t *testing.T) {
+	for last, want := range map[string]string{
+		a: "kept " + a + "; removed " + b + ", continuing " + a,
+		b: "kept " + b + "; removed " + b + ", continuing " + a + "; removed " + a,
+	} {
+		var s store
+		s.want(t, "", "", a)
+		s.add("1", a)
+		s.want(t, "1", turnstest.Newest, b)
+		s.add("2", a, b)
+		choice, _ := s.start("", last)
+		s.add("3", last)
+		p := turns.Prune(s.Store)
+		got := "kept " + p.Kept[0].Whose()
+		for _, program := range p.Removed {
+			got += "; removed " + program.Whose()
+		}
+		if got != want || len(p.Kept) != 1 {
+			t.Errorf("after a start of %s, got %q of %+v, want %q", last, got, p, want)
+		}
+		text, _ := choice.Notice("out", "prune out")
+		if strings.Contains(text, "with this program's continuation of it (1.0 kB)") != (last == b) {
+			t.Errorf("the notice of %s is: %s", last, text)
+		}
+	}
+}
+
+func TestPruningListsAdoptedPrograms(t *testing.T) {
+	var s store
+	s.want(t, "", "", a)
+	s.add("1", a)
+	s.want(t, "1", turnstest.Newest, b)
+	if p := turns.Prune(s.Store); len(p.Kept) != 2 || p.Kept[0].Build != b || p.Kept[1].Build != a || p.Kept[1].Bytes != 1000 {
+		t.Errorf("got %+v", p)
+	}
+}
