@@ -147,8 +147,11 @@ func copyFileTo(w io.Writer, path string) error {
 // reportCheck logs the note of a spot check, and adds the remedy to a refusal.
 func (r *rank) reportCheck(p *plan.Plan, note string, err error) error {
 	if usage.Is(err) {
-		return usage.Errorf("%s: %v: use that program, or %w", r.store, err,
-			diagnosis.OtherArchive.As("another --archive (on Kubernetes, another --name or --path)"))
+		remedy := diagnosis.OtherArchive.As("another --archive (on Kubernetes, another --name or --path)")
+		if len(r.store.turn.Adopted()) > 0 {
+			remedy = diagnosis.OmitResume.As("compute this program's own run, without --resume")
+		}
+		return usage.Errorf("%s: %v: use that program, or %w", r.store, err, remedy)
 	}
 	if note = spotcheck.JoinNotes(note, warning.Read(p.Uncorrected).Text); note != "" {
 		r.log.Warn(note)

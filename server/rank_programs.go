@@ -22,7 +22,7 @@ func (s *rankStore) hasUsersModel() bool { return !arithmetic.IsBuiltIn(s.model)
 // chooseWork sets s.turn and s.aside, and tells the user what it has chosen.
 func (s *rankStore) chooseWork(ctx context.Context) error {
 	if !s.hasUsersModel() {
-		return nil
+		return usage.Wrap(turns.CheckBuild(s.request.Build))
 	}
 	listing, err := rankwork.List(ctx, s.Archive)
 	if err != nil {

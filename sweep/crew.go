@@ -132,8 +132,8 @@ func (c *crew) warnOfOtherSweep(ctx context.Context, parts []Part) {
 			return
 		}
 		if last.Rule != c.rule {
-			c.Notify(diagnosis.WarningMark + fmt.Sprintf("part %v ran with a different scenario, input file, seed or "+
-				"sweep setting than this part, so nothing is merged: run all parts with the same ones, "+
+			c.Notify(diagnosis.WarningMark + fmt.Sprintf("part %v ran with a different scenario, input file, seed, "+
+				"sweep setting or default of the model than this part, so nothing is merged: run all parts with the same ones, "+
 				"or finish the sweep of the part that started last with %s sweep merge %s --complete",
 				part, c.Program, usage.Quote(c.Out)))
 			return

@@ -61,6 +61,7 @@ func (s *Sweep) copyLedger(ctx context.Context, o Options, dir string) (*fileLed
 	if ledger.counted, err = s.chooseRows(ctx, store, o); err != nil {
 		return nil, err
 	}
+	s.announce(store, ledger.counted, o)
 	for _, name := range store.rowFiles(s.id, Part{}) {
 		if err := store.download(ctx, name, dir); err != nil {
 			return nil, err

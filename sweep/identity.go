@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -98,12 +99,22 @@ func (s *Sweep) asStored(ctx context.Context, o Options) (*Sweep, *counted, erro
 		defer store.Close()
 	}
 	c, err := s.chooseRows(ctx, store, o)
-	if err != nil || store == nil || (c != nil && len(c.Adopted()) == 0) {
+	if err != nil || store == nil {
 		return s, c, err
 	}
 	found, err := s.findStored(ctx, store, c, o)
+	if err != nil {
+		return nil, nil, err
+	}
+	cmp.Or(found, s).announce(store, c, o)
 	if found == nil {
-		return s, c, err
+		return s, c, nil
+	}
+	for i, line := range found.Template.Warnings {
+		// --fresh would remove the work of all programs.
+		if c != nil && !slices.Contains(s.Template.Warnings, line) {
+			found.Template.Warnings[i] = warning.WithStartOver(line, "start over without --resume")
+		}
 	}
 	found.Template.AcceptWarnings = s.Template.AcceptWarnings
 	for _, line := range warning.Unaccepted(found.Template.Warnings, s.Template.AcceptWarnings) {
@@ -116,6 +127,9 @@ func (s *Sweep) asStored(ctx context.Context, o Options) (*Sweep, *counted, erro
 
 // findStored returns s as another program has stored it, or nil if s needs no change to continue.
 func (s *Sweep) findStored(ctx context.Context, store *outputStore, c *counted, o Options) (*Sweep, error) {
+	if c != nil && len(c.Adopted()) == 0 {
+		return nil, nil
+	}
 	// A program with a user's model may have begun anew before its adoption, with its own defaults.
 	isContinued := func(build string) bool { return c == nil || slices.Contains(c.Adopted(), build) }
 	hasRows := slices.ContainsFunc(buildsOf(store.rowFiles(s.id, Part{})), isContinued)
@@ -126,24 +140,54 @@ func (s *Sweep) findStored(ctx context.Context, store *outputStore, c *counted, 
 	if found == nil && err == nil {
 		found = s.findExample(ctx, store, o.Out)
 	}
-	if found == nil {
+	if found != nil {
+		return found.withStoredSums(ctx, store), nil
+	}
+	if err != nil || c == nil || s.hasAdoptedRows(store, c) {
 		return nil, err
 	}
-	return found.withStoredSums(ctx, store), nil
+	return s.findByFamily(ctx, store, c)
+}
+
+// findByFamily returns s with the defaults of another design whose rows it has adopted, or nil if no
+// stored defaults make s a member of such a family.
+func (s *Sweep) findByFamily(ctx context.Context, store *outputStore, c *counted) (*Sweep, error) {
+	rows := store.newestRules(ctx)
+	for _, id := range store.origins(c) {
+		// A row that lacks a correction is not used for another design.
+		if row, exists := rows[id]; !exists || !s.followsSameRules(row) {
+			continue
+		}
+		var began origin
+		if err := store.read(ctx, id+originSuffix, &began); errors.As(err, new(*StoreError)) {
+			return nil, err
+		} else if err != nil { // findByOrigin has warned
+			continue
+		}
+		if now := s.withDefaultsOf(began.Spec.Bundle); now != nil && now.hasAdoptedRows(store, c) {
+			return now, nil
+		}
+	}
+	return nil, nil
+}
+
+// origins returns the ids that have an origin and rows, those of the preferred build first.
+func (p *outputStore) origins(c *counted) []string {
+	ids := slices.DeleteFunc(p.stems(originSuffix), func(id string) bool { return !p.hasRows(id) })
+	place := map[string]int{}
+	for _, id := range ids {
+		builds := buildsOf(p.rowFiles(id, Part{}))
+		c.sort(builds)
+		place[id] = c.place(builds[0])
+	}
+	slices.SortStableFunc(ids, func(a, b string) int { return place[a] - place[b] })
+	return ids
 }
 
 // findByOrigin returns s under the id of a stored sweep that it continues, or nil. Among several, it
 // takes that of the preferred build.
 func (s *Sweep) findByOrigin(ctx context.Context, store *outputStore, c *counted, notify func(string)) (*Sweep, error) {
-	ids := slices.DeleteFunc(store.stems(originSuffix), func(id string) bool { return !store.hasRows(id) })
-	place := map[string]int{}
-	for _, id := range ids {
-		builds := buildsOf(store.rowFiles(id, Part{}))
-		c.sort(builds)
-		place[id] = c.place(builds[0])
-	}
-	slices.SortStableFunc(ids, func(a, b string) int { return place[a] - place[b] })
-	for _, id := range ids {
+	for _, id := range store.origins(c) {
 		if id == s.id {
 			continue
 		}

@@ -52,7 +52,7 @@ func FindParts(ctx context.Context, sources []string, models []sim.Model) (_ *Pa
 		}
 		if latest.Rule != first.Rule {
 			return nil, usage.Errorf("%s and %s contain parts of different sweeps: all parts need the same scenario, input files, "+
-				"seed and sweep settings", p.stores[0], at)
+				"defaults of the model, seed and sweep settings", p.stores[0], at)
 		}
 		for _, m := range markers {
 			current[m.Part] = current[m.Part] || m.Rule == first.Rule
@@ -158,7 +158,23 @@ func (p *Parts) Merge(ctx context.Context, o Options) (*Summary, error) {
 	if err := p.Sweep.checkOptions(o, true); err != nil {
 		return nil, err
 	}
-	return p.Sweep.newExecution(p.Sweep.completeOptions(o)).run(ctx, p.stores, true)
+	e := p.Sweep.newExecution(p.Sweep.completeOptions(o))
+	e.completes = p.Unfinished
+	return e.run(ctx, p.stores, true)
+}
+
+// finishParts marks the parts that a merge has completed in their own store, so that a later merge
+// does not miss them. A mark of a user's model means nothing without the turn of its build.
+func (e *execution) finishParts(ctx context.Context) error {
+	if e.hasCopies || (e.counted != nil && !e.counted.isStored) {
+		return nil
+	}
+	for _, part := range e.completes {
+		if err := e.store.finish(ctx, e.Sweep, part); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // Close closes the directories and object stores.

@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strconv"
 
@@ -32,6 +33,23 @@ func (p *Parts) chooseRows(ctx context.Context, markers []marker) (finishes func
 	return func(build string) bool {
 		return slices.Contains(turn.Builds, build) || (build == "" && hasReleased)
 	}, nil
+}
+
+// announceOwnRows says so if Out has rows of this program that a merge prefers to the rows of another
+// program in its sources.
+func (e *execution) announceOwnRows(sources []*outputStore) {
+	if e.counted == nil {
+		return
+	}
+	var merged []string
+	for _, source := range sources {
+		merged = append(merged, source.rowFiles(e.id, Part{})...)
+	}
+	isOwnInOut := func(file string) bool { return !e.counted.isAdopted(file) && !slices.Contains(merged, file) }
+	if slices.ContainsFunc(merged, e.counted.isAdopted) && slices.ContainsFunc(e.store.rowFiles(e.id, Part{}), isOwnInOut) {
+		e.Notify(fmt.Sprintf("%s already has runs of this program, which are used in place of the same runs that "+
+			"another program has computed in the parts; for the results of those parts, merge into a new --out", e.shownOut()))
+	}
 }
 
 // sharesByBuild returns the shares of the sweep on which each build has started.

@@ -3,6 +3,7 @@ package sweep
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -36,16 +37,16 @@ type counted struct {
 	// authors lists the builds whose failed runs count too: those of this program and, in a merge,
 	// those of the parts. An adoption leaves out failed runs, which the edit may have mended.
 	authors []string
+	// choice is how a start has arrived at the Turn. It is zero in a merge.
+	choice turns.Choice
 	// isStored is set once the store has the turn.
 	isStored bool
 }
 
-func countedIn(t turns.Turn) *counted { return &counted{Turn: t, authors: t.Program} }
-
 // chooseRows decides whose rows count in a store, which may be nil, and hides all other rows.
 func (s *Sweep) chooseRows(ctx context.Context, store *outputStore, o Options) (*counted, error) {
 	if !s.isOwnModel() {
-		return nil, nil
+		return nil, usage.Wrap(turns.CheckBuild(o.ResumeBuild))
 	}
 	var held turns.Store
 	if store != nil {
@@ -58,15 +59,36 @@ func (s *Sweep) chooseRows(ctx context.Context, store *outputStore, o Options) (
 	if err != nil {
 		return nil, usage.Errorf("%s: %w", o.shownOut(), err)
 	}
-	if text, remedy := choice.Notice(o.shownOut(), s.Program+" prune "+usage.Quote(o.shownOut())); text != "" {
-		o.Advise(text, remedy)
-	}
-	c := countedIn(choice.Turn)
+	c := &counted{Turn: choice.Turn, authors: choice.Turn.Program, choice: choice}
 	if store != nil {
 		store.keepOnly(c)
 	}
 	return c, nil
 }
+
+// announce tells the user whose rows in a store the sweep adopts, and whose it leaves aside.
+func (s *Sweep) announce(store *outputStore, c *counted, o Options) {
+	if c == nil {
+		return
+	}
+	choice := c.choice
+	if choice.Adopts != "" && !s.hasAdoptedRows(store, c) {
+		o.Notify(fmt.Sprintf("no run of build %s is used: its runs in %s have another scenario, input file, "+
+			"seed or sweep setting, or a model with other parameters or another version", choice.Adopts, o.shownOut()))
+		choice.Adopts = ""
+	}
+	if text, remedy := choice.Notice(o.shownOut(), s.Program+" prune "+usage.Quote(o.shownOut())); text != "" {
+		o.Advise(text, remedy)
+	}
+}
+
+// hasAdoptedRows reports whether an adopted build has rows of the sweep, or of its family, in a store.
+func (s *Sweep) hasAdoptedRows(store *outputStore, c *counted) bool {
+	return slices.ContainsFunc(slices.Concat(store.rowFiles(s.id, Part{}), s.familyFiles(store)), c.isAdopted)
+}
+
+// isAdopted reports whether an adopted build has written a file of rows.
+func (c *counted) isAdopted(file string) bool { return slices.Contains(c.Adopted(), buildOf(file)) }
 
 // readPrograms returns the files of rows in the store's listing, and the turns.
 func (p *outputStore) readPrograms(ctx context.Context) (held turns.Store, _ error) {

@@ -422,3 +422,49 @@ func TestPruningKeepsTheRunsBehindTheResultsOfAMerge(t *testing.T) {
 		}
 	}
 }
+
+func TestAMergeSaysThatItPrefersTheRunsInItsOutput(t *testing.T) {
+	source, used := t.TempDir(), t.TempDir()
+	s := diceSweep(t, "replications: 2")
+	ran(t, s, Options{Out: source, Part: Part{0, 1}})
+	attribute(t, source, "a")
+	ran(t, s, Options{Out: used})
+	for _, out := range []string{used, t.TempDir(), source} {
+		parts, err := FindParts(t.Context(), []string{source}, testModels())
+		check(t, err)
+		said := ""
+		_, err = parts.Merge(t.Context(), Options{Out: out, Workers: 1, Notify: func(text string) { said += text }})
+		if parts.Close(); err != nil || strings.Contains(said, "already has runs of this program") != (out == used) {
+			t.Errorf("into the used directory: %t; it says %q (%v)", out == used, said, err)
+		}
+	}
+}
+
+func TestACompletedMergeCanBeRepeated(t *testing.T) {
+	for _, isRebuilt := range []bool{false, true} {
+		out := t.TempDir()
+		ran(t, diceSweep(t, "replications: 4"), Options{Out: out, Part: Part{0, 2}})
+		if isRebuilt {
+			attribute(t, out, "a")
+		}
+		parts, err := FindParts(t.Context(), []string{out}, testModels())
+		check(t, err)
+		_, err = parts.Merge(t.Context(), Options{Out: out, Workers: 1})
+		parts.Close()
+		check(t, err)
+		if _, p := mergeIn(t, out); p.Reused != 4 {
+			t.Errorf("rebuilt: %t; %d runs are reused", isRebuilt, p.Reused)
+		}
+	}
+}
+
+func TestAMistypedBuildIsRefusedWithTheRightOnes(t *testing.T) {
+	out := t.TempDir()
+	s := diceSweep(t, "replications: 1")
+	ran(t, s, Options{Out: out})
+	attribute(t, out, "a")
+	_, err := s.Run(t.Context(), Options{Out: out, ResumeBuild: "aaaa"})
+	if !usage.Is(err) || !strings.Contains(err.Error(), "name one of build "+buildNamed("a")) {
+		t.Errorf("got %v", err)
+	}
+}

@@ -147,6 +147,8 @@ type execution struct {
 	hasCopies bool
 	// replaced lists the builds that have rows of this share which do not count.
 	replaced []string
+	// completes lists the unfinished parts whose runs a merge performs.
+	completes []Part
 	// unsent is set if dir has rows that the object store has not accepted.
 	unsent bool
 }
@@ -193,6 +195,7 @@ func (e *execution) run(ctx context.Context, sources []*outputStore, lock bool) 
 	if err := e.openLedger(ctx, sources); err != nil {
 		return nil, err
 	}
+	e.announceOwnRows(sources)
 	d, err := e.drive(ctx, sources != nil)
 	if d == nil || o.Part.Of > 0 || e.unsent {
 		return nil, err
@@ -355,8 +358,11 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 	if e.unsent = unsent != nil; !e.unsent && unflushed == nil {
 		e.pool.guard.settle(e.ledger)
 	}
-	if err = cmp.Or(unsent, err, unflushed); err != nil || e.Part.Of == 0 {
+	if err = cmp.Or(unsent, err, unflushed); err != nil {
 		return d, err
+	}
+	if e.Part.Of == 0 {
+		return d, e.finishParts(ctx)
 	}
 	return d, e.store.finish(ctx, e.Sweep, e.Part)
 }

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"log/slog"
 	"regexp"
 	"slices"
 	"strings"
@@ -63,6 +64,14 @@ func (n naming) named(text string) string {
 		}
 		return strings.Replace(found, usualProgram, n.program, 1)
 	})
+}
+
+// nameInLog applies named to the message of a log record.
+func (c *Console) nameInLog(_ []string, a slog.Attr) slog.Attr {
+	if a.Key == slog.MessageKey {
+		a.Value = slog.StringValue(c.named(a.Value.String()))
+	}
+	return a
 }
 
 // Named returns a text in which the commands of simnode are those of this program.

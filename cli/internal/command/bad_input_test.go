@@ -150,6 +150,9 @@ func TestCommandLineErrors(t *testing.T) {
 		"run --regions":      "needs an argument",
 		"checkpoint diff a":  "1 argument was given, but 3 are needed",
 		"checkpoint ls":      "0 arguments were given, but 1 is needed",
+
+		"sweep a --resume 0123456789abcdef": "write --resume=0123456789abcdef",
+		"node --resume 0123456789abcdef":    "write --resume=0123456789abcdef",
 	} {
 		r := simnode(t.Context(), strings.Fields(line)...)
 		if r.code != BadUsage || r.stdout != "" || !strings.Contains(r.stderr, want) || strings.Count(r.stderr, "\n") != 1 {

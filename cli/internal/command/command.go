@@ -299,8 +299,8 @@ func OneFile(cmd *cobra.Command, args []string) error {
 	case len(args) == 0:
 		return fmt.Errorf("%s needs a scenario file: %s", cmd.Name(), cmd.UseLine())
 	case len(args) > 1:
-		return fmt.Errorf("%s takes one scenario file, got extra argument %q: %s",
-			cmd.Name(), args[1], insteadOfArgument(cmd, args[0], args[1]))
+		return cmp.Or(checkDetachedBuild(cmd, args), fmt.Errorf("%s takes one scenario file, got extra argument %q: %s",
+			cmd.Name(), args[1], insteadOfArgument(cmd, args[0], args[1])))
 	}
 	return nil
 }
@@ -308,7 +308,7 @@ func OneFile(cmd *cobra.Command, args []string) error {
 // NoArguments rejects any argument.
 func NoArguments(cmd *cobra.Command, args []string) error {
 	if len(args) > 0 {
-		return fmt.Errorf("%s takes no arguments, got %q", cmd.Name(), args[0])
+		return cmp.Or(checkDetachedBuild(cmd, args), fmt.Errorf("%s takes no arguments, got %q", cmd.Name(), args[0]))
 	}
 	return nil
 }

@@ -282,7 +282,7 @@ func (e *Env) nodeConfig(flags *pflag.FlagSet, f *nodeFlags) (server.Config, err
 	}
 	config.Models, config.Version = e.Models, e.version()
 	config.KeepCrashOutput = e.life.mayKeepCrashOutput()
-	options := &slog.HandlerOptions{Level: config.Level}
+	options := &slog.HandlerOptions{Level: config.Level, ReplaceAttr: e.nameInLog}
 	config.Log = slog.NewTextHandler(e.Stderr, options)
 	if format == "json" {
 		config.Log = slog.NewJSONHandler(e.Stderr, options)

@@ -46,8 +46,10 @@ func TestRanksUseTheWorkOfAnotherProgramOnlyOnRequest(t *testing.T) {
 	first := stored()
 
 	cmd, stderr := edited.command(true, rank...)
+	cmd.Args[0] = "harbour"
 	err := cmd.Run()
-	if line, _, _ := strings.Cut(stderr.String(), "\n"); err != nil || !strings.Contains(line, "--resume") {
+	if line, _, _ := strings.Cut(stderr.String(), "\n"); err != nil || !strings.Contains(line, "--resume") ||
+		!strings.Contains(line, "use harbour prune") {
 		t.Fatalf("%v: %s", err, stderr.String())
 	}
 	second := stored()
@@ -58,6 +60,7 @@ func TestRanksUseTheWorkOfAnotherProgramOnlyOnRequest(t *testing.T) {
 
 	// A program without work adopts that of the newest other.
 	third.says(false, BadUsage, "this program gives different events or states", resuming...)
+	third.says(false, BadUsage, "own run, without --resume", resuming...)
 	third.says(true, Done, "has computed only the results", resuming...)
 	if got := stored(); got != second {
 		t.Errorf("--resume gives %s, not %s", got, second)
@@ -98,6 +101,9 @@ func TestRanksUseTheWorkOfAnotherProgramOnlyOnRequest(t *testing.T) {
 		t.Errorf("%d of %d runs are left", runs(), before)
 	}
 	third.says(false, Done, "already finished", resuming...)
+	if table := succeeds(t, "prune", at("a"), "--dry-run"); !strings.Contains(table, version.Build()) {
+		t.Errorf("a dry run does not list the adopted build: %s", table)
+	}
 }
 
 func (b rebuilt) build() string { return version.BuildOf([]byte(read2(b.t, b.path))) }

@@ -3,8 +3,11 @@ package command
 import (
 	"cmp"
 	"errors"
+	"fmt"
+	"slices"
 	"strconv"
 
+	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/simnode/simnode/internal/run/turns"
@@ -33,17 +36,31 @@ func (f resumeFlag) String() string {
 	return cmp.Or(*f.build, "true")
 }
 
+// Set takes any other text than true or false as a build. A mistyped build is refused where the store
+// is known, so that the error can list the right ones.
 func (f resumeFlag) Set(text string) error {
-	if turns.IsBuild(text) {
-		*f.resume = true
-		*f.build = text
-		return nil
+	if text == "" {
+		return errors.New("expected no value, or the 16 hexadecimal digits of a build")
 	}
 	resume, err := strconv.ParseBool(text)
-	if err != nil {
-		return errors.New("expected no value, or the 16 hexadecimal digits of a build, which a start without --resume lists")
-	}
 	*f.resume = resume
 	*f.build = ""
+	if err != nil {
+		*f.resume = true
+		*f.build = text
+	}
 	return nil
+}
+
+// checkDetachedBuild refuses a build among the arguments of a command, as in --resume BUILD.
+func checkDetachedBuild(cmd *cobra.Command, args []string) error {
+	flag := cmd.Flags().Lookup("resume")
+	i := slices.IndexFunc(args, turns.IsBuild)
+	if flag == nil || !flag.Changed || i < 0 {
+		return nil
+	}
+	if _, takesBuild := flag.Value.(resumeFlag); !takesBuild {
+		return nil
+	}
+	return fmt.Errorf("%s got extra argument %q: write --resume=%s", cmd.Name(), args[i], args[i])
 }

@@ -409,9 +409,9 @@ of a single machine. If the requested precision needs more runs than the parts h
 		}
 		defer parts.Close()
 		if old := parts.Outdated; len(old) > 0 && !complete {
-			return usage.Errorf("%d of %d parts, such as %v, ran with a different scenario, input file, seed or sweep setting "+
-				"than the part that started last: run all parts with the same ones, or add --complete to finish "+
-				"the sweep of that last part here", len(old), old[0].Of, old[0])
+			return usage.Errorf("%d of %d parts, such as %v, ran with a different scenario, input file, seed, sweep setting "+
+				"or default of the model than the part that started last: run all parts with the same ones, or add "+
+				"--complete to finish the sweep of that last part here", len(old), old[0].Of, old[0])
 		}
 		if old := parts.Replaced; len(old) > 0 && !complete {
 			return usage.Errorf("%d of %d parts, such as %v, are unfinished: the program that finished them has "+

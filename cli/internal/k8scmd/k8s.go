@@ -19,6 +19,7 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/cli/internal/command"
 	"github.com/simnode/simnode/internal/run/tablestore"
+	"github.com/simnode/simnode/internal/run/turns"
 	"github.com/simnode/simnode/internal/setting"
 	"github.com/simnode/simnode/k8s"
 	"github.com/simnode/simnode/scenario"
@@ -299,6 +300,9 @@ func (f *k8sFlags) chartValues(flags *pflag.FlagSet) (map[string]any, error) {
 		} else {
 			k8s.Set(values, v.key, f.valueOf(flag))
 		}
+	}
+	if err := turns.CheckBuild(f.resumeBuild); err != nil {
+		return nil, usage.Errorf("%w; k8s prune NAME --dry-run lists the builds", err)
 	}
 	if flags.Changed("resume") {
 		values["resumeBuild"] = f.resumeBuild

@@ -50,7 +50,7 @@ func BuildsWarning(computed []Build, requester *Build) string {
 	}
 	slices.Sort(names)
 	names = slices.Compact(names)
-	text := "these results were computed by " + strings.Join(names, " and ")
+	text := "these results were computed by " + joinBuilds(names)
 	if requester != nil && len(names) > 0 && !slices.Contains(names, requester.programName()) {
 		text += fmt.Sprintf(", but requested by %v", requester)
 	} else if len(names) < 2 {
@@ -80,7 +80,16 @@ func Headline(m sim.Model, computed []Build, requester *Build) string {
 	}
 	slices.Sort(others)
 	return fmt.Sprintf("These results are%s from another program (%s) than the one that asked for them (%v).",
-		extent, strings.Join(slices.Compact(others), " and "), requester)
+		extent, joinBuilds(slices.Compact(others)), requester)
+}
+
+// joinBuilds names a few builds, and counts the rest.
+func joinBuilds(names []string) string {
+	const mostNamed = 3
+	if len(names) <= mostNamed+1 {
+		return strings.Join(names, " and ")
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(names[:mostNamed], ", "), len(names)-mostNamed)
 }
 
 // Builds returns the builds that have computed the run. The build that took the sample is last.

@@ -35,6 +35,20 @@ func TestBuildsAreNamedUnlessShownToBeEqual(t *testing.T) {
 	}
 }
 
+func TestOnlyAFewOfManyBuildsAreNamed(t *testing.T) {
+	var builds []Build
+	for _, hash := range "abcdefgh" {
+		builds = append(builds, Build{Hash: string(hash)})
+	}
+	requester := &Build{Hash: "z"}
+	m := sim.Define(sim.Model{Name: "m"}, func(*sim.Builder, *struct{}) error { return nil })
+	for _, text := range []string{BuildsWarning(builds, requester), Headline(m, builds, requester)} {
+		if !strings.Contains(text, "build a, build b, build c and 5 more") {
+			t.Errorf("got %q", text)
+		}
+	}
+}
+
 func TestClientMayBeOlderThanACorrectionOrHaveOtherArithmetic(t *testing.T) {
 	m := sim.Model{Name: "m"}
 	client := NewClient(m, &Start{End: 10, At: 10})

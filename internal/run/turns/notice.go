@@ -24,6 +24,15 @@ func IsBuild(text string) bool {
 	return text == unnamed || regexp.MustCompile(`^[0-9a-f]{16}$`).MatchString(text)
 }
 
+// CheckBuild refuses a BUILD of --resume that no store can have. Choose does that too, and also lists
+// the builds of its store. An empty text is no request.
+func CheckBuild(text string) error {
+	if text == "" || IsBuild(text) {
+		return nil
+	}
+	return fmt.Errorf("%q is not a build: expected --resume without a value, or with 16 hexadecimal digits", text)
+}
+
 // name returns the BUILD by which --resume asks for the turn's program.
 func (t Turn) name() string {
 	if i := slices.IndexFunc(t.Program, IsBuild); i >= 0 {
@@ -90,7 +99,8 @@ func (c Choice) Notice(where, prune string) (text string, remedy diagnosis.Remed
 	var sentences []string
 	if c.Adopts != "" {
 		sentences = append(sentences,
-			fmt.Sprintf("this program (build %s) adopts the work of build %s", c.Turn.name(), c.Adopts))
+			fmt.Sprintf("this program (build %s) will adopt the work of build %s, unless the spot check "+
+				"finds a difference", c.Turn.name(), c.Adopts))
 	}
 	if len(c.Aside) == 0 {
 		return strings.Join(sentences, ""), remedy
@@ -121,7 +131,7 @@ type UnknownBuildError struct {
 
 func (e *UnknownBuildError) Error() string {
 	if len(e.Programs) == 0 {
-		return fmt.Sprintf("there is no work of build %s, or of any other program: omit that build", e.Build)
+		return fmt.Sprintf("there is no work of build %q, or of any other program: omit that build", e.Build)
 	}
-	return fmt.Sprintf("there is no work of build %s: name one of %s", e.Build, join(e.Programs))
+	return fmt.Sprintf("there is no work of build %q: name one of %s", e.Build, join(e.Programs))
 }
