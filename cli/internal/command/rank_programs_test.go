@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"log/slog"
 	"maps"
 	"math/rand/v2"
 	"os"
@@ -13,6 +14,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/base/tier"
@@ -46,10 +49,8 @@ func TestRanksUseTheWorkOfAnotherProgramOnlyOnRequest(t *testing.T) {
 	first := stored()
 
 	cmd, stderr := edited.command(true, rank...)
-	cmd.Args[0] = "harbour"
 	err := cmd.Run()
-	if line, _, _ := strings.Cut(stderr.String(), "\n"); err != nil || !strings.Contains(line, "--resume") ||
-		!strings.Contains(line, "use harbour prune") {
+	if line, _, _ := strings.Cut(stderr.String(), "\n"); err != nil || !strings.Contains(line, "--resume") {
 		t.Fatalf("%v: %s", err, stderr.String())
 	}
 	second := stored()
@@ -103,6 +104,18 @@ func TestRanksUseTheWorkOfAnotherProgramOnlyOnRequest(t *testing.T) {
 	third.says(false, Done, "already finished", resuming...)
 	if table := succeeds(t, "prune", at("a"), "--dry-run"); !strings.Contains(table, version.Build()) {
 		t.Errorf("a dry run does not list the adopted build: %s", table)
+	}
+}
+
+func TestTheLogOfARankNamesTheCommandsOfItsProgram(t *testing.T) {
+	c := Console{Program: "harbour"}
+	root := new(cobra.Command)
+	root.AddCommand(&cobra.Command{Use: "prune"})
+	c.nameProgram(root)
+	var log strings.Builder
+	slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{ReplaceAttr: c.nameInLog})).Warn("use simnode prune a")
+	if !strings.Contains(log.String(), "use harbour prune a") {
+		t.Errorf("got %s", &log)
 	}
 }
 
