@@ -131,7 +131,7 @@ type UnknownBuildError struct {
 
 func (e *UnknownBuildError) Error() string {
 	if len(e.Programs) == 0 {
-		return fmt.Sprintf("there is no work of build %q, or of any other program: omit that build", e.Build)
+		return fmt.Sprintf("there is no work of build %s, or of any other program: omit that build", e.Build)
 	}
-	return fmt.Sprintf("there is no work of build %q: name one of %s", e.Build, join(e.Programs))
+	return fmt.Sprintf("there is no work of build %s: name one of %s", e.Build, join(e.Programs))
 }
