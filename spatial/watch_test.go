@@ -161,3 +161,33 @@ func TestEntitiesThatTurnAtEachLookKeepNoLists(t *testing.T) {
 		t.Errorf("the scene has %d watches and a credit of %d, want neither", p.watches.count, p.watches.credit)
 	}
 }
+
+// Lists do not pay for these walkers. The few that are tried must not make all others look for one.
+func TestALargeSceneSeldomLooksForListsThatAnswerLittle(t *testing.T) {
+	const walkers, side, rounds = 2 * largeScene, 9000, 30
+	space := mustSpace(t, sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: vec(side, side, 0)}})
+	sc, r := NewScene(space), rand.New(rand.NewPCG(1, 1))
+	var motions []*sim.Motion
+	for id := range sim.EntityID(walkers) {
+		m := &sim.Motion{From: vec(r.Float64(), r.Float64(), 0).Times(side), Stop: sim.Never}
+		m.Vel = vec(r.Float64()-0.5, r.Float64()-0.5, 0).Times(14)
+		sc.Show(sc.Enter(id+1), m, 0, &sim.Body{}, 0)
+		motions = append(motions, m)
+	}
+	sc.watches.credit = firstCredit
+	looks := 0
+	for turn := range rounds * walkers {
+		now := sim.Time(turn) * sim.Time(sim.Second) / walkers
+		q := &Query{Now: now, Radius: 100, Kinds: sim.AnyKind, Self: sc.Find(sim.EntityID(1 + turn%walkers))}
+		q.Center = space.Position(*motions[turn%walkers], now)
+		q.FromSelf = sc.KeepsLists()
+		if q.FromSelf {
+			looks++
+		}
+		sc.Near(q)
+		sc.Release()
+	}
+	if queries := rounds * walkers; looks > queries/4 {
+		t.Errorf("%d of %d queries have looked for a list, want at most a quarter", looks, queries)
+	}
+}
