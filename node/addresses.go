@@ -9,6 +9,7 @@ import (
 // A member can send an event only if its directory has the region of the receiver. This file
 // decides whom the owner of an entity tells of its birth, its migrations and its removal. If sends
 // go only to visible entities, it tells the viewers: the members that have a ghost of the entity.
+// On a grid it tells the sharers; see sharers.go.
 
 // addressing says who must know where an entity is.
 type addressing uint8
@@ -21,19 +22,25 @@ const (
 	// toViewersByGuess holds for spawned entities only. A send to one that the region has no ghost of
 	// makes the job roll back.
 	toViewersByGuess
+	// toSharers holds for the spawned entities of a model with a grid. It is a guess too: a send to
+	// one that the directory lacks makes the job roll back.
+	toSharers
 )
 
 // chooseAddressing returns the addressing of an epoch whose margins allow for jumps of hop.
 func (w *world) chooseAddressing(hop float64) addressing {
 	p := w.prog
+	// A guess must not have failed before, and participants must not have to wait for a rollback.
+	mayGuess := hop == 0 && !p.Journal.Live() && w.members.n >= leastGuessingMembers
 	switch {
+	case w.hasGrid && mayGuess && !w.declared.Expected.Division:
+		return toSharers
 	case p.HasClaims || len(p.Tiles) > 0:
 	case w.localSends && w.limits.Distant == 0:
 		return toViewers
 	case w.localSends || w.declared.NearbySends == nil || w.space == nil || w.limits.Speed == 0:
-	case hop > 0 || p.Journal.Live(): // the guess has failed, or participants would have to wait for it
 	case w.margins.Followed != 0 || w.margins.SpawnsAway: // ghosts may be needed anywhere
-	case w.members.n >= leastGuessingMembers:
+	case mayGuess:
 		return toViewersByGuess
 	}
 	return toAll
@@ -41,8 +48,13 @@ func (w *world) chooseAddressing(hop float64) addressing {
 
 func isSpawned(id sim.EntityID) bool { return id >= 1<<60 }
 
-// tellsAll reports whether all other members must hear of the births and deaths of entities.
-func (w *world) tellsAll() bool { return w.hasOtherMembers() && w.members.addressing == toAll }
+// followsGhosts reports whether the addresses of spawned entities go only to their viewers.
+func (a addressing) followsGhosts() bool { return a == toViewers || a == toViewersByGuess }
+
+// tellsBirths reports whether other members must hear of births and deaths, whatever they see.
+func (w *world) tellsBirths() bool {
+	return w.hasOtherMembers() && !w.members.addressing.followsGhosts()
+}
 
 // tellsViewers reports whether only the viewers of an entity must know where it is. One of the
 // scenario that has not published yet has none, and nobody announces its first publication.
@@ -51,19 +63,25 @@ func (w *world) tellsViewers(id sim.EntityID, hasPublished bool) bool {
 		return false
 	}
 	if isSpawned(id) {
-		return w.members.addressing != toAll
+		return w.members.addressing.followsGhosts()
 	}
 	return w.members.addressing == toViewers && hasPublished
 }
 
-// needAddress aborts the handler if the directory may not have heard of a receiver.
-func (r *region) needAddress(to sim.EntityID) {
+// needAddress aborts the handler if the directory may not have heard of a spawned receiver. at is
+// what the directory holds.
+func (r *region) needAddress(to sim.EntityID, at place) {
 	w := r.world
-	if w.members.addressing != toViewersByGuess || !isSpawned(to) || r.view.scene.Find(to) != 0 {
-		return
-	}
-	if at := w.dir.find(to); at == nowhere || !w.isLocal(at.region()) {
-		r.guessedWrong("sends to a spawned entity that is out of sight, against the hint ExpectNearbySends")
+	switch w.members.addressing {
+	case toViewersByGuess:
+		isHere := at != nowhere && w.isLocal(at.region())
+		if !isHere && r.view.scene.Find(to) == 0 {
+			r.guessedWrong("sends to a spawned entity that is out of sight, against the hint ExpectNearbySends")
+		}
+	case toSharers:
+		if at == nowhere {
+			r.guessedWrong("sends to a spawned entity that is far away on the grid, or was removed earlier")
+		}
 	}
 }
 
@@ -126,7 +144,7 @@ type address struct {
 // addresses returns what the old and new viewers of the region's entities must learn at a cut. It
 // must run before the ghost lists are renewed.
 func (r migrator) addresses(leaving []migrant, renewals []ghostListChange) (list []address) {
-	if w := r.world; !w.hasOtherMembers() || w.members.addressing == toAll {
+	if w := r.world; !w.hasOtherMembers() || !w.members.addressing.followsGhosts() {
 		return nil
 	}
 	list = make([]address, 0, 2*(len(leaving)+len(renewals)))

@@ -204,6 +204,9 @@ func (d *directory) forget(id sim.EntityID) {
 	}
 }
 
+// forgetSpawned deletes the entries of all spawned entities. No region may be running.
+func (d *directory) forgetSpawned() { d.shards = make([]shard, directoryShards) }
+
 // storePlaces ends the computing of places, so that the scenario's entities can migrate.
 func (d *directory) storePlaces(w *world) {
 	if d.starts == nil {

@@ -34,8 +34,10 @@ func (r *region) needSight(radius float64) {
 func (r *region) guessedWrong(does string) {
 	m, p := &r.world.margins, r.world.prog
 	reason := fmt.Sprintf("at %v, event %s of kind %s %s", r.now, p.EventName(r.msg.Event()), p.Kinds[r.self.kind].Name, does)
+	// A hop of 0 would fail the run, and a model without a speed has no other. This one is in metres.
+	const leastHop = 1e-6
 	// Record the failure first, in case the model recovers the panic.
-	r.fail(&Failure{Time: r.now, Reason: reason, hop: wider(max(m.Hop, m.FreeHop(0)))})
+	r.fail(&Failure{Time: r.now, Reason: reason, hop: wider(max(m.Hop, m.FreeHop(0), leastHop))})
 	r.breach("%s", reason)
 }
 

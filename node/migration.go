@@ -33,6 +33,7 @@ func (w *world) reshape(t sim.Time) (migrated int, out []*parcel) {
 		if w.remapped || w.unshared {
 			w.unshared = false
 			w.shareTiles(m.parcels)
+			m.renewSharers()
 		}
 	}
 	switch {
@@ -149,12 +150,15 @@ func (m *migration) exchange() (migrated int) {
 	return migrated
 }
 
-// forward passes a departed entity to its new region or into a parcel, and records the move if all
-// other members need it.
+// forward passes a departed entity to its new region or into a parcel, and records the move for the
+// sharers, or for all other members if they need it.
 func (m *migration) forward(from *region, a *packedEntity) {
 	w := m.world
 	e := &a.header
-	if w.hasOtherMembers() && !w.tellsViewers(e.id, a.marks&published != 0) {
+	isForSharers := w.tellsSharers() && isSpawned(e.id)
+	if isForSharers {
+		m.tellSharers(move{e.id, a.to}, from.id)
+	} else if w.hasOtherMembers() && !w.tellsViewers(e.id, a.marks&published != 0) {
 		own := m.parcels[w.members.me]
 		own.moves = append(own.moves, move{e.id, a.to})
 	}
@@ -168,5 +172,8 @@ func (m *migration) forward(from *region, a *packedEntity) {
 	w.dir.set(e.id, makePlace(a.to, 0, 0))
 	if w.space == nil && w.tellsViewers(e.id, false) {
 		w.dir.forget(e.id) // it has no viewers
+	}
+	if isForSharers && !w.members.sharers[a.to].has(w.members.me) {
+		w.dir.forget(e.id) // this member will not hear where the entity goes next
 	}
 }

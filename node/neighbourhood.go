@@ -89,7 +89,7 @@ func (w *world) findNeighbourhood(ctx context.Context, lookaheads int) neighbour
 
 // adjoiningMembers returns, for each member, the set of its neighbours and itself. Whatever comes by
 // way of a third region passes a neighbour, whose promise covers it. That does not hold for the
-// news of a birth, so where births go to all members, paths count too.
+// news of a birth, so unless births follow the ghosts, paths count too.
 func (w *world) adjoiningMembers(ctx context.Context, width sim.Duration) (adjoin []regionSet, isGuessed bool) {
 	m, reach := w.members, w.lookaheads
 	switch {

@@ -33,6 +33,8 @@ type layerRecipe struct {
 	Agents float64
 	// Far is the share of actions on a cell that choose it from the whole lattice.
 	Far float64
+	// IsLong is true for the models of drawLongGridRecipe.
+	IsLong bool
 	// Weights holds the relative probability of each layerAction.
 	Weights []float64
 }
@@ -157,7 +159,7 @@ func (m *randomModel) declareLayers(b *sim.Builder) {
 	for i := range l.Phases {
 		l.phases = append(l.phases, sim.DefinePhase(b, fmt.Sprint("phase", i)))
 	}
-	if l.Lattice.Width > 0 {
+	if l.Lattice.Width > 0 && !l.IsLong { // so many tiles of fields would take long
 		l.declareFields(b)
 	}
 	if l.HasGrid {
@@ -417,6 +419,9 @@ func (a agent) useGrid(what layerAction, cell sim.Cell) {
 		for _, o := range g.Near(c, cell, oneOf(a.r, sim.Moore(0), sim.Moore(2), sim.VonNeumann(40)), a.someKinds()) {
 			a.fold(uint64(o.ID) ^ uint64(o.Cell.X)<<32 ^ a.kindName(o.Kind)<<20 ^ uint64(o.Value.Kin) ^ map[bool]uint64{true: 64}[o.Value.Flag])
 			a.learn(o.ID)
+			if a.IsLong {
+				a.greet(o.ID)
+			}
 		}
 		if a.isWalker {
 			a.fold(uint64(g.Count(c, oneOf(a.r, sim.Moore(1), sim.VonNeumann(3)), a.someKinds(), badge{})))

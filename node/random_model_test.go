@@ -220,7 +220,7 @@ func (m *randomModel) setUp(b *sim.Builder) (err error) {
 			oneOf(r, m.notes...).Init(b, id, oneOf(r, 0, sim.Time(p.Step), p.End-1, p.End, sim.Never), letter{Small: 5})
 		}
 	}
-	if seats := b.Stream("seats"); p.Seed%2 == 0 {
+	if seats := b.Stream("seats"); p.Seed%2 == 0 && !p.Layers.isLong() {
 		at := make([]sim.Vec, p.Entities)
 		for i := range at {
 			at[i] = m.place(seats)

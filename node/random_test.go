@@ -194,6 +194,7 @@ func (x *trial) next() (e ending) {
 	if x.sync == lbts.Speculative {
 		regions = max(regions, 2)
 	}
+	isWide := x.recipe.Layers.isLong() && x.rand.Bernoulli(0.8)
 	if x.recipe.Limits.Lookahead == 0 {
 		regions = 1
 	}
@@ -206,9 +207,13 @@ func (x *trial) next() (e ending) {
 	if x.count("resumes", x.from != nil); x.from != nil {
 		start = fmt.Sprintf("resumed at %v", x.from.at)
 	}
-	if x.rewind(x.from); x.rand.Bernoulli(0.5) {
+	x.rewind(x.from)
+	switch {
+	case isWide:
+		e = x.onMembers(oneOf(x.rand, 5, 6, 8), oneOf(x.rand, 8, 16), taken)
+	case x.rand.Bernoulli(0.5):
 		e = x.inOneProcess(regions, taken)
-	} else {
+	default:
 		e = x.inCluster(regions, taken)
 	}
 	if x.from, x.shelf = nil, taken; len(taken.taken) > 0 && x.rand.Bernoulli(0.7) {
@@ -288,10 +293,14 @@ func (x *trial) inOneProcess(regions int, taken *memoryStore) ending {
 	return e
 }
 
-// inCluster runs the model on a simulated cluster. After a long jump it rolls back, as a
-// coordinator would.
+// inCluster is onMembers for a random number of members.
 func (x *trial) inCluster(regions int, taken *memoryStore) ending {
-	members := min(regions, oneOf(x.rand, 1, 2, 3, 4, 6, 8))
+	return x.onMembers(min(regions, oneOf(x.rand, 1, 2, 3, 4, 6, 8)), regions, taken)
+}
+
+// onMembers runs the model on a simulated cluster. After a long jump it rolls back, as a
+// coordinator would.
+func (x *trial) onMembers(members, regions int, taken *memoryStore) ending {
 	balanced := x.rand.Bernoulli(0.4) && (x.recipe.Space.Kind != sim.NoSpace || regions > 1)
 	e := ending{layout: fmt.Sprintf("%d members with %d regions each, balanced %t", members, regions/members, balanced)}
 	x.count("clusters", true)
@@ -319,10 +328,17 @@ func (x *trial) inCluster(regions int, taken *memoryStore) ending {
 		if from != nil {
 			c.restore(on, from)
 		}
-		if c.after = c.cutEnded; balanced {
+		c.after = func(at sim.Time) {
+			if err := node.CheckSharers(c.parts); err != nil {
+				x.t.Fatalf("seed %d, %s, at %v: %v", x.recipe.Seed, e.layout, at, err)
+			}
+			c.cutEnded(at)
+		}
+		if balanced {
 			c.before = c.remapAtRandom
 		}
 		if e.out = c.tryRun(); c.hop == 0 {
+			x.count("clusters that told only sharers", c.parts[0].TellsSharers())
 			if c.failure != nil {
 				e.failure = c.failure.Text
 			}

@@ -12,17 +12,19 @@ type sealer struct {
 	// sealed lists the members whose piece is not empty.
 	sealed []int
 	// births lists the spawns that have not been sealed yet.
-	births []birth
+	births []dated
 	// deaths lists the removals of spawned entities that have not been sealed yet.
 	deaths []sim.EntityID
+	// lingering lists the removals that forgetLater holds back from deaths, oldest first.
+	lingering []dated
 	// notices replaces births and deaths if only the viewers of an entity need them.
 	notices []notice
 	// sums holds what completed phases have added to totals, for the member's next vote.
 	sums []sim.Patch
 }
 
-// birth is an entity that was spawned.
-type birth struct {
+// dated is a spawned entity with the time of its birth or removal.
+type dated struct {
 	id sim.EntityID
 	at sim.Time
 }
@@ -68,7 +70,8 @@ func (s *sealer) pieceFor(member int) *piece {
 	return s.pieces[member]
 }
 
-// sealBirthsAndDeaths appends the region's births and deaths to the piece for every other member.
+// sealBirthsAndDeaths appends the region's births and deaths to the piece for every other member
+// that must hear of them.
 func (s *sealer) sealBirthsAndDeaths() {
 	w := s.world
 	first := sim.Never
@@ -76,7 +79,7 @@ func (s *sealer) sealBirthsAndDeaths() {
 		first = min(first, b.at)
 	}
 	for m := range w.members.n {
-		if m == w.members.me {
+		if m == w.members.me || (w.tellsSharers() && !w.members.sharers[s.region].has(m)) {
 			continue
 		}
 		p := s.pieceFor(m)
