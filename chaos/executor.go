@@ -321,6 +321,9 @@ func (e *executor) Collect() control.Collected {
 	s.woken = false
 	c := s.part.Collect()
 	s.holdsValues = c.Deferred.Any
+	if s.holdsValues {
+		e.w.shootHolder(s)
+	}
 	if len(c.Batches) > 0 {
 		s.startSlices() // the member's vote may have completed a poll
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/simnode/simnode/node"
 	recording "github.com/simnode/simnode/record"
@@ -28,6 +29,22 @@ func (w *world) newAdder(s *task) (node.Adder, error) {
 		return nil, err
 	}
 	return a, nil
+}
+
+// shootHolder lets each waiting sniper kill one more process: one that holds values in its sums.
+func (w *world) shootHolder(s *task) {
+	i := slices.IndexFunc(w.snipers, func(x *sniper) bool { return !x.shotHolder })
+	if i < 0 || !w.shots.Bernoulli(0.3) {
+		return
+	}
+	sniper, h := w.snipers[i], w.member(s.job, s.me)
+	sniper.shotHolder = true
+	w.after(0, func() {
+		if !s.gone {
+			w.note("SHOT: %s, which holds values", h.name)
+			w.after(w.shots.in(10*time.Millisecond, time.Second), w.crash(h, sniper.fault))
+		}
+	})
 }
 
 // isSummed reports whether an observation belongs to a counter or sample.

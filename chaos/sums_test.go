@@ -13,7 +13,7 @@ func TestPartialSumsSurviveFaults(t *testing.T) {
 	}
 	refs := newReferences()
 	received, lost := 0, 0
-	for seed, end := tier.Seeds(150); seed < end; seed++ {
+	for seed, end := tier.Seeds(300); seed < end; seed++ {
 		s := drawSettings(seed)
 		s.sums = true
 		w := newWorld(seed, s, drawPlan(seed, s), nil, refs)
