@@ -19,35 +19,41 @@ type log struct {
 	mu sync.Mutex
 	// values is in the order of time.
 	values queue
-	// restored holds the observations of values that have left the log, but could not be summed.
-	restored []sim.Observation
+	// places holds the places of observations, in the order of time.
+	places []sim.Observation
+	// passed holds the places that have left the log and may be needed, and the observations of the
+	// values that could not be summed.
+	passed []sim.Observation
 	// added is, by series, the sum of the WholeSize of the region's increments.
 	added []float64
 
-	// first is the earliest time of the region's values that Take has not returned, wherever they
-	// are, and untaken is their number. last is the time of the latest value.
+	// first is the earliest time of the region's values and places that Take has not returned, wherever
+	// they are, and untaken is their number. last is the time of the latest.
 	first, untaken, last atomic.Int64
 	_                    padding
 }
 
-// Keep moves the values that can be summed from obs to the region's log, and returns what is left
-// of obs. It also sums the region's earlier values, as far as Raise allows. Each observation of the
-// region must be passed to Keep once, in the order of time.
+// Keep moves places, and the values that can be summed, from obs to the region's log. It returns what
+// is left of obs. It also sums the region's earlier values, as far as Raise allows. Each observation
+// of the region must be passed to Keep once, in the order of time.
 func (s *Sums) Keep(region int, obs []sim.Observation) []sim.Observation {
 	l := s.logs[region]
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	s.fold(l)
-	rest, had := obs[:0], l.values.count
+	rest := obs[:0]
+	first, last := sim.Never, sim.Time(0)
 	for i := range obs {
-		if !s.keep(l, &obs[i]) {
-			rest = append(rest, obs[i])
+		if o := &obs[i]; s.keep(l, o) {
+			first, last = min(first, o.Time), o.Time
+		} else {
+			rest = append(rest, *o)
 		}
 	}
-	if added := l.values.count - had; added > 0 {
-		l.first.Store(min(l.first.Load(), int64(l.values.front()[0].Time)))
-		l.last.Store(int64(l.values.back().Time))
-		l.untaken.Add(int64(added))
+	if len(rest) < len(obs) {
+		l.first.Store(min(l.first.Load(), int64(first)))
+		l.last.Store(int64(last))
+		l.untaken.Add(int64(len(obs) - len(rest)))
 	}
 	return rest
 }
@@ -60,8 +66,8 @@ func (s *Sums) keep(l *log, o *sim.Observation) bool {
 	}
 	x := &s.series[o.Series]
 	if o.Op == places.Op {
-		l.append(o, places.Op, uint32(places.Rank(o)), 0)
-		return false // only its rank is in the log
+		l.places = append(l.places, *o)
+		return true
 	}
 	if !x.IsSummed {
 		s.check(o, x.Keys)
@@ -145,50 +151,56 @@ func (s *Sums) fold(l *log) {
 		}
 		l.values.pop(len(due))
 	}
+	if due := sort.Search(len(l.places), func(i int) bool { return l.places[i].Time >= safe }); due > 0 {
+		l.passed = s.appendRare(l.passed, l.places[:due])
+		l.places = l.places[due:]
+	}
 }
 
 // sift deals with the values that cannot be summed, and moves the others to the start of due.
 func (s *Sums) sift(l *log, due []Value) []Value {
 	isStopped, summed := s.isStopped.Load(), 0
 	for i := range due {
-		switch x := &due[i]; {
-		case x.Op == places.Op:
-			s.countPlace(x)
-		case isStopped || s.series[x.Series].isInexact.Load():
-			l.restored = append(l.restored, s.restore(x))
-		default:
-			if summed < i {
-				due[summed] = *x
-			}
-			summed++
+		x := &due[i]
+		if isStopped || s.series[x.Series].isInexact.Load() {
+			l.passed = append(l.passed, s.restore(x))
+			continue
 		}
+		if summed < i {
+			due[summed] = *x
+		}
+		summed++
 	}
 	return due[:summed]
 }
 
-// takeLog folds a region's log, and returns the values that could not be summed. With all, those
-// include the rest of the log.
-func (s *Sums) takeLog(l *log, all bool) (restored []sim.Observation) {
+// takeLog folds a region's log, and returns what has passed it. With all, that includes the rest of
+// the log.
+func (s *Sums) takeLog(l *log, all bool) (passed []sim.Observation) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	s.fold(l)
-	restored, l.restored = l.restored, nil
+	passed, l.passed = l.passed, nil
 	for all && l.values.count > 0 {
 		waiting := l.values.front()
 		for i := range waiting {
-			if x := &waiting[i]; x.Op != places.Op {
-				restored = append(restored, s.restore(x))
-			}
+			passed = append(passed, s.restore(&waiting[i]))
 		}
 		l.values.pop(len(waiting))
+	}
+	if all {
+		passed, l.places = append(passed, l.places...), nil
 	}
 	first := sim.Never
 	if l.values.count > 0 {
 		first = l.values.front()[0].Time
 	}
+	if len(l.places) > 0 {
+		first = min(first, l.places[0].Time)
+	}
 	l.first.Store(int64(first))
-	l.untaken.Store(int64(l.values.count))
-	return restored
+	l.untaken.Store(int64(l.values.count + len(l.places)))
+	return passed
 }
 
 // restore returns the observation that a value was made from.

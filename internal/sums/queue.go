@@ -42,9 +42,8 @@ func (q *queue) grow() {
 	q.last = c
 }
 
-// front returns the first few values of a queue that is not empty, and back the last one.
+// front returns the first few values of a queue that is not empty.
 func (q *queue) front() []Value { return q.first.values[q.first.from:q.first.to] }
-func (q *queue) back() *Value   { return &q.last.values[q.last.to-1] }
 
 // pop removes the first n of the values that front returns.
 func (q *queue) pop(n int) {

@@ -220,8 +220,8 @@ func (s *Sums) IsAllSafe() bool {
 	return true
 }
 
-// Take returns observations that stand for the values which Raise has passed, in no order. With all,
-// it adds the other values as they were observed.
+// Take returns observations that stand for the values and places which Raise has passed, in no order.
+// With all, it adds the others as they were observed.
 func (s *Sums) Take(all bool, team parallel.Team) (lists [][]sim.Observation) {
 	var due []*log
 	values := int64(0)
@@ -279,12 +279,23 @@ func (s *Sums) lockTable(index int) *table {
 	return t
 }
 
-// countPlace tells all regions which places have become too common for the sample of the whole run.
-// Otherwise each region would send a sample of the same size.
-func (s *Sums) countPlace(x *Value) {
+// appendRare appends those of some safe places that are not too common for the sample of the whole
+// run, and tells all regions which are. Otherwise each region would send a sample of the same size.
+func (s *Sums) appendRare(rare, safe []sim.Observation) []sim.Observation {
+	if s.isStopped.Load() { // the recording may end before these
+		return append(rare, safe...)
+	}
 	s.sieving.Lock()
 	defer s.sieving.Unlock()
-	if sieve := &s.series[x.Series].sieve; sieve.Count(uint8(x.Label)) {
-		s.leastRanks[x.Series].Store(uint32(sieve.Least))
+	for i := range safe {
+		o := &safe[i]
+		sieve, rank := &s.series[o.Series].sieve, places.Rank(o)
+		if rank >= sieve.Least {
+			rare = append(rare, *o)
+		}
+		if sieve.Count(rank) {
+			s.leastRanks[o.Series].Store(uint32(sieve.Least))
+		}
 	}
+	return rare
 }

@@ -149,25 +149,41 @@ func TestTablesAskToBeTakenBeforeTheyAreFull(t *testing.T) {
 	}
 }
 
-func TestRegionsShareTheLeastRankOfPlacesBehindTheFloor(t *testing.T) {
+func TestRegionsSendOnlyPlacesThatCanMatter(t *testing.T) {
 	s := newSums(Series{})
-	var want places.Sieve
+	var all []sim.Observation
 	for region := range 3 {
-		obs := valuesAt(0, 9000)
+		obs := valuesAt(0, 90_000)
 		for i := range obs {
 			obs[i].Op, obs[i].Entity = places.Op, sim.EntityID(region)
-			if obs[i].Time < 3000 {
-				want.Count(places.Rank(&obs[i]))
+			obs[i].Value = float64(len(all) + i)
+		}
+		all = append(all, obs...)
+		s.Keep(region, obs)
+	}
+	const floor = 30_000 // the later places must have no effect, since the run may end before them
+	sampleOf := func(obs []sim.Observation) (sample []uint64, least uint8) {
+		var s places.Sample
+		for i := range obs {
+			if obs[i].Time < floor {
+				s.Add(places.From(&obs[i]))
 			}
 		}
-		if rest := s.Keep(region, obs); len(rest) != len(obs) {
-			t.Errorf("%d of %d places are left", len(rest), len(obs))
+		for _, p := range s.Places {
+			sample = append(sample, p.Bits)
 		}
+		slices.Sort(sample)
+		return sample, s.Least
 	}
-	s.Raise(3000)
-	summed, single := take(s, true)
-	if got := s.leastRanks[0].Load(); got != uint32(want.Least) || got == 0 || summed+len(single) > 0 {
-		t.Errorf("least rank %d, want %d; %d summed, %d single", got, want.Least, summed, len(single))
+	s.Raise(floor)
+	_, sent := take(s, false)
+	got, _ := sampleOf(sent)
+	want, least := sampleOf(all)
+	if !slices.Equal(got, want) || len(sent) > 6*places.Most || s.leastRanks[0].Load() != uint32(least) {
+		t.Errorf("%d sent, %d in the sample, want %d; least rank %d, want %d", len(sent), len(got), len(want), s.leastRanks[0].Load(), least)
+	}
+	if _, rest := take(s, true); len(rest) != len(all)-3*floor {
+		t.Errorf("%d places are left", len(rest))
 	}
 }
 

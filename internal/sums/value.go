@@ -8,7 +8,7 @@ type Value struct {
 	Key, Seq uint64
 	Entity   sim.EntityID
 	V        float64
-	// Label is the index of a declared label, the number of a key, or the rank of a place.
+	// Label is the index of a declared label, or the number of a key.
 	Label        uint32
 	Index        uint32
 	Series, Kind uint16
