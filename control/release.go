@@ -2,8 +2,8 @@ package control
 
 import "github.com/simnode/simnode/sim"
 
-// This file lets members sum the increments of counters. A member defers the observations of
-// increments until the floor has passed them, since the run could still end between two increments.
+// This file lets members sum the values of counters and samples. A member defers those observations
+// until the floor has passed them, since the run could still end between two of them.
 // The recorder's floor stays earlier than every deferred observation.
 
 // Deferrer is an Executor that may defer observations. While the executor is held, it does not
