@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/sim"
 )
@@ -37,6 +38,9 @@ func NewMerger(p *sim.Program, members int, sink sim.Sink) *Merger {
 //
 // Deprecated: The members sum their own values. See PartOptions.Adder.
 func (m *Merger) SetReducer(r Reducer) {}
+
+// SetTeam replaces the workers that decode and merge, of which there is one for each processor.
+func (m *Merger) SetTeam(team parallel.Team) { m.collect.team = team }
 
 // ObservationFrame is the content of control.Collected.Observations.
 type ObservationFrame struct {

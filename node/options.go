@@ -85,6 +85,8 @@ type Options struct {
 	hop float64
 	// dealer is that of the run before a change of regions, or nil.
 	dealer *choice.Dealer
+	// timer is PartOptions.Timer.
+	timer *parallel.Timer
 	// spared is the share that region 0 of a job leaves to the others.
 	spared duty.Share
 	// spare, if not nil, is a region that is no longer needed. The first one takes its memory.

@@ -14,6 +14,8 @@ type Team struct {
 	Workers int
 	// Ledger, if not nil, makes the tasks run one at a time, and times them.
 	Ledger *Ledger
+	// Timer, if not nil, does the same for several Workers.
+	Timer *Timer
 }
 
 // Size returns the number of cores for which work should be divided.
@@ -30,6 +32,8 @@ func (t Team) Each(n int, task func(i int)) {
 	switch {
 	case t.Ledger != nil:
 		t.Ledger.timeEach(n, task)
+	case t.Workers > 1 && n > 1 && t.Timer != nil:
+		t.Timer.timeEach(t.Workers, n, task)
 	case t.Workers > 1 && n > 1:
 		concurrently(min(t.Workers, n), n, task)
 	default:

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/cputime"
+	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/run/host"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/node"
@@ -69,7 +70,7 @@ func runAlone(ctx context.Context, request plan.Request, dir string) (*alone, er
 	a.tariff.scaleTo(a.Events - recorder.took)
 
 	mark = cputime.Now()
-	err = conclude(p, s, out, dir, 1)
+	err = conclude(p, s, out, dir, 1, parallel.Team{})
 	a.Results = cputime.Used(mark)
 	return a, err
 }
@@ -81,10 +82,12 @@ func recordOptions(p *plan.Plan, dir string) record.Options {
 }
 
 // conclude ends a recording, and writes the results.
-func conclude(p *plan.Plan, s *host.Simulation, out *node.Outcome, dir string, regions int) error {
+func conclude(p *plan.Plan, s *host.Simulation, out *node.Outcome, dir string, regions int, team parallel.Team) error {
 	if err := s.Recorder.Finish(out.End); err != nil {
 		return err
 	}
-	_, err := p.Summarize(summary.Run{Path: dir, Regions: regions, Workers: regions, Recorder: s.Recorder, Outcome: out, Wall: time.Second})
+	_, err := p.Summarize(summary.Run{
+		Path: dir, Regions: regions, Workers: regions, Recorder: s.Recorder, Outcome: out, Wall: time.Second, Team: team,
+	})
 	return err
 }

@@ -9,9 +9,10 @@ import (
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/cputime"
+	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/run/host"
 	"github.com/simnode/simnode/internal/run/plan"
-	"github.com/simnode/simnode/internal/sizing/choice"
+	"github.com/simnode/simnode/internal/sizing/forecast"
 	"github.com/simnode/simnode/internal/sizing/harness"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
@@ -39,34 +40,36 @@ type job struct {
 	plan       *plan.Plan
 	simulation *host.Simulation
 	merger     *node.Merger
+	team       parallel.Team
 }
 
 // runOnNodes runs a scenario on the virtual clock, and also returns its output directory.
-func runOnNodes(t *testing.T, request plan.Request, nodes int, a *alone) (m Measured, dir string) {
+func runOnNodes(t *testing.T, request plan.Request, l forecast.Layout, handlers *tariff) (m Measured, dir string) {
 	runtime.GC()
-	request.Spec.Nodes, request.Spec.Workers = nodes, 1
-	j := &job{models: request.Models, tariff: &a.tariff, shared: plan.Member{Workers: 1}, dir: t.TempDir()}
+	request.Spec.Nodes = l.Nodes
+	request.Spec.Workers = l.Workers
+	j := &job{models: request.Models, tariff: handlers, shared: plan.Member{Workers: l.Workers}, dir: t.TempDir()}
 	mark := cputime.Now()
-	if err := j.pack(t.Context(), request, t.TempDir()); err != nil {
+	if err := j.pack(t.Context(), request, l.Regions, t.TempDir()); err != nil {
 		t.Fatal(err)
 	}
 	packing := cputime.Used(mark)
 
-	r := harness.Run(t, harness.Job{Nodes: nodes, Workers: 1, Costs: harness.OfScenarios(), Scenario: j})
+	r := harness.Run(t, harness.Job{Nodes: l.Nodes, Workers: l.Workers, Costs: harness.OfScenarios(), Scenario: j})
 	setup := j.setups / time.Duration(max(len(r.Members), 1))
 	taken := Times{Packing: packing, Setup: setup, Events: r.Elapsed, Results: r.Ending}
-	return Measured{Nodes: nodes, Alone: a.Times, Taken: taken, Result: r}, j.dir
+	return Measured{Layout: l, Taken: taken, Result: r}, j.dir
 }
 
 // pack does the work of the process that starts the nodes, and leaves its files in dir.
-func (j *job) pack(ctx context.Context, request plan.Request, dir string) (err error) {
+func (j *job) pack(ctx context.Context, request plan.Request, regions int, dir string) (err error) {
 	if j.packed, err = request.Pack(ctx, plan.Outline); err != nil {
 		return err
 	}
 	p := j.packed
 	j.spec = p.Spec
 	j.spec.Rules = p.Program.Rules
-	j.spec.Regions = min(choice.FirstRegions(p.Program, p.Spec.Nodes, 1), p.MostRegions())
+	j.spec.Regions = regions
 	if p.Program.IsPartial() && p.WriteRegions(ctx, dir, j.spec.Regions) == nil {
 		j.shared.RegionsIn = dir
 	}
@@ -81,12 +84,16 @@ func (j *job) pack(ctx context.Context, request plan.Request, dir string) (err e
 func (j *job) Spec() control.Spec { return j.spec }
 
 // NewPart implements harness.Scenario.
-func (j *job) NewPart(started *control.Job, o node.PartOptions, pay harness.Pay) (*node.Part, error) {
+func (j *job) NewPart(started *control.Job, o node.PartOptions, pay harness.Pay) (part *node.Part, err error) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	mark := cputime.Now()
-	defer func() { j.setups += cputime.Used(mark) }()
+	took := o.Timer.Time(func() { part, err = j.setUp(started, o, pay) })
+	j.setups += cputime.Used(mark) - took.Tasks + took.Wait
+	return part, err
+}
 
+func (j *job) setUp(started *control.Job, o node.PartOptions, pay harness.Pay) (*node.Part, error) {
 	ctx := context.Background()
 	member := j.shared
 	member.Job, member.Index = started, o.Me
@@ -134,6 +141,9 @@ func (j *job) setUpRecording(p *plan.Plan, started *control.Job, o *node.PartOpt
 	}
 	j.plan = p
 	j.merger = node.NewMerger(p.Program, len(started.Members), recorder)
+	j.team = parallel.Team{Workers: o.Workers, Timer: o.Timer}
+	j.merger.SetTeam(j.team)
+	recorder.SetTeam(j.team)
 	return nil
 }
 
@@ -150,5 +160,5 @@ func (j *job) Record(frames []node.ObservationFrame, floor sim.Time, counts []ui
 
 // Conclude implements harness.Scenario.
 func (j *job) Conclude(out *node.Outcome) error {
-	return conclude(j.plan, j.simulation, out, j.dir, j.spec.Regions)
+	return conclude(j.plan, j.simulation, out, j.dir, j.spec.Regions, j.team)
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/run/host"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/sizing/choice"
@@ -14,28 +15,32 @@ import (
 // sampleTime and roundTrip are the defaults of the command plan.
 const sampleTime, roundTrip = 5 * time.Second, 200 * time.Microsecond
 
-// planned is what plan --workers 1 estimates for the events.
-type planned struct{ alone, onNodes forecast.Time }
+// planned is what plan estimates for the events.
+type planned struct {
+	layout         forecast.Layout
+	alone, onNodes forecast.Time
+}
 
 func (p planned) speedup() float64 { return p.alone.Total() / p.onNodes.Total() }
 
-// estimate returns the estimate for each number of nodes.
-func estimate(ctx context.Context, request plan.Request, counts []int) (all []planned, err error) {
+// estimate does what plan --workers does, and returns the estimate for each number of nodes.
+func estimate(ctx context.Context, request plan.Request, counts []int, workers int) (all []planned, err error) {
 	p, err := request.Load(ctx, nil)
 	if err != nil {
 		return nil, err
 	}
-	o := node.Options{Trace: p.Traces(), Tracks: p.Program.Tracks}
-	if p.IsObserved() {
-		s, err := host.New(p.Program)
-		if err != nil {
-			return nil, err
-		}
-		o.Sink = s.Sink
+	layoutOf := func(nodes int) forecast.Layout {
+		regions := min(choice.FirstRegions(p.Program, nodes, workers), p.MostRegions())
+		return forecast.Layout{Nodes: nodes, Workers: workers, Regions: regions}
 	}
-	layouts := make([]forecast.Layout, len(counts))
-	for i, nodes := range counts {
-		layouts[i] = forecast.Layout{Nodes: nodes, Workers: 1, Regions: choice.FirstRegions(p.Program, nodes, 1)}
+	process := layoutOf(1)
+	var layouts []forecast.Layout
+	for _, nodes := range counts {
+		layouts = append(layouts, layoutOf(nodes))
+	}
+	o, err := sampleOptions(p, nil)
+	if err != nil {
+		return nil, err
 	}
 	sampler, err := node.NewSampler(ctx, p.Program, o)
 	if err != nil {
@@ -45,13 +50,39 @@ func estimate(ctx context.Context, request plan.Request, counts []int) (all []pl
 	if err != nil {
 		return nil, err
 	}
-	costs := choice.Usual(roundTrip)
-	alone := sample.Time(forecast.Layout{Nodes: 1, Workers: 1, Regions: 1}, costs)
-	for _, l := range layouts {
+	for _, l := range append(layouts, process) {
 		if err := sampler.Divide(ctx, l); err != nil {
 			return nil, err
 		}
-		all = append(all, planned{alone, sample.Time(l, costs)})
+	}
+	costs := choice.Usual(roundTrip)
+	if process.Regions > 1 {
+		if o, err = sampleOptions(p, parallel.NewLedger(workers)); err != nil {
+			return nil, err
+		}
+		if trial := sampler.Try(ctx, process, o, sampleTime/4); trial != nil {
+			costs = sample.Measured(costs, trial)
+		}
+	}
+	alone := sample.Time(forecast.Layout{Nodes: 1, Workers: 1, Regions: 1}, costs)
+	for _, l := range layouts {
+		all = append(all, planned{l, alone, sample.Time(l, costs)})
 	}
 	return all, nil
+}
+
+// sampleOptions returns the options of a sample or, with a ledger, of its trial.
+func sampleOptions(p *plan.Plan, ledger *parallel.Ledger) (node.Options, error) {
+	o := node.Options{Trace: p.Traces(), Tracks: p.Program.Tracks, Ledger: ledger}
+	if !p.IsObserved() {
+		return o, nil
+	}
+	s, err := host.New(p.Program)
+	if err != nil {
+		return o, err
+	}
+	s.Recorder.SetTeam(parallel.Team{Workers: 1, Ledger: ledger})
+	o.Sink = s.Sink
+	o.Reducer = s.Recorder
+	return o, nil
 }

@@ -2,6 +2,7 @@ package wholerun
 
 import (
 	"slices"
+	"sync/atomic"
 	"time"
 	"unsafe"
 
@@ -11,7 +12,9 @@ import (
 )
 
 // The members of a job share this process and its caches, so their handlers run slower than on nodes
-// of their own. They are therefore charged what they took in one region.
+// of their own. They are therefore charged what they took in one region. The many regions of nodes with
+// several workers add ghosts and time slices, so there the charges are scaled to what the time slices
+// took in one process with as many regions.
 
 const (
 	// timedEvery is the number of short calls of which one is timed. It is prime, so that it does not
@@ -105,7 +108,7 @@ func (t *tariff) scaleTo(all time.Duration) {
 
 // charge makes the handlers of a member's program take their time.
 func (t *tariff) charge(p *sim.Program, pay harness.Pay) {
-	var unpaid time.Duration
+	var unpaid atomic.Int64 // the workers share it, so one may pay for a few calls of another
 	next := 0
 	wrapHandlers(p, func(handler sim.Handler) sim.Handler {
 		h := t.handlers[next]
@@ -116,10 +119,8 @@ func (t *tariff) charge(p *sim.Program, pay harness.Pay) {
 				calls = h.timed
 			}
 			handler(c, state, m)
-			unpaid += time.Duration(float64(calls.mean()) * t.scale)
-			if unpaid >= longestUnpaid {
-				pay(c.Now(), unpaid)
-				unpaid = 0
+			if unpaid.Add(int64(float64(calls.mean())*t.scale)) >= int64(longestUnpaid) {
+				pay(c.Now(), time.Duration(unpaid.Swap(0)))
 			}
 		}
 	})

@@ -1,9 +1,11 @@
 // Package wholerun measures the command run, from setup to results, for any scenario on any number of
-// nodes with one core each. It runs the scenario in one region, and then with package harness.
+// nodes and workers. It runs the scenario in one region, and then with package harness.
 //
-// Handlers take the time that they took in one region (tariff.go), and messages that of
-// harness.OfScenarios. Setup, recording, cuts and results take the processor time that they need here.
-// The start of the processes, checkpoints, the files of agents and the spot check are left out.
+// Handlers take the time that they took in one process (tariff.go), and messages that of
+// harness.OfScenarios. Setup, recording, cuts and results take the processor time that they need here,
+// and their teams share the node's cores. Reading the scenario counts as serial. The start of the
+// processes, checkpoints, the files of agents and the spot check are left out. With one worker, so is
+// the time in which it sums and encodes observations.
 package wholerun
 
 import (
@@ -20,6 +22,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/run/plan"
+	"github.com/simnode/simnode/internal/sizing/forecast"
 	"github.com/simnode/simnode/internal/sizing/harness"
 	"github.com/simnode/simnode/sim"
 )
@@ -35,12 +38,14 @@ type Times struct {
 // Total returns the time of the whole command.
 func (t Times) Total() time.Duration { return t.Packing + t.Setup + t.Events + t.Results }
 
-// Measured is the result for one number of nodes.
+// Measured is the result for one layout.
 type Measured struct {
-	Nodes        int
+	forecast.Layout
 	Alone, Taken Times
 	harness.Result
 	planned planned
+	// scaled is zero for nodes with one worker.
+	scaled scaled
 }
 
 // Speedup returns that of the whole command.
@@ -50,7 +55,7 @@ func ratio(a, b time.Duration) float64 { return a.Seconds() / b.Seconds() }
 
 // Measure measures the command that follows -args, as in
 //
-//	go test ./examples/flock -v -run VirtualNodes -args flock.yaml --set params.birds=40000 --nodes 16,64
+//	go test ./examples/flock -v -run VirtualNodes -args flock.yaml --end 9s --nodes 16,64 --workers 1,16
 //
 // Without one, it measures usual. It logs the figures, and fails the test unless the digest and the
 // recorded files are those of one region.
@@ -60,38 +65,63 @@ func Measure(t *testing.T, models []sim.Model, usual string) (all []Measured) {
 	if len(args) == 0 {
 		args = strings.Fields(usual)
 	}
-	request, counts, err := parse(args)
+	c, err := parse(args)
 	if err != nil {
-		t.Fatalf("%v; write FILE [--set KEY=VALUE]... [--end TIME] [--record LEVEL] [--balance POLICY] --nodes N,N", err)
+		t.Fatalf("%v; write FILE [--set KEY=VALUE]... [--end TIME] [--record LEVEL] [--balance POLICY] --nodes N,N [--workers N,N]", err)
 	}
-	request.Models = models
-	alone, err := runAlone(t.Context(), request, t.TempDir())
+	c.request.Models = models
+	alone, err := runAlone(t.Context(), c.request, t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Logf("one region: %v; %d events", alone.Times, alone.events)
-	estimates, err := estimate(t.Context(), request, counts)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for i, nodes := range counts {
-		m, dir := runOnNodes(t, request, nodes, alone)
-		if t.Failed() {
-			break
+	for _, workers := range c.workers {
+		estimates, err := estimate(t.Context(), c.request, c.nodes, workers)
+		if err != nil {
+			t.Fatal(err)
 		}
-		m.planned = estimates[i]
-		t.Log(m)
-		if m.Digest != alone.digest {
-			t.Errorf("%d nodes have the digest %016x, and one region %016x", nodes, m.Digest, alone.digest)
+		for _, planned := range estimates {
+			m := measureLayout(t, c.request, planned.layout, alone)
+			m.planned = planned
+			t.Log(m)
+			all = append(all, m)
 		}
-		compareFiles(t, alone.dir, dir)
-		all = append(all, m)
 	}
 	return all
 }
 
-// parse reads a command line.
-func parse(args []string) (r plan.Request, nodes []int, err error) {
+// measureLayout runs a scenario on virtual nodes, and compares its results with those of one region.
+func measureLayout(t *testing.T, request plan.Request, l forecast.Layout, a *alone) Measured {
+	handlers := a.tariff
+	var inProcess scaled
+	if l.Workers > 1 {
+		var err error
+		if inProcess, err = runScaled(t.Context(), request, l, t.TempDir()); err != nil {
+			t.Fatal(err)
+		}
+		handlers.scaleTo(inProcess.slices)
+	}
+	m, dir := runOnNodes(t, request, l, &handlers)
+	if t.Failed() {
+		t.FailNow()
+	}
+	m.Alone = a.Times
+	m.scaled = inProcess
+	if m.Digest != a.digest {
+		t.Errorf("%+v has the digest %016x, and one region %016x", l, m.Digest, a.digest)
+	}
+	compareFiles(t, a.dir, dir)
+	return m
+}
+
+// command is a command line. Each number of nodes is measured with each number of workers.
+type command struct {
+	request        plan.Request
+	nodes, workers []int
+}
+
+func parse(args []string) (c command, err error) {
+	r := &c.request
 	r.File = args[0]
 	flags := flag.NewFlagSet("run", flag.ContinueOnError)
 	flags.StringVar(&r.Spec.End, "end", "", "the end")
@@ -101,21 +131,31 @@ func parse(args []string) (r plan.Request, nodes []int, err error) {
 		r.Spec.Set = append(r.Spec.Set, text)
 		return nil
 	})
-	list := flags.String("nodes", "16,64", "the numbers of nodes")
+	nodes := flags.String("nodes", "16,64", "the numbers of nodes")
+	workers := flags.String("workers", "1", "the numbers of workers on each node")
 	if err := flags.Parse(args[1:]); err != nil {
-		return r, nil, err
+		return c, err
 	}
 	if flags.NArg() > 0 {
-		return r, nil, errors.New("there is more than one file")
+		return c, errors.New("there is more than one file")
 	}
-	for text := range strings.SplitSeq(*list, ",") {
+	if c.nodes, err = parseCounts(*nodes, "nodes"); err != nil {
+		return c, err
+	}
+	c.workers, err = parseCounts(*workers, "workers")
+	return c, err
+}
+
+// parseCounts reads a list such as 16,64.
+func parseCounts(list, of string) (counts []int, err error) {
+	for text := range strings.SplitSeq(list, ",") {
 		n, err := strconv.Atoi(text)
 		if err != nil || n < 1 {
-			return r, nil, fmt.Errorf("%q is no number of nodes", text)
+			return nil, fmt.Errorf("%q is no number of %s", text, of)
 		}
-		nodes = append(nodes, n)
+		counts = append(counts, n)
 	}
-	return r, nodes, nil
+	return counts, nil
 }
 
 // compareFiles compares the recorded files of two runs. The others hold timings.

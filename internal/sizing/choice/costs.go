@@ -69,7 +69,7 @@ func Usual(latency time.Duration) Costs {
 		Survey:       250 * time.Nanosecond,
 		Row:          600 * time.Nanosecond,
 		Crowding:     0.2,
-		ParallelCuts: 0.75,
+		ParallelCuts: 0.9,
 	}
 }
 

@@ -91,7 +91,8 @@ func (p *Period) time(l Layout, c choice.Costs, speculative bool) (t Time) {
 	d := p.Divisions[l]
 	workers := float64(l.parallel())
 	events, publications := float64(p.Events), float64(p.Publications)
-	handlers += fp.Unfused(c.Crowding * handlers)
+	handlers += fp.Unfused(c.Crowding*handlers) + p.summing()
+	recording -= p.summing()
 	windows := p.windows(d)
 	meeting := c.Meeting
 	slices := p.slices(l, windows)
@@ -107,8 +108,7 @@ func (p *Period) time(l Layout, c choice.Costs, speculative bool) (t Time) {
 	t.Handlers = handlers / workers
 	t.Ghosts = each(publications*d.Ghosts, c.Ghost) / workers
 	if workers > 1 {
-		// The probes of an even load also seem uneven, by chance.
-		uneven := max(d.Busiest-busiest(float64(p.Probes), workers), 0) + c.Straggling/workers
+		uneven := p.unevenness(d, workers) + c.Straggling/workers
 		share := busiest(events/windows, workers)
 		if d.PolledPhases > 0 && l.Nodes > 1 {
 			share = min(share, p.shareOfTurns(workers))
@@ -143,13 +143,25 @@ func (p *Period) time(l Layout, c choice.Costs, speculative bool) (t Time) {
 	return t
 }
 
+// unevenness returns the share of the work that the busiest worker has beyond chance. The probes of an
+// even load also seem uneven. With few probes for each worker, chance gives the busiest one about one
+// probe more than the normal distribution says.
+func (p *Period) unevenness(d Division, workers float64) float64 {
+	probes := float64(max(p.Probes, 1))
+	return max(d.Busiest-busiest(probes, workers)-1/probes, 0)
+}
+
+// summing returns the seconds of p.Recording that go into counters and samples. With several regions,
+// workers sum those values in their time slices.
+func (p *Period) summing() float64 {
+	return each(float64(p.Summed)/float64(max(p.Observations, 1)), p.Recording)
+}
+
 // recordingOnNodes returns the seconds of recording that the nodes share, and those of the recorder.
-// Each node sums its counters and samples, and formats its rows.
+// Each node formats its rows.
 func (p *Period) recordingOnNodes(c choice.Costs) (shared, serial float64) {
-	summed, others := float64(p.Summed), float64(p.Observations-p.Summed)
-	statistics := p.Recording.Seconds() / max(summed+others, 1)
-	shared = each(summed, c.Item/2) + each(float64(p.Rows), c.Row)
-	return shared, each(others, c.Item+c.Merge) + fp.Unfused(others*statistics)
+	others := float64(p.Observations - p.Summed)
+	return each(float64(p.Rows), c.Row), each(others, c.Item+c.Merge) + p.Recording.Seconds() - p.summing()
 }
 
 // sent returns the bytes that go to other nodes. Each node's share of the tiles is taken to be a

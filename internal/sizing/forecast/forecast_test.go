@@ -110,6 +110,28 @@ func TestWorkThatCannotBeDividedGainsNothing(t *testing.T) {
 	}
 }
 
+func TestTwoOfFewProbesOnOneOfManyWorkersAreChance(t *testing.T) {
+	l := Layout{Nodes: 16, Workers: 16, Regions: 256}
+	p := period(0, 1, 1e7)
+	p.Probes = 30
+	p.Divisions = map[Layout]Division{l: {Busiest: 2.0 / 30}}
+	if got := p.time(l, choice.Costs{}, false); got.Imbalance > got.Handlers/10 {
+		t.Errorf("%+v, want hardly any imbalance", got)
+	}
+}
+
+func TestWorkersShareTheValuesThatTheySum(t *testing.T) {
+	p := period(0, 1, 1e6)
+	p.Recording = time.Second
+	p.Observations = 1e6
+	p.Summed = 1e6
+	for _, l := range []Layout{{Nodes: 1, Workers: 16, Regions: 32}, {Nodes: 4, Workers: 4, Regions: 32}} {
+		if got := p.time(l, choice.Costs{}, false); !near(got.Total(), 2.0/16, 0.02) {
+			t.Errorf("%+v: %+v, want a sixteenth of 2 s", l, got)
+		}
+	}
+}
+
 func TestALongerLookaheadBetweenRegionsSavesExchanges(t *testing.T) {
 	l, p := Layout{Nodes: 2, Workers: 1, Regions: 4}, period(0, 100, 1000)
 	usual := p.time(l, choice.Usual(0), false).Waiting

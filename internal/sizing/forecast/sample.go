@@ -45,7 +45,7 @@ type Period struct {
 	Events, Publications, Observations uint64
 	// Rows counts the observations that become a row of a file.
 	Rows uint64
-	// Summed counts the observations of counters and samples, which nodes sum for the recorder.
+	// Summed counts the observations of counters and samples, which workers sum for the recorder.
 	Summed uint64
 	// Changes and Patches describe the writes to the cells of grids and fields.
 	Changes, Patches Writes

@@ -54,7 +54,7 @@ func (s *Sample) Measured(c choice.Costs, t *Trial) choice.Costs {
 	}
 	if p.Observations > 0 {
 		work := t.work(parallel.Merging, parallel.Recording)
-		c.Merge = per(work-p.Recording.Seconds(), float64(p.Observations))
+		c.Merge = per(work-p.Recording.Seconds()+p.summing(), float64(p.Observations))
 		// The ledger gives only the time by which recording outlasts the time slices.
 		longest := t.computed(parallel.Merging, parallel.Recording, parallel.Events, parallel.Scheduler)
 		c.ParallelRecording = parallelShare(work, longest, l.Workers)

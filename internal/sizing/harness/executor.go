@@ -22,7 +22,7 @@ func (h *host) Prepare(job *control.Job, me int) {
 	c := h.c
 	part, err := c.Scenario.NewPart(job, node.PartOptions{
 		Owner: job.Owner, Me: me, Workers: c.Workers, Wake: func() { h.add(nil, 0) },
-		Freedom: choice.FreedomFor(job.Spec.Balance),
+		Freedom: choice.FreedomFor(job.Spec.Balance), Timer: h.timer,
 	}, h.pay)
 	if err != nil {
 		h.Drop(err.Error())
@@ -45,13 +45,13 @@ func (h *host) entities() (n int) {
 
 // Collect implements control.Executor. Its time counts as recording, since it encodes the observations.
 func (h *host) Collect() (c control.Collected) {
-	h.perform(&h.spent.Recording, func() { c = h.Part.Collect() })
+	h.perform(&h.loop, &h.spent.Recording, func() { c = h.Part.Collect() })
 	return c
 }
 
 // Release implements control.Deferrer.
 func (h *host) Release(floor sim.Time, summed bool) {
-	h.perform(&h.spent.Recording, func() { h.Part.Release(floor, summed) })
+	h.perform(&h.loop, &h.spent.Recording, func() { h.Part.Release(floor, summed) })
 }
 
 // Cut implements control.Executor.
@@ -59,26 +59,26 @@ func (h *host) Cut(t sim.Time) (parcels [][]byte, err error) {
 	costs := &h.c.Costs
 	h.cutBegan = h.c.now()
 	h.charge(&h.spent.Cuts, costs.Cut+costs.Survey*time.Duration(h.entities()/h.c.Workers))
-	h.perform(&h.spent.Cuts, func() { parcels, err = h.Part.Cut(t) })
+	h.perform(&h.loop, &h.spent.Cuts, func() { parcels, err = h.Part.Cut(t) })
 	return parcels, err
 }
 
 // TakeParcel implements control.Executor.
 func (h *host) TakeParcel(from int, data []byte) (err error) {
-	h.perform(&h.spent.Cuts, func() { err = h.Part.TakeParcel(from, data) })
+	h.perform(&h.loop, &h.spent.Cuts, func() { err = h.Part.TakeParcel(from, data) })
 	return err
 }
 
 // EndCut implements control.Executor.
 func (h *host) EndCut() (next []sim.Time, err error) {
-	h.perform(&h.spent.Cuts, func() { next, err = h.Part.EndCut() })
+	h.perform(&h.loop, &h.spent.Cuts, func() { next, err = h.Part.EndCut() })
 	h.spent.InCuts += h.c.now() - h.cutBegan
 	return next, err
 }
 
 // Samples implements control.Executor. It also waits for as long as the coordinator's plan takes.
 func (h *host) Samples(t sim.Time) (samples [][]loadbalance.Sample) {
-	h.perform(&h.spent.Cuts, func() { samples = h.Part.Samples(t) })
+	h.perform(&h.loop, &h.spent.Cuts, func() { samples = h.Part.Samples(t) })
 	time.Sleep(h.c.Costs.Sample * time.Duration(h.c.Nodes*len(slices.Concat(samples...))))
 	return samples
 }
@@ -102,18 +102,20 @@ func (h *host) Finish(at sim.Time, _ control.Ending, reason string) {
 		return
 	}
 	c.mu.Lock()
-	c.elapsed = c.now()
+	c.elapsed = max(c.elapsed, c.now(), h.recorder.freeAt) // a real run waits for a slow recorder
 	c.mu.Unlock()
 	if h.recording != nil {
 		h.recording.end = at
 	}
 	var err error
-	h.perform(&h.spent.Results, func() {
+	var encoder goroutine
+	h.perform(&encoder, &h.spent.Results, func() {
 		err = h.Result(at, func(piece []byte, last bool) error {
 			h.add(control.FinalPart{Epoch: h.job.Epoch, Data: piece, Last: last}, 0)
 			return nil
 		})
 	})
+	h.await(&encoder)
 	if err != nil {
 		h.Drop(err.Error())
 	}

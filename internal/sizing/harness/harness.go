@@ -4,9 +4,12 @@
 // depend on the machine that computes it. Package wholerun adds real scenarios, whose own work takes
 // the processor time that it needs here.
 //
-// Each node has one core for each worker. With one worker, its messages take that core from the
-// handlers. The replicated log takes no time, and nothing fails. Links have no limit of bandwidth and
-// no jitter.
+// Each node has one core for each worker. Like a real node, it also has a message loop, a goroutine
+// for the recorder, and one for each end of a link. Each of these does one thing at a time, and takes
+// its processor time from the workers, even if a core is idle. With one worker, they all take turns.
+//
+// The replicated log takes no time, and nothing fails. Links have no limit of bandwidth and no
+// jitter. Workers never wait for a lock or for memory.
 package harness
 
 import (
@@ -47,7 +50,7 @@ type Scenario interface {
 	// Spec returns the settings of the job, which include the number of regions.
 	Spec() control.Spec
 	// NewPart sets a member up, whose handlers take their time with pay. That takes no time on the
-	// virtual clock.
+	// virtual clock. The recorder's teams must have o.Timer.
 	NewPart(job *control.Job, o node.PartOptions, pay Pay) (*node.Part, error)
 	// Program returns the recorder's program.
 	Program() *sim.Program
@@ -57,11 +60,14 @@ type Scenario interface {
 	Conclude(out *node.Outcome) error
 }
 
-// Spent says how a node has spent its core.
+// Spent says how a node has spent its cores.
 type Spent struct {
 	Handlers, Messages, Recording, Cuts, Results time.Duration
 	// InCuts is the wall time from the start of each cut to its end.
 	InCuts time.Duration
+	// Loop and Recorder are the parts of the total that only the message loop, or only the recorder's
+	// goroutine, can do. With one worker, Loop has both, and also the links.
+	Loop, Recorder time.Duration
 }
 
 // Total returns the node's processor time.
@@ -123,7 +129,7 @@ type cluster struct {
 	// state belongs to the leader's goroutine.
 	state *control.State
 
-	// mu guards the fields below, and the counts and cores of all hosts.
+	// mu guards the fields below, and the counts, cores and goroutines of all hosts.
 	mu   sync.Mutex
 	work time.Duration
 	// elapsed is Result.Elapsed, and outcome is Result.Outcome.
@@ -222,6 +228,8 @@ func (c *cluster) result(ended time.Duration) Result {
 		r.Sent = append(r.Sent, h.sent)
 	}
 	for _, h := range c.hosts {
+		h.spent.Loop = h.loop.serial
+		h.spent.Recorder = h.recorder.serial
 		r.Spent = append(r.Spent, h.spent)
 	}
 	r.Speedup = float64(c.work) * float64(len(job.Members)) / float64(took)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/cputime"
+	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/nodeloop"
 	"github.com/simnode/simnode/sim"
@@ -33,8 +34,14 @@ type host struct {
 	inbox nodeloop.Inbox
 	owed  time.Duration
 
-	// charged is all the time of the message loop so far, and freeAt the end of its current work.
-	charged, freeAt time.Duration
+	loop, recorder goroutine
+	// writers and readers hold the ends of the links, by the index of the other host.
+	writers, readers []goroutine
+	// timer is nil unless the scenario is real.
+	timer *parallel.Timer
+	// taken is all the time that those goroutines have taken from each worker, and takenUntil is when
+	// the workers have their cores again.
+	taken, takenUntil time.Duration
 	// unslept is the work of handlers that has not taken its time yet.
 	unslept time.Duration
 
@@ -56,6 +63,11 @@ type host struct {
 
 func (c *cluster) addHost(name string) *host {
 	h := &host{c: c, name: name, index: len(c.hosts), bell: make(chan struct{}, 1), framesTo: make([]int, c.Nodes)}
+	h.writers = make([]goroutine, c.Nodes+1)
+	h.readers = make([]goroutine, c.Nodes+1)
+	if c.isReal {
+		h.timer = &parallel.Timer{Of: cputime.Of}
+	}
 	c.byName[name], c.hosts = h, append(c.hosts, h)
 	return h
 }
@@ -63,9 +75,12 @@ func (c *cluster) addHost(name string) *host {
 // serve runs the message loop until the run is over.
 func (h *host) serve() {
 	cfg := control.Config{Horizon: horizon, ExpectedNodes: h.c.Nodes}
+	var coordinator nodeloop.Coordinator = control.NewCoordinator(h.name, cfg)
+	if h.c.Workers > 1 {
+		coordinator = timedCoordinator{coordinator, h}
+	}
 	loop := nodeloop.New(nodeloop.Config{
-		Self: h.name, Boot: boot, Host: h,
-		Agent: control.NewAgent(h.name, boot, cfg, h), Coordinator: control.NewCoordinator(h.name, cfg),
+		Self: h.name, Boot: boot, Host: h, Agent: control.NewAgent(h.name, boot, cfg, h), Coordinator: coordinator,
 	})
 	var ticks <-chan time.Time
 	if h == h.c.leader {
@@ -92,6 +107,19 @@ func (h *host) serve() {
 			}
 		}
 	}
+}
+
+// timedCoordinator takes the processor time that it needs for a real scenario. That time grows with
+// the regions, so Costs.Protocol covers it only if each node has one.
+type timedCoordinator struct {
+	plain nodeloop.Coordinator
+	h     *host
+}
+
+// StepAll implements nodeloop.Coordinator.
+func (c timedCoordinator) StepAll(now time.Duration, ins []control.Input) (outs []control.Output) {
+	c.h.perform(&c.h.loop, &c.h.spent.Messages, func() { outs = c.plain.StepAll(now, ins) })
+	return outs
 }
 
 // swapInbox exchanges an empty inbox for the host's, and returns the time for receiving that.
@@ -124,60 +152,6 @@ func (h *host) add(in control.Input, cost time.Duration) {
 	}
 }
 
-// charge takes time on the message loop, and adds it to a field of h.spent.
-func (h *host) charge(account *time.Duration, d time.Duration) {
-	if d == 0 {
-		return
-	}
-	h.c.mu.Lock()
-	*account += d
-	h.charged += d
-	h.freeAt = h.c.now() + d
-	h.c.mu.Unlock()
-	time.Sleep(d)
-}
-
-// perform calls work, which must not block. For a real scenario, it then charges the processor time.
-func (h *host) perform(account *time.Duration, work func()) {
-	if h.c.isReal {
-		h.charge(account, cputime.Of(work))
-	} else {
-		work()
-	}
-}
-
-// pay takes the time of a handler and, on a single core, of the messages that interrupt it.
-func (h *host) pay(now sim.Time, work time.Duration) {
-	c := h.c
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	h.notePassing(now)
-	h.spent.Handlers += work
-	if now >= c.From && now < c.To {
-		c.work += work
-	}
-	h.unslept += work
-	if h.unslept < c.Grain {
-		return
-	}
-	sharesCore := c.Workers == 1
-	left := h.unslept
-	h.unslept = 0
-	if sharesCore {
-		left += max(h.freeAt-c.now(), 0)
-	}
-	for left > 0 {
-		before := h.charged
-		c.mu.Unlock()
-		time.Sleep(left)
-		c.mu.Lock()
-		left = 0
-		if sharesCore {
-			left = h.charged - before
-		}
-	}
-}
-
 // notePassing notes the counts if the member has just passed Job.From or Job.To.
 func (h *host) notePassing(now sim.Time) {
 	c, mark := h.c, h.passed
@@ -199,7 +173,7 @@ func (h *host) Send(name string, payload []byte) error {
 	if err != nil {
 		return err
 	}
-	eachEnd := c.Costs.Message + forBytes(len(payload), c.Costs.Byte)
+	var frame, parcel time.Duration // to encode, and again to apply
 	c.mu.Lock()
 	h.sent++
 	h.counts.Messages++
@@ -208,19 +182,39 @@ func (h *host) Send(name string, payload []byte) error {
 	case *control.Batch:
 		h.counts.Frames++
 		h.framesTo[to.index]++
-		eachEnd += forBytes(len(payload), c.Costs.FrameByte)
+		frame = forBytes(len(payload), c.Costs.FrameByte)
 	case *control.Parcel:
 		h.counts.Parcels++
-		eachEnd += forBytes(len(payload), c.Costs.ParcelByte)
+		parcel = forBytes(len(payload), c.Costs.ParcelByte)
 	}
 	c.mu.Unlock()
-	h.charge(&h.spent.Messages, eachEnd)
-	if c.Costs.Latency == 0 || c.Costs.Message == 0 { // timers of one instant may fire in any order
-		to.add(decoded.Input, eachEnd+c.Costs.Protocol)
+
+	eachEnd := c.Costs.Message + forBytes(len(payload), c.Costs.Byte)
+	owed := frame + parcel + c.Costs.Protocol
+	delay := c.Costs.Latency
+	if c.Workers == 1 {
+		h.charge(&h.spent.Messages, eachEnd+frame+parcel)
+		owed += eachEnd
 	} else {
-		time.AfterFunc(c.Costs.Latency, func() { to.add(decoded.Input, eachEnd+c.Costs.Protocol) })
+		h.takeCores(&h.spent.Messages, frame) // workers encode their own frames
+		h.charge(&h.spent.Messages, parcel)
+		delay = h.carry(to, eachEnd)
+	}
+	if c.Costs.Latency == 0 || c.Costs.Message == 0 { // timers of one instant may fire in any order
+		to.add(decoded.Input, owed)
+	} else {
+		time.AfterFunc(delay, func() { to.add(decoded.Input, owed) })
 	}
 	return nil
+}
+
+// carry books a message on both ends of a link, and returns the time until the message has been read.
+func (h *host) carry(to *host, eachEnd time.Duration) time.Duration {
+	now := h.c.now()
+	took := parallel.Took{Serial: eachEnd}
+	written := h.book(&h.writers[to.index], now, &h.spent.Messages, took)
+	read := to.book(&to.readers[h.index], written+h.c.Costs.Latency, &to.spent.Messages, took)
+	return read - now
 }
 
 // Note implements nodeloop.Host. An alarm ends the run.

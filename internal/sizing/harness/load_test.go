@@ -21,9 +21,11 @@ const (
 	undeclared sends = "undeclared"
 )
 
-// load gives each node the same share of a model whose lookahead or step is a second.
+// load gives each core the same share of a model whose lookahead or step is a second.
 type load struct {
-	// work is the time in handlers for each node and lookahead, and deviation its relative standard
+	// workers is the number on each node; 0 means 1.
+	workers int
+	// work is the time in handlers for each core and lookahead, and deviation its relative standard
 	// deviation between nodes and lookaheads.
 	work      time.Duration
 	deviation float64
@@ -61,7 +63,7 @@ func (l load) span() (from, to int) {
 func (l load) run(t *testing.T, nodes int, costs harness.Costs) harness.Result {
 	from, to := l.span()
 	return harness.Run(t, harness.Job{
-		Nodes: nodes, Workers: 1, Balance: "off", Costs: costs,
+		Nodes: nodes, Workers: max(l.workers, 1), Balance: "off", Costs: costs,
 		From: seconds(from), To: seconds(to), Grain: l.work / 110,
 		Program: func(member int, pay harness.Pay) *sim.Program { return l.program(t, nodes, member, pay) },
 	})
@@ -69,6 +71,7 @@ func (l load) run(t *testing.T, nodes int, costs harness.Costs) harness.Result {
 
 // program returns the model for so many nodes, as a member runs it.
 func (l load) program(t *testing.T, nodes, member int, pay harness.Pay) *sim.Program {
+	cores := nodes * max(l.workers, 1)
 	payShare := func(now sim.Time, share float64) {
 		r := sim.NewRand(uint64(now/seconds(1))+l.seed<<32, sim.EntityID(member+1))
 		factor := 1 + l.deviation*math.Sqrt(3)*r.Uniform(-1, 1)
@@ -76,9 +79,9 @@ func (l load) program(t *testing.T, nodes, member int, pay harness.Pay) *sim.Pro
 	}
 	model := sim.Define(sim.Model{Name: "load"}, func(b *sim.Builder, _ *struct{}) error {
 		if l.isSwarm {
-			return l.defineBirds(b, nodes, payShare)
+			return l.defineBirds(b, cores, payShare)
 		}
-		l.defineWalkers(b, nodes, payShare)
+		l.defineWalkers(b, cores, payShare)
 		return nil
 	})
 	_, to := l.span()
@@ -94,13 +97,13 @@ type walker struct {
 	IsChild bool
 }
 
-// defineWalkers gives each node a square kilometre with 100 walkers. Once in a lookahead, each looks
+// defineWalkers gives each core a square kilometre with 100 walkers. Once in a lookahead, each looks
 // around, perhaps sends an event to one that it sees, and publishes a new motion. One in ten also
 // records a value. Cuts are 40 lookaheads apart.
-func (l load) defineWalkers(b *sim.Builder, nodes int, pay func(now sim.Time, share float64)) {
+func (l load) defineWalkers(b *sim.Builder, cores int, pay func(now sim.Time, share float64)) {
 	const each, sight, speed = 100, 80, 0.5
-	rows := 1 << ((bits.Len(uint(nodes)) - 1) / 2)
-	size := sim.Vec{X: 1000 * float64(nodes/rows), Y: 1000 * float64(rows)}
+	rows := 1 << ((bits.Len(uint(cores)) - 1) / 2)
+	size := sim.Vec{X: 1000 * float64(cores/rows), Y: 1000 * float64(rows)}
 	b.SetSpace(sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: size}})
 	b.SetLimits(sim.Limits{Lookahead: sim.Second, Range: sight, Speed: speed, LocalSends: l.sends == local})
 	if l.sends == expected {
@@ -141,17 +144,17 @@ func (l load) defineWalkers(b *sim.Builder, nodes int, pay func(now sim.Time, sh
 		c.Again(sim.Second)
 	})
 	r := b.Stream("walkers")
-	for range nodes * each {
+	for range cores * each {
 		sim.Add(kind, sim.Vec{X: r.Uniform(0, size.X), Y: r.Uniform(0, size.Y)}, walker{})
 	}
 }
 
-// defineBirds gives each node 8,000 birds with the density, sight, speed and blocks of vicsek. To save
+// defineBirds gives each core 8,000 birds with the density, sight, speed and blocks of vicsek. To save
 // real time, one agent stands for 20 birds, and is as large.
-func (l load) defineBirds(b *sim.Builder, nodes int, pay func(now sim.Time, share float64)) error {
+func (l load) defineBirds(b *sim.Builder, cores int, pay func(now sim.Time, share float64)) error {
 	const each, birdsPerAgent = 8000, 20
 	type flock [116]float64
-	all := each * nodes
+	all := each * cores
 	side := 30 * math.Sqrt(float64(all))
 	b.SetSpace(sim.Space{Kind: sim.Torus, Dims: 2, Periodic: [3]bool{true, true}, Bounds: sim.Box{Max: sim.Vec{X: side, Y: side}}})
 	b.SetSteps(sim.Second, sim.AllAtOnce)

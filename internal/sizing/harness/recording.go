@@ -2,6 +2,7 @@ package harness
 
 import (
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/sizing/duty"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/node"
@@ -30,7 +31,10 @@ func (h *host) Counters() []loadbalance.Counters {
 	list := h.Part.Counters()
 	h.c.mu.Lock()
 	defer h.c.mu.Unlock()
-	list[0].Duty = duty.Time(h.spent.Recording)
+	list[0].Duty = duty.Time(h.recorder.serial)
+	if h.c.Workers == 1 { // the recorder has no goroutine of its own
+		list[0].Duty = duty.Time(h.spent.Recording)
+	}
 	return list
 }
 
@@ -39,14 +43,14 @@ func (h *host) Record(from int, n uint64, frame []byte) error {
 	r := h.recording
 	r.frames = append(r.frames, node.ObservationFrame{From: from, Number: n, Data: frame})
 	r.received[from] = n
-	h.charge(&h.spent.Recording, forBytes(len(frame), h.c.Costs.RecordedByte))
+	h.spend(&h.recorder, &h.spent.Recording, parallel.Took{Serial: forBytes(len(frame), h.c.Costs.RecordedByte)})
 	return nil
 }
 
 // Floor implements control.Executor.
 func (h *host) Floor(at sim.Time, counts []uint64) (err error) {
 	r := h.recording
-	h.perform(&h.spent.Recording, func() { err = h.c.Scenario.Record(r.frames, at, counts) })
+	h.perform(&h.recorder, &h.spent.Recording, func() { err = h.c.Scenario.Record(r.frames, at, counts) })
 	r.frames = nil
 	return err
 }
@@ -54,7 +58,7 @@ func (h *host) Floor(at sim.Time, counts []uint64) (err error) {
 // RecordFinal implements control.Executor. The run is over once the last piece is in the results.
 func (h *host) RecordFinal(from int, data []byte, last bool) (err error) {
 	r := h.recording
-	h.perform(&h.spent.Results, func() { _, err = r.assembly.Take(from, data, last) })
+	h.perform(&h.recorder, &h.spent.Results, func() { _, err = r.assembly.Take(from, data, last) })
 	if last {
 		r.awaited--
 	}
@@ -64,12 +68,13 @@ func (h *host) RecordFinal(from int, data []byte, last bool) (err error) {
 	if err := h.Floor(r.end, r.received); err != nil {
 		return err
 	}
-	h.perform(&h.spent.Results, func() {
+	h.perform(&h.recorder, &h.spent.Results, func() {
 		if h.c.outcome, err = r.assembly.Outcome(r.end, control.EndReached); err == nil {
 			err = h.c.Scenario.Conclude(h.c.outcome)
 		}
 	})
 	if err == nil {
+		h.await(&h.recorder)
 		h.c.finish()
 	}
 	return err

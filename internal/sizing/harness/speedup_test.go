@@ -3,8 +3,10 @@ package harness_test
 import (
 	"flag"
 	"testing"
+	"testing/synctest"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/internal/sizing/forecast"
@@ -88,7 +90,7 @@ func TestRelationsHoldForRandomLoads(t *testing.T) {
 			if got.Speedup < before && !isKnownDip {
 				t.Errorf("seed %d: %d nodes gain %.1f, and half as many %.1f", seed, nodes, got.Speedup, before)
 			}
-			if planned < got.Speedup*2/3 || planned > got.Speedup*4/3 {
+			if !isWithinAThird(planned, got.Speedup) {
 				t.Errorf("seed %d: %d nodes gain %.1f, but the plan says %.1f", seed, nodes, got.Speedup, planned)
 			}
 			one, err := node.Run(t.Context(), l.program(t, nodes, 0, free), node.Options{})
@@ -100,12 +102,59 @@ func TestRelationsHoldForRandomLoads(t *testing.T) {
 	}
 }
 
+// On nodes with several workers, plan is within a third of the speedup too. So is --scaling, which
+// knows no network, for one such node. The slow tier has 16 nodes of 16 cores.
+//
+//simnode:norace the tests of node and chaos run the same code with less work
+func TestForecastsHoldForSeveralWorkers(t *testing.T) {
+	nodes := tier.Sizes(2, 4, 16)
+	first, end := tier.CostlySeeds(8)
+	for seed := first; seed < end; seed++ {
+		l := randomLoad(seed)
+		l.workers = tier.Sizes(4, 4, 16)
+		onNodes := l.run(t, nodes, harness.Network()).Speedup
+		planned := l.plannedSpeedup(t, nodes)
+		onOne := l.run(t, 1, harness.Network()).Speedup
+		scaled := l.scaledSpeedup(t)
+		t.Logf("seed %d, %v: %d nodes gain %.1f, planned %.1f; one gains %.1f, with --scaling %.1f",
+			seed, l, nodes, onNodes, planned, onOne, scaled)
+		// Where polls take several times as long as the work, plan says up to 44% too little.
+		isKnownMiss := l.sends == undeclared && !l.isSwarm && nodes == 16 && l.work < 500*time.Microsecond
+		if !isWithinAThird(planned, onNodes) && !isKnownMiss {
+			t.Errorf("seed %d: plan is off by more than a third", seed)
+		}
+		if !isWithinAThird(scaled, onOne) {
+			t.Errorf("seed %d: --scaling is off by more than a third", seed)
+		}
+	}
+}
+
+func isWithinAThird(estimate, speedup float64) bool {
+	return estimate >= speedup*2/3 && estimate <= speedup*4/3
+}
+
+// scaledSpeedup returns what --scaling computes for the load of one node, on the virtual clock.
+func (l load) scaledSpeedup(t *testing.T) (speedup float64) {
+	synctest.Test(t, func(t *testing.T) {
+		program := l.program(t, 1, 0, func(_ sim.Time, work time.Duration) { time.Sleep(work) })
+		ledger := parallel.NewLedger(l.workers)
+		o := node.Options{Regions: choice.FirstRegions(program, 1, l.workers), Workers: 1, Ledger: ledger}
+		if _, err := node.Run(t.Context(), program, o); err != nil {
+			t.Fatal(err)
+		}
+		work := ledger.Close(0)[0].Total()
+		speedup = float64(work) / float64(ledger.Elapsed(parallel.Events, parallel.Scheduler, parallel.Cuts))
+	})
+	return speedup
+}
+
 func free(sim.Time, time.Duration) {}
 
 // plannedSpeedup returns what plan computes from a sample of the load, at the costs of
 // harness.Network. The work of the load replaces the processor time that the sample has measured.
 func (l load) plannedSpeedup(t *testing.T, nodes int) float64 {
-	sampler, err := node.NewSampler(t.Context(), l.program(t, nodes, 0, free), node.Options{})
+	program := l.program(t, nodes, 0, free)
+	sampler, err := node.NewSampler(t.Context(), program, node.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -113,13 +162,15 @@ func (l load) plannedSpeedup(t *testing.T, nodes int) float64 {
 	if err != nil {
 		t.Fatal(err)
 	}
-	one, all := forecast.Layout{Nodes: 1, Workers: 1, Regions: 1}, forecast.Layout{Nodes: nodes, Workers: 1, Regions: nodes}
+	workers := max(l.workers, 1)
+	one := forecast.Layout{Nodes: 1, Workers: 1, Regions: 1}
+	all := forecast.Layout{Nodes: nodes, Workers: workers, Regions: choice.FirstRegions(program, nodes, workers)}
 	if err := sampler.Divide(t.Context(), all); err != nil {
 		t.Fatal(err)
 	}
 	for i := range sample.Periods {
 		p := &sample.Periods[i]
-		p.Handlers = time.Duration(p.To.Sub(p.From).Seconds() * float64(nodes) * float64(l.work))
+		p.Handlers = time.Duration(p.To.Sub(p.From).Seconds() * float64(nodes*workers) * float64(l.work))
 		p.Recording, p.Observations = 0, 0
 	}
 	network := harness.Network()
