@@ -314,3 +314,19 @@ func TestLeastRanksLeaveThePlacesAsTheyAre(t *testing.T) {
 			len(got), len(want))
 	}
 }
+
+func TestRecordingEndsAtARejectedObservation(t *testing.T) {
+	finish := func(reached sim.Time) string {
+		p := &sim.Program{End: 100, Series: []*sim.SeriesInfo{{Name: "level", Kind: sim.GaugeSeries}}}
+		r, err := New(p, Options{Bins: 10})
+		noError(t, err)
+		if r.Observe([]sim.Observation{{Time: 10, Value: 4}, {Time: 30, Value: math.NaN()}}) == nil {
+			t.Fatal("NaN is accepted")
+		}
+		noError(t, r.Finish(reached))
+		return fmt.Sprint(r.Stats(0))
+	}
+	if got, want := finish(80), finish(30); got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}

@@ -22,8 +22,8 @@ type Limit struct {
 	WaitingFor string `json:"waiting_for,omitempty"`
 	// Node is the node that was waited for, if WaitingFor is "node".
 	Node string `json:"node,omitempty"`
-	// Ordered names the busiest gauges and tables if By is "recording". One core puts all their
-	// changes and rows in order, whereas workers sum counters and samples.
+	// Ordered names the busiest gauges and tables if By is "recording", or that has a quarter of the
+	// time. One core puts all their changes and rows in order, whereas workers sum counters and samples.
 	Ordered []string `json:"ordered,omitempty"`
 	// Shares is the mean over the nodes.
 	Shares

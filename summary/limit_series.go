@@ -8,12 +8,16 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// mostOrdered is the length of Limit.Ordered at most.
-const mostOrdered = 3
+const (
+	// mostOrdered is the length of Limit.Ordered at most.
+	mostOrdered = 3
+	// costlyRecording is the share of recording from which it is set, whatever the verdict.
+	costlyRecording = 0.25
+)
 
 // ordered returns Limit.Ordered.
 func (r Run) ordered(l *Limit) []string {
-	if l.By != "recording" || r.Recorder == nil {
+	if (l.By != "recording" && l.Recording < costlyRecording) || r.Recorder == nil {
 		return nil
 	}
 	series := r.Scenario.Program.Series
