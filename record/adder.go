@@ -52,11 +52,21 @@ func (a *Adder) IsExact() bool { return !a.mayRound }
 // Summing returns what the member's workers need to sum values, or nil if they cannot. It is for
 // simnode itself, and no promise.
 func (a *Adder) Summing() sums.Recording {
+	unsummed := 0
 	if a.recorder.options.Rebin && a.recorder.options.Level > Off {
-		return newSumming(a.recorder, spooledValues/a.members)
+		unsummed = spooledValues / a.members
 	}
-	return newSumming(a.recorder, 0)
+	if r := newSumming(a.recorder, unsummed); r != nil {
+		return memberSumming{r}
+	}
+	return nil
 }
+
+// memberSumming checks no observations, since a rejected one ends a job without statistics.
+type memberSumming struct{ sums.Recording }
+
+// Accepts implements sums.Recording.
+func (memberSumming) Accepts(*sim.Observation) bool { return true }
 
 // Count returns 0.
 //

@@ -97,7 +97,7 @@ func (s *Sums) keep(l *log, o *sim.Observation) bool {
 // its statistics must lack all later values.
 func (s *Sums) check(o *sim.Observation, keys *Keys) {
 	isValid := s.recording.Accepts(o)
-	if isValid && keys != nil {
+	if isValid && keys != nil && len(o.Row) == keyedSize {
 		_, isValid = keys.Number(keyOf(o))
 	}
 	if !isValid {

@@ -29,6 +29,8 @@ const (
 
 	// heavyTable is the size in bytes, for each worker, from which the tables should be taken.
 	heavyTable = 2 << 20
+	// lightValues is the number of values below which they are light.
+	lightValues = 256
 	// leastForTeam is the number of values from which Take uses its team.
 	leastForTeam = 1 << 12
 )
@@ -45,7 +47,7 @@ func WholeSize(v float64) float64 {
 type Recording interface {
 	// Series describes the series of the program.
 	Series() []Series
-	// Accepts reports whether the recorder takes an observation, if its key is within the limit.
+	// Accepts reports false if the statistics must end at an observation, whatever its key.
 	Accepts(o *sim.Observation) bool
 	// NewTable returns an empty table.
 	NewTable() Table
@@ -207,6 +209,15 @@ func (s *Sums) First() sim.Time {
 		first = min(first, sim.Time(l.first.Load()))
 	}
 	return first
+}
+
+// IsLight reports whether there is so little to take that waiting for more would gain nothing.
+func (s *Sums) IsLight() bool {
+	untaken := int64(0)
+	for _, l := range s.own {
+		untaken += l.untaken.Load()
+	}
+	return untaken < lightValues
 }
 
 // IsAllSafe reports whether Raise has passed every value.
