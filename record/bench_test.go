@@ -105,7 +105,7 @@ func BenchmarkShortRun(b *testing.B) {
 // BenchmarkJob measures a value on its member and on the recorder of a job with checkpoints, without
 // frames and merging. A region has 20,000 values between two releases.
 //
-// A counter's value takes 17 ns on its member and under 1 ns on the recorder, and a sample's 50 and
+// A counter's value takes 30 ns on its worker and under 1 ns on the recorder, and a sample's 47 and
 // 2 ns. A change of a gauge takes the recorder about 500 ns on a Xeon, and a row in Parquet 650 ns.
 // So a gauge that changes in every event adds half of a run in one region to that node's work.
 func BenchmarkJob(b *testing.B) {
