@@ -246,6 +246,7 @@ func (s *Sums) Take(all bool, team parallel.Team) (lists [][]sim.Observation) {
 	}
 	lists = make([][]sim.Observation, len(due))
 	team.Each(len(due), func(k int) { lists[k] = s.takeLog(due[k], all) })
+	team.Each(len(due), func(k int) { lists[k] = slices.DeleteFunc(lists[k], s.isCommonPlace) })
 	if tables := s.takeTables(); len(tables) > 0 {
 		lists = append(lists, s.recording.Merge(tables, team)...)
 	}
@@ -288,6 +289,12 @@ func (s *Sums) lockTable(index int) *table {
 	t := &s.tables[index]
 	t.mu.Lock()
 	return t
+}
+
+// isCommonPlace reports whether o is a place that later ones have made needless. Those just below the
+// least rank are not: they raise the recorder's least rank as far.
+func (s *Sums) isCommonPlace(o sim.Observation) bool {
+	return o.Op == places.Op && uint32(places.Rank(&o))+1 < s.leastRanks[o.Series].Load()
 }
 
 // appendRare appends those of some safe places that are not too common for the sample of the whole

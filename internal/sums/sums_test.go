@@ -177,12 +177,13 @@ func TestRegionsSendOnlyPlacesThatCanMatter(t *testing.T) {
 	}
 	s.Raise(floor)
 	_, sent := take(s, false)
-	got, _ := sampleOf(sent)
+	got, gotLeast := sampleOf(sent)
 	want, least := sampleOf(all)
-	if !slices.Equal(got, want) || len(sent) > 6*places.Most || s.leastRanks[0].Load() != uint32(least) {
+	if !slices.Equal(got, want) || gotLeast != least || len(sent) > 2*places.Most || s.leastRanks[0].Load() != uint32(least) {
 		t.Errorf("%d sent, %d in the sample, want %d; least rank %d, want %d", len(sent), len(got), len(want), s.leastRanks[0].Load(), least)
 	}
-	if _, rest := take(s, true); len(rest) != len(all)-3*floor {
+	isNeedless := func(o sim.Observation) bool { return o.Time < floor || places.Rank(&o)+1 < least }
+	if _, rest := take(s, true); !reflect.DeepEqual(rest, slices.DeleteFunc(all, isNeedless)) {
 		t.Errorf("%d places are left", len(rest))
 	}
 }
