@@ -127,6 +127,14 @@ func (c *collector) extend(region, n int) []sim.Observation {
 	return c.waiting[i][had:]
 }
 
+// waitingOf returns the observations of a region that the sink has not received.
+func (c *collector) waitingOf(region int) []sim.Observation {
+	if i := listOf(region); i < len(c.waiting) {
+		return c.waiting[i]
+	}
+	return nil
+}
+
 // retract undoes extend.
 func (c *collector) retract(region, n int) {
 	list := &c.waiting[listOf(region)]
@@ -169,7 +177,6 @@ func (c *collector) take(floor sim.Time, sink sim.Sink) (n int, err error) {
 func (c *collector) passAlone(
 	pending []pendingObs, r *region, floor sim.Time, sink sim.Sink,
 ) ([]pendingObs, error) {
-	c.makeRoom(listOf(0))
 	if c.inOrder {
 		return nil, c.passInOrder(pending, r, floor, sink)
 	}
@@ -178,7 +185,7 @@ func (c *collector) passAlone(
 		if len(pending) > 1 {
 			next = min(floor, pending[1].obs[0].Time)
 		}
-		if len(c.waiting[listOf(0)]) > 0 || obs[len(obs)-1].Time >= next {
+		if len(c.waitingOf(0)) > 0 || obs[len(obs)-1].Time >= next {
 			break
 		}
 		sortObservations(obs)

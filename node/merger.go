@@ -117,13 +117,13 @@ func (m *Merger) decode(blocks []frameBlock) error {
 	c, count := &m.collect, 0
 	for i, b := range blocks {
 		c.extend(b.region, b.count)
-		blocks[i].start = len(c.waiting[listOf(b.region)]) - b.count
+		blocks[i].start = len(c.waitingOf(b.region)) - b.count
 		count += b.count
 	}
 	teamFor(c.team, count).Each(len(blocks), func(i int) {
 		b := &blocks[i]
 		d := newReader(b.data)
-		d.observations(m.prog, c.waiting[listOf(b.region)][b.start:][:b.count], m.done)
+		d.observations(m.prog, c.waitingOf(b.region)[b.start:][:b.count], m.done)
 		b.err = d.done()
 	})
 	if bad := slices.IndexFunc(blocks, func(b frameBlock) bool { return b.err != nil }); bad >= 0 {

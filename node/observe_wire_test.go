@@ -37,7 +37,7 @@ func TestObservationsSurviveAFrame(t *testing.T) {
 	if err := m.Take(0, 1, frame); err != nil {
 		t.Fatal(err)
 	}
-	if got := m.collect.waiting[listOf(0)]; m.Waiting() != len(want) || !reflect.DeepEqual(got, want) {
+	if got := m.collect.waitingOf(0); m.Waiting() != len(want) || !reflect.DeepEqual(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }

@@ -286,12 +286,7 @@ func (s *Stepper) deliver(t sim.Time) error {
 }
 
 // Withheld returns the observations at the current time, which the sink has not received yet.
-func (s *Stepper) Withheld() []sim.Observation {
-	if len(s.c.collect.waiting) == 0 {
-		return nil
-	}
-	return s.c.collect.waiting[0]
-}
+func (s *Stepper) Withheld() []sim.Observation { return s.c.collect.waitingOf(0) }
 
 // Fatal returns the last observation of the time slice that failed. It returns nil if that slice
 // made none, or nothing has failed.
