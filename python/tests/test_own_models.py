@@ -4,7 +4,6 @@ import concurrent.futures
 import multiprocessing
 import os
 import re
-import re
 import shutil
 import subprocess
 from pathlib import Path
