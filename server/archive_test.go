@@ -411,7 +411,10 @@ func TestArchiveThatHangs(t *testing.T) {
 	await(t, c, job, "trouble", func(j *api.JobStatus) bool { return j.ArchiveTrouble != "" })
 	runToEnd(t, c, job)
 	got := fetch(t, c, job)
-	wantParts(t, got.summary.Unarchived, "check that the archive responds")
+	wantParts(t, got.summary.Unarchived, "the newest checkpoints are not stored")
+	if !strings.Contains(got.summary.Unarchived, "nocloud") { // with that tag, no request is made
+		wantParts(t, got.summary.Unarchived, "check that the archive responds")
+	}
 	got.summary.Unarchived = ""
 	same(t, got, want)
 	job = submit(t, c, path, slower(8000))
