@@ -40,7 +40,8 @@ func newRecorder(w *world, s *task) (*recorder, error) {
 		return nil, err
 	}
 	n := len(s.job.Members)
-	r := &recorder{w: w, task: s, tape: &tape{w: w, ref: ref, prog: s.prog}, frames: make([]uint64, n), ended: make([]bool, n), given: make([]bool, n)}
+	r := &recorder{w: w, task: s, frames: make([]uint64, n), ended: make([]bool, n), given: make([]bool, n)}
+	r.tape = &tape{w: w, ref: ref, prog: s.prog}
 	r.merger, r.assembly = node.NewMerger(s.prog, n, r.tape), node.NewAssembly(s.prog, n)
 	return r, nil
 }

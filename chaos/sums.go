@@ -17,14 +17,15 @@ import (
 // sumShare is the share of the seeds whose members sum.
 const sumShare = 3
 
-var summedBins = recording.Options{Bins: 7}
+// summedBins is the number of bins in the timelines that are compared.
+const summedBins = 7
 
 // newAdder returns node.PartOptions.Adder for a task.
 func (w *world) newAdder(s *task) (node.Adder, error) {
 	if !w.settings.sums {
 		return nil, nil
 	}
-	a, err := recording.NewAdder(s.prog, summedBins, len(s.job.Members))
+	a, err := recording.NewAdder(s.prog, recording.Options{Bins: summedBins}, len(s.job.Members))
 	if a == nil {
 		return nil, err
 	}
@@ -76,7 +77,7 @@ func (t *tape) compareSums(at sim.Time) {
 }
 
 func statisticsOf(p *sim.Program, obs []sim.Observation) (text string) {
-	r, err := recording.New(p, summedBins)
+	r, err := recording.New(p, recording.Options{Bins: summedBins})
 	if err != nil {
 		return err.Error()
 	}
