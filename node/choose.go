@@ -107,6 +107,9 @@ func (o Options) copiesMuch(p *sim.Program) bool {
 
 // newChooser returns nil if there is nothing to choose. p must not have been taken yet.
 func newChooser(p *sim.Program, o Options) *chooser {
+	if o.Regions == 1 || o.Sync == lbts.Speculative {
+		return nil
+	}
 	ch := &chooser{fixedRegions: !o.ChooseRegions, lookahead: p.Limits.Lookahead}
 	ch.supply = choice.Supply{Most: o.Workers, Allowed: o.Workers}
 	ch.Chooser = choice.Chooser{
@@ -120,7 +123,7 @@ func newChooser(p *sim.Program, o Options) *chooser {
 		ch.CopiesMuch, ch.Memory = true, uint64(limits.Memory())
 	}
 	ch.quiet = ch.Chooser
-	if o.Regions == 1 || o.Sync == lbts.Speculative || (ch.fixedRegions && !ch.MaySpeculate) {
+	if ch.fixedRegions && !ch.MaySpeculate {
 		return nil
 	}
 	if o.ChooseRegions {

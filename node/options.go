@@ -7,6 +7,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/agents"
 	"github.com/simnode/simnode/internal/base/parallel"
+	"github.com/simnode/simnode/internal/base/spare"
 	"github.com/simnode/simnode/internal/live/governor"
 	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/internal/sizing/duty"
@@ -79,6 +80,9 @@ type Options struct {
 	Freedom choice.Freedom
 	// Ledger, if not nil, times the run, which is then conservative and has one worker.
 	Ledger *parallel.Ledger
+	// Spare, if not nil, gives the first region the memory of an earlier run, whose Outcome must not
+	// be used any more. It then keeps the memory of this run.
+	Spare *spare.Memory
 
 	// hop is the longest jump to allow for, in metres, if it exceeds Limits.Hop. A rollback sets
 	// it.
@@ -89,8 +93,6 @@ type Options struct {
 	timer *parallel.Timer
 	// spared is the share that region 0 of a job leaves to the others.
 	spared duty.Share
-	// spare, if not nil, is a region that is no longer needed. The first one takes its memory.
-	spare *region
 	// timers is nil unless the run is profiled.
 	timers *timers
 	tolls  tolls

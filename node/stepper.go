@@ -7,6 +7,7 @@ import (
 
 	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/internal/base/spare"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -63,19 +64,10 @@ func NewStepper(ctx context.Context, p *sim.Program, from *Restore, sink sim.Sin
 func (s *Stepper) Renew(ctx context.Context, p *sim.Program, from *Restore, sink sim.Sink) (*Stepper, error) {
 	o := Options{Restore: from, Sink: sink}
 	if s != nil && s.r.failure == nil {
-		o.spare = s.r
+		o.Spare = new(spare.Memory)
+		o.Spare.Keep(s.r.release())
 	}
 	return newStepper(ctx, p, o)
-}
-
-// reuse takes over those buffers of another region that are most of what a small run allocates.
-func (r *region) reuse(old *region) {
-	r.queue, r.obs = old.queue.Renew(r.world.maxDayWidth()), old.obs
-	r.obs.obs, r.obs.rows = r.obs.obs[:0], r.obs.rows[:0]
-	if len(old.ents.pages) == 1 {
-		clear(old.ents.pages[0][:old.ents.used])
-		r.ents.pages = old.ents.pages
-	}
 }
 
 func newStepper(ctx context.Context, p *sim.Program, o Options) (*Stepper, error) {

@@ -93,7 +93,7 @@ func (s *series) curve(i int) meter {
 func (r *Recorder) finishCurves(s *series, end sim.Time) {
 	for i := range s.stats.ByLabel {
 		st := s.blankBefore(max(s.added, s.curves.since), s.curve(i).stats(end), r.cursor.grid)
-		r.blank(st.Bins, end)
+		r.cursor.grid.blank(st.Bins, end)
 		s.stats.ByLabel[i].Bins = st.Bins
 		s.stats.ByLabel[i].BinCounts = st.BinCounts
 	}

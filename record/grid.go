@@ -1,8 +1,10 @@
 package record
 
 import (
+	"math"
 	"math/bits"
 
+	"github.com/simnode/simnode/internal/base/edges"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -76,14 +78,10 @@ func (g grid) bin(t sim.Time) int {
 }
 
 // start returns the first tick of bin i: ceil(i*end/n).
-func (g grid) start(i int) sim.Time {
-	hi, lo := bits.Mul64(uint64(i), uint64(g.end))
-	q, r := bits.Div64(hi, lo, uint64(g.n))
-	if r > 0 {
-		q++
-	}
-	return sim.Time(q)
-}
+func (g grid) start(i int) sim.Time { return sim.Time(g.edgeAt(i).Tick) }
+
+// edgeAt returns the start of bin i.
+func (g grid) edgeAt(i int) edges.Edge { return edges.At(i, g.n, int64(g.end)) }
 
 // stop returns the first tick after bin i, or sim.Never for the last bin.
 func (g grid) stop(i int) sim.Time {
@@ -91,6 +89,20 @@ func (g grid) stop(i int) sim.Time {
 		return sim.Never
 	}
 	return g.start(i + 1)
+}
+
+// blank sets the bins to NaN that a run did not reach, if it has ended early.
+func (g grid) blank(bins []float64, end sim.Time) {
+	if end >= g.end {
+		return
+	}
+	reached := 0
+	if end > 0 {
+		reached = g.bin(end-1) + 1
+	}
+	for i := reached; i < len(bins); i++ {
+		bins[i] = math.NaN()
+	}
 }
 
 // cursor tracks the bin of a time that never decreases.

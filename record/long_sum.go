@@ -167,15 +167,35 @@ func wideQuotient(wide [2]uint64, unit int32, n int64) (_ float64, ok bool) {
 
 // integer returns the sum in the units of its first digit.
 func (s *longSum) integer() *big.Int {
-	sum, term := new(big.Int), new(big.Int)
+	// With room for its square, the sum is allocated once.
+	sum, term := new(big.Int).SetBits(make([]big.Word, 0, len(s.digits)+4)), new(big.Int)
 	for _, digit := range slices.Backward(s.digits) {
 		sum.Lsh(sum, 32).Add(sum, term.SetInt64(digit))
 	}
 	return sum
 }
 
+// leadingBits returns up to 127 leading bits of a positive number, and how many it has dropped. The
+// last bit is set if any of those was, which is all that rounding a quotient needs to know of them.
+func leadingBits(x *big.Int) (wide [2]uint64, dropped int32) {
+	n := uint(max(x.BitLen()-127, 0))
+	var bytes [16]byte
+	new(big.Int).Rsh(x, n).FillBytes(bytes[:])
+	wide = [2]uint64{binary.BigEndian.Uint64(bytes[8:]), binary.BigEndian.Uint64(bytes[:8])}
+	if x.TrailingZeroBits() < n {
+		wide[0] |= 1
+	}
+	return wide, int32(n)
+}
+
 // nearestQuotient returns the float that is nearest to above * 2^(32*place) / below.
 func nearestQuotient(above, below *big.Int, place int32) float64 {
+	if below.IsInt64() && above.Sign() > 0 {
+		wide, dropped := leadingBits(above)
+		if v, ok := wideQuotient(wide, 32*place+dropped, below.Int64()); ok {
+			return v
+		}
+	}
 	x := new(big.Float).SetInt(above)
 	x.SetMantExp(x, 32*int(place))
 	// The exact quotient lies between this one and the next, so a bit beyond both stands for the rest.

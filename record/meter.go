@@ -181,12 +181,25 @@ func (g *gauge) advance(t sim.Time) {
 		g.integral.add(float64(g.level * span))
 		g.moments.add(g.level, span)
 	}
-	for g.since < t {
-		bin := g.cursor.at(g.since)
-		stop := min(t, g.cursor.stop)
-		g.bins[bin] += float64(g.level * float64(stop.Sub(g.since)))
-		g.since = stop
+	bin := g.cursor.at(g.since)
+	if t > g.cursor.stop {
+		bin = g.fillBinsBefore(t)
 	}
+	g.bins[bin] += float64(g.level * float64(t.Sub(g.since)))
+	g.since = t
+}
+
+// fillBinsBefore integrates the level over the bins that end before t, and returns the next bin.
+func (g *gauge) fillBinsBefore(t sim.Time) int {
+	bin, since := g.cursor.bin, int64(g.since)
+	level, bins := g.level, g.bins
+	for stop := g.cursor.grid.edgeAt(bin + 1); stop.Tick < int64(t) && bin < len(bins)-1; bin++ {
+		bins[bin] += float64(level * float64(stop.Tick-since))
+		since = stop.Tick
+		stop = stop.Next()
+	}
+	g.since = sim.Time(since)
+	return g.cursor.at(g.since)
 }
 
 func (g *gauge) stats(end sim.Time) sim.Stats {
@@ -201,11 +214,14 @@ func (g *gauge) stats(end sim.Time) sim.Stats {
 		st.Mean = g.integral.value() / g.moments.weight
 		st.Variance = g.moments.squares / g.moments.weight
 	}
-	for i := range st.Bins {
-		start := g.cursor.grid.start(i)
-		if stop := min(g.cursor.grid.stop(i), end); stop > start {
-			st.Bins[i] /= float64(stop.Sub(start))
+	start, last := g.cursor.grid.edgeAt(0), len(st.Bins)-1
+	for i := 0; i <= last && start.Tick < int64(end); i++ {
+		next, stop := start.Next(), int64(end)
+		if i < last {
+			stop = min(stop, next.Tick)
 		}
+		st.Bins[i] /= float64(stop - start.Tick)
+		start = next
 	}
 	return st
 }

@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"errors"
 
+	"github.com/simnode/simnode/internal/base/spare"
 	"github.com/simnode/simnode/internal/live/stretched"
 	"github.com/simnode/simnode/internal/run/host"
 	"github.com/simnode/simnode/node"
@@ -35,6 +36,9 @@ type Options struct {
 	Early sim.Time
 	// Tables may be nil. Split ignores it.
 	Tables *Tables
+	// Spare, unless nil, hands memory from one replication to the next. It is for simnode's own
+	// workers, and no promise.
+	Spare *spare.Memory
 }
 
 // Result is the outcome of a replication.
@@ -111,7 +115,7 @@ func (o *Options) run(ctx context.Context, setup Setup, readsPast bool) (Result,
 	if p.IsSequential() {
 		regions = 1
 	}
-	out, err := simulation.Complete(ctx, node.Options{Regions: regions})
+	out, err := simulation.Complete(ctx, node.Options{Regions: regions, Spare: o.Spare})
 	if err != nil {
 		return Result{}, err
 	}

@@ -22,6 +22,7 @@ type Timeline struct {
 
 func timelineOf(p *sim.Program, recorder *record.Recorder) Timeline {
 	t := Timeline{End: p.Horizon(0), Span: p.Horizon(0), Interval: p.Interval}
+	t.Series = slices.Grow(t.Series, len(p.Series))
 	for i, s := range p.Series {
 		info := sim.SeriesInfo{Name: s.Name, Unit: s.Unit, Kind: s.Kind}
 		for label := range recorder.Curves(i) {

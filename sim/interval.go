@@ -8,6 +8,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/edges"
 	"github.com/simnode/simnode/stats"
 )
 
@@ -93,21 +94,31 @@ func (f *Final) history(series int) (h history) {
 			end = span
 		}
 	}
-	n := Time(len(st.Bins))
-	start := func(bin int) Time { return end/n*Time(bin) + (end%n*Time(bin)+n-1)/n }
-	for bin := 0; bin < len(st.Bins) && start(bin+1) <= f.End; bin++ {
+	n := len(st.Bins)
+	if n == 0 {
+		return h
+	}
+	h = history{make([]Duration, 0, n), make([]float64, 0, n), make([]float64, 0, n)}
+	warmUp, kind := f.WarmUp(), f.Program.Series[series].Kind
+	edge := edges.At(0, n, int64(end))
+	for bin, mean := range st.Bins {
+		start := Time(edge.Tick)
+		edge = edge.Next()
+		weight := Time(edge.Tick).Sub(start).Seconds()
+		if Time(edge.Tick) > f.End {
+			break
+		}
 		// A series that was added during the run lacks its first bins, and a part of the next one.
 		isPartial := st.BinCounts == nil && math.IsNaN(st.Bins[max(bin-1, 0)])
-		if start(bin) < f.WarmUp() || isPartial {
+		if start < warmUp || isPartial {
 			continue
 		}
-		mean, weight := st.Bins[bin], start(bin+1).Sub(start(bin)).Seconds()
 		if st.BinCounts != nil {
 			weight = float64(st.BinCounts[bin])
-		} else if kind := f.Program.Series[series].Kind; kind == CounterSeries || kind == TableSeries {
+		} else if kind == CounterSeries || kind == TableSeries {
 			mean /= weight
 		}
-		h.starts = append(h.starts, Duration(start(bin)))
+		h.starts = append(h.starts, Duration(start))
 		h.means = append(h.means, mean)
 		h.weights = append(h.weights, weight)
 	}

@@ -3,9 +3,9 @@ package stats
 import (
 	"errors"
 	"math"
-	"slices"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/edges"
 )
 
 // Reasons why one run supports no interval.
@@ -103,10 +103,10 @@ func BatchMeans(values []float64) (Batches, error) {
 	if len(values) < testBatches {
 		return Batches{}, ErrTooShort
 	}
-	if len(slices.CompactFunc(slices.Clone(values), alike)) <= minChanges {
+	if changesRarely(values) {
 		return Batches{}, ErrConstant
 	}
-	mean := momentsOf(values).Mean
+	mean := runningMean(values)
 	short, long := deviations(values, mean, testBatches), momentsOf(deviations(values, mean, batches))
 	if autocorrelation(short) > maxCorrelation {
 		return Batches{}, ErrCorrelated
@@ -137,6 +137,17 @@ func (d Difference) SkewedInterval(confidence, skewness float64) (low, high floa
 	return d.Mean - reach(skewness), d.Mean + reach(-skewness)
 }
 
+// changesRarely reports whether the values change fewer than minChanges times.
+func changesRarely(values []float64) bool {
+	changes := 0
+	for i := 1; i < len(values) && changes < minChanges; i++ {
+		if !alike(values[i], values[i-1]) {
+			changes++
+		}
+	}
+	return changes < minChanges
+}
+
 // alike reports whether two values differ by no more than rounding errors.
 func alike(x, y float64) bool { return math.Abs(x-y) <= 1e-12*math.Abs(x) }
 
@@ -144,8 +155,15 @@ func alike(x, y float64) bool { return math.Abs(x-y) <= 1e-12*math.Abs(x) }
 // so each is weighted by its size.
 func deviations(values []float64, mean float64, n int) []float64 {
 	out := make([]float64, n)
-	for i, x := range values {
-		out[i*n/len(values)] += (x - mean) * float64(n) / float64(len(values))
+	edge := edges.At(0, n, int64(len(values)))
+	for i := range out {
+		from := edge.Tick
+		edge = edge.Next()
+		sum := 0.0
+		for _, x := range values[from:edge.Tick] {
+			sum += (x - mean) * float64(n) / float64(len(values))
+		}
+		out[i] = sum
 	}
 	return out
 }
@@ -177,6 +195,14 @@ func autocorrelation(values []float64) float64 {
 		sum += fp.Unfused((x - m.Mean) * (values[i] - m.Mean))
 	}
 	return sum / m.squares
+}
+
+// runningMean is the Mean of momentsOf, to the last bit.
+func runningMean(values []float64) (mean float64) {
+	for i, x := range values {
+		mean += (x - mean) / float64(i+1)
+	}
+	return mean
 }
 
 func momentsOf(values []float64) (m Moments) {

@@ -21,12 +21,10 @@ type analysis interface {
 }
 
 // beginAnalyses sets up the tidy table, and those that the sweep asks for.
-func (w *writer) beginAnalyses(ctx context.Context, dir string) error {
-	tidy, err := w.newTidyWriter(dir)
-	if err != nil {
+func (w *writer) beginAnalyses(ctx context.Context, dir string) (err error) {
+	if w.tidy, err = w.newTidyWriter(dir); err != nil {
 		return err
 	}
-	w.analyses = append(w.analyses, tidy)
 	if w.Sweep.Fit != nil {
 		f, err := w.newFitWriter(dir)
 		if err != nil {

@@ -213,10 +213,10 @@ func (s *Sweep) checkCurves(r Row) error {
 		cmp.Or(strings.Join(r.Declared, ", "), "none"))
 }
 
-// batch is how many rows of a point are in memory at once.
-func (s *Sweep) batch() int {
+// rowsAtOnce is how many rows of a point are in memory at once.
+func (s *Sweep) rowsAtOnce() int {
 	if len(s.followed) > 1 || (len(s.followed) > 0 && s.Template.HasTimeline) {
 		return spanSize
 	}
-	return batchSize
+	return mostRowsAtOnce
 }

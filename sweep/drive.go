@@ -24,8 +24,8 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// batchSize is how many rows of a point are in memory at once.
-const batchSize = 1024
+// mostRowsAtOnce is how many rows of a point are in memory at once.
+const mostRowsAtOnce = 1024
 
 // Ledger holds the rows that have been computed. It must be safe for concurrent use.
 type Ledger interface {
@@ -166,8 +166,8 @@ func (d *Drive) runPoint(ctx context.Context, point int) error {
 		check = 0
 	}
 	for n < check {
-		to := min(check, n+s.batch()*s.partsPerPoint(d.Part))
-		if err := d.tallyBatch(ctx, t, point, n, to); err != nil {
+		to := min(check, n+s.rowsAtOnce()*s.partsPerPoint(d.Part))
+		if err := d.tallyRange(ctx, t, point, n, to); err != nil {
 			return err
 		}
 		allFailed := t.n == 0 && t.failed > 0
@@ -209,8 +209,8 @@ func (d *Drive) addNetwork(name string) {
 	d.networks[name] = true
 }
 
-// tallyBatch adds a range of replications to the tally, in order, as they become available.
-func (d *Drive) tallyBatch(ctx context.Context, t *tally, point, from, to int) error {
+// tallyRange adds a range of replications to the tally, in order, as they become available.
+func (d *Drive) tallyRange(ctx context.Context, t *tally, point, from, to int) error {
 	s := d.Sweep
 	rows, err := d.Ledger.Read(point, from, to)
 	if err = cmp.Or(err, ctx.Err()); err != nil {

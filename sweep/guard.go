@@ -95,6 +95,13 @@ func (g *memoryGuard) earlier(task Row) suspicion {
 	return g.suspects.inherited[runOf(task)]
 }
 
+// hasSuspects reports whether killed predecessors have left anything about any run.
+func (g *memoryGuard) hasSuspects() bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.suspects != nil && len(g.suspects.inherited) > 0
+}
+
 // canFreeze reports whether the guard may ever freeze a worker.
 func (g *memoryGuard) canFreeze() bool {
 	g.mu.Lock()
@@ -108,7 +115,8 @@ func (g *memoryGuard) add(w *process) {
 	g.workers = append(slices.DeleteFunc(g.workers, (*process).gone), w)
 }
 
-// endWorkers ends all workers, which must be idle, and returns when their memory is free.
+// endWorkers ends all workers, and returns when their memory is free. Nobody may be waiting for a
+// reply. The unanswered runs of a batch are sent again.
 func (g *memoryGuard) endWorkers() {
 	g.mu.Lock()
 	workers := g.workers

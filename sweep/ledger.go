@@ -16,7 +16,11 @@ import (
 	"sync"
 	"time"
 
+	fastjson "github.com/goccy/go-json"
+
+	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/compat/ruleset"
+	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/stored"
 )
 
@@ -24,8 +28,10 @@ const (
 	// maxSegment is the size in bytes at which a new file is started. It bounds the data that is
 	// uploaded again to an object store when a file grows.
 	maxSegment = 4 << 20
-	// syncEvery is the minimum time between syncs. A row survives a killed process as soon as it is
-	// appended, and a power failure once it is synced.
+	// writeEvery is the minimum time between writes of rows. A row that comes sooner waits for a later
+	// one, or for the next sync. Once written, it survives a killed process.
+	writeEvery = 10 * time.Millisecond
+	// syncEvery is the minimum time between syncs. Once synced, a row survives a power failure.
 	syncEvery = 50 * time.Millisecond
 	// spanSize is how many replications share an entry of the index.
 	spanSize = 256
@@ -48,7 +54,11 @@ type fileLedger struct {
 	mu    sync.Mutex
 	index map[spanKey][]span
 	file  *os.File
-	size  int64
+	// size is that of the file with unwritten.
+	size int64
+	// unwritten holds the last lines of the file, which wait for a write.
+	unwritten []byte
+	lastWrite time.Time
 	// written lists the files that this ledger has created.
 	written []string
 	// syncing is set while a sync is pending.
@@ -86,9 +96,15 @@ func NewScratchLedger(dir string) (_ Ledger, closeFiles func()) {
 }
 
 func encodeLine(r Row) ([]byte, error) {
-	data, err := json.Marshal(r)
-	body := fmt.Appendf(nil, "%d %d %s\n", r.Point, r.Replication, data)
-	return fmt.Appendf(nil, "%08x %s", crc32.ChecksumIEEE(body), body), err
+	data, err := r.encoded, error(nil)
+	if data == nil {
+		data, err = json.Marshal(r)
+	}
+	const sumSize, numbersSize = len("01234567 "), 24
+	line := make([]byte, sumSize, sumSize+numbersSize+len(data))
+	line = fmt.Appendf(line, "%d %d %s\n", r.Point, r.Replication, data)
+	copy(line, fmt.Sprintf("%08x ", crc32.ChecksumIEEE(line[sumSize:])))
+	return line, err
 }
 
 func decodeLine(line []byte) (point, replication int, data []byte, ok bool) {
@@ -155,7 +171,14 @@ func (l *fileLedger) readKeyed(key string, point, from, to int) (map[int]Row, er
 	for block := from / spanSize; block*spanSize < to; block++ {
 		spans = append(spans, l.index[spanKey{point, block}]...)
 	}
+	var err error
+	if len(spans) > 0 {
+		err = l.write()
+	}
 	l.mu.Unlock()
+	if err != nil {
+		return nil, writeError(err)
+	}
 	rows := map[int]Row{}
 	ranks := map[int]int{}
 	for _, s := range spans {
@@ -163,11 +186,7 @@ func (l *fileLedger) readKeyed(key string, point, from, to int) (map[int]Row, er
 		if err != nil {
 			return nil, fmt.Errorf("reading the sweep's ledger: %w", err)
 		}
-		for line := range bytes.Lines(content) {
-			var r Row
-			if p, i, data, ok := decodeLine(line); !ok || p != point || i < from || i >= to || json.Unmarshal(data, &r) != nil || r.Replication != i || r.Point != p {
-				continue
-			}
+		for _, r := range decodeRows(content, point, from, to) {
 			rank := l.counted.rank(r, s.name, l.rules)
 			if rank < 0 || (key != "" && r.Key != key) {
 				continue
@@ -185,6 +204,26 @@ func (l *fileLedger) readKeyed(key string, point, from, to int) (map[int]Row, er
 		}
 	}
 	return rows, nil
+}
+
+// decodeRows returns the intact rows among some lines that are of a point and of the replications in
+// [from, to), in the order of the lines.
+func decodeRows(content []byte, point, from, to int) []Row {
+	const linesPerTask = 32
+	lines := slices.Collect(bytes.Lines(content))
+	rows := make([]Row, len(lines))
+	team := parallel.Team{Workers: limits.Processors()}
+	team.Ranges(len(lines), linesPerTask, func(first, end int) {
+		for n := first; n < end; n++ {
+			r := &rows[n]
+			p, i, data, ok := decodeLine(lines[n])
+			isWanted := ok && p == point && from <= i && i < to
+			if !isWanted || fastjson.Unmarshal(data, r) != nil || r.Replication != i || r.Point != p {
+				r.Point = -1
+			}
+		}
+	})
+	return slices.DeleteFunc(rows, func(r Row) bool { return r.Point < 0 })
 }
 
 func (l *fileLedger) read(s span) ([]byte, error) {
@@ -207,11 +246,14 @@ func (l *fileLedger) Append(r Row) error {
 		err = l.rotate()
 	}
 	if err == nil {
-		_, err = l.file.Write(line)
+		l.unwritten = append(l.unwritten, line...)
+		if time.Since(l.lastWrite) >= writeEvery {
+			err = l.write()
+		}
 	}
 	l.err = err
 	if err != nil {
-		return fmt.Errorf("writing the sweep's ledger: %w; the same command continues once that is fixed", err)
+		return writeError(err)
 	}
 	l.addToIndex(r.Point, r.Replication, span{filepath.Base(l.file.Name()), l.size, l.size + int64(len(line))})
 	l.size += int64(len(line))
@@ -220,6 +262,21 @@ func (l *fileLedger) Append(r Row) error {
 		time.AfterFunc(syncEvery, l.sync)
 	}
 	return nil
+}
+
+func writeError(err error) error {
+	return fmt.Errorf("writing the sweep's ledger: %w; the same command continues once that is fixed", err)
+}
+
+// write adds the unwritten lines to the file, and keeps an error in l.err too. l.mu must be held.
+func (l *fileLedger) write() error {
+	if len(l.unwritten) == 0 {
+		return nil
+	}
+	_, err := l.file.Write(l.unwritten)
+	l.unwritten, l.lastWrite = l.unwritten[:0], time.Now()
+	l.err = cmp.Or(l.err, err)
+	return err
 }
 
 func (l *fileLedger) rotate() (err error) {
@@ -236,6 +293,7 @@ func (l *fileLedger) rotate() (err error) {
 
 func (l *fileLedger) sync() {
 	l.mu.Lock()
+	_ = l.write() // The next Append or flush returns the error.
 	f, size := l.file, l.size
 	l.mu.Unlock()
 	err := f.Sync()
@@ -252,22 +310,28 @@ func (l *fileLedger) sync() {
 
 func (l *fileLedger) closeFile() error {
 	f := l.file
-	l.file = nil
 	if f == nil {
 		return nil
 	}
-	return errors.Join(f.Sync(), f.Close())
+	unwritten := l.write()
+	l.file = nil
+	return errors.Join(unwritten, f.Sync(), f.Close())
 }
 
 // flush makes all rows durable and closes the file.
 func (l *fileLedger) flush() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return cmp.Or(l.err, l.closeFile())
+	if err := cmp.Or(l.err, l.closeFile()); err != nil {
+		return writeError(err)
+	}
+	return nil
 }
 
+// files returns the names of the files that the ledger has created, which then hold all its rows.
 func (l *fileLedger) files() []string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	_ = l.write() // The next Append or flush returns the error.
 	return slices.Clone(l.written)
 }

@@ -70,7 +70,7 @@ type section struct {
 	Index             int
 	Name, Note        string
 	Response, Details []report.Figure
-	Parallel          *parallel
+	Parallel          *parallelPlot
 	Rows              []pointRow
 	Found             []finding
 }

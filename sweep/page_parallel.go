@@ -18,9 +18,9 @@ const parallelWidth, parallelHeight = 960, 240
 // labelHeight is the distance between the lines of a label.
 const labelHeight = 16
 
-// parallel is a plot with an axis for each factor and some outputs, and a line for each row of the
+// parallelPlot is a plot with an axis for each factor and some outputs, and a line for each row of the
 // table.
-type parallel struct {
+type parallelPlot struct {
 	Axes  []parallelAxis
 	Lines []parallelLine
 	// Top is the y at which the picture begins, above the longest name.
@@ -30,7 +30,7 @@ type parallel struct {
 }
 
 // Height is that of the picture.
-func (p *parallel) Height() int { return p.Bottom + 7 - p.Top }
+func (p *parallelPlot) Height() int { return p.Bottom + 7 - p.Top }
 
 type parallelAxis struct {
 	X int
@@ -47,9 +47,9 @@ type parallelLine struct {
 	Colour picture.Colour
 }
 
-func (s *section) parallel(factors []factor, log bool) *parallel {
+func (s *section) parallelPlot(factors []factor, log bool) *parallelPlot {
 	const roomyAxes, characters = 6, 130
-	p := &parallel{}
+	p := &parallelPlot{}
 	for _, r := range s.Rows {
 		if finite(s.mean(s.Name, r.Index)) {
 			p.Lines = append(p.Lines, parallelLine{pointRow: r})
@@ -79,7 +79,7 @@ func (s *section) outputAxis(o overview, log bool) factor {
 }
 
 // add extends the lines to a new axis at x, whose labels have lines of at most the given length.
-func (p *parallel) add(f factor, x, length int, colours bool) {
+func (p *parallelPlot) add(f factor, x, length int, colours bool) {
 	var positions []float64
 	for _, l := range p.Lines {
 		// Halved so that differences cannot overflow.

@@ -24,7 +24,7 @@ func (s *section) plot(log bool) {
 		s.Response = append(s.Response, s.response(f, y).Figure())
 	}
 	if len(plotted) > 1 {
-		s.Parallel = s.parallel(plotted, log)
+		s.Parallel = s.parallelPlot(plotted, log)
 	}
 	var detailed []int
 	for i := range s.Points {

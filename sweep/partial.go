@@ -34,11 +34,23 @@ func (d *Drive) recordUnfinished(ctx context.Context) error {
 
 // eachRow calls f, in order, with the rows of a point before replication n. A finished point must
 // have all of these rows. For an unfinished point, f gets the failed and the reusable rows, up to
-// the first batch that has no rows.
+// the first range of rowsAtOnce that has no rows.
 func (d *Drive) eachRow(ctx context.Context, point, n int, f func(Row) error) error {
+	return d.eachRange(ctx, point, n, func(rows []Row) error {
+		for _, r := range rows {
+			if err := f(r); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// eachRange is eachRow, but passes f up to rowsAtOnce rows at a time.
+func (d *Drive) eachRange(ctx context.Context, point, n int, f func([]Row) error) error {
 	s, finished := d.Sweep, d.counts[point] > 0 && !d.unfinished[point]
-	for from := 0; from < n; from += s.batch() {
-		to := min(from+s.batch(), n)
+	for from := 0; from < n; from += s.rowsAtOnce() {
+		to := min(from+s.rowsAtOnce(), n)
 		rows, err := d.Ledger.Read(point, from, to)
 		switch err = cmp.Or(err, ctx.Err()); {
 		case err != nil:
@@ -53,12 +65,14 @@ func (d *Drive) eachRow(ctx context.Context, point, n int, f func(Row) error) er
 				return err
 			}
 		}
+		ordered := make([]Row, 0, len(rows))
 		for i := from; i < to; i++ {
 			if r, have := rows[i]; have && (finished || r.Error != "" || s.reusable(r)) {
-				if err := f(r); err != nil {
-					return err
-				}
+				ordered = append(ordered, r)
 			}
+		}
+		if err := f(ordered); err != nil {
+			return err
 		}
 	}
 	return nil

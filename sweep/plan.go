@@ -106,7 +106,7 @@ func (s *Sweep) trial(ctx context.Context, point, regions int, patience time.Dur
 		pool.idle <- w
 		pool.Close()
 	}()
-	switch r, err = pool.replicate(ctx, &w, Row{Point: point}); {
+	switch r, err = pool.replicate(ctx, &w, only(Row{Point: point})); {
 	case err != nil:
 		return r, err
 	case r.Row.Error != "" && !s.Skip:
@@ -119,7 +119,7 @@ func (s *Sweep) trial(ctx context.Context, point, regions int, patience time.Dur
 	}
 	total := time.Duration(0)
 	for i := 1; i <= more && err == nil; i++ {
-		r, err = pool.replicate(ctx, &w, Row{Point: point, Replication: i})
+		r, err = pool.replicate(ctx, &w, only(Row{Point: point, Replication: i}))
 		total += r.Wall
 	}
 	r.Wall = total / more

@@ -1,19 +1,10 @@
 package sweep
 
 import (
-	"bufio"
-	"bytes"
-	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
-	"os/exec"
-	"strings"
-	"sync"
-	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -84,13 +75,19 @@ func (p *Pool) Timing() Timing { return p.watch.timing(time.Now()) }
 
 // Run is a Runner.
 func (p *Pool) Run(ctx context.Context, point int, replications []int, done func(Row) error) error {
+	return p.run(ctx, Row{Point: point}, replications, func(r Row) error {
+		r.encoded = nil // the caller may change the row
+		return done(r)
+	})
+}
+
+// run is Run for the point of a row, from which all rows start.
+func (p *Pool) run(ctx context.Context, like Row, replications []int, done func(Row) error) error {
+	like = like.ofThisBuild()
+	like.At = p.sweep.Template.Position(like.Point)
 	group, ctx := errgroup.WithContext(ctx)
-	todo := make(chan int, len(replications))
-	for _, i := range replications {
-		todo <- i
-	}
-	close(todo)
-	// A worker stays with a point while the point has replications left. Once none are left, Run
+	todo := &backlog{replications: replications, workers: cap(p.idle)}
+	// A worker stays with a point while the point has replications left. Once none are left, run
 	// stops waiting for more workers.
 	needWorkers, stopWaiting := context.WithCancel(ctx)
 	defer stopWaiting()
@@ -103,25 +100,43 @@ func (p *Pool) Run(ctx context.Context, point int, replications []int, done func
 				return ctx.Err()
 			}
 			defer func() { stopWaiting(); p.idle <- w }()
-			for i := range todo {
-				task := Row{Point: point, Replication: i, At: p.sweep.Template.Position(point)}
-				row, err := p.replicateAndCheck(ctx, &w, task)
-				if err == nil {
-					err = done(row.ofThisBuild())
+			for {
+				taken := todo.take(w.batchLimit(like.Point))
+				if len(taken) == 0 {
+					return nil
 				}
-				if err != nil {
+				if err := p.runBatch(ctx, &w, batch{like, taken}, done); err != nil {
 					return err
 				}
 			}
-			return nil
 		})
 	}
 	return group.Wait()
 }
 
-// replicate runs a replication with its retries, and replaces the process if that dies. A run that
-// is out of memory is repeated alone, since the others may have taken it.
-func (p *Pool) replicate(ctx context.Context, w **process, task Row) (r reply, err error) {
+// runBatch passes the rows of a batch to done. After an error, no run of it is left in the worker.
+func (p *Pool) runBatch(ctx context.Context, w **process, b batch, done func(Row) error) error {
+	defer func() {
+		if *w != nil && (*w).unanswered > 0 {
+			(*w).end()
+		}
+	}()
+	for ; len(b.Replications) > 0; b.Replications = b.Replications[1:] {
+		row, err := p.replicateAndCheck(ctx, w, b)
+		if err == nil {
+			err = done(row)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// replicate performs the first run of a batch with its retries, and replaces the process if that
+// dies. A run that is out of memory is repeated alone, since the others may have taken the memory.
+func (p *Pool) replicate(ctx context.Context, w **process, b batch) (r reply, err error) {
+	task := b.first()
 	earlier := p.guard.earlier(task)
 	if earlier == guilty {
 		return reply{Row: task.tooLarge()}, nil
@@ -131,7 +146,7 @@ func (p *Pool) replicate(ctx context.Context, w **process, task Row) (r reply, e
 	alone := earlier == suspected
 	for {
 		var dead *process
-		if r, dead, err = p.attempt(ctx, w, task, alone); err != nil && dead == nil {
+		if r, dead, err = p.attempt(ctx, w, b, alone); err != nil && dead == nil {
 			return r, err
 		}
 		if err != nil {
@@ -167,11 +182,14 @@ func (r Row) tooLarge() Row {
 	return r.failedWith("it was " + limits.OutOfMemory() + ", although it ran alone; give it more memory")
 }
 
-// attempt runs a replication once. If it has ended the process, it returns that too.
-func (p *Pool) attempt(ctx context.Context, w **process, task Row, alone bool) (r reply, dead *process, err error) {
-	turns := int64(1)
+// attempt performs the first run of a batch once. If it has ended the process, it returns that too.
+func (p *Pool) attempt(ctx context.Context, w **process, b batch, alone bool) (r reply, dead *process, err error) {
+	task, turns := b.first(), int64(1)
 	if alone {
 		turns = int64(cap(p.idle))
+	}
+	if alone || p.isWorkerPerRun() || p.guard.hasSuspects() {
+		b = only(task)
 	}
 	if err := p.turns.Acquire(ctx, turns); err != nil {
 		return r, nil, err
@@ -180,7 +198,7 @@ func (p *Pool) attempt(ctx context.Context, w **process, task Row, alone bool) (
 	if alone {
 		p.guard.endWorkers()
 	}
-	if *w != nil && ((*w).gone() || (*w).starved.Load() || p.isUsedUp(*w)) {
+	if *w != nil && p.isUsedUp(*w) {
 		(*w).end()
 		*w = nil
 	}
@@ -190,7 +208,7 @@ func (p *Pool) attempt(ctx context.Context, w **process, task Row, alone bool) (
 		}
 	}
 	stop, ended := p.watch.start(task, time.Now()), p.guard.running(*w, task)
-	r, err = (*w).runTask(ctx, task, p.sweep.Timeout)
+	r, err = (*w).runFirst(ctx, b, p.sweep.Timeout)
 	stop(r)
 	if err == nil {
 		r.past = (*w).noteRun(task)
@@ -202,42 +220,13 @@ func (p *Pool) attempt(ctx context.Context, w **process, task Row, alone bool) (
 	return r, dead, err
 }
 
-// isUsedUp reports whether a worker has performed the only run that it may.
+func (p *Pool) isWorkerPerRun() bool { return p.workerPerRun && !p.repetitions.needless }
+
+// isUsedUp reports whether a worker must be replaced. One that was killed within a batch is heard
+// out, since its last reply tells which run has taken the memory.
 func (p *Pool) isUsedUp(w *process) bool {
-	return p.workerPerRun && !p.repetitions.needless && w.firstPoint != nil
-}
-
-// process is a worker process.
-type process struct {
-	cmd *exec.Cmd
-	// init is the first message to send. It is nil once the process has answered it.
-	init   *workerInit
-	in     io.Writer
-	out    *bufio.Reader
-	stderr crashLog
-	// oomKills is the value of limits.Kills before the process started.
-	oomKills int64
-	// alone is set if the process serves one run, and no other worker exists meanwhile.
-	alone bool
-	// run is the run in progress, or nil. It belongs to the memoryGuard.
-	run *runID
-	// starved is set if the process was killed for lack of memory.
-	starved atomic.Bool
-	// stuck describes a call of the model that has not returned in the current run, or is empty.
-	stuck  string
-	notify func(string)
-	// startup is the wall time that the process took to get ready.
-	startup time.Duration
-	// firstPoint is the point of its first run, or nil until that has ended.
-	firstPoint *int
-	tables     tableWriter
-
-	ending sync.Once
-	ended  atomic.Bool
-	// reason says, after end, why a process that had already ended did so.
-	reason string
-	// killed is set by end if that was a signal.
-	killed bool
+	wasKilledIdle := w.starved.Load() && w.unanswered == 0
+	return w.gone() || wasKilledIdle || (p.isWorkerPerRun() && w.firstPoint != nil)
 }
 
 // workerEnv returns the environment of a worker process.
@@ -277,107 +266,11 @@ func (p *Pool) start(alone bool) (*process, error) {
 		w.cmd.ExtraFiles = append(w.cmd.ExtraFiles, f)
 	}
 	w.cmd.Stderr, w.cmd.WaitDelay = &w.stderr, time.Second
-	in, noInput := w.cmd.StdinPipe()
-	out, noOutput := w.cmd.StdoutPipe()
-	if err = cmp.Or(noInput, noOutput); err == nil {
-		err = w.cmd.Start()
-	}
-	if err != nil {
+	if err := w.start(); err != nil {
 		w.tables.close()
 		return nil, fmt.Errorf("cannot start a worker process: %w", err)
 	}
-	w.in, w.out = in, bufio.NewReader(out)
 	w.notify = p.guard.notify
 	p.guard.add(w)
 	return w, nil
-}
-
-// runTask has the process compute a row. After an error the process cannot be used again. The
-// timeout excludes the start of the process. When it expires the process is killed, since a model's
-// code cannot be interrupted.
-func (w *process) runTask(ctx context.Context, task Row, timeout time.Duration) (r reply, err error) {
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	defer context.AfterFunc(ctx, func() { _ = w.cmd.Process.Kill() })()
-	if w.init != nil {
-		began := time.Now()
-		err = w.init.writeTo(w.in)
-		for line := ""; err == nil && line != readyLine; {
-			line, err = w.out.ReadString('\n')
-		}
-		if err != nil {
-			return r, err
-		}
-		w.init = nil
-		w.startup = time.Since(began)
-	}
-	if timeout > 0 {
-		go func() {
-			if sleepInSteps(ctx, timeout) {
-				cancel(errTimeout)
-			}
-		}()
-	}
-	w.stuck = ""
-	err = cmp.Or(ctx.Err(), json.NewEncoder(w.in).Encode(task))
-	for err == nil {
-		var line []byte
-		line, err = w.out.ReadBytes('\n')
-		// A model may have kept the real standard output.
-		if i := bytes.Index(line, []byte(`{"Row":`)); i >= 0 && err == nil {
-			return r, json.Unmarshal(line[i:], &r)
-		}
-		if bytes.Contains(line, []byte(outgrownLine)) {
-			w.killForMemory()
-			return r, errors.New("the worker has run out of memory")
-		}
-		w.takeNote(line, task)
-	}
-	return r, cmp.Or(context.Cause(ctx), err)
-}
-
-// end kills the process and waits for it. It may be called more than once.
-func (w *process) end() {
-	w.ending.Do(func() {
-		_ = w.cmd.Process.Kill()
-		_ = w.cmd.Wait()
-		w.tables.close()
-		w.ended.Store(true)
-		switch w.killed = !w.cmd.ProcessState.Exited(); {
-		case w.killed && (w.starved.Load() || limits.Kills() > w.oomKills):
-			w.starved.Store(true)
-			w.reason = limits.OutOfMemory()
-		case w.killed:
-			w.reason = w.cmd.ProcessState.String() + " (out of memory? try fewer --workers)"
-		case w.init != nil:
-			w.reason = cmp.Or(w.stderr.cause, w.stderr.last, w.cmd.ProcessState.String())
-		case w.stderr.cause == "" && w.stderr.last != "": // os.Exit or log.Fatal
-			w.reason = fmt.Sprintf("%v, after the output %q", w.cmd.ProcessState, w.stderr.last)
-		default:
-			w.reason = cmp.Or(w.stderr.cause, w.cmd.ProcessState.String())
-		}
-	})
-}
-
-func (w *process) gone() bool { return w.ended.Load() }
-
-// crashLog keeps the line in which the Go runtime says why a process has crashed, and the last
-// line.
-type crashLog struct {
-	line        []byte
-	cause, last string
-}
-
-func (c *crashLog) Write(p []byte) (int, error) {
-	for piece := range bytes.Lines(p) {
-		c.line = append(c.line, piece[:min(len(piece), maxError-len(c.line))]...)
-		if piece[len(piece)-1] != '\n' {
-			break
-		}
-		c.last, c.line = string(bytes.TrimSpace(c.line)), c.line[:0]
-		if strings.HasPrefix(c.last, "panic: ") || strings.HasPrefix(c.last, "fatal error: ") {
-			c.cause = c.last
-		}
-	}
-	return len(p), nil
 }

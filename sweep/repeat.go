@@ -147,13 +147,13 @@ func (p *Pool) prefersFreshWorkers(r reply, startup time.Duration) bool {
 }
 
 // replicateAndCheck is replicate, with the defences against values that a worker carries over.
-func (p *Pool) replicateAndCheck(ctx context.Context, w **process, task Row) (Row, error) {
-	r, err := p.replicate(ctx, w, task)
+func (p *Pool) replicateAndCheck(ctx context.Context, w **process, b batch) (Row, error) {
+	r, err := p.replicate(ctx, w, b)
 	if p.repetitions.needless {
 		return r.Row, err
 	}
 	if err == nil && r.past > noRuns {
-		r.Row, err = p.check(ctx, w, task, r)
+		r.Row, err = p.check(ctx, w, b.first(), r)
 	}
 	if *w != nil && p.prefersFreshWorkers(r, (*w).startup) {
 		(*w).end()
@@ -174,12 +174,11 @@ func (p *Pool) check(ctx context.Context, w **process, task Row, r reply) (Row, 
 	defer c.turn.Release(1)
 	c.runs++
 	if !c.due(r, time.Since(c.began)) || p.skipsRepetition(r) {
-		row.Unrepeatable = c.differences
-		return row, nil
+		return row.markedWith(c.differences), nil
 	}
 	began := time.Now()
 	(*w).end() // The fresh worker takes its place, and so needs no more memory.
-	fresh, err := p.replicate(ctx, w, task)
+	fresh, err := p.replicate(ctx, w, only(task))
 	if err != nil {
 		return row, err
 	}
@@ -196,8 +195,15 @@ func (p *Pool) check(ctx context.Context, w **process, task Row, r reply) (Row, 
 	}
 	p.guard.notify(fmt.Sprintf("%s, repeated in a fresh worker, differs in %s: "+
 		"the estimates will be marked", run, strings.Join(c.differences, ", ")))
-	fresh.Row.Unrepeatable = c.differences
-	return fresh.Row, nil
+	return fresh.Row.markedWith(c.differences), nil
+}
+
+// markedWith returns the row with the differences that a repetition has shown, if any.
+func (r Row) markedWith(differences []string) Row {
+	if differences != nil {
+		r.Unrepeatable, r.encoded = differences, nil
+	}
+	return r
 }
 
 // differencesOf names what differs between two rows of one run, or returns nil.

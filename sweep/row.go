@@ -2,7 +2,6 @@ package sweep
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -12,7 +11,10 @@ import (
 	"strings"
 	"time"
 
+	fastjson "github.com/goccy/go-json"
+
 	"github.com/simnode/simnode/internal/base/resultpath"
+	"github.com/simnode/simnode/internal/base/spare"
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/recovery/arithmetic"
 	"github.com/simnode/simnode/internal/run/spotcheck"
@@ -89,6 +91,9 @@ type Row struct {
 
 	// combined has the builds of the rows that combine has merged into this one.
 	combined []spotcheck.Build
+	// encoded is the JSON in which a worker has sent the row, for the ledger. Whoever changes the row
+	// must set it to nil.
+	encoded []byte
 }
 
 // output returns an output as a float64 that may be infinite, a bool, or nil.
@@ -197,6 +202,7 @@ type replicator struct {
 	point   int
 	variant *scenario.Variant
 	tables  tableWriter
+	spare   spare.Memory
 	// memory is the peak memory of a worker process, as of memoryRead.
 	memory     int64
 	memoryRead time.Time
@@ -218,6 +224,7 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 	}
 	o := r.runOptions(row.Point, row.Replication)
 	o.Regions = r.regions
+	o.Spare = &r.spare
 	o.Tables = r.tables.request(r.KeepTables)
 	var described *sim.ResultsInfo
 	var aboutInput []string
@@ -267,7 +274,7 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 // repeats no run. Of the shares of machines, it keeps only those that are named.
 func (s *Sweep) setOutputs(row *Row, r replicate.Result) {
 	var results map[string]any
-	_ = json.Unmarshal(r.Results, &results) // a model without results has none
+	_ = fastjson.Unmarshal(r.Results, &results) // a model without results has none
 	shares := s.takeShares(results)
 	all := map[string]any{}
 	for name, v := range results {

@@ -323,7 +323,7 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 		if err := adopt(); err != nil {
 			return err
 		}
-		return e.pool.Run(ctx, point, replications, done)
+		return e.pool.run(ctx, Row{Point: point, Key: e.pointKey(point)}, replications, done)
 	}
 	earlier, err := e.joinFamily(ctx)
 	if err != nil {

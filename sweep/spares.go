@@ -74,6 +74,7 @@ func (p *Pool) takeSpare(env []string) *process {
 		}
 		w.init = &workerInit{Spec: p.sweep.Spec, Regions: p.regions, Dir: dir}
 		w.oomKills = limits.Kills()
+		w.recent = pointTime{}
 		w.notify = p.guard.notify
 		p.guard.add(w)
 		return w

@@ -200,7 +200,7 @@ func TestStatisticsAgreeWithGonumAndStopAtTheFirstPreciseRound(t *testing.T) {
 	p, n := result.Points[0], len(xs)
 	x, high := p.Outputs["x"], p.Outputs["high"]
 	got := []float64{float64(x.Mean), float64(x.Interval[1]), float64(x.Quantiles.P50), float64(x.Max)}
-	if want := []float64{mean, mean + half, (xs[n/2-1] + xs[n/2]) / 2, xs[n-1]}; !floats.EqualApprox(got, want, 1e-9) || p.N != n || n <= batchSize || !*p.Precise {
+	if want := []float64{mean, mean + half, (xs[n/2-1] + xs[n/2]) / 2, xs[n-1]}; !floats.EqualApprox(got, want, 1e-9) || p.N != n || n <= mostRowsAtOnce || !*p.Precise {
 		t.Errorf("%v of %d runs, not %v of %d", got, p.N, want, n)
 	}
 	if low, _ := stats.Wilson(float64(high.Mean), float64(n), 0.95); !high.Proportion || float64(high.Interval[0]) != low || math.Abs(float64(high.Mean)-1/math.E) > 0.05 {

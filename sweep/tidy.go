@@ -1,7 +1,6 @@
 package sweep
 
 import (
-	"context"
 	"slices"
 	"strings"
 
@@ -72,17 +71,13 @@ func tidyColumns(settings []scenario.Column, outputs []record.Column) (list []ti
 	return list
 }
 
-// tidyWriter is the analysis that writes the tidy table.
+// tidyWriter writes the tidy table.
 type tidyWriter struct {
 	*writer
 	table   *record.Table
 	layout  []tidyColumn
 	valueAt func(point int) []any
-	// settings holds the values at the current point. It is nil before the point's first row.
-	settings []any
 	cells    []any
-	// err is the first failure to write.
-	err error
 }
 
 func (w *writer) newTidyWriter(dir string) (*tidyWriter, error) {
@@ -103,32 +98,32 @@ func (w *writer) newTidyWriter(dir string) (*tidyWriter, error) {
 	return t, nil
 }
 
-func (t *tidyWriter) addRow(r Row) {
-	if t.settings == nil {
-		t.settings = t.valueAt(r.Point)
+// writeRows writes runs of one point.
+func (t *tidyWriter) writeRows(rows []Row) error {
+	if len(rows) == 0 {
+		return nil
 	}
-	var reason any
-	if r.Error != "" {
-		reason = r.Error
+	settings := t.valueAt(rows[0].Point)
+	for _, r := range rows {
+		var reason any
+		if r.Error != "" {
+			reason = r.Error
+		}
+		seed, _ := t.Sweep.Seed(r.Point, r.Replication)
+		t.cells = append(t.cells[:0], r.Point, r.Replication, int(seed), reason)
+		t.cells = append(t.cells, settings...)
+		for _, name := range t.summary.Outputs {
+			t.cells = append(t.cells, t.cell(name, r.output(name)))
+		}
+		if err := t.table.Write(t.cells); err != nil {
+			return err
+		}
 	}
-	seed, _ := t.Sweep.Seed(r.Point, r.Replication)
-	t.cells = append(t.cells[:0], r.Point, r.Replication, int(seed), reason)
-	t.cells = append(t.cells, t.settings...)
-	for _, name := range t.summary.Outputs {
-		t.cells = append(t.cells, t.cell(name, r.output(name)))
-	}
-	if t.err == nil {
-		t.err = t.table.Write(t.cells)
-	}
+	return nil
 }
 
-func (t *tidyWriter) addPoint(context.Context, *Point) error {
-	t.settings = nil
-	return t.err
-}
-
-// finish describes the columns. Only now are the units of the results known.
-func (t *tidyWriter) finish(_ context.Context, dir string) error {
+// describeColumns comes after all rows, since the units of the results are known only then.
+func (t *tidyWriter) describeColumns(dir string) error {
 	heading := columnsLike("", "name", "role", "path", "type", "unit")
 	table, err := record.NewTable(dir, tidyColumnsFile, heading)
 	if err != nil {

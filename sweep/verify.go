@@ -177,7 +177,9 @@ func (c *checker) repeat(ctx context.Context, was Row) (Row, error) {
 	c.hasRepeated = true
 	w := <-c.pool.idle
 	defer func() { c.pool.idle <- w }()
-	r, err := c.pool.replicate(ctx, &w, Row{Point: was.Point, Replication: was.Replication, At: was.At})
+	task := Row{Point: was.Point, Replication: was.Replication, At: was.At}
+	r, err := c.pool.replicate(ctx, &w, only(task))
+	r.Row.encoded = nil // callers change the row
 	return r.Row, err
 }
 

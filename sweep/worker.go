@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -12,6 +13,8 @@ import (
 	"syscall"
 	"time"
 
+	fastjson "github.com/goccy/go-json"
+
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/limits"
@@ -21,8 +24,8 @@ import (
 
 // Replications run in worker processes, so that a model that overflows its stack, exits or exhausts
 // memory fails only its own run, and no worker waits for another's garbage collector. A worker is
-// this executable with workerVariable set. It reads a workerInit and then rows to fill in from
-// standard input, and writes replies to standard output, all as JSON but for the checkpoint.
+// this executable with workerVariable set. It reads a workerInit and then batches from standard
+// input, and writes a reply for each run to standard output, all as JSON but for the checkpoint.
 // An empty line ends the sweep, and another workerInit may follow.
 const workerVariable = "SIMNODE_SWEEP_WORKER"
 
@@ -95,6 +98,20 @@ type reply struct {
 	past workerPast
 }
 
+// replyStart precedes the row in an encoded reply, and rowEnd follows the row.
+const (
+	replyStart = `{"Row":`
+	rowEnd     = `,"Wall":`
+)
+
+func decodeReply(line []byte) (r reply, err error) {
+	err = fastjson.Unmarshal(line, &r)
+	if end := bytes.LastIndex(line, []byte(rowEnd)); err == nil && end > len(replyStart) {
+		r.Row.encoded = line[len(replyStart):end]
+	}
+	return r, err
+}
+
 // Init must be called early in main, and in TestMain, of a program that runs sweeps; cli.Main does.
 // In a worker process it runs replications and exits.
 func Init(models []sim.Model) {
@@ -162,14 +179,25 @@ func serveSweep(input *bufio.Reader, out io.Writer, models []sim.Model) error {
 		if err != nil || len(line) == 1 {
 			return err
 		}
-		var row Row
-		if err := json.Unmarshal(line, &row); err != nil {
+		var b batch
+		if err := json.Unmarshal(line, &b); err != nil {
 			return err
 		}
-		if err := replies.send(r.answer(ctx, row)); err != nil {
+		if err := r.answerBatch(ctx, b, replies); err != nil {
 			return err
 		}
 	}
+}
+
+// answerBatch replies to the runs of a batch, up to the first that fails.
+func (r *replicator) answerBatch(ctx context.Context, b batch, replies *workerOutput) error {
+	for ; len(b.Replications) > 0; b.Replications = b.Replications[1:] {
+		a := r.answer(ctx, b.first())
+		if err := replies.send(&a); err != nil || a.Row.Error != "" {
+			return err
+		}
+	}
+	return nil
 }
 
 // memoryInterval spares the shortest runs a reading of the peak memory after each.

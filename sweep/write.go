@@ -9,7 +9,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/outdir/dataset"
+	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -38,8 +40,11 @@ type writer struct {
 	excerpt  *excerpt
 	warned   summaryWarnings
 	analyses []analysis
+	tidy *tidyWriter
 	// renamed holds the warnings about the names of columns.
 	renamed []string
+	// runCells is the memory for a row of runs.
+	runCells []any
 	// tables are those that are open.
 	tables []*record.Table
 }
@@ -89,6 +94,9 @@ func (d *Drive) write(ctx context.Context, dir string) (_ *Summary, err error) {
 	w.summary.AddWarnings(w.warnings(ctx)...)
 	if w.excerpt != nil {
 		w.excerpt.restore(w.summary)
+	}
+	if err := w.tidy.describeColumns(dir); err != nil {
+		return nil, err
 	}
 	for _, a := range w.analyses {
 		if err := a.finish(ctx, dir); err != nil {
@@ -247,16 +255,8 @@ func (w *writer) writePoint(ctx context.Context, index int) error {
 		d.convergence = map[string][]Estimate{}
 	}
 	count, key := int(w.counts[p.Point]), w.key(p)
-	err := w.eachRow(ctx, p.Point, count, func(r Row) error {
-		if r.complete(w.summary.Outputs); r.Units != nil {
-			w.summary.units = r.Units
-		}
-		d.add(r, r.Replication == count-1)
-		w.warned.addRow(r)
-		for _, a := range w.analyses {
-			a.addRow(r)
-		}
-		return w.writeRun(key, r)
+	err := w.eachRange(ctx, p.Point, count, func(rows []Row) error {
+		return w.addRows(rows, key, d, count-1)
 	})
 	if err != nil {
 		return err
@@ -304,14 +304,47 @@ func (w *writer) writePoint(ctx context.Context, index int) error {
 	return w.json.add(p)
 }
 
+// addRows passes rows of one point to the tables and statistics, which work side by side if the rows
+// are many. key is the key of the point, and last is its last replication.
+func (w *writer) addRows(rows []Row, key []any, d *distributions, last int) (err error) {
+	const manyRows = 64
+	var team parallel.Team
+	if len(rows) >= manyRows {
+		team.Workers = limits.Processors()
+	}
+	for _, r := range rows {
+		if r.complete(w.summary.Outputs); r.Units != nil {
+			w.summary.units = r.Units
+		}
+	}
+	writeRuns := func() {
+		for i := 0; i < len(rows) && err == nil; i++ {
+			err = w.writeRun(key, rows[i])
+		}
+	}
+	analyse := func() {
+		for _, r := range rows {
+			d.add(r, r.Replication == last)
+			w.warned.addRow(r)
+			for _, a := range w.analyses {
+				a.addRow(r)
+			}
+		}
+	}
+	var tidyErr error
+	team.Do(writeRuns, func() { tidyErr = w.tidy.writeRows(rows) }, analyse)
+	return cmp.Or(err, tidyErr)
+}
+
 // isDetailed reports whether the point at index, out of the given number of points, gets histograms
 // and convergence curves.
 func isDetailed(index, points int) bool { return index%((points+maxDetailed-1)/maxDetailed) == 0 }
 
 func (w *writer) writeRun(key []any, r Row) error {
 	seed, _ := w.Sweep.Seed(r.Point, r.Replication)
-	key = slices.Clip(append(key, r.Replication, int(seed)))
-	cells := append(key, int(r.Events), r.Digest, nil)
+	cells := append(append(w.runCells[:0], key...), r.Replication, int(seed))
+	key = slices.Clip(cells)
+	cells = append(cells, int(r.Events), r.Digest, nil)
 	if r.Error != "" {
 		f := w.Sweep.failure(r)
 		if len(w.summary.Failures) < maxFailures {
@@ -325,6 +358,7 @@ func (w *writer) writeRun(key []any, r Row) error {
 	for _, name := range w.summary.Outputs {
 		cells = append(cells, w.cell(name, r.output(name)))
 	}
+	w.runCells = cells
 	return w.runs.Write(cells)
 }
 
