@@ -70,13 +70,23 @@ func (o *original) admit(p *sim.Program, now shape) error {
 		SetUp:      func() (any, error) { return o.programWith(nil) },
 	}
 	p.Warnings = append(p.Warnings, plan.Warnings...)
-	if hooks.Planner == nil && len(hooks.Handlers) == 0 && p.Steps.Every == 0 && o.at > 0 {
-		p.Warnings = append(p.Warnings, warning.Markf(warning.SharedDraws, "",
-			"all forks share the waits in progress at %v, so they vary too "+
-				"little if those waits are random: model %s has no sim.OnFork handler to redraw them",
-			o.at, p.Model.Name))
+	if o.at > 0 {
+		p.Warnings = append(p.Warnings, sharedWaits(p, fmt.Sprint("at ", o.at))...)
 	}
 	return nil
+}
+
+// sharedWaits returns the warning about a Go model whose forks redraw no waits, or none. when names
+// the time of the forks. A model with a planner gives its own warning, and one with steps draws
+// anew in each step.
+func sharedWaits(p *sim.Program, when string) []string {
+	if p.Fork.Planner != nil || len(p.Fork.Handlers) > 0 || p.Steps.Every > 0 {
+		return nil
+	}
+	return []string{warning.Markf(warning.SharedDraws, "",
+		"all forks share the waits in progress %s, so they vary too "+
+			"little if those waits are random: model %s has no sim.OnFork handler to redraw them",
+		when, p.Model.Name)}
 }
 
 // plan checks the changes of a fork. If its shape fits, no setup has to look for one that does not.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/run/host"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
@@ -21,6 +22,10 @@ type splitter struct {
 	setup  Setup
 	rand   sim.Rand
 	result Result
+	// forked is set once a trial has continued another.
+	forked bool
+	// shared holds the warnings about the draws that such trials have in common.
+	shared []string
 }
 
 // path is a run up to some simulated time. It is immutable once it has been run.
@@ -46,6 +51,10 @@ func split(ctx context.Context, setup Setup, o Options) (_ Result, err error) {
 		if len(paths) == 0 {
 			break
 		}
+	}
+	// A splitting that starts from a checkpoint has usually been warned already.
+	if !slices.ContainsFunc(s.result.Warnings, isAboutSharedDraws) {
+		s.result.Warnings = append(s.result.Warnings, s.shared...)
 	}
 	s.result.Results, err = summary.Encode(map[string]any{"probability": probability, "reached": reached[:max(len(reached)-1, 0)]})
 	return s.result, err
@@ -96,8 +105,27 @@ func (s *splitter) child(ctx context.Context, parent path, seed uint64, level fl
 	if err != nil {
 		return path{}, err
 	}
+	if !s.forked {
+		s.forked = true
+		if s.shared, err = sharedByTrials(p, sim.Time(s.Split.Every)); err != nil {
+			return path{}, err
+		}
+	}
 	return s.extend(ctx, p, parent, seed, level)
 }
+
+// sharedByTrials returns the warnings about the draws that the forks of a trial have in common.
+// earliest is the first time at which a trial can be forked.
+func sharedByTrials(p *sim.Program, earliest sim.Time) ([]string, error) {
+	planner := p.Fork.Planner
+	if planner == nil {
+		return sharedWaits(p, "when a trial of the splitting reaches a level"), nil
+	}
+	unchanged, err := planner.Plan(planner, earliest)
+	return unchanged.Warnings, err
+}
+
+func isAboutSharedDraws(line string) bool { return warning.Read(line).Code == warning.SharedDraws }
 
 // extend runs a copy of a path until it has reached the level or its end.
 func (s *splitter) extend(ctx context.Context, p *sim.Program, from path, seed uint64, level float64) (path, error) {

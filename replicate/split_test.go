@@ -3,6 +3,7 @@ package replicate_test
 import (
 	"fmt"
 	"math"
+	"strings"
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
@@ -90,4 +91,25 @@ func TestSplittingSeesExactlyTheRun(t *testing.T) {
 	}
 	_, err := replicate.Run(t.Context(), load(t, clocks), replicate.Options{Split: levels("lever", 1, 1)})
 	wantError(t, err, `no series "lever"`)
+}
+
+func TestSplittingNamesTheDrawsThatItsTrialsShare(t *testing.T) {
+	const pump = `{model: platforms, end: 5 s, platforms: [{template: pump}],
+  templates: {pump: {rules: [{every: 1 s, do: count(ticks)}, {every: "%s", do: count(faults)}]}}}`
+	for _, c := range []struct {
+		scenario string
+		split    *scenario.Split
+		want     int
+	}{
+		{clocks, levels("ticks", 2, 1, 2, 3), 1},
+		{clocks, levels("ticks", 2, 3), 0}, // no trial is forked
+		{"{model: queue, end: 10 s, params: {transit: 0 s}}", levels("in_system", 2, 1, 2), 0},
+		{fmt.Sprintf(pump, "exponential(1 h + now)"), levels("ticks", 2, 1, 2), 1},
+		{fmt.Sprintf(pump, "exponential(1 h)"), levels("ticks", 2, 1, 2), 0},
+	} {
+		got := run(t, load(t, c.scenario), replicate.Options{Split: c.split})
+		if strings.Count(fmt.Sprint(got.Warnings), "[shared-draws]") != c.want {
+			t.Errorf("%s, levels %v: got %q, want %d about shared draws", c.scenario, c.split.Levels, got.Warnings, c.want)
+		}
+	}
 }
