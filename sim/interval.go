@@ -74,6 +74,7 @@ func (i *Interval) estimate(h history, warmup Duration) error {
 	batches, err := stats.BatchMeans(values)
 	if err = cmp.Or(warmupErr, err); err == nil {
 		i.Low, i.High = batches.Interval(i.Confidence)
+		i.Low = stats.CutAtZero(i.Low, h.least(cut))
 	}
 	return err
 }
@@ -112,6 +113,17 @@ func (f *Final) history(series int) (h history) {
 		h.weights = append(h.weights, weight)
 	}
 	return h
+}
+
+// least returns the lowest mean of the bins that have a value, from the bin first on.
+func (h history) least(first int) float64 {
+	least := math.Inf(1)
+	for bin := first; bin < len(h.means); bin++ {
+		if h.weights[bin] > 0 {
+			least = min(least, h.means[bin])
+		}
+	}
+	return least
 }
 
 // warmup applies MSER to the bins that have a value.

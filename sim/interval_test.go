@@ -72,3 +72,21 @@ func TestIntervalSaysWhyThereIsNone(t *testing.T) {
 		}
 	}
 }
+
+func TestIntervalOfARareCountEndsAtZero(t *testing.T) {
+	for sign, isCut := range map[float64]bool{1: true, -1: false} {
+		rare := func(bin int) float64 {
+			switch {
+			case bin == 100:
+				return 500
+			case bin%20 == 0:
+				return sign
+			}
+			return 0
+		}
+		i := binned(CounterSeries, rare).Interval(Counter{}, 0, 0.95)
+		if i.Err != nil || i.Low > 0 || (i.Low == 0) != isCut {
+			t.Errorf("with values of %g: %#v", sign, i)
+		}
+	}
+}

@@ -44,6 +44,15 @@ func (m *Moments) Interval(confidence float64) (low, high float64) {
 	return Paired(*m).Interval(confidence)
 }
 
+// CutAtZero returns the low end of the interval of a mean, raised to 0 if the least of the values
+// behind that mean is not negative. Student's interval of a rare count would reach below 0.
+func CutAtZero(low, least float64) float64 {
+	if low < 0 && least >= 0 {
+		return 0
+	}
+	return low
+}
+
 // Wilson returns the score interval for a proportion p observed in n trials. Both ends are NaN
 // unless p is in [0, 1], n is positive and the confidence is in (0, 1).
 func Wilson(p, n, confidence float64) (low, high float64) {
