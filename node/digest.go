@@ -60,6 +60,15 @@ func (r *region) entityDigest(e *entity) uint64 {
 	return sim.Finish(sim.Digest(h, e.seq, 1), e.id)
 }
 
+// noteDraws looks at the stream of an entity that is removed, or whose run has ended. A stream that
+// has been drawn from differs from its beginning, so the draws themselves need not be counted.
+func (r *region) noteDraws(e *entity) {
+	p := r.world.prog
+	if draws := p.WatchedDraws(); draws.Sought() && e.rng != p.Stream(e.id) {
+		draws.Note()
+	}
+}
+
 // digest returns the sum of the digests of the region's entities, including removed ones. It
 // returns an error if a state's AppendState panics.
 func (r *region) digest() (sum uint64, err error) {
@@ -76,6 +85,7 @@ func (r *region) digest() (sum uint64, err error) {
 		last = e
 		r.readAhead(pass, e)
 		sum += r.entityDigest(e)
+		r.noteDraws(e)
 	})
 	return sum, nil
 }

@@ -199,6 +199,7 @@ func (b *Builder) Seed() uint64 {
 	if !b.done {
 		b.seedRead = true
 	}
+	b.prog.draws.Note()
 	return b.prog.Seed
 }
 
@@ -209,6 +210,7 @@ func (b *Builder) Stream(name string) *Rand {
 	if b.done {
 		b.prog.notes.warn("the model calls Builder.Stream during the run, and each call with one " +
 			"name returns the same numbers: in a handler, draw from Context.Rand")
+		b.prog.draws.Note()
 	} else {
 		b.countStream(name)
 	}
@@ -460,6 +462,7 @@ func (p *Program) Rebuild() (*Program, error) {
 	q.ByLabel = p.ByLabel
 	q.ExactSums = p.ExactSums
 	q.notes = p.notes
+	q.draws = p.draws
 	q.Limits = p.Limits
 	q.Seed = p.Seed
 	q.Antithetic = p.Antithetic

@@ -36,8 +36,10 @@ func (b *Builder) SetRedraw(stream *Rand, redraw Redraw) {
 func (b *Builder) settleReuse() {
 	p := b.prog
 	p.reusable = p.reusable && !b.seedRead
+	p.setupUsesSeed = b.seedRead
 	for _, s := range b.given {
 		if *s.stream != s.was {
+			p.setupUsesSeed = true
 			s.redraw = b.redraws[s.stream]
 			p.reusable = p.reusable && s.redraw != nil
 			p.drawn = append(p.drawn, s)

@@ -192,7 +192,10 @@ func (s *Steps) Rows(end Time) (n int, span Time) {
 }
 
 // LotSeed returns the seed of the lots that are drawn at time t.
-func (p *Program) LotSeed(t Time) uint64 { return mix64(mix64(p.Seed^0x5851f42d4c957f2d) + uint64(t)) }
+func (p *Program) LotSeed(t Time) uint64 {
+	p.draws.Note()
+	return mix64(mix64(p.Seed^0x5851f42d4c957f2d) + uint64(t))
+}
 
 // PhaseKey returns the Message.Key of the event that activates an entity. rank is the entity's ID
 // with AllAtOnce, and its lot with OneAfterAnother.
