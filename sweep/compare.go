@@ -68,6 +68,9 @@ type Difference struct {
 	// baseline. Unless both are 0, the difference may mislead.
 	Warned         int `json:"warned,omitempty"`
 	BaselineWarned int `json:"baseline_warned,omitempty"`
+	// Unseen is set if an answer is 0 in every run of both points, although runs draw random numbers.
+	// The difference then has no intervals.
+	Unseen bool `json:"unseen,omitempty"`
 	// Margin is nil unless the model says how far the output may be off.
 	Margin *Margin `json:"margin,omitempty"`
 }
@@ -215,6 +218,11 @@ func (c *comparer) addPoint(_ context.Context, p *Point) error {
 		if p.Point != c.Baseline {
 			x := s.contrast(here, base)
 			d := &Difference{Joint: x.interval(1 - c.risk()), Estimate: s.estimateOf(x)}
+			if c.bothUnseen(name, here, base) {
+				d.Unseen = true
+				d.Interval = noInterval()
+				d.Joint = noInterval()
+			}
 			d.Warned = p.Warned
 			d.BaselineWarned = c.baselineWarned
 			d.Margin = marginOf(here, base, d.Mean, d.Joint)

@@ -42,7 +42,11 @@ func (s *Summary) differenceCells(point int, d *Difference) []string {
 		_, low, high := stats.Format(float64(d.Mean), float64(d.Joint[0]), float64(d.Joint[1]))
 		joint = "[" + low + ", " + high + "]"
 	}
-	verdict := d.verdict() + s.caveat(point, s.Comparison.Baseline) + d.Margin.markWithAdvice()
+	verdict := d.verdict()
+	if d.Unseen {
+		verdict += ", " + bothZero
+	}
+	verdict += s.caveat(point, s.Comparison.Baseline) + d.Margin.markWithAdvice()
 	return []string{strconv.Itoa(d.N), d.String(), joint, verdict}
 }
 

@@ -19,6 +19,8 @@ type observed struct {
 	// values has the first maxSample observations by their number, and NaN for a missing one.
 	values  []float64
 	margins margins
+	// certain is set if the runs draw no random numbers.
+	certain bool
 }
 
 // observations holds those of a point, by output.
@@ -40,6 +42,7 @@ func (s *Sweep) newObserved() *observed {
 func (s *Sweep) observe(all observations, r Row) {
 	for name, o := range all {
 		o.observe(r.Replication, r.output(name))
+		o.certain = o.certain || r.isCertain()
 		if m, has := r.Margins[name]; has {
 			o.margins.add(m)
 		}

@@ -136,7 +136,7 @@ func TestValuesThatAreLeftOutAreCounted(t *testing.T) {
 		"nan is NaN or missing"+share, "absent is NaN or missing"+share)
 	for _, row := range csvRows(t, out, pointsFile) {
 		want := map[string][2]int{"never": {0, n}, "lows.a[0].0": {30 - n, n}, "nan": {n, 0}, "absent": {n, 0}}[row[1]]
-		if got := row[len(row)-3 : len(row)-1]; fmt.Sprint(got) != fmt.Sprint(want) {
+		if got := row[len(row)-4 : len(row)-2]; fmt.Sprint(got) != fmt.Sprint(want) {
 			t.Errorf("%s: missing and infinite are %v, want %v", row[1], got, want)
 		}
 	}

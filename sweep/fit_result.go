@@ -14,6 +14,7 @@ import (
 	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/stats"
 )
 
 // Fitted is the best point that a fit has found.
@@ -216,6 +217,7 @@ func (w *fitWriter) observedCharts(p fitPoint) (charts []report.Chart) {
 		for k := 0; k < len(o.Times); k += len(o.Times)/pagePoints + 1 {
 			x, m := o.Times[k].Seconds()/unit, p.simulated[i][k]
 			low, high := m.Interval(w.Sweep.Confidence)
+			low = stats.CutAtZero(low, m.Min)
 			curves[0].Marks = append(curves[0].Marks, report.Mark{X: x, Y: m.Mean, Low: low, High: high})
 			curves[1].Marks = append(curves[1].Marks, exactMark(x, o.Values[k]))
 		}

@@ -103,7 +103,7 @@ func (s *Summary) Page() ([]byte, error) {
 		return b.String()
 	}
 	p := newPage(s)
-	found := p.findingsAbout("")
+	found := append(p.unseenFindings(p.firstShown(pageListed)), p.findingsAbout("")...)
 	if p.Comparison != nil {
 		found = append(found, p.candidates(p.answerNames))
 	}
@@ -290,6 +290,9 @@ func (p *page) row(name string, index int) pointRow {
 	if width > 0 {
 		mean, low, high := stats.Format(float64(o.Mean), float64(o.Interval[0]), float64(o.Interval[1]))
 		r.Mean, r.Interval = mean, low+" to "+high
+	}
+	if o.isUnseen() {
+		r.Interval = o.boundText()
 	}
 	for _, f := range p.Varied {
 		r.Cells = append(r.Cells, pageCell{f.text(index), fmt.Sprint(f.at[index])})

@@ -250,7 +250,7 @@ func (p *page) rangeCard(name string) card {
 	}
 	c.Value += p.suffixOf(name, low) + p.estimateSuffix()
 	switch {
-	case lowest == highest && low.Min == low.Max && p.Failed == 0:
+	case lowest == highest && low.Min == low.Max && p.Failed == 0 && !low.isUnseen():
 		c.Lines = []cardLine{{Text: "The same at every point that has a value."}}
 	case len(p.Points) <= cardPoints:
 		for i := range p.Points {
@@ -266,7 +266,7 @@ func (p *page) rangeCard(name string) card {
 func (p *page) lineAt(prefix, name string, index int) cardLine {
 	point := p.Points[index]
 	o := point.Outputs[name]
-	line := cardLine{Text: prefix + p.where(index) + ": " + quantity(o.Estimate, "")}
+	line := cardLine{Text: prefix + p.where(index) + ": " + quantity(o.Estimate, "") + o.boundSuffix()}
 	warned := []int{point.Point}
 	if p.Comparison != nil && finite(float64(o.Mean)) {
 		line.Verdict, line.IsUnclear = p.verdictOf(name, o)

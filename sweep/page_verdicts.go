@@ -90,6 +90,8 @@ func (p *page) verdictOf(name string, o *Output) (verdict string, isUnclear bool
 		return "baseline", false
 	case !finite(float64(d.Mean)):
 		return "no comparison", true
+	case d.Unseen:
+		return "no verdict, " + bothZero, true
 	case !finite(float64(d.Joint[0])):
 		return "no verdict from a single run", true
 	case d.verdict() == "same":

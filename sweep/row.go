@@ -59,6 +59,9 @@ type Row struct {
 	Units map[string]string `json:"units,omitempty"`
 	// Own is sim.ResultsInfo.Own, likewise, and in a row with OnlyOwn.
 	Own []string `json:"own,omitempty"`
+	// Random says whether the run has drawn random numbers, in the first replication of a point.
+	// Older rows do not say.
+	Random *bool `json:"random,omitempty"`
 	// OnlyOwn is set if the run had too many outputs, so that the row keeps only those of Own and
 	// those that the sweep names.
 	OnlyOwn bool `json:"only_own,omitempty"`
@@ -222,9 +225,11 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 	var described *sim.ResultsInfo
 	var aboutInput []string
 	var program *sim.Program
+	draws := newDrawWatch(row.Replication)
 	result, err := replicate.Run(ctx, func(seed uint64, antithetic bool) (*sim.Program, error) {
 		p, warnings, err := r.variant.ProgramAndWarnings(seed, antithetic)
 		aboutInput = warnings
+		draws.follow(p)
 		if err == nil && o.Split == nil {
 			described = p.ResultsInfo()
 			program = p
@@ -246,6 +251,7 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 		return row.failedWith(err.Error())
 	}
 	row.Events, row.Digest = result.Events, fmt.Sprintf("%016x", result.Digest)
+	row.Random = draws.found()
 	row.Corrections = len(r.Template.Model.Corrections)
 	row.Rules = ruleset.At(r.Spec.Rules).Version()
 	row.Arithmetic = arithmetic.Of(r.Template.Model)

@@ -138,7 +138,7 @@ func (w *sensitivityWriter) effects(means []float64) (list []Effect, complete in
 		}
 	}
 	estimate := func(m stats.Moments) *Estimate {
-		return new((&outputStats{numeric: true, runs: m, units: m}).estimate(s.Confidence))
+		return new((&outputStats{numeric: true, runs: m, units: m}).uncutEstimate(s.Confidence))
 	}
 	for axis, paths := range s.Template.Axes() {
 		e := Effect{Parameter: strings.Join(paths, " + ")}

@@ -120,6 +120,10 @@ type Output struct {
 	Max       Number    `json:"max"`
 	// Proportion is set if the values are booleans. The interval is then Wilson's.
 	Proportion bool `json:"proportion,omitempty"`
+	// NonzeroShareHigh is set if an answer is 0 in every run, although the runs draw random numbers.
+	// It is the upper confidence limit of the share of runs in which the answer is not 0. The mean
+	// then has no interval.
+	NonzeroShareHigh Number `json:"nonzero_share_high,omitempty"`
 	// Missing counts the successful runs in which the output is NaN or absent. They are left out of
 	// N and of all statistics.
 	Missing int `json:"missing,omitempty"`
@@ -240,7 +244,8 @@ func (s *Summary) Print(w io.Writer, format string) error {
 		s.differences(outputs, points).print(t)
 		s.candidates(outputs).print(t)
 	}
-	for _, f := range slices.Concat(s.flowFindings(streetsShown), s.designFindings(), s.warnedPoints()) {
+	for _, f := range slices.Concat(s.unseenFindings(outputs), s.flowFindings(streetsShown),
+		s.designFindings(), s.warnedPoints()) {
 		f.print(t)
 	}
 	if len(s.Tables) > 0 {
@@ -265,7 +270,7 @@ func (s *Summary) printEstimates(w io.Writer, outputs []string, points []Point) 
 		for _, p := range points {
 			if o := p.Outputs[name]; o != nil {
 				fmt.Fprintf(w, "%s\t%s\t%d\t%v%s\n", summary.OneLine(s.withUnit(name)),
-					summary.OneLine(p.Label()), o.N, o.Estimate, s.estimateSuffix())
+					summary.OneLine(p.Label()), o.N, o.Estimate, o.boundSuffix()+s.estimateSuffix())
 			}
 		}
 	}

@@ -22,6 +22,8 @@ type tally struct {
 	own []string
 	// onlyOwn is set if any row has Row.OnlyOwn.
 	onlyOwn bool
+	// certain is set if the runs draw no random numbers.
+	certain bool
 	// units is Row.Units.
 	units map[string]string
 	// networks names the networks that have flows in any row.
@@ -43,6 +45,7 @@ func (t *tally) add(r Row) {
 		t.own = r.Own
 	}
 	t.onlyOwn = t.onlyOwn || r.OnlyOwn
+	t.certain = t.certain || r.isCertain()
 	if t.sweep.marks(r) || len(r.Unrepeatable) > 0 {
 		t.warned++
 	}
@@ -135,7 +138,15 @@ func (m *outputStats) constant() bool {
 	return m.numeric && m.units.N > 1 && m.units.Max-m.units.Min <= 1e-12*math.Abs(m.units.Mean)
 }
 
+// estimate returns the estimate as it is shown and written.
 func (m *outputStats) estimate(confidence float64) Estimate {
+	e := m.uncutEstimate(confidence)
+	e.Interval[0] = Number(stats.CutAtZero(float64(e.Interval[0]), m.runs.Min))
+	return e
+}
+
+// uncutEstimate has an interval that may reach below 0, and whose width measures the precision.
+func (m *outputStats) uncutEstimate(confidence float64) Estimate {
 	nan := Number(math.NaN())
 	e := Estimate{N: m.runs.N, Mean: nan, StdErr: nan, Interval: [2]Number{nan, nan}}
 	if m.units.N == 0 {
@@ -166,7 +177,7 @@ func (t *tally) excess() (worst float64) {
 		if m == nil {
 			return math.Inf(1)
 		}
-		e := m.estimate(target.Confidence)
+		e := m.uncutEstimate(target.Confidence)
 		half := float64(e.Interval[1]-e.Interval[0]) / 2
 		size := math.Abs(float64(e.Mean))
 		tolerance := max(target.Absolute, target.Relative*size)

@@ -69,7 +69,7 @@ func (s *Summary) answers(outputs []string, index int) (facts []report.Fact) {
 		if o == nil {
 			continue
 		}
-		text := quantity(o.Estimate, s.suffixOf(name, o))
+		text := quantity(o.Estimate, s.suffixOf(name, o)) + o.boundSuffix()
 		if o.N != point.N+point.Failed {
 			text += ", n = " + summary.Group(uint64(o.N))
 		}

@@ -42,6 +42,10 @@ type writer struct {
 	renamed []string
 	// tables are those that are open.
 	tables []*record.Table
+	// answers is the result of findAnswers.
+	answers []string
+	// begunEarlier is set if the first run is that of release 1.2 or earlier.
+	begunEarlier bool
 }
 
 // Write writes the scenario as it ran and the results to a directory. Call it after Run of the
@@ -132,6 +136,7 @@ func (d *Drive) newWriter() *writer {
 			w.summary.Points = append(w.summary.Points, Point{Point: point, Values: t.Point(point)})
 		}
 	}
+	w.answers = w.findAnswers()
 	if d.Brief {
 		w.excerpt = newExcerpt(w.summary)
 	}
@@ -206,7 +211,8 @@ func (w *writer) writeTables(ctx context.Context, dir string) (err error) {
 		return err
 	}
 	if w.points, err = w.newTable(dir, pointsFile, columnsLike("", "output"), columnsLike(0, "n", "failed"),
-		distributionColumns(), columnsLike(0, "missing", "infinite", "warned")); err != nil {
+		distributionColumns(), columnsLike(0, "missing", "infinite", "warned"),
+		columnsLike(0.0, "nonzero_share_high")); err != nil {
 		return err
 	}
 	if w.failed, err = w.newTable(dir, failedFile, run, columnsLike("", "error", "command")); err != nil {
@@ -253,6 +259,7 @@ func (w *writer) writePoint(ctx context.Context, index int) error {
 		}
 		d.add(r, r.Replication == count-1)
 		w.warned.addRow(r)
+		w.noteRelease(r)
 		for _, a := range w.analyses {
 			a.addRow(r)
 		}
@@ -282,10 +289,11 @@ func (w *writer) writePoint(ctx context.Context, index int) error {
 	}
 	for _, name := range w.summary.Outputs {
 		o := d.output(name)
+		w.boundIfUnseen(name, o, d.tally)
 		p.Outputs[name] = o
 		w.warned.addOutput(name, o, slices.Contains(s.wanted, name) || slices.Contains(w.own, name))
-		cells := slices.Concat(key, []any{name, o.N, p.Failed}, o.cells())
-		if err := w.points.Write(append(cells, o.Missing, o.Infinite, p.Warned)); err != nil {
+		cells := slices.Concat(key, []any{name, o.N, p.Failed}, w.pointCells(o, d.outputs[name]))
+		if err := w.points.Write(append(cells, o.Missing, o.Infinite, p.Warned, o.boundCell())); err != nil {
 			return err
 		}
 	}

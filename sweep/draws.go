@@ -1,0 +1,36 @@
+package sweep
+
+import (
+	"github.com/simnode/simnode/internal/base/declared"
+	"github.com/simnode/simnode/sim"
+)
+
+// drawWatch finds out Row.Random. Its methods do nothing if it is nil.
+type drawWatch struct{ draws declared.Draws }
+
+// newDrawWatch returns nil for all replications but the first. The runs of a point are equal up to
+// their first draw, so either all of them draw or none does.
+func newDrawWatch(replication int) *drawWatch {
+	if replication > 0 {
+		return nil
+	}
+	return new(drawWatch)
+}
+
+// follow watches a program of the replication. p is nil if its setup has failed.
+func (w *drawWatch) follow(p *sim.Program) {
+	if w != nil && p != nil {
+		p.WatchDraws(&w.draws)
+	}
+}
+
+// found returns Row.Random, once the replication has ended.
+func (w *drawWatch) found() *bool {
+	if w == nil {
+		return nil
+	}
+	return new(w.draws.Found())
+}
+
+// isCertain reports whether the row shows that the runs of its point draw no random numbers.
+func (r Row) isCertain() bool { return r.Random != nil && !*r.Random }
