@@ -22,12 +22,12 @@ import (
 type process struct {
 	cmd *exec.Cmd
 	// init is the first message to send. It is nil once the process has answered it.
-	init   *workerInit
-	in     io.Writer
-	out    *bufio.Reader
+	init *workerInit
+	in   io.Writer
+	out  *bufio.Reader
 	// outPipe is what out reads.
 	outPipe *os.File
-	stderr crashLog
+	stderr  crashLog
 	// oomKills is the value of limits.Kills before the process started.
 	oomKills int64
 	// alone is set if the process serves one run, and no other worker exists meanwhile.

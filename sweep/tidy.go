@@ -77,7 +77,7 @@ type tidyWriter struct {
 	table   *record.Table
 	layout  []tidyColumn
 	valueAt func(point int) []any
-	cells    []any
+	cells   []any
 }
 
 func (w *writer) newTidyWriter(dir string) (*tidyWriter, error) {
