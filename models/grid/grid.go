@@ -39,6 +39,8 @@ func (n *network) lineID(i int) sim.EntityID { return operatorID + sim.EntityID(
 type model struct {
 	*Params
 	*network
+	load loadCurve
+
 	hour, toggle, fault, clear, trip, beat, rollCall sim.Event[sim.None]
 
 	unitStatus sim.Event[unit]
@@ -79,6 +81,7 @@ func setup(b *sim.Builder, p *Params) error {
 	n.setEnd(b, p, 52*7*sim.Day)
 	m := &model{
 		Params: p, network: n,
+		load:       newLoadCurve(p),
 		hour:       sim.DefineEvent[sim.None](b, "hour", sim.Planned),
 		toggle:     sim.DefineEvent[sim.None](b, "toggle", sim.Planned),
 		fault:      sim.DefineEvent[sim.None](b, "fault", sim.Interaction),

@@ -14,10 +14,15 @@ type island struct {
 	buses    []int
 	shares   float64
 	capacity watts
+	// mostDemand bounds the demand of its buses in every hour.
+	mostDemand watts
 	// deficit is what the buses were last ordered to shed; it is valid if balanced is set.
 	deficit  watts
 	balanced bool
 }
+
+// isAmple reports whether the island has no deficit at the load of any hour.
+func (is *island) isAmple() bool { return is.capacity >= is.mostDemand }
 
 // breakers holds which lines are open, and the islands that follow from that. Only the former is
 // saved; the islands are derived again when they are first needed.
@@ -28,6 +33,9 @@ type breakers struct {
 	islandOf []*island
 	// load is the system's load in MW when all islands were last balanced, or unbalanced.
 	load float64
+	// ample is set only while all islands are balanced and ample. No bus sheds then, and a new hour
+	// cannot change that, so the hour needs no balancing.
+	ample bool
 }
 
 // unbalanced differs from every load, so that all islands are balanced at the next occasion.
@@ -85,6 +93,7 @@ func (m *model) formIsland(s *operator, first, size int) *island {
 		}
 	}
 	is.buses = buses
+	is.mostDemand = m.mostDemandOf(is.shares)
 	if len(buses) < size {
 		// A small island must not retain the memory of a large one.
 		is.buses = slices.Clone(buses)

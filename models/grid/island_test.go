@@ -46,7 +46,7 @@ func TestBalancingUsesTheSums(t *testing.T) {
 	p := &Params{Peak: 15, Units: []Unit{{MW: 10, Count: 2, Bus: "a"}},
 		Buses: []Bus{{Name: "a", Share: 1}, {Name: "b", Share: 1}},
 		Lines: []Line{{Name: "l", From: "a", To: "b"}}}
-	m := &model{Params: p}
+	m := &model{Params: p, load: newLoadCurve(p)}
 	spy := sim.Define(Model(), func(b *sim.Builder, _ *Params) (err error) {
 		m.network, err = newNetwork(b, p)
 		sim.Add(sim.DefineKind[sim.None](b, "anything", ""), sim.Vec{}, sim.None{})

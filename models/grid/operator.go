@@ -58,32 +58,13 @@ func (m *model) addOperator(b *sim.Builder, s operator) sim.Kind[operator] {
 	return kind
 }
 
-// loadAt returns the load of the whole system in MW.
-func (m *model) loadAt(t sim.Time) float64 {
-	if len(m.Load) == 0 {
-		return m.Peak
-	}
-	hour := int(t / sim.Time(sim.Hour))
-	if hour >= len(m.Load) { // a division is slow
-		hour %= len(m.Load)
-	}
-	return m.Peak * m.Load[hour].Factor
-}
-
-// dailyPeak is recorded in place of the hourly load, which would double the cost of a run.
-func (m *model) dailyPeak(midnight sim.Time) float64 {
-	peak := m.loadAt(midnight)
-	for h := range int64(24) {
-		peak = max(peak, m.loadAt(midnight.Add(sim.Hour.Mul(h))))
-	}
-	return peak
-}
-
 func (m *model) onHour(c *sim.Context, s *operator, _ sim.None) {
 	if c.Now()%sim.Time(sim.Day) == 0 {
-		m.demand.Observe(c, m.dailyPeak(c.Now()))
+		m.demand.Observe(c, m.load.dailyPeak(c.Now()))
 	}
-	m.balance(c, s, s.Unserved)
+	if !s.Open.ample {
+		m.balance(c, s, s.Unserved)
+	}
 	c.Again(sim.Hour)
 }
 
@@ -100,12 +81,14 @@ func (m *model) changeCapacity(c *sim.Context, s *operator, bus int, change watt
 	is := m.islandsByBus(s)[bus]
 	s.Buses[bus].Capacity += change
 	is.capacity += change
+	s.Open.ample = s.Open.ample && is.isAmple()
 	m.capacity.Add(c, change.mw())
 	return is
 }
 
 func (m *model) onLineStatus(c *sim.Context, s *operator, l lineStatus) {
 	old, formed := m.switchLine(s, l)
+	s.Open.ample = false
 	switch {
 	case len(formed) > len(old):
 		m.recordIncident(c, islanded, l.Row)
@@ -125,12 +108,15 @@ func (m *model) onLineStatus(c *sim.Context, s *operator, l lineStatus) {
 // changed. unserved is the sum of the islands' deficits so far.
 func (m *model) balance(c *sim.Context, s *operator, unserved watts, changed ...*island) {
 	islandOf := m.islandsByBus(s)
-	if load := m.loadAt(c.Now()); load != s.Open.load {
+	if load := m.load.at(c.Now()); load != s.Open.load {
 		s.Open.load = load
+		s.Open.ample = true
 		unserved = 0
 		changed = nil
 		for _, buses := range s.Islands {
-			unserved += m.balanceIsland(c, s, islandOf[buses[0]])
+			is := islandOf[buses[0]]
+			unserved += m.balanceIsland(c, s, is)
+			s.Open.ample = s.Open.ample && is.isAmple()
 		}
 	}
 	for _, is := range changed {
@@ -153,7 +139,7 @@ func (m *model) balance(c *sim.Context, s *operator, unserved watts, changed ...
 // balanceIsland returns an island's deficit, and has its buses shed that in proportion to their
 // load.
 func (m *model) balanceIsland(c *sim.Context, s *operator, is *island) watts {
-	deficit := max(is.capacity, fromMW(s.Open.load*is.shares/m.shares)) - is.capacity
+	deficit := max(is.capacity, m.demandOf(s.Open.load, is.shares)) - is.capacity
 	if is.balanced && deficit == is.deficit {
 		return deficit
 	}
