@@ -29,7 +29,10 @@ func expectSameRun(t *testing.T, name string, copied, fresh *sim.Program) {
 }
 
 func TestAReusedSetupEqualsANewOne(t *testing.T) {
-	mustReuse := []string{"dispatch", "emergency", "grid-rbts2", "grid-rts79", "grid-fault", "rescue"}
+	mustReuse := []string{
+		"dispatch", "emergency", "epidemic-town", "grid-rbts2", "grid-rts79", "grid-fault",
+		"queue-mm1", "queue-network", "rescue",
+	}
 	for name := range sample() {
 		pattern := load(t, name, 1).Program
 		for seed := uint64(2); seed <= tier.Pick[uint64](2, 3); seed++ {

@@ -61,6 +61,7 @@ func setup(b *sim.Builder, p *Params) error {
 		return err
 	}
 	b.AllowSpeculation()
+	b.SetReusable()
 	b.SetLimits(sim.Limits{Lookahead: p.Transit})
 	b.SetEnd(sim.Time(365 * sim.Day))
 	m := &model{

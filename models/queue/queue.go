@@ -93,6 +93,7 @@ func setup(b *sim.Builder, p *Params) error {
 		return err
 	}
 	b.AllowSpeculation()
+	b.SetReusable()
 	b.SetLimits(sim.Limits{Lookahead: p.Transit, LocalSends: true})
 	b.SetEnd(sim.Time(2 * sim.Hour))
 	m := &model{
