@@ -68,7 +68,8 @@ func (l *ListVariable) Expr() *Expr {
 	e.Assign = func(value *Expr) func(*Frame) {
 		return func(f *Frame) {
 			first, n := value.List(f)
-			*l.words(f) = nil // the value may be this list
+			// The list gets new memory, since the value may be this list.
+			*l.words(f) = slices.Grow([]uint64(nil), min(n, l.Max)*int(size/8))
 			for i := range uintptr(n) {
 				l.add(f, l.At, unsafe.Add(first, i*size), int(size/8))
 			}
