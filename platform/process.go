@@ -244,16 +244,16 @@ func (pr *process) nextChange(f *script.Frame) sim.Time {
 	return next
 }
 
-func (l *keptLocal) in(p *Platform) unsafe.Pointer {
+func (l *keptLocal) inState(p *Platform) unsafe.Pointer {
 	return unsafe.Add(unsafe.Pointer(p.core), l.offset)
 }
 
 func (w *processWait) keepLocals(p *Platform) {
 	for i := range w.locals {
 		l := &w.locals[i]
-		script.Copy(l.in(p), l.Memory(&p.frame), l.size)
+		script.Copy(l.inState(p), l.InFrame(&p.frame), l.size)
 		for _, at := range l.padding {
-			*(*byte)(unsafe.Add(l.in(p), at)) = 0 // it is arbitrary, and states are part of the digest
+			*(*byte)(unsafe.Add(l.inState(p), at)) = 0 // it is arbitrary, and states are part of the digest
 		}
 	}
 }
@@ -261,7 +261,7 @@ func (w *processWait) keepLocals(p *Platform) {
 func (w *processWait) restoreLocals(p *Platform) {
 	for i := range w.locals {
 		l := &w.locals[i]
-		script.Copy(l.Memory(&p.frame), l.in(p), l.size)
+		script.Copy(l.InFrame(&p.frame), l.inState(p), l.size)
 	}
 }
 

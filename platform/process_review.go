@@ -38,7 +38,7 @@ func (pr *process) details(p *Platform) sim.DetailGroup {
 	}
 	for _, l := range w.locals {
 		if !l.IsHidden {
-			value := script.Field{Type: l.Type}.Load(func(*script.Frame) unsafe.Pointer { return l.in(p) })
+			value := script.Field{Type: l.Type}.Load(func(*script.Frame) unsafe.Pointer { return l.inState(p) })
 			group.Fields = inspector{p.world}.appendFields(group.Fields, detail{l.Name, value}, &p.frame)
 		}
 	}

@@ -139,6 +139,10 @@ const maxWhole = 1 << 53
 
 // Copy copies a record.
 func Copy(to, from unsafe.Pointer, size uintptr) {
+	if size == 8 { // saves a call
+		*(*[8]byte)(to) = *(*[8]byte)(from)
+		return
+	}
 	copy(unsafe.Slice((*byte)(to), size), unsafe.Slice((*byte)(from), size))
 }
 
@@ -154,9 +158,37 @@ func (field Field) Variable() *Expr {
 	return e
 }
 
-// Reserve returns memory in Frame.Slots that no other code uses.
-func (c *Compiler) Reserve(words int) Memory {
-	at := c.Slots
-	c.Slots += max(words, 1)
-	return func(f *Frame) unsafe.Pointer { return unsafe.Pointer(&f.Slots[at]) }
+// slot is an index in Frame.Slots. Unlike a Memory, it is reached without a call.
+type slot int
+
+func (s slot) in(f *Frame) unsafe.Pointer { return unsafe.Pointer(&f.Slots[s]) }
+
+func (s slot) number(f *Frame) *float64 { return (*float64)(s.in(f)) }
+
+// load compiles the reading of a value of type t.
+func (s slot) load(t Type) *Expr {
+	e := Field{Type: t}.Load(s.in)
+	if t.Kind == Number {
+		e.Number = func(f *Frame) float64 { return *s.number(f) }
+	}
+	return e
 }
+
+// store compiles the writing of a value.
+func (s slot) store(value *Expr) func(*Frame) {
+	if value.Type.Kind != Number {
+		return Field{Type: value.Type}.Store(s.in, value)
+	}
+	number := value.Number
+	return func(f *Frame) { *s.number(f) = number(f) }
+}
+
+// newSlot returns the first of some words in Frame.Slots that no other code uses.
+func (c *Compiler) newSlot(words int) slot {
+	first := slot(c.Slots)
+	c.Slots += max(words, 1)
+	return first
+}
+
+// Reserve returns memory in Frame.Slots that no other code uses.
+func (c *Compiler) Reserve(words int) Memory { return c.newSlot(words).in }

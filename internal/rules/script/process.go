@@ -171,7 +171,7 @@ func (u *unit) while(s *syntax.WhileStmt) statement {
 	if u.waitsSoFar() > lastOfHead {
 		u.assigned = before
 	}
-	return repeat(u.start(s), resumable([]statement{head, body}, []int{lastOfHead, u.waitsSoFar()}))
+	return repeat(u.start(s), head, body, lastOfHead)
 }
 
 // waitingLoop compiles a for loop whose body waits. Its count and its turn are locals.
@@ -188,36 +188,37 @@ func (u *unit) waitingLoop(s *syntax.ForStmt, id *syntax.Ident) statement {
 	done := u.hiddenLocal("turns_done", u.start(s))
 	index := u.loopVariable(id, number)
 	head := func(f *Frame) flow {
-		turn := (*float64)(done.memory(f))
-		if *turn >= *(*float64)(count.memory(f)) {
+		turn := done.number(f)
+		if *turn >= *count.number(f) {
 			return broken
 		}
-		*(*float64)(index.memory(f)) = *turn
+		*index.slot.number(f) = *turn
 		*turn++
 		return onward
 	}
 	lastOfHead := u.waitsSoFar()
 	body := u.loopBody(s.Body, turns)
 	u.assigned = before
-	loop := repeat(u.start(s), resumable([]statement{head, body}, []int{lastOfHead, u.waitsSoFar()}))
+	loop := repeat(u.start(s), head, body, lastOfHead)
 	return func(f *Frame) flow {
 		if f.resumesAt == 0 {
-			*(*float64)(count.memory(f)) = math.Ceil(turns.Number(f))
-			*(*float64)(done.memory(f)) = 0
+			*count.number(f) = math.Ceil(turns.Number(f))
+			*done.number(f) = 0
 		}
 		return loop(f)
 	}
 }
 
 // hiddenLocal declares a number that no script can name.
-func (u *unit) hiddenLocal(name string, at Place) *local {
-	l := &local{field: Field{Name: name, Type: Type{Kind: Number}}, memory: u.Reserve(1), at: at, isHidden: true}
+func (u *unit) hiddenLocal(name string, at Place) slot {
+	l := &local{field: Field{Name: name, Type: Type{Kind: Number}}, slot: u.newSlot(1), at: at, isHidden: true}
 	u.assigned = append(u.assigned, l)
-	return l
+	return l.slot
 }
 
-// repeat runs the turns of a loop until one of them leaves it.
-func repeat(at Place, turn statement) statement {
+// repeat runs the turns of a loop until one of them leaves it. Each turn runs head and then
+// body, unless the frame resumes at a wait in the body. The waits of head end with lastOfHead.
+func repeat(at Place, head, body statement, lastOfHead int) statement {
 	return func(f *Frame) flow {
 		for {
 			f.Steps++
@@ -225,7 +226,14 @@ func repeat(at Place, turn statement) statement {
 				at.Fail(f, "this loop has run %d times without waiting: let each turn wait for a duration, "+
 					"or for something that is not true yet", MaxSteps)
 			}
-			switch end := turn(f); end {
+			end := onward
+			if f.resumesAt <= lastOfHead {
+				end = head(f)
+			}
+			if end == onward {
+				end = body(f)
+			}
+			switch end {
 			case broken:
 				return onward
 			case returned, suspended:

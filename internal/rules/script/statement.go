@@ -28,10 +28,10 @@ type statement func(*Frame) flow
 
 // local is a variable of one run of a script.
 type local struct {
-	field  Field
-	memory Memory
-	at     Place
-	read   bool
+	field Field
+	slot  slot
+	at    Place
+	read  bool
 	// open is set while it has only held a plain 0 or inf, so that its unit is not known.
 	open bool
 	// usesTimeOfDay is set once it has been given a value with Expr.usesTimeOfDay.
@@ -188,7 +188,7 @@ func (u *unit) read(l *local, at Place) *Expr {
 	case !slices.Contains(u.assigned, l):
 		return at.Report("set it before the if or the loop", "%s may have no value here", l.field.Name)
 	}
-	e := l.field.Load(l.memory)
+	e := l.slot.load(l.field.Type)
 	e.closed = true
 	e.usesTimeOfDay = l.usesTimeOfDay
 	if l.open {
@@ -196,7 +196,7 @@ func (u *unit) read(l *local, at Place) *Expr {
 			if l.open {
 				l.field.Type, l.open = t, false
 			}
-			adopted := l.field.Load(l.memory)
+			adopted := l.slot.load(l.field.Type)
 			adopted.closed = true
 			return u.fit(adopted, Want{Type: t}, at)
 		}
@@ -209,7 +209,7 @@ func (u *unit) declare(id *syntax.Ident, t Type) *local {
 	u.observeName(id, nil)
 	l := u.local(id.Name)
 	if l == nil {
-		l = &local{field: Field{Name: id.Name, Type: t}, memory: u.Reserve(t.Words()), at: u.start(id)}
+		l = &local{field: Field{Name: id.Name, Type: t}, slot: u.newSlot(t.Words()), at: u.start(id)}
 		u.locals = append(u.locals, l)
 	}
 	u.assigned = append(u.assigned, l)
@@ -293,7 +293,7 @@ func (u *unit) assignLocal(id *syntax.Ident, s *syntax.AssignStmt) func(*Frame) 
 	l.open = l.open || (isNew && FitsAnyUnit(value))
 	l.usesTimeOfDay = l.usesTimeOfDay || value.usesTimeOfDay
 	l.read = wasRead // x += 1 alone is no use of x
-	return l.field.Store(l.memory, value)
+	return l.slot.store(value)
 }
 
 // assignedValue compiles the value that an assignment stores.
@@ -426,9 +426,9 @@ func (u *unit) loop(s *syntax.ForStmt) statement {
 				at.Fail(f, "the loops in one event exceed %d iterations: make them shorter", MaxSteps)
 			}
 			if list != nil {
-				Copy(l.memory(f), unsafe.Add(first, uintptr(i)*size), size)
+				Copy(l.slot.in(f), unsafe.Add(first, uintptr(i)*size), size)
 			} else {
-				*(*float64)(l.memory(f)) = float64(i)
+				*l.slot.number(f) = float64(i)
 			}
 			switch body(f) {
 			case broken:

@@ -3,6 +3,7 @@ package script
 import (
 	"slices"
 	"strings"
+	"unsafe"
 
 	"go.starlark.net/syntax"
 )
@@ -38,20 +39,23 @@ type Wait struct {
 
 // Local is a local that has a value at a wait, and so must be kept.
 type Local struct {
-	Name   string
-	Type   Type
-	Memory Memory
+	Name string
+	Type Type
+	slot slot
 	// ID tells the locals of a process apart, since hidden ones can share a name.
 	ID any
 	// IsHidden is set for the counts of a loop.
 	IsHidden bool
 }
 
+// InFrame returns the memory of the local in a frame.
+func (l *Local) InFrame(f *Frame) unsafe.Pointer { return l.slot.in(f) }
+
 // Locals lists what the host must keep during the wait. Their types are final once the whole process
 // is compiled.
 func (w *Wait) Locals() (list []Local) {
 	for _, l := range w.kept {
-		list = append(list, Local{l.field.Name, l.field.Type, l.memory, l, l.isHidden})
+		list = append(list, Local{l.field.Name, l.field.Type, l.slot, l, l.isHidden})
 	}
 	return list
 }
