@@ -183,7 +183,7 @@ func (d *dispatcher) serve(p *platform.Platform) {
 		d.fleet(p).remove(m)
 		state.Busy++
 		state.Orders++
-		m.Job, _ = d.line.take(p, at)
+		d.line.take(p, at, &m.Job)
 		m.Busy, m.Order = true, state.Orders
 		d.assigned.Raise(p, newsOf(p, &m.Job, m.Last.Self.ID))
 		d.dispatching.order.Send(p.Context(), m.Last.Self.ID, p.World().Lookahead(), order{m.Job.What, m.Order})
@@ -269,7 +269,7 @@ func (d *dispatcher) receive(p *platform.Platform, r responderReport) {
 			d.finished.Raise(p, newsOf(p, &m.Job, r.Self.ID))
 		} else {
 			d.returned.Raise(p, newsOf(p, &m.Job, r.Self.ID))
-			d.line.insert(p, m.Job)
+			d.line.insert(p, &m.Job)
 		}
 		state.Busy--
 		*m = member{Last: r, Since: p.Now()}

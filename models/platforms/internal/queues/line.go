@@ -2,7 +2,6 @@ package queues
 
 import (
 	"cmp"
-	"slices"
 	"sort"
 
 	"github.com/simnode/simnode/models/platforms/internal/builtin"
@@ -35,8 +34,11 @@ type job[T any] struct {
 	Served bool
 }
 
-func (j job[T]) compare(o job[T]) int {
-	return cmp.Or(cmp.Compare(j.Priority, o.Priority), cmp.Compare(j.Arrival, o.Arrival))
+func (j *job[T]) compare(o *job[T]) int {
+	if order := cmp.Compare(j.Priority, o.Priority); order != 0 {
+		return order
+	}
+	return cmp.Compare(j.Arrival, o.Arrival)
 }
 
 // endOfPriority returns the index after the last job that has the priority of jobs[first]. It uses
@@ -183,7 +185,7 @@ func (l *line[T]) jobs(p *platform.Platform) []job[T] { return l.state.Of(p).Job
 func (l *line[T]) add(p *platform.Platform, what T, t terms) {
 	state := l.state.Of(p)
 	state.Arrivals++
-	l.insert(p, job[T]{
+	l.insert(p, &job[T]{
 		What:     what,
 		Arrival:  state.Arrivals,
 		Priority: t.Priority,
@@ -193,14 +195,14 @@ func (l *line[T]) add(p *platform.Platform, what T, t terms) {
 }
 
 // insert puts a job into the line in order. A job that returns to the line gets its old place.
-func (l *line[T]) insert(p *platform.Platform, j job[T]) {
-	l.scheduleExpiry(p, &j)
+func (l *line[T]) insert(p *platform.Platform, j *job[T]) {
 	state := l.state.Of(p)
 	at := len(state.Jobs)
-	if at > 0 && j.compare(state.Jobs[at-1]) < 0 {
-		at, _ = slices.BinarySearchFunc(state.Jobs, j, job[T].compare)
+	if at > 0 && j.compare(&state.Jobs[at-1]) < 0 {
+		at = sort.Search(at, func(i int) bool { return j.compare(&state.Jobs[i]) <= 0 })
 	}
-	state.Jobs = sortedlist.InsertAt(state.Jobs, at, j)
+	state.Jobs = sortedlist.InsertAt(state.Jobs, at, *j)
+	l.scheduleExpiry(p, &state.Jobs[at])
 	l.changed(p)
 }
 
@@ -221,31 +223,31 @@ func (l *line[T]) cancelExpiry(p *platform.Platform, j *job[T]) {
 	}
 }
 
-// remove takes a job out of the line.
-func (l *line[T]) remove(p *platform.Platform, at int) job[T] {
+// remove moves a job out of the line into j. Returning a job would copy it several times.
+func (l *line[T]) remove(p *platform.Platform, at int, j *job[T]) {
 	state := l.state.Of(p)
-	j := state.Jobs[at]
-	l.cancelExpiry(p, &j)
+	*j = state.Jobs[at]
+	l.cancelExpiry(p, j)
 	state.Jobs = sortedlist.DeleteAt(state.Jobs, at)
-	return j
 }
 
-// take removes a job in order to serve it, and returns the job and how long it has waited.
-func (l *line[T]) take(p *platform.Platform, at int) (job[T], sim.Duration) {
-	j := l.remove(p, at)
+// take moves a job into j in order to serve it, and returns how long the job has waited.
+func (l *line[T]) take(p *platform.Platform, at int, j *job[T]) sim.Duration {
+	l.remove(p, at, j)
 	waited := p.Now().Sub(j.Since)
 	if !j.Served {
 		j.Served = true
 		l.series.wait.write(p, waited.Seconds())
 		l.series.delayed.write(p, float64(min(waited, 1)))
 	}
-	return j, waited
+	return waited
 }
 
 // drop removes a job that leaves unserved. The job counts as delayed if it has waited, or if its
 // patience has run out, which may be at once.
 func (l *line[T]) drop(p *platform.Platform, at int, outOfPatience bool) job[T] {
-	j := l.remove(p, at)
+	var j job[T]
+	l.remove(p, at, &j)
 	l.series.refused.write(p, 1)
 	if !j.Served && (j.Since < p.Now() || outOfPatience) {
 		l.series.delayed.write(p, 1)

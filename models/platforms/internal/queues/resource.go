@@ -230,7 +230,7 @@ func (r *resource) canFit(p *platform.Platform, amount int) bool {
 }
 
 // receive handles a request, or the end of one.
-func (r *resource) receive(p *platform.Platform, m ticketMessage) {
+func (r *resource) receive(p *platform.Platform, m *ticketMessage) {
 	switch {
 	case m.Ends:
 		r.withdraw(p, m.Loan)
@@ -238,7 +238,7 @@ func (r *resource) receive(p *platform.Platform, m ticketMessage) {
 		r.line.add(p, m.Loan, m.Terms)
 	default:
 		r.line.series.refused.write(p, 1)
-		r.tell(p, refused, m.Loan, resourceNews{Reason: r.tooMuch})
+		r.tell(p, refused, &m.Loan, resourceNews{Reason: r.tooMuch})
 	}
 }
 
@@ -280,13 +280,13 @@ func (r *resource) serve(p *platform.Platform) {
 	if r.interrupter != nil {
 		r.interrupter.shed(p)
 	}
-	for len(r.line.jobs(p)) > 0 && r.makeRoom(p, r.line.jobs(p)[0]) {
+	for len(r.line.jobs(p)) > 0 && r.makeRoom(p, &r.line.jobs(p)[0]) {
 		r.grantFirst(p)
 	}
 }
 
 // makeRoom reports whether a request fits, if need be by pre-emption.
-func (r *resource) makeRoom(p *platform.Platform, j job[loan]) bool {
+func (r *resource) makeRoom(p *platform.Platform, j *job[loan]) bool {
 	lacking := j.What.Amount - r.spare(p)
 	return lacking <= 0 || (r.interrupter != nil && r.interrupter.preempt(p, j.Priority, lacking))
 }
@@ -298,7 +298,8 @@ func (r *resource) grantFirst(p *platform.Platform) {
 	if r.line.jobs(p)[0].Served {
 		outcome = resumed
 	}
-	j, waited := r.line.take(p, 0)
+	var j job[loan]
+	waited := r.line.take(p, 0, &j)
 	gap := sort.Search(len(state.Holdings), func(i int) bool {
 		return state.Holdings[i].Number > i+1
 	})
@@ -309,7 +310,7 @@ func (r *resource) grantFirst(p *platform.Platform) {
 	if r.interrupter != nil {
 		r.interrupter.started(p, j, h.Number)
 	}
-	r.tell(p, outcome, h.Loan, resourceNews{Number: h.Number, Waited: waited})
+	r.tell(p, outcome, &h.Loan, resourceNews{Number: h.Number, Waited: waited})
 }
 
 // holdingOf returns the index of the holding with a number.
@@ -330,7 +331,7 @@ func (r *resource) endAfter(p *platform.Platform, h *holding, left sim.Duration)
 }
 
 func (r *resource) refuse(p *platform.Platform, j *job[loan], reason platform.Text) {
-	r.tell(p, refused, j.What, resourceNews{Waited: p.Now().Sub(j.Since), Reason: reason})
+	r.tell(p, refused, &j.What, resourceNews{Waited: p.Now().Sub(j.Since), Reason: reason})
 }
 
 // vacate removes a holding, and returns it as it was.
@@ -351,19 +352,19 @@ func (r *resource) release(p *platform.Platform, at int) {
 	if r.interrupter != nil {
 		r.interrupter.ended(p, h.Loan)
 	}
-	r.tell(p, released, h.Loan, resourceNews{Number: h.Number, Held: p.Now().Sub(h.Since)})
+	r.tell(p, released, &h.Loan, resourceNews{Number: h.Number, Held: p.Now().Sub(h.Since)})
 	r.line.changed(p)
 }
 
 // tell raises a signal, and sends it to the ticket.
-func (r *resource) tell(p *platform.Platform, what int, l loan, news resourceNews) {
+func (r *resource) tell(p *platform.Platform, what int, l *loan, news resourceNews) {
 	news.User = l.User
 	news.Owner = p.ID()
 	news.Amount = l.Amount
 	r.signals[what].Raise(p, news)
 	switch {
 	case what == refused || !r.lending.tickets[l.Ticket].sleeps:
-		r.lending.answer.Send(p, l.User, resourceAnswer{what, l, news})
+		r.lending.answer.Send(p, l.User, resourceAnswer{what, *l, news})
 	case what == released:
 		r.lending.wake.Send(p, l.User, holdEnd{l.Ticket, news.Number, news.Held})
 	}

@@ -74,7 +74,7 @@ func newInterrupter(r *resource) *interrupter {
 // started notes that a request holds a number, after a grant or a pause.
 func (in *interrupter) started(p *platform.Platform, j job[loan], number int) {
 	own := in.own.Of(p)
-	compare := func(b begun, j job[loan]) int { return b.Job.compare(j) }
+	compare := func(b begun, j job[loan]) int { return b.Job.compare(&j) }
 	at, wasPaused := slices.BinarySearchFunc(own.Begun, j, compare)
 	if wasPaused {
 		own.Begun[at].Number = number
@@ -94,10 +94,11 @@ func (in *interrupter) ended(p *platform.Platform, l loan) {
 
 // releasePaused ends the paused request at an index of the line.
 func (in *interrupter) releasePaused(p *platform.Platform, at int) {
-	j := in.line.remove(p, at)
+	var j job[loan]
+	in.line.remove(p, at, &j)
 	in.ended(p, j.What)
 	in.countPaused(p, -1)
-	in.tell(p, released, j.What, resourceNews{})
+	in.tell(p, released, &j.What, resourceNews{})
 }
 
 func (in *interrupter) countPaused(p *platform.Platform, change int) {
@@ -164,9 +165,9 @@ func (in *interrupter) interrupt(
 	if manner == resumeHold && h.End != (sim.Ref{}) {
 		j.What.Hold = h.End.At.Sub(p.Now())
 	}
-	in.line.insert(p, j)
+	in.line.insert(p, &j)
 	in.countPaused(p, 1)
 	in.interruptions.write(p, 1)
 	news := resourceNews{Number: h.Number, Held: p.Now().Sub(h.Since), Reason: reason}
-	in.tell(p, interrupted, h.Loan, news)
+	in.tell(p, interrupted, &h.Loan, news)
 }

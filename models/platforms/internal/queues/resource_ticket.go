@@ -75,7 +75,7 @@ func lendingOf(slot *platform.Slot) *lending {
 func (all *lending) receive(p *platform.Platform, m ticketMessage) {
 	for _, r := range all.tickets[m.Loan.Ticket].resources {
 		if r.slot.Template() == p.Template() {
-			r.receive(p, m)
+			r.receive(p, &m)
 		}
 	}
 }
