@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/paging"
+	"github.com/simnode/simnode/internal/base/spare"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/lbts"
@@ -116,7 +117,8 @@ type ending struct {
 func compareLayouts(t testing.TB, p *recipe, met map[string]int) error {
 	want := runReference(p.program(t))
 	x := &trial{t: t, recipe: p, rand: new(sim.NewRand(p.Seed, 7)), met: met, got: &tape{}}
-	out, err := node.Run(t.Context(), p.program(t), node.Options{Sink: x.got, Trace: true, ChainLimit: chainLimit})
+	o := node.Options{Sink: x.got, Trace: true, ChainLimit: chainLimit, Spare: usedMemory(t, p.Seed)}
+	out, err := node.Run(t.Context(), p.program(t), o)
 	if err := sameFailure(err, want.failure); err != nil {
 		return err
 	}
@@ -140,6 +142,16 @@ func compareLayouts(t testing.TB, p *recipe, met map[string]int) error {
 		x.drawSums()
 		got = x.next()
 	}
+}
+
+// usedMemory returns, for every other seed, the memory that another random model has left.
+func usedMemory(t testing.TB, seed uint64) *spare.Memory {
+	if seed%2 == 0 {
+		return nil
+	}
+	o := node.Options{Sink: &tape{}, Trace: true, ChainLimit: chainLimit, Spare: new(spare.Memory)}
+	_, _ = node.Run(t.Context(), drawRecipe(seed+1).program(t), o) // a run that fails leaves nothing
+	return o.Spare
 }
 
 func (x *trial) count(what string, happened bool) {
