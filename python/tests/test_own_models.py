@@ -1,4 +1,4 @@
-"""Runs testdata/shop, a user's Go model whose answers are right only in a new process."""
+"""Runs testdata/shop, a user's Go model whose answers can depend on earlier runs."""
 
 import concurrent.futures
 import multiprocessing
@@ -16,6 +16,7 @@ import simnode
 pytestmark = pytest.mark.skipif(not shutil.which("go"), reason="needs Go")
 
 SHOP = {"model": "shop", "end": "5 s"}
+LEAKY = {**SHOP, "params": {"leaky": True}}
 PRICES = [1, 1, 2, 3, 4, 5]
 
 
@@ -42,7 +43,7 @@ def build(builds, monkeypatch, _own_directory):
 
 
 def income(price):
-    return simnode.run(SHOP, params={"price": price}).results["income"]
+    return simnode.run(LEAKY, params={"price": price}).results["income"]
 
 
 def shown_income(page):
@@ -64,18 +65,45 @@ def test_each_run_of_a_fork_has_a_new_process():
         assert forks.map(income, PRICES) == PRICES
 
 
+def points_of(call, prices):
+    return {"price": prices} if call is simnode.sweep else [{"price": each} for each in prices]
+
+
+def processes_of(call, runs):
+    """Returns the ids of the processes that a call starts for a model without package variables."""
+    Path("started.txt").write_text("")
+    result = call(SHOP, points_of(call, [1, 2]), replications=runs // 2, workers=1)
+    assert list(result.mean("income")) == [1, 2]
+    assert result.unrepeatable == []
+    return set(Path("started.txt").read_text().split())
+
+
+@pytest.mark.parametrize("call", [simnode.sweep, simnode.evaluate])
+def test_the_runs_of_a_call_share_processes_and_calls_do_not(call):
+    first, second = processes_of(call, 200), processes_of(call, 200)
+    # The command and its worker, and a worker for each repetition: two, and then at 8, 16, ... 128.
+    assert 2 <= len(first) <= 9
+    assert first.isdisjoint(second)
+
+
 @pytest.mark.parametrize("flags", [[], ["--fresh"]])
-def test_each_run_of_a_sweep_has_a_new_process(flags):
-    options = {"replications": 2, "workers": 1, "flags": flags}
-    evaluated = simnode.evaluate(SHOP, [{"price": price} for price in PRICES], **options)
-    assert list(evaluated.mean("income")) == PRICES
-    swept = simnode.sweep(SHOP, {"price": [1, 2, 3]}, **options)
-    assert list(swept.mean("income")) == [1, 2, 3]
-    assert {*evaluated.mean("sales"), *swept.mean("sales")} == {1}
+@pytest.mark.parametrize("call", [simnode.sweep, simnode.evaluate])
+def test_a_package_variable_that_changes_a_run_of_a_sweep_is_warned_of(call, flags):
+    with pytest.warns(simnode.SimnodeWarning, match="runs do not repeat.* package variable"):
+        result = call(LEAKY, points_of(call, [1, 2, 3]), replications=1, workers=1, flags=flags)
+    assert result.unrepeatable == ["income", "sales"]
+
+
+@pytest.mark.parametrize("call", [simnode.sweep, simnode.evaluate])
+def test_a_variable_gives_each_run_of_a_sweep_a_new_process(call, monkeypatch):
+    monkeypatch.setenv("SIMNODE_WORKER_PER_RUN", "1")  # The package of release 1.2 sets it too.
+    result = call(LEAKY, points_of(call, [1, 2, 3]), replications=2, workers=1)
+    assert list(result.mean("income")) == [1, 2, 3]
+    assert list(result.mean("sales")) == [1, 1, 1]
 
 
 def test_each_simulation_has_a_new_process():
-    simulations = [simnode.Simulation(SHOP, params={"price": price}) for price in (2, 3)]
+    simulations = [simnode.Simulation(LEAKY, params={"price": price}) for price in (2, 3)]
     assert [each.finish()["income"] for each in simulations] == [2, 3]
 
 
@@ -95,8 +123,7 @@ def test_a_report_keeps_its_answer_when_files_and_the_program_change(build):
 
 
 def study(call, prices, **arguments):
-    points = {"price": prices} if call is simnode.sweep else [{"price": each} for each in prices]
-    return call(SHOP, points, replications=1, workers=1, out="study", **arguments)
+    return call(SHOP, points_of(call, prices), replications=1, workers=1, out="study", **arguments)
 
 
 def stored_rows():

@@ -41,8 +41,8 @@ const (
 	residentMemory = 256 << 20
 )
 
-// wantsWorkerPerRun returns sweep.Options.WorkerPerRun. The Python package asks for it with a
-// variable, which a program of an earlier release ignores.
+// wantsWorkerPerRun returns sweep.Options.WorkerPerRun. A user can set the variable, and the Python
+// package of release 1.2 always sets it.
 func wantsWorkerPerRun() bool { return os.Getenv("SIMNODE_WORKER_PER_RUN") != "" }
 
 // residentRequest asks for one command, run or sweep.

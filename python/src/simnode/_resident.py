@@ -31,7 +31,6 @@ class Process:
         Cleanup(self, self._stdout.close)
         variables = {} if request is None else {_VARIABLE: json.dumps(request)}
         variables["SIMNODE_FAILURE_JSON"] = "1"
-        variables["SIMNODE_WORKER_PER_RUN"] = "1"
         self.child = Child(command, stdout=self._stdout, stderr=PIPE, variables=variables)
 
     def ask(self, request: Mapping[str, object]) -> None:

@@ -43,6 +43,9 @@ def sweep(
 ) -> SweepResult:
     """Run a scenario many times and estimate its outputs, as `simnode sweep` does.
 
+    Each call starts new processes for your own Go model or part, and each worker performs many
+    runs. Some runs are repeated, and a SimnodeWarning says if a package variable has changed one.
+
     Args:
         vary: values by parameter name, or by path such as "end", "inputs" or "space.size". Each
             is a list, range or array, or a dict such as {"from": 1, "to": 4, "step": 1} or
