@@ -49,7 +49,7 @@ func (c Chart) Figure() Figure {
 	var svg []byte
 	p, err := c.plot()
 	if err == nil {
-		svg, err = p.render()
+		svg = p.render()
 	}
 	f := newFigure(clip(c.Title), clip(c.Caption), svg, err)
 	for i, curve := range c.Curves {

@@ -150,7 +150,6 @@ func (m mapFigure) still() Figure {
 // Standalone gives drawings what they otherwise have from the page: namespaces, and light colours.
 // It leaves out the figures that could not be drawn.
 func Standalone(figures ...Figure) (list []opening.Figure) {
-	const namespace = ` xmlns="http://www.w3.org/2000/svg"`
 	const start = "<svg" + namespace + ` xmlns:xlink="http://www.w3.org/1999/xlink"`
 	end := "<style>:root { " + string(style()) + " color: var(--ink); }</style></svg>"
 	for _, f := range figures {

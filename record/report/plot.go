@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strconv"
 	"strings"
 	"unicode"
 
@@ -189,7 +188,7 @@ func plotLines(lines []Line, d period, label string, zero bool) ([]byte, error) 
 		p.x.title += "; iterations are numbered"
 	}
 	p.y = valueScale(label, low, high, zero)
-	return p.render()
+	return p.render(), nil
 }
 
 // valueScale returns the vertical scale for values in [low, high].
@@ -237,11 +236,8 @@ func downsample(values []float64) []float64 {
 // svg draws the bins as steps along the whole time axis, with a gap where a value is missing.
 func (l Line) svg(p *plot) string {
 	edge := func(bin int) float64 { return p.x.high * float64(bin) / float64(len(l.Values)) }
-	var steps []byte
-	// A line has many steps, and fmt would take a good part of the time of a small run.
-	add := func(command byte, pixel float64) {
-		steps = strconv.AppendFloat(append(steps, command), pixel, 'g', 5, 64)
-	}
+	steps := make([]byte, 0, len(l.Values)*len("V123.45H123.45"))
+	add := func(before byte, pixel float64) { steps = appendPixel(append(steps, before), pixel) }
 	for i, v := range l.Values {
 		switch {
 		case !fits(v):
@@ -249,7 +245,8 @@ func (l Line) svg(p *plot) string {
 		case i > 0 && fits(l.Values[i-1]):
 			add('V', p.y.pixel(v))
 		default:
-			steps = append(steps, "M"+p.point(edge(i), v)...)
+			add('M', p.x.pixel(edge(i)))
+			add(',', p.y.pixel(v))
 		}
 		add('H', p.x.pixel(edge(i+1)))
 	}
@@ -270,7 +267,7 @@ func PlotRegions(events []uint64) ([]byte, error) {
 		y:      valueScale("events", 0, float64(slices.Max(events)), true),
 		layers: []layer{bars},
 	}
-	return p.render()
+	return p.render(), nil
 }
 
 // Label shortens a text to fit a cell of a table. The texts of a Chart need no shortening.

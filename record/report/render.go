@@ -3,8 +3,11 @@ package report
 import (
 	"fmt"
 	"html"
+	"math"
+	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/picture"
 )
 
@@ -14,6 +17,9 @@ const plotWidth, plotHeight = 544, 230
 
 // lineWidth is the width of a plotted line, in pixels.
 const lineWidth = 1.75
+
+// namespace is the attribute that an SVG document needs, and an element of the page does not.
+const namespace = ` xmlns="http://www.w3.org/2000/svg"`
 
 // plot is a pair of axes with the layers that are drawn between them.
 type plot struct {
@@ -33,7 +39,35 @@ type layer interface {
 
 // point returns the pixel of a pair of values, as a path writes it.
 func (p *plot) point(x, y float64) string {
-	return fmt.Sprintf("%.5g,%.5g", p.x.pixel(x), p.y.pixel(y))
+	return pixelText(p.x.pixel(x)) + "," + pixelText(p.y.pixel(y))
+}
+
+// pixelText returns a coordinate as appendPixel writes it.
+func pixelText(pixel float64) string { return string(appendPixel(make([]byte, 0, 16), pixel)) }
+
+// appendPixel appends a coordinate as %.5g writes it. It writes the usual ones with integers, since
+// formatting the many floats of a line would take a good part of the time of a small run.
+func appendPixel(commands []byte, pixel float64) []byte {
+	perPixel := 100
+	if pixel < 100 {
+		perPixel = 1000
+	}
+	scaled := fp.Unfused(pixel * float64(perPixel))
+	rounded := math.Round(scaled)
+	isUsual := pixel >= 10 && pixel < 1000
+	if isTie := rounded-scaled == 0.5; isTie || !isUsual {
+		return strconv.AppendFloat(commands, pixel, 'g', 5, 64)
+	}
+	commands = strconv.AppendInt(commands, int64(rounded)/int64(perPixel), 10)
+	decimals := int(rounded) % perPixel
+	if decimals > 0 {
+		commands = append(commands, '.')
+	}
+	for place := perPixel / 10; decimals > 0; place /= 10 {
+		commands = append(commands, '0'+byte(decimals/place))
+		decimals %= place
+	}
+	return commands
 }
 
 // path returns the element for a path, or "" if the path has no commands.
@@ -54,45 +88,48 @@ func text(x, y float64, content, attributes string) string {
 	if content == "" {
 		return ""
 	}
-	return fmt.Sprintf(`<text x="%.5g" y="%.5g"%s>%s</text>`+"\n", x, y, attributes, html.EscapeString(content))
+	return `<text x="` + pixelText(x) + `" y="` + pixelText(y) + `"` + attributes + ">" + html.EscapeString(content) + "</text>\n"
 }
 
 // draw lays the plot out and returns the SVG document without its opening. The colours of the axes
 // and the grid are in CSS.
 func (p *plot) draw(width, height float64, axisColour, gridColour string) string {
 	p.layOut(width, height)
-	left := p.x.start
-	right := p.x.end
-	bottom := p.y.start
-	top := p.y.end
+	left := pixelText(p.x.start)
+	right := pixelText(p.x.end)
+	bottom := pixelText(p.y.start)
+	top := pixelText(p.y.end)
 	var grid string
-	axes := fmt.Sprintf("M%.5g,%.5gV%.5gH%.5g", left, top, bottom, right)
+	axes := "M" + left + "," + top + "V" + bottom + "H" + right
 	for _, t := range p.x.ticks {
-		x := p.x.pixel(t.Value)
-		grid += fmt.Sprintf("M%.5g,%.5gV%.5g", x, bottom, top)
-		axes += fmt.Sprintf("M%.5g,%.5gv%d", x, bottom, tickLength)
+		start := "M" + pixelText(p.x.pixel(t.Value)) + "," + bottom
+		grid += start + "V" + top
+		axes += start + "v" + strconv.Itoa(tickLength)
 	}
 	for _, t := range p.y.ticks {
-		y := p.y.pixel(t.Value)
-		grid += fmt.Sprintf("M%.5g,%.5gH%.5g", left, y, right)
-		axes += fmt.Sprintf("M%.5g,%.5gh-%d", left, y, tickLength)
+		start := "M" + left + "," + pixelText(p.y.pixel(t.Value))
+		grid += start + "H" + right
+		axes += start + "h-" + strconv.Itoa(tickLength)
 	}
 
-	var b strings.Builder
-	// With round caps, a lone value shows as a dot.
-	b.WriteString(`<g stroke-linecap="round" stroke-linejoin="round" text-anchor="middle">` + "\n")
-	b.WriteString(path(grid, stroke(gridColour, 1)) + path(axes, stroke(axisColour, 1)) + p.labels())
-	for _, l := range p.layers {
-		b.WriteString(l.svg(p))
+	parts := []string{
+		// With round caps, a lone value shows as a dot.
+		`<g stroke-linecap="round" stroke-linejoin="round" text-anchor="middle">` + "\n",
+		path(grid, stroke(gridColour, 1)), path(axes, stroke(axisColour, 1)), p.labels(),
 	}
-	return b.String() + "</g></svg>\n"
+	for _, l := range p.layers {
+		parts = append(parts, l.svg(p))
+	}
+	return strings.Join(append(parts, "</g></svg>\n"), "")
 }
 
 // render draws the plot as an inline element, whose text and grid colours follow the page's light
-// or dark mode.
-func (p *plot) render() ([]byte, error) {
-	themed := strings.NewReplacer(picture.Paper.Fill(), `fill="none"`, picture.Ink.Fill(), `fill="currentColor"`)
+// or dark mode. A plot needs no check by inline, since all its texts are printable and escaped.
+func (p *plot) render() []byte {
 	drawn := p.draw(plotWidth, plotHeight, "var(--quiet)", "var(--grid)")
-	svg, err := inline([]byte(themed.Replace(picture.Start(plotWidth, int(p.height))) + drawn))
-	return []byte(svg), err
+	start := picture.Start(plotWidth, int(p.height))
+	start = strings.Replace(start, namespace, "", 1)
+	start = strings.Replace(start, picture.Paper.Fill(), `fill="none"`, 1)
+	start = strings.Replace(start, picture.Ink.Fill(), `fill="currentColor"`, 1)
+	return []byte(start + strings.TrimSpace(drawn))
 }

@@ -1,7 +1,7 @@
 package report
 
 import (
-	"bytes"
+	"bufio"
 	"cmp"
 	_ "embed" // the page
 	"fmt"
@@ -127,13 +127,13 @@ func Write(w io.Writer, r Report) error {
 	if err != nil {
 		return fmt.Errorf("report: %w", err)
 	}
-	var b bytes.Buffer
+	b := bufio.NewWriterSize(w, 32<<10)
 	v := newView(r)
-	if err := t.Execute(&b, v); err != nil {
+	if err := t.Execute(b, v); err != nil {
 		return fmt.Errorf("report: %w", err)
 	}
-	b.WriteString(v.asData().Line())
-	if _, err := w.Write(b.Bytes()); err != nil {
+	_, _ = b.WriteString(v.asData().Line()) // Flush returns the error
+	if err := b.Flush(); err != nil {
 		return fmt.Errorf("report: %w", err)
 	}
 	return nil

@@ -24,18 +24,24 @@ func textWidth(text string) float64 {
 // characterWidth is in hundredths of the text's size.
 func characterWidth(r rune) int {
 	const greek, armenian = '\u0370', '\u0530' // Greek and Cyrillic lie between these
-	switch {
-	case strings.ContainsRune(" ',.Iijl|", r):
+	switch r {
+	case ' ', '\'', ',', '.', 'I', 'i', 'j', 'l', '|':
 		return 28
-	case strings.ContainsRune("!/:;[\\]ft", r):
+	case '!', '/', ':', ';', '[', '\\', ']', 'f', 't':
 		return 34
-	case strings.ContainsRune("\"()*-`r{}", r):
+	case '"', '(', ')', '*', '-', '`', 'r', '{', '}':
 		return 39
-	case unicode.Is(unicode.Mn, r):
-		return 0
-	case strings.ContainsRune("%@MWmÆæŒœ", r), r >= armenian, r >= greek && unicode.IsUpper(r):
+	case '#', '&', '+', '<', '=', '>', 'w', '~':
+		return 78
+	case '%', '@', 'M', 'W', 'm', 'Æ', 'æ', 'Œ', 'œ':
 		return 102
-	case strings.ContainsRune("#&+<=>w~", r), r >= greek, unicode.IsUpper(r):
+	}
+	switch {
+	case r > unicode.MaxASCII && unicode.Is(unicode.Mn, r):
+		return 0
+	case r >= armenian, r >= greek && unicode.IsUpper(r):
+		return 102
+	case r >= greek, unicode.IsUpper(r):
 		return 78
 	}
 	return 56
