@@ -1,7 +1,6 @@
 package summary
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"math"
@@ -18,12 +17,12 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// page renders the HTML report.
-func (r Run) page(s *Summary, drawn *drawings) ([]byte, error) {
+// page returns the content of the HTML report.
+func (r Run) page(s *Summary, drawn *drawings) (report.Report, error) {
 	program := r.Scenario.Program
 	own, others, err := s.headline()
 	if err != nil {
-		return nil, err
+		return report.Report{}, err
 	}
 	title := program.Model.Name + ": " + program.Model.Summary
 	name := asrun.ShownName(s.Scenario)
@@ -79,9 +78,7 @@ func (r Run) page(s *Summary, drawn *drawings) ([]byte, error) {
 			}
 		}
 	}
-	var b bytes.Buffer
-	err = report.Write(&b, doc)
-	return b.Bytes(), err
+	return doc, nil
 }
 
 // shownSeries returns a series with the bins that the report plots, up to a time.

@@ -61,11 +61,12 @@ func reviewCycles(f *sim.Final, series int) string {
 
 // reviewNight warns if a mean depends on a detected warm-up whose hours the run never sees again.
 func reviewNight(f *sim.Final, series int) string {
-	if f.WarmUp() > 0 || f.Period() >= 2*sim.Day {
+	const leastNight = sim.Hour
+	if f.WarmUp() > 0 || f.Period() <= leastNight || f.Period() >= 2*sim.Day {
 		return ""
 	}
 	settled := f.Interval(sim.SeriesIndex(series), sim.AutoWarmup, 0.95)
-	if settled.Err != nil || settled.Warmup < sim.Hour {
+	if settled.Err != nil || settled.Warmup < leastNight {
 		return ""
 	}
 	whole := f.Interval(sim.SeriesIndex(series), 0, 0.95).Mean

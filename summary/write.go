@@ -17,6 +17,7 @@ import (
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -244,11 +245,11 @@ func (r Run) writeFiles(s *Summary, final *sim.Final, drawn *drawings) error {
 		}
 	}
 	if r.Scenario.Record.Report && !r.PageLater {
-		data, err := r.page(s, drawn)
+		page, err := r.page(s, drawn)
 		if err != nil {
 			return err
 		}
-		write(Page, data)
+		written(Page, streamFile(dir, Page, func(file *os.File) error { return report.Write(file, page) }))
 	}
 	data, err := s.JSON()
 	if err != nil {
