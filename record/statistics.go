@@ -77,12 +77,13 @@ func (r *Recorder) writeTimeline(end sim.Time) error {
 		return err
 	}
 	g := r.cursor.grid
+	var row []cell
 	for i := range g.n {
 		start := g.start(i)
 		if start >= end && end < g.end {
 			break
 		}
-		row := []cell{floatCell(start.Seconds()), intCell(int64(start))}
+		row = append(row[:0], floatCell(start.Seconds()), intCell(int64(start)))
 		for _, bins := range curves {
 			row = append(row, floatOrNull(bins[i]))
 		}
