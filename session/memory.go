@@ -46,9 +46,14 @@ func pagingAdvice(p *plan.Plan) string {
 	if p.Spec.Values().IsOn(setting.Paging) {
 		return ""
 	}
+	saving := footprint.Saving(p.Program)
+	growth := footprint.GrowthAdvice(footprint.GrowingOf(p.Program).Kind)
+	// Reading the limit takes a noticeable share of a small run, which needs no advice at any limit.
+	if footprint.PagingAdvice(saving, 0) == "" {
+		return growth
+	}
 	_, limit := limits.MemoryGauge()()
-	return cmp.Or(footprint.PagingAdvice(footprint.Saving(p.Program), uint64(limit)),
-		footprint.GrowthAdvice(footprint.GrowingOf(p.Program).Kind))
+	return cmp.Or(footprint.PagingAdvice(saving, uint64(limit)), growth)
 }
 
 // outOfMemory adds to the error of footprint.Outgrown what the user can do.

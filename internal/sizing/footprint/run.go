@@ -43,7 +43,8 @@ func (system *System) awaitLack(ctx context.Context, warn func(string)) error {
 	watcher := NewWatcher(system)
 	mayStop := os.Getenv(GuardVariable) != "off"
 	hasWarned := false
-	for {
+	// A run that ends within the first pause is spared the sample, which reads a dozen files.
+	for pause := minPause; wait.Sleep(ctx, pause) == nil; {
 		s := system.Read()
 		if notice := s.notice(); notice != "" && !hasWarned {
 			hasWarned = true
@@ -54,10 +55,9 @@ func (system *System) awaitLack(ctx context.Context, warn func(string)) error {
 				return err
 			}
 		}
-		if wait.Sleep(ctx, s.Pause()) != nil {
-			return nil
-		}
+		pause = s.Pause()
 	}
+	return nil
 }
 
 // notice returns a text if live data take three quarters of what the process can have, and

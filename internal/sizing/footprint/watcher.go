@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"runtime/debug"
+	"sync"
 	"time"
 
 	"github.com/simnode/simnode/internal/base/bytesize"
@@ -89,11 +90,11 @@ type System struct {
 	Kin func() int64
 }
 
-// ThisProcess returns the real System.
+// ThisProcess returns the real System. It reads no file before the first sample.
 func ThisProcess() *System {
-	gauge := limits.MemoryGauge()
+	gauge := sync.OnceValue(limits.MemoryGauge)
 	read := func() Sample {
-		used, limit := gauge()
+		used, limit := gauge()()
 		return Sample{Used: used, Limit: limit, Own: limits.Resident(os.Getpid()), Live: int64(garbage.LiveBytes())}
 	}
 	return &System{Read: read, Collect: debug.FreeOSMemory, Kills: limits.Kills, Kin: heldByKin}

@@ -97,6 +97,21 @@ func TestARunHearsOnceOfItsGrowthAndStopsAtTheLimit(t *testing.T) {
 	}
 }
 
+func TestOnlyARunThatOutlastsTheFirstPauseIsSampled(t *testing.T) {
+	for lasts, want := range map[time.Duration]int{minPause / 2: 0, minPause * 3 / 2: 1} {
+		synctest.Test(t, func(t *testing.T) {
+			samples := 0
+			m := &machine{limit: 1000, step: func(*machine) { samples++ }}
+			_, stop := m.system().watchRun(t.Context(), func(string) {})
+			time.Sleep(lasts)
+			stop()
+			if samples != want {
+				t.Errorf("a run of %v has %d samples, want %d", lasts, samples, want)
+			}
+		})
+	}
+}
+
 func TestARunOutlastsANeighbourOrNamesIt(t *testing.T) {
 	const smaller = "make the model smaller"
 	for name, c := range map[string]struct {
