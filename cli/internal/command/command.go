@@ -268,6 +268,7 @@ func (e *Env) root() *cobra.Command {
 		}
 	}
 	groupCommands(root)
+	completeWords(root)
 	e.nameProgram(root)
 	return root
 }

@@ -53,11 +53,26 @@ func (w *Word) Set(text string) error {
 	return nil
 }
 
-// Add registers w as a flag of cmd, with shell completion.
+// Add registers w as a flag of cmd.
 func (w *Word) Add(cmd *cobra.Command, name, shorthand, help string) {
 	cmd.Flags().VarP(w, name, shorthand, help)
-	if err := cmd.RegisterFlagCompletionFunc(name, cobra.FixedCompletions(w.allowed, cobra.ShellCompDirectiveNoFileComp)); err != nil {
-		panic(err) // the flag was added twice
+}
+
+// completeWords gives shell completion to each Word among the flags of cmd and its commands. Cobra
+// keeps such a flag for good, so the commands that a resident program builds go without.
+func completeWords(cmd *cobra.Command) {
+	cmd.Flags().VisitAll(func(f *pflag.Flag) {
+		w, isWord := f.Value.(*Word)
+		if !isWord {
+			return
+		}
+		complete := cobra.FixedCompletions(w.allowed, cobra.ShellCompDirectiveNoFileComp)
+		if err := cmd.RegisterFlagCompletionFunc(f.Name, complete); err != nil {
+			panic(err) // two commands share the flag
+		}
+	})
+	for _, sub := range cmd.Commands() {
+		completeWords(sub)
 	}
 }
 

@@ -4,6 +4,9 @@ import (
 	"io"
 	"strings"
 	"testing"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 )
 
 func TestRequestsOnThePipeFromTheParentAreNoInterrupts(t *testing.T) {
@@ -20,5 +23,16 @@ func TestRequestsOnThePipeFromTheParentAreNoInterrupts(t *testing.T) {
 	}
 	if string(all) != "{1}\n{2}\n" {
 		t.Errorf("the requests are %q", all)
+	}
+}
+
+func TestCobraKeepsNoFlagOfALaterCommand(t *testing.T) {
+	e := new(Env)
+	for _, cmd := range []*cobra.Command{e.runCommand(), e.sweepCommand()} {
+		cmd.Flags().VisitAll(func(f *pflag.Flag) {
+			if _, kept := cmd.GetFlagCompletionFunc(f.Name); kept {
+				t.Errorf("%s --%s has a completion, so cobra keeps each such command in memory", cmd.Name(), f.Name)
+			}
+		})
 	}
 }
