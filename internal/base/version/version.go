@@ -58,12 +58,13 @@ func IsStamped() bool {
 	return info.Main.Path != module && slices.ContainsFunc(info.Settings, isRevision)
 }
 
-func buildInfo() *debug.BuildInfo {
+// buildInfo is parsed once, since a process may name its version in many small runs.
+var buildInfo = sync.OnceValue(func() *debug.BuildInfo {
 	if info, ok := debug.ReadBuildInfo(); ok {
 		return info
 	}
 	return &debug.BuildInfo{}
-}
+})
 
 // versionOf returns the version of a program's main module, which may be a user's.
 func versionOf(main debug.Module) string {
