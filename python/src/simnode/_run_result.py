@@ -113,5 +113,10 @@ def run_result(summary: dict[str, Any], out: Path, scratch: Scratch) -> RunResul
 
 def _table_files(out: Path, outputs: Sequence[str]) -> dict[str, Path]:
     """Return the file of each table: as CSV if there is one, which needs no further library."""
-    files = [out / os.path.basename(name) for name in outputs]
-    return {f.stem: f for suffix in (".parquet", ".csv") for f in files if f.suffix == suffix}
+    names = [os.path.basename(path) for path in outputs]
+    return {
+        name.removesuffix(suffix): out / name
+        for suffix in (".parquet", ".csv")
+        for name in names
+        if name.endswith(suffix)
+    }
