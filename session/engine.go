@@ -117,7 +117,11 @@ func (e *engine) prepare(ctx context.Context) (node.Options, error) {
 	if !w.plan.IsObserved() {
 		s.Sink = nil
 	}
-	e.Attach(s, &o, w.View != nil || w.gate != nil)
+	isWatched := w.View != nil || w.gate != nil
+	e.Attach(s, &o, isWatched)
+	if !isWatched { // a look may come after the end
+		o.Spare = w.plan.SpareMemory()
+	}
 	if w.plan.IsGoverned() {
 		o.Governor = w.gate.role
 	}

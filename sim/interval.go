@@ -75,6 +75,8 @@ func (i *Interval) estimate(h history, warmup Duration) error {
 	batches, err := stats.BatchMeans(values)
 	if err = cmp.Or(warmupErr, err); err == nil {
 		i.Low, i.High = batches.Interval(i.Confidence)
+	}
+	if i.Low < 0 {
 		i.Low = stats.CutAtZero(i.Low, h.least(cut))
 	}
 	return err
@@ -139,8 +141,8 @@ func (h history) least(first int) float64 {
 
 // warmup applies MSER to the bins that have a value.
 func (h history) warmup() (Duration, error) {
-	var starts []Duration
-	var means []float64
+	starts := make([]Duration, 0, len(h.starts))
+	means := make([]float64, 0, len(h.means))
 	for bin, weight := range h.weights {
 		if weight > 0 {
 			starts, means = append(starts, h.starts[bin]), append(means, h.means[bin])

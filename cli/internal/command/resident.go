@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/internal/base/cputime"
+	"github.com/simnode/simnode/internal/base/spare"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/recovery/arithmetic"
 	"github.com/simnode/simnode/internal/run/plan"
@@ -85,10 +86,10 @@ func (e *Env) executeProcess() int {
 	// This ballast is never touched, so it takes no physical memory. It spares small runs a garbage
 	// collection every few megabytes.
 	defer runtime.KeepAlive(make([]byte, 16<<20))
-	run := &plan.Resident{Cache: new(scenario.TableCache)}
+	run := &plan.Resident{Cache: new(scenario.TableCache), Spare: new(spare.Memory)}
 	builtIn := e.hasOnlyBuiltInModels()
 	for {
-		run = &plan.Resident{Cache: run.Cache, Small: run.Small}
+		run = &plan.Resident{Cache: run.Cache, Spare: run.Spare, Small: run.Small}
 		end := ending{Code: e.perform(ctx, request, run), BuiltIn: builtIn}
 		// After a failure or an interrupt, the model may still be running.
 		clean := ctx.Err() == nil && (end.Code == Done || end.Code == BadUsage)

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/cputime"
+	"github.com/simnode/simnode/internal/base/spare"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
@@ -19,6 +20,8 @@ const (
 type Resident struct {
 	// Cache holds the tables and setups of earlier runs.
 	Cache *scenario.TableCache
+	// Spare holds the engine's memory from the run before this one.
+	Spare *spare.Memory
 	// Small describes the run before this one if that was small. The run replaces it.
 	Small *SmallRun
 	// UseOneProcessor is called before a run that is like Small.
@@ -52,6 +55,14 @@ func (p *Plan) follow(r *Resident) {
 		p.Spec.Workers = 1
 	}
 	r.Small = nil
+}
+
+// SpareMemory returns node.Options.Spare for the one run of the plan, or nil.
+func (p *Plan) SpareMemory() *spare.Memory {
+	if p.resident == nil {
+		return nil
+	}
+	return p.resident.Spare
 }
 
 // tellResident notes how a run has ended.
