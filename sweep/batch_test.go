@@ -156,3 +156,9 @@ func TestRowsAreDecodedAsTheStandardLibraryDoes(t *testing.T) {
 		}
 	})
 }
+
+func TestResultsBesideAnEnormousNumberAreKept(t *testing.T) {
+	if got := decodeResults([]byte(`{"a": 1e999, "b": 2}`)); got["b"] != 2.0 {
+		t.Errorf("got %v", got)
+	}
+}

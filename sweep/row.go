@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -279,8 +280,7 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 // setOutputs keeps all results unless there are too many, so that choosing other outputs later
 // repeats no run. Of the shares of machines, it keeps only those that are named.
 func (s *Sweep) setOutputs(row *Row, r replicate.Result) {
-	var results map[string]any
-	_ = fastjson.Unmarshal(r.Results, &results) // a model without results has none
+	results := decodeResults(r.Results)
 	shares := s.takeShares(results)
 	all := map[string]any{}
 	for name, v := range results {
@@ -313,6 +313,15 @@ func (s *Sweep) setOutputs(row *Row, r replicate.Result) {
 		}
 	}
 	row.Outputs, row.NullBooleans = all, r.NullBooleans
+}
+
+// decodeResults returns what it can decode, which is nothing for a model without results.
+func decodeResults(data json.RawMessage) (results map[string]any) {
+	if fastjson.Unmarshal(data, &results) != nil {
+		results = nil
+		_ = json.Unmarshal(data, &results) // It goes on after a number beyond the range of floats.
+	}
+	return results
 }
 
 // flatten adds the numbers and booleans in a decoded JSON value, under names such as
