@@ -8,8 +8,8 @@ import (
 
 // Short runs travel to a worker in batches, since an exchange for each would cost more than the run.
 // The worker still replies to each run as soon as it ends. So the first run without a reply is the
-// one in progress, which a timeout measures and a crash is blamed on. A run that fails ends its
-// batch on both sides, so that a retry comes next.
+// one in progress, which a crash is blamed on. A run that fails ends its batch on both sides, so
+// that a retry comes next.
 const (
 	// batchTime is the wall time that a batch should take.
 	batchTime = 20 * time.Millisecond

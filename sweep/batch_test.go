@@ -162,3 +162,26 @@ func TestResultsBesideAnEnormousNumberAreKept(t *testing.T) {
 		t.Errorf("got %v", got)
 	}
 }
+
+// The run that follows in a batch would otherwise start before its timeout, or be cut off by a
+// repetition.
+//
+//simnode:race
+func TestNoRunIsAheadOfATimeoutOrARepetition(t *testing.T) {
+	for section, wantAhead := range map[string]int{"replications: 3": 1, "replications: 3, timeout: 1 h": 0} {
+		pool := diceSweep(t, section).NewPool(1, 1)
+		w := <-pool.idle
+		b := batch{Replications: []int{0, 1, 2}}
+		for range 2 {
+			_, err := pool.replicateAndCheck(t.Context(), &w, b)
+			check(t, err)
+			b.Replications = b.Replications[1:]
+		}
+		hasRepeated := pool.repetitions.checked > noRuns
+		if w.unanswered != wantAhead || hasRepeated != (wantAhead == 0) {
+			t.Errorf("%s: %d runs are ahead, and a run was repeated: %t", section, w.unanswered, hasRepeated)
+		}
+		pool.idle <- w
+		pool.Close()
+	}
+}

@@ -218,7 +218,7 @@ func (c *comparer) addPoint(_ context.Context, p *Point) error {
 		if p.Point != c.Baseline {
 			x := s.contrast(here, base)
 			d := &Difference{Joint: x.interval(1 - c.risk()), Estimate: s.estimateOf(x)}
-			if c.bothUnseen(name, here, base) {
+			if bothUnseen(here, base) {
 				d.Unseen = true
 				d.Interval = noInterval()
 				d.Joint = noInterval()

@@ -188,7 +188,8 @@ func (p *Pool) attempt(ctx context.Context, w **process, b batch, alone bool) (r
 	if alone {
 		turns = int64(cap(p.idle))
 	}
-	if alone || p.isWorkerPerRun() || p.guard.hasSuspects() {
+	// A timeout must start with its run, even while this process is held up.
+	if alone || p.sweep.Timeout > 0 || p.isWorkerPerRun() || p.guard.hasSuspects() {
 		b = only(task)
 	}
 	if err := p.turns.Acquire(ctx, turns); err != nil {

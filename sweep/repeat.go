@@ -173,7 +173,9 @@ func (p *Pool) check(ctx context.Context, w **process, task Row, r reply) (Row, 
 	}
 	defer c.turn.Release(1)
 	c.runs++
-	if !c.due(r, time.Since(c.began)) || p.skipsRepetition(r) {
+	// A repetition ends the worker, so it waits for the end of a batch.
+	isInBatch := (*w).unanswered > 0
+	if isInBatch || !c.due(r, time.Since(c.began)) || p.skipsRepetition(r) {
 		return row.markedWith(c.differences), nil
 	}
 	began := time.Now()

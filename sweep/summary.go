@@ -79,6 +79,8 @@ type Summary struct {
 	bands  []band
 	opener *opener
 	units  map[string]string
+	// advised holds the outputs whose bounds the text and the report explain.
+	advised []string
 	// declared is what Titles was made from.
 	declared titles.Set
 }
@@ -120,8 +122,8 @@ type Output struct {
 	Max       Number    `json:"max"`
 	// Proportion is set if the values are booleans. The interval is then Wilson's.
 	Proportion bool `json:"proportion,omitempty"`
-	// NonzeroShareHigh is set if an answer is 0 in every run, although the runs draw random numbers.
-	// It is the upper confidence limit of the share of runs in which the answer is not 0. The mean
+	// NonzeroShareHigh is set if the output is 0 in every run, although the runs draw random numbers.
+	// It is the upper confidence limit of the share of runs in which the output is not 0. The mean
 	// then has no interval.
 	NonzeroShareHigh Number `json:"nonzero_share_high,omitempty"`
 	// Missing counts the successful runs in which the output is NaN or absent. They are left out of

@@ -8,13 +8,12 @@ import (
 	"github.com/simnode/simnode/internal/titles"
 	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/stats"
-	"github.com/simnode/simnode/summary"
 )
 
-// An answer is unseen at a point if it is 0 in every run, although the runs draw random numbers.
-// Such runs bound how often the answer is not 0, but not how large it is then, so its mean has no
-// interval. Outputs other than answers are left alone: most of their zeros follow from the model's
-// structure. An unseen answer is no warning, since 0 is often what the user has hoped for.
+// An output is unseen at a point if it is 0 in every run, although the runs draw random numbers.
+// Such runs bound how often the output is not 0, but not how large it is then, so its mean has no
+// interval. Only answers also get advice, since most other zeros follow from the model's structure.
+// An unseen output is no warning, since 0 is often what the user has hoped for.
 
 // bothZero explains the verdict between two points at which an answer is unseen.
 const bothZero = "since both are 0 in every run"
@@ -41,18 +40,21 @@ func noInterval() [2]Number { return [2]Number{Number(math.NaN()), Number(math.N
 // boundIfUnseen replaces the interval of an unseen answer with the bound that a boolean would have.
 func (w *writer) boundIfUnseen(name string, o *Output, t *tally) {
 	m := t.outputs[name]
-	if m == nil || !m.alwaysZero() || t.certain || !slices.Contains(w.answers, name) {
+	if m == nil || !m.alwaysZero() || t.certain {
 		return
 	}
-	_, high := stats.Wilson(0, float64(m.units.N), w.Sweep.Confidence)
-	o.NonzeroShareHigh = Number(high)
 	o.Interval = noInterval()
+	// A replication of a splitting is many trials, so the share of replications bounds nothing.
+	if w.Sweep.Split == nil {
+		_, high := stats.Wilson(0, float64(m.units.N), w.Sweep.Confidence)
+		o.NonzeroShareHigh = Number(high)
+	}
 }
 
-// bothUnseen reports whether an answer is 0 in all runs of two points, and unseen at one at least.
-func (w *writer) bothUnseen(name string, a, b *observed) bool {
+// bothUnseen reports whether an output is 0 in all runs of two points, and unseen at one at least.
+func bothUnseen(a, b *observed) bool {
 	bothCertain := a.certain && b.certain
-	return a.alwaysZero() && b.alwaysZero() && !bothCertain && slices.Contains(w.answers, name)
+	return a.alwaysZero() && b.alwaysZero() && !bothCertain
 }
 
 // isUnseen is false for nil.
@@ -84,16 +86,17 @@ func (s *Summary) unseenFindings(outputs []string) []finding {
 	f := finding{
 		Title: "Answers that are 0 in every run",
 		Text: "Such runs only bound the share of runs with another value, at " + s.level() +
-			" confidence. To measure a rare event, add replications, or use splitting (sweep.split).",
+			" confidence. To measure a rare event, add replications or, if a series approaches the event " +
+			"in steps, use splitting (sweep.split).",
 		Columns: []string{"Output", "For example at", "n", "Bound"},
 	}
 	for _, name := range outputs {
-		if p := s.unseenAt(name); p != nil {
+		if p := s.unseenAt(name); p != nil && slices.Contains(s.advised, name) {
 			o := p.Outputs[name]
 			f.Rows = append(f.Rows, []string{s.title(name), p.Label(), strconv.Itoa(o.N), o.boundText()})
 		}
 	}
-	if len(f.Rows) == 0 || s.warnsOfSplitting() {
+	if len(f.Rows) == 0 {
 		return nil
 	}
 	return []finding{f}
@@ -114,12 +117,4 @@ func (s *Summary) unseenAt(name string) *Point {
 		return &s.Points[lowest]
 	}
 	return nil
-}
-
-// warnsOfSplitting reports whether the sweep is a splitting that has not reached its last level,
-// for which a warning gives better advice.
-func (s *Summary) warnsOfSplitting() bool {
-	return slices.ContainsFunc(s.WarningDetails, func(w summary.Warning) bool {
-		return w.Subject == splitSubject
-	})
 }

@@ -90,7 +90,7 @@ func TestZerosAreCertainOnlyWithoutRandomNumbers(t *testing.T) {
 	}
 }
 
-func TestZerosThatNobodyAskedAboutAreNotMarked(t *testing.T) {
+func TestZerosThatNobodyAskedAboutGetABoundButNoAdvice(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "s.yaml")
 	check(t, os.WriteFile(file, []byte(`
 model: platforms
@@ -104,13 +104,19 @@ sweep: {replications: 3}
 	s, err := Load(t.Context(), Spec{Name: file}, testModels())
 	check(t, err)
 	result, _ := ran(t, s, Options{})
-	if _, has := result.Points[0].Outputs["leaks"]; !has {
-		t.Fatalf("the outputs are %q", result.Outputs)
+	if !result.Points[0].Outputs["leaks"].isUnseen() {
+		t.Errorf("of the outputs %q, leaks has no bound", result.Outputs)
 	}
-	for name, o := range result.Points[0].Outputs {
-		if o.isUnseen() != (name == "broken") {
-			t.Errorf("%s has the bound %g", name, o.NonzeroShareHigh)
-		}
+	if found := result.unseenFindings(result.Outputs); len(found) != 1 || len(found[0].Rows) != 1 {
+		t.Errorf("got %+v, want only a row for broken", found)
+	}
+}
+
+func TestSplittingThatFindsNothingHasNeitherIntervalNorBound(t *testing.T) {
+	s := diceSweep(t, "replications: 3, split: {series: lost, levels: [1], effort: 5, every: 100 ms}", "model=rare")
+	result, _ := ran(t, s, Options{})
+	if o := result.Points[0].Outputs["probability"]; o.isUnseen() || finite(float64(o.Interval[1])) {
+		t.Errorf("the interval is %v, and the bound %g", o.Interval, o.NonzeroShareHigh)
 	}
 }
 

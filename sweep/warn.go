@@ -14,9 +14,6 @@ import (
 // runs with each code.
 const maxWarningsPerKind = 20
 
-// splitSubject is the subject of the warning about a level that no trial has reached.
-const splitSubject = "sweep.split"
-
 // summaryWarnings collects the warnings for the summary, in the order of the rows.
 type summaryWarnings struct {
 	// imprecise counts the points that have run out of replications.
@@ -214,7 +211,7 @@ func (w *writer) warnings(ctx context.Context) (list []string) {
 	list = append(list, w.Sweep.Template.Warnings...)
 	list = append(list, w.warningsOfRuns()...)
 	if len(d.unreached) > 0 {
-		add(warning.Imprecise, splitSubject,
+		add(warning.Imprecise, "sweep.split",
 			"at %d of %d points no trial of the splitting reached the last level (at point %d, none reached %g), "+
 				"so a probability of 0 only indicates that the event was too rare to find: "+
 				"raise sweep.split.effort, or add levels below that one",

@@ -47,8 +47,6 @@ type writer struct {
 	runCells []any
 	// tables are those that are open.
 	tables []*record.Table
-	// answers is the result of findAnswers.
-	answers []string
 	// begunEarlier is set if the first run is that of release 1.2 or earlier.
 	begunEarlier bool
 }
@@ -144,7 +142,7 @@ func (d *Drive) newWriter() *writer {
 			w.summary.Points = append(w.summary.Points, Point{Point: point, Values: t.Point(point)})
 		}
 	}
-	w.answers = w.findAnswers()
+	w.summary.advised = w.findAnswers()
 	if d.Brief {
 		w.excerpt = newExcerpt(w.summary)
 	}
