@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/rules/script"
-	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -96,12 +95,7 @@ func (pr *process) compileWait(t *template, call *script.Wait) *processWait {
 		return w
 	}
 	w.offerRecords()
-	for i, c := range w.causes {
-		if c.ending != nil && c.ending.argument != "" && w.timed >= 0 {
-			call.ArgAt(i).Warn(warning.DoubtfulValue, "to limit only the time in the queue, give the command a patience",
-				"this command ends only after its %s, so the duration of this wait covers that too", c.ending.argument)
-		}
-	}
+	w.reviewCommands()
 	return w
 }
 
@@ -137,9 +131,10 @@ func (t *template) compileCause(call *script.Wait, i int) cause {
 		at.Report(t.signalHelp(name), "%s has no event or attribute %q", t.name, name)
 		return cause{}
 	}
-	switch e := call.Arg(i); e.Type.Kind {
+	read := c.scripts.Read(func() *script.Expr { return call.Arg(i) })
+	switch e := read.Expr; e.Type.Kind {
 	case script.Bool:
-		return cause{condition: e}
+		return cause{condition: e, reads: read.Names}
 	case script.Number:
 		notNegative, _ := c.common.limitOf(`min:"0 s"`, e.Type)
 		return cause{duration: notNegative.enforce(notNegative.postponed(e, at), func(f *script.Frame, problem string) {
@@ -152,9 +147,9 @@ func (t *template) compileCause(call *script.Wait, i int) cause {
 	case script.Action:
 		command, _ := e.Command.(*Member)
 		if end := command.awaitLastUse(call.Args() == 1); end != nil {
-			return cause{command: e, ending: end}
+			return cause{command: e, ending: end, slot: command.slot}
 		}
-		at.Report("write it as a statement of its own, and then wait for an event, as in wait(move.arrived)",
+		at.Report("write it as a statement of its own, and then wait for a duration, a condition or an event",
 			"this has no end that a process could wait for")
 	}
 	return cause{}
@@ -218,9 +213,9 @@ func (pr *process) listen(t *template) {
 			if c.event != nil {
 				add(w, c.event, hearing{outcome: outcomeOf(i)})
 			} else if c.ending != nil {
-				add(w, c.ending.done, hearing{outcome: outcomeOf(i), endsCommand: true})
+				add(w, c.ending.done, hearing{outcome: outcomeOf(i), ending: c.ending})
 				for _, s := range c.ending.refusals {
-					add(w, s, hearing{outcome: script.Thwarted, endsCommand: true, isRefusal: true})
+					add(w, s, hearing{outcome: script.Thwarted, ending: c.ending, isRefusal: true})
 				}
 			}
 		}
@@ -228,6 +223,8 @@ func (pr *process) listen(t *template) {
 	t.compiler.deferred.last = append(t.compiler.deferred.last, func() {
 		pr.watchForMissed(t, listeners)
 		pr.warnOfUnawaitedCommands(t)
+		pr.countLosses(t, listeners)
+		pr.reviewWaitsInVain(t)
 	})
 }
 

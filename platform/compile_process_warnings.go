@@ -1,6 +1,7 @@
 package platform
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/simnode/simnode/internal/rules/script"
@@ -10,11 +11,87 @@ import (
 
 // This file finds the ways in which a process can overlook what it should wait for.
 
+// reviewCommands reports the commands of a wait that do something else than they seem to.
+func (w *processWait) reviewCommands() {
+	var commands []int
+	for i, c := range w.causes {
+		if c.ending == nil {
+			continue
+		}
+		if c.ending.argument != "" && w.timed >= 0 {
+			w.ArgAt(i).Warn(warning.DoubtfulValue, "to limit only the time in the queue, give the command a patience",
+				"this command ends only after its %s, so the duration of this wait covers that too", c.ending.argument)
+		}
+		isSamePart := func(earlier int) bool { return w.causes[earlier].slot == c.slot }
+		if c.ending.move != nil && slices.ContainsFunc(commands, isSamePart) {
+			w.ArgAt(i).Report("write a wait for each move", "this move would replace the one before it at once")
+			return
+		}
+		commands = append(commands, i)
+	}
+	if len(commands) > 1 && !w.IsTested {
+		first, second := commands[0], commands[1]
+		w.Warn(warning.DoubtfulValue, w.helpForBoth(first, second),
+			"this wait ends with the first of its commands, and nothing reads which one that was")
+	}
+}
+
+// helpForBoth shows how to wait for two commands of a wait.
+func (w *processWait) helpForBoth(first, second int) string {
+	help := fmt.Sprintf("to wait for one after the other, write wait(%s); wait(%s)", w.ArgText(first), w.ArgText(second))
+	a, b := w.causes[first].hasEnded(), w.causes[second].hasEnded()
+	if a == "" || b == "" {
+		return help
+	}
+	return fmt.Sprintf("%s; for both at once, write %s; %s; wait(%s and %s)", help, w.ArgText(first), w.ArgText(second), a, b)
+}
+
+// hasEnded returns the condition that holds once the command of a built-in part has ended, or "".
+func (c cause) hasEnded() string {
+	switch name := c.slot.name; {
+	case c.ending.argument != "":
+		return name + ".owner == nobody"
+	case c.slot.hasMember("holds"):
+		return name + ".holds"
+	case c.slot.hasMember("waits"):
+		return "not " + name + ".waits"
+	case c.slot.hasMember("loaded"):
+		return "not " + name + ".loaded"
+	case c.slot.hasMember("idle"):
+		return name + ".idle"
+	}
+	return ""
+}
+
+// reviewWaitsInVain makes the run warn if, at its end, the process waits only for the ends of
+// commands that its parts are not carrying out. A process that gives a part no commands may be
+// waiting for those of other scripts, so it gets no warning.
+func (pr *process) reviewWaitsInVain(t *template) {
+	ownerOf := func(c cause) *Slot {
+		return firstWith(t.slots, func(s *Slot) bool { return slices.Contains(s.signals, c.event) })
+	}
+	mayCome := func(c cause) bool { return c.event == nil || c.event.whyAbsent == nil || !pr.commands(ownerOf(c)) }
+	for _, w := range pr.waits {
+		if len(w.causes) > 0 && !slices.ContainsFunc(w.causes, mayCome) {
+			t.isReadAtEnd = true
+			part := ownerOf(w.causes[0])
+			t.world.reviews = append(t.world.reviews, func(f *sim.Final) { pr.warnIfInVain(f, w, part) })
+		}
+	}
+}
+
+// commands reports whether the process gives a part a command that has an end. s may be nil.
+func (pr *process) commands(s *Slot) bool {
+	return s != nil && slices.ContainsFunc(s.members, func(m *Member) bool {
+		return m.endings != nil && slices.ContainsFunc(m.uses, func(u Use) bool { return u.rule == pr.rule })
+	})
+}
+
 // watchForMissed makes the run warn of the messages and the ends of commands that the process waits
 // for by name, but loses. It must run when all listeners are known.
 func (pr *process) watchForMissed(t *template, listeners []*processListener) {
 	var names []string
-	isByName := func(h hearing) bool { return h.outcome != script.Pending && !h.endsCommand }
+	isByName := func(h hearing) bool { return h.outcome != script.Pending && h.ending == nil }
 	for _, l := range listeners {
 		s := l.signal
 		if !slices.ContainsFunc(l.byWait, isByName) || s.scriptListeners(t) > 1 {
@@ -47,8 +124,9 @@ func (s *signal) scriptListeners(t *template) (n int) {
 func (pr *process) warnOfUnawaitedCommands(t *template) {
 	for _, s := range t.slots {
 		for _, m := range s.members {
+			mustEnd := m.endings != nil && m.endings[0].move == nil // many moves need no wait
 			for _, use := range m.uses {
-				if m.endings != nil && use.rule == pr.rule && !use.isAwaited && !t.follows(s) {
+				if mustEnd && use.rule == pr.rule && !use.isAwaited && !t.follows(s) {
 					use.at.Warn(warning.MissedChange, "write wait("+s.name+"."+m.name+"(...))",
 						"the process goes on at once, and nothing notices when this command has ended")
 				}

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/recovery/schema"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
 )
@@ -261,6 +262,32 @@ func (t *template) addField(name string, of reflect.Type) uintptr {
 	t.fields = append(t.fields, field)
 	t.size = offset + of.Size()
 	return offset
+}
+
+// addUndigestedState must add the last field of the state, whose name keeps it out of the digest.
+func (t *template) addUndigestedState() {
+	var fields []reflect.StructField
+	if t.machine != nil {
+		fields = reflect.VisibleFields(reflect.TypeFor[machineState]())
+	}
+	if t.lossCounters != nil {
+		losses := reflect.ArrayOf(len(t.lossCounters), reflect.TypeFor[lossState]())
+		fields = append(fields, reflect.StructField{Name: "Losses", Type: losses, Tag: `default:""`})
+	}
+	if fields == nil {
+		return
+	}
+	of := reflect.StructOf(fields)
+	size := t.size
+	offset := t.addField(schema.UndigestedField, of)
+	t.size = size // which reaches the digest in the payload that launches a passenger
+	if t.machine != nil {
+		t.machine.state = State[machineState]{t, offset}
+	}
+	for i, counter := range t.lossCounters {
+		first := offset + of.Field(len(fields)-1).Offset
+		counter.state = State[lossState]{t, first + uintptr(i)*reflect.TypeFor[lossState]().Size()}
+	}
 }
 
 // family implements World.Family.

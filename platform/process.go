@@ -50,6 +50,8 @@ type processWait struct {
 	// conditions holds the indexes of the causes that are conditions.
 	conditions []int
 	locals     []keptLocal
+	// lossCounters follow some of its commands.
+	lossCounters []*lossCounter
 }
 
 // cause is something that can end a wait. Only one of its first four fields is set.
@@ -58,6 +60,10 @@ type cause struct {
 	event                        *signal
 	// ending says how the command ends.
 	ending *ending
+	// slot is the part of the command.
+	slot *Slot
+	// reads holds the names in the condition.
+	reads []string
 }
 
 // keptLocal is a local of a process with its field in the state.
@@ -74,6 +80,9 @@ func outcomeOf(cause int) script.Outcome {
 	}
 	return script.Thwarted
 }
+
+// number counts the processes of a template from 1.
+func (pr *process) number() int32 { return int32(pr.index) + 1 }
 
 // current returns the wait that the process is at, or nil.
 func (pr *process) current(p *Platform) *processWait {
@@ -98,10 +107,15 @@ func (pr *process) begin(p *Platform, w *processWait) script.Outcome {
 	length := sim.Forever
 	for i := range w.causes {
 		if c := &w.causes[i]; c.command != nil {
+			p.commander = pr.number()
 			c.command.Do(&p.frame)
+			p.commander = 0
 		} else if c.duration != nil {
 			length = sim.FromSeconds(c.duration.Number(&p.frame))
 		}
+	}
+	for _, counter := range w.lossCounters {
+		counter.state.Of(p).Open = int32(w.Number)
 	}
 	if i := w.holding(p); i >= 0 {
 		return outcomeOf(i)
@@ -165,9 +179,10 @@ func (pr *process) ring(p *Platform, _ sim.None) {
 type hearing struct {
 	// outcome is script.Pending if the wait does not end with the signal.
 	outcome script.Outcome
-	// endsCommand is set if the signal ends a command of the wait, and isRefusal if it does so
-	// without success.
-	endsCommand, isRefusal bool
+	// ending is set if the signal ends a command of the wait.
+	ending *ending
+	// isRefusal is set if the signal ends that command without success.
+	isRefusal bool
 }
 
 // processListener hears one signal for all waits of a process.
@@ -188,13 +203,23 @@ func (l *processListener) hear(p *Platform) {
 		if l.countsMissed {
 			state.Missed++
 		}
-	case h.endsCommand && p.heard < int(p.signalsBeforeWait[l.index]): // it ends an earlier command
+	case h.ending != nil && p.heard < int(p.signalsBeforeWait[l.index]): // it ends an earlier command
+	case h.isRefusal && !h.ending.concerns(p, l.signal, l.process):
 	case h.isRefusal && !l.current(p).IsTested && len(l.current(p).causes) == 1:
-		l.current(p).Fail(&p.frame, "the command was refused or cancelled, but the process would go on as if "+
-			"it had succeeded: write \"if not %s:\", and below it what happens then", l.current(p).Text)
+		l.current(p).failUntested(p, h.ending)
 	default:
 		l.resume(p, l.current(p), h.outcome)
 	}
+}
+
+// failUntested ends the run at a command that has failed in a wait whose outcome nobody reads.
+func (w *processWait) failUntested(p *Platform, e *ending) {
+	what := "the command was refused or cancelled"
+	if e.move != nil {
+		what = "the move has failed, since " + (*moveNews)(p.frame.It).failure.explanation()
+	}
+	w.Fail(&p.frame, "%s, but the process would go on as if it had succeeded: write \"if not %s:\", "+
+		"and below it what happens then", what, w.Text)
 }
 
 // holding returns the index of the first cause that is a true condition, or -1. The locals must be

@@ -8,6 +8,7 @@ import (
 
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -86,4 +87,64 @@ func (pr *process) warnOfMissed(f *sim.Final, t *template, names []string) {
 			"wait(turn.holds) or wait(crew.busy); append messages to a list in a rule, and wait until it has one",
 			pr.node.Where(), t.name, missed, strings.Join(names, " or "))
 	}
+}
+
+// warnIfInVain warns of the platforms whose process is at a wait for events that will not come.
+// part is that of the first event.
+func (pr *process) warnIfInVain(f *sim.Final, w *processWait, part *Slot) {
+	var count int
+	var first sim.EntityID
+	var since sim.Time
+	var reason string
+	part.template.each(f, func(p *Platform) {
+		if why := pr.whyInVain(p, w, f.End); why != "" {
+			if count++; count == 1 {
+				first, reason = p.ID(), why
+				since = pr.state.Of(p).Since
+			}
+		}
+	})
+	if count == 0 {
+		return
+	}
+	t := part.template
+	f.Warn(warning.EndlessWait, t.name, "%s: the process of %s has been at %s since %v, but %s %s: wait for the "+
+		"command itself, as in \"if not wait(%s):\", and handle its failure below that%s",
+		w.Place, t.world.Describe(f, first), w.Text, since, part.name, reason,
+		pr.lastCommandBefore(w, part), wording.MoreLikeIt(count-1))
+}
+
+// whyInVain returns why the first event of a wait will not come, if the process is at that wait and
+// none of its events will come. Otherwise it returns "".
+func (pr *process) whyInVain(p *Platform, w *processWait, end sim.Time) (why string) {
+	if pr.current(p) != w {
+		return ""
+	}
+	p.suppose(end, func(*script.Frame) {
+		if !slices.ContainsFunc(w.causes, func(c cause) bool { return c.event.whyAbsent(p) == "" }) {
+			why = w.causes[0].event.whyAbsent(p)
+		}
+	})
+	return why
+}
+
+// lastCommandBefore sketches the command to a part that the process has written last before a wait,
+// or else any of its commands to that part.
+func (pr *process) lastCommandBefore(w *processWait, part *Slot) (call string) {
+	nearest := -1
+	for _, m := range part.members {
+		for _, use := range m.uses {
+			if m.endings == nil || use.rule != pr.rule {
+				continue
+			}
+			at := use.at.Offset()
+			if at > w.Offset() {
+				at = 0
+			}
+			if at > nearest {
+				nearest, call = at, part.name+"."+m.name+"(...)"
+			}
+		}
+	}
+	return call
 }

@@ -14,6 +14,8 @@ type signal struct {
 	standard  bool
 	// endsCommand is set if it tells that a command has succeeded.
 	endsCommand bool
+	// whyAbsent is what ExplainAbsence was given, or nil.
+	whyAbsent func(*Platform) string
 	// listeners is indexed by the number of the template. Its parts come before its rules.
 	listeners [maxTemplates][]listener
 }

@@ -13,7 +13,19 @@ type ending struct {
 	// argument is empty unless the ending applies only to calls that have this argument.
 	argument string
 	done     *signal
-	refusals []*signal
+	// announced is the event by which scripts know the success. Unless the command is a move, it is
+	// done.
+	announced *signal
+	refusals  []*signal
+	// move and endless are nil unless the ending is from MoveEnds.Add.
+	move    *MoveEnds
+	endless func(Use) string
+}
+
+// concerns reports whether one of the ending's signals, which is being heard, is about the command
+// of a process.
+func (e *ending) concerns(p *Platform, s *signal, pr *process) bool {
+	return e.move == nil || e.move.concerns(p, s, pr)
 }
 
 // EndsWith lets a process wait for a command, as in wait(saw.work(5 min)). The wait is true once the
@@ -27,13 +39,18 @@ func EndsWith[T any](command *Member, done Signal[T], refusals ...Signal[T]) {
 // EndsLaterWith follows EndsWith, and replaces its signals for the calls that have an argument which
 // prolongs the command, as hold does for a request. The process then gets no record with done.
 func EndsLaterWith[T any](command *Member, argument string, done Signal[T], refusals ...Signal[T]) {
-	e := &ending{argument: argument, done: done.s}
+	e := &ending{argument: argument, done: done.s, announced: done.s}
 	done.s.endsCommand = true
 	for _, s := range refusals {
 		e.refusals = append(e.refusals, s.s)
 	}
 	command.endings = append(command.endings, e)
 }
+
+// ExplainAbsence lets a run warn of a process that waits in vain for a signal that ends a command.
+// why gets a platform at the end of the run, whose states it can read. It returns "" if the part is
+// at work, and otherwise the reason why the signal will not come, such as "has no command".
+func (s Signal[T]) ExplainAbsence(why func(p *Platform) string) { s.s.whyAbsent = why }
 
 // awaitLastUse returns how the call that was compiled last ends, or nil if no process can wait for
 // it. m may be nil. isAlone is set if the process waits for nothing else meanwhile.
@@ -50,6 +67,15 @@ func (m *Member) awaitLastUse(isAlone bool) (found *ending) {
 	}
 	if found != nil && isAlone {
 		use.awaits = found.done
+	}
+	if found != nil && found.move != nil {
+		found.move.prepare()
+		if found.endless == nil {
+			return found
+		}
+		if help := found.endless(*use); help != "" {
+			use.Errorf(help+", or write it as a statement of its own", "this move has no end that a process could wait for")
+		}
 	}
 	return found
 }

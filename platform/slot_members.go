@@ -15,6 +15,7 @@ import (
 // Member is an attribute, function or command of a part: a name that scripts write after its dot.
 type Member struct {
 	name, doc string
+	slot      *Slot
 	// result is the type of the value; its kind is Action for a command.
 	result script.Type
 	// args is nil for an attribute.
@@ -35,7 +36,7 @@ type Member struct {
 	makes Template
 	// alwaysAccepted is set by AlwaysAccepted.
 	alwaysAccepted bool
-	// endings holds those from EndsWith and EndsLaterWith.
+	// endings holds those from EndsWith, EndsLaterWith and MoveEnds.Add.
 	endings []*ending
 
 	// run carries out a command, whose arguments have size bytes. It is nil for other members.
@@ -107,6 +108,7 @@ func (s *Slot) addMember(m *Member) *Member {
 	if slices.ContainsFunc(s.members, func(o *Member) bool { return o.name == m.name }) {
 		s.Errorf("choose another name", "%s has two attributes or commands called %q", s, m.name)
 	}
+	m.slot = s
 	m.choices.Chosen = s.compiler.refs.chooser(s)
 	s.members = append(s.members, m)
 	return m

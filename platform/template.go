@@ -47,6 +47,8 @@ type template struct {
 	lineage State[lineage]
 	// machine is nil unless the run measures how its platforms spend their time.
 	machine *Machine
+	// lossCounters follow the commands that can outlast a wait.
+	lossCounters []*lossCounter
 	// isReadAtEnd is set if the results may read the states of its platforms. Otherwise sim.Final has
 	// only the presence of each.
 	isReadAtEnd bool

@@ -31,6 +31,7 @@ const (
 	Unserved         = "unserved"
 	StillWaiting     = "still-waiting"
 	Deadlock         = "deadlock"
+	EndlessWait      = "endless-wait"
 	StillTrue        = "still-true"
 	EndlessRestart   = "endless-restart"
 	SharedGauge      = "shared-gauge"
@@ -116,6 +117,7 @@ func Kinds() []Kind {
 		{Unserved, biasing, "Many have given up or were refused, and the waits leave them out."},
 		{StillWaiting, biasing, "Many still wait at the end, so a queue may keep growing."},
 		{Deadlock, biasing, "Requests wait for ever."},
+		{EndlessWait, biasing, "A process waits for the end of a command that its part is not carrying out."},
 		{StillTrue, biasing, "A rule has left its own condition true, and so has not run again."},
 		{EndlessRestart, biasing, "Work needs longer than any stretch between its interruptions."},
 		{SharedGauge, biasing, "Several platforms set one gauge, and replace each other's level."},

@@ -11,7 +11,7 @@ import (
 )
 
 // A random process is drawn twice at once: as text, and as a Go function that the reference in
-// process_reference_test.go runs as a coroutine. Durations are random microseconds, so no two timers
+// process_reference_test.go runs as a coroutine. Durations are random milliseconds, so no two timers
 // end at one instant.
 
 const randomProcesses = 3
@@ -61,16 +61,16 @@ func ifElse(test string, holds func(*referenceProcess) bool, yes, no step) step 
 }
 
 func (d *processDrawer) duration() (text string, length sim.Duration) {
-	microseconds := 1 + d.IntN(3_000_000)
-	return fmt.Sprint(microseconds, " us"), sim.Duration(microseconds) * sim.Microsecond
+	milliseconds := 1 + d.IntN(3_000_000)
+	return fmt.Sprint(milliseconds, " ms"), sim.Duration(milliseconds) * sim.Millisecond
 }
 
 // note mixes the time and a local into the trace.
 func (d *processDrawer) note(local string) step {
-	const format = "trace%d = (31 * trace%[1]d + round(now / 1 us) + %s + %d) %% 1000003"
+	const format = "trace%d = (31 * trace%[1]d + round(now / 1 ms) + %s + %d) %% 1000003"
 	mark := d.IntN(1000)
 	return action(fmt.Sprintf(format, d.index, local, mark), func(p *referenceProcess) {
-		p.trace = (31*p.trace + int(p.now/sim.Time(sim.Microsecond)) + p.locals[local] + mark) % 1000003
+		p.trace = (31*p.trace + int(p.now/sim.Time(sim.Millisecond)) + p.locals[local] + mark) % 1000003
 	})
 }
 
@@ -83,6 +83,9 @@ func (d *processDrawer) block(depth int, inLoop bool) step {
 }
 
 func (d *processDrawer) statement(depth int, inLoop bool) step {
+	if depth > 0 && d.IntN(4) == 0 {
+		return d.move(depth, inLoop)
+	}
 	kinds := 13
 	if depth == 0 {
 		kinds = 6
@@ -141,6 +144,36 @@ func (d *processDrawer) statement(depth int, inLoop bool) step {
 	return d.loop(depth)
 }
 
+// move gives a command to the one mover that all processes share.
+func (d *processDrawer) move(depth int, inLoop bool) step {
+	inner := func() step { return d.block(depth-1, inLoop) }
+	timer, length := d.duration()
+	to := sim.Duration(d.IntN(3_000_000)) * sim.Millisecond
+	call := fmt.Sprintf("move.go(ahead(home, 90 deg, %d * 1e-3 m))", to/sim.Millisecond)
+	switch d.IntN(7) {
+	case 0:
+		return action(call, func(p *referenceProcess) { p.goTo(to) })
+	case 1:
+		return action("move.stop()", func(p *referenceProcess) { p.replaceMove(nil) })
+	case 2:
+		return action("tank.fill()", func(p *referenceProcess) { p.refuel() })
+	case 3:
+		return ifElse("wait("+call+", "+timer+")", func(p *referenceProcess) bool {
+			move := p.goTo(to)
+			return p.wait(awaited{length: length, move: move}) && move.failure == ""
+		}, inner(), inner())
+	}
+	var failure string
+	isEmpty := func(*referenceProcess) bool { return failure == "empty" }
+	refuel := action("tank.fill()", func(p *referenceProcess) { p.refuel() })
+	return ifElse("wait("+call+")", func(p *referenceProcess) bool {
+		move := p.goTo(to)
+		p.wait(awaited{move: move})
+		failure = move.failure
+		return failure == ""
+	}, inner(), ifElse(`it.reason == "empty"`, isEmpty, inTurn(d.note("a"), refuel), inner()))
+}
+
 func (d *processDrawer) loop(depth int) step {
 	d.loops++
 	name := fmt.Sprint("i", d.loops)
@@ -171,7 +204,10 @@ func drawProcesses(r *rand.Rand, lookahead sim.Duration, workers int) (scenario 
 	for i := range randomProcesses {
 		d := &processDrawer{Rand: r, index: i}
 		timer, length := d.duration()
-		pause := action("wait("+timer+")", func(p *referenceProcess) { p.wait(awaited{length: length}) })
+		// The pause ends at a whole millisecond. Otherwise each trip there and back would double the
+		// rounding error of an arrival.
+		pause := action("wait(round(now / 1 ms) * 1 ms - now + "+timer+")",
+			func(p *referenceProcess) { p.wait(awaited{length: length}) })
 		turn := inTurn(pause, d.block(3, true), d.note("a"))
 		processes = append(processes, action("a = 1\nwhile true:"+indented(turn), func(p *referenceProcess) {
 			p.locals["a"] = 1
@@ -184,26 +220,28 @@ func drawProcesses(r *rand.Rand, lookahead sim.Duration, workers int) (scenario 
 		results += fmt.Sprintf("; observe(last%d, trace%[1]d)", i)
 	}
 	return fmt.Sprintf(`
-end: 101 s
+end: 101000 s
 lookahead: %d ns
-space: {kind: plane, max: [1 km, 1 km]}
+space: {kind: plane, max: [1000 km, 1000 km]}
 templates:
   desk: {parts: {till: resource}}
   worker:
-    vars: {shared: 0%s}
-    parts:%s
-    rules: [{at: 100 s, do: "pass%s"}]
+    vars: {shared: 0, home: position%s}
+    parts:
+      move: {is: mover, speed: 1 m/s, drain: 1 L/s}
+      tank: {is: store, capacity: %g L}%s
+    rules: [{at: 100000 s, do: "pass%s"}]
     process:%s
 platforms: [{template: desk}, {template: worker, count: %d, in: everywhere}]
-`, int64(lookahead), vars, parts, results, scripts, workers), processes
+`, int64(lookahead), vars, fullTank.Seconds(), parts, results, scripts, workers), processes
 }
 
 func TestRandomProcessesAgreeWithTheReference(t *testing.T) {
 	for seed, end := tier.Seeds(tier.Sizes[uint64](40, 300, 3000)); seed < end; seed++ {
-		lookahead := sim.Duration(seed%2) * 10 * sim.Millisecond
+		lookahead := sim.Duration(seed%2) * 10 * sim.Second
 		text, processes := drawProcesses(rand.New(rand.NewPCG(seed, 0)), lookahead, 1)
 		r := caseOf(t, "%s", text).Run()
-		for i, trace := range referenceTraces(processes, lookahead, sim.Time(100*sim.Second)) {
+		for i, trace := range referenceTraces(processes, lookahead, sim.Time(100_000*sim.Second)) {
 			r.Expect(fmt.Sprintf("last%d.mean", i), float64(trace), 0)
 		}
 		if t.Failed() {
@@ -216,7 +254,7 @@ func TestRandomProcessesHaveOneAnswerInAllLayouts(t *testing.T) {
 	for seed, end := tier.Seeds(tier.Sizes[uint64](2, 10, 100)); seed < end; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 0))
-			text, _ := drawProcesses(r, 10*sim.Millisecond, 12)
+			text, _ := drawProcesses(r, 10*sim.Second, 12)
 			compareLayouts(t, r, caseOf(t, "%s", text))
 		})
 	}

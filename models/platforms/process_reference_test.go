@@ -17,7 +17,10 @@ type referenceWorld struct {
 	processes []*referenceProcess
 	shared    int
 	// line holds the requests at the desk. The first one is being served.
-	line []*referenceRequest
+	line  []*referenceRequest
+	mover referenceMover
+	// news holds what the running event still has to tell the processes.
+	news []func()
 }
 
 type referenceEvent struct {
@@ -44,18 +47,19 @@ type referenceProcess struct {
 	resume      func() (struct{}, bool)
 }
 
-// awaited is the first of a duration, a condition and an event. Each may be missing.
+// awaited is the first of a duration, a condition, an event and a move. Each may be missing.
 type awaited struct {
 	length sim.Duration
 	holds  func() bool
 	event  string
+	move   *referenceMove
 }
 
 // runIsOver unwinds the coroutines at the end.
 type runIsOver struct{}
 
 func referenceTraces(steps []step, lookahead sim.Duration, end sim.Time) (traces []int) {
-	w := &referenceWorld{lookahead: lookahead}
+	w := &referenceWorld{lookahead: lookahead, mover: referenceMover{fuel: fullTank}}
 	for i, s := range steps {
 		p := &referenceProcess{referenceWorld: w, index: i, locals: map[string]int{}}
 		var stop func()
@@ -77,7 +81,7 @@ func referenceTraces(steps []step, lookahead sim.Duration, end sim.Time) (traces
 		w.agenda = w.agenda[1:]
 		w.now = e.at
 		e.do()
-		w.testConditions()
+		w.settle()
 	}
 	for _, p := range w.processes {
 		traces = append(traces, p.trace)
@@ -94,9 +98,17 @@ func (w *referenceWorld) after(d sim.Duration, do func()) {
 	w.agenda = slices.Insert(w.agenda, i, e)
 }
 
-func (w *referenceWorld) testConditions() {
+// settle tells all news before it tests a condition.
+func (w *referenceWorld) settle() {
 	isDue := func(p *referenceProcess) bool { return p.awaits != nil && p.awaits.holds != nil && p.awaits.holds() }
-	for i := slices.IndexFunc(w.processes, isDue); i >= 0; i = slices.IndexFunc(w.processes, isDue) {
+	for {
+		for ; len(w.news) > 0; w.news = w.news[1:] {
+			w.news[0]()
+		}
+		i := slices.IndexFunc(w.processes, isDue)
+		if i < 0 {
+			return
+		}
 		w.processes[i].resume()
 	}
 }

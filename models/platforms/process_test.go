@@ -10,7 +10,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// workerWith returns a scenario whose worker has a process. The script starts on line 24. The bell
+// workerWith returns a scenario whose worker has a process. The script starts on line 25. The bell
 // sends a ping every 10 s, and the worker's saw fails from 20 s to 25 s.
 func workerWith(t *testing.T, rules, script string) *platformtest.Case {
 	return caseOf(t, `
@@ -34,6 +34,7 @@ templates:
       tank: {is: store, capacity: 100 L, drain: 2 L/s}
       stock: {is: buffer, capacity: 2}
       hand: {is: porter, for: stock}
+      helper: {is: porter, for: stock}
     rules: [%s]
     process: |
       %s
@@ -91,7 +92,7 @@ func TestAProcessGoesOnAtTheRightTime(t *testing.T) {
 func TestMistakesInAProcessAreRefused(t *testing.T) {
 	for script, want := range map[string]string{
 		"wait(5)":                                    "give it a unit",
-		"wait(-1 s)":                                 "s.yaml:24:12: templates.worker.process: the duration of the wait",
+		"wait(-1 s)":                                 "s.yaml:25:12: templates.worker.process: the duration of the wait",
 		"ready = false; wait(1 s, ready)":            "reads only the process's own locals",
 		"wait(saw.done | wear.down)":                 "write wait(a, b)",
 		"yield env.timeout(5)":                       "in place of yield",
@@ -140,8 +141,8 @@ func TestAProcessThatCannotGoOnEndsTheRunAtItsLine(t *testing.T) {
 		"other.request(); wait(turn.request(patience=1 s))": `write "if not wait(turn.request(patience=1 s)):"`,
 	} {
 		_, err := workerWith(t, "", "wait(1 s)\n"+script).Try(node.Options{})
-		if err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "s.yaml:25:") {
-			t.Errorf("%s: expected an error on line 25 with %q, got %v", script, want, err)
+		if err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "s.yaml:26:") {
+			t.Errorf("%s: expected an error on line 26 with %q, got %v", script, want, err)
 		}
 	}
 }
@@ -163,6 +164,54 @@ func TestARunWarnsOfAProcessThatHasMissedTheEndOfACommand(t *testing.T) {
 		"saw.work(3 s); wait(2 s); wait(saw.done)":       "",
 	} {
 		expectWarningOn(t, workerWith(t, "", script).Run().Final.Warnings(), "has lost", want)
+	}
+}
+
+func TestARunWarnsOfACommandThatEndsUnnoticedAfterItsWait(t *testing.T) {
+	const put = "{at: 5 s, do: helper.put()}"
+	for _, c := range [][3]string{
+		{put, "wait(hand.get(), 2 s); wait(9 s)", "give the command a patience in place of the duration, " +
+			"call hand.cancel() then, or go on with wait(hand.got)"},
+		{put, "wait(hand.get(), 2 s)", "has lost 1 of the ends"},
+		{put, "wait(hand.get(), 2 s); wait(n > 0)", "has lost 1 of the ends"},
+		{put, "wait(hand.get(), 2 s); hand.cancel(); wait(9 s)", ""},
+		{put, "wait(hand.get(), 2 s); wait(hand.got)", ""},
+		{put, "wait(hand.get(), 2 s); wait(not hand.waits)", ""},
+		{put, "wait(hand.get(), 7 s); wait(9 s)", ""},
+		{put + ", {on: hand.got, do: n += 1}", "wait(hand.get(), 2 s); wait(9 s)", ""},
+		{"", "for i in range(4): wait(saw.work(3 s), n == 0); wait(4 s)", "has lost 4 of the ends of its commands to saw"},
+		{"", "other.request(hold=5 s); wait(turn.request(), 2 s); wait(9 s); turn.release()", "to turn"},
+		{"", "wait(turn.request(hold=5 s), wear.down); wait(9 s)", ""},
+	} {
+		expectWarningOn(t, workerWith(t, c[0], c[1]).Run().Final.Warnings(), "has lost", c[2])
+	}
+}
+
+func TestAWaitForSeveralCommandsWhoseValueIsUnreadGetsAWarning(t *testing.T) {
+	for script, want := range map[string]string{
+		"wait(turn.request(), saw.work(1 s))": "write wait(turn.request()); wait(saw.work(1 s)); for both at once, " +
+			"write turn.request(); saw.work(1 s); wait(turn.holds and not saw.loaded)",
+		"wait(turn.request(hold=1 s), hand.put())":     "wait(turn.owner == nobody and not hand.waits)",
+		"if wait(turn.request(), saw.work(1 s)): pass": "",
+		"wait(turn.request(), wear.down)":              "",
+	} {
+		expectWarningOn(t, workerWith(t, "", script).Load().Warnings, "first of its commands", want)
+	}
+	const advised = "turn.request(hold=4 s); hand.put(); wait(turn.owner == nobody and not hand.waits); observe(x, now)"
+	workerWith(t, "", advised).Run().Expect("x.mean", 4, 0)
+}
+
+func TestARunWarnsOfAProcessThatWaitsForAPartWithoutWork(t *testing.T) {
+	for script, want := range map[string]string{
+		"saw.work(9 s); saw.cancel(); wait(saw.done)":                                                  "saw has no piece to work on",
+		"other.request(); turn.request(patience=1 s); wait(turn.granted)":                              "turn is not waiting for a grant",
+		"hand.get(patience=1 s); wait(hand.got)":                                                       "hand has no put or get under way",
+		"turn.request(); wait(turn.granted); turn.release(); wait(turn.released); wait(turn.released)": "turn has no request",
+		"saw.work(1 h); wait(saw.done)":                                                                "",
+		"other.request(); turn.request(); wait(turn.granted, turn.refused)":                            "",
+		"hand.get(); wait(hand.got)":                                                                   "",
+	} {
+		expectWarningOn(t, workerWith(t, "", script).Run().Final.Warnings(), "endless-wait", want)
 	}
 }
 
@@ -234,7 +283,7 @@ func TestInspectShowsWhereAProcessWaits(t *testing.T) {
 		t.Fatal(err)
 	}
 	shown := fmt.Sprintf("%+v", *answer.Entity)
-	for _, want := range []string{"wait(wear.down, 8 s)", "s.yaml:25:7", "Name:until Value:9s", "Name:came Value:1"} {
+	for _, want := range []string{"wait(wear.down, 8 s)", "s.yaml:26:7", "Name:until Value:9s", "Name:came Value:1"} {
 		if !strings.Contains(shown, want) {
 			t.Errorf("%q is missing from %s", want, shown)
 		}

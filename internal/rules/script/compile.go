@@ -127,6 +127,9 @@ type Place struct {
 	offset int
 }
 
+// Offset returns the number of characters before the place in its script.
+func (p Place) Offset() int { return p.offset }
+
 // Report reports a fault at the place, and returns Failed.
 func (p Place) Report(help, format string, args ...any) *Expr {
 	return p.unit.report(p.offset, help, format, args...)

@@ -66,6 +66,21 @@ func (w *Wait) Args() int { return len(w.call.Args) }
 // ArgAt returns the start of an argument.
 func (w *Wait) ArgAt(i int) Place { return w.unit.start(w.call.Args[i]) }
 
+// ArgText returns an argument that is a call as it was written.
+func (w *Wait) ArgText(i int) string {
+	call, ok := w.call.Args[i].(*syntax.CallExpr)
+	if !ok {
+		return "..."
+	}
+	return w.unit.oneLine(syntax.Start(call), call.Rparen)
+}
+
+// oneLine returns the source from one character to another, with single spaces.
+func (u *unit) oneLine(first, last syntax.Position) string {
+	text := []rune(u.source.Text)[u.offset(first) : u.offset(last)+1]
+	return strings.Join(strings.Fields(string(text)), " ")
+}
+
 // Name returns an argument that may name an event, as wear.down does, with the start of its last word.
 // For any other argument, the name is empty.
 func (w *Wait) Name(i int) (name string, lastWord Place) {
@@ -167,11 +182,10 @@ func (u *unit) withWait(s syntax.Stmt, compileRest func() statement) statement {
 }
 
 func (u *unit) wait(call *syntax.CallExpr, isTested bool) statement {
-	text := []rune(u.source.Text)[u.offset(syntax.Start(call)) : u.offset(call.Rparen)+1]
 	w := &Wait{
 		Place:    u.start(call),
 		Number:   u.waitsSoFar() + 1,
-		Text:     strings.Join(strings.Fields(string(text)), " "),
+		Text:     u.oneLine(syntax.Start(call), call.Rparen),
 		IsTested: isTested,
 		call:     call,
 	}

@@ -54,6 +54,7 @@ type driver struct {
 	state          platform.State[driverState]
 	reached        sim.Event[sim.None]
 	arrived, noWay platform.Signal[tripEnd]
+	ends           *platform.MoveEnds
 }
 
 // tripEnd has the fields of the general mover's arrival, so that rules fit both.
@@ -70,7 +71,9 @@ func DriverPart() platform.Part {
 			"its destination, and then moves straight to the destination. It obeys one-way restrictions and speed limits. " +
 			"On the roads of a roads service it queues with the traffic; on other roads, other vehicles do not slow it " +
 			"down. It stands still while it is not working, or while the store that supplies its consumption or drain is " +
-			"empty. If there is terrain, both ends of each edge lie on the ground.",
+			"empty. If there is terrain, both ends of each edge lie on the ground.\n\n" +
+			"A process can wait for a trip with wait(move.go(site)). The wait is true on arrival. Otherwise it.reason is " +
+			"no_way, empty or replaced.",
 		Example: "{is: driver, roads: town.geojson, speed: 50 km/h}",
 	}, installDriver)
 }
@@ -79,7 +82,7 @@ func installDriver(slot *platform.Slot, set *driverSettings) {
 	d := &driver{slot: slot, speed: set.Speed, state: platform.DefineState[driverState](slot),
 		arrived: platform.DefineSignal[tripEnd](slot, "arrived", "it has reached its destination"),
 		noWay: platform.DefineSignal[tripEnd](slot, "no_way",
-			"there is no route to its destination, and it has stopped; the run fails unless a rule handles this event")}
+			"there is no route to its destination, and it has stopped; the run fails unless a rule handles this event, or a process waits for the command")}
 	d.reached = platform.DefineEvent(slot, "reached", sim.Interaction, func(p *platform.Platform, _ sim.None) {
 		state := d.state.Of(p)
 		state.Reached = sim.Ref{}
@@ -91,6 +94,9 @@ func installDriver(slot *platform.Slot, set *driverSettings) {
 		d.drive(p)
 	})
 	d.terrain, _ = platform.Find[platform.Terrain](slot, platform.TerrainRole, "terrain")
+	d.ends = platform.DefineMoveEnds(slot, d.arrived)
+	d.arrived.ExplainAbsence(d.whyStanding)
+	d.noWay.ExplainAbsence(d.whyStanding)
 	slot.Provide(d)
 	slot.OnSwitch(func(p *platform.Platform, _ bool) {
 		if p.Aboard() { // a carrier takes it off its road
@@ -131,8 +137,13 @@ func (d *driver) declareNames() {
 		func(p *platform.Platform) bool { return len(d.state.Of(p).Legs) == 0 })
 	platform.Attribute(d.slot, "speed", "m/s", "its speed where the road allows it", func(p *platform.Platform) float64 { return d.state.Of(p).Speed })
 	movement.DeclareTravelled(d.slot, func(p *platform.Platform) *movement.Odometer { return &d.state.Of(p).Odometer })
-	platform.Command(d.slot, "go", "drives to a position", func(p *platform.Platform, a place) { d.Go(p, a.Position) })
+	goes := platform.Command(d.slot, "go", "drives to a position", func(p *platform.Platform, a place) { d.Go(p, a.Position) })
+	d.ends.Add(goes, nil)
 	platform.Command(d.slot, "stop", "stops and clears its destination", func(p *platform.Platform, _ sim.None) { d.Stop(p) })
+}
+
+func (d *driver) whyStanding(p *platform.Platform) string {
+	return d.supply.WhyStanding(p, len(d.state.Of(p).Legs) == 0)
 }
 
 // ownSpeed draws the speed on first use, since an earlier part may call Go as it starts.
@@ -152,6 +163,7 @@ func (d *driver) move(p *platform.Platform, m sim.Motion) {
 }
 
 func (d *driver) Stop(p *platform.Platform) {
+	d.ends.Replace(p)
 	state := d.state.Of(p)
 	state.Legs = nil
 	d.queueing.forget(p)
@@ -171,11 +183,12 @@ func (d *driver) Go(p *platform.Platform, target sim.Vec) {
 	}
 	to, legs, ok := roads.between(starts, roads.access(target), p.Now())
 	if !ok {
-		if !d.noWay.Heard(p.Template()) {
+		if !d.noWay.Heard(p.Template()) && !d.ends.IsAwaited(p) {
 			p.Decline("%s cannot find a route from %s to %s: connect the roads, or add a rule \"on: %s.no_way\"",
 				d.slot, roads.place(p.Position()), roads.place(target), d.slot.Name())
 		}
 		d.noWay.Raise(p, tripEnd{Position: target})
+		d.ends.Fail(p, 0, platform.NoWay)
 		return
 	}
 	state.Leave = roads.position(to)
@@ -211,6 +224,7 @@ func (d *driver) endLeg(p *platform.Platform, state *driverState) {
 	state.Legs = state.Legs[:last]
 	if last == 0 {
 		d.arrived.Raise(p, tripEnd{Position: state.Target})
+		d.ends.Arrive(p, 0)
 	}
 }
 
@@ -242,6 +256,9 @@ func (d *driver) drive(p *platform.Platform) {
 		platform.Reschedule(p, d.reached, &state.Reached, m.Stop)
 		d.queueing.allows(p, state, m.Stop.Sub(p.Now()))
 		return
+	}
+	if len(state.Legs) > 0 && !d.supply.Allows(p) {
+		d.ends.Fail(p, 0, platform.StoreEmpty)
 	}
 	d.queueing.forget(p)
 	d.stand(p, state)

@@ -108,6 +108,7 @@ type mover struct {
 	arrived  platform.Signal[moverArrival]
 	waypoint platform.Signal[moverWaypoint]
 	lost     platform.Signal[moverLoss]
+	ends     *platform.MoveEnds
 	// supply is nil unless it draws on a store.
 	supply *Supply
 	// helm is nil unless the mover's turns or acceleration are limited.
@@ -131,6 +132,8 @@ func MoverPart() platform.Part {
 			"pattern.\n\n" +
 			"The mover stands still while it is not working. If a consumption or drain is set, it also stops while the " +
 			"store that supplies it is empty, and continues when the store is refilled.\n\n" +
+			"A process can wait for each command that has an end, as in wait(move.go(site)). The wait is true on arrival. " +
+			"Otherwise it.reason is lost, empty, replaced or, if there is nothing to resume, no_way.\n\n" +
 			"A chase ends with the arrived or lost event, and the mover then stops. While it cannot see the target, it " +
 			"heads for the position passed as \"at\" or, if \"sight\" is set, for the position where it last saw the " +
 			"target. If it gets there without seeing the target, the target is lost. Against a target with constant " +
@@ -153,6 +156,10 @@ func installMover(slot *platform.Slot, set *moverSettings) {
 		m.state.Of(p).Next = sim.Ref{}
 		m.steer(p)
 	})
+	m.ends = platform.DefineMoveEnds(slot, m.arrived)
+	m.arrived.ExplainAbsence(m.whyStanding)
+	m.waypoint.ExplainAbsence(m.whyStanding)
+	m.lost.ExplainAbsence(m.whyStanding)
 	slot.Provide(m)
 	m.declareCommands()
 	m.declareAttributes()
@@ -239,6 +246,7 @@ func (m *mover) Stop(p *platform.Platform)           { m.begin(p, moverTask{To: 
 
 // begin replaces the task.
 func (m *mover) begin(p *platform.Platform, task moverTask) {
+	m.ends.Replace(p)
 	m.interrupt(p)
 	t := &m.state.Of(p).Task
 	*t = task
@@ -246,16 +254,30 @@ func (m *mover) begin(p *platform.Platform, task moverTask) {
 		t.To = p.Position()
 		if !m.advance(p, t) {
 			t.Mode = modeIdle
+			m.ends.Arrive(p, 0)
 		}
 	}
 	m.steer(p)
+}
+
+func (m *mover) whyStanding(p *platform.Platform) string {
+	return m.supply.WhyStanding(p, m.state.Of(p).Task.Mode == modeIdle)
+}
+
+// target returns the platform that a task chases, or 0.
+func (t *moverTask) target() sim.EntityID {
+	if t.Mode < modePursue {
+		return 0
+	}
+	return sim.EntityID(t.Subject)
 }
 
 // steer sets the motion that the task needs from here on, and waits for when it must change. It may
 // be called at any time.
 func (m *mover) steer(p *platform.Platform) {
 	s, from := m.state.Of(p), p.Position()
-	able := m.slot.Working(p) && m.supply.Allows(p)
+	isSupplied := m.supply.Allows(p)
+	able := m.slot.Working(p) && isSupplied
 	motion, until := sim.At(from), sim.Never
 	if m.helm != nil {
 		m.endLeg(p)
@@ -278,6 +300,9 @@ func (m *mover) steer(p *platform.Platform) {
 		if until = s.Task.Wait; until <= p.Now() {
 			motion, until = m.limitedLeg(p, s, from)
 		}
+	}
+	if !isSupplied && s.Task.Mode != modeIdle {
+		m.ends.Fail(p, s.Task.target(), platform.StoreEmpty)
 	}
 	if m.helm != nil {
 		motion, until = m.brake(p, motion, until)
@@ -312,6 +337,7 @@ func (m *mover) passWaypoints(p *platform.Platform, s *moverState, from sim.Vec)
 		case t.Mode == modeGo || (!rejoins && m.goesNowhere(s)) || !m.advance(p, t):
 			t.Mode = modeIdle
 			m.arrived.Raise(p, moverArrival{Position: from})
+			m.ends.Arrive(p, 0)
 		case rejoins || (t.Mode != modeFollow && t.Mode != modeWander):
 		case t.Size >= 0:
 			t.Wait = p.Now().Add(sim.FromSeconds(t.Size))

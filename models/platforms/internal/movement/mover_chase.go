@@ -117,6 +117,7 @@ func (m *mover) meet(p *platform.Platform, t *moverTask, at sim.Vec, target *sim
 	docks := t.Mode == modeDock
 	t.Mode = modeIdle
 	m.arrived.Raise(p, moverArrival{target.ID, at})
+	m.ends.Arrive(p, target.ID)
 	if docks && !p.Board(target) && !t.Reverse {
 		c := p.Contact(target)
 		p.Fail("%s cannot dock with %s, whose template %s does not carry it: add it under room",
@@ -138,6 +139,7 @@ func (m *mover) seek(p *platform.Platform, s *moverState, from sim.Vec) (sim.Mot
 	case t.Seen || now >= t.Wait:
 		t.Mode = modeIdle
 		m.lost.Raise(p, moverLoss{sim.EntityID(t.Subject), t.To})
+		m.ends.Fail(p, sim.EntityID(t.Subject), platform.TargetLost)
 	}
 	if t.Mode != modeIdle && now < t.Wait {
 		until = min(until, t.Wait)

@@ -18,12 +18,8 @@ func (m *mover) declareAttributes() {
 		func(p *platform.Platform) bool { return task(p).Mode == modeIdle })
 	platform.Attribute(m.slot, "mode", "", "the name of the command that it is carrying out, or idle",
 		func(p *platform.Platform) platform.Text { return modes[task(p).Mode] }).Choices(moverModeNames()...)
-	platform.Attribute(m.slot, "target", "", "the platform that it is chasing, or nobody", func(p *platform.Platform) sim.EntityID {
-		if task(p).Mode < modePursue {
-			return 0
-		}
-		return sim.EntityID(task(p).Subject)
-	})
+	platform.Attribute(m.slot, "target", "", "the platform that it is chasing, or nobody",
+		func(p *platform.Platform) sim.EntityID { return task(p).target() })
 	platform.Attribute(m.slot, "destination", "", "the end of its latest leg, or where it last saw its target",
 		func(p *platform.Platform) sim.Vec { return m.destination(m.state.Of(p), task(p).To) })
 	platform.Attribute(m.slot, "speed", "m/s", "its speed while moving",
@@ -38,9 +34,9 @@ func (m *mover) declareCommands() {
 	type course struct {
 		Course float64 `param:"course" unit:"deg" min:"-1e9 deg" max:"1e9 deg" doc:"clockwise from north"`
 	}
-	platform.Command(m.slot, "go",
-		"moves to a position and stops there", func(p *platform.Platform, a position) { m.Go(p, a.Position) }).
-		OnUse(m.headsFor("position"))
+	goes := platform.Command(m.slot, "go",
+		"moves to a position and stops there", func(p *platform.Platform, a position) { m.Go(p, a.Position) })
+	m.ends.Add(goes.OnUse(m.headsFor("position")), nil)
 	platform.Command(m.slot, "head",
 		"holds a course; on the earth, the course is corrected every 10 km", func(p *platform.Platform, a course) {
 			m.begin(p, moverTask{Mode: modeHead, Course: a.Course, To: p.Position()})
@@ -86,6 +82,20 @@ func (m *mover) repetition(a repeatArgument) repetition {
 	return repetitionOf(m.World.String(a.Repeat))
 }
 
+func endlessIfRepeated(u platform.Use) string {
+	if u.Has("repeat") {
+		return "leave repeat out"
+	}
+	return ""
+}
+
+func endlessWithoutRadius(u platform.Use) string {
+	if !u.Has("radius") {
+		return "give it a radius"
+	}
+	return ""
+}
+
 type pauseArgument struct {
 	Pause  float64 `param:"pause" unit:"s" min:"0 s" optional:"yes" doc:"overrides the pause setting"`
 	Paused bool    `given:"pause"`
@@ -110,9 +120,10 @@ func (m *mover) declareWaypoints() {
 		Area platform.Area `param:"area"`
 		pauseArgument
 	}
-	platform.Command(m.slot, "follow", "moves to each point of a route in turn", func(p *platform.Platform, a follow) {
+	follows := platform.Command(m.slot, "follow", "moves to each point of a route in turn", func(p *platform.Platform, a follow) {
 		m.begin(p, moverTask{Mode: modeFollow, Subject: uint64(a.Route), Repeat: m.repetition(a.repeatArgument), Size: a.size(), Reverse: a.Reverse})
-	}).OnUse(m.headsFor("route"))
+	})
+	m.ends.Add(follows.OnUse(m.headsFor("route")), endlessIfRepeated)
 	platform.Command(m.slot, "wander", "moves from one random position in an area to the next; its legs may leave a concave area",
 		func(p *platform.Platform, a wander) {
 			m.begin(p, moverTask{Mode: modeWander, Subject: uint64(a.Area), Size: a.size()})
@@ -138,7 +149,7 @@ func (m *mover) declarePatterns() {
 		Radius    float64 `param:"radius" unit:"m" min:"1 mm" max:"1e11 m"`
 		Clockwise bool    `param:"clockwise" default:"True"`
 	}
-	platform.Command(m.slot, "sweep", "covers an area with parallel tracks, starting at the nearest corner and passing "+
+	sweeps := platform.Command(m.slot, "sweep", "covers an area with parallel tracks, starting at the nearest corner and passing "+
 		"within half a spacing of every point; the tracks cross any concave parts",
 		func(p *platform.Platform, a sweep) {
 			task := moverTask{Mode: modeSweep, Subject: uint64(a.Area), Size: a.Spacing, Course: a.Direction, Repeat: m.repetition(a.repeatArgument)}
@@ -146,7 +157,8 @@ func (m *mover) declarePatterns() {
 				m.begin(p, task)
 			}
 		})
-	platform.Command(m.slot, "square",
+	m.ends.Add(sweeps, endlessIfRepeated)
+	squares := platform.Command(m.slot, "square",
 		"moves to a centre, then searches in an expanding square, turning right", func(p *platform.Platform, a square) {
 			if m.tooFine(p, a.Spacing) {
 				return
@@ -154,6 +166,7 @@ func (m *mover) declarePatterns() {
 			m.begin(p, moverTask{Mode: modeSquare, Centre: [2]float64{a.Centre.X, a.Centre.Y}, Size: a.Spacing, Course: a.Course,
 				Subject: m.squareRings(a.Spacing, cmp.Or(a.Radius, math.Inf(1)))})
 		})
+	m.ends.Add(squares, endlessWithoutRadius)
 	platform.Command(m.slot, "orbit",
 		"moves to the nearest point of a circle and follows the circle, in 72 legs that stay within 0.1 % of the radius",
 		func(p *platform.Platform, a orbit) {
@@ -198,12 +211,12 @@ func (m *mover) declareChases() {
 			Wait: p.Now().Add(m.World.Lookahead()), Reverse: mode == modeDock && p.FromOutside()})
 	}
 	looks := func(platform.Use) { m.slot.Looks(cmp.Or(m.set.Sight, math.Inf(1))) }
-	platform.Command(m.slot, "pursue", "keeps heading for a platform's current position until it reaches the platform",
+	pursues := platform.Command(m.slot, "pursue", "keeps heading for a platform's current position until it reaches the platform",
 		func(p *platform.Platform, a chase) { begin(p, modePursue, a) }).OnUse(looks)
-	platform.Command(m.slot, "intercept",
+	intercepts := platform.Command(m.slot, "intercept",
 		"takes a collision course towards a platform, or pursues the platform while no such course exists",
 		func(p *platform.Platform, a chase) { begin(p, modeIntercept, a) }).OnUse(looks)
-	platform.Command(m.slot, "dock", "intercepts a carrier and goes aboard", func(p *platform.Platform, a dock) {
+	docks := platform.Command(m.slot, "dock", "intercepts a carrier and goes aboard", func(p *platform.Platform, a dock) {
 		begin(p, modeDock, chase{Target: a.Carrier, At: a.At, Known: a.Known})
 	}).OnUse(looks).OnUse(func(u platform.Use) {
 		if !m.World.Carried(m.slot.Template()) {
@@ -211,4 +224,7 @@ func (m *mover) declareChases() {
 				"%s has nowhere to dock: no template carries it", m.slot)
 		}
 	})
+	m.ends.Add(pursues, nil)
+	m.ends.Add(intercepts, nil)
+	m.ends.Add(docks, nil)
 }

@@ -10,7 +10,9 @@ import (
 func (m *mover) declareResume() {
 	const doc = "returns to where another command last interrupted a follow, sweep or square and continues it, or " +
 		"continues an interrupted wander; does nothing if there is nothing to resume"
-	platform.Command(m.slot, "resume", doc, m.resume).OnUse(func(platform.Use) {
+	resumes := platform.Command(m.slot, "resume", doc, m.resume)
+	m.ends.Add(resumes, nil)
+	resumes.OnUse(func(platform.Use) {
 		if m.interrupted == nil {
 			m.interrupted = new(platform.DefineState[moverTask](m.slot))
 		}
@@ -48,8 +50,10 @@ func (m *mover) unwrapped(position, near sim.Vec) sim.Vec {
 func (m *mover) resume(p *platform.Platform, _ sim.None) {
 	kept := m.interrupted.Of(p)
 	if kept.Mode == modeIdle {
+		m.ends.Decline(p, platform.NoWay)
 		return
 	}
+	m.ends.Replace(p)
 	m.state.Of(p).Task = *kept
 	*kept = moverTask{}
 	m.steer(p)

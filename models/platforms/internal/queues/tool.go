@@ -79,6 +79,7 @@ func installTool(slot *platform.Slot, set *toolSettings) {
 	slot.OnOffOrFailed(t.update)
 	work := platform.Command(slot, "work", "works on a piece for a time", t.work)
 	platform.EndsWith(work, t.done, t.dropped)
+	t.done.ExplainAbsence(t.whyIdle)
 	platform.Command(slot, "cancel", "drops its piece, if it has one",
 		func(p *platform.Platform, _ sim.None) { t.cancel(p) })
 	platform.Attribute(slot, "loaded", "", "whether it has a piece that is not finished",
@@ -112,6 +113,13 @@ func defineBusyTools(slot *platform.Slot) lineSeries {
 }
 
 func (t *tool) isBusy(p *platform.Platform) bool { return t.state.Of(p).End != sim.Ref{} }
+
+func (t *tool) whyIdle(p *platform.Platform) string {
+	if t.state.Of(p).Loaded {
+		return ""
+	}
+	return "has no piece to work on"
+}
 
 func (t *tool) applyOpen(p *platform.Platform) {
 	t.state.Of(p).Open = t.Open.Of(p) != 0

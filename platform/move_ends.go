@@ -1,0 +1,134 @@
+package platform
+
+import (
+	"reflect"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// MoveFailure says why a move has not reached its end.
+type MoveFailure uint8
+
+const (
+	// TargetLost is the failure of a chase whose target is gone or cannot be found.
+	TargetLost MoveFailure = iota
+	// StoreEmpty is the failure of a mover that has nothing to move on.
+	StoreEmpty
+	// NoWay is the failure of a mover that knows no way to go.
+	NoWay
+	// moveReplaced is the failure that MoveEnds.Replace reports.
+	moveReplaced
+	moveFailures
+)
+
+// word is what scripts read as it.reason.
+func (f MoveFailure) word() string { return [...]string{"lost", "empty", "no_way", "replaced"}[f] }
+
+func (f MoveFailure) explanation() string {
+	return [...]string{
+		"its target is lost",
+		"its store is empty",
+		"it has no way to go",
+		"another command has replaced this one",
+	}[f]
+}
+
+// moveEnd is the record that a process gets after a move.
+type moveEnd struct {
+	Target   sim.EntityID `param:"target" doc:"the platform that it has chased, or nobody"`
+	Position sim.Vec      `param:"position" doc:"where it is"`
+	Reason   Text         `param:"reason" enum:"lost,empty,no_way,replaced" doc:"why the move has failed"`
+}
+
+// moveNews is a moveEnd with what only the listeners of processes read.
+type moveNews struct {
+	moveEnd
+	failure MoveFailure
+	// giver is Platform.commander as of the news.
+	giver int32
+}
+
+// MoveEnds lets a process wait for the commands of a mover, as in wait(move.go(site)). A mover
+// carries out one command at a time, and each command replaces the one before it.
+type MoveEnds struct {
+	slot *Slot
+	// arrived is the event that rules know.
+	arrived *signal
+	// done, failed and replaced concern the command in progress, and declined one that never began.
+	done, failed, replaced, declined Signal[moveNews]
+	// reasons is filled in once a process waits for a command.
+	reasons [moveFailures]Text
+}
+
+// DefineMoveEnds is for a part with the role MoverRole, whose signal of success is arrived.
+func DefineMoveEnds[T any](s *Slot, arrived Signal[T]) *MoveEnds {
+	return &MoveEnds{
+		slot:     s,
+		arrived:  arrived.s,
+		done:     NewSignal[moveNews](),
+		failed:   NewSignal[moveNews](),
+		replaced: NewSignal[moveNews](),
+		declined: NewSignal[moveNews](),
+	}
+}
+
+// Add lets a process wait for a command. endless may be nil. It returns what to change in a call
+// that would never end, or "" for a call that ends.
+func (m *MoveEnds) Add(command *Member, endless func(Use) string) {
+	command.endings = append(command.endings, &ending{
+		done:      m.done.s,
+		announced: m.arrived,
+		refusals:  []*signal{m.failed.s, m.replaced.s, m.declined.s},
+		move:      m,
+		endless:   endless,
+	})
+}
+
+// prepare declares the record and its texts, which a scenario without such waits does not have.
+func (m *MoveEnds) prepare() {
+	m.done.s.layout = m.slot.layoutOf(reflect.TypeFor[moveEnd]())
+	for f := range moveFailures {
+		m.reasons[f] = m.slot.World().Text(f.word())
+	}
+}
+
+// Replace must be called at the start of each command that replaces the one before it, including
+// commands that have no end.
+func (m *MoveEnds) Replace(p *Platform) { m.raise(p, m.replaced, 0, moveReplaced) }
+
+// Arrive ends the command in progress with success. Call it after raising the signal arrived.
+// target is 0 unless the command is a chase.
+func (m *MoveEnds) Arrive(p *Platform, target sim.EntityID) {
+	if m.done.Heard(p.Template()) {
+		m.done.Raise(p, moveNews{moveEnd: moveEnd{Target: target, Position: p.Position()}})
+	}
+}
+
+// Fail ends the wait for the command in progress. It may be called again for the same command.
+func (m *MoveEnds) Fail(p *Platform, target sim.EntityID, why MoveFailure) {
+	m.raise(p, m.failed, target, why)
+}
+
+// Decline ends the wait for the running command, if that has not replaced the one before it.
+func (m *MoveEnds) Decline(p *Platform, why MoveFailure) { m.raise(p, m.declined, 0, why) }
+
+// IsAwaited reports whether the running command is an argument of a wait.
+func (m *MoveEnds) IsAwaited(p *Platform) bool { return p.commander != 0 }
+
+func (m *MoveEnds) raise(p *Platform, s Signal[moveNews], target sim.EntityID, why MoveFailure) {
+	if s.Heard(p.Template()) {
+		s.Raise(p, moveNews{moveEnd{target, p.Position(), m.reasons[why]}, why, p.commander})
+	}
+}
+
+// concerns reports whether a signal that is being heard is about the move for which a process waits.
+// A command replaces only the moves of others, and only its own process hears it being declined.
+func (m *MoveEnds) concerns(p *Platform, s *signal, pr *process) bool {
+	switch s {
+	case m.replaced.s:
+		return (*moveNews)(p.frame.It).giver != pr.number()
+	case m.declined.s:
+		return (*moveNews)(p.frame.It).giver == pr.number()
+	}
+	return true
+}
