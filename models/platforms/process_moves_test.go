@@ -158,15 +158,16 @@ func straitTracks() string {
 	rows.WriteString("MMSI,BaseDateTime,LAT,LON\n")
 	start := time.Date(2026, 6, 1, 0, 0, 0, 0, time.UTC)
 	for ship := range 100 {
-		enters := start.Add(time.Duration(ship) * 12 * time.Minute)
-		leaves := enters.Add(time.Duration(120+ship*37%90) * time.Minute)
-		lat, from, to := 35.92, -5.95, -5.15
+		minutes := 120 + ship*37%90
+		lat, from, east := 35.92, -5.95, 0.8
 		if ship%2 == 1 {
-			lat, from, to = 35.98, to, from
+			lat, from = 35.98, from+east
+			east = -east
 		}
-		const layout = "2006-01-02T15:04:05"
-		fmt.Fprintf(&rows, "%d,%s,%g,%g\n", 244000000+ship, enters.Format(layout), lat, from)
-		fmt.Fprintf(&rows, "%d,%s,%g,%g\n", 244000000+ship, leaves.Format(layout), lat, to)
+		for minute := 0; minute <= minutes; minute += 3 {
+			at := start.Add(time.Duration(12*ship+minute) * time.Minute).Format("2006-01-02T15:04:05")
+			fmt.Fprintf(&rows, "%d,%s,%g,%.5f\n", 244000000+ship, at, lat, from+east*float64(minute)/float64(minutes))
+		}
 	}
 	return rows.String()
 }
