@@ -99,8 +99,12 @@ func (f *form) store(a argument, put func(to unsafe.Pointer, values []sim.InputV
 	})
 }
 
-// keepDefault gives an argument that is no field the default of its part.
+// keepDefault gives an argument that is no field the default of its part, or leaves it out if it is
+// optional.
 func (f *form) keepDefault(a argument) {
+	if isOptional(a) {
+		return
+	}
 	value := f.slot.compiler.values.fixed(f.slot.at.With(a.tag.Get("default")), script.Want{Type: a.Type})
 	f.stores = append(f.stores, func(record unsafe.Pointer, _ []sim.InputValue) {
 		a.Store(func(*script.Frame) unsafe.Pointer { return record }, value)(nil)

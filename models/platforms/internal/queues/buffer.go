@@ -88,8 +88,14 @@ type buffer struct {
 	// portions is defined only if hasPortions is set.
 	portions    platform.State[portionsState]
 	hasPortions bool
-	// review is nil if errands are served at once.
+	// batches is defined only if hasBatches is set.
+	batches    platform.State[batchesState]
+	hasBatches bool
+	// review serves the errands that wait, after the timers of its instant. It is nil unless
+	// reviewsAll or hasBatches is set.
 	review *sim.Event[sim.None]
+	// reviewsAll is set if even an errand that is possible when it arrives waits for the review.
+	reviewsAll bool
 }
 
 func BufferPart() platform.Part {
@@ -130,6 +136,7 @@ func installBuffer(slot *platform.Slot, set *bufferSettings) {
 	slot.Later(b.defineSeries)
 	slot.Later(b.definePortions)
 	slot.Later(b.defineReview)
+	slot.Later(b.defineBatches)
 	slot.OnStart(b.start)
 	b.follows = slot.Follow("capacity", set.Capacity, b.applyCapacity)
 	slot.OnSwitch(func(p *platform.Platform, _ bool) { b.changed(p) })
@@ -203,8 +210,9 @@ func (b *buffer) applyCapacity(p *platform.Platform) {
 	b.changed(p)
 }
 
-// receive handles a new errand. item is nil for a get, and for an amount.
-func (b *buffer) receive(p *platform.Platform, e errand, item *platform.Message, n portion) {
+// receive handles a new errand. item is nil for a get, and for an amount. most is 0 unless the
+// errand is a batch.
+func (b *buffer) receive(p *platform.Platform, e errand, item *platform.Message, n portion, most int) {
 	state := b.state.Of(p)
 	if users := &state.Users[e.Direction]; !slices.Contains(*users, e.By) {
 		if len(*users) == rememberedUsers {
@@ -212,10 +220,11 @@ func (b *buffer) receive(p *platform.Platform, e errand, item *platform.Message,
 		}
 		*users = append(*users, e.By)
 	}
-	if b.review == nil && len(state.Waiting[e.Direction]) == 0 && b.isPossible(p, e.Direction, n) {
+	needsReview := b.reviewsAll || most > 0
+	if !needsReview && len(state.Waiting[e.Direction]) == 0 && b.isPossible(p, e.Direction, n) {
 		b.carryOut(p, e, item, n, 0)
 		if b.hasPortions {
-			b.serve(p)
+			b.changed(p)
 		}
 		return
 	}
@@ -228,6 +237,10 @@ func (b *buffer) receive(p *platform.Platform, e errand, item *platform.Message,
 	if b.hasPortions {
 		list := &b.portions.Of(p).Waiting[e.Direction]
 		*list = append(*list, n)
+	}
+	if b.hasBatches && e.Direction == getting {
+		list := &b.batches.Of(p).Most
+		*list = append(*list, most)
 	}
 	b.waiting[e.Direction].write(p, 1)
 	if b.review != nil {
@@ -261,8 +274,12 @@ func (b *buffer) isPossible(p *platform.Platform, direction int, n portion) bool
 }
 
 // canPair reports whether an errand and the first that waits opposite it are for one item each.
-// Together they leave the level as it is, so they need neither room nor stock.
+// Together they leave the level as it is, so they need neither room nor stock. A put never
+// completes a batch, since further puts may follow in the same instant.
 func (b *buffer) canPair(p *platform.Platform, direction int, n portion) bool {
+	if direction == putting && b.firstMost(p) > 0 {
+		return false
+	}
 	return len(b.state.Of(p).Waiting[1-direction]) > 0 && n.Amount == 1 &&
 		b.firstPortion(p, 1-direction).Amount == 1
 }
@@ -302,7 +319,11 @@ func (b *buffer) move(
 		b.state.Of(p).Passed += n.Amount
 		given := givenItem{End: end}
 		b.take(p, &given.Item, n)
-		b.stocking.give.Send(p, e.By.ID, given)
+		if b.stocking.porters[e.By.Porter].counts {
+			b.stocking.giveCounted.Send(p, e.By.ID, countedItems{given, n.Amount})
+		} else {
+			b.stocking.give.Send(p, e.By.ID, given)
+		}
 		return
 	}
 	if state := b.state.Of(p); !state.Endless {
@@ -336,10 +357,17 @@ func (b *buffer) take(p *platform.Platform, item *platform.Message, n portion) {
 // serve carries out the errands that have become possible while they waited.
 func (b *buffer) serve(p *platform.Platform) {
 	for b.serveAny(p) {
+		if b.hasBatches { // a supplier that was served may put again before the next batch is taken
+			b.changed(p)
+			return
+		}
 	}
 }
 
 func (b *buffer) serveAny(p *platform.Platform) bool {
+	if b.firstMost(p) > 0 {
+		return b.serveFirst(p, putting) || b.serveFirst(p, getting)
+	}
 	return b.serveFirst(p, getting) || b.serveFirst(p, putting)
 }
 
@@ -351,6 +379,9 @@ func (b *buffer) serveFirst(p *platform.Platform, direction int) bool {
 	n := b.firstPortion(p, direction)
 	if !b.isPossible(p, direction, n) {
 		return false
+	}
+	if direction == getting {
+		n.Amount = max(n.Amount, b.batchSize(p))
 	}
 	w := b.dequeue(p, direction, 0)
 	b.carryOut(p, w.Errand, &w.Item, n, p.Now().Sub(w.Since))
@@ -364,6 +395,10 @@ func (b *buffer) dequeue(p *platform.Platform, direction, at int) waitingErrand 
 	if b.hasPortions {
 		portions := &b.portions.Of(p).Waiting[direction]
 		*portions = sortedlist.DeleteAt(*portions, at)
+	}
+	if b.hasBatches && direction == getting {
+		most := &b.batches.Of(p).Most
+		*most = sortedlist.DeleteAt(*most, at)
 	}
 	b.expireAfter(p, &w, sim.Forever)
 	b.waiting[direction].write(p, -1)

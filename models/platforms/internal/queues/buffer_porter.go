@@ -58,6 +58,9 @@ type stocking struct {
 	// portion and the reason tooMuch are defined only if a porter uses portions.
 	portion platform.Exchange[portionErrand]
 	tooMuch platform.Text
+	// batch is defined only if a porter uses batches, and giveCounted only if a porter counts.
+	batch       *platform.Exchange[batchErrand]
+	giveCounted *platform.Exchange[countedItems]
 }
 
 // stockingOf returns the scenario's stocking. The first call defines the events.
@@ -71,12 +74,12 @@ func stockingOf(slot *platform.Slot) *stocking {
 	all.gone = slot.World().Text("gone")
 	all.get = platform.DefineRequest(slot, "get", func(p *platform.Platform, e errand) {
 		if b := all.porters[e.By.Porter].bufferIn(p.Template()); b != nil {
-			b.receive(p, e, nil, oneItem())
+			b.receive(p, e, nil, oneItem(), 0)
 		}
 	})
 	all.put = platform.DefineRequest(slot, "put", func(p *platform.Platform, d delivery) {
 		if b := all.porters[d.Errand.By.Porter].bufferIn(p.Template()); b != nil {
-			b.receive(p, d.Errand, &d.Item, oneItem())
+			b.receive(p, d.Errand, &d.Item, oneItem(), 0)
 		}
 	})
 	all.cancel = platform.DefineRequest(slot, "cancel", func(p *platform.Platform, by bufferUser) {
@@ -93,9 +96,7 @@ func stockingOf(slot *platform.Slot) *stocking {
 		}
 	})
 	all.give = platform.DefineAnswer(slot, "give", func(p *platform.Platform, given givenItem) {
-		o := all.porters[given.End.Porter]
-		o.carry(p, &given.Item)
-		o.finish(p, o.got, given.End)
+		all.porters[given.End.Porter].accept(p, &given)
 	})
 	return all
 }
@@ -117,8 +118,13 @@ type porter struct {
 	machine *platform.Machine
 	// putBit stands for the porter in the notes of the machine.
 	putBit uint32
-	// usesPortions is set if a put or a get has amount or newest.
+	// usesPortions is set if a put or a get has amount, newest or up_to.
 	usesPortions bool
+	// usesBatches is set if a get has up_to.
+	usesBatches bool
+	// counts is set if a script reads the attribute taken. Only then is the state taken defined.
+	counts bool
+	taken  platform.State[takenState]
 }
 
 func PorterPart() platform.Part {
@@ -141,7 +147,9 @@ type errandTerms struct {
 
 type getArguments struct {
 	errandTerms
-	Newest bool `param:"newest" default:"false" added:"yes" doc:"whether it takes the item that came last, instead of the oldest"`
+	Newest  bool    `param:"newest" default:"false" added:"yes" doc:"whether it takes the item that came last, instead of the oldest"`
+	UpTo    float64 `param:"up_to" min:"1" max:"1e9" optional:"yes" added:"yes" doc:"the most items that it takes: it waits until amount are there, and then takes all that are there, up to this number; only for a buffer without the setting item"`
+	HasUpTo bool    `given:"up_to"`
 }
 
 type putArguments struct {
@@ -173,8 +181,7 @@ func installPorter(slot *platform.Slot, set *porterSettings) {
 	slot.Later(o.findBuffers)
 	slot.Later(o.findMachine)
 	put := platform.Command(slot, "put", "puts an item into the buffer, as soon as there is room", o.put)
-	get := platform.Command(slot, "get", "takes the oldest item from the buffer, as soon as there is one",
-		func(p *platform.Platform, a getArguments) { o.begin(p, nil, a.errandTerms, a.Newest) })
+	get := platform.Command(slot, "get", "takes the oldest item from the buffer, as soon as there is one", o.get)
 	platform.EndsWith(put, o.delivered, o.refused)
 	platform.EndsWith(get, o.got, o.refused)
 	put.OnUse(o.checkUse)
@@ -189,6 +196,7 @@ func installPorter(slot *platform.Slot, set *porterSettings) {
 		func(p *platform.Platform) bool { return o.state.Of(p).Owner != 0 })
 	platform.Attribute(slot, "item", "", "the item that it last got or put, if the buffer has the setting item",
 		func(p *platform.Platform) platform.Message { return o.state.Of(p).Item })
+	o.declareTaken()
 	builtin.Removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) { o.cancel(p) })
 	watchMeasuredTimes(slot)
 }
@@ -218,7 +226,8 @@ func (o *porter) findBuffers() {
 // checkUse reports an item of the wrong type, and an errand whose buffer is ambiguous.
 func (o *porter) checkUse(u platform.Use) {
 	hasAt := u.Has("at")
-	o.usesPortions = o.usesPortions || u.Has("amount") || u.Has("newest")
+	o.usesBatches = o.usesBatches || u.Has("up_to")
+	o.usesPortions = o.usesPortions || o.usesBatches || u.Has("amount") || u.Has("newest")
 	o.slot.Later(func() {
 		switch {
 		case o.buffers == nil:
@@ -249,6 +258,12 @@ func (o *porter) carry(p *platform.Platform, item *platform.Message) {
 	state.HasItem = true
 }
 
+// accept ends a get that has succeeded.
+func (o *porter) accept(p *platform.Platform, given *givenItem) {
+	o.carry(p, &given.Item)
+	o.finish(p, o.got, given.End)
+}
+
 func (o *porter) put(p *platform.Platform, a putArguments) {
 	switch state := o.state.Of(p); {
 	case a.HasItem || o.item == nil:
@@ -259,11 +274,39 @@ func (o *porter) put(p *platform.Platform, a putArguments) {
 			o.slot.Setting("for").Where(), o.slot, o.item.Name)
 		return
 	}
-	o.begin(p, &a.Item, a.errandTerms, false)
+	o.begin(p, &a.Item, a.errandTerms, false, 0)
 }
 
-// begin sends the buffer a put or, if item is nil, a get.
-func (o *porter) begin(p *platform.Platform, item *platform.Message, a errandTerms, newest bool) {
+func (o *porter) get(p *platform.Platform, a getArguments) {
+	switch {
+	case !a.HasUpTo || a.UpTo == a.Amount:
+		o.begin(p, nil, a.errandTerms, a.Newest, 0)
+	case a.UpTo < a.Amount:
+		p.Decline("%s: %s is to take at least %g items, but only up to %g: raise up_to, or lower amount",
+			o.slot.Setting("for").Where(), o.slot, a.Amount, a.UpTo)
+	case o.canCarry(p, "up_to", a.UpTo):
+		o.begin(p, nil, a.errandTerms, a.Newest, int(a.UpTo))
+	}
+}
+
+// canCarry reports whether an argument is a number of items that the porter can move at once, and
+// declines the command if it is not.
+func (o *porter) canCarry(p *platform.Platform, argument string, items float64) bool {
+	switch {
+	case items != float64(fp.Int64(items)):
+		p.Decline("%s: %s has %s=%g, which is not a whole number: use round(...), or count "+
+			"in a smaller unit", o.slot.Setting("for").Where(), o.slot, argument, items)
+		return false
+	case items > 1 && o.item != nil:
+		p.Decline("%s: %s has %s=%g, but can carry only one %s: move one at a time, or remove "+
+			"the setting item of %s", o.slot.Setting("for").Where(), o.slot, argument, items, o.item.Name, o.For)
+		return false
+	}
+	return true
+}
+
+// begin sends the buffer a put or, if item is nil, a get. most is 0 unless that is a batch.
+func (o *porter) begin(p *platform.Platform, item *platform.Message, a errandTerms, newest bool, most int) {
 	state := o.state.Of(p)
 	switch {
 	case p.Removed():
@@ -272,13 +315,7 @@ func (o *porter) begin(p *platform.Platform, item *platform.Message, a errandTer
 		p.Decline("%s: %s is still waiting at %s: go on in a rule on got or delivered, "+
 			"or use a second porter", o.slot.Setting("for").Where(), o.slot, o.For)
 		return
-	case a.Amount != float64(fp.Int64(a.Amount)):
-		p.Decline("%s: %s has the amount %g, which is not a whole number: use round(...), or count "+
-			"in a smaller unit", o.slot.Setting("for").Where(), o.slot, a.Amount)
-		return
-	case a.Amount > 1 && o.item != nil:
-		p.Decline("%s: %s has the amount %g, but can carry only one %s: move one at a time, or remove "+
-			"the setting item of %s", o.slot.Setting("for").Where(), o.slot, a.Amount, o.item.Name, o.For)
+	case a.Amount != 1 && !o.canCarry(p, "amount", a.Amount):
 		return
 	case a.HasAt:
 	case o.bufferIn(p.Template()) != nil:
@@ -288,6 +325,8 @@ func (o *porter) begin(p *platform.Platform, item *platform.Message, a errandTer
 	}
 	if item != nil {
 		o.carry(p, item)
+	} else if o.counts {
+		o.taken.Of(p).Items = 0
 	}
 	if a.At == 0 {
 		o.miss(p)
@@ -303,6 +342,8 @@ func (o *porter) begin(p *platform.Platform, item *platform.Message, a errandTer
 		e.Direction = getting
 	}
 	switch n := (portion{int(a.Amount), newest}); {
+	case most > 0:
+		o.stocking.batch.Send(p, a.At, batchErrand{portionErrand{e, n}, most})
 	case n != oneItem():
 		o.stocking.portion.Send(p, a.At, portionErrand{e, n})
 	case item == nil:

@@ -43,20 +43,21 @@ func (b *buffer) definePortions() {
 	all.tooMuch = b.slot.World().Text("amount")
 	all.portion = platform.DefineRequest(b.slot, "portion", func(p *platform.Platform, e portionErrand) {
 		if b := all.porters[e.Errand.By.Porter].bufferIn(p.Template()); b != nil {
-			b.receivePortion(p, e)
+			b.receivePortion(p, e, 0)
 		}
 	})
 }
 
-// receivePortion refuses an amount that would hold up all other errands for ever.
-func (b *buffer) receivePortion(p *platform.Platform, e portionErrand) {
+// receivePortion refuses an amount that would hold up all other errands for ever. most is 0 unless
+// the errand is a batch.
+func (b *buffer) receivePortion(p *platform.Platform, e portionErrand, most int) {
 	state := b.state.Of(p)
-	most := float64(state.Capacity)
+	greatest := float64(state.Capacity)
 	if b.follows {
-		_, most = b.Capacity.Range()
+		_, greatest = b.Capacity.Range()
 	}
-	if state.Endless || float64(e.Portion.Amount) <= max(most, 1) {
-		b.receive(p, e.Errand, nil, e.Portion)
+	if state.Endless || float64(e.Portion.Amount) <= max(greatest, 1) {
+		b.receive(p, e.Errand, nil, e.Portion, most)
 		return
 	}
 	b.refused.write(p, 1)
