@@ -11,18 +11,14 @@ import (
 
 // This file warns of two ways in which rules silently do something else than their author means.
 
-// changesTo returns the changes of what a condition reads, if the rule makes them without delay.
+// changesTo returns the changes of what a condition reads.
 func (r *rule) changesTo(condition script.Reading) []script.Change {
-	if r.delays != nil {
-		return nil
-	}
 	return slices.DeleteFunc(slices.Clone(r.changes), func(c script.Change) bool {
 		return !slices.Contains(condition.Names, c.Name)
 	})
 }
 
 // reviewConditions makes the results check each when rule that changes what its condition reads.
-// A rule with after is left out, since no final state tells whether its action is still to come.
 func (c *compiler) reviewConditions() {
 	for _, t := range c.world.templates {
 		for _, r := range t.conditions {
@@ -32,29 +28,52 @@ func (c *compiler) reviewConditions() {
 			}
 			t.isReadAtEnd = true
 			path := r.node.Path()
+			findDelayed := r.finderOfDelayed(c.builder)
 			c.world.reviews = append(c.world.reviews, func(f *sim.Final) {
-				r.warnIfStillTrue(f, t, path, changes[0].Name)
+				r.warnIfStillTrue(f, t, path, changes[0].Name, findDelayed(f))
 			})
 		}
 	}
 }
 
-func (r *rule) warnIfStillTrue(f *sim.Final, t *template, path, changed string) {
+// finderOfDelayed returns a function that finds the platforms in which the rule's action is still to
+// come at the end. No final state tells that, so the engine reports the pending events.
+func (r *rule) finderOfDelayed(b *sim.Builder) func(*sim.Final) map[sim.EntityID]bool {
+	if r.due == nil {
+		return func(*sim.Final) map[sim.EntityID]bool { return nil }
+	}
+	due := b.ReportPending(r.due)
+	return func(f *sim.Final) map[sim.EntityID]bool {
+		delayed := map[sim.EntityID]bool{}
+		for _, pending := range f.Pending {
+			if pending.Event == due {
+				delayed[sim.EntityID(pending.Entity)] = true
+			}
+		}
+		return delayed
+	}
+}
+
+func (r *rule) warnIfStillTrue(f *sim.Final, t *template, path, changed string, delayed map[sim.EntityID]bool) {
 	var first sim.EntityID
 	t.each(f, func(p *Platform) {
-		if first == 0 && t.ruling.Of(p).Holding&r.bit != 0 {
+		if first == 0 && t.ruling.Of(p).Holding&r.bit != 0 && !delayed[p.ID()] {
 			first = p.ID()
 		}
 	})
 	if first == 0 {
 		return
 	}
+	remedy := "repeat the action in a for loop until the condition is false, or write a process that " +
+		"waits for the condition"
+	if r.due != nil {
+		remedy = "replace the rule with a process such as \"while true: wait(CONDITION); wait(DELAY); ACTION\""
+	}
 	f.Warn(warning.StillTrue, r.name,
 		"%s: the rule %s changes %s, but its condition is still true at the end in %s, and a when "+
-			"rule runs again only after its condition has been false: repeat the action in a for loop "+
-			"until the condition is false, or write a process that waits for the condition; "+
+			"rule runs again only after its condition has been false: %s; "+
 			"if the rule is to run only once, add \"once: true\"",
-		r.name, path, changed, t.world.Describe(f, first))
+		r.name, path, changed, t.world.Describe(f, first), remedy)
 }
 
 // warnOfChangedTests warns where two rules of one event test the same thing, and the first changes
@@ -82,7 +101,7 @@ func (c *compiler) warnOfChangedTests() {
 // run. Otherwise it returns "".
 func (t *template) changedTest(first, second *rule) string {
 	isShared := func(s *signal) bool { return s != nil && slices.Contains(first.triggers, s) }
-	if !slices.ContainsFunc(second.triggers, isShared) {
+	if first.delays != nil || !slices.ContainsFunc(second.triggers, isShared) {
 		return ""
 	}
 	for _, change := range first.changesTo(first.test) {

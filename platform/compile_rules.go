@@ -288,6 +288,7 @@ func (r *rule) delayed(
 			return inspector{w}.recordFields(prefix, it.Fields, unsafe.Pointer(unsafe.SliceData(kept.It)))
 		})
 	}
+	r.due = due
 	r.delays = append(r.delays, t.addSingleWait(delay, moveAll(due)))
 	return func(p *Platform) {
 		switch d := sim.FromSeconds(delay.Number(&p.frame)); {

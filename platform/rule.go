@@ -42,7 +42,9 @@ type rule struct {
 	triggers []*signal
 	// delays holds the wait of after for each trigger.
 	delays []*wait
-	once   bool
+	// due is the event that runs the action of a when rule with after. It is nil without after.
+	due  sim.EventType
+	once bool
 	// passesKeptWait is set if the rule gives a command the length of a wait that no fork draws anew.
 	passesKeptWait bool
 }

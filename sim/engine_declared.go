@@ -8,6 +8,16 @@ import (
 	"github.com/simnode/simnode/internal/base/declared"
 )
 
+// ReportPending makes Final.Pending list the entities that have scheduled an event of this type for
+// themselves, and have not handled it by the end. It changes no digest or checkpoint, and is only
+// for package platform.
+func (b *Builder) ReportPending(e EventType) declared.EventNumber {
+	b.mustBeInSetup("ReportPending")
+	number := declared.EventNumber(e.number())
+	b.prog.reported = append(b.prog.reported, number)
+	return number
+}
+
 // Declared returns the types and layers that setup has declared, from which the engine describes
 // the program in its checkpoints. The result is the same for a partial program, and after Release.
 func (p *Program) Declared() declared.Program {
@@ -29,6 +39,8 @@ func (p *Program) Declared() declared.Program {
 		Paging:  p.paging,
 
 		StartHandover: startHandover,
+
+		Reported: p.reported,
 
 		Sides:   p.sides,
 		Margins: p.margins,

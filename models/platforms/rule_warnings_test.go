@@ -35,18 +35,27 @@ func withCode(code string, lines []string) []string {
 
 func TestARuleThatLeavesItsConditionTrueIsNamed(t *testing.T) {
 	for rules, changed := range map[string]string{
-		`{when: n >= 10, do: n -= 10}`:                                "n",
-		`{when: n >= 10, do: ship(10)}`:                               "n",
-		`{when: len(q) > 0, do: q.pop(0)}`:                            "q",
-		`{when: "q[0] < 5", do: "q[0] += 1"}`:                         "q",
-		`{when: tank.level >= 10 L, do: tank.take(10 L)}`:             "tank",
-		`{when: n >= 10, do: "for i in range(n // 10): n -= 10"}`:     "",
-		`{when: n >= 10, once: true, do: n -= 10}`:                    "",
-		`{when: n >= 10, do: m += n}`:                                 "",
-		`{when: n >= 10, after: 1 min, do: n = 0}`:                    "",
-		`{when: len(q) > 0, do: m = q.index(2)}`:                      "",
-		`{when: tank.level >= 10 L, do: "count(litres, tank.share)"}`: "",
-		`{when: tank.level >= 10 L, do: tank.set_drain(1 L/s)}`:       "",
+		`{when: n >= 10, do: n -= 10}`:                                       "n",
+		`{when: n >= 10, do: ship(10)}`:                                      "n",
+		`{when: len(q) > 0, do: q.pop(0)}`:                                   "q",
+		`{when: "q[0] < 5", do: "q[0] += 1"}`:                                "q",
+		`{when: tank.level >= 10 L, do: tank.take(10 L)}`:                    "tank",
+		`{when: n >= 10, do: "for i in range(n // 10): n -= 10"}`:            "",
+		`{when: n >= 10, once: true, do: n -= 10}`:                           "",
+		`{when: n >= 10, do: m += n}`:                                        "",
+		`{when: n >= 10, after: 1 min, do: n = 0}`:                           "",
+		`{when: n >= 10, after: 10 s, do: n -= 10}`:                          "",
+		`{when: n >= 10, after: 9 s, do: n -= 10}`:                           "n",
+		`{when: n >= 10, after: 0 s, do: n -= 10}`:                           "n",
+		`{when: n >= 10, after: 1 s, do: n = 0}`:                             "",
+		`{when: n >= 10, after: 1 s, do: m = n}`:                             "",
+		`{when: n >= 10, after: 1 s, once: true, do: n -= 10}`:               "",
+		`{when: n >= 10, after: 1 s if self == north else 1 h, do: n -= 10}`: "n",
+		// The action has left the condition true once, but the rule has been triggered a second time.
+		`{when: n >= 10, after: 8 s, do: n -= 1}, {at: 3 s, do: n = 0}, {at: 4 s, do: n = 25}`: "",
+		`{when: len(q) > 0, do: m = q.index(2)}`:                                               "",
+		`{when: tank.level >= 10 L, do: "count(litres, tank.share)"}`:                          "",
+		`{when: tank.level >= 10 L, do: tank.set_drain(1 L/s)}`:                                "",
 	} {
 		c := platformtest.New(t, platforms.Model(), fmt.Sprintf(dockWithRules, rules))
 		got := withCode(warning.StillTrue, c.Run(2).Final.Warnings())
@@ -59,6 +68,25 @@ func TestARuleThatLeavesItsConditionTrueIsNamed(t *testing.T) {
 			t.Errorf("%s: got %q, want %q", rules, got, want)
 		}
 	}
+}
+
+func TestTheAdviceForADelayedRuleKeepsAStockOrdered(t *testing.T) {
+	const chemist = `
+end: 730 d
+templates:
+  chemist:
+    parts: {shelf: {is: store, capacity: 500, level: 100}}
+    rules:
+      - {rate: 10/d, do: "observe(met, 1 if shelf.level >= 1 else 0); shelf.take(1)"}
+    %s
+platforms: [{template: chemist}]
+`
+	stuck := caseOf(t, chemist, "  - {when: shelf.level <= 50, after: 3 d, do: shelf.add(40)}").Run()
+	expectWarningOn(t, stuck.Final.Warnings(), "", "while true: wait(CONDITION); wait(DELAY); ACTION")
+
+	advised := caseOf(t, chemist, `process: "while true: wait(shelf.level <= 50); wait(3 d); shelf.add(40)"`).Run()
+	expectWarningOn(t, advised.Final.Warnings(), "", "")
+	advised.Expect("met.mean", 1, 0.01)
 }
 
 func TestARuleThatChangesWhatTheNextOneTestsIsNamed(t *testing.T) {

@@ -27,6 +27,15 @@ type Setup struct {
 // ID is sim.EntityID.
 type FinalStates[ID any] func(yield func(id ID, kind uint16, value unsafe.Pointer) bool)
 
+// EventNumber identifies a type of event within a program.
+type EventNumber uint16
+
+// Pending says that an entity has an event of some type still to come at the end of a run.
+type Pending struct {
+	Entity uint64
+	Event  EventNumber
+}
+
 // Skip turns off a measurement that nothing will read. It must be called between runs.
 type Skip func()
 
@@ -86,6 +95,8 @@ type Program struct {
 	// Sent returns a *sim.KindInfo for the final states of a kind as members send them. Its new
 	// stores are on the heap.
 	Sent func(kind uint16) any
+	// Reported holds the events of sim.Builder.ReportPending.
+	Reported []EventNumber
 
 	Sides []Side
 	// Margins is the function that sim.Builder.Margins was given, which may be nil.
