@@ -16,12 +16,13 @@ func statedFigures() map[string]statedFigure {
 	const minute, hour, day = 60, 3600, 86400
 	return map[string]statedFigure{
 		"Batch items that then go on to another step":                    {"finished.min", 82 * minute, 0},
-		"Split a job into parallel parts, and join them again":           {"lead.max", 20 * minute, 1},
+		"Split a job into parallel parts, and join them again":           {"lead.max", 20 * minute, 0},
 		"Assemble a product from several components":                     {"bicycles", 8 * 3, 1},
 		"Add a changeover time when the product changes":                 {"finished.max", 100 * minute, 0},
 		"Hold everyone at a gate until it opens":                         {"hall.gate.wait.mean", 15 * minute, 0},
 		"Carry a delay over to the next leg of a timetable":              {"delay.sum", (25 + 5) * minute, 0},
 		"Return to base after a job":                                     {"home.max", (10 + 40) * minute, 0.001},
+		"Divert a crew to a more urgent call":                            {"done.min", (10 + 30) * minute, 0},
 		"Recharge at a shared charger":                                   {"depot.chargers.wait.max", hour, 0.001},
 		"Measure the time spent in each state":                           {"hauling_share", 75, 0.001},
 		"Schedule maintenance after operating hours or a number of uses": {"serviced_at.min", 18.5 * hour, 0.001},

@@ -30,7 +30,7 @@ func (u *unit) syntaxHelp(message string) string {
 		return "in a process, write wait(x) in place of yield x, as in wait(5 min) or wait(turn.request())"
 	case withOrTry.MatchString(text):
 		return "scripts have neither with nor try: write wait(turn.request(hold=5 min)), " +
-			"or \"if not wait(5 min, wear.down):\" for an interrupt"
+			"or \"if not wait(5 min, wear.down == true):\" for an interrupt"
 	case strings.Contains(text, "&&") || strings.Contains(text, "||") || strings.Contains(message, "'!'"):
 		return "use the operators \"and\", \"or\" and \"not\""
 	case strings.Contains(message, "nesting"):
