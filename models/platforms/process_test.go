@@ -49,6 +49,7 @@ func TestAProcessGoesOnAtTheRightTime(t *testing.T) {
 		want float64
 	}{
 		{"durations", "", "wait(2 s); wait(0 s); wait(3 s); observe(x, now)", 5},
+		{"a name that Starlark reserves", "", "load = 0\nwhile load < 3: wait(1 s); load += 1\nobserve(x, now)", 3},
 		{"a true condition", "", "wait(n == 0); observe(x, now + 1 s)", 1},
 		{"a condition that a rule fulfils", "{at: 7 s, do: n = 1}", "wait(n > 0); observe(x, now)", 7},
 		{"a level", "", "low = 40 L; wait(tank.level <= low); observe(x, now)", 30},

@@ -44,8 +44,8 @@ func isFreed(word string) bool {
 const fullWidth = 'ａ' - 'a'
 
 // restoreNames turns the wide letters in names back into ASCII.
-func restoreNames(file *syntax.File) {
-	syntax.Walk(file, func(n syntax.Node) bool {
+func restoreNames(root syntax.Node) {
+	syntax.Walk(root, func(n syntax.Node) bool {
 		if id, ok := n.(*syntax.Ident); ok {
 			letters := []rune(id.Name)
 			letters[0] -= fullWidth
@@ -53,7 +53,10 @@ func restoreNames(file *syntax.File) {
 				id.Name = string(letters)
 			}
 		}
-		_, isWhile := n.(*syntax.WhileStmt) // it is refused anyway
+		loop, isWhile := n.(*syntax.WhileStmt)
+		if isWhile { // which syntax.Walk cannot enter
+			restoreNames(&syntax.IfStmt{Cond: loop.Cond, True: loop.Body})
+		}
 		return !isWhile
 	})
 }

@@ -184,6 +184,9 @@ func installPorter(slot *platform.Slot, set *porterSettings) {
 	get := platform.Command(slot, "get", "takes the oldest item from the buffer, as soon as there is one", o.get)
 	platform.EndsWith(put, o.delivered, o.refused)
 	platform.EndsWith(get, o.got, o.refused)
+	o.got.ExplainAbsence(o.whyIdle)
+	o.delivered.ExplainAbsence(o.whyIdle)
+	o.refused.ExplainAbsence(o.whyIdle)
 	put.OnUse(o.checkUse)
 	get.OnUse(o.checkUse)
 	slot.Later(func() {
@@ -199,6 +202,13 @@ func installPorter(slot *platform.Slot, set *porterSettings) {
 	o.declareTaken()
 	builtin.Removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) { o.cancel(p) })
 	watchMeasuredTimes(slot)
+}
+
+func (o *porter) whyIdle(p *platform.Platform) string {
+	if o.state.Of(p).Owner != 0 {
+		return ""
+	}
+	return "has no put or get under way"
 }
 
 func (o *porter) findBuffers() {
