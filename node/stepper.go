@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/base/spare"
 	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/lbts"
-	"github.com/simnode/simnode/internal/base/spare"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -223,9 +223,7 @@ func (c *compiler) assemble() {
 func (c *compiler) defineKinds() {
 	w := c.world
 	for _, t := range w.templates {
-		if t.machine != nil {
-			t.addMachineState()
-		}
+		t.addUndigestedFields()
 		t.kind = sim.DefineKindOf[core](c.builder, t.name, t.doc, t.stateType())
 		w.byKind[t.kind.Number()] = t
 		w.allKinds |= t.kind.Set()

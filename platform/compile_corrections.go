@@ -48,6 +48,7 @@ func (c *compiler) excludeCorrections() {
 		{compat.TimeShares, false}, // a run that lacks it has a warning of its own
 		{ruleset.QueueTies.String(), c.world.instant && (queues || c.hasPart("buffer"))},
 		{ruleset.PromptStop.String(), c.world.instant && c.stops},
+		{ruleset.BirthOrder.String(), c.world.instant && slices.ContainsFunc(c.world.templates, isSpawned)},
 	} {
 		if !correction.used {
 			c.builder.UnaffectedBy(correction.entry)
@@ -64,6 +65,8 @@ func (c *compiler) hasSlot(test func(*Slot) bool) bool {
 func (c *compiler) hasPart(name string) bool {
 	return c.hasSlot(func(s *Slot) bool { return s.part.Name == name })
 }
+
+func isSpawned(t *template) bool { return t.spawned }
 
 func watches(t *template) bool { return len(t.watchers) > 0 }
 

@@ -2,12 +2,10 @@ package platform
 
 import (
 	"fmt"
-	"reflect"
 	"slices"
 
 	"github.com/simnode/simnode/internal/base/resultpath"
 	"github.com/simnode/simnode/internal/compat"
-	"github.com/simnode/simnode/internal/recovery/schema"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/internal/timeshares"
 	"github.com/simnode/simnode/sim"
@@ -95,14 +93,6 @@ func (all *machines) findUnnamed(batches []*batch) {
 			}
 		}
 	}
-}
-
-// addMachineState must add the last field of the state, whose name keeps it out of the digest.
-func (t *template) addMachineState() {
-	size := t.size
-	offset := t.addField(schema.UndigestedField, reflect.TypeFor[machineState]())
-	t.machine.state = State[machineState]{t, offset}
-	t.size = size // which reaches the digest in the payload that launches a passenger
 }
 
 // expr compiles the name time_shares in the section results.

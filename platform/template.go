@@ -4,6 +4,7 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/simnode/simnode/internal/recovery/schema"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -45,6 +46,8 @@ type template struct {
 	deck    State[deck]
 	ride    State[ride]
 	lineage State[lineage]
+	// birth is defined only if ordersByBirth.
+	birth State[Birth]
 	// machine is nil unless the run measures how its platforms spend their time.
 	machine *Machine
 	// isReadAtEnd is set if the results may read the states of its platforms. Otherwise sim.Final has
@@ -100,6 +103,19 @@ func (t *template) is(name string) bool {
 
 func (t *template) slot(name string) *Slot {
 	return firstWith(t.slots, func(s *Slot) bool { return s.name == name })
+}
+
+// addUndigestedFields adds the last fields of the state, whose names keep them out of the digest.
+func (t *template) addUndigestedFields() {
+	size := t.size
+	if t.ordersByBirth() {
+		t.birth = State[Birth]{t, t.addField(schema.BirthField, reflect.TypeFor[Birth]())}
+	}
+	if t.machine != nil {
+		offset := t.addField(schema.UndigestedField, reflect.TypeFor[machineState]())
+		t.machine.state = State[machineState]{t, offset}
+	}
+	t.size = size // which reaches the digest in the payload that launches a passenger
 }
 
 func (t *template) stateType() reflect.Type {

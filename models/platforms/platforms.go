@@ -104,6 +104,7 @@ func Model(own ...platform.Part) sim.Model {
 			compat.TimeShares,
 			ruleset.QueueTies.String(),
 			ruleset.PromptStop.String(),
+			ruleset.BirthOrder.String(),
 		},
 	}, slices.Concat(Parts(), own)...)
 }

@@ -61,6 +61,10 @@ const (
 	// PromptStop ends a run of platforms after the instant of stop(), if the lookahead is 0.
 	PromptStop
 
+	// BirthOrder lets spawned platforms that tie act in the order of their birth, if the lookahead
+	// is 0.
+	BirthOrder
+
 	// Latest is the version of new runs.
 	Latest Version = iota
 )
@@ -89,6 +93,8 @@ func (v Version) String() string {
 		return "ties at queues with lookahead 0"
 	case PromptStop:
 		return "time after stop() with lookahead 0"
+	case BirthOrder:
+		return "ties between spawned platforms with lookahead 0"
 	}
 	return fmt.Sprint("rule version ", uint8(v))
 }

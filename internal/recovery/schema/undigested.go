@@ -1,20 +1,26 @@
 package schema
 
-import "reflect"
+import (
+	"reflect"
+	"slices"
+)
 
 // UndigestedField is the name of a state's last field if digests leave that out. So package platform
 // can add a field for statistics to a released model. It must have a fixed size without padding.
 const UndigestedField = "_undigested"
 
+// isUndigested reports whether digests leave out a field that stands at the end of a state.
+func isUndigested(field string) bool { return field == UndigestedField || field == BirthField }
+
 // UndigestedBytes returns the number of bytes at the end of an encoded state that digests leave out.
-func UndigestedBytes(state reflect.Type) int {
-	if state.Kind() != reflect.Struct || state.NumField() == 0 {
+func UndigestedBytes(state reflect.Type) (size int) {
+	if state.Kind() != reflect.Struct {
 		return 0
 	}
-	if last := state.Field(state.NumField() - 1); last.Name == UndigestedField {
-		return int(last.Type.Size())
+	for i := state.NumField() - 1; i >= 0 && isUndigested(state.Field(i).Name); i-- {
+		size += int(state.Field(i).Type.Size())
 	}
-	return 0
+	return size
 }
 
 // StoredUndigestedBytes returns UndigestedBytes for each stored kind.
@@ -25,10 +31,11 @@ func (m *Mapping) StoredUndigestedBytes() []int {
 		if k.Tiles {
 			continue
 		}
-		if fields := types[k.State].Fields; len(fields) > 0 {
-			if last := fields[len(fields)-1]; last.Name == UndigestedField {
-				sizes[i] = max(types[last.Type].Size, 0)
+		for _, f := range slices.Backward(types[k.State].Fields) {
+			if !isUndigested(f.Name) {
+				break
 			}
+			sizes[i] += max(types[f.Type].Size, 0)
 		}
 	}
 	return sizes

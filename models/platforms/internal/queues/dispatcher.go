@@ -55,6 +55,11 @@ type dispatcherState struct {
 	Orders  int64
 }
 
+type birthsState struct {
+	// Births holds the birth of each of dispatcherState.Members.
+	Births []platform.Birth
+}
+
 func (s *dispatcherState) find(id sim.EntityID) (at int, known bool) {
 	at = sort.Search(len(s.Members), func(i int) bool { return s.Members[i].Last.Self.ID >= id })
 	return at, at < len(s.Members) && s.Members[at].Last.Self.ID == id
@@ -67,6 +72,8 @@ type dispatcher struct {
 	line        *line[platform.Message]
 	dispatching *dispatching
 	roll        *platform.Roll
+	// births is nil unless responders have births.
+	births *platform.State[birthsState]
 	// place is nil if a task has no position.
 	place func(*platform.Message) *sim.Vec
 	// nearest is set if the cost is the distance to the task, wherever the cost is not inf.
@@ -180,7 +187,7 @@ func (d *dispatcher) serve(p *platform.Platform) {
 			at++
 			continue
 		}
-		d.fleet(p).remove(m)
+		d.fleet(p).remove(p, m)
 		state.Busy++
 		state.Orders++
 		d.line.take(p, at, &m.Job)
@@ -227,7 +234,7 @@ func (d *dispatcher) bestOfAll(p *platform.Platform, task *platform.Message) (be
 			continue
 		}
 		cost := d.costOf(p, m, task)
-		if cost < least || (cost == least && best != nil && m.Since < best.Since) {
+		if cost < least || (cost == least && best != nil && d.isSenior(p, m, best)) {
 			best, least = m, cost
 		}
 	}
@@ -251,14 +258,14 @@ func newsOf(p *platform.Platform, j *job[platform.Message], responder sim.Entity
 }
 
 // receive handles the report of a responder.
-func (d *dispatcher) receive(p *platform.Platform, r responderReport) {
+func (d *dispatcher) receive(p *platform.Platform, r responderReport, birth platform.Birth) {
 	state := d.state.Of(p)
 	fleet := d.fleet(p)
 	at, known := state.find(r.Self.ID)
 	if known {
-		fleet.remove(&state.Members[at])
+		fleet.remove(p, &state.Members[at])
 	} else {
-		state.Members = slices.Insert(state.Members, at, member{Since: p.Now()})
+		d.insertMember(p, at, birth)
 	}
 	m := &state.Members[at]
 	// A report that crossed an order in transit says nothing about the order's task, unless it is
@@ -275,12 +282,30 @@ func (d *dispatcher) receive(p *platform.Platform, r responderReport) {
 		*m = member{Last: r, Since: p.Now()}
 	}
 	if !m.Busy && !r.Free {
-		state.Members = sortedlist.DeleteAt(state.Members, at)
+		d.deleteMember(p, at)
 	} else {
-		fleet.add(m, p.Now())
+		fleet.add(p, m)
 	}
 	if fleet != nil && len(state.Members) < largeFleet {
 		sim.ForgetMemo(p.Context(), d)
 	}
 	d.line.changed(p)
+}
+
+func (d *dispatcher) insertMember(p *platform.Platform, at int, birth platform.Birth) {
+	state := d.state.Of(p)
+	state.Members = slices.Insert(state.Members, at, member{Since: p.Now()})
+	if d.births != nil {
+		own := d.births.Of(p)
+		own.Births = slices.Insert(own.Births, at, birth)
+	}
+}
+
+func (d *dispatcher) deleteMember(p *platform.Platform, at int) {
+	state := d.state.Of(p)
+	state.Members = sortedlist.DeleteAt(state.Members, at)
+	if d.births != nil {
+		own := d.births.Of(p)
+		own.Births = sortedlist.DeleteAt(own.Births, at)
+	}
 }

@@ -18,7 +18,8 @@ const largeFleet = 160
 
 // fleetIndex is the memo by which a dispatcher finds the free responders near a task.
 type fleetIndex struct {
-	space *spatial.Space
+	dispatcher *dispatcher
+	space      *spatial.Space
 	// placeless is set if positions do not matter, so that all responders share one stand.
 	placeless bool
 	// places is a spatial index of the stands, keyed by stand number.
@@ -40,14 +41,30 @@ type stand struct {
 // seniority decides between responders of equal cost: the least gets the task.
 type seniority struct {
 	since sim.Time
+	birth platform.Birth
 	id    sim.EntityID
 }
 
 func (s seniority) compare(o seniority) int {
-	return cmp.Or(cmp.Compare(s.since, o.since), cmp.Compare(s.id, o.id))
+	return cmp.Or(cmp.Compare(s.since, o.since), s.birth.Compare(o.birth), cmp.Compare(s.id, o.id))
 }
 
-func (m *member) seniority() seniority { return seniority{m.Since, m.Last.Self.ID} }
+func (d *dispatcher) seniorityOf(p *platform.Platform, m *member) seniority {
+	s := seniority{since: m.Since, id: m.Last.Self.ID}
+	if d.births != nil {
+		at, _ := d.state.Of(p).find(s.id)
+		s.birth = d.births.Of(p).Births[at]
+	}
+	return s
+}
+
+// isSenior reports whether m gets a task that costs the same for other.
+func (d *dispatcher) isSenior(p *platform.Platform, m, other *member) bool {
+	if m.Since != other.Since {
+		return m.Since < other.Since
+	}
+	return d.seniorityOf(p, m).compare(d.seniorityOf(p, other)) < 0
+}
 
 // fleet returns the index of a platform's dispatcher, or nil if an index would not help.
 func (d *dispatcher) fleet(p *platform.Platform) *fleetIndex {
@@ -58,14 +75,15 @@ func (d *dispatcher) fleet(p *platform.Platform) *fleetIndex {
 	f := sim.Memo[fleetIndex](p.Context(), d)
 	if f.places == nil {
 		*f = fleetIndex{
-			space:     p.World().Space(),
-			placeless: d.inTurn,
-			places:    spatial.NewIndex(p.World().Space()),
-			byNumber:  map[sim.EntityID]*stand{},
-			byMotion:  map[sim.Motion]*stand{},
+			dispatcher: d,
+			space:      p.World().Space(),
+			placeless:  d.inTurn,
+			places:     spatial.NewIndex(p.World().Space()),
+			byNumber:   map[sim.EntityID]*stand{},
+			byMotion:   map[sim.Motion]*stand{},
 		}
 		for i := range members {
-			f.add(&members[i], p.Now())
+			f.add(p, &members[i])
 		}
 	}
 	return f
@@ -84,7 +102,7 @@ func (f *fleetIndex) motionOf(m *member) sim.Motion {
 }
 
 // add lists a member, unless the member is busy or f is nil.
-func (f *fleetIndex) add(m *member, now sim.Time) {
+func (f *fleetIndex) add(p *platform.Platform, m *member) {
 	if f == nil || m.Busy {
 		return
 	}
@@ -94,20 +112,21 @@ func (f *fleetIndex) add(m *member, now sim.Time) {
 		f.numbered++
 		s = &stand{number: f.numbered}
 		f.byMotion[motion], f.byNumber[s.number] = s, s
-		f.places.Put(s.number, 0, motion, now)
+		f.places.Put(s.number, 0, motion, p.Now())
 	}
-	at, _ := slices.BinarySearchFunc(s.queue, m.seniority(), seniority.compare)
-	s.queue = slices.Insert(s.queue, at, m.seniority())
+	own := f.dispatcher.seniorityOf(p, m)
+	at, _ := slices.BinarySearchFunc(s.queue, own, seniority.compare)
+	s.queue = slices.Insert(s.queue, at, own)
 }
 
 // remove undoes add, and is called before the member changes.
-func (f *fleetIndex) remove(m *member) {
+func (f *fleetIndex) remove(p *platform.Platform, m *member) {
 	if f == nil || m.Busy {
 		return
 	}
 	motion := f.motionOf(m)
 	s := f.byMotion[motion]
-	at, _ := slices.BinarySearchFunc(s.queue, m.seniority(), seniority.compare)
+	at, _ := slices.BinarySearchFunc(s.queue, f.dispatcher.seniorityOf(p, m), seniority.compare)
 	s.queue = sortedlist.DeleteAt(s.queue, at)
 	if len(s.queue) == 0 {
 		delete(f.byMotion, motion)
@@ -136,7 +155,7 @@ func (d *dispatcher) bestNear(p *platform.Platform, f *fleetIndex, task *platfor
 				return best
 			}
 			m, cost := d.firstAble(p, f.byNumber[hit.ID], task)
-			if cost < least || (m != nil && cost == least && m.seniority().compare(best.seniority()) < 0) {
+			if cost < least || (m != nil && cost == least && d.isSenior(p, m, best)) {
 				best, least = m, cost
 			}
 		}

@@ -45,6 +45,12 @@ type responderReport struct {
 	Free, Gone bool
 }
 
+// bornReport is a report with the responder's birth.
+type bornReport struct {
+	Report responderReport
+	Birth  platform.Birth
+}
+
 // dispatching is what the dispatchers and responders of a scenario share.
 type dispatching struct {
 	dispatchers map[duty]*dispatcher
@@ -53,6 +59,8 @@ type dispatching struct {
 	desks  []*dispatcher
 	order  sim.Event[order]
 	report sim.Event[responderReport]
+	// bornReport replaces report if any responder has a birth, and is otherwise nil.
+	bornReport *sim.Event[bornReport]
 }
 
 // duty is a type of task in a template.
@@ -73,16 +81,37 @@ func dispatchingOf(slot *platform.Slot) *dispatching {
 		all.responders[duty{p.Template(), task}].receive(p, o)
 	})
 	all.report = platform.DefineEvent(slot, "report", sim.Interaction, func(p *platform.Platform, r responderReport) {
-		task := p.World().Messages()[r.Task]
-		d := all.dispatchers[duty{p.Template(), task}]
-		if d == nil {
-			p.Fail("a responder of %s has joined this platform, which has no dispatcher for the task %s: call join with a "+
-				"platform that has one",
-				p.World().TemplateName(r.Self.Template), task.Name)
-		}
-		d.receive(p, r)
+		all.receive(p, bornReport{Report: r})
 	})
+	slot.Later(func() { all.defineBirths(slot) })
 	return all
+}
+
+// defineBirths lets the dispatchers know the births of their responders, if any has one.
+func (all *dispatching) defineBirths(slot *platform.Slot) {
+	hasBirths := false
+	for _, r := range all.responders {
+		hasBirths = r.slot.HasBirths() || hasBirths
+	}
+	if !hasBirths {
+		return
+	}
+	all.bornReport = new(platform.DefineEvent(slot, "born_report", sim.Interaction, all.receive))
+	for _, d := range all.desks {
+		d.births = new(platform.DefineState[birthsState](d.slot))
+	}
+}
+
+// receive hands a report to the platform's dispatcher.
+func (all *dispatching) receive(p *platform.Platform, r bornReport) {
+	task := p.World().Messages()[r.Report.Task]
+	d := all.dispatchers[duty{p.Template(), task}]
+	if d == nil {
+		p.Fail("a responder of %s has joined this platform, which has no dispatcher for the task %s: call join with a "+
+			"platform that has one",
+			p.World().TemplateName(r.Report.Self.Template), task.Name)
+	}
+	d.receive(p, r.Report, r.Birth)
 }
 
 func (all *dispatching) addDispatcher(d *dispatcher) {
@@ -233,6 +262,10 @@ func (r *responder) report(p *platform.Platform, to sim.EntityID, m responderRep
 	m.Free = r.isFree(p, to)
 	if m.Free {
 		m.Rating = r.Rating.Of(p)
+	}
+	if born := r.dispatching.bornReport; born != nil {
+		born.Send(p.Context(), to, p.World().Lookahead(), bornReport{m, p.Birth()})
+		return
 	}
 	r.dispatching.report.Send(p.Context(), to, p.World().Lookahead(), m)
 }

@@ -1,0 +1,186 @@
+package node
+
+import (
+	"cmp"
+	"container/heap"
+	"slices"
+	"unsafe"
+
+	"github.com/simnode/simnode/internal/recovery/schema"
+	"github.com/simnode/simnode/sim"
+)
+
+// The event queue orders events of one time and priority by the IDs of their sources, and the ID of
+// a spawned entity is a hash. This file replaces that ID by the entity's birth, for the kinds that
+// have a schema.BirthField. The program is sequential, so its one region sees every spawn.
+//
+// No checkpoint is taken within an instant, so only the births in the states need to be stored.
+
+// birthOrder stands between a region and its event queue.
+type birthOrder struct {
+	region *region
+	// offsets holds the offset of the birth in the state of each kind, or noBirth.
+	offsets []uintptr
+	latest  schema.Birth
+	// departed holds the births of the entities that were removed at the time departedAt. The source
+	// of an event that was removed before the event's instant has no birth.
+	departed   map[sim.EntityID]schema.Birth
+	departedAt sim.Time
+	// tied holds the events of the current instant that have been taken out of the queue. It is empty
+	// unless the event of a spawned source has tied with another, and between calls of region.handle.
+	tied tiedEvents
+	// current is the event that pop has last taken from tied.
+	current sim.Message
+}
+
+const noBirth = ^uintptr(0)
+
+// newBirthOrder returns nil unless the program orders ties by birth.
+func newBirthOrder(r *region) *birthOrder {
+	if !r.world.prog.IsSequential() {
+		return nil
+	}
+	offsets := slices.Repeat([]uintptr{noBirth}, len(r.kinds))
+	hasBirths := false
+	for kind, state := range r.world.declared.States {
+		if offset, ok := schema.BirthOffset(state); ok {
+			offsets[kind] = offset
+			hasBirths = true
+		}
+	}
+	if !hasBirths {
+		return nil
+	}
+	return &birthOrder{region: r, offsets: offsets, departed: map[sim.EntityID]schema.Birth{}}
+}
+
+// field returns the birth in the state of an entity, or nil if its kind has none.
+func (o *birthOrder) field(e *entity) *schema.Birth {
+	if o.offsets[e.kind] == noBirth {
+		return nil
+	}
+	return (*schema.Birth)(unsafe.Add(o.region.kinds[e.kind].store.At(e.state), o.offsets[e.kind]))
+}
+
+// noteSpawn gives a new entity its birth.
+func (o *birthOrder) noteSpawn(e *entity) {
+	if now := o.region.now; o.latest.At != now {
+		o.latest = schema.Birth{At: now}
+	}
+	o.latest.Number++
+	if birth := o.field(e); birth != nil {
+		*birth = o.latest
+	}
+}
+
+// noteRemoval keeps the birth of an entity for the events that it has sent for this instant.
+func (o *birthOrder) noteRemoval(e *entity) {
+	r, birth := o.region, o.field(e)
+	if birth == nil || (len(o.tied) == 0 && !r.queue.HoldsAt(r.now)) {
+		return
+	}
+	if o.departedAt != r.now {
+		o.departedAt = r.now
+		o.forgetDeparted()
+	}
+	o.departed[e.id] = *birth
+}
+
+func (o *birthOrder) forgetDeparted() {
+	const few = 8 // to clear a map takes as long as its greatest size
+	if len(o.departed) > few {
+		o.departed = map[sim.EntityID]schema.Birth{}
+	}
+	clear(o.departed)
+}
+
+// birthOfSource returns the zero birth for a source that has none.
+func (o *birthOrder) birthOfSource(m *sim.Message) schema.Birth {
+	r, source := o.region, m.Source()
+	if !isSpawned(source) {
+		return schema.Birth{}
+	}
+	if at := r.world.dir.find(source); at != nowhere && at.slot() != maxSlots {
+		if birth := o.field(r.ents.at(at.slot())); birth != nil {
+			return *birth
+		}
+	}
+	if o.departedAt != m.Time {
+		return schema.Birth{}
+	}
+	return o.departed[source]
+}
+
+// pop replaces the queue's Pop. The event is valid until the next call.
+func (o *birthOrder) pop(bound sim.Time) *sim.Message {
+	q := o.region.queue
+	if len(o.tied) == 0 {
+		m := q.Pop(bound)
+		if m == nil || !isSpawned(m.Source()) || !q.HoldsAt(m.Time) {
+			return m
+		}
+		o.add(m)
+	}
+	next := o.tied[0].Time + 1
+	for m := q.Pop(next); m != nil; m = q.Pop(next) {
+		o.add(m)
+	}
+	o.current = o.tied[0].Message
+	heap.Pop(&o.tied)
+	return &o.current
+}
+
+func (o *birthOrder) add(m *sim.Message) {
+	o.tied = append(o.tied, tiedEvent{*m, o.birthOfSource(m)})
+	heap.Fix(&o.tied, len(o.tied)-1) // heap.Push would allocate
+}
+
+// cancel discards an event that has left the queue but has not run, and reports whether it has.
+func (o *birthOrder) cancel(ref sim.Ref) bool {
+	if len(o.tied) == 0 || ref.At != o.tied[0].Time {
+		return false
+	}
+	for i := range o.tied {
+		if m := &o.tied[i].Message; m.Key == ref.Key && m.Seq == ref.Seq {
+			o.region.discardCancelled(m)
+			heap.Remove(&o.tied, i)
+			return true
+		}
+	}
+	return false
+}
+
+// putBack returns the events that have not run to the queue, when a time slice ends within an
+// instant.
+func (o *birthOrder) putBack() {
+	for i := range o.tied {
+		o.region.queue.PutBack(&o.tied[i].Message)
+	}
+	o.tied = o.tied[:0]
+}
+
+type tiedEvent struct {
+	sim.Message
+	// birth is that of the event's source.
+	birth schema.Birth
+}
+
+// tiedEvents is a heap of events of one time. Its Push and Pop pass no values.
+type tiedEvents []tiedEvent
+
+func (t *tiedEvents) Len() int      { return len(*t) }
+func (t *tiedEvents) Swap(i, j int) { (*t)[i], (*t)[j] = (*t)[j], (*t)[i] }
+func (t *tiedEvents) Push(any)      { panic("use birthOrder.add") }
+
+func (t *tiedEvents) Pop() any {
+	*t = (*t)[:len(*t)-1]
+	return nil
+}
+
+func (t *tiedEvents) Less(i, j int) bool {
+	a, b := &(*t)[i], &(*t)[j]
+	if order := cmp.Or(cmp.Compare(a.Priority(), b.Priority()), a.birth.Compare(b.birth)); order != 0 {
+		return order < 0
+	}
+	return a.Before(&b.Message)
+}
