@@ -49,6 +49,7 @@ func (c *compiler) excludeCorrections() {
 		{ruleset.QueueTies.String(), c.world.instant && (queues || c.hasPart("buffer"))},
 		{ruleset.PromptStop.String(), c.world.instant && c.stops},
 		{ruleset.BirthOrder.String(), c.world.instant && slices.ContainsFunc(c.world.templates, isSpawned)},
+		{ruleset.CutHolds.String(), c.hasSlot(awaitsHold)},
 	} {
 		if !correction.used {
 			c.builder.UnaffectedBy(correction.entry)
@@ -75,6 +76,10 @@ func iteratesOverChanges(s *Slot) bool {
 }
 
 func hasCounts(s *Slot) bool { return s.part.Name == "roads" && s.Setting("counts").Exists() }
+
+func awaitsHold(s *Slot) bool {
+	return slices.ContainsFunc(s.members, func(m *Member) bool { return m.AwaitedWith("hold") })
+}
 
 func hasRangeError(s *Slot) bool { return s.Setting("range_error").Exists() }
 

@@ -182,7 +182,11 @@ type processListener struct {
 
 func (l *processListener) hear(p *Platform) {
 	state := l.state.Of(p)
-	switch h := l.byWait[state.Wait]; {
+	h := l.byWait[state.Wait]
+	if h.endsCommand && l.signal.tellsFailure != nil && l.signal.tellsFailure(p.frame.It) {
+		h = hearing{outcome: script.Thwarted, endsCommand: true, isRefusal: true}
+	}
+	switch {
 	case p.removed:
 	case h.outcome == script.Pending:
 		if l.countsMissed {

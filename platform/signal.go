@@ -14,6 +14,8 @@ type signal struct {
 	standard  bool
 	// endsCommand is set if it tells that a command has succeeded.
 	endsCommand bool
+	// tellsFailure, unless nil, reports whether a record tells that the command has failed after all.
+	tellsFailure func(it unsafe.Pointer) bool
 	// listeners is indexed by the number of the template. Its parts come before its rules.
 	listeners [maxTemplates][]listener
 }
@@ -52,6 +54,12 @@ func (s Signal[T]) Raise(p *Platform, it T) {
 func (s Signal[T]) Heard(t Template) bool {
 	return t > 0 && t <= maxTemplates && len(s.s.listeners[t-1]) > 0 &&
 		s.s.listeners[t-1][0].rank < overhearRank
+}
+
+// FailsIf is for the signal done of EndsWith. A wait for the command is false if the signal's record
+// passes the test. Rules, and waits for the signal itself, hear the signal as usual.
+func (s Signal[T]) FailsIf(test func(it *T) bool) {
+	s.s.tellsFailure = func(it unsafe.Pointer) bool { return test((*T)(it)) }
 }
 
 // Listen makes a part listen to a signal of its platform. The record is valid during the call.

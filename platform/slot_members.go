@@ -233,6 +233,12 @@ func (m *Member) OnDemand() *Member {
 // Used reports whether a script names the member. It is for handlers.
 func (m *Member) Used() bool { return m.used }
 
+// AwaitedWith reports whether a process waits for a call of the command that has an argument. It is
+// for Slot.Later.
+func (m *Member) AwaitedWith(argument string) bool {
+	return slices.ContainsFunc(m.uses, func(u Use) bool { return u.isAwaited && u.Has(argument) })
+}
+
 // Accepts reports whether the template accepts anything from outside.
 func (s *Slot) Accepts() bool { return s.template.accepts != nil }
 

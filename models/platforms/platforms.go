@@ -105,6 +105,7 @@ func Model(own ...platform.Part) sim.Model {
 			ruleset.QueueTies.String(),
 			ruleset.PromptStop.String(),
 			ruleset.BirthOrder.String(),
+			ruleset.CutHolds.String(),
 		},
 	}, slices.Concat(Parts(), own)...)
 }

@@ -65,6 +65,9 @@ const (
 	// is 0.
 	BirthOrder
 
+	// CutHolds makes a process's wait for a request false if the request's hold is cut short.
+	CutHolds
+
 	// Latest is the version of new runs.
 	Latest Version = iota
 )
@@ -95,6 +98,8 @@ func (v Version) String() string {
 		return "time after stop() with lookahead 0"
 	case BirthOrder:
 		return "ties between spawned platforms with lookahead 0"
+	case CutHolds:
+		return "waits for holds that are cut short"
 	}
 	return fmt.Sprint("rule version ", uint8(v))
 }

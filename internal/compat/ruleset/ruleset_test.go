@@ -8,7 +8,7 @@ import (
 
 func TestVersionsKeepTheirNumbersAndHaveNames(t *testing.T) {
 	all := []Version{Original, RouteTies, MapUnits, OSMAreas, RoadNetworks, TrafficMaps, GatesAndNames,
-		ParquetMetadata, ExactSums, QueueTies, PromptStop, BirthOrder}
+		ParquetMetadata, ExactSums, QueueTies, PromptStop, BirthOrder, CutHolds}
 	for i, v := range all {
 		if int(v) != i+1 || v != Original && strings.HasPrefix(v.String(), "rule version") {
 			t.Errorf("%v has the number %d, want %d and a name", v, uint8(v), i+1)

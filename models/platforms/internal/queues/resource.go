@@ -58,7 +58,7 @@ type resourceNews struct {
 	Number int           `param:"number" doc:"the number of the unit held, such as a berth: the lowest that was free, starting at 1"`
 	Waited sim.Duration  `param:"waited" doc:"how long it waited, if granted, resumed or refused"`
 	Held   sim.Duration  `param:"held" doc:"how long it was held without interruption, if released or interrupted"`
-	Reason platform.Text `param:"reason" enum:"full,patience,gone,amount,priority,capacity,failure" doc:"why it was refused: the queue was full, its patience ran out, the owner is gone, or the amount can never fit; or why it was interrupted: by priority, because the capacity fell, or by a failure"`
+	Reason platform.Text `param:"reason" enum:"full,patience,gone,amount,priority,capacity,failure,cancelled" doc:"why it was refused: the queue was full, its patience ran out, the owner is gone, or the amount can never fit; or why it was interrupted: by priority, because the capacity fell, or by a failure; or why a wait for a hold has failed: it was cancelled by release, or the owner is gone"`
 }
 
 // resourceSignals holds the signals of a resource or a ticket, indexed by the outcome of a request.
@@ -352,8 +352,22 @@ func (r *resource) release(p *platform.Platform, at int) {
 	if r.interrupter != nil {
 		r.interrupter.ended(p, h.Loan)
 	}
-	r.tell(p, released, &h.Loan, resourceNews{Number: h.Number, Held: p.Now().Sub(h.Since)})
+	news := resourceNews{Number: h.Number, Held: p.Now().Sub(h.Since)}
+	if h.End == (sim.Ref{}) || h.End.At > p.Now() {
+		news.Reason = r.reasonOfCut(p, &h.Loan)
+	}
+	r.tell(p, released, &h.Loan, news)
 	r.line.changed(p)
+}
+
+// reasonOfCut returns the reason in the record of a request that ends before its hold is over. If the
+// owner is not being removed, the ticket has ended the request, and knows why.
+func (r *resource) reasonOfCut(p *platform.Platform, l *loan) platform.Text {
+	if !p.Removed() {
+		return 0
+	}
+	t := r.lending.tickets[l.Ticket]
+	return t.reasonOfCut(t.gone)
 }
 
 // tell raises a signal, and sends it to the ticket.
@@ -362,8 +376,9 @@ func (r *resource) tell(p *platform.Platform, what int, l *loan, news resourceNe
 	news.Owner = p.ID()
 	news.Amount = l.Amount
 	r.signals[what].Raise(p, news)
+	fails := what == refused || (what == released && news.Reason != 0)
 	switch {
-	case what == refused || !r.lending.tickets[l.Ticket].sleeps:
+	case fails || !r.lending.tickets[l.Ticket].sleeps:
 		r.lending.answer.Send(p, l.User, resourceAnswer{what, *l, news})
 	case what == released:
 		r.lending.wake.Send(p, l.User, holdEnd{l.Ticket, news.Number, news.Held})

@@ -98,7 +98,7 @@ func (in *interrupter) releasePaused(p *platform.Platform, at int) {
 	in.line.remove(p, at, &j)
 	in.ended(p, j.What)
 	in.countPaused(p, -1)
-	in.tell(p, released, &j.What, resourceNews{})
+	in.tell(p, released, &j.What, resourceNews{Reason: in.reasonOfCut(p, &j.What)})
 }
 
 func (in *interrupter) countPaused(p *platform.Platform, change int) {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/platform"
@@ -93,7 +94,10 @@ type ticket struct {
 	resources []*resource
 	// check finds out whether a request has reached its resource.
 	check sim.Event[sim.None]
-	gone  platform.Text
+	// gone and cancelled are reasons for which a request fails.
+	gone, cancelled platform.Text
+	// tellsCuts is set if released has a reason when a hold is cut short. A process needs the reason.
+	tellsCuts bool
 	// untimed is set if a request has no hold, and ranks if one has a priority.
 	untimed, ranks bool
 	// sleeps is set if no script needs the grant, so that only the end of a request takes an event.
@@ -130,6 +134,7 @@ func installTicket(slot *platform.Slot, set *ticketSettings) {
 		withdrawn:      platform.NewSignal[resourceNews](),
 		lending:        lendingOf(slot),
 		gone:           slot.World().Text("gone"),
+		cancelled:      slot.World().Text("cancelled"),
 		leastAmount:    math.Inf(1),
 		leastUntimed:   math.Inf(1),
 	}
@@ -147,6 +152,10 @@ func installTicket(slot *platform.Slot, set *ticketSettings) {
 	request := platform.Command(slot, "request", "requests the resource", t.request)
 	platform.EndsWith(request, t.signals[granted], t.signals[refused], t.withdrawn)
 	platform.EndsLaterWith(request, "hold", t.signals[released], t.signals[refused], t.withdrawn)
+	t.signals[released].FailsIf(func(news *resourceNews) bool { return news.Reason != 0 })
+	slot.Later(func() {
+		t.tellsCuts = request.AwaitedWith("hold") && slot.World().Rules().Has(ruleset.CutHolds)
+	})
 	request.OnUse(func(u platform.Use) {
 		if !u.Has("at") {
 			slot.Later(func() { t.checkDefaultOwner(u) })
@@ -317,6 +326,9 @@ func (t *ticket) release(p *platform.Platform) {
 		news.Number = state.Number
 		news.Held = p.Now().Sub(state.Since)
 	}
+	if news.Held < state.Loan.Hold {
+		news.Reason = t.reasonOfCut(t.cancelled)
+	}
 	if state.Number != 0 {
 		t.signals[released].Raise(p, news)
 	} else {
@@ -324,6 +336,14 @@ func (t *ticket) release(p *platform.Platform) {
 	}
 	state.Owner, state.Number = 0, 0
 	t.lending.ask.Send(p, news.Owner, ticketMessage{Loan: state.Loan, Ends: true})
+}
+
+// reasonOfCut returns the reason in the record of a request that ends before its hold is over.
+func (t *ticket) reasonOfCut(reason platform.Text) platform.Text {
+	if !t.tellsCuts {
+		return 0
+	}
+	return reason
 }
 
 func (t *ticket) cancelCheck(p *platform.Platform) {
