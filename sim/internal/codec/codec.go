@@ -26,6 +26,11 @@ type hooks interface {
 	LoadState(data []byte) error
 }
 
+// gappy is the method by which an element of a slice says that it only holds a place. The encoding
+// leaves such gaps out, so a long list can lose an element without moving the others, and still be
+// encoded as if it had moved them.
+type gappy interface{ IsGapInState() bool }
+
 // Codec encodes the values of one type.
 type Codec struct {
 	Type reflect.Type
@@ -50,7 +55,9 @@ type Field struct {
 	elem *Codec
 	// hooked is set if the field has hooks.
 	hooked bool
-	Type   reflect.Type
+	// hasGaps is set for a slice whose elements are gappy.
+	hasGaps bool
+	Type    reflect.Type
 	// path leads to a field of variable size from the outermost type.
 	path string
 }
@@ -219,7 +226,8 @@ func (c *Codec) addVariable(t reflect.Type, offset uintptr, path string, within 
 	if e.MinSize == 0 && elem.Size() > 0 {
 		return fmt.Errorf("field %s: elements of type %v contain no data", path, elem)
 	}
-	c.fields = append(c.fields, Field{Offset: offset, size: t.Size(), elem: e, Type: t, path: path})
+	hasGaps := reflect.PointerTo(elem).Implements(reflect.TypeFor[gappy]())
+	c.fields = append(c.fields, Field{Offset: offset, size: t.Size(), elem: e, hasGaps: hasGaps, Type: t, path: path})
 	return nil
 }
 
@@ -253,6 +261,9 @@ func (f *Field) Append(dst []byte, p unsafe.Pointer) []byte {
 		return f.elem.Append(dst, p)
 	}
 	list := (*sequence)(p)
+	if f.hasGaps {
+		return f.appendWithoutGaps(dst, list)
+	}
 	dst = binary.LittleEndian.AppendUint64(dst, uint64(list.length))
 	if list.length == 0 {
 		return dst
@@ -264,6 +275,21 @@ func (f *Field) Append(dst []byte, p unsafe.Pointer) []byte {
 	for i := range uintptr(list.length) {
 		dst = f.elem.Append(dst, unsafe.Add(list.first, i*size))
 	}
+	return dst
+}
+
+func (f *Field) appendWithoutGaps(dst []byte, list *sequence) []byte {
+	at := len(dst)
+	dst = binary.LittleEndian.AppendUint64(dst, 0)
+	var count uint64
+	for i := range uintptr(list.length) {
+		element := unsafe.Add(list.first, i*f.elem.Type.Size())
+		if !reflect.NewAt(f.elem.Type, element).Interface().(gappy).IsGapInState() {
+			dst = f.elem.Append(dst, element)
+			count++
+		}
+	}
+	binary.LittleEndian.PutUint64(dst[at:], count)
 	return dst
 }
 

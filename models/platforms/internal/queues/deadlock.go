@@ -85,7 +85,7 @@ func (r *resource) addWaits(f *sim.Final, list []*standstill) []*standstill {
 		if most := capacities.of(p.ID()).Max; r.follows && most > float64(s.room) {
 			s.room = int(most)
 		}
-		for _, j := range r.line.jobs(p) {
+		for j := range r.line.each(p) {
 			if j.Deadline == sim.Never {
 				s.waits = append(s.waits, openWait{j.What.User, j.Since, j.What.Amount})
 			}
@@ -97,7 +97,7 @@ func (r *resource) addWaits(f *sim.Final, list []*standstill) []*standstill {
 			// The owner's wait for its own machine does not keep it from the repair.
 			s.waits = slices.DeleteFunc(s.waits, func(w openWait) bool { return w.who == p.ID() })
 		}
-		for _, h := range state.Holdings {
+		for h := range r.holdings(p) {
 			if h.End == (sim.Ref{}) && !(r.overlaps() && r.follows) {
 				s.helpers = append(s.helpers, helper{who: h.Loan.User, amount: h.Loan.Amount})
 				s.room -= h.Loan.Amount

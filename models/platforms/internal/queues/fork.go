@@ -58,16 +58,14 @@ func (t *ticket) declareForks(request *platform.Member) {
 // redrawHolds redraws the holds of the chosen loans, both granted and waiting.
 func (r *resource) redrawHolds(p *platform.Platform, mean sim.Duration, chosen func(*loan) bool) {
 	random := p.Context().Rand()
-	holdings := r.state.Of(p).Holdings
-	for i := range holdings {
-		if chosen(&holdings[i].Loan) {
-			r.endAfter(p, &holdings[i], random.ExpDuration(mean))
+	for h := range r.holdings(p) {
+		if chosen(&h.Loan) {
+			r.endAfter(p, h, random.ExpDuration(mean))
 		}
 	}
-	jobs := r.line.jobs(p)
-	for i := range jobs {
-		if chosen(&jobs[i].What) {
-			jobs[i].What.Hold = random.ExpDuration(mean)
+	for j := range r.line.each(p) {
+		if chosen(&j.What) {
+			j.What.Hold = random.ExpDuration(mean)
 		}
 	}
 }
@@ -137,9 +135,8 @@ func (d *dispatcher) declareForks(add *platform.Member) {
 func (l *line[T]) redrawPatience(
 	p *platform.Platform, mean sim.Duration, chosen func(*job[T]) bool,
 ) {
-	jobs := l.jobs(p)
-	for i := range jobs {
-		if j := &jobs[i]; chosen(j) {
+	for j := range l.each(p) {
+		if chosen(j) {
 			l.cancelExpiry(p, j)
 			j.Deadline = p.Now().Add(p.Context().Rand().ExpDuration(mean))
 			l.scheduleExpiry(p, j)

@@ -2,6 +2,7 @@ package queues
 
 import (
 	"cmp"
+	"iter"
 	"sort"
 
 	"github.com/simnode/simnode/models/platforms/internal/builtin"
@@ -34,12 +35,12 @@ type job[T any] struct {
 	Served bool
 }
 
-func (j *job[T]) compare(o *job[T]) int {
-	if order := cmp.Compare(j.Priority, o.Priority); order != 0 {
-		return order
-	}
-	return cmp.Compare(j.Arrival, o.Arrival)
-}
+func (j *job[T]) rank() rank { return rank{j.Priority, j.Arrival} }
+
+// IsGapInState reports whether the job has left its jobList.
+func (j *job[T]) IsGapInState() bool { return j.Since == gapSince }
+
+func (j *job[T]) becomeGap() { j.Since = gapSince }
 
 // endOfPriority returns the index after the last job that has the priority of jobs[first]. It uses
 // exponential search, which is fast for both short and long runs of one priority.
@@ -58,8 +59,12 @@ func endOfPriority[T any](jobs []job[T], first int) int {
 func latestOf[T any](jobs []job[T]) (latest int) {
 	for end := 0; end < len(jobs); {
 		end = endOfPriority(jobs, end)
-		if jobs[end-1].Arrival > jobs[latest].Arrival {
-			latest = end - 1
+		last := end - 1
+		for jobs[last].IsGapInState() { // the first job of the list is no gap
+			last--
+		}
+		if jobs[last].Arrival > jobs[latest].Arrival {
+			latest = last
 		}
 	}
 	return latest
@@ -79,7 +84,7 @@ func indexOfArrival[T any](jobs []job[T], arrival int64) int {
 }
 
 type lineState[T any] struct {
-	// Jobs holds the waiting jobs, sorted by job.compare.
+	// Jobs holds the waiting jobs, sorted by rank. It may have gaps; see jobList.
 	Jobs     []job[T]
 	Arrivals int64
 	// Gauged is what the platform has added to the gauges.
@@ -111,6 +116,7 @@ type line[T any] struct {
 	slot   *platform.Slot
 	server server[T]
 	state  platform.State[lineState[T]]
+	list   jobList[job[T], *job[T]]
 	// review serves the line after all arrivals of one instant, so that their order does not
 	// matter.
 	review sim.Event[sim.None]
@@ -177,9 +183,24 @@ func (l *line[T]) declareAttributes() {
 	})
 }
 
-func (l *line[T]) waiting(p *platform.Platform) int { return len(l.jobs(p)) - l.server.paused(p) }
+func (l *line[T]) waiting(p *platform.Platform) int { return l.count(p) - l.server.paused(p) }
 
+// jobs returns the jobs with the gaps between them.
 func (l *line[T]) jobs(p *platform.Platform) []job[T] { return l.state.Of(p).Jobs }
+
+func (l *line[T]) count(p *platform.Platform) int { return l.list.count(p, l.jobs(p)) }
+
+// each yields the jobs in order. The caller must not add or remove any meanwhile.
+func (l *line[T]) each(p *platform.Platform) iter.Seq[*job[T]] {
+	return func(yield func(*job[T]) bool) {
+		jobs := l.jobs(p)
+		for i := range jobs {
+			if !jobs[i].IsGapInState() && !yield(&jobs[i]) {
+				return
+			}
+		}
+	}
+}
 
 // add puts a new job into the line.
 func (l *line[T]) add(p *platform.Platform, what T, t terms) {
@@ -198,10 +219,11 @@ func (l *line[T]) add(p *platform.Platform, what T, t terms) {
 func (l *line[T]) insert(p *platform.Platform, j *job[T]) {
 	state := l.state.Of(p)
 	at := len(state.Jobs)
-	if at > 0 && j.compare(&state.Jobs[at-1]) < 0 {
-		at = sort.Search(at, func(i int) bool { return j.compare(&state.Jobs[i]) <= 0 })
+	if at > 0 && j.rank().compare(state.Jobs[at-1].rank()) < 0 {
+		at = l.list.search(state.Jobs, j.rank())
 	}
 	state.Jobs = sortedlist.InsertAt(state.Jobs, at, *j)
+	l.list.noteInsert(p, state.Jobs, at)
 	l.scheduleExpiry(p, &state.Jobs[at])
 	l.changed(p)
 }
@@ -228,7 +250,7 @@ func (l *line[T]) remove(p *platform.Platform, at int, j *job[T]) {
 	state := l.state.Of(p)
 	*j = state.Jobs[at]
 	l.cancelExpiry(p, j)
-	state.Jobs = sortedlist.DeleteAt(state.Jobs, at)
+	state.Jobs = l.list.remove(p, state.Jobs, at)
 }
 
 // take moves a job into j in order to serve it, and returns how long the job has waited.
@@ -300,7 +322,8 @@ func (l *line[T]) latestWaiting(p *platform.Platform) int {
 	}
 	latest := -1
 	for i := range jobs {
-		if !jobs[i].Served && (latest < 0 || jobs[i].Arrival > jobs[latest].Arrival) {
+		waits := !jobs[i].Served && !jobs[i].IsGapInState()
+		if waits && (latest < 0 || jobs[i].Arrival > jobs[latest].Arrival) {
 			latest = i
 		}
 	}

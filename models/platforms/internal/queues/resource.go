@@ -2,13 +2,11 @@ package queues
 
 import (
 	"slices"
-	"sort"
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/models/platforms/internal/basics"
 	"github.com/simnode/simnode/models/platforms/internal/builtin"
-	"github.com/simnode/simnode/models/platforms/internal/sortedlist"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -31,10 +29,8 @@ type loan struct {
 	Hold            sim.Duration
 }
 
-// is reports whether two loans stem from one request. A fork may have changed the Hold of either.
-func (l loan) is(other loan) bool {
-	return l.User == other.User && l.Ticket == other.Ticket && l.Request == other.Request
-}
+// id leaves out the Hold, which a fork or an interruption may change.
+func (l *loan) id() requestID { return requestID{l.User, l.Ticket, l.Request} }
 
 // holding is a loan that has been granted.
 type holding struct {
@@ -46,7 +42,7 @@ type holding struct {
 
 type resourceState struct {
 	Capacity, Busy int
-	// Holdings is ordered by Number.
+	// Holdings is ordered by Number, and may have gaps; see resource_holdings.go.
 	Holdings []holding
 }
 
@@ -139,15 +135,15 @@ func installResource(slot *platform.Slot, set *resourceSettings) {
 		r.crew = platform.DefineState[crewState](slot)
 	}
 	r.line = newLine[loan](slot, set.lineSettings, r)
+	r.line.list.requestOf = func(j *job[loan]) requestID { return j.What.id() }
 	r.declarePostings()
 	r.lending.resources = append(r.lending.resources, r)
 	r.end = platform.DefineEvent(slot, "end", sim.State, func(p *platform.Platform, number int) {
 		if number == noHolding {
 			r.applyCapacity(p)
 		} else {
-			at := r.holdingOf(p, number)
-			r.state.Of(p).Holdings[at].End = sim.Ref{}
-			r.release(p, at)
+			r.holdingOf(p, number).End = sim.Ref{}
+			r.release(p, number)
 		}
 	})
 	checkWhole(slot, "capacity", set.Capacity)
@@ -170,11 +166,7 @@ func installResource(slot *platform.Slot, set *resourceSettings) {
 			r.resize(p, a.Capacity)
 		})
 	r.declareForks()
-	builtin.Removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) {
-		for len(r.state.Of(p).Holdings) > 0 {
-			r.release(p, 0)
-		}
-	})
+	builtin.Removal(slot).Listen(slot, r.releaseAll)
 	slot.Later(func() {
 		isFor := func(t *ticket) bool { return t.For == slot.Name() }
 		if !slices.ContainsFunc(r.lending.tickets, isFor) {
@@ -244,12 +236,11 @@ func (r *resource) receive(p *platform.Platform, m *ticketMessage) {
 
 // withdraw ends a request for its ticket, unless the request has ended already.
 func (r *resource) withdraw(p *platform.Platform, l loan) {
-	isHeld := func(h holding) bool { return h.Loan.is(l) }
-	if at := slices.IndexFunc(r.state.Of(p).Holdings, isHeld); at >= 0 {
-		r.release(p, at)
+	if number := r.numberOf(p, l.id()); number != noHolding {
+		r.release(p, number)
 		return
 	}
-	at := slices.IndexFunc(r.line.jobs(p), func(j job[loan]) bool { return j.What.is(l) })
+	at := r.line.list.find(p, r.line.jobs(p), l.id())
 	if at < 0 {
 		return
 	}
@@ -300,23 +291,13 @@ func (r *resource) grantFirst(p *platform.Platform) {
 	}
 	var j job[loan]
 	waited := r.line.take(p, 0, &j)
-	gap := sort.Search(len(state.Holdings), func(i int) bool {
-		return state.Holdings[i].Number > i+1
-	})
-	h := holding{Loan: j.What, Number: gap + 1, Since: p.Now()}
-	r.endAfter(p, &h, h.Loan.Hold)
-	state.Holdings = sortedlist.InsertAt(state.Holdings, gap, h)
+	h := r.addHolding(p, &j.What)
+	r.endAfter(p, h, h.Loan.Hold)
 	state.Busy += h.Loan.Amount
 	if r.interrupter != nil {
 		r.interrupter.started(p, j, h.Number)
 	}
-	r.tell(p, outcome, &h.Loan, resourceNews{Number: h.Number, Waited: waited})
-}
-
-// holdingOf returns the index of the holding with a number.
-func (r *resource) holdingOf(p *platform.Platform, number int) int {
-	held := r.state.Of(p).Holdings
-	return sort.Search(len(held), func(i int) bool { return held[i].Number >= number })
+	r.tell(p, outcome, &j.What, resourceNews{Number: h.Number, Waited: waited})
 }
 
 // endAfter schedules the end of a holding, and cancels any end that was scheduled before.
@@ -335,20 +316,31 @@ func (r *resource) refuse(p *platform.Platform, j *job[loan], reason platform.Te
 }
 
 // vacate removes a holding, and returns it as it was.
-func (r *resource) vacate(p *platform.Platform, at int) holding {
-	state := r.state.Of(p)
-	h := state.Holdings[at]
-	r.endAfter(p, &state.Holdings[at], sim.Forever)
-	state.Holdings = sortedlist.DeleteAt(state.Holdings, at)
-	state.Busy -= h.Loan.Amount
+func (r *resource) vacate(p *platform.Platform, number int) holding {
+	held := r.holdingOf(p, number)
+	h := *held
+	r.endAfter(p, held, sim.Forever)
+	r.deleteHolding(p, number)
+	r.state.Of(p).Busy -= h.Loan.Amount
 	if r.isOvertime(p, &h) {
 		r.crew.Of(p).Overtime -= h.Loan.Amount
 	}
 	return h
 }
 
-func (r *resource) release(p *platform.Platform, at int) {
-	h := r.vacate(p, at)
+// releaseAll is called when the platform is removed.
+func (r *resource) releaseAll(p *platform.Platform, _ *sim.None) {
+	var numbers []int
+	for h := range r.holdings(p) {
+		numbers = append(numbers, h.Number)
+	}
+	for _, number := range numbers {
+		r.release(p, number)
+	}
+}
+
+func (r *resource) release(p *platform.Platform, number int) {
+	h := r.vacate(p, number)
 	if r.interrupter != nil {
 		r.interrupter.ended(p, h.Loan)
 	}

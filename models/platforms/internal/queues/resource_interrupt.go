@@ -25,8 +25,18 @@ type begun struct {
 	Number int
 }
 
+func (b *begun) rank() rank { return b.Job.rank() }
+
+// IsGapInState reports whether the request has left its jobList.
+func (b *begun) IsGapInState() bool { return b.Job.IsGapInState() }
+
+func (b *begun) becomeGap() {
+	b.Job.becomeGap()
+	b.Number = 0
+}
+
 type interrupterState struct {
-	// Begun is sorted by job.compare, so that the next to be interrupted is the last holder.
+	// Begun is sorted by rank, so that the next to be interrupted is the last holder. It may have gaps.
 	Begun  []begun
 	Paused int
 }
@@ -35,6 +45,7 @@ type interrupterState struct {
 type interrupter struct {
 	*resource
 	own                    platform.State[interrupterState]
+	list                   jobList[begun, *begun]
 	byPriority, byCapacity platform.Text
 	byFailure              platform.Text
 	interruptions, pauses  lineSeries
@@ -52,6 +63,7 @@ func newInterrupter(r *resource) *interrupter {
 		byCapacity: slot.World().Text("capacity"),
 		byFailure:  slot.World().Text("failure"),
 	}
+	in.list.requestOf = func(b *begun) requestID { return b.Job.What.id() }
 	slot.Later(func() {
 		in.interruptions = defineLineSeries(slot, sim.CounterSeries, "interrupted", "",
 			"the interruptions, by priority, by a failure or at the end of a shift")
@@ -62,10 +74,14 @@ func newInterrupter(r *resource) *interrupter {
 		in.watchRestarts()
 	})
 	builtin.Removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) {
-		for at := len(r.line.jobs(p)) - 1; at >= 0; at-- {
-			if r.line.jobs(p)[at].Served {
-				in.releasePaused(p, at)
+		var paused []rank
+		for j := range r.line.each(p) {
+			if j.Served {
+				paused = append(paused, j.rank())
 			}
+		}
+		for _, last := range slices.Backward(paused) {
+			in.releasePaused(p, r.line.list.search(r.line.jobs(p), last))
 		}
 	})
 	return in
@@ -74,22 +90,21 @@ func newInterrupter(r *resource) *interrupter {
 // started notes that a request holds a number, after a grant or a pause.
 func (in *interrupter) started(p *platform.Platform, j job[loan], number int) {
 	own := in.own.Of(p)
-	compare := func(b begun, j job[loan]) int { return b.Job.compare(&j) }
-	at, wasPaused := slices.BinarySearchFunc(own.Begun, j, compare)
-	if wasPaused {
+	at := in.list.search(own.Begun, j.rank())
+	if at < len(own.Begun) && own.Begun[at].Job.Arrival == j.Arrival { // it was paused
 		own.Begun[at].Number = number
 		in.pauseLengths.write(p, p.Now().Sub(j.Since).Seconds())
 		in.countPaused(p, -1)
 	} else {
-		own.Begun = slices.Insert(own.Begun, at, begun{j, number})
+		own.Begun = sortedlist.InsertAt(own.Begun, at, begun{j, number})
+		in.list.noteInsert(p, own.Begun, at)
 	}
 }
 
 // ended forgets a request that has been released.
 func (in *interrupter) ended(p *platform.Platform, l loan) {
 	own := in.own.Of(p)
-	at := slices.IndexFunc(own.Begun, func(b begun) bool { return b.Job.What.is(l) })
-	own.Begun = sortedlist.DeleteAt(own.Begun, at)
+	own.Begun = in.list.remove(p, own.Begun, in.list.find(p, own.Begun, l.id()))
 }
 
 // releasePaused ends the paused request at an index of the line.
@@ -118,7 +133,7 @@ func (in *interrupter) yields(p *platform.Platform, b *begun, reason platform.Te
 	if b.Number == 0 || reason != in.byPriority || !in.overlaps() {
 		return b.Number != 0
 	}
-	return !in.isOvertime(p, &in.state.Of(p).Holdings[in.holdingOf(p, b.Number)])
+	return !in.isOvertime(p, in.holdingOf(p, b.Number))
 }
 
 // preempt frees an amount for a request of some priority, and reports whether it has done so.
@@ -157,7 +172,7 @@ func (in *interrupter) free(p *platform.Platform, amount int, manner string, rea
 func (in *interrupter) interrupt(
 	p *platform.Platform, b *begun, manner string, reason platform.Text,
 ) {
-	h := in.vacate(p, in.holdingOf(p, b.Number))
+	h := in.vacate(p, b.Number)
 	b.Number = 0
 	j := b.Job
 	j.Since = p.Now()

@@ -36,8 +36,8 @@ func (r *resource) step(p *platform.Platform) {
 func (r *resource) changeCrew(p *platform.Platform) {
 	crew := r.crew.Of(p)
 	*crew = crewState{Since: p.Now()}
-	for _, h := range r.state.Of(p).Holdings {
-		if r.isOvertime(p, &h) {
+	for h := range r.holdings(p) {
+		if r.isOvertime(p, h) {
 			crew.Overtime += h.Loan.Amount
 		}
 	}

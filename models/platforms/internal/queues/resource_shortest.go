@@ -15,7 +15,7 @@ func (r *resource) declarePostings() {
 		"the number of interrupted requests that are waiting to resume", r.paused)
 	demand := r.slot.Post("demand", "the sum of waiting, paused and busy",
 		func(p *platform.Platform) int {
-			return len(r.line.jobs(p)) - r.line.overdueJobs(p) + r.state.Of(p).Busy
+			return r.line.count(p) - r.line.overdueJobs(p) + r.state.Of(p).Busy
 		})
 	r.postedLoad = []*platform.Posting{posted.waiting, posted.busy, posted.capacity, paused}
 	if r.slot.World().Instant() {

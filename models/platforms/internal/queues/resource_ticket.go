@@ -299,7 +299,7 @@ func (t *ticket) miss(p *platform.Platform) {
 
 func (t *ticket) receive(p *platform.Platform, a resourceAnswer) {
 	state := t.state.Of(p)
-	if (state.Owner == 0 && a.News.Owner != 0) || !a.Loan.is(state.Loan) {
+	if (state.Owner == 0 && a.News.Owner != 0) || a.Loan.id() != state.Loan.id() {
 		return // the request was released while the answer was on its way
 	}
 	t.cancelCheck(p)

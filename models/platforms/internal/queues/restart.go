@@ -144,7 +144,7 @@ func (in *interrupter) watchRestarts() {
 		why := ""
 		in.slot.Each(f, func(p *platform.Platform) {
 			for _, b := range in.own.Of(p).Begun {
-				if why != "" || b.Job.What.Hold == sim.Forever {
+				if why != "" || b.IsGapInState() || b.Job.What.Hold == sim.Forever {
 					continue
 				}
 				why = in.obstacle(f, p, r, &b, waits.of(p.ID()), pauses.of(p.ID()))
@@ -186,7 +186,7 @@ func (in *interrupter) obstacle(
 // lastChange returns when a request was last granted, interrupted or resumed.
 func (in *interrupter) lastChange(p *platform.Platform, b *begun) sim.Time {
 	if b.Number != 0 {
-		return in.state.Of(p).Holdings[in.holdingOf(p, b.Number)].Since
+		return in.holdingOf(p, b.Number).Since
 	}
 	jobs := in.line.jobs(p)
 	return jobs[indexOfArrival(jobs, b.Job.Arrival)].Since
