@@ -315,17 +315,19 @@ func (r *resource) refuse(p *platform.Platform, j *job[loan], reason platform.Te
 	r.tell(p, refused, &j.What, resourceNews{Waited: p.Now().Sub(j.Since), Reason: reason})
 }
 
-// vacate removes a holding, and returns it as it was.
-func (r *resource) vacate(p *platform.Platform, number int) holding {
+// vacate moves a holding out of the list into h. Returning a holding would copy it several times.
+func (r *resource) vacate(p *platform.Platform, number int, h *holding) {
 	held := r.holdingOf(p, number)
-	h := *held
+	h.Loan = held.Loan // by fields, since End may just have been written
+	h.Number = held.Number
+	h.Since = held.Since
+	h.End = held.End
 	r.endAfter(p, held, sim.Forever)
 	r.deleteHolding(p, number)
 	r.state.Of(p).Busy -= h.Loan.Amount
-	if r.isOvertime(p, &h) {
+	if r.isOvertime(p, h) {
 		r.crew.Of(p).Overtime -= h.Loan.Amount
 	}
-	return h
 }
 
 // releaseAll is called when the platform is removed.
@@ -340,7 +342,8 @@ func (r *resource) releaseAll(p *platform.Platform, _ *sim.None) {
 }
 
 func (r *resource) release(p *platform.Platform, number int) {
-	h := r.vacate(p, number)
+	var h holding
+	r.vacate(p, number, &h)
 	if r.interrupter != nil {
 		r.interrupter.ended(p, h.Loan)
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/simnode/simnode/models/platforms/internal/sortedlist"
 	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/sim"
 )
 
 // This file owns resourceState.Holdings. Once that list is long, it has a gap for each free number,
@@ -36,11 +37,14 @@ func (h *numberHeap) Pop() any {
 }
 
 // holdingIndex returns nil unless the list is long. It may insert gaps, which checkpoints lack.
-func (r *resource) holdingIndex(p *platform.Platform) *holdingIndex {
-	state := r.state.Of(p)
+func (r *resource) holdingIndex(p *platform.Platform, state *resourceState) *holdingIndex {
 	if len(state.Holdings) < longList {
 		return nil
 	}
+	return r.indexOfLongList(p, state)
+}
+
+func (r *resource) indexOfLongList(p *platform.Platform, state *resourceState) *holdingIndex {
 	index := memoOf[holdingIndex](p, r)
 	if index.isBuilt {
 		return index
@@ -88,7 +92,7 @@ func indexOfNumber(held []holding, number int) int {
 
 // numberOf returns the number that a request holds, or noHolding.
 func (r *resource) numberOf(p *platform.Platform, id requestID) int {
-	index := r.holdingIndex(p)
+	index := r.holdingIndex(p, r.state.Of(p))
 	if index == nil {
 		for h := range r.holdings(p) {
 			if h.Loan.id() == id {
@@ -108,20 +112,24 @@ func (r *resource) numberOf(p *platform.Platform, id requestID) int {
 
 // addHolding gives a loan the lowest free number. The pointer is valid as that of holdingOf is.
 func (r *resource) addHolding(p *platform.Platform, l *loan) *holding {
-	index := r.holdingIndex(p)
 	state := r.state.Of(p)
+	index := r.holdingIndex(p, state)
 	at := len(state.Holdings)
 	switch {
 	case index == nil:
 		at = sort.Search(at, func(i int) bool { return state.Holdings[i].Number > i+1 })
-		state.Holdings = sortedlist.InsertAt(state.Holdings, at, holding{})
+		state.Holdings = append(state.Holdings, holding{})
+		copy(state.Holdings[at+1:], state.Holdings[at:])
 	case index.free.Len() > 0:
 		at = heap.Pop(&index.free).(int) - 1
 	default:
 		state.Holdings = append(state.Holdings, holding{})
 	}
-	h := &state.Holdings[at]
-	*h = holding{Loan: *l, Number: at + 1, Since: p.Now()}
+	h := &state.Holdings[at] // filled by fields, since a copy of a new value stalls the processor
+	h.Loan = *l
+	h.Number = at + 1
+	h.Since = p.Now()
+	h.End = sim.Ref{}
 	if index != nil && index.numbers != nil {
 		index.numbers[l.id()] = h.Number
 	}
@@ -130,8 +138,8 @@ func (r *resource) addHolding(p *platform.Platform, l *loan) *holding {
 
 // deleteHolding frees a number.
 func (r *resource) deleteHolding(p *platform.Platform, number int) {
-	index := r.holdingIndex(p)
 	state := r.state.Of(p)
+	index := r.holdingIndex(p, state)
 	at := indexOfNumber(state.Holdings, number)
 	if index == nil {
 		state.Holdings = sortedlist.DeleteAt(state.Holdings, at)

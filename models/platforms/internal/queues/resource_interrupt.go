@@ -172,7 +172,8 @@ func (in *interrupter) free(p *platform.Platform, amount int, manner string, rea
 func (in *interrupter) interrupt(
 	p *platform.Platform, b *begun, manner string, reason platform.Text,
 ) {
-	h := in.vacate(p, b.Number)
+	var h holding
+	in.vacate(p, b.Number, &h)
 	b.Number = 0
 	j := b.Job
 	j.Since = p.Now()
