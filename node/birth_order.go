@@ -27,9 +27,9 @@ type birthOrder struct {
 	departed   map[sim.EntityID]schema.Birth
 	departedAt sim.Time
 	// tied holds the events of the current instant that have been taken out of the queue. It is empty
-	// unless the event of a spawned source has tied with another, and between calls of region.handle.
+	// until the event of a spawned source ties with another, and between calls of region.handle.
 	tied tiedEvents
-	// current is the event that pop has last taken from tied.
+	// current is the event that next has last taken from tied.
 	current sim.Message
 }
 
@@ -111,18 +111,12 @@ func (o *birthOrder) birthOfSource(m *sim.Message) schema.Birth {
 	return o.departed[source]
 }
 
-// pop replaces the queue's Pop. The event is valid until the next call.
-func (o *birthOrder) pop(bound sim.Time) *sim.Message {
+// next returns the first event of the instant of tied, which must not be empty. The event is valid
+// until the next call.
+func (o *birthOrder) next() *sim.Message {
 	q := o.region.queue
-	if len(o.tied) == 0 {
-		m := q.Pop(bound)
-		if m == nil || !isSpawned(m.Source()) || !q.HoldsAt(m.Time) {
-			return m
-		}
-		o.add(m)
-	}
-	next := o.tied[0].Time + 1
-	for m := q.Pop(next); m != nil; m = q.Pop(next) {
+	bound := o.tied[0].Time + 1
+	for m := q.Pop(bound); m != nil; m = q.Pop(bound) {
 		o.add(m)
 	}
 	o.current = o.tied[0].Message
@@ -130,6 +124,7 @@ func (o *birthOrder) pop(bound sim.Time) *sim.Message {
 	return &o.current
 }
 
+// add takes over an event that has left the queue.
 func (o *birthOrder) add(m *sim.Message) {
 	o.tied = append(o.tied, tiedEvent{*m, o.birthOfSource(m)})
 	heap.Fix(&o.tied, len(o.tied)-1) // heap.Push would allocate
