@@ -106,6 +106,7 @@ func newCompiler(b *sim.Builder, doc *scenario.Document, catalogue []Part) *comp
 		shared:       map[reflect.Type]any{},
 		ownPositions: map[*script.Expr]bool{},
 	}
+	c.scripts.Rules = base.doc.Rules()
 	c.values = &valueCompiler{compilation: base, compiler: c, openParams: map[string]bool{}}
 	c.services = &template{world: w, compiler: c}
 	c.common = &Slot{compiler: c, template: c.services, at: doc.Section("model")}
@@ -223,7 +224,7 @@ func (c *compiler) assemble() {
 func (c *compiler) defineKinds() {
 	w := c.world
 	for _, t := range w.templates {
-		t.addUndigestedState()
+		t.addUndigestedFields()
 		t.kind = sim.DefineKindOf[core](c.builder, t.name, t.doc, t.stateType())
 		w.byKind[t.kind.Number()] = t
 		w.allKinds |= t.kind.Set()

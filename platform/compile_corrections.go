@@ -48,6 +48,9 @@ func (c *compiler) excludeCorrections() {
 		{compat.TimeShares, false}, // a run that lacks it has a warning of its own
 		{ruleset.QueueTies.String(), c.world.instant && (queues || c.hasPart("buffer"))},
 		{ruleset.PromptStop.String(), c.world.instant && c.stops},
+		{ruleset.BirthOrder.String(), c.world.instant && slices.ContainsFunc(c.world.templates, isSpawned)},
+		{ruleset.CutHolds.String(), c.hasSlot(awaitsHold)},
+		{ruleset.NamesInLoops.String(), c.scripts.FreesNameInLoop},
 	} {
 		if !correction.used {
 			c.builder.UnaffectedBy(correction.entry)
@@ -65,6 +68,8 @@ func (c *compiler) hasPart(name string) bool {
 	return c.hasSlot(func(s *Slot) bool { return s.part.Name == name })
 }
 
+func isSpawned(t *template) bool { return t.spawned }
+
 func watches(t *template) bool { return len(t.watchers) > 0 }
 
 func iteratesOverChanges(s *Slot) bool {
@@ -72,6 +77,10 @@ func iteratesOverChanges(s *Slot) bool {
 }
 
 func hasCounts(s *Slot) bool { return s.part.Name == "roads" && s.Setting("counts").Exists() }
+
+func awaitsHold(s *Slot) bool {
+	return slices.ContainsFunc(s.members, func(m *Member) bool { return m.AwaitedWith("hold") })
+}
 
 func hasRangeError(s *Slot) bool { return s.Setting("range_error").Exists() }
 

@@ -197,7 +197,11 @@ type processListener struct {
 
 func (l *processListener) hear(p *Platform) {
 	state := l.state.Of(p)
-	switch h := l.byWait[state.Wait]; {
+	h := l.byWait[state.Wait]
+	if h.ending != nil && l.signal.isFailure(p) {
+		h = hearing{outcome: script.Thwarted, ending: h.ending, isRefusal: true}
+	}
+	switch {
 	case p.removed:
 	case h.outcome == script.Pending:
 		if l.countsMissed {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
@@ -30,6 +31,9 @@ type lossCounter struct {
 
 // countLosses must run when all listeners are known.
 func (pr *process) countLosses(t *template, listeners []*processListener) {
+	if t.world.Rules().Version() < ruleset.CutHolds { // the stored states of such a run have no counts
+		return
+	}
 	for _, s := range t.slots {
 		canOutlast := func(w *processWait) bool { return len(w.causes) > 1 && w.endingOf(s) != nil }
 		if !slices.ContainsFunc(pr.waits, canOutlast) {
@@ -94,7 +98,7 @@ func (c *lossCounter) hear(p *Platform, s *signal, isHeeded bool) {
 	e := c.waits[state.Open-1].endingOf(c.slot)
 	switch {
 	case s == e.announced:
-		if !isHeeded && !c.notices(c.current(p), s) {
+		if !isHeeded && !s.isFailure(p) && !c.notices(c.current(p), s) {
 			state.Lost++
 			state.LostAt = state.Open
 		}

@@ -16,6 +16,8 @@ type signal struct {
 	endsCommand bool
 	// whyAbsent is what ExplainAbsence was given, or nil.
 	whyAbsent func(*Platform) string
+	// tellsFailure, unless nil, reports whether a record tells that the command has failed after all.
+	tellsFailure func(it unsafe.Pointer) bool
 	// listeners is indexed by the number of the template. Its parts come before its rules.
 	listeners [maxTemplates][]listener
 }
@@ -27,6 +29,11 @@ type listener struct {
 }
 
 const ruleRank, overhearRank = 1 << 32, 1 << 33
+
+// isFailure applies Signal.FailsIf to the signal, which is being heard.
+func (s *signal) isFailure(p *Platform) bool {
+	return s.tellsFailure != nil && s.tellsFailure(p.frame.It)
+}
 
 func (s *signal) listen(t *template, l listener) {
 	list := s.listeners[t.number]
@@ -54,6 +61,12 @@ func (s Signal[T]) Raise(p *Platform, it T) {
 func (s Signal[T]) Heard(t Template) bool {
 	return t > 0 && t <= maxTemplates && len(s.s.listeners[t-1]) > 0 &&
 		s.s.listeners[t-1][0].rank < overhearRank
+}
+
+// FailsIf is for the signal done of EndsWith. A wait for the command is false if the signal's record
+// passes the test. Rules, and waits for the signal itself, hear the signal as usual.
+func (s Signal[T]) FailsIf(test func(it *T) bool) {
+	s.s.tellsFailure = func(it unsafe.Pointer) bool { return test((*T)(it)) }
 }
 
 // Listen makes a part listen to a signal of its platform. The record is valid during the call.

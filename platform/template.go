@@ -4,6 +4,7 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/simnode/simnode/internal/recovery/schema"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -45,6 +46,8 @@ type template struct {
 	deck    State[deck]
 	ride    State[ride]
 	lineage State[lineage]
+	// birth is defined only if ordersByBirth.
+	birth State[Birth]
 	// machine is nil unless the run measures how its platforms spend their time.
 	machine *Machine
 	// lossCounters follow the commands that can outlast a wait.
@@ -102,6 +105,40 @@ func (t *template) is(name string) bool {
 
 func (t *template) slot(name string) *Slot {
 	return firstWith(t.slots, func(s *Slot) bool { return s.name == name })
+}
+
+// addUndigestedFields adds the last fields of the state, whose names keep them out of the digest.
+func (t *template) addUndigestedFields() {
+	size := t.size
+	if t.ordersByBirth() {
+		t.birth = State[Birth]{t, t.addField(schema.BirthField, reflect.TypeFor[Birth]())}
+	}
+	if t.machine != nil || t.lossCounters != nil {
+		t.addStatistics()
+	}
+	t.size = size // which reaches the digest in the payload that launches a passenger
+}
+
+// addStatistics adds one field that begins with a machineState and ends with the states of the
+// lossCounters, as far as the template has these.
+func (t *template) addStatistics() {
+	var fields []reflect.StructField
+	if t.machine != nil {
+		fields = reflect.VisibleFields(reflect.TypeFor[machineState]())
+	}
+	loss := reflect.TypeFor[lossState]()
+	if t.lossCounters != nil {
+		fields = append(fields, reflect.StructField{Name: "Losses", Type: reflect.ArrayOf(len(t.lossCounters), loss)})
+	}
+	all := reflect.StructOf(fields)
+	offset := t.addField(schema.UndigestedField, all)
+	if t.machine != nil {
+		t.machine.state = State[machineState]{t, offset}
+	}
+	offset += all.Field(len(fields) - 1).Offset
+	for i, counter := range t.lossCounters {
+		counter.state = State[lossState]{t, offset + uintptr(i)*loss.Size()}
+	}
 }
 
 func (t *template) stateType() reflect.Type {

@@ -104,6 +104,9 @@ func Model(own ...platform.Part) sim.Model {
 			compat.TimeShares,
 			ruleset.QueueTies.String(),
 			ruleset.PromptStop.String(),
+			ruleset.BirthOrder.String(),
+			ruleset.CutHolds.String(),
+			ruleset.NamesInLoops.String(),
 		},
 	}, slices.Concat(Parts(), own)...)
 }

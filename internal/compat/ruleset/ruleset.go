@@ -61,6 +61,16 @@ const (
 	// PromptStop ends a run of platforms after the instant of stop(), if the lookahead is 0.
 	PromptStop
 
+	// BirthOrder lets spawned platforms that tie act in the order of their birth, if the lookahead
+	// is 0.
+	BirthOrder
+
+	// CutHolds makes a process's wait for a request false if the request's hold is cut short.
+	CutHolds
+
+	// NamesInLoops gives load, from, class and yield the same meaning inside a while loop as outside.
+	NamesInLoops
+
 	// Latest is the version of new runs.
 	Latest Version = iota
 )
@@ -89,6 +99,12 @@ func (v Version) String() string {
 		return "ties at queues with lookahead 0"
 	case PromptStop:
 		return "time after stop() with lookahead 0"
+	case BirthOrder:
+		return "ties between spawned platforms with lookahead 0"
+	case CutHolds:
+		return "waits for holds that are cut short"
+	case NamesInLoops:
+		return "the names load, from, class and yield in while loops"
 	}
 	return fmt.Sprint("rule version ", uint8(v))
 }

@@ -10,6 +10,7 @@ import (
 	"go.starlark.net/syntax"
 
 	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/rules/analysis"
 	"github.com/simnode/simnode/sim"
 )
@@ -75,6 +76,10 @@ type Compiler struct {
 	ExponentialTimes []Place
 	// CallsLog10 is set once a script has called log10.
 	CallsLog10 bool
+	// FreesNameInLoop is set once a while loop has had a name that Starlark reserves.
+	FreesNameInLoop bool
+	// Rules are those of the run.
+	Rules ruleset.Rules
 	// Observer is nil unless the references of scripts are wanted.
 	Observer Observer
 	// excused counts the constants that have failed under guards.
@@ -186,7 +191,7 @@ func (u *unit) parse() ([]syntax.Stmt, bool) {
 	}
 	file, err := new(syntax.FileOptions).Parse("", u.readLiterals(), 0)
 	if err == nil {
-		restoreNames(file)
+		u.restoreNames(file, false)
 		return file.Stmts, true
 	}
 	offset, message := 0, err.Error()

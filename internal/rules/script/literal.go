@@ -12,6 +12,7 @@ import (
 	"go.starlark.net/syntax"
 
 	"github.com/simnode/simnode/internal/base/units"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/textfile"
 )
@@ -44,20 +45,24 @@ func isFreed(word string) bool {
 const fullWidth = 'ａ' - 'a'
 
 // restoreNames turns the wide letters in names back into ASCII.
-func restoreNames(root syntax.Node) {
+func (u *unit) restoreNames(root syntax.Node, isInLoop bool) {
 	syntax.Walk(root, func(n syntax.Node) bool {
-		if id, ok := n.(*syntax.Ident); ok {
-			letters := []rune(id.Name)
+		switch n := n.(type) {
+		case *syntax.WhileStmt: // which syntax.Walk cannot enter
+			u.restoreNames(&syntax.IfStmt{Cond: n.Cond, True: n.Body}, true)
+			return false
+		case *syntax.Ident:
+			letters := []rune(n.Name)
 			letters[0] -= fullWidth
-			if isFreed(string(letters)) {
-				id.Name = string(letters)
+			if !isFreed(string(letters)) {
+				break
+			}
+			u.FreesNameInLoop = u.FreesNameInLoop || isInLoop
+			if !isInLoop || u.Rules.Has(ruleset.NamesInLoops) {
+				n.Name = string(letters)
 			}
 		}
-		loop, isWhile := n.(*syntax.WhileStmt)
-		if isWhile { // which syntax.Walk cannot enter
-			restoreNames(&syntax.IfStmt{Cond: loop.Cond, True: loop.Body})
-		}
-		return !isWhile
+		return true
 	})
 }
 
