@@ -18,11 +18,15 @@ const (
 	NoWay
 	// moveReplaced is the failure that MoveEnds.Replace reports.
 	moveReplaced
+	// carrierRefused is the failure of a dock whose carrier is full or gone.
+	carrierRefused
 	moveFailures
 )
 
 // word is what scripts read as it.reason.
-func (f MoveFailure) word() string { return [...]string{"lost", "empty", "no_way", "replaced"}[f] }
+func (f MoveFailure) word() string {
+	return [...]string{"lost", "empty", "no_way", "replaced", "refused"}[f]
+}
 
 func (f MoveFailure) explanation() string {
 	return [...]string{
@@ -30,6 +34,7 @@ func (f MoveFailure) explanation() string {
 		"its store is empty",
 		"it has no way to go",
 		"another command has replaced this one",
+		"the carrier has refused it",
 	}[f]
 }
 
@@ -37,7 +42,7 @@ func (f MoveFailure) explanation() string {
 type moveEnd struct {
 	Target   sim.EntityID `param:"target" doc:"the platform that it has chased, or nobody"`
 	Position sim.Vec      `param:"position" doc:"where it is"`
-	Reason   Text         `param:"reason" enum:"lost,empty,no_way,replaced" doc:"why the move has failed"`
+	Reason   Text         `param:"reason" enum:"lost,empty,no_way,replaced,refused" doc:"why the move has failed"`
 }
 
 // moveNews is a moveEnd with what only the listeners of processes read.
@@ -102,6 +107,33 @@ func (m *MoveEnds) Arrive(p *Platform, target sim.EntityID) {
 	if m.done.Heard(p.Template()) {
 		m.done.Raise(p, moveNews{moveEnd: moveEnd{Target: target, Position: p.Position()}})
 	}
+}
+
+// Dock replaces Arrive for a mover that has reached a carrier and called Platform.Board. If the
+// carrier has yet to answer, its answer ends the command: see EndWithBoarding.
+func (m *MoveEnds) Dock(p *Platform, carrier sim.EntityID) {
+	if r := p.ride(); r == nil || r.Stage != rideAsking {
+		m.Arrive(p, carrier)
+	}
+}
+
+// EndWithBoarding lets the carrier's answer end a dock. isIdle reports whether the mover has been
+// given no other command since. It is for Slot.Later.
+func (m *MoveEnds) EndWithBoarding(isIdle func(*Platform) bool) {
+	t := m.slot.template
+	if t.ride.template == nil || !m.done.Heard(t.handle) {
+		return
+	}
+	t.world.boarding.boarded.s.listen(t, listener{uint64(m.slot.bit), func(p *Platform) {
+		if isIdle(p) {
+			m.Arrive(p, (*carrierNews)(p.frame.It).Carrier)
+		}
+	}})
+	t.world.boarding.refused.s.listen(t, listener{uint64(m.slot.bit), func(p *Platform) {
+		if isIdle(p) {
+			m.Fail(p, (*carrierNews)(p.frame.It).Carrier, carrierRefused)
+		}
+	}})
 }
 
 // Fail ends the wait for the command in progress. It may be called again for the same command.

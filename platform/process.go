@@ -209,11 +209,18 @@ func (l *processListener) hear(p *Platform) {
 		}
 	case h.ending != nil && p.heard < int(p.signalsBeforeWait[l.index]): // it ends an earlier command
 	case h.isRefusal && !h.ending.concerns(p, l.signal, l.process):
-	case h.isRefusal && !l.current(p).IsTested && len(l.current(p).causes) == 1:
+	case h.isRefusal && l.current(p).reliesOn(h.ending):
 		l.current(p).failUntested(p, h.ending)
 	default:
 		l.resume(p, l.current(p), h.outcome)
 	}
+}
+
+// reliesOn reports whether the process would take the failure of a command of the wait for its
+// success. With a time limit, only a move counts: released scenarios may rely on going on after others.
+func (w *processWait) reliesOn(e *ending) bool {
+	isMoveWithLimit := e.move != nil && len(w.causes) == 2 && w.timed >= 0
+	return !w.IsTested && (len(w.causes) == 1 || isMoveWithLimit)
 }
 
 // failUntested ends the run at a command that has failed in a wait whose outcome nobody reads.

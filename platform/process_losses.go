@@ -60,7 +60,7 @@ func (c *lossCounter) listen(t *template, listeners []*processListener) {
 			continue
 		}
 		isCounted := func(l *processListener) bool { return l.signal == s && l.countsMissed }
-		isHeeded := t.othersName(s, c.process) || slices.ContainsFunc(listeners, isCounted)
+		isHeeded := t.othersName(s, c.process) || slices.ContainsFunc(listeners, isCounted) || t.hasConditionOn(c.slot)
 		// The counter comes before the process, which may go on to another wait.
 		s.listen(t, listener{ruleRank - 1, func(p *Platform) { c.hear(p, s, isHeeded) }})
 	}
@@ -87,8 +87,24 @@ func (t *template) othersName(event *signal, pr *process) bool {
 		slices.ContainsFunc(t.rules, func(r *rule) bool { return slices.Contains(r.triggers, event) })
 }
 
+// hasConditionOn reports whether the condition of a rule or of a wait reads a part.
+func (t *template) hasConditionOn(s *Slot) bool {
+	isPart := func(name string) bool {
+		part, _, _ := strings.Cut(name, ".")
+		return part == s.name
+	}
+	for _, pr := range t.processes {
+		for _, w := range pr.waits {
+			if slices.ContainsFunc(w.causes, func(c cause) bool { return slices.ContainsFunc(c.reads, isPart) }) {
+				return true
+			}
+		}
+	}
+	return slices.ContainsFunc(t.rules, func(r *rule) bool { return slices.ContainsFunc(r.trigger.Names, isPart) })
+}
+
 // hear takes a signal that may end the command in progress. isHeeded is set if another script gets
-// the signal, or another warning covers its loss.
+// the signal, a condition reads the part, or another warning covers the loss.
 func (c *lossCounter) hear(p *Platform, s *signal, isHeeded bool) {
 	state := c.state.Of(p)
 	endsEarlierCommand := state.Open == c.process.state.Of(p).Wait && p.heard < int(p.signalsBeforeWait[c.index])
@@ -98,7 +114,7 @@ func (c *lossCounter) hear(p *Platform, s *signal, isHeeded bool) {
 	e := c.waits[state.Open-1].endingOf(c.slot)
 	switch {
 	case s == e.announced:
-		if !isHeeded && !s.isFailure(p) && !c.notices(c.current(p), s) {
+		if !isHeeded && !s.isFailure(p) && !c.current(p).endsWith(s) {
 			state.Lost++
 			state.LostAt = state.Open
 		}
@@ -108,14 +124,10 @@ func (c *lossCounter) hear(p *Platform, s *signal, isHeeded bool) {
 	}
 }
 
-// notices reports whether a wait, which may be nil, depends on the signal or reads the part.
-func (c *lossCounter) notices(w *processWait, s *signal) bool {
-	isPart := func(name string) bool {
-		part, _, _ := strings.Cut(name, ".")
-		return part == c.slot.name
-	}
-	return w != nil && slices.ContainsFunc(w.causes, func(x cause) bool {
-		return x.event == s || (x.ending != nil && x.ending.announced == s) || slices.ContainsFunc(x.reads, isPart)
+// endsWith reports whether a wait, which may be nil, ends with a signal.
+func (w *processWait) endsWith(s *signal) bool {
+	return w != nil && slices.ContainsFunc(w.causes, func(c cause) bool {
+		return c.event == s || (c.ending != nil && c.ending.announced == s)
 	})
 }
 

@@ -74,7 +74,7 @@ func (m *Member) awaitLastUse(isAlone bool) (found *ending) {
 			return found
 		}
 		if help := found.endless(*use); help != "" {
-			use.Errorf(help+", or write it as a statement of its own", "this move has no end that a process could wait for")
+			use.Errorf(help+", or write it as a statement of its own", "a process cannot wait for this move, since it need not end")
 		}
 	}
 	return found

@@ -44,6 +44,13 @@ func serveInAPlainLoop(errands []*plainErrand, capacity, seconds int) (level int
 				level += puts[0].least
 				puts[0].ends = now
 			case len(gets) > 0 && gets[0].least <= level:
+				for _, put := range puts {
+					if level+put.least > gets[0].most {
+						break
+					}
+					level += put.least
+					put.ends = now
+				}
 				gets[0].taken = min(level, gets[0].most)
 				level -= gets[0].taken
 				gets[0].ends = now
@@ -151,7 +158,7 @@ templates:
 platforms: [{template: shed}, {template: supplier, count: 2}, {template: oven}]
 `
 
-func TestABatchTakesWhatIsInTheBuffer(t *testing.T) {
+func TestABatchTakesWhatIsInTheBufferAndWhatIsBlocked(t *testing.T) {
 	for _, c := range []struct {
 		buffer, rule, get string
 		taken, ends, left float64
@@ -161,8 +168,10 @@ func TestABatchTakesWhatIsInTheBuffer(t *testing.T) {
 		{"level: 9", "pass", "amount=4", 4, 2, 7},
 		{"level: 9", "pass", "up_to=1", 1, 2, 10},
 		{"level: inf", "pass", "up_to=5", 5, 2, 0},
-		{"level: 3, capacity: 3", "pass", "up_to=5", 3, 2, 2},
-		{"capacity: 0", "pass", "up_to=5", 1, 2, 0},
+		{"level: 3, capacity: 3", "pass", "up_to=5", 5, 2, 0},
+		{"level: 3, capacity: 3", "pass", "up_to=4", 4, 2, 1},
+		{"capacity: 0", "pass", "up_to=5", 2, 2, 0},
+		{"capacity: 0", "pass", "up_to=1", 1, 2, 0},
 		{"level: 1, enabled: false", "stock.switch_on()", "up_to=5", 3, 9, 0},
 		{"capacity: 3", "pass", "amount=4, up_to=5", 0, 2, 2},
 		{"level: 0", "pass", "amount=3, up_to=5", 0, 30, 2},

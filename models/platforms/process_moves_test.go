@@ -92,6 +92,7 @@ func TestAMoveThatFailsUnnoticedEndsTheRunWithItsReason(t *testing.T) {
 	for _, c := range [][3]string{
 		{"", "wait(move.go(far))", "its store is empty"},
 		{"", "wait(move.intercept(ben))", "its target is lost"},
+		{"", "wait(move.intercept(ben), 10 min)", "its target is lost"},
 		{"{at: 30 s, do: move.go(base)}", "wait(move.go(site))", "another command has replaced this one"},
 	} {
 		_, err := patrolWith(t, generalMover, c[0], c[1]).Try(node.Options{})
@@ -100,6 +101,44 @@ func TestAMoveThatFailsUnnoticedEndsTheRunWithItsReason(t *testing.T) {
 				t.Errorf("%s: expected an error with %q, got %v", c[1], want, err)
 			}
 		}
+	}
+}
+
+func TestAWaitForADockEndsWithTheAnswerOfTheCarrier(t *testing.T) {
+	r := caseOf(t, `
+end: 2 h
+templates:
+  ship: {room: {drone: 1}}
+  drone:
+    parts: {move: {is: mover, speed: 60 km/h}}
+    process: |
+      if wait(move.dock(S)):
+        if aboard and it.target == S: count(landed)
+      elif it.reason == "refused": count(turned_away)
+platforms: [{template: drone, count: 3}, {template: ship, name: S, at: [60 km, 0 km]}]
+`).Run()
+	r.Expect("landed", 1, 0)
+	r.Expect("turned_away", 2, 0)
+}
+
+func TestAWaitCannotResumeAMoveWithoutAnEnd(t *testing.T) {
+	for _, move := range []string{"wander(bay)", "follow(tour, repeat=loop)", "square(base, 100 m)"} {
+		script := "move." + move + "; wait(5 s); wait(move.go(near)); wait(move.resume())"
+		if _, err := patrolWith(t, generalMover, "", script).Try(node.Options{}); err == nil ||
+			!strings.Contains(err.Error(), "the move that it resumes has no end") {
+			t.Errorf("%s: got %v", move, err)
+		}
+	}
+}
+
+func TestAnEndThatALaterConditionReadsIsNotLost(t *testing.T) {
+	const outlasted = "wait(move.go(site), 10 s); wait(200 s)"
+	for _, c := range [][3]string{
+		{"", outlasted, "has lost 1 of the ends"},
+		{"", outlasted + "; wait(move.idle)", ""},
+		{"{when: move.idle, do: count(stops)}", outlasted, ""},
+	} {
+		expectWarningOn(t, patrolWith(t, generalMover, c[0], c[1]).Run().Final.Warnings(), "missed-change", c[2])
 	}
 }
 

@@ -104,7 +104,7 @@ func (v Version) String() string {
 	case CutHolds:
 		return "waits for holds that are cut short"
 	case NamesInLoops:
-		return "the names load, from, class and yield in while loops"
+		return "meaning of load, from, class and yield in while loops"
 	}
 	return fmt.Sprint("rule version ", uint8(v))
 }

@@ -265,7 +265,8 @@ func (u *unit) fit(e *Expr, want Want, at Place) *Expr {
 	case got.Kind == Function:
 		return at.Report("call it with brackets", "this is a function, not a value")
 	case e.Command != nil && u.process != nil:
-		return at.Report("put the command itself into the wait, as in wait(turn.request())", "this command has no value")
+		return at.Report("put the command itself into the wait, as in wait(turn.request()), and write two waits for two",
+			"this command has no value")
 	case got.Kind == Action:
 		return at.Report("write it as a statement of its own", "this action has no value")
 	case to.Kind == Invalid && got.Kind != Object:

@@ -117,12 +117,16 @@ func (m *mover) meet(p *platform.Platform, t *moverTask, at sim.Vec, target *sim
 	docks := t.Mode == modeDock
 	t.Mode = modeIdle
 	m.arrived.Raise(p, moverArrival{target.ID, at})
-	m.ends.Arrive(p, target.ID)
-	if docks && !p.Board(target) && !t.Reverse {
+	if !docks {
+		m.ends.Arrive(p, target.ID)
+		return
+	}
+	if !p.Board(target) && !t.Reverse {
 		c := p.Contact(target)
 		p.Fail("%s cannot dock with %s, whose template %s does not carry it: add it under room",
 			m.slot, cmp.Or(m.World.String(c.Name), "a platform"), m.World.TemplateName(c.Template))
 	}
+	m.ends.Dock(p, target.ID)
 }
 
 // seek is chase while the target cannot be seen.

@@ -227,4 +227,7 @@ func (m *mover) declareChases() {
 	m.ends.Add(pursues, nil)
 	m.ends.Add(intercepts, nil)
 	m.ends.Add(docks, nil)
+	m.slot.Later(func() {
+		m.ends.EndWithBoarding(func(p *platform.Platform) bool { return m.state.Of(p).Task.Mode == modeIdle })
+	})
 }

@@ -137,8 +137,11 @@ func (m *mover) squareRings(spacing, radius float64) uint64 {
 	if m.Earth {
 		radius = min(radius, spatial.EarthRadius)
 	}
-	return uint64(min(math.Ceil(radius/spacing), 1<<50))
+	return uint64(min(math.Ceil(radius/spacing), mostRings))
 }
+
+// mostRings is the size of a square without a radius on an endless plane.
+const mostRings = 1 << 50
 
 // squareWaypoint returns the centre, and then the ends of legs of 1, 1, 2, 2, 3, ... spacings.
 func (m *mover) squareWaypoint(t *moverTask) (sim.Vec, bool) {

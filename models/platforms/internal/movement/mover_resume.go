@@ -47,11 +47,20 @@ func (m *mover) unwrapped(position, near sim.Vec) sim.Vec {
 	return near.Plus(m.Offset(m.Space.Wrap(near), position))
 }
 
+// isEndless is for a task that can be resumed.
+func (t *moverTask) isEndless() bool {
+	return t.Mode == modeWander || t.Repeat != repeatOnce || (t.Mode == modeSquare && t.Subject == mostRings)
+}
+
 func (m *mover) resume(p *platform.Platform, _ sim.None) {
 	kept := m.interrupted.Of(p)
 	if kept.Mode == modeIdle {
 		m.ends.Decline(p, platform.NoWay)
 		return
+	}
+	if m.ends.IsAwaited(p) && kept.isEndless() {
+		p.Fail("a process waits for %s.resume(), but the move that it resumes has no end: "+
+			"write that command without wait", m.slot)
 	}
 	m.ends.Replace(p)
 	m.state.Of(p).Task = *kept

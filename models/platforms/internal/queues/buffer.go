@@ -380,8 +380,9 @@ func (b *buffer) serveFirst(p *platform.Platform, direction int) bool {
 	if !b.isPossible(p, direction, n) {
 		return false
 	}
-	if direction == getting {
-		n.Amount = max(n.Amount, b.batchSize(p))
+	if direction == getting && b.firstMost(p) > 0 {
+		b.serveBatch(p, n)
+		return true
 	}
 	w := b.dequeue(p, direction, 0)
 	b.carryOut(p, w.Errand, &w.Item, n, p.Now().Sub(w.Since))

@@ -64,14 +64,21 @@ func (b *buffer) firstMost(p *platform.Platform) int {
 	return b.batches.Of(p).Most[0]
 }
 
-// batchSize returns how many of the buffer's items the first get that waits can carry, or 0 if that
-// get is no batch.
-func (b *buffer) batchSize(p *platform.Platform) int {
+// serveBatch carries out the first get that waits, which is a batch and is possible. It also takes
+// the items of blocked suppliers, in their order, as long as each supplier's items fit in whole.
+func (b *buffer) serveBatch(p *platform.Platform, n portion) {
 	state := b.state.Of(p)
-	if state.Endless {
-		return b.firstMost(p)
+	before := state.Level
+	n.Amount = b.firstMost(p)
+	w := b.dequeue(p, getting, 0)
+	if !state.Endless {
+		for len(state.Waiting[putting]) > 0 && state.Level+b.firstPortion(p, putting).Amount <= n.Amount {
+			b.moveFirst(p, putting)
+		}
+		n.Amount = min(n.Amount, state.Level)
 	}
-	return min(b.firstMost(p), state.Level)
+	b.move(p, w.Errand, &w.Item, n, p.Now().Sub(w.Since))
+	b.level.change(p, state.Level-before)
 }
 
 func (o *porter) declareTaken() {

@@ -322,8 +322,8 @@ func (o *porter) begin(p *platform.Platform, item *platform.Message, a errandTer
 	case p.Removed():
 		return
 	case state.Owner != 0:
-		p.Decline("%s: %s is still waiting at %s: go on in a rule on got or delivered, "+
-			"or use a second porter", o.slot.Setting("for").Where(), o.slot, o.For)
+		p.Decline("%s: %s is still waiting at %s: give that command a patience or cancel() it, "+
+			"go on in a rule on got or delivered, or use a second porter", o.slot.Setting("for").Where(), o.slot, o.For)
 		return
 	case a.Amount != 1 && !o.canCarry(p, "amount", a.Amount):
 		return
