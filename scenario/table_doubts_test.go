@@ -152,6 +152,30 @@ func TestALowerRowOfHeadingsThatReadsAsDataGetsAWarning(t *testing.T) {
 	wantLines(t, "data", doubtsAbout[van](t, "t.csv", "name,Cargo\na,fuel\nb,milk\n"), `"Cargo".*unused-input`)
 }
 
+func TestAShareOfOneHalfIsNoTotal(t *testing.T) {
+	type grade struct {
+		Grade string  `col:"grade"`
+		Share float64 `col:"share" also:"patients"`
+	}
+	for table, want := range map[string][]string{
+		"share 5% 15% 30% 50%":      nil,
+		"share 10% 10% 10% 20% 50%": nil,
+		"share 0.1 0.1 0.1 0.2 0.5": nil,
+		"share 10 10 10 20 50":      nil,
+		"share 2 9 7 5 3 10 8 6 50": nil,
+		"share 50 2 9 7 5 3 10 8 6": nil,
+		"share 5% 15% 30% 50% 100%": {`contains the sum`},
+		"patients 10 10 10 20 50":   {`contains the sum`},
+	} {
+		cells := strings.Fields(table)
+		text := "grade," + cells[0]
+		for i, share := range cells[1:] {
+			text += "\n" + string(rune('a'+i)) + "," + share
+		}
+		wantLines(t, table, doubtsAbout[grade](t, "t.csv", text), want...)
+	}
+}
+
 func TestRandomNumbersAreSeldomTakenForTotals(t *testing.T) {
 	const columns = 10_000
 	r := rand.New(rand.NewPCG(1, 2))

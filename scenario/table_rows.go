@@ -188,7 +188,7 @@ func (t *tableReader) mayBeTotal(row []cell) bool {
 			names++
 		case (c.isPlaneAxis() || c.measure.Compass != "") && t.holdsSum(c, row):
 			// The last corner of a square is the sum of the others.
-		case t.holdsSum(c, row):
+		case t.holdsSum(c, row) && !t.isHalf(c, row):
 			sums++
 		case !strings.ContainsAny(text, "123456789"):
 			zeros++

@@ -52,6 +52,19 @@ func (r *numberRun) addsUpTo(x, tolerance float64) bool {
 	return r.equals(x, tolerance) && (x > 2*r.largest || (r.nonZero >= manyNumbers && x < 2*r.largest))
 }
 
+// isHalf reports whether a cell is a share of one half, which equals the sum of the other shares
+// whenever all add up to the whole. A plain 50 is such a share only under a heading that says so.
+func (t *tableReader) isHalf(c *column, row []cell) bool {
+	x, given := t.amountIn(row, c)
+	if !given || c.measure.Dimension != quantity.Plain {
+		return false
+	}
+	heading := t.header[c.at].Text
+	inPercent := strings.Contains(heading+c.in(row).Text, "%") ||
+		hasWord(heading, "share", "percent", "percentage", "pct", "probability", "weight")
+	return x == 0.5 || (x == 50 && inPercent)
+}
+
 // totalFinder follows the numbers of a column, and notices those that sum up earlier ones.
 type totalFinder struct {
 	// all holds the numbers so far, and above those before the latest.
@@ -151,7 +164,7 @@ func (t *tableReader) warnOfTotals() {
 	for row := range t.dataRows {
 		at, reason := t.sumIn(row, amounts, finders)
 		if row[0].Line == t.lines.of(0) {
-			at, reason = firstTotalIn(row, amounts)
+			at, reason = t.firstTotalIn(row, amounts)
 		}
 		if reason == "" && row[0].Line == lastLine {
 			at, reason = t.finalTotalIn(row, amounts)
@@ -201,7 +214,7 @@ func (t *tableReader) sumIn(row []cell, amounts []*column, finders []totalFinder
 		if !c.totals.hasSums() {
 			continue
 		}
-		if x, given := t.amountIn(row, c); given && finders[i].add(x) && reason == "" {
+		if x, given := t.amountIn(row, c); given && finders[i].add(x) && reason == "" && !t.isHalf(c, row) {
 			at, reason = c.in(row), "is the sum of rows above it"
 		}
 	}
@@ -209,9 +222,9 @@ func (t *tableReader) sumIn(row []cell, amounts []*column, finders []totalFinder
 }
 
 // firstTotalIn returns a sum of all other rows in the first row.
-func firstTotalIn(row []cell, amounts []*column) (at cell, reason string) {
+func (t *tableReader) firstTotalIn(row []cell, amounts []*column) (at cell, reason string) {
 	for _, c := range amounts {
-		if c.totals.startsWithSum() && !c.isMissing(c.in(row).Text) {
+		if c.totals.startsWithSum() && !c.isMissing(c.in(row).Text) && !t.isHalf(c, row) {
 			return c.in(row), "is the sum of the rows below it"
 		}
 	}
@@ -227,6 +240,8 @@ func (t *tableReader) finalTotalIn(row []cell, amounts []*column) (at cell, reas
 		x, _ := t.amountIn(row, c)
 		switch f := &c.totals; {
 		case x == 0:
+		case t.isHalf(c, row):
+			hasOthers = true
 		case f.endsWithSum() && f.above.nonZero >= manyNumbers:
 			return c.in(row), isSum
 		case f.endsWithMean() && hasManyDigits(c.in(row).Text):
