@@ -136,3 +136,42 @@ platforms: [{template: craft, tracks: t.csv}]
 		})
 	}
 }
+
+func TestTheUsualColumnsOfAnExportGetNoWarning(t *testing.T) {
+	// An @ stands for the minute.
+	for name, c := range map[string]struct {
+		header, row string
+		want        []string
+	}{
+		"MarineCadastre": {"MMSI,BaseDateTime,LAT,LON,SOG,COG,Heading,VesselName,IMO,CallSign,VesselType," +
+			"Status,Length,Width,Draft,Cargo,TransceiverClass",
+			"7,2024-05-01T10:0@:00,55.5,11,9.1,360,511,ADA,IMO9,WD1,70,0,180,30,9.5,70,A", nil},
+		"MarineCadastre since 2025": {"mmsi,base_date_time,longitude,latitude,sog,cog,heading,vessel_name,imo," +
+			"call_sign,vessel_type,status,length,width,draft,cargo,transceiver",
+			"7,2024-05-01 10:0@:00,11,55.5,9.1,90,90,ADA,IMO9,WD1,70,0,180,30,9.5,70,A", nil},
+		"Danish Maritime Authority": {"# Timestamp,Type of mobile,MMSI,Latitude,Longitude,Navigational status," +
+			"ROT,SOG,COG,Heading,IMO,Callsign,Name,Ship type,Cargo type,Width,Length," +
+			"Type of position fixing device,Draught,Destination,ETA,Data source type,A,B,C,D",
+			"2024-05-01 10:0@:00,Class A,7,55.5,11,Moored,0,9.1,90,90,Unknown,OX1,ADA,Cargo,,30,180,GPS,9.5,KIEL,,AIS,9,9,9,9", nil},
+		"OpenSky's states": {"time,icao24,lat,lon,velocity,heading,vertrate,callsign,onground,alert,spi,squawk," +
+			"baroaltitude,geoaltitude,lastposupdate,lastcontact",
+			"17145576@0,3c6444,55.5,11,230,90,0,DLH9,False,False,False,1000,9000,9100,1714557600,1714557600", nil},
+		"OpenSky without altitudes": {"time,icao24,lat,lon,velocity,heading,vertrate,callsign,onground,alert,squawk",
+			"17145576@0,3c6444,55.5,11,230,90,0,DLH9,False,False,1000", nil},
+		"a column of the user's own": {"MMSI,time,lat,lon,SOG,owner", "7,2024-05-01 10:0@,55.5,11,9,Ada",
+			[]string{`the column "owner" is not used; optional columns that are missing and use their defaults: name;`}},
+		"an altitude that may be in feet": {"icao24,time,lat,lon,geoaltitude", "a,2024-05-01 10:0@,55.5,11,300",
+			[]string{"has no unit"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			rows := strings.ReplaceAll(c.row, "@", "1") + "\n" + strings.ReplaceAll(c.row, "@", "2")
+			expectWarnings(t, platformtest.New(t, dataModel(), `
+start: 2024-05-01T10:00:00Z
+end: 1 h
+space: {kind: earth}
+templates: {craft: {}}
+platforms: [{template: craft, tracks: t.csv}]
+`, "t.csv", c.header+"\n"+rows), c.want...)
+		})
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -26,11 +27,9 @@ func expectWarnings(t *testing.T, c *platformtest.Case, texts ...string) {
 	t.Helper()
 	got := c.Load().Warnings
 	all := strings.Join(got, "\n")
-	for _, text := range texts {
-		if !strings.Contains(all, text) || len(got) != len(texts) {
-			t.Errorf("expected %d warnings, one with %q, got:\n%s", len(texts), text, all)
-			return
-		}
+	isMissing := func(text string) bool { return !strings.Contains(all, text) }
+	if len(got) != len(texts) || slices.ContainsFunc(texts, isMissing) {
+		t.Errorf("expected warnings with %q, got:\n%s", texts, all)
 	}
 }
 

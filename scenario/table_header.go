@@ -214,7 +214,7 @@ func (t *tableReader) readHeader(start csvtext.Scanner) bool {
 		if c.osmSpeed = c.at >= 0 && t.header[c.at].Text == "maxspeed" && slices.Contains(c.also, "maxspeed"); c.osmSpeed && c.unit == "" {
 			c.unit = "km/h"
 		}
-		c.unitAssumed = c.unit == "" && !c.impliesUnit()
+		c.unitAssumed = c.unit == "" && !c.impliesUnit() && !t.isAltitudeOfOpenSky(c)
 		if c.at < 0 && isMappingSound && !t.ofPoints && c.tag.Get("rare") != "yes" {
 			t.checkAbsent(c)
 		}

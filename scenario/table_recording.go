@@ -103,6 +103,42 @@ func (t *tableReader) isNotAvailable(c *column, text string) bool {
 	})
 }
 
+// The headings of the exports of MarineCadastre, the Danish Maritime Authority, the Norwegian Coastal
+// Administration, AISHub, MarineTraffic, OpenSky and readsb, as fold writes them.
+const (
+	aisHeadings = `a b c d callsign cargo cargotype cog course courseoverground datasourcetype dest
+		destination dimbow dimport dimstarboard dimstern draft draught eta flag hdg heading imo imonr
+		length messagetype mmsi msgtype name navigationalstatus navstat navstatus rateofturn rot shipid
+		shipname shiptype sog speed speedoverground status tobow toport tostarboard tostern transceiver
+		transceiverclass transcieverclass trueheading turn type typeofmobile typeofpositionfixingdevice
+		vesselname vesseltype width`
+	adsbHeadings = `alert barorate category emergency flight geomrate groundspeed gs hex hour icao icao24
+		ias lastcontact lastposition lastposupdate mach messages onground origincountry positionsource
+		registration rssi seen seenpos sensors serials spi squawk tas timeposition track truetrack
+		typecode velocity verticalrate vertrate`
+	altitudeHeadings = "altbaro altgeom altitude baroaltitude geoaltitude"
+)
+
+// isUsualInExports reports whether column i of a recording is one that exports of AIS and ADS-B have
+// whether or not their user wants it. A spare altitude is usual only if another altitude is read.
+func (t *tableReader) isUsualInExports(i int) bool {
+	isAmong := func(headings string) bool {
+		name, _, _ := strings.Cut(t.header[i].Text, "(") // A unit may follow.
+		return slices.Contains(strings.Fields(headings), fold(name))
+	}
+	readsAltitude := slices.ContainsFunc(t.columns, func(c *column) bool { return c.isAltitude() && c.at >= 0 })
+	return t.recorded && (isAmong(aisHeadings) || isAmong(adsbHeadings) || (readsAltitude && isAmong(altitudeHeadings)))
+}
+
+// isAltitudeOfOpenSky reports whether a column is the altitude in OpenSky's state vectors, which is in
+// metres. Programs that convert those to feet also drop or rename the time of the last contact.
+func (t *tableReader) isAltitudeOfOpenSky(c *column) bool {
+	isLastContact := func(h cell) bool { return fold(h.Text) == "lastcontact" }
+	return t.recorded && c.isAltitude() && slices.ContainsFunc(t.header, isLastContact)
+}
+
+func (f *field) isAltitude() bool { return f.name == "alt" || f.name == "z" }
+
 // reportOdd warns about the rows and cells that were skipped. A recording is refused if most of its
 // rows, or most cells of a column, cannot be read.
 func (t *tableReader) reportOdd() {

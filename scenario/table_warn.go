@@ -268,7 +268,9 @@ func (t *tableReader) warnOfColumns(unused []int) {
 			})
 		}
 		if k < 0 {
-			missing = append(missing, c.name)
+			if !t.recorded || !c.isAltitude() { // Ships and cars have none.
+				missing = append(missing, c.name)
+			}
 			continue
 		}
 		h := t.header[unused[k]]
@@ -280,6 +282,7 @@ func (t *tableReader) warnOfColumns(unused []int) {
 		t.warn(warning.UnknownName, h, "", f)
 		unused = slices.Delete(unused, k, k+1)
 	}
+	unused = slices.DeleteFunc(unused, t.isUsualInExports)
 	if len(unused) == 0 {
 		return
 	}

@@ -41,7 +41,7 @@ type TrackRules struct {
 
 // Clean changes the tracks so that the times of each rise strictly from 0 or later, and no leg is
 // faster than MaxSpeed. A track that is under way at time 0 begins with its position then. One that
-// lies outside the run is left without reports. The warnings name all that was changed or dropped.
+// lies outside the run is left without reports. The warnings name all that was filled in or dropped.
 func (r TrackRules) Clean(tracks []Track) []*Problem {
 	c := cleaner{TrackRules: r}
 	for i := range tracks {
@@ -51,7 +51,7 @@ func (r TrackRules) Clean(tracks []Track) []*Problem {
 		c.noteGaps(t.Reports)
 	}
 	var warnings []*Problem
-	for _, t := range []tally{c.unsorted, c.repeated, c.noAltitude, c.fewAltitudes, c.jumps, c.early, c.late, c.gaps, c.single} {
+	for _, t := range []tally{c.repeated, c.noAltitude, c.fewAltitudes, c.jumps, c.early, c.late, c.gaps, c.single} {
 		warnings = t.appendTo(warnings)
 	}
 	return warnings
@@ -60,17 +60,12 @@ func (r TrackRules) Clean(tracks []Track) []*Problem {
 type cleaner struct {
 	TrackRules
 	// id is that of the current track, in quotes.
-	id                                                   string
-	unsorted, repeated, jumps, early, late, gaps, single tally
-	noAltitude, fewAltitudes                             tally
+	id                                         string
+	repeated, jumps, early, late, gaps, single tally
+	noAltitude, fewAltitudes                   tally
 }
 
 func (c *cleaner) ordered(reports []Report) []Report {
-	for i := 1; i < len(reports); i++ {
-		if reports[i].At < reports[i-1].At {
-			c.unsorted.notef(reports[i].Row, "", "this report of %s is earlier than the one above it, so the reports are sorted", c.id)
-		}
-	}
 	slices.SortStableFunc(reports, ByTime)
 	kept := reports[:min(len(reports), 1)]
 	for _, report := range reports[len(kept):] {

@@ -16,7 +16,7 @@ func TestTracksAreCleanedAndEachChangeIsNamed(t *testing.T) {
 		want, warning string
 	}{
 		{[][2]float64{{0, 0}, {10, 100}}, "0:0 10:100", "[]"},
-		{[][2]float64{{10, 5}, {0, 0}, {20, 9}}, "0:0 10:5 20:9", `line 2: this report of "a" is earlier`},
+		{[][2]float64{{10, 5}, {0, 0}, {20, 9}}, "0:0 10:5 20:9", "[]"},
 		{[][2]float64{{0, 0}, {10, 5}, {10, 6}, {10, 5}}, "0:0 10:5", `line 3: "a" already has a report for this time, so this one is not used (and 1 more`},
 		{[][2]float64{{0, 0}, {10, 5}, {20, 905}, {30, 7}}, "0:0 10:5 30:7", `line 3: "a" would need 90 m/s`},
 		{[][2]float64{{0, 0}, {1, 900}, {10, 5}, {20, 6}}, "0:0 10:5 20:6", `line 2: "a" would need`},
