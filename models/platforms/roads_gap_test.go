@@ -214,16 +214,30 @@ func TestAnOverloadedLightWithAnAssumedPlanGetsAWarning(t *testing.T) {
 		{"a plan of the user's own", "signals: p.csv", 2000, 1200, 3, false},
 		{"no lights", "signals: none", 2000, 1200, 3, false},
 	} {
-		links := fmt.Sprintf("from,to,one_way,length (m),capacity (veh/h),signal\n"+
-			"s,a,yes,9000,3600,no\na,t,yes,%d,1800,yes\n", c.length)
+		links := fmt.Sprintf("from,to,one_way,length (m),capacity (veh/h),signal,name\n"+
+			"s,a,yes,9000,3600,no,Long Road\na,t,yes,%d,1800,yes,Mill Lane\n", c.length)
 		text := "services: {city: {is: roads, file: l.csv, trips: t.csv, " + c.settings + "}}"
 		r := platformtest.New(t, platforms.Model(), text, "l.csv", links, "p.csv", plan,
 			"t.csv", tripsHeader+steadyTrips("s", c.trips, float64(c.seconds))).Run()
 		warns := slices.ContainsFunc(r.Final.Warnings(), func(w string) bool {
-			return strings.Contains(w, `junction "t" from "a"`) && strings.HasSuffix(w, "[overloaded-light: city]")
+			return strings.Contains(w, `on Mill Lane at junction "t" from "a"`) &&
+				strings.HasSuffix(w, "[overloaded-light: city]")
 		})
 		if warns != c.warns {
 			t.Errorf("%s: got the warnings %q", c.name, r.Final.Warnings())
 		}
+	}
+}
+
+// The light at market has a plan of the user's own, and its queue fills the link from cross.
+func TestTheLightOfAnIdleSideStreetGetsNoWarning(t *testing.T) {
+	const links = "from,to,one_way,length (m),signal\n" +
+		"gate,cross,yes,500,no\ncross,market,yes,15,yes\nmarket,yard,yes,500,no\nlane,cross,yes,200,yes\n"
+	for _, trips := range []int{4, 31} {
+		r := platformtest.New(t, platforms.Model(),
+			"services: {city: {is: roads, file: l.csv, matrix: m.csv, signals: p.csv}}", "l.csv", links,
+			"p.csv", "junction,from,cycle,green,start\nmarket,cross,60 s,20 s,27 s\n",
+			"m.csv", fmt.Sprintf("from,to,trips\ngate,yard,600\nlane,yard,%d\n", trips)).Run()
+		expectWarningOn(t, r.Final.Warnings(), "is overloaded", "")
 	}
 }

@@ -17,11 +17,15 @@ const (
 	judgedCycles = 10
 	// fullGreen is the share of the green time whose use counts as an overload.
 	fullGreen = 0.95
+	// idleGreen is the share of the green time below whose use a light has green to spare. Vehicles
+	// that wait long at such a light are held up by a full link beyond it, whatever its plan.
+	idleGreen = 0.2
 )
 
 // isOverloaded reports whether, for some time, the lights of a link have used nearly all of their
-// green time, or made vehicles wait for longer than a cycle on average. The first test finds a short
-// link whose queue stands further back. The second finds a brief peak, or a link that has lost lanes.
+// green time, or were not idle and made vehicles wait for longer than a cycle on average. The first
+// test finds a short link whose queue stands further back. The second finds a brief peak, or a link
+// that has lost lanes.
 func (ls *linkSet) isOverloaded(l *link, tallies []tally) bool {
 	cycle := l.signal.Cycle
 	intervals := int((cycle.Mul(judgedCycles) + ls.interval - 1) / ls.interval)
@@ -29,7 +33,8 @@ func (ls *linkSet) isOverloaded(l *link, tallies []tally) bool {
 	for some := range slices.Chunk(tallies, intervals) {
 		all := sum(some)
 		used := l.headway.Mul(int64(all.Left)).Seconds()
-		if used >= fullGreen*green || all.LeftWait > cycle.Mul(int64(all.Left)) {
+		waitsLong := all.LeftWait > cycle.Mul(int64(all.Left))
+		if used >= fullGreen*green || (waitsLong && used >= idleGreen*green) {
 			return true
 		}
 	}
@@ -63,10 +68,14 @@ func (r *results) warnOfOverloadedLights(f *sim.Final) {
 	if overloaded > 1 {
 		others = fmt.Sprintf(" (%d such lights in all)", overloaded)
 	}
+	street := ""
+	if name := t.Network.Links[worst].Name; name != "" {
+		street = " on " + name
+	}
 	l := &t.links[worst]
 	f.Warn(warning.OverloadedLight, t.Name,
-		"%s: the light at junction %q from %q is overloaded%s, but its green time of %v in %v is only "+
+		"%s: the light%s at junction %q from %q is overloaded%s, but its green time of %v in %v is only "+
 			"assumed, and may decide the delays: give the junction's plan in a table under signals",
-		t.Name, t.Network.Junctions[l.to].Name, t.Network.Junctions[l.from].Name,
+		t.Name, street, t.Network.Junctions[l.to].Name, t.Network.Junctions[l.from].Name,
 		others, l.signal.Green, l.signal.Cycle)
 }
