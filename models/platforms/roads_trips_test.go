@@ -88,6 +88,21 @@ func TestRunGivesUpOnAJamThatLastsForDays(t *testing.T) {
 	expectWarning(t, r.Final.Warnings(), "waits only until")
 }
 
+// The trips without a route come first, so the sample before the run meets one of them.
+func TestAFewTripsWithoutARouteAreCountedButGetNoWarning(t *testing.T) {
+	for _, c := range []struct {
+		stranded       int
+		before, atLast string
+	}{{2, "", ""}, {3, "", "3 of 1003"}, {50, "from junction t to s", "50 of 1050"}} {
+		trips := tripsHeader + strings.Repeat("0 s,t,s\n", c.stranded) + steadyTrips("s", 1000, 3)
+		study := town(t, "s,t,600,10,1800", "trips: t.csv", "", "t.csv", trips)
+		expectWarningOn(t, study.Load().Warnings, "no route leads", c.before)
+		r := study.Run()
+		r.Expect("city.without_route", float64(c.stranded), 0)
+		expectWarningOn(t, r.Final.Warnings(), "have no route", c.atLast)
+	}
+}
+
 func TestEveryTripHasOneFate(t *testing.T) {
 	const trips = tripsHeader + "0 s,s,t\n1 s,t,s\n29 min,s,t\n30 min,t,s\n40 min,s,t\n"
 	for _, c := range []struct {

@@ -252,7 +252,7 @@ func (r *results) countUnderWay(f *sim.Final) float64 {
 func (r *results) countWithoutRoute(f *sim.Final) float64 {
 	t := r.traffic
 	count := t.unrouted.Of(f).Sum
-	if count > 0 {
+	if t.areNotable(count) {
 		f.Warn(warning.Unreachable, t.Name,
 			"%s: %.0f of %d trips have no route, and trip_time excludes them: "+
 				"look for closed or missing links", t.Name, count, len(t.trips))

@@ -50,16 +50,33 @@ func (t *Traffic) setOut(c *sim.Context, s *junction, _ sim.None) {
 	}
 }
 
-// WithoutRoute checks a sample of the trips, and returns the first trip that has no route.
+// areNotable reports whether so many trips without a route can move the mean time of the others by
+// more than the tightest gap does. In a real town, nearly every closure strands a few trips.
+func (t *Traffic) areNotable(stranded float64) bool {
+	return stranded > tightestGap*float64(len(t.trips))
+}
+
+// WithoutRoute checks a sample of the trips. If that shows a notable number to have no route, it
+// returns the first of them. The results count all such trips, and warn of those that it has missed.
 func (t *Traffic) WithoutRoute() (trip Trip, found bool) {
-	const sample = 200
+	const (
+		sample = 200
+		// beyondChance is more trips without a route than a sample is likely to hold of a few.
+		beyondChance = 4
+	)
 	stride := len(t.trips)/sample + 1
 	routed := make([]bool, (len(t.trips)+stride-1)/stride)
 	t.Team.Each(len(routed), func(i int) { _, routed[i] = t.plans.firstJourney(int32(i * stride)) })
-	if i := slices.Index(routed, false); i >= 0 {
-		return t.trips[i*stride], true
+	stranded := 0
+	for _, hasRoute := range routed {
+		if !hasRoute {
+			stranded++
+		}
 	}
-	return trip, false
+	if stranded < beyondChance && !t.areNotable(float64(stranded)) {
+		return trip, false
+	}
+	return t.trips[slices.Index(routed, false)*stride], true
 }
 
 // accounts is the part of a Traffic that tells what has become of each trip.
