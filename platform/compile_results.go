@@ -281,6 +281,7 @@ func (out *outputs) readResults() func(*sim.Final) (map[string]any, error) {
 		formulas = append(formulas, ownResult{e.Key, value, &uses})
 	}
 	out.declareMargins(formulas)
+	w.markAnswers(len(names) > 0, out.doc.NamedAnswers())
 	info := out.describeResults(names, unitOf)
 	info.Sources = sources
 	if all := w.machines; all != nil && !all.inResults {

@@ -178,8 +178,8 @@ func (s *scope) write(c *script.Call, param string, op sim.Op) *script.Expr {
 	if o != nil && o.function == "gauge" && op == sim.OpSet && o.label == label.typ {
 		s.noteSetter(o, setter{template: s.template, at: c.Place, label: label}, reading)
 	}
-	if o != nil && o.function == "observe" && o.typ == secondsType() && value.Drifts {
-		o.timedBy = append(o.timedBy, s.template.handle)
+	if o != nil && o.function == "observe" {
+		o.noteTiming(s.template.handle, value.Drifts)
 	}
 	return script.NewAction(func(f *script.Frame) {
 		x := value.Number(f)

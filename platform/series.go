@@ -24,6 +24,10 @@ type series struct {
 	keyed   sim.KeyedSeries
 	// inResults is set if the section results uses the series.
 	inResults bool
+	// isAnswer is set if the study asks for the series; see Series.IsAnswer.
+	isAnswer bool
+	// isTimed is set if a script observes a time in it, or something that it computes from now.
+	isTimed bool
 	// timedBy holds the templates that observe a time in it, which they compute from now.
 	timedBy []Template
 	// labelling is nil unless a part gives it platforms as labels.

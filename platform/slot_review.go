@@ -62,9 +62,6 @@ func (p *Platform) suppose(now sim.Time, evaluate func(*script.Frame)) {
 	evaluate(&p.frame)
 }
 
-// InResults reports whether the scenario's section results uses the series. It is for OnResults.
-func (s Series[L]) InResults() bool { return s.of.inResults }
-
 // Describe names a platform for a warning, with its template unless the scenario has named it.
 func (w *World) Describe(f *sim.Final, id sim.EntityID) string {
 	text := w.PlatformName(id)

@@ -48,6 +48,7 @@ type Document struct {
 	paired           bool
 	profiled         bool
 	rules            ruleset.Rules
+	namedAnswers     []string
 
 	// mu guards the rest.
 	mu       sync.Mutex
@@ -281,6 +282,7 @@ func (l *loader) newDocument() (*Document, Reader) {
 	d.rules, d.alternatives = l.rules, l.own.alternatives
 	d.mappings = l.mappings
 	d.profiled = l.isProfiled()
+	d.namedAnswers = l.namedAnswers()
 	if request := l.options.request; request != nil {
 		d.analysis = analysis.New(*request)
 	}

@@ -17,6 +17,18 @@ import (
 // will have, as in sim.ResultsInfo. The names in titles and sweep are then checked before the run.
 func (d *Document) ListResults(list func() []string) { d.update(func() { d.listResults = list }) }
 
+// NamedAnswers returns the paths of the results that the scenario ranks under titles or names in its
+// sweep. They are not part of Scenario.Hash, so only warnings may depend on them.
+func (d *Document) NamedAnswers() []string { return slices.Clone(d.namedAnswers) }
+
+func (l *loader) namedAnswers() []string {
+	paths := titles.Answers(l.scenario.Titles)
+	for _, named := range l.sweep.namedOutputs() {
+		paths = append(paths, named[1])
+	}
+	return append(paths, l.sweep.OverTime...)
+}
+
 // knownResults returns the paths that the last setup has made known, and whether a path that is not
 // among them is wrong.
 func (l *loader) knownResults(p *sim.Program) (paths []string, decides func(path string) bool) {

@@ -114,7 +114,7 @@ func Kinds() []Kind {
 
 		{WarmUp, biasing, "A result includes the warm-up, or covers another time than warm_up says."},
 		{ShortRun, biasing, "The run is too short for a result."},
-		{Unserved, biasing, "Many have given up or were refused, and the waits leave them out."},
+		{Unserved, biasing, "Many have given up or were refused, and an answer uses times that leave them out."},
 		{StillWaiting, biasing, "Many still wait at the end, so a queue may keep growing."},
 		{Deadlock, biasing, "Requests wait for ever."},
 		{EndlessWait, biasing, "A process waits for the end of a command that its part is not carrying out."},

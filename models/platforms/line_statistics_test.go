@@ -105,6 +105,47 @@ platforms: [{template: hall}]
 	}
 }
 
+// One guest in two finds the only gate taken, and has no queue to join.
+func TestOnlyAStudyThatAsksForTimesIsWarnedOfTheRefused(t *testing.T) {
+	const share = "results: {share: served / came}\n"
+	for asks, warns := range map[string]bool{
+		"":                                      true,
+		share:                                   false,
+		"results: {load: hall.gates.busy.mean}": false,
+		"results: {spent: bill.mean}":           false,
+		"results: {w: hall.gates.wait.mean}":    true,
+		"results: {w: hall.gates.delayed.mean}": true,
+		"results: {w: stay.mean}":               true,
+		"results: {w: quick.mean}":              true,
+		"results: {w: stay.mean, gone: hall.gates.refused}":                false,
+		share + "titles: {hall.gates.wait.mean: {rank: 1}}":                true,
+		share + "sweep: {replications: 2, outputs: [share]}":               false,
+		share + "sweep: {replications: 2, outputs: [stay.mean]}":           true,
+		share + "sweep: {replications: 2, outputs: [hall.gates.wait.max]}": true,
+	} {
+		r := platformtest.New(t, platforms.Model(), `
+end: 1 h
+lookahead: 0
+templates:
+  hall:
+    parts: {gates: {is: resource, capacity: 1, queue: 0}}
+    rules: [{every: 10 s, do: spawn(guest)}]
+  guest:
+    vars: {since: 0 s}
+    parts: {gate: {is: ticket, for: gates}}
+    rules:
+      - {on: start, do: "since = now; count(came); gate.request(hold=15 s)"}
+      - on: gate.granted
+        do: "count(served); observe(bill, 3); observe(stay, now - since); observe(quick, 1 if now - since < 1 s else 0)"
+platforms: [{template: hall}]
+`+asks).Run()
+		got := r.Final.Warnings()
+		if strings.Contains(fmt.Sprint(got), "[unserved: hall.gates]") != warns {
+			t.Errorf("with %q, got the warnings %q", asks, got)
+		}
+	}
+}
+
 func TestADispatcherCountsItsRespondersFromTheStartAndWarnsOfShortTasks(t *testing.T) {
 	for task, want := range map[string][]string{"10 min": nil, "2 s": {"two lookaheads"}} {
 		r := platformtest.New(t, platforms.Model(), fmt.Sprintf(`

@@ -17,6 +17,7 @@ type lineSeries struct {
 	write     func(p *platform.Platform, x float64)
 	stats     func(f *sim.Final) sim.Stats
 	inResults func() bool
+	isAnswer  func() bool
 }
 
 type labelSettings struct {
@@ -48,13 +49,13 @@ func defineLineSeries(slot *platform.Slot, kind sim.SeriesKind, name, unit, doc 
 		return defineTotalSeries(slot, kind, name, unit, doc)
 	}
 	s := platform.DefineSeries[sim.EntityID](slot, kind, name, unit, doc)
-	return lineSeries{s.Writer(), s.Of, s.InResults}
+	return lineSeries{s.Writer(), s.Of, s.InResults, s.IsAnswer}
 }
 
 // defineTotalSeries declares a series that does not tell the platforms apart.
 func defineTotalSeries(slot *platform.Slot, kind sim.SeriesKind, name, unit, doc string) lineSeries {
 	s := platform.DefineSeries[sim.None](slot, kind, name, unit, doc)
-	return lineSeries{s.Writer(), s.Of, s.InResults}
+	return lineSeries{s.Writer(), s.Of, s.InResults, s.IsAnswer}
 }
 
 // change adds to a gauge, unless the change is 0.
@@ -107,13 +108,21 @@ func defineLineStatistics(slot *platform.Slot) lineStatistics {
 	}
 }
 
-// warnOfLeftOut warns if the series wait leaves out many of those who came.
+// hidesRefused reports whether the study asks for times, which only those who were served have, but
+// not for the number of the refused. A time that a script observes may well include a wait.
+func (s *lineStatistics) hidesRefused(w *platform.World) bool {
+	asksForWaits := s.wait.isAnswer() || s.delayed.isAnswer() || w.AsksForTimes()
+	return asksForWaits && !s.refused.inResults()
+}
+
+// warnOfLeftOut warns if the series wait leaves out many of those who came. Those who still wait are
+// missing from every count and share too, so they get their warning whatever the study asks for.
 func (l *line[T]) warnOfLeftOut(f *sim.Final) {
 	s, slot := &l.series, l.slot
 	gone := s.refused.stats(f).Sum
 	waiting := s.waiting.stats(f).Last
 	came := float64(s.wait.stats(f).Count) + gone + waiting
-	if gone/came >= notableLeftOut && !s.refused.inResults() {
+	if gone/came >= notableLeftOut && s.hidesRefused(slot.World()) {
 		f.Warn(warning.Unserved, slot.String(),
 			"%s: %.0f of %.0f gave up or were refused, and wait counts only those who were served: also list "+
 				"%s.refused under results", slot, gone, came, slot)

@@ -1,0 +1,46 @@
+package platform
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/internal/titles"
+)
+
+// This file tells a part which series a study asks for, so that the part warns only of those.
+
+// InResults reports whether the scenario's section results uses the series. It is for OnResults.
+func (s Series[L]) InResults() bool { return s.of.inResults }
+
+// IsAnswer reports whether the study asks for the series: the section results uses it, a title ranks
+// it, or the sweep names it. A scenario without a section results asks for every series. IsAnswer is
+// for OnResults.
+func (s Series[L]) IsAnswer() bool { return s.of.isAnswer }
+
+// AsksForTimes reports whether the study asks for a sample in which scripts observe a time, or
+// something that they compute from now. It is for OnResults.
+func (w *World) AsksForTimes() bool {
+	return slices.ContainsFunc(w.series, func(o *series) bool { return o.isAnswer && o.isTimed })
+}
+
+// markAnswers is called once the section results is compiled. named holds the paths of the results
+// that titles and the sweep ask for.
+func (w *World) markAnswers(hasResults bool, named []string) {
+	for _, o := range w.series {
+		isOfSeries := func(path string) bool {
+			return strings.HasPrefix(strings.TrimPrefix(path, titles.SeriesPrefix)+".", o.name+".")
+		}
+		o.isAnswer = !hasResults || o.inResults || slices.ContainsFunc(named, isOfSeries)
+	}
+}
+
+// noteTiming remembers that a script of a template observes a value in the sample.
+func (o *series) noteTiming(by Template, usesNow bool) {
+	isTime := o.typ == secondsType()
+	if isTime || usesNow {
+		o.isTimed = true
+	}
+	if isTime && usesNow {
+		o.timedBy = append(o.timedBy, by)
+	}
+}
