@@ -282,7 +282,7 @@ func (l *loader) newDocument() (*Document, Reader) {
 	d.rules, d.alternatives = l.rules, l.own.alternatives
 	d.mappings = l.mappings
 	d.profiled = l.isProfiled()
-	d.namedAnswers = l.namedAnswers()
+	d.namedAnswers = l.namedAnswers
 	if request := l.options.request; request != nil {
 		d.analysis = analysis.New(*request)
 	}

@@ -32,6 +32,8 @@ type loader struct {
 	lastTable *atomic.Pointer[readTable]
 	// sharedInputs is set only in a sweep.
 	sharedInputs *sharedInputs
+	// namedAnswers is Document.NamedAnswers. The points of a sweep have no titles of their own.
+	namedAnswers []string
 }
 
 // readerState is what a loader keeps for a model whose parameters are a Reader.
@@ -111,6 +113,7 @@ func (l *loader) run() {
 		l.designSeed = l.scenario.Seed
 		sweepReader{&l.binder, &l.sweepPlan}.readSweep()
 	}
+	l.collectAnswers()
 	if l.sweeping {
 		if l.count == 0 {
 			l.setLevels(l.levels(0))

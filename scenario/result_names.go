@@ -21,12 +21,12 @@ func (d *Document) ListResults(list func() []string) { d.update(func() { d.listR
 // sweep. They are not part of Scenario.Hash, so only warnings may depend on them.
 func (d *Document) NamedAnswers() []string { return slices.Clone(d.namedAnswers) }
 
-func (l *loader) namedAnswers() []string {
+func (l *loader) collectAnswers() {
 	paths := titles.Answers(l.scenario.Titles)
 	for _, named := range l.sweep.namedOutputs() {
 		paths = append(paths, named[1])
 	}
-	return append(paths, l.sweep.OverTime...)
+	l.namedAnswers = append(paths, l.sweep.OverTime...)
 }
 
 // knownResults returns the paths that the last setup has made known, and whether a path that is not

@@ -205,3 +205,32 @@ func TestValidateKnowsTheCodesOfWarnings(t *testing.T) {
 		}
 	}
 }
+
+func TestTheRunsOfASweepWarnOfTheRefusedOnlyIfItAsksForTheirWaits(t *testing.T) {
+	t.Parallel()
+	for asks, warns := range map[string]bool{
+		"": false,
+		"titles: {hall.desk.wait.mean: {rank: 1}}": true,
+		"sweep: {outputs: [hall.desk.wait.mean]}":  true,
+	} {
+		dir := tempDirWith(t, map[string]string{"s.yaml": `model: platforms
+end: 1 h
+lookahead: 0
+messages: {job: {}}
+templates:
+  hall:
+    parts: {desk: {is: dispatcher, task: job, queue: 0}}
+    rules: [{every: 1 min, do: desk.add(job())}]
+  van:
+    parts: {crew: {is: responder, task: job}}
+    rules: [{on: crew.assigned, after: 90 s, do: "count(served); crew.finish()"}]
+platforms: [{template: hall}, {template: van}]
+results: {done: served}
+` + asks})
+		r := simnode(t.Context(), "sweep", filepath.Join(dir, "s.yaml"), "--replications", "2",
+			"--workers", "1", "--out", filepath.Join(dir, "o"))
+		if r.code != Done || strings.Contains(r.stdout, "[unserved: hall.desk]") != warns {
+			t.Errorf("with %q, got exit code %d and %s%s", asks, r.code, r.stdout, r.stderr)
+		}
+	}
+}
