@@ -1,6 +1,7 @@
 package models_test
 
 import (
+	"cmp"
 	"encoding/csv"
 	"html"
 	"math"
@@ -57,7 +58,7 @@ func checkPlottedCounts(t *testing.T, loaded *scenario.Scenario) {
 	}
 	for _, line := range lines {
 		// The length of a bin is written with three digits.
-		share := line.perSeconds / binSeconds
+		share := cmp.Or(line.perSeconds, binSeconds) / binSeconds
 		if math.Abs(share-1) < 0.005 {
 			share = 1
 		}
@@ -138,7 +139,7 @@ func number(text string) float64 {
 	return x
 }
 
-// plottedCount is a line whose axis says "UNIT per TIME".
+// plottedCount is a line whose axis says "UNIT per TIME" or, if perSeconds is 0, "UNIT, running total".
 type plottedCount struct {
 	title, unit string
 	perSeconds  float64
@@ -160,7 +161,11 @@ func (l plottedCount) shows(c recordedCount, share float64) bool {
 	}
 	agree := func(plotted, recorded float64) bool { return math.Abs(plotted-recorded*share) <= l.tolerance }
 	for from := 0; from+len(l.values) <= len(c.values); from++ {
-		if slices.EqualFunc(l.values, c.values[from:from+len(l.values)], agree) {
+		recorded := slices.Clone(c.values[from : from+len(l.values)])
+		for i := 1; i < len(recorded) && l.perSeconds == 0; i++ {
+			recorded[i] += recorded[i-1]
+		}
+		if slices.EqualFunc(l.values, recorded, agree) {
 			return true
 		}
 	}
@@ -174,6 +179,7 @@ var (
 	legendPattern = regexp.MustCompile(`</i>([^<]*)<`)
 	linePattern   = regexp.MustCompile(`<path d="([^"]*)"[^>]*stroke-width="1.75"`)
 	heightPattern = regexp.MustCompile(`[,V]([\d.]+)`)
+	totalPattern  = regexp.MustCompile(`\(([^()]*?)(?:, )?running total\)`)
 	ratePattern   = regexp.MustCompile(`\(([^()]*?) ?per (second|minute|hour|day|week|year|[\d.,]+ [a-z]+)\)`)
 )
 
@@ -191,6 +197,11 @@ func plottedCounts(t *testing.T, page string) (lines []plottedCount) {
 			label := axes
 			if strings.Contains(axes, "units in the legend") {
 				label = legend[i][1]
+			}
+			if total := totalPattern.FindStringSubmatch(label); total != nil {
+				line := plottedCount{title: title, unit: total[1]}
+				line.values, line.tolerance = readHeights(svg, path[1])
+				lines = append(lines, line)
 			}
 			if rate := ratePattern.FindStringSubmatch(label); rate != nil {
 				line := plottedCount{title: title, unit: rate[1], perSeconds: secondsIn(t, rate[2])}

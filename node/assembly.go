@@ -77,6 +77,10 @@ func (p *Part) summary(at sim.Time) ([]byte, error) {
 	if p.speculative {
 		piece[len(piece)-1] = 1
 	}
+	piece = append(piece, 0)
+	if p.w.prog.WatchedDraws().Found() {
+		piece[len(piece)-1] = 1
+	}
 	piece = t.outlook.append(piece)
 	piece = append(p.appendSpent(piece, at), paged...)
 	piece = le.AppendUint32(piece, uint32(len(p.own)))
@@ -287,6 +291,9 @@ func (a *Assembly) readSummary(from int, d *reader) {
 	o.Balanced.LongestPause = max(o.Balanced.LongestPause, time.Duration(d.Uint64()))
 	o.Speculation = o.Speculation.Beside(lbts.Speculation{Rounds: d.Uint64(), Kept: d.Uint64(), Undone: d.Uint64()})
 	o.Speculative = d.Uint8() != 0 || o.Speculative
+	if d.Uint8() != 0 {
+		a.prog.WatchedDraws().Note()
+	}
 	o.outlook.add(d.outlook())
 	o.Spent[from] = d.spent()
 	o.Spent[from].Paging = d.paging()

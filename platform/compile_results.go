@@ -29,6 +29,9 @@ type outputs struct {
 	brokenSeries []string
 	// margins holds the functions of Slot.Margins.
 	margins []func(*sim.Final) map[string]sim.Margin
+	// titles and unplotted hold what Slot.Titles and Slot.LeaveUnplotted were given.
+	titles    []partTitle
+	unplotted []string
 }
 
 // resultScope is the scope of the section results. Its Frame.Self is a *sim.Final.
@@ -284,6 +287,8 @@ func (out *outputs) readResults() func(*sim.Final) (map[string]any, error) {
 	w.markAnswers(len(names) > 0, out.doc.NamedAnswers())
 	info := out.describeResults(names, unitOf)
 	info.Sources = sources
+	info.Titles = out.resultTitles(names)
+	info.Unplotted = out.unplotted
 	if all := w.machines; all != nil && !all.inResults {
 		info.SkipShares = func() { all.skipped = true }
 	}

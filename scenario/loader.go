@@ -34,6 +34,8 @@ type loader struct {
 	sharedInputs *sharedInputs
 	// namedAnswers is Document.NamedAnswers. The points of a sweep have no titles of their own.
 	namedAnswers []string
+	// hasTitlesOfSetup is set once addTitlesOfSetup has run, in this loader or the one that it copies.
+	hasTitlesOfSetup bool
 }
 
 // readerState is what a loader keeps for a model whose parameters are a Reader.

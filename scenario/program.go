@@ -26,6 +26,7 @@ func (l *loader) setUp() {
 		l.chosen = l.choicesOf(s.Program)
 		l.reviewVersions()
 		l.checkTitles(s.Program)
+		l.addTitlesOfSetup(s.Program)
 		if l.sweeping {
 			l.checkSweepNames(s.Program)
 		}

@@ -63,6 +63,22 @@ func (l *loader) checkTitles(p *sim.Program) {
 	}
 }
 
+// addTitlesOfSetup adds the titles that depend on the scenario to those of its model.
+func (l *loader) addTitlesOfSetup(p *sim.Program) {
+	info := p.ResultsInfo()
+	if info == nil || l.hasTitlesOfSetup {
+		return
+	}
+	l.hasTitlesOfSetup = true
+	added := slices.Clone(info.Titles)
+	if len(titles.Answers(l.scenario.Titles)) > 0 {
+		for i := range added {
+			added[i].Rank = 0
+		}
+	}
+	l.scenario.Model.Titles = slices.Concat(l.scenario.Model.Titles, added)
+}
+
 // namedOutputs returns the outputs that the sweep names, each with its key.
 func (s *Sweep) namedOutputs() (named [][2]string) {
 	if s.Split != nil { // Its outputs are not the model's.

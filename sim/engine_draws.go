@@ -4,6 +4,7 @@ import "github.com/simnode/simnode/internal/base/declared"
 
 // WatchDraws has a draw noted in d by the end of the run, if the run or its setup uses the seed. A
 // lot and a restarted stream count as draws. Call WatchDraws before the run starts.
+// Setup calls it too, so only programs that are reseeded from one need a call of their own.
 func (p *Program) WatchDraws(d *declared.Draws) {
 	p.draws = d
 	if p.setupUsesSeed {
@@ -11,5 +12,5 @@ func (p *Program) WatchDraws(d *declared.Draws) {
 	}
 }
 
-// WatchedDraws returns what WatchDraws was given, or nil.
+// WatchedDraws returns what WatchDraws was last given.
 func (p *Program) WatchedDraws() *declared.Draws { return p.draws }

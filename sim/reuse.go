@@ -3,6 +3,8 @@ package sim
 import (
 	"slices"
 	"unsafe"
+
+	"github.com/simnode/simnode/internal/base/declared"
 )
 
 // SetReusable lets the runs of a sweep share one setup. Call it only if no run changes the data
@@ -48,6 +50,7 @@ func (b *Builder) settleReuse() {
 	if !p.reusable {
 		p.drawn = nil
 	}
+	p.WatchDraws(new(declared.Draws))
 	b.given, b.redraws = nil, nil
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/simnode/simnode/internal/geo/netdraw"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/internal/spans"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/sim"
@@ -35,13 +36,23 @@ func (r Run) page(s *Summary, drawn *drawings) (report.Report, error) {
 	doc := report.Report{
 		Title: cmp.Or(r.Scenario.Title, title), Model: s.Model, Scenario: name, Facts: s.facts(), Overrides: setupOverrides(r.Scenario.Set),
 		Own: own, Results: s.labelled(others, "", counted, r.titles(s)), End: horizon, Pictures: drawn.pictures, Maps: drawn.maps, ModelPlots: program.Plots,
-		Warnings: s.Warnings, Files: r.Recorder.Outputs(), WarmUp: program.WarmUp,
+		Files: r.Recorder.Outputs(), WarmUp: program.WarmUp,
 		Iterations: program.Iterations(), Clock: spans.ClockOf(program), Stretch: s.Stretch,
 	}
 	doc.Facts = append(doc.Facts, s.Profile.facts()...)
 	if s.Interrupted {
-		note := fmt.Sprintf("The run was interrupted at %v, before its end at %v.", s.End, horizon)
-		doc.Warnings = append([]string{note}, s.Warnings...)
+		doc.Warnings = []string{fmt.Sprintf("The run was interrupted at %v, before its end at %v.", s.End, horizon)}
+	}
+	for _, line := range s.Warnings {
+		if warning.Read(line).CanBias {
+			doc.Warnings = append(doc.Warnings, line)
+		} else {
+			doc.Notices = append(doc.Notices, line)
+		}
+	}
+	doc.Facts = slices.DeleteFunc(doc.Facts, func(f report.Fact) bool { return f.Name == singleDrawFact })
+	if s.Random {
+		doc.SweepCommand = s.sweepCommand()
 	}
 	final := r.Outcome.Final(r.Recorder)
 	warmUp := cmp.Or(sim.Duration(program.WarmUp), sim.AutoWarmup)
@@ -97,7 +108,8 @@ func (r Run) shownSeries(i int, until sim.Time) report.Series {
 		return report.Series{Name: name, Unit: info.Unit, Doc: info.Doc, Kind: info.Kind, Stats: stats}
 	}
 	series := shown(info.Name, r.Recorder.Stats(i))
-	if r.repeatsCounter(i) {
+	results := program.ResultsInfo()
+	if r.repeatsCounter(i) || (results != nil && slices.Contains(results.Unplotted, info.Name)) {
 		series.Stats.Bins = nil
 	}
 	for label, stats := range r.Recorder.Curves(i) {

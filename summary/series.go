@@ -44,15 +44,17 @@ func (t seriesTitles) all(names []string) (list []string) {
 	return list
 }
 
-// apply calls the series of a report by their titles. A caption then starts with the series' name,
-// under which it stands in the output files.
+// apply calls the series of a report by their titles. Unless a title is made from the series' name,
+// its caption then starts with that name, under which it stands in the output files.
 func (t seriesTitles) apply(doc *report.Report) {
 	for i := range doc.Series {
 		if s := &doc.Series[i]; t[s.Name] != s.Name {
 			if strings.EqualFold(s.Doc, t[s.Name]) {
 				s.Doc = ""
 			}
-			s.Doc = strings.TrimSuffix("Series "+s.Name+": "+s.Doc, ": ")
+			if t[s.Name] != titles.FromName(s.Name) {
+				s.Doc = strings.TrimSuffix("Series "+s.Name+": "+s.Doc, ": ")
+			}
 			s.Name = t[s.Name]
 		}
 	}

@@ -78,7 +78,7 @@ func (s *Summary) whyEmpty(answers []string, values map[string]any) string {
 func (s *Summary) shortFacts() []report.Fact {
 	kept := append(s.usefulRemarks(),
 		"end", "warm-up", "agents", "events", "digest", "wall", "pace", "lateness", "balance", "parquet", "paging", "nodes", "rollback",
-		"archive")
+		"archive", singleDrawFact)
 	facts := slices.DeleteFunc(s.facts(), func(f report.Fact) bool { return !slices.Contains(kept, f.Name) })
 	if i := slices.IndexFunc(s.Outputs, func(path string) bool { return filepath.Base(path) == Page }); i >= 0 {
 		return append(facts, report.Fact{Name: "report", Value: s.Outputs[i]})

@@ -96,6 +96,9 @@ type Summary struct {
 	// Unarchived says why checkpoints of a job are missing from its archive. It is no warning,
 	// because it changes no result.
 	Unarchived string `json:"unarchived,omitempty"`
+	// Random is set if the run or its setup has drawn random numbers, so that its results are one
+	// draw of many.
+	Random bool `json:"random,omitempty"`
 
 	// End is EndTime in ticks.
 	End sim.Time `json:"-"`
@@ -106,6 +109,8 @@ type Summary struct {
 
 	// leftOut names the pauses that Wall leaves out. It is empty if there were none to speak of.
 	leftOut string
+	// overrides are those of the scenario. They are not known in a summary that was parsed.
+	overrides []string
 }
 
 // Parse reads the JSON of a summary.
@@ -211,6 +216,9 @@ func (s *Summary) facts() []report.Fact {
 	}
 	if s.Balance != nil {
 		facts = append(facts, report.Fact{Name: "balance", Value: s.Balance.String()})
+	}
+	if draw := s.singleDraw(); draw != "" {
+		facts = append(facts, report.Fact{Name: singleDrawFact, Value: draw})
 	}
 	if s.Unarchived != "" {
 		facts = append(facts, report.Fact{Name: "archive", Value: s.Unarchived})

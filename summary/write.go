@@ -118,6 +118,8 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 	}
 	s.OtherProgram = r.OtherProgram
 	s.Unarchived = r.Unarchived
+	s.Random = out.IsRandom()
+	s.overrides = r.Scenario.Set
 	if over := sim.Time(out.FirstStop); over != 0 && over < out.End {
 		s.AfterStop = out.End.Sub(over - 1).Seconds()
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/simnode/simnode/internal/base/resultpath"
 	"github.com/simnode/simnode/internal/base/spelling"
@@ -204,7 +205,24 @@ func closestFirst(declared []sim.ResultTitle, path string) (found []sim.ResultTi
 	return found
 }
 
+// FromName returns the title of a result that has only a name, such as "Share identified" for
+// share_identified. A first word with capitals of its own, such as pH, keeps them.
+func FromName(name string) string {
+	words := strings.FieldsFunc(name, func(r rune) bool { return r == '_' })
+	if len(words) == 0 {
+		return name
+	}
+	if first := []rune(words[0]); words[0] == strings.ToLower(words[0]) {
+		first[0] = unicode.ToUpper(first[0])
+		words[0] = string(first)
+	}
+	return strings.Join(words, " ")
+}
+
 func within(pattern, path string) bool {
+	if pattern != "" && path != "" && pattern[0] != path[0] && pattern[0] != anyKey[0] {
+		return false // the usual case among hundreds of titles
+	}
 	_, _, ok := match(pattern, path)
 	return ok
 }

@@ -10,14 +10,5 @@ func resultTitles() []sim.ResultTitle {
 			Doc: "The sum of the strengths of a side's platforms. By default, each counts as 1."},
 		{Result: "declined_inputs", Title: "Declined commands",
 			Doc: "The commands from outside that a part could not carry out."},
-
-		// Roads have these only with iterations. A scenario that titled them would warn without.
-		{Result: "*.first_trip_time", Title: "Mean trip time in the first iteration",
-			Doc: "The time of a completed trip before drivers have learnt where the jams are."},
-		{Result: "*.abandoned", Title: "Trips cut off in earlier iterations",
-			Doc: "The trips of all iterations but the last that did not arrive within the period."},
-		{Result: "series.*.time_by_iteration", Title: "Trip time in every iteration"},
-		{Result: "series.*.gap_by_iteration", Title: "Share of time that drivers could save"},
-		{Result: "series.*.saving", Title: "Time to be saved on the fastest route"},
 	}
 }

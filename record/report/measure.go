@@ -2,6 +2,7 @@ package report
 
 import (
 	"cmp"
+	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -25,6 +26,8 @@ type measure struct {
 	factor float64
 	// per is the time to which counts refer. It is zero for series that do not count.
 	per rate
+	// isTotal is set if counts are shown as running totals, and so refer to no time.
+	isTotal bool
 	// isMean is set if the series are samples, whose plot shows the mean of each bin.
 	isMean bool
 }
@@ -66,32 +69,50 @@ func rateFor(d period, wanted string) rate {
 
 // forBins returns the rate if a bin lasts a whole number of its units, and otherwise the length of a
 // bin. So no count is overstated: ten that arrive together once a day are not 48 a day in a bin of
-// five hours, nor 16 a day in a bin of 30 hours that happens to hold two arrivals.
-func (r rate) forBins(binSeconds float64) rate {
-	const rounding = 1e-9
-	units := binSeconds / r.seconds
-	if whole := math.Round(units); whole >= 1 && math.Abs(units-whole) <= units*rounding {
-		return r
+// five hours, nor 16 a day in a bin of 30 hours that happens to hold two arrivals. If the length of a
+// bin is no round period, such as 5 min, forBins returns the rate and false.
+func (r rate) forBins(binSeconds float64) (per rate, isRound bool) {
+	if _, isWhole := wholeNumber(binSeconds / r.seconds); isWhole {
+		return r, true
 	}
-	unit := binUnit(binSeconds)
-	number := significant(binSeconds/unit.seconds, 3)
-	if whole, ok := rateOf("1/" + unit.name); ok && number == "1" {
-		return rate{whole.name, binSeconds}
-	}
-	return rate{number + " " + unit.name, binSeconds}
-}
-
-// binUnit returns the longest unit of which a bin lasts at least one.
-func binUnit(seconds float64) timeUnit {
+	const mostUnits = 99
 	for _, unit := range []timeUnit{
 		{name: "d", seconds: 86400}, {name: "h", seconds: 3600}, {name: "min", seconds: 60},
-		{name: "s", seconds: 1}, {name: "ms", seconds: 1e-3}, {name: "us", seconds: 1e-6},
+		{name: "s", seconds: 1}, {name: "ms", seconds: 1e-3}, {name: "us", seconds: 1e-6}, {name: "ns", seconds: 1e-9},
 	} {
-		if seconds >= unit.seconds {
-			return unit
+		n, isWhole := wholeNumber(binSeconds / unit.seconds)
+		if !isWhole || n >= 1000 || (n > mostUnits && n%100 != 0) {
+			continue
+		}
+		if one, ok := rateOf("1/" + unit.name); ok && n == 1 {
+			return rate{one.name, binSeconds}, true
+		}
+		return rate{fmt.Sprint(n, " ", unit.name), binSeconds}, true
+	}
+	return r, false
+}
+
+// wholeNumber reports whether x is a whole number from 1, apart from rounding errors.
+func wholeNumber(x float64) (n int64, isWhole bool) {
+	const rounding = 1e-9
+	whole := math.Round(x)
+	return int64(min(whole, 1<<53)), whole >= 1 && math.Abs(x-whole) <= x*rounding
+}
+
+// areSparse reports whether most of what some series count lies in bins of fewer than ten. Such bins
+// would look like a bar code.
+func areSparse(series ...Series) bool {
+	const few = 10
+	var inFew, all float64
+	for _, s := range series {
+		for _, count := range s.Stats.Bins {
+			all += magnitude(count)
+			if magnitude(count) < few {
+				inFew += magnitude(count)
+			}
 		}
 	}
-	return timeUnit{name: "ns", seconds: 1e-9}
+	return 2*inFew > all
 }
 
 // measureOf returns one measure for series that have the same unit, and either all count or all do
@@ -106,7 +127,9 @@ func measureOf(d period, series ...Series) measure {
 		m.isMean = m.isMean && s.Kind == sim.SampleSeries
 	}
 	if first.counts() {
-		m.per = rateFor(d, wanted).forBins(d.binSeconds(len(first.Stats.Bins)))
+		per, isRound := rateFor(d, wanted).forBins(d.binSeconds(len(first.Stats.Bins)))
+		m.per = per
+		m.isTotal = !isRound || areSparse(series...)
 	}
 	for _, s := range series {
 		if wanted == percent && s.wantedUnit() != percent {
@@ -186,7 +209,10 @@ func namedUnit(unit string) string {
 
 // String returns the unit of the bins, such as "min" or "flights per 5 min".
 func (m measure) String() string {
-	if m.per.name == "" {
+	switch {
+	case m.isTotal:
+		return strings.TrimPrefix(m.unit+", running total", ", ")
+	case m.per.name == "":
 		return m.unit
 	}
 	return strings.TrimSpace(m.unit + " per " + m.per.name)
@@ -212,10 +238,26 @@ func (m measure) title(quantity string) string {
 
 // bins returns the bins of a series in the measure.
 func (m measure) bins(s Series, d period) []float64 {
-	if m.per.name == "" {
+	switch {
+	case m.isTotal:
+		return scaled(runningTotals(s.Stats.Bins), m.factor)
+	case m.per.name == "":
 		return scaled(s.Stats.Bins, m.factor)
 	}
 	return scaled(s.Stats.Bins, m.factor*m.per.seconds/d.binSeconds(len(s.Stats.Bins)))
+}
+
+// runningTotals adds to each count those before it. A bin without a value stays so.
+func runningTotals(counts []float64) []float64 {
+	totals := slices.Clone(counts)
+	sum := 0.0
+	for i, count := range counts {
+		if fits(count) {
+			sum += count
+			totals[i] = sum
+		}
+	}
+	return totals
 }
 
 // scaled multiplies values by a factor. Those that could be drawn stay so.

@@ -120,6 +120,9 @@ func (v *view) Remarks() (list []string) {
 // asData returns the top of the page for notebooks.
 func (v *view) asData() *opening.Opening {
 	section := opening.Section{Remark: strings.Join(v.Remarks(), " ")}
+	if v.SweepCommand != "" {
+		section.Remark = "These results are one random draw; a sweep gives means with intervals. " + section.Remark
+	}
 	for _, f := range v.Own {
 		answer := opening.Answer{Title: f.Name, Value: clip(f.Value), Lines: []string{clip(f.Doc)}}
 		section.Answers = append(section.Answers, answer)

@@ -146,6 +146,9 @@ func changesOf(s Series) (first, last int) {
 			first, last = min(first, i), i
 		}
 	}
+	if s.counts() && last > 0 && magnitude(bins[0]) > 0 { // a running total needs it
+		first = 1
+	}
 	if s.Kind == sim.SampleSeries && last > 0 && fits(bins[0]) && !fits(bins[first-1]) {
 		first = 1
 	}

@@ -128,7 +128,7 @@ func plotLoad(load [][]float64, d period) ([]byte, error) {
 	if len(load) > picture.Categories {
 		lines = envelope(load, bins)
 	}
-	per := rateFor(d, "").forBins(d.binSeconds(bins))
+	per, _ := rateFor(d, "").forBins(d.binSeconds(bins))
 	for i, l := range lines {
 		lines[i].Values = scaled(l.Values, per.seconds/d.binSeconds(len(l.Values)))
 	}
@@ -137,7 +137,7 @@ func plotLoad(load [][]float64, d period) ([]byte, error) {
 
 // plotEventRate draws the events of all regions, given those per simulated second in each bin.
 func plotEventRate(perSecond []float64, d period) ([]byte, error) {
-	per := rateFor(d, "1/s").forBins(d.binSeconds(len(perSecond)))
+	per, _ := rateFor(d, "1/s").forBins(d.binSeconds(len(perSecond)))
 	line := Line{Values: scaled(perSecond, per.seconds)}
 	return plotLines([]Line{line}, d, "events (per simulated "+per.name+")", true)
 }

@@ -35,6 +35,11 @@ type Report struct {
 	Results any
 	// Warnings are shown at the top.
 	Warnings []string
+	// Notices are warnings that cannot change a result. They are shown below the results.
+	Notices []string
+	// SweepCommand, unless empty, makes the page call its results one random draw. It is the command
+	// that gives their means.
+	SweepCommand string
 	// Files are the names of the recorded files, to which the page refers for what it omits.
 	Files []string
 	// Series are the observed series, in display order.
@@ -170,7 +175,7 @@ type view struct {
 	// MoreWarnings would push the results off the first screen.
 	MoreWarnings []string
 	// Omitted holds each section's note about what it leaves out.
-	Omitted struct{ Pictures, Maps, Warnings, OwnPlots, Plots, Series, Regions string }
+	Omitted struct{ Pictures, Maps, Warnings, Notices, OwnPlots, Plots, Series, Regions string }
 	// shaded holds the spans of Stretch that plots show.
 	shaded []stretched.Span
 }
@@ -225,6 +230,13 @@ func (v *view) limitWarnings() {
 			break
 		}
 	}
+	for i, w := range v.Notices {
+		if !remaining.spend(25, w) {
+			v.Omitted.Notices = omitted(i, len(v.Notices), "notices", "The rest are in summary.json.")
+			v.Notices = v.Notices[:i]
+			break
+		}
+	}
 	remaining = openWarningBudget
 	for i, w := range v.Warnings {
 		if !remaining.spend(lineLength, w) && i > 0 {
@@ -240,6 +252,7 @@ func (v *view) addStats() {
 	for _, s := range v.Series {
 		m := measureOf(v.wholeRun(), s)
 		if s.counts() { // a long-run mean is not that of one bin
+			m.isTotal = false
 			m.per = rateFor(v.wholeRun(), s.wantedUnit())
 		}
 		s = m.convert(s)
@@ -364,6 +377,9 @@ func hidesPeaks(s Series) bool {
 		return slices.Max(append(slices.DeleteFunc(slices.Clone(values), math.IsNaN), 0))
 	}
 	peak := s.Stats.Max
+	if s.counts() && areSparse(s) { // a running total has no peaks
+		return false
+	}
 	if s.counts() {
 		peak = highest(s.Stats.Bins)
 	}

@@ -17,4 +17,4 @@ func (d *Draws) Note() {
 }
 
 // Found reports whether Note has been called.
-func (d *Draws) Found() bool { return d.found.Load() }
+func (d *Draws) Found() bool { return d != nil && d.found.Load() }

@@ -119,6 +119,9 @@ func installRoads(slot *platform.Slot, set *roadsSettings) {
 	for _, r := range results {
 		slot.Result(r.Name, r.Unit, r.Of)
 	}
+	slot.Titles(roadTitles()...)
+	// A trip is observed at its arrival, so only short trips would be early, and only long ones late.
+	slot.LeaveUnplotted("trip_time")
 	flows := addFlows(slot, set, links, traffic)
 	slot.Margins(func(f *sim.Final) map[string]sim.Margin { return traffic.Margins(f, flows, &counts) })
 	add = func() {

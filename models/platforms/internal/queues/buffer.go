@@ -171,6 +171,11 @@ func (b *buffer) defineSeries() {
 	b.waiting[putting] = define(sim.GaugeSeries, "blocked", "the suppliers that wait for room")
 	b.waiting[getting] = define(sim.GaugeSeries, "starved", "the consumers that wait for an item")
 	b.refused = define(sim.CounterSeries, "refused", "the puts and gets that were given up")
+	b.slot.Titles(
+		sim.ResultTitle{Result: "level", Title: "Items in stock", Rank: 1},
+		sim.ResultTitle{Result: "blocked", Title: "Suppliers waiting for room", Rank: 2},
+		sim.ResultTitle{Result: "starved", Title: "Consumers waiting for items", Rank: 3},
+		sim.ResultTitle{Result: "refused", Title: "Puts and gets given up"})
 }
 
 func (b *buffer) start(p *platform.Platform) {

@@ -71,6 +71,10 @@ func newInterrupter(r *resource) *interrupter {
 			"the interrupted requests that are waiting to resume")
 		in.pauseLengths = defineLineSeries(slot, sim.SampleSeries, "pause", "s",
 			"the time from an interruption until the request resumes, which is not included in wait")
+		slot.Titles(
+			sim.ResultTitle{Result: "interrupted", Title: "Interruptions"},
+			sim.ResultTitle{Result: "paused", Title: "Interrupted and waiting"},
+			sim.ResultTitle{Result: "pause", Title: "Length of an interruption"})
 		in.watchRestarts()
 	})
 	builtin.Removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) {

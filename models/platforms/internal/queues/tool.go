@@ -109,6 +109,7 @@ func defineBusyTools(slot *platform.Slot) lineSeries {
 				"so the labels are left out, but the total covers all", slot, slot.Listed())
 		})
 	}
+	slot.Titles(sim.ResultTitle{Result: "busy", Title: "Tools at work", Rank: 3})
 	return define(slot, sim.GaugeSeries, "busy", "", "the tools that are at work")
 }
 
