@@ -109,7 +109,7 @@ type comparer struct {
 func (w *writer) newComparer(ctx context.Context, dir string) (_ *comparer, err error) {
 	s, outputs := w.Sweep, w.summary.Outputs
 	c := &comparer{writer: w, current: s.newObservations(outputs), Comparison: &Comparison{
-		Baseline: *s.Baseline, Paired: s.Common, Comparisons: max(s.Template.Points-1, 1),
+		Baseline: *s.Baseline, Paired: s.Common, Comparisons: s.comparisons(),
 		Best: map[string]*Best{},
 	}}
 	c.Label = s.label(c.Baseline)
@@ -201,8 +201,11 @@ func (c *comparer) findRivals(ctx context.Context) (err error) {
 
 func (c *comparer) addRow(r Row) { c.Sweep.observe(c.current, r) }
 
+// comparisons returns the value of Comparison.Comparisons.
+func (s *Sweep) comparisons() int { return max(s.Template.Points-1, 1) }
+
 // risk is the probability of error that each comparison may have.
-func (c *comparer) risk() float64 { return (1 - c.Sweep.Confidence) / float64(c.Comparisons) }
+func (s *Sweep) risk() float64 { return (1 - s.Confidence) / float64(s.comparisons()) }
 
 func (c *comparer) addPoint(_ context.Context, p *Point) error {
 	s := c.Sweep
@@ -217,7 +220,7 @@ func (c *comparer) addPoint(_ context.Context, p *Point) error {
 		var margin Margin
 		if p.Point != c.Baseline {
 			x := s.contrast(here, base)
-			d := &Difference{Joint: x.interval(1 - c.risk()), Estimate: s.estimateOf(x)}
+			d := &Difference{Joint: x.interval(1 - s.risk()), Estimate: s.estimateOf(x)}
 			if bothUnseen(here, base) {
 				d.Unseen = true
 				d.Interval = noInterval()
@@ -254,7 +257,7 @@ func (c *comparer) addPoint(_ context.Context, p *Point) error {
 // must win by more than the margins.
 func (c *comparer) screen(name string, point int, o *Output) {
 	lowest, highest := o.N > 0, o.N > 0
-	oneSided := 1 - fp.Unfused(2*c.risk())
+	oneSided := 1 - fp.Unfused(2*c.Sweep.risk())
 	for _, rival := range c.rivals[name] {
 		if rival != point && (lowest || highest) {
 			own, other := c.current[name], c.known[rival][name]

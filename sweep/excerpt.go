@@ -1,6 +1,9 @@
 package sweep
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // excerpt chooses the points of a brief summary that keep their outputs: those that Print and Page
 // read. Their number does not grow with the size of the sweep.
@@ -13,6 +16,9 @@ type excerpt struct {
 	// extremes has, by output, the first points with the lowest mean, the highest mean and the
 	// highest value.
 	extremes map[string]*[3]extreme
+	// ranked has, by output, the points at both ends of a ranking, from the highest mean to the lowest.
+	// It is nil unless the sweep lists its points.
+	ranked map[string][]extreme
 }
 
 type extreme struct {
@@ -24,6 +30,9 @@ type extreme struct {
 // newExcerpt returns the excerpt for a summary, whose points need to have only their Values set.
 func newExcerpt(s *Summary) *excerpt {
 	e := &excerpt{shown: map[int]bool{}, points: len(s.Points), extremes: map[string]*[3]extreme{}}
+	if s.listsValues() {
+		e.ranked = map[string][]extreme{}
+	}
 	shown := s.sample()
 	for _, f := range s.varied() {
 		shown = append(shown, slices.Concat(f.curves...)...)
@@ -42,6 +51,7 @@ func (e *excerpt) trim(index int, p Point) Point {
 	whole := p
 	for name, extremes := range e.extremes {
 		o := p.Outputs[name]
+		e.rank(name, extreme{index, &whole, o.Mean})
 		for i, score := range [3]Number{-o.Mean, o.Mean, o.Max} {
 			if x := &extremes[i]; finite(float64(score)) && (x.point == nil || score > x.score) {
 				*x = extreme{index, &whole, score}
@@ -60,8 +70,26 @@ func (e *excerpt) trim(index int, p Point) Point {
 	return p
 }
 
-// restore puts the extremes back after the last point.
+// rank keeps a point while it is at an end of the ranking by an output.
+func (e *excerpt) rank(name string, x extreme) {
+	if e.ranked == nil || !finite(float64(x.score)) {
+		return
+	}
+	list := append(e.ranked[name], x)
+	slices.SortStableFunc(list, func(a, b extreme) int { return cmp.Compare(b.score, a.score) })
+	if len(list) > 2*rankedEnds {
+		list = slices.Delete(list, rankedEnds, rankedEnds+1)
+	}
+	e.ranked[name] = list
+}
+
+// restore puts the extremes and the ends of the rankings back after the last point.
 func (e *excerpt) restore(s *Summary) {
+	for _, list := range e.ranked {
+		for _, x := range list {
+			s.Points[x.index] = *x.point
+		}
+	}
 	for _, extremes := range e.extremes {
 		for _, x := range extremes {
 			if x.point != nil {

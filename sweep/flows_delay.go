@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -34,12 +35,28 @@ type Delay struct {
 	PerAffected *Estimate `json:"per_affected_trip,omitempty"`
 	// Margin is that of PerTrip, or nil.
 	Margin *Margin `json:"margin,omitempty"`
+	// Joint is like Difference.Joint, for PerTrip. It decides the verdict.
+	Joint [2]Number `json:"joint_interval"`
 }
 
 // hasSameTrips allows for one trip by which the demand may be rounded.
 func (d *Delay) hasSameTrips() bool {
 	return math.Abs(float64(d.Trips-d.BaselineTrips)) <= max(1, maxMissing*float64(d.Affected))
 }
+
+// hasOtherArrivals reports whether the two means are worth a remark about the trips that they cover.
+func (d *Delay) hasOtherArrivals() bool { return math.Abs(float64(d.Trips-d.BaselineTrips)) > 1 }
+
+// text prints a multiple of the delay per trip.
+func (d *Delay) text(factor Number) string {
+	text := d.PerTrip.times(factor).String()
+	if d.Margin.isWithin() {
+		text += fmt.Sprintf(", ±%s from the gaps", report.Rounded(float64(d.Margin.Size*factor)))
+	}
+	return text
+}
+
+func wholeNumber(n Number) string { return report.Number(math.Round(float64(n))) }
 
 // times multiplies an estimate by a positive factor.
 func (e Estimate) times(factor Number) Estimate {
@@ -91,12 +108,14 @@ func (s *Sweep) delayOf(
 	if here.tripTime.runs.N == 0 || base.tripTime.runs.N == 0 {
 		return nil, nil
 	}
+	perTrip := s.contrast(here.tripTime, base.tripTime)
 	d := &Delay{
 		Trips:         Number(here.arrived.runs.Mean),
 		BaselineTrips: Number(base.arrived.runs.Mean),
-		PerTrip:       s.estimateOf(s.contrast(here.tripTime, base.tripTime)),
+		PerTrip:       s.estimateOf(perTrip),
+		Joint:         perTrip.interval(1 - s.risk()),
 	}
-	d.Margin = marginOf(here.tripTime, base.tripTime, d.PerTrip.Mean, d.PerTrip.Interval)
+	d.Margin = marginOf(here.tripTime, base.tripTime, d.PerTrip.Mean, d.Joint)
 	// Trips avoid a link where it is worse, so they are counted at the point where it is better.
 	for _, point := range []*linkedFlows{base, here} {
 		affected, err := s.countAffected(ctx, point, changes)
@@ -132,10 +151,7 @@ func (s *Sweep) countAffected(
 
 // delays returns a finding for each comparison that has a delay.
 func (s *Summary) delays() (list []finding) {
-	if s.Comparison == nil {
-		return nil
-	}
-	for _, c := range s.Comparison.Flows {
+	for _, c := range s.flows() {
 		if c.Delay != nil {
 			list = append(list, s.delay(c))
 		}
@@ -145,11 +161,11 @@ func (s *Summary) delays() (list []finding) {
 
 func (s *Summary) delay(c FlowComparison) finding {
 	d := c.Delay
-	whole := func(n Number) string { return report.Number(math.Round(float64(n))) }
+	decisive := cmp.Or(d.Joint, d.PerTrip.Interval) // The summaries of earlier releases have no Joint.
 	verdict := "Trip times do not differ clearly from those at"
-	if d.PerTrip.Interval[0] > 0 {
+	if decisive[0] > 0 {
 		verdict = "Trips take longer than at"
-	} else if d.PerTrip.Interval[1] < 0 {
+	} else if decisive[1] < 0 {
 		verdict = "Trips take less time than at"
 	}
 	f := finding{
@@ -162,11 +178,7 @@ func (s *Summary) delay(c FlowComparison) finding {
 	}
 	// add adds a row whose estimate is a multiple of the delay per trip.
 	add := func(name string, trips, factor Number) {
-		text := d.PerTrip.times(factor).String()
-		if d.Margin.isWithin() {
-			text += fmt.Sprintf(", ±%s from the gaps", report.Rounded(float64(d.Margin.Size*factor)))
-		}
-		f.Rows = append(f.Rows, []string{name, whole(trips), text})
+		f.Rows = append(f.Rows, []string{name, wholeNumber(trips), d.text(factor)})
 	}
 	add("per trip (s)", d.Trips, 1)
 	if d.PerAffected != nil {
@@ -176,9 +188,9 @@ func (s *Summary) delay(c FlowComparison) finding {
 	if d.hasSameTrips() {
 		add("in total (h)", d.Trips, d.Trips/3600)
 	}
-	if math.Abs(float64(d.Trips-d.BaselineTrips)) > 1 {
+	if d.hasOtherArrivals() {
 		f.Text += fmt.Sprintf(" The means cover different trips: %s arrive here, and %s at the baseline.",
-			whole(d.Trips), whole(d.BaselineTrips))
+			wholeNumber(d.Trips), wholeNumber(d.BaselineTrips))
 	}
 	return f
 }

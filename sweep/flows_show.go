@@ -27,49 +27,109 @@ func (c *flowComparer) addMap(to *FlowComparison, m report.Map) {
 	}
 }
 
-// flowFindings returns a finding for each map, with up to so many gains and as many losses.
+// flowFindings returns a finding for each comparison, with up to so many gains and as many losses.
 func (s *Summary) flowFindings(streets int) (list []finding) {
-	if s.Comparison == nil {
-		return nil
-	}
-	for _, c := range s.Comparison.Flows {
-		f := finding{
-			Title: fmt.Sprintf("Traffic on %s at point %d (%s)",
-				longLabel(c.Network), c.Point, longLabel(c.Label)),
-			Text: s.flowText(c),
-			Columns: []string{
-				"Street", "Link", "Baseline (" + c.Unit + ")",
-				"Difference [" + s.level() + " interval]",
-			},
-			Map: c.figure,
-		}
-		gains := c.Gains[:min(len(c.Gains), streets)]
-		losses := c.Losses[:min(len(c.Losses), streets)]
-		for _, d := range slices.Concat(gains, losses) {
-			difference := d.Difference.String()
-			if d.Difference.Mean > 0 {
-				difference = "+" + difference
-			}
-			difference += d.Margin.markWithAdvice()
-			f.Rows = append(f.Rows, []string{
-				longLabel(cmp.Or(d.Name, "-")), longLabel(d.Key),
-				report.Rounded(float64(d.Baseline)), difference,
-			})
-		}
+	for _, c := range s.flows() {
+		f := s.streets(c, streets)
+		f.Title = fmt.Sprintf("Traffic on %s at point %d (%s)", longLabel(c.Network), c.Point, longLabel(c.Label))
+		baseline := s.Comparison.Baseline
+		f.Text = s.flowText(c, fmt.Sprint("point ", baseline), s.caveat(c.Point, baseline))
 		list = append(list, f)
 	}
 	return list
 }
 
+// maps is flowFindings for the page, which names points by their settings and has room for maps.
+func (p *page) maps() (list []finding) {
+	for _, c := range p.flows() {
+		f := p.streets(c, maxStreets)
+		f.Title = "Traffic on " + longLabel(c.Network) + " with " + p.whereIs(c.Point)
+		caveat := ""
+		if p.warnedRuns(c.Point, p.Comparison.Baseline) != "" {
+			caveat = ", but with warnings"
+		}
+		f.Text = p.flowText(c, p.baselineName(p.Varied), caveat)
+		f.Map = c.figure
+		list = append(list, f)
+	}
+	return list
+}
+
+func (s *Summary) flows() []FlowComparison {
+	if s.Comparison == nil {
+		return nil
+	}
+	return s.Comparison.Flows
+}
+
+// streets returns a table of up to n gains and as many losses.
+func (s *Summary) streets(c FlowComparison, n int) finding {
+	f := finding{Columns: []string{
+		"Street", "Link", "Baseline (" + c.Unit + ")", "Difference [" + s.level() + " interval]",
+	}}
+	gains := c.Gains[:min(len(c.Gains), n)]
+	losses := c.Losses[:min(len(c.Losses), n)]
+	for _, d := range slices.Concat(gains, losses) {
+		difference := d.Difference.String()
+		if d.Difference.Mean > 0 {
+			difference = "+" + difference
+		}
+		difference += d.Margin.markWithAdvice()
+		f.Rows = append(f.Rows, []string{
+			longLabel(cmp.Or(d.Name, "-")), longLabel(d.Key),
+			report.Rounded(float64(d.Baseline)), difference,
+		})
+	}
+	return f
+}
+
 // flowText says what the table of a comparison holds.
-func (s *Summary) flowText(c FlowComparison) string {
+func (s *Summary) flowText(c FlowComparison, baseline, caveat string) string {
 	runs := wording.Counted(c.N, "run")
 	if p := s.point(c.Point); p != nil && p.N > c.N {
 		runs = fmt.Sprintf("%d of %d runs", c.N, p.N)
 	}
-	text := "The streets that gain and lose the most compared with point %d, in %s%s."
+	text := "The streets that gain and lose the most compared with %s, in %s%s."
 	if len(c.Gains)+len(c.Losses) == 0 {
-		text = "No link differs clearly from point %d in its total traffic, in %s%s."
+		text = "No link differs clearly from %s in its total traffic, in %s%s."
 	}
-	return fmt.Sprintf(text, s.Comparison.Baseline, runs, s.caveat(c.Point, s.Comparison.Baseline))
+	return fmt.Sprintf(text, baseline, runs, caveat)
+}
+
+// delayTable has the delays of all comparisons. It gives no verdicts, which the ranking has.
+func (p *page) delayTable() []finding {
+	f := finding{
+		Title: "Delay of trips",
+		Text: "A trip is affected if its fastest route on empty roads meets a change. " +
+			"Each " + p.Level + " interval is that of one alternative alone.",
+		Columns: []string{
+			"Alternative", "Network", "Trips that arrive", "Per trip (s)", "Affected trips",
+			"Per affected trip (s)", "In total (h)",
+		},
+	}
+	for _, c := range p.flows() {
+		d := c.Delay
+		if d == nil {
+			continue
+		}
+		trips := wholeNumber(d.Trips)
+		if d.hasOtherArrivals() {
+			trips += " (baseline: " + wholeNumber(d.BaselineTrips) + ")"
+		}
+		perAffected := "–"
+		if d.PerAffected != nil {
+			perAffected = d.text(d.Trips / d.Affected)
+		}
+		total := "–"
+		if d.hasSameTrips() {
+			total = d.text(d.Trips / 3600)
+		}
+		f.Rows = append(f.Rows, []string{
+			p.whereIs(c.Point), longLabel(c.Network), trips, d.text(1), wholeNumber(d.Affected), perAffected, total,
+		})
+	}
+	if f.Rows == nil {
+		return nil
+	}
+	return []finding{f}
 }

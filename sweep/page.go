@@ -47,8 +47,11 @@ type page struct {
 	Sections []template.HTML
 	Script   template.JS
 	Varied   []factor
-	// Delays precede the cards, Maps the plots of the answers, and Found and OverTime follow them.
-	Delays, Maps, Found, OverTime []template.HTML
+	// Found and OverTime follow the plots of the answers.
+	Found, OverTime []template.HTML
+	// Traffic has the delays and the maps of roads, and Details further tables about the points.
+	// Both are folded.
+	Traffic, Details []template.HTML
 	// answerNames are the outputs with which the page opens.
 	answerNames []string
 	// factors is that of Summary.inUnits.
@@ -104,14 +107,14 @@ func (s *Summary) Page() ([]byte, error) {
 	}
 	p := newPage(s)
 	found := append(p.unseenFindings(p.firstShown(pageListed)), p.findingsAbout("")...)
+	var details []finding
 	if p.Comparison != nil {
-		found = append(found, p.candidates(p.answerNames))
+		details = append(details, p.candidates(p.answerNames))
 	}
-	found = append(found, p.warnedPoints()...)
-	delays := p.delays()
-	maps := p.flowFindings(maxStreets)
+	details = append(details, p.warnedPoints(p.warningByCode)...)
+	traffic := slices.Concat(p.delayTable(), p.maps())
 	overTime := p.overTime()
-	data := p.asData(delays, maps, slices.Concat(found, overTime)).Line()
+	data := p.asData(traffic, slices.Concat(found, details, overTime)).Line()
 	room := pageBytes - len(render("page", p)) - len(data)
 	fitting := func(findings []finding) (list []template.HTML) {
 		for _, f := range findings {
@@ -121,9 +124,9 @@ func (s *Summary) Page() ([]byte, error) {
 		}
 		return list
 	}
-	p.Delays = fitting(delays)
 	p.Found = fitting(found)
-	p.Maps = fitting(maps)
+	p.Details = fitting(details)
+	p.Traffic = fitting(traffic)
 	p.OverTime = fitting(overTime)
 	for i := range min(len(p.Overview), pageOutputs) {
 		text := render("output", p.section(i))
@@ -307,13 +310,13 @@ func (p *page) row(name string, index int) pointRow {
 	return r
 }
 
-// where names a point by its settings, or by its number if they are too many to read.
-func (p *page) where(index int) string {
-	const mostFactors = 4
-	if len(p.Varied) == 0 || len(p.Varied) > mostFactors {
-		return fmt.Sprint("point ", p.Points[index].Point)
-	}
-	return settings(index, p.Varied)
+// where names the point with an index.
+func (p *page) where(index int) string { return p.pointName(index, p.Varied) }
+
+// whereIs names the point with a number, which must have runs.
+func (p *page) whereIs(number int) string {
+	index, _ := p.indexOf(number)
+	return p.where(index)
 }
 
 // settings names the values of some factors at a point.

@@ -8,11 +8,15 @@ import (
 	"github.com/simnode/simnode/record/report"
 )
 
-// asData returns the top of the page for notebooks. The findings are those of the page's fields
-// Delays and Maps, and those that follow the verdicts.
-func (p *page) asData(delays, maps, later []finding) *opening.Opening {
+// asData returns the top of the page for notebooks, with the findings about traffic, and those
+// that follow the verdicts.
+func (p *page) asData(traffic, later []finding) *opening.Opening {
 	o := &opening.Opening{Title: p.Heading + p.headingSuffix()}
-	addFindings(o, delays)
+	if r := p.Ranking; r != nil {
+		f := r.finding()
+		f.Text = strings.TrimSpace(f.Text + " " + strings.Join(r.Notes, " "))
+		addFindings(o, []finding{f})
+	}
 	answers := opening.Section{Remark: p.Reading}
 	for _, c := range p.Cards {
 		answer := opening.Answer{Title: c.Name, Value: c.Value}
@@ -22,7 +26,7 @@ func (p *page) asData(delays, maps, later []finding) *opening.Opening {
 		answers.Answers = append(answers.Answers, answer)
 	}
 	o.Add(answers)
-	addFindings(o, maps)
+	addFindings(o, traffic)
 	o.Add(opening.Section{}, report.Standalone(p.LeadPlots...)...)
 	if v := p.Verdicts(); v != nil {
 		o.Add(v.asData())

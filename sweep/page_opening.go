@@ -28,6 +28,8 @@ type firstScreen struct {
 	Doubts, MoreDoubts []string
 	// Notices are the other warnings.
 	Notices []string
+	// Ranking is nil unless the sweep has alternatives. The cards then have the other answers.
+	Ranking *ranking
 	Cards   []card
 	// Reading says how to read the cards.
 	Reading string
@@ -49,17 +51,17 @@ type cardLine struct {
 
 // chooseAnswers returns the outputs with which the page opens. Without ranks, these are the outputs
 // that the sweep names and the scenario's own results, or else single values and means.
-func (p *page) chooseAnswers() []string {
-	names := titles.Answers(p.Titles)
-	shown := p.firstShown(pageListed)
+func (s *Summary) chooseAnswers() []string {
+	names := titles.Answers(s.Titles)
+	shown := s.firstShown(pageListed)
 	if len(names) == 0 {
-		named := slices.Concat(p.declared.Asked, p.declared.Own)
+		named := slices.Concat(s.declared.Asked, s.declared.Own)
 		names = slices.DeleteFunc(slices.Clone(shown), func(name string) bool {
 			return !slices.Contains(named, name)
 		})
 	}
 	if len(names) == 0 {
-		names = p.changingFirst(slices.DeleteFunc(slices.Clone(shown), isDetail))
+		names = s.changingFirst(slices.DeleteFunc(slices.Clone(shown), isDetail))
 	}
 	if len(names) == 0 {
 		names = shown
@@ -68,11 +70,11 @@ func (p *page) chooseAnswers() []string {
 }
 
 // changingFirst moves the outputs that always have the same value to the end.
-func (p *page) changingFirst(names []string) []string {
+func (s *Summary) changingFirst(names []string) []string {
 	var changing, constant []string
 	for _, name := range names {
-		lowest, highest := p.extremes(name)
-		if o := p.Points[lowest].Outputs[name]; lowest != highest || o.Min < o.Max {
+		lowest, highest := s.extremes(name)
+		if o := s.Points[lowest].Outputs[name]; lowest != highest || o.Min < o.Max {
 			changing = append(changing, name)
 		} else {
 			constant = append(constant, name)
@@ -115,11 +117,14 @@ func (p *page) addAnswers() {
 	case len(p.Points) == 1:
 		plots = p.addOnlyPoint()
 	default:
-		for _, name := range p.answerNames {
+		p.Ranking = p.rank()
+		for _, name := range p.Ranking.others(p.answerNames) {
 			p.Cards = append(p.Cards, p.rangeCard(name))
 		}
-		p.Reading = p.aboutMeans()
-		if p.Comparison != nil {
+		if len(p.Cards) > 0 {
+			p.Reading = p.aboutMeans()
+		}
+		if len(p.Cards) > 0 && p.Comparison != nil {
 			p.Reading += " Verdicts compare a point with the baseline."
 		}
 		plots = p.responses()
@@ -158,11 +163,15 @@ func (p *page) addCardsAt(point int) {
 	p.Reading = p.aboutMeans()
 }
 
-func (p *page) aboutMeans() string {
-	if !slices.ContainsFunc(p.Points, func(point Point) bool { return point.N > 1 }) {
+func (s *Summary) hasReplications() bool {
+	return slices.ContainsFunc(s.Points, func(point Point) bool { return point.N > 1 })
+}
+
+func (s *Summary) aboutMeans() string {
+	if !s.hasReplications() {
 		return "Each value is that of a single run; more replications would give confidence intervals."
 	}
-	return "Each value is the mean of the runs, with its " + p.Level + " confidence interval."
+	return "Each value is the mean of the runs, with its " + s.level() + " confidence interval."
 }
 
 // addOnlyPoint returns the distributions of the answers, unless series over time tell more.
@@ -288,7 +297,11 @@ func (p *page) lineAt(prefix, name string, index int) cardLine {
 // responses plots each answer that changes against the parameter that explains it best. A single
 // answer is also plotted against the second best.
 func (p *page) responses() (plots []report.Figure) {
-	for _, name := range p.answerNames {
+	names := p.answerNames
+	if len(p.Varied) == 1 && p.Varied[0].axis.Names != nil {
+		names = p.Ranking.others(names) // Along a list of names, a plot would only repeat the ranking.
+	}
+	for _, name := range names {
 		lowest, highest := p.extremes(name)
 		if lowest == highest {
 			continue

@@ -2,7 +2,6 @@ package sweep
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/internal/titles"
@@ -27,22 +26,20 @@ type verdictRow struct {
 	Mark string
 }
 
-// Verdicts compares the answers at the first points with the baseline. It may return nil.
+// Verdicts compares the answers on the cards with the baseline, at the first points. It may return
+// nil.
 func (p *page) Verdicts() *verdicts {
-	if p.Comparison == nil || len(p.answerNames) == 0 {
+	answers := p.Ranking.others(p.answerNames)
+	if p.Comparison == nil || len(answers) == 0 {
 		return nil
 	}
-	baseline := p.Comparison.Label
-	if i := slices.IndexFunc(p.Points, p.isBaseline); i >= 0 {
-		baseline = settings(i, p.Varied)
-	}
 	v := &verdicts{
-		Title: "Compared with " + baseline,
+		Title: "Compared with " + p.baselineName(p.Varied),
 		Text: "The brackets hold " + p.Level + " intervals of each point's value minus the baseline's, " +
 			"which allow for the number of points. " +
 			"Where no difference is clear, more replications may show one.",
 	}
-	for _, name := range p.answerNames {
+	for _, name := range answers {
 		v.Answers = append(v.Answers, p.title(name))
 	}
 	for i, point := range p.Points {
@@ -57,7 +54,7 @@ func (p *page) Verdicts() *verdicts {
 		if runs := p.warnedRuns(point.Point, p.Comparison.Baseline); runs != "" {
 			row.Mark = "These verdicts come with warnings in " + runs + "."
 		}
-		for _, name := range p.answerNames {
+		for _, name := range answers {
 			row.Cells = append(row.Cells, p.verdictCell(name, point.Outputs[name]))
 		}
 		v.Rows = append(v.Rows, row)
@@ -82,25 +79,34 @@ func (p *page) verdictCell(name string, o *Output) cardLine {
 	return cell
 }
 
-// verdictOf says in plain words how an output differs from that of the baseline.
-func (p *page) verdictOf(name string, o *Output) (verdict string, isUnclear bool) {
-	d := o.Difference
+// plainVerdict is verdict in plain words. The difference is nil at the baseline.
+func (d *Difference) plainVerdict() (verdict string, isClear bool) {
 	switch {
 	case d == nil:
 		return "baseline", false
 	case !finite(float64(d.Mean)):
-		return "no comparison", true
+		return "no comparison", false
 	case d.Unseen:
-		return "no verdict, " + bothZero, true
+		return "no verdict, " + bothZero, false
 	case !finite(float64(d.Joint[0])):
-		return "no verdict from a single run", true
+		return "no verdict from a single run", false
 	case d.verdict() == "same":
-		return "no difference", true
+		return "no difference", false
 	case d.verdict() == "unclear":
-		return "no clear difference", true
+		return "no clear difference", false
+	}
+	return d.verdict(), true
+}
+
+// verdictOf adds the size of a clear difference to the plain verdict on an output.
+func (p *page) verdictOf(name string, o *Output) (verdict string, isUnclear bool) {
+	d := o.Difference
+	verdict, isClear := d.plainVerdict()
+	if !isClear {
+		return verdict, d != nil
 	}
 	size := Estimate{Mean: d.Mean, Interval: d.Joint}.meanText()
-	return d.verdict() + " by " + strings.TrimPrefix(size, "-") + p.differenceSuffix(name), false
+	return verdict + " by " + strings.TrimPrefix(size, "-") + p.differenceSuffix(name), false
 }
 
 // differenceSuffix returns what follows a difference in an output.
@@ -109,6 +115,18 @@ func (s *Summary) differenceSuffix(name string) string {
 		return " percentage points"
 	}
 	return s.unitSuffix(name)
+}
+
+// signedText returns the difference with its joint interval, as in "+2.3 [-1.5, +6.0]".
+func (d *Difference) signedText() string {
+	if !finite(float64(d.Mean)) {
+		return ""
+	}
+	text := Estimate{Mean: d.Mean, Interval: d.Joint}.meanText()
+	if d.Mean > 0 {
+		text = "+" + text
+	}
+	return strings.TrimSpace(text + " " + d.signedInterval())
 }
 
 // signedInterval returns the joint interval, as in "[-1.5, +6.0]", or "" if there is none.

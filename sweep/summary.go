@@ -193,9 +193,10 @@ func (e Estimate) texts() (mean, from, to string) {
 const maxLines = 60
 
 // Print writes the summary as "json", or else as text with as much as fits on a screen. The
-// format summary.Short shows only the answers, if there are any, and uses Titles and ShownUnits.
+// format summary.Short shows only the answers, if there are any, ranks alternatives by the first of
+// them, and uses Titles and ShownUnits.
 func (s *Summary) Print(w io.Writer, format string) error {
-	const maxShown, streetsShown = 5, 3
+	const maxShown = 5
 	if format == "json" {
 		data, err := summary.Encode(s)
 		if err == nil {
@@ -220,35 +221,10 @@ func (s *Summary) Print(w io.Writer, format string) error {
 	}
 	fmt.Fprintf(t, "%s: model %s, seed %d, %s runs%s%s\n", summary.OneLine(s.Scenario),
 		summary.OneLine(s.Model), s.Seed, summary.Group(uint64(s.Runs)), warmUp, s.headingSuffix())
-	for _, f := range s.delays() {
-		f.print(t)
-	}
-	fmt.Fprintln(t)
-	points := s.Points[:min(len(s.Points), maxLines)]
-	outputs := s.firstShown(maxLines / max(len(points), 1))
-	if answers := titles.Answers(s.Titles); len(answers) > 0 {
-		outputs = outputs[:min(len(outputs), len(answers))]
-	}
-	switch {
-	case s.Fit != nil || len(s.Sensitivity) > 0:
-		points = nil // They are only the way to the findings.
-	case format == summary.Short && s.variesNothing():
-		s.printAnswers(t, outputs)
-	default:
-		s.printEstimates(t, outputs, points)
-	}
-	if format == summary.Short && s.variesNothing() && len(outputs) < len(s.Outputs) {
-		fmt.Fprintf(t, "(%s has all %d outputs)\n", pointsFile, len(s.Outputs))
-	} else if len(points) < len(s.Points) || len(outputs) < len(s.Outputs) {
-		fmt.Fprintf(t, "(%s has all %d points and %d outputs)\n", pointsFile, len(s.Points), len(s.Outputs))
-	}
-	if s.Comparison != nil {
-		s.differences(outputs, points).print(t)
-		s.candidates(outputs).print(t)
-	}
-	for _, f := range slices.Concat(s.unseenFindings(outputs), s.flowFindings(streetsShown),
-		s.designFindings(), s.warnedPoints()) {
-		f.print(t)
+	if r := s.rank(); format == summary.Short && r != nil {
+		s.printRanking(t, r)
+	} else {
+		s.printResults(t, format)
 	}
 	if len(s.Tables) > 0 {
 		dirs := strings.Join(slices.Sorted(maps.Values(s.Tables)), ", ")
@@ -264,6 +240,41 @@ func (s *Summary) Print(w io.Writer, format string) error {
 		fmt.Fprintf(t, "\naccepted: warnings with the codes %s\n", accepted)
 	}
 	return t.Flush()
+}
+
+// printResults prints the estimates, and all that the sweep has found from them.
+func (s *Summary) printResults(w io.Writer, format string) {
+	const streetsShown = 3
+	for _, f := range s.delays() {
+		f.print(w)
+	}
+	fmt.Fprintln(w)
+	points := s.Points[:min(len(s.Points), maxLines)]
+	outputs := s.firstShown(maxLines / max(len(points), 1))
+	if answers := titles.Answers(s.Titles); len(answers) > 0 {
+		outputs = outputs[:min(len(outputs), len(answers))]
+	}
+	switch {
+	case s.Fit != nil || len(s.Sensitivity) > 0:
+		points = nil // They are only the way to the findings.
+	case format == summary.Short && s.variesNothing():
+		s.printAnswers(w, outputs)
+	default:
+		s.printEstimates(w, outputs, points)
+	}
+	if format == summary.Short && s.variesNothing() && len(outputs) < len(s.Outputs) {
+		fmt.Fprintf(w, "(%s has all %d outputs)\n", pointsFile, len(s.Outputs))
+	} else if len(points) < len(s.Points) || len(outputs) < len(s.Outputs) {
+		fmt.Fprintf(w, "(%s has all %d points and %d outputs)\n", pointsFile, len(s.Points), len(s.Outputs))
+	}
+	if s.Comparison != nil {
+		s.differences(outputs, points).print(w)
+		s.candidates(outputs).print(w)
+	}
+	for _, f := range slices.Concat(s.unseenFindings(outputs), s.flowFindings(streetsShown),
+		s.designFindings(), s.warnedPoints(warningInFull)) {
+		f.print(w)
+	}
 }
 
 func (s *Summary) printEstimates(w io.Writer, outputs []string, points []Point) {

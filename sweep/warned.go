@@ -28,11 +28,16 @@ type RunWarning struct {
 	CanBias bool   `json:"can_bias"`
 }
 
-// point returns the point with a number, or nil if it has no runs.
-func (s *Summary) point(number int) *Point {
-	i, found := slices.BinarySearchFunc(s.Points, number, func(p Point, number int) int {
+// indexOf returns the index in Points of the point with a number, if the point has runs.
+func (s *Summary) indexOf(number int) (index int, found bool) {
+	return slices.BinarySearchFunc(s.Points, number, func(p Point, number int) int {
 		return cmp.Compare(p.Point, number)
 	})
+}
+
+// point returns the point with a number, or nil if it has no runs.
+func (s *Summary) point(number int) *Point {
+	i, found := s.indexOf(number)
 	if !found {
 		return nil
 	}
@@ -65,8 +70,8 @@ func (s *Summary) warnedRuns(points ...int) string {
 }
 
 // warnedPoints says which points have runs that warned, and of what. With a single point, the
-// summary's own warnings say as much.
-func (s *Summary) warnedPoints() []finding {
+// summary's own warnings say as much. describe words the point and the warning of a row.
+func (s *Summary) warnedPoints(describe func(Point, RunWarning) (at, text string)) []finding {
 	f := finding{
 		Title:   "Points with warnings",
 		Text:    "Their results, and any comparison with them, may be misleading.",
@@ -85,7 +90,8 @@ func (s *Summary) warnedPoints() []finding {
 				continue
 			}
 			runs := fmt.Sprintf("%d of %d", w.Runs, p.N)
-			f.Rows = append(f.Rows, []string{strconv.Itoa(p.Point), report.Label(p.Label()), runs, w.Text})
+			at, text := describe(p, w)
+			f.Rows = append(f.Rows, []string{strconv.Itoa(p.Point), at, runs, text})
 		}
 	}
 	if count == 0 || len(s.Points) == 1 {
@@ -96,6 +102,15 @@ func (s *Summary) warnedPoints() []finding {
 			maxWarnedPoints, count, pointsFile)
 	}
 	return []finding{f}
+}
+
+// warningInFull gives the whole text of a warning.
+func warningInFull(p Point, w RunWarning) (at, text string) { return report.Label(p.Label()), w.Text }
+
+// warningByCode gives only the code and the subject of a warning, since the page has its text
+// elsewhere. A warning without a code has nothing but its text.
+func (p *page) warningByCode(point Point, w RunWarning) (at, text string) {
+	return p.whereIs(point.Point), cmp.Or(strings.TrimSpace(warning.Suffix(w.Code, w.Subject)), w.Text)
 }
 
 // marks reports whether a run has given a warning that marks the verdicts of its point.
