@@ -11,7 +11,7 @@ import (
 
 // The ring takes 10 s longer than the bridge. Half of the 60 trips from a to d meet the closure,
 // and the 40 from d to c only meet a speed limit that both points have.
-func TestComparisonOpensWithTheDelayOfAffectedTrips(t *testing.T) {
+func TestComparisonGivesTheDelayOfAffectedTrips(t *testing.T) {
 	for baseline, sign := range map[string]float64{"0": 1, "1": -1} {
 		t.Chdir(t.TempDir())
 		for name, text := range map[string]string{
@@ -37,10 +37,10 @@ sweep: {vary: {params.shut: [false, true]}, common: true, replications: 3, outpu
 			t.Errorf("got %+v, want %v s for 30 of 100 trips", d, 10*sign)
 		}
 		page := string(content(t, out, summary.Page))
-		_, firstHeading, _ := strings.Cut(page, "<h2>")
-		_, firstBlock, _ := strings.Cut(printed(t, result), "\n\n")
-		if !strings.HasPrefix(firstHeading, "Delay") || !strings.HasPrefix(firstBlock, "Delay") {
-			t.Errorf("the report opens with %.30q and the text with %.30q", firstHeading, firstBlock)
+		wantInOrder(t, page, "from highest to lowest", "Delay of trips", "<td>shut = ", "<td>100<td>", "<td>30<td>",
+			"Traffic on town.roads with shut = ")
+		if _, firstBlock, _ := strings.Cut(printed(t, result), "\n\n"); !strings.HasPrefix(firstBlock, "Delay") {
+			t.Errorf("the text opens with %.30q", firstBlock)
 		}
 		if marked := strings.Contains(page, ">closed</text>"); marked != (sign > 0) {
 			t.Errorf("with baseline %s, whether the map has a closure is %v", baseline, marked)

@@ -148,10 +148,10 @@ func TestASmallDetourIsMarkedAndAClosedMainRoadIsNot(t *testing.T) {
 		flows[1].Delay.Margin.Size != time.Size {
 		t.Errorf("the margins of the delays are %+v and %+v", flows[0].Delay.Margin, flows[1].Delay.Margin)
 	}
-	for what, text := range map[string]string{"text": printed(t, result), "page": string(content(t, out, summary.Page))} {
-		wantTexts(t, what, text, " s per trip. For a difference of this size, set until_gap of city to 0.00",
-			" from the gaps")
-	}
+	wantTexts(t, "text", printed(t, result),
+		" s per trip. For a difference of this size, set until_gap of city to 0.00", " from the gaps")
+	wantTexts(t, "page", string(content(t, out, summary.Page)),
+		"† The remaining gaps could explain up to", "set until_gap of city to 0.00", " from the gaps")
 	if !strings.Contains(string(content(t, out, linksFile)), ",true\n") {
 		t.Errorf("%s marks no link", linksFile)
 	}

@@ -5,6 +5,7 @@ import (
 	"math"
 	"strconv"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/record/report"
 )
 
@@ -41,8 +42,9 @@ func (r *ranking) plotted(row rankedRow) (low, mean, high float64) {
 // Plot returns nil if the values leave nothing to draw.
 func (r *ranking) Plot() *rankingPlot {
 	const (
-		margin = 0.08 // of the width on each side, for half a label
-		steps  = 3
+		margin     = 7 // percent of the width on each side, for half a label
+		mostLabels = 5
+		steps      = 4
 	)
 	least := math.Inf(1)
 	most := math.Inf(-1)
@@ -57,18 +59,23 @@ func (r *ranking) Plot() *rankingPlot {
 		}
 	}
 	span := most - least
-	if !finite(span) || span <= max(1e-9*math.Abs(most), 1e-300) {
+	if !(span < 1e300) || span <= max(1e-9*math.Abs(most), 1e-300) {
 		return nil
 	}
+	step, _ := strconv.ParseFloat(roundNumber(span/steps), 64)
+	first := math.Floor(least / step)
+	last := math.Ceil(most / step)
 	position := func(x float64) string {
-		share := margin + (x-least)/(span/(1-2*margin))
-		return fmt.Sprintf("%.1f%%", 100*share)
+		share := (x/step - first) / (last - first)
+		return fmt.Sprintf("%.1f%%", margin+fp.Unfused(share*(100-2*margin)))
 	}
 	plot := &rankingPlot{}
-	step, _ := strconv.ParseFloat(roundNumber(span/steps), 64)
-	for i := math.Ceil(least / step); i <= most/step; i++ {
-		tick := rankingTick{At: position(float64(i * step)), Label: report.Number(i * step)}
-		tick.IsBaseline = i == 0 && r.DifferenceHeading != ""
+	for i := int64(first); i <= int64(last); i++ {
+		value := float64(i) * step
+		tick := rankingTick{At: position(value), IsBaseline: i == 0 && r.DifferenceHeading != ""}
+		if last-first < mostLabels || i%2 == 0 {
+			tick.Label = report.Number(value)
+		}
 		plot.Ticks = append(plot.Ticks, tick)
 	}
 	for _, row := range r.Rows {

@@ -59,19 +59,14 @@ func (s *Summary) hasAlternatives() bool {
 	return len(s.Points) > 1 && s.listsValues() && s.Fit == nil
 }
 
-// rankedAnswer returns the first answer that differs between points, or else the first that has a
-// value, or else "".
-func (s *Summary) rankedAnswer() (chosen string) {
+// rankedAnswer returns the first answer whose mean differs between points, or "".
+func (s *Summary) rankedAnswer() string {
 	for _, name := range s.chooseAnswers() {
-		lowest, highest := s.extremes(name)
-		if lowest != highest {
+		if lowest, highest := s.extremes(name); lowest != highest {
 			return name
 		}
-		if chosen == "" && finite(s.mean(name, lowest)) {
-			chosen = name
-		}
 	}
-	return chosen
+	return ""
 }
 
 // rank returns nil if the sweep has no alternatives, or no answer by which to rank them.
@@ -84,13 +79,13 @@ func (s *Summary) rank() *ranking {
 		return nil
 	}
 	r := &ranking{
-		output:      name,
-		Title:       s.title(name) + ", from highest to lowest" + s.estimateSuffix(),
-		Text:        titles.Find(s.Titles, name).Doc,
-		MeanHeading: "Mean" + inParentheses(s.unitSuffix(name)),
+		output: name,
+		Title:  s.title(name) + ", from highest to lowest" + s.estimateSuffix(),
+		Text:   titles.Find(s.Titles, name).Doc,
 	}
 	varied := s.varied()
 	order := s.highestFirst(name)
+	r.MeanHeading = "Mean" + inParentheses(s.suffixOf(name, s.Points[order[0]].Outputs[name]))
 	for _, index := range order {
 		r.Rows = append(r.Rows, s.rankedRow(name, index, varied))
 	}
@@ -153,6 +148,7 @@ func (s *Summary) rankedRow(name string, index int, varied []factor) rankedRow {
 		row.Difference = d.signedText()
 		if d.Margin.isWithin() {
 			row.Signs += marginSign
+			row.IsClear = false
 		}
 	}
 	return row
@@ -211,7 +207,7 @@ func (s *Summary) aboutRanking() string {
 	}
 	text := "Brackets hold " + s.level() + " confidence intervals"
 	if s.Comparison == nil {
-		return text + ". For verdicts, name a point as the baseline: --set sweep.baseline=0"
+		return text + ". For verdicts, name a baseline, as with --set sweep.baseline=0."
 	}
 	if s.Comparison.Comparisons > 1 {
 		text += "; those of the differences hold for all alternatives at once"
@@ -277,10 +273,13 @@ func (s *Summary) otherAnswers(answers []string, varied []factor) finding {
 		lowest, highest := s.extremes(name)
 		at := func(index int) string {
 			text := quantity(s.Points[index].Outputs[name].Estimate, "")
-			if lowest == highest {
-				return text
+			if lowest != highest {
+				text += " at " + s.pointName(index, varied)
 			}
-			return text + " at " + s.pointName(index, varied)
+			if s.Points[index].Warned > 0 {
+				text += ", with warnings"
+			}
+			return text
 		}
 		f.Rows = append(f.Rows, []string{s.withUnit(name), at(lowest), at(highest)})
 	}

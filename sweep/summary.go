@@ -221,7 +221,11 @@ func (s *Summary) Print(w io.Writer, format string) error {
 	}
 	fmt.Fprintf(t, "%s: model %s, seed %d, %s runs%s%s\n", summary.OneLine(s.Scenario),
 		summary.OneLine(s.Model), s.Seed, summary.Group(uint64(s.Runs)), warmUp, s.headingSuffix())
-	if r := s.rank(); format == summary.Short && r != nil {
+	var r *ranking
+	if format == summary.Short {
+		r = s.rank()
+	}
+	if r != nil {
 		s.printRanking(t, r)
 	} else {
 		s.printResults(t, format)

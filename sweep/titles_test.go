@@ -77,7 +77,7 @@ func TestATerminalHasTheUnitsOfTheReportAlsoForAFetchedSummary(t *testing.T) {
 	for _, each := range []*Summary{s, &fetched} {
 		var b strings.Builder
 		check(t, each.Print(&b, summary.Short))
-		wantInOrder(t, b.String(), "Wait (h)", " 12.0", "Late (%)", "Late (percentage points)", " -30.0 ")
+		wantInOrder(t, b.String(), "Wait", "MEAN (H)", " 12.0", " -6.00 ", "Late (%)", " 30.0 ")
 	}
 	if got := printed(t, s); got != piped {
 		t.Errorf("a pipe gets\n%s\nwant\n%s", got, piped)
