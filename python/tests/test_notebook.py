@@ -102,9 +102,9 @@ def test_a_sweep_shows_its_answers_with_intervals_also_without_its_report(vary):
     wait = result.summary["points"][0]["outputs"]["wait_s"]
     for shown in page, result._repr_html_():
         first = before_fold(shown).partition("Mean wait")[2]
-        estimate = re.search(r"([\d.]+)(?: s)? \[([\d.]+), ([\d.]+)\]", first)
-        numbers = [float(number) for number in estimate.groups()]
-        assert numbers == pytest.approx([wait["mean"], *wait["interval"]], abs=0.05)
+        estimates = re.findall(r"([\d.]+)(?: s)? \[([\d.]+), ([\d.]+)\]", first)
+        numbers = [[float(number) for number in each] for each in estimates[:2]]
+        assert pytest.approx([wait["mean"], *wait["interval"]], abs=0.05) in numbers
 
 
 def test_the_texts_of_a_scenario_stay_texts():
@@ -160,7 +160,7 @@ def test_a_sweep_shows_its_verdicts():
     vary, baseline = {"traffic": [0.2, 0.8]}, {"sweep.baseline": 0}
     result = simnode.sweep("queue-mm1", vary, replications=5, end="30 min", set=baseline)
     table = before_fold(result._repr_html_()).partition("Compared with traffic = 0.2")[2]
-    assert "<td>traffic = 0.8</td><td>higher by " in table
+    assert re.search("<td>traffic = 0.8</td>(<td>[^<]*</td>){2}<td>higher", table)
 
 
 def erlang_late(agents, calls, minutes):

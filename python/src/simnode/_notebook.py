@@ -80,7 +80,9 @@ def _page(result: RunResult | SweepResult, name: str, answers: str, folded: str)
     opening = _opening(report)
     title = opening.get("title") or result.summary.get("title") or name
     sections = opening.get("sections", ())
-    first = "" if any("answers" in each for each in sections) else answers
+    # A sweep's only answer may be its ranking, which is a table.
+    is_answered = any("answers" in each or "rows" in each for each in sections)
+    first = "" if is_answered else answers
     first += "".join(map(_section, sections))
     if report and not opening:
         folded = _html.frame(report.decode(errors="replace")) + folded
