@@ -237,8 +237,8 @@ func TestAnswersAreTheSameHoweverTheSweepRuns(t *testing.T) {
 	for in, marks := range map[string][]string{
 		text.String():                         {"Differences from point 1 (mean=11)", "lower\n", "higher\n", "MAY BE LOWEST", "mean=10", "mean=12"},
 		string(content(t, want, compareFile)): {"lower,true,false", "baseline,false,false", "higher,false,true"},
-		string(content(t, want, summary.Page)): {"Warning: ", "Compared with mean = 11", "may be the best",
-			"drawn over time", ">Outputs<",
+		string(content(t, want, summary.Page)): {"Warning: ", "Compared with mean = 11", "drawn over time",
+			"may be the best", ">Outputs<",
 			"Differences from point 1", "data-run=\"2:", "--view", "successful runs per point"},
 	} {
 		for _, mark := range marks {

@@ -36,7 +36,9 @@ func TestARankingPlotsDifferencesOrElseMeans(t *testing.T) {
 		t.Errorf("the difference is drawn at %v", got)
 	}
 	s.Comparison = nil
-	s.Points[1].Outputs["wait"].Difference = nil
+	for _, o := range s.Points[1].Outputs {
+		o.Difference = nil
+	}
 	// The axis runs from 4 to 14 h, and the mean is 12 h.
 	if got := newPage(s).Ranking.Plot().Bars[0].Mean; got != "75.8%" {
 		t.Errorf("the mean is drawn at %v", got)
