@@ -287,8 +287,8 @@ func (out *outputs) readResults() func(*sim.Final) (map[string]any, error) {
 	w.markAnswers(len(names) > 0, out.doc.NamedAnswers())
 	info := out.describeResults(names, unitOf)
 	info.Sources = sources
-	info.Titles = out.resultTitles(names)
-	info.Unplotted = out.unplotted
+	info.Shown.Titles = out.resultTitles(names)
+	info.Shown.Unplotted = out.unplotted
 	if all := w.machines; all != nil && !all.inResults {
 		info.SkipShares = func() { all.skipped = true }
 	}

@@ -70,7 +70,7 @@ func (l *loader) addTitlesOfSetup(p *sim.Program) {
 		return
 	}
 	l.hasTitlesOfSetup = true
-	added := slices.Clone(info.Titles)
+	added := slices.Clone(info.Shown.Titles)
 	if len(titles.Answers(l.scenario.Titles)) > 0 {
 		for i := range added {
 			added[i].Rank = 0

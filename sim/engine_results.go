@@ -15,10 +15,8 @@ type ResultsInfo struct {
 	// Sources lists, by path, the model's results from which a result is computed. The list is
 	// empty for a result or group that describes no period, such as a count at the end.
 	Sources map[string][]string
-	// Titles adds to Model.Titles. Its ranks count only if the scenario ranks nothing.
-	Titles []ResultTitle
-	// Unplotted names the series whose plot over time would mislead.
-	Unplotted []string
+	// Shown has titles that depend on the scenario, and the series that get no plot.
+	Shown declared.Shown[ResultTitle]
 	// SkipShares, unless nil, makes the later runs of the program and of those reseeded from it
 	// faster, by not measuring the shares of machines' time. Their other results stay the same.
 	SkipShares declared.Skip

@@ -15,8 +15,8 @@ func TestAPlotHasTheUnitOfItsAnswer(t *testing.T) {
 	for _, c := range []struct{ source, unit, want string }{
 		{"delay", "h", ">delay, mean (h)<"},
 		{"delay", "s", ">delay, mean (min)<"},
-		{"cornered", "1/d", ">cornered (per 347 ms)<"}, // the run is too short for a day
-		{"cornered", "%", ">cornered (per 347 ms)<"},
+		{"cornered", "1/d", ">cornered (running total)<"}, // the run is too short for a day
+		{"cornered", "%", ">cornered (running total)<"},
 	} {
 		w := smallTown()
 		w.more = func(b *sim.Builder, _ *sim.Network) {

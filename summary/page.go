@@ -109,7 +109,7 @@ func (r Run) shownSeries(i int, until sim.Time) report.Series {
 	}
 	series := shown(info.Name, r.Recorder.Stats(i))
 	results := program.ResultsInfo()
-	if r.repeatsCounter(i) || (results != nil && slices.Contains(results.Unplotted, info.Name)) {
+	if r.repeatsCounter(i) || (results != nil && slices.Contains(results.Shown.Unplotted, info.Name)) {
 		series.Stats.Bins = nil
 	}
 	for label, stats := range r.Recorder.Curves(i) {

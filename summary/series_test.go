@@ -62,7 +62,7 @@ func TestAModelsPlotKeepsItsTitledSeries(t *testing.T) {
 	w.more = func(b *sim.Builder, _ *sim.Network) { b.Plot("Both", "delay", "cornered") }
 	files, _ := w.mustRun(t, node.Options{Regions: 1}, record.Summary)
 	plot := regexp.MustCompile(`(?s)<h3>Both</h3>.*?</figure>`).FindString(files[Page])
-	if !strings.Contains(plot, "Wait, mean (min)") || !strings.Contains(plot, "cornered (per ") {
+	if !strings.Contains(plot, "Wait, mean (min)") || !strings.Contains(plot, "cornered (running total)") {
 		t.Errorf("the plot does not name both series: %s", plot)
 	}
 }

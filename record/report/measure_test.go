@@ -35,10 +35,12 @@ func TestASeriesIsShownInTheUnitOfItsAnswerOrOfItsValues(t *testing.T) {
 		{counter, "", "1/h", 10 * sim.Day, 240, "Queue (per hour)", 2},
 		{counter, "kg", "t", 3650 * sim.Day, 5000, "Queue (t per year)", 1},
 		{counter, "pallets", "1/d", 10 * sim.Hour, 10, "Queue (pallets per 5 h)", 10},
-		{counter, "", "1/d", 60 * sim.Hour, 20, "Queue (per 1.25 d)", 20},
-		{counter, "", "", 10 * sim.Minute, 7, "Queue (per 5 min)", 7},
-		{counter, "", "1/d", 2 * sim.Hour, 7, "Queue (per hour)", 7},
-		{counter, "", "", 500 * sim.Millisecond, 7, "Queue (per 250 ms)", 7},
+		{counter, "", "1/d", 60 * sim.Hour, 20, "Queue (per 30 h)", 20},
+		{counter, "", "", 10 * sim.Minute, 70, "Queue (per 5 min)", 70},
+		{counter, "", "1/d", 2 * sim.Hour, 70, "Queue (per hour)", 70},
+		{counter, "", "", 400 * sim.Millisecond, 70, "Queue (per 200 ms)", 70},
+		{counter, "", "", 650 * sim.Second, 70, "Queue (running total)", 70},
+		{counter, "ships", "", 10 * sim.Minute, 7, "Queue (ships, running total)", 7},
 		{gauge, "m", "", sim.Day, 191859, "Queue (km)", 191.859},
 		{sim.TableSeries, "", "", sim.Minute, 60, "Queue (per second)", 2},
 	} {
@@ -49,6 +51,17 @@ func TestASeriesIsShownInTheUnitOfItsAnswerOrOfItsValues(t *testing.T) {
 		if title, shown := m.title("Queue"), m.bins(s, d)[0]; title != c.title || math.Abs(shown/c.shown-1) > 1e-12 {
 			t.Errorf("%+v: the axis is %q, and the value %g", c, title, shown)
 		}
+	}
+}
+
+func TestARunningTotalIncludesWhatWasCountedAtTheStart(t *testing.T) {
+	s := Series{Kind: sim.CounterSeries, Stats: sim.Stats{Bins: make([]float64, 288)}}
+	s.Stats.Bins[0], s.Stats.Bins[200], s.Stats.Bins[205] = 5, 1, 2
+	v := view{Report: Report{End: sim.Time(sim.Day)}}
+	e := v.excerptOf(s)
+	totals := measureOf(e.period, e.series[0]).bins(e.series[0], e.period)
+	if totals[0] != 5 || totals[len(totals)-1] != 8 {
+		t.Errorf("the total goes from %g to %g, want 5 to 8", totals[0], totals[len(totals)-1])
 	}
 }
 

@@ -1,0 +1,9 @@
+package declared
+
+// Shown says how the results of a scenario's setup are shown. Title is sim.ResultTitle.
+type Shown[Title any] struct {
+	// Titles adds to those of the model. Their ranks count only if the scenario ranks nothing.
+	Titles []Title
+	// Unplotted names the series whose plot over time would mislead.
+	Unplotted []string
+}
