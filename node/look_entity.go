@@ -90,6 +90,12 @@ func (r inspector) describe(e *entity, m *sim.Message, blobs [][]byte) Event {
 	return Event{m.Time, m.Event(), e.kind, e.id, m.Source(), r.world.prog.PayloadFields(m.Event(), r.payloadAt(m, blobs)), StampOf(m)}
 }
 
+// isAbsent reports whether an entity is not there yet; see sim.DeclareAbsence.
+func (r *region) isAbsent(e *entity) bool {
+	isAbsent := r.world.declared.Absences[e.kind]
+	return isAbsent != nil && isAbsent(r.kinds[e.kind].store.At(e.state))
+}
+
 // shows reports whether the entity in a slot has published and not hidden since.
 func (v *view) shows(slot uint32) bool { return v.published(slot) && v.marks[slot]&hidden == 0 }
 

@@ -20,7 +20,8 @@ const (
 	maxLinks, linkSearch = 4000, 100_000
 )
 
-// FrameQuestion asks for the positions of entities. Hidden entities are omitted.
+// FrameQuestion asks for the positions of entities. Hidden entities are omitted, and those that are
+// not there yet are not counted either.
 type FrameQuestion struct {
 	Kinds sim.KindSet
 	// Published omits the entities that have not published, but no agents.
@@ -136,6 +137,9 @@ func (c *scheduler) frame(q *FrameQuestion, t sim.Time) *Frame {
 	for _, r := range c.own {
 		v := r.view
 		r.ents.each(func(slot uint32, e *entity) {
+			if r.isAbsent(e) {
+				return
+			}
 			f.Kinds[e.kind]++
 			public := v != nil && v.published(slot)
 			if q.Kinds&(1<<e.kind) == 0 || held[e.kind] != nil || (public && !v.shows(slot)) || (q.Published && !public) {

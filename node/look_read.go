@@ -12,8 +12,9 @@ import (
 	"github.com/simnode/simnode/spatial"
 )
 
-// ReadQuestion asks for attributes of all entities of some kinds. Tiles are left out. An entity
-// that holds agents gives those instead, which count as not published.
+// ReadQuestion asks for attributes of all entities of some kinds. Tiles are left out, and so are
+// entities that are not there yet. An entity that holds agents gives those instead, which count as
+// not published.
 type ReadQuestion struct {
 	// Kinds may also hold kinds of agents, which are numbered after those of entities.
 	Kinds sim.KindSet
@@ -105,9 +106,14 @@ func (c *scheduler) read(q *ReadQuestion, t sim.Time) *Readings {
 func (g *reading) add(r *region, kind uint16, shown bool, t sim.Time) {
 	x := &g.found
 	g.slots = g.slots[:0]
+	mayBeAbsent := r.world.declared.Absences[kind] != nil
 	for w, set := range r.ents.byKind[kind] {
 		for ; set != 0; set &= set - 1 {
-			if slot := uint32(w<<6 + bits.TrailingZeros64(set)); !shown || (r.view != nil && r.view.shows(slot)) {
+			slot := uint32(w<<6 + bits.TrailingZeros64(set))
+			if mayBeAbsent && r.isAbsent(r.ents.at(slot)) {
+				continue
+			}
+			if !shown || (r.view != nil && r.view.shows(slot)) {
 				g.slots = append(g.slots, slot)
 			}
 		}

@@ -32,11 +32,6 @@ func (t *template) attributes() []sim.Computed[core] {
 	for _, v := range t.vars {
 		l.addVariable(v)
 	}
-	if t.world.replay != nil { // by this, the HLA gateway knows at time 0 which tracks begin later
-		absent := func(f *script.Frame) bool { return platformOf(f).core.Absent }
-		l.add("pending(track)", &script.Expr{Type: boolType(), Bool: absent}, always)
-		l.list[len(l.list)-1].Unlisted = true
-	}
 	for _, c := range t.carries {
 		aboard := func(f *script.Frame) float64 { return float64(*c.aboard(platformOf(f))) }
 		l.add("aboard("+t.world.TemplateName(c.of)+")",

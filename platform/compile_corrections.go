@@ -48,6 +48,7 @@ func (c *compiler) excludeCorrections() {
 		{compat.TimeShares, false}, // a run that lacks it has a warning of its own
 		{ruleset.QueueTies.String(), c.world.instant && (queues || c.hasPart("buffer"))},
 		{ruleset.PromptStop.String(), c.world.instant && c.stops},
+		{compat.LateTracks, c.world.replay.beginsLate()},
 	} {
 		if !correction.used {
 			c.builder.UnaffectedBy(correction.entry)

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unsafe"
 
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/reading/filetype"
@@ -335,6 +336,7 @@ func (c *compiler) defineReplay() *replay {
 	r.report = defineEvent(c, "recorded-position", sim.System, r.reach)
 	r.reported = c.reportSignal()
 	c.deferred.handlers = append(c.deferred.handlers, func(t *template) {
+		sim.DeclareAbsence(t.kind, func(state unsafe.Pointer) bool { return (*core)(state).Absent })
 		sim.Handle(t.kind, r.appear, func(ctx *sim.Context, state *core, _ sim.None) {
 			state.Absent, state.Hidden = false, false
 			t.start(ctx, state)

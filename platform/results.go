@@ -113,12 +113,13 @@ type census struct {
 type presence struct {
 	Strength float64
 	Side     uint32
-	// Count is 0 for a platform that is stowed, and otherwise 1.
+	// Count is 0 for a platform that is stowed or whose track has not begun, and otherwise 1.
 	Count uint32
 }
 
 func (t *template) presenceOf(state *core) presence {
-	if t.ride.template != nil && t.rideIn(state).Stage == rideStowed {
+	isStowed := t.ride.template != nil && t.rideIn(state).Stage == rideStowed
+	if isStowed || state.Absent {
 		return presence{}
 	}
 	return presence{Strength: state.Public.Strength, Side: state.Public.Side, Count: 1}

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"unsafe"
+
+	"github.com/simnode/simnode/internal/base/declared"
 )
 
 // Style says how the live view shows the entities of a kind. It affects no result, and every field
@@ -55,6 +57,7 @@ type Layout struct {
 
 	edgeStyles map[*Network]*NetworkStyle
 	figures    []Figure
+	scenery    declared.Scenery[Figure]
 	named      []NamedAttribute
 	baseMap    BaseMap
 	terrain    *Terrain

@@ -18,6 +18,24 @@ func (b *Builder) ReportPending(e EventType) declared.EventNumber {
 	return number
 }
 
+// DeclareAbsence keeps those entities of a kind that are not there yet out of the live view, and
+// out of what participants read. It changes no digest or checkpoint, and is only for package
+// platform.
+func DeclareAbsence[S any](k Kind[S], isAbsent declared.Absence) {
+	k.b.mustBeInSetup("DeclareAbsence")
+	k.b.prog.Kinds[k.id].absence = isAbsent
+}
+
+// DrawScenery adds to the map of the report. The function is called only if a report is written,
+// from any goroutine. It is only for package platform.
+func (b *Builder) DrawScenery(scenery declared.Scenery[Figure]) {
+	b.mustBeInSetup("DrawScenery")
+	b.prog.Layout.scenery = scenery
+}
+
+// Scenery returns the function that Builder.DrawScenery was given, or nil.
+func (p *Program) Scenery() declared.Scenery[Figure] { return p.Layout.scenery }
+
 // Declared returns the types and layers that setup has declared, from which the engine describes
 // the program in its checkpoints. The result is the same for a partial program, and after Release.
 func (p *Program) Declared() declared.Program {
@@ -65,6 +83,7 @@ func (p *Program) Declared() declared.Program {
 	for _, k := range p.Kinds {
 		d.States = append(d.States, k.codec.Type)
 		d.Agents = append(d.Agents, k.agents)
+		d.Absences = append(d.Absences, k.absence)
 		d.Project = append(d.Project, k.project)
 	}
 	for _, e := range p.Events {

@@ -58,6 +58,9 @@ const ManyLabels = "labels of parts on over 1,000 platforms"
 // TimeShares adds the result time_shares. A stored run of release 1.0.0 continues without it.
 const TimeShares = "results, which lack the shares of machines' time"
 
+// LateTracks is a correction since release 1.2.0. It changes results, but no state or digest.
+const LateTracks = "counts of platforms whose tracks have not begun"
+
 // Since returns the entries of p.Model.Corrections[known:] that can affect the program's scenario.
 // It leaves out the rule versions that the program does not follow: they change nothing in its run,
 // and its scenario warns of them.

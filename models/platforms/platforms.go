@@ -104,6 +104,7 @@ func Model(own ...platform.Part) sim.Model {
 			compat.TimeShares,
 			ruleset.QueueTies.String(),
 			ruleset.PromptStop.String(),
+			compat.LateTracks,
 		},
 	}, slices.Concat(Parts(), own)...)
 }

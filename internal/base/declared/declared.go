@@ -39,6 +39,19 @@ type Pending struct {
 // Skip turns off a measurement that nothing will read. It must be called between runs.
 type Skip func()
 
+// Absence reports whether an entity that setup has added is not there yet, given its state.
+type Absence func(state unsafe.Pointer) bool
+
+// Scenery returns what the map of a report shows besides the figures of the live view's map, and
+// the layers of which it leaves out a part. Figure is sim.Figure.
+type Scenery[Figure any] func() (figures []Figure, omitted []string)
+
+// The layers of a Scenery that have a style of their own. Other layers are drawn like the reach.
+const (
+	StationLayer = "fixed platforms"
+	TrackLayer   = "recorded tracks"
+)
+
 // Program is what a setup has declared. The lists are indexed by the numbers of the declarations.
 type Program struct {
 	States   []reflect.Type
@@ -49,6 +62,8 @@ type Program struct {
 	Entities []Entities
 	// Agents has an entry for each kind, which is nil unless its entities hold agents.
 	Agents agents.Set
+	// Absences has an entry for each kind, which is nil if its entities are there from the start.
+	Absences []Absence
 	// Initial is set for the types of event that setup has scheduled.
 	Initial []bool
 	Layers  []Layer

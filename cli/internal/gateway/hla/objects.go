@@ -20,9 +20,6 @@ const maxRead = 190
 // maxReserved bounds the names that the run reserves, so that the RTI has room for those of others.
 const maxReserved = 100_000
 
-// pendingAttribute is 1 for a platform whose recorded track has yet to begin.
-const pendingAttribute = "pending(track)"
-
 // objects keeps an object for each published entity of the kinds that have subscribers.
 type objects struct {
 	link       *link
@@ -31,8 +28,7 @@ type objects struct {
 	axes       []axis
 	dimensions []uint32
 
-	// wanted holds the classes that are read. attributes holds pendingAttribute and the attributes
-	// of all these classes.
+	// wanted holds the classes that are read. attributes holds the attributes of all these classes.
 	wanted     []*class
 	attributes []string
 	reader     *exchange.Reader
@@ -94,7 +90,7 @@ func (s *objects) question(wanted []*class, at sim.Time) *node.ReadQuestion {
 
 func (s *objects) want(wanted []*class) {
 	s.wanted = wanted
-	s.attributes = []string{pendingAttribute}
+	s.attributes = nil
 	s.byKind = map[int]*reading{}
 	var kinds sim.KindSet
 	for _, c := range wanted {
@@ -141,7 +137,7 @@ func (s *objects) refresh(read *node.Readings) (list []*object, err error) {
 	if err != nil {
 		return nil, err
 	}
-	s.place(entities, columns[0])
+	s.place(entities)
 	for i, e := range entities {
 		o := s.known[e.ID]
 		if o == nil || o.round != s.round {
@@ -195,12 +191,12 @@ func (s *objects) answer() {
 }
 
 // place gives each of the run's own entities an object, with a region where it is.
-func (s *objects) place(entities []exchange.Entity, pending []float64) {
+func (s *objects) place(entities []exchange.Entity) {
 	var moved []uint32
 	for i := range entities {
 		e := &entities[i]
-		if e.Key < s.run.Description.LeastKey || pending[i] == 1 {
-			continue // it stands for a federate's object, or is not there yet
+		if e.Key < s.run.Description.LeastKey {
+			continue // it stands for a federate's object
 		}
 		o := s.known[e.ID]
 		cells := [2]uint32{s.axes[0].cell(e.Position.X), s.axes[1].cell(e.Position.Y)}

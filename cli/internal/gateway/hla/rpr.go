@@ -46,7 +46,7 @@ func newRPR(f *federate, shots *exchange.ShotLog) (_ *rpr, err error) {
 	if f.rprOptions == nil {
 		return x, nil
 	}
-	x.reader = exchange.NewReader(d, pendingAttribute)
+	x.reader = exchange.NewReader(d)
 	x.reader.AskWhatEntitiesNotice(d)
 	if x.bridge, err = dis.NewBridge(f.rprOptions, x.host, d, f.receiver.connected, x.calls); err != nil {
 		return nil, usage.Wrap(err)
@@ -99,13 +99,7 @@ func (x *rpr) look(ctx context.Context, stepLength sim.Duration) ([]participant.
 	if err != nil {
 		return nil, err
 	}
-	all, err := x.reader.Entities(step.Read)
-	var entities []exchange.Entity
-	for i, e := range all {
-		if isPending := step.Read.Values[0][i] == 1; !isPending {
-			entities = append(entities, e)
-		}
-	}
+	entities, err := x.reader.Entities(step.Read)
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.seen = now
