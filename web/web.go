@@ -9,6 +9,7 @@ import (
 	"bytes"
 	"compress/gzip"
 	"embed"
+	"errors"
 	"io"
 	"io/fs"
 	"path"
@@ -34,6 +35,15 @@ func (lazyFiles) Open(name string) (fs.File, error) {
 		return nil, err
 	}
 	return files.Open(name)
+}
+
+// ReadFile unpacks only the file that is asked for, since a report needs only the coasts.
+func (lazyFiles) ReadFile(name string) ([]byte, error) {
+	data, err := unpack("dist/" + name)
+	if errors.Is(err, fs.ErrNotExist) {
+		return unpack("dist/" + name + ".gz")
+	}
+	return data, err
 }
 
 var unpacked = sync.OnceValues(func() (fs.FS, error) {

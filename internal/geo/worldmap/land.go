@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io/fs"
+	"math"
 	"strconv"
 	"strings"
 	"sync"
@@ -31,8 +32,8 @@ func (m *Map) Begin(name string) (string, error) {
 	return fmt.Sprintf(`<clipPath id="%s-frame"><rect width="%d" height="%d"/></clipPath>`+
 		`<g clip-path="url(#%[1]s-frame)" fill-rule="evenodd" stroke-linejoin="round" stroke-linecap="round">`, name, Width, m.Height) +
 		fmt.Sprintf(`<path d="%s" %s/><path d="%s" %s %s/><path d="%s" fill="none" %s/><path d="%[1]s" fill="none" %[5]s/>`+"\n",
-			sea, picture.Backdrop.Fill(), drawAll(e.Land, m.Area), picture.Paper.Fill(), picture.None.Stroke(),
-			drawAll(e.Borders, m.Line), picture.Rule.Stroke()), nil
+			sea, picture.Backdrop.Fill(), m.drawAll(e.Land, m.Area), picture.Paper.Fill(), picture.None.Stroke(),
+			m.drawAll(e.Borders, m.Line), picture.Rule.Stroke()), nil
 }
 
 // earth has the lines of the live view's map, which web/tools/earth.js makes. Each is x, y, x, y...
@@ -67,10 +68,32 @@ func decodeEarth() (e earth, err error) {
 	return e, nil
 }
 
-func drawAll(lines []line, draw func([]sim.Vec) string) string {
+// mayMeet reports whether a line or a ring may be on the map, to judge by its latitudes. Most of
+// the earth is far from a small map, and projecting it would take longer than a short run.
+func (m *Map) mayMeet(l line) bool {
+	// At a distance of up to a radian, the chord is within a twentieth of the arc.
+	reach := 1.05 * m.reach / degree
+	if m.global || math.Abs(m.centre.Y)+reach > 57 { // a ring around a pole encloses other latitudes
+		return true
+	}
+	south := math.MaxInt
+	north := math.MinInt
+	y := 0
+	for i := 1; i < len(l); i += 2 {
+		y += l[i]
+		south = min(south, y)
+		north = max(north, y)
+	}
+	return float64(south)/100 <= m.centre.Y+reach && float64(north)/100 >= m.centre.Y-reach
+}
+
+func (m *Map) drawAll(lines []line, draw func([]sim.Vec) string) string {
 	var b strings.Builder
 	for _, steps := range lines {
-		var places []sim.Vec
+		if !m.mayMeet(steps) {
+			continue
+		}
+		places := make([]sim.Vec, 0, len(steps)/2)
 		x, y := 0, 0
 		for i := 0; i+1 < len(steps); i += 2 {
 			// The points at the pole are no coast: they close Antarctica on a flat map.

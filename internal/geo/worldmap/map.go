@@ -144,6 +144,16 @@ func (m *Map) show(x, y, across, down float64) {
 	m.reach = fp.Norm(math.Abs(x)+across, math.Abs(y)+down)
 }
 
+// Widen shows more to the left and the right, if the map's height exceeds a share of its width. It
+// leaves a map without a scale alone, whose sides would be distorted.
+func (m *Map) Widen(share float64) {
+	if float64(m.Height) <= fp.Unfused(share*Width) || !m.HasScale() {
+		return
+	}
+	down := float64(m.Height) / 2 / m.Radius
+	m.show((m.left+Width/2)/m.Radius, m.top/m.Radius+down, down/share, down)
+}
+
 // HasScale reports whether lengths are within a tenth of true everywhere on the map.
 func (m *Map) HasScale() bool { return m.flat || m.reach < 0.8 }
 
