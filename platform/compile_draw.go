@@ -4,12 +4,13 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"sync"
 
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
 )
 
-// draw tells the live view how to show the scenario.
+// draw tells the live view and the report how to show the scenario.
 func (c *compiler) draw() {
 	w := c.world
 	var style sim.Style[core]
@@ -44,6 +45,7 @@ func (c *compiler) draw() {
 		}
 	}
 	c.drawPlaces()
+	c.builder.DrawScenery(sync.OnceValues(w.scenery))
 }
 
 // drawPlaces draws the areas, routes and places of the scenario.

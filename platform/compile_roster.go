@@ -317,12 +317,16 @@ func (ros *roster) addPlatforms() {
 	w := ros.world
 	for _, b := range ros.batches {
 		b.template.kind.Reserve(len(b.positions), ros.doc.Team())
+		isShown := w.stations.admit(b)
 		ros.duringSetup(b, func(f *script.Frame) {
 			for i, at := range b.positions {
 				id := sim.AddWith(b.template.kind, at, func(state *core) {
 					b.fill(state, i, at, f)
 					if !ros.starts(int(b.first) + i) {
 						state.Absent = true
+					}
+					if isShown {
+						w.stations.add(b.template, b.first+sim.EntityID(i), state)
 					}
 				})
 				ros.nameFor(id, b.template, Text(b.publicOf(i).Name))

@@ -44,6 +44,14 @@ func (w *World) entityName(id sim.EntityID) string { return w.handleText(platfor
 // goroutine, with a platform that has started and has no Context. It must change nothing.
 func (s *Slot) Draw(figures func(p *Platform) []Figure) { s.figures = append(s.figures, figures) }
 
+// DrawFixed adds circles, sectors and areas to the map of the report, for each platform that cannot
+// move. The function is called after the run, with the platform as it was before it started: it has
+// its position and variables, but its parts have no state. If the function reads a setting that is
+// random, nothing is drawn.
+func (s *Slot) DrawFixed(figures func(p *Platform) []Figure) {
+	s.fixedFigures = append(s.fixedFigures, figures)
+}
+
 // sideColours gives a side that is called "red" or "blue" that colour, and the others in turn those
 // that are left. Grey is that of platforms without a side.
 func sideColours(names []string) (sides []sim.Category) {

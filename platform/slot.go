@@ -58,6 +58,8 @@ type Slot struct {
 	// restopped is called when a part that is not working gains or loses a second reason.
 	restopped []func(*Platform)
 	figures   []func(*Platform) []Figure
+	// fixedFigures holds the functions of DrawFixed.
+	fixedFigures []func(*Platform) []Figure
 	// failed and repaired are raised by SetFailed.
 	failed, repaired Signal[sim.None]
 	// adjustable names the settings that a fork may change.

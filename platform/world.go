@@ -46,6 +46,8 @@ type World struct {
 	boarding *boarding
 	// replay is nil unless there are recorded tracks.
 	replay *replay
+	// stations holds the platforms that the map of the report shows.
+	stations stations
 
 	series []*series
 	// figures are the results of services, and the outcomes of parts.

@@ -87,7 +87,7 @@ func (r Run) draw(f *sim.Final) (d *drawings, err error) {
 	if len(d.maps) > 0 || observedErr != nil {
 		return d, observedErr
 	}
-	m, err := mapdraw.Figures(f.Program)
+	m, err := mapdraw.Scene(f.Program)
 	if m.SVG != nil {
 		d.maps = []report.Map{m}
 	}
@@ -240,15 +240,14 @@ func (r Run) addObservations(d *drawings) error {
 		}
 		series = append(series, o)
 	}
-	m, err := mapdraw.Observations(r.Scenario.Program, series)
-	if m.SVG == nil {
-		return err
+	maps, err := mapdraw.Observations(r.Scenario.Program, series)
+	for _, m := range maps {
+		if since > 0 {
+			m.Caption += fmt.Sprintf(
+				" Positions before %v are missing, because the checkpoint from which the run resumed contains none.",
+				since)
+		}
+		d.maps = append(d.maps, m)
 	}
-	if since > 0 {
-		m.Caption += fmt.Sprintf(
-			" Positions before %v are missing, because the checkpoint from which the run resumed contains none.",
-			since)
-	}
-	d.maps = append(d.maps, m)
 	return err
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"html/template"
 
+	"github.com/simnode/simnode/internal/outdir/opening"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -13,6 +14,8 @@ type Map struct {
 	Title, Caption string
 	SVG            []byte
 	Frames         []Frame
+	// Legend says what the colours of the picture stand for.
+	Legend []opening.Key
 	// Shown is the index of the frame that is shown at first.
 	Shown int
 	// Bare is set if the map shows nothing from which an answer is computed. The report opens with
@@ -50,6 +53,10 @@ func (v *view) addMaps(remaining budget) {
 	for _, m := range v.Maps {
 		left, most := remaining, 0.0
 		f := mapFigure{Figure: drawing(sim.Picture{Title: m.Title, Caption: m.Caption, SVG: m.SVG}, budget(len(m.SVG)+1<<20))}
+		for _, key := range m.Legend {
+			f.Legend = append(f.Legend, entry{Colour: template.CSS(key.Colour), Name: clip(key.Name)})
+			left.spend(60, key.Name)
+		}
 		for _, frame := range m.Frames {
 			most = max(most, frame.Level)
 		}

@@ -35,6 +35,9 @@ type Spot struct {
 	Value float64
 }
 
+// counts reports whether an answer may come from the series.
+func (o Observed) counts() bool { return !o.IsAside }
+
 // hasMeans reports whether the map of the series shows mean values, rather than totals.
 func (o Observed) hasMeans() bool {
 	return o.Kind == sim.SampleSeries &&
@@ -82,60 +85,68 @@ func worthMapping(series []Observed) []Observed {
 	return series
 }
 
-// Observations draws a map for each series that was observed in more than one place. If there is no
-// such series, the result has no SVG.
-func Observations(p *sim.Program, series []Observed) (report.Map, error) {
+// Observations draws a map for each series that was observed in more than one place. If the scenario
+// has a scene, the first series that counts has a picture of its own, which is large enough for the
+// scene's names. The others share one picture.
+func Observations(p *sim.Program, series []Observed) (maps []report.Map, _ error) {
 	series = worthMapping(series)
-	if len(series) == 0 {
-		return report.Map{}, nil
-	}
-	all := placesToShow(p, series)
-	s := newSheet(p, p.Space, all)
-	if series = slices.DeleteFunc(series, s.showsAsOneDisc); len(series) == 0 {
-		return report.Map{}, nil
-	}
-	shown := series[:min(len(series), maxObserved)]
-	ground, err := s.ground("observed", baseBudget/3)
-	t := newTiling(s, all, len(shown))
-	// Not every browser applies the picture's style to a copy of the ground.
-	body := `<style>#observed *{vector-effect:non-scaling-stroke}</style><defs><g id="observed">` +
-		ground + "</g></defs>"
-	for i, o := range shown {
-		body += t.tile(i, o)
-	}
-	rows := (len(shown) + t.columns - 1) / t.columns
-	caption := observedCaption(shown)
-	if len(series) > len(shown) {
-		caption += fmt.Sprintf(" These are %d of %d series.", len(shown), len(series))
-	}
-	return report.Map{
-		Title:   "Results by place",
-		Bare:    !slices.ContainsFunc(shown, func(o Observed) bool { return !o.IsAside }),
-		Caption: caption + s.notes(),
-		SVG:     s.document(body, rows*t.down(), t.share(), ""),
-	}, err
-}
-
-// placesToShow returns the places that the maps must cover.
-func placesToShow(p *sim.Program, series []Observed) (all []sim.Vec) {
+	var places []sim.Vec
 	for _, o := range series {
 		for _, spot := range o.Spots {
-			all = append(all, spot.At)
+			places = append(places, spot.At)
 		}
 	}
-	for _, n := range p.DrawnNetworks() {
-		if !n.HasPositions() || n.Space.Kind != p.Space.Kind {
-			continue
-		}
-		stride := 1 + n.Nodes()/5000
-		for node := 0; node < n.Nodes(); node += stride {
-			all = append(all, n.Position(node))
-		}
+	if len(places) == 0 {
+		return nil, nil
 	}
-	for _, f := range p.DrawnFigures() {
-		all = append(all, f.Points...)
+	s := newScene(p, places)
+	if s == nil {
+		return nil, nil
 	}
-	return all
+	if series = slices.DeleteFunc(series, s.showsAsOneDisc); len(series) == 0 {
+		return nil, nil
+	}
+	shown := series[:min(len(series), maxObserved)]
+	groups := [][]Observed{shown}
+	if s.hasScene() && len(shown) > 1 {
+		first := max(slices.IndexFunc(shown, Observed.counts), 0)
+		groups = [][]Observed{{shown[first]}, slices.Concat(shown[:first], shown[first+1:])}
+	}
+	for i, group := range groups {
+		m, err := s.observations(group, fmt.Sprint("observed-", i))
+		if err != nil {
+			return nil, err
+		}
+		m.Title = [...]string{"Results by place", "More results by place"}[i]
+		maps = append(maps, m)
+	}
+	if len(series) > len(shown) {
+		maps[len(maps)-1].Caption += fmt.Sprintf(" The report maps %d of %d series.", len(shown), len(series))
+	}
+	return maps, nil
+}
+
+// observations draws the maps of some series as one picture. id must be unique on the page.
+func (s *sheet) observations(series []Observed, id string) (report.Map, error) {
+	s.omitted = nil
+	ground, err := s.ground(id, baseBudget/3)
+	t := newTiling(s, s.covered, len(series))
+	// Not every browser applies the picture's style to a copy of the ground.
+	body := fmt.Sprintf(`<style>#%s *{vector-effect:non-scaling-stroke}</style><defs><g id="%[1]s">%s</g></defs>`,
+		id, ground)
+	for i, o := range series {
+		body += t.tile(i, o, id)
+	}
+	if len(series) == 1 {
+		body += fmt.Sprintf(`%s<g transform="translate(0 %d)">%s</g>`, narrowStyle, tileHeading, s.names())
+	}
+	rows := (len(series) + t.columns - 1) / t.columns
+	return report.Map{
+		Bare:    !slices.ContainsFunc(series, Observed.counts),
+		Caption: observedCaption(series) + s.omissions(),
+		Legend:  s.legend(),
+		SVG:     s.document(body, rows*t.down(), t.share(), ""),
+	}, err
 }
 
 func observedCaption(series []Observed) string {
@@ -159,8 +170,8 @@ func observedCaption(series []Observed) string {
 
 // The parts of a tile, in tenths of a pixel.
 const (
-	tileHeading = 260
-	tileLegend  = 320
+	tileHeading = 290
+	tileLegend  = 360
 	tileGap     = 80
 )
 
@@ -193,8 +204,8 @@ func (t tiling) mapHeight() int { return t.Height * t.across() / t.width }
 // share returns the size of a map as a share of the sheet's size.
 func (t tiling) share() float64 { return float64(t.across()) / float64(t.width) }
 
-// tile draws the map with index i, with its heading and its legend.
-func (t tiling) tile(i int, o Observed) string {
+// tile draws the map with index i, with its heading and its legend. ground is the ID of the ground.
+func (t tiling) tile(i int, o Observed, ground string) string {
 	draw := t.totals
 	if o.hasMeans() {
 		draw = t.means
@@ -203,15 +214,16 @@ func (t tiling) tile(i int, o Observed) string {
 	x := i % t.columns * (t.across() + tileGap)
 	y := i/t.columns*t.down() + tileHeading
 	frame := fmt.Sprintf(`x="%d" y="%d" width="%d" height="%d"`, x, y, t.across(), t.mapHeight())
-	svg := text(x+60, y-70, `font-size="130" font-weight="600"`, report.Shorten(o.Title, t.across()/80))
-	svg += fmt.Sprintf(`<svg %s viewBox="%d 0 %d %d"><use href="#observed"/>%s</svg>`,
-		frame, (worldmap.Width-t.width)/2, t.width, t.Height, discs)
+	heading := text(0, 0, `class="grows" font-size="130" font-weight="600"`, report.Shorten(o.Title, t.across()/80))
+	svg := fmt.Sprintf(`<g transform="translate(%d %d)">%s</g>`, x+60, y-60, heading)
+	svg += fmt.Sprintf(`<svg %s viewBox="%d 0 %d %d"><use href="#%s"/>%s</svg>`,
+		frame, (worldmap.Width-t.width)/2, t.width, t.Height, ground, discs)
 	run := spans.Run(t.prog.Iterations())
 	if span := spans.Unless(run.Series(o.Name), run.Last()); span != "" {
 		const haloed = `font-size="120" stroke="#fff" stroke-width="3" paint-order="stroke"`
 		svg += text(x+60, y+160, haloed, span)
 	}
 	svg += fmt.Sprintf(`<rect %s fill="none" %s/>`, frame, picture.Rule.Stroke())
-	return svg + fmt.Sprintf(`<g transform="translate(%d %d) scale(10)" font-size="12">%s</g>`,
-		x+60, y+t.mapHeight()+180, legend)
+	return svg + fmt.Sprintf(`<g transform="translate(%d %d) scale(10)" font-size="12"><g class="grows">%s</g></g>`,
+		x+60, y+t.mapHeight()+260, legend)
 }

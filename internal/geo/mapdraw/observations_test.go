@@ -19,13 +19,16 @@ func observed(name string, kind sim.SeriesKind, spots ...Spot) Observed {
 
 func spot(x, value float64) Spot { return Spot{sim.Vec{X: x}, value} }
 
-func mapOf(t *testing.T, series ...Observed) string {
+func mapOf(t *testing.T, series ...Observed) (svg string) {
 	t.Helper()
-	m, err := Observations(&sim.Program{Space: sim.Space{Kind: sim.Plane, Dims: 2}}, series)
+	maps, err := Observations(&sim.Program{Space: sim.Space{Kind: sim.Plane, Dims: 2}}, series)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return string(m.SVG)
+	for _, m := range maps {
+		svg += string(m.SVG)
+	}
+	return svg
 }
 
 func TestSeriesThatWouldShowOneDiscHaveNoMap(t *testing.T) {

@@ -22,7 +22,10 @@ const (
 	earthRadius = 6371008.8
 	// coastsFrom is the least width in metres of a map with the built-in coasts, which are right only
 	// to some kilometres.
-	coastsFrom = 100e3
+	coastsFrom = 30e3
+	// coastsOverStreetsFrom replaces coastsFrom on a map with streets or a base map, across which
+	// the coasts would be seen to run.
+	coastsOverStreetsFrom = 100e3
 	// footer is the height in pixels of the scale bar, the legend and the credit.
 	footer = 52
 	// lineBudget is the most bytes of one layer of lines, or of the scenario's areas.
@@ -45,21 +48,37 @@ type sheet struct {
 	globe *spatial.Space
 	// outlined holds the scenario's figures that the ground shows.
 	outlined []sim.Figure
+	// scenery is empty, and covered is nil, unless the sheet is from newScene.
+	scenery
+	// covered holds the places that the sheet was fitted to.
+	covered []sim.Vec
 	// omitted names the layers whose areas were left out because they exceeded the budget.
 	omitted []string
 }
 
 // newSheet returns a sheet that covers one or more places.
 func newSheet(p *sim.Program, space sim.Space, places []sim.Vec) *sheet {
-	s := &sheet{prog: p, space: space, outlined: p.DrawnFigures()}
-	if space.Kind != sim.Earth {
-		s.Map = worldmap.FitPlane(places, 1)
-		return s
-	}
-	s.Map = worldmap.FitClosely(places, 50/earthRadius)
-	whole := sim.Box{Min: sim.Vec{X: -180, Y: -90}, Max: sim.Vec{X: 180, Y: 90, Z: 1}}
-	s.globe, _ = spatial.New(sim.Space{Kind: sim.Earth, Dims: 3, Bounds: whole}) // cannot fail
+	s := unframedSheet(p, space)
+	s.frame(places)
 	return s
+}
+
+func unframedSheet(p *sim.Program, space sim.Space) *sheet {
+	s := &sheet{prog: p, space: space, outlined: p.DrawnFigures()}
+	if space.Kind == sim.Earth {
+		whole := sim.Box{Min: sim.Vec{X: -180, Y: -90}, Max: sim.Vec{X: 180, Y: 90, Z: 1}}
+		s.globe, _ = spatial.New(sim.Space{Kind: sim.Earth, Dims: 3, Bounds: whole}) // cannot fail
+	}
+	return s
+}
+
+// frame makes the sheet cover one or more places.
+func (s *sheet) frame(places []sim.Vec) {
+	if s.globe == nil {
+		s.Map = worldmap.FitPlane(places, 1)
+	} else {
+		s.Map = worldmap.FitClosely(places, 50/earthRadius)
+	}
 }
 
 // perMetre returns the length of a metre in the middle of the map.
@@ -70,10 +89,16 @@ func (s *sheet) perMetre() float64 {
 	return s.Radius
 }
 
-func (s *sheet) hasCoasts() bool { return s.globe != nil && worldmap.Width/s.perMetre() >= coastsFrom }
+func (s *sheet) hasCoasts() bool {
+	least := coastsFrom
+	if len(s.prog.BaseMap().Figures) > 0 || len(s.prog.Networks) > 0 {
+		least = coastsOverStreetsFrom
+	}
+	return s.globe != nil && worldmap.Width/s.perMetre() >= least
+}
 
-// ground draws the coasts, the base map, the networks and the scenario's figures. The areas of the
-// base map take at most budget bytes. name must be unique on the page.
+// ground draws the coasts, the base map, the networks, the scenario's figures and its scenery. The
+// areas of the base map take at most budget bytes. name must be unique on the page.
 func (s *sheet) ground(name string, budget int) (string, error) {
 	svg := fmt.Sprintf(`<clipPath id="%s-frame"><rect width="%d" height="%d"/></clipPath>`+
 		`<g clip-path="url(#%[1]s-frame)" fill-rule="evenodd" stroke-linejoin="round" stroke-linecap="round">`,
@@ -101,7 +126,7 @@ func (s *sheet) ground(name string, budget int) (string, error) {
 	}
 	budget = lineBudget
 	svg += s.lines(roads, picture.None, max(0.6*s.widthFor(roads), 8))
-	return svg + s.figures(s.outlined, picture.Category(0), 0.03, &budget) +
+	return svg + s.figures(s.outlined, outlineInk(), 0.03, &budget) + s.drawScenery() +
 		fmt.Sprintf(`<rect width="%d" height="%d" fill="none" %s/></g>`,
 			worldmap.Width, s.Height, picture.Rule.Stroke()), nil
 }
@@ -224,6 +249,14 @@ func (s *sheet) document(body string, height int, share float64, legend string) 
 func (s *sheet) notes() (notes string) {
 	if len(s.outlined) > 0 {
 		notes = " The scenario's areas, routes and places are outlined in blue."
+	}
+	return notes + s.omissions()
+}
+
+// omissions returns the sentences of a caption about what the ground lacks.
+func (s *sheet) omissions() (notes string) {
+	if len(s.partial) > 0 {
+		notes = " There are too many " + strings.Join(s.partial, " and ") + " to show them all."
 	}
 	if len(s.omitted) > 0 {
 		notes += " Omitted to keep the page small: " + strings.Join(s.omitted, ", ") + "."

@@ -27,16 +27,29 @@ func (s *sensor) declareFigures() {
 		}
 	})
 	s.slot.Draw(s.figures)
+	s.slot.DrawFixed(func(p *platform.Platform) []platform.Figure {
+		initial := sensorState{Range: s.Range.Of(p)}
+		return s.coverage(p, s.rangeOf(&initial), s.Direction.Of(p))
+	})
 }
 
-// figures returns the sensor's coverage for each target template, and lines to its contacts.
-// Templates whose coverages are nearly the same share one figure.
-func (s *sensor) figures(p *platform.Platform) (figures []platform.Figure) {
+// figures returns the sensor's coverage, and lines to its contacts.
+func (s *sensor) figures(p *platform.Platform) []platform.Figure {
 	state := s.state.Of(p)
+	figures := s.coverage(p, s.reachNow(p, state), state.Direction)
+	for _, h := range state.Held {
+		figures = append(figures, platform.Figure{Layer: "contacts", To: h.ID})
+	}
+	return figures
+}
+
+// coverage returns what the sensor covers of each target template. Templates whose coverages are
+// nearly the same share one figure.
+func (s *sensor) coverage(p *platform.Platform, reach, direction float64) (figures []platform.Figure) {
 	cover := platform.Figure{Layer: "coverage"}
-	reach := s.reachNow(p, state)
 	if s.Sector < 360 {
-		cover.Width, cover.Bearing = s.Sector, state.Direction
+		cover.Width = s.Sector
+		cover.Bearing = direction
 		cover.Relative = s.Relative && kinematics.HasCourse(p)
 		if s.Relative && !cover.Relative {
 			cover.Bearing += s.course(p, p.Now())
@@ -80,9 +93,6 @@ func (s *sensor) figures(p *platform.Platform) (figures []platform.Figure) {
 		for i := range figures {
 			figures[i].Label = strings.TrimSpace(figures[i].Label + " (without jamming)")
 		}
-	}
-	for _, h := range state.Held {
-		figures = append(figures, platform.Figure{Layer: "contacts", To: h.ID})
 	}
 	return figures
 }

@@ -21,7 +21,7 @@ func TestTheMapOfAScenarioNamesItsFigures(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		m, err := Figures(p)
+		m, err := Scene(p)
 		if err != nil {
 			t.Fatal(err)
 		}
