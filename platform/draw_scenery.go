@@ -39,13 +39,16 @@ type station struct {
 // admit reports whether the platforms of a batch are stations, and all have room in the list.
 func (s *stations) admit(b *batch) bool {
 	t := b.template
+	if t.canMove() {
+		return false
+	}
 	hasFigures := slices.ContainsFunc(t.slots, func(s *Slot) bool { return s.fixedFigures != nil })
 	hasNames := b.public.Name != 0 || (len(b.publics) > 0 && b.publics[0].Name != 0)
 	// A platform to which the scenario gives no position, such as a desk, is at the origin.
 	isPlaced := b.node.Get("at").Written() ||
 		slices.ContainsFunc(b.positions, func(at sim.Vec) bool { return at != sim.Vec{} })
 	isStation := hasFigures || (hasNames && isPlaced)
-	if t.canMove() || !isStation {
+	if !isStation {
 		return false
 	}
 	hasRoom := len(s.list)+len(b.positions) <= maxStations
@@ -92,16 +95,28 @@ func (s station) figures() []sim.Figure {
 		for _, slot := range t.slots {
 			for _, f := range slot.knownFigures(p) {
 				shown := slot.figure(p, f)
-				if shown.Shape == sim.SectorFigure && !math.IsNaN(f.Bearing) {
+				if shown.Shape == sim.SectorFigure {
 					shown.Points = at
 				}
-				if len(shown.Points) > 0 {
+				if isDrawable(shown) {
 					list = append(list, shown)
 				}
 			}
 		}
 	})
+	if around := list[1:]; len(around) == 1 {
+		around[0].Name = "" // only several figures need to be told apart
+	}
 	return list
+}
+
+// isDrawable reports whether a figure has a place of its own, and only finite numbers.
+func isDrawable(f sim.Figure) bool {
+	sum := f.Radius + f.Angle + f.Bearing
+	for _, at := range f.Points {
+		sum += at.X + at.Y
+	}
+	return len(f.Points) > 0 && !f.FromEntity && !math.IsNaN(sum) && !math.IsInf(sum, 0)
 }
 
 // setKnownVariables gives the variables of a platform that has not started their initial values. A

@@ -16,37 +16,54 @@ import (
 // maxNamed is the most figures that a map names without their names hiding it.
 const maxNamed = 40
 
-// names writes the names of the figures and the stations, once for each size of screen.
-func (s *sheet) names() string {
-	named := slices.DeleteFunc(slices.Concat(s.stations, s.outlined), func(f sim.Figure) bool {
-		return f.Name == "" || len(f.Points) == 0
-	})
-	// Names of points stand close to their marks, so they choose first.
-	slices.SortStableFunc(named, func(a, b sim.Figure) int { return min(len(a.Points), 2) - min(len(b.Points), 2) })
-	if len(named) > maxNamed {
-		named = slices.DeleteFunc(named, func(f sim.Figure) bool { return f.Layer == declared.StationLayer })
+// names writes the names of the scene, once for each size of screen. It repeats the marks of the
+// named points, which discs may hide.
+func (s *sheet) names() (svg string) {
+	var named []sim.Figure
+	for _, list := range [][]sim.Figure{s.outlined, s.stations, s.reach} {
+		list = slices.DeleteFunc(slices.Clone(list), func(f sim.Figure) bool {
+			return f.Name == "" || len(f.Points) == 0
+		})
+		if len(named)+len(list) <= maxNamed {
+			named = append(named, list...)
+		}
 	}
-	if len(named) > maxNamed {
-		named = nil
+	slices.SortStableFunc(named, func(a, b sim.Figure) int { return turnOf(a) - turnOf(b) })
+	for _, f := range slices.Backward(named) {
+		if f.Shape == sim.PointFigure {
+			svg += s.marks([]sim.Figure{f}, nameInk(f))
+		}
 	}
-	return s.lettering(named, "wide-names", 150) + s.lettering(named, "narrow-names", 310)
+	return svg + s.lettering(named, "wide-names", 150) + s.lettering(named, "narrow-names", 310)
+}
+
+// turnOf is lowest for the figures whose names choose their room first. The name of a point is of
+// use only close to its mark.
+func turnOf(f sim.Figure) int {
+	switch {
+	case f.Layer == declared.StationLayer:
+		return 0
+	case f.Shape == sim.PointFigure:
+		return 1
+	}
+	return 2
 }
 
 // lettering writes each name beside its figure, in letters of a size. It leaves out a name for
 // which the marks and the earlier names have left no room.
 func (s *sheet) lettering(named []sim.Figure, class string, size int) string {
-	svg := fmt.Sprintf(`<g class="%s" font-size="%d" text-anchor="middle" %s stroke-width="3" `+
-		`stroke-opacity="0.8" stroke-linejoin="round" paint-order="stroke">`, class, size, picture.Paper.Stroke())
+	svg := fmt.Sprintf(`<g class="%s" font-size="%d" text-anchor="middle" %s stroke-width="4" `+
+		`stroke-linejoin="round" paint-order="stroke">`, class, size, picture.Paper.Stroke())
 	var taken []image.Rectangle
 	for _, f := range named {
-		if len(f.Points) == 1 {
+		if f.Shape == sim.PointFigure {
 			mark := s.anchor(f)
 			taken = append(taken, image.Rectangle{mark, mark}.Inset(-size/5))
 		}
 	}
 	whole := image.Rect(0, 0, worldmap.Width, s.Height)
 	for _, f := range named {
-		name := report.Shorten(f.Name, 30)
+		name := report.Shorten(f.Name, 40)
 		for _, box := range boxesAround(s.anchor(f), textWidth(name, size), size) {
 			if box.In(whole) && !slices.ContainsFunc(taken, box.Overlaps) {
 				taken = append(taken, box)
@@ -59,17 +76,23 @@ func (s *sheet) lettering(named []sim.Figure, class string, size int) string {
 }
 
 func nameInk(f sim.Figure) picture.Colour {
-	if f.Layer == declared.StationLayer {
+	switch {
+	case f.Layer == declared.StationLayer:
 		return picture.Ink
+	case f.Shape == sim.SectorFigure:
+		return picture.Category(6) // the colour of the reach is too light for letters
 	}
 	return outlineInk()
 }
 
-// anchor returns the point that a figure's name belongs to: the middle of the middle leg of a line,
-// or else the middle of the figure's points.
+// anchor returns the point that a figure's name belongs to: the middle of a line's middle leg, of
+// a sector's rim, or else of the figure's points.
 func (s *sheet) anchor(f sim.Figure) image.Point {
 	points := f.Points
-	if f.Shape == sim.LineFigure {
+	if f.Shape == sim.SectorFigure {
+		points = s.rings(f)[0]
+	}
+	if f.Shape == sim.LineFigure || f.Shape == sim.SectorFigure {
 		points = points[len(points)/2-1:][:2]
 	}
 	var x, y float64

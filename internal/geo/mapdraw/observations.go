@@ -143,7 +143,7 @@ func (s *sheet) observations(series []Observed, id string) (report.Map, error) {
 	rows := (len(series) + t.columns - 1) / t.columns
 	return report.Map{
 		Bare:    !slices.ContainsFunc(series, Observed.counts),
-		Caption: observedCaption(series) + s.omissions(),
+		Caption: observedCaption(series) + s.caveats(),
 		Legend:  s.legend(),
 		SVG:     s.document(body, rows*t.down(), t.share(), ""),
 	}, err

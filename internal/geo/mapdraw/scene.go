@@ -94,7 +94,7 @@ func Scene(p *sim.Program) (report.Map, error) {
 	ground, err := s.ground("figures", baseBudget)
 	return report.Map{
 		Title:   "Map of the scenario",
-		Caption: strings.TrimSpace(s.omissions()),
+		Caption: strings.TrimSpace(s.caveats()),
 		Legend:  s.legend(),
 		SVG:     s.document(narrowStyle+ground+s.names(), s.Height, 1, ""),
 		Bare:    len(s.reach)+len(s.tracks) == 0,
@@ -116,12 +116,17 @@ func (s *sheet) drawScenery() (svg string) {
 		opacity := max(0.9-float64(len(s.tracks))/200, 0.35)
 		svg += fmt.Sprintf(`<g opacity="%.2f">%s</g>`, opacity, s.lines(strokes, trackInk(), 10))
 	}
+	return svg + s.marks(s.stations, picture.Ink)
+}
+
+// marks draws a dot with a rim at the first point of each figure.
+func (s *sheet) marks(figures []sim.Figure, ink picture.Colour) string {
 	var dots []stroke
-	for _, f := range s.stations {
+	for _, f := range figures {
 		x, y := s.Project(f.Points[0])
 		dots = append(dots, stroke{x, y, x, y, 0})
 	}
-	return svg + s.lines(dots, picture.Paper, 80) + s.lines(dots, picture.Ink, 55)
+	return s.lines(dots, picture.Paper, 85) + s.lines(dots, ink, 55)
 }
 
 // legend says what the colours of the scene stand for.

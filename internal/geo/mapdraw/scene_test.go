@@ -36,7 +36,8 @@ func TestTheMapOfAScenarioNamesItsFigures(t *testing.T) {
 		t.Errorf("the map lacks a name: %s", got)
 	}
 	heights := regexp.MustCompile(`y="(\d+)"[^>]*>&lt;bay`).FindAllStringSubmatch(mapOf(bay, bay), -1)
-	if len(heights) != 2 || heights[0][1] == heights[1][1] {
+	const screens = 2 // the names are written for a wide screen, and then for a narrow one
+	if len(heights) != 2*screens || heights[0][1] == heights[1][1] || heights[2][1] == heights[3][1] {
 		t.Errorf("the names of two areas in one place stand at %q", heights)
 	}
 }

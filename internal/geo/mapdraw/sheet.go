@@ -250,13 +250,16 @@ func (s *sheet) notes() (notes string) {
 	if len(s.outlined) > 0 {
 		notes = " The scenario's areas, routes and places are outlined in blue."
 	}
-	return notes + s.omissions()
+	return notes + s.caveats()
 }
 
-// omissions returns the sentences of a caption about what the ground lacks.
-func (s *sheet) omissions() (notes string) {
+// caveats returns the sentences of a caption about what the ground lacks, or has only roughly.
+func (s *sheet) caveats() (notes string) {
+	if s.hasCoasts() && worldmap.Width/s.perMetre() < coastsOverStreetsFrom {
+		notes = " The coasts are right only to some kilometres."
+	}
 	if len(s.partial) > 0 {
-		notes = " There are too many " + strings.Join(s.partial, " and ") + " to show them all."
+		notes += " There are too many " + strings.Join(s.partial, " and ") + " to show them all."
 	}
 	if len(s.omitted) > 0 {
 		notes += " Omitted to keep the page small: " + strings.Join(s.omitted, ", ") + "."

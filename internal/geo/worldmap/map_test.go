@@ -90,7 +90,7 @@ func TestLandIsLandAndSeaIsSea(t *testing.T) {
 		"the world":                    world(),
 	} {
 		m, checked := Fit(list), 0
-		path := drawAll(e.Land, m.Area)
+		path := m.drawAll(e.Land, m.Area)
 		parts := corners(path)
 		for i, p := range append(land, sea...) {
 			if x, y := m.Project(p); m.Shows(p) {
@@ -121,7 +121,7 @@ func TestTheStationOfTheExampleRescueStandsOnLand(t *testing.T) {
 		t.Fatal(err)
 	}
 	m := FitClosely([]sim.Vec{station}, 0.1)
-	if x, y := m.Project(station); !filled(corners(drawAll(e.Land, m.Area)), x, y) {
+	if x, y := m.Project(station); !filled(corners(m.drawAll(e.Land, m.Area)), x, y) {
 		t.Errorf("%v is at sea", station)
 	}
 }
@@ -151,6 +151,34 @@ func TestBoundsGoTheShortWayRound(t *testing.T) {
 	} {
 		if b := Bounds(list, 1); [4]float64{b.Min.X, b.Min.Y, b.Max.X, b.Max.Y} != want {
 			t.Errorf("%v, want %v", b, want)
+		}
+	}
+}
+
+func TestOnlyCoastsThatAreOffTheMapAreSkipped(t *testing.T) {
+	e, err := readEarth()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, corners := range [][]sim.Vec{places(-6, 35.7, -5, 36.3), places(-90, 20, -70, 35), places(170, -45, -175, -35)} {
+		m := Fit(corners)
+		skipped := 0
+		for _, l := range e.Land {
+			if m.mayMeet(l) {
+				continue
+			}
+			skipped++
+			var at sim.Vec
+			for i := 0; i < len(l); i += 2 {
+				at.X += float64(l[i]) / 100
+				at.Y += float64(l[i+1]) / 100
+				if m.Shows(at) {
+					t.Fatalf("the map of %v lacks the coast at %v", corners, at)
+				}
+			}
+		}
+		if skipped < len(e.Land)/2 {
+			t.Errorf("the map of %v skips only %d of %d coasts", corners, skipped, len(e.Land))
 		}
 	}
 }
