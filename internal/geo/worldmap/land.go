@@ -68,43 +68,54 @@ func decodeEarth() (e earth, err error) {
 	return e, nil
 }
 
-// mayMeet reports whether a line or a ring may be on the map, to judge by its latitudes. Most of
-// the earth is far from a small map, and projecting it would take longer than a short run.
-func (m *Map) mayMeet(l line) bool {
-	// At a distance of up to a radian, the chord is within a twentieth of the arc.
-	reach := 1.05 * m.reach / degree
-	if m.global || math.Abs(m.centre.Y)+reach > 57 { // a ring around a pole encloses other latitudes
-		return true
-	}
-	south := math.MaxInt
-	north := math.MinInt
-	y := 0
-	for i := 1; i < len(l); i += 2 {
-		y += l[i]
-		south = min(south, y)
-		north = max(north, y)
-	}
-	return float64(south)/100 <= m.centre.Y+reach && float64(north)/100 >= m.centre.Y-reach
-}
-
 func (m *Map) drawAll(lines []line, draw func([]sim.Vec) string) string {
 	var b strings.Builder
-	for _, steps := range lines {
-		if !m.mayMeet(steps) {
-			continue
-		}
-		places := make([]sim.Vec, 0, len(steps)/2)
-		x, y := 0, 0
-		for i := 0; i+1 < len(steps); i += 2 {
-			// The points at the pole are no coast: they close Antarctica on a flat map.
-			x, y = x+steps[i], y+steps[i+1]
-			if y > -8990 {
-				places = append(places, sim.Vec{X: float64(x) / 100, Y: float64(y) / 100})
-			}
-		}
-		if len(places) > 1 {
+	for _, l := range lines {
+		if places := m.withoutFarDetail(l.places()); len(places) > 1 {
 			b.WriteString(draw(places))
 		}
 	}
 	return b.String()
+}
+
+func (l line) places() []sim.Vec {
+	places := make([]sim.Vec, 0, len(l)/2)
+	x, y := 0, 0
+	for i := 0; i+1 < len(l); i += 2 {
+		x += l[i]
+		y += l[i+1]
+		// The points at the pole are no coast: they close Antarctica on a flat map.
+		if y > -8990 {
+			places = append(places, sim.Vec{X: float64(x) / 100, Y: float64(y) / 100})
+		}
+	}
+	return places
+}
+
+// withoutFarDetail thins a line where it runs north or south of the map, and returns nil if all of
+// it does. Projecting the whole earth would take longer than a short run. It overwrites places.
+func (m *Map) withoutFarDetail(places []sim.Vec) []sim.Vec {
+	// Up to a radian, the chord is within a twentieth of the arc.
+	reach := 1.05 * m.reach / degree
+	if m.global || math.Abs(m.centre.Y)+reach > 57 { // a ring around a pole encloses other latitudes
+		return places
+	}
+	// side is -1 south of the map, 1 north of it, and otherwise 0.
+	side := func(p sim.Vec) int { return int(max(-1, min((p.Y-m.centre.Y)/reach, 1))) }
+	const farStride = 32
+	kept := places[:min(len(places), 1)]
+	isOffMap := true
+	for i := 1; i < len(places); i++ {
+		here := side(places[i])
+		staysFar := here != 0 && here == side(kept[len(kept)-1])
+		isOffMap = isOffMap && staysFar
+		isNeeded := i == len(places)-1 || i%farStride == 0 || side(places[i+1]) != here
+		if !staysFar || isNeeded {
+			kept = append(kept, places[i])
+		}
+	}
+	if isOffMap {
+		return nil
+	}
+	return kept
 }

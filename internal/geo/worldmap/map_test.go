@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io/fs"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -155,30 +156,24 @@ func TestBoundsGoTheShortWayRound(t *testing.T) {
 	}
 }
 
-func TestOnlyCoastsThatAreOffTheMapAreSkipped(t *testing.T) {
+func TestOnlyCoastsThatAreOffTheMapAreThinned(t *testing.T) {
 	e, err := readEarth()
 	if err != nil {
 		t.Fatal(err)
 	}
+	isOff := func(m *Map) func(sim.Vec) bool { return func(p sim.Vec) bool { return !m.Shows(p) } }
 	for _, corners := range [][]sim.Vec{places(-6, 35.7, -5, 36.3), places(-90, 20, -70, 35), places(170, -45, -175, -35)} {
 		m := Fit(corners)
-		skipped := 0
+		var all, kept []sim.Vec
 		for _, l := range e.Land {
-			if m.mayMeet(l) {
-				continue
-			}
-			skipped++
-			var at sim.Vec
-			for i := 0; i < len(l); i += 2 {
-				at.X += float64(l[i]) / 100
-				at.Y += float64(l[i+1]) / 100
-				if m.Shows(at) {
-					t.Fatalf("the map of %v lacks the coast at %v", corners, at)
-				}
-			}
+			all = append(all, l.places()...)
+			kept = append(kept, m.withoutFarDetail(l.places())...)
 		}
-		if skipped < len(e.Land)/2 {
-			t.Errorf("the map of %v skips only %d of %d coasts", corners, skipped, len(e.Land))
+		if len(kept) > len(all)/2 {
+			t.Errorf("the map of %v keeps %d of %d points", corners, len(kept), len(all))
+		}
+		if !slices.Equal(slices.DeleteFunc(kept, isOff(m)), slices.DeleteFunc(all, isOff(m))) {
+			t.Errorf("the map of %v lacks a point of its coasts", corners)
 		}
 	}
 }
