@@ -90,7 +90,7 @@ func (r inspector) describe(e *entity, m *sim.Message, blobs [][]byte) Event {
 	return Event{m.Time, m.Event(), e.kind, e.id, m.Source(), r.world.prog.PayloadFields(m.Event(), r.payloadAt(m, blobs)), StampOf(m)}
 }
 
-// isAbsent reports whether an entity is not there yet; see sim.DeclareAbsence.
+// isAbsent reports whether an entity is not there yet; see sim.Builder.DeclareAbsence.
 func (r *region) isAbsent(e *entity) bool {
 	isAbsent := r.world.declared.Absences[e.kind]
 	return isAbsent != nil && isAbsent(r.kinds[e.kind].store.At(e.state))

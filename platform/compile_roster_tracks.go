@@ -336,7 +336,8 @@ func (c *compiler) defineReplay() *replay {
 	r.report = defineEvent(c, "recorded-position", sim.System, r.reach)
 	r.reported = c.reportSignal()
 	c.deferred.handlers = append(c.deferred.handlers, func(t *template) {
-		sim.DeclareAbsence(t.kind, func(state unsafe.Pointer) bool { return (*core)(state).Absent })
+		isAbsent := func(state unsafe.Pointer) bool { return (*core)(state).Absent }
+		c.builder.DeclareAbsence(t.kind.Number(), isAbsent)
 		sim.Handle(t.kind, r.appear, func(ctx *sim.Context, state *core, _ sim.None) {
 			state.Absent, state.Hidden = false, false
 			t.start(ctx, state)

@@ -21,9 +21,9 @@ func (b *Builder) ReportPending(e EventType) declared.EventNumber {
 // DeclareAbsence keeps those entities of a kind that are not there yet out of the live view, and
 // out of what participants read. It changes no digest or checkpoint, and is only for package
 // platform.
-func DeclareAbsence[S any](k Kind[S], isAbsent declared.Absence) {
-	k.b.mustBeInSetup("DeclareAbsence")
-	k.b.prog.Kinds[k.id].absence = isAbsent
+func (b *Builder) DeclareAbsence(kind uint16, isAbsent declared.Absence) {
+	b.mustBeInSetup("DeclareAbsence")
+	b.prog.Kinds[kind].absence = isAbsent
 }
 
 // DrawScenery adds to the map of the report. The function is called only if a report is written,

@@ -287,7 +287,7 @@ func TestTheWorstIntervalIsSavedWithItsScaleAndCredit(t *testing.T) {
 			t.Errorf("the picture has %q %d times, want %d", text, got, want)
 		}
 	}
-	for text, want := range map[string]int{"<input": 24, " checked": 1, `"07:30 to 07:40" style="--level:100%" checked`: 1, "&lt;b&gt;surveyors": 2, "heard &lt;all&gt;": 1, "omitted": 0} {
+	for text, want := range map[string]int{"<input": 24, " checked": 1, `"07:30 to 07:40" style="--level:100%" checked`: 1, "&lt;b&gt;surveyors": 3, "heard &lt;all&gt;": 1, "omitted": 0} {
 		if got := strings.Count(maps, text); got != want {
 			t.Errorf("the report has %q %d times, want %d", text, got, want)
 		}
@@ -326,9 +326,9 @@ func TestTheReportOfAHugeNetworkHasItsMaps(t *testing.T) {
 	files, _ := w.mustRun(t, node.Options{Regions: 1, Places: true}, record.Summary)
 	maps := mapsIn(files)
 	if frames := strings.Count(maps, "<input"); len(maps) > 2_400_000 || frames < 3 ||
-		strings.Count(maps, "<figure>") != 2 || strings.Contains(maps, "Natural Earth") {
+		strings.Count(maps, "<figure>") != 3 || strings.Contains(maps, "Natural Earth") {
 		t.Errorf("the maps have %d bytes, %d figures and %d frames, want at most 2.4 MB, "+
-			"2 figures, 3 frames or more, and no coasts",
+			"3 figures, 3 frames or more, and no coasts",
 			len(maps), strings.Count(maps, "<figure>"), frames)
 	}
 }
