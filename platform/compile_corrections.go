@@ -51,6 +51,7 @@ func (c *compiler) excludeCorrections() {
 		{ruleset.BirthOrder.String(), c.world.instant && slices.ContainsFunc(c.world.templates, isSpawned)},
 		{ruleset.CutHolds.String(), c.hasSlot(awaitsHold)},
 		{ruleset.NamesInLoops.String(), c.scripts.FreesNameInLoop},
+		{compat.LateTracks, c.world.replay.beginsLate()},
 	} {
 		if !correction.used {
 			c.builder.UnaffectedBy(correction.entry)

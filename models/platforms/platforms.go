@@ -107,6 +107,7 @@ func Model(own ...platform.Part) sim.Model {
 			ruleset.BirthOrder.String(),
 			ruleset.CutHolds.String(),
 			ruleset.NamesInLoops.String(),
+			compat.LateTracks,
 		},
 	}, slices.Concat(Parts(), own)...)
 }

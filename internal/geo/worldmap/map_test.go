@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io/fs"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -90,7 +91,7 @@ func TestLandIsLandAndSeaIsSea(t *testing.T) {
 		"the world":                    world(),
 	} {
 		m, checked := Fit(list), 0
-		path := drawAll(e.Land, m.Area)
+		path := m.drawAll(e.Land, m.Area)
 		parts := corners(path)
 		for i, p := range append(land, sea...) {
 			if x, y := m.Project(p); m.Shows(p) {
@@ -121,7 +122,7 @@ func TestTheStationOfTheExampleRescueStandsOnLand(t *testing.T) {
 		t.Fatal(err)
 	}
 	m := FitClosely([]sim.Vec{station}, 0.1)
-	if x, y := m.Project(station); !filled(corners(drawAll(e.Land, m.Area)), x, y) {
+	if x, y := m.Project(station); !filled(corners(m.drawAll(e.Land, m.Area)), x, y) {
 		t.Errorf("%v is at sea", station)
 	}
 }
@@ -151,6 +152,28 @@ func TestBoundsGoTheShortWayRound(t *testing.T) {
 	} {
 		if b := Bounds(list, 1); [4]float64{b.Min.X, b.Min.Y, b.Max.X, b.Max.Y} != want {
 			t.Errorf("%v, want %v", b, want)
+		}
+	}
+}
+
+func TestOnlyCoastsThatAreOffTheMapAreThinned(t *testing.T) {
+	e, err := readEarth()
+	if err != nil {
+		t.Fatal(err)
+	}
+	isOff := func(m *Map) func(sim.Vec) bool { return func(p sim.Vec) bool { return !m.Shows(p) } }
+	for _, corners := range [][]sim.Vec{places(-6, 35.7, -5, 36.3), places(-90, 20, -70, 35), places(170, -45, -175, -35)} {
+		m := Fit(corners)
+		var all, kept []sim.Vec
+		for _, l := range e.Land {
+			all = append(all, l.places()...)
+			kept = append(kept, m.withoutFarDetail(l.places())...)
+		}
+		if len(kept) > len(all)/2 {
+			t.Errorf("the map of %v keeps %d of %d points", corners, len(kept), len(all))
+		}
+		if !slices.Equal(slices.DeleteFunc(kept, isOff(m)), slices.DeleteFunc(all, isOff(m))) {
+			t.Errorf("the map of %v lacks a point of its coasts", corners)
 		}
 	}
 }
