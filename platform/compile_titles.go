@@ -45,21 +45,27 @@ func (out *outputs) resultTitles(own []string) (list []sim.ResultTitle) {
 		list = append(list, sim.ResultTitle{Result: name, Title: titles.FromName(name)})
 	}
 	for _, o := range out.world.series {
-		if o.first == (script.Place{}) { // that of a part
-			continue
+		if o.first != (script.Place{}) { // it is that of a script
+			list = out.appendTitle(list, sim.ResultTitle{Result: o.name, Title: titles.FromName(o.name), Rank: 1})
 		}
-		t := sim.ResultTitle{Result: o.name, Title: titles.FromName(o.name), Rank: 1}
-		if o.labeled() && o.function == "count" { // the total alone is the answer
-			list = append(list, sim.ResultTitle{Result: o.name + ".total", Title: t.Title, Rank: 1})
-			t.Rank = 0
-		}
-		list = append(list, t)
 	}
 	for _, t := range out.titles {
-		list = append(list, out.placed(t))
+		list = out.appendTitle(list, out.placed(t))
 	}
 	rankInOrder(list, len(own) == 0)
 	return list
+}
+
+// appendTitle passes the rank of a counter with labels on to its total.
+func (out *outputs) appendTitle(list []sim.ResultTitle, t sim.ResultTitle) []sim.ResultTitle {
+	o := firstWith(out.world.series, func(o *series) bool { return o.name == t.Result })
+	if o == nil || o.function != "count" || !o.labeled() {
+		return append(list, t)
+	}
+	total := t
+	total.Result += ".total"
+	t.Rank = 0
+	return append(list, t, total)
 }
 
 // placed returns the title of a part with its whole path, and with the name of the part unless that

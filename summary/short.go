@@ -33,8 +33,8 @@ func (s *Summary) shortText() ([]byte, error) {
 	var b bytes.Buffer
 	s.printOtherProgram(&b)
 	fmt.Fprintf(&b, "%s: model %s, seed %d", oneLine(s.Scenario), oneLine(s.Model), s.Seed)
-	if last := spans.LastAmong(s.Spans); last != "" {
-		b.WriteString(", results of " + last)
+	if spans.LastAmong(s.Spans) != "" {
+		b.WriteString(", results of the last iteration")
 	}
 	b.WriteString("\n")
 	if s.Stretch != nil {

@@ -105,8 +105,8 @@ func (v *view) takeLeadPlots(plots []timePlot, least detail) (rest []timePlot) {
 
 // Remarks returns the sentences that follow the answers.
 func (v *view) Remarks() (list []string) {
-	if span := v.Counted(); span != "" {
-		list = append(list, "Results, maps and plots are of "+span+", unless they are marked.")
+	if v.Counted() != "" { // not by its number: a run that has converged skips to the last
+		list = append(list, "Results, maps and plots are of the last iteration, unless they are marked.")
 	}
 	if end := v.OwnWarmUp(); end != 0 {
 		list = append(list, fmt.Sprintf("Statistics are collected from %v, the end of the warm-up.", end))

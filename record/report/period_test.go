@@ -86,7 +86,7 @@ func TestConvergenceSkipsTheIterationsThatStayedEmpty(t *testing.T) {
 		t.Errorf("the chart has the iterations %v and the marks %v", c.X.Names, c.Curves[0].Marks)
 	}
 	shown := unfolded(write(t, r))
-	want := regexp.MustCompile(`are of iteration 50 of 50, unless they are marked. Iterations .* time`)
+	want := regexp.MustCompile(`are of the last iteration, unless they are marked. Iterations .* time`)
 	if !want.MatchString(shown) {
 		t.Errorf("the page shows %s", shown)
 	}

@@ -150,8 +150,10 @@ func (s *sheet) observations(series []Observed, id string) (report.Map, error) {
 }
 
 func observedCaption(series []Observed) string {
-	caption := "Each disc summarises the observations that entities made there, " +
-		"in a random sample of up to 2,048 for each series."
+	caption := "Each disc stands for what was observed there."
+	if slices.ContainsFunc(series, func(o Observed) bool { return int64(len(o.Spots)) < o.Stats.Count }) {
+		caption = "Each disc stands for what was observed there, in a random sample of up to 2,048 observations."
+	}
 	if slices.ContainsFunc(series, Observed.hasMeans) {
 		caption += " On a map of means, the colour is their mean, and the size grows with their number."
 	}

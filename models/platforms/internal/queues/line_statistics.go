@@ -100,8 +100,7 @@ func defineLineStatistics(slot *platform.Slot) lineStatistics {
 		sim.ResultTitle{Result: "wait", Title: "Wait", Rank: 1},
 		sim.ResultTitle{Result: "waiting", Title: "Length of the queue", Rank: 2},
 		sim.ResultTitle{Result: "busy", Title: "Capacity in use", Rank: 3},
-		sim.ResultTitle{Result: "refused", Title: "Not served"},
-		sim.ResultTitle{Result: "refused.total", Title: "Not served", Rank: 4},
+		sim.ResultTitle{Result: "refused", Title: "Not served", Rank: 4},
 		sim.ResultTitle{Result: "delayed", Title: "Share that has to wait"},
 		sim.ResultTitle{Result: "capacity", Title: "Capacity"})
 	return lineStatistics{
