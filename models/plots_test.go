@@ -201,6 +201,9 @@ func plottedCounts(t *testing.T, page string) (lines []plottedCount) {
 			if total := totalPattern.FindStringSubmatch(label); total != nil {
 				line := plottedCount{title: title, unit: total[1]}
 				line.values, line.tolerance = readHeights(svg, path[1])
+				for len(line.values) > 1 && math.Abs(line.values[0]) <= line.tolerance { // it may be the warm-up
+					line.values = line.values[1:]
+				}
 				lines = append(lines, line)
 			}
 			if rate := ratePattern.FindStringSubmatch(label); rate != nil {

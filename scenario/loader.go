@@ -116,6 +116,7 @@ func (l *loader) run() {
 		sweepReader{&l.binder, &l.sweepPlan}.readSweep()
 	}
 	l.collectAnswers()
+	l.scenario.SweepFlags = l.sweepFlags()
 	if l.sweeping {
 		if l.count == 0 {
 			l.setLevels(l.levels(0))

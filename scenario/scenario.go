@@ -76,6 +76,9 @@ type Scenario struct {
 	Settings []Setting
 	// Set holds the overrides from Options.Set.
 	Set []string
+	// SweepFlags are the words that make the command sweep repeat this scenario with other seeds. They
+	// stand for those overrides that change a result.
+	SweepFlags []string
 	// Warnings describes unused input and assumptions made about the input, one line each.
 	// It includes those that are accepted.
 	Warnings []string

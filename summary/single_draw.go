@@ -23,11 +23,8 @@ func (s *Summary) sweepCommand() string {
 		return "simnode.sweep(scenario)"
 	}
 	words := []string{"simnode", "sweep", usage.Quote(s.Scenario)}
-	for _, override := range s.overrides {
-		path, _, _ := strings.Cut(override, "=")
-		if strings.TrimSpace(path) == "end" || len(setupOverrides([]string{override})) > 0 {
-			words = append(words, "--set", usage.Quote(override))
-		}
+	for _, word := range s.sweepFlags {
+		words = append(words, usage.Quote(word))
 	}
 	return strings.Join(words, " ")
 }

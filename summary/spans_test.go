@@ -33,7 +33,7 @@ func TestEachFigureOfARunWithIterationsNamesItsOwn(t *testing.T) {
 	short, _ := s.shortText()
 	page, _, _ := strings.Cut(files[Page], "</html>")
 	for _, shown := range []string{string(short), page} {
-		if n := strings.Count(shown, "iteration 3 of 3"); n != 1 {
+		if n := strings.Count(shown, " of the last iteration"); n != 1 {
 			t.Errorf("the last iteration is named %d times, want once:\n%.2000s", n, shown)
 		}
 	}

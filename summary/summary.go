@@ -109,8 +109,8 @@ type Summary struct {
 
 	// leftOut names the pauses that Wall leaves out. It is empty if there were none to speak of.
 	leftOut string
-	// overrides are those of the scenario. They are not known in a summary that was parsed.
-	overrides []string
+	// sweepFlags are those of the scenario. They are not known in a summary that was parsed.
+	sweepFlags []string
 }
 
 // Parse reads the JSON of a summary.

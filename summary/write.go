@@ -119,7 +119,7 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 	s.OtherProgram = r.OtherProgram
 	s.Unarchived = r.Unarchived
 	s.Random = out.IsRandom()
-	s.overrides = r.Scenario.Set
+	s.sweepFlags = r.Scenario.SweepFlags
 	if over := sim.Time(out.FirstStop); over != 0 && over < out.End {
 		s.AfterStop = out.End.Sub(over - 1).Seconds()
 	}

@@ -188,6 +188,10 @@ func (s *Summary) delay(c FlowComparison) finding {
 	if d.hasSameTrips() {
 		add("in total (h)", d.Trips, d.Trips/3600)
 	}
+	if own := d.PerTrip.Interval; decisive[0] <= 0 && decisive[1] >= 0 && (own[0] > 0 || own[1] < 0) {
+		f.Text += fmt.Sprintf(" The verdict allows for the number of points, which widens the interval per trip to [%s, %s].",
+			report.Rounded(float64(decisive[0])), report.Rounded(float64(decisive[1])))
+	}
 	if d.hasOtherArrivals() {
 		f.Text += fmt.Sprintf(" The means cover different trips: %s arrive here, and %s at the baseline.",
 			wholeNumber(d.Trips), wholeNumber(d.BaselineTrips))

@@ -48,6 +48,8 @@ type rankedRow struct {
 	Omitted                   int
 	Mean, Difference, Verdict string
 	IsClear                   bool
+	// Caveat says that the mean covers other trips than that of the baseline, or is empty.
+	Caveat string
 	// Signs qualify the verdict or, in a sweep without a baseline, the mean.
 	Signs  string
 	output *Output
@@ -136,6 +138,7 @@ func (s *Summary) rankedRow(name string, index int, varied []factor) rankedRow {
 	if point.Failed > 0 {
 		row.Mean += fmt.Sprintf(" (%d of %d runs failed)", point.Failed, point.N+point.Failed)
 	}
+	row.Caveat = s.otherArrivals(point.Point)
 	restsOn := []int{point.Point}
 	if s.Comparison != nil {
 		row.Verdict, row.IsClear = o.Difference.plainVerdict()
@@ -148,10 +151,31 @@ func (s *Summary) rankedRow(name string, index int, varied []factor) rankedRow {
 		row.Difference = d.signedText()
 		if d.Margin.isWithin() {
 			row.Signs += marginSign
+			if row.IsClear {
+				row.Verdict = "perhaps " + row.Verdict
+			}
 			row.IsClear = false
 		}
 	}
 	return row
+}
+
+// otherArrivals returns a remark on the mean of a point at which other trips arrive than at the
+// baseline, or "". A closure that strands the long trips would otherwise seem to do good.
+func (s *Summary) otherArrivals(point int) string {
+	var more Number
+	for _, c := range s.flows() {
+		if c.Point == point && c.Delay != nil && c.Delay.hasOtherArrivals() {
+			more += c.Delay.Trips - c.Delay.BaselineTrips
+		}
+	}
+	switch {
+	case more < -1:
+		return wholeNumber(-more) + " fewer trips arrive"
+	case more > 1:
+		return wholeNumber(more) + " more trips arrive"
+	}
+	return ""
 }
 
 // pointName names a point by its settings, as in "drones = 2", or by its number if the settings are
@@ -228,6 +252,7 @@ func (r *ranking) finding() finding {
 			f.Rows = append(f.Rows, gap)
 		}
 		cells := []string{row.Name, row.Mean}
+		cells[1] += inParentheses(row.Caveat)
 		if r.DifferenceHeading != "" {
 			cells = append(cells, row.Difference, row.Verdict)
 		}

@@ -106,3 +106,16 @@ func TestADelayHasTheVerdictOfItsJointInterval(t *testing.T) {
 	s.Comparison.Flows = []FlowComparison{{Point: 1, Delay: d}}
 	wantInOrder(t, printed(t, s), "Trip times do not differ clearly")
 }
+
+func TestARankingSaysWhereOtherTripsArrive(t *testing.T) {
+	s := &Summary{Comparison: &Comparison{Flows: []FlowComparison{
+		{Point: 1, Delay: &Delay{Trips: 815, BaselineTrips: 1500}},
+		{Point: 2, Delay: &Delay{Trips: 1499.5, BaselineTrips: 1500}},
+		{Point: 3, Delay: &Delay{Trips: 1510, BaselineTrips: 1500}},
+	}}}
+	for point, want := range []string{"", "685 fewer trips arrive", "", "10 more trips arrive"} {
+		if got := s.otherArrivals(point); got != want {
+			t.Errorf("point %d has the remark %q, want %q", point, got, want)
+		}
+	}
+}

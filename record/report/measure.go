@@ -240,22 +240,26 @@ func (m measure) title(quantity string) string {
 func (m measure) bins(s Series, d period) []float64 {
 	switch {
 	case m.isTotal:
-		return scaled(runningTotals(s.Stats.Bins), m.factor)
+		return scaled(runningTotals(s.Stats.Bins, d), m.factor)
 	case m.per.name == "":
 		return scaled(s.Stats.Bins, m.factor)
 	}
 	return scaled(s.Stats.Bins, m.factor*m.per.seconds/d.binSeconds(len(s.Stats.Bins)))
 }
 
-// runningTotals adds to each count those before it. A bin without a value stays so.
-func runningTotals(counts []float64) []float64 {
+// runningTotals adds to each count those before it. Like a result, it leaves out the warm-up. A bin
+// without a value stays so.
+func runningTotals(counts []float64, d period) []float64 {
 	totals := slices.Clone(counts)
 	sum := 0.0
 	for i, count := range counts {
-		if fits(count) {
-			sum += count
-			totals[i] = sum
+		if !fits(count) {
+			continue
 		}
+		if middle := (float64(i) + 0.5) * d.binSeconds(len(counts)); middle > d.warmUp.Seconds() {
+			sum += count
+		}
+		totals[i] = sum
 	}
 	return totals
 }

@@ -65,6 +65,13 @@ func TestARunningTotalIncludesWhatWasCountedAtTheStart(t *testing.T) {
 	}
 }
 
+func TestARunningTotalLeavesOutTheWarmUp(t *testing.T) {
+	d := period{warmUp: sim.Time(2 * sim.Hour), end: sim.Time(4 * sim.Hour)}
+	if got := runningTotals([]float64{1, 2, 3, 4}, d); !slices.Equal(got, []float64{0, 0, 3, 7}) {
+		t.Errorf("the totals are %v", got)
+	}
+}
+
 func TestTimesHaveTheUnitOfTheirMeanUnlessThePeakIsFarAbove(t *testing.T) {
 	for peak, want := range map[float64]string{8000: "min", 300_000: "d"} {
 		if got, _ := suitableUnit("s", peak, 200); got != want {
