@@ -47,12 +47,12 @@ func (r Run) page(s *Summary, drawn *drawings) (report.Report, error) {
 		if warning.Read(line).CanBias {
 			doc.Warnings = append(doc.Warnings, line)
 		} else {
-			doc.Notices = append(doc.Notices, line)
+			doc.Caveats.Notices = append(doc.Caveats.Notices, line)
 		}
 	}
 	doc.Facts = slices.DeleteFunc(doc.Facts, func(f report.Fact) bool { return f.Name == singleDrawFact })
 	if s.Random {
-		doc.SweepCommand = s.sweepCommand()
+		doc.Caveats.SweepCommand = s.sweepCommand()
 	}
 	final := r.Outcome.Final(r.Recorder)
 	warmUp := cmp.Or(sim.Duration(program.WarmUp), sim.AutoWarmup)

@@ -11,8 +11,11 @@ const singleDrawFact = "random"
 
 // singleDraw returns the line that tells of a random run how to get means, or "" for another run.
 func (s *Summary) singleDraw() string {
-	if !s.Random {
+	switch {
+	case !s.Random:
 		return ""
+	case s.sweepFlags == nil:
+		return "one random draw; for means with intervals, give any overrides to: " + s.sweepCommand()
 	}
 	return "one random draw; for means with intervals, run: " + s.sweepCommand()
 }

@@ -109,7 +109,7 @@ type Summary struct {
 
 	// leftOut names the pauses that Wall leaves out. It is empty if there were none to speak of.
 	leftOut string
-	// sweepFlags are those of the scenario. They are not known in a summary that was parsed.
+	// sweepFlags are those of the scenario. They are nil, and not known, in a summary that was parsed.
 	sweepFlags []string
 }
 
@@ -284,7 +284,8 @@ func (s *Summary) Text() ([]byte, error) {
 	}
 	printList(&b, "results", lines)
 	bare := *s
-	bare.leftOut = "" // programs read this text, and expect only a duration after "wall"
+	bare.leftOut = ""     // programs read this text, and expect only a duration after "wall"
+	bare.sweepFlags = nil // so that the text of a run equals that of a job
 	printFacts(&b, bare.facts())
 	if len(others) > 0 {
 		fmt.Fprintln(&b, heading)

@@ -118,8 +118,8 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 	}
 	s.OtherProgram = r.OtherProgram
 	s.Unarchived = r.Unarchived
-	s.Random = out.IsRandom()
-	s.sweepFlags = r.Scenario.SweepFlags
+	s.Random = out.Draws().Found()
+	s.sweepFlags = append([]string{}, r.Scenario.SweepFlags...)
 	if over := sim.Time(out.FirstStop); over != 0 && over < out.End {
 		s.AfterStop = out.End.Sub(over - 1).Seconds()
 	}

@@ -75,7 +75,7 @@ func TestPageOpensWithAnswersPlotsAndVerdicts(t *testing.T) {
 		"Wait, from highest to lowest Compared with nurses = 1, doctors = 2.",
 		"nurses = 2, doctors = 2 6.00 [5.50, 6.50] 0.00 [-0.50, +0.50] no clear difference 2",
 		"nurses = 1, doctors = 3 4.00 [3.50, 4.50] -2.00 [-2.50, -1.50] lower * 1",
-		"nurses = 1, doctors = 4 3.00 [2.50, 3.50] -3.00 [-3.50, -2.50] lower † 4",
+		"nurses = 1, doctors = 4 3.00 [2.50, 3.50] -3.00 [-3.50, -2.50] perhaps lower † 4",
 		"* This rests on runs with warnings", "† The remaining gaps could explain up to ±4 h: set gap to 1.",
 		"Other answers Late 15.0 to 30.0 % of the runs",
 		"Lowest at nurses = 1, doctors = 4: 15.0 [10.0, 20.0], lower by 15.0 percentage points",

@@ -212,7 +212,8 @@ func FromName(name string) string {
 	if len(words) == 0 {
 		return name
 	}
-	if first := []rune(words[0]); words[0] == strings.ToLower(words[0]) {
+	if words[0] == strings.ToLower(words[0]) {
+		first := []rune(words[0])
 		first[0] = unicode.ToUpper(first[0])
 		words[0] = string(first)
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/numeral"
 	"github.com/simnode/simnode/internal/live/stretched"
+	"github.com/simnode/simnode/internal/outdir/opening"
 	"github.com/simnode/simnode/internal/spans"
 	"github.com/simnode/simnode/internal/titles"
 	"github.com/simnode/simnode/picture"
@@ -35,11 +36,8 @@ type Report struct {
 	Results any
 	// Warnings are shown at the top.
 	Warnings []string
-	// Notices are warnings that cannot change a result. They are shown below the results.
-	Notices []string
-	// SweepCommand, unless empty, makes the page call its results one random draw. It is the command
-	// that gives their means.
-	SweepCommand string
+	// Caveats has the other warnings, and says whether the run is one random draw.
+	Caveats opening.Caveats
 	// Files are the names of the recorded files, to which the page refers for what it omits.
 	Files []string
 	// Series are the observed series, in display order.
@@ -153,6 +151,7 @@ func breaks(text string) template.HTML {
 // view is the page's content, ready for the template.
 type view struct {
 	Report
+	opening.Caveats
 	Tree   *tree
 	NoTree string
 	// Lead is the picture beside the answers, or nil.
@@ -207,7 +206,7 @@ type seriesRow struct{ Name, Span, Unit, Doc, Kind, Count, Total, Mean, Deviatio
 type longRunRow struct{ Name, Unit, Mean, Interval, Warmup string }
 
 func newView(r Report) *view {
-	v := &view{Report: r, shaded: r.Stretch.Joined(maxShades)}
+	v := &view{Report: r, Caveats: r.Caveats, shaded: r.Stretch.Joined(maxShades)}
 	var err error
 	if v.Tree, err = newTree(r.Results); err != nil {
 		v.NoTree = fmt.Sprintf("The results cannot be shown: %v.", err)

@@ -177,7 +177,8 @@ func TestJSONHasFixedKeysInOrder(t *testing.T) {
     ],
     "text": "a<b"
   },
-  "limit": {}
+  "limit": {},
+  "random": true
 }
 `
 	if r.code != Done || got != want {

@@ -13,7 +13,7 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
-func TestWarningsComeBeforeTheRunAndAtTheTopOfTheReport(t *testing.T) {
+func TestWarningsComeBeforeTheRunAndAreInTheReport(t *testing.T) {
 	dir := tempDirWith(t, map[string]string{"airports.csv": strings.ReplaceAll(airportsCSV, "\n", ",<b>spare\n"),
 		"s.yaml": "model: airspace\nend: 1 min\nparams: {radars: 1, airports: airports.csv, flights: flights.csv}\n", "flights.csv": flightsCSV})
 	file, out := filepath.Join(dir, "s.yaml"), filepath.Join(dir, "o")
@@ -25,9 +25,9 @@ func TestWarningsComeBeforeTheRunAndAtTheTopOfTheReport(t *testing.T) {
 	if len(s.Warnings) != 1 || r.stderr != "warning: "+s.Warnings[0]+"\n" {
 		t.Fatalf("warnings %q; standard error has %q", s.Warnings, r.stderr)
 	}
-	top, _, _ := strings.Cut(read2(t, filepath.Join(out, summary.Page)), `<dl class="facts">`)
-	if !strings.Contains(top, "&lt;b&gt;spare") {
-		t.Errorf("the report begins with %s", top)
+	_, notices, _ := strings.Cut(read2(t, filepath.Join(out, summary.Page)), "<h2>Notices</h2>")
+	if !strings.Contains(notices, "&lt;b&gt;spare") {
+		t.Errorf("the notices of the report are %.500s", notices)
 	}
 	startCluster(t)
 	if r := simnode(t.Context(), "submit", file); !strings.Contains(r.stderr, s.Warnings[0]) {
