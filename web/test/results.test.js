@@ -114,8 +114,12 @@ results: {share: age.max / end in %, median: age.p50 in h}
   const rows = (await table.locator("tbody tr").allTextContents()).map((row) =>
     row.replaceAll("\u00a0", " "),
   );
-  assert.deepEqual(rows.slice(0, 3), ["share50 %", "median0.5 h", "age.count1"]);
-  assert.ok(rows.includes("age.of.7.mean1,800 s (30 min)"), rows.join("\n"));
+  assert.deepEqual(rows.slice(0, 3), [
+    "Shareshare50 %",
+    "Medianmedian0.5 h",
+    "Age, countage.count1",
+  ]);
+  assert.ok(rows.includes("Age, 7, meanage.of.7.mean1,800 s (30 min)"), rows.join("\n"));
   await photograph(view.page, "results-units");
   assert.deepEqual(view.errors, []);
 });

@@ -168,7 +168,7 @@ func (s colourScale) step(value float64) int {
 }
 
 func (s colourScale) legend(unit string) string {
-	const side, perLetter = 14, 7 // pixels
+	const side, perLetter = 14, 8 // pixels
 	unit, size := numeral.LongerUnit(max(math.Abs(s.low), math.Abs(s.high)), unit)
 	inks := valueInks()
 	low := "mean " + report.Rounded(s.low/size)
