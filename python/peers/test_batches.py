@@ -14,7 +14,7 @@ pytestmark = pytest.mark.filterwarnings("ignore::simnode.SimnodeWarning")
 
 
 class Rack(simpy.Container):
-    """Each get takes up to the number that `most` holds for its process."""
+    """Each get takes up to the number that `most` holds for its process, also of blocked puts."""
 
     def __init__(self, env, capacity):
         super().__init__(env, capacity)
@@ -24,7 +24,12 @@ class Rack(simpy.Container):
         if self.level < event.amount:
             return None
         self._trigger_put(None)
-        event.amount = min(self.level, self.most[event.proc])
+        most = self.most[event.proc]
+        while self.put_queue and self.level + self.put_queue[0].amount <= most:
+            blocked = self.put_queue.pop(0)
+            self._level += blocked.amount
+            blocked.succeed()
+        event.amount = min(self.level, most)
         return super()._do_get(event)
 
 
