@@ -37,18 +37,12 @@ titles:
     title: Mean trip time
     rank: 1
     doc: The time of a trip by car.
-  city.trip_time_p90:
-    title: 90 % of trips take at most
-    rank: 2
-    doc: One trip in ten takes longer.
+  city.trip_time_p90: {rank: 2}
   response_time:
     title: Ambulance response
     rank: 3
     doc: The mean time from a call until an ambulance arrives.
-  city.arrived:
-    title: Trips completed
-    rank: 4
-    doc: The trips that have reached their destination.
+  city.arrived: {rank: 4}
   gap:
     title: Share of time lost to poor routes
     rank: 5
@@ -56,27 +50,9 @@ titles:
   city.trips:
     title: Trips planned
     doc: The trips of one morning, whether or not they arrive.
-  city.under_way:
-    title: Trips still under way
-    doc: The trips that are on the roads at the end, or wait to enter them.
-  city.not_started:
-    title: Trips not yet started
-    doc: The trips that are due to depart after the end.
-  city.postponed:
-    title: Trips postponed
-    doc: The trips that wait at their origins for a closure to end.
-  city.without_route:
-    title: Trips without a route
-    doc: The trips that could not start, because no route leads to their destination.
   city.trip_time:
     title: Mean time of completed trips
     doc: The time from the planned departure to the arrival, in the last morning.
-  city.trip_time_median:
-    title: Median trip time
-    doc: Half of the completed trips take longer.
-  city.trip_time_p95:
-    title: 95 % of trips take at most
-    doc: One trip in twenty takes longer.
   city.distance:
     title: Distance driven
     doc: The distance of all vehicles together in the last morning.

@@ -30,7 +30,7 @@ type FinalStates[ID any] func(yield func(id ID, kind uint16, value unsafe.Pointe
 // EventNumber identifies a type of event within a program.
 type EventNumber uint16
 
-// Pending says that an entity has an event of some type still to come at the end of a run.
+// Pending is an event that an entity has scheduled for itself, and has not handled when the run ends.
 type Pending struct {
 	Entity uint64
 	Event  EventNumber

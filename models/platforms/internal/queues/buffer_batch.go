@@ -64,8 +64,8 @@ func (b *buffer) firstMost(p *platform.Platform) int {
 	return b.batches.Of(p).Most[0]
 }
 
-// serveBatch carries out the first get that waits, which is a batch and is possible. It also takes
-// the items of blocked suppliers, in their order, as long as each supplier's items fit in whole.
+// serveBatch serves the first waiting get, which must have up_to and find its amount there. The get
+// also takes the items of blocked suppliers, in their order, while each supplier's items fit in whole.
 func (b *buffer) serveBatch(p *platform.Platform, n portion) {
 	state := b.state.Of(p)
 	before := state.Level
