@@ -65,7 +65,7 @@ func TestHelpGroupsCommandsAsTheManualDoes(t *testing.T) {
 }
 
 func TestKeysOfTheSummaryAreDocumented(t *testing.T) {
-	text := read(t, "../../../docs/reference/summary.md")
+	text := read(t, "../../../docs/reference/json-output.md")
 	data, err := json.Marshal(summary.Summary{Interrupted: true, Results: json.RawMessage("{}")})
 	if err != nil {
 		t.Fatal(err)

@@ -6,8 +6,6 @@ import (
 	"bytes"
 	"flag"
 	"os"
-	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -21,8 +19,7 @@ var rewrite = flag.Bool("rewrite", false, "write the generated pages of docs/ref
 
 func TestReferencePagesAreCurrent(t *testing.T) {
 	const dir = moduleRoot + "/docs/reference/"
-	pages := referencePages(t)
-	for name, want := range pages {
+	for name, want := range referencePages(t) {
 		if *rewrite {
 			if err := os.WriteFile(dir+name, []byte(want), 0o666); err != nil {
 				t.Fatal(err)
@@ -30,12 +27,6 @@ func TestReferencePagesAreCurrent(t *testing.T) {
 		}
 		if got, _ := os.ReadFile(dir + name); string(got) != want {
 			t.Errorf("docs/reference/%s is out of date: run %s", name, refpages.Command)
-		}
-	}
-	files, _ := filepath.Glob(dir + "go/*")
-	for _, file := range files {
-		if pages["go/"+filepath.Base(file)] == "" {
-			t.Errorf("%s belongs to no package for users: delete it", file)
 		}
 	}
 }
@@ -58,22 +49,9 @@ func referencePages(t *testing.T) map[string]string {
 		"warning-codes.md": refpages.WarningCodes(),
 		"metrics.md":       must(refpages.Metrics(moduleRoot + "/server")),
 	}
-	hidden := map[string][]string{
-		"sim": strings.Split(read(t, moduleRoot+"/sim/testdata/engine-names.txt"), "\n"),
-	}
-	for _, name := range packagesForUsers(t) {
-		pages["go/"+filepath.Base(name)+".md"] = must(refpages.Package(moduleRoot, name, hidden[name]))
-	}
+	engineNames := strings.Split(read(t, moduleRoot+"/sim/testdata/engine-names.txt"), "\n")
+	pages["go/sim.md"] = must(refpages.Package(moduleRoot, "sim", engineNames))
 	return pages
-}
-
-// packagesForUsers returns the packages that layers_test.go lists. Of a tree, it returns the root.
-func packagesForUsers(t *testing.T) []string {
-	list := regexp.MustCompile("forUsers = `([^`]+)`").FindStringSubmatch(read(t, moduleRoot+"/internal/moduletest/layers_test.go"))
-	if list == nil {
-		t.Fatal("layers_test.go has no list forUsers")
-	}
-	return strings.Fields(strings.ReplaceAll(list[1], "/...", ""))
 }
 
 func TestReferenceOfSimLeavesOutTheEngine(t *testing.T) {

@@ -15,7 +15,7 @@ import (
 // DefaultSilence leaves room for clients that send a heartbeat once a minute, as is their default.
 const DefaultSilence = 90 * time.Second
 
-// The limits, which docs/reference/hla-sessions.md lists.
+// The limits, which docs/reference/hla-services.md lists.
 const (
 	maxSessions   = 256
 	maxHandshakes = 256

@@ -1,6 +1,6 @@
 // Package fedpro is the session layer of the HLA 4 Federate Protocol: frames, heartbeats and
 // resumption, as a server and as a client. It knows nothing of what the calls mean.
-// docs/reference/hla-sessions.md describes its behaviour and its limits.
+// docs/reference/hla-services.md describes its behaviour and its limits.
 package fedpro
 
 import "github.com/simnode/simnode/cli/internal/gateway/hla/fedpb"

@@ -1,6 +1,6 @@
 // Package timing is the time management of one HLA federation: it holds every message until it is
 // due, and grants advances. It is pure: each call leaves Notices, which the caller turns into
-// callbacks. docs/reference/hla-time.md has the rules, and testdata shows them as scripts.
+// callbacks. docs/reference/hla-services.md has the rules, and testdata shows them as scripts.
 //
 // One invariant makes it safe: no regulating federate's bound, the earliest time stamp that it may
 // yet send, lies before what another, constrained federate has passed. Bounds follow the rule of
