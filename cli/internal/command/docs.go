@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -54,8 +55,12 @@ question, such as: docs how do I resume a run.`,
 		if words == "" {
 			name = site.Front
 		}
-		page, found := manual.Find(name)
-		start := url.URL{Path: "/" + page.File, Fragment: anchor}
+		if importPath, ok := site.PackageOf(name); ok {
+			return usage.Errorf("the manual has no page %q, because the source describes that package: "+
+				"in a checkout or in your model's module, run go doc -all %s", name, importPath)
+		}
+		page, section, found := manual.Find(name)
+		start := url.URL{Path: "/" + page.File, Fragment: cmp.Or(anchor, section)}
 		switch {
 		case found && *asText:
 			return e.Printf("%s", page.Text)
