@@ -3,6 +3,7 @@ package session
 import (
 	"cmp"
 	"context"
+	"errors"
 	"reflect"
 	"slices"
 	"strings"
@@ -67,7 +68,11 @@ func (w *workspace) replan(ctx context.Context, d *saved.Dir) (p *plan.Plan, err
 		if p, err = loader.Unpack(ctx, d); err != nil {
 			return nil, err
 		}
-		if err := plan.CheckSameRun(was.Scenario, p.Scenario); err != nil {
+		err := plan.CheckSameRun(was.Scenario, p.Scenario)
+		if errors.Is(err, plan.ErrOtherSetup) {
+			return nil, d.Errorf("%v: keep the end of %v, or start over with a new run", err, was.Program.End)
+		}
+		if err != nil {
 			return nil, d.Errorf("%v: only end, pace, record and the number of regions and workers may change; for other changes, start a new run", err)
 		}
 		if was.Program.End != p.Program.End && p.Program.DependsOnEnd() {

@@ -37,6 +37,8 @@ func bells(early *atomic.Int64) sim.Model {
 			last = b.End()
 		case "stops":
 			b.SetStopEvery(sim.Hour)
+		case "may stop":
+			b.SetStopEvery(sim.Duration(b.PeekEnd() / 4))
 		}
 		bell := sim.DefineKind[sim.None](b, "bell", "")
 		strike := sim.DefineEvent[sim.None](b, "strike", sim.Planned)
@@ -212,6 +214,17 @@ func TestAnUnfinishedRunWhoseSetupReadsTheEndRefusesALaterOneInTheFile(t *testin
 	}
 	b.endIn("1 h")
 	b.expectAsPlanned(b.run(b.first), "")
+}
+
+func TestAResumeThatRefusesAnEndSaysToKeepTheEnd(t *testing.T) {
+	b := newBelfry(t)
+	b.first.Set = []string{"params.quirk=may stop"}
+	b.stopEarly()
+	_, err := b.start(session.Options{Data: b.first.Data, End: "2 h"}).Wait(t.Context())
+	if !usage.Is(err) || !strings.HasSuffix(err.Error(), "keep the end of 1h, or start over with a new run") {
+		t.Errorf("error %v", err)
+	}
+	b.expectAsPlanned(b.run(session.Options{Data: b.first.Data, End: "1 h", Pace: "none"}), "")
 }
 
 func TestAnUnpacedRunStoresEveryCheckpointBySimulatedTime(t *testing.T) {

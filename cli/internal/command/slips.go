@@ -147,7 +147,7 @@ func (e *Env) insteadOfFlag(cmd *cobra.Command, name string) string {
 			return e.flagOfAnother(cmd, other, name, near)
 		}
 	}
-	if takesScenario {
+	if takesScenario && cmd.Name() != "resume" { // a resume changes no parameter
 		return fmt.Sprintf("; if that is a parameter of the scenario, use --set params.%s=VALUE",
 			strings.TrimPrefix(name, "params."))
 	}
@@ -185,8 +185,12 @@ func nearestFlag(cmd *cobra.Command, name string) string {
 	return scenario.Nearest(name, names)
 }
 
-// flagOfAnother repeats the command line with the command that has a flag, in place of cmd.
+// flagOfAnother names the other command that has a flag. If cmd takes a scenario as the other does,
+// it repeats the command line with the other command.
 func (e *Env) flagOfAnother(cmd, other *cobra.Command, typed, flag string) string {
+	if !strings.Contains(cmd.Use, " FILE") {
+		return fmt.Sprintf("; --%s is a flag of %s, which starts from a scenario", flag, other.Name())
+	}
 	words := []string{e.Program}
 	position := slices.Index(e.args, cmd.Name())
 	for i, word := range e.args {

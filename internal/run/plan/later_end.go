@@ -47,6 +47,9 @@ func CheckLaterEnd(was, later *Plan) error {
 	return CheckSameRun(was.Scenario, later.Scenario)
 }
 
+// ErrOtherSetup is wrapped by CheckSameRun if only the end has changed, and the setup with it.
+var ErrOtherSetup = errors.New("different initial entities or events")
+
 // CheckSameRun returns an error that lists the differences between two scenarios that a resume does
 // not allow.
 func CheckSameRun(was, now *scenario.Scenario) error {
@@ -79,7 +82,8 @@ func CheckSameRun(was, now *scenario.Scenario) error {
 		return errors.New(strings.Join(list, "; "))
 	}
 	if was.Program.End != now.Program.End && !sameSetup(was.Program, now.Program) {
-		return fmt.Errorf("with end %v instead of %v, model %s has different initial entities or events", now.Program.End, was.Program.End, was.Model.Name)
+		return fmt.Errorf("with end %v instead of %v, model %s has %w",
+			now.Program.End, was.Program.End, was.Model.Name, ErrOtherSetup)
 	}
 	return nil
 }
