@@ -16,7 +16,7 @@ from scipy import stats
 
 import simnode
 
-PAGE = Path(__file__).resolve().parents[2] / "docs" / "reference" / "columns.md"
+PAGE = Path(__file__).resolve().parents[2] / "docs" / "reference" / "lockstep.md"
 wealth = {}
 exec(PAGE.read_text().split("```python\n")[-1].partition("```")[0], wealth)
 

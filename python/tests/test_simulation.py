@@ -314,9 +314,7 @@ def test_another_program_is_named(text, message):
         Simulation("cartpole", program=script("odd", text))
 
 
-@pytest.mark.parametrize(
-    "page", ["guides/controllers.md", "reference/lockstep.md", "reference/lockstep.md"]
-)
+@pytest.mark.parametrize("page", ["guides/controllers.md", "reference/lockstep.md"])
 def test_the_examples_of_the_pages_run(page):
     path = Path(__file__).resolve().parents[2] / "docs" / page
     if not path.exists():

@@ -160,7 +160,7 @@ def test_a_checkpoint_holds_the_blocks_that_are_still_to_come():
 @pytest.fixture
 def example():
     """The names that the manual's wealth model defines."""
-    page, names = Path(__file__).resolve().parents[2] / "docs" / "reference" / "columns.md", {}
+    page, names = Path(__file__).resolve().parents[2] / "docs" / "reference" / "lockstep.md", {}
     if not page.exists():
         pytest.skip("an sdist has no docs")
     exec(page.read_text().split("```python\n")[-1].partition("```")[0], names)
