@@ -32,7 +32,7 @@ type bandTally struct {
 	first   Curve
 	stats   []outputStats
 	samples [][]float32
-	// increases is that of each interval, for a running total.
+	// increases sums up by how much a running total rises in each interval.
 	increases []outputStats
 }
 

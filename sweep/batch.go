@@ -6,10 +6,10 @@ import (
 	"time"
 )
 
-// Short runs travel to a worker in batches, since an exchange for each would cost more than the run.
-// The worker still replies to each run as soon as it ends. So the first run without a reply is the
-// one in progress, which a crash is blamed on. A run that fails ends its batch on both sides, so
-// that a retry comes next.
+// Short runs are sent to a worker in batches, since a round trip for each would cost more than the
+// run. The worker still replies to each run as soon as it ends, so a crash is blamed on the first
+// run without a reply. A failed run ends its batch, in the worker and in the pool, so that the
+// retry of that run comes next.
 const (
 	// batchTime is the wall time that a batch should take.
 	batchTime = 20 * time.Millisecond
@@ -24,8 +24,8 @@ type batch struct {
 	Replications []int
 }
 
-// only returns the batch of one run.
-func only(task Row) batch { return batch{task, []int{task.Replication}} }
+// batchOf returns a batch with a single run.
+func batchOf(task Row) batch { return batch{task, []int{task.Replication}} }
 
 // first returns the row that the first run fills in.
 func (b batch) first() Row {
@@ -34,15 +34,15 @@ func (b batch) first() Row {
 	return task
 }
 
-// backlog holds the replications of a point that no worker has taken.
-type backlog struct {
+// pendingRuns holds the replications of a point that no worker has taken.
+type pendingRuns struct {
 	workers      int
 	mu           sync.Mutex
 	replications []int
 }
 
 // take removes the next replications: at most limit, and at most one worker's share of those left.
-func (l *backlog) take(limit int) []int {
+func (l *pendingRuns) take(limit int) []int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	share := (len(l.replications) + l.workers - 1) / l.workers
@@ -51,7 +51,7 @@ func (l *backlog) take(limit int) []int {
 	return taken
 }
 
-// pointTime sums up the runs of a worker since it has turned to a point.
+// pointTime sums the wall times of a worker's latest consecutive runs of one point.
 type pointTime struct {
 	point int
 	runs  int
@@ -68,8 +68,8 @@ func (t *pointTime) add(r reply) {
 
 func (t pointTime) mean() time.Duration { return t.wall / time.Duration(max(t.runs, 1)) }
 
-// batchLimit returns how many runs of a point the worker should get at once. The number never
-// exceeds that of the runs which are known to be so short. w may be nil.
+// batchLimit returns how many runs of a point the worker should get at once: as many as fit into
+// batchTime, but no more than the worker has already timed at that point. w may be nil.
 func (w *process) batchLimit(point int) int {
 	if w == nil || w.recent.point != point {
 		return 1

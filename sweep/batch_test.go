@@ -71,7 +71,7 @@ func TestFaultWithinABatchIsThatOfItsOwnRun(t *testing.T) {
 		s := diceSweep(t, section, "model=tripwire", fmt.Sprint("params.seed=s", seed), "params.fault="+c.fault,
 			fmt.Sprint("params.times=", c.times), "params.log="+log)
 		pool := s.NewPool(1, 1)
-		pool.repetitions.needless = true // a repetition would be a further attempt
+		pool.repetitions.isBuiltIn = true // a repetition would be a further attempt
 		w := <-pool.idle
 		all := make([]int, runs)
 		for i := range all {
@@ -98,7 +98,7 @@ func TestFaultWithinABatchIsThatOfItsOwnRun(t *testing.T) {
 
 func TestBatchesGrowOnlyForShortRunsOfOnePoint(t *testing.T) {
 	exchanges := func(wall time.Duration, workers int) (n int) {
-		todo, w := &backlog{workers: workers, replications: make([]int, 1000)}, new(process)
+		todo, w := &pendingRuns{workers: workers, replications: make([]int, 1000)}, new(process)
 		for taken := todo.take(w.batchLimit(7)); len(taken) > 0; taken = todo.take(w.batchLimit(7)) {
 			if n++; len(taken) > 1 && time.Duration(len(taken))*wall > batchTime {
 				t.Errorf("a batch has %d runs of %v", len(taken), wall)

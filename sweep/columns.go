@@ -41,10 +41,10 @@ func (w *writer) nameOutputs() (names []string) {
 		all = append(all, claimant{path, resultpath.Column(path)})
 	}
 	holders := map[string]int{}
-	for _, isFirstTurn := range []bool{true, false} {
+	for _, isFirstPass := range []bool{true, false} {
 		for i, c := range all {
 			_, taken := holders[strings.ToLower(c.column)]
-			if !taken && (!isFirstTurn || i < fixed || c.path == c.column) {
+			if !taken && (!isFirstPass || i < fixed || c.path == c.column) {
 				holders[strings.ToLower(c.column)] = i
 			}
 		}
@@ -72,8 +72,8 @@ func freeName(name string, holders map[string]int) string {
 	}
 }
 
-// noteRenamed warns of a column whose name another one holds. A statistic that nobody has asked for
-// yields silently to the result that the scenario names after it.
+// noteRenamed warns that c has been renamed because holder has its name. It stays silent if c is a
+// statistic that nobody has asked for, and holder is a result that the scenario names after it.
 func (w *writer) noteRenamed(c, holder claimant) {
 	isAsked := slices.Contains(w.own, c.path) || slices.Contains(w.Sweep.wanted, c.path)
 	if slices.Contains(w.own, holder.path) && strings.Contains(c.path, ".") && !isAsked {

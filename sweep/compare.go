@@ -94,15 +94,15 @@ type comparer struct {
 	*Comparison
 	table   *record.Table
 	current observations
-	// rivals has, by output, the points that a candidate must stand up to.
+	// rivals has, by output, the points against which screen tests each candidate.
 	rivals map[string][]int
-	// known has their observations, by point.
+	// known has the observations of the rivals and of the baseline, by point.
 	known map[int]observations
 	// unmatched counts the points with a difference that leaves out runs of either side.
 	unmatched int
 	// unmatchedOutputs holds the outputs that have such a difference.
 	unmatchedOutputs map[string]bool
-	// baselineWarned counts the runs of the baseline whose warnings mark verdicts.
+	// baselineWarned counts the runs of the baseline for which hasBiasWarning holds.
 	baselineWarned int
 }
 
@@ -143,7 +143,7 @@ func (s *Sweep) label(point int) string {
 // countBaselineWarnings reads ahead, since points may be written before the baseline.
 func (c *comparer) countBaselineWarnings(ctx context.Context) error {
 	return c.eachRow(ctx, c.Baseline, int(c.counts[c.Baseline]), func(r Row) error {
-		if c.Sweep.marks(r) {
+		if c.Sweep.hasBiasWarning(r) {
 			c.baselineWarned++
 		}
 		return nil
@@ -252,9 +252,10 @@ func (c *comparer) addPoint(_ context.Context, p *Point) error {
 	return nil
 }
 
-// screen keeps a point as a candidate unless a rival beats it in a one-sided test (Nelson, Swann,
-// Goldsman and Song 2001). The true best has Comparisons chances to be beaten by accident. A rival
-// must win by more than the margins.
+// screen keeps a point as a candidate for the best unless a rival beats it in a one-sided test
+// (Nelson, Swann, Goldsman and Song 2001). Each test has the error probability Sweep.risk, since
+// the true best could lose any of the comparisons by chance. A rival must win by more than the sum
+// of the two points' margins.
 func (c *comparer) screen(name string, point int, o *Output) {
 	lowest, highest := o.N > 0, o.N > 0
 	oneSided := 1 - fp.Unfused(2*c.Sweep.risk())

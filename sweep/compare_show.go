@@ -50,7 +50,7 @@ func (s *Summary) differenceCells(point int, d *Difference) []string {
 	return []string{strconv.Itoa(d.N), d.String(), joint, verdict}
 }
 
-// differences lists those of some outputs at some points.
+// differences lists the differences from the baseline, for some outputs at some points.
 func (s *Summary) differences(outputs []string, points []Point) finding {
 	f := finding{
 		Title: s.Comparison.title(), Text: s.Comparison.method(),

@@ -55,7 +55,8 @@ func (s *Sweep) runInCrew(ctx context.Context, o Options) (*Summary, error) {
 	c := &crew{Sweep: s, Options: o, store: store, machine: thisMachine()}
 	for share := &o.Part; share != nil; {
 		result, allStarted, err := c.complete(ctx, *share)
-		// A part that has not started may need the place of this one.
+		// A part that has not started may be waiting for this part's machine, so this part does not
+		// wait.
 		if result != nil || err != nil || !allStarted {
 			return result, err
 		}
@@ -113,8 +114,9 @@ func (c *crew) complete(ctx context.Context, share Part) (result *Summary, allSt
 	return nil, len(absent) == 0, nil
 }
 
-// acceptsFinisher reports whether a part is finished if a build has finished it. Where this program
-// has replaced the build in its own share, it is about to do so in the other shares too.
+// acceptsFinisher reports whether a part counts as finished if the given build has finished it. A
+// build whose rows this program has replaced in its own share is not accepted, since the other
+// parts of this program are about to replace that build's rows too.
 func (c *crew) acceptsFinisher(build string) bool {
 	return len(c.replaced) == 0 || (build != "" && !slices.Contains(c.replaced, build))
 }
@@ -141,8 +143,8 @@ func (c *crew) warnOfOtherSweep(ctx context.Context, parts []Part) {
 	}
 }
 
-// merge writes the results. In a directory, parts take turns by its lock, which only saves work. A
-// lost machine may hold that lock for ever.
+// merge writes the results. In a directory, parts use its lock to merge one at a time. The lock
+// only saves work and is not required, since a lost machine may hold it for ever.
 func (c *crew) merge(ctx context.Context, share Part) (*Summary, error) {
 	const lockRetry = 100 * time.Millisecond
 	c.Notify(fmt.Sprintf("part %v is done, and no others remain: merging", share))
@@ -230,8 +232,9 @@ func (c *crew) shares() (list []pulse) {
 	return list
 }
 
-// watchedByOthers reports whether two live parts are waiting, and this one would add no second
-// machine to theirs. Only lower indexes count, so that parts never leave the watch to each other.
+// watchedByOthers reports whether this part may stop waiting: two other live parts are waiting, and
+// this part would not add a second machine to theirs. Only parts with lower indexes count, so that
+// two parts never both leave because each relies on the other.
 func (c *crew) watchedByOthers() bool {
 	n, machines := 0, map[string]bool{}
 	for _, p := range c.pulses {

@@ -111,7 +111,8 @@ func newCurve(info sim.SeriesInfo, r replicate.Result) Curve {
 	return c
 }
 
-// encode returns the values for some statistics, of whose bins each value covers a given number.
+// encode returns Curve.Values for the bins of st. each is the number of bins per value, and stopped
+// is set if the model has stopped its run early.
 func (c Curve) encode(st sim.Stats, each int, stopped bool) (values []byte) {
 	// Levels and totals stay as they are once a model has stopped its run. Leaving such a run out
 	// would leave only the long runs in the statistics of late times.

@@ -5,7 +5,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// drawWatch finds out Row.Random. Its methods do nothing if it is nil.
+// drawWatch detects whether a replication draws random numbers, for Row.Random. Its methods do
+// nothing if it is nil.
 type drawWatch struct{ draws declared.Draws }
 
 // newDrawWatch returns nil for all replications but the first. The runs of a point are equal up to

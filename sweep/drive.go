@@ -230,7 +230,7 @@ func (d *Drive) tallyRange(ctx context.Context, t *tally, point, from, to int) e
 		}
 		waiting = append(waiting, i)
 	}
-	if missing, err = d.adopt(ctx, point, missing, rows); err != nil {
+	if missing, err = d.copyEarlierRuns(ctx, point, missing, rows); err != nil {
 		return err
 	}
 	advance := func() error {

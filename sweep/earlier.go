@@ -135,9 +135,10 @@ func (s *Sweep) followsSameRules(r Row) bool {
 	return !r.predates(len(s.Template.Model.Corrections)) && r.ruleVersion() == ruleset.At(s.Spec.Rules).Version()
 }
 
-// adopt copies the missing runs that earlier designs have to rows and to the ledger, so that
-// parts and merges need not know where they came from. It returns those that are still missing.
-func (d *Drive) adopt(ctx context.Context, point int, missing []int, rows map[int]Row) (left []int, _ error) {
+// copyEarlierRuns looks for the missing replications among the runs of earlier designs. It adds
+// those that it finds to rows and to the ledger, so that parts and merges need not know where they
+// came from. It returns the replications that are still missing.
+func (d *Drive) copyEarlierRuns(ctx context.Context, point int, missing []int, rows map[int]Row) (left []int, _ error) {
 	if d.earlier == nil || len(missing) == 0 {
 		return missing, nil
 	}

@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// excerpt chooses the points of a brief summary that keep their outputs: those that Print and Page
-// read. Their number does not grow with the size of the sweep.
+// excerpt chooses the points that keep their outputs under Options.Brief: the points that Print and
+// Page read. Their number does not grow with the size of the sweep.
 type excerpt struct {
 	// shown has the indexes of the points that are read whatever their outputs are.
 	shown  map[int]bool
@@ -70,7 +70,7 @@ func (e *excerpt) trim(index int, p Point) Point {
 	return p
 }
 
-// rank keeps a point while it is at an end of the ranking by an output.
+// rank adds a point to the ranking by an output, and keeps only the rankedEnds highest and lowest.
 func (e *excerpt) rank(name string, x extreme) {
 	if e.ranked == nil || !finite(float64(x.score)) {
 		return
@@ -83,7 +83,8 @@ func (e *excerpt) rank(name string, x extreme) {
 	e.ranked[name] = list
 }
 
-// restore puts the extremes and the ends of the rankings back after the last point.
+// restore gives the extreme and the ranked points their outputs back. It is called after the last
+// trim, since only then is it known which points those are.
 func (e *excerpt) restore(s *Summary) {
 	for _, list := range e.ranked {
 		for _, x := range list {

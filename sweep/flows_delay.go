@@ -39,12 +39,14 @@ type Delay struct {
 	Joint [2]Number `json:"joint_interval"`
 }
 
-// hasSameTrips allows for one trip by which the demand may be rounded.
+// hasSameTrips reports whether nearly the same number of trips arrive at both points. A difference
+// of one trip is always accepted, since the demand may be rounded.
 func (d *Delay) hasSameTrips() bool {
 	return math.Abs(float64(d.Trips-d.BaselineTrips)) <= max(1, maxMissing*float64(d.Affected))
 }
 
-// hasOtherArrivals reports whether the two means are worth a remark about the trips that they cover.
+// hasOtherArrivals reports whether the numbers of trips that arrive at the two points differ by
+// more than rounding, which the report then mentions.
 func (d *Delay) hasOtherArrivals() bool { return math.Abs(float64(d.Trips-d.BaselineTrips)) > 1 }
 
 // text prints a multiple of the delay per trip.
@@ -66,8 +68,8 @@ func (e Estimate) times(factor Number) Estimate {
 	return e
 }
 
-// differingChanges returns the changes that only one of two points has. Only those of here count
-// as closures.
+// differingChanges returns the changes to links that only one of two points has. A link that only
+// base closes is open at here, so its change is returned with Closed unset.
 func differingChanges(here, base *sim.Flows) []sim.FlowChange {
 	if here.Changes == nil || base.Changes == nil {
 		return nil

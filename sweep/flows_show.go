@@ -27,7 +27,8 @@ func (c *flowComparer) addMap(to *FlowComparison, m report.Map) {
 	}
 }
 
-// flowFindings returns a finding for each comparison, with up to so many gains and as many losses.
+// flowFindings returns a finding for each comparison. streets limits the number of gains that a
+// finding lists, and the number of losses.
 func (s *Summary) flowFindings(streets int) (list []finding) {
 	for _, c := range s.flows() {
 		f := s.streets(c, streets)
@@ -96,7 +97,8 @@ func (s *Summary) flowText(c FlowComparison, baseline, caveat string) string {
 	return fmt.Sprintf(text, baseline, runs, caveat)
 }
 
-// delayTable has the delays of all comparisons. It gives no verdicts, which the ranking has.
+// delayTable returns one table with the delays of all comparisons, or nil if there are none. It has
+// no verdicts, since the ranking shows those.
 func (p *page) delayTable() []finding {
 	f := finding{
 		Title: "Delay of trips",

@@ -85,8 +85,8 @@ func (g *memoryGuard) settle(l Ledger) {
 	g.suspects.settle(l)
 }
 
-// earlier returns what killed predecessors have left about a run.
-func (g *memoryGuard) earlier(task Row) suspicion {
+// inheritedSuspicion returns what earlier processes, which were killed, have recorded about a run.
+func (g *memoryGuard) inheritedSuspicion(task Row) suspicion {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.suspects == nil {
@@ -95,7 +95,7 @@ func (g *memoryGuard) earlier(task Row) suspicion {
 	return g.suspects.inherited[runOf(task)]
 }
 
-// hasSuspects reports whether killed predecessors have left anything about any run.
+// hasSuspects reports whether earlier processes, which were killed, have recorded any suspect run.
 func (g *memoryGuard) hasSuspects() bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -151,8 +151,8 @@ func (g *memoryGuard) see(p limits.Pressure) {
 	}
 }
 
-// act kills or names the largest worker if need be. It reports whether it leaves a full cgroup to
-// the system.
+// act kills the largest worker, or records its run as a suspect, if the memory pressure calls for
+// that. It reports whether the cgroup is full and the killing is left to the system.
 func (g *memoryGuard) act(p limits.Pressure) (leftToSystem bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()

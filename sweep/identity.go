@@ -22,9 +22,9 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// origin is the sweep that began the rows of an id. An id also depends on the program: on the
-// parameters and defaults of the model, and on the built-in scenarios. The origin lets another
-// program find the rows for the same command.
+// origin records the command that first stored rows under a sweep id. An id also depends on the
+// program: on the parameters and defaults of the model, and on the built-in scenarios. So another
+// program may compute another id for the same command, and needs the origin to find the rows.
 type origin struct {
 	// Spec has no Fork.
 	Spec Spec `json:"spec"`
@@ -37,7 +37,7 @@ func (s *Spec) Identity(models []sim.Model) scenario.Identity {
 	return scenario.Identity{Bundle: s.Bundle, Options: s.options(models)}
 }
 
-// setID sets the id, and the rule that follows from it.
+// setID sets s.id, and derives s.rule from it and from the settings that shape the results.
 func (s *Sweep) setID(id string) {
 	s.id = id
 	s.rule = fingerprint(id, s.Fewest, s.Most, s.Round, s.Until, s.Confidence, s.Outputs)
@@ -50,9 +50,10 @@ func (s *Sweep) setID(id string) {
 	}
 }
 
-// takeRule gives a sweep that was opened from a stored Spec the rule under which it was stored, and
-// reports whether it could.
-func (s *Sweep) takeRule(rule string, stores []*outputStore) bool {
+// restoreRule reports whether s.rule equals the rule under which the sweep was stored. If it does
+// not at first, and the template keeps its defaults, restoreRule tries the ids of the stored
+// origins until one gives that rule.
+func (s *Sweep) restoreRule(rule string, stores []*outputStore) bool {
 	for _, store := range stores {
 		for _, id := range store.stems(originSuffix) {
 			if s.rule != rule && s.Template.KeepsDefaults {
@@ -85,8 +86,9 @@ func (e *execution) putOrigin(ctx context.Context) error {
 	return e.store.write(ctx, name, began)
 }
 
-// asStored chooses whose rows count in o.Out. It returns the sweep that another program has begun
-// there for the same command, if its rows count, or else s.
+// asStored chooses whose rows count in o.Out, and returns the sweep to run. If another program has
+// begun the same command there and its rows count, that is the sweep as that program stored it.
+// Otherwise it is s.
 func (s *Sweep) asStored(ctx context.Context, o Options) (*Sweep, *counted, error) {
 	var store *outputStore
 	var err error
@@ -149,8 +151,8 @@ func (s *Sweep) findStored(ctx context.Context, store *outputStore, c *counted, 
 	return s.findByFamily(ctx, store, c)
 }
 
-// findByFamily returns s with the defaults of another design whose rows it has adopted, or nil if no
-// stored defaults make s a member of such a family.
+// findByFamily looks for stored defaults with which s belongs to the family of a sweep whose rows
+// this program has adopted. It returns s with those defaults, or nil if there are none.
 func (s *Sweep) findByFamily(ctx context.Context, store *outputStore, c *counted) (*Sweep, error) {
 	rows := store.newestRules(ctx)
 	for _, id := range store.origins(c) {
@@ -174,13 +176,13 @@ func (s *Sweep) findByFamily(ctx context.Context, store *outputStore, c *counted
 // origins returns the ids that have an origin and rows, those of the preferred build first.
 func (p *outputStore) origins(c *counted) []string {
 	ids := slices.DeleteFunc(p.stems(originSuffix), func(id string) bool { return !p.hasRows(id) })
-	place := map[string]int{}
+	position := map[string]int{}
 	for _, id := range ids {
 		builds := buildsOf(p.rowFiles(id, Part{}))
 		c.sort(builds)
-		place[id] = c.place(builds[0])
+		position[id] = c.position(builds[0])
 	}
-	slices.SortStableFunc(ids, func(a, b string) int { return place[a] - place[b] })
+	slices.SortStableFunc(ids, func(a, b string) int { return position[a] - position[b] })
 	return ids
 }
 
@@ -257,8 +259,9 @@ func (s *Sweep) withSpec(spec Spec) *Sweep {
 	return other
 }
 
-// findExample returns s with the copy of its built-in scenario that a release without origins has
-// left in the store, if there are rows for that copy, and otherwise nil.
+// findExample continues a sweep of a built-in scenario from a release that stored no origins. It
+// returns s with the defaults of the scenario's copy in the store, if the store has rows for that
+// copy, and otherwise nil.
 func (s *Sweep) findExample(ctx context.Context, store *outputStore, out string) *Sweep {
 	if _, isExample := scenarios.Find(s.Spec.Name); !isExample || len(store.stems(originSuffix)) > 0 {
 		return nil

@@ -54,7 +54,7 @@ type fileLedger struct {
 	mu    sync.Mutex
 	index map[spanKey][]span
 	file  *os.File
-	// size is that of the file with unwritten.
+	// size is the length that the file will have once unwritten is written.
 	size int64
 	// unwritten holds the last lines of the file, which wait for a write.
 	unwritten []byte
@@ -135,7 +135,7 @@ func (l *fileLedger) load(name string) (sample *Row, err error) {
 func (l *fileLedger) scan(name string, see func(point int, data []byte)) error {
 	content, err := os.ReadFile(filepath.Join(l.dir, name))
 	at := int64(0)
-	for line := range bytes.Lines(l.counted.cut(name, content)) {
+	for line := range bytes.Lines(l.counted.countedPrefix(name, content)) {
 		if point, replication, data, ok := decodeLine(line); ok {
 			l.addToIndex(point, replication, span{name, at, at + int64(len(line))})
 			see(point, data)
@@ -154,8 +154,8 @@ func (l *fileLedger) addToIndex(point, replication int, line span) {
 	}
 }
 
-// Read implements Ledger. Files have no order, so two rows of a replication are combined, unless
-// the build of one is preferred.
+// Read implements Ledger. Files have no order, so neither of two rows of a replication is the later
+// one. The row that counted.rank prefers wins, and rows of equal rank or of one build are combined.
 func (l *fileLedger) Read(point, from, to int) (map[int]Row, error) {
 	key := ""
 	if l.keyOf != nil {

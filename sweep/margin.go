@@ -51,7 +51,8 @@ func marginOf(a, b *observed, mean Number, interval [2]Number) *Margin {
 	case finite(low) && finite(high): // the difference is said to be at most this
 		claim = max(-low, high)
 	}
-	// Runs that agree even in what they could still gain have the same error.
+	// If the two points agree in both their means and their margins, they have the same error,
+	// which cancels.
 	isSame := claim == 0 && x == y
 	if m.Within = claim < x+y && !isSame; m.Within {
 		m.Advice = adviceFor(&a.margins, &b.margins)

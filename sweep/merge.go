@@ -106,7 +106,7 @@ func (p *Parts) open(ctx context.Context, sources []string, rule string, models 
 	if was := p.Sweep.withStoredRules(ctx, p.stores[0]); was != nil {
 		p.Sweep = was
 	}
-	if !p.Sweep.takeRule(rule, p.stores) {
+	if !p.Sweep.restoreRule(rule, p.stores) {
 		return usage.Errorf("this program sets up the sweep in %s differently, perhaps with another version "+
 			"of the model: merge with the program that ran the parts", p.stores[0])
 	}
@@ -163,8 +163,9 @@ func (p *Parts) Merge(ctx context.Context, o Options) (*Summary, error) {
 	return e.run(ctx, p.stores, true)
 }
 
-// finishParts marks the parts that a merge has completed in their own store, so that a later merge
-// does not miss them. A mark of a user's model means nothing without the turn of its build.
+// finishParts marks the parts whose missing runs this merge has computed as finished, so that a
+// later merge does not report them as unfinished. It does so only if Out is the parts' own store
+// and, for a user's model, has this build's turn, without which the marks would not count.
 func (e *execution) finishParts(ctx context.Context) error {
 	if e.hasCopies || (e.counted != nil && !e.counted.isStored) {
 		return nil

@@ -9,8 +9,9 @@ import (
 	"github.com/simnode/simnode/internal/run/turns"
 )
 
-// chooseRows decides whose parts are merged, and hides all other rows. markers are those of the
-// parts that have last worked on the sweep. It reports whether a build's mark finishes a part.
+// chooseRows decides which builds' parts are merged, and hides all other rows. markers belong to
+// the parts that have last worked on this sweep. The function that it returns reports whether a
+// part counts as finished if a given build has marked it so.
 func (p *Parts) chooseRows(ctx context.Context, markers []marker) (finishes func(build string) bool, _ error) {
 	if !p.Sweep.isOwnModel() {
 		return func(string) bool { return true }, nil
@@ -35,8 +36,8 @@ func (p *Parts) chooseRows(ctx context.Context, markers []marker) (finishes func
 	}, nil
 }
 
-// announceOwnRows says so if Out has rows of this program that a merge prefers to the rows of another
-// program in its sources.
+// announceOwnRows tells the user if Out already has rows of this program, which the merge will use
+// in place of the rows that another program has computed in the sources.
 func (e *execution) announceOwnRows(sources []*outputStore) {
 	if e.counted == nil {
 		return

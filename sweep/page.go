@@ -54,7 +54,7 @@ type page struct {
 	Traffic, Details []template.HTML
 	// answerNames are the outputs with which the page opens.
 	answerNames []string
-	// factors is that of Summary.inUnits.
+	// factors has, by output, the number by which Summary.inUnits has multiplied its values.
 	factors map[string]Number
 	// sample lists the points in tables and scatter plots.
 	sample []int
@@ -87,7 +87,7 @@ type pointRow struct {
 	Where, Mean, Interval string
 	Cells                 []pageCell
 	Imprecise             bool
-	// Warned counts the runs whose warnings mark verdicts.
+	// Warned counts the runs with a warning that can bias a result.
 	Warned int
 }
 
@@ -142,7 +142,7 @@ func (s *Summary) Page() ([]byte, error) {
 	return []byte(text + data), nil
 }
 
-// findingsAbout returns those of the design about an output, or with "" about the whole sweep.
+// findingsAbout returns the design's findings about an output or, for "", about the whole sweep.
 func (s *Summary) findingsAbout(output string) []finding {
 	list := slices.DeleteFunc(s.designFindings(), func(f finding) bool { return f.Output != output })
 	if s.Fit != nil && output == "" {

@@ -90,7 +90,8 @@ func isDetail(name string) bool {
 	return strings.HasPrefix(name, "reached.") || (dot > 0 && slices.Contains(statistics, name[dot+1:]))
 }
 
-// sortWarnings keeps those on top that can bias an answer. Without answers, all may say why.
+// sortWarnings divides the warnings into Doubts and MoreDoubts, which can bias an answer, and
+// Notices. If there are no answers, all warnings count as doubts, since any may give the reason.
 func (p *page) sortWarnings() {
 	for _, line := range p.Warnings {
 		w := warning.Read(line)
@@ -174,7 +175,8 @@ func (s *Summary) aboutMeans() string {
 	return "Each value is the mean of the runs, with its " + s.level() + " confidence interval."
 }
 
-// addOnlyPoint returns the distributions of the answers, unless series over time tell more.
+// addOnlyPoint adds the cards of a sweep with a single point. It returns histograms of the answers,
+// unless the page shows series over time, which tell more.
 func (p *page) addOnlyPoint() (plots []report.Figure) {
 	p.addCardsAt(0)
 	if len(p.Varied) > 0 {
@@ -308,7 +310,7 @@ func (p *page) responses() (plots []report.Figure) {
 		}
 		s := &section{page: p, Name: name}
 		y := report.Axis{Label: p.withUnit(name), Log: needsLog(s.at(lowest), s.at(highest))}
-		factors := s.tellingFactors()
+		factors := s.factorsForAxis()
 		for _, f := range factors[:min(len(factors), max(1, openingPlots/len(p.answerNames)))] {
 			c := s.response(f, y)
 			c.Caption = strings.TrimSpace(titles.Find(p.Titles, name).Doc + " " + c.Caption)
@@ -318,10 +320,10 @@ func (p *page) responses() (plots []report.Figure) {
 	return plots
 }
 
-// tellingFactors returns the factors that vary, beginning with the best for an axis. Along a grid,
+// factorsForAxis returns the factors that vary, beginning with the best for an axis. Along a grid,
 // that is the number with the most values, which leaves the fewest curves. Otherwise it is the
 // factor along which the output changes most smoothly.
-func (s *section) tellingFactors() []factor {
+func (s *section) factorsForAxis() []factor {
 	factors := s.plottedFactors()
 	cost := map[string]float64{}
 	for _, f := range factors {

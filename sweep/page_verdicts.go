@@ -79,7 +79,8 @@ func (p *page) verdictCell(name string, o *Output) cardLine {
 	return cell
 }
 
-// plainVerdict is verdict in plain words. The difference is nil at the baseline.
+// plainVerdict returns the result of d.verdict in words for the reader, and whether the difference
+// is clear. d is nil at the baseline.
 func (d *Difference) plainVerdict() (verdict string, isClear bool) {
 	switch {
 	case d == nil:

@@ -4,5 +4,5 @@ package sweep
 
 import "os"
 
-// quietPipe is os.Pipe, which wakes only a reader here.
-func quietPipe() (r, w *os.File, err error) { return os.Pipe() }
+// blockingPipe is os.Pipe, since on these systems a write wakes only a waiting reader.
+func blockingPipe() (r, w *os.File, err error) { return os.Pipe() }

@@ -7,9 +7,9 @@ import (
 	"syscall"
 )
 
-// quietPipe is os.Pipe without Go's poller, which would wake this process at every write even while
-// nobody reads.
-func quietPipe() (r, w *os.File, err error) {
+// blockingPipe is os.Pipe without Go's poller, which would wake this process at every write even
+// while nobody reads.
+func blockingPipe() (r, w *os.File, err error) {
 	var ends [2]int
 	syscall.ForkLock.RLock() // no child may inherit the ends before they are marked
 	defer syscall.ForkLock.RUnlock()

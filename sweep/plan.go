@@ -62,8 +62,8 @@ func (s *Sweep) Plan(ctx context.Context, o Options, patience time.Duration) (*P
 	p.Time = p.RunTime * math.Ceil(float64(p.Runs)/float64(p.Workers))
 	p.MostTime = p.RunTime * math.Ceil(float64(p.MostRuns)/float64(p.Workers))
 	if fit := s.Fit; fit != nil { // A round waits for the one before it.
-		turns := func(points int) float64 { return math.Ceil(float64(points*s.Most) / float64(p.Workers)) }
-		p.MostTime = p.RunTime * (turns(fit.Survey) + fp.Unfused(float64(fit.Rounds)*turns(fit.Starts)))
+		waves := func(points int) float64 { return math.Ceil(float64(points*s.Most) / float64(p.Workers)) }
+		p.MostTime = p.RunTime * (waves(fit.Survey) + fp.Unfused(float64(fit.Rounds)*waves(fit.Starts)))
 	}
 	return p, nil
 }
@@ -106,7 +106,7 @@ func (s *Sweep) trial(ctx context.Context, point, regions int, patience time.Dur
 		pool.idle <- w
 		pool.Close()
 	}()
-	switch r, err = pool.replicate(ctx, &w, only(Row{Point: point})); {
+	switch r, err = pool.replicate(ctx, &w, batchOf(Row{Point: point})); {
 	case err != nil:
 		return r, err
 	case r.Row.Error != "" && !s.Skip:
@@ -119,7 +119,7 @@ func (s *Sweep) trial(ctx context.Context, point, regions int, patience time.Dur
 	}
 	total := time.Duration(0)
 	for i := 1; i <= more && err == nil; i++ {
-		r, err = pool.replicate(ctx, &w, only(Row{Point: point, Replication: i}))
+		r, err = pool.replicate(ctx, &w, batchOf(Row{Point: point, Replication: i}))
 		total += r.Wall
 	}
 	r.Wall = total / more

@@ -27,9 +27,9 @@ type Pool struct {
 	// idle has an entry for each free worker. A nil entry is a worker without a process.
 	idle  chan *process
 	watch *stopwatch
-	// turns has a unit for each worker. A run that must be alone takes them all.
-	turns *semaphore.Weighted
-	guard *memoryGuard
+	// permits has one unit for each worker. A run holds one, or all of them if it must run alone.
+	permits *semaphore.Weighted
+	guard   *memoryGuard
 	// pools is the number of pools that share the runs of the sweep.
 	pools       int
 	repetitions *repetitions
@@ -47,9 +47,9 @@ func (s *Sweep) NewPool(workers, regions int) *Pool {
 	p := &Pool{sweep: s, regions: max(regions, 1), idle: make(chan *process, max(workers, 1))}
 	p.pools = 1
 	p.repetitions = newRepetitions()
-	p.repetitions.needless = arithmetic.IsBuiltIn(s.Template.Model)
+	p.repetitions.isBuiltIn = arithmetic.IsBuiltIn(s.Template.Model)
 	p.watch = &stopwatch{running: map[*Row]time.Time{}}
-	p.turns, p.guard = semaphore.NewWeighted(int64(cap(p.idle))), startMemoryGuard(cap(p.idle))
+	p.permits, p.guard = semaphore.NewWeighted(int64(cap(p.idle))), startMemoryGuard(cap(p.idle))
 	for range cap(p.idle) {
 		p.idle <- nil
 	}
@@ -86,7 +86,7 @@ func (p *Pool) run(ctx context.Context, like Row, replications []int, done func(
 	like = like.ofThisBuild()
 	like.At = p.sweep.Template.Position(like.Point)
 	group, ctx := errgroup.WithContext(ctx)
-	todo := &backlog{replications: replications, workers: cap(p.idle)}
+	todo := &pendingRuns{replications: replications, workers: cap(p.idle)}
 	// A worker stays with a point while the point has replications left. Once none are left, run
 	// stops waiting for more workers.
 	needWorkers, stopWaiting := context.WithCancel(ctx)
@@ -137,7 +137,7 @@ func (p *Pool) runBatch(ctx context.Context, w **process, b batch, done func(Row
 // dies. A run that is out of memory is repeated alone, since the others may have taken the memory.
 func (p *Pool) replicate(ctx context.Context, w **process, b batch) (r reply, err error) {
 	task := b.first()
-	earlier := p.guard.earlier(task)
+	earlier := p.guard.inheritedSuspicion(task)
 	if earlier == guilty {
 		return reply{Row: task.tooLarge()}, nil
 	}
@@ -182,24 +182,26 @@ func (r Row) tooLarge() Row {
 	return r.failedWith("it was " + limits.OutOfMemory() + ", although it ran alone; give it more memory")
 }
 
-// attempt performs the first run of a batch once. If it has ended the process, it returns that too.
+// attempt performs the first run of a batch once. dead is the worker's process if attempt has ended
+// it, which it does after an error and after a run that had to be alone.
 func (p *Pool) attempt(ctx context.Context, w **process, b batch, alone bool) (r reply, dead *process, err error) {
-	task, turns := b.first(), int64(1)
+	task, permits := b.first(), int64(1)
 	if alone {
-		turns = int64(cap(p.idle))
+		permits = int64(cap(p.idle))
 	}
-	// A timeout must start with its run, even while this process is held up.
+	// A worker starts the later runs of a batch by itself, so a timeout in this process could not
+	// start with them. Such runs are sent one at a time.
 	if alone || p.sweep.Timeout > 0 || p.isWorkerPerRun() || p.guard.hasSuspects() {
-		b = only(task)
+		b = batchOf(task)
 	}
-	if err := p.turns.Acquire(ctx, turns); err != nil {
+	if err := p.permits.Acquire(ctx, permits); err != nil {
 		return r, nil, err
 	}
-	defer p.turns.Release(turns)
+	defer p.permits.Release(permits)
 	if alone {
 		p.guard.endWorkers()
 	}
-	if *w != nil && p.isUsedUp(*w) {
+	if *w != nil && p.needsReplacing(*w) {
 		(*w).end()
 		*w = nil
 	}
@@ -221,11 +223,12 @@ func (p *Pool) attempt(ctx context.Context, w **process, b batch, alone bool) (r
 	return r, dead, err
 }
 
-func (p *Pool) isWorkerPerRun() bool { return p.workerPerRun && !p.repetitions.needless }
+func (p *Pool) isWorkerPerRun() bool { return p.workerPerRun && !p.repetitions.isBuiltIn }
 
-// isUsedUp reports whether a worker must be replaced. One that was killed within a batch is heard
-// out, since its last reply tells which run has taken the memory.
-func (p *Pool) isUsedUp(w *process) bool {
+// needsReplacing reports whether a worker must be replaced before the next run. A worker that was
+// killed within a batch is kept until its replies are read, since the first run without a reply is
+// the one that has exhausted the memory.
+func (p *Pool) needsReplacing(w *process) bool {
 	wasKilledIdle := w.starved.Load() && w.unanswered == 0
 	return w.gone() || wasKilledIdle || (p.isWorkerPerRun() && w.firstPoint != nil)
 }

@@ -50,16 +50,17 @@ type process struct {
 
 	ending sync.Once
 	ended  atomic.Bool
-	// reason says, after end, why a process that had already ended did so.
+	// reason says why the process has ended. It is set by end, and has meaning only if the process
+	// had already ended by then.
 	reason string
-	// killed is set by end if that was a signal.
+	// killed is set by end if a signal has ended the process.
 	killed bool
 }
 
 // start connects the pipes, and starts the process.
 func (w *process) start() (err error) {
 	const pipeSize = 64 << 10
-	out, workersEnd, err := quietPipe()
+	out, workersEnd, err := blockingPipe()
 	if err != nil {
 		return err
 	}

@@ -15,8 +15,9 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// A sweep of a user's own model chooses once, at its start, whose rows count; see package turns.
-// Each listing of a ledger is then cut down to those rows, so no other code meets the rest.
+// A sweep of a user's own model chooses once, at its start, which builds' rows count; see package
+// turns. keepOnly then removes all other rows from each listing of a ledger, so that no other code
+// sees them.
 
 // isOwnModel reports whether the sweep runs a user's own model or part.
 func (s *Sweep) isOwnModel() bool { return !arithmetic.IsBuiltIn(s.Template.Model) }
@@ -34,8 +35,9 @@ func (s *Sweep) buildSuffix() string {
 // all rows alike.
 type counted struct {
 	turns.Turn
-	// authors lists the builds whose failed runs count too: those of this program and, in a merge,
-	// those of the parts. An adoption leaves out failed runs, which the edit may have mended.
+	// authors lists the builds whose failed runs count too: the builds of this program and, in a
+	// merge, those of the parts. Failed runs of an adopted build do not count, since the model may
+	// have been fixed since.
 	authors []string
 	// choice is how a start has arrived at the Turn. It is zero in a merge.
 	choice turns.Choice
@@ -146,21 +148,22 @@ func buildsOf(names []string) (builds []string) {
 
 func buildOf(rowFile string) string { return strings.Split(rowFile, "-")[1] }
 
-// place returns the place of a build among those that count, or -1 if its rows do not count.
-func (c *counted) place(build string) int {
+// position returns the index of a build in c.Builds, where preferred builds come first, or -1 if
+// its rows do not count.
+func (c *counted) position(build string) int {
 	if c == nil {
 		return 0
 	}
 	return slices.Index(c.Builds, build)
 }
 
-// sort puts the preferred of some builds first.
+// sort orders builds by their position, the preferred first.
 func (c *counted) sort(builds []string) {
-	slices.SortStableFunc(builds, func(a, b string) int { return c.place(a) - c.place(b) })
+	slices.SortStableFunc(builds, func(a, b string) int { return c.position(a) - c.position(b) })
 }
 
-// cut returns the start of a file of rows, as far as it counts.
-func (c *counted) cut(name string, content []byte) []byte {
+// countedPrefix returns the part of a file of rows that counts, which is always a prefix.
+func (c *counted) countedPrefix(name string, content []byte) []byte {
 	if c == nil {
 		return content
 	}
@@ -179,21 +182,21 @@ func (c *counted) rank(r Row, file string, rules ruleset.Version) int {
 	if build == "" { // as in early releases
 		build = buildOf(file)
 	}
-	place := c.place(build)
+	position := c.position(build)
 	isOwn := slices.Contains(c.Program, build)
 	switch {
-	case place < 0, r.Error != "" && !slices.Contains(c.authors, build):
+	case position < 0, r.Error != "" && !slices.Contains(c.authors, build):
 		return -1
 	case r.Error != "" && isOwn:
 		return len(c.Program)
 	case r.Error != "":
 		return len(c.Builds) + 1
-	case place == 0 && r.ruleVersion() != rules: // it has followed the rules of an adopted build
+	case position == 0 && r.ruleVersion() != rules: // it has followed the rules of an adopted build
 		return -1
 	case isOwn:
-		return place
+		return position
 	}
-	return place + 1
+	return position + 1
 }
 
 // putTurn stores the turn of this build, unless this command has done so.

@@ -50,7 +50,7 @@ func Prune(ctx context.Context, out string, onlyShow bool) (none turns.Pruning, 
 			return none, err
 		}
 	}
-	tables, err := store.chargeTables(ctx, held)
+	tables, err := store.assignTables(ctx, held)
 	if err != nil {
 		return none, err
 	}
@@ -75,28 +75,29 @@ func Prune(ctx context.Context, out string, onlyShow bool) (none turns.Pruning, 
 	return p, nil
 }
 
-// chargeTables assigns each kept table to one file of rows that names it, if possible to a file that
-// stays. It adds the tables to the sizes in held, and returns their names by file.
-func (p *outputStore) chargeTables(ctx context.Context, held turns.Store) (map[string][]string, error) {
+// assignTables assigns each kept table to one file of rows that names it, so that the table is
+// removed with that file. It prefers a file that the pruning keeps. It adds the tables' sizes to
+// held.Work, and returns the names of the tables by file.
+func (p *outputStore) assignTables(ctx context.Context, held turns.Store) (map[string][]string, error) {
 	isTable := func(name string) bool { return strings.HasPrefix(name, tablesDir+"/") }
 	if len(held.Turns) == 0 || !slices.ContainsFunc(slices.Collect(maps.Keys(p.sizes)), isTable) {
 		return nil, nil
 	}
-	goes := map[string]int{}
+	isRemoved := map[string]int{}
 	for _, w := range turns.Prune(held).Work {
-		goes[w.Name] = 1
+		isRemoved[w.Name] = 1
 	}
-	slices.SortStableFunc(held.Work, func(a, b turns.Work) int { return goes[a.Name] - goes[b.Name] })
+	slices.SortStableFunc(held.Work, func(a, b turns.Work) int { return isRemoved[a.Name] - isRemoved[b.Name] })
 	byFile := map[string][]string{}
-	isCharged := map[string]bool{}
+	isAssigned := map[string]bool{}
 	for i, w := range held.Work {
 		names, err := p.tablesNamedIn(ctx, w.Name)
 		if err != nil {
 			return nil, err
 		}
 		for _, name := range names {
-			if !isCharged[name] {
-				isCharged[name] = true
+			if !isAssigned[name] {
+				isAssigned[name] = true
 				byFile[w.Name] = append(byFile[w.Name], name)
 				held.Work[i].Bytes += p.sizes[name]
 			}

@@ -160,8 +160,9 @@ func (s *Summary) rankedRow(name string, index int, varied []factor) rankedRow {
 	return row
 }
 
-// otherArrivals returns a remark on the mean of a point at which other trips arrive than at the
-// baseline, or "". A closure that strands the long trips would otherwise seem to do good.
+// otherArrivals returns a remark such as "12 fewer trips arrive" for a point that differs from the
+// baseline in its arrivals, or "". Without the remark, a closure that strands the long trips would
+// seem to shorten the mean trip.
 func (s *Summary) otherArrivals(point int) string {
 	var more Number
 	for _, c := range s.flows() {

@@ -12,16 +12,17 @@ import (
 	"golang.org/x/sync/semaphore"
 )
 
-// A worker performs one run after another, so a model's package variables can carry values from
-// run to run. A pool either rules that out, by giving each run a fresh worker, or looks for it, by
-// repeating some runs in a fresh worker. Wall time decides which, but a model whose runs repeat has
-// the same rows either way.
+// A worker performs one run after another, so a model's package variables can carry values from run
+// to run. A pool either rules that out, by giving each run a fresh worker, or looks for it, by
+// repeating some runs in a fresh worker. The pool chooses by the wall time that each way costs. A
+// model whose runs repeat has the same rows either way.
 const (
 	// smallShare is the reciprocal of the share of a pool's time that optional repetitions may take.
 	smallShare = 20
-	// unnoticedTime is how long they may take even in a short sweep.
+	// unnoticedTime is how long optional repetitions may take in all, even in a short sweep.
 	unnoticedTime = 200 * time.Millisecond
-	// firstOptional is the number of runs in used workers at which the first of them is due.
+	// firstOptional is the number of runs in used workers at which the first optional repetition is
+	// due.
 	firstOptional = 8
 	// costlyRun is the wall time from which a run is not repeated if fresh workers cost less.
 	costlyRun = time.Second
@@ -40,9 +41,11 @@ const (
 	// unknownPast is that of a worker that has not answered.
 	unknownPast workerPast = iota
 	noRuns
-	// beganAtThisPoint shows a variable that accumulates.
+	// beganAtThisPoint means that the worker's first run was of the same point. A repetition then
+	// reveals a variable that accumulates.
 	beganAtThisPoint
-	// beganAtOtherPoint also shows a variable that is computed once from the parameters.
+	// beganAtOtherPoint means that its first run was of another point. A repetition then also
+	// reveals a variable that is computed once from the parameters.
 	beganAtOtherPoint
 )
 
@@ -60,11 +63,12 @@ func (w *process) noteRun(task Row) workerPast {
 
 // repetitions decides which runs of a pool are repeated, and holds the verdict.
 type repetitions struct {
-	// needless is set if the model has only simnode's own code, whose tests cover this.
-	needless bool
-	// turn guards the fields below. It is held during a repetition, so that no row of a used worker
+	// isBuiltIn is set if the model has only simnode's own code. Its runs need no repetition, since
+	// tests show that they carry no values over.
+	isBuiltIn bool
+	// lock guards the fields below. It is held during a repetition, so that no row of a used worker
 	// is stored before the verdict, which a kill would then lose.
-	turn  *semaphore.Weighted
+	lock  *semaphore.Weighted
 	began time.Time
 	// runs counts the runs in used workers.
 	runs int
@@ -80,12 +84,12 @@ type repetitions struct {
 	last time.Duration
 	// differences is nil as long as all runs have repeated.
 	differences []string
-	// skipped gives the notice of skipsRepetition.
+	// skipped makes skipsRepetition notify the user only once.
 	skipped sync.Once
 }
 
 func newRepetitions() *repetitions {
-	return &repetitions{turn: semaphore.NewWeighted(1), began: time.Now()}
+	return &repetitions{lock: semaphore.NewWeighted(1), began: time.Now()}
 }
 
 // due reports whether to repeat a run of a used worker.
@@ -149,7 +153,7 @@ func (p *Pool) prefersFreshWorkers(r reply, startup time.Duration) bool {
 // replicateAndCheck is replicate, with the defences against values that a worker carries over.
 func (p *Pool) replicateAndCheck(ctx context.Context, w **process, b batch) (Row, error) {
 	r, err := p.replicate(ctx, w, b)
-	if p.repetitions.needless {
+	if p.repetitions.isBuiltIn {
 		return r.Row, err
 	}
 	if err == nil && r.past > noRuns {
@@ -166,12 +170,12 @@ func (p *Pool) replicateAndCheck(ctx context.Context, w **process, b batch) (Row
 func (p *Pool) check(ctx context.Context, w **process, task Row, r reply) (Row, error) {
 	c, row := p.repetitions, r.Row
 	// A run that has ended just before a signal is still stored, unless it has to wait.
-	if !c.turn.TryAcquire(1) {
-		if err := c.turn.Acquire(ctx, 1); err != nil {
+	if !c.lock.TryAcquire(1) {
+		if err := c.lock.Acquire(ctx, 1); err != nil {
 			return row, err
 		}
 	}
-	defer c.turn.Release(1)
+	defer c.lock.Release(1)
 	c.runs++
 	// A repetition ends the worker, so it waits for the end of a batch.
 	isInBatch := (*w).unanswered > 0
@@ -180,7 +184,7 @@ func (p *Pool) check(ctx context.Context, w **process, task Row, r reply) (Row, 
 	}
 	began := time.Now()
 	(*w).end() // The fresh worker takes its place, and so needs no more memory.
-	fresh, err := p.replicate(ctx, w, only(task))
+	fresh, err := p.replicate(ctx, w, batchOf(task))
 	if err != nil {
 		return row, err
 	}

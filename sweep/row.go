@@ -60,7 +60,7 @@ type Row struct {
 	NullBooleans []string `json:"null_booleans,omitempty"`
 	// Units is sim.ResultsInfo.Units, in the first replication of a point.
 	Units map[string]string `json:"units,omitempty"`
-	// Own is sim.ResultsInfo.Own, likewise, and in a row with OnlyOwn.
+	// Own is sim.ResultsInfo.Own, in the first replication of a point and in a row with OnlyOwn.
 	Own []string `json:"own,omitempty"`
 	// Random says whether the run has drawn random numbers, in the first replication of a point.
 	// Older rows do not say.

@@ -37,8 +37,9 @@ func (s *Sweep) rulesAfter(row Row) ruleset.Version {
 	return s.rulesWithSumsOf(row)
 }
 
-// rulesWithSumsOf returns the sweep's rule version, or the last one without exact sums if the row
-// lacks those. They correct nothing, so a sweep that began without them ends without them.
+// rulesWithSumsOf returns the sweep's rule version or, if the row was computed without exact sums,
+// the last version without them. Exact sums correct no fault, so a sweep that began without them
+// ends without them.
 func (s *Sweep) rulesWithSumsOf(row Row) ruleset.Version {
 	own := ruleset.At(s.Spec.Rules).Version()
 	if row.ruleVersion() < ruleset.ExactSums {
@@ -53,7 +54,8 @@ func (s *Sweep) mustFollow(row Row) bool {
 	return row.Corrections >= len(s.Template.Model.Corrections) || (s.fork != nil && s.Spec.Rules == 0)
 }
 
-// withRules returns s under another rule version, or nil if that is its own or cannot read it.
+// withRules returns s under another rule version, or nil if s already has that version or cannot be
+// opened under it.
 func (s *Sweep) withRules(v ruleset.Version) *Sweep {
 	if ruleset.At(v).Version() == ruleset.At(s.Spec.Rules).Version() {
 		return nil

@@ -84,10 +84,10 @@ func (o Options) withDefaults() Options {
 	if o.Progress == nil {
 		o.Progress = func(Progress) {}
 	}
-	notify, turn := o.Notify, new(sync.Mutex)
+	notify, mu := o.Notify, new(sync.Mutex)
 	o.Notify = func(text string) {
-		turn.Lock()
-		defer turn.Unlock()
+		mu.Lock()
+		defer mu.Unlock()
 		if notify != nil {
 			notify(text)
 		}
@@ -223,7 +223,7 @@ func (e *execution) openLedger(ctx context.Context, sources []*outputStore) (err
 		share = Part{}
 	}
 	e.replaced = slices.DeleteFunc(buildsOf(e.store.rowFiles(e.id, share)), func(build string) bool {
-		return e.counted.place(build) >= 0
+		return e.counted.position(build) >= 0
 	})
 	var names []string
 	for _, p := range append([]*outputStore{e.store}, sources...) {
@@ -302,7 +302,8 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 	if err != nil {
 		return nil, err
 	}
-	// A program adopts the rows of others before it adds its own, and checks them before that.
+	// Before this program adds its first row, it checks the rows of other builds, and then stores
+	// the turn by which it adopts them.
 	check := sync.OnceValue(func() error { return checks.checkBuilds(ctx) })
 	adopt := sync.OnceValue(func() error {
 		if err := check(); err != nil {

@@ -11,8 +11,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// The shares of machines' time are outputs only if the sweep names them. Seven for each machine
-// would crowd out the other results, and soon exceed maxOutputs.
+// The shares of time that a model's machines spend in each activity are outputs only if the sweep
+// names them. Seven for each machine would crowd out the other results, and soon exceed maxOutputs.
 
 // allShares is a hidden output, which marks a row that has the shares of every machine.
 const allShares = timeshares.Result + "." + resultpath.ByLabel + "." + resultpath.AnyLabel

@@ -47,7 +47,7 @@ func (w *process) dismiss() bool {
 // usesSpares reports whether the pool's workers may serve other sweeps before and after.
 // A process can inherit a temporary file only when it starts.
 func (p *Pool) usesSpares() bool {
-	return p.spares != nil && p.repetitions.needless && p.tables == "" && p.sweep.Spec.temporaryFork() == nil
+	return p.spares != nil && p.repetitions.isBuiltIn && p.tables == "" && p.sweep.Spec.temporaryFork() == nil
 }
 
 // release ends an idle worker, or keeps it as a spare.

@@ -244,7 +244,7 @@ func (p *outputStore) download(ctx context.Context, name, dir string) error {
 	return errors.Join(p.Get(ctx, ledgerDir+"/"+name, f), f.Close())
 }
 
-// upload copies a local file to the store, unless its size is still had, the size at the last
+// upload copies a local file to the store, unless the file's size equals had, its size at the last
 // upload. It returns the size that the store now has.
 func (p *outputStore) upload(ctx context.Context, key, path string, had int64) (int64, error) {
 	f, err := os.Open(path)

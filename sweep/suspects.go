@@ -14,7 +14,7 @@ import (
 // suspectsTimeout bounds a write of suspects, during which the workers are frozen.
 const suspectsTimeout = 5 * time.Second
 
-// suspicion is what speaks against a run. The values are stored.
+// suspicion is how strongly a run is suspected of exhausting the memory. The values are stored.
 type suspicion int
 
 const (
@@ -44,9 +44,10 @@ type suspect struct {
 	Suspicion suspicion `json:"suspicion"`
 }
 
-// suspects keeps a file that is true if this process is killed: it names runs only while they fill
-// the memory. A kill at any other time therefore blames no run, and a sweep that stays within its
-// limit never writes the file. Its memoryGuard serializes all calls.
+// suspects keeps a file that tells the next process which runs to blame if this process is killed.
+// The file names runs only while they fill the memory. A kill at any other time therefore blames no
+// run, and a sweep that stays within its limit never writes the file. The memoryGuard serializes
+// all calls.
 type suspects struct {
 	store  *outputStore
 	file   string

@@ -14,7 +14,7 @@ type tally struct {
 	sweep *Sweep
 	// n counts the replications that have succeeded.
 	n int
-	// warned counts those of n whose warnings mark verdicts.
+	// warned counts those of n that have a warning which can bias a result, or that do not repeat.
 	warned  int
 	failed  int
 	outputs map[string]*outputStats
@@ -46,7 +46,7 @@ func (t *tally) add(r Row) {
 	}
 	t.onlyOwn = t.onlyOwn || r.OnlyOwn
 	t.certain = t.certain || r.isCertain()
-	if t.sweep.marks(r) || len(r.Unrepeatable) > 0 {
+	if t.sweep.hasBiasWarning(r) || len(r.Unrepeatable) > 0 {
 		t.warned++
 	}
 	for _, f := range r.Flows {

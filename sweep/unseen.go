@@ -12,8 +12,8 @@ import (
 
 // An output is unseen at a point if it is 0 in every run, although the runs draw random numbers.
 // Such runs bound how often the output is not 0, but not how large it is then, so its mean has no
-// interval. Only answers also get advice, since most other zeros follow from the model's structure.
-// An unseen output is no warning, since 0 is often what the user has hoped for.
+// interval. Advice is printed only for the answers (see findAnswers), since most other zeros follow
+// from the model's structure. There is no warning, since 0 is often what the user has hoped for.
 
 // bothZero explains the verdict between two points at which an answer is unseen.
 const bothZero = "since both are 0 in every run"
@@ -32,7 +32,8 @@ func (w *writer) findAnswers() []string {
 	return nil
 }
 
-// alwaysZero reports whether a number has the interval from 0 to 0. Booleans have Wilson's.
+// alwaysZero reports whether a numeric output is 0 in every run. It is false for a boolean, whose
+// Wilson interval has a width even then.
 func (m *outputStats) alwaysZero() bool { return m.constant() && m.runs.Min == 0 && m.runs.Max == 0 }
 
 func noInterval() [2]Number { return [2]Number{Number(math.NaN()), Number(math.NaN())} }
@@ -57,7 +58,7 @@ func bothUnseen(a, b *observed) bool {
 	return a.alwaysZero() && b.alwaysZero() && !bothCertain
 }
 
-// isUnseen is false for nil.
+// isUnseen reports whether the output is unseen and has a bound. o may be nil.
 func (o *Output) isUnseen() bool { return o != nil && o.NonzeroShareHigh > 0 }
 
 // boundCell returns the cell of points.csv, which is empty unless the answer is unseen.

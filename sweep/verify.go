@@ -17,7 +17,8 @@ import (
 // or another architecture, would otherwise mix its numbers with this executable's.
 
 // passedChecks is the content of a .check file: what one executable has found in its spot checks of
-// the sweeps with one id. With it, no later start repeats a check, which may take all its time.
+// the sweeps with one id. It keeps a restart from repeating a check, which could use up all the
+// time that the restart has.
 type passedChecks struct {
 	// Builds lists the builds that need no further check.
 	Builds []string `json:"builds"`
@@ -138,8 +139,9 @@ func (c *checker) compare(ctx context.Context, build string, was Row) error {
 	return c.store.write(ctx, c.file(), c.passed)
 }
 
-// coveredBy returns the builds that pass with the check of one build. An adoption needs one check
-// in all, since the adopted program has checked its own adoptions.
+// coveredBy returns the builds that count as checked once a given build has passed. One check
+// covers all adopted builds, since the adopted program has itself checked the builds that it
+// adopted.
 func (c *checker) coveredBy(build string) []string {
 	if c.counted == nil || slices.Contains(c.counted.authors, build) {
 		return []string{build}
@@ -178,12 +180,12 @@ func (c *checker) repeat(ctx context.Context, was Row) (Row, error) {
 	w := <-c.pool.idle
 	defer func() { c.pool.idle <- w }()
 	task := Row{Point: was.Point, Replication: was.Replication, At: was.At}
-	r, err := c.pool.replicate(ctx, &w, only(task))
+	r, err := c.pool.replicate(ctx, &w, batchOf(task))
 	r.Row.encoded = nil // callers change the row
 	return r.Row, err
 }
 
-// startOver says how to do without the runs of another program.
+// startOver returns the advice on how to run the sweep without the runs of another program.
 func (e *execution) startOver() diagnosis.Remedy {
 	if e.Resume && e.isOwnModel() {
 		return diagnosis.OmitResume.As("compute this program's own runs, without --resume")
@@ -191,7 +193,8 @@ func (e *execution) startOver() diagnosis.Remedy {
 	return e.discardRuns()
 }
 
-// discardRuns says how to do without all stored runs. A part may be a pod.
+// discardRuns returns the advice on how to discard all stored runs. A part of a sweep may run in a
+// pod, so its advice also names the command for Kubernetes.
 func (e *execution) discardRuns() diagnosis.Remedy {
 	if e.shared() {
 		return diagnosis.StartOver.As("start over with sweep --fresh or, on Kubernetes, with k8s run --fresh")

@@ -81,8 +81,8 @@ func (m *modelWarnings) count(code string) (n int) {
 	return n
 }
 
-// keyOf returns the key of the first such warning of a run. Only its words can tell a warning
-// without a code from others, so its subject is its text without the words that have digits.
+// keyOf returns the key of a warning, with earlier still 0. A warning without a code can be told
+// from others only by its words, so its subject is its text without the words that have digits.
 func keyOf(w warning.Warning) warningKey {
 	if w.Code != warning.Other || w.Subject != "" {
 		return warningKey{code: w.Code, subject: w.Subject}

@@ -113,8 +113,11 @@ func (p *page) warningByCode(point Point, w RunWarning) (at, text string) {
 	return p.whereIs(point.Point), cmp.Or(strings.TrimSpace(warning.Suffix(w.Code, w.Subject)), w.Text)
 }
 
-// marks reports whether a run has given a warning that marks the verdicts of its point.
-func (s *Sweep) marks(r Row) bool { return warning.AnyMarks(r.Warnings, s.Template.AcceptWarnings) }
+// hasBiasWarning reports whether a run has given a warning that can bias a result and is not
+// accepted. The verdicts about its point are then marked as doubtful.
+func (s *Sweep) hasBiasWarning(r Row) bool {
+	return warning.AnyMarks(r.Warnings, s.Template.AcceptWarnings)
+}
 
 // keptWarnings returns the warnings that a row stores. aboutInput are those of the run's setup.
 func (s *Sweep) keptWarnings(ofRun, aboutInput []string) (kept []string) {

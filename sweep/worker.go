@@ -94,7 +94,7 @@ type reply struct {
 	// Unwritten says why the run's tables could not be written. Row is then of no use.
 	Unwritten string `json:",omitempty"`
 
-	// past is set by the pool.
+	// past is what the worker had done before this run. The pool sets it.
 	past workerPast
 }
 
@@ -200,7 +200,8 @@ func (r *replicator) answerBatch(ctx context.Context, b batch, replies *workerOu
 	return nil
 }
 
-// memoryInterval spares the shortest runs a reading of the peak memory after each.
+// memoryInterval is the least time between two readings of the peak memory, which would slow very
+// short runs if one followed each run.
 const memoryInterval = 50 * time.Millisecond
 
 func (r *replicator) answer(ctx context.Context, task Row) reply {
