@@ -91,7 +91,7 @@ type buffer struct {
 	// batches is defined only if hasBatches is set.
 	batches    platform.State[batchesState]
 	hasBatches bool
-	// review serves the errands that wait, after the timers of its instant. It is nil unless
+	// review serves the waiting errands, after all timers of the same instant. It is nil unless
 	// reviewsAll or hasBatches is set.
 	review *sim.Event[sim.None]
 	// reviewsAll is set if even an errand that is possible when it arrives waits for the review.
@@ -125,7 +125,7 @@ func installBuffer(slot *platform.Slot, set *bufferSettings) {
 				b.expireAgain(p, by)
 				return
 			}
-			b.turnAway(p, by, b.stocking.tooLate)
+			b.refuseErrand(p, by, b.stocking.tooLate)
 		})
 	checkWhole(slot, "capacity", set.Capacity)
 	if _, most := set.Level.Range(); most > 0 && set.Item != nil {
@@ -215,8 +215,8 @@ func (b *buffer) applyCapacity(p *platform.Platform) {
 	b.changed(p)
 }
 
-// receive handles a new errand. item is nil for a get, and for an amount. most is 0 unless the
-// errand is a batch.
+// receive handles a new errand. item is nil for a get, and for a put of an amount of items. most is
+// the up_to of a batch, and 0 for any other errand.
 func (b *buffer) receive(p *platform.Platform, e errand, item *platform.Message, n portion, most int) {
 	state := b.state.Of(p)
 	if users := &state.Users[e.Direction]; !slices.Contains(*users, e.By) {
@@ -278,9 +278,9 @@ func (b *buffer) isPossible(p *platform.Platform, direction int, n portion) bool
 	}
 }
 
-// canPair reports whether an errand and the first that waits opposite it are for one item each.
-// Together they leave the level as it is, so they need neither room nor stock. A put never
-// completes a batch, since further puts may follow in the same instant.
+// canPair reports whether an errand and the first errand that waits in the other direction are for
+// one item each. Together they leave the level as it is, so they need neither room nor stock. A put
+// is never paired with a batch, since further puts may follow in the same instant.
 func (b *buffer) canPair(p *platform.Platform, direction int, n portion) bool {
 	if direction == putting && b.firstMost(p) > 0 {
 		return false
@@ -411,8 +411,8 @@ func (b *buffer) dequeue(p *platform.Platform, direction, at int) waitingErrand 
 	return w
 }
 
-// turnAway refuses the errand of a user, if that is still waiting.
-func (b *buffer) turnAway(p *platform.Platform, by bufferUser, reason platform.Text) {
+// refuseErrand refuses the errand of a user, if that is still waiting.
+func (b *buffer) refuseErrand(p *platform.Platform, by bufferUser, reason platform.Text) {
 	isOwn := func(w waitingErrand) bool { return w.Errand.By == by }
 	for direction, list := range b.state.Of(p).Waiting {
 		if at := slices.IndexFunc(list, isOwn); at >= 0 {
@@ -431,7 +431,7 @@ func (b *buffer) close(p *platform.Platform, _ *sim.None) {
 	state := b.state.Of(p)
 	for direction := range state.Waiting {
 		for len(state.Waiting[direction]) > 0 {
-			b.turnAway(p, state.Waiting[direction][0].Errand.By, b.stocking.gone)
+			b.refuseErrand(p, state.Waiting[direction][0].Errand.By, b.stocking.gone)
 		}
 	}
 	b.level.change(p, -state.Level)

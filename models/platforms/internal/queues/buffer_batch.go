@@ -7,9 +7,10 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// This file has the batches, which are the gets with up_to. A batch waits for its amount as any get
-// does, and then takes what is there. It is served by the buffer's review, after the puts of its
-// instant, so that its size does not depend on the order of the platforms.
+// This file has the batches, which are the gets with up_to. A batch waits until its amount is
+// there, as any get does, and then takes all that is there, up to up_to. The buffer's review serves
+// it after the puts of the same instant, so that its size does not depend on the order of the
+// platforms.
 //
 // Payloads and states are part of released digests, so the events and states of this file exist
 // only where a script uses them. For the same reason, the record of got has no number of items.
@@ -24,7 +25,7 @@ type batchesState struct {
 	Most []int
 }
 
-// countedItems replaces givenItem for a porter that counts.
+// countedItems replaces givenItem for a porter whose attribute taken is read; see porter.counts.
 type countedItems struct {
 	Given givenItem
 	Items int
@@ -64,8 +65,9 @@ func (b *buffer) firstMost(p *platform.Platform) int {
 	return b.batches.Of(p).Most[0]
 }
 
-// serveBatch serves the first waiting get, which must have up_to and find its amount there. The get
-// also takes the items of blocked suppliers, in their order, while each supplier's items fit in whole.
+// serveBatch serves the first waiting get, which must be a batch whose least amount is there. The
+// get also takes the items of blocked suppliers, in their order, as long as all the items of the
+// next supplier fit within up_to.
 func (b *buffer) serveBatch(p *platform.Platform, n portion) {
 	state := b.state.Of(p)
 	before := state.Level

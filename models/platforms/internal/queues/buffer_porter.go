@@ -84,7 +84,7 @@ func stockingOf(slot *platform.Slot) *stocking {
 	})
 	all.cancel = platform.DefineRequest(slot, "cancel", func(p *platform.Platform, by bufferUser) {
 		if b := all.porters[by.Porter].bufferIn(p.Template()); b != nil {
-			b.turnAway(p, by, all.cancelled)
+			b.refuseErrand(p, by, all.cancelled)
 		}
 	})
 	all.answer = platform.DefineAnswer(slot, "answer", func(p *platform.Platform, end errandEnd) {
@@ -116,7 +116,7 @@ type porter struct {
 	got, delivered, refused platform.Signal[porterNews]
 	// machine is nil unless its platform is one.
 	machine *platform.Machine
-	// putBit stands for the porter in the notes of the machine.
+	// putBit is the porter's bit in platform.Machine.Notes, which is set for a put.
 	putBit uint32
 	// usesPortions is set if a put or a get has amount, newest or up_to.
 	usesPortions bool
@@ -369,8 +369,9 @@ func (o *porter) cancel(p *platform.Platform) {
 	}
 }
 
-// miss refuses an errand that has found no buffer. No statistic counts that, so without a rule a
-// line would stop unnoticed. But no input may fail a run.
+// miss refuses an errand that has found no buffer. No statistic counts such errands, so a
+// production line would stop unnoticed. miss therefore declines the command too, unless a script
+// hears refused or the template accepts inputs, which must never fail a run.
 func (o *porter) miss(p *platform.Platform) {
 	if !o.refused.Heard(p.Template()) && !o.slot.Accepts() {
 		p.Decline("%s: %s finds no buffer %s at %s: choose a platform that has one, or add a rule "+

@@ -48,8 +48,8 @@ func (b *buffer) definePortions() {
 	})
 }
 
-// receivePortion refuses an amount that would hold up all other errands for ever. most is 0 unless
-// the errand is a batch.
+// receivePortion is receive for an errand with a portion. It refuses an amount that can never fit,
+// since that would hold up all other errands for ever. most is 0 unless the errand is a batch.
 func (b *buffer) receivePortion(p *platform.Platform, e portionErrand, most int) {
 	state := b.state.Of(p)
 	greatest := float64(state.Capacity)

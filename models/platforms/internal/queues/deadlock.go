@@ -10,13 +10,14 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// This file looks for platforms that wait for each other at the end of a run. It first takes all
-// who wait without a deadline to be stuck, and then frees each whom a free platform could help.
+// This file looks for platforms that wait for each other at the end of a run. It first assumes that
+// every platform which waits without a deadline is stuck. It then clears each one whose wait could
+// be ended by a platform that is not stuck.
 
 const (
 	// mostDeadlocks and mostNamedWaits limit the warnings, and the waits that one of them names.
 	mostDeadlocks, mostNamedWaits = 3, 6
-	// lastingShare is the reciprocal of the share of the run after which no wait is taken for usual.
+	// A wait that has lasted for more than 1/lastingShare of the run never counts as usual.
 	lastingShare = 100
 )
 
@@ -24,14 +25,15 @@ const (
 type standstill struct {
 	slot  *platform.Slot
 	owner sim.EntityID
-	// wanted is the format of what they wait for, given the part and a helper.
+	// wanted is a format that describes what the platforms wait for, given the part and a helper.
 	wanted string
 	// waits is in the order of the queue. None ends before those ahead of it.
 	waits   []openWait
 	helpers []helper
 	// room is the amount that no stuck helper holds.
 	room int
-	// usual is how long a ring must have lasted, since a rule with a timer may yet break it.
+	// usual is how long a cycle of waits must have lasted to count as a deadlock, since a rule with
+	// a timer may yet break it.
 	usual sim.Duration
 }
 
@@ -63,7 +65,7 @@ func watchForDeadlocks(slot *platform.Slot, add func(*sim.Final, []*standstill) 
 		for _, add := range *sources {
 			all = add(f, all)
 		}
-		dropPassingWaits(all)
+		dropResolvableWaits(all)
 		warnOfRings(f, all)
 	})
 }
@@ -143,8 +145,8 @@ func (b *buffer) addWaits(f *sim.Final, list []*standstill) []*standstill {
 	return list
 }
 
-// dropPassingWaits leaves only the waits that no free platform can end.
-func dropPassingWaits(all []*standstill) {
+// dropResolvableWaits leaves only the waits that no free platform can end.
+func dropResolvableWaits(all []*standstill) {
 	type help struct {
 		at     *standstill
 		amount int
@@ -190,7 +192,8 @@ type stuckWait struct {
 	helper helper
 }
 
-// warnOfRings follows each stuck platform to its helper, until one comes up again.
+// warnOfRings warns of cycles of waits. It goes from each stuck platform to the helper for which it
+// waits, and so on, until a platform comes up a second time.
 func warnOfRings(f *sim.Final, all []*standstill) {
 	var stuck []sim.EntityID
 	unvisited := map[sim.EntityID]stuckWait{}

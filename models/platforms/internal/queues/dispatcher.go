@@ -72,14 +72,14 @@ type dispatcher struct {
 	line        *line[platform.Message]
 	dispatching *dispatching
 	roll        *platform.Roll
-	// births is nil unless responders have births.
+	// births is nil unless a responder can have a platform.Birth that is not zero.
 	births *platform.State[birthsState]
 	// place is nil if a task has no position.
 	place func(*platform.Message) *sim.Vec
 	// nearest is set if the cost is the distance to the task, wherever the cost is not inf.
 	nearest bool
-	// inTurn is set if the task goes to the able responder that has been free longest.
-	inTurn bool
+	// longestIdleFirst is set if the task goes to the able responder that has been free longest.
+	longestIdleFirst bool
 	// veto is the condition under which the cost is inf, or nil.
 	veto *platform.Veto[candidate]
 	// mismatches caches the last mismatch of each platform, by ID.
@@ -148,7 +148,7 @@ func installDispatcher(slot *platform.Slot, set *dispatcherSettings) {
 		field, ok := d.veto.Otherwise()
 		d.nearest = ok && field == unsafe.Offsetof(candidate{}.Distance)
 	}
-	d.inTurn = (d.nearest && d.place == nil) || (cost.IsText() && cost.Text() == "-it.idle")
+	d.longestIdleFirst = (d.nearest && d.place == nil) || (cost.IsText() && cost.Text() == "-it.idle")
 	d.dispatching.addDispatcher(d)
 }
 

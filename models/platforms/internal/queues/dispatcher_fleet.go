@@ -16,7 +16,7 @@ import (
 // this many members is too large for speculation, so an undo never drops the index.
 const largeFleet = 160
 
-// fleetIndex is the memo by which a dispatcher finds the free responders near a task.
+// fleetIndex is the sim.Memo by which a dispatcher finds the free responders near a task.
 type fleetIndex struct {
 	dispatcher *dispatcher
 	space      *spatial.Space
@@ -58,7 +58,7 @@ func (d *dispatcher) seniorityOf(p *platform.Platform, m *member) seniority {
 	return s
 }
 
-// isSenior reports whether m gets a task that costs the same for other.
+// isSenior reports whether m takes precedence over other when both have the same cost for a task.
 func (d *dispatcher) isSenior(p *platform.Platform, m, other *member) bool {
 	if m.Since != other.Since {
 		return m.Since < other.Since
@@ -69,7 +69,7 @@ func (d *dispatcher) isSenior(p *platform.Platform, m, other *member) bool {
 // fleet returns the index of a platform's dispatcher, or nil if an index would not help.
 func (d *dispatcher) fleet(p *platform.Platform) *fleetIndex {
 	members := d.state.Of(p).Members
-	if (!d.nearest && !d.inTurn) || len(members) < largeFleet {
+	if (!d.nearest && !d.longestIdleFirst) || len(members) < largeFleet {
 		return nil
 	}
 	f := sim.Memo[fleetIndex](p.Context(), d)
@@ -77,7 +77,7 @@ func (d *dispatcher) fleet(p *platform.Platform) *fleetIndex {
 		*f = fleetIndex{
 			dispatcher: d,
 			space:      p.World().Space(),
-			placeless:  d.inTurn,
+			placeless:  d.longestIdleFirst,
 			places:     spatial.NewIndex(p.World().Space()),
 			byNumber:   map[sim.EntityID]*stand{},
 			byMotion:   map[sim.Motion]*stand{},

@@ -53,8 +53,8 @@ type bornReport struct {
 
 // dispatching is what the dispatchers and responders of a scenario share.
 type dispatching struct {
-	dispatchers map[duty]*dispatcher
-	responders  map[duty]*responder
+	dispatchers map[templateTask]*dispatcher
+	responders  map[templateTask]*responder
 	// desks lists the dispatchers in the order of the scenario.
 	desks  []*dispatcher
 	order  sim.Event[order]
@@ -63,8 +63,9 @@ type dispatching struct {
 	bornReport *sim.Event[bornReport]
 }
 
-// duty is a type of task in a template.
-type duty struct {
+// templateTask is a type of task in a template, which has at most one dispatcher and one responder
+// for it.
+type templateTask struct {
 	template platform.Template
 	task     *platform.MessageType
 }
@@ -74,11 +75,11 @@ func dispatchingOf(slot *platform.Slot) *dispatching {
 	if all.dispatchers != nil {
 		return all
 	}
-	all.dispatchers = map[duty]*dispatcher{}
-	all.responders = map[duty]*responder{}
+	all.dispatchers = map[templateTask]*dispatcher{}
+	all.responders = map[templateTask]*responder{}
 	all.order = platform.DefineEvent(slot, "order", sim.Interaction, func(p *platform.Platform, o order) {
 		task := p.World().Messages()[o.Task.Type]
-		all.responders[duty{p.Template(), task}].receive(p, o)
+		all.responders[templateTask{p.Template(), task}].receive(p, o)
 	})
 	all.report = platform.DefineEvent(slot, "report", sim.Interaction, func(p *platform.Platform, r responderReport) {
 		all.receive(p, bornReport{Report: r})
@@ -87,7 +88,8 @@ func dispatchingOf(slot *platform.Slot) *dispatching {
 	return all
 }
 
-// defineBirths lets the dispatchers know the births of their responders, if any has one.
+// defineBirths makes reports carry the responder's platform.Birth, if any responder can have one.
+// Dispatchers need it to break ties; see seniority.
 func (all *dispatching) defineBirths(slot *platform.Slot) {
 	hasBirths := false
 	for _, r := range all.responders {
@@ -105,7 +107,7 @@ func (all *dispatching) defineBirths(slot *platform.Slot) {
 // receive hands a report to the platform's dispatcher.
 func (all *dispatching) receive(p *platform.Platform, r bornReport) {
 	task := p.World().Messages()[r.Report.Task]
-	d := all.dispatchers[duty{p.Template(), task}]
+	d := all.dispatchers[templateTask{p.Template(), task}]
 	if d == nil {
 		p.Fail("a responder of %s has joined this platform, which has no dispatcher for the task %s: call join with a "+
 			"platform that has one",
@@ -115,7 +117,7 @@ func (all *dispatching) receive(p *platform.Platform, r bornReport) {
 }
 
 func (all *dispatching) addDispatcher(d *dispatcher) {
-	key := duty{d.slot.Template(), d.Task}
+	key := templateTask{d.slot.Template(), d.Task}
 	if other := all.dispatchers[key]; other != nil {
 		d.slot.Errorf("remove one, or use a different task type for it", "%s already dispatches the task %s", other.slot, d.Task.Name)
 	}
@@ -177,7 +179,7 @@ func installResponder(slot *platform.Slot, set *responderSettings) {
 	if set.Task == nil {
 		return
 	}
-	key := duty{slot.Template(), set.Task}
+	key := templateTask{slot.Template(), set.Task}
 	if other := r.dispatching.responders[key]; other != nil {
 		slot.Errorf("remove one, or use a different task type for it", "%s already takes the task %s", other.slot, set.Task.Name)
 	}

@@ -45,8 +45,9 @@ func growingPile(
 	return longest, longest.owner != 0 && !isLevel(f, total, float64(longest.waiting))
 }
 
-// isLevel reports whether a gauge has much the same mean in both halves of the run, as the stock of
-// large deliveries has. A queue that grows steadily to some length differs by half of that.
+// isLevel reports whether a gauge has much the same mean in both halves of the run, as a stock that
+// is refilled by large deliveries has. If a queue grows steadily to length, the two means differ by
+// half of length.
 func isLevel(f *sim.Final, gauge sim.Stats, length float64) bool {
 	reached := float64(len(gauge.Bins)) * min(f.End.Seconds()/f.Program.End.Seconds(), 1)
 	half := int(reached) / 2
@@ -70,8 +71,8 @@ func (l *line[T]) warnOfGrowth(f *sim.Final) {
 	}
 }
 
-// warnOfGrowth warns of items that pile up, unless the buffer has been full, and so has set them a
-// limit, or is a store from which nobody takes.
+// warnOfGrowth warns of items that pile up in a buffer. It does not warn if the buffer has been
+// full, since its capacity then limits the growth, or if nobody takes from it.
 func (b *buffer) warnOfGrowth(f *sim.Final) {
 	levels := b.level.byPlatform(f)
 	items, grows := growingPile(f, b.slot, b.level, func(p *platform.Platform) (int, int) {
@@ -97,7 +98,8 @@ func (b *buffer) warnOfGrowth(f *sim.Final) {
 	b.warnOfPorters(f, getting, "consumers are still waiting for an item", "supply")
 }
 
-// warnOfPorters counts only spawned platforms without a patience, since others cannot pile up.
+// warnOfPorters warns if ever more porters wait in one direction. It counts only spawned platforms
+// without a patience, since others cannot pile up.
 func (b *buffer) warnOfPorters(f *sim.Final, direction int, who, remedy string) {
 	porters, grows := growingPile(f, b.slot, b.waiting[direction],
 		func(p *platform.Platform) (waiting, came int) {

@@ -9,9 +9,10 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// An element that leaves a long list of a resource leaves a gap, so that the others need not move.
-// Digests and checkpoints omit the gaps, because the elements have the method IsGapInState. So a
-// resumed run has other gaps, and no result may depend on them. A memo spares a long list its scans.
+// When an element is removed from a long list of a resource, a gap takes its place, so that the
+// other elements need not move. Digests and checkpoints omit the elements whose IsGapInState method
+// returns true. A resumed run therefore has other gaps, and no result may depend on them. A long
+// list also has an index in a sim.Memo, so that it need not be scanned.
 
 // longList is the length from which a list can have gaps and a memo.
 const longList = 256
@@ -64,7 +65,8 @@ type jobIndex struct {
 
 func (l *jobList[E, P]) isLong(list []E) bool { return len(list) >= longList && l.requestOf != nil }
 
-// index returns the memo of a long list. It is built anew for a platform that is only looked at.
+// index returns the memo of a long list. Outside an event, as in the live view, there are no memos,
+// so each call builds a new index.
 func (l *jobList[E, P]) index(p *platform.Platform, list []E) *jobIndex {
 	index := memoOf[jobIndex](p, l)
 	if !index.isBuilt {
@@ -78,7 +80,7 @@ func (l *jobList[E, P]) index(p *platform.Platform, list []E) *jobIndex {
 	return index
 }
 
-// memoOf is sim.Memo, also for a platform that has no event.
+// memoOf is sim.Memo, but returns a new value outside an event.
 func memoOf[T any](p *platform.Platform, owner any) *T {
 	if p.Context() == nil {
 		return new(T)

@@ -103,10 +103,11 @@ type server[T any] interface {
 	refuse(p *platform.Platform, j *job[T], reason platform.Text)
 	// load returns a capacity of 0 while the part is not working.
 	load(p *platform.Platform) (busy, capacity int)
-	// spare returns the capacity that new jobs can use. It is negative if the server is overfull.
+	// spare returns the capacity that new jobs can use. It is negative if more is in use than there
+	// is.
 	spare(p *platform.Platform) int
-	// paused counts the jobs in the line that were interrupted. If there are any, they are those
-	// with Served. They do not count as waiting.
+	// paused counts the jobs that were interrupted and are back in the line. They do not count as
+	// waiting. While there are any, they are exactly the jobs in the line that have Served set.
 	paused(p *platform.Platform) int
 }
 
@@ -123,11 +124,11 @@ type line[T any] struct {
 	// expire refuses a job at its deadline. The refusal follows review, so that the job can still be
 	// served at that instant.
 	expire sim.Event[int64]
-	// overdue is nil unless the line is judged last.
+	// overdue is nil unless judgesLast holds; see ties.go.
 	overdue *platform.State[overdueState]
 	// hurry, unless nil, does the work of a review at once if the rest of the instant cannot change
 	// its outcome, and reports whether it has.
-	hurry func(p *platform.Platform) bool
+	reviewAtOnce func(p *platform.Platform) bool
 	// full and tooLate are reasons for which a job is refused.
 	full, tooLate platform.Text
 	series        lineStatistics
@@ -291,7 +292,7 @@ func (l *line[T]) refuseLate(p *platform.Platform, arrival int64) {
 func (l *line[T]) changed(p *platform.Platform) {
 	switch {
 	case l.state.Of(p).Due || p.Removed():
-	case len(l.jobs(p)) > 0 && (l.hurry == nil || !l.hurry(p)):
+	case len(l.jobs(p)) > 0 && (l.reviewAtOnce == nil || !l.reviewAtOnce(p)):
 		l.scheduleReview(p)
 	default:
 		l.gauge(p, l.levels(p))

@@ -24,9 +24,9 @@ const (
 // roundTrip returns the time that a request and its answer take.
 func roundTrip(slot *platform.Slot) sim.Duration { return slot.World().Lookahead().Mul(2) }
 
-// warnOfLookahead warns if the round trip of each service matters at any platform. Services take at
-// least the amount least of the capacity. Those that no hold times take at least the amount untimed,
-// which is infinite if there are none.
+// warnOfLookahead warns if the round trip that each service needs distorts the times at any
+// platform. least is the least amount of capacity that a service takes. untimed is the same for the
+// services without a hold, and is infinite if there are none.
 func (s *lineStatistics) warnOfLookahead(f *sim.Final, slot *platform.Slot, least, untimed float64) {
 	if roundTrip(slot) == 0 {
 		return

@@ -8,7 +8,7 @@ import (
 
 // This file has the series of resources and dispatchers, and warns where those mislead.
 
-// notableLeftOut is the share of all who came from which a run warns that wait leaves them out.
+// notableLeftOut is the share of all arrivals that the series wait must omit for a run to warn.
 const notableLeftOut = 0.05
 
 // lineSeries is a series of a part, with a label for each platform if there can be several.
@@ -24,7 +24,8 @@ type labelSettings struct {
 	ShareLabels bool `param:"share_labels" default:"false" doc:"whether spawned platforms share one label in its statistics, so that there may be over 1,000 of them"`
 }
 
-// applyLabels warns before the run, since nobody knows how many platforms will be spawned.
+// applyLabels applies the label settings. It warns before the run if need be, since the number of
+// platforms that will be spawned is unknown.
 func (set *labelSettings) applyLabels(slot *platform.Slot) {
 	if set.ShareLabels {
 		slot.ShareLabels()
@@ -115,15 +116,17 @@ func defineLineStatistics(slot *platform.Slot) lineStatistics {
 	}
 }
 
-// hidesRefused reports whether the study asks for times, which only those who were served have, but
-// not for the number of the refused. A time that a script observes may well include a wait.
+// hidesRefused reports whether the study asks for times but not for the number of refusals. Only
+// jobs that were served have times, so such a study overlooks the others. A time that a script
+// observes counts too, since it may include a wait.
 func (s *lineStatistics) hidesRefused(w *platform.World) bool {
 	asksForWaits := s.wait.isAnswer() || s.delayed.isAnswer() || w.AsksForTimes()
 	return asksForWaits && !s.refused.inResults()
 }
 
-// warnOfLeftOut warns if the series wait leaves out many of those who came. Those who still wait are
-// missing from every count and share too, so they get their warning whatever the study asks for.
+// warnOfLeftOut warns if the series wait omits many arrivals, because they were refused or are
+// still waiting. Jobs that are still waiting are missing from every count and share too, so the
+// warning about them does not depend on what the study asks for.
 func (l *line[T]) warnOfLeftOut(f *sim.Final) {
 	s, slot := &l.series, l.slot
 	gone := s.refused.stats(f).Sum

@@ -10,19 +10,19 @@ import (
 
 // This file decides which platforms are machines, and what each is doing.
 
-// worker is a part that times the work of a machine: a tool, or a resource of its own.
-type worker interface {
-	status(p *platform.Platform) workerStatus
+// workPart is a part that times the work of a machine: a tool, or a resource of its own.
+type workPart interface {
+	status(p *platform.Platform) workStatus
 }
 
-type workerStatus struct{ busy, loaded, closed, failed bool }
+type workStatus struct{ busy, loaded, closed, failed bool }
 
 // toolShop holds all tools of a scenario.
 type toolShop []*tool
 
-func (t *tool) status(p *platform.Platform) workerStatus {
+func (t *tool) status(p *platform.Platform) workStatus {
 	state := t.state.Of(p)
-	return workerStatus{
+	return workStatus{
 		busy:   t.isBusy(p),
 		loaded: state.Loaded,
 		closed: !state.Open || !t.slot.On(p),
@@ -30,9 +30,9 @@ func (t *tool) status(p *platform.Platform) workerStatus {
 	}
 }
 
-func (r *resource) status(p *platform.Platform) workerStatus {
+func (r *resource) status(p *platform.Platform) workStatus {
 	state := r.state.Of(p)
-	return workerStatus{
+	return workStatus{
 		busy:   state.Busy > 0,
 		loaded: len(r.line.jobs(p)) > 0,
 		closed: state.Capacity == 0 || !r.slot.On(p),
@@ -45,8 +45,8 @@ type machine struct {
 	platform.Machine
 	porters []*porter
 	tickets []*ticket
-	// workers is empty if rules, or the resources of others, time the work.
-	workers []worker
+	// workParts is empty if rules, or the resources of others, time the work.
+	workParts []workPart
 }
 
 // findMachine declares the porter's template as a machine, if it is one. It is for Slot.Later.
@@ -70,20 +70,20 @@ func (o *porter) findMachine() {
 	}
 	for _, t := range *platform.Shared[toolShop](slot) {
 		if isOwn(t.slot) {
-			m.workers = append(m.workers, t)
+			m.workParts = append(m.workParts, t)
 		}
 	}
-	hasTool := m.workers != nil
+	hasTool := m.workParts != nil
 	for _, r := range lending.resources {
 		requests := func(t *ticket) bool { return t.For == r.slot.Name() }
 		if !hasTool && isOwn(r.slot) && slices.ContainsFunc(m.tickets, requests) {
-			m.workers = append(m.workers, r)
+			m.workParts = append(m.workParts, r)
 		}
 	}
 	// Customers and vehicles use porters too, but they come and go.
 	delays := slices.ContainsFunc(m.porters, func(o *porter) bool { return o.slot.DelaysRule() })
 	takesTime := delays || m.tickets != nil
-	if m.workers == nil && !(takesTime && slot.Stays()) {
+	if m.workParts == nil && !(takesTime && slot.Stays()) {
 		return
 	}
 	for i, own := range m.porters {
@@ -109,7 +109,7 @@ func (o *porter) noteDirection(p *platform.Platform, puts bool) {
 // doing returns the first activity that applies.
 func (m *machine) doing(p *platform.Platform) timeshares.Activity {
 	var open, heldUp, failed bool
-	for _, w := range m.workers {
+	for _, w := range m.workParts {
 		s := w.status(p)
 		if s.busy {
 			return timeshares.Working
@@ -119,7 +119,7 @@ func (m *machine) doing(p *platform.Platform) timeshares.Activity {
 		failed = failed || s.failed
 	}
 	rest := timeshares.Other
-	if m.workers == nil {
+	if m.workParts == nil {
 		slot := m.porters[0].slot
 		open, failed = slot.On(p), slot.Failed(p)
 		rest = timeshares.Working

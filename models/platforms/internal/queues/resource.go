@@ -93,7 +93,7 @@ type resource struct {
 	end     sim.Event[int]
 	// interrupter is nil unless the resource can interrupt.
 	interrupter *interrupter
-	// postedLoad holds the posting of the capacity, and those whose sum is the demand.
+	// postedLoad holds the posting of the capacity, and the postings whose sum is the demand.
 	postedLoad []*platform.Posting
 	resizing   *platform.Member
 	// follows is set if the capacity follows the time.
@@ -174,7 +174,7 @@ func installResource(slot *platform.Slot, set *resourceSettings) {
 			slot.Setting("is").Warn(warning.IdlePart, help, "no ticket requests %s", slot)
 		}
 	})
-	slot.Later(r.allowHurry)
+	slot.Later(r.allowReviewAtOnce)
 	slot.OnResults(r.warnOfLookahead)
 	slot.OnResults(r.warnOfBlockage)
 	r.failures = platform.Shared[basics.Failures](slot)
@@ -200,8 +200,8 @@ func (r *resource) resize(p *platform.Platform, capacity float64) {
 	r.capacityChanged(p)
 }
 
-// capacityChanged leaves interruptions to the review, so that a hold that ends at this instant is
-// finished.
+// capacityChanged is called when the capacity may have changed. It interrupts nobody itself, but
+// leaves that to the review, so that a hold which ends at this instant can finish.
 func (r *resource) capacityChanged(p *platform.Platform) {
 	if r.interrupter != nil {
 		if amount, _, _ := r.interrupter.excess(p); amount > 0 {
@@ -211,8 +211,9 @@ func (r *resource) capacityChanged(p *platform.Platform) {
 	r.line.changed(p)
 }
 
-// canFit reports whether there may ever be room for an amount. A resource that never has any
-// capacity is simply closed: no request there blocks one that could be granted.
+// canFit reports whether there may ever be room for an amount. It is also true for a resource that
+// never has any capacity: that one is simply closed, and a request that waits there blocks no other
+// that could be granted.
 func (r *resource) canFit(p *platform.Platform, amount int) bool {
 	most := float64(r.state.Of(p).Capacity)
 	if r.follows {
@@ -349,20 +350,21 @@ func (r *resource) release(p *platform.Platform, number int) {
 	}
 	news := resourceNews{Number: h.Number, Held: p.Now().Sub(h.Since)}
 	if h.End == (sim.Ref{}) || h.End.At > p.Now() {
-		news.Reason = r.reasonOfCut(p, &h.Loan)
+		news.Reason = r.reasonOfEarlyEnd(p, &h.Loan)
 	}
 	r.tell(p, released, &h.Loan, news)
 	r.line.changed(p)
 }
 
-// reasonOfCut returns the reason in the record of a request that ends before its hold is over. If the
-// owner is not being removed, the ticket has ended the request, and knows why.
-func (r *resource) reasonOfCut(p *platform.Platform, l *loan) platform.Text {
+// reasonOfEarlyEnd returns resourceNews.Reason for a request that ends before its hold is over. It
+// is 0 unless the owner is being removed, since otherwise the ticket has ended the request itself
+// and knows why.
+func (r *resource) reasonOfEarlyEnd(p *platform.Platform, l *loan) platform.Text {
 	if !p.Removed() {
 		return 0
 	}
 	t := r.lending.tickets[l.Ticket]
-	return t.reasonOfCut(t.gone)
+	return t.reasonOfEarlyEnd(t.gone)
 }
 
 // tell raises a signal, and sends it to the ticket.
@@ -373,7 +375,7 @@ func (r *resource) tell(p *platform.Platform, what int, l *loan, news resourceNe
 	r.signals[what].Raise(p, news)
 	fails := what == refused || (what == released && news.Reason != 0)
 	switch {
-	case fails || !r.lending.tickets[l.Ticket].sleeps:
+	case fails || !r.lending.tickets[l.Ticket].skipsGrant:
 		r.lending.answer.Send(p, l.User, resourceAnswer{what, *l, news})
 	case what == released:
 		r.lending.wake.Send(p, l.User, holdEnd{l.Ticket, news.Number, news.Held})

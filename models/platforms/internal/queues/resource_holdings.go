@@ -36,7 +36,8 @@ func (h *numberHeap) Pop() any {
 	return number
 }
 
-// holdingIndex returns nil unless the list is long. It may insert gaps, which checkpoints lack.
+// holdingIndex returns the memo of the holdings, or nil unless their list is long. Building the
+// memo inserts the gaps that a list from a checkpoint lacks.
 func (r *resource) holdingIndex(p *platform.Platform, state *resourceState) *holdingIndex {
 	if len(state.Holdings) < longList {
 		return nil
@@ -110,7 +111,8 @@ func (r *resource) numberOf(p *platform.Platform, id requestID) int {
 	return index.numbers[id]
 }
 
-// addHolding gives a loan the lowest free number. The pointer is valid as that of holdingOf is.
+// addHolding gives a loan the lowest free number, and returns its holding. The pointer stays valid
+// as long as one from holdingOf.
 func (r *resource) addHolding(p *platform.Platform, l *loan) *holding {
 	state := r.state.Of(p)
 	index := r.holdingIndex(p, state)

@@ -7,21 +7,22 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// This file has the work that resources and tickets save with lookahead 0.
+// This file has the shortcuts by which resources and tickets need fewer events with lookahead 0.
 
-// allowHurry saves reviews with lookahead 0. With a lookahead they are part of released digests.
-func (r *resource) allowHurry() {
+// allowReviewAtOnce lets the resource skip review events if the lookahead is 0. With any other
+// lookahead those events must stay, since they are part of released digests.
+func (r *resource) allowReviewAtOnce() {
 	if !r.slot.World().Instant() {
 		return
 	}
-	ranks := func(t *ticket) bool { return t.For == r.slot.Name() && t.ranks }
+	hasPriorities := func(t *ticket) bool { return t.For == r.slot.Name() && t.hasPriorities }
 	canFall := r.resizing.Used() || canClose(r.slot, r.follows)
-	r.steady = !canFall && !slices.ContainsFunc(r.lending.tickets, ranks)
-	r.line.hurry = r.hurry
+	r.steady = !canFall && !slices.ContainsFunc(r.lending.tickets, hasPriorities)
+	r.line.reviewAtOnce = r.reviewAtOnce
 }
 
-// hurry implements line.hurry.
-func (r *resource) hurry(p *platform.Platform) bool {
+// reviewAtOnce implements line.hurry.
+func (r *resource) reviewAtOnce(p *platform.Platform) bool {
 	for len(r.line.jobs(p)) > 0 {
 		if r.line.jobs(p)[0].What.Amount > r.spare(p) {
 			return r.Queue.Word() != "" && !interrupts(r.Preemption)
@@ -34,18 +35,19 @@ func (r *resource) hurry(p *platform.Platform) bool {
 	return true
 }
 
-// canSleep reports whether nothing in the platform could notice a grant or an interruption.
-func (t *ticket) canSleep() bool {
-	isCurious := func(o *ticket) bool {
+// canSkipGrant reports whether nothing in the platform could notice a grant or an interruption.
+func (t *ticket) canSkipGrant() bool {
+	watchesGrant := func(o *ticket) bool {
 		return o.slot.Template() == t.slot.Template() &&
 			slices.ContainsFunc([]string{"release", "waits", "holds", "number"}, o.slot.Uses)
 	}
-	return t.slot.World().Instant() && !slices.ContainsFunc(t.lending.tickets, isCurious) &&
+	return t.slot.World().Instant() && !slices.ContainsFunc(t.lending.tickets, watchesGrant) &&
 		t.slot.SleepsAfter("request", "released", "refused")
 }
 
-// holdEnd is the answer released for a ticket that sleeps, and so has made no other request since.
-// Unlike a resourceAnswer, it fits into an event.
+// holdEnd is a short form of the answer released, for a ticket with skipsGrant. It names no
+// request, since such a ticket cannot have made another meanwhile. Unlike a resourceAnswer, it fits
+// into an event.
 type holdEnd struct {
 	Ticket int64
 	Number int

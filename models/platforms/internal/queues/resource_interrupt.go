@@ -21,7 +21,8 @@ func interrupts(manner string) bool { return manner == resumeHold || manner == r
 type begun struct {
 	// Job is the request as it was first granted, with its whole hold.
 	Job job[loan]
-	// Number is that of its holding, or 0 while it is paused, and so waits in the line again.
+	// Number is the number of the request's holding. It is 0 while the request is paused, and so
+	// waits in the line again.
 	Number int
 }
 
@@ -36,7 +37,8 @@ func (b *begun) becomeGap() {
 }
 
 type interrupterState struct {
-	// Begun is sorted by rank, so that the next to be interrupted is the last holder. It may have gaps.
+	// Begun is sorted by rank, so the last element that holds a number is the next to be
+	// interrupted. It may have gaps.
 	Begun  []begun
 	Paused int
 }
@@ -117,7 +119,7 @@ func (in *interrupter) releasePaused(p *platform.Platform, at int) {
 	in.line.remove(p, at, &j)
 	in.ended(p, j.What)
 	in.countPaused(p, -1)
-	in.tell(p, released, &j.What, resourceNews{Reason: in.reasonOfCut(p, &j.What)})
+	in.tell(p, released, &j.What, resourceNews{Reason: in.reasonOfEarlyEnd(p, &j.What)})
 }
 
 func (in *interrupter) countPaused(p *platform.Platform, change int) {

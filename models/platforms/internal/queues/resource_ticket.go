@@ -96,13 +96,16 @@ type ticket struct {
 	check sim.Event[sim.None]
 	// gone and cancelled are reasons for which a request fails.
 	gone, cancelled platform.Text
-	// tellsCuts is set if released has a reason when a hold is cut short. A process needs the reason.
-	tellsCuts bool
-	// untimed is set if a request has no hold, and ranks if one has a priority.
-	untimed, ranks bool
-	// sleeps is set if no script needs the grant, so that only the end of a request takes an event.
-	sleeps bool
-	// leastAmount bounds the amounts of all requests, and leastUntimed of those without a hold.
+	// tellsEarlyEnds is set if released has a reason when a hold ends early. A process needs the
+	// reason.
+	tellsEarlyEnds bool
+	// untimed is set if some request has no hold, and hasPriorities if some request has a priority.
+	untimed, hasPriorities bool
+	// skipsGrant is set if no script could notice a grant. The resource then sends the ticket no
+	// event until the request ends.
+	skipsGrant bool
+	// leastAmount is a lower bound of the amounts of all requests, and leastUntimed of the amounts
+	// of the requests without a hold.
 	leastAmount, leastUntimed float64
 }
 
@@ -154,7 +157,7 @@ func installTicket(slot *platform.Slot, set *ticketSettings) {
 	platform.EndsLaterWith(request, "hold", t.signals[released], t.signals[refused], t.withdrawn)
 	t.signals[released].FailsIf(func(news *resourceNews) bool { return news.Reason != 0 })
 	slot.Later(func() {
-		t.tellsCuts = request.AwaitedWith("hold") && slot.World().Rules().Has(ruleset.CutHolds)
+		t.tellsEarlyEnds = request.AwaitedWith("hold") && slot.World().Rules().Has(ruleset.CutHolds)
 	})
 	t.signals[granted].ExplainAbsence(t.whyUngranted)
 	t.signals[refused].ExplainAbsence(t.whyUngranted)
@@ -165,7 +168,7 @@ func installTicket(slot *platform.Slot, set *ticketSettings) {
 		}
 		amount := max(u.Lowest("amount"), 1)
 		t.leastAmount = min(t.leastAmount, amount)
-		t.ranks = t.ranks || u.Has("priority")
+		t.hasPriorities = t.hasPriorities || u.Has("priority")
 		if !u.Has("hold") {
 			t.untimed = true
 			t.leastUntimed = min(t.leastUntimed, amount)
@@ -210,8 +213,8 @@ func (t *ticket) declareAttributes() {
 	platform.Attribute(t.slot, "owner", "", "the platform whose resource it is waiting for or holding, or nobody",
 		func(p *platform.Platform) sim.EntityID { return t.state.Of(p).Owner })
 	t.slot.Later(func() {
-		t.sleeps = t.canSleep()
-		if t.sleeps { // the live view would show stale values
+		t.skipsGrant = t.canSkipGrant()
+		if t.skipsGrant { // the live view would show stale values
 			waits.OnDemand()
 			holds.OnDemand()
 			number.OnDemand()
@@ -344,7 +347,7 @@ func (t *ticket) release(p *platform.Platform) {
 		news.Held = p.Now().Sub(state.Since)
 	}
 	if news.Held < state.Loan.Hold {
-		news.Reason = t.reasonOfCut(t.cancelled)
+		news.Reason = t.reasonOfEarlyEnd(t.cancelled)
 	}
 	if state.Number != 0 {
 		t.signals[released].Raise(p, news)
@@ -355,9 +358,9 @@ func (t *ticket) release(p *platform.Platform) {
 	t.lending.ask.Send(p, news.Owner, ticketMessage{Loan: state.Loan, Ends: true})
 }
 
-// reasonOfCut returns the reason in the record of a request that ends before its hold is over.
-func (t *ticket) reasonOfCut(reason platform.Text) platform.Text {
-	if !t.tellsCuts {
+// reasonOfEarlyEnd returns the reason in the record of a request that ends before its hold is over.
+func (t *ticket) reasonOfEarlyEnd(reason platform.Text) platform.Text {
+	if !t.tellsEarlyEnds {
 		return 0
 	}
 	return reason

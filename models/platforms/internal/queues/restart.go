@@ -10,9 +10,10 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// This file looks for work that restarts for ever at the end of a run. States and series are part
-// of released digests and samples, and neither has the history of a piece. So the stretches that
-// the piece can get are computed from the settings.
+// This file warns, at the end of a run, of work that restarts for ever. Neither states nor series
+// hold the history of a piece of work, and they cannot be extended, since they are part of released
+// digests and samples. So the uninterrupted times that the work can get are computed from the
+// settings.
 
 const (
 	// leastOutlook is how far beyond the end of a run the shifts are searched, at least.
@@ -53,8 +54,8 @@ func (r restarter) obstacle(
 	return ""
 }
 
-// longestShift returns the longest stretch from the second half of the run on in which a setting is
-// enough. It stops at the first that lasts as long as wanted.
+// longestShift returns the longest time, from the second half of the run on, for which a setting
+// stays high enough for the work. It stops at the first such time that lasts as long as wanted.
 func longestShift(
 	f *sim.Final, p *platform.Platform, setting platform.Number, wanted sim.Duration,
 	isEnough func(float64) bool,
@@ -158,7 +159,8 @@ func (in *interrupter) watchRestarts() {
 }
 
 // obstacle is restarter.obstacle for a request. No setting tells when rules and urgent requests
-// interrupt, but a request that is much older than its hold and all pauses has often restarted.
+// will interrupt. But if a request is much older than its hold and all pauses together, it must
+// have restarted often.
 func (in *interrupter) obstacle(
 	f *sim.Final, p *platform.Platform, r restarter, b *begun, waits, pauses sim.Stats,
 ) string {

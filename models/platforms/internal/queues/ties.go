@@ -9,11 +9,12 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// This file has the order of ties with lookahead 0, which docs/reference/queues.md states. A timer
-// of any platform can then reach a queue in its own instant, so a queue is judged after all timers.
-// With a lookahead, all that reaches a queue in an instant is there before the first timer.
+// This file has the order of simultaneous events with lookahead 0, which docs/reference/queues.md
+// states. A timer of any platform can then reach a queue within the same instant, so a queue
+// decides whom to serve or refuse only after all timers. With a lookahead, everything that reaches
+// a queue in an instant has arrived before the first timer.
 
-// judgesLast reports whether queues are judged after the timers of their instant.
+// judgesLast reports whether queues serve and refuse only after all timers of an instant.
 func judgesLast(w *platform.World) bool { return w.Instant() && w.Rules().Has(ruleset.QueueTies) }
 
 // overdue is the Deadline of a job whose patience has run out at this instant. The job may still
