@@ -121,8 +121,9 @@ func (p *Platform) released(r *ride, order release) {
 // closingSpeed is how much faster than any platform a passenger may catch up, in m/s.
 func (w *World) closingSpeed() float64 { return max(w.topSpeed, 10) }
 
-// follow puts the platform onto its carrier's motion. The engine allows a short jump, and only to
-// where the speed limit could have led since the last publication. Any other gap is travelled.
+// follow gives the platform its carrier's motion. The engine allows only a short jump, to a
+// position that the speed limit could have reached since the last publication. The platform has to
+// travel across any larger gap.
 func (p *Platform) follow(r *ride, stage rideStage, m sim.Motion) {
 	const touching = 1e-6 // metres
 	const spare = 1.01    // a factor that allows for rounding

@@ -17,8 +17,8 @@ func (s Series[L]) InResults() bool { return s.of.inResults }
 // for OnResults.
 func (s Series[L]) IsAnswer() bool { return s.of.isAnswer }
 
-// AsksForTimes reports whether the study asks for a sample in which scripts observe a time, or
-// something that they compute from now. It is for OnResults.
+// AsksForTimes reports whether the study asks for a sample in which scripts observe a time, or a
+// value that they compute from now; see Series.IsAnswer. It is for OnResults.
 func (w *World) AsksForTimes() bool {
 	return slices.ContainsFunc(w.series, func(o *series) bool { return o.isAnswer && o.isTimed })
 }
@@ -34,7 +34,8 @@ func (w *World) markAnswers(hasResults bool, named []string) {
 	}
 }
 
-// noteTiming remembers that a script of a template observes a value in the sample.
+// noteTiming is called for each call of observe in a script of the template by. It records whether
+// the sample holds times. usesNow is set if the observed value is computed from now.
 func (o *series) noteTiming(by Template, usesNow bool) {
 	isTime := o.typ == secondsType()
 	if isTime || usesNow {

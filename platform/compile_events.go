@@ -53,7 +53,8 @@ func (t *template) signal(node scenario.Node) *signal {
 	return nil
 }
 
-// excuseMessage spares the message of an unknown event a second problem, for not being heard.
+// excuseMessage is called for the name of an unknown event. It keeps the message that the name
+// mentions from being reported a second time, as one that nobody receives.
 func (t *template) excuseMessage(event string) {
 	for _, m := range t.world.messages {
 		m.heard = m.heard || strings.HasSuffix("."+event, "."+m.Name)

@@ -8,8 +8,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// This file warns of a gauge whose level several platforms set. They may each mean their own level,
-// or hand one level on, and nothing in a scenario tells which.
+// This file warns of a gauge whose level several platforms set. Each may mean a level of its own,
+// or all may mean one shared level, and nothing in a scenario tells which.
 
 // setter is a call that sets the level of a gauge.
 type setter struct {
@@ -53,7 +53,8 @@ func (t *template) owns(name string) bool {
 
 func isIdentity(name string) bool { return name == "self" || name == "name" || name == "side" }
 
-// tellsApart reports whether a name stands for what a platform is, and not for what it does.
+// tellsApart reports whether a name identifies or classifies a platform, rather than describing its
+// current activity.
 func (t *template) tellsApart(name string) bool {
 	if v := t.variable(name); v != nil {
 		return !v.assigned
@@ -71,7 +72,8 @@ func (t *template) chooses(test script.Test) bool {
 		slices.ContainsFunc(test.Names, t.tellsApart) && !slices.ContainsFunc(test.Names, changes)
 }
 
-// checkSetters warns now if that is certain, and otherwise looks at the platforms at the end.
+// checkSetters warns at once if several platforms are certain to set one level of a gauge.
+// Otherwise it makes the run check the platforms at its end.
 func (w *World) checkSetters(o *series) {
 	var setters []setter
 	sure := map[uint64][]*template{}

@@ -210,8 +210,9 @@ func (t *template) mayAct() bool {
 	return t.moves || t.spawned || t.removes || t.mayPublish || slices.ContainsFunc(t.world.templates, isChild)
 }
 
-// findUnseen spares the customers of a pure study of queues their publications. In such a study
-// all are at one place, nobody looks, and no other program takes part.
+// findUnseen marks the templates whose platforms need not publish: the customers in a pure study of
+// queues. In such a study all platforms are at one place, none looks at others, and no other
+// program takes part.
 func (c *compiler) findUnseen() {
 	w := c.world
 	isSpatial := func(t *template) bool {

@@ -148,7 +148,7 @@ func (l *lookup) checkTimes() {
 	}
 }
 
-// readManner reads what the table gives between and beyond its keys.
+// readManner reads the settings that say which values the table has between and beyond its keys.
 func (l *lookup) readManner() {
 	c := l.compiler
 	get := l.node.Get

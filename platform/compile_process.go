@@ -47,7 +47,7 @@ func (t *template) compileProcess(node scenario.Node, isInList bool) {
 	}
 	t.processes = append(t.processes, pr)
 	pr.setLabel(t)
-	pr.timer = defineEvent(c, pr.name, sim.Planned, timedWith(pr.label, pr.ring))
+	pr.timer = defineEvent(c, pr.name, sim.Planned, timedWith(pr.label, pr.onTimer))
 	in := t.scope()
 	in.at = node
 	c.currentRule = pr.rule
@@ -66,7 +66,7 @@ func (t *template) compileProcess(node scenario.Node, isInList bool) {
 			"each item of this list is a process of its own, and all begin at the start")
 	}
 	if slices.ContainsFunc(pr.waits, func(w *processWait) bool { return w.timed >= 0 && len(w.causes) > 1 }) {
-		pr.deadline = defineEvent(c, pr.name+"-deadline", sim.Statistics, timedWith(pr.label, pr.ring))
+		pr.deadline = defineEvent(c, pr.name+"-deadline", sim.Statistics, timedWith(pr.label, pr.onTimer))
 	}
 	t.isReadAtEnd = t.isReadAtEnd || pr.hasCommands() // for the lines in a warning of deadlock
 	pr.addLocals(t)
@@ -197,10 +197,10 @@ func (t *template) addLocal(field string, l script.Local) keptLocal {
 // listen adds one listener for each signal that can end a wait.
 func (pr *process) listen(t *template) {
 	var listeners []*processListener
-	add := func(w *processWait, s *signal, h hearing) {
+	add := func(w *processWait, s *signal, h signalEffect) {
 		l := firstWith(listeners, func(l *processListener) bool { return l.signal == s })
 		if l == nil {
-			l = &processListener{process: pr, signal: s, byWait: make([]hearing, len(pr.waits)+1)}
+			l = &processListener{process: pr, signal: s, byWait: make([]signalEffect, len(pr.waits)+1)}
 			listeners = append(listeners, l)
 			s.listen(t, listener{ruleRank, timed(pr.label, l.hear)})
 		}
@@ -211,11 +211,11 @@ func (pr *process) listen(t *template) {
 	for _, w := range pr.waits {
 		for i, c := range w.causes {
 			if c.event != nil {
-				add(w, c.event, hearing{outcome: outcomeOf(i)})
+				add(w, c.event, signalEffect{outcome: outcomeOf(i)})
 			} else if c.ending != nil {
-				add(w, c.ending.done, hearing{outcome: outcomeOf(i), ending: c.ending})
+				add(w, c.ending.done, signalEffect{outcome: outcomeOf(i), ending: c.ending})
 				for _, s := range c.ending.refusals {
-					add(w, s, hearing{outcome: script.Thwarted, ending: c.ending, isRefusal: true})
+					add(w, s, signalEffect{outcome: script.Thwarted, ending: c.ending, isRefusal: true})
 				}
 			}
 		}
@@ -224,7 +224,7 @@ func (pr *process) listen(t *template) {
 		pr.watchForMissed(t, listeners)
 		pr.warnOfUnawaitedCommands(t)
 		pr.countLosses(t, listeners)
-		pr.reviewWaitsInVain(t)
+		pr.reviewEndlessWaits(t)
 	})
 }
 

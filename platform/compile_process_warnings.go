@@ -11,7 +11,7 @@ import (
 
 // This file finds the ways in which a process can overlook what it should wait for.
 
-// reviewCommands reports the commands of a wait that do something else than they seem to.
+// reviewCommands reports the commands in a wait that act differently than the script suggests.
 func (w *processWait) reviewCommands() {
 	var commands []int
 	for i, c := range w.causes {
@@ -46,7 +46,8 @@ func (w *processWait) helpForBoth(first, second int) string {
 	return fmt.Sprintf("%s; for both at once, write %s; %s; wait(%s and %s)", help, w.ArgText(first), w.ArgText(second), a, b)
 }
 
-// hasEnded returns the condition that holds once the command of a built-in part has ended, or "".
+// hasEnded returns, as script text for a message, the condition that holds once the command of a
+// built-in part has ended. It returns "" for any other part.
 func (c cause) hasEnded() string {
 	switch name := c.slot.name; {
 	case c.ending.argument != "":
@@ -63,35 +64,39 @@ func (c cause) hasEnded() string {
 	return ""
 }
 
-// reviewWaitsInVain makes the run warn if, at its end, the process waits only for the ends of
-// commands that its parts are not carrying out. A process that gives a part no commands may be
-// waiting for those of other scripts, so it gets no warning.
-func (pr *process) reviewWaitsInVain(t *template) {
+// reviewEndlessWaits makes the run warn if, at its end, the process waits only for the ends of
+// commands that its parts are not carrying out. There is no warning about a part to which the
+// process gives no commands, since the process may be waiting for the commands of other scripts.
+func (pr *process) reviewEndlessWaits(t *template) {
 	ownerOf := func(c cause) *Slot {
 		return firstWith(t.slots, func(s *Slot) bool { return slices.Contains(s.signals, c.event) })
 	}
-	mayCome := func(c cause) bool { return c.event == nil || c.event.whyAbsent == nil || !pr.commands(ownerOf(c)) }
+	mayCome := func(c cause) bool {
+		return c.event == nil || c.event.whyAbsent == nil || !pr.givesCommandsTo(ownerOf(c))
+	}
 	for _, w := range pr.waits {
 		if len(w.causes) > 0 && !slices.ContainsFunc(w.causes, mayCome) {
 			t.isReadAtEnd = true
 			part := ownerOf(w.causes[0])
-			t.world.reviews = append(t.world.reviews, func(f *sim.Final) { pr.warnIfInVain(f, w, part) })
+			t.world.reviews = append(t.world.reviews, func(f *sim.Final) { pr.warnOfEndlessWait(f, w, part) })
 		}
 	}
 }
 
-// commands reports whether the process gives a part a command that has an end. s may be nil.
-func (pr *process) commands(s *Slot) bool {
+// givesCommandsTo reports whether the process gives the part s a command for which a process can
+// wait. s may be nil.
+func (pr *process) givesCommandsTo(s *Slot) bool {
 	return s != nil && slices.ContainsFunc(s.members, func(m *Member) bool {
 		return m.endings != nil && slices.ContainsFunc(m.uses, func(u Use) bool { return u.rule == pr.rule })
 	})
 }
 
-// watchForMissed makes the run warn of the messages and the ends of commands that the process waits
-// for by name, but loses. It must run when all listeners are known.
+// watchForMissed makes the run warn if a message or the end of a command, which some wait of the
+// process names, comes while the process is at another wait. It must run when all listeners are
+// known.
 func (pr *process) watchForMissed(t *template, listeners []*processListener) {
 	var names []string
-	isByName := func(h hearing) bool { return h.outcome != script.Pending && h.ending == nil }
+	isByName := func(h signalEffect) bool { return h.outcome != script.Pending && h.ending == nil }
 	for _, l := range listeners {
 		s := l.signal
 		if !slices.ContainsFunc(l.byWait, isByName) || s.scriptListeners(t) > 1 {
@@ -126,7 +131,7 @@ func (pr *process) warnOfUnawaitedCommands(t *template) {
 		for _, m := range s.members {
 			mustEnd := m.endings != nil && m.endings[0].move == nil // many moves need no wait
 			for _, use := range m.uses {
-				if mustEnd && use.rule == pr.rule && !use.isAwaited && !t.follows(s) {
+				if mustEnd && use.rule == pr.rule && !use.isAwaited && !t.namesPart(s) {
 					use.at.Warn(warning.MissedChange, "write wait("+s.name+"."+m.name+"(...))",
 						"the process goes on at once, and nothing notices when this command has ended")
 				}
@@ -135,8 +140,8 @@ func (pr *process) warnOfUnawaitedCommands(t *template) {
 	}
 }
 
-// follows reports whether a script of the template names an event or an attribute of a part.
-func (t *template) follows(s *Slot) bool {
+// namesPart reports whether a script of the template names an event or an attribute of a part.
+func (t *template) namesPart(s *Slot) bool {
 	isOwn := func(sig *signal) bool { return slices.Contains(s.signals, sig) }
 	for _, pr := range t.processes {
 		for _, w := range pr.waits {

@@ -55,7 +55,7 @@ func (u resultUses) ignoresWarmUp() bool { return u.series && u.end && !u.warmUp
 // warmUpName is the name of the scenario's warm-up, unless the scenario declares that name itself.
 const warmUpName = "warm_up"
 
-func (g figure) expr() *script.Expr {
+func (g numericResult) expr() *script.Expr {
 	return &script.Expr{Type: g.typ, Number: func(f *script.Frame) float64 {
 		return g.of((*sim.Final)(f.Self))
 	}}
@@ -99,7 +99,7 @@ func (s resultScope) names() []script.Member {
 				}
 				return of(f)
 			}
-			return figure{typ: t, of: moved}.expr()
+			return numericResult{typ: t, of: moved}.expr()
 		}})
 	}
 	addSeries := func(list []*series) {
@@ -118,7 +118,7 @@ func (s resultScope) names() []script.Member {
 			addSeries(slot.gauges)
 		}
 	}
-	for _, g := range w.figures {
+	for _, g := range w.numericResults {
 		add(g.name, g.typ, g.of)
 	}
 	for _, t := range w.templates {
@@ -206,7 +206,7 @@ func (s resultScope) Lookup(name string, want script.Type) *script.Expr {
 		return e
 	}
 	s.uses.warmUp = true
-	return figure{typ: secondsType(), of: func(f *sim.Final) float64 { return f.WarmUp().Seconds() }}.expr()
+	return numericResult{typ: secondsType(), of: func(f *sim.Final) float64 { return f.WarmUp().Seconds() }}.expr()
 }
 
 func (s resultScope) Help(name string) string {
@@ -307,7 +307,7 @@ func (out *outputs) readResults() func(*sim.Final) (map[string]any, error) {
 // describeResults describes the results for summaries and sweeps. On entry, unitOf holds the units
 // of the results that the user has defined.
 func (out *outputs) describeResults(own []string, unitOf map[string]string) sim.ResultsInfo {
-	for _, g := range out.world.figures {
+	for _, g := range out.world.numericResults {
 		unitOf[g.name] = g.typ.Dim.Unit()
 	}
 	absent := map[string]any{}

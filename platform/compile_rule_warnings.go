@@ -11,7 +11,7 @@ import (
 
 // This file warns of two ways in which rules silently do something else than their author means.
 
-// changesTo returns the changes of what a condition reads.
+// changesTo returns the changes that the rule's action makes to the names which a condition reads.
 func (r *rule) changesTo(condition script.Reading) []script.Change {
 	return slices.DeleteFunc(slices.Clone(r.changes), func(c script.Change) bool {
 		return !slices.Contains(condition.Names, c.Name)
@@ -97,8 +97,8 @@ func (c *compiler) warnOfChangedTests() {
 	}
 }
 
-// changedTest names what both rules test for one event, if the first may thereby make the second
-// run. Otherwise it returns "".
+// changedTest returns a name that two rules on the same event both test, and that the first rule
+// changes in a way that may make the second run. It returns "" if there is none.
 func (t *template) changedTest(first, second *rule) string {
 	isShared := func(s *signal) bool { return s != nil && slices.Contains(first.triggers, s) }
 	if first.delays != nil || !slices.ContainsFunc(second.triggers, isShared) {

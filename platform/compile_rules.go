@@ -174,7 +174,7 @@ func (r *rule) compileTimer(t *template) {
 				"every is read when a wait begins, so changes in its mean during a long wait are missed")
 		}
 	}
-	r.timer = defineEvent(c, r.name, sim.Planned, r.ring)
+	r.timer = defineEvent(c, r.name, sim.Planned, r.onTimer)
 }
 
 func (t *template) duration(node scenario.Node, in *scope, limits reflect.StructTag) *script.Expr {
@@ -204,7 +204,7 @@ func (r *rule) compileBody(t *template, in *scope, test *script.Expr, name strin
 		})
 		record := in.it
 		if in.periodic != nil {
-			record = r.defineTurns(t, slices.Concat(body.Names, r.test.Names))
+			record = r.definePeriodicTimer(t, slices.Concat(body.Names, r.test.Names))
 		}
 		if delay != nil {
 			act = r.delayed(t, name+"-after", delay, record, timed(r.label, act))
@@ -280,7 +280,7 @@ func (r *rule) delayed(
 		act(p)
 	})
 	prefix := "it."
-	if r.turns != nil {
+	if r.periodicTimer != nil {
 		prefix = ""
 	}
 	if it != nil {

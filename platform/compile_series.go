@@ -126,7 +126,7 @@ func (s *scope) seriesOf(call *script.Call, value *script.Expr) (*series, callLa
 // isResult reports whether a name is taken among the results and tables.
 func (out *outputs) isResult(name string) bool {
 	return name == "platforms" || name == "strength" || out.table(name) != nil ||
-		slices.ContainsFunc(out.world.figures, func(g figure) bool {
+		slices.ContainsFunc(out.world.numericResults, func(g numericResult) bool {
 			return strings.HasPrefix(g.name, name+".")
 		}) ||
 		slices.ContainsFunc(out.world.series, func(o *series) bool {

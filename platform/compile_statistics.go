@@ -37,7 +37,7 @@ func (s selected) find(f *sim.Final) sim.Stats {
 }
 
 func (s selected) quantile(p float64) *script.Expr {
-	return figure{typ: s.typ, of: func(f *sim.Final) float64 {
+	return numericResult{typ: s.typ, of: func(f *sim.Final) float64 {
 		recorder, ok := f.Measured.(interface {
 			Quantile(int, int, float64) float64
 		})
@@ -77,7 +77,7 @@ func (s selected) anyQuantile(c *script.Call) *script.Expr {
 func (s selected) expr(c *compiler) *script.Expr {
 	s.inResults = true
 	compile := func(of statistic) func() *script.Expr {
-		return figure{typ: of.typ, of: func(f *sim.Final) float64 { return of.of(s.find(f)) }}.expr
+		return numericResult{typ: of.typ, of: func(f *sim.Final) float64 { return of.of(s.find(f)) }}.expr
 	}
 	list := s.statistics()
 	e := objectOf(nil)

@@ -76,15 +76,15 @@ func (s *scope) elapsed(name string) *script.Expr {
 	return e
 }
 
-// defineTurns gives a periodic rule the state of its turns, if it may stretch or if elapsed is among
-// the names that it reads. It returns the layout of the rule's record, which is nil otherwise.
-func (r *rule) defineTurns(t *template, names []string) *script.Layout {
+// definePeriodicTimer sets r.periodicTimer, if the rule may stretch or if elapsed is among the
+// names that it reads. It returns the layout of the rule's record, which is nil otherwise.
+func (r *rule) definePeriodicTimer(t *template, names []string) *script.Layout {
 	// A script that only has a local of that name asks for the name too, but does not read it.
 	readsElapsed := r.elapsed != nil && slices.Contains(names, elapsedName)
 	if r.every == nil || (r.stretch == 0 && !readsElapsed) {
 		return nil
 	}
-	r.turns = t.addPeriodic(fmt.Sprintf("rule_%d_turns", len(t.rules)), r.timer, r.stretch)
+	r.periodicTimer = t.addPeriodic(fmt.Sprintf("rule_%d_turns", len(t.rules)), r.timer, r.stretch)
 	return t.compiler.common.layoutOf(reflect.TypeFor[turnRecord]())
 }
 

@@ -8,7 +8,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// survey completes the prospects of all templates, once, if a part asks for them.
+// survey completes the prospect of every template, once, if a part asks for one. It is unrelated to
+// the editor's survey.
 type survey struct {
 	world    *World
 	roster   *roster

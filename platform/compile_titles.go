@@ -9,7 +9,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// This file says what people see first, and under which titles, if a scenario does not say.
+// This file chooses the titles of results, and which results come first, where a scenario does not.
 
 // mostRanked is the number of answers that a scenario without a section results gets.
 const mostRanked = 12
@@ -50,13 +50,14 @@ func (out *outputs) resultTitles(own []string) (list []sim.ResultTitle) {
 		}
 	}
 	for _, t := range out.titles {
-		list = out.appendTitle(list, out.placed(t))
+		list = out.appendTitle(list, out.qualified(t))
 	}
 	rankInOrder(list, len(own) == 0)
 	return list
 }
 
-// appendTitle passes the rank of a counter with labels on to its total.
+// appendTitle appends t to list. For a counter with labels it also appends a title for the total,
+// which takes over the rank of t.
 func (out *outputs) appendTitle(list []sim.ResultTitle, t sim.ResultTitle) []sim.ResultTitle {
 	o := firstWith(out.world.series, func(o *series) bool { return o.name == t.Result })
 	if o == nil || o.function != "count" || !o.labeled() {
@@ -68,9 +69,10 @@ func (out *outputs) appendTitle(list []sim.ResultTitle, t sim.ResultTitle) []sim
 	return append(list, t, total)
 }
 
-// placed returns the title of a part with its whole path, and with the name of the part unless that
-// is the only service with titles. Its rank follows those of the series of scripts.
-func (out *outputs) placed(t partTitle) sim.ResultTitle {
+// qualified returns a part's title with the full path of its result. It adds the part's name to the
+// text, unless the part is the only service with titles. It also raises the rank by one, so that
+// the series of scripts come first.
+func (out *outputs) qualified(t partTitle) sim.ResultTitle {
 	name, isSeries := strings.CutPrefix(t.Result, titles.SeriesPrefix)
 	t.Result = t.slot.String() + "." + name
 	if isSeries {
@@ -92,7 +94,8 @@ func (out *outputs) placed(t partTitle) sim.ResultTitle {
 	return t.ResultTitle
 }
 
-// rankInOrder numbers the first titles that have a rank from 1, and takes it from the others.
+// rankInOrder renumbers the ranks from 1 in their present order, and clears all but the first
+// mostRanked. Unless isWanted is set, it clears them all.
 func rankInOrder(list []sim.ResultTitle, isWanted bool) {
 	var ranked []*sim.ResultTitle
 	for i := range list {

@@ -52,8 +52,8 @@ func (s *Slot) DrawFixed(figures func(p *Platform) []Figure) {
 	s.fixedFigures = append(s.fixedFigures, figures)
 }
 
-// sideColours gives a side that is called "red" or "blue" that colour, and the others in turn those
-// that are left. Grey is that of platforms without a side.
+// sideColours gives a side that is named after a colour, such as "red", that colour. The other
+// sides get the remaining colours in order. Grey is left for platforms without a side.
 func sideColours(names []string) (sides []sim.Category) {
 	free := slices.DeleteFunc(sim.Colours(), func(c string) bool {
 		return c == "grey" || slices.Contains(names, c)

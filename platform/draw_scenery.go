@@ -25,7 +25,7 @@ const (
 // stations holds the platforms that cannot move, and have a name or a figure of Slot.DrawFixed.
 type stations struct {
 	list []station
-	// incomplete is set if an entry of the scenario had too many to be in the list.
+	// incomplete is set if an entry of the section platforms was left out for lack of room.
 	incomplete bool
 }
 
@@ -148,8 +148,8 @@ func unlessUnknown(evaluate func()) {
 	evaluate()
 }
 
-// lines returns the track as a line for each stretch between its gaps, through an even choice of at
-// most so many of its reports.
+// lines returns the track as a line for each stretch between its gaps. The lines pass through
+// evenly spaced reports, whose number is limited to most.
 func (r *recorded) lines(most int) (lines []sim.Figure) {
 	count := min(len(r.Reports), most)
 	var points []sim.Vec

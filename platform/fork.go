@@ -80,26 +80,26 @@ func (r *rule) movePeriod(p *Platform, to Retime) {
 		return
 	}
 	due := sim.Never
-	if r.turns != nil {
-		due = r.turns.Due(p)
+	if r.periodicTimer != nil {
+		due = r.periodicTimer.Due(p)
 	} else {
 		for _, was := range r.timer.Withdraw(p.context) {
 			due = was.At
 		}
 	}
 	at := to(due)
-	if at == sim.Never && r.turns != nil {
-		r.turns.Stop(p)
+	if at == sim.Never && r.periodicTimer != nil {
+		r.periodicTimer.Stop(p)
 	}
 	r.fireAt(p, at)
 }
 
 // moveFirst moves the event of the key at.
 func (r *rule) moveFirst(p *Platform, to Retime) {
-	if r.turns == nil {
+	if r.periodicTimer == nil {
 		moveAll(r.timer)(p, to)
-	} else if due := r.turns.Due(p); due != sim.Never {
-		r.turns.Start(p, to(due).Sub(p.Now()))
+	} else if due := r.periodicTimer.Due(p); due != sim.Never {
+		r.periodicTimer.Start(p, to(due).Sub(p.Now()))
 	}
 }
 

@@ -17,8 +17,8 @@ const (
 	othersLabel = "(others)"
 )
 
-// labelling says which platforms have a label of their own in the series of one part. A handler
-// cannot know how many labels a series has, so that is settled before the run.
+// labelling says which platforms have a label of their own in the series of one part. That is
+// decided before the run, since a handler cannot know how many labels a series has.
 type labelling struct {
 	slot   *Slot
 	series []*series

@@ -45,11 +45,11 @@ type moveEnd struct {
 	Reason   Text         `param:"reason" enum:"lost,empty,no_way,replaced,refused" doc:"why the move has failed"`
 }
 
-// moveNews is a moveEnd with what only the listeners of processes read.
+// moveNews is a moveEnd with further fields, which scripts do not see.
 type moveNews struct {
 	moveEnd
 	failure MoveFailure
-	// giver is Platform.commander as of the news.
+	// giver is the value of Platform.commandingProcess when the signal was raised.
 	giver int32
 }
 
@@ -89,7 +89,8 @@ func (m *MoveEnds) Add(command *Member, endless func(Use) string) {
 	})
 }
 
-// prepare declares the record and its texts, which a scenario without such waits does not have.
+// prepare declares the record moveEnd and the texts of its reasons. It is called only for a wait on
+// a move, so that other scenarios do not get these texts.
 func (m *MoveEnds) prepare() {
 	m.done.s.layout = m.slot.layoutOf(reflect.TypeFor[moveEnd]())
 	for f := range moveFailures {
@@ -141,20 +142,22 @@ func (m *MoveEnds) Fail(p *Platform, target sim.EntityID, why MoveFailure) {
 	m.raise(p, m.failed, target, why)
 }
 
-// Decline ends the wait for the running command, if that has not replaced the one before it.
+// Decline ends the wait for a command that the mover has rejected without calling Replace, so that
+// the earlier command goes on.
 func (m *MoveEnds) Decline(p *Platform, why MoveFailure) { m.raise(p, m.declined, 0, why) }
 
 // IsAwaited reports whether the running command is an argument of a wait.
-func (m *MoveEnds) IsAwaited(p *Platform) bool { return p.commander != 0 }
+func (m *MoveEnds) IsAwaited(p *Platform) bool { return p.commandingProcess != 0 }
 
 func (m *MoveEnds) raise(p *Platform, s Signal[moveNews], target sim.EntityID, why MoveFailure) {
 	if s.Heard(p.Template()) {
-		s.Raise(p, moveNews{moveEnd{target, p.Position(), m.reasons[why]}, why, p.commander})
+		s.Raise(p, moveNews{moveEnd{target, p.Position(), m.reasons[why]}, why, p.commandingProcess})
 	}
 }
 
-// concerns reports whether a signal that is being heard is about the move for which a process waits.
-// A command replaces only the moves of others, and only its own process hears it being declined.
+// concerns reports whether the signal s, which is being heard, is about the move for which pr
+// waits. replaced is about that move only if the new command is not from pr, and declined only if
+// the declined command is from pr.
 func (m *MoveEnds) concerns(p *Platform, s *signal, pr *process) bool {
 	switch s {
 	case m.replaced.s:

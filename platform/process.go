@@ -10,8 +10,8 @@ import (
 // process is a script of a template that can wait. All that it needs to go on is in the platform's
 // state, so checkpoints, forks, speculation and migration treat it like variables.
 type process struct {
-	// rule has the name, the place and the label. If the process waits for conditions, it also stands
-	// among the template's conditions.
+	// rule has the process's name, its place in the scenario and its profile label. If the process
+	// waits for conditions, the rule is also in template.conditions.
 	*rule
 	// index is its place among the processes of its template.
 	index  int
@@ -19,10 +19,10 @@ type process struct {
 	state  State[processState]
 	// waits is in the order of script.Process.Waits.
 	waits []*processWait
-	// locals holds those that any wait keeps.
+	// locals holds the local variables that must outlast any of the waits.
 	locals []keptLocal
-	// timer ends a wait for a duration alone. deadline ends any other, late in its instant, so that
-	// what else the process waits for comes first.
+	// timer ends a wait that has only a duration. deadline ends the duration of a wait that has
+	// other causes too. It comes late in its instant, so that those causes take precedence.
 	timer, deadline sim.Event[sim.None]
 }
 
@@ -30,7 +30,7 @@ type processState struct {
 	// Wait is the number of the wait that the process is at. It is 0 while the process runs, and
 	// after its end.
 	Wait int32
-	// Waits counts those that have begun at the time Since, when the last one did.
+	// Waits counts the waits that have begun at the time Since, which is when the latest one began.
 	Waits int32
 	Since sim.Time
 	Timer sim.Ref
@@ -50,7 +50,7 @@ type processWait struct {
 	// conditions holds the indexes of the causes that are conditions.
 	conditions []int
 	locals     []keptLocal
-	// lossCounters follow some of its commands.
+	// lossCounters track those commands of the wait that can outlast it.
 	lossCounters []*lossCounter
 }
 
@@ -66,7 +66,8 @@ type cause struct {
 	reads []string
 }
 
-// keptLocal is a local of a process with its field in the state.
+// keptLocal is a local variable of a process, with the field of the state that keeps it during a
+// wait.
 type keptLocal struct {
 	script.Local
 	offset, size uintptr
@@ -81,7 +82,7 @@ func outcomeOf(cause int) script.Outcome {
 	return script.Thwarted
 }
 
-// number counts the processes of a template from 1.
+// number returns the process's number in its template, counted from 1.
 func (pr *process) number() int32 { return int32(pr.index) + 1 }
 
 // current returns the wait that the process is at, or nil.
@@ -107,9 +108,9 @@ func (pr *process) begin(p *Platform, w *processWait) script.Outcome {
 	length := sim.Forever
 	for i := range w.causes {
 		if c := &w.causes[i]; c.command != nil {
-			p.commander = pr.number()
+			p.commandingProcess = pr.number()
 			c.command.Do(&p.frame)
-			p.commander = 0
+			p.commandingProcess = 0
 		} else if c.duration != nil {
 			length = sim.FromSeconds(c.duration.Number(&p.frame))
 		}
@@ -117,7 +118,7 @@ func (pr *process) begin(p *Platform, w *processWait) script.Outcome {
 	for _, counter := range w.lossCounters {
 		counter.state.Of(p).Open = int32(w.Number)
 	}
-	if i := w.holding(p); i >= 0 {
+	if i := w.firstTrueCondition(p); i >= 0 {
 		return outcomeOf(i)
 	}
 	if length == 0 && len(w.causes) == 1 {
@@ -168,15 +169,15 @@ func (pr *process) resume(p *Platform, w *processWait, outcome script.Outcome) {
 	pr.script.Resume(&p.frame, w.Wait, outcome)
 }
 
-// ring handles the events timer and deadline.
-func (pr *process) ring(p *Platform, _ sim.None) {
+// onTimer handles the events timer and deadline.
+func (pr *process) onTimer(p *Platform, _ sim.None) {
 	pr.state.Of(p).Timer = sim.Ref{}
 	w := pr.current(p)
 	pr.resume(p, w, outcomeOf(w.timed))
 }
 
-// hearing is what a signal means to one wait.
-type hearing struct {
+// signalEffect is what a signal means to one wait.
+type signalEffect struct {
 	// outcome is script.Pending if the wait does not end with the signal.
 	outcome script.Outcome
 	// ending is set if the signal ends a command of the wait.
@@ -190,7 +191,7 @@ type processListener struct {
 	*process
 	signal *signal
 	// byWait is indexed by processState.Wait.
-	byWait []hearing
+	byWait []signalEffect
 	// countsMissed is set for a message or the end of a command, if no other script listens to it.
 	countsMissed bool
 }
@@ -199,7 +200,7 @@ func (l *processListener) hear(p *Platform) {
 	state := l.state.Of(p)
 	h := l.byWait[state.Wait]
 	if h.ending != nil && l.signal.isFailure(p) {
-		h = hearing{outcome: script.Thwarted, ending: h.ending, isRefusal: true}
+		h = signalEffect{outcome: script.Thwarted, ending: h.ending, isRefusal: true}
 	}
 	switch {
 	case p.removed:
@@ -216,8 +217,9 @@ func (l *processListener) hear(p *Platform) {
 	}
 }
 
-// reliesOn reports whether the process would take the failure of a command of the wait for its
-// success. With a time limit, only a move counts: released scenarios may rely on going on after others.
+// reliesOn reports whether the process would mistake the failure of a command for its success,
+// because nothing tests the outcome of the wait. If the wait also has a time limit, this applies
+// only to moves: released scenarios may rely on going on after other commands have failed.
 func (w *processWait) reliesOn(e *ending) bool {
 	isMoveWithLimit := e.move != nil && len(w.causes) == 2 && w.timed >= 0
 	return !w.IsTested && (len(w.causes) == 1 || isMoveWithLimit)
@@ -233,9 +235,9 @@ func (w *processWait) failUntested(p *Platform, e *ending) {
 		"and below it what happens then", what, w.Text)
 }
 
-// holding returns the index of the first cause that is a true condition, or -1. The locals must be
-// in the frame.
-func (w *processWait) holding(p *Platform) int {
+// firstTrueCondition returns the index of the first cause that is a true condition, or -1. The
+// locals must be in the frame.
+func (w *processWait) firstTrueCondition(p *Platform) int {
 	for _, i := range w.conditions {
 		if w.causes[i].condition.Bool(&p.frame) {
 			return i
@@ -244,8 +246,8 @@ func (w *processWait) holding(p *Platform) int {
 	return -1
 }
 
-// awaited returns the wait that the process is at, with its locals in the frame, if that has
-// conditions. Otherwise it returns nil.
+// awaited returns the wait that the process is at, and restores its locals to the frame. It returns
+// nil if there is no such wait, or if the wait has no conditions.
 func (pr *process) awaited(p *Platform) *processWait {
 	w := pr.current(p)
 	if w == nil || w.conditions == nil {
@@ -257,12 +259,12 @@ func (pr *process) awaited(p *Platform) *processWait {
 
 func (pr *process) conditionHolds(f *script.Frame) bool {
 	w := pr.awaited(platformOf(f))
-	return w != nil && w.holding(platformOf(f)) >= 0
+	return w != nil && w.firstTrueCondition(platformOf(f)) >= 0
 }
 
 func (pr *process) resumeByCondition(p *Platform) {
 	w := pr.awaited(p)
-	pr.resume(p, w, outcomeOf(w.holding(p)))
+	pr.resume(p, w, outcomeOf(w.firstTrueCondition(p)))
 }
 
 // nextChange returns the next time at which a condition of the current wait may change.

@@ -9,15 +9,16 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// A command goes on after something else has ended its wait. This file warns if the command then
-// succeeds, and nothing notices.
+// If a wait has several causes, one of them can end it while the wait's command is still in
+// progress. If that command succeeds later and nothing notices, its end is lost. This file counts
+// such losses and warns of them.
 
-// lossState follows the commands that one process gives one part, which does one at a time. It
-// must not affect events, because the digest leaves it out. It has no padding.
+// lossState tracks the commands that one process gives one part, which carries out one at a time.
+// It must not affect events, because the digest leaves it out. It has no padding.
 type lossState struct {
 	// Open is the number of the wait that has given the command in progress, or 0.
 	Open int32
-	// LostAt is that number for the last end that was lost.
+	// LostAt is the number of the wait whose command's end was lost most recently.
 	LostAt int32
 	Lost   int64
 }
@@ -29,7 +30,8 @@ type lossCounter struct {
 	state State[lossState]
 }
 
-// countLosses must run when all listeners are known.
+// countLosses adds a lossCounter for each part whose commands can outlast a wait of the process. It
+// must run when all listeners are known.
 func (pr *process) countLosses(t *template, listeners []*processListener) {
 	if t.world.Rules().Version() < ruleset.CutHolds { // the stored states of such a run have no counts
 		return

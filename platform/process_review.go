@@ -77,7 +77,8 @@ func (pr *process) hasCommands() bool {
 	return slices.ContainsFunc(pr.waits, (*processWait).hasCommands)
 }
 
-// warnOfMissed warns of the events that the process has lost, which have one of the names.
+// warnOfMissed warns if the process has missed events while it was at another wait. names lists the
+// events that it could have missed.
 func (pr *process) warnOfMissed(f *sim.Final, t *template, names []string) {
 	var missed int64
 	t.each(f, func(p *Platform) { missed += pr.state.Of(p).Missed })
@@ -89,15 +90,15 @@ func (pr *process) warnOfMissed(f *sim.Final, t *template, names []string) {
 	}
 }
 
-// warnIfInVain warns of the platforms whose process is at a wait for events that will not come.
-// part is that of the first event.
-func (pr *process) warnIfInVain(f *sim.Final, w *processWait, part *Slot) {
+// warnOfEndlessWait warns of the platforms whose process is at a wait for events that will not
+// come. part is the part that would raise the first event.
+func (pr *process) warnOfEndlessWait(f *sim.Final, w *processWait, part *Slot) {
 	var count int
 	var first sim.EntityID
 	var since sim.Time
 	var reason string
 	part.template.each(f, func(p *Platform) {
-		if why := pr.whyInVain(p, w, f.End); why != "" {
+		if why := pr.whyEndless(p, w, f.End); why != "" {
 			if count++; count == 1 {
 				first, reason = p.ID(), why
 				since = pr.state.Of(p).Since
@@ -114,9 +115,9 @@ func (pr *process) warnIfInVain(f *sim.Final, w *processWait, part *Slot) {
 		pr.lastCommandBefore(w, part), wording.MoreLikeIt(count-1))
 }
 
-// whyInVain returns why the first event of a wait will not come, if the process is at that wait and
-// none of its events will come. Otherwise it returns "".
-func (pr *process) whyInVain(p *Platform, w *processWait, end sim.Time) (why string) {
+// whyEndless returns why the first event of a wait will not come, if the process is at that wait
+// and none of its events will come. Otherwise it returns "".
+func (pr *process) whyEndless(p *Platform, w *processWait, end sim.Time) (why string) {
 	if pr.current(p) != w {
 		return ""
 	}
@@ -128,8 +129,8 @@ func (pr *process) whyInVain(p *Platform, w *processWait, end sim.Time) (why str
 	return why
 }
 
-// lastCommandBefore sketches the command to a part that the process has written last before a wait,
-// or else any of its commands to that part.
+// lastCommandBefore returns, as "part.command(...)", the last command to the part that precedes a
+// wait in the text of the process. If none precedes it, any command to that part serves.
 func (pr *process) lastCommandBefore(w *processWait, part *Slot) (call string) {
 	nearest := -1
 	for _, m := range part.members {

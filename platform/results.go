@@ -12,8 +12,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// figure is a number among the results.
-type figure struct {
+// numericResult is a number among the results.
+type numericResult struct {
 	name string
 	typ  script.Type
 	of   func(f *sim.Final) float64
@@ -21,12 +21,12 @@ type figure struct {
 
 // allResults computes the results of a run. own holds the entries of the section results.
 func (w *World) allResults(f *sim.Final, own map[string]*script.Expr) map[string]any {
-	f.WholeRun() // the census is of the end, and each figure answers for itself
+	f.WholeRun() // the census is of the end, and each numericResult declares its own span
 	results := w.standardResults(f)
 	for _, o := range w.series {
 		putResult(results, o.name, w.results(o, f))
 	}
-	for _, g := range w.figures {
+	for _, g := range w.numericResults {
 		putResult(results, g.name, orNull(g.of(f)))
 	}
 	w.machines.addResults(f, results)
@@ -52,7 +52,7 @@ func (w *World) resultPaths() (paths []string) {
 				o.name+"."+resultpath.ByLabel+"."+resultpath.AnyLabel+suffix)
 		}
 	}
-	for _, g := range w.figures {
+	for _, g := range w.numericResults {
 		paths = append(paths, g.name)
 	}
 	for _, t := range w.templates {

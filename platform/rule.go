@@ -12,7 +12,7 @@ import (
 // rule is a compiled rule of a template.
 type rule struct {
 	node scenario.Node
-	// name is that of its events, and bit stands for it in ruling.
+	// name is the name of the rule's events. bit is the rule's bit in the fields of ruling.
 	name string
 	bit  uint64
 	// label is nil unless the run is profiled.
@@ -20,8 +20,9 @@ type rule struct {
 	// at and every are nil unless it has a timer.
 	at, every *script.Expr
 	timer     sim.Event[sim.None]
-	// turns schedules the timer of a rule that may stretch or reads elapsed. Otherwise it is nil.
-	turns *Periodic
+	// periodicTimer schedules the timer of a rule that may stretch or reads elapsed. Otherwise it
+	// is nil.
+	periodicTimer *Periodic
 	// stretch is the value of that key, or 0.
 	stretch Stretch
 	// elapsed is the layout of turnRecord, once a script has asked for that name.
@@ -80,8 +81,8 @@ func (r *rule) startTimer(p *Platform) {
 func (r *rule) fireAt(p *Platform, at sim.Time) {
 	switch {
 	case at == sim.Never:
-	case r.turns != nil:
-		r.turns.Start(p, at.Sub(p.Now()))
+	case r.periodicTimer != nil:
+		r.periodicTimer.Start(p, at.Sub(p.Now()))
 	default:
 		r.timer.ScheduleAt(p.context, at, sim.None{})
 	}
@@ -91,23 +92,23 @@ func (r *rule) repeat(p *Platform) {
 	period := max(sim.FromSeconds(r.every.Number(&p.frame)), 1)
 	switch at := p.Now().Add(period); {
 	case at == sim.Never:
-	case r.turns != nil:
-		r.turns.Schedule(p, period)
+	case r.periodicTimer != nil:
+		r.periodicTimer.Schedule(p, period)
 	default:
 		r.timer.ScheduleAt(p.context, at, sim.None{})
 	}
 }
 
-// turnRecord is the record of a rule with turns. Scripts know its field without "it".
+// turnRecord is the record of a rule with a periodicTimer. Scripts know its field without "it".
 type turnRecord struct {
 	Elapsed sim.Duration `param:"elapsed"`
 }
 
-// ring handles the event of the timer.
-func (r *rule) ring(p *Platform, _ sim.None) {
-	if r.turns != nil {
+// onTimer handles the event of the timer.
+func (r *rule) onTimer(p *Platform, _ sim.None) {
+	if r.periodicTimer != nil {
 		p.frame.It = p.reserve(unsafe.Sizeof(turnRecord{}))
-		*(*turnRecord)(p.frame.It) = turnRecord{r.turns.arrive(p).Since}
+		*(*turnRecord)(p.frame.It) = turnRecord{r.periodicTimer.arrive(p).Since}
 	}
 	r.fire(p)
 	if r.every != nil && !r.spent(p) {

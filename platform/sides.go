@@ -12,8 +12,9 @@ type sides struct {
 	// names is indexed by Side - 1, and the tables by Side.
 	names   []string
 	initial [maxSides + 1][maxSides + 1]Relation
-	// changes is nil unless a rule sets a relation. A change adds 4 × its number + the relation to
-	// a total, so the greatest is the latest, and of simultaneous ones the most hostile.
+	// changes is nil unless a rule sets a relation. Each change contributes 4 × its number + the
+	// new relation to a total. The greatest value is thus the latest change and, among simultaneous
+	// changes, the most hostile one.
 	changes *[maxSides + 1][maxSides + 1]*sim.Total
 	// listeners are the platforms that are sent changed.
 	listeners *sim.Group

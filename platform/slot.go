@@ -55,9 +55,10 @@ type Slot struct {
 	found    bool
 	start    []func(*Platform)
 	switched []func(*Platform, bool)
-	// restopped is called when a part that is not working gains or loses a second reason.
-	restopped []func(*Platform)
-	figures   []func(*Platform) []Figure
+	// offOrFailed holds the functions to call when a part that is off fails or is repaired, or a
+	// part that has failed is switched.
+	offOrFailed []func(*Platform)
+	figures     []func(*Platform) []Figure
 	// fixedFigures holds the functions of DrawFixed.
 	fixedFigures []func(*Platform) []Figure
 	// failed and repaired are raised by SetFailed.

@@ -13,8 +13,8 @@ type ending struct {
 	// argument is empty unless the ending applies only to calls that have this argument.
 	argument string
 	done     *signal
-	// announced is the event by which scripts know the success. Unless the command is a move, it is
-	// done.
+	// announced is the event that tells scripts of the success. It equals done unless the command
+	// is a move.
 	announced *signal
 	refusals  []*signal
 	// move and endless are nil unless the ending is from MoveEnds.Add.
@@ -52,8 +52,9 @@ func EndsLaterWith[T any](command *Member, argument string, done Signal[T], refu
 // at work, and otherwise the reason why the signal will not come, such as "has no command".
 func (s Signal[T]) ExplainAbsence(why func(p *Platform) string) { s.s.whyAbsent = why }
 
-// awaitLastUse returns how the call that was compiled last ends, or nil if no process can wait for
-// it. m may be nil. isAlone is set if the process waits for nothing else meanwhile.
+// awaitLastUse marks the most recently compiled call of the command as an argument of a wait. It
+// returns how that call ends, or nil if no process can wait for it. m may be nil. isAlone is set if
+// the wait has no other argument.
 func (m *Member) awaitLastUse(isAlone bool) (found *ending) {
 	if m == nil {
 		return nil

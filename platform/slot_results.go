@@ -18,8 +18,8 @@ func (s *Slot) Result(name, unit string, of func(f *sim.Final) float64) {
 	if !s.part.service {
 		panic("only a service can call Result")
 	}
-	s.compiler.world.figures = append(s.compiler.world.figures,
-		figure{s.name + "." + name, s.numberType(unit), of})
+	s.compiler.world.numericResults = append(s.compiler.world.numericResults,
+		numericResult{s.name + "." + name, s.numberType(unit), of})
 }
 
 // Outcome adds the mean, min and max of a number to the results, as TEMPLATE.PART.NAME. They are
@@ -49,16 +49,16 @@ func (s *Slot) Outcome(name, unit string, of func(p *Platform, end sim.Time) flo
 		}
 	}
 	mean := func(m stats.Moments) float64 { return m.Mean }
-	w.figures = append(w.figures, figure{path + ".mean", typ, over(0, mean)},
-		figure{path + ".min", typ, over(0, func(m stats.Moments) float64 { return m.Min })},
-		figure{path + ".max", typ, over(0, func(m stats.Moments) float64 { return m.Max })})
+	w.numericResults = append(w.numericResults, numericResult{path + ".mean", typ, over(0, mean)},
+		numericResult{path + ".min", typ, over(0, func(m stats.Moments) float64 { return m.Min })},
+		numericResult{path + ".max", typ, over(0, func(m stats.Moments) float64 { return m.Max })})
 	ofOne := script.NewFunction(func(call *script.Call) *script.Expr {
 		call.Takes("platform")
 		switch one := call.Arg("platform", platformType()); {
 		case !one.OK():
 			return one
 		case one.Const && one.Handle(nil) != 0:
-			return figure{typ: typ, of: over(sim.EntityID(one.Handle(nil)), mean)}.expr()
+			return numericResult{typ: typ, of: over(sim.EntityID(one.Handle(nil)), mean)}.expr()
 		}
 		return call.Report("specify it by name", "the platform must be known before the run")
 	})

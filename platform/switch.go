@@ -25,7 +25,7 @@ func (s *Slot) OnSwitch(f func(p *Platform, working bool)) {
 // OnOffOrFailed is like OnSwitch, but also calls f when a part fails while it is off, and the like.
 func (s *Slot) OnOffOrFailed(f func(p *Platform)) {
 	s.OnSwitch(func(p *Platform, _ bool) { f(p) })
-	s.restopped = append(s.restopped, timed(s.label(), f))
+	s.offOrFailed = append(s.offOrFailed, timed(s.label(), f))
 }
 
 // SetOn switches the part on or off.
@@ -53,7 +53,7 @@ func (s *Slot) setBit(p *Platform, bits *uint32, set bool) {
 	if s.Working(p) != worked {
 		s.tellSwitch(p, !worked)
 	} else if !worked {
-		for _, f := range s.restopped {
+		for _, f := range s.offOrFailed {
 			f(p)
 		}
 	}

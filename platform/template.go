@@ -19,7 +19,8 @@ const (
 	maxProcesses = 16
 )
 
-// template is a definition with all that it inherits, of which there can be platforms.
+// template is a definition together with all that it inherits. Only definitions that can have
+// platforms get one.
 type template struct {
 	// compiler is for setup only.
 	compiler  *compiler
@@ -74,7 +75,7 @@ type template struct {
 	watches           []*Watch
 	// forked holds what its platforms do at a fork.
 	forked []func(*Platform)
-	// looks is the range, and glances holds those that scripts need.
+	// looks is how far its platforms can see. glances holds the ranges that its scripts need.
 	looks   derived
 	glances []*derived
 	// listed is set if an entry of platforms names it, and spawned if a part or rule can make one.

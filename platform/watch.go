@@ -8,9 +8,10 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// A crossing can be computed only from motions that are known. So a watcher reviews, once in a
-// period, all that could reach its radius before the next review, and a platform that publishes
-// tells the watchers that it could reach. Both use one reach.
+// The time at which another platform enters or leaves a zone can be computed only from motions that
+// are known. So once in each period, a watcher looks at all platforms that could reach its radius
+// before the next such review. And a platform that publishes tells the watchers that it could
+// reach. Both use the distance watcher.reach.
 
 // watcher is what the platforms of a template watch.
 type watcher struct {
@@ -209,8 +210,8 @@ func (w *Watch) told(p *Platform, other sim.EntityID) {
 	w.retestDue(p, s, other)
 }
 
-// retest tests those whose time has come, forgets those that are out for good, and waits for the
-// next.
+// retest tests the platforms that are due, forgets those that can no longer enter the zone, and
+// schedules the next test.
 func (w *Watch) retest(p *Platform, s *watching) {
 	next := s.Review
 	for i := range s.Others {

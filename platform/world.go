@@ -50,8 +50,8 @@ type World struct {
 	stations stations
 
 	series []*series
-	// figures are the results of services, and the outcomes of parts.
-	figures []figure
+	// numericResults are the results of services, and the outcomes of parts.
+	numericResults []numericResult
 	// reviews holds the functions of Slot.OnResults.
 	reviews []func(*sim.Final)
 	// machines is nil unless the scenario has the result time_shares.
