@@ -19,7 +19,7 @@ type Map struct {
 	// Shown is the index of the frame that is shown at first.
 	Shown int
 	// Bare is set if the map shows nothing from which an answer is computed. The report opens with
-	// such a map only if it has no other picture or plot.
+	// such a map only if it has no other picture, and no plot whose values change.
 	Bare bool
 }
 

@@ -24,7 +24,7 @@ type measure struct {
 	unit string
 	// factor converts values to unit.
 	factor float64
-	// per is the time to which counts refer. It is zero for series that do not count.
+	// per is the period per which counts are shown. It is zero for series that do not count.
 	per rate
 	// isTotal is set if counts are shown as running totals, and so refer to no time.
 	isTotal bool
@@ -32,13 +32,13 @@ type measure struct {
 	isMean bool
 }
 
-// rate is a time to which counts refer.
+// rate is the period per which counts are shown, such as an hour.
 type rate struct {
 	name    string
 	seconds float64
 }
 
-// rateOf returns the time to which a unit such as 1/h refers.
+// rateOf returns the period of a unit such as 1/h.
 func rateOf(unit string) (rate, bool) {
 	_, below, _ := strings.Cut(unit, "/")
 	r, known := map[string]rate{
@@ -48,8 +48,8 @@ func rateOf(unit string) (rate, bool) {
 	return r, known
 }
 
-// rateFor returns the time to which counts are best referred: that of the wanted unit, or else one
-// that suits the length of a period.
+// rateFor returns the period per which counts are best shown: that of the wanted unit, or else one
+// that suits the length of the plot.
 func rateFor(d period, wanted string) rate {
 	if r, ok := rateOf(wanted); ok {
 		return r
@@ -67,10 +67,11 @@ func rateFor(d period, wanted string) rate {
 	return r
 }
 
-// forBins returns the rate if a bin lasts a whole number of its units, and otherwise the length of a
-// bin. So no count is overstated: ten that arrive together once a day are not 48 a day in a bin of
-// five hours, nor 16 a day in a bin of 30 hours that happens to hold two arrivals. If the length of a
-// bin is no round period, such as 5 min, forBins returns the rate and false.
+// forBins returns the period per which the counts of bins are shown: r if a bin lasts a whole
+// number of r, and otherwise the length of a bin. So no count is overstated: ten that arrive
+// together once a day are not 48 a day in a bin of five hours, nor 16 a day in a bin of 30 hours
+// that happens to hold two arrivals. If a bin's length is needed but is not a round period such as
+// 5 min, forBins returns r and false.
 func (r rate) forBins(binSeconds float64) (per rate, isRound bool) {
 	if _, isWhole := wholeNumber(binSeconds / r.seconds); isWhole {
 		return r, true
@@ -99,8 +100,8 @@ func wholeNumber(x float64) (n int64, isWhole bool) {
 	return int64(min(whole, 1<<53)), whole >= 1 && math.Abs(x-whole) <= x*rounding
 }
 
-// areSparse reports whether most of what some series count lies in bins of fewer than ten. Such bins
-// would look like a bar code.
+// areSparse reports whether more than half of the total of some series lies in bins with a count
+// below ten. A plot of such bins would look like a bar code.
 func areSparse(series ...Series) bool {
 	const few = 10
 	var inFew, all float64
@@ -115,8 +116,9 @@ func areSparse(series ...Series) bool {
 	return 2*inFew > all
 }
 
-// measureOf returns one measure for series that have the same unit, and either all count or all do
-// not. It has the unit of their answer, or else one that suits their values.
+// measureOf returns a common measure for several series. They must have the same unit, and either
+// all or none of them must be counts. The measure has their AnswerUnit, or else a unit that suits
+// their values.
 func measureOf(d period, series ...Series) measure {
 	first := series[0]
 	m := measure{unit: namedUnit(first.Unit), factor: 1, isMean: true}
@@ -247,8 +249,8 @@ func (m measure) bins(s Series, d period) []float64 {
 	return scaled(s.Stats.Bins, m.factor*m.per.seconds/d.binSeconds(len(s.Stats.Bins)))
 }
 
-// runningTotals adds to each count those before it. Like a result, it leaves out the warm-up. A bin
-// without a value stays so.
+// runningTotals returns the cumulative sums of counts. Like a result, the sums leave out the
+// warm-up. A bin without a value stays without one.
 func runningTotals(counts []float64, d period) []float64 {
 	totals := slices.Clone(counts)
 	sum := 0.0
@@ -264,7 +266,7 @@ func runningTotals(counts []float64, d period) []float64 {
 	return totals
 }
 
-// scaled multiplies values by a factor. Those that could be drawn stay so.
+// scaled multiplies values by a factor, and clamps the products to the range that can be drawn.
 func scaled(values []float64, factor float64) []float64 {
 	values = slices.Clone(values)
 	for i, v := range values {

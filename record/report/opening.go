@@ -139,7 +139,7 @@ func (v *view) asData() *opening.Opening {
 	return o
 }
 
-// still returns a map with the frame that the page shows at first.
+// still returns a map as a static figure, with the frame that the page shows at first.
 func (m mapFigure) still() Figure {
 	for _, frame := range m.Frames {
 		if frame.Shown {

@@ -11,9 +11,9 @@ import (
 )
 
 const (
-	// fewestBins is the least to which a plot is narrowed around what happens in it.
+	// fewestBins is the least number of bins that a plot keeps when it is narrowed to its changes.
 	fewestBins = 12
-	// fewestOfIteration is the least with which an iteration is worth a plot of its own.
+	// fewestOfIteration is the least number of bins with which an iteration gets a plot of its own.
 	fewestOfIteration = 4
 )
 
@@ -134,9 +134,9 @@ func (e excerpt) eventful() (from, to int) {
 	return from, min(max(to, fewestBins), e.bins())
 }
 
-// changesOf returns the first and the last bin that differ from the one before. If there is none,
-// first is greater than last. Only for a sample is it a change that values begin or pause. A count
-// that goes on at a steady rate changes too.
+// changesOf returns the first and the last bin that differ from the bin before. If there is none,
+// first is greater than last. The start or end of a gap in the values is a change only in a sample.
+// A count that goes on at a steady rate is a change too.
 func changesOf(s Series) (first, last int) {
 	bins := s.Stats.Bins
 	first = len(bins)
