@@ -131,7 +131,8 @@ func copies(spent []node.Spent) string {
 	return fmt.Sprintf("%.1f of each entity in other regions, because %s", float64(ghosts)/float64(max(entities, 1)), because)
 }
 
-// sharesOf divides wall. Some times are estimates or overlap, so each gets at most what the others leave.
+// sharesOf divides the wall time into shares. Some times are estimates or overlap, so each share is
+// limited to what the others leave.
 func sharesOf(s node.Spent, wall time.Duration) (shares Shares) {
 	left := wall
 	take := func(d time.Duration) float64 {
@@ -148,8 +149,8 @@ func sharesOf(s node.Spent, wall time.Duration) (shares Shares) {
 	return shares
 }
 
-// blame sets WaitingFor. What even the busiest node waits is the cost of the exchange; what the
-// others wait beyond that, they wait for it.
+// blame sets WaitingFor. The time that even the busiest node waits is the cost of exchanging
+// messages. Any longer wait of the other nodes is a wait for the busiest one.
 func (l *Limit) blame(outside string) {
 	if len(l.Nodes) == 0 || outside != "" {
 		l.WaitingFor = cmp.Or(outside, "regions")

@@ -9,9 +9,10 @@ import (
 )
 
 const (
-	// mostOrdered is the length of Limit.Ordered at most.
+	// mostOrdered is the maximum length of Limit.Ordered.
 	mostOrdered = 3
-	// costlyRecording is the share of recording from which it is set, whatever the verdict.
+	// costlyRecording is the share of the time spent on recording from which Limit.Ordered is set,
+	// even if something else has limited the run more.
 	costlyRecording = 0.25
 )
 
@@ -31,8 +32,9 @@ func (r Run) ordered(l *Limit) []string {
 	return busiestInOrder(series, counts, events)
 }
 
-// busiestInOrder names the gauges and tables that have at least a tenth of all that was recorded,
-// which includes some events.
+// busiestInOrder names the gauges and tables that each account for over a tenth of all that was
+// recorded, the busiest first. counts has the observations of each series, and events is the number
+// of recorded events.
 func busiestInOrder(series []*sim.SeriesInfo, counts []int64, events int64) (names []string) {
 	all := events
 	var inOrder []int

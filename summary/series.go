@@ -81,8 +81,8 @@ func isOfSeries(name string) func(path string) bool {
 	}
 }
 
-// isAside reports whether the scenario defines results, but computes none from a series and ranks
-// none of the series' statistics.
+// isAside reports whether a series is irrelevant to the answers: the scenario defines results, but
+// computes none from the series, and ranks none of its statistics.
 func (r Run) isAside(series string) bool {
 	results := r.Scenario.Program.ResultsInfo()
 	if results == nil || len(results.Own) == 0 {

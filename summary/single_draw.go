@@ -9,7 +9,8 @@ import (
 
 const singleDrawFact = "random"
 
-// singleDraw returns the line that tells of a random run how to get means, or "" for another run.
+// singleDraw returns the line which says that the run is one random draw, and how to get means. It
+// returns "" if the run has drawn no random numbers.
 func (s *Summary) singleDraw() string {
 	switch {
 	case !s.Random:

@@ -16,7 +16,8 @@ const (
 	// manyCycles is the number of cycles from which the incomplete one hardly moves a mean: by less
 	// than 2 % of the amplitude.
 	manyCycles = 20
-	// leastEvidence is what about one in 10,000 series of a steady queue reaches by chance.
+	// leastEvidence is the score from which a series counts as repeating. About one in 10,000
+	// series of a steady queue reaches it by chance.
 	leastEvidence = 3.1
 
 	steadyKey = "record.steady_state"
@@ -59,7 +60,8 @@ func reviewCycles(f *sim.Final, series int) string {
 	return ""
 }
 
-// reviewNight warns if a mean depends on a detected warm-up whose hours the run never sees again.
+// reviewNight warns if a mean depends on a detected warm-up that covers hours of the day which do
+// not occur again in the run.
 func reviewNight(f *sim.Final, series int) string {
 	const leastNight = sim.Hour
 	if f.WarmUp() > 0 || f.Period() <= leastNight || f.Period() >= 2*sim.Day {

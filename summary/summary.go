@@ -255,7 +255,7 @@ func (s *Summary) Print(w io.Writer, format string) error {
 	return nil
 }
 
-// printOtherProgram prints that line even if the scenario accepts the warning about builds.
+// printOtherProgram prints s.OtherProgram, even if the scenario accepts the warning about builds.
 func (s *Summary) printOtherProgram(b *bytes.Buffer) {
 	if s.OtherProgram != "" {
 		fmt.Fprintln(b, OneLine(s.OtherProgram))
