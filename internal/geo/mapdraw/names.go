@@ -13,7 +13,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// maxNamed is the most figures that a map names without their names hiding it.
+// maxNamed is the most figures that get names. More names would hide the map.
 const maxNamed = 40
 
 // names writes the names of the scene, once for each size of screen. It repeats the marks of the
@@ -28,7 +28,7 @@ func (s *sheet) names() (svg string) {
 			named = append(named, list...)
 		}
 	}
-	slices.SortStableFunc(named, func(a, b sim.Figure) int { return turnOf(a) - turnOf(b) })
+	slices.SortStableFunc(named, func(a, b sim.Figure) int { return namingOrder(a) - namingOrder(b) })
 	for _, f := range slices.Backward(named) {
 		if f.Shape == sim.PointFigure {
 			svg += s.marks([]sim.Figure{f}, nameInk(f))
@@ -37,9 +37,9 @@ func (s *sheet) names() (svg string) {
 	return svg + s.lettering(named, "wide-names", 150) + s.lettering(named, "narrow-names", 310)
 }
 
-// turnOf is lowest for the figures whose names choose their room first. The name of a point is of
-// use only close to its mark.
-func turnOf(f sim.Figure) int {
+// namingOrder is lowest for the figures whose names are placed first. Points come before lines and
+// areas, since the name of a point is useful only close to its mark.
+func namingOrder(f sim.Figure) int {
 	switch {
 	case f.Layer == declared.StationLayer:
 		return 0
@@ -85,8 +85,8 @@ func nameInk(f sim.Figure) picture.Colour {
 	return outlineInk()
 }
 
-// anchor returns the point that a figure's name belongs to: the middle of a line's middle leg, of
-// a sector's rim, or else of the figure's points.
+// anchor returns the point beside which a figure's name is written: the middle of a line's middle
+// leg, the middle of a sector's rim, or else the mean of the figure's points.
 func (s *sheet) anchor(f sim.Figure) image.Point {
 	points := f.Points
 	if f.Shape == sim.SectorFigure {
@@ -105,7 +105,7 @@ func (s *sheet) anchor(f sim.Figure) image.Point {
 	return image.Pt(int(x/count), int(y/count))
 }
 
-// boxesAround returns the rooms for a name around a point, the best first.
+// boxesAround returns the candidate rectangles for a name around a point, the best first.
 func boxesAround(at image.Point, width, size int) (boxes []image.Rectangle) {
 	height := size * 11 / 10
 	gap := size / 2

@@ -35,8 +35,8 @@ type Spot struct {
 	Value float64
 }
 
-// counts reports whether an answer may come from the series.
-func (o Observed) counts() bool { return !o.IsAside }
+// mayGiveAnswer reports whether an answer may come from the series.
+func (o Observed) mayGiveAnswer() bool { return !o.IsAside }
 
 // hasMeans reports whether the map of the series shows mean values, rather than totals.
 func (o Observed) hasMeans() bool {
@@ -64,7 +64,8 @@ func (s *sheet) showsAsOneDisc(o Observed) bool {
 	})
 }
 
-// precedence is lowest for the maps that come first. A series whose name has a dot is a part's own.
+// precedence is lowest for the maps that come first: the means of the scenario's own series, then
+// the means of parts, whose names have a dot, and then all totals.
 func (o Observed) precedence() int {
 	switch {
 	case !o.hasMeans():
@@ -85,9 +86,9 @@ func worthMapping(series []Observed) []Observed {
 	return series
 }
 
-// Observations draws a map for each series that was observed in more than one place. If the scenario
-// has a scene, the first series that counts has a picture of its own, which is large enough for the
-// scene's names. The others share one picture.
+// Observations draws a map for each series that was observed in more than one place. If the
+// scenario has figures or scenery to show, the first series that may give an answer gets a picture
+// of its own, which is large enough for their names. The other series share one picture.
 func Observations(p *sim.Program, series []Observed) (maps []report.Map, _ error) {
 	series = worthMapping(series)
 	var places []sim.Vec
@@ -109,7 +110,7 @@ func Observations(p *sim.Program, series []Observed) (maps []report.Map, _ error
 	shown := series[:min(len(series), maxObserved)]
 	groups := [][]Observed{shown}
 	if s.hasScene() && len(shown) > 1 {
-		first := max(slices.IndexFunc(shown, Observed.counts), 0)
+		first := max(slices.IndexFunc(shown, Observed.mayGiveAnswer), 0)
 		groups = [][]Observed{{shown[first]}, slices.Concat(shown[:first], shown[first+1:])}
 	}
 	for i, group := range groups {
@@ -142,7 +143,7 @@ func (s *sheet) observations(series []Observed, id string) (report.Map, error) {
 	}
 	rows := (len(series) + t.columns - 1) / t.columns
 	return report.Map{
-		Bare:    !slices.ContainsFunc(series, Observed.counts),
+		Bare:    !slices.ContainsFunc(series, Observed.mayGiveAnswer),
 		Caption: observedCaption(series) + s.caveats(),
 		Legend:  s.legend(),
 		SVG:     s.document(body, rows*t.down(), t.share(), ""),
@@ -186,12 +187,12 @@ type tiling struct {
 }
 
 func newTiling(s *sheet, places []sim.Vec, maps int) tiling {
-	isAside := func(p sim.Vec) bool {
+	isOffCentre := func(p sim.Vec) bool {
 		x, _ := s.Project(p)
 		return math.Abs(x-worldmap.Width/2) > 0.28*worldmap.Width
 	}
 	// If all places are near the middle, the maps lose their sides, and three fit in a row.
-	if maps > 2 && !slices.ContainsFunc(places, isAside) {
+	if maps > 2 && !slices.ContainsFunc(places, isOffCentre) {
 		return tiling{s, 3, worldmap.Width * 6 / 10}
 	}
 	return tiling{s, min(maps, 2), worldmap.Width}

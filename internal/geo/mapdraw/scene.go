@@ -15,7 +15,7 @@ import (
 // scenery is what setup knows of a scenario's platforms.
 type scenery struct {
 	stations, reach, tracks []sim.Figure
-	// partial names the layers of which a part is left out.
+	// partial names the layers that had too many figures to show them all.
 	partial []string
 }
 

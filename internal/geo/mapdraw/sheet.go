@@ -97,8 +97,9 @@ func (s *sheet) hasCoasts() bool {
 	return s.globe != nil && worldmap.Width/s.perMetre() >= least
 }
 
-// ground draws the coasts, the base map, the networks, the scenario's figures and its scenery. The
-// areas of the base map take at most budget bytes. name must be unique on the page.
+// ground draws the background of a map: the coasts, the base map, the networks, the scenario's
+// figures and its scenery. The areas of the base map take at most budget bytes. name must be unique
+// on the page.
 func (s *sheet) ground(name string, budget int) (string, error) {
 	svg := fmt.Sprintf(`<clipPath id="%s-frame"><rect width="%d" height="%d"/></clipPath>`+
 		`<g clip-path="url(#%[1]s-frame)" fill-rule="evenodd" stroke-linejoin="round" stroke-linecap="round">`,

@@ -218,11 +218,11 @@ const (
 
 // obliquely returns where a place appears from the south-west and from above. Z is towards the eye.
 func obliquely(p sim.Vec) sim.Vec {
-	sinTurn, cosTurn := fp.Sincos(30 * math.Pi / 180)
+	sinAzimuth, cosAzimuth := fp.Sincos(30 * math.Pi / 180)
 	sinTilt, cosTilt := fp.Sincos(25 * math.Pi / 180)
-	away := fp.Unfused(p.X*sinTurn) + fp.Unfused(p.Y*cosTurn)
+	away := fp.Unfused(p.X*sinAzimuth) + fp.Unfused(p.Y*cosAzimuth)
 	return sim.Vec{
-		X: fp.Unfused(p.X*cosTurn) - fp.Unfused(p.Y*sinTurn),
+		X: fp.Unfused(p.X*cosAzimuth) - fp.Unfused(p.Y*sinAzimuth),
 		Y: fp.Unfused(p.Z*cosTilt) + fp.Unfused(away*sinTilt),
 		Z: fp.Unfused(p.Z*sinTilt) - fp.Unfused(away*cosTilt),
 	}
