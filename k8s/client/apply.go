@@ -61,11 +61,11 @@ func (c *Client) Apply(ctx context.Context, objects []map[string]any, upload *Up
 		if err = c.launch(ctx, r, upload); err == nil {
 			return Created, nil
 		}
-		// Whatever stood in the way may be the work of another k8s run that was faster.
+		// The failure may be due to another k8s run, which has created the Job first.
 		if faster, none := c.job(ctx, job.Name); none == nil {
 			old, err = faster, nil
 			if identityOf(old) != "" {
-				c.own(ctx, old, r.others()) // what this one has added goes with the Job, even if they differ
+				c.setJobAsOwner(ctx, old, r.others()) // what this one has added goes with the Job, even if they differ
 			}
 		}
 	}
@@ -108,7 +108,7 @@ func (c *Client) launch(ctx context.Context, r release, upload *Upload) error {
 	// Check everything first, so that a refused release leaves nothing behind.
 	var missing, present []unstructured.Unstructured
 	for _, o := range others {
-		found, err := c.vet(ctx, o, job.Name)
+		found, err := c.checkAvailable(ctx, o, job.Name)
 		if err != nil {
 			return err
 		}
@@ -153,7 +153,7 @@ func (c *Client) launch(ctx context.Context, r release, upload *Upload) error {
 			c.notify(fmt.Sprintf("warning: %s %s from an earlier release could not be updated: %v", o.GetKind(), o.GetName(), err))
 		}
 	}
-	c.own(ctx, &created, others)
+	c.setJobAsOwner(ctx, &created, others)
 	return nil
 }
 
@@ -196,7 +196,7 @@ func (c *Client) provideClaim(ctx context.Context, job *batchJob, objects []unst
 		if !isClaim(claim) {
 			continue
 		}
-		found, err := c.vet(ctx, claim, job.Name)
+		found, err := c.checkAvailable(ctx, claim, job.Name)
 		if err == nil && !found {
 			err = c.create(ctx, claim, forReal, nil)
 		}
@@ -267,7 +267,7 @@ func (c *Client) attach(ctx context.Context, old, job *batchJob, others []unstru
 	if err := c.updateClaim(ctx, others); err != nil {
 		return 0, err
 	}
-	c.own(ctx, old, others) // the k8s run that created the Job may have been killed before it could
+	c.setJobAsOwner(ctx, old, others) // the k8s run that created the Job may have been killed before it could
 	if state == Done || state == Failed {
 		return Attached, nil
 	}

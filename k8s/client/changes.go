@@ -24,12 +24,13 @@ import (
 // scenarioMount is where pods see the ConfigMap with their scenario.
 const scenarioMount = "/scenario/"
 
-// judge returns the line that tells the user why a job is replaced by next, or else the refusal.
+// explainReplacement returns the line that tells the user why old is replaced by next, or an error
+// if old must not be replaced.
 //
-// It refuses another study only for a job that is known to hold one. Any other job says nothing
-// about the store, where an earlier one may have worked, so that is left to the pods of next.
-// isAnew is set if those pods will set the stored work of their model aside, whatever its scenario.
-func (c *Client) judge(
+// A different study is refused only if old is known to have worked on its own. Any other job says
+// nothing about the store, where an earlier job may have worked, so the pods of next make that
+// check. isAnew is set if those pods will compute anew, whatever the scenario of the stored work.
+func (c *Client) explainReplacement(
 	ctx context.Context, order *study.Order, old *Job, next *batchJob, isAnew bool,
 ) (news string, err error) {
 	news = fmt.Sprintf("replacing job %s (%s)", old.Name, old.State)
@@ -84,9 +85,9 @@ func withDetails(line string, details []string) string {
 	return line + ": " + strings.Join(details, "; ")
 }
 
-// storeForbids reports whether the store speaks against next, which is another study than old: the
-// pods of a stopped job have worked there, or next has another shape than the results, which its
-// pods would overwrite. It looks with the image of next, since that of old may not exist.
+// storeForbids reports whether the store's content rules out next, whose study differs from that of
+// old. It does if the pods of a stopped job have worked there, or if next would overwrite results
+// of another shape. The transfer pod gets the image of next, since the image of old may not exist.
 func (c *Client) storeForbids(ctx context.Context, old *Job, next *batchJob) bool {
 	p := place{job: next}
 	shape := next.Labels[componentLabel]

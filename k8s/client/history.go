@@ -10,7 +10,8 @@ import (
 	"github.com/simnode/simnode/internal/run/study"
 )
 
-// This file reads from the attempts at a place whose work is stored there. It runs in a transfer pod.
+// This file finds out whose work is stored at a place, from the records of its attempts. It runs in
+// a transfer pod.
 
 // worked returns the attempts that may have changed a place, oldest first: all but those of jobs
 // whose pods have refused their settings or the stored work.

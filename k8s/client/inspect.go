@@ -20,10 +20,10 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// This file answers from stores what Jobs cannot tell.
+// This file reads from stores the facts about jobs that their Job objects lack.
 
 const (
-	// consultTimeout limits a look into the store of a job that has a status without it.
+	// consultTimeout limits the time that consult spends on a store, whose answer is optional.
 	consultTimeout = time.Minute
 	// maxSurveys is the number of stores that Survey looks into at once.
 	maxSurveys = 4
@@ -106,8 +106,8 @@ func (j *Job) stalled() bool {
 	return j.State == Waiting && (last || len(j.lostNodes()) > 0)
 }
 
-// consult corrects the state of a job, and finds the reason for its failure, if its store knows.
-// The job has a status without that, so trouble is only reported.
+// consult asks the store in order to correct the state of a job, and to find the reason for its
+// failure. The status is usable without that, so an error is only reported to the user.
 func (c *Client) consult(ctx context.Context, j *Job) {
 	limited, cancel := context.WithTimeout(ctx, consultTimeout)
 	defer cancel()
@@ -288,7 +288,7 @@ func (c *Client) Erase(ctx context.Context, j *Job, onlyShow bool) (*Erased, err
 		if err != nil || onlyShow {
 			return err
 		}
-		t.tidy(ctx, j.place)
+		t.removeUnusedShared(ctx, j.place)
 		return ctx.Err()
 	})
 	switch {
@@ -307,8 +307,9 @@ func (c *Client) Erase(ctx context.Context, j *Job, onlyShow bool) (*Erased, err
 	return e, err
 }
 
-// tidy removes the shared files that no study uses, after the work at a place has been erased.
-func (t transfer) tidy(ctx context.Context, p place) {
+// removeUnusedShared removes the shared files that no study uses, after the work at a place has
+// been erased.
+func (t transfer) removeUnusedShared(ctx context.Context, p place) {
 	// A study that was refused the store's shared place has one of its own.
 	for _, where := range []string{within(p.where(), sharing.Dir), p.job.Annotations[sharedAnnotation]} {
 		if where == "" { // the Job is of an earlier release

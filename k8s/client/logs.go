@@ -92,9 +92,9 @@ func (r *rankLog) over() bool {
 	return state == Done || state == Failed || state == Stopped || slices.ContainsFunc(r.started(), func(p Pod) bool { return p.State == Done })
 }
 
-// standing reports whether a pod exists, whether it has ended or been replaced, and whether it
+// podState reports whether a pod exists, whether it has ended or been replaced, and whether it
 // should go on. A pod of a job that is over may do neither: it is about to end, or is lost.
-func (r *rankLog) standing(uid string) (exists, ended, goesOn bool) {
+func (r *rankLog) podState(uid string) (exists, ended, goesOn bool) {
 	started := r.started()
 	i := slices.IndexFunc(started, func(p Pod) bool { return p.uid == uid })
 	if i < 0 {
@@ -152,7 +152,7 @@ func (r *rankLog) follow(ctx context.Context) error {
 // and a further reading brings nothing.
 func (r *rankLog) followPod(ctx context.Context, log *podLog) error {
 	for failures := 0; ; {
-		exists, ended, goesOn := r.standing(log.pod.uid)
+		exists, ended, goesOn := r.podState(log.pod.uid)
 		if !exists {
 			return nil
 		}
@@ -210,7 +210,7 @@ func (r *rankLog) readWatched(ctx context.Context, log *podLog, follow bool) err
 				continue
 			}
 			err := watcher.refresh(reading)
-			if _, _, goesOn := watcher.standing(log.pod.uid); !goesOn || errors.Is(err, errJobGone) {
+			if _, _, goesOn := watcher.podState(log.pod.uid); !goesOn || errors.Is(err, errJobGone) {
 				cancel()
 			}
 		}

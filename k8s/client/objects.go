@@ -66,10 +66,10 @@ func ownedByJob(o metav1.Object, job string) bool {
 	return slices.ContainsFunc(o.GetOwnerReferences(), func(r metav1.OwnerReference) bool { return r.Kind == "Job" && r.Name == job })
 }
 
-// vet checks that an object can be had for a job that does not exist yet, and reports whether the
-// object exists. It waits for the object of an earlier Job to go, which would otherwise be deleted
-// under the new one.
-func (c *Client) vet(ctx context.Context, o unstructured.Unstructured, job string) (found bool, err error) {
+// checkAvailable checks that a job which does not exist yet can create or reuse an object, and
+// reports whether the object exists. If an earlier Job owns the object, checkAvailable waits until
+// it is gone, since Kubernetes would otherwise delete it while the new Job uses it.
+func (c *Client) checkAvailable(ctx context.Context, o unstructured.Unstructured, job string) (found bool, err error) {
 	var old *metav1.PartialObjectMetadata
 	err = c.awaitEarlier(ctx, job, o.GetKind()+" "+o.GetName(), func() (gone bool, err error) {
 		if old, err = c.existing(ctx, o); old == nil || (old.DeletionTimestamp == nil && !ownedByJob(old, job)) {
@@ -135,9 +135,10 @@ func (c *Client) awaitEarlierPods(ctx context.Context, job string) error {
 	})
 }
 
-// own makes a Job the owner of the other objects of its release, except the claim. If the Job is
-// gone already, Kubernetes deletes them at once. The job runs either way, so errors are warnings.
-func (c *Client) own(ctx context.Context, job *batchJob, objects []unstructured.Unstructured) {
+// setJobAsOwner makes a Job the owner of the other objects of its release, except the claim. If the
+// Job is gone already, Kubernetes deletes them at once. The job runs either way, so errors are
+// warnings.
+func (c *Client) setJobAsOwner(ctx context.Context, job *batchJob, objects []unstructured.Unstructured) {
 	owner := metav1.OwnerReference{APIVersion: "batch/v1", Kind: "Job", Name: job.Name, UID: job.UID}
 	for _, o := range slices.DeleteFunc(slices.Clone(objects), isClaim) {
 		old, err := c.existing(ctx, o)
@@ -165,8 +166,8 @@ func (c *Client) replace(ctx context.Context, o unstructured.Unstructured) error
 	return nil
 }
 
-// disown takes a Job's objects from it as far as it can, so that they outlast its pods. Without the
-// network policy, ranks may be unable to take their last checkpoint.
+// disown removes a Job from the owners of its objects, as far as it can, so that they outlast its
+// pods. Without the network policy, ranks may be unable to take their last checkpoint.
 func (c *Client) disown(ctx context.Context, job *batchJob) {
 	for _, r := range releaseResources() {
 		var list metav1.PartialObjectMetadataList

@@ -14,9 +14,9 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// Pods use the work of another program only with --resume, and otherwise set it aside themselves.
-// This file finds that out before they start, in order to tell the user, and to leave a study alone
-// that is still running.
+// Pods adopt the stored work of another program only with --resume. Otherwise they compute anew,
+// and keep that work aside. This file predicts their choice before they start, in order to tell the
+// user, and to avoid replacing a job that is still running with another program's work.
 
 // variableOf returns the value of a variable that the pods of a Job get, or "".
 func variableOf(job *batchJob, name string) string {
@@ -44,21 +44,23 @@ func clientOf(job *batchJob) spotcheck.Sample {
 	return starter.Sample
 }
 
-// findings is what an order meets at the place of its study.
-type findings struct {
-	// stored is nil if there is nothing, or no need to look.
+// storedWork describes what the store already holds at the place where a new Job would work.
+type storedWork struct {
+	// stored is nil if the place is empty, or if there was no need to look.
 	stored *Stored
-	// other is the program of the stored work, if the new pods need a request to use that.
+	// other is the program that has stored the work, if the new pods would use that work only with
+	// --resume. Otherwise it is nil.
 	other *study.Program
 	// notice tells the user whose work the new pods will adopt, and whose they will leave aside.
 	notice string
 }
 
-// examine looks at the place of next, and refuses an order that would harm the work there. old is
-// the Job that next would replace, or nil.
-func (c *Client) examine(
+// checkStoredWork returns what the store holds at the place where the Job next would work. It
+// refuses an order that would replace a running job of another program, take over the study of
+// another owner, or mix a run with a sweep. old is the job that next would replace, or nil.
+func (c *Client) checkStoredWork(
 	ctx context.Context, order *study.Order, old *Job, next *batchJob,
-) (found findings, err error) {
+) (found storedWork, err error) {
 	p := place{job: next}
 	isHere := old != nil && old.place.String() == p.String()
 	if isHere && old.isRunning() { // its pods may leave no room for another in a quota
@@ -74,17 +76,17 @@ func (c *Client) examine(
 		return found, nil
 	}
 	err = c.withTransferPod(ctx, p, func(t transfer) (err error) {
-		if found, err = t.find(ctx, order, p); err != nil {
+		if found, err = t.findStoredWork(ctx, order, p); err != nil {
 			return fmt.Errorf("looking for an earlier study at %s: %w", p, err)
 		}
 		if isHere {
-			return t.protect(ctx, order, old, found)
+			return t.checkRunningJob(ctx, order, old, found)
 		}
 		return nil
 	})
 	switch {
 	case errors.As(err, new(*earlierImageError)):
-		return findings{}, nil
+		return storedWork{}, nil
 	case err != nil || isHere || found.stored == nil:
 		return found, err
 	}
@@ -94,8 +96,9 @@ func (c *Client) examine(
 	return found, checkShape(p, found.stored)
 }
 
-// find describes the work at a place. The pod has the image of the new Job.
-func (t transfer) find(ctx context.Context, order *study.Order, p place) (found findings, err error) {
+// findStoredWork describes the work at a place. The transfer pod has the image of the new Job, so
+// it can tell which program the new pods will run.
+func (t transfer) findStoredWork(ctx context.Context, order *study.Order, p place) (found storedWork, err error) {
 	if err := t.ask(ctx, &found.stored, "show", p.where()); err != nil {
 		return found, err
 	}
@@ -111,7 +114,7 @@ func (t transfer) find(ctx context.Context, order *study.Order, p place) (found 
 	if by := found.stored.Program; !ofPods.Is(*by) || (by.Resumed && !order.Resume) {
 		found.other = by
 	}
-	found.notice, err = t.foresee(ctx, order, p, ofPods)
+	found.notice, err = t.predictAdoption(ctx, order, p, ofPods)
 	if errors.As(err, new(*earlierImageError)) {
 		found.notice = noticeOfRelease(order, p, found.other)
 		return found, nil
@@ -119,9 +122,9 @@ func (t transfer) find(ctx context.Context, order *study.Order, p place) (found 
 	return found, err
 }
 
-// foresee makes the choice that the pods of a program will make at a place, and returns its notice.
-// It refuses a build that has no work there.
-func (t transfer) foresee(ctx context.Context, order *study.Order, p place, ofPods study.Program) (string, error) {
+// predictAdoption works out whose work the pods of the program ofPods will adopt at a place, and
+// returns the notice for the user. It refuses an order that names a build without work there.
+func (t transfer) predictAdoption(ctx context.Context, order *study.Order, p place, ofPods study.Program) (string, error) {
 	shape := p.job.Labels[componentLabel]
 	var held turns.Store
 	if err := t.ask(ctx, &held, "programs", shape, workOf(p, shape)); err != nil {
@@ -135,9 +138,9 @@ func (t transfer) foresee(ctx context.Context, order *study.Order, p place, ofPo
 	return notice, nil
 }
 
-// protect refuses to replace a job of another program whose study is still running, unless the
-// order asks to resume it and the spot check allows that.
-func (t transfer) protect(ctx context.Context, order *study.Order, old *Job, found findings) error {
+// checkRunningJob refuses to replace a job of another program whose study is still running, unless
+// the order asks to resume it and the spot check allows that.
+func (t transfer) checkRunningJob(ctx context.Context, order *study.Order, old *Job, found storedWork) error {
 	s := found.stored
 	if s == nil || s.Program == nil {
 		return nil
@@ -154,7 +157,7 @@ func (t transfer) protect(ctx context.Context, order *study.Order, old *Job, fou
 	if order.ResumeBuild != "" && !adopted.Has(order.ResumeBuild) {
 		adopted = study.Program{Builds: []string{order.ResumeBuild}}
 	}
-	err := t.host(ctx, func(ask study.Ask) error { return order.CheckResume(ctx, ask, old.Results, adopted) })
+	err := t.runVisit(ctx, func(ask study.Ask) error { return order.CheckResume(ctx, ask, old.Results, adopted) })
 	if usage.Is(err) {
 		return usage.Errorf("this program cannot continue job %s, which keeps running: %v\n%s",
 			old.Name, err, remedyLines(order, old, ""))
@@ -186,8 +189,8 @@ func remedyLines(order *study.Order, old *Job, resume string) string {
 		"  to start over and delete its work, repeat the command with --fresh"
 }
 
-// noticeOfRelease is findings.notice for pods of release 1.2, which cannot name a build. other is
-// findings.other.
+// noticeOfRelease returns storedWork.notice for pods of release 1.2, which cannot name a build.
+// other is storedWork.other.
 func noticeOfRelease(order *study.Order, p place, other *study.Program) string {
 	if other == nil || order.Resume {
 		return ""

@@ -30,8 +30,9 @@ func (c *Client) Prune(ctx context.Context, j *Job, onlyShow bool) (p turns.Prun
 	return p, err
 }
 
-// checkPrunable refuses to prune while pods may need what would go. Running ranks need only what
-// their turn names, so a full store can be pruned without the loss of their work.
+// checkPrunable refuses to prune while pods may need the files that would be removed. The job's own
+// ranks may keep running if they have stored their turn: they need only the work that the turn
+// names, which is kept. So a full store can be pruned without stopping them.
 func (c *Client) checkPrunable(ctx context.Context, j *Job, shape string, p turns.Pruning) error {
 	if err := c.checkNoForks(ctx, j.place); err != nil {
 		return err
@@ -48,7 +49,7 @@ func (c *Client) checkPrunable(ctx context.Context, j *Job, shape string, p turn
 	return c.checkUnused(ctx, j.place)
 }
 
-// workOf returns the location at a place that has the work and the turns of a run or a sweep.
+// workOf returns the directory of a place that holds the work and the turns of a run or a sweep.
 func workOf(p place, shape string) string {
 	if shape == "sweep" {
 		return within(p.where(), resultsDir)

@@ -9,13 +9,13 @@ import (
 const reserveDisk = "reserve the disk space that a pod needs with " +
 	"--value resources.requests.ephemeral-storage=SIZE"
 
-// fromPod reads the last words of a pod's process, and words their remedies for k8s run.
+// fromPod parses the termination message of a pod, and rewords its remedies for k8s run.
 func fromPod(message string) (string, diagnosis.Diagnosis) {
 	text, d := diagnosis.Cut(strings.TrimPrefix(strings.TrimSpace(message), "simnode: "))
 	return wordFullStore(d.Reword(text, wordRemedy)), d
 }
 
-// wordFullStore words the remedy for a full store, if a text of a pod has it, for k8s run.
+// wordFullStore rewords for k8s run the remedy for a full store, if a pod's text has that remedy.
 func wordFullStore(text string) string {
 	return strings.ReplaceAll(text, diagnosis.FullStoreMark, "free some space with k8s prune NAME, which "+
 		"removes the work of earlier programs, or with k8s delete for other studies; or enlarge the store, "+

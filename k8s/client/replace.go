@@ -19,9 +19,9 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// This file gives a study another Job. All that lasts is in the store, and the old Job is gone with
-// its pods before the new one is created. So a client may be killed after any step, and the next
-// one finds either the old Job, or a Job that is being deleted, or none.
+// This file replaces the Job of a study. All lasting state is in the store, and the old Job and its
+// pods are gone before the new Job is created. So a client may be killed after any step: the next
+// client finds the old Job, a Job that is being deleted, or none.
 
 const (
 	// ranksAnnotation, on the chart's Secret, is the number of ranks that its certificate covers.
@@ -78,13 +78,13 @@ func (c *Client) CarryOut(
 	if order.Fresh {
 		err = c.startOver(ctx, order, old, alike.job) // it would delete an upload, so that follows
 	} else {
-		upload, err = c.makeWay(ctx, order, old, alike.job, r, upload)
+		upload, err = c.retireIfAllowed(ctx, order, old, alike.job, r, upload)
 	}
 	if err != nil {
 		return 0, err
 	}
 	order.Identity = identityOf(r.job)
-	return c.succeed(ctx, r, upload, resize)
+	return c.createSuccessor(ctx, r, upload, resize)
 }
 
 // noteScenario gives the Job of a release the writtenAnnotation, if it needs one.
@@ -98,7 +98,8 @@ func (r release) noteScenario(bundle []byte) error {
 	return err
 }
 
-// serves reports whether a job does what a rendered one would.
+// serves reports whether an existing job can stay in place of a rendered Job: the two are
+// equivalent, and the job has not failed and is not being deleted.
 func (j *Job) serves(job *batchJob) bool {
 	if was := j.object.Annotations[writtenAnnotation]; was != "" && was != job.Annotations[writtenAnnotation] {
 		return false
@@ -138,19 +139,20 @@ func (c *Client) checkReplacement(ctx context.Context, old *Job, r release) erro
 	return err
 }
 
-// makeWay retires a job, which may be nil, unless the order must leave its study alone. A job is
-// retired only after the upload for the release r. makeWay returns the upload if that is still due.
-func (c *Client) makeWay(
+// retireIfAllowed retires old, which may be nil, or returns an error if the order must not replace
+// its study. If there is a job to retire, the upload for the release r comes first. due is the
+// upload if it has not been made yet.
+func (c *Client) retireIfAllowed(
 	ctx context.Context, order *study.Order, old *Job, next *batchJob, r release, upload *Upload,
 ) (due *Upload, err error) {
-	found, err := c.examine(ctx, order, old, next)
+	found, err := c.checkStoredWork(ctx, order, old, next)
 	if err != nil {
 		return nil, err
 	}
 	isAnew := found.other != nil && !order.Resume
 	var news string
 	if old != nil {
-		if news, err = c.judge(ctx, order, old, next, isAnew); err != nil {
+		if news, err = c.explainReplacement(ctx, order, old, next, isAnew); err != nil {
 			return nil, err
 		}
 	}
@@ -181,7 +183,7 @@ func checkShape(p place, s *Stored) error {
 		"--name or --path, or add --fresh to delete the %[2]s and start over", p, s.Shape, s.State, shape)
 }
 
-// retire says news, and deletes a job once its pods have saved their work. old may be nil.
+// retire prints news, and deletes a job once its pods have saved their work. old may be nil.
 func (c *Client) retire(ctx context.Context, old *Job, news string) error {
 	if old == nil {
 		return nil
@@ -262,9 +264,9 @@ func (c *Client) isEmpty(ctx context.Context, p place) bool {
 	return apierrors.IsNotFound(err) || (err == nil && claim.Status.Phase == corev1.ClaimPending)
 }
 
-// succeed creates the Job of a release, which takes over what earlier Jobs have left. It never
-// replaces a Job that another client has created meanwhile.
-func (c *Client) succeed(ctx context.Context, r release, upload *Upload, resize bool) (Outcome, error) {
+// createSuccessor creates the Job of a release, which takes over what earlier Jobs have left. It
+// never replaces a Job that another client has created meanwhile.
+func (c *Client) createSuccessor(ctx context.Context, r release, upload *Upload, resize bool) (Outcome, error) {
 	err := c.removeOutgrownSecret(ctx, r)
 	if err == nil {
 		err = c.launch(ctx, r, upload)
@@ -281,7 +283,7 @@ func (c *Client) succeed(ctx context.Context, r release, upload *Upload, resize 
 		return c.attach(ctx, faster, r.job, r.others(), resize)
 	}
 	if identityOf(faster) != "" {
-		c.own(ctx, faster, r.others()) // what this client has added goes with the Job
+		c.setJobAsOwner(ctx, faster, r.others()) // what this client has added goes with the Job
 	}
 	return 0, usage.Errorf("another command has just started job %s with different settings: "+
 		"see k8s status %[1]s, and repeat this command if it should take over", r.job.Name)

@@ -8,8 +8,8 @@ import (
 	"github.com/simnode/simnode/internal/base/diagnosis"
 )
 
-// A rank that cannot store checkpoints goes on, and the store cannot hold that news. So the news
-// comes from the rank's log, which repeats it every minute.
+// A rank that cannot store checkpoints keeps running, and cannot record that trouble in the store.
+// So the client reads the trouble from the rank's log, which repeats it every minute.
 
 const (
 	// troubleSeconds is how far back a status reads the log.
@@ -24,8 +24,8 @@ func isAboutStoring(line string) bool {
 	return strings.HasSuffix(line, diagnosis.RetryMark) || strings.HasPrefix(line, diagnosis.RecoveredMark)
 }
 
-// noteStoringTrouble adds a message to a running job whose checkpoints are not stored. The job has
-// a status without it, so a log that cannot be read is ignored.
+// noteStoringTrouble adds a message to a running job whose checkpoints are not being stored. The
+// message is optional, so a log that cannot be read is ignored.
 func (c *Client) noteStoringTrouble(ctx context.Context, j *Job) {
 	p := j.first(Running)
 	if p == nil || j.Shape != "run" || j.State != Running {

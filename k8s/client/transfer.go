@@ -76,7 +76,7 @@ func (c *Client) receiveResults(
 		return err
 	}
 	err = c.withTransferPod(ctx, j.place, func(t transfer) (err error) {
-		if err := t.host(ctx, visit); err != nil {
+		if err := t.runVisit(ctx, visit); err != nil {
 			return err
 		}
 		if local, err = t.findTables(ctx, j.Results, dir); err != nil {

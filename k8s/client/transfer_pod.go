@@ -65,8 +65,8 @@ func (t transfer) ask(ctx context.Context, answer any, args ...string) error {
 	return nil
 }
 
-// host carries out a visit, which may be nil.
-func (t transfer) host(ctx context.Context, visit study.Visit) error {
+// runVisit calls visit, which may be nil, with a function that runs commands in the pod.
+func (t transfer) runVisit(ctx context.Context, visit study.Visit) error {
 	if visit == nil {
 		return nil
 	}

@@ -31,7 +31,7 @@ type Upload struct {
 	Tables scenario.TableStore
 	// Files go to the shared place too.
 	Files []tablestore.SharedFile
-	// Visit, unless nil, questions the pod before the upload.
+	// Visit, unless nil, is called before the upload, and can run commands in the transfer pod.
 	Visit study.Visit
 }
 
@@ -43,8 +43,8 @@ func (c *Client) upload(ctx context.Context, job *batchJob, u *Upload) error {
 	return nil
 }
 
-// uploadAndRetire uploads for a release, and then retires the job that the release replaces. Only a
-// quota without room for the transfer pod makes it retire the job first.
+// uploadAndRetire uploads the files of a release, and then calls retire to remove the job that the
+// release replaces. It calls retire first only if a quota has no room for the transfer pod.
 func (c *Client) uploadAndRetire(ctx context.Context, r release, u *Upload, retire func() error) error {
 	if err := c.updateClaim(ctx, r.others()); err != nil {
 		return err
@@ -52,8 +52,9 @@ func (c *Client) uploadAndRetire(ctx context.Context, r release, u *Upload, reti
 	if err := c.provideClaim(ctx, r.job, r.others()); err != nil {
 		return err
 	}
-	// A study gives up its earlier programs when it gets new ones, and the old job may still need
-	// its program. So the new ones count as plain files until that job is gone.
+	// When a study gets new programs, the store stops keeping its earlier ones, which the old job
+	// may still need. So the new programs are uploaded as plain files, and are marked as programs
+	// only once that job is gone.
 	plain := *u
 	plain.Files = slices.Clone(u.Files)
 	var programs []tablestore.SharedFile
@@ -76,7 +77,7 @@ func (c *Client) uploadAndRetire(ctx context.Context, r release, u *Upload, reti
 }
 
 func (t transfer) upload(ctx context.Context, p place, u *Upload) error {
-	if err := t.host(ctx, u.Visit); err != nil {
+	if err := t.runVisit(ctx, u.Visit); err != nil {
 		return err
 	}
 	file := within(p.where(), u.Name)
