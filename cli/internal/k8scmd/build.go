@@ -39,9 +39,9 @@ type buildFlags struct {
 	name string
 }
 
-// addBuildFlags adds --build to a command whose RunE is set. Given that flag, the command compiles
-// the program for this machine and is carried out by it, since only it is sure to have the model as
-// it is now.
+// addBuildFlags adds --build to a command whose RunE is set. With that flag, the command compiles
+// the program for this machine and hands the command line over to it, since only the new program is
+// sure to have the current model.
 func (e *env) addBuildFlags(cmd *cobra.Command, b *buildFlags) *cobra.Command {
 	cmd.Flags().StringVar(&b.dir, "build", "",
 		"compile the main package in `DIR`, and run it in the pods in place of the image's program")

@@ -16,8 +16,8 @@ import (
 	"github.com/simnode/simnode/stored"
 )
 
-// startRelease gives the study of a release its job, according to an order. A bundle that is
-// too large for a ConfigMap is uploaded to the store.
+// startRelease starts the job of a release, or attaches to it or replaces it, as the order says. A
+// bundle that is too large for a ConfigMap is uploaded to the store.
 func (e *env) startRelease(
 	ctx context.Context, c *client.Client, order *study.Order, r *k8sRelease, f *k8sFlags, say func(string),
 ) error {
@@ -60,7 +60,7 @@ func (e *env) startRelease(
 	return nil
 }
 
-// completeOrder tells an order who gives it, and with which program.
+// completeOrder fills in the user who gives an order, and the program with which it is given.
 func (e *env) completeOrder(ctx context.Context, c *client.Client, order *study.Order, f *k8sFlags) (err error) {
 	order.Resume = f.resume
 	order.ResumeBuild = f.resumeBuild

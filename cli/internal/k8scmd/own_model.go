@@ -20,7 +20,8 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// asOnSeveralNodes keeps a spot check from taking a new sample of a large scenario on this machine.
+// asOnSeveralNodes is the number of nodes that is passed to a spot check. With more than one, the
+// check takes no new sample of a large scenario on this machine.
 const asOnSeveralNodes = 2
 
 // ownModel is a scenario as this program sets it up.

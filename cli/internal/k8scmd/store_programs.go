@@ -94,8 +94,8 @@ func programsOfRanks(ctx context.Context, where string) (turns.Store, error) {
 	return listing.Store, err
 }
 
-// authorOfRun returns the program in the ending that ranks store with their checkpoints; see
-// server/rank_store.go.
+// authorOfRun returns the program that has computed the results of a run. It reads that from the
+// ending, which ranks store with their checkpoints; see server/rank_store.go.
 func authorOfRun(ctx context.Context, results string) (none study.Program, _ error) {
 	a, err := openCheckpoints(ctx, results)
 	if err != nil {
@@ -133,8 +133,8 @@ func authorOfRun(ctx context.Context, results string) (none study.Program, _ err
 	return author, nil
 }
 
-// authorOfSweep returns the program of the part that has finished last. The summary itself names
-// any other program whose runs it has.
+// authorOfSweep returns the program of the part that has finished last. If the results also have
+// runs of other programs, the sweep's summary says so itself.
 func authorOfSweep(ctx context.Context, results string) (none study.Program, _ error) {
 	history, err := attempts.Read(ctx, results)
 	if err != nil {
