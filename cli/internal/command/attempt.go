@@ -58,8 +58,9 @@ func (l *lifecycle) beginPart(ctx context.Context, f *SweepFlags, notify func(st
 	return attempts.NewContext(ctx, l.attempt), err
 }
 
-// beginAttempt records a start. It fails if the model has exited the previous process, or if too
-// many starts were fruitless. lacking and remedy complete the latter error.
+// beginAttempt records a start of a rank or part. It fails if the model has made the previous
+// process exit, or if too many starts in a row have made no progress. In the latter error, lacking
+// names the missing progress and remedy says what to do.
 func (l *lifecycle) beginAttempt(ctx context.Context, o attempts.Options, lacking, remedy string, notify func(string)) (err error) {
 	o.Job = os.Getenv(batchJobVariable)
 	if l.attempt, err = attempts.Begin(ctx, o); err != nil && ctx.Err() == nil {
@@ -89,7 +90,7 @@ func (l *lifecycle) beginAttempt(ctx context.Context, o attempts.Options, lackin
 	}
 }
 
-// rebuildRemedy says how the starts of a job can all be one program.
+// rebuildRemedy advises on how to make all starts of a job run the same build.
 func rebuildRemedy() string {
 	const once = "build the program once, before the job"
 	if version.IsStamped() {

@@ -191,8 +191,9 @@ func (c *Console) printError(err error) {
 		message = c.Program + ": " + c.named(strings.TrimSpace(c.errorText(err)))
 	}
 	failure := lockstep.NewFailure(withClientFlags(err), message)
-	// The Python package asks with a variable, which the program of an earlier release ignores.
-	// It says "always" to the client commands, which have no --progress-json.
+	// The Python package asks for errors in JSON with a variable, and not with a flag, which the
+	// program of an earlier release would refuse. The value is "always" for the client commands,
+	// which have no --progress-json.
 	if asked := os.Getenv("SIMNODE_FAILURE_JSON"); asked == "always" || (asked != "" && c.progressJSON) {
 		data, _ := json.Marshal(failure) // texts cannot fail
 		fmt.Fprintf(c.Stderr, "\x00simnode failed %s\n", data)

@@ -66,7 +66,7 @@ specified by submit --participant; run the same command again to continue.
 	})
 }
 
-// feedJob lets a liveLine take part in a job, and prints its counts.
+// feedJob connects a feed, an emitter or a gateway to a job, and prints its counts.
 func (e *Env) feedJob(ctx context.Context, job *session.Job, name string, line liveLine, format string) error {
 	pace, stopFollowing := followPace(ctx, job)
 	defer stopFollowing()

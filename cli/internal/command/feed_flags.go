@@ -206,8 +206,8 @@ func checkDirLacksNoLine(o *session.Options) error {
 	return nil
 }
 
-// checkNoLineMissing refuses a run that would wait for a liveLine for ever: one of all its
-// participants that is not gone, and that the command line does not name.
+// checkNoLineMissing refuses a run that would wait for ever for a feed, an emitter or a gateway.
+// That is the case if a participant in all is not gone, and the command line does not name it.
 func checkNoLineMissing(all []participant.Terms, state *gate.State, named []participant.Terms) error {
 	for _, terms := range all {
 		flag, number, _ := strings.Cut(terms.Name, ".")

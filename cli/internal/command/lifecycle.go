@@ -34,7 +34,8 @@ type lifecycle struct {
 	attempt *attempts.Attempt
 	// requests receives the parent's further commands. It is nil unless the program is resident.
 	requests chan<- []byte
-	// resident is what a resident program asks of the current run, and otherwise nil.
+	// resident holds the options that a resident program gives the current run. Otherwise it is
+	// nil.
 	resident *plan.Resident
 	// spares holds the workers that a resident program keeps between sweeps, and is otherwise nil.
 	spares *sweep.Spares
@@ -48,8 +49,8 @@ func (l *lifecycle) takeProcess() (err error) {
 	return err
 }
 
-// markBatch notes that the process is a rank or a part of a sweep. Any monitor gets the trace of a
-// crash from now on, by which it tells a crash from an exit.
+// markBatch notes that the process is a rank or a part of a sweep. From now on the monitor, if
+// there is one, gets the trace of any crash, so that it can tell a crash from a call of os.Exit.
 func (l *lifecycle) markBatch() {
 	l.batch.Store(true)
 	if options := l.monitorOptions(); options != nil {
@@ -89,7 +90,8 @@ func terminationLogPath() string {
 	return usual
 }
 
-// earlierExit returns an error if the model has exited the previous process of this rank or part.
+// earlierExit returns an error if the model has made the previous process of this rank or part
+// exit.
 func (l *lifecycle) earlierExit() error {
 	if l.monitor == nil || l.monitor.Earlier.Exit == "" {
 		return nil

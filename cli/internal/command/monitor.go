@@ -12,8 +12,9 @@ import (
 )
 
 // monitorFor returns the monitor that a command line needs, or nil. A node of a standing cluster
-// needs one. So does a rank or a part of a sweep that has a termination log: a model that exits the
-// process would leave the message for a kill there, and an exit code that may even mean success.
+// needs one. So does a rank or a part of a sweep that has a termination log. Without a monitor, a
+// model that calls os.Exit would leave the log saying that the process was killed, and its exit
+// code might even mean success.
 //
 // monitorFor reads only the flags, because the node must be the first to read a configuration that
 // comes from a pipe.

@@ -61,7 +61,7 @@ func (own *ownJobs) onlyLive() (string, error) {
 	return "", usage.Errorf("there are several jobs: specify one of %s", strings.Join(own.live, ", "))
 }
 
-// none returns the error that no job is or does what.
+// none returns the error that the caller has no job of the wanted sort, which what describes.
 func (own *ownJobs) none(what, remedy string) error {
 	if own.others {
 		what = "of yours " + what

@@ -44,8 +44,8 @@ func outlineOf(p *sim.Program) outline {
 	return o
 }
 
-// noteUnstarted reports whether the error of a sample means that the model is too large for one.
-// Otherwise an instant that does not end is more likely a loop than a population.
+// noteUnstarted reports whether the error of a sample means that the model is too large to be
+// sampled. In a smaller model, a first instant that does not end is more likely an endless loop.
 func (r *sampledRun) noteUnstarted(err error, grown uint64) bool {
 	u, ok := errors.AsType[*forecast.Unstarted](err)
 	if !ok || !(u.InStart || r.outline.agents > 0 || errors.Is(u, footprint.ErrFull)) {

@@ -59,8 +59,8 @@ func (e *Env) checkClientOfRank(ctx context.Context, o session.Options) error {
 	return nil
 }
 
-// checkClientOfPart takes the outcome of loading a part's sweep, and returns a usage error if the
-// client has another model. Otherwise it returns unloaded.
+// checkClientOfPart returns a usage error if the client of this pod has another model. Otherwise it
+// returns unloaded, which is the error from loading the part's sweep s, or nil.
 func (e *Env) checkClientOfPart(ctx context.Context, s *sweep.Sweep, unloaded error) error {
 	client, err := e.clientOfPod()
 	if err != nil {

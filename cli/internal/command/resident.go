@@ -26,7 +26,7 @@ import (
 
 // The Python package saves the start of a process for each run by keeping the program resident. It
 // starts an ordinary command with a request in residentVariable, which a program of an earlier
-// release ignores. The program ends the command's standard error with endedMark and an ending,
+// release ignores. The program ends the command's standard error with endedMark and a commandEnd,
 // instead of exiting. Further requests are lines on the pipe from the parent, and are acknowledged
 // with begunMark. The other side is python/src/simnode/_resident.py.
 //
@@ -56,8 +56,8 @@ type residentRequest struct {
 	Args []string `json:"args"`
 }
 
-// ending says how a command has ended.
-type ending struct {
+// commandEnd says how a command has ended.
+type commandEnd struct {
 	Code int `json:"code"`
 	// Stays is set if the program waits for another request.
 	Stays bool `json:"stays"`
@@ -90,7 +90,7 @@ func (e *Env) executeProcess() int {
 	builtIn := e.hasOnlyBuiltInModels()
 	for {
 		run = &plan.Resident{Cache: run.Cache, Spare: run.Spare, Small: run.Small}
-		end := ending{Code: e.perform(ctx, request, run), BuiltIn: builtIn}
+		end := commandEnd{Code: e.perform(ctx, request, run), BuiltIn: builtIn}
 		// After a failure or an interrupt, the model may still be running.
 		clean := ctx.Err() == nil && (end.Code == Done || end.Code == BadUsage)
 		if builtIn && clean && summary.PeakRSS() <= residentMemory {

@@ -19,7 +19,8 @@ type resumeFlag struct {
 	build  *string
 }
 
-// AddResumeFlag adds --resume for the work in a store, which the help calls where.
+// AddResumeFlag adds --resume, which adopts the work in a store. where names that store in the
+// help.
 func AddResumeFlag(flags *pflag.FlagSet, resume *bool, build *string, where string) {
 	flags.Var(resumeFlag{resume, build}, "resume", "after a rebuild of your own model, adopt the work in "+where+
 		" of the newest other program, unless this one has work there; --resume=BUILD adopts that build's")
@@ -52,7 +53,8 @@ func (f resumeFlag) Set(text string) error {
 	return nil
 }
 
-// checkDetachedBuild refuses a build among the arguments of a command, as in --resume BUILD.
+// checkDetachedBuild refuses "--resume BUILD" without an equals sign, which makes BUILD an argument
+// of the command.
 func checkDetachedBuild(cmd *cobra.Command, args []string) error {
 	flag := cmd.Flags().Lookup("resume")
 	i := slices.IndexFunc(args, turns.IsBuild)
