@@ -65,7 +65,8 @@ type defaultsState struct {
 }
 
 const (
-	// maxVersionText separates the names of versions from the contents of files, in bytes.
+	// maxVersionText is the length in bytes up to which a text given to Document.DependsOn counts
+	// as the name of a version. A longer text is the content of a file.
 	maxVersionText = 80
 	startOverHelp  = warning.StartOver + ", or with a new job or archive"
 )

@@ -78,8 +78,8 @@ func (l *loader) reviewExample() {
 	}
 }
 
-// follow replaces all that the user has not written by what a stored run has. It reports whether
-// that has changed a built-in scenario.
+// follow replaces everything in the bundle that the user has not written, such as defaults, by what
+// the bundle of a stored run has. It reports whether that has changed a built-in scenario.
 func (u *bundleSource) follow(run *bundleSource) (changed bool) {
 	index := *u.index
 	index.Corrections = run.index.Corrections

@@ -42,7 +42,8 @@ func takersOf(p *sim.Program) (takes []bool) {
 	return takes
 }
 
-// suits reports whether the rows mean the same to another program. t may be nil.
+// suits reports whether the table's rows have the same meaning in the program p as in the program
+// for which they were read. t may be nil.
 func (t *readTable) suits(p *sim.Program) bool {
 	same := func(a, b *sim.InputInfo) bool { return a.Name == b.Name && reflect.DeepEqual(a.Fields, b.Fields) }
 	return t != nil && slices.Equal(t.kinds, p.EntityKind) && maps.Equal(t.names, p.Names) &&

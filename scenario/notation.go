@@ -12,8 +12,8 @@ import (
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 )
 
-// This file holds what a declaration, or the value in the file, says about how other values for the
-// same thing are meant.
+// This file infers the notation of a parameter's values, such as percentages, from its declaration
+// or from the value that the scenario file gives it.
 
 // setDeclaredNotation completes setNotation for a parameter or column that a model declares.
 func (f *field) setDeclaredNotation() {
@@ -61,8 +61,8 @@ func (l *loader) noteWrittenParams() {
 	}
 }
 
-// checkPercentSign warns of an override that replaces a percentage by a doubtful plain number. The
-// field of a parameter sees to that itself.
+// checkPercentSign warns of an override that replaces a percentage by a doubtful plain number. It
+// skips parameters that are floats, whose fields make that check themselves.
 func (b *binder) checkPercentSign(path string, v *node) {
 	if f := b.paramAt(path); (f != nil && f.kind == floatField) || strings.HasPrefix(path, titlesKey) {
 		return

@@ -29,8 +29,8 @@ func (l *loader) collectAnswers() {
 	l.namedAnswers = append(paths, l.sweep.OverTime...)
 }
 
-// knownResults returns the paths that the last setup has made known, and whether a path that is not
-// among them is wrong.
+// knownResults returns the paths of the results that the last setup has made known. decides reports
+// whether that list is complete for a path, so that the path is wrong if it is not listed.
 func (l *loader) knownResults(p *sim.Program) (paths []string, decides func(path string) bool) {
 	isListed := l.document != nil && l.document.listResults != nil
 	if isListed {
@@ -63,7 +63,8 @@ func (l *loader) checkTitles(p *sim.Program) {
 	}
 }
 
-// addTitlesOfSetup adds the titles that depend on the scenario to those of its model.
+// addTitlesOfSetup adds to the model's titles those that the setup has derived from the scenario.
+// They lose their ranks if the scenario ranks any result itself.
 func (l *loader) addTitlesOfSetup(p *sim.Program) {
 	info := p.ResultsInfo()
 	if info == nil || l.hasTitlesOfSetup {
@@ -79,7 +80,8 @@ func (l *loader) addTitlesOfSetup(p *sim.Program) {
 	l.scenario.Model.Titles = slices.Concat(l.scenario.Model.Titles, added)
 }
 
-// namedOutputs returns the outputs that the sweep names, each with its key.
+// namedOutputs returns the outputs that the sweep names, each as a pair: the key of the scenario
+// that names the output, and the output's name.
 func (s *Sweep) namedOutputs() (named [][2]string) {
 	if s.Split != nil { // Its outputs are not the model's.
 		return nil
@@ -102,7 +104,8 @@ func (s *Sweep) namesSeries() bool {
 	return len(s.OverTime)+len(s.KeepTables) > 0 || slices.ContainsFunc(s.namedOutputs(), isSeries)
 }
 
-// checkSweepNames refuses the names that would fail the first run of a sweep when it has ended.
+// checkSweepNames refuses the sweep's names of outputs, series and tables that the program lacks.
+// Otherwise the mistake would show only when the first run has ended.
 func (l *loader) checkSweepNames(p *sim.Program) {
 	paths, decides := l.knownResults(p)
 	var series, tables []string

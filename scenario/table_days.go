@@ -37,8 +37,8 @@ func (t *tableReader) warnOfSplitTimes(unused []int) []int {
 	return unused
 }
 
-// outcomeWithout says what becomes of the times if the column other is their other half, and
-// returns "" if it is not.
+// outcomeWithout is for a column other that is not read. If other holds the missing days or times
+// of day of the column times, it says how those times are then misread. Otherwise it returns "".
 func (t *tableReader) outcomeWithout(other, times *column) string {
 	heading := t.header[other.at].Text
 	first := t.firstText(other)

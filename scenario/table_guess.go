@@ -235,8 +235,9 @@ func (t *tableReader) rate(c *column, heading string, values []string) int {
 	return score
 }
 
-// speaksOfAnother reports whether a heading has a word that changes the meaning of those which it
-// shares with a column: "Failure rate" is no device_failure, and "Customer ID" no number of customers.
+// speaksOfAnother reports whether a heading shares words with a column, but has a further word that
+// changes their meaning. "Failure rate" is not the column device_failure, and "Customer ID" is not
+// a number of customers.
 func (t *tableReader) speaksOfAnother(c *column, heading string) bool {
 	stem, _ := cutBrackets(heading)
 	own := termsOf(c.name)

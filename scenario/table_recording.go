@@ -119,8 +119,9 @@ const (
 	altitudeHeadings = "altbaro altgeom altitude baroaltitude geoaltitude"
 )
 
-// isUsualInExports reports whether column i of a recording is one that exports of AIS and ADS-B have
-// whether or not their user wants it. A spare altitude is usual only if another altitude is read.
+// isUsualInExports reports whether column i of a recording is a standard column of AIS or ADS-B
+// exports, so that leaving it unused deserves no warning. An unused altitude counts as standard
+// only if another altitude is read.
 func (t *tableReader) isUsualInExports(i int) bool {
 	isAmong := func(headings string) bool {
 		name, _, _ := strings.Cut(t.header[i].Text, "(") // A unit may follow.

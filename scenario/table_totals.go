@@ -11,7 +11,8 @@ import (
 )
 
 // This file warns of rows that have been read as data, although a formula or their numbers show
-// that they sum up other rows. isSummary has left out those whose label says so too.
+// that they are totals of other rows. Totals that are also labelled as such are not among them,
+// since isSummary has left those out.
 
 const (
 	// manyNumbers is the number of rows whose sum or mean is hardly ever matched by chance.
@@ -46,14 +47,16 @@ func (r *numberRun) equals(x, tolerance float64) bool {
 	return x > r.largest && math.Abs(x-r.sum) < x*tolerance
 }
 
-// addsUpTo reports whether x is the sum of the run, and is no likely next number. The last numbers
-// of 1, 2, 3 and of 5, 10, 15, 30 are likely, and so is each in a series that doubles.
+// addsUpTo reports whether x is the sum of the run, and is not also a likely next number of the
+// series. For example, 3 is likely after 1, 2, and so is 30 after 5, 10, 15, and so is each number
+// of a series that doubles.
 func (r *numberRun) addsUpTo(x, tolerance float64) bool {
 	return r.equals(x, tolerance) && (x > 2*r.largest || (r.nonZero >= manyNumbers && x < 2*r.largest))
 }
 
-// isHalf reports whether a cell is a share of one half, which equals the sum of the other shares
-// whenever all add up to the whole. A plain 50 is such a share only under a heading that says so.
+// isHalf reports whether a cell is a share of one half. If shares add up to the whole, such a cell
+// equals the sum of the others without being a total. A plain 50 counts as a share only under a
+// heading that says so.
 func (t *tableReader) isHalf(c *column, row []cell) bool {
 	x, given := t.amountIn(row, c)
 	if !given || c.measure.Dimension != quantity.Plain {
@@ -146,8 +149,8 @@ func (t *tableReader) dataRows(yield func([]cell) bool) {
 	}
 }
 
-// warnOfTotals gives one warning for all such rows. It reads the table again only if it has a
-// reason to.
+// warnOfTotals gives one warning for all rows that look like totals. It reads the table again only
+// if the first reading has given it a reason to.
 func (t *tableReader) warnOfTotals() {
 	amounts := t.amountColumns()
 	isSuspect := func(c *column) bool {
@@ -221,7 +224,7 @@ func (t *tableReader) sumIn(row []cell, amounts []*column, finders []totalFinder
 	return at, reason
 }
 
-// firstTotalIn returns a sum of all other rows in the first row.
+// firstTotalIn returns a cell of the first row that is the sum of all other rows, if there is one.
 func (t *tableReader) firstTotalIn(row []cell, amounts []*column) (at cell, reason string) {
 	for _, c := range amounts {
 		if c.totals.startsWithSum() && !c.isMissing(c.in(row).Text) && !t.isHalf(c, row) {
