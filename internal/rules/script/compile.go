@@ -82,7 +82,7 @@ type Compiler struct {
 	Rules ruleset.Rules
 	// Observer is nil unless the references of scripts are wanted.
 	Observer Observer
-	// excused counts the constants that have failed under guards.
+	// excused counts the failures of constants that were deferred to run time; see Place.Excuses.
 	excused int
 	// fleetingUses counts the draws of random numbers and the uses of Frame.It.
 	fleetingUses int

@@ -18,7 +18,7 @@ type Frame struct {
 	Self, It unsafe.Pointer
 	// Slots holds local variables and arguments. It has Compiler.Slots words.
 	Slots []uint64
-	// Steps counts the turns of loops, up to MaxSteps.
+	// Steps counts the iterations of loops, up to MaxSteps.
 	Steps int
 	// lists holds copies of the lists that loops are going through.
 	lists []byte
@@ -30,7 +30,7 @@ type Frame struct {
 	outcome Outcome
 }
 
-// MaxSteps is how many turns all loops may take in one event.
+// MaxSteps is how many iterations all loops together may take in one event.
 const MaxSteps = 1_000_000
 
 // Kind is a kind of value.

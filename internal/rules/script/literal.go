@@ -36,7 +36,8 @@ func followsValue(word string) bool {
 	return slices.Contains([]string{"and", "or", "not", "in", "if", "else", "for"}, word)
 }
 
-// isFreed reports whether a word that Starlark reserves is a name here, because scenarios need it.
+// isFreed reports whether a word is reserved in Starlark but is an ordinary name in scripts,
+// because scenarios need it.
 func isFreed(word string) bool {
 	return slices.Contains([]string{"load", "from", "class", "yield"}, word)
 }

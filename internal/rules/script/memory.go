@@ -158,7 +158,8 @@ func (field Field) Variable() *Expr {
 	return e
 }
 
-// slot is an index in Frame.Slots. Unlike a Memory, it is reached without a call.
+// slot is an index in Frame.Slots. Code reaches it directly, whereas a Memory costs a function
+// call.
 type slot int
 
 func (s slot) in(f *Frame) unsafe.Pointer { return unsafe.Pointer(&f.Slots[s]) }

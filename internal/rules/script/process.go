@@ -7,9 +7,10 @@ import (
 	"go.starlark.net/syntax"
 )
 
-// A process is a script that can wait. It has no goroutine: at a wait its statements return
-// suspended, and its host keeps the number of that wait with the locals. To go on, the host restores
-// the locals, and each block, branch and loop enters the statement that holds that wait.
+// A process is a script that can wait. It has no goroutine. At a wait, its statements return the
+// flow suspended, and its host stores the number of that wait and the locals. To resume, the host
+// restores the locals and runs the script again: each block, branch and loop then jumps to the
+// statement that contains that wait.
 
 // Process is a compiled script that can wait.
 type Process struct {
@@ -129,7 +130,8 @@ func resumable(list []statement, lastWaits []int) statement {
 	}
 }
 
-// resumableBranch is an if statement whose blocks wait. The waits of yes end with lastOfYes.
+// resumableBranch is an if statement whose blocks wait. lastOfYes is the number of the last wait up
+// to the end of the block yes.
 func resumableBranch(is func(*Frame) bool, yes, no statement, lastOfYes int) statement {
 	return func(f *Frame) flow {
 		isYes := f.resumesAt <= lastOfYes
@@ -174,35 +176,36 @@ func (u *unit) while(s *syntax.WhileStmt) statement {
 	return repeat(u.start(s), head, body, lastOfHead)
 }
 
-// waitingLoop compiles a for loop whose body waits. Its count and its turn are locals.
+// waitingLoop compiles a for loop whose body waits. The number of its iterations and the number
+// that are done are hidden locals, so that they outlast a wait.
 func (u *unit) waitingLoop(s *syntax.ForStmt, id *syntax.Ident) statement {
 	if callOf("range", s.X) == nil {
 		u.start(s.X).Report("write \"for i in range(len(LIST))\", and LIST[i] for the element",
 			"a loop that waits cannot go through a list, which may change meanwhile")
 		return nil
 	}
-	turns, _, number, _ := u.loopOver(s.X)
+	iterations, _, number, _ := u.loopOver(s.X)
 	u.forgetRecord()
 	before := slices.Clip(u.assigned)
 	count := u.hiddenLocal("turns", u.start(s))
 	done := u.hiddenLocal("turns_done", u.start(s))
 	index := u.loopVariable(id, number)
 	head := func(f *Frame) flow {
-		turn := done.number(f)
-		if *turn >= *count.number(f) {
+		iteration := done.number(f)
+		if *iteration >= *count.number(f) {
 			return broken
 		}
-		*index.slot.number(f) = *turn
-		*turn++
+		*index.slot.number(f) = *iteration
+		*iteration++
 		return onward
 	}
 	lastOfHead := u.waitsSoFar()
-	body := u.loopBody(s.Body, turns)
+	body := u.loopBody(s.Body, iterations)
 	u.assigned = before
 	loop := repeat(u.start(s), head, body, lastOfHead)
 	return func(f *Frame) flow {
 		if f.resumesAt == 0 {
-			*count.number(f) = math.Ceil(turns.Number(f))
+			*count.number(f) = math.Ceil(iterations.Number(f))
 			*done.number(f) = 0
 		}
 		return loop(f)
@@ -216,8 +219,9 @@ func (u *unit) hiddenLocal(name string, at Place) slot {
 	return l.slot
 }
 
-// repeat runs the turns of a loop until one of them leaves it. Each turn runs head and then
-// body, unless the frame resumes at a wait in the body. The waits of head end with lastOfHead.
+// repeat runs the iterations of a loop until one of them leaves it. Each iteration runs head and
+// then body, but skips head if the frame resumes at a wait in the body. lastOfHead is the number of
+// the last wait up to the end of head.
 func repeat(at Place, head, body statement, lastOfHead int) statement {
 	return func(f *Frame) flow {
 		for {

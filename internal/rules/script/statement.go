@@ -178,8 +178,8 @@ func (u *unit) localNames() (names []string) {
 	return append(names, slices.Sorted(maps.Keys(u.params))...)
 }
 
-// read compiles the use of a local. Its memory holds what another event left there until it is
-// assigned, so it must have been on every way here.
+// read compiles the use of a local, which must have been assigned on every path to this place.
+// Until then, its memory holds whatever another event has left there.
 func (u *unit) read(l *local, at Place) *Expr {
 	l.read = true
 	switch {
@@ -402,16 +402,18 @@ func (u *unit) loop(s *syntax.ForStmt) statement {
 	if u.waitsWithin(s) {
 		return u.waitingLoop(s, id)
 	}
-	turns, list, element, size := u.loopOver(s.X)
+	iterations, list, element, size := u.loopOver(s.X)
 	before, at := slices.Clip(u.assigned), u.start(s)
 	l := u.loopVariable(id, element)
-	body, count := u.loopBody(s.Body, turns), turns.Number
+	body, count := u.loopBody(s.Body, iterations), iterations.Number
 	u.assigned = before
 	return func(f *Frame) flow {
 		var first unsafe.Pointer
 		n := 0
 		if list != nil {
-			// The body may change the list, and whether in place depends on the layout of the run.
+			// The loop goes through a copy, since the body may change the list. Whether such a
+			// change happens in place depends on the layout of the run, which must not affect
+			// results.
 			first, n = list(f)
 			below := len(f.lists)
 			f.lists = append(f.lists, unsafe.Slice((*byte)(first), uintptr(n)*size)...)
@@ -450,10 +452,11 @@ func (u *unit) loopVariable(id *syntax.Ident, element Type) *local {
 	return l
 }
 
-// loopBody compiles the body of a loop, which its number of turns guards.
-func (u *unit) loopBody(stmts []syntax.Stmt, turns *Expr) statement {
-	if turns.Const {
-		return u.loopBodyIf(stmts, ConstantBool(turns.Number(nil) > 0))
+// loopBody compiles the body of a loop. The body is unreachable if iterations is a constant of at
+// most 0; see Guard.
+func (u *unit) loopBody(stmts []syntax.Stmt, iterations *Expr) statement {
+	if iterations.Const {
+		return u.loopBodyIf(stmts, ConstantBool(iterations.Number(nil) > 0))
 	}
 	return u.loopBodyIf(stmts, Failed())
 }

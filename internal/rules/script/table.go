@@ -86,16 +86,16 @@ func (t *Table) Complete() (line int, help, problem string) {
 
 // place maps x into the first period. It returns the mapped value, the number of the period that
 // contains x, and the index of the last row whose key is at most the mapped value.
-func (t *Table) place(x float64) (within, turn float64, i int) {
+func (t *Table) place(x float64) (within, period float64, i int) {
 	first := t.Rows[0].Key
 	if t.Period > 0 {
-		turn = math.Floor((x + t.Shift - first) / t.Period)
-		x = x + t.Shift - fp.Unfused(turn*t.Period)
+		period = math.Floor((x + t.Shift - first) / t.Period)
+		x = x + t.Shift - fp.Unfused(period*t.Period)
 		if !(first < x && x < first+t.Period) {
 			x = max(first, min(x, math.Nextafter(first+t.Period, first)))
 		}
 	}
-	return x, turn, sort.Search(len(t.Rows), func(i int) bool { return t.Rows[i].Key > x }) - 1
+	return x, period, sort.Search(len(t.Rows), func(i int) bool { return t.Rows[i].Key > x }) - 1
 }
 
 // at returns the value for a number, or NaN if there is none.
@@ -169,7 +169,7 @@ func (t *Table) Compile(c *Call) *Expr {
 // endOfRow returns the time at which a key that is linear in time reaches another row.
 func (t *Table) endOfRow(f *Frame, key *Expr) sim.Time {
 	speed := key.Rate(f)
-	at, turn, i := t.place(key.Number(f))
+	at, period, i := t.place(key.Number(f))
 	ahead := i
 	if speed > 0 {
 		ahead++
@@ -178,8 +178,8 @@ func (t *Table) endOfRow(f *Frame, key *Expr) sim.Time {
 		return sim.Never
 	}
 	return firstChange(f, func(f *Frame) bool {
-		_, laterTurn, k := t.place(key.Number(f))
-		return laterTurn == turn && k == i
+		_, laterPeriod, k := t.place(key.Number(f))
+		return laterPeriod == period && k == i
 	}, true, f.Now.Add(max(sim.FromSeconds((t.Rows[ahead].Key-at)/speed), 1)))
 }
 

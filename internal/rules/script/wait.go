@@ -118,8 +118,8 @@ func (w *Wait) Arg(i int) *Expr {
 	case e.Type.Kind != Bool:
 		return at.Report("wait for a duration, a condition, a command or an event", "a process cannot wait for %v", e.Type)
 	}
-	// Only now is it known to be a condition. That is computed again and again, and after the record
-	// of the last event is gone.
+	// Only now is the argument known to be a condition. A condition is computed repeatedly, and
+	// after the record of the last event is gone, so it must not use that record.
 	assigned := u.assigned
 	u.forgetRecord()
 	u.steady = true
@@ -229,8 +229,8 @@ func (u *unit) outcomeOf(call *syntax.CallExpr) *Expr {
 	return &Expr{Type: Type{Kind: Bool}, Bool: func(f *Frame) bool { return f.outcome == Fulfilled }}
 }
 
-// The record of the event that has ended a wait is "it", up to the next wait. It stands among the
-// assigned locals, so that it is known only where every way has it.
+// In a process, "it" is the record of the event that has ended the last wait. The compiler treats
+// it as an assigned local, so a script can use it only where every path provides it.
 
 func (u *unit) offerRecord(layout *Layout) {
 	if layout != nil {
@@ -243,7 +243,8 @@ func (u *unit) forgetRecord() {
 	u.assigned = slices.DeleteFunc(slices.Clone(u.assigned), func(l *local) bool { return l.isRecord })
 }
 
-// assumeOutcome offers the record for code that runs only if a test has a value.
+// assumeOutcome makes "it" available to the code that runs only if test, which may be a wait, has
+// the value is.
 func (u *unit) assumeOutcome(test syntax.Expr, is bool) {
 	call, isNegated := testedWait(test)
 	if call == nil || u.process == nil {
