@@ -115,7 +115,8 @@ type mover struct {
 	helm *platform.State[helm]
 	// interrupted is nil unless the command resume is used. It holds the task that resume takes up.
 	interrupted *platform.State[moverTask]
-	// fastest and climbs are what the settings and the scripts may ask of it.
+	// fastest is the highest speed that the settings and the scripts may ask for. climbs is set if
+	// they may set an altitude.
 	fastest float64
 	climbs  bool
 }
@@ -272,8 +273,8 @@ func (t *moverTask) target() sim.EntityID {
 	return sim.EntityID(t.Subject)
 }
 
-// steer sets the motion that the task needs from here on, and waits for when it must change. It may
-// be called at any time.
+// steer sets the motion that the task needs from here on, and schedules the next call for when that
+// motion must change. It may be called at any time.
 func (m *mover) steer(p *platform.Platform) {
 	s, from := m.state.Of(p), p.Position()
 	isSupplied := m.supply.Allows(p)
@@ -315,7 +316,8 @@ func (m *mover) steer(p *platform.Platform) {
 	platform.Reschedule(p, m.wake, &s.Next, until)
 }
 
-// maxInstantLegs ends a pattern that is too small for time to pass.
+// maxInstantLegs limits the legs in one instant. It fails a run whose pattern is so small that no
+// time passes.
 const maxInstantLegs = 1_000_000
 
 // passWaypoints completes the legs at whose end the platform is.
@@ -347,8 +349,8 @@ func (m *mover) passWaypoints(p *platform.Platform, s *moverState, from sim.Vec)
 	}
 }
 
-// isAt reports whether two positions differ by no more than some roundings of a position and of
-// the time of an arrival.
+// isAt reports whether two positions are equal apart from rounding errors in a position and in the
+// time of arrival. roundings is the number of such errors to allow.
 func (m *mover) isAt(s *moverState, from, to sim.Vec, roundings float64) bool {
 	near := roundings * (1e-6 + fp.Unfused(2e-9*s.Speed) + fp.Unfused(1e-15*(math.Abs(to.X)+math.Abs(to.Y)+math.Abs(to.Z))))
 	if s.holds() {

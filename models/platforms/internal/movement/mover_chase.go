@@ -10,7 +10,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// A target does not tell of its turns, so a chase goes in steps, which shorten as the gap closes.
+// A target does not announce its changes of course, so a chase proceeds in steps, which shorten as
+// the gap closes.
 const (
 	// In a step of pure pursuit, the gap changes by at most pursuitShare of itself, and turns by
 	// at most pursuitTurn, in radians.

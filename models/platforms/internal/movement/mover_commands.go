@@ -182,7 +182,8 @@ func (m *mover) declarePatterns() {
 // a pattern from outside.
 const finestPattern = 0.1
 
-// tooFine declines a pattern from outside whose legs would be too many for time to pass.
+// tooFine declines a command from outside the run whose pattern is so fine that its legs would take
+// almost no time, and reports whether it has.
 func (m *mover) tooFine(p *platform.Platform, size float64) bool {
 	fine := p.FromOutside() && size < m.fastest*finestPattern
 	if fine {

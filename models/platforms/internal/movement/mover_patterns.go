@@ -106,8 +106,8 @@ func (m *mover) waypointNumber(t *moverTask) int {
 	return int(i + 1)
 }
 
-// goesNowhere reports whether it has been through a route whose points are all the same. To repeat
-// that would take no time.
+// goesNowhere reports whether the mover has completed a route whose points are all the same.
+// Repeating that route would take no time.
 func (m *mover) goesNowhere(s *moverState) bool {
 	if s.Task.Mode != modeFollow {
 		return false
@@ -122,12 +122,12 @@ const orbitLegs = 72
 
 // orbitWaypoint returns a corner of the polygon that is as long as the circle.
 func (m *mover) orbitWaypoint(t *moverTask) sim.Vec {
-	turn := float64(t.Step % orbitLegs * (360 / orbitLegs))
+	angle := float64(t.Step % orbitLegs * (360 / orbitLegs))
 	if t.Reverse {
-		turn = -turn
+		angle = -angle
 	}
 	const half = math.Pi / orbitLegs
-	return m.World.Ahead(sim.Vec{X: t.Centre[0], Y: t.Centre[1]}, t.Course+turn, t.Size*half/fp.Sin(half))
+	return m.World.Ahead(sim.Vec{X: t.Centre[0], Y: t.Centre[1]}, t.Course+angle, t.Size*half/fp.Sin(half))
 }
 
 // squareRings returns the rings of an expanding square that cover a radius, as far as the space

@@ -47,7 +47,7 @@ func (m *mover) unwrapped(position, near sim.Vec) sim.Vec {
 	return near.Plus(m.Offset(m.Space.Wrap(near), position))
 }
 
-// isEndless is for a task that can be resumed.
+// isEndless reports whether a task that can be resumed would never end.
 func (t *moverTask) isEndless() bool {
 	return t.Mode == modeWander || t.Repeat != repeatOnce || (t.Mode == modeSquare && t.Subject == mostRings)
 }

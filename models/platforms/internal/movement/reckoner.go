@@ -236,7 +236,7 @@ func (r *reckoner) follow(p *platform.Platform, f fix) {
 		r.reckon(p)
 		return
 	}
-	// Each turn at least halves the error of the time of the meeting.
+	// Each iteration at least halves the error of the time of the meeting.
 	for range 20 {
 		to = r.Space.Position(reported, now.Add(sim.FromSeconds(r.Space.Distance(from, to)/fast)))
 	}
@@ -245,7 +245,7 @@ func (r *reckoner) follow(p *platform.Platform, f fix) {
 	platform.Reschedule(p, r.wake, &s.Next, max(motion.Stop, now))
 }
 
-// reckon goes on from where the platform is.
+// reckon sets the motion from the platform's present position.
 func (r *reckoner) reckon(p *platform.Platform) {
 	s := r.state.Of(p)
 	errs := r.set.SpeedError.Given() || r.set.CourseError.Given()

@@ -72,7 +72,8 @@ func FindSupply(slot *platform.Slot, set SupplySettings, steer func(*platform.Pl
 // Allows reports whether there is something to move on. The supply may be nil.
 func (u *Supply) Allows(p *platform.Platform) bool { return u == nil || u.store.Level(p) > 0 }
 
-// WhyStanding is for platform.Signal.ExplainAbsence. isIdle is set if the mover has no command.
+// WhyStanding returns the reason why a mover will not arrive, for platform.Signal.ExplainAbsence.
+// isIdle is set if the mover has no command.
 func (u *Supply) WhyStanding(p *platform.Platform, isIdle bool) string {
 	switch {
 	case isIdle:
@@ -93,7 +94,8 @@ func (u *Supply) Draw(p *platform.Platform, motion sim.Motion) {
 		load = s.Drain + fp.Unfused(s.Consumption*p.World().Speed(motion, p.Now()))
 	}
 	if load != s.Load {
-		// In two steps, no rounding is left in the store's load.
+		// Removing the old load before adding the new one leaves no rounding error in the store's
+		// load.
 		u.store.Load(p, -s.Load)
 		u.store.Load(p, load)
 		s.Load = load

@@ -68,13 +68,14 @@ type trafficChange struct {
 	ID sim.EntityID `param:"id" doc:"its platform"`
 }
 
-// traffic alone decides when a platform has been silent, so that no report is on its way to one
-// that is leaving.
+// traffic alone decides when a platform has been silent for too long. So no report can be on its
+// way to a platform that is being removed.
 type traffic struct {
 	slot  *platform.Slot
 	set   *trafficSettings
 	state platform.State[trafficState]
-	// kept is the reckoner of its platforms, and keeper its own place among the keepers of that.
+	// kept is the reckoner of the platforms that this part keeps. keeper is this part's number
+	// among that reckoner's keepers.
 	keeper         int
 	kept           *reckoner
 	silent         sim.Event[trafficKey]
