@@ -58,7 +58,8 @@ func (p *Params) componentOf(l Line) component {
 	return c
 }
 
-// hasDecidingZero reports whether a 0 in a line's cells makes it fail otherwise than empty cells.
+// hasDecidingZero reports whether a line has a 0 in a cell that makes it fail differently than if
+// the cell were empty.
 func (p *Params) hasDecidingZero(l Line) bool {
 	plain := Line{Length: l.Length, FaultsPerKM: l.FaultsPerKM, Faults: l.Faults, Repair: l.Repair,
 		Transient: l.Transient}
@@ -77,7 +78,8 @@ type hazard struct {
 
 // repairTimes says how repair times vary about their mean. In the zero value they are exponential.
 type repairTimes struct {
-	// least shifts an exponential time. A time whose mean is no longer is fixed.
+	// least is the shortest repair: an exponential time is added to it. If the mean is at most
+	// least, the time is fixed.
 	least sim.Duration
 	// sigma, if above 0, makes the times lognormal.
 	sigma float64

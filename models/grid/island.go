@@ -33,8 +33,8 @@ type breakers struct {
 	islandOf []*island
 	// load is the system's load in MW when all islands were last balanced, or unbalanced.
 	load float64
-	// ample is set only while all islands are balanced and ample. No bus sheds then, and a new hour
-	// cannot change that, so the hour needs no balancing.
+	// ample is set only while all islands are balanced, and isAmple holds for each. No bus sheds
+	// load then, and a new hour cannot change that, so the hour needs no balancing.
 	ample bool
 }
 

@@ -41,7 +41,8 @@ func (l *loadCurve) at(t sim.Time) float64 {
 	return l.hourly[hour]
 }
 
-// dailyPeak is recorded in place of the hourly load, which would double the cost of a run.
+// dailyPeak returns the highest load of the day that begins at midnight. Runs record it in place of
+// the hourly load, since recording every hour would double their cost.
 func (l *loadCurve) dailyPeak(midnight sim.Time) float64 {
 	if day := int(midnight / sim.Time(sim.Day)); day < len(l.peaks) {
 		return l.peaks[day]
