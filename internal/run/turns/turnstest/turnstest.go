@@ -46,7 +46,8 @@ type Outcome struct {
 	Named []string
 }
 
-// reach is what a program uses besides its own work.
+// reach says which work a program may use: work that has no authors but those in programs, and that
+// the program has helped to compute or has adopted by a name in names.
 type reach struct {
 	// programs begins with the program itself.
 	programs []string
@@ -178,7 +179,8 @@ func (s *Store) record(r reach) {
 	s.newestFirst = slices.Insert(s.newestFirst, 0, program)
 }
 
-// usable returns the work within a reach, but failed runs only of the given programs.
+// usable returns the work within a reach. It includes a failed run only if its author is in
+// withFailures.
 func (s *Store) usable(r reach, withFailures []string) []Work {
 	used := slices.DeleteFunc(s.usedBy(r), func(w Work) bool {
 		return w.Failed && !slices.Contains(withFailures, w.Authors[0])
