@@ -104,8 +104,9 @@ func (l *Listing) addEnding(ctx context.Context, a *archive.Archive) error {
 	return err
 }
 
-// OfEnding describes the ending with a sample, which is nil for an earlier release, and a summary in
-// JSON. The work is named after the run's digest, since a later ending takes the same file.
+// OfEnding describes the ending of a run as work. sample is nil if an earlier release wrote the
+// ending, and summary is in JSON. The work is named after the run's digest, not after its file,
+// because a later ending overwrites that file.
 func OfEnding(sample *spotcheck.Sample, summary string) turns.Work {
 	if sample == nil {
 		sample = new(spotcheck.Sample)
@@ -117,8 +118,8 @@ func OfEnding(sample *spotcheck.Sample, summary string) turns.Work {
 	return turns.Work{Name: EndingsDir + "/" + run.Digest, Authors: sample.Hashes(), Extent: 1}
 }
 
-// Prune removes the archived runs and the turns of other programs than the one that started last,
-// except what that program has adopted. With onlyShow it removes nothing.
+// Prune removes the archived runs and the turns of all programs but the one that started last. It
+// keeps the work that this program has adopted. With onlyShow it removes nothing.
 func Prune(ctx context.Context, a *archive.Archive, onlyShow bool) (turns.Pruning, error) {
 	l, err := List(ctx, a)
 	if err != nil {
@@ -133,7 +134,8 @@ func Prune(ctx context.Context, a *archive.Archive, onlyShow bool) (turns.Prunin
 			return p, err
 		}
 	}
-	// The turns go last, since work without a turn would pass for that of an earlier release.
+	// The turns are removed last, since work without a turn would be mistaken for the work of an
+	// earlier release.
 	for _, build := range p.Builds {
 		if err := a.Delete(ctx, turns.RanksDir+"/"+build+turns.Suffix); err != nil {
 			return p, err
