@@ -33,9 +33,9 @@ const OwnerVariable = "SIMNODE_OWNER"
 type Options struct {
 	// Where is the archive of the run, or the output of the sweep.
 	Where string
-	// Name and Job are those of the Record.
+	// Name and Job become Record.Name and Record.Job.
 	Name, Job string
-	// Resume is that of the Record.
+	// Resume becomes Record.Resume.
 	Resume bool
 	// ResumeBuild is the BUILD of --resume, or "".
 	ResumeBuild string

@@ -15,11 +15,12 @@ import (
 	"github.com/simnode/simnode/internal/run/turns"
 )
 
-// A scheduler cannot tell an eviction that the work itself provokes, by needing more than any
-// machine has, from one that another workload causes. The store can: only work of the second kind
-// advances. So each attempt compares the stored progress with what its predecessor found.
+// A scheduler cannot tell why a process was evicted: the work may need more than any machine has,
+// or another workload may have displaced it. The store shows the difference, because only displaced
+// work advances between attempts. So each attempt compares the stored progress with what its
+// predecessor found.
 
-// fruitlessAfter returns r.Fruitless, given the previous attempt of the same name.
+// fruitlessAfter computes the value for r.Fruitless, given the previous attempt of the same name.
 func (r *Record) fruitlessAfter(previous *Record) int {
 	switch {
 	case previous.Job != r.Job || previous.final():
@@ -34,7 +35,7 @@ func (r *Record) fruitlessAfter(previous *Record) int {
 	return previous.Fruitless + 1
 }
 
-// isRebuilt returns r.Rebuilt, given the earlier attempts of the same name.
+// isRebuilt computes the value for r.Rebuilt, given the earlier attempts of the same name.
 func (o Options) isRebuilt(ctx context.Context, store *archive.Archive, r Record, earlier []Record) bool {
 	previous := earlier[len(earlier)-1]
 	adoptsPrevious := o.Resume && (o.ResumeBuild == "" || slices.Contains(previous.Builds, o.ResumeBuild))
@@ -65,8 +66,8 @@ func (a *Attempt) Fruitless() int {
 	return a.record.Fruitless
 }
 
-// EarlierEnds says in one line how the last few of those attempts ended, the newest first. The
-// error carries their remedies.
+// EarlierEnds says in one line how the last few of the attempts that Fruitless counts ended, the
+// newest first. The error carries their remedies.
 func (a *Attempt) EarlierEnds() error {
 	const maxOutcome = 300
 	var outcomes []string
