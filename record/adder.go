@@ -7,8 +7,9 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// spooledValues is the number of values of each series that a cluster leaves as they are if the
-// recording has Rebin. A later end then gives a small run its exact timeline.
+// spooledValues is the number of values of each series that the members of a cluster, together,
+// send unsummed if the recording has Rebin. The spool then has all values of a small run, so its
+// timeline stays exact when it is resumed with a later end.
 const spooledValues = 4096
 
 // Adder lets one member of a cluster do the work of a Recorder for its own observations: it sums
@@ -62,7 +63,8 @@ func (a *Adder) Summing() sums.Recording {
 	return nil
 }
 
-// memberSumming checks no observations, since a rejected one ends a job without statistics.
+// memberSumming is the sums.Recording of a member. It accepts every observation: a job with a
+// rejected observation ends without statistics, so the sums need not stop there.
 type memberSumming struct{ sums.Recording }
 
 // Accepts implements sums.Recording.

@@ -49,7 +49,8 @@ func countsKinds(p *sim.Program, info *sim.SeriesInfo) bool {
 }
 
 // dropUnaskedCurves lets a recording that has begun without the curves of a swarm go on without
-// them, unless the scenario asks for them. They would cost it a second pass or a warning.
+// them, unless the scenario asks for them. Adding the curves would cost a second pass over the
+// spool, or a warning.
 func (r *Recorder) dropUnaskedCurves(from *saved) {
 	for i, s := range r.series {
 		beganWithout := from.curves[s.info.Name] == nil && !from.lacks(i)

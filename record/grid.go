@@ -33,7 +33,8 @@ func gridOf(p *sim.Program, o Options) grid {
 	}
 	g := plainGrid(p)
 	if all := p.Iterations(); len(all) > 0 {
-		// Whole parts of plain bins can be joined again, as a sweep and an earlier state need.
+		// Each plain bin is divided into a whole number of bins, so that a sweep or an earlier
+		// state can join them into plain bins again.
 		parts := min((all[0].Count-1)/iterationsPerGrid+1, mostParts, maxBins/g.n)
 		return newGrid(g.n*parts, p.End)
 	}
@@ -91,7 +92,7 @@ func (g grid) stop(i int) sim.Time {
 	return g.start(i + 1)
 }
 
-// blank sets the bins to NaN that a run did not reach, if it has ended early.
+// blank sets to NaN the bins that a run has not reached, if the run has ended early.
 func (g grid) blank(bins []float64, end sim.Time) {
 	if end >= g.end {
 		return

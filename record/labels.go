@@ -239,7 +239,8 @@ func (s *series) checkLabeled(o *sim.Observation) string {
 	return ""
 }
 
-// checkKey says so if a key is new and exceeds the limit, and otherwise returns "".
+// checkKey returns the reason to reject a key that is new and exceeds the limit on keys, and
+// otherwise "".
 func (s *series) checkKey(key uint64) string {
 	if l, ok := s.meter.(*labeled); ok && len(l.keys) == sums.MaxKeys {
 		if _, known := l.byKey[key]; !known {

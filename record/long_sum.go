@@ -167,7 +167,7 @@ func wideQuotient(wide [2]uint64, unit int32, n int64) (_ float64, ok bool) {
 
 // integer returns the sum in the units of its first digit.
 func (s *longSum) integer() *big.Int {
-	// With room for its square, the sum is allocated once.
+	// The spare capacity lets the caller square the sum without another allocation.
 	sum, term := new(big.Int).SetBits(make([]big.Word, 0, len(s.digits)+4)), new(big.Int)
 	for _, digit := range slices.Backward(s.digits) {
 		sum.Lsh(sum, 32).Add(sum, term.SetInt64(digit))
@@ -176,7 +176,8 @@ func (s *longSum) integer() *big.Int {
 }
 
 // leadingBits returns up to 127 leading bits of a positive number, and how many it has dropped. The
-// last bit is set if any of those was, which is all that rounding a quotient needs to know of them.
+// last bit is set if any dropped bit was set, which is all that the rounding of a quotient needs to
+// know about the dropped bits.
 func leadingBits(x *big.Int) (wide [2]uint64, dropped int32) {
 	n := uint(max(x.BitLen()-127, 0))
 	var bytes [16]byte

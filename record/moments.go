@@ -12,7 +12,8 @@ type sum struct{ total, lost float64 }
 
 func (s *sum) add(x float64) {
 	t := s.total + x
-	// Knuth's way to the rounding error needs no branch, which would often be mispredicted.
+	// Knuth's method of finding the rounding error needs no branch, which would often be
+	// mispredicted.
 	part := t - s.total
 	s.lost += (s.total - (t - part)) + (x - part)
 	s.total = t

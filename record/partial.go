@@ -9,13 +9,14 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// A partial sum is an observation with sums.Op. It stands for values of a counter or sample, and adds
-// them to one meter. It has the place in event order that matters for it, so the usual merge of
-// observations settles the last value of a sample and the order of keys.
+// A partial sum is an observation with sums.Op. It stands for values of a counter or sample, and
+// adds them to one meter. Its position in event order depends on its partialKind, and is chosen so
+// that the usual merge of observations yields the right last value of a sample and the right order
+// of keys.
 //
-// Its row holds a partialKind, the key or index of a label, and the number of values. For a counter,
-// its Value is their sum. For a sample, its Value is the last one, and the row goes on with their
-// sums.
+// Its row holds a partialKind, the key or index of a label, and the number of values. For a
+// counter, its Value is their sum. For a sample, its Value is the last of the values, and the rest
+// of the row holds their sums.
 
 // partialKind says what a partial sum adds to.
 type partialKind byte
@@ -29,7 +30,8 @@ const (
 	partialKey
 	// partialTotals adds to the other statistics of the series, and stands at the last value.
 	partialTotals
-	// partialLabel is the same for a label, and partialWarmUp for a label's values that do not count.
+	// partialLabel is like partialTotals for one label, and partialWarmUp for the values of a label
+	// within the warm-up.
 	partialLabel
 	partialWarmUp
 )

@@ -8,7 +8,9 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// This file gives new bins to the series that members have summed, whose values the spool lacks.
+// If a resume changes the bins, the recorder computes the new bins from the values in the spool.
+// This file handles the series that members have summed, whose values the spool lacks: it joins
+// their old bins, or estimates the new ones.
 
 // Repeater simulates the beginning of a run again.
 //

@@ -15,7 +15,8 @@ import (
 const (
 	// labelsPerTask is the number of labels whose totals one task merges.
 	labelsPerTask = 64
-	// These are the sizes in bytes that a table counts for its parts.
+	// These are the approximate sizes in bytes of a binTotal, a totals and an exact value of
+	// quantiles, from which Add estimates the growth of a table.
 	binBytes    = 128
 	totalsBytes = 320
 	valueBytes  = 16
@@ -23,11 +24,12 @@ const (
 
 // summing implements sums.Recording.
 type summing struct {
-	// recorder is used only for what never changes.
+	// recorder is read without its lock, so only its fields that never change may be used.
 	recorder *Recorder
 	grid     grid
 	series   []sums.Series
-	// announced holds, by series and by the number of a key, the first value that Merge has seen.
+	// announced holds, by series and by the number of a key, the earliest value for which Merge has
+	// made a partialKey.
 	announced [][]*sums.Value
 }
 
@@ -109,10 +111,10 @@ type sumTable struct {
 	grown int
 }
 
-// seriesSums holds the sums of one series. Bins and labels are summed apart, unless the series has
-// curves.
+// seriesSums holds the sums of one series. Its bins cover all labels together, and there are also
+// bins for each label if the series has curves.
 type seriesSums struct {
-	// total covers the values that count.
+	// total covers the values that enter the statistics, which are usually those after the warm-up.
 	total totals
 	// labels is by sums.Value.Label.
 	labels []labelSums
@@ -125,7 +127,8 @@ type seriesSums struct {
 type labelSums struct {
 	// first is the label's earliest value, or nil if it has none.
 	first *sums.Value
-	// counted and warmingUp are nil without such values.
+	// counted covers the label's values that enter the statistics, and warmingUp the others. Each
+	// is nil if there are no such values.
 	counted, warmingUp *totals
 }
 
@@ -233,7 +236,8 @@ func (m *summing) Merge(tables []sums.Table, team parallel.Team) [][]sim.Observa
 	return lists
 }
 
-// mergeWhole returns the partial sums of a series that belong to no one label, and those of its curves.
+// mergeWhole returns the partial sums for the totals and the bins of a series, including the bins
+// of its curves.
 func (m *summing) mergeWhole(series int, parts []*seriesSums) []sim.Observation {
 	all, w := parts[0], m.newWriter(series)
 	for _, part := range parts[1:] {
@@ -308,7 +312,7 @@ func (l *labelSums) merge(other *labelSums) {
 	l.counted, l.warmingUp = mergeTotals(l.counted, other.counted), mergeTotals(l.warmingUp, other.warmingUp)
 }
 
-// mergeTotals uses up both totals, of which either may be nil.
+// mergeTotals returns the sum of two totals, in the memory of one of them. Either may be nil.
 func mergeTotals(a, b *totals) *totals {
 	if a == nil {
 		return b
@@ -394,7 +398,8 @@ func (t *totals) merge(other *totals) {
 	t.quantiles.absorb(&other.quantiles)
 }
 
-// absorb uses up other, which must not have more values than q.
+// absorb adds the values of other, which must not have more values than q, and must not be used
+// afterwards.
 func (q *quantiles) absorb(other *quantiles) {
 	for _, v := range other.exact {
 		q.add(v)

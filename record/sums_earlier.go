@@ -80,7 +80,8 @@ func decodeSaved(p *sim.Program, o Options, state []byte) (*Recorder, *saved, er
 	if err != nil || s.hasSumsOf(r.series) {
 		return r, s, err
 	}
-	// Under earlier rules the key decides, and members of a cluster follow it without seeing the state.
+	// Under earlier rules the scenario's key for exact sums decides, and the members of a cluster
+	// follow that key without seeing the state.
 	if s.exact || ruleset.At(p.Rules).Version() < ruleset.ExactSums {
 		return nil, nil, &ChangeError{What: "setting record.exact_sums",
 			Saved: fmt.Sprint(s.exact), Asked: fmt.Sprint(!s.exact)}
