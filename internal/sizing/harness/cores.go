@@ -9,8 +9,9 @@ import (
 
 // This file says how the goroutines of a node share its cores.
 
-// goroutine is the schedule of one of a real node's goroutines, other than a worker. Only the message
-// loop exists here. It does the work of the others at once, and books the time on their schedules.
+// goroutine stands for one of a real node's goroutines other than a worker, and tracks when it is
+// busy. In the harness, only the message loop really runs. It does the work of the other goroutines
+// at once, and books the time that they would have taken.
 type goroutine struct {
 	// freeAt is the end of the work that is booked.
 	freeAt time.Duration
@@ -18,8 +19,8 @@ type goroutine struct {
 	serial time.Duration
 }
 
-// book queues work on a goroutine that cannot start it before earliest, and adds it to a field of
-// h.spent. It returns the end of the work.
+// book queues work on a goroutine, to start no sooner than earliest. It adds the processor time to
+// account, a field of h.spent, and returns the time at which the work ends.
 func (h *host) book(g *goroutine, earliest time.Duration, account *time.Duration, took parallel.Took) time.Duration {
 	h.takeCores(account, took.Work())
 	h.c.mu.Lock()
@@ -29,8 +30,8 @@ func (h *host) book(g *goroutine, earliest time.Duration, account *time.Duration
 	return g.freeAt
 }
 
-// takeCores takes processor time from the handlers, equally from each worker, and adds it to a field
-// of h.spent.
+// takeCores takes processor time from the handlers, equally from each worker, and adds it to
+// account, a field of h.spent.
 func (h *host) takeCores(account *time.Duration, work time.Duration) {
 	h.c.mu.Lock()
 	defer h.c.mu.Unlock()
@@ -40,7 +41,8 @@ func (h *host) takeCores(account *time.Duration, work time.Duration) {
 	h.takenUntil = max(h.takenUntil, h.c.now()) + each
 }
 
-// spend lets work take its time on a goroutine. On a single core, the message loop stands for all.
+// spend books work on a goroutine, and then sleeps until the message loop is free. On a node with a
+// single core, all work is booked on the message loop.
 func (h *host) spend(g *goroutine, account *time.Duration, took parallel.Took) {
 	if h.c.Workers == 1 {
 		g = &h.loop
@@ -52,7 +54,7 @@ func (h *host) spend(g *goroutine, account *time.Duration, took parallel.Took) {
 // await lets the message loop wait until a goroutine has done its work.
 func (h *host) await(g *goroutine) { time.Sleep(g.freeAt - h.c.now()) }
 
-// charge takes time on the message loop.
+// charge keeps the message loop busy for the time d, and adds d to account.
 func (h *host) charge(account *time.Duration, d time.Duration) {
 	h.spend(&h.loop, account, parallel.Took{Serial: d})
 }
@@ -66,7 +68,8 @@ func (h *host) perform(g *goroutine, account *time.Duration, work func()) {
 	h.spend(g, account, h.timer.Time(work))
 }
 
-// pay takes the time of a handler, and the time that other goroutines take from its worker meanwhile.
+// pay sleeps for the time of a handler's work, and for the time that other goroutines take from its
+// worker meanwhile.
 func (h *host) pay(now sim.Time, work time.Duration) {
 	c := h.c
 	c.mu.Lock()

@@ -89,7 +89,7 @@ func (h *host) Checkpoint(n uint64, _ sim.Time, _ int) {
 	for _, region := range h.Stats() {
 		saved.Part.Regions = append(saved.Part.Regions, region.Region)
 	}
-	// The time is owed by the next turn, so it does not delay the end of the cut.
+	// The time is charged with the next batch of inputs, so it does not delay the end of the cut.
 	h.add(nil, h.c.Costs.Save*time.Duration(h.entities()))
 	time.AfterFunc(h.c.Costs.Sync, func() { h.add(saved, 0) })
 }

@@ -5,8 +5,9 @@
 // the processor time that it needs here.
 //
 // Each node has one core for each worker. Like a real node, it also has a message loop, a goroutine
-// for the recorder, and one for each end of a link. Each of these does one thing at a time, and takes
-// its processor time from the workers, even if a core is idle. With one worker, they all take turns.
+// for the recorder, and one for each end of a link. Each of these does one thing at a time, and
+// takes its processor time from the workers, even if a core is idle. With one worker, they all run
+// one after another.
 //
 // The replicated log takes no time, and nothing fails. Links have no limit of bandwidth and no
 // jitter. Workers never wait for a lock or for memory.
@@ -137,7 +138,8 @@ type cluster struct {
 	outcome *node.Outcome
 	// passed counts the members that have passed Job.From, and those that have passed Job.To.
 	passed [2]int
-	// leaderAt holds the leader's counts at the times when half of the members had.
+	// leaderAt holds the leader's counts at the times when half of the members had passed Job.From
+	// and Job.To.
 	leaderAt [2]Counts
 }
 

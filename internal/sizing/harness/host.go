@@ -39,10 +39,10 @@ type host struct {
 	writers, readers []goroutine
 	// timer is nil unless the scenario is real.
 	timer *parallel.Timer
-	// taken is all the time that those goroutines have taken from each worker, and takenUntil is when
-	// the workers have their cores again.
+	// taken is all the time that the goroutines above have taken from each worker, and takenUntil
+	// is when the workers have their cores again.
 	taken, takenUntil time.Duration
-	// unslept is the work of handlers that has not taken its time yet.
+	// unslept is the time of handlers that pay has yet to sleep for; see Job.Grain.
 	unslept time.Duration
 
 	spent Spent
@@ -109,8 +109,8 @@ func (h *host) serve() {
 	}
 }
 
-// timedCoordinator takes the processor time that it needs for a real scenario. That time grows with
-// the regions, so Costs.Protocol covers it only if each node has one.
+// timedCoordinator charges the coordinator's measured processor time in a real scenario. That time
+// grows with the number of regions, so Costs.Protocol covers it only if each node has one region.
 type timedCoordinator struct {
 	plain nodeloop.Coordinator
 	h     *host
