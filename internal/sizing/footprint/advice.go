@@ -67,10 +67,10 @@ func (r Room) Shortage(p *sim.Program) string {
 // cannot say why. It stops nothing: the run may fit after all. It is safe for concurrent use.
 type Alarm struct {
 	mu sync.Mutex
-	// say is nil once the alarm has spoken or is off.
+	// say is nil once the alarm has given its warning or is off.
 	say   func(string)
 	guard *Guard
-	// hasRung is set once it has spoken.
+	// hasRung is set once the alarm has given its warning.
 	hasRung bool
 	// pageable counts the bytes of the states that paging would save, and unchecked those of the
 	// entities since the last look at the memory.
@@ -109,7 +109,7 @@ func (a *Alarm) Adding(entities int, size uintptr, canBePaged bool) {
 // HasRoom implements paging.Observer.
 func (a *Alarm) HasRoom(bytes uint64) bool { return Check(bytes) == nil }
 
-// Finish speaks if a program that is set up is unlikely to fit, and turns the alarm off.
+// Finish gives the warning if a program that is set up is unlikely to fit, and turns the alarm off.
 func (a *Alarm) Finish(p *sim.Program, pages bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -118,7 +118,7 @@ func (a *Alarm) Finish(p *sim.Program, pages bool) {
 	}
 }
 
-// HasRung reports whether the alarm has spoken.
+// HasRung reports whether the alarm has given its warning.
 func (a *Alarm) HasRung() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()

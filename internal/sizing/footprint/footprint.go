@@ -32,7 +32,7 @@ func Population(p *sim.Program) int { return len(p.EntityKind) + Agents(p) }
 // Agents returns the number of agents that a program expects to create at the start.
 func Agents(p *sim.Program) int { return int(min(p.Declared().Expected.Agents, mostBytes)) }
 
-// OfAgents returns the bytes that those take.
+// OfAgents returns the bytes that the agents which Agents counts will take.
 func OfAgents(p *sim.Program) uint64 { return uint64(min(p.Declared().Expected.Bytes, mostBytes)) }
 
 // Of returns the bytes that the Population of a program takes in one process, without the contents

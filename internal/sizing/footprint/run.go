@@ -17,8 +17,8 @@ const GuardVariable = "SIMNODE_MEMORY_GUARD"
 // WatchRun has a Watcher follow a run in this process until stop is called. The returned context
 // ends if the memory runs out; see Outgrown.
 //
-// One large allocation can kill the process between two samples. So warn is told, once, when live
-// data have taken three quarters of the room.
+// One large allocation can kill the process between two samples. So warn is called, once, when live
+// data have taken three quarters of the memory that the process can have.
 func WatchRun(ctx context.Context, warn func(string)) (_ context.Context, stop func()) {
 	return ThisProcess().watchRun(ctx, warn)
 }

@@ -18,8 +18,8 @@ type Growing struct {
 	Bytes uint64 `json:"state_bytes"`
 }
 
-// GrowingOf returns the one with the largest state. A kind counts if setup adds none of its
-// entities, or if they make up a third of the program.
+// GrowingOf returns the growing kind with the largest state. A kind counts if setup adds none of
+// its entities, or if they make up a third of the program.
 func GrowingOf(p *sim.Program) (largest Growing) {
 	if !paging.Supported || Pages(p) {
 		return largest

@@ -16,11 +16,12 @@ import (
 // This file holds the rule by which a process has run out of memory, whatever it runs.
 
 const (
-	// Memory is full once less than one part in lastShare is left, and less than mostLeft bytes.
-	// Garbage collection keeps a healthy process twice as far from its limit.
+	// Memory is full once the free bytes are fewer than both the limit divided by lastShare and
+	// mostLeft; see lastRoom. Garbage collection keeps a healthy process twice as far from its
+	// limit.
 	lastShare = 20
 	mostLeft  = 1 << 30
-	// A process that takes one part in growthShare of that last room is growing.
+	// A process counts as growing once it has grown by lastRoom divided by growthShare.
 	growthShare = 5
 	// A process that holds less than one part in ownShare of the used memory is not to blame.
 	ownShare = 10
@@ -31,8 +32,8 @@ const (
 	fullPause = 2 * time.Millisecond
 	minPause  = 10 * time.Millisecond
 	maxPause  = time.Second
-	// Memory that other processes have taken is expected back, until they have held it for between
-	// once and twice patience.
+	// patience is how long a Watcher expects other processes to give back memory that they have
+	// taken. The actual wait is between one and two times patience.
 	patience = 15 * time.Second
 )
 
@@ -106,7 +107,8 @@ type Watcher struct {
 	// filled is the sample after the first collection that has left the memory full. It is zero
 	// while the memory is not full.
 	filled Sample
-	// lasting is what other processes have held all through the recent past.
+	// lasting tracks the least memory that other processes have held recently, which they are not
+	// expected to give back.
 	lasting recentLeast
 }
 
@@ -149,7 +151,8 @@ func (w *Watcher) judge(s Sample) error {
 	return nil
 }
 
-// recentLeast finds the least of the values of the current and the previous period of patience.
+// recentLeast finds the least value that was added in the current or the previous period. A period
+// lasts for patience.
 type recentLeast struct {
 	current, previous int64
 	// began is the start of the current period, or zero before the first value.
@@ -183,7 +186,7 @@ func (e *lackError) Error() string {
 }
 
 // Advise appends a remedy to an error that wraps that of a Watcher. If other commands hold most of
-// the memory, it puts the remedy for that in the place of the given one.
+// the memory, it advises to end those commands instead of giving the remedy.
 func Advise(err error, remedy string) error {
 	if e, ok := errors.AsType[*lackError](err); ok && e.strangers > e.sample.Used/2 {
 		remedy = "end the other processes, or give the run memory of its own"
