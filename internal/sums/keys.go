@@ -11,7 +11,7 @@ import (
 const (
 	// MaxKeys bounds the labels of a sim.KeyedSeries. The quantiles of each take up to about 100 kB.
 	MaxKeys = 1000
-	// keyedSize is the size of a row of such a series.
+	// keyedSize is the size in bytes of a row of a sim.KeyedSeries.
 	keyedSize = sim.LabeledSize + 8
 	// slotBits gives Keys twice as many slots as keys.
 	slotBits = 11
@@ -22,7 +22,8 @@ func keyOf(o *sim.Observation) uint64 { return binary.LittleEndian.Uint64(o.Row[
 // Keys numbers the keys of a series from 0. The numbers depend on the order of the workers, and so
 // must reach no result. It is safe for concurrent use, and a known key takes no lock.
 type Keys struct {
-	// slots is a hash table. It holds one more than the number of a key, or 0.
+	// slots is a hash table with linear probing. A slot holds the number of its key plus one, or 0
+	// if it is free.
 	slots [1 << slotBits]atomic.Uint32
 	keys  [MaxKeys]uint64
 	// mu guards count, and is held to add a key.
@@ -58,5 +59,5 @@ func (k *Keys) find(key uint64) (slot *atomic.Uint32, number int) {
 	}
 }
 
-// Key is the reverse of Number.
+// Key returns the key to which Number has given the number.
 func (k *Keys) Key(number int) uint64 { return k.keys[number] }

@@ -13,22 +13,24 @@ import (
 
 // log holds the values of one region that are in no table yet.
 type log struct {
-	// worker is the one that usually runs the region.
+	// worker is the index of the worker that usually runs the region, whose table is tried first.
 	worker int
 
 	mu sync.Mutex
 	// values is in the order of time.
 	values queue
-	// places holds the places of observations, in the order of time.
+	// places holds the observations with places.Op, which say where a value was observed, in the
+	// order of time.
 	places []sim.Observation
-	// passed holds the places that have left the log and may be needed, and the observations of the
-	// values that could not be summed.
+	// passed holds the observations that Raise has passed and that go to the recorder unsummed: the
+	// places that its sample may need, and the values that could not be summed.
 	passed []sim.Observation
 	// added is, by series, the sum of the WholeSize of the region's increments.
 	added []float64
 
-	// first is the earliest time of the region's values and places that Take has not returned, wherever
-	// they are, and untaken is their number. last is the time of the latest.
+	// first is the earliest time of the region's values and places that Take has not returned,
+	// whether they are in the log or in a table, and untaken is their number. last is the time of
+	// the latest value or place that the log has received.
 	first, untaken, last atomic.Int64
 	_                    padding
 }
@@ -61,7 +63,7 @@ func (s *Sums) Keep(region int, obs []sim.Observation) []sim.Observation {
 // keep reports whether it has moved an observation to the log.
 func (s *Sums) keep(l *log, o *sim.Observation) bool {
 	if int(o.Series) >= len(s.series) {
-		s.check(o, nil)
+		s.stopIfRejected(o, nil)
 		return false
 	}
 	x := &s.series[o.Series]
@@ -70,7 +72,7 @@ func (s *Sums) keep(l *log, o *sim.Observation) bool {
 		return true
 	}
 	if !x.IsSummed {
-		s.check(o, x.Keys)
+		s.stopIfRejected(o, x.Keys)
 		return false
 	}
 	op, label, v, isValid := x.decode(o)
@@ -93,9 +95,9 @@ func (s *Sums) keep(l *log, o *sim.Observation) bool {
 	return true
 }
 
-// check stops the summing if the recorder may reject an observation. The recording ends there, and
-// its statistics must lack all later values.
-func (s *Sums) check(o *sim.Observation, keys *Keys) {
+// stopIfRejected stops all summing if the recorder may reject the observation. The recording would
+// end at that observation, and its statistics must not include later values.
+func (s *Sums) stopIfRejected(o *sim.Observation, keys *Keys) {
 	isValid := s.recording.Accepts(o)
 	if isValid && keys != nil && len(o.Row) == keyedSize {
 		_, isValid = keys.Number(keyOf(o))
@@ -139,7 +141,8 @@ func (l *log) append(o *sim.Observation, op sim.Op, label uint32, v float64) {
 
 // fold moves the values that Raise has passed from a region's log to a table.
 func (s *Sums) fold(l *log) {
-	// A reason not to sum is noted before Raise passes its time, so the time must be read first.
+	// isStopped and isInexact are set before Raise passes the observation that sets them. So safe
+	// must be read before sift reads those flags.
 	safe := sim.Time(s.safe.Load())
 	for l.values.count > 0 && l.values.front()[0].Time < safe {
 		due := l.values.front()
@@ -152,12 +155,13 @@ func (s *Sums) fold(l *log) {
 		l.values.pop(len(due))
 	}
 	if due := sort.Search(len(l.places), func(i int) bool { return l.places[i].Time >= safe }); due > 0 {
-		l.passed = s.appendRare(l.passed, l.places[:due])
+		l.passed = s.appendNeededPlaces(l.passed, l.places[:due])
 		l.places = l.places[due:]
 	}
 }
 
-// sift deals with the values that cannot be summed, and moves the others to the start of due.
+// sift moves the values that may no longer be summed from due to l.passed. It returns the remaining
+// values, in the memory of due.
 func (s *Sums) sift(l *log, due []Value) []Value {
 	isStopped, summed := s.isStopped.Load(), 0
 	for i := range due {
@@ -174,8 +178,8 @@ func (s *Sums) sift(l *log, due []Value) []Value {
 	return due[:summed]
 }
 
-// takeLog folds a region's log, and returns what has passed it. With all, that includes the rest of
-// the log.
+// takeLog sums the values of a region's log that Raise has passed, and returns and clears l.passed.
+// With all, it also empties the log, and returns its values and places as they were observed.
 func (s *Sums) takeLog(l *log, all bool) (passed []sim.Observation) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -5,8 +5,8 @@ import "sync"
 // chunkSize is the number of values in a chunk, which then takes 16 kB.
 const chunkSize = 292
 
-// queue holds values in chunks that all queues share. Otherwise each region in turn could grow to
-// what all of them need together. The zero value is empty.
+// queue holds values in chunks that all queues share. With a slice for each region, every slice
+// could grow to the size that all regions need together. The zero value is empty.
 type queue struct {
 	// first and last are nil if count is 0.
 	first, last *chunk

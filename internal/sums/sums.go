@@ -29,7 +29,7 @@ const (
 
 	// heavyTable is the size in bytes, for each worker, from which the tables should be taken.
 	heavyTable = 2 << 20
-	// lightValues is the number of values below which they are light.
+	// lightValues is the number of untaken values below which IsLight reports true.
 	lightValues = 256
 	// leastForTeam is the number of values from which Take uses its team.
 	leastForTeam = 1 << 12
@@ -51,7 +51,8 @@ type Recording interface {
 	Accepts(o *sim.Observation) bool
 	// NewTable returns an empty table.
 	NewTable() Table
-	// Merge uses up some tables, and returns their partial sums, in no order.
+	// Merge returns the partial sums of the tables, in no order. The tables must not be used
+	// afterwards.
 	Merge(tables []Table, team parallel.Team) [][]sim.Observation
 }
 
@@ -68,13 +69,14 @@ type Series struct {
 	IsSummed bool
 	// IsCounter says that the values are summed only as long as they are small whole numbers.
 	IsCounter bool
-	// MayRound is set for a counter that already holds another number.
+	// MayRound is set for a counter that already holds a fraction or a number above ExactLimit.
 	MayRound bool
 	// Labels is the number of declared labels.
 	Labels int
 	// Keys is nil unless the series is by key.
 	Keys *Keys
-	// Unsummed is the number of values that are left as they are, before any is summed.
+	// Unsummed is how many of the series' first values go to the recorder one by one, before
+	// summing begins.
 	Unsummed int
 }
 
@@ -83,15 +85,17 @@ type Series struct {
 type Sums struct {
 	recording Recording
 	series    []series
-	// logs is by region, and has nil for the regions of other processes. own lists the others.
+	// logs is indexed by region, and has nil for the regions of other processes. own lists the logs
+	// that are not nil.
 	logs, own []*log
-	// tables has one for each worker. One for each region would hold few values in each bin and label.
+	// tables has a table for each worker. A table for each region would sum only a few values in
+	// each bin and label.
 	tables []table
 	// safe is the time before which no failure can take a value back.
 	safe atomic.Int64
 	// isStopped is set once there is an observation that will end the recording.
 	isStopped atomic.Bool
-	// isInexact is set once any counter's is.
+	// isInexact is set once series.isInexact is set for any counter.
 	isInexact atomic.Bool
 
 	_ padding
@@ -100,7 +104,7 @@ type Sums struct {
 
 	// sieving guards the sieves of the series.
 	sieving sync.Mutex
-	// leastRanks repeats the least ranks of the sieves.
+	// leastRanks holds the Sieve.Least of each series, for readers that do not hold sieving.
 	leastRanks []atomic.Uint32
 }
 
@@ -129,11 +133,13 @@ type table struct {
 
 // Process describes the process whose workers sum.
 type Process struct {
-	// Regions is the number of regions in the whole run, and IsLocal tells those of the process.
+	// Regions is the number of regions in the whole run. IsLocal reports whether a region runs in
+	// this process.
 	Regions int
 	IsLocal func(region int) bool
 	Workers int
-	// LeastRanks is by series. The sums raise it to the rank below which no further place is needed.
+	// LeastRanks is indexed by series. The sums raise each element to the rank below which the
+	// sample needs no further places; see package places.
 	LeastRanks []atomic.Uint32
 }
 
@@ -231,8 +237,8 @@ func (s *Sums) IsAllSafe() bool {
 	return true
 }
 
-// Take returns observations that stand for the values and places which Raise has passed, in no order.
-// With all, it adds the others as they were observed.
+// Take returns observations that stand for the values and places which Raise has passed, in no
+// order. With all, it also returns the later values and places, unsummed.
 func (s *Sums) Take(all bool, team parallel.Team) (lists [][]sim.Observation) {
 	var due []*log
 	values := int64(0)
@@ -246,7 +252,7 @@ func (s *Sums) Take(all bool, team parallel.Team) (lists [][]sim.Observation) {
 	}
 	lists = make([][]sim.Observation, len(due))
 	team.Each(len(due), func(k int) { lists[k] = s.takeLog(due[k], all) })
-	team.Each(len(due), func(k int) { lists[k] = slices.DeleteFunc(lists[k], s.isCommonPlace) })
+	team.Each(len(due), func(k int) { lists[k] = slices.DeleteFunc(lists[k], s.isNeedlessPlace) })
 	if tables := s.takeTables(); len(tables) > 0 {
 		lists = append(lists, s.recording.Merge(tables, team)...)
 	}
@@ -267,7 +273,8 @@ func (s *Sums) takeTables() (taken []Table) {
 	return taken
 }
 
-// add adds values to a table that no other worker is using, if possible to the one with the index.
+// add adds values to a table that no other worker is using. It prefers the table with the given
+// index.
 func (s *Sums) add(index int, values []Value) {
 	t := s.lockTable(index)
 	defer t.mu.Unlock()
@@ -291,17 +298,19 @@ func (s *Sums) lockTable(index int) *table {
 	return t
 }
 
-// isCommonPlace reports whether o is a place that later ones have made needless. Those just below the
-// least rank are not: they raise the recorder's least rank as far.
-func (s *Sums) isCommonPlace(o sim.Observation) bool {
+// isNeedlessPlace reports whether o is a place whose rank has become too low for the sample. A
+// place just below the least rank is still needed, because it makes the recorder's least rank rise
+// to the same value.
+func (s *Sums) isNeedlessPlace(o sim.Observation) bool {
 	return o.Op == places.Op && uint32(places.Rank(&o))+1 < s.leastRanks[o.Series].Load()
 }
 
-// appendRare appends those of some safe places that are not too common for the sample of the whole
-// run, and tells all regions which are. Otherwise each region would send a sample of the same size.
-func (s *Sums) appendRare(rare, safe []sim.Observation) []sim.Observation {
+// appendNeededPlaces appends those of the safe places whose rank is high enough for the sample of
+// the whole run, and raises leastRanks for all regions. Otherwise each region would send a full
+// sample.
+func (s *Sums) appendNeededPlaces(needed, safe []sim.Observation) []sim.Observation {
 	if s.isStopped.Load() { // the recording may end before these
-		return append(rare, safe...)
+		return append(needed, safe...)
 	}
 	s.sieving.Lock()
 	defer s.sieving.Unlock()
@@ -309,11 +318,11 @@ func (s *Sums) appendRare(rare, safe []sim.Observation) []sim.Observation {
 		o := &safe[i]
 		sieve, rank := &s.series[o.Series].sieve, places.Rank(o)
 		if rank >= sieve.Least {
-			rare = append(rare, *o)
+			needed = append(needed, *o)
 		}
 		if sieve.Count(rank) {
 			s.leastRanks[o.Series].Store(uint32(sieve.Least))
 		}
 	}
-	return rare
+	return needed
 }

@@ -28,7 +28,7 @@ func (x *Value) IsBefore(y *Value) bool {
 	return x.Index < y.Index
 }
 
-// Observation returns an observation that has the place of x in event order.
+// Observation returns an observation that has the same position in event order as x.
 func (x *Value) Observation(op sim.Op, v float64, row []byte) sim.Observation {
 	return sim.Observation{Time: x.Time, Key: x.Key, Seq: x.Seq, Index: x.Index,
 		Entity: x.Entity, Kind: x.Kind, Series: x.Series, Op: op, Value: v, Row: row}
