@@ -11,8 +11,8 @@ import (
 type Store struct {
 	Turns []Turn `json:"turns"`
 	Work  []Work `json:"work"`
-	// Results is the turn in which the results of a sweep were written, or zero. It need not be among
-	// Turns, since a merge that adds no runs stores no turn. Only Prune needs it.
+	// Results is the turn in which the results of a sweep were written, or zero. Turns may lack
+	// that turn, since a merge that adds no runs stores no turn. Only Prune reads Results.
 	Results Turn `json:"-"`
 }
 
@@ -51,7 +51,7 @@ func Choose(s Store, r Request) (Choice, error) {
 	case r.Build != "" && !slices.Contains(r.Program, r.Build):
 		adopted = slices.IndexFunc(others, func(t Turn) bool { return t.isNamed(r.Build) })
 		if adopted < 0 {
-			return Choice{}, &UnknownBuildError{Build: r.Build, Programs: aside(c.Turn, others, s.Work)}
+			return Choice{}, &UnknownBuildError{Build: r.Build, Programs: programsLeftAside(c.Turn, others, s.Work)}
 		}
 	case r.Build != "", r.Resume && continued.hasWork(s.Work):
 		c.Turn = continued
@@ -63,7 +63,7 @@ func Choose(s Store, r Request) (Choice, error) {
 		c.Adopts = others[adopted].name()
 	}
 	c.Turn.Started = s.startAt(r.Now)
-	c.Aside = aside(c.Turn, others, s.Work)
+	c.Aside = programsLeftAside(c.Turn, others, s.Work)
 	return c, nil
 }
 
@@ -83,7 +83,8 @@ func (s Store) programs(program []string) (own Turn, others []Turn) {
 	if i := slices.IndexFunc(all, func(t Turn) bool { return t.IsOf(program) }); i >= 0 {
 		own = all[i]
 	}
-	// The releases up to 1.1 have stored no turns, and have continued whatever they found.
+	// Releases up to 1.1 store no turns, and continue whatever work they find. So all authors
+	// without a turn count as one program.
 	var released []string
 	for _, w := range s.Work {
 		released = union(released, w.Authors)
@@ -94,7 +95,8 @@ func (s Store) programs(program []string) (own Turn, others []Turn) {
 		released = without(released, t.Program)
 	}
 	for _, t := range append(all, Alone(without(released, program))) {
-		// Each build of a program stores a turn under its own name, and the newest one holds.
+		// Each build of a program stores a turn under its own name, and only the newest of those
+		// turns counts.
 		if containsAll(known, t.Program) {
 			continue
 		}
@@ -106,8 +108,9 @@ func (s Store) programs(program []string) (own Turn, others []Turn) {
 	return own, others
 }
 
-// withJointWork returns t if it has work. Otherwise it returns t with the work that its program has
-// computed together with others, as ranks of different builds do, which would be nobody's.
+// withJointWork returns t unchanged if any work counts in t. Otherwise it adds the builds with
+// which t's program has computed work jointly, as ranks of different builds do. Without them, that
+// joint work would count in no turn.
 func (t Turn) withJointWork(work []Work) Turn {
 	if t.hasWork(work) {
 		return t
@@ -120,9 +123,9 @@ func (t Turn) withJointWork(work []Work) Turn {
 	return t
 }
 
-// aside describes those of the other programs that have computed work which a request for them
-// would add to the chosen turn.
-func aside(chosen Turn, others []Turn, work []Work) (programs []Program) {
+// programsLeftAside describes each other program that has computed work which does not count in the
+// chosen turn, but would count after --resume=BUILD.
+func programsLeftAside(chosen Turn, others []Turn, work []Work) (programs []Program) {
 	for _, other := range others {
 		p := Program{Build: other.name(), Started: other.Started}
 		hasMore := false

@@ -28,7 +28,8 @@ func ChooseToMerge(s Store, r Request, shares map[string][]Share) (chosen Turn, 
 		chosen = chosen.adopting(own, s.Work)
 	}
 	occupied := partsOf(chosen.Builds)
-	// With an adoption, the rows of the whole sweep may be those that an earlier merge has added.
+	// A program that has run the whole sweep occupies every share, unless it has adopted work: its
+	// rows for the whole sweep may then come from an earlier merge.
 	hasRunWhole := func(build string) bool { return slices.Contains(shares[build], Share{}) }
 	if len(own.Adopted()) == 0 && slices.ContainsFunc(r.Program, hasRunWhole) {
 		occupied = append(occupied, Share{})
@@ -45,8 +46,8 @@ func ChooseToMerge(s Store, r Request, shares map[string][]Share) (chosen Turn, 
 	return chosen, authors
 }
 
-// Join returns the content of two stores, in which different parts of one sweep have worked. A
-// program with a turn in both has adopted what either turn has.
+// Join returns the content of two stores, in which different parts of one sweep have worked. If a
+// program has a turn in both stores, its joined turn adopts all that either turn has adopted.
 func (s Store) Join(other Store) Store {
 	all := slices.Clone(s.Turns)
 	for _, t := range other.Turns {

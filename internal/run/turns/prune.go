@@ -2,22 +2,22 @@ package turns
 
 import "slices"
 
-// Pruning says what goes when the work of other programs is removed from a store.
+// Pruning describes the removal of other programs' work from a store.
 type Pruning struct {
 	// Kept lists the work that stays. The first entry is of the program that has started last, even
-	// if it has no work. Kept is empty if the store has no turn, and then nothing goes.
+	// if it has no work. Kept is empty if the store has no turn, and then nothing is removed.
 	Kept []Program `json:"kept"`
-	// Removed lists the work that goes, that of the newest program first.
+	// Removed describes the work to remove, by program, the newest program first.
 	Removed []Program `json:"removed"`
 
-	// Work lists the work that goes.
+	// Work lists the work to remove.
 	Work []Work `json:"-"`
-	// Builds lists the builds whose turns go.
+	// Builds lists the builds whose turns are to be removed.
 	Builds []string `json:"-"`
 }
 
-// Prune decides what goes from a store. The work that counts in the newest turn stays, and so does
-// the work behind the store's results.
+// Prune decides what to remove from a store. The work that counts in the newest turn stays, and so
+// does the work behind the store's results.
 func Prune(s Store) Pruning {
 	p := Pruning{Kept: []Program{}, Removed: []Program{}}
 	newest, ok := Newest(s.Turns)
@@ -46,8 +46,9 @@ func Prune(s Store) Pruning {
 	return p
 }
 
-// byAuthors sums up work by the program that has computed it last, and by the programs that this one
-// has continued. The newest program comes first.
+// byAuthors adds up the sizes of work, with one entry for each sequence of authors: the program
+// that has computed the work last, and the programs that it has continued. The newest program comes
+// first.
 func (s Store) byAuthors(work []Work) (sums []Program) {
 	_, programs := s.programs(nil)
 	programOf := func(build string) Turn {

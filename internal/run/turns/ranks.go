@@ -64,12 +64,13 @@ func ReadRanks(ctx context.Context, a *archive.Archive, work []Work) (all []Turn
 	if _, err := readSealed(ctx, a, latestName, latestHeader, &released); err != nil {
 		return nil, err
 	}
-	return append(all, turnsOfRelease(all, released.Latest, work)...), nil
+	return append(all, turnsOfRelease12(all, released.Latest, work)...), nil
 }
 
-// turnsOfRelease returns the turns that release 1.2 would have stored. latest lists the builds that
-// its last start has counted. The last author of any other work without a turn is a program too.
-func turnsOfRelease(stored []Turn, latest []string, work []Work) (all []Turn) {
+// turnsOfRelease12 derives turns for the work of release 1.2, which stores only the file
+// latestName. latest is that file's list of the builds whose work counted at the last start. The
+// last author of each work also gets a turn, unless stored has one.
+func turnsOfRelease12(stored []Turn, latest []string, work []Work) (all []Turn) {
 	var newest time.Time
 	for _, w := range work {
 		last := w.Authors[len(w.Authors)-1:]
@@ -84,7 +85,7 @@ func turnsOfRelease(stored []Turn, latest []string, work []Work) (all []Turn) {
 	if len(latest) == 0 {
 		return all
 	}
-	// Of turns with one time, the first in the list is the newest.
+	// Among turns with equal start times, Newest picks the first in the list.
 	return slices.Insert(all, 0, Turn{Started: newest, Program: latest[:1], Builds: latest})
 }
 

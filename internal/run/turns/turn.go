@@ -43,8 +43,8 @@ type Turn struct {
 	Program []string `json:"program"`
 	// Builds lists the builds of Program and then the adopted builds, the preferred first.
 	Builds []string `json:"builds"`
-	// Taken has the Extent of each adopted work at its adoption, by name. It is nil in the turns of
-	// release 1.2, which have adopted all work of their Builds.
+	// Taken maps the name of each adopted work to its Extent at the adoption. Taken is nil in the
+	// turns of release 1.2, which adopt all work of their Builds.
 	Taken map[string]int64 `json:"taken"`
 }
 
@@ -79,11 +79,13 @@ func (t Turn) hasWork(work []Work) bool {
 	return slices.ContainsFunc(work, func(w Work) bool { return t.Counted(w) > 0 })
 }
 
-// adopting returns t with all the present work that counts in another turn.
+// adopting returns a copy of t that has also adopted the work that counts in other, up to its
+// present extent.
 func (t Turn) adopting(other Turn, work []Work) Turn {
 	t.Builds = union(t.Builds, other.Builds)
 	t.Taken = maps.Clone(t.Taken)
-	// A listing can miss a file that is being replaced, so the recorded names are kept too.
+	// A listing can miss a file that is being replaced, so the entries of other.Taken are kept even
+	// if work lacks them.
 	for name, extent := range other.Taken {
 		t.Taken[name] = max(t.Taken[name], extent)
 	}
