@@ -15,15 +15,16 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
-// alone is a finished run in one region.
+// alone is a finished run in one region, the baseline of all speedups.
 type alone struct {
 	Times
 	digest, events uint64
 	dir            string
-	tariff         tariff
+	costs          handlerCosts
 }
 
-// timedRecorder adds up the time of a recorder, which is not part of the tariff.
+// timedRecorder measures the processor time of a recorder, so that it is not charged to the
+// handlers.
 type timedRecorder struct {
 	*record.Recorder
 	took time.Duration
@@ -57,7 +58,7 @@ func runAlone(ctx context.Context, request plan.Request, dir string) (*alone, er
 	if p.IsObserved() {
 		s.Sink, o.Reducer = recorder, s.Recorder
 	}
-	a.tariff.measure(p.Program)
+	a.costs.measure(p.Program)
 	a.Setup = cputime.Used(mark)
 
 	mark = cputime.Now()
@@ -67,7 +68,7 @@ func runAlone(ctx context.Context, request plan.Request, dir string) (*alone, er
 	}
 	a.Events = cputime.Used(mark)
 	a.digest, a.events = out.Digest, out.Events
-	a.tariff.scaleTo(a.Events - recorder.took)
+	a.costs.scaleTo(a.Events - recorder.took)
 
 	mark = cputime.Now()
 	err = conclude(p, s, out, dir, 1, parallel.Team{})

@@ -23,7 +23,7 @@ import (
 // job is a harness.Scenario whose members do what those of run --nodes do.
 type job struct {
 	models []sim.Model
-	tariff *tariff
+	costs  *handlerCosts
 	// packed is the plan of the process that starts the nodes, and shared names the files that this
 	// process leaves for them.
 	packed *plan.Plan
@@ -32,7 +32,8 @@ type job struct {
 	// dir is the output directory.
 	dir string
 
-	// mu lets the members set up one after another, so that the processor time is their own.
+	// mu lets the members set up one after another, so that the processor time measured during a
+	// setup belongs to that member alone.
 	mu     sync.Mutex
 	setups time.Duration
 
@@ -44,11 +45,11 @@ type job struct {
 }
 
 // runOnNodes runs a scenario on the virtual clock, and also returns its output directory.
-func runOnNodes(t *testing.T, request plan.Request, l forecast.Layout, handlers *tariff) (m Measured, dir string) {
+func runOnNodes(t *testing.T, request plan.Request, l forecast.Layout, handlers *handlerCosts) (m Measured, dir string) {
 	runtime.GC()
 	request.Spec.Nodes = l.Nodes
 	request.Spec.Workers = l.Workers
-	j := &job{models: request.Models, tariff: handlers, shared: plan.Member{Workers: l.Workers}, dir: t.TempDir()}
+	j := &job{models: request.Models, costs: handlers, shared: plan.Member{Workers: l.Workers}, dir: t.TempDir()}
 	mark := cputime.Now()
 	if err := j.pack(t.Context(), request, l.Regions, t.TempDir()); err != nil {
 		t.Fatal(err)
@@ -110,7 +111,7 @@ func (j *job) setUp(started *control.Job, o node.PartOptions, pay harness.Pay) (
 	if err := j.setUpRecording(p, started, &o); err != nil {
 		return nil, err
 	}
-	j.tariff.charge(p.Program, pay)
+	j.costs.charge(p.Program, pay)
 	return node.NewPart(ctx, p.Program, o)
 }
 

@@ -71,7 +71,7 @@ func estimate(ctx context.Context, request plan.Request, counts []int, workers i
 	return all, nil
 }
 
-// sampleOptions returns the options of a sample or, with a ledger, of its trial.
+// sampleOptions returns the options for node.NewSampler or, if ledger is not nil, for Sampler.Try.
 func sampleOptions(p *plan.Plan, ledger *parallel.Ledger) (node.Options, error) {
 	o := node.Options{Trace: p.Traces(), Tracks: p.Program.Tracks, Ledger: ledger}
 	if !p.IsObserved() {

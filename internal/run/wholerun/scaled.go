@@ -49,7 +49,8 @@ func runScaled(ctx context.Context, request plan.Request, l forecast.Layout, dir
 	if err != nil {
 		return scaled{}, err
 	}
-	// The ledger reads the wall clock, which other programs slow.
+	// The ledger measures wall time, which includes the time that other programs take. So its times
+	// are scaled to the share that this process has had.
 	wall, alone := cputime.Since(mark)
 	share := ratio(alone, wall)
 	work := o.Ledger.Close(0)[0].Times

@@ -11,14 +11,15 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// The members of a job share this process and its caches, so their handlers run slower than on nodes
-// of their own. They are therefore charged what they took in one region. The many regions of nodes with
-// several workers add ghosts and time slices, so there the charges are scaled to what the time slices
+// The members of a job share this process and its caches, so their handlers run slower than on
+// nodes of their own. On the virtual clock, each call of a handler is therefore charged the time
+// that it took in the run in one region. Nodes with several workers have many regions, which add
+// ghosts and time slices. For such nodes, the charges are scaled to the time that the time slices
 // took in one process with as many regions.
 
 const (
-	// timedEvery is the number of short calls of which one is timed. It is prime, so that it does not
-	// fall in step with the model.
+	// timedEvery says that one in so many calls of a short handler is timed. It is prime, so that
+	// the timed calls do not coincide with a period of the model.
 	timedEvery = 101
 	// longCall is the mean time from which each call of a handler is timed.
 	longCall = 20 * time.Microsecond
@@ -26,8 +27,9 @@ const (
 	longestUnpaid = 40 * time.Microsecond
 )
 
-// tariff holds the times of a program's handlers.
-type tariff struct {
+// handlerCosts holds the measured times of a program's handlers, which the virtual nodes are
+// charged.
+type handlerCosts struct {
 	// handlers is in the order of wrapHandlers.
 	handlers []*handlerTimes
 	// scale spreads the engine's own time over the handlers.
@@ -71,7 +73,7 @@ func wrapHandlers(p *sim.Program, wrap func(sim.Handler) sim.Handler) {
 }
 
 // measure makes the handlers of a program in one region note their times.
-func (t *tariff) measure(p *sim.Program) {
+func (t *handlerCosts) measure(p *sim.Program) {
 	wrapHandlers(p, func(handler sim.Handler) sim.Handler {
 		h := &handlerTimes{long: map[call]timedCalls{}}
 		t.handlers = append(t.handlers, h)
@@ -93,7 +95,7 @@ func (t *tariff) measure(p *sim.Program) {
 }
 
 // scaleTo makes the calls of the run in one region take the given time in all.
-func (t *tariff) scaleTo(all time.Duration) {
+func (t *handlerCosts) scaleTo(all time.Duration) {
 	var sum time.Duration
 	for _, h := range t.handlers {
 		others := h.calls
@@ -107,7 +109,7 @@ func (t *tariff) scaleTo(all time.Duration) {
 }
 
 // charge makes the handlers of a member's program take their time.
-func (t *tariff) charge(p *sim.Program, pay harness.Pay) {
+func (t *handlerCosts) charge(p *sim.Program, pay harness.Pay) {
 	var unpaid atomic.Int64 // the workers share it, so one may pay for a few calls of another
 	next := 0
 	wrapHandlers(p, func(handler sim.Handler) sim.Handler {

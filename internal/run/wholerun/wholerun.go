@@ -2,10 +2,10 @@
 // nodes and workers. It runs the scenario in one region, and then with package harness.
 //
 // Handlers take the time that they took in one process (tariff.go), and messages that of
-// harness.OfScenarios. Setup, recording, cuts and results take the processor time that they need here,
-// and their teams share the node's cores. Reading the scenario counts as serial. The start of the
-// processes, checkpoints, the files of agents and the spot check are left out. With one worker, so is
-// the time in which it sums and encodes observations.
+// harness.OfScenarios. Setup, recording, cuts and results take the processor time that they need
+// here, and their teams share the node's cores. Reading the scenario counts as serial. The start of
+// the processes, checkpoints, the files of agents and the spot check are left out. With one worker,
+// the time in which that worker sums and encodes observations is left out too.
 package wholerun
 
 import (
@@ -48,7 +48,7 @@ type Measured struct {
 	scaled scaled
 }
 
-// Speedup returns that of the whole command.
+// Speedup returns the speedup of the whole command over the run in one region.
 func (m Measured) Speedup() float64 { return ratio(m.Alone.Total(), m.Taken.Total()) }
 
 func ratio(a, b time.Duration) float64 { return a.Seconds() / b.Seconds() }
@@ -57,8 +57,8 @@ func ratio(a, b time.Duration) float64 { return a.Seconds() / b.Seconds() }
 //
 //	go test ./examples/flock -v -run VirtualNodes -args flock.yaml --end 9s --nodes 16,64 --workers 1,16
 //
-// Without one, it measures usual. It logs the figures, and fails the test unless the digest and the
-// recorded files are those of one region.
+// If there is no such command, it measures the command line in usual. It logs the figures, and
+// fails the test unless the digest and the recorded files are those of one region.
 func Measure(t *testing.T, models []sim.Model, usual string) (all []Measured) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // idle processors would spin, and so count as work
 	args := flag.Args()
@@ -92,7 +92,7 @@ func Measure(t *testing.T, models []sim.Model, usual string) (all []Measured) {
 
 // measureLayout runs a scenario on virtual nodes, and compares its results with those of one region.
 func measureLayout(t *testing.T, request plan.Request, l forecast.Layout, a *alone) Measured {
-	handlers := a.tariff
+	handlers := a.costs
 	var inProcess scaled
 	if l.Workers > 1 {
 		var err error
@@ -158,7 +158,8 @@ func parseCounts(list, of string) (counts []int, err error) {
 	return counts, nil
 }
 
-// compareFiles compares the recorded files of two runs. The others hold timings.
+// compareFiles compares the recorded files of two runs. It skips the other output files, which hold
+// timings.
 func compareFiles(t *testing.T, wantDir, gotDir string) {
 	entries, err := os.ReadDir(wantDir)
 	if err != nil {
