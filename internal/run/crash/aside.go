@@ -74,7 +74,7 @@ func StartAside(ctx context.Context) (*Aside, error) {
 	output := new(tail)
 	if err = errors.Join(err1, err2, err3); err == nil {
 		cmd.Env = append(os.Environ(), asideVariable+"=1")
-		cmd.Stdout, cmd.Stderr = os.Stdout, relay{os.Stderr, output}
+		cmd.Stdout, cmd.Stderr = os.Stdout, tailWriter{os.Stderr, output}
 		cmd.ExtraFiles = []*os.File{fromNode, toTraces, toNode}
 		cmd.WaitDelay = finalOutputWait
 		err = cmd.Start()

@@ -26,7 +26,7 @@ const (
 const (
 	// maxTail is the number of bytes that a monitor keeps of a child's output.
 	maxTail = 8 << 10
-	// lastLines is the number of lines in which it looks for the child's last words.
+	// lastLines is the number of final lines of that output in which lastWords looks for a message.
 	lastLines = 5
 )
 
@@ -96,8 +96,8 @@ func startChild(earlier Earlier, keepsStdout bool) (*child, error) {
 	c.copied = wait.Go(func() {
 		defer closeAll(stdout, stderr)
 		var copies sync.WaitGroup
-		copies.Go(func() { _, _ = io.Copy(relay{os.Stdout, &c.output}, stdout) })
-		copies.Go(func() { _, _ = io.Copy(relay{os.Stderr, &c.output}, stderr) })
+		copies.Go(func() { _, _ = io.Copy(tailWriter{os.Stdout, &c.output}, stdout) })
+		copies.Go(func() { _, _ = io.Copy(tailWriter{os.Stderr, &c.output}, stderr) })
 		copies.Wait()
 	})
 	return c, nil
@@ -121,7 +121,8 @@ func (c *child) readStatuses(pipe *os.File) {
 	}
 }
 
-// limitReads makes sure that statuses and traces end, once the child has.
+// limitReads is called when the child has ended. It sets a deadline on the pipes of statuses and
+// traces, which the child's own children may hold open.
 func (c *child) limitReads() {
 	for _, pipe := range c.reading {
 		_ = pipe.SetReadDeadline(time.Now().Add(finalOutputWait)) // it may be closed already
@@ -130,9 +131,9 @@ func (c *child) limitReads() {
 
 func (c *child) awaitOutput(limit time.Duration) { wait.Within(context.Background(), limit, c.copied) }
 
-// isToReturn reports whether the node needs another process after this one. A process that has run
-// no job would only end in the same way again.
-func (c *child) isToReturn() bool {
+// needsRestart reports whether the monitor must start another process for the node. A process that
+// has died without running a job is not restarted, since it would only die in the same way again.
+func (c *child) needsRestart() bool {
 	switch {
 	case c.isSignalled:
 		return false
@@ -181,25 +182,26 @@ type tail struct {
 	end []byte
 }
 
-// relay passes output on to a file, and keeps its end in a tail.
-type relay struct {
+// tailWriter passes output on to a file, and keeps its end in a tail.
+type tailWriter struct {
 	to   *os.File
 	tail *tail
 }
 
 // Write never fails, so that the child goes on when nobody reads its output.
-func (r relay) Write(p []byte) (int, error) {
-	t := r.tail
+func (w tailWriter) Write(p []byte) (int, error) {
+	t := w.tail
 	t.mu.Lock()
 	t.end = append(t.end, p...)
 	t.end = t.end[max(len(t.end)-maxTail, 0):]
 	t.mu.Unlock()
-	_, _ = r.to.Write(p)
+	_, _ = w.to.Write(p)
 	return len(p), nil
 }
 
-// lastWords returns the last lines of the output that stand together and are no routine lines of
-// the node's own log. Other goroutines may still write such lines after a call of log.Fatal.
+// lastWords returns the last consecutive lines of the output that are not routine lines of the
+// node's log. It skips routine lines at the end, since other goroutines may still log after a call
+// of log.Fatal.
 func (t *tail) lastWords() string {
 	t.mu.Lock()
 	defer t.mu.Unlock()

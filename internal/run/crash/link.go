@@ -47,7 +47,8 @@ type status struct {
 	Suspect *team.Crash
 	// Fits is the suspect's team.Job.Fits, which grows when the job gets more nodes for its memory.
 	Fits int
-	// Exits is set if the process is ending on purpose, and Returns if it then wants a new one.
+	// Exits is set if the process is ending on purpose, and Returns if it then wants to be
+	// restarted.
 	Exits, Returns bool
 }
 

@@ -25,9 +25,10 @@ type Monitor struct {
 
 	// aborts delivers the signals that make a Go program print its stacks and exit.
 	aborts chan os.Signal
-	// deaths counts the processes that have died without a known cause during the same attempt.
-	deaths  int
-	attempt string
+	// deaths counts the processes that have died without a known cause while deathsOf, which
+	// identifies the suspected job and its status.Fits, has stayed the same.
+	deaths   int
+	deathsOf string
 }
 
 // Run returns the node's exit code once the node has ended for good. A process that a signal has
@@ -51,7 +52,7 @@ func (m *Monitor) Run() (code int, err error) {
 		case m.IsBatch && c.earlier.Exit == "" && c.hasExitedUnannounced():
 			c.awaitOutput(finalOutputWait)
 			earlier.Exit = c.cause()
-		case c.isToReturn():
+		case c.needsRestart():
 			earlier = m.reportEnd(c)
 		default:
 			c.writeTerminationLog()
@@ -86,7 +87,7 @@ func (m *Monitor) follow(c *child) {
 			c.status = s
 		case c.trace = <-traces:
 			traces = nil
-			if ended != nil && c.isToReturn() && c.explain() != nil {
+			if ended != nil && c.needsRestart() && c.explain() != nil {
 				_ = c.process.Kill() // the rest of the trace may take seconds
 			}
 		case c.end = <-ended:
@@ -97,8 +98,8 @@ func (m *Monitor) follow(c *child) {
 	_ = c.signals.Close()
 }
 
-// reportEnd tells the operator and the leader why a child that is to return has ended. It returns
-// what the next child must know.
+// reportEnd tells the operator and the leader why a child that needs a restart has ended. It
+// returns what the next child must know.
 func (m *Monitor) reportEnd(c *child) Earlier {
 	o, peers := c.status.Orders, c.status.Peers
 	earlier := Earlier{Address: o.Address, API: o.API}
@@ -124,10 +125,10 @@ func (m *Monitor) blame(c *child) *team.Crash {
 	}
 	suspect, node := *c.status.Suspect, c.status.Orders.Node
 	if len(c.trace) == 0 && c.end.Signal() != syscall.SIGKILL {
-		return because(suspect, c.cause(), node)
+		return newReport(suspect, c.cause(), node)
 	}
-	if attempt := fmt.Sprint(suspect, c.status.Fits); attempt != m.attempt {
-		m.attempt = attempt
+	if key := fmt.Sprint(suspect, c.status.Fits); key != m.deathsOf {
+		m.deathsOf = key
 		m.deaths = 0
 	}
 	m.deaths++
@@ -135,5 +136,5 @@ func (m *Monitor) blame(c *child) *team.Crash {
 		return nil
 	}
 	what := fmt.Sprintf("it has died %d times during this job, last by %s", m.deaths, c.cause())
-	return because(suspect, what, node)
+	return newReport(suspect, what, node)
 }

@@ -33,7 +33,7 @@ type Orders struct {
 	Address, API string
 	// TraceFile gets the start of the trace, if there is a crash.
 	TraceFile string
-	// TerminationLog, unless empty, gets it too if the node is not restarted.
+	// TerminationLog, unless empty, also gets the start of the trace if the node is not restarted.
 	TerminationLog string
 }
 

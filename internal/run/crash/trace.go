@@ -41,8 +41,9 @@ const (
 	innermostFrames = 40
 )
 
-// Blame makes a job answer for the calling goroutine, for those that it starts from now on, and for
-// those that take their labels from the returned context.
+// Blame labels the calling goroutine with a job, so that a crash on that goroutine is attributed to
+// the job. Goroutines inherit the label if the caller starts them from now on, or if they take
+// their labels from the returned context.
 func Blame(ctx context.Context, job *control.Job) context.Context {
 	label := fmt.Sprintf(labelFormat, job.ID, job.Submitted, job.Team.Resumed)
 	ctx = pprof.WithLabels(ctx, pprof.Labels(labelKey, label))
@@ -73,8 +74,8 @@ func readStart(node io.Reader) (trace []byte) {
 // returns nil unless a job is to blame. A lack of memory, SIGQUIT and a fault in the store of
 // checkpoints may not recur on another node.
 //
-// suspect, unless nil, answers for a goroutine without a label, such as that of a timer or of a
-// signal. A panic in simnode's own code on such a goroutine is no job's fault.
+// suspect, unless nil, is the job to blame if the goroutine has no label, like that of a timer or
+// of a signal. A panic in simnode's own code on such a goroutine is no job's fault.
 func Explain(trace []byte, node string, suspect *team.Crash) *team.Crash {
 	before, header, stack := firstGoroutine(string(trace))
 	what, frame := whatHappened(before+stack), culprit(stack)
@@ -88,16 +89,16 @@ func Explain(trace []byte, node string, suspect *team.Crash) *team.Crash {
 	_, err := fmt.Sscanf(label, labelFormat, &c.Job, &c.Submitted, &c.Resumed)
 	switch {
 	case err == nil && frame.Function != "":
-		return because(c, fmt.Sprintf("%s in %v", what, stuck.Stack{frame}), node)
+		return newReport(c, fmt.Sprintf("%s in %v", what, stuck.Stack{frame}), node)
 	case suspect != nil && isUsersOwn(frame.Function):
-		return because(*suspect, fmt.Sprintf("%s in %v", what, stuck.Stack{frame}), node)
+		return newReport(*suspect, fmt.Sprintf("%s in %v", what, stuck.Stack{frame}), node)
 	case suspect != nil && strings.HasPrefix(what, "SIG"):
-		return because(*suspect, what, node)
+		return newReport(*suspect, what, node)
 	}
 	return nil
 }
 
-// causeOf says what has ended a process. words are the last of its output.
+// causeOf says what has ended a process. words is the result of tail.lastWords.
 func causeOf(trace []byte, end syscall.WaitStatus, words string) string {
 	before, _, stack := firstGoroutine(string(trace))
 	switch what := whatHappened(before + stack); {
@@ -113,8 +114,8 @@ func causeOf(trace []byte, end syscall.WaitStatus, words string) string {
 	return fmt.Sprintf("os.Exit or log.Fatal with exit code %d, after the output %q", end.ExitStatus(), words)
 }
 
-// because returns the report that a job has ended the process of a node.
-func because(job team.Crash, what, node string) *team.Crash {
+// newReport returns the report that a job has ended the process of a node.
+func newReport(job team.Crash, what, node string) *team.Crash {
 	cause := fmt.Sprintf("%s, on node %s", what, node)
 	job.Cause = strings.ToValidUTF8(cause[:min(len(cause), team.MaxCause)], "")
 	return &job
