@@ -36,7 +36,8 @@ func (b backend) holder(ctx context.Context, job string, want *result) string {
 	return ""
 }
 
-// is reports whether r is the logged result, and not that of an attempt that was never logged.
+// is reports whether r is the result in the Raft log, and not the result of an attempt that was
+// never logged.
 func (r *result) is(logged *result) bool {
 	return r != nil && logged != nil && r.Recorder == logged.Recorder && r.Wall == logged.Wall
 }
@@ -115,7 +116,7 @@ func continueCopy(dir string, file api.File, source *remoteFile, until time.Time
 	source.at, err = f.Seek(0, io.SeekEnd)
 	source.left = file.Size - source.at
 	for err == nil && source.left > 0 && time.Now().Before(until) {
-		_, err = io.CopyN(f, source, min(piece, source.left))
+		_, err = io.CopyN(f, source, min(maxResponseData, source.left))
 	}
 	return err
 }

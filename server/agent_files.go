@@ -30,7 +30,8 @@ func (h *executorHost) setUpExport(s *task) error {
 		s.export = s.plan.AgentExport(agentwriter.Place{Dir: p.RecordIn, Durable: !p.Temporary})
 		return nil
 	}
-	// A draft that a crash leaves is removed with what was fetched, when the node starts.
+	// If a crash leaves a draft behind, the node's next start removes it along with the rest of
+	// fetchedDir.
 	drafts := filepath.Join(h.store.dir, fetchedDir, agentfiles.Root)
 	send := func(key string, file *agentfiles.Draft) error {
 		return h.inOwnRun(s, file.Size(), func(ctx context.Context, a *archive.Archive) error {

@@ -16,7 +16,8 @@ import (
 // control.Config.SaveWait, after which the checkpoint would be abandoned.
 const keptWait = 2 * time.Minute
 
-// keepsBySimTime reports whether a job has asked for checkpoints by simulated time that stay.
+// keepsBySimTime reports whether a job takes checkpoints at intervals of simulated time, and keeps
+// some of them for good.
 func keepsBySimTime(job *control.Job) bool {
 	policy := job.Spec.Checkpoints
 	return policy.EverySim > 0 && policy.KeepEvery > 0

@@ -13,8 +13,9 @@ import (
 // A run goes on while its archive fails. This file tells the user so: in the node's log, in the
 // job's progress and in its summary.
 
-// note records the outcome of an attempt, and logs it if its cause differs from the previous one.
-// The whole text would differ each time, since it names an object or a temporary file.
+// note records the outcome of an attempt to copy to the archive. It logs the outcome only if the
+// innermost error differs from that of the previous attempt. The full text would differ each time,
+// since it names an object or a temporary file.
 func (a *archiver) note(err error) {
 	if a.ctx.Err() != nil {
 		return
@@ -45,8 +46,8 @@ func innermost(err error) (text string) {
 	return text
 }
 
-// describeTrouble adds advice to a timeout and to an error of a file system. Package archive gives
-// its own for a full store and for the refusals of object stores.
+// describeTrouble adds advice to a timeout and to an error of a file system. Package archive adds
+// its own advice for a full store and for the refusals of object stores.
 func describeTrouble(err error) string {
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
@@ -83,8 +84,8 @@ func (a *archiver) unarchived() string {
 	return ""
 }
 
-// followedProgress is progressOf for a user who follows a job. It includes the archive's trouble,
-// for which the status of a job has a field of its own.
+// followedProgress is progressOf for a user who follows a job. It adds any failure of the archive
+// to CheckpointTrouble, whereas the status of a job has a separate field for that failure.
 func (b backend) followedProgress(ctx context.Context, job *control.Job) api.Progress {
 	p := b.progressOf(ctx, job)
 	if p.CheckpointTrouble != "" || !job.Active() || !awaitsArchive(job) {

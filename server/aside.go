@@ -29,8 +29,8 @@ type asideOrders struct {
 	View  *control.Job
 }
 
-// runsAside reports whether the checks and views of a bundle need a process aside. Only the program
-// of a node with a monitor is known to call ServeAside.
+// runsAside reports whether the checks and views of a bundle need a process aside. That requires a
+// node with a monitor, since only such a program is known to call ServeAside.
 func (n *Node) runsAside(bundle []byte, spec control.Spec) bool {
 	return n.monitor != nil && n.isOfOwnModel(bundle, spec)
 }

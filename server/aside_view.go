@@ -79,7 +79,8 @@ func (l pipeLinks) listen(p *peers) {
 // asideView is the leader's side of a view in a process aside. The first call starts the process.
 type asideView struct {
 	run *liveJob
-	// life ends with the viewer, or with an error for its user when the process has ended.
+	// life is cancelled when the viewer closes, or when the process ends. In the second case, its
+	// cause is an error for the user.
 	life  context.Context
 	end   context.CancelCauseFunc
 	start func()

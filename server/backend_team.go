@@ -75,8 +75,8 @@ func (c *collector) owners(s samples) {
 	}
 }
 
-// allJobsAsOne returns a job whose members are the nodes of all jobs, for control.Diagnose to
-// spare. It has the checkpoints of the first job.
+// allJobsAsOne returns a job whose members are the nodes of all jobs, so that control.Diagnose
+// prefers to blame other nodes for a broken link. The job has the checkpoints of the first job.
 func allJobsAsOne(state *control.State) *control.Job {
 	all := new(control.Job)
 	if first := state.Current(); first != nil {

@@ -46,7 +46,7 @@ func (f *bundleFiles) names() []string {
 	return names
 }
 
-// among returns those of the hashes that have a file.
+// among returns the hashes in the list for which this node has a bundle file.
 func (f *bundleFiles) among(hashes []string) []string {
 	names := f.names()
 	return slices.DeleteFunc(slices.Clone(hashes), func(hash string) bool { return !inSorted(names, hash) })

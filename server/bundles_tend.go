@@ -45,8 +45,8 @@ func (n *Node) tendBundles() {
 	}
 }
 
-// endedBundles returns the sorted hashes of the bundles that only ended jobs have: those that are
-// complete in the state, and the others.
+// endedBundles returns the sorted hashes of the bundles that only ended jobs use. inState lists
+// those that are complete in the replicated state, and dropped lists the rest.
 func endedBundles(state *control.State) (inState, dropped []string) {
 	isActive := map[string]bool{}
 	for _, job := range state.Jobs {
@@ -89,7 +89,7 @@ func (n *Node) writeBundles() error {
 	return first
 }
 
-// pruneBundles removes the files that no job has.
+// pruneBundles removes the bundle files that no job uses.
 func (n *Node) pruneBundles() error {
 	names := n.bundleFiles.names()
 	unused := func() []string {
@@ -125,7 +125,8 @@ func (n *Node) stayingKeepers() []string {
 	return names
 }
 
-// dropBundles drops those bundles of ended jobs from the state that most keepers have as files.
+// dropBundles drops a bundle of ended jobs from the replicated state once a majority of
+// stayingKeepers has the bundle as a file.
 func (n *Node) dropBundles() {
 	inState, _ := endedBundles(n.machine.state.Load())
 	if len(inState) == 0 {
@@ -194,7 +195,8 @@ func (n *Node) fetchBundlesFrom(ctx context.Context, node string, hashes []strin
 	return nil
 }
 
-// passOnBundles waits until a node that stays has each bundle file of this node, which is draining.
+// passOnBundles is a step of this node's drain. It waits until a node that is not draining has
+// copied each bundle that this node has as a file and the replicated state has dropped.
 func (n *Node) passOnBundles(ctx context.Context) error {
 	for range wait.Poll(ctx, pollInterval) {
 		_, dropped := endedBundles(n.machine.state.Load())

@@ -18,8 +18,8 @@ import (
 	"github.com/simnode/simnode/sweep"
 )
 
-// check is all that the check of a submission needs besides its bundle, so that the check can run in
-// another process.
+// check holds what is needed to check a submission, besides its bundle, so that the check can run
+// in another process.
 type check struct {
 	Name   string
 	Spec   control.Spec

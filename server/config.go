@@ -169,7 +169,8 @@ func (s Settings) Config() (c Config, logFormat string, err error) {
 	}
 	c.JobNodes, c.RankWait = r.Count("job-nodes", c.Expected, control.MaxMembers), r.Limit("rank-wait", defaultRankWait, "all", 0)
 	c.Control.PauseLimit = r.Limit("pause-limit", 0, "none", math.MaxInt64)
-	// A short time for failed jobs has never been a request to delete results.
+	// --keep-failed can only lengthen the time, since a user who sets a short one has not asked to
+	// delete the results of other jobs.
 	c.keepEnded = max(r.Limit("keep-failed", 0, "forever", control.MaxTimeLimit), team.DefaultKeepEnded)
 	c.keepEnded = r.Limit("keep-ended", c.keepEnded, "forever", control.MaxTimeLimit)
 	c.pagingDir = r.Text("paging-dir", "")

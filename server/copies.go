@@ -32,7 +32,8 @@ const (
 	holderPatience = 2 * requestTimeout
 	// stallLimit is how long a node may answer without progress. It may be checking a large store.
 	stallLimit = 2 * time.Minute
-	// holdStallLimit replaces it for a holder, for which a checkpoint waits.
+	// holdStallLimit replaces stallLimit for a node that is making a copy as a holder, since a
+	// checkpoint waits for that copy.
 	holdStallLimit = 30 * time.Second
 )
 
@@ -165,8 +166,9 @@ type download struct {
 	err error
 }
 
-// download calls use with a content of a node's copy. It wraps the errors for which that node or
-// its copy is to blame in an *unreadable.
+// download calls use with a reader for one content of a node's copy: an increment, a recorded file
+// or the listing. It wraps the errors for which that node or its copy is to blame in an
+// *unreadable.
 func (c *copies) download(ctx context.Context, node string, id partID, what content, use func(io.Reader) error) error {
 	d := &download{c: c, ctx: ctx, node: node, q: copyRequest{partID: id, content: what, Stream: rand.Text()}}
 	switch err := use(d); {
@@ -213,8 +215,8 @@ func (c *copies) list(ctx context.Context, node string, id partID, root string) 
 	return l, err
 }
 
-// place asks nodes in turn to hold a part that this node has. It returns the one that has made a
-// durable copy, or "".
+// place asks one node after another to hold a part that this node has. It returns the first node
+// that has made a durable copy, or "".
 func (c *copies) place(ctx context.Context, nodes []control.Node, id partID, root string, epoch uint64) string {
 	q := copyRequest{partID: id, Hold: &order{From: c.config.Name, Root: root, Epoch: epoch}}
 	for _, n := range nodes {
@@ -248,7 +250,7 @@ func (c *copies) awaitHeld(ctx context.Context, node string, q copyRequest) erro
 }
 
 // findHolder has the new part of a job's only member copied to another node, and returns that node
-// or "". A copy that would make the checkpoint too late is left to mend.
+// or "". A copy that would make the checkpoint too late is left to copies.mend.
 func (c *copies) findHolder(ctx context.Context, job *control.Job, p *checkpoint.Part, began time.Time) string {
 	const defaultSaveWait = 5 * time.Minute
 	ctx, cancel := context.WithDeadline(ctx, began.Add(cmp.Or(c.config.Control.SaveWait, defaultSaveWait)/2))
@@ -266,7 +268,8 @@ func (c *copies) takers(job *control.Job, part int) []control.Node {
 	return c.choice.Further(job, part, c.config.Name, c.nodes.all(), time.Since(c.started))
 }
 
-// fill has a part of a job's newest checkpoint copied to a further node, and logs that.
+// fill asks a further node to copy a part of a job's newest checkpoint, and records the new copy in
+// the Raft log.
 func (c *copies) fill(ctx context.Context, job *control.Job, gap team.MoveCopy) error {
 	id, root := partID{job.ID, gap.Number, gap.Part}, job.Newest().Parts[gap.Part].Root
 	if gap.To = c.place(ctx, c.takers(job, gap.Part), id, root, job.Epoch); gap.To == "" {

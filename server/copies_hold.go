@@ -20,8 +20,9 @@ import (
 	"github.com/simnode/simnode/internal/recovery/storing"
 )
 
-// heldDir is the subdirectory of a job's checkpoints for the copies that a node holds as no member.
-// They are plain files, so that they take no memory or descriptors from the node's own job:
+// heldDir is the subdirectory of a job's checkpoints for the copies that a node holds without being
+// a member of the job. They are plain files, so that they take no memory or descriptors from the
+// node's own job:
 //
 //	N-P.increment  the exported increment of part P of checkpoint N
 //	N-P.json       the listing of that part, written last
@@ -132,7 +133,8 @@ func (c *copies) hold(ctx context.Context, q *copyRequest) (copyAnswer, error) {
 	return copyAnswer{}, api.Errorf(api.Conflict, "%v", p.err)
 }
 
-// pullFor returns the pull for an order, or that of the same job for which it must wait.
+// pullFor returns the pull that serves an order, or else another pull of the same job, for whose
+// end the order must wait.
 func (c *copies) pullFor(job *control.Job, q *copyRequest) *pull {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -283,7 +285,8 @@ func (c *copies) pullFile(ctx context.Context, from string, id partID, what cont
 	return cmp.Or(err, f.Close())
 }
 
-// errNoRoom is no fault of the node: its own job may well fit.
+// errNoRoom refuses a copy for lack of disk space. It does not make the node unhealthy, since the
+// node's own job may well fit.
 var errNoRoom = errors.New("its disk has no room for the copy; free some space")
 
 // carefulWriter writes a copy, but leaves the disk's reserve to the node's log and its own job.

@@ -92,7 +92,8 @@ func (c *copies) streamFor(q *copyRequest) *outflow {
 	return s
 }
 
-// blame gives an error of this node's copy the kind that serveCopy describes.
+// blame converts an error in reading this node's copy into the kind of api error that serveCopy
+// describes.
 func (c *copies) blame(err error) error {
 	switch {
 	case err == nil:

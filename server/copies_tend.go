@@ -23,8 +23,8 @@ func hasCopies(job *control.Job) bool {
 	return job.Newest() != nil && (!job.Phase.Ended() || job.Team.IsResumable())
 }
 
-// absence returns how long a holder may be away before it is replaced. It also sets the rhythm in
-// which a node looks after its copies.
+// absence returns how long a holder may be away before it is replaced. That time also determines
+// the interval at which a node looks after its copies.
 func (c *copies) absence() time.Duration {
 	return cmp.Or(c.config.Control.ArchiveAfter, 5*time.Second)
 }
@@ -55,7 +55,8 @@ func (c *copies) tend() {
 	}
 }
 
-// jobsToTend returns the jobs to look after in a round. Ended jobs take turns if there are many.
+// jobsToTend returns the jobs to look after in a round. If many jobs have ended, each round gets
+// only some of them.
 func (c *copies) jobsToTend(round int) []*control.Job {
 	const endedInRound = 128
 	jobs := slices.Clone(c.machine.state.Load().Jobs)
@@ -65,8 +66,9 @@ func (c *copies) jobsToTend(round int) []*control.Job {
 	})
 }
 
-// mend gives a second copy to the parts of some jobs of which this node has long had the only one,
-// and reports the copies that it should have and has not. It returns since when it has seen each gap.
+// mend has a second copy made of each part of the given jobs of which this node has long had the
+// only copy. It also reports the copies that this node should have but has lost. It returns the
+// time at which it first saw each missing second copy.
 func (c *copies) mend(jobs []*control.Job, seen map[team.MoveCopy]time.Time) map[team.MoveCopy]time.Time {
 	isTended := map[string]bool{}
 	for _, job := range jobs {
@@ -127,7 +129,7 @@ func (c *copies) isCurrent(job *control.Job) bool {
 	return isSame && reflect.DeepEqual(now.Checkpoints, job.Checkpoints)
 }
 
-// removeStale removes what this node has of a job and no retained checkpoint needs from it.
+// removeStale removes this node's data of a job that no retained checkpoint needs from this node.
 func (c *copies) removeStale(id string) error {
 	job := c.exec.job(id)
 	if job == nil || !hasCopies(job) {
@@ -136,8 +138,9 @@ func (c *copies) removeStale(id string) error {
 	return errors.Join(c.removeStaleHeld(job), c.removeStaleStore(job))
 }
 
-// removeStaleHeld prunes the copies that this node holds as no member. Those that may be about to
-// enter the log stay: the increments of the newest checkpoint and of later ones.
+// removeStaleHeld prunes the copies that this node holds without being a member. It keeps the
+// increments of the newest checkpoint and of later ones, since their copies may be about to enter
+// the Raft log.
 func (c *copies) removeStaleHeld(job *control.Job) error {
 	h, newest := c.heldOf(job.ID), job.Newest()
 	entries, _ := os.ReadDir(string(h)) // there may be none
@@ -204,8 +207,8 @@ func (c *copies) removeStaleStore(job *control.Job) error {
 	})
 }
 
-// lastCopies returns the parts of a job's newest checkpoint that would have no copy without this
-// node and the others that are draining, unless the job is active and so takes another checkpoint.
+// lastCopies returns the parts of a job's newest checkpoint whose only copies are on this node and
+// on other draining nodes. It returns none for an active job, which will take another checkpoint.
 func (c *copies) lastCopies(job *control.Job) []team.MoveCopy {
 	if job.Active() || !hasCopies(job) {
 		return nil

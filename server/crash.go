@@ -58,8 +58,9 @@ func (n *Node) startMonitoring(traceFile string) {
 	n.group.Go(n.announcePeers)
 }
 
-// beginSweep is Link.Begin for the leader that drives a sweep. A job that runs on the node stays the
-// suspect, since a sweep has nearly all its code run by worker processes.
+// beginSweep is crash.Link.Begin for the leader that drives a sweep. If another job runs on this
+// node, that job stays the suspect for a crash, since worker processes run nearly all of a sweep's
+// code.
 func (n *Node) beginSweep(ctx context.Context, job *control.Job) error {
 	if own := n.machine.state.Load().JobOn(n.config.Name); own != nil && own.ID != job.ID {
 		return nil

@@ -19,9 +19,9 @@ import (
 // expireEvery is the interval at which the leader looks for jobs whose time is over.
 const expireEvery = time.Second
 
-// keepEnded returns the command that makes this node's time to keep jobs the cluster's, and derives
-// the dates of the ended jobs from it. It returns nil if there is nothing to change. A cluster for
-// one run keeps no job: its checkpoints are elsewhere.
+// keepEnded returns the command that sets the cluster's time for keeping ended jobs to this node's
+// setting, and so recomputes when those jobs expire. It returns nil if there is nothing to change.
+// A cluster for one run keeps no job: its checkpoints are elsewhere.
 func (n *Node) keepEnded(state *control.State) *team.Command {
 	millis := max(cmp.Or(n.config.keepEnded, team.DefaultKeepEnded).Milliseconds(), 1)
 	lacksEnd := func(job *control.Job) bool { return job.Phase.Ended() && job.Team.EndedAt == 0 }

@@ -80,8 +80,8 @@ func (s *task) reads(source control.Source) bool {
 	return team.Reader(source.Node, source.Part, s.job.Members) == s.job.Members[s.me]
 }
 
-// isOutsideStore reports whether a source is another node, or a copy that this node has made as no
-// member.
+// isOutsideStore reports whether a source is another node, or a copy that this node holds without
+// being a member.
 func (e *executor) isOutsideStore(s *task, c *control.Checkpoint, source control.Source) bool {
 	if e.parent != nil || source.Archive {
 		return false

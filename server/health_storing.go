@@ -17,8 +17,9 @@ import (
 	"github.com/simnode/simnode/internal/recovery/storing"
 )
 
-// A node that could not store a part of a checkpoint is unhealthy until it has stored the next.
-// Since jobs avoid it, that may never come, so it also makes trials with a store of its own.
+// A node that could not store a part of a checkpoint is unhealthy until it has stored another. Jobs
+// avoid an unhealthy node, so it may never get the chance. The node therefore also makes trials: it
+// starts a part in a temporary store.
 
 const (
 	// trialDir is the subdirectory of checkpointsDir that holds the store of a trial.
@@ -43,8 +44,8 @@ type storeFailure struct {
 	faults control.Faults
 	// at is the time of the last attempt or trial that failed.
 	at time.Time
-	// trials counts the successful trials. Each doubles the wait for the next, since it was wrong if
-	// another is needed, and has cost the job a rollback.
+	// trials counts the successful trials. Each doubles the wait for the next trial: if another is
+	// needed, the earlier success was misleading, and has cost the job a rollback.
 	trials int
 }
 

@@ -16,8 +16,9 @@ import (
 	"github.com/simnode/simnode/sweep"
 )
 
-// identify completes a submission that has a key. If it repeats the job with that key, it gets that
-// job's bundle, by which the replicated state recognises it: another program packs other bytes.
+// identify completes a submission that has a key. If the submission repeats the job with that key,
+// it gets the hash of that job's bundle. The replicated state recognises a repeat by that hash, and
+// another program may pack the same scenario into other bytes.
 func (b backend) identify(ctx context.Context, job *control.Submit, bundle []byte) error {
 	if job.Key == "" {
 		return nil
@@ -99,7 +100,8 @@ func (s submitted) wasSubmittedAs(job *control.Job, written string) bool {
 	if job.Written != "" {
 		return job.Written == written
 	}
-	// Of a built-in scenario that has changed, an earlier release has left only the name.
+	// For a built-in scenario that has since changed, a job of an earlier release has kept only the
+	// scenario's name.
 	if job.Name == written {
 		return true
 	}

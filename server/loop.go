@@ -49,9 +49,9 @@ type loop struct {
 	// woken is set when the executor has something to collect.
 	woken  atomic.Bool
 	signal chan struct{}
-	// turned tells spin that inputs have been handled. It is closed when the loop has exited.
-	turned chan struct{}
-	asks   chan positionRequest
+	// handled tells spin that inputs have been handled. It is closed when the loop has exited.
+	handled chan struct{}
+	asks    chan positionRequest
 	// ended is closed when the loop has exited.
 	ended chan struct{}
 
@@ -71,7 +71,7 @@ type loop struct {
 	published atomic.Pointer[loopStatus]
 	// state is the last replicated state that was put into the inbox.
 	state atomic.Pointer[control.State]
-	// observers are given the positions of their jobs after every turn.
+	// observers are given the positions of their jobs after every batch of inputs.
 	observers atomic.Pointer[[]*jobGate]
 }
 
@@ -115,7 +115,7 @@ func newLoop(self, boot string, cfg control.Config, exec *executor, log *slog.Lo
 	l := &loop{
 		agent: control.NewAgent(self, boot, cfg, exec), coord: control.NewCoordinator(self, cfg), exec: exec,
 		log: log, start: time.Now(), signal: make(chan struct{}, 1), asks: make(chan positionRequest), ended: make(chan struct{}),
-		turned: make(chan struct{}, 1),
+		handled: make(chan struct{}, 1),
 	}
 	l.hasRoom = sync.NewCond(&l.mu)
 	l.grantWaits = prometheus.NewHistogram(prometheus.HistogramOpts{
@@ -208,24 +208,24 @@ func (l *loop) run(ctx context.Context) {
 			return
 		case <-l.signal:
 			for l.take() {
-				l.turn()
+				l.handleInputs()
 			}
-			wait.Signal(l.turned)
+			wait.Signal(l.handled)
 		case <-due.C:
 			l.take()
 			l.taken.Add(control.Due{})
-			l.turn()
+			l.handleInputs()
 		case ask := <-l.asks:
 			l.take()
-			l.turn()
+			l.handleInputs()
 			ask.reply <- l.coord.PositionOf(ask.job)
 		case <-retry.C:
-			l.turn()
+			l.handleInputs()
 		case <-tick.C:
 			l.take()
 			l.taken.Add(control.Tick{})
 			inputs := l.taken.Len()
-			l.turn()
+			l.handleInputs()
 			l.publish(inputs)
 		}
 		if at, needed := l.coord.NextDue(); needed {
@@ -254,7 +254,7 @@ func (l *loop) position(ctx context.Context, job string) (control.Position, erro
 
 func (l *loop) close() {
 	close(l.ended)
-	close(l.turned)
+	close(l.handled)
 	l.mu.Lock()
 	l.over = true
 	l.hasRoom.Broadcast()
@@ -274,7 +274,7 @@ func (l *loop) take() bool {
 	return !l.taken.Empty()
 }
 
-func (l *loop) turn() {
+func (l *loop) handleInputs() {
 	l.core.Turn(time.Since(l.start), &l.taken)
 	for _, o := range *l.observers.Load() {
 		o.position.Set(l.coord.PositionOf(o.id))

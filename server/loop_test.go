@@ -42,12 +42,12 @@ func TestLoopBacklog(t *testing.T) {
 		t.Fatal("the links are not full")
 	}
 	loop.woken.Store(false)
-	loop.turn()
+	loop.handleInputs()
 	if loop.woken.Load() {
 		t.Error("the backlog has not ended, and the run continues")
 	}
 	l.open = true
-	loop.turn()
+	loop.handleInputs()
 	if loop.full() || !loop.woken.Load() {
 		t.Error("the backlog has ended, and the run does not go on")
 	}
@@ -56,7 +56,7 @@ func TestLoopBacklog(t *testing.T) {
 	loop.core.Outbox().Send("b", "", make([]byte, 100))
 	loop.put(control.Applied{State: &control.State{Jobs: []*control.Job{{ID: "job-2", Phase: control.Running, Epoch: 2}}}})
 	loop.take()
-	loop.turn()
+	loop.handleInputs()
 	if loop.core.Outbox().Bytes() != 0 {
 		t.Error("messages of an earlier run are kept")
 	}

@@ -42,7 +42,7 @@ const (
 	// maxGateCalls is maxCalls for the calls of participants. Each participant may be waiting in
 	// one for the run, and in another for rows.
 	maxGateCalls = 3 * gate.MaxParticipants
-	// gateCallTimeout replaces requestTimeout for them.
+	// gateCallTimeout replaces requestTimeout for the calls of participants.
 	gateCallTimeout = 20 * time.Second
 	// viewCallTimeout replaces requestTimeout for view calls.
 	viewCallTimeout = time.Hour

@@ -16,8 +16,8 @@ type outlook struct {
 	jobs   map[string]team.Outlook
 }
 
-// outlook returns a recent outlook. That of an earlier state serves while the log moves faster than
-// a status is put together.
+// outlook returns a recent outlook. It may be the outlook of an earlier state, since the Raft log
+// can change faster than a status is put together.
 func (n *Node) outlook() outlook {
 	const fresh = 50 * time.Millisecond
 	n.lastPlan.mu.Lock()

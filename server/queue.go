@@ -67,13 +67,13 @@ func (n *Node) plan() team.Plan {
 	return last.plan
 }
 
-// lastPlan briefly keeps a plan, since a status asks for that of each queued job.
+// lastPlan briefly caches the plan, since a status needs the plan for each queued job.
 type lastPlan struct {
 	mu    sync.Mutex
 	state *control.State
 	at    time.Time
 	plan  team.Plan
-	// outlook is kept likewise. It is made only when it is asked for, since it takes many plans.
+	// outlook is cached like the plan. It is computed only on request, since that takes many plans.
 	outlook outlook
 }
 

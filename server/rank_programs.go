@@ -43,8 +43,9 @@ func (s *rankStore) chooseWork(ctx context.Context) error {
 	return nil
 }
 
-// isRunAside reports whether no checkpoint counts of the archived run with a newest manifest. A run
-// of another model is not set aside, but refused.
+// isRunAside reports whether an archived run is set aside, because none of its checkpoints counts
+// in this program's turn. newest is the run's newest manifest. A run of another model is not set
+// aside, so that the rank refuses it.
 func (s *rankStore) isRunAside(name string, newest *checkpoint.Manifest) bool {
 	isOfModel := strings.HasPrefix(newest.Model, s.model.Name+" ")
 	return isOfModel && s.turn.Counted(saved.WorkOf(name, newest)) == 0
@@ -59,19 +60,20 @@ func (s *rankStore) hasWorkThatCounts(ctx context.Context, name string) (bool, e
 	return newest != nil && !s.isRunAside(name, newest), err
 }
 
-// countsCheckpoint reports whether a checkpoint of the archived run with a name counts.
+// countsCheckpoint reports whether this program may use the checkpoint m of the named archived run.
 func (s *rankStore) countsCheckpoint(name string, m *checkpoint.Manifest) bool {
 	return !s.hasUsersModel() || s.turn.Counts(saved.WorkOf(name, m))
 }
 
-// countsEnding reports whether an ending counts. That of another model does, and is then refused.
+// countsEnding reports whether an ending applies to this program. The ending of another model
+// applies too, so that the rank refuses it.
 func (s *rankStore) countsEnding(e *ending) bool {
 	hasOtherModel := e.Sample != nil && e.Sample.Model != "" && e.Sample.Model != s.model.Name
 	return !s.hasUsersModel() || hasOtherModel || s.turn.Counts(rankwork.OfEnding(e.Sample, e.Summary))
 }
 
-// supersedes reports whether the archived run from makes another one needless. With a user's model,
-// both must have the same authors, and this program must be among them.
+// supersedes reports whether the archived run named from makes the run named other needless. With a
+// user's model, both runs must have the same authors, and this program must be among them.
 func (s *rankStore) supersedes(ctx context.Context, from, other string) (bool, error) {
 	if !s.hasUsersModel() {
 		return true, nil

@@ -89,19 +89,21 @@ type rivals struct {
 	started time.Time
 	latest  atomic.Pointer[verdict]
 	prune   sync.Once
-	// gaveWay is set if the rank has given way before. It then starts nothing beside any rival.
+	// gaveWay is set if the rank has given way before. It then starts no run while there is any
+	// rival.
 	gaveWay bool
 
-	// turn holds a value during calls to the archive, and guards the fields below.
-	turn   chan struct{}
-	seen   map[string]*rival
-	looked time.Time
+	// archiveLock holds a value during calls to the archive, and guards the fields below. It is a
+	// channel so that a wait for it can time out.
+	archiveLock chan struct{}
+	seen        map[string]*rival
+	looked      time.Time
 	// wrote is set once this node has written a heartbeat, and silenced once it must write no more.
 	wrote, silenced bool
 }
 
 func newRivals(store *rankStore, c Config, gaveWay bool) *rivals {
-	v := &rivals{store: store, config: c, gaveWay: gaveWay, every: cmp.Or(c.heartbeat, heartbeat), started: time.Now(), turn: make(chan struct{}, 1)}
+	v := &rivals{store: store, config: c, gaveWay: gaveWay, every: cmp.Or(c.heartbeat, heartbeat), started: time.Now(), archiveLock: make(chan struct{}, 1)}
 	v.latest.Store(&verdict{})
 	return v
 }
@@ -183,21 +185,21 @@ func (v *rivals) watch(n *Node) {
 	}
 }
 
-// inTurn calls f, which uses the archive, once no other such call is in progress. After a timeout
-// it returns without waiting for f.
-func (v *rivals) inTurn(ctx context.Context, f func(context.Context) error) error {
+// withArchiveLock calls f, which uses the archive, once no other such call is in progress. After a
+// timeout it returns without waiting for f.
+func (v *rivals) withArchiveLock(ctx context.Context, f func(context.Context) error) error {
 	return callWithShortTimeout(ctx, func(ctx context.Context) error {
-		if !wait.Send(ctx, v.turn, struct{}{}) {
+		if !wait.Send(ctx, v.archiveLock, struct{}{}) {
 			return ctx.Err()
 		}
-		defer func() { <-v.turn }()
+		defer func() { <-v.archiveLock }()
 		return f(ctx)
 	})
 }
 
 // look writes the heartbeat if n leads the run, reads the others, and acts on the verdict.
 func (v *rivals) look(ctx context.Context, n *Node) (verdict, error) {
-	err := v.inTurn(ctx, func(ctx context.Context) error {
+	err := v.withArchiveLock(ctx, func(ctx context.Context) error {
 		seen, err := v.exchange(ctx, n)
 		if err != nil {
 			clear(v.seen) // a rival may seem silent only because the archive is down
@@ -347,7 +349,7 @@ func (v *rivals) signOff(ctx context.Context, n *Node) {
 	staying := slices.ContainsFunc(n.nodes.except(n.Name()), func(x control.Node) bool { return x.Alive && !x.Leaving && !x.Draining })
 	ctx, cancel := context.WithTimeout(ctx, rankPoll)
 	defer cancel()
-	_ = v.inTurn(ctx, func(ctx context.Context) error { // after an error, the heartbeat falls silent
+	_ = v.withArchiveLock(ctx, func(ctx context.Context) error { // after an error, the heartbeat falls silent
 		v.silenced = true
 		if !v.wrote || staying {
 			return nil

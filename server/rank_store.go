@@ -104,7 +104,7 @@ type rankStore struct {
 	// settings are those of given.
 	settings saved.Settings
 	model    sim.Model
-	// request is what the user has asked of the work of other programs.
+	// request says whether the user has asked to adopt the work of other programs.
 	request turns.Request
 	// turn says whose work counts, if the model is a user's.
 	turn turns.Turn
@@ -180,7 +180,8 @@ func checkWritable(ctx context.Context, where, name string) error {
 	})
 }
 
-// key returns the key prefix of this run's jobs. It tells whether the work of other programs counts.
+// key returns the prefix of the keys of this run's jobs. With a user's model, the prefix differs
+// with --resume, so that ranks with and without that flag do not share a job.
 func (s *rankStore) key() string {
 	if s.hasUsersModel() && s.request.Resume {
 		return rankKey + s.given.Hash + "-resumed/"
@@ -188,8 +189,9 @@ func (s *rankStore) key() string {
 	return rankKey + s.given.Hash + "/"
 }
 
-// isOwn reports whether a job is this run, and has not begun without this program. Ranks that start
-// together may have different builds.
+// isOwn reports whether a job belongs to this rank's run and, if it is bound to programs, this
+// program is one of them. There may be several, since ranks that start together may have different
+// builds.
 func (s *rankStore) isOwn(job *control.Job) bool {
 	hasProgram := len(job.Programs) == 0 || slices.Contains(job.Programs, ownProgram())
 	return hasProgram && strings.HasPrefix(job.Key, s.key())
@@ -230,7 +232,8 @@ func (s *rankStore) ending(ctx context.Context, own string) (*ending, error) {
 	return s.readEnding(ctx, own) // It has no results to protect, and a corrected scenario may follow.
 }
 
-// endingOfRival is ending for another cluster, which may be another program's.
+// endingOfRival is like ending, but for another cluster. That cluster may run another program, so
+// its ending is returned only if countsEnding accepts it.
 func (s *rankStore) endingOfRival(ctx context.Context, cluster string) (*ending, error) {
 	if e, err := s.ending(ctx, ""); e != nil || err != nil {
 		return e, err
@@ -370,7 +373,9 @@ func (s *rankStore) newest(ctx context.Context, jobs []*control.Job, end *ending
 	return from, best, nil
 }
 
-// hasLedTo reports whether a checkpoint has the end and one of the programs of a final ending.
+// hasLedTo reports whether a checkpoint may belong to the run that wrote the final ending e. It
+// must not be from a run with an earlier end, and with a user's model, one of the ending's builds
+// must have written it.
 func (s *rankStore) hasLedTo(m *checkpoint.Manifest, e *ending) bool {
 	isAuthor := func(b spotcheck.Build) bool { return b.Hash == saved.PointOf(m).Sample.Build }
 	if s.hasUsersModel() && e.Sample != nil && !slices.ContainsFunc(e.Sample.Builds(), isAuthor) {

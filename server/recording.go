@@ -190,8 +190,8 @@ const maxFinalWait = time.Second
 // maxAdmitted is how many pieces of final states may wait in the recorder's inbox and queue.
 const maxAdmitted = 16
 
-// awaitRecorder holds a piece of final states back until this node's recording has room for it.
-// Withholding grants cannot, since the run has ended.
+// awaitRecorder holds a piece of final states back until this node's recording has room for it. The
+// usual backpressure, which withholds grants, has no effect once the run has ended.
 func (e *executor) awaitRecorder() {
 	s := e.published.Load()
 	if s == nil || !s.ready.Load() || s.recording == nil || s.recording.failed() != nil {
@@ -372,7 +372,7 @@ func (r *recording) do(w *work) error {
 	}
 	select {
 	case <-r.admitted:
-	default: // a piece has not waited for its turn
+	default: // awaitRecorder has not admitted this piece
 	}
 	if r.takeReceipt(w) {
 		return nil
@@ -459,7 +459,8 @@ func (r *recording) conclude() ([]byte, error) {
 		return nil, err
 	}
 	if r.end.how == control.EndFailed {
-		// On NFS, open files that were removed have names, which keep would list.
+		// On NFS, a file that is removed while open stays in its directory under a temporary name,
+		// and keep would list it as a result.
 		r.assembly.Close()
 		if err := r.task.plan.KeepInputs(r.dir); err != nil { // the model's failure matters more
 			r.log.Warn("the inputs of a failed job cannot be written", "job", r.task.job.ID, "error", err)

@@ -25,8 +25,9 @@ func collectOften(ctx context.Context) {
 	}
 }
 
-// isWorthCollecting takes the bytes of all objects, of those that the last collection has left, and
-// of those with pointers, which decide what a collection costs.
+// isWorthCollecting reports whether a collection is worth its cost. It takes three sizes in bytes:
+// of all objects, of the objects that the last collection has left, and of the objects with
+// pointers, which decide the cost.
 func isWorthCollecting(all, live, scanned uint64) bool {
 	const smallHeap = 32 << 20
 	return live > smallHeap && all > live+max(live/10, 2*scanned)

@@ -62,8 +62,9 @@ func (n *Node) storedBytes() map[string]int64 {
 	return sizes
 }
 
-// checkSpace refuses a new job if no worker node has room for it. A disk that is merely small takes
-// jobs without checkpoints, and any job while there is none to delete.
+// checkSpace refuses a new job if no worker node has room for it. A node that lacks room only for a
+// checkpoint still takes jobs without checkpoints, and takes any job while there is no ended job to
+// delete.
 func (b backend) checkSpace(ctx context.Context, job *control.Submit) error {
 	jobs := b.machine.state.Load().Jobs
 	isRepeat := job.Key != "" && slices.ContainsFunc(jobs, func(j *control.Job) bool { return j.Key == job.Key })
@@ -98,8 +99,9 @@ func (b backend) checkSpace(ctx context.Context, job *control.Submit) error {
 		strings.Join(full, ", "), b.whoStores(ctx, jobs, full))
 }
 
-// checkLeadersSpace refuses a new job before the bundle files of ended jobs leave no room for the
-// Raft log. The other nodes that may coordinate have the same files as the leader.
+// checkLeadersSpace refuses a new job if the bundle files of ended jobs are about to fill the
+// leader's disk, which the Raft log needs. It asks only the leader, since the other nodes that may
+// coordinate have the same files.
 func (b backend) checkLeadersSpace(ctx context.Context, jobs []*control.Job) error {
 	asking, cancel := context.WithTimeout(ctx, spaceTimeout)
 	defer cancel()

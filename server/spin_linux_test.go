@@ -17,11 +17,11 @@ func TestWhileIdleCallsUntilItIsToldToEnd(t *testing.T) {
 //simnode:race
 func TestSpinFollowsTurnsAndEndsWithTheLoop(t *testing.T) {
 	// Without a buffer, a turn is taken only once spin has given up polling.
-	l := &loop{start: time.Now(), turned: make(chan struct{})}
+	l := &loop{start: time.Now(), handled: make(chan struct{})}
 	ended := wait.Go(l.spin)
 	for range 3 {
-		l.turned <- struct{}{}
+		l.handled <- struct{}{}
 	}
-	close(l.turned)
+	close(l.handled)
 	<-ended
 }

@@ -183,17 +183,17 @@ func (s store) open(id, name string) (*os.File, error) {
 	return os.OpenInRoot(filesOf(dir), name)
 }
 
-// piece is the maximum number of bytes of a file in one response to another node.
-const piece = 256 << 10
+// maxResponseData is the maximum number of bytes of a file in one response to another node.
+const maxResponseData = 256 << 10
 
-// read returns up to piece bytes of a result file, starting at offset.
+// read returns up to maxResponseData bytes of a result file, starting at offset.
 func (s store) read(id, name string, offset int64) ([]byte, error) {
 	f, err := s.open(id, name)
 	if err != nil {
 		return nil, err
 	}
 	defer f.Close()
-	data := make([]byte, piece)
+	data := make([]byte, maxResponseData)
 	n, err := f.ReadAt(data, offset)
 	if errors.Is(err, io.EOF) {
 		err = nil

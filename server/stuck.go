@@ -182,9 +182,9 @@ func (n *Node) pollActive(state *control.State, job *control.Job, w *jobWatch) *
 
 func (n *Node) stuckGrace() time.Duration { return cmp.Or(n.config.Grace, stuck.DefaultGrace) }
 
-// restartAfter calls release, which takes the nodes from a job that is stuck in a call. A node with a
-// monitor then shuts down gracefully, and returns in a new process. It stops taking jobs first,
-// since the next one would get it at once.
+// restartAfter calls release, which takes the nodes from a job that is stuck in a call. A node with
+// a monitor then shuts down gracefully, and is restarted. The node first stops taking jobs, since
+// the next job would otherwise get it at once.
 func (n *Node) restartAfter(job string, call stuck.Call, release func()) {
 	isLeaving := n.windingDown.Load() || n.drain.started()
 	if n.monitor == nil || isLeaving || n.exec.watches.restarting.Swap(true) {

@@ -53,7 +53,7 @@ func variantOf(bundle []byte, spec control.Spec, more ...any) string {
 	return stored.Hash(all)[:16]
 }
 
-// reportSwept logs how far the sweep is, ever more seldom, until ctx is done.
+// reportSwept logs the sweep's progress, at growing intervals, until ctx is done.
 func (r *sweepRun) reportSwept(ctx context.Context) {
 	const soonest, latest = 5 * time.Second, 2 * time.Minute
 	for wait.Sleep(ctx, min(max(time.Since(r.began)/20, soonest), latest)) == nil {

@@ -104,15 +104,16 @@ func (w *sweeper) run() {
 	}
 }
 
-// serveTerm drives the sweeps that the coordinator has given nodes. A stopped sweep writes its
-// results without any.
+// serveTerm drives the sweeps that the coordinator has given nodes. It also drives a stopped sweep,
+// which needs no nodes to write its results.
 func (w *sweeper) serveTerm(ctx context.Context) {
 	var group sync.WaitGroup
 	defer group.Wait()
-	// driven holds, by job, a channel that is closed when runTurn has returned.
+	// driven holds, by job, a channel that is closed when driveJob has returned.
 	driven := map[string]chan struct{}{}
 	for ctx.Err() == nil {
-		// This comes first, so that the state shows what those turns have logged.
+		// This comes first, so that the state shows what the finished calls of driveJob have
+		// logged.
 		maps.DeleteFunc(driven, func(_ string, over chan struct{}) bool { return wait.IsClosed(over) })
 		state, updated := w.machine.watch()
 		for _, job := range state.Jobs {
@@ -121,7 +122,7 @@ func (w *sweeper) serveTerm(ctx context.Context) {
 				driven[job.ID] = over
 				group.Go(func() {
 					defer close(over)
-					w.runTurn(ctx, job)
+					w.driveJob(ctx, job)
 				})
 			}
 		}
@@ -137,8 +138,8 @@ func (w *sweeper) serveTerm(ctx context.Context) {
 	}
 }
 
-// runTurn runs a sweep and logs its suspension or its end, unless ctx is done first.
-func (w *sweeper) runTurn(ctx context.Context, job *control.Job) {
+// driveJob runs a sweep and logs its suspension or its end, unless ctx is done first.
+func (w *sweeper) driveJob(ctx context.Context, job *control.Job) {
 	ctx, cancel := w.while(crash.Blame(ctx, job), job.ID, func(j *control.Job) bool { return !j.Phase.Ended() })
 	defer cancel()
 	if w.beginSweep(ctx, job) != nil {
@@ -159,7 +160,7 @@ func (w *sweeper) runTurn(ctx context.Context, job *control.Job) {
 	case ok:
 		end.Reason = stopped.Error()
 	case errors.Is(err, errSuspending):
-		// If the command fails, serveTerm starts another turn, which ends at once.
+		// If the command fails, serveTerm calls driveJob again, which ends at once.
 		_ = w.commitCommand(ctx, control.Command{Move: &control.Move{Job: job.ID, To: control.Suspended}})
 		return
 	case end.Result == nil && errors.As(blameDisk(err), new(*control.Unable)):
@@ -176,8 +177,9 @@ func (w *sweeper) runTurn(ctx context.Context, job *control.Job) {
 	}
 }
 
-// passOn keeps the rows of a sweep that this node cannot coordinate. The first time, it lets another
-// node lead. If there is none, or the sweep comes back, it sets the sweep aside.
+// passOn deals with a sweep that this node cannot coordinate, without losing its rows. The first
+// time, it lets another node lead. If there is no such node, or the sweep returns to this node, it
+// sets the sweep aside.
 func (w *sweeper) passOn(ctx context.Context, job *control.Job, cause error) {
 	reason := fmt.Sprintf("node %s cannot coordinate %s: %.8000s", w.Name(), job.ID, cause)
 	w.log.Error(reason, "job", job.ID)
@@ -185,7 +187,7 @@ func (w *sweeper) passOn(ctx context.Context, job *control.Job, cause error) {
 		_ = wait.Sleep(ctx, time.Second) // ctx ends with the term
 		return
 	}
-	// If the command fails, serveTerm starts another turn.
+	// If the command fails, serveTerm calls driveJob again.
 	aside := &control.SetAside{Job: job.ID, Cause: control.Blocked, Reason: reason}
 	_ = w.commitCommand(ctx, control.Command{SetAside: aside})
 }

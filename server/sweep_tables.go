@@ -55,7 +55,7 @@ func (n *Node) removeKeptTables() {
 	}
 }
 
-// serveKeptTable answers with up to piece bytes of the table whose hash is q.File.
+// serveKeptTable answers with up to maxResponseData bytes of the table whose hash is q.File.
 func (n *Node) serveKeptTable(q *request) (*response, error) {
 	if !control.IsJobID(q.Job) {
 		return nil, errIncomplete
@@ -65,7 +65,7 @@ func (n *Node) serveKeptTable(q *request) (*response, error) {
 		return nil, err
 	}
 	defer f.Close()
-	data, err := io.ReadAll(io.NewSectionReader(f, q.Offset, piece))
+	data, err := io.ReadAll(io.NewSectionReader(f, q.Offset, maxResponseData))
 	return &response{Data: data}, err
 }
 
@@ -126,7 +126,7 @@ func (d *dispatcher) copyTable(ctx context.Context, node string, f dataset.File)
 }
 
 func (d *dispatcher) readKeptTable(ctx context.Context, node control.Node, f dataset.File, w io.Writer) error {
-	for at := int64(0); at < f.Size; at += piece {
+	for at := int64(0); at < f.Size; at += maxResponseData {
 		a, err := d.send(ctx, node, request{Ask: askKept, Job: d.job.ID, File: f.Hash, Offset: at})
 		if err != nil {
 			return err

@@ -147,7 +147,7 @@ func (c *sweepWorkers) work(s *sweep.Sweep, pool *sweep.Pool) (err error) {
 
 func (c *sweepWorkers) finish(r sweep.Row) error {
 	data, err := json.Marshal(r)
-	if len(data) > piece {
+	if len(data) > maxResponseData {
 		reason := fmt.Sprintf("it has too many numeric results (%d): select fewer with sweep.outputs", len(r.Outputs))
 		data, err = json.Marshal(sweep.Row{Point: r.Point, Replication: r.Replication, Error: reason})
 	}
@@ -158,7 +158,7 @@ func (c *sweepWorkers) finish(r sweep.Row) error {
 }
 
 // exchange queues replications and returns finished rows. It returns as soon as a worker runs out
-// of work or the rows reach piece bytes, and at the latest after blockWait.
+// of work or the rows reach maxResponseData bytes, and at the latest after blockWait.
 func (c *sweepWorkers) exchange(ctx context.Context, runs []runKey, at map[int][]float64) (rows []byte, err error) {
 	if c.held+len(runs) > maxBlock {
 		return nil, fmt.Errorf("%d replications at once: the limit is %d", c.held+len(runs), maxBlock)
@@ -170,7 +170,7 @@ func (c *sweepWorkers) exchange(ctx context.Context, runs []runKey, at map[int][
 	}
 	ctx, cancel := context.WithTimeout(ctx, blockWait)
 	defer cancel()
-	for c.held > 0 && len(rows) < piece && (rows == nil || c.held >= c.workers || len(c.rows) > 0) {
+	for c.held > 0 && len(rows) < maxResponseData && (rows == nil || c.held >= c.workers || len(c.rows) > 0) {
 		select {
 		case row := <-c.rows:
 			rows, c.held = append(rows, row...), c.held-1

@@ -164,8 +164,8 @@ func (s *views) open(id string) (*viewer, error) {
 	return v, nil
 }
 
-// makeRoom closes viewers until there are fewer than maxViewers, but none whose job has nodes: two
-// owners must not take turns in closing each other's. s.mu must be held.
+// makeRoom closes viewers until there are fewer than maxViewers. It spares the viewers of jobs that
+// have nodes, so that two owners do not keep closing each other's viewers. s.mu must be held.
 func (s *views) makeRoom() {
 	state := s.node.machine.state.Load()
 	isIdle := func(v *viewer) bool {
