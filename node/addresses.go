@@ -19,11 +19,11 @@ const (
 	// toViewers follows from Limits.LocalSends. Without a space, all must know where the scenario's
 	// entities are, and nobody can send to others.
 	toViewers
-	// toViewersByGuess holds for spawned entities only. A send to one that the region has no ghost of
-	// makes the job roll back.
+	// toViewersByGuess applies to spawned entities only. A send to a spawned entity of which the
+	// region has no ghost makes the job roll back.
 	toViewersByGuess
-	// toSharers holds for the spawned entities of a model with a grid. It is a guess too: a send to
-	// one that the directory lacks makes the job roll back.
+	// toSharers applies to the spawned entities of a model with a grid. It is a guess too: a send
+	// to a spawned entity that the directory lacks makes the job roll back.
 	toSharers
 )
 
@@ -56,8 +56,9 @@ func (w *world) tellsBirths() bool {
 	return w.hasOtherMembers() && !w.members.addressing.followsGhosts()
 }
 
-// tellsViewers reports whether only the viewers of an entity must know where it is. One of the
-// scenario that has not published yet has none, and nobody announces its first publication.
+// tellsViewers reports whether only the viewers of an entity must know where it is. That is never
+// so for a scenario entity that has not published yet: it has no viewers, and nobody announces its
+// first publication.
 func (w *world) tellsViewers(id sim.EntityID, hasPublished bool) bool {
 	if !w.hasOtherMembers() {
 		return false

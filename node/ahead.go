@@ -11,17 +11,19 @@ import (
 // In a model whose events either watch or are blind, only blind events affect others, and nothing
 // affects a blind event but the earlier events of its own entity. So a region runs its blind events
 // ahead of its bound, in order, until one must wait for its entity to watch first. The region then
-// affects nobody before that one's time, which lets the others run for many lookaheads.
+// affects nobody before the time of that waiting event, which lets the other regions run for many
+// lookaheads.
 //
-// Between two such passes the region has one queue, as always. Only some of its entities are ahead.
+// Each such run of blind events is a pass. Between two passes the region has one queue, as always,
+// although some of its entities are ahead of the rest.
 
 const (
 	// A pass looks twice as far as the last one got, but within these numbers of lookaheads. It holds
 	// on to its observations, and reads all events in its span.
 	shortestPass, longestPass = 8, 256
-	// The next pass waits until the region has handled a share of as many events as it has queued, in
-	// eighths. The share doubles, up to mostRest, while passes gain less than worthwhileLead
-	// lookaheads.
+	// The next pass waits until the region has handled a number of events, which is measured in
+	// eighths of the length of its queue. That number doubles, up to mostRest eighths, while passes
+	// gain less than worthwhileLead lookaheads.
 	leastRest, mostRest = 1, 256
 	worthwhileLead      = 2
 )
@@ -35,7 +37,7 @@ type ahead struct {
 	limit sim.Time
 	// reached is the time after the last event that has run ahead.
 	reached sim.Time
-	// retry is the time, and rested the region's event count, from which the next pass is due.
+	// The next pass is due from the time retry, and from the event count rested.
 	retry  sim.Time
 	rested uint64
 	rest   uint64
@@ -160,7 +162,7 @@ func (r *region) isAlive(m *sim.Message) bool {
 	return at.slot() < r.ents.used && r.ents.at(at.slot()).gen == at.gen()
 }
 
-// noteRole reports whether an event is blind. One that watches enters watchesAt.
+// noteRole reports whether an event is blind. It enters the time of a watching event in watchesAt.
 func (r *region) noteRole(m *sim.Message) (isBlind bool) {
 	a, slot := r.ahead, place(m.Dst).slot()
 	for len(a.watchesAt) <= int(slot) {
@@ -212,7 +214,8 @@ func (r *region) cancelAhead(ref sim.Ref) bool {
 	return !main.IsCancelled(&sim.Message{Key: ref.Key, Seq: ref.Seq}) && r.queue.Cancel(ref, r.now)
 }
 
-// release merges the held observations before a time into those of a time slice.
+// release merges the observations in held that precede a time into the observations of a time
+// slice.
 func (a *ahead) release(obs []sim.Observation, before sim.Time) []sim.Observation {
 	due := sort.Search(len(a.held), func(i int) bool { return a.held[i].Time >= before })
 	if due == 0 {
@@ -241,7 +244,7 @@ func (r *region) nextEffect() sim.Time {
 	return min(r.queue.Peek(), r.inputs.at, r.world.actingPhase(r.steps.at))
 }
 
-// forgetQuiet is called at a cut, where entities may have brought blind events.
+// forgetQuiet resets ahead.quiet at a cut, since arriving entities may have brought blind events.
 func (a *ahead) forgetQuiet() { a.quiet, a.retry = 0, 0 }
 
 // needsEffects reports whether any bound follows from scheduler.effects.

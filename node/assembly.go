@@ -16,8 +16,9 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// pieceSize is the approximate size in bytes of the pieces in which a member sends its result.
-// With its last state, a piece mostly fits pieceRoom, up to which a link reuses its buffers.
+// pieceSize is the approximate size in bytes of the pieces in which a member sends its result. A
+// piece exceeds it by its last state, and then usually still fits pieceRoom, the size up to which a
+// link reuses its buffers.
 const pieceSize, pieceRoom = 60 << 10, 64 << 10
 
 // Result encodes this member's part of the result: first the digest and counts, then the final

@@ -74,9 +74,9 @@ func (b *backlog) isUrgent() bool { return b.bytes.Load() >= b.step && !b.isGive
 // isFull reports whether the workers must save no further entities.
 func (b *backlog) isFull() bool { return b.bytes.Load() >= b.most.Load() && !b.isGivenUp.Load() }
 
-// grow makes room for another step if enough memory is free, and reports whether it has. It asks
-// for each step, since other processes and the writer take from the same memory. A run without a
-// pace would only double its peak.
+// grow makes room for another step if enough memory is free, and reports whether it has. It reads
+// the free memory at each step, since other processes and the writer take from the same memory. A
+// run without a pace does not grow its backlog, which would only double its peak of memory.
 func (b *backlog) grow(freeMemory func() uint64) bool {
 	if !b.keepsPace || b.lacksMemory.Load() {
 		return false

@@ -11,23 +11,27 @@ import (
 )
 
 // The event queue orders events of one time and priority by the IDs of their sources, and the ID of
-// a spawned entity is a hash. This file replaces that ID by the entity's birth, for the kinds that
-// have a schema.BirthField. The program is sequential, so its one region sees every spawn.
+// a spawned entity is a hash. For the kinds that have a schema.BirthField, this file orders such
+// events by the birth of their source instead: the time of its spawn, and its number among the
+// spawns of that time. The program is sequential, so its one region sees every spawn.
 //
 // No checkpoint is taken within an instant, so only the births in the states need to be stored.
 
-// birthOrder stands between a region and its event queue.
+// birthOrder takes the events of one instant out of a region's queue, and hands them to the region
+// in the order of their sources' births.
 type birthOrder struct {
 	region *region
 	// offsets holds the offset of the birth in the state of each kind, or noBirth.
 	offsets []uintptr
 	latest  schema.Birth
-	// departed holds the births of the entities that were removed at the time departedAt. The source
-	// of an event that was removed before the event's instant has no birth.
+	// departed holds the births of the entities that were removed at the time departedAt, whose
+	// events for that instant may still be queued. A source that was removed at an earlier time
+	// counts as having no birth.
 	departed   map[sim.EntityID]schema.Birth
 	departedAt sim.Time
-	// tied holds the events of the current instant that have been taken out of the queue. It is empty
-	// until the event of a spawned source ties with another, and between calls of region.handle.
+	// tied holds the events of the current instant that have been taken out of the queue. It is
+	// empty between calls of region.handle, and until an event from a spawned source has the same
+	// time as another event.
 	tied tiedEvents
 	// current is the event that next has last taken from tied.
 	current sim.Message

@@ -12,9 +12,11 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// captureTurns is how the checkpoint being written takes turns with the workers of a scheduler.
-type captureTurns struct {
-	// active is that checkpoint, if any. It reserves a region for each batch of entities that it saves.
+// captureAccess coordinates the access to the regions between the checkpoint being written and the
+// workers of a scheduler.
+type captureAccess struct {
+	// active is the checkpoint being written, if any. It reserves a region for each batch of
+	// entities that it saves.
 	active *Capture
 	// wanted marks the regions that the capture is waiting for. Workers skip them.
 	wanted []bool

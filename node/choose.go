@@ -18,16 +18,18 @@ const (
 	reviews = 64
 	// tileCost is the number of entities that take as long to move to new regions as a tile.
 	tileCost = 64
-	// A review comes early once the regions have been busy steepRise times as long as between the last
-	// two, and for leastBusy. Under an even load, that time at most doubles.
+	// A review comes early once the regions have been busy for at least leastBusy, and for
+	// steepRise times as long as between the last two reviews. Under an even load, the busy time at
+	// most doubles from one review to the next.
 	steepRise = 4
 	leastBusy = 100 * time.Millisecond
 )
 
 // Choice describes how a run chose its number of regions. See Options.ChooseRegions.
 type Choice struct {
-	// PerLookahead is the number of events per lookahead that last spoke for the final number of
-	// regions, counting only lookaheads with events. It is 0 if the run was too short for a change.
+	// PerLookahead is the number of events per lookahead at the last review that favoured the final
+	// number of regions, counting only lookaheads with events. It is 0 if the run was too short for
+	// a change.
 	PerLookahead uint64
 	// Changes counts the changes of the number of regions.
 	Changes int
@@ -53,7 +55,8 @@ type chooser struct {
 	supply choice.Supply
 	// quiet holds the bounds of the choice on a quiet machine.
 	quiet choice.Chooser
-	// lookahead is the shortest between two regions, from when there last were several.
+	// lookahead is the shortest lookahead between two regions, as of the last time that the run had
+	// several.
 	lookahead sim.Duration
 
 	// due is the time of the next review, and interval the time from there to the one after.
@@ -72,7 +75,7 @@ type chooser struct {
 
 	// wanted is the number of regions to change to, or 0.
 	wanted int
-	// wantedFor is the number of events per lookahead that speaks for it.
+	// wantedFor is the number of events per lookahead that has led to wanted.
 	wantedFor uint64
 	// earlier is the total load of the regions before the last change.
 	earlier RegionLoad
@@ -82,9 +85,9 @@ type chooser struct {
 	pick func() int
 }
 
-// startingFor returns the options with the number of regions at the start. A run whose lookaheads
-// are likely to be almost empty starts with the number for speculation or, if it is small, in one
-// region. That saves a change.
+// startingFor returns the options with the number of regions at the start. If its lookaheads are
+// likely to hold hardly any events, a run starts with the number of regions that suits speculation
+// or, if the run is small, with one region. That saves a later change.
 func (o Options) startingFor(p *sim.Program) Options {
 	likely := o.Sync == lbts.Speculative || (o.Sync == lbts.Auto && choice.IsLikelySparse(p))
 	if o.ChooseRegions && o.Workers > 1 && likely {
@@ -272,7 +275,7 @@ func (c *localRun) countsSince(before choice.Period) (p choice.Period) {
 func (c *localRun) period(t sim.Time) choice.Period {
 	ch, w := c.chooser, c.w
 	p, length := c.countsSince(*ch.before), t.Sub(ch.since)
-	if steps := &w.prog.Steps; steps.Every > 0 { // regions also wait after a phase without turns
+	if steps := &w.prog.Steps; steps.Every > 0 { // regions also wait after an empty phase
 		p.Windows = uint64(length/steps.Every) * uint64(len(steps.Phases))
 	}
 	for _, r := range w.rs {

@@ -34,7 +34,8 @@ type collector struct {
 	// inOrder is set if the only region's observations stay in the order in which they were made.
 	inOrder bool
 	// waiting holds the observations not yet passed to the sink, in the lists that listOf names.
-	// Each list is in time order, unless hasUnsorted is set for that of no region.
+	// Each list is in time order, except that the list for unordered may not be while hasUnsorted
+	// is set.
 	waiting     [][]sim.Observation
 	hasUnsorted bool
 	// due holds the prefix of each list that take passes on.

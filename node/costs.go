@@ -2,8 +2,9 @@ package node
 
 import "time"
 
-// costs tells the balancer which of a region's entities take its time. Only slow events are timed.
-// With fast ones, a run can afford the plans that narrow a hot spot down step by step.
+// costs tells the balancer which of a region's entities take the region's time. Events are timed
+// only if they are slow. If they are fast, a run can afford to find a hot spot by a series of new
+// maps instead.
 type costs struct {
 	// seconds holds the recent time of each slot.
 	seconds []float32
@@ -33,7 +34,7 @@ func (r *region) startTiming(origin time.Time) {
 	}
 }
 
-// next books the time of the last event, and starts that of one for a slot.
+// next adds the time of the last event to its slot, and starts to time an event for the given slot.
 func (c *costs) next(slot int) {
 	now := time.Since(c.origin)
 	if c.slot >= 0 {
@@ -75,7 +76,8 @@ func (c *costs) of(slots ...uint32) (seconds float64) {
 	return seconds
 }
 
-// draw picks a slot with a chance in proportion to its time. left is below the time of all.
+// draw picks a slot with a chance in proportion to its time. left is a random number below the sum
+// of the times of all slots.
 func (c *costs) draw(slots []uint32, left float64) uint32 {
 	for _, slot := range slots {
 		left -= c.of(slot)

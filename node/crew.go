@@ -13,15 +13,15 @@ const pollsPerSpin = 100
 // crew lets idle workers wait, and wakes only as many as have work. Its methods are called with the
 // scheduler's lock held.
 type crew struct {
-	seats []seat
+	workers []idleWorker
 	// idle lists the workers that wait and have not been woken.
 	idle []int
 	// woken counts the workers that have been woken, and do not have the lock yet.
 	woken int
 }
 
-// seat is where one worker waits.
-type seat struct {
+// idleWorker is the state with which one worker waits.
+type idleWorker struct {
 	_       padding
 	waiting atomic.Bool
 	bell    sync.Cond
@@ -30,9 +30,9 @@ type seat struct {
 }
 
 func newCrew(workers int, lock sync.Locker) crew {
-	c := crew{seats: make([]seat, workers)}
-	for i := range c.seats {
-		c.seats[i].bell.L = lock
+	c := crew{workers: make([]idleWorker, workers)}
+	for i := range c.workers {
+		c.workers[i].bell.L = lock
 	}
 	return c
 }
@@ -40,7 +40,7 @@ func newCrew(workers int, lock sync.Locker) crew {
 // wait releases the lock until the worker is woken. With spin, the worker polls before it sleeps.
 // beforeSleep is called with the lock held.
 func (c *crew) wait(worker int, spin bool, beforeSleep func()) {
-	s := &c.seats[worker]
+	s := &c.workers[worker]
 	s.waiting.Store(true)
 	s.place = len(c.idle)
 	c.idle = append(c.idle, worker)
@@ -62,13 +62,13 @@ func (c *crew) wait(worker int, spin bool, beforeSleep func()) {
 
 // wake wakes a worker if it waits.
 func (c *crew) wake(worker int) {
-	s := &c.seats[worker]
+	s := &c.workers[worker]
 	if !s.waiting.Load() {
 		return
 	}
 	last := c.idle[len(c.idle)-1]
 	c.idle[s.place] = last
-	c.seats[last].place = s.place
+	c.workers[last].place = s.place
 	c.idle = c.idle[:len(c.idle)-1]
 	c.woken++
 	s.waiting.Store(false)
@@ -82,4 +82,4 @@ func (c *crew) wakeFor(n int) {
 	}
 }
 
-func (c *crew) wakeAll() { c.wakeFor(len(c.seats)) }
+func (c *crew) wakeAll() { c.wakeFor(len(c.workers)) }

@@ -25,7 +25,8 @@ func (w *world) newDealer(o Options) *choice.Dealer {
 	}
 	p := w.prog
 	hasBorders := w.regions > 1 && w.space != nil && p.Limits.Speed > 0
-	// Tiles and sheets tie entities to their places, and a step has all of them publish.
+	// Tiles and sheets tie entities to their places. In a model with steps, all entities publish in
+	// each step.
 	isFree := len(p.Tiles) == 0 && !w.placement.HasSheets() && p.Steps.Every == 0
 	if d.Dealing == choice.NeverDeal || !hasBorders || !isFree || d.Nodes > choice.MostDealingNodes {
 		return nil

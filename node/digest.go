@@ -60,8 +60,9 @@ func (r *region) entityDigest(e *entity) uint64 {
 	return sim.Finish(sim.Digest(h, e.seq, 1), e.id)
 }
 
-// noteDraws looks at the stream of an entity that is removed, or whose run has ended. A stream that
-// has been drawn from differs from its beginning, so the draws themselves need not be counted.
+// noteDraws notes in the program's WatchedDraws if an entity has drawn random numbers. It is called
+// when the entity is removed, or the run has ended. A stream that has been drawn from differs from
+// its initial state, so the draws need not be counted.
 func (r *region) noteDraws(e *entity) {
 	p := r.world.prog
 	if draws := p.WatchedDraws(); draws.Sought() && e.rng != p.Stream(e.id) {

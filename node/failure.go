@@ -153,8 +153,8 @@ func modelLine() string {
 	return ""
 }
 
-// failsScenario reports whether a function is one by which the rules of a scenario of platforms end
-// a run. Its user has written no Go, so a line of that would not help.
+// failsScenario reports whether a function ends a run on behalf of the rules in a scenario of
+// platforms. The author of such a scenario has written no Go, so a source line would not help.
 func failsScenario(function string) bool {
 	const module = "github.com/simnode/simnode/"
 	return function == module+"internal/rules/script.Place.Fail" || function == module+"platform.(*Platform).Fail"

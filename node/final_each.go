@@ -10,9 +10,10 @@ import (
 
 // This file decodes the sorted final states for the model, anew in each pass over them.
 //
-// In one process, all passes yield the same memory. To give the same results here, nested passes
-// share a decoded span, and one that a pass has changed is kept for all later passes.
-// States that are too few to need a file are all decoded only once.
+// In one process, all passes yield the same memory, so a pass sees what an earlier pass has
+// changed. To give the same results here, nested passes share a decoded span, and a span that a
+// pass has changed is kept for all later passes. If the states are too few to need a file, each is
+// decoded only once.
 
 // A store serves spanStates states, or fewer if their slices and strings exceed storeBytes. Then it
 // is left to the garbage collector, as the model may keep pointers.

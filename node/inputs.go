@@ -17,7 +17,8 @@ import (
 type inputCursor struct {
 	// at is the time of the next input, or the fence. It is Never without a journal.
 	at sim.Time
-	// from is the time before which inputs have had their turn, and taken their number.
+	// from is the time before which the region has dealt with all inputs, and taken is the number
+	// of those inputs.
 	from  sim.Time
 	taken int
 	// final and fence are what the journal held when it was last read.
@@ -118,7 +119,8 @@ func (r *region) queueInput(in *sim.Input, rank int) {
 }
 
 // queueFall queues an event for each of the region's entities whose periods get shorter at time t,
-// so that it brings its turns forward. Like a start, the event has the sequence number 0.
+// so that the entity brings its periodic events forward. Like a start, the event has the sequence
+// number 0.
 func (r *region) queueFall(t sim.Time) {
 	declared := &r.world.declared.Stretch
 	if declared.Falls == nil {
@@ -162,7 +164,7 @@ type Arrival struct {
 	Ending bool
 }
 
-// lensState is what those wait for who use a Lens. Only the goroutine of Run sets it.
+// lensState is the state for which the users of a Lens wait. Only the goroutine of Run sets it.
 type lensState struct {
 	Arrival
 	attached bool
@@ -191,7 +193,8 @@ func (l *Lens) arrive(a Arrival) {
 	}
 }
 
-// rest has the observations delivered at once when the run comes to rest at the fence or its pace.
+// rest triggers a delivery of the observations as soon as the run has to wait for the fence or for
+// its pace.
 func (c *localRun) rest() {
 	at := min(c.reached(), c.w.fence())
 	if c.rested != at && (at == c.w.fence() || c.speed.followsClock()) {

@@ -13,8 +13,8 @@ import (
 
 // timedWindow returns the end of the current window, or Never if the run has no ledger. A window
 // lasts for the least lookahead, so its time slices depend only on time slices of earlier windows.
-// Without windows, the regions of one worker would take turns overtaking each other, and each time
-// slice would depend on the previous time slice.
+// Without windows, the regions of one worker would keep overtaking each other, and each time slice
+// would depend on the previous time slice.
 func (c *localRun) timedWindow() sim.Time {
 	ledger := c.w.team.Ledger
 	if ledger == nil || c.w.regions == 1 || c.solver.Floor() == sim.Never {

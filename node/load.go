@@ -25,8 +25,8 @@ type load struct {
 	window sim.Duration
 	// windows counts the windows that were opened.
 	windows uint64
-	// skims allows estimates while most events have a window of their own, since counting those
-	// would take a tenth of the run's time.
+	// skims lets the windows be estimated instead of counted, while most events have a window of
+	// their own. Counting those windows would take a tenth of the run's time.
 	skims bool
 	// burst is where the latest exact count started, and skipped where it ended, or zero.
 	burst, skipped mark
@@ -42,7 +42,8 @@ type mark struct {
 	events, windows uint64
 }
 
-// A load that skims counts burstWindows, and then skips skipFactor times as long.
+// A load that skims counts burstWindows windows exactly, and then estimates for skipFactor times as
+// long.
 const burstWindows, skipFactor = 1024, 15
 
 func newLoad(bins int, end sim.Time) load {

@@ -34,7 +34,8 @@ type Readings struct {
 	Kinds Packed[uint16]
 	// Values has a list for each attribute, with NaN for an entity that lacks it.
 	Values []Packed[float64]
-	// Labels holds those of the kinds' styles, if the question has Published.
+	// Labels holds the label that its kind's style gives each entity, if the question has
+	// Published.
 	Labels []string `json:",omitempty"`
 }
 
@@ -180,7 +181,7 @@ func (g *reading) locate(v *view, t sim.Time) {
 	if n > 0 {
 		v.scene.Positions(g.handles, t, g.positions)
 	}
-	// Those move to their places from the end, until no gap is left.
+	// The computed positions move to their final indexes, the last first, until no gap is left.
 	for i := len(g.slots) - 1; i >= n; i-- {
 		if slot := g.slots[i]; inScene(slot) {
 			n--

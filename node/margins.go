@@ -8,7 +8,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// This file checks queries against the margins, and tells those where the watchers are.
+// This file checks queries against the margins, and tells the margins where the watchers are.
 
 // setMargins sets the margins of a run with a space. The scenario's entities must still be present.
 func (w *world) setMargins(hop float64) {
@@ -30,11 +30,13 @@ func (r *region) needSight(radius float64) {
 	r.guessedWrong(fmt.Sprintf("queries a radius of %.3g m, beyond the margin of its region", radius))
 }
 
-// guessedWrong aborts the handler, and has the run roll back. With wider margins, it guesses no more.
+// guessedWrong aborts the handler, and has the run roll back. The rollback widens the margins, and
+// a run with widened margins makes no guesses.
 func (r *region) guessedWrong(does string) {
 	m, p := &r.world.margins, r.world.prog
 	reason := fmt.Sprintf("at %v, event %s of kind %s %s", r.now, p.EventName(r.msg.Event()), p.Kinds[r.self.kind].Name, does)
-	// A hop of 0 would fail the run, and a model without a speed has no other. This one is in metres.
+	// A failure with a hop of 0 would end the run instead of rolling it back, and a model without a
+	// speed has a hop of 0. leastHop is in metres.
 	const leastHop = 1e-6
 	// Record the failure first, in case the model recovers the panic.
 	r.fail(&Failure{Time: r.now, Reason: reason, hop: wider(max(m.Hop, m.FreeHop(0), leastHop))})

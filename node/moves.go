@@ -37,7 +37,8 @@ func (r *region) observeMove(m *tracks.Move) {
 	r.observe(sim.TraceSeries, sim.OpMove, 0, row)
 }
 
-// keepMove observes a move for the view. It takes no index, since that would change the recording.
+// keepMove observes a move for the view. The observation uses up no index, since that would change
+// the recording.
 func (r *region) keepMove(action tracks.Action, seq uint64, m sim.Motion) {
 	r.observeMove(&tracks.Move{Action: action, Seq: seq, Motion: m})
 	r.obs.obs[len(r.obs.obs)-1].Op, r.observed = tracks.OpKept, r.observed-1

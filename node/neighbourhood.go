@@ -14,9 +14,11 @@ import (
 // neighbours if each has few, and otherwise by polls. All members decide alike.
 
 const (
-	// windowLookaheads is the default of PartOptions.Window. With steps, it counts those instead.
+	// windowLookaheads is the default of PartOptions.Window. In a model with steps, it counts steps
+	// instead of lookaheads.
 	windowLookaheads = 64
-	// aheadWindowLookaheads replaces it where events run ahead, which they do only within a window.
+	// aheadWindowLookaheads replaces windowLookaheads where events run ahead, which they do only
+	// within a window.
 	aheadWindowLookaheads = 4 * windowLookaheads
 	// mostNearRegions limits the regions of a member and its neighbours, whose bounds it computes.
 	mostNearRegions = 256
@@ -53,7 +55,8 @@ func (w *world) findNeighbourhood(ctx context.Context, lookaheads int) neighbour
 	}
 	lookaheads = cmp.Or(lookaheads, windowLookaheads)
 	if step := w.prog.Steps.Every; m.n > 1 && (step > 0 || w.freedom.AlwaysPolls) {
-		// Promises would take a step for a gap, and cross it a lookahead at a time.
+		// Promises would cross the empty time between two steps one lookahead at a time, so the
+		// members get no neighbours.
 		n.width = max(step, w.apart).Mul(int64(lookaheads))
 		return n
 	}
@@ -87,9 +90,10 @@ func (w *world) findNeighbourhood(ctx context.Context, lookaheads int) neighbour
 	return n
 }
 
-// adjoiningMembers returns, for each member, the set of its neighbours and itself. Whatever comes by
-// way of a third region passes a neighbour, whose promise covers it. That does not hold for the
-// news of a birth, so unless births follow the ghosts, paths count too.
+// adjoiningMembers returns, for each member, the set of its neighbours and itself. An effect that
+// comes by way of a third region passes through a neighbour, whose promise covers it. The news of a
+// birth goes to members directly. So unless only viewers hear of births, members also adjoin if a
+// short path through other regions joins them.
 func (w *world) adjoiningMembers(ctx context.Context, width sim.Duration) (adjoin []regionSet, isGuessed bool) {
 	m, reach := w.members, w.lookaheads
 	switch {

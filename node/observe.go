@@ -20,7 +20,8 @@ type obsBatch struct {
 	sieves []places.Sieve
 	// placed holds the ascending indexes of the places in obs, and of some that have been undone.
 	placed []int
-	// seen is the number of the first observations in obs that the sums have seen and left.
+	// seen is the length of the prefix of obs that has been passed to the sums, and that they have
+	// not kept.
 	seen int
 }
 
@@ -43,7 +44,8 @@ func (b *obsBatch) renew(n int) {
 	}
 }
 
-// countPlaces must wait until speculation can no longer undo the places.
+// countPlaces counts the batch's new places in sieves. It must not be called while speculation can
+// still undo those places.
 func (b *obsBatch) countPlaces() {
 	for _, i := range b.placed {
 		if i < len(b.obs) && b.obs[i].Op == places.Op {
@@ -126,7 +128,8 @@ func (r *region) leastRank(series uint16) uint8 {
 }
 
 // raiseLeastRanks tells the regions which places are too common for the sample of the whole run.
-// Otherwise each region would send a sample of the same size. Sums do that by themselves.
+// Otherwise each region would send a full sample. If the world has sums, they raise the ranks
+// instead.
 func (w *world) raiseLeastRanks(reducer Reducer) {
 	if reducer == nil || !w.places || w.sums != nil {
 		return

@@ -33,7 +33,8 @@ type Options struct {
 	FreeProcessors func() (processors float64, known bool)
 	// Sink receives the observations in event order. If it is nil, none are collected.
 	Sink sim.Sink
-	// Reducer, if not nil, spares Sink some observations.
+	// Reducer, if not nil, is the recorder behind Sink. It lets the run leave out needless places,
+	// and sum values before Sink receives them.
 	Reducer Reducer
 	// Trace adds an observation for every event handled.
 	Trace bool
@@ -91,7 +92,8 @@ type Options struct {
 	dealer *choice.Dealer
 	// timer is PartOptions.Timer.
 	timer *parallel.Timer
-	// spared is the share that region 0 of a job leaves to the others.
+	// spared is the share of its work that region 0 of a job leaves to the other regions, because
+	// its member has a duty.
 	spared duty.Share
 	// timers is nil unless the run is profiled.
 	timers *timers

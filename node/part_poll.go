@@ -49,11 +49,12 @@ func (w *world) summedPhase(t sim.Time) sim.Time {
 	return w.actingPhase(t)
 }
 
-// sumsDue returns the time at which sums become visible that have not arrived yet.
+// sumsDue returns the time at which the first sums that have not arrived yet must become visible.
 func (p *Part) sumsDue() sim.Time { return p.polls.phase.Add(p.w.lookahead) }
 
 // floor returns the time before which the member has nothing left to do. It keeps the coordinator's
-// floor from passing a phase whose sums are still on their way, so none are at a cut.
+// floor from passing a phase whose sums are still on their way, so that no sums are in flight at a
+// cut.
 func (p *Part) floor() sim.Time { return min(p.slowest(), p.polls.phase) }
 
 // voteDue reports whether the member should vote now. All members vote under the same conditions,

@@ -109,7 +109,8 @@ func (p *Part) retryWindow() {
 		return
 	}
 	p.chooseExchanges()
-	// The floor is a promise of all regions. Without it, idle ones would creep up from their last.
+	// The floor counts as a promise of all regions. Without it, the promises of idle regions would
+	// rise only in small steps from their last values.
 	for j := range p.next {
 		if !p.w.isLocal(j) {
 			p.promised(j, end-sim.Time(p.width))

@@ -14,7 +14,7 @@ func (w *world) populate(ctx context.Context, owner []uint16) error {
 	if err := w.copyInitialTiles(); err != nil {
 		return err
 	}
-	own, err := w.takeRoster(owner)
+	own, err := w.takeLocalEntities(owner)
 	if err != nil {
 		return err
 	}
@@ -36,7 +36,7 @@ func (w *world) populate(ctx context.Context, owner []uint16) error {
 
 // populateGroup adds the entities of one group of regions. Each group scans the whole owner slice,
 // since a separate list for each group would take more memory.
-func (w *world) populateGroup(ctx context.Context, group int, groupOf []int, owner []uint16, own roster, moved sim.KindSet) {
+func (w *world) populateGroup(ctx context.Context, group int, groupOf []int, owner []uint16, own localEntities, moved sim.KindSet) {
 	p := w.prog
 	initial := make([]*sim.Store, len(p.Kinds))
 	for k, kind := range p.Kinds {

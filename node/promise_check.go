@@ -14,8 +14,8 @@ func brokenPromise(sender string, to int, effect, promised sim.Time) error {
 		sender, to, effect, promised)
 }
 
-// checkDelivery ends the run if a batch from a local region affects another before a bound to which
-// that has run.
+// checkDelivery ends the run if a batch from a local region affects another local region before the
+// bound up to which that receiver has already run.
 func (c *scheduler) checkDelivery(from, to int, o *outbox) {
 	if effect := c.w.earliestEffect(c.w.direct, from, to, o); effect < c.ready.bounds[to] {
 		c.end(brokenPromise(fmt.Sprint("region ", from), to, effect, c.ready.bounds[to]))

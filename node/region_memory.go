@@ -2,8 +2,8 @@ package node
 
 import "github.com/simnode/simnode/node/internal/eventqueue"
 
-// regionMemory holds those buffers of a region that are most of what a small run allocates. The zero
-// value holds none.
+// regionMemory holds the buffers of a region that a later run can reuse. They are most of what a
+// small run allocates. The zero value holds none.
 type regionMemory struct {
 	queue eventqueue.Memory
 	obs   *obsBatch

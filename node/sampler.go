@@ -144,7 +144,7 @@ func (s *Sampler) runFor(ctx context.Context, from, until sim.Time, wall time.Du
 	p.From = from
 	length := p.To.Sub(from).Seconds()
 	p.Windows = min(p.Windows, length/s.r.load.window.Seconds())
-	if steps := &prog.Steps; steps.Every > 0 { // regions also wait after a phase without turns
+	if steps := &prog.Steps; steps.Every > 0 { // regions also wait after an empty phase
 		p.Windows = max(p.Windows, length/steps.Every.Seconds()*float64(len(steps.Phases)))
 	}
 	if s.isTrialStartDue() {

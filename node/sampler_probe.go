@@ -164,8 +164,9 @@ func (w *world) timeLocating(probes []probe) time.Duration {
 	return time.Since(began) / time.Duration(len(probes))
 }
 
-// inSpace divides the space so that each region receives as many of the probes, which is the aim
-// of load balancing. It returns the regions of each probe's receiver and source in turn.
+// inSpace divides the space so that each region receives the same number of probes, which is the
+// aim of load balancing. It returns two regions for each probe: that of its receiver, and then that
+// of its source.
 func (s *Sampler) inSpace(ctx context.Context, probes []probe, regions int) (*world, []uint16, error) {
 	few := s.prog
 	few.EntityKind, few.EntityWeight = nil, nil

@@ -12,19 +12,19 @@ type sealer struct {
 	// sealed lists the members whose piece is not empty.
 	sealed []int
 	// births lists the spawns that have not been sealed yet.
-	births []dated
+	births []timedEntity
 	// deaths lists the removals of spawned entities that have not been sealed yet.
 	deaths []sim.EntityID
 	// lingering lists the removals that forgetLater holds back from deaths, oldest first.
-	lingering []dated
+	lingering []timedEntity
 	// notices replaces births and deaths if only the viewers of an entity need them.
 	notices []notice
 	// sums holds what completed phases have added to totals, for the member's next vote.
 	sums []sim.Patch
 }
 
-// dated is a spawned entity with the time of its birth or removal.
-type dated struct {
+// timedEntity is a spawned entity with the time of its birth or removal.
+type timedEntity struct {
 	id sim.EntityID
 	at sim.Time
 }

@@ -57,17 +57,17 @@ func RegionsSparing(ctx context.Context, p *sim.Program, regions int, spared dut
 	return owner, err
 }
 
-// roster lists the scenario's entities of the local regions, in the order of IDs.
-type roster struct {
+// localEntities lists the scenario's entities of the local regions, in the order of IDs.
+type localEntities struct {
 	kinds  []uint16
 	states []uint32
 	// positions is empty without a space.
 	positions []sim.Vec
 }
 
-// takeRoster returns the local entities. A member frees what the program has of all others, which
-// on many nodes is as large as the regions that it is about to fill.
-func (w *world) takeRoster(owner []uint16) (roster, error) {
+// takeLocalEntities returns the local entities. A member then frees the program's data of all other
+// entities, which on many nodes are as large as the regions that the member is about to fill.
+func (w *world) takeLocalEntities(owner []uint16) (localEntities, error) {
 	p, n := w.prog, 0
 	var mixed sim.KindSet
 	for i, region := range owner {
@@ -79,13 +79,13 @@ func (w *world) takeRoster(owner []uint16) (roster, error) {
 		}
 		n++
 		if !p.HasState(sim.EntityID(i + 1)) {
-			return roster{}, fmt.Errorf("model %s: the state of entity %d is missing: setup must add the same entities each time that it runs", p.Model.Name, i+1)
+			return localEntities{}, fmt.Errorf("model %s: the state of entity %d is missing: setup must add the same entities each time that it runs", p.Model.Name, i+1)
 		}
 	}
 	if n == len(owner) {
-		return roster{p.EntityKind, p.EntityState, p.EntityPos}, nil
+		return localEntities{p.EntityKind, p.EntityState, p.EntityPos}, nil
 	}
-	own := roster{localOf(w, owner, p.EntityKind, n), localOf(w, owner, p.EntityState, n), localOf(w, owner, p.EntityPos, n)}
+	own := localEntities{localOf(w, owner, p.EntityKind, n), localOf(w, owner, p.EntityState, n), localOf(w, owner, p.EntityPos, n)}
 	p.EntityKind = nil
 	p.EntityState = nil
 	p.EntityPos = nil
@@ -101,8 +101,8 @@ func (w *world) takeRoster(owner []uint16) (roster, error) {
 	return own, nil
 }
 
-// dropOtherStates leaves only the roster's states in the initial stores of some kinds.
-func (own roster) dropOtherStates(p *sim.Program, kinds sim.KindSet) {
+// dropOtherStates leaves only the states of the local entities in the initial stores of some kinds.
+func (own localEntities) dropOtherStates(p *sim.Program, kinds sim.KindSet) {
 	all := make([]*sim.Store, len(p.Kinds))
 	for k, kind := range p.Kinds {
 		if kinds>>k&1 != 0 {

@@ -3,11 +3,13 @@ package node
 import "github.com/simnode/simnode/sim"
 
 // An entity on a grid has no ghosts: others find its ID in a tile. So the members that may want to
-// send to it are the sharers of its region: those with a region that holds one of the same tiles.
+// send to the entity are the sharers of its region: the members with a region that holds one of the
+// same tiles.
 //
 // A member's directory has a live spawned entity exactly if the member is a sharer of the entity's
-// region. Thus an entry never leads to the wrong region. A missing entry proves nothing, since an ID
-// can travel anywhere in a message, so needAddress then has the job roll back.
+// region. Thus an entry never leads to the wrong region. A missing entry does not prove that the
+// entity was removed, since a message can carry an ID to any member. So needAddress rolls the job
+// back if the entry of a receiver is missing.
 
 // tellsSharers reports whether only the sharers of a region hear of its spawned entities.
 func (w *world) tellsSharers() bool { return w.members != nil && w.members.addressing == toSharers }
@@ -79,5 +81,5 @@ func (r *region) forgetLater(id sim.EntityID) {
 		r.forget(s.lingering[0].id)
 		s.lingering = s.lingering[1:]
 	}
-	s.lingering = append(s.lingering, dated{id, r.now})
+	s.lingering = append(s.lingering, timedEntity{id, r.now})
 }

@@ -151,7 +151,8 @@ func (c *scheduler) budget(r *region) (least, limit uint64) {
 	}
 	wanted := max(minSliceTime, sliceTimePerWorker*time.Duration(c.w.team.Size()))
 	least = uint64(min(max(int64(wanted)/each, minBudget), maxBudget))
-	// A single worker has no other to report to in the middle of a bucket.
+	// A single worker need not report in the middle of a bucket, since no other worker waits for
+	// it.
 	if r.inLockstep() || c.workers == 1 {
 		return least, limit
 	}
@@ -176,8 +177,8 @@ func (r *region) endSlice() sliceReport {
 	return report
 }
 
-// takeObservations returns the observations of a time slice that need the order of events. next is
-// the time of the region's next event.
+// takeObservations returns the observations of a time slice that must be merged in event order, and
+// passes the others to the sums. next is the time of the region's next event.
 func (r *region) takeObservations(next sim.Time) pendingObs {
 	seen := r.obs.seen
 	obs := r.obs.take()

@@ -21,21 +21,23 @@ type stepping struct {
 	// phase is the index of the next or current phase, and at its time, or Never without steps.
 	phase int
 	at    sim.Time
-	// isOpen is set once turns has been filled for the phase.
+	// isOpen is set once activations has been filled for the phase.
 	isOpen bool
-	// isSkipped is set if the open phase belongs to a skipped step, and so has no turns.
+	// isSkipped is set if the open phase belongs to a skipped step, and so has no activations.
 	isSkipped bool
-	// turns lists the entities to activate: the key of the event, and the place of the entity.
-	turns []lots.Entry
-	// done counts the turns that have been taken.
+	// activations lists the entities to activate: the key of the event, and the place of the
+	// entity.
+	activations []lots.Entry
+	// done counts the activations that have run.
 	done   int
 	sorter *lots.Sorter
-	// msg is the event of the current turn.
+	// msg is the event of the current activation.
 	msg sim.Message
-	// inTurn is set during a turn and its follow-ups: the claims and answers that it causes without
-	// delay. Those wait in followUps, the earliest last, which is much faster than the queue.
-	inTurn    bool
-	followUps []sim.Message
+	// isActivating is set during an activation and its follow-ups: the claims and answers that the
+	// activation causes without delay. Follow-ups wait in followUps, the earliest last, which is
+	// much faster than the queue.
+	isActivating bool
+	followUps    []sim.Message
 	// followUp is the one that is being handled.
 	followUp sim.Message
 	// sums holds a member's patches of totals until the phase ends. They go into a poll, so the
@@ -43,7 +45,7 @@ type stepping struct {
 	sums []sim.Patch
 	// unfiled holds the latest births and deaths; see record.
 	unfiled []entry
-	// places is memory for prefetchTurns.
+	// places is memory for prefetchActivations.
 	places []*sim.Vec
 }
 
@@ -91,7 +93,7 @@ func (r *region) runSteps(bound sim.Time) {
 		if !s.isOpen {
 			r.openPhase()
 		}
-		if r.activate(); s.done == len(s.turns) {
+		if r.activate(); s.done == len(s.activations) {
 			r.closePhase()
 		}
 	}
@@ -104,7 +106,7 @@ func (r *region) inLockstep() bool {
 	return r.steps.at != sim.Never && r.world.regions > 1 && min(r.steps.at, r.tiles.due) <= r.next()
 }
 
-// openPhase lists the entities of the phase in the order of their turns.
+// openPhase lists the entities of the phase in the order of their activations.
 func (r *region) openPhase() {
 	s, p := &r.steps, r.world.prog
 	phase := &p.Steps.Phases[s.phase]
@@ -123,21 +125,21 @@ func (r *region) openPhase() {
 	}
 
 	if s.isSkipped = r.world.skipsStep(s.at); s.isSkipped {
-		s.turns = s.turns[:0]
+		s.activations = s.activations[:0]
 		return
 	}
-	s.turns = r.members(phase.Kinds, s.turns)
+	s.activations = r.members(phase.Kinds, s.activations)
 	if p.Steps.Activation == sim.AllAtOnce {
 		if r.world.stepwise {
-			slices.SortFunc(s.turns, func(a, b lots.Entry) int { return cmp.Compare(a.Lot, b.Lot) })
+			slices.SortFunc(s.activations, func(a, b lots.Entry) int { return cmp.Compare(a.Lot, b.Lot) })
 		}
 		return
 	}
 	if s.sorter == nil {
-		s.sorter = &lots.Sorter{Make: makeTurns}
+		s.sorter = &lots.Sorter{Make: makeActivations}
 	}
-	lots.DrawAll(p.LotSeed(s.at), s.turns)
-	s.turns = s.sorter.Sort(s.turns)
+	lots.DrawAll(p.LotSeed(s.at), s.activations)
+	s.activations = s.sorter.Sort(s.activations)
 }
 
 // skipsStep reports whether the step that contains a time before the fence is skipped.
@@ -157,14 +159,14 @@ func (r *region) closePhase() {
 	s.sums = s.sums[:0]
 }
 
-func makeTurns(n int) []lots.Entry { return hugepages.Resize([]lots.Entry(nil), n) }
+func makeActivations(n int) []lots.Entry { return hugepages.Resize([]lots.Entry(nil), n) }
 
 // members returns the IDs and places of the region's entities of the given kinds, kind by kind in
 // the order of slots. It reuses the memory of list.
 func (r *region) members(kinds sim.KindSet, list []lots.Entry) []lots.Entry {
 	t := &r.ents
 	if n := t.len(); n > cap(list) {
-		list = makeTurns(n + n/4)
+		list = makeActivations(n + n/4)
 	}
 	list, n := list[:cap(list)], 0
 	for ; kinds != 0; kinds &= kinds - 1 {
@@ -190,38 +192,38 @@ func listSlots(list []lots.Entry, headers *[64]entity, first, set uint64) (n int
 	return n
 }
 
-// activate takes turns until the phase or the time slice ends.
+// activate runs activations until the phase or the time slice ends.
 func (r *region) activate() {
 	s := &r.steps
-	s.inTurn = true
-	large := len(s.turns) >= prefetchTurnsFrom || r.ents.used >= prefetchFrom || (r.view != nil && r.view.scene.Large())
+	s.isActivating = true
+	large := len(s.activations) >= prefetchActivationsFrom || r.ents.used >= prefetchFrom || (r.view != nil && r.view.scene.Large())
 	medium := r.world.hasGrid && r.ents.used >= prefetchPlacesFrom
-	for s.done < len(s.turns) && r.events < r.sliceEnd.Load() {
-		if large && uint(s.done)%turnBatch == 0 {
-			r.prefetchTurns()
-		} else if medium && uint(s.done)%turnBatch == 0 {
+	for s.done < len(s.activations) && r.events < r.sliceEnd.Load() {
+		if large && uint(s.done)%activationBatch == 0 {
+			r.prefetchActivations()
+		} else if medium && uint(s.done)%activationBatch == 0 {
 			r.prefetchPlaces()
 		}
-		turn := s.turns[s.done]
+		activation := s.activations[s.done]
 		s.done++
-		slot := place(turn.Value).slot()
+		slot := place(activation.Value).slot()
 		e := r.ents.at(slot)
-		if e.gen != place(turn.Value).gen() {
+		if e.gen != place(activation.Value).gen() {
 			continue // removed earlier in the phase
 		}
 		m := &s.msg
-		m.Key, m.Dst = sim.PhaseKey(0)|turn.Lot, turn.Value
+		m.Key, m.Dst = sim.PhaseKey(0)|activation.Lot, activation.Value
 		queued := r.queue.Len()
 		r.deliver(m, slot, e, mixHead(m, &m.Body))
 		if len(s.followUps) > 0 || r.queue.Len() != queued {
-			r.finishTurn(queued)
+			r.finishActivation(queued)
 		}
 	}
 	r.probe.AwaitReader()
-	s.inTurn = false
+	s.isActivating = false
 }
 
-// deliver runs the handler of a turn or a follow-up. hash is its contribution to the digest.
+// deliver runs the handler of an activation or a follow-up. hash is its contribution to the digest.
 func (r *region) deliver(m *sim.Message, slot uint32, e *entity, hash uint64) {
 	r.slot = slot
 	r.observed = 0
@@ -247,9 +249,9 @@ func (r *region) deliver(m *sim.Message, slot uint32, e *entity, hash uint64) {
 	}
 }
 
-// finishTurn handles the events that a turn has caused without delay. queued is the length of the
-// queue before the turn.
-func (r *region) finishTurn(queued int) {
+// finishActivation handles the events that an activation has caused without delay. queued is the
+// length of the queue before the activation.
+func (r *region) finishActivation(queued int) {
 	s := &r.steps
 	for len(s.followUps) > 0 && r.queue.Len() == queued && r.events < r.sliceEnd.Load() {
 		m, last := &s.followUp, len(s.followUps)-1
@@ -267,9 +269,9 @@ func (r *region) finishTurn(queued int) {
 	}
 	s.followUps = s.followUps[:0]
 	if r.queue.Len() != queued && r.queue.HoldsAt(s.at) {
-		s.inTurn = false
+		s.isActivating = false
 		r.handle(s.at + 1)
-		s.inTurn = true
+		s.isActivating = true
 	}
 }
 
@@ -289,11 +291,12 @@ func (s *stepping) addFollowUp(key, seq uint64) *sim.Message {
 }
 
 const (
-	// turnBatch is the number of turns for which prefetchTurns loads data at once.
-	turnBatch = 1 << 3
-	// prefetchTurnsFrom is the number of turns from which that pays. It is lower than prefetchFrom
-	// because a turn has more data than an event, and costs less.
-	prefetchTurnsFrom = 4000
+	// activationBatch is the number of activations for which prefetchActivations loads data at
+	// once.
+	activationBatch = 1 << 3
+	// prefetchActivationsFrom is the number of activations from which prefetchActivations pays. It
+	// is lower than prefetchFrom because an activation has more data than an event, and costs less.
+	prefetchActivationsFrom = 4000
 	// prefetchPlacesFrom is the number of entities from which the cheaper prefetchPlaces pays.
 	prefetchPlacesFrom = 2000
 )
@@ -301,53 +304,53 @@ const (
 // prefetchPlaces prefetches the headers and places for the next batch, in a model with a grid.
 func (r *region) prefetchPlaces() {
 	s := &r.steps
-	if s.done+2*turnBatch > len(s.turns) {
+	if s.done+2*activationBatch > len(s.activations) {
 		return
 	}
 	places := uintptr(unsafe.Pointer(unsafe.SliceData(r.view.places)))
-	var lines [2 * turnBatch]uintptr
-	for i, turn := range (*[turnBatch]lots.Entry)(s.turns[s.done+turnBatch:]) {
-		slot := place(turn.Value).slot()
+	var lines [2 * activationBatch]uintptr
+	for i, activation := range (*[activationBatch]lots.Entry)(s.activations[s.done+activationBatch:]) {
+		slot := place(activation.Value).slot()
 		lines[i] = uintptr(unsafe.Pointer(r.ents.at(slot)))
-		lines[turnBatch+i] = places + uintptr(slot)*unsafe.Sizeof(sim.Vec{}) + 8
+		lines[activationBatch+i] = places + uintptr(slot)*unsafe.Sizeof(sim.Vec{}) + 8
 	}
 	prefetch.Lines(lines[:])
 }
 
-// prefetchTurns prefetches the headers and places for the batch after the next. For the next batch,
-// which has those, it prefetches what they point to.
-func (r *region) prefetchTurns() {
+// prefetchActivations prefetches the headers and places for the batch after the next. For the next
+// batch, whose headers and places are in the cache, it prefetches what they point to.
+func (r *region) prefetchActivations() {
 	s, v := &r.steps, r.view
-	if s.done+3*turnBatch > len(s.turns) {
+	if s.done+3*activationBatch > len(s.activations) {
 		return
 	}
-	turns := (*[2 * turnBatch]lots.Entry)(s.turns[s.done+turnBatch:])
+	activations := (*[2 * activationBatch]lots.Entry)(s.activations[s.done+activationBatch:])
 	var places uintptr
 	if v != nil {
 		places = uintptr(unsafe.Pointer(unsafe.SliceData(v.places)))
 	}
-	var lines [3 * turnBatch]uintptr
-	for i := range turnBatch {
-		slot := place(turns[turnBatch+i].Value).slot()
+	var lines [3 * activationBatch]uintptr
+	for i := range activationBatch {
+		slot := place(activations[activationBatch+i].Value).slot()
 		lines[i] = uintptr(unsafe.Pointer(r.ents.at(slot)))
-		lines[turnBatch+i] = places + uintptr(slot)*unsafe.Sizeof(sim.Vec{}) + 8
-		if e := r.ents.at(place(turns[i].Value).slot()); e.flags&flagLive != 0 {
-			lines[2*turnBatch+i] = uintptr(r.kinds[e.kind].store.At(e.state))
+		lines[activationBatch+i] = places + uintptr(slot)*unsafe.Sizeof(sim.Vec{}) + 8
+		if e := r.ents.at(place(activations[i].Value).slot()); e.flags&flagLive != 0 {
+			lines[2*activationBatch+i] = uintptr(r.kinds[e.kind].store.At(e.state))
 		}
 	}
 	prefetch.Lines(lines[:])
 	if r.world.hasGrid && r.ents.used >= prefetchFrom {
-		r.prefetchCells(turns[:turnBatch])
+		r.prefetchCells(activations[:activationBatch])
 	}
 	if v != nil && v.scene.Large() {
-		r.prefetchPublications(s.turns[s.done:][:turnBatch], turns[:turnBatch])
+		r.prefetchPublications(s.activations[s.done:][:activationBatch], activations[:activationBatch])
 	}
 }
 
-func (r *region) prefetchCells(turns []lots.Entry) {
+func (r *region) prefetchCells(activations []lots.Entry) {
 	places := r.steps.places[:0]
-	for _, turn := range turns {
-		slot := place(turn.Value).slot()
+	for _, activation := range activations {
+		slot := place(activation.Value).slot()
 		if e := r.ents.at(slot); e.flags&flagLive != 0 && r.kinds[e.kind].leave != nil {
 			places = append(places, &r.view.places[slot])
 		}
@@ -356,8 +359,8 @@ func (r *region) prefetchCells(turns []lots.Entry) {
 	r.ctx.Expect(places)
 }
 
-// prefetchPublications prefetches the records of the next turns in the scene. For the current ones,
-// which have those, it prefetches what a new publication changes.
+// prefetchPublications prefetches the scene's records of the entities in the next batch. For the
+// current batch, whose records are in the cache, it prefetches what a new publication changes.
 func (r *region) prefetchPublications(current, next []lots.Entry) {
 	v := r.view
 	for i := range current {
@@ -374,10 +377,10 @@ func (r *region) prefetchPublications(current, next []lots.Entry) {
 	}
 }
 
-// upcoming returns the turn after the next, or nil.
+// upcoming returns the activation after the next, or nil.
 func (s *stepping) upcoming() *lots.Entry {
-	if s.done+1 >= len(s.turns) {
+	if s.done+1 >= len(s.activations) {
 		return nil
 	}
-	return &s.turns[s.done+1]
+	return &s.activations[s.done+1]
 }

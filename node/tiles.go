@@ -104,7 +104,7 @@ func (r *region) Post(to sim.EntityID, d sim.Duration, key uint64, event uint16,
 		r.touch(at.slot())
 	}
 	if d == 0 {
-		if r.checkDelay(0, event, e); r.steps.inTurn && len(r.steps.followUps) < maxFollowUps {
+		if r.checkDelay(0, event, e); r.steps.isActivating && len(r.steps.followUps) < maxFollowUps {
 			m := r.steps.addFollowUp(key, seq)
 			m.Time = r.now
 			m.Dst = uint64(at)

@@ -66,7 +66,8 @@ func (r *region) warn(t topic, format string, args ...any) {
 	r.warnings.first[t] = remark{f.Time, f.key, f.seq, warning.Mark(warning.DoubtfulCall, "", f.Error())}
 }
 
-// warnOfOverdraft is called by every holder of the tile, with the same words.
+// warnOfOverdraft notes the warning that a field has fallen below 0. Every holder of the tile calls
+// it with the same text.
 func (r *region) warnOfOverdraft(o declared.Overdraft) {
 	r.warnings.overdraft.keepFirst(remark{time: sim.Time(o.Time), key: o.Rank, text: o.Text})
 }
