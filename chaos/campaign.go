@@ -192,7 +192,7 @@ func (c *campaign) run(seed uint64) {
 	}
 }
 
-// shrink tries to remove each fault in turn, and keeps every removal with which the run still
+// shrink tries to remove one fault after another, and keeps every removal with which the run still
 // fails.
 func (c *campaign) shrink(r *Result) *Finding {
 	f := &Finding{

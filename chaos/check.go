@@ -15,7 +15,7 @@ import (
 // checkTransition checks a transition of the replicated state: the jobs that ended, new epochs and
 // commits.
 func (w *world) checkTransition(before, after *control.State) {
-	w.checkTurns(before, after)
+	w.checkQueueMoves(before, after)
 	for _, job := range after.Jobs {
 		was := before.Job(job.ID)
 		if !job.Phase.Ended() || was == nil || was.Phase.Ended() {

@@ -7,8 +7,8 @@ import (
 	"github.com/simnode/simnode/internal/sizing/duty"
 )
 
-// dutyShare is the number of seeds of which one makes room for coordinating and recording, as only
-// large jobs otherwise do.
+// dutyShare says that in one of every dutyShare seeds, jobs make room for coordinating and
+// recording, as otherwise only large jobs do.
 const dutyShare = 7
 
 // drawDuty lets jobs count as larger than they are. With the most phantoms, region 0 starts almost

@@ -18,7 +18,7 @@ type sequel int
 const (
 	// resumes resumes the job once, if it has not reached the end of its program.
 	resumes sequel = iota
-	// extends is resumes for a job that is submitted with half of that end.
+	// extends is like resumes, but the job is first submitted with half of its program's end time.
 	extends
 	deletes
 	leaves
@@ -57,7 +57,8 @@ func (s *settings) drawEnds(r *stream) {
 	s.jobs = append(s.jobs, jobSettings{program: s.jobs[0].program, sequel: leaves, followsLoss: true, at: 10 * time.Second})
 }
 
-// submitAfterLoss submits the jobs that wait for that early, once the leader misses a worker.
+// submitAfterLoss submits the jobs with followsLoss before their time, once the leader misses a
+// worker.
 func (u *user) submitAfterLoss() {
 	if u.w.log.leader < 0 || !u.w.log.last().Team.Formed {
 		return
@@ -208,7 +209,8 @@ func (w *world) checkKept(c control.Command, before, after *control.State) {
 	}
 }
 
-// checkWhole checks that a job that has ended shows its date, and has what it had.
+// checkWhole checks that a job that has ended shows when it expires, and has lost nothing that it
+// had.
 func (w *world) checkWhole(x *wanted, was, job *control.Job, s *control.State) {
 	isSame := func(a, b control.Checkpoint) bool { return a.Number == b.Number }
 	switch {

@@ -322,7 +322,7 @@ func (e *executor) Collect() control.Collected {
 	c := s.part.Collect()
 	s.holdsValues = c.Deferred.Any
 	if s.holdsValues {
-		e.w.shootHolder(s)
+		e.w.shootSummingMember(s)
 	}
 	if len(c.Batches) > 0 {
 		s.startSlices() // the member's vote may have completed a poll

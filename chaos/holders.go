@@ -51,8 +51,9 @@ func since(chain []uint64, base uint64) []uint64 {
 	return slices.DeleteFunc(slices.Clone(chain), func(n uint64) bool { return n < base })
 }
 
-// copyTo asks nodes in turn to copy a part with the increments in chain from p. It calls done with
-// the node that has, or with "". Like a real holder, a node accepts no damaged data.
+// copyTo asks one node after another to copy a part, with the increments in chain, from p. It calls
+// done with the first node that succeeds, or with "". Like a real holder, a node accepts no damaged
+// data.
 func (p *process) copyTo(nodes []control.Node, key partKey, root string, chain []uint64, done func(holder string)) {
 	if len(nodes) == 0 {
 		done("")
@@ -124,7 +125,8 @@ func (e *executor) startMending() {
 	}
 }
 
-// mend fills the first gap that the last round has seen too, and schedules the next round.
+// mend has a copy made of the first part that has lacked its second copy in this round and in the
+// last. It then schedules the next round.
 func (e *executor) mend(seen []team.MoveCopy) {
 	p, w := e.p, e.w
 	var gaps []team.MoveCopy

@@ -32,7 +32,8 @@ type replog struct {
 	// alone[i] is the time since which node i has lacked a majority, or negative if it has one.
 	alone     []time.Duration
 	elections int
-	// advances counts the accepted commands but accounts, which are logged even without progress.
+	// advances counts the accepted commands, except those that log a job's account, which are
+	// logged even without progress.
 	advances uint64
 }
 

@@ -146,8 +146,8 @@ type sniper struct {
 	job string
 	// forcedRestore is set once a process has been killed to force a restore.
 	forcedRestore bool
-	// shotHolder is set once a process has been killed for the values in its sums.
-	shotHolder bool
+	// shotSummingMember is set once a process has been killed for the values in its sums.
+	shotSummingMember bool
 }
 
 // awaited is an action that runs when any job reaches a phase.

@@ -11,7 +11,7 @@ import (
 // tooManyNodes is more nodes than any simulated cluster has.
 const tooManyNodes = 30
 
-// QueueCounts counts how jobs took turns on the nodes.
+// QueueCounts counts how the nodes passed from one job to another.
 type QueueCounts struct {
 	// Passed counts the times that a job got the nodes while one that could not start waited.
 	Passed uint64
@@ -71,15 +71,15 @@ func (u *user) leavesPaused(x *wanted, job *control.Job) bool {
 	})
 }
 
-// checkTurns checks that the coordinator takes the nodes from a job only for a reason.
-func (w *world) checkTurns(before, after *control.State) {
+// checkQueueMoves checks that the coordinator takes the nodes from a job only for a reason.
+func (w *world) checkQueueMoves(before, after *control.State) {
 	for _, job := range after.Jobs {
 		was := before.Job(job.ID)
 		if was == nil {
 			continue
 		}
 		if job.Active() && !was.Active() && slices.ContainsFunc(after.Jobs, func(j *control.Job) bool { return j.Waiting() && j.Deferred }) {
-			w.turns.Passed++
+			w.queueCounts.Passed++
 		}
 		if job.Cause != was.Cause {
 			w.checkCause(job, w.log.lastOf(job.By))
@@ -92,20 +92,20 @@ func (w *world) checkCause(job, next *control.Job) {
 	x := w.user.of(job)
 	switch job.Cause {
 	case control.Outranked:
-		w.turns.Outranked++
+		w.queueCounts.Outranked++
 		if slices.Contains(x.passed, next.ID) {
 			w.shares.GaveWay++
 		} else if !x.yieldsTo(job, next) {
 			w.fail("%s makes way for %s, whose priority is no higher, and which it has not passed", job.ID, next.ID)
 		}
 	case control.LeftPaused:
-		w.turns.LeftPaused++
+		w.queueCounts.LeftPaused++
 		x.leftPaused = false
 		if !x.yieldsTo(job, next) {
 			w.checkLongPause(job, w.now-x.pausedAt)
 		}
 	case control.OutOfTime:
-		w.turns.OutOfTime++
+		w.queueCounts.OutOfTime++
 		x.stopped = true
 		if x.isResumed {
 			w.fail("%s is out of time again, though it has got a new limit", job.ID)
@@ -121,8 +121,9 @@ func (w *world) checkCause(job, next *control.Job) {
 	}
 }
 
-// yieldsTo reports whether a job in this turn must make way for another, even while it runs.
-func (t *turn) yieldsTo(job, next *control.Job) bool {
+// yieldsTo reports whether a job that has got its nodes as t describes must make way for another,
+// even while it runs.
+func (t *timeOnNodes) yieldsTo(job, next *control.Job) bool {
 	return next.Spec.Priority > job.Spec.Priority || slices.Contains(t.passed, next.ID)
 }
 

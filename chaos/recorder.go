@@ -180,8 +180,8 @@ type tape struct {
 	prog *sim.Program
 	// n is the number of the reference's observations that the tape has passed.
 	n int
-	// summed holds the values and partial sums that compareSums has yet to see, and wanted the
-	// reference's.
+	// summed holds the values and partial sums that compareSums has yet to check, and wanted holds
+	// the reference's values for the same time.
 	summed, wanted []sim.Observation
 }
 

@@ -26,7 +26,8 @@ type reference struct {
 	// failure is the model's failure, or nil.
 	failure *node.Failure
 	obs     []observation
-	// values has the originals of those obs that are summed, and nil for the others.
+	// values is parallel to obs. It has the whole observation for a value of a counter or sample,
+	// and nil for any other observation.
 	values []*sim.Observation
 	prog   *sim.Program
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/simnode/simnode/nodeloop"
 )
 
-// relayShare is the number of seeds of which one has relays, as only large jobs otherwise do.
+// relayShare says that one of every relayShare seeds has relays, as otherwise only large jobs do.
 const relayShare = 5
 
 func (s *settings) drawRelays(r *stream) {

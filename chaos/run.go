@@ -123,7 +123,7 @@ func (w *world) count(c *Counts) {
 	}
 	c.Older = w.lost
 	c.Widenings = w.widenings
-	c.Queue = w.turns
+	c.Queue = w.queueCounts
 	c.Shares = w.shares
 	c.Inputs = w.inputs
 	c.Lasting = w.lastingCounts

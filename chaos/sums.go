@@ -11,10 +11,11 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// This file checks the counters and samples of jobs whose members sum them. The tape gets partial
-// sums in place of their values, so it compares the statistics at each checkpoint and at the end.
+// This file checks the counters and samples of jobs whose members sum them. The tape then receives
+// partial sums in place of single values, so it compares the resulting statistics with the
+// reference at each checkpoint and at the end.
 
-// sumShare is the share of the seeds whose members sum.
+// sumShare says that the members sum values in one of every sumShare seeds.
 const sumShare = 3
 
 // summedBins is the number of bins in the timelines that are compared.
@@ -32,14 +33,15 @@ func (w *world) newAdder(s *task) (node.Adder, error) {
 	return a, nil
 }
 
-// shootHolder lets each waiting sniper kill one more process: one that holds values in its sums.
-func (w *world) shootHolder(s *task) {
-	i := slices.IndexFunc(w.snipers, func(x *sniper) bool { return !x.shotHolder })
+// shootSummingMember may kill the process of a task that holds values in its sums. Each waiting
+// sniper does that at most once, in addition to its own shot.
+func (w *world) shootSummingMember(s *task) {
+	i := slices.IndexFunc(w.snipers, func(x *sniper) bool { return !x.shotSummingMember })
 	if i < 0 || !w.shots.Bernoulli(0.3) {
 		return
 	}
 	sniper, h := w.snipers[i], w.member(s.job, s.me)
-	sniper.shotHolder = true
+	sniper.shotSummingMember = true
 	w.after(0, func() {
 		if !s.gone {
 			w.note("SHOT: %s, which holds values", h.name)
@@ -57,14 +59,16 @@ func isSummed(p *sim.Program, o *sim.Observation) bool {
 	return kind == sim.CounterSeries || kind == sim.SampleSeries
 }
 
-// skipValues passes the reference's values before a time, up to its next other observation.
+// skipValues advances the tape over the reference's values of counters and samples before a time,
+// and adds them to t.wanted. It stops at the first observation of another kind.
 func (t *tape) skipValues(before sim.Time) {
 	for ; t.n < len(t.ref.obs) && t.ref.obs[t.n].isSummed && t.ref.obs[t.n].at < before; t.n++ {
 		t.wanted = append(t.wanted, *t.ref.values[t.n])
 	}
 }
 
-// compareSums must be called when the tape has received everything before a time, and nothing else.
+// compareSums checks that the values and partial sums since its last call give the same statistics
+// as the reference's values. The tape must have received exactly the observations before at.
 func (t *tape) compareSums(at sim.Time) {
 	if !t.w.settings.sums {
 		return

@@ -7,14 +7,14 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// turn is what the checks know of a job's present or last time on the nodes.
-type turn struct {
+// timeOnNodes is what the checks know of a job's present or last time on the nodes.
+type timeOnNodes struct {
 	// epochAt is when the job last got a new epoch or other nodes.
 	epochAt time.Duration
-	// pausedAt is when it was first paused in this turn, or 0.
+	// pausedAt is when the job was first paused since it got its nodes, or 0.
 	pausedAt time.Duration
-	// passed lists the jobs that stood before it in the queue when it got its nodes, and owed those
-	// of them that have waited only for nodes since.
+	// passed lists the jobs that stood before this job in the queue when it got its nodes. owed
+	// lists the jobs in passed that have since waited for nothing but nodes.
 	passed, owed []string
 }
 
@@ -37,7 +37,7 @@ func (w *world) checkShares(key string, before, after *control.State) {
 			continue
 		}
 		if job.Active() && !was.Active() {
-			w.beginTurn(job, w.proposedTurns[key])
+			w.noteLeftQueue(job, w.proposedStarts[key])
 		}
 		x.epochAt = w.now
 		x.waits = waits{}
@@ -50,9 +50,9 @@ func (w *world) checkShares(key string, before, after *control.State) {
 	}
 }
 
-// beginTurn notes that a job has left the queue.
-func (w *world) beginTurn(job *control.Job, t turn) {
-	w.user.of(job).turn = t
+// noteLeftQueue notes that a job has left the queue.
+func (w *world) noteLeftQueue(job *control.Job, t timeOnNodes) {
+	w.user.of(job).timeOnNodes = t
 	for _, x := range w.user.wanted {
 		x.owed = slices.DeleteFunc(x.owed, func(id string) bool { return id == job.ID })
 	}

@@ -163,7 +163,7 @@ func TestRestartOfOneJobsNodeSuspendsNoOtherJob(t *testing.T) {
 		s.gossipEvery, s.config.SilentAfter = 900*time.Millisecond, time.Second
 	}}.run(t)
 	some(t, list, "jobs beside a rollback", func(w *world) uint64 { return w.shares.Spared })
-	none(t, list, "suspensions", func(w *world) uint64 { return w.turns.Outranked })
+	none(t, list, "suspensions", func(w *world) uint64 { return w.queueCounts.Outranked })
 }
 
 // outrankedInRollback returns a scene whose first job loses a node just before a job of a higher

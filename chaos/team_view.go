@@ -63,7 +63,7 @@ func (w *world) checkStart(v view, key, id string, nodes []string) {
 	if len(nodes) < least {
 		w.fail("%s is to start on %v, though it needs %d nodes", id, nodes, least)
 	}
-	var t turn
+	var t timeOnNodes
 	for _, other := range v.state.Jobs {
 		isOlderAndLarge := control.JobNumber(other.ID) < control.JobNumber(id) && w.user.of(other).least() > 1
 		if !other.Waiting() || other.Spec.Priority != job.Spec.Priority || (!standsBefore(other, job) && !isOlderAndLarge) {
@@ -77,10 +77,10 @@ func (w *world) checkStart(v view, key, id string, nodes []string) {
 			t.owed = append(t.owed, other.ID)
 		}
 	}
-	w.proposedTurns[key] = t
+	w.proposedStarts[key] = t
 }
 
-// standsBefore reports whether a has its turn before b: by priority, then by how little its owner
+// standsBefore reports whether a precedes b in the queue: by priority, then by how little its owner
 // has used, then by submission.
 func standsBefore(a, b *control.Job) bool {
 	return cmp.Or(

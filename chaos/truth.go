@@ -420,11 +420,13 @@ const leastGuessingMembers = 5
 // checkPromised checks a bound that a member may have derived from promises, as a grant that needs
 // no frames.
 func (j *jobTruth) checkPromised(s *task, region int, bound sim.Time) {
-	// Such a model has events that affect nobody. Its deliveries assert their own timeliness.
+	// A model with watching events or totals has events that affect nobody. For such a model, only
+	// the engine's own assertion checks that each delivery comes in time.
 	if d := s.declared; d.Watching != nil || d.AddSums != nil {
 		return
 	}
-	// Members may ignore far ones on a guess. A send that proves it wrong rolls the job back.
+	// Members may ignore far members on a guess. A send that proves the guess wrong rolls the job
+	// back.
 	if s.declared.NearbySends != nil && len(j.job.Members) >= leastGuessingMembers {
 		return
 	}

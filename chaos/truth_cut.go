@@ -20,7 +20,7 @@ func (j *jobTruth) beginCut(s *task, at sim.Time) {
 		}
 		return
 	}
-	w.user.noteHold(s.p) // a Hold and the cut that it allows may come in one turn
+	w.user.noteHold(s.p) // a Hold and the cut that it allows may come in one iteration of the message loop
 	// Only a job that is held or fenced at a cut, or rests just before its end, may cut there again,
 	// to take a checkpoint.
 	stays := j.wanted.heldAt[at] || j.wanted.hadFence(at) || at == lbts.ClosingTime(s.prog.End)

@@ -53,7 +53,7 @@ type wanted struct {
 	heldAt map[sim.Time]bool
 	// heard[i][j] is when node i's coordinator last received a message of the job from node j.
 	heard [][]time.Duration
-	turn
+	timeOnNodes
 	waits waits
 	// swept counts the completed runs of a sweep.
 	swept int

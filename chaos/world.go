@@ -41,7 +41,8 @@ type world struct {
 	begunFaults, activeFaults int
 	// wasWhole is set once all expected nodes have been steady together.
 	wasWhole bool
-	// disturbedAt is when such a fault last began or ended, or the leader last changed.
+	// disturbedAt is when a fault other than a user's last began or ended, or the leader last
+	// changed.
 	disturbedAt time.Duration
 
 	// snipers are the faults that are waiting to kill a process.
@@ -60,17 +61,17 @@ type world struct {
 	lasting       *lasting
 	lastingCounts LastingCounts
 
-	moves  moves
-	turns  QueueCounts
-	inputs InputCounts
-	// partialSums counts those that were recorded, and killedWithValues the processes that died while
-	// they held values for such sums.
+	moves       moves
+	queueCounts QueueCounts
+	inputs      InputCounts
+	// partialSums counts the partial sums that were recorded, and killedWithValues the processes
+	// that died while they held values in their sums.
 	partialSums, killedWithValues int
 
 	shares tally.Shares
-	// proposedTurns holds, by the key of a command that gives a queued job nodes, which jobs that one
-	// passes. It is never iterated.
-	proposedTurns map[string]turn
+	// proposedStarts maps the key of a command that gives a queued job nodes to the jobs that this
+	// job passes. It is never iterated.
+	proposedStarts map[string]timeOnNodes
 
 	steps uint64
 	// recoveries counts the epochs that followed a loss or a suspension, and failed the failed
@@ -120,7 +121,7 @@ func newWorld(seed uint64, s *settings, p *plan, m *Mutant, refs *references) *w
 			disk:     newDisk(),
 		})
 	}
-	w.proposedTurns = map[string]turn{}
+	w.proposedStarts = map[string]timeOnNodes{}
 	w.net = newNetwork(w, seed, len(w.hosts))
 	w.truth = newTruth(w)
 	w.log = newReplog(w, seed)
