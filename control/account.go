@@ -13,7 +13,8 @@ const (
 	// maxUnspent is the most time that a job with a time limit has nodes before that is logged. A new
 	// coordinator does not know of the rest.
 	maxUnspent = 10 * time.Second
-	// maxUncharged is that time for an old job without a limit. A young one is charged more often.
+	// maxUncharged replaces maxUnspent for a job without a time limit. A job that has only just got
+	// its nodes is charged more often.
 	maxUncharged = 5 * time.Minute
 )
 
@@ -21,7 +22,8 @@ const (
 type account struct {
 	// isOpen is set while the job has nodes.
 	isOpen bool
-	// at is the time up to which the other fields count, and nodes is the job's number since then.
+	// at is the time up to which the other fields count, and nodes is the number of nodes that the
+	// job has had since then.
 	at    time.Duration
 	nodes int
 	// spent and nodeTime are team.Account.Millis and NodeMillis. nodeTime is in seconds.

@@ -70,7 +70,7 @@ func (c *conductor) advance() {
 		return
 	case r.checkpoints.due && !r.checkpointReady(): // its number is not reserved yet
 	case floor == min(r.closingTime(), r.owedTime()) && !r.checkpoints.due:
-		// Another is open, or the job is not running yet.
+		// Another checkpoint is open, or the job is not running yet.
 	case r.solver.Drained() && c.planned(floor):
 		c.startCut(floor)
 		return
@@ -243,8 +243,8 @@ func (c *conductor) sendGrants(i int) {
 	c.send(i, g)
 }
 
-// await tells the solver up to which bound a grant for a region is not urgent. It must never name
-// a time beyond one at which needsGrant says otherwise.
+// await tells the solver up to which bound a grant for a region is not urgent. That bound must
+// never exceed a bound for which needsGrant reports an urgent grant.
 func (r *run) await(region int) {
 	if len(r.job.Owner) <= fewRegions {
 		return

@@ -293,7 +293,7 @@ func (s *State) start(c *Start, turn *team.Turn) error {
 		return fmt.Errorf("%s is %s in epoch %d: it cannot start", j.ID, j.Phase, j.Epoch)
 	}
 	if turn != nil {
-		if err := s.takeTurn(j, c.Members, turn); err != nil {
+		if err := s.allotNodes(j, c.Members, turn); err != nil {
 			return err
 		}
 	} else if first := s.Current(); first.ID != j.ID {

@@ -89,7 +89,7 @@ type Restore struct {
 }
 
 // Source names the node whose copy of a checkpoint part is read, or the member that reads the part
-// from the archive. The parts of a node that is no member are read by the members in turn.
+// from the archive. The parts of a node that is no member are divided among the members to read.
 type Source struct {
 	Part    int    `json:"part"`
 	Node    string `json:"node"`
@@ -374,7 +374,7 @@ func (s *State) recover(c *Recover, turn *team.Turn) error {
 		return fmt.Errorf("%s is suspended: resume it first", j.ID)
 	}
 	if turn != nil {
-		if err := s.takeTurn(j, c.Members, turn); err != nil {
+		if err := s.allotNodes(j, c.Members, turn); err != nil {
 			return err
 		}
 	} else if first := s.Current(); j.Away && !c.OutOfTurn && (first == nil || first.ID != j.ID) {

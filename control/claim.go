@@ -41,11 +41,11 @@ type prospects struct {
 	expected int
 	held     map[string]*Job
 	overdue  []string
-	// ofNew spares a long queue most of the work.
+	// ofNew caches the prospects of new jobs, which spares a long queue most of the work.
 	ofNew map[newJob]*prospect
 }
 
-// newJob holds all that the prospect depends on if a job has neither run nor labels.
+// newJob holds all that a job's prospect depends on, if the job has never run and has no labels.
 type newJob struct {
 	nodes, workers int
 	programs       string
@@ -175,8 +175,8 @@ func (j *Job) prospect(nodes []Node, held map[string]*Job) *prospect {
 	return p
 }
 
-// keepingOrder lists the nodes that the job has or last had, with those first that it would give
-// up last. The recorder has the job's files.
+// keepingOrder lists the nodes that the job has or last had, beginning with those that it would
+// give up last. The recorder comes first, since it has the job's files.
 func (j *Job) keepingOrder() []string {
 	if j.Epoch == 0 {
 		return j.Team.Nodes

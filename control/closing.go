@@ -40,7 +40,8 @@ func (c *conductor) scheduleStopCheckpoint(floor sim.Time) {
 // once all regions have reached it. A job that is paused during its last events, however long they
 // take, can then still be saved, suspended and handed over.
 
-// grantable returns the largest bound that the rule above allows.
+// grantable returns the largest bound that may be granted, given that the last instant is granted
+// only once all regions have reached it.
 func (r *run) grantable() sim.Time {
 	last := lbts.ClosingTime(r.shape.End)
 	if r.shape.End == sim.Never || r.solver.Floor() >= last {
@@ -51,7 +52,7 @@ func (r *run) grantable() sim.Time {
 
 // restingTime returns the time at which a paused or suspending run stays for its checkpoints, even
 // if no event is left. It is sim.Never for other runs, and for one that has passed that time. A job
-// does better to end than to be suspended if it only makes way for another, or cannot be saved.
+// that only makes way for another, or that cannot be saved, ends rather than rests.
 func (r *run) restingTime() sim.Time {
 	paused := r.job.Phase == Paused && !r.steered
 	suspending := r.job.Phase == Suspending && r.job.Cause != Outranked && !r.checkpoints.failing

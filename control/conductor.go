@@ -45,7 +45,7 @@ func (c *conductor) tick() {
 	}
 	if job := c.state.Job(c.id); job != nil && job.Active() && c.haveGossip {
 		c.keepAccount(job)
-		c.endTurn(job)
+		c.stopOrSuspend(job)
 	}
 }
 
@@ -104,7 +104,7 @@ func (c *conductor) share() team.Share { return c.plan.Of(c.id) }
 // isOffered reports whether the job may have a node now.
 func (c *conductor) isOffered(n Node) bool { return slices.Contains(c.share().Ready, n.Name) }
 
-// turn returns what accompanies a command that gives the job nodes.
+// turn returns the Command.Turn for a command that gives the job nodes.
 func (c *conductor) turn() *team.Turn {
 	turn := &team.Turn{Passed: c.share().Passes}
 	if job := c.state.Job(c.id); job != nil && !job.Active() {
@@ -127,7 +127,7 @@ func (c *conductor) startJob(job *Job) {
 	c.propose("start/"+job.ID, Command{Start: start, Turn: c.turn()})
 }
 
-// resumeSuspended proposes a new epoch for a suspended job whose turn has come.
+// resumeSuspended proposes a new epoch for a suspended job that the schedule has given nodes.
 func (c *conductor) resumeSuspended(job *Job) {
 	if c.resuming == nil {
 		c.resuming = &rollback{since: c.clock.now}

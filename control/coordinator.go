@@ -25,13 +25,13 @@ type Coordinator struct {
 	// byEpoch finds the conductor of a message. It is never iterated.
 	byEpoch map[uint64]*conductor
 	counts  CoordinatorCounts
-	// messages counts those that it has sent and received, for all jobs.
+	// messages counts the messages that the coordinator has sent and received, for all jobs.
 	messages uint64
 	// proposals counts the proposals of this term, which makes their keys unique.
 	proposals uint64
 	// inherited is the last epoch that began before this term.
 	inherited uint64
-	turns
+	queueState
 	out []Output
 }
 
@@ -129,7 +129,7 @@ func (c *Coordinator) handleInput(in Input) {
 func (c *Coordinator) forgetJobs() {
 	c.conductors = nil
 	clear(c.byEpoch)
-	c.turns = turns{}
+	c.queueState = queueState{}
 }
 
 // route passes a message to the conductor of its epoch.

@@ -194,7 +194,7 @@ func (c *conductor) advanceHandover() bool {
 // mayHave reports whether the log would give these nodes to the job.
 func (c *conductor) mayHave(nodes []string) bool {
 	job := *c.run.job
-	return c.state.takeTurn(&job, nodes, c.turn()) == nil
+	return c.state.allotNodes(&job, nodes, c.turn()) == nil
 }
 
 // planHandover returns the next epoch. It returns nil if the handover is no longer wanted, or if

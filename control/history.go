@@ -21,7 +21,8 @@ func ends(was, now *Job) bool {
 // mayRun reports whether the job has not ended, or can be resumed.
 func (j *Job) mayRun() bool { return !j.Phase.Ended() || j.Team.IsResumable() }
 
-// retire keeps a job that cmd has just ended.
+// retire notes that cmd has just ended a job: it sets until when the job is kept, and whether the
+// job can be resumed.
 func (s *State) retire(id string, cmd *Command) {
 	j := *s.Job(id)
 	if !cmd.Unordered {
@@ -48,7 +49,8 @@ func (s *State) retire(id string, cmd *Command) {
 	s.dropGates()
 }
 
-// keepEnded sets the time for which jobs are kept, and derives the dates of the ended jobs from it.
+// keepEnded sets the time for which jobs are kept, and recomputes from it when each ended job
+// expires.
 func (s *State) keepEnded(c *team.KeepEnded, cmd *Command) {
 	was := s.Team.KeepEnded
 	s.Team.KeepEnded = c.Millis

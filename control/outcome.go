@@ -48,7 +48,7 @@ func (j *Job) Outcome() Outcome {
 	return OutcomeStopped
 }
 
-// Status is a job's phase as users see it. It is "queued" while the job waits for its turn, and
+// Status is a job's phase as users see it. It is "queued" while the job waits in the queue, and
 // "stopped" if the job is done without having reached its end.
 func (j *Job) Status() string {
 	switch {

@@ -28,7 +28,8 @@ func (j *Job) lacksProgram(n Node) bool {
 	return len(j.Programs) > 0 && !slices.Contains(j.Programs, n.Program)
 }
 
-// wantsNodes reports whether the job would run on any nodes that it got, without a user's word.
+// wantsNodes reports whether the job would run as soon as it got nodes, without a command from a
+// user.
 func (j *Job) wantsNodes() bool {
 	isHalted := j.Phase == Suspended && j.Cause != LacksNodes
 	return !j.Phase.Ended() && j.Phase != Stopping && !isHalted

@@ -41,8 +41,8 @@ func (j *Job) Waiting() bool {
 	return (j.Phase == Initialising || j.Phase == Running || j.Phase == Paused) && !j.Active()
 }
 
-// compareTurns orders waiting jobs. Those that are equal go in order of submission.
-func compareTurns(a, b *Job) int {
+// compareQueued orders waiting jobs. Jobs that are equal go in order of submission.
+func compareQueued(a, b *Job) int {
 	switch {
 	case a.Deferred == b.Deferred:
 		return compareRanks(a, b)
@@ -57,11 +57,11 @@ func compareRanks(a, b *Job) int {
 	return cmp.Or(cmp.Compare(b.Spec.Priority, a.Spec.Priority), cmp.Compare(a.Team.OwnerUse, b.Team.OwnerUse))
 }
 
-// Queue returns the waiting jobs among jobs, which are in order of submission, in the order of
-// their turns.
+// Queue returns the waiting jobs among jobs, which are in order of submission, in the order of the
+// queue.
 func Queue(jobs []*Job) []*Job {
 	queue := slices.DeleteFunc(slices.Clone(jobs), func(j *Job) bool { return !j.Waiting() })
-	slices.SortStableFunc(queue, compareTurns)
+	slices.SortStableFunc(queue, compareQueued)
 	return queue
 }
 
@@ -72,16 +72,17 @@ func (s *State) Current() (current *Job) {
 		switch {
 		case j.Active():
 			return j
-		case j.Waiting() && (current == nil || compareTurns(j, current) < 0):
+		case j.Waiting() && (current == nil || compareQueued(j, current) < 0):
 			current = j
 		}
 	}
 	return current
 }
 
-// Obstacle says why a waiting job could not start on nodes if it had its turn, or returns "". A
-// job that does not name a number of nodes needs expected of them. An unhealthy node counts towards
-// that number, and the job starts without it, as the job would continue without it later.
+// Obstacle says why a waiting job could not start on nodes if it were first in the queue, or
+// returns "". A job that does not name a number of nodes needs expected of them. An unhealthy node
+// counts towards that number, and the job starts without it, as the job would continue without it
+// later.
 func (j *Job) Obstacle(nodes []Node, expected int) string {
 	need := max(cmp.Or(j.Spec.Nodes, expected), 1)
 	available := present(nodes)
@@ -97,7 +98,8 @@ func (j *Job) Obstacle(nodes []Node, expected int) string {
 	case !j.Away || j.Spec.Sweep:
 		return ""
 	}
-	// Waiting cannot help a job whose checkpoints are all bad: it needs its turn in order to fail.
+	// Waiting cannot help a job whose checkpoints are all bad: it must leave the queue in order to
+	// fail.
 	if _, missing := planRecovery(j, pool{there: nodes}, nil, holderWait{older: true}); missing != nil && !missing.permanent {
 		return j.WithUnhealthy("waiting for a node that holds its checkpoint: it needs "+missing.needs, nodes)
 	}

@@ -18,7 +18,7 @@ type State struct {
 	// Jobs holds all jobs that have neither expired nor been deleted, in order of submission.
 	Jobs []*Job `json:"jobs"`
 	// Bundles holds the jobs' bundles, both complete and partly uploaded. The bundle of an ended
-	// job leaves once the nodes have it on disk.
+	// job is dropped once the nodes have it on disk.
 	Bundles []*Bundle `json:"bundles"`
 	// Keys holds the keys and answers of the most recent commands, so that a repeated command gets
 	// its first answer and is not applied twice.
@@ -70,7 +70,8 @@ const (
 	MaxUser = 64
 	// maxListedJobs is the length of State.Jobs at which submissions are refused.
 	maxListedJobs = 10_000
-	// maxEndedBytes is the size of the ended jobs' bundles and results at which they are refused.
+	// maxEndedBytes is the total size of the ended jobs' bundles and results at which submissions
+	// are refused.
 	maxEndedBytes = 512 << 20
 	// keptKeys is the maximum length of State.Keys.
 	keptKeys = 4096
@@ -89,7 +90,8 @@ type Command struct {
 	Unordered bool `json:"unordered,omitempty"`
 	// Before12 marks a command from a log that did not keep all ended jobs; see history_before12.go.
 	Before12 team.Flag `json:"before_12,omitempty"`
-	// Before13 marks a command from a log in which dates did not move; see history_before13.go.
+	// Before13 marks a command from a log in which the date of expiry of an ended job never
+	// changed; see history_before13.go.
 	Before13 team.Flag `json:"before_13,omitempty"`
 
 	// Turn accompanies a Start, Recover or Sweep that lets its job run beside others. Without it, as

@@ -35,12 +35,12 @@ func (s *State) sweep(c *Sweep, turn *team.Turn) error {
 		return err
 	}
 	first := s.Current()
-	hasTurn := turn != nil || j.Active() || (first != nil && first.ID == j.ID)
-	if !j.Spec.Sweep || (!hasTurn && (j.Phase != Stopping || len(c.Rows) == 0)) {
+	mayHaveNodes := turn != nil || j.Active() || (first != nil && first.ID == j.ID)
+	if !j.Spec.Sweep || (!mayHaveNodes && (j.Phase != Stopping || len(c.Rows) == 0)) {
 		return fmt.Errorf("%s is not the current sweep", j.ID)
 	}
 	if turn != nil {
-		if err := s.takeTurn(j, turn.Nodes, turn); err != nil {
+		if err := s.allotNodes(j, turn.Nodes, turn); err != nil {
 			return err
 		}
 		j.Team.Nodes = turn.Nodes

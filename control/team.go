@@ -7,8 +7,8 @@ import (
 	"github.com/simnode/simnode/internal/team"
 )
 
-// This file holds the rules by which the log lets jobs share the nodes. The schedule follows them
-// too, so they refuse only a proposal that has come late.
+// This file holds the rules by which the log lets jobs share the nodes. The schedule follows the
+// same rules, so the log refuses only a proposal that is out of date.
 
 // Nodes returns the nodes that the job has: the members of an active run, or those of an active
 // sweep.
@@ -43,9 +43,9 @@ func (s *State) heldNodes() map[string]*Job {
 	return held
 }
 
-// takeTurn returns an error unless j may have these nodes in place of its present ones, and
-// otherwise notes the turn in j.
-func (s *State) takeTurn(j *Job, nodes []string, turn *team.Turn) error {
+// allotNodes returns an error unless j may have these nodes in place of its present ones. Otherwise
+// it copies the fields of the command's Turn into j.
+func (s *State) allotNodes(j *Job, nodes []string, turn *team.Turn) error {
 	if !j.Active() && !j.Waiting() {
 		return fmt.Errorf("%s is %s: it cannot have nodes", j.ID, j.Phase)
 	}
@@ -121,8 +121,8 @@ func (s *State) swept(c *team.Swept) error {
 	return err
 }
 
-// charge logs a job's account, and shows it to the history. The time of a job counts there if the
-// job has run from its start to its end, and has repeated nothing.
+// charge logs a job's account, and shows it to the history. The history uses the job's time only if
+// the job has run from its start to its end, and has repeated nothing.
 func (s *State) charge(c *team.Charge, at int64) error {
 	j, err := s.find(c.Job)
 	if err != nil || c.Account.Millis < j.Spent {
@@ -146,7 +146,7 @@ func (s *State) charge(c *team.Charge, at int64) error {
 	return nil
 }
 
-// outgrow takes its nodes from a run that needs more of them for its memory.
+// outgrow takes the nodes away from a run that needs more nodes for its memory.
 func (s *State) outgrow(c *team.Outgrow) error {
 	j, err := s.inEpoch(c.Job, c.Epoch, "a lack of memory")
 	if err != nil {

@@ -12,15 +12,16 @@ import (
 // replanEvery is the longest that a plan lasts while some claim depends on the time.
 const replanEvery = time.Second
 
-// turns is the coordinator's state for keeping the queue moving.
-type turns struct {
+// queueState is the coordinator's state for keeping the queue moving.
+type queueState struct {
 	// planKnown is set while the fields up to withoutProgram are valid for the state and the nodes.
 	planKnown bool
 	plan      team.Plan
 	plannedAt time.Duration
 	// isAwaited is set if a queued job lacks only nodes that other jobs have.
 	isAwaited bool
-	// deferred lists the jobs that should be deferred, and differs is set if others are.
+	// deferred lists the jobs that should be deferred. differs is set if the replicated state
+	// defers other jobs than those.
 	deferred []string
 	differs  bool
 	// recoverable is a job that was set aside and whose nodes are back, or nil.
@@ -40,10 +41,10 @@ func sameClaims(a, b *State) bool {
 		if x == y {
 			return true
 		}
-		sameTurn := x.ID == y.ID && x.Phase == y.Phase && x.Away == y.Away && x.Deferred == y.Deferred
+		sameStanding := x.ID == y.ID && x.Phase == y.Phase && x.Away == y.Away && x.Deferred == y.Deferred
 		sameNodes := x.Epoch == y.Epoch && x.Team.Need == y.Team.Need && slices.Equal(x.Team.Nodes, y.Team.Nodes)
 		sameNodes = sameNodes && x.Cause == y.Cause && slices.Equal(x.Programs, y.Programs)
-		return sameTurn && sameNodes && x.Team.Account == y.Team.Account && x.Pace == y.Pace
+		return sameStanding && sameNodes && x.Team.Account == y.Team.Account && x.Pace == y.Pace
 	}
 	if a == nil || b == nil {
 		return false
@@ -209,8 +210,8 @@ func (c *conductor) yieldsTo() string {
 	return id
 }
 
-// endTurn stops an active job at its time limit, or suspends it for another job.
-func (c *conductor) endTurn(job *Job) {
+// stopOrSuspend stops an active job at its time limit, or suspends it for another job.
+func (c *conductor) stopOrSuspend(job *Job) {
 	limit, next := millis(job.Spec.TimeLimit), c.yieldsTo()
 	move := &Move{Job: job.ID, To: Suspending}
 	// A suspension that cannot store its checkpoint must not outlast the time limit.

@@ -66,8 +66,8 @@ func (r *run) promisedWidth(horizon time.Duration) sim.Duration {
 	return width
 }
 
-// moveWindow sends a new window if that makes the rest of the last one half as long again, or
-// reaches the cap or the fence.
+// moveWindow sends a new window if that would lengthen the rest of the current window by half, or
+// if the new window reaches the cap or the fence.
 func (c *conductor) moveWindow() {
 	r, w := c.run, &c.run.windows
 	switched := r.job.Pace == 0 && r.reviewSync()
