@@ -80,7 +80,8 @@ type Config struct {
 	TLS *tls.Config
 	// Version is the protocol version. Nodes with another version are refused.
 	Version int
-	// CommitUpgrade, if not nil, must succeed before an entry or a snapshot is stored in Dir.
+	// CommitUpgrade, if not nil, is called before an entry or a snapshot is stored in Dir, and
+	// nothing is stored unless it succeeds. After it, an earlier release may refuse Dir.
 	CommitUpgrade upgrade.Commit
 	// Release is the program's release, for display. Its first 64 bytes are announced in gossip.
 	Release string

@@ -44,9 +44,10 @@ func (c *Cluster) Formation() uint64 { return c.currentFormation() }
 // Seek makes the node try to join addr (host:port) as well as Config.Join, until the next call.
 func (c *Cluster) Seek(addr string) { c.gossip.sought.Store(&addr) }
 
-// turnSettles is how many times Timing.Settle a node with the permit WithAny leaves to each node
-// with a lower name, whose own permit may come much later.
-const turnSettles = 5
+// staggerSettles staggers the bootstraps of nodes with the permit WithAny. Such a node waits
+// staggerSettles times Timing.Settle for each node with a lower name, whose own permit may come
+// much later.
+const staggerSettles = 5
 
 // mayBootstrap reports whether this node should bootstrap the cluster now.
 func (t *reconciler) mayBootstrap(peers []*peer) bool {
@@ -65,9 +66,9 @@ func (t *reconciler) mayBootstrap(peers []*peer) bool {
 		return contacted && shouldBootstrap(c.c.Name, c.c.Expected, peers)
 	}
 	// The node at the join address may be among those that did not come, so no contact is needed.
-	turn := slices.IndexFunc(founders(peers), func(p *peer) bool { return p.name == c.c.Name })
-	return turn >= 0 && !slices.ContainsFunc(peers, inCluster) &&
-		time.Since(t.permitted) >= time.Duration(turn)*turnSettles*c.c.Timing.Settle
+	lowerNames := slices.IndexFunc(founders(peers), func(p *peer) bool { return p.name == c.c.Name })
+	return lowerNames >= 0 && !slices.ContainsFunc(peers, inCluster) &&
+		time.Since(t.permitted) >= time.Duration(lowerNames)*staggerSettles*c.c.Timing.Settle
 }
 
 // founding returns the number of nodes of which more than half must vote before a new cluster

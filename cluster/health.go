@@ -26,9 +26,11 @@ type healthWatch struct {
 	c *Cluster
 	// failing counts, by boot ID, the checks in a row at which a live peer could not be dialled.
 	failing map[string]int
-	// unled counts the checks in a row at which gossip showed a leader, and Raft did not.
+	// unled counts the checks in a row at which gossip showed a leader, but this node's Raft knew
+	// of none.
 	unled int
-	// unfollowed counts the checks at which this node led, since most workers were cut off.
+	// unfollowed counts the checks at which this node has led since most workers were first cut off
+	// from it.
 	unfollowed int
 }
 
@@ -93,7 +95,7 @@ func (w *healthWatch) leader() (name string) {
 }
 
 // makeWay passes the leadership on if most workers are cut off from this node. It does so only once
-// while they are, since another leader may do no better.
+// for as long as they stay cut off, since another leader may do no better.
 func (w *healthWatch) makeWay() {
 	workers := 0
 	cutOff := 0

@@ -73,7 +73,8 @@ type realNetwork struct {
 	// refused is called when a peer's machine refuses connections to it. Links sets it before the
 	// first link exists.
 	refused func(peer string)
-	// mismatch is the latest, or nil if there has been none.
+	// mismatch is the latest connection with a node of another protocol, or nil if there has been
+	// none.
 	mismatch atomic.Pointer[mismatch]
 }
 
@@ -84,7 +85,7 @@ type mismatch struct {
 }
 
 // mismatchLasts is how long a mismatch counts as recent. Nodes try to join each other several times
-// within it.
+// within that period.
 const mismatchLasts = 30 * time.Second
 
 // listen opens TCP and UDP on one port.

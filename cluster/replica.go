@@ -121,8 +121,9 @@ func (t configTracker) Restore(r io.ReadCloser) error {
 	return t.stoppable.Restore(r)
 }
 
-// campaign makes the only voter of a new cluster elect itself without waiting for a leader. Raft
-// looks for one at once when its heartbeat timeout is lowered. If that fails, the timeout does it.
+// campaign makes the only voter of a new cluster elect itself without waiting for a leader. It
+// lowers the heartbeat timeout, which makes Raft look for a leader at once. If that fails, the
+// election starts when the timeout expires.
 func (rep *replica) campaign() {
 	usual := rep.ReloadableConfig()
 	longer := usual

@@ -82,7 +82,8 @@ func (d *disk) open() (opened, error) {
 	return store, nil
 }
 
-// upgradingLog commits an upgrade before it stores entries, which may be in a new format.
+// upgradingLog calls Config.CommitUpgrade before it stores entries, because the earlier release may
+// be unable to read them.
 type upgradingLog struct {
 	*logstore.Log
 	commit upgrade.Commit
@@ -97,8 +98,8 @@ func (l upgradingLog) StoreLogs(entries []*raft.Log) error {
 	return l.Log.StoreLogs(entries)
 }
 
-// upgradingSnapshots commits an upgrade before it stores a snapshot. A node that is far behind gets
-// a snapshot before any entry.
+// upgradingSnapshots calls Config.CommitUpgrade before it stores a snapshot. upgradingLog is not
+// enough, since a node that is far behind gets a snapshot before any entry.
 type upgradingSnapshots struct {
 	raft.SnapshotStore
 	commit upgrade.Commit
