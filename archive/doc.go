@@ -7,4 +7,9 @@
 //
 // A run does not execute in its archive. Fetch and FetchFiles create, on any machine, the local
 // files from which it resumes. DESIGN.md describes the guarantees and the layout of the objects.
+//
+// # Terms
+//
+//   - bucket: a collection of objects addressed by key, in a directory or object store
+//   - piece: an object that contains a byte range of a recorded file
 package archive

@@ -8,4 +8,17 @@
 // reproduced. The protocol and engine under test are the production code; only sockets, clocks,
 // disks, the replicated log and gossip are modelled. DESIGN.md describes what a seed draws and
 // which invariants are checked.
+//
+// # Terms
+//
+//   - world: one simulated cluster
+//   - host: a machine in that cluster
+//   - truth: the cluster's actual state, against which invariants are checked
+//   - seed: the number that determines a whole simulation
+//   - stream: the random numbers of one subsystem
+//   - agenda: the simulator's event queue
+//   - reference: the outcome of a run without faults
+//   - tape: a sink that compares observations with the reference
+//   - mutant: a deliberate bug that the checks must find
+//   - sniper: a fault that kills a process during a given activity of a job
 package chaos

@@ -15,4 +15,15 @@
 //
 // A program that opens a Store must call Probing at the start of main. DESIGN.md describes the
 // guarantees, the use of Badger and the layout of the directory.
+//
+// # Terms
+//
+//   - head: the file that lists the checkpoints which the database must contain
+//   - stream: increments or an export, written as a series of records
+//   - probe: a child process that opens a store which was not closed cleanly
+//   - repair: opening, verifying and closing such a store
+//   - reserve: disk space that is kept free
+//   - trial: allocating and freeing the room that a write will need, which shows whether a quota
+//     allows it
+//   - ballast: a file that is deleted to make room on a full disk
 package checkpoint

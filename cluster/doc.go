@@ -10,4 +10,14 @@
 // A formation is the random ID that a cluster receives when it is bootstrapped. It distinguishes
 // clusters that have the same name. DESIGN.md lists the guarantees, and describes how a cluster is
 // bootstrapped, how it grows, and where it departs from the defaults of the libraries.
+//
+// # Terms
+//
+//   - formation: the random ID that a cluster gets when it is bootstrapped; it distinguishes
+//     clusters with the same name
+//   - reconciler: the component that keeps Raft's configuration in line with gossip
+//   - invitation: a request for a node to join the Raft log
+//   - replica: this node's Raft instance
+//   - view: the information that the leader has when it plans changes to the configuration
+//   - lease: how long a leader may assume that a follower is in contact without a new response
 package cluster

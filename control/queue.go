@@ -9,7 +9,7 @@ import (
 
 // Active jobs have nodes, no two the same one. The others wait in a queue whose order follows from
 // the replicated state alone, so that every node shows the same places. The coordinator changes
-// that order, and gives and takes nodes, only through commands; see turns.go.
+// that order, and gives and takes nodes, only through commands; see queue_state.go.
 
 const (
 	// MaxPriority is the highest priority of a job, and -MaxPriority the lowest.

@@ -12,4 +12,8 @@
 // WritePart is the only writer of a checkpoint's content; Regions and ReadRecording are its only
 // readers. Checkpoints enter a run directory through a Writer, which local nodes reach over a
 // socket (Serve, Remote).
+//
+// # Terms
+//
+//   - point: the state from which a run resumes; unrelated to the points of a sweep
 package saved

@@ -58,7 +58,7 @@ type Node struct {
 	peers          *peers
 	progressSource *progressSource
 	commandQueue   commandQueue
-	nodes          roster
+	nodes          knownNodes
 	lost           lostNodes
 	storeFailures  storeFailures
 	trends         trends

@@ -16,4 +16,10 @@
 //
 // Units are metres, seconds and, on the earth, degrees of longitude and latitude. The earth is a
 // sphere of the mean radius of the IUGG; altitude counts in boxes, not in distances or shapes.
+//
+// # Terms
+//
+//   - leg: a period in which no motion starts or stops
+//   - probe: to test one tick for a crossing
+//   - copy: one period of an unrolled torus
 package spatial

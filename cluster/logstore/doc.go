@@ -6,4 +6,8 @@
 // A write that succeeded survives a crash or power failure. Damage is reported as an error and
 // never mistaken for an older or shorter log. DESIGN.md lists the guarantees, describes the files,
 // and explains why the package does not use bbolt.
+//
+// # Terms
+//
+//   - segment: one file of the Raft log
 package logstore

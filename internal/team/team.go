@@ -3,6 +3,14 @@
 // acts on its answers.
 //
 // Values of this package are part of a control.State, and so are never modified in place.
+//
+// # Terms
+//
+//   - claim: what the schedule needs to know of a job, such as its least and greatest numbers of
+//     nodes
+//   - share: the nodes that the schedule wants a job to have
+//   - spare node: a node of a job beyond its least number
+//   - account: the time and nodes that a job has used
 package team
 
 import (

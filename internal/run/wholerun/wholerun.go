@@ -1,7 +1,7 @@
-// Package wholerun measures the command run, from setup to results, for any scenario on any number of
-// nodes and workers. It runs the scenario in one region, and then with package harness.
+// Package wholerun measures the command run, from setup to results, for any scenario on any number
+// of nodes and workers. It runs the scenario in one region, and then with package harness.
 //
-// Handlers take the time that they took in one process (tariff.go), and messages that of
+// Handlers take the time that they took in one process (handler_costs.go), and messages that of
 // harness.OfScenarios. Setup, recording, cuts and results take the processor time that they need
 // here, and their teams share the node's cores. Reading the scenario counts as serial. The start of
 // the processes, checkpoints, the files of agents and the spot check are left out. With one worker,

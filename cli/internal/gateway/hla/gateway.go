@@ -1,6 +1,12 @@
 // Package hla makes a run one federate of an HLA 4 federation, and listens for the others. To the
 // run it is a participant and nothing more, so it works on any number of nodes and the journal
 // replays it. To the RTI it is an ordinary federate. docs/reference/hla.md is the manual.
+//
+// # Terms
+//
+//   - region: as in HLA, ranges of interest
+//   - session: a federate's association with the RTI, which outlasts a connection
+//   - grant: as in HLA, the completion of a time advance
 package hla
 
 import (

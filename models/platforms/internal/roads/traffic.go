@@ -5,6 +5,12 @@
 // entry in the queue there. The junction at the start of a link tracks the room on the link, and is
 // told whenever a vehicle leaves the link. So a vehicle costs two events per link, and no junction
 // waits for an answer.
+//
+// # Terms
+//
+//   - driveway: the queue of trips that are waiting to start
+//   - guest: a platform that drives in the traffic
+//   - planner: an entity that chooses routes
 package roads
 
 import (

@@ -9,8 +9,8 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// roster holds the cluster's nodes, as gossip last reported them.
-type roster struct {
+// knownNodes holds the cluster's nodes, as gossip last reported them.
+type knownNodes struct {
 	mu    sync.Mutex
 	nodes []control.Node
 	// size is the number of worker nodes of a cluster that has been shrunk, and otherwise 0.
@@ -22,20 +22,20 @@ func (n *Node) jobNodes() int {
 	return min(n.config.JobNodes, cmp.Or(int(n.nodes.size.Load()), n.config.JobNodes))
 }
 
-func (r *roster) set(nodes []control.Node) {
+func (r *knownNodes) set(nodes []control.Node) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.nodes = nodes
 }
 
 // all returns the nodes, which the caller must not change.
-func (r *roster) all() []control.Node {
+func (r *knownNodes) all() []control.Node {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.nodes
 }
 
-func (r *roster) workers(name string) int {
+func (r *knownNodes) workers(name string) int {
 	for _, n := range r.all() {
 		if n.Name == name {
 			return max(n.Workers, 1)
@@ -45,7 +45,7 @@ func (r *roster) workers(name string) int {
 }
 
 // names returns the names of all known nodes.
-func (r *roster) names() (list []string) {
+func (r *knownNodes) names() (list []string) {
 	for _, n := range r.all() {
 		list = append(list, n.Name)
 	}
@@ -53,7 +53,7 @@ func (r *roster) names() (list []string) {
 }
 
 // present returns self and the names of the other nodes that are alive and not leaving.
-func (r *roster) present(self string) []string {
+func (r *knownNodes) present(self string) []string {
 	list := []string{self}
 	for _, n := range r.except(self) {
 		if n.Alive && !n.Leaving {
@@ -64,12 +64,12 @@ func (r *roster) present(self string) []string {
 }
 
 // isAlive reports whether the named node is alive and not leaving.
-func (r *roster) isAlive(name string) bool {
+func (r *knownNodes) isAlive(name string) bool {
 	return slices.ContainsFunc(r.all(), func(n control.Node) bool { return n.Name == name && n.Alive && !n.Leaving })
 }
 
 // working counts the nodes that could work for a job.
-func (r *roster) working() (n int) {
+func (r *knownNodes) working() (n int) {
 	for _, node := range r.all() {
 		if node.Able() && !node.Draining {
 			n++
@@ -79,6 +79,6 @@ func (r *roster) working() (n int) {
 }
 
 // except returns all nodes but the named one.
-func (r *roster) except(name string) []control.Node {
+func (r *knownNodes) except(name string) []control.Node {
 	return slices.DeleteFunc(slices.Clone(r.all()), func(n control.Node) bool { return n.Name == name })
 }
