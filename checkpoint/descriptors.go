@@ -4,7 +4,8 @@ import "os"
 
 // The database keeps each table open and mapped into memory, and a table is at most as large as a
 // memtable. A store that would otherwise exceed the limit on open files or on memory mappings
-// therefore uses larger memtables.
+// therefore uses larger memtables. Its files then grow up to 16 times as large, from minMemtable to
+// maxMemtable, and the database takes up to 1 GiB of memory.
 
 const (
 	// spareFiles is the number of file descriptors kept free for the rest of the process.

@@ -32,7 +32,8 @@ const (
 	withWall = 4 << 16
 )
 
-// spool is an append-only file of observations, in blocks of about 64 KB.
+// spool is an append-only file of observations, in blocks of about 64 KB. It is read to build the
+// Parquet files, and to record the run again for another end.
 //
 // An observation starts with its series + 1 (0 for an event) and the time since the previous one in
 // the block. An event continues with key, sequence, entity, kind, and optional wall time and

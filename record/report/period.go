@@ -54,6 +54,7 @@ func (v *view) excerptOf(series ...Series) excerpt {
 		e = one
 		e.iteration = spans.Unless(name, run.Last())
 	}
+	// A plot is narrowed if its quiet beginning and end make up a third of it or more.
 	if from, to := e.eventful(); 3*(to-from) <= 2*e.bins() {
 		e = e.cut(from, to)
 		e.narrowed = true

@@ -22,7 +22,7 @@ func mergedPages() map[string]string {
 		"docs/reference/architectures.md":       "docs/reference/model-rules.md#amd64-and-arm64",
 		"docs/reference/check.md":               "docs/reference/model-rules.md#how-check-tests-determinism",
 		"docs/reference/columns.md":             "docs/reference/lockstep.md#columns",
-		"docs/reference/editor.md":              "docs/guides/editor.md#how-the-editor-changes-a-file",
+		"docs/reference/editor.md":              "docs/guides/editor.md#save-and-undo",
 		"docs/reference/embedding.md":           "docs/reference/model-rules.md#embedding-simnode-in-a-go-program",
 		"docs/reference/feeders.md":             "docs/guides/feeders.md#faults-and-repairs-in-a-distribution-network",
 		"docs/reference/fom-modules.md":         "docs/reference/hla.md#fom-modules-of-federates",
