@@ -472,7 +472,7 @@ func (n *Node) serve(ctx context.Context, q *request) (*response, error) {
 	case askLook:
 		return n.exec.look(ctx, q)
 	case askGlance:
-		return n.exec.glance(q)
+		return n.exec.glance(ctx, q)
 	case askCopy:
 		return n.exec.copies.serveCopy(ctx, q.Copy)
 	case askPart, askChunks:

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/run/live"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
@@ -49,7 +50,7 @@ func (e *executor) look(ctx context.Context, q *request) (*response, error) {
 }
 
 // glance serves a query of the recording. The response is empty unless this member is the recorder.
-func (e *executor) glance(q *request) (*response, error) {
+func (e *executor) glance(ctx context.Context, q *request) (*response, error) {
 	s := e.asked(q)
 	switch {
 	case q.Glance == nil:
@@ -58,6 +59,11 @@ func (e *executor) glance(q *request) (*response, error) {
 		return nil, e.notHere(q.Job)
 	case s.recording == nil:
 		return &response{}, nil
+	}
+	if job := e.job(q.Job); job != nil && job.Phase == control.Paused {
+		ctx, cancel := context.WithTimeout(ctx, live.RecorderPatience)
+		defer cancel()
+		s.recording.merged.Await(ctx, func(t sim.Time) bool { return t >= q.Glance.Now })
 	}
 	return &response{Glance: s.recording.recorder.Glance(*q.Glance)}, nil
 }

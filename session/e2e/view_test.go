@@ -2,12 +2,14 @@ package e2e
 
 import (
 	"errors"
+	"fmt"
 	"path/filepath"
 	"testing"
 	"time"
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/saved"
@@ -88,4 +90,38 @@ func TestReplaysStartAtStoredCheckpoints(t *testing.T) {
 		_, err := node.Run(ctx, p.Program, node.Options{Restore: regions})
 		return err
 	}))
+}
+
+// The page asks only once for each pause.
+func TestTheFirstAnswerOfAPauseHasAllRows(t *testing.T) {
+	for _, nodes := range []int{0, 2} {
+		t.Run(fmt.Sprint(nodes, " nodes"), func(t *testing.T) {
+			if nodes > 0 {
+				tier.Full(t)
+			}
+			b := newBelfry(t)
+			ctx, o := t.Context(), b.first
+			o.View = viewedOptions(t).View
+			o.Paused = true
+			o.Nodes = nodes
+			run := b.start(o)
+			until(t, run, func(p session.Progress) bool { return p.Phase == control.Paused })
+			c, err := api.NewClient(api.ClientOptions{Address: o.View.Address})
+			check(t, err)
+			defer c.Close()
+			state, err := c.Control(ctx, "job-1", view.Command{Action: "goto", To: "3570s"})
+			for err == nil && state.Phase != "paused" {
+				state, err = api.ViewAnswer[view.State](c.View(ctx, "job-1", view.Call{Name: "state"}))
+			}
+			check(t, err)
+			marks, err := api.ViewAnswer[view.Marks](c.View(ctx, "job-1", view.Call{Name: "marks"}))
+			check(t, err)
+			if got := marks.Tables[0].Count; got != 4*59 {
+				t.Errorf("%d rows of four bells in 59 minutes", got)
+			}
+			check(t, run.Continue(ctx))
+			_, err = run.Wait(ctx)
+			check(t, err)
+		})
+	}
 }

@@ -228,10 +228,19 @@ func (p *Process) WatchRows(ctx context.Context, series int, from int64) (*recor
 	return WatchRows(ctx, p.recorder, series, from), ctx.Err()
 }
 
+// RecorderPatience is how long Records waits for the recorder of a paused run to get the last
+// observations. A page asks only once for each pause, so an earlier answer would stay incomplete.
+const RecorderPatience = 2 * time.Second
+
 // Records implements Viewed.
-func (p *Process) Records(_ context.Context, q record.Query) (*record.Glance, error) {
+func (p *Process) Records(ctx context.Context, q record.Query) (*record.Glance, error) {
 	if p.recorder == nil { // the run failed to open its recorder, or has ended elsewhere
 		return nil, view.ErrGone
+	}
+	if progress, isSetUp := p.lens.Progress(); isSetUp && progress.Held {
+		if _, err := p.Await(ctx, q.Now, RecorderPatience); err != nil {
+			return nil, err
+		}
 	}
 	return p.recorder.Glance(q), nil
 }
