@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"io"
+	"os"
 )
 
 // zstdMagic is the prefix of every bundle. No text file starts with it.
@@ -13,12 +14,12 @@ func isPacked(data []byte) bool { return bytes.HasPrefix(data, []byte(zstdMagic)
 
 // IsPackedFile reports whether the file at path is a packed scenario.
 func IsPackedFile(path string) bool {
-	file, err := regularFile(path)
-	if err != nil {
+	// The name of a built-in scenario is no file, and openFile would search the directory for advice.
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 		return false
 	}
 	head := make([]byte, len(zstdMagic))
-	_, err = file.ReadAt(head, 0)
+	_, err := fileAt(path).ReadAt(head, 0)
 	return err == nil && isPacked(head)
 }
 

@@ -24,6 +24,17 @@ func TestPackedScenarioLoadsAndPacksLikeItsSource(t *testing.T) {
 	}
 }
 
+func TestOnlyABundleIsAPackedFile(t *testing.T) {
+	dir := bundledFiles(t)
+	source := filepath.Join(dir, "s.yaml")
+	packed := packedAt(t, mustPack(t, source, Options{Models: testModels(), End: "90 s"}).Data)
+	for _, path := range []string{packed, source, dir, filepath.Join(dir, "missing"), packedAt(t, nil)} {
+		if got := IsPackedFile(path); got != (path == packed) {
+			t.Errorf("%s is packed: %v", path, got)
+		}
+	}
+}
+
 func TestDamagedPackedScenarioIsAProblem(t *testing.T) {
 	o := Options{Models: testModels(), End: "90 s"}
 	data := mustPack(t, filepath.Join(bundledFiles(t), "s.yaml"), o).Data
