@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -136,8 +137,16 @@ func (l *loader) checkSweepNames(p *sim.Program) {
 	l.checkAmong("sweep.keep_tables", l.sweep.KeepTables, "table", tables)
 }
 
-// outputHelp suggests an output. For a group such as wait, that is its mean or its total.
+// percentilePath matches a path such as wait.p90, and captures the sample and the percentile.
+var percentilePath = regexp.MustCompile(`^(.+)\.(p\d\d|p\d\d+[1-9]|median)$`)
+
+// outputHelp suggests an output. For a group such as wait, that is its mean or its total. A
+// percentile of a sample is an output only if the results section defines it.
 func outputHelp(name string, paths []string) string {
+	parts := percentilePath.FindStringSubmatch(strings.TrimPrefix(name, titles.SeriesPrefix))
+	if parts != nil && slices.Contains(paths, parts[1]+".count") {
+		return fmt.Sprintf("add \"%s: %s\" under results, and name the output %[1]q", parts[2], parts[0])
+	}
 	for _, member := range []string{name + ".mean", name + ".total"} {
 		if titles.Lists(paths, member) {
 			return fmt.Sprintf("did you mean %q?", member)

@@ -160,14 +160,18 @@ func TestAResultKeepsItsColumnOrTheClashIsNamed(t *testing.T) {
 func TestNamesOfResultsAreCheckedBeforeAnyRun(t *testing.T) {
 	const all = "wait.mean, sold.total, sold.of.tea, sold.of.milk, platforms.shop, series.wait.last"
 	for text, want := range map[string]string{
-		shop + "sweep: {outputs: [" + all + "], over_time: [wait]}": "",
-		shop + "sweep: {outputs: [wait.maen]}":                      `did you mean "wait.mean"`,
-		shop + "sweep: {outputs: [sold]}":                           `did you mean "sold.total"`,
-		shop + "sweep: {until: {output: wiat.max, relative: 0.1}}":  `did you mean "wait.max"`,
-		shop + "sweep: {over_time: [wiat]}":                         `did you mean "wait"`,
-		shop + "sweep: {keep_tables: [log]}":                        `there is no table "log"`,
-		"model: dice\nsweep: {outputs: [x, series.drawn.max]}":      "",
-		"model: dice\nsweep: {outputs: [series.dranw.max]}":         `s.yaml:2:.*did you mean "series.drawn.max"`,
+		shop + "sweep: {outputs: [" + all + "], over_time: [wait]}":                             "",
+		shop + "sweep: {outputs: [wait.maen]}":                                                  `did you mean "wait.mean"`,
+		shop + "sweep: {outputs: [sold]}":                                                       `did you mean "sold.total"`,
+		shop + "sweep: {until: {output: wiat.max, relative: 0.1}}":                              `did you mean "wait.max"`,
+		shop + "sweep: {outputs: [wait.p90]}":                                                   `add "p90: wait.p90" under results, and name the output "p90"`,
+		shop + "sweep: {outputs: [series.wait.median]}":                                         `add "median: wait.median" under results`,
+		shop + "results: {p90: wait.p90, median: wait.median}\nsweep: {outputs: [p90, median]}": "",
+		"model: dice\nsweep: {outputs: [series.drawn.p90]}":                                     `allowed: .*series.drawn.max`,
+		shop + "sweep: {over_time: [wiat]}":                                                     `did you mean "wait"`,
+		shop + "sweep: {keep_tables: [log]}":                                                    `there is no table "log"`,
+		"model: dice\nsweep: {outputs: [x, series.drawn.max]}":                                  "",
+		"model: dice\nsweep: {outputs: [series.dranw.max]}":                                     `s.yaml:2:.*did you mean "series.drawn.max"`,
 	} {
 		var problems []string
 		if _, err := Load(t.Context(), Spec{Name: writeScenario(t, text)}, testModels()); err != nil {
