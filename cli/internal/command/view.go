@@ -192,8 +192,8 @@ func (e *Env) linger(ctx context.Context, v *session.View, say func(string)) {
 		say(fmt.Sprintf("the run has ended; its view stays open until it has been idle for %v", viewIdle))
 		awaitDisuse(ctx, v, viewIdle, say)
 	default:
-		say("the run has ended, and its view is closing because nobody is using it; to see it, add --paused, " +
-			"or open it during the run")
+		say("the run has ended, and its view is closing because nobody is using it; to keep it, open it in a " +
+			"browser before the run ends, for which --paused leaves time")
 	}
 }
 
