@@ -153,7 +153,8 @@ func TestProgressOfAJobFromAnArchive(t *testing.T) {
 			Now: sim.Time(500+second) * sim.Time(sim.Second), End: sim.Time(1000 * sim.Second),
 		})
 	}
-	if !strings.HasSuffix(out.String(), "  100 events/s  8m9s left\n") {
+	// The first sample alone would give a million events a second, and 1s left.
+	if out.String() != "50 %  8m21s of 16m40s\n51 %  8m31s of 16m40s  100 events/s  8m9s left\n" {
 		t.Error(out.String())
 	}
 }

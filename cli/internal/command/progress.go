@@ -125,12 +125,7 @@ func (p *progress) show(n node.Progress, elapsed time.Duration, pace float64) {
 	}
 	done := float64(n.Now) / float64(n.End)
 	p.record = progressRecord{Done: done, Now: n.Now.Sub(0).Seconds(), End: n.End.Sub(0).Seconds(), Events: n.Events}
-	left := timeLeft(done, p.advanced.elapsed)
-	if o := p.origin; o.elapsed > 0 && n.Now > o.now && n.Events >= p.originEvents && p.advanced.elapsed-o.elapsed >= speedEvery/4 {
-		left = timeLeft(float64(n.Now-o.now)/float64(n.End-o.now), p.advanced.elapsed-o.elapsed)
-		n.Events, elapsed = n.Events-p.originEvents, elapsed-o.elapsed
-	}
-	line := progressText(n, done, elapsed, left) + paceText(speed, pace)
+	line := positionText(n, done) + p.estimates(n, done, elapsed) + paceText(speed, pace)
 	p.record.Stretch = p.seen.Stretch
 	if p.seen.Stretch > 0 { // first, since a terminal cuts the end off
 		line = "detail " + stretchText(p.seen.Stretch) + "  " + line
@@ -140,6 +135,21 @@ func (p *progress) show(n node.Progress, elapsed time.Duration, pace float64) {
 		line = "[" + strings.Repeat("#", full) + strings.Repeat(".", barWidth-full) + "] " + line
 	}
 	p.draw(line)
+}
+
+// estimates returns the rate and the remaining time as text, or "" while they are unknown.
+func (p *progress) estimates(n node.Progress, done float64, elapsed time.Duration) string {
+	o := p.origin
+	sinceOrigin := p.advanced.elapsed - o.elapsed
+	switch {
+	case o.elapsed > 0 && n.Now > o.now && n.Events >= p.originEvents && sinceOrigin >= speedEvery/4:
+		doneSince := float64(n.Now-o.now) / float64(n.End-o.now)
+		return estimatesText(n.Events-p.originEvents, elapsed-o.elapsed, timeLeft(doneSince, sinceOrigin))
+	case o.elapsed > 0 && elapsed < LineEvery:
+		// A job that has just resumed counts its earlier work, but not the wall time of that work.
+		return ""
+	}
+	return estimatesText(n.Events, elapsed, timeLeft(done, p.advanced.elapsed))
 }
 
 // showPaused displays that a local run is paused. On a terminal this replaces the bar. Otherwise it
@@ -255,10 +265,14 @@ func (p *progress) clear() {
 	}
 }
 
-// progressText formats a progress line, as in "42 % 10h4m of 1d 1.31 M events/s 12s left".
-func progressText(n node.Progress, done float64, elapsed time.Duration, left string) string {
-	return fmt.Sprintf("%.0f %%  %v of %v  %s events/s  %s left",
-		100*done, roundTo(n.Now, n.End), n.End, short(float64(n.Events)/elapsed.Seconds()), left)
+// positionText formats the start of a progress line, as in "42 % 10h4m of 1d".
+func positionText(n node.Progress, done float64) string {
+	return fmt.Sprintf("%.0f %%  %v of %v", 100*done, roundTo(n.Now, n.End), n.End)
+}
+
+// estimatesText formats what follows positionText, as in " 1.31 M events/s 12s left".
+func estimatesText(events uint64, elapsed time.Duration, left string) string {
+	return fmt.Sprintf("  %s events/s  %s left", short(float64(events)/elapsed.Seconds()), left)
 }
 
 // timeLeft estimates the remaining wall time from the fraction that is done and the time it took.

@@ -79,7 +79,7 @@ func TestTimeLeftStandsStillDuringALongInstant(t *testing.T) {
 }
 
 func TestProgressAtStart(t *testing.T) {
-	if got := progressText(node.Progress{End: sim.Time(sim.Minute)}, 0, time.Second, timeLeft(0, 0)); got != "0 %  0s of 1m  0 events/s  ? left" {
+	if got := positionText(node.Progress{End: sim.Time(sim.Minute)}, 0) + estimatesText(0, time.Second, timeLeft(0, 0)); got != "0 %  0s of 1m  0 events/s  ? left" {
 		t.Error(got)
 	}
 }
