@@ -2,9 +2,7 @@ package platform
 
 import (
 	"math"
-	"regexp"
 	"slices"
-	"strconv"
 
 	"github.com/simnode/simnode/internal/base/resultpath"
 	"github.com/simnode/simnode/internal/rules/script"
@@ -48,15 +46,12 @@ func (s selected) quantile(p float64) *script.Expr {
 	}}.expr()
 }
 
-// percentilePattern matches p05, p90 and p999, but not p5 and p100, which would be misread.
-var percentilePattern = regexp.MustCompile(`^p(\d\d|\d\d+[1-9])$`)
-
-// percentile compiles a member such as p90, whose digits are the decimals of a probability.
+// percentile compiles a member such as p90. It returns nil if the name is not that of a percentile.
 func (s selected) percentile(name string) *script.Expr {
-	if !percentilePattern.MatchString(name) {
+	p, ok := resultpath.Percentile(name)
+	if !ok {
 		return nil
 	}
-	p, _ := strconv.ParseFloat("0."+name[1:], 64)
 	return s.quantile(p)
 }
 
@@ -106,7 +101,7 @@ func (s selected) expr(c *compiler) *script.Expr {
 			return script.NewFunction(s.anyQuantile)
 		}})
 		e.Members = append(e.Members, script.Member{Name: "median", Get: func() *script.Expr {
-			return s.quantile(0.5)
+			return s.percentile("median")
 		}})
 		e.Unlisted = s.percentile
 	}

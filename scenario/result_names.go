@@ -2,7 +2,6 @@ package scenario
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -137,15 +136,15 @@ func (l *loader) checkSweepNames(p *sim.Program) {
 	l.checkAmong("sweep.keep_tables", l.sweep.KeepTables, "table", tables)
 }
 
-// percentilePath matches a path such as wait.p90, and captures the sample and the percentile.
-var percentilePath = regexp.MustCompile(`^(.+)\.(p\d\d|p\d\d+[1-9]|median)$`)
-
 // outputHelp suggests an output. For a group such as wait, that is its mean or its total. A
 // percentile of a sample is an output only if the results section defines it.
 func outputHelp(name string, paths []string) string {
-	parts := percentilePath.FindStringSubmatch(strings.TrimPrefix(name, titles.SeriesPrefix))
-	if parts != nil && slices.Contains(paths, parts[1]+".count") {
-		return fmt.Sprintf("add \"%s: %s\" under results, and name the output %[1]q", parts[2], parts[0])
+	path := strings.TrimPrefix(name, titles.SeriesPrefix)
+	if dot := strings.LastIndex(path, "."); dot >= 0 {
+		sample, statistic := path[:dot], path[dot+1:]
+		if _, ok := resultpath.Percentile(statistic); ok && slices.Contains(paths, sample+".count") {
+			return fmt.Sprintf("add \"%s: %s\" under results, and name the output %[1]q", statistic, path)
+		}
 	}
 	for _, member := range []string{name + ".mean", name + ".total"} {
 		if titles.Lists(paths, member) {

@@ -4,6 +4,8 @@ package resultpath
 
 import (
 	"cmp"
+	"regexp"
+	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -34,6 +36,22 @@ func Find[T any](in map[string]T, path string) (key string, found bool) {
 	key += path[strings.LastIndex(path, "."):]
 	_, found = in[key]
 	return key, found
+}
+
+// percentilePattern matches p05, p90 and p999, but not p5 and p100, which would be misread.
+var percentilePattern = regexp.MustCompile(`^p(\d\d|\d\d+[1-9])$`)
+
+// Percentile returns the probability that the name of a statistic stands for. The digits of a name
+// such as p90 are the decimals of the probability.
+func Percentile(name string) (p float64, ok bool) {
+	if name == "median" {
+		return 0.5, true
+	}
+	if !percentilePattern.MatchString(name) {
+		return 0, false
+	}
+	p, _ = strconv.ParseFloat("0."+name[1:], 64)
+	return p, true
 }
 
 // Column returns the name of the column for a path or another name. Characters that could confuse a
