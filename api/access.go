@@ -1,11 +1,10 @@
 package api
 
 import (
+	"crypto/subtle"
 	"crypto/x509"
 	"fmt"
-	"net"
 	"net/http"
-	"net/netip"
 	"strings"
 
 	"github.com/simnode/simnode/api/simnodev1/simnodev1connect"
@@ -21,9 +20,9 @@ type Access struct {
 	// Certificates grants role Operate to clients whose certificate TLS has verified. Config.TLS
 	// must request client certificates.
 	Certificates bool
-	// Open grants role Admin to a request whose Host header names a loopback host. It is for
-	// servers that listen on loopback and have no tokens.
-	Open bool
+	// UserToken, unless empty, grants role Admin. It is the token of the user who has started the
+	// server, which that user's clients send by default.
+	UserToken string
 }
 
 // The HTTP paths other than the RPCs.
@@ -106,30 +105,24 @@ func (a Access) check(r *http.Request, need Role) (caller, *Error) {
 }
 
 // authenticate returns the sender of a request. If the server has tokens, an invalid token is
-// refused even if a certificate or open access would admit the request.
+// refused even if a certificate would admit the request.
 func (a Access) authenticate(r *http.Request) (caller, *Error) {
-	if header := r.Header.Get("Authorization"); header != "" && a.Tokens != nil {
-		scheme, text, _ := strings.Cut(header, " ")
-		t, ok := a.Tokens.find(text)
-		if !ok || !strings.EqualFold(scheme, "Bearer") {
-			return caller{}, Errorf(Unauthenticated, "invalid token; check --token, SIMNODE_TOKEN or the header \"Authorization: Bearer TOKEN\"")
-		}
+	scheme, text, _ := strings.Cut(r.Header.Get("Authorization"), " ")
+	bearer := strings.EqualFold(scheme, "Bearer")
+	if bearer && a.UserToken != "" && subtle.ConstantTimeCompare([]byte(text), []byte(a.UserToken)) == 1 {
+		return caller{role: Admin, proof: "the user's token"}, nil
+	}
+	if t, ok := a.Tokens.find(text); ok && bearer {
 		return caller{role: t.role, name: t.name, proof: fmt.Sprintf("token on line %d", t.line)}, nil
 	}
-	if a.Certificates && r.TLS != nil && len(r.TLS.VerifiedChains) > 0 {
-		c := caller{role: Operate, name: certificateName(r.TLS.VerifiedChains[0]), proof: "certificate"}
-		if a.Open && loopback(r.Host) {
-			c.role = Admin // as without the certificate
-		}
-		return c, nil
+	certified := a.Certificates && r.TLS != nil && len(r.TLS.VerifiedChains) > 0
+	switch {
+	case scheme != "" && (a.Tokens != nil || (a.UserToken != "" && !certified)):
+		return caller{}, Errorf(Unauthenticated, "invalid token; check --token, SIMNODE_TOKEN or the header \"Authorization: Bearer TOKEN\"")
+	case certified:
+		return caller{role: Operate, name: certificateName(r.TLS.VerifiedChains[0]), proof: "certificate"}, nil
 	}
-	if !a.Open {
-		return caller{}, Errorf(Unauthenticated, "this request requires %s", a.acceptedCredentials())
-	}
-	if !loopback(r.Host) {
-		return caller{}, Errorf(Forbidden, "this node only serves loopback requests, but the request is for host %q; use 127.0.0.1 or localhost, or start the node with --tokens", clip(r.Host))
-	}
-	return caller{role: Admin, proof: "none"}, nil
+	return caller{}, Errorf(Unauthenticated, "this request requires %s", a.acceptedCredentials())
 }
 
 // certificateName returns the common name of the first certificate of a chain, or "" if that
@@ -149,28 +142,20 @@ func validName(name string) bool {
 func (a Access) acceptedCredentials() string {
 	token := "a token: use --token, SIMNODE_TOKEN or the header \"Authorization: Bearer TOKEN\""
 	certificate := "a client certificate: use --ca, --cert and --key"
+	if a.UserToken != "" {
+		token = "the token of the user who has started this server, which is in the address that it printed: " +
+			"pass that whole address to --cluster, or the token in --token, SIMNODE_TOKEN or the header \"Authorization: Bearer TOKEN\""
+	}
+	takesToken := a.Tokens != nil || a.UserToken != ""
 	switch {
-	case a.Tokens != nil && a.Certificates:
+	case takesToken && a.Certificates:
 		return token + "; or " + certificate
-	case a.Tokens != nil:
+	case takesToken:
 		return token
 	case a.Certificates:
 		return certificate
 	}
 	return "a token or a client certificate, but the node has neither tokens nor a CA configured"
-}
-
-// loopback reports whether a Host header names a loopback host.
-func loopback(host string) bool {
-	if h, _, err := net.SplitHostPort(host); err == nil {
-		host = h
-	}
-	host = strings.TrimSuffix(strings.TrimPrefix(host, "["), "]")
-	if strings.EqualFold(host, "localhost") {
-		return true
-	}
-	addr, err := netip.ParseAddr(host)
-	return err == nil && addr.Zone() == "" && addr.Unmap().IsLoopback()
 }
 
 // clip truncates untrusted text for use in a message.

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
-	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -93,8 +92,8 @@ func TestRoles(t *testing.T) {
 		"nothing given": {Access{}, Public, Public, Public, "the node has neither tokens nor a CA configured"},
 		"tokens":        {Access{Tokens: testTokens(t)}, Public, Read, Public, "this request requires a token"},
 		"certificates":  {Access{Certificates: true}, Public, Public, Public, "this request requires a client certificate"},
-		"open":          {Access{Open: true}, Admin, Admin, Admin, ""},
-		"open tokens":   {Access{Open: true, Tokens: testTokens(t)}, Admin, Read, Public, ""},
+		"user":          {Access{UserToken: userToken}, Public, Public, Public, "the token of the user who has started this server"},
+		"user, tokens":  {Access{UserToken: userToken, Tokens: testTokens(t)}, Public, Read, Public, "the token of the user"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			config := openConfig(newFake())
@@ -102,7 +101,7 @@ func TestRoles(t *testing.T) {
 			_, address := serve(t, config)
 			for path, need := range rules() {
 				for token, has := range map[string]Role{"": c.none, readToken: c.read, "wrong-" + operateToken: c.wrong, operateToken[1:]: c.wrong} {
-					headers := []string{"Content-Type", "application/json"}
+					headers := []string{"Content-Type", "application/json", "Authorization", ""}
 					if token != "" {
 						headers = append(headers, "Authorization", "Bearer "+token)
 					}
@@ -127,9 +126,8 @@ func TestRoles(t *testing.T) {
 	}
 }
 
-// An open server refuses a web page that reaches loopback under its own host name, or from another
-// origin.
-func TestOpenServerAnswersNoWebPage(t *testing.T) {
+// A web page has no token, and cannot use one from another origin.
+func TestServerAnswersNoWebPage(t *testing.T) {
 	f := newFake()
 	_, address := serve(t, openConfig(f))
 	url := "http://" + address + simnodev1connect.ClusterStopProcedure
@@ -138,21 +136,17 @@ func TestOpenServerAnswersNoWebPage(t *testing.T) {
 		headers []string
 	}{
 		"curl":           {200, nil},
-		"localhost":      {200, []string{"Host", "localhost:5"}},
-		"six":            {200, []string{"Host", "[::1]:5"}},
-		"other name":     {403, []string{"Host", "evil.example:7373"}},
-		"almost":         {403, []string{"Host", "127.0.0.1.evil.example"}},
-		"other address":  {403, []string{"Host", "192.0.2.1"}},
+		"no token":       {401, []string{"Authorization", ""}},
 		"other origin":   {403, []string{"Origin", "https://evil.example"}},
 		"cross site":     {403, []string{"Sec-Fetch-Site", "cross-site"}},
-		"no bearer name": {200, []string{"Authorization", "Basic xyz"}},
+		"no bearer name": {401, []string{"Authorization", "Basic " + userToken}},
 	} {
 		code, text, _ := ask(t, "POST", url, `{"job":"job-2"}`, append([]string{"Content-Type", "application/json"}, c.headers...)...)
 		if code != c.want {
 			t.Errorf("%s: %d %s", name, code, text)
 		}
 	}
-	if len(f.moves) != 4 {
+	if len(f.moves) != 1 {
 		t.Errorf("moves %q", f.moves)
 	}
 }
@@ -223,22 +217,6 @@ func FuzzTokens(f *testing.F) {
 					t.Errorf("%q: %v", line, k.role)
 				}
 			}
-		}
-	})
-}
-
-// FuzzLoopback checks that no host name that DNS could resolve elsewhere counts as loopback.
-func FuzzLoopback(f *testing.F) {
-	for _, host := range []string{"localhost", "127.0.0.1:80", "[::1]:1", "::1", "127.0.0.1.example.org", "", "[", "::ffff:127.0.0.1", "LOCALHOST:0", "127.0.0.1:k"} {
-		f.Add(host)
-	}
-	f.Fuzz(func(t *testing.T, host string) {
-		name, _, err := net.SplitHostPort(host) // The port does not say which machine is meant.
-		if err != nil {
-			name = host
-		}
-		if loopback(host) && !strings.Contains(strings.ToUpper(name), "LOCALHOST") && strings.ContainsAny(name, "ghijklmnopqrstuvwxyzGHIJKLMNOPQRSTUVWXYZ") {
-			t.Errorf("%q is taken for loopback", host)
 		}
 	})
 }

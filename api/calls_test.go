@@ -242,7 +242,7 @@ func TestSubmissionsAreChecked(t *testing.T) {
 // A message that is small on the wire and large when decompressed is refused.
 func TestCompressedFlood(t *testing.T) {
 	_, address := serve(t, openConfig(newFake()))
-	c := simnodev1connect.NewClusterClient(http.DefaultClient, "http://"+address, connect.WithSendGzip())
+	c := simnodev1connect.NewClusterClient(&http.Client{Transport: signedIn{http.DefaultTransport}}, "http://"+address, connect.WithSendGzip())
 	defer http.DefaultClient.CloseIdleConnections()
 	_, err := c.Status(t.Context(), connect.NewRequest(&pb.StatusRequest{Job: strings.Repeat("x", 40<<20)}))
 	if connect.CodeOf(err) != connect.CodeResourceExhausted {
@@ -696,7 +696,7 @@ func TestSlowReaderIsCutOff(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	if _, err := io.WriteString(conn, "GET /jobs/job-1/files/rows.csv HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n"); err != nil {
+	if _, err := io.WriteString(conn, "GET /jobs/job-1/files/rows.csv HTTP/1.1\r\nHost: 127.0.0.1\r\nAuthorization: Bearer "+userToken+"\r\n\r\n"); err != nil {
 		t.Fatal(err)
 	}
 	select {

@@ -21,6 +21,7 @@ import (
 	pb "github.com/simnode/simnode/api/simnodev1"
 	"github.com/simnode/simnode/api/simnodev1/simnodev1connect"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/secret"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -107,9 +108,12 @@ type CheckpointStatus struct {
 type ClientOptions struct {
 	// Address is the HOST:PORT of any node, or a comma-separated list of addresses to try in turn.
 	// The port defaults to DefaultPort, and the host to this machine. HOST may start with http://
-	// or https://.
+	// or https://. The address that a server has printed, which ends in #token=..., gives Token its
+	// default.
 	Address string
-	Token   string
+	// Token is the bearer token. If it is empty, the user's own servers on this machine get the
+	// user's token.
+	Token string
 	// TLS configures the connections. If it is nil, they are not encrypted unless an address starts
 	// with https://.
 	TLS *tls.Config
@@ -136,10 +140,22 @@ type Client struct {
 // NewClient returns a client. It connects on the first call.
 func NewClient(o ClientOptions) (*Client, error) {
 	o.Call, o.Patience = cmp.Or(o.Call, 30*time.Second), cmp.Or(o.Patience, 30*time.Second)
+	var fragment string
+	o.Address, fragment, _ = strings.Cut(o.Address, "#")
+	printed, _ := url.ParseQuery(fragment)
+	o.Token = cmp.Or(o.Token, printed.Get("token"))
 	dial := &net.Dialer{Timeout: 5 * time.Second}
+	plain := clearText{&http.Transport{DialContext: dial.DialContext, TLSClientConfig: o.TLS, TLSHandshakeTimeout: 5 * time.Second,
+		ForceAttemptHTTP2: true, IdleConnTimeout: 30 * time.Second, MaxIdleConnsPerHost: 16}}
+	var transport http.RoundTripper = plain
+	if o.Token == "" && o.TLS == nil && !strings.Contains(o.Address, "https://") {
+		if _, err := secret.ReadToken(); err != nil {
+			return nil, err
+		}
+		transport = withUserToken(plain, dial, o.Call)
+	}
 	c := &Client{options: o, http: &http.Client{
-		Transport: clearText{&http.Transport{DialContext: dial.DialContext, TLSClientConfig: o.TLS, TLSHandshakeTimeout: 5 * time.Second,
-			ForceAttemptHTTP2: true, IdleConnTimeout: 30 * time.Second, MaxIdleConnsPerHost: 16}},
+		Transport: transport,
 		// A redirect would carry the token elsewhere.
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}}

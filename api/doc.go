@@ -6,11 +6,10 @@
 //   - One function gives every RPC and path its required role: Public, Read, Operate or Admin.
 //     Anything without a role is not served.
 //   - In a cluster that protects its jobs, one function decides whether a caller may change a job.
-//   - A request is authenticated before its body is read, by a bearer token (Tokens) or a verified
-//     client certificate. Tokens are compared in constant time and never logged. Without tokens and
-//     certificates, only public paths are served, unless Access.Open is set. That is meant for
-//     loopback, and a request must then name a loopback host, so that no web page can reach the
-//     server under another name.
+//   - A request is authenticated before its body is read, by a bearer token or a verified client
+//     certificate, also on loopback. Tokens are compared in constant time and never logged.
+//   - A Client without credentials sends the user's token, but only to a server on loopback that
+//     has proved that it knows that token.
 //   - Resources are bounded: connections, the time to send headers and bodies, the size of a
 //     request before and after decompression, concurrent submissions, and the time that a slow
 //     reader may take.

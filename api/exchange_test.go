@@ -40,7 +40,7 @@ func (x *exchanger) Exchange(_ context.Context, _ string, q participant.Request)
 
 func TestClassesOfErrorsReachAParticipant(t *testing.T) {
 	var log bytes.Buffer
-	s, address := serve(t, Config{Backend: &exchanger{fake: newFake()}, Access: Access{Open: true}, Log: slog.New(slog.NewTextHandler(&log, nil))})
+	s, address := serve(t, Config{Backend: &exchanger{fake: newFake()}, Access: Access{UserToken: userToken}, Log: slog.New(slog.NewTextHandler(&log, nil))})
 	c := newTestClient(t, ClientOptions{Address: address})
 	for name, want := range refusals() {
 		_, err := c.Exchange(t.Context(), "job-1", participant.Request{Participant: name})

@@ -32,7 +32,7 @@ func never() bool  { return false }
 func always() bool { return true }
 
 func serveNode(t *testing.T, f *fake, hasLeader func() bool) string {
-	_, address := serve(t, Config{Backend: electing{f, hasLeader}, Access: Access{Open: true}})
+	_, address := serve(t, Config{Backend: electing{f, hasLeader}, Access: Access{UserToken: userToken}})
 	return address
 }
 
@@ -169,8 +169,8 @@ func (ailing) Ready() error { return fmt.Errorf("%w: its disk is full", ErrUnhea
 
 func TestUnhealthyNodesServeWritesOnlyAsALastResort(t *testing.T) {
 	ill := newFake()
-	_, first := serve(t, Config{Backend: ailing{ill}, Access: Access{Open: true}})
-	_, second := serve(t, Config{Backend: ailing{ill}, Access: Access{Open: true}})
+	_, first := serve(t, Config{Backend: ailing{ill}, Access: Access{UserToken: userToken}})
+	_, second := serve(t, Config{Backend: ailing{ill}, Access: Access{UserToken: userToken}})
 	if code, text, _ := ask(t, "GET", "http://"+first+pathReady, ""); code != 503 || text != "unhealthy: its disk is full\n" {
 		t.Errorf("%s answers %d %s", pathReady, code, text)
 	}

@@ -19,6 +19,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/secret"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/view"
@@ -246,9 +247,27 @@ func serve(t testing.TB, c Config) (*Server, string) {
 	return s, l.Addr().String()
 }
 
-// openConfig returns the configuration of a server with open access.
+// userToken is the token that a client without credentials sends.
+var userToken = func() string {
+	token, err := secret.ServerToken()
+	if err != nil {
+		panic(err)
+	}
+	return token
+}()
+
+// signedIn makes every request through a transport that of the user.
+type signedIn struct{ http.RoundTripper }
+
+func (s signedIn) RoundTrip(r *http.Request) (*http.Response, error) {
+	r = r.Clone(r.Context())
+	r.Header.Set("Authorization", "Bearer "+userToken)
+	return s.RoundTripper.RoundTrip(r)
+}
+
+// openConfig returns the configuration of a server that is open to the user.
 func openConfig(f *fake) Config {
-	return Config{Backend: f, Access: Access{Open: true}, Metrics: prometheus.NewRegistry()}
+	return Config{Backend: f, Access: Access{UserToken: userToken}, Metrics: prometheus.NewRegistry()}
 }
 
 func newTestClient(t testing.TB, o ClientOptions) *Client {
@@ -287,13 +306,15 @@ func packed(t testing.TB) []byte {
 	return b.Data
 }
 
-// ask makes an HTTP request and returns the response's status, body and headers.
+// ask makes an HTTP request and returns the response's status, body and headers. Unless the headers
+// have an Authorization, which may be empty, it sends the user's token.
 func ask(t testing.TB, method, url, body string, headers ...string) (int, string, http.Header) {
 	t.Helper()
 	r, err := http.NewRequest(method, url, strings.NewReader(body))
 	if err != nil {
 		t.Fatal(err)
 	}
+	r.Header.Set("Authorization", "Bearer "+userToken)
 	for i := 0; i+1 < len(headers); i += 2 {
 		if headers[i] == "Host" {
 			r.Host = headers[i+1]

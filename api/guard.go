@@ -28,6 +28,9 @@ func (s *Server) guard(next http.Handler) http.Handler {
 			s.refuse(w, r, Errorf(NotFound, "%q not found; the API is described in simnode.proto", clip(r.URL.Path)))
 			return
 		}
+		if r.URL.Path == pathHealth {
+			s.config.Access.prove(w, r)
+		}
 		if role != Public {
 			s.config.Access.Tokens.reload(s.log)
 		}

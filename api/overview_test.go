@@ -16,13 +16,17 @@ func (echoOverview) Overview(_ context.Context, job string, nodes []string) ([]b
 }
 
 func TestOverviewNeedsRoleReadAndLimitsNodes(t *testing.T) {
-	get := func(open bool, query string) *httptest.ResponseRecorder {
-		s := New(Config{Backend: echoOverview{}, Access: Access{Open: open}})
+	get := func(signedIn bool, query string) *httptest.ResponseRecorder {
+		s := New(Config{Backend: echoOverview{}, Access: Access{UserToken: userToken}})
 		if role := s.rules[pathOverview]; role != Read {
 			t.Errorf("the overview needs role %v", role)
 		}
 		w := httptest.NewRecorder()
-		s.Handler().ServeHTTP(w, httptest.NewRequest("GET", "http://localhost/overview?"+query, nil))
+		r := httptest.NewRequest("GET", "http://localhost/overview?"+query, nil)
+		if signedIn {
+			r.Header.Set("Authorization", "Bearer "+userToken)
+		}
+		s.Handler().ServeHTTP(w, r)
 		return w
 	}
 	if w := get(true, "job=job-1&node=a&node=b"); w.Body.String() != `["a","b","job-1"]` {

@@ -196,8 +196,8 @@ func (a Access) checkTellsOwnersApart() *Error {
 		}
 	}
 	switch {
-	case a.Open:
-		return Errorf(Conflict, useless+"this node asks for no credentials: restart the nodes with "+
+	case a.Tokens == nil && !a.Certificates:
+		return Errorf(Conflict, useless+"this node has only one token: restart the nodes with "+
 			"--tokens FILE, with lines \"admin TOKEN\" and \"operate TOKEN name=alice\"")
 	case !named && (nameless || !a.Certificates):
 		return Errorf(Conflict, useless+"no token with role operate has a name: give each user a line "+

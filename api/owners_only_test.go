@@ -250,7 +250,7 @@ func TestOnlyAdministratorsSetRules(t *testing.T) {
 			t.Errorf("%s %s with %s: %s, want %s", c.path, c.body, c.token, got, c.want)
 		}
 	}
-	if err := (Access{Open: true, Certificates: true}).checkTellsOwnersApart(); err == nil {
+	if err := (Access{UserToken: userToken}).checkTellsOwnersApart(); err == nil {
 		t.Error("an open node can protect jobs")
 	}
 	if err := (Access{Certificates: true}).checkTellsOwnersApart(); err != nil {

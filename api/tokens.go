@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/secret"
 	"github.com/simnode/simnode/textfile"
 )
 
@@ -93,6 +94,9 @@ func LoadTokens(path string) (*Tokens, error) {
 	}
 	if !info.Mode().IsRegular() {
 		return nil, fmt.Errorf("%s is not a regular file", path)
+	}
+	if err := secret.CheckUnwritable(path); err != nil {
+		return nil, err
 	}
 	file, err := os.Open(path)
 	if err != nil {

@@ -1,5 +1,5 @@
 // Package cluster is part of the engine, and is not meant for use outside simnode.
-// Its API is kept compatible.
+// Its API may change in any release.
 //
 // It joins processes into a cluster. It provides membership (gossip, with memberlist),
 // a leader and a replicated log (Raft), and links between nodes.

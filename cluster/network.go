@@ -94,6 +94,7 @@ func listen(c *Config) (*realNetwork, error) {
 		Self: link.Identity{Cluster: c.Cluster, Name: c.Name, Boot: c.Boot, Version: uint32(c.Version)},
 		Bind: c.Bind,
 		TLS:  c.TLS,
+		Key:  c.GossipKey,
 	}
 	_, port, err := net.SplitHostPort(c.Bind)
 	if err != nil {

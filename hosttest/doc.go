@@ -1,5 +1,5 @@
 // Package hosttest is part of the engine, and is not meant for use outside simnode.
-// Its API is kept compatible.
+// Its API may change in any release.
 //
 // It tests clusters of real simnode processes, each on its own loopback address or
 // host. While a job runs, the processes are killed, suspended, partitioned, flooded and sent

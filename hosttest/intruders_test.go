@@ -17,16 +17,22 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/secret"
 	"github.com/simnode/simnode/internal/base/tier"
 )
 
-// get fetches a page.
+// get fetches a page with the user's token.
 func get(ctx context.Context, url string) (string, error) {
 	client := &http.Client{Timeout: 10 * time.Second, Transport: &http.Transport{DisableKeepAlives: true}}
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
 		return "", err
 	}
+	token, err := secret.ReadToken()
+	if err != nil {
+		return "", err
+	}
+	req.Header.Set("Authorization", "Bearer "+token)
 	resp, err := client.Do(req)
 	if err != nil {
 		return "", err

@@ -90,6 +90,8 @@ type process struct {
 	enter   []string
 	program string
 	args    []string
+	// user is nil for the user who runs the tests.
+	user *user
 	// cmd is nil while the process is not running.
 	cmd *exec.Cmd
 }
@@ -107,6 +109,9 @@ func (p *process) start() {
 	p.cmd.Dir, p.cmd.Stdout, p.cmd.Stderr = p.dir, log, log
 	// Kill the process if the test binary is killed.
 	p.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
+	if p.user != nil {
+		p.user.owns(p.cmd)
+	}
 	if err := p.cmd.Start(); err != nil {
 		p.t.Fatal(err)
 	}

@@ -176,7 +176,7 @@ func TestUnauthorizedNodesAreKeptOut(t *testing.T) {
 	}
 	c.checkKeptOut(c.another("x1", 51, "certs/ca", "others/ca", "certs/w1", "others/x1"), "certificate")
 	c.checkKeptOut(c.another("x2", 52), "certificate", "x2")
-	c.checkKeptOut(c.another("x3", 53, "certs/w1", "certs/x3", "gossip.key", "other.key"), "keys could decrypt")
+	c.checkKeptOut(c.another("x3", 53, "certs/w1", "certs/x3", "gossip.key", "other.key"), "different gossip keys")
 	plain := c.another("x4", 54)
 	for i, a := range plain.args {
 		if a == "--gossip-key-file" {

@@ -15,6 +15,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/paging"
+	"github.com/simnode/simnode/internal/base/secret"
 	"github.com/simnode/simnode/internal/run/crash"
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/internal/team"
@@ -24,6 +25,7 @@ import (
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/server/internal/settings"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/usage"
 )
 
 // Config is the configuration of a node. Settings.Config returns a valid one.
@@ -75,12 +77,16 @@ type Config struct {
 	Grace time.Duration
 	// Certs holds the node's TLS certificates. If it is nil, traffic is not encrypted.
 	Certs *certs.Files
-	// GossipKey encrypts gossip. If it is nil, gossip is not encrypted.
+	// GossipKey encrypts gossip, and admits the connections of other nodes. If it is nil, a node on
+	// loopback derives a key from the user's token.
 	GossipKey []byte
+	// insecure is set if the node may do without TLS and a gossip key.
+	insecure bool
 	// Compress enables compression of messages to other nodes. Nodes may differ in this setting.
 	Compress bool
-	// Tokens holds the API tokens. It may be nil.
-	Tokens *api.Tokens
+	// Tokens holds the API tokens. If it is nil, an API on loopback accepts userToken.
+	Tokens    *api.Tokens
+	userToken string
 	// Models lists the models that scenarios may name.
 	Models []sim.Model
 	// Log receives the log records, in addition to the buffer that the API serves. It may be nil.
@@ -179,15 +185,41 @@ func (s Settings) Config() (c Config, logFormat string, err error) {
 	c.certFiles.key = r.Text("key", "")
 	_ = c.Level.UnmarshalText([]byte(r.Choice("log-level", "info", "debug", "warn", "error")))
 	logFormat = r.Choice("log-format", "text", "json")
-	insecure := r.Bool("insecure")
+	c.insecure = r.Bool("insecure")
 	if c.Certs != nil {
 		c.checkCertificate(r)
-	} else if !insecure {
+	} else if !c.insecure {
 		r.RequireLoopback("bind", c.Bind)
 		r.RequireLoopback("api", c.API)
 	}
+	if c.Certs != nil && c.GossipKey == nil && !c.insecure && !settings.OnLoopback(c.Bind) {
+		r.Fail(r.Values["bind"].Wrap(fmt.Errorf("%s is reachable from other machines, but there is no gossip key: "+
+			"create one for all nodes with \"openssl rand -base64 32 > gossip.key\" and set --gossip-key-file, "+
+			"or pass --insecure on a trusted network", c.Bind)))
+	}
 	c.warnings = append(c.warnings, r.OpenSecrets("key", "gossip-key-file", "tokens")...)
 	return c, logFormat, r.Err()
+}
+
+// useUserToken keeps the machine's other users from the ports on loopback that have no credentials
+// of their own.
+func (c *Config) useUserToken() error {
+	forAPI := c.Tokens == nil && settings.OnLoopback(c.API)
+	forNodes := c.GossipKey == nil && !c.insecure && settings.OnLoopback(c.Bind)
+	if !forAPI && !forNodes {
+		return nil
+	}
+	token, err := secret.ServerToken()
+	if err != nil {
+		return usage.Wrap(err)
+	}
+	if forAPI {
+		c.userToken = token
+	}
+	if forNodes {
+		c.GossipKey = secret.Derive([]byte(token), "gossip key")
+	}
+	return nil
 }
 
 // checkCertificate refuses a certificate that no other node would accept. A node that can run alone

@@ -48,7 +48,7 @@ func (n *Node) startMonitoring(traceFile string) {
 	c := &n.config
 	orders := crash.Orders{
 		Cluster: c.Cluster, Node: c.Name, Protocol: Protocol, Address: n.Address(), API: n.API(),
-		CA: c.certFiles.ca, Cert: c.certFiles.cert, Key: c.certFiles.key,
+		CA: c.certFiles.ca, Cert: c.certFiles.cert, Key: c.certFiles.key, GossipKey: c.GossipKey,
 		TraceFile: traceFile, TerminationLog: c.Monitor.TerminationLog,
 	}
 	if err := n.monitor.Start(orders); err != nil {

@@ -46,7 +46,7 @@ func TestSecretsOpenToAllUsersAreWarnedAbout(t *testing.T) {
 		flags[name] = filepath.Join(t.TempDir(), name)
 		writeFile(t, flags[name], text)
 	}
-	for mode, want := range map[os.FileMode]int{0o600: 0, 0o440: 0, 0o644: 3, 0o602: 3} {
+	for mode, want := range map[os.FileMode]int{0o600: 0, 0o440: 0, 0o644: 3} {
 		for _, name := range []string{"key", "tokens", "gossip-key-file"} {
 			if err := os.Chmod(flags[name], mode); err != nil {
 				t.Fatal(err)
@@ -56,4 +56,34 @@ func TestSecretsOpenToAllUsersAreWarnedAbout(t *testing.T) {
 			t.Errorf("mode %04o: warnings %v, want %d: %v", mode, c.warnings, want, err)
 		}
 	}
+}
+
+func TestSecretsThatOthersCanWriteAreRefused(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"key", "cert", "ca", "tokens", "gossip-key-file"} {
+		for _, mode := range []os.FileMode{0o620, 0o602} {
+			flags := tlsFlags(t, "a")
+			for name, text := range map[string]string{"tokens": "read 0123456789abcdefgh", "gossip-key-file": strings.Repeat("A", 32)} {
+				flags[name] = filepath.Join(t.TempDir(), name)
+				writeFile(t, flags[name], text)
+			}
+			must(t, os.Chmod(flags[name], mode))
+			if _, err := configOf(t, flags, environment(), ""); err == nil || !strings.Contains(err.Error(), "other users can write "+flags[name]) {
+				t.Errorf("--%s with mode %04o: %v", name, mode, err)
+			}
+		}
+	}
+}
+
+func TestANodeBeyondLoopbackNeedsAGossipKey(t *testing.T) {
+	t.Parallel()
+	flags := tlsFlags(t, "a")
+	flags["bind"] = "0.0.0.0:7374"
+	if _, err := configOf(t, flags, environment(), ""); err == nil || !strings.Contains(err.Error(), "--gossip-key-file") {
+		t.Errorf("without a key: %v", err)
+	}
+	_, err := configOf(t, flags, environment(EnvGossipKey, strings.Repeat("A", 32)), "")
+	must(t, err)
+	_, err = configOf(t, flags, environment(), "insecure: true")
+	must(t, err)
 }

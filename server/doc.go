@@ -1,5 +1,5 @@
 // Package server is part of the engine, and is not meant for use outside simnode.
-// Its API is kept compatible, but a name whose type comes from internal/ is no promise.
+// Its API may change in any release.
 //
 // It runs a node of a cluster. It wires together membership, consensus and links
 // (package cluster), the protocol (control), the engine (node), recording (record, summary) and the

@@ -201,6 +201,7 @@ func TestMonitorReportsACrashWithItsNodesCertificate(t *testing.T) {
 	job := o.start(user)
 	report := &team.Crash{Job: job, Submitted: n.machine.state.Load().Job(job).Submitted, Cause: "stack overflow"}
 	monitor := ordersOf("b")
+	monitor.GossipKey = n.config.GossipKey
 	must(t, monitor.Report(patient(t), report, []crash.Peer{{Name: "a", Address: n.Address()}}))
 	wantParts(t, inState(t, user, job, "failed").Reason, "ended the process of a node: stack overflow")
 }

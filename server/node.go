@@ -32,7 +32,7 @@ import (
 )
 
 // Protocol is the version of the protocol between nodes. Nodes with another version are refused.
-const Protocol = 22
+const Protocol = 23
 
 // Node is a node of a cluster. Its methods may be called from any goroutine.
 type Node struct {
@@ -89,6 +89,9 @@ type Node struct {
 // Start starts a node and returns once it is listening. The node runs until Shutdown; ctx bounds
 // only the start.
 func Start(ctx context.Context, c Config) (*Node, error) {
+	if err := c.useUserToken(); err != nil {
+		return nil, err
+	}
 	n := &Node{config: c, logLines: newLogBuffer(), store: store{c.Dir}, drain: newDrain()}
 	n.bundleFiles.dir = filepath.Join(c.Dir, bundlesDir)
 	n.log = slog.New(&bufferHandler{logLines: n.logLines, level: c.Level, also: c.Log})
@@ -330,19 +333,18 @@ func (n *Node) clusterConfig(boot string) cluster.Config {
 	return out
 }
 
-// apiConfig returns the configuration of the API. Clients authenticate with tokens or certificates,
-// if those are configured. On a loopback address without tokens, access is open.
+// apiConfig returns the configuration of the API.
 func (n *Node) apiConfig() api.Config {
 	c := &n.config
 	out := api.Config{
 		Backend: backend{n}, Metrics: n.metrics, Log: n.log,
-		Access: api.Access{Tokens: c.Tokens, Certificates: c.Certs != nil, Open: c.Tokens == nil && settings.OnLoopback(c.API)},
+		Access: api.Access{Tokens: c.Tokens, Certificates: c.Certs != nil, UserToken: c.userToken},
 	}
 	if c.Certs != nil {
 		out.TLS = c.Certs.Config()
 		out.TLS.ClientAuth = tls.VerifyClientCertIfGiven
 	}
-	if !out.Access.Open && c.Tokens == nil && c.Certs == nil {
+	if c.userToken == "" && c.Tokens == nil && c.Certs == nil {
 		n.log.Warn("the API will refuse all requests: it listens on a non-loopback address without tokens or certificates; set --tokens")
 	}
 	return out
@@ -465,6 +467,19 @@ func (n *Node) Address() string { return n.cluster.Addr() }
 
 // API returns the address on which the API listens.
 func (n *Node) API() string { return n.apiAt.String() }
+
+// Page returns the address of the node's page with the user's token, or "" if the node has other
+// credentials.
+func (n *Node) Page() string {
+	if n.config.userToken == "" {
+		return ""
+	}
+	scheme := "http"
+	if n.config.Certs != nil {
+		scheme = "https"
+	}
+	return scheme + "://" + n.API() + "/#token=" + n.config.userToken
+}
 
 // StepDown transfers leadership to another node, if this node is the leader.
 func (n *Node) StepDown(ctx context.Context) error { return n.cluster.StepDown(ctx) }

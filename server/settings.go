@@ -72,10 +72,12 @@ func SettingsOfNode() []Setting {
 		{Name: "ca", Value: "FILE", Doc: "CA certificate of the cluster; see simnode certs"},
 		{Name: "cert", Value: "FILE", Doc: "certificate of this node"},
 		{Name: "key", Value: "FILE", Doc: "private key of this node"},
-		{Name: "gossip-key-file", Value: "FILE", Doc: "file with the gossip encryption key: 16, 24 or 32 bytes in base64 (or set SIMNODE_GOSSIP_KEY to the key)"},
-		{Name: "tokens", Value: "FILE", Doc: "file of API tokens, one \"role token\" or \"role token name=NAME\" per line; roles are read, operate and admin"},
+		{Name: "gossip-key-file", Value: "FILE", Doc: "file with the key that all nodes share: 16, 24 or 32 bytes in base64 " +
+			"(or set SIMNODE_GOSSIP_KEY to the key; default on loopback: a key of the user's own)"},
+		{Name: "tokens", Value: "FILE", Doc: "file of API tokens, one \"role token\" or \"role token name=NAME\" per line; " +
+			"roles are read, operate and admin (default on loopback: the user's own token)"},
 		{Name: "compress", Switch: true, Doc: "compress traffic to other nodes; trades CPU time for bandwidth on slow links"},
-		{Name: "insecure", Switch: true, Doc: "allow non-loopback addresses without TLS; anyone who can reach the ports is trusted"},
+		{Name: "insecure", Switch: true, Doc: "allow non-loopback addresses without TLS and a gossip key; anyone who can reach the ports is trusted"},
 		{Name: "log-level", Value: "LEVEL", Doc: "debug, info, warn or error (default info)"},
 		{Name: "log-format", Value: "FORMAT", Doc: "text or json (default text)"},
 	}

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/internal/base/secret"
 	"github.com/simnode/simnode/usage"
 	"github.com/simnode/simnode/view"
 )
@@ -29,7 +30,8 @@ const closeWait = time.Second
 type View struct {
 	// Address is the HOST:PORT that clients use.
 	Address string
-	// Token is the token that clients need. It is empty if the view listens only on loopback.
+	// Token is the token that clients need. On loopback it is the user's own, which that user's
+	// commands send by themselves. Any other address is not encrypted, so it gets a new token.
 	Token string
 	// Program is the command that the page suggests; the default is "simnode". Set it before a run
 	// is added.
@@ -67,14 +69,19 @@ func OpenView(address string, ready func(*View)) (*View, error) {
 }
 
 func openView(address string, ready func(*View), backendOf func(*View) api.Backend) (*View, error) {
+	token, err := secret.ServerToken()
+	if err != nil {
+		return nil, usage.Wrap(err)
+	}
 	l, err := listen(address)
 	if err != nil {
 		return nil, usage.Errorf("the view cannot listen on %q: %w; specify another HOST:PORT, or port 0 for a free one", address, err)
 	}
 	at := l.Addr().(*net.TCPAddr)
-	v, access := &View{Address: at.String()}, api.Access{Open: true}
+	v := &View{Address: at.String(), Token: token}
+	access := api.Access{UserToken: token}
 	if !at.IP.IsLoopback() {
-		v.Token, access.Open = rand.Text(), false
+		v.Token = rand.Text()
 		if access.Tokens, err = api.ParseTokens([]byte("operate " + v.Token)); err != nil {
 			return nil, cmp.Or(err, l.Close())
 		}
@@ -113,13 +120,8 @@ func listen(address string) (net.Listener, error) {
 	return net.Listen("tcp", net.JoinHostPort(host, port))
 }
 
-// URL returns the address of the page, with the token if there is one.
-func (v *View) URL() string {
-	if v.Token != "" {
-		return "http://" + v.Address + "/#token=" + v.Token
-	}
-	return "http://" + v.Address + "/"
-}
+// URL returns the address of the page, with the token.
+func (v *View) URL() string { return "http://" + v.Address + "/#token=" + v.Token }
 
 // Shows reports whether the view has a run to show. It has none after a run that failed to start.
 func (v *View) Shows() bool { return v.shows.Load() }

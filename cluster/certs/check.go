@@ -5,8 +5,6 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
-	"os"
-	"runtime"
 	"slices"
 	"time"
 )
@@ -84,22 +82,3 @@ func (f *Files) CheckExpiry() error {
 
 // renewal says how to get a new certificate.
 const renewal = "generate a new one (simnode certs) or, on Kubernetes, renew the Secret"
-
-// CheckPrivate returns an error if a file that holds a secret is readable or writable by all users.
-// Group access is allowed, because that is how Kubernetes passes a secret to a pod. A missing file
-// is left for its reader to report.
-func CheckPrivate(path string) error {
-	if runtime.GOOS == "windows" {
-		return nil // Windows uses access control lists, which the mode does not reflect.
-	}
-	info, err := os.Stat(path)
-	if err != nil || !info.Mode().IsRegular() || info.Mode()&0o006 == 0 {
-		return nil
-	}
-	access := "readable"
-	if info.Mode()&0o002 != 0 {
-		access = "writable"
-	}
-	return fmt.Errorf("%s contains a secret but is %s by all users (mode %04o); restrict it with chmod 600",
-		path, access, info.Mode().Perm())
-}

@@ -1,5 +1,5 @@
 // Package certs is part of the engine, and is not meant for use outside simnode.
-// Its API is kept compatible.
+// Its API may change in any release.
 //
 // It creates and loads the certificates of a cluster.
 //

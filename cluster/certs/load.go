@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/simnode/simnode/textfile"
+	"github.com/simnode/simnode/internal/base/secret"
 )
 
 // checkEvery is the minimum interval between checks for changed files. There is no timer: the files
@@ -111,7 +111,7 @@ func same(a, b [3][]byte) bool { return slices.EqualFunc(a[:], b[:], bytes.Equal
 func (f *Files) read() (*material, [3][]byte, error) {
 	var raw [3][]byte
 	for i, path := range []string{f.ca, f.cert, f.key} {
-		b, err := textfile.ReadFile(path)
+		b, err := secret.ReadFile(path)
 		if err != nil {
 			return nil, raw, err
 		}

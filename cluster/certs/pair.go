@@ -3,17 +3,17 @@ package certs
 import (
 	"crypto/tls"
 
-	"github.com/simnode/simnode/textfile"
+	"github.com/simnode/simnode/internal/base/secret"
 )
 
 // LoadPair is like tls.LoadX509KeyPair, but accepts PEM files in any encoding that an editor may
-// have used.
+// have used. It refuses files that other users can write.
 func LoadPair(certFile, keyFile string) (tls.Certificate, error) {
-	cert, err := textfile.ReadFile(certFile)
+	cert, err := secret.ReadFile(certFile)
 	if err != nil {
 		return tls.Certificate{}, err
 	}
-	key, err := textfile.ReadFile(keyFile)
+	key, err := secret.ReadFile(keyFile)
 	if err != nil {
 		return tls.Certificate{}, err
 	}

@@ -1,5 +1,5 @@
 // Package link is part of the engine, and is not meant for use outside simnode.
-// Its API is kept compatible.
+// Its API may change in any release.
 //
 // It delivers messages between two processes, in order and exactly once, over a channel
 // that may lose, duplicate, reorder or delay frames, or break.

@@ -1,5 +1,5 @@
 // Package logstore is part of the engine, and is not meant for use outside simnode.
-// Its API is kept compatible.
+// Its API may change in any release.
 //
 // It stores the log, term and vote of one Raft node on disk.
 //

@@ -1,5 +1,5 @@
 // Package transport is part of the engine, and is not meant for use outside simnode.
-// Its API is kept compatible.
+// Its API may change in any release.
 //
 // It carries all traffic between nodes over one TCP port per node: links for
 // messages ([Mesh]), and plain streams for other packages ([Transport.Layer]).

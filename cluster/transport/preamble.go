@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"crypto/hmac"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -9,15 +10,23 @@ import (
 	"unicode"
 
 	"github.com/simnode/simnode/cluster/link"
+	"github.com/simnode/simnode/internal/base/secret"
 )
 
 // A connection starts with a preamble in each direction. A preamble consists of a four-byte magic,
 // the protocol version (at the same offset in every version), one byte, and some strings, each
 // prefixed with a one-byte length. The dialler's byte is the kind of stream. The listener's byte is
 // 0 to accept and 1 to refuse.
+//
+// Each side also proves that it has Options.Key, with a hash of the key and of both sides' random
+// challenges: the listener in its preamble, and the dialler right after that.
 
 // ErrRefused means that the peer refused the connection. The wrapping error gives the reason.
 var ErrRefused = errors.New("refused by the peer")
+
+// ErrKey means that the peer has another key.
+var ErrKey = errors.New("the two nodes have different gossip keys; give both the same --gossip-key-file, " +
+	"which on loopback only the nodes of one user can do without")
 
 const (
 	preambleMagic = "SIMN"
@@ -32,32 +41,57 @@ type preamble struct {
 	kind    byte
 	cluster string
 	// from is the dialling node. to is the node that it wants to reach, or empty for any node.
-	from, to string
+	from, to  string
+	challenge string
 }
 
 func (p *preamble) append(b []byte) []byte {
-	return appendPreamble(b, p.version, p.kind, p.cluster, p.from, p.to)
+	return appendPreamble(b, p.version, p.kind, p.cluster, p.from, p.to, p.challenge)
+}
+
+// The sides of a connection.
+const (
+	diallerSide  = "dialler"
+	listenerSide = "listener"
+)
+
+// proof returns what one side sends to prove that it has the key. It covers both preambles, so it
+// is of no use on another connection.
+func (p *preamble) proof(key []byte, side string, a answer) string {
+	return string(secret.Derive(key, side, string(p.append(nil)), a.name, a.challenge))
+}
+
+// checkProof returns ErrKey unless proof is the one that a side must send.
+func (p *preamble) checkProof(key []byte, side string, a answer, proof string) error {
+	if !hmac.Equal([]byte(proof), []byte(p.proof(key, side, a))) {
+		return ErrKey
+	}
+	return nil
 }
 
 // answer is the listener's preamble.
 type answer struct {
 	version uint32
 	// refused is the reason for a refusal, or empty if the connection is accepted.
-	refused string
-	name    string
+	refused          string
+	name             string
+	challenge, proof string
 }
 
 func (a *answer) append(b []byte) []byte {
 	if a.refused != "" {
 		return appendPreamble(b, a.version, 1, a.refused[:min(len(a.refused), maxReason)])
 	}
-	return appendPreamble(b, a.version, 0, a.name)
+	return appendPreamble(b, a.version, 0, a.name, a.challenge, a.proof)
 }
 
 func appendPreamble(b []byte, version uint32, k byte, texts ...string) []byte {
 	b = append(b, preambleMagic...)
 	b = binary.LittleEndian.AppendUint32(b, version)
-	b = append(b, k)
+	return appendTexts(append(b, k), texts...)
+}
+
+func appendTexts(b []byte, texts ...string) []byte {
 	for _, t := range texts {
 		b = append(b, byte(len(t)))
 		b = append(b, t...)
@@ -101,26 +135,27 @@ func readPreamble(r io.Reader, version uint32) (p preamble, err error) {
 	if p.version, p.kind, err = readHead(r); err != nil || p.version != version {
 		return p, err
 	}
-	return p, readTexts(r, &p.cluster, &p.from, &p.to)
+	return p, readTexts(r, &p.cluster, &p.from, &p.to, &p.challenge)
 }
 
 // readAnswer reads the listener's preamble. It returns a refusal as an error.
-func readAnswer(r io.Reader, self link.Identity) (name string, err error) {
+func readAnswer(r io.Reader, self link.Identity) (a answer, err error) {
 	version, status, err := readHead(r)
 	if err != nil {
-		return "", err
+		return a, err
 	}
 	if version != self.Version {
-		return "", fmt.Errorf("%w: the peer speaks version %d, this node (%s) version %d; run the same release on both",
+		return a, fmt.Errorf("%w: the peer speaks version %d, this node (%s) version %d; run the same release on both",
 			link.ErrVersion, version, self.Name, self.Version)
 	}
-	if err := readTexts(r, &name); err != nil {
-		return "", err
+	if status == 0 {
+		err := readTexts(r, &a.name, &a.challenge, &a.proof)
+		return a, err
 	}
-	if status != 0 {
-		return "", fmt.Errorf("%w: %s", ErrRefused, printable(name))
+	if err := readTexts(r, &a.refused); err != nil {
+		return a, err
 	}
-	return name, nil
+	return a, fmt.Errorf("%w: %s", ErrRefused, printable(a.refused))
 }
 
 // printable makes untrusted text safe to include in an error, without quoting it.

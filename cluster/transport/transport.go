@@ -3,6 +3,7 @@ package transport
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -30,6 +31,8 @@ type Options struct {
 	// TLS secures connections between nodes, and needs a certificate, RootCAs and ClientCAs. If it
 	// is nil, connections are not secured.
 	TLS *tls.Config
+	// Key is a secret that both ends of a connection must have. It may be empty on both.
+	Key []byte
 	// MaxPending is the maximum number of accepted connections that have not completed the
 	// handshake. The default is 128.
 	MaxPending int
@@ -289,18 +292,24 @@ func (t *Transport) acceptHandshake(raw net.Conn) (conn net.Conn, p preamble, se
 	if err == nil {
 		serve, err = t.serve(&p)
 	}
-	a := answer{version: t.o.Self.Version, name: t.o.Self.Name}
+	a := answer{version: t.o.Self.Version, name: t.o.Self.Name, challenge: rand.Text()}
 	if err != nil {
 		a.refused = err.Error()
+		_, _ = conn.Write(a.append(nil)) // the refusal is the better error
+		return nil, p, nil, err
 	}
-	_, e := conn.Write(a.append(nil))
-	if err == nil {
-		err = e
+	a.proof = p.proof(t.o.Key, listenerSide, a)
+	if _, err := conn.Write(a.append(nil)); err != nil {
+		return nil, p, nil, err
 	}
-	if err == nil {
-		err = raw.SetDeadline(time.Time{})
+	var proof string
+	if err := readTexts(conn, &proof); err != nil {
+		return nil, p, nil, err
 	}
-	return conn, p, serve, err
+	if err := p.checkProof(t.o.Key, diallerSide, a, proof); err != nil {
+		return nil, p, nil, err
+	}
+	return conn, p, serve, raw.SetDeadline(time.Time{})
 }
 
 // checkPeerName checks that the peer's certificate carries name. On a connection without TLS, it
@@ -381,15 +390,23 @@ func (t *Transport) dialHandshake(ctx context.Context, raw net.Conn, kind byte, 
 		}
 		conn = secure
 	}
-	p := preamble{version: t.o.Self.Version, kind: kind, cluster: t.o.Self.Cluster, from: t.o.Self.Name, to: name}
+	p := preamble{version: t.o.Self.Version, kind: kind, cluster: t.o.Self.Cluster, from: t.o.Self.Name, to: name, challenge: rand.Text()}
 	if _, err := conn.Write(p.append(nil)); err != nil {
 		return nil, "", err
 	}
-	if peer, err = readAnswer(conn, t.o.Self); err != nil {
+	a, err := readAnswer(conn, t.o.Self)
+	if err != nil {
 		return nil, "", err
 	}
-	if name != "" && peer != name {
-		return nil, "", fmt.Errorf("%w: %q answers", link.ErrName, peer)
+	if name != "" && a.name != name {
+		return nil, "", fmt.Errorf("%w: %q answers", link.ErrName, a.name)
 	}
-	return conn, peer, checkPeerName(conn, peer)
+	// The proof goes out even to a listener with another key, so that both sides can log the cause.
+	if _, err := conn.Write(appendTexts(nil, p.proof(t.o.Key, diallerSide, a))); err != nil {
+		return nil, "", err
+	}
+	if err := p.checkProof(t.o.Key, listenerSide, a, a.proof); err != nil {
+		return nil, "", err
+	}
+	return conn, a.name, checkPeerName(conn, a.name)
 }

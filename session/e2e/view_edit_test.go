@@ -51,8 +51,8 @@ platforms:
 
 // editor is a client of the editor of a file.
 type editor struct {
-	t             *testing.T
-	path, address string
+	t                    *testing.T
+	path, address, token string
 }
 
 type savedFile struct {
@@ -70,7 +70,7 @@ func openEditor(t *testing.T, path string) *editor {
 	v, err := session.OpenEditor("127.0.0.1:0", path, models.All())
 	check(t, err)
 	t.Cleanup(v.Close)
-	return &editor{t, path, v.Address}
+	return &editor{t, path, v.Address, v.Token}
 }
 
 func editText(t *testing.T, content string) *editor {
@@ -82,10 +82,10 @@ func editText(t *testing.T, content string) *editor {
 // send returns the status and the body of an answer. header holds names and values in turn.
 func (e *editor) send(method, path, body string, header ...string) (int, string) {
 	r, _ := http.NewRequestWithContext(e.t.Context(), method, "http://"+e.address+path, strings.NewReader(body))
+	r.Header.Set("Authorization", "Bearer "+e.token)
 	for pair := range slices.Chunk(header, 2) {
 		r.Header.Set(pair[0], pair[1])
 	}
-	r.Host = r.Header.Get("Host")
 	r.Close = true
 	response, err := http.DefaultClient.Do(r)
 	if err != nil {
@@ -265,8 +265,8 @@ func TestEditorHasTheGuardsOfTheView(t *testing.T) {
 		method, path, body string
 		header             []string
 	}{
-		{403, "GET", "/edit/file", "", []string{"Host", "rebound.example"}},
-		{403, "POST", "/edit/save", save, []string{"Host", "rebound.example"}},
+		{401, "GET", "/edit/file", "", []string{"Authorization", ""}},
+		{401, "POST", "/edit/save", save, []string{"Authorization", "Bearer 0123456789abcdef"}},
 		{403, "POST", "/edit/save", save, []string{"Origin", "http://other.example"}},
 		{403, "POST", "/edit/run", "", []string{"Sec-Fetch-Site", "same-site"}},
 		{405, "GET", "/edit/save", save, nil},

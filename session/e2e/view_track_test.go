@@ -35,7 +35,10 @@ func TestAViewedRunGivesTracksWithoutHandlingAnEventAgain(t *testing.T) {
 	check(t, err)
 	before := handled.Load()
 	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
-	response, err := client.Get(o.View.URL() + "jobs/job-1/view/tracks?entity=1")
+	request, err := http.NewRequest("GET", "http://"+o.View.Address+"/jobs/job-1/view/tracks?entity=1", nil)
+	check(t, err)
+	request.Header.Set("Authorization", "Bearer "+o.View.Token)
+	response, err := client.Do(request)
 	check(t, err)
 	defer response.Body.Close()
 	var got view.Tracks

@@ -1,5 +1,5 @@
 // Package supervisor is part of the engine, and is not meant for use outside simnode.
-// Its API is kept compatible, but a name whose type comes from internal/ is no promise.
+// Its API may change in any release.
 //
 // It runs a temporary cluster of node processes on this machine, and restarts those
 // that exit. The nodes are this executable, so its main function must call cli.Main.

@@ -105,12 +105,13 @@ function CopyLink({ page }: { page: Page }) {
 /** Waiting stands in for a run that cannot be shown yet. */
 function Waiting({ page }: { page: Page }) {
   const empty = page.jobs?.length === 0 && !page.address.editor && !page.client.ofNode; // Only the editor's server has the call below.
-  useEffect(() => void (empty && fetch("edit/file").then(({ ok }) => ok && location.replace("#edit"), () => {})), [empty]);
+  useEffect(() => void (empty && page.client.send("edit/file").then(() => location.replace("#edit"), () => {})), [empty]);
   if (page.needsToken) {
     return (
       <main class="waiting">
         <h2>This server needs a token</h2>
         <p role="alert">{page.client.hasToken ? "The last token was not accepted." : "It is kept until you close this tab."}</p>
+        <p>Enter the address that simnode has printed, or the token that you were given.</p>
         <Entry label="Token" type="password" button="Sign in" onEnter={(token) => page.signIn(token)} />
       </main>
     );

@@ -37,7 +37,8 @@ export class Client {
   }
 
   setToken(token: string): void {
-    this.token = token.replace(/[^ -~]/g, "?").trim(); // fetch throws on other characters in a header
+    const bare = token.replace(/^.*[#&]token=/, ""); // the whole printed address may be pasted
+    this.token = bare.replace(/[^ -~]/g, "?").trim(); // fetch throws on other characters in a header
     try {
       sessionStorage.setItem(tokenKey, this.token);
     } catch {

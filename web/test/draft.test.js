@@ -4,7 +4,7 @@ import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { test } from "node:test";
-import { edit, simnode } from "./harness.js";
+import { edit, fetchAsUser, simnode } from "./harness.js";
 import {
   Draft,
   hostile,
@@ -83,7 +83,7 @@ async function served(t, text) {
       body: JSON.stringify(body),
       headers: { "Content-Type": "application/json" },
     };
-    const response = await fetch(new URL(path, server.url), { ...post, signal });
+    const response = await fetchAsUser(new URL(path, server.url), { ...post, signal });
     if (!response.ok) throw new Refusal(response.status, await response.text());
     return response;
   };
@@ -336,7 +336,7 @@ test("simnode reads hostile texts as they were typed", async (t) => {
     );
     assert.ok(draft.apply(...texts.map(([name, to]) => ({ set: ["templates", name, "doc"], to }))));
     await saver.saved();
-    const { templates } = await (await fetch(new URL("edit/survey", server.url))).json();
+    const { templates } = await (await fetchAsUser(new URL("edit/survey", server.url))).json();
     assert.deepEqual(
       templates.slice(1).map(({ name, doc }) => [name, doc]),
       texts,

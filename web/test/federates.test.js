@@ -1,7 +1,7 @@
 // The panel of federates, in Chromium.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { launch, serve, View } from "./harness.js";
+import { fetchAsUser, launch, serve, View } from "./harness.js";
 
 test("federates are listed as text, and follow the federation", async (t) => {
   const server = await serve("run", "cartpole", "--participant", "bridge,silence=none");
@@ -9,7 +9,7 @@ test("federates are listed as text, and follow the federation", async (t) => {
   const browser = await launch();
   t.after(() => browser.close());
   const show = async (...federates) => {
-    const response = await fetch(`${server.url}jobs/job-1/exchange`, {
+    const response = await fetchAsUser(`${server.url}jobs/job-1/exchange`, {
       method: "POST",
       body: JSON.stringify({ participant: "bridge", federates }),
     });

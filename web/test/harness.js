@@ -1,7 +1,8 @@
 // Starts simnode and Chromium for the tests and the tools.
 import { spawn } from "node:child_process";
+import { randomUUID } from "node:crypto";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -13,33 +14,61 @@ export const scenarios = fileURLToPath(new URL("../../scenarios", import.meta.ur
 /** patience is how long a condition may take, in milliseconds. Only a failing test waits for so long. */
 const patience = 120_000;
 
+/** token is the user's token of every server and command that this process starts. */
+export const token = randomUUID();
+const home = mkdtempSync(join(tmpdir(), "simnode-home-"));
+process.on("exit", () => rmSync(home, { recursive: true, force: true }));
+process.env.XDG_CONFIG_HOME = home;
+mkdirSync(join(home, "simnode"));
+writeFileSync(join(home, "simnode", "token"), token, { mode: 0o600 });
+
+/** fetchAsUser is fetch with the user's token. */
+export function fetchAsUser(url, options = {}) {
+  return fetch(url, { ...options, headers: { ...options.headers, Authorization: `Bearer ${token}` } });
+}
+
 export function simnode() {
   if (!process.env.SIMNODE) throw new Error("set SIMNODE to the program: go build ./cmd/simnode");
   return resolve(process.env.SIMNODE);
 }
 
-export function launch() {
+/** launch starts a browser whose tabs are signed in, as if each had opened the printed address before. */
+export async function launch() {
+  const browser = await launchSignedOut();
+  const newPage = browser.newPage.bind(browser);
+  browser.newPage = async (options) => {
+    const page = await newPage(options);
+    await page.addInitScript((token) => {
+      if (location.protocol === "http:" && !sessionStorage.getItem("simnode-token")) sessionStorage.setItem("simnode-token", token);
+    }, token);
+    return page;
+  };
+  return browser;
+}
+
+export function launchSignedOut() {
   const onPath = process.env.PATH.split(delimiter).flatMap((dir) => ["chromium", "chromium-browser"].map((name) => join(dir, name)));
   const executablePath = process.env.CHROMIUM ?? onPath.find((path) => existsSync(path));
   if (!executablePath) throw new Error("Chromium is not on PATH: install it, or set CHROMIUM");
   return chromium.launch({ executablePath, args: ["--disable-gpu"] });
 }
 
-/** serve starts simnode with a view on a free port, in a directory of its own for what it writes. */
+/** serve starts simnode with a view on a free port, in a directory of its own for what it writes. Its url is the printed address without the token. */
 export async function serve(...args) {
   const cwd = mkdtempSync(join(tmpdir(), "simnode-web-"));
   const listen = ["view", "edit", "docs"].includes(args[0]) ? "--listen=127.0.0.1:0" : "--view=127.0.0.1:0";
   const child = spawn(simnode(), [...args, listen], { cwd, env: { ...process.env, TMPDIR: cwd }, stdio: ["ignore", "ignore", "pipe"] });
   const closed = once(child, "close").finally(() => rmSync(cwd, { recursive: true, force: true }));
   let printed = "";
-  const url = await new Promise((found, failed) => {
+  const address = await new Promise((found, failed) => {
     child.stderr.on("data", (text) => {
-      const address = (printed += text).match(/(http:\/\/\S+)\s/);
-      if (address) found(address[1]);
+      const match = (printed += text).match(/(http:\/\/\S+)\s/);
+      if (match) found(match[1]);
     });
     closed.then(() => failed(new Error(`simnode ended without an address:\n${printed}`)), failed);
   });
-  return { url, stop: () => (child.kill("SIGKILL"), closed) };
+  const url = address.replace(/[#&]token=.*/, "");
+  return { url, address, stop: () => (child.kill("SIGKILL"), closed) };
 }
 
 export function servePaused(scenario, ...args) {

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import { launch, scenarios, serve, servePaused, simnode, View, weight } from "./harness.js";
+import { fetchAsUser, launch, scenarios, serve, servePaused, simnode, View, weight } from "./harness.js";
 
 const fewFlights = ["--set", "params.traffic=0.03", "--set", "params.radars=2"];
 const scratch = mkdtempSync(join(tmpdir(), "simnode-web-"));
@@ -36,7 +36,7 @@ function run(...args) {
 /** ask makes a call of the view as any client would. */
 async function ask(view, call) {
   const url = new URL(await view.address("run="));
-  return (await fetch(new URL(`jobs/${new URLSearchParams(url.hash.slice(1)).get("run")}/view/${call}`, url))).json();
+  return (await fetchAsUser(new URL(`jobs/${new URLSearchParams(url.hash.slice(1)).get("run")}/view/${call}`, url))).json();
 }
 
 async function summaryOf(directory) {

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { launch, photograph, serve, servePaused, View } from "./harness.js";
+import { launch, photograph, serve, servePaused, token, View } from "./harness.js";
 
 test("a finished run shows its results, and is run again beside itself", async (t) => {
   const browser = await launch();
@@ -23,7 +23,10 @@ test("a finished run shows its results, and is run again beside itself", async (
     JSON.parse(
       (
         await (
-          await page.request.post(`${server.url}simnode.v1.Cluster/Results`, { data: { job } })
+          await page.request.post(`${server.url}simnode.v1.Cluster/Results`, {
+            data: { job },
+            headers: { Authorization: `Bearer ${token}` },
+          })
         ).json()
       ).summary,
     );

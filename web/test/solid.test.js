@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
-import { launch, serve, View } from "./harness.js";
+import { fetchAsUser, launch, serve, View } from "./harness.js";
 
 const modules = [
   "address",
@@ -239,12 +239,12 @@ platforms: [{template: site, at: ${at([0, 0, 0])}}, ${targets.map((target) => `{
 async function frameAt(url, seconds) {
   const headers = { "Content-Type": "application/json" };
   const post = (path, body) =>
-    fetch(new URL(path, url), { method: "POST", headers, body: JSON.stringify(body) });
+    fetchAsUser(new URL(path, url), { method: "POST", headers, body: JSON.stringify(body) });
   const {
     jobs: [{ id }],
   } = await (await post("simnode.v1.Cluster/Status", {})).json();
   assert.ok((await post(`jobs/${id}/view/control`, { action: "goto", to: `${seconds}s` })).ok);
-  const get = (call) => fetch(new URL(`jobs/${id}/view/${call}`, url));
+  const get = (call) => fetchAsUser(new URL(`jobs/${id}/view/${call}`, url));
   for (let state; state?.phase !== "paused" || state.now.s !== seconds; )
     state = await (await get("state")).json();
   return new Frame(await (await get("frame?figures=1&heights=1&select=1")).arrayBuffer());

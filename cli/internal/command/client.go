@@ -7,7 +7,6 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
-	"net/url"
 	"strings"
 	"time"
 
@@ -16,8 +15,8 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/cluster/certs"
 	"github.com/simnode/simnode/internal/base/diagnosis"
+	"github.com/simnode/simnode/internal/base/secret"
 	"github.com/simnode/simnode/session"
-	"github.com/simnode/simnode/textfile"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -66,7 +65,7 @@ func (e *Env) clientFlags(cmd *cobra.Command) *clientFlags {
 	f := &clientFlags{format: FormatFlag(cmd)}
 	flags := cmd.Flags()
 	flags.StringVar(&f.cluster, "cluster", "", "API address `HOST:PORT` of any node, or a comma-separated list (default SIMNODE_CLUSTER, or "+defaultCluster()+")")
-	flags.StringVar(&f.token, "token", "", "bearer `TOKEN` (default SIMNODE_TOKEN, which keeps it out of the process list)")
+	flags.StringVar(&f.token, "token", "", "bearer `TOKEN` (default SIMNODE_TOKEN, which keeps it out of the process list; your own servers on this machine need none)")
 	flags.StringVar(&f.ca, "ca", "", "CA certificate `FILE` for verifying the nodes (default SIMNODE_CA)")
 	flags.StringVar(&f.cert, "cert", "", "client certificate `FILE` (default SIMNODE_CERT)")
 	flags.StringVar(&f.key, "key", "", "client private key `FILE` (default SIMNODE_KEY)")
@@ -123,17 +122,15 @@ func (f *clientFlags) connect(cmd *cobra.Command) (*api.Client, error) {
 			return nil, err
 		}
 	}
-	var fragment string // a view's address carries its token in the fragment
-	if f.cluster, fragment, _ = strings.Cut(f.cluster, "#"); fragment != "" && !cmd.Flags().Changed("token") {
-		values, _ := url.ParseQuery(fragment)
-		f.token = cmp.Or(values.Get("token"), f.token)
+	if strings.Contains(f.cluster, "token=") && !cmd.Flags().Changed("token") {
+		f.token = "" // the token of a printed address goes before SIMNODE_TOKEN
 	}
 	f.cluster = cmp.Or(f.cluster, defaultCluster())
 	config, err := f.tls()
 	if err != nil {
 		return nil, usage.Wrap(diagnosis.WithFlags(err, "--ca", "--cert", "--key"))
 	}
-	if err := certs.CheckPrivate(f.key); err != nil {
+	if err := secret.CheckPrivate(f.key); err != nil {
 		cmd.PrintErrf("%s: warning: %v\n", cmd.Root().Name(), err)
 	}
 	c, err := api.NewClient(api.ClientOptions{Address: f.cluster, Token: f.token, TLS: config, Patience: f.wait})
@@ -164,7 +161,7 @@ func (f *clientFlags) tls() (*tls.Config, error) {
 		return nil, fmt.Errorf("--cert and --key must be used together")
 	}
 	config := &tls.Config{MinVersion: tls.VersionTLS13, RootCAs: x509.NewCertPool()}
-	data, err := textfile.ReadFile(f.ca)
+	data, err := secret.ReadFile(f.ca)
 	if err != nil {
 		return nil, fmt.Errorf("--ca: %w", err)
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/simnode/simnode/cluster"
+	"github.com/simnode/simnode/internal/base/secret"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/run/crash"
 	"github.com/simnode/simnode/limits"
@@ -51,7 +52,8 @@ run the jobs sent with simnode submit.
 Each setting comes from a flag (--cluster-name), an environment variable (SIMNODE_CLUSTER_NAME) or the YAML
 file given with --config ("cluster_name: north"), in that order of precedence.
 
-A node listens on loopback by default; other addresses require certificates (see simnode certs).
+A node listens on loopback by default, where it admits only your own commands and nodes. Other addresses require
+certificates (see simnode certs) and a gossip key.
 SIGTERM and Ctrl-C shut it down gracefully, within --grace: it hands its regions to other nodes if they can take them,
 or else takes a final checkpoint, and transfers leadership. A second signal exits immediately.
 To remove a node permanently, use simnode drain --remove.
@@ -238,7 +240,12 @@ func (e *Env) printListening(n *server.Node, format string) (err error) {
 	if format == "json" {
 		return e.PrintJSON(l)
 	}
-	return e.Printf("node %s: cluster traffic on %s, API on %s\n", l.Name, l.Address, l.API)
+	line := fmt.Sprintf("node %s: cluster traffic on %s, API on %s\n", l.Name, l.Address, l.API)
+	if n.Page() == "" {
+		return e.Printf("%s", line)
+	}
+	secret.Conceal(e.stdoutFile)
+	return e.Printf("%soverview: %s\n", line, n.Page())
 }
 
 // joined is the value of a flag that may be repeated, which adds to its comma-separated list.

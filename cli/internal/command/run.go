@@ -116,10 +116,12 @@ func (e *Env) run(ctx context.Context, f *RunFlags, format string) (err error) {
 	if f.view == "" {
 		return e.follow(ctx, f, p, format)
 	}
-	if f.View, err = e.openView(f.view, p.Say); err != nil {
+	v, closeView, err := e.openView(f.view, p.Say)
+	if err != nil {
 		return err
 	}
-	defer f.View.Close()
+	defer closeView()
+	f.View = v
 	err = e.follow(ctx, f, p, format)
 	if !f.View.Shows() {
 		return err

@@ -9,11 +9,11 @@ import (
 
 // viewReplication implements "sweep --only --view".
 func (e *Env) viewReplication(ctx context.Context, s *sweep.Sweep, f *SweepFlags, point, replication int) error {
-	v, err := e.openView(f.view, e.Notify)
+	v, closeView, err := e.openView(f.view, e.Notify)
 	if err != nil {
 		return err
 	}
-	defer v.Close()
+	defer closeView()
 	e.Notify(fmt.Sprintf("running replication %d of point %d", replication, point))
 	if err := v.ShowReplication(ctx, s, point, replication, f.regions.N, e.Notify); err != nil {
 		return err

@@ -4,16 +4,14 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"os"
-	"os/exec"
-	"runtime"
+	"net/netip"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/simnode/simnode/internal/base/secret"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/session"
 )
@@ -58,11 +56,11 @@ Exit codes: 0 done, 2 bad usage or unusable directory, 130 interrupted before th
 		}
 		p := e.NewProgress(quiet)
 		defer p.close()
-		v, err := e.openView(address, p.Say)
+		v, closeView, err := e.openView(address, p.Say)
 		if err != nil {
 			return err
 		}
-		defer v.Close()
+		defer closeView()
 		s.Dirs = args
 		s.Notify = p.Say
 		s.Progress = func(now session.Progress) { p.update("", now) }
@@ -103,15 +101,15 @@ programs appear in the page. FILE need not exist yet. No other file is written, 
 			}
 			v.SetManual(manual)
 		}
-		url := "http://" + v.Address + "/#edit"
-		if v.Token != "" {
-			url += "&token=" + v.Token
+		url := "http://" + v.Address + "/#edit&token=" + v.Token
+		if !onLoopback(v) {
 			fmt.Fprintln(e.Stderr,
 				"the connection is not encrypted, and anyone with this address can change the file and make it read your other files")
 		}
+		secret.Conceal(e.Stderr)
 		fmt.Fprintf(e.Stderr, "editor: %s\nit stays open until Ctrl-C\n", url)
 		if e.onTerminal() {
-			openBrowser(url)
+			defer openPrivately(url)()
 		}
 		<-cmd.Context().Done()
 		return nil
@@ -126,58 +124,42 @@ func (f *RunFlags) addView(flags *pflag.FlagSet) {
 	flags.BoolVar(&f.Paused, "paused", false, "start paused, before the first event; needs --view")
 }
 
-// openView opens a view, which prints its address as soon as it has something to show.
-func (e *Env) openView(address string, say func(string)) (*session.View, error) {
-	v, err := session.OpenView(address, func(v *session.View) {
+// openView opens a view, which prints its address as soon as it has something to show. The caller
+// calls closeView.
+func (e *Env) openView(address string, say func(string)) (v *session.View, closeView func(), err error) {
+	removePage := func() {}
+	v, err = session.OpenView(address, func(v *session.View) {
+		secret.Conceal(e.Stderr)
 		say("view: " + v.URL())
+		stored, _ := secret.ReadToken() // the view has checked the file
 		switch {
-		case v.Token != "":
+		case !onLoopback(v):
 			say("the connection is not encrypted, and anyone with this address can control the run; for commands, " +
 				"pass the full address to --cluster")
+		case v.Token != stored:
+			say(fmt.Sprintf("your token cannot be stored in your configuration directory, so commands such as %s step "+
+				"need the full address in --cluster", e.Program))
 		case v.Address != defaultCluster():
 			say(fmt.Sprintf("commands such as %s step need --cluster %s", e.Program, v.Address))
 		}
 		if e.onTerminal() {
-			openBrowser(v.URL())
+			removePage = openPrivately(v.URL())
 		}
 	})
-	if err == nil {
-		v.Program = e.Program
+	if err != nil {
+		return nil, nil, err
 	}
-	return v, err
+	v.Program = e.Program
+	return v, func() {
+		v.Close()
+		removePage()
+	}, nil
 }
 
-// openBrowser tries to open url in a browser. It ignores failure, because the address is also
-// printed.
-func openBrowser(url string) {
-	args := browserCommand(runtime.GOOS, os.Getenv("BROWSER"), url)
-	if cmd := exec.Command(args[0], args[1:]...); startDetached(cmd) == nil {
-		go cmd.Wait()
-	}
-}
-
-// browserCommand returns the command that opens url. browser follows the convention of $BROWSER: a
-// list of commands, in which %s may stand for the URL.
-func browserCommand(goos, browser, url string) []string {
-	for choice := range strings.SplitSeq(browser, string(os.PathListSeparator)) {
-		if _, err := exec.LookPath(choice); err == nil { // a path may contain spaces
-			return []string{choice, url}
-		}
-		if !strings.Contains(choice, "%s") {
-			choice += " %s"
-		}
-		args := strings.Fields(strings.ReplaceAll(choice, "%s", url))
-		if _, err := exec.LookPath(args[0]); err == nil {
-			return args
-		}
-	}
-	switch goos {
-	case "darwin":
-		return []string{"open", url}
-	case "windows":
-		return []string{"rundll32", "url.dll,FileProtocolHandler", url}
-	}
-	return []string{"xdg-open", url}
+// onLoopback reports whether only this machine can reach a view.
+func onLoopback(v *session.View) bool {
+	at, err := netip.ParseAddrPort(v.Address)
+	return err == nil && at.Addr().IsLoopback()
 }
 
 // linger keeps the view of a finished run open: until Ctrl-C on a terminal, and otherwise until it

@@ -8,6 +8,7 @@ import (
 
 	"github.com/simnode/simnode/cli/internal/command"
 	"github.com/simnode/simnode/cli/internal/gateway/hla"
+	"github.com/simnode/simnode/internal/base/secret"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/session"
@@ -57,6 +58,7 @@ Exit codes: 0 ended by Ctrl-C or SIGTERM, 1 failed, 2 bad usage or unusable addr
 				return fmt.Errorf("--status: %w", err)
 			}
 			defer v.Close()
+			secret.Conceal(e.Stderr)
 			p.Say(fmt.Sprintf("to see the federates: %s status --cluster %s", e.Program, usage.Quote(v.URL())))
 		}
 		return server.Serve(cmd.Context(), func(text string) { p.Say(summary.OneLine(text)) })

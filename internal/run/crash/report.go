@@ -29,6 +29,7 @@ type Orders struct {
 	Protocol      int
 	// CA, Cert and Key are the node's files, or empty without TLS.
 	CA, Cert, Key string
+	GossipKey     []byte
 	// Address and API are where the node listens.
 	Address, API string
 	// TraceFile gets the start of the trace, if there is a crash.
@@ -52,7 +53,7 @@ func (o *Orders) Report(ctx context.Context, c *team.Crash, peers []Peer) error 
 		return err
 	}
 	self := link.Identity{Cluster: o.Cluster, Name: o.Node, Boot: rand.Text(), Version: uint32(o.Protocol)}
-	options := transport.Options{Self: self, Bind: "127.0.0.1:0"} // it only dials
+	options := transport.Options{Self: self, Bind: "127.0.0.1:0", Key: o.GossipKey} // it only dials
 	if o.CA != "" {
 		files, err := certs.Load(o.CA, o.Cert, o.Key, nil)
 		if err != nil {

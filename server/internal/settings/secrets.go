@@ -9,7 +9,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/cluster/certs"
-	"github.com/simnode/simnode/textfile"
+	"github.com/simnode/simnode/internal/base/secret"
 )
 
 // Certs loads the files named by the settings ca, cert and key. It returns nil if those settings
@@ -41,7 +41,7 @@ func (r *Reader) GossipKey(name string, variable Value) []byte {
 		if variable.Text != "" {
 			return nil, fmt.Errorf("%s is also set: specify the key only once", variable.From)
 		}
-		data, err := textfile.ReadFile(file)
+		data, err := secret.ReadFile(file)
 		if err != nil {
 			return nil, err
 		}
@@ -72,7 +72,7 @@ func (r *Reader) Tokens(name string) *api.Tokens {
 // files are not refused, because Kubernetes and Docker mount secrets that way by default.
 func (r *Reader) OpenSecrets(names ...string) (warnings []error) {
 	for _, name := range names {
-		if err := certs.CheckPrivate(r.Values[name].Text); err != nil {
+		if err := secret.CheckPrivate(r.Values[name].Text); err != nil {
 			warnings = append(warnings, r.Values[name].Wrap(err))
 		}
 	}

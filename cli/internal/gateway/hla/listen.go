@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
-	"os"
 	"strconv"
 	"strings"
 	"time"
@@ -17,6 +16,8 @@ import (
 	"github.com/simnode/simnode/cli/internal/feed"
 	"github.com/simnode/simnode/cli/internal/gateway/hla/fedpro"
 	"github.com/simnode/simnode/cli/internal/gateway/hla/rti"
+	"github.com/simnode/simnode/cluster/certs"
+	"github.com/simnode/simnode/internal/base/secret"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
 )
@@ -99,7 +100,7 @@ func loadTLS(cert, key, ca string) (*tls.Config, error) {
 	if cert == "" || key == "" {
 		return nil, errors.New("TLS needs both cert=FILE and key=FILE: create them with simnode certs")
 	}
-	pair, err := tls.LoadX509KeyPair(cert, key)
+	pair, err := certs.LoadPair(cert, key)
 	if err != nil {
 		return nil, fmt.Errorf("cert=%s,key=%s: %w", cert, key, err)
 	}
@@ -107,7 +108,7 @@ func loadTLS(cert, key, ca string) (*tls.Config, error) {
 	if ca == "" {
 		return config, nil
 	}
-	text, err := os.ReadFile(ca)
+	text, err := secret.ReadFile(ca)
 	if err != nil {
 		return nil, fmt.Errorf("ca: %w", err)
 	}
