@@ -17,6 +17,7 @@ import (
 
 	"github.com/klauspost/compress/flate"
 
+	"github.com/simnode/simnode/internal/base/secret"
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
@@ -38,6 +39,7 @@ type AsRun struct {
 	verbatim bool
 	files    map[string][]byte
 	large    []LargeTable
+	sheets   sheetChoices
 	shown    func(name string) string
 	// defaults is nil unless the scenario comes from a bundle.
 	defaults *defaults
@@ -51,8 +53,11 @@ type asRunInput struct {
 	Copy   string `yaml:"copy"`
 	Bytes  int64  `yaml:"bytes"`
 	SHA256 string `yaml:"sha256"`
-	// large is set for a table that is not in memory.
+	// Either data is set or, for a table that is not in memory, large.
+	data  []byte
 	large *LargeTable
+	// trimmedFrom is the SHA-256 of a workbook of which the copy has only some sheets.
+	trimmedFrom string
 }
 
 // LoadAsRun is like Load, but also returns the scenario text and input files that it read. Unlike
@@ -74,6 +79,7 @@ func LoadAsRun(path string, o Options) (*Scenario, *AsRun, error) {
 	}
 	a := &AsRun{path: f.path, text: f.text, options: o, verbatim: isVerbatim(files), files: files.kept}
 	a.shown, a.large = f.files.shown, files.largeTables()
+	a.sheets = files.sheets
 	if packed, ok := f.files.(packedScenario); ok {
 		a.options.Tables = packed.store
 	} else if o.Tables == nil {
@@ -100,7 +106,7 @@ func BundleAsRun(bundle []byte, o Options) (*AsRun, error) {
 
 func (u *bundleSource) asRun(o Options) *AsRun {
 	return &AsRun{path: u.path, text: u.scenario, options: o, verbatim: isVerbatim(u), files: u.files,
-		large: u.large, shown: u.shown, defaults: u.index.Defaults}
+		large: u.large, sheets: u.index.Sheets, shown: u.shown, defaults: u.index.Defaults}
 }
 
 // inputs describes the input files in the order of their names. A copy's name has no directory, so
@@ -108,7 +114,7 @@ func (u *bundleSource) asRun(o Options) *AsRun {
 func (a *AsRun) inputs() (list []asRunInput) {
 	byName := map[string]asRunInput{}
 	for name, data := range a.files {
-		byName[name] = asRunInput{Name: name, Bytes: int64(len(data)), SHA256: stored.Hash(data)}
+		byName[name] = asRunInput{Name: name, Bytes: int64(len(data)), SHA256: stored.Hash(data), data: data}
 	}
 	for _, t := range a.large {
 		byName[t.Name] = asRunInput{Name: t.Name, Bytes: t.Bytes, SHA256: t.SHA256, large: &t}
@@ -137,7 +143,7 @@ func (a *AsRun) writeZip(to io.Writer, inputs []asRunInput) error {
 		if err == nil && in.large != nil {
 			err = in.large.Copy(w, a.options.Tables)
 		} else if err == nil {
-			_, err = w.Write(a.files[in.Name])
+			_, err = w.Write(in.data)
 		}
 		if err != nil {
 			return err
@@ -150,18 +156,40 @@ func (a *AsRun) writeZip(to io.Writer, inputs []asRunInput) error {
 // refuses to replace a file that a user has written or edited.
 func (a *AsRun) Write(dir string) (names []string, err error) {
 	inputs := a.inputs()
+	for i, in := range inputs {
+		if inputs[i], err = a.withoutUnreadSheets(in); err != nil {
+			return nil, err
+		}
+	}
 	var writeZip func(io.Writer) error
 	if len(inputs) > 0 {
 		writeZip = func(to io.Writer) error { return a.writeZip(to, inputs) }
 	}
 	text, err := a.render(inputs)
 	if err == nil {
-		err = asrun.Write(dir, asrun.Seal(text), writeZip)
+		err = asrun.Write(dir, asrun.Seal(text), writeZip, a.Modes(dir))
 	}
 	if err != nil {
 		return nil, err
 	}
 	return asrun.Names(dir), nil
+}
+
+// Modes returns the modes with which copies in dir are no easier to read than the user's files.
+func (a *AsRun) Modes(dir string) asrun.Modes {
+	var text, files []secret.Source
+	if !isEmbedded(a.path+".yaml", a.text) {
+		text = append(text, secret.Source{Path: a.path, Bytes: int64(len(a.text))})
+	}
+	for name, data := range a.files {
+		if !isEmbedded(name, data) {
+			files = append(files, secret.Source{Path: a.shown(name), Bytes: int64(len(data))})
+		}
+	}
+	for _, t := range a.large {
+		files = append(files, secret.Source{Path: a.shown(t.Name), Bytes: t.Bytes})
+	}
+	return asrun.Modes{Scenario: secret.CopyMode(dir, text...), Inputs: secret.CopyMode(dir, files...)}
 }
 
 // overridden returns a loader whose tree has all overrides applied. It has read no parameter.
@@ -228,6 +256,9 @@ func (a *AsRun) render(inputs []asRunInput) ([]byte, error) {
 	for _, in := range inputs {
 		fmt.Fprintf(w, "    - name: %q\n      copy: %q\n      bytes: %d\n      sha256: %q\n",
 			in.Name, in.Copy, in.Bytes, in.SHA256)
+		if in.trimmedFrom != "" {
+			fmt.Fprintf(w, "      # only the sheets that were read; the whole workbook had the SHA-256 %s\n", in.trimmedFrom)
+		}
 	}
 	return w.Bytes(), nil
 }

@@ -71,6 +71,8 @@ type contents struct {
 	Large []LargeTable `json:"large,omitempty"`
 	// Corrections lists, sorted, the entries for which Document.Corrected has returned true.
 	Corrections []string `json:"corrections,omitempty"`
+	// Sheets is nil without workbooks, and in the bundles of earlier releases.
+	Sheets sheetChoices `json:"sheets,omitempty"`
 	// Defaults is nil in the bundles of earlier releases, which also overlook it.
 	Defaults *defaults `json:"defaults,omitempty"`
 }
@@ -143,6 +145,7 @@ func pack(path string, scenario []byte, files *keepingSource) ([]byte, error) {
 	}
 	c.Large = files.largeTables()
 	c.Corrections = files.corrections
+	c.Sheets = files.sheets
 	c.Defaults = files.defaults
 	return c.pack(scenario, files.kept)
 }

@@ -55,6 +55,9 @@ func readAs[T any](v Node, geographic bool, parse func(data []byte) (T, error)) 
 			}
 			return failed == nil
 		}
+		v.doc.files.mu.Lock()
+		noteChoice(v.doc.files.source, name, wholeWorkbook)
+		v.doc.files.mu.Unlock()
 		value, err := parse(data)
 		f.value = value
 		if err != nil {

@@ -96,7 +96,7 @@ func (l *loader) readInputs(p *sim.Program) {
 
 // parseInputs is readInputs from the file, and reports whether the table has no problem.
 func (l *loader) parseInputs(p *sim.Program, name string, mapping tableMapping) bool {
-	file, f := l.files.open(fileOf(l.files, name))
+	file, f := openChosen(l.files, name)
 	if f != nil {
 		l.add(l.place(inputsKey), inputsKey, f)
 		return false

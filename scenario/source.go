@@ -83,6 +83,8 @@ type keepingSource struct {
 	kept map[string][]byte
 	// large may be nil.
 	large map[string]*pinnedFile
+	// sheets becomes contents.Sheets.
+	sheets sheetChoices
 	// corrections becomes contents.Corrections.
 	corrections []string
 	// origin is the index of Options.Continues, or nil.
@@ -106,6 +108,7 @@ func (k *keepingSource) openLarge(name string) (*pinnedFile, *fault) {
 			k.large = map[string]*pinnedFile{}
 		}
 		k.large[name] = file
+		noteChoice(k, name, "")
 	}
 	return file, f
 }
@@ -197,7 +200,7 @@ func (k *keepingSource) keep(name string) ([]byte, *fault) {
 
 // readFile reads an entire file. A file of more than most bytes is a fault.
 func readFile(s source, name string, most int64) ([]byte, *fault) {
-	file, f := s.open(fileOf(s, name))
+	file, f := openChosen(s, name)
 	if f != nil {
 		return nil, f
 	}

@@ -46,7 +46,7 @@ func (b *binder) openTable(f *field, path string, n *node) (*tableReader, io.Clo
 	if !b.openable(path, n, maxTable, tooLargeTable()) {
 		return nil, nil
 	}
-	file, fault := b.files.open(fileOf(b.files, n.Text))
+	file, fault := openChosen(b.files, n.Text)
 	if fault != nil {
 		b.add(n.At, path, fault)
 		return nil, nil

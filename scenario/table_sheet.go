@@ -33,6 +33,13 @@ func fileOf(files source, name string) string {
 	return file
 }
 
+// openChosen opens the file of a name that may choose a sheet.
+func openChosen(files source, name string) (io.ReadCloser, *fault) {
+	file := fileOf(files, name)
+	noteChoice(files, file, strings.TrimPrefix(name[len(file):], "#"))
+	return files.open(file)
+}
+
 // shownName is source.shown for a name that may choose a sheet.
 func shownName(files source, name string) string {
 	file := fileOf(files, name)
@@ -91,6 +98,7 @@ func parseSheet[T any](shown string, data []byte, parse func([]byte) (T, error),
 // fileData returns the data of a file parameter, which is CSV if its name chooses a sheet.
 func (b *binder) fileData(path, name string, data []byte) ([]byte, *fault) {
 	if sheetOf(name) == "" || !workbook.Is(name, inMemory(data)) {
+		noteChoice(b.files, name, wholeWorkbook)
 		return data, nil
 	}
 	asItIs := func(csv []byte) ([]byte, error) { return csv, nil }

@@ -18,6 +18,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/atomicfile"
 	"github.com/simnode/simnode/internal/base/diagnosis"
+	"github.com/simnode/simnode/internal/base/secret"
 	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/usage"
 )
@@ -37,6 +38,15 @@ const (
 
 // Is reports whether name is one of the two files.
 func Is(name string) bool { return name == Scenario || name == Inputs }
+
+// ModeOfFetched returns the mode, before the umask, for a file of results that comes from a node or a
+// store. A copy of the user's input is private, since the mode of its source is not known there.
+func ModeOfFetched(name string) fs.FileMode {
+	if Is(name) || name == Journal || name == otherJournal {
+		return secret.Private
+	}
+	return 0o666
+}
 
 // Names lists those of the two files that dir has.
 func Names(dir string) (names []string) {
@@ -101,23 +111,26 @@ func Remove(dir string) error {
 	return nil
 }
 
+// Modes holds the modes of the two files, before the umask.
+type Modes struct{ Scenario, Inputs fs.FileMode }
+
 // Write replaces the files in dir. scenario is sealed, and inputs, which may be nil, writes the
 // content of Inputs.
-func Write(dir string, scenario []byte, inputs func(io.Writer) error) error {
+func Write(dir string, scenario []byte, inputs func(io.Writer) error, modes Modes) error {
 	err := Check(dir)
 	if err != nil {
 		return err
 	}
 	path := filepath.Join(dir, Inputs)
 	if inputs != nil {
-		err = replace(path, inputs)
+		err = replace(path, modes.Inputs, inputs)
 	} else if err = os.Remove(path); errors.Is(err, fs.ErrNotExist) {
 		err = nil
 	}
 	if err != nil {
 		return err
 	}
-	return replace(filepath.Join(dir, Scenario), func(w io.Writer) error {
+	return replace(filepath.Join(dir, Scenario), modes.Scenario, func(w io.Writer) error {
 		_, err := w.Write(scenario)
 		return err
 	})
@@ -125,8 +138,8 @@ func Write(dir string, scenario []byte, inputs func(io.Writer) error) error {
 
 // replace syncs the file before it renames it: one torn by a crash would be taken for a user's.
 // The temporary directory of a call from Python is never used again, and is spared that wait.
-func replace(path string, write func(io.Writer) error) error {
-	o := atomicfile.Options{Suffix: ".partial", Mode: 0o666, Sync: (*os.File).Sync}
+func replace(path string, mode fs.FileMode, write func(io.Writer) error) error {
+	o := atomicfile.Options{Suffix: ".partial", Mode: mode, Sync: (*os.File).Sync}
 	if strings.HasPrefix(path, filepath.Join(os.TempDir(), "simnode-")) {
 		o.Sync = nil
 	}
