@@ -6,7 +6,7 @@
 //	to write and test a model         sim swarm spatial geo fp picture textfile simtest
 //	to write parts for YAML models    platform
 //	to build a program with models    cli cli/light models/... scenarios
-//	to run scenarios and sweeps       scenario session sweep design replicate stats summary record usage
+//	to run scenarios and sweeps       scenario session sweep summary usage
 //	to take part in a run             participant
 //	to call a cluster                 api/...
 //

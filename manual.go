@@ -8,7 +8,7 @@ import (
 // Only the root package can embed files from all folders. The linker keeps one copy of a file that
 // another package embeds too.
 //
-//go:embed docs SECURITY.md CONTRIBUTING.md LICENSE
+//go:embed docs CHANGELOG.md SECURITY.md CONTRIBUTING.md LICENSE
 //go:embed models/*/README.md scenarios/data/*/README.md k8s/monitoring/README.md */DESIGN.md
 //go:embed scenarios/*.yaml examples/*/main.go examples/*/model.go python/examples/*.py
 //go:embed deploy/Dockerfile deploy/*.sbatch deploy/*.service k8s/chart/values.yaml api/*.proto

@@ -1,5 +1,5 @@
 // Package archive is part of the engine, and is not meant for use outside simnode.
-// Its API is kept compatible.
+// Its API may change in any release.
 //
 // It keeps copies of a run's checkpoints in a location that outlives the machines that
 // ran it: a directory, ideally on another disk or a network file system, or an object store: S3,

@@ -1,5 +1,5 @@
 // Package chaos is part of the engine, and is not meant for use outside simnode.
-// Its API is kept compatible, but a name whose type comes from internal/ is no promise.
+// Its API may change in any release.
 //
 // It simulates whole clusters deterministically in one goroutine, injects faults, and
 // compares the outcome with that of a fault-free run.

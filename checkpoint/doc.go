@@ -1,5 +1,5 @@
 // Package checkpoint is part of the engine, and is not meant for use outside simnode.
-// Its API is kept compatible.
+// Its API may change in any release.
 //
 // It stores the checkpoints of a run in a directory, so that the run can resume
 // after a process or disk failure.

@@ -1,5 +1,5 @@
 // Package control is part of the engine, and is not meant for use outside simnode.
-// Its API is kept compatible, but a name whose type comes from internal/ is no promise.
+// Its API may change in any release.
 //
 // It implements the cluster protocol: the coordinator, the agent on each node, and the
 // state that the Raft log replicates.

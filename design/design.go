@@ -1,4 +1,7 @@
-// Package design places the points of an experiment: on a full grid, in a Latin hypercube or along
+// Package design is part of the engine, and is not meant for use outside simnode.
+// Its API may change in any release.
+//
+// It places the points of an experiment: on a full grid, in a Latin hypercube or along
 // a Sobol sequence. Every point is computed directly from its index and a seed, so a design takes
 // no memory and is the same on every machine.
 package design

@@ -1,5 +1,5 @@
 // Package examples is part of the engine, and is not meant for use outside simnode.
-// Its API is kept compatible.
+// Its API may change in any release.
 //
 // It holds the source of the models that the examples command writes out for users
 // to copy.

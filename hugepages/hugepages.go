@@ -1,5 +1,5 @@
 // Package hugepages is part of the engine, and is not meant for use outside simnode.
-// Its API is kept compatible.
+// Its API may change in any release.
 //
 // It backs randomly accessed memory with huge pages, where the system has them.
 //

@@ -1,5 +1,5 @@
 // Package k8s is part of the engine, and is not meant for use outside simnode.
-// Its API is kept compatible.
+// Its API may change in any release.
 //
 // It turns settings into Kubernetes manifests. It embeds the Helm chart in the directory
 // chart and renders it without Helm, so that "helm install" and "simnode k8s" create the same

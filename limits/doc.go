@@ -1,5 +1,5 @@
 // Package limits is part of the engine, and is not meant for use outside simnode.
-// Its API is kept compatible.
+// Its API may change in any release.
 //
 // It keeps a process within the limits of its container, and records why the process
 // ended.

@@ -1,5 +1,5 @@
 // Package loadbalance is part of the engine, and is not meant for use outside simnode.
-// Its API is kept compatible.
+// Its API may change in any release.
 //
 // It decides when and how the borders between regions move. It takes load
 // measurements and returns a new map, or nothing.

@@ -1,5 +1,5 @@
 // Package node is part of the engine, and is not meant for use outside simnode.
-// Its API is kept compatible, but a name whose type comes from internal/ is no promise.
+// Its API may change in any release.
 //
 // It is the simulation engine. It partitions a program into regions, each with its own
 // event queue, runs them on workers under grants, and migrates entities between them at cuts.

@@ -1,5 +1,5 @@
 // Package nodeloop is part of the engine, and is not meant for use outside simnode.
-// Its API is kept compatible.
+// Its API may change in any release.
 //
 // It is the message loop of a cluster node. It feeds inputs to the node's
 // control.Agent and control.Coordinator, and performs their outputs.

@@ -1,5 +1,5 @@
 // Package partition is part of the engine, and is not meant for use outside simnode.
-// Its API is kept compatible.
+// Its API may change in any release.
 //
 // It provides the map that divides space into regions. It is a k-d tree of splits,
 // built by weighted recursive coordinate bisection (M. Berger, S. Bokhari, "A partitioning strategy

@@ -1,5 +1,5 @@
 // Package prefetch is part of the engine, and is not meant for use outside simnode.
-// Its API is kept compatible.
+// Its API may change in any release.
 //
 // It asks the processor to load memory into its cache while other work continues.
 // Prefetching affects only speed, and any address is safe.

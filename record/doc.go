@@ -1,4 +1,7 @@
-// Package record turns a run's ordered stream of observations into statistics and files.
+// Package record is part of the engine, and is not meant for use outside simnode.
+// Its API may change in any release.
+//
+// It turns a run's ordered stream of observations into statistics and files.
 //
 // A Recorder always computes statistics, and writes CSV or Parquet files as its Options ask. Its
 // results are bit-identical for any number of regions and workers, and after any number of resumes

@@ -1,4 +1,7 @@
-// Package replicate runs one replication of a scenario in memory: from its start, as a fork of a
+// Package replicate is part of the engine, and is not meant for use outside simnode.
+// Its API may change in any release.
+//
+// It runs one replication of a scenario in memory: from its start, as a fork of a
 // checkpoint, or as an estimate of a rare event's probability. It also compares runs that should be
 // equal. It writes no files but the tables that are asked for, and draws no pictures.
 package replicate

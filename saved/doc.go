@@ -1,5 +1,5 @@
 // Package saved is part of the engine, and is not meant for use outside simnode.
-// Its API is kept compatible, but a name whose type comes from internal/ is no promise.
+// Its API may change in any release.
 //
 // It reads and writes saved runs. A run in one process, a run on local nodes and a
 // cluster job all store the same data through it, so each can resume what another has saved.

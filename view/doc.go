@@ -1,5 +1,5 @@
 // Package view is part of the engine, and is not meant for use outside simnode.
-// Its API is kept compatible.
+// Its API may change in any release.
 //
 // It implements the live view, with which users watch and steer a run. A Viewer answers
 // the calls of the page in package web and of commands such as step and inspect.

@@ -1,5 +1,5 @@
 // Package watchdog is part of the engine, and is not meant for use outside simnode.
-// Its API is kept compatible.
+// Its API may change in any release.
 //
 // It detects calls that hang without returning an error, such as I/O on a failing
 // disk.

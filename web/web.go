@@ -1,5 +1,5 @@
 // Package web is part of the engine, and is not meant for use outside simnode.
-// Its API is kept compatible.
+// Its API may change in any release.
 //
 // It holds the page of the live view. Its source is TypeScript in src; dist is built from
 // it by npm and committed, so that building simnode needs only Go.

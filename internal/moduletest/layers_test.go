@@ -23,6 +23,7 @@ internal/base/tier internal/base/tally internal/base/request internal/base/annex
 internal/base/callsite internal/base/units internal/reading/flaw internal/reading/filetype internal/base/oserror internal/base/fileurl internal/base/block
 internal/base/paging
 internal/base/declared internal/base/edges internal/base/spare internal/base/stopping usage limits internal/base/filelock watchdog internal/recovery/stuck internal/recovery/storing internal/recovery/upgrade hugepages prefetch textfile fp stored web internal/base/version internal/base/stopwatch internal/base/alarm internal/base/profile internal/base/cputime
+internal/base/secret
 internal/reading/asciigrid internal/reading/csvtext stats picture k8s/image internal/outdir/asrun internal/outdir/opening internal/outdir/dataset
 internal/outdir/header internal/outdir/inputs internal/outdir/agentfiles internal/geo/crs internal/geo/sidefiles
 sim/internal/codec internal/geo/raster
@@ -116,12 +117,12 @@ const forUsers = `
 sim swarm spatial geo fp picture textfile simtest
 platform
 cli cli/light models/... scenarios
-scenario session sweep design replicate stats summary record usage
+scenario session sweep summary usage
 participant
 api/...
 `
 
-// notForUsers follows the name at the start of the package comment of each package in engine.
+// notForUsers follows the name at the start of the package comment of each other package.
 const notForUsers = " is part of the engine, and is not meant for use outside simnode."
 
 //simnode:norace it only runs the go command
@@ -134,16 +135,11 @@ func TestEveryPackageIsForUsersOrSaysThatItIsNot(t *testing.T) {
 		name := strings.TrimPrefix(path, module)
 		opening := "Package " + filepath.Base(name) + notForUsers
 		marked := strings.HasPrefix(packageComment(t, name), opening)
-		_, isEngine := engine[name]
 		switch {
 		case path+"/" == module, slices.Contains(strings.Split(name, "/"), "internal"):
-		case isEngine:
-			if !marked {
-				t.Errorf("the package comment of %s must start with %q", name, opening)
-			}
-		case !isForUsers(name):
-			t.Errorf("move %s under internal/, or list it in forUsers if users are meant to import it", name)
-		case marked:
+		case !isForUsers(name) && !marked:
+			t.Errorf("move %s under internal/, or start its package comment with %q", name, opening)
+		case isForUsers(name) && marked:
 			t.Errorf("%s is meant for users, but its package comment says that it is not", name)
 		}
 	}

@@ -1,5 +1,5 @@
 // Package client is part of the engine, and is not meant for use outside simnode.
-// Its API is kept compatible, but a name whose type comes from internal/ is no promise.
+// Its API may change in any release.
 //
 // It runs simnode's Jobs on Kubernetes: it applies a release, follows it, stops it and
 // fetches its results.

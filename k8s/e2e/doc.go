@@ -1,5 +1,5 @@
 // Package e2e is part of the engine, and is not meant for use outside simnode.
-// Its API is kept compatible.
+// Its API may change in any release.
 //
 // It tests simnode on a real Kubernetes cluster with two nodes, both on this machine. The
 // tests evict and kill pods and drain a node, so the cluster must be disposable. They are skipped

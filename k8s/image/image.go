@@ -1,5 +1,5 @@
 // Package image is part of the engine, and is not meant for use outside simnode.
-// Its API is kept compatible.
+// Its API may change in any release.
 //
 // It builds a container image of a static program, without a container engine.
 //

@@ -1,5 +1,5 @@
 // Package report is part of the engine, and is not meant for use outside simnode.
-// Its API is kept compatible, but a name whose type comes from internal/ is no promise.
+// Its API may change in any release.
 //
 // It writes the report of a run: a single HTML file that needs no network.
 //

@@ -1,5 +1,5 @@
 // Package replica is part of the engine, and is not meant for use outside simnode.
-// Its API is kept compatible, but a name whose type comes from internal/ is no promise.
+// Its API may change in any release.
 //
 // It keeps a job's checkpoints on a node of a standing cluster. Each part is copied to
 // a partner node while it is written, together with the data recorded since the previous
