@@ -128,7 +128,7 @@ func TestASecondUserIsKeptOutOfEveryServer(t *testing.T) {
 	node := alice.serve("node", append([]string{"node", "--name", "a", "--data", "a"}, nodeFlags...)...)
 	view := alice.serve("view", "run", "phold", "--end", "1s", "--view=127.0.0.1:0", "--paused")
 	editor := alice.serve("editor", "edit", "new.yaml", "--listen", "127.0.0.1:0")
-	alice.may("submit", "phold", "--end", "1s", "--set", "params.entities=20", "--watch", "--wait", "90s", "--cluster", node.address)
+	alice.may("submit", "phold", "--end", "1s", "--set", "params.entities=20", "--watch", "--wait=90s", "--cluster", node.address)
 
 	// Bob's node has the default name of a cluster, and gives Bob a token of his own.
 	bind := regexp.MustCompile(`cluster traffic on (\S+),`).FindStringSubmatch(node.log())[1]
