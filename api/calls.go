@@ -22,7 +22,6 @@ import (
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/outdir/agentfiles"
-	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/internal/setting"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
@@ -230,13 +229,8 @@ func (c calls) Results(ctx context.Context, r *connect.Request[pb.ResultsRequest
 		return nil, c.clientError("Results", err)
 	}
 	out := &pb.ResultsResponse{Summary: string(results.Summary)}
-	// Leave out the scenario's files for clients of earlier releases, which refuse results that
-	// list them. Such clients send the default User-Agent of connect-go.
-	earlier := strings.HasPrefix(r.Header().Get("User-Agent"), "connect-go/")
 	for _, f := range results.Files {
-		if !earlier || !asrun.Is(f.Name) {
-			out.Files = append(out.Files, &pb.FileInfo{Name: f.Name, Size: f.Size})
-		}
+		out.Files = append(out.Files, &pb.FileInfo{Name: f.Name, Size: f.Size})
 	}
 	return connect.NewResponse(out), nil
 }

@@ -82,7 +82,8 @@ type JobStatus struct {
 	PredictedFrom string
 	// Locked says why the caller may not change the job, if only owners and administrators may.
 	Locked string
-	// KeptUntil is when a job that has ended is deleted. It is zero for any other job.
+	// KeptUntil is when a job that has ended is deleted. It is zero for any other job, and
+	// unless the nodes have --keep-ended.
 	KeptUntil time.Time
 }
 
@@ -289,7 +290,7 @@ func (b bearerToken) WrapStreamingHandler(next connect.StreamingHandlerFunc) con
 }
 
 func (b bearerToken) add(h http.Header) {
-	h.Set("User-Agent", "simnode") // see calls.Results
+	h.Set("User-Agent", "simnode")
 	if b != "" {
 		h.Set("Authorization", "Bearer "+string(b))
 	}
