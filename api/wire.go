@@ -203,7 +203,7 @@ func toJob(j *control.Job, p *pb.Progress) *pb.Job {
 		Owner: j.User, State: j.Status(), EndOrder: j.EndOrder}
 	out.Nodes = j.Nodes()
 	out.MinNodes, out.MaxNodes = clampCount(leastNodes(j)), clampCount(j.Team.MaxNodes)
-	out.KeptUntilMs = j.Team.KeptUntil
+	out.KeptUntilMs = j.Team.DeletedAt()
 	if n := j.Newest(); n != nil {
 		out.Checkpoint = toCheckpoint(n)
 	}

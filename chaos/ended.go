@@ -41,7 +41,7 @@ type afterEnd struct {
 // drawEnds draws how long jobs are kept, and what becomes of each once it has ended. In half of the
 // clusters, some jobs leave it to the cluster how many nodes they wait for.
 func (s *settings) drawEnds(r *stream) {
-	s.keepEnded = pick(r, team.DefaultKeepEnded, r.in(100*time.Millisecond, 3*time.Second))
+	s.keepEnded = pick(r, team.KeepForever, r.in(100*time.Millisecond, 3*time.Second))
 	for i := range s.jobs {
 		s.jobs[i].sequel = pick(r, resumes, extends, extends, deletes, leaves)
 	}
@@ -78,7 +78,7 @@ func countAble(nodes []control.Node) int {
 // to stay, so those are left alone.
 func (u *user) keepEndedJobs() {
 	if u.w.settings.participants {
-		u.keepFor = team.DefaultKeepEnded
+		u.keepFor = team.KeepForever
 	}
 	u.keepFor = cmp.Or(u.keepFor, u.w.settings.keepEnded)
 	u.ask(control.Command{Team: &team.Command{KeepEnded: &team.KeepEnded{Millis: u.keepFor.Milliseconds()}}}, nil)

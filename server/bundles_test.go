@@ -199,3 +199,34 @@ func TestRestartWithALongerTimeKeepsTheJobsThatHaveEnded(t *testing.T) {
 		return err == nil && s.KeptUntil.Equal(want)
 	})
 }
+
+// The log of a release whose default was seven days holds that time, as if a user had set it.
+func TestRestartWithoutALimitTakesAwayTheStoredDateOfDeletion(t *testing.T) {
+	t.Parallel()
+	defaults, err := configOf(t, map[string]string{"name": "a"}, environment(), "")
+	must(t, err)
+	dir := t.TempDir()
+	start := func(keep time.Duration) *Node {
+		return testNode(t, "a", func(c *Config) {
+			withCharted(c)
+			c.Dir = dir
+			c.keepEnded = keep
+		})
+	}
+	n := start(7 * 24 * time.Hour)
+	job, err := client(t, n).Submit(t.Context(), chartedJob(t, 1))
+	must(t, err)
+	date := inState(t, client(t, n), job, "done").KeptUntil
+	must(t, n.Close())
+
+	n = start(defaults.keepEnded)
+	user := client(t, n)
+	eventually(t, "the date to go", func() bool {
+		s, err := session.Attach(user, job).Status(t.Context())
+		return err == nil && s.KeptUntil.IsZero()
+	})
+	kept := n.machine.state.Load().Job(job).Team
+	if date.IsZero() || kept.KeptUntil < date.AddDate(99, 0, 0).UnixMilli() || !kept.IsResumable() {
+		t.Errorf("the job had the date %v, and is now %+v", date, kept.Ended)
+	}
+}

@@ -113,7 +113,7 @@ type Config struct {
 	pagingDir string
 	// pagingTrial changes the paging files in tests.
 	pagingTrial paging.Trial
-	// keepEnded is how long a job is kept once it has ended. 0 means team.DefaultKeepEnded.
+	// keepEnded is how long a job is kept once it has ended. 0 means team.KeepForever.
 	keepEnded time.Duration
 	// takesAnyProgram is set for a rank that may use the work of other programs.
 	takesAnyProgram bool
@@ -175,10 +175,7 @@ func (s Settings) Config() (c Config, logFormat string, err error) {
 	}
 	c.JobNodes, c.RankWait = r.Count("job-nodes", c.Expected, control.MaxMembers), r.Limit("rank-wait", defaultRankWait, "all", 0)
 	c.Control.PauseLimit = r.Limit("pause-limit", 0, "none", math.MaxInt64)
-	// --keep-failed can only lengthen the time, since a user who sets a short one has not asked to
-	// delete the results of other jobs.
-	c.keepEnded = max(r.Limit("keep-failed", 0, "forever", control.MaxTimeLimit), team.DefaultKeepEnded)
-	c.keepEnded = r.Limit("keep-ended", c.keepEnded, "forever", control.MaxTimeLimit)
+	c.keepEnded = r.Limit("keep-ended", team.KeepForever, "forever", team.KeepForever)
 	c.pagingDir = r.Text("paging-dir", "")
 	c.certFiles.ca = r.Text("ca", "")
 	c.certFiles.cert = r.Text("cert", "")

@@ -23,7 +23,7 @@ const expireEvery = time.Second
 // setting, and so recomputes when those jobs expire. It returns nil if there is nothing to change.
 // A cluster for one run keeps no job: its checkpoints are elsewhere.
 func (n *Node) keepEnded(state *control.State) *team.Command {
-	millis := max(cmp.Or(n.config.keepEnded, team.DefaultKeepEnded).Milliseconds(), 1)
+	millis := max(cmp.Or(n.config.keepEnded, team.KeepForever).Milliseconds(), 1)
 	lacksEnd := func(job *control.Job) bool { return job.Phase.Ended() && job.Team.EndedAt == 0 }
 	isSet := state.Team.KeepEnded == millis && !slices.ContainsFunc(state.Jobs, lacksEnd)
 	if n.config.Control.Disposable || isSet {

@@ -243,8 +243,8 @@ func TestDeleteReachesANodeThatWasDown(t *testing.T) {
 	user := client(t, head)
 	job := session.Attach(user, o.start(user))
 	wantParts(t, fmt.Sprint(job.Delete(t.Context())), "simnode stop job-1")
-	if kept := time.Until(o.finish(user, job.ID, "failed").KeptUntil); kept.Round(time.Hour) != team.DefaultKeepEnded {
-		t.Errorf("the job is kept for %v", kept)
+	if date := o.finish(user, job.ID, "failed").KeptUntil; !date.IsZero() {
+		t.Errorf("the job will be deleted unasked on %v", date)
 	}
 	must(t, worker.Close())
 	must(t, job.Delete(t.Context()))

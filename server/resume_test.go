@@ -87,7 +87,7 @@ func TestJobContinuesFromWhereItsTimeLimitHasStoppedIt(t *testing.T) {
 	want := o.results(user, o.submit(user, control.Spec{}))
 	job := o.submit(user, control.Spec{Pace: "0.001", TimeLimit: 300})
 	stopped := inState(t, user, job, "stopped")
-	if stopped.Checkpoint == nil || stopped.Checkpoint.At == 0 || stopped.KeptUntil.IsZero() {
+	if stopped.Checkpoint == nil || stopped.Checkpoint.At == 0 {
 		t.Fatalf("the job is %+v", stopped)
 	}
 	eventually(t, "the job's store to close, and to free the space that it has reserved", func() bool {

@@ -65,8 +65,7 @@ func SettingsOfNode() []Setting {
 		{Name: "pause-limit", Value: "T", Doc: "how long a job may stay paused while another job could start before it is " +
 			"suspended, or none for no limit (default 1m)"},
 		{Name: "keep-ended", Value: "T", Doc: "how long a job that has ended keeps its results and checkpoints, " +
-			"or forever; the leader's value applies, also to the jobs that have already ended (default 7d)"},
-		{Name: "keep-failed", Value: "T", Doc: "like --keep-ended, but only to keep jobs for longer than the default"},
+			"or forever; the leader's value applies, also to the jobs that have already ended (default forever)"},
 		{Name: "rank-wait", Value: "T", Doc: "with --job: time to wait for all ranks before the run starts with those present, " +
 			"or all to wait indefinitely (default 2m)"},
 		{Name: "ca", Value: "FILE", Doc: "CA certificate of the cluster; see simnode certs"},

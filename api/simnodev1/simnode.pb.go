@@ -502,7 +502,8 @@ type Job struct {
 	PredictedFrom string `protobuf:"bytes,32,opt,name=predicted_from,json=predictedFrom,proto3" json:"predicted_from,omitempty"`
 	// Why the caller may not change it, if only owners and administrators may; otherwise empty.
 	Locked string `protobuf:"bytes,33,opt,name=locked,proto3" json:"locked,omitempty"`
-	// When it is deleted with its results and checkpoints, if it has ended; otherwise 0.
+	// When it is deleted with its results and checkpoints, if it has ended and the nodes have
+	// --keep-ended; otherwise 0.
 	KeptUntilMs   int64 `protobuf:"varint,34,opt,name=kept_until_ms,json=keptUntilMs,proto3" json:"kept_until_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// DefaultKeepEnded is how long a job that has ended is kept, unless the nodes have another setting.
-const DefaultKeepEnded = 7 * 24 * time.Hour
+// KeepForever is the time to keep a job that stands for no limit. It is the nodes' default.
+const KeepForever = 100 * 365 * 24 * time.Hour
 
 // MaxCause is the maximum length of Crash.Cause in bytes.
 const MaxCause = 2048
@@ -32,6 +32,14 @@ type Ended struct {
 
 // IsKept reports whether the job has ended, and has a date at which it expires.
 func (e *Ended) IsKept() bool { return e.KeptUntil != 0 }
+
+// DeletedAt returns the date of deletion that users see: KeptUntil, or 0 if the job is kept forever.
+func (e *Ended) DeletedAt() int64 {
+	if e.EndedAt > 0 && e.KeptUntil-e.EndedAt >= KeepForever.Milliseconds() {
+		return 0
+	}
+	return e.KeptUntil
+}
 
 // IsResumable reports whether the job has ended, and keeps what it needs to run again.
 func (e *Ended) IsResumable() bool { return e.IsKept() && !e.Closed }

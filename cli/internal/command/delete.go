@@ -19,7 +19,7 @@ func (e *Env) deleteCommand() *cobra.Command {
 		Long: `Removes jobs that have ended from the list, and their input files, checkpoints and results from all nodes. A node that
 is down removes them when it returns. The archive keeps its copies, so status and results still find the jobs there.
 If one of the jobs is refused, the others are still deleted. With -o json, each deleted job prints one object.
-A job that nobody deletes is kept until the date that status shows.
+A job that nobody deletes is kept, unless the nodes have --keep-ended.
 
 ` + clientCodes,
 		Args: func(cmd *cobra.Command, args []string) error {

@@ -193,5 +193,5 @@ func hasLiveJob(cmd *cobra.Command, client *clientFlags, id string) bool {
 	ctx, cancel := context.WithTimeout(cmd.Context(), 2*time.Second)
 	defer cancel()
 	s, err := session.Attach(c, id).Status(ctx)
-	return err == nil && (!s.Phase.Ended() || (s.Phase == control.Failed && !s.KeptUntil.IsZero()))
+	return err == nil && (!s.Phase.Ended() || s.Phase == control.Failed)
 }

@@ -31,9 +31,9 @@ func TestUsersShareACluster(t *testing.T) {
 	as("bob", BadUsage, "with its unit", "submit", file, "--time-limit", "90")
 	as("bob", Interrupted, "(?s)interrupted.*job-2 was stopped by its time limit of 200ms",
 		"submit", file, "--pace", "0.001", "--time-limit", "200ms", "--watch", "--no-progress")
-	as("bob", Done, `OWNER +PRIORITY +PLACE +KEPT +REASON\njob-1 +s +queued .* alice +-3 +1 +- +waiting for 30 worker nodes, `+
+	as("bob", Done, `OWNER +PRIORITY +PLACE +REASON\njob-1 +s +queued .* alice +-3 +1 +waiting for 30 worker nodes, `+
 		`1 available; to start without the missing nodes, stop it and submit it with --nodes 1\n`+
-		`job-2 +s +stopped .* bob +- +- +[-0-9]{10} +stopped by its time limit of 200ms at `, "status")
+		`job-2 +s +stopped .* bob +- +- +stopped by its time limit of 200ms at `, "status")
 	as("alice", BadUsage, "no job of yours has finished yet", "results")
 	as("bob", Done, "digest", "results")
 	as("alice", Done, "job-1: stop requested", "stop")

@@ -27,7 +27,8 @@ func (e *Env) statusCommand() *cobra.Command {
 		Long: `Lists the jobs of a cluster, or describes one. For a job in an HLA federation, it also shows each federate's time,
 lookahead and request, and what it is waiting for.
 
-A job that has ended is kept until the date shown. The table has the newest 100 of them, unless --all is given.
+The table has the newest 100 jobs that have ended, unless --all is given. If the nodes have --keep-ended, it shows until
+when each is kept.
 
 ` + clientCodes,
 		Args: oneJob,

@@ -72,7 +72,7 @@ func describeStart(ctx context.Context, job *session.Job) (string, error) {
 		return "", err
 	}
 	switch {
-	case (j.Phase == control.Suspended || !j.KeptUntil.IsZero()) && j.Checkpoint != nil:
+	case (j.Phase == control.Suspended || j.Phase.Ended()) && j.Checkpoint != nil:
 		return fmt.Sprintf("checkpoint %d at %v", j.Checkpoint.Number, spoken.Time(j.Checkpoint.At)), nil
 	case j.Phase == control.Paused && j.Progress != nil && j.Progress.Now > 0:
 		return j.Progress.Now.String(), nil
