@@ -17,6 +17,9 @@ const (
 	Gone     = "gone"
 )
 
+// Suspect is the state of a node that does not respond, and has not announced a shutdown.
+const Suspect = "suspect"
+
 // DrainStatus is the status of a node's drain. Step describes what a draining node is doing.
 type DrainStatus struct{ State, Step string }
 

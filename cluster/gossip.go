@@ -56,8 +56,9 @@ type gossip struct {
 
 	mu        sync.RWMutex
 	peers     map[string]*peer
-	stable    time.Time // when the set of nodes last changed
-	contacted bool      // a join address has been reached
+	absent    map[string]*peer // dead nodes that peers lacks; see absent.go
+	stable    time.Time        // when the set of nodes last changed
+	contacted bool             // a join address has been reached
 	refused   map[string]bool
 	saved     string
 	failed    logThrottle // suppresses repeated join errors
@@ -83,7 +84,7 @@ type peerEvent struct {
 func startGossip(c *Config, n network, m meta, changed func()) (*gossip, error) {
 	g := &gossip{
 		c: c, net: n, changed: changed, dirty: make(chan struct{}, 1), wake: make(chan struct{}, 1),
-		peers: map[string]*peer{}, refused: map[string]bool{}, stable: time.Now(),
+		peers: map[string]*peer{}, absent: map[string]*peer{}, refused: map[string]bool{}, stable: time.Now(),
 	}
 	own := m.append(nil)
 	g.own.Store(&own)
@@ -173,6 +174,7 @@ func (g *gossip) take() (changed bool) {
 			g.stable = now
 		}
 		g.peers[e.name] = p
+		delete(g.absent, e.name)
 		changed = true
 	}
 	return changed
@@ -200,12 +202,13 @@ func (g *gossip) addr(name string) (string, bool) {
 	return "", false
 }
 
-// forget removes a node from the table, unless it is alive.
+// forget moves a node from the table to the absent nodes, unless it is alive.
 func (g *gossip) forget(name string) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if p := g.peers[name]; p != nil && !p.alive {
 		delete(g.peers, name)
+		g.absent[name] = p
 	}
 }
 
@@ -312,8 +315,8 @@ type delegate struct{ g *gossip }
 func (d delegate) NodeMeta(int) []byte                  { return *d.g.own.Load() }
 func (d delegate) NotifyMsg([]byte)                     {}
 func (d delegate) GetBroadcasts(int, int) [][]byte      { return nil }
-func (d delegate) LocalState(bool) []byte               { return nil }
-func (d delegate) MergeRemoteState([]byte, bool)        {}
+func (d delegate) LocalState(bool) []byte               { return d.g.encodeAbsences() }
+func (d delegate) MergeRemoteState(b []byte, _ bool)    { d.g.mergeAbsences(b) }
 func (d delegate) NotifyJoin(n *memberlist.Node)        { d.g.push(n, true) }
 func (d delegate) NotifyUpdate(n *memberlist.Node)      { d.g.push(n, true) }
 func (d delegate) NotifyLeave(n *memberlist.Node)       { d.g.push(n, false) }

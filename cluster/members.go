@@ -103,11 +103,26 @@ type NodeInfo struct {
 	// LastHeard is when a message, a reply to a probe or news that the node is alive last arrived.
 	// It is zero for the local node.
 	LastHeard time.Time
+	// Since is when Alive last changed, or zero if that is unknown.
+	Since time.Time
 }
 
 // Nodes returns the nodes that gossip knows, including dead ones that are not forgotten yet, sorted
 // by name.
 func (c *Cluster) Nodes() []NodeInfo {
+	voters := c.voters()
+	leader, _ := c.Leader()
+	var nodes []NodeInfo
+	for _, p := range c.gossip.all() {
+		n := c.describe(p, voters[p.name])
+		n.Leader = p.name == leader
+		nodes = append(nodes, n)
+	}
+	return nodes
+}
+
+// voters says of each member of the Raft configuration whether it votes.
+func (c *Cluster) voters() map[string]bool {
 	voters := map[string]bool{}
 	if rep := c.replica(); rep != nil {
 		servers, _ := configuration(rep)
@@ -115,18 +130,17 @@ func (c *Cluster) Nodes() []NodeInfo {
 			voters[s.name] = s.voter
 		}
 	}
-	leader, _ := c.Leader()
-	var nodes []NodeInfo
-	for _, p := range c.gossip.all() {
-		n := NodeInfo{
-			Name: p.name, Boot: p.meta.boot, Role: p.meta.role, Workers: p.meta.workers, Addr: p.addr, API: p.meta.api,
-			Release: p.meta.release, Labels: p.meta.labels, Draining: p.meta.draining,
-			Alive: p.alive, Leaving: p.meta.leaving, Stopping: p.meta.stopping, Waiting: !p.meta.running, Voter: voters[p.name], Leader: p.name == leader,
-		}
-		if p.name != c.c.Name {
-			n.LastHeard = time.Unix(0, p.heard.Load())
-		}
-		nodes = append(nodes, n)
+	return voters
+}
+
+func (c *Cluster) describe(p *peer, isVoter bool) NodeInfo {
+	n := NodeInfo{
+		Name: p.name, Boot: p.meta.boot, Role: p.meta.role, Workers: p.meta.workers, Addr: p.addr, API: p.meta.api,
+		Release: p.meta.release, Labels: p.meta.labels, Draining: p.meta.draining,
+		Alive: p.alive, Leaving: p.meta.leaving, Stopping: p.meta.stopping, Waiting: !p.meta.running, Voter: isVoter, Since: p.since,
 	}
-	return nodes
+	if p.name != c.c.Name {
+		n.LastHeard = time.Unix(0, p.heard.Load())
+	}
+	return n
 }

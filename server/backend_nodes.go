@@ -11,7 +11,7 @@ import (
 func (b backend) Nodes() []api.NodeStatus {
 	var list []api.NodeStatus
 	health, shared := b.health(), b.machine.state.Load()
-	for _, n := range b.cluster.Nodes() {
+	for _, n := range b.cluster.Roster() {
 		if n.Name == b.config.Name {
 			n.LastHeard = time.Now()
 		}
@@ -44,7 +44,7 @@ func stateOf(n cluster.NodeInfo) string {
 	case n.Stopping:
 		return "stopped"
 	case !n.Alive:
-		return "suspect"
+		return api.Suspect
 	case n.Draining:
 		return api.Draining
 	}

@@ -78,7 +78,7 @@ func (b backend) askToDrain(ctx context.Context, name string, q request) (api.Dr
 	if name == b.config.Name {
 		return b.drainSelf(ctx, q)
 	}
-	for _, n := range b.cluster.Nodes() {
+	for _, n := range b.cluster.Roster() {
 		switch {
 		case n.Name != name:
 		case n.Leaving && q.Ask == askRemove:

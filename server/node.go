@@ -59,7 +59,6 @@ type Node struct {
 	progressSource *progressSource
 	commandQueue   commandQueue
 	nodes          knownNodes
-	lost           lostNodes
 	storeFailures  storeFailures
 	trends         trends
 	frames         nodeloop.Frames
@@ -375,7 +374,6 @@ func (n *Node) follow() {
 
 func (n *Node) members(nodes []control.Node) {
 	n.nodes.set(nodes)
-	n.lost.update(nodes, time.Now())
 	n.loop.put(control.Members{Nodes: nodes})
 }
 

@@ -5,6 +5,10 @@ import (
 	"encoding/json"
 	"sync"
 	"time"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/cluster"
+	"github.com/simnode/simnode/control"
 )
 
 // overviewTimeout is how long an overview waits for other nodes. Late answers are left out.
@@ -23,13 +27,35 @@ type overview struct {
 	Elapsed int64 `json:"elapsed_ms,omitempty"`
 }
 
+// lostNode is a node that does not respond, and has not announced a shutdown.
+type lostNode struct {
+	Name string       `json:"name"`
+	Role control.Role `json:"role"`
+	// Time is when the loss was noticed, in Unix milliseconds, or 0 if that is unknown.
+	Time int64 `json:"time_ms,omitempty"`
+}
+
+func lostNodes(roster []cluster.NodeInfo) (list []lostNode) {
+	for _, n := range roster {
+		if stateOf(n) != api.Suspect {
+			continue
+		}
+		lost := lostNode{Name: n.Name, Role: n.Role}
+		if !n.Since.IsZero() {
+			lost.Time = n.Since.UnixMilli()
+		}
+		list = append(list, lost)
+	}
+	return list
+}
+
 // Overview answers the API's path /overview.
 func (b backend) Overview(ctx context.Context, id string, nodes []string) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, overviewTimeout)
 	defer cancel()
 	o := overview{
 		Usage:   map[string]*nodeUsage{},
-		Lost:    b.lost.list(time.Now()),
+		Lost:    lostNodes(b.cluster.Roster()),
 		History: b.machine.milestones.of(id),
 	}
 	job := b.machine.state.Load().Job(id)

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/cluster"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/sweep"
 )
@@ -78,16 +79,16 @@ func TestOverviewCountsTimeAcrossRestarts(t *testing.T) {
 	enter(control.Failed, 600, 500)
 }
 
-func TestOverviewRemembersALostNodeUntilItReturns(t *testing.T) {
-	var l lostNodes
-	now := time.UnixMilli(1000)
-	l.update([]control.Node{{Name: "a"}, {Name: "b"}, {Name: "stopped", Leaving: true}}, now)
-	l.update([]control.Node{{Name: "a", Alive: true}}, now.Add(time.Hour))
-	if list := l.list(now.Add(time.Hour)); !slices.Equal(list, []lostNode{{Name: "b", Time: 1000}}) {
+func TestOverviewCountsOnlySilentNodesAsLost(t *testing.T) {
+	list := lostNodes([]cluster.NodeInfo{
+		{Name: "alive", Alive: true},
+		{Name: "killed", Since: time.UnixMilli(1000)},
+		{Name: "left", Leaving: true},
+		{Name: "stopped", Stopping: true},
+		{Name: "unheard"},
+	})
+	if !slices.Equal(list, []lostNode{{Name: "killed", Time: 1000}, {Name: "unheard"}}) {
 		t.Errorf("lost: %+v", list)
-	}
-	if list := l.list(now.Add(2 * lostKept)); len(list) > 0 {
-		t.Errorf("still lost: %+v", list)
 	}
 }
 

@@ -43,6 +43,7 @@ func describeCoordinatorNodes(nodes []api.NodeStatus) string {
 	for _, n := range nodes {
 		switch {
 		case n.Role == control.Works:
+		case n.Role == "" && !n.Voter: // a member of which only the name is known
 		case n.State == "alive", n.State == "unhealthy", n.State == api.Draining:
 			there = append(there, summary.OneLine(n.Name))
 		default:

@@ -2,13 +2,15 @@ package command
 
 import (
 	"context"
-	"strconv"
+	"fmt"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/label"
+	"github.com/simnode/simnode/summary"
 )
 
 func (e *Env) nodesCommand() *cobra.Command {
@@ -26,6 +28,7 @@ addresses.
 		if err != nil {
 			return err
 		}
+		e.warnOfSuspects(nodes)
 		if f.format.Text == "json" {
 			return e.PrintJSON(map[string]any{"nodes": nodesJSON(nodes)})
 		}
@@ -39,12 +42,25 @@ addresses.
 				vote = "voter"
 			}
 			rows = append(rows, []string{
-				n.Name, n.State, string(n.Role), vote, strconv.Itoa(n.Workers), n.Address, n.API,
+				n.Name, n.State, string(n.Role), vote, unlessZero(n.Workers), n.Address, n.API,
 				Stamp(n.Heard), n.Version, n.Job, n.Owner, n.Labels, n.Problem,
 			})
 		}
 		return e.Table(withoutEmpty(rows, "JOB", "OWNER", "LABELS", "PROBLEM"))
 	})
+}
+
+// warnOfSuspects names the nodes that do not respond, which a long table would hide.
+func (e *Env) warnOfSuspects(nodes []api.NodeStatus) {
+	var names []string
+	for _, n := range nodes {
+		if n.State == api.Suspect {
+			names = append(names, summary.OneLine(n.Name))
+		}
+	}
+	if len(names) > 0 {
+		fmt.Fprintf(e.Stderr, "%s: not responding: %s\n", e.Program, strings.Join(names, ", "))
+	}
 }
 
 // nodeJSON is a node in the output of nodes -o json. Its keys and their order are stable.
