@@ -280,7 +280,8 @@ func (b backend) progressOf(ctx context.Context, job *control.Job) api.Progress 
 	p.Pace = job.Pace
 	now, why := b.progressSource.progress(ctx, job.ID)
 	if now == nil {
-		now = &progress{Waits: why}
+		now = &progress{}
+		now.waitFor(diagnosis.NoCoordinator, why)
 	}
 	b.progressSource.last.fill(job.ID, job.Epoch, now)
 	p.Now = now.Now
@@ -502,7 +503,7 @@ func (f *progressSource) progress(ctx context.Context, job string) (p *progress,
 		a, err := f.peers.ask(ctx, leader, request{Ask: askProgress, Job: job})
 		switch {
 		case err != nil:
-			return &progress{Waits: "coordinator " + leader + " is not responding"}
+			return &progress{Waits: "coordinator " + leader + " is not responding", Cause: diagnosis.NoCoordinator}
 		case a.Progress == nil:
 			return &progress{}
 		}

@@ -45,9 +45,12 @@ func (n *Node) outlook() outlook {
 }
 
 // Predict returns when a job starts and ends, and what that rests on, for package api. A time that
-// is not known is zero.
+// is not known is zero. Without a leader, no job advances, so nothing is known.
 func (b backend) Predict(job string) (start, end time.Time, from string) {
 	if j := b.machine.state.Load().Job(job); j == nil || j.Phase.Ended() {
+		return start, end, ""
+	}
+	if leader, _ := b.cluster.Leader(); leader == "" {
 		return start, end, ""
 	}
 	all := b.outlook()

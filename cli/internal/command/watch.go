@@ -123,6 +123,8 @@ func (p *progress) update(job string, now session.Progress) {
 		p.Say(summary.OneLine(now.Reason))
 	case waiting != "" && now.Now == was.Now:
 		p.showLine(fmt.Sprintf("%v of %v  %s", now.Now, now.End, waiting))
+	case now.Cause == diagnosis.NoCoordinator: // nothing moves, so there is nothing to estimate
+		p.showLine(summary.OneLine(now.Reason))
 	case now.Sweep.Status != "":
 		p.showLine(now.Sweep.Status)
 	case now.End > 0 && now.Wall > 0:

@@ -9,6 +9,7 @@ const (
 	Queued             Cause = "queued"
 	AwaitsParticipants Cause = "awaits-participants"
 	SilentNodes        Cause = "silent-nodes"
+	NoCoordinator      Cause = "no-coordinator"
 	LacksNodes         Cause = "lacks-nodes"
 	StuckCall          Cause = "stuck-call"
 	Stopped            Cause = "stopped"
