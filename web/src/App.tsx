@@ -32,7 +32,7 @@ export function App({ page }: { page: Page }) {
         <h1>{run?.title ?? "simnode"}</h1>
         {page.address.editor === "editor" && <button onClick={() => page.turnTo()}>Back to the editor</button>}
         {page.client.ofNode && page.address.run && <a href={linkTo(page, { overview: page.address.run })}>Cluster</a>}
-        {!overview && <RunChoice page={page} />}
+        {!overview && !page.needsToken && <RunChoice page={page} />}
         {run && <Search key={run.id} run={run} />}
         <CopyLink page={page} />
         <IconButton icon="theme" label={page.dark ? "Light theme" : "Dark theme"} shortcut="D" onClick={() => page.toggleTheme()} />

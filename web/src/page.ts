@@ -17,6 +17,8 @@ export class Page implements Host {
   helping = false;
   readonly client = new Client(() => {
     this.needsToken = true;
+    this.jobs = undefined;
+    document.title = "simnode";
     this.changed();
   });
   private readonly listeners = new Set<() => void>();

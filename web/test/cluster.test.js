@@ -1,14 +1,10 @@
 // The overview of a cluster, in Chromium: with real nodes, and with made-up answers of a large one.
 import assert from "node:assert/strict";
-import { execFile, spawn } from "node:child_process";
-import { once } from "node:events";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { createServer } from "node:net";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { promisify } from "node:util";
-import { launch, photograph, servePaused, simnode, View } from "./harness.js";
+import { launch, photograph, servePaused, View } from "./harness.js";
+import { row, startCluster } from "./nodes.js";
 
 const markup = "<img src=x onerror=alert(1)>";
 
@@ -17,52 +13,6 @@ before(async () => {
   browser = await launch();
 });
 after(() => browser.close());
-
-async function freeAddresses(count) {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, "127.0.0.1"));
-  await Promise.all(servers.map((server) => once(server, "listening")));
-  const addresses = servers.map((server) => `127.0.0.1:${server.address().port}`);
-  await Promise.all(servers.map((server) => once(server.close(), "close")));
-  return addresses;
-}
-
-/** startCluster starts the nodes a, b and c, of which only a can lead. */
-async function startCluster(t) {
-  const dir = mkdtempSync(join(tmpdir(), "simnode-web-"));
-  const addresses = await freeAddresses(6);
-  const nodes = ["a", "b", "c"].map((name, i) => {
-    const args = ["node", `--name=${name}`, `--data=${name}`, "--expect=1", "--workers=1"];
-    args.push(`--bind=${addresses[i]}`, `--api=${addresses[3 + i]}`, `--join=${addresses[0]}`);
-    args.push(`--role=${i ? "worker" : "both"}`);
-    const child = spawn(simnode(), args, { cwd: dir, stdio: "ignore" });
-    const closed = once(child, "close");
-    return () => {
-      child.kill("SIGKILL");
-      return closed;
-    };
-  });
-  t.after(async () => {
-    await Promise.all(nodes.map((kill) => kill()));
-    rmSync(dir, { recursive: true, force: true });
-  });
-  const api = addresses[4];
-  const url = `http://${api}/`;
-  const ready = () =>
-    fetch(`${url}readyz`).then(
-      ({ ok }) => ok,
-      () => false,
-    );
-  while (!(await ready())) await new Promise((resolve) => setTimeout(resolve, 100));
-  const command = (...args) =>
-    promisify(execFile)(simnode(), [...args, `--cluster=${api}`], { cwd: dir });
-  return { dir, url, command, killC: nodes[2] };
-}
-
-function row(view, region, text) {
-  return view.page
-    .getByRole("region", { name: region, exact: true })
-    .locator("tbody tr", { hasText: text });
-}
 
 const sweep = `model: platforms
 end: 1 min
@@ -76,13 +26,15 @@ sweep: {replications: 1000000, outputs: [mean_throw], on_error: skip}
 test("the overview follows a sweep, and a job that loses a node", {
   timeout: 240_000,
 }, async (t) => {
-  const { dir, url, command, killC } = await startCluster(t);
-  const view = await View.open(browser, url, { viewport: { width: 1440, height: 860 } });
+  const cluster = await startCluster(t, { a: "both", b: "worker", c: "worker" });
+  const command = cluster.client("b");
+  const viewport = { width: 1440, height: 860 };
+  const view = await View.open(browser, cluster.url("b"), { viewport });
   t.after(() => view.page.close());
   const { page } = view;
   await row(view, "Nodes", "alive").nth(2).waitFor();
 
-  writeFileSync(join(dir, "dice.yaml"), sweep);
+  writeFileSync(join(cluster.dir, "dice.yaml"), sweep);
   await command("submit", "dice.yaml");
   await command(
     "submit",
@@ -105,7 +57,7 @@ test("the overview follows a sweep, and a job that loses a node", {
   await row(view, "History", /checkpoint \d+ stored/).waitFor();
   await page.getByText("Its pace of 20 simulated seconds per second.").waitFor();
   await row(view, "Jobs", /job-2.*\d min/).waitFor();
-  await killC();
+  await cluster.kill("c");
   await row(view, "History", /rolled back to checkpoint \d+, on a, b/).waitFor();
   await row(view, "Nodes", /^c .*lost/).waitFor();
   await page.getByRole("alert").getByText("Node c was lost").waitFor();

@@ -53,7 +53,8 @@ export function JobDetails(props: { page: Host; watcher: Watcher; job: Job }): J
           </Fragment>
         ))}
       </dl>
-      {hasEnded(job) && <JobResults page={page} job={job} />}
+      {/* A job may be resumed and end again between two polls. Each end has its own results. */}
+      {hasEnded(job) && <JobResults key={job.endOrder} page={page} job={job} />}
       {details?.sweep && !hasEnded(job) && (
         <>
           <Estimates trend={details.sweep} />

@@ -1,5 +1,5 @@
 import type { JSX } from "preact";
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { type Client, refusal } from "../client";
 import type { Host } from "../host";
 import { Poll } from "../poll";
@@ -60,8 +60,6 @@ export function JobResults({ page: { client }, job }: { page: Host; job: Job }):
     return () => poll.stop();
   }, [client, job.id]);
   const { summary, files = [] } = results ?? {};
-  const save = (name: string): Promise<void> =>
-    download(client, job.id, name).catch((error) => setProblem(refusal(error).message));
   return (
     <>
       {problem && <p role="status">{problem}</p>}
@@ -76,25 +74,49 @@ export function JobResults({ page: { client }, job }: { page: Host; job: Job }):
           <ResultTable first={{ id: job.id, summary }} second={{ id: "" }} />
         </section>
       )}
-      {files.length > 0 && (
-        <section aria-label="Files">
-          <h2>Files</h2>
-          <div class="payload">
-            {files.map(({ name, size = "0" }) => (
-              <span key={name}>
-                {Number(size) > mostFileBytes ? (
-                  <span title="Fetch this file with simnode results">{name}</span>
-                ) : (
-                  <button type="button" class="link" onClick={() => save(name)}>
-                    {name}
-                  </button>
-                )}{" "}
-                <span class="muted">{formatBytes(Number(size))}</span>
-              </span>
-            ))}
-          </div>
-        </section>
-      )}
+      {files.length > 0 && <Files client={client} job={job.id} files={files} />}
     </>
+  );
+}
+
+/** Files offers a job's files. The error of a download appears below them, and comes into view. */
+function Files(props: { client: Client; job: string; files: Results["files"] }): JSX.Element {
+  const { client, job, files } = props;
+  const [problem, setProblem] = useState("");
+  const notice = useRef<HTMLParagraphElement>(null);
+  useLayoutEffect(() => {
+    if (problem) notice.current?.scrollIntoView({ block: "nearest" });
+  }, [problem]);
+  const save = async (name: string): Promise<void> => {
+    setProblem("");
+    try {
+      await download(client, job, name);
+    } catch (error) {
+      setProblem(`${name} could not be downloaded. ${refusal(error).message}`);
+    }
+  };
+  return (
+    <section aria-label="Files">
+      <h2>Files</h2>
+      <div class="payload">
+        {files.map(({ name, size = "0" }) => (
+          <span key={name}>
+            {Number(size) > mostFileBytes ? (
+              <span title="Fetch this file with simnode results">{name}</span>
+            ) : (
+              <button type="button" class="link" onClick={() => save(name)}>
+                {name}
+              </button>
+            )}{" "}
+            <span class="muted">{formatBytes(Number(size))}</span>
+          </span>
+        ))}
+      </div>
+      {problem && (
+        <p ref={notice} role="alert" class="notice alarm">
+          {problem}
+        </p>
+      )}
+    </section>
   );
 }

@@ -52,13 +52,13 @@ export function Overview({ page }: { page: Host }): JSX.Element {
 
 function Alerts({ watcher }: { watcher: Watcher }): JSX.Element {
   const { status, error, nodes } = watcher;
-  const lost = nodes.filter((node) => node.lostMs);
+  const lost = nodes.filter((node) => node.state === "lost");
   const unhealthy = nodes.filter((node) => node.problem);
   const alerts = [
     error && `${error.message} The figures below are out of date. Trying again…`,
     !status?.leader && "The cluster has no coordinator.",
     status?.old && `The figures may be out of date: ${status.old}`,
-    lost.length === 1 && `Node ${lost[0].name} was lost at ${formatWall(lost[0].lostMs ?? 0)}.`,
+    lost.length === 1 && describeLoss(lost[0]),
     lost.length > 1 && `${formatNumber(lost.length)} nodes were lost. They are listed first below.`,
     ...unhealthy.slice(0, 3).map((node) => `Node ${node.name} is unhealthy: ${node.problem}.`),
     unhealthy.length > 3 && `In all, ${formatNumber(unhealthy.length)} nodes are unhealthy.`,
@@ -72,6 +72,10 @@ function Alerts({ watcher }: { watcher: Watcher }): JSX.Element {
       ))}
     </div>
   );
+}
+
+function describeLoss({ name, lostMs }: Node): string {
+  return lostMs ? `Node ${name} was lost at ${formatWall(lostMs)}.` : `Node ${name} was lost.`;
 }
 
 function jobText(job: Job): string {

@@ -63,14 +63,14 @@ export interface Node {
   /** job has the node, and belongs to owner. */
   job?: string;
   owner?: string;
-  /** lostMs is when the node was lost. The page takes it from Details. */
+  /** lostMs is when the node was lost, if that is known. The page takes it from Details. */
   lostMs?: number;
 }
 
 /** Details mirrors overview in server/overview.go. */
 export interface Details {
   usage: Record<string, Usage>;
-  lost?: { name: string; role: string; time_ms: number }[];
+  lost?: { name: string; role: string; time_ms?: number }[];
   history?: Milestone[];
   sweep?: Trend;
   elapsed_ms?: number;

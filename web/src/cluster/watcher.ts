@@ -72,15 +72,15 @@ export class Watcher {
 
   /** speed is the recent growth of a job's extent per second, if that is known. */
   speed(job: Job): number | undefined {
-    const samples = this.samples.get(job.id) ?? [];
-    const [first, last] = [samples[0], samples[samples.length - 1]];
-    if (!first || last.wallS - first.wallS < 1) return undefined;
-    return (last.done - first.done) / (last.wallS - first.wallS);
+    return speedOf(this.samples.get(job.id) ?? []);
   }
 
+  /** secondsLeft leaves out the time since the job last advanced, so a standstill adds nothing. */
   secondsLeft(job: Job): number | undefined {
     const { done, total } = extent(job);
-    const speed = this.speed(job);
+    const samples = this.samples.get(job.id) ?? [];
+    const advanced = samples.findIndex((sample) => sample.done === done);
+    const speed = speedOf(samples.slice(0, advanced + 1));
     return speed && total ? (total - done) / speed : undefined;
   }
 
@@ -105,6 +105,7 @@ export class Watcher {
       this.error = undefined;
     } catch (error) {
       this.error = refusal(error);
+      this.samples.clear();
     }
     this.changed();
     return restMs;
@@ -118,6 +119,8 @@ export class Watcher {
   private sampleJobs(): void {
     const before = this.samples;
     this.samples = new Map();
+    // Without a coordinator no job advances, and old figures say nothing about a job's speed.
+    if (!this.status?.leader || this.status.old) return;
     for (const job of this.jobs.filter(({ state }) => state === "running")) {
       const next = { wallS: performance.now() / 1000, done: extent(job).done, epoch: job.epoch };
       const kept = (before.get(job.id) ?? []).filter(
@@ -148,6 +151,12 @@ export class Watcher {
   }
 }
 
+function speedOf(samples: Sample[]): number | undefined {
+  const [first, last] = [samples[0], samples[samples.length - 1]];
+  if (!first || last.wallS - first.wallS < 1) return undefined;
+  return (last.done - first.done) / (last.wallS - first.wallS);
+}
+
 function withLost(nodes: Node[], { lost = [] }: Details): Node[] {
   const byName = new Map(nodes.map((node) => [node.name, node]));
   for (const { name, role, time_ms } of lost) {
@@ -156,7 +165,7 @@ function withLost(nodes: Node[], { lost = [] }: Details): Node[] {
       byName.set(name, { ...known, name, role, state: "lost", leader: false, lostMs: time_ms });
   }
   const rank = (node: Node): number => {
-    if (node.state !== "alive") return node.lostMs ? 0 : 1;
+    if (node.state !== "alive") return node.state === "lost" ? 0 : 1;
     return node.leader ? 2 : 3;
   };
   const { compare } = new Intl.Collator("en", { numeric: true });

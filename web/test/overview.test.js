@@ -1,0 +1,167 @@
+// What the overview of a cluster shows after resumes, faults and a revoked token, with real nodes.
+import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { after, before, test } from "node:test";
+import { launch, photograph, View } from "./harness.js";
+import { row, startCluster, tokenOf, until } from "./nodes.js";
+
+const limit = { timeout: 240_000 };
+
+let browser;
+before(async () => {
+  browser = await launch();
+});
+after(() => browser.close());
+
+async function open(t, url) {
+  const view = await View.open(browser, url, { viewport: { width: 1280, height: 800 } });
+  t.after(() => view.page.close());
+  return view;
+}
+
+/** submit submits a run with so many counters that its results are longer than the window. */
+function submit(cluster, ...flags) {
+  const counts = Array.from({ length: 40 }, (_, i) => `count(calls_${i})`).join("; ");
+  const scenario = `model: platforms
+end: 10 h
+templates: {desk: {rules: [{rate: 5/h, do: "${counts}"}]}}
+platforms: [{template: desk}]
+`;
+  writeFileSync(join(cluster.dir, "helpdesk.yaml"), scenario);
+  return cluster.client("a")("submit", "helpdesk.yaml", ...flags);
+}
+
+test("the results follow a job that is resumed to a later end", limit, async (t) => {
+  const cluster = await startCluster(t, { a: "both" });
+  const command = cluster.client("a");
+  const digest = async () => JSON.parse((await command("watch", "--output=json")).stdout).digest;
+  await submit(cluster);
+  const first = await digest();
+  const { page } = await open(t, cluster.url("a"));
+  const details = page.getByRole("region", { name: "Details of job-1" });
+  await details.getByText(first).waitFor();
+
+  // The page must not see the job run, as when the job ends again between two of its polls.
+  let release;
+  const released = new Promise((resolve) => {
+    release = resolve;
+  });
+  await page.route("**/Status", (route) => released.then(() => route.continue()));
+  await command("resume", "job-1", "--end=20h");
+  const second = await digest();
+  assert.notEqual(second, first);
+  release();
+  await details.getByText("of 20:00:00").waitFor();
+  assert.equal(await details.getByText(first).count(), 0);
+  await details.getByText(second).waitFor();
+});
+
+for (const role of ["both", "worker"]) {
+  test(`a restarted node still lists a lost node of role ${role}`, limit, async (t) => {
+    const cluster = await startCluster(t, { a: "both", b: role, c: role });
+    const view = await open(t, cluster.url("b"));
+    const alert = view.page.getByRole("alert");
+    await row(view, "Nodes", "alive").nth(2).waitFor();
+    await cluster.kill("c");
+    await until(t, async () => /^c +suspect/m.test((await cluster.client("a")("nodes")).stdout));
+    await cluster.kill("b");
+    await alert.getByText("The figures below are out of date").waitFor();
+    cluster.start("b");
+    await alert.getByText("The figures below are out of date").waitFor({ state: "detached" });
+    await until(t, () => cluster.isReady("b"));
+
+    await photograph(view.page, `overview-lost-${role}`, "body");
+    const { stdout, stderr } = await cluster.client("b")("nodes");
+    assert.match(stdout, /^c +suspect/m);
+    assert.match(stderr, /not responding: c\n/);
+    await alert.getByText(/Node c was lost at \d/).waitFor();
+    await row(view, "Nodes", new RegExp(`^c ${role}lost`)).waitFor();
+
+    cluster.start("c");
+    await row(view, "Nodes", "alive").nth(2).waitFor();
+    await alert.getByText("Node c").waitFor({ state: "detached" });
+    assert.deepEqual(view.errors, []);
+  });
+}
+
+test("a node that restarts alone lists the members that it has not heard", limit, async (t) => {
+  const cluster = await startCluster(t, { a: "both", b: "both", c: "both" });
+  await Promise.all(cluster.names.map((name) => cluster.kill(name)));
+  cluster.start("b");
+  const nodes = () => cluster.client("b")("nodes");
+  await until(t, () => nodes().catch(() => false));
+  assert.match((await nodes()).stdout, /^a +suspect.*\nb .*\nc +suspect/m);
+  const view = await open(t, cluster.url("b"));
+  await view.page.getByRole("alert").getByText("2 nodes were lost").waitFor();
+  await row(view, "Nodes", /^c lost/).waitFor();
+  await photograph(view.page, "overview-alone", "body");
+});
+
+test("the error of a failed download is in view", limit, async (t) => {
+  const cluster = await startCluster(t, { a: "both" });
+  await submit(cluster, "--watch");
+  const view = await open(t, cluster.url("a"));
+  const details = view.page.getByRole("region", { name: "Details of job-1" });
+  const file = details.getByRole("button", { name: "summary.json" });
+  // The worst place for the button is the window's lower edge.
+  await file.evaluate((button) => button.scrollIntoView({ block: "end" }));
+  await cluster.kill("a");
+  await file.click();
+
+  const error = details.getByText("The server is not responding.");
+  const { y, height } = await error.boundingBox();
+  await photograph(view.page, "overview-download", "body");
+  assert.ok(y >= 0 && y + height <= 801, `the error is at ${y}`);
+  assert.match(await error.textContent(), /summary\.json/);
+
+  cluster.start("a");
+  await until(t, () => cluster.isReady("a"));
+  await Promise.all([view.page.waitForEvent("download"), file.click()]);
+  assert.equal(await error.count(), 0);
+});
+
+test("no time left is shown without a majority", limit, async (t) => {
+  const cluster = await startCluster(t, { a: "both", b: "coordinator", c: "coordinator" });
+  const command = cluster.client("a");
+  const status = async () => JSON.parse((await command("status", "--output=json")).stdout);
+  await submit(cluster, "--pace=10", "--nodes=1");
+  const view = await open(t, cluster.url("a"));
+  const timeLeft = row(view, "Jobs", "job-1").getByRole("cell").nth(4);
+  await timeLeft.getByText(/\d/).waitFor();
+  await until(t, async () => (await status()).jobs[0].predicted);
+
+  await Promise.all([cluster.kill("b"), cluster.kill("c")]);
+  await view.page.getByRole("alert").getByText("The cluster has no coordinator.").waitFor();
+  await photograph(view.page, "overview-minority", "body");
+  assert.equal(await timeLeft.textContent(), "");
+  assert.equal((await status()).jobs[0].predicted, undefined);
+
+  cluster.start("b");
+  await timeLeft.getByText(/\d/).waitFor();
+});
+
+for (const place of ["overview", "run"]) {
+  test(`a revoked token leaves nothing of the ${place} on the sign-in page`, limit, async (t) => {
+    const cluster = await startCluster(t, { a: "both" });
+    await submit(cluster, "--watch");
+    await submit(cluster, "--pace=1");
+    const view = await open(t, cluster.url("a"));
+    const { page } = view;
+    await row(view, "Jobs", /job-2.*running/).waitFor();
+    if (place === "run") {
+      await page.getByRole("link", { name: "Open the view" }).click();
+      await page.getByRole("timer").waitFor();
+    }
+
+    cluster.admit("bob");
+    await page.getByText("The last token was not accepted.").waitFor();
+    await photograph(page, `overview-revoked-${place}`, "body");
+    assert.doesNotMatch(await page.locator("body").textContent(), /job-|alice|helpdesk/);
+    assert.equal(await page.title(), "simnode");
+
+    await page.getByLabel("Token").fill(tokenOf("bob"));
+    await view.click("Sign in");
+    await page.getByText("alice").first().waitFor({ state: "attached" });
+  });
+}
