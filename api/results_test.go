@@ -16,7 +16,10 @@ func (withScenario) Results(context.Context, string) (Results, error) {
 }
 
 func TestResultsListTheScenarioForEveryClient(t *testing.T) {
-	_, address := serve(t, openConfig(withScenario{newFake()}))
+	f := newFake()
+	config := openConfig(f)
+	config.Backend = withScenario{f}
+	_, address := serve(t, config)
 	for _, agent := range []string{"simnode", "curl/8", "connect-go/1.21.1 (go1.26)"} {
 		_, text, _ := ask(t, "POST", "http://"+address+"/simnode.v1.Cluster/Results", `{"job": "job-1"}`,
 			"Content-Type", "application/json", "User-Agent", agent)

@@ -34,11 +34,12 @@ func (p *peer) isAbsent() bool {
 	return !p.alive && !p.meta.leaving && time.Since(p.since) < absenceKept
 }
 
-// absentPeers returns the absent nodes that the table of peers lacks, by name.
+// absentPeers returns the dead nodes that the table of peers lacks, by name. Those that have left
+// are among them, so that a node which has missed their leaving cannot spread it as a loss.
 func (g *gossip) absentPeers() map[string]*peer {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	maps.DeleteFunc(g.absent, func(_ string, p *peer) bool { return !p.isAbsent() })
+	maps.DeleteFunc(g.absent, func(_ string, p *peer) bool { return time.Since(p.since) >= absenceKept })
 	return maps.Clone(g.absent)
 }
 
@@ -88,7 +89,7 @@ func (c *Cluster) Roster() []NodeInfo {
 		byName[name] = NodeInfo{Name: name, Voter: isVoter}
 	}
 	for name, p := range c.gossip.absentPeers() {
-		if isVoter, isMember := voters[name]; isMember || !p.meta.stopping {
+		if isVoter, isMember := voters[name]; isMember || (p.isAbsent() && !p.meta.stopping) {
 			byName[name] = c.describe(p, isVoter)
 		}
 	}

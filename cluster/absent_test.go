@@ -124,6 +124,15 @@ func TestAbsencesExpireAndBadOnesAreIgnored(t *testing.T) {
 		if got := receiver.absentPeers(); len(got) != 1 || got["dead"] == nil {
 			t.Errorf("the absent nodes are %v", got)
 		}
+		unaware := newGossip()
+		unaware.queue = []peerEvent{{name: "left", meta: m}}
+		unaware.take()
+		sender.forget("left")
+		sender.absentPeers()
+		sender.mergeAbsences(unaware.encodeAbsences())
+		if sender.absentPeers()["left"].isAbsent() {
+			t.Error("a node that has left counts as lost")
+		}
 		time.Sleep(absenceKept)
 		if len(receiver.absentPeers()) > 0 || sender.encodeAbsences() != nil {
 			t.Error("an absence has outlasted its time")

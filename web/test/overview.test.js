@@ -74,7 +74,7 @@ for (const role of ["both", "worker"]) {
     await photograph(view.page, `overview-lost-${role}`, "body");
     const { stdout, stderr } = await cluster.client("b")("nodes");
     assert.match(stdout, /^c +suspect/m);
-    assert.match(stderr, /not responding: c\n/);
+    assert.match(stderr, /not responding: .*c\n/);
     await alert.getByText(/Node c was lost at \d/).waitFor();
     await row(view, "Nodes", new RegExp(`^c ${role}lost`)).waitFor();
 

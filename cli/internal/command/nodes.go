@@ -3,6 +3,7 @@ package command
 import (
 	"context"
 	"fmt"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -28,10 +29,10 @@ addresses.
 		if err != nil {
 			return err
 		}
-		e.warnOfSuspects(nodes)
 		if f.format.Text == "json" {
 			return e.PrintJSON(map[string]any{"nodes": nodesJSON(nodes)})
 		}
+		e.warnOfSuspects(nodes)
 		rows := [][]string{{"NODE", "STATE", "ROLE", "VOTE", "WORKERS", "ADDRESS", "API", "HEARD", "VERSION", "JOB", "OWNER", "LABELS", "PROBLEM"}}
 		for _, n := range nodes {
 			vote := ""
@@ -41,8 +42,12 @@ addresses.
 			case n.Voter:
 				vote = "voter"
 			}
+			workers := strconv.Itoa(n.Workers)
+			if n.Role == "" { // only the node's name is known
+				workers = ""
+			}
 			rows = append(rows, []string{
-				n.Name, n.State, string(n.Role), vote, unlessZero(n.Workers), n.Address, n.API,
+				n.Name, n.State, string(n.Role), vote, workers, n.Address, n.API,
 				Stamp(n.Heard), n.Version, n.Job, n.Owner, n.Labels, n.Problem,
 			})
 		}
