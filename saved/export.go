@@ -15,6 +15,7 @@ import (
 
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/internal/base/atomicfile"
+	"github.com/simnode/simnode/internal/base/secret"
 	"github.com/simnode/simnode/internal/base/stray"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
@@ -43,7 +44,7 @@ func (d *Dir) Export(m *checkpoint.Manifest, file string) error {
 	case !errors.Is(err, fs.ErrNotExist):
 		return usage.Errorf("%s already exists: choose another name", file)
 	}
-	o := atomicfile.Options{Suffix: stored.TempSuffix, Mode: 0o666, Sync: (*os.File).Sync}
+	o := atomicfile.Options{Suffix: stored.TempSuffix, Mode: secret.Private, Sync: (*os.File).Sync}
 	out, err := atomicfile.Create(file, o)
 	if err != nil {
 		return usage.Wrap(err)

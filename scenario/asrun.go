@@ -20,6 +20,7 @@ import (
 	"github.com/simnode/simnode/internal/base/secret"
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/scenario/internal/workbook"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/stored"
 )
@@ -56,8 +57,6 @@ type asRunInput struct {
 	// Either data is set or, for a table that is not in memory, large.
 	data  []byte
 	large *LargeTable
-	// trimmedFrom is the SHA-256 of a workbook of which the copy has only some sheets.
-	trimmedFrom string
 }
 
 // LoadAsRun is like Load, but also returns the scenario text and input files that it read. Unlike
@@ -183,7 +182,7 @@ func (a *AsRun) Modes(dir string) asrun.Modes {
 	}
 	for name, data := range a.files {
 		if !isEmbedded(name, data) {
-			files = append(files, secret.Source{Path: a.shown(name), Bytes: int64(len(data))})
+			files = append(files, secret.Source{Path: a.shown(name), Bytes: workbook.Size(data)})
 		}
 	}
 	for _, t := range a.large {
@@ -256,8 +255,8 @@ func (a *AsRun) render(inputs []asRunInput) ([]byte, error) {
 	for _, in := range inputs {
 		fmt.Fprintf(w, "    - name: %q\n      copy: %q\n      bytes: %d\n      sha256: %q\n",
 			in.Name, in.Copy, in.Bytes, in.SHA256)
-		if in.trimmedFrom != "" {
-			fmt.Fprintf(w, "      # only the sheets that were read; the whole workbook had the SHA-256 %s\n", in.trimmedFrom)
+		if whole := in.sourceHash(); whole != in.SHA256 {
+			fmt.Fprintf(w, "      # only the sheets that were read; the whole workbook had the SHA-256 %s\n", whole)
 		}
 	}
 	return w.Bytes(), nil

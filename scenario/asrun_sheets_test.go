@@ -3,6 +3,7 @@ package scenario
 import (
 	"archive/zip"
 	"bytes"
+	"crypto/sha256"
 	"io"
 	"path/filepath"
 	"reflect"
@@ -75,6 +76,12 @@ func TestATrimmedWorkbookReadsAsTheWholeOne(t *testing.T) {
 				compared++
 				if got, f := workbook.Read(name+"#"+choice, inMemory(trimmed)); !reflect.DeepEqual(got, want) {
 					t.Errorf("%s#%s: %v\n got %+v\nwant %+v", name, choice, f, got, want)
+				}
+				edited := bytes.Clone(trimmed)
+				edited[len(edited)/2]++
+				if sum := sha256.Sum256([]byte(whole)); workbook.Sum(trimmed) != sum || workbook.Sum(edited) == sum ||
+					workbook.Size(trimmed) != int64(len(whole)) {
+					t.Errorf("%s, %q: only the unedited copy may stand for the whole workbook", name, both)
 				}
 				if again, f := workbook.Trim(trimmed, both); again != nil || f != nil {
 					t.Errorf("%s, %q: a second trim changes the workbook: %v", name, both, f)

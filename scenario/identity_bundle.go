@@ -21,7 +21,7 @@ func keepNoState(sim.EntityID, uintptr) bool { return false }
 func (u *bundleSource) fileHashes() map[string]string {
 	hashes := map[string]string{}
 	for _, input := range u.asRun(Options{}).inputs() {
-		hashes[input.Name] = input.SHA256
+		hashes[input.Name] = input.sourceHash()
 	}
 	return hashes
 }
@@ -95,6 +95,7 @@ func (u *bundleSource) follow(run *bundleSource) (changed bool) {
 	}
 	u.index = &index
 	u.tolerant = run.tolerant
+	u.followWorkbooks(run)
 	return u.followExample(run)
 }
 

@@ -69,7 +69,7 @@ func onSheetOf(name, other string) string {
 
 // sumOf returns the hash of what a name chooses in the data of its file.
 func sumOf(name string, data []byte) [32]byte {
-	sum := sha256.Sum256(data)
+	sum := workbook.Sum(data)
 	if choice := sheetOf(name); choice != "" && workbook.Is(name, inMemory(data)) {
 		return sha256.Sum256(append(sum[:], choice...))
 	}

@@ -83,7 +83,7 @@ func (e *execution) putOrigin(ctx context.Context) error {
 	}
 	began := origin{Spec: e.Spec, Fork: e.Spec.forkHash()}
 	began.Spec.Fork = nil
-	return e.store.write(ctx, name, began)
+	return e.writeSpec(ctx, name, began, false)
 }
 
 // asStored chooses whose rows count in o.Out, and returns the sweep to run. If another program has

@@ -65,7 +65,7 @@ func (e *execution) putParcel(ctx context.Context) error {
 	if err := tablestore.Put(ctx, parcelStore(e.Out), p.Tables, p.From); err != nil {
 		return storeError(err)
 	}
-	return e.store.write(ctx, e.rule+".sweep", p.Spec)
+	return e.writeSpec(ctx, e.rule+".sweep", p.Spec, p.Spec.Fork != nil)
 }
 
 // warnOfMissingFiles names the large tables that a fork has taken from its run.

@@ -3,6 +3,7 @@ package sweep
 import (
 	"bytes"
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -16,9 +17,12 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/base/atomicfile"
+	"github.com/simnode/simnode/internal/base/secret"
 	"github.com/simnode/simnode/internal/outdir/dataset"
 	"github.com/simnode/simnode/internal/run/turns"
 	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/usage"
 )
@@ -153,14 +157,46 @@ func (p *outputStore) Delete(ctx context.Context, key string) error {
 }
 
 func (p *outputStore) write(ctx context.Context, name string, v any) error {
-	data, err := json.Marshal(v)
-	if err == nil {
-		data, err = stored.Seal(sealHeader, envelope{ledgerFormat().Version(), data})
-	}
+	data, err := sealed(v)
 	if err != nil {
 		return err
 	}
 	return p.Put(ctx, ledgerDir+"/"+name, bytes.NewReader(data), int64(len(data)))
+}
+
+// writeSpec is write for a value that holds the sweep's Spec, and so a copy of the user's files.
+func (e *execution) writeSpec(ctx context.Context, name string, v any, hasFork bool) error {
+	if archive.IsURL(e.Out) {
+		return e.store.write(ctx, name, v)
+	}
+	copies, err := scenario.BundleAsRun(e.Spec.Bundle, scenario.Options{})
+	if err != nil {
+		return err
+	}
+	data, err := sealed(v)
+	if err != nil {
+		return err
+	}
+	modes := copies.Modes(e.Out)
+	// Several parts may write the file at the same moment.
+	o := atomicfile.Options{Suffix: "." + rand.Text() + ".tmp", Mode: modes.Scenario & modes.Inputs, Sync: (*os.File).Sync}
+	if hasFork {
+		o.Mode = secret.Private
+	}
+	dir := filepath.Join(e.Out, ledgerDir)
+	if err := atomicfile.WriteBytes(filepath.Join(dir, name), o, data); err != nil {
+		return storeError(err)
+	}
+	return storeError(stored.SyncDir(dir))
+}
+
+// sealed returns the content of a file of the ledger.
+func sealed(v any) ([]byte, error) {
+	data, err := json.Marshal(v)
+	if err != nil {
+		return nil, err
+	}
+	return stored.Seal(sealHeader, envelope{ledgerFormat().Version(), data})
 }
 
 func (p *outputStore) read(ctx context.Context, name string, v any) error {

@@ -29,8 +29,8 @@ internal/rules/analysis
 `
 
 // publicHelpers lists packages of the engine that anyone can import, and that do not touch a run:
-// hints about memory, charts, and the files of the page, which hold the coasts.
-const publicHelpers = "hugepages prefetch record/report web"
+// hints about memory, estimators, the escaping of CSV, charts, and the page's files with the coasts.
+const publicHelpers = "hugepages prefetch stats record record/report web"
 
 func TestBuiltInModelsReachTheEngineOnlyAsUsersCan(t *testing.T) {
 	err := filepath.WalkDir("models", func(dir string, entry fs.DirEntry, err error) error {

@@ -37,10 +37,10 @@ func Trim(data []byte, choices []string) ([]byte, *flaw.Flaw) {
 	}
 	t := &trimmer{book: b, usedTexts: map[int]bool{}}
 	t.zip = zip.NewWriter(&t.out)
-	if err := t.writeBook(chosen, choices); err != nil {
+	if err := errors.Join(t.zip.SetComment(commentFor(data)), t.writeBook(chosen, choices)); err != nil {
 		return nil, damaged(err)
 	}
-	return t.out.Bytes(), nil
+	return seal(t.out.Bytes()), nil
 }
 
 // trimmer writes the copy of a book.
