@@ -102,7 +102,7 @@ programs appear in the page. FILE need not exist yet. No other file is written, 
 			v.SetManual(manual)
 		}
 		url := "http://" + v.Address + "/#edit&token=" + v.Token
-		if !onLoopback(v) {
+		if !isLocal(v) {
 			fmt.Fprintln(e.Stderr,
 				"the connection is not encrypted, and anyone with this address can change the file and make it read your other files")
 		}
@@ -133,7 +133,7 @@ func (e *Env) openView(address string, say func(string)) (v *session.View, close
 		say("view: " + v.URL())
 		stored, _ := secret.ReadToken() // the view has checked the file
 		switch {
-		case !onLoopback(v):
+		case !isLocal(v):
 			say("the connection is not encrypted, and anyone with this address can control the run; for commands, " +
 				"pass the full address to --cluster")
 		case v.Token != stored:
@@ -156,8 +156,8 @@ func (e *Env) openView(address string, say func(string)) (v *session.View, close
 	}, nil
 }
 
-// onLoopback reports whether only this machine can reach a view.
-func onLoopback(v *session.View) bool {
+// isLocal reports whether only this machine can reach a view.
+func isLocal(v *session.View) bool {
 	at, err := netip.ParseAddrPort(v.Address)
 	return err == nil && at.Addr().IsLoopback()
 }
