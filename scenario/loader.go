@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/internal/warning"
@@ -214,8 +215,8 @@ func (l *loader) readModel() bool {
 		l.noteWrittenParams()
 		return true
 	}
-	l.add(e.Value.At, "model",
-		faultf(choiceHelp(name, "models", l.modelNames()), "unknown model %s", quote(name)))
+	choice := diagnosis.OtherModel.As(choiceHelp(name, "models", l.modelNames()))
+	l.add(e.Value.At, "model", faultf("", "unknown model %s", quote(name)).Advise(choice))
 	return false
 }
 

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strconv"
 
 	"github.com/simnode/simnode/internal/run/turns"
 )
@@ -66,13 +65,9 @@ func (p *Parts) sharesByBuild(markers []marker) map[string][]turns.Share {
 			add(m.Builds[0], m.Part)
 		}
 	}
-	rowsName := rowsPattern()
 	for _, store := range p.stores {
 		for _, name := range store.rowFiles(p.Sweep.id, Part{}) {
-			m := rowsName.FindStringSubmatch(name)
-			index, _ := strconv.Atoi(m[3]) // the pattern admits only digits
-			of, _ := strconv.Atoi(m[4])
-			add(m[2], Part{index, of})
+			add(buildOf(name), partOf(name))
 		}
 		for part, builds := range store.finishers(p.Sweep.rule) {
 			for _, build := range builds {

@@ -148,6 +148,13 @@ func buildsOf(names []string) (builds []string) {
 
 func buildOf(rowFile string) string { return strings.Split(rowFile, "-")[1] }
 
+// partOf returns the part that has written a file of rows.
+func partOf(rowFile string) (part Part) {
+	// rowsPattern admits only digits.
+	_, _ = fmt.Sscanf(strings.Split(rowFile, "-")[2], "%dof%d", &part.Index, &part.Of)
+	return part
+}
+
 // position returns the index of a build in c.Builds, where preferred builds come first, or -1 if
 // its rows do not count.
 func (c *counted) position(build string) int {

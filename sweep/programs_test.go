@@ -380,7 +380,7 @@ func TestPruningKeepsWhatTheLastProgramUses(t *testing.T) {
 	s := diceSweep(t, "replications: 3")
 	ran(t, s, Options{Out: out, Resume: true})
 	for _, onlyShow := range []bool{true, false} {
-		p, err := Prune(t.Context(), out, onlyShow)
+		p, err := Prune(t.Context(), out, nil, onlyShow)
 		check(t, err)
 		if len(p.Removed) != 1 || p.Removed[0].Build != buildNamed("a") || strings.Contains(ledger(), buildNamed("a")) != onlyShow {
 			t.Errorf("got %+v, and the ledger has %s", p, ledger())
@@ -409,16 +409,15 @@ func TestPruningKeepsTheRunsBehindTheResultsOfAMerge(t *testing.T) {
 		attribute(t, out, "b")
 		renameBuild(t, out, buildNamed(c.merger), version.Build())
 		mergeIn(t, out)
-		p, err := Prune(t.Context(), out, false)
+		p, err := Prune(t.Context(), out, nil, false)
 		check(t, err)
 		if _, last := mergeIn(t, out); len(p.Removed) > 0 || len(p.Kept) != 2 || last.Reused != 4 {
 			t.Errorf("%s: %d runs are left after %+v", name, last.Reused, p)
 		}
-		// The next program removes the results, and with them the need for their runs.
 		attribute(t, out, c.merger)
-		ran(t, s, Options{Out: out, Part: Part{0, 2}})
-		if p, err := Prune(t.Context(), out, false); len(p.Removed) != 2 || err != nil {
-			t.Errorf("%s: without the results, got %+v (%v)", name, p, err)
+		ran(t, s, Options{Out: out})
+		if p, err := Prune(t.Context(), out, nil, false); len(p.Removed) != 2 || err != nil {
+			t.Errorf("%s: after the whole sweep of another program, got %+v (%v)", name, p, err)
 		}
 	}
 }

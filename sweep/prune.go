@@ -12,6 +12,7 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/run/turns"
 	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/usage"
 )
 
 // ReadPrograms lists the programs that have worked in the directory or object store of a sweep. It
@@ -25,10 +26,10 @@ func ReadPrograms(ctx context.Context, out string) (turns.Store, error) {
 	return store.readPrograms(ctx)
 }
 
-// Prune removes the runs of other programs than the one that has started last in out, except the
-// runs that this last program has adopted, and those behind the results in out. With onlyShow it
-// removes nothing. It is for simnode's own commands, and no promise.
-func Prune(ctx context.Context, out string, onlyShow bool) (none turns.Pruning, _ error) {
+// Prune removes the runs in out of the named builds, and of the programs whose runs newer programs
+// have all finished; see turns.Prune. With onlyShow it removes nothing. It is for simnode's own
+// commands, and no promise.
+func Prune(ctx context.Context, out string, named []string, onlyShow bool) (none turns.Pruning, _ error) {
 	if !onlyShow && !archive.IsURL(out) {
 		held, err := saved.LockOutput(out)
 		if err != nil {
@@ -45,18 +46,26 @@ func Prune(ctx context.Context, out string, onlyShow bool) (none turns.Pruning, 
 	if err != nil {
 		return none, err
 	}
-	if _, hasResults := store.sizes[usedFile]; hasResults {
-		if err := store.read(ctx, usedFile, &held.Results); err != nil {
-			return none, err
-		}
-	}
-	tables, err := store.assignTables(ctx, held)
+	inUse, err := store.turnsInUse(ctx, held, named)
 	if err != nil {
 		return none, err
 	}
-	p := turns.Prune(held)
-	if onlyShow {
-		return p, nil
+	tables := map[string][]string{}
+	for i := range held.Work {
+		w := &held.Work[i]
+		w.IsFinished = true
+		if w.Runs, tables[w.Name], err = store.readRuns(ctx, w.Name); err != nil {
+			return none, err
+		}
+	}
+	p, err := turns.Prune(held, inUse, named)
+	if err != nil {
+		return none, usage.Wrap(err)
+	}
+	tables = store.assignTables(held.Work, p.Work, tables)
+	// The choice is the same, but the sizes now include the tables.
+	if p, err = turns.Prune(held, inUse, named); err != nil || onlyShow {
+		return p, err
 	}
 	// The turns go last, since rows without a turn would pass for those of an earlier release.
 	var names []string
@@ -75,54 +84,74 @@ func Prune(ctx context.Context, out string, onlyShow bool) (none turns.Pruning, 
 	return p, nil
 }
 
-// assignTables assigns each kept table to one file of rows that names it, so that the table is
-// removed with that file. It prefers a file that the pruning keeps. It adds the tables' sizes to
-// held.Work, and returns the names of the tables by file.
-func (p *outputStore) assignTables(ctx context.Context, held turns.Store) (map[string][]string, error) {
-	isTable := func(name string) bool { return strings.HasPrefix(name, tablesDir+"/") }
-	if len(held.Turns) == 0 || !slices.ContainsFunc(slices.Collect(maps.Keys(p.sizes)), isTable) {
-		return nil, nil
-	}
-	isRemoved := map[string]int{}
-	for _, w := range turns.Prune(held).Work {
-		isRemoved[w.Name] = 1
-	}
-	slices.SortStableFunc(held.Work, func(a, b turns.Work) int { return isRemoved[a.Name] - isRemoved[b.Name] })
-	byFile := map[string][]string{}
-	isAssigned := map[string]bool{}
-	for i, w := range held.Work {
-		names, err := p.tablesNamedIn(ctx, w.Name)
-		if err != nil {
+// turnsInUse returns the turn in which the store's results were written, and the turn that a merge
+// by the last program would choose among the builds that are not named. held may lack both turns,
+// since a merge that adds no runs stores none.
+func (p *outputStore) turnsInUse(ctx context.Context, held turns.Store, named []string) ([]turns.Turn, error) {
+	var results turns.Turn
+	if _, hasResults := p.sizes[usedFile]; hasResults {
+		if err := p.read(ctx, usedFile, &results); err != nil {
 			return nil, err
 		}
-		for _, name := range names {
+	}
+	shares := map[string][]turns.Share{}
+	for _, w := range held.Work {
+		if build := buildOf(w.Name); !slices.Contains(named, build) {
+			shares[build] = append(shares[build], turns.Share(partOf(w.Name)))
+		}
+	}
+	last, _ := turns.Newest(held.Turns)
+	merge, _ := turns.ChooseToMerge(held, turns.Request{Program: last.Program}, shares)
+	return []turns.Turn{results, merge}, nil
+}
+
+// assignTables assigns each table to one of the files of rows that name it, so that the table is
+// removed with that file. It prefers a file that is not among removed. It adds the tables' sizes to
+// all, and returns the names of the tables by file.
+func (p *outputStore) assignTables(all, removed []turns.Work, named map[string][]string) map[string][]string {
+	isRemoved := map[string]int{}
+	for _, w := range removed {
+		isRemoved[w.Name] = 1
+	}
+	slices.SortStableFunc(all, func(a, b turns.Work) int { return isRemoved[a.Name] - isRemoved[b.Name] })
+	byFile := map[string][]string{}
+	isAssigned := map[string]bool{}
+	for i, w := range all {
+		for _, name := range named[w.Name] {
 			if !isAssigned[name] {
 				isAssigned[name] = true
 				byFile[w.Name] = append(byFile[w.Name], name)
-				held.Work[i].Bytes += p.sizes[name]
+				all[i].Bytes += p.sizes[name]
 			}
 		}
 	}
-	return byFile, nil
+	return byFile
 }
 
-// tablesNamedIn returns the names in the ledger of the tables that a file of rows names.
-func (p *outputStore) tablesNamedIn(ctx context.Context, file string) (names []string, _ error) {
+// readRuns returns the runs that have succeeded in a file of rows, and the names in the ledger of
+// the tables that its rows name.
+func (p *outputStore) readRuns(ctx context.Context, file string) (runs []turns.Run, tables []string, _ error) {
 	var content bytes.Buffer
 	if err := p.Get(ctx, ledgerDir+"/"+file, &content); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	for line := range bytes.Lines(content.Bytes()) {
 		var row struct {
+			Error  string      `json:"error"`
 			Tables []TableFile `json:"tables"`
 		}
-		if _, _, data, ok := decodeLine(line); ok && json.Unmarshal(data, &row) == nil {
-			for _, f := range row.Tables {
-				names = append(names, tablesDir+"/"+f.Name())
-			}
+		point, replication, data, ok := decodeLine(line)
+		if !ok || json.Unmarshal(data, &row) != nil {
+			continue
+		}
+		if row.Error == "" {
+			runs = append(runs, turns.Run{Point: point, Replication: replication})
+		}
+		for _, f := range row.Tables {
+			tables = append(tables, tablesDir+"/"+f.Name())
 		}
 	}
-	return names, nil
+	return runs, tables, nil
 }
 
 // marksOf returns the files in which some builds have noted their checks, suspects and finished parts.

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"path"
 	"slices"
 	"strings"
 
@@ -271,8 +270,7 @@ func settingsOf(job *batchJob) map[string]string {
 		}
 	}
 	if _, program := commandOf(job); len(program) > 0 {
-		hash := path.Base(archive.Shown(lastOf(program)))
-		settings["the program"] = hash[:min(len(hash), 12)]
+		settings["the program"] = starterOf(job).String()
 	}
 	settings["--image"] = container.Image
 	settings["--"+newJob(job).Unit()+"s"] = fmt.Sprint(count(job.Spec.Completions))

@@ -145,7 +145,8 @@ func TestFollow(t *testing.T) {
 	s.set("events/e", "reason", "FailedBinding")
 	wait := s.follow(t.Context())
 	s.awaitLine("rank 0 is waiting: Unschedulable: no room")
-	s.awaitLine("claim town-store is not bound to a volume: FailedBinding: no storage class")
+	s.awaitLine("claim town-store is not bound to a volume: FailedBinding: no storage class; if no storage class " +
+		"provides such a volume, repeat k8s run with an existing --claim, or with an object store in --store")
 	s.setPod(pod("a", 0, "n1", process("waiting", object{"reason": "ErrImagePull"})))
 	s.awaitLine("rank 0 is waiting: ErrImagePull")
 	s.setPod(pod("a", 0, "n1", process("running", object{})))

@@ -65,19 +65,19 @@ func adviceOnRemoval(reason, message string) string {
 	says := func(text string) bool { return strings.Contains(message, text) }
 	switch {
 	case reason == "Evicted" && says("low on resource: memory"):
-		return "reserve the memory that a pod needs with --memory"
+		return "reserve the memory that a pod needs with k8s run --memory"
 	case reason == "Evicted" && says("low on resource: ephemeral-storage"):
 		return reserveDisk
 	case reason == "Evicted" && says("EmptyDir"):
 		return "raise the sizeLimit of that volume in the value extraVolumes"
 	case reason == "Evicted" && says("ephemeral") && says("limit"):
-		return "raise the limit with --value resources.limits.ephemeral-storage=SIZE"
+		return "raise the limit with k8s run --value resources.limits.ephemeral-storage=SIZE"
 	case reason == "PreemptionByScheduler", reason == "Preempting":
-		return "if that recurs, ask for a higher priority with --value priorityClassName=CLASS"
+		return "if that recurs, ask for a higher priority with k8s run --value priorityClassName=CLASS"
 	case strings.HasPrefix(reason, "OutOf"), reason == "UnexpectedAdmissionError",
 		reason == "NodeAffinity", reason == "TopologyAffinityError":
 		return "each pod that a node refuses counts as a failure: choose other nodes with " +
-			"--value nodeSelector.LABEL=VALUE, or allow more with --value job.backoffLimitPerIndex=N"
+			"k8s run --value nodeSelector.LABEL=VALUE, or allow more with --value job.backoffLimitPerIndex=N"
 	}
 	return ""
 }

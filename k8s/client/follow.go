@@ -286,9 +286,6 @@ func (c *Client) watchPods(ctx context.Context, selector string, changed func(Po
 // showProgress forwards the progress lines of one live pod after another. It ignores a log that
 // cannot be read, which is no reason to stop following the job.
 func (c *Client) showProgress(ctx context.Context, live <-chan Pod, unit string) {
-	// The log also contains the pod's log records and its summary. It is only text, so these
-	// beginnings of progress lines are stored marks.
-	isProgress := regexp.MustCompile(`^(\d+ %  |[\d,]+ runs, |(job-\d+|the run) is |setting up )`)
 	for {
 		var p Pod
 		select {
@@ -303,11 +300,8 @@ func (c *Client) showProgress(ctx context.Context, live <-chan Pod, unit string)
 		for lines := bufio.NewReader(stream); err == nil; {
 			var line string
 			line, err = lines.ReadString('\n')
-			if line = strings.TrimSuffix(line, "\n"); isProgress.MatchString(line) || isAboutStoring(line) {
-				if unit == "part" { // a part knows only its own share
-					line = fmt.Sprintf("part %d: %s", p.Rank, line)
-				}
-				c.notify(wordFullStore(line))
+			if line = strings.TrimSuffix(line, "\n"); isProgress(line) || isAboutStoring(line) {
+				c.notify(wordFullStore(progressOf(unit, p, line)))
 			}
 		}
 		stream.Close()

@@ -13,7 +13,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/simnode/simnode/archive"
-	"github.com/simnode/simnode/internal/base/bytesize"
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/sharing"
 	"github.com/simnode/simnode/internal/run/tablestore"
@@ -41,7 +40,7 @@ func (c *Client) Inspect(ctx context.Context, j *Job) error {
 			j.Messages = []string{earlierResults + j.Reason}
 			j.markDone()
 		}
-		c.noteStoringTrouble(ctx, j)
+		c.readProgress(ctx, j)
 		return ctx.Err()
 	}
 	var s *Stored
@@ -71,6 +70,29 @@ func (c *Client) Inspect(ctx context.Context, j *Job) error {
 		j.ExitCode, j.Reason = cmp.Or(s.Last.ExitCode, codeFailed), s.Last.Reason
 	}
 	return nil
+}
+
+// ReadStore sets j.Stored, unless Inspect has done so. The job's own status is usable without it, so
+// an error is only reported to the user.
+func (c *Client) ReadStore(ctx context.Context, j *Job) {
+	if j.Stored != nil || j.isStoreRead || c.isEmpty(ctx, j.place) {
+		return
+	}
+	c.readStore(ctx, j)
+}
+
+func (c *Client) readStore(ctx context.Context, j *Job) {
+	limited, cancel := context.WithTimeout(ctx, consultTimeout)
+	defer cancel()
+	j.isStoreRead = true
+	j.Stored = nil
+	err := c.ask(limited, j.place, &j.Stored, "show", j.place.where())
+	if errors.Is(err, context.DeadlineExceeded) {
+		err = fmt.Errorf("no response within %v", consultTimeout)
+	}
+	if err != nil && ctx.Err() == nil {
+		c.notify(fmt.Sprintf("cannot read the store of job %s: %v", j.Name, err))
+	}
 }
 
 // usersDuring calls read, and returns the users of the namespace's places before and after. Work
@@ -109,17 +131,9 @@ func (j *Job) stalled() bool {
 // consult asks the store in order to correct the state of a job, and to find the reason for its
 // failure. The status is usable without that, so an error is only reported to the user.
 func (c *Client) consult(ctx context.Context, j *Job) {
-	limited, cancel := context.WithTimeout(ctx, consultTimeout)
-	defer cancel()
-	err := c.ask(limited, j.place, &j.Stored, "show", j.place.where())
-	if errors.Is(err, context.DeadlineExceeded) {
-		err = fmt.Errorf("no response within %v", consultTimeout)
-	}
-	if err != nil && ctx.Err() == nil {
-		c.notify(fmt.Sprintf("cannot read the store of job %s: %v", j.Name, err))
-	}
+	c.readStore(ctx, j)
 	s := j.Stored
-	if err != nil || s == nil {
+	if s == nil {
 		return
 	}
 	// An earlier job may have left its results or its failure at the same place.
@@ -255,6 +269,8 @@ type Erased struct {
 	Place string `json:"place"`
 	// Stored is what was there, or nil if there was nothing.
 	Stored *Stored `json:"stored,omitempty"`
+	// Shared measures the programs and large tables that no other study uses.
+	Shared tablestore.Holdings `json:"shared,omitzero"`
 	// Objects lists the job and its other objects, as "kind/name".
 	Objects []string `json:"objects,omitempty"`
 	// OwnClaim is the name of the claim if the chart made it for this job. Erase keeps it.
@@ -284,7 +300,12 @@ func (c *Client) Erase(ctx context.Context, j *Job, onlyShow bool) (*Erased, err
 		if err := c.checkUnused(ctx, j.place); err != nil {
 			return err
 		}
-		err := t.ask(ctx, &e.Stored, verb, j.place.where())
+		// An earlier image cannot measure them, and removes them all the same.
+		err := t.ask(ctx, &e.Shared, "held-alone", j.place.where())
+		if err != nil && !errors.As(err, new(*earlierImageError)) {
+			return err
+		}
+		err = t.ask(ctx, &e.Stored, verb, j.place.where())
 		if err != nil || onlyShow {
 			return err
 		}
@@ -315,16 +336,12 @@ func (t transfer) removeUnusedShared(ctx context.Context, p place) {
 		if where == "" { // the Job is of an earlier release
 			return
 		}
-		var removed tablestore.Tidied
-		switch err := t.ask(ctx, &removed, "tidy", where); {
+		switch err := t.ask(ctx, new(tablestore.Amount), "tidy", where); {
 		case ctx.Err() != nil || errors.As(err, new(*earlierImageError)):
 			return
 		case err != nil:
 			t.client.notify(fmt.Sprintf("warning: files that no study uses may remain in %s: %v",
 				archive.Shown(where), err))
-		case removed.Files > 0:
-			t.client.notify(fmt.Sprintf("deleted %s of shared files that no other study uses",
-				bytesize.Format(uint64(max(removed.Bytes, 0)))))
 		}
 	}
 }

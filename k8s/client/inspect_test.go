@@ -327,7 +327,7 @@ func TestRefusedJobDoesNotHideTheResultsAtItsPlace(t *testing.T) {
 
 func TestRemediesOfPodsAreWordedForK8sRun(t *testing.T) {
 	const text = "in use: choose another directory with --out"
-	const worded = "in use: choose another --name or --path"
+	const worded = "in use: give k8s run another --name or --path"
 	line := diagnosis.Of(diagnosis.OtherOut()).Line()
 	unknown := diagnosis.Of(diagnosis.Action("later").As("choose")).Line()
 	s := startStored(t, fileSet{})

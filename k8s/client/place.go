@@ -114,7 +114,7 @@ func (c *Client) Locate(ctx context.Context, name string, access Access) (*Job, 
 	p, err := c.renderPlace(ctx, name, access)
 	switch {
 	case apierrors.IsNotFound(err) && missing != nil && !access.choosesPlace():
-		return nil, missing
+		return nil, fmt.Errorf("%w; for the data of a deleted job, specify its store with --claim or --store", missing)
 	case err != nil:
 		return nil, err
 	case missing == nil && j.place.String() == p.String():

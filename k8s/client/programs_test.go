@@ -12,6 +12,7 @@ import (
 
 	"github.com/simnode/simnode/internal/run/attempts"
 	"github.com/simnode/simnode/internal/run/study"
+	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/internal/run/turns"
 	"github.com/simnode/simnode/usage"
 )
@@ -118,7 +119,7 @@ func TestPruningWaitsUntilARunningJobHasChosenItsWork(t *testing.T) {
 			s.held.Turns[0].Started = j.Created.Add(-2 * time.Hour)
 			s.held.Turns = append(s.held.Turns[:1], last)
 		})
-		if p, err := s.Prune(t.Context(), j, false); (err == nil) != (started > 0) || len(p.Removed) != 1 {
+		if p, err := s.Prune(t.Context(), j, nil, false); (err == nil) != (started > 0) || len(p.Removed) != 1 {
 			t.Errorf("with a turn %v after the job's creation: got %+v, %v", started, p, err)
 		}
 	}
@@ -200,7 +201,7 @@ func TestSurveyCountsThePrograms(t *testing.T) {
 	program.Program = true
 	s.share("town", program, sharedText("a table", new(int)))
 	all, err := SurveyStore(t.Context(), s.store)
-	if want := (study.StoredPrograms{Files: 1, Bytes: 5000}); err != nil || len(all) != 1 || all[0].Programs != want || all[0].Bytes < 5000 {
+	if want := (tablestore.Amount{Files: 1, Bytes: 5000}); err != nil || len(all) != 1 || all[0].Programs != want || all[0].Bytes < 5000 {
 		t.Errorf("got %+v, %v", all, err)
 	}
 }

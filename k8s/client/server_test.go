@@ -207,8 +207,10 @@ func (s *server) serveExec(w http.ResponseWriter, r *http.Request) {
 	switch where := s.local(command[min(4, len(command)-1)]); {
 	case command[3] == "program":
 		fmt.Fprintf(streams[1], `{"builds": [%q]}`, program)
-	case s.earlier && slices.Contains([]string{"use", "tidy", "inputs"}, command[3]):
+	case s.earlier && slices.Contains([]string{"use", "tidy", "inputs", "held-alone", "prune-study"}, command[3]):
 		fmt.Fprintln(streams[1], "Work on a store, inside a pod")
+	case command[3] == "prune-study":
+		err = s.prune(r.Context(), where, command[5], streams[1])
 	case command[3] == "put":
 		err = ReceiveFile(r.Context(), where, streams[0])
 		_, _ = io.Copy(io.Discard, streams[0])

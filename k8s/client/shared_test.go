@@ -50,12 +50,13 @@ func (s *server) find(path string, f tablestore.SharedFile) error {
 	return err
 }
 
-func (s *server) erase(path string) {
+func (s *server) erase(path string, onlyShow bool) tablestore.Holdings {
 	s.t.Helper()
 	j, err := s.Locate(s.t.Context(), "town", accessWith("storage.path="+path))
 	must(s.t, err)
-	_, err = s.Erase(s.t.Context(), j, false)
+	erased, err := s.Erase(s.t.Context(), j, onlyShow)
 	must(s.t, err)
+	return erased.Shared
 }
 
 //simnode:race kubernetes
@@ -74,10 +75,11 @@ func TestSharedFileTravelsOnceAndGoesWithItsLastStudy(t *testing.T) {
 	}
 
 	must(t, os.RemoveAll(filepath.Join(s.store, "dusk")))
-	s.erase("day")
+	s.erase("day", false)
 	must(t, s.find("a/b/c/night", table))
-	s.erase("a/b/c/night")
-	s.awaitLine("deleted 7 B of shared files that no other study uses")
+	if got := s.erase("a/b/c/night", false).Tables; got != (tablestore.Amount{Files: 1, Bytes: 7}) {
+		t.Errorf("the last study takes %+v with it", got)
+	}
 	wantFiles(t, filepath.Join(s.store, sharing.Dir, filesDir))
 }
 
@@ -105,7 +107,7 @@ func TestStudyThatIsRefusedTheSharedPlaceKeepsItsOwn(t *testing.T) {
 	s := newServer(t)
 	writeFiles(t, s.store, fileSet{sharing.Dir: "not a directory"})
 	s.share("day", sharedText("a table", new(0)))
-	s.erase("day")
+	s.erase("day", false)
 	wantFiles(t, filepath.Join(s.store, "day", sharing.Dir, filesDir))
 }
 

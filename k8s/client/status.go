@@ -63,6 +63,9 @@ type Job struct {
 	// Succeeded is the number of them that are done.
 	Succeeded int       `json:"succeeded"`
 	Created   time.Time `json:"created,omitzero"`
+	// Progress is the last progress line of a running job, as in "42 %  10h of 1d". That of a sweep
+	// is about one part. Only Inspect sets it.
+	Progress string `json:"progress,omitempty"`
 	// Results is the location of the results, as pods see it.
 	Results string `json:"results"`
 	// ExitCode is the exit code of the pod that failed the job, or 1 if no pod did. It is 0 unless
@@ -85,6 +88,8 @@ type Job struct {
 	place  place
 	// placeNamed is set if the user has asked for the place, whatever the job has done there.
 	placeNamed bool
+	// isStoreRead is set once the store has been asked, even in vain.
+	isStoreRead bool
 	// complete is set once the Job is. Its results may be stored before that.
 	complete bool
 }
@@ -292,8 +297,8 @@ func (c *Client) job(ctx context.Context, name string) (*batchJob, error) {
 type NotFoundError struct{ Name, Namespace string }
 
 func (e *NotFoundError) Error() string {
-	return fmt.Sprintf("no job %s in namespace %s: k8s status lists the jobs, and --namespace chooses another namespace; "+
-		"for the data of a deleted job, specify its store with --claim or --store", e.Name, e.Namespace)
+	return fmt.Sprintf("no job %s in namespace %s: k8s status lists the jobs, and --namespace chooses another namespace",
+		e.Name, e.Namespace)
 }
 
 // podsOf returns a selector for the pods of a Job. It excludes those of an earlier Job with the
@@ -355,7 +360,7 @@ func newJob(object *batchJob) *Job {
 			j.Messages = []string{condition.Reason + ": " + condition.Message}
 			if condition.Reason == reasonDeadlineExceeded {
 				j.Messages[0] += "; to continue, allow more time with " +
-					"--value job.activeDeadlineSeconds=SECONDS"
+					"k8s run --value job.activeDeadlineSeconds=SECONDS"
 				j.Reason = j.Messages[0]
 			}
 			// The condition outlives the pod, but holds the pod's exit code only in this text.
@@ -444,10 +449,25 @@ func (c *Client) obstacles(ctx context.Context, p Pod, spec corev1.PodSpec) (fou
 		var claim corev1.PersistentVolumeClaim
 		if c.get(ctx, claims(), v.PersistentVolumeClaim.ClaimName, &claim) == nil && claim.Status.Phase != corev1.ClaimBound {
 			why := c.lastEvent(ctx, string(claim.UID), "")
-			found = append(found, strings.Join(append([]string{"claim " + claim.Name + " is not bound to a volume"}, why...), ": "))
+			what := strings.Join(append([]string{"claim " + claim.Name + " is not bound to a volume"}, why...), ": ")
+			found = append(found, what+otherStores(claim, why))
 		}
 	}
 	return found
+}
+
+// otherStores returns the advice for a claim that is not bound, or "" if a volume may be on its way.
+// why is the claim's last event.
+func otherStores(claim corev1.PersistentVolumeClaim, why []string) string {
+	hasClass := claim.Spec.StorageClassName != nil && *claim.Spec.StorageClassName != ""
+	hasFailed := slices.ContainsFunc(why, func(event string) bool {
+		return strings.HasPrefix(event, "ProvisioningFailed:") || strings.HasPrefix(event, "FailedBinding:")
+	})
+	if hasClass && !hasFailed {
+		return ""
+	}
+	return "; if no storage class provides such a volume, repeat k8s run with an existing --claim, " +
+		"or with an object store in --store"
 }
 
 func claims() resource { return resource{"v1", "persistentvolumeclaims"} }

@@ -60,13 +60,18 @@ type Stored struct {
 	Shape string `json:"shape"`
 	// State is Done, Partial, Failed or Stopped. The store cannot tell whether pods are at work.
 	State State `json:"state"`
+	// HasResults is set if the place has complete results. Unless State is Done, they are those of an
+	// earlier job.
+	HasResults bool `json:"has_results,omitempty"`
+	// CheckpointAt is the simulated time of the checkpoint that a run has stored last, or "".
+	CheckpointAt string `json:"checkpoint_at,omitempty"`
 	// Files and Bytes measure what simnode has written there.
 	Files int   `json:"files"`
 	Bytes int64 `json:"bytes"`
 	// Others is the number of other files among those.
 	Others int `json:"other_files,omitempty"`
 	// Programs are those of --build. Only a survey sets them, and includes them in Files and Bytes.
-	Programs study.StoredPrograms `json:"programs,omitzero"`
+	Programs tablestore.Amount `json:"programs,omitzero"`
 	// Owner is the last one for whom pods have worked there.
 	Owner study.Owner `json:"owner,omitempty"`
 	// Program has worked there last. It is nil if none has.
@@ -206,6 +211,8 @@ func (c *content) describe(ctx context.Context) (_ *Stored, err error) {
 	if err != nil {
 		return nil, err
 	}
+	s.HasResults = c.shape != "" && !c.partial
+	s.CheckpointAt = c.checkpointAt(ctx)
 	s.Last = c.lastJob(ctx, history)
 	work := worked(history.Records)
 	s.Owner = ownerOf(work)
@@ -215,7 +222,7 @@ func (c *content) describe(ctx context.Context) (_ *Stored, err error) {
 		s.Program = new(study.Program)
 	}
 	switch failed := s.Last.Reason != "" && s.Last.ExitCode != codeInterrupted; {
-	case c.shape != "" && !c.partial && !awaitsResults(work, 0):
+	case s.HasResults && !awaitsResults(work, 0):
 		s.State = Done
 	case failed:
 		s.State = Failed
@@ -223,6 +230,24 @@ func (c *content) describe(ctx context.Context) (_ *Stored, err error) {
 		s.State = Partial
 	}
 	return s, nil
+}
+
+// checkpointAt returns Stored.CheckpointAt. A damaged run must not keep a place from being described
+// and deleted, so errors are ignored.
+func (c *content) checkpointAt(ctx context.Context) string {
+	if !c.has(checkpointsDir + "/") {
+		return ""
+	}
+	a, err := archive.Open(ctx, archive.Join(c.where, checkpointsDir))
+	if err != nil {
+		return ""
+	}
+	defer a.Close()
+	last, _ := attempts.LastCheckpoint(ctx, a)
+	if last.Written.IsZero() {
+		return ""
+	}
+	return last.At.String()
 }
 
 func (c *content) lastJob(ctx context.Context, h *attempts.History) LastJob {
@@ -307,11 +332,8 @@ func describeWithPrograms(ctx context.Context, where string) (*Stored, error) {
 	if s == nil {
 		return nil, err
 	}
-	sizes, err := tablestore.ProgramSizes(ctx, where)
-	for _, size := range sizes {
-		s.Programs.Files++
-		s.Programs.Bytes += size
-	}
+	held, err := tablestore.Held(ctx, where)
+	s.Programs = held.Programs
 	s.Files += s.Programs.Files
 	s.Bytes += s.Programs.Bytes
 	return s, err

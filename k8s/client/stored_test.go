@@ -43,13 +43,30 @@ func (s *server) describe(ctx context.Context, verb, where string, w io.Writer) 
 		answer, err = ErasePlace(ctx, where)
 	case "programs":
 		s.locked(func() { answer = s.held })
-	case "prune":
-		s.locked(func() { answer = turns.Prune(s.held) })
+	case "held-alone":
+		answer, err = tablestore.HeldAlone(ctx, where)
 	}
 	if err != nil {
 		return err
 	}
 	return json.NewEncoder(w).Encode(answer)
+}
+
+// prune does what "simnode k8s store prune-study" does, but leaves s.held as it is.
+func (s *server) prune(ctx context.Context, where, request string, w io.Writer) error {
+	var r PruneRequest
+	var p Pruned
+	err := json.Unmarshal([]byte(request), &r)
+	if err == nil {
+		s.locked(func() { p.Pruning, err = turns.Prune(s.held, nil, r.Named) })
+	}
+	if err == nil {
+		p.Programs, err = tablestore.PrunePrograms(ctx, where, r.Pinned, r.OnlyShow)
+	}
+	if err != nil {
+		return err
+	}
+	return json.NewEncoder(w).Encode(p)
 }
 
 type fileSet = map[string]string

@@ -43,6 +43,33 @@ func TestStatusSaysWhileCheckpointsAreNotStored(t *testing.T) {
 	}
 }
 
+func TestStatusShowsTheLastProgressOfARunningJob(t *testing.T) {
+	for shape, c := range map[string]struct{ log, want string }{
+		"run":   {"12 %  1h of 8h\n25 %  2h of 8h\ntime=now level=INFO\n", "25 %  2h of 8h"},
+		"sweep": {"1,200 runs, 3 s left\n", "part 0: 1,200 runs, 3 s left"},
+	} {
+		s := startStored(t, nil, "shape="+shape)
+		s.setPod(pod("town-0", 0, "n", process("running", object{})))
+		s.locked(func() { s.logs["town-0"] = c.log })
+		if got := s.inspected(accessWith()).Progress; got != c.want {
+			t.Errorf("%s: got %q, want %q", shape, got, c.want)
+		}
+	}
+}
+
+func TestTheResultsOfAnEarlierJobAreFoundAfterAFailure(t *testing.T) {
+	finished := union(fileSet{summaryKey: runSummary}, by("a", attempt(1, "earlier", "town-0", 0, "")))
+	for _, code := range []int{codeFailed, codeBadUsage, killed} {
+		s := startStored(t, union(finished, by("b", attempt(2, "uid", "town-0", code, "fuse"))))
+		s.end(conditionFailed, "")
+		j := s.inspected(accessWith())
+		s.ReadStore(t.Context(), j)
+		if j.State != Failed || j.Stored == nil || !j.Stored.HasResults {
+			t.Errorf("after exit code %d: %+v", code, j)
+		}
+	}
+}
+
 func TestTheFetchedSummaryAdvisesOnAFullStore(t *testing.T) {
 	s, j, dir := finished(t)
 	writeFiles(t, s.store, fileSet{"town/" + summaryKey: `{"digest": "abc", "unarchived": "` + fullStore + `"}`})

@@ -195,7 +195,8 @@ func (c *Client) awaitTransferPod(ctx context.Context, name string, patience tim
 		case now.Status.StartTime == nil && time.Since(unbound) > patience:
 			return false, &unacceptedError{p.Node}
 		case time.Since(fine) > setupPolls*c.poll:
-			return false, usage.Errorf("pod %s cannot start (%s): check --image and --store-secret", p.Name, p.Why())
+			return false, usage.Errorf("pod %s cannot start (%s): check the image and the Secret of the store, "+
+				"which k8s run and k8s results take as --image and --store-secret", p.Name, p.Why())
 		}
 		notified.pod("pod "+p.Name, p)
 		for _, m := range c.obstacles(ctx, p, now.Spec) {

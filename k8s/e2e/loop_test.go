@@ -83,13 +83,14 @@ func TestRunEditForkAndAddReplications(t *testing.T) {
 		t.Errorf("no pod was killed: %+v", ends)
 	}
 
+	s.crashAfterAnEdit(base)
+
 	s.edit("const surcharge = 0", "const surcharge = 6")
 	again := s.k8sRun(base)
 	s.wantTakings(again, 5)
 	again.said("does not use", "--resume=", "k8s prune day")
-	if removed := s.simnode("k8s", "prune", "day"); !strings.Contains(removed, "removed") {
-		t.Errorf("the first program's work is not removed:\n%s", removed)
-	}
+	s.call("delete", "day", "--dry-run").ends(0, "would delete 2 executables")
+	s.call("prune", "day").ends(0, " removed\n", "removed 1 earlier executable")
 	if list := s.simnode("k8s", "list", "--claim", "store", "-o", "json"); !strings.Contains(list, `"programs"`) {
 		t.Errorf("the list lacks the programs:\n%s", list)
 	}
@@ -109,6 +110,9 @@ func TestRunEditForkAndAddReplications(t *testing.T) {
 	build.Env = append(os.Environ(), "CGO_ENABLED=0")
 	build.Stderr = t.Output()
 	s.must("", build.Run())
+	forgotten := s.start("shop k8s run day.yaml --name forgotten --ranks 1 --claim store --namespace " + s.namespace)
+	<-forgotten.ended
+	forgotten.said("unknown model", "--build DIR")
 	one := s.start("shop run day.yaml --data day --out one -o json " + weekly)
 	if got, want := again.summary().Digest, one.summary().Digest; got == "" || got != want {
 		t.Errorf("the pods have digest %q, and one process %q", got, want)
@@ -123,6 +127,20 @@ func TestRunEditForkAndAddReplications(t *testing.T) {
 	}
 
 	s.editWhileItRuns()
+}
+
+// crashAfterAnEdit checks that a program which crashes costs neither the results nor the run of the
+// finished one. It takes the edit back.
+func (s *shop) crashAfterAnEdit(flags string) {
+	s.edit("t.Takings += surcharge", `panic("a mistake")`)
+	crashed := s.k8sRun(flags)
+	if <-crashed.ended; exitCode(crashed.err) != 1 || strings.Contains(crashed.stderr.String(), "--fresh") {
+		s.Fatalf("the edit ends with %v, or advises --fresh", crashed.err)
+	}
+	crashed.said("k8s results day", "the program was build ")
+	s.call("prune", "day").ends(0, "no newer program has finished", "removed 1 earlier executable")
+	s.call("results", "day", "--out", s.TempDir()).ends(1, "the last job that finished", "takings", "a mistake")
+	s.edit(`panic("a mistake")`, "t.Takings += surcharge")
 }
 
 // editWhileItRuns checks that no refused command disturbs a job.
@@ -140,7 +158,19 @@ func (s *shop) editWhileItRuns() {
 		}
 		refused.said(says)
 	}
+	s.until("the status shows the simulated time", func() bool {
+		return strings.Contains(s.simnode("k8s", "status", "slow"), " of 20d")
+	})
 	s.simnode("k8s", "stop", "slow")
 	<-paced.ended
+	s.call("status", "slow").ends(0, "stopped", "checkpoint  at ")
 	s.wantTakings(s.k8sRun(slow), 7)
+
+	s.edit("const price = 4", "const price = 5")
+	refused := s.k8sRun(slow + " --resume")
+	if <-refused.ended; exitCode(refused.err) != 2 || strings.Contains(refused.stderr.String(), "--fresh") {
+		s.Fatalf("--resume ends with %v, or advises --fresh", refused.err)
+	}
+	s.call("results", "slow", "--out", s.TempDir()).ends(2, "the last job that finished", "takings", "without --resume")
+	s.call("run", s.file("day.yaml", "model: shop\n")).ends(2, "unknown model", "--build DIR")
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
+	"github.com/simnode/simnode/internal/run/study"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/summary"
 )
@@ -82,11 +83,19 @@ func (c *Console) lacksFlag(name string) bool {
 	return c.running != nil && c.running.Flags().Lookup(name) == nil
 }
 
+// isOnKubernetes reports whether one of the k8s commands is running.
+func (c *Console) isOnKubernetes() bool {
+	return c.running != nil && c.running.HasParent() && c.running.Parent().Name() == "k8s"
+}
+
 // errorText returns the text of an error, with remedies that the running command can follow.
 func (c *Console) errorText(err error) string {
 	text := diagnosis.Of(err).Reword(err.Error(), func(r diagnosis.Remedy) string {
 		if r.Action == diagnosis.OtherCheckpoint && c.lacksFlag("at") {
 			return "after the run's name, write @" + r.Detail
+		}
+		if r.Action == diagnosis.OtherModel && c.isOnKubernetes() && !c.running.Flags().Changed("build") {
+			return r.Text + study.BuildAdvice
 		}
 		return ""
 	})
@@ -100,6 +109,9 @@ func (c *Console) warningText(line string) string {
 
 // withStartOver words the mark warning.StartOver for the running command.
 func (c *Console) withStartOver(text string) string {
+	if c.lacksFlag("fresh") && c.isOnKubernetes() {
+		return warning.WithStartOver(text, "start over with k8s run --fresh")
+	}
 	if c.lacksFlag("fresh") {
 		return warning.WithStartOver(text, "start over with run --fresh")
 	}

@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -67,13 +68,43 @@ func TestK8sClientCommands(t *testing.T) {
 	check("results town --wait", BadUsage, "job town failed")
 	check("results town", BadUsage, `job town failed: no such model\x1b`)
 	check("results town", BadUsage, "repeat or correct the k8s run command")
-	check("results town", BadUsage, "add --path PATH to fetch them")
+	check("run phold --set model=mine", BadUsage, "k8s run --build DIR")
+	check("prune town mine", BadUsage, "is not a build")
 	web.Close()
 	check("status", Unreachable, "cannot reach the Kubernetes API server")
 	if err := os.WriteFile(kubeconfig, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
 	check("run phold", BadUsage, "no Kubernetes cluster is selected")
+}
+
+// Advice on a flag of another command must name that command first.
+func TestNoK8sCommandAdvisesAFlagThatItLacks(t *testing.T) {
+	_, kubeconfig := apiServer(t)
+	output := func(line string) string {
+		var out strings.Builder
+		Run(t.Context(), append(strings.Fields("simnode k8s "+line), "--kubeconfig", kubeconfig), &out, &out)
+		return out.String()
+	}
+	mention := regexp.MustCompile(`k8s [a-z]+|--[a-z][a-z-]*`)
+	hasFlag := func(verb, flag string) bool {
+		return regexp.MustCompile(`(?m)^ +(-\w, )?` + flag + `[ \[]`).MatchString(output(verb + " --help"))
+	}
+	for _, verb := range []string{"status", "logs", "stop", "results", "checkpoint", "prune", "delete"} {
+		for _, args := range []string{"town", "other", "other --namespace none"} {
+			t.Chdir(t.TempDir())
+			for line := range strings.Lines(output(verb + " " + args)) {
+				named := verb
+				for _, word := range mention.FindAllString(line, -1) {
+					if other, isCommand := strings.CutPrefix(word, "k8s "); isCommand {
+						named = other
+					} else if !hasFlag(verb, word) && (named == "status" || !hasFlag(named, word)) {
+						t.Errorf("k8s %s %s advises %s: %s", verb, args, word, line)
+					}
+				}
+			}
+		}
+	}
 }
 
 func TestK8sImageRefusesWhatIsNoProgram(t *testing.T) {

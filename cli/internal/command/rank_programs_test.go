@@ -107,6 +107,35 @@ func TestRanksUseTheWorkOfAnotherProgramOnlyOnRequest(t *testing.T) {
 	}
 }
 
+//simnode:norace the ranks are other processes, whose paths the tests of server cover
+func TestPruningKeepsAFinishedRunUntilAnEditHasFinished(t *testing.T) {
+	tier.Full(t)
+	skipIfShort(t)
+	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\n"})
+	edited := rebuild(t, dir)
+	t.Parallel()
+	store := filepath.Join(dir, "a")
+	rank := append([]string{"node"}, onLoopback("--job", filepath.Join(dir, "s.yaml"), "--data", filepath.Join(dir, "rank"),
+		"--archive", store)...)
+	succeeds(t, rank...)
+
+	cmd, stderr := edited.command(false, append(rank, "--pace", "0.001")...)
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	waitFor(t, stderr, "run submitted")
+	_ = cmd.Process.Kill()
+	_ = cmd.Wait()
+	if table := succeeds(t, "prune", store); !strings.Contains(table, "has finished in place of "+version.Build()) {
+		t.Errorf("the finished run is not kept:\n%s", table)
+	}
+
+	edited.says(false, Done, "run submitted", rank...)
+	if table := succeeds(t, "prune", store); !regexp.MustCompile(version.Build() + ".* removed").MatchString(table) {
+		t.Errorf("the replaced run is not removed:\n%s", table)
+	}
+}
+
 func TestTheLogOfARankNamesTheCommandsOfItsProgram(t *testing.T) {
 	c := Console{Program: "harbour"}
 	root := new(cobra.Command)

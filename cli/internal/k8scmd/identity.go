@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/simnode/simnode/cli/internal/command"
 	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/internal/run/study"
 	"github.com/simnode/simnode/k8s"
@@ -103,19 +104,22 @@ func sameCommand(order *study.Order) string {
 	return "the same command"
 }
 
-// hintRestart says how to go on after a job has failed or was ended early.
-func (e *env) hintRestart(order *study.Order) {
-	if order != nil && order.Fresh {
-		e.Notify("to continue from what is stored, repeat or correct the command, and omit --fresh")
-		return
+// hintRestart says how to go on after a job has failed or was ended early. order is nil unless this
+// command has started or attached to the job. The hint never names --fresh, which would delete the
+// results of an earlier job.
+func (e *env) hintRestart(order *study.Order, j *client.Job) {
+	hint := "to continue from what is stored, repeat or correct the k8s run command"
+	switch {
+	case order == nil:
+	case order.Fresh:
+		hint += ", and omit --fresh"
+	case order.Resume:
+		hint += "; to compute anew without the work of another program, omit --resume"
 	}
-	if order != nil && order.Resume {
-		e.Notify("to continue from what is stored, repeat or correct the command; " +
-			"to compute anew without the work of another program, omit --resume")
-		return
+	e.Notify(hint)
+	if order != nil && !order.Fresh && j.ExitCode != command.Interrupted {
+		e.Notify("if an earlier job has finished at this path, fetch its results with: " + order.Command("results", j.Name))
 	}
-	e.Notify("to continue from what is stored, repeat or correct the k8s run command; " +
-		"to start over, add --fresh")
 }
 
 // uploadDir returns the directory for a packed scenario in the store. It depends on what the user

@@ -36,14 +36,12 @@ type ownModel struct {
 	allowLaterEnd func(stored, given scenario.Identity, differs error) error
 }
 
-// program returns this program, with the builds that --build has made of it.
+// program returns this program, with the builds that --build has made of it. Those come first, since
+// a program is named by its first build, and the store knows it by that of its pods.
 func (e *env) program() study.Program {
 	p := study.ThisProgram()
-	for _, build := range e.builds {
-		if !p.Has(build) {
-			p.Builds = append(p.Builds, build)
-		}
-	}
+	isOfPods := func(build string) bool { return slices.Contains(e.builds, build) }
+	p.Builds = slices.Concat(e.builds, slices.DeleteFunc(p.Builds, isOfPods))
 	return p
 }
 

@@ -32,6 +32,6 @@ func (e *env) adviseOnMemory(p *session.Plan, r *k8sRelease, all map[string]any)
 	advice := footprint.PagingAdvice(footprint.Saving(p.Program)/uint64(room.Shares), room.Free)
 	if advice != "" && !room.Pages {
 		key := "podAnnotations." + strings.ReplaceAll(study.MemoryAdvice, ".", `\.`)
-		k8s.Set(r.Values, key, strings.TrimPrefix(advice, "; "))
+		k8s.Set(r.Values, key, "for k8s run, "+strings.TrimPrefix(advice, "; "))
 	}
 }

@@ -176,8 +176,9 @@ func (e *env) k8sResultsCommand() *cobra.Command {
 		Use:   "results NAME [flags]",
 		Short: "Fetch the results of a job on Kubernetes from its store",
 		Long: `Fetches the files of a finished run or sweep from its store, and prints its summary. The job may also have been
-created with k8s render or Helm. If it failed, the exit code is that of its run. After simnode stop, it fetches the
-results so far and exits with 130. With --wait, it first follows the job until it ends.
+created with k8s render or Helm. If it failed, the exit code is that of its run. For a job that has failed or is
+stopped, the command fetches the results of the last job that finished at the same path, and still fails. After
+simnode stop, it fetches the results so far and exits with 130. With --wait, it first follows the job until it ends.
 
 ` + k8sGoneHelp + k8sCodes,
 		Args: oneRelease,
@@ -208,24 +209,61 @@ results so far and exits with 130. With --wait, it first follows the job until i
 			for _, m := range j.Messages {
 				e.Notify(m)
 			}
-		} else if j.ExitCode == command.BadUsage && !j.Gone && !cmd.Flags().Changed("path") {
-			// Its pods may have refused what is stored.
-			e.Notify("if k8s list shows results of an earlier job at its path, add --path PATH to fetch them")
 		}
-		switch {
-		case j.State == client.Done || j.State == client.Failed:
-		case j.Gone:
-			return fmt.Errorf("the work of job %s is %s and has no results yet; k8s run with the same store and path continues it", j.Name, j.State)
-		case j.State == client.Stopped:
-			return fmt.Errorf("job %s is stopped and has no results yet; the k8s run command that started it continues it", j.Name)
-		default:
-			return fmt.Errorf("job %s is %s and has no results yet; add --wait, or see %s", j.Name, j.State, e.k8sHint(kube, "status", j.Name))
+		lack := e.lackOfResults(kube, j)
+		if lack != nil && (j.State == client.Failed || j.State == client.Stopped) {
+			return e.fetchEarlierResults(ctx, c, j, out, format.Text, design, lack)
+		}
+		if lack != nil {
+			return lack
 		}
 		if err := e.k8sResults(ctx, c, nil, j, out, format.Text); err != nil {
 			return err
 		}
 		return design.WriteRunsCSV(resultsDir(out, j))
 	})
+}
+
+// lackOfResults says why a job has no results of its own, or returns nil if it may have some.
+func (e *env) lackOfResults(kube *kubeFlags, j *client.Job) error {
+	switch {
+	case j.State == client.Done, j.State == client.Failed && j.ExitCode == command.Interrupted:
+		return nil
+	case j.State == client.Failed:
+		return failureOf(j)
+	case j.Gone:
+		return fmt.Errorf("the work of job %s is %s and has no results yet; k8s run with the same store and path continues it", j.Name, j.State)
+	case j.State == client.Stopped:
+		return fmt.Errorf("job %s is stopped and has no results yet; the k8s run command that started it continues it", j.Name)
+	}
+	return fmt.Errorf("job %s is %s and has no results yet; add --wait, or see %s", j.Name, j.State, e.k8sHint(kube, "status", j.Name))
+}
+
+// fetchEarlierResults fetches the results that an earlier job has left at the place of a failed or
+// stopped job, if there are any. It returns lack, which says why the job has none of its own, so
+// that no script takes the earlier results for the job's.
+func (e *env) fetchEarlierResults(
+	ctx context.Context, c *client.Client, j *client.Job, out, format string, design *command.SweepFlags, lack error,
+) error {
+	c.ReadStore(ctx, j)
+	if j.Stored != nil && (j.Stored.HasResults || j.Stored.State == client.Done) {
+		earlier := *j
+		earlier.Shape = j.Stored.Shape
+		dir := resultsDir(out, j)
+		e.Notify(fmt.Sprintf("job %s has no results of its own: fetching those of the last job that "+
+			"finished at its path to %s", j.Name, dir))
+		err := e.fetchK8sResults(ctx, c, &earlier, dir, format)
+		if err == nil && earlier.Shape == "sweep" {
+			err = design.WriteRunsCSV(dir)
+		}
+		if err != nil {
+			return errors.Join(err, lack)
+		}
+	}
+	if j.State == client.Failed {
+		e.hintRestart(nil, j)
+	}
+	return lack
 }
 
 // resultsDir returns --out or its default.
@@ -241,16 +279,18 @@ func (e *env) k8sResults(ctx context.Context, c *client.Client, order *study.Ord
 	case j.State == client.Done:
 		return e.fetchK8sResults(ctx, c, j, dir, format)
 	case j.ExitCode != command.Interrupted:
-		return e.failureOf(order, j)
+		e.hintRestart(order, j)
+		return failureOf(j)
 	}
 	if err := e.fetchK8sResults(ctx, c, j, dir, format); err != nil {
 		if ctx.Err() != nil || errors.As(err, new(*client.UnreachableError)) {
 			return err
 		}
 		e.Notify(err.Error())
-		return e.failureOf(order, j)
+		e.hintRestart(order, j)
+		return failureOf(j)
 	}
-	e.hintRestart(order)
+	e.hintRestart(order, j)
 	return &command.ExitError{
 		Err:  fmt.Errorf("job %s was stopped early by simnode stop; %s contains its results so far", j.Name, dir),
 		Code: command.Interrupted,
@@ -290,14 +330,12 @@ func (e *env) fetchK8sResults(ctx context.Context, c *client.Client, j *client.J
 	return cmp.Or(err, e.CheckStrict(s.Warnings))
 }
 
-// failureOf returns the error of a failed job. It prints the advice first, so that the reason is
-// the last line.
-func (e *env) failureOf(order *study.Order, j *client.Job) error {
+// failureOf returns the error of a failed job.
+func failureOf(j *client.Job) error {
 	code := command.Failed
 	if slices.Contains([]int{command.BadUsage, command.Interrupted}, j.ExitCode) {
 		code = j.ExitCode
 	}
-	e.hintRestart(order)
 	why := j.Reason
 	if why == "" && len(j.Messages) > 0 {
 		why = j.Messages[0]

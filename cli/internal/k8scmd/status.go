@@ -60,8 +60,8 @@ func (e *env) k8sStatusCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "status [NAME] [flags]",
 		Short: "List the jobs on Kubernetes, or show one with its pods",
-		Long: `Lists the runs and sweeps in a namespace. With NAME, shows that job's pods with their exit codes and termination
-messages, and what it is waiting for.
+		Long: `Lists the runs and sweeps in a namespace. With NAME, shows how far that job has come, what it is waiting for, and its
+pods with their exit codes and termination messages.
 
 ` + k8sGoneHelp + k8sCodes,
 		Args: command.AtMostOneName,
@@ -75,10 +75,13 @@ messages, and what it is waiting for.
 			return e.listK8sJobs(ctx, c, format.Text)
 		}
 		j, err := store.inspect(ctx, c, args[0])
-		switch {
-		case err != nil:
+		if err != nil {
 			return err
-		case format.Text == "json":
+		}
+		if j.State == client.Stopped && j.Shape == "run" { // it has no pod to tell how far it has come
+			c.ReadStore(ctx, j)
+		}
+		if format.Text == "json" {
 			return e.PrintJSON(j)
 		}
 		return e.showK8sJob(j)
@@ -108,6 +111,12 @@ func (e *env) showK8sJob(j *client.Job) error {
 		facts[0][1] += " (deleted; this status comes from its store)"
 	} else {
 		facts = append(facts, []string{j.Unit() + "s", fmt.Sprintf("%d, %d active, %d done", j.Ranks, j.Active, j.Succeeded)}, []string{"created", command.Stamp(j.Created)})
+	}
+	if j.Progress != "" {
+		facts = append(facts, []string{"progress", j.Progress})
+	}
+	if j.Stored != nil && j.Stored.CheckpointAt != "" {
+		facts = append(facts, []string{"checkpoint", "at " + j.Stored.CheckpointAt})
 	}
 	if j.Owner != "" {
 		facts = append(facts, []string{"owner", string(j.Owner)})

@@ -217,6 +217,8 @@ func describeErased(c *client.Client, erased *client.Erased, dryRun bool) string
 			fmt.Fprintf(&b, "keeping %s there that simnode did not write\n", wording.Counted(s.Others, "file"))
 		}
 	}
+	b.WriteString(sharedLine(verb, erased.Shared.Programs, "executable"))
+	b.WriteString(sharedLine(verb, erased.Shared.Tables, "large input file"))
 	if len(erased.Objects) > 0 {
 		fmt.Fprintf(&b, "%s %s\n", verb, strings.Join(erased.Objects, ", "))
 	}
@@ -225,6 +227,15 @@ func describeErased(c *client.Client, erased *client.Erased, dryRun bool) string
 			c.Kubectl, erased.OwnClaim, c.Namespace)
 	}
 	return b.String()
+}
+
+// sharedLine says what becomes of some shared files, or is empty if there are none.
+func sharedLine(verb string, files tablestore.Amount, noun string) string {
+	if files.Files == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%s %s that no other study uses: %s\n",
+		verb, wording.Counted(files.Files, noun), bytesize.Format(uint64(max(files.Bytes, 0))))
 }
 
 // k8sStoreCommand returns the hidden command that the transfer pods of package k8s/client run.
@@ -286,6 +297,9 @@ func (e *env) k8sStoreCommand() *cobra.Command {
 	})
 	add("tidy", "Delete the unused files of the shared place WHERE", func(ctx context.Context, where string) error {
 		return answer(tablestore.TidyShared(ctx, where))
+	})
+	add("held-alone", "Measure the shared files that only the place WHERE uses", func(ctx context.Context, where string) error {
+		return answer(tablestore.HeldAlone(ctx, where))
 	})
 	add("get-scenario", "Write the packed scenario WHERE in JSON", func(ctx context.Context, where string) error {
 		return answer(readPacked(ctx, where))

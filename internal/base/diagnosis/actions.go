@@ -43,6 +43,8 @@ const (
 
 // The actions on a model and its input.
 const (
+	// OtherModel chooses one of the program's models in place of an unknown one.
+	OtherModel   Action = "other-model"
 	MapColumns   Action = "map-columns"
 	UsePlainData Action = "use-plain-data"
 )

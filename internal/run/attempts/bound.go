@@ -102,16 +102,25 @@ func RunProgress(ctx context.Context, a *archive.Archive) (string, error) {
 	if _, finished := endings["finished"]; finished || err != nil {
 		return "finished", err
 	}
-	names, err := a.Names(ctx)
+	newest, err := LastCheckpoint(ctx, a)
 	if err != nil {
 		return "", err
 	}
-	var newest checkpoint.Manifest // that of another program may have a later simulated time
+	return fmt.Sprintf("checkpoint at %d ns", int64(newest.At)), nil
+}
+
+// LastCheckpoint returns the manifest that ranks have written last to their archive, or zero. That
+// of another program may have a later simulated time.
+func LastCheckpoint(ctx context.Context, a *archive.Archive) (newest checkpoint.Manifest, _ error) {
+	names, err := a.Names(ctx)
+	if err != nil {
+		return newest, err
+	}
 	for _, name := range names {
 		run, _ := a.Sub(name) // Names returns only valid names
 		numbers, err := run.Numbers(ctx)
 		if err != nil {
-			return "", err
+			return newest, err
 		}
 		for _, number := range slices.Backward(numbers) {
 			c, err := run.Checkpoint(ctx, number)
@@ -122,11 +131,11 @@ func RunProgress(ctx context.Context, a *archive.Archive) (string, error) {
 				break
 			}
 			if !isGone(err) {
-				return "", err
+				return newest, err
 			}
 		}
 	}
-	return fmt.Sprintf("checkpoint at %d ns", int64(newest.At)), nil
+	return newest, nil
 }
 
 // LedgerDir is the directory in the output of a sweep that has its runs and its turns.

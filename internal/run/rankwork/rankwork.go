@@ -15,6 +15,7 @@ import (
 	"github.com/simnode/simnode/internal/run/turns"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/stored"
+	"github.com/simnode/simnode/usage"
 )
 
 // How ranks store the end of their run; see the type ending of package server.
@@ -58,6 +59,8 @@ func (l *Listing) addRun(ctx context.Context, a *archive.Archive, name string) e
 	}
 	sizes, err := a.List(ctx, name)
 	w := saved.WorkOf(name, m)
+	w.Runs = []turns.Run{{}}
+	w.IsFinished = m.Closing
 	for _, size := range sizes {
 		w.Bytes += size
 	}
@@ -99,6 +102,8 @@ func (l *Listing) addEnding(ctx context.Context, a *archive.Archive) error {
 	if err == nil && stored.Unseal(EndingHeader, data.Bytes(), &ending) == nil {
 		w := OfEnding(ending.Sample, ending.Summary)
 		w.Bytes = int64(data.Len())
+		w.Runs = []turns.Run{{}}
+		w.IsFinished = true
 		l.Work = append(l.Work, w)
 	}
 	return err
@@ -118,16 +123,16 @@ func OfEnding(sample *spotcheck.Sample, summary string) turns.Work {
 	return turns.Work{Name: EndingsDir + "/" + run.Digest, Authors: sample.Hashes(), Extent: 1}
 }
 
-// Prune removes the archived runs and the turns of all programs but the one that started last. It
-// keeps the work that this program has adopted. With onlyShow it removes nothing.
-func Prune(ctx context.Context, a *archive.Archive, onlyShow bool) (turns.Pruning, error) {
+// Prune removes the archived runs and the turns of the named builds, and of the programs in whose
+// place a newer one has finished; see turns.Prune. With onlyShow it removes nothing.
+func Prune(ctx context.Context, a *archive.Archive, named []string, onlyShow bool) (turns.Pruning, error) {
 	l, err := List(ctx, a)
 	if err != nil {
 		return turns.Pruning{}, err
 	}
-	p := turns.Prune(l.Store)
-	if onlyShow {
-		return p, nil
+	p, err := turns.Prune(l.Store, nil, named)
+	if err != nil || onlyShow {
+		return p, usage.Wrap(err)
 	}
 	for _, w := range p.Work {
 		if err := l.remove(ctx, a, w); err != nil {

@@ -39,8 +39,5 @@ func (p Program) String() string {
 	return "the build of an earlier release"
 }
 
-// StoredPrograms measures the executables of --build that a study keeps in its store.
-type StoredPrograms struct {
-	Files int   `json:"files"`
-	Bytes int64 `json:"bytes"`
-}
+// BuildAdvice follows the list of a program's models where a k8s command finds a model unknown.
+const BuildAdvice = "; for a Go model of your own, name its main package with k8s run --build DIR"

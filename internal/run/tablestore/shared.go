@@ -152,13 +152,14 @@ func writeNotes(ctx context.Context, where string, n Needs) error {
 	}
 	defer place.Close()
 	hasProgram := false
+	now := time.Now() // the builds of one program are recognized by their common time
 	for _, f := range n.Files {
 		if !scenario.IsTableHash(f.SHA256) {
 			return fmt.Errorf("%.80q is not the SHA-256 of a file", f.SHA256)
 		}
 		hasProgram = hasProgram || f.Program
 		note, err := json.Marshal(sharing.Note{
-			Depth: n.Depth, Program: f.Program, Source: f.Source, Written: time.Now(),
+			Depth: n.Depth, Program: f.Program, Source: f.Source, Written: now,
 		})
 		if err == nil {
 			err = put(ctx, place, sharing.Notes+"/"+f.SHA256, note)
@@ -224,14 +225,19 @@ func awaitTidying(ctx context.Context, shared *archive.Archive) error {
 	return err
 }
 
-// Tidied measures what TidyShared has removed.
-type Tidied struct {
+// Amount measures some shared files.
+type Amount struct {
 	Files int   `json:"files"`
 	Bytes int64 `json:"bytes"`
 }
 
+func (a *Amount) add(bytes int64) {
+	a.Files++
+	a.Bytes += bytes
+}
+
 // TidyShared removes the files that no study uses from the shared place at a path or URL.
-func TidyShared(ctx context.Context, where string) (removed Tidied, err error) {
+func TidyShared(ctx context.Context, where string) (removed Amount, err error) {
 	if IsMissingDir(where) {
 		return removed, nil
 	}
@@ -264,8 +270,7 @@ func TidyShared(ctx context.Context, where string) (removed Tidied, err error) {
 		if err := shared.Delete(ctx, tablesDir+"/"+name); err != nil {
 			return removed, err
 		}
-		removed.Files++
-		removed.Bytes += size
+		removed.add(size)
 	}
 	return removed, nil
 }
@@ -273,34 +278,50 @@ func TidyShared(ctx context.Context, where string) (removed Tidied, err error) {
 // usedFiles returns the hashes that the studies below top have notes for. It removes the other
 // entries from the register, so a study that was removed by hand keeps no file.
 func usedFiles(ctx context.Context, shared *archive.Archive, top string) (map[string]bool, error) {
-	entries, err := shared.List(ctx, usersDir)
+	live, stale, err := readRegister(ctx, shared, top)
 	if err != nil {
 		return nil, err
+	}
+	for _, entry := range stale {
+		if err := shared.Delete(ctx, usersDir+"/"+entry); err != nil {
+			return nil, err
+		}
+	}
+	used := map[string]bool{}
+	for _, entry := range live {
+		used[path.Base(entry)] = true
+	}
+	return used, nil
+}
+
+// readRegister returns the entries PATH/SHA256 of the register. An entry is live if the study at
+// PATH below top has a note for the file, or may have one.
+func readRegister(ctx context.Context, shared *archive.Archive, top string) (live, stale []string, _ error) {
+	entries, err := shared.List(ctx, usersDir)
+	if err != nil {
+		return nil, nil, err
 	}
 	store, err := archive.Open(ctx, top)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	defer store.Close()
-	used := map[string]bool{}
 	for entry := range entries {
 		study, hash := path.Split(entry)
 		if !scenario.IsTableHash(hash) {
 			continue
 		}
 		notes, err := store.List(ctx, study+sharing.Notes)
-		if _, there := notes[hash]; there || errors.Is(err, fs.ErrPermission) {
-			used[hash] = true
-			continue
-		}
-		if err == nil {
-			err = shared.Delete(ctx, usersDir+"/"+entry)
-		}
-		if err != nil {
-			return nil, err
+		switch _, there := notes[hash]; {
+		case there || errors.Is(err, fs.ErrPermission):
+			live = append(live, entry)
+		case err != nil:
+			return nil, nil, err
+		default:
+			stale = append(stale, entry)
 		}
 	}
-	return used, nil
+	return live, stale, nil
 }
 
 // IsMissingDir reports whether where is the path of a directory that opening it would create.

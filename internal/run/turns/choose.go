@@ -11,9 +11,6 @@ import (
 type Store struct {
 	Turns []Turn `json:"turns"`
 	Work  []Work `json:"work"`
-	// Results is the turn in which the results of a sweep were written, or zero. Turns may lack
-	// that turn, since a merge that adds no runs stores no turn. Only Prune reads Results.
-	Results Turn `json:"-"`
 }
 
 // Request is what a start asks of a store.

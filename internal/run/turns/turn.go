@@ -34,7 +34,15 @@ type Work struct {
 	Bytes int64 `json:"bytes"`
 	// Stored is when the work was last written, or zero if that is not known.
 	Stored time.Time `json:"stored,omitzero"`
+
+	// Runs lists the runs of which the work holds a result or a checkpoint. Only Prune reads it.
+	Runs []Run `json:"-"`
+	// IsFinished is set if the work holds the ends of its Runs. Only Prune reads it.
+	IsFinished bool `json:"-"`
 }
+
+// Run is the place of one run in a sweep. An archive of ranks has only the zero Run.
+type Run struct{ Point, Replication int }
 
 // A Turn is the latest start of one program in a store. It says which work that program uses.
 type Turn struct {

@@ -42,6 +42,15 @@ func (s *store) add(name string, authors ...string) {
 	s.Work = append(s.Work, turns.Work{Name: name, Authors: authors, Extent: 10, Bytes: 1000})
 }
 
+func (s *store) prune(t *testing.T, named ...string) turns.Pruning {
+	t.Helper()
+	p, err := turns.Prune(s.Store, nil, named)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return p
+}
+
 func (s *store) counted(t turns.Turn) (names []string) {
 	for _, w := range s.Work {
 		if t.Counts(w) {
@@ -112,10 +121,11 @@ func TestRandomStartsHaveTheOutcomesOfTheManual(t *testing.T) {
 	}
 }
 
-// wantPruningToKeep checks that all work and only the work of the newest turn survives a pruning.
+// wantPruningToKeep checks that, of work that holds no run, only that of the newest turn survives a
+// pruning.
 func wantPruningToKeep(t *testing.T, s store, newest turns.Turn) {
 	t.Helper()
-	p := turns.Prune(s.Store)
+	p := s.prune(t)
 	kept := s.counted(newest)
 	var removedBytes int64
 	for _, program := range p.Removed {
@@ -221,7 +231,7 @@ func TestAContinuationIsNamedAfterBothItsPrograms(t *testing.T) {
 		s.add("2", a, b)
 		choice, _ := s.start("", last)
 		s.add("3", last)
-		p := turns.Prune(s.Store)
+		p := s.prune(t)
 		got := "kept " + p.Kept[0].Whose()
 		for _, program := range p.Removed {
 			got += "; removed " + program.Whose()
@@ -241,7 +251,7 @@ func TestPruningListsAdoptedPrograms(t *testing.T) {
 	s.want(t, "", "", a)
 	s.add("1", a)
 	s.want(t, "1", turnstest.Newest, b)
-	if p := turns.Prune(s.Store); len(p.Kept) != 2 || p.Kept[0].Build != b || p.Kept[1].Build != a || p.Kept[1].Bytes != 1000 {
+	if p := s.prune(t); len(p.Kept) != 2 || p.Kept[0].Build != b || p.Kept[1].Build != a || p.Kept[1].Bytes != 1000 {
 		t.Errorf("got %+v", p)
 	}
 }
