@@ -3,7 +3,7 @@
 /** Splice replaces the characters between two offsets by a text. */
 export type Splice = [from: number, to: number, text: string];
 
-const linesOf = (text: string): string[] => text.split(/(?<=\n)/);
+export const linesOf = (text: string): string[] => text.split(/(?<=\n)/);
 const wordsOf = (line: string): string[] => line.split(/(?=[,:{}[\]\r\n#])|(?<=[,:{}[\]])/);
 const lengthOf = (parts: string[]): number => parts.reduce((sum, part) => sum + part.length, 0);
 
@@ -22,52 +22,84 @@ export function joined(text: string, splices: Splice[]): string | undefined {
 
 /** diff returns the splices that turn one text into another. In a single line they span words. */
 export function diff(before: string, after: string): Splice[] {
-  return diffParts(linesOf(before), linesOf(after), 0, true);
+  return diffLines(linesOf(before), linesOf(after)).flatMap(([from, to, text]) => {
+    const old = before.slice(from, to);
+    const isOneLine = [old, text].every((lines) => lines && linesOf(lines).length === 1);
+    return isOneLine ? diffWords(old, text, from) : [[from, to, text] as Splice];
+  });
 }
 
-/** distance counts the lines in which two texts differ. */
-export function distance(before: string, after: string): number {
-  let lines = 0;
-  for (const [from, to, text] of diffParts(linesOf(before), linesOf(after), 0, false)) {
-    lines += Math.max(linesOf(before.slice(from, to)).length, linesOf(text).length);
+/** diffLines returns a splice for each stretch of lines in which two texts differ. */
+export function diffLines(before: string[], after: string[]): Splice[] {
+  return diffParts(before, after, 0);
+}
+
+/** diffWords compares two lines, of which the first is at an offset. */
+export function diffWords(before: string, after: string, offset: number): Splice[] {
+  const oldWords = wordsOf(before);
+  const newWords = wordsOf(after);
+  if (oldWords.length !== newWords.length) return diffParts(oldWords, newWords, offset);
+  // Each word is compared in its place: the same number in another place is a coincidence.
+  let end = offset;
+  return oldWords.flatMap((word, i): Splice[] => {
+    end += word.length;
+    return word === newWords[i] ? [] : [[end - word.length, end, newWords[i]]];
+  });
+}
+
+function diffParts(before: string[], after: string[], offset: number): Splice[] {
+  const splices: Splice[] = [];
+  let from = offset;
+  let oldStart = 0;
+  let newStart = 0;
+  for (const [oldEnd, newEnd] of [...commonParts(before, after), [before.length, after.length]]) {
+    const to = from + lengthOf(before.slice(oldStart, oldEnd));
+    const text = after.slice(newStart, newEnd).join("");
+    if (to > from || text) splices.push([from, to, text]);
+    from = to + (before[oldEnd]?.length ?? 0);
+    oldStart = oldEnd + 1;
+    newStart = newEnd + 1;
   }
-  return lines;
+  return splices;
 }
 
 /**
- * diffParts compares lines or words, of which the first is at an offset. It skips the common
- * beginning and end, and divides the rest at a part that each side has exactly once.
+ * commonParts returns the two indexes of each part that stays. It takes the common beginning and
+ * end, and divides the rest at a part that each side has exactly once.
  */
-function diffParts(before: string[], after: string[], offset: number, byWord: boolean): Splice[] {
-  const shorter = Math.min(before.length, after.length);
-  let head = 0;
-  while (head < shorter && before[head] === after[head]) head++;
-  let tail = 0;
-  while (head + tail < shorter && before.at(-1 - tail) === after.at(-1 - tail)) tail++;
+export function commonParts(before: string[], after: string[]): [number, number][] {
+  const common: [number, number][] = [];
+  const compare = (oldSide: string[], newSide: string[], oldAt: number, newAt: number): void => {
+    const shorter = Math.min(oldSide.length, newSide.length);
+    let head = 0;
+    while (head < shorter && oldSide[head] === newSide[head]) head++;
+    let tail = 0;
+    while (head + tail < shorter && oldSide.at(-1 - tail) === newSide.at(-1 - tail)) tail++;
 
-  const oldParts = before.slice(head, before.length - tail);
-  const newParts = after.slice(head, after.length - tail);
-  if (!oldParts.length && !newParts.length) return [];
-  const start = offset + lengthOf(before.slice(0, head));
-  if (byWord && oldParts.length === 1 && newParts.length === 1) {
-    return diffParts(wordsOf(oldParts[0]), wordsOf(newParts[0]), start, false);
-  }
-
-  const oldCounts = counted(oldParts);
-  const newCounts = counted(newParts);
-  const shared = oldParts.filter((part) => oldCounts.get(part) === 1 && newCounts.get(part) === 1);
-  if (!shared.length) return [[start, start + lengthOf(oldParts), newParts.join("")]];
-  const pivot = shared[Math.floor(shared.length / 2)];
-  const oldIndex = oldParts.indexOf(pivot);
-  const newIndex = newParts.indexOf(pivot);
-  const middle = start + lengthOf(oldParts.slice(0, oldIndex));
-  return [
-    ...diffParts(oldParts.slice(0, oldIndex), newParts.slice(0, newIndex), start, byWord),
-    ...diffParts(oldParts.slice(oldIndex), newParts.slice(newIndex), middle, byWord),
-  ];
+    for (let i = 0; i < head; i++) common.push([oldAt + i, newAt + i]);
+    const oldEnd = oldSide.length - tail;
+    const newEnd = newSide.length - tail;
+    const pivot = middleSharedPart(oldSide.slice(head, oldEnd), newSide.slice(head, newEnd));
+    if (pivot !== undefined) {
+      const i = oldSide.indexOf(pivot, head);
+      const j = newSide.indexOf(pivot, head);
+      compare(oldSide.slice(head, i), newSide.slice(head, j), oldAt + head, newAt + head);
+      compare(oldSide.slice(i, oldEnd), newSide.slice(j, newEnd), oldAt + i, newAt + j);
+    }
+    for (let i = 0; i < tail; i++) common.push([oldAt + oldEnd + i, newAt + newEnd + i]);
+  };
+  compare(before, after, 0, 0);
+  return common;
 }
 
-function counted(parts: string[]): Map<string, number> {
+function middleSharedPart(before: string[], after: string[]): string | undefined {
+  const oldCounts = counted(before);
+  const newCounts = counted(after);
+  const shared = before.filter((part) => oldCounts.get(part) === 1 && newCounts.get(part) === 1);
+  return shared[Math.floor(shared.length / 2)];
+}
+
+export function counted(parts: string[]): Map<string, number> {
   const counts = new Map<string, number>();
   for (const part of parts) counts.set(part, (counts.get(part) ?? 0) + 1);
   return counts;

@@ -7,14 +7,19 @@ type Matches = Map<number, number>;
 
 /** followed returns where a path leads after a change, or nothing if its owner is gone. */
 export function followed(path: Path, before?: Value, after?: Value): Path | undefined {
-  return allFollowed([path], before, after)[0];
+  return follower(before, after)(path);
 }
 
 /** allFollowed follows many paths, and leaves out those whose owners are gone. */
 export function allFollowed(paths: Path[], before?: Value, after?: Value): Path[] {
-  if (before === after) return paths;
+  return paths.map(follower(before, after)).filter((path) => path !== undefined);
+}
+
+/** follower returns a function like followed, which compares each list only once. */
+export function follower(before?: Value, after?: Value): (path: Path) => Path | undefined {
+  if (before === after) return (path) => path;
   const matchesByList = new Map<string, Matches>();
-  const follow = (path: Path): Path | undefined => {
+  return (path) => {
     const found: (string | number)[] = [];
     for (const [depth, step] of path.entries()) {
       const oldParent = valueAt(before, path.slice(0, depth));
@@ -36,7 +41,6 @@ export function allFollowed(paths: Path[], before?: Value, after?: Value): Path[
     }
     return found;
   };
-  return paths.map(follow).filter((path) => path !== undefined);
 }
 
 /** matchItems recognises items by their value, then by their name, and then by their neighbours. */

@@ -67,7 +67,11 @@ function addedToBlock(
   // The items of a list are written alike, as are the members of a section and a template's parts.
   const alike = typeof path.at(-1) === "number" || path.length === 2 || path.at(-2) === "parts";
   const text = member(source, value, path, margin.length, alike ? neighbour : undefined);
-  if (index === 0) return insertion(neighbour.start, `${text.trimStart()}\n${margin}`);
+  if (index === 0) {
+    const mayHaveComment = typeof neighbour.key === "number" && source.startsLine(neighbour);
+    if (mayHaveComment) return insertion(source.above(neighbour), `${text}\n`);
+    return insertion(neighbour.start, `${text.trimStart()}\n${margin}`);
+  }
 
   const end = source.behind(neighbour);
   const membersAreSpaced = index > 1 && source.isBlankLine(source.previousLine(neighbour.start));
@@ -78,7 +82,7 @@ function addedToBlock(
   return insertion(end, spaced ? `\n${text}\n` : `${text}\n`);
 }
 
-/** removed takes a member out of its collection, with the comments on its own lines. */
+/** removed takes a member out of its collection, with the comments beside and directly above it. */
 export function removed(source: Source, node: Node, parent: Node): Splice[] {
   if (parent.style === "flow") return removedFromFlow(source, node, parent);
   return removedFromBlock(source, node, parent);
@@ -103,8 +107,10 @@ function removedFromFlow(source: Source, node: Node, parent: Node): Splice[] {
     comma.push(deletion(previous.end, behindComma(source, previous)));
   }
   if (source.startsLine(node) && endsLine(source, node)) {
-    return [...comma, deletion(source.lineStart(node.start), source.nextLine(node.end))];
+    return [...comma, deletion(source.above(node), source.nextLine(node.end))];
   }
+  const followsBracket = !previous && endsLine(source, node);
+  if (followsBracket) return [deletion(node.start, end + source.match(/.*/y, end).length)];
   if (next && !endsLine(source, node)) return [deletion(node.start, next.start)];
   if (previous && !endsLine(source, previous)) return [deletion(previous.end, node.end)];
   return [...comma, deletion(node.start, end)];
@@ -112,7 +118,9 @@ function removedFromFlow(source: Source, node: Node, parent: Node): Splice[] {
 
 function removedFromBlock(source: Source, node: Node, parent: Node): Splice[] {
   const { previous, next } = neighboursOf(node, parent);
-  const start = source.lineStart(node.start);
+  // The comments above the first section are about the whole file.
+  const opensFile = parent === source.root && !previous;
+  const start = opensFile ? source.lineStart(node.start) : source.above(node);
   const end = source.behind(node);
   const followsDash = !source.startsLine(node);
   if (!previous && !next) {

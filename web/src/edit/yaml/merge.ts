@@ -1,7 +1,9 @@
 // Carries the page's changes over to a text that somebody else has changed too.
+import type { Path } from "../answers";
 import { diff, joined } from "./diff";
+import { follower } from "./follow";
 import { Source } from "./source";
-import { differences } from "./value";
+import { differences, pathOf } from "./value";
 
 /**
  * merged applies the change from base to ours to their text. It returns nothing if both sides have
@@ -14,12 +16,23 @@ export function merged(base: string, ours: string, theirs: Source): Source | und
   if (text === undefined) return undefined;
   const result = new Source(text, theirs);
   if (result.broken) return undefined;
-  const intended = meaningOfChange(new Source(base, theirs), new Source(ours, theirs));
-  return meaningOfChange(theirs, result) === intended ? result : undefined;
+  // Items can have equal lines, so the text alone could carry a change to another item.
+  const old = new Source(base, theirs);
+  const follow = follower(old.root.value, theirs.root.value);
+  const intended = meaningOfChange(old, new Source(ours, theirs), follow);
+  return meaningOfChange(theirs, result, (path) => path) === intended ? result : undefined;
 }
 
-/** meaningOfChange describes a change without its indexes, which shift as entries come and go. */
-function meaningOfChange(before: Source, after: Source): string {
-  const changes = differences(before.root.value, after.root.value, []);
-  return JSON.stringify(changes, (_, part) => (typeof part === "number" ? 0 : part));
+/** meaningOfChange describes a change, with the paths that follow makes of the change's paths. */
+function meaningOfChange(
+  before: Source,
+  after: Source,
+  follow: (path: Path) => Path | undefined,
+): string {
+  const described = differences(before.root.value, after.root.value, []).map((change) => {
+    if ("insert" in change) return { ...change, insert: follow(change.insert.slice(0, -1)) };
+    if ("set" in change) return { ...change, set: follow(change.set) };
+    return { remove: follow(pathOf(change)) };
+  });
+  return JSON.stringify(described);
 }

@@ -111,6 +111,19 @@ export class Source {
     return node.from >= this.nextLine(node.lead);
   }
 
+  /**
+   * above returns the start of the comments that stand directly above a member, in its column, or
+   * else of the member's line. An item that is commented out ("# - …") is no comment on the member.
+   */
+  above(node: Node): number {
+    const comment = new RegExp(` {${this.column(node.start)}}#(?! *- )`, "y");
+    let start = this.lineStart(node.start);
+    while (start > 0 && this.match(comment, this.previousLine(start))) {
+      start = this.previousLine(start);
+    }
+    return start;
+  }
+
   /** behind returns the start of the line after a member and the comments indented below it. */
   behind(node: Node): number {
     const end = this.nextLine(node.end);

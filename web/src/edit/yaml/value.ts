@@ -1,5 +1,6 @@
 // What a YAML file means, and what edits do to that meaning.
 import type { Path, Value } from "../answers";
+import { commonParts } from "./diff";
 
 export type { Value };
 export type Mapping = { [key: string]: Value };
@@ -117,23 +118,48 @@ function mappingDifferences(from: Mapping, to: Mapping, path: Path): Change[] {
   return changes;
 }
 
-/** listDifferences leaves the common end of two lists alone, and pairs the items before it. */
+/**
+ * listDifferences leaves alone the items that both lists have, so that each keeps its comments.
+ * It goes from the end to the beginning, so that no change shifts the index of a later change.
+ */
 function listDifferences(from: Value[], to: Value[], path: Path): Change[] {
+  const changes: Change[][] = [];
   let oldEnd = from.length;
   let newEnd = to.length;
-  while (oldEnd > 0 && newEnd > 0 && same(from[oldEnd - 1], to[newEnd - 1])) {
-    oldEnd--;
-    newEnd--;
+  for (const [oldIndex, newIndex] of [...keptItems(from, to).toReversed(), [-1, -1]]) {
+    const oldItems = from.slice(oldIndex + 1, oldEnd);
+    const newItems = to.slice(newIndex + 1, newEnd);
+    changes.push(stretchDifferences(oldItems, newItems, path, oldIndex + 1));
+    oldEnd = oldIndex;
+    newEnd = newIndex;
   }
-  const paired = Math.min(oldEnd, newEnd);
+  return changes.flat();
+}
+
+/** keptItems returns the old and new indexes of the items that stay, in their order. */
+function keptItems(from: Value[], to: Value[]): [number, number][] {
+  // In a position, a number is known by its place: the same number elsewhere is a coincidence.
+  const isPosition = from.length === to.length && from.length <= 3 && from.every(isQuantity);
+  if (isPosition) return [];
+  const textsOf = (items: Value[]): string[] => items.map((item) => JSON.stringify(item));
+  return commonParts(textsOf(from), textsOf(to));
+}
+
+function isQuantity(value: Value): boolean {
+  return typeof value === "string" && /^[-+.\d]/.test(value);
+}
+
+/** stretchDifferences pairs the items of a stretch of a list, which begins at an index. */
+function stretchDifferences(from: Value[], to: Value[], list: Path, first: number): Change[] {
+  const paired = Math.min(from.length, to.length);
   const changes = to
     .slice(0, paired)
-    .flatMap((item, i) => differences(from[i], item, [...path, i]));
-  for (let i = newEnd - 1; i >= paired; i--) {
-    changes.push({ insert: [...path, paired], value: to[i] });
+    .flatMap((item, i) => differences(from[i], item, [...list, first + i]));
+  for (let i = to.length - 1; i >= paired; i--) {
+    changes.push({ insert: [...list, first + paired], value: to[i] });
   }
-  for (let i = oldEnd - 1; i >= paired; i--) {
-    changes.push({ remove: [...path, i] });
+  for (let i = from.length - 1; i >= paired; i--) {
+    changes.push({ remove: [...list, first + i] });
   }
   return changes;
 }
