@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { after, before, test } from "node:test";
-import { parse } from "yaml";
+import { parse, stringify } from "yaml";
 import { Forms } from "./forms.js";
 import { edit, launch, photograph, View } from "./harness.js";
 
@@ -30,6 +30,7 @@ platforms:
   - {template: dinghy, count: 2, in: bay}
 `;
 const library = "templates:\n  hull:\n    parts: {move: {is: mover, speed: 9 kt}}\n";
+const failsafe = { schema: "failsafe" };
 
 let browser, file, view, forms;
 before(async () => {
@@ -41,6 +42,7 @@ after(() => Promise.all([browser?.close(), file?.stop()]));
 
 /** fresh gives the page the scenario anew, and opens an item of a tab. */
 async function fresh(tab, item, text = scenario) {
+  await view.page.evaluate(() => localStorage.clear()); // The page forgets its earlier edits.
   await view.page.goto("about:blank");
   writeFileSync(file.path, text);
   await view.page.goto(file.url);
@@ -112,6 +114,51 @@ test("a bare number keeps its unit or asks for one, an empty field goes, and wha
     is: "drifter",
     current: "1 kt",
   });
+});
+
+test("a bare number keeps the unit of a parameter, a variable or an item of a list", async () => {
+  const cases = {
+    far: ["5 km", "6", "6 km"],
+    rate: ["48/h", "50", "50/h"],
+    often: ["5 1/h", "2", "2 1/h"],
+    pull: ["9.8 m/s2", "-1.5", "-1.5 m/s2"],
+    fast: ["5 miles per hour", "7", "7 miles per hour"],
+    share: ["5%", "10", "10%"],
+    many: ["1e3", "20", "20"],
+    other: ["5 km", "6 NM", "6 NM"],
+    steps: [["1 km", "2 m"], "3, 4, 5", ["3 km", "4 m", "5 m"]],
+    long: ["1h30m", "2", "2 h"],
+  };
+  const column = (i) => Object.fromEntries(Object.entries(cases).map(([key, c]) => [key, c[i]]));
+  const text = scenario.replace("home: port", "load: 5 t");
+  await fresh("Scenario", "", `${text}title: 3D\n${stringify({ params: column(0) }, failsafe)}`);
+  await forms.enter("title", "4");
+  const params = await forms.unfold("params");
+  await params.fill(column(1));
+  await params.click("2 h");
+  await view.tab("Platforms");
+  await forms.click("No. 1");
+  await forms.reveal("vars");
+  await forms.within("vars").enter("load", "7");
+  const { title, params: written, platforms } = parse(await saved(), failsafe);
+  assert.deepEqual([title, written, platforms[0].vars], ["4", column(2), { load: "7 t" }]);
+});
+
+test("a removed item takes its comments along", async () => {
+  const commented = `${scenario}  # the spare
+  - {template: boat, name: Spare} # unused
+  - {template: boat, name: Last}
+groups:
+  - a # first
+  - b # second
+  - c # third
+  - d # fourth
+`;
+  await fresh("Platforms", "Spare", commented);
+  await forms.click("Delete");
+  await view.tab("Scenario");
+  await forms.enter("groups", "b, d");
+  assert.equal(await saved(), commented.replace(/.*# (the spare|unused|first|third)\n/g, ""));
 });
 
 test("a new name reaches its plain references and nothing else", async () => {

@@ -7,10 +7,11 @@ import { changed, isMapping, membersOf, type Value, valueAt } from "../yaml/valu
 import { texts, unique, unitIn } from "./line";
 import { memberSchema, resolved, type Schema } from "./schema";
 
+export const durationUnits = ["ms", "s", "min", "h", "d"];
 /** customaryUnits are those among which a user who typed a bare number chooses. */
 const customaryUnits = [
   ["m", "km", "NM", "ft"],
-  ["ms", "s", "min", "h", "d"],
+  durationUnits,
   ["m/s", "km/h", "kt"],
   ["W", "kW", "MW", "dBm"],
   ["Hz", "kHz", "MHz", "GHz"],

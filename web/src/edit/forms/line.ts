@@ -53,9 +53,21 @@ export function freeName(name: string, taken: string[]): string {
   return free;
 }
 
-const numberWithUnit = /^[-+]?[\d.]+(?:e[-+]?\d+)? *([^\d\s.,]+\d?)$/;
+const number = /^[-+]?\d*\.?\d+\.?(?:e[-+]?\d+)?/i;
+/** unit matches what follows the number in "5 km", "9 m/s2", "5 1/h" or "5 miles per hour". */
+const unit = /^(?: 1\/| *\/?)[\p{L}°%]+[\d²³]?(?:[/ ]\p{L}+[\d²³]?){0,3}$/u;
+
+export function isBareNumber(text: string): boolean {
+  return number.exec(text)?.[0] === text;
+}
+
+/** suffixOf returns the unit of a number with the space before the unit, or nothing. */
+export function suffixOf(text = ""): string | undefined {
+  const rest = text.replace(number, "");
+  return rest !== text && unit.test(rest) ? rest : undefined;
+}
 
 /** unitIn returns the unit of a number, or of the first number of a list. */
 export function unitIn(value?: Value): string | undefined {
-  return numberWithUnit.exec(texts(value)[0])?.[1];
+  return suffixOf(texts(value)[0])?.trim();
 }
