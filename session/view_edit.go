@@ -74,6 +74,9 @@ func (b editBackend) View(ctx context.Context, job string, c view.Call) ([]byte,
 
 func (b editBackend) edit(ctx context.Context, c view.Call) (any, error) {
 	q, _ := url.ParseQuery(c.Query) // what cannot be parsed counts as missing
+	if err := b.file.CheckID(q.Get("file")); err != nil {
+		return nil, err
+	}
 	switch c.Name {
 	case "file":
 		return b.file.Follow(ctx, q.Get("known")), nil

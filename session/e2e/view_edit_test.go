@@ -56,8 +56,8 @@ type editor struct {
 }
 
 type savedFile struct {
-	Exists                             bool
-	Text, Revision, Inputs, Unreadable string
+	Exists                                 bool
+	ID, Text, Revision, Inputs, Unreadable string
 }
 
 func writeFile(t *testing.T, path, content string) {
@@ -255,6 +255,27 @@ func TestEditorFollowsAnIncludedFile(t *testing.T) {
 	if got := ask[savedFile](e, "GET", "file?known="+before.Revision); got.Inputs == before.Inputs || got.Revision != before.Revision {
 		t.Errorf("%+v, then %+v", before, got)
 	}
+}
+
+func TestEditorRefusesThePageOfAnotherFile(t *testing.T) {
+	first := editText(t, flock)
+	second := editText(t, flock)
+	opened := first.file()
+	save := fmt.Sprintf(`{"text": "a: b", "base": %q}`, opened.Revision)
+	for call, method := range map[string]string{"file": "GET", "survey": "GET", "save": "POST", "run": "POST"} {
+		status, body := second.send(method, "/edit/"+call+"?file="+opened.ID, save)
+		if status != 404 || !strings.Contains(body, second.path) {
+			t.Errorf("%s: status %d: %s", call, status, body)
+		}
+	}
+	second.holds(flock)
+
+	t.Chdir(filepath.Dir(first.path))
+	restarted := openEditor(t, filepath.Base(first.path))
+	if status, body := restarted.send("POST", "/edit/save?file="+opened.ID, save); status != 200 {
+		t.Errorf("the same file by another path: status %d: %s", status, body)
+	}
+	first.holds("a: b")
 }
 
 func TestEditorHasTheGuardsOfTheView(t *testing.T) {

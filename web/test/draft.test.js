@@ -4,9 +4,11 @@ import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { test } from "node:test";
+import { stringify } from "yaml";
 import { edit, fetchAsUser, simnode } from "./harness.js";
 import {
   Draft,
+  edited,
   hostile,
   Notices,
   Refusal,
@@ -19,6 +21,7 @@ import {
 
 /** Disk is a server whose waiting calls learn of a change only from announce. */
 class Disk {
+  id = "s";
   waiting = [];
 
   constructor(text) {
@@ -41,6 +44,7 @@ class Disk {
       await new Promise((wake) => this.waiting.push(wake));
     }
     return Response.json({
+      id: this.id,
       name: "s.yaml",
       exists: true,
       text: this.text,
@@ -65,6 +69,7 @@ async function open(t, client) {
     draft,
     saver,
     notice: () => notices.all.join(" "),
+    lacks: () => saver.edits.areLacking,
     shows: (text) => until(() => draft.text === text && saver.status === "saved"),
   };
 }
@@ -177,7 +182,7 @@ test("a conflict drops only the edit that conflicts, and undo brings that back",
 });
 
 test("undo and redo leave another program's changes alone", async (t) => {
-  const { disk, draft, saver, notice, shows } = await mocked(t, list);
+  const { disk, draft, saver, notice, lacks, shows } = await mocked(t, list);
   draft.apply(moveB, { set: ["end"], to: "2 h" });
   await saver.saved();
   const theirs = (text) =>
@@ -187,7 +192,7 @@ test("undo and redo leave another program's changes alone", async (t) => {
   const both = theirs(disk.text);
   disk.announce(both);
   await shows(both);
-  assert.equal(notice(), "");
+  assert.deepEqual([notice(), lacks()], ["", false]);
   draft.undo();
   await shows(theirs(list));
   draft.redo();
@@ -195,51 +200,168 @@ test("undo and redo leave another program's changes alone", async (t) => {
   disk.announce(both.replace("2 h", "3 h"));
   await shows(disk.text);
   draft.undo();
-  assert.match(notice(), /changed outside this page/);
-  assert.equal(draft.text, disk.text);
+  await shows(both);
 });
 
-test("edits that an old buffer has overwritten can be had back", async (t) => {
-  const { disk, draft, saver, notice, shows } = await mocked(t, list);
-  for (const edit of [moveB, { append: ["platforms"], value: { name: "c" } }]) {
-    draft.apply(edit);
-    await saver.saved();
+test("an edit does not take an equal line of another entry for its own", async (t) => {
+  const entry = (name, count) => `  - template: boat\n    count: ${count}\n    name: ${name}\n`;
+  const { disk, draft, saver, notice, shows } = await mocked(
+    t,
+    `platforms:\n${entry("a", 2)}${entry("b", 2)}`,
+  );
+  disk.text = `platforms:\n${entry("b", 2)}`;
+  draft.apply({ set: ["platforms", 0, "count"], to: "7" });
+  await saver.saved();
+  assert.match(notice(), /dropped/);
+  await shows(`platforms:\n${entry("b", 2)}`);
+});
+
+const addC = { append: ["platforms"], value: { name: "c" } };
+const removeB = { remove: ["platforms", 1] };
+const addResults = (text) => `${text}results:\n  a: b\n`;
+const renameB = (text) => text.replace("name: b", "name: z");
+
+/** saving opens a text, and saves each edit. It also returns all texts that the file has had. */
+async function saving(t, text, edits) {
+  const page = await mocked(t, text);
+  const texts = [text];
+  for (const edit of edits) {
+    assert.ok(page.draft.apply(edit));
+    await page.saver.saved();
+    texts.push(page.disk.text);
   }
-  const ours = disk.text;
-  disk.announce(list.replace("1 h", "2 h"));
-  await shows(disk.text);
-  assert.match(notice(), /older version/);
-  draft.undo();
-  await shows(ours.replace("1 h", "2 h"));
+  const write = (theirs) => {
+    page.disk.announce(theirs);
+    return page.shows(theirs);
+  };
+  return { ...page, texts, write };
+}
+
+test("a stale save is noticed, and undo restores the edits beside the other changes", async (t) => {
+  const laterEnd = (text) => text.replace("1 h", "2 h");
+  const moveBack = { ...moveB, to: "2" };
+  for (const [name, edits, stale, change, restored = change] of [
+    ["another line", [moveB, addC], 0, laterEnd],
+    ["the moved entry renamed", [moveB], 0, renameB],
+    ["a section where entries were added", [addC, addC, addC], 0, addResults],
+    ["one of equal entries", [addC, addC, addC], 2, laterEnd],
+    ["only the last edit lost", [addC, moveB], 1, laterEnd],
+    ["an edit that was taken back", [moveB, moveBack], 1, laterEnd],
+    ["a removal", [removeB], 0, addResults],
+    ["the removed entry renamed", [removeB], 0, renameB, (text) => text],
+    ["the neighbour removed", [removeB], 0, (text) => text.replace(/.*name: a.*\n/, ""), (x) => x],
+    ["a removed key", [{ remove: ["platforms", 1, "at"] }], 0, laterEnd],
+    ["a comment", [{ source: [], to: `# why\n${list}` }], 0, laterEnd],
+    ["no YAML", [moveB], 0, (text) => `${text}[`, (text) => text],
+    ["nothing", [moveB], 0, () => "", (text) => text],
+  ]) {
+    const { disk, draft, saver, lacks, texts, write } = await saving(t, list, edits);
+    const theirs = change(texts[stale]);
+    await write(theirs);
+    assert.ok(lacks(), name);
+    draft.undo();
+    await saver.saved();
+    assert.deepEqual([disk.text, lacks()], [restored(texts.at(-1)), false], name);
+    draft.redo();
+    await saver.saved();
+    assert.equal(disk.text, theirs, name);
+  }
 });
 
-test("an old buffer is recognised after reloads, but not by the versions of another text", async (t) => {
+test("a save that has all edits raises no alarm, and a stale save after it does", async (t) => {
+  for (const edits of [[moveB], [addC, addC, addC], [removeB]]) {
+    for (const change of [
+      addResults,
+      renameB,
+      (text) => text.replace("a, at: 1", "y, at: 9"),
+      (text) => renameB(text).replace("platforms:\n", "platforms:\n  - {name: new, at: 8}\n"),
+      (text) => text.replaceAll("}\n", "} # checked\n"),
+      (text) => text.replaceAll("\n", "\r\n"),
+      (text) => `${text}[`,
+    ]) {
+      const { lacks, texts, write } = await saving(t, list, edits);
+      const theirs = change(texts.at(-1));
+      if (theirs !== texts.at(-1)) await write(theirs);
+      assert.ok(!lacks(), theirs);
+      await write(list);
+      assert.ok(lacks(), theirs);
+      await write(theirs);
+      assert.ok(!lacks(), `${theirs} has come back`);
+      await write(list);
+      assert.ok(lacks(), theirs);
+    }
+  }
+});
+
+test("random stale saves are all noticed", async (t) => {
+  const seeds = process.env.SIMNODE_SLOW_TESTS ? 10_000 : 200;
+  for (let seed = 1; seed <= seeds; seed++) {
+    let state = seed * 7919;
+    const pick = (items) => {
+      state = (state * 48271) % 2147483647;
+      return items[state % items.length];
+    };
+    const number = () => pick(["1", "2", "3"]);
+    /** Each writer has names and places of its own, so that none repeats an edit of the other. */
+    const randomEdit = (source, own) => {
+      const entry = ["platforms", pick([...source.root.value.platforms.keys()])];
+      const value = { template: "boat", name: `${own}${state % 1000}`, at: [number(), number()] };
+      return pick([
+        { set: [...entry, "name"], to: value.name },
+        { set: [...entry, "at", own === "page" ? 0 : 1], to: number() },
+        { set: [...entry, own], to: number() },
+        { insert: entry, value },
+        { append: ["platforms"], value },
+        own === "page" ? { remove: entry } : { set: ["results", "a"], to: "b" },
+      ]);
+    };
+    const platforms = [..."abcde"].map((name) => ({ template: "boat", name, at: ["1", "1"] }));
+    const flow = platforms.map(({ name }) => `  - {template: boat, name: ${name}, at: [1, 1]}\n`);
+    const text = pick([stringify({ platforms }), `platforms:\n${flow.join("")}`]);
+    const { draft, saver, lacks, write } = await saving(t, text, []);
+    const sources = [];
+    for (let count = pick([1, 2, 4]); count > 0; count--) {
+      sources.push(draft.parsed);
+      draft.apply(randomEdit(draft.parsed, "page"));
+      await saver.saved();
+    }
+    const stale = pick(sources);
+    const ours = draft.text;
+    if (stale.text === ours) continue;
+    const theirs = edited(stale, [randomEdit(stale, "other")]).text;
+    await write(theirs);
+    assert.ok(lacks(), `seed ${seed}:\n${ours}\nwas replaced by\n${theirs}`);
+    draft.undo();
+    await saver.saved();
+    assert.ok(!lacks(), `seed ${seed}`);
+    saver.close();
+  }
+});
+
+test("edits are remembered when the page is closed, for their file alone", async (t) => {
   const items = new Map();
   const storage = {
     getItem: (key) => items.get(key),
     setItem: (key, text) => items.set(key, text),
+    removeItem: (key) => items.delete(key),
   };
   Object.defineProperty(globalThis, "localStorage", { value: storage, configurable: true });
   t.after(() => delete globalThis.localStorage);
   const disk = new Disk(list);
-  for (const edit of [moveB, { append: ["platforms"], value: { name: "c" } }]) {
+  for (const edit of [moveB, addC]) {
     const page = await open(t, disk);
     page.draft.apply(edit);
     await page.saver.saved();
     page.saver.close();
   }
   const ours = disk.text;
-  const reloaded = await open(t, disk);
-  disk.announce(list.replace("1 h", "2 h"));
-  await reloaded.shows(disk.text);
-  assert.match(reloaded.notice(), /older version/);
-  reloaded.draft.undo();
-  await reloaded.shows(ours.replace("1 h", "2 h"));
-
-  const other = await mocked(t, ours.replace("1 h", "3 h"));
-  other.disk.announce(list);
-  await other.shows(list);
-  assert.equal(other.notice(), "");
+  disk.text = list.replace("1 h", "2 h");
+  const other = await open(t, Object.assign(new Disk(disk.text), { id: "other" }));
+  assert.ok(!other.lacks());
+  const reopened = await open(t, disk);
+  assert.ok(reopened.lacks());
+  reopened.draft.undo();
+  await reopened.shows(ours.replace("1 h", "2 h"));
 });
 
 test("a failed save is shown and tried again, and a lost answer makes no edit twice", async (t) => {

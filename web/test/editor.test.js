@@ -381,3 +381,120 @@ test("the selection and a typed value withstand another program's changes", asyn
   await view.settled();
   assert.deepEqual(view.lines("end:"), ["end: 5 h"]);
 });
+
+const lacking = "The file lacks edits that you made here";
+
+test("a stale save that renames the dragged platform is told, and undo keeps both", async (t) => {
+  const view = await open(t, plane);
+  await view.drag([100, -100], [200, -100]);
+  const ours = view.file.read();
+  writeFileSync(view.file.path, plane.replace("Bo", "Bob"));
+  await view.alerts(lacking);
+  await view.page.getByRole("status", { name: "Saving" }).getByText("overwritten").waitFor();
+  await photograph(view.page, "editor-lacking", ".editor");
+  await view.click("Undo");
+  await view.settled();
+  assert.equal(view.file.read(), ours.replace("Bo", "Bob"));
+  assert.equal(await view.page.getByText(lacking).count(), 0);
+});
+
+test("edits that a stale save costs stay on offer after other writers, edits and reloads", async (t) => {
+  const view = await open(t, plane);
+  await view.click("Platform");
+  await view.point([-200, -200], [-150, -200], [-100, -200]);
+  await view.press("Escape");
+  const placed = view.lines("name: boat");
+  assert.equal(placed.length, 3);
+  writeFileSync(view.file.path, view.file.read().replace("Ada", "Eve"));
+  await view.tells([0, 0], "Eve");
+  assert.equal(await view.page.getByText(lacking).count(), 0);
+
+  const results = "results:\n  boats: platforms.boat\n";
+  writeFileSync(view.file.path, plane + results);
+  await view.tells([0, 0], "Ada");
+  await view.alerts(lacking);
+  await view.drag([-100, 0], [-100, 50]);
+  await view.page.reload();
+  await view.settled();
+  await view.click("Restore my edits");
+  await view.settled();
+  const entries = placed.map((line) => `  ${line}\n`).join("");
+  assert.equal(view.file.read(), plane.replace(" 0 km]}", " -5 km]}") + entries + results);
+
+  writeFileSync(view.file.path, plane);
+  await view.click("Keep the file as it is");
+  await view.page.reload();
+  await view.settled();
+  assert.deepEqual([view.file.read(), await view.page.getByText(lacking).count()], [plane, 0]);
+});
+
+test("a tab leaves alone another file that its address comes to serve", async (t) => {
+  const view = await open(t, plane);
+  await view.drag([100, -100], [200, -100]);
+  // The other file has the same name and text, and so the same revision.
+  const ours = view.file.read();
+  const other = await edit(ours);
+  t.after(other.stop);
+  // The browser stands in for a new server on the same port, which a test cannot be sure to get.
+  await view.page.route(/\/edit\//, async (route) => {
+    const url = Object.assign(new URL(route.request().url()), { port: new URL(other.url).port });
+    const headers = { ...route.request().headers(), origin: url.origin };
+    await route.fulfill({ response: await route.fetch({ url: url.href, headers }) });
+  });
+  await view.click("Undo");
+  await view.alerts("not saved yet. This address now serves another file");
+  await photograph(view.page, "editor-other-file", ".editor");
+  assert.deepEqual([view.file.read(), other.read()], [ours, ours]);
+
+  await view.page.unrouteAll({ behavior: "ignoreErrors" });
+  await view.settled();
+  assert.deepEqual([view.file.read(), other.read()], [plane, ours]);
+});
+
+test("with a mistake in space, the map shows no deleted item and edits nothing", async (t) => {
+  const view = await open(t, plane);
+  const mistaken =
+    `${plane}  - {template: boat, name: Cy, at: [0 km, 20 km]}\nspace: {kind: plain}\n`
+      .replace(/.*Ada.*\n/, "")
+      .replace(/places.*\n/, "");
+  writeFileSync(view.file.path, mistaken);
+  await view.alerts("The map is out of date");
+  await view.inked([0, 0], false);
+  await view.inked([-100, 0], false);
+  await view.drag([100, -100], [200, -100]);
+  await photograph(view.page, "editor-unmappable", ".editor");
+  assert.equal(await view.page.getByRole("textbox", { name: "name" }).inputValue(), "Bo");
+  await view.press("Delete", "Control+d", "ArrowUp");
+  assert.equal(view.file.read(), mistaken);
+
+  writeFileSync(view.file.path, mistaken.replace("plain", "plane, max: [99 km, 99 km]"));
+  await view.tells([0, -200], "Cy");
+  assert.equal(await view.page.locator(".notices p").count(), 0);
+  await view.drag([100, -100], [200, -100]);
+  assert.deepEqual(view.lines("Bo"), ["- {template: boat, name: Bo, at: [20 km, 10 km]}"]);
+});
+
+test("a drag stays with its item when the file changes before the drop", async (t) => {
+  const view = await open(t, plane);
+  await view.tab("Text");
+  const write = (text) => async () => {
+    writeFileSync(view.file.path, text);
+    await view.page.waitForFunction(
+      (text) => document.querySelector(".whole textarea").value === text,
+      text,
+    );
+  };
+  const replaced = `${plane.replace(/.*Ada.*\n/, "")}  - {template: boat, name: Cy, at: [0 km, 20 km]}\n`;
+  await view.drag([0, 0], [50, 50], write(replaced));
+  assert.equal(view.file.read(), replaced);
+
+  await view.tells([0, -200], "Cy");
+  await view.drag([100, -100], [200, -100], write(plane));
+  assert.equal(view.file.read(), plane.replace("[10 km, 10 km]", "[20 km, 10 km]"));
+
+  const longer = view.file.read().replace("  patrol:\n", "  patrol:\n    - [0 km, 9 km]\n");
+  await view.point([-250, 200]);
+  await view.drag([-100, 200], [-100, 250], write(longer));
+  await view.alerts("the file has just changed there");
+  assert.equal(view.file.read(), longer);
+});

@@ -14,6 +14,9 @@ import (
 // answers a post of { text, base } to "save", which is refused with status 409 unless the file
 // still has the revision base.
 type SavedFile struct {
+	// ID tells the file from those that the same address served earlier, or will serve later. Any
+	// call can have "file=ID", and is then refused with status 404 if the file is another.
+	ID     string `json:"id"`
 	Name   string `json:"name"`
 	Exists bool   `json:"exists"`
 	// Text has the line ends of the file. The server keeps its encoding.

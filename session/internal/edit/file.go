@@ -56,6 +56,22 @@ type format struct {
 	head, tail string
 }
 
+// id returns SavedFile.ID. The host is a part of it, since a tunnel can lead to any machine.
+func (f *File) id() string {
+	host, _ := os.Hostname() // without a name, the path alone tells files apart
+	path, _ := filepath.Abs(f.Path)
+	return stored.Hash([]byte(host + "\x00" + cmp.Or(path, f.Path)))
+}
+
+// CheckID refuses the call of a page that has opened another file. An empty id names no file.
+func (f *File) CheckID(id string) error {
+	if id == "" || id == f.id() {
+		return nil
+	}
+	return api.Errorf(api.NotFound, "This address now serves another file, %s. Reload the page to "+
+		"edit that file, or serve this page's file at this address again.", f.Path)
+}
+
 // read returns the file's bytes and their revision. Different read errors also give different
 // revisions.
 func (f *File) read() (data []byte, revision string, _ error) {
@@ -101,6 +117,7 @@ func (f *File) current() SavedFile {
 	text, format, decodeErr := f.format.decode(data)
 	f.format = format
 	saved := SavedFile{
+		ID:       f.id(),
 		Name:     filepath.Base(f.Path),
 		Exists:   !os.IsNotExist(readErr),
 		Text:     text,

@@ -59,7 +59,7 @@ export function Header({ editor }: { editor: Editor }): JSX.Element {
 
 function SavingStatus({ editor }: { editor: Editor }): JSX.Element {
   const field = editor.forms?.unsaved;
-  const status = field?.refused ? "failed" : editor.saver.status;
+  const status = field?.refused || editor.saver.edits.areLacking ? "failed" : editor.saver.status;
   return (
     <span class={`grow saving ${status}`} role="status" aria-label="Saving">
       {statusText(editor)}
@@ -75,6 +75,7 @@ function SavingStatus({ editor }: { editor: Editor }): JSX.Element {
 function statusText({ forms, saver }: Editor): string {
   const field = forms?.unsaved;
   if (field) return field.refused ? `Not saved: ${field.label}` : `Not saved yet: ${field.label}`;
+  if (saver.status === "saved" && saver.edits.areLacking) return "Edits were overwritten";
   const texts: Record<Status, string> = {
     loading: "Loading…",
     saving: "Saving…",

@@ -1,6 +1,7 @@
 import type { JSX } from "preact";
 import type { Draft } from "./draft";
 import type { Editor } from "./editor";
+import { LackingEdits } from "./LackingEdits";
 
 const choices = [
   {
@@ -43,6 +44,7 @@ export function Start({ editor }: { editor: Editor }): JSX.Element {
       <p class="muted" role="status">
         {notice || `Each edit is saved to ${file.name} at once, and can be undone.`}
       </p>
+      <LackingEdits editor={editor} />
     </main>
   );
 }

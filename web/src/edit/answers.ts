@@ -14,6 +14,11 @@ export type Value = string | Value[] | { [key: string]: Value } | null;
  * still has the revision base.
  */
 export interface SavedFile {
+  /**
+   * id tells the file from those that the same address served earlier, or will serve later. Any
+   * call can have "file=ID", and is then refused with status 404 if the file is another.
+   */
+  id: string;
   name: string;
   exists: boolean;
   /** text has the line ends of the file. The server keeps its encoding. */

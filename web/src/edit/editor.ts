@@ -38,6 +38,8 @@ export class Editor {
   );
   /** survey is the last survey in which the scenario could be read. */
   survey?: Survey;
+  /** surveyedIn is the value of the file to which the indexes of survey refer. */
+  surveyedIn?: Value;
   /** problems belong to the file as it is, even if survey is older. */
   problems: Located[] = [];
   /** selected stays with the same entries when a change of the file shifts their indexes. */
@@ -55,6 +57,7 @@ export class Editor {
   private latestSurvey?: Survey;
   /** selectedIn is the value of the file to which the selected paths refer. */
   private selectedIn?: Value;
+  private readonly listeners: (() => void)[] = [];
 
   constructor(readonly page: Page) {
     this.saver = new Saver(page.client, this.draft, this.notices, () => this.follow());
@@ -67,9 +70,19 @@ export class Editor {
     return this.saver.status !== "saved" || this.feed.busy;
   }
 
+  /** unmappable says that the file has a problem which keeps the survey from making a map. */
+  get unmappable(): boolean {
+    return this.latestSurvey !== this.survey;
+  }
+
   async get<T>(call: string, signal?: AbortSignal, body?: object): Promise<T> {
-    const response = await this.page.client.send(`edit/${call}`, body, signal);
+    const response = await this.saver.remote.send(call, body, signal);
     return response.json();
+  }
+
+  /** onChange adds a function that is called as soon as the draft may have changed. */
+  onChange(listener: () => void): void {
+    this.listeners.push(listener);
   }
 
   /** changed renders the editor, with a new note or none. */
@@ -101,6 +114,17 @@ export class Editor {
     return [...paths, ...sections.map((key) => [key])].map((path) => ({ remove: path }));
   }
 
+  /** restoreEdits brings back the saved edits that the file lacks, as one step of undo. */
+  restoreEdits(): void {
+    const to = this.saver.edits.restoredIn(this.draft.parsed);
+    if (this.draft.apply({ source: [], to })) this.dismissLackingEdits();
+  }
+
+  dismissLackingEdits(): void {
+    this.saver.edits.dismiss();
+    this.changed();
+  }
+
   /** run shows the saved file in the live view. */
   async run(): Promise<void> {
     await this.forms?.renaming;
@@ -127,6 +151,7 @@ export class Editor {
 
   /** follow catches up with a change of the draft, the file or the survey. */
   private follow(): void {
+    for (const listener of this.listeners) listener();
     this.followSelection();
     this.followSurvey();
     this.changed(this.note);
@@ -148,7 +173,9 @@ export class Editor {
     if (this.busy || survey?.revision !== file.revision || survey === this.latestSurvey) return;
     this.latestSurvey = survey;
     this.problems = survey.problems.map((problem) => ({ ...problem, path: this.pathOf(problem) }));
-    if (survey.space.kind !== "none") this.survey = survey;
+    if (survey.space.kind === "none") return;
+    this.survey = survey;
+    this.surveyedIn = this.draft.get([]);
   }
 
   /**

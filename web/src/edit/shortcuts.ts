@@ -123,7 +123,8 @@ function nudgeOrPan({ scene: board }: Pointer, key: string, far: boolean): void 
 }
 
 function copy(pointer: Pointer): void {
-  pointer.copies = originals(pointer.scene);
+  // The map's own items change their paths with the file.
+  pointer.copies = originals(pointer.scene).map((copy) => ({ ...copy, item: { ...copy.item } }));
 }
 
 function undoOrRedo({ scene }: Pointer, key: string, shift: boolean): void {

@@ -3,7 +3,7 @@ import type { Draft } from "../draft";
 import type { Notices } from "../notices";
 import { merged } from "../yaml/merge";
 import { Source } from "../yaml/source";
-import type { Versions } from "./versions";
+import type { SavedEdits } from "./savedEdits";
 
 /**
  * Merger brings the file on the disk into the draft. The disk wins a conflict. Whenever that costs
@@ -12,14 +12,15 @@ import type { Versions } from "./versions";
 export class Merger {
   constructor(
     private readonly draft: Draft,
-    private readonly versions: Versions,
+    private readonly edits: SavedEdits,
     private readonly notices: Notices,
   ) {}
 
   /** open takes the file as the page first finds it. */
   open(file: SavedFile): void {
     this.draft.load(new Source(file.text), file.unreadable);
-    this.versions.restore(file);
+    this.edits.open(file);
+    this.offerLackingEdits(file);
   }
 
   /** merge takes the file as it is now, and keeps the edits made since the known version. */
@@ -30,15 +31,15 @@ export class Merger {
     const unsaved = mine !== known.text;
     if (unsaved && draft.history.ledTo(known.text, file.text)) {
       // The change is the page's own save, whose answer was lost.
-      this.versions.add(known.text, file);
+      this.edits.add(file.text);
       return;
     }
 
     const theirs = new Source(file.text, draft.parsed);
     const both = unsaved ? merged(known.text, mine, theirs) : theirs;
     draft.load(both ?? this.replaySteps(known.text, theirs), file.unreadable);
-    if (!file.unreadable) this.reportOverwriting(known, file);
-    this.versions.clear();
+    const isEmptied = known.text && !file.text && !file.unreadable;
+    if (!this.offerLackingEdits(file) && isEmptied) this.reportEmptying(known, file);
     if (!both) {
       draft.history.add({ before: mine, after: draft.text });
       this.notices.edit =
@@ -60,18 +61,17 @@ export class Merger {
     return current;
   }
 
-  /** reportOverwriting tells the user if the new file lacks edits that were already saved. */
-  private reportOverwriting(known: SavedFile, file: SavedFile): void {
+  /** offerLackingEdits says whether the file has just lost saved edits, which undo then restores. */
+  private offerLackingEdits(file: SavedFile): boolean {
+    if (file.unreadable || !this.edits.compareWith(file.text)) return false;
     const { draft } = this;
-    const origin = file.text ? this.versions.originOf(file.text, known.text) : "";
-    if (origin === known.text) return;
-    const restored = merged(origin, known.text, draft.parsed)?.text ?? known.text;
-    draft.history.add({ before: restored, after: draft.text });
-    this.notices.edit = `Another program has ${damageTo(file)}. Undo reverts that.`;
+    draft.history.add({ before: this.edits.restoredIn(draft.parsed), after: draft.text });
+    return true;
   }
-}
 
-function damageTo(file: SavedFile): string {
-  if (file.text) return "saved an older version over your edits";
-  return file.exists ? "emptied the file" : "deleted the file";
+  private reportEmptying(known: SavedFile, file: SavedFile): void {
+    this.draft.history.add({ before: known.text, after: this.draft.text });
+    const damage = file.exists ? "emptied" : "deleted";
+    this.notices.edit = `Another program has ${damage} the file. Undo reverts that.`;
+  }
 }

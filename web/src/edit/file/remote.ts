@@ -5,6 +5,8 @@ const statusConflict = 409;
 
 /** RemoteFile reads, polls and writes the file on the server. */
 export class RemoteFile {
+  /** id is that of the file which the page has opened. */
+  private id = "";
   private polling?: Promise<SavedFile>;
 
   /** The signal closed aborts reads and polls, but never a write. */
@@ -13,8 +15,17 @@ export class RemoteFile {
     private readonly closed: AbortSignal,
   ) {}
 
-  read(): Promise<SavedFile> {
-    return this.get("edit/file");
+  /** send makes a call, which the server refuses if it serves another file by now. */
+  send(call: string, body?: object, signal?: AbortSignal): Promise<Response> {
+    const separator = call.includes("?") ? "&" : "?";
+    const file = this.id && `${separator}file=${this.id}`;
+    return this.client.send(`edit/${call}${file}`, body, signal);
+  }
+
+  async read(): Promise<SavedFile> {
+    const file = await this.get("file");
+    this.id = file.id;
+    return file;
   }
 
   /**
@@ -22,7 +33,7 @@ export class RemoteFile {
    * if it is interrupted, and the next poll then goes on waiting for the same answer.
    */
   async poll(known: string, interruption: Promise<void>): Promise<SavedFile | undefined> {
-    const answer = this.polling ?? this.get(query("edit/file", { known }));
+    const answer = this.polling ?? this.get(query("file", { known }));
     this.polling = undefined;
     const file = await Promise.race([answer, interruption]);
     if (file) return file;
@@ -34,7 +45,7 @@ export class RemoteFile {
   async write(text: string, base: string): Promise<SavedFile | undefined> {
     this.polling = undefined; // The answer to an earlier poll would be out of date.
     try {
-      const response = await this.client.send("edit/save", { text, base });
+      const response = await this.send("save", { text, base });
       return await response.json();
     } catch (error) {
       if (refusal(error).status === statusConflict) return undefined;
@@ -42,8 +53,8 @@ export class RemoteFile {
     }
   }
 
-  private async get(path: string): Promise<SavedFile> {
-    const response = await this.client.send(path, undefined, this.closed);
+  private async get(call: string): Promise<SavedFile> {
+    const response = await this.send(call, undefined, this.closed);
     return response.json();
   }
 }

@@ -4,7 +4,7 @@ import type { Draft } from "../draft";
 import type { Notices } from "../notices";
 import { Merger } from "./merger";
 import { RemoteFile } from "./remote";
-import { Versions } from "./versions";
+import { SavedEdits } from "./savedEdits";
 
 export type Status = "loading" | "saving" | "saved" | "failed";
 
@@ -14,9 +14,9 @@ const retryMilliseconds = 1000;
 export class Saver {
   /** file is what the server is known to have. */
   file?: SavedFile;
+  readonly remote: RemoteFile;
+  readonly edits = new SavedEdits();
   private readonly closing = new AbortController();
-  private readonly versions = new Versions();
-  private readonly remote: RemoteFile;
   private readonly merger: Merger;
   private readonly waiters: (() => void)[] = [];
 
@@ -29,7 +29,7 @@ export class Saver {
   ) {
     const { signal } = this.closing;
     this.remote = new RemoteFile(client, signal);
-    this.merger = new Merger(draft, this.versions, notices);
+    this.merger = new Merger(draft, this.edits, notices);
     draft.onEdit(() => this.wake());
     const warnIfUnsaved = (event: Event): void => {
       if (this.unsaved) event.preventDefault();
@@ -90,7 +90,7 @@ export class Saver {
   private async save(known: SavedFile): Promise<void> {
     const file = await this.remote.write(this.draft.text, known.revision);
     if (file) {
-      this.versions.add(known.text, file);
+      this.edits.add(file.text);
       this.file = file;
     } else {
       this.accept(await this.remote.read());

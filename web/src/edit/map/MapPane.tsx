@@ -5,6 +5,7 @@ import type { Box } from "../../answers";
 import { beside, ScaleBar, ZoomButtons } from "../../map/MapView";
 import type { Point } from "../../map/outlines";
 import type { Editor } from "../editor";
+import { LackingEdits } from "../LackingEdits";
 import type { Board } from "./board";
 import type { Item } from "./layout";
 import { draw } from "./paint";
@@ -94,8 +95,12 @@ function coordinatesAt(board: Board, at: Point): string {
 
 function Alerts({ editor }: { editor: Editor }): JSX.Element {
   const texts = new Set([...editor.notices.all, editor.feed.error?.message, editor.note]);
+  if (editor.unmappable && !editor.busy && editor.draft.get(["model"]) === "platforms") {
+    texts.add("The map is out of date, and cannot be edited. Fix what is listed under Problems.");
+  }
   return (
     <div class="notices">
+      <LackingEdits editor={editor} />
       {[...texts].filter(Boolean).map((text) => (
         <p key={text} class="notice alarm" role="alert">
           {text}

@@ -4,7 +4,7 @@ import type { Projection } from "../../map/projection";
 import type { Path } from "../answers";
 import type { Edit, Value } from "../draft";
 import { mustBeMended } from "../yaml/edit";
-import { isMapping } from "../yaml/value";
+import { isMapping, same } from "../yaml/value";
 import type { Board } from "./board";
 import { type Item, onePerEntry } from "./layout";
 import { Writer } from "./writer";
@@ -41,11 +41,14 @@ export function originals({ selected, editor }: Board): Original[] {
   }));
 }
 
-/** whyNotInDraft explains why the draft has no value for an item that the map shows. */
-function whyNotInDraft({ editor }: Board): string {
+const isIncluded = "This comes from an included file. Change it there.";
+export const hasChanged = "Nothing was moved, because the file has just changed there.";
+
+/** isRefused says that the map cannot edit the file. The map then shows why. */
+function isRefused({ editor }: Board): boolean {
   const { broken } = editor.draft;
-  if (broken) return mustBeMended(broken).message;
-  return "This comes from an included file. Change it there.";
+  if (broken) editor.changed(mustBeMended(broken).message);
+  return broken !== "" || editor.unmappable;
 }
 
 /**
@@ -53,6 +56,7 @@ function whyNotInDraft({ editor }: Board): string {
  * If they cannot be written, the items stay where they were, and a note says why.
  */
 export function move(board: Board, moved: Original[], movement: Movement, trial = false): void {
+  if (isRefused(board)) return;
   const { editor } = board;
   const writer = new Writer(board);
   const movable = moved.filter(({ points }) => points.length > 0);
@@ -63,12 +67,15 @@ export function move(board: Board, moved: Original[], movement: Movement, trial 
     for (const { item, points } of moved) {
       if (edits.has(item.key)) continue;
       const old = editor.draft.get(item.path);
-      if (old === undefined) throw new Error(whyNotInDraft(board));
+      if (old === undefined) throw new Error(isIncluded);
+      // The points of a shape are matched with those of the file by their indexes.
+      if (!item.platform && !same(item.value, old)) throw new Error(hasChanged);
       const value = writer.value(item.form, item.points, old, points);
       edits.set(item.key, { set: item.path, to: value });
     }
-    if (trial) return;
-    if (editor.draft.apply(...edits.values())) editor.changed(writer.note);
+    if (trial || !editor.draft.apply(...edits.values())) return;
+    for (const { item } of moved) item.value = editor.draft.get(item.path);
+    editor.changed(writer.note);
   } catch (error) {
     for (const { item, points } of movable) board.preview(item, points);
     editor.changed((error as Error).message);
@@ -77,7 +84,7 @@ export function move(board: Board, moved: Original[], movement: Movement, trial 
 
 /** add writes new platforms and shapes, after any edits that they need, and selects them. */
 export function add(board: Board, additions: Addition[], preparations: Edit[] = []): void {
-  if (!additions.length) return;
+  if (!additions.length || isRefused(board)) return;
   const taken = namesInUse(board);
   const edits = [...preparations];
   const paths: Path[] = [];
@@ -121,11 +128,12 @@ function numbered(wanted: string, taken: Set<string>): string {
 
 /** paste adds copies, with the first at a pixel, or else each beside its original. */
 export function paste(board: Board, copies: Original[] = originals(board), at?: Point): void {
+  if (isRefused(board)) return;
   const offset = pasteOffset(board.projection, copies[0]?.points[0], at);
   const entries = new Set(onePerEntry(copies.map(({ item }) => item)));
   const writer = new Writer(board);
   const additions: Addition[] = [];
-  let note = copies.some(({ value }) => !value) ? whyNotInDraft(board) : "";
+  let note = copies.some(({ value }) => !value) ? isIncluded : "";
   for (const { item, points, value } of copies) {
     if (!value || !entries.has(item)) continue;
     const addition: Addition = { section: String(item.path[0]), name: item.name, value };
@@ -150,9 +158,9 @@ function pasteOffset(p: Projection, from?: Point, pixel?: Point): Point {
 export function remove(board: Board): void {
   const { editor } = board;
   const paths = onePerEntry(board.selected).map(({ path }) => path);
-  if (!paths.length) return;
+  if (!paths.length || isRefused(board)) return;
   if (paths.some((path) => editor.draft.get(path) === undefined)) {
-    editor.changed(whyNotInDraft(board));
+    editor.changed(isIncluded);
     return;
   }
   // Later entries go first, so that the indexes of the other entries stay the same.

@@ -6,6 +6,8 @@ import type { Point } from "../../map/outlines";
 import { fit, type Look, Projection } from "../../map/projection";
 import type { Coverage, Survey } from "../answers";
 import type { Editor, Located } from "../editor";
+import { follower } from "../yaml/follow";
+import { type Value, valueAt } from "../yaml/value";
 import { Ground } from "./ground";
 import { extentOf, type Item, platformsOf, shapesOf, sketched } from "./layout";
 
@@ -36,13 +38,15 @@ export class Board {
   private look?: Look;
   private survey?: Survey;
   private extent: Box = [0, 0, 1e4, 1e4];
-  private surveyedEntryCount = 0;
+  /** itemsIn is the value of the file to which the paths of the items refer. */
+  private itemsIn?: Value;
   /** previewing is set once an item is shown elsewhere than the survey has it. */
   private previewing = false;
 
   constructor(readonly editor: Editor) {
     this.ground = new Ground(editor);
     this.look = editor.page.address.look;
+    editor.onChange(() => this.followDraft());
   }
 
   get projection(): Projection {
@@ -56,10 +60,8 @@ export class Board {
     return Array.isArray(entries) ? entries.length : 0;
   }
 
-  /** items are what can be selected. Platforms are left out while their indexes are out of date. */
   get items(): Item[] {
-    const upToDate = this.surveyedEntryCount === this.entryCount;
-    return upToDate ? this.platforms.concat(this.shapes) : this.shapes;
+    return this.platforms.concat(this.shapes);
   }
 
   get selected(): Item[] {
@@ -135,11 +137,35 @@ export class Board {
     if (this.survey && this.survey.space.kind !== survey.space.kind) this.look = undefined;
     this.survey = survey;
     this.previewing = false;
-    this.surveyedEntryCount = this.entryCount;
     this.space = survey.space.kind === "plane" && !survey.bounded ? endlessPlane : survey.space;
     this.platforms = platformsOf(survey);
-    this.shapes = shapesOf(survey, this.editor.draft);
+    this.shapes = shapesOf(survey, this.editor.surveyedIn);
+    this.itemsIn = this.editor.surveyedIn;
+    this.followDraft();
     this.extent = extentOf(this.items, survey);
     this.ground.take(survey);
+  }
+
+  /**
+   * followDraft keeps each item with its entry when the draft changes, and drops the items that the
+   * draft has lost. The next survey can take long, and a mistake in the file can prevent it.
+   */
+  private followDraft(): void {
+    const { itemsIn } = this;
+    const root = this.editor.draft.get([]);
+    if (!root || root === itemsIn) return; // The items outlast a moment in which the file is broken.
+    const follow = follower(itemsIn, root);
+    const platforms: Item[] = [];
+    for (const item of this.platforms) {
+      const path = follow(item.path);
+      if (!path) continue;
+      item.path = path;
+      item.key = String(path);
+      platforms.push(item);
+    }
+    this.platforms = platforms;
+    const isIncluded = ({ path }: Item): boolean => valueAt(itemsIn, path) === undefined;
+    this.shapes = this.shapes.filter((item) => isIncluded(item) || valueAt(root, item.path));
+    this.itemsIn = root;
   }
 }

@@ -14,7 +14,7 @@ import {
 } from "../../map/outlines";
 import { shapeOf } from "../../map/shapes";
 import type { Path, Shape, Survey } from "../answers";
-import type { Draft } from "../draft";
+import { type Value, valueAt } from "../yaml/value";
 
 export type Form = "platform" | "place" | "route" | "box" | "circle" | "polygon";
 
@@ -36,6 +36,8 @@ export interface Item {
    * its centre and a point of its rim. A shape from a data file has no points.
    */
   points: Point[];
+  /** value is the value in the file for which the points of a shape stand. */
+  value?: Value;
   drawn?: Drawing;
   platform?: {
     id: string;
@@ -89,23 +91,25 @@ export function platformsOf({ platforms, templates, sides }: Survey): Item[] {
   });
 }
 
-export function shapesOf({ shapes, space }: Survey, draft: Draft): Item[] {
+/** shapesOf takes a survey, and the value of the file that was surveyed. */
+export function shapesOf({ shapes, space }: Survey, root?: Value): Item[] {
   return shapes.map((shape): Item => {
     const { section, name } = shape;
     const [figure] = shape.figures;
     const path = [section, name];
-    const form = formOf(shape, draft);
+    const value = valueAt(root, path);
+    const form = formOf(shape, value);
     const points = pointsOf(shape, form);
     const drawn = figure ? drawingOf(figure, space) : sketched(form, points, space, name);
-    return { path, key: String(path), form, name, points, drawn };
+    return { path, key: String(path), form, name, points, value, drawn };
   });
 }
 
-function formOf({ section, name, handles }: Shape, draft: Draft): Form {
+function formOf({ section, handles }: Shape, value?: Value): Form {
   if (section === "places") return "place";
   if (section === "routes") return "route";
-  if (draft.get([section, name, "west"]) && handles.length > 1) return "box";
-  return draft.get([section, name, "radius"]) ? "circle" : "polygon";
+  if (valueAt(value, ["west"]) && handles.length > 1) return "box";
+  return valueAt(value, ["radius"]) ? "circle" : "polygon";
 }
 
 function pointsOf({ handles, figures }: Shape, form: Form): Point[] {

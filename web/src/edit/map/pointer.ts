@@ -2,7 +2,7 @@ import type { Box } from "../../answers";
 import { type Drag, distance, Presses } from "../../map/gestures";
 import type { Point } from "../../map/outlines";
 import type { Mapping } from "../yaml/value";
-import { add, move, type Original, originals, shifted } from "./actions";
+import { add, hasChanged, move, type Original, originals, shifted } from "./actions";
 import type { Board } from "./board";
 import { cornerAt, type Handle, handlesOf } from "./handles";
 import { Hits, reach } from "./hits";
@@ -130,8 +130,12 @@ export class Pointer extends Presses<Board> {
     const isOnePlatform = item.form === "platform" && board.editor.selected.length === 1;
     return (pixel, end) => {
       board.held = !end;
-      // Another program may have shifted the entries during the drag.
-      if (!board.items.includes(item)) return;
+      // Another program may have removed an item during the drag.
+      const items = new Set(board.items);
+      if (!moved.every((original) => items.has(original.item))) {
+        board.editor.changed(hasChanged);
+        return;
+      }
       const { kx, ky } = board.projection;
       const offset: Point = [(pixel[0] - start[0]) / kx, (start[1] - pixel[1]) / ky];
       const place = isOnePlatform ? this.hits.placeNear(pixel) : undefined;
