@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { edit, launch, photograph, View } from "./harness.js";
+import { edit, launch, photograph, token, View } from "./harness.js";
 
 let browser;
 before(async () => {
@@ -256,10 +256,11 @@ test("shapes cross the antimeridian the short way, and the page goes to a positi
   await view.enter("Go to", "Sydney");
   await view.alerts("Write latitude and longitude");
 
-  // The browser stands in for a server that wants a token from now on.
+  // The browser stands in for a server that wants another token from now on.
+  const headers = { authorization: `Bearer ${token}` };
   const signed = (route) => route.request().headers().authorization === "Bearer a+b";
   await view.page.route(/\/edit\//, (route) =>
-    signed(route) ? route.continue() : route.fulfill({ status: 401 }),
+    signed(route) ? route.continue({ headers }) : route.fulfill({ status: 401 }),
   );
   await view.page.reload();
   await view.page.getByLabel("Token").waitFor();
