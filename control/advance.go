@@ -142,7 +142,7 @@ func (r *run) updateLimit(now time.Duration) {
 	limit := r.cap
 	switch {
 	case r.failure != nil:
-		// Only events up to the failure's time can cause a failure that is earlier in event order.
+		// Only events up to the failure's time can cause an earlier failure.
 		limit = min(limit, r.failure.Time.Add(1))
 	case r.withholding && !r.checkpoints.capLowered:
 		limit = min(limit, r.withholdAt)

@@ -214,7 +214,7 @@ func (a *Agent) sendFrames(c *Collected) {
 		s.status.Rollback = diagnosis.Rollback(fitText(string(c.Rollback), maxLoss))
 	}
 	s.status.Events = max(s.status.Events, c.Events)
-	if f := c.Failure; f != nil && (s.status.Failure == nil || f.before(s.status.Failure)) {
+	if f := c.Failure; f != nil && (s.status.Failure == nil || f.Before(s.status.Failure)) {
 		s.status.Failure = f
 	}
 }
@@ -236,9 +236,12 @@ func (a *Agent) sendObservations(c *Collected) bool {
 	return true
 }
 
-// before reports whether the event that caused f precedes the event that caused o.
-func (f *Failure) before(o *Failure) bool {
-	return cmp.Or(cmp.Compare(f.Time, o.Time), cmp.Compare(f.Key, o.Key), cmp.Compare(f.Seq, o.Seq)) < 0
+// Before reports whether f rather than o is the failure to report.
+func (f *Failure) Before(o *Failure) bool {
+	return cmp.Or(
+		cmp.Compare(f.Time, o.Time), cmp.Compare(f.Depth, o.Depth),
+		cmp.Compare(f.Key, o.Key), cmp.Compare(f.Seq, o.Seq),
+	) < 0
 }
 
 // runDeferred performs the actions that must wait until no region is in a time slice: the end of

@@ -323,9 +323,13 @@ type (
 	}
 )
 
-// Failure describes a model's violation of a rule. Time, Key and Seq place it in event order.
+// Failure describes a model's violation of a rule, or an observation that the recorder has refused.
+// Failures are ordered by Time, Depth, Key and Seq.
 type Failure struct {
-	Time     sim.Time
+	Time sim.Time
+	// Depth counts the zero-delay events and spawns that have led up to the failed event.
+	Depth uint32
+	// Key and Seq are those of the failed event.
 	Key, Seq uint64
 	Text     string
 }

@@ -345,7 +345,7 @@ func (c *conductor) report(i int, x *Report) error {
 
 // recordFailure records a model failure if it is the earliest so far.
 func (r *run) recordFailure(f *Failure) {
-	if f != nil && (r.failure == nil || f.before(r.failure)) {
+	if f != nil && (r.failure == nil || f.Before(r.failure)) {
 		r.failure = f
 	}
 }

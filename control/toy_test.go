@@ -626,7 +626,7 @@ func (x *toyExecutor) startSlice(r *toyRegion, most int) {
 		})
 		x.stop = x.stop || stop
 		if failed {
-			f := &Failure{e.at, uint64(e.src), e.seq, fmt.Sprintf("entity %d failed at %d", e.dst, int64(e.at))}
+			f := &Failure{e.at, 0, uint64(e.src), e.seq, fmt.Sprintf("entity %d failed at %d", e.dst, int64(e.at))}
 			if r.failure == nil || f.before(r.failure) {
 				r.failure = f
 			}

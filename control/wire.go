@@ -203,7 +203,8 @@ func appendAsides(dst []byte, a *Asides) []byte {
 	}
 	dst = appendCounters(number(number(append(dst, bits), a.Observed), a.Events), a.Counters)
 	if f := a.Failure; f != nil {
-		dst = text(number(number(appendTime(dst, f.Time), f.Key), f.Seq), f.Text)
+		dst = number(appendTime(dst, f.Time), uint64(f.Depth))
+		dst = text(number(number(dst, f.Key), f.Seq), f.Text)
 	}
 	if a.Hop != 0 {
 		dst = text(float(dst, a.Hop), string(a.Rollback))
@@ -434,7 +435,8 @@ func (r *reader) asides() Asides {
 	a.Events = r.number("events")
 	a.Counters = r.counters()
 	if bits&asideFailure != 0 {
-		a.Failure = &Failure{r.time("failure"), r.number("key"), r.number("sequence"), r.text("failure")}
+		at, depth := r.time("failure"), uint32(r.index("depth", math.MaxInt32))
+		a.Failure = &Failure{at, depth, r.number("key"), r.number("sequence"), r.text("failure")}
 	}
 	if bits&asideHop != 0 {
 		if a.Hop = r.float("hop"); a.Hop <= 0 {

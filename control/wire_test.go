@@ -49,7 +49,7 @@ func drawMessage(t *rapid.T) Message {
 			a.Counters = []loadbalance.Counters{{Busy: time.Duration(moment()), Events: number(), Entities: 3, Duty: 7, Ghosts: 4}}
 		}
 		if flag() {
-			a.Failure = &Failure{moment(), number(), number(), text()}
+			a.Failure = &Failure{moment(), uint32(count()), number(), number(), text()}
 		}
 		if flag() {
 			a.Hop, a.Rollback = 1+float64(number()), "a jump"
@@ -274,7 +274,7 @@ func FuzzParse(f *testing.F) {
 	for _, m := range []Message{
 		&Assume{Header{1, 2}}, &Settle{Header{1, 2}, []uint64{1, 2}, true},
 		&Grants{Header{1, 2}, 3, 1, []lbts.Grant{{Region: 1, Bound: 5, Needs: []lbts.Need{{From: 0, Batch: 4}}}}, true},
-		&Report{Header{1, 2}, []lbts.Report{{Region: 1, Next: 4, Sent: []lbts.Sent{{To: 0, Batch: 1, Least: 9}}, Received: []lbts.Received{{From: 2, Batch: 7}}}}, Asides{Failure: &Failure{1, 2, 3, "x"}}},
+		&Report{Header{1, 2}, []lbts.Report{{Region: 1, Next: 4, Sent: []lbts.Sent{{To: 0, Batch: 1, Least: 9}}, Received: []lbts.Received{{From: 2, Batch: 7}}}}, Asides{Failure: &Failure{1, 4, 2, 3, "x"}}},
 		&Frozen{Header: Header{1, 2}, Sent: []uint64{0, 4}, Finishing: &Finish{Header{1, 1}, 9, EndFailed, "why", lbts.Timing{Pace: 1, Worst: 2}}},
 		&Full{Header: Header{1, 2}, Regions: []RegionState{{1, 2, 3}}, Shape: Shape{End: 9, Lookahead: []sim.Duration{4}}},
 		&CutDone{Header: Header{1, 2}, Number: 2, Next: []sim.Time{sim.Never}}, &Batch{Header: Header{1, 0}, Number: 4, Data: []byte("data")}, &Final{Header{1, 0}, nil, true},

@@ -185,6 +185,7 @@ func (r *region) handleAhead(m *sim.Message) {
 	if m.Time != e.last {
 		e.last, e.zeroDelays = m.Time, 0
 	}
+	r.depth = e.zeroDelays
 	r.events++
 	r.load.countAhead(m.Time)
 	e.digest = chain(e.digest, mixHead(m, body)^mixRest(body))

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"runtime"
@@ -28,6 +29,8 @@ type Failure struct {
 
 	// key and seq, together with Time, give the event's position in event order.
 	key, seq uint64
+	// depth is currentEvent.depth.
+	depth uint32
 	// hop, if not 0, marks a jump or a use of a tile beyond the margins, which is no fault of the
 	// model. The run must roll back and allow for jumps of this length, in metres.
 	hop float64
@@ -52,11 +55,22 @@ func (f *Failure) Error() string {
 }
 
 // before orders failures by the events that caused them, so that the same one is reported for any
-// number of regions and workers.
+// number of regions and workers. Within one time, the depth counts before the event order. An event
+// that comes after a failure can therefore cause no earlier failure, and need not run.
 func (f *Failure) before(o *Failure) bool {
-	a := sim.Message{Time: f.Time, Key: f.key, Seq: f.seq}
-	b := sim.Message{Time: o.Time, Key: o.key, Seq: o.seq}
-	return a.Before(&b)
+	return cmp.Or(
+		cmp.Compare(f.Time, o.Time), cmp.Compare(f.depth, o.depth),
+		cmp.Compare(f.key, o.key), cmp.Compare(f.seq, o.seq),
+	) < 0
+}
+
+// precedes reports whether f is earlier than any failure of event m, which entity e is to handle.
+func (f *Failure) precedes(m *sim.Message, e *entity) bool {
+	later := Failure{Time: m.Time, key: m.Key, seq: m.Seq}
+	if e.last == m.Time {
+		later.depth = e.zeroDelays
+	}
+	return f.before(&later)
 }
 
 // recoverFailure turns a handler's panic or runtime.Goexit into the region's failure. region.run
@@ -85,7 +99,7 @@ func (r *region) recoverFailure() {
 	r.fail(f)
 }
 
-// fail records f, unless the region has a failure that is earlier in event order.
+// fail records f, unless the region has an earlier failure.
 func (r *region) fail(f *Failure) {
 	if r.failure == nil || f.before(r.failure) {
 		r.failure = f
@@ -97,7 +111,7 @@ func (r *region) currentFailure() *Failure {
 	return &Failure{
 		Entity: r.self.id, Kind: r.world.prog.Kinds[r.self.kind].Name,
 		Event: r.world.prog.EventName(r.msg.Event()), Source: r.msg.Source(), Time: r.msg.Time,
-		key: r.msg.Key, seq: r.msg.Seq, Where: modelLine(), name: r.world.nameOf(r.self.id),
+		key: r.msg.Key, seq: r.msg.Seq, depth: r.depth, Where: modelLine(), name: r.world.nameOf(r.self.id),
 	}
 }
 
@@ -109,8 +123,8 @@ func (w *world) nameOf(id sim.EntityID) string {
 	return ""
 }
 
-// stopped reports whether a failed region has nothing left to run. It still runs the other events
-// at the time of the failure, since one of them may also fail and be earlier in event order. With
+// stopped reports whether a failed region has nothing left to run. It still runs the events at the
+// time of the failure that the failure does not precede, since one of them may also fail. With
 // lookahead 0 it stops at once: the other events may depend on the failed one, and there is only
 // one region.
 func (r *region) stopped() bool {

@@ -64,6 +64,7 @@ func (r *region) runForkHandlers(handlers []sim.ForkHandler, at sim.Time) {
 	context.Bind(r.world.prog, nil)
 	restoredAt := r.now
 	r.now, r.msg = at, new(sim.Message)
+	r.depth = 0
 	for _, slot := range slots {
 		e := r.ents.at(slot)
 		e.zeroDelays = 0

@@ -220,7 +220,7 @@ func (c *testCluster) flush(m int) {
 	}
 	if got.Changed {
 		c.links[m*(n+1)+n] = append(c.links[m*(n+1)+n], func() {
-			if f := got.Failure; f != nil && (c.failure == nil || failedEvent(f).Before(failedEvent(c.failure))) {
+			if f := got.Failure; f != nil && (c.failure == nil || f.Before(c.failure)) {
 				c.failure = f
 			}
 			c.hop = max(c.hop, got.Hop)
@@ -231,10 +231,6 @@ func (c *testCluster) flush(m int) {
 			c.grant()
 		})
 	}
-}
-
-func failedEvent(f *control.Failure) *sim.Message {
-	return &sim.Message{Time: f.Time, Key: f.Key, Seq: f.Seq}
 }
 
 // step performs one random action, and reports whether there may be more to do.

@@ -91,6 +91,8 @@ type refOutcome struct {
 	failure *node.Failure
 	// failed is the event of the failure.
 	failed sim.Message
+	// failedDepth is the chain of the failed entity when that event began.
+	failedDepth int
 }
 
 // chainLimit is Options.ChainLimit for the random models.
@@ -231,7 +233,7 @@ func (r *reference) handle(ev refEvent) {
 	r.ctx.Begin(ev.Time, e.id, &e.rng, &r.msg)
 	r.observe(sim.TraceSeries, sim.OpAdd, 0, nil)
 	handler := k.Start
-	defer r.recover()
+	defer r.recover(e.chain)
 	if event != sim.StartEvent {
 		r.require(int(event) < len(k.Handlers) && k.Handlers[event] != nil, "has no handler")
 		handler = k.Handlers[event]
@@ -258,13 +260,15 @@ func (r *reference) require(kept bool, phrase string) {
 	}
 }
 
-func (r *reference) recover() {
+func (r *reference) recover(depth int) {
 	v := recover()
 	if v == nil {
 		return
 	}
 	e, m := r.self, r.msg
-	if e.gone = true; r.failure == nil || m.Before(&r.failed) {
+	e.gone = true
+	if r.failure == nil || depth < r.failedDepth || (depth == r.failedDepth && m.Before(&r.failed)) {
+		r.failedDepth = depth
 		r.failed, r.failure = m, &node.Failure{
 			Entity: e.id, Kind: r.prog.Kinds[e.kind].Name, Event: r.prog.EventName(m.Event()), Source: m.Source(), Time: m.Time, Reason: fmt.Sprint(v),
 		}

@@ -236,6 +236,7 @@ func (r *region) deliver(m *sim.Message, slot uint32, e *entity, hash uint64) {
 	if m.Time != e.last {
 		e.last, e.zeroDelays = m.Time, 0
 	}
+	r.depth = e.zeroDelays
 	r.events++
 	e.digest = chain(e.digest, hash)
 	c, k := r.ctx, &r.kinds[e.kind]
