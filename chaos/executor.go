@@ -265,8 +265,8 @@ func (e *executor) Open(end sim.Time, needs []lbts.Need) error {
 }
 
 // Release implements control.Deferrer.
-func (e *executor) Release(floor sim.Time, summed bool) {
-	e.current("release observations").part.Release(floor, summed)
+func (e *executor) Release(floor sim.Time, summing control.Summing) {
+	e.current("release observations").part.Release(floor, summing)
 }
 
 // Speculate implements control.Speculator.

@@ -100,7 +100,7 @@ func (r *run) setStatus(m *member, status Asides) {
 	if status.Hop > r.hop {
 		r.hop, r.hopCause = status.Hop, status.Rollback
 	}
-	r.inexact = r.inexact || status.Deferred.Inexact
+	r.summing.note(&status)
 }
 
 // stopAsked reports whether an entity has requested the end of the run.

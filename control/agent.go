@@ -116,7 +116,8 @@ func (a *Agent) Step(now time.Duration, in Input) []Output {
 			a.finalPart(in)
 		}
 	case Recording:
-		if s := a.at(in.Epoch); s != nil && s.stage == Finishing {
+		// An error counts in any stage: a member that waits at a cut collects nothing.
+		if s := a.at(in.Epoch); s != nil && (s.stage == Finishing || (in.Err != "" && s.active())) {
 			a.recording(in)
 		}
 	case RestorePiece:

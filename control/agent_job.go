@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
+	"github.com/simnode/simnode/internal/sums"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )
@@ -39,6 +40,10 @@ type assignment struct {
 	floor sim.Time
 	// uncollected is set while the executor has output that has not been collected.
 	uncollected bool
+	// labels holds all labels that the member has observed in the epoch.
+	labels []sums.Label
+	// labelsSent counts those that the coordinator has been sent.
+	labelsSent int
 
 	cut        cut
 	checkpoint memberCheckpoint
@@ -209,6 +214,7 @@ func (a *Agent) sendFrames(c *Collected) {
 	s.status.StopAsked = s.status.StopAsked || c.StopAsked
 	s.status.StopAt.Add(c.StopAt)
 	s.status.Backlog = c.Backlog
+	s.labels = append(s.labels, c.Labels...)
 	if c.Hop > s.status.Hop {
 		s.status.Hop = c.Hop
 		s.status.Rollback = diagnosis.Rollback(fitText(string(c.Rollback), maxLoss))
@@ -307,6 +313,7 @@ func (a *Agent) answerFull(whole bool) {
 	if !whole {
 		shape.Lookahead, shape.Map = nil, nil
 	}
+	s.labelsSent = 0 // the coordinator may be new
 	a.sendCoordinator(&Full{s.header(), a.exec.State(), shape, a.memberStatus()})
 }
 
@@ -372,6 +379,7 @@ func (a *Agent) batch(from int, m *Batch) {
 // memberStatus returns the member's current status, to accompany a report.
 func (a *Agent) memberStatus() Asides {
 	asides := a.assignment.status
+	asides.Labels = a.assignment.takeUnsentLabels()
 	asides.Counters = a.exec.Counters()
 	if s, ok := a.exec.(Speculator); ok {
 		asides.Speculated = s.Speculated()
@@ -380,6 +388,15 @@ func (a *Agent) memberStatus() Asides {
 		asides.Window = p.WindowWidth()
 	}
 	return asides
+}
+
+func (s *assignment) takeUnsentLabels() []sums.Label {
+	if s.labelsSent == len(s.labels) {
+		return nil
+	}
+	unsent := slices.Clone(s.labels[s.labelsSent:])
+	s.labelsSent = len(s.labels)
+	return unsent
 }
 
 func (a *Agent) observed(from int, m *Observed) {

@@ -3,6 +3,7 @@ package control
 import (
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/stopping"
+	"github.com/simnode/simnode/internal/sums"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/sim"
@@ -98,6 +99,8 @@ type Collected struct {
 	Observations []byte
 	// Deferred describes the observations that a Deferrer has kept back.
 	Deferred Deferred
+	// Labels holds the labels that a Deferrer has first observed since the last call.
+	Labels []sums.Label
 	// Reports holds the reports of the regions that changed, all taken at the same moment. The
 	// batch numbers in Sent and Received are the numbers of frames between members.
 	Reports []lbts.Report
@@ -115,7 +118,7 @@ type Collected struct {
 	Events uint64
 	// Failure is the earliest model failure on this member so far. The failed region runs no event
 	// after the time of the failure. It reports a later next event time once it has no event left
-	// to run at that time.
+	// to run at that time. The recorder also reports an observation that it has refused.
 	Failure *Failure
 	// Hop, if not 0, reports that an entity has jumped beyond the ghost margins. Its region has
 	// stopped there, as after a Failure, and the job must roll back with this value as Job.Hop.

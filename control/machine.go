@@ -52,8 +52,8 @@ type (
 		Data  []byte
 		Last  bool
 	}
-	// Recording completes the recorder's work with the job's result or an error. Elsewhere is set
-	// if another node might succeed.
+	// Recording completes the recorder's work with the job's result or at any time with an error.
+	// Elsewhere is set if another node might succeed.
 	Recording struct {
 		Epoch     uint64
 		Result    []byte

@@ -3,6 +3,7 @@ package control
 import (
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/stopping"
+	"github.com/simnode/simnode/internal/sums"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/sim"
@@ -65,8 +66,8 @@ type (
 	Release struct {
 		Header
 		Floor sim.Time
-		// Summed is set if sums may replace the increments of counters.
-		Summed bool
+		// Summing says which of them sums may replace.
+		Summing Summing
 	}
 	// Cut starts the cut with the given Number at time At, which every region has reached.
 	Cut struct {
@@ -265,6 +266,9 @@ type Asides struct {
 	Speculated Speculated
 	// Deferred is zero unless the member is a Deferrer.
 	Deferred Deferred
+	// Labels holds the labels that the member has first observed since its last Asides, and in Full
+	// all that it has observed.
+	Labels []sums.Label
 }
 
 // RegionState is the state of one region in a Full message.

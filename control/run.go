@@ -96,8 +96,7 @@ type run struct {
 	floorSentAt time.Duration
 	// releasedAt is the wall time at which deferred observations were last released.
 	releasedAt time.Duration
-	// inexact is set once a member has reported Deferred.Inexact.
-	inexact bool
+	summing    summingLimit
 	// floor is the highest floor seen. It serves to detect a stalled run.
 	floor sim.Time
 	// floorSince is when the floor last advanced.

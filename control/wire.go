@@ -28,7 +28,7 @@ func Append(dst []byte, m Message) []byte {
 	case *Window:
 		return flag(appendNeeds(appendTime(number(dst, m.Cut), m.End), m.Needs), m.Speculative)
 	case *Release:
-		return flag(appendTime(dst, m.Floor), m.Summed)
+		return number(appendTime(dst, m.Floor), uint64(m.Summing))
 	case *Envelope:
 		return appendEnvelope(dst, m)
 	case *Cut:
@@ -195,7 +195,7 @@ func appendAsides(dst []byte, a *Asides) []byte {
 	if a.Speculated != (Speculated{}) {
 		bits |= asideSpeculated
 	}
-	if a.Deferred != (Deferred{}) {
+	if a.Deferred != (Deferred{}) || len(a.Labels) > 0 {
 		bits |= asideDeferred
 	}
 	if a.StopAt != 0 {
@@ -217,9 +217,8 @@ func appendAsides(dst []byte, a *Asides) []byte {
 		dst = number(number(number(dst, s.Counts.Rounds), s.Counts.Kept), s.Counts.Undone)
 		dst = flag(appendTime(dst, s.Reached), s.Promising)
 	}
-	d := &a.Deferred
 	if bits&asideDeferred != 0 {
-		dst = flag(appendTime(flag(dst, d.Any), d.From), d.Inexact)
+		dst = appendDeferred(dst, a.Deferred, a.Labels)
 	}
 	if a.StopAt != 0 {
 		dst = appendTime(dst, sim.Time(a.StopAt))
@@ -302,7 +301,7 @@ func (r *reader) message(kind byte) Message {
 	case kindWindow:
 		return &Window{h, r.number("cut"), r.time("end of the window"), r.needs(), r.flag("speculative")}
 	case kindRelease:
-		return &Release{h, r.time("floor"), r.flag("summed")}
+		return &Release{h, r.time("floor"), r.summing()}
 	case kindEnvelope:
 		return r.envelope(h)
 	case kindCut:
@@ -456,10 +455,7 @@ func (r *reader) asides() Asides {
 		}
 	}
 	if bits&asideDeferred != 0 {
-		a.Deferred = Deferred{r.flag("deferred"), r.time("first deferred"), r.flag("inexact")}
-		if a.Deferred == (Deferred{}) {
-			r.fail("deferred observations without content")
-		}
+		a.Deferred, a.Labels = r.deferred()
 	}
 	if bits&asideStopAt != 0 {
 		if a.StopAt = stopping.First(r.time("stop")); a.StopAt == 0 {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/stopping"
 	"github.com/simnode/simnode/internal/base/tree"
+	"github.com/simnode/simnode/internal/sums"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/sim"
@@ -57,7 +58,10 @@ func drawMessage(t *rapid.T) Message {
 		if flag() {
 			a.Window = sim.Duration(moment())
 		}
-		a.Deferred = Deferred{flag(), moment(), flag()}
+		a.Deferred = Deferred{flag(), moment(), Summing(count() % 3)}
+		for range count() {
+			a.Labels = append(a.Labels, sums.Label{Series: uint16(number()), Key: number()})
+		}
 		return a
 	}
 	h := Header{number(), number()}
@@ -74,7 +78,7 @@ func drawMessage(t *rapid.T) Message {
 		}
 		return m
 	case kindRelease:
-		return &Release{h, moment(), flag()}
+		return &Release{h, moment(), Summing(count() % 3)}
 	case kindEnvelope:
 		m := &Envelope{Header: h, Coordinator: text()}
 		for range count() {

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/geo/places"
 	"github.com/simnode/simnode/internal/sums"
 	"github.com/simnode/simnode/node"
@@ -54,7 +55,7 @@ func (c *testCluster) release() {
 		floor = min(floor, c.failure.Time)
 	}
 	for m, p := range c.parts {
-		c.links[n*(n+1)+m] = append(c.links[n*(n+1)+m], func() { p.Release(floor, true) })
+		c.links[n*(n+1)+m] = append(c.links[n*(n+1)+m], func() { p.Release(floor, control.SumAll) })
 	}
 }
 

@@ -192,7 +192,9 @@ func (p *post) passUp(coordinator string, x control.Letter) {
 	}
 	for _, held := range up.Letters {
 		if r := held.Message.(*control.Report); held.Member == x.Member && r.Header == report.Header {
+			labels := append(r.Labels, report.Labels...) // each is reported only once
 			r.Regions, r.Asides = lbts.Combine(r.Regions, report.Regions), report.Asides
+			r.Labels = labels
 			return
 		}
 	}

@@ -22,6 +22,8 @@ type Adder struct {
 	lines *lineFormatter
 	// mayRound is set if the recording has counted a fraction or a large number.
 	mayRound bool
+	// recorded holds the labels that the recording had when it was resumed.
+	recorded []sums.Label
 }
 
 // NewAdder returns an Adder for one member of a cluster with the given number of members. o holds
@@ -38,12 +40,28 @@ func NewAdder(p *sim.Program, o Options, members int) (*Adder, error) {
 	return a, nil
 }
 
-// CountRecorded makes IsExact allow for what a resumed recording has counted before. One member
-// must call it before the run continues.
+// CountRecorded makes IsExact and TakeRecordedLabels allow for what a resumed recording has counted
+// before. One member must call it before the run continues.
 func (a *Adder) CountRecorded(r *Recorder) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	a.mayRound = slices.ContainsFunc(r.series, (*series).mayRound)
+	for i, s := range r.series {
+		if !isKeyed(s.info) {
+			continue
+		}
+		for _, key := range s.meter.(*labeled).keys {
+			a.recorded = append(a.recorded, sums.Label{Series: uint16(i), Key: key})
+		}
+	}
+}
+
+// TakeRecordedLabels returns the labels that CountRecorded has seen, and nil at later calls. It is
+// for simnode itself, and no promise.
+func (a *Adder) TakeRecordedLabels() []sums.Label {
+	labels := a.recorded
+	a.recorded = nil
+	return labels
 }
 
 // IsExact reports whether the counters that CountRecorded has seen hold small whole numbers. Only
@@ -57,18 +75,8 @@ func (a *Adder) Summing() sums.Recording {
 	if a.recorder.options.Rebin && a.recorder.options.Level > Off {
 		unsummed = spooledValues / a.members
 	}
-	if r := newSumming(a.recorder, unsummed); r != nil {
-		return memberSumming{r}
-	}
-	return nil
+	return newSumming(a.recorder, unsummed)
 }
-
-// memberSumming is the sums.Recording of a member. It accepts every observation: a job with a
-// rejected observation ends without statistics, so the sums need not stop there.
-type memberSumming struct{ sums.Recording }
-
-// Accepts implements sums.Recording.
-func (memberSumming) Accepts(*sim.Observation) bool { return true }
 
 // Count returns 0.
 //

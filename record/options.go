@@ -114,6 +114,9 @@ func (e *ObservationError) Error() string {
 	return fmt.Sprintf("series %s: observation of entity %d (%s) at %v: %s", e.Series, e.Entity, e.Kind, e.Time, e.Reason)
 }
 
+// RefusedAt returns e.Time, for the engine, which does not import this package.
+func (e *ObservationError) RefusedAt() sim.Time { return e.Time }
+
 // DamageError reports that a saved state, or one of its files, differs from what was saved.
 type DamageError struct {
 	// File is the file's name in the output directory, or empty if the state itself is damaged.

@@ -159,6 +159,8 @@ type task struct {
 	// archiver is that of the task's epoch. It is nil until there is a checkpoint to copy.
 	archiver atomic.Pointer[archiver]
 	ended    bool
+	// hasToldRefusal is set once Collect has returned the refusal of an observation.
+	hasToldRefusal bool
 	// ready is set once prepare has succeeded.
 	ready atomic.Bool
 }
@@ -426,8 +428,10 @@ func (e *executor) Collect() control.Collected {
 	c.Backlog = e.full()
 	if r := s.recording; r != nil {
 		c.Backlog = c.Backlog || r.full()
-		if err := r.failed(); err != nil && c.Fault == nil {
-			c.Fault = fmt.Errorf("the results cannot be written: %w", err)
+		if refused := r.sink.Refused(); refused != nil {
+			c.Failure = refused
+			c.Changed = c.Changed || !s.hasToldRefusal
+			s.hasToldRefusal = true
 		}
 	}
 	c.Fault = cmp.Or(c.Fault, s.pagingFault())

@@ -94,5 +94,8 @@ func (e *executor) rows(ctx context.Context, q *request) (*response, error) {
 	if _, ok := s.recording.merged.Await(ctx, func(t sim.Time) bool { return t >= q.Gate.Time }); !ok {
 		return nil, e.notHere(q.Job)
 	}
+	if refused := s.recording.sink.Refused(); refused != nil && refused.Time < q.Gate.Time {
+		return nil, api.Errorf(api.Conflict, "%s has failed: %s", q.Job, refused.Text) // rows are missing
+	}
 	return &response{Gate: live.Answer{Rows: s.recording.recorder.Recent(rows.Series, rows.From)}}, nil
 }

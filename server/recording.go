@@ -21,7 +21,6 @@ import (
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
-	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/saved/replica"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
@@ -55,7 +54,7 @@ type work struct {
 	frames []uint64
 	how    control.Ending
 	// saved is set for saveWork. It is called with the state of the recording at the time in the
-	// field at, or with an error.
+	// field at, or with an error. It does not block.
 	saved func(replica.Recorded, error)
 }
 
@@ -66,6 +65,8 @@ type recording struct {
 	executorHost
 	task     *task
 	recorder *record.Recorder
+	// sink stands between the merger and the recorder.
+	sink node.UntilRefusal
 	// dir is the directory of the recorded files.
 	dir      string
 	merger   *node.Merger
@@ -91,7 +92,6 @@ type recording struct {
 	// working measures the time in which the queue is processed.
 	working stopwatch.Stopwatch
 	over    bool
-	failure error
 
 	// Only the recording's goroutine uses the remaining fields.
 	frames []uint64
@@ -128,9 +128,9 @@ func (h *executorHost) setUpAdder(s *task, o *node.PartOptions) (err error) {
 }
 
 // Release implements control.Deferrer.
-func (e *executor) Release(floor sim.Time, summed bool) {
+func (e *executor) Release(floor sim.Time, summing control.Summing) {
 	if s, err := e.current(); err == nil {
-		s.part.Release(floor, summed)
+		s.part.Release(floor, summing)
 	}
 }
 
@@ -153,7 +153,8 @@ func newRecording(o executorHost, s *task, dir string) (r *recording, err error)
 		s.adder.CountRecorded(r.recorder)
 	}
 	r.recorder.SetWorkers(s.ctx, o.workers)
-	r.merger = node.NewMerger(program, members, r.recorder)
+	r.sink.Sink = r.recorder
+	r.merger = node.NewMerger(program, members, &r.sink)
 	// A local run that records nothing has no directory for files.
 	r.assembly = node.NewAssemblyIn(cmp.Or(dir, o.store.dir), program, members)
 	return r, nil
@@ -164,6 +165,7 @@ func (r *recording) put(w work) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.over {
+		w.refuseSave(errRecordingOver)
 		return
 	}
 	r.queue = append(r.queue, w)
@@ -194,7 +196,7 @@ const maxAdmitted = 16
 // usual backpressure, which withholds grants, has no effect once the run has ended.
 func (e *executor) awaitRecorder() {
 	s := e.published.Load()
-	if s == nil || !s.ready.Load() || s.recording == nil || s.recording.failed() != nil {
+	if s == nil || !s.ready.Load() || s.recording == nil || s.recording.isOver() {
 		return
 	}
 	wait := maxFinalWait
@@ -217,7 +219,7 @@ func (r *recording) finish(at sim.Time, how control.Ending) {
 
 // run processes the queue, and reports the result or error to the agent.
 func (r *recording) run() {
-	stop := context.AfterFunc(r.task.ctx, func() { r.close(nil) })
+	stop := context.AfterFunc(r.task.ctx, r.close)
 	defer stop()
 	defer r.startWallClock()()
 	var data []byte
@@ -226,6 +228,8 @@ func (r *recording) run() {
 		data, err = r.processQueue()
 		return asNodeError(err)
 	})
+	r.close()
+	r.save.refuseSave(errRecordingOver)
 	if err == nil {
 		r.input(control.Recording{Epoch: r.task.job.Epoch, Result: data})
 		return
@@ -235,36 +239,32 @@ func (r *recording) run() {
 		return
 	}
 	r.lastFault.note(err)
-	r.close(err)
-	r.wake()
 	r.input(control.Recording{Epoch: r.task.job.Epoch, Err: err.Error(), Elsewhere: errors.As(err, new(*control.Unable))})
 }
 
 // asNodeError wraps a recording error in a *control.Unable, since another node has another disk and
-// may succeed. It leaves nil and errDropped as they are, and also the error for an observation that
-// cannot be recorded, which is the model's and would occur on any node.
+// may succeed. It leaves nil and errDropped as they are.
 func asNodeError(err error) error {
-	if err == nil || errors.Is(err, errDropped) || errors.As(err, new(*record.ObservationError)) {
+	if err == nil || errors.Is(err, errDropped) {
 		return err
 	}
 	return &control.Unable{Err: err}
 }
 
-// close ends the recording early.
-func (r *recording) close(err error) {
+// close makes the recording take no more work.
+func (r *recording) close() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.over = true
-	r.failure = err
+	refuseSaves(r.queue)
 	r.queue = nil
 	r.more.Signal()
 }
 
-// failed returns the error that ended the recording, or nil.
-func (r *recording) failed() error {
+func (r *recording) isOver() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.failure
+	return r.over
 }
 
 // processQueue processes queued work until the result is complete, and returns the result.
@@ -278,30 +278,41 @@ func (r *recording) processQueue() ([]byte, error) {
 		if err != nil {
 			return nil, err
 		}
-		r.working.Start()
-		for i := 0; i < len(list); i++ {
-			if list[i].kind == frameWork {
-				taken, err := r.takeFrames(list[i:])
-				if err != nil {
-					return nil, err
-				}
-				i += taken - 1
-				continue
-			}
-			if list[i].kind == finishWork {
-				collector.Go(func() { collectOften(ctx) })
-			}
-			if err := r.do(&list[i]); err != nil {
-				return nil, err
-			}
-			list[i].data = nil // r.end, r.save and r.later keep the whole list alive
+		if slices.ContainsFunc(list, func(w work) bool { return w.kind == finishWork }) {
+			collector.Go(func() { collectOften(ctx) })
 		}
-		r.working.Stop()
+		if err := r.doAll(list); err != nil {
+			refuseSaves(list)
+			return nil, err
+		}
 		r.merged.Set(r.merger.Done())
+		if r.sink.Refused() != nil {
+			r.wake() // Collect reports the refusal
+		}
 		if r.end != nil && !slices.Contains(r.ended, false) {
 			return r.conclude()
 		}
 	}
+}
+
+func (r *recording) doAll(list []work) error {
+	r.working.Start()
+	defer r.working.Stop()
+	for i := 0; i < len(list); i++ {
+		if list[i].kind == frameWork {
+			taken, err := r.takeFrames(list[i:])
+			if err != nil {
+				return err
+			}
+			i += taken - 1
+			continue
+		}
+		if err := r.do(&list[i]); err != nil {
+			return err
+		}
+		list[i].data = nil // r.end, r.save and r.later keep the whole list alive
+	}
+	return nil
 }
 
 // take waits for work and returns all of it. Its bytes count as queued until done is called.
@@ -390,63 +401,22 @@ func (r *recording) do(w *work) error {
 	return err
 }
 
-// beginSave schedules saving the recording at time w.at. Any earlier save that is still pending was
-// abandoned, and a floor that was held back for it lies before w.at.
-func (r *recording) beginSave(w *work) error {
-	later := r.later
-	r.save, r.later = w, nil
-	if later == nil {
-		return r.saveIfDue()
-	}
-	return r.floor(later)
-}
-
-// floor records the observations before the floor w.at. If w.at has reached the time of a pending
-// checkpoint, the observations from that time on are held back until the recording is saved.
-func (r *recording) floor(w *work) error {
-	if r.save == nil || w.at < r.save.at {
-		return r.merger.Floor(w.at, w.frames)
-	}
-	if r.later == nil {
-		if err := r.merger.Floor(r.save.at, w.frames); err != nil {
-			return err
-		}
-	}
-	r.later = w
-	return r.saveIfDue()
-}
-
-// saveIfDue saves the recording if a checkpoint is pending and all observations before its time are
-// recorded.
-func (r *recording) saveIfDue() error {
-	if r.save == nil || r.merger.Done() < r.save.at {
-		return nil
-	}
-	state, err := r.recorder.Save()
-	rec := replica.Recorded{Dir: r.dir}
-	if err == nil {
-		rec.Recording, err = saved.NewRecording(state)
-	}
-	r.save.saved(rec, err)
-	later := r.later
-	r.save, r.later = nil, nil
-	if later == nil {
-		return nil
-	}
-	return r.merger.Floor(later.at, later.frames)
-}
-
 // conclude produces the results once all members have sent their parts. Their observations have
 // arrived already, because links preserve order.
 func (r *recording) conclude() ([]byte, error) {
-	if r.save != nil {
-		r.save.saved(replica.Recorded{}, errors.New("the run ended before the recording was saved"))
-		r.save = nil
-	}
+	r.save.refuseSave(errRecordingOver)
+	r.save = nil
 	program := r.task.plan.Program
 	at := min(r.end.at, program.End)
 	if err := r.merger.Floor(at, r.frames); err != nil {
 		return nil, err
+	}
+	var refusal error
+	if refused := r.sink.Refused(); refused != nil { // the run may have ended without hearing of it
+		refusal = errors.New(refused.Text)
+		at = refused.Time
+		r.end = &work{kind: finishWork, at: at, how: control.EndFailed}
+		clear(r.receipts)
 	}
 	r.awaitClosing(r.task)
 	if err := r.listFinalAgents(at); err != nil {
@@ -465,7 +435,7 @@ func (r *recording) conclude() ([]byte, error) {
 		if err := r.task.plan.KeepInputs(r.dir); err != nil { // the model's failure matters more
 			r.log.Warn("the inputs of a failed job cannot be written", "job", r.task.job.ID, "error", err)
 		}
-		return r.keep(nil, nil, nil)
+		return r.keep(nil, nil, refusal)
 	}
 	out, err := r.assembly.Outcome(at, r.end.how)
 	if err != nil {

@@ -34,7 +34,8 @@ type result struct {
 	// Raft log if it is large.
 	Summary string     `json:"summary,omitempty"`
 	Files   []api.File `json:"files"`
-	// Failure is the reason why the model could not compute its results after a successful run.
+	// Failure is the reason why the model could not compute its results after a successful run, or
+	// why the recorder has refused an observation. It takes the place of the job's reason.
 	Failure string `json:"failure,omitempty"`
 	// Reached is the simulated time that the run reached.
 	Reached sim.Time `json:"reached"`

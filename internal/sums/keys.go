@@ -17,6 +17,12 @@ const (
 	slotBits = 11
 )
 
+// Label is a key of a series.
+type Label struct {
+	Series uint16
+	Key    uint64
+}
+
 func keyOf(o *sim.Observation) uint64 { return binary.LittleEndian.Uint64(o.Row[sim.LabeledSize:]) }
 
 // Keys numbers the keys of a series from 0. The numbers depend on the order of the workers, and so
@@ -57,6 +63,13 @@ func (k *Keys) find(key uint64) (slot *atomic.Uint32, number int) {
 			return slot, number
 		}
 	}
+}
+
+// from returns the keys whose numbers are first or higher.
+func (k *Keys) from(first int) []uint64 {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return k.keys[first:k.count]
 }
 
 // Key returns the key to which Number has given the number.

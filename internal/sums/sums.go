@@ -81,7 +81,8 @@ type Series struct {
 }
 
 // Sums holds the values that the regions of one process have observed, and that the recorder lacks.
-// Take must be called by one goroutine at a time, and all other methods are safe for concurrent use.
+// Take and NewLabels must each be called by one goroutine at a time, and all other methods are safe
+// for concurrent use.
 type Sums struct {
 	recording Recording
 	series    []series
@@ -119,6 +120,8 @@ type series struct {
 	isInexact atomic.Bool
 	// unsummed is what is left of Series.Unsummed.
 	unsummed atomic.Int64
+	// listedKeys counts the keys that NewLabels has returned.
+	listedKeys int
 	// sieve counts the places of all regions.
 	sieve places.Sieve
 }
@@ -200,6 +203,29 @@ func (s *Sums) forbid(counter *series) {
 
 // IsInexact reports whether the order of some counter's increments matters.
 func (s *Sums) IsInexact() bool { return s.isInexact.Load() }
+
+// Stop ends all summing. It must be called before Raise passes an observation, in any process, that
+// the recorder will refuse.
+func (s *Sums) Stop() { s.isStopped.Store(true) }
+
+// IsStopped reports whether summing has ended, by Stop or at an observation of this process.
+func (s *Sums) IsStopped() bool { return s.isStopped.Load() }
+
+// NewLabels returns the labels that the process has first observed since the last call. Several
+// processes may exceed MaxKeys together, although none does alone.
+func (s *Sums) NewLabels() (labels []Label) {
+	for i := range s.series {
+		x := &s.series[i]
+		if x.Keys == nil {
+			continue
+		}
+		for _, key := range x.Keys.from(x.listedKeys) {
+			labels = append(labels, Label{uint16(i), key})
+			x.listedKeys++
+		}
+	}
+	return labels
+}
 
 // IsHeavy reports whether the tables should be taken soon. s may be nil.
 func (s *Sums) IsHeavy() bool { return s != nil && s.weight.Load() > heavyTable*int64(len(s.tables)) }

@@ -50,8 +50,8 @@ func (h *host) Collect() (c control.Collected) {
 }
 
 // Release implements control.Deferrer.
-func (h *host) Release(floor sim.Time, summed bool) {
-	h.perform(&h.loop, &h.spent.Recording, func() { h.Part.Release(floor, summed) })
+func (h *host) Release(floor sim.Time, summing control.Summing) {
+	h.perform(&h.loop, &h.spent.Recording, func() { h.Part.Release(floor, summing) })
 }
 
 // Cut implements control.Executor.
