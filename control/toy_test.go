@@ -627,10 +627,10 @@ func (x *toyExecutor) startSlice(r *toyRegion, most int) {
 		x.stop = x.stop || stop
 		if failed {
 			f := &Failure{e.at, 0, uint64(e.src), e.seq, fmt.Sprintf("entity %d failed at %d", e.dst, int64(e.at))}
-			if r.failure == nil || f.before(r.failure) {
+			if r.failure == nil || f.Before(r.failure) {
 				r.failure = f
 			}
-			if x.failure == nil || f.before(x.failure) {
+			if x.failure == nil || f.Before(x.failure) {
 				x.failure = f
 			}
 			continue

@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"math"
 	"runtime"
+	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
@@ -497,6 +499,30 @@ func TestStateThatCannotBeEncoded(t *testing.T) {
 		_, err = node.Run(context.Background(), p, node.Options{Regions: regions})
 		if err == nil || !strings.Contains(err.Error(), "entity 1 of kind mule") || !strings.Contains(err.Error(), "no encoding today") {
 			t.Errorf("%d regions: %v", regions, err)
+		}
+	}
+}
+
+// Each entity spawns many and then fails, as a template does that spawns itself by mistake.
+func TestFailedRegionRunsNothingThatFollowsItsFailure(t *testing.T) {
+	t.Parallel()
+	const parents, children = 12, 100
+	var started atomic.Int64
+	breed := func(c *sim.Context, _ *actorState, p *modelDefs) {
+		started.Add(1)
+		p.first.Schedule(c, 0, 0)
+		for range children {
+			sim.Spawn(c, p.kind, sim.Vec{}, actorState{})
+		}
+		panic("too many")
+	}
+	y := &script{Limits: sim.Limits{Lookahead: sim.Second}, Child: actor{Start: breed}}
+	y.Actors = slices.Repeat([]actor{y.Child}, parents)
+	for _, regions := range []int{1, 2, 6} {
+		started.Store(0)
+		f, _ := fail(t, y.program(t, 10*sim.Second), node.Options{Regions: regions, Workers: 2})
+		if f.Entity != 1 || started.Load() > int64(regions) {
+			t.Errorf("%d regions have started %d entities: %v", regions, started.Load(), f)
 		}
 	}
 }

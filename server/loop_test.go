@@ -130,10 +130,10 @@ func TestRecordingBacklog(t *testing.T) {
 	if r.full() || woken != 1 {
 		t.Errorf("full %v, woken %d times", r.full(), woken)
 	}
-	r.close(errors.New("disk"))
+	r.close()
 	r.put(work{kind: frameWork, data: make([]byte, queueHighWater+1)})
-	if r.full() || r.failed() == nil {
-		t.Error("a recording that has failed takes more")
+	if r.full() || !r.isOver() {
+		t.Error("a recording that has ended takes more")
 	}
 }
 
