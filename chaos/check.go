@@ -26,10 +26,13 @@ func (w *world) checkTransition(before, after *control.State) {
 			w.fail("%s ended, which nobody wants", job.ID)
 			return
 		}
-		if job.Phase == control.Failed {
+		switch {
+		case w.checkRefusal(job, x):
+			w.failed++
+		case job.Phase == control.Failed:
 			w.failed++
 			w.checkFailed(job, x)
-		} else if !x.isSweep() {
+		case !x.isSweep():
 			w.checkDone(job, x)
 		}
 		w.checkLeft(was, job, x)

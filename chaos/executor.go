@@ -327,6 +327,11 @@ func (e *executor) Collect() control.Collected {
 	if len(c.Batches) > 0 {
 		s.startSlices() // the member's vote may have completed a poll
 	}
+	if r := s.recorder; r != nil && r.sink.Refused() != nil {
+		c.Failure = r.sink.Refused()
+		c.Changed = c.Changed || !r.hasToldRefusal
+		r.hasToldRefusal = true
+	}
 	c.Busy = c.Busy || (s.activeSlices > 0 && !e.w.mutant.ignoresHold())
 	if c.Backlog = e.backlogged(); c.Backlog != e.backlog {
 		e.backlog, c.Changed = c.Backlog, true
@@ -485,7 +490,7 @@ func (s *task) writeNext() {
 			w.fail("%s cannot record %s: %v", s.p.boot, s.job.ID, err)
 			return
 		}
-		if before && !s.p.exec.backlogged() {
+		if (before && !s.p.exec.backlogged()) || s.recorder.sink.Refused() != nil {
 			s.p.exec.wake()
 		}
 		if s.recorder.complete() {

@@ -18,6 +18,7 @@ type recorder struct {
 	merger   *node.Merger
 	assembly *node.Assembly
 	tape     *tape
+	sink     node.UntilRefusal
 	frames   []uint64
 	ended    []bool
 	given    []bool
@@ -32,6 +33,8 @@ type recorder struct {
 	later []*control.Floor
 	// resumed is set once the number of observations recorded before this epoch is known.
 	resumed bool
+	// hasToldRefusal is set once Collect has returned the refusal of an observation.
+	hasToldRefusal bool
 }
 
 func newRecorder(w *world, s *task) (*recorder, error) {
@@ -41,8 +44,9 @@ func newRecorder(w *world, s *task) (*recorder, error) {
 	}
 	n := len(s.job.Members)
 	r := &recorder{w: w, task: s, frames: make([]uint64, n), ended: make([]bool, n), given: make([]bool, n)}
-	r.tape = &tape{w: w, ref: ref, prog: s.prog}
-	r.merger, r.assembly = node.NewMerger(s.prog, n, r.tape), node.NewAssembly(s.prog, n)
+	r.tape = &tape{w: w, ref: ref, prog: s.prog, refused: w.refusedIn(ref)}
+	r.sink.Sink = r.tape
+	r.merger, r.assembly = node.NewMerger(s.prog, n, &r.sink), node.NewAssembly(s.prog, n)
 	return r, nil
 }
 
@@ -107,6 +111,10 @@ func (r *recorder) savePosition() error {
 	if done < v.at {
 		return nil
 	}
+	if refused := r.sink.Refused(); refused != nil {
+		r.task.saveFails(v, refused.Text)
+		return r.releaseFloors()
+	}
 	r.tape.compareSums(done)
 	if done > v.at || r.tape.n != r.tape.ref.below(v.at) {
 		return errors.New("what was recorded passed the time of a checkpoint, or is not all there")
@@ -147,12 +155,17 @@ type outcome struct {
 	End      sim.Time       `json:"end"`
 	How      control.Ending `json:"how"`
 	Uneven   bool           `json:"uneven,omitempty"`
+	Refusal  string         `json:"refusal,omitempty"`
 }
 
 // result assembles and encodes the job's outcome.
 func (r *recorder) result() ([]byte, error) {
 	if err := r.merger.Floor(r.at, r.frames); err != nil {
 		return nil, err
+	}
+	if refused := r.sink.Refused(); refused != nil {
+		o := &outcome{Seen: r.tape.n, End: refused.Time, How: control.EndFailed, Refusal: refused.Text}
+		return json.Marshal(o)
 	}
 	r.tape.compareSums(r.at)
 	o := &outcome{Seen: r.tape.n, End: r.at, How: r.how, Uneven: r.uneven}
@@ -180,6 +193,8 @@ type tape struct {
 	prog *sim.Program
 	// n is the number of the reference's observations that the tape has passed.
 	n int
+	// refused is the index of the reference's observation that the tape refuses, or -1.
+	refused int
 	// summed holds the values and partial sums that compareSums has yet to check, and wanted holds
 	// the reference's values for the same time.
 	summed, wanted []sim.Observation
@@ -205,6 +220,9 @@ func (t *tape) Observe(obs []sim.Observation) error {
 		if want := t.ref.obs[t.n]; o != want {
 			t.w.fail("observation %d: %+v (hash %016x), where the undisturbed run has one at %v (hash %016x)", t.n, obs[i], o.hash, want.at, want.hash)
 			return nil
+		}
+		if t.n == t.refused {
+			return refusalAt(o.at)
 		}
 		t.n++
 	}

@@ -35,6 +35,8 @@ type Counts struct {
 	// Members the members of all epochs. Recoveries counts the epochs that followed a loss or a
 	// suspension. Failed counts failed jobs.
 	Nodes, Jobs, Epochs, Members, Recoveries, Failed uint64
+	// Refusals counts the failed jobs whose recorder has refused an observation.
+	Refusals uint64
 	// Commits counts committed checkpoints, Abandoned the parts that a member abandoned, and Unfit
 	// the parts that a restore found unreadable. Surrendered counts the jobs that failed because a
 	// part had no good copy left.
@@ -90,7 +92,7 @@ func (c *Counts) all() []*uint64 {
 	return []*uint64{
 		&c.Commits, &c.Abandoned, &c.Unfit, &c.Surrendered, &c.Archived, &c.Fetched, &c.Older, &c.Restores,
 		&c.HandOvers, &c.Joined, &c.Drained, &c.Upsets, &c.Widenings,
-		&c.Nodes, &c.Jobs, &c.Epochs, &c.Members, &c.Recoveries, &c.Failed,
+		&c.Nodes, &c.Jobs, &c.Epochs, &c.Members, &c.Recoveries, &c.Failed, &c.Refusals,
 		&c.Faults, &c.Crashes, &c.Elections, &c.Takeovers, &c.MidCut, &c.AtEnd,
 		&c.Frames, &c.FramesLost, &c.Repeated, &c.Damaged, &c.Turns, &c.Bounds, &c.Cuts, &c.Migrated, &c.Balances,
 	}
@@ -122,6 +124,7 @@ func (w *world) count(c *Counts) {
 		Commits: t.commits, Abandoned: t.abandoned, Unfit: t.unfit, Surrendered: w.surrendered, Restores: t.restores, Kills: t.kills,
 	}
 	c.Older = w.lost
+	c.Refusals = w.refusals
 	c.Widenings = w.widenings
 	c.Queue = w.queueCounts
 	c.Shares = w.shares

@@ -52,6 +52,7 @@ const (
 	streamEnds
 	streamSequels
 	streamDuty
+	streamRefusal
 )
 
 func newStream(seed uint64, subsystem sim.EntityID) *stream {
@@ -98,6 +99,8 @@ type settings struct {
 	window int
 	// sums lets the members sum the values of counters and samples.
 	sums bool
+	// refusedAfter is the share of a job's observations after which the recorder refuses one, or 0.
+	refusedAfter float64
 	// synchronization applies to all jobs.
 	synchronization lbts.Sync
 	// relays is zero unless the members are grouped.
@@ -208,6 +211,9 @@ func drawSettings(seed uint64) *settings {
 	}
 	if seed%dutyShare == dutyShare-1 {
 		s.drawDuty(newStream(seed, streamDuty))
+	}
+	if seed%refusalShare == refusalShare-1 {
+		s.drawRefusal(newStream(seed, streamRefusal))
 	}
 	return s
 }

@@ -81,6 +81,8 @@ type world struct {
 	widenings uint64
 	// surrendered counts the jobs that failed because a checkpoint part had no good copy left.
 	surrendered uint64
+	// refusals is Counts.Refusals.
+	refusals uint64
 	// lost counts the fallbacks to an older checkpoint because a part of the newest had no good
 	// copy.
 	lost uint64
