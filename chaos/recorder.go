@@ -44,7 +44,7 @@ func newRecorder(w *world, s *task) (*recorder, error) {
 	}
 	n := len(s.job.Members)
 	r := &recorder{w: w, task: s, frames: make([]uint64, n), ended: make([]bool, n), given: make([]bool, n)}
-	r.tape = &tape{w: w, ref: ref, prog: s.prog, refused: w.refusedIn(ref)}
+	r.tape = &tape{w: w, ref: ref, prog: s.prog, refusedFrom: w.refusedFrom(s.truth.wanted)}
 	r.sink.Sink = r.tape
 	r.merger, r.assembly = node.NewMerger(s.prog, n, &r.sink), node.NewAssembly(s.prog, n)
 	return r, nil
@@ -193,8 +193,8 @@ type tape struct {
 	prog *sim.Program
 	// n is the number of the reference's observations that the tape has passed.
 	n int
-	// refused is the index of the reference's observation that the tape refuses, or -1.
-	refused int
+	// refusedFrom is the time from which the tape refuses an observation, or Never.
+	refusedFrom sim.Time
 	// summed holds the values and partial sums that compareSums has yet to check, and wanted holds
 	// the reference's values for the same time.
 	summed, wanted []sim.Observation
@@ -221,7 +221,7 @@ func (t *tape) Observe(obs []sim.Observation) error {
 			t.w.fail("observation %d: %+v (hash %016x), where the undisturbed run has one at %v (hash %016x)", t.n, obs[i], o.hash, want.at, want.hash)
 			return nil
 		}
-		if t.n == t.refused {
+		if o.isRefused(t.refusedFrom) {
 			return refusalAt(o.at)
 		}
 		t.n++

@@ -13,7 +13,7 @@ import (
 // strike, the job must end with that refusal, and with exactly the observations before it.
 
 // refusalShare says that the recorder refuses an observation in one of every refusalShare seeds.
-// The corpora have such seeds only for their refusals, so the other seeds keep their histories.
+// No seed of the corpora is one of them, so no refusal cuts short what such a seed has found.
 const refusalShare = 7
 
 // drawRefusal draws which observation is refused. Half of the refusals come so late that they race
@@ -22,19 +22,16 @@ func (s *settings) drawRefusal(r *stream) {
 	s.refusedAfter = r.Uniform(pick(r, 0.01, 0.97), 1)
 }
 
-// refusedIn returns the index of the observation that the recorder refuses, or -1. The observation
-// is no value that members may sum, since those do not reach the tape one by one.
-func (w *world) refusedIn(ref *reference) int {
+// refusedFrom returns the time from which the recorder of a job refuses, or Never.
+func (w *world) refusedFrom(x *wanted) sim.Time {
 	if w.settings.refusedAfter == 0 {
-		return -1
+		return sim.Never
 	}
-	first := int(w.settings.refusedAfter * float64(len(ref.obs)))
-	after := slices.IndexFunc(ref.obs[first:], func(o observation) bool { return !o.isSummed })
-	if after < 0 {
-		return -1
-	}
-	return first + after
+	return sim.Time(w.settings.refusedAfter * float64(w.endOf(x)))
 }
+
+// isRefused spares the values that members may sum, since those do not reach the tape one by one.
+func (o observation) isRefused(from sim.Time) bool { return o.at >= from && !o.isSummed }
 
 func refusalAt(t sim.Time) error {
 	return &recording.ObservationError{Time: t, Reason: "the seed has drawn its refusal"}
@@ -52,7 +49,8 @@ func (w *world) checkRefusal(job *control.Job, x *wanted) bool {
 		w.fail("%v", err)
 		return false
 	}
-	refused := w.refusedIn(ref)
+	from := w.refusedFrom(x)
+	refused := slices.IndexFunc(ref.obs, func(o observation) bool { return o.isRefused(from) })
 	if o.Refusal == "" {
 		if refused >= 0 && ref.obs[refused].at < o.End {
 			w.fail("%s has recorded up to %v, past the refusal at %v", job.ID, o.End, ref.obs[refused].at)

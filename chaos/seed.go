@@ -99,7 +99,7 @@ type settings struct {
 	window int
 	// sums lets the members sum the values of counters and samples.
 	sums bool
-	// refusedAfter is the share of a job's observations after which the recorder refuses one, or 0.
+	// refusedAfter is the share of a job's time after which the recorder refuses, or 0.
 	refusedAfter float64
 	// synchronization applies to all jobs.
 	synchronization lbts.Sync
