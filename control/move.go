@@ -24,8 +24,8 @@ const (
 	// LeftPaused is the cause of the suspension of a paused job for Job.By. The job stays suspended
 	// until a user resumes it.
 	LeftPaused Cause = "left paused"
-	// ParticipantLost is the cause of a stop for a participant that is lost. Job.By says what has
-	// happened.
+	// ParticipantLost is the cause of a stop for a governor that is lost, and in the log of an
+	// earlier release for a participant. Job.By says what has happened.
 	ParticipantLost Cause = "participant lost"
 	// LacksNodes is the cause of a suspension that ends when the nodes that Job.By names are back.
 	LacksNodes Cause = "lacks nodes"

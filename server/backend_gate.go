@@ -57,6 +57,8 @@ func (b backend) exchange(ctx context.Context, id string, q *participant.Request
 		return afterEnd(displayedJob(job), q)
 	case !job.Active() && job.Gate.Find(q.Participant) == nil:
 		return nil, api.Errorf(api.Invalid, "%s has no participant %.70q", id, q.Participant)
+	case job.Phase == control.Suspended && q.Lost && !job.Gate.Find(q.Participant).Release:
+		return &participant.Reply{}, nil // if the request waited, it would undo the job's resume
 	case !job.Active():
 		return nil, &api.NotRunning{Text: fmt.Sprintf("%s is %s; retry the request", id, job.Status())}
 	}

@@ -131,7 +131,7 @@ func (g *jobGate) keep(job *control.Job) {
 	if g.failure != nil {
 		close(g.ready)
 		if job.Gate.IsGoverned() { // Otherwise the job would wait at its fence without a word.
-			_ = g.Stop(g.life, fmt.Sprintf("coordinator %s cannot set the job up to govern its stretch: %v", g.node.config.Name, g.failure))
+			g.stopUngoverned()
 		}
 		return
 	}
@@ -191,14 +191,41 @@ func (g *jobGate) Save(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// Stop implements gatekeeper.Owner.
-func (g *jobGate) Stop(ctx context.Context, reason string) error {
-	if job := g.node.machine.state.Load().Job(g.id); job == nil || job.Phase == control.Stopping || job.Phase.Ended() {
+// lostSaveWait is how long a job that has lost a participant keeps its nodes for a checkpoint.
+// Without that checkpoint, a resume repeats the time since the previous one from the journal.
+const lostSaveWait = time.Minute
+
+// Stop implements gatekeeper.Owner. It saves the job and sets it aside, until a user resumes it.
+// It outlasts its caller, which may be a participant that is about to exit.
+func (g *jobGate) Stop(_ context.Context, reason string) error {
+	starting, release := g.node.while(g.life, g.id, func(job *control.Job) bool { return job.Phase == control.Initialising })
+	<-starting.Done()
+	release()
+	if g.Gate().Fence() > 0 { // before the first step, there is nothing to save
+		ctx, cancel := context.WithTimeout(g.life, lostSaveWait)
+		_ = g.Save(ctx) // see lostSaveWait
+		cancel()
+	}
+	job := g.node.machine.state.Load().Job(g.id)
+	if job == nil || !job.Active() || job.Phase == control.Stopping {
 		return nil
 	}
-	_, err := backend{g.node}.commitCommand(ctx, control.Command{Move: &control.Move{Job: g.id, To: control.Stopping, Cause: control.ParticipantLost, By: reason}})
+	if err := g.life.Err(); err != nil { // another node leads
+		return err
+	}
+	aside := &control.SetAside{Job: g.id, Epoch: job.Epoch, Cause: control.Blocked, Reason: reason + ", and must join again"}
+	_, err := backend{g.node}.commitCommand(g.node.ctx, control.Command{SetAside: aside})
 	if err == nil {
-		g.node.log.Warn(reason+"; stopping the job", "job", g.id)
+		g.node.log.Warn(reason+"; the job is suspended", "job", g.id)
 	}
 	return err
+}
+
+// stopUngoverned stops a job whose governor cannot be set up.
+func (g *jobGate) stopUngoverned() {
+	reason := fmt.Sprintf("coordinator %s cannot set the job up to govern its stretch: %v", g.node.config.Name, g.failure)
+	stop := &control.Move{Job: g.id, To: control.Stopping, Cause: control.ParticipantLost, By: reason}
+	if _, err := (backend{g.node}).commitCommand(g.life, control.Command{Move: stop}); err == nil {
+		g.node.log.Warn(reason+"; stopping the job", "job", g.id)
+	}
 }

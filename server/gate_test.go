@@ -226,20 +226,64 @@ func TestJobIsSteeredWhileAParticipantHoldsTime(t *testing.T) {
 	}
 }
 
-func TestSilentParticipantIsReleasedOrStopsTheJob(t *testing.T) {
+func awaitSuspension(t *testing.T, c *api.Client, job, why string) {
+	t.Helper()
+	await(t, c, job, "its suspension", func(j *api.JobStatus) bool {
+		if j.Phase != control.Suspended || j.Progress == nil {
+			return false
+		}
+		if got := j.Progress.Reason; !strings.Contains(got, why) || !strings.Contains(got, "simnode resume "+job) {
+			t.Errorf("suspended because %q", got)
+		}
+		return true
+	})
+}
+
+func TestSilentParticipantSuspendsTheJobAtEachResume(t *testing.T) {
 	t.Parallel()
 	c := client(t, testNode(t, "a", nil))
-	for release, want := range map[bool]string{true: "", false: "stopped because participant pilot was silent for 50ms at 0"} {
-		spec := control.Spec{Participants: []participant.Terms{{Name: "pilot", Silence: 50 * time.Millisecond, Release: release}}}
-		job := submit(t, c, file(t, cartpoles), spec)
-		last := waitForEnd(t, c, job)
-		if last.Phase != control.Done || !strings.HasPrefix(last.Reason, want) || release != (last.Reason == "") || release != (last.Now == last.End) {
-			t.Errorf("release %v: %+v", release, last)
-		}
-		_, err := c.Exchange(t.Context(), job, participant.Request{Participant: "pilot"})
-		if e, ok := errors.AsType[*participant.Error](err); !ok || e.Temporary || !strings.Contains(e.Text, job+" has ended") || !strings.Contains(e.Text, want) {
-			t.Errorf("release %v: %v", release, err)
-		}
+	spec := control.Spec{Participants: []participant.Terms{{Name: "pilot", Silence: 50 * time.Millisecond}}}
+	job := submit(t, c, file(t, cartpoles), spec)
+	for range 2 {
+		awaitSuspension(t, c, job, "participant pilot was silent for 50ms at 0")
+		must(t, session.Attach(c, job).Continue(t.Context()))
+	}
+}
+
+func TestJobThatHasLostItsParticipantResumesWhereItWas(t *testing.T) {
+	t.Parallel()
+	n := testNode(t, "a", nil)
+	c := client(t, n)
+	spec := withPilot()
+	spec.Checkpoints = control.Checkpoints{}
+	job := submit(t, c, file(t, cartpoles), spec)
+	p := newPilot(t, c, job)
+	p.flyTo(10)
+	reached := p.Now()
+	lost := participant.Request{Participant: "pilot", Lost: true}
+	for range 2 { // the reply to the first may be lost
+		_, err := c.Exchange(p.ctx, job, lost)
+		must(t, err)
+		awaitSuspension(t, c, job, "participant pilot has ended without leaving")
+	}
+	if saved := n.machine.state.Load().Job(job).Newest(); saved == nil || saved.At != reached {
+		t.Errorf("the job was at %v, and has the checkpoint %+v", reached, saved)
+	}
+	must(t, session.Attach(c, job).Continue(p.ctx))
+	p.land(n, job)
+}
+
+func TestSilentParticipantIsReleased(t *testing.T) {
+	t.Parallel()
+	c := client(t, testNode(t, "a", nil))
+	spec := control.Spec{Participants: []participant.Terms{{Name: "pilot", Silence: 50 * time.Millisecond, Release: true}}}
+	job := submit(t, c, file(t, cartpoles), spec)
+	if last := waitForEnd(t, c, job); last.Phase != control.Done || last.Reason != "" || last.Now != last.End {
+		t.Errorf("%+v", last)
+	}
+	_, err := c.Exchange(t.Context(), job, participant.Request{Participant: "pilot"})
+	if e, ok := errors.AsType[*participant.Error](err); !ok || e.Temporary || !strings.Contains(e.Text, job+" has ended") {
+		t.Errorf("%v", err)
 	}
 	if err := c.Relay(t.Context(), "job-1", struct{}{}, new(any)); err == nil || !strings.Contains(err.Error(), "only the nodes of a local run") {
 		t.Errorf("a relayed call: %v", err)

@@ -172,7 +172,7 @@ func stopText(job *control.Job, at sim.Time) string {
 		at -= at % sim.Time(sim.Millisecond)
 	}
 	if job.Cause == control.ParticipantLost {
-		return job.Explanation() // the run stops where it waited, and silence is told with that time
+		return job.Explanation() // the run stops where it waited
 	}
 	return fmt.Sprintf("%s at %v", cmp.Or(job.Explanation(), "stopped by a user"), at)
 }

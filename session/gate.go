@@ -168,6 +168,15 @@ func (g *localGate) Stop(_ context.Context, reason string) error {
 	return nil
 }
 
+// resumeAfterStop returns the command that continues a stopped run. A lost participant joins again
+// through the view, as it did before.
+func (w *workspace) resumeAfterStop() string {
+	if w.View != nil && w.gate != nil && w.gate.run.lost.Load() != nil {
+		return w.resumeCommand() + " --view"
+	}
+	return w.resumeCommand()
+}
+
 // Exchange implements participant.Run.
 func (r *local) Exchange(ctx context.Context, q participant.Request) (reply *participant.Reply, err error) {
 	err = r.WhileRunning(ctx, func(ctx context.Context) (err error) {

@@ -364,7 +364,7 @@ func (w *workspace) conclude(s *summary.Summary, err error, grace time.Duration)
 		defer watchSlow("the run's final state is being written", "", w.Notify)()
 		return s, w.dir.Finish(s)
 	case errors.Is(err, errSuspended) && newest != nil:
-		return nil, &StoppedError{fmt.Sprintf("stopped at %v, checkpoint %d", spoken.Time(newest.At), newest.Number), w.resumeCommand()}
+		return nil, &StoppedError{fmt.Sprintf("stopped at %v, checkpoint %d", spoken.Time(newest.At), newest.Number), w.resumeAfterStop()}
 	case errors.Is(err, errSuspended), errors.Is(err, ErrNotStarted):
 		err = errors.New("stopped before the first event")
 	case !errors.As(err, new(unsavedError)):
@@ -374,7 +374,7 @@ func (w *workspace) conclude(s *summary.Summary, err error, grace time.Duration)
 	if newest != nil {
 		next = fmt.Sprintf("the newest checkpoint is %d at %v", newest.Number, spoken.Time(newest.At))
 	}
-	return nil, &StoppedError{fmt.Sprintf("%v; %s", w.model.explain(err), next), w.resumeCommand()}
+	return nil, &StoppedError{fmt.Sprintf("%v; %s", w.model.explain(err), next), w.resumeAfterStop()}
 }
 
 func (w *workspace) close() (err error) {

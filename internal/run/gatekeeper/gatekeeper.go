@@ -37,7 +37,8 @@ type Owner interface {
 	Kept() (times []sim.Time, saves bool)
 	// Save takes a checkpoint, and waits until it is kept.
 	Save(ctx context.Context) error
-	// Stop ends the run early, for a reason that the user is told.
+	// Stop halts the run so that it can be resumed, if it has a run directory or is a job. The user
+	// is told the reason.
 	Stop(ctx context.Context, reason string) error
 }
 
