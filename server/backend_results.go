@@ -3,6 +3,7 @@ package server
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 
@@ -52,8 +53,34 @@ func (b backend) locateResults(ctx context.Context, id string) (node string, _ *
 	if err != nil || (record != nil && record.Result.is(logged)) {
 		return "", record, err
 	}
-	return logged.Recorder, nil, nil // asking the recorder tells the user what has become of it
+	err = api.Errorf(api.Unavailable, "the files of %s are on node %s, which is down: start that node",
+		id, logged.Recorder)
+	if b.nodes.isAlive(logged.Recorder) { // asking the recorder tells the user what has become of them
+		if _, err = b.resultAt(ctx, logged.Recorder, id); err == nil {
+			return logged.Recorder, nil, nil
+		}
+	}
+	return "", nil, withRewriteAdvice(displayedJob(job), err)
 }
+
+// withRewriteAdvice adds to the reason why the files of a job from displayedJob are out of reach
+// the command that writes them again, if there is one.
+func withRewriteAdvice(job *control.Job, reason error) error {
+	// A stopped job would go on beyond the time at which its files end.
+	endsAsBefore := job.Outcome() == control.OutcomeDone || job.Outcome() == control.OutcomeFailed
+	answer, ok := errors.AsType[*api.Error](reason)
+	if !ok || !endsAsBefore || !job.Team.IsResumable() || job.Spec.Sweep {
+		return reason
+	}
+	advised := api.Errorf(answer.Kind, "%s; simnode resume %s writes the files again on the available nodes",
+		answer.Text, job.ID)
+	return rewritable{advised}
+}
+
+// rewritable is the error for files that are out of reach, and that a resume writes again.
+type rewritable struct{ error }
+
+func (e rewritable) Unwrap() error { return e.error }
 
 // Results implements api.Backend.
 func (b backend) Results(ctx context.Context, id string) (api.Results, error) {

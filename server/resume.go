@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/simnode/simnode/api"
@@ -59,6 +60,8 @@ func (b backend) checkResume(
 			"from its own command: stop it, and repeat that command with --end")
 	case job.Spec.Sweep, job.Phase.Ended() && !job.Team.IsResumable(), end == "" && !hasFinished:
 		return end, "", nil // the log decides
+	case end == "" && b.needsFilesRewritten(ctx, job.ID):
+		return "", "", nil // the job repeats its end from its newest checkpoint
 	}
 	was, err := b.runOf(ctx, job.Name, bundle, job.Spec)
 	if err != nil {
@@ -93,6 +96,12 @@ func (b backend) checkResume(
 			"and its live inputs cannot be repeated: submit a new job", job.ID, afresh)
 	}
 	return end, afresh, nil
+}
+
+// needsFilesRewritten reports whether neither a live node nor the archive has a job's files.
+func (b backend) needsFilesRewritten(ctx context.Context, id string) bool {
+	_, _, err := b.locateResults(ctx, id)
+	return errors.As(err, new(rewritable))
 }
 
 // checkLaterEnd returns an error unless a job that has finished can go on from one end to another.

@@ -35,8 +35,9 @@ Given an archive WHERE (a directory or URL used with --archive), restores the ru
 --data and continues archiving to WHERE.
 
 Given a cluster JOB, resumes that job if it is paused, suspended, stopped or failed, and says from which
-simulated time it continues. A job that is done needs a later --end. --time-limit and --priority replace the
-job's own. JOB is optional if only one job is unfinished.
+simulated time it continues. A job that is done needs a later --end, unless its files are out of reach: it
+then writes them again. --time-limit and --priority replace the job's own. JOB is optional if only one job is
+unfinished.
 
 Instead of the argument, use --data DIR, --from WHERE or --job JOB to state which of the three you mean.
 
