@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/sums"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )
@@ -153,4 +154,15 @@ func TestBadEnvelopesAreRefused(t *testing.T) {
 	if _, err := Decode("r", "r", control.Payload(KindControl, nested)); err == nil {
 		t.Error("an envelope in an envelope is accepted")
 	}
+}
+
+func TestARelayKeepsTheLabelsOfAllReportsThatItCombines(t *testing.T) {
+	g := newGroup()
+	first, second, want := reportOf(1, 5), reportOf(1, 6), reportOf(1, 6)
+	first.Labels = []sums.Label{{Key: 1}}
+	second.Labels = []sums.Label{{Key: 2}}
+	want.Labels = []sums.Label{{Key: 1}, {Key: 2}}
+	g["a"].say("x", first, second)
+	g["r"].turn(hold)
+	g["x"].expect(t, 1, from("a", want))
 }
