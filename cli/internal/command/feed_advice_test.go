@@ -50,7 +50,8 @@ func TestStoppedRunIsForkedForAWhileAndFinishedWithoutItsFeed(t *testing.T) {
 //simnode:norace the view serves nobody
 func TestRunThatHasLostItsParticipantResumesWithAView(t *testing.T) {
 	data := filepath.Join(t.TempDir(), "run")
-	r := simnode(t.Context(), "run", "cartpole", "--data", data, "--participant", "pilot,silence=1ms", "--view=127.0.0.1:0")
+	r := simnode(t.Context(), "run", "cartpole", "--data", data, "--out", t.TempDir(),
+		"--participant", "pilot,silence=1ms", "--view=127.0.0.1:0")
 	if !strings.Contains(r.stderr, "pilot was silent") || !strings.Contains(r.stderr, "resume "+data+" --view\n") {
 		t.Errorf("%+v", r)
 	}
