@@ -19,7 +19,7 @@ func TestRecordingThatFailsAtACutEndsTheJob(t *testing.T) {
 			hasFailed = true
 			n.exec.input(Recording{Epoch: n.exec.epoch, Err: "the disk is gone"})
 		}
-		return 0
+		return choices - 1
 	}, nil)
 	if job := c.job(); wrong != "" || job.Phase != Failed || !strings.Contains(job.Reason, "the disk is gone") {
 		t.Errorf("%s: %s; %s", job.Phase, job.Reason, wrong)
