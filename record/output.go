@@ -11,6 +11,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/outdir/agentfiles"
+	"github.com/simnode/simnode/internal/outdir/written"
 )
 
 // rowWriter encodes rows in one file format.
@@ -32,6 +33,8 @@ type output struct {
 	durable bool
 	// saved is true if Save records the file's length and hash.
 	saved bool
+	// isResult is true if the file gets a line in the record of its output directory.
+	isResult bool
 	// delta is Recorder.delta.
 	delta bool
 	// remade is set for a CSV file that replaces one with other columns, which keeps the usual
@@ -57,7 +60,7 @@ func (o *output) create() error {
 		return &DirError{o.dir, err}
 	}
 	o.out = &appender{file: f}
-	if o.saved {
+	if o.saved || (o.isResult && o.name != spoolName) {
 		o.out.hash = xxhash.New()
 	}
 	return nil
@@ -103,10 +106,19 @@ func (o *output) finish() (err error) {
 	if err = errors.Join(err, o.close()); err != nil {
 		return o.keep(err)
 	}
-	if err := os.Rename(o.partial(), o.path()); err != nil {
+	if err := o.place(); err != nil {
 		return o.fail(err)
 	}
 	return nil
+}
+
+func (o *output) place() error {
+	if !o.isResult {
+		return os.Rename(o.partial(), o.path())
+	}
+	return written.Place(written.File{
+		From: o.partial(), Dir: o.dir, Name: o.name, Hash: o.out.hash.Sum64(), Durable: o.durable,
+	})
 }
 
 // keep returns the error for a file that could not be completed. The file keeps its partial name,

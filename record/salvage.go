@@ -7,10 +7,12 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/simnode/simnode/internal/base/stray"
 	"github.com/simnode/simnode/internal/outdir/agentfiles"
 	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/internal/outdir/written"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -45,16 +47,23 @@ func (s *Salvager) Take(from string) (files int, err error) {
 		info, unseen := e.Info()
 		isEmpty := unseen != nil || e.IsDir() || info.Size() == 0
 		isScratch := e.Name() == spoolName+partial || e.Name() == sortedName
-		if isEmpty || isScratch || asrun.Is(e.Name()) {
+		if isEmpty || isScratch || asrun.Is(e.Name()) || e.Name() == written.Record {
 			continue
 		}
-		if failed := os.Rename(filepath.Join(from, e.Name()), filepath.Join(s.options.Dir, e.Name())); failed != nil {
+		if failed := s.move(from, e.Name()); failed != nil {
 			err = errors.Join(err, failed)
 			continue
 		}
 		files++
 	}
 	return files, errors.Join(err, unread)
+}
+
+func (s *Salvager) move(from, name string) error {
+	if strings.HasSuffix(name, partial) {
+		return os.Rename(filepath.Join(from, name), filepath.Join(s.options.Dir, name))
+	}
+	return written.Move(from, s.options.Dir, name)
 }
 
 // unspool makes the missing Parquet files from the spool. While they do not fit on the disk, it

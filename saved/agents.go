@@ -49,9 +49,9 @@ func (d *Dir) fetchAgents(ctx context.Context, from *archive.Archive) error {
 	if err != nil {
 		return err
 	}
-	files, err := r.agentFiles(d.Out())
+	files, err := r.agentFiles(d.RecordingDir())
 	if err != nil || len(files) == 0 {
 		return err
 	}
-	return agentfiles.Download(ctx, from, d.Out(), files)
+	return agentfiles.Download(ctx, from, d.RecordingDir(), files)
 }

@@ -94,7 +94,7 @@ func (w *Writer) OpenArchive(ctx context.Context, required bool) error {
 	if err != nil {
 		return usage.Wrap(err)
 	}
-	a := &archiver{w: w, store: w.dir.store, out: w.dir.Out(), to: to}
+	a := &archiver{w: w, store: w.dir.store, out: w.dir.RecordingDir(), to: to}
 	if err := a.begin(ctx); err != nil {
 		if required || IsDamage(err) || errors.As(err, new(*archive.OtherRunError)) || errors.As(err, new(*AheadError)) {
 			return usage.Wrap(errors.Join(err, to.Close()))

@@ -187,9 +187,16 @@ func (d *Dir) leftovers() (names []string, err error) {
 		return nil, usage.Errorf("%w: %w", diagnosis.Flag("--data"), err)
 	}
 	known := append(runEntries(), lockFile, resultsName)
+	temporary := []string{pendingPrefix, newStore, oldStore, checkpointsName + ".fetch", checkpointsName + ".import"}
+	// A run takes the lock before it writes anything, so without that file the names are a user's.
+	if !isFile(d.file(lockFile)) && !HoldsRun(d.Path) {
+		known = []string{resultsName}
+		temporary = nil
+	}
 	for _, e := range entries {
-		switch name := e.Name(); {
-		case strings.HasPrefix(name, checkpointsName+"."), strings.HasPrefix(name, pendingPrefix):
+		name := e.Name()
+		switch {
+		case slices.ContainsFunc(temporary, func(prefix string) bool { return strings.HasPrefix(name, prefix) }):
 			names = append(names, name)
 		case !slices.Contains(known, strings.TrimSuffix(name, stored.TempSuffix)):
 			return nil, d.Errorf("it contains %s, which is not part of a run: choose a new or empty directory", name)

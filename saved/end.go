@@ -9,9 +9,11 @@ import (
 
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/internal/base/oserror"
+	"github.com/simnode/simnode/internal/outdir/written"
 	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/summary"
 )
 
@@ -83,10 +85,20 @@ func (d *Dir) FinalSample() *spotcheck.Sample {
 	return end.Sample
 }
 
-// HasOutput reports whether the output directory holds a summary with the digest of s. It does not
-// check the other result files.
+// HasOutput reports whether the output directory holds a summary with the digest of s, or will after
+// Tidy. It does not check the other result files.
 func (d *Dir) HasOutput(s *summary.Summary) bool {
-	data, err := os.ReadFile(filepath.Join(d.Out(), summary.File))
+	return hasSummary(d.Out(), s) || awaitsDelivery(d.Out(), s)
+}
+
+// awaitsDelivery reports whether the results of s are still beside the earlier ones in out.
+func awaitsDelivery(out string, s *summary.Summary) bool {
+	work := written.Work(out)
+	return work != out && hasSummary(work, s)
+}
+
+func hasSummary(dir string, s *summary.Summary) bool {
+	data, err := os.ReadFile(filepath.Join(dir, summary.File))
 	if err != nil {
 		return false
 	}
@@ -95,16 +107,32 @@ func (d *Dir) HasOutput(s *summary.Summary) bool {
 }
 
 // Tidy removes the files that only a resume needs, and the leftovers of killed processes, from the
-// output directory of a finished run.
+// output directory of a finished run. If the run has recorded beside earlier results, its own now
+// take their place. Tidy can be repeated after a kill.
 func (d *Dir) Tidy(s *summary.Summary) error {
 	if len(s.Outputs) == 0 {
 		return nil // level off has no output directory
 	}
+	out := d.Out()
+	if !awaitsDelivery(out, s) {
+		return d.tidyIn(out, s)
+	}
+	work := written.Work(out)
+	if err := d.tidyIn(work, s); err != nil {
+		return err
+	}
+	if _, err := written.Deliver(work, out); err != nil {
+		return err
+	}
+	return errors.Join(stored.SyncDir(out), d.tidyIn(out, s))
+}
+
+func (d *Dir) tidyIn(dir string, s *summary.Summary) error {
 	var names []string
 	for _, path := range s.Outputs {
 		names = append(names, filepath.Base(path)+partialSuffix)
 	}
-	entries, _ := os.ReadDir(d.Out()) // if reading fails, so does the removal below
+	entries, _ := os.ReadDir(dir) // if reading fails, so does the removal below
 	for _, e := range entries {
 		// record.New creates such files to test that the directory is writable.
 		if strings.HasPrefix(e.Name(), ".probe-") && strings.HasSuffix(e.Name(), partialSuffix) {
@@ -112,10 +140,10 @@ func (d *Dir) Tidy(s *summary.Summary) error {
 		}
 	}
 	for _, name := range names {
-		if err := os.Remove(filepath.Join(d.Out(), name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err := os.Remove(filepath.Join(dir, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return d.Errorf("the run has finished, but a partial file cannot be removed: %v", err)
 		}
 	}
-	d.keepSpool()
-	return record.Release(d.Out())
+	d.keepSpool(dir)
+	return record.Release(dir)
 }

@@ -80,7 +80,7 @@ func (d *Dir) writeExport(m *checkpoint.Manifest, z *zip.Writer) error {
 	}
 	add(checkpointEntry, zip.Store, func(w io.Writer) error { return d.store.Export(m.Number, w) })
 	for _, f := range r.Files {
-		add(recordingEntry+f.Name, zip.Deflate, func(w io.Writer) error { return readRecorded(d.Out(), f, w) })
+		add(recordingEntry+f.Name, zip.Deflate, func(w io.Writer) error { return readRecorded(d.RecordingDir(), f, w) })
 	}
 	return cmp.Or(err, z.Close())
 }

@@ -1,7 +1,6 @@
 package saved
 
 import (
-	"encoding/json"
 	"errors"
 	"io"
 	"io/fs"
@@ -11,9 +10,8 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/filelock"
-	"github.com/simnode/simnode/internal/outdir/agentfiles"
 	"github.com/simnode/simnode/internal/outdir/asrun"
-	"github.com/simnode/simnode/internal/outdir/dataset"
+	"github.com/simnode/simnode/internal/outdir/written"
 	"github.com/simnode/simnode/internal/reading/filetype"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/summary"
@@ -64,7 +62,7 @@ func ClaimOutput(dir, data string) error {
 		}
 	}
 	if len(owner) > 0 {
-		if err := awaitRecorder(dir); err != nil {
+		if err := awaitRecorder(written.Work(dir)); err != nil {
 			return err
 		}
 	}
@@ -86,7 +84,7 @@ func ClaimOutput(dir, data string) error {
 func needsOutput(data, dir string) bool {
 	d, err := Open(data, false)
 	if errors.Is(err, fs.ErrPermission) {
-		return !HasResults(dir) // the run is a colleague's
+		return !HasResults(dir) || written.Work(dir) != dir // the run is a colleague's
 	}
 	if err != nil {
 		return false // the run directory was removed or moved
@@ -100,48 +98,6 @@ func HasResults(dir string) bool { return isFile(filepath.Join(dir, summary.File
 
 // IsResult reports whether a file name has an extension that results can have.
 func IsResult(name string) bool { return filetype.Result.Has(name) }
-
-// RemoveResults removes the result files that the summary in dir lists, the tables that a sweep has
-// kept and the files of agents, so that the outputs of two runs never mix. It keeps the scenario,
-// which may be the one that is about to run.
-func RemoveResults(dir string) error {
-	if err := agentfiles.Clear(dir); err != nil {
-		return &record.DirError{Dir: dir, Err: err}
-	}
-	for _, name := range EarlierResults(dir) {
-		if err := dataset.Remove(dir, name); err != nil {
-			return &record.DirError{Dir: dir, Err: err}
-		}
-	}
-	return nil
-}
-
-// listedFiles returns the files of the run or sweep whose summary is in dir, or nil if the summary
-// cannot be read. For a sweep it reads only the start of the summary,
-// which can be gigabytes long.
-func listedFiles(dir string) (paths []string) {
-	f, err := os.Open(filepath.Join(dir, summary.File))
-	if err != nil {
-		return nil
-	}
-	defer f.Close()
-	dec := json.NewDecoder(f)
-	token, err := dec.Token()
-	for object := token == json.Delim('{'); object && err == nil && dec.More(); {
-		switch token, _ = dec.Token(); token {
-		case "output_names":
-			return append([]string{summary.File, summary.Page, "failed.csv", "points.csv", "runs.parquet"}, paths...)
-		case "outputs", "extra_files":
-			err = dec.Decode(&paths)
-		default:
-			err = dec.Decode(new(json.RawMessage))
-		}
-	}
-	if _, ended := dec.Token(); err != nil || ended != nil {
-		return nil
-	}
-	return paths
-}
 
 // OutputOwner returns the run directory whose output is in dir, or "" if there is none.
 func OutputOwner(dir string) string {
@@ -157,7 +113,7 @@ func OutputOwner(dir string) string {
 	if !d.WritesTo(dir) {
 		return ""
 	}
-	if !HasResults(dir) {
+	if !HasResults(dir) || (!d.Finished() && written.Work(dir) != dir) {
 		return d.Path
 	}
 	if s, err := d.Summary(); err != nil || !d.HasOutput(s) {

@@ -195,7 +195,7 @@ func (m *merge) extendFiles(ctx context.Context, number uint64) (err error) {
 	}
 	defer func() { err = cmp.Or(err, out.Close()) }()
 	for _, f := range c.Files {
-		file, err := os.OpenFile(filepath.Join(m.dir.Out(), f.Name), os.O_CREATE|os.O_WRONLY, 0o666)
+		file, err := os.OpenFile(filepath.Join(m.dir.RecordingDir(), f.Name), os.O_CREATE|os.O_WRONLY, 0o666)
 		if err != nil {
 			return &record.DirError{Dir: m.dir.Out(), Err: err}
 		}

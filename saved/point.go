@@ -3,7 +3,6 @@ package saved
 import (
 	"context"
 	"fmt"
-	"io"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,7 +12,6 @@ import (
 	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
 )
@@ -188,22 +186,11 @@ func (d *Dir) readPoint(ctx context.Context, m *checkpoint.Manifest, out string)
 	return p, d.verifyRecording(p.Recording)
 }
 
-// Rewind prepares to run from p. It opens the store for writing, copies the recorded files to out
-// unless out is empty, and marks later checkpoints as abandoned. The changed settings are not
-// stored until SaveSettings is called.
-func (d *Dir) Rewind(p Point, out string) error {
+// Rewind prepares to run from p. It opens the store for writing, and marks later checkpoints as
+// abandoned. The changed settings are not stored until SaveSettings is called.
+func (d *Dir) Rewind(p Point) error {
 	if err := d.OpenStore(false); err != nil {
 		return err
-	}
-	if out != "" && !d.WritesTo(out) {
-		fill := func(f record.FileState, w io.Writer) error { return readRecorded(d.dirOf(f, d.Out()), f, w) }
-		if err := p.Recording.create(out, fill); err != nil {
-			return err
-		}
-		if err := p.Recording.shareAgents(d.Out(), out); err != nil {
-			return err
-		}
-		d.Settings.Out = out
 	}
 	next := uint64(1)
 	if p.Manifest != nil {

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 
 	"github.com/simnode/simnode/internal/base/atomicfile"
+	"github.com/simnode/simnode/internal/outdir/written"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/stored"
 )
@@ -33,8 +34,8 @@ func (d *Dir) wasClosing() bool {
 }
 
 // keepSpool gives the run directory the spool of a finished run, if it can serve a later end.
-func (d *Dir) keepSpool() {
-	if spool := filepath.Join(d.Out(), spoolFile); d.wasClosing() && isFile(spool) {
+func (d *Dir) keepSpool(dir string) {
+	if spool := filepath.Join(dir, spoolFile); d.wasClosing() && isFile(spool) {
 		// A full disk must not fail a finished run. CanContinue notices that the spool is missing.
 		_ = shareFile(spool, d.file(spoolFile))
 	}
@@ -45,14 +46,14 @@ func (d *Dir) dirOf(f record.FileState, out string) string {
 	if f.Name == spoolFile && d.Finished() && isFile(d.file(spoolFile)) {
 		return d.Path
 	}
-	return out
+	return d.recordedIn(out)
 }
 
-// Reopen makes a finished run unfinished, after Rewind and before SaveSettings. A crash at any step
+// Reopen makes a finished run unfinished, after BeginOutput and before SaveSettings. A crash at any step
 // leaves a run with the old end, which is finished or can be resumed.
 func (d *Dir) Reopen() error {
 	if isFile(d.file(spoolFile)) {
-		spool := filepath.Join(d.Out(), spoolFile)
+		spool := filepath.Join(written.Work(d.Out()), spoolFile)
 		if err := shareFile(d.file(spoolFile), spool); err != nil {
 			return &record.DirError{Dir: d.Out(), Err: err}
 		}

@@ -194,7 +194,7 @@ func (d *Dir) createRecorded(fill func(record.FileState, io.Writer) error) error
 	if err := os.MkdirAll(d.Out(), 0o777); err != nil {
 		return err
 	}
-	if err := r.create(d.Out(), fill); err != nil {
+	if err := r.create(d.RecordingDir(), fill); err != nil {
 		return err
 	}
 	return d.verifyIn(d.Out(), r)

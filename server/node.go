@@ -117,7 +117,7 @@ func (n *Node) open() error {
 		return fmt.Errorf("directory %s contains a run created by run --data: give the node its own directory with --data",
 			n.config.Dir)
 	}
-	if err := refuseOtherFormat(n.config.Dir); err != nil {
+	if err := cmp.Or(refuseOtherFormat(n.config.Dir), refuseUsersFolders(n.config.Dir)); err != nil {
 		return err
 	}
 	for _, dir := range []string{n.config.Dir, filepath.Join(n.config.Dir, "jobs"), filepath.Join(n.config.Dir, logDir)} {

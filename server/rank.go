@@ -151,6 +151,9 @@ func (r *rank) execute(ctx context.Context, o session.Options) (end *ending, err
 		r.run.Spec.Pace = strconv.FormatFloat(p.Pace, 'f', -1, 64)
 	}
 	r.out = cmp.Or(o.Out, archive.Join(r.config.Archive, "results"))
+	if err := p.CheckDownload(r.out); err != nil {
+		return nil, err
+	}
 	request := turns.OfThisProgram(o.Resume, o.ResumeBuild)
 	if r.store, err = openRankStore(ctx, r.config, p, r.out, request); err != nil {
 		return nil, err

@@ -85,6 +85,7 @@ func (e *engine) execute(ctx context.Context) (*summary.Summary, error) {
 	regions := len(out.Regions)
 	return w.plan.Summarize(summary.Run{
 		Dir:      w.out,
+		Path:     w.work,
 		Regions:  regions,
 		Workers:  min(o.Workers, regions),
 		Recorder: e.simulation.Recorder,
@@ -143,7 +144,7 @@ func (e *engine) prepare(ctx context.Context) (node.Options, error) {
 // open opens the recording, at the start of the run or at its checkpoint.
 func (e *engine) open(workers int) (err error) {
 	w, p := e.w, e.w.plan
-	recording := p.RecordOptions(w.out, w.dir != nil)
+	recording := p.RecordOptions(w.work, w.dir != nil)
 	recording.ResumeAt = w.start.At
 	if e.simulation, err = p.Open(recording, w.start.Recording); err != nil {
 		return usage.Wrap(err)
@@ -165,8 +166,8 @@ func (e *engine) abandon() error {
 	if e.w.start.Manifest != nil {
 		return e.simulation.Recorder.Close()
 	}
-	if e.w.out != "" {
-		e.w.plan.RemoveAsRun(e.w.out)
+	if e.w.work != "" {
+		e.w.plan.RemoveAsRun(e.w.work)
 	}
 	return e.simulation.Recorder.Discard()
 }

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/internal/outdir/written"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/internal/warning"
@@ -34,6 +36,11 @@ func (w *workspace) openFinished(ctx context.Context) error {
 	was := d.FinalSample()
 	if was == nil || was.HasOwnResults() {
 		return nil
+	}
+	if d.RecordingDir() != d.Out() { // A kill has interrupted the delivery of its results.
+		if err := d.Tidy(stored); err != nil {
+			return err
+		}
 	}
 	p, err := outlines(w.Models).Load(ctx, d)
 	if err != nil {
@@ -137,7 +144,8 @@ func (w *workspace) replaceResults(
 	defer os.RemoveAll(scratch)
 	var s *summary.Summary
 	var recorded []string
-	if err = d.Rewind(from, scratch); err == nil { // this copies the recorded files
+	if err = cmp.Or(d.Rewind(from), d.CopyRecorded(from, scratch)); err == nil {
+		d.Settings.Out = scratch
 		s, recorded, err = p.NewResults(ctx, d, from, stored, out)
 	}
 	d.Settings = settings
@@ -147,7 +155,7 @@ func (w *workspace) replaceResults(
 	if len(s.Outputs) > 0 {
 		// The checkpoints rely on the bytes of the recorded files.
 		staying := append(recorded, asrun.Names(out)...)
-		err := errors.Join(moveNewFiles(scratch, s, staying), saved.ClaimOutput(out, w.Data))
+		err := errors.Join(moveNewFiles(scratch, out, s, staying), saved.ClaimOutput(out, w.Data))
 		if err != nil {
 			return err
 		}
@@ -170,13 +178,16 @@ func scratchFor(out string, stored *summary.Summary) (string, error) {
 
 // moveNewFiles moves the files of a summary into their places, the summary last. It does not
 // replace the files that are named in staying.
-func moveNewFiles(from string, s *summary.Summary, staying []string) error {
-	for _, path := range s.Outputs {
-		name := filepath.Base(path)
-		if _, err := os.Stat(path); err == nil && slices.Contains(staying, name) {
-			continue
-		}
-		if err := os.Rename(filepath.Join(from, name), path); err != nil {
+func moveNewFiles(from, out string, s *summary.Summary, staying []string) error {
+	names := slices.DeleteFunc(baseNames(s.Outputs), func(name string) bool {
+		_, err := os.Stat(filepath.Join(out, name))
+		return err == nil && slices.Contains(staying, name)
+	})
+	if err := cmp.Or(written.Check(out, names), written.Guard(out)); err != nil {
+		return err
+	}
+	for _, name := range names {
+		if err := written.Move(from, out, name); err != nil {
 			return err
 		}
 	}
@@ -189,7 +200,7 @@ func removeOldFiles(out string, stored, s *summary.Summary, isEdit bool) {
 	for _, path := range stored.Outputs {
 		path = filepath.Join(out, filepath.Base(path))
 		if !slices.Contains(s.Outputs, path) && (!isEdit || filepath.Ext(path) == ".svg") {
-			_ = os.Remove(path) // the summary does not list it
+			_ = written.Remove(out, filepath.Base(path)) // the summary does not list it
 		}
 	}
 }

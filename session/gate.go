@@ -60,7 +60,7 @@ func (r *local) openGate(w *workspace, run backend) (err error) {
 	g.journal, g.keeper = state.Journal(p.Journal), gatekeeper.New(run, g, p)
 	g.keeper.Limit = cmp.Or(w.Internal.JournalLimit, g.keeper.Limit)
 	p.Journal, w.gate = g.journal, g
-	g.table, err = w.plan.OpenLiveTable(w.out, w.Notify)
+	g.table, err = w.plan.OpenLiveTable(w.work, w.Notify)
 	return err
 }
 

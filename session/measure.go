@@ -12,8 +12,10 @@ import (
 
 	"github.com/simnode/simnode/internal/base/cputime"
 	"github.com/simnode/simnode/internal/base/parallel"
+	"github.com/simnode/simnode/internal/outdir/written"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/session/supervisor"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
 )
@@ -28,7 +30,7 @@ func (r *local) performMeasured(ctx context.Context, w *workspace) (_ *summary.S
 		defer func() {
 			pprof.StopCPUProfile()
 			if r.backend != nil { // a refused run must not overwrite another run's profile
-				err = cmp.Or(err, os.WriteFile(w.Profile, profile.Bytes(), 0o666))
+				err = cmp.Or(err, writeProfile(w.Profile, profile.Bytes()))
 			}
 		}()
 	}
@@ -48,6 +50,55 @@ func (r *local) performMeasured(ctx context.Context, w *workspace) (_ *summary.S
 		s.Scaling.ProcessorShare, s.Scaling.Slowed = cputime.Slowed(cputime.Since(began))
 	}
 	return s, err
+}
+
+// checkProfile refuses a profile that cannot be written, or would replace a user's file. It does not
+// truncate the file, which may belong to a run that has the lock.
+func (w *workspace) checkProfile() error {
+	if w.Profile == "" {
+		return nil
+	}
+	for _, path := range append(supervisor.Profiles(w.Profile, w.plan.Spec.Nodes), w.Profile) {
+		if err := written.CheckFile(path); err != nil {
+			return usage.Errorf("--cpuprofile: %w", err)
+		}
+	}
+	f, err := os.OpenFile(w.Profile, os.O_CREATE|os.O_WRONLY, 0o666)
+	if err = cmp.Or(err, f.Close()); err != nil {
+		return usage.Errorf("--cpuprofile: %w", err)
+	}
+	return nil
+}
+
+// claimProfiles claims the files for the profiles of nodes. Call done once the nodes have stopped.
+func (w *workspace) claimProfiles(nodes int) (done func(), _ error) {
+	var claims []written.Claim
+	done = func() {
+		for _, claim := range claims {
+			claim.Done()
+		}
+	}
+	if w.Profile == "" {
+		return done, nil
+	}
+	for _, path := range supervisor.Profiles(w.Profile, nodes) {
+		claim, err := written.ClaimFile(path)
+		if err != nil {
+			done()
+			return nil, usage.Errorf("--cpuprofile: %w", err)
+		}
+		claims = append(claims, claim)
+	}
+	return done, nil
+}
+
+func writeProfile(path string, profile []byte) error {
+	claim, err := written.ClaimFile(path)
+	if err != nil {
+		return err
+	}
+	defer claim.Done()
+	return os.WriteFile(path, profile, 0o666)
 }
 
 func (o *Options) checkScaling() error {

@@ -19,6 +19,7 @@ import (
 	"github.com/simnode/simnode/internal/base/stray"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/outdir/agentfiles"
+	"github.com/simnode/simnode/internal/outdir/written"
 	"github.com/simnode/simnode/internal/run/live"
 	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/limits"
@@ -61,14 +62,9 @@ func (n *nodes) execute(ctx context.Context) (s *summary.Summary, err error) {
 		return nil, err
 	}
 	defer func() { err = cmp.Or(err, n.cluster.Close()) }()
-	if w.plan.Level < record.Summary { // otherwise, earlier results stay until there are new ones
-		if err := w.plan.ReplaceOutput(w.out); err != nil {
-			return nil, err
-		}
-	}
 	if w.dir != nil {
 		n.writer = w.writer
-		return n.run(ctx, w.dir, w.out)
+		return n.run(ctx, w.dir, w.work)
 	}
 	run := w.plan.Saved(w.policy)
 	scratch := &saved.Dir{Path: n.cluster.Dir(), Settings: run.Settings}
@@ -81,17 +77,21 @@ func (n *nodes) execute(ctx context.Context) (s *summary.Summary, err error) {
 	if err := os.Mkdir(scratch.Out(), 0o700); err != nil {
 		return nil, err
 	}
-	salvager := record.NewSalvager(w.plan.Program, w.plan.RecordOptions(w.out, false))
+	if err := written.Guard(scratch.Out()); err != nil { // Its record spares reading the files again.
+		return nil, err
+	}
+	salvager := record.NewSalvager(w.plan.Program, w.plan.RecordOptions(w.work, false))
 	s, err = n.run(ctx, scratch, scratch.Out())
 	_ = scratch.Close() // its checkpoints are about to be removed
 	switch {
+	case w.work == "":
 	case n.recorded:
-		err = errors.Join(err, w.plan.ReplaceOutput(w.out), moveResults(scratch.Out(), w.out))
+		err = errors.Join(err, w.plan.WriteScenario(w.work), moveResults(scratch.Out(), w.work))
 	case errors.Is(err, ErrNotStarted):
 	case w.plan.Level >= record.Statistical:
-		err = errors.Join(err, w.plan.ReplaceOutput(w.out), n.salvage(salvager, scratch.Out()))
+		err = errors.Join(err, w.plan.WriteScenario(w.work), n.salvage(salvager, scratch.Out()))
 	default:
-		err = errors.Join(err, w.plan.ReplaceOutput(w.out))
+		err = errors.Join(err, w.plan.WriteScenario(w.work))
 	}
 	return s, err
 }
@@ -129,6 +129,11 @@ func (n *nodes) run(ctx context.Context, dir *saved.Dir, recordIn string) (s *su
 		return nil, err
 	}
 	defer service.Close()
+	profilesDone, err := n.w.claimProfiles(spec.Nodes)
+	if err != nil {
+		return nil, err
+	}
+	defer profilesDone()
 	// Before the start and after the results, the nodes have nothing to finish but their profiles.
 	defer func() { n.cluster.Stop((err == nil && n.w.Profile == "") || errors.Is(err, ErrNotStarted)) }()
 	options := supervisor.Options{
@@ -351,7 +356,7 @@ func (n *nodes) watchDisk(ctx context.Context, giveUp func(error)) {
 func (n *nodes) salvage(s *record.Salvager, from string) error {
 	files, err := s.Take(from)
 	if files > 0 {
-		n.w.Notify("the rows recorded so far are in " + n.w.out)
+		n.w.Notify("the rows recorded so far are in " + n.w.work)
 	}
 	if err != nil {
 		return fmt.Errorf("not all recorded rows could be kept: %w", err)
@@ -361,7 +366,7 @@ func (n *nodes) salvage(s *record.Salvager, from string) error {
 
 // moveResults moves complete files to another directory on the same disk, the summary last.
 func moveResults(from, to string) error {
-	move := func(name string) error { return os.Rename(filepath.Join(from, name), filepath.Join(to, name)) }
+	move := func(name string) error { return written.Move(from, to, name) }
 	entries, err := stray.ReadDirWithout(from)
 	err = errors.Join(err, agentfiles.Move(from, to))
 	for _, e := range entries {

@@ -4,25 +4,23 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
-	"path"
 	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/base/atomicfile"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/internal/outdir/dataset"
+	"github.com/simnode/simnode/internal/outdir/written"
+	"github.com/simnode/simnode/internal/run/resultstore"
 	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/summary"
-	"github.com/simnode/simnode/usage"
 )
 
 // Results returns the summary of a finished job. Unless dir is empty, it also downloads the files
@@ -36,6 +34,9 @@ func (j *Job) Results(ctx context.Context, dir string) (*summary.Summary, error)
 	status, _ := j.Status(ctx)
 	if status.Spec.Sweep {
 		return nil, fmt.Errorf("%s is a sweep: use SweepResults", j.ID)
+	}
+	if err := checkDownload(results.Files, dir); err != nil {
+		return nil, err
 	}
 	if len(results.Summary) == 0 && status.Phase == control.Failed {
 		return nil, j.saveFailed(ctx, results.Files, dir, status.Reason)
@@ -59,10 +60,11 @@ func (j *Job) saveFailed(ctx context.Context, files []api.File, dir, reason stri
 	case dir == "":
 		what = " (--out fetches its files up to the failure)"
 	default:
-		if err := download(ctx, j.fetch, nil, files, dir); err != nil {
+		where, err := download(ctx, j.fetch, nil, files, dir)
+		if err != nil {
 			return fmt.Errorf("%s: %w", j.ID, err)
 		}
-		what = " (its files up to the failure are in " + archive.Shown(dir) + ")"
+		what = " (its files up to the failure are in " + archive.Shown(where) + ")"
 	}
 	return fmt.Errorf("%s has failed, and has no summary%s: %s", j.ID, what, reason)
 }
@@ -81,17 +83,21 @@ func SaveResults(ctx context.Context, results api.Results, fetch Fetch, where st
 	if err != nil || where == "" {
 		return s, err
 	}
-	s.Outputs = []string{}
-	for _, f := range results.Files {
-		s.Outputs = append(s.Outputs, archive.Join(archive.Shown(where), f.Name))
-	}
-	text := func(lacking string) ([]byte, error) {
+	text := func(place, lacking string) ([]byte, error) {
+		s.Outputs = []string{}
+		for _, f := range results.Files {
+			s.Outputs = append(s.Outputs, archive.Join(archive.Shown(place), f.Name))
+		}
 		if lacking != "" {
 			s.AddWarnings(warning.Mark(warning.IncompleteOutput, "record.agents", lacking))
 		}
 		return s.JSON()
 	}
-	return s, download(ctx, fetch, text, results.Files, where)
+	if _, err := text(where, ""); err != nil || len(results.Files) == 0 {
+		return s, err
+	}
+	_, err = download(ctx, fetch, text, results.Files, where)
+	return s, err
 }
 
 func (j *Job) results(ctx context.Context) (r api.Results, err error) {
@@ -102,23 +108,102 @@ func (j *Job) results(ctx context.Context) (r api.Results, err error) {
 	return r, err
 }
 
-// download writes the files to a directory or object store. It writes the summary last, which
-// text returns given a warning or "".
+// checkDownload returns a usage error if the files would replace a user's in a directory.
+func checkDownload(files []api.File, where string) error {
+	if where == "" || archive.IsURL(where) {
+		return nil
+	}
+	return written.Check(where, fileNames(files))
+}
+
+func fileNames(files []api.File) (names []string) {
+	for _, f := range files {
+		names = append(names, f.Name)
+	}
+	return names
+}
+
+// summaryText returns the summary of results that are in a place. warning may be empty.
+type summaryText func(place, warning string) ([]byte, error)
+
+// download writes the files to a directory or object store, and returns their place: where, or its
+// folder written.Aside if they are less complete than the results there.
 func download(
-	ctx context.Context, fetch Fetch, text func(warning string) ([]byte, error),
-	files []api.File, where string,
-) (err error) {
+	ctx context.Context, fetch Fetch, text summaryText, files []api.File, where string,
+) (place string, err error) {
 	for _, f := range files {
 		if !isOutputName(f.Name) && f.Name != dataset.Packed {
-			return fmt.Errorf("the cluster sent an invalid file name %q; nothing was written", f.Name)
+			return "", fmt.Errorf("the cluster sent an invalid file name %q; nothing was written", f.Name)
 		}
 	}
-	out, err := openOutput(ctx, where)
-	if err != nil {
-		return err
+	if !slices.Contains(fileNames(files), summary.File) {
+		text = nil
 	}
-	defer func() { err = cmp.Or(err, out.Close()) }()
-	missing, err := downloadAgents(ctx, fetch, files, out)
+	if archive.IsURL(where) {
+		return downloadToStore(ctx, fetch, text, files, where)
+	}
+	lock, err := saved.LockOutput(where)
+	if err != nil {
+		return "", err
+	}
+	defer func() { err = cmp.Or(err, lock.Close()) }()
+	arriving, err := written.Scratch(where)
+	if err != nil {
+		return "", err
+	}
+	defer os.RemoveAll(arriving)
+	out := directoryOutput(arriving)
+	missing, err := out.receive(ctx, fetch, files, where)
+	if err == nil {
+		err = out.writeSummary(text, where, missing)
+	}
+	if err != nil {
+		return "", err
+	}
+	if place, err = written.Deliver(arriving, where); place != "" && place != where {
+		err = cmp.Or(err, directoryOutput(place).writeSummary(text, place, ""))
+	}
+	return place, err
+}
+
+func downloadToStore(
+	ctx context.Context, fetch Fetch, text summaryText, files []api.File, where string,
+) (place string, err error) {
+	var data []byte
+	if text != nil {
+		if data, err = text(where, ""); err != nil {
+			return "", err
+		}
+	}
+	extent := written.ReadResults(bytes.NewReader(data)).Extent
+	to, err := resultstore.Open(ctx, where, extent, fileNames(files))
+	if err != nil {
+		return "", err
+	}
+	defer func() { err = cmp.Or(err, to.Close()) }()
+	sent := map[string]bool{}
+	write := func(name string, fill func(*os.File) error) error {
+		sent[name] = true
+		return upload(ctx, to.Archive, name, fill)
+	}
+	out := output{write: write, store: to.Archive}
+	missing, err := out.receive(ctx, fetch, files, to.Where)
+	if err != nil || text == nil {
+		return to.Where, err
+	}
+	to.RemoveEarlier(ctx, sent)
+	return to.Where, out.writeSummary(text, to.Where, missing)
+}
+
+// receive writes all files but the summary, and returns a warning if files of agents are missing.
+func (out output) receive(
+	ctx context.Context, fetch Fetch, files []api.File, where string,
+) (missing string, err error) {
+	// The scenario comes first, since it shows that simnode writes to a store.
+	first := slices.IndexFunc(files, func(f api.File) bool { return f.Name == asrun.Scenario })
+	if first > 0 {
+		files = slices.Concat(files[first:first+1], files[:first], files[first+1:])
+	}
 	for _, f := range files {
 		if err == nil && f.Name == dataset.Packed {
 			err = downloadDataSets(ctx, fetch, f, out)
@@ -131,11 +216,18 @@ func download(
 			})
 		}
 	}
-	if err != nil || !slices.ContainsFunc(files, func(f api.File) bool { return f.Name == summary.File }) {
-		return err
+	if err != nil {
+		return "", err
 	}
-	out.removeEarlier(ctx, files)
-	data, err := text(missing)
+	return downloadAgents(ctx, fetch, files, out)
+}
+
+// writeSummary does nothing if text is nil.
+func (out output) writeSummary(text summaryText, place, warning string) error {
+	if text == nil {
+		return nil
+	}
+	data, err := text(place, warning)
 	if err != nil {
 		return err
 	}
@@ -158,54 +250,19 @@ func downloadFile(ctx context.Context, fetch Fetch, f api.File, to *os.File) err
 
 // output is a destination for downloaded files. Each file appears atomically.
 type output struct {
-	io.Closer
 	write func(name string, fill func(*os.File) error) error
 	// Either dir or store is set.
 	dir   string
 	store *archive.Archive
 }
 
-func openOutput(ctx context.Context, where string) (output, error) {
-	if archive.IsURL(where) {
-		a, err := archive.OpenResults(ctx, where)
-		write := func(name string, fill func(*os.File) error) error { return upload(ctx, a, name, fill) }
-		return output{Closer: a, write: write, store: a}, usage.Wrap(err)
-	}
-	lock, err := saved.LockOutput(where)
-	if err != nil {
-		return output{}, err
-	}
-	if err := cmp.Or(saved.RemoveResults(where), asrun.Remove(where)); err != nil {
-		return output{}, errors.Join(err, lock.Close())
-	}
-	// The suffix differs from a recorder's, whose unfinished files may be in the same directory.
-	o := atomicfile.Options{Suffix: ".fetched.partial", Mode: 0o666, Sync: (*os.File).Sync}
-	return output{Closer: lock, dir: where, write: func(name string, fill func(*os.File) error) error {
-		path, err := dataset.Prepare(where, name)
-		if err != nil {
+func directoryOutput(dir string) output {
+	return output{dir: dir, write: func(name string, fill func(*os.File) error) error {
+		if _, err := dataset.Prepare(dir, name); err != nil {
 			return err
 		}
-		return atomicfile.Write(path, o, fill)
-	}}, nil
-}
-
-// removeEarlier removes from a store the files that its summary lists and that the new results lack.
-// A directory has lost them when it was opened.
-func (out output) removeEarlier(ctx context.Context, files []api.File) {
-	var text bytes.Buffer
-	if out.store == nil || out.store.Get(ctx, summary.File, &text) != nil {
-		return
-	}
-	earlier, err := summary.Parse(text.Bytes())
-	if err != nil {
-		return // it is not the summary of a run
-	}
-	for _, location := range earlier.Outputs {
-		name := path.Base(location)
-		if isOutputName(name) && !slices.ContainsFunc(files, func(f api.File) bool { return f.Name == name }) {
-			_ = out.store.Delete(ctx, name) // a run can do without the right to delete
-		}
-	}
+		return written.Write(dir, name, true, fill)
+	}}
 }
 
 // upload writes an object through a temporary file, since a store may need to read the content more

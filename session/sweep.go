@@ -9,7 +9,6 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/scenario"
@@ -113,11 +112,13 @@ func (j *Job) SweepResults(ctx context.Context, dir string) (*sweep.Summary, err
 	if dir == "" {
 		return s, nil
 	}
-	if archive.IsURL(dir) {
-		if err := s.RemoveOtherFiles(ctx, dir); err != nil {
-			return nil, err
-		}
+	if err := checkDownload(results.Files, dir); err != nil {
+		return nil, err
 	}
-	unchanged := func(string) ([]byte, error) { return text.Bytes(), nil }
-	return s, download(ctx, j.fetch, unchanged, results.Files, dir)
+	unchanged := func(_, _ string) ([]byte, error) { return text.Bytes(), nil }
+	place, err := download(ctx, j.fetch, unchanged, results.Files, dir)
+	if place != dir {
+		s.KeptIn = place
+	}
+	return s, err
 }

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -184,7 +185,7 @@ func (j *viewJob) results() (r api.Results, err error) {
 	for _, path := range j.run.summary.Outputs {
 		name := filepath.Base(path)
 		if j.files[name] == nil && isOutputName(name) {
-			j.files[name], _ = os.Open(filepath.Join(j.out, name))
+			j.files[name], _ = os.Open(j.path(name))
 		}
 		if info, err := j.files[name].Stat(); err == nil {
 			r.Files = append(r.Files, api.File{Name: name, Size: info.Size()})
@@ -194,10 +195,15 @@ func (j *viewJob) results() (r api.Results, err error) {
 	return r, err
 }
 
+// path returns the path of a result of a run that has ended.
+func (j *viewJob) path(name string) string {
+	return filepath.Join(cmp.Or(j.run.workspace.keptIn, j.out), name)
+}
+
 // open opens a file that results has listed, or one with agents.
 func (j *viewJob) open(name string) (io.ReadCloser, error) {
 	if agentfiles.IsKey(name) {
-		return os.Open(filepath.Join(j.out, name))
+		return os.Open(j.path(name))
 	}
 	j.mu.Lock()
 	defer j.mu.Unlock()

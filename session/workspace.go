@@ -6,21 +6,17 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"time"
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
-	"github.com/simnode/simnode/internal/base/filelock"
 	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/sizing/footprint"
-	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
-	"github.com/simnode/simnode/session/supervisor"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
@@ -37,6 +33,11 @@ type workspace struct {
 	// out is the output directory as it is shown to the user.
 	out     string
 	outLock io.Closer
+	// work is the directory in which the run records; see written.Begin. It is empty if the run
+	// records nothing.
+	work string
+	// keptIn is work if the results have stayed there, beside earlier ones, and otherwise empty.
+	keptIn string
 	// paging is nil unless the run pages in this process.
 	paging *paging.File
 	// alarm is nil until the run is being set up.
@@ -102,7 +103,10 @@ func (w *workspace) open(ctx context.Context) (err error) {
 	case err != nil:
 		return err
 	case w.Data == "":
-		return w.lockOutput()
+		if err := w.lockOutput(); err != nil {
+			return err
+		}
+		return w.beginOutput()
 	}
 	return w.createRun(ctx)
 }
@@ -153,6 +157,9 @@ func (w *workspace) createRun(ctx context.Context) (err error) {
 		return err
 	}
 	if err := w.spotCheck(ctx, nil); err != nil {
+		return err
+	}
+	if err := w.beginOutput(); err != nil {
 		return err
 	}
 	return w.openWriter(ctx, true)
@@ -260,7 +267,13 @@ func (w *workspace) resume(ctx context.Context) (err error) {
 	if err := w.lockStoredOutput(); err != nil {
 		return err
 	}
-	if err := d.Rewind(w.start, how.Out); err != nil {
+	if err := w.beginOutput(); err != nil {
+		return err
+	}
+	if how.Out != "" && !d.WritesTo(how.Out) {
+		d.Settings.Out = how.Out
+	}
+	if err := d.Rewind(w.start); err != nil {
 		return err
 	}
 	// A restart with the same command must not fail because the archive is down.
@@ -296,42 +309,6 @@ func (w *workspace) openWriter(ctx context.Context, needsArchive bool) (err erro
 	return w.writer.OpenArchive(ctx, needsArchive)
 }
 
-// lockOutput checks that the run can write its output directory, and locks other runs out of it.
-func (w *workspace) lockOutput() (err error) {
-	if err := w.plan.CheckOutput(w.out, w.File == ""); err != nil {
-		return err
-	}
-	// Do not truncate the profile yet: it may belong to a run that has the lock.
-	if w.Profile != "" {
-		f, err := os.OpenFile(w.Profile, os.O_CREATE|os.O_WRONLY, 0o666)
-		if err = cmp.Or(err, f.Close()); err != nil {
-			return usage.Errorf("--cpuprofile: %w", err)
-		}
-	}
-	if w.outLock != nil || (w.plan.Level < record.Summary && !saved.HasResults(w.out)) {
-		return nil
-	}
-	if w.outLock, err = saved.LockOutput(w.out); err != nil {
-		return err
-	}
-	filelock.Warn(w.outLock, w.Notify)
-	if err := saved.ClaimOutput(w.out, w.Data); err != nil {
-		return err
-	}
-	supervisor.RemoveLeftovers(w.out)
-	return nil
-}
-
-// lockStoredOutput is lockOutput for a resume, which takes another run's output directory only if
-// the user names it.
-func (w *workspace) lockStoredOutput() error {
-	owner := w.otherOwner()
-	if w.Out == "" && owner != "" && w.plan.Level >= record.Summary && saved.HasResults(w.out) {
-		return w.dir.Errorf("%s holds the results of the run in %s: %w", w.out, owner, diagnosis.OtherOut())
-	}
-	return w.lockOutput()
-}
-
 // refused returns the error for a run that could not be opened, or was stopped meanwhile.
 func (w *workspace) refused(ctx context.Context, err error) error {
 	if ctx.Err() == nil {
@@ -352,17 +329,20 @@ func (w *workspace) refused(ctx context.Context, err error) error {
 // conclude completes the archive within the remaining grace period, and records how the backend
 // ended.
 func (w *workspace) conclude(s *summary.Summary, err error, grace time.Duration) (*summary.Summary, error) {
+	if w.dir != nil && !w.abandoned {
+		w.writer.CloseArchive(grace)
+	}
+	if err == nil {
+		return s, w.finishOutput(s)
+	}
+	if !w.abandoned {
+		w.reportAside()
+	}
 	if w.dir == nil {
 		return s, err
 	}
-	if !w.abandoned {
-		w.writer.CloseArchive(grace)
-	}
 	newest := w.writer.Newest()
 	switch {
-	case err == nil:
-		defer watchSlow("the run's final state is being written", "", w.Notify)()
-		return s, w.dir.Finish(s)
 	case errors.Is(err, errSuspended) && newest != nil:
 		return nil, &StoppedError{fmt.Sprintf("stopped at %v, checkpoint %d", spoken.Time(newest.At), newest.Number), w.resumeAfterStop()}
 	case errors.Is(err, errSuspended), errors.Is(err, ErrNotStarted):

@@ -12,9 +12,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/simnode/simnode/internal/base/atomicfile"
 	"github.com/simnode/simnode/internal/base/callsite"
 	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/internal/outdir/written"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/record/report"
@@ -225,15 +225,15 @@ func (r Run) modelFiles() []sim.OutputFile {
 func (r Run) writeFiles(s *Summary, final *sim.Final, drawn *drawings) error {
 	var first error
 	dir := cmp.Or(r.Path, r.Dir)
-	written := func(name string, err error) {
+	note := func(name string, err error) {
 		if err != nil {
 			first = cmp.Or(first, err)
 			s.Outputs = slices.DeleteFunc(s.Outputs, func(path string) bool { return filepath.Base(path) == name })
 		}
 	}
-	write := func(name string, data []byte) { written(name, WriteFile(dir, name, data)) }
+	write := func(name string, data []byte) { note(name, WriteFile(dir, name, data)) }
 	for _, f := range r.modelFiles() {
-		written(f.Name, streamFile(dir, f.Name, func(file *os.File) error {
+		note(f.Name, streamFile(dir, f.Name, func(file *os.File) error {
 			w := bufio.NewWriterSize(file, 64<<10)
 			return cmp.Or(askModel(final, "file", func() error { return f.Write(final, w) }), w.Flush())
 		}))
@@ -251,7 +251,7 @@ func (r Run) writeFiles(s *Summary, final *sim.Final, drawn *drawings) error {
 		if err != nil {
 			return err
 		}
-		written(Page, streamFile(dir, Page, func(file *os.File) error { return report.Write(file, page) }))
+		note(Page, streamFile(dir, Page, func(file *os.File) error { return report.Write(file, page) }))
 	}
 	data, err := s.JSON()
 	if err != nil {
@@ -270,10 +270,8 @@ func WriteFile(dir, name string, data []byte) error {
 }
 
 func streamFile(dir, name string, fill func(*os.File) error) error {
-	path := filepath.Join(dir, name)
-	o := atomicfile.Options{Suffix: ".partial", Mode: 0o666}
-	if err := atomicfile.Write(path, o, fill); err != nil {
-		return fmt.Errorf("writing %s: %w", path, err)
+	if err := written.Write(dir, name, false, fill); err != nil {
+		return fmt.Errorf("writing %s: %w", filepath.Join(dir, name), err)
 	}
 	return nil
 }

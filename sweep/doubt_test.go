@@ -21,7 +21,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/outdir/asrun"
-	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/internal/outdir/written"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )
@@ -384,7 +384,7 @@ func TestAPartRemovesOnlyTheResultsOfAnotherSweep(t *testing.T) {
 func TestARunRemovesTheResultsOfASweep(t *testing.T) {
 	out := t.TempDir()
 	ran(t, diceSweep(t, "replications: 1"), Options{Out: out})
-	check(t, saved.RemoveResults(out))
+	check(t, written.Remove(out, written.Earlier(out)...))
 	for _, name := range Files() {
 		if _, err := os.Stat(filepath.Join(out, name)); err == nil {
 			t.Errorf("%s is still there", name)

@@ -1,13 +1,9 @@
 package sweep
 
 import (
-	"context"
-	"errors"
 	"slices"
 
-	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/summary"
-	"github.com/simnode/simnode/usage"
 )
 
 // Files lists the results that Write creates for every sweep, the summary last.
@@ -46,22 +42,4 @@ func possibleFiles() []string {
 	return filesWith([]string{
 		tidyFile, tidyColumnsFile, compareFile, bandsFile, sensitivityFile, fitFile, linksMapFile, linksFile,
 	})
-}
-
-// RemoveOtherFiles removes from an object store the results that only other sweeps write, so that
-// they are not taken for those of s. It also removes all tables that a sweep has kept.
-func (s *Summary) RemoveOtherFiles(ctx context.Context, where string) error {
-	store, err := archive.OpenResults(ctx, where)
-	if err != nil {
-		return usage.Wrap(err)
-	}
-	for _, name := range possibleFiles() {
-		if err == nil && !slices.Contains(s.Files(), name) {
-			err = store.Delete(ctx, name)
-		}
-	}
-	if err == nil {
-		err = removeDataSets(ctx, store, nil)
-	}
-	return errors.Join(err, store.Close())
 }

@@ -1,29 +1,60 @@
 package sweep
 
 import (
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+
 	"github.com/simnode/simnode/archive"
-	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/internal/outdir/dataset"
+	"github.com/simnode/simnode/internal/outdir/written"
 	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/summary"
 )
 
-// CheckOutput returns a usage error if writing the results to out would replace or remove the
-// sweep's scenario or one of its input files.
+// CheckOutput returns a usage error if writing the results to out would replace a user's file, or
+// remove the sweep's scenario or one of its input files.
 func (s *Sweep) CheckOutput(out string) error { return s.checkOutput(out, false) }
 
 // checkOutput also recognizes the input files by their content if the sweep was stored.
 func (s *Sweep) checkOutput(out string, stored bool) error {
-	names := append(s.Files(), saved.EarlierResults(out)...)
-	if s.Baseline != nil {
-		names = append(names, linksMapFile, linksFile)
-	}
-	return s.checkFiles(out, stored, names)
-}
-
-// checkFiles returns an error if one of the named files in out is an input.
-func (s *Sweep) checkFiles(out string, stored bool, names []string) error {
 	if out == "" || archive.IsURL(out) {
 		return nil
 	}
+	names := s.Files()
+	if s.Baseline != nil {
+		names = append(names, linksMapFile, linksFile)
+	}
+	if err := s.checkInputs(out, stored, append(written.Earlier(out), names...)); err != nil {
+		return err
+	}
+	if err := adoptHalfWritten(out); err != nil {
+		return err
+	}
+	kept := slices.Collect(maps.Values(dataset.Dirs(s.KeepTables)))
+	for _, key := range dataset.Keys(out) {
+		if slices.Contains(kept, dataset.DirOf(key)) {
+			names = append(names, key)
+		}
+	}
+	return written.Check(out, append(names, asrun.Scenario, asrun.Inputs))
+}
+
+// adoptHalfWritten gives a record to a directory in which a release that kept none was killed while
+// it wrote the results of a sweep. It began with the summary, and completed that last.
+func adoptHalfWritten(out string) error {
+	for _, name := range []string{ledgerDir, summary.File + ".partial"} {
+		if _, err := os.Lstat(filepath.Join(out, name)); err != nil {
+			return nil
+		}
+	}
+	return written.Guard(out, possibleFiles()...)
+}
+
+// checkInputs returns an error if one of the named files in out is an input.
+func (s *Sweep) checkInputs(out string, stored bool, names []string) error {
 	a, err := scenario.BundleAsRun(s.Spec.Bundle, scenario.Options{})
 	if err != nil {
 		return err

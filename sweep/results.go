@@ -2,20 +2,22 @@ package sweep
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 
+	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/internal/outdir/written"
+	"github.com/simnode/simnode/internal/run/resultstore"
 	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/record"
-	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/summary"
 )
@@ -24,8 +26,8 @@ import (
 // are complete: the execution is a part, or the merge that follows one.
 func (e *execution) shared() bool { return e.Part.Of > 0 || e.Merge }
 
-// claim prepares Out for this sweep before its first run: it removes existing results and writes
-// the scenario. However the sweep ends, older results cannot then be mistaken for its own.
+// claim prepares Out for this sweep before its first run. It writes the scenario, unless Out has
+// results: those keep their own until new ones take their place.
 func (e *execution) claim(ctx context.Context) error {
 	names, err := e.store.List(ctx, ledgerDir)
 	if err != nil {
@@ -36,18 +38,30 @@ func (e *execution) claim(ctx context.Context) error {
 	if claimed && e.Part.Of > 0 {
 		return nil
 	}
-	if err := asrun.Check(e.dir); err != nil {
+	earlier, err := e.earlierResults(ctx)
+	if err == nil && earlier.Extent == written.NoSummary {
+		err = e.putScenario(ctx)
+	}
+	if err != nil || claimed {
 		return err
 	}
-	if !claimed || !e.shared() {
-		if err := e.removeResults(ctx, names, mark); err != nil {
+	for name := range names {
+		if filepath.Ext(name) != resultsSuffix {
+			continue
+		}
+		if err := e.store.Delete(ctx, ledgerDir+"/"+name); err != nil {
 			return err
 		}
 	}
-	if err := e.putScenario(ctx); err != nil || claimed {
-		return err
-	}
 	return e.store.Put(ctx, ledgerDir+"/"+mark, bytes.NewReader(nil), 0)
+}
+
+// earlierResults returns the results that Out has, and makes sure that its files are protected.
+func (e *execution) earlierResults(ctx context.Context) (written.Results, error) {
+	if e.dir != e.Out {
+		return resultstore.Check(ctx, e.store.Archive, e.Out, e.Files())
+	}
+	return written.ResultsIn(e.dir), written.Guard(e.dir)
 }
 
 // resultsMark returns the name of this sweep's and program's .results file, and whether it is among
@@ -61,46 +75,6 @@ func (e *execution) resultsMark(names map[string]int64) (mark string, exists boo
 	return mark, exists
 }
 
-// removeResults removes the result files, and the .results files other than mark among names, the
-// files of the ledger.
-func (e *execution) removeResults(ctx context.Context, names map[string]int64, mark string) error {
-	// A summary lists its files. Without one at hand, an earlier sweep may have left any. Otherwise
-	// a file with such a name is the user's.
-	keys := e.Files()
-	isMark := func(name string) bool { return filepath.Ext(name) == resultsSuffix }
-	swept := slices.ContainsFunc(slices.Collect(maps.Keys(names)), isMark)
-	if e.dir != e.Out || (swept && !saved.HasResults(e.dir)) {
-		keys = append(e.leftOver(), keys...)
-	}
-	if err := saved.RemoveResults(e.dir); err != nil { // they may be of a single run
-		return err
-	}
-	for name := range names {
-		if isMark(name) && name != mark {
-			keys = append(keys, ledgerDir+"/"+name)
-		}
-	}
-	if _, exists := names[usedFile]; exists { // it goes last
-		keys = slices.Insert(keys, 0, ledgerDir+"/"+usedFile)
-	}
-	for _, key := range slices.Backward(keys) {
-		if err := e.store.Delete(ctx, key); err != nil {
-			return err
-		}
-	}
-	if e.dir != e.Out {
-		return removeDataSets(ctx, e.store.Archive, nil)
-	}
-	return nil
-}
-
-// leftOver lists the results that only other sweeps write, apart from names that are inputs here.
-func (e *execution) leftOver() []string {
-	return slices.DeleteFunc(possibleFiles(), func(name string) bool {
-		return slices.Contains(e.Files(), name) || e.checkFiles(e.Out, true, []string{name}) != nil
-	})
-}
-
 // putScenario stores the scenario's files. It writes them to a temporary directory first, since
 // several parts may replace them at the same moment.
 func (e *execution) putScenario(ctx context.Context) error {
@@ -109,16 +83,27 @@ func (e *execution) putScenario(ctx context.Context) error {
 		return &record.DirError{Dir: e.dir, Err: err}
 	}
 	defer os.RemoveAll(dir)
-	names, err := e.writeScenario(dir)
+	names, err := e.writeScenarioFor(ctx, dir)
 	if err == nil && !slices.Contains(names, asrun.Inputs) {
 		err = e.store.Delete(ctx, asrun.Inputs)
-	} else if err == nil {
-		err = e.leaveOutShared(ctx, filepath.Join(dir, asrun.Inputs))
 	}
-	if err != nil {
-		return err
+	for _, name := range names {
+		if err == nil && e.dir == e.Out {
+			err = written.Move(dir, e.dir, name)
+		} else if err == nil {
+			err = e.store.putFile(ctx, name, filepath.Join(dir, name))
+		}
 	}
-	return e.publish(ctx, dir, names)
+	return cmp.Or(err, stored.SyncDir(e.dir))
+}
+
+// writeScenarioFor is writeScenario for files that are bound for Out.
+func (e *execution) writeScenarioFor(ctx context.Context, dir string) ([]string, error) {
+	names, err := e.writeScenario(dir)
+	if err != nil || !slices.Contains(names, asrun.Inputs) {
+		return names, err
+	}
+	return names, e.leaveOutShared(ctx, filepath.Join(dir, asrun.Inputs))
 }
 
 // leaveOutShared takes the tables that a store on Kubernetes already has out of a file of inputs.
@@ -128,21 +113,6 @@ func (e *execution) leaveOutShared(ctx context.Context, inputs string) error {
 		return err
 	}
 	return errors.Join(tablestore.LeaveOutShared(ctx, e.Out, f), f.Sync(), f.Close())
-}
-
-// publish moves files from a temporary directory to Out, each atomically.
-func (e *execution) publish(ctx context.Context, dir string, names []string) (err error) {
-	for _, name := range names {
-		if e.dir == e.Out {
-			err = os.Rename(filepath.Join(dir, name), filepath.Join(e.dir, name))
-		} else {
-			err = e.store.putFile(ctx, name, filepath.Join(dir, name))
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return stored.SyncDir(e.dir)
 }
 
 // writeFinalResults writes the results of a drive. ended is the error that the drive returned, if
@@ -166,39 +136,100 @@ func (e *execution) writeFinalResults(ctx context.Context, d *Drive, ended error
 	return s, ended
 }
 
-// writeResults writes the result files, unless there are no runs.
+// writeResults writes the result files, unless there are no runs. They are made apart from the
+// earlier results, and from those of other parts that merge at the same moment.
 func (e *execution) writeResults(ctx context.Context, d *Drive) (*Summary, error) {
 	if err := d.recordUnfinished(ctx); err != nil || d.runs == 0 {
 		return nil, err
 	}
-	if e.counted != nil {
-		if err := e.store.write(ctx, usedFile, e.counted.Turn); err != nil {
-			return nil, err
-		}
+	dir, err := e.newScratch()
+	if err != nil {
+		return nil, &record.DirError{Dir: e.dir, Err: err}
 	}
-	if err := e.publishTables(ctx, d); err != nil {
+	defer os.RemoveAll(dir)
+	scenario, err := e.writeScenarioFor(ctx, dir)
+	if err != nil {
 		return nil, err
 	}
-	dir := e.dir
-	// Several parts may merge at once, and tables have fixed names while they are written.
-	if e.shared() && e.dir == e.Out {
-		var err error
-		if dir, err = os.MkdirTemp(e.ledger.dir, "merge-"); err != nil {
-			return nil, &record.DirError{Dir: e.dir, Err: err}
-		}
-		defer os.RemoveAll(dir)
-	}
 	s, err := d.write(ctx, dir)
-	if err == nil && dir != e.Out {
-		err = e.publish(ctx, dir, s.Files())
+	if err != nil {
+		return nil, err
 	}
-	if err == nil && e.JSON != nil {
-		err = copyFile(e.JSON, filepath.Join(e.dir, summary.File))
+	var place string
+	if e.dir == e.Out {
+		place, err = e.deliver(ctx, d, dir)
+		dir = place
+	} else {
+		place, err = e.upload(ctx, d, dir, append(scenario, s.Files()...))
 	}
 	if err != nil {
 		return nil, err
 	}
-	return s, nil
+	if place != e.Out {
+		s.KeptIn = place
+		e.Notify(fmt.Sprintf("%s keeps its earlier results; those of this sweep are in %s",
+			e.shownOut(), archive.Shown(place)))
+	} else if err := e.noteUsed(ctx); err != nil {
+		return nil, err
+	}
+	if e.JSON == nil {
+		return s, nil
+	}
+	return s, copyFile(e.JSON, filepath.Join(dir, summary.File))
+}
+
+// newScratch returns an empty directory on the disk of the results.
+func (e *execution) newScratch() (string, error) {
+	if e.shared() {
+		return os.MkdirTemp(e.ledger.dir, "merge-")
+	}
+	return written.Scratch(e.dir) // The next sweep removes what a kill has left there.
+}
+
+// deliver completes the results in dir, moves them to the directory Out, and returns their place.
+func (e *execution) deliver(ctx context.Context, d *Drive, dir string) (string, error) {
+	if err := e.exportTables(ctx, d, dir); err != nil {
+		return "", err
+	}
+	place, err := written.Deliver(dir, e.Out)
+	return place, cmp.Or(err, stored.SyncDir(e.Out))
+}
+
+// upload is deliver for an object store. The last of the names is the summary.
+func (e *execution) upload(ctx context.Context, d *Drive, dir string, names []string) (string, error) {
+	to, err := resultstore.Open(ctx, e.Out, written.ResultsIn(dir).Extent, names)
+	if err != nil {
+		return "", err
+	}
+	defer to.Close()
+	folder := ""
+	if to.Where != e.Out {
+		folder = written.Aside + "/"
+	}
+	tables, err := e.tables.publishObjects(ctx, d, folder)
+	if err != nil {
+		return "", err
+	}
+	for _, name := range names {
+		if name == summary.File {
+			to.RemoveEarlier(ctx, tables)
+		}
+		if err := e.store.putFile(ctx, folder+name, filepath.Join(dir, name)); err != nil {
+			return "", err
+		}
+	}
+	return to.Where, nil
+}
+
+// noteUsed records whose rows are behind the results in Out.
+func (e *execution) noteUsed(ctx context.Context) error {
+	if e.counted != nil {
+		return e.store.write(ctx, usedFile, e.counted.Turn)
+	}
+	if _, exists := e.store.sizes[usedFile]; !exists {
+		return nil
+	}
+	return e.store.Delete(ctx, ledgerDir+"/"+usedFile)
 }
 
 func copyFile(to io.Writer, path string) error {

@@ -73,6 +73,9 @@ type Summary struct {
 	OtherProgram string `json:"other_program,omitempty"`
 
 	Factors []scenario.Factor `json:"-"`
+	// KeptIn is the place of the files if the output directory has kept earlier results that are
+	// more complete, and otherwise empty.
+	KeptIn string `json:"-"`
 	// overrides are those that the report lists.
 	overrides []string
 	// bands are those that the report draws.

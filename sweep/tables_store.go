@@ -13,7 +13,6 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/outdir/dataset"
 )
 
@@ -108,43 +107,32 @@ func (t *ledgerTables) send(ctx context.Context) error {
 	return group.Wait()
 }
 
-// publishTables makes the data sets in Out from the runs that count.
-func (e *execution) publishTables(ctx context.Context, d *Drive) error {
-	t := e.tables
+// exportTables makes the data sets in dir from the runs that count.
+func (e *execution) exportTables(ctx context.Context, d *Drive, dir string) error {
 	if len(e.KeepTables) == 0 {
 		return nil
 	}
-	if e.dir != e.Out {
-		return t.publishObjects(ctx, d)
-	}
-	scratch, err := t.local.NewScratch()
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(scratch)
-	err = d.eachTable(ctx, func(key string, f TableFile) error {
-		return t.dropIfDamaged(ctx, key, f, t.local.Export(f, scratch, key))
+	t := e.tables
+	return d.eachTable(ctx, func(key string, f TableFile) error {
+		return t.dropIfDamaged(ctx, key, f, t.local.Export(f, dir, key))
 	})
-	if err != nil {
-		return err
-	}
-	return dataset.Move(scratch, e.dir)
 }
 
-// publishObjects is publishTables for an object store.
-func (t *ledgerTables) publishObjects(ctx context.Context, d *Drive) error {
+// publishObjects is exportTables for a folder of an object store, which is "" or ends with a slash.
+// It returns the keys.
+func (t *ledgerTables) publishObjects(ctx context.Context, d *Drive, folder string) (map[string]bool, error) {
+	if len(d.Sweep.KeepTables) == 0 {
+		return nil, nil
+	}
 	group, copying := errgroup.WithContext(ctx)
 	group.SetLimit(parallelCopies)
 	published := map[string]bool{}
 	err := d.eachTable(copying, func(key string, f TableFile) error {
 		published[key] = true
-		group.Go(func() error { return t.dropIfDamaged(ctx, key, f, t.copyObject(copying, key, f)) })
+		group.Go(func() error { return t.dropIfDamaged(ctx, key, f, t.copyObject(copying, folder+key, f)) })
 		return copying.Err()
 	})
-	if err := cmp.Or(group.Wait(), err); err != nil {
-		return err
-	}
-	return removeDataSets(ctx, t.out.Archive, published)
+	return published, cmp.Or(group.Wait(), err)
 }
 
 // copyObject copies a file from the ledger to a data set in the object store.
@@ -175,20 +163,4 @@ func (t *ledgerTables) dropIfDamaged(ctx context.Context, key string, f TableFil
 	}
 	return fmt.Errorf("the ledger's copy of %s in %s is damaged: the same command repeats that run",
 		key, t.out)
-}
-
-// removeDataSets removes the files of data sets from an object store, except those with given keys.
-func removeDataSets(ctx context.Context, store *archive.Archive, except map[string]bool) error {
-	names, err := store.List(ctx, dataset.Root)
-	if err != nil {
-		return storeError(err)
-	}
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(parallelCopies)
-	for name := range names {
-		if key := dataset.Root + "/" + name; dataset.IsKey(key) && !except[key] {
-			group.Go(func() error { return store.Delete(ctx, key) })
-		}
-	}
-	return storeError(group.Wait())
 }

@@ -26,7 +26,7 @@ internal/base/declared internal/base/edges internal/base/spare internal/base/sto
 internal/base/secret
 internal/reading/asciigrid internal/reading/csvtext stats picture k8s/image internal/outdir/asrun internal/outdir/opening internal/outdir/dataset
 internal/outdir/header internal/outdir/inputs internal/outdir/agentfiles internal/geo/crs internal/geo/sidefiles
-sim/internal/codec internal/geo/raster
+sim/internal/codec internal/geo/raster internal/outdir/written
 sim
 internal/rules/analysis internal/recovery/arithmetic internal/geo/relief internal/spans internal/timeshares internal/compat
 internal/titles
@@ -50,7 +50,7 @@ internal/run/host
 record/report k8s view participant internal/run/tablestore internal/run/study internal/run/agentwriter
 internal/geo/mapdraw
 summary platform internal/rules/platformtest
-models internal/run/compare internal/run/spotcheck internal/rules/renametest
+models internal/run/resultstore internal/run/compare internal/run/spotcheck internal/rules/renametest
 api saved
 internal/run/plan internal/run/live internal/run/rankwork
 internal/run/gatekeeper internal/run/wholerun

@@ -159,27 +159,3 @@ func unpackResults(r io.Reader, dir string) (names []string, err error) {
 		names = append(names, header.Name)
 	}
 }
-
-// replaceResults moves the named files, in order, from one directory into an output directory,
-// where they replace the files of an earlier run.
-func replaceResults(names []string, from, dir string) error {
-	if err := cmp.Or(saved.RemoveResults(dir), asrun.Remove(dir)); err != nil {
-		return err
-	}
-	// A sweep's summary does not list itself, and must not remain beside the new files.
-	if err := os.Remove(filepath.Join(dir, summary.File)); err != nil && !errors.Is(err, os.ErrNotExist) {
-		return err
-	}
-	if err := cmp.Or(dataset.Move(from, dir), agentfiles.Move(from, dir)); err != nil {
-		return err
-	}
-	for _, name := range names {
-		if dataset.IsKey(name) || agentfiles.IsKey(name) {
-			continue
-		}
-		if err := os.Rename(filepath.Join(from, name), filepath.Join(dir, name)); err != nil {
-			return err
-		}
-	}
-	return nil
-}

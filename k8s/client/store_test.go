@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/outdir/dataset"
+	"github.com/simnode/simnode/internal/outdir/written"
 	"github.com/simnode/simnode/summary"
 )
 
@@ -28,7 +29,8 @@ func TestKeptTablesReplaceThoseOfAnEarlierSweep(t *testing.T) {
 		t.Fatal(err)
 	}
 	names, err := unpackResults(&stream, arriving)
-	if err := errors.Join(err, replaceResults(names, arriving, out)); err != nil {
+	_, undelivered := written.Deliver(arriving, out)
+	if err := errors.Join(err, undelivered); err != nil {
 		t.Fatal(err)
 	}
 	if got := dataset.Keys(out); !slices.Equal(got, []string{key}) || len(names) != 2 {

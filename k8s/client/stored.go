@@ -145,7 +145,7 @@ func (c *content) list(ctx context.Context) (err error) {
 	// Tables and pages count only beside files that nothing but simnode writes.
 	certain := regexp.MustCompile(`^(checkpoints/(ranks|attempts|[^/]+-job-\d+)/|results/(ledger|attempts)/|` +
 		`scenario-\w+/([^/]+\.simnode$|tables/[0-9a-f]{64})|\.uses/[0-9a-f]{64})`)
-	scratch := regexp.MustCompile(`^(checkpoints|results)/(\.(lock$|probe-|scenario-)|[^/]+\.(tmp|partial)$)`)
+	scratch := regexp.MustCompile(`^(checkpoints|results)/(\.(lock$|written|fetching/|probe-|scenario-)|\.?new-results(\.partial)?/|[^/]+\.(tmp|partial)$)`)
 	keys := slices.Sorted(maps.Keys(c.sizes))
 	if c.shape == "" && !slices.ContainsFunc(keys, certain.MatchString) {
 		return nil

@@ -18,10 +18,13 @@ import (
 	"k8s.io/klog/v2"
 	"k8s.io/streaming/pkg/httpstream"
 
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/outdir/agentfiles"
+	"github.com/simnode/simnode/internal/outdir/written"
 	"github.com/simnode/simnode/internal/run/study"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
 )
 
 // Fetch copies the results of a job that is Done, or was ended early, into an output directory,
@@ -41,8 +44,8 @@ func (c *Client) FetchAfter(ctx context.Context, visit study.Visit, j *Job, dir 
 	if err := saved.ClaimOutput(dir, ""); err != nil {
 		return nil, err
 	}
-	arriving := filepath.Join(dir, ".fetching")
-	if err := cmp.Or(os.RemoveAll(arriving), os.Mkdir(arriving, 0o777)); err != nil {
+	arriving, err := written.Scratch(dir)
+	if err != nil {
 		return nil, err
 	}
 	defer os.RemoveAll(arriving)
@@ -62,7 +65,13 @@ func (c *Client) FetchAfter(ctx context.Context, visit study.Visit, j *Job, dir 
 	if err != nil {
 		return nil, fmt.Errorf("%s of job %s: %w", summary.File, j.Name, err)
 	}
-	return text, replaceResults(names, arriving, dir)
+	place, err := written.Deliver(arriving, dir)
+	// The summary of a run that has recorded nothing is no loss, since the caller prints it.
+	if err == nil && place != dir && len(names) > 1 {
+		return nil, usage.Errorf("%s keeps its earlier results, since those of job %s are not complete: "+
+			"take these from %s, or %w", dir, j.Name, place, diagnosis.OtherOut())
+	}
+	return text, err
 }
 
 // receiveResults writes the results of a job to the empty directory arriving, and returns their

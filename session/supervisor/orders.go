@@ -1,6 +1,10 @@
 package supervisor
 
-import "encoding/json"
+import (
+	"encoding/json"
+	"fmt"
+	"strconv"
+)
 
 // Orders is what a node started with TicketVariable reads from its standard input, as JSON, before
 // it listens. Unlike arguments, orders can be sent after a process has started, so all processes
@@ -26,4 +30,17 @@ func (p *Cluster) order(c *child) {
 		}
 	}
 	_ = json.NewEncoder(c.stdin).Encode(o) // awaitListening reports a process that has exited
+}
+
+// nodeName returns the name of the node with index i among n.
+func nodeName(i, n int) string {
+	return fmt.Sprintf("%s%0*d", nodePrefix, len(strconv.Itoa(n)), i+1)
+}
+
+// Profiles returns the files that the nodes write if Options.Profile is set.
+func Profiles(profile string, nodes int) (paths []string) {
+	for i := range nodes {
+		paths = append(paths, profile+"."+nodeName(i, nodes))
+	}
+	return paths
 }

@@ -171,7 +171,7 @@ const anyPort = "127.0.0.1:0"
 
 // startNode starts the process of node i of n on the given listen addresses. It waits for order.
 func (p *Cluster) startNode(i, n int, bind, api string) (*child, error) {
-	name := fmt.Sprintf("%s%0*d", nodePrefix, len(strconv.Itoa(n)), i+1)
+	name := nodeName(i, n)
 	args := append(slices.Clone(p.args), "--name", name, "--data", filepath.Join(p.dir, name), "--bind", bind, "--api", api)
 	if i < len(p.labels) && p.labels[i] != "" {
 		args = append(args, "--label", p.labels[i])

@@ -85,7 +85,9 @@ func (e *Env) writeManual(manual *site.Site, dir, words string) error {
 	if words != "" {
 		return usage.Errorf("--out writes the whole manual: omit %q", words)
 	}
-	if err := manual.Write(dir); err != nil {
+	if err := manual.Write(dir); usage.Is(err) {
+		return err
+	} else if err != nil {
 		return usage.Errorf("cannot write the manual: %w; choose another directory with --out", err)
 	}
 	front := filepath.Join(dir, manual.Pages[site.Front].File)

@@ -24,6 +24,7 @@ import (
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/server"
 	"github.com/simnode/simnode/session"
@@ -198,7 +199,7 @@ func (e *Env) sweepFile(cmd *cobra.Command, f *SweepFlags, file string) (err err
 		return stoppedOr(ctx, err, "before the first run")
 	}
 	loaded.Store(true)
-	if f.asRun {
+	if f.asRun && !saved.HasResults(f.out(s)) { // Earlier results keep their own scenario.
 		s.AsRun = strings.TrimRight(f.out(s), "/") + "/" + asrun.Scenario
 	}
 	if flags.Changed("only") {
@@ -304,6 +305,7 @@ func (e *Env) runSweep(ctx context.Context, s *sweep.Sweep, f *SweepFlags, run f
 	result, err := run(ctx, o)
 	p.close()
 	if result != nil {
+		o.Out = cmp.Or(result.KeptIn, o.Out)
 		err = cmp.Or(err, f.WriteRunsCSV(o.Out))
 	} else {
 		e.life.attempt.SetUnmerged()
@@ -356,7 +358,7 @@ func (e *Env) printFetchedSweep(s *sweep.Summary, format, dir string) error {
 	if err := s.Print(e.Stdout, e.SummaryFormat(format)); err != nil || format == "json" || dir == "" {
 		return err
 	}
-	return cmp.Or(e.Printf("\n"), e.NameReport(dir))
+	return cmp.Or(e.Printf("\n"), e.NameReport(cmp.Or(s.KeptIn, dir)))
 }
 
 // afterProgress is a writer that erases the progress bar before each write.

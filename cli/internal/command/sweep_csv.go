@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/outdir/written"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sweep"
 	"github.com/simnode/simnode/usage"
@@ -34,7 +35,7 @@ func (f *SweepFlags) CheckRunsCSV() error {
 	if info, err := os.Stat(filepath.Dir(f.runsCSV)); err != nil || !info.IsDir() {
 		return usage.Errorf("--runs-csv %q: create its directory first", f.runsCSV)
 	}
-	return nil
+	return written.CheckFile(f.runsCSV)
 }
 
 // checkNotOwn refuses a --runs-csv that has the name of one of a sweep's files.
@@ -50,6 +51,11 @@ func (f *SweepFlags) WriteRunsCSV(dir string) error {
 	if f.runsCSV == "" {
 		return nil
 	}
+	claim, err := written.ClaimFile(f.runsCSV)
+	if err != nil {
+		return err
+	}
+	defer claim.Done()
 	return copyAsCSV(filepath.Join(dir, "runs.parquet"), f.runsCSV)
 }
 

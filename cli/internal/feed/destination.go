@@ -13,6 +13,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/oserror"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/outdir/written"
 )
 
 // destination takes lines of rows.
@@ -29,11 +30,24 @@ type destination interface {
 var errUnread = errors.New("the reader has disconnected")
 
 // fileDestination is a regular file.
-type fileDestination struct{ file *os.File }
+type fileDestination struct {
+	file  *os.File
+	claim written.Claim
+}
 
 // openFile opens a file for a run that starts, or continues it for one that is resumed. It returns
 // the number of the next row.
 func openFile(path string, f *format, resumed bool) (d *fileDestination, next int64, err error) {
+	// A resumed run only appends, and only to rows of its table, so it needs no claim.
+	claim, err := written.ClaimFile(path)
+	if err != nil && !resumed {
+		return nil, 0, err
+	}
+	defer func() {
+		if err != nil {
+			claim.Done()
+		}
+	}()
 	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o666)
 	if err != nil {
 		return nil, 0, err
@@ -53,7 +67,7 @@ func openFile(path string, f *format, resumed bool) (d *fileDestination, next in
 	if err != nil {
 		return nil, 0, errors.Join(err, file.Close())
 	}
-	return &fileDestination{file}, next, nil
+	return &fileDestination{file, claim}, next, nil
 }
 
 func (d *fileDestination) write(_ context.Context, lines []byte) (bool, error) {
@@ -63,7 +77,11 @@ func (d *fileDestination) write(_ context.Context, lines []byte) (bool, error) {
 
 func (d *fileDestination) sync() error     { return d.file.Sync() }
 func (*fileDestination) isCongested() bool { return false }
-func (d *fileDestination) close() error    { return d.file.Close() }
+
+func (d *fileDestination) close() error {
+	defer d.claim.Done()
+	return d.file.Close()
+}
 
 // pipeDestination is standard output, a named pipe or a device. A reader that is slow holds the run
 // back.

@@ -115,7 +115,7 @@ func (w *rowWriter) open(ctx context.Context) (err error) {
 	}
 	if resumed {
 		err = feedstate.Read(w.host.State, &w.next)
-	} else {
+	} else if err = feedstate.Check(w.host.State); err == nil {
 		err = feedstate.Write(w.host.State, w.next)
 	}
 	switch {

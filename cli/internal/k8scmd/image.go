@@ -14,6 +14,7 @@ import (
 
 	"github.com/simnode/simnode/cli/internal/command"
 	"github.com/simnode/simnode/internal/base/atomicfile"
+	"github.com/simnode/simnode/internal/outdir/written"
 	"github.com/simnode/simnode/k8s/image"
 	"github.com/simnode/simnode/usage"
 )
@@ -149,6 +150,11 @@ func (e *env) imageAdvice(f *imageFlags, platforms []string) string {
 
 // writeImage writes the image archive to a temporary file and then renames it to path.
 func writeImage(m image.Image, path string) (digest string, err error) {
+	claim, err := written.ClaimFile(path)
+	if err != nil {
+		return "", err
+	}
+	defer claim.Done()
 	file, err := createArchive(path)
 	if err != nil {
 		return "", err

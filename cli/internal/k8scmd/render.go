@@ -15,6 +15,7 @@ import (
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/cli/internal/command"
+	"github.com/simnode/simnode/internal/outdir/written"
 	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/k8s"
 	"github.com/simnode/simnode/k8s/client"
@@ -238,5 +239,10 @@ func writePacked(ctx context.Context, where string, packed []byte) error {
 	if err := os.MkdirAll(filepath.Dir(where), 0o777); err != nil {
 		return err
 	}
+	claim, err := written.ClaimFile(where)
+	if err != nil {
+		return err
+	}
+	defer claim.Done()
 	return os.WriteFile(where, packed, 0o666)
 }

@@ -19,6 +19,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/simnode/simnode/internal/outdir/written"
 )
 
 // Front is the first page of the manual.
@@ -143,16 +145,14 @@ func (s *Site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.WriteHeader(http.StatusFound)
 }
 
-// Write writes the site into dir. It overwrites files only if dir holds an earlier copy of the site.
+// Write writes the site into dir. It replaces only the unchanged files of an earlier copy.
 func (s *Site) Write(dir string) error {
-	exists := func(name string) bool {
-		_, err := os.Lstat(filepath.Join(dir, name))
-		return err == nil
-	}
 	names := slices.Sorted(maps.Keys(s.files))
-	if i := slices.IndexFunc(names, exists); i >= 0 && !exists(pagesFile) {
-		return fmt.Errorf("%s exists, and is no part of a manual", filepath.Join(dir, names[i]))
+	claim, err := written.ClaimFiles(dir, "manual", names)
+	if err != nil {
+		return err
 	}
+	defer claim.Done()
 	for _, name := range names {
 		file := filepath.Join(dir, name)
 		if err := os.MkdirAll(filepath.Dir(file), 0o777); err != nil {

@@ -124,16 +124,6 @@ func Prune(out string, keep []File) error {
 	return nil
 }
 
-// Clear removes all files of agents from an output directory, and the complete index.
-func Clear(out string) error {
-	if _, err := os.Stat(filepath.Join(out, Index)); err == nil {
-		if err := dataset.Remove(out, Index); err != nil {
-			return err
-		}
-	}
-	return Prune(out, nil)
-}
-
 // Move moves all files of agents to another output directory on the same disk.
 func Move(from, out string) error {
 	for key := range In(from) {

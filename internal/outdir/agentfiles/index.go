@@ -40,6 +40,13 @@ func Key(swarm string, step int64, hash uint64) string {
 
 func suffixOf(hash uint64) string { return fmt.Sprintf("-%016x.parquet", hash) }
 
+// HashOf returns the hash in a key.
+func HashOf(key string) uint64 {
+	digits := strings.TrimSuffix(key[strings.LastIndex(key, "-")+1:], path.Ext(key))
+	hash, _ := strconv.ParseUint(digits, 16, 64) // IsKey has checked them
+	return hash
+}
+
 // IsKey reports whether Key can return name.
 func IsKey(name string) bool { return keyPattern.MatchString(name) }
 

@@ -75,7 +75,8 @@ func IsSealed(path string) bool {
 	return err == nil && i >= 0 && bytes.Equal(Seal(data[:i]), data)
 }
 
-func isInputs(path string) bool {
+// IsInputs reports whether the file at path has the mark of an Inputs.
+func IsInputs(path string) bool {
 	z, err := zip.OpenReader(path)
 	if err != nil {
 		return false
@@ -89,7 +90,7 @@ func Check(dir string) error {
 	for _, name := range []string{Scenario, Inputs} {
 		path := filepath.Join(dir, name)
 		info, err := os.Lstat(path)
-		if err != nil || (info.Mode().IsRegular() && (IsSealed(path) || isInputs(path))) {
+		if err != nil || (info.Mode().IsRegular() && (IsSealed(path) || IsInputs(path))) {
 			continue
 		}
 		return usage.Errorf("%s was edited or is not from a run, and would be replaced: "+

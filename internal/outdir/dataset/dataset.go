@@ -60,6 +60,9 @@ func Key(dir string, point, replication int) string {
 	return fmt.Sprintf("%s/point=%d/replication=%d/%s", dir, point, replication, fileName)
 }
 
+// DirOf returns the directory of the data set to which a key belongs.
+func DirOf(key string) string { return path.Dir(path.Dir(path.Dir(key))) }
+
 // IsKey reports whether Key can return name.
 func IsKey(name string) bool { return keyPattern.MatchString(name) }
 
@@ -86,33 +89,6 @@ func Remove(out, name string) error {
 		info, err := os.Lstat(filepath.Join(out, dir))
 		if err != nil || !info.IsDir() || os.Remove(filepath.Join(out, dir)) != nil {
 			break
-		}
-	}
-	return nil
-}
-
-// Move replaces the data sets in out with those in from. If out has no Root, they appear all at
-// once. Several processes may move equal data sets to out at the same time.
-func Move(from, out string) error {
-	if os.Rename(filepath.Join(from, Root), filepath.Join(out, Root)) == nil {
-		return nil
-	}
-	keys := Keys(from)
-	for _, key := range keys {
-		to, err := Prepare(out, key)
-		if err != nil {
-			return err
-		}
-		if err := os.Rename(filepath.Join(from, key), to); err != nil {
-			return err
-		}
-	}
-	for _, key := range Keys(out) {
-		if _, wanted := slices.BinarySearch(keys, key); wanted {
-			continue
-		}
-		if err := Remove(out, key); err != nil {
-			return err
 		}
 	}
 	return nil

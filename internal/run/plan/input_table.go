@@ -3,21 +3,14 @@ package plan
 import (
 	"bytes"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
-	"slices"
-	"strings"
 
-	"github.com/simnode/simnode/internal/base/atomicfile"
-	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/outdir/asrun"
-	"github.com/simnode/simnode/internal/outdir/dataset"
+	"github.com/simnode/simnode/internal/outdir/written"
 	"github.com/simnode/simnode/record"
-	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/usage"
 )
 
 // This file keeps the table of inputs in an output directory. A run with participants or a
@@ -47,36 +40,17 @@ func (p *Plan) replaysTableIn(dir string, scenario *scenario.AsRun) bool {
 	return err == nil && bytes.Equal(data, table)
 }
 
-// checkTable returns a usage error if the run's table of inputs would replace a user's file in dir.
-func (p *Plan) checkTable(dir string) error {
-	path := filepath.Join(dir, p.tableName())
-	if !p.writesTable() || slices.Contains(saved.EarlierResults(dir), p.tableName()) {
+// KeepReplayedTable copies the table of inputs from the earlier results in out to the directory of
+// the new ones, if the run replays it.
+func (p *Plan) KeepReplayedTable(out, work string) error {
+	if _, err := os.Stat(filepath.Join(out, p.tableName())); err != nil || out == work {
 		return nil
 	}
-	f, err := os.Open(path)
-	if err != nil {
-		return nil // there is none, or writing it reports the error
+	asRun, err := p.scenarioAsRun()
+	if err != nil || !p.replaysTableIn(out, asRun) || !written.Owns(out, p.tableName()) {
+		return err
 	}
-	defer f.Close()
-	header := "\n" + strings.Join(sim.InputColumns(), ",") // after a roll-over, it is the second line
-	if start, _ := io.ReadAll(io.LimitReader(f, 128)); !strings.Contains("\n"+string(start), header) {
-		return usage.Errorf("%s was not written by a run and would be overwritten: rename it, or %w",
-			path, diagnosis.OtherOut())
-	}
-	return nil
-}
-
-// removeResults removes the results of an earlier run from dir, except for a table of inputs that
-// this run replays.
-func (p *Plan) removeResults(dir string, scenario *scenario.AsRun) error {
-	for _, name := range saved.EarlierResults(dir) {
-		if name == p.tableName() && p.replaysTableIn(dir, scenario) {
-			p.keptTable = true
-		} else if err := dataset.Remove(dir, name); err != nil {
-			return &record.DirError{Dir: dir, Err: err}
-		}
-	}
-	return nil
+	return written.Copy(out, work, p.tableName())
 }
 
 // replaceTable writes all inputs in a program's journal to a table, and returns its content.
@@ -84,7 +58,10 @@ func replaceTable(path string, p *sim.Program) ([]byte, error) {
 	var table bytes.Buffer
 	err := scenario.WriteInputs(&table, p, p.Journal.All())
 	if err == nil {
-		err = atomicfile.WriteBytes(path, atomicfile.Options{Suffix: ".partial", Mode: 0o666, Sync: (*os.File).Sync}, table.Bytes())
+		err = written.Write(filepath.Dir(path), filepath.Base(path), true, func(f *os.File) error {
+			_, err := f.Write(table.Bytes())
+			return err
+		})
 	}
 	if err != nil {
 		return nil, fmt.Errorf("writing %s: %w", path, err)
@@ -104,7 +81,7 @@ func (p *Plan) KeepInputs(dir string) error {
 	}
 	asRun, err := p.scenarioAsRun()
 	if err == nil {
-		_, err = asRun.WithTable(p.tableName(), table).Write(dir)
+		err = writeAsRun(dir, asRun.WithTable(p.tableName(), table))
 	}
 	return err
 }
@@ -127,12 +104,6 @@ func (p *Plan) OpenLiveTable(dir string, notify func(string)) (*LiveTable, error
 	if !p.writesTable() {
 		return nil, nil
 	}
-	// Otherwise the recorder would remove the table as one of the earlier results.
-	for _, name := range saved.EarlierResults(dir) {
-		if err := dataset.Remove(dir, name); err != nil {
-			return nil, &record.DirError{Dir: dir, Err: err}
-		}
-	}
 	t := &LiveTable{path: filepath.Join(dir, p.tableName()), program: p.Program, notify: notify}
 	return t, t.open()
 }
@@ -140,6 +111,9 @@ func (p *Plan) OpenLiveTable(dir string, notify func(string)) (*LiveTable, error
 func (t *LiveTable) open() error {
 	table, err := replaceTable(t.path, t.program)
 	if err != nil {
+		return err
+	}
+	if err := written.Open(filepath.Dir(t.path), filepath.Base(t.path)); err != nil {
 		return err
 	}
 	t.size = int64(len(table))
@@ -180,6 +154,7 @@ func (t *LiveTable) Add(inputs []sim.Input) {
 	// handle that only appends.
 	t.Close()
 	_ = os.Truncate(t.path, t.size)
+	written.Close(filepath.Dir(t.path), filepath.Base(t.path))
 }
 
 // Close ends the appending.
@@ -187,5 +162,6 @@ func (t *LiveTable) Close() {
 	if t != nil && t.file != nil {
 		_ = t.file.Close() // every write has been checked
 		t.file = nil
+		written.Close(filepath.Dir(t.path), filepath.Base(t.path))
 	}
 }

@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/simnode/simnode/internal/outdir/agentfiles"
 	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/internal/outdir/written"
 	"github.com/simnode/simnode/internal/run/agentwriter"
 	"github.com/simnode/simnode/internal/run/host"
 	"github.com/simnode/simnode/node"
@@ -54,59 +54,52 @@ func (p *Plan) RecordOptions(dir string, checkpoints bool) record.Options {
 // LacksValues reports whether the recording keeps too little to fill the bins of another end.
 func (p *Plan) LacksValues() bool { return p.Level == record.Off && len(p.Program.Series) > 0 }
 
-// Open starts a recording, or truncates its files to a checkpoint and continues it. It then removes
-// the results of an earlier run, and writes the scenario as it runs. The caller reads the regions
-// of that checkpoint.
+// Open starts a recording, or truncates its files to a checkpoint and continues it. It then writes
+// the scenario as it runs. The caller reads the regions of that checkpoint.
 func (p *Plan) Open(o record.Options, from saved.Recording) (*host.Simulation, error) {
 	s, err := host.Open(p.Program, o, nil, from.State)
 	if err != nil || o.Dir == "" {
 		return s, err
 	}
-	replace := p.ReplaceOutput
-	if o.Agents { // The recorder has removed the files of agents that are not this run's.
-		replace = p.replaceAllButAgents
+	if o.Agents {
 		s.Agents = p.AgentExport(agentwriter.Place{Dir: o.Dir, Durable: o.Resumable})
 	}
-	if err := replace(o.Dir); err != nil {
+	if err := p.WriteScenario(o.Dir); err != nil {
 		return nil, errors.Join(err, s.Recorder.Close())
 	}
 	return s, nil
 }
 
-// ReplaceOutput removes the results of an earlier run from an output directory, and replaces its
-// scenario.
-func (p *Plan) ReplaceOutput(dir string) error {
-	if p.Level >= record.Summary || saved.HasResults(dir) { // Otherwise dir is not locked.
-		if err := agentfiles.Clear(dir); err != nil {
-			return &record.DirError{Dir: dir, Err: err}
-		}
-	}
-	return p.replaceAllButAgents(dir)
-}
-
-func (p *Plan) replaceAllButAgents(dir string) error {
-	if p.Level < record.Summary && !saved.HasResults(dir) {
+// WriteScenario writes the scenario as it runs to the directory of a run that records anything.
+func (p *Plan) WriteScenario(dir string) error {
+	if p.Level < record.Summary {
 		p.asRun = nil
-		p.RemoveAsRun(dir)
 		return nil
 	}
 	asRun, err := p.scenarioAsRun()
 	if err != nil {
 		return err
 	}
-	if err := p.removeResults(dir, asRun); err != nil {
-		return err
+	// A recording that starts again, as after the loss of a node, may have got as far as its summary.
+	if err := written.Remove(dir, summary.File); err != nil {
+		return &record.DirError{Dir: dir, Err: err}
 	}
+	p.keptTable = p.replaysTableIn(dir, asRun) && written.Owns(dir, p.tableName())
 	if p.writesTable() {
 		asRun = asRun.WithTable(p.tableName(), nil)
 	} else {
 		p.asRun = nil // free the input files that it holds
 	}
-	if p.Level < record.Summary {
-		p.RemoveAsRun(dir)
-		return nil
+	return writeAsRun(dir, asRun)
+}
+
+// writeAsRun gives the zip file a line in the directory's record, since it has no checksum.
+func writeAsRun(dir string, asRun *scenario.AsRun) error {
+	if err := written.Open(dir, asrun.Inputs); err != nil {
+		return err
 	}
-	_, err = asRun.Write(dir)
+	defer written.Close(dir, asrun.Inputs)
+	_, err := asRun.Write(dir)
 	return err
 }
 

@@ -1,0 +1,196 @@
+// Package written keeps simnode from replacing or removing a file that it did not write, or that
+// was changed since.
+//
+// An output directory has a record, the file .written, with the size and hash of each file that
+// simnode has put there. A file is simnode's own if it matches a line of the record. The line is
+// added before the file gets its name, so that a kill at any moment leaves no own file unrecorded.
+// The record holds no path, and so stays valid if the directory is copied or moved.
+//
+// While a directory has results, new ones are made elsewhere, and Deliver exchanges them at the end.
+// A name that ends in .partial is a file in the making, which has no line.
+package written
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/cespare/xxhash/v2"
+
+	"github.com/simnode/simnode/internal/base/atomicfile"
+)
+
+const (
+	// Record is the name of the record in an output directory.
+	Record = ".written"
+
+	header  = "# The files that simnode may replace: XXH64, bytes, time of a large file, name.\n"
+	partial = ".partial"
+	// largeFile is the size from which an unchanged time of modification spares reading a file.
+	// Smaller files have no time in the record, so that equal results have equal records.
+	largeFile = 4 << 20
+	// anySize marks a file that is being written under its final name, and may hold anything.
+	anySize = -1
+)
+
+// content identifies what a file holds.
+type content struct {
+	hash uint64
+	size int64
+	// modified is in nanoseconds since 1970, or 0 unless the file is large.
+	modified int64
+}
+
+func contentOf(info fs.FileInfo, hash uint64) content {
+	c := content{hash: hash, size: info.Size()}
+	if c.size >= largeFile {
+		c.modified = info.ModTime().UnixNano()
+	}
+	return c
+}
+
+func (c content) equals(other content) bool { return c.hash == other.hash && c.size == other.size }
+
+func (c content) line(name string) []byte {
+	return fmt.Appendf(nil, "%016x %d %d %q\n", c.hash, c.size, c.modified, name)
+}
+
+// measure reads a file for its content.
+func measure(path string) (content, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return content{}, err
+	}
+	defer file.Close()
+	info, err := file.Stat()
+	if err != nil {
+		return content{}, err
+	}
+	hash := xxhash.New()
+	_, err = io.Copy(hash, file)
+	return contentOf(info, hash.Sum64()), err
+}
+
+// record is a record in memory.
+type record struct {
+	path string
+	// exists is false if there is no such file.
+	exists bool
+	// files has the contents that simnode has given each name, which is relative to the record's
+	// directory and has slashes.
+	files map[string][]content
+}
+
+// readRecord skips damaged lines. Their files then count as the user's, which loses nothing.
+func readRecord(path string) *record {
+	r := &record{path: path, exists: isFile(path), files: map[string][]content{}}
+	if !r.exists {
+		return r
+	}
+	text, _ := os.ReadFile(path)
+	for line := range strings.Lines(string(text)) {
+		if name, c, ok := parseLine(line); ok {
+			r.add(name, c)
+		}
+	}
+	return r
+}
+
+func parseLine(line string) (name string, c content, ok bool) {
+	fields := strings.SplitN(strings.TrimSpace(line), " ", 4)
+	if len(fields) < 4 {
+		return "", c, false
+	}
+	var errs [4]error
+	c.hash, errs[0] = strconv.ParseUint(fields[0], 16, 64)
+	c.size, errs[1] = strconv.ParseInt(fields[1], 10, 64)
+	c.modified, errs[2] = strconv.ParseInt(fields[2], 10, 64)
+	name, errs[3] = strconv.Unquote(fields[3])
+	return name, c, errors.Join(errs[:]...) == nil && filepath.IsLocal(name)
+}
+
+// add adds a content in memory. It ends the time in which the file may hold anything.
+func (r *record) add(name string, c content) {
+	isOutdated := func(old content) bool { return old.size == anySize || old == c }
+	r.files[name] = append(slices.DeleteFunc(r.files[name], isOutdated), c)
+}
+
+func (r *record) names() []string { return slices.Sorted(maps.Keys(r.files)) }
+
+func (r *record) pathOf(name string) string {
+	return filepath.Join(filepath.Dir(r.path), filepath.FromSlash(name))
+}
+
+// match returns the content of a file if the record has it. A link or folder matches nothing.
+func (r *record) match(name string) (content, bool) {
+	info, err := os.Lstat(r.pathOf(name))
+	if err != nil || !info.Mode().IsRegular() {
+		return content{}, false
+	}
+	hasSize := false
+	for _, c := range r.files[name] {
+		isUntouched := c.size == info.Size() && c.modified == info.ModTime().UnixNano() && c.modified != 0
+		if c.size == anySize || isUntouched {
+			return c, true
+		}
+		hasSize = hasSize || c.size == info.Size()
+	}
+	if !hasSize {
+		return content{}, false
+	}
+	now, err := measure(r.pathOf(name))
+	return now, err == nil && slices.ContainsFunc(r.files[name], now.equals)
+}
+
+// save replaces the file. Several processes may do that at once.
+func (r *record) save(durable bool) error {
+	text := bytes.NewBufferString(header)
+	for _, name := range r.names() {
+		for _, c := range r.files[name] {
+			text.Write(c.line(name))
+		}
+	}
+	o := atomicfile.Options{Suffix: fmt.Sprintf(".%08x%s", rand.Uint32(), partial), Mode: 0o666}
+	if durable {
+		o.Sync = (*os.File).Sync
+	}
+	return atomicfile.WriteBytes(r.path, o, text.Bytes())
+}
+
+// note appends a line to the record of dir, if it has one. A failure, as on a full disk, must not
+// cost the file itself, which then merely counts as the user's.
+func note(dir, name string, c content, durable bool) {
+	if !hasRecord(dir) {
+		return
+	}
+	file, err := os.OpenFile(filepath.Join(dir, Record), os.O_WRONLY|os.O_APPEND, 0)
+	if err != nil {
+		return
+	}
+	defer file.Close()
+	if _, err := file.Write(c.line(name)); err == nil && durable {
+		_ = file.Sync()
+	}
+}
+
+func hasRecord(dir string) bool { return isFile(filepath.Join(dir, Record)) }
+
+// isFile reports whether path is a regular file, and no link.
+func isFile(path string) bool {
+	info, err := os.Lstat(path)
+	return err == nil && info.Mode().IsRegular()
+}
+
+func exists(path string) bool {
+	_, err := os.Lstat(path)
+	return err == nil
+}

@@ -1,0 +1,130 @@
+package session
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"github.com/simnode/simnode/internal/base/diagnosis"
+	"github.com/simnode/simnode/internal/base/filelock"
+	"github.com/simnode/simnode/internal/outdir/written"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/session/supervisor"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
+)
+
+// This file takes the output directory of a run on this machine from its lock to its new results.
+
+// lockOutput checks that the run can write its output directory, and locks other runs out of it.
+func (w *workspace) lockOutput() (err error) {
+	if err := w.plan.CheckOutput(w.out, w.File == ""); err != nil {
+		return err
+	}
+	if err := w.checkProfile(); err != nil {
+		return err
+	}
+	if w.outLock != nil || w.plan.Level < record.Summary {
+		return nil
+	}
+	if w.outLock, err = saved.LockOutput(w.out); err != nil {
+		return err
+	}
+	filelock.Warn(w.outLock, w.Notify)
+	if err := saved.ClaimOutput(w.out, w.Data); err != nil {
+		return err
+	}
+	supervisor.RemoveLeftovers(w.out)
+	return nil
+}
+
+// lockStoredOutput is lockOutput for a resume, which takes another run's output directory only if
+// the user names it.
+func (w *workspace) lockStoredOutput() error {
+	owner := w.otherOwner()
+	if w.Out == "" && owner != "" && w.plan.Level >= record.Summary && saved.HasResults(w.out) {
+		return w.dir.Errorf("%s holds the results of the run in %s: %w", w.out, owner, diagnosis.OtherOut())
+	}
+	return w.lockOutput()
+}
+
+// beginOutput sets w.work.
+func (w *workspace) beginOutput() (err error) {
+	if w.plan.Level < record.Summary {
+		return nil
+	}
+	var work string
+	if w.dir == nil {
+		work, err = written.Begin(w.out, nil)
+	} else {
+		work, err = w.dir.BeginOutput(w.start, w.out)
+	}
+	if err == nil {
+		w.work = work
+		err = w.plan.KeepReplayedTable(w.out, work)
+	}
+	return usage.Wrap(err)
+}
+
+// isAside reports whether the run records beside earlier results.
+func (w *workspace) isAside() bool { return w.work != "" && w.work != w.out }
+
+// finishOutput puts the results of a run that has a summary in the place of the earlier ones.
+func (w *workspace) finishOutput(s *summary.Summary) error {
+	if w.dir != nil { // Once the run counts as finished, a kill cannot make it miss its files.
+		defer watchSlow("the run's final state is being written", "", w.Notify)()
+		if err := w.dir.Finish(s); err != nil || w.isAside() {
+			return err
+		}
+	}
+	if w.work == "" {
+		return nil
+	}
+	if !w.isAside() {
+		return cmp.Or(written.CheckPlaced(w.work, baseNames(s.Outputs)), written.RemoveUnlisted(w.work))
+	}
+	where, err := written.Deliver(w.work, w.out)
+	if where == "" || where == w.out {
+		return err
+	}
+	w.keptIn = where
+	if err == nil {
+		w.reportAside()
+	}
+	return cmp.Or(err, renameOutputs(s, where))
+}
+
+// reportAside says where the files of a run are that has not got to its end, if it has left any
+// beside earlier results.
+func (w *workspace) reportAside() {
+	if !w.isAside() {
+		return
+	}
+	entries, _ := os.ReadDir(w.work)
+	if len(entries) == 1 { // It has only its record.
+		_ = written.ClearAside(w.out) // The next run tries again.
+		return
+	}
+	w.Notify(fmt.Sprintf("%s keeps its earlier results; the files of this run are in %s", w.out, w.work))
+}
+
+// renameOutputs makes a summary, and its file, name the directory in which the results have stayed.
+func renameOutputs(s *summary.Summary, dir string) error {
+	for i, name := range baseNames(s.Outputs) {
+		s.Outputs[i] = filepath.Join(dir, name)
+	}
+	text, err := s.JSON()
+	if err != nil {
+		return err
+	}
+	return summary.WriteFile(dir, summary.File, text)
+}
+
+func baseNames(paths []string) (names []string) {
+	for _, path := range paths {
+		names = append(names, filepath.Base(path))
+	}
+	return names
+}
