@@ -418,7 +418,7 @@ func names(t testing.TB, dir string) (list []string) {
 		t.Fatal(err)
 	}
 	for _, e := range entries {
-		if e.Name() != ".lock" {
+		if e.Name() != ".lock" && e.Name() != ".written" {
 			list = append(list, e.Name())
 		}
 	}

@@ -121,6 +121,13 @@ func (d *Dir) Tidy(s *summary.Summary) error {
 	if err := d.tidyIn(work, s); err != nil {
 		return err
 	}
+	// What is left holds the rows of tables that an edit has dropped.
+	retired, _ := fs.Glob(os.DirFS(work), "*.csv"+partialSuffix) // a valid pattern
+	for _, name := range retired {
+		if err := os.Rename(filepath.Join(work, name), filepath.Join(out, name)); err != nil {
+			return err
+		}
+	}
 	if _, err := written.Deliver(work, out); err != nil {
 		return err
 	}

@@ -13,8 +13,10 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/internal/outdir/written"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
 )
 
 func writeFiles(t *testing.T, dir string, files map[string]string) {
@@ -32,7 +34,9 @@ func wantFiles(t *testing.T, dir string, want ...string) {
 	entries, _ := os.ReadDir(dir)
 	var got []string
 	for _, e := range entries {
-		got = append(got, e.Name())
+		if e.Name() != written.Record {
+			got = append(got, e.Name())
+		}
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("%s has %q, want %q", dir, got, want)
@@ -49,7 +53,7 @@ func finished(t *testing.T) (s *server, j *Job, dir string) {
 		t.Fatal(j, err)
 	}
 	s.forget()
-	writeFiles(t, dir, map[string]string{"old.csv": "", "notes.txt": "", summary.File: `{"outputs": ["old.csv", "summary.json"]}`})
+	writeFiles(t, dir, map[string]string{"old.csv": "", "notes.txt": "", summary.File: `{"digest": "old", "outputs": ["old.csv", "summary.json"]}`})
 	return s, j, dir
 }
 
@@ -82,12 +86,12 @@ func TestFetchBringsTheScenarioAsItRan(t *testing.T) {
 	s, j, dir := finished(t)
 	writeFiles(t, dir, map[string]string{asrun.Scenario: string(asrun.Seal([]byte("earlier\n")))})
 	writeFiles(t, filepath.Join(s.store, "town", "results"), map[string]string{
-		summary.File: `{"digest": "abc"}`, asrun.Scenario: "fetched", "other.yaml": "",
+		summary.File: `{"digest": "abc"}`, asrun.Scenario: "fetched", "other.yaml": "", "trips.csv": "",
 	})
 	if _, err := s.Fetch(t.Context(), j, dir); err != nil {
 		t.Fatal(err)
 	}
-	wantFiles(t, dir, ".lock", asrun.Scenario, "notes.txt", summary.File)
+	wantFiles(t, dir, ".lock", asrun.Scenario, "notes.txt", summary.File, "trips.csv")
 	if data, _ := os.ReadFile(filepath.Join(dir, asrun.Scenario)); string(data) != "fetched" {
 		t.Errorf("the scenario is %q", data)
 	}
@@ -187,4 +191,20 @@ func TestFetchWaitsForAnotherToTheSameDirectory(t *testing.T) {
 		t.Fatal(err)
 	}
 	second.Close()
+}
+
+func TestFetchKeepsAUsersFileAndTheFetchedResults(t *testing.T) {
+	s, j, dir := finished(t)
+	writeFiles(t, dir, map[string]string{"trips.csv": "mine"})
+	writeFiles(t, filepath.Join(s.store, "town", "results"), map[string]string{
+		summary.File: `{"digest": "abc"}`, "trips.csv": "fetched",
+	})
+	if _, err := s.Fetch(t.Context(), j, dir); !usage.Is(err) || !strings.Contains(err.Error(), "trips.csv") {
+		t.Errorf("got %v, want a refusal that names trips.csv", err)
+	}
+	wantFiles(t, dir, ".lock", written.Aside, "notes.txt", "old.csv", summary.File, "trips.csv")
+	wantFiles(t, filepath.Join(dir, written.Aside), summary.File, "trips.csv")
+	if data, _ := os.ReadFile(filepath.Join(dir, "trips.csv")); string(data) != "mine" {
+		t.Errorf("the user's file holds %q", data)
+	}
 }

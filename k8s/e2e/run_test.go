@@ -33,7 +33,7 @@ func results(t *testing.T, dir string) map[string]string {
 	}
 	files := map[string]string{}
 	for _, e := range entries {
-		if e.IsDir() || e.Name() == ".lock" {
+		if e.IsDir() || e.Name() == ".lock" || e.Name() == ".written" {
 			continue
 		}
 		data, err := os.ReadFile(filepath.Join(dir, e.Name()))

@@ -19,6 +19,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/outdir/written"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/sweep"
@@ -118,7 +119,8 @@ func TestRunWritesWhatTheSummaryNames(t *testing.T) {
 	}
 }
 
-// names lists the files in a directory, except for the lock. A missing directory counts as empty.
+// names lists the files in a directory, except for the lock and the record. A missing directory
+// counts as empty.
 func names(t testing.TB, dir string) (list []string) {
 	t.Helper()
 	entries, err := os.ReadDir(dir)
@@ -126,7 +128,7 @@ func names(t testing.TB, dir string) (list []string) {
 		t.Fatal(err)
 	}
 	for _, e := range entries {
-		if e.Name() != lockFile {
+		if e.Name() != lockFile && e.Name() != written.Record {
 			list = append(list, e.Name())
 		}
 	}

@@ -84,3 +84,12 @@ func TestK8sImageSaysHowToGetTheCommandsThatAJobNeeds(t *testing.T) {
 		}
 	}
 }
+
+func TestK8sImageKeepsAUsersFile(t *testing.T) {
+	dir := tempDirWith(t, map[string]string{"image.tar": "mine"})
+	path := filepath.Join(dir, "image.tar")
+	r := simnode(t.Context(), "k8s", "image", "--out", path)
+	if r.code != BadUsage || !strings.Contains(r.stderr, "rename or remove it") || read2(t, path) != "mine" {
+		t.Errorf("exit %d: %s", r.code, r.stderr)
+	}
+}

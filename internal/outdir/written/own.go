@@ -1,7 +1,9 @@
 package written
 
 import (
+	"errors"
 	"io"
+	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
@@ -100,7 +102,19 @@ func Check(dir string, names []string) error {
 // delivering its results, so a doubt is settled with the record as it is by then.
 func (r *record) isInTheWay(name string) bool {
 	path := r.pathOf(name)
-	return exists(path) && !r.owns(name) && !Owns(filepath.Dir(r.path), name) && exists(path)
+	for {
+		before, err := os.Lstat(path)
+		if err != nil || r.owns(name) {
+			return false
+		}
+		r = recordOf(filepath.Dir(r.path))
+		if r.owns(name) {
+			return false
+		}
+		if after, err := os.Lstat(path); err == nil && os.SameFile(before, after) {
+			return true
+		}
+	}
 }
 
 func (r *record) refusal(name string, otherwise error) error {
@@ -133,10 +147,19 @@ func Guard(dir string, adopted ...string) error {
 			return err
 		}
 	}
-	if hasRecord(dir) {
-		return nil // Another part of a sweep was faster.
+	if len(r.files) > 0 && !hasRecord(dir) {
+		return r.save(true)
 	}
-	return r.save(len(r.files) > 0)
+	// Another part of a sweep may have been faster, and must not lose its lines.
+	file, err := os.OpenFile(r.path, os.O_WRONLY|os.O_CREATE|os.O_EXCL|os.O_APPEND, 0o666)
+	if errors.Is(err, fs.ErrExist) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	_, _ = file.WriteString(header) // It is only a comment.
+	return file.Close()
 }
 
 // settle records in memory what a file holds now, in place of all that it has held.

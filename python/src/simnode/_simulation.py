@@ -7,7 +7,6 @@ import functools
 import math
 import numbers
 import os
-import shutil
 import warnings
 from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
@@ -34,6 +33,7 @@ from ._values import (
     set_texts,
     warm_up_texts,
 )
+from ._written import replace_own
 
 _T = TypeVar("_T")
 
@@ -414,17 +414,21 @@ class Simulation:
         return Results(answer.get("value") or {}, answer.get("series_values"), reader_in(self.out))
 
     def save_inputs(self, path: StrPath) -> None:
-        """Write all inputs as a CSV file, with which `run --inputs` repeats the run."""
+        """Write all inputs as a CSV file, with which `run --inputs` repeats the run.
+
+        Raises:
+            UsageError: if that would replace a file that an earlier call has not written as it is.
+        """
         path = local_path("path", path)
         if self._in_memory:
-            path.write_bytes(self._call("inputs")[1])
+            replace_own(path, self._call("inputs")[1])
             return
         if self.out is None or not self.done:
             raise UsageError("this run writes its inputs at its end, as inputs.csv in its results")
         self._call("outcome")
         if not (self.out / "inputs.csv").exists():
             raise UsageError("the run has written no inputs.csv: it had none, or record is off")
-        shutil.copyfile(self.out / "inputs.csv", path)
+        replace_own(path, (self.out / "inputs.csv").read_bytes())
 
     def close(self) -> None:
         """Free the run. A run with `data` takes a checkpoint, and a joined run continues."""
