@@ -62,9 +62,7 @@ func (a *appender) flush() error {
 		return a.broken
 	}
 	n, err := a.file.Write(a.buf)
-	if a.hash != nil {
-		_, _ = a.hash.Write(a.buf[:n]) // never fails
-	}
+	a.addToHash(a.buf[:n])
 	a.length += int64(n)
 	a.buf = a.buf[:copy(a.buf, a.buf[n:])]
 	if err == nil {
@@ -76,6 +74,12 @@ func (a *appender) flush() error {
 		a.broken = err
 	}
 	return err
+}
+
+func (a *appender) addToHash(p []byte) {
+	if a.hash != nil {
+		_, _ = a.hash.Write(p) // never fails
+	}
 }
 
 // DiskFull reports whether err is caused by a lack of disk space or quota.

@@ -63,6 +63,7 @@ func (f *parquetFile) Write(p []byte) (int, error) {
 	if f.err == nil {
 		// Bypass the appender's buffer, because the library has its own.
 		n, err := f.to.file.Write(p)
+		f.to.addToHash(p[:n])
 		f.length, f.err = f.length+int64(n), err
 	}
 	return len(p), nil

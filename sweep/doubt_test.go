@@ -24,6 +24,7 @@ import (
 	"github.com/simnode/simnode/internal/outdir/written"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
 )
 
 type oddParams struct {
@@ -324,23 +325,23 @@ func TestStoppedSweepWritesPartialResults(t *testing.T) {
 	set, release := hanging(t)
 	s, out, want := oddSweep(t, "replications: 6, outputs: [u]", set...), t.TempDir(), t.TempDir()
 	ran(t, diceSweep(t, "replications: 2"), Options{Out: out})
+	earlier := content(t, out, summary.File)
 	ctx, o := stopWhen(t, Options{Out: out, Workers: 2}, func(p Progress) bool {
-		for _, name := range Files() { // what a kill would leave
-			if _, err := os.Stat(filepath.Join(out, name)); err == nil {
-				t.Errorf("%s of the earlier sweep is still there", name)
-			}
-		}
 		return p.Done == 5 && p.Timing.Running > 0 && p.Timing.Replication == hung
 	})
 	result, err := s.Run(ctx, o)
 	if !errors.Is(err, context.Canceled) || result == nil || result.Runs != 5 || result.Points[0].N != 5 {
 		t.Fatalf("%+v, %v", result, err)
 	}
+	aside := filepath.Join(out, written.Aside)
+	if result.KeptIn != aside || !bytes.Equal(content(t, out, summary.File), earlier) {
+		t.Errorf("the partial results are in %q, and must not replace the complete ones", result.KeptIn)
+	}
 	var text bytes.Buffer
 	check(t, result.Print(&text, "text"))
 	for mark, in := range map[string][]byte{
-		"5 runs (partial results)": text.Bytes(), `"partial": true`: content(t, out, summary.File),
-		"(partial results)</h1>": content(t, out, summary.Page), "0,u,5,0,": content(t, out, pointsFile),
+		"5 runs (partial results)": text.Bytes(), `"partial": true`: content(t, aside, summary.File),
+		"(partial results)</h1>": content(t, aside, summary.Page), "0,u,5,0,": content(t, aside, pointsFile),
 	} {
 		if !bytes.Contains(in, []byte(mark)) {
 			t.Errorf("no %q in %.500s", mark, in)
@@ -366,7 +367,7 @@ func TestFailedSweepWritesPartialResults(t *testing.T) {
 	}
 }
 
-func TestAPartRemovesOnlyTheResultsOfAnotherSweep(t *testing.T) {
+func TestEarlierResultsStayUntilThePartsAreMerged(t *testing.T) {
 	a, b := diceSweep(t, "replications: 2"), diceSweep(t, "replications: 2", "params.mean=7919")
 	for _, scheme := range []string{"", "file://"} {
 		out := t.TempDir()
@@ -374,21 +375,23 @@ func TestAPartRemovesOnlyTheResultsOfAnotherSweep(t *testing.T) {
 		for _, s := range []*Sweep{a, b} {
 			ran(t, s, Options{Out: scheme + out, Part: Part{0, 2}})
 			_, err := os.Stat(filepath.Join(out, summary.File))
-			if named := bytes.Contains(content(t, out, asrun.Scenario), []byte("7919")); (err == nil) != (s == a) || named != (s == b) {
+			if named := bytes.Contains(content(t, out, asrun.Scenario), []byte("7919")); err != nil || named {
 				t.Errorf("%q, same sweep %v: summary %v, scenario of the second %v", scheme, s == a, err, named)
 			}
+		}
+		ran(t, b, Options{Out: scheme + out, Part: Part{1, 2}, Merge: true})
+		if !bytes.Contains(content(t, out, asrun.Scenario), []byte("7919")) {
+			t.Errorf("%q: the merge has not brought its scenario", scheme)
 		}
 	}
 }
 
-func TestARunRemovesTheResultsOfASweep(t *testing.T) {
+func TestSweepKeepsAUsersObjectInAStore(t *testing.T) {
 	out := t.TempDir()
-	ran(t, diceSweep(t, "replications: 1"), Options{Out: out})
-	check(t, written.Remove(out, written.Earlier(out)...))
-	for _, name := range Files() {
-		if _, err := os.Stat(filepath.Join(out, name)); err == nil {
-			t.Errorf("%s is still there", name)
-		}
+	check(t, os.WriteFile(filepath.Join(out, pointsFile), []byte("mine"), 0o666))
+	_, err := diceSweep(t, "replications: 1").Run(t.Context(), Options{Out: "file://" + out})
+	if !usage.Is(err) || string(content(t, out, pointsFile)) != "mine" {
+		t.Errorf("got %v, want a refusal", err)
 	}
 }
 

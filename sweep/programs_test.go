@@ -179,8 +179,8 @@ func TestPartsOfAnEditedModelGiveItsResults(t *testing.T) {
 		if part(0) != nil {
 			t.Errorf("%+v: the first part has merged", c)
 		}
-		if _, err := os.Stat(filepath.Join(out, "points.csv")); err == nil {
-			t.Errorf("%+v: the earlier results are still there", c)
+		if _, err := os.Stat(filepath.Join(out, "points.csv")); err != nil && c.merge {
+			t.Errorf("%+v: the earlier results are gone", c)
 		}
 		if part(1) == nil {
 			mergeIn(t, out)

@@ -129,9 +129,14 @@ func TestTablesFollowTheRunsThatCount(t *testing.T) {
 		step("fewer replications", 0, "sweep.replications=3")
 
 		stored, _ := filepath.Glob(filepath.Join(out, ledgerDir, tablesDir, "*"))
-		check(t, errors.Join(os.Remove(stored[0]), os.Truncate(stored[1], 9)))
+		// A result may be a link to the ledger's file, and must not change with it.
+		damage := func(path string, size int) {
+			check(t, errors.Join(os.Remove(path), os.WriteFile(path, make([]byte, size), 0o600)))
+		}
+		check(t, os.Remove(stored[0]))
+		damage(stored[1], 9)
 		step("lost files", 2)
-		check(t, os.WriteFile(stored[0], make([]byte, len(content(t, "", stored[0]))), 0o600))
+		damage(stored[0], len(content(t, "", stored[0])))
 		if _, err := diarySweep(t, section).Run(t.Context(), o); err == nil || !strings.Contains(err.Error(), "damaged") {
 			t.Errorf("got %v, want an error about the damaged file", err)
 		}

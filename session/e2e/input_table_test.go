@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/outdir/written"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/replicate"
 	"github.com/simnode/simnode/saved"
@@ -85,13 +86,13 @@ func TestTheOutputOfARunWithParticipantsRepeatsIt(t *testing.T) {
 		o.Set = []string{"params.table=" + table, "inputs=inputs.csv"}
 		path, want := filepath.Join(o.Out, name), ""
 		const rows = "2,till,deposit,a,2,2\n4,till,deposit,,,100\n4,till,deposit,a,1,1\n"
-		for range 2 { // the second run replaces the first
+		for _, folder := range []string{"", written.Aside} { // the second run replaces the first
 			run := session.Start(t.Context(), o)
 			c := join(t, run, "a")
 			pay(c, 4, 1)
 			pay(c, 2, 2)
 			advance(t, c, seconds(1))
-			wantTable(t, path, "4,till,deposit,,,100\n4,till,deposit,a,1,1\n2,till,deposit,a,2,2\n")
+			wantTable(t, filepath.Join(o.Out, folder, name), "4,till,deposit,,,100\n4,till,deposit,a,1,1\n2,till,deposit,a,2,2\n")
 			want = digestAfter(t, run, c)
 			wantTable(t, path, rows)
 		}
@@ -140,7 +141,7 @@ func TestTheTableOfInputsSparesAUsersFileAndTheLevelOff(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := session.Start(t.Context(), o).Wait(t.Context()); err == nil ||
-		!strings.Contains(err.Error(), "was not written by a run") {
+		!strings.Contains(err.Error(), "is not known to be simnode's") {
 		t.Errorf("a user's file: %v", err)
 	}
 	o.Record = "off"

@@ -145,6 +145,7 @@ func TestTracksFollowTheOrderInWhichEventsRan(t *testing.T) {
 		t.Errorf("%d rows for %d events: %v", rows, s.Events, err)
 	}
 	o.Record = "off"
+	o.Out = t.TempDir()
 	s, _ = tracked(t, session.Start(t.Context(), o))
 	if left, _ := filepath.Glob(filepath.Join(o.Out, "tracks*")); len(left) > 0 || len(s.Warnings) != 1 {
 		t.Errorf("at level off: files %q, warnings %q", left, s.Warnings)

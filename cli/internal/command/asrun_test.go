@@ -42,15 +42,13 @@ func TestRunKeepsTheUsersScenarios(t *testing.T) {
 	t.Chdir(tempDirWith(t, map[string]string{"scenario.yaml": "model: probe\n"}))
 	succeeds(t, "run", "scenario.yaml", "--out", ".")
 	succeeds(t, "run", asrun.Scenario, "--out", ".", "--record", "off")
-	if r := simnode(t.Context(), "run", asrun.Scenario, "--out", ".", "--set", "params.mode=panic"); r.code != Failed {
-		t.Errorf("exit %d: %s", r.code, r.stderr)
-	}
-	edited := strings.Replace(read2(t, asrun.Scenario), "mode: panic", "mode: fine", 1)
+	succeeds(t, "run", asrun.Scenario, "--out", ".", "--set", "params.mode=slow", "--end", "1s")
+	edited := strings.Replace(read2(t, asrun.Scenario), "mode: slow", "mode: fine", 1)
 	if err := os.WriteFile(asrun.Scenario, []byte(edited), 0o666); err != nil {
 		t.Fatal(err)
 	}
 	r := simnode(t.Context(), "run", asrun.Scenario, "--out", ".")
-	if r.code != BadUsage || !strings.Contains(r.stderr, "rename it") {
+	if r.code != BadUsage || !strings.Contains(r.stderr, "rename or remove it") {
 		t.Errorf("exit %d: %s", r.code, r.stderr)
 	}
 	succeeds(t, "run", asrun.Scenario, "--out", "other")

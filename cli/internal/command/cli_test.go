@@ -220,22 +220,12 @@ func TestReportPageHoldsSummaryPictureAndSeries(t *testing.T) {
 
 func TestOtherFilesInOutputDirectoryStay(t *testing.T) {
 	file, out := probeFile(t, "")
-	if err := os.MkdirAll(out, 0o777); err != nil {
-		t.Fatal(err)
+	putFile(t, out, "notes.txt", "mine")
+	for range 2 {
+		succeeds(t, "run", file, "--out", out)
 	}
-	for name, text := range map[string]string{"notes.txt": "mine", "rows.csv": "old", "summary.json": "old"} {
-		if err := os.WriteFile(filepath.Join(out, name), []byte(text), 0o666); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if r := simnode(t.Context(), "run", file, "--out", out); r.code != Done {
-		t.Fatal(r.stderr)
-	}
-	for name, stays := range map[string]bool{"notes.txt": true, "rows.csv": false, "summary.json": false} {
-		data, err := os.ReadFile(filepath.Join(out, name))
-		if err != nil || (string(data) == "mine" || string(data) == "old") != stays {
-			t.Errorf("%s: stays %v: %q, %v", name, stays, data, err)
-		}
+	if read2(t, filepath.Join(out, "notes.txt")) != "mine" {
+		t.Error("notes.txt has changed")
 	}
 }
 
@@ -262,7 +252,7 @@ func TestForeignSummaryRemovesNothingElsewhere(t *testing.T) {
 	for name, text := range map[string]string{
 		filepath.Join(dir, "keep.csv"):     "mine",
 		filepath.Join(out, "keep.txt"):     "mine",
-		filepath.Join(out, "summary.json"): `{"outputs": ["../keep.csv", "keep.txt", "..", "", "summary.json"]}`,
+		filepath.Join(out, "summary.json"): `{"digest": "1", "outputs": ["../keep.csv", "keep.txt", "..", "", "summary.json"]}`,
 	} {
 		if err := os.WriteFile(name, []byte(text), 0o666); err != nil {
 			t.Fatal(err)
@@ -278,7 +268,7 @@ func TestForeignSummaryRemovesNothingElsewhere(t *testing.T) {
 	}
 }
 
-// A run that fails must not leave the summary of an earlier run beside its own files.
+// The files of a run that fails must not mix with earlier results.
 func TestFailedRunLeavesNoSummary(t *testing.T) {
 	file, out := probeFile(t, "")
 	if r := simnode(t.Context(), "run", file, "--out", out); r.code != Done {
@@ -288,7 +278,7 @@ func TestFailedRunLeavesNoSummary(t *testing.T) {
 	if r.code != Failed || r.stdout != "" {
 		t.Fatalf("exit %d, output %q", r.code, r.stdout)
 	}
-	if got, want := names(t, out), []string{"as-run.yaml", "rows.csv", "series.csv", "timeline.csv"}; !slices.Equal(got, want) {
+	if got, want := names(t, filepath.Join(out, written.Aside)), []string{"as-run.yaml", "rows.csv", "series.csv", "timeline.csv"}; !slices.Equal(got, want) {
 		t.Errorf("the directory holds %q, not %q", got, want)
 	}
 }
@@ -349,6 +339,7 @@ func TestFullDiskFailsTheRun(t *testing.T) {
 	if err := os.MkdirAll(out, 0o777); err != nil {
 		t.Fatal(err)
 	}
+	putFile(t, out, written.Record, "")
 	if err := os.Symlink("/dev/full", filepath.Join(out, "rows.csv.partial")); err != nil {
 		t.Fatal(err)
 	}
@@ -395,23 +386,6 @@ func TestProfileIsInTheSummaryAndTheReport(t *testing.T) {
 		if err != nil || !strings.Contains(string(data), want) {
 			t.Errorf("%s lacks %s: %v", name, want, err)
 		}
-	}
-}
-
-func TestRecordOffRemovesTheEarlierRun(t *testing.T) {
-	file, out := probeFile(t, "")
-	for _, level := range []string{"raw", "off"} {
-		if r := simnode(t.Context(), "run", file, "--out", out, "--record", level); r.code != Done {
-			t.Fatalf("exit %d: %s", r.code, r.stderr)
-		}
-		if level == "raw" {
-			if err := os.WriteFile(filepath.Join(out, "notes.txt"), []byte("mine"), 0o666); err != nil {
-				t.Fatal(err)
-			}
-		}
-	}
-	if got := names(t, out); !slices.Equal(got, []string{"notes.txt"}) {
-		t.Errorf("the directory holds %q", got)
 	}
 }
 

@@ -37,7 +37,7 @@ func TestDocsRefusesWhatItCannotDo(t *testing.T) {
 		"go doc -all github.com/simnode/simnode/swarm":     {"go/swarm"},
 		"go doc -all github.com/simnode/simnode/cli/light": {"--print", "docs/reference/go/light.md"},
 		"writes the whole manual":                          {"install", "--out", foreign},
-		"is no part of a manual":                           {"--out", foreign},
+		"is not known to be simnode's":                     {"--out", foreign},
 		"specify another HOST:PORT":                        {"--listen", "127.0.0.1:99999"},
 	} {
 		got := simnode(t.Context(), append([]string{"docs"}, args...)...)

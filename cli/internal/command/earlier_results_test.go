@@ -39,13 +39,13 @@ func withEarlierResults(t *testing.T) (dir string, unchanged func(after string))
 func TestEarlierResultsStayUntilNewOnesAreComplete(t *testing.T) {
 	dir, unchanged := withEarlierResults(t)
 	for line, want := range map[string]int{
-		"run s.yaml --record off":                         Done,
-		"run s.yaml --record off --nodes 1":               Done,
-		"run s.yaml --set params.mode=panic":              Failed,
-		"run s.yaml --set params.mode=results-error":      Failed,
-		"run s.yaml --set params.mode=panic --nodes 1":    Failed,
-		"sweep s.yaml -n 2 --vary params.mode=fine,panic": Failed,
-		"sweep s.yaml -n 2 --part 0/2":                    Done,
+		"run s.yaml --record off":                                     Done,
+		"run s.yaml --record off --nodes 1":                           Done,
+		"run s.yaml --set params.mode=panic":                          Failed,
+		"run s.yaml --set params.mode=results-error":                  Failed,
+		"run s.yaml --set params.mode=panic --nodes 1":                Failed,
+		"sweep s.yaml --replications 2 --vary params.mode=fine,panic": Failed,
+		"sweep s.yaml --replications 2 --part 0/2":                    Done,
 	} {
 		if code, said := commandIn(t, dir, line+" --out o"); code != want {
 			t.Errorf("%s: exit %d: %s", line, code, said)
@@ -114,7 +114,7 @@ func TestConflictAtTheEndLosesNoFile(t *testing.T) {
 	}
 
 	// The summary of a sweep does not announce the picture.
-	succeedsIn(t, dir, "sweep s.yaml -n 2 --out second")
+	succeedsIn(t, dir, "sweep s.yaml --replications 2 --out second")
 	putFile(t, dir, "second/dot.svg", "mine")
 	const line = "run s.yaml --out second --data d --resume"
 	code, said = commandIn(t, dir, line)

@@ -11,13 +11,13 @@ import (
 
 func TestOutputNeverReplacesAnInput(t *testing.T) {
 	const pattern = "x = 3, y = 1\n3o!\n"
-	const earlier = `{"outputs": ["old.csv", "summary.json"]}`
+	const earlier = `{"digest": "1", "outputs": ["old.csv", "summary.json"]}`
 	for _, c := range []struct{ input, command string }{
 		{"series.csv", "run s.yaml --out . --record statistical"},
 		{"series.csv", "run s.yaml --out link --record statistical"},
 		{"report.html", "run s.yaml --out . --nodes 2"},
 		{"events.csv", "run s.yaml --out . --record raw --data d"},
-		{"old.csv", "run s.yaml --out . --record off"},
+		{"old.csv", "run s.yaml --out . --record summary"},
 		{"points.csv", "sweep s.yaml --replications 2 --out ."},
 		{"old.csv", "sweep s.yaml --replications 2 --out . --part 0/2"},
 	} {

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/outdir/written"
 	"github.com/simnode/simnode/summary"
 )
 
@@ -32,6 +33,7 @@ func TestFullDiskKeepsTheRowsOfNodes(t *testing.T) {
 func TestNoRoomForTheReportKeepsTheSummary(t *testing.T) {
 	file, _ := probeFile(t, "")
 	out := t.TempDir()
+	putFile(t, out, written.Record, "")
 	if err := os.Symlink("/dev/full", filepath.Join(out, summary.Page+partialEnd)); err != nil {
 		t.Fatal(err)
 	}

@@ -35,8 +35,8 @@ func fileWriters() []fileWriter {
 		{flags: []string{"run --data"}, line: "run IN/s.yaml --record off --data .", isOnce: true},
 		{flags: []string{"resume --out"}, line: "resume NEW --from IN/archive --out ."},
 		{flags: []string{"sweep --out", "sweep --runs-csv"},
-			line: "sweep IN/s.yaml -n 2 --set sweep.keep_tables=[rows] --out . --runs-csv runs.csv"},
-		{line: "sweep IN/s.yaml -n 2 --part 0/1 --merge --out ."},
+			line: "sweep IN/s.yaml --replications 2 --set sweep.keep_tables=[rows] --out . --runs-csv runs.csv"},
+		{line: "sweep IN/s.yaml --replications 2 --part 0/1 --merge --out ."},
 		{flags: []string{"sweep merge --out"}, line: "sweep merge IN/parts --out ."},
 		{flags: []string{"submit --out"}, line: "submit IN/s.yaml --watch --out ."},
 		{flags: []string{"results --out"}, line: "results job-1 --out ."},
@@ -150,7 +150,7 @@ func TestNoCommandReplacesAUsersFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	succeedsIn(t, in, "submit s.yaml")
-	succeedsIn(t, in, "sweep s.yaml -n 2 --part 0/1 --out parts")
+	succeedsIn(t, in, "sweep s.yaml --replications 2 --part 0/1 --out parts")
 	succeedsIn(t, in, "run s.yaml --data data --archive archive --checkpoint-every-sim 4s --out out")
 	_, root := programNamed("simnode")
 	for _, w := range fileWriters() {

@@ -23,6 +23,10 @@ import (
 // copy of the directory gives the files new times, in any order.
 const copyingTime = 2 * time.Second
 
+// spoolFile is among the files of every checkpoint that has any. A restore writes those files to an
+// output directory before a run gives it a record.
+const spoolFile = "observations.rows" + partial
+
 // recordOf returns the record of an output directory. If there is none, as after a release that
 // kept none, the files that the summary lists are simnode's own unless they are newer than it.
 func recordOf(dir string) *record {
@@ -82,10 +86,11 @@ func Earlier(dir string) []string {
 	return slices.DeleteFunc(r.names(), func(name string) bool { return asrun.Is(name) || !r.owns(name) })
 }
 
-// Check returns a usage error if one of the named files is in dir and is not simnode's own.
+// Check returns a usage error if one of the named files is in dir and is not simnode's own. In a
+// directory that simnode has not used, it also checks their temporary names.
 func Check(dir string, names []string) error {
 	r := recordOf(dir)
-	isUsed := r.exists || r.owns(asrun.Scenario)
+	isUsed := r.exists || r.owns(asrun.Scenario) || exists(r.pathOf(spoolFile))
 	for _, name := range names {
 		if r.isInTheWay(name) {
 			return r.refusal(name, diagnosis.OtherOut())

@@ -89,7 +89,6 @@ func Write(dir, name string, durable bool, fill func(*os.File) error) error {
 
 func write(f File, mode os.FileMode, fill func(*os.File) error) error {
 	f.From = filepath.Join(f.Dir, f.Name+partial)
-	_ = os.Remove(f.From) // The fragment that a kill has left may have another mode.
 	file, err := os.OpenFile(f.From, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, mode)
 	if err != nil {
 		return err
@@ -117,6 +116,7 @@ func Copy(from, dir, name string) error {
 	if err != nil {
 		return err
 	}
+	_ = os.Remove(filepath.Join(dir, name+partial)) // A fragment that a kill has left would keep its mode.
 	return write(File{Dir: dir, Name: name, Durable: true}, info.Mode().Perm(), func(to *os.File) error {
 		_, err := io.Copy(to, source)
 		return err
