@@ -16,6 +16,7 @@ import (
 	"github.com/simnode/simnode/internal/live/feedstate"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/internal/outdir/written"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -79,10 +80,14 @@ func (d *Dir) verifyFiles(m *checkpoint.Manifest) error {
 	return d.verifyRecording(r)
 }
 
-// VerifyOutput checks the scenario's copy in the output directory. A resumed run that records must
-// be able to replace that copy. The error satisfies IsDamage.
+// VerifyOutput checks the scenario's copy and the table of inputs in the output directory. A
+// resumed run that records must be able to replace those. The error satisfies IsDamage.
 func (d *Dir) VerifyOutput() error {
-	if err := asrun.Check(d.Out()); err != nil {
+	err := asrun.Check(d.Out())
+	if table := filepath.Base(asrun.JournalIn(d.Out())); err == nil && written.IsChanged(d.Out(), table) {
+		err = written.Check(d.Out(), []string{table})
+	}
+	if err != nil {
 		return d.damaged("a resume would be refused: %v", err)
 	}
 	return nil

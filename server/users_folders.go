@@ -1,6 +1,7 @@
 package server
 
 import (
+	"io/fs"
 	"os"
 	"path/filepath"
 
@@ -11,8 +12,8 @@ import (
 // refuseUsersFolders refuses a directory that no node has used if it has files in a folder that
 // nodes clean up.
 func refuseUsersFolders(dir string) error {
-	for _, mark := range []string{"raft", ".lock"} {
-		if _, err := os.Lstat(filepath.Join(dir, mark)); err == nil {
+	for _, mark := range []string{".lock", logDir + "/raft", "*/job-[0-9]*"} {
+		if found, _ := fs.Glob(os.DirFS(dir), mark); len(found) > 0 {
 			return nil
 		}
 	}

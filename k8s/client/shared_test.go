@@ -168,7 +168,8 @@ func storeInputs(t *testing.T, o session.Options, bundle []byte, results string)
 func TestFetchTakesLargeTablesFromThisMachine(t *testing.T) {
 	o, bundle := largeScenario(t)
 	table := scenario.LargeTables(bundle)[0]
-	s, j, dir := finished(t)
+	s, j, _ := finished(t)
+	dir := t.TempDir()
 	var asked []string
 	s.before = func(_ http.ResponseWriter, r *http.Request, _ string) bool {
 		if command := r.URL.Query()["command"]; len(command) > 4 && command[3] == "get" {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/outdir/written"
 	"github.com/simnode/simnode/saved"
 )
 
@@ -120,7 +121,8 @@ func TestBitFlipIsDetectedAndRefused(t *testing.T) {
 	data := filepath.Join(dir, "d")
 	saved := tree(t, dir)
 	for name, text := range saved {
-		if strings.HasSuffix(name, ballastFile) || strings.HasSuffix(name, ".yaml") || len(text) == 0 {
+		if strings.HasSuffix(name, ballastFile) || strings.HasSuffix(name, ".yaml") ||
+			strings.HasSuffix(name, written.Record) || len(text) == 0 {
 			continue // the file stores no state
 		}
 		alter(t, name, len(text)/2)

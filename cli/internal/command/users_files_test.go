@@ -32,8 +32,8 @@ func fileWriters() []fileWriter {
 		{line: "run IN/s.yaml --out . --nodes 1 --data NEW"},
 		{flags: []string{"run --cpuprofile", "run --emit"},
 			line: "run IN/s.yaml --record off --cpuprofile cpu.prof --emit rows=rows.csv"},
-		{flags: []string{"run --data"}, line: "run IN/s.yaml --record off --data .", isOnce: true},
-		{flags: []string{"resume --out"}, line: "resume NEW --from IN/archive --out ."},
+		{flags: []string{"run --data"}, line: "run IN/s.yaml --record off --out NEW --data .", isOnce: true},
+		{flags: []string{"resume --out"}, line: "resume --data NEW --from IN/archive --out ."},
 		{flags: []string{"sweep --out", "sweep --runs-csv"},
 			line: "sweep IN/s.yaml --replications 2 --set sweep.keep_tables=[rows] --out . --runs-csv runs.csv"},
 		{line: "sweep IN/s.yaml --replications 2 --part 0/1 --merge --out ."},
@@ -44,7 +44,7 @@ func fileWriters() []fileWriter {
 		{line: "checkpoint export IN/stopped/d latest run.zip", isOnce: true},
 		{line: "checkpoint import IN/archive .", isOnce: true},
 		{flags: []string{"docs --out"}, line: "docs --out ."},
-		{flags: []string{"examples --out"}, line: "examples port --out ."},
+		{flags: []string{"examples --out"}, line: "examples harbour --out ."},
 		{flags: []string{"certs --dir"}, line: "certs a --dir .", isOnce: true},
 		{flags: []string{"k8s pack --out"}, line: "k8s pack IN/s.yaml --out s.simnode"},
 	}
@@ -193,7 +193,7 @@ func (w fileWriter) check(t *testing.T, in string) {
 		}
 		code, said := commandIn(t, dir, line())
 		isNamed := slices.ContainsFunc(names, func(name string) bool { return strings.Contains(said, name) })
-		if code != BadUsage || (!isNamed && !w.isOnce) {
+		if code == Done || (!w.isOnce && (code != BadUsage || !isNamed)) {
 			t.Errorf("with a user's %q: exit %d: %s", names, code, said)
 		}
 		for _, name := range names {

@@ -79,6 +79,12 @@ func (r *record) candidates() []string {
 // Owns reports whether simnode has written a file of an output directory as it is.
 func Owns(dir, name string) bool { return recordOf(dir).owns(name) }
 
+// IsChanged reports whether a file that simnode has written to an output directory has changed.
+func IsChanged(dir, name string) bool {
+	r := recordOf(dir)
+	return len(r.files[name]) > 0 && r.isInTheWay(name)
+}
+
 // Earlier lists the own files in dir, which new results would replace or remove. It omits the
 // scenario's copy, and may omit the files of agents.
 func Earlier(dir string) []string {
