@@ -261,7 +261,7 @@ func directoryOutput(dir string) output {
 		if _, err := dataset.Prepare(dir, name); err != nil {
 			return err
 		}
-		return written.Write(dir, name, true, fill)
+		return written.Write(written.File{Dir: dir, Name: name, Durable: true}, asrun.ModeOfFetched(name), fill)
 	}}
 }
 

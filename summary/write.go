@@ -270,7 +270,7 @@ func WriteFile(dir, name string, data []byte) error {
 }
 
 func streamFile(dir, name string, fill func(*os.File) error) error {
-	if err := written.Write(dir, name, false, fill); err != nil {
+	if err := written.Write(written.File{Dir: dir, Name: name}, 0o666, fill); err != nil {
 		return fmt.Errorf("writing %s: %w", filepath.Join(dir, name), err)
 	}
 	return nil

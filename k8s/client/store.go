@@ -148,7 +148,7 @@ func unpackResults(r io.Reader, dir string) (names []string, err error) {
 		if err != nil {
 			return nil, err
 		}
-		file, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
+		file, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_EXCL, asrun.ModeOfFetched(header.Name))
 		if err != nil {
 			return nil, err
 		}

@@ -82,12 +82,9 @@ func Move(from, dir, name string) error {
 	return Place(File{From: source.pathOf(name), Dir: dir, Name: name, Hash: c.hash})
 }
 
-// Write writes a file under a temporary name, and then places it.
-func Write(dir, name string, durable bool, fill func(*os.File) error) error {
-	return write(File{Dir: dir, Name: name, Durable: durable}, 0o666, fill)
-}
-
-func write(f File, mode os.FileMode, fill func(*os.File) error) error {
+// Write writes a file under a temporary name, to which it sets f.From, and then places it. mode is that of
+// the new file, before the umask.
+func Write(f File, mode os.FileMode, fill func(*os.File) error) error {
 	f.From = filepath.Join(f.Dir, f.Name+partial)
 	file, err := os.OpenFile(f.From, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, mode)
 	if err != nil {
@@ -117,7 +114,7 @@ func Copy(from, dir, name string) error {
 		return err
 	}
 	_ = os.Remove(filepath.Join(dir, name+partial)) // A fragment that a kill has left would keep its mode.
-	return write(File{Dir: dir, Name: name, Durable: true}, info.Mode().Perm(), func(to *os.File) error {
+	return Write(File{Dir: dir, Name: name, Durable: true}, info.Mode().Perm(), func(to *os.File) error {
 		_, err := io.Copy(to, source)
 		return err
 	})

@@ -58,7 +58,8 @@ func replaceTable(path string, p *sim.Program) ([]byte, error) {
 	var table bytes.Buffer
 	err := scenario.WriteInputs(&table, p, p.Journal.All())
 	if err == nil {
-		err = written.Write(filepath.Dir(path), filepath.Base(path), true, func(f *os.File) error {
+		file := written.File{Dir: filepath.Dir(path), Name: filepath.Base(path), Durable: true}
+		err = written.Write(file, 0o666, func(f *os.File) error {
 			_, err := f.Write(table.Bytes())
 			return err
 		})
