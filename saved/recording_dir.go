@@ -37,7 +37,8 @@ func (d *Dir) recordedIn(out string) string {
 // the directory in which the run records. It copies the recorded files there, unless the run can
 // extend them where they are without touching any results.
 func (d *Dir) BeginOutput(p Point, out string) (work string, err error) {
-	if work = d.recordedIn(out); d.WritesTo(out) && len(p.Recording.Files) > 0 {
+	work = d.recordedIn(out)
+	if d.WritesTo(out) && len(p.Recording.Files) > 0 {
 		if work != out {
 			return work, written.Remove(work, summary.File) // A kill may have left it.
 		}

@@ -1,6 +1,6 @@
 package scenario
 
-import "github.com/simnode/simnode/internal/outdir/inputs"
+import "github.com/simnode/simnode/scenario/internal/inputs"
 
 // Inputs returns the paths and contents of the scenario's input files, and its own path.
 func (a *AsRun) Inputs() inputs.Set {
