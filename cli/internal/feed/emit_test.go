@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/outdir/written"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/record"
 )
@@ -58,11 +59,17 @@ func TestFileHasEachRowOnceWhereverTheEmitterDies(t *testing.T) {
 		for _, calls := range []int{1000, 3, 4} {
 			x := newTrial(t, "end: 20 s\nparams: {rows: 3}").start(0)
 			x.say(map[string]any{"n": 1, "text": "a\n77,\"b"})
-			path, err := x.write(name, "an earlier run's\n"), io.ErrUnexpectedEOF
+			claim, err := written.ClaimFile(x.path(name))
+			must(t, err)
+			path := x.write(name, "an earlier run's\n")
+			claim.Done()
+			err = io.ErrUnexpectedEOF
 			for attempt := 0; errors.Is(err, io.ErrUnexpectedEOF); attempt++ {
 				h := x.host()
 				h.Run = &failing{h.Run, calls, attempt%2 == 1}
 				if _, err = x.emitter("heard="+path+",every=2s", nil).Play(t.Context(), h); err != nil {
+					_, refused := written.ClaimFile(path) // A kill leaves the claim open.
+					must(t, refused)
 					info, _ := os.Stat(path)
 					must(t, os.Truncate(path, info.Size()-int64(attempt*7%40)))
 				}
