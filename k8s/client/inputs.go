@@ -148,7 +148,7 @@ func (local localTables) fillGaps(dir string) error {
 		}
 		return table.Copy(w, scenario.InPlace)
 	}
-	return atomicfile.Write(file, atomicfile.Options{Suffix: ".partial", Mode: 0o666}, func(f *os.File) error {
+	return atomicfile.Write(file, atomicfile.Options{Suffix: ".partial", Mode: asrun.ModeOfFetched(asrun.Inputs)}, func(f *os.File) error {
 		// Windows cannot replace a file that is open.
 		return errors.Join(asrun.Rewrite(f, &z.Reader, asrun.Edit{Fill: fill}), z.Close())
 	})

@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"crypto/rand"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -15,6 +16,7 @@ import (
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/cli/internal/command"
+	"github.com/simnode/simnode/internal/base/atomicfile"
 	"github.com/simnode/simnode/internal/outdir/written"
 	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/k8s"
@@ -239,10 +241,16 @@ func writePacked(ctx context.Context, where string, packed []byte) error {
 	if err := os.MkdirAll(filepath.Dir(where), 0o777); err != nil {
 		return err
 	}
+	copies, err := scenario.BundleAsRun(packed, scenario.Options{})
+	if err != nil {
+		return err
+	}
 	claim, err := written.ClaimFile(where)
 	if err != nil {
 		return err
 	}
 	defer claim.Done()
-	return os.WriteFile(where, packed, 0o666)
+	modes := copies.Modes(filepath.Dir(where))
+	o := atomicfile.Options{Suffix: "." + rand.Text() + ".partial", Mode: modes.Scenario & modes.Inputs}
+	return atomicfile.WriteBytes(where, o, packed)
 }

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/simnode/simnode/internal/base/secret"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/internal/outdir/written"
 	"github.com/simnode/simnode/record"
@@ -53,13 +54,14 @@ func (p *Plan) KeepReplayedTable(out, work string) error {
 	return written.Copy(out, work, p.tableName())
 }
 
-// replaceTable writes all inputs in a program's journal to a table, and returns its content.
+// replaceTable writes all inputs in a program's journal to a table, and returns its content. The
+// table is as private as the journal, since it copies what participants have read.
 func replaceTable(path string, p *sim.Program) ([]byte, error) {
 	var table bytes.Buffer
 	err := scenario.WriteInputs(&table, p, p.Journal.All())
 	if err == nil {
 		file := written.File{Dir: filepath.Dir(path), Name: filepath.Base(path), Durable: true}
-		err = written.Write(file, 0o666, func(f *os.File) error {
+		err = written.Write(file, secret.Private, func(f *os.File) error {
 			_, err := f.Write(table.Bytes())
 			return err
 		})
