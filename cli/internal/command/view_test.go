@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/secret"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/view"
 )
@@ -318,7 +319,10 @@ func TestViewBeyondLoopbackNeedsItsToken(t *testing.T) {
 	}
 	eventually(t, func() bool { return strings.Contains(v.stderr.String(), "not encrypted") })
 	v.url = "http://127.0.0.1" + parts[1]
-	v.says(BadUsage, "token", "step")
+	v.says(Done, "paused", "status") // the user's own token is valid too, but is not printed
+	if own, err := secret.ReadToken(); err != nil || strings.Contains(v.stderr.String(), own) {
+		t.Errorf("the address for other machines has the user's own token: %v", err)
+	}
 	v.url += parts[2]
 	v.says(BadUsage, "invalid token", "step", "--token", "0123456789abcdef")
 	v.says(Done, "paused at 0s, after 1 of its events", "step")
