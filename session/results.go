@@ -277,11 +277,7 @@ func upload(ctx context.Context, to *archive.Archive, name string, fill func(*os
 	if err := fill(file); err != nil {
 		return err
 	}
-	size, err := file.Seek(0, io.SeekCurrent)
-	if err != nil {
-		return err
-	}
-	return to.Put(ctx, name, file, size)
+	return resultstore.Put(ctx, to, name, file)
 }
 
 // isOutputName reports whether name is the base name of a file that a run writes. It rejects paths.

@@ -59,7 +59,7 @@ func (e *execution) claim(ctx context.Context) error {
 // earlierResults returns the results that Out has, and makes sure that its files are protected.
 func (e *execution) earlierResults(ctx context.Context) (written.Results, error) {
 	if e.dir != e.Out {
-		return resultstore.Check(ctx, e.store.Archive, e.Out, e.Files())
+		return resultstore.Check(ctx, e.store.Archive, e.Out, append(e.Files(), asrun.Scenario, asrun.Inputs))
 	}
 	return written.ResultsIn(e.dir), written.Guard(e.dir)
 }
@@ -91,7 +91,7 @@ func (e *execution) putScenario(ctx context.Context) error {
 		if err == nil && e.dir == e.Out {
 			err = written.Move(dir, e.dir, name)
 		} else if err == nil {
-			err = e.store.putFile(ctx, name, filepath.Join(dir, name))
+			err = putResult(ctx, e.store.Archive, dir, name)
 		}
 	}
 	return cmp.Or(err, stored.SyncDir(e.dir))
@@ -214,11 +214,21 @@ func (e *execution) upload(ctx context.Context, d *Drive, dir string, names []st
 		if name == summary.File {
 			to.RemoveEarlier(ctx, tables)
 		}
-		if err := e.store.putFile(ctx, folder+name, filepath.Join(dir, name)); err != nil {
+		if err := putResult(ctx, to.Archive, dir, name); err != nil {
 			return "", err
 		}
 	}
 	return to.Where, nil
+}
+
+// putResult copies a file of results from a directory to an object store.
+func putResult(ctx context.Context, to *archive.Archive, dir, name string) error {
+	file, err := os.Open(filepath.Join(dir, name))
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	return storeError(resultstore.Put(ctx, to, name, file))
 }
 
 // noteUsed records whose rows are behind the results in Out.

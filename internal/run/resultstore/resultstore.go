@@ -1,6 +1,5 @@
 // Package resultstore does for results in an object store what package written does for a
-// directory, as far as a store allows that. A store has no record: the earlier results are those
-// that its summary lists, and a change to one of them is not noticed.
+// directory: it replaces and removes only what simnode has written as it is.
 package resultstore
 
 import (
@@ -66,25 +65,21 @@ func open(ctx context.Context, where string, names []string) (*Store, written.Ex
 		earlier.Names = append(earlier.Names, asrun.Inputs)
 	}
 	for _, name := range earlier.Names {
-		if !slices.Contains(names, name) {
+		if !slices.Contains(names, name) && !isUsers(ctx, a, name, earlier) {
 			s.outdated = append(s.outdated, name)
 		}
 	}
 	return s, earlier.Extent, nil
 }
 
-// Check returns the results in a store. It returns a usage error if the store has one of the named
-// objects, although simnode has put neither a summary nor a scenario there.
+// Check returns the results in a store. It returns a usage error if one of the named objects is the
+// user's.
 func Check(ctx context.Context, a *archive.Archive, where string, names []string) (written.Results, error) {
 	earlier := read(ctx, a)
-	if earlier.Extent != written.NoSummary {
-		return earlier, nil
-	}
 	for _, name := range names {
-		// The scenario is looked for last, since another part of a sweep may begin meanwhile.
-		if !asrun.Is(name) && has(ctx, a, name) && !has(ctx, a, asrun.Scenario) {
-			return earlier, usage.Errorf("%s is not known to be simnode's, and would be replaced: rename or "+
-				"remove it, or %w", archive.Join(archive.Shown(where), name), diagnosis.OtherOut())
+		if isUsers(ctx, a, name, earlier) {
+			return earlier, usage.Errorf("%s was edited or is not known to be simnode's, and would be replaced: "+
+				"rename or remove it, or %w", archive.Join(archive.Shown(where), name), diagnosis.OtherOut())
 		}
 	}
 	return earlier, nil
