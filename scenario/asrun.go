@@ -178,17 +178,28 @@ func (a *AsRun) Write(dir string) (names []string, err error) {
 func (a *AsRun) Modes(dir string) asrun.Modes {
 	var text, files []secret.Source
 	if !isEmbedded(a.path+".yaml", a.text) {
-		text = append(text, secret.Source{Path: a.path, Bytes: int64(len(a.text))})
+		text = append(text, sourceAt(a.path, int64(len(a.text))))
 	}
 	for name, data := range a.files {
 		if !isEmbedded(name, data) {
-			files = append(files, secret.Source{Path: a.shown(name), Bytes: workbook.Size(data)})
+			files = append(files, sourceAt(a.shown(name), workbook.Size(data)))
 		}
 	}
 	for _, t := range a.large {
-		files = append(files, secret.Source{Path: a.shown(t.Name), Bytes: t.Bytes})
+		files = append(files, sourceAt(a.shown(t.Name), t.Bytes))
 	}
 	return asrun.Modes{Scenario: secret.CopyMode(dir, text...), Inputs: secret.CopyMode(dir, files...)}
+}
+
+// sourceAt returns the file on the disk from which some bytes were read. For a run that repeats
+// another, that is one of the other's copies, whose size is not theirs.
+func sourceAt(shown string, bytes int64) secret.Source {
+	for _, path := range []string{shown, filepath.Dir(shown)} {
+		if asrun.Is(filepath.Base(path)) {
+			return secret.Source{Path: path, Bytes: secret.AnySize}
+		}
+	}
+	return secret.Source{Path: shown, Bytes: bytes}
 }
 
 // overridden returns a loader whose tree has all overrides applied. It has read no parameter.

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -131,19 +133,20 @@ func (s asRunSource) openLarge(name string) (*pinnedFile, *fault) {
 func (in asRunInput) unreadable(err error) *fault {
 	help := fmt.Sprintf("keep it beside the scenario as the run wrote it, or remove %s "+
 		"from %s.inputs to read that file instead", quote(in.Name), asRunKey)
+	if errors.Is(err, fs.ErrPermission) {
+		help = "it is as private as the input files were: ask its owner to run chmod on it"
+	}
 	return faultf(help, "its copy in %s cannot be read: %s", asrun.Inputs, reason(err))
 }
 
 // findCopy returns an entry of the zip file at path.
 func findCopy(path, entry string) (*zip.File, error) {
-	file, f := openFile(path)
-	if f != nil {
-		return nil, errors.New(f.Text)
-	}
-	defer file.Close()
-	info, err := file.Stat()
-	if err != nil {
+	info, err := os.Stat(path)
+	switch {
+	case err != nil:
 		return nil, err
+	case !info.Mode().IsRegular(): // a pipe could block forever
+		return nil, errors.New("it is not a regular file")
 	}
 	z, err := zip.NewReader(fileAt(path), info.Size())
 	if err != nil {

@@ -278,6 +278,10 @@ func TestAnswersComeAndGoWithTheirKeys(t *testing.T) {
 	if ran(t, plain, o); string(content(t, o.Out, compareFile)) != "mine" {
 		t.Error("the user's file was replaced")
 	}
+	if err := full.CheckOutput(o.Out); err == nil {
+		t.Error("a sweep with a baseline would replace the user's file")
+	}
+	check(t, os.Remove(filepath.Join(o.Out, compareFile)))
 	for _, reused := range []int{0, 60} { // rows without curves are repeated once
 		if _, last := ran(t, full, o); last.Reused != reused {
 			t.Errorf("%+v, want %d reused", last, reused)

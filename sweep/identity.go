@@ -79,7 +79,7 @@ func (p *outputStore) hasRows(id string) bool { return len(p.rowFiles(id, Part{}
 func (e *execution) putOrigin(ctx context.Context) error {
 	name := e.id + originSuffix
 	if _, exists := e.store.sizes[name]; exists {
-		return nil
+		return e.narrowSpec(name)
 	}
 	began := origin{Spec: e.Spec, Fork: e.Spec.forkHash()}
 	began.Spec.Fork = nil

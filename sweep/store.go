@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -169,7 +170,7 @@ func (e *execution) writeSpec(ctx context.Context, name string, v any, hasFork b
 	if archive.IsURL(e.Out) {
 		return e.store.write(ctx, name, v)
 	}
-	copies, err := scenario.BundleAsRun(e.Spec.Bundle, scenario.Options{})
+	mode, err := e.modeOfSpec()
 	if err != nil {
 		return err
 	}
@@ -177,9 +178,8 @@ func (e *execution) writeSpec(ctx context.Context, name string, v any, hasFork b
 	if err != nil {
 		return err
 	}
-	modes := copies.Modes(e.Out)
 	// Several parts may write the file at the same moment.
-	o := atomicfile.Options{Suffix: "." + rand.Text() + ".tmp", Mode: modes.Scenario & modes.Inputs, Sync: (*os.File).Sync}
+	o := atomicfile.Options{Suffix: "." + rand.Text() + ".tmp", Mode: mode, Sync: (*os.File).Sync}
 	if hasFork {
 		o.Mode = secret.Private
 	}
@@ -188,6 +188,29 @@ func (e *execution) writeSpec(ctx context.Context, name string, v any, hasFork b
 		return storeError(err)
 	}
 	return storeError(stored.SyncDir(dir))
+}
+
+// narrowSpec makes a stored Spec no easier to read than the user's files are now.
+func (e *execution) narrowSpec(name string) error {
+	path := filepath.Join(e.Out, ledgerDir, name)
+	info, err := os.Stat(path)
+	if err != nil { // as in an object store
+		return nil
+	}
+	mode, err := e.modeOfSpec()
+	if err == nil && info.Mode()&^mode != 0 {
+		_ = os.Chmod(path, info.Mode()&mode) // The file of another user is that user's to protect.
+	}
+	return err
+}
+
+func (e *execution) modeOfSpec() (fs.FileMode, error) {
+	copies, err := scenario.BundleAsRun(e.Spec.Bundle, scenario.Options{})
+	if err != nil {
+		return 0, err
+	}
+	modes := copies.Modes(e.Out)
+	return modes.Scenario & modes.Inputs, nil
 }
 
 // sealed returns the content of a file of the ledger.

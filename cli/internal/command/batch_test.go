@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/secret"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
@@ -53,6 +54,11 @@ func TestSubmitAndWatchWaitAndCanBeRepeated(t *testing.T) {
 	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nend: 2 s\n", "me-key.pem": "-----BEGIN PRIVATE KEY-----\n"})
 	file, out := filepath.Join(dir, "s.yaml"), filepath.Join(dir, "fetched")
 	address, open := delayedProxy(t)
+	token, err := secret.ServerToken()
+	if err != nil {
+		t.Fatal(err)
+	}
+	address += "/#token=" + token // as through a tunnel, which is not the user's own server
 	ask := func(args ...string) result {
 		return simnode(t.Context(), append([]string{args[0], "--cluster", address}, args[1:]...)...)
 	}

@@ -109,4 +109,20 @@ func TestNoCopyOfAPrivateInputIsOpenToOthers(t *testing.T) {
 	if open := openCopies(t, filepath.Join(in, "public")); err != nil || (summary.Mode()&0o044 != 0 && len(open) != 2) {
 		t.Errorf("others can read %q of a public scenario: %v", open, err)
 	}
+	succeedsIn(t, in, "run public --out again")
+	if got, want := openCopies(t, filepath.Join(in, "again")), openCopies(t, filepath.Join(in, "public")); len(got) != len(want) {
+		t.Errorf("others can read %q of a repeat, and %q of the run", got, want)
+	}
+
+	// A sweep that goes on protects the copies that it has made before.
+	succeedsIn(t, in, "sweep s.yaml --replications 2 --out swept")
+	for _, name := range []string{"s.yaml", "stays.csv"} {
+		if err := os.Chmod(filepath.Join(in, name), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	succeedsIn(t, in, "sweep s.yaml --replications 3 --out swept")
+	if open := openCopies(t, filepath.Join(in, "swept")); len(open) > 0 {
+		t.Errorf("others can still read %q", open)
+	}
 }

@@ -17,9 +17,13 @@ const (
 
 // A Source is a file from which a copy takes content.
 type Source struct {
-	Path  string
+	Path string
+	// Bytes tells the file from another of its name, since Path may be of another time or machine.
 	Bytes int64
 }
+
+// AnySize is the Bytes of a Source whose size is not known.
+const AnySize = -1
 
 // CopyMode returns the mode, before the umask, for a new file in dir that lets nobody read who
 // cannot read all its sources. A source that is gone or has another size counts as private.
@@ -31,7 +35,7 @@ func CopyMode(dir string, sources ...Source) fs.FileMode {
 	for _, source := range sources {
 		path := resolved(source.Path)
 		info, err := os.Stat(path)
-		if err != nil || !info.Mode().IsRegular() || info.Size() != source.Bytes {
+		if err != nil || !info.Mode().IsRegular() || (info.Size() != source.Bytes && source.Bytes != AnySize) {
 			return Private
 		}
 		const read, search = 0o4, 0o1

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/internal/reading/filetype"
 )
 
@@ -90,7 +91,8 @@ func resultsOf(paths []string, isIncomplete bool) Results {
 			r.Names = append(r.Names, name)
 		}
 	}
-	if len(r.Names) == 1 {
+	isScenario := func(path string) bool { return filepath.Base(path) == asrun.Scenario }
+	if len(r.Names) == 1 && !slices.ContainsFunc(paths, isScenario) {
 		r.Extent = OnlySummary
 	} else if isIncomplete {
 		r.Extent = Incomplete

@@ -148,6 +148,9 @@ func (b *book) noSheet(name string, names []definedName) *flaw.Flaw {
 	if near := spelling.Nearest(name, append(sheets, ranges...)); near != "" {
 		help = fmt.Sprintf("did you mean %s? %s", flaw.Quote(near), help)
 	}
+	if b.isTrimmed {
+		help += "; this copy has only the sheets that a run has read, so name your own workbook by its full path"
+	}
 	return flaw.New(help, "the workbook has no sheet %s", flaw.Quote(name))
 }
 

@@ -74,6 +74,8 @@ type book struct {
 	parts map[string]*zip.File
 	// left is the number of bytes that may still be unpacked.
 	left int64
+	// isTrimmed is set for a copy that Trim has made.
+	isTrimmed bool
 	// related holds the parts that the index refers to.
 	related []relation
 	index
@@ -135,6 +137,7 @@ func open(file *io.SectionReader) (*book, *flaw.Flaw) {
 		return nil, damaged(err)
 	}
 	b := &book{parts: map[string]*zip.File{}, left: maxUnpacked}
+	b.isTrimmed = strings.HasPrefix(archive.Comment, commentStart)
 	for _, part := range archive.File {
 		b.parts[partName(part.Name)] = part
 	}
