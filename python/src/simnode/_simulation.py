@@ -421,7 +421,7 @@ class Simulation:
         """
         path = local_path("path", path)
         if self._in_memory:
-            replace_own(path, self._call("inputs")[1])
+            replace_own(path, bytes(self._call("inputs")[1]))
             return
         if self.out is None or not self.done:
             raise UsageError("this run writes its inputs at its end, as inputs.csv in its results")
