@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import { fetchAsUser, launch, scenarios, serve, servePaused, simnode, View, weight } from "./harness.js";
+import { fetchAsUser, launch, scenarios, serve, servePaused, simnode, token, View, weight } from "./harness.js";
 
 const fewFlights = ["--set", "params.traffic=0.03", "--set", "params.radars=2"];
 const scratch = mkdtempSync(join(tmpdir(), "simnode-web-"));
@@ -273,7 +273,8 @@ test("a token is asked for, taken out of the address, and told to be too weak", 
   // The browser stands in for a node that has one token, with the role read.
   await page.route(/\/view\/|\/Status$/, (route) => {
     if (route.request().headers().authorization !== "Bearer a+b/c=") return route.fulfill({ status: 401, body: "no token" });
-    return route.request().url().endsWith("/control") ? route.fulfill({ status: 403, body: "needs operate" }) : route.continue();
+    const headers = { ...route.request().headers(), authorization: `Bearer ${token}` };
+    return route.request().url().endsWith("/control") ? route.fulfill({ status: 403, body: "needs operate" }) : route.continue({ headers });
   });
   await page.getByLabel("Token").fill("wrong");
   await view.click("Sign in");
