@@ -135,6 +135,7 @@ func (p *outputStore) readRuns(ctx context.Context, file string) (runs []turns.R
 	if err := p.Get(ctx, ledgerDir+"/"+file, &content); err != nil {
 		return nil, nil, err
 	}
+	id, _, _ := strings.Cut(file, "-")
 	for line := range bytes.Lines(content.Bytes()) {
 		var row struct {
 			Error  string      `json:"error"`
@@ -145,7 +146,7 @@ func (p *outputStore) readRuns(ctx context.Context, file string) (runs []turns.R
 			continue
 		}
 		if row.Error == "" {
-			runs = append(runs, turns.Run{Point: point, Replication: replication})
+			runs = append(runs, turns.Run{Scenario: id, Point: point, Replication: replication})
 		}
 		for _, f := range row.Tables {
 			tables = append(tables, tablesDir+"/"+f.Name())

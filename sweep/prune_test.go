@@ -29,8 +29,9 @@ func TestPruningKeepsThePartsThatAMergeWouldUse(t *testing.T) {
 
 func TestPruningKeepsRunsThatAnEditHasNotRepeated(t *testing.T) {
 	for name, edit := range map[string]*Sweep{
-		"fewer runs":  diceSweep(t, "replications: 2"),
-		"failed runs": diceSweep(t, "replications: 15, on_error: skip", "params.fault=panic"),
+		"fewer runs":   diceSweep(t, "replications: 2"),
+		"another seed": diceSweep(t, "replications: 15", "seed=9"),
+		"failed runs":  diceSweep(t, "replications: 15, on_error: skip", "params.fault=panic"),
 	} {
 		out := t.TempDir()
 		ran(t, diceSweep(t, "replications: 15"), Options{Out: out})

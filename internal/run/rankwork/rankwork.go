@@ -59,7 +59,7 @@ func (l *Listing) addRun(ctx context.Context, a *archive.Archive, name string) e
 	}
 	sizes, err := a.List(ctx, name)
 	w := saved.WorkOf(name, m)
-	w.Runs = []turns.Run{{}}
+	w.Runs = []turns.Run{{Scenario: m.Scenario}}
 	w.IsFinished = m.Closing
 	for _, size := range sizes {
 		w.Bytes += size
@@ -95,6 +95,7 @@ func (l *Listing) addEnding(ctx context.Context, a *archive.Archive) error {
 		return nil
 	}
 	var ending struct {
+		Hash    string            `json:"hash"`
 		Sample  *spotcheck.Sample `json:"sample"`
 		Summary string            `json:"summary"`
 	}
@@ -102,7 +103,7 @@ func (l *Listing) addEnding(ctx context.Context, a *archive.Archive) error {
 	if err == nil && stored.Unseal(EndingHeader, data.Bytes(), &ending) == nil {
 		w := OfEnding(ending.Sample, ending.Summary)
 		w.Bytes = int64(data.Len())
-		w.Runs = []turns.Run{{}}
+		w.Runs = []turns.Run{{Scenario: ending.Hash}}
 		w.IsFinished = true
 		l.Work = append(l.Work, w)
 	}

@@ -41,8 +41,14 @@ type Work struct {
 	IsFinished bool `json:"-"`
 }
 
-// Run is the place of one run in a sweep. An archive of ranks has only the zero Run.
-type Run struct{ Point, Replication int }
+// Run identifies one run, whichever program computes it.
+type Run struct {
+	// Scenario is the id of a sweep, or the hash of the scenario of ranks. Both cover the parameters,
+	// the seed and the end, so a short trial does not stand for the whole run.
+	Scenario string
+	// Point and Replication are 0 for ranks.
+	Point, Replication int
+}
 
 // A Turn is the latest start of one program in a store. It says which work that program uses.
 type Turn struct {

@@ -92,7 +92,7 @@ function Files(props: { client: Client; job: string; files: Results["files"] }):
     try {
       await download(client, job, name);
     } catch (error) {
-      setProblem(`${name} could not be downloaded. ${refusal(error).message}`);
+      setProblem(`${name} could not be downloaded: ${refusal(error).message}`);
     }
   };
   return (

@@ -142,6 +142,7 @@ function hintFor({ tool, handles, scene: board }: Pointer): string {
     );
   }
   const total = editor.survey?.platforms.total ?? 0;
-  if (total > platforms.length) return `The map shows a sample of the ${total} platforms.`;
+  const isSample = total > platforms.length && !editor.unmappable;
+  if (isSample) return `The map shows a sample of the ${total} platforms.`;
   return "Click to select, and drag to move. A selected platform shows what its sensors cover.";
 }
