@@ -1,6 +1,7 @@
 package saved
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -85,6 +86,15 @@ func Create(path string, fresh bool, ready func() error) (*Dir, error) {
 		return nil, errors.Join(err, d.Close())
 	}
 	return d, nil
+}
+
+// hasOwnSettings reports whether the file with the name of the settings begins as they do.
+func (d *Dir) hasOwnSettings() bool {
+	if !HoldsRun(d.Path) {
+		return false
+	}
+	data, _ := os.ReadFile(d.file(settingsFile))
+	return bytes.HasPrefix(data, []byte(header(settingsFile)))
 }
 
 // Open opens the directory of an existing run. If lock is set, it locks out other runs.
@@ -189,7 +199,7 @@ func (d *Dir) leftovers() (names []string, err error) {
 	known := append(runEntries(), lockFile, resultsName)
 	temporary := []string{pendingPrefix, newStore, oldStore, checkpointsName + ".fetch", checkpointsName + ".import"}
 	// A run takes the lock before it writes anything, so without that file the names are a user's.
-	if !isFile(d.file(lockFile)) && !HoldsRun(d.Path) {
+	if !isFile(d.file(lockFile)) && !d.hasOwnSettings() {
 		known = []string{resultsName}
 		temporary = nil
 	}

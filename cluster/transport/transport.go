@@ -390,7 +390,8 @@ func (t *Transport) dialHandshake(ctx context.Context, raw net.Conn, kind byte, 
 		}
 		conn = secure
 	}
-	p := preamble{version: t.o.Self.Version, kind: kind, cluster: t.o.Self.Cluster, from: t.o.Self.Name, to: name, challenge: rand.Text()}
+	p := preamble{version: t.o.Self.Version, kind: kind, cluster: t.o.Self.Cluster, from: t.o.Self.Name, to: name}
+	p.challenge = rand.Text()
 	if _, err := conn.Write(p.append(nil)); err != nil {
 		return nil, "", err
 	}

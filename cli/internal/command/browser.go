@@ -51,7 +51,10 @@ func browserCommand(goos, browser, url string) []string {
 		if !strings.Contains(choice, "%s") {
 			choice += " %s"
 		}
-		args := strings.Fields(strings.ReplaceAll(choice, "%s", url))
+		args := strings.Fields(choice)
+		for i, arg := range args {
+			args[i] = strings.ReplaceAll(arg, "%s", url) // the path of a page may contain spaces
+		}
 		if _, err := exec.LookPath(args[0]); err == nil {
 			return args
 		}

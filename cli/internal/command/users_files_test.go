@@ -229,3 +229,14 @@ func TestNodeRefusesAUsersFolders(t *testing.T) {
 		t.Errorf("exit %d: %s", code, said)
 	}
 }
+
+//simnode:norace the command is a process
+func TestAFreshRunKeepsAUsersSettings(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	putFile(t, dir, "day/settings", "mine")
+	code, said := commandIn(t, dir, "run queue-mm1 --data day --fresh")
+	if code != BadUsage || read2(t, filepath.Join(dir, "day", "settings")) != "mine" {
+		t.Errorf("exit %d: %s", code, said)
+	}
+}
