@@ -17,7 +17,7 @@ func TestStudyOutlastsItsJobs(t *testing.T) {
 			lightDay("--name", "day", "--claim", "store", "--workers", "1", "--out", out), more)...)
 	}
 	mistyped := run("--ranks", "2", "--image", "localhost/mistyped:1", "--value", "imagePullPolicy=Never")
-	mistyped.says("check --image")
+	mistyped.says("check the image")
 	paced := run("--ranks", "2", "--pace", "10")
 	s.awaitLog("day", "job running")
 	run("--ranks", "2", "--seed", "77").ends(2, "and is now 77", "--fresh")
