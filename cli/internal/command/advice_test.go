@@ -22,12 +22,6 @@ import (
 	"github.com/simnode/simnode/internal/base/diagnosis"
 )
 
-// programNamed returns the command line of a program, and its commands.
-func programNamed(name string) (*Env, *cobra.Command) {
-	e := &Env{Console: Console{Program: name}, extras: Everything}
-	return e, e.root()
-}
-
 // sourceText is a string in the source, with the parts that are joined to it.
 type sourceText struct{ file, text string }
 

@@ -13,6 +13,12 @@ import (
 	"github.com/spf13/pflag"
 )
 
+// programNamed returns the command line of a program, and its commands.
+func programNamed(name string) (*Env, *cobra.Command) {
+	e := &Env{Console: Console{Program: name}, extras: Everything}
+	return e, e.root()
+}
+
 // fileWriter is a command that writes files into its working directory.
 type fileWriter struct {
 	// flags are the command's flags that this case covers, each after the command's name.
