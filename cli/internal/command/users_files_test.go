@@ -246,3 +246,19 @@ func TestAFreshRunKeepsAUsersSettings(t *testing.T) {
 		t.Errorf("exit %d: %s", code, said)
 	}
 }
+
+//simnode:norace the commands are processes
+func TestNewResultsKeepNoCopyOfEarlierInput(t *testing.T) {
+	t.Parallel()
+	dir := tempDirWith(t, map[string]string{
+		"plain.yaml": "model: platforms\nend: 1 s\ntemplates: {bed: {}}\nplatforms: [{template: bed}]\n",
+		"table.yaml": "model: platforms\nend: 1 s\ntemplates: {bed: {}}\nplatforms: [{template: bed, table: beds.csv}]\n",
+		"beds.csv":   "name\nfirst\n",
+	})
+	for _, file := range []string{"table.yaml", "plain.yaml", "table.yaml", "plain.yaml"} {
+		succeedsIn(t, dir, "run "+file+" --out out")
+		if _, hasCopy := contentsOf(t, filepath.Join(dir, "out"))["as-run.inputs.zip"]; hasCopy != (file == "table.yaml") {
+			t.Fatalf("after %s, the results have a copy of input files: %v", file, hasCopy)
+		}
+	}
+}

@@ -140,6 +140,6 @@ func Close(dir, name string) {
 	if !hasRecord(dir) {
 		return
 	}
-	c, _ := measure(filepath.Join(dir, name)) // The line of a missing file matches nothing.
+	c, _ := measure(filepath.Join(dir, name)) // A missing file gets the zero content.
 	note(dir, name, c, false)
 }

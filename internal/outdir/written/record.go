@@ -118,8 +118,13 @@ func parseLine(line string) (name string, c content, ok bool) {
 	return name, c, errors.Join(errs[:]...) == nil && filepath.IsLocal(name)
 }
 
-// add adds a content in memory. It ends the time in which the file may hold anything.
+// add adds a content in memory. It ends the time in which the file may hold anything. The zero
+// content, which no file has, says that there is no file of that name.
 func (r *record) add(name string, c content) {
+	if c == (content{}) {
+		delete(r.files, name)
+		return
+	}
 	isOutdated := func(old content) bool { return old.size == anySize || old == c }
 	r.files[name] = append(slices.DeleteFunc(r.files[name], isOutdated), c)
 }
