@@ -2,6 +2,10 @@ package warning
 
 // The codes are stable: scenarios and users' programs name them. Kinds explains them.
 const (
+	// Refused marks a finding that is an error in new work. It is only a warning in work that an
+	// earlier release has stored, which must open all the same.
+	Refused = "refused"
+
 	UnusedInput       = "unused-input"
 	UnknownName       = "unknown-name"
 	AmbiguousName     = "ambiguous-name"
@@ -140,6 +144,7 @@ func Kinds() []Kind {
 		{OverdrawnField, biasing, "The model takes more from a field than it holds."},
 
 		{OtherProgram, biasing, "Different programs have computed the results."},
+		{Refused, biasing, "Work that an earlier release has stored has a fault for which new work is refused."},
 		{EarlierRules, biasing, "A stored run keeps rules, defaults or a scenario that have since changed."},
 		{EditedModel, biasing, "An edit does not take full effect in a stored run."},
 		{ForkInPart, biasing, "A fork's change applies only in part."},

@@ -71,6 +71,9 @@ const (
 	// NamesInLoops gives load, from, class and yield the same meaning inside a while loop as outside.
 	NamesInLoops
 
+	// Refusals makes an error of each finding with the code warning.Refused.
+	Refusals
+
 	// Latest is the version of new runs.
 	Latest Version = iota
 )
@@ -105,6 +108,8 @@ func (v Version) String() string {
 		return "waits for holds that are cut short"
 	case NamesInLoops:
 		return "meaning of load, from, class and yield in while loops"
+	case Refusals:
+		return "input that is now refused"
 	}
 	return fmt.Sprint("rule version ", uint8(v))
 }
