@@ -69,6 +69,7 @@ func (l *loader) load(data []byte) error {
 	l.root = parseYAML(l.file, data, &l.problemList)
 	if l.root != nil {
 		l.run()
+		l.refuse(l.scenario.warnings, l.scenario.Program)
 		l.noteDefaults()
 		l.showProposals()
 	}

@@ -26,6 +26,8 @@ type Problem struct {
 	Help string
 
 	remedy diagnosis.Remedy
+	// sparesStored is set if work that an earlier release has stored would only get a warning.
+	sparesStored bool
 }
 
 // String prints "file:line:column: field: text; help", with "file.xlsx#Sheet!D7" for a cell.

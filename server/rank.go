@@ -130,6 +130,7 @@ func (r *rank) execute(ctx context.Context, o session.Options) (end *ending, err
 		return nil, usage.Errorf("--job needs --archive: a directory or object store that all ranks share, for checkpoints and results")
 	}
 	o.Nodes = r.config.JobNodes
+	o.Internal.MayContinue = true
 	// The node has its own watch, so this one ends before the node starts.
 	watch := stuck.NewWatch()
 	ctx, leave := watch.Include(ctx)

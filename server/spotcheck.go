@@ -83,6 +83,9 @@ func checkOrigin(ctx context.Context, p *plan.Plan, from *control.Origin, sample
 // with this program's results. If end is nil, spotCheck keeps a sample for the ending to come.
 func (r *rank) spotCheck(ctx context.Context, p *plan.Plan, end *ending) (*ending, error) {
 	from, newest, err := r.store.newest(ctx, nil, end)
+	if err == nil && from == "" && end == nil && p.Refusal != nil {
+		return nil, p.Refusal
+	}
 	if err == nil {
 		p, err = r.storedPlan(ctx, p, from, saved.RulesOf(newest), end)
 	}

@@ -171,7 +171,10 @@ func (o *Options) spec() control.Spec {
 }
 
 func (o *Options) request() plan.Request {
-	return plan.Request{File: o.File, Models: o.Models, Spec: o.spec(), Resident: o.Internal.Resident}
+	return plan.Request{
+		File: o.File, Models: o.Models, Spec: o.spec(),
+		Resident: o.Internal.Resident, MayContinue: o.Internal.MayContinue,
+	}
 }
 
 // outlines returns a loader of run directories for a process that does not run the whole scenario.

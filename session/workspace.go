@@ -115,6 +115,7 @@ func (w *workspace) open(ctx context.Context) (err error) {
 func (w *workspace) newPlan(ctx context.Context) (_ *plan.Plan, err error) {
 	request := w.request()
 	request.Ledger = w.ledger
+	request.MayContinue = w.Resume && w.Data != "" && (w.policy.Archive != "" || saved.HoldsRun(w.Data))
 	request.Observer = w.observer(w.Nodes)
 	switch request.Paging, err = w.openPaging(w.settingsAtFirst(), w.Nodes); {
 	case err != nil:
@@ -152,6 +153,9 @@ func (w *workspace) createRun(ctx context.Context) (err error) {
 		case found.After > 0:
 			return usage.Wrap(&saved.AheadError{Where: where, Number: found.After})
 		}
+	}
+	if w.plan.Refusal != nil {
+		return w.plan.Refusal
 	}
 	if err := w.beginDir(ctx, s, w.plan.Bundle); err != nil {
 		return err

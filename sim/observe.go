@@ -194,6 +194,8 @@ type Final struct {
 	Sent declared.FinalStates[EntityID]
 	// Pending is for the engine. It holds the events of Builder.ReportPending, in no particular order.
 	Pending []declared.Pending
+	// Findings is for the engine. It holds the engine's warnings about the run.
+	Findings []string
 	// Positions is Position, but returns false for an entity that does not exist at the end. It is
 	// nil without a space.
 	Positions func(id EntityID) (Vec, bool)

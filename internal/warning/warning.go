@@ -108,6 +108,16 @@ func Read(line string) Warning {
 	return Warning{Code: Other, CanBias: true, Text: line}
 }
 
+// Refusals returns the texts of the lines that have the code Refused.
+func Refusals(lines []string) (texts []string) {
+	for _, line := range lines {
+		if w := Read(line); w.Code == Refused {
+			texts = append(texts, w.Text)
+		}
+	}
+	return texts
+}
+
 // split reads "code: subject" or "code".
 func split(mark string) (code, subject string) {
 	code, subject, _ = strings.Cut(mark, ":")

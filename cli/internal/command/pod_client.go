@@ -49,6 +49,7 @@ func (e *Env) checkClientOfRank(ctx context.Context, o session.Options) error {
 	if err != nil || client == nil || client.Sample.IsOwn() {
 		return err
 	}
+	o.Internal.MayContinue = true
 	p, err := session.PackOutline(ctx, o)
 	if err == nil {
 		err = p.CheckClient(ctx, client)

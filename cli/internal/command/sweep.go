@@ -48,6 +48,8 @@ type SweepFlags struct {
 	runsCSV, view                  string
 	format                         *Word
 	pinned                         pinnedFork
+	// mayContinue is set if the sweep uses the rows that its output has.
+	mayContinue bool
 }
 
 func NewSweepFlags() *SweepFlags {
@@ -83,7 +85,7 @@ func (e *Env) LoadSweep(cmd *cobra.Command, f *SweepFlags, file string) (*sweep.
 	}
 	f.Spec.Name, f.Spec.Replications = e.Locate(file), f.Replications.N
 	f.pinned.prepare(&f.Spec)
-	s, err := loadUntilDone(cmd.Context(), f.Spec, e.Models)
+	s, err := f.loadUntilDone(cmd.Context(), e.Models)
 	if err != nil {
 		return nil, err
 	}
@@ -101,10 +103,17 @@ func (e *Env) LoadSweep(cmd *cobra.Command, f *SweepFlags, file string) (*sweep.
 
 // loadUntilDone is like sweep.Load, but returns as soon as ctx is done, although reading a file and
 // a model's setup cannot be interrupted.
-func loadUntilDone(ctx context.Context, spec sweep.Spec, models []sim.Model) (*sweep.Sweep, error) {
+func (f *SweepFlags) loadUntilDone(ctx context.Context, models []sim.Model) (*sweep.Sweep, error) {
 	var s *sweep.Sweep
 	var err error
-	if !wait.For(ctx, wait.Go(func() { s, err = sweep.Load(ctx, spec, models) })) {
+	load := func() {
+		if f.mayContinue {
+			s, err = sweep.LoadFor(ctx, f.Spec, models, f.out)
+		} else {
+			s, err = sweep.Load(ctx, f.Spec, models)
+		}
+	}
+	if !wait.For(ctx, wait.Go(load)) {
 		return nil, ctx.Err()
 	}
 	return s, err
@@ -188,6 +197,7 @@ func (e *Env) sweepFile(cmd *cobra.Command, f *SweepFlags, file string) (err err
 		e.Notify(fmt.Sprintf("answering probes at http://%s", probes.Addr()))
 	}
 	f.Yes = f.Yes || flags.Changed("only")
+	f.mayContinue = !f.options.Fresh
 	s, err := e.LoadSweep(cmd, f, file)
 	if f.options.Part.Of > 0 {
 		err = e.checkClientOfPart(ctx, s, err)

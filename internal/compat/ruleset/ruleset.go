@@ -78,6 +78,9 @@ const (
 	Latest Version = iota
 )
 
+// Spared is the newest version of stored work. It has all corrections, but no refusals.
+const Spared = Refusals - 1
+
 // String names what the version has corrected. Stored bundles hold some of the names, so they must
 // not change.
 func (v Version) String() string {

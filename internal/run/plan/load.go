@@ -10,6 +10,7 @@ import (
 	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/run/tablestore"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/record"
@@ -35,12 +36,17 @@ type Request struct {
 	Ledger *parallel.Ledger
 	// Resident is nil unless the process performs one run after another. Only Load follows it.
 	Resident *Resident
+	// MayContinue is set if the file may describe a run that an earlier release has stored. Pack then
+	// puts a refusal that spares such a run into Plan.Refusal.
+	MayContinue bool
 }
 
 // Internal holds the options of a session that only simnode itself sets.
 type Internal struct {
 	// Resident is nil unless the process performs one run after another.
 	Resident *Resident
+	// MayContinue is Request.MayContinue.
+	MayContinue bool
 	// JournalLimit, unless 0, is the size in bytes at which the journal of a run in this process is
 	// full. It lets tests reach a roll-over with few inputs.
 	JournalLimit int
@@ -73,6 +79,20 @@ func (r Request) Load(ctx context.Context, keep sim.Keep) (*Plan, error) {
 // Pack sets the scenario up like Load, and packs it with its input files, for a run that is saved
 // or sent elsewhere.
 func (r Request) Pack(ctx context.Context, keep sim.Keep) (*Plan, error) {
+	p, refusal := r.pack(ctx, keep)
+	if !r.MayContinue || !scenario.RefusesOnlyNewWork(refusal) {
+		return p, refusal
+	}
+	r.Spec.Rules = ruleset.Spared
+	p, err := r.pack(ctx, keep)
+	if err != nil {
+		return nil, err
+	}
+	p.Refusal = refusal
+	return p, nil
+}
+
+func (r Request) pack(ctx context.Context, keep sim.Keep) (*Plan, error) {
 	return interruptibly(ctx, r.File, func() (*Plan, error) {
 		options, err := r.fetch(ctx)
 		if err != nil {

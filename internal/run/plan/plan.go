@@ -36,6 +36,8 @@ type Plan struct {
 	Level record.Level
 	// Bundle is the scenario packed with its input files. It is nil after Load.
 	Bundle []byte
+	// Refusal, unless nil, forbids a new run of the plan; see Request.MayContinue.
+	Refusal error
 	// tables has the large tables that Bundle names.
 	tables scenario.TableStore
 	// parsed has the tables that local nodes need not parse again. It may be nil.

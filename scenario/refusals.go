@@ -1,0 +1,51 @@
+package scenario
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/simnode/simnode/internal/compat/ruleset"
+	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/sim"
+)
+
+// refuse makes a problem of each finding with the code warning.Refused, unless an earlier release
+// has stored the run. p may be nil.
+func (l *loader) refuse(findings []Problem, p *sim.Program) {
+	if l.rules.Version() < ruleset.Refusals {
+		return
+	}
+	if p != nil {
+		for _, text := range warning.Refusals(p.Warnings) {
+			l.addRefusal(newProblem(l.place("model"), "model", faultf("", "%s", text)))
+		}
+	}
+	for _, finding := range findings {
+		last := &finding.Text // The mark ends the line; see newWarning.
+		if finding.Help != "" {
+			last = &finding.Help
+		}
+		if read := warning.Read(*last); read.Code == warning.Refused {
+			*last = read.Text
+			l.addRefusal(finding)
+		}
+	}
+}
+
+func (r *problemList) addRefusal(p Problem) {
+	p.sparesStored = true
+	if slices.Contains(r.list, p) {
+		return
+	}
+	r.count++
+	if r.count <= maxProblems {
+		r.list = append(slices.Clip(r.list), p) // The points of a sweep share the list.
+	}
+}
+
+// RefusesOnlyNewWork reports whether err refuses a scenario that would open if an earlier release
+// had stored it. It is for simnode itself.
+func RefusesOnlyNewWork(err error) bool {
+	problems, ok := errors.AsType[Problems](err)
+	return ok && slices.ContainsFunc(problems, func(p Problem) bool { return p.sparesStored })
+}
