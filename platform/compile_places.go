@@ -259,5 +259,6 @@ func (pr *placeReader) readRanges() {
 		node.Warn(warning.UnusedInput, "remove it", "not used: ground ranges apply only on the earth")
 	} else if node.Exists() {
 		pr.world.slant = pr.source.choice(node, []string{"ground", "slant"}) == "slant"
+		pr.world.statesRanges = true
 	}
 }

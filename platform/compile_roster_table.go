@@ -159,7 +159,7 @@ func (ros *roster) placeRows(b *batch, table scenario.Table) {
 			ros.files.read.gaps = ros.files.read.gaps || *to != 0
 		}
 		if len(empty) > 0 && axis < 2 && !hasPlace {
-			table.Cell(empty[0], name, "").Warn(warning.MissingValue,
+			table.Cell(empty[0], name, "").Warn(warning.Refused,
 				`fill it in, or say with "at" or "in" where such platforms are`,
 				"the platform has no %s, and is placed at 0 (%d in all)", name, len(empty))
 		}

@@ -18,6 +18,8 @@ type geometry struct {
 	unbounded bool
 	// slant is set if sensors and radios on the earth, a sphere, measure along straight lines.
 	slant bool
+	// statesRanges is set if the scenario says how they measure.
+	statesRanges bool
 	// everywhere is the longest range that a platform can have, in metres.
 	everywhere float64
 }
@@ -150,6 +152,9 @@ func (g *geometry) axisLimits(axis int) reflect.StructTag {
 
 // Slant reports whether the scenario is on the earth and has "ranges: slant".
 func (g *geometry) Slant() bool { return g.slant }
+
+// StatesRanges reports whether the scenario is on the earth and has the key ranges.
+func (g *geometry) StatesRanges() bool { return g.statesRanges }
 
 // Range returns the distance between two positions as sensors and radios count it, in metres.
 func (g *geometry) Range(from, to sim.Vec) float64 {

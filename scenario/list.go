@@ -85,12 +85,12 @@ func (b *binder) checkElementSpaces(f *field, path string, items []*node, i int)
 	}
 }
 
-// checkValueSpaces warns of a single value that looks like several. "3 600 s" is plausible in a
+// checkValueSpaces refuses a single value that looks like several. "3 600 s" is plausible in a
 // scenario file, but on a command line it may be an attempt to vary a parameter.
 func (b *binder) checkValueSpaces(f *field, path string, n *node) {
 	sum := len(durationTerm.FindAllString(n.Text, 2)) > 1
 	if (sum || n.At.File == setFlag) && f.listLikelihood(n.Text) == probablySeveral {
-		b.warn(warning.AssumedValue,
+		b.warn(warning.Refused,
 			n.At, path, f.readAsOne(n.Text, "to try several values, use sweep --vary with commas"))
 	}
 }

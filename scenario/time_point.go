@@ -93,11 +93,11 @@ func (c *calendar) assumption(f *field, text string) *fault {
 // mayMeanClock reports whether a user who writes 7:00 may well mean a time of day.
 func (f *field) mayMeanClock() bool { return f.time == pointInTime || f.tag.Get("clock_help") != "" }
 
-// ignoredStart warns of a start beside a time of day that the model takes from a default instead.
+// ignoredStart refuses a start beside a time of day that the model takes from a default instead.
 func (b *binder) ignoredStart() (warnings []Problem) {
 	for _, f := range b.fields {
 		if b.calendar.given && f.time == timeOfDay && b.whyUnused(f) == "" && b.givenParam(f.name) == nil {
-			warnings = append(warnings, newWarning(warning.AssumedTime, b.place("start"), "start",
+			warnings = append(warnings, newWarning(warning.Refused, b.place("start"), "start",
 				faultf("set "+join("params", f.name)+" too", "not used for the model's time of day")))
 		}
 	}

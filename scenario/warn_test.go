@@ -168,8 +168,8 @@ func TestParameterWarnings(t *testing.T) {
 		wantLines(t, params, got, want...)
 	}
 	for set, want := range map[string]string{
-		"params.count=50 100": `^--set params.count: "50 100" is read as one value`,
-		"end=10 min 20 min":   `^--set end: .* write 30m`,
+		"params.count=50 100": `^refused: --set params.count: "50 100" is read as one value`,
+		"end=10 min 20 min":   `^refused: --set end: .* write 30m`,
 		"cuont=5":             `did you mean "params.count"\?`,
 	} {
 		got, _ := loadDepot(t, "", "", set)

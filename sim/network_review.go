@@ -73,7 +73,7 @@ func (n *Network) isFree(cost func(Arc) float64) bool {
 	return true
 }
 
-// reviewCost warns of routes by a length or a delay that no edge has. A model's own cost may well
+// reviewCost refuses routes by a length or a delay that no edge has. A model's own cost may well
 // be 0 throughout, to find out what is connected.
 func (n *Network) reviewCost(cost func(Arc) float64) {
 	if n.b == nil || n.b.done || len(n.edges) == 0 {
@@ -87,7 +87,7 @@ func (n *Network) reviewCost(cost func(Arc) float64) {
 		column = "delay"
 	}
 	if column != "" && n.isFree(cost) {
-		n.b.Warn(warning.MissingValue, "network "+n.name, "network %s is searched by %s, but no edge "+
+		n.b.Warn(warning.Refused, "network "+n.name, "network %s is searched by %s, but no edge "+
 			"has one, so every path costs 0: give each edge a %[2]s, or use sim.ByHops", n.name, column)
 	}
 }

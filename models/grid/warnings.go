@@ -125,7 +125,7 @@ func (p *Params) reviewDistribution(w *warnings) {
 			"params.peak and the column share are not used, because the buses have a "+
 				"load; remove them")
 	}
-	warnOfRows(w, warning.DoubtfulValue, "units", p.Units,
+	warnOfRows(w, warning.Refused, "units", p.Units,
 		"units never fail in a distribution network, where they only "+
 			"lower the net load of their bus; set mttf to 0", func(u Unit) bool { return u.MTTF > 0 })
 	warnOfRows(w, warning.UnusedInput, "units", p.Units,
@@ -143,9 +143,9 @@ func (p *Params) reviewDistribution(w *warnings) {
 			"but this line has none; give it a device, or leave them empty", func(l Line) bool {
 			return !l.hasDevice() && (l.Switching > 0 || l.DeviceFailure > 0)
 		})
-	warnOfRows(w, warning.DoubtfulValue, "lines",
+	warnOfRows(w, warning.Refused, "lines",
 		p.Lines, "a device at a source clears every fault, despite its "+
-			"device_failure; put a line with the backup breaker before it", func(l Line) bool {
+			"device_failure; put a line with the backup breaker before it, or leave that cell empty", func(l Line) bool {
 			return l.DeviceFailure > 0 && l.Device != "tie" &&
 				(slices.Contains(p.Sources, l.From) || slices.Contains(p.Sources, l.To))
 		})

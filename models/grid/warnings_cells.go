@@ -5,7 +5,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// reviewCells names the empty, unknown and zero cells that are unlikely to mean what they do.
+// reviewCells refuses or names the empty, unknown and zero cells that are unlikely to mean what they do.
 func (p *Params) reviewCells(w *warnings) {
 	p.reviewUnknownCells(w)
 	p.reviewSoundLines(w)
@@ -20,10 +20,10 @@ func (p *Params) reviewCells(w *warnings) {
 	if len(p.Sources) == 0 || !p.busesHaveLoads() {
 		return
 	}
-	warnOfRows(w, warning.MissingValue, "buses", p.Buses, "the bus has customers but an empty load, "+
+	warnOfRows(w, warning.Refused, "buses", p.Buses, "the bus has customers but an empty load, "+
 		"so eens leaves it out; fill in its load, or write 0",
 		func(b Bus) bool { return b.Customers > 0 && b.Load == 0 && b.LoadCell == sim.CellEmpty })
-	warnOfRows(w, warning.MissingValue, "buses", p.Buses, "the bus has a load, but its customers "+
+	warnOfRows(w, warning.Refused, "buses", p.Buses, "the bus has a load, but its customers "+
 		"are empty, so saifi and saidi leave it out; fill in their number, or write 0",
 		func(b Bus) bool { return b.Load > 0 && b.Customers == 0 && b.CustomersCell == sim.CellEmpty })
 }
@@ -39,13 +39,13 @@ func (p *Params) reviewUnknownCells(w *warnings) {
 		{"repair_time", func(l Line) sim.Presence { return l.RepairCell }},
 		{"transient", func(l Line) sim.Presence { return l.TransientCell }},
 	} {
-		warnOfRows(w, warning.MissingValue, "lines."+column.name, p.Lines, "it is unknown, but is read "+
+		warnOfRows(w, warning.Refused, "lines."+column.name, p.Lines, "it is unknown, but is read "+
 			"like an empty cell; fill it in or, if the parameters are meant, leave the cell empty",
 			func(l Line) bool { return column.cell(l) == sim.CellUnknown })
 	}
 }
 
-// reviewSoundLines names the lines that never fail for want of a value, while others do fail. A tie
+// reviewSoundLines refuses the lines that never fail for want of a value, while others do fail. A tie
 // needs no rate, since it is usually just a switch.
 func (p *Params) reviewSoundLines(w *warnings) {
 	othersFail := p.anyLine(func(l Line) bool { return p.componentOf(l).perYear > 0 })
@@ -56,7 +56,7 @@ func (p *Params) reviewSoundLines(w *warnings) {
 		usesParameter := othersFail && p.FaultsPerKM > 0 && !l.hasOwnRate() && l.Device != "tie"
 		return l.FaultsPerKM > 0 || usesParameter
 	}
-	warnOfRows(w, warning.MissingValue, "lines", p.Lines, "the line has a rate per km but no length, "+
+	warnOfRows(w, warning.Refused, "lines", p.Lines, "the line has a rate per km but no length, "+
 		"so it never fails; give it a length or, if that is meant, write 0", lacksLength)
 
 	lacksRate := func(l Line) bool {
@@ -65,7 +65,7 @@ func (p *Params) reviewSoundLines(w *warnings) {
 		return !l.hasOwnRate() && !isPoint && !isUnknown && l.Device != "tie"
 	}
 	if othersFail && p.FaultsPerKM == 0 {
-		warnOfRows(w, warning.MissingValue, "lines", p.Lines, "the line has no rate of faults, so it "+
+		warnOfRows(w, warning.Refused, "lines", p.Lines, "the line has no rate of faults, so it "+
 			"never fails; give it one or, if that is meant, write 0", lacksRate)
 	}
 }

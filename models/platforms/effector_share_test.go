@@ -60,11 +60,8 @@ func TestACommandedUseKeepsToItsTarget(t *testing.T) {
 	r.Expect("fell.max", 10.9, 0)
 }
 
-func TestRemoversThatCannotShareGetAWarning(t *testing.T) {
-	warnings := battery(t, 2, 2, 12, "removes: true", "").Load().Warnings
-	if len(warnings) != 1 || !strings.Contains(warnings[0], "gun.g0 and gun.g1 may spend their time on the same mark") {
-		t.Errorf("the warnings are %q, want one about two guns on the same mark", warnings)
-	}
+func TestRemoversThatCannotShareAreRefused(t *testing.T) {
+	battery(t, 2, 2, 12, "removes: true", "").Refused("gun.g0 and gun.g1 may spend their time on the same mark")
 	const remover = "{is: effector, reach: 1 km, every: 1 s, targets: hostile, removes: true}"
 	opposed := platformtest.New(t, platforms.Model(), `
 end: 1 min

@@ -35,14 +35,14 @@ func TestCellsThatAreReadAsSomethingElseGetAWarning(t *testing.T) {
 	const link, trip = "s,t,600,10,1800", tripsHeader + "0 s,s,t\n"
 	for want, c := range map[string]*platformtest.Case{
 		`"n/a" is an unknown value`: roster("name,crew\na,1\nb,n/a\n"),
-		"has no y, and is placed":   roster("x (m),y (m)\n1,1\n2,\n"),
 		"means the distance":        town(t, "s,t,0,10,1800", "trips: t.csv", "", "t.csv", trip),
 		"means an open road":        town(t, "s,t,600,0,1800", "trips: t.csv", "", "t.csv", trip),
-		"lacks a coordinate": town(t, link, "trips: t.csv", "", "t.csv",
-			"depart,from_x (m),from_y (m),to\n0 s,1,1,t\n1 s,,1,t\n"),
 		"start or end is empty": town(t, link, "trips: t.csv, counts: c.csv", "", "t.csv", trip,
 			"c.csv", "from,to,count,start,end\ns,t,1,0 s,1 h\ns,t,1,,2 h\n"),
 	} {
 		expectWarning(t, c.Load().Warnings, want)
 	}
+	roster("x (m),y (m)\n1,1\n2,\n").Refused("has no y, and is placed")
+	town(t, link, "trips: t.csv", "", "t.csv", "depart,from_x (m),from_y (m),to\n0 s,1,1,t\n1 s,,1,t\n").
+		Refused("lacks a coordinate")
 }

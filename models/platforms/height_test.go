@@ -8,11 +8,12 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 )
 
-func TestAHeightBeyondARangeGetsAWarning(t *testing.T) {
+func TestAHeightBeyondARangeNeedsTheKeyRanges(t *testing.T) {
 	const (
 		eye, radio = "parts: {eye: {is: sensor, range: 5 km}}", "parts: {vhf: {is: radio, range: 5 km}}"
 		sends      = radio + ", rules: [{at: 1 s, do: vhf.send(ping())}]"
@@ -36,7 +37,6 @@ func TestAHeightBeyondARangeGetsAWarning(t *testing.T) {
 		{"parts: {eye: {is: sensor, law: definite-range, sweep_width: 10 km}}", "", high, seen},
 		{"", eye, high, "the height between craft.eye and post"},
 		{sends, hears, high, "the height between post.vhf and craft"},
-		{"parts: {gun: {is: effector, reach: 5 km, targets: craft}}", "", high, "differ by a height of at least 500000 m"},
 
 		{eye, "", "at: {lat: 0 deg, lon: 0 deg, alt: 5 km}", ""},
 		{eye, "", high + ", count: 0", ""},
@@ -48,7 +48,7 @@ func TestAHeightBeyondARangeGetsAWarning(t *testing.T) {
 		{strings.Replace(sends, "5 km", "horizon", 1), hears, high, ""},
 		{"parts: {gun: {is: effector, reach: 5 km, targets: craft}}", mover + ", rules: [{on: start, do: move.go(ground)}]", high, ""},
 	} {
-		warnings := platformtest.New(t, platforms.Model(), `
+		scenario := platformtest.New(t, platforms.Model(), `
 end: 1 h
 space: {kind: earth}
 sides: {blue: {hostile: [red]}, red: {}}
@@ -57,11 +57,28 @@ places: {ground: {lat: 0 deg, lon: 0 deg}, orbit: {lat: 0 deg, lon: 0 deg, alt: 
 routes: {up: [ground, orbit]}
 templates: {post: {`+c.post+`}, craft: {`+c.craft+`}, probe: {}}
 platforms: [{template: post, side: blue, at: ground}, {template: craft, `+c.start+`}]`,
-			"track.csv", "id,time,lat,lon,alt (m)\n1,0,0,0,0\n1,600,0,0,500000\n").Load().Warnings
-		if all := strings.Join(warnings, "\n"); !strings.Contains(all, c.want) || c.want == "" && strings.Contains(all, " height ") {
-			t.Errorf("%+v: got warnings %q, want %q", c, warnings, c.want)
+			"track.csv", "id,time,lat,lon,alt (m)\n1,0,0,0,0\n1,600,0,0,500000\n")
+		if c.want != "" {
+			if c.start == "table: track.csv" {
+				scenario.Refused(c.want, `the column "id" is not used`)
+			} else {
+				scenario.Refused(c.want)
+			}
+			scenario.Set = []string{"ranges=ground"}
+		}
+		if warnings := scenario.Load().Warnings; strings.Contains(strings.Join(warnings, "\n"), " height ") {
+			t.Errorf("%+v: got warnings %q, want none about height", c, warnings)
 		}
 	}
+}
+
+func TestAHeightBeyondAReachIsNamed(t *testing.T) {
+	scenario := platformtest.New(t, platforms.Model(), `
+end: 1 h
+templates: {post: {parts: {gun: {is: effector, reach: 5 km, targets: craft}}}, craft: {}}
+platforms: [{template: post, at: [0 m, 0 m]}, {template: craft, at: [0 m, 0 m, 500 km]}]`)
+	scenario.Rules = ruleset.Spared
+	expectWarning(t, scenario.Load().Warnings, "differ by a height of at least 500000 m")
 }
 
 func TestNoShippedScenarioHasAHeightBeyondARange(t *testing.T) {

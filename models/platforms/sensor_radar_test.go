@@ -276,6 +276,8 @@ func TestMistakesWithWavesAreNamed(t *testing.T) {
 		"threshold is already":     {"", "r: {" + radio + ", bandwidth: 1 MHz, threshold: 3 dB, sensitivity: -90 dBm}"},
 		"no power setting, unlike": {"", "r: {" + radio + ", sensitivity: -90 dBm}", "parts: {r: {is: radio}}"},
 		"only a radar or":          {"", "r: {is: sensor, range: 1 km, every: 1 s, probability: it.snr / (20 dB)}"},
+		"spread over the derived":  {"", "r: {" + radar + ", false_alarms: 1}"},
+		"sees through the earth":   {"space: {kind: earth}\nranges: slant", "r: {is: sensor, range: 3000 km}"},
 		"above max_elevation":      {"", "r: {is: sensor, range: 1 km, min_elevation: 9 deg, max_elevation: 8 deg}"},
 	} {
 		scenario(c[0], c[1], c[2]).Refused(want)
@@ -284,10 +286,8 @@ func TestMistakesWithWavesAreNamed(t *testing.T) {
 		"gain: it has no effect":  {"", "r: {is: sensor, range: 1 km, gain: 3 dB}"},
 		"power: it has no effect": {"", "r: {" + radar + "}", "parts: {j: {is: jammer, power: 1 W, frequency: 9 GHz, bandwidth: 1 MHz}}"},
 		"b.r shares no band with": {"", "r: {" + radio + ", sensitivity: -90 dBm}", "parts: {r: {is: radio, power: 1 W, frequency: 2 GHz, sensitivity: -90 dBm}}"},
-		"spread over the derived": {"", "r: {" + radar + ", false_alarms: 1}"},
 		"cross_section: not used": {"", "", "cross_section: 1 m2"},
 		"no emitter that":         {"", "r: {is: sensor, passive: true, sensitivity: -60 dBm, every: 1 s}"},
-		"sees through the earth":  {"space: {kind: earth}\nranges: slant", "r: {is: sensor, range: 3000 km}"},
 	} {
 		if got := strings.Join(scenario(c[0], c[1], c[2]).Load().Warnings, "\n"); !strings.Contains(got, want) {
 			t.Errorf("got %q, want %q", got, want)

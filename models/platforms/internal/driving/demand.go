@@ -327,7 +327,7 @@ func (r *demandReader) readTrips() {
 		}
 	}
 	if len(incomplete) > 0 {
-		incomplete[0].Warn(warning.MissingValue, "fill in both coordinates, or name a zone or junction",
+		incomplete[0].Warn(warning.Refused, "fill in both coordinates, or name a zone or junction",
 			"this end of a trip lacks a coordinate, which is read as 0 (%d in all)", len(incomplete))
 	}
 	if len(rows) > 0 && table.Has("id") {

@@ -219,8 +219,8 @@ func (e *effector) checkTargets(target platform.Template, height, _ float64) {
 	for _, o := range all.removers[target] {
 		named := e.slot.Setting("effect").Exists() && o.slot.Setting("effect").Exists()
 		if o.Effect != e.Effect && !named && (o.slot.Template() != e.slot.Template() || !e.slot.Single()) {
-			e.slot.Setting("removes").Warn(warning.DoubtfulValue,
-				"give both the same effect, as in \"effect: "+o.Effect+"\"",
+			e.slot.Setting("removes").Warn(warning.Refused,
+				"give both the same effect, as in \"effect: "+o.Effect+"\", or, if that is meant, name both effects",
 				"%s and %s may spend their time on the same %s, because their effects have different names", o.slot, e.slot, name)
 			break
 		}

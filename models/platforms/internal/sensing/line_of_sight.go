@@ -64,14 +64,15 @@ func (l lineOfSight) raised(at sim.Vec, height float64) sim.Vec {
 	return at
 }
 
-// warnOfHeights warns if a range on the earth is less than the height between the part and a
-// platform that it chooses.
-func warnOfHeights(slot *platform.Slot, whom platform.Selection, reach float64, help string) {
+// checkHeights asks for the key ranges if a range on the earth is less than the height between the
+// part and a platform that it chooses.
+func checkHeights(slot *platform.Slot, whom platform.Selection, reach float64) {
 	slot.Meets(whom, func(other platform.Template, _, most float64) {
-		if w := slot.World(); most > reach && w.Space().Spec().Kind == sim.Earth && !w.Slant() {
-			slot.Setting("range").Warn(warning.DoubtfulValue,
-				`add "ranges: slant" to the scenario, or `+help, "the height between %s and %s can be %.7g m, which is more than the range of %.7g m, "+
-					"but on the earth a range counts only the distance over the ground", slot, w.TemplateName(other), most, reach)
+		if w := slot.World(); most > reach && w.Space().Spec().Kind == sim.Earth && !w.StatesRanges() {
+			slot.Setting("range").Warn(warning.Refused,
+				`add "ranges: slant" to the scenario if the height counts, or else "ranges: ground"`,
+				"the height between %s and %s can be %.7g m, which is more than the range of %.7g m",
+				slot, w.TemplateName(other), most, reach)
 		}
 	})
 }

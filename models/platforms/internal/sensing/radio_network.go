@@ -110,7 +110,7 @@ func (r *radio) audienceOf(t *platform.MessageType) (a radioAudience) {
 	}
 	_, reach := r.set.Range.Range()
 	if r.set.Range.Word() == "" {
-		warnOfHeights(r.slot, a.platforms, reach, "increase the range, or put the two on different networks")
+		checkHeights(r.slot, a.platforms, reach)
 	}
 	return a
 }

@@ -132,10 +132,9 @@ func installSensor(slot *platform.Slot, set *sensorSettings) {
 	if s.hasEquation() {
 		s.installEquation()
 	}
-	s.warnOfEarth(reach)
+	s.checkEarth(reach)
 	if slot.Looks(s.sight.groundReach(reach)); !s.hasEquation() && !strings.Contains(strings.Join(slot.Setting("probability").Words(), ""), ".alt") {
-		warnOfHeights(slot, set.Sees, reach, "restrict \"sees\"; or scan, as in every: 5 s, and write probability: 1 if "+
-			"abs(it.position.alt - position.alt) < ... else 0")
+		checkHeights(slot, set.Sees, reach)
 	}
 	slot.OnStart(func(p *platform.Platform) {
 		state := s.state.Of(p)
@@ -242,11 +241,11 @@ func (s *sensor) check() {
 	warnUnless(s.slot, s.Horizon || s.sight.terrain != nil, "add horizon: true", "height", "target_height")
 }
 
-// warnOfEarth warns if nothing keeps a long slant range from passing through the earth.
-func (s *sensor) warnOfEarth(reach float64) {
+// checkEarth refuses a long slant range that nothing keeps from passing through the earth.
+func (s *sensor) checkEarth(reach float64) {
 	if s.sight.slant && reach > 1e6 && !s.written("horizon") && !s.limitsElevation() {
-		s.slot.Setting("horizon").Warn(warning.DoubtfulValue,
-			"add horizon: true, or a min_elevation", "%s sees through the earth", s.slot)
+		s.slot.Setting("horizon").Warn(warning.Refused,
+			"add horizon: true or a min_elevation or, if that is meant, horizon: false", "%s sees through the earth", s.slot)
 	}
 }
 

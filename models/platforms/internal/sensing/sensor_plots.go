@@ -40,7 +40,7 @@ func (s *sensor) declarePlots() {
 		s.slot.Setting("false_alarms").Errorf("add a period, as in every: 5 s",
 			"false alarms require scans")
 	} else if s.hasEquation() && s.written("false_alarms") && !s.written("range") {
-		s.slot.Setting("false_alarms").Warn(warning.AssumedValue, "add a range",
+		s.slot.Setting("false_alarms").Warn(warning.Refused, "add a range",
 			"false alarms are spread over the derived range, which changes with the targets of the scenario")
 	}
 }

@@ -112,7 +112,7 @@ func (s *sensor) installEquation() {
 				s.slot)
 		} else if !s.Range.Given() {
 			s.slot.Looks(s.sight.groundReach(q.reach))
-			s.warnOfEarth(q.reach)
+			s.checkEarth(q.reach)
 		}
 	})
 }
