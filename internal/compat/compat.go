@@ -9,7 +9,6 @@ package compat
 import (
 	"slices"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -62,8 +61,6 @@ const TimeShares = "results, which lack the shares of machines' time"
 const LateTracks = "counts of platforms whose tracks have not begun"
 
 // Since returns the entries of p.Model.Corrections[known:] that can affect the program's scenario.
-// It leaves out the rule versions that the program does not follow: they change nothing in its run,
-// and its scenario warns of them.
 func Since(p *sim.Program, known int) (entries []string) {
 	all := p.Model.Corrections
 	if known < 0 || known > len(all) {
@@ -75,22 +72,6 @@ func Since(p *sim.Program, known int) (entries []string) {
 		}
 	}
 	return entries
-}
-
-func affects(entry string, p *sim.Program) bool {
-	if slices.Contains(p.Unaffected, entry) {
-		return false
-	}
-	if entry == GaugeExtremes {
-		isGauge := func(s *sim.SeriesInfo) bool { return s.Kind == sim.GaugeSeries }
-		return slices.ContainsFunc(p.Series, isGauge)
-	}
-	for v := ruleset.At(p.Rules).Version() + 1; v <= ruleset.Latest; v++ {
-		if entry == v.String() {
-			return false
-		}
-	}
-	return true
 }
 
 // WithoutForks returns the entries that concern a run that is neither forked nor split.
