@@ -51,7 +51,7 @@ func ReadFeatures(b *sim.Builder, file sim.File, conditions ...Where) ([]Feature
 func choose(
 	b *sim.Builder, file sim.File, conditions []Where, usable func(*geodata.Feature) bool,
 ) (chosen []*geodata.Feature, err error) {
-	content, err := geodata.Read(file.Data, b.Space().Kind == sim.Earth, file.Rules)
+	content, err := geodata.Read(file.Data, b.Space().Kind == sim.Earth)
 	if sidefiles.Kind(file.Name) == sidefiles.Shapefile && !sidefiles.IsArchive(file.Data) {
 		b.Warn(warning.DoubtfulGeography, file.Name,
 			`%s: its sidecar files were not loaded; if they exist, the model's parameter lacks the tag geo:"yes"`,

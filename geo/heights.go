@@ -15,7 +15,7 @@ type Heights struct{ grid *geodata.Grid }
 // ReadHeights reads a GeoTIFF file, an SRTM tile or an ESRI ASCII grid. The live view takes its
 // terrain from the first grid that a model reads.
 func ReadHeights(b *sim.Builder, file sim.File) (Heights, error) {
-	grid, err := geodata.ReadGrid(file.Name, file.Data, nil, b.Space().Kind == sim.Earth, file.Rules)
+	grid, err := geodata.ReadGrid(file.Name, file.Data, nil, b.Space().Kind == sim.Earth)
 	if err != nil {
 		return Heights{}, fmt.Errorf("%s: %w", file.Name, err)
 	}

@@ -25,6 +25,6 @@ type (
 // OpenStreetMap data, lines in a format such as GeoJSON, osmnx edges, or TNTP. Positions are in the
 // given kind of space. A parameter that may name a Shapefile needs the tag geo:"yes".
 func ReadStreets(file sim.File, space sim.SpaceKind, profile string) (*Streets, error) {
-	options := streets.Options{Profile: profile, Earth: space == sim.Earth, Rules: file.Rules}
+	options := streets.Options{Profile: profile, Earth: space == sim.Earth}
 	return options.Read(file.Data, nil)
 }

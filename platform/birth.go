@@ -1,7 +1,6 @@
 package platform
 
 import (
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/recovery/schema"
 )
 
@@ -11,7 +10,7 @@ type Birth = schema.Birth
 
 // ordersByBirth reports whether the engine orders the ties of the template's platforms by birth.
 func (t *template) ordersByBirth() bool {
-	return t.spawned && t.world.instant && t.world.Rules().Has(ruleset.BirthOrder)
+	return t.spawned && t.world.instant
 }
 
 // HasBirths reports whether platforms of the slot's template can have a Birth that is not zero. They

@@ -106,7 +106,6 @@ func newCompiler(b *sim.Builder, doc *scenario.Document, catalogue []Part) *comp
 		shared:       map[reflect.Type]any{},
 		ownPositions: map[*script.Expr]bool{},
 	}
-	c.scripts.Rules = base.doc.Rules()
 	c.values = &valueCompiler{compilation: base, compiler: c, openParams: map[string]bool{}}
 	c.services = &template{world: w, compiler: c}
 	c.common = &Slot{compiler: c, template: c.services, at: doc.Section("model")}

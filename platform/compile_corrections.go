@@ -45,11 +45,12 @@ func (c *compiler) excludeCorrections() {
 		{compat.CountPeriods, c.hasSlot(hasCounts)},
 		{compat.RosterGaps, read.gaps},
 		{compat.ManyLabels, c.hasSlot(exceedsLabels)},
-		{compat.TimeShares, false}, // a run that lacks it has a warning of its own
+		{compat.TimeShares, c.world.machines != nil},
 		{ruleset.QueueTies.String(), c.world.instant && (queues || c.hasPart("buffer"))},
 		{ruleset.PromptStop.String(), c.world.instant && c.stops},
 		{ruleset.BirthOrder.String(), c.world.instant && slices.ContainsFunc(c.world.templates, isSpawned)},
-		{ruleset.CutHolds.String(), c.hasSlot(awaitsHold)},
+		// The counters of losses came with this version, and earlier states lack them.
+		{ruleset.CutHolds.String(), c.hasSlot(awaitsHold) || slices.ContainsFunc(c.world.templates, countsLosses)},
 		{ruleset.NamesInLoops.String(), c.scripts.FreesNameInLoop},
 		{compat.LateTracks, c.world.replay.beginsLate()},
 	} {
@@ -70,6 +71,8 @@ func (c *compiler) hasPart(name string) bool {
 }
 
 func isSpawned(t *template) bool { return t.spawned }
+
+func countsLosses(t *template) bool { return len(t.lossCounters) > 0 }
 
 func watches(t *template) bool { return len(t.watchers) > 0 }
 

@@ -57,7 +57,7 @@ func readFor[T, S any](
 }
 
 func (gf *geoFiles) parseFeatures(data []byte, earth bool) (*geodata.File, error) {
-	return geodata.Read(data, earth, gf.doc.Rules())
+	return geodata.Read(data, earth)
 }
 
 // accepted returns true if err is nil. It reports a geodata.Problem as an error in the file.
@@ -314,7 +314,7 @@ func (gf *geoFiles) readHeights(node scenario.Node) (Heights, bool) {
 	gf.read.heights = true
 	prj := gf.source.resolved(node).Projection()
 	grid, ok := readGeographic(gf, node, func(data []byte, earth bool) (*geodata.Grid, error) {
-		return geodata.ReadGrid(gf.source.resolved(node).Text(), data, prj, earth, gf.doc.Rules())
+		return geodata.ReadGrid(gf.source.resolved(node).Text(), data, prj, earth)
 	})
 	if !ok {
 		return Heights{}, false

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
 )
@@ -243,7 +242,7 @@ func (s *scope) remove(c *script.Call) *script.Expr {
 func (s *scope) stop(c *script.Call) *script.Expr {
 	c.Takes()
 	b := s.compiler.builder
-	if w := s.compiler.world; w.instant && w.Rules().Has(ruleset.PromptStop) {
+	if s.compiler.world.instant {
 		b.SetStopEvery(1)
 	} else {
 		b.SetStopEvery(max(sim.Duration(b.End())/1000, 1))

@@ -4,7 +4,6 @@ import (
 	"math"
 	"slices"
 
-	"github.com/simnode/simnode/internal/compat"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/internal/warning"
 )
@@ -21,7 +20,7 @@ func (s *Slot) labelByPlatform(o *series) {
 
 // limitLabels takes their labels from the platforms that may be too many.
 func (s *Slot) limitLabels() {
-	isTooMany := exceedsLabels(s) && s.compiler.doc.Corrected(compat.ManyLabels)
+	isTooMany := exceedsLabels(s)
 	if !isTooMany && (!s.sharesLabels || !s.Spawned()) {
 		return
 	}

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/base/resultpath"
-	"github.com/simnode/simnode/internal/compat"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/internal/timeshares"
 	"github.com/simnode/simnode/sim"
@@ -51,7 +50,7 @@ func (all *machines) define(c *compiler) {
 		c.doc.Note("the machines' time is not measured, because the name %s is taken", name)
 	} else {
 		c.world.machines = all
-		all.measured = c.doc.Corrected(compat.TimeShares)
+		all.measured = true
 	}
 	labels := 0
 	for _, t := range all.templates {

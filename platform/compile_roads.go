@@ -6,7 +6,6 @@ import (
 	"sync"
 
 	"github.com/simnode/simnode/geo"
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -27,9 +26,6 @@ func (gf *geoFiles) readRoads(node scenario.Node) (*Roads, bool) {
 		return nil, false
 	}
 	ofLines := f.format != streets.OSM
-	if ofLines && gf.world.RoadRules().Lacks(ruleset.RoadNetworks) {
-		return gf.readEarlierRoads(node)
-	}
 	network, ok := gf.world.ReadStreets(node, scenario.Node{}, streets.Cars)
 	if !ok {
 		return nil, false

@@ -7,8 +7,6 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/spelling"
-	"github.com/simnode/simnode/internal/compat/ruleset"
-	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/orbit"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/internal/warning"
@@ -364,9 +362,6 @@ func (ros *roster) placeFromPoints(b *batch, each int) {
 	node := b.node.Get("at")
 	_, found := ros.files.features(node, pointsOf(node))
 	for _, f := range found {
-		if geodata.NeedsOSMCorrection(f) && !ros.doc.Corrected(ruleset.OSMAreas.String()) {
-			continue
-		}
 		for _, at := range f.Spots() {
 			if len(b.positions) <= maxPlatforms { // addBatch refuses more.
 				b.positions = append(b.positions, slices.Repeat([]sim.Vec{ros.world.fitted(at)}, each)...)

@@ -69,7 +69,6 @@ func (gf *geoFiles) readStreets(
 		}
 	}
 	options := key.Options
-	options.Rules = gf.world.RoadRules()
 	options.Team = gf.doc.Team()
 	read, ok := gf.streetReader(file, f, row, options, places)
 	if !ok {
@@ -132,7 +131,7 @@ func (gf *geoFiles) readJunctions(node scenario.Node) (*streetFile, *streets.Pla
 		return nil, nil, false
 	} else if f.format != streets.Table {
 		places, ok := readGeographic(gf, node, func(data []byte, _ bool) (*streets.Places, error) {
-			return streets.ReadPlaces(data, gf.doc.Rules())
+			return streets.ReadPlaces(data)
 		})
 		return f, places, ok
 	}

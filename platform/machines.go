@@ -41,7 +41,7 @@ type machines struct {
 	gauges [timeshares.Activities]sim.KeyedSeries
 	// unnamed holds the template of each machine that has a label, but no name.
 	unnamed map[sim.EntityID]*template
-	// measured is false in a stored run that began without the gauges.
+	// measured is false if the scenario uses the name of the result itself.
 	measured bool
 	// inResults is set if the section results uses the shares, and skipped if nothing will.
 	inResults, skipped bool

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
@@ -33,9 +32,6 @@ type lossCounter struct {
 // countLosses adds a lossCounter for each part whose commands can outlast a wait of the process. It
 // must run when all listeners are known.
 func (pr *process) countLosses(t *template, listeners []*processListener) {
-	if t.world.Rules().Version() < ruleset.CutHolds { // the stored states of such a run have no counts
-		return
-	}
 	for _, s := range t.slots {
 		canOutlast := func(w *processWait) bool { return len(w.causes) > 1 && w.endingOf(s) != nil }
 		if !slices.ContainsFunc(pr.waits, canOutlast) {

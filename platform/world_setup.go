@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/geo"
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -22,19 +21,6 @@ func (w *World) StartDate() (time.Time, bool) { return w.compiler.doc.Start() }
 // Corrected reports whether an entry of the model's Corrections applies to the run; see
 // scenario.Document.Corrected.
 func (w *World) Corrected(entry string) bool { return w.compiler.doc.Corrected(entry) }
-
-// Rules returns the run's rule version, for the built-in parts.
-func (w *World) Rules() ruleset.Rules { return w.compiler.doc.Rules() }
-
-// RoadRules returns the rules of the run's roads, for the built-in parts.
-func (w *World) RoadRules() ruleset.Rules {
-	rules := w.compiler.doc.Rules()
-	// Release 5e4d374 kept only the roads of the runs that it continued, as their bundles show.
-	if !w.Corrected(ruleset.RoadNetworks.String()) {
-		return rules.Before(ruleset.RoadNetworks)
-	}
-	return rules
-}
 
 // ReadDistricts returns each polygon of the file that a setting names, and reports the file's
 // problems. property is the property that holds the names of the districts; if it is empty, the

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
@@ -23,8 +22,6 @@ type binder struct {
 	files    source
 	calendar calendar
 	mappings mappings
-	// rules are those of options.Rules.
-	rules ruleset.Rules
 }
 
 // maxFile is the maximum size, in bytes, of the file that a file parameter names.
@@ -137,7 +134,7 @@ func (b *binder) bindFile(f *field, path string, n *node, to reflect.Value) {
 		if problem != nil {
 			b.add(n.At, path, problem)
 		}
-		to.Set(reflect.ValueOf(sim.File{Name: n.Text, Data: data, Rules: b.rules}))
+		to.Set(reflect.ValueOf(sim.File{Name: n.Text, Data: data}))
 	}
 }
 

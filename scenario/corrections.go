@@ -2,11 +2,15 @@ package scenario
 
 import (
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/compat"
 	"github.com/simnode/simnode/internal/compat/ruleset"
+	"github.com/simnode/simnode/internal/geo/sidefiles"
 	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/sim"
 )
 
 // Corrected reports whether an entry of the model's Corrections applies to the run. It is for a
@@ -27,8 +31,54 @@ func (d *Document) Corrected(entry string) bool {
 	return applies
 }
 
-// Rules returns the rules by which the run reads geographic files, for sim.File.Rules.
-func (d *Document) Rules() ruleset.Rules { return d.rules }
+// excludeFileRules declares the corrections of readers whose files the scenario does not have. They
+// concern every model, even one that does not list them.
+func (l *loader) excludeFileRules(p *sim.Program) {
+	used := l.fileRules()
+	for _, v := range compat.FileRules() {
+		// A model with sections that lists a geographic correction knows best what it has read.
+		isLeftToModel := l.hasSections && v != ruleset.ParquetMetadata &&
+			slices.Contains(p.Model.Corrections, v.String())
+		if !isLeftToModel && !slices.Contains(used, v) {
+			p.Unaffected = append(slices.Clip(p.Unaffected), v.String())
+		}
+	}
+}
+
+// fileRules returns the rule versions that can change how the scenario's tables and file parameters
+// are read.
+func (l *loader) fileRules() (used []ruleset.Version) {
+	hasDescribedTable := strings.HasSuffix(l.inputsName(), ".parquet") ||
+		(l.hasSections && l.document.hasDescribedTable)
+	for _, table := range l.tables {
+		hasDescribedTable = hasDescribedTable || (table != nil && table.isDescribed)
+	}
+	if hasDescribedTable {
+		used = append(used, ruleset.ParquetMetadata)
+	}
+	for _, f := range l.fields {
+		if f.kind != fileField {
+			continue
+		}
+		file := l.valueOf(f).Interface().(sim.File)
+		if file.Name == "" {
+			continue
+		}
+		switch grid := openField(file, nil); {
+		case grid == nil && (f.tag.Get("geo") != "" || isNamedAsMap(file.Name)):
+			used = append(used, ruleset.MapUnits, ruleset.OSMAreas, ruleset.RoadNetworks)
+		case grid != nil && (!grid.IsText() || sidefiles.IsArchive(file.Data)):
+			used = append(used, ruleset.MapUnits)
+		}
+	}
+	return used
+}
+
+// isNamedAsMap reports whether a file has the extension of features or roads.
+func isNamedAsMap(name string) bool {
+	extensions := []string{".osm", ".pbf", ".geojson", ".gpx", ".tntp", ".shp"}
+	return slices.Contains(extensions, strings.ToLower(path.Ext(name)))
+}
 
 // isCorrected reports whether a correction applies to the scenario of a source. Only the bundle of
 // a run can lack one: a packed scenario that a user names starts a new run.
@@ -66,14 +116,10 @@ func (l *loader) reviewCorrections() {
 			lacking = append(lacking, entry)
 		}
 	}
-	for _, v := range l.rules.Missed() {
-		lacking = append(lacking, v.String())
-	}
 	if len(lacking) == 0 {
 		return
 	}
 	slices.Sort(lacking)
-	lacking = slices.Compact(lacking)
 	command := "run"
 	if l.sweeping {
 		command = "sweep"

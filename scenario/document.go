@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/parallel"
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/rules/analysis"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
@@ -47,7 +46,6 @@ type Document struct {
 	completeAnalysis func()
 	paired           bool
 	profiled         bool
-	rules            ruleset.Rules
 	namedAnswers     []string
 
 	// mu guards the rest.
@@ -279,7 +277,7 @@ func (l *loader) newDocument() (*Document, Reader) {
 	d := &Document{root: l.root, file: l.file, files: l.documentFiles, calendar: l.calendar, asTexts: l.own.asTexts,
 		reported: map[Problem]bool{}, inputs: map[string][32]byte{}, team: l.options.Team,
 		parsed: l.options.Parsed, paired: l.isPaired(), corrections: map[string]bool{}}
-	d.rules, d.alternatives = l.rules, l.own.alternatives
+	d.alternatives = l.own.alternatives
 	d.mappings = l.mappings
 	d.profiled = l.isProfiled()
 	d.namedAnswers = l.namedAnswers

@@ -195,7 +195,6 @@ func (v Node) table(row reflect.Type, recorded bool) (Table, bool) {
 		r.calendar, r.recorded = &f.calendar, recorded
 		r.team = d.Team()
 		r.mapping = d.mappings.use(v.path, name)
-		r.rules = d.rules
 		f.value = d.parsed.read(r, f.sum)
 		return problems.count == 0
 	})
@@ -229,7 +228,6 @@ func (v Node) FirstCells(column string, n int) []string {
 		r := newTableReader(declared, v.path, name, memoryFile{bytes.NewReader(data)}, &problemList{})
 		r.team = v.doc.Team()
 		r.mapping = v.doc.mappings.use(v.path, name)
-		r.rules = v.doc.rules
 		f.value = r.firstCells(n)
 		return true
 	})

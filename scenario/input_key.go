@@ -107,7 +107,6 @@ func (l *loader) parseInputs(p *sim.Program, name string, mapping tableMapping) 
 	r := newTableReader(nil, inputsKey, shownName(l.files, name), table, &l.problemList)
 	r.calendar = &l.calendar
 	r.mapping = mapping
-	r.rules = l.rules
 	p.Journal = sim.NewJournal(readInputTable(r, p))
 	p.Journal.Forget(gone)
 	return r.problemCount == 0

@@ -8,7 +8,6 @@ import (
 	"sync/atomic"
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
@@ -53,7 +52,7 @@ type readerState struct {
 
 func newLoader(files source, path string, o Options) *loader {
 	return &loader{
-		binder:        binder{tree: tree{file: path}, files: files, options: o, rules: ruleset.At(o.Rules)},
+		binder:        binder{tree: tree{file: path}, files: files, options: o},
 		scenario:      &Scenario{Path: path, Set: o.Set},
 		defaultsState: defaultsState{stored: storedDefaults(files)},
 	}

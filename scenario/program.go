@@ -55,7 +55,7 @@ func (l *loader) checkedReading(seed uint64, antithetic bool) *sim.Program {
 		return nil
 	}
 	program.Title = l.scenario.Title
-	program.Rules = l.rules.Version()
+	program.Rules = ruleset.At(l.options.Rules).Version()
 	program.WarmUp = max(program.WarmUp, l.warmUp)
 	program.Start = l.calendar.startText()
 	program.TraceDetails = l.record.traceDetails
@@ -63,9 +63,7 @@ func (l *loader) checkedReading(seed uint64, antithetic bool) *sim.Program {
 	l.checkProgram(program)
 	program.ExactSums = l.record.exactSums || program.Rules >= ruleset.ExactSums
 	l.recordReader().setTimeline(program)
-	if l.hasSections && !l.document.hasDescribedTable && !strings.HasSuffix(l.inputsName(), ".parquet") {
-		program.Unaffected = append(slices.Clip(program.Unaffected), ruleset.ParquetMetadata.String())
-	}
+	l.excludeFileRules(program)
 	l.readInputs(program)
 	l.setApart(program)
 	return program

@@ -5,7 +5,6 @@ import (
 	"reflect"
 
 	"github.com/simnode/simnode/internal/base/bytesize"
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/crs"
 	"github.com/simnode/simnode/internal/geo/raster"
 	"github.com/simnode/simnode/internal/geo/sidefiles"
@@ -64,7 +63,7 @@ func (b *binder) bindGeographic(path string, n *node, to reflect.Value, isField 
 		return
 	}
 	if isField {
-		grid := sim.File{Name: n.Text, Data: data, Rules: b.rules}
+		grid := sim.File{Name: n.Text, Data: data}
 		if r := openField(grid, readProjection(b.files, n.Text)); r != nil && !r.UsesPrj {
 			to.Set(reflect.ValueOf(grid))
 			return
@@ -74,7 +73,7 @@ func (b *binder) bindGeographic(path string, n *node, to reflect.Value, isField 
 	if failed != nil {
 		b.add(n.At, path, failed)
 	}
-	to.Set(reflect.ValueOf(sim.File{Name: n.Text, Data: data, Rules: b.rules}))
+	to.Set(reflect.ValueOf(sim.File{Name: n.Text, Data: data}))
 }
 
 func readProjection(files source, grid string) []byte {
@@ -89,7 +88,6 @@ func readProjection(files source, grid string) []byte {
 // openField reads the header of a grid as sim.ReadRaster does, or returns nil.
 func openField(grid sim.File, prj []byte) *raster.Reader {
 	r := &raster.Reader{Reader: asciigrid.Reader{MaxBytes: 1 << 30, MaxCells: sim.MaxCells}}
-	r.Rules = grid.Rules
 	if r.ReadHeader(grid.Name, grid.Data, prj) != nil || r.MakeSquare() != nil {
 		return nil
 	}
@@ -111,7 +109,7 @@ func (l *loader) rasterWarnings() (warnings []Problem) {
 			continue
 		}
 		if r.IsText() && !sidefiles.IsArchive(file.Data) { // The model does not get the .prj file.
-			system := crs.Parse(readProjection(l.files, file.Name), ruleset.Rules{})
+			system := crs.Parse(readProjection(l.files, file.Name))
 			r.Warnings = []*flaw.Flaw{system.GridAsMetres(r.X, r.Y, crs.Raster), system.AsHeights()}
 		}
 		for _, w := range r.Warnings {

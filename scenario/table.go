@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/parallel"
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/reading/csvtext"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/scenario/internal/parquettext"
@@ -55,7 +54,6 @@ func (b *binder) openTable(f *field, path string, n *node) (*tableReader, io.Clo
 	r.calendar = &b.calendar
 	r.team = b.options.Team
 	r.mapping = b.mappings.use(path, n.Text)
-	r.rules = b.rules
 	return r, file
 }
 
@@ -84,7 +82,6 @@ type tableReader struct {
 	problems  *problemList
 	spellings spellings
 	calendar  *calendar
-	rules     ruleset.Rules
 	// ofPoints is set for a sweep's table of points. A column that it lacks has no default, and one
 	// that it has cannot be empty.
 	ofPoints bool

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/parallel"
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/reading/csvtext"
 	"github.com/simnode/simnode/scenario/internal/parquettext"
 	"github.com/simnode/simnode/scenario/internal/workbook"
@@ -30,7 +29,6 @@ type tableRequest struct {
 	spellings spellings
 	team      parallel.Team
 	mapping   tableMapping
-	rules     ruleset.Rules
 }
 
 // paramTable is the result of a tableRequest.
@@ -68,9 +66,6 @@ func (b *binder) bindTable(f *field, path string, n *node, to reflect.Value) {
 		warning.File = shown + strings.TrimPrefix(warning.File, table.file.path) // It may name a part.
 		b.warnings = append(b.warnings, warning)
 	}
-	if table.file.isDescribed {
-		b.rules.Lacks(ruleset.ParquetMetadata) // The run warns even if the table comes from the cache.
-	}
 	if table.calendar.known && !b.calendar.known {
 		b.calendar = table.calendar
 	}
@@ -106,7 +101,7 @@ func (t *tableFile) named(path string) *tableFile {
 
 // requestTable opens the file that n names. It returns nil after a problem.
 func (b *binder) requestTable(f *field, path string, n *node) *tableRequest {
-	r := &tableRequest{field: f, path: path, calendar: b.calendar, team: b.options.Team, rules: b.rules}
+	r := &tableRequest{field: f, path: path, calendar: b.calendar, team: b.options.Team}
 	r.mapping = b.mappings.use(path, n.Text)
 	// A streamed table remembers no spellings, and the names in other tables have to match its own.
 	if !f.streamed && !slices.ContainsFunc(b.fields, func(f *field) bool { return f.streamed }) {
@@ -143,7 +138,6 @@ func (r *tableRequest) newReader() *tableReader {
 	t.spellings = maps.Clone(r.spellings)
 	t.team = r.team
 	t.mapping = r.mapping
-	t.rules = r.rules
 	return t
 }
 

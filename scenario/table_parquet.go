@@ -25,7 +25,7 @@ type parquetFindings struct {
 // openParquet reads the metadata of a Parquet table whose text may have limit bytes.
 func (t *tableReader) openParquet(file *io.SectionReader, limit int64) (*parquettext.Table, *fault) {
 	t.scanner.ByRow = true
-	table, f := parquettext.Open(file, limit, t.rules)
+	table, f := parquettext.Open(file, limit)
 	if f != nil {
 		return nil, f
 	}

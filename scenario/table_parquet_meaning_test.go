@@ -3,7 +3,6 @@ package scenario
 import (
 	"fmt"
 	"path/filepath"
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -103,7 +102,7 @@ func TestParquetMetadataThatCannotBeFollowedGetsAWarning(t *testing.T) {
 	}
 }
 
-func TestStoredRunKeepsItsReadingOfParquet(t *testing.T) {
+func TestOnlyADescribedParquetTableIsAffectedByItsCorrection(t *testing.T) {
 	type params struct {
 		Rows []struct {
 			Seats int     `col:"seats" optional:"yes"`
@@ -117,26 +116,17 @@ func TestStoredRunKeepsItsReadingOfParquet(t *testing.T) {
 		return nil
 	})
 	cache := new(TableCache)
-	for _, c := range []struct {
-		rules       ruleset.Version
-		file, want  string
-		isCorrected bool
-	}{
-		{0, "pyarrow.parquet", "{40 50}", true},
-		{ruleset.GatesAndNames, "pyarrow.parquet", "{0 0.05}", false},
-		{ruleset.GatesAndNames, "pyarrow.parquet", "{0 0.05}", false},
-		{ruleset.GatesAndNames, "frame.csv", "{40 50}", true},
-	} {
+	for _, file := range []string{"pyarrow.parquet", "pyarrow.parquet", "frame.csv"} {
 		dir := writeFiles(t, map[string]string{
-			"s.yaml": "model: frames\nend: 1 s\nparams: {rows: t}\n", "t": string(bytesOf(t, frames, c.file)),
+			"s.yaml": "model: frames\nend: 1 s\nparams: {rows: t}\n", "t": string(bytesOf(t, frames, file)),
 		})
-		s, err := Load(filepath.Join(dir, "s.yaml"), Options{Models: []sim.Model{model}, Rules: c.rules, Cache: cache})
+		s, err := Load(filepath.Join(dir, "s.yaml"), Options{Models: []sim.Model{model}, Cache: cache})
 		if err != nil {
 			t.Fatal(err)
 		}
-		warned := slices.ContainsFunc(s.Warnings, func(w string) bool { return strings.Contains(w, "in Parquet tables") })
-		if got := []any{first, warned}; !reflect.DeepEqual(got, []any{c.want, !c.isCorrected}) {
-			t.Errorf("%v: got %v, %q", c, first, s.Warnings)
+		isAffected := !slices.Contains(s.Program.Unaffected, ruleset.ParquetMetadata.String())
+		if first != "{40 50}" || isAffected != (file != "frame.csv") {
+			t.Errorf("%s: got %s, and is unaffected by %q", file, first, s.Program.Unaffected)
 		}
 	}
 }

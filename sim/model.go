@@ -10,7 +10,6 @@ import (
 
 	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/internal/base/paging"
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim/internal/tagcheck"
 )
@@ -120,9 +119,6 @@ type File struct {
 	Name string
 	// Data is the content.
 	Data []byte
-	// Rules makes ReadRaster and package geo read the file as they did when the run began. A model
-	// that derives one File from another should copy it.
-	Rules ruleset.Rules `json:"-" stored:"no"`
 }
 
 // Limits are what a model promises; the engine derives from them how far apart in time regions may

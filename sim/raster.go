@@ -41,7 +41,6 @@ func ReadRasterWithHoles(f File, fill float64) (*Raster, error) { return readRas
 
 func readRaster(f File, fill *float64) (*Raster, error) {
 	r := &raster.Reader{Reader: asciigrid.Reader{MaxBytes: maxRasterText, MaxCells: MaxCells, MaxValue: 1e30}}
-	r.Rules = f.Rules
 	refuse := func(problem *flaw.Flaw) (*Raster, error) {
 		if r.Line == 0 {
 			return nil, fmt.Errorf("%s: %v", f.Name, problem)

@@ -57,6 +57,12 @@ func Decide(s Stored, p *sim.Program) Decision {
 			lacked = append(lacked, entry)
 		}
 	}
+	for _, v := range FileRules() {
+		isListed := slices.Contains(p.Model.Corrections, v.String())
+		if !isListed && s.Rules != 0 && s.Rules < v && affects(v.String(), p) {
+			lacked = append(lacked, v.String())
+		}
+	}
 	switch {
 	case len(lacked) == 0:
 		return Decision{Action: Continue}
@@ -64,6 +70,13 @@ func Decide(s Stored, p *sim.Program) Decision {
 		return Decision{ContinueMixed, lacked}
 	}
 	return Decision{Repeat, lacked}
+}
+
+// FileRules lists the corrections of simnode's readers. They can affect any model that reads files.
+func FileRules() []ruleset.Version {
+	return []ruleset.Version{
+		ruleset.MapUnits, ruleset.OSMAreas, ruleset.RoadNetworks, ruleset.ParquetMetadata,
+	}
 }
 
 // OfAuthor returns the corrections of a user's own model that work with a stored count lacks, and

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
@@ -84,15 +83,8 @@ templates:
 platforms: [{template: shop}]
 `
 
-func TestTheOrderOfBirthKeepsRandomNumbersAndSparesStoredRuns(t *testing.T) {
-	c := caseOf(t, shortestJobFirst, 10, "0 s")
-	corrected := c.Run()
-	corrected.Expect("flow.mean", 220, 0)
-	c.Rules = ruleset.BirthOrder - 1
-	stored := c.Run()
-	stored.Expect("flow.mean", 285, 0)
-	stored.Expect("draws.sum", corrected.Number("draws.sum"), 0)
-	expectWarningOn(t, c.Load().Warnings, "corrected", ruleset.BirthOrder.String())
+func TestTheOrderOfBirthLetsTheShortestJobGoFirst(t *testing.T) {
+	caseOf(t, shortestJobFirst, 10, "0 s").Run().Expect("flow.mean", 220, 0)
 }
 
 // So many events tie that time slices end within their instant.

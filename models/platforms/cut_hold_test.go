@@ -3,8 +3,6 @@ package platforms_test
 import (
 	"fmt"
 	"testing"
-
-	"github.com/simnode/simnode/internal/compat/ruleset"
 )
 
 // cutHold has a piece that needs a lathe for an hour.
@@ -47,11 +45,4 @@ func TestAWaitForAHoldIsFalseIfTheHoldIsCutShort(t *testing.T) {
 			})
 		}
 	}
-}
-
-func TestAStoredRunCountsACutHoldAsFinished(t *testing.T) {
-	c := caseOf(t, cutHold, "0", breakdown, scrapping)
-	c.Rules = ruleset.CutHolds - 1
-	c.Run().Expect("goods", 1, 0)
-	expectWarningOn(t, c.Load().Warnings, "corrected", ruleset.CutHolds.String())
 }

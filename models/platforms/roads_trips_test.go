@@ -2,7 +2,6 @@ package platforms_test
 
 import (
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -10,8 +9,6 @@ import (
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/models/platforms"
-	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -198,33 +195,5 @@ func TestPlacesBelongToTheirOwnStreets(t *testing.T) {
 	expectFates(t, c.Run(), [4]float64{200, 0, 0, 0})
 	if trips := tablesOf(t, c)("city_trips"); len(columnWhere(trips, "trip", "from", "7")) > 0 {
 		t.Error("a random trip starts on the motorway")
-	}
-}
-
-// The digests are those of a program from before the correction of roads.
-func TestRunsOfEarlierProgramsKeepTheirTrips(t *testing.T) {
-	o := scenario.Options{Models: []sim.Model{platforms.Model()}}
-	c := platformtest.New(t, platforms.Model(),
-		"end: 1 s\ntemplates: {a: {}}\nplatforms: [{template: a}]")
-	uncorrected, err := scenario.Pack(c.Path, o)
-	if err != nil {
-		t.Fatal(err)
-	}
-	o.Continues = uncorrected.Data
-	for file, want := range map[string]uint64{
-		"queues.yaml":    0x2b1c830c223a3904,
-		"functions.yaml": 0xd223f8e4efb25d67,
-	} {
-		bundle, err := scenario.Pack(filepath.Join("testdata", "earlier-trips", file), o)
-		if err != nil {
-			t.Fatal(err)
-		}
-		r, err := c.TryProgram(bundle.Scenario.Program, node.Options{Regions: 1})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if r.Digest != want {
-			t.Errorf("%s has the digest %x, want %x", file, r.Digest, want)
-		}
 	}
 }

@@ -3,7 +3,6 @@ package platforms_test
 import (
 	"testing"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -21,6 +20,4 @@ platforms: [{template: judge}, {template: clock}]
 	if want := sim.Time(3*sim.Second + 1); r.Final.End != want {
 		t.Errorf("the run ended at %v, want %v", r.Final.End, want)
 	}
-	c.Rules = ruleset.PromptStop - 1
-	c.Run().Expect("ticks", 9, 0)
 }

@@ -4,8 +4,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/simnode/simnode/internal/compat/ruleset"
 )
 
 // ties has three templates, each with one platform.
@@ -81,15 +79,6 @@ func TestTiesDoNotDependOnTheOrderOfPlatforms(t *testing.T) {
 			})
 		}
 	}
-}
-
-func TestAStoredRunKeepsItsOrderOfTies(t *testing.T) {
-	c := caseOf(t, ties, "resource", "pass", "ticket",
-		`{at: 5 s, do: "x.request(priority=2, hold=3 s)"}`, "granted",
-		`{at: 5 s, do: "x.request(priority=1, hold=3 s)"}`, "granted", everyOrder()[0])
-	c.Rules = ruleset.QueueTies - 1
-	c.Run().Expect("served_b.max", 8, 0)
-	expectWarningOn(t, c.Load().Warnings, "corrected", ruleset.QueueTies.String())
 }
 
 // The benchmark ARGESIM C22: services end first, then customers give up, and the arrival comes last.

@@ -3,18 +3,13 @@ package traffic
 import (
 	"strings"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
 func readMap(file sim.File, earth bool) (*streets.Network, error) {
-	rules := file.Rules
-	if rules.Lacks(ruleset.TrafficMaps) {
-		rules = rules.Before(ruleset.RoadNetworks)
-	}
-	return streets.Options{Profile: streets.Cars, Earth: earth, Rules: rules}.Read(file.Data, nil)
+	return streets.Options{Profile: streets.Cars, Earth: earth}.Read(file.Data, nil)
 }
 
 // fromMap returns a copy of the parameters whose roads and junctions are read from p.Map. A file

@@ -92,7 +92,7 @@ func setup(b *sim.Builder, p *Params) (err error) {
 			Height:  f.terrain.AtPosition,
 		})
 	} else {
-		b.UnaffectedBy(compat.TerrainSystems, ruleset.MapUnits.String())
+		b.UnaffectedBy(compat.TerrainSystems)
 	}
 	b.AllowSpeculation()
 	b.SetSteps(sim.Minute, sim.AllAtOnce)

@@ -3,7 +3,6 @@ package e2e
 import (
 	"encoding/json"
 	"os"
-	"path/filepath"
 	"runtime"
 	"strings"
 	"testing"
@@ -12,6 +11,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/geo"
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/compat"
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/scenario"
@@ -100,17 +100,6 @@ func (r releasedRun) expect(t *testing.T, run session.Run) {
 	if !r.endsAs(s) {
 		t.Errorf("got %s and %s, want %+v", s.Digest, s.Results, r)
 	}
-	r.expectWarning(t, s.Warnings)
-}
-
-func (r releasedRun) expectWarning(t *testing.T, warnings []string) {
-	t.Helper()
-	all := strings.Join(warnings, "\n")
-	_, kept, warns := strings.Cut(all, "keeps the earlier")
-	named := r.lacks == 0 || strings.Contains(kept, r.lacks.String())
-	if warns != (r.lacks != 0) || !named || strings.Contains(all, "mix both") {
-		t.Errorf("%+v has the warnings: %s", r, all)
-	}
 }
 
 func copyOfReleased(t *testing.T, name string) string {
@@ -122,28 +111,34 @@ func copyOfReleased(t *testing.T, name string) string {
 	return dir
 }
 
-func TestStoredRunsKeepTheirRulesAndNewRunsGetTheLatest(t *testing.T) {
+func TestStoredRunsAreAffectedOnlyIfNewRunsEndOtherwise(t *testing.T) {
 	for _, r := range releasedRuns() {
 		t.Run(r.name(), func(t *testing.T) {
-			from := copyOfReleased(t, "archive/"+r.name())
-			forks, err := sweep.Load(t.Context(), sweep.Spec{Name: r.file(), From: from}, modelsWithWalk())
-			check(t, err)
-			r.expectWarning(t, forks.Template.Warnings)
-
-			o := session.Options{Models: modelsWithWalk(), From: from, Data: t.TempDir(), Pace: "none"}
-			r.expect(t, session.Start(t.Context(), o))
-
-			o = session.Options{Models: modelsWithWalk(), File: r.file(), Record: "off"}
+			o := session.Options{Models: modelsWithWalk(), File: r.file(), Record: "off"}
 			fresh, err := session.Start(t.Context(), o).Wait(t.Context())
 			check(t, err)
 			if r.endsAs(fresh) != (r.lacks == 0) {
 				t.Errorf("a new run gives %s and %s", fresh.Digest, fresh.Results)
 			}
+			s, err := scenario.Load(r.file(), scenario.Options{Models: modelsWithWalk()})
+			check(t, err)
+			was := compat.Stored{Corrections: len(s.Program.Model.Corrections), Rules: ruleset.Original}
+			if r.release == "5e4d374" {
+				was.Rules = ruleset.RoadNetworks
+			}
+			if d := compat.Decide(was, s.Program); (d.Action == compat.Continue) != (r.lacks == 0) {
+				t.Errorf("got %+v", d)
+			}
+			if r.lacks == 0 {
+				from := copyOfReleased(t, "archive/"+r.name())
+				o = session.Options{Models: modelsWithWalk(), From: from, Data: t.TempDir(), Pace: "none"}
+				r.expect(t, session.Start(t.Context(), o))
+			}
 		})
 	}
 }
 
-func TestJobsKeepTheRulesOfTheirArchivedRuns(t *testing.T) {
+func TestJobsContinueUnaffectedRunsOfReleases(t *testing.T) {
 	tier.Full(t)
 	config, _, err := server.Settings{}.Config()
 	check(t, err)
@@ -159,6 +154,9 @@ func TestJobsKeepTheRulesOfTheirArchivedRuns(t *testing.T) {
 	check(t, err)
 	t.Cleanup(c.Close)
 	for _, r := range releasedRuns() {
+		if r.lacks != 0 {
+			continue
+		}
 		job, err := session.Submit(t.Context(), c, "", session.Options{From: r.name(), Pace: "none"})
 		check(t, err)
 		r.expect(t, job)
@@ -179,32 +177,6 @@ func TestAJobsRecordTellsItsRuleVersion(t *testing.T) {
 		if got := session.SpecOf(&c.job).Rules; got != c.want {
 			t.Errorf("with the sample %q: got %v, want %v", c.job.Sample, got, c.want)
 		}
-	}
-}
-
-func TestASweepKeepsItsRulesRatherThanLoseItsRuns(t *testing.T) {
-	r := releasedRuns()[0]
-	out := copyOfReleased(t, "sweep-terrain")
-	s, err := sweep.Load(t.Context(), sweep.Spec{Name: r.file(), Replications: 3}, models.All())
-	check(t, err)
-	done, err := s.Run(t.Context(), sweep.Options{Out: out, Workers: 1, Notify: func(string) {}})
-	check(t, err)
-	r.expectWarning(t, done.Warnings)
-	runs, err := os.ReadFile(filepath.Join(out, "points.csv"))
-	check(t, err)
-	if !strings.Contains(string(runs), ",259,") {
-		t.Errorf("want a mean height of 259 m, got:\n%s", runs)
-	}
-}
-
-func TestASweepOfAUsersModelFollowsTheRulesOfItsRows(t *testing.T) {
-	r := releasedRun{scenario: "walk", lacks: ruleset.RoadNetworks}
-	s, err := sweep.Load(t.Context(), sweep.Spec{Name: r.file()}, modelsWithWalk())
-	check(t, err)
-	ofFirstReleases := sweep.Row{}
-	r.expectWarning(t, s.Following(t.Context(), ofFirstReleases).Template.Warnings)
-	if s.Following(t.Context(), sweep.Row{Rules: ruleset.Latest}) != s {
-		t.Error("a row of the latest rules changes the sweep")
 	}
 }
 

@@ -153,9 +153,8 @@ type Blocks struct {
 // Box is a sim.Box.
 type Box struct{ Low, High [3]float64 }
 
-// IsStored reports whether a field belongs to the encoding of its struct. The tag is for
-// sim.File.Rules, so that a state may hold a File.
-func IsStored(f reflect.StructField) bool { return f.Name != "_" && f.Tag != `json:"-" stored:"no"` }
+// IsStored reports whether a field belongs to the encoding of its struct.
+func IsStored(f reflect.StructField) bool { return f.Name != "_" }
 
 // Entities describes the entities of one kind that setup has added.
 type Entities struct {

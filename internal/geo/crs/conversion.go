@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/reading/flaw"
 )
 
@@ -125,8 +124,7 @@ func (s System) IntoAs(format Format, earth bool, x, y float64) (*Conversion, *f
 			c.toEarth = append(chain{c.steps.reversed()}, toEarth...)
 			c.x, c.y = c.Forward(x, y)
 		}
-		stretched := c.Stretch(c.x, c.y) > MaxStretch
-		if !stretched || (s.Kind == Metres && s.rules.Lacks(ruleset.MapUnits)) {
+		if stretched := c.Stretch(c.x, c.y) > MaxStretch; !stretched {
 			return c, nil
 		}
 	}
@@ -138,7 +136,7 @@ func (s System) IntoAs(format Format, earth bool, x, y float64) (*Conversion, *f
 		return s.onEarth(toEarth, accuracy, help), nil
 	}
 	code, zone := utmZone(lon, lat)
-	utm := Coded(code, s.rules).geodesy.fromDegrees
+	utm := Coded(code).geodesy.fromDegrees
 	c := &Conversion{
 		Plane:   fmt.Sprintf("UTM zone %s (EPSG:%d)", zone, code),
 		steps:   slices.Concat(toEarth, utm),

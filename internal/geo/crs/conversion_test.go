@@ -10,7 +10,6 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/internal/compat/ruleset"
 )
 
 // apart returns about the metres between two positions in degrees.
@@ -41,7 +40,7 @@ func TestPeerPositionsAreWherePROJPutsThem(t *testing.T) {
 	for _, c := range cases {
 		c.Described["code"] = fmt.Sprint(c.Code)
 		for form, text := range c.Described {
-			s := Parse([]byte(text), ruleset.Rules{})
+			s := Parse([]byte(text))
 			// Cassini's series fail for the world.
 			if s.geodesy == nil || c.Code == 54028 {
 				continue
@@ -112,7 +111,7 @@ func TestPositionsAreWherePROJPutThem(t *testing.T) {
 		6991:  {181238.830893, 656389.874526, 34.800000000, 32.000000001},
 		4812:  {538028.600319, 5207460.09002, 132.500000000, 47.000000000},
 	} {
-		c, f := Coded(code, ruleset.Rules{}).Into(true, p[0], p[1])
+		c, f := Coded(code).Into(true, p[0], p[1])
 		if f != nil {
 			t.Fatalf("system %d: %v", code, f)
 		}
@@ -141,11 +140,11 @@ func britishGrids() []string {
 }
 
 func TestEveryFormOfWKTGivesTheConversionOfTheCode(t *testing.T) {
-	coded, _ := Coded(27700, ruleset.Rules{}).Into(true, 3e5, 5e5)
+	coded, _ := Coded(27700).Into(true, 3e5, 5e5)
 	wantLon, wantLat := coded.Forward(3e5, 5e5)
-	flat, _ := Coded(27700, ruleset.Rules{}).Into(false, 3e5, 5e5)
+	flat, _ := Coded(27700).Into(false, 3e5, 5e5)
 	for _, text := range britishGrids() {
-		c, f := Parse([]byte(text), ruleset.Rules{}).Into(true, 3e5, 5e5)
+		c, f := Parse([]byte(text)).Into(true, 3e5, 5e5)
 		if f != nil {
 			t.Fatal(f)
 		}
@@ -154,7 +153,7 @@ func TestEveryFormOfWKTGivesTheConversionOfTheCode(t *testing.T) {
 			t.Errorf("%.30s: %f, %f, %v, want %f, %f and no warning",
 				text, lon, lat, c.Warning, wantLon, wantLat)
 		}
-		if c, _ := Parse([]byte(text), ruleset.Rules{}).Into(false, 3e5, 5e5); !c.IsIdentity() || !c.Agrees(flat) {
+		if c, _ := Parse([]byte(text)).Into(false, 3e5, 5e5); !c.IsIdentity() || !c.Agrees(flat) {
 			t.Errorf("%.30s: changed on a plane", text)
 		}
 	}
@@ -164,15 +163,15 @@ func TestWhatIsNotUnderstoodIsNotGuessed(t *testing.T) {
 	grid := britishGrids()[0]
 	for _, text := range []string{"EPSG:999999", "ESRI:54009", grid[:300], strings.Replace(grid, "Scale_Factor", "Height", 1),
 		strings.Replace(grid, "Transverse_Mercator", "Polyconic", 1), strings.Replace(grid, "6377563.396", "3396190", 1)} {
-		if _, f := Parse([]byte(text), ruleset.Rules{}).Into(true, 3e5, 5e5); f == nil ||
+		if _, f := Parse([]byte(text)).Into(true, 3e5, 5e5); f == nil ||
 			!strings.Contains(f.Help, "ogr2ogr") {
 			t.Errorf("%.40s: %v, want a flaw that advises ogr2ogr", text, f)
 		}
 	}
-	if c, _ := Parse([]byte(strings.Replace(grid, "D_OSGB_1936", "mine", 1)), ruleset.Rules{}).Into(true, 3e5, 5e5); c.Warning == nil {
+	if c, _ := Parse([]byte(strings.Replace(grid, "D_OSGB_1936", "mine", 1))).Into(true, 3e5, 5e5); c.Warning == nil {
 		t.Error("an unknown datum gets no warning")
 	}
-	if _, f := Coded(32631, ruleset.Rules{}).Into(true, 32500000, 5e6); f == nil {
+	if _, f := Coded(32631).Into(true, 32500000, 5e6); f == nil {
 		t.Error("an easting with the number of its zone is accepted")
 	}
 }
@@ -181,7 +180,7 @@ func TestTheCodeInAWKTSuppliesItsAxes(t *testing.T) {
 	const krovak = `PROJCS["a",GEOGCS["b",DATUM["S-JTSK",SPHEROID["c",6377397.155,299.1528128]]],PROJECTION["Krovak"],PARAMETER["latitude_of_center",49.5],
 	PARAMETER["longitude_of_center",24.8333333333333],PARAMETER["azimuth",30.2881397527778],PARAMETER["pseudo_standard_parallel_1",78.5],
 	PARAMETER["scale_factor",0.9999],UNIT["metre",1],AUTHORITY["EPSG","5513"]]`
-	if lon, lat := Parse([]byte(krovak), ruleset.Rules{}).geodesy.fromDegrees.inverse(946403.8087, 688986.9932); !(apart(lon, lat, 14.994614747, 51.013291482) < 0.001) {
+	if lon, lat := Parse([]byte(krovak)).geodesy.fromDegrees.inverse(946403.8087, 688986.9932); !(apart(lon, lat, 14.994614747, 51.013291482) < 0.001) {
 		t.Errorf("got %v, %v, want 14.994614747, 51.013291482", lon, lat)
 	}
 }
@@ -191,7 +190,7 @@ func FuzzParse(f *testing.F) {
 		f.Add([]byte(text), 3e5, 5e5, len(text)%2 == 0)
 	}
 	f.Fuzz(func(t *testing.T, prj []byte, x, y float64, earth bool) {
-		if c, flawed := Parse(prj, ruleset.Rules{}).Into(earth, x, y); flawed == nil {
+		if c, flawed := Parse(prj).Into(earth, x, y); flawed == nil {
 			c.Stretch(c.Forward(c.Inverse(x, y)))
 		} else if flawed.Help == "" {
 			t.Errorf("got the flaw %v, want one with advice", flawed)

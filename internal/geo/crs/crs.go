@@ -14,7 +14,6 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/reading/asciigrid"
 	"github.com/simnode/simnode/internal/reading/flaw"
 	"github.com/simnode/simnode/textfile"
@@ -56,7 +55,6 @@ type System struct {
 	unit float64
 	// geodesy is nil if the system's place on the earth is not known.
 	geodesy *geodesy
-	rules   ruleset.Rules
 }
 
 // codes has a line for each kind, with the ranges of its codes. testdata/systems.py writes it from
@@ -90,12 +88,12 @@ var (
 )
 
 // Coded returns the system of a code of EPSG or ESRI.
-func Coded(code int, rules ruleset.Rules) System { return coded(fmt.Sprint("EPSG:", code), rules) }
+func Coded(code int) System { return coded(fmt.Sprint("EPSG:", code)) }
 
 // coded returns the system for a name that contains a code. For a compound system, it uses the
 // first code.
-func coded(name string, rules ruleset.Rules) System {
-	s := System{Name: name, Kind: Unknown, rules: rules}
+func coded(name string) System {
+	s := System{Name: name, Kind: Unknown}
 	code, _ := strconv.Atoi(codePattern.FindString(name))
 	switch {
 	case name == "":
@@ -125,20 +123,19 @@ func coded(name string, rules ruleset.Rules) System {
 
 // Parse returns the system of a name such as EPSG:3857, which may be a URN or an address, or the
 // system that the content of a .prj file describes.
-func Parse(prj []byte, rules ruleset.Rules) System {
+func Parse(prj []byte) System {
 	prj, _ = textfile.Decode(prj[:min(len(prj), MaxDescription)]) // What is not text names no system.
 	name := wktName.FindStringSubmatch(string(prj))
 	if name == nil {
-		return coded(strings.TrimSpace(string(prj)), rules)
+		return coded(strings.TrimSpace(string(prj)))
 	}
 	text := wktVertical.ReplaceAllString(string(prj), "")
 	s := System{
 		Name:        name[1] + name[2],
 		Kind:        Unknown,
-		HeightUnit:  ruleset.Choose(rules, ruleset.MapUnits, earlierHeightUnit(prj), heightUnit(prj)),
+		HeightUnit:  heightUnit(prj),
 		continental: wktContinental.MatchString(wktPlane.FindString(text)),
 		webMercator: wktWeb.MatchString(text),
-		rules:       rules,
 	}
 	switch projection := wktPlane.FindString(text); {
 	case wktDegrees.MatchString(projection), projection == "" && wktDegrees.MatchString(text):
@@ -151,7 +148,7 @@ func Parse(prj []byte, rules ruleset.Rules) System {
 	case projection != "":
 		s.Kind = Stretched
 	}
-	d, ok := readWKT(string(prj), rules)
+	d, ok := readWKT(string(prj))
 	kindsAgree := (s.Kind == Degrees) == (d.Method == "")
 	if ok && s.Kind != Unknown && kindsAgree {
 		if s.Kind != Degrees && math.Abs(d.Unit-1) > MaxStretch {

@@ -10,7 +10,6 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/internal/compat/ruleset"
 )
 
 func TestEverySpellingOfASystemIsRecognised(t *testing.T) {
@@ -33,7 +32,7 @@ func TestEverySpellingOfASystemIsRecognised(t *testing.T) {
 			projected("Equidistant_Cylindrical", `PARAMETER["Standard_Parallel_1",0.5],UNIT["Meter",1.0]`)},
 	} {
 		for _, name := range names {
-			system := Parse([]byte(name), ruleset.Rules{})
+			system := Parse([]byte(name))
 			if got := fmt.Sprint(system.AsMetres(10, 20, Features)); !strings.Contains(got, want) {
 				t.Errorf("%s: got %s, want %s", name, got, want)
 			}
@@ -45,7 +44,7 @@ func TestEverySpellingOfASystemIsRecognised(t *testing.T) {
 }
 
 func TestTheAdviceFitsThePlace(t *testing.T) {
-	mercator := Parse([]byte("EPSG:3857"), ruleset.Rules{})
+	mercator := Parse([]byte("EPSG:3857"))
 	for want, got := range map[string]fmt.Stringer{
 		"is 0.500 m on the ground":   mercator.AsMetres(1200000, 8399738, Features),
 		"ogr2ogr -t_srs EPSG:32632":  mercator.AsMetres(1200000, 8399738, Features),
@@ -78,7 +77,7 @@ func TestPeerSystemsAreWhatPROJSays(t *testing.T) {
 	}
 	newer, doubtful := 0, 0
 	for _, s := range systems {
-		switch got := Parse([]byte(s.Name), ruleset.Rules{}).Kind; {
+		switch got := Parse([]byte(s.Name)).Kind; {
 		case got == Unknown && s.Kind != Unknown:
 			newer++
 		case got != s.Kind && s.Kind != Unknown && s.Name != "":
@@ -87,7 +86,7 @@ func TestPeerSystemsAreWhatPROJSays(t *testing.T) {
 		// A description does not say where the system is used, so its projection tells the stretch.
 		inMetres := func(k Kind) bool { return k == Metres || k == Stretched }
 		for form, text := range s.Described {
-			switch got := Parse([]byte(text), ruleset.Rules{}).Kind; {
+			switch got := Parse([]byte(text)).Kind; {
 			case got == s.Kind || s.Kind == Unknown:
 			case inMetres(got) && inMetres(s.Kind):
 				doubtful++

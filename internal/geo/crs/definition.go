@@ -11,8 +11,6 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-
-	"github.com/simnode/simnode/internal/compat/ruleset"
 )
 
 // Definition describes a system by its parts.
@@ -108,8 +106,8 @@ func definitionOf(code int) (Definition, bool) {
 }
 
 // Define returns the system of a definition. The name is for messages.
-func Define(name string, d Definition, rules ruleset.Rules) System {
-	s := System{Name: name, Kind: Stretched, rules: rules}
+func Define(name string, d Definition) System {
+	s := System{Name: name, Kind: Stretched}
 	s.webMercator = shortName(methodNames, d.Method) == "webmerc"
 	switch {
 	case d.Method == "":
@@ -131,12 +129,9 @@ func (s System) defined(d Definition) System {
 		d.SemiMajor = 0
 		d.ToWGS84 = nil
 	}
-	if shortName(methodNames, d.Method) == "laeasphere" && s.rules.Lacks(ruleset.MapUnits) {
-		d.Method = "?"
-	}
 	s.unit = cmp.Or(d.Unit, 1)
 	s.cylinder = d.cylinder()
-	g := d.datum(s.rules)
+	g := d.datum()
 	if !(g.a > 6.3e6 && g.a < 6.4e6 && g.e < 0.1 && s.unit > 0) {
 		return s
 	}
@@ -159,14 +154,14 @@ func (e ellipsoid) isModern() bool { return e.a == 6378137 && math.Abs(e.e-wgs84
 func wgs84() ellipsoid { return flattened(6378137, 298.257223563) }
 
 // datum returns the ellipsoid and the shifts, and fills in the meridian.
-func (d *Definition) datum(rules ruleset.Rules) *geodesy {
+func (d *Definition) datum() *geodesy {
 	g := &geodesy{ellipsoid: flattened(d.SemiMajor, d.InverseFlattening)}
 	if line, found := lookUp("@" + squeeze(strings.TrimPrefix(d.Datum, "D_")) + "@"); found {
 		fields := strings.Split(line, "|")
 		if d.SemiMajor == 0 {
 			n := numbers(fields[1])
 			g.ellipsoid = flattened(n[0], n[1])
-			d.Meridian = ruleset.Choose(rules, ruleset.MapUnits, n[2], cmp.Or(d.Meridian, n[2]))
+			d.Meridian = cmp.Or(d.Meridian, n[2])
 		}
 		for _, field := range fields[2:] {
 			n := numbers(field)

@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/simnode/simnode/internal/compat/ruleset"
 )
 
 // MaxDescription is the size in bytes of the largest .prj file.
@@ -110,7 +108,7 @@ func inDegrees(radians float64) float64 {
 }
 
 // readWKT reads WKT 1 as ESRI and GDAL write it, and WKT 2.
-func readWKT(text string, rules ruleset.Rules) (d Definition, ok bool) {
+func readWKT(text string) (d Definition, ok bool) {
 	root := parseWKT(text)
 	system := root.find("PROJCS", "PROJCRS", "PROJECTEDCRS", "GEOGCS", "GEOGCRS", "GEODCRS",
 		"GEOGRAPHICCRS", "GEODETICCRS")
@@ -149,7 +147,7 @@ func readWKT(text string, rules ruleset.Rules) (d Definition, ok bool) {
 	}
 	// WKT 1 may omit unusual axes, and names a method without its variant. The system's code
 	// identifies both the axes and the variant.
-	if own, ok := definitionOf(codeOf(system, rules)); ok {
+	if own, ok := definitionOf(codeOf(system)); ok {
 		d.axes = cmp.Or(d.axes, own.axes)
 		if own.Method == "?" || own.Method == "laeasphere" {
 			d.Method = own.Method
@@ -160,17 +158,16 @@ func readWKT(text string, rules ruleset.Rules) (d Definition, ok bool) {
 
 // codeOf returns the code of a projected system in WKT 1, or 0. ESRI's form has no codes, so the
 // systems that it cannot describe in full are known by their names.
-func codeOf(system *element, rules ruleset.Rules) int {
+func codeOf(system *element) int {
 	if authority := system.all("AUTHORITY"); len(authority) > 0 {
 		code, _ := strconv.Atoi(authority[0].word(1))
 		return code
 	}
-	byName := map[string]int{
+	return map[string]int{
 		"gusterberggridferro":           8044,
 		"ststephengridferro":            8045,
 		"nad27usnationalatlasequalarea": 9311,
 	}[squeeze(system.word(0))]
-	return ruleset.Choose(rules, ruleset.MapUnits, 0, byName)
 }
 
 // readShift returns the shift to WGS 84 that a description includes, if any.

@@ -2,8 +2,6 @@ package crs
 
 import (
 	"testing"
-
-	"github.com/simnode/simnode/internal/compat/ruleset"
 )
 
 // ESRI's form lacks the axes of the first two systems, and the sphere of the third. The values are
@@ -36,7 +34,7 @@ func TestTheNameInAWKTSuppliesWhatESRICannotDescribe(t *testing.T) {
 		PARAMETER["False northing",0.0],UNIT["Meter",1.0]]`,
 			1807736.4643, -895049.1871, -80, 35},
 	} {
-		for _, s := range []System{Parse([]byte(c.text), ruleset.Rules{}), Coded(c.code, ruleset.Rules{})} {
+		for _, s := range []System{Parse([]byte(c.text)), Coded(c.code)} {
 			lon, lat := s.geodesy.fromDegrees.inverse(c.x, c.y)
 			if !(apart(lon, lat, c.lon, c.lat) < 0.001) {
 				t.Errorf("%s: got %v, %v, want %v, %v", s.Name, lon, lat, c.lon, c.lat)

@@ -6,7 +6,6 @@ import (
 	"math"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/crs"
 	"github.com/simnode/simnode/sim"
 )
@@ -67,9 +66,6 @@ func (f *File) convert() *Problem {
 	heightUnit := cmp.Or(f.system.HeightUnit, 1)
 	if math.Abs(heightUnit/crs.Foot-1) < 1e-4 { // The kinds of feet differ by less than a survey errs.
 		heightUnit = crs.Foot
-	}
-	if f.system.HeightUnit != 0 {
-		heightUnit = ruleset.Choose(f.rules, ruleset.MapUnits, crs.Foot, heightUnit)
 	}
 	var unsure tally
 	for i := range f.Features {

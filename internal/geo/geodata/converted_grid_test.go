@@ -7,13 +7,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
 )
 
 func gridIn(t testing.TB, system, text string, earth bool) *Grid {
 	t.Helper()
-	g, err := ReadGrid("", []byte(text), []byte(system), earth, ruleset.Rules{})
+	g, err := ReadGrid("", []byte(text), []byte(system), earth)
 	if err != nil {
 		t.Fatal(err)
 	}

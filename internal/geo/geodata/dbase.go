@@ -13,7 +13,6 @@ import (
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/charmap"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/reading/flaw"
 )
 
@@ -25,7 +24,6 @@ type dbaseColumn struct {
 	kind byte
 	// from and to are offsets in a row.
 	from, to int
-	rules    ruleset.Rules
 }
 
 // readDBase returns the properties in each row of a dBASE table, or nil for a deleted row.
@@ -52,11 +50,10 @@ func (f *File) readDBase(data []byte, cpg string, shapes int) ([]map[string]stri
 	for at, end := entry, 1; at+entry <= start && data[at] != '\r'; at += entry {
 		name, _, _ := bytes.Cut(data[at:at+11], []byte{0})
 		c := dbaseColumn{
-			name:  strings.ToLower(strings.TrimSpace(page.decode(name))),
-			kind:  data[at+11],
-			from:  end,
-			to:    end + int(data[at+16]),
-			rules: f.rules,
+			name: strings.ToLower(strings.TrimSpace(page.decode(name))),
+			kind: data[at+11],
+			from: end,
+			to:   end + int(data[at+16]),
 		}
 		end = c.to
 		if end > width || c.from == c.to {
@@ -110,9 +107,9 @@ func (c dbaseColumn) value(cell string) string {
 	case c.kind == 'D' && len(cell) == len("20060102") && utf8.RuneCountInString(cell) == len(cell):
 		return cell[:4] + "-" + cell[4:6] + "-" + cell[6:]
 	case c.kind == 'D':
-		return ruleset.Choose(c.rules, ruleset.MapUnits, earlierNumber(cell), cell)
+		return cell
 	}
-	return ruleset.Choose(c.rules, ruleset.MapUnits, earlierNumber(cell), plainNumber(cell))
+	return plainNumber(cell)
 }
 
 // plainNumber returns a numeric cell without an exponent, a decimal comma or needless zeros.

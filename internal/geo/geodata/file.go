@@ -19,7 +19,6 @@ import (
 
 	"github.com/simnode/simnode/internal/base/bytesize"
 	"github.com/simnode/simnode/internal/base/spelling"
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/crs"
 	"github.com/simnode/simnode/internal/geo/osm"
 	"github.com/simnode/simnode/internal/geo/sidefiles"
@@ -77,7 +76,6 @@ type File struct {
 	// IsOSM is set for data of OpenStreetMap.
 	IsOSM bool
 	earth bool
-	rules ruleset.Rules
 	// system is the one that the file names.
 	system                   crs.System
 	empty, slivers, longLegs tally
@@ -103,9 +101,6 @@ type Feature struct {
 	HasAltitude bool
 	// slivers holds the rings and lines with too few positions.
 	slivers []*Problem
-	// fromOverpass is set if the feature has a place only by a centre or a drawing of Overpass.
-	fromOverpass bool
-	rules        ruleset.Rules
 }
 
 // Polygon is an outline followed by its holes. A ring has at least three vertices, none of which
@@ -134,16 +129,12 @@ func (f *Feature) Problemf(help, format string, args ...any) *Problem {
 // Has reports whether a property has one of some values or, if none are given, any value.
 func (f *Feature) Has(key string, values ...string) bool {
 	value := f.Properties[strings.ToLower(key)]
-	matches := func(wanted string) bool { return f.sameText(wanted, value) }
+	matches := func(wanted string) bool { return spelling.Same(wanted, value) }
 	return value != "" && (len(values) == 0 || slices.ContainsFunc(values, matches))
 }
 
 // IsCalled reports whether the feature has a name.
-func (f *Feature) IsCalled(name string) bool { return f.sameText(f.Name, name) }
-
-func (f *Feature) sameText(a, b string) bool {
-	return a == b || (spelling.Same(a, b) && f.rules.Has(ruleset.MapUnits))
-}
+func (f *Feature) IsCalled(name string) bool { return spelling.Same(f.Name, name) }
 
 // lists returns the points, lines and rings of the feature.
 func (f *Feature) lists() [][]sim.Vec {
@@ -179,8 +170,8 @@ func (f *Feature) roundToPoles() {
 
 // Read reads the format that data holds, for a run on the earth or else on a plane or torus. A
 // Shapefile's side files come with it in a zip archive. The error is a *Problem.
-func Read(data []byte, earth bool, rules ruleset.Rules) (*File, error) {
-	f := &File{earth: earth, rules: rules}
+func Read(data []byte, earth bool) (*File, error) {
+	f := &File{earth: earth}
 	problem := f.read(data)
 	if problem == nil {
 		problem = f.check()
@@ -264,7 +255,6 @@ func (f *File) check() *Problem {
 	degrees, swapped := true, f.Conversion.IsIdentity()
 	for i := range f.Features {
 		feature := &f.Features[i]
-		feature.rules = f.rules
 		if f.earth {
 			feature.roundToPoles()
 			feature.noteLongLegs(&f.longLegs)

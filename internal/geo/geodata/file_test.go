@@ -11,7 +11,6 @@ import (
 	"time"
 	"unicode/utf16"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/textfile"
 )
@@ -42,7 +41,7 @@ const walk = `<?xml version="1.0" encoding="ISO-8859-1"?>
 
 func mustRead(t testing.TB, text string, earth bool) *File {
 	t.Helper()
-	f, err := Read([]byte(text), earth, ruleset.Rules{})
+	f, err := Read([]byte(text), earth)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -113,14 +112,14 @@ func TestFilesAsPeopleSaveThemReadTheSame(t *testing.T) {
 	for _, text := range []string{harbour, walk} {
 		want := mustRead(t, text, true)
 		for name, data := range saved(text) {
-			if got, err := Read(data, true, ruleset.Rules{}); err != nil || !reflect.DeepEqual(got, want) {
+			if got, err := Read(data, true); err != nil || !reflect.DeepEqual(got, want) {
 				t.Errorf("%s: got %+v, %v", name, got, err)
 			}
 		}
 	}
 	want := mustGrid(t, hill, false)
 	for name, data := range saved(hill) {
-		if got, err := ReadGrid("", data, nil, false, ruleset.Rules{}); err != nil || !reflect.DeepEqual(got, want) {
+		if got, err := ReadGrid("", data, nil, false); err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("grid, %s: got %+v, %v", name, got, err)
 		}
 	}
@@ -177,11 +176,11 @@ func refusals() map[string]string {
 
 func TestBadFilesAreRefusedWithTheirPlace(t *testing.T) {
 	for text, want := range refusals() {
-		if _, err := Read([]byte(text), true, ruleset.Rules{}); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := Read([]byte(text), true); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%.60q: got %v, want %q", text, err, want)
 		}
 	}
-	if _, err := Read(make([]byte, MaxFile+1), true, ruleset.Rules{}); err == nil || !strings.Contains(err.Error(), "larger than 64 MiB") {
+	if _, err := Read(make([]byte, MaxFile+1), true); err == nil || !strings.Contains(err.Error(), "larger than 64 MiB") {
 		t.Errorf("a large file: %v", err)
 	}
 }
@@ -217,7 +216,7 @@ func FuzzRead(f *testing.F) {
 		f.Add([]byte(text), true)
 	}
 	f.Fuzz(func(t *testing.T, data []byte, earth bool) {
-		file, err := Read(data, earth, ruleset.Rules{})
+		file, err := Read(data, earth)
 		if err != nil {
 			if p, ok := errors.AsType[*Problem](err); !ok || p.Text == "" {
 				t.Fatalf("%T: %v", err, err)

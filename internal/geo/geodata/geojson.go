@@ -115,7 +115,7 @@ func (f *File) checkCRS(member *geojson.CRS) *Problem {
 		return nil
 	}
 	before := f.system
-	f.system = crs.Parse([]byte(name), f.rules)
+	f.system = crs.Parse([]byte(name))
 	bothDegrees := before.WGS84 && f.system.WGS84
 	bothPlanar := !f.earth && before.Kind == crs.Metres && f.system.Kind == crs.Metres
 	if before.Kind == crs.Unnamed || bothDegrees || bothPlanar {

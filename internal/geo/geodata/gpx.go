@@ -35,7 +35,7 @@ type gpxReader struct {
 }
 
 func (f *File) readGPX(text []byte) *Problem {
-	f.system = crs.Coded(4326, f.rules)
+	f.system = crs.Coded(4326)
 	r := gpxReader{xml.NewDecoder(bytes.NewReader(text)), f, &tally{}}
 	// The text is UTF-8 by now, whatever its declaration says.
 	r.CharsetReader = func(_ string, input io.Reader) (io.Reader, error) { return input, nil }

@@ -4,7 +4,6 @@ import (
 	"math"
 	"strings"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/crs"
 	"github.com/simnode/simnode/internal/geo/raster"
 	"github.com/simnode/simnode/internal/reading/asciigrid"
@@ -53,8 +52,8 @@ type Grid struct {
 // ReadGrid reads a grid of heights in any format that package raster supports. prj is the content
 // of the grid's .prj file, if any. If no coordinate system is named, coordinates are degrees for a
 // run on the earth, and metres otherwise. The error is a *Problem.
-func ReadGrid(name string, data, prj []byte, earth bool, rules ruleset.Rules) (*Grid, error) {
-	r := &raster.Reader{Rules: rules, Reader: asciigrid.Reader{
+func ReadGrid(name string, data, prj []byte, earth bool) (*Grid, error) {
+	r := &raster.Reader{Reader: asciigrid.Reader{
 		MaxBytes: MaxGrid,
 		MaxCells: MaxCells,
 		MaxValue: maxHeight,

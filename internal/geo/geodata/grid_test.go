@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -23,7 +22,7 @@ NODATA_value -1
 
 func mustGrid(t testing.TB, text string, earth bool) *Grid {
 	t.Helper()
-	g, err := ReadGrid("", []byte(text), nil, earth, ruleset.Rules{})
+	g, err := ReadGrid("", []byte(text), nil, earth)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -31,7 +30,7 @@ func mustGrid(t testing.TB, text string, earth bool) *Grid {
 }
 
 func TestHeightsAreBilinearBetweenTheCentres(t *testing.T) {
-	g, err := ReadGrid("", []byte(hill), nil, false, ruleset.Rules{})
+	g, err := ReadGrid("", []byte(hill), nil, false)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -82,11 +81,11 @@ func badGrids() map[string]string {
 
 func TestBadGridsAreRefusedWithTheirPlace(t *testing.T) {
 	for text, want := range badGrids() {
-		if _, err := ReadGrid("", []byte(text), nil, false, ruleset.Rules{}); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := ReadGrid("", []byte(text), nil, false); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want %q", text, err, want)
 		}
 	}
-	if _, err := ReadGrid("", []byte(hill), nil, true, ruleset.Rules{}); err == nil || !strings.Contains(err.Error(), "looks projected") {
+	if _, err := ReadGrid("", []byte(hill), nil, true); err == nil || !strings.Contains(err.Error(), "looks projected") {
 		t.Errorf("metres on the earth: %v", err)
 	}
 	if g := mustGrid(t, "ncols 1 nrows 1 xllcorner 8 yllcorner 47 cellsize 0.001 5", false); !strings.Contains(fmt.Sprint(g.Warnings), "look like degrees") {
@@ -101,7 +100,7 @@ func FuzzReadGrid(f *testing.F) {
 		f.Add([]byte(text), false, 0.0, 0.0, 1.0, 1.0)
 	}
 	f.Fuzz(func(t *testing.T, data []byte, earth bool, x1, y1, x2, y2 float64) {
-		g, err := ReadGrid("", data, nil, earth, ruleset.Rules{})
+		g, err := ReadGrid("", data, nil, earth)
 		if err != nil {
 			return
 		}

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/crs"
 	"github.com/simnode/simnode/internal/geo/osm"
 	"github.com/simnode/simnode/internal/reading/flaw"
@@ -29,10 +28,9 @@ type incomplete struct {
 // readOSM adds the objects that have tags. Each object is identified by its property @id, such as
 // way/123.
 func (f *File) readOSM(data []byte) *Problem {
-	f.system = crs.Coded(4326, f.rules)
+	f.system = crs.Coded(4326)
 	f.IsOSM = true
-	choice := osm.Choice{Node: tagged, Way: tagged, Relation: tagged, Most: maxTagged, Rules: f.rules}
-	choice.IgnoreVersions = f.rules.Lacks(ruleset.OSMAreas)
+	choice := osm.Choice{Node: tagged, Way: tagged, Relation: tagged, Most: maxTagged}
 	d, problem := osm.Read(data, choice)
 	if problem != nil {
 		return (*Problem)(problem)
@@ -47,11 +45,7 @@ func (f *File) readOSM(data []byte) *Problem {
 			f.Features = append(f.Features, feature)
 		}
 	}
-	if f.rules.Lacks(ruleset.OSMAreas) {
-		f.addEarlierShapes(d)
-	} else {
-		f.addShapes(d)
-	}
+	f.addShapes(d)
 	if len(f.Features) == 0 {
 		return f.empty.first
 	}
@@ -117,7 +111,6 @@ func (f *File) addShape(feature Feature, g osm.Geometry, centre *sim.Vec) {
 	if centre != nil && (shapeless || g.Cut) {
 		feature.Points = []sim.Vec{*centre}
 	}
-	feature.fromOverpass = g.Drawn || (len(feature.Points) > 0 && len(g.Polygons) == 0)
 	var reason, help string
 	switch {
 	case shapeless && centre != nil:

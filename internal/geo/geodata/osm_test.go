@@ -5,13 +5,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
 )
 
 func readMap(t *testing.T, objects string) *File {
 	t.Helper()
-	f, err := Read([]byte("<osm>"+objects+"</osm>"), true, ruleset.Rules{})
+	f, err := Read([]byte("<osm>"+objects+"</osm>"), true)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -98,7 +97,7 @@ func TestOnlyChosenObjectsWithoutAShapeGetAWarning(t *testing.T) {
 }
 
 func TestTheJSONOfOverpassIsRefusedByName(t *testing.T) {
-	_, err := Read([]byte(`{"version": 0.6, "elements": []}`), true, ruleset.Rules{})
+	_, err := Read([]byte(`{"version": 0.6, "elements": []}`), true)
 	if err == nil || !strings.Contains(err.Error(), "[out:xml]") {
 		t.Errorf("got %v, want the advice to ask for XML", err)
 	}

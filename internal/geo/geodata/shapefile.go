@@ -53,7 +53,7 @@ func (f *File) readShapefile(data []byte) *Problem {
 	} else if rows, problem = f.readDBase(files[".dbf"], string(files[".cpg"]), len(records)); problem != nil {
 		return problem
 	}
-	f.system = crs.Parse(files[".prj"], f.rules)
+	f.system = crs.Parse(files[".prj"])
 	if f.system.Kind == crs.Unnamed && f.earth {
 		f.Warnings = append(f.Warnings, problemf(0, "put it next to the .shp file",
 			"there is no .prj file, so the coordinates are read as WGS 84"))

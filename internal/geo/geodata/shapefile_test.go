@@ -16,7 +16,6 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/sidefiles"
 	"github.com/simnode/simnode/sim"
 )
@@ -208,7 +207,7 @@ func badShapefiles() map[string]string {
 
 func TestBadShapefilesAreRefusedWithTheCause(t *testing.T) {
 	for data, want := range badShapefiles() {
-		if _, err := Read([]byte(data), true, ruleset.Rules{}); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := Read([]byte(data), true); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}
 	}
@@ -217,7 +216,7 @@ func TestBadShapefilesAreRefusedWithTheCause(t *testing.T) {
 func TestMillionsOfEmptyRingsAreRefusedAtOnce(t *testing.T) {
 	const rings = maxRingSteps/partSteps + 1
 	data := shp(append(record(5, [4]float64{}, rings, 0), make([]byte, 4*rings)...))
-	if _, err := Read([]byte(data), false, ruleset.Rules{}); err == nil ||
+	if _, err := Read([]byte(data), false); err == nil ||
 		!strings.Contains(err.Error(), "too many lines, rings and holes") {
 		t.Error(err)
 	}
@@ -257,7 +256,7 @@ func FuzzShapefile(f *testing.F) {
 	f.Fuzz(func(t *testing.T, shapes, index []byte, earth bool) {
 		file, err := Read(sidefiles.Pack("a.shp", shapes, func(name string) []byte {
 			return map[string][]byte{"a.shx": index}[name]
-		}), earth, ruleset.Rules{})
+		}), earth)
 		if err != nil {
 			return
 		}

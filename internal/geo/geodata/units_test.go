@@ -5,8 +5,6 @@ import (
 	"math"
 	"strings"
 	"testing"
-
-	"github.com/simnode/simnode/internal/compat/ruleset"
 )
 
 func TestNumbersOfATableArePlain(t *testing.T) {
@@ -69,12 +67,12 @@ func TestAZippedGridMayHaveOtherTextsBesideIt(t *testing.T) {
 		zipped("dem.txt", "Heights in metres", "dem.asc", grid),
 		zipped("dem.txt", "\ufeff"+grid, "LICENSE.TXT", "", "key.asc", "-----BEGIN PGP"),
 	} {
-		if g, err := ReadGrid("dem.zip", []byte(archive), nil, false, ruleset.Rules{}); err != nil || g.top != 25 {
+		if g, err := ReadGrid("dem.zip", []byte(archive), nil, false); err != nil || g.top != 25 {
 			t.Errorf("got %v and the error %v, want a height of 25 m", g, err)
 		}
 	}
 	two := zipped("readme.txt", "", "a.asc", grid, "b.txt", grid)
-	if _, err := ReadGrid("", []byte(two), nil, false, ruleset.Rules{}); !strings.Contains(fmt.Sprint(err), "contains 2") {
+	if _, err := ReadGrid("", []byte(two), nil, false); !strings.Contains(fmt.Sprint(err), "contains 2") {
 		t.Errorf("got %v, want an error about two grids", err)
 	}
 }

@@ -21,8 +21,6 @@ type Geometry struct {
 	Cut bool
 	// Flaw is a mistake in the mapping of an area and how it was handled, or else empty.
 	Flaw string
-	// Drawn is set if the positions of a member come from within the relation.
-	Drawn bool
 }
 
 // The values of Geometry.Flaw.
@@ -83,7 +81,6 @@ func (d *Data) RelationGeometry(r *Relation) (g Geometry) {
 		listed[m] = true
 		way := &d.Ways[index]
 		g.Cut = g.Cut || way.Cut() || len(way.Nodes) == 0
-		g.Drawn = g.Drawn || slices.ContainsFunc(way.Nodes, d.madeUp)
 		if m.Role == "inner" {
 			inner = append(inner, way.Nodes)
 		} else {
@@ -107,8 +104,6 @@ func (d *Data) RelationGeometry(r *Relation) (g Geometry) {
 	g.assemble(paths, roles)
 	return g
 }
-
-func (d *Data) madeUp(node int64) bool { return !missing(node) && d.Nodes[node].ID <= lastMadeUp }
 
 // vote returns what a role adds to the roles of assemble.
 func vote(role string) int {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -15,10 +14,6 @@ type Choice struct {
 	Node, Way, Relation func(Object) bool
 	// Most bounds the number of selected objects, unless it is 0.
 	Most int
-	// IgnoreVersions lets the order of the file decide between the versions of an object.
-	IgnoreVersions bool
-	// Rules decides whether the members that Overpass draws within relations are read.
-	Rules ruleset.Rules
 }
 
 // collect fills Data. A file lists nodes before the ways that need them, and ways before their
@@ -188,7 +183,7 @@ func current[T interface{ object() Object }](r *reader, list []T) []T {
 			continue
 		}
 		replaces := o.deleted || len(o.Tags) > 0
-		if held := kept[last].object().version; held != o.version && !r.IgnoreVersions {
+		if held := kept[last].object().version; held != o.version {
 			replaces = o.version > held
 			if min(held, o.version) > 0 {
 				r.outdated++

@@ -143,9 +143,4 @@ r1 Ta=a Mn3@
 	if d := mustRead(t, versionsAsXML(2, 2)); len(d.Warnings) > 0 {
 		t.Errorf("one version twice gets the warning %v", d.Warnings[0])
 	}
-	choice.IgnoreVersions = true
-	d, _ := Read(versionsAsXML(2, 3, 1), choice)
-	if got := opl(d); !strings.HasPrefix(got, "n1 T x0.0000000 y2.0000000\nw1 Ta=a Nn1,n1\nw2 Ta") {
-		t.Errorf("without versions: got\n%swant the first node and the last ways", got)
-	}
 }

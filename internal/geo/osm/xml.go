@@ -9,7 +9,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/reading/flaw"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/textfile"
@@ -244,9 +243,6 @@ func (r *document) readElement(path string, a attributes) {
 		})
 		r.drawing = false
 	case "osm/relation/member/nd":
-		if r.Rules.Lacks(ruleset.OSMAreas) {
-			return
-		}
 		if !r.drawing {
 			members := r.relations.last().Members
 			r.members.add(Way{Object: Object{ID: members[len(members)-1].ID}})

@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/sim"
 )
@@ -53,7 +52,7 @@ func (w *written) compare(t *testing.T) (worst float64) {
 			return 0
 		}
 	}
-	g, err := geodata.ReadGrid(w.File, data, nil, true, ruleset.Rules{})
+	g, err := geodata.ReadGrid(w.File, data, nil, true)
 	if err != nil && len(w.Heights) > 0 {
 		t.Errorf("%s (%s): %v", w.File, w.Form, err)
 		return 0

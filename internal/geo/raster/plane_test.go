@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/sim"
 )
@@ -70,7 +69,7 @@ func TestAResampledFieldHasTheHeightsOfTheTerrain(t *testing.T) {
 			t.Errorf("%v: the lattice is %+v, want cells of %v m, and 80 to 100 %% as many as in the file",
 				c.fields, got.Lattice, c.side)
 		}
-		g, err := geodata.ReadGrid("", tiff(c.fields, encode(cells)), nil, false, ruleset.Rules{})
+		g, err := geodata.ReadGrid("", tiff(c.fields, encode(cells)), nil, false)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -16,7 +16,6 @@ import (
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/base/bytesize"
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/crs"
 	"github.com/simnode/simnode/internal/geo/raster/internal/geotiff"
 	"github.com/simnode/simnode/internal/geo/sidefiles"
@@ -33,8 +32,6 @@ const maxPackedCells = 1 << 26
 // asciigrid.Reader holds the limits, the axes and the line number.
 type Reader struct {
 	asciigrid.Reader
-	// Rules must be set before ReadHeader.
-	Rules ruleset.Rules
 
 	System   crs.System
 	Warnings []*flaw.Flaw
@@ -73,7 +70,7 @@ func (r *Reader) ReadHeader(name string, data, prj []byte) *flaw.Flaw {
 		r.Line = 0
 		return r.openTile(name, data)
 	}
-	r.System = crs.Parse(prj, r.Rules)
+	r.System = crs.Parse(prj)
 	r.metres = r.System.HeightUnit
 	return f
 }
@@ -141,12 +138,11 @@ func (r *Reader) openTIFF(data []byte) *flaw.Flaw {
 			"the grid begins at %g, %g and has cells of %g by %g, which is out of range",
 			m.X, m.Y, m.DX, m.DY)
 	}
-	r.System = systemOf(m, r.Rules)
+	r.System = systemOf(m)
 	r.metres, r.unknownUnit = heightsOf(m)
 	if r.metres == 0 && r.unknownUnit == "" {
 		r.metres = r.System.HeightUnit
 	}
-	r.metres = ruleset.Choose(r.Rules, ruleset.MapUnits, earlierHeightsOf(m), r.metres)
 	r.classes = m.Bits <= 8
 	r.Warnings = m.Warnings
 	if r.metres == 0 && r.System.Kind == crs.Feet && r.unknownUnit == "" {
@@ -205,7 +201,7 @@ func (r *Reader) openTile(name string, data []byte) *flaw.Flaw {
 	rows := len(data) / 2 / columns
 	r.X = degree(columns, corner[3], corner[4])
 	r.Y = degree(rows, corner[1], corner[2])
-	r.System = crs.Coded(4326, r.Rules)
+	r.System = crs.Coded(4326)
 	r.cells = func() ([]float64, *flaw.Flaw) {
 		cells := make([]float64, columns*rows)
 		for i := range cells {

@@ -15,7 +15,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/geo/raster"
 	"github.com/simnode/simnode/internal/reading/asciigrid"
@@ -177,7 +176,7 @@ func badFiles() map[string][]byte {
 func TestBadFilesAreRefusedWithTheirCause(t *testing.T) {
 	for want, data := range badFiles() {
 		for _, earth := range []bool{false, true} {
-			if _, err := geodata.ReadGrid("a", data, nil, earth, ruleset.Rules{}); err == nil ||
+			if _, err := geodata.ReadGrid("a", data, nil, earth); err == nil ||
 				!strings.Contains(err.Error(), want) {
 				t.Errorf("got %v, want %q", err, want)
 			}
@@ -213,7 +212,7 @@ func TestWhatIsNotUsedOrNotKnownGetsAWarning(t *testing.T) {
 		"a plane distorts lengths":    image(1, 1, 4326, -20, 47, 60, 1),
 		"a cell has no data":          good.with(tags{42113: "7"}),
 	} {
-		if g, err := geodata.ReadGrid("", tiff(fields, encode([]float64{7, 8})), nil, false, ruleset.Rules{}); err != nil {
+		if g, err := geodata.ReadGrid("", tiff(fields, encode([]float64{7, 8})), nil, false); err != nil {
 			t.Errorf("%s: %v", want, err)
 		} else if got := fmt.Sprint(g.Warnings); !strings.Contains(got, want) {
 			t.Errorf("got %s, want %q", got, want)
@@ -235,7 +234,7 @@ func TestATileHasItsCornersOnWholeDegrees(t *testing.T) {
 	for name, data := range map[string][]byte{
 		"N01E001/s17w070.HGT": tile, "S17W070.hgt.gz": packed.Bytes(), "download.zip": zipped(tile, "S17W070.hgt", "__MACOSX/._S17W070.hgt", "S17W070.num"),
 	} {
-		g, err := geodata.ReadGrid(name, data, nil, true, ruleset.Rules{})
+		g, err := geodata.ReadGrid(name, data, nil, true)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -260,7 +259,7 @@ func FuzzRead(f *testing.F) {
 		if r.ReadHeader("N00E000.hgt", data, nil) != nil {
 			return
 		}
-		if g, err := geodata.ReadGrid("", data, nil, len(data)%2 == 0, ruleset.Rules{}); err == nil {
+		if g, err := geodata.ReadGrid("", data, nil, len(data)%2 == 0); err == nil {
 			x, y := g.Conversion.Forward(r.X.Centre, r.Y.Centre)
 			if a := (sim.Vec{X: x, Y: y, Z: 3}); !(math.Abs(g.Height(a)) <= 30001) ||
 				g.Visible(a, sim.Vec{Z: 9}, 1) != g.Visible(sim.Vec{Z: 9}, a, 1) {

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/crs"
 	"github.com/simnode/simnode/internal/geo/raster/internal/geotiff"
 )
@@ -45,11 +44,10 @@ const (
 )
 
 // systemOf returns the system that the keys of an image name or define.
-func systemOf(m *geotiff.Image, rules ruleset.Rules) crs.System {
+func systemOf(m *geotiff.Image) crs.System {
 	k := m.Keys
 	code := k[keyProjected]
-	unit := ruleset.Choose(rules, ruleset.MapUnits, earlierLengthOf(k[keyUnit]), lengthOf(k[keyUnit]))
-	unit = cmp.Or(unit, k[keyUnitSize])
+	unit := cmp.Or(lengthOf(k[keyUnit]), k[keyUnitSize])
 	geographic := k[keyModel] == geographicModel || (k[keyModel] == 0 && code == 0 && k[keyGeographic] != 0)
 	if geographic {
 		code, unit = k[keyGeographic], 0
@@ -59,27 +57,27 @@ func systemOf(m *geotiff.Image, rules ruleset.Rules) crs.System {
 	meridian, meridianKnown := meridianOf(k)
 	switch {
 	case code != 0 && code != userDefined:
-		s := crs.Coded(int(code), rules)
+		s := crs.Coded(int(code))
 		if unit != 0 && (unit != 1) != (s.Kind == crs.Feet) {
 			return crs.System{Name: s.Name + " with another unit", Kind: crs.Unknown}
 		}
 		return s
 	case isDescribed:
-		return crs.Parse([]byte(described), rules)
+		return crs.Parse([]byte(described))
 	case !geographic && code == 0 && cmp.Or(unit, 1) == 1:
 		return crs.System{}
 	case cmp.Or(k[keyAngularUnit], degreeUnit) != degreeUnit,
 		!geographic && unit == 0 && k[keyUnit] != 0,
-		!meridianKnown && rules.Has(ruleset.MapUnits):
+		!meridianKnown:
 		return crs.System{Name: name, Kind: crs.Unknown}
 	}
 	d := datumOf(k)
-	d.Meridian = ruleset.Choose(rules, ruleset.MapUnits, earlierMeridianOf(k), meridian)
+	d.Meridian = meridian
 	if !geographic {
 		d.Unit = cmp.Or(unit, 1)
 		d.Method, d.Parameters = projectionOf(k, d.Unit)
 	}
-	s := crs.Define(name, d, rules)
+	s := crs.Define(name, d)
 	if s.Kind == crs.Stretched && k[keyMethod] == equirectangularMethod && d.Parameters["lat1"] != 0 {
 		s.Kind = crs.Metres // The cylinder is made to fit the ground at that latitude.
 	}

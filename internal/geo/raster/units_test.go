@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/geodata"
 )
 
@@ -21,7 +20,7 @@ func TestHeightsAreConvertedFromTheirUnitOrGetAWarning(t *testing.T) {
 		metadata := `<Item name="UNITTYPE" sample="0" role="unittype">` + unit + `</Item>`
 		fields := image(1, 1, 32632, 5e5, 5e6, 10, 10).with(tags{42112: metadata})
 		file := tiff(fields, encode([]float64{1}))
-		g, err := geodata.ReadGrid("", file, nil, false, ruleset.Rules{})
+		g, err := geodata.ReadGrid("", file, nil, false)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -51,7 +50,7 @@ func TestLongitudesCountFromThePrimeMeridian(t *testing.T) {
 			34735:     append(keys, c.keys...),
 			inDoubles: []float64{3, 6378137, 298.257223563},
 		})
-		g, err := geodata.ReadGrid("", tiff(fields, encode([]float64{1})), nil, true, ruleset.Rules{})
+		g, err := geodata.ReadGrid("", tiff(fields, encode([]float64{1})), nil, true)
 		if (err != nil) != math.IsNaN(c.east) {
 			t.Errorf("%v: got the error %v, want one only for an unknown meridian", c.keys, err)
 		} else if err == nil {

@@ -5,8 +5,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/simnode/simnode/internal/compat/ruleset"
 )
 
 // entry is how far a road or a node admits a profile. A greater value admits more.
@@ -94,9 +92,6 @@ func (b *builder) roadEntry(tag tags, side string, usually bool) entry {
 
 // nodeEntry returns how far the profile may pass a node of a road.
 func (b *builder) nodeEntry(tag tags) entry {
-	if b.Rules.Lacks(ruleset.RoadNetworks) {
-		return earlierNodeEntry(tag, b.Profile)
-	}
 	barrier := tag("barrier")
 	if barrier == "" && tag("highway") == "crossing" {
 		return freeEntry // The access tags of a crossing are about the way across the road.

@@ -3,7 +3,6 @@ package streets
 import (
 	"strings"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/geo/osm"
 )
@@ -20,8 +19,6 @@ func (o Options) choice() osm.Choice {
 		Relation: func(r osm.Object) bool {
 			return strings.HasPrefix(r.Tag("type"), "restriction") || drawn(r)
 		},
-		IgnoreVersions: o.Rules.Lacks(ruleset.RoadNetworks),
-		Rules:          o.Rules,
 	}
 }
 

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/geo/osm"
 	"github.com/simnode/simnode/internal/reading/flaw"
@@ -68,7 +67,7 @@ func (o Options) Read(data []byte, places *Places) (*Network, error) {
 	case OSM:
 		return o.readOSM(data)
 	case Features:
-		f, err := geodata.Read(data, o.Earth, o.Rules)
+		f, err := geodata.Read(data, o.Earth)
 		if err != nil {
 			return nil, err
 		}
@@ -90,7 +89,7 @@ func (o Options) Read(data []byte, places *Places) (*Network, error) {
 }
 
 // ReadPlaces reads nodes in any format but Table and OSM. Their coordinates stay as they are.
-func ReadPlaces(data []byte, rules ruleset.Rules) (*Places, error) {
+func ReadPlaces(data []byte) (*Places, error) {
 	text, err := decode(data)
 	if err != nil {
 		return nil, err
@@ -123,8 +122,8 @@ func ReadPlaces(data []byte, rules ruleset.Rules) (*Places, error) {
 		}
 	default:
 		var f *geodata.File
-		if f, err = geodata.Read(data, true, rules); err != nil {
-			f, err = geodata.Read(data, false, rules)
+		if f, err = geodata.Read(data, true); err != nil {
+			f, err = geodata.Read(data, false)
 		}
 		for i := 0; err == nil && i < len(f.Features); i++ {
 			if point := &f.Features[i]; len(point.Points) > 0 {

@@ -3,8 +3,6 @@ package streets
 import (
 	"fmt"
 	"slices"
-
-	"github.com/simnode/simnode/internal/compat/ruleset"
 )
 
 // islandTag marks a way of OpenStreetMap that the owner of an extract has checked, and knows to lie
@@ -90,9 +88,7 @@ func (b *builder) setIslandsAside() {
 	} else if len(unknown) > 0 {
 		b.losef("found %s on islands and in one-way dead ends", measure(unknown))
 	}
-	if b.Rules.Has(ruleset.RoadNetworks) {
-		b.whole = whole
-	}
+	b.whole = whole
 }
 
 func (b *builder) noteKept() {

@@ -1,7 +1,5 @@
 package streets
 
-import "github.com/simnode/simnode/internal/compat/ruleset"
-
 // signalReach is how many metres before a junction its traffic lights may be mapped.
 const signalReach = 40
 
@@ -20,9 +18,6 @@ func (b *builder) signalOf(tag tags) signal {
 	}
 	facing := first(tag, "traffic_signals:direction", "direction")
 	s := signal{faces: [2]bool{facing != "backward", facing != "forward"}}
-	if b.Rules.Lacks(ruleset.RoadNetworks) {
-		return s
-	}
 	switch tag("traffic_signals") {
 	case "no", "emergency", "blinker", "blink_mode", "continuous_green", "bridge", "tunnel",
 		"lane_control", "level_crossing", "train_priority", "tram_priority", "bus_priority":

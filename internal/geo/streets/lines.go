@@ -7,7 +7,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/geo/osm"
 	"github.com/simnode/simnode/internal/reading/flaw"
@@ -33,7 +32,7 @@ func (o Options) FromLines(f *geodata.File) (*Network, error) {
 	return o.build(func(b *builder) error {
 		b.conversion = f.Conversion
 		b.Warnings = slices.Clone(f.Warnings)
-		if b.Rules.Has(ruleset.RoadNetworks) && slices.ContainsFunc(f.Features, isLink) {
+		if slices.ContainsFunc(f.Features, isLink) {
 			return b.readLinks(f.Features)
 		}
 		extract := slices.ContainsFunc(f.Features, func(f geodata.Feature) bool {
@@ -53,7 +52,7 @@ func (o Options) FromLines(f *geodata.File) (*Network, error) {
 		if err := b.addMesh(&r.mesh); err != nil {
 			return err
 		}
-		if !extract && b.Rules.Has(ruleset.RoadNetworks) {
+		if !extract {
 			b.orderJunctions()
 		}
 		if err := b.connect(); err != nil {
@@ -119,7 +118,7 @@ func (r *lineReader) addLines(f *geodata.Feature, lanes [2]lane) {
 	way, _ := geodata.Direction(tag)
 	isTwoWay := lanes[0].speed > 0 && (lanes[1].speed > 0 || (isEdge(tag) && way == geodata.BothWays))
 	r.twoWay = append(r.twoWay, nil)
-	if isTwoWay && r.Rules.Has(ruleset.RoadNetworks) {
+	if isTwoWay {
 		r.twoWay[road] = f
 	}
 	for _, line := range f.Lines {
@@ -218,9 +217,6 @@ func (b *builder) findBlankKeys(features []geodata.Feature) {
 
 // withoutZeros closes the directions of a line or row that have no capacity, lanes or speed.
 func (b *builder) withoutZeros(tag tags, lanes [2]lane) [2]lane {
-	if b.Rules.Lacks(ruleset.RoadNetworks) {
-		return lanes
-	}
 	zero := func(key string) bool { return isZero(tag(key)) && !slices.Contains(b.blank, key) }
 	for side := range lanes {
 		lacksLanes := zero("lanes") || (!isEdge(tag) && zero("lanes"+sideSuffix(side)))

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -53,10 +52,8 @@ func (b *builder) roadOf(lanes [2]lane, tag tags, ways []int64) road {
 		r.ways[1] = slices.Clone(ways)
 		slices.Reverse(r.ways[1])
 	}
-	if b.Rules.Has(ruleset.RoadNetworks) {
-		r.noFrontage = lacksFrontage(tag)
-		r.motorway = tag("highway") == "motorway"
-	}
+	r.noFrontage = lacksFrontage(tag)
+	r.motorway = tag("highway") == "motorway"
 	if len(ways) > 1 { // osmnx gives a joined edge the tag bridge if any part has the tag.
 		onTheGround := withTag(withTag(tag, "bridge", ""), "tunnel", "")
 		r.noFrontage = r.noFrontage && lacksFrontage(onTheGround)

@@ -62,7 +62,7 @@ func (b *builder) project(d *osm.Data, sea []osm.Polygon) error {
 		return nil
 	}
 	low, high := d.Bounds.Min, d.Bounds.Max
-	c, flawed := crs.Coded(4326, b.Rules).Into(false, (low.X+high.X)/2, (low.Y+high.Y)/2)
+	c, flawed := crs.Coded(4326).Into(false, (low.X+high.X)/2, (low.Y+high.Y)/2)
 	fits := flawed == nil
 	move := func(x, y *float64) {
 		if fits {

@@ -7,7 +7,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/geodata"
 )
 
@@ -101,9 +100,6 @@ type lane struct {
 
 // lanesOf returns the lanes of a road along its line (0), and against its line (1).
 func (b *builder) lanesOf(tag tags) (both [2]lane) {
-	if b.Rules.Lacks(ruleset.RoadNetworks) {
-		return b.earlierLanes(tag)
-	}
 	speed, _, _ := class(tag("highway"))
 	if speed == 0 && !isKnownNonRoad(tag("highway")) {
 		b.doubt("highway", tag("highway"))
@@ -182,7 +178,7 @@ func (b *builder) laneOf(tag tags, side int, lanes float64) lane {
 		speed:    cmp.Or(posted, ofZone, speed*kmh),
 		lanes:    lanes,
 		capacity: cmp.Or(b.number(tag, "capacity"), lanes*capacity) / hour,
-		noSpeed:  b.Rules.Has(ruleset.RoadNetworks) && tag("highway") == "" && posted == 0 && ofZone == 0,
+		noSpeed:  tag("highway") == "" && posted == 0 && ofZone == 0,
 	}
 }
 

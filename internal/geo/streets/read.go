@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/reading/flaw"
 	"github.com/simnode/simnode/sim"
@@ -33,8 +32,6 @@ type Options struct {
 	Profile string
 	// Earth is set for a run on the earth, rather than on a plane.
 	Earth bool
-	// Rules are those of the run, whose states refer to junctions, links and turns by their numbers.
-	Rules ruleset.Rules
 	// Units is for TNTP.
 	Units Units
 	// Team builds the network. The result is the same for any team.

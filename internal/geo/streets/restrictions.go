@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/osm"
 	"github.com/simnode/simnode/internal/wording"
 )
@@ -42,10 +41,7 @@ func (b *builder) restrictions(
 		case (!r.only && !strings.HasPrefix(kind, "no_")) || strings.HasSuffix(kind, "_on_red"):
 			timed++
 		case len(r.viaWays) > 0:
-			var found []passage
-			if b.Rules.Has(ruleset.RoadNetworks) {
-				found = m.passages(r, endsOf(d, r.viaWays, vertexOf))
-			}
+			found := m.passages(r, endsOf(d, r.viaWays, vertexOf))
 			if len(found) == 0 {
 				elsewhere++
 				continue
@@ -92,9 +88,7 @@ func (b *builder) restrictionKind(tag tags) (kind string, binds bool) {
 		return "", false
 	}
 	kind = first(tag, "restriction:"+modes[0], "restriction:"+modes[1])
-	if kind == "" && b.Rules.Lacks(ruleset.RoadNetworks) {
-		kind = tag("restriction")
-	} else if kind == "" && forWhom != "" && !isOurs(forWhom) { // such as restriction:hgv
+	if kind == "" && forWhom != "" && !isOurs(forWhom) { // such as restriction:hgv
 		return "", false
 	} else if kind == "" {
 		kind = first(tag, "restriction:vehicle", "restriction")

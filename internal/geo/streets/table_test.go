@@ -6,8 +6,6 @@ import (
 	"reflect"
 	"strings"
 	"testing"
-
-	"github.com/simnode/simnode/internal/compat/ruleset"
 )
 
 const (
@@ -50,7 +48,7 @@ func (n *Network) describe() string {
 func readWith(t testing.TB, earth bool, links, nodes string) (n *Network, err error) {
 	var places *Places
 	if nodes != "" {
-		if places, err = ReadPlaces([]byte(nodes), ruleset.Rules{}); err != nil {
+		if places, err = ReadPlaces([]byte(nodes)); err != nil {
 			return nil, err
 		}
 	}

@@ -7,7 +7,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/reading/flaw"
 )
 
@@ -119,7 +118,7 @@ func (b *builder) addTNTPLinks(text string) (lines []int, columns tntpColumns, _
 	junction := b.addJunctions()
 	for line, words := range tntpRows(text) {
 		if lines == nil {
-			columns = columnsOf(b.tntpHeadings(text), len(words))
+			columns = columnsOf(tntpHead(text), len(words))
 		}
 		link, ok := tntpLink(words, columns)
 		if !ok {
@@ -134,14 +133,6 @@ func (b *builder) addTNTPLinks(text string) (lines []int, columns tntpColumns, _
 		lines = append(lines, line)
 	}
 	return lines, columns, nil
-}
-
-// tntpHeadings returns the part of a file that may name columns and units.
-func (b *builder) tntpHeadings(text string) string {
-	if b.Rules.Lacks(ruleset.RoadNetworks) {
-		return earlierHeadings(tntpHead(text))
-	}
-	return tntpHead(text)
 }
 
 // dropImpassable leaves out the links without capacity. Their junctions stay, so that a trip from
@@ -173,8 +164,8 @@ func (b *builder) readTNTP(text string, places *Places) error {
 	if len(b.Links) == 0 {
 		return b.finish(false)
 	}
-	b.convertTimesAndLengths(b.tntpHeadings(text))
-	b.convertCapacities(b.tntpHeadings(text), columns.lanes > 0)
+	b.convertTimesAndLengths(tntpHead(text))
+	b.convertCapacities(tntpHead(text), columns.lanes > 0)
 	if places == nil {
 		b.arrange()
 	} else if err := b.place(places, func(link int) int { return lines[link] }); err != nil {

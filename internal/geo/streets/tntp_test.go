@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-
-	"github.com/simnode/simnode/internal/compat/ruleset"
 )
 
 // readLink reads a network of one link from 1 to 2, and describes that link.
@@ -76,19 +74,5 @@ func TestImpassableTNTPLinksAreCountedAndLeaveTheirJunctions(t *testing.T) {
 		!strings.Contains(fmt.Sprint(n.Warnings), "line 5: skipped 2 of 3 links") {
 		t.Errorf("got %d links, %d junctions and %v, want 1, 4 and a warning about 2 links",
 			len(n.Links), len(n.Junctions), n.Warnings)
-	}
-}
-
-// The values are those of the program before the correction.
-func TestEarlierRulesKeepTheLinksOfTNTP(t *testing.T) {
-	for _, c := range []struct{ headings, cells, want string }{
-		{"", "2000 20 0.25 0.15 4 80 7 1", "208 m 15 s 1 lanes 2000/h toll 7"},
-		{"~ length (ft) time (h)", "5400 1000 1 0 0", "305 m 3600 s 3 lanes 5400/h toll 0"},
-		{"~ length (kilometres) time (secs)", "900 800 1 0 0", "800 m 60 s 1 lanes 900/h toll 0"},
-		{"~ capacity (per lane)\n" + laneHeads, threeLanes, "1000 m 60 s 1 lanes 300/h toll 45"},
-	} {
-		if got, _ := readLink(t, Options{Rules: ruleset.At(ruleset.Original)}, c.headings, c.cells); got != c.want {
-			t.Errorf("%q: got %s, want %s", c.headings, got, c.want)
-		}
 	}
 }

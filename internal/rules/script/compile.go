@@ -10,7 +10,6 @@ import (
 	"go.starlark.net/syntax"
 
 	"github.com/simnode/simnode/internal/base/spelling"
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/rules/analysis"
 	"github.com/simnode/simnode/sim"
 )
@@ -78,8 +77,6 @@ type Compiler struct {
 	CallsLog10 bool
 	// FreesNameInLoop is set once a while loop has had a name that Starlark reserves.
 	FreesNameInLoop bool
-	// Rules are those of the run.
-	Rules ruleset.Rules
 	// Observer is nil unless the references of scripts are wanted.
 	Observer Observer
 	// excused counts the failures of constants that were deferred to run time; see Place.Excuses.

@@ -12,7 +12,6 @@ import (
 	"go.starlark.net/syntax"
 
 	"github.com/simnode/simnode/internal/base/units"
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/textfile"
 )
@@ -59,9 +58,7 @@ func (u *unit) restoreNames(root syntax.Node, isInLoop bool) {
 				break
 			}
 			u.FreesNameInLoop = u.FreesNameInLoop || isInLoop
-			if !isInLoop || u.Rules.Has(ruleset.NamesInLoops) {
-				n.Name = string(letters)
-			}
+			n.Name = string(letters)
 		}
 		return true
 	})

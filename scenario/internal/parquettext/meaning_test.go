@@ -9,8 +9,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/simnode/simnode/internal/compat/ruleset"
 )
 
 func sample(t testing.TB, name string) *file {
@@ -80,7 +78,7 @@ func TestLimitHoldsForTheSumOfTheParts(t *testing.T) {
 		if f != nil {
 			t.Fatal(f)
 		}
-		table, f := Open(io.NewSectionReader(d, 0, d.Size()), limit, ruleset.Rules{})
+		table, f := Open(io.NewSectionReader(d, 0, d.Size()), limit)
 		if f != nil {
 			t.Fatal(f)
 		}

@@ -20,7 +20,6 @@ import (
 	"github.com/parquet-go/parquet-go/format"
 
 	"github.com/simnode/simnode/internal/base/bytesize"
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/reading/csvtext"
 	"github.com/simnode/simnode/internal/reading/flaw"
 )
@@ -148,21 +147,18 @@ type file struct {
 }
 
 // Open reads and checks the metadata. limit is the number of bytes that the text may have.
-func Open(data *io.SectionReader, limit int64, rules ruleset.Rules) (*Table, *flaw.Flaw) {
+func Open(data *io.SectionReader, limit int64) (*Table, *flaw.Flaw) {
 	t := &Table{limit: limit}
 	if IsDirectory(data) {
 		return t, t.openParts(data)
 	}
-	plain, f := openFile(data)
+	only, f := openFile(data)
 	if f != nil {
 		return nil, f
 	}
-	t.only = new(*plain)
+	t.only = only
 	t.only.describe()
 	t.IsDescribed = t.only.isDescribed
-	if t.IsDescribed && rules.Lacks(ruleset.ParquetMetadata) {
-		t.only = plain
-	}
 	t.Columns = t.only.columns
 	t.Doubts = t.only.doubts
 	return t, t.addRows(t.only.rows)

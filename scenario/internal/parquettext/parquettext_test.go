@@ -6,8 +6,6 @@ import (
 	"io"
 	"strings"
 	"testing"
-
-	"github.com/simnode/simnode/internal/compat/ruleset"
 )
 
 func TestParquetTableWithEndlessMetadataIsRefused(t *testing.T) {
@@ -17,7 +15,7 @@ func TestParquetTableWithEndlessMetadataIsRefused(t *testing.T) {
 		"lists in lists":     "\xf9" + strings.Repeat("\x19", 1000),
 	} {
 		data := append(binary.LittleEndian.AppendUint32([]byte(magic+footer), uint32(len(footer))), magic...)
-		_, f := Open(io.NewSectionReader(bytes.NewReader(data), 0, int64(len(data))), 1<<20, ruleset.Rules{})
+		_, f := Open(io.NewSectionReader(bytes.NewReader(data), 0, int64(len(data))), 1<<20)
 		if f == nil || !strings.HasPrefix(f.Text, "the Parquet file ") {
 			t.Errorf("%s: got flaw %v, want one about the Parquet file", name, f)
 		}

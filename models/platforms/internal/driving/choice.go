@@ -12,7 +12,6 @@ import (
 
 	"github.com/simnode/simnode/geo"
 	"github.com/simnode/simnode/internal/base/spelling"
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/models/platforms/internal/roads"
@@ -79,12 +78,7 @@ var roadNumber = regexp.MustCompile(`^(\pL{1,3})[ -](\d)`)
 
 // named returns the links that have a name among their names and numbers.
 func (c *linkChooser) named(name string) []int32 {
-	all := slices.Compact(slices.Clone(c.byAlias[aliasKey(name)]))
-	main := c.byName[streetName(name)]
-	if len(all) > len(main) && c.world.RoadRules().Lacks(ruleset.GatesAndNames) {
-		return main
-	}
-	return all
+	return slices.Compact(slices.Clone(c.byAlias[aliasKey(name)]))
 }
 
 func (c *linkChooser) index() {

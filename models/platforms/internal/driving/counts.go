@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/internal/reading/timetable"
 	"github.com/simnode/simnode/internal/warning"
@@ -191,12 +190,6 @@ func (s *survey) tidy(rows []countRow) []countRow {
 	rows = slices.Clone(rows)
 	for i := range rows {
 		r := &rows[i]
-		// A run that began without these columns must keep its interval and its links.
-		if r.Time+r.Direction != "" && s.slot.World().RoadRules().Lacks(ruleset.GatesAndNames) {
-			s.warnOnce(i, warning.StartOver,
-				"the columns time and direction are not used, because the run began without them")
-			r.Time, r.Direction = "", ""
-		}
 		if _, _, isClock := quantity.ReadClock(r.From); isClock && r.Time == "" && r.hasOtherLocation() {
 			r.Time = strings.TrimSuffix(r.From+"-"+r.To, "-")
 			r.From, r.To = "", ""

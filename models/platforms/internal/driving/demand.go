@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/spelling"
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/models/platforms/internal/roads"
@@ -84,10 +83,6 @@ func newDemandReader(slot *platform.Slot, m *roadMap, set *demandSettings) *dema
 		Profile: []float64{1},
 		Scale:   set.Scale * set.Sample,
 		Rand:    slot.Builder().Stream("trips of " + slot.NameOr("stream")),
-		Rules:   slot.World().RoadRules(),
-	}
-	if r.demand.Rules.Lacks(ruleset.RoadNetworks) {
-		r.places.useEverywhere()
 	}
 	return r
 }
@@ -342,7 +337,7 @@ func (r *demandReader) readTrips() {
 func (r *demandReader) endAt(position sim.Vec, junction int32) terminus {
 	end := terminusAt(r.all[junction : junction+1])
 	if r.places.isCutOff[junction] {
-		if gate, ok := r.places.dualCarriagewayAt(position, junction); ok && r.demand.Rules.Has(ruleset.GatesAndNames) {
+		if gate, ok := r.places.dualCarriagewayAt(position, junction); ok {
 			end = gate
 		}
 	}

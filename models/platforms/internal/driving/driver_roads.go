@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/geo"
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/platform"
@@ -32,8 +31,6 @@ func readRoads(slot *platform.Slot, set *driverSettings, terrain platform.Terrai
 	case isShared:
 		warnOfUnused(slot, "the roads come from the service "+set.Roads.Text(), "nodes", "for")
 		return shared.forDrivers(set.Roads)
-	case slot.World().RoadRules().Lacks(ruleset.RoadNetworks):
-		return readEarlierRoads(slot, set, terrain)
 	}
 	net, ok := w.ReadEmptyStreets(set.Roads, set.Nodes, set.For)
 	if !ok {

@@ -3,7 +3,6 @@ package driving
 import (
 	"slices"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/models/platforms/internal/roads"
 	"github.com/simnode/simnode/platform"
@@ -19,9 +18,7 @@ func fitToRun(slot *platform.Slot, o *roads.Options, demand *roads.Demand) bool 
 	b := slot.Builder()
 	all := sim.Time(o.Period.Mul(int64(o.Iterations)))
 	shared := platform.Shared[roadsEnding](slot)
-	if o.Rules.Lacks(ruleset.RoadNetworks) && b.End() == sim.Never {
-		b.SetEnd(all)
-	} else if o.Rules.Has(ruleset.RoadNetworks) && shared.Ending == nil {
+	if shared.Ending == nil {
 		shared.Ending = roads.NewEnding(b, all)
 	}
 	o.Ending = shared.Ending

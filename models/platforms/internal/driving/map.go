@@ -212,6 +212,5 @@ type roadWays struct {
 
 func (m *roadMap) ways(cost func(edge int) float64) roadWays {
 	router := m.streets.router(m.world.Team(), cost)
-	router.Follow(m.world.RoadRules())
 	return roadWays{roadMap: m, router: router, cost: cost}
 }

@@ -7,7 +7,6 @@ import (
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/geo"
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/models/platforms/internal/builtin"
@@ -81,9 +80,7 @@ func installRoads(slot *platform.Slot, set *roadsSettings) {
 	if !ok {
 		return
 	}
-	if slot.World().RoadRules().Has(ruleset.RoadNetworks) {
-		net = streets.Whole(net)
-	}
+	net = streets.Whole(net)
 	terrain, _ := platform.Find[platform.Terrain](slot, platform.TerrainRole, "terrain")
 	freeTime := func(link int) float64 { return net.Links[link].FreeTime }
 	m := newStreetMap(slot, set.File, net, freeTime, terrain)
@@ -149,7 +146,6 @@ func newTraffic(
 		Patience: set.Patience,
 		Interval: set.Interval,
 		Planners: set.Planners,
-		Rules:    slot.World().RoadRules(),
 		Team:     slot.World().Team(),
 	}
 	set.planIterations(slot, &o)

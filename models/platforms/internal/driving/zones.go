@@ -3,7 +3,6 @@ package driving
 import (
 	"slices"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -47,15 +46,11 @@ func (r *demandReader) readZones() {
 	r.labels.ZoneNames = []string{""}
 	r.zoneOf = make([]int32, len(r.all))
 	areas := r.readAreas()
-	if r.slot.World().RoadRules().Lacks(ruleset.RoadNetworks) {
-		r.useEarlierZones(areas)
-		return
-	}
 	for _, z := range mergeZones(areas) {
 		number := int32(len(r.labels.ZoneNames))
 		r.labels.ZoneNames = append(r.labels.ZoneNames, z.name)
 		end, isGate := r.places.gateOf(z)
-		if isGate && r.demand.Rules.Has(ruleset.GatesAndNames) {
+		if isGate {
 			r.describeGate(z, end)
 		} else {
 			end = terminusAt(r.junctionsOf(z))

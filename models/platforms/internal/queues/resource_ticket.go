@@ -6,7 +6,6 @@ import (
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/base/spelling"
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/platform"
@@ -157,7 +156,7 @@ func installTicket(slot *platform.Slot, set *ticketSettings) {
 	platform.EndsLaterWith(request, "hold", t.signals[released], t.signals[refused], t.withdrawn)
 	t.signals[released].FailsIf(func(news *resourceNews) bool { return news.Reason != 0 })
 	slot.Later(func() {
-		t.tellsEarlyEnds = request.AwaitedWith("hold") && slot.World().Rules().Has(ruleset.CutHolds)
+		t.tellsEarlyEnds = request.AwaitedWith("hold")
 	})
 	t.signals[granted].ExplainAbsence(t.whyUngranted)
 	t.signals[refused].ExplainAbsence(t.whyUngranted)

@@ -3,7 +3,6 @@ package queues
 import (
 	"slices"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/models/platforms/internal/basics"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
@@ -15,7 +14,7 @@ import (
 // a queue in an instant has arrived before the first timer.
 
 // judgesLast reports whether queues serve and refuse only after all timers of an instant.
-func judgesLast(w *platform.World) bool { return w.Instant() && w.Rules().Has(ruleset.QueueTies) }
+func judgesLast(w *platform.World) bool { return w.Instant() }
 
 // overdue is the Deadline of a job whose patience has run out at this instant. The job may still
 // be served, but will not be waiting afterwards, so whoever chooses a queue does not count it.

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -33,15 +32,11 @@ type Demand struct {
 	Rand  *sim.Rand
 	// Numbered is the highest Trip.Number so far, including rows that have given no trip.
 	Numbered int32
-	// Rules are those of Options.
-	Rules ruleset.Rules
 	// followsProfile is set once trips have been spread over the profile.
 	followsProfile bool
 	rounding       rounding
 	// fractions holds the fractional trips lost to rounding, for pairs of junctions.
 	fractions []fraction
-	// owed replaces rounding before ruleset.RoadNetworks.
-	owed float64
 }
 
 type fraction struct {
@@ -55,9 +50,6 @@ const ByProfile sim.Time = -1
 // Add adds trips between two zones, each an ascending list of junctions. It reports false, and adds
 // none, if there would be more than MaxTrips.
 func (d *Demand) Add(from, to []int32, trips float64, depart sim.Time) bool {
-	if d.Rules.Lacks(ruleset.RoadNetworks) {
-		return d.addEarlier(from, to, trips, depart)
-	}
 	if isCircular(from, to) {
 		d.Circular += fp.Unfused(trips * d.Scale)
 		return true
@@ -73,9 +65,6 @@ func (d *Demand) Add(from, to []int32, trips float64, depart sim.Time) bool {
 
 // AddRow is like Add for the next row of the table of trips.
 func (d *Demand) AddRow(from, to []int32, depart sim.Time) bool {
-	if d.Rules.Lacks(ruleset.RoadNetworks) {
-		return d.addEarlier(from, to, 1, depart)
-	}
 	d.Numbered++
 	first := len(d.Trips)
 	// Even a circular row makes its draws, so that the later rows do not depend on the network.
@@ -202,9 +191,6 @@ func (d *Demand) Hours() int {
 // BusyHours returns the least number of hours, each from any time on, that hold all departures.
 // Every hour of the profile that has a weight counts, whether or not a trip was drawn in it.
 func (d *Demand) BusyHours() int {
-	if d.Rules.Lacks(ruleset.RoadNetworks) {
-		return d.Hours()
-	}
 	times := make([]sim.Time, len(d.Trips))
 	for i, trip := range d.Trips {
 		times[i] = trip.Depart

@@ -7,7 +7,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -51,8 +50,8 @@ func (v linkView) trafficFields(link int32, s *junction, now sim.Time) []sim.Fie
 	total := int32(s.port(k).Passed)
 	left[current] = total
 	for i, one := range s.Queues[k].Tallies {
-		left[min(i, current)] += v.leftIn(s, one)
-		total += v.leftIn(s, one)
+		left[min(i, current)] += one.Left
+		total += one.Left
 	}
 	counted := max(current-1, 0)
 	from := sim.Time(t.Interval.Mul(int64(counted)))
@@ -67,13 +66,4 @@ func (v linkView) trafficFields(link int32, s *junction, now sim.Time) []sim.Fie
 		sim.NumberField("queue", float64(len(s.Queues[k].Waiting)), "veh"),
 		sim.NumberField("passed so far", float64(total), "veh"),
 	}
-}
-
-// leftIn returns the number of vehicles that have left a queue in an interval. Before its last
-// iteration, a run of an earlier program counts each vehicle only for the interval of its arrival.
-func (v linkView) leftIn(s *junction, one tally) int32 {
-	if v.traffic.Rules.Lacks(ruleset.RoadNetworks) && !v.traffic.isLast(s.Iteration) {
-		return one.Came
-	}
-	return one.Left
 }

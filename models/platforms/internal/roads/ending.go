@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/sim"
 )
@@ -115,9 +114,6 @@ func (e *Ending) addCounter(t *Traffic) {
 // placeOfCounter returns the corner of the network that is farthest from the first region. The
 // counter's node hears from all others, so it should have little traffic, and not be the recorder.
 func (t *Traffic) placeOfCounter() sim.Vec {
-	if t.Rules.Version() < ruleset.ExactSums { // where the checkpoints of such a run have it
-		return t.Network.Junctions[0].At
-	}
 	northEast := func(a, b streets.Junction) int { return cmp.Compare(a.At.X+a.At.Y, b.At.X+b.At.Y) }
 	return slices.MaxFunc(t.Network.Junctions, northEast).At
 }

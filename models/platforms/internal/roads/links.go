@@ -92,7 +92,6 @@ func newLinkSet(o *Options, assigned *Assignment) linkSet {
 		}
 		return ls.DrivingTime(i) + ls.MeanWait(i)
 	})
-	ls.router.Follow(o.Rules)
 	return ls
 }
 

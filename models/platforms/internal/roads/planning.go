@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -207,7 +206,7 @@ func (p *planning) reviewRoute(
 // Reaction.
 func (p *planning) planNoRoute(c *sim.Context, iteration, trip int32) {
 	t := p.traffic
-	if t.isLast(iteration) && t.Rules.Has(ruleset.RoadNetworks) {
+	if t.isLast(iteration) {
 		t.stranded.Send(c, t.entityOf(t.trips[trip].From), Reaction, sim.None{})
 	}
 }

@@ -3,7 +3,6 @@ package roads
 import (
 	"strings"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -139,9 +138,8 @@ func (t *Traffic) notePassage(c *sim.Context, s *junction, k int32, w *waiter) {
 		t.noteWait(s.Iteration, q, w.Arrived, c.Now())
 	}
 	if !t.isLast(s.Iteration) {
-		if t.Rules.Has(ruleset.RoadNetworks) { // Only the view reads this count.
-			q.tally(t.intervalAt(s.Iteration, c.Now())).Left++
-		}
+		// Only the view reads this count.
+		q.tally(t.intervalAt(s.Iteration, c.Now())).Left++
 	} else if k < s.Entries {
 		now := t.current(c, s, q)
 		now.Left++

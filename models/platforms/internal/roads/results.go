@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
@@ -33,23 +32,13 @@ func (r *results) list() []Result {
 		{"trip_time", "s", r.tripTime},
 		{"distance", "m", r.distance},
 		{"gridlocks", "", r.countGridlocks},
-	}
-	if t.Rules.Has(ruleset.RoadNetworks) {
-		list = append(list,
-			Result{"not_started", "", r.countNotStarted},
-			Result{"postponed", "", r.countPostponed},
-			Result{"trip_time_median", "s", r.quantileOfTimes(0.5)},
-			Result{"trip_time_p90", "s", r.quantileOfTimes(0.9)},
-			Result{"trip_time_p95", "s", r.quantileOfTimes(0.95)})
-	}
-	// A run of release 5e4d374 or earlier gets no further results, which its spot check would take for
-	// a change. It lacks no correction because of that, so Rules.Lacks is not asked.
-	isNew := t.Rules.Version() > ruleset.TrafficMaps
-	if isNew || t.Iterations > 1 || t.assigned != nil {
-		list = append(list, Result{"gap", "", r.gap})
-	}
-	if isNew {
-		list = append(list, Result{"last_gap", "", r.lastGap})
+		{"not_started", "", r.countNotStarted},
+		{"postponed", "", r.countPostponed},
+		{"trip_time_median", "s", r.quantileOfTimes(0.5)},
+		{"trip_time_p90", "s", r.quantileOfTimes(0.9)},
+		{"trip_time_p95", "s", r.quantileOfTimes(0.95)},
+		{"gap", "", r.gap},
+		{"last_gap", "", r.lastGap},
 	}
 	if t.UntilGap > 0 {
 		list = append(list, Result{"iterations", "", t.countIterations})
@@ -60,12 +49,9 @@ func (r *results) list() []Result {
 	list = append(list, Result{"first_trip_time", "s", func(f *sim.Final) float64 {
 		return mean(t.iterationTime.Of(f).ByLabel[0])
 	}})
-	if isNew {
-		list = append(list, Result{"abandoned", "", func(f *sim.Final) float64 {
-			return t.abandoned.Of(f).Sum
-		}})
-	}
-	return list
+	return append(list, Result{"abandoned", "", func(f *sim.Final) float64 {
+		return t.abandoned.Of(f).Sum
+	}})
 }
 
 func mean(s sim.Stats) float64 { return s.Sum / float64(s.Count) }
@@ -237,11 +223,9 @@ func (r *results) countNotStarted(f *sim.Final) float64 {
 func (r *results) countUnderWay(f *sim.Final) float64 {
 	t := r.traffic
 	count := t.driving.Of(f).Last
-	if t.Rules.Has(ruleset.RoadNetworks) {
-		// The gauge may still count a vehicle of an earlier iteration, on a very long link.
-		ended := float64(t.tripTime.Of(f).Count) + t.unrouted.Of(f).Sum
-		count = min(count, r.countDue(f)-ended)
-	}
+	// The gauge may still count a vehicle of an earlier iteration, on a very long link.
+	ended := float64(t.tripTime.Of(f).Count) + t.unrouted.Of(f).Sum
+	count = min(count, r.countDue(f)-ended)
 	if count > 0 {
 		f.Warn(warning.UnfinishedTrips, t.Name, "%s: %.0f of %d trips are still under way at the end, "+
 			"and trip_time excludes them: %s", t.Name, count, len(t.trips), t.Ending.remedy(f))
@@ -311,10 +295,6 @@ func (r *results) countPostponed(f *sim.Final) float64 {
 // describeIterations tells summaries, reports and the view which iteration each figure covers.
 func (t *Traffic) describeIterations() {
 	last := t.Iterations
-	unrouted := last
-	if t.Rules.Lacks(ruleset.RoadNetworks) {
-		unrouted = 1
-	}
 	t.builder.DescribeIterations(sim.Iterations{
 		Count:    last,
 		Period:   t.Period,
@@ -335,7 +315,7 @@ func (t *Traffic) describeIterations() {
 		},
 		Series: map[string]int{
 			t.Name + ".trip_time":     last,
-			t.Name + ".without_route": unrouted,
+			t.Name + ".without_route": last,
 			t.Name + ".postponed":     last,
 			t.Name + "_trips":         last,
 			t.Name + "_links":         last,

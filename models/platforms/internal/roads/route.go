@@ -23,10 +23,6 @@ type Router struct {
 	exits, entries [][]int32
 	states
 	bearings bearings
-	// omitsDistance keeps the length of a route out of its journey, before ruleset.RoadNetworks.
-	omitsDistance bool
-	// byLinks takes over find before ruleset.RouteTies, and is otherwise nil.
-	byLinks *linkRouter
 	// scratch is a pool of *search.
 	scratch sync.Pool
 }
@@ -123,9 +119,6 @@ type query struct {
 // find calls use with the cheapest route and its cost, and reports whether a route exists. The
 // slice is valid only until use returns.
 func (r *Router) find(q query, use func(route []int32, cost int64)) bool {
-	if r.byLinks != nil {
-		return r.byLinks.find(q, use)
-	}
 	s := r.scratch.Get().(*search)
 	defer r.scratch.Put(s)
 	// A loose search is much faster, and its route is the cheapest if all its turns are allowed.

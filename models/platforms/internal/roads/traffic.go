@@ -16,7 +16,6 @@ package roads
 import (
 	"reflect"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
@@ -65,8 +64,6 @@ type Options struct {
 	Labels   Labels
 	// Ending is shared by all traffic of a run. It may be nil if the run has an end of its own.
 	Ending *Ending
-	// Rules are those that the run began with. They shape its events and tables.
-	Rules ruleset.Rules
 	// Team does the work of setup.
 	Team sim.Team
 }
@@ -165,10 +162,8 @@ func (t *Traffic) Add(b *sim.Builder, lookahead sim.Duration) {
 	if t.Iterations > 1 {
 		t.plans.addPlanners()
 	}
-	if t.Rules.Has(ruleset.RoadNetworks) {
-		t.defineAccounts()
-		t.joinEnding()
-	}
+	t.defineAccounts()
+	t.joinEnding()
 	if t.schedule != nil {
 		t.definePostponing()
 	}

@@ -3,7 +3,6 @@ package roads
 import (
 	"strings"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -64,8 +63,6 @@ type tripWriter func(c *sim.Context, trip *Trip, seconds, metres float64)
 // defineTripRows declares the table of trips.
 func (t *Traffic) defineTripRows() tripWriter {
 	switch longest := t.Labels.Longest(); {
-	case t.Rules.Lacks(ruleset.RoadNetworks):
-		return t.defineEarlierTripRows()
 	case longest <= 8:
 		return defineTripRowsWith[[8]byte](t)
 	case longest <= 48:

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -39,8 +38,6 @@ func (t *Traffic) setOut(c *sim.Context, s *junction, _ sim.None) {
 	here := t.junctionOf(c.Self())
 	if j, ok := t.plans.firstJourney(t.firstTrip[here] + s.Departed); ok {
 		t.depart(c, s, j)
-	} else if t.Rules.Lacks(ruleset.RoadNetworks) {
-		t.unrouted.Add(c, 1)
 	} else if t.isLast(0) {
 		t.strand(c, s, sim.None{})
 	}
@@ -114,9 +111,7 @@ func (t *Traffic) finish(c *sim.Context, v *vehicle) {
 // abandon ends a trip whose iteration is over, wherever its vehicle is.
 func (t *Traffic) abandon(c *sim.Context, v *vehicle) {
 	t.takeOff(c, v)
-	if t.Rules.Has(ruleset.RoadNetworks) {
-		t.abandoned.Add(c, int(v.iteration()), 1)
-	}
+	t.abandoned.Add(c, int(v.iteration()), 1)
 }
 
 // takeOff takes a vehicle off the roads, and returns the seconds since the planned departure.
@@ -126,7 +121,7 @@ func (t *Traffic) takeOff(c *sim.Context, v *vehicle) float64 {
 	if t.Iterations > 1 {
 		t.iterationTime.Observe(c, int(v.iteration()), seconds)
 	}
-	if t.isLast(v.iteration()) && t.Rules.Has(ruleset.RoadNetworks) {
+	if t.isLast(v.iteration()) {
 		t.Ending.countTrip(c)
 	}
 	return seconds

@@ -77,7 +77,7 @@ func (r *Router) packAfter(driven float64, route []int32) (j journey) {
 		}
 		width := turnWidth(turns)
 		needed := width
-		if i == len(route)-2 && !r.omitsDistance { // the distance shares a list with the last turn
+		if i == len(route)-2 { // the distance shares a list with the last turn
 			needed += terminator + distanceBits
 		}
 		if used+needed > 64*len(list) {
@@ -86,10 +86,8 @@ func (r *Router) packAfter(driven float64, route []int32) (j journey) {
 		list.put(used, width, turn)
 		used += width
 	}
-	if !r.omitsDistance {
-		steps := math.Round((driven + r.lengthOf(route)) * distanceSteps)
-		list.put(used+terminator, distanceBits, uint64(min(steps, 1<<distanceBits-1)))
-	}
+	steps := math.Round((driven + r.lengthOf(route)) * distanceSteps)
+	list.put(used+terminator, distanceBits, uint64(min(steps, 1<<distanceBits-1)))
 	flush()
 	return j
 }
