@@ -29,7 +29,7 @@ func TestShippedScenariosAgree(t *testing.T) {
 		"wildfire":         {"--end", "20 min"},
 		"wolf-sheep":       {"--end", "5 s", "--set", "params.activation=all-at-once"},
 		"crowd":            {"--end", "20 s", "--set", "params.people=1000", "--balance", "every=3s"},
-		"dispatch":         {"--end", "1 d"},
+		"dispatch":         {"--end", "1 d", "--set", "lookahead=100ms"},
 		"emergency":        {"--end", "1 d", "--set", "warm_up=6h", "--set", "lookahead=100ms"},
 		"epidemic-town":    {"--end", "3 d"},
 		"epidemic-world":   {"--end", "5 d", "--set", "params.infected=200", "--set", "params.travel=0.2"},

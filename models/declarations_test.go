@@ -29,7 +29,7 @@ func TestBuiltInModelsFitTheirStoredDescriptions(t *testing.T) {
 	}
 	for _, example := range scenarios.All() {
 		o := scenario.Options{Models: models.All()}
-		if example.Name == "emergency" {
+		if example.Name == "emergency" || example.Name == "dispatch" {
 			o.Set = []string{"lookahead=100 ms"} // as in the stored runs of releases
 		}
 		s, err := scenario.Load(example.Name, o)

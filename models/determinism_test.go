@@ -33,7 +33,7 @@ func shipped() map[string]scenario.Options {
 		"vicsek":         {End: "3 s", Set: []string{"params.birds=4000"}},
 		"wildfire":       {End: "20 min", Set: []string{"params.side=70", "params.wind=5 m/s", "params.spread=0.9"}},
 		"crowd":          {End: "15 s", Set: []string{"params.people=200", "params.group_radius=5 m"}},
-		"dispatch":       {End: "1 d"},
+		"dispatch":       {End: "1 d", Set: []string{"lookahead=100 ms"}},
 		"emergency":      {End: "1 d", Set: []string{"warm_up=6 h", "lookahead=100 ms"}},
 		"epidemic-world": {End: "8 d", Set: []string{"params.infected=200", "params.travel=0.2", "params.decay=1"}},
 		"exercise":       {End: "2 min"},

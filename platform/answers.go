@@ -34,14 +34,10 @@ func (w *World) markAnswers(hasResults bool, named []string) {
 	}
 }
 
-// noteTiming is called for each call of observe in a script of the template by. It records whether
+// noteTiming is called for each call of observe in a script. It records whether
 // the sample holds times. usesNow is set if the observed value is computed from now.
-func (o *series) noteTiming(by Template, usesNow bool) {
-	isTime := o.typ == secondsType()
-	if isTime || usesNow {
+func (o *series) noteTiming(usesNow bool) {
+	if o.typ == secondsType() || usesNow {
 		o.isTimed = true
-	}
-	if isTime && usesNow {
-		o.timedBy = append(o.timedBy, by)
 	}
 }

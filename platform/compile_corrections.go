@@ -45,6 +45,8 @@ func (c *compiler) excludeCorrections() {
 		{compat.CountPeriods, c.hasSlot(hasCounts)},
 		{compat.RosterGaps, read.gaps},
 		{compat.ManyLabels, c.hasSlot(exceedsLabels)},
+		{compat.QueueLookahead, c.limits.zeroForQueues},
+		{compat.RadioDelay, c.world.usualDelay < defaultLookahead && c.hasSlot(hasUsualDelay)},
 		{compat.TimeShares, false}, // a run that lacks it has a warning of its own
 		{ruleset.QueueTies.String(), c.world.instant && (queues || c.hasPart("buffer"))},
 		{ruleset.PromptStop.String(), c.world.instant && c.stops},
@@ -82,6 +84,8 @@ func hasCounts(s *Slot) bool { return s.part.Name == "roads" && s.Setting("count
 func awaitsHold(s *Slot) bool {
 	return slices.ContainsFunc(s.members, func(m *Member) bool { return m.AwaitedWith("hold") })
 }
+
+func hasUsualDelay(s *Slot) bool { return s.part.Name == "radio" && !s.Setting("delay").Exists() }
 
 func hasRangeError(s *Slot) bool { return s.Setting("range_error").Exists() }
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )
@@ -16,6 +17,8 @@ type engineLimits struct {
 	speed, spawnRadius derived
 	// written is the value of the key lookahead, or 0.
 	written sim.Duration
+	// zeroForQueues is set if the lookahead is 0 because the scenario has queues and lacks the key.
+	zeroForQueues bool
 	// allowed is the longest lookahead that the parts allow.
 	allowed leastDelay
 	// fastest is the least delay of any event for another platform.
@@ -29,7 +32,8 @@ type engineLimits struct {
 	nearby float64
 }
 
-// defaultLookahead is how late platforms see each other, unless a part needs less.
+// defaultLookahead is how late platforms see each other, unless a part needs less or the
+// scenario has queues.
 const defaultLookahead = 100 * sim.Millisecond
 
 // anyDistance exceeds the distance between any two positions, in metres.
@@ -83,7 +87,9 @@ func farthest(space sim.Space) float64 {
 // readLookahead reads the key before the parts are installed, which need to know whether it is 0.
 func (lim *engineLimits) readLookahead() {
 	node := lim.doc.Section("lookahead")
+	lim.world.usualDelay = defaultLookahead
 	if !node.Exists() {
+		lim.chooseForQueues()
 		return
 	}
 	e := lim.values.fixed(node, script.Want{Type: secondsType()})
@@ -97,6 +103,38 @@ func (lim *engineLimits) readLookahead() {
 	}
 	lim.written = d
 	lim.world.instant = d == 0
+	lim.world.usualDelay = min(d, defaultLookahead)
+}
+
+// chooseForQueues gives a scenario with queues lookahead 0, since any other lengthens each visit to
+// a queue. If a part cannot work with 0, only the user knows which delay is too short to matter.
+func (lim *engineLimits) chooseForQueues() {
+	queue := lim.firstSlot("resource", "buffer", "dispatcher")
+	if queue == nil {
+		return
+	}
+	if s := lim.firstSlot("effector", "aggregate"); s != nil {
+		s.at.Key().Warn(warning.Refused,
+			`add a top-level line with a time that is too short to matter, such as "lookahead: 1 ms"`,
+			"the part %s needs a lookahead above 0, but each visit to the %s %s then takes two lookaheads longer",
+			s.part.Name, queue.part.Name, queue)
+		return
+	}
+	lim.zeroForQueues = true
+	lim.world.instant = true
+	lim.world.usualDelay = 0
+}
+
+// firstSlot returns the first part of any template that is one of the named kinds, or nil.
+func (lim *engineLimits) firstSlot(kinds ...string) *Slot {
+	for _, t := range lim.world.templates {
+		for _, s := range t.slots {
+			if slices.Contains(kinds, s.part.Name) {
+				return s
+			}
+		}
+	}
+	return nil
 }
 
 func (lim *engineLimits) deriveLookahead() {
@@ -117,6 +155,8 @@ func (lim *engineLimits) deriveLookahead() {
 	if lim.allowed.isBelow(lim.written) {
 		lim.doc.Section("lookahead").Errorf("shorten it, or make that part slower",
 			"%v is more than the %v that %s allows", lim.written, lim.allowed.value, lim.allowed.by)
+	} else if lim.zeroForQueues {
+		w.lookahead, by = 0, "default for a scenario with queues"
 	} else if lim.written > 0 || w.instant {
 		w.lookahead, by = lim.written, "the key lookahead"
 	}

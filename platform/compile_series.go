@@ -179,7 +179,7 @@ func (s *scope) write(c *script.Call, param string, op sim.Op) *script.Expr {
 		s.noteSetter(o, setter{template: s.template, at: c.Place, label: label}, reading)
 	}
 	if o != nil && o.function == "observe" {
-		o.noteTiming(s.template.handle, value.Drifts)
+		o.noteTiming(value.Drifts)
 	}
 	return script.NewAction(func(f *script.Frame) {
 		x := value.Number(f)

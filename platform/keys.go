@@ -44,8 +44,9 @@ func sectionKeys() []key {
 			"which uses its parent and its number among that parent's children, and pairs the runs of a sweep far better",
 			choiceOf(streamChoices())},
 		key{"lookahead",
-			"the delay with which platforms see and affect each other; by default 100 ms, or less if a part requires it. " +
-				"If it is specified, radios may be faster. Use 0 for queues: platforms then exchange at once, in one region", single()})
+			"the delay with which platforms see and affect each other; by default 0 in a scenario with a resource, " +
+				"buffer or dispatcher, and otherwise 100 ms, or less if a part requires it. " +
+				"If it is specified, radios may be faster. With 0, platforms exchange at once, in one region", single()})
 }
 
 // publicKeys are those that both templates and entries of platforms have.

@@ -28,8 +28,6 @@ type series struct {
 	isAnswer bool
 	// isTimed is set if a script observes a time in it, or something that it computes from now.
 	isTimed bool
-	// timedBy holds the templates that observe a time in it, which they compute from now.
-	timedBy []Template
 	// labelling is nil unless a part gives it platforms as labels.
 	labelling *labelling
 	// labelledBy holds the templates whose scripts always write it with label=self.

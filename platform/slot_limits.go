@@ -36,9 +36,9 @@ func (s *Slot) Delays(d sim.Duration) {
 	s.Transmits(d)
 }
 
-// Transmits declares that the part sends events with a delay of d or more, which must be above 0.
-// Unlike Delays it lets the scenario set a longer lookahead, so its events may arrive before their
-// sender can be seen.
+// Transmits declares that the part sends events with a delay of d or more, which must be above 0
+// unless the lookahead is 0. Unlike Delays it lets the scenario set a longer lookahead, so its events
+// may arrive before their sender can be seen.
 func (s *Slot) Transmits(d sim.Duration) { s.compiler.limits.fastest.lower(d, s.at.Path()) }
 
 // SendsAnywhere replaces About.Sends, for settings with which the part reaches platforms that it does

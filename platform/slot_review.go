@@ -2,7 +2,6 @@ package platform
 
 import (
 	"math"
-	"slices"
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/rules/script"
@@ -75,16 +74,4 @@ func (w *World) Describe(f *sim.Final, id sim.EntityID) string {
 		return other < id
 	})
 	return text
-}
-
-// MeasuredTimes calls yield for each sample of times that the scripts of the chosen templates compute
-// from now.
-func (w *World) MeasuredTimes(
-	f *sim.Final, chosen func(Template) bool, yield func(name string, s sim.Stats),
-) {
-	for _, o := range w.series {
-		if slices.ContainsFunc(o.timedBy, chosen) {
-			yield(o.name, f.Measured.Stats(o.index(f)))
-		}
-	}
 }

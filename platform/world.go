@@ -30,6 +30,8 @@ type World struct {
 	lookahead sim.Duration
 	// instant is set if the lookahead is 0.
 	instant bool
+	// usualDelay is the delay of a message for which the scenario states none.
+	usualDelay sim.Duration
 	// leastDelay is the least delay of any event for another platform: the engine's lookahead.
 	leastDelay sim.Duration
 	// topSpeed is the highest speed that a part or a recorded track has, in m/s.
@@ -87,6 +89,10 @@ type named struct {
 // Lookahead returns how late platforms see each other. It is also the least delay of an effect on
 // another platform, but see Slot.Transmits. It is known once the run has started.
 func (w *World) Lookahead() sim.Duration { return w.lookahead }
+
+// UsualDelay returns the delay of a message for which the scenario states none: 100 ms, or the key
+// lookahead if that is shorter, or 0 if the lookahead is 0. It is known during setup.
+func (w *World) UsualDelay() sim.Duration { return w.usualDelay }
 
 // Instant reports whether the lookahead is 0. Unlike Lookahead, it is known during setup.
 func (w *World) Instant() bool { return w.instant }

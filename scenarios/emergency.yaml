@@ -6,7 +6,6 @@ start: 2025-03-03 00:00Z
 end: 63 d
 warm_up: 7 d
 streams: stable
-lookahead: 0
 
 params: {day_doctors: 6, night_doctors: 3, nurses: 2, demand: 1}
 

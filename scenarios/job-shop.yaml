@@ -5,7 +5,6 @@ title: A job shop
 end: 10000 h
 warm_up: 5000 h
 streams: stable
-lookahead: 0
 
 params: {orders: 4/h, saws: 3, lathes: 2, mills: 4, drills: 3, grinders: 1}
 

@@ -55,6 +55,13 @@ const (
 // ManyLabels is a correction since release 1.0.0. A stored run keeps its labels.
 const ManyLabels = "labels of parts on over 1,000 platforms"
 
+// The corrections of defaults since release 714b5c41.
+const (
+	QueueLookahead = "the default lookahead of scenarios with queues"
+	RadioDelay     = "the default delay of radios under a short lookahead"
+	Equilibrium    = "the routes of congested roads without the setting iterations"
+)
+
 // TimeShares adds the result time_shares. A stored run of release 1.0.0 continues without it.
 const TimeShares = "results, which lack the shares of machines' time"
 

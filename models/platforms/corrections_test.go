@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/compat"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 )
@@ -15,7 +16,12 @@ func TestOnlyCorrectionsOfUsedFeaturesConcernAScenario(t *testing.T) {
 		`{rules: [{on: start, do: "observe(x, log10(10))"}]}`:                     {compat.Log10},
 		`{parts: {eye: {is: sensor, range: 1 km, every: 1 s}}}`:                   nil,
 		`{parts: {eye: {is: sensor, range: 1 km, every: 1 s, range_error: 9 m}}}`: {compat.Bearings},
-		`{parts: {desk: {is: resource, capacity: 1}}}`:                            {compat.ResourceSteps, compat.LostRequests},
+		`{parts: {link: radio}}`:                                                  nil,
+		"{parts: {link: radio}}\nlookahead: 1 s":                                  nil,
+		"{parts: {link: radio}}\nlookahead: 1 ms":                                 {compat.RadioDelay},
+		"{parts: {link: {is: radio, delay: 1 s}}}\nlookahead: 0":                  nil,
+		"{parts: {desk: resource}}\nlookahead: 100 ms":                            {compat.ResourceSteps, compat.LostRequests},
+		`{parts: {stock: buffer}}`:                                                {ruleset.QueueTies.String(), compat.QueueLookahead},
 	} {
 		text := "end: 1 s\nplatforms: [{template: a, at: [0 m, 0 m]}]\ntemplates:\n  a: " + template
 		p := platformtest.New(t, platforms.Model(), text).Load().Program

@@ -42,6 +42,7 @@ func TestATaskGoesToTheBestFreeResponder(t *testing.T) {
 	} {
 		r := platformtest.New(t, platforms.Model(), fmt.Sprintf(`
 end: 200 s
+lookahead: 100 ms
 messages: {call: {needs: number, at: position}}
 templates:
   centre:
@@ -72,6 +73,7 @@ func TestEachTaskIsFinishedOnce(t *testing.T) {
 		r := platformtest.New(t, platforms.Model(), fmt.Sprintf(`
 seed: %d
 end: 400 s
+lookahead: 100 ms
 messages: {call: {n: number}}
 templates:
   centre:
@@ -149,7 +151,7 @@ func TestMoreDoctorsAtNightShortenTheStays(t *testing.T) {
 }
 
 func TestMoreAmbulancesAnswerSooner(t *testing.T) {
-	few := example(t, "dispatch", "end=7 d").Run(4)
+	few := example(t, "dispatch", "end=7 d").Run()
 	many := example(t, "dispatch", "end=7 d", "params.basic=8").Run()
 	if many.Number("response_p90") >= few.Number("response_p90") || many.Number("queued") >= few.Number("queued") {
 		t.Errorf("got %v with a small fleet and %v with a large one, "+

@@ -145,6 +145,7 @@ func TestMistakesInAcceptsHavePlacesAndHints(t *testing.T) {
 // commands of the parts that follow.
 const everyCommand = `
 end: 40 s
+lookahead: 100 ms
 ranges: slant
 sides: {blue: {hostile: [red]}, red: {}}
 messages: {poke: {}}

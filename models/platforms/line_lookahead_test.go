@@ -4,12 +4,78 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/sim"
 )
+
+func TestAScenarioWithQueuesHasLookaheadZeroUnlessItStatesAnother(t *testing.T) {
+	for text, want := range map[string]sim.Duration{
+		"{}":                     100 * sim.Millisecond,
+		"{parts: {x: resource}}": 0,
+		"{parts: {x: buffer}}":   0,
+		"{parts: {x: resource, link: {is: radio, delay: 1 ms}}}":                   0,
+		"{parts: {x: {is: dispatcher, task: job}, y: {is: responder, task: job}}}": 0,
+		"{parts: {x: resource}}\nlookahead: 2 s":                                   2 * sim.Second,
+	} {
+		c := caseOf(t, "end: 1 s\nmessages: {job: {}}\nplatforms: [{template: a}]\ntemplates:\n  a: %s", text)
+		if got := c.Load().Program.Limits.Lookahead; got != want {
+			t.Errorf("%s: got the lookahead %v, want %v", text, got, want)
+		}
+	}
+}
+
+func TestAServiceTakesNoLongerThanItsUserNeeds(t *testing.T) {
+	r := caseOf(t, `
+end: 100.5 s
+templates:
+  web: {parts: {cpu: resource}, rules: [{every: 1 s, do: spawn(call)}]}
+  call:
+    parts: {turn: {is: ticket, for: cpu}}
+    process: |
+      came = now
+      wait(turn.request()); wait(250 ms); turn.release()
+      observe(stay, now - came); remove()
+platforms: [{template: web}]
+`).Run()
+	r.Expect("stay.max", 0.25, 1e-9)
+	r.Expect("web.cpu.busy.mean", 25/100.5, 1e-9)
+}
+
+func TestQueuesBesideAPartThatNeedsALookaheadAskForTheKey(t *testing.T) {
+	const text = `
+end: 1 min
+templates:
+  crane:
+    parts: {berths: resource, hook: {is: effector, reach: 1 km, every: 9 s, targets: crate, removes: true}}
+  crate: {rules: [{on: removed, do: count(lifted)}]}
+platforms: [{template: crane}, {template: crate}]
+`
+	caseOf(t, text).Refused(`such as "lookahead: 1 ms"`)
+	caseOf(t, text+"lookahead: 1 ms").Run(2).Expect("lifted", 1, 0)
+}
+
+func TestARadioWithoutADelayIsNoSlowerThanTheLookahead(t *testing.T) {
+	for top, want := range map[string]float64{
+		"": 0.1, "lookahead: 0": 0, "lookahead: 1 ms": 0.001, "lookahead: 1 s": 0.1,
+	} {
+		for _, radio := range []string{"radio", "{is: radio, range: 1 km, relay: true}"} {
+			caseOf(t, `
+end: 1 min
+%s
+messages: {hello: {}}
+templates:
+  boat:
+    parts: {link: %s}
+    rules: [{at: 9 s, do: link.send(hello())}, {on: link.hello, do: "observe(delay, now - 9 s)"}]
+platforms: [{template: boat, count: 2}]
+`, top, radio).Run().Expect("delay.max", want, 1e-9)
+		}
+	}
+}
 
 func TestShortJobsGetTheResponseTimeOfMM1OrAWarning(t *testing.T) {
 	tier.Full(t)
 	for lookahead, want := range map[string]string{
-		"0": "", "50 us": "", "150 us": `set "lookahead: 0"`, "100 ms": `set "lookahead: 0"`,
+		"0": "", "50 us": "", "150 us": "shorten the key lookahead", "100 ms": "shorten the key lookahead",
 	} {
 		r := caseOf(t, `
 end: 10 min
@@ -25,7 +91,6 @@ templates:
 platforms: [{template: server}]
 `, lookahead).Run()
 		expectWarningOn(t, r.Final.Warnings(), "server.cpu:", want)
-		expectWarningOn(t, r.Final.Warnings(), "stay:", want)
 		if want == "" {
 			r.Expect("stay.mean", 0.04, 0.003)
 		}

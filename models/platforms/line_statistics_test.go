@@ -68,19 +68,20 @@ func TestARunWarnsWhereTheStatisticsOfAResourceMislead(t *testing.T) {
 		served                    float64
 		want                      []string
 	}{
-		{"timed", "", "pass", "hold=5 s", 20, []string{"3.85 % of the time from request to release"}},
-		{"no lookahead", "lookahead: 0", "pass", "", 20, nil},
-		{"untimed", "", "pass", "", 20, []string{`two lookaheads (200ms)`}},
-		{"untimed with amounts", "", "pass", "amount=2", 20, []string{`up to 3.85 %`}},
+		{"timed", "lookahead: 100 ms", "pass", "hold=5 s", 20,
+			[]string{"3.85 % of the time from request to release"}},
+		{"no lookahead", "", "pass", "", 20, nil},
+		{"untimed", "lookahead: 100 ms", "pass", "", 20, []string{`two lookaheads (200ms)`}},
+		{"untimed with amounts", "lookahead: 100 ms", "pass", "amount=2", 20, []string{`up to 3.85 %`}},
 		{"short lookahead", "lookahead: 1 ms", "pass", "", 20, nil},
 		{"closed", "", "gates.switch_off()", "hold=5 s", 0, []string{"20 of 20 are still waiting"}},
 		{"given up", "", "gates.switch_off()", "hold=5 s, patience=1 s", 0, []string{"20 of 20 gave up"}},
 		{"given up and shown", "results: {gone: hall.gates.refused}", "gates.switch_off()",
 			"hold=5 s, patience=1 s", 0, nil},
-		{"too large", "lookahead: 0", "pass", "hold=5 s, amount=3 if now == 10 s else 1", 19,
+		{"too large", "", "pass", "hold=5 s, amount=3 if now == 10 s else 1", 19,
 			[]string{"1 of 20 gave up or were refused"}},
 		{"too large so far", "", "gates.resize(2)", "hold=5 s, amount=3 if now == 10 s else 1", 0,
-			[]string{"still wait", "a request for 3 has waited since 10.1s and blocks the queue"}},
+			[]string{"still wait", "a request for 3 has waited since 10s and blocks the queue"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			r := platformtest.New(t, platforms.Model(), fmt.Sprintf(`
@@ -150,6 +151,7 @@ func TestADispatcherCountsItsRespondersFromTheStartAndWarnsOfShortTasks(t *testi
 	for task, want := range map[string][]string{"10 min": nil, "2 s": {"two lookaheads"}} {
 		r := platformtest.New(t, platforms.Model(), fmt.Sprintf(`
 end: 10 h
+lookahead: 100 ms
 messages: {job: {}}
 templates:
   control:

@@ -108,6 +108,8 @@ func Model(own ...platform.Part) sim.Model {
 			ruleset.CutHolds.String(),
 			ruleset.NamesInLoops.String(),
 			compat.LateTracks,
+			compat.QueueLookahead,
+			compat.RadioDelay,
 		},
 	}, slices.Concat(Parts(), own)...)
 }

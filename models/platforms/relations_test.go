@@ -111,7 +111,7 @@ func resumedAt(t *testing.T, c *platformtest.Case, at sim.Time, o node.Options) 
 func TestRandomStudiesHaveOneAnswerInAllLayoutsAndAfterAResume(t *testing.T) {
 	eachStudy(t, queuePattern(t), 15, func(t *testing.T, r *rand.Rand, study randomStudy) {
 		layout := func() node.Options {
-			if strings.Contains(string(study), "lookahead: 0\n") {
+			if strings.Contains(study.text(true), "lookahead: 0\n") {
 				return node.Options{}
 			}
 			return node.Options{Regions: 2 + r.IntN(5), Workers: 1 + r.IntN(2), Sync: lbts.Sync(r.IntN(3))}

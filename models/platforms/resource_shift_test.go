@@ -231,6 +231,7 @@ func TestAnInterruptedRequestCanEnd(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			r := platformtest.New(t, platforms.Model(), fmt.Sprintf(`
 end: 30 s
+lookahead: 100 ms
 templates:
   dock:
     parts: {berths: {is: resource, shift_end: resume}}
@@ -268,6 +269,7 @@ func TestRespondersAndDispatchersFollowTables(t *testing.T) {
 		t.Run(c.desk+c.off, func(t *testing.T) {
 			r := platformtest.New(t, platforms.Model(), fmt.Sprintf(`
 end: 20 h
+lookahead: 100 ms
 messages: {call: {n: number}}
 tables:
   rota: {rows: {0 h: 2, 3 h: 1}}
@@ -305,7 +307,7 @@ platforms: [{template: ward}, {template: guest}, {template: guest, vars: {comes:
 `).Run()
 	r.Expect("ward.beds.wait.max", 0, 0)
 	r.Expect("ward.beds.pause.count", 1, 0)
-	r.Expect("ward.beds.pause.max", 8*3600-0.1, 1e-6) // the request takes a lookahead
+	r.Expect("ward.beds.pause.max", 8*3600, 1e-6)
 }
 
 func TestAWeeklyRotaWithoutDaysGetsAWarning(t *testing.T) {

@@ -14,6 +14,7 @@ import (
 func TestCustomersChooseTheShortestQueue(t *testing.T) {
 	r := platformtest.New(t, platforms.Model(), `
 end: 20 s
+lookahead: 100 ms
 templates:
   shop:
     vars: {size: 1}

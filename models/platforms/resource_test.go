@@ -101,6 +101,7 @@ func TestAResourceServesAsBruteForceDoes(t *testing.T) {
 		}
 		result := platformtest.New(t, platforms.Model(), fmt.Sprintf(`
 end: 400 s
+lookahead: 100 ms
 templates:
   ward: {parts: {beds: {is: resource, capacity: %d, queue: %d}}}
   guest:
@@ -134,6 +135,7 @@ func TestEveryRequestEnds(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			r := platformtest.New(t, platforms.Model(), fmt.Sprintf(`
 end: 20 s
+lookahead: 100 ms
 templates:
   dock:
     parts: {berths: resource}

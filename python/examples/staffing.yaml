@@ -4,7 +4,6 @@ title: A call centre with four teams
 end: 18 h
 warm_up: 2 h
 streams: stable
-lookahead: 0
 
 # The number of agents in each team.
 params: {sales: 6, billing: 6, support: 6, claims: 6}

@@ -201,7 +201,6 @@ func installPorter(slot *platform.Slot, set *porterSettings) {
 		func(p *platform.Platform) platform.Message { return o.state.Of(p).Item })
 	o.declareTaken()
 	builtin.Removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) { o.cancel(p) })
-	watchMeasuredTimes(slot)
 }
 
 func (o *porter) whyIdle(p *platform.Platform) string {

@@ -184,7 +184,6 @@ func installResponder(slot *platform.Slot, set *responderSettings) {
 		slot.Errorf("remove one, or use a different task type for it", "%s already takes the task %s", other.slot, set.Task.Name)
 	}
 	r.dispatching.responders[key] = r
-	watchMeasuredTimes(slot)
 	joins := false
 	join.OnUse(func(platform.Use) { joins = true })
 	slot.Later(func() { r.findDispatcher(joins) })

@@ -2,7 +2,6 @@ package queues
 
 import (
 	"math"
-	"slices"
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/warning"
@@ -10,7 +9,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// This file warns if the lookahead distorts the times of a queue.
+// This file warns if a lookahead that the user has written distorts the times of a queue.
 
 const (
 	// notableOverhead is the share of a time from which a run warns that the lookahead has moved it.
@@ -18,7 +17,7 @@ const (
 	// mostLeverage limits the estimate of how much more waits grow than services. The estimate holds
 	// only for a queue that is stable.
 	mostLeverage    = 100
-	lookaheadRemedy = `set "lookahead: 0", or a shorter lookahead`
+	lookaheadRemedy = "shorten the key lookahead, or remove it"
 )
 
 // roundTrip returns the time that a request and its answer take.
@@ -93,38 +92,4 @@ func (b *buffer) warnOfLookahead(f *sim.Final) {
 			"%s: each put and each get takes two lookaheads (%v), which is up to %.3g %% of the "+
 				"time of its users: %s", b.slot, roundTrip(b.slot), 100*min(share, 1), lookaheadRemedy)
 	}
-}
-
-// queueUsers lists the templates that have a ticket, a porter or a responder.
-type queueUsers []platform.Template
-
-// watchMeasuredTimes warns of short times that the user of a queue measures, as in
-// observe(wait, now - came). Such a time may cover only a small piece of a visit.
-func watchMeasuredTimes(slot *platform.Slot) {
-	users := platform.Shared[queueUsers](slot)
-	*users = append(*users, slot.Template())
-	if len(*users) > 1 {
-		return
-	}
-	isUser := func(t platform.Template) bool { return slices.Contains(*users, t) }
-	slot.OnResults(func(f *sim.Final) {
-		trip := roundTrip(slot).Seconds()
-		if trip == 0 {
-			return
-		}
-		slot.World().MeasuredTimes(f, isUser, func(name string, all sim.Stats) {
-			share := 0.0
-			for _, s := range append([]sim.Stats{all}, all.ByLabel...) {
-				// A time that can be far less than a lookahead includes no exchange.
-				if s.Count > 0 && s.Min > trip/4 {
-					share = max(share, trip/s.Mean)
-				}
-			}
-			if share >= notableOverhead {
-				f.Warn(warning.LookaheadDelay, name,
-					"%s: two lookaheads (%v) at a queue can be %.3g %% of this time: %s",
-					name, roundTrip(slot), 100*min(share, 1), lookaheadRemedy)
-			}
-		})
-	})
 }

@@ -176,7 +176,6 @@ func installTicket(slot *platform.Slot, set *ticketSettings) {
 	})
 	slot.Later(t.warnOfUntimedWork)
 	slot.OnResults(t.warnOfAbandonedLoans)
-	watchMeasuredTimes(slot)
 	t.declareShortest()
 	slot.Later(func() { t.declareForks(request) })
 	platform.Command(slot, "release", "releases the resource, or stops waiting for it",

@@ -13,7 +13,7 @@ type radioSettings struct {
 	Horizon bool                          `default:"false" doc:"whether the horizon also limits a range given as a length; faster than \"range: horizon\" in a large space"`
 	Antenna float64                       `unit:"m" min:"0 m" default:"2 m" doc:"the height of its antenna above the platform, or above the terrain if that is higher"`
 	Terrain string                        `optional:"yes" doc:"the terrain that blocks its transmissions, or none; defaults to the scenario's terrain"`
-	Delay   platform.Number               `unit:"s" default:"100 ms" read:"use" doc:"the time from sending to arrival; unless the lookahead is 0, it needs a minimum above 0, as in 10 ms + exponential(1 s)"`
+	Delay   platform.Number               `unit:"s" optional:"yes" read:"use" doc:"the time from sending to arrival; by default 0 with lookahead 0, and otherwise 100 ms, or the key lookahead if that is shorter. Unless the lookahead is 0, it needs a minimum above 0, as in 10 ms + exponential(1 s)"`
 	Loss    platform.Formula[radioSignal] `min:"0" max:"1" default:"0" doc:"the probability that a receiver misses its message; can use it.distance if a range is set"`
 	Network string                        `default:"common" doc:"the network on which it sends and receives, or a variable that holds its name"`
 	Relay   bool                          `default:"false" doc:"whether it forwards the messages that it receives"`
@@ -199,9 +199,17 @@ func (r *radio) transmit(p *platform.Platform, k packet) {
 	r.spread(p, k, p.Now())
 }
 
+// drawDelay returns the time from sending a packet to its arrival.
+func (r *radio) drawDelay(p *platform.Platform) sim.Duration {
+	if !r.set.Delay.Given() {
+		return p.World().UsualDelay()
+	}
+	return r.set.Delay.Duration(p)
+}
+
 // spread sends a packet to all that receive it, with a delay that counts from a time.
 func (r *radio) spread(p *platform.Platform, k packet, since sim.Time) {
-	delay := max(r.set.Delay.Duration(p)-p.Now().Sub(since), min(p.World().Lookahead(), r.leastDelay))
+	delay := max(r.drawDelay(p)-p.Now().Sub(since), min(p.World().Lookahead(), r.leastDelay))
 	if p.Now().Add(delay) == sim.Never {
 		return
 	}

@@ -40,10 +40,13 @@ var usesIt = regexp.MustCompile(`\bit\s*\.`)
 // declareLimits tells the engine what the range and the delay need.
 func (r *radio) declareLimits() {
 	slot, set := r.slot, r.set
-	if least, _ := set.Delay.Range(); least >= sim.Duration(1).Seconds() {
+	if !set.Delay.Given() {
+		r.leastDelay = slot.World().UsualDelay()
+		slot.Transmits(r.leastDelay)
+	} else if least, _ := set.Delay.Range(); least >= sim.Duration(1).Seconds() {
 		r.leastDelay = sim.FromSeconds(least)
 		slot.Transmits(r.leastDelay)
-	} else if set.Delay.Given() && !(least >= 0 && slot.World().Instant()) {
+	} else if !(least >= 0 && slot.World().Instant()) {
 		delay := slot.Setting("delay")
 		help := fmt.Sprintf("set a lower bound, as in max(10 ms, %s); the larger the bound, the faster the run", delay.Text())
 		if _, fixed := set.Delay.Fixed(); fixed {
@@ -120,17 +123,25 @@ func (r *radio) boundFloods() {
 	slowest := -1.0
 	for _, o := range r.peers {
 		if o.set.Relay {
-			slowest = max(slowest, o.set.Delay.Highest())
+			slowest = max(slowest, o.longestDelay())
 		}
 	}
 	if slowest >= 0 {
 		// The margin allows for rounding.
-		r.floodLasts = max(sim.FromSeconds(max(slowest, r.set.Delay.Highest())*float64(r.set.Hops)*1.001), 1)
+		r.floodLasts = max(sim.FromSeconds(max(slowest, r.longestDelay())*float64(r.set.Hops)*1.001), 1)
 	} else if hops := r.slot.Setting("hops"); hops.Exists() {
 		hops.Warn(warning.UnusedInput,
 			"set \"relay: true\" for a radio on this network, or remove this",
 			"not used, because there is no relay on the network %s", r.set.Network)
 	}
+}
+
+// longestDelay returns the upper bound of the delay, in seconds.
+func (r *radio) longestDelay() float64 {
+	if !r.set.Delay.Given() {
+		return r.slot.World().UsualDelay().Seconds()
+	}
+	return r.set.Delay.Highest()
 }
 
 // needsListener reports a problem if a type of message is received on other networks only. Package

@@ -1,6 +1,7 @@
 # Shifts take the fleet back and forth across the size from which it has an index.
 model: platforms
 end: 4 min
+lookahead: 100 ms
 space: {kind: earth}
 areas: {town: {centre: {lat: 60 deg, lon: 180 deg}, radius: 3 km}}
 places: {depot: {lat: 60 deg, lon: 179.99 deg}}
