@@ -46,6 +46,8 @@ func (c *compiler) excludeCorrections() {
 		{compat.RosterGaps, read.gaps},
 		{compat.ManyLabels, c.hasSlot(exceedsLabels)},
 		{compat.TimeShares, c.world.machines != nil},
+		{compat.QueueLookahead, c.limits.zeroForQueues},
+		{compat.RadioDelay, c.world.usualDelay < defaultLookahead && c.hasSlot(hasUsualDelay)},
 		{ruleset.QueueTies.String(), c.world.instant && (queues || c.hasPart("buffer"))},
 		{ruleset.PromptStop.String(), c.world.instant && c.stops},
 		{ruleset.BirthOrder.String(), c.world.instant && slices.ContainsFunc(c.world.templates, isSpawned)},
@@ -85,6 +87,8 @@ func hasCounts(s *Slot) bool { return s.part.Name == "roads" && s.Setting("count
 func awaitsHold(s *Slot) bool {
 	return slices.ContainsFunc(s.members, func(m *Member) bool { return m.AwaitedWith("hold") })
 }
+
+func hasUsualDelay(s *Slot) bool { return s.part.Name == "radio" && !s.Setting("delay").Exists() }
 
 func hasRangeError(s *Slot) bool { return s.Setting("range_error").Exists() }
 

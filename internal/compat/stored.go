@@ -150,5 +150,8 @@ func firstRules(entry string) ruleset.Version {
 
 // sinceRelease13 lists the corrections since release 1.3.0. Add each new correction here.
 func sinceRelease13() []string {
-	return []string{}
+	return []string{
+		QueueLookahead,
+		RadioDelay,
+	}
 }
