@@ -69,7 +69,7 @@ func TestModelsNameWhatTheyDoNotUse(t *testing.T) {
 		{"epidemic-world", "", []string{"params.population=9000"}, `params.population: not used, because params.towns is given`},
 		{"epidemic-town", "", []string{"params.reach=1 km"}, `params.reach: not used, because params.towns has no more than 1 row`},
 		{"epidemic-town", "name,lat,lon,population\n", []string{"params.towns=t.csv"}, `t.csv:1:1: params.towns: .* no rows`},
-		{"epidemic-world", "name,lat,lon,population\nLondon,43,-81,400\nLondon,51,0,900", []string{"params.towns=t.csv"}, `t.csv:2:1: .*several towns`},
+		{"epidemic-world", "name,lat,lon,population\nLondon,43,-81,400\nLondon,51,0,900", []string{"params.towns=t.csv"}, `refused: t.csv:2:1: .*several towns`},
 		{"queue-network", "", []string{"params.warmup=300 d"}, `params.warmup: 300d is not before the end`},
 		{"queue-network", "name,service\nintake,1 s\nrepair,1 s\ntest,1 s", []string{"params.stations=t.csv", `params.routes=""`}, `no customer ever arrives`},
 		{"grid-fault", "at,kind,name\n1 h,line,north-city", []string{"params.faults=t.csv"}, `t.csv:2:1: params.faults.at: 1h is not before the end`},

@@ -91,9 +91,6 @@ func (p *Part) summary(at sim.Time) ([]byte, error) {
 	if p.w.prog.Profile {
 		piece = appendProfile(piece, p.w.timers.entries())
 	}
-	if len(p.w.declared.Reported) > 0 {
-		piece = appendFinalEvents(piece, t.pending)
-	}
 	if p.w.declared.Agents.Any() {
 		piece = p.w.appendFinalAgents(piece)
 	}
@@ -194,8 +191,6 @@ type Assembly struct {
 	// hasAgents is set if the program has swarms. agents is nil unless members have sent some.
 	hasAgents bool
 	agents    pictureCollectors
-	// reportsPending is set if the members send the events of sim.Builder.ReportPending.
-	reportsPending bool
 	// kinds describes the states of each kind as members send them.
 	kinds []*sim.KindInfo
 	// stores has an empty store of each kind, which checks states.
@@ -231,7 +226,6 @@ func NewAssemblyIn(dir string, p *sim.Program, members int) *Assembly {
 	}
 	declared := p.Declared()
 	a.hasAgents = declared.Agents.Any()
-	a.reportsPending = len(declared.Reported) > 0
 	a.sorted.spool = &a.spool
 	a.arrived = slices.Repeat([]stateList{a.sorted}, members)
 	for kind := range p.Kinds {
@@ -314,9 +308,6 @@ func (a *Assembly) readSummary(from int, d *reader) {
 	}
 	if a.prog.Profile {
 		o.Profile = append(o.Profile, d.profile()...)
-	}
-	if a.reportsPending {
-		o.pending = append(o.pending, d.finalEvents()...)
 	}
 	if a.hasAgents {
 		a.readFinalAgents(d)

@@ -131,7 +131,7 @@ templates: {a: {vars: {%s}, rules: [{on: start, do: %q}]}}`
 			{"", "NAME: 6", "NAME += 1; observe(x, NAME)"},
 			{"", "", "NAME = 7; observe(x, NAME)"},
 			{"", "", "for NAME in range(8): gauge(y, NAME)\nobserve(x, 7)"},
-			{"", "mode: NAME", "observe(x, 7 if mode == 'NAME' else 0)"},
+			{"", `mode: '"NAME"'`, "observe(x, 7 if mode == 'NAME' else 0)"},
 			{"tables: {NAME: {rows: {1: 7}}}", "", "observe(x, NAME(1))"},
 			{"tables: {t: {rows: {NAME: 7, other: 1}}}", "", "observe(x, t(NAME))"},
 			{"functions: {f(NAME): NAME + 1}", "", "observe(x, f(6))"},
@@ -141,6 +141,6 @@ templates: {a: {vars: {%s}, rules: [{on: start, do: %q}]}}`
 			scenarioOf(t, written).Run().Expect("x.sum", 7, 0)
 		}
 	}
-	expectWarnings(t, scenarioOf(t, fmt.Sprintf(text, "", "came: time_of_day", "pass")), "write (time_of_day)")
+	scenarioOf(t, fmt.Sprintf(text, "", "came: time_of_day", "pass")).Refused("write (time_of_day)")
 	scenarioOf(t, fmt.Sprintf(text, "", "came: (time_of_day)", "observe(x, came)")).Run().Expect("x.sum", 6*3600, 0)
 }

@@ -106,6 +106,7 @@ func newCompiler(b *sim.Builder, doc *scenario.Document, catalogue []Part) *comp
 		shared:       map[reflect.Type]any{},
 		ownPositions: map[*script.Expr]bool{},
 	}
+	c.scripts.OnTextComparison = base.names.sources.noteComparison
 	c.values = &valueCompiler{compilation: base, compiler: c, openParams: map[string]bool{}}
 	c.services = &template{world: w, compiler: c}
 	c.common = &Slot{compiler: c, template: c.services, at: doc.Section("model")}
@@ -151,7 +152,6 @@ func (c *compiler) compile() (*World, error) {
 	c.defineStep()
 	c.draw()
 	c.builder.Results(results)
-	c.reviewConditions()
 	c.projectUnread()
 	c.builder.SetForkPlanner(c.forkPlanner())
 	if !c.singleUse {
@@ -159,9 +159,9 @@ func (c *compiler) compile() (*World, error) {
 	}
 	c.excludeCorrections()
 	c.warnOfUnused()
-	c.warnOfHiddenNames()
+	c.refuseHiddenNames()
 	c.world.frameSlots = c.scripts.Slots
-	c.warnOfChangedTests()
+	c.refuseChangedTests()
 	return c.world, nil
 }
 

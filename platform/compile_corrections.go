@@ -54,6 +54,8 @@ func (c *compiler) excludeCorrections() {
 		// The counters of losses came with this version, and earlier states lack them.
 		{ruleset.CutHolds.String(), c.hasSlot(awaitsHold) || slices.ContainsFunc(c.world.templates, countsLosses)},
 		{ruleset.NamesInLoops.String(), c.scripts.FreesNameInLoop},
+		{compat.RepeatingRules, slices.ContainsFunc(c.world.templates, hasRepeatingRule)},
+		{compat.SharedLabels, c.hasSlot(sharesLabelsByDefault)},
 		{compat.LateTracks, c.world.replay.beginsLate()},
 	} {
 		if !correction.used {

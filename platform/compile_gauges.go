@@ -8,7 +8,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// This file warns of a gauge whose level several platforms set. Each may mean a level of its own,
+// This file refuses a gauge whose level several platforms set. Each may mean a level of its own,
 // or all may mean one shared level, and nothing in a scenario tells which.
 
 // setter is a call that sets the level of a gauge.
@@ -18,18 +18,36 @@ type setter struct {
 	// tests holds the conditions of the call.
 	tests []script.Test
 	label callLabel
+	// isTimed is set if time alone triggers the call's rule, so that every platform runs the rule.
+	isTimed bool
+	// isUnreachable is set if the params rule the call out. It still gets a state, since a fork may
+	// change those.
+	isUnreachable bool
+	// state is defined only if the run must find out which platforms make the call.
+	state State[setLevel]
 }
 
-// noteSetter remembers a call, unless it is clear that it replaces no other platform's own level.
-func (s *scope) noteSetter(o *series, call setter, value script.Reading) {
+// setLevel counts how often a call has set a level in a platform, and has the key of the last one.
+// It is no part of the digest, for which it must have no padding.
+type setLevel struct {
+	Calls, Key uint64
+}
+
+// noteSetter remembers a call and returns it, unless it is clear that it replaces no other
+// platform's own level.
+func (s *scope) noteSetter(o *series, call *setter, value script.Reading) *setter {
 	c := s.compiler
-	isCommon := !value.Const && !value.NeedsEvent() && !slices.ContainsFunc(value.Names, s.template.owns)
+	isOwn := func(name string) bool { return name != "parent" && s.template.owns(name) }
+	isCommon := !value.Const && !value.NeedsEvent() && !slices.ContainsFunc(value.Names, isOwn)
 	namesOwner := o.label == platformType() || (o.labeled() && call.label.NeedsEvent())
-	if isCommon || namesOwner || c.scripts.Guard == script.Unreachable {
-		return
+	if isCommon || namesOwner {
+		return nil
 	}
+	call.isUnreachable = c.scripts.Guard == script.Unreachable
 	call.tests = slices.Clone(c.scripts.Tests)
 	if r := c.currentRule; r != nil {
+		isPeriodic := r.every != nil && r.every.Const && r.at == nil
+		call.isTimed = isPeriodic || c.runsAtStart(s.template)
 		for _, test := range []script.Reading{r.trigger, r.test} {
 			if test.Expr != nil {
 				call.tests = append(call.tests, script.Test{Reading: test, Is: true})
@@ -40,6 +58,7 @@ func (s *scope) noteSetter(o *series, call setter, value script.Reading) {
 	if len(o.setters) == 1 {
 		c.deferred.last = append(c.deferred.last, func() { c.world.checkSetters(o) })
 	}
+	return call
 }
 
 // owns reports whether a name can have another value in each platform of the template.
@@ -51,43 +70,40 @@ func (t *template) owns(name string) bool {
 		slices.ContainsFunc(functions(), func(f function) bool { return f.name == name })
 }
 
-func isIdentity(name string) bool { return name == "self" || name == "name" || name == "side" }
-
-// tellsApart reports whether a name identifies or classifies a platform, rather than describing its
-// current activity.
-func (t *template) tellsApart(name string) bool {
-	if v := t.variable(name); v != nil {
-		return !v.assigned
-	}
-	if part := t.slot(name); part != nil {
-		return part.Uses("key") // that of a recorded track
-	}
-	return isIdentity(name)
+// mayPickOne reports whether a test may hold for just one platform of the template, since it reads
+// something that tells the platforms apart.
+func (t *template) mayPickOne(test script.Test) bool {
+	return slices.ContainsFunc(test.Names, func(name string) bool {
+		if v := t.variable(name); v != nil {
+			return !v.assigned
+		}
+		if part := t.slot(name); part != nil {
+			return part.Uses("key") // that of a recorded track
+		}
+		return name == "self" || name == "name" || name == "side"
+	})
 }
 
-// chooses reports whether a test holds for some platforms throughout, and never for the others.
-func (t *template) chooses(test script.Test) bool {
-	changes := func(name string) bool { return t.owns(name) && !t.tellsApart(name) }
-	return !test.NeedsEvent() && !test.Drifts &&
-		slices.ContainsFunc(test.Names, t.tellsApart) && !slices.ContainsFunc(test.Names, changes)
+// isMadeByAll reports whether the call is taken to run in every platform of its template. Platforms
+// that come and go are not there at the end, when the run would tell.
+func (s *setter) isMadeByAll() bool {
+	t := s.template
+	if s.isUnreachable {
+		return false
+	}
+	if t.spawnedOften && t.removes {
+		return !slices.ContainsFunc(s.tests, t.mayPickOne)
+	}
+	return s.isTimed && len(s.tests) == 0
 }
 
-// checkSetters warns at once if several platforms are certain to set one level of a gauge.
-// Otherwise it makes the run check the platforms at its end.
+// checkSetters refuses a gauge at once if several platforms set one of its levels. If only the run
+// can tell, it makes the run check the platforms at its end.
 func (w *World) checkSetters(o *series) {
-	var setters []setter
 	sure := map[uint64][]*template{}
 	for _, s := range o.setters {
 		t := s.template
-		mayChooseOne := func(test script.Test) bool {
-			return !t.chooses(test) && slices.ContainsFunc(test.Names, isIdentity)
-		}
-		if slices.ContainsFunc(s.tests, mayChooseOne) || (t.count == 0 && !t.spawned) {
-			continue
-		}
-		s.tests = slices.DeleteFunc(s.tests, func(test script.Test) bool { return !t.chooses(test) })
-		setters = append(setters, s)
-		if len(s.tests) > 0 || (o.labeled() && !s.label.Const) {
+		if !s.isMadeByAll() || (o.labeled() && !s.label.Const) {
 			continue
 		}
 		key := s.label.key(nil)
@@ -95,69 +111,70 @@ func (w *World) checkSetters(o *series) {
 			sure[key] = append(sure[key], t)
 		}
 		if t.count > 1 || t.spawnedOften || len(sure[key]) > 1 {
-			s.at.Warn(warning.SharedGauge, o.sharingHelp(),
+			s.at.Warn(warning.Refused, o.sharingHelp(),
 				"several platforms set the gauge %s, and each replaces what the others have set", o.name)
 			return
 		}
 	}
-	for _, s := range setters {
-		s.template.isReadAtEnd = true
+	if count, areSpawned := o.countSetters(); count < 2 && !areSpawned {
+		return
 	}
-	w.reviews = append(w.reviews, func(f *sim.Final) { w.reviewSetters(f, o, setters) })
+	if w.compiler.doc.IsSpared() {
+		return // Stored work is not refused, and its checkpoints lack the states.
+	}
+	for _, s := range o.setters {
+		s.template.isReadAtEnd = true
+		s.template.setters = append(s.template.setters, s)
+	}
+	w.reviews = append(w.reviews, func(f *sim.Final) { w.reviewSetters(f, o) })
 }
 
-// reviewSetters warns if two of the platforms that exist at the end set one level.
-func (w *World) reviewSetters(f *sim.Final, o *series, setters []setter) {
+// reviewSetters refuses a gauge if two of the platforms that exist at the end have set one level.
+func (w *World) reviewSetters(f *sim.Final, o *series) {
 	first := map[uint64]sim.EntityID{}
-	for _, s := range setters {
+	for _, s := range o.setters {
 		var one, other sim.EntityID
 		s.template.each(f, func(p *Platform) {
-			if other != 0 {
-				return
-			}
-			switch key, sets := s.keyIn(p, f.End); {
-			case !sets:
-			case first[key] == 0:
-				first[key] = p.ID()
-			case first[key] != p.ID():
-				one, other = first[key], p.ID()
+			switch level := s.state.Of(p); {
+			case other != 0 || level.Calls == 0:
+			case first[level.Key] == 0:
+				first[level.Key] = p.ID()
+			case first[level.Key] != p.ID():
+				one = first[level.Key]
+				other = p.ID()
 			}
 		})
-		if other != 0 && f.Measured.Stats(o.index(f)).Count > 0 {
-			f.Warn(warning.SharedGauge, o.name,
-				"%s: %s and %s both set this gauge, and each replaces what the other has set: %s",
-				o.name, w.Describe(f, one), w.Describe(f, other), o.sharingHelp())
+		if other != 0 {
+			f.Warn(warning.Refused, o.name,
+				"%v: %s and %s have both set the gauge %s, and each replaces what the other has set: %s",
+				s.at, w.Describe(f, one), w.Describe(f, other), o.name, o.sharingHelp())
 			return
 		}
 	}
 }
 
-// keyIn returns the key of the level that the call would set in a platform, if it can run there.
-func (s setter) keyIn(p *Platform, now sim.Time) (key uint64, sets bool) {
-	p.suppose(now, func(f *script.Frame) {
-		fails := func(test script.Test) bool { return test.Bool(f) != test.Is }
-		if !slices.ContainsFunc(s.tests, fails) {
-			key = s.label.key(f)
-			sets = true
-		}
-	})
-	return key, sets
-}
-
-// sharingHelp advises label=self only where that gives few enough labels.
-func (o *series) sharingHelp() string {
+// countSetters returns how many listed platforms may set the gauge, and whether spawned ones may.
+func (o *series) countSetters() (count int, areSpawned bool) {
 	var templates []*template
-	count := 0
 	for _, s := range o.setters {
 		if !slices.Contains(templates, s.template) {
 			templates = append(templates, s.template)
 			count += s.template.count
+			areSpawned = areSpawned || s.template.spawned
 		}
 	}
-	help := "to add up their levels, write label=self in each call"
-	if o.labeled() || count > maxLabels ||
-		slices.ContainsFunc(templates, func(t *template) bool { return t.spawned }) {
-		help = "to add up their levels, give each change as in gauge(" + o.name + ", by=new - old)"
+	return count, areSpawned
+}
+
+// sharingHelp advises label=self only where that gives few enough labels.
+func (o *series) sharingHelp() string {
+	const handOn = "; if they hand one level on, write label=nobody in each call"
+	byChange := "to add up their levels, give each change as in gauge(" + o.name + ", by=new - old)"
+	switch count, areSpawned := o.countSetters(); {
+	case o.labeled():
+		return byChange + "; if they hand one level on, let a single platform set it"
+	case count > maxLabels || areSpawned:
+		return byChange + handOn
 	}
-	return help + "; if they hand one level on, list " + warning.SharedGauge + " under accept_warnings"
+	return "to add up their levels, write label=self in each call" + handOn
 }

@@ -5,17 +5,15 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/rules/script"
-	"github.com/simnode/simnode/internal/warning"
 )
 
 // labelByPlatform adds a series to the labelling of the part.
 func (s *Slot) labelByPlatform(o *series) {
 	if s.labelling == nil {
-		s.labelling = &labelling{slot: s, last: math.MaxUint64}
+		s.labelling = &labelling{last: math.MaxUint64}
 		s.compiler.deferred.last = append(s.compiler.deferred.last, s.limitLabels)
 	}
 	o.labelling = s.labelling
-	s.labelling.series = append(s.labelling.series, o)
 }
 
 // limitLabels takes their labels from the platforms that may be too many.
@@ -31,12 +29,14 @@ func (s *Slot) limitLabels() {
 		s.labelling.last = 0
 		s.Note("its statistics have totals, but no label for each of its %d platforms", s.Listed())
 	}
-	if isTooMany {
-		s.OnResults(s.labelling.warn)
-	}
 }
 
 func exceedsLabels(s *Slot) bool { return s.labelling != nil && s.Listed() > maxLabels }
+
+func sharesLabelsByDefault(s *Slot) bool {
+	isQueue := slices.Contains([]string{"resource", "dispatcher", "buffer"}, s.part.Name)
+	return isQueue && s.sharesLabels && s.Spawned() && !s.Setting("share_labels").Written()
+}
 
 // ShareLabels gives all spawned platforms one label in what Series.Writer writes for this part, so
 // that there may be any number of them.
@@ -46,29 +46,19 @@ func (s *Slot) ShareLabels() { s.sharesLabels = true }
 func (s *scope) checkOwnLabels(o *series, call *script.Call, label callLabel) {
 	c := s.compiler
 	isSelf := o.label == platformType() && slices.Equal(label.Names, []string{"self"})
-	if !isSelf || c.scripts.Guard != script.Unguarded || slices.Contains(o.labelledBy, s.template) {
+	if !isSelf {
 		return
 	}
-	o.labelledBy = append(o.labelledBy, s.template)
-	count := 0
-	isCertain := len(o.labelledBy) == 1 && c.runsAtStart(s.template)
-	for _, t := range o.labelledBy {
-		count += t.count
-	}
-	if count <= maxLabels || count-s.template.count > maxLabels {
+	count := s.template.count
+	if c.scripts.Guard != script.Unguarded || count <= maxLabels || !c.runsAtStart(s.template) {
 		return
 	}
 	help := "remove the label, or write a table with record"
 	if o.function == "gauge" {
 		help = "remove the label and give each change with by=, or write a table with record"
 	}
-	const problem = "a series can have at most %d labels, but %d platforms can give %s their own, " +
-		"and the run then fails"
-	if isCertain {
-		call.Report(help, problem, maxLabels, count, o.name)
-	} else {
-		call.Warn(warning.FailingScript, help, problem, maxLabels, count, o.name)
-	}
+	call.Report(help, "a series can have at most %d labels, but %d platforms give %s their own",
+		maxLabels, count, o.name)
 }
 
 // runsAtStart reports whether all listed platforms of a template run the current rule at time 0.

@@ -28,6 +28,9 @@ type symbols struct {
 	givenTexts map[Text]bool
 	// comparedTexts holds the texts that a script compares a value with.
 	comparedTexts map[string]bool
+	sources       textSources
+	// hidden holds where each name is declared that an attribute of every platform hides.
+	hidden map[string]scenario.Node
 	// incomplete is set if a file that may name platforms could not be read.
 	incomplete bool
 }
@@ -40,6 +43,8 @@ func newSymbols(w *World) *symbols {
 		bodies:        map[string]string{},
 		givenTexts:    map[Text]bool{},
 		comparedTexts: map[string]bool{},
+		sources:       newTextSources(),
+		hidden:        map[string]scenario.Node{},
 	}
 }
 
@@ -100,8 +105,7 @@ func (sym *symbols) declare(name string, at scenario.Node, e *script.Expr) {
 		return
 	}
 	if hiddenByAttribute(name, e.Type) {
-		at.Warn(warning.AmbiguousName, "choose another name",
-			"in the scripts of templates, %s has a built-in meaning that hides this one", name)
+		sym.hidden[name] = at
 	}
 	if sym.globals[name] == nil {
 		sym.declared = append(sym.declared, name)
@@ -113,6 +117,15 @@ func (sym *symbols) declare(name string, at scenario.Node, e *script.Expr) {
 func (sym *symbols) declareFailed(name string, at scenario.Node) {
 	if sym.globals[name] == nil {
 		sym.declare(name, at, script.Failed())
+	}
+}
+
+// refuseIfHiding is called where a script uses an attribute that every platform has.
+func (sym *symbols) refuseIfHiding(attribute string) {
+	if at, ok := sym.hidden[attribute]; ok {
+		delete(sym.hidden, attribute)
+		at.Warn(warning.Refused, "choose another name",
+			"a script uses %s, which has a built-in meaning that hides this one", attribute)
 	}
 }
 

@@ -42,15 +42,12 @@ type resultScope struct {
 
 // resultUses says what the formula of a result has named.
 type resultUses struct {
-	series, end, warmUp bool
+	warmUp bool
 	// paths lists the series and other results among the names.
 	paths []string
 	// offsets moves some of those results while the margin of the formula is computed.
 	offsets map[string]float64
 }
-
-// ignoresWarmUp reports whether the formula probably divides a statistic by the length of the run.
-func (u resultUses) ignoresWarmUp() bool { return u.series && u.end && !u.warmUp }
 
 // warmUpName is the name of the scenario's warm-up, unless the scenario declares that name itself.
 const warmUpName = "warm_up"
@@ -105,7 +102,6 @@ func (s resultScope) names() []script.Member {
 	addSeries := func(list []*series) {
 		for _, o := range list {
 			names = append(names, script.Member{Name: o.name, Get: func() *script.Expr {
-				s.uses.series = true
 				s.uses.paths = append(s.uses.paths, o.name)
 				return selected{series: o}.expr(c)
 			}})
@@ -195,8 +191,11 @@ func (s resultScope) Names() []string {
 func (s resultScope) Lookup(name string, want script.Type) *script.Expr {
 	for _, m := range s.names() {
 		if m.Name == name {
-			s.uses.end = s.uses.end || name == "end"
-			return m.Get()
+			e := m.Get()
+			if name == "end" {
+				e.Powers.End = 1
+			}
+			return e
 		}
 	}
 	if s.compiler.isBrokenSeries(name) {
@@ -252,8 +251,25 @@ func (out *outputs) readResult(node scenario.Node, uses *resultUses) (value *scr
 	}
 	base := value.Number
 	divisor, _ := size.Float64()
-	return &script.Expr{Type: value.Type,
+	return &script.Expr{Type: value.Type, Powers: value.Powers,
 		Number: func(f *script.Frame) float64 { return base(f) / divisor }}, unit
+}
+
+// The refusal of a rate that ignores the warm-up.
+const (
+	rateProblem = "relates a total to end, but totals count only what follows the warm-up"
+	rateHelp    = "write (end - warm_up) in place of end"
+)
+
+// hasWarmUp reports whether the scenario gives a warm-up as a duration. Any other, such as a date or
+// the iterations of road traffic, is known only to the results.
+func (out *outputs) hasWarmUp() bool {
+	node := out.doc.Section(warmUpName)
+	if !node.IsText() {
+		return false
+	}
+	seconds, ok := node.Quantity("s")
+	return ok && seconds > 0
 }
 
 // readResults compiles the section results, and returns the function that makes all results.
@@ -271,7 +287,11 @@ func (out *outputs) readResults() func(*sim.Final) (map[string]any, error) {
 		}
 		var uses resultUses
 		value, unit := out.readResult(e.Value, &uses)
-		if uses.ignoresWarmUp() {
+		switch {
+		case !value.Powers.HasRate || uses.warmUp:
+		case out.hasWarmUp():
+			e.Value.Warn(warning.Refused, rateHelp, "this "+rateProblem)
+		default:
 			ignoringWarmUp = append(ignoringWarmUp, e.Key)
 		}
 		if value.OK() && value.Type.Kind != script.Number && value.Type.Kind != script.Bool {
@@ -296,9 +316,7 @@ func (out *outputs) readResults() func(*sim.Final) (map[string]any, error) {
 	out.doc.ListResults(func() []string { return slices.Concat(names, w.resultPaths()) })
 	return func(f *sim.Final) (map[string]any, error) {
 		if f.WarmUp() > 0 && len(ignoringWarmUp) > 0 {
-			f.Warn(warning.WarmUp, "results",
-				"these results use end, although statistics are collected only after warm_up: %s; "+
-					"for a rate, divide by (end - warm_up)", strings.Join(ignoringWarmUp, ", "))
+			f.Warn(warning.Refused, "results", "results.%s "+rateProblem+": "+rateHelp, ignoringWarmUp[0])
 		}
 		return w.allResults(f, own), nil
 	}

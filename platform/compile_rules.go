@@ -119,6 +119,7 @@ func (r *rule) compileWhen(t *template) {
 	var test *script.Expr
 	c.scripts.Under(script.Undecided, func() { test = r.compileIf(t.scope()) })
 	in.at = r.node.Get("when")
+	in.attributes = &r.attributes
 	compile := func() {
 		r.trigger = c.scripts.Read(func() *script.Expr { return c.scripts.Condition(source(in.at), in) })
 		r.when = r.trigger.Expr
@@ -170,7 +171,9 @@ func (r *rule) compileTimer(t *template) {
 	if node := r.node.Get("every"); node.Written() {
 		r.every = t.duration(node, t.scope(), `above:"0 s"`)
 		if r.every != nil && r.every.Exponential && r.every.Drifts {
-			node.Warn(warning.MissedChange, "give the rule a rate instead, as in \"rate: demand(now)\"",
+			node.Warn(warning.Refused,
+				"give the rule a rate instead: \"rate: demand(now)\" for exponential(1 / demand(now)), or "+
+					"\"rate: min(1 / MEAN, HIGHEST)\" for exponential(MEAN)",
 				"every is read when a wait begins, so changes in its mean during a long wait are missed")
 		}
 	}
@@ -191,6 +194,9 @@ func (r *rule) compileBody(t *template, in *scope, test *script.Expr, name strin
 	c := t.compiler
 	var body script.Reading
 	var additions []script.Addition
+	if node := r.node.Get("once"); node.Written() {
+		r.once = c.values.flag(node)
+	}
 	c.scripts.Under(c.scripts.If(test, true), func() {
 		var delay *script.Expr
 		body = c.scripts.Read(func() *script.Expr {
@@ -202,6 +208,7 @@ func (r *rule) compileBody(t *template, in *scope, test *script.Expr, name strin
 			}
 			return nil
 		})
+		act = r.repeating(t, act)
 		record := in.it
 		if in.periodic != nil {
 			record = r.definePeriodicTimer(t, slices.Concat(body.Names, r.test.Names))
@@ -210,8 +217,7 @@ func (r *rule) compileBody(t *template, in *scope, test *script.Expr, name strin
 			act = r.delayed(t, name+"-after", delay, record, timed(r.label, act))
 		}
 	})
-	if node := r.node.Get("once"); node.Written() && c.values.flag(node) {
-		r.once = true
+	if r.once {
 		always := act
 		t.needRuling()
 		act = func(p *Platform) {
@@ -221,7 +227,7 @@ func (r *rule) compileBody(t *template, in *scope, test *script.Expr, name strin
 			}
 		}
 	}
-	r.warnOfSums(additions, body.Names)
+	r.refuseSums(additions)
 	if !r.node.Get("if").Written() {
 		return timed(r.label, act)
 	}
@@ -288,7 +294,6 @@ func (r *rule) delayed(
 			return inspector{w}.recordFields(prefix, it.Fields, unsafe.Pointer(unsafe.SliceData(kept.It)))
 		})
 	}
-	r.due = due
 	r.delays = append(r.delays, t.addSingleWait(delay, moveAll(due)))
 	return func(p *Platform) {
 		switch d := sim.FromSeconds(delay.Number(&p.frame)); {

@@ -2,14 +2,11 @@ package platform
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"slices"
 	"unsafe"
 
-	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/rules/script"
-	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -26,6 +23,8 @@ type scope struct {
 	unknownIt bool
 	// periodic is the rule whose body is being compiled, if that rule has the key every.
 	periodic *rule
+	// attributes, unless nil, collects the members of parts that the value uses.
+	attributes *[]*Member
 	// element is the type of "it" in the order of a list.
 	element script.Type
 	// withoutParts is set for what is computed before the parts start.
@@ -41,29 +40,15 @@ func (t *template) scope() *scope {
 
 func (s *scope) Text(text string) uint64 { return uint64(s.compiler.names.text(text)) }
 
-// Compared warns of a text that nothing else in the scenario has, and that no value can equal.
+// Compared has the text checked once all texts of the scenario are known.
 func (s *scope) Compared(text string, at script.Place) uint64 {
 	c := s.compiler
-	w := c.world
 	handle := c.names.intern(text)
 	c.names.comparedTexts[text] = true
 	c.deferred.later = append(c.deferred.later, func() {
-		if c.names.givenTexts[handle] || text == "" || c.names.globals[text] != nil {
-			return
+		if !c.names.givenTexts[handle] {
+			c.checkText(text, at)
 		}
-		texts := slices.Clone(c.options())
-		if slices.Contains(texts, text) {
-			return
-		}
-		for other := range c.names.givenTexts {
-			texts = append(texts, w.texts[other])
-		}
-		slices.Sort(texts)
-		help := "check its spelling"
-		if near := spelling.Nearest(text, texts); near != "" {
-			help = fmt.Sprintf("did you mean %q?", near)
-		}
-		at.Warn(warning.UnknownName, help, "nothing in the scenario contains or sets the text %q", text)
 	})
 	return uint64(handle)
 }
@@ -143,13 +128,19 @@ func (s *scope) own(name string) *script.Expr {
 	}
 	if v := s.template.variable(name); v != nil {
 		s.compiler.dependsOn(dependency{"the variable " + name, v})
-		return v.expr()
+		e := v.expr()
+		if e.Type == textType() {
+			s.compiler.names.sources.variables[e] = v
+		}
+		v.isUsed = true
+		return e
 	}
 	if slot := s.slot(name); slot != nil {
-		return slot.object(s.at)
+		return slot.object(s)
 	}
 	for _, a := range s.template.ownAttributes() {
 		if a.name == name {
+			s.compiler.names.refuseIfHiding(name)
 			return s.template.notingAssignments(a.compile(s.compiler))
 		}
 	}
@@ -168,8 +159,8 @@ func (t *template) notingAssignments(attribute *script.Expr) *script.Expr {
 }
 
 // object compiles the name of a part.
-func (s *Slot) object(user scenario.Node) *script.Expr {
-	if !s.install(user) {
+func (s *Slot) object(user *scope) *script.Expr {
+	if !s.install(user.at) {
 		return script.Failed()
 	}
 	e := &script.Expr{Type: script.Type{Kind: script.Object, Name: "part"}}
@@ -180,6 +171,9 @@ func (s *Slot) object(user scenario.Node) *script.Expr {
 	for _, m := range s.members {
 		e.Members = append(e.Members, script.Member{Name: m.name, Get: func() *script.Expr {
 			m.used = true
+			if user.attributes != nil {
+				*user.attributes = append(*user.attributes, m)
+			}
 			if !s.part.service {
 				s.compiler.dependsOn(dependency{name: s.name + "." + m.name})
 			}

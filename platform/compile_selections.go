@@ -42,7 +42,7 @@ func (c *compiler) selection(node scenario.Node) Selection {
 			s.relations |= 1 << relation
 			c.deferred.later = append(c.deferred.later, func() {
 				if !s.idle {
-					c.checkRelation(item, Relation(relation))
+					c.checkRelation(item, s, Relation(relation))
 				}
 			})
 		} else if item.IsText() {

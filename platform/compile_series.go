@@ -92,7 +92,7 @@ func (s *scope) seriesOf(call *script.Call, value *script.Expr) (*series, callLa
 		return nil, label
 	}
 	if e := s.own(name); e != nil && e.Type.Kind == script.Handle && !call.Has("label") {
-		call.Warn(warning.AmbiguousName,
+		call.Warn(warning.Refused,
 			"choose another name; for results by "+name+", add label="+name,
 			"this is a single series called %s, regardless of the value of %[1]s", name)
 	}
@@ -175,8 +175,9 @@ func (s *scope) write(c *script.Call, param string, op sim.Op) *script.Expr {
 	value := reading.Expr
 	o, label := s.seriesOf(c, value)
 	key := label.key
+	var call *setter
 	if o != nil && o.function == "gauge" && op == sim.OpSet && o.label == label.typ {
-		s.noteSetter(o, setter{template: s.template, at: c.Place, label: label}, reading)
+		call = s.noteSetter(o, &setter{template: s.template, at: c.Place, label: label}, reading)
 	}
 	if o != nil && o.function == "observe" {
 		o.noteTiming(value.Drifts)
@@ -186,6 +187,12 @@ func (s *scope) write(c *script.Call, param string, op sim.Op) *script.Expr {
 		if math.IsInf(x, 0) {
 			c.Fail(f, "%s is given %g, which is not finite: test the value first", c.Name, x)
 		}
-		o.write(platformOf(f).context, op, key(f), x)
+		level := key(f)
+		o.write(platformOf(f).context, op, level, x)
+		if call != nil && call.state.template != nil {
+			state := call.state.Of(platformOf(f))
+			state.Calls++
+			state.Key = level
+		}
 	})
 }

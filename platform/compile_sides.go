@@ -64,15 +64,25 @@ func (c *compiler) readRelations(entries []scenario.Entry) {
 	}
 }
 
-// checkRelation warns of a selection by a relation that no side can have.
-func (c *compiler) checkRelation(at scenario.Node, r Relation) {
-	has := func(row [maxSides + 1]Relation) bool { return slices.Contains(row[:], r) }
-	if c.world.sides.changes == nil && !slices.ContainsFunc(c.world.sides.initial[:], has) {
-		name := relationNames()[r]
-		at.Warn(warning.UnknownName,
-			"declare the relation, as in \"sides: {blue: {"+name+": [red]}, red: {}}\"",
-			"no side is %s, so this selects no platforms", name)
+// checkRelation reports a relation in a selection that no side can have. It refuses the selection
+// if that is so for all its relations, since it then selects nothing.
+func (c *compiler) checkRelation(at scenario.Node, s *selection, r Relation) {
+	var existing uint64
+	for _, row := range c.world.sides.initial {
+		for _, relation := range row {
+			existing |= 1 << relation
+		}
 	}
+	if c.world.sides.changes != nil || existing>>r&1 != 0 {
+		return
+	}
+	code := warning.UnusedInput
+	if existing&uint64(s.relations) == 0 && !at.Included() {
+		code = warning.Refused
+	}
+	name := relationNames()[r]
+	at.Warn(code, "declare the relation, as in \"sides: {blue: {"+name+": [red]}, red: {}}\"",
+		"no side is %s, so this selects no platforms", name)
 }
 
 // setRelation compiles set_relation.

@@ -6,7 +6,6 @@ import (
 
 	"github.com/simnode/simnode/internal/base/resultpath"
 	"github.com/simnode/simnode/internal/rules/script"
-	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -72,7 +71,13 @@ func (s selected) anyQuantile(c *script.Call) *script.Expr {
 func (s selected) expr(c *compiler) *script.Expr {
 	s.inResults = true
 	compile := func(of statistic) func() *script.Expr {
-		return numericResult{typ: of.typ, of: func(f *sim.Final) float64 { return of.of(s.find(f)) }}.expr
+		return func() *script.Expr {
+			e := numericResult{typ: of.typ, of: func(f *sim.Final) float64 { return of.of(s.find(f)) }}.expr()
+			if s.function == "count" || of.name == "count" || of.name == "sum" {
+				e.Powers.Total = 1
+			}
+			return e
+		}
 	}
 	list := s.statistics()
 	e := objectOf(nil)
@@ -127,11 +132,8 @@ func (o *series) ofLabel(c *compiler, call *script.Call) *script.Expr {
 			"the label must be known before the run")
 	}
 	key := labelKey(call, label)(nil)
-	if o.label == textType() && len(c.names.givenTexts) > texts &&
-		!slices.Contains(c.options(), c.world.String(Text(key))) &&
-		c.names.globals[c.world.String(Text(key))] == nil {
-		call.Warn(warning.UnknownName, "check its spelling",
-			"nothing in the scenario contains or sets the text %q", c.world.String(Text(key)))
+	if o.label == textType() && len(c.names.givenTexts) > texts {
+		c.checkText(c.world.String(Text(key)), call.Place)
 	}
 	if o.labelling != nil {
 		o.labelling.chosen = append(o.labelling.chosen, sim.EntityID(key))

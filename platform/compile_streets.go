@@ -83,7 +83,7 @@ func (gf *geoFiles) readStreets(
 		gf.networks = append(gf.networks, network)
 		gf.noteSystem(file, streets.ConversionOf(network))
 		for _, w := range network.Warnings {
-			gf.warn(streets.CodeOf(w), file, w)
+			gf.warn(warning.DoubtfulGeography, file, w)
 		}
 		for _, note := range network.Notes {
 			gf.doc.Note("%s: %s", gf.source.resolved(file).Text(), note)

@@ -88,22 +88,33 @@ func (r *rule) definePeriodicTimer(t *template, names []string) *script.Layout {
 	return t.compiler.common.layoutOf(reflect.TypeFor[turnRecord]())
 }
 
-// warnOfSums warns of the additions of a rule that come out smaller when the rule takes fewer turns.
-// names holds all that the rule's action reads.
-func (r *rule) warnOfSums(additions []script.Addition, names []string) {
+// refuseSums refuses the additions of a rule that come out smaller when the rule takes fewer turns.
+func (r *rule) refuseSums(additions []script.Addition) {
 	if r.stretch <= 1 || r.once {
 		return
 	}
-	isTime := func(name string) bool { return name == elapsedName || name == "now" }
-	knowsTime := slices.ContainsFunc(names, isTime)
 	for _, a := range additions {
-		// A local may hold the time, and a condition may test what has added up.
-		mayUseTime := a.IsConditional || slices.Contains(a.Names, "") || slices.ContainsFunc(a.Names, isTime)
-		if !knowsTime || !mayUseTime {
-			a.At.Warn(warning.StretchedSum,
+		if r.addsInEachTurn(a) {
+			a.At.Warn(warning.Refused,
 				"make the amount depend on elapsed, as in fuel -= 2 L/s * elapsed, or move it to a rule without stretch",
 				"this adds up once in each turn, and the rule takes up to %d times fewer turns while it is stretched",
 				r.stretch)
 		}
 	}
+}
+
+// addsInEachTurn reports whether nothing in the rule can make up for the turns that are left out:
+// neither the amount nor its conditions depend on the time, on a local or on what the rule changes.
+func (r *rule) addsInEachTurn(a script.Addition) bool {
+	names := slices.Concat(a.Names, r.test.Names)
+	for _, test := range a.Tests {
+		names = append(names, test.Names...)
+	}
+	mayAdapt := func(name string) bool {
+		isChanged := func(c script.Change) bool { return c.Name == name }
+		return slices.Contains([]string{"", elapsedName, "now", "time_of_day"}, name) ||
+			slices.ContainsFunc(r.changes, isChanged)
+	}
+	resets := func(c script.Change) bool { return c.Name == a.Target && c.Set != nil }
+	return !a.IsInLoop && !slices.ContainsFunc(names, mayAdapt) && !slices.ContainsFunc(r.changes, resets)
 }

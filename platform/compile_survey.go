@@ -2,6 +2,7 @@ package platform
 
 import (
 	"math"
+	"slices"
 	"sync"
 
 	"github.com/simnode/simnode/internal/rules/script"
@@ -26,6 +27,8 @@ type survey struct {
 type prospect struct {
 	// altitudes holds the least and the greatest altitude, or is nil if none is known.
 	altitudes []float64
+	// mayClimb is set if an altitude is not known before the run.
+	mayClimb bool
 	// sides and groups have a bit for each side and group that a platform starts with.
 	sides, groups uint32
 }
@@ -34,6 +37,7 @@ func (p *prospect) addAltitudes(altitudes ...float64) {
 	const unbounded = 1e9 // the limit of a mover's altitude, in metres
 	for _, z := range altitudes {
 		if math.IsNaN(z) || math.Abs(z) >= unbounded {
+			p.mayClimb = true
 			continue
 		}
 		if p.altitudes == nil {
@@ -85,6 +89,33 @@ func (s *Slot) Meets(whom Selection, f func(other Template, least, most float64)
 			}
 		}
 	})
+}
+
+// MeetsOnGround calls f at the end of setup if the part's platforms stay at altitude 0, and so do
+// those of a template that the selection includes. areAll says whether that holds for every such
+// template.
+func (s *Slot) MeetsOnGround(whom Selection, f func(areAll bool)) {
+	c := s.compiler
+	c.deferred.last = append(c.deferred.last, func() {
+		c.survey.once.Do(c.survey.complete)
+		targets := slices.DeleteFunc(slices.Clone(c.world.templates), func(t *template) bool {
+			return !c.world.Includes(whom, t.handle) || (t == s.template && s.Single())
+		})
+		mayRise := func(t *template) bool { return !t.staysOnGround() }
+		if s.template.staysOnGround() && slices.ContainsFunc(targets, (*template).staysOnGround) {
+			f(!slices.ContainsFunc(targets, mayRise))
+		}
+	})
+}
+
+// staysOnGround reports whether the template's platforms are certain to keep the altitude 0.
+func (t *template) staysOnGround() bool {
+	// Only these movers declare all their altitudes.
+	isUnknownMover := func(s *Slot) bool {
+		return s.part.Role == MoverRole && s.part.Name != "mover" && s.part.Name != "drifter"
+	}
+	return slices.Equal(t.prospect.altitudes, []float64{0, 0}) && !t.prospect.mayClimb &&
+		t.accepts == nil && t.ride.template == nil && !slices.ContainsFunc(t.slots, isUnknownMover)
 }
 
 // mayChoose is Platform.Matches for the sides and groups of two templates.

@@ -135,9 +135,9 @@ func (vc *valueCompiler) textOrExpression(node scenario.Node, in *scope, want sc
 		meaning := in.Lookup(text, want)
 		known := (meaning != nil && !meaning.Yields) || script.IsBuiltin(text)
 		if meaning != nil && meaning.Yields && want != textType() {
-			node.Warn(warning.AmbiguousName,
+			node.Warn(warning.Refused,
 				fmt.Sprintf(`for its value write (%s), and for the text '"%[1]s"'`, text),
-				"on its own, this word is read as a text value")
+				"on its own, this word could be a value or a text")
 		}
 		if isWords && (want == textType() || (!known && !strings.Contains(text, " - "))) {
 			return vc.text(node, text)
@@ -150,7 +150,15 @@ func (vc *valueCompiler) textOrExpression(node scenario.Node, in *scope, want sc
 func (vc *valueCompiler) text(node scenario.Node, text string) *script.Expr {
 	value := script.ConstantHandle(textType(), uint64(vc.names.text(text)))
 	vc.refs.text(node, value)
+	vc.noteIfParam(node, value)
 	return value
+}
+
+// noteIfParam notes a text that a param gives. value is nil for one that no script can compare.
+func (vc *valueCompiler) noteIfParam(node scenario.Node, value *script.Expr) {
+	if strings.HasPrefix(node.Path(), "params.") || (node.IsText() && strings.HasPrefix(node.Text(), "params.")) {
+		vc.names.sources.passedParams[value] = true
+	}
 }
 
 func (vc *valueCompiler) flag(node scenario.Node) bool {
@@ -173,6 +181,7 @@ func (vc *valueCompiler) handle(node scenario.Node, typeName string) uint64 {
 	switch e := vc.names.global(name, t); {
 	case typeName == script.Text:
 		vc.refs.text(node, nil)
+		vc.noteIfParam(node, nil)
 		return uint64(vc.names.text(name))
 	case e != nil && e.Type == t:
 		vc.refs.value(node, analysis.Kind(typeName).Named(name))

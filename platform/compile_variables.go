@@ -24,6 +24,8 @@ type variable struct {
 	steady    bool
 	// tracked is set if a recorded track may change the variable, between low and high.
 	tracked bool
+	// isUsed is set once a script or a setting has named the variable.
+	isUsed bool
 	// assigned is set once a script that assigns the variable has been compiled.
 	assigned bool
 }
@@ -155,16 +157,16 @@ func (v *variable) expr() *script.Expr {
 	return e
 }
 
-// warnOfHiddenNames warns where a variable hides a place, a platform or the like, and has a type
+// refuseHiddenNames refuses a variable that hides a place, a platform or the like, and has a type
 // so similar that no error would reveal the mix-up.
-func (c *compiler) warnOfHiddenNames() {
+func (c *compiler) refuseHiddenNames() {
 	for _, t := range c.world.templates {
 		for _, e := range t.merged("vars") {
 			v := t.variable(e.Key)
 			for _, other := range c.names.globals[e.Key] {
 				// A variable that starts as its namesake, as in {home: home}, hides it on purpose.
-				if v != nil && v.initial != other && interchangeable(v.Type, other.Type) {
-					e.Value.Key().Warn(warning.AmbiguousName,
+				if v != nil && v.isUsed && v.initial != other && interchangeable(v.Type, other.Type) {
+					e.Value.Key().Warn(warning.Refused,
 						"rename one of them", "in the template's scripts, %s could mean "+
 							"this variable or the %s %[1]s", e.Key, c.globalKind(e.Key, other))
 				}

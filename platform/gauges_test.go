@@ -2,9 +2,10 @@ package platform_test
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
+
+	"github.com/simnode/simnode/node"
 )
 
 const machines = `
@@ -19,7 +20,7 @@ platforms: [{template: machine, name: saw, side: blue, vars: {rank: 0}}, {templa
   {template: other}]
 `
 
-func TestPlatformsThatReplaceEachOthersLevelAreNamed(t *testing.T) {
+func TestPlatformsThatReplaceEachOthersLevelAreRefused(t *testing.T) {
 	const idle, sets = "{on: start, do: pass}", `{every: 2 s, do: "gauge(wip, n)"}`
 	const before, after, never = "before the run", "after the run", ""
 	rule := func(keys string) string { return "{every: 2 s, " + keys + "}" }
@@ -27,14 +28,18 @@ func TestPlatformsThatReplaceEachOthersLevelAreNamed(t *testing.T) {
 		{sets, idle, idle, before, "label=self"},
 		{rule(`do: "gauge(wip, 2 kW)"`), idle, idle, before, "label=self"},
 		{rule(`do: report(n)`), idle, idle, before, "label=self"},
-		{rule(`if: n < 6, do: "gauge(wip, n)"`), idle, idle, before, "label=self"},
+		{rule(`if: n < 6, do: "gauge(wip, n)"`), idle, idle, after, "label=self"},
+		{`{when: n > 6, do: "gauge(wip, 2 kW)"}`, idle, idle, after, "label=nobody"},
 		{rule(`do: "gauge(wip, n, label=1)"`), idle, idle, before, "by="},
 		{idle, rule("do: spawn(job)"), sets, before, "by="},
+		{idle, rule("do: spawn(job)"), `{at: 9 s, do: "gauge(wip, n); remove()"}`, before, "by="},
 		{idle, "{on: start, do: spawn(job); spawn(job)}", sets, after, "by="},
 		{rule(`if: side == red, do: "gauge(wip, n)"`), idle, idle, after, "label=self"},
 		{rule(`if: self == saw, do: "gauge(wip, n)"`), sets, idle, after, "saw and other 5"},
 		{rule(`do: "gauge(wip, n, label=side)"`), idle, idle, after, "by="},
 		{idle, sets, idle, never, ""},
+		{rule(`do: "gauge(wip, n, label=nobody)"`), idle, idle, never, ""},
+		{`{at: 1 s, if: self == saw, do: n = 100}, {when: n > 99, do: "gauge(wip, n)"}`, idle, idle, never, ""},
 		{idle, "{on: start, do: spawn(job)}", sets, never, ""},
 		{rule(`do: "gauge(wip, n, label=self)"`), idle, idle, never, ""},
 		{rule(`do: "gauge(wip, by=n)"`), sets, idle, never, ""},
@@ -47,21 +52,26 @@ func TestPlatformsThatReplaceEachOthersLevelAreNamed(t *testing.T) {
 	} {
 		t.Run(fmt.Sprint(c), func(t *testing.T) {
 			s := scenarioOf(t, fmt.Sprintf(machines, c.machine, c.other, c.job))
-			for when, warnings := range map[string][]string{
-				before: s.Load().Warnings,
-				after:  s.Run().Final.Warnings(),
-			} {
-				isOther := func(w string) bool { return !strings.Contains(w, "each replaces") }
-				got := slices.DeleteFunc(warnings, isOther)
-				var want []string
-				if when == c.when {
-					want = []string{c.help}
-				}
-				if !slices.EqualFunc(got, want, strings.Contains) {
-					t.Errorf("%s: got %q, want %q", when, got, want)
-				}
+			if c.when == before {
+				s.Refused(c.help)
+				return
+			}
+			_, err := s.Try(node.Options{Regions: 2})
+			if (err == nil) != (c.when == never) || (err != nil && !strings.Contains(err.Error(), c.help)) {
+				t.Errorf("got %v, want %q", err, c.help)
 			}
 		})
+	}
+}
+
+func TestWatchingWhoSetsAGaugeKeepsTheDigest(t *testing.T) {
+	digest := func(call string) uint64 {
+		const idle = "{on: start, do: pass}"
+		rule := `{on: start, if: self == saw, do: "` + call + `"}`
+		return scenarioOf(t, fmt.Sprintf(machines, rule, idle, idle)).Run().Digest
+	}
+	if watched, plain := digest("gauge(wip, n)"), digest("gauge(wip, by=n)"); watched != plain {
+		t.Errorf("got the digest %x, want %x", watched, plain)
 	}
 }
 
@@ -71,20 +81,7 @@ end: 10 s
 templates: {a: {rules: [{%s, do: "count(x, label=self)"}]}}
 platforms: [{template: a, name: ann}, {template: a, count: %d}]
 `
-	const problem = "at most 1000 labels, but 1001 platforms can give x their own"
-	scenarioOf(t, fmt.Sprintf(text, "on: start", 1000)).Refused(problem)
-	for _, c := range []struct {
-		trigger string
-		count   int
-		want    []string
-	}{
-		{"every: 1 s", 1000, []string{problem}},
-		{"on: start", 999, nil},
-		{"on: start, if: self == ann", 1000, nil},
-	} {
-		got := scenarioOf(t, fmt.Sprintf(text, c.trigger, c.count)).Load().Warnings
-		if !slices.EqualFunc(got, c.want, strings.Contains) {
-			t.Errorf("%s: got %q, want %q", c.trigger, got, c.want)
-		}
-	}
+	scenarioOf(t, fmt.Sprintf(text, "on: start", 1000)).Refused("at most 1000 labels, but 1001 platforms give x their own")
+	scenarioOf(t, fmt.Sprintf(text, "on: start", 999)).Run()
+	scenarioOf(t, fmt.Sprintf(text, "on: start, if: self == ann", 1000)).Run()
 }

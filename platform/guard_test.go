@@ -28,10 +28,6 @@ platforms: [{template: port}]
 `, boats, rule))
 }
 
-func failureWarnings(c *platformtest.Case) (n int) {
-	return strings.Count(strings.Join(c.Load().Warnings, "\n"), "this fails whenever it is evaluated")
-}
-
 func TestAGuardProtectsAConstantThatFails(t *testing.T) {
 	for _, rule := range []string{
 		`{on: start, do: "if params.boats > 0:\n  x = 12 / params.boats\nelse:\n  x = 0"}`,
@@ -50,7 +46,7 @@ func TestAGuardProtectsAConstantThatFails(t *testing.T) {
 	} {
 		for boats, want := range []float64{0, 12, 6} {
 			c := guarded(t, boats, rule)
-			if got := c.Run().Number("out.sum"); got != want || failureWarnings(c) > 0 {
+			if got := c.Run().Number("out.sum"); got != want {
 				t.Errorf("%s with %d boats gives %g, not %g: %q", rule, boats, got, want, c.Load().Warnings)
 			}
 		}
@@ -92,12 +88,9 @@ func TestAnUnguardedConstantThatFailsIsRefused(t *testing.T) {
 	guarded(t, 0, `{on: start, if: params.boats > 0, do: x = 12 km / params.boats}`).Refused("expected a plain number, not a length")
 }
 
-func TestAFailureThatOnlyTheRunCanAvoidGetsAWarning(t *testing.T) {
+func TestAFailureThatOnlyTheRunCanAvoidIsLeftToTheRun(t *testing.T) {
 	avoided := guarded(t, 0, `{on: start, if: n > 0, do: x = 1 + 12 / params.boats}`)
 	avoided.Run().Expect("out.sum", 0, 0)
-	if failureWarnings(avoided) != 1 {
-		t.Errorf("the warnings are %q, want one about a failure", avoided.Load().Warnings)
-	}
 	_, err := guarded(t, 0, `{on: start, if: n == 0, do: x = 1 + 12 / params.boats}`).Try(node.Options{Regions: 1, Workers: 1})
 	if err == nil || !strings.Contains(err.Error(), "s.yaml:7:52: division by zero") {
 		t.Errorf("got error %v, want a division by zero at s.yaml:7:52", err)

@@ -91,7 +91,7 @@ func ruleKeys() []key {
 		{"every", "the time between triggers, recomputed each time; the rule knows the time since its last turn as elapsed", single()},
 		{"stretch", "with every: the largest factor, from 1 to 1000, by which a paced run that is behind may lengthen the period", single()},
 		{"rate", "how often it is triggered at random, such as 4/h or demand(now); exact even while the rate changes", single()},
-		{"when", "a condition that triggers it each time it becomes true", single()},
+		{"when", "a condition that triggers it each time it becomes true, and again if the rule changes what it reads and leaves it true", single()},
 		{"if", "a condition that must hold when it is triggered", single()},
 		{"once", "if true, it runs at most once in each platform", single()},
 		{"after", "a delay between the trigger and the action", single()},

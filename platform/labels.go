@@ -4,7 +4,6 @@ import (
 	"math"
 	"slices"
 
-	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -20,8 +19,6 @@ const (
 // labelling says which platforms have a label of their own in the series of one part. That is
 // decided before the run, since a handler cannot know how many labels a series has.
 type labelling struct {
-	slot   *Slot
-	series []*series
 	// last is the greatest ID up to which all platforms have a label.
 	last sim.EntityID
 	// chosen holds the further platforms that the section results asks for.
@@ -37,15 +34,3 @@ func (l *labelling) key(id sim.EntityID) uint64 {
 
 // leavesOut reports whether some platforms may lack a label. l may be nil.
 func (l *labelling) leavesOut() bool { return l != nil && l.last != math.MaxUint64 }
-
-func (l *labelling) warn(f *sim.Final) {
-	hasOthers := func(o *series) bool {
-		return selected{o, new(uint64(othersKey))}.place(f.Measured.Stats(o.index(f))) >= 0
-	}
-	if !slices.ContainsFunc(l.series, hasOthers) {
-		return
-	}
-	f.Warn(warning.LabelsLeftOut, l.slot.String(), "%s: %d platforms are too many for a label each, so "+
-		"the labels are left out, but the totals cover all: to keep that of a platform, use "+
-		"%s.of(NAME) under results", l.slot, l.slot.Listed(), l.series[0].name)
-}

@@ -32,6 +32,10 @@ type rule struct {
 	trigger, test script.Reading
 	// changes holds what the action changes.
 	changes []script.Change
+	// attributes holds those of parts that the key when reads.
+	attributes []*Member
+	// repetition is nil unless the rule has the key when, and can leave its own condition true.
+	repetition *repetition
 	// await, unless nil, keeps the timer of a rate up to date when an event ends. The condition
 	// of such a rule is never true.
 	await func(*Platform)
@@ -43,9 +47,7 @@ type rule struct {
 	triggers []*signal
 	// delays holds the wait of after for each trigger.
 	delays []*wait
-	// due is the event that runs the action of a when rule with after. It is nil without after.
-	due  sim.EventType
-	once bool
+	once   bool
 	// passesKeptWait is set if the rule gives a command the length of a wait that no fork draws anew.
 	passesKeptWait bool
 }
@@ -126,11 +128,15 @@ func (p *Platform) testConditions() bool {
 		case r.await != nil || state.Spent&r.bit != 0:
 		case !r.when.Bool(&p.frame):
 			state.Holding &^= r.bit
+			p.rearmed &^= r.bit
 		case state.Holding&r.bit == 0 && first == nil:
 			first = r
 		}
 	}
 	if first != nil {
+		if p.rearmed&first.bit != 0 {
+			p.countRepeat(first)
+		}
 		state.Holding |= first.bit
 		first.fire(p)
 	}

@@ -60,7 +60,7 @@ func TestSchemaAgreesWithTheLoader(t *testing.T) {
 		whole + "services: {s: voice}":                                            false,
 		template("{parts: {v: voice, l: {is: legs, speed: 1 kt, enabled: no}}}"):  true,
 		template("{parts: {l: {is: params.kind, speed: 1 kt}}}"):                  true,
-		template("{parts: {e: {is: eye, range: 1 km, sees: [a, hostile]}}}"):      true,
+		template("{parts: {e: {is: eye, range: 1 km, sees: [a, unknown]}}}"):      true,
 		template("{extends: base, parts: {p: {range: 2 m}}}"):                     true,
 		template("{extends: [base], parts: {p: none}}"):                           true,
 		template("{parts: {v: vioce}}"):                                           false,

@@ -30,10 +30,8 @@ type series struct {
 	isTimed bool
 	// labelling is nil unless a part gives it platforms as labels.
 	labelling *labelling
-	// labelledBy holds the templates whose scripts always write it with label=self.
-	labelledBy []*template
 	// setters holds the calls that may set a gauge to one platform's own level.
-	setters []setter
+	setters []*setter
 }
 
 // seriesFunctions names the function that writes each sim.SeriesKind.

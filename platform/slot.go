@@ -258,7 +258,7 @@ func (s *Slot) WarnIfIdle(help string) {
 		used := func(m *Member) bool { return m.used }
 		heard := func(sig *signal) bool { return len(sig.listeners[s.template.number]) > 0 }
 		if !s.found && !slices.ContainsFunc(s.members, used) && !slices.ContainsFunc(s.signals, heard) {
-			s.at.Key().Warn(warning.IdlePart,
+			s.at.Key().Warn(warning.UnusedInput,
 				help, "no part or rule of %s depends on this %s", s.template.name, s.part.Name)
 		}
 	})

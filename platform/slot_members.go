@@ -34,6 +34,10 @@ type Member struct {
 	uses    []Use
 	// makes is what Makes has set, or 0.
 	makes Template
+	// adds is set by Adds, and sets by Sets.
+	adds, sets bool
+	// lateChange is what DefineLateChange has set, or nil.
+	lateChange *LateChange
 	// alwaysAccepted is set by AlwaysAccepted.
 	alwaysAccepted bool
 	// endings holds those from EndsWith, EndsLaterWith and MoveEnds.Add.
@@ -158,12 +162,27 @@ func Command[A any](s *Slot, name, doc string, run func(p *Platform, args A)) *M
 		args, _ := passed[A](s, m, c)
 		call := script.NewAction(func(f *script.Frame) { run(platformOf(f), *args(f)) })
 		call.Command = m
-		call.Adds = s.part.Role == StoreRole && (name == "add" || name == "take")
+		call.Adds = m.adds
 		return call
 	}
+	m.adds = s.part.Role == StoreRole && (name == "add" || name == "take")
 	m.run = func(p *Platform, args unsafe.Pointer) { run(p, *(*A)(args)) }
 	m.size = unsafe.Sizeof(*new(A))
 	return s.addMember(m)
+}
+
+// Adds says that each call of the command at once raises or lowers a number of the part. A when rule
+// that reads the number and gives the command runs again while its condition is true.
+func (m *Member) Adds() *Member {
+	m.adds = true
+	return m
+}
+
+// Sets says that a second call of the command with the same arguments changes nothing. A LateChange
+// then concerns only the calls whose arguments are computed.
+func (m *Member) Sets() *Member {
+	m.sets = true
+	return m
 }
 
 // Linear says that the attribute changes by rate in a second, until the platform's next event.

@@ -112,7 +112,7 @@ func (s Series[L]) Set(c *sim.Context, label L, x float64) { s.of.write(c, sim.O
 
 // Writer returns a function that is Set for a sample, and otherwise Add. The label, if the series
 // has labels, is the platform's ID. Platforms that number over 1,000 share the label 0
-// instead, and the run says so. Spawned ones do after Slot.ShareLabels.
+// instead. Spawned ones do after Slot.ShareLabels.
 func (s Series[L]) Writer() func(p *Platform, x float64) {
 	switch o, labels := s.of, s.of.labelling; {
 	case labels != nil && o.function == "observe":

@@ -377,7 +377,7 @@ func (l limit) problem(x float64, t script.Type) string {
 
 // postponed returns e, but hides from enforce a constant that is out of range under a guard.
 func (l limit) postponed(e *script.Expr, at script.Place) *script.Expr {
-	if x, _ := e.Range(); e.Const && (x < l.low || x > l.high) && at.Excuses(l.problem(x, e.Type)) {
+	if x, _ := e.Range(); e.Const && (x < l.low || x > l.high) && at.Excuses() {
 		nearest := max(l.low, min(x, l.high))
 		return (&script.Expr{Type: e.Type, Number: e.Number}).Within(nearest, nearest)
 	}

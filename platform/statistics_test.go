@@ -81,10 +81,7 @@ func TestMistakesInLabelsQuantilesAndUnitsAreNamed(t *testing.T) {
 	} {
 		scenarioOf(t, onStart(c[0], c[1])).Refused(c[2])
 	}
-	warnings := scenarioOf(t, onStart(`count(x, label="high")`, `p: x.of("high"), q: x.of("hihg")`)).Load().Warnings
-	if len(warnings) != 1 || !strings.Contains(warnings[0], "hihg") {
-		t.Errorf("the warnings are %q, want one about \"hihg\"", warnings)
-	}
+	scenarioOf(t, onStart(`count(x, label="high")`, `p: x.of("high"), q: x.of("hihg")`)).Refused("hihg")
 	scenarioOf(t, onStart("for i in range(2000):\n  count(x, label=i % 1000)", "")).Run().Expect("x.of.999", 2, 0)
 	_, err := scenarioOf(t, onStart("for i in range(1001):\n  count(x, label=i)", "")).Try(node.Options{})
 	if err == nil || !strings.Contains(err.Error(), `label "1000" exceeds the limit`) {

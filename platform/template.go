@@ -47,6 +47,10 @@ type template struct {
 	deck    State[deck]
 	ride    State[ride]
 	lineage State[lineage]
+	// late is defined only if a rule awaits a LateChange.
+	late State[lateChanges]
+	// setters holds the calls of gauge that the run checks at its end.
+	setters []*setter
 	// birth is defined only if ordersByBirth.
 	birth State[Birth]
 	// machine is nil unless the run measures how its platforms spend their time.
@@ -114,18 +118,22 @@ func (t *template) addUndigestedFields() {
 	if t.ordersByBirth() {
 		t.birth = State[Birth]{t, t.addField(schema.BirthField, reflect.TypeFor[Birth]())}
 	}
-	if t.machine != nil || t.lossCounters != nil {
+	if t.machine != nil || t.lossCounters != nil || t.setters != nil {
 		t.addStatistics()
 	}
 	t.size = size // which reaches the digest in the payload that launches a passenger
 }
 
-// addStatistics adds one field that begins with a machineState and ends with the states of the
-// lossCounters, as far as the template has these.
+// addStatistics adds one field that begins with a machineState and goes on with the states of
+// the setters and the lossCounters, as far as the template has these.
 func (t *template) addStatistics() {
 	var fields []reflect.StructField
 	if t.machine != nil {
 		fields = reflect.VisibleFields(reflect.TypeFor[machineState]())
+	}
+	level := reflect.TypeFor[setLevel]()
+	if t.setters != nil {
+		fields = append(fields, reflect.StructField{Name: "Levels", Type: reflect.ArrayOf(len(t.setters), level)})
 	}
 	loss := reflect.TypeFor[lossState]()
 	if t.lossCounters != nil {
@@ -135,6 +143,10 @@ func (t *template) addStatistics() {
 	offset := t.addField(schema.UndigestedField, all)
 	if t.machine != nil {
 		t.machine.state = State[machineState]{t, offset}
+	}
+	levels, _ := all.FieldByName("Levels")
+	for i, s := range t.setters {
+		s.state = State[setLevel]{t, offset + levels.Offset + uintptr(i)*level.Size()}
 	}
 	offset += all.Field(len(fields) - 1).Offset
 	for i, counter := range t.lossCounters {

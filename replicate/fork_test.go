@@ -181,7 +181,7 @@ func TestATicketReleasesAHoldThatAForkHasDrawnAnew(t *testing.T) {
 func TestForksKeepWaitsWithMemory(t *testing.T) {
 	for _, trigger := range []string{
 		`every: "uniform(1 h, 2 h)"`, `every: 1 h + exponential(1 h)`, `every: "weibull(1 h, 2)"`,
-		`every: exponential(life)`, `every: exponential(1 h + now)`, `every: exponential(exponential(1 h))`,
+		`every: exponential(life)`, `every: exponential(exponential(1 h))`,
 		`every: exponential(1 h) * exponential(1)`, `at: 1 h, every: exponential(1 h)`,
 	} {
 		s := newStudy(t, `{model: platforms, end: 99 h, platforms: [{template: pump}], templates: {pump: {vars: {life: 1 h}, `+
@@ -245,9 +245,9 @@ func TestChangedParamsOfRulesTakeEffectFromTheForkOn(t *testing.T) {
 		{"100 h", "2 h", "every: params.x", 500, 0},     // at 2, 4, 6, 8 and 10 h
 		{"100 h", "30 min", "every: params.x", 2000, 0}, // overdue, so at once
 		{"45 min", "5 h", "every: params.x", 300, 0},    // at 0:45, 5:45 and 10:45
-		{"45 min", "5 h", "every: params.x, stretch: 4", 300, 0},
-		{"45 min", "inf", "every: params.x, stretch: 4", 100, 0},
-		{"20 h", "9 h", "at: params.x, every: 1 h, stretch: 4", 200, 0},
+		{"45 min", "5 h", "every: params.x, stretch: 4, if: now > 0 s", 300, 0},
+		{"45 min", "inf", "every: params.x, stretch: 4, if: now > 0 s", 100, 0},
+		{"20 h", "9 h", "at: params.x, every: 1 h, stretch: 4, if: now > 0 s", 200, 0},
 		{"1 h", "4 h", "at: 5 h, every: params.x", 200, 0},
 		{"20 h", "9 h", "at: params.x, every: 1 h", 200, 0},
 		{"2 h", "20 h", "at: params.x", 0, 0},

@@ -104,7 +104,7 @@ func TestSplittingNamesTheDrawsThatItsTrialsShare(t *testing.T) {
 		{clocks, levels("ticks", 2, 1, 2, 3), 1},
 		{clocks, levels("ticks", 2, 3), 0}, // no trial is forked
 		{"{model: queue, end: 10 s, params: {transit: 0 s}}", levels("in_system", 2, 1, 2), 0},
-		{fmt.Sprintf(pump, "exponential(1 h + now)"), levels("ticks", 2, 1, 2), 1},
+		{fmt.Sprintf(pump, "exponential(exponential(1 h))"), levels("ticks", 2, 1, 2), 1},
 		{fmt.Sprintf(pump, "exponential(1 h)"), levels("ticks", 2, 1, 2), 0},
 	} {
 		got := run(t, load(t, c.scenario), replicate.Options{Split: c.split})

@@ -47,6 +47,7 @@ type Document struct {
 	paired           bool
 	profiled         bool
 	namedAnswers     []string
+	spared           bool
 
 	// mu guards the rest.
 	mu       sync.Mutex
@@ -229,7 +230,8 @@ func (l *loader) setUpDocument() {
 		warnings := slices.Concat(l.runWarnings(), l.recordReader().setTracks(l.scenario.Program))
 		l.recordReader().checkAgents(l.scenario.Program)
 		l.scenario.warnings = warnings
-		l.scenario.Notes, l.scenario.Warnings = l.document.notes, warningLines(warnings)
+		l.scenario.Notes = slices.Concat(l.document.notes, l.scenario.Program.Declared().Notes)
+		l.scenario.Warnings = warningLines(warnings)
 	}
 	if l.sweeping {
 		l.sequential = l.scenario.Program != nil && l.scenario.Program.IsSequential()
@@ -280,6 +282,7 @@ func (l *loader) newDocument() (*Document, Reader) {
 	d.alternatives = l.own.alternatives
 	d.mappings = l.mappings
 	d.profiled = l.isProfiled()
+	d.spared = l.isSpared()
 	d.namedAnswers = l.namedAnswers
 	if request := l.options.request; request != nil {
 		d.analysis = analysis.New(*request)

@@ -162,6 +162,7 @@ func (l *loader) run() {
 			warnings = append(warnings, l.latePoints(l.scenario.Program.End)...)
 			warnings = append(warnings, l.recordReader().setTracks(l.scenario.Program)...)
 			l.recordReader().checkAgents(l.scenario.Program)
+			l.scenario.Notes = l.scenario.Program.Declared().Notes
 		}
 		l.scenario.warnings = warnings
 		l.scenario.Warnings = warningLines(warnings)

@@ -12,7 +12,7 @@ import (
 // refuse makes a problem of each finding with the code warning.Refused, unless an earlier release
 // has stored the run. p may be nil.
 func (l *loader) refuse(findings []Problem, p *sim.Program) {
-	if ruleset.At(l.options.Rules).Version() < ruleset.Refusals {
+	if l.isSpared() {
 		return
 	}
 	if p != nil {
@@ -31,6 +31,12 @@ func (l *loader) refuse(findings []Problem, p *sim.Program) {
 		}
 	}
 }
+
+func (l *loader) isSpared() bool { return ruleset.At(l.options.Rules).Version() < ruleset.Refusals }
+
+// IsSpared reports whether an earlier release has stored the run, so that no finding refuses it. It
+// is for simnode itself.
+func (d *Document) IsSpared() bool { return d.spared }
 
 func (r *problemList) addRefusal(p Problem) {
 	p.sparesStored = true

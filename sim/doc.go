@@ -17,6 +17,7 @@
 //     [Builder.ExpectNearbySends], [Builder.ExpectHub], [Builder.SetSeats], [Builder.ExpectAgents].
 //   - Read and refuse parameters: [File], [Rows], [RowsOf], [Presence], [BadParam], [ParamError],
 //     [UnknownName], [NameError], [DuplicateError], [Warner], [Builder.Warn], [Builder.Warnf],
+//     [Builder.Note],
 //     [Builder.UnaffectedBy].
 //   - Make entities: [DefineKind], [Kind], [EntityID], [Add], [Builder.SetWeight], [OnStart], [Spawn],
 //     [Context.Remove], [StateCodec].

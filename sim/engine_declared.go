@@ -8,16 +8,6 @@ import (
 	"github.com/simnode/simnode/internal/base/declared"
 )
 
-// ReportPending makes Final.Pending list the entities that have scheduled an event of this type for
-// themselves, and have not handled it by the end. It changes no digest or checkpoint, and is only
-// for package platform.
-func (b *Builder) ReportPending(e EventType) declared.EventNumber {
-	b.mustBeInSetup("ReportPending")
-	number := declared.EventNumber(e.number())
-	b.prog.reported = append(b.prog.reported, number)
-	return number
-}
-
 // DeclareAbsence keeps those entities of a kind that are not there yet out of the live view, and
 // out of what participants read. It changes no digest or checkpoint, and is only for package
 // platform.
@@ -58,10 +48,9 @@ func (p *Program) Declared() declared.Program {
 
 		StartHandover: startHandover,
 
-		Reported: p.reported,
-
 		Sides:   p.sides,
 		Margins: p.margins,
+		Notes:   p.setupNotes,
 	}
 	d.Watching, d.WatchingIsHint = p.watching()
 	if p.Tracks != nil {

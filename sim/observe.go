@@ -192,8 +192,6 @@ type Final struct {
 	// Sent is for the engine. It is like States, but gives the projected values of those kinds, in
 	// every layout. If it is nil, States stands for it.
 	Sent declared.FinalStates[EntityID]
-	// Pending is for the engine. It holds the events of Builder.ReportPending, in no particular order.
-	Pending []declared.Pending
 	// Findings is for the engine. It holds the engine's warnings about the run.
 	Findings []string
 	// Positions is Position, but returns false for an entity that does not exist at the end. It is

@@ -46,6 +46,13 @@ func (b *Builder) Warnf(format string, args ...any) {
 	b.Warn(warning.Other, "", format, args...)
 }
 
+// Note adds a line to what the command validate says about the scenario, such as what setup has
+// kept of a file.
+func (b *Builder) Note(format string, args ...any) {
+	b.mustBeInSetup("Note")
+	b.prog.setupNotes = append(b.prog.setupNotes, fmt.Sprintf(format, args...))
+}
+
 // UnaffectedBy says that some entries of Model.Corrections cannot change the results of this
 // scenario, so that its stored runs and sweeps do not warn of them.
 func (b *Builder) UnaffectedBy(corrections ...string) {

@@ -79,7 +79,7 @@ func (w *writer) noteRenamed(c, holder claimant) {
 	if slices.Contains(w.own, holder.path) && strings.Contains(c.path, ".") && !isAsked {
 		return
 	}
-	w.renamed = append(w.renamed, warning.Markf(warning.RenamedColumn, c.path,
+	w.renamed = append(w.renamed, warning.Markf(warning.IncompleteOutput, c.path,
 		"in %s, %s is in the column %s, because the column %s holds %s: read it there, or rename it",
 		runsFile, c.path, c.column, holder.column, holder.path))
 }

@@ -100,9 +100,9 @@ model: platforms
 end: 10 h
 params: {when: 1 h}
 templates:
-  door: {rules: [{rate: 20 1/h, do: count(came)}, {at: params.when, do: count(opened)}]}
+  door: {rules: [{rate: 20 1/h, do: count(came)}, {at: params.when, do: count(opened)}, {at: 4 h, do: stop()}]}
 platforms: [{template: door}]
-results: {rate: came / end}
+results: {visits: came}
 sweep:
   replications: 3
   common: true
@@ -123,7 +123,7 @@ sweep:
 	if !reflect.DeepEqual(warned, []int{0, 3, 3}) {
 		t.Errorf("got %v runs with warnings, want 0, 3 and 3", warned)
 	}
-	wantTexts(t, "text", printed(t, result), "lower, but with warnings in 3 of 3 runs of point 1", "(end - warm_up)")
+	wantTexts(t, "text", printed(t, result), "lower, but with warnings in 3 of 3 runs of point 1", "before the end of its warm-up")
 
 	parts := t.TempDir()
 	for i := range 2 {
@@ -134,26 +134,6 @@ sweep:
 		t.Errorf("got %d stored runs, want all %d", last.Reused, last.Done)
 	}
 	sameResults(t, "resumed", parts, want)
-}
-
-func TestFlawsOfAMapAreShownOnceAndMarkNoVerdict(t *testing.T) {
-	const text = `
-model: platforms
-params: {demand: 1}
-services: {city: {is: roads, file: map.geojson, trips: 20, scale: params.demand}}
-sweep: {replications: 2, baseline: 0, vary: {params.demand: [1, 2]}}
-`
-	const roads = `{"type": "Feature", "properties": {"maxspeed": "fast"},
-"geometry": {"type": "LineString", "coordinates": [[0, 0], [900, 0]]}}`
-	dir := t.TempDir()
-	check(t, os.WriteFile(filepath.Join(dir, "s.yaml"), []byte(text), 0o600))
-	check(t, os.WriteFile(filepath.Join(dir, "map.geojson"), []byte(roads), 0o600))
-	s, err := Load(t.Context(), Spec{Name: filepath.Join(dir, "s.yaml")}, testModels())
-	check(t, err)
-	result, _ := ran(t, s, Options{Out: t.TempDir(), Workers: 1})
-	if got := printed(t, result); strings.Count(got, `"fast"`) != 1 || strings.Contains(got, "but with warnings") {
-		t.Errorf("want one warning about the speed, and verdicts without a caveat:\n%s", got)
-	}
 }
 
 func TestOnlyAWarningThatCanBiasAndIsNotAcceptedMarksAVerdict(t *testing.T) {

@@ -67,6 +67,12 @@ const TimeShares = "results, which lack the shares of machines' time"
 // LateTracks is a correction since release 1.2.0. It changes results, but no state or digest.
 const LateTracks = "counts of platforms whose tracks have not begun"
 
+// The corrections of rules and labels since release 1.3.0.
+const (
+	RepeatingRules = "rules that leave their own condition true"
+	SharedLabels   = "the labels of queues on spawned platforms"
+)
+
 // Since returns the entries of p.Model.Corrections[known:] that can affect the program's scenario.
 func Since(p *sim.Program, known int) (entries []string) {
 	all := p.Model.Corrections

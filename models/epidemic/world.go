@@ -61,8 +61,8 @@ func (p *Params) Warnings() []sim.ParamError {
 	if p.Origin == "" || first < 0 || !slices.ContainsFunc(p.Towns[first+1:], named) {
 		return nil
 	}
-	return []sim.ParamError{{Path: "params.towns", Row: first + 1, Reason: warning.Markf(warning.AmbiguousName, "",
-		"several towns are called %q, and this one is used for params.origin; rename it if you meant another", p.Origin)}}
+	return []sim.ParamError{{Path: "params.towns", Row: first + 1, Reason: warning.Markf(warning.Refused, "",
+		"several towns are called %q, so params.origin could mean any of them: rename all but one", p.Origin)}}
 }
 
 func (w *world) hasTravel() bool { return len(w.towns) > 1 }

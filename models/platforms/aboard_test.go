@@ -86,7 +86,7 @@ templates:
   boat: {extends: passenger, aboard: {drone: 2}, rules: [{at: 24 s, do: launch(drone)}]}
   drone: {extends: passenger, rules: [{on: launched, do: "observe(leaves, distance(liner)); spawn(buoy)"}]}
   buoy: {}
-platforms: [{template: ship, name: liner}]
+platforms: [{template: ship, name: liner, at: "point(0, 0)"}]
 `, space, turns)
 			r := c.Run(5)
 			r.Expect("gap.max", 0, 6*50*0.1)
@@ -364,7 +364,7 @@ templates:
       - {on: boarded, do: since = now}
       - {on: boarded, after: 25 s, do: "observe(midway, position.%s)"}
       - {on: launched, do: "observe(took, now - since); observe(leaves, position.%[3]s + distance(Ship))"}
-platforms: [{template: ship, name: Ship}, {template: helo, at: %s}]
+platforms: [{template: ship, name: Ship, at: "point(0, 0)"}, {template: helo, at: %s}]
 `, c[0], speed, c[1], c[2]).Run(2)
 			r.Expect("midway.sum", 1510, 15)
 			r.Expect("took.sum", 50.5, 0.6)

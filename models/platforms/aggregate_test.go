@@ -317,10 +317,9 @@ platforms: [{template: squad, side: red, strength: 2.75}]
 }
 
 func TestTheDefaultOfSplitForIsDoubtedOnlyIfItIsUsed(t *testing.T) {
-	for settings, want := range map[string]int{"": 0, ", split_within: 1 km": 1} {
-		c := aboardCase(t, "end: 1 s\ntemplates: {man: {}, group: {parts: {a: {is: aggregate, members: man%s}}}}\nplatforms: [{template: group}]", settings)
-		if got := c.Load().Warnings; len(got) != want {
-			t.Errorf("with %q, the warnings are %q", settings, got)
-		}
+	const text = "end: 1 s\ntemplates: {man: {}, group: {parts: {a: {is: aggregate, members: man%s}}}}\nplatforms: [{template: group}]"
+	if got := aboardCase(t, text, "").Load().Warnings; len(got) > 0 {
+		t.Errorf("the warnings are %q", got)
 	}
+	aboardCase(t, text, ", split_within: 1 km").Refused("no side is hostile")
 }

@@ -1,11 +1,13 @@
 package platforms_test
 
 import (
+	"fmt"
 	"math"
 	"strings"
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/node"
@@ -25,16 +27,55 @@ func TestWhatWouldSilentlyDoNothingGetsAWarning(t *testing.T) {
 	for _, c := range [][3]string{
 		{`{rules: [{at: "14:00", do: count(x)}]}`, "start: 2025-01-01 06:00", "not as a time of day; for a time of day add am or pm"},
 		{`{parts: {ammo: {is: store, capacity: 2}}}`, "", "no part or rule of a depends on this store"},
-		{`{parts: {eye: {is: sensor, range: 1 km, sees: hostile}}}`, "sides: [blue, red]", "no side is hostile"},
-		{`{parts: {eye: {is: sensor, range: 1 km, horizon: true}}}`, "", "sees nothing on the ground"},
-		{`{status: free, rules: [{when: status == "fre", do: count(x)}]}`, "", `the text "fre"; did you mean "free"?`},
-		{`{vars: {district: north}, rules: [{on: start, do: count(district)}]}`, "", "a single series called district"},
 		{`{}`, swiss + "platforms: [{template: a, table: t.csv}]", "latitude and longitude swapped?"},
 	} {
 		warnings := single(t, c[0], c[1], "t.csv", "Latitude;Longitude\n8,5;47,5\n").Load().Warnings
 		if len(warnings) != 1 || !strings.Contains(warnings[0], c[2]) {
 			t.Errorf("%s: %q", c[0], warnings)
 		}
+	}
+}
+
+func TestWhatCanOnlyGiveAWrongNumberIsRefused(t *testing.T) {
+	const earth = "space: {kind: earth}\n"
+	const idles = `{vars: {state: busy}, rules: [{at: 1 h, do: state = "idle"}, {when: state == "%s", do: count(x)}]}`
+	const lowAntenna = `{parts: {eye: {is: sensor, range: 1 km, horizon: true}}}`
+	const mover = `{parts: {move: {is: mover, speed: 1 kt}}}`
+	for _, c := range []struct{ template, more, want string }{
+		{fmt.Sprintf(idles, "idel"), "", `the text "idel"; did you mean "idle"?`},
+		{fmt.Sprintf(idles, "free"), "", `the text "free"`},
+		{fmt.Sprintf(idles, "Idle"), "platforms: [{template: a, table: t.csv}]", `did you mean "idle"?`},
+		{fmt.Sprintf(idles, "free"), "platforms: [{template: a, table: t.csv}]", ""},
+		{fmt.Sprintf(idles, "free"), "params: {first: busy}\nplatforms: [{template: a, vars: {state: params.first}}]", ""},
+		{`{status: free, rules: [{when: status == "fre", do: count(x)}]}`, "", `did you mean "free"?`},
+		{`{rules: [{when: params.order == "lifo", do: count(x)}]}`, "params: {order: fifo}", ""},
+		{`{vars: {order: fifo}, rules: [{when: order == "lifo", do: count(x)}]}`, "", ""},
+		{`{status: busy, rules: [{when: params.order == "fifo" and status == "bust", do: count(x)}]}`,
+			"params: {order: fifo}", `did you mean "busy"?`},
+		{`{rules: [{on: start, do: 'count(x, label="urgent")'}]}`, "results: {y: x.of(urgnet)}", `did you mean "urgent"?`},
+		{`{parts: {eye: {is: sensor, range: 1 km, sees: hostile}}}`, "sides: [blue, red]", "no side is hostile"},
+		{`{parts: {eye: {is: sensor, range: 1 km, sees: [hostile, neutral]}}}`, "sides: {blue: {hostile: [red]}, red: {}}", ""},
+		{lowAntenna, "", "sees nothing on the ground"},
+		{lowAntenna, "platforms: [{template: a}, {template: b, at: [0 m, 0 m, 500 m]}]", ""},
+		{`{vars: {district: north}, rules: [{on: start, do: count(district)}]}`, "", "a single series called district"},
+		{`{rules: [{on: start, do: "observe(x, distance(parent))"}]}`, "platforms: [{template: a, name: parent}]", "a script uses parent"},
+		{`{}`, "platforms: [{template: a, name: parent}]", ""},
+		{`{rules: [{every: exponential(1 h + now), do: count(x)}]}`, "", "rate: min(1 / MEAN, HIGHEST)"},
+		{`{rules: [{rate: "min(1 / (1 h + now), 1/h)", do: count(x)}]}`, "", ""},
+		{mover, earth, "does not say where on the earth it starts"},
+		{mover, earth + "platforms: [{template: a, at: {lat: 0 deg, lon: 0 deg}}]", ""},
+		{mover, "", ""},
+	} {
+		t.Run(c.template+c.more, func(t *testing.T) {
+			s := single(t, c.template, c.more, "t.csv", "state\nbusy\n")
+			if c.want == "" {
+				s.Load()
+				return
+			}
+			s.Refused(c.want)
+			s.Rules = ruleset.Spared
+			s.Load()
+		})
 	}
 }
 

@@ -10,19 +10,19 @@ import (
 func TestPartsOnManyPlatformsHaveTotalsInPlaceOfLabels(t *testing.T) {
 	const north = "{template: station, name: north}"
 	for _, c := range []struct {
-		platforms, results, warning string
-		stations                    float64
-		labels                      []string
+		platforms, results string
+		stations           float64
+		labels             []string
 	}{
-		{"{template: station, count: 1001}", "", "1001 platforms are too many", 1001, nil},
-		{"{template: source}", "", "", 1001, nil},
-		{north + ", {template: source}", "", "", 1002, []string{"(others)", "north"}},
+		{"{template: station, count: 1001}", "", 1001, nil},
+		{"{template: source}", "", 1001, nil},
+		{north + ", {template: source}", "", 1002, []string{"(others)", "north"}},
 		{north + ", {template: station, count: 1000}", "own: station.plugs.busy.of(north).mean",
-			"too many", 1001, []string{"(others)", "north"}},
-		{north + ", {template: station, name: south}", "", "", 2, []string{"north", "south"}},
+			1001, []string{"(others)", "north"}},
+		{north + ", {template: station, name: south}", "", 2, []string{"north", "south"}},
 	} {
-		source, isSpawned := "{}", strings.Contains(c.platforms, "source")
-		if isSpawned {
+		source := "{}"
+		if strings.Contains(c.platforms, "source") {
 			source = `{rules: [{on: start, do: "for i in range(1001): spawn(station)"}]}`
 		}
 		r := caseOf(t, `
@@ -33,15 +33,15 @@ templates:
   source: %[1]s
   station:
     parts:
-      plugs: {is: resource, preemption: resume, share_labels: %[4]v}
+      plugs: {is: resource, preemption: resume}
       car: {is: ticket, for: plugs}
-      stock: {is: buffer, level: 2, share_labels: %[4]v}
-      desk: {is: dispatcher, task: job, share_labels: %[4]v}
+      stock: {is: buffer, level: 2}
+      desk: {is: dispatcher, task: job}
       crew: {is: responder, task: job}
     rules: [{on: start, do: "car.request(hold=1 h); crew.join(self); desk.add(job())"}]
 platforms: [%[2]s]
 results: {%[3]s}
-`, source, c.platforms, c.results, isSpawned).Run()
+`, source, c.platforms, c.results).Run()
 		r.Expect("station.plugs.busy.mean", c.stations/2, 1e-9)
 		r.Expect("station.plugs.wait.count", c.stations, 0)
 		r.Expect("station.stock.level.last", 2*c.stations, 0)
@@ -53,19 +53,18 @@ results: {%[3]s}
 		if c.labels != nil {
 			r.Expect("station.plugs.busy.of.north.mean", 0.5, 0)
 		}
-		expectWarningOn(t, r.Final.Warnings(), "station.plugs", c.warning)
-		expectWarningOn(t, r.Final.Warnings(), "station.stock", c.warning)
+		expectWarningOn(t, r.Final.Warnings(), "station.plugs", "")
 	}
 }
 
-func TestAFewSpawnedPlatformsKeepTheirLabelsAndAreWarnedOfTheLimit(t *testing.T) {
+func TestAFewSpawnedPlatformsCanKeepTheirLabels(t *testing.T) {
 	c := caseOf(t, `
 end: 2 h
 lookahead: 0
 templates:
   source: {rules: [{on: start, do: "for i in range(3): spawn(station)"}]}
   station:
-    parts: {plugs: resource, car: {is: ticket, for: plugs}}
+    parts: {plugs: {is: resource, share_labels: false}, car: {is: ticket, for: plugs}}
     rules: [{on: start, do: car.request(hold=1 h)}]
 platforms: [{template: source}]
 `)
@@ -73,5 +72,4 @@ platforms: [{template: source}]
 	if labels := busy["of"].(map[string]any); len(labels) != 3 {
 		t.Errorf("got the labels %v, want three", labels)
 	}
-	expectWarningOn(t, c.Load().Warnings, "station.plugs", "share_labels: true")
 }

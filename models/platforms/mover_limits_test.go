@@ -33,7 +33,7 @@ func TestATurnHasTheRadiusOfItsTightestLimit(t *testing.T) {
 }
 
 func TestAMoverStartsAndStopsInTheKnownTimesAndDistances(t *testing.T) {
-	for _, space := range [][]string{nil, {"end:", "space: {kind: earth}\nend:"}} {
+	for _, space := range [][]string{nil, {"end:", "space: {kind: earth}\nend:", "{template: car}", "{template: car, at: 'point(0, 0)'}"}} {
 		r := limitedAnswer(t, "acceleration", space...)
 		for name, want := range map[string]float64{"run_up_time": 30.0 / 2, "run_up": 900.0 / 4, "braking_time": 30.0 / 5, "braking": 900.0 / 10,
 			"trip_time": 15 + (1000-225-90)/30.0 + 6, "hop_time": math.Sqrt(2 * 70 * (1.0/2 + 1.0/5))} {

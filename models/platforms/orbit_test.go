@@ -196,7 +196,7 @@ templates:
       - {on: sky.set, if: it.duration < now, do: "observe(lasted, it.duration); observe(top, it.highest)"}
 platforms:
   - {template: satellite, walker: {altitude: 1000 km, inclination: 0 deg, satellites: 1}}
-  - {template: plane}`).Run(3)
+  - {template: plane, at: {lat: 0 deg, lon: 0 deg}}`).Run(3)
 	r.Expect("lasted.mean", 2*21.607/(360/6797.4+300/111195.0), 0.5)
 	r.Expect("top.min", 90, 0.01)
 }

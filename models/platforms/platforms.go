@@ -110,6 +110,8 @@ func Model(own ...platform.Part) sim.Model {
 			compat.LateTracks,
 			compat.QueueLookahead,
 			compat.RadioDelay,
+			compat.RepeatingRules,
+			compat.SharedLabels,
 		},
 	}, slices.Concat(Parts(), own)...)
 }

@@ -216,7 +216,7 @@ templates:
   mobile:
     parts: {move: {is: rails, speed: 7 m/s}}
     rules: [{on: start, do: move.head(37 deg)}]
-platforms: [{template: post}, {template: mobile}]
+platforms: [{template: post}, {template: mobile, at: "point(0, 0)"}]
 `).Run()
 		r.Expect("found", 1, 0)
 		r.Expect("lost", 0, 0)

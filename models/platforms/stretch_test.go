@@ -5,6 +5,7 @@ import (
 	"math"
 	"reflect"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -142,14 +143,19 @@ platforms: [{template: boat}]`).Refused(want)
 	}
 }
 
-func TestAStretchedSumGetsAWarning(t *testing.T) {
+func TestAStretchedSumIsRefused(t *testing.T) {
 	for rest, want := range map[string]int{
-		`stretch: 4, do: fuel -= 2`:                                  1,
-		`stretch: 4, do: fuel = fuel + 2`:                            1,
-		`stretch: 4, do: "if speed > 0 kt: fuel *= 0.9"`:             1,
-		`stretch: 4, do: "tank.take(1 L); count(n); gauge(g, by=1)"`: 3,
-		`stretch: 4, do: spawn(raft)`:                                1,
-		`stretch: 4, do: "last += elapsed; fuel -= 2"`:               1,
+		`stretch: 4, do: fuel -= 2`:                                        1,
+		`stretch: 4, do: fuel = fuel + 2`:                                  1,
+		`stretch: 4, do: "if speed > 0 kt: fuel *= 0.9"`:                   1,
+		`stretch: 4, do: "tank.take(1 L); count(n); gauge(g, by=1)"`:       3,
+		`stretch: 4, do: spawn(raft)`:                                      1,
+		`stretch: 4, do: "last += elapsed; fuel -= 2"`:                     1,
+		`stretch: 4, do: "fuel = 0; fuel += 2"`:                            0,
+		`stretch: 4, do: "tank.add(tank.capacity - tank.level)"`:           0,
+		`stretch: 4, if: fuel < 5, do: fuel += 10`:                         0,
+		`stretch: 4, do: "for i in range(elapsed // (1 s)): count(n)"`:     0,
+		`stretch: 4, do: fuel %= 360`:                                      0,
 		`do: fuel -= 2`:                                                    0,
 		`stretch: 1, do: fuel -= 2`:                                        0,
 		`stretch: 4, once: true, do: fuel -= 2`:                            0,
@@ -158,10 +164,7 @@ func TestAStretchedSumGetsAWarning(t *testing.T) {
 		`stretch: 4, do: "t = now - last; last = now; fuel -= t / (1 s)"`:  0,
 		`stretch: 4, do: ["last += elapsed", "if last > 9 s: count(due)"]`: 0,
 	} {
-		warnings := withRule(t, "{every: 1 s, "+rest+"}").Load().Warnings
-		if got := strings.Count(strings.Join(warnings, "\n"), "[stretched-sum"); got != want {
-			t.Errorf("%s gives %q", rest, warnings)
-		}
+		withRule(t, "{every: 1 s, "+rest+"}").Refused(slices.Repeat([]string{"adds up once in each turn"}, want)...)
 	}
 }
 

@@ -104,7 +104,6 @@ func TestASettingWhoseChangesWouldBeMissedIsNamed(t *testing.T) {
 		{"x: {is: store, capacity: gain * 1 L}", change, "does not follow the variable gain"},
 		{"x: {is: store, capacity: 9 L, level: k(now) * 1 L}", "", "read only when the platform starts"},
 		{"x: {is: failure, after: exponential(ramp(now) * 1 h)}", "", "changes in its mean with the time are missed"},
-		{"", "{every: exponential(life(now)), do: count(calls)}", "give the rule a rate"},
 		{"x: {is: gauge, plain: k(now)}", "", "a gauge does not declare when it reads"},
 		{"x: {is: gauge, plain: exponential(1), used: gain * ramp(now)}", change, ""},
 		{"x: {is: store, capacity: first * k(now + 200 s) * 1 L}", change, ""},

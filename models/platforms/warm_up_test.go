@@ -7,6 +7,7 @@ import (
 
 	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/models/platforms"
+	"github.com/simnode/simnode/node"
 )
 
 // warmWard has 20 beds occupied in its first two hours, and then 8. It admits a patient at half
@@ -50,11 +51,35 @@ results:
 	wantWarmUpWarning(t, r, "")
 }
 
-func TestARateOverTheWholeRunIsNamed(t *testing.T) {
-	c := platformtest.New(t, platforms.Model(), warmWard+"results: {rate: admitted / end, length: end}")
-	wantWarmUpWarning(t, c.Run(), "only after warm_up: rate;")
-	c.Set = []string{"warm_up=0 s"}
-	wantWarmUpWarning(t, c.Run(), "")
+func TestARateOverTheWholeRunIsRefused(t *testing.T) {
+	for formula, isRefused := range map[string]bool{
+		"admitted / end in 1/h":               true,
+		"end / stay.count":                    true,
+		"stay.sum / (2 * end)":                true,
+		"(admitted + stay.count) / end":       true,
+		"1 - min(stay.of(true).sum / end, 1)": true,
+		"end":                                 false,
+		"admitted / (end - 5 h)":              false,
+		"stay.max / end":                      false,
+		"stay.sum / stay.count / end":         false,
+		"beds.mean * end":                     false,
+		"admitted / (end - warm_up) * end":    false,
+	} {
+		c := platformtest.New(t, platforms.Model(), warmWard+fmt.Sprintf("results: {rate: %q}", formula))
+		if isRefused {
+			c.Refused("write (end - warm_up) in place of end")
+			c.Set = []string{"warm_up=0 s"}
+		}
+		wantWarmUpWarning(t, c.Run(), "")
+	}
+}
+
+func TestARateIsRefusedAfterAWarmUpThatEndsAtADate(t *testing.T) {
+	text := strings.Replace(warmWard, "warm_up: 5 h", "start: 2025-01-06\nwarm_up: 2025-01-06 05:00", 1)
+	_, err := platformtest.New(t, platforms.Model(), text+"results: {rate: admitted / end}").Try(node.Options{})
+	if err == nil || !strings.Contains(err.Error(), "results.rate relates a total to end") {
+		t.Errorf("got %v", err)
+	}
 }
 
 func TestASeriesKeepsTheNameWarmUp(t *testing.T) {

@@ -56,10 +56,9 @@ func (p Params) fromMap(b *sim.Builder) (*Params, error) {
 		p.Roads = append(p.Roads, road)
 	}
 	for _, w := range network.Warnings {
-		b.Warn(streets.CodeOf(w), "params.map", "%s: %v", p.Map.Name, w)
+		b.Warn(warning.DoubtfulGeography, "params.map", "%s: %v", p.Map.Name, w)
 	}
-	b.Warn(warning.ImperfectMap, "params.map",
-		"%s: %s; this model uses no lanes, traffic lights or turn restrictions",
+	b.Note("%s: %s; this model uses no lanes, traffic lights or turn restrictions",
 		p.Map.Name, strings.Join(network.Notes, "; "))
 	b.DrawBase(network.Credit, network.Backdrop...)
 	return &p, nil

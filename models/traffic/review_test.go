@@ -3,6 +3,7 @@ package traffic
 import (
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 	"testing"
 
@@ -13,13 +14,13 @@ import (
 
 const triangle = "u,v,oneway,length (m)\na,b,False,150\nb,c,False,150\nc,a,False,150\n"
 
-// messages returns the warnings or the error of a scenario.
+// messages returns the warnings and notes, or the error, of a scenario.
 func messages(set ...string) string {
 	s, err := scenario.Load("traffic", scenario.Options{Models: []sim.Model{Model()}, Set: set})
 	if err != nil {
 		return err.Error()
 	}
-	return strings.Join(append(s.Warnings, s.Program.Warnings...), "\n")
+	return strings.Join(slices.Concat(s.Warnings, s.Program.Warnings, s.Notes), "\n")
 }
 
 func TestAnExportedMapGivesTheResultOfACleanOne(t *testing.T) {

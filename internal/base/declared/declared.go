@@ -30,12 +30,6 @@ type FinalStates[ID any] func(yield func(id ID, kind uint16, value unsafe.Pointe
 // EventNumber identifies a type of event within a program.
 type EventNumber uint16
 
-// Pending is an event that an entity has scheduled for itself, and has not handled when the run ends.
-type Pending struct {
-	Entity uint64
-	Event  EventNumber
-}
-
 // Skip turns off a measurement that nothing will read. It must be called between runs.
 type Skip func()
 
@@ -110,8 +104,8 @@ type Program struct {
 	// Sent returns a *sim.KindInfo for the final states of a kind as members send them. Its new
 	// stores are on the heap.
 	Sent func(kind uint16) any
-	// Reported holds the events of sim.Builder.ReportPending.
-	Reported []EventNumber
+	// Notes holds the lines of sim.Builder.Note.
+	Notes []string
 
 	Sides []Side
 	// Margins is the function that sim.Builder.Margins was given, which may be nil.

@@ -36,8 +36,8 @@ func street(t *testing.T, words string) (string, *Network) {
 func expectStreets(t *testing.T, rows map[string]string) {
 	t.Helper()
 	for words, want := range rows {
-		if got, n := street(t, words); got != want || n.Warnings != nil {
-			t.Errorf("%s: got %s and the warnings %v, want %s and none", words, got, n.Warnings, want)
+		if got, n := street(t, words); got != want || n.flaws() != nil {
+			t.Errorf("%s: got %s and the warnings %v, want %s and none", words, got, n.flaws(), want)
 		}
 	}
 }
@@ -143,7 +143,20 @@ func TestAccessAndLimitsOpenOrCloseARoad(t *testing.T) {
 	})
 }
 
-func TestWhatIsDroppedOrGuessedGivesOneWarning(t *testing.T) {
+// flaws returns the warnings, and the note about what was dropped or guessed.
+func (n *Network) flaws() (texts []string) {
+	for _, w := range n.Warnings {
+		texts = append(texts, w.Text)
+	}
+	for _, note := range n.Notes {
+		if strings.HasPrefix(note, flawsHeading) {
+			texts = append(texts, note)
+		}
+	}
+	return texts
+}
+
+func TestWhatIsDroppedOrGuessedGivesOneNote(t *testing.T) {
 	for words, want := range map[string][2]string{
 		"cars access=sometimes":                {"1L 1L", `1 road with unrecognised values`},
 		"cars /barrier=moat":                   {"- -", `barrier "moat"`},
@@ -154,8 +167,8 @@ func TestWhatIsDroppedOrGuessedGivesOneWarning(t *testing.T) {
 		"cars 41 100 oneway=yes maxspeed=fast": {"1 -", "cut off 1 way where the file lacks nodes; found"},
 	} {
 		got, n := street(t, words)
-		if got != want[0] || len(n.Warnings) != 1 || !strings.Contains(n.Warnings[0].Text, want[1]) {
-			t.Errorf("%s: got %s and %v, want %q", words, got, n.Warnings, want)
+		if got != want[0] || n.Warnings != nil || len(n.flaws()) != 1 || !strings.Contains(n.flaws()[0], want[1]) {
+			t.Errorf("%s: got %s and %v, want %q", words, got, n.flaws(), want)
 		}
 	}
 }

@@ -83,8 +83,8 @@ func (b *builder) setIslandsAside() {
 	b.notef("dropped %s on islands and in one-way dead ends", dropped)
 	unknown := slices.DeleteFunc(slices.Clone(whole.Links[len(kept):]), b.isKnownIsland)
 	if len(islands) > len(kept) {
-		b.losef("most roads are dropped, because they are not connected: %s "+
-			"(roads join only where they share a vertex)", dropped)
+		b.warnf("roads join only where they share a vertex",
+			"most roads are dropped, because they are not connected: %s", dropped)
 	} else if len(unknown) > 0 {
 		b.losef("found %s on islands and in one-way dead ends", measure(unknown))
 	}

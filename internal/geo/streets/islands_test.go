@@ -127,7 +127,7 @@ func TestARestrictionForLorriesDoesNotBindCars(t *testing.T) {
 	}
 }
 
-func TestOnlyIslandsThatTheFileMarksGiveNoWarning(t *testing.T) {
+func TestOnlyIslandsThatTheFileMarksAreNoFlaw(t *testing.T) {
 	const mark = " simnode:island=yes"
 	for want, tags := range map[string][3]string{
 		"found 3 links": {},
@@ -138,7 +138,7 @@ func TestOnlyIslandsThatTheFileMarksGiveNoWarning(t *testing.T) {
 		n := read(t, Cars, extract("way 15 55 95 highway=primary", "way 55 59 highway=primary",
 			"way 95 99 highway=primary oneway=yes"+tags[0],
 			"way 11 12 highway=primary"+tags[1], "way 12 13 highway=primary"+tags[2]))
-		if got := fmt.Sprint(n.Warnings); !strings.Contains(got, want) {
+		if got := fmt.Sprint(n.flaws()); !strings.Contains(got, want) {
 			t.Errorf("%q: got the warnings %s, want %s", tags, got, want)
 		}
 		if !strings.Contains(fmt.Sprint(n.Notes), "dropped 3 links") {

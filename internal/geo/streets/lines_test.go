@@ -58,9 +58,9 @@ func TestTwinsAndZerosInLines(t *testing.T) {
 		{[]string{`11 12 "num_lanes": 2`}, "1>2 1x1800, 2>1 1x1800", `"num_lanes" is not used`},
 	} {
 		n := read(t, Cars, drawn(c.lines...))
-		warned := fmt.Sprint(n.Warnings)
+		warned := fmt.Sprint(n.flaws())
 		if got := n.capacities(); got != c.want || !strings.Contains(warned, c.warning) ||
-			len(n.Warnings) != min(len(c.warning), 1) {
+			len(n.flaws()) != min(len(c.warning), 1) {
 			t.Errorf("%q: got %s and %s, want %s and %q", c.lines, got, warned, c.want, c.warning)
 		}
 	}
@@ -144,8 +144,8 @@ func TestWrittenLinksMayBeEdited(t *testing.T) {
 	n := read(t, Cars, drawn(link(7, "11", "12", `, "no_turn_into": [3], "no_route_along": [[5, 9]]`),
 		link(3, "12", "11", ""), link(5, "12", "13", `, "closed": true`), `12 22 "lanes": 2`))
 	const want = "j11>j12 1x900, j12>0.0002 0.0002 2x3600, j12>j11 1x900"
-	if n.capacities() != want || n.turns("j11>j12") != "0.0002 0.0002" || len(n.Warnings) != 1 {
-		t.Errorf("got %s and %v, want %s, no U-turn and a warning", n.describe(), n.Warnings, want)
+	if n.capacities() != want || n.turns("j11>j12") != "0.0002 0.0002" || len(n.flaws()) != 1 {
+		t.Errorf("got %s and %v, want %s, no U-turn and a warning", n.describe(), n.flaws(), want)
 	}
 	for _, bad := range []string{`"lanes": -1`, `"signal": "red"`, `"no_turn_into": "x"`,
 		`"no_route_along": [[1]]`, `"length_m": 1e99`} {

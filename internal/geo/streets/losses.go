@@ -5,15 +5,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/reading/flaw"
-	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/internal/wording"
 )
 
-// losses counts what a reader has dropped or guessed, for the file's one warning about that.
+// losses counts what a reader has dropped or guessed, for the file's one note about that.
 type losses struct {
-	// clauses are the finished parts of the warning.
+	// clauses are the finished parts of the note.
 	clauses []string
 	// closed counts the roads that a capacity, lanes or a speed of 0 closes.
 	closed int
@@ -31,7 +29,7 @@ type losses struct {
 	examples []string
 }
 
-// losef adds a clause to the warning about what was dropped or guessed.
+// losef adds a clause to the note about what was dropped or guessed.
 func (b *builder) losef(format string, args ...any) {
 	b.losses.clauses = append(b.losses.clauses, fmt.Sprintf(format, args...))
 }
@@ -53,7 +51,10 @@ func (b *builder) doubt(key, value string) {
 	}
 }
 
-func (b *builder) warnOfLosses() {
+// flawsHeading begins the note about what was dropped or guessed, which every real map has.
+const flawsHeading = "flaws of the map: "
+
+func (b *builder) noteLosses() {
 	l := &b.losses
 	if l.closed > 0 {
 		b.losef("closed %s with a capacity, lanes or speed of 0", wording.Counted(l.closed, "road"))
@@ -69,18 +70,6 @@ func (b *builder) warnOfLosses() {
 			wording.Counted(l.doubted, "road"), strings.Join(l.examples, ", "))
 	}
 	if len(l.clauses) > 0 {
-		b.warnf(imperfectMap, "%s", strings.Join(l.clauses, "; "))
+		b.notef(flawsHeading+"%s", strings.Join(l.clauses, "; "))
 	}
-}
-
-// imperfectMap is the Help of the warning that counts what a map lacks.
-const imperfectMap = "correct the file if these roads matter to the study"
-
-// CodeOf returns the code of one of a network's warnings. Every real map lacks something, so that
-// warning must not mark each verdict of a sweep.
-func CodeOf(w *geodata.Problem) string {
-	if w.Help == imperfectMap {
-		return warning.ImperfectMap
-	}
-	return warning.DoubtfulGeography
 }

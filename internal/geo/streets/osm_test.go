@@ -135,9 +135,9 @@ func TestTagsGiveSpeedsLanesAndDirections(t *testing.T) {
 		if got := fmt.Sprintf("%.0f %g %.0f, %.0f %g %.0f", l[0].speed/kmh, l[0].lanes, l[0].capacity*hour, l[1].speed/kmh, l[1].lanes, l[1].capacity*hour); got != want {
 			t.Errorf("%s: got %s, want %s", tags, got, want)
 		}
-		b.warnOfLosses()
-		if (len(b.Warnings) > 0) != strings.Contains(tags, "NaN") {
-			t.Errorf("%s: warnings %v, want some exactly if a tag is NaN", tags, b.Warnings)
+		b.noteLosses()
+		if (len(b.flaws()) > 0) != strings.Contains(tags, "NaN") {
+			t.Errorf("%s: warnings %v, want some exactly if a tag is NaN", tags, b.flaws())
 		}
 	}
 }

@@ -65,9 +65,9 @@ func TestPeerOSMnx(t *testing.T) {
 			for _, l := range n.Links {
 				total += l.Length
 			}
-			if math.Abs(total-want.Total) > 0.01 || strings.Contains(fmt.Sprint(n.Warnings), "guess") {
+			if math.Abs(total-want.Total) > 0.01 || strings.Contains(fmt.Sprint(n.flaws()), "guess") {
 				t.Errorf("seed %d, %s: %v m in all, want %v m; %v",
-					seed, c[0], total, want.Total, n.Warnings)
+					seed, c[0], total, want.Total, n.flaws())
 			}
 			for name, metres := range want.Metres {
 				if c[0] == ".shp.zip" { // Its junctions have no IDs.

@@ -72,7 +72,7 @@ func (o Options) build(read func(b *builder) error) (*Network, error) {
 	if err := read(b); err != nil {
 		return nil, err
 	}
-	b.warnOfLosses()
+	b.noteLosses()
 	if b.whole != nil {
 		whole := b.Network
 		whole.graphFrom(b.whole)

@@ -79,9 +79,9 @@ func TestFilesAreReadAsTheyCome(t *testing.T) {
 		}
 		drops := strings.Contains(fmt.Sprint(n.Notes), "dropped") || c.links == lines
 		if got := n.describe(); !strings.Contains(got, c.want) ||
-			!strings.Contains(fmt.Sprint(n.Notes), c.note) || (n.Warnings != nil) != drops {
+			!strings.Contains(fmt.Sprint(n.Notes), c.note) || (n.flaws() != nil) != drops {
 			t.Errorf("%.30s: got %s, %q, %v, want %s, the note %q and a warning only of losses",
-				c.links, got, n.Notes, n.Warnings, c.want, c.note)
+				c.links, got, n.Notes, n.flaws(), c.want, c.note)
 		}
 	}
 	if l := read(t, Cars, []byte(tntp)).Links; l[0].B != 0 || l[0].Toll != 7 || l[1].B != 0.2 ||

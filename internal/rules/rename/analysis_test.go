@@ -81,12 +81,12 @@ platforms: [{template: boat, name: ada}]
 	}
 }
 
-func TestAVariableThatHidesANameGetsAWarning(t *testing.T) {
+func TestAVariableThatHidesANameIsRefused(t *testing.T) {
 	const text = `model: platforms
 end: 1 h
 sides: [red, blue]
 places: {port: [0 m, 0 m], home: [1 m, 1 m]}
-templates: {boat: {vars: {VARIABLE}}}
+templates: {boat: {vars: {VARIABLE}, rules: [{on: start, do: "print(home, ada, red)"}]}}
 platforms: [{template: boat, name: ada}]
 `
 	for variable, want := range map[string]string{
@@ -98,9 +98,9 @@ platforms: [{template: boat, name: ada}]
 		"home: 3":      "",
 	} {
 		got := analyser("s.yaml")(strings.Replace(text, "VARIABLE", variable, 1)).Problems
-		warns := len(got) == 1 && got[0].Warning && strings.Contains(got[0].Text, want)
-		if want == "" && len(got) > 0 || want != "" && !warns {
-			t.Errorf("%s: got %+v, want the warning %q", variable, got, want)
+		refuses := len(got) == 1 && !got[0].Warning && strings.Contains(got[0].Text, want)
+		if want == "" && len(got) > 0 || want != "" && !refuses {
+			t.Errorf("%s: got %+v, want the problem %q", variable, got, want)
 		}
 	}
 }

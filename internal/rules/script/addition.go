@@ -1,14 +1,22 @@
 package script
 
-import "go.starlark.net/syntax"
+import (
+	"slices"
+
+	"go.starlark.net/syntax"
+)
 
 // Addition is a statement whose effects add up each time that it runs, such as "fuel -= 2".
 type Addition struct {
 	At Place
-	// Reading has the names that the statement reads.
+	// Reading has the names from which the statement computes its amount.
 	Reading
-	// IsConditional is set within an if statement.
-	IsConditional bool
+	// Target is the name of the variable or the part to which it adds.
+	Target string
+	// Tests holds the conditions of the if statements that guard it.
+	Tests []Test
+	// IsInLoop is set within a loop.
+	IsInLoop bool
 }
 
 // Additions calls compile, and returns the additions that can run in what it has compiled.
@@ -20,16 +28,51 @@ func (c *Compiler) Additions(compile func()) (list []Addition) {
 	return list
 }
 
-func (u *unit) noteAddition(n syntax.Node, r Reading) {
-	if u.additions != nil && u.Guard != Unreachable {
-		*u.additions = append(*u.additions, Addition{u.start(n), r, len(u.Tests) > 0})
+// noteAddition notes a statement that adds to a variable or a part, whose name is target. amounts
+// are the expressions from which the statement computes how much.
+func (u *unit) noteAddition(n syntax.Node, r Reading, target string, amounts ...syntax.Expr) {
+	if u.additions == nil || u.Guard == Unreachable {
+		return
 	}
+	readsTarget := false
+	for _, amount := range amounts {
+		syntax.Walk(amount, func(n syntax.Node) bool {
+			id, isName := n.(*syntax.Ident)
+			readsTarget = readsTarget || (isName && id.Name == target)
+			return true
+		})
+	}
+	if !readsTarget {
+		r.Names = slices.DeleteFunc(slices.Clone(r.Names), func(name string) bool { return name == target })
+	}
+	*u.additions = append(*u.additions, Addition{u.start(n), r, target, slices.Clone(u.Tests), u.loopsAround > 0})
+}
+
+// noteAddingCall notes a call such as count(x) or tank.take(x).
+func (u *unit) noteAddingCall(n syntax.Expr, r Reading) {
+	call, ok := n.(*syntax.CallExpr)
+	if !ok {
+		return
+	}
+	target := "?"
+	if dot, ok := call.Fn.(*syntax.DotExpr); ok {
+		target = nameOf(dot.X)
+	}
+	u.noteAddition(n, r, target, call.Args...)
+}
+
+// amountOf returns the y of an assignment that buildsOnTarget.
+func amountOf(s *syntax.AssignStmt) syntax.Expr {
+	if s.Op != syntax.EQ {
+		return s.RHS
+	}
+	return s.RHS.(*syntax.BinaryExpr).Y
 }
 
 // buildsOnTarget reports whether an assignment has the form "x += y", "x *= y" or "x = x + y".
 func buildsOnTarget(s *syntax.AssignStmt) bool {
 	if s.Op != syntax.EQ {
-		return true
+		return s.Op != syntax.PERCENT_EQ
 	}
 	target, isName := s.LHS.(*syntax.Ident)
 	sum, isBinary := s.RHS.(*syntax.BinaryExpr)

@@ -79,6 +79,10 @@ type Compiler struct {
 	FreesNameInLoop bool
 	// Observer is nil unless the references of scripts are wanted.
 	Observer Observer
+	// OnTextComparison, unless nil, is called for each two texts that a script compares.
+	OnTextComparison func(a, b *Expr)
+	// loopsAround counts the loops around the code, also those around the calls of its function.
+	loopsAround int
 	// excused counts the failures of constants that were deferred to run time; see Place.Excuses.
 	excused int
 	// fleetingUses counts the draws of random numbers and the uses of Frame.It.

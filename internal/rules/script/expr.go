@@ -141,6 +141,10 @@ type Expr struct {
 	Adds bool
 	// Command is the scope's own description of the command that the action gives, or nil.
 	Command any
+	// Threshold is nil unless the value is a comparison of an amount with a constant.
+	Threshold *Threshold
+	// Powers follows the two quantities that a scope marks through products and quotients.
+	Powers Powers
 	// Assign, if the expression is a variable, compiles the storing of a value of its type.
 	Assign func(value *Expr) func(*Frame)
 
@@ -161,6 +165,8 @@ type Expr struct {
 	// RowEnds holds Next of each step table that the value is computed from.
 	RowEnds []func(*Frame) sim.Time
 
+	// step is what a sum or a difference adds to its first operand; see Change.By.
+	step float64
 	// adopt is set for a local that has only held a plain 0 or inf. It gives that local a unit.
 	adopt func(Type) *Expr
 	// variable is set if the expression is a list variable.
@@ -264,6 +270,7 @@ func (e *Expr) From(operands ...*Expr) *Expr {
 		e.closed = e.closed && (o.closed || !o.varies())
 		e.Lasting = e.Lasting && o.lasts()
 		e.RowEnds = append(slices.Clip(e.RowEnds), o.RowEnds...)
+		e.Powers.HasRate = e.Powers.HasRate || o.Powers.HasRate
 		e.usesTimeOfDay = e.usesTimeOfDay || (o.usesTimeOfDay && e.Type.Kind == Number)
 	}
 	if !constant {

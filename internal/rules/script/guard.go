@@ -1,7 +1,5 @@
 package script
 
-import "github.com/simnode/simnode/internal/warning"
-
 // Constants are computed during compilation, and a constant that fails is an error in the script.
 // But params are constants too, and "if params.n > 0" must protect a division by params.n. So the
 // compiler tracks which conditions guard the code, and defers a guarded failure to run time.
@@ -12,7 +10,7 @@ type Guard uint8
 const (
 	// Unguarded code runs whenever its script runs. A constant that fails there is an error.
 	Unguarded Guard = iota
-	// Undecided code may run. A constant that fails there gets a warning.
+	// Undecided code may run. A constant that fails there ends the run, if it is reached.
 	Undecided
 	// Unreachable code never runs.
 	Unreachable
@@ -51,12 +49,9 @@ func (c *Compiler) Under(g Guard, compile func()) (void bool) {
 func (c *Compiler) Start(s Source) Place { return Place{unit: &unit{Compiler: c, source: s}} }
 
 // Excuses reports whether the failure of a constant at p is deferred to run time.
-func (p Place) Excuses(reason string) bool {
-	switch p.unit.Guard {
-	case Unguarded:
+func (p Place) Excuses() bool {
+	if p.unit.Guard == Unguarded {
 		return false
-	case Undecided:
-		p.Warn(warning.FailingScript, "", "this fails whenever it is evaluated: %s", reason)
 	}
 	p.unit.excused++
 	return true
@@ -67,7 +62,7 @@ func (p Place) Excuses(reason string) bool {
 func (e *Expr) attempt(compute func() *Expr) (result *Expr) {
 	defer func() {
 		if r := recover(); r != nil {
-			if f, ok := r.(failure); !ok || !f.at.Excuses(f.reason) {
+			if f, ok := r.(failure); !ok || !f.at.Excuses() {
 				panic(r)
 			}
 			e.fails = true

@@ -112,7 +112,8 @@ func (l *ListVariable) method(c *Call, list *Expr) *Expr {
 	field := Field{Type: element}
 	memory := c.Reserve(element.Words())
 	if c.Name != "index" {
-		c.unit.noteChange(Change{Name: l.Name})
+		by := map[string]float64{"append": 1, "pop": -1, "remove": -1, "clear": math.Inf(-1)}[c.Name]
+		c.unit.noteChange(Change{Name: l.Name, By: by})
 	}
 	var index func(*Frame) int
 	switch c.Name {

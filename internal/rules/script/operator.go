@@ -54,7 +54,10 @@ func (u *unit) binary(n *syntax.BinaryExpr) *Expr {
 		return logic(n.Op, a, b)
 	case syntax.EQL, syntax.NEQ, syntax.LT, syntax.LE, syntax.GT, syntax.GE:
 		a, b := u.pair(n.X, n.Y, Want{compared: true})
-		return compare(at, n.Op, a, b)
+		u.noteComparison(a, b)
+		e := compare(at, n.Op, a, b)
+		e.Threshold = thresholdOf(n, b)
+		return e
 	case syntax.IN, syntax.NOT_IN:
 		return u.among(n)
 	case syntax.PLUS, syntax.MINUS:
@@ -119,6 +122,7 @@ func (u *unit) among(n *syntax.BinaryExpr) *Expr {
 	operands := []*Expr{x}
 	for _, item := range list.List {
 		e := u.value(item, Want{x.Type, x.Choices, true})
+		u.noteComparison(x, e)
 		found = logic(syntax.OR, found, compare(u.start(item), syntax.EQL, kept.Load(memory), e))
 		operands = append(operands, e)
 		if x.Const {
@@ -133,6 +137,12 @@ func (u *unit) among(n *syntax.BinaryExpr) *Expr {
 		e.outcome = new(value == wanted)
 	}
 	return e.From(append(operands, found)...)
+}
+
+func (u *unit) noteComparison(a, b *Expr) {
+	if u.OnTextComparison != nil && a.Type == HandleOf(Text) && b.Type == a.Type {
+		u.OnTextComparison(a, b)
+	}
 }
 
 func logic(op syntax.Token, a, b *Expr) *Expr {
@@ -244,8 +254,10 @@ func arithmetic(at Place, op syntax.Token, a, b *Expr) *Expr {
 	aLow, aHigh := a.Range()
 	bLow, bHigh := b.Range()
 	e, possible := &Expr{Type: a.Type, Rate: rate(op, a, b)}, true
+	e.Powers = a.Powers.combinedWith(op, b.Powers)
 	switch op {
 	case syntax.PLUS:
+		e.step = stepOf(op, b)
 		e.Number = func(f *Frame) float64 { return x(f) + y(f) }
 		if b.Const {
 			term := y(nil)
@@ -253,6 +265,7 @@ func arithmetic(at Place, op syntax.Token, a, b *Expr) *Expr {
 		}
 		e.Within(aLow+bLow, aHigh+bHigh)
 	case syntax.MINUS:
+		e.step = stepOf(op, b)
 		e.Number = func(f *Frame) float64 { return x(f) - y(f) }
 		if b.Const {
 			term := y(nil)

@@ -152,7 +152,9 @@ func (u *unit) action(n syntax.Expr) func(*Frame) {
 	e := u.Read(func() *Expr { return u.expr(n, Want{Type: Type{Kind: Function}}) })
 	switch {
 	case e.Adds:
-		u.noteAddition(n, e)
+		u.noteAddingCall(n, e)
+		u.noteCommand(n)
+	case e.Command != nil:
 		u.noteCommand(n)
 	case e.Type.Kind == Function:
 		u.start(n).Report("call it with brackets", "this does nothing")
@@ -247,9 +249,9 @@ func (u *unit) assign(s *syntax.AssignStmt) func(*Frame) {
 		return nil
 	}
 	if target.Type.Kind == Number && buildsOnTarget(s) {
-		u.noteAddition(s.LHS, value)
+		u.noteAddition(s.LHS, value, nameOf(s.LHS), amountOf(s))
 	}
-	return u.noteAssignment(s.LHS, value.Expr, target.Assign(value.Expr))
+	return u.noteAssignment(s, value.Expr, target.Assign(value.Expr))
 }
 
 func (u *unit) assignHelp(target syntax.Expr) string {
@@ -465,7 +467,9 @@ func (u *unit) loopBody(stmts []syntax.Stmt, iterations *Expr) statement {
 func (u *unit) loopBodyIf(stmts []syntax.Stmt, runs *Expr) statement {
 	exits := u.exits
 	u.loops++
+	u.loopsAround++
 	body, _ := u.guardedBlock(u.If(runs, true), stmts)
+	u.loopsAround--
 	u.loops--
 	u.exits[continued], u.exits[broken] = exits[continued], exits[broken]
 	if u.exits != exits {

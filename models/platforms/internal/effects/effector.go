@@ -209,7 +209,7 @@ func (e *effector) checkSettings() {
 func (e *effector) checkTargets(target platform.Template, height, _ float64) {
 	all, name := platform.Shared[effects](e.slot), e.slot.World().TemplateName(target)
 	if _, reach := e.Reach.Range(); height > reach {
-		e.slot.Setting("reach").Warn(warning.IdlePart,
+		e.slot.Setting("reach").Warn(warning.UnusedInput,
 			"increase it, or restrict the targets", "the scenario's altitudes for %s and %s differ by a "+
 				"height of at least %.7g m, which is more than the reach of %.7g m", e.slot, name, height, reach)
 	}

@@ -4,6 +4,7 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/platform"
@@ -110,14 +111,31 @@ func (o *outcomeTable) add(at, effect, by, target scenario.Node, probability, sh
 	}
 	o.rows = append(o.rows, row)
 	o.slot.Refers(effect, "event")
-	// A part of the user's own may ask for any effect, so an unknown one is no error.
-	o.slot.Later(func() {
-		asks := func(e *effector) bool { return e.Effect == row.effect && e.outcome == o }
-		if row.effect != "" && !effect.Included() && !slices.ContainsFunc(platform.Shared[effects](o.slot).effectors, asks) {
-			effect.Warn(warning.UnknownName,
-				"correct it, or remove the row", "no effector uses this service for the effect %q", row.effect)
+	if row.effect != "" && !effect.Included() {
+		o.slot.Later(func() { o.checkEffect(effect) })
+	}
+}
+
+// checkEffect reports an effect that no effector has. A table may provide for more effects than one
+// scenario uses, so the effect is refused only if it resembles one for which a row is missing.
+func (o *outcomeTable) checkEffect(effect scenario.Node) {
+	var withoutRow []string
+	for _, e := range platform.Shared[effects](o.slot).effectors {
+		hasRow := func(row outcomeRow) bool { return row.effect == e.Effect || row.effect == "" }
+		switch {
+		case e.outcome != o:
+		case e.Effect == effect.Text():
+			return
+		case !slices.ContainsFunc(o.rows, hasRow):
+			withoutRow = append(withoutRow, e.Effect)
 		}
-	})
+	}
+	const problem = "no effector uses this service for the effect %q"
+	if near := spelling.Nearest(effect.Text(), withoutRow); near != "" {
+		effect.Warn(warning.Refused, "write "+near+", or give that effect a row of its own", problem, effect.Text())
+		return
+	}
+	effect.Warn(warning.UnusedInput, "correct it, or remove the row", problem, effect.Text())
 }
 
 func (o *outcomeTable) templates(names scenario.Node) (bits uint64) {

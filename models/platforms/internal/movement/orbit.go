@@ -243,7 +243,7 @@ func installPasses(slot *platform.Slot, set *passesSettings) {
 		}
 	}
 	if sky == nil {
-		slot.Setting("sees").Warn(warning.IdlePart,
+		slot.Setting("sees").Warn(warning.UnusedInput,
 			"list some under platforms, with elements or walker",
 			"%s has no satellite to watch", slot)
 	}

@@ -146,7 +146,7 @@ func installBuffer(slot *platform.Slot, set *bufferSettings) {
 		isFor := func(o *porter) bool { return o.For == slot.Name() }
 		if !slices.ContainsFunc(b.stocking.porters, isFor) {
 			help := "give its users a part such as {is: porter, for: " + slot.Name() + "}"
-			slot.Setting("is").Warn(warning.IdlePart, help, "no porter uses %s", slot)
+			slot.Setting("is").Warn(warning.UnusedInput, help, "no porter uses %s", slot)
 		}
 	})
 	slot.OnResults(b.warnOfLookahead)

@@ -111,6 +111,8 @@ type porter struct {
 	item *platform.MessageType
 	// buffers are the parts that For names.
 	buffers []*buffer
+	// change is what a put or a get does to the buffer of its own platform.
+	change *platform.LateChange
 	// check finds out whether an errand has reached its buffer.
 	check                   sim.Event[sim.None]
 	got, delivered, refused platform.Signal[porterNews]
@@ -187,6 +189,7 @@ func installPorter(slot *platform.Slot, set *porterSettings) {
 	o.got.ExplainAbsence(o.whyIdle)
 	o.delivered.ExplainAbsence(o.whyIdle)
 	o.refused.ExplainAbsence(o.whyIdle)
+	o.declareChange(put, get)
 	put.OnUse(o.checkUse)
 	get.OnUse(o.checkUse)
 	slot.Later(func() {
@@ -201,6 +204,24 @@ func installPorter(slot *platform.Slot, set *porterSettings) {
 		func(p *platform.Platform) platform.Message { return o.state.Of(p).Item })
 	o.declareTaken()
 	builtin.Removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) { o.cancel(p) })
+}
+
+// declareChange lets a when rule that gives a put or a get run again once that has ended.
+func (o *porter) declareChange(put, get *platform.Member) {
+	o.change = platform.DefineLateChange(o.For, put, get)
+	o.slot.Later(func() {
+		if !o.change.IsAwaited() {
+			return
+		}
+		succeed := func(p *platform.Platform, news *porterNews) { o.change.End(p, news.Owner == p.ID()) }
+		o.got.Listen(o.slot, succeed)
+		o.delivered.Listen(o.slot, succeed)
+		o.refused.Listen(o.slot, func(p *platform.Platform, _ *porterNews) {
+			if o.state.Of(p).Owner == 0 { // otherwise a new command has replaced the refused one
+				o.change.End(p, false)
+			}
+		})
+	})
 }
 
 func (o *porter) whyIdle(p *platform.Platform) string {
@@ -332,6 +353,7 @@ func (o *porter) begin(p *platform.Platform, item *platform.Message, a errandTer
 	case len(o.buffers[0].roll.All(p)) > 0:
 		a.At = o.buffers[0].roll.All(p)[0]
 	}
+	o.change.Begin(p)
 	if item != nil {
 		o.carry(p, item)
 	} else if o.counts {

@@ -130,7 +130,7 @@ func installDispatcher(slot *platform.Slot, set *dispatcherSettings) {
 		if !p.Removed() {
 			d.line.add(p, a.Task, a.terms)
 		}
-	}).OnUse(func(u platform.Use) {
+	}).Adds().OnUse(func(u platform.Use) {
 		if u.Message != nil && set.Task != nil && u.Message != set.Task {
 			u.Errorf("add a second dispatcher for it", "the tasks of %s have the type %s, not %s", slot, set.Task.Name, u.Message.Name)
 		}

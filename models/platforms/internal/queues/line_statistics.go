@@ -21,27 +21,13 @@ type lineSeries struct {
 }
 
 type labelSettings struct {
-	ShareLabels bool `param:"share_labels" default:"false" doc:"whether spawned platforms share one label in its statistics, so that there may be over 1,000 of them"`
+	ShareLabels bool `param:"share_labels" default:"true" doc:"whether spawned platforms share one label in its statistics; otherwise the run fails at the 1,001st of them"`
 }
 
-// applyLabels applies the label settings. It warns before the run if need be, since the number of
-// platforms that will be spawned is unknown.
 func (set *labelSettings) applyLabels(slot *platform.Slot) {
 	if set.ShareLabels {
 		slot.ShareLabels()
 	}
-	slot.Later(func() {
-		switch {
-		case set.ShareLabels && !slot.Spawned():
-			slot.Setting("share_labels").Warn(warning.UnusedInput, "remove it",
-				"not used, because no platform with %s is spawned", slot)
-		case !set.ShareLabels && slot.Spawned() && !slot.Setting("share_labels").Written():
-			slot.Setting("is").Warn(warning.LabelsLeftOut,
-				"give the part share_labels: true or, if fewer are spawned, share_labels: false",
-				"each spawned platform gets a label in the statistics of %s, and the run fails at "+
-					"the 1,001st", slot)
-		}
-	})
 }
 
 // defineLineSeries declares a series. It is for Slot.Later.

@@ -96,6 +96,8 @@ type resource struct {
 	// postedLoad holds the posting of the capacity, and the postings whose sum is the demand.
 	postedLoad []*platform.Posting
 	resizing   *platform.Member
+	// resized is the serving of the queue that follows a resize.
+	resized *platform.LateChange
 	// follows is set if the capacity follows the time.
 	follows bool
 	// tooMuch is the reason given to a request whose amount can never fit.
@@ -164,14 +166,18 @@ func installResource(slot *platform.Slot, set *resourceSettings) {
 				r.changeCrew(p)
 			}
 			r.resize(p, a.Capacity)
-		})
+			if r.line.state.Of(p).Due {
+				r.resized.Begin(p)
+			}
+		}).Sets()
+	r.resized = platform.DefineLateChange(slot.Name(), r.resizing)
 	r.declareForks()
 	builtin.Removal(slot).Listen(slot, r.releaseAll)
 	slot.Later(func() {
 		isFor := func(t *ticket) bool { return t.For == slot.Name() }
 		if !slices.ContainsFunc(r.lending.tickets, isFor) {
 			help := "give its users a part such as {is: ticket, for: " + slot.Name() + "}"
-			slot.Setting("is").Warn(warning.IdlePart, help, "no ticket requests %s", slot)
+			slot.Setting("is").Warn(warning.UnusedInput, help, "no ticket requests %s", slot)
 		}
 	})
 	slot.Later(r.allowReviewAtOnce)
@@ -272,9 +278,12 @@ func (r *resource) serve(p *platform.Platform) {
 	if r.interrupter != nil {
 		r.interrupter.shed(p)
 	}
+	hasGranted := false
 	for len(r.line.jobs(p)) > 0 && r.makeRoom(p, &r.line.jobs(p)[0]) {
 		r.grantFirst(p)
+		hasGranted = true
 	}
+	r.resized.End(p, hasGranted)
 }
 
 // makeRoom reports whether a request fits, if need be by pre-emption.

@@ -3,7 +3,6 @@ package queues
 import (
 	"cmp"
 
-	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
@@ -102,12 +101,6 @@ func defineBusyTools(slot *platform.Slot) lineSeries {
 	define := defineLineSeries
 	if slot.Spawned() || slot.Listed() > mostLabels {
 		define = defineTotalSeries
-	}
-	if slot.Listed() > mostLabels {
-		slot.OnResults(func(f *sim.Final) {
-			f.Warn(warning.LabelsLeftOut, slot.String(), "%s: %d platforms are too many for a label each, "+
-				"so the labels are left out, but the total covers all", slot, slot.Listed())
-		})
 	}
 	slot.Titles(sim.ResultTitle{Result: "busy", Title: "Tools at work", Rank: 3})
 	return define(slot, sim.GaugeSeries, "busy", "", "the tools that are at work")

@@ -94,7 +94,7 @@ func (r *radio) joinOthers() {
 		}
 		r.boundFloods()
 		if r.slot.Single() && !slices.ContainsFunc(r.peers, func(o *radio) bool { return o.slot.Template() != r.slot.Template() }) {
-			r.slot.Setting("network").Warn(warning.IdlePart,
+			r.slot.Setting("network").Warn(warning.UnusedInput,
 				"put another platform's radio on this network",
 				"no other platform is on the network %s", r.set.Network)
 		}

@@ -195,6 +195,17 @@ func (s *sensor) findServices() {
 	}
 }
 
+// reportLowAntenna refuses an antenna at altitude 0 if it can see none of its targets.
+func (s *sensor) reportLowAntenna(areAllOnGround bool) {
+	code := warning.UnusedInput
+	if areAllOnGround {
+		code = warning.Refused
+	}
+	s.slot.Setting("horizon").Warn(code,
+		"set the height of the antenna above its platform, as in height: 20 m",
+		"an antenna at altitude 0 sees nothing on the ground")
+}
+
 func isMover(s *platform.Slot) bool { return s.About().Role == platform.MoverRole }
 
 func (s *sensor) written(setting string) bool { return s.slot.Setting(setting).Exists() }
@@ -231,9 +242,7 @@ func (s *sensor) check() {
 		}
 	}
 	if s.Horizon && s.TargetHeight == 0 && !s.written("height") && !slices.ContainsFunc(s.slot.Parts(""), isMover) {
-		s.slot.Setting("horizon").Warn(warning.IdlePart,
-			"set the height of the antenna above its platform, as in height: 20 m",
-			"an antenna at altitude 0 sees nothing on the ground")
+		s.slot.MeetsOnGround(s.Sees, s.reportLowAntenna)
 	}
 	warnUnless(s.slot, !s.Follows(), addScans, "first", "lose_after")
 	warnUnless(s.slot, s.Sector < 360, "add a sector, as in sector: 90 deg", "direction", "relative")

@@ -169,7 +169,7 @@ func (s *sensor) installPassive(q *equation) {
 			}
 		}
 		if q.hears == nil {
-			s.slot.Setting("passive").Warn(warning.IdlePart,
+			s.slot.Setting("passive").Warn(warning.UnusedInput,
 				"set a power for a sensor or radio, or widen the band or \"sees\"",
 				"there is no emitter that %s can hear", s.slot)
 		}

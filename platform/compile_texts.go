@@ -1,0 +1,93 @@
+package platform
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/internal/warning"
+)
+
+// This file checks a text that a script compares or asks for, and that no value can equal.
+
+// textSources tells whether such a text may be meant for other params, settings or data.
+type textSources struct {
+	// passedParams holds the uses of params with a text, except those that are only compared.
+	passedParams map[*script.Expr]bool
+	// variables holds each use of a variable with a text.
+	variables map[*script.Expr]*variable
+	// opposites holds what each constant text is compared with.
+	opposites map[Text][]*script.Expr
+}
+
+func newTextSources() textSources {
+	return textSources{
+		passedParams: map[*script.Expr]bool{},
+		variables:    map[*script.Expr]*variable{},
+		opposites:    map[Text][]*script.Expr{},
+	}
+}
+
+func (src *textSources) noteComparison(a, b *script.Expr) {
+	for _, pair := range [][2]*script.Expr{{a, b}, {b, a}} {
+		delete(src.passedParams, pair[0])
+		if pair[0].Const {
+			text := Text(pair[0].Handle(nil))
+			src.opposites[text] = append(src.opposites[text], pair[1])
+		}
+	}
+}
+
+// mayBeAnOption reports whether a text may occur once the user gives other params, other values of
+// variables or other files. A library, too, may provide for texts that this scenario lacks.
+func (c *compiler) mayBeAnOption(text string) bool {
+	src := &c.names.sources
+	isSetting := func(e *script.Expr) bool {
+		v := src.variables[e]
+		return e.Const || (v != nil && !v.assigned)
+	}
+	isFromFile := func(b *batch) bool { return b.publics != nil }
+	return slices.ContainsFunc(src.opposites[c.names.intern(text)], isSetting) || len(src.passedParams) > 0 ||
+		slices.ContainsFunc(c.roster.batches, isFromFile) || c.doc.Section("include").Exists()
+}
+
+// checkText reports a text that nothing gives to a value. It refuses the text unless that may be
+// an option, as "lifo" is where a param is "fifo".
+func (c *compiler) checkText(text string, at script.Place) {
+	texts := slices.Clone(c.options())
+	if text == "" || c.names.globals[text] != nil || slices.Contains(texts, text) {
+		return
+	}
+	for other := range c.names.givenTexts {
+		if c.world.texts[other] != text {
+			texts = append(texts, c.world.texts[other])
+		}
+	}
+	slices.Sort(texts)
+	help := "correct its spelling, or remove it"
+	near := spelling.Nearest(text, texts)
+	if near != "" {
+		help = fmt.Sprintf("did you mean %q?", near)
+	}
+	code := warning.Refused
+	if c.mayBeAnOption(text) && !isSlip(text, near) {
+		code = warning.UnknownName
+	}
+	at.Warn(code, help, "nothing in the scenario contains or sets the text %q", text)
+}
+
+// isSlip reports whether two words differ only in their capitals, or in the order of two
+// neighbouring letters. Short codes, such as "AB" and "BA", may well do so on purpose.
+func isSlip(a, b string) bool {
+	const shortestWord = 4
+	x := []rune(strings.ToLower(a))
+	y := []rune(strings.ToLower(b))
+	if len(x) < shortestWord || strings.ContainsAny(a, "0123456789") || spelling.Distance(x, y) > 1 {
+		return false
+	}
+	slices.Sort(x)
+	slices.Sort(y)
+	return slices.Equal(x, y)
+}
