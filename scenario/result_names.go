@@ -41,7 +41,7 @@ func (l *loader) knownResults(p *sim.Program) (paths []string, decides func(path
 	}
 }
 
-// checkTitles warns of the titles and units that will have no effect.
+// checkTitles warns of the titles and units that will have no effect, and refuses wrong units.
 func (l *loader) checkTitles(p *sim.Program) {
 	if len(l.scenario.Titles) == 0 {
 		return
@@ -59,6 +59,8 @@ func (l *loader) checkTitles(p *sim.Program) {
 		}
 		if f != nil {
 			l.warn(warning.UnusedInput, e.At, titlesKey+"."+t.Result, f)
+		} else if f = set.WrongUnit(t); f != nil {
+			l.warn(warning.Refused, e.At, titlesKey+"."+t.Result, f)
 		}
 	}
 }

@@ -1,12 +1,15 @@
 package titles
 
 import (
+	"cmp"
 	"fmt"
+	"math/big"
 	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/resultpath"
 	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/internal/reading/flaw"
 	"github.com/simnode/simnode/sim"
 )
@@ -48,6 +51,25 @@ func (s Set) Misspelt(t sim.ResultTitle) *flaw.Flaw {
 		return nil
 	}
 	return flaw.New(fmt.Sprintf("did you mean %q?", near), "the model describes no result %q", word)
+}
+
+// WrongUnit returns the flaw of a title that would show a result's number with another unit than
+// the one in which the model computes it. Words after a unit, as in "MWh a year", are free.
+func (s Set) WrongUnit(t sim.ResultTitle) *flaw.Flaw {
+	own := Set{Model: s.Model}.of(t.Result).Unit
+	ownSize, ownDim, isOwnUnit := leadingUnit(own)
+	size, dim, isUnit := leadingUnit(t.Unit)
+	if !isOwnUnit || !isUnit || dim != ownDim || size.Cmp(ownSize) == 0 {
+		return nil
+	}
+	return flaw.New(fmt.Sprintf("write \"unit: %s\", or remove the unit", own),
+		"%s is in %s, and a title does not convert it to %s", t.Result, own, t.Unit)
+}
+
+func leadingUnit(text string) (size *big.Rat, dim units.Dim, ok bool) {
+	word, _, _ := strings.Cut(text, " ")
+	size, dim, ok = units.Parse(cmp.Or(units.Spelled(word), word))
+	return size, dim, ok && word != ""
 }
 
 // Lists reports whether a path is among some that may stand for any label.

@@ -64,3 +64,23 @@ func TestATitleOrUnitWithoutEffectIsNamed(t *testing.T) {
 		}
 	}
 }
+
+func TestATitleCannotGiveAResultAnotherUnit(t *testing.T) {
+	set := Set{Model: []sim.ResultTitle{
+		{Result: "wait", Unit: "s"}, {Result: "lost", Unit: "MWh"}, {Result: "served", Unit: "customers"},
+	}}
+	for title, isWrong := range map[sim.ResultTitle]bool{
+		{Result: "wait", Unit: "min"}:          true,
+		{Result: "wait.mean", Unit: "minutes"}: true,
+		{Result: "lost", Unit: "kWh a year"}:   true,
+		{Result: "lost", Unit: "MWh a year"}:   false,
+		{Result: "wait", Unit: "seconds"}:      false,
+		{Result: "wait"}:                       false,
+		{Result: "served", Unit: "ships"}:      false,
+		{Result: "other", Unit: "min"}:         false,
+	} {
+		if f := set.WrongUnit(title); (f != nil) != isWrong {
+			t.Errorf("%v: got %v", title, f)
+		}
+	}
+}
