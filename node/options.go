@@ -118,6 +118,8 @@ func Check(p *sim.Program, o Options) error {
 	case o.Regions > 1 && p.Limits.Lookahead == 0:
 		return fmt.Errorf("model %s has lookahead 0 and runs in one region only: with %d regions, region 0 could send to region 1 and region 1 back without delay, and neither could ever advance; run it with 1 region or declare a lookahead",
 			p.Model.Name, o.Regions)
+	case o.Regions > 1 && p.NeedsOneRegion():
+		return fmt.Errorf("model %s can stop at any instant, and so runs in one region only", p.Model.Name)
 	case p.Limits.Lookahead < 0:
 		return fmt.Errorf("model %s has lookahead %v: at least one tick (1 ns) is needed, or 0 for one region", p.Model.Name, p.Limits.Lookahead)
 	}

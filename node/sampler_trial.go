@@ -37,7 +37,7 @@ type trialStart struct {
 
 // mayStartTrial reports whether the trial's starting image is yet to be taken, and is worth taking.
 func (s *Sampler) mayStartTrial() bool {
-	return !s.start.taken && s.r.events >= s.starts+trialEvents && s.prog.Limits.Lookahead > 0
+	return !s.start.taken && s.r.events >= s.starts+trialEvents && !s.prog.NeedsOneRegion()
 }
 
 // isTrialStartDue reports whether to take the trial's starting image now, during the sample. With

@@ -178,6 +178,9 @@ func (s *Scenario) CheckRun(regions, workers int) error {
 	case regions > 1 && s.Program.Limits.Lookahead == 0:
 		return fmt.Errorf("regions %d: model %s has lookahead 0 here: an entity may affect another without delay, so nothing can run "+
 			"in parallel; use 1 region%s", regions, s.Model.Name, s.lookaheadHint())
+	case regions > 1 && s.Program.NeedsOneRegion():
+		return fmt.Errorf("regions %d: model %s can stop at any instant here, so nothing can run in parallel; use 1 region",
+			regions, s.Model.Name)
 	case regions > 1 && regions <= len(s.Program.Apart):
 		return fmt.Errorf("regions %d: the scenario keeps %d sets apart, and each needs a region in addition to one for the rest; "+
 			"use at least %d regions, or 1 to run everything together", regions, len(s.Program.Apart), len(s.Program.Apart)+1)

@@ -12,7 +12,7 @@
 //   - Declare a model: [Define], [DefineWith], [Model], [Builder], [Builder.SetLimits], [Limits],
 //     [Builder.SetEnd], [Builder.End], [Builder.PeekEnd],
 //     [Builder.SetReusable], [Builder.AllowSpeculation], [Builder.SetSequential],
-//     [Program.AllowsSpeculation], [Program.IsSequential].
+//     [Program.AllowsSpeculation], [Program.IsSequential], [Program.NeedsOneRegion].
 //   - Help a run on many cores and nodes: [Kind.SetWatching], [Kind.ExpectWatching], [EventType],
 //     [Builder.ExpectNearbySends], [Builder.ExpectHub], [Builder.SetSeats], [Builder.ExpectAgents].
 //   - Read and refuse parameters: [File], [Rows], [RowsOf], [Presence], [BadParam], [ParamError],

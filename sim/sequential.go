@@ -5,7 +5,8 @@ package sim
 // made, instead of by priority and sender, so a gauge keeps the level that was set last. A run that
 // asks for several regions gets one and a warning, instead of an error.
 //
-// It has no effect on a model with a lookahead or steps.
+// With SetStopEvery(1), Context.Stop then ends the run after its instant, and the model may have a
+// lookahead too. SetSequential has no effect on any other model with a lookahead, or with steps.
 func (b *Builder) SetSequential() {
 	b.mustBeInSetup("SetSequential")
 	b.prog.sequential = true
@@ -13,5 +14,8 @@ func (b *Builder) SetSequential() {
 
 // IsSequential reports whether Builder.SetSequential has taken effect.
 func (p *Program) IsSequential() bool {
-	return p.sequential && p.Limits.Lookahead == 0 && p.Steps.Every == 0
+	return p.sequential && p.Steps.Every == 0 && (p.Limits.Lookahead == 0 || p.StopEvery == 1)
 }
+
+// NeedsOneRegion reports whether the program cannot be divided into regions.
+func (p *Program) NeedsOneRegion() bool { return p.Limits.Lookahead == 0 || p.IsSequential() }

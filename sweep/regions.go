@@ -15,8 +15,8 @@ func (s *Sweep) completeOptions(o Options) Options {
 	}
 	o.Regions = 1
 	o = o.withDefaults()
-	o.Notify(diagnosis.WarningMark + fmt.Sprintf("--regions %d is not used, because the scenario has lookahead 0 "+
-		"and runs in one region: omit the flag, or set a lookahead such as 1 ms", asked))
+	o.Notify(diagnosis.WarningMark + fmt.Sprintf("--regions %d is not used, because the scenario has lookahead 0, "+
+		"or stops at any instant, and runs in one region: omit the flag, or set a lookahead such as 1 ms", asked))
 	return o
 }
 

@@ -117,7 +117,7 @@ func describeCompared(regions []int) string {
 
 func regionsToCompare(list string, p *sim.Program) (regions []int, err error) {
 	switch {
-	case list == "" && p.Limits.Lookahead == 0:
+	case list == "" && p.NeedsOneRegion():
 		return []int{1, 1}, nil
 	case list == "":
 		return []int{1, 4, 8}, nil

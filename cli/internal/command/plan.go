@@ -281,7 +281,7 @@ func (r *sampledRun) setUp(ctx context.Context, o session.Options) (_ *node.Samp
 // layoutsOf returns one worker, one process, and 2, 4, ... nodes up to the most.
 func layoutsOf(p *session.Plan, most, workers int) []forecast.Layout {
 	layouts := []forecast.Layout{{Nodes: 1, Workers: 1, Regions: p.Regions(1)}}
-	if p.Program.Limits.Lookahead == 0 {
+	if p.Program.NeedsOneRegion() {
 		return layouts
 	}
 	if regions := p.Regions(workers); min(workers, regions) > 1 {

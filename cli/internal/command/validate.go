@@ -131,6 +131,9 @@ func possibleRegions(s *session.Plan) string {
 	if s.Program.Limits.Lookahead == 0 {
 		return "1 region only (lookahead 0)"
 	}
+	if s.Program.NeedsOneRegion() {
+		return fmt.Sprintf("1 region only, so that it can stop at any instant (lookahead %v)", s.Program.Limits.Lookahead)
+	}
 	if l := s.Program.Limits; l.Visibility > l.Lookahead {
 		return fmt.Sprintf("any number of regions (lookahead %v, visibility after %v)", l.Lookahead, l.Visibility)
 	}

@@ -177,7 +177,7 @@ func (c *comparison) run(ctx context.Context) (Result, error) {
 			return Result{}, d
 		}
 	}
-	c.canSpeculate = runs[0].prog.Limits.Lookahead > 0
+	c.canSpeculate = !runs[0].prog.NeedsOneRegion()
 	c.allowsSpeculation = runs[0].prog.AllowsSpeculation()
 	var group sync.WaitGroup
 	defer group.Wait()

@@ -17,7 +17,7 @@ import (
 
 // MostRegions returns the number of regions that the program allows.
 func (p *Plan) MostRegions() int {
-	if p.Program.Limits.Lookahead == 0 {
+	if p.Program.NeedsOneRegion() {
 		return 1
 	}
 	return control.MaxRegions

@@ -36,7 +36,7 @@ const (
 func FirstRegions(p *sim.Program, nodes, workers int) int {
 	each := RegionsPerWorker
 	switch {
-	case p.Limits.Lookahead == 0 || nodes*workers == 1:
+	case p.NeedsOneRegion() || nodes*workers == 1:
 		return 1
 	case workers == 1:
 		each = 1 // a second region would give a single worker only more ghosts
