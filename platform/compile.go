@@ -157,10 +157,13 @@ func (c *compiler) compile() (*World, error) {
 	if !c.singleUse {
 		c.builder.SetReusable()
 	}
+	c.world.frameSlots = c.scripts.Slots
 	c.excludeCorrections()
+	c.refuseBlindStarts()
+	c.refuseMotionOfNewTracks()
+	c.refuseFrozenGauges()
 	c.warnOfUnused()
 	c.refuseHiddenNames()
-	c.world.frameSlots = c.scripts.Slots
 	c.refuseChangedTests()
 	return c.world, nil
 }
@@ -234,6 +237,9 @@ func (c *compiler) defineKinds() {
 	c.limits.deriveLookahead()
 	c.joinWatchers(c.limits.speed.value)
 	c.limits.set()
+	if c.stops {
+		c.limits.allowStops(c.hasPart("roads") && !c.doc.Section("end").Exists())
+	}
 	c.limits.giveHints()
 	c.findUnseen()
 }

@@ -57,6 +57,10 @@ func (c *compiler) excludeCorrections() {
 		{compat.RepeatingRules, slices.ContainsFunc(c.world.templates, hasRepeatingRule)},
 		{compat.SharedLabels, c.hasSlot(sharesLabelsByDefault)},
 		{compat.LateTracks, c.world.replay.beginsLate()},
+		{compat.LateStops, c.limits.isSequentialToStop},
+		{compat.FailedMachines, slices.ContainsFunc(c.world.templates, sparesMachine)},
+		{compat.BlindSensors, slices.ContainsFunc(c.world.templates, mayHoldWhileBlind)},
+		{compat.UnseenParents, c.world.testsUnnamedParents()},
 	} {
 		if !correction.used {
 			c.builder.UnaffectedBy(correction.entry)
@@ -72,6 +76,13 @@ func (c *compiler) hasSlot(test func(*Slot) bool) bool {
 
 func (c *compiler) hasPart(name string) bool {
 	return c.hasSlot(func(s *Slot) bool { return s.part.Name == name })
+}
+
+// sparesMachine reports whether a failure part without the setting parts has a machine beside it.
+func sparesMachine(t *template) bool {
+	failsAll := func(s *Slot) bool { return s.part.Name == "failure" && !s.Setting("parts").Exists() }
+	isMachine := func(s *Slot) bool { return s.part.Name == "machine" }
+	return slices.ContainsFunc(t.slots, failsAll) && slices.ContainsFunc(t.slots, isMachine)
 }
 
 func isSpawned(t *template) bool { return t.spawned }

@@ -86,7 +86,7 @@ func functions() []function {
 		{"print", "a, b, ...", onPlatforms, (*scope).print,
 			"writes a line to the trace of the event"},
 		{"stop", "", onPlatforms, (*scope).stop,
-			"ends the run: after this instant with lookahead 0, otherwise at the next multiple of a thousandth of its length"},
+			"ends the run within one lookahead; if the scenario sets a lookahead above 0, at the next multiple of a thousandth of its length"},
 	}
 }
 
@@ -241,12 +241,6 @@ func (s *scope) remove(c *script.Call) *script.Expr {
 
 func (s *scope) stop(c *script.Call) *script.Expr {
 	c.Takes()
-	b := s.compiler.builder
-	if s.compiler.world.instant {
-		b.SetStopEvery(1)
-	} else {
-		b.SetStopEvery(max(sim.Duration(b.End())/1000, 1))
-	}
 	s.compiler.stops = true
 	return script.NewAction(func(f *script.Frame) { platformOf(f).context.Stop() })
 }

@@ -68,7 +68,9 @@ func (s *scope) positionOf(of *script.Expr, at script.Place) *script.Expr {
 func (s *scope) exists(c *script.Call) *script.Expr {
 	c.Takes("platform")
 	s.glance()
-	of := c.Arg("platform", platformType()).Handle
+	arg := c.Arg("platform", platformType())
+	s.template.testsPlatforms = s.template.testsPlatforms || !arg.Const
+	of := arg.Handle
 	return &script.Expr{Type: boolType(), Drifts: true, Bool: func(f *script.Frame) bool {
 		_, ok := platformOf(f).seeAny(sim.EntityID(of(f)))
 		return ok
@@ -97,6 +99,7 @@ func (s *scope) end(e *script.Expr) end {
 	case s.fixture(e) != nil:
 		return s.end(s.fixture(e))
 	}
+	s.template.testsPlatforms = s.template.testsPlatforms || !e.Const
 	return end{e, func(f *script.Frame) (sim.Motion, bool) {
 		seen, ok := platformOf(f).seeAny(sim.EntityID(e.Handle(f)))
 		if !ok {

@@ -44,6 +44,9 @@ func addContactMembers(w *World, l *script.Layout, offset uintptr) {
 	}
 	number := func(name, unit, doc string, get func(p *Platform, c *Contact) float64) {
 		add(name, doc, func(contact func(*script.Frame) *Contact) *script.Expr {
+			if name == "speed" || name == "course" {
+				w.compiler.currentRule.noteMotionOf(l)
+			}
 			return &script.Expr{Type: script.NumberOf(unit), Number: func(f *script.Frame) float64 {
 				return get(platformOf(f), contact(f))
 			}}

@@ -19,6 +19,8 @@ type engineLimits struct {
 	written sim.Duration
 	// zeroForQueues is set if the lookahead is 0 because the scenario has queues and lacks the key.
 	zeroForQueues bool
+	// isSequentialToStop is set if the run has one region only because a script calls stop.
+	isSequentialToStop bool
 	// allowed is the longest lookahead that the parts allow.
 	allowed leastDelay
 	// fastest is the least delay of any event for another platform.
@@ -221,6 +223,24 @@ func (lim *engineLimits) set() {
 	if !lim.conservative {
 		lim.builder.AllowSpeculation()
 	}
+}
+
+// allowStops says when stop ends the run. Several regions can stop only at times that they know
+// beforehand, and the statistics would cover the time until then. So the run gets one region, unless
+// those times are less than a lookahead apart, or the key lookahead asks for a parallel run.
+// Roads that end the run themselves, as endsByRoads tells, need such times too.
+func (lim *engineLimits) allowStops(endsByRoads bool) {
+	const stopsPerRun = 1000
+	w := lim.world
+	b := lim.builder
+	isPrompt := sim.Duration(b.PeekEnd())/stopsPerRun <= w.lookahead
+	if !w.instant && (isPrompt || lim.written > 0 || endsByRoads) {
+		b.SetStopEvery(max(sim.Duration(b.End())/stopsPerRun, 1))
+		return
+	}
+	lim.isSequentialToStop = !w.instant
+	b.SetSequential()
+	b.SetStopEvery(1)
 }
 
 // giveHints tells the engine if platforms send only to those in sight, or if all that look at others

@@ -131,10 +131,11 @@ func (t *template) compileCause(call *script.Wait, i int) cause {
 		at.Report(t.signalHelp(name), "%s has no event or attribute %q", t.name, name)
 		return cause{}
 	}
+	seen := len(t.sightings)
 	read := c.scripts.Read(func() *script.Expr { return call.Arg(i) })
 	switch e := read.Expr; e.Type.Kind {
 	case script.Bool:
-		return cause{condition: e, reads: read.Names}
+		return cause{condition: t.afterFirstLook(read, t.sightings[seen:]), reads: read.Names}
 	case script.Number:
 		notNegative, _ := c.common.limitOf(`min:"0 s"`, e.Type)
 		return cause{duration: notNegative.enforce(notNegative.postponed(e, at), func(f *script.Frame, problem string) {

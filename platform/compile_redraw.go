@@ -17,7 +17,7 @@ const mostRedrawn = 10_000
 // allowRedraw lets other seeds reuse a batch, unless its draws reach more than its own platforms.
 func (ros *roster) allowRedraw(b *batch) {
 	isPlain := b.tracks == nil && b.publics == nil && len(b.positions) <= mostRedrawn
-	placesReachMore := b.drawPlace != nil && (ros.places.fitsSpace || b.public.Name != 0)
+	placesReachMore := b.drawPlace != nil && (ros.places.fitsSpace || b.public.Name != 0 || b.isKept)
 	if isPlain && !placesReachMore && ros.areOrdinary(b, b.positions) {
 		ros.builder.SetRedraw(b.random, func(r *sim.Rand, reset resetEntity) bool {
 			return ros.redraw(b, r, reset)

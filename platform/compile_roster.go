@@ -33,6 +33,8 @@ const maxPlatforms = 10_000_000
 
 // batch is the platforms of one entry of the section platforms.
 type batch struct {
+	// isKept is set if the world keeps where its platforms start; see World.keepIfParents.
+	isKept   bool
 	node     scenario.Node
 	template *template
 	// index is the index of the entry in the section.
@@ -344,6 +346,7 @@ func (ros *roster) addPlatforms() {
 				}
 			}
 		})
+		b.isKept = w.keepIfParents(b)
 		ros.allowRedraw(b)
 	}
 	ros.batches = nil

@@ -121,8 +121,9 @@ func (r *rule) compileWhen(t *template) {
 	in.at = r.node.Get("when")
 	in.attributes = &r.attributes
 	compile := func() {
+		seen := len(t.sightings)
 		r.trigger = c.scripts.Read(func() *script.Expr { return c.scripts.Condition(source(in.at), in) })
-		r.when = r.trigger.Expr
+		r.when = t.afterFirstLook(r.trigger, t.sightings[seen:])
 	}
 	if c.values.literal(in.at, boolType()) != nil || c.compileTrigger(test, compile) {
 		r.when = script.ConstantBool(false)

@@ -141,6 +141,7 @@ func (s *scope) own(name string) *script.Expr {
 	for _, a := range s.template.ownAttributes() {
 		if a.name == name {
 			s.compiler.names.refuseIfHiding(name)
+			s.template.readsParent = s.template.readsParent || name == "parent"
 			return s.template.notingAssignments(a.compile(s.compiler))
 		}
 	}
@@ -174,6 +175,7 @@ func (s *Slot) object(user *scope) *script.Expr {
 			if user.attributes != nil {
 				*user.attributes = append(*user.attributes, m)
 			}
+			m.noteIfSighting()
 			if !s.part.service {
 				s.compiler.dependsOn(dependency{name: s.name + "." + m.name})
 			}

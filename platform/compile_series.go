@@ -179,6 +179,10 @@ func (s *scope) write(c *script.Call, param string, op sim.Op) *script.Expr {
 	if o != nil && o.function == "gauge" && op == sim.OpSet && o.label == label.typ {
 		call = s.noteSetter(o, &setter{template: s.template, at: c.Place, label: label}, reading)
 	}
+	if o != nil && o.function == "gauge" {
+		copiesLevel := op == sim.OpSet && value.Rate != nil && !value.Clocked
+		o.writers = append(o.writers, gaugeWriter{c.Place, s.compiler.currentRule, copiesLevel})
+	}
 	if o != nil && o.function == "observe" {
 		o.noteTiming(value.Drifts)
 	}

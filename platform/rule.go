@@ -48,6 +48,8 @@ type rule struct {
 	// delays holds the wait of after for each trigger.
 	delays []*wait
 	once   bool
+	// readsMotion is set if the rule reads the speed or the course of the record of its event.
+	readsMotion bool
 	// passesKeptWait is set if the rule gives a command the length of a wait that no fork draws anew.
 	passesKeptWait bool
 }

@@ -30,6 +30,8 @@ type series struct {
 	isTimed bool
 	// labelling is nil unless a part gives it platforms as labels.
 	labelling *labelling
+	// writers holds the calls in scripts that write a gauge.
+	writers []gaugeWriter
 	// setters holds the calls that may set a gauge to one platform's own level.
 	setters []*setter
 }

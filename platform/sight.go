@@ -194,19 +194,29 @@ func (p *Platform) See(id sim.EntityID) (sim.Seen, bool) {
 	if n == nil || n.template == nil || n.absent || id == p.ID() {
 		return sim.Seen{}, false
 	}
+	return p.seeAtStart(id, n), true
+}
+
+// seeAtStart returns a listed platform at rest where it starts.
+func (p *Platform) seeAtStart(id sim.EntityID, n *named) sim.Seen {
 	s := sim.Seen{ID: id, Distance: p.world.space.Distance(p.Position(), n.motion.From),
 		Position: n.motion.From,
 		Motion:   &n.motion, Kind: n.template.kind.Number()}
 	*(*public)(unsafe.Pointer(&s.Public)) = n.public
-	return s, true
+	return s
 }
 
-// seeAny is See for any platform, this one included.
+// seeAny is See for any platform, this one included. During the first lookahead it also sees the
+// platform's parent.
 func (p *Platform) seeAny(id sim.EntityID) (sim.Seen, bool) {
-	if id != p.ID() {
-		return p.See(id)
+	if id == p.ID() {
+		return p.seeHere(berth{id, p.Template(), p.core.Public}), true
 	}
-	return p.seeHere(berth{id, p.Template(), p.core.Public}), true
+	seen, ok := p.See(id)
+	if ok || p.Now() >= sim.Time(p.world.lookahead) || id != p.Parent() {
+		return seen, ok
+	}
+	return p.seeUnnamedParent(id)
 }
 
 // rangeRate returns how fast the straight line from the platform to a contact grows, in m/s.

@@ -208,7 +208,7 @@ func local(t testing.TB, path string, spec control.Spec) (outcome, error) {
 		t.Fatal(err)
 	}
 	options := node.Options{Regions: 3, Workers: 2, Sink: recorder, Trace: level == record.Raw, Bins: summary.PageBins}
-	if s.Program.Limits.Lookahead == 0 {
+	if s.Program.NeedsOneRegion() {
 		options.Regions = 1
 	}
 	out, failure := node.Run(t.Context(), s.Program, options)

@@ -11,15 +11,15 @@ func TestAJobEndsAfterItsStopAsALocalRunDoes(t *testing.T) {
 	t.Parallel()
 	c := client(t, testCluster(t, 1, nil)[0])
 	for _, x := range []struct {
-		lookahead      string
+		line           string
 		end, afterStop float64
-	}{{"0", 3.000000001, 0}, {"100 ms", 10, 7}} {
+	}{{"lookahead: 0", 3.000000001, 0}, {"", 3.000000001, 0}, {"lookahead: 100 ms", 10, 7}} {
 		path := file(t, fmt.Sprintf(`model: platforms
 end: 10000 s
-lookahead: %s
+%s
 templates: {clock: {rules: [{every: 1 s, do: count(ticks)}, {at: 3 s, do: stop()}]}}
 platforms: [{template: clock}]
-`, x.lookahead))
+`, x.line))
 		want, err := local(t, path, control.Spec{})
 		if err != nil {
 			t.Fatal(err)

@@ -73,6 +73,14 @@ const (
 	SharedLabels   = "the labels of queues on spawned platforms"
 )
 
+// The corrections of stops, state machines and the start of a run since release 714b5c41.
+const (
+	LateStops      = "the time that a run went on after stop()"
+	FailedMachines = "state machines that stood still during a failure"
+	BlindSensors   = "conditions that were tested before a sensor had looked"
+	UnseenParents  = "parents that could not be seen at the start"
+)
+
 // Since returns the entries of p.Model.Corrections[known:] that can affect the program's scenario.
 func Since(p *sim.Program, known int) (entries []string) {
 	all := p.Model.Corrections

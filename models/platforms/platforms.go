@@ -112,6 +112,10 @@ func Model(own ...platform.Part) sim.Model {
 			compat.RadioDelay,
 			compat.RepeatingRules,
 			compat.SharedLabels,
+			compat.LateStops,
+			compat.FailedMachines,
+			compat.BlindSensors,
+			compat.UnseenParents,
 		},
 	}, slices.Concat(Parts(), own)...)
 }

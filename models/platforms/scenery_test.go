@@ -31,6 +31,7 @@ func sailings(ships int) string {
 func TestAPlatformIsNotThereBeforeItsTrackBegins(t *testing.T) {
 	c := platformtest.New(t, platforms.Model(), `
 end: 25 h
+lookahead: 100 ms
 sides: [blue]
 templates:
   ship: {side: blue}

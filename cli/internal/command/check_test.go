@@ -3,6 +3,7 @@ package command
 import (
 	"bytes"
 	"encoding/json"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -59,6 +60,23 @@ func TestCheckFindsAVariableThatHandlersShare(t *testing.T) {
 func TestCheckWithoutLookaheadComparesTwoRunsInOneRegion(t *testing.T) {
 	t.Parallel()
 	r := simnode(t.Context(), "check", "emergency", "--end", "1d", "--set", "warm_up=0s")
+	if r.code != Done || !strings.Contains(r.stdout, "the same in two runs in one region") {
+		t.Errorf("%+v", r)
+	}
+}
+
+func TestCheckOfARunThatStopsAtOnceDoesNotSpeculate(t *testing.T) {
+	t.Parallel()
+	path := filepath.Join(t.TempDir(), "stop.yaml")
+	const text = `model: platforms
+end: 10 h
+templates: {clock: {rules: [{every: 1 s, do: count(ticks)}, {at: 3 s, do: stop()}]}}
+platforms: [{template: clock, count: 3}]
+`
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	r := simnode(t.Context(), "check", path)
 	if r.code != Done || !strings.Contains(r.stdout, "the same in two runs in one region") {
 		t.Errorf("%+v", r)
 	}

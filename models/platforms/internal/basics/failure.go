@@ -11,7 +11,7 @@ import (
 type failureSettings struct {
 	After  platform.Number `unit:"s" min:"0 s" read:"wait" doc:"the time to the next failure, from the start or from a repair"`
 	Repair platform.Number `unit:"s" above:"0 s" optional:"yes" read:"wait" doc:"the time from a failure to its repair; by default there is no repair"`
-	Parts  []string        `optional:"yes" doc:"the parts that fail together; by default all except failure parts"`
+	Parts  []string        `optional:"yes" doc:"the parts that fail together; by default all except failure parts and state machines"`
 }
 
 type failureState struct {
@@ -57,7 +57,10 @@ func installFailure(slot *platform.Slot, set *failureSettings) {
 		down: platform.DefineSignal[sim.None](slot, "down", "it has made its parts fail"),
 		up:   platform.DefineSignal[sim.None](slot, "up", "the repair is complete")}
 	if !slot.Setting("parts").Exists() {
-		f.parts = slices.DeleteFunc(f.parts, func(o *platform.Slot) bool { return o.About().Name == slot.About().Name })
+		// A state machine is no equipment, and rules use it to follow the failure.
+		f.parts = slices.DeleteFunc(f.parts, func(o *platform.Slot) bool {
+			return o.About().Name == slot.About().Name || o.About().Name == machineName
+		})
 	}
 	all := platform.Shared[Failures](slot)
 	*all = append(*all, f)

@@ -10,7 +10,10 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-const maxStates = 64
+const (
+	machineName = "machine"
+	maxStates   = 64
+)
 
 type machineSettings struct {
 	States      scenario.Node `doc:"the names of its states, at most 64; it starts in the first"`
@@ -51,7 +54,7 @@ type machine struct {
 
 func MachinePart() platform.Part {
 	return platform.DefinePart(platform.About{
-		Name: "machine", Author: builtin.Author, Version: 1,
+		Name: machineName, Author: builtin.Author, Version: 1,
 		Summary: "a state machine: it is in one of several named states, and rules change the state",
 		Doc: "Each state adds an attribute, as in \"if: mode.chase\", and two events, \"on: mode.chase\" and \"on: " +
 			"mode.left_chase\". The machine enters the first state at the start. The go command does nothing if the " +

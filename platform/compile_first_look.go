@@ -1,0 +1,153 @@
+package platform
+
+import (
+	"reflect"
+	"slices"
+
+	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/sim"
+)
+
+// Platforms see each other only from one lookahead after the start. This file keeps scripts from
+// taking the empty space before that time for a fact.
+
+// sighting is a place where a script reads the contacts of a sensor.
+type sighting struct {
+	sensor *Slot
+	// rule is nil outside rules and processes.
+	rule *rule
+}
+
+// noteIfSighting is called for each member that a script names.
+func (m *Member) noteIfSighting() {
+	s := m.slot
+	tellsContacts := slices.Contains([]string{"count", "contacts", "nearest", "holds"}, m.name)
+	if s.part.Role == SensorRole && tellsContacts {
+		s.template.sightings = append(s.template.sightings, sighting{s, s.compiler.currentRule})
+	}
+}
+
+// watchOf returns the watch of a part, or nil. A sensor has one unless it scans.
+func (t *template) watchOf(s *Slot) *Watch {
+	return firstWith(t.watches, func(w *Watch) bool { return w.slot == s })
+}
+
+// afterFirstLook returns a condition that is false while the sensors that it reads have found nothing
+// and may not have looked yet. Otherwise eye.count == 0 would be true at the start of every run.
+func (t *template) afterFirstLook(condition script.Reading, sightings []sighting) *script.Expr {
+	var watches []*Watch
+	for _, s := range sightings {
+		if w := t.watchOf(s.sensor); w != nil {
+			watches = append(watches, w)
+		}
+	}
+	if watches == nil || !condition.OK() || condition.Const {
+		return condition.Expr
+	}
+	t.blindConditions = append(t.blindConditions, condition)
+	world := t.world
+	isBlind := func(f *script.Frame) bool {
+		hasLooked := func(w *Watch) bool { return !w.isEmptyWhileWorking(platformOf(f)) }
+		return f.Now <= sim.Time(world.lookahead) && !slices.ContainsFunc(watches, hasLooked)
+	}
+	plain := condition.Expr
+	return &script.Expr{
+		Type:   plain.Type,
+		Drifts: true,
+		Bool:   func(f *script.Frame) bool { return plain.Bool(f) && !isBlind(f) },
+		Next: func(f *script.Frame) sim.Time {
+			switch {
+			case isBlind(f) && plain.Bool(f):
+				return sim.Time(world.lookahead + 1)
+			case plain.Drifts:
+				return plain.Next(f)
+			}
+			return sim.Never
+		},
+	}
+}
+
+// mayHoldWhileBlind reports whether afterFirstLook can change when a condition of a template holds.
+func mayHoldWhileBlind(t *template) bool {
+	isOther := func(name string) bool { return t.owns(name) && t.watchOf(t.slot(name)) == nil }
+	return slices.ContainsFunc(t.blindConditions, func(condition script.Reading) bool {
+		if condition.Drifts || condition.NeedsEvent() || slices.ContainsFunc(condition.Names, isOther) {
+			return true
+		}
+		holds := true
+		blank := &Platform{world: t.world, template: t, core: (*core)(reflect.New(t.stateType()).UnsafePointer())}
+		blank.suppose(0, func(f *script.Frame) { holds = condition.Bool(f) })
+		return holds
+	})
+}
+
+// runsOnlyAtStart reports whether a rule acts only in the event start. r may be nil.
+func (r *rule) runsOnlyAtStart(w *World) bool {
+	return r != nil && len(r.triggers) == 1 && r.triggers[0] == w.started.s && r.delays == nil
+}
+
+// refuseBlindStarts refuses a sensor whose only use is that listed platforms read it at their start.
+func (c *compiler) refuseBlindStarts() {
+	for _, t := range c.world.templates {
+		for _, sensor := range t.slots {
+			r := t.onlyReaderAtStart(sensor)
+			if r == nil || t.spawned {
+				continue
+			}
+			const text = "%s has not looked yet when the platform starts, so this rule always finds it without contacts"
+			if t.watchOf(sensor) == nil {
+				r.node.Get("on").Warn(warning.Refused,
+					"replace \"on: start\" with \"on: "+sensor.name+".scanned, once: true\"", text, sensor.name)
+			} else if !c.world.instant { // with lookahead 0, it sees the platforms that started before
+				r.node.Get("on").Warn(warning.Refused,
+					"add \"after: "+c.world.lookahead.Mul(2).String()+"\" to the rule", text, sensor.name)
+			}
+		}
+	}
+}
+
+// onlyReaderAtStart returns a rule on start that reads the contacts of a built-in sensor, unless
+// anything else reads them or listens to the sensor.
+func (t *template) onlyReaderAtStart(sensor *Slot) (reader *rule) {
+	isHeard := func(s *signal) bool { return len(s.listeners[t.number]) > 0 }
+	if sensor.part.Name != "sensor" || slices.ContainsFunc(sensor.signals, isHeard) {
+		return nil
+	}
+	for _, s := range t.sightings {
+		if s.sensor != sensor {
+			continue
+		}
+		if !s.rule.runsOnlyAtStart(t.world) {
+			return nil
+		}
+		reader = s.rule
+	}
+	return reader
+}
+
+// asksOfParent reports whether the scripts of t may look at a parent with the given template.
+func (t *template) asksOfParent(parent *template) bool {
+	return t.readsParent && len(t.glances) > 0 && slices.Contains(t.parents, parent)
+}
+
+// keepIfParents keeps how the platforms of a batch start, if children that they spawn at once may
+// look at them, and reports whether it did. A platform with a name is kept anyway.
+func (w *World) keepIfParents(b *batch) bool {
+	asks := func(t *template) bool { return t.asksOfParent(b.template) }
+	if w.instant || b.public.Name != 0 || b.tracks != nil || !slices.ContainsFunc(w.templates, asks) {
+		return false
+	}
+	w.unnamedParents = append(w.unnamedParents, parents{b.template, b.first, b.positions, b.publicOf})
+	return true
+}
+
+// testsUnnamedParents reports whether a script would go on with another value if it could not see a
+// parent at the start. Any other look at a platform that cannot be seen fails the run.
+func (w *World) testsUnnamedParents() bool {
+	return slices.ContainsFunc(w.unnamedParents, func(group parents) bool {
+		return slices.ContainsFunc(w.templates, func(t *template) bool {
+			return t.testsPlatforms && t.asksOfParent(group.template)
+		})
+	})
+}
