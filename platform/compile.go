@@ -60,8 +60,8 @@ type compiler struct {
 	ownPositions map[*script.Expr]bool
 	// currentRule is the rule that is being compiled, or nil.
 	currentRule *rule
-	// dependencies collects those of the setting that is being compiled. Otherwise it is nil.
-	dependencies *[]dependency
+	// settingInputs collects those of the setting that is being compiled. Otherwise it is nil.
+	settingInputs *settingInputs
 	// redrawn holds the exponential draws whose waits a fork draws anew.
 	redrawn map[script.Place]bool
 	// singleUse is set if a part or service in the scenario is not reusable.
@@ -226,6 +226,7 @@ func (c *compiler) assemble() {
 func (c *compiler) defineKinds() {
 	w := c.world
 	for _, t := range w.templates {
+		t.orderStarts()
 		t.addUndigestedFields()
 		t.kind = sim.DefineKindOf[core](c.builder, t.name, t.doc, t.stateType())
 		w.byKind[t.kind.Number()] = t

@@ -126,6 +126,7 @@ func (s *scope) carried(c *script.Call, t *template) (cargo cargo, ok bool) {
 }
 
 func (s *scope) aboard(c *script.Call) *script.Expr {
+	s.compiler.noteInput(settingInput{name: "the platforms aboard"})
 	c.Takes("template")
 	cargo, _ := s.carried(c, s.templateArgument(c))
 	return &script.Expr{Type: plainType(), Number: func(f *script.Frame) float64 {
@@ -251,6 +252,7 @@ func (s *scope) spawning(
 			c.Report("send its elements in messages", "%s is a list, which cannot be passed on", name)
 			continue
 		}
+		v.overwritten = v.overwritten || (cargo.lives && c.Name == "launch")
 		memory := c.Reserve(v.Type.Words())
 		size := goType(v.Type).Size()
 		compute := script.Field{Type: v.Type}.Store(memory, c.Arg(name, v.Type))

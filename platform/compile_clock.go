@@ -44,7 +44,7 @@ func (c *compiler) lacksWeekday(name string) bool {
 func (s *scope) clockAttribute(name string) *script.Expr {
 	for _, a := range clockAttributes() {
 		if a.name == name && s.template != nil && !s.compiler.lacksWeekday(name) {
-			e := a.compile(s.compiler)
+			e := s.compiler.noteAttribute(name, a.compile(s.compiler))
 			e.Yields = true
 			return e
 		}

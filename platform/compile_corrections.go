@@ -56,6 +56,7 @@ func (c *compiler) excludeCorrections() {
 		{ruleset.NamesInLoops.String(), c.scripts.FreesNameInLoop},
 		{compat.RepeatingRules, slices.ContainsFunc(c.world.templates, hasRepeatingRule)},
 		{compat.SharedLabels, c.hasSlot(sharesLabelsByDefault)},
+		{compat.ChangingSettings, slices.ContainsFunc(c.world.templates, followsMoreThanSteps)},
 		{compat.LateTracks, c.world.replay.beginsLate()},
 		{compat.LateStops, c.limits.isSequentialToStop},
 		{compat.FailedMachines, slices.ContainsFunc(c.world.templates, sparesMachine)},

@@ -175,6 +175,9 @@ func (s *scope) inside(call *script.Call) *script.Expr {
 	e := &script.Expr{Type: boolType(), Bool: func(f *script.Frame) bool {
 		return w.Contains(Area(area.Handle(f)), at.Vec(f))
 	}}
+	if call.Decides(at) {
+		e.Bool = func(f *script.Frame) bool { return w.tracedContains(f, Area(area.Handle(f)), at.Vec(f)) }
+	}
 	if c.ownPositions[at] && !area.Drifts {
 		e.Next = func(f *script.Frame) sim.Time {
 			return w.NextCrossing(Area(area.Handle(f)), platformOf(f).core.Motion, f.Now)
@@ -199,6 +202,7 @@ func (s *scope) anywhere(c *script.Call) *script.Expr {
 
 func (s *scope) relation(c *script.Call) *script.Expr {
 	c.Takes("side")
+	s.compiler.noteInput(settingInput{name: "a relation"})
 	side := c.Arg("side", script.HandleOf(sideName))
 	return &script.Expr{Type: script.HandleOf(relationName), Drifts: side.Drifts,
 		Handle: func(f *script.Frame) uint64 {
@@ -226,6 +230,7 @@ func (s *scope) membership(c *script.Call, member bool) *script.Expr {
 }
 
 func (s *scope) inGroup(c *script.Call) *script.Expr {
+	s.compiler.noteInput(settingInput{name: "its groups"})
 	c.Takes("group")
 	group := c.Arg("group", script.HandleOf(groupName)).Handle
 	return &script.Expr{Type: boolType(), Bool: func(f *script.Frame) bool {

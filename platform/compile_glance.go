@@ -17,6 +17,7 @@ import (
 func contactType() reflect.Type { return reflect.TypeFor[Contact]() }
 
 func (s *scope) glance() *derived {
+	s.compiler.noteInput(settingInput{name: "another platform", drifts: true})
 	g := &derived{math.Inf(1), s.at.Path()}
 	s.template.glances = append(s.template.glances, g)
 	return g

@@ -26,6 +26,9 @@ func (s *Slot) CountAsMachine(m *Machine) {
 	}
 }
 
+// CanMove reports whether the platforms of the slot's template can move. It is for Slot.Later.
+func (s *Slot) CanMove() bool { return s.template.canMove() }
+
 // Stays reports whether the platforms of the slot's template neither move, nor are spawned, nor
 // remove themselves. It is for Slot.Later.
 func (s *Slot) Stays() bool { return !s.template.moves && !s.template.spawned && !s.template.removes }

@@ -308,6 +308,7 @@ func isNoLabel(text string) bool {
 func (ros *roster) heldValues(
 	table scenario.Table, k int, c column, tracks []geodata.Track,
 ) func(int, *script.Frame) {
+	c.variable.overwritten = true
 	set := ros.columnValues(table, k, c.variable)
 	source := make([]int32, table.Rows.Len())
 	for _, track := range tracks {

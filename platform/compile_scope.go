@@ -127,12 +127,12 @@ func (s *scope) own(name string) *script.Expr {
 		return nil
 	}
 	if v := s.template.variable(name); v != nil {
-		s.compiler.dependsOn(dependency{"the variable " + name, v})
 		e := v.expr()
 		if e.Type == textType() {
 			s.compiler.names.sources.variables[e] = v
 		}
 		v.isUsed = true
+		s.compiler.noteInput(settingInput{name: "the variable " + name, value: e, variable: v})
 		return e
 	}
 	if slot := s.slot(name); slot != nil {
@@ -142,7 +142,7 @@ func (s *scope) own(name string) *script.Expr {
 		if a.name == name {
 			s.compiler.names.refuseIfHiding(name)
 			s.template.readsParent = s.template.readsParent || name == "parent"
-			return s.template.notingAssignments(a.compile(s.compiler))
+			return s.template.notingAssignments(s.compiler.noteAttribute(name, a.compile(s.compiler)))
 		}
 	}
 	return nil
@@ -176,10 +176,9 @@ func (s *Slot) object(user *scope) *script.Expr {
 				*user.attributes = append(*user.attributes, m)
 			}
 			m.noteIfSighting()
-			if !s.part.service {
-				s.compiler.dependsOn(dependency{name: s.name + "." + m.name})
-			}
-			return m.expr()
+			value := m.expr()
+			s.compiler.noteInput(settingInput{name: s.name + "." + m.name, value: value, slot: s, drifts: m.drifts})
+			return value
 		}})
 	}
 	return e
@@ -286,6 +285,9 @@ func (s *scope) Members(of *script.Expr, at script.Place) (list []script.Member)
 		if f.Name == "position" {
 			get = func() *script.Expr { return s.positionOf(of, at) }
 		}
+		if slices.Contains([]string{"id", "name", "template"}, f.Name) {
+			get = s.compiler.lasting(get)
+		}
 		list = append(list, script.Member{Name: f.Name, Get: get})
 	}
 	for _, d := range layout.Derived {
@@ -384,7 +386,7 @@ func (c *compiler) ownPosition() *script.Expr {
 		return platformOf(f).Position()
 	}}
 	c.ownPositions[e] = true
-	c.dependsOn(dependency{name: "the position"})
+	c.noteInput(settingInput{name: "the position", isPosition: true})
 	return e
 }
 

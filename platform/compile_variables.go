@@ -28,7 +28,13 @@ type variable struct {
 	isUsed bool
 	// assigned is set once a script that assigns the variable has been compiled.
 	assigned bool
+	// overwritten is set if a launch or a recorded track sets it in a platform that has started.
+	overwritten bool
 }
+
+// mayChange reports whether the variable may change once its platform has started. All scripts must
+// have been compiled.
+func (v *variable) mayChange() bool { return v.assigned || v.overwritten || v.list != nil }
 
 func (t *template) variable(name string) *variable {
 	return firstWith(t.vars, func(v *variable) bool { return v.Name == name })

@@ -77,14 +77,16 @@ type Part struct {
 //
 // The tag read says when the part reads a Number, or one that it compiles from a scenario.Node:
 //
-//   - "start": once, when the platform starts;
-//   - "steps": at the start, and when Slot.Follow tells of a step. The tag command may name a
+//   - "initial": when the platform starts, as the first value of a state such as a level;
+//   - "start": once, when the platform starts, although the value applies for the platform's life;
+//   - "steps": at the start, and when Slot.Follow tells of a change. The tag command may name a
 //     command of the part that sets the value;
-//   - "use": at each use, which is the default for a Formula;
+//   - "trend": like "steps", but the part reads it with Number.Trend, so the value may change steadily;
+//   - "use": at each use, which is the default;
 //   - "wait": when a wait of that length begins. If the Number is Exponential, the part also follows it.
 //
-// The manual shows the tag, and a scenario gets a warning if the part would miss a change of the
-// value. Without the tag, any value that changes gets that warning, unless the part follows it.
+// The manual shows the tag, and a scenario is refused if the part would miss a change of the value.
+// With ahead:"yes", a Formula can tell when it stops being inf; see Formula.NextTurn.
 //
 // The first Number with the unit "own" gives the part a unit that the user chooses.
 func DefinePart[S any](about About, install func(s *Slot, settings *S)) Part {

@@ -67,6 +67,10 @@ type Slot struct {
 	adjustable []string
 	// followed names the settings that the part follows in time.
 	followed []string
+	// followsEvents is set if the part also follows what the events of its platform change.
+	followsEvents bool
+	// reads holds the parts and services whose members its numbers read.
+	reads []*Slot
 	// waits holds what Retimes has declared, by setting.
 	waits map[string]*wait
 	// profiled is the result of label.
@@ -129,7 +133,8 @@ func (s *Slot) Populate(add func()) {
 	s.compiler.deferred.populations = append(s.compiler.deferred.populations, add)
 }
 
-// OnStart calls f when a platform starts, before its rules and in the order of the parts.
+// OnStart calls f when a platform starts, before its rules. Parts start in their order, but each
+// after those that its settings read.
 func (s *Slot) OnStart(f func(p *Platform)) { s.start = append(s.start, timed(s.label(), f)) }
 
 // OnChange calls f after a platform has changed its motion or what else others can see of it.

@@ -28,6 +28,7 @@ type Member struct {
 
 	drifts  bool
 	rate    func(*script.Frame) float64
+	next    func(*script.Frame) sim.Time
 	cross   func(highest float64) func(*script.Frame, float64) sim.Time
 	choices script.Choices
 	onUse   []func(Use)
@@ -197,6 +198,7 @@ func (m *Member) Linear(rate func(p *Platform) float64) *Member {
 // sim.Never. Conditions can then wait for it to pass a level.
 func (m *Member) Steps(next func(p *Platform) sim.Time) *Member {
 	m.drifts = true
+	m.next = func(f *script.Frame) sim.Time { return next(platformOf(f)) }
 	m.cross = func(float64) func(*script.Frame, float64) sim.Time {
 		return func(f *script.Frame, _ float64) sim.Time { return next(platformOf(f)) }
 	}
@@ -277,6 +279,7 @@ func (m *Member) expr() *script.Expr {
 		if c == nil {
 			e.Rate = m.rate
 			e.Cross = m.cross
+			e.Next = m.next
 			e.Choices = m.choices
 		}
 		return e

@@ -95,6 +95,7 @@ func (s *scope) postedParts(of *script.Expr, at script.Place) (list []script.Mem
 		for _, slot := range t.slots {
 			if slot.postings != nil && byName[slot.name] == nil {
 				list = append(list, script.Member{Name: slot.name, Get: func() *script.Expr {
+					s.compiler.noteInput(settingInput{name: "another platform", drifts: true})
 					return postedPart(byName[slot.name], of, at)
 				}})
 			}

@@ -11,33 +11,46 @@ import (
 	"github.com/simnode/simnode/scenario"
 )
 
-// This file warns of a setting whose value changes during a run while its part does not notice.
+// This file refuses a setting whose value changes during a run in a way that its part cannot follow.
 
 // The values of the tag read, which says when a part reads a setting.
 const (
+	readInitial = "initial"
 	readAtStart = "start"
 	readAtSteps = "steps"
+	readAsTrend = "trend"
 	readAtUse   = "use"
 	readAtWait  = "wait"
 )
 
 // readingOf returns when a part reads a setting, or "" if the part does not say.
 func readingOf(f reflect.StructField) string {
-	if value, ok := reflect.New(f.Type).Interface().(formula); ok {
-		if _, it := value.parts(); it != nil { // a formula cannot be computed before its record exists
-			return cmp.Or(f.Tag.Get("read"), readAtUse)
-		}
+	if isFormula(f) { // a formula cannot be computed before its record exists
+		return cmp.Or(f.Tag.Get("read"), readAtUse)
 	}
 	return f.Tag.Get("read")
+}
+
+func isFormula(f reflect.StructField) bool {
+	value, ok := reflect.New(f.Type).Interface().(formula)
+	if !ok {
+		return false
+	}
+	_, it := value.parts()
+	return it != nil
 }
 
 // readingText says for the manual when a part reads a setting.
 func readingText(f reflect.StructField) string {
 	switch reading := readingOf(f); reading {
+	case readInitial:
+		return "an initial value"
 	case readAtStart:
 		return "read at the start"
 	case readAtSteps:
-		return "follows step changes over time"
+		return "follows changes in steps"
+	case readAsTrend:
+		return "follows steps and steady changes"
 	case readAtUse:
 		return "read at each use"
 	case readAtWait:
@@ -45,41 +58,35 @@ func readingText(f reflect.StructField) string {
 	case "":
 		return ""
 	default:
-		panic(fmt.Sprintf("the tag read of %s is %q, not start, steps, use or wait", f.Name, reading))
+		panic(fmt.Sprintf("the tag read of %s is %q, not initial, start, steps, trend, use or wait", f.Name, reading))
 	}
 }
 
-// dependency is something besides the time that a value uses, and that may change during a run.
-type dependency struct {
-	name string
-	// variable is nil unless the dependency is one. It changes only if a script assigns it.
-	variable *variable
-}
-
-// dependsOn notes a dependency of the setting that is being compiled, if there is one.
-func (c *compiler) dependsOn(d dependency) {
-	if c.dependencies != nil {
-		*c.dependencies = append(*c.dependencies, d)
-	}
-}
-
-// compileSetting compiles a number within a setting. When all rules are known, it warns if the
-// part would miss a change of that number.
-func (s *Slot) compileSetting(node scenario.Node, in *scope, want script.Want) *script.Expr {
+// compileSetting compiles a number within a setting, and notes its inputs.
+func (s *Slot) compileSetting(node scenario.Node, in *scope, want script.Want) (e *script.Expr, _ *settingInputs) {
 	c := s.compiler
-	var dependencies []dependency
-	outer := c.dependencies // one setting may cause another part to be installed
-	c.dependencies = &dependencies
-	e := c.values.expression(node, in, want)
-	c.dependencies = outer
-	if f, ok := s.settingAround(node); ok && e.OK() && !e.Const {
-		c.deferred.last = append(c.deferred.last, func() {
-			if problem, help := s.missedChange(f, e, firstChanging(dependencies)); problem != "" {
-				node.Warn(warning.MissedChange, help, "%s", problem)
-			}
-		})
+	f, _ := s.settingAround(node)
+	inputs := &settingInputs{template: s.template, hasRecord: in.it != nil}
+	if f.Type != nil {
+		inputs.reading = readingOf(f)
 	}
-	return e
+	if f.Tag.Get("ahead") == "yes" {
+		inputs.decisions = new(script.Decisions)
+	}
+	// One setting may cause another part to be installed.
+	outer, outerDraws := c.settingInputs, c.scripts.HasDrawn
+	c.settingInputs = inputs
+	c.scripts.HasDrawn = false
+	c.scripts.Traced(inputs.decisions, func() { e = c.values.expression(node, in, want) })
+	inputs.draws = c.scripts.HasDrawn
+	c.settingInputs = outer
+	c.scripts.HasDrawn = outerDraws
+	for _, input := range inputs.list {
+		if input.slot != nil && !inputs.hasRecord {
+			s.reads = append(s.reads, input.slot)
+		}
+	}
+	return e, inputs
 }
 
 // settingAround returns the setting whose value is a node, or contains that node.
@@ -96,50 +103,47 @@ func (s *Slot) settingAround(node scenario.Node) (reflect.StructField, bool) {
 	return reflect.StructField{}, false
 }
 
-// firstChanging names the first dependency that may change, or returns "".
-func firstChanging(dependencies []dependency) string {
-	for _, d := range dependencies {
-		if d.variable == nil || d.variable.assigned {
-			return d.name
-		}
+// refuseMissedChange refuses a number if the part would miss a change of it. All rules must be known.
+func (s *Slot) refuseMissedChange(n Number) {
+	f, ok := s.settingAround(*n.node)
+	if !ok || !n.Changes() {
+		return
 	}
-	return ""
+	name := settingName(f)
+	cause := cmp.Or(n.inputs.drifting(), "a value")
+	switch reading := n.inputs.reading; {
+	case reading == "" || reading == readAtUse || reading == readInitial:
+	case reading == readAtWait && !n.Exponential():
+	case reading == readAtWait && !n.canBeFollowed():
+		n.node.Warn(warning.Refused,
+			`keep the mean in a variable, and set that in a rule such as {every: 1 min, do: "mean = ..."}; `+stepsHelp,
+			"%s cannot follow its mean during a wait, since %s changes gradually or at unknown times", name, cause)
+	case reading == readAtWait:
+	case !n.inputs.isFollowed:
+		n.node.Warn(warning.Refused, s.changeHelp(f, n),
+			"%s is read only when the platform starts, so it cannot follow %s", name,
+			cmp.Or(n.inputs.changedByEvents(), cause))
+	case !n.canBeFollowed():
+		n.node.Warn(warning.Refused, s.changeHelp(f, n),
+			"%s cannot follow %s, which changes it gradually or at unknown times", name, cause)
+	}
 }
 
-// missedChange returns a warning and its remedy if the part would miss a change of a setting's
-// value. Changing names what the value depends on besides the time.
-func (s *Slot) missedChange(f reflect.StructField, e *script.Expr, changing string) (problem, help string) {
-	name := settingName(f)
-	reading := readingOf(f)
-	if changing == "" && (!e.Drifts || s.follows(name)) {
-		return "", ""
+const stepsHelp = `a table can have "between: step"`
+
+// changeHelp says how to change a setting that its part cannot follow, and how to keep it as it is.
+func (s *Slot) changeHelp(f reflect.StructField, n Number) string {
+	const keep = "to keep the first value, compute it in a variable that no rule changes"
+	value := n.node.Text()
+	switch command := f.Tag.Get("command"); {
+	case command != "":
+		return fmt.Sprintf("write its first value here, and add a rule such as {every: 1 min, do: %q}; %s; %s",
+			s.name+"."+command+"("+value+")", stepsHelp, keep)
+	case n.inputs.isFollowed:
+		return fmt.Sprintf("write a variable here, and add a rule such as {every: 1 min, do: %q}; %s; %s",
+			"VARIABLE = "+value, stepsHelp, keep)
 	}
-	cause := cmp.Or(changing, "the time")
-	const keep = "to keep the initial value, compute it in a variable that no rule changes"
-	switch {
-	case reading == readAtUse:
-	case reading == readAtWait && e.Exponential && e.Drifts:
-		problem = fmt.Sprintf("%s is read when a wait begins, so changes in its mean with %s are missed during a long wait",
-			name, cause)
-		help = "take the mean from a table of now with \"between: step\", or use a rule with rate"
-	case reading == readAtWait:
-	case reading == readAtSteps || s.follows(name):
-		problem = fmt.Sprintf("%s is read when the platform starts and at step changes over time, so it does not follow %s",
-			name, cmp.Or(changing, "a value that changes gradually or at unknown times"))
-		help = "take it from a table of now with \"between: step\""
-		if command := f.Tag.Get("command"); command != "" {
-			help += fmt.Sprintf(", or call %s.%s in a rule", s.name, command)
-		}
-		help += "; " + keep
-	case reading == readAtStart:
-		problem = fmt.Sprintf("%s is read only when the platform starts, so it does not follow %s", name, cause)
-		help = "write a value that does not change; " + keep
-	default:
-		problem = fmt.Sprintf("%s may not follow %s, since a %s does not declare when it reads the setting",
-			name, cause, s.part.Name)
-		help = "if the part reads it at each use, give the setting the tag read:\"use\" in Go; " + keep
-	}
-	return problem, help
+	return "write a value that does not change; " + keep
 }
 
 // Exponential reports whether the number is drawn from an exponential distribution. A wait of

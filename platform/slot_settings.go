@@ -22,6 +22,8 @@ type Number struct {
 	expr *script.Expr
 	word string
 	node *scenario.Node
+	// inputs is nil if expr is nil or a constant.
+	inputs *settingInputs
 	// low and high are the bounds of expr, which handlers ask for.
 	low, high float64
 }
@@ -241,7 +243,7 @@ func (s *Slot) readNumber(tag reflect.StructTag, node scenario.Node, to formula)
 	if choosesUnit {
 		want = script.Want{}
 	}
-	e := s.compileSetting(node, scope, want)
+	e, inputs := s.compileSetting(node, scope, want)
 	if choosesUnit && e.OK() && e.Type.Kind != script.Number {
 		node.Errorf("", "expected a number, not %v", e.Type)
 		return
@@ -254,6 +256,11 @@ func (s *Slot) readNumber(tag reflect.StructTag, node scenario.Node, to formula)
 	if e.OK() {
 		n.expr = s.limited(tag, node, e)
 		n.low, n.high = n.expr.Range()
+	}
+	if e.OK() && !e.Const {
+		n.inputs = inputs
+		value := *n
+		s.compiler.deferred.last = append(s.compiler.deferred.last, func() { s.refuseMissedChange(value) })
 	}
 }
 
@@ -405,6 +412,7 @@ func (l limit) enforce(e *script.Expr, fail func(f *script.Frame, problem string
 	low, high := e.Range()
 	tested := &script.Expr{Type: e.Type, Number: test, Drifts: e.Drifts, Memoryless: e.Memoryless}
 	tested.Clocked, tested.Next = e.Clocked, e.Next
+	tested.Rate = e.Rate
 	tested.RowEnds = e.RowEnds
 	tested.Exponential = e.Exponential
 	if math.IsInf(l.high, 1) {

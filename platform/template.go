@@ -37,6 +37,10 @@ type template struct {
 	public public
 	vars   []*variable
 	slots  []*Slot
+	// startOrder holds the same slots in the order in which they start.
+	startOrder []*Slot
+	// watchedSettings counts the first of conditions, which watch settings.
+	watchedSettings int
 	// guests holds the slots from Slot.Guests that must be told of starts and switches.
 	guests []*Slot
 	// announced holds the slots of which others see whether they work.
@@ -195,7 +199,7 @@ func (t *template) start(c *sim.Context, state *core) {
 			p.stock(cargo)
 		}
 	}
-	for _, slots := range [...][]*Slot{t.slots, t.guests} {
+	for _, slots := range [...][]*Slot{t.startOrder, t.guests} {
 		for _, s := range slots {
 			for _, start := range s.start {
 				start(p)

@@ -81,6 +81,9 @@ const (
 	UnseenParents  = "parents that could not be seen at the start"
 )
 
+// ChangingSettings is a correction since release 1.3.0.
+const ChangingSettings = "settings, ratings and costs that read something which changes"
+
 // Since returns the entries of p.Model.Corrections[known:] that can affect the program's scenario.
 func Since(p *sim.Program, known int) (entries []string) {
 	all := p.Model.Corrections

@@ -116,6 +116,7 @@ func Model(own ...platform.Part) sim.Model {
 			compat.FailedMachines,
 			compat.BlindSensors,
 			compat.UnseenParents,
+			compat.ChangingSettings,
 		},
 	}, slices.Concat(Parts(), own)...)
 }

@@ -195,6 +195,7 @@ func (c *Call) Word(param string) string {
 // Draws tells that the function draws random numbers.
 func (c *Call) Draws() {
 	c.unit.fleetingUses++
+	c.unit.HasDrawn = true
 	if c.unit.steady {
 		c.Report("assign the random value to a variable first, or use \"every\" and \"if\"",
 			"%s draws random numbers, which is not allowed here", c.Name)

@@ -36,7 +36,10 @@ func (c Clock) nextMidnight(f *Frame) sim.Time {
 func (c Clock) TimeOfDay() *Expr {
 	e := &Expr{Type: NumberOf("s"), Drifts: true, Clocked: true, isTimeOfDay: true, usesTimeOfDay: true}
 	e.Number = func(f *Frame) float64 {
-		_, sinceMidnight := c.read(f.Now)
+		days, sinceMidnight := c.read(f.Now)
+		if f.traces() {
+			f.Trace.Note(days)
+		}
 		return sinceMidnight.Seconds()
 	}
 	e.Cross = func(float64) func(*Frame, float64) sim.Time { return c.crossing }
@@ -67,6 +70,9 @@ func (c Clock) Weekday(text func(string) uint64) *Expr {
 	e.Choices = Choices{Texts: names}
 	e.Handle = func(f *Frame) uint64 {
 		days, _ := c.read(f.Now)
+		if f.traces() {
+			f.Trace.Note(days)
+		}
 		return handles[(int64(c.FirstDay)+days)%int64(len(handles))]
 	}
 	return e

@@ -83,6 +83,10 @@ type Compiler struct {
 	OnTextComparison func(a, b *Expr)
 	// loopsAround counts the loops around the code, also those around the calls of its function.
 	loopsAround int
+	// HasDrawn is set by each call that draws random numbers.
+	HasDrawn bool
+	// decisions is what Traced was given, or nil.
+	decisions *Decisions
 	// excused counts the failures of constants that were deferred to run time; see Place.Excuses.
 	excused int
 	// fleetingUses counts the draws of random numbers and the uses of Frame.It.
@@ -316,6 +320,7 @@ func (u *unit) expr(n syntax.Expr, want Want) (e *Expr) {
 			e = f.at.Report("", "%s", f.reason)
 		}
 		u.note(e)
+		u.noteUse(e)
 		if e.inIt || e.fleeting {
 			u.fleetingUses++
 		}
@@ -446,7 +451,9 @@ func (u *unit) dot(n *syntax.DotExpr) *Expr {
 	list := u.members(of, u.start(n.Name))
 	for _, m := range list {
 		if m.Name == n.Name.Name {
-			return m.Get()
+			member := m.Get()
+			u.narrowUse(of, member)
+			return member
 		}
 	}
 	if of.Unlisted != nil {
@@ -507,6 +514,7 @@ func choose(at Place, test, a, b *Expr) *Expr {
 		bLow, bHigh := b.Range()
 		e.Number = either(is, a.Number, b.Number)
 		e.Veto = vetoOfChoice(test, a, b)
+		e.Rate = rateOfChoice(test, a, b)
 		e.Within(min(aLow, bLow), max(aHigh, bHigh))
 	default:
 		return at.Report("use an if statement", "%v cannot be chosen", a.Type)

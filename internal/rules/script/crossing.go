@@ -38,6 +38,17 @@ func rate(op syntax.Token, a, b *Expr) func(*Frame) float64 {
 	return nil
 }
 
+// rateOfChoice returns the rate of "a if test else b", or nil if that is not linear in time between
+// events. A value that only the time moves has none, since it may be the key of a table whose steps
+// are scheduled beforehand.
+func rateOfChoice(test, a, b *Expr) func(*Frame) float64 {
+	x, y := linear(a), linear(b)
+	if test.Drifts || test.fleeting || x == nil || y == nil || areClocked([]*Expr{a, b}) {
+		return nil
+	}
+	return either(test.Bool, x, y)
+}
+
 // nextChange returns Expr.Next of the comparison holds, or nil if it has none.
 func nextChange(op syntax.Token, a, b *Expr, holds func(*Frame) bool) func(*Frame) sim.Time {
 	below := op == syntax.LT || op == syntax.LE

@@ -20,6 +20,8 @@ type Frame struct {
 	Slots []uint64
 	// Steps counts the iterations of loops, up to MaxSteps.
 	Steps int
+	// Trace, unless nil, records the decisions of a value that was compiled with Compiler.Traced.
+	Trace *Trace
 	// lists holds copies of the lists that loops are going through.
 	lists []byte
 	// beforeRun is set while a function of constants is computed during compilation.

@@ -200,6 +200,9 @@ func compare(at Place, op syntax.Token, a, b *Expr) *Expr {
 		return at.Report("", "%v cannot be compared with %v", a.Type, op)
 	default:
 		e.Bool = order(op, a, b)
+		if at.Decides(a, b) {
+			e.Bool = tracedOrder(op, a, b)
+		}
 		e.Next = nextChange(op, a, b, e.Bool)
 	}
 	return e.From(a, b)

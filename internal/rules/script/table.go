@@ -125,8 +125,12 @@ func (t *Table) Compile(c *Call) *Expr {
 	e := (&Expr{Type: t.Value}).Within(t.low, t.high)
 	if t.Key.Kind == Number {
 		key := t.numberKey(c)
+		isTraced := c.Decides(key)
 		e.Number = func(f *Frame) float64 {
 			x := key.Number(f)
+			if isTraced && f.traces() {
+				t.traceRow(f.Trace, x)
+			}
 			y := t.at(x)
 			if math.IsNaN(y) {
 				c.Fail(f, lacks, c.Name, x, strings.TrimRight(" "+t.Key.Dim.Unit(), " "))

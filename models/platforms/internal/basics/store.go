@@ -11,7 +11,7 @@ import (
 
 type storeSettings struct {
 	Capacity platform.Number `unit:"own" above:"0" read:"steps" doc:"the maximum amount that it can hold, in any unit"`
-	Level    platform.Number `unit:"own" min:"0" optional:"yes" read:"start" doc:"its initial level; full by default"`
+	Level    platform.Number `unit:"own" min:"0" optional:"yes" read:"initial" doc:"its initial level; full by default"`
 	Drain    platform.Number `unit:"own/s" default:"0" read:"steps" command:"set_drain" doc:"the amount lost per unit of time; a negative value fills it"`
 }
 

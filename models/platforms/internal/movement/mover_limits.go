@@ -17,8 +17,8 @@ type limitSettings struct {
 	TurnRadius   float64         `param:"turn_radius" unit:"m" min:"1 mm" max:"1e6 m" optional:"yes" doc:"the minimum turn radius"`
 	Acceleration float64         `unit:"m/s2" min:"1e-6 m/s2" max:"1e6 m/s2" optional:"yes" doc:"the maximum acceleration; defaults to the deceleration"`
 	Deceleration float64         `unit:"m/s2" min:"1e-6 m/s2" max:"1e6 m/s2" optional:"yes" doc:"the maximum deceleration; defaults to the acceleration"`
-	StartSpeed   platform.Number `param:"start_speed" unit:"m/s" min:"0 m/s" optional:"yes" read:"start" doc:"its initial speed, if acceleration is limited; 0 by default"`
-	StartCourse  platform.Number `param:"start_course" unit:"deg" min:"-1e9 deg" max:"1e9 deg" optional:"yes" read:"start" doc:"its initial course, if a limit is set; defaults to the first course that it needs"`
+	StartSpeed   platform.Number `param:"start_speed" unit:"m/s" min:"0 m/s" optional:"yes" read:"initial" doc:"its initial speed, if acceleration is limited; 0 by default"`
+	StartCourse  platform.Number `param:"start_course" unit:"deg" min:"-1e9 deg" max:"1e9 deg" optional:"yes" read:"initial" doc:"its initial course, if a limit is set; defaults to the first course that it needs"`
 }
 
 // helm describes how the course and speed of a mover with limits change during one leg. The

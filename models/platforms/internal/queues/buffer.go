@@ -14,7 +14,7 @@ import (
 type bufferSettings struct {
 	Capacity platform.Number       `min:"0" max:"1e9" inf:"max" enum:"unlimited" default:"unlimited" read:"steps" doc:"the number of items that it has room for; with 0, a supplier waits until a consumer takes its item"`
 	Item     *platform.MessageType `optional:"yes" doc:"the message type that describes an item; without it, items are only counted"`
-	Level    platform.Number       `min:"0" default:"0" read:"start" doc:"the number of items at the start, whose fields are all zero; with inf, each get makes a new item, and what is put vanishes"`
+	Level    platform.Number       `min:"0" default:"0" read:"initial" doc:"the number of items at the start, whose fields are all zero; with inf, each get makes a new item, and what is put vanishes"`
 	labelSettings
 }
 
@@ -83,8 +83,6 @@ type buffer struct {
 	refused  lineSeries
 	// waiting holds the gauges blocked and starved, by direction.
 	waiting [2]lineSeries
-	// follows is set if the capacity follows the time.
-	follows bool
 	// portions is defined only if hasPortions is set.
 	portions    platform.State[portionsState]
 	hasPortions bool
@@ -138,7 +136,7 @@ func installBuffer(slot *platform.Slot, set *bufferSettings) {
 	slot.Later(b.defineReview)
 	slot.Later(b.defineBatches)
 	slot.OnStart(b.start)
-	b.follows = slot.Follow("capacity", set.Capacity, b.applyCapacity)
+	slot.Follow("capacity", set.Capacity, b.applyCapacity)
 	slot.OnSwitch(func(p *platform.Platform, _ bool) { b.changed(p) })
 	b.declareForks()
 	builtin.Removal(slot).Listen(slot, b.close)

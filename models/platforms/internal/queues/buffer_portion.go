@@ -53,7 +53,7 @@ func (b *buffer) definePortions() {
 func (b *buffer) receivePortion(p *platform.Platform, e portionErrand, most int) {
 	state := b.state.Of(p)
 	greatest := float64(state.Capacity)
-	if b.follows {
+	if b.Capacity.Changes() {
 		_, greatest = b.Capacity.Range()
 	}
 	if state.Endless || float64(e.Portion.Amount) <= max(greatest, 1) {

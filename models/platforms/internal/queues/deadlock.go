@@ -84,7 +84,7 @@ func (r *resource) addWaits(f *sim.Final, list []*standstill) []*standstill {
 		s := &standstill{slot: r.slot, owner: p.ID(), wanted: "%s, which %s holds"}
 		s.usual = min(longest, sim.Duration(f.End)/lastingShare)
 		s.room = state.Capacity
-		if most := capacities.of(p.ID()).Max; r.follows && most > float64(s.room) {
+		if most := capacities.of(p.ID()).Max; r.Capacity.Changes() && most > float64(s.room) {
 			s.room = int(most)
 		}
 		for j := range r.line.each(p) {
@@ -100,7 +100,7 @@ func (r *resource) addWaits(f *sim.Final, list []*standstill) []*standstill {
 			s.waits = slices.DeleteFunc(s.waits, func(w openWait) bool { return w.who == p.ID() })
 		}
 		for h := range r.holdings(p) {
-			if h.End == (sim.Ref{}) && !(r.overlaps() && r.follows) {
+			if h.End == (sim.Ref{}) && !(r.overlaps() && r.Capacity.Changes()) {
 				s.helpers = append(s.helpers, helper{who: h.Loan.User, amount: h.Loan.Amount})
 				s.room -= h.Loan.Amount
 			}

@@ -15,7 +15,7 @@ import (
 
 type dispatcherSettings struct {
 	Task *platform.MessageType       `doc:"the message type that describes a task; its first position field is the task's location"`
-	Cost platform.Formula[candidate] `unit:"own" default:"it.distance" doc:"the cost of each free responder; the lowest cost gets the task, and inf rules a responder out"`
+	Cost platform.Formula[candidate] `unit:"own" default:"it.distance" ahead:"yes" doc:"the cost of each free responder; the lowest cost gets the task, and inf rules a responder out"`
 	lineSettings
 }
 
@@ -74,6 +74,8 @@ type dispatcher struct {
 	roll        *platform.Roll
 	// births is nil unless a responder can have a platform.Birth that is not zero.
 	births *platform.State[birthsState]
+	// trends is nil unless the rating of a responder can change steadily.
+	trends *platform.State[trendsState]
 	// place is nil if a task has no position.
 	place func(*platform.Message) *sim.Vec
 	// nearest is set if the cost is the distance to the task, wherever the cost is not inf.
@@ -93,7 +95,7 @@ func DispatcherPart() platform.Part {
 		Name: "dispatcher", Author: builtin.Author, Version: 1,
 		Summary: "queues tasks and assigns each to one responder: the nearest free one, or the best according to a formula",
 		Doc: "Tasks are assigned by priority and then in order of arrival. A task that no free responder can take is " +
-			"skipped. If responders tie, the one that has been free longest is chosen. A task returns to its place in the " +
+			"skipped until one can. If responders tie, the one that has been free longest is chosen. A task returns to its place in the " +
 			"queue if its responder gives it back or is removed. The capacity is the number of responders that are free or " +
 			"busy. A dispatcher that is not working has no capacity and assigns no tasks. A dispatcher needs no radio and " +
 			"has no range limit.",
@@ -201,8 +203,8 @@ func (d *dispatcher) serve(p *platform.Platform) {
 }
 
 // candidate returns the responder as it is now, without a task.
-func (m *member) candidate(p *platform.Platform) candidate {
-	c := candidate{Contact: m.Last.Self, Rating: m.Last.Rating, Idle: p.Now().Sub(m.Since)}
+func (d *dispatcher) candidate(p *platform.Platform, m *member) candidate {
+	c := candidate{Contact: m.Last.Self, Rating: d.ratingOf(p, m), Idle: p.Now().Sub(m.Since)}
 	c.Time = p.Now()
 	c.Position = p.World().Space().Position(c.Motion, p.Now())
 	return c
@@ -242,7 +244,7 @@ func (d *dispatcher) bestOfAll(p *platform.Platform, task *platform.Message) (be
 }
 
 func (d *dispatcher) costOf(p *platform.Platform, m *member, task *platform.Message) float64 {
-	c := m.candidate(p)
+	c := d.candidate(p, m)
 	d.offer(p, &c, task)
 	return d.Cost.Of(p, c)
 }

@@ -65,7 +65,7 @@ func (s *sieve) survey(p *platform.Platform) {
 		if state.Members[i].Busy {
 			continue
 		}
-		c := state.Members[i].candidate(p)
+		c := s.candidate(p, &state.Members[i])
 		s.key = s.veto.AppendKey(s.key[:0], &c)
 		if s.byDistance {
 			s.key = appendPosition(s.key, c.Position)

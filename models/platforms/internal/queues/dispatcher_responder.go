@@ -10,7 +10,7 @@ import (
 
 type responderSettings struct {
 	Task   *platform.MessageType `doc:"the message type of the tasks that it accepts, which also determines its dispatcher"`
-	Rating platform.Number       `default:"0" read:"use" doc:"a number for use in the dispatcher's cost; computed when it becomes free, whenever it turns, and at each step of its tables"`
+	Rating platform.Number       `default:"0" read:"trend" doc:"a number for use in the dispatcher's cost, such as a skill or battery.share"`
 }
 
 type responderState struct {
@@ -61,6 +61,8 @@ type dispatching struct {
 	report sim.Event[responderReport]
 	// bornReport replaces report if any responder has a birth, and is otherwise nil.
 	bornReport *sim.Event[bornReport]
+	// trendReport replaces both while a rating changes steadily. It is nil if none can.
+	trendReport *sim.Event[trendReport]
 }
 
 // templateTask is a type of task in a template, which has at most one dispatcher and one responder
@@ -82,9 +84,15 @@ func dispatchingOf(slot *platform.Slot) *dispatching {
 		all.responders[templateTask{p.Template(), task}].receive(p, o)
 	})
 	all.report = platform.DefineEvent(slot, "report", sim.Interaction, func(p *platform.Platform, r responderReport) {
-		all.receive(p, bornReport{Report: r})
+		all.receive(p, trendReport{Report: bornReport{Report: r}})
 	})
-	slot.Later(func() { all.defineBirths(slot) })
+	slot.Later(func() {
+		all.defineBirths(slot)
+		all.defineTrends(slot)
+		for _, d := range all.desks {
+			d.defineLookout()
+		}
+	})
 	return all
 }
 
@@ -98,14 +106,16 @@ func (all *dispatching) defineBirths(slot *platform.Slot) {
 	if !hasBirths {
 		return
 	}
-	all.bornReport = new(platform.DefineEvent(slot, "born_report", sim.Interaction, all.receive))
+	all.bornReport = new(platform.DefineEvent(slot, "born_report", sim.Interaction,
+		func(p *platform.Platform, r bornReport) { all.receive(p, trendReport{Report: r}) }))
 	for _, d := range all.desks {
 		d.births = new(platform.DefineState[birthsState](d.slot))
 	}
 }
 
 // receive hands a report to the platform's dispatcher.
-func (all *dispatching) receive(p *platform.Platform, r bornReport) {
+func (all *dispatching) receive(p *platform.Platform, t trendReport) {
+	r := &t.Report
 	task := p.World().Messages()[r.Report.Task]
 	d := all.dispatchers[templateTask{p.Template(), task}]
 	if d == nil {
@@ -113,6 +123,7 @@ func (all *dispatching) receive(p *platform.Platform, r bornReport) {
 			"platform that has one",
 			p.World().TemplateName(r.Report.Self.Template), task.Name)
 	}
+	d.setTrend(p, r.Report.Self.ID, t.Rate)
 	d.receive(p, r.Report, r.Birth)
 }
 
@@ -124,10 +135,8 @@ func (all *dispatching) addDispatcher(d *dispatcher) {
 	all.dispatchers[key] = d
 	all.desks = append(all.desks, d)
 	d.slot.Later(func() {
-		for key := range all.responders {
-			if key.task == d.Task {
-				return
-			}
+		if d.hasResponder(func(*responder) bool { return true }) {
+			return
 		}
 		d.slot.Errorf("add a part to a platform, such as {is: responder, task: "+d.Task.Name+"}",
 			"no responder takes the tasks of %s", d.slot)
@@ -261,8 +270,13 @@ func (r *responder) report(p *platform.Platform, to sim.EntityID, m responderRep
 	m.Task = r.Task.New(p).Type
 	m.Gone = p.Removed()
 	m.Free = r.isFree(p, to)
+	rate := 0.0
 	if m.Free {
-		m.Rating = r.Rating.Of(p)
+		m.Rating, rate = r.Rating.Trend(p)
+	}
+	if rate != 0 {
+		r.dispatching.trendReport.Send(p.Context(), to, p.World().Lookahead(), trendReport{bornReport{m, p.Birth()}, rate})
+		return
 	}
 	if born := r.dispatching.bornReport; born != nil {
 		born.Send(p.Context(), to, p.World().Lookahead(), bornReport{m, p.Birth()})

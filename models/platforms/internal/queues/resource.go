@@ -98,8 +98,6 @@ type resource struct {
 	resizing   *platform.Member
 	// resized is the serving of the queue that follows a resize.
 	resized *platform.LateChange
-	// follows is set if the capacity follows the time.
-	follows bool
 	// tooMuch is the reason given to a request whose amount can never fit.
 	tooMuch platform.Text
 	// crew is defined only if shifts overlap.
@@ -150,7 +148,7 @@ func installResource(slot *platform.Slot, set *resourceSettings) {
 	})
 	checkWhole(slot, "capacity", set.Capacity)
 	slot.OnStart(r.applyCapacity)
-	r.follows = slot.Follow("capacity", set.Capacity, r.step)
+	slot.Follow("capacity", set.Capacity, r.step)
 	if set.OnFailure == "" {
 		slot.OnSwitch(func(p *platform.Platform, _ bool) { r.capacityChanged(p) })
 		slot.Later(func() { warnOfUnclearFailure(slot, set.ShiftEnd) })
@@ -160,7 +158,7 @@ func installResource(slot *platform.Slot, set *resourceSettings) {
 	type size struct {
 		Capacity float64 `param:"capacity" min:"0" max:"1e9"`
 	}
-	r.resizing = platform.Command(slot, "resize", "changes the capacity until the next step in the capacity setting",
+	r.resizing = platform.Command(slot, "resize", "changes the capacity until the capacity setting next changes",
 		func(p *platform.Platform, a size) {
 			if r.overlaps() {
 				r.changeCrew(p)
@@ -222,7 +220,7 @@ func (r *resource) capacityChanged(p *platform.Platform) {
 // that could be granted.
 func (r *resource) canFit(p *platform.Platform, amount int) bool {
 	most := float64(r.state.Of(p).Capacity)
-	if r.follows {
+	if r.Capacity.Changes() {
 		_, most = r.Capacity.Range()
 	}
 	return r.resizing.Used() || most < 1 || float64(amount) <= most

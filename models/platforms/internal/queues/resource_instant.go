@@ -16,7 +16,7 @@ func (r *resource) allowReviewAtOnce() {
 		return
 	}
 	hasPriorities := func(t *ticket) bool { return t.For == r.slot.Name() && t.hasPriorities }
-	canFall := r.resizing.Used() || canClose(r.slot, r.follows)
+	canFall := r.resizing.Used() || canClose(r.slot, r.Capacity.Changes())
 	r.steady = !canFall && !slices.ContainsFunc(r.lending.tickets, hasPriorities)
 	r.line.reviewAtOnce = r.reviewAtOnce
 }

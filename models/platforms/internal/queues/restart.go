@@ -98,13 +98,13 @@ func partOf(f *sim.Final, slot *platform.Slot, owner sim.EntityID) string {
 }
 
 // watchRestarts warns of the first tool whose piece cannot finish. It is for Slot.Later.
-func (t *tool) watchRestarts(follows bool) {
+func (t *tool) watchRestarts() {
 	r := restarter{
 		slot:      t.slot,
 		failures:  platform.Shared[basics.Failures](t.slot),
 		onFailure: t.OnFailure == restartHold,
 	}
-	if follows && t.ShiftEnd == restartHold {
+	if t.Open.Changes() && t.ShiftEnd == restartHold {
 		r.shifts = &t.Open
 	}
 	mayScrap := t.interrupted.Heard(t.slot.Template()) && (t.slot.Uses("cancel") || t.slot.Spawned())
@@ -133,7 +133,7 @@ func (in *interrupter) watchRestarts() {
 		failures:  in.failures,
 		onFailure: in.OnFailure == restartHold || (in.OnFailure == "" && in.ShiftEnd == restartHold),
 	}
-	if in.follows && in.ShiftEnd == restartHold && !in.resizing.Used() {
+	if in.Capacity.Changes() && in.ShiftEnd == restartHold && !in.resizing.Used() {
 		r.shifts = &in.Capacity
 	}
 	if !slices.Contains([]string{in.Preemption, in.ShiftEnd, in.OnFailure}, restartHold) {

@@ -65,7 +65,7 @@ func canClose(slot *platform.Slot, follows bool) bool {
 // defineReview makes a buffer that can close serve its errands last. Any other buffer serves them
 // at once, since nothing later in the instant could take away the room or the items.
 func (b *buffer) defineReview() {
-	if canClose(b.slot, b.follows) && judgesLast(b.slot.World()) {
+	if canClose(b.slot, b.Capacity.Changes()) && judgesLast(b.slot.World()) {
 		b.review = new(platform.DefineEvent(b.slot, "review", sim.Statistics,
 			func(p *platform.Platform, _ sim.None) { b.serve(p) }))
 	}

@@ -74,7 +74,7 @@ func installTool(slot *platform.Slot, set *toolSettings) {
 		t.done.Raise(p, sim.None{})
 	})
 	slot.OnStart(t.applyOpen)
-	follows := slot.Follow("open", set.Open, t.applyOpen)
+	slot.Follow("open", set.Open, t.applyOpen)
 	slot.OnOffOrFailed(t.update)
 	work := platform.Command(slot, "work", "works on a piece for a time", t.work)
 	platform.EndsWith(work, t.done, t.dropped)
@@ -88,7 +88,7 @@ func installTool(slot *platform.Slot, set *toolSettings) {
 	slot.Later(func() {
 		t.busy = defineBusyTools(slot)
 		t.declareForks(work)
-		t.watchRestarts(follows)
+		t.watchRestarts()
 		if set.OnFailure == "" {
 			warnOfUnclearFailure(slot, resumeHold)
 		}

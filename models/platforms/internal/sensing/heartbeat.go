@@ -32,7 +32,7 @@ type heartbeats struct{ sent, watched bool }
 
 type heartbeatSettings struct {
 	Every platform.Number `unit:"s" above:"0 s" read:"start" doc:"the time between beats"`
-	First platform.Number `unit:"s" min:"0 s" default:"0 s" read:"start" doc:"the time from the platform's start to the first beat"`
+	First platform.Number `unit:"s" min:"0 s" default:"0 s" read:"initial" doc:"the time from the platform's start to the first beat"`
 	Radio string          `optional:"yes" doc:"the radio that sends the beats, if there are several"`
 }
 
