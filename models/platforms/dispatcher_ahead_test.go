@@ -76,14 +76,18 @@ func TestAWaitingTaskIsAssignedAsSoonAsAResponderCanTakeIt(t *testing.T) {
 		{"it.distance if open else inf", "0", "", 700},
 		{"uniform(0, 1) if open else inf", "0", "", 700},
 	} {
-		for lookahead, late := range map[string]float64{"0": 1e-3, "100 ms": 0.201} {
+		for _, layout := range []struct {
+			lookahead string
+			late      float64
+			regions   []int
+		}{{"0", 1e-3, nil}, {"100 ms", 0.201, []int{2, 3}}} {
 			t.Run(c.cost+" "+c.rating+" "+c.rules, func(t *testing.T) {
-				r := waitingCall(t, lookahead, c.cost, c.rating, c.rules).Run(2, 3)
+				r := waitingCall(t, layout.lookahead, c.cost, c.rating, c.rules).Run(layout.regions...)
 				if c.want == never {
 					r.Expect("sent.count", 0, 0)
 					return
 				}
-				r.Expect("sent.max", c.want, late)
+				r.Expect("sent.max", c.want, layout.late)
 			})
 		}
 	}

@@ -15,6 +15,7 @@ import (
 func stepping(t *testing.T, count int, parts, rules string, own ...platform.Part) *platformtest.Case {
 	return platformtest.New(t, platforms.Model(own...), fmt.Sprintf(`
 end: 1000 s
+lookahead: 100 ms
 tables:
   k: {between: step, rows: {0 s: 1, 100 s: 0, 200 s: 2}}
   life: {between: step, rows: {0 s: 1000 s, 100 s: 25 s, 150 s: 1e9 s}}
@@ -94,7 +95,7 @@ func TestPartsFollowWhatTheirSettingsRead(t *testing.T) {
 		want         float64
 	}{
 		{`x: {is: mover, speed: "min(gain, 2) * 2 m/s"}`, double + trip, 300},
-		{`x: {is: mover, speed: "min(gain, 2) * k(now) * 2 m/s"}`, `{at: 50 s, do: gain = 2}, ` + trip, 287.5},
+		{`x: {is: mover, speed: "clamp(gain, 0, 2) * k(now) * 2 m/s"}`, `{at: 50 s, do: gain = 2}, ` + trip, 287.5},
 		{`x: {is: mover, speed: 2 m/s if now < gain * 150 s else 1 m/s}`, double + trip, 700},
 		{"x: {is: mover, speed: 2 m/s if position.y < 200 m else 4 m/s}", trip, 300},
 		{"x: {is: mover, speed: 2 m/s if tank.share > 0.5 else 4 m/s}" + tank, trip, 300},
