@@ -117,10 +117,10 @@ func (c partCase) varied(t *testing.T, name, value, factor string) *platformtest
 	text = strings.NewReplacer(
 		"model: platforms\n", "",
 		"  post: {", "  post: {extends: timed, ",
-		"  buoy: {", `  timed: {vars: {gain: 1}, rules: [{when: now >= 2 s, do: "gain = 0.01; signature = 0.01"}]}`+
+		"  buoy: {", `  timed: {vars: {gain: 1}, rules: [{when: now >= 1.7 s, do: "gain = 0.01; signature = 0.01"}]}`+
 			"\n  buoy: {extends: timed, ",
 	).Replace(text)
-	text += "tables: {factor: {rows: {0 s: 1, 2 s: 0.01}}}\n"
+	text += "tables: {factor: {rows: {0 s: 1, 1.7 s: 0.01}}}\n"
 	return platformtest.New(t, platforms.Model(), text, files...)
 }
 
