@@ -2,6 +2,7 @@ package platform
 
 import (
 	"math"
+	"slices"
 
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
@@ -36,7 +37,20 @@ func (f Formula[T]) Drifts() bool {
 // ReadsState reports whether an event of the platform may change the formula for the same record. It
 // is for Slot.Later.
 func (f Formula[T]) ReadsState() bool {
-	return f.number.inputs != nil && f.number.inputs.changedByEvents() != ""
+	ins := f.number.inputs
+	return ins != nil && (ins.changedByEvents() != "" || ins.followsMotion())
+}
+
+// Inputs returns a hash of what a formula that ReadsState reads. Unless the hash is complete, the
+// formula may also change while the hash does not.
+func (f Formula[T]) Inputs(p *Platform) (hash uint64, complete bool) {
+	ins := f.number.inputs
+	escapes := func(in settingInput) bool { return in.changesAtEvents() && !in.isHashed() }
+	if ins.followsMotion() || slices.ContainsFunc(ins.list, escapes) {
+		return 0, false
+	}
+	complete = p.try(func(frame *script.Frame) { hash = ins.hash(frame) })
+	return hash, complete
 }
 
 // NextTurn returns the first time from now on, and before a limit, at which a formula with the tag

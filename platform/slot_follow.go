@@ -89,7 +89,7 @@ func (n Number) rate(p *Platform) float64 {
 
 func (n Number) stepsInTime() bool { return n.expr.Drifts && n.expr.Clocked && n.expr.Next != nil }
 
-func (n Number) drifts() bool { return n.expr.Drifts && !n.inputs.standsStill() }
+func (n Number) drifts() bool { return n.inputs.drifts && !n.inputs.standsStill() }
 
 // canBeFollowed reports whether all changes of the number happen at times that can be found.
 func (n Number) canBeFollowed() bool {

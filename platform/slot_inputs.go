@@ -14,6 +14,7 @@ type settingInputs struct {
 	// reading is the setting's tag read.
 	reading string
 	draws   bool
+	drifts  bool
 	// hasRecord is set for a Formula.
 	hasRecord bool
 	// isFollowed is set by Slot.Follow.
@@ -104,12 +105,24 @@ func (ins *settingInputs) standsStill() bool {
 	return ins.drifting() == "" && slices.ContainsFunc(ins.list, seemsToDrift)
 }
 
-// hash returns a hash of the inputs that are single values, and that only events change.
+// followsMotion reports whether the setting changes with the position of its platform.
+func (ins *settingInputs) followsMotion() bool {
+	isPosition := func(in settingInput) bool { return in.isPosition }
+	return ins.drifts && ins.template.canMove() && slices.ContainsFunc(ins.list, isPosition)
+}
+
+// isHashed reports whether the input is a single value that only events change.
+func (in settingInput) isHashed() bool {
+	kinds := []script.Kind{script.Number, script.Handle, script.Bool}
+	return in.value != nil && !in.drifts && slices.Contains(kinds, in.value.Type.Kind)
+}
+
+// hash returns a hash of the inputs for which isHashed holds.
 func (ins *settingInputs) hash(f *script.Frame) uint64 {
 	var hash script.Trace
 	for _, in := range ins.list {
 		switch e := in.value; {
-		case e == nil || in.drifts:
+		case !in.isHashed():
 		case e.Type.Kind == script.Number && !math.IsNaN(e.Number(f)):
 			hash.Note(int64(math.Float64bits(e.Number(f))))
 		case e.Type.Kind == script.Handle:

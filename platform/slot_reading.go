@@ -78,6 +78,7 @@ func (s *Slot) compileSetting(node scenario.Node, in *scope, want script.Want) (
 	c.settingInputs = inputs
 	c.scripts.HasDrawn = false
 	c.scripts.Traced(inputs.decisions, func() { e = c.values.expression(node, in, want) })
+	inputs.drifts = e.Drifts
 	inputs.draws = c.scripts.HasDrawn
 	c.settingInputs = outer
 	c.scripts.HasDrawn = outerDraws

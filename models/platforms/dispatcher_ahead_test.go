@@ -74,6 +74,7 @@ func TestAWaitingTaskIsAssignedAsSoonAsAResponderCanTakeIt(t *testing.T) {
 		{"0 if it.idle >= 1 d else inf", "0", "", 86400},
 		{"0 if time_of_day >= it.task.needs * 10 h and now > 1 d else inf", "0", "", 33 * 3600},
 		{"it.distance if open else inf", "0", "", 700},
+		{"0 if distance(it.position) < 1 km else inf", "0", passes, 1304.606},
 		{"uniform(0, 1) if open else inf", "0", "", 700},
 	} {
 		for _, layout := range []struct {
@@ -120,4 +121,37 @@ func TestOnlyACostThatCanTurnBetweenReportsIsCorrected(t *testing.T) {
 			t.Errorf("cost %s, rating %s: affected is %v, want %v", c.cost, c.rating, got, c.want)
 		}
 	}
+}
+
+// A rule that touches the dispatcher every 10 ms makes it review its tasks, as a plain loop would.
+func TestCruisingVansAreSentWhenPollingWouldSendThem(t *testing.T) {
+	run := func(poll string) *platformtest.Result {
+		return platformtest.New(t, platforms.Model(), `
+end: 10 min
+lookahead: 0
+messages: {call: {at: position}}
+areas: {town: {centre: [0 m, 0 m], radius: 1 km}}
+templates:
+  centre:
+    vars: {reach: 100 m}
+    parts: {desk: {is: dispatcher, task: call, cost: it.distance if it.distance < reach else inf}}
+    rules:
+      - {every: 20 s, do: "desk.add(call(anywhere(town)), patience=3 min)"}
+      - {every: 70 s, do: reach = 250 m - reach}
+      - {on: desk.assigned, do: "observe(waited, it.elapsed)"}
+      - {every: 10 ms, if: `+poll+`, do: "desk.switch_off(); desk.switch_on()"}
+  van:
+    parts: {crew: {is: responder, task: call}, move: {is: mover, speed: 20 m/s}}
+    rules:
+      - {on: start, do: move.wander(town)}
+      - {on: crew.assigned, after: 5 s, do: crew.finish()}
+platforms: [{template: centre}, {template: van, count: 4, in: town}]`).Run()
+	}
+	polled := run("true")
+	if polled.Number("waited.count") < 10 {
+		t.Fatalf("only %v calls were served", polled.Number("waited.count"))
+	}
+	exact := run("false")
+	exact.Expect("waited.count", polled.Number("waited.count"), 0)
+	exact.Expect("waited.mean", polled.Number("waited.mean"), 0.01)
 }

@@ -76,6 +76,8 @@ type dispatcher struct {
 	births *platform.State[birthsState]
 	// trends is nil unless the rating of a responder can change steadily.
 	trends *platform.State[trendsState]
+	// lookout is nil unless the cost can stop being inf without a report or a new task.
+	lookout *lookout
 	// place is nil if a task has no position.
 	place func(*platform.Message) *sim.Vec
 	// nearest is set if the cost is the distance to the task, wherever the cost is not inf.
@@ -262,6 +264,7 @@ func newsOf(p *platform.Platform, j *job[platform.Message], responder sim.Entity
 // receive handles the report of a responder.
 func (d *dispatcher) receive(p *platform.Platform, r responderReport, birth platform.Birth) {
 	state := d.state.Of(p)
+	d.lookout.forget(p, r.Self.ID)
 	fleet := d.fleet(p)
 	at, known := state.find(r.Self.ID)
 	if known {

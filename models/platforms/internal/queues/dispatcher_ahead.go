@@ -92,17 +92,28 @@ func (d *dispatcher) ratingOf(p *platform.Platform, m *member) float64 {
 	return m.Last.Rating + fp.Unfused(rate*p.Now().Sub(m.Last.Self.Time).Seconds())
 }
 
+// turn is the first time at which a free responder may be able to take a waiting task.
+type turn struct {
+	ID sim.EntityID
+	At sim.Time
+}
+
 type lookoutState struct {
-	// Wake is the event at which a responder may become able to take a task.
-	Wake sim.Ref
-	// Wake allows for the reports that came before Searched, and for the tasks up to Arrivals. They
-	// are examined again only with a newer task or report, and when Wake has come.
-	Searched sim.Time
+	// Turns is ordered by ID. A responder that is not listed has yet to be examined.
+	Turns []turn
+	// Turns allows for the tasks up to Arrivals, and for the Inputs of the cost.
 	Arrivals int64
-	// Urged is one tick after the last instant at which the lookout asked for a review at once, and
-	// Orders is the number of orders at that time.
+	Inputs   uint64
+	// Wake is the event at the first of Turns.
+	Wake sim.Ref
+	// Urged is one tick after the last instant at which the lookout asked for a review, and Orders
+	// is the number of orders at that time.
 	Urged  sim.Time
 	Orders int64
+}
+
+func (s *lookoutState) find(id sim.EntityID) (at int, known bool) {
+	return slices.BinarySearchFunc(s.Turns, id, func(t turn, id sim.EntityID) int { return cmp.Compare(t.ID, id) })
 }
 
 // lookout wakes a dispatcher whose cost may stop being inf without a report or a new task.
@@ -132,52 +143,58 @@ func (d *dispatcher) defineLookout() {
 		return
 	}
 	l.own = platform.DefineState[lookoutState](d.slot)
-	l.wake = platform.DefineEvent(d.slot, "turn", sim.State, func(p *platform.Platform, _ sim.None) {
-		own := l.own.Of(p)
-		own.Wake = sim.Ref{}
-		own.Searched = 0
-		d.line.changed(p)
-	})
-	d.slot.OnFork(func(p *platform.Platform) { l.own.Of(p).Searched = 0 }) // the cost may be another
+	l.wake = platform.DefineEvent(d.slot, "turn", sim.State,
+		func(p *platform.Platform, _ sim.None) { l.own.Of(p).Wake = sim.Ref{} })
+	d.slot.OnFork(func(p *platform.Platform) { l.own.Of(p).Turns = nil }) // the cost may be another
 	d.slot.AfterEvents(l.await)
+	d.lookout = l
 }
 
-// await schedules the next review that no report or task will cause.
+// forget is called when a responder has reported. l may be nil.
+func (l *lookout) forget(p *platform.Platform, id sim.EntityID) {
+	if l == nil {
+		return
+	}
+	own := l.own.Of(p)
+	if at, known := own.find(id); known {
+		own.Turns = slices.Delete(own.Turns, at, at+1)
+	}
+}
+
+// await asks for a review if a free responder can take a waiting task, and otherwise schedules the
+// next time at which one may.
 func (l *lookout) await(p *platform.Platform) {
 	own := l.own.Of(p)
-	line := l.line.state.Of(p)
 	state := l.state.Of(p)
-	if !l.slot.Working(p) || len(line.Jobs) == 0 || state.Busy == len(state.Members) {
-		own.Searched = 0
+	if !l.slot.Working(p) || len(l.line.jobs(p)) == 0 || state.Busy == len(state.Members) {
+		own.Turns = nil
 		platform.Reschedule(p, l.wake, &own.Wake, sim.Never)
 		return
 	}
-	if line.Due {
+	if l.line.state.Of(p).Due {
 		return
 	}
 	if l.byState {
-		own.Searched = 0
-	}
-	next := l.nextTurn(p, own)
-	own.Searched = p.Now()
-	own.Arrivals = line.Arrivals
-	if next == p.Now() {
-		// A cost that is inf by chance would otherwise be drawn until it is not.
-		if own.Urged == p.Now()+1 && own.Orders == state.Orders {
-			return
+		inputs, complete := l.Cost.Inputs(p)
+		if !complete || inputs != own.Inputs {
+			own.Turns = nil
 		}
+		own.Inputs = inputs
+	}
+	next, isAble := l.updateTurns(p, own)
+	platform.Reschedule(p, l.wake, &own.Wake, next)
+	// A cost that is inf by chance must not be drawn again and again until it is not.
+	wasInVain := own.Urged == p.Now()+1 && own.Orders == state.Orders
+	if isAble && !wasInVain {
 		own.Urged = p.Now() + 1
 		own.Orders = state.Orders
+		l.line.scheduleReview(p)
 	}
-	platform.Reschedule(p, l.wake, &own.Wake, next)
 }
 
-// nextTurn returns the first time at which a free responder may be able to take a waiting task.
-func (l *lookout) nextTurn(p *platform.Platform, own *lookoutState) sim.Time {
-	next := sim.Never
-	if own.Searched > 0 && own.Wake != (sim.Ref{}) {
-		next = own.Wake.At
-	}
+// updateTurns examines the free responders with the new tasks, and with all tasks if they have no
+// turn ahead. It returns the first turn that is ahead, and whether one can take a task now.
+func (l *lookout) updateTurns(p *platform.Platform, own *lookoutState) (next sim.Time, isAble bool) {
 	var all, fresh []*job[platform.Message]
 	for j := range l.line.each(p) {
 		all = append(all, j)
@@ -185,6 +202,8 @@ func (l *lookout) nextTurn(p *platform.Platform, own *lookoutState) sim.Time {
 			fresh = append(fresh, j)
 		}
 	}
+	own.Arrivals = l.line.state.Of(p).Arrivals
+	next = sim.Never
 	members := l.state.Of(p).Members
 	for i := range members {
 		m := &members[i]
@@ -192,16 +211,27 @@ func (l *lookout) nextTurn(p *platform.Platform, own *lookoutState) sim.Time {
 		if m.Busy || horizon <= p.Now() {
 			continue
 		}
+		at, known := own.find(m.Last.Self.ID)
+		if !known {
+			own.Turns = slices.Insert(own.Turns, at, turn{m.Last.Self.ID, p.Now()})
+		}
+		t := &own.Turns[at]
 		tasks := fresh
-		if m.Last.Self.Time.Add(p.World().Lookahead()) >= own.Searched {
+		if t.At <= p.Now() {
 			tasks = all
+			t.At = sim.Never
 		}
 		for _, j := range tasks {
-			limit := min(next, horizon, max(j.Deadline, p.Now()).Add(1))
-			next = min(next, l.turnOf(p, m, &j.What, limit))
+			limit := min(t.At, horizon, max(j.Deadline, p.Now()).Add(1))
+			t.At = min(t.At, l.turnOf(p, m, &j.What, limit))
+		}
+		if t.At == p.Now() {
+			isAble = true
+		} else {
+			next = min(next, t.At)
 		}
 	}
-	return next
+	return next, isAble
 }
 
 func (l *lookout) turnOf(p *platform.Platform, m *member, task *platform.Message, limit sim.Time) sim.Time {
