@@ -21,21 +21,21 @@ const (
 	slopeStep = sim.Millisecond
 )
 
-// Decides reports whether a decision of a formula with the tag ahead may depend on the field of T at
-// an offset.
+// Decides reports whether a decision of a formula with the tag ahead may depend on the field of T
+// at an offset.
 func (f Formula[T]) Decides(offset uintptr) bool {
 	return f.number.inputs != nil && f.number.inputs.decisions.Read(offset)
 }
 
-// Drifts reports whether a decision of a formula with the tag ahead may turn between events, for the
-// same record, and at other times than those of Slot.Follow. It is for Slot.Later.
+// Drifts reports whether a decision of a formula with the tag ahead may turn between events, for
+// the same record, and at other times than those of Slot.Follow. It is for Slot.Later.
 func (f Formula[T]) Drifts() bool {
 	n := f.number
 	return n.inputs != nil && n.inputs.decisions.Any && n.drifts() && !n.stepsInTime()
 }
 
-// ReadsState reports whether an event of the platform may change the formula for the same record. It
-// is for Slot.Later.
+// ReadsState reports whether an event of the platform may change the formula for the same record.
+// It is for Slot.Later.
 func (f Formula[T]) ReadsState() bool {
 	ins := f.number.inputs
 	return ins != nil && (ins.changedByEvents() != "" || ins.followsMotion())

@@ -81,7 +81,7 @@ type Part struct {
 //   - "start": once, when the platform starts, although the value applies for the platform's life;
 //   - "steps": at the start, and when Slot.Follow tells of a change. The tag command may name a
 //     command of the part that sets the value;
-//   - "trend": like "steps", but the part reads it with Number.Trend, so the value may change steadily;
+//   - "trend": like "steps", but the part reads it with Number.Trend, so it may change steadily;
 //   - "use": at each use, which is the default;
 //   - "wait": when a wait of that length begins. If the Number is Exponential, the part also follows it.
 //

@@ -11,7 +11,7 @@ import (
 	"github.com/simnode/simnode/scenario"
 )
 
-// This file refuses a setting whose value changes during a run in a way that its part cannot follow.
+// This file refuses a setting that changes during a run in a way that its part cannot follow.
 
 // The values of the tag read, which says when a part reads a setting.
 const (
@@ -104,7 +104,7 @@ func (s *Slot) settingAround(node scenario.Node) (reflect.StructField, bool) {
 	return reflect.StructField{}, false
 }
 
-// refuseMissedChange refuses a number if the part would miss a change of it. All rules must be known.
+// refuseMissedChange refuses a number if the part would miss a change of it. It needs all rules.
 func (s *Slot) refuseMissedChange(n Number) {
 	f, ok := s.settingAround(*n.node)
 	if !ok || !n.Changes() {
