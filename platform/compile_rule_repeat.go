@@ -31,11 +31,23 @@ func (r *rule) repeating(t *template, act func(*Platform)) func(*Platform) {
 			rep.isAwaiting = true
 		}
 	}
+	for _, setting := range t.lateSettings {
+		if slices.ContainsFunc(setting.inputs.list, r.assigns) {
+			setting.change.awaiting |= r.bit
+			rep.isAwaiting = true
+		}
+	}
 	if rep.isAwaiting && t.late.template == nil {
 		t.late = State[lateChanges]{t, t.addField("late_changes", reflect.TypeFor[lateChanges]())}
 	}
 	r.repetition = rep
 	return func(p *Platform) { r.actAndRearm(p, act) }
+}
+
+// assigns reports whether the rule's action changes a variable that a setting reads.
+func (r *rule) assigns(input settingInput) bool {
+	isOfVariable := func(c script.Change) bool { return c.Name == input.variable.Name }
+	return input.variable != nil && slices.ContainsFunc(r.changes, isOfVariable)
 }
 
 // watchVariables adds the variables, and the attributes of every platform, that the action assigns

@@ -41,6 +41,8 @@ type template struct {
 	startOrder []*Slot
 	// watchedSettings counts the first of conditions, which watch settings.
 	watchedSettings int
+	// lateSettings holds what LateChange.AlsoBy was given.
+	lateSettings []lateSetting
 	// guests holds the slots from Slot.Guests that must be told of starts and switches.
 	guests []*Slot
 	// announced holds the slots of which others see whether they work.

@@ -155,6 +155,21 @@ platforms: [{template: ship}]`).Run(2)
 	r.Expect("got.max", 300, 0.3)
 }
 
+func TestARuleThatAddsStaffRunsAgainOnlyWhenTheQueueHasBeenServed(t *testing.T) {
+	platformtest.New(t, platforms.Model(), `
+end: 1 h
+templates:
+  shop:
+    vars: {staff: 1}
+    parts: {till: {is: resource, capacity: staff}}
+    process: "for i in range(6): spawn(customer)"
+    rules: [{when: now > 1 min and till.waiting > 2 and staff < 10, do: staff += 1}]
+  customer:
+    parts: {turn: {is: ticket, for: till}}
+    process: wait(turn.request(hold=10 min)); remove()
+platforms: [{template: shop}]`).Run().Expect("shop.till.capacity.max", 4, 0)
+}
+
 func TestAPartOfAUserFollowsAVariable(t *testing.T) {
 	type dialSettings struct {
 		Value platform.Number `read:"steps"`

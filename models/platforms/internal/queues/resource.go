@@ -169,6 +169,7 @@ func installResource(slot *platform.Slot, set *resourceSettings) {
 			}
 		}).Sets()
 	r.resized = platform.DefineLateChange(slot.Name(), r.resizing)
+	r.resized.AlsoBy(set.Capacity)
 	r.declareForks()
 	builtin.Removal(slot).Listen(slot, r.releaseAll)
 	slot.Later(func() {

@@ -30,6 +30,9 @@ func (r *resource) step(p *platform.Platform) {
 		r.changeCrew(p)
 	}
 	r.resize(p, capacity)
+	if r.line.state.Of(p).Due {
+		r.resized.Postpone(p)
+	}
 }
 
 // changeCrew leaves the work under way to the crew that goes off duty.
