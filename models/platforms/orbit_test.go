@@ -81,6 +81,7 @@ func TestLegsKeepTheToleranceOverThePolesAndTheDateLineInAllLayouts(t *testing.T
 		r := inOrbit(t, fmt.Sprintf(`
 start: 2006-06-25 07:00:00
 end: 2 h
+ranges: ground
 templates:
   satellite:
     parts: {orbit: {is: orbiter, tolerance: %g m}}

@@ -360,6 +360,7 @@ const scenario = `
 model: platforms
 end: 10 min
 space: {kind: earth}
+ranges: ground
 templates:
   jet:
     parts: {move: {is: mover, speed: 100 m/s}, eye: {is: sensor, range: 2 km, every: 1 min}}
