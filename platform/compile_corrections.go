@@ -5,6 +5,7 @@ import (
 
 	"github.com/simnode/simnode/internal/compat"
 	"github.com/simnode/simnode/internal/compat/ruleset"
+	"github.com/simnode/simnode/scenario"
 )
 
 // filesRead tells which sorts of geographic files a scenario has read.
@@ -51,8 +52,7 @@ func (c *compiler) excludeCorrections() {
 		{ruleset.QueueTies.String(), c.world.instant && (queues || c.hasPart("buffer"))},
 		{ruleset.PromptStop.String(), c.world.instant && c.stops},
 		{ruleset.BirthOrder.String(), c.world.instant && slices.ContainsFunc(c.world.templates, isSpawned)},
-		// The counters of losses came with this version, and earlier states lack them.
-		{ruleset.CutHolds.String(), c.hasSlot(awaitsHold) || slices.ContainsFunc(c.world.templates, countsLosses)},
+		{ruleset.CutHolds.String(), c.hasSlot(awaitsHold)},
 		{ruleset.NamesInLoops.String(), c.scripts.FreesNameInLoop},
 		{compat.RepeatingRules, slices.ContainsFunc(c.world.templates, hasRepeatingRule)},
 		{compat.SharedLabels, c.hasSlot(sharesLabelsByDefault)},
@@ -61,6 +61,10 @@ func (c *compiler) excludeCorrections() {
 		{compat.FailedMachines, slices.ContainsFunc(c.world.templates, sparesMachine)},
 		{compat.BlindSensors, slices.ContainsFunc(c.world.templates, mayHoldWhileBlind)},
 		{compat.UnseenParents, c.world.testsUnnamedParents()},
+		{compat.WithdrawnCommands, c.hasProcess((*process).withdraws)},
+		{compat.OwnCommands, c.hasProcess(awaitsOwnEvent)},
+		{compat.LastingEvents, c.hasProcess(awaitsLastingEvent) || c.hasSlot(repeatsBound)},
+		{compat.FailingResources, c.hasSlot(failsWithoutSetting)},
 	} {
 		if !correction.used {
 			c.builder.UnaffectedBy(correction.entry)
@@ -87,8 +91,6 @@ func sparesMachine(t *template) bool {
 
 func isSpawned(t *template) bool { return t.spawned }
 
-func countsLosses(t *template) bool { return len(t.lossCounters) > 0 }
-
 func watches(t *template) bool { return len(t.watchers) > 0 }
 
 func iteratesOverChanges(s *Slot) bool {
@@ -108,4 +110,48 @@ func hasRangeError(s *Slot) bool { return s.Setting("range_error").Exists() }
 func stepsOutsideQueues(s *Slot) bool {
 	ofQueue := slices.Contains([]string{"resource", "dispatcher", "responder"}, s.part.Name)
 	return len(s.followed) > 0 && !ofQueue
+}
+
+func (c *compiler) hasProcess(test func(*process) bool) bool {
+	has := func(t *template) bool { return slices.ContainsFunc(t.processes, test) }
+	return slices.ContainsFunc(c.world.templates, has)
+}
+
+func awaitsOwnEvent(pr *process) bool {
+	return pr.awaitsEvent(func(s *signal) bool { return pr.ownCommandOf(s) != nil })
+}
+
+func awaitsLastingEvent(pr *process) bool {
+	return pr.awaitsEvent(func(s *signal) bool { return s.lasts != nil })
+}
+
+// repeatsBound reports whether a script hears a store's event that a command may repeat.
+func repeatsBound(s *Slot) bool {
+	if s.part.Name != "store" {
+		return false
+	}
+	isHeard := func(name string) bool {
+		return slices.ContainsFunc(s.signals, func(event *signal) bool {
+			return event.name == name && event.scriptListeners(s.template) > 0
+		})
+	}
+	fills := s.Uses("fill") || s.Uses("add") || s.Uses("set_drain")
+	drains := s.Uses("take") || s.Uses("set_drain")
+	return (fills && isHeard("full")) || (drains && isHeard("empty"))
+}
+
+// failsWithoutSetting reports whether a resource lacks on_failure, although it can fail.
+func failsWithoutSetting(s *Slot) bool {
+	if s.part.Name != "resource" || s.Setting("on_failure").Exists() {
+		return false
+	}
+	isNamed := func(item scenario.Node) bool { return s.compiler.source.resolved(item).Text() == s.name }
+	breaks := func(other *Slot) bool {
+		if other.part.Name != "failure" {
+			return false
+		}
+		parts := other.Setting("parts")
+		return !parts.Exists() || slices.ContainsFunc(parts.Items(), isNamed)
+	}
+	return s.Uses("fail") || slices.ContainsFunc(s.template.slots, breaks)
 }

@@ -68,8 +68,11 @@ func (t *template) compileProcess(node scenario.Node, isInList bool) {
 	if slices.ContainsFunc(pr.waits, func(w *processWait) bool { return w.timed >= 0 && len(w.causes) > 1 }) {
 		pr.deadline = defineEvent(c, pr.name+"-deadline", sim.Statistics, timedWith(pr.label, pr.onTimer))
 	}
-	t.isReadAtEnd = t.isReadAtEnd || pr.hasCommands() // for the lines in a warning of deadlock
 	pr.addLocals(t)
+	pr.followCommands(t)
+	pr.addWithdrawal(t)
+	pr.addTold(t)
+	t.isReadAtEnd = t.isReadAtEnd || pr.hasCommands() // for the lines in a warning of deadlock
 	c.world.started.s.listen(t, listener{ruleRank, timed(pr.label, pr.start)})
 	pr.listen(t)
 	pr.watchConditions(t)
@@ -83,6 +86,8 @@ func (pr *process) compileWait(t *template, call *script.Wait) *processWait {
 		switch {
 		case c.condition != nil:
 			w.conditions = append(w.conditions, i)
+		case c.event != nil:
+			w.events = append(w.events, i)
 		case c.duration != nil && w.timed >= 0:
 			call.ArgAt(i).Report("write min(a, b)", "a wait takes at most one duration")
 		case c.duration != nil:
@@ -95,7 +100,14 @@ func (pr *process) compileWait(t *template, call *script.Wait) *processWait {
 		return w
 	}
 	w.offerRecords()
-	w.reviewCommands()
+	for _, i := range w.events {
+		e := pr.awaitLastCall(w.causes[i].event)
+		if e != nil && e.move != nil && w.IsTested && len(w.causes) == 1 {
+			e.move.prepare()
+			w.IfThwarted = e.done.layout
+		}
+	}
+	w.reviewCommands(t)
 	return w
 }
 
@@ -135,7 +147,7 @@ func (t *template) compileCause(call *script.Wait, i int) cause {
 	read := c.scripts.Read(func() *script.Expr { return call.Arg(i) })
 	switch e := read.Expr; e.Type.Kind {
 	case script.Bool:
-		return cause{condition: t.afterFirstLook(read, t.sightings[seen:]), reads: read.Names}
+		return cause{condition: t.afterFirstLook(read, t.sightings[seen:])}
 	case script.Number:
 		notNegative, _ := c.common.limitOf(`min:"0 s"`, e.Type)
 		return cause{duration: notNegative.enforce(notNegative.postponed(e, at), func(f *script.Frame, problem string) {
@@ -195,28 +207,61 @@ func (t *template) addLocal(field string, l script.Local) keptLocal {
 	}
 }
 
+// addTold gives a bit to each lasting event that is the first cause of a wait.
+func (pr *process) addTold(t *template) {
+	var events []*signal
+	for _, w := range pr.waits {
+		if s := w.causes[0].event; s != nil && s.lasts != nil && !slices.Contains(events, s) {
+			events = append(events, s)
+		}
+	}
+	if events == nil {
+		return
+	}
+	name := fmt.Sprintf("process_%d_told", pr.number())
+	pr.told = State[uint64]{t, t.addField(name, reflect.TypeFor[uint64]())}
+	for _, w := range pr.waits {
+		for _, i := range w.events {
+			if bit := slices.Index(events, w.causes[i].event); bit >= 0 {
+				w.causes[i].toldBit = 1 << bit
+			}
+		}
+	}
+}
+
+// signals returns those that can end the cause.
+func (c *cause) signals() []*signal {
+	switch {
+	case c.own != nil:
+		return c.own.ending.signals()
+	case c.event != nil:
+		return []*signal{c.event}
+	case c.ending != nil:
+		return append([]*signal{c.ending.done}, c.ending.refusals...)
+	}
+	return nil
+}
+
 // listen adds one listener for each signal that can end a wait.
 func (pr *process) listen(t *template) {
 	var listeners []*processListener
-	add := func(w *processWait, s *signal, h signalEffect) {
+	listenerOf := func(s *signal) *processListener {
 		l := firstWith(listeners, func(l *processListener) bool { return l.signal == s })
 		if l == nil {
-			l = &processListener{process: pr, signal: s, byWait: make([]signalEffect, len(pr.waits)+1)}
+			l = &processListener{process: pr, signal: s, byWait: make([][]int, len(pr.waits)+1)}
 			listeners = append(listeners, l)
 			s.listen(t, listener{ruleRank, timed(pr.label, l.hear)})
 		}
-		if l.byWait[w.Number].outcome == script.Pending {
-			l.byWait[w.Number] = h
-		}
+		return l
 	}
 	for _, w := range pr.waits {
 		for i, c := range w.causes {
-			if c.event != nil {
-				add(w, c.event, signalEffect{outcome: outcomeOf(i)})
-			} else if c.ending != nil {
-				add(w, c.ending.done, signalEffect{outcome: outcomeOf(i), ending: c.ending})
-				for _, s := range c.ending.refusals {
-					add(w, s, signalEffect{outcome: script.Thwarted, ending: c.ending, isRefusal: true})
+			for _, s := range c.signals() {
+				l := listenerOf(s)
+				l.byWait[w.Number] = append(l.byWait[w.Number], i)
+				l.toldBit |= c.toldBit
+				if c.own != nil && !slices.Contains(l.commands, c.own) {
+					l.commands = append(l.commands, c.own)
 				}
 			}
 		}
@@ -224,8 +269,6 @@ func (pr *process) listen(t *template) {
 	t.compiler.deferred.last = append(t.compiler.deferred.last, func() {
 		pr.watchForMissed(t, listeners)
 		pr.warnOfUnawaitedCommands(t)
-		pr.countLosses(t, listeners)
-		pr.reviewEndlessWaits(t)
 	})
 }
 

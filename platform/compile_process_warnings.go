@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
@@ -12,7 +11,7 @@ import (
 // This file finds the ways in which a process can overlook what it should wait for.
 
 // reviewCommands reports the commands in a wait that act differently than the script suggests.
-func (w *processWait) reviewCommands() {
+func (w *processWait) reviewCommands(t *template) {
 	var commands []int
 	for i, c := range w.causes {
 		if c.ending == nil {
@@ -30,16 +29,32 @@ func (w *processWait) reviewCommands() {
 		commands = append(commands, i)
 	}
 	if len(commands) > 1 && !w.IsTested {
-		first, second := commands[0], commands[1]
-		w.Warn(warning.DoubtfulValue, w.helpForBoth(first, second),
-			"this wait ends with the first of its commands, and nothing reads which one that was")
+		w.refuseUnreadChoice(t, commands)
 	}
+}
+
+// refuseUnreadChoice refuses an untested wait for several commands, unless a script can tell from
+// the attributes of their parts which one has ended.
+func (w *processWait) refuseUnreadChoice(t *template, commands []int) {
+	help := w.helpForBoth(commands[0], commands[1]) + "; for the first of them, write \"if " + w.Text + ":\""
+	t.compiler.deferred.last = append(t.compiler.deferred.last, func() {
+		if !slices.ContainsFunc(commands, func(i int) bool { return w.causes[i].slot.isRead() }) {
+			w.Warn(warning.Refused, help,
+				"this wait ends with the first of its commands, and nothing reads which one that was")
+		}
+	})
+}
+
+// isRead reports whether a script names an attribute that is particular to the part.
+func (s *Slot) isRead() bool {
+	return slices.ContainsFunc(s.members, func(m *Member) bool { return m.args == nil && m.used && !m.standard })
 }
 
 // helpForBoth shows how to wait for two commands of a wait.
 func (w *processWait) helpForBoth(first, second int) string {
 	help := fmt.Sprintf("to wait for one after the other, write wait(%s); wait(%s)", w.ArgText(first), w.ArgText(second))
-	a, b := w.causes[first].hasEnded(), w.causes[second].hasEnded()
+	a := hasEnded(w.causes[first].slot, w.causes[first].ending)
+	b := hasEnded(w.causes[second].slot, w.causes[second].ending)
 	if a == "" || b == "" {
 		return help
 	}
@@ -48,47 +63,20 @@ func (w *processWait) helpForBoth(first, second int) string {
 
 // hasEnded returns, as script text for a message, the condition that holds once the command of a
 // built-in part has ended. It returns "" for any other part.
-func (c cause) hasEnded() string {
-	switch name := c.slot.name; {
-	case c.ending.argument != "":
+func hasEnded(part *Slot, e *ending) string {
+	switch name := part.name; {
+	case e.argument != "":
 		return name + ".owner == nobody"
-	case c.slot.hasMember("holds"):
+	case part.hasMember("holds"):
 		return name + ".holds"
-	case c.slot.hasMember("waits"):
+	case part.hasMember("waits"):
 		return "not " + name + ".waits"
-	case c.slot.hasMember("loaded"):
+	case part.hasMember("loaded"):
 		return "not " + name + ".loaded"
-	case c.slot.hasMember("idle"):
+	case part.hasMember("idle"):
 		return name + ".idle"
 	}
 	return ""
-}
-
-// reviewEndlessWaits makes the run warn if, at its end, the process waits only for the ends of
-// commands that its parts are not carrying out. There is no warning about a part to which the
-// process gives no commands, since the process may be waiting for the commands of other scripts.
-func (pr *process) reviewEndlessWaits(t *template) {
-	ownerOf := func(c cause) *Slot {
-		return firstWith(t.slots, func(s *Slot) bool { return slices.Contains(s.signals, c.event) })
-	}
-	mayCome := func(c cause) bool {
-		return c.event == nil || c.event.whyAbsent == nil || !pr.givesCommandsTo(ownerOf(c))
-	}
-	for _, w := range pr.waits {
-		if len(w.causes) > 0 && !slices.ContainsFunc(w.causes, mayCome) {
-			t.isReadAtEnd = true
-			part := ownerOf(w.causes[0])
-			t.world.reviews = append(t.world.reviews, func(f *sim.Final) { pr.warnOfEndlessWait(f, w, part) })
-		}
-	}
-}
-
-// givesCommandsTo reports whether the process gives the part s a command for which a process can
-// wait. s may be nil.
-func (pr *process) givesCommandsTo(s *Slot) bool {
-	return s != nil && slices.ContainsFunc(s.members, func(m *Member) bool {
-		return m.endings != nil && slices.ContainsFunc(m.uses, func(u Use) bool { return u.rule == pr.rule })
-	})
 }
 
 // watchForMissed makes the run warn if a message or the end of a command, which some wait of the
@@ -96,10 +84,9 @@ func (pr *process) givesCommandsTo(s *Slot) bool {
 // known.
 func (pr *process) watchForMissed(t *template, listeners []*processListener) {
 	var names []string
-	isByName := func(h signalEffect) bool { return h.outcome != script.Pending && h.ending == nil }
 	for _, l := range listeners {
 		s := l.signal
-		if !slices.ContainsFunc(l.byWait, isByName) || s.scriptListeners(t) > 1 {
+		if !pr.awaitsEvent(func(event *signal) bool { return event == s }) || s.scriptListeners(t) > 1 {
 			continue
 		}
 		isMessage := t.compiler.messages.named(s.layout.Name) != nil
@@ -112,6 +99,13 @@ func (pr *process) watchForMissed(t *template, listeners []*processListener) {
 		t.isReadAtEnd = true
 		t.world.reviews = append(t.world.reviews, func(f *sim.Final) { pr.warnOfMissed(f, t, distinct(names)) })
 	}
+}
+
+// awaitsEvent reports whether a wait of the process names an event that passes a test.
+func (pr *process) awaitsEvent(test func(*signal) bool) bool {
+	return slices.ContainsFunc(pr.waits, func(w *processWait) bool {
+		return slices.ContainsFunc(w.events, func(i int) bool { return test(w.causes[i].event) })
+	})
 }
 
 // scriptListeners returns the number of rules and processes of a template that listen to the signal.
@@ -143,12 +137,8 @@ func (pr *process) warnOfUnawaitedCommands(t *template) {
 // namesPart reports whether a script of the template names an event or an attribute of a part.
 func (t *template) namesPart(s *Slot) bool {
 	isOwn := func(sig *signal) bool { return slices.Contains(s.signals, sig) }
-	for _, pr := range t.processes {
-		for _, w := range pr.waits {
-			if slices.ContainsFunc(w.causes, func(c cause) bool { return isOwn(c.event) }) {
-				return true
-			}
-		}
+	if slices.ContainsFunc(t.processes, func(pr *process) bool { return pr.awaitsEvent(isOwn) }) {
+		return true
 	}
 	return slices.ContainsFunc(t.rules, func(r *rule) bool { return slices.ContainsFunc(r.triggers, isOwn) }) ||
 		slices.ContainsFunc(s.members, func(m *Member) bool { return m.args == nil && m.used })

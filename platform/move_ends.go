@@ -2,6 +2,7 @@ package platform
 
 import (
 	"reflect"
+	"slices"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -45,10 +46,9 @@ type moveEnd struct {
 	Reason   Text         `param:"reason" enum:"lost,empty,no_way,replaced,refused" doc:"why the move has failed"`
 }
 
-// moveNews is a moveEnd with further fields, which scripts do not see.
+// moveNews is a moveEnd with a further field, which scripts do not see.
 type moveNews struct {
 	moveEnd
-	failure MoveFailure
 	// giver is the value of Platform.commandingProcess when the signal was raised.
 	giver int32
 }
@@ -146,12 +146,17 @@ func (m *MoveEnds) Fail(p *Platform, target sim.EntityID, why MoveFailure) {
 // the earlier command goes on.
 func (m *MoveEnds) Decline(p *Platform, why MoveFailure) { m.raise(p, m.declined, 0, why) }
 
-// IsAwaited reports whether the running command is an argument of a wait.
-func (m *MoveEnds) IsAwaited(p *Platform) bool { return p.commandingProcess != 0 }
+// IsAwaited reports whether the running command is one whose end a process waits for.
+func (m *MoveEnds) IsAwaited(p *Platform) bool { return p.awaitsCommand }
+
+// explain says why a move has failed.
+func (m *MoveEnds) explain(end *moveEnd) string {
+	return MoveFailure(slices.Index(m.reasons[:], end.Reason)).explanation()
+}
 
 func (m *MoveEnds) raise(p *Platform, s Signal[moveNews], target sim.EntityID, why MoveFailure) {
 	if s.Heard(p.Template()) {
-		s.Raise(p, moveNews{moveEnd{target, p.Position(), m.reasons[why]}, why, p.commandingProcess})
+		s.Raise(p, moveNews{moveEnd{target, p.Position(), m.reasons[why]}, p.commandingProcess})
 	}
 }
 

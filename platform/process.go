@@ -24,6 +24,15 @@ type process struct {
 	// timer ends a wait that has only a duration. deadline ends the duration of a wait that has
 	// other causes too. It comes late in its instant, so that those causes take precedence.
 	timer, deadline sim.Event[sim.None]
+	// calls holds the places where it gives a command that has an end.
+	calls       []*commandCall
+	ownCommands []*ownCommand
+	// withdrawal and withdrawalRecord are defined only if a wait can withdraw a command.
+	withdrawal       State[withdrawalState]
+	withdrawalRecord keptRecord
+	// told has a bit for each lasting event that is the first cause of a wait. The bit is set if the
+	// event's latest occurrence has ended a wait. told is defined only if there is such an event.
+	told State[uint64]
 }
 
 type processState struct {
@@ -47,23 +56,11 @@ type processWait struct {
 	// timed is the index of the cause that is a duration, or -1. length describes that duration.
 	timed  int
 	length *wait
-	// conditions holds the indexes of the causes that are conditions.
-	conditions []int
-	locals     []keptLocal
-	// lossCounters track those commands of the wait that can outlast it.
-	lossCounters []*lossCounter
-}
-
-// cause is something that can end a wait. Only one of its first four fields is set.
-type cause struct {
-	duration, condition, command *script.Expr
-	event                        *signal
-	// ending says how the command ends.
-	ending *ending
-	// slot is the part of the command.
-	slot *Slot
-	// reads holds the names in the condition.
-	reads []string
+	// conditions and events hold the indexes of the causes of those sorts.
+	conditions, events []int
+	locals             []keptLocal
+	// withdraws is set if the wait can end while a command that can be withdrawn is pending.
+	withdraws bool
 }
 
 // keptLocal is a local variable of a process, with the field of the state that keeps it during a
@@ -95,7 +92,9 @@ func (pr *process) current(p *Platform) *processWait {
 
 func (pr *process) start(p *Platform) {
 	if !p.removed {
+		p.inProcess = true
 		pr.script.Start(&p.frame)
+		p.inProcess = false
 	}
 }
 
@@ -105,21 +104,19 @@ func (pr *process) begin(p *Platform, w *processWait) script.Outcome {
 		return script.Pending
 	}
 	p.signalsBeforeWait[pr.index] = int32(len(p.queue))
-	length := sim.Forever
-	for i := range w.causes {
-		if c := &w.causes[i]; c.command != nil {
-			p.commandingProcess = pr.number()
-			c.command.Do(&p.frame)
-			p.commandingProcess = 0
-		} else if c.duration != nil {
-			length = sim.FromSeconds(c.duration.Number(&p.frame))
+	over, length := -1, sim.Forever
+	if w.withdraws { // a command that would be withdrawn at once must not take anything
+		over = pr.firstOver(p, w)
+	}
+	if over < 0 {
+		length = pr.giveCommands(p, w)
+		over = pr.firstOver(p, w)
+	}
+	if over >= 0 {
+		if outcome := pr.conclude(p, w, over, false); outcome != script.Pending {
+			return outcome
 		}
-	}
-	for _, counter := range w.lossCounters {
-		counter.state.Of(p).Open = int32(w.Number)
-	}
-	if i := w.firstTrueCondition(p); i >= 0 {
-		return outcomeOf(i)
+		length = sim.Forever
 	}
 	if length == 0 && len(w.causes) == 1 {
 		return script.Fulfilled
@@ -132,6 +129,23 @@ func (pr *process) begin(p *Platform, w *processWait) script.Outcome {
 		state.Timer = pr.timerOf(w).ScheduleAt(p.context, at, sim.None{})
 	}
 	return script.Pending
+}
+
+// giveCommands evaluates the commands and the duration of a wait, and returns that duration.
+func (pr *process) giveCommands(p *Platform, w *processWait) sim.Duration {
+	length := sim.Forever
+	for i := range w.causes {
+		if c := &w.causes[i]; c.command != nil {
+			p.commandingProcess = pr.number()
+			p.awaitsCommand = true
+			c.command.Do(&p.frame)
+			p.commandingProcess = 0
+			p.awaitsCommand = false
+		} else if c.duration != nil {
+			length = sim.FromSeconds(c.duration.Number(&p.frame))
+		}
+	}
+	return length
 }
 
 // maxWaits limits the waits of a process at one instant. It is reached before the engine's limit on
@@ -157,100 +171,38 @@ func (pr *process) timerOf(w *processWait) sim.Event[sim.None] {
 	return pr.deadline
 }
 
-// resume ends the wait that the process is at, and runs the process up to the next.
-func (pr *process) resume(p *Platform, w *processWait, outcome script.Outcome) {
-	state := pr.state.Of(p)
-	if state.Timer != (sim.Ref{}) {
+// end ends the wait that the process is at by one of its causes; see conclude.
+func (pr *process) end(p *Platform, w *processWait, cause int, hasFailed bool) {
+	if state := pr.state.Of(p); state.Timer != (sim.Ref{}) {
 		p.context.Cancel(state.Timer)
 		state.Timer = sim.Ref{}
 	}
-	state.Wait = 0
+	if outcome := pr.conclude(p, w, cause, hasFailed); outcome != script.Pending {
+		pr.resume(p, w, outcome)
+	}
+}
+
+// resume runs the process from a wait that has ended up to the next.
+func (pr *process) resume(p *Platform, w *processWait, outcome script.Outcome) {
+	pr.state.Of(p).Wait = 0
 	w.restoreLocals(p)
+	p.inProcess = true
 	pr.script.Resume(&p.frame, w.Wait, outcome)
+	p.inProcess = false
 }
 
 // onTimer handles the events timer and deadline.
 func (pr *process) onTimer(p *Platform, _ sim.None) {
 	pr.state.Of(p).Timer = sim.Ref{}
 	w := pr.current(p)
-	pr.resume(p, w, outcomeOf(w.timed))
-}
-
-// signalEffect is what a signal means to one wait.
-type signalEffect struct {
-	// outcome is script.Pending if the wait does not end with the signal.
-	outcome script.Outcome
-	// ending is set if the signal ends a command of the wait.
-	ending *ending
-	// isRefusal is set if the signal ends that command without success.
-	isRefusal bool
-}
-
-// processListener hears one signal for all waits of a process.
-type processListener struct {
-	*process
-	signal *signal
-	// byWait is indexed by processState.Wait.
-	byWait []signalEffect
-	// countsMissed is set for a message or the end of a command, if no other script listens to it.
-	countsMissed bool
-}
-
-func (l *processListener) hear(p *Platform) {
-	state := l.state.Of(p)
-	h := l.byWait[state.Wait]
-	if h.ending != nil && l.signal.isFailure(p) {
-		h = signalEffect{outcome: script.Thwarted, ending: h.ending, isRefusal: true}
-	}
-	switch {
-	case p.removed:
-	case h.outcome == script.Pending:
-		if l.countsMissed {
-			state.Missed++
-		}
-	case h.ending != nil && p.heard < int(p.signalsBeforeWait[l.index]): // it ends an earlier command
-	case h.isRefusal && !h.ending.concerns(p, l.signal, l.process):
-	case h.isRefusal && l.current(p).reliesOn(h.ending):
-		l.current(p).failUntested(p, h.ending)
-	default:
-		l.resume(p, l.current(p), h.outcome)
-	}
-}
-
-// reliesOn reports whether the process would mistake the failure of a command for its success,
-// because nothing tests the outcome of the wait. If the wait also has a time limit, this applies
-// only to moves: released scenarios may rely on going on after other commands have failed.
-func (w *processWait) reliesOn(e *ending) bool {
-	isMoveWithLimit := e.move != nil && len(w.causes) == 2 && w.timed >= 0
-	return !w.IsTested && (len(w.causes) == 1 || isMoveWithLimit)
-}
-
-// failUntested ends the run at a command that has failed in a wait whose outcome nobody reads.
-func (w *processWait) failUntested(p *Platform, e *ending) {
-	what := "the command was refused or cancelled"
-	if e.move != nil {
-		what = "the move has failed, since " + (*moveNews)(p.frame.It).failure.explanation()
-	}
-	w.Fail(&p.frame, "%s, but the process would go on as if it had succeeded: write \"if not %s:\", "+
-		"and below it what happens then", what, w.Text)
-}
-
-// firstTrueCondition returns the index of the first cause that is a true condition, or -1. The
-// locals must be in the frame.
-func (w *processWait) firstTrueCondition(p *Platform) int {
-	for _, i := range w.conditions {
-		if w.causes[i].condition.Bool(&p.frame) {
-			return i
-		}
-	}
-	return -1
+	pr.end(p, w, w.timed, false)
 }
 
 // awaited returns the wait that the process is at, and restores its locals to the frame. It returns
-// nil if there is no such wait, or if the wait has no conditions.
+// nil if there is no such wait, or if no condition can end it.
 func (pr *process) awaited(p *Platform) *processWait {
 	w := pr.current(p)
-	if w == nil || w.conditions == nil {
+	if w == nil || w.conditions == nil || pr.isWithdrawing(p, w) {
 		return nil
 	}
 	w.restoreLocals(p)
@@ -264,7 +216,7 @@ func (pr *process) conditionHolds(f *script.Frame) bool {
 
 func (pr *process) resumeByCondition(p *Platform) {
 	w := pr.awaited(p)
-	pr.resume(p, w, outcomeOf(w.firstTrueCondition(p)))
+	pr.end(p, w, w.firstTrueCondition(p), false)
 }
 
 // nextChange returns the next time at which a condition of the current wait may change.

@@ -8,7 +8,6 @@ import (
 
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -70,7 +69,7 @@ func (w *World) WaitsForCommands(f *sim.Final, id sim.EntityID) string {
 }
 
 func (w *processWait) hasCommands() bool {
-	return slices.ContainsFunc(w.causes, func(c cause) bool { return c.command != nil })
+	return slices.ContainsFunc(w.causes, func(c cause) bool { return c.command != nil || c.own != nil })
 }
 
 func (pr *process) hasCommands() bool {
@@ -88,64 +87,4 @@ func (pr *process) warnOfMissed(f *sim.Final, t *template, names []string) {
 			"wait(turn.holds) or wait(crew.busy); append messages to a list in a rule, and wait until it has one",
 			pr.node.Where(), t.name, missed, strings.Join(names, " or "))
 	}
-}
-
-// warnOfEndlessWait warns of the platforms whose process is at a wait for events that will not
-// come. part is the part that would raise the first event.
-func (pr *process) warnOfEndlessWait(f *sim.Final, w *processWait, part *Slot) {
-	var count int
-	var first sim.EntityID
-	var since sim.Time
-	var reason string
-	part.template.each(f, func(p *Platform) {
-		if why := pr.whyEndless(p, w, f.End); why != "" {
-			if count++; count == 1 {
-				first, reason = p.ID(), why
-				since = pr.state.Of(p).Since
-			}
-		}
-	})
-	if count == 0 {
-		return
-	}
-	t := part.template
-	f.Warn(warning.EndlessWait, t.name, "%s: the process of %s has been at %s since %v, but %s %s: wait for the "+
-		"command itself, as in \"if not wait(%s):\", and handle its failure below that%s",
-		w.Place, t.world.Describe(f, first), w.Text, since, part.name, reason,
-		pr.lastCommandBefore(w, part), wording.MoreLikeIt(count-1))
-}
-
-// whyEndless returns why the first event of a wait will not come, if the process is at that wait
-// and none of its events will come. Otherwise it returns "".
-func (pr *process) whyEndless(p *Platform, w *processWait, end sim.Time) (why string) {
-	if pr.current(p) != w {
-		return ""
-	}
-	p.suppose(end, func(*script.Frame) {
-		if !slices.ContainsFunc(w.causes, func(c cause) bool { return c.event.whyAbsent(p) == "" }) {
-			why = w.causes[0].event.whyAbsent(p)
-		}
-	})
-	return why
-}
-
-// lastCommandBefore returns, as "part.command(...)", the last command to the part that precedes a
-// wait in the text of the process. If none precedes it, any command to that part serves.
-func (pr *process) lastCommandBefore(w *processWait, part *Slot) (call string) {
-	nearest := -1
-	for _, m := range part.members {
-		for _, use := range m.uses {
-			if m.endings == nil || use.rule != pr.rule {
-				continue
-			}
-			at := use.at.Offset()
-			if at > w.Offset() {
-				at = 0
-			}
-			if at > nearest {
-				nearest, call = at, part.name+"."+m.name+"(...)"
-			}
-		}
-	}
-	return call
 }

@@ -5,6 +5,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/sim"
 )
 
 // signal is something that happens in a platform, and that parts and rules can listen to.
@@ -14,8 +15,8 @@ type signal struct {
 	standard  bool
 	// endsCommand is set if it tells that a command has succeeded.
 	endsCommand bool
-	// whyAbsent is what ExplainAbsence was given, or nil.
-	whyAbsent func(*Platform) string
+	// lasts is what Lasts was given, or nil.
+	lasts func(*Platform) bool
 	// tellsFailure, unless nil, reports whether a record tells that the command has failed after all.
 	tellsFailure func(it unsafe.Pointer) bool
 	// listeners is indexed by the number of the template. Its parts come before its rules.
@@ -56,6 +57,20 @@ func (s Signal[T]) Raise(p *Platform, it T) {
 		*(*T)(p.enqueue(list, unsafe.Sizeof(it))) = it
 	}
 }
+
+// Repeat queues the signal for scripts only, after a command that has found its aim reached already.
+// Rules can repeat a signal only once in an event, so that a rule on it does not trigger itself.
+func (s Signal[T]) Repeat(p *Platform, it T) {
+	list := s.s.listeners[p.template.number]
+	first := slices.IndexFunc(list, func(l listener) bool { return l.rank >= ruleRank })
+	if first >= 0 && (p.inProcess || !s.s.isAmong(p, p.queue)) {
+		*(*T)(p.enqueue(list[first:], unsafe.Sizeof(it))) = it
+	}
+}
+
+// Lasts says that a signal begins a state, such as a breakdown, and that lasts tells whether the
+// platform is in that state. A process that begins to wait for the signal then goes on at once.
+func Lasts(s Signal[sim.None], lasts func(*Platform) bool) { s.s.lasts = lasts }
 
 // Heard reports whether a part or rule of a template listens. It is for handlers and Slot.Later.
 func (s Signal[T]) Heard(t Template) bool {

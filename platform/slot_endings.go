@@ -20,12 +20,24 @@ type ending struct {
 	// move and endless are nil unless the ending is from MoveEnds.Add.
 	move    *MoveEnds
 	endless func(Use) string
+	// withdraw is what Member.WithdrawWith was given, or nil.
+	withdraw func(*Platform) Withdrawal
 }
 
-// concerns reports whether one of the ending's signals, which is being heard, is about the command
-// of a process.
-func (e *ending) concerns(p *Platform, s *signal, pr *process) bool {
-	return e.move == nil || e.move.concerns(p, s, pr)
+func (e *ending) appliesTo(use Use) bool { return e.argument == "" || use.Has(e.argument) }
+
+// signals returns all signals that tell of the command's end.
+func (e *ending) signals() []*signal {
+	return append([]*signal{e.announced, e.done}, e.refusals...)
+}
+
+// failsWith reports whether a signal, which is being heard, tells that the command of a process has
+// failed.
+func (e *ending) failsWith(p *Platform, s *signal, pr *process) bool {
+	if s == e.done {
+		return s.isFailure(p)
+	}
+	return slices.Contains(e.refusals, s) && (e.move == nil || e.move.concerns(p, s, pr))
 }
 
 // EndsWith lets a process wait for a command, as in wait(saw.work(5 min)). The wait is true once the
@@ -47,10 +59,24 @@ func EndsLaterWith[T any](command *Member, argument string, done Signal[T], refu
 	command.endings = append(command.endings, e)
 }
 
-// ExplainAbsence lets a run warn of a process that waits in vain for a signal that ends a command.
-// why gets a platform at the end of the run, whose states it can read. It returns "" if the part is
-// at work, and otherwise the reason why the signal will not come, such as "has no command".
-func (s Signal[T]) ExplainAbsence(why func(p *Platform) string) { s.s.whyAbsent = why }
+// Withdrawal says what a part has done with a command whose wait has ended for another cause.
+type Withdrawal uint8
+
+const (
+	// NotWithdrawn is for a command that goes on.
+	NotWithdrawn Withdrawal = iota
+	// Withdrawn is for a command that has ended.
+	Withdrawn
+	// WithdrawalAsked is for a command that may yet succeed. The process goes on once the part has
+	// raised one of the signals that end the command.
+	WithdrawalAsked
+)
+
+// WithdrawWith follows EndsWith or EndsLaterWith. If a process's wait for that end is ended by
+// another cause, withdraw is called. Without WithdrawWith, the command goes on.
+func (m *Member) WithdrawWith(withdraw func(p *Platform) Withdrawal) {
+	m.endings[len(m.endings)-1].withdraw = withdraw
+}
 
 // awaitLastUse marks the most recently compiled call of the command as an argument of a wait. It
 // returns how that call ends, or nil if no process can wait for it. m may be nil. isAlone is set if
@@ -62,7 +88,7 @@ func (m *Member) awaitLastUse(isAlone bool) (found *ending) {
 	use := &m.uses[len(m.uses)-1]
 	use.isAwaited = true
 	for _, e := range m.endings {
-		if e.argument == "" || use.Has(e.argument) {
+		if e.appliesTo(*use) {
 			found = e
 		}
 	}

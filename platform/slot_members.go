@@ -84,12 +84,18 @@ func (u Use) Errorf(help, format string, args ...any) { u.report(help, format, a
 // Has reports whether the call has an argument.
 func (u Use) Has(argument string) bool { return u.has(argument) }
 
-// Lowest returns the lower bound of an argument that is a number, which may be infinite. It is 0
-// for one that was left out.
-func (u Use) Lowest(argument string) (low float64) {
+// Range returns the bounds of an argument that is a number, which may be infinite. They are 0 for
+// one that was left out.
+func (u Use) Range(argument string) (low, high float64) {
 	if value := u.values[argument]; value != nil {
-		low, _ = value.Range()
+		return value.Range()
 	}
+	return 0, 0
+}
+
+// Lowest returns the lower bound of Range.
+func (u Use) Lowest(argument string) (low float64) {
+	low, _ = u.Range(argument)
 	return low
 }
 
@@ -160,7 +166,7 @@ func Command[A any](s *Slot, name, doc string, run func(p *Platform, args A)) *M
 	m.compile = func(c *script.Call) *script.Expr {
 		s.template.mayPublish = true
 		args, _ := passed[A](s, m, c)
-		call := script.NewAction(func(f *script.Frame) { run(platformOf(f), *args(f)) })
+		call := script.NewAction(m.followed(func(f *script.Frame) { run(platformOf(f), *args(f)) }))
 		call.Command = m
 		call.Adds = m.adds
 		return call

@@ -56,8 +56,6 @@ type template struct {
 	birth State[Birth]
 	// machine is nil unless the run measures how its platforms spend their time.
 	machine *Machine
-	// lossCounters follow the commands that can outlast a wait.
-	lossCounters []*lossCounter
 	// isReadAtEnd is set if the results may read the states of its platforms. Otherwise sim.Final has
 	// only the presence of each.
 	isReadAtEnd bool
@@ -126,14 +124,14 @@ func (t *template) addUndigestedFields() {
 	if t.ordersByBirth() {
 		t.birth = State[Birth]{t, t.addField(schema.BirthField, reflect.TypeFor[Birth]())}
 	}
-	if t.machine != nil || t.lossCounters != nil || t.setters != nil {
+	if t.machine != nil || t.setters != nil {
 		t.addStatistics()
 	}
 	t.size = size // which reaches the digest in the payload that launches a passenger
 }
 
 // addStatistics adds one field that begins with a machineState and goes on with the states of
-// the setters and the lossCounters, as far as the template has these.
+// the setters, as far as the template has these.
 func (t *template) addStatistics() {
 	var fields []reflect.StructField
 	if t.machine != nil {
@@ -143,10 +141,6 @@ func (t *template) addStatistics() {
 	if t.setters != nil {
 		fields = append(fields, reflect.StructField{Name: "Levels", Type: reflect.ArrayOf(len(t.setters), level)})
 	}
-	loss := reflect.TypeFor[lossState]()
-	if t.lossCounters != nil {
-		fields = append(fields, reflect.StructField{Name: "Losses", Type: reflect.ArrayOf(len(t.lossCounters), loss)})
-	}
 	all := reflect.StructOf(fields)
 	offset := t.addField(schema.UndigestedField, all)
 	if t.machine != nil {
@@ -155,10 +149,6 @@ func (t *template) addStatistics() {
 	levels, _ := all.FieldByName("Levels")
 	for i, s := range t.setters {
 		s.state = State[setLevel]{t, offset + levels.Offset + uintptr(i)*level.Size()}
-	}
-	offset += all.Field(len(fields) - 1).Offset
-	for i, counter := range t.lossCounters {
-		counter.state = State[lossState]{t, offset + uintptr(i)*loss.Size()}
 	}
 }
 

@@ -81,6 +81,14 @@ const (
 	UnseenParents  = "parents that could not be seen at the start"
 )
 
+// The corrections of waits and interruptions since release 1.3.0.
+const (
+	WithdrawnCommands = "requests, gets and puts whose wait has ended"
+	OwnCommands       = "waits for the event that ends a process's own command"
+	LastingEvents     = "parts that are broken, and stores that are full or empty already"
+	FailingResources  = "work at a resource that fails without on_failure"
+)
+
 // Since returns the entries of p.Model.Corrections[known:] that can affect the program's scenario.
 func Since(p *sim.Program, known int) (entries []string) {
 	all := p.Model.Corrections

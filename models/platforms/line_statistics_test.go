@@ -172,21 +172,36 @@ results: {fewest: control.desk.capacity.of(east).min}
 	}
 }
 
-func TestValidationWarnsOfInterruptionsThatNoRuleNotices(t *testing.T) {
-	for rules, want := range map[string][]string{
-		"{on: start, do: bed.request()}":                                           {"a request that has no hold"},
-		"{on: start, do: bed.request(hold=1 s)}":                                   nil,
-		"{on: start, do: bed.request()}, {on: bed.interrupted, do: bed.release()}": nil,
+func TestWorkThatCannotPauseIsRefusedWithoutAHandler(t *testing.T) {
+	const (
+		untimed = "{on: start, do: bed.request(priority=2)}"
+		urgent  = ", {at: 1 s, do: other.request(priority=1, hold=1 s)}"
+		fails   = "{at: 1 s, do: beds.fail()}"
+	)
+	for _, c := range []struct{ settings, ward, guest, want string }{
+		{"preemption: restart", "", untimed + urgent, "for a more urgent one"},
+		{"preemption: restart", "", untimed, ""},
+		{"preemption: restart", "", "{on: start, do: bed.request(priority=0)}" + urgent, ""},
+		{"preemption: restart", "", "{on: start, do: bed.request(priority=2, hold=1 s)}" + urgent, ""},
+		{"preemption: restart", "", untimed + urgent + ", {on: bed.interrupted, do: bed.release()}", ""},
+		{"preemption: restart", "", untimed + urgent + ", {when: bed.waits, do: count(pauses)}", ""},
+		{"capacity: 1", fails, untimed, `"on_failure: finish" for beds`},
+		{"on_failure: finish", fails, untimed, ""},
+		{"on_failure: resume", "", untimed, ""},
+		{"shift_end: resume", "{at: 1 s, do: beds.resize(0)}", untimed, "when its capacity falls"},
 	} {
-		got := platformtest.New(t, platforms.Model(), fmt.Sprintf(`
+		quote := strings.NewReplacer("do: ", `do: "`, ")}", `)"}`).Replace
+		ward := caseOf(t, `
 end: 1 s
 templates:
-  ward: {parts: {beds: {is: resource, preemption: restart}}}
-  guest: {parts: {bed: {is: ticket, for: beds}}, rules: [%s]}
+  ward: {parts: {beds: {is: resource, %s}}, rules: [%s]}
+  guest: {parts: {bed: {is: ticket, for: beds}, other: {is: ticket, for: beds}}, rules: [%s]}
 platforms: [{template: ward}, {template: guest}]
-`, rules)).Load().Warnings
-		if !slices.EqualFunc(got, want, strings.Contains) {
-			t.Errorf("%s: got the warnings %q, want %q", rules, got, want)
+`, c.settings, c.ward, quote(c.guest))
+		if c.want == "" {
+			ward.Load()
+		} else {
+			ward.Refused(c.want)
 		}
 	}
 }

@@ -19,7 +19,7 @@ func recommended(t *testing.T, page, form string) string {
 
 // The machine is down from 60 to 90 min, and a job of 10 min arrives at 70 or at 55 min.
 func TestAJobWaitsForARepairThatBeganBeforeOrDuringIt(t *testing.T) {
-	work := recommended(t, "reference/processes.md", "while not wait(left, wear.down == true):")
+	work := recommended(t, "reference/processes.md", "while not wait(left, wear.down):")
 	repair := recommended(t, "reference/processes.md", "wait(not wear.down); began = now")
 	for arrives, ends := range map[int]float64{70: 100, 55: 95} {
 		caseOf(t, `

@@ -75,6 +75,22 @@ func TestAWaitForAMoveEndsWithThatMove(t *testing.T) {
 		{"a rule that has nothing to resume", general, "{at: 5 s, do: move.resume()}", "wait(move.go(site))" + stamp, 100},
 		{"a pursuit", general, "", "wait(move.pursue(ada))\nif it.target == ada: observe(x, now)", 100},
 		{"an interception", general, "", "ok = wait(move.intercept(ada, within=100 m))\nif ok: observe(x, now)", 90},
+		{"its event", all, "", "move.go(site); wait(move.arrived)" + stamp, 100},
+		{"the event of an earlier command", all, "", "move.go(base); move.go(site); wait(move.arrived)" + stamp, 100},
+		{"an event during another wait", all, "", "move.go(near); wait(1 min); wait(move.arrived)" + stamp, 60},
+		{"the record of that event", all, "",
+			"move.go(near); wait(1 min); wait(move.arrived)\nif distance(it.position) < 1 m: observe(x, now)", 60},
+		{"an event after the wait", all, "", "wait(move.go(site), 20 s); wait(5 min); wait(move.arrived)" + stamp, 320},
+		{"an event between looks", all, "", "move.go(site)\nwhile not wait(move.arrived, 7 s): pass\nobserve(x, now)", 100},
+		{"the event of a rule's command", all, "{at: 200 s, do: move.go(base)}",
+			"move.go(site); wait(move.arrived); wait(move.arrived)" + stamp, 300},
+		{"the event of a replaced command", all, "{at: 30 s, do: move.go(base)}",
+			"move.go(site)\n" + failsWith("move.arrived", "replaced"), 30},
+		{"a failure during another wait", all, "{at: 30 s, do: move.go(base)}",
+			"move.go(site); wait(2 min)\n" + failsWith("move.arrived", "replaced"), 120},
+		{"its own stop", all, "", "move.go(site); wait(5 s); move.stop()\n" + failsWith("move.arrived", "replaced"), 5},
+		{"the event without a road", []string{roadDriver}, "", "wait(3 s); move.go(far)\n" + failsWith("move.arrived", "no_way"), 3},
+		{"the event of a loss", general, "", "move.intercept(ben)\nif wait(move.lost, move.arrived): observe(x, now)", 150},
 		{"a lost target", general, "", failsWith("move.intercept(ben)", "lost"), 150},
 	} {
 		for _, mover := range c.movers {
@@ -101,6 +117,15 @@ func TestAMoveThatFailsUnnoticedEndsTheRunWithItsReason(t *testing.T) {
 				t.Errorf("%s: expected an error with %q, got %v", c[1], want, err)
 			}
 		}
+	}
+}
+
+func TestAProcessDoesNotTakeTheArrivalOfARulesMoveForItsOwn(t *testing.T) {
+	const delivery = "move.go(site); wait(move.arrived); count(delivered)"
+	_, err := patrolWith(t, generalMover, "{at: 30 s, do: move.go(base)}", delivery).Try(node.Options{})
+	if err == nil || !strings.Contains(err.Error(), `replaced this one, but the process would go on as if it had `+
+		`succeeded: write "if not wait(move.arrived):"`) {
+		t.Errorf("got %v", err)
 	}
 }
 
@@ -131,17 +156,6 @@ func TestAWaitCannotResumeAMoveWithoutAnEnd(t *testing.T) {
 	}
 }
 
-func TestAnEndThatALaterConditionReadsIsNotLost(t *testing.T) {
-	const outlasted = "wait(move.go(site), 10 s); wait(200 s)"
-	for _, c := range [][3]string{
-		{"", outlasted, "has lost 1 of the ends"},
-		{"", outlasted + "; wait(move.idle)", ""},
-		{"{when: move.idle, do: count(stops)}", outlasted, ""},
-	} {
-		expectWarningOn(t, patrolWith(t, generalMover, c[0], c[1]).Run().Final.Warnings(), "missed-change", c[2])
-	}
-}
-
 func TestOnlyAMoveWithAnEndCanBeAwaited(t *testing.T) {
 	for script, want := range map[string]string{
 		"wait(move.wander(bay))":                  "has no end that a process could wait for",
@@ -157,37 +171,6 @@ func TestOnlyAMoveWithAnEndCanBeAwaited(t *testing.T) {
 	_, err := patrolWith(t, roadDriver, "", "wait(move.go(site)); move.go(far)").Try(node.Options{})
 	if err == nil || !strings.Contains(err.Error(), "cannot find a route") {
 		t.Errorf("a trip without a way and without a wait gives %v", err)
-	}
-}
-
-func TestARunWarnsOfAProcessThatWaitsForAMoverThatStands(t *testing.T) {
-	for _, c := range [][4]string{
-		{generalMover, "", "move.go(near); wait(move.arrived); move.intercept(ben); wait(move.arrived)",
-			`since 50s, but move has no command, and stands still: wait for the command itself, as in "if not wait(move.intercept(...)):"`},
-		{generalMover, "", "move.go(far); wait(move.arrived, move.lost)", "since its store is empty"},
-		{roadDriver, "", "tank.take(2.5 L); move.go(site); wait(move.arrived)", "since its store is empty"},
-		{roadDriver, "", "move.go(near); wait(1 min); wait(move.arrived)", "has no command"},
-		{generalMover, "", "move.set_speed(0.1 m/s); move.go(site); wait(move.arrived)", ""}, // under repair
-		{generalMover, "", "move.go(far); wait(move.arrived, 2 h)", ""},
-		{generalMover, "", "move.go(far); wait(move.arrived, wear.up)", ""},
-		{generalMover, "{at: 1 s, do: move.go(near)}", "while true: wait(move.arrived)", ""},
-	} {
-		expectWarningOn(t, patrolWith(t, c[0], c[1], c[2]).Run().Final.Warnings(), "endless-wait", c[3])
-	}
-}
-
-func TestARunWarnsOfAnArrivalThatOutlastsItsWait(t *testing.T) {
-	const outlasts = "wait(move.go(site), 20 s); "
-	for _, c := range [][3]string{
-		{"", outlasts + "wait(5 min)", "has lost 1 of the ends of its commands to move, since a command goes on " +
-			"after something else has ended its wait: call move.stop() then, or go on with wait(move.arrived)"},
-		{"", outlasts + "move.stop(); wait(5 min)", ""},
-		{"", outlasts + "wait(move.arrived); move.go(near); wait(5 min)", ""},
-		{"", outlasts + "wait(move.idle)", ""},
-		{"", outlasts + "move.go(near); wait(5 min)", ""},
-		{"{on: move.arrived, do: count(arrivals)}", outlasts + "wait(5 min)", ""},
-	} {
-		expectWarningOn(t, patrolWith(t, generalMover, c[0], c[1]).Run().Final.Warnings(), "has lost", c[2])
 	}
 }
 

@@ -24,7 +24,7 @@ type step struct {
 
 type processDrawer struct {
 	*rand.Rand
-	// index is that of the process, which has its own tool, ticket and trace.
+	// index is that of the process, which has its own tool, ticket, porter and trace.
 	index int
 	// loops counts the loops so far, each of which has its own variable.
 	loops int
@@ -86,6 +86,9 @@ func (d *processDrawer) statement(depth int, inLoop bool) step {
 	if depth > 0 && d.IntN(4) == 0 {
 		return d.move(depth, inLoop)
 	}
+	if depth > 0 && d.IntN(3) == 0 {
+		return d.race(depth, inLoop)
+	}
 	kinds := 13
 	if depth == 0 {
 		kinds = 6
@@ -136,12 +139,56 @@ func (d *processDrawer) statement(depth int, inLoop bool) step {
 	case 10:
 		release := action(fmt.Sprintf("turn%d.release()", d.index), (*referenceProcess).release)
 		hold := action("wait("+work+")", func(p *referenceProcess) { p.wait(awaited{length: takes}) })
-		return inTurn(ifElse(fmt.Sprintf("wait(turn%d.request(), %s)", d.index, timer), func(p *referenceProcess) bool {
+		return ifElse(fmt.Sprintf("wait(turn%d.request(), %s)", d.index, timer), func(p *referenceProcess) bool {
 			p.request(sim.Forever)
-			return p.wait(awaited{length: length, event: p.named("granted")})
-		}, hold, d.note("a")), release)
+			return p.awaitTurn("granted", length)
+		}, inTurn(hold, release), d.note("a"))
 	}
 	return d.loop(depth)
+}
+
+// race draws a wait whose command is withdrawn, or whose event may have come before it.
+func (d *processDrawer) race(depth int, inLoop bool) step {
+	inner := func() step { return d.block(depth-1, inLoop) }
+	timer, length := d.duration()
+	work, takes := d.duration()
+	switch d.IntN(7) {
+	case 0:
+		rest := action(fmt.Sprintf("if turn%d.holds: wait(turn%[1]d.released)", d.index), func(p *referenceProcess) {
+			if p.loan != nil {
+				p.wait(awaited{event: p.named("released")})
+			}
+		})
+		return ifElse(fmt.Sprintf("wait(turn%d.request(hold=%s), %s)", d.index, work, timer), func(p *referenceProcess) bool {
+			p.request(takes)
+			return p.awaitTurn("released", length)
+		}, inner(), inTurn(rest, d.note("a")))
+	case 1:
+		text := fmt.Sprintf("saw%d.work(%s); wait(%s); wait(saw%[1]d.done)", d.index, work, timer)
+		return action(text, func(p *referenceProcess) {
+			p.work(takes)
+			p.wait(awaited{length: length})
+			if length < takes {
+				p.wait(awaited{event: p.named("done")})
+			}
+		})
+	case 2:
+		return ifElse("wait("+timer+", wear.down)", func(p *referenceProcess) bool {
+			return !p.awaitBreakdown(length, p.isDown)
+		}, inner(), inner())
+	case 3:
+		return ifElse("wait(wear.down, "+timer+")", func(p *referenceProcess) bool {
+			return p.awaitBreakdown(length, p.isDown && p.toldOf != p.breakdowns)
+		}, inner(), inner())
+	}
+	if d.IntN(2) == 0 { // so short that the answer may be on its way
+		length = sim.Duration(1+d.IntN(30_000)) * sim.Millisecond
+		timer = fmt.Sprint(int64(length/sim.Millisecond), " ms")
+	}
+	errand := []string{"get", "put"}[d.IntN(2)]
+	return ifElse(fmt.Sprintf("wait(hand%d.%s(), %s)", d.index, errand, timer), func(p *referenceProcess) bool {
+		return p.runErrand(errand == "put", length)
+	}, inner(), inner())
 }
 
 // move gives a command to the one mover that all processes share.
@@ -166,12 +213,22 @@ func (d *processDrawer) move(depth int, inLoop bool) step {
 	var failure string
 	isEmpty := func(*referenceProcess) bool { return failure == "empty" }
 	refuel := action("tank.fill()", func(p *referenceProcess) { p.refuel() })
-	return ifElse("wait("+call+")", func(p *referenceProcess) bool {
-		move := p.goTo(to)
-		p.wait(awaited{move: move})
+	var move *referenceMove
+	form := d.IntN(3)
+	test := []string{"wait(" + call + ")", "wait(move.arrived)", "wait(move.arrived)"}[form]
+	before := action([]string{"pass", call, call + "; wait(" + timer + ")"}[form], func(p *referenceProcess) {
+		move = p.goTo(to)
+		if form == 2 {
+			p.wait(awaited{length: length})
+		}
+	})
+	return inTurn(before, ifElse(test, func(p *referenceProcess) bool {
+		if form < 2 || !move.hasEnded {
+			p.wait(awaited{move: move})
+		}
 		failure = move.failure
 		return failure == ""
-	}, inner(), ifElse(`it.reason == "empty"`, isEmpty, inTurn(d.note("a"), refuel), inner()))
+	}, inner(), ifElse(`it.reason == "empty"`, isEmpty, inTurn(d.note("a"), refuel), inner())))
 }
 
 func (d *processDrawer) loop(depth int) step {
@@ -215,7 +272,8 @@ func drawProcesses(r *rand.Rand, lookahead sim.Duration, workers int) (scenario 
 			}
 		}))
 		vars += fmt.Sprintf(", trace%d: 0", i)
-		parts += fmt.Sprintf("\n      saw%d: tool\n      turn%[1]d: {is: ticket, for: till}", i)
+		parts += fmt.Sprintf("\n      saw%d: tool\n      turn%[1]d: {is: ticket, for: till}"+
+			"\n      hand%[1]d: {is: porter, for: shelf}", i)
 		scripts += "\n      - |" + strings.ReplaceAll(indented(processes[i]), "\n", "\n      ")
 		results += fmt.Sprintf("; observe(last%d, trace%[1]d)", i)
 	}
@@ -224,16 +282,18 @@ end: 101000 s
 lookahead: %d ns
 space: {kind: plane, max: [1000 km, 1000 km]}
 templates:
-  desk: {parts: {till: resource}}
+  desk: {parts: {till: resource, shelf: {is: buffer, capacity: 1}}}
   worker:
     vars: {shared: 0, home: position%s}
     parts:
       move: {is: mover, speed: 1 m/s, drain: 1 L/s}
-      tank: {is: store, capacity: %g L}%s
+      tank: {is: store, capacity: %g L}
+      lamp: tool
+      wear: {is: failure, after: %g s, repair: %g s, parts: [lamp]}%s
     rules: [{at: 100000 s, do: "pass%s"}]
     process:%s
 platforms: [{template: desk}, {template: worker, count: %d, in: everywhere}]
-`, int64(lookahead), vars, fullTank.Seconds(), parts, results, scripts, workers), processes
+`, int64(lookahead), vars, fullTank.Seconds(), uptime.Seconds(), downtime.Seconds(), parts, results, scripts, workers), processes
 }
 
 func TestRandomProcessesAgreeWithTheReference(t *testing.T) {

@@ -19,6 +19,10 @@ type referenceWorld struct {
 	// line holds the requests at the desk. The first one is being served.
 	line  []*referenceRequest
 	mover referenceMover
+	shelf referenceShelf
+	// breakdowns counts those of the lamp.
+	breakdowns int
+	isDown     bool
 	// news holds what the running event still has to tell the processes.
 	news []func()
 }
@@ -31,6 +35,8 @@ type referenceEvent struct {
 type referenceRequest struct {
 	by   *referenceProcess
 	hold sim.Duration
+	// isGranted is set once the process's platform has learnt of the grant.
+	isGranted bool
 }
 
 type referenceProcess struct {
@@ -40,6 +46,8 @@ type referenceProcess struct {
 	// piece counts the pieces of its tool, and loan is its open request.
 	piece int
 	loan  *referenceRequest
+	// toldOf is the last breakdown that has ended one of its waits.
+	toldOf int
 	// awaits is nil unless it waits, and hasTimedOut tells how the last wait ended.
 	awaits      *awaited
 	hasTimedOut bool
@@ -60,6 +68,7 @@ type runIsOver struct{}
 
 func referenceTraces(steps []step, lookahead sim.Duration, end sim.Time) (traces []int) {
 	w := &referenceWorld{lookahead: lookahead, mover: referenceMover{fuel: fullTank}}
+	w.after(uptime, w.breakDown)
 	for i, s := range steps {
 		p := &referenceProcess{referenceWorld: w, index: i, locals: map[string]int{}}
 		var stop func()
@@ -156,7 +165,7 @@ func (p *referenceProcess) work(takes sim.Duration) {
 }
 
 func (p *referenceProcess) request(hold sim.Duration) {
-	r := &referenceRequest{p, hold}
+	r := &referenceRequest{by: p, hold: hold}
 	p.loan = r
 	p.after(p.lookahead, func() {
 		p.line = append(p.line, r)
@@ -164,6 +173,17 @@ func (p *referenceProcess) request(hold sim.Duration) {
 			p.grant(r)
 		}
 	})
+}
+
+// awaitTurn waits for an event of the open request, and withdraws a request that is still pending.
+func (p *referenceProcess) awaitTurn(event string, limit sim.Duration) bool {
+	if p.wait(awaited{length: limit, event: p.named(event)}) {
+		return true
+	}
+	if !p.loan.isGranted {
+		p.release()
+	}
+	return false
 }
 
 func (p *referenceProcess) release() {
@@ -184,6 +204,9 @@ func (w *referenceWorld) grant(r *referenceRequest) {
 
 func (w *referenceWorld) leave(r *referenceRequest) {
 	i := slices.Index(w.line, r)
+	if i < 0 {
+		return
+	}
 	w.line = slices.Delete(w.line, i, i+1)
 	if i == 0 && len(w.line) > 0 {
 		w.grant(w.line[0])
@@ -192,8 +215,84 @@ func (w *referenceWorld) leave(r *referenceRequest) {
 
 func (w *referenceWorld) answer(r *referenceRequest, event string) {
 	w.after(w.lookahead, func() {
-		if r.by.loan == r {
-			w.raise(r.by.named(event))
+		if r.by.loan != r {
+			return
+		}
+		r.isGranted = true
+		if event == "released" {
+			r.by.loan = nil
+		}
+		w.raise(r.by.named(event))
+	})
+}
+
+const uptime, downtime = 5_000_321 * sim.Millisecond, 3_000_017 * sim.Millisecond
+
+func (w *referenceWorld) breakDown() {
+	w.breakdowns++
+	w.isDown = true
+	w.after(downtime, func() {
+		w.isDown = false
+		w.after(uptime, w.breakDown)
+	})
+	w.raise("down")
+}
+
+// awaitBreakdown reports whether a breakdown ends the wait. It does so at once if isFound is set.
+func (p *referenceProcess) awaitBreakdown(limit sim.Duration, isFound bool) bool {
+	if !isFound && !p.wait(awaited{length: limit, event: "down"}) {
+		return false
+	}
+	p.toldOf = p.breakdowns
+	return true
+}
+
+// referenceShelf has room for one item. The errands that wait are all puts, or all gets.
+type referenceShelf struct {
+	isFull  bool
+	waiting []*referenceErrand
+}
+
+type referenceErrand struct {
+	by       *referenceProcess
+	isServed bool
+}
+
+// runErrand reports whether a put or a get is served. One that runs out of time is withdrawn, and
+// ends with the shelf's answer.
+func (p *referenceProcess) runErrand(puts bool, limit sim.Duration) bool {
+	shelf, e := &p.shelf, &referenceErrand{by: p}
+	answer := func(e *referenceErrand, isServed bool) {
+		e.isServed = isServed
+		p.after(p.lookahead, func() { p.raise(e.by.named("answer")) })
+	}
+	p.after(p.lookahead, func() {
+		switch {
+		case puts == shelf.isFull:
+			shelf.waiting = append(shelf.waiting, e)
+			return
+		case len(shelf.waiting) == 0:
+			shelf.isFull = puts
+			answer(e, true)
+			return
+		case puts:
+			answer(e, true)
+			answer(shelf.waiting[0], true)
+		default:
+			answer(shelf.waiting[0], true)
+			answer(e, true)
+		}
+		shelf.waiting = shelf.waiting[1:]
+	})
+	if p.wait(awaited{length: limit, event: p.named("answer")}) {
+		return true
+	}
+	p.after(p.lookahead, func() {
+		if i := slices.Index(shelf.waiting, e); i >= 0 {
+			shelf.waiting = slices.Delete(shelf.waiting, i, i+1)
+			answer(e, false)
 		}
 	})
+	p.wait(awaited{event: p.named("answer")})
+	return e.isServed
 }

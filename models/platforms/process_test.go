@@ -63,7 +63,7 @@ func TestAProcessGoesOnAtTheRightTime(t *testing.T) {
 		{"a hold", "", "wait(other.request(hold=3 s)); observe(x, now)", 3},
 		{"the record of a grant", "", "other.request(hold=3 s); wait(turn.request()); observe(x, it.waited)", 3},
 		{"the record of a refusal", "",
-			"other.request()\nif not wait(turn.request(patience=4 s, hold=1 s)): observe(x, it.waited)", 4},
+			"other.request(hold=1 h)\nif not wait(turn.request(patience=4 s, hold=1 s)): observe(x, it.waited)", 4},
 		{"a grant at the deadline", "", "other.request(hold=3 s)\nif wait(turn.request(), 3 s): observe(x, now)", 3},
 		{"a grant without delay", "", "if wait(turn.request(), 0 s): observe(x, 1 s)", 1},
 		{"the end of an earlier request", "",
@@ -158,75 +158,65 @@ func TestARunWarnsOfMessagesThatAProcessLoses(t *testing.T) {
 	expectWarningOn(t, r.Final.Warnings(), "has lost", "")
 }
 
-func TestARunWarnsOfAProcessThatHasMissedTheEndOfACommand(t *testing.T) {
-	for script, want := range map[string]string{
-		"saw.work(1 s); wait(2 s); wait(saw.done)":       "has lost 1 of its events done",
-		"saw.work(1 s); wait(2 s); wait(not saw.loaded)": "",
-		"saw.work(3 s); wait(2 s); wait(saw.done)":       "",
+func TestAnUntestedWaitForSeveralCommandsIsRefused(t *testing.T) {
+	workerWith(t, "", "wait(turn.request(), saw.work(1 s))").Refused(
+		"write wait(turn.request()); wait(saw.work(1 s)); for both at once, " +
+			"write turn.request(); saw.work(1 s); wait(turn.holds and not saw.loaded); " +
+			`for the first of them, write "if wait(turn.request(), saw.work(1 s)):"`)
+	workerWith(t, "", "wait(turn.request(hold=1 s), hand.put())").Refused("wait(turn.owner == nobody and not hand.waits)")
+	for script, want := range map[string]float64{
+		"turn.request(hold=4 s); hand.put(); wait(turn.owner == nobody and not hand.waits); observe(x, now)": 4,
+		"if wait(saw.work(2 s), hand.get()): observe(x, now)":                                                2,
+		"wait(hand.get(), saw.work(3 s))\nif not saw.loaded: observe(x, now)":                                3,
+		"wait(hand.get(), wear.down); observe(x, now)":                                                       20,
 	} {
-		expectWarningOn(t, workerWith(t, "", script).Run().Final.Warnings(), "has lost", want)
+		workerWith(t, "", script).Run().Expect("x.mean", want, 0)
 	}
 }
 
-func TestARunWarnsOfACommandThatEndsUnnoticedAfterItsWait(t *testing.T) {
-	const put = "{at: 5 s, do: helper.put()}"
-	for _, c := range [][3]string{
-		{put, "wait(hand.get(), 2 s); wait(9 s)", "give the command a patience in place of the duration, " +
-			"call hand.cancel() then, or go on with wait(hand.got)"},
-		{put, "wait(hand.get(), 2 s)", "has lost 1 of the ends"},
-		{put, "wait(hand.get(), 2 s); wait(n > 0)", "has lost 1 of the ends"},
-		{put, "wait(hand.get(), 2 s); hand.cancel(); wait(9 s)", ""},
-		{put, "wait(hand.get(), 2 s); wait(hand.got)", ""},
-		{put, "wait(hand.get(), 2 s); wait(not hand.waits)", ""},
-		{put, "wait(hand.get(), 7 s); wait(9 s)", ""},
-		{put + ", {on: hand.got, do: n += 1}", "wait(hand.get(), 2 s); wait(9 s)", ""},
-		{"", "for i in range(4): wait(saw.work(3 s), n == 0); wait(4 s)", "has lost 4 of the ends of its commands to saw"},
-		{"", "other.request(hold=5 s); wait(turn.request(), 2 s); wait(9 s); turn.release()", "to turn"},
-		{"", "wait(turn.request(hold=5 s), wear.down); wait(9 s)", ""},
+func TestARunIsRefusedIfEndedProcessesKeepAllThatOthersWant(t *testing.T) {
+	for _, c := range []struct {
+		tills  int
+		script string
+		// want is "refused", "warned" or "".
+		want string
+	}{
+		{2, "wait(turn.request()); wait(1 s)", "refused"},
+		{2, "turn.request(); wait(turn.granted)", "refused"},
+		{2, "if wait(turn.request(patience=5 s)): wait(1 s)", "refused"},
+		{3, "wait(turn.request()); wait(1 s)", "warned"},
+		{2, "wait(turn.request()); wait(1 s); turn.release()", ""},
+		{2, "wait(turn.request()); wait(1 s); remove()", ""},
+		{2, "wait(turn.request()); wait(1 h)", ""},
+		{2, "turn.request(hold=inf); wait(turn.granted)", ""},
 	} {
-		expectWarningOn(t, workerWith(t, c[0], c[1]).Run().Final.Warnings(), "has lost", c[2])
+		r, err := caseOf(t, `
+end: 1 min
+templates:
+  shop: {parts: {tills: {is: resource, capacity: %d}}}
+  customer: {parts: {turn: {is: ticket, for: tills}}, process: "%s"}
+platforms: [{template: shop}, {template: customer, count: 3}]
+`, c.tills, c.script).Try(node.Options{})
+		const forEver = "customer.turn holds tills for ever"
+		got := ""
+		switch {
+		case err != nil && strings.Contains(err.Error(), forEver):
+			got = "refused"
+		case err != nil:
+			t.Fatal(err)
+		case strings.Contains(fmt.Sprint(r.Final.Warnings()), forEver):
+			got = "warned"
+		}
+		if got != c.want {
+			t.Errorf("%s at %d tills: got %q, want %q", c.script, c.tills, got, c.want)
+		}
 	}
 }
 
-func TestAWaitForSeveralCommandsWhoseValueIsUnreadGetsAWarning(t *testing.T) {
-	for script, want := range map[string]string{
-		"wait(turn.request(), saw.work(1 s))": "write wait(turn.request()); wait(saw.work(1 s)); for both at once, " +
-			"write turn.request(); saw.work(1 s); wait(turn.holds and not saw.loaded)",
-		"wait(turn.request(hold=1 s), hand.put())":     "wait(turn.owner == nobody and not hand.waits)",
-		"if wait(turn.request(), saw.work(1 s)): pass": "",
-		"wait(turn.request(), wear.down)":              "",
-	} {
-		expectWarningOn(t, workerWith(t, "", script).Load().Warnings, "first of its commands", want)
-	}
-	const advised = "turn.request(hold=4 s); hand.put(); wait(turn.owner == nobody and not hand.waits); observe(x, now)"
-	workerWith(t, "", advised).Run().Expect("x.mean", 4, 0)
-}
-
-func TestARunWarnsOfAProcessThatWaitsForAPartWithoutWork(t *testing.T) {
-	for script, want := range map[string]string{
-		"saw.work(9 s); saw.cancel(); wait(saw.done)":                                                  "saw has no piece to work on",
-		"other.request(); turn.request(patience=1 s); wait(turn.granted)":                              "turn is not waiting for a grant",
-		"hand.get(patience=1 s); wait(hand.got)":                                                       "hand has no put or get under way",
-		"turn.request(); wait(turn.granted); turn.release(); wait(turn.released); wait(turn.released)": "turn has no request",
-		"saw.work(1 h); wait(saw.done)":                                                                "",
-		"other.request(); turn.request(); wait(turn.granted, turn.refused)":                            "",
-		"hand.get(); wait(hand.got)":                                                                   "",
-	} {
-		expectWarningOn(t, workerWith(t, "", script).Run().Final.Warnings(), "endless-wait", want)
-	}
-}
-
-func TestARunWarnsOfAProcessThatEndsWhileItHoldsAResource(t *testing.T) {
-	const forEver = "worker.turn holds till for ever"
-	for script, want := range map[string]string{
-		"wait(turn.request()); wait(1 s)":                    forEver,
-		"other.request(hold=5 s); wait(turn.request(), 1 s)": forEver,
-		"wait(turn.request()); wait(1 s); turn.release()":    "",
-		"wait(turn.request()); wait(1 h)":                    "",
-		"turn.request(hold=1 h)":                             "",
-	} {
-		expectWarningOn(t, workerWith(t, "", script).Run().Final.Warnings(), "for ever", want)
-	}
+func TestAFlagThatIsSetBackAtOnceIsRefused(t *testing.T) {
+	const school = "end: 1 h\ntemplates: {a: {vars: {bell: false}, process: '%s'}}\nplatforms: [{template: a}]"
+	caseOf(t, school, "bell = true; bell = false").Refused("rings += 1")
+	caseOf(t, school, "bell = true; wait(1 s); bell = false").Load()
 }
 
 func TestACommandWithoutItsWaitGetsAWarning(t *testing.T) {

@@ -336,13 +336,12 @@ func TestAFailureHasItsOwnSetting(t *testing.T) {
 	for _, c := range []struct {
 		settings string
 		hours    float64
-		warning  string
 	}{
-		{"on_failure: resume", 2.5, ""},
-		{"on_failure: restart, shift_end: resume", 3.5, ""},
-		{"on_failure: finish, shift_end: restart", 2, ""},
-		{"capacity: 1", 2, "goes on while it is broken"},
-		{"shift_end: resume", 2.5, "later resumes"},
+		{"on_failure: resume", 2.5},
+		{"on_failure: restart, shift_end: resume", 3.5},
+		{"on_failure: finish, shift_end: restart", 2},
+		{"capacity: 1", 2.5},
+		{"shift_end: restart", 2.5},
 	} {
 		shop := caseOf(t, `
 end: 1 d
@@ -356,7 +355,7 @@ templates:
     rules: [{on: start, do: turn.request(hold=2 h)}, {on: turn.released, do: "observe(done, now)"}]
 platforms: [{template: shop}]
 `, c.settings)
-		expectWarningOn(t, shop.Load().Warnings, "on_failure", c.warning)
+		expectWarningOn(t, shop.Load().Warnings, "on_failure", "")
 		shop.Run().Expect("done.sum", 3600*c.hours, 0)
 	}
 }

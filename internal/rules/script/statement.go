@@ -10,6 +10,7 @@ import (
 	"go.starlark.net/syntax"
 
 	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/warning"
 )
 
 // flow says how a statement has ended.
@@ -83,6 +84,9 @@ func (u *unit) block(stmts []syntax.Stmt) statement {
 	var lastWaits []int
 	for i, s := range stmts {
 		list[i] = u.statement(s)
+		if i > 0 {
+			u.refusePulse(stmts[i-1], s)
+		}
 		lastWaits = append(lastWaits, u.waitsSoFar())
 	}
 	if len(list) == 1 {
@@ -99,6 +103,39 @@ func (u *unit) block(stmts []syntax.Stmt) statement {
 		}
 		return onward
 	}
+}
+
+// refusePulse refuses a flag that one statement sets and the next sets back. It looks like a signal,
+// but conditions are tested only between scripts.
+func (u *unit) refusePulse(first, second syntax.Stmt) {
+	name, value := assignedFlag(first)
+	again, back := assignedFlag(second)
+	if name == "" || again != name || back == value || u.local(name) != nil {
+		return
+	}
+	u.start(first).Warn(warning.Refused,
+		"count the signals with a number, as in \"rings += 1\", and wait with \"seen = rings; wait(rings > seen)\"",
+		"%s is set back at once, so no condition can notice this value", name)
+}
+
+// assignedFlag returns the name to which a statement assigns true or false, or "".
+func assignedFlag(s syntax.Stmt) (name string, value bool) {
+	assignment, ok := s.(*syntax.AssignStmt)
+	if !ok || assignment.Op != syntax.EQ {
+		return "", false
+	}
+	target, isName := assignment.LHS.(*syntax.Ident)
+	word, isWord := assignment.RHS.(*syntax.Ident)
+	if !isName || !isWord {
+		return "", false
+	}
+	switch word.Name {
+	case "true", "True":
+		return target.Name, true
+	case "false", "False":
+		return target.Name, false
+	}
+	return "", false
 }
 
 func simple(do func(*Frame)) statement { return func(f *Frame) flow { do(f); return onward } }

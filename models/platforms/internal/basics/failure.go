@@ -82,6 +82,7 @@ func installFailure(slot *platform.Slot, set *failureSettings) {
 		}
 		f.await(p, state.Left)
 	})
+	platform.Lasts(f.down, func(p *platform.Platform) bool { return f.state.Of(p).Down })
 	f.followMean("after", set.After, false)
 	f.followMean("repair", set.Repair, true)
 	f.declareNames()

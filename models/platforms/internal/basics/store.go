@@ -45,13 +45,17 @@ func StorePart() platform.Part {
 
 func installStore(slot *platform.Slot, set *storeSettings) {
 	s := &store{slot: slot, state: platform.DefineState[storeState](slot),
-		emptied:  platform.DefineSignal[sim.None](slot, "empty", "it has become empty"),
-		full:     platform.DefineSignal[sim.None](slot, "full", "it has become full"),
+		emptied:  platform.DefineSignal[sim.None](slot, "empty", "it has become empty, or a command drains it while it is empty"),
+		full:     platform.DefineSignal[sim.None](slot, "full", "it has become full, or a command fills it while it is full"),
 		refilled: platform.DefineSignal[sim.None](slot, "refilled", "an amount has been added, or it has become full")}
 	s.bound = platform.DefineEvent(slot, "bound", sim.Interaction, func(p *platform.Platform, _ sim.None) {
 		s.state.Of(p).Bound = sim.Ref{}
 		s.Add(p, 0)
 	})
+	platform.Lasts(s.full, func(p *platform.Platform) bool {
+		return s.Level(p) == s.state.Of(p).Capacity && s.rate(p) == 0
+	})
+	platform.Lasts(s.emptied, func(p *platform.Platform) bool { return s.Level(p) == 0 && s.rate(p) == 0 })
 	slot.Provide(s)
 	slot.WarnIfIdle("set consumption or drain on a mover, or \"uses\" on an effector; " +
 		"or add a rule such as \"on: " + slot.Name() + ".empty\"")
@@ -102,13 +106,34 @@ func (s *store) declareNames() {
 	platform.Attribute(s.slot, "drain", "own/s", "the amount lost per unit of time, including what other parts consume",
 		func(p *platform.Platform) float64 { return 0 - s.rate(p) })
 	platform.Command(s.slot, "add", "adds an amount, up to the capacity",
-		func(p *platform.Platform, a amount) { s.Add(p, a.Amount) })
+		func(p *platform.Platform, a amount) { s.addByCommand(p, a.Amount) })
 	platform.Command(s.slot, "take", "removes an amount, or whatever is left if that is less",
-		func(p *platform.Platform, a amount) { s.Add(p, -a.Amount) })
-	platform.Command(s.slot, "fill", "fills it immediately", func(p *platform.Platform, _ sim.None) { s.Add(p, math.Inf(1)) })
+		func(p *platform.Platform, a amount) { s.addByCommand(p, -a.Amount) })
+	platform.Command(s.slot, "fill", "fills it immediately",
+		func(p *platform.Platform, _ sim.None) { s.addByCommand(p, math.Inf(1)) })
 	platform.Command(s.slot, "set_drain", "changes its own drain", func(p *platform.Platform, a drain) {
+		if state := s.state.Of(p); a.Drain != 0 && state.Working {
+			s.repeatBound(p, -(a.Drain + state.Load))
+		}
 		s.change(p, func(state *storeState) { state.Drain = a.Drain })
 	})
+}
+
+func (s *store) addByCommand(p *platform.Platform, amount float64) {
+	s.repeatBound(p, amount)
+	s.Add(p, amount)
+}
+
+// repeatBound raises full or empty if a command is about to fill a full store, or to drain an empty
+// one. Only the sign of the change counts.
+func (s *store) repeatBound(p *platform.Platform, change float64) {
+	switch state := s.state.Of(p); {
+	case s.Level(p) != state.Level: // the command will raise the event if the bound is reached just now
+	case change > 0 && state.Level == state.Capacity:
+		s.full.Repeat(p, sim.None{})
+	case change < 0 && state.Level == 0:
+		s.emptied.Repeat(p, sim.None{})
+	}
 }
 
 func (s *store) Unit() string                        { return s.slot.Unit() }

@@ -95,8 +95,6 @@ func installDriver(slot *platform.Slot, set *driverSettings) {
 	})
 	d.terrain, _ = platform.Find[platform.Terrain](slot, platform.TerrainRole, "terrain")
 	d.ends = platform.DefineMoveEnds(slot, d.arrived)
-	d.arrived.ExplainAbsence(d.whyStanding)
-	d.noWay.ExplainAbsence(d.whyStanding)
 	slot.Provide(d)
 	slot.OnSwitch(func(p *platform.Platform, _ bool) {
 		if p.Aboard() { // a carrier takes it off its road
@@ -140,10 +138,6 @@ func (d *driver) declareNames() {
 	goes := platform.Command(d.slot, "go", "drives to a position", func(p *platform.Platform, a place) { d.Go(p, a.Position) })
 	d.ends.Add(goes, nil)
 	platform.Command(d.slot, "stop", "stops and clears its destination", func(p *platform.Platform, _ sim.None) { d.Stop(p) })
-}
-
-func (d *driver) whyStanding(p *platform.Platform) string {
-	return d.supply.WhyStanding(p, len(d.state.Of(p).Legs) == 0)
 }
 
 // ownSpeed draws the speed on first use, since an earlier part may call Go as it starts.

@@ -158,9 +158,6 @@ func installMover(slot *platform.Slot, set *moverSettings) {
 		m.steer(p)
 	})
 	m.ends = platform.DefineMoveEnds(slot, m.arrived)
-	m.arrived.ExplainAbsence(m.whyStanding)
-	m.waypoint.ExplainAbsence(m.whyStanding)
-	m.lost.ExplainAbsence(m.whyStanding)
 	slot.Provide(m)
 	m.declareCommands()
 	m.declareAttributes()
@@ -259,10 +256,6 @@ func (m *mover) begin(p *platform.Platform, task moverTask) {
 		}
 	}
 	m.steer(p)
-}
-
-func (m *mover) whyStanding(p *platform.Platform) string {
-	return m.supply.WhyStanding(p, m.state.Of(p).Task.Mode == modeIdle)
 }
 
 // target returns the platform that a task chases, or 0.

@@ -72,18 +72,6 @@ func FindSupply(slot *platform.Slot, set SupplySettings, steer func(*platform.Pl
 // Allows reports whether there is something to move on. The supply may be nil.
 func (u *Supply) Allows(p *platform.Platform) bool { return u == nil || u.store.Level(p) > 0 }
 
-// WhyStanding returns the reason why a mover will not arrive, for platform.Signal.ExplainAbsence.
-// isIdle is set if the mover has no command.
-func (u *Supply) WhyStanding(p *platform.Platform, isIdle bool) string {
-	switch {
-	case isIdle:
-		return "has no command, and stands still"
-	case !u.Allows(p):
-		return "stands still, since its store is empty"
-	}
-	return ""
-}
-
 // Draw loads the store with what a motion takes.
 func (u *Supply) Draw(p *platform.Platform, motion sim.Motion) {
 	if u == nil {

@@ -185,10 +185,9 @@ func installPorter(slot *platform.Slot, set *porterSettings) {
 	put := platform.Command(slot, "put", "puts an item into the buffer, as soon as there is room", o.put)
 	get := platform.Command(slot, "get", "takes the oldest item from the buffer, as soon as there is one", o.get)
 	platform.EndsWith(put, o.delivered, o.refused)
+	put.WithdrawWith(o.withdraw)
 	platform.EndsWith(get, o.got, o.refused)
-	o.got.ExplainAbsence(o.whyIdle)
-	o.delivered.ExplainAbsence(o.whyIdle)
-	o.refused.ExplainAbsence(o.whyIdle)
+	get.WithdrawWith(o.withdraw)
 	o.declareChange(put, get)
 	put.OnUse(o.checkUse)
 	get.OnUse(o.checkUse)
@@ -222,13 +221,6 @@ func (o *porter) declareChange(put, get *platform.Member) {
 			}
 		})
 	})
-}
-
-func (o *porter) whyIdle(p *platform.Platform) string {
-	if o.state.Of(p).Owner != 0 {
-		return ""
-	}
-	return "has no put or get under way"
 }
 
 func (o *porter) findBuffers() {
@@ -388,6 +380,12 @@ func (o *porter) cancel(p *platform.Platform) {
 	if owner := o.state.Of(p).Owner; owner != 0 {
 		o.stocking.cancel.Send(p, owner, bufferUser{p.ID(), o.number})
 	}
+}
+
+// withdraw cancels the errand. Only the buffer can tell whether it has served the errand already.
+func (o *porter) withdraw(p *platform.Platform) platform.Withdrawal {
+	o.cancel(p)
+	return platform.WithdrawalAsked
 }
 
 // miss refuses an errand that has found no buffer. No statistic counts such errands, so a

@@ -263,18 +263,52 @@ func warnOfRing(f *sim.Final, ring []stuckWait) {
 			"or set a patience", closed, strings.Join(texts, "; "))
 }
 
-// warnOfAbandonedLoans warns of platforms whose processes have ended while the ticket holds its
-// resource for ever.
-func (t *ticket) warnOfAbandonedLoans(f *sim.Final) {
+// reviewAbandonedLoans reports platforms whose processes have ended while the ticket holds its
+// resource for ever. Some units may be meant to stay taken, so the run is refused only if they are
+// all that a resource has, and others have asked for it in vain.
+func (t *ticket) reviewAbandonedLoans(f *sim.Final) {
 	holders := 0
+	t.eachAbandoned(f, func(*ticketState) { holders++ })
+	if holders == 0 {
+		return
+	}
+	code := warning.Deadlock
+	if slices.ContainsFunc(t.resources, func(r *resource) bool { return r.isLostForGood(f) }) {
+		code = warning.Refused
+	}
+	f.Warn(code, t.slot.String(), "%s: %s holds %s for ever in %d platforms whose process has "+
+		"ended: call %[5]s.release() or remove() on every way through the process; or, to keep it, "+
+		"write %[5]s.request(hold=inf); wait(%[5]s.granted)",
+		t.slot.Setting("for").Where(), t.slot, t.For, holders, t.slot.Name())
+}
+
+// eachAbandoned skips a ticket all of whose requests say how long they hold.
+func (t *ticket) eachAbandoned(f *sim.Final, yield func(*ticketState)) {
+	if !t.untimed {
+		return
+	}
 	t.slot.EachEnded(f, func(p *platform.Platform) {
 		if state := t.state.Of(p); state.Number > 0 && state.Loan.Hold == sim.Forever {
-			holders++
+			yield(state)
 		}
 	})
-	if holders > 0 {
-		f.Warn(warning.Deadlock, t.slot.String(), "%s holds %s for ever in %d platforms whose process has ended: "+
-			"call %s.release() or remove() on every way through the process, also after a wait that has timed out",
-			t.slot, t.For, holders, t.slot.Name())
+}
+
+// isLostForGood reports whether ended processes keep the whole capacity of an owner, at which
+// requests are waiting or have been refused.
+func (r *resource) isLostForGood(f *sim.Final) (isLost bool) {
+	kept := map[sim.EntityID]int{}
+	for _, t := range r.lending.tickets {
+		if t.For == r.slot.Name() {
+			t.eachAbandoned(f, func(state *ticketState) { kept[state.Owner] += state.Loan.Amount })
+		}
 	}
+	capacities := r.line.series.capacity.byPlatform(f)
+	refusals := r.line.series.refused.byPlatform(f)
+	r.slot.Each(f, func(p *platform.Platform) {
+		isWanted := len(r.line.jobs(p)) > 0 || refusals.of(p.ID()).Sum > 0
+		isKept := kept[p.ID()] > 0 && float64(kept[p.ID()]) >= capacities.of(p.ID()).Max
+		isLost = isLost || (isWanted && isKept)
+	})
+	return isLost
 }

@@ -16,7 +16,7 @@ type resourceSettings struct {
 	lineSettings
 	Preemption string `enum:"none,resume,restart" default:"none" doc:"whether a request interrupts holders with a higher priority number, which later resume or restart their hold"`
 	ShiftEnd   string `param:"shift_end" enum:"finish,overlap,resume,restart" default:"finish" doc:"whether holders finish when the capacity falls, finish while a whole new crew starts, or are interrupted and later resume or restart their hold"`
-	OnFailure  string `param:"on_failure" enum:"finish,resume,restart" optional:"yes" doc:"whether holders finish when the resource fails, or are interrupted and later resume or restart their hold; without it, shift_end decides, and there is a warning"`
+	OnFailure  string `param:"on_failure" enum:"finish,resume,restart" optional:"yes" doc:"whether holders finish when the resource fails, or are interrupted and later resume or restart their hold; resume by default"`
 }
 
 // loan is what a ticket has asked for.
@@ -93,6 +93,8 @@ type resource struct {
 	end     sim.Event[int]
 	// interrupter is nil unless the resource can interrupt.
 	interrupter *interrupter
+	// onFailure is the setting or its default. It is empty if there is neither a setting nor a failure.
+	onFailure string
 	// postedLoad holds the posting of the capacity, and the postings whose sum is the demand.
 	postedLoad []*platform.Posting
 	resizing   *platform.Member
@@ -114,8 +116,8 @@ func ResourcePart() platform.Part {
 		Name: "resource", Author: builtin.Author, Version: 1,
 		Summary: "provides berths, beds or crews that tickets request, wait for and release",
 		Doc: "Requests are granted by priority and then in order of arrival; a small request does not overtake a large " +
-			"one. A resource that is not working has no capacity. A granted request is never interrupted unless the " +
-			"preemption, shift_end or on_failure setting allows it.",
+			"one. A resource that is not working has no capacity. A granted request is interrupted only by a failure, " +
+			"or if the preemption or shift_end setting allows it.",
 		Example: "{is: resource, capacity: 3}",
 	}, installResource)
 }
@@ -133,6 +135,12 @@ func installResource(slot *platform.Slot, set *resourceSettings) {
 	if interrupts(set.Preemption) || interrupts(set.ShiftEnd) || interrupts(set.OnFailure) {
 		r.interrupter = newInterrupter(r)
 	}
+	// This comes before newLine, so that paused requests are released before the line refuses others.
+	builtin.Removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) {
+		if r.interrupter != nil {
+			r.interrupter.releaseAllPaused(p)
+		}
+	})
 	if r.overlaps() {
 		r.crew = platform.DefineState[crewState](slot)
 	}
@@ -151,12 +159,7 @@ func installResource(slot *platform.Slot, set *resourceSettings) {
 	checkWhole(slot, "capacity", set.Capacity)
 	slot.OnStart(r.applyCapacity)
 	r.follows = slot.Follow("capacity", set.Capacity, r.step)
-	if set.OnFailure == "" {
-		slot.OnSwitch(func(p *platform.Platform, _ bool) { r.capacityChanged(p) })
-		slot.Later(func() { warnOfUnclearFailure(slot, set.ShiftEnd) })
-	} else {
-		slot.OnOffOrFailed(r.capacityChanged)
-	}
+	slot.Later(r.settleFailures)
 	type size struct {
 		Capacity float64 `param:"capacity" min:"0" max:"1e9"`
 	}

@@ -3,7 +3,6 @@ package queues
 import (
 	"slices"
 
-	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/models/platforms/internal/sortedlist"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
@@ -54,8 +53,6 @@ type interrupter struct {
 	pauseLengths           lineSeries
 }
 
-// newInterrupter is called before newLine, so that a resource that is removed releases its paused
-// requests before the line refuses the others.
 func newInterrupter(r *resource) *interrupter {
 	slot := r.slot
 	in := &interrupter{
@@ -79,18 +76,20 @@ func newInterrupter(r *resource) *interrupter {
 			sim.ResultTitle{Result: "pause", Title: "Length of an interruption"})
 		in.watchRestarts()
 	})
-	builtin.Removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) {
-		var paused []rank
-		for j := range r.line.each(p) {
-			if j.Served {
-				paused = append(paused, j.rank())
-			}
-		}
-		for _, last := range slices.Backward(paused) {
-			in.releasePaused(p, r.line.list.search(r.line.jobs(p), last))
-		}
-	})
 	return in
+}
+
+// releaseAllPaused is called when the platform is removed.
+func (in *interrupter) releaseAllPaused(p *platform.Platform) {
+	var paused []rank
+	for j := range in.line.each(p) {
+		if j.Served {
+			paused = append(paused, j.rank())
+		}
+	}
+	for _, last := range slices.Backward(paused) {
+		in.releasePaused(p, in.line.list.search(in.line.jobs(p), last))
+	}
 }
 
 // started notes that a request holds a number, after a grant or a pause.

@@ -1,7 +1,9 @@
 package queues
 
 import (
-	"github.com/simnode/simnode/internal/warning"
+	"cmp"
+	"slices"
+
 	"github.com/simnode/simnode/models/platforms/internal/basics"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
@@ -58,9 +60,9 @@ func (r *resource) spare(p *platform.Platform) int {
 // excess returns the amount that a failure or a lack of capacity interrupts now, how, and why.
 func (in *interrupter) excess(p *platform.Platform) (amount int, manner string, why platform.Text) {
 	busy, capacity := in.load(p)
-	if in.OnFailure != "" && in.slot.Failed(p) {
-		if interrupts(in.OnFailure) {
-			return busy, in.OnFailure, in.byFailure
+	if in.onFailure != "" && in.slot.Failed(p) {
+		if interrupts(in.onFailure) {
+			return busy, in.onFailure, in.byFailure
 		}
 		if in.slot.On(p) {
 			capacity = in.state.Of(p).Capacity
@@ -72,15 +74,33 @@ func (in *interrupter) excess(p *platform.Platform) (amount int, manner string, 
 	return busy - capacity, in.ShiftEnd, in.byCapacity
 }
 
-// warnOfUnclearFailure is for a part without on_failure, which then acts in the given manner.
-func warnOfUnclearFailure(slot *platform.Slot, manner string) {
-	if !basics.CanFail(slot) {
+// settleFailures lets a failure interrupt the holders, unless on_failure says otherwise. It is for
+// Slot.Later, since only then is it known whether the resource can fail.
+func (r *resource) settleFailures() {
+	r.onFailure = r.OnFailure
+	if r.onFailure == "" && !basics.CanFail(r.slot) {
+		r.slot.OnSwitch(func(p *platform.Platform, _ bool) { r.capacityChanged(p) })
 		return
 	}
-	effect := "goes on while it is broken"
-	if interrupts(manner) {
-		effect = "is interrupted and later " + manner + "s"
+	r.onFailure = cmp.Or(r.OnFailure, resumeHold)
+	r.slot.OnOffOrFailed(r.capacityChanged)
+	if r.interrupter == nil && interrupts(r.onFailure) {
+		r.interrupter = newInterrupter(r)
 	}
-	slot.Setting("is").Warn(warning.AssumedValue, "give it on_failure: resume, restart or finish",
-		"%s can fail, and without on_failure, work under way %s", slot, effect)
+}
+
+// interruption says what can interrupt a holder whose priority number is at most the given one, and
+// which setting would prevent that. Both are empty if nothing can. It is for Slot.Later.
+func (r *resource) interruption(priority float64) (cause, setting string) {
+	outranks := func(t *ticket) bool { return t.For == r.slot.Name() && t.firstPriority < priority }
+	canShrink := r.follows || r.resizing.Used() || r.slot.Uses("switch_off")
+	switch {
+	case interrupts(cmp.Or(r.OnFailure, resumeHold)) && basics.CanFail(r.slot):
+		return "when it fails", "on_failure: finish"
+	case interrupts(r.ShiftEnd) && canShrink:
+		return "when its capacity falls", "shift_end: finish"
+	case interrupts(r.Preemption) && slices.ContainsFunc(r.lending.tickets, outranks):
+		return "for a more urgent one", "preemption: none"
+	}
+	return "", ""
 }

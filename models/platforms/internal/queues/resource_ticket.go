@@ -106,6 +106,9 @@ type ticket struct {
 	// leastAmount is a lower bound of the amounts of all requests, and leastUntimed of the amounts
 	// of the requests without a hold.
 	leastAmount, leastUntimed float64
+	// firstPriority is a lower bound of the priority numbers of all requests, and lastUntimed an upper
+	// bound of those of the requests without a hold.
+	firstPriority, lastUntimed float64
 }
 
 func TicketPart() platform.Part {
@@ -139,6 +142,8 @@ func installTicket(slot *platform.Slot, set *ticketSettings) {
 		cancelled:      slot.World().Text("cancelled"),
 		leastAmount:    math.Inf(1),
 		leastUntimed:   math.Inf(1),
+		firstPriority:  math.Inf(1),
+		lastUntimed:    math.Inf(-1),
 	}
 	t.number = int64(len(t.lending.tickets))
 	t.lending.tickets = append(t.lending.tickets, t)
@@ -153,28 +158,16 @@ func installTicket(slot *platform.Slot, set *ticketSettings) {
 	slot.Later(t.findResources)
 	request := platform.Command(slot, "request", "requests the resource", t.request)
 	platform.EndsWith(request, t.signals[granted], t.signals[refused], t.withdrawn)
+	request.WithdrawWith(t.withdraw)
 	platform.EndsLaterWith(request, "hold", t.signals[released], t.signals[refused], t.withdrawn)
+	request.WithdrawWith(t.withdrawUnlessHeld)
 	t.signals[released].FailsIf(func(news *resourceNews) bool { return news.Reason != 0 })
 	slot.Later(func() {
 		t.tellsEarlyEnds = request.AwaitedWith("hold")
 	})
-	t.signals[granted].ExplainAbsence(t.whyUngranted)
-	t.signals[refused].ExplainAbsence(t.whyUngranted)
-	t.signals[released].ExplainAbsence(t.whyUnreleased)
-	request.OnUse(func(u platform.Use) {
-		if !u.Has("at") {
-			slot.Later(func() { t.checkDefaultOwner(u) })
-		}
-		amount := max(u.Lowest("amount"), 1)
-		t.leastAmount = min(t.leastAmount, amount)
-		t.hasPriorities = t.hasPriorities || u.Has("priority")
-		if !u.Has("hold") {
-			t.untimed = true
-			t.leastUntimed = min(t.leastUntimed, amount)
-		}
-	})
-	slot.Later(t.warnOfUntimedWork)
-	slot.OnResults(t.warnOfAbandonedLoans)
+	request.OnUse(t.noteRequest)
+	slot.Later(t.refuseUnpausedWork)
+	slot.OnResults(t.reviewAbandonedLoans)
 	t.declareShortest()
 	slot.Later(func() { t.declareForks(request) })
 	platform.Command(slot, "release", "releases the resource, or stops waiting for it",
@@ -183,22 +176,25 @@ func installTicket(slot *platform.Slot, set *ticketSettings) {
 	builtin.Removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) { t.release(p) })
 }
 
+// noteRequest takes a call of request in a script.
+func (t *ticket) noteRequest(u platform.Use) {
+	if !u.Has("at") {
+		t.slot.Later(func() { t.checkDefaultOwner(u) })
+	}
+	amount := max(u.Lowest("amount"), 1)
+	first, last := u.Range("priority")
+	t.leastAmount = min(t.leastAmount, amount)
+	t.firstPriority = min(t.firstPriority, first)
+	t.hasPriorities = t.hasPriorities || u.Has("priority")
+	if !u.Has("hold") {
+		t.untimed = true
+		t.leastUntimed = min(t.leastUntimed, amount)
+		t.lastUntimed = max(t.lastUntimed, last)
+	}
+}
+
 func (t *ticket) waits(p *platform.Platform) bool {
 	return t.state.Of(p).Owner != 0 && t.state.Of(p).Number <= 0
-}
-
-func (t *ticket) whyUngranted(p *platform.Platform) string {
-	if t.waits(p) {
-		return ""
-	}
-	return "is not waiting for a grant"
-}
-
-func (t *ticket) whyUnreleased(p *platform.Platform) string {
-	if t.state.Of(p).Owner != 0 {
-		return ""
-	}
-	return "has no request"
 }
 
 func (t *ticket) declareAttributes() {
@@ -231,14 +227,23 @@ func (t *ticket) checkDefaultOwner(u platform.Use) {
 	}
 }
 
-// warnOfUntimedWork warns if work that can be interrupted would go on as if nothing had happened.
-func (t *ticket) warnOfUntimedWork() {
-	canInterrupt := func(r *resource) bool { return r.interrupter != nil }
-	isHandled := t.signals[interrupted].Heard(t.slot.Template())
-	if t.untimed && !isHandled && slices.ContainsFunc(t.resources, canInterrupt) {
-		help := "time the work with request(hold=...), or add a rule on " + t.slot.Name() + ".interrupted"
-		t.slot.Setting("for").Warn(warning.MissedChange, help,
-			"%s can interrupt a request that has no hold, and the rules would not notice", t.For)
+// refuseUnpausedWork refuses work that would go on during an interruption as if nothing had happened.
+func (t *ticket) refuseUnpausedWork() {
+	isHandled := t.signals[interrupted].Heard(t.slot.Template()) ||
+		slices.ContainsFunc([]string{"holds", "waits"}, t.slot.Uses)
+	if !t.untimed || isHandled {
+		return
+	}
+	for _, r := range t.resources {
+		cause, setting := r.interruption(t.lastUntimed)
+		if cause == "" {
+			continue
+		}
+		help := "time the work with request(hold=...), which pauses; or handle the event " + t.slot.Name() +
+			".interrupted; or let the work go on, with \"" + setting + "\" for " + t.For
+		t.slot.Setting("for").Warn(warning.Refused, help,
+			"%s can interrupt a request that has no hold, %s, and the work would go on meanwhile", t.For, cause)
+		return
 	}
 }
 
@@ -354,6 +359,20 @@ func (t *ticket) release(p *platform.Platform) {
 	}
 	state.Owner, state.Number = 0, 0
 	t.lending.ask.Send(p, news.Owner, ticketMessage{Loan: state.Loan, Ends: true})
+}
+
+// withdraw ends a request of whose grant, if any, the process has not learnt.
+func (t *ticket) withdraw(p *platform.Platform) platform.Withdrawal {
+	t.release(p)
+	return platform.Withdrawn
+}
+
+// withdrawUnlessHeld ends a request that is in the queue. A hold that is under way ends by itself.
+func (t *ticket) withdrawUnlessHeld(p *platform.Platform) platform.Withdrawal {
+	if !t.waits(p) {
+		return platform.NotWithdrawn
+	}
+	return t.withdraw(p)
 }
 
 // reasonOfEarlyEnd returns the reason in the record of a request that ends before its hold is over.

@@ -131,7 +131,7 @@ func (in *interrupter) watchRestarts() {
 	r := restarter{
 		slot:      in.slot,
 		failures:  in.failures,
-		onFailure: in.OnFailure == restartHold || (in.OnFailure == "" && in.ShiftEnd == restartHold),
+		onFailure: in.OnFailure == restartHold,
 	}
 	if in.follows && in.ShiftEnd == restartHold && !in.resizing.Used() {
 		r.shifts = &in.Capacity

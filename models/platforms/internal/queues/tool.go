@@ -11,7 +11,7 @@ import (
 type toolSettings struct {
 	Open      platform.Number `min:"0" default:"1" read:"steps" doc:"0 outside its shifts, and any other number during them"`
 	ShiftEnd  string          `param:"shift_end" enum:"finish,resume,restart" default:"finish" doc:"whether work under way is finished when it closes or is switched off, or is interrupted and later resumes or restarts"`
-	OnFailure string          `param:"on_failure" enum:"finish,resume,restart" optional:"yes" doc:"the same for a failure; without it, work resumes, and there is a warning"`
+	OnFailure string          `param:"on_failure" enum:"finish,resume,restart" optional:"yes" doc:"the same for a failure; resume by default"`
 }
 
 type toolState struct {
@@ -78,7 +78,6 @@ func installTool(slot *platform.Slot, set *toolSettings) {
 	slot.OnOffOrFailed(t.update)
 	work := platform.Command(slot, "work", "works on a piece for a time", t.work)
 	platform.EndsWith(work, t.done, t.dropped)
-	t.done.ExplainAbsence(t.whyIdle)
 	platform.Command(slot, "cancel", "drops its piece, if it has one",
 		func(p *platform.Platform, _ sim.None) { t.cancel(p) })
 	platform.Attribute(slot, "loaded", "", "whether it has a piece that is not finished",
@@ -89,9 +88,6 @@ func installTool(slot *platform.Slot, set *toolSettings) {
 		t.busy = defineBusyTools(slot)
 		t.declareForks(work)
 		t.watchRestarts(follows)
-		if set.OnFailure == "" {
-			warnOfUnclearFailure(slot, resumeHold)
-		}
 	})
 }
 
@@ -107,13 +103,6 @@ func defineBusyTools(slot *platform.Slot) lineSeries {
 }
 
 func (t *tool) isBusy(p *platform.Platform) bool { return t.state.Of(p).End != sim.Ref{} }
-
-func (t *tool) whyIdle(p *platform.Platform) string {
-	if t.state.Of(p).Loaded {
-		return ""
-	}
-	return "has no piece to work on"
-}
 
 func (t *tool) applyOpen(p *platform.Platform) {
 	t.state.Of(p).Open = t.Open.Of(p) != 0

@@ -1,0 +1,115 @@
+package platform
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+
+	"github.com/simnode/simnode/internal/rules/script"
+)
+
+// When a wait ends, it withdraws those of its commands that are still pending. A buffer may have
+// served a get or a put by the time that it learns of the withdrawal. So that no item is lost or
+// doubled, the process goes on only with the buffer's answer, and a command that was served counts
+// as the first to end.
+
+// withdrawalState holds how a wait has ended, while the wait lasts for the answers of parts.
+type withdrawalState struct {
+	// Outcome is script.Pending unless the process is waiting for such answers.
+	Outcome script.Outcome
+	// IsServed is set if a request, get or put has ended the wait with success.
+	IsServed bool
+}
+
+// addWithdrawal adds the state that a process needs if one of its waits can withdraw a command.
+func (pr *process) addWithdrawal(t *template) {
+	if !pr.withdraws() {
+		return
+	}
+	var size uintptr
+	for _, w := range pr.waits {
+		if w.withdraws && w.IfFulfilled != nil {
+			size = max(size, w.IfFulfilled.Size)
+		}
+	}
+	name := fmt.Sprintf("process_%d_withdrawal", pr.number())
+	pr.withdrawal = State[withdrawalState]{t, t.addField(name, reflect.TypeFor[withdrawalState]())}
+	pr.withdrawalRecord = t.addRecord(name+"_record", size)
+}
+
+func (pr *process) withdraws() bool {
+	return slices.ContainsFunc(pr.waits, func(w *processWait) bool { return w.withdraws })
+}
+
+func (c *cause) canWithdraw() bool { return c.own != nil && c.own.ending.withdraw != nil }
+
+// isWithdrawing reports whether the wait that the process is at has ended, but for the answers.
+func (pr *process) isWithdrawing(p *Platform, w *processWait) bool {
+	return w.withdraws && pr.withdrawal.Of(p).Outcome != script.Pending
+}
+
+// withdraw withdraws the pending commands of a wait that has ended. It returns the outcome, or
+// script.Pending if a part has yet to answer.
+func (pr *process) withdraw(p *Platform, w *processWait, ended withdrawalState) script.Outcome {
+	for i := range w.causes {
+		c := &w.causes[i]
+		if !c.canWithdraw() || c.own.stage(p) != commandRunning {
+			continue
+		}
+		switch c.own.ending.withdraw(p) {
+		case Withdrawn:
+			c.own.state.Of(p).Stage = commandWithdrawn
+		case WithdrawalAsked:
+			c.own.state.Of(p).Stage = commandWithdrawing
+		}
+	}
+	if !w.awaitsAnswer(p) {
+		return ended.Outcome
+	}
+	*pr.withdrawal.Of(p) = ended
+	if ended.Outcome == script.Fulfilled {
+		pr.withdrawalRecord.keep(p, w.IfFulfilled)
+	}
+	return script.Pending
+}
+
+func (w *processWait) awaitsAnswer(p *Platform) bool {
+	return slices.ContainsFunc(w.causes, func(c cause) bool { return c.own.stage(p) == commandWithdrawing })
+}
+
+// finishWithdrawal lets the process go on if all parts have answered.
+func (pr *process) finishWithdrawal(p *Platform, w *processWait) {
+	if w.awaitsAnswer(p) {
+		return
+	}
+	ended := *pr.withdrawal.Of(p)
+	*pr.withdrawal.Of(p) = withdrawalState{}
+	pr.withdrawalRecord.restore(p)
+	for i, c := range w.causes {
+		if c.own.stage(p) != commandServed {
+			continue
+		}
+		if ended.IsServed {
+			w.Fail(&p.frame, "two commands of this wait have been served at once, but the process would "+
+				"learn of only one: wait for a condition, as in wait(a.level > 0 or b.level > 0), "+
+				"and then give one command")
+		}
+		ended = withdrawalState{Outcome: outcomeOf(i), IsServed: true}
+		c.own.state.Of(p).Stage = noCommand
+		c.own.record.restore(p)
+	}
+	pr.resume(p, w, ended.Outcome)
+}
+
+// failIfWithdrawn ends the run at a wait for the event of a command that will never raise it.
+func (w *processWait) failIfWithdrawn(p *Platform, c *cause) {
+	if c.own.stage(p) != commandWithdrawn {
+		return
+	}
+	help := "give it again"
+	if ended := hasEnded(c.own.slot, &c.own.ending); ended != "" {
+		help += ", or keep it by giving it without wait and waiting for the condition " + ended
+	}
+	w.Fail(&p.frame, "%s.%s will not come, since the command was withdrawn when an earlier wait ended: %s",
+		c.own.slot.name, c.event.name, help)
+}
