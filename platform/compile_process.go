@@ -219,7 +219,7 @@ func (pr *process) addTold(t *template) {
 		return
 	}
 	name := fmt.Sprintf("process_%d_told", pr.number())
-	pr.told = State[uint64]{t, t.addField(name, reflect.TypeFor[uint64]())}
+	pr.told = State[toldState]{t, t.addField(name, reflect.TypeFor[toldState]())}
 	for _, w := range pr.waits {
 		for _, i := range w.events {
 			if bit := slices.Index(events, w.causes[i].event); bit >= 0 {

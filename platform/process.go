@@ -32,7 +32,7 @@ type process struct {
 	withdrawalRecord keptRecord
 	// told has a bit for each lasting event that is the first cause of a wait. The bit is set if the
 	// event's latest occurrence has ended a wait. told is defined only if there is such an event.
-	told State[uint64]
+	told State[toldState]
 }
 
 type processState struct {
@@ -47,6 +47,8 @@ type processState struct {
 	// another wait.
 	Missed int64
 }
+
+type toldState struct{ Bits uint64 }
 
 // processWait is a compiled call of wait.
 type processWait struct {

@@ -55,7 +55,7 @@ func (pr *process) firstOver(p *Platform, w *processWait) int {
 // interrupts every wait.
 func (pr *process) findsLasting(p *Platform, w *processWait, i int) bool {
 	c := &w.causes[i]
-	if c.event.lasts == nil || (i == 0 && *pr.told.Of(p)&c.toldBit != 0) {
+	if c.event.lasts == nil || (i == 0 && pr.told.Of(p).Bits&c.toldBit != 0) {
 		return false
 	}
 	return c.event.lasts(p) && !c.event.isAmong(p, p.queue[p.heard+1:])
@@ -87,7 +87,7 @@ func (pr *process) conclude(p *Platform, w *processWait, i int, hasFailed bool) 
 		}
 	}
 	if c.toldBit != 0 {
-		*pr.told.Of(p) |= c.toldBit
+		pr.told.Of(p).Bits |= c.toldBit
 	}
 	outcome := outcomeOf(i)
 	if hasFailed {
@@ -144,7 +144,7 @@ func (l *processListener) hear(p *Platform) {
 		isOwn = own.note(p, l.signal) || isOwn
 	}
 	if l.toldBit != 0 {
-		*l.told.Of(p) &^= l.toldBit
+		l.told.Of(p).Bits &^= l.toldBit
 	}
 	state := l.state.Of(p)
 	causes := l.byWait[state.Wait]

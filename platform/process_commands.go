@@ -238,7 +238,9 @@ type keptRecord struct {
 func (t *template) addRecord(field string, size uintptr) keptRecord {
 	r := keptRecord{size: size, padding: t.compiler.records.padding}
 	if size > 0 {
-		r.offset = t.addField(field, reflect.ArrayOf(int(size+7)/8, reflect.TypeFor[uint64]()))
+		// The default lets a checkpoint that lacks the field continue.
+		words := reflect.ArrayOf(int(size+7)/8, reflect.TypeFor[uint64]())
+		r.offset = t.addField(field, reflect.StructOf([]reflect.StructField{{Name: "Words", Type: words, Tag: `default:""`}}))
 	}
 	return r
 }

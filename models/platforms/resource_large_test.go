@@ -14,13 +14,13 @@ import (
 
 const largeResource = "testdata/large-resource.yaml"
 
-// The digests are those of a program whose lists had no gaps. The first ends amid long lists.
+// The digests are those of release 714b5c41. The first ends amid long lists.
 func TestGapsInTheListsOfAResourceChangeNoDigest(t *testing.T) {
 	for setting, want := range map[string]string{
-		"end=21 s":     "f247c044efdd5d7d",
-		"lookahead=0":  "a37b11c1d3c3b963",
-		"params.n=130": "aed28546483d6a2",
-		"params.n=400": "e47265c4ccdf714d",
+		"end=21 s":     "7ceb9762ea81fe95",
+		"lookahead=0":  "1a425de4e867fc61",
+		"params.n=130": "c04962baaf1ec1d3",
+		"params.n=400": "1cbcc81570463866",
 	} {
 		c := platformtest.Open(t, platforms.Model(), largeResource, setting)
 		p := c.Load().Program

@@ -19,6 +19,6 @@ templates:
         wait(exponential(2 s))
         if now > 35 s and now < 45 s: wait(now >= 45 s); wait(uniform(0 s, 5 s))
         place.request(priority=floor(uniform(0, 3)), hold=exponential(4 s), patience=exponential(8 s))
-        wait(place.released, place.refused, exponential(10 s))
+        wait(place.owner == nobody, exponential(10 s))
         place.release()
 platforms: [{template: park}, {template: car, count: 4 * params.n, in: everywhere}]
