@@ -1,9 +1,6 @@
 package platform
 
 import (
-	"fmt"
-	"reflect"
-	"slices"
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/rules/script"
@@ -61,27 +58,6 @@ type commandCall struct {
 	opens, replaces []*ownCommand
 }
 
-// followed returns the action of the most recently compiled call of a command. do gives the command.
-func (m *Member) followed(do func(*script.Frame)) func(*script.Frame) {
-	isCompiling := func(pr *process) bool { return pr.rule == m.slot.compiler.currentRule }
-	if m.endings == nil {
-		return do
-	}
-	pr := firstWith(m.slot.template.processes, isCompiling)
-	if pr == nil {
-		return do
-	}
-	call := &commandCall{process: pr, member: m, use: len(m.uses) - 1}
-	pr.calls = append(pr.calls, call)
-	return func(f *script.Frame) {
-		if call.replaces == nil {
-			do(f)
-		} else {
-			call.give(platformOf(f), do)
-		}
-	}
-}
-
 func (call *commandCall) give(p *Platform, do func(*script.Frame)) {
 	for _, own := range call.replaces {
 		own.state.Of(p).Stage = noCommand
@@ -98,96 +74,6 @@ func (call *commandCall) give(p *Platform, do func(*script.Frame)) {
 	do(&p.frame)
 	p.commandingProcess = 0
 	p.awaitsCommand = false
-}
-
-// endingWith returns the ending of the call that an event announces, or nil.
-func (call *commandCall) endingWith(event *signal) *ending {
-	use := call.member.uses[call.use]
-	return firstWith(call.member.endings, func(e *ending) bool {
-		return e.announced == event && e.appliesTo(use) && (e.endless == nil || e.endless(use) == "")
-	})
-}
-
-// outlasts reports whether the call's end, which an event announces, can come after its statement.
-func (call *commandCall) outlasts(event *signal) bool {
-	return call.endingWith(event) != nil && call.member.uses[call.use].awaits == nil
-}
-
-// awaitLastCall is for a wait for an event. It returns the ending of the last call so far that the
-// event announces, or nil.
-func (pr *process) awaitLastCall(event *signal) *ending {
-	for _, call := range slices.Backward(pr.calls) {
-		if call.outlasts(event) {
-			call.isAwaited = true
-			return call.endingWith(event)
-		}
-	}
-	return nil
-}
-
-// followCommands adds the ownCommands that the waits need. A process whose commands all end within
-// their waits needs none.
-func (pr *process) followCommands(t *template) {
-	for _, w := range pr.waits {
-		for _, c := range w.causes {
-			mayWithdraw := c.ending != nil && c.ending.withdraw != nil && len(w.causes) > 1
-			if c.event != nil || mayWithdraw {
-				pr.addOwnCommand(t, c.announcer())
-			}
-		}
-	}
-	for _, w := range pr.waits {
-		for i := range w.causes {
-			c := &w.causes[i]
-			c.own = pr.ownCommandOf(c.announcer())
-			w.withdraws = w.withdraws || (c.canWithdraw() && len(w.causes) > 1)
-		}
-	}
-	for _, own := range pr.ownCommands {
-		for _, call := range pr.calls {
-			if call.member.slot == own.slot {
-				own.follow(call)
-			}
-		}
-	}
-}
-
-func (pr *process) ownCommandOf(event *signal) *ownCommand {
-	return firstWith(pr.ownCommands, func(own *ownCommand) bool { return own.ending.announced == event })
-}
-
-func (pr *process) addOwnCommand(t *template, event *signal) {
-	call := firstWith(pr.calls, func(call *commandCall) bool { return call.outlasts(event) })
-	if call == nil || pr.ownCommandOf(event) != nil {
-		return
-	}
-	own := &ownCommand{process: pr, slot: call.member.slot, ending: *call.endingWith(event)}
-	if own.ending.move != nil {
-		own.ending.move.prepare()
-	}
-	name := fmt.Sprintf("process_%d_%s_%s", pr.number(), own.slot.name, event.name)
-	own.state = State[commandState]{t, t.addField(name, reflect.TypeFor[commandState]())}
-	own.record = t.addRecord(name+"_record", max(event.layout.Size, own.ending.done.layout.Size))
-	own.mark = []listener{{run: func(p *Platform) { own.state.Of(p).Marks-- }}}
-	pr.ownCommands = append(pr.ownCommands, own)
-}
-
-// follow takes a call of any command of the part.
-func (own *ownCommand) follow(call *commandCall) {
-	call.replaces = append(call.replaces, own)
-	e := call.endingWith(own.ending.announced)
-	if e == nil {
-		return
-	}
-	call.opens = append(call.opens, own)
-	for _, s := range e.refusals {
-		if !slices.Contains(own.ending.refusals, s) {
-			own.ending.refusals = append(slices.Clip(own.ending.refusals), s)
-		}
-	}
-	if e.argument != "" { // the part must tell whether the command was cut short
-		call.member.uses[call.use].isAwaited = true
-	}
 }
 
 // stage returns noCommand if own is nil.
@@ -233,16 +119,6 @@ func (own *ownCommand) note(p *Platform, s *signal) bool {
 type keptRecord struct {
 	offset, size uintptr
 	padding      map[*script.Layout][]uintptr
-}
-
-func (t *template) addRecord(field string, size uintptr) keptRecord {
-	r := keptRecord{size: size, padding: t.compiler.records.padding}
-	if size > 0 {
-		// The default lets a checkpoint that lacks the field continue.
-		words := reflect.ArrayOf(int(size+7)/8, reflect.TypeFor[uint64]())
-		r.offset = t.addField(field, reflect.StructOf([]reflect.StructField{{Name: "Words", Type: words, Tag: `default:""`}}))
-	}
-	return r
 }
 
 func (r *keptRecord) inState(p *Platform) []byte {

@@ -1,8 +1,6 @@
 package platform
 
 import (
-	"fmt"
-	"reflect"
 	"slices"
 
 	"github.com/simnode/simnode/internal/rules/script"
@@ -19,26 +17,6 @@ type withdrawalState struct {
 	Outcome script.Outcome
 	// IsServed is set if a request, get or put has ended the wait with success.
 	IsServed bool
-}
-
-// addWithdrawal adds the state that a process needs if one of its waits can withdraw a command.
-func (pr *process) addWithdrawal(t *template) {
-	if !pr.withdraws() {
-		return
-	}
-	var size uintptr
-	for _, w := range pr.waits {
-		if w.withdraws && w.IfFulfilled != nil {
-			size = max(size, w.IfFulfilled.Size)
-		}
-	}
-	name := fmt.Sprintf("process_%d_withdrawal", pr.number())
-	pr.withdrawal = State[withdrawalState]{t, t.addField(name, reflect.TypeFor[withdrawalState]())}
-	pr.withdrawalRecord = t.addRecord(name+"_record", size)
-}
-
-func (pr *process) withdraws() bool {
-	return slices.ContainsFunc(pr.waits, func(w *processWait) bool { return w.withdraws })
 }
 
 func (c *cause) canWithdraw() bool { return c.own != nil && c.own.ending.withdraw != nil }

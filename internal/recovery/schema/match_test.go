@@ -244,3 +244,16 @@ func TestOnlyTheFieldsThatSimnodeAddsMayStartFromZero(t *testing.T) {
 		}
 	}
 }
+
+func TestAFieldThatDigestsLeaveOutMayBeMissing(t *testing.T) {
+	type counts struct{ Lost int64 }
+	before := kindOf("ward", struct {
+		Cured       int
+		_undigested counts
+	}{_undigested: counts{Lost: 1}})
+	after := kindOf("ward", struct{ Cured int }{})
+	m, err := Match(afterStoring(t, Of(programOf(t, before))), Of(programOf(t, after)))
+	if err != nil || !m.DropsUndigested() || m.changes != nil {
+		t.Errorf("got the mapping %+v and the error %v", m, err)
+	}
+}
