@@ -11,7 +11,7 @@ import (
 // This file finds the commands that a process must follow beyond their statements, and adds the
 // states for them.
 
-// followed returns the action of the most recently compiled call of a command. do gives the command.
+// followed returns the action of the most recently compiled call of a command, which do gives.
 func (m *Member) followed(do func(*script.Frame)) func(*script.Frame) {
 	isCompiling := func(pr *process) bool { return pr.rule == m.slot.compiler.currentRule }
 	if m.endings == nil {

@@ -50,9 +50,9 @@ func (pr *process) firstOver(p *Platform, w *processWait) int {
 	return first
 }
 
-// findsLasting reports whether the event of a cause has come before the wait, and still lasts. As the
-// first cause it counts only once, so that a loop can wait for each occurrence. As a later one it
-// interrupts every wait.
+// findsLasting reports whether the event of a cause has come before the wait, and still lasts. As
+// the first cause it counts only once, so that a loop can wait for each occurrence. As a later one
+// it interrupts every wait.
 func (pr *process) findsLasting(p *Platform, w *processWait, i int) bool {
 	c := &w.causes[i]
 	if c.event.lasts == nil || (i == 0 && pr.told.Of(p).Bits&c.toldBit != 0) {

@@ -58,7 +58,7 @@ func (s Signal[T]) Raise(p *Platform, it T) {
 	}
 }
 
-// Repeat queues the signal for scripts only, after a command that has found its aim reached already.
+// Repeat queues the signal for scripts only, after a command whose aim is reached already.
 // Rules can repeat a signal only once in an event, so that a rule on it does not trigger itself.
 func (s Signal[T]) Repeat(p *Platform, it T) {
 	list := s.s.listeners[p.template.number]

@@ -41,6 +41,6 @@ func (m *Mapping) StoredUndigestedBytes() []int {
 	return sizes
 }
 
-// DropsUndigested reports whether the program lacks a stored field that digests leave out. That is no
-// edit of the model. m may be nil.
+// DropsUndigested reports whether the program lacks a stored field that digests leave out. That is
+// no edit of the model. m may be nil.
 func (m *Mapping) DropsUndigested() bool { return m != nil && m.dropsUndigested }

@@ -105,8 +105,8 @@ func (u *unit) block(stmts []syntax.Stmt) statement {
 	}
 }
 
-// refusePulse refuses a flag that one statement sets and the next sets back. It looks like a signal,
-// but conditions are tested only between scripts.
+// refusePulse refuses a flag that one statement sets and the next sets back. It looks like a
+// signal, but conditions are tested only between scripts.
 func (u *unit) refusePulse(first, second syntax.Stmt) {
 	name, value := assignedFlag(first)
 	again, back := assignedFlag(second)

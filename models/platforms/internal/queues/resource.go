@@ -93,7 +93,7 @@ type resource struct {
 	end     sim.Event[int]
 	// interrupter is nil unless the resource can interrupt.
 	interrupter *interrupter
-	// onFailure is the setting or its default. It is empty if there is neither a setting nor a failure.
+	// onFailure is the setting or its default. It is empty without a setting or a failure.
 	onFailure string
 	// postedLoad holds the posting of the capacity, and the postings whose sum is the demand.
 	postedLoad []*platform.Posting
@@ -135,7 +135,7 @@ func installResource(slot *platform.Slot, set *resourceSettings) {
 	if interrupts(set.Preemption) || interrupts(set.ShiftEnd) || interrupts(set.OnFailure) {
 		r.interrupter = newInterrupter(r)
 	}
-	// This comes before newLine, so that paused requests are released before the line refuses others.
+	// This comes before newLine, so that paused requests end before the line refuses others.
 	builtin.Removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) {
 		if r.interrupter != nil {
 			r.interrupter.releaseAllPaused(p)

@@ -106,8 +106,8 @@ type ticket struct {
 	// leastAmount is a lower bound of the amounts of all requests, and leastUntimed of the amounts
 	// of the requests without a hold.
 	leastAmount, leastUntimed float64
-	// firstPriority is a lower bound of the priority numbers of all requests, and lastUntimed an upper
-	// bound of those of the requests without a hold.
+	// firstPriority is a lower bound of the priority numbers of all requests, and lastUntimed an
+	// upper bound of those of the requests without a hold.
 	firstPriority, lastUntimed float64
 }
 
@@ -227,7 +227,7 @@ func (t *ticket) checkDefaultOwner(u platform.Use) {
 	}
 }
 
-// refuseUnpausedWork refuses work that would go on during an interruption as if nothing had happened.
+// refuseUnpausedWork refuses work that would go on during an interruption.
 func (t *ticket) refuseUnpausedWork() {
 	isHandled := t.signals[interrupted].Heard(t.slot.Template()) ||
 		slices.ContainsFunc([]string{"holds", "waits"}, t.slot.Uses)
