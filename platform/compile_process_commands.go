@@ -21,7 +21,7 @@ func (m *Member) followed(do func(*script.Frame)) func(*script.Frame) {
 	if pr == nil {
 		return do
 	}
-	call := &commandCall{process: pr, member: m, use: len(m.uses) - 1}
+	call := &commandCall{process: pr, member: m, use: len(m.uses) - 1, nextWait: len(pr.waits)}
 	pr.calls = append(pr.calls, call)
 	return func(f *script.Frame) {
 		if call.replaces == nil {

@@ -52,6 +52,8 @@ type commandCall struct {
 	member  *Member
 	// use is the index in Member.uses.
 	use int
+	// nextWait is the index of the first wait that follows the call in the text.
+	nextWait int
 	// isAwaited is set if a wait for the command's event follows the call in the text.
 	isAwaited bool
 	// opens holds the ownCommands that follow the call, and replaces all those of the part.

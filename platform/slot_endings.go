@@ -107,6 +107,17 @@ func (m *Member) awaitLastUse(isAlone bool) (found *ending) {
 	return found
 }
 
+// IsFollowedByWait reports whether a process gives the part a command, and further down in its text
+// waits for something other than the end of that command.
+func (s *Slot) IsFollowedByWait() bool {
+	isOther := func(w *processWait) bool { return w.causes[0].own == nil || w.causes[0].own.slot != s }
+	return slices.ContainsFunc(s.template.processes, func(pr *process) bool {
+		return slices.ContainsFunc(pr.calls, func(call *commandCall) bool {
+			return call.member.slot == s && slices.ContainsFunc(pr.waits[call.nextWait:], isOther)
+		})
+	})
+}
+
 // EachEnded is like Each, but for any part, and only for the platforms that have given their last
 // command: their processes have waited for commands and ended, and they have no rules or inputs.
 func (s *Slot) EachEnded(f *sim.Final, yield func(p *Platform)) {

@@ -182,7 +182,9 @@ func TestARunIsRefusedIfEndedProcessesKeepAllThatOthersWant(t *testing.T) {
 		want string
 	}{
 		{2, "wait(turn.request()); wait(1 s)", "refused"},
-		{2, "turn.request(); wait(turn.granted)", "refused"},
+		{2, "turn.request(); wait(turn.granted); wait(1 s)", "refused"},
+		{2, "turn.request(); wait(turn.granted)", "warned"},
+		{2, "wait(1 s); wait(turn.request()); count(parked)", "warned"},
 		{2, "if wait(turn.request(patience=5 s)): wait(1 s)", "refused"},
 		{3, "wait(turn.request()); wait(1 s)", "warned"},
 		{2, "wait(turn.request()); wait(1 s); turn.release()", ""},

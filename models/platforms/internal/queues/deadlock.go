@@ -264,8 +264,8 @@ func warnOfRing(f *sim.Final, ring []stuckWait) {
 }
 
 // reviewAbandonedLoans reports platforms whose processes have ended while the ticket holds its
-// resource for ever. Some units may be meant to stay taken, so the run is refused only if they are
-// all that a resource has, and others have asked for it in vain.
+// resource for ever. Units may be meant to stay taken. So the run is refused only if the processes
+// have gone on after the grant, and keep all of a resource for which others have asked in vain.
 func (t *ticket) reviewAbandonedLoans(f *sim.Final) {
 	holders := 0
 	t.eachAbandoned(f, func(*ticketState) { holders++ })
@@ -273,7 +273,8 @@ func (t *ticket) reviewAbandonedLoans(f *sim.Final) {
 		return
 	}
 	code := warning.Deadlock
-	if slices.ContainsFunc(t.resources, func(r *resource) bool { return r.isLostForGood(f) }) {
+	isLost := func(r *resource) bool { return r.isLostForGood(f) }
+	if t.slot.IsFollowedByWait() && slices.ContainsFunc(t.resources, isLost) {
 		code = warning.Refused
 	}
 	f.Warn(code, t.slot.String(), "%s: %s holds %s for ever in %d platforms whose process has "+
