@@ -50,7 +50,7 @@ func newStage(t *testing.T, topic manual.Topic) stage {
 	if topic.Name == "orbiter" {
 		const orbit = "{altitude: 900 km, inclination: 53 deg, satellites: 1, planes: 1}"
 		c.Set = append(c.Set, "platforms[0].walker="+orbit, "templates.base.room.caller=0",
-			"space.kind=earth", "places.depot={lat: 0 deg, lon: 0 deg}", "places.shop=depot")
+			"space.kind=earth", "ranges=ground", "places.depot={lat: 0 deg, lon: 0 deg}", "places.shop=depot")
 	}
 	return stage{c, "subject."}
 }
