@@ -129,7 +129,7 @@ func roadGrid(t testing.TB, trips int) string {
 			table, i = fmt.Appendf(table, "%.4f,%d,%d\n", float64(i)*3600/float64(trips), from, to), i+1
 		}
 	}
-	dir, scenario := t.TempDir(), "model: platforms\nservices: {city: {is: roads, file: links.csv, nodes: nodes.csv, trips: trips.csv}}\n"
+	dir, scenario := t.TempDir(), "model: platforms\nservices: {city: {is: roads, file: links.csv, nodes: nodes.csv, trips: trips.csv, iterations: 1}}\n"
 	for name, data := range map[string][]byte{"nodes.csv": nodes, "links.csv": links, "trips.csv": table, "grid.yaml": []byte(scenario)} {
 		if err := os.WriteFile(filepath.Join(dir, name), data, 0o644); err != nil {
 			t.Fatal(err)

@@ -66,6 +66,8 @@ type compiler struct {
 	redrawn map[script.Place]bool
 	// singleUse is set if a part or service in the scenario is not reusable.
 	singleUse bool
+	// hasEnd is set if the scenario gives an end. Otherwise a service may set one.
+	hasEnd bool
 	// stops is set if a script calls stop.
 	stops bool
 	// keepsStates is set if a part or service in the scenario may read the final state of any platform.
@@ -97,6 +99,7 @@ func newCompiler(b *sim.Builder, doc *scenario.Document, catalogue []Part) *comp
 	c := &compiler{
 		compilation:  base,
 		catalogue:    catalogue,
+		hasEnd:       b.PeekEnd() != sim.Never,
 		records:      newRecords(),
 		files:        &geoFiles{compilation: base},
 		messages:     &messageTypes{compilation: base, sentByParts: map[*MessageType]bool{}},

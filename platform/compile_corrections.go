@@ -48,6 +48,7 @@ func (c *compiler) excludeCorrections() {
 		{compat.ManyLabels, c.hasSlot(exceedsLabels)},
 		{compat.TimeShares, c.world.machines != nil},
 		{compat.QueueLookahead, c.limits.zeroForQueues},
+		{compat.Equilibrium, c.hasSlot(iteratesByDefault)},
 		{compat.RadioDelay, c.world.usualDelay < defaultLookahead && c.hasSlot(hasUsualDelay)},
 		{ruleset.QueueTies.String(), c.world.instant && (queues || c.hasPart("buffer"))},
 		{ruleset.PromptStop.String(), c.world.instant && c.stops},
@@ -96,6 +97,11 @@ func watches(t *template) bool { return len(t.watchers) > 0 }
 
 func iteratesOverChanges(s *Slot) bool {
 	return s.part.Name == "roads" && s.Setting("iterations").Exists() && s.Setting("changes").Exists()
+}
+
+func iteratesByDefault(s *Slot) bool {
+	isSaid := s.Setting("iterations").Exists() || s.Setting("until_gap").Exists()
+	return s.part.Name == "roads" && !isSaid && s.Setting("delays").Text() != "functions" && s.HasRunToItself()
 }
 
 func hasCounts(s *Slot) bool { return s.part.Name == "roads" && s.Setting("counts").Exists() }

@@ -2,6 +2,7 @@ package platform
 
 import (
 	"math"
+	"slices"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -57,4 +58,13 @@ func (s *Slot) NeedsLookahead() {
 		s.Errorf(`set a short one, such as "lookahead: 1 ms"`,
 			"the part %s counts its steps in lookaheads, so the lookahead cannot be 0", s.part.Name)
 	}
+}
+
+// HasRunToItself reports whether nothing but this service gives the run's time a meaning: the
+// scenario has no end, no warm-up, no templates, and no other services but terrain.
+func (s *Slot) HasRunToItself() bool {
+	c := s.compiler
+	mayAct := func(other *Slot) bool { return other != s && other.part.Role != TerrainRole }
+	return !c.hasEnd && c.doc.WarmUp() == 0 && len(c.world.templates) == 0 &&
+		!slices.ContainsFunc(c.services.slots, mayAct)
 }

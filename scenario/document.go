@@ -48,6 +48,7 @@ type Document struct {
 	profiled         bool
 	namedAnswers     []string
 	spared           bool
+	warmUp           sim.Time
 
 	// mu guards the rest.
 	mu       sync.Mutex
@@ -276,7 +277,7 @@ func (l *loader) hashFurtherFiles(f *factor, k int, read map[string][32]byte) {
 
 // newDocument returns the document of the loader's tree, and parameters that have read it.
 func (l *loader) newDocument() (*Document, Reader) {
-	d := &Document{root: l.root, file: l.file, files: l.documentFiles, calendar: l.calendar, asTexts: l.own.asTexts,
+	d := &Document{root: l.root, warmUp: l.warmUp, file: l.file, files: l.documentFiles, calendar: l.calendar, asTexts: l.own.asTexts,
 		reported: map[Problem]bool{}, inputs: map[string][32]byte{}, team: l.options.Team,
 		parsed: l.options.Parsed, paired: l.isPaired(), corrections: map[string]bool{}}
 	d.alternatives = l.own.alternatives

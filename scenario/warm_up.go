@@ -19,6 +19,9 @@ func (l *loader) readWarmUp() {
 	}
 }
 
+// WarmUp returns the value of the key warm_up, or 0.
+func (d *Document) WarmUp() sim.Time { return d.warmUp }
+
 func (l *loader) takeWarmUp(n *node) {
 	if number, _ := quantity.CutNumber(strings.TrimSpace(n.Text)); strings.HasPrefix(number, "-") {
 		l.add(n.At, warmUpKey, faultf("a run starts at time 0; expected a duration such as \"1 h\"",

@@ -153,5 +153,6 @@ func sinceRelease13() []string {
 	return []string{
 		QueueLookahead,
 		RadioDelay,
+		Equilibrium,
 	}
 }

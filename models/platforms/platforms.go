@@ -121,6 +121,7 @@ func Model(own ...platform.Part) sim.Model {
 			compat.BlindSensors,
 			compat.UnseenParents,
 			compat.ChangingSettings,
+			compat.Equilibrium,
 		},
 	}, slices.Concat(Parts(), own)...)
 }

@@ -7,8 +7,10 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/compat"
 	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/models/platforms"
+	"github.com/simnode/simnode/node"
 )
 
 // narrowBridge takes 100 s by a bridge for 600 vehicles an hour, and 130 s by a wide bypass.
@@ -27,7 +29,78 @@ func expectSoundRun(t *testing.T, r *platformtest.Result) {
 	}
 }
 
-func TestRoutesThatIgnoreAJamGetAWarning(t *testing.T) {
+func TestCongestedRoadsIterateByDefault(t *testing.T) {
+	r := rushHour(t, narrowBridge, "scale: 1", "").Run(2)
+	r.Expect("city.trip_time", 130, 5)
+	expectSoundRun(t, r)
+	expectSameRun(t, "with until_gap", rushHour(t, narrowBridge, "until_gap: 0.02", "").Run(), r)
+}
+
+func TestRoadsWithoutJamsKeepTheResultsOfTheirFirstIteration(t *testing.T) {
+	const settings = "scale: 0.4, flows: {bridge: {link: a>t}}"
+	once := rushHour(t, narrowBridge, settings+", iterations: 1", "").Run()
+	r := rushHour(t, narrowBridge, settings, "").Run()
+	r.Expect("city.iterations", 2, 0)
+	for _, name := range []string{"arrived", "trip_time", "trip_time_p95", "distance", "gap", "flows.bridge"} {
+		r.Expect("city."+name, once.Number("city."+name), 0)
+	}
+}
+
+// Each case makes the edits that its refusal advises.
+func TestAJamIsRefusedWhereTheDayCannotRepeatByDefault(t *testing.T) {
+	const post = "templates: {post: {}}\nplatforms: [{template: post}]\n"
+	for _, c := range []struct{ settings, more, advice, mendedMore string }{
+		{"scale: 1", "end: 3 h", `omit the end and add "until_gap: 0.02"`, ""},
+		{"scale: 1", post, `: add "until_gap: 0.02"`, post},
+		{"until_gap: 0.02", "end: 2 h", "omit the end to repeat", ""},
+	} {
+		_, err := rushHour(t, narrowBridge, c.settings, c.more).Try(node.Options{})
+		if !strings.Contains(fmt.Sprint(err), c.advice) {
+			t.Errorf("%+v: got the error %v", c, err)
+		}
+		rushHour(t, narrowBridge, "until_gap: 0.02", c.mendedMore).Run().Expect("city.trip_time", 130, 5)
+		meant := rushHour(t, narrowBridge, c.settings+", iterations: 1", c.more).Run()
+		expectWarningOn(t, meant.Final.Warnings(), "city: the routes", "not in equilibrium")
+		expectSoundRun(t, rushHour(t, narrowBridge, "scale: 0.1", c.more).Run())
+	}
+}
+
+func TestAWarmUpThatMissesTheLastIterationIsRefused(t *testing.T) {
+	for _, settings := range []string{"iterations: 3", "iterations: 3, until_gap: 0.02"} {
+		rushHour(t, narrowBridge, settings, "warm_up: 30 min").Refused(`write "warm_up: 4h30m"`)
+		r := rushHour(t, narrowBridge, settings+", scale: 0.1", "warm_up: 4h30m").Run()
+		r.Expect("city.arrived", 60, 15)
+	}
+	rushHour(t, narrowBridge, "scale: 0.1", "warm_up: 30 min").Run().Expect("city.arrived", 60, 15)
+}
+
+func TestTrafficInTheWarmUpOfAnotherServiceIsRefused(t *testing.T) {
+	const other = "  vans: {is: roads, file: links.csv, nodes: nodes.csv, trips: t.csv, scale: 0.1%s}"
+	rushHour(t, narrowBridge, "until_gap: 0.02", fmt.Sprintf(other, "")).Refused("the same iterations")
+	r := rushHour(t, narrowBridge, "until_gap: 0.02", fmt.Sprintf(other, ", until_gap: 0.02")).Run()
+	r.Expect("vans.trip_time", 100, 2)
+}
+
+func TestOnlyRoadsThatIterateByDefaultAreCorrected(t *testing.T) {
+	for _, c := range []struct {
+		settings, more string
+		want           bool
+	}{
+		{"scale: 1", "", true},
+		{"scale: 1", "end: 3 h", false},
+		{"scale: 1", "templates: {post: {}}\nplatforms: [{template: post}]", false},
+		{"iterations: 1", "", false},
+		{"until_gap: 0.02", "", false},
+		{"delays: functions", "", false},
+	} {
+		p := rushHour(t, narrowBridge, c.settings, c.more).Load().Program
+		if got := slices.Contains(compat.Since(p, 0), compat.Equilibrium); got != c.want {
+			t.Errorf("%+v: got %t", c, got)
+		}
+	}
+}
+
+func TestOneIterationWhoseRoutesIgnoreAJamGetsAWarning(t *testing.T) {
 	for name, links := range map[string]string{
 		"on the bridge":   narrowBridge,
 		"before the fork": "s,a,600,20,4000 a,t,100,20,600 a,b,300,20,4000 b,t,300,20,4000",
@@ -37,7 +110,7 @@ func TestRoutesThatIgnoreAJamGetAWarning(t *testing.T) {
 			if links != narrowBridge {
 				tier.Full(t)
 			}
-			r := rushHour(t, links, "scale: 1", "").Run(2)
+			r := rushHour(t, links, "iterations: 1", "").Run(2)
 			expectWarning(t, r.Final.Warnings(), "not in equilibrium")
 			expectSoundRun(t, rushHour(t, links, "scale: 0.1", "").Run())
 		})
@@ -46,14 +119,14 @@ func TestRoutesThatIgnoreAJamGetAWarning(t *testing.T) {
 
 // The bridge holds its whole queue. Trip n waits 3n seconds, and would save all but 30 s of that.
 func TestGapOfOneIterationIsThatOfItsQueue(t *testing.T) {
-	r := rushHour(t, "s,t,20000,20,600 s,b,20000,20,4000 b,t,600,20,4000", "interval: 5 min", "").Run()
+	r := rushHour(t, "s,t,20000,20,600 s,b,20000,20,4000 b,t,600,20,4000", "iterations: 1, interval: 5 min", "").Run()
 	r.Expect("city.gap", (1800.0-30)/(1800+1000), 0.01)
 	r.Expect("city.last_gap", r.Number("city.gap"), 0)
 }
 
 func TestOneJamInALargeTownGetsAWarning(t *testing.T) {
 	r := town(t, "s,t,2000,20,60 s,b,1000,20,4000 b,t,1600,20,4000 a,t,40000,20,9000",
-		"matrix: m.csv", "", "m.csv", "from,to,trips\ns,t,120\na,t,3000\n").Run()
+		"matrix: m.csv, iterations: 1", "", "m.csv", "from,to,trips\ns,t,120\na,t,3000\n").Run()
 	r.Expect("city.gap", 0.03, 0.015)
 	expectWarning(t, r.Final.Warnings(), "not in equilibrium")
 }

@@ -136,7 +136,7 @@ func TestOnlyTrafficWithoutPlannersAndDriversExpectsNearbySends(t *testing.T) {
 		settings, more string
 		isNearby       bool
 	}{
-		{"trips: 5", "", true},
+		{"trips: 5, iterations: 1", "", true},
 		{"trips: 5, iterations: 2", "", false},
 		{"trips: 5, until_gap: 0.1", "", false},
 		{"trips: 5", driver, false},

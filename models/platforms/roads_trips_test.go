@@ -55,7 +55,7 @@ func TestRunWithoutAnEndWaitsForItsTraffic(t *testing.T) {
 }
 
 func TestRunEndsAsPlannedIfAllHaveArrived(t *testing.T) {
-	for _, settings := range []string{"interval: 1 d", "interval: 7 min, iterations: 2, period: 1 h"} {
+	for _, settings := range []string{"interval: 1 d, iterations: 1", "interval: 7 min, iterations: 2, period: 1 h"} {
 		c := town(t, "s,t,600,10,1800", "trips: t.csv, "+settings, "",
 			"t.csv", tripsHeader+"58 min,s,t\n")
 		f := c.Run(2).Final
@@ -78,7 +78,7 @@ func TestRunWaitsForTheSlowestOfTwoServices(t *testing.T) {
 }
 
 func TestRunGivesUpOnAJamThatLastsForDays(t *testing.T) {
-	r := town(t, "s,t,600,10,1", "trips: t.csv", "",
+	r := town(t, "s,t,600,10,1", "trips: t.csv, iterations: 1", "",
 		"t.csv", tripsHeader+steadyTrips("s", 100, 1)).Run(2)
 	expectFates(t, r, [4]float64{74, 26, 0, 0})
 	expectWarning(t, r.Final.Warnings(), "26 of 100 trips are still under way")

@@ -55,6 +55,7 @@ func TestTypedCountsFitLikeCleanOnes(t *testing.T) {
 			}
 		})
 	}
+	tuesday(t, "counts: c.csv", "name,direction,count\nHigh Street,inbound,5").Refused("is not understood")
 	tuesday(t, "counts: c.csv", "name,count (km)\nHigh Street,5").Refused(`unknown unit "km"`)
 }
 

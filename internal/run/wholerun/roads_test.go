@@ -51,7 +51,7 @@ func TestRoadsWaitOnlyForTheirNeighboursAndTheCounter(t *testing.T) {
 	if flag.NArg() > 0 {
 		t.Skip("the arguments name another scenario")
 	}
-	for _, m := range wholerun.Measure(t, models.All(), writeRoadGrid(t, "interval: 45 s")+" --nodes 20") {
+	for _, m := range wholerun.Measure(t, models.All(), writeRoadGrid(t, "interval: 45 s, iterations: 1")+" --nodes 20") {
 		const lookaheads = 60
 		var partners []int
 		for _, frames := range m.Frames {

@@ -139,9 +139,14 @@ func (s *survey) cell(row int) scenario.Node { return s.table.Cell(row, "count",
 
 // warnOnce gives a warning only for the first row that deserves it.
 func (s *survey) warnOnce(row int, help, format string, args ...any) {
+	s.reportOnce(warning.DoubtfulCounts, row, help, format, args...)
+}
+
+// reportOnce is warnOnce with any code.
+func (s *survey) reportOnce(code string, row int, help, format string, args ...any) {
 	if !s.warned[format] {
 		s.warned[format] = true
-		s.cell(row).Warn(warning.DoubtfulCounts, help, format, args...)
+		s.cell(row).Warn(code, help, format, args...)
 	}
 }
 
@@ -200,8 +205,8 @@ func (s *survey) tidy(rows []countRow) []countRow {
 		case ok:
 			r.Heading = degrees
 		case r.Direction != "" && !strings.EqualFold(r.Direction, "both"):
-			s.warnOnce(i, "write a point of the compass such as E, or degrees under heading",
-				"the direction %q is not understood, so such counts cover both directions", r.Direction)
+			s.reportOnce(warning.Refused, i, "write a point of the compass such as E, or both, or degrees under heading",
+				"the direction %q is not understood", r.Direction)
 		}
 	}
 	return rows

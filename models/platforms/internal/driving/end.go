@@ -29,17 +29,13 @@ func fitToRun(slot *platform.Slot, o *roads.Options, demand *roads.Demand) bool 
 			started, o.Iterations, o.Period)
 		o.Iterations = started
 	}
-	missesIteration := func(t roads.Trip) bool {
-		return t.Depart >= sim.Time(o.Period-o.ClosingTime())
-	}
-	if i := slices.IndexFunc(demand.Trips, missesIteration); i >= 0 && o.Iterations > 1 {
+	if i := firstLateTrip(o, demand.Trips); i >= 0 && o.Iterations > 1 {
 		slot.Setting("period").Errorf("make it longer, with time for the last trips to arrive",
 			"trip %d starts at %v, after its iteration has ended",
 			demand.Trips[i].Number, demand.Trips[i].Depart)
 		return false
 	}
-	lastStart := sim.Time(o.Period.Mul(int64(o.Iterations - 1)))
-	longest := max(b.End().Sub(lastStart), min(o.Period, sim.Duration(b.End())))
+	longest := max(b.End().Sub(o.StartOfLast()), min(o.Period, sim.Duration(b.End())))
 	if longest > o.Interval.Mul(roads.MaxIntervals) {
 		slot.Setting("interval").Errorf("make it longer, or shorten the run",
 			"an iteration of %v has more than %d intervals of %v",

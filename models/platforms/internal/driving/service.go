@@ -29,8 +29,8 @@ type roadsSettings struct {
 	Cycle      sim.Duration  `default:"1 min" min:"10 s" max:"1 h" doc:"the cycle time of traffic lights that have no plan in that table"`
 	Spacing    float64       `default:"7.5 m" unit:"m" min:"0.1 m" doc:"the length of lane that a vehicle occupies in a jam"`
 	Patience   sim.Duration  `default:"10 s" min:"1 s" doc:"how long the first vehicle on a link waits for room before the run checks for a gridlock there"`
-	Iterations int           `default:"1" min:"1" max:"200" doc:"how many times the demand is simulated, with routes based on the previous iteration's travel times; with until_gap, the limit, which is then 50 by default"`
-	UntilGap   float64       `param:"until_gap" optional:"yes" min:"0" max:"1" doc:"iterate until trips could save at most this fraction of their time by other routes, such as 0.02"`
+	Iterations int           `optional:"yes" min:"1" max:"200" doc:"how many times the demand is simulated, with routes based on the previous iteration's travel times; 1 keeps the routes of empty roads. With until_gap, the limit, which is then 50 by default"`
+	UntilGap   float64       `param:"until_gap" optional:"yes" min:"0" max:"1" doc:"iterate until trips could save at most this fraction of their time by other routes; by default 0.02 if iterations is not set, and the scenario has no end, warm_up, templates or other services but terrain"`
 	Statistics string        `optional:"yes" enum:"all,last" doc:"the iterations that the statistics of platforms cover; by default last with until_gap, and otherwise all"`
 	Planners   int           `optional:"yes" min:"1" max:"512" doc:"with iterations, the number of entities that choose routes, and so of cores used for this; by default one per 2,000 trips, up to 32"`
 	Period     sim.Duration  `optional:"yes" min:"1 min" max:"100 d" doc:"the duration of an iteration; by default the duration of the demand in whole hours, plus one hour"`
@@ -73,7 +73,7 @@ func installRoads(slot *platform.Slot, set *roadsSettings) {
 		slot.Errorf("use a plane or the earth", "roads do not wrap around a torus")
 		return
 	}
-	if !set.File.Exists() || set.Interval == 0 || set.Iterations == 0 || set.Sample == 0 {
+	if !set.File.Exists() || set.Interval == 0 || set.Sample == 0 {
 		return
 	}
 	net, ok := w.ReadStreetsIn(set.units(), set.File, set.Nodes, set.For)
@@ -148,7 +148,6 @@ func newTraffic(
 		Planners: set.Planners,
 		Team:     slot.World().Team(),
 	}
-	set.planIterations(slot, &o)
 	demand := reader.read()
 	if demand == nil {
 		return nil
@@ -162,7 +161,6 @@ func newTraffic(
 		if assigned == nil {
 			return nil
 		}
-		o.Iterations = 1
 		lastTrip = sim.Hour.Mul(int64(min(assigned.Longest/3600, 2400)) + 1)
 	} else {
 		warnOfUnused(slot, "delays come from queues", "gap", "toll_cost", "length_cost")
@@ -172,8 +170,15 @@ func newTraffic(
 	if o.Period == 0 {
 		o.Period = sim.Hour.Mul(int64(demand.Hours())).Add(lastTrip)
 	}
+	set.planIterations(slot, &o, demand.Trips)
+	if assigned != nil {
+		o.Iterations = 1
+	}
 	if !fitToRun(slot, &o, demand) {
 		return nil
+	}
+	if len(demand.Trips) > 0 {
+		checkWarmUp(slot, &o)
 	}
 	warnOfLateChanges(slot, timed, o.Period)
 	if o.Iterations == 1 {
@@ -190,18 +195,6 @@ func newTraffic(
 			net.Junctions[trip.From].Name, net.Junctions[trip.To].Name)
 	}
 	return traffic
-}
-
-// usualLimit is the default of iterations with until_gap.
-const usualLimit = 50
-
-func (set *roadsSettings) planIterations(slot *platform.Slot, o *roads.Options) {
-	o.Iterations = set.Iterations
-	o.UntilGap = set.UntilGap
-	if o.UntilGap > 0 && !slot.Setting("iterations").Exists() {
-		o.Iterations = usualLimit
-	}
-	o.OnlyLast = set.Statistics == "last" || (set.Statistics == "" && o.UntilGap > 0)
 }
 
 func assign(

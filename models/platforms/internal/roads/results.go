@@ -94,15 +94,7 @@ func (r *results) tripTime(f *sim.Final) float64 {
 func (r *results) warnOfGap(f *sim.Final) {
 	t := r.traffic
 	s := t.plans.lastSurvey(f)
-	remedy := "add \"until_gap: 0.02\" to iterate until drivers avoid the jams"
-	if t.UntilGap > 0 {
-		remedy = "allow more iterations, or raise until_gap"
-		if t.Iterations == MaxIterations || s.gap() < tightestGap {
-			remedy = "raise until_gap"
-		}
-	} else if t.Iterations > 1 {
-		remedy = "use more iterations, or replace their number with \"until_gap: 0.02\""
-	}
+	code, remedy := t.adviceOnGap(s.gap())
 	switch {
 	case s.exceed(max(largeGap, t.UntilGap)):
 		some := ""
@@ -110,7 +102,7 @@ func (r *results) warnOfGap(f *sim.Final) {
 			share := 100 * float64(s.Misled) / float64(s.Trips)
 			some = fmt.Sprintf(", and several minutes for %.0f %% of the trips", share)
 		}
-		f.Warn(warning.NoEquilibrium, t.Name,
+		f.Warn(code, t.Name,
 			"%s: the routes are not in equilibrium, so comparisons may even have the wrong sign; "+
 				"faster routes would save %.0f s per trip (a gap of %.3f)%s: %s",
 			t.Name, float64(s.Saved)/float64(s.Trips)/1000, s.gap(), some, remedy)
@@ -120,6 +112,33 @@ func (r *results) warnOfGap(f *sim.Final) {
 				"faster routes would save %.2f s per trip (a gap of %.2g): %s",
 			t.Name, t.Iterations, float64(s.Saved)/float64(s.Trips)/1000, s.gap(), remedy)
 	}
+}
+
+// adviceOnGap returns the code and the remedy for routes that are far from equilibrium. Routes of
+// empty roads are refused unless the user has asked for them.
+func (t *Traffic) adviceOnGap(gap float64) (code, remedy string) {
+	switch {
+	case t.Iterations == 1 && !t.HasGivenIterations:
+		return warning.Refused, t.howToIterate() + ` to repeat the day until drivers avoid the jams, ` +
+			`or add "iterations: 1" to keep the routes of empty roads`
+	case t.UntilGap == 0:
+		return warning.NoEquilibrium, `use more iterations, or replace their number with "until_gap: 0.02"`
+	case t.Iterations == MaxIterations || gap < tightestGap:
+		return warning.NoEquilibrium, "raise until_gap"
+	}
+	return warning.NoEquilibrium, "allow more iterations, or raise until_gap"
+}
+
+// howToIterate returns the edit that gives traffic with one iteration more.
+func (t *Traffic) howToIterate() string {
+	const addGap = `add "until_gap: 0.02" to the service`
+	switch {
+	case t.Ending.Waits():
+		return addGap
+	case t.UntilGap > 0:
+		return "omit the end"
+	}
+	return "omit the end and " + addGap
 }
 
 // warnOfShortChanges names a jam that comes and goes too quickly for drivers to learn it. The gap
@@ -173,11 +192,6 @@ func (r *results) countGridlocks(f *sim.Final) float64 {
 func (r *results) countTrips(f *sim.Final) float64 {
 	t := r.traffic
 	f.WholeRun(t.Name + ".trips")
-	if f.WarmUp() > 0 && t.Iterations > 1 && !t.OnlyLast {
-		f.Warn(warning.WarmUp, t.Name,
-			"%s: warm_up excludes only the start of the first iteration, not of every iteration: "+
-				"replace it with \"statistics: last\", or use one iteration", t.Name)
-	}
 	r.warnOfInheritedDelays(f)
 	return float64(len(t.trips))
 }

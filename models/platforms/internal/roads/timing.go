@@ -21,6 +21,9 @@ func (o *Options) ClosingTime() sim.Duration {
 	return sharingTime
 }
 
+// StartOfLast returns the time at which the last iteration starts.
+func (o *Options) StartOfLast() sim.Time { return sim.Time(o.Period.Mul(int64(o.Iterations - 1))) }
+
 func timingOf(o *Options) timing {
 	return timing{
 		iterations:  o.Iterations,

@@ -54,6 +54,8 @@ type Options struct {
 	// Iterations is the number of times that the trips are made. Each iteration lasts for Period.
 	Iterations int
 	Period     sim.Duration
+	// HasGivenIterations is set if the user has chosen Iterations, and so accepts their routes.
+	HasGivenIterations bool
 	// UntilGap, unless it is 0, is the gap at which the run skips to its last iteration.
 	UntilGap float64
 	// OnlyLast limits all statistics of the run to the last iteration.
