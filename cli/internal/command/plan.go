@@ -77,10 +77,14 @@ Exit codes: 0 done, 1 the model failed, 2 bad usage or scenario, 130 interrupted
 			return err
 		}
 		p, err := e.plan(cmd.Context(), f)
-		switch {
-		case err != nil:
+		if err != nil {
 			return err
-		case format.Text == "json":
+		}
+		p.Advice += e.adviceOnLookahead(cmd.Context(), f, p)
+		if err := cmd.Context().Err(); err != nil {
+			return err
+		}
+		if format.Text == "json" {
 			return e.PrintJSON(p)
 		}
 		e.Warn(p.Warnings)

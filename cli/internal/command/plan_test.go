@@ -173,3 +173,13 @@ func TestPlanSaysWhatAFasterLayoutWouldSave(t *testing.T) {
 		}
 	}
 }
+
+func TestPlanTellsOnlyALongRunOfQueuesWhatALookaheadWouldGain(t *testing.T) {
+	long := planOf(t, "dispatch", "--end", "36500d", "--sample", "200ms", "--workers", "2", "--nodes", "1")
+	if long.Lookahead != 0 || !strings.Contains(long.Advice, `With "lookahead: `) {
+		t.Errorf("got the lookahead %g and the advice %q", long.Lookahead, long.Advice)
+	}
+	if short := planOf(t, "dispatch", "--end", "1d", "--sample", "1h"); strings.Contains(short.Advice, "With") {
+		t.Errorf("got the advice %q", short.Advice)
+	}
+}
