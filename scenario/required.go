@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/simnode/simnode/internal/base/callsite"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -15,22 +16,23 @@ type Requirer interface {
 	RequiredParams() []sim.ParamError
 }
 
-// checkRequired refuses a scenario that omits a parameter which its Requirer names.
-func (b *binder) checkRequired() {
-	r, ok := b.params.(Requirer)
-	if !ok {
+// checkRequired refuses a scenario that omits a parameter which its Requirer names. Work that
+// an earlier release has stored keeps the default.
+func (l *loader) checkRequired() {
+	r, ok := l.params.(Requirer)
+	if !ok || ruleset.At(l.options.Rules).Version() < ruleset.Refusals {
 		return
 	}
 	defer func() {
 		if cause := recover(); cause != nil {
-			b.add(b.place("model"), "model", faultf(modelBugHelp,
+			l.add(l.place("model"), "model", faultf(modelBugHelp,
 				"its RequiredParams method panicked: %s (at %s)",
 				shorten(fmt.Sprint(cause)), callsite.Find()))
 		}
 	}()
 	for _, p := range r.RequiredParams() {
-		if b.givenParam(paramName(p.Path)) == nil {
-			b.add(b.place("params"), p.Path, faultf("", "%s", p.Reason))
+		if l.givenParam(paramName(p.Path)) == nil {
+			l.addRefusal(newProblem(l.place("params"), p.Path, faultf("", "%s", p.Reason)))
 		}
 	}
 }

@@ -19,12 +19,21 @@ type Params struct {
 	Routes   []Route      `param:"routes" table:"yes" default:"" doc:"where customers go after service; the rest leave"`
 	Traffic  float64      `param:"traffic" default:"1" min:"0" max:"100" fork:"yes" doc:"scale factor of every arrival rate"`
 	Urgent   float64      `param:"urgent" default:"0" min:"0" max:"1" doc:"fraction of customers who are served first, without preemption"`
-	Transit  sim.Duration `param:"transit" default:"1 s" min:"0 s" doc:"travel time to a station; also the lookahead"`
+	Transit  sim.Duration `param:"transit" default:"1 s" min:"0 s" doc:"travel time to a station; also the lookahead. A closed network must state it"`
 	Warmup   sim.Duration `param:"warmup" time:"point" default:"10 min" min:"0 s" doc:"initial period excluded from the results"`
 
 	ServiceTime string `param:"service_time" default:"" added:"yes" doc:"distribution of the service time, such as lognormal(1 s, 0.5) or uniform(0 s, 2 * service); by default exponential(service)"`
 	Capacity    int    `param:"capacity" default:"0" min:"0" unless:"stations" added:"yes" doc:"without a stations table: maximum number of customers waiting or in service, beyond which arrivals are lost; 0 means no limit"`
 	Customers   int    `param:"customers" default:"0" min:"0" max:"1000000" added:"yes" doc:"customers at the first station at the start, such as the population of a closed network"`
+}
+
+// RequiredParams asks a closed network for transit, which lengthens each customer's cycle.
+func (p *Params) RequiredParams() []sim.ParamError {
+	if p.Customers == 0 || len(p.Routes) == 0 {
+		return nil
+	}
+	return []sim.ParamError{{Path: "params.transit", Reason: "missing: the travel time between " +
+		`stations lowers the throughput of a closed network; write "transit: 0 s" if there is none`}}
 }
 
 // Model returns the model.

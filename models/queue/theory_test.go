@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/models/internal/modeltest"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -76,14 +77,28 @@ func TestClosedNetworkAgreesWithMeanValueAnalysis(t *testing.T) {
 		}
 		if n == 1 || n == 6 {
 			agrees(t, map[string]float64{"disk": 0.7 * rate, "in_system": float64(n) - rate*transit}, fmt.Sprint("params.customers=", n),
-				modeltest.Table(t, "stations", "name,service\ncpu,1 s\ndisk,2 s\ntape,3 s"), modeltest.Table(t, "routes", closedRoutes))
+				"params.transit=1 s", modeltest.Table(t, "stations", "name,service\ncpu,1 s\ndisk,2 s\ntape,3 s"), modeltest.Table(t, "routes", closedRoutes))
 		}
 	}
 }
 
+func TestAClosedNetworkMustStateItsTransit(t *testing.T) {
+	set := []string{"params.customers=1", modeltest.Table(t, "routes", closedRoutes),
+		modeltest.Table(t, "stations", "name,service\ncpu,1 s\ndisk,2 s\ntape,3 s")}
+	o := scenario.Options{Models: []sim.Model{Model()}, Set: set}
+	if _, err := scenario.Load("queue-mm1", o); !strings.Contains(fmt.Sprint(err), `"transit: 0 s"`) {
+		t.Errorf("got the error %v", err)
+	}
+	o.Rules = ruleset.Refusals - 1
+	if _, err := scenario.Load("queue-mm1", o); err != nil {
+		t.Errorf("a stored run is refused: %v", err)
+	}
+	agrees(t, map[string]float64{"in_system": 1}, append(set, "params.transit=0 s")...)
+}
+
 func TestRegionsChangeNothing(t *testing.T) {
 	modeltest.SameInRegions(t, modeltest.Open(t, Model(), "queue-mm1", "end=15 min", "params.customers=9", "params.urgent=0.3",
-		`params.service_time=weibull(service, 2)`, modeltest.Table(t, "routes", closedRoutes), modeltest.Table(t, "stations",
+		"params.transit=1 s", `params.service_time=weibull(service, 2)`, modeltest.Table(t, "routes", closedRoutes), modeltest.Table(t, "stations",
 			"name,service,service_time,capacity,arrival_rate\ncpu,1 s,,,0.1 1/s\ndisk,,2 s,3,\ntape,,\"gamma(1 s, 3)\",2,")))
 }
 
