@@ -24,7 +24,6 @@ from typing import Any
 SHOP = {
     "model": "platforms",
     "end": "24 h",
-    "lookahead": 0,
     "params": {"servers": 5, "minutes": 6.0},
     "templates": {
         "shop": {

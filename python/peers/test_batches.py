@@ -48,7 +48,6 @@ def scenario(room, suppliers, ovens):
     return {
         "model": "platforms",
         "end": f"{END} ns",
-        "lookahead": 0,
         "templates": {
             "bakery": {"parts": {"rack": {"is": "buffer", "capacity": room}}},
             "supplier": user | {"process": supply},

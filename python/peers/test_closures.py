@@ -60,6 +60,7 @@ def pairs(tmp_path_factory, links):
         "zones": str(DATA / "zones.csv"),
         "matrix": str(DATA / "trips.csv"),
         "profile": [1] * 12,
+        "iterations": 1,
         "changes": [close_local(links), {"way": list(CLOSURES.values()), "closed": True}],
     }
     out = simnode(tmp_path_factory.mktemp("pairs") / "run", "run", roads)
@@ -117,7 +118,7 @@ def test_closures_agree_with_sumo_or_are_marked(tmp_path, links, pairs, demand):
     print(f"\n{demand} trips of {trip_time:.0f} s in SUMO")
     wrong = []
     marks = {}
-    for recipe, roads in {"once": {}, "converged": {"until_gap": 0.02}}.items():
+    for recipe, roads in {"once": {"iterations": 1}, "converged": {"until_gap": 0.02}}.items():
         table = {"trips": str(tmp_path / "trips.csv")}
         ours = delays_in_simnode(tmp_path / recipe, links, roads | table)
         marks[recipe] = 0

@@ -129,7 +129,6 @@ def scenario(seed, stages, fitters, warm_up):
         "seed": seed,
         "end": f"{END // HOUR} h",
         "warm_up": f"{warm_up // HOUR} h",
-        "lookahead": 0,
         "messages": {"piece": {"number": "number"}},
         "templates": templates,
         "platforms": [*platforms, {"template": "yard", "name": f"at_{len(stages)}"}],
