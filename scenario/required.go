@@ -20,7 +20,8 @@ type Requirer interface {
 // an earlier release has stored keeps the default.
 func (l *loader) checkRequired() {
 	r, ok := l.params.(Requirer)
-	if !ok || ruleset.At(l.options.Rules).Version() < ruleset.Refusals {
+	isSpared := l.options.Rules != 0 && l.options.Rules < ruleset.Refusals
+	if !ok || isSpared {
 		return
 	}
 	defer func() {
