@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
+	"github.com/simnode/simnode/internal/compat"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
@@ -319,6 +320,8 @@ func (l *loader) withStoredChoices() *loader {
 	again := newLoader(l.files, l.file, l.options)
 	switch {
 	case was.End == 0 || now.End == 0 || was.End == now.End:
+	case was.Overruns && compat.Changes(compat.Equilibrium, l.scenario.Program):
+		// The run is computed again, and its iterations need the later end.
 	case was.Overruns || was.End == sim.Never: // No scenario can give such an end.
 		l.warn(warning.EarlierRules,
 			l.place("model"), "end", faultf("resume with --end to choose the end",

@@ -69,7 +69,7 @@ func (l *loader) reviewExample() {
 		return
 	}
 	text, err := fs.ReadFile(scenarios.Files(), bundle.path+".yaml")
-	if err != nil || !sameButForTitles(text, bundle.scenario) {
+	if err != nil || !sameExample(text, bundle.scenario) {
 		text = bundle.scenario
 	}
 	differing := ownFiles(bundle.path, text, bundle.files)
@@ -120,8 +120,8 @@ func (u *bundleSource) followExample(run *bundleSource) (changed bool) {
 	if !u.isExample() || run.path != u.path || run.isOwn(run.path) {
 		return false
 	}
-	changed = !sameButForTitles(u.scenario, run.scenario)
-	if changed {
+	changed = !sameExample(u.scenario, run.scenario)
+	if !sameButForTitles(u.scenario, run.scenario) {
 		u.scenario = run.scenario
 	}
 	for name, data := range run.files {

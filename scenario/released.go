@@ -28,3 +28,12 @@ func withoutTitles(text []byte) []byte {
 
 // sameButForTitles reports whether two texts of a built-in scenario differ at most in their titles.
 func sameButForTitles(a, b []byte) bool { return bytes.Equal(withoutTitles(a), withoutTitles(b)) }
+
+// sameExample is sameButForTitles, but also allows a line for lookahead 0. That is the default of
+// the built-in scenarios that have had such a line.
+func sameExample(a, b []byte) bool {
+	withoutLine := func(text []byte) []byte {
+		return bytes.Replace(text, []byte("\nlookahead: 0\n"), []byte("\n"), 1)
+	}
+	return sameButForTitles(withoutLine(a), withoutLine(b))
+}

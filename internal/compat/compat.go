@@ -111,3 +111,10 @@ func WithoutForks(entries []string) []string {
 	onlyForks := func(entry string) bool { return entry == ForkWaits }
 	return slices.DeleteFunc(slices.Clone(entries), onlyForks)
 }
+
+// Changes reports whether p, which may be nil, is set up for work of an earlier release, and a
+// correction of its model changes what that work means.
+func Changes(entry string, p *sim.Program) bool {
+	isEarlier := p != nil && p.Rules != 0 && p.Rules <= RepeatRules
+	return isEarlier && slices.Contains(p.Model.Corrections, entry) && affects(entry, p)
+}

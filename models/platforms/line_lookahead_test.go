@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/compat"
+	"github.com/simnode/simnode/internal/recovery/schema"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -38,6 +40,29 @@ platforms: [{template: web}]
 `).Run()
 	r.Expect("stay.max", 0.25, 1e-9)
 	r.Expect("web.cpu.busy.mean", 25/100.5, 1e-9)
+}
+
+// Such a run is computed again, unless its journal has rolled over.
+func TestARunOfAnEarlierReleaseCanGoOnWithoutItsLookahead(t *testing.T) {
+	const text = `
+end: 101 s
+templates:
+  web: {parts: {cpu: resource}, rules: [{every: 1 s, do: spawn(call)}]}
+  call:
+    parts: {turn: {is: ticket, for: cpu}}
+    process: |
+      wait(turn.request()); wait(250 ms); turn.release(); remove()
+platforms: [{template: web}]
+`
+	stored := schema.Of(caseOf(t, text+"lookahead: 100 ms").Load().Program)
+	p := caseOf(t, text).Load().Program
+	if _, err := schema.Compare(stored, schema.Of(p)); err == nil {
+		t.Error("a run of this release may change its lookahead")
+	}
+	p.Rules = compat.RepeatRules
+	if _, err := schema.Compare(stored, schema.Of(p)); err != nil {
+		t.Error(err)
+	}
 }
 
 func TestQueuesBesideAPartThatNeedsALookaheadAskForTheKey(t *testing.T) {

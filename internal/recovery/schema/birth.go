@@ -12,11 +12,12 @@ import (
 // their sources. Checkpoints hold the field, and digests leave it out.
 const BirthField = "_birth"
 
-// Birth is an entity's place in the order of spawns. It is zero for an entity of setup.
+// Birth is an entity's place in the order of spawns. It is zero for an entity of setup, and for
+// one that was spawned before its run dropped its lookahead.
 type Birth struct {
-	At sim.Time
+	At sim.Time `default:""`
 	// Number counts the spawns of that instant, from 1.
-	Number uint64
+	Number uint64 `default:""`
 }
 
 // Compare returns -1 if b is the earlier birth, 1 if it is the later, and otherwise 0.

@@ -52,7 +52,7 @@ func Match(stored, now *Description) (*Mapping, error) {
 	mustKeep(m, "the space", stored.Space, now.Space)
 	mustKeep(m, "the length of a step", stored.Step, now.Step)
 	mustKeep(m, "the activation", stored.Activation, now.Activation)
-	if mustKeep(m, "the lookahead", stored.Lookahead, now.Lookahead) {
+	if !m.dropsLookahead() && mustKeep(m, "the lookahead", stored.Lookahead, now.Lookahead) {
 		mustKeep(m, "the visibility delay", stored.Visibility, now.Visibility)
 	}
 	m.matchLayers()
@@ -70,6 +70,12 @@ func Match(stored, now *Description) (*Mapping, error) {
 		m.change("the order has changed for %s", abridge(m.reordered, ", "))
 	}
 	return m, nil
+}
+
+// dropsLookahead reports whether a run with queues, which cannot be repeated, goes on with today's
+// default lookahead of 0. The events that are under way keep their times and priorities.
+func (m *Mapping) dropsLookahead() bool {
+	return m.stored.Lookahead > m.now.Lookahead && m.now.mayDropLookahead
 }
 
 func (m *Mapping) change(format string, args ...any) {
@@ -149,7 +155,8 @@ func (m *Mapping) matchEvents() {
 		}
 		now := m.now.Events[m.events[i]]
 		name := "event " + now.Name
-		if mustKeep(m, "the priority of "+name, was.Class, now.Class) && was.Offset != now.Offset {
+		isComparable := m.dropsLookahead() || mustKeep(m, "the priority of "+name, was.Class, now.Class)
+		if isComparable && was.Offset != now.Offset {
 			m.refuse("phase %s came %v after the start of a step and now comes after %v: keep the order "+
 				"of the phases, and declare new ones last", was.Name, was.Offset, now.Offset)
 		}

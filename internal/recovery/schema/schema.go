@@ -11,6 +11,7 @@ import (
 	"reflect"
 
 	"github.com/simnode/simnode/internal/base/declared"
+	"github.com/simnode/simnode/internal/compat"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -21,6 +22,8 @@ type Description struct {
 	program declared.Program
 	// omitsSeries is set if the program may have series that are not described.
 	omitsSeries bool
+	// mayDropLookahead is set for a run of an earlier release that now has lookahead 0 for its queues.
+	mayDropLookahead bool
 }
 
 // contents is the stored form of a Description. Its lists are in the order of declaration, and its
@@ -135,7 +138,8 @@ func describe(p *sim.Program, withSeries bool) *Description {
 		}
 	}
 	c.Types = types.table
-	return &Description{contents: c, program: from, omitsSeries: !withSeries}
+	return &Description{contents: c, program: from, omitsSeries: !withSeries,
+		mayDropLookahead: compat.Changes(compat.QueueLookahead, p)}
 }
 
 // spaceText leaves out the bounds of a plane and of the earth, which only guide the partition.
