@@ -80,6 +80,8 @@ func (s *State) apply(cmd *Command) (job string, err error) {
 		return cmd.Rebalance.Job, s.rebalance(cmd.Rebalance)
 	case cmd.SetSample != nil:
 		return cmd.SetSample.Job, s.setSample(cmd.SetSample)
+	case cmd.Correct != nil:
+		return cmd.Correct.Job, s.correct(cmd.Correct)
 	case cmd.Sweep != nil:
 		return cmd.Sweep.Job, s.sweep(cmd.Sweep, cmd.Turn)
 	case cmd.NoteStop != nil:
@@ -351,7 +353,7 @@ func (c *Command) check() error {
 	for _, set := range []bool{c.Found != nil, c.Upload != nil, c.Submit != nil, c.Start != nil, c.Move != nil, c.End != nil,
 		c.Begin != nil, c.Commit != nil, c.Save != nil, c.Recover != nil, c.Archived != nil, c.Rebalance != nil, c.SetPace != nil, c.Sweep != nil, c.NoteStop != nil,
 		c.Defer != nil, c.Spend != nil, c.Take != nil, c.SetSample != nil, c.SetAside != nil, c.Team != nil,
-		c.Resume != nil} {
+		c.Resume != nil, c.Correct != nil} {
 		if set {
 			n++
 		}
@@ -387,6 +389,8 @@ func (c *Command) check() error {
 		return c.Rebalance.check()
 	case c.SetSample != nil:
 		return c.SetSample.check()
+	case c.Correct != nil:
+		return c.Correct.check()
 	case c.Sweep != nil:
 		return c.Sweep.check()
 	case c.NoteStop != nil:

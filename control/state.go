@@ -115,6 +115,7 @@ type Command struct {
 	Rebalance *Rebalance   `json:"rebalance,omitempty"`
 	SetPace   *SetPace     `json:"set_pace,omitempty"`
 	SetSample *SetSample   `json:"set_sample,omitempty"`
+	Correct   *Correct     `json:"correct,omitempty"`
 	Sweep     *Sweep       `json:"sweep,omitempty"`
 	NoteStop  *NoteStop    `json:"note_stop,omitempty"`
 	Defer     *Defer       `json:"defer,omitempty"`

@@ -17,6 +17,7 @@ import (
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/filelock"
 	"github.com/simnode/simnode/internal/base/stray"
+	"github.com/simnode/simnode/internal/compat"
 	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/usage"
@@ -62,6 +63,8 @@ type Dir struct {
 	sample *spotcheck.Sample
 	// closing is Run.Closing, and takes the same way.
 	closing bool
+	// arriving is the sample of the checkpoint that Restore is about to fetch, or nil.
+	arriving *spotcheck.Sample
 }
 
 // HoldsRun reports whether a directory is a run directory.
@@ -208,6 +211,7 @@ func (d *Dir) leftovers() (names []string, err error) {
 		switch {
 		case slices.ContainsFunc(temporary, func(prefix string) bool { return strings.HasPrefix(name, prefix) }):
 			names = append(names, name)
+		case strings.HasPrefix(name, compat.KeptFolder): // It outlasts even run --fresh.
 		case !slices.Contains(known, strings.TrimSuffix(name, stored.TempSuffix)):
 			return nil, d.Errorf("it contains %s, which is not part of a run: choose a new or empty directory", name)
 		}

@@ -57,16 +57,19 @@ func PointOf(m *checkpoint.Manifest) Point {
 }
 
 // NewestSample returns the sample of the run's end, or else that of its newest checkpoint. It
-// returns nil if neither can be read. The store must not be open.
+// returns nil if neither can be read.
 func (d *Dir) NewestSample() *spotcheck.Sample {
 	if sample := d.FinalSample(); sample != nil {
 		return sample
 	}
-	store, err := checkpoint.Open(d.storeOptions(true))
-	if err != nil {
-		return nil
+	store := d.store
+	if store == nil {
+		var err error
+		if store, err = checkpoint.Open(d.storeOptions(true)); err != nil {
+			return nil
+		}
+		defer store.Close()
 	}
-	defer store.Close()
 	for _, m := range slices.Backward(store.Manifests()) {
 		if !d.Settings.isAbandoned(m.Number) {
 			return PointOf(m).Sample

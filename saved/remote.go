@@ -79,8 +79,8 @@ type Brief struct {
 	Rules ruleset.Version
 	// Paused makes the job pause before its first event, until the view continues it.
 	Paused bool
-	// Note and Repeats are the values for the summary.Run fields of the same names.
-	Note, Repeats string
+	// Note, Repeats and Corrected are the values for the summary.Run fields of the same names.
+	Note, Repeats, Corrected string
 	// Gate is the packed state of the run's participants, or empty if it has none.
 	Gate string
 	// MostRegions and Pace are those of the scenario, for control.Submit. If MostRegions is set, the

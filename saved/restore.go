@@ -102,7 +102,7 @@ func restore(
 	if err != nil {
 		return nil, err
 	}
-	if err = d.fetchScenario(ctx, a, run); err == nil {
+	if err = d.fetchScenario(ctx, a, run, number); err == nil {
 		err = prepare(d, a)
 	}
 	if err == nil {
@@ -123,7 +123,9 @@ func restore(
 	return m, cmp.Or(err, d.Close())
 }
 
-func (d *Dir) fetchScenario(ctx context.Context, a *archive.Archive, run *archive.Run) (err error) {
+func (d *Dir) fetchScenario(
+	ctx context.Context, a *archive.Archive, run *archive.Run, number uint64,
+) (err error) {
 	if d.Settings, err = ArchivedSettings(a, run); err != nil {
 		return err
 	}
@@ -137,9 +139,8 @@ func (d *Dir) fetchScenario(ctx context.Context, a *archive.Archive, run *archiv
 	}
 	d.Settings = d.Settings.portable()
 	d.Settings.After = next - 1
-	if d.Settings.Rules == 0 {
-		d.Settings.Rules = archivedRules(ctx, a)
-	}
+	d.arriving = archivedSample(ctx, a, number)
+	d.Settings.Rules = cmp.Or(d.Settings.Rules, d.arriving.RuleVersion())
 	return stored.WriteFile(d.file(scenarioFile), bundle)
 }
 

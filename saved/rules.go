@@ -7,6 +7,7 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/internal/compat/ruleset"
+	"github.com/simnode/simnode/internal/run/spotcheck"
 )
 
 // RulesOf returns the rule version of a checkpoint's run, or 0 if m is nil.
@@ -32,13 +33,17 @@ func (d *Dir) FindRules() {
 	s.Rules = RulesOf(newest)
 }
 
-// archivedRules returns the rule version of the newest intact manifest in an archive, or 0.
-func archivedRules(ctx context.Context, a *archive.Archive) ruleset.Version {
+// archivedSample returns the sample of a checkpoint in an archive, or nil. For Latest it takes the
+// newest intact manifest.
+func archivedSample(ctx context.Context, a *archive.Archive, wanted uint64) *spotcheck.Sample {
 	numbers, _ := a.Numbers(ctx) // fetchCheckpoint reports errors.
 	for _, number := range slices.Backward(numbers) {
+		if wanted != Latest && number != wanted {
+			continue
+		}
 		if c, err := a.Checkpoint(ctx, number); err == nil {
-			return RulesOf(c.Manifest)
+			return PointOf(c.Manifest).Sample
 		}
 	}
-	return 0
+	return nil
 }

@@ -35,6 +35,8 @@ type Settings struct {
 	Bundle string `json:"bundle"`
 	// Rules is the rule version that the run began with; see Dir.FindRules.
 	Rules ruleset.Version `json:"rules,omitempty"`
+	// Corrected is the line that says why the run has been computed again, or empty.
+	Corrected string `json:"corrected,omitempty"`
 	// Arch is the architecture whose floating-point results the run has, wherever it ran.
 	Arch    string   `json:"arch"`
 	Seed    string   `json:"seed,omitempty"`

@@ -81,13 +81,9 @@ func Match(stored, given Identity, strictness Strictness) (note string, err erro
 
 // matchHash is Match for a run of which an earlier release has stored only the hash.
 func matchHash(hash string, given *bundleSource, o Options) error {
-	hasHash := func(rules ruleset.Version) bool {
-		o.Rules = rules
-		return given.hash(o) == hash
-	}
 	for index := range given.index.earlierForms() {
 		given.index = index
-		if ruleset.Decide(ruleset.Evidence{Clue: ruleset.HashOfResults, Fits: hasHash}) != 0 {
+		if given.hash(o) == hash {
 			return nil
 		}
 	}

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/compat"
 	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/session"
@@ -66,14 +68,29 @@ func accepted(client *spotcheck.Client) string {
 // at which the task resumes.
 func (e *executor) admitBuild(s *task, from saved.Point) error {
 	member := spotcheck.NewMember(s.plan.Program, processesOf(s.job), s.me)
+	awaited := ""
 	for range wait.Poll(s.ctx, samplePoll) {
 		logged := e.loggedSample(s.job)
 		if logged == "" && !s.records() {
 			continue // The recorder goes first, since it knows the sample of any checkpoint.
 		}
+		if logged == awaited && logged != "" {
+			continue // The other members are still setting their work aside.
+		}
 		sample, err := spotcheck.Decode[spotcheck.Sample](logged)
 		if err != nil {
 			return err
+		}
+		was := cmp.Or(sample, from.Sample)
+		if decision := s.plan.Decide(was, s.job.Gate.HasRolled()); decision.Action == compat.Repeat {
+			if err := e.repeatJob(s, logged, was, decision); err != nil {
+				return err
+			}
+			awaited = logged
+			continue
+		}
+		if s.hasTooManyRegions() {
+			return e.correct(s, nil)
 		}
 		step, err := member.Next(sample)
 		if err != nil {
@@ -152,7 +169,7 @@ func (e *executor) compareBuild(s *task, was *spotcheck.Sample, from saved.Point
 		was = from.Sample
 	}
 	note, err := s.plan.SpotCheckOn(s.ctx, len(s.job.Members), was, false)
-	if note != "" {
+	if note = spotcheck.JoinNotes(was.RepeatLine(), note); note != "" {
 		e.log.Warn(note, "job", s.job.ID)
 	}
 	return err
@@ -210,13 +227,13 @@ func (e *executorHost) withSample(run *saved.Run, job *control.Job) *saved.Run {
 	return &sampled
 }
 
-// buildsNote is what a summary says about the programs of its job. Both texts may be empty.
-type buildsNote struct{ warning, headline string }
+// buildsNote is what a summary says about the programs of its job. All texts may be empty.
+type buildsNote struct{ warning, headline, corrected string }
 
 // buildsNote returns the note for a job that has ended.
 func (r *recording) buildsNote() (buildsNote, error) {
 	if r.parent != nil {
-		return buildsNote{warning: r.parent.Note}, nil
+		return buildsNote{warning: r.parent.Note, corrected: r.parent.Corrected}, nil
 	}
 	// A short run can end before this node has read which builds have joined the run.
 	if err := r.readLog(r.task.ctx); err != nil {
@@ -228,7 +245,7 @@ func (r *recording) buildsNote() (buildsNote, error) {
 	}
 	client, err := session.DecodeSubmitter(r.task.job.Client)
 	headline := spotcheck.Headline(r.task.plan.Model, sample.Builds(), client.Build())
-	return buildsNote{sample.Warning(client), headline}, err
+	return buildsNote{sample.Warning(client), headline, sample.Corrected}, err
 }
 
 // readLog waits until this node has applied all that the Raft log has committed. It fails only when

@@ -132,7 +132,8 @@ func (c *check) ofRun(ctx context.Context, bundle []byte, unpacker plan.Unpacker
 		out.TakesClosing = p.TakesClosing()
 		out.Run = factsOf(p)
 		known := len(p.Scenario.Warnings)
-		if err := checkResumable(p.Scenario, c.From, c.Archived.Identity(bundle)); err != nil {
+		isAffected := p.IsAffected(c.Sample) && p.Model.Version == c.Archived.ModelVersion
+		if err := checkResumable(p.Scenario, c.From, c.Archived.Identity(bundle)); err != nil && !isAffected {
 			return err
 		}
 		out.Warnings = p.Scenario.Warnings[known:]
@@ -140,6 +141,9 @@ func (c *check) ofRun(ctx context.Context, bundle []byte, unpacker plan.Unpacker
 			return err
 		}
 		out.Job.Client = accepted(c.Client)
+		if isAffected {
+			return nil // The members compute the run again, or else make the check.
+		}
 		return checkOrigin(ctx, p, c.From, c.Sample)
 	})
 	if err != nil {

@@ -19,7 +19,7 @@ func (e *executor) discard(job string, failed bool) error {
 	if err != nil {
 		return err
 	}
-	err = e.removeCheckpoints(job)
+	err = errors.Join(e.removeCheckpoints(job), e.removeUncorrected(job))
 	if _, missing := os.Stat(filepath.Join(dir, resultFile)); failed && missing != nil {
 		return err // the recording broke off, and its spool may hold the only copy of its rows
 	}

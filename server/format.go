@@ -33,6 +33,7 @@ func dataFormat() stored.Format[string] {
 		func(string) error { return nil }, // in version 11 it can hold jobs that run side by side
 		func(string) error { return nil }, // in version 12 it keeps every job that has ended
 		func(string) error { return nil }, // in version 13 the bundles of ended jobs are files
+		func(string) error { return nil }, // in version 14 it can hold jobs that are computed again
 	}}
 }
 

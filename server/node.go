@@ -32,7 +32,7 @@ import (
 )
 
 // Protocol is the version of the protocol between nodes. Nodes with another version are refused.
-const Protocol = 23
+const Protocol = 24
 
 // Node is a node of a cluster. Its methods may be called from any goroutine.
 type Node struct {

@@ -9,6 +9,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/run/plan"
+	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/usage"
@@ -52,7 +53,7 @@ func (s *rankStore) matchLaterEnd(run *saved.Settings, bundle []byte) error {
 	spec.End = plan.EndText(s.until)
 	later, err := unpacker.UnpackOutline(run.Name, bundle, s.given.Options.Models, spec)
 	if err == nil {
-		err = cmp.Or(was.CheckStored(run.Identity(bundle)), plan.CheckLaterEnd(was, later))
+		err = cmp.Or(checkStoredHash(was, run, bundle), plan.CheckLaterEnd(was, later))
 	}
 	if err != nil {
 		return usage.Errorf("%s contains a run that ends at %v, and %w to %v: %v: keep that end, or use %w",
@@ -60,6 +61,15 @@ func (s *rankStore) matchLaterEnd(run *saved.Settings, bundle []byte) error {
 	}
 	s.matched.Store(run.Hash, true)
 	return nil
+}
+
+// checkStoredHash is CheckStored, unless a correction may have changed the setup since an earlier
+// release began the run.
+func checkStoredHash(p *plan.Plan, run *saved.Settings, bundle []byte) error {
+	if run.Rules <= ruleset.Spared && p.IsAffected(&spotcheck.Sample{Rules: run.Rules}) {
+		return nil
+	}
+	return p.CheckStored(run.Identity(bundle))
 }
 
 // endsEarlier reports whether match has found that the run with a hash ends before the rank's.

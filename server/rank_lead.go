@@ -178,6 +178,9 @@ func (r *rank) finish(ctx context.Context, b backend, job *control.Job) (*ending
 	if err != nil {
 		return nil, err
 	}
+	if results.Summary, err = r.store.withRepeatLine(results.Summary); err != nil {
+		return nil, err
+	}
 	// If the run recorded no files, still write the summary, which must outlive the pods' logs.
 	if len(results.Files) == 0 {
 		results.Files = []api.File{{Name: summary.File}}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/internal/base/version"
+	"github.com/simnode/simnode/internal/compat"
 	"github.com/simnode/simnode/internal/recovery/arithmetic"
 	"github.com/simnode/simnode/internal/run/rankwork"
 	"github.com/simnode/simnode/internal/run/turns"
@@ -66,15 +67,21 @@ func (s *rankStore) countsCheckpoint(name string, m *checkpoint.Manifest) bool {
 }
 
 // countsEnding reports whether an ending applies to this program. The ending of another model
-// applies too, so that the rank refuses it.
+// applies too, so that the rank refuses it. That of a run which is to be computed again does not.
 func (s *rankStore) countsEnding(e *ending) bool {
 	hasOtherModel := e.Sample != nil && e.Sample.Model != "" && e.Sample.Model != s.model.Name
+	if !hasOtherModel && s.decideEnding(e).Action == compat.Repeat {
+		return false
+	}
 	return !s.hasUsersModel() || hasOtherModel || s.turn.Counts(rankwork.OfEnding(e.Sample, e.Summary))
 }
 
 // supersedes reports whether the archived run named from makes the run named other needless. With a
 // user's model, both runs must have the same authors, and this program must be among them.
 func (s *rankStore) supersedes(ctx context.Context, from, other string) (bool, error) {
+	if isKept, err := s.holdsUncorrected(ctx, other); isKept || err != nil {
+		return false, err
+	}
 	if !s.hasUsersModel() {
 		return true, nil
 	}

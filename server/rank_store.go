@@ -104,6 +104,11 @@ type rankStore struct {
 	// settings are those of given.
 	settings saved.Settings
 	model    sim.Model
+	// uses and bundled are what compat.Decide needs of the rank's program and its bundle.
+	uses    *sim.Program
+	bundled []string
+	// corrected is the line that says why the ranks replace the results of a finished run, or empty.
+	corrected string
 	// request says whether the user has asked to adopt the work of other programs.
 	request turns.Request
 	// turn says whose work counts, if the model is a user's.
@@ -138,6 +143,8 @@ func openRankStore(ctx context.Context, c Config, p *plan.Plan, out string, r tu
 		settings: p.Saved(saved.Policy{}).Settings, until: p.Program.End,
 		model: p.Program.Model, request: r, attempt: attempts.FromContext(ctx),
 	}
+	s.uses = &sim.Program{Model: p.Model, Series: p.Program.Series, Unaffected: p.Program.Unaffected}
+	s.bundled = scenario.BundledCorrections(p.Bundle)
 	if err = s.chooseWork(ctx); err == nil {
 		_, err = s.ending(ctx, "")
 	}
@@ -146,6 +153,9 @@ func openRankStore(ctx context.Context, c Config, p *plan.Plan, out string, r tu
 	}
 	if err == nil {
 		err = a.CheckWrites(ctx)
+	}
+	if err == nil {
+		err = s.keepUncorrected(ctx, out)
 	}
 	if errors.Is(err, archive.ErrOverwrites) { // another rank would fare no better
 		err = usage.Wrap(err)
@@ -365,7 +375,7 @@ func (s *rankStore) newest(ctx context.Context, jobs []*control.Job, end *ending
 			unreadable := slices.ContainsFunc(jobs, func(j *control.Job) bool {
 				return j.Unreadable && j.From != nil && j.From.Run == name && j.From.Checkpoint.Number == m.Number
 			})
-			if !unreadable && m.At < cmp.Or(saved.PlannedEnd(m), s.until) && (best == nil || cmp.Or(cmp.Compare(m.At, best.At), cmp.Compare(m.Number, best.Number)) > 0) {
+			if !unreadable && m.At < cmp.Or(saved.PlannedEnd(m), s.until) && (best == nil || s.isFurther(m, best)) {
 				best, from = m, fmt.Sprintf("%s@%d", name, m.Number)
 			}
 		}

@@ -478,6 +478,7 @@ func (r *recording) summarise(out *node.Outcome, note buildsNote) (*summary.Summ
 	run.Paused = r.task.clock.pauses.Elapsed()
 	run.Note = note.warning
 	run.OtherProgram = note.headline
+	run.Corrected = note.corrected
 	run.Unarchived = r.task.archiver.Load().unarchived()
 	run.Team.Workers = min(cmp.Or(job.Spec.Workers, r.workers), limits.Processors())
 	if p := r.parent; p != nil {

@@ -7,6 +7,7 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/compat"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/saved"
@@ -83,11 +84,18 @@ func checkOrigin(ctx context.Context, p *plan.Plan, from *control.Origin, sample
 // with this program's results. If end is nil, spotCheck keeps a sample for the ending to come.
 func (r *rank) spotCheck(ctx context.Context, p *plan.Plan, end *ending) (*ending, error) {
 	from, newest, err := r.store.newest(ctx, nil, end)
-	if err == nil && from == "" && end == nil && p.Refusal != nil {
+	was := saved.PointOf(newest).Sample
+	rules := was.RuleVersion()
+	if r.store.isUncorrected(newest) || (newest == nil && r.store.corrected != "") {
+		was = nil // The job starts from its scenario.
+		rules = compat.RepeatRules
+		r.run.Spec.Rules = rules
+	}
+	if err == nil && from == "" && end == nil && r.store.corrected == "" && p.Refusal != nil {
 		return nil, p.Refusal
 	}
 	if err == nil {
-		p, err = r.storedPlan(ctx, p, from, saved.RulesOf(newest), end)
+		p, err = r.storedPlan(ctx, p, from, rules, end)
 	}
 	switch {
 	case usage.Is(err):
@@ -95,7 +103,7 @@ func (r *rank) spotCheck(ctx context.Context, p *plan.Plan, end *ending) (*endin
 	case end == nil && err != nil: // a finished run does not need its checkpoints
 		return nil, &RankError{err}
 	case end == nil:
-		note, err := p.SpotCheckOn(ctx, r.config.JobNodes, saved.PointOf(newest).Sample, false)
+		note, err := p.SpotCheckOn(ctx, r.config.JobNodes, was, false)
 		r.store.sample = p.Sample()
 		return nil, r.reportCheck(p, note, err)
 	case end.Sample == nil || end.Sample.HasOwnResults():

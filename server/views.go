@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -10,8 +11,10 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/compat"
 	"github.com/simnode/simnode/internal/run/live"
 	"github.com/simnode/simnode/internal/run/plan"
+	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/view"
 )
@@ -253,6 +256,11 @@ func (s scene) newView(source view.Source) ownView {
 			unpacked, err := unpack(job.Name, s.bundle, s.models, plan.SpecOf(job))
 			if err != nil {
 				return err
+			}
+			was, _ := spotcheck.Decode[spotcheck.Sample](job.Sample) // The spot check reports the error.
+			if d := unpacked.Decide(was, job.Gate.HasRolled()); d.Action == compat.Repeat {
+				return fmt.Errorf("%s cannot be replayed, because %s: compute it again with resume %[1]s, "+
+					"or submit it again if it has finished", job.ID, d.Cause())
 			}
 			p = unpacked.Program
 			if job.Gate != nil {

@@ -64,9 +64,8 @@ func (w *workspace) openFinished(ctx context.Context) error {
 // to which the user has moved or copied the files.
 func (w *workspace) checkOptionsOfFinished(stored *summary.Summary) (err error) {
 	d := w.dir
-	if w.File == "" && (w.changesResults() || w.At != saved.Latest) {
-		return d.Errorf("the run has finished and its files are in %s: continue it with a later --end, "+
-			"or start a new one with run", d.Out())
+	if err := w.checkSameResults(); err != nil {
+		return err
 	}
 	if w.Out == "" || d.WritesTo(w.Out) {
 		return nil
@@ -77,6 +76,15 @@ func (w *workspace) checkOptionsOfFinished(stored *summary.Summary) (err error) 
 	}
 	return d.Errorf("the run has finished and its files are in %s: copy them from there to %s",
 		was, w.Out)
+}
+
+// checkSameResults refuses the options that would give a finished run other results.
+func (w *workspace) checkSameResults() error {
+	if w.File != "" || (!w.changesResults() && w.At == saved.Latest) {
+		return nil
+	}
+	return w.dir.Errorf("the run has finished and its files are in %s: continue it with a later --end, "+
+		"or start a new one with run", w.dir.Out())
 }
 
 // otherOwner returns the run directory to which the output directory belongs, or "" if that is this
@@ -123,9 +131,9 @@ func (w *workspace) keepResults(
 	if err != nil {
 		return w.reportCheck("", err)
 	}
-	w.uncorrected = p.Uncorrected
+	w.staleResults = p.Uncorrected
 	if verdict.Change != nil {
-		w.uncorrected = warning.Mark(warning.OtherProgram, "", verdict.Change.String())
+		w.staleResults = warning.Mark(warning.OtherProgram, "", verdict.Change.String())
 	}
 	return w.reportCheck(verdict.Note, nil)
 }
@@ -212,8 +220,8 @@ func (w *workspace) finishedBefore() (*summary.Summary, error) {
 	if err != nil {
 		return nil, err
 	}
-	if w.uncorrected != "" {
-		s.AddWarnings(w.uncorrected)
+	if w.staleResults != "" {
+		s.AddWarnings(w.staleResults)
 	}
 	where := "its results are not in " + d.Out() + " any more"
 	if len(s.Outputs) == 0 {

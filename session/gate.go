@@ -66,7 +66,11 @@ func (r *local) openGate(w *workspace, run backend) (err error) {
 
 // readGate reads the journal of a run that resumes, before anything is changed.
 func (w *workspace) readGate() (err error) {
-	if w.resumedGate, err = w.dir.Gate(w.start); err != nil {
+	start := w.start
+	if w.uncorrected != nil {
+		start = w.uncorrected.Newest
+	}
+	if w.resumedGate, err = w.dir.Gate(start); err != nil {
 		return err
 	}
 	w.plan.SetGoverned(w.resumedGate.IsGoverned() || w.plan.WantsGovernor())

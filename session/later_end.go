@@ -125,9 +125,12 @@ func dependsOnEnd(p *plan.Plan) string {
 	return fmt.Sprintf("the setup of model %s depends on the end", p.Model.Name)
 }
 
-// findStart is Dir.FindPoint, but chooses the beginning for a finished run whose checkpoints lack
-// their recording, or whose setup depends on the end.
+// findStart is Dir.FindPoint, but chooses the beginning for a run that lacks a correction, and for a
+// finished run whose checkpoints lack their recording, or whose setup depends on the end.
 func (w *workspace) findStart(ctx context.Context, how saved.Resume) (saved.Point, error) {
+	if w.uncorrected != nil {
+		return saved.Point{}, nil
+	}
 	if w.continues != nil && how.Number == saved.Latest {
 		if !w.dir.CanContinue() || w.plan.Program.DependsOnEnd() {
 			return saved.Point{}, nil
@@ -136,11 +139,8 @@ func (w *workspace) findStart(ctx context.Context, how saved.Resume) (saved.Poin
 	return w.dir.FindPoint(ctx, how)
 }
 
-// reopen makes the run unfinished if it continues to a later end. Nothing may be refused afterwards.
+// reopen makes a finished run unfinished, so that it continues to a later end.
 func (w *workspace) reopen() error {
-	if w.continues == nil {
-		return nil
-	}
 	why := "it has kept no checkpoint with its recorded values " +
 		"(as with an earlier release, or --record off)"
 	if w.plan.Program.DependsOnEnd() {

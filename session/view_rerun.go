@@ -3,13 +3,10 @@ package session
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/base/diagnosis"
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/run/host"
 	"github.com/simnode/simnode/internal/run/live"
 	"github.com/simnode/simnode/internal/run/plan"
@@ -19,32 +16,6 @@ import (
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/view"
 )
-
-// rerunByAnyRules is rerun for an output directory, which does not record its rule version. It
-// tries each version that makes a difference to the scenario, the newest first.
-func (s *Stored) rerunByAnyRules(ctx context.Context, p *plan.Plan, stored *summary.Summary) (*viewJob, error) {
-	j, refusal := s.rerun(ctx, p, stored)
-	if p.Bundle == nil || !errors.As(refusal, new(digestError)) {
-		return j, refusal
-	}
-	tried := p.Uncorrected
-	hasDigest := func(rules ruleset.Version) bool {
-		spec := p.Spec
-		spec.Rules = rules
-		earlier, err := plan.Unpacker{Tables: p.TableStore()}.Unpack(p.Name, p.Bundle, s.Models, spec)
-		if err != nil || earlier.Uncorrected == tried {
-			return false
-		}
-		tried = earlier.Uncorrected
-		j, err = s.rerun(ctx, earlier, stored)
-		return err == nil
-	}
-	if ruleset.Decide(ruleset.Evidence{Clue: ruleset.DigestOfOutput, Fits: hasDigest}) == 0 {
-		return nil, refusal
-	}
-	s.Notify(diagnosis.WarningMark + tried)
-	return j, nil
-}
 
 // rerun runs a plan in memory up to the time that a stored run reached, and returns it as a job if
 // the digests match.

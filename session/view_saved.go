@@ -13,6 +13,7 @@ import (
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/geo/tracks"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/internal/run/plan"
@@ -123,11 +124,14 @@ func (s *Stored) openRun(ctx context.Context, dir string) (*viewJob, error) {
 	if err := p.CheckRoom(); err != nil {
 		return nil, tooLargeToShow(dir, err)
 	}
-	sameDigests, err := s.checkReplay(ctx, d, p)
+	participants, err := d.Gate(newestRecording(ctx, origins))
 	if err != nil {
 		return nil, err
 	}
-	participants, err := d.Gate(newestRecording(ctx, origins))
+	if err := checkCorrected(d, p, participants.HasRolled()); err != nil {
+		return nil, err
+	}
+	sameDigests, err := s.checkReplay(ctx, d, p)
 	if err != nil {
 		return nil, err
 	}
@@ -221,7 +225,8 @@ func (s *Stored) openOutput(ctx context.Context, dir string, plays bool) (*viewJ
 	refuse := func(why error) error {
 		if s.File == "" && o.isAsItRan() && !stored.Interrupted && errors.As(why, new(digestError)) {
 			return usage.Errorf("cannot show %s: %s; the scenario is the one that was run, so the program probably "+
-				"differs: use the program listed under as_run in that file", dir, why)
+				"differs, as after a correction: compute the results again with run %s, or use the program "+
+				"listed under as_run in that file", dir, why, usage.Quote(o.File))
 		}
 		return usage.Errorf("cannot show %s: %s; specify the original scenario with --scenario FILE and its overrides with --set, "+
 			// Not %w, or only the scenario's problems would be printed.
@@ -253,7 +258,7 @@ func (s *Stored) openOutput(ctx context.Context, dir string, plays bool) (*viewJ
 				continue
 			}
 		}
-		if j, err = s.rerunByAnyRules(ctx, p, stored); err == nil {
+		if j, err = s.rerun(ctx, p, stored); err == nil {
 			break
 		}
 	}
@@ -269,10 +274,12 @@ func (s *Stored) openOutput(ctx context.Context, dir string, plays bool) (*viewJ
 
 // packIfItFits is Pack, or Load for inputs that are too large for a bundle.
 func packIfItFits(ctx context.Context, o Options, keep sim.Keep) (*plan.Plan, error) {
-	if p, err := o.request().Pack(ctx, keep); err == nil {
+	request := o.request()
+	request.Spec.Rules = ruleset.Spared // The scenario is that of stored results.
+	if p, err := request.Pack(ctx, keep); err == nil {
 		return p, nil
 	}
-	return o.request().Load(ctx, keep)
+	return request.Load(ctx, keep)
 }
 
 // isAsRun reports whether an output, which may be a path of another system, is the run's scenario.

@@ -15,6 +15,7 @@ import (
 	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/run/plan"
+	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/sim"
@@ -63,8 +64,10 @@ type workspace struct {
 	// origin is the job of a view that is run again. Such a run, like one from the editor, comes with
 	// its plan, and has no directories.
 	origin string
-	// uncorrected is the warning for a run that had finished before its model was corrected.
-	uncorrected string
+	// staleResults is the warning for a finished run that keeps the results of an uncorrected model.
+	staleResults string
+	// uncorrected is the earlier work of a run that this process begins to compute again, or nil.
+	uncorrected *saved.Uncorrected
 	// acceptWarnings is the list in the scenario file of a command that continues a stored run, or
 	// nil. It replaces the stored list.
 	acceptWarnings *[]string
@@ -219,6 +222,15 @@ func (w *workspace) resume(ctx context.Context) (err error) {
 	if given != nil {
 		w.acceptWarnings = new(given.AcceptWarnings)
 	}
+	how := saved.Resume{Number: w.At, Program: w.Program}
+	if w.Out != "" {
+		if how.Out, err = saved.ResolveOut(w.Out, w.Data); err != nil {
+			return err
+		}
+	}
+	if err := w.askRepeat(ctx, how); err != nil {
+		return err
+	}
 	if err := w.askLaterEnd(ctx, d, given); err != nil {
 		return err
 	}
@@ -228,11 +240,10 @@ func (w *workspace) resume(ctx context.Context) (err error) {
 	d.Disk = w.Disk
 	w.plan = nil
 	if d.Finished() && w.continues == nil {
-		return w.openFinished(ctx)
-	}
-	how := saved.Resume{Number: w.At, Program: w.Program}
-	if w.Out != "" {
-		if how.Out, err = saved.ResolveOut(w.Out, w.Data); err != nil {
+		if w.uncorrected == nil {
+			return w.openFinished(ctx)
+		}
+		if err := w.checkSameResults(); err != nil {
 			return err
 		}
 	}
@@ -259,7 +270,7 @@ func (w *workspace) resume(ctx context.Context) (err error) {
 	if w.start, err = w.findStart(ctx, how); err != nil {
 		return err
 	}
-	if err := w.spotCheck(ctx, w.start.Sample); err != nil {
+	if err := w.spotCheck(ctx, cmp.Or(w.start.Sample, spotcheck.ForRepeat(d.Settings.Corrected))); err != nil {
 		return err
 	}
 	if err := w.checkRecording(); err != nil {
@@ -271,6 +282,22 @@ func (w *workspace) resume(ctx context.Context) (err error) {
 	if err := w.lockStoredOutput(); err != nil {
 		return err
 	}
+	// A restart with the same command must not fail because the archive is down.
+	needsArchive := w.Checkpoints.Archive != "" && (given == nil || w.policy.Archive != knownArchive)
+	return w.beginResume(ctx, how, needsArchive)
+}
+
+// beginResume makes the changes on disk with which a run goes on from w.start.
+func (w *workspace) beginResume(ctx context.Context, how saved.Resume, needsArchive bool) error {
+	d := w.dir
+	if w.uncorrected != nil {
+		if err := d.Keep(w.uncorrected); err != nil {
+			return err
+		}
+		if err := d.Unfinish(); err != nil {
+			return err
+		}
+	}
 	if err := w.beginOutput(); err != nil {
 		return err
 	}
@@ -280,16 +307,11 @@ func (w *workspace) resume(ctx context.Context) (err error) {
 	if err := d.Rewind(w.start); err != nil {
 		return err
 	}
-	// A restart with the same command must not fail because the archive is down.
-	named := w.Checkpoints.Archive != "" && (given == nil || w.policy.Archive != knownArchive)
-	if err := w.openWriter(ctx, named); err != nil {
+	if err := w.openWriter(ctx, needsArchive); err != nil {
 		return err
 	}
-	if err := w.reopen(); err != nil {
+	if err := w.announceStart(); err != nil {
 		return err
-	}
-	if w.continues == nil { // Otherwise reopen has named the start.
-		w.Notify(w.describeStart())
 	}
 	return usage.Wrap(d.SaveSettings())
 }

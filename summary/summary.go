@@ -93,6 +93,9 @@ type Summary struct {
 	// OtherProgram is the first line of a job whose nodes have another build of a user's model than
 	// its client.
 	OtherProgram string `json:"other_program,omitempty"`
+	// Corrected says that a correction has made simnode compute a stored run again, and where the
+	// earlier results are. It is no warning, because the results are those of a new run.
+	Corrected string `json:"corrected,omitempty"`
 	// Unarchived says why checkpoints of a job are missing from its archive. It is no warning,
 	// because it changes no result.
 	Unarchived string `json:"unarchived,omitempty"`
@@ -255,10 +258,12 @@ func (s *Summary) Print(w io.Writer, format string) error {
 	return nil
 }
 
-// printOtherProgram prints s.OtherProgram, even if the scenario accepts the warning about builds.
+// printOtherProgram prints the notices about programs, whichever warnings the scenario accepts.
 func (s *Summary) printOtherProgram(b *bytes.Buffer) {
-	if s.OtherProgram != "" {
-		fmt.Fprintln(b, OneLine(s.OtherProgram))
+	for _, notice := range []string{s.OtherProgram, s.Corrected} {
+		if notice != "" {
+			fmt.Fprintln(b, OneLine(notice))
+		}
 	}
 }
 

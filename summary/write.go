@@ -59,6 +59,8 @@ type Run struct {
 	Note string
 	// OtherProgram becomes Summary.OtherProgram.
 	OtherProgram string
+	// Corrected becomes Summary.Corrected.
+	Corrected string
 	// Unarchived becomes Summary.Unarchived.
 	Unarchived string
 	// Repeats is the digest of the run that this one repeats, if any. Another digest is a warning.
@@ -117,6 +119,7 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 		Dropped: out.Dropped, AcceptWarnings: r.Scenario.AcceptWarnings, Title: r.Scenario.Title,
 	}
 	s.OtherProgram = r.OtherProgram
+	s.Corrected = r.Corrected
 	s.Unarchived = r.Unarchived
 	s.Random = out.Draws().Found()
 	s.sweepFlags = append([]string{}, r.Scenario.SweepFlags...)

@@ -14,11 +14,7 @@ import (
 
 // ruleVersion returns the rule version of a successful row.
 func (r Row) ruleVersion() ruleset.Version {
-	evidence := ruleset.Evidence{Named: r.Rules, Clue: ruleset.Unmarked}
-	if r.Arithmetic != "" {
-		evidence.Clue = ruleset.Marked
-	}
-	return ruleset.Decide(evidence)
+	return ruleset.OfStored(r.Rules, r.Arithmetic != "")
 }
 
 // Following returns the sweep that continues from a successful stored row: s under the row's rule

@@ -2,6 +2,7 @@ package compat
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
@@ -9,7 +10,7 @@ import (
 
 // RepeatRules is the rule version of stored work that is computed again. It has every correction
 // and exact sums, but is spared the refusals, which are only for what a user gives.
-const RepeatRules = ruleset.Refusals - 1
+const RepeatRules = ruleset.Spared
 
 // Stored is what a stored run, or a row of a sweep, says about the programs that have computed it.
 type Stored struct {
@@ -47,6 +48,20 @@ type Decision struct {
 	Corrections []string
 }
 
+// KeptFolder names the folder that keeps what was stored before a repeat.
+const KeptFolder = "before-correction"
+
+// Cause names the corrections of a decision, as the end of a sentence.
+func (d Decision) Cause() string {
+	return "simnode has since been corrected (" + strings.Join(d.Corrections, "; ") + ")"
+}
+
+// Line tells the user that a run is computed again, and where its earlier work is kept.
+func (d Decision) Line(place string) string {
+	return "the run is computed again, because " + d.Cause() +
+		"; its earlier results and checkpoints are in " + place
+}
+
 // Decide says what happens to stored work whose scenario this program has set up as p, which may
 // be an outline. It leaves the corrections of a user's own model to OfAuthor.
 func Decide(s Stored, p *sim.Program) Decision {
@@ -77,6 +92,13 @@ func FileRules() []ruleset.Version {
 	return []ruleset.Version{
 		ruleset.MapUnits, ruleset.OSMAreas, ruleset.RoadNetworks, ruleset.ParquetMetadata,
 	}
+}
+
+// MayAffect reports whether Decide can find a correction for any scenario of model m. If not, the
+// caller need not set the scenario up to ask.
+func MayAffect(s Stored, m sim.Model) bool {
+	usesAll := &sim.Program{Model: m, Series: []*sim.SeriesInfo{{Kind: sim.GaugeSeries}}}
+	return Decide(s, usesAll).Action != Continue
 }
 
 // OfAuthor returns the corrections of a user's own model that work with a stored count lacks, and

@@ -93,12 +93,22 @@ func (r releasedRun) endsAs(s *summary.Summary) bool {
 	return s.Digest == r.digest && strings.Contains(string(results), r.result)
 }
 
+// expect wants the end that the release gives, or that of a new run if the run lacks a correction.
 func (r releasedRun) expect(t *testing.T, run session.Run) {
 	t.Helper()
 	s, err := run.Wait(t.Context())
 	check(t, err)
-	if !r.endsAs(s) {
-		t.Errorf("got %s and %s, want %+v", s.Digest, s.Results, r)
+	if r.lacks == 0 {
+		if !r.endsAs(s) || s.Corrected != "" {
+			t.Errorf("got %s, %s and the line %q, want %+v", s.Digest, s.Results, s.Corrected, r)
+		}
+		return
+	}
+	o := session.Options{Models: modelsWithWalk(), File: r.file(), Record: "off"}
+	fresh, err := session.Start(t.Context(), o).Wait(t.Context())
+	check(t, err)
+	if outcomeOf(s) != outcomeOf(fresh) || s.Corrected == "" {
+		t.Errorf("%s: got %s and the line %q, want %s", r.name(), outcomeOf(s), s.Corrected, outcomeOf(fresh))
 	}
 }
 
@@ -129,16 +139,14 @@ func TestStoredRunsAreAffectedOnlyIfNewRunsEndOtherwise(t *testing.T) {
 			if d := compat.Decide(was, s.Program); (d.Action == compat.Continue) != (r.lacks == 0) {
 				t.Errorf("got %+v", d)
 			}
-			if r.lacks == 0 {
-				from := copyOfReleased(t, "archive/"+r.name())
-				o = session.Options{Models: modelsWithWalk(), From: from, Data: t.TempDir(), Pace: "none"}
-				r.expect(t, session.Start(t.Context(), o))
-			}
+			from := copyOfReleased(t, "archive/"+r.name())
+			o = session.Options{Models: modelsWithWalk(), From: from, Data: t.TempDir(), Pace: "none"}
+			r.expect(t, session.Start(t.Context(), o))
 		})
 	}
 }
 
-func TestJobsContinueUnaffectedRunsOfReleases(t *testing.T) {
+func TestJobsContinueOrRepeatTheRunsOfReleases(t *testing.T) {
 	tier.Full(t)
 	config, _, err := server.Settings{}.Config()
 	check(t, err)
@@ -154,9 +162,6 @@ func TestJobsContinueUnaffectedRunsOfReleases(t *testing.T) {
 	check(t, err)
 	t.Cleanup(c.Close)
 	for _, r := range releasedRuns() {
-		if r.lacks != 0 {
-			continue
-		}
 		job, err := session.Submit(t.Context(), c, "", session.Options{From: r.name(), Pace: "none"})
 		check(t, err)
 		r.expect(t, job)
@@ -199,5 +204,15 @@ func TestOnlyWhatBeganWithoutExactSumsLacksThem(t *testing.T) {
 	check(t, err)
 	if got := s.Following(t.Context(), sweep.Row{Rules: ruleset.RoadNetworks}).Spec.Rules; got != earlier {
 		t.Errorf("the sweep continues with %v, want %v", got, earlier)
+	}
+}
+
+func TestEveryCorrectionOfABuiltInModelCountsAsSimnodes(t *testing.T) {
+	for _, m := range models.All() {
+		for _, entry := range m.Corrections {
+			if !compat.IsOfSimnode(entry) {
+				t.Errorf("model %s: add %q to sinceRelease13 in internal/compat", m.Name, entry)
+			}
+		}
 	}
 }

@@ -104,8 +104,27 @@ func (s storedData) wantFiles(out string) {
 func (s storedData) resume(arguments, out string) {
 	s.Helper()
 	summary, _ := s.run("resume " + arguments + " --pace none -o json")
-	s.wantDigest(summary)
-	s.wantFiles(out)
+	s.wantEnd(summary, out)
+}
+
+// wantEnd compares a run with the uninterrupted one or, if it was computed again, with a new run. It
+// returns the line that names the correction, or "".
+func (s storedData) wantEnd(summary, out string) string {
+	s.Helper()
+	var got, anew struct{ Digest, Corrected string }
+	s.check(json.Unmarshal([]byte(summary), &got))
+	if got.Corrected == "" {
+		s.wantDigest(summary)
+		s.wantFiles(out)
+		return ""
+	}
+	fresh, _ := s.run("run " + out + "/as-run.yaml --pace none --out anew -o json")
+	s.check(json.Unmarshal([]byte(fresh), &anew))
+	series := func(dir string) string { return read(s.T, s.path(dir, "series.csv")) }
+	if got.Digest != anew.Digest || series(out) != series("anew") {
+		s.Errorf("%s: got the digest %q or other series, want %q", got.Corrected, got.Digest, anew.Digest)
+	}
+	return got.Corrected
 }
 
 func TestStoredRunDirectoriesResume(t *testing.T) {
@@ -181,13 +200,16 @@ func TestStoredClustersResumeTheirJobs(t *testing.T) {
 		if watched.code != Done {
 			s.Fatalf("watch: %+v", watched)
 		}
-		s.wantDigest(watched.stdout)
 		for _, job := range []string{"job-1", "job-2"} {
 			if r := call("results", job, "--out", s.path(job)); r.code != Done {
 				s.Fatalf("results of %s: %+v", job, r)
 			}
 		}
-		s.wantFiles("job-2")
+		if line := s.wantEnd(watched.stdout, "job-2"); line != "" {
+			if kept, _ := filepath.Glob(s.path("*", "before-correction", "job-2@*", "checkpoints")); len(kept) != 2 {
+				s.Errorf("%s: got %v, want the old checkpoints of both nodes", line, kept)
+			}
+		}
 	})
 }
 

@@ -68,6 +68,9 @@ func (e *env) modelOfRun(p *session.Plan) *ownModel {
 		if err != nil {
 			return usage.Wrap(err)
 		}
+		if stored.IsAffected(was.Sample) {
+			return nil // The ranks compute the run again.
+		}
 		_, err = stored.CheckFor(ctx, spotcheck.Run, asOnSeveralNodes, was.Sample)
 		return err
 	}

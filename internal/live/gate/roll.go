@@ -129,3 +129,7 @@ func (s *State) Recall(t sim.Time, read func(name string) (*State, error)) (*Sta
 	whole.add(inputs)
 	return whole, nil
 }
+
+// HasRolled reports whether the state has forgotten inputs, so that its run cannot be repeated from
+// the start. s may be nil.
+func (s *State) HasRolled() bool { return s != nil && s.Forgotten.Before > 0 }

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,8 +9,10 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/base/garbage"
+	"github.com/simnode/simnode/internal/compat"
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/run/spotcheck"
+	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -35,7 +38,7 @@ func (f Forked) Program() (*sim.Program, error) { return f.programUntil(f.Image.
 func (f Forked) programUntil(end string) (*sim.Program, error) {
 	options := scenario.Options{Models: f.Models, Tables: f.Tables, Cache: f.Cache,
 		Seed: f.Image.Seed, End: end, Set: f.Image.Set}
-	options.Rules = ruleset.Decide(ruleset.Evidence{Named: f.Rules}, spotcheck.Evidence(f.Image.Sample))
+	options.Rules = cmp.Or(f.Rules, f.Image.Sample.RuleVersion())
 	s, err := scenario.LoadBundle(f.Image.Bundle, options)
 	if err != nil {
 		return nil, fmt.Errorf("this program cannot set up the scenario of its run: %w", err)
@@ -61,9 +64,30 @@ func (f Forked) SpotCheck(ctx context.Context) (note string, err error) {
 	if original.Program, err = f.Program(); err != nil {
 		return "", usage.Wrap(err)
 	}
+	original.Bundled = scenario.BundledCorrections(f.Image.Bundle)
+	if err := f.checkCorrections(original.Program, original.Bundled); err != nil {
+		return "", err
+	}
 	verdict, err := original.Check(ctx, f.Image.Sample, spotcheck.Fork)
 	if errors.As(err, new(*spotcheck.Refusal)) {
 		return "", usage.Errorf("%w: use that program, or fork from a run of this one", err)
 	}
 	return verdict.Note, err
+}
+
+// checkCorrections refuses to fork a run that is to be computed again.
+func (f Forked) checkCorrections(p *sim.Program, bundled []string) error {
+	stored := f.Image.Sample.Stored(p.Model, bundled)
+	_, forgotten, _ := record.Journal(f.Image.Recording) // The fork reports a damaged recording.
+	stored.IsUnrepeatable = stored.IsUnrepeatable || forgotten.Before > 0
+	decision := compat.Decide(stored, p)
+	if decision.Action != compat.Repeat {
+		return nil
+	}
+	how := "resume " + usage.Quote(f.Image.Source)
+	if !saved.HoldsRun(f.Image.Source) {
+		how = "checkpoint import " + usage.Quote(f.Image.Source) + " DIR, and then resume DIR"
+	}
+	return usage.Errorf("its states are out of date, because %s: compute the run again with %s, and "+
+		"fork from one of the new checkpoints", decision.Cause(), how)
 }

@@ -140,6 +140,7 @@ func (p *Plan) Summarize(r summary.Run) (*summary.Summary, error) {
 		}
 	}
 	r.Note, r.Repeats = cmp.Or(r.Note, p.note), cmp.Or(r.Repeats, p.repeats)
+	r.Corrected = cmp.Or(r.Corrected, p.sample.RepeatLine())
 	if err := p.KeepInputs(cmp.Or(r.Path, r.Dir)); err != nil {
 		return nil, err
 	}

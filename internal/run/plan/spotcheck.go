@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/simnode/simnode/internal/run/spotcheck"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -48,6 +49,7 @@ func (p *Plan) lend(ctx context.Context) *spotcheck.Scenario {
 	planned := p.Program.End
 	return &spotcheck.Scenario{
 		Program: p.Program,
+		Bundled: scenario.BundledCorrections(p.Bundle),
 		NoRoom:  p.CheckRoom(),
 		Open:    len(p.Spec.Participants) > 0 || p.isGoverned || p.WantsGovernor(),
 		SetUp: func(end sim.Time) (*sim.Program, error) {

@@ -3,12 +3,9 @@ package plan
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
-	"strings"
 
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/compat/ruleset"
@@ -23,21 +20,20 @@ import (
 func SpecOf(job *control.Job) control.Spec {
 	spec := job.Spec
 	sample, _ := spotcheck.Decode[spotcheck.Sample](job.Sample) // The spot check reports the error.
-	spec.Rules = ruleset.Decide(ruleset.Evidence{Named: spec.Rules}, spotcheck.Evidence(sample),
-		ruleset.Evidence{Clue: clueWithoutSample(job)})
+	spec.Rules = cmp.Or(spec.Rules, sample.RuleVersion(), rulesWithoutSample(job))
 	return spec
 }
 
-func clueWithoutSample(job *control.Job) ruleset.Clue {
+func rulesWithoutSample(job *control.Job) ruleset.Version {
 	n := len(job.Checkpoints)
 	hasRun := job.Phase.Ended() || (n > 0 && !job.Origin(&job.Checkpoints[n-1]))
 	switch {
 	case hasRun: // Since release 5e4d374, a job logs its sample before its first event.
-		return ruleset.Unmarked
-	case job.From != nil:
-		return ruleset.QueuedResume
+		return ruleset.Original
+	case job.From != nil: // An earlier release has queued the job, to continue an archived run.
+		return ruleset.RoadNetworks
 	}
-	return ruleset.NoClue
+	return 0
 }
 
 // Loader sets up the runs of run directories.
@@ -57,38 +53,17 @@ type Loader struct {
 func (l Loader) Load(ctx context.Context, d *saved.Dir) (*Plan, error) {
 	s := &d.Settings
 	p, err := l.Unpack(ctx, d)
-	if err == nil && s.Rules == 0 && p.HexHash() != s.Hash {
-		if earlier := l.unpackByHash(ctx, d); earlier != nil {
-			return earlier, nil
-		}
-	}
-	corrected := slices.IndexFunc(l.Models, func(m sim.Model) bool { return m.Name == s.Model && len(m.Corrections) > 0 })
-	if corrected >= 0 && errors.As(err, new(scenario.Problems)) {
-		return nil, diagnosis.Of(err).Wrap(d.Errorf("this program rejects the run's scenario, and model %s has been corrected (%s): resume with the program "+
-			"that started the run, or fix this and start over with run --fresh: %v", s.Model, strings.Join(l.Models[corrected].Corrections, "; "), err))
-	}
 	if err != nil {
 		return nil, err
 	}
-	if err := p.CheckStored(s.Identity(p.Bundle)); err != nil {
-		return nil, d.Errorf("%v: resume with the program that started it", err)
+	err = p.CheckStored(s.Identity(p.Bundle))
+	if err == nil {
+		return p, nil
 	}
-	return p, nil
-}
-
-// unpackByHash finds the rule version of a run without a checkpoint, which only its hash tells. It
-// returns nil if no version gives that hash.
-func (l Loader) unpackByHash(ctx context.Context, d *saved.Dir) (found *Plan) {
-	s := &d.Settings
-	hasHash := func(rules ruleset.Version) bool {
-		s.Rules = rules
-		if p, err := l.Unpack(ctx, d); err == nil && p.HexHash() == s.Hash {
-			found = p
-		}
-		return found != nil
+	if was, _ := d.StoredWork(); p.Model.Version == s.ModelVersion && p.IsAffected(was) {
+		return p, nil
 	}
-	s.Rules = ruleset.Decide(ruleset.Evidence{Clue: ruleset.HashOfDirectory, Fits: hasHash})
-	return found
+	return nil, d.Errorf("%v: resume with the program that started it", err)
 }
 
 // Unpack sets up the scenario of a run directory with settings that may have been changed, and so
@@ -101,6 +76,7 @@ func (l Loader) Unpack(ctx context.Context, d *saved.Dir) (*Plan, error) {
 	d.FindRules()
 	name := d.Settings.Name
 	spec := d.Settings.Spec()
+	spec.Rules = cmp.Or(spec.Rules, ruleset.Spared) // An early release has stored no work.
 	from := Unpacker{d.Tables(), l.Paging}
 	options := overrides(l.Models, spec)
 	options.Keep, options.Team = l.Keep, l.Team

@@ -21,6 +21,9 @@ type Change struct {
 	Model string `json:"model"`
 	// Corrections lists what only the later program corrects, as far as the scenario uses it.
 	Corrections []string `json:"corrections,omitempty"`
+	// Unrepeatable is set if Corrections has one of simnode's, for which the run would have been
+	// computed again if that had been possible.
+	Unrepeatable bool `json:"unrepeatable,omitempty"`
 	// Unsure is set if the earlier program did not record its corrections, and so may have had these.
 	Unsure bool `json:"unsure,omitempty"`
 	// Undone is the number of corrections that only the earlier program has.
@@ -82,7 +85,7 @@ func (n Names) String() string {
 
 // changeTo compares what the programs of two samples declare. now describes p. It returns an error
 // if p cannot read the run of s.
-func (s *Sample) changeTo(now *Sample, p *sim.Program) (Change, error) {
+func (s *Sample) changeTo(now *Sample, p *sim.Program, bundled []string) (Change, error) {
 	if err := s.checkVersion(p.Model); err != nil {
 		return Change{}, err
 	}
@@ -91,14 +94,16 @@ func (s *Sample) changeTo(now *Sample, p *sim.Program) (Change, error) {
 		return Change{}, fmt.Errorf("%w; the run is from %v", err, s.author())
 	}
 	setup := s.setupEditsTo(now)
+	lacked := s.unmentioned(p, bundled)
 	c := Change{
-		From:        s.author(),
-		Model:       p.Model.Name,
-		Corrections: compat.WithoutForks(compat.Since(p, s.Corrections)),
-		Unsure:      s.omitsCorrections(),
-		Undone:      max(s.Corrections-now.Corrections, 0),
-		Edits:       abridge(append(setup.Phrases, edits...)),
-		setup:       setup,
+		From:         s.author(),
+		Model:        p.Model.Name,
+		Corrections:  append(lacked, compat.OfAuthor(p, s.Corrections)...),
+		Unrepeatable: len(lacked) > 0,
+		Unsure:       s.omitsCorrections(),
+		Undone:       max(s.Corrections-now.Corrections, 0),
+		Edits:        abridge(append(setup.Phrases, edits...)),
+		setup:        setup,
 	}
 	if s.hasOldRounding() {
 		c.Corrections = append(c.Corrections, Rounding)
@@ -177,6 +182,10 @@ func (c *Change) String() string {
 	case c.Purpose == Report:
 		outcome = "the run had finished, so its results come from the earlier program: for this " +
 			"program's results, " + startOver
+	case c.Unrepeatable:
+		outcome = "the run cannot be computed again, since its journal has rolled over, so it continues " +
+			"from its checkpoint under today's rules, and the results mix both: for corrected results, " +
+			startOver
 	default:
 		outcome = "results before the checkpoint come from the earlier program, so the results mix " +
 			"both programs: for the results of one program, " + startOver

@@ -1,11 +1,13 @@
 package spotcheck
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
 
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/recovery/arithmetic"
 	"github.com/simnode/simnode/internal/recovery/schema"
 	"github.com/simnode/simnode/internal/sizing/footprint"
@@ -48,6 +50,8 @@ type Scenario struct {
 	SetUp func(end sim.Time) (*sim.Program, error)
 	// NoRoom is the reason why the whole program does not fit into this process, or nil.
 	NoRoom error
+	// Bundled is the list of corrections in the run's bundle.
+	Bundled []string
 	// Nodes is the number of nodes that share the run.
 	Nodes int
 	// Open is set if the result depends on what no sample has: participants, or a sweep's other runs.
@@ -73,18 +77,20 @@ type Refusal struct{ error }
 func refuse(why error) error { return usage.Wrap(&Refusal{why}) }
 
 // Check decides whether this program may use the run whose stored sample is was, which is nil for
-// a new run. If not, the error is a usage error that wraps a *Refusal.
+// a new run. If not, the error is a usage error that wraps a *Refusal. Check takes a run that lacks
+// a correction of simnode to be one that cannot be repeated, so ask compat.Decide first.
 func (sc *Scenario) Check(ctx context.Context, was *Sample, purpose Purpose) (Verdict, error) {
 	now := describe(sc.Program)
-	if was == nil {
+	now.Corrected = was.RepeatLine()
+	if was.IsBlank() {
 		err := sc.takeIfUseful(ctx, now, purpose)
 		return Verdict{Sample: now}, err
 	}
-	change, err := was.changeTo(now, sc.Program)
+	change, err := was.changeTo(now, sc.Program, sc.Bundled)
 	if err != nil {
 		return Verdict{}, refuse(err)
 	}
-	if was.IsOwn() && !change.IsEdit() {
+	if was.IsOwn() && !change.IsEdit() && !change.Unrepeatable {
 		return Verdict{Sample: was, Note: was.Warning(nil)}, nil
 	}
 	change.Purpose = purpose
@@ -199,7 +205,7 @@ func (c *comparison) decide() (Verdict, error) {
 }
 
 func (c *comparison) isCorrected() bool {
-	return c.was.Corrections < c.now.Corrections || c.was.hasOldRounding()
+	return c.was.Corrections < c.now.Corrections || len(c.change.Corrections) > 0
 }
 
 // verdict makes the new sample the successor of the stored sample. note is about this check only.
@@ -228,7 +234,7 @@ func (c *comparison) verdict(note string) Verdict {
 func describe(p *sim.Program) *Sample {
 	s := identify(p.Model)
 	s.Arithmetic = arithmetic.Of(p.Model)
-	s.Rules = p.Rules
+	s.Rules = cmp.Or(p.Rules, ruleset.Latest)
 	s.Declarations = declarationsOf(p)
 	s.SetupEvents = schema.OutlineOf(p.Declared().Timetables).Packed()
 	return s

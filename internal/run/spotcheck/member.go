@@ -44,7 +44,7 @@ const (
 // Next returns the member's next step, or an error as from Scenario.Check. logged is the job's
 // sample, or nil.
 func (m *Member) Next(logged *Sample) (Step, error) {
-	if logged == nil {
+	if logged.IsBlank() {
 		return Compare, nil
 	}
 	held := slices.Contains(m.processes, logged.Holder)

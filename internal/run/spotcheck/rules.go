@@ -2,16 +2,10 @@ package spotcheck
 
 import "github.com/simnode/simnode/internal/compat/ruleset"
 
-// Evidence returns what the sample tells about the rule version of its run. s may be nil.
-func Evidence(s *Sample) ruleset.Evidence {
-	switch {
-	case s == nil:
-		return ruleset.Evidence{}
-	case s.Model != "":
-		return ruleset.Evidence{Named: s.Rules, Clue: ruleset.Marked}
+// RuleVersion returns the rule version that the sample's run began with, or 0 if s is nil.
+func (s *Sample) RuleVersion() ruleset.Version {
+	if s == nil {
+		return 0
 	}
-	return ruleset.Evidence{Named: s.Rules, Clue: ruleset.Unmarked}
+	return ruleset.OfStored(s.Rules, s.Model != "")
 }
-
-// RuleVersion returns the rule version that the sample's run follows, or 0 if s is nil.
-func (s *Sample) RuleVersion() ruleset.Version { return ruleset.Decide(Evidence(s)) }

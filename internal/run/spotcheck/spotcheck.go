@@ -56,9 +56,13 @@ type Sample struct {
 	Changes []Change `json:"changes,omitempty"`
 	// Mixed is the warning that older samples have in place of Changes. It is only passed on.
 	Mixed string `json:"mixed,omitempty"`
+	// Corrected is the line that says why the run has been computed again, or empty.
+	Corrected string `json:"corrected,omitempty"`
 	// ResultsBy is set if a program has computed the results of the finished run anew. All else then
 	// still describes the programs that ran the events.
 	ResultsBy *Build `json:"results_by,omitempty"`
+	// Keepers lists the members of a job that have set their earlier work aside for a repeat.
+	Keepers []string `json:"keepers,omitempty"`
 	// Holder has a meaning only in the sample of a job; see Member.
 	Holder string `json:"holder,omitempty"`
 }
