@@ -131,10 +131,3 @@ func (l *loader) reviewCorrections() {
 	})
 	l.scenario.Uncorrected = warningLines(l.warnings[len(l.warnings)-1:])[0]
 }
-
-// Uncorrected is Scenario.Uncorrected for the points that have been set up so far.
-func (t *Template) Uncorrected() string {
-	l := t.first.atPoint(t.first.levels(0))
-	l.reviewCorrections()
-	return l.scenario.Uncorrected
-}

@@ -195,7 +195,7 @@ func (w *sweeper) passOn(ctx context.Context, job *control.Job, cause error) {
 // complete runs the missing replications, writes the results and returns their encoding for the
 // Raft log. After a stop or a failed run, it returns partial results along with the error.
 func (w *sweeper) complete(ctx context.Context, job *control.Job) ([]byte, error) {
-	s, err := w.openSweep(ctx, job)
+	s, err := w.openSweep(job)
 	if err != nil && len(job.Rows) > 0 {
 		return nil, &control.Unable{Err: err} // another program could set it up
 	}
@@ -207,7 +207,8 @@ func (w *sweeper) complete(ctx context.Context, job *control.Job) ([]byte, error
 		return nil, err
 	}
 	defer os.RemoveAll(dir)
-	scratch, closeFiles := sweep.NewScratchLedger(dir)
+	review := s.NewReview(ctx)
+	scratch, closeFiles := sweep.NewScratchLedger(dir, review)
 	defer closeFiles()
 	w.trends.begin(job.ID, s.Confidence, w.machine.state.Load())
 	files := trendLedger{scratch, &w.trends, job.ID, s}
@@ -217,7 +218,9 @@ func (w *sweeper) complete(ctx context.Context, job *control.Job) ([]byte, error
 	}
 	builds := newSweepBuilds(client)
 	restore := func(r sweep.Row) error {
-		builds.addRow(r)
+		if !review.IsOutdated(r) {
+			builds.addRow(r)
+		}
 		return files.Append(r)
 	}
 	if err := replayRows(ctx, job.Rows, restore); err != nil {
@@ -227,6 +230,7 @@ func (w *sweeper) complete(ctx context.Context, job *control.Job) ([]byte, error
 	drive := &sweep.Drive{
 		Sweep:    s,
 		Ledger:   ledger,
+		Review:   review,
 		Runner:   d.run,
 		Parallel: max(parallelPoints, 2*d.workersOf(job.Takers(w.nodes.all()))),
 		Brief:    true,
@@ -292,6 +296,9 @@ func (r *sweepRun) compute(ctx context.Context, ledger *loggedLedger) error {
 func (r *sweepRun) writeResults(ctx context.Context) ([]byte, error) {
 	dir, err := r.store.create(r.job.ID)
 	if err != nil {
+		return nil, err
+	}
+	if err := r.keepOutdatedRows(ctx, dir); err != nil {
 		return nil, err
 	}
 	p := r.progress()

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/sweep"
 )
@@ -48,6 +49,8 @@ func TestSweepWithoutItsModelEndsWithPartialResults(t *testing.T) {
 
 	// The log gets a row of another build, which the next turn of the sweep starts from.
 	row := sweep.Row{Build: "other", Arithmetic: "amd64", Digest: "0", Outputs: map[string]any{"x": 1.0}}
+	row.Corrections = 1
+	row.Rules = ruleset.Latest
 	ledger := &loggedLedger{pending: []sweep.Row{row}}
 	ended, end := context.WithCancel(g.ctx)
 	end()

@@ -15,6 +15,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/internal/outdir/dataset"
 	"github.com/simnode/simnode/session"
@@ -31,7 +32,8 @@ func turnstile() sim.Model {
 		Mean    float64
 		Rows    int `default:"0"`
 	}
-	return sim.Define(sim.Model{Name: "turnstile", Version: 1}, func(b *sim.Builder, p *params) error {
+	corrections := []string{ruleset.QueueTies.String()} // It outdates a row without a stamp.
+	return sim.Define(sim.Model{Name: "turnstile", Version: 1, Corrections: corrections}, func(b *sim.Builder, p *params) error {
 		b.SetEnd(sim.Time(sim.Second))
 		kind, drawn := sim.DefineKind[probeState](b, "die", ""), sim.DefineSample(b, "drawn", "1", "")
 		sim.Add(kind, sim.Vec{}, probeState{})

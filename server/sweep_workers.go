@@ -108,7 +108,8 @@ func (n *Node) startSweepWorkers(job *control.Job, id string) *sweepWorkers {
 		if n.monitor.Begin(c.ctx, job) != nil {
 			return
 		}
-		s, err := n.openSweep(crash.Blame(c.ctx, job), job)
+		crash.Blame(c.ctx, job)
+		s, err := n.openSweep(job)
 		if err != nil {
 			c.end(err)
 			return

@@ -63,30 +63,31 @@ func (s *Sweep) mixedRules(ctx context.Context, rules rowRules, differs bool) st
 		"sweep --fresh, or with a new job"
 }
 
-// lackedCorrections returns the corrections that some point uses and its rows lack, oldest first.
+// ofAuthorSince returns the corrections of a user's own model that rows with a count lack.
+func (s *Sweep) ofAuthorSince(count int) []string {
+	return compat.OfAuthor(&sim.Program{Model: s.Template.Model}, count)
+}
+
+// lackedCorrections returns the corrections of a user's own model that some point uses and its rows
+// lack, oldest first. A row that lacks such a correction of simnode is outdated instead.
 func (s *Sweep) lackedCorrections(ctx context.Context, points []pointRules) []string {
-	all := s.Template.Model.Corrections
 	lacked := map[string]bool{}
 	unnamed := func(correction string) bool { return !lacked[correction] }
 	for _, at := range points {
-		later := all[min(max(at.least, 0), len(all)):]
+		later := s.ofAuthorSince(at.least)
 		if !slices.ContainsFunc(later, unnamed) {
 			continue
 		}
 		// Without a program, any of the later corrections may matter.
 		if p := s.programAt(ctx, at.point); p != nil {
 			p.Model = s.Template.Model // rows count the corrections of this model
-			later = compat.Since(p, at.least)
+			later = compat.OfAuthor(p, at.least)
 		}
 		for _, correction := range later {
 			lacked[correction] = true
 		}
 	}
-	named := slices.DeleteFunc(slices.Clone(all), unnamed)
-	if s.fork == nil && s.Split == nil {
-		return compat.WithoutForks(named)
-	}
-	return named
+	return slices.DeleteFunc(slices.Clone(s.Template.Model.Corrections), unnamed)
 }
 
 // programAt sets up the first replication of a point. It returns nil if that fails.

@@ -211,7 +211,7 @@ func TestFitFindsOptimaAndNamesDoubts(t *testing.T) {
 
 func TestStoppedFitGivesItsBestSoFar(t *testing.T) {
 	s := designed(t, fitRanges+"{minimize: bowl, survey: 4}", "")
-	ledger, closeFiles := NewScratchLedger(t.TempDir())
+	ledger, closeFiles := NewScratchLedger(t.TempDir(), nil)
 	defer closeFiles()
 	d := &Drive{Sweep: s, Ledger: ledger, Runner: func(ctx context.Context, point int, _ []int, done func(Row) error) error {
 		if point == 9 {
@@ -263,7 +263,7 @@ func TestFitNamesWhatWouldBiasIt(t *testing.T) {
 
 func TestFitCountsTheRunsThatItsBestPointLacks(t *testing.T) {
 	s := designed(t, fitRanges+"{minimize: bowl, survey: 2, rounds: 1}", "", "sweep.replications=3")
-	ledger, closeFiles := NewScratchLedger(t.TempDir())
+	ledger, closeFiles := NewScratchLedger(t.TempDir(), nil)
 	defer closeFiles()
 	d := &Drive{Sweep: s, Ledger: ledger, Runner: func(_ context.Context, point int, _ []int, done func(Row) error) (err error) {
 		for i, value := range []any{1.0, nil, nil} {

@@ -146,7 +146,7 @@ func TestValuesThatAreLeftOutAreCounted(t *testing.T) {
 func TestWarningsOfInputAndRunsAreShownOnce(t *testing.T) {
 	s, out := diceSweep(t, "replications: 4, outputs: [x]"), t.TempDir()
 	s.Template.Warnings = []string{"params.a is not used"}
-	ledger, closeFiles := NewScratchLedger(t.TempDir())
+	ledger, closeFiles := NewScratchLedger(t.TempDir(), nil)
 	defer closeFiles()
 	d := &Drive{Sweep: s, Ledger: ledger}
 	d.Runner = func(_ context.Context, _ int, replications []int, done func(Row) error) error {

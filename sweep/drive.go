@@ -57,6 +57,10 @@ type Drive struct {
 	// Requester, unless nil, is the build whose model the user expects. The summary warns if other
 	// builds have computed the rows.
 	Requester *Build
+	// Review is that of the Ledger, or nil.
+	Review *Review
+	// HasOutdatedFile is set if the caller adds OutdatedFile to the results.
+	HasOutdatedFile bool
 	// TableDir is the directory with the files that rows name, if the sweep keeps tables. A stored
 	// run whose files are missing is repeated.
 	TableDir string

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
+	"github.com/simnode/simnode/internal/recovery/arithmetic"
 )
 
 // pointKey is the same for points, in sweeps of one family, that have the same values and seeds.
@@ -62,7 +62,7 @@ func (e *execution) joinFamily(ctx context.Context) ([]*earlierRuns, error) {
 	e.counted.sort(builds)
 	var all []*earlierRuns
 	for _, build := range builds {
-		runs := &earlierRuns{ledger: e.newLedger(e.ledger.dir, "", e.counted), points: map[string][]int{}, build: build}
+		runs := &earlierRuns{ledger: e.newLedger(e.ledger.dir, "", e.counted, nil), points: map[string][]int{}, build: build}
 		for _, name := range names {
 			if buildOf(name) != build {
 				continue
@@ -102,9 +102,15 @@ func (e *execution) findEarlier(
 	ctx context.Context, checks *checker, in []*earlierRuns, point int, replications []int,
 ) (map[int]Row, error) {
 	found, key := map[int]Row{}, e.pointKey(point)
+	from, to := replications[0], replications[len(replications)-1]+1
+	isOutdated := func(r Row) bool {
+		r.Point = point
+		r.At = e.Template.Position(point)
+		return e.ledger.review.IsOutdated(r)
+	}
 	for _, runs := range in {
 		for _, was := range runs.points[key] {
-			rows, err := runs.ledger.readKeyed(key, was, replications[0], replications[len(replications)-1]+1)
+			rows, err := runs.ledger.readKeyed(key, was, from, to, isOutdated)
 			if err != nil {
 				return nil, err
 			}
@@ -114,7 +120,7 @@ func (e *execution) findEarlier(
 				if isFound || !have || r.Error != "" || !e.reusable(r) {
 					continue
 				}
-				if runs.build != e.build && !e.followsSameRules(r) {
+				if runs.build != e.build && !e.servesOtherDesign(r) {
 					continue
 				}
 				r.Point = point
@@ -129,10 +135,11 @@ func (e *execution) findEarlier(
 	return found, nil
 }
 
-// followsSameRules reports whether a row has all corrections of this program, and the sweep's rule
-// version.
-func (s *Sweep) followsSameRules(r Row) bool {
-	return !r.predates(len(s.Template.Model.Corrections)) && r.ruleVersion() == ruleset.At(s.Spec.Rules).Version()
+// servesOtherDesign reports whether a row of another build, unless it is outdated, can stand for a
+// run of this sweep. It must have all corrections of the model's author, and the same arithmetic.
+func (s *Sweep) servesOtherDesign(r Row) bool {
+	return len(s.ofAuthorSince(r.Corrections)) == 0 && !arithmetic.IsOld(r.Arithmetic) &&
+		r.hasRoundedSums() == s.roundsSums()
 }
 
 // copyEarlierRuns looks for the missing replications among the runs of earlier designs. It adds

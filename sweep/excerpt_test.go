@@ -13,7 +13,7 @@ import (
 
 // madeUpDrive completes a sweep of dice without running it.
 func madeUpDrive(t *testing.T, section string) *Drive {
-	ledger, closeFiles := NewScratchLedger(t.TempDir())
+	ledger, closeFiles := NewScratchLedger(t.TempDir(), nil)
 	t.Cleanup(closeFiles)
 	d := &Drive{Sweep: diceSweep(t, section), Ledger: ledger}
 	d.Runner = func(_ context.Context, point int, replications []int, done func(Row) error) error {

@@ -53,7 +53,7 @@ func numbersAt(s *Sweep, point int) (x []float64) {
 func driven(t *testing.T, s *Sweep, y func(x []float64) float64) *Summary {
 	t.Helper()
 	dir := t.TempDir()
-	ledger, closeFiles := NewScratchLedger(dir)
+	ledger, closeFiles := NewScratchLedger(dir, nil)
 	defer closeFiles()
 	d := &Drive{Sweep: s, Ledger: ledger, Runner: func(_ context.Context, point int, _ []int, done func(Row) error) error {
 		return done(Row{Point: point, Outputs: map[string]any{"y": y(numbersAt(s, point))}})

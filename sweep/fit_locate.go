@@ -51,7 +51,7 @@ func (s *Sweep) Locate(ctx context.Context, point int, o Options) error {
 
 // copyLedger returns a ledger in dir with the sweep's rows in o.Out, which need not exist.
 func (s *Sweep) copyLedger(ctx context.Context, o Options, dir string) (*fileLedger, error) {
-	ledger := s.newLedger(dir, "", nil)
+	ledger := s.newLedger(dir, "", nil, s.NewReview(ctx))
 	ledger.keyOf = s.pointKey
 	store, err := openIfUsed(ctx, o.Out)
 	if store == nil {

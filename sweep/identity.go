@@ -109,7 +109,7 @@ func (s *Sweep) asStored(ctx context.Context, o Options) (*Sweep, *counted, erro
 		return nil, nil, err
 	}
 	cmp.Or(found, s).announce(store, c, o)
-	if found == nil {
+	if found == nil || found == s {
 		return s, c, nil
 	}
 	for i, line := range found.Template.Warnings {
@@ -127,7 +127,7 @@ func (s *Sweep) asStored(ctx context.Context, o Options) (*Sweep, *counted, erro
 	return found, c, nil
 }
 
-// findStored returns s as another program has stored it, or nil if s needs no change to continue.
+// findStored returns s as another program has stored it, or nil if none has.
 func (s *Sweep) findStored(ctx context.Context, store *outputStore, c *counted, o Options) (*Sweep, error) {
 	if c != nil && len(c.Adopted()) == 0 {
 		return nil, nil
@@ -135,15 +135,15 @@ func (s *Sweep) findStored(ctx context.Context, store *outputStore, c *counted, 
 	// A program with a user's model may have begun anew before its adoption, with its own defaults.
 	isContinued := func(build string) bool { return c == nil || slices.Contains(c.Adopted(), build) }
 	hasRows := slices.ContainsFunc(buildsOf(store.rowFiles(s.id, Part{})), isContinued)
-	if found := s.withStoredRules(ctx, store); found != nil || hasRows {
-		return found, nil
+	if hasRows {
+		return s.followingStored(ctx, store), nil
 	}
 	found, err := s.findByOrigin(ctx, store, c, o.Notify)
 	if found == nil && err == nil {
 		found = s.findExample(ctx, store, o.Out)
 	}
 	if found != nil {
-		return found.withStoredSums(ctx, store), nil
+		return found.followingStored(ctx, store), nil
 	}
 	if err != nil || c == nil || s.hasAdoptedRows(store, c) {
 		return nil, err
@@ -156,8 +156,7 @@ func (s *Sweep) findStored(ctx context.Context, store *outputStore, c *counted, 
 func (s *Sweep) findByFamily(ctx context.Context, store *outputStore, c *counted) (*Sweep, error) {
 	rows := store.newestRules(ctx)
 	for _, id := range store.origins(c) {
-		// A row that lacks a correction is not used for another design.
-		if row, exists := rows[id]; !exists || !s.followsSameRules(row) {
+		if row, exists := rows[id]; !exists || !s.servesOtherDesign(row) {
 			continue
 		}
 		var began origin
@@ -256,6 +255,7 @@ func (s *Sweep) withSpec(spec Spec) *Sweep {
 	}
 	other.Program = s.Program
 	other.AsRun = s.AsRun
+	other.isLoaded = s.isLoaded
 	return other
 }
 

@@ -19,7 +19,6 @@ import (
 	fastjson "github.com/goccy/go-json"
 
 	"github.com/simnode/simnode/internal/base/parallel"
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/stored"
 )
@@ -48,8 +47,10 @@ type fileLedger struct {
 	keyOf func(point int) string
 	// counted hides the rows of some builds.
 	counted *counted
-	// rules is the rule version of the sweep, for counted.
-	rules ruleset.Version
+	// roundsSums is Sweep.roundsSums, for counted.
+	roundsSums bool
+	// review, unless nil, hides the outdated rows.
+	review *Review
 
 	mu    sync.Mutex
 	index map[spanKey][]span
@@ -81,17 +82,19 @@ func newFileLedger(dir, prefix string) *fileLedger {
 }
 
 // newLedger returns a ledger in dir that shows only the rows which count for the sweep.
-func (s *Sweep) newLedger(dir, prefix string, c *counted) *fileLedger {
+func (s *Sweep) newLedger(dir, prefix string, c *counted, review *Review) *fileLedger {
 	l := newFileLedger(dir, prefix)
 	l.counted = c
-	l.rules = ruleset.At(s.Spec.Rules).Version()
+	l.roundsSums = s.roundsSums()
+	l.review = review
 	return l
 }
 
 // NewScratchLedger returns an empty ledger with its files in dir, for a caller that keeps rows
-// durably elsewhere.
-func NewScratchLedger(dir string) (_ Ledger, closeFiles func()) {
+// durably elsewhere. review may be nil.
+func NewScratchLedger(dir string, review *Review) (_ Ledger, closeFiles func()) {
 	l := newFileLedger(dir, "")
+	l.review = review
 	return l, func() { _ = l.flush() }
 }
 
@@ -118,14 +121,20 @@ func decodeLine(line []byte) (point, replication int, data []byte, ok bool) {
 	return point, replication, fields[3], cmp.Or(badSum, badPoint, bad) == nil && uint32(sum) == crc32.ChecksumIEEE(line[len(fields[0])+1:])
 }
 
-// load indexes a file, and returns its first row that has succeeded and counts, if any.
+// load indexes a file, and returns its first row that has succeeded, counts and is not
+// outdated, if any.
 func (l *fileLedger) load(name string) (sample *Row, err error) {
 	err = l.scan(name, func(_ int, data []byte) {
 		if sample != nil {
 			return
 		}
-		if r := new(Row); json.Unmarshal(data, r) == nil && r.Error == "" && l.counted.rank(*r, name, l.rules) >= 0 {
-			sample = r
+		var r Row
+		if fastjson.Unmarshal(data, &r) != nil || r.Error != "" || l.counted.rank(r, name, l.roundsSums) < 0 {
+			return
+		}
+		l.review.note(r)
+		if !l.review.IsOutdated(r) {
+			sample = &r
 		}
 	})
 	return sample, err
@@ -161,11 +170,13 @@ func (l *fileLedger) Read(point, from, to int) (map[int]Row, error) {
 	if l.keyOf != nil {
 		key = l.keyOf(point)
 	}
-	return l.readKeyed(key, point, from, to)
+	return l.readKeyed(key, point, from, to, l.review.IsOutdated)
 }
 
 // readKeyed is Read for the rows that have a key, or for all if it is empty.
-func (l *fileLedger) readKeyed(key string, point, from, to int) (map[int]Row, error) {
+func (l *fileLedger) readKeyed(
+	key string, point, from, to int, isOutdated func(Row) bool,
+) (map[int]Row, error) {
 	var spans []span
 	l.mu.Lock()
 	for block := from / spanSize; block*spanSize < to; block++ {
@@ -187,8 +198,8 @@ func (l *fileLedger) readKeyed(key string, point, from, to int) (map[int]Row, er
 			return nil, fmt.Errorf("reading the sweep's ledger: %w", err)
 		}
 		for _, r := range decodeRows(content, point, from, to) {
-			rank := l.counted.rank(r, s.name, l.rules)
-			if rank < 0 || (key != "" && r.Key != key) {
+			rank := l.counted.rank(r, s.name, l.roundsSums)
+			if rank < 0 || (key != "" && r.Key != key) || isOutdated(r) {
 				continue
 			}
 			switch was, twice := rows[r.Replication]; {
@@ -239,6 +250,7 @@ func (l *fileLedger) read(s span) ([]byte, error) {
 
 // Append implements Ledger.
 func (l *fileLedger) Append(r Row) error {
+	l.review.note(r)
 	line, err := encodeLine(r)
 	l.mu.Lock()
 	defer l.mu.Unlock()

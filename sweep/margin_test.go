@@ -18,7 +18,7 @@ import (
 func TestVerdictsWithinTheMarginsAreMarked(t *testing.T) {
 	values, sizes := []float64{100, 99, 130, 100, 100}, []float64{3, 1, 1, 3, 2}
 	s := diceSweep(t, "replications: 2, common: true, baseline: 0, vary: {params.mean: [1, 2, 3, 4, 5]}")
-	ledger, closeFiles := NewScratchLedger(t.TempDir())
+	ledger, closeFiles := NewScratchLedger(t.TempDir(), nil)
 	t.Cleanup(closeFiles)
 	d := &Drive{Sweep: s, Ledger: ledger}
 	d.Runner = func(_ context.Context, point int, replications []int, done func(Row) error) error {

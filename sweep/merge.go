@@ -102,13 +102,12 @@ func (p *Parts) open(ctx context.Context, sources []string, rule string, models 
 	if p.Sweep, err = Open(spec, models); err != nil {
 		return err
 	}
-	p.Sweep.warnOfRules(ctx)
-	if was := p.Sweep.withStoredRules(ctx, p.stores[0]); was != nil {
-		p.Sweep = was
-	}
 	if !p.Sweep.restoreRule(rule, p.stores) {
 		return usage.Errorf("this program sets up the sweep in %s differently, perhaps with another version "+
 			"of the model: merge with the program that ran the parts", p.stores[0])
+	}
+	for _, store := range p.stores {
+		p.Sweep = p.Sweep.followingStored(ctx, store)
 	}
 	return nil
 }

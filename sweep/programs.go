@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/version"
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/recovery/arithmetic"
 	"github.com/simnode/simnode/internal/run/turns"
 	"github.com/simnode/simnode/usage"
@@ -180,8 +179,8 @@ func (c *counted) countedPrefix(name string, content []byte) []byte {
 
 // rank returns a number that is lower for a row that is preferred, or -1 if the row does not count.
 // The rows of this program come first, even its failures. file is the name of the row's file, and
-// rules is the rule version of the sweep.
-func (c *counted) rank(r Row, file string, rules ruleset.Version) int {
+// roundsSums is Sweep.roundsSums.
+func (c *counted) rank(r Row, file string, roundsSums bool) int {
 	if c == nil {
 		return 0
 	}
@@ -198,7 +197,7 @@ func (c *counted) rank(r Row, file string, rules ruleset.Version) int {
 		return len(c.Program)
 	case r.Error != "":
 		return len(c.Builds) + 1
-	case position == 0 && r.ruleVersion() != rules: // it has followed the rules of an adopted build
+	case position == 0 && r.hasRoundedSums() != roundsSums: // it has followed an adopted build
 		return -1
 	case isOwn:
 		return position

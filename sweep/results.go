@@ -142,6 +142,9 @@ func (e *execution) writeResults(ctx context.Context, d *Drive) (*Summary, error
 	if err := d.recordUnfinished(ctx); err != nil || d.runs == 0 {
 		return nil, err
 	}
+	if err := e.old.keep(ctx); err != nil {
+		return nil, err
+	}
 	dir, err := e.newScratch()
 	if err != nil {
 		return nil, &record.DirError{Dir: e.dir, Err: err}

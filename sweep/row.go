@@ -16,6 +16,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/resultpath"
 	"github.com/simnode/simnode/internal/base/spare"
+	"github.com/simnode/simnode/internal/compat"
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/recovery/arithmetic"
 	"github.com/simnode/simnode/internal/run/spotcheck"
@@ -45,6 +46,8 @@ type Row struct {
 	Corrections int `json:"corrections,omitempty"`
 	// Rules is the rule version of such a row. Older rows have none; see ruleVersion.
 	Rules ruleset.Version `json:"rules,omitempty"`
+	// RoundedSums is set if such a row lacks the exact sums that its rule version has.
+	RoundedSums bool `json:"rounded_sums,omitempty"`
 	// Arithmetic names the architecture whose floating-point results such a row has. Older rows
 	// name none.
 	Arithmetic string `json:"arithmetic,omitempty"`
@@ -261,7 +264,8 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 	row.Events, row.Digest = result.Events, fmt.Sprintf("%016x", result.Digest)
 	row.Random = draws.found()
 	row.Corrections = len(r.Template.Model.Corrections)
-	row.Rules = ruleset.At(r.Spec.Rules).Version()
+	row.Rules = max(r.rules(), compat.RepeatRules)
+	row.RoundedSums = r.roundsSums()
 	row.Arithmetic = arithmetic.Of(r.Template.Model)
 	if len(r.Template.Factors) > 0 {
 		row.Margins = result.Margins

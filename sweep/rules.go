@@ -9,10 +9,28 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/base/version"
+	"github.com/simnode/simnode/internal/compat"
 	"github.com/simnode/simnode/internal/compat/ruleset"
+	"github.com/simnode/simnode/sim"
 )
 
-// ruleVersion returns the rule version of a successful row.
+// Every new run of a sweep has all corrections. Its rule version only says whether it rounds its
+// sums, and whether it is spared the refusals. A sweep keeps both as it began.
+
+// stamp says which corrections a successful row has.
+type stamp struct {
+	corrections int
+	rules       ruleset.Version
+}
+
+func (r Row) stamp() stamp { return stamp{r.Corrections, r.ruleVersion()} }
+
+// isCurrent reports whether rows with the stamp lack no correction of a model.
+func (st stamp) isCurrent(m sim.Model) bool {
+	return st.corrections >= len(m.Corrections) && st.rules >= compat.RepeatRules
+}
+
+// ruleVersion returns the rule version whose corrections a successful row has.
 func (r Row) ruleVersion() ruleset.Version {
 	evidence := ruleset.Evidence{Named: r.Rules, Clue: ruleset.Unmarked}
 	if r.Arithmetic != "" {
@@ -21,96 +39,37 @@ func (r Row) ruleVersion() ruleset.Version {
 	return ruleset.Decide(evidence)
 }
 
-// Following returns the sweep that continues from a successful stored row: s under the row's rule
-// version if s could not use the row otherwise, or else s with the row's kind of sums.
-func (s *Sweep) Following(ctx context.Context, row Row) *Sweep {
-	kept := cmp.Or(s.withRules(s.rulesAfter(row)), s)
-	kept.warnOfRules(ctx)
-	return kept
-}
+// hasRoundedSums reports whether a successful row was computed without exact sums.
+func (r Row) hasRoundedSums() bool { return r.RoundedSums || r.ruleVersion() < ruleset.ExactSums }
 
-// rulesAfter returns the rule version with which the sweep continues from a successful stored row.
-func (s *Sweep) rulesAfter(row Row) ruleset.Version {
-	if s.mustFollow(row) {
-		return row.ruleVersion()
+func (s *Sweep) rules() ruleset.Version { return ruleset.At(s.Spec.Rules).Version() }
+
+// roundsSums reports whether the sweep's runs are computed without exact sums.
+func (s *Sweep) roundsSums() bool { return s.rules() < ruleset.ExactSums }
+
+// Following returns the sweep that continues from a successful stored row. It has the row's kind of
+// sums, and is spared the refusals if the row was.
+func (s *Sweep) Following(row Row) *Sweep {
+	rules := min(s.rules(), max(row.ruleVersion(), compat.RepeatRules))
+	if row.hasRoundedSums() {
+		rules = min(rules, ruleset.ExactSums-1)
 	}
-	return s.rulesWithSumsOf(row)
-}
-
-// rulesWithSumsOf returns the sweep's rule version or, if the row was computed without exact sums,
-// the last version without them. Exact sums correct no fault, so a sweep that began without them
-// ends without them.
-func (s *Sweep) rulesWithSumsOf(row Row) ruleset.Version {
-	own := ruleset.At(s.Spec.Rules).Version()
-	if row.ruleVersion() < ruleset.ExactSums {
-		return min(own, ruleset.ExactSums-1)
-	}
-	return own
-}
-
-// mustFollow reports whether other rules than the row's would be refused: because the model lists
-// no correction that explains the difference, or because they do not fit the checkpoint of a fork.
-func (s *Sweep) mustFollow(row Row) bool {
-	return row.Corrections >= len(s.Template.Model.Corrections) || (s.fork != nil && s.Spec.Rules == 0)
-}
-
-// withRules returns s under another rule version, or nil if s already has that version or cannot be
-// opened under it.
-func (s *Sweep) withRules(v ruleset.Version) *Sweep {
-	if ruleset.At(v).Version() == ruleset.At(s.Spec.Rules).Version() {
-		return nil
+	if rules == s.rules() {
+		return s
 	}
 	spec := s.Spec
-	spec.Rules = v
-	return s.withSpec(spec)
+	spec.Rules = rules
+	followed := cmp.Or(s.withSpec(spec), s)
+	followed.setID(s.id)
+	return followed
 }
 
-// withStoredRules returns s under the rule version of the rows in a store, if its own version would
-// refuse them, sum in another way or give the sweep another id. Otherwise it returns nil.
-func (s *Sweep) withStoredRules(ctx context.Context, store *outputStore) *Sweep {
-	rows := store.newestRules(ctx)
-	for _, id := range slices.Sorted(maps.Keys(rows)) {
-		rules := rows[id].ruleVersion()
-		if id == s.id {
-			rules = s.rulesAfter(rows[id])
-		} else if store.hasRows(s.id) {
-			continue
-		}
-		if was := s.withRules(rules); was != nil && was.id == id {
-			was.warnOfRules(ctx)
-			return was
-		}
+// followingStored is Following for the rows that other builds have in a store, if any.
+func (s *Sweep) followingStored(ctx context.Context, store *outputStore) *Sweep {
+	if row, isStored := store.newestRules(ctx)[s.id]; isStored {
+		return s.Following(row)
 	}
-	return nil
-}
-
-// withStoredSums returns s, but without exact sums if its rows in a store lack them.
-func (s *Sweep) withStoredSums(ctx context.Context, store *outputStore) *Sweep {
-	row, isStored := store.newestRules(ctx)[s.id]
-	if !isStored {
-		return s
-	}
-	was := s.withRules(s.rulesWithSumsOf(row))
-	if was == nil {
-		return s
-	}
-	was.setID(s.id)
-	return was
-}
-
-// warnOfRules adds the warning about the corrections that the sweep's rule version lacks. Only a
-// setup shows which of them matter.
-func (s *Sweep) warnOfRules(ctx context.Context) {
-	if ruleset.At(s.Spec.Rules).Version() == ruleset.Latest {
-		return
-	}
-	for _, point := range s.trialPoints() {
-		s.programAt(ctx, point)
-	}
-	t := s.Template
-	if warning := t.Uncorrected(); warning != "" && !slices.Contains(t.Warnings, warning) {
-		t.Warnings = append(t.Warnings, warning)
-	}
+	return s
 }
 
 // newestRules returns, by id, a row with the newest rule version among those of other builds.

@@ -139,6 +139,7 @@ type execution struct {
 	ledger *fileLedger
 	tables *ledgerTables
 	pool   *Pool
+	old    *keeper
 	// build identifies this executable.
 	build string
 	// samples holds one successful row of each build in the ledger.
@@ -154,7 +155,9 @@ type execution struct {
 }
 
 func (s *Sweep) newExecution(o Options) *execution {
-	return &execution{Sweep: s, Options: o, dir: o.Out, samples: map[string]*Row{}}
+	e := &execution{Sweep: s, Options: o, dir: o.Out, samples: map[string]*Row{}}
+	e.old = &keeper{execution: e}
+	return e
 }
 
 // run runs a part or a whole sweep, and also uses the rows in sources. If lock is set, it locks a
@@ -211,7 +214,7 @@ func (e *execution) openLedger(ctx context.Context, sources []*outputStore) (err
 		return err
 	}
 	prefix := fmt.Sprintf("%s-%s-%dof%d-", e.id, e.build, e.Part.Index, e.Part.Of)
-	e.ledger = e.newLedger(filepath.Join(e.dir, ledgerDir), prefix, e.counted)
+	e.ledger = e.newLedger(filepath.Join(e.dir, ledgerDir), prefix, e.counted, e.NewReview(ctx))
 	if e.Fit != nil { // With other data or replications, it has placed its points elsewhere.
 		e.ledger.keyOf = e.pointKey
 	}
@@ -247,6 +250,9 @@ func (e *execution) openLedger(ctx context.Context, sources []*outputStore) (err
 		if sample != nil {
 			e.samples[buildOf(name)] = sample
 		}
+	}
+	if sources == nil {
+		e.reviewPredecessors(ctx)
 	}
 	return nil
 }
@@ -293,6 +299,7 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 	}
 	e.pool.guard.keep(suspects)
 	d := &Drive{Sweep: e.Sweep, Ledger: e.ledger, Part: e.Part, Parallel: e.Workers, Brief: e.Brief}
+	d.Review = e.ledger.review
 	e.keepTables(d, merging)
 	// A part that merges was asked for the runs of its own model, and a user's model may be edited.
 	if !merging || e.Merge || e.isOwnModel() {
@@ -322,6 +329,9 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 	}
 	d.Runner = func(ctx context.Context, point int, replications []int, done func(Row) error) error {
 		if err := adopt(); err != nil {
+			return err
+		}
+		if err := e.old.keep(ctx); err != nil {
 			return err
 		}
 		return e.pool.run(ctx, Row{Point: point, Key: e.pointKey(point)}, replications, done)

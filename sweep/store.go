@@ -41,6 +41,7 @@ import (
 //	ID-BUILD.check                 which other builds that executable has checked; see passedChecks
 //	ID-BUILD-IofN-RANDOM.rows      rows of the sweeps with that id, computed by that executable
 //	ID.origin                      how the first sweep with that id was written; see origin
+//	HASH.kept                      the results from before a correction have been kept; see keeper
 //	FAMILY-ID.family               empty; sweeps of one family differ only in their points
 //	ID-IofN[-BUILD].memory         the runs that were filling the memory of that part; see suspects
 //	tables/HASH.table              a table of a run, which rows name; see dataset.Store
@@ -59,6 +60,7 @@ const (
 	originSuffix   = ".origin"
 	familySuffix   = ".family"
 	doneSuffix     = ".done"
+	keptSuffix     = ".kept"
 	checkSuffix    = ".check"
 	suspectsSuffix = ".memory"
 )
@@ -268,7 +270,7 @@ func (p *outputStore) finish(ctx context.Context, s *Sweep, part Part) error {
 // clear removes the ledgers of all sweeps.
 func (p *outputStore) clear(ctx context.Context) error {
 	suffixes := []string{".rows", ".sweep", ".part", doneSuffix, resultsSuffix, familySuffix, originSuffix,
-		turns.Suffix, checkSuffix, suspectsSuffix, beatSuffix, watchSuffix, dataset.Suffix}
+		turns.Suffix, keptSuffix, checkSuffix, suspectsSuffix, beatSuffix, watchSuffix, dataset.Suffix}
 	for name := range p.sizes {
 		if name == usedFile || strings.HasPrefix(name, parcelDir+"/") || slices.Contains(suffixes, filepath.Ext(name)) {
 			if err := p.Delete(ctx, ledgerDir+"/"+name); err != nil {

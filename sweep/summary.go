@@ -71,6 +71,9 @@ type Summary struct {
 	// OtherProgram is the first line if another build of a user's model has computed runs than the
 	// one that asked for them.
 	OtherProgram string `json:"other_program,omitempty"`
+	// Corrected says that a correction has made a job compute stored runs again, and where their
+	// earlier results are.
+	Corrected string `json:"corrected,omitempty"`
 
 	Factors []scenario.Factor `json:"-"`
 	// KeptIn is the place of the files if the output directory has kept earlier results that are
@@ -215,8 +218,10 @@ func (s *Summary) Print(w io.Writer, format string) error {
 		s.ShownUnits = nil
 	}
 	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
-	if s.OtherProgram != "" {
-		fmt.Fprintln(t, summary.OneLine(s.OtherProgram))
+	for _, notice := range []string{s.OtherProgram, s.Corrected} {
+		if notice != "" {
+			fmt.Fprintln(t, summary.OneLine(notice))
+		}
 	}
 	warmUp := ""
 	if s.WarmUp > 0 {

@@ -83,6 +83,8 @@ type Sweep struct {
 	AsRun string
 
 	fork *replicate.Snapshot
+	// isLoaded is set if Load has made the sweep, and so has checked the run of its fork.
+	isLoaded bool
 	// id is the same for sweeps whose rows are interchangeable.
 	id string
 	// rule is the same for sweeps that have the same id and also produce the same tables.
@@ -136,18 +138,21 @@ func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error)
 		return nil, err
 	}
 	w, err := openWithCache(s, models, options.Cache)
-	if err == nil && w.fork == nil {
+	if err != nil {
+		return nil, err
+	}
+	w.isLoaded = true
+	if w.fork == nil {
 		w.warnOfLostFork()
 	}
-	if err != nil || (w.fork == nil && w.Split == nil) {
-		return w, err
+	if w.fork == nil && w.Split == nil {
+		return w, nil
 	}
 	if w.fork != nil {
 		defer releaseMemory()
 		w.warnOfMissingFiles()
 		w.warnOfHeldFork()
 		w.warnOfLateStart(choice.At)
-		w.warnOfRules(ctx)
 	}
 	for _, point := range w.trialPoints() {
 		refusal, err := callWithTimeout(ctx, w.Timeout, func() error { return w.checkSetup(point) })
@@ -160,6 +165,10 @@ func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error)
 	}
 	return w, nil
 }
+
+// hasStoredFork reports whether the runs start from a checkpoint that came with a stored Spec, as in
+// a merge or a job. This program has not checked that checkpoint for corrections.
+func (s *Sweep) hasStoredFork() bool { return s.fork != nil && !s.isLoaded }
 
 // readFork reads a checkpoint in s.From into the spec, and returns the bundle of its run.
 func (s *Spec) readFork(

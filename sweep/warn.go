@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/compat"
 	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/internal/warning"
 )
@@ -195,6 +196,11 @@ func (w *writer) warnings(ctx context.Context) (list []string) {
 	}
 	if text := w.Sweep.mixedRules(ctx, d.rules, w.differs); text != "" {
 		add(warning.EarlierRules, "", "%s", text)
+	}
+	if lacked := compat.WithoutForks(w.Review.Corrections()); len(lacked) > 0 && w.Sweep.hasStoredFork() {
+		add(warning.EarlierRules, "--from", "the forks start from a checkpoint that was computed before "+
+			"simnode was corrected (%s): compute its run again, and fork from a new checkpoint",
+			strings.Join(lacked, "; "))
 	}
 	s.OtherProgram = spotcheck.Headline(w.Sweep.Template.Model, d.builds, w.Requester)
 	if text := spotcheck.BuildsWarning(d.builds, w.Requester); text != "" {

@@ -43,7 +43,7 @@ func warnedDrive(t *testing.T, section string, warns func(point, replication int
 
 // driveWith is warnedDrive for runs with any warnings.
 func driveWith(t *testing.T, s *Sweep, warnings func(point, replication int) []string) *Drive {
-	ledger, closeFiles := NewScratchLedger(t.TempDir())
+	ledger, closeFiles := NewScratchLedger(t.TempDir(), nil)
 	t.Cleanup(closeFiles)
 	d := &Drive{Sweep: s, Ledger: ledger}
 	d.Runner = func(_ context.Context, point int, replications []int, done func(Row) error) error {

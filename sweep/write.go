@@ -83,6 +83,10 @@ func (d *Drive) write(ctx context.Context, dir string) (_ *Summary, err error) {
 	if err != nil {
 		return nil, err
 	}
+	if d.HasOutdatedFile {
+		w.summary.ExtraFiles = append(w.summary.ExtraFiles, OutdatedFile)
+		w.summary.Corrected = computedAgain(d.Review.Corrections(), OutdatedFile)
+	}
 	if w.json, err = createSummary(dir, w.summary); err != nil {
 		return nil, err
 	}

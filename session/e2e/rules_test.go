@@ -197,7 +197,7 @@ func TestOnlyWhatBeganWithoutExactSumsLacksThem(t *testing.T) {
 	// The remaining runs of this sweep get the corrections of its model, but keep their sums.
 	s, err := sweep.Load(t.Context(), sweep.Spec{Name: releasedRuns()[0].file()}, models.All())
 	check(t, err)
-	if got := s.Following(t.Context(), sweep.Row{Rules: ruleset.RoadNetworks}).Spec.Rules; got != earlier {
+	if got := s.Following(sweep.Row{Rules: ruleset.RoadNetworks}).Spec.Rules; got != earlier {
 		t.Errorf("the sweep continues with %v, want %v", got, earlier)
 	}
 }

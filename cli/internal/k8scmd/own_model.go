@@ -115,9 +115,12 @@ func (e *env) modelOfSweep(s *sweep.Sweep) *ownModel {
 			if was.Arithmetic != arithmetic.Of(model) || was.At != nil || was.Point >= s.Template.Points {
 				continue
 			}
+			if s.NewReview(ctx).IsOutdated(was) {
+				return nil // The parts compute such runs again.
+			}
 			e.Notify(fmt.Sprintf("repeating replication %d of point %d here, to compare the programs",
 				was.Replication, was.Point))
-			now := s.Following(ctx, was).Replicate(ctx, was.Point, was.Replication, 1)
+			now := s.Following(was).Replicate(ctx, was.Point, was.Replication, 1)
 			if refusal = s.CheckRepetition(was, now); !usage.Is(refusal) || ctx.Err() != nil {
 				return ctx.Err()
 			}
