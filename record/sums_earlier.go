@@ -82,7 +82,7 @@ func decodeSaved(p *sim.Program, o Options, state []byte) (*Recorder, *saved, er
 	}
 	// Under earlier rules the scenario's key for exact sums decides, and the members of a cluster
 	// follow that key without seeing the state.
-	if s.exact || ruleset.At(p.Rules).Version() < ruleset.ExactSums {
+	if s.exact || p.Rules.OrLatest() < ruleset.ExactSums {
 		return nil, nil, &ChangeError{What: "setting record.exact_sums",
 			Saved: fmt.Sprint(s.exact), Asked: fmt.Sprint(!s.exact)}
 	}

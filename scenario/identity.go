@@ -94,7 +94,7 @@ func matchHash(hash string, given *bundleSource, o Options) error {
 // hash sets the scenario up without its states, and returns its hash, or "" if it is refused.
 func (u *bundleSource) hash(o Options) string {
 	o.Keep = keepNoState
-	o.Rules = min(ruleset.At(o.Rules).Version(), ruleset.Spared)
+	o.Rules = min(o.Rules.OrLatest(), ruleset.Spared)
 	u.store = o.Tables
 	s, err := loadFrom(u, u.path, u.scenario, o)
 	if err != nil {

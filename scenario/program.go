@@ -55,7 +55,7 @@ func (l *loader) checkedReading(seed uint64, antithetic bool) *sim.Program {
 		return nil
 	}
 	program.Title = l.scenario.Title
-	program.Rules = ruleset.At(l.options.Rules).Version()
+	program.Rules = l.options.Rules.OrLatest()
 	program.WarmUp = max(program.WarmUp, l.warmUp)
 	program.Start = l.calendar.startText()
 	program.TraceDetails = l.record.traceDetails

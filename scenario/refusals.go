@@ -12,7 +12,7 @@ import (
 // refuse makes a problem of each finding with the code warning.Refused, unless an earlier release
 // has stored the run. p may be nil.
 func (l *loader) refuse(findings []Problem, p *sim.Program) {
-	if ruleset.At(l.options.Rules).Version() < ruleset.Refusals {
+	if l.options.Rules.OrLatest() < ruleset.Refusals {
 		return
 	}
 	if p != nil {

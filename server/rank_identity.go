@@ -148,7 +148,7 @@ func (r *rank) storedPlan(
 	if end != nil && end.Sample != nil {
 		rules = end.Sample.RuleVersion()
 	}
-	isLatest := ruleset.At(rules).Version() == ruleset.Latest
+	isLatest := rules.OrLatest() == ruleset.Latest
 	if err != nil || (isLatest && bytes.Equal(run.Bundle, own.Bundle)) {
 		return own, err
 	}

@@ -12,7 +12,7 @@ import (
 // refusal returns the error for the findings of a run that make its results wrong. It returns nil
 // if there are none, or if an earlier release has stored the run.
 func (p *Program) refusal(f *Final) error {
-	if f == nil || ruleset.At(p.Rules).Version() < ruleset.Refusals {
+	if f == nil || p.Rules.OrLatest() < ruleset.Refusals {
 		return nil
 	}
 	// The tasks of a team may have warned in any order.

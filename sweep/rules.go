@@ -38,7 +38,7 @@ func (r Row) ruleVersion() ruleset.Version {
 // hasRoundedSums reports whether a successful row was computed without exact sums.
 func (r Row) hasRoundedSums() bool { return r.RoundedSums || r.ruleVersion() < ruleset.ExactSums }
 
-func (s *Sweep) rules() ruleset.Version { return ruleset.At(s.Spec.Rules).Version() }
+func (s *Sweep) rules() ruleset.Version { return s.Spec.Rules.OrLatest() }
 
 // roundsSums reports whether the sweep's runs are computed without exact sums.
 func (s *Sweep) roundsSums() bool { return s.rules() < ruleset.ExactSums }

@@ -1,9 +1,8 @@
-// Package compat knows how the results of built-in models have been corrected, and which of those
-// corrections concern a scenario.
+// Package compat names the corrections of simnode, and decides what they mean for stored work.
 //
-// There are two sorts of corrections. Those that this package names apply to a stored run as soon
-// as it continues. Those that would change the meaning of stored states are the versions of package
-// ruleset, which apply only to new runs. A model lists both sorts in its Corrections.
+// A built-in model lists its corrections in its Corrections, and its setup says which of them cannot
+// affect a scenario. Decide continues stored work that no correction can affect, and has the rest
+// computed again, so the code keeps no earlier rule.
 package compat
 
 import (
@@ -51,7 +50,7 @@ const (
 	RosterGaps   = "empty cells in tables of platforms"
 )
 
-// ManyLabels is a correction since release 1.0.0. A stored run keeps its labels.
+// ManyLabels is a correction since release 1.0.0.
 const ManyLabels = "labels of parts on over 1,000 platforms"
 
 // The corrections of defaults since release 714b5c41.
@@ -61,7 +60,7 @@ const (
 	Equilibrium    = "the routes of congested roads without the setting iterations"
 )
 
-// TimeShares adds the result time_shares. A stored run of release 1.0.0 continues without it.
+// TimeShares adds the result time_shares. It is a correction since release 1.0.0.
 const TimeShares = "results, which lack the shares of machines' time"
 
 // LateTracks is a correction since release 1.2.0. It changes results, but no state or digest.

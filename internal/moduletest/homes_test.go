@@ -106,27 +106,6 @@ func TestOnlyPackageHostOpensARecorderOrStartsTheEngine(t *testing.T) {
 	}
 }
 
-// Other code may ask whether a run lacks a version, but must leave the choice to ruleset.Decide.
-func TestOnlyPackageRulesetChoosesAnEarlierRuleVersion(t *testing.T) {
-	isEarlier := func(e ast.Expr) bool {
-		selector, isSelector := e.(*ast.SelectorExpr)
-		return isSelector && slices.Contains([]string{"ruleset.Original", "ruleset.RoadNetworks"}, types.ExprString(selector))
-	}
-	eachNodeOfSource(t, func(node ast.Node) bool {
-		switch node := node.(type) {
-		case *ast.AssignStmt:
-			return slices.ContainsFunc(node.Rhs, isEarlier)
-		case *ast.ReturnStmt:
-			return slices.ContainsFunc(node.Results, isEarlier)
-		case *ast.CompositeLit:
-			return slices.ContainsFunc(node.Elts, isEarlier)
-		case *ast.KeyValueExpr:
-			return isEarlier(node.Value)
-		}
-		return false
-	}, "this chooses a rule version: describe the stored data to ruleset.Decide")
-}
-
 // usersOfPackages returns, for each package of the module, the packages whose source imports it.
 func usersOfPackages(t *testing.T) map[string][]string {
 	users := map[string][]string{}

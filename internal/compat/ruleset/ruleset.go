@@ -1,15 +1,13 @@
-// Package ruleset lists the versions of the rules by which files become terrain, places, roads
-// and tables, by which values become statistics, and by which an instant ends.
+// Package ruleset lists the rule versions that stored work can name.
 //
-// Stored states hold positions on a terrain, and the numbers of links and trips. So a run follows
-// the version that it began with to its end, and its checkpoints record that version. Code that has
-// been corrected asks Rules.Lacks, and keeps the earlier rule in a file whose name has "earlier".
+// Work keeps the version that it began with, whichever release continues it. So the version tells
+// package compat which corrections the work's beginning lacks. Setup follows today's rules under
+// every version: only ExactSums and Refusals change what a run does. A correction adds no version.
 package ruleset
 
 import (
 	"cmp"
 	"fmt"
-	"sync/atomic"
 )
 
 // Version is a version of the rules. Each has the corrections of those before it. The numbers are
@@ -51,8 +49,7 @@ const (
 	ParquetMetadata
 
 	// ExactSums adds the values of samples without rounding, whatever record.exact_sums says. Only
-	// last digits differ, so no run warns that it lacks this version. It also moves the entity that
-	// counts the trips of roads, which changes no result.
+	// last digits differ, so work without this version is not computed again.
 	ExactSums
 
 	// QueueTies judges a queue after all timers of its instant, if the lookahead is 0.
@@ -117,64 +114,18 @@ func (v Version) String() string {
 	return fmt.Sprint("rule version ", uint8(v))
 }
 
-// Rules are the rules of one run. The zero value has all corrections. Rules are safe for concurrent
-// use.
-type Rules struct {
-	version Version
-	// missed is set for each version for which Lacks has returned true. All copies share it. It is
-	// nil if version is 0.
-	missed *[Latest + 1]atomic.Bool
-}
+// OrLatest returns Latest for 0, and otherwise v.
+func (v Version) OrLatest() Version { return cmp.Or(v, Latest) }
 
-// At returns the rules of a run that began with a version.
-func At(v Version) Rules {
-	if v == 0 || v >= Latest {
-		return Rules{}
+// OfStored returns the rule version of stored work that names one, or 0 if it names none, as up to
+// release 5e4d374. isMarked is set if the data has a field that this release has added: the model
+// of a sample, or the arithmetic of a sweep's row.
+func OfStored(named Version, isMarked bool) Version {
+	switch {
+	case named != 0:
+		return named
+	case isMarked:
+		return RoadNetworks
 	}
-	return Rules{version: v, missed: new([Latest + 1]atomic.Bool)}
-}
-
-// Version returns the newest version whose corrections the rules have. It is never 0.
-func (r Rules) Version() Version { return cmp.Or(r.version, Latest) }
-
-// Before returns the rules without v and the versions after it.
-func (r Rules) Before(v Version) Rules {
-	if r.version == 0 {
-		return At(v - 1)
-	}
-	r.version = min(r.version, v-1)
-	return r
-}
-
-// Lacks reports whether the run must follow the rule that v has corrected. The run then warns that
-// it lacks v, so ask only where the answer can make a difference.
-func (r Rules) Lacks(v Version) bool {
-	if r.version == 0 || r.version >= v {
-		return false
-	}
-	if !r.missed[v].Load() { // Handlers ask too, and should not all write to one cache line.
-		r.missed[v].Store(true)
-	}
-	return true
-}
-
-// Has is the opposite of Lacks.
-func (r Rules) Has(v Version) bool { return !r.Lacks(v) }
-
-// Choose returns the earlier value if the rules lack v, and otherwise the corrected value.
-func Choose[T comparable](r Rules, v Version, earlier, corrected T) T {
-	if earlier != corrected && r.Lacks(v) {
-		return earlier
-	}
-	return corrected
-}
-
-// Missed lists the versions for which Lacks has returned true, oldest first.
-func (r Rules) Missed() (list []Version) {
-	for v := r.Version() + 1; v <= Latest; v++ {
-		if r.missed[v].Load() {
-			list = append(list, v)
-		}
-	}
-	return list
+	return Original
 }

@@ -1,13 +1,11 @@
 package spotcheck
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/recovery/arithmetic"
 	"github.com/simnode/simnode/internal/recovery/schema"
 	"github.com/simnode/simnode/internal/sizing/footprint"
@@ -234,7 +232,7 @@ func (c *comparison) verdict(note string) Verdict {
 func describe(p *sim.Program) *Sample {
 	s := identify(p.Model)
 	s.Arithmetic = arithmetic.Of(p.Model)
-	s.Rules = cmp.Or(p.Rules, ruleset.Latest)
+	s.Rules = p.Rules.OrLatest()
 	s.Declarations = declarationsOf(p)
 	s.SetupEvents = schema.OutlineOf(p.Declared().Timetables).Packed()
 	return s
