@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/compat"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -59,6 +60,9 @@ func program(t *testing.T, e edit, end sim.Time) *sim.Program {
 	p, err := sim.NewProgram(model, model.NewParams(), sim.Space{}, 1, end)
 	if err != nil {
 		t.Fatal(err)
+	}
+	for _, v := range compat.FileRules() { // as for a scenario without files
+		p.Unaffected = append(p.Unaffected, v.String())
 	}
 	return p
 }
