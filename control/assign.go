@@ -86,7 +86,8 @@ func (j *Job) regionsFor(nodes []Node) int {
 // divide evenly, or for the sake of a map that balancing has made. Otherwise the survivors with one
 // region more would need half as much memory again.
 func (j *Job) regionsAfterLoss(nodes []Node) int {
-	if j.Map() == nil && len(j.Owner)%len(nodes) != 0 {
+	hasTooMany := j.MostRegions > 0 && len(j.Owner) > j.MostRegions // after a correction
+	if hasTooMany || (j.Map() == nil && len(j.Owner)%len(nodes) != 0) {
 		return j.regionsFor(nodes)
 	}
 	return max(len(j.Owner), j.regionsFor(nodes))
