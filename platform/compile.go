@@ -106,6 +106,7 @@ func newCompiler(b *sim.Builder, doc *scenario.Document, catalogue []Part) *comp
 		shared:       map[reflect.Type]any{},
 		ownPositions: map[*script.Expr]bool{},
 	}
+	c.scripts.OnTextComparison = base.names.sources.noteComparison
 	c.values = &valueCompiler{compilation: base, compiler: c, openParams: map[string]bool{}}
 	c.services = &template{world: w, compiler: c}
 	c.common = &Slot{compiler: c, template: c.services, at: doc.Section("model")}
@@ -151,17 +152,19 @@ func (c *compiler) compile() (*World, error) {
 	c.defineStep()
 	c.draw()
 	c.builder.Results(results)
-	c.reviewConditions()
 	c.projectUnread()
 	c.builder.SetForkPlanner(c.forkPlanner())
 	if !c.singleUse {
 		c.builder.SetReusable()
 	}
-	c.excludeCorrections()
-	c.warnOfUnused()
-	c.warnOfHiddenNames()
 	c.world.frameSlots = c.scripts.Slots
-	c.warnOfChangedTests()
+	c.excludeCorrections()
+	c.refuseBlindStarts()
+	c.refuseMotionOfNewTracks()
+	c.refuseFrozenGauges()
+	c.warnOfUnused()
+	c.refuseHiddenNames()
+	c.refuseChangedTests()
 	return c.world, nil
 }
 
@@ -234,6 +237,9 @@ func (c *compiler) defineKinds() {
 	c.limits.deriveLookahead()
 	c.joinWatchers(c.limits.speed.value)
 	c.limits.set()
+	if c.stops {
+		c.limits.allowStops(c.hasPart("roads") && !c.doc.Section("end").Exists())
+	}
 	c.limits.giveHints()
 	c.findUnseen()
 }

@@ -110,6 +110,12 @@ func Model(own ...platform.Part) sim.Model {
 			compat.LateTracks,
 			compat.QueueLookahead,
 			compat.RadioDelay,
+			compat.RepeatingRules,
+			compat.SharedLabels,
+			compat.LateStops,
+			compat.FailedMachines,
+			compat.BlindSensors,
+			compat.UnseenParents,
 		},
 	}, slices.Concat(Parts(), own)...)
 }
