@@ -37,6 +37,12 @@ type template struct {
 	public public
 	vars   []*variable
 	slots  []*Slot
+	// startOrder holds the same slots in the order in which they start.
+	startOrder []*Slot
+	// watchedSettings counts the first of conditions, which watch settings.
+	watchedSettings int
+	// lateSettings holds what LateChange.AlsoBy was given.
+	lateSettings []lateSetting
 	// guests holds the slots from Slot.Guests that must be told of starts and switches.
 	guests []*Slot
 	// announced holds the slots of which others see whether they work.
@@ -56,8 +62,6 @@ type template struct {
 	birth State[Birth]
 	// machine is nil unless the run measures how its platforms spend their time.
 	machine *Machine
-	// lossCounters follow the commands that can outlast a wait.
-	lossCounters []*lossCounter
 	// isReadAtEnd is set if the results may read the states of its platforms. Otherwise sim.Final has
 	// only the presence of each.
 	isReadAtEnd bool
@@ -126,14 +130,14 @@ func (t *template) addUndigestedFields() {
 	if t.ordersByBirth() {
 		t.birth = State[Birth]{t, t.addField(schema.BirthField, reflect.TypeFor[Birth]())}
 	}
-	if t.machine != nil || t.lossCounters != nil || t.setters != nil {
+	if t.machine != nil || t.setters != nil {
 		t.addStatistics()
 	}
 	t.size = size // which reaches the digest in the payload that launches a passenger
 }
 
 // addStatistics adds one field that begins with a machineState and goes on with the states of
-// the setters and the lossCounters, as far as the template has these.
+// the setters, as far as the template has these.
 func (t *template) addStatistics() {
 	var fields []reflect.StructField
 	if t.machine != nil {
@@ -143,10 +147,6 @@ func (t *template) addStatistics() {
 	if t.setters != nil {
 		fields = append(fields, reflect.StructField{Name: "Levels", Type: reflect.ArrayOf(len(t.setters), level)})
 	}
-	loss := reflect.TypeFor[lossState]()
-	if t.lossCounters != nil {
-		fields = append(fields, reflect.StructField{Name: "Losses", Type: reflect.ArrayOf(len(t.lossCounters), loss)})
-	}
 	all := reflect.StructOf(fields)
 	offset := t.addField(schema.UndigestedField, all)
 	if t.machine != nil {
@@ -155,10 +155,6 @@ func (t *template) addStatistics() {
 	levels, _ := all.FieldByName("Levels")
 	for i, s := range t.setters {
 		s.state = State[setLevel]{t, offset + levels.Offset + uintptr(i)*level.Size()}
-	}
-	offset += all.Field(len(fields) - 1).Offset
-	for i, counter := range t.lossCounters {
-		counter.state = State[lossState]{t, offset + uintptr(i)*loss.Size()}
 	}
 }
 
@@ -195,7 +191,7 @@ func (t *template) start(c *sim.Context, state *core) {
 			p.stock(cargo)
 		}
 	}
-	for _, slots := range [...][]*Slot{t.slots, t.guests} {
+	for _, slots := range [...][]*Slot{t.startOrder, t.guests} {
 		for _, s := range slots {
 			for _, start := range s.start {
 				start(p)

@@ -108,6 +108,10 @@ func Model(own ...platform.Part) sim.Model {
 			ruleset.CutHolds.String(),
 			ruleset.NamesInLoops.String(),
 			compat.LateTracks,
+			compat.WithdrawnCommands,
+			compat.OwnCommands,
+			compat.LastingEvents,
+			compat.FailingResources,
 			compat.QueueLookahead,
 			compat.RadioDelay,
 			compat.RepeatingRules,
@@ -116,6 +120,7 @@ func Model(own ...platform.Part) sim.Model {
 			compat.FailedMachines,
 			compat.BlindSensors,
 			compat.UnseenParents,
+			compat.ChangingSettings,
 		},
 	}, slices.Concat(Parts(), own)...)
 }
