@@ -175,5 +175,16 @@ func sinceRelease13() []string {
 	return []string{
 		QueueLookahead,
 		RadioDelay,
+		WithdrawnCommands,
+		OwnCommands,
+		LastingEvents,
+		FailingResources,
+		RepeatingRules,
+		SharedLabels,
+		LateStops,
+		FailedMachines,
+		BlindSensors,
+		UnseenParents,
+		ChangingSettings,
 	}
 }
