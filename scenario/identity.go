@@ -81,13 +81,9 @@ func Match(stored, given Identity, strictness Strictness) (note string, err erro
 
 // matchHash is Match for a run of which an earlier release has stored only the hash.
 func matchHash(hash string, given *bundleSource, o Options) error {
-	hasHash := func(rules ruleset.Version) bool {
-		o.Rules = rules
-		return given.hash(o) == hash
-	}
 	for index := range given.index.earlierForms() {
 		given.index = index
-		if ruleset.Decide(ruleset.Evidence{Clue: ruleset.HashOfResults, Fits: hasHash}) != 0 {
+		if given.hash(o) == hash {
 			return nil
 		}
 	}
@@ -98,7 +94,7 @@ func matchHash(hash string, given *bundleSource, o Options) error {
 // hash sets the scenario up without its states, and returns its hash, or "" if it is refused.
 func (u *bundleSource) hash(o Options) string {
 	o.Keep = keepNoState
-	o.Rules = min(ruleset.At(o.Rules).Version(), ruleset.Spared)
+	o.Rules = min(o.Rules.OrLatest(), ruleset.Spared)
 	u.store = o.Tables
 	s, err := loadFrom(u, u.path, u.scenario, o)
 	if err != nil {
