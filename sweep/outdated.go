@@ -91,7 +91,7 @@ func (v *Review) IsOutdated(r Row) bool {
 	if !isKnown || st.isCurrent(s.Template.Model) {
 		return false
 	}
-	if r.Error == "" && !slices.Equal(r.At, s.Template.Position(r.Point)) {
+	if r.At != nil && !slices.Equal(r.At, s.Template.Position(r.Point)) {
 		return true // The fit has not come to this point, or has placed it elsewhere.
 	}
 	lacked, isSure := v.lackedAt(stampAt{st, r.Point})

@@ -17,11 +17,13 @@ func stopping(t *testing.T, section string) *Sweep {
 	file := filepath.Join(t.TempDir(), "s.yaml")
 	check(t, os.WriteFile(file, []byte(`model: platforms
 end: 100 s
+params: {gap: 0 s}
+lookahead: params.gap
 templates:
   judge: {rules: [{at: 3 s, do: stop()}]}
   clock: {rules: [{every: 1 s, do: "observe(x, uniform(0, 1))"}]}
 platforms: [{template: judge}, {template: clock}]
-sweep: {vary: {lookahead: [0 s, 1 ms]}, `+section+"}\n"), 0o600))
+sweep: {vary: {params.gap: [0 s, 1 ms]}, `+section+"}\n"), 0o600))
 	s, err := Load(t.Context(), Spec{Name: file}, testModels())
 	check(t, err)
 	return s
@@ -118,7 +120,7 @@ func TestAnExtendedDesignUsesOnlyUnaffectedRuns(t *testing.T) {
 	s := stopping(t, "replications: 2")
 	ran(t, s, o)
 	beforePromptStop(t, o.Out, false)
-	wider, err := Load(t.Context(), Spec{Name: s.Spec.Name, Vary: []string{"lookahead=0 s,1 ms,2 ms"}}, testModels())
+	wider, err := Load(t.Context(), Spec{Name: s.Spec.Name, Vary: []string{"params.gap=0 s,1 ms,2 ms"}}, testModels())
 	check(t, err)
 	if _, p := ran(t, wider, o); p.Reused != 2 || strings.Contains(pointsIn(t, o.Out), ",99,") {
 		t.Errorf("after %+v, the points are:\n%s", p, pointsIn(t, o.Out))
