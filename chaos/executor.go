@@ -9,6 +9,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/internal/run/holders"
+	"github.com/simnode/simnode/internal/sums"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
@@ -265,8 +266,8 @@ func (e *executor) Open(end sim.Time, needs []lbts.Need) error {
 }
 
 // Release implements control.Deferrer.
-func (e *executor) Release(floor sim.Time, summing control.Summing) {
-	e.current("release observations").part.Release(floor, summing)
+func (e *executor) Release(floor sim.Time, summing control.Summing, grid sums.Grid) {
+	e.current("release observations").part.Release(floor, summing, grid)
 }
 
 // Speculate implements control.Speculator.

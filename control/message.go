@@ -68,6 +68,8 @@ type (
 		Floor sim.Time
 		// Summing says which of them sums may replace.
 		Summing Summing
+		// Grid is the recorder's Deferred.Grid.
+		Grid sums.Grid
 	}
 	// Cut starts the cut with the given Number at time At, which every region has reached.
 	Cut struct {

@@ -1,6 +1,8 @@
 package control
 
 import (
+	"cmp"
+
 	"github.com/simnode/simnode/internal/sums"
 	"github.com/simnode/simnode/sim"
 )
@@ -13,8 +15,8 @@ import (
 // defer any observations.
 type Deferrer interface {
 	// Release lets Collect return the deferred observations before the floor, and says which of
-	// them may be summed.
-	Release(floor sim.Time, summing Summing)
+	// them may be summed. grid is the recorder's Deferred.Grid.
+	Release(floor sim.Time, summing Summing, grid sums.Grid)
 }
 
 // Summing says which values the members may sum. It only rises within an epoch.
@@ -38,11 +40,16 @@ type Deferred struct {
 	From sim.Time
 	// Summing is what the member's own observations allow.
 	Summing Summing
+	// Grid is zero unless the member records, and has kept bins from a checkpoint that the other
+	// members cannot tell from the scenario.
+	Grid sums.Grid
 }
 
 // summingLimit is what the observations of all members allow them to sum.
 type summingLimit struct {
 	allowed Summing
+	// grid is the recorder's Deferred.Grid.
+	grid sums.Grid
 	// labels holds the labels that members have observed, and counts their number by series.
 	// Neither is iterated.
 	labels map[sums.Label]bool
@@ -53,6 +60,7 @@ type summingLimit struct {
 // observations that it describes.
 func (l *summingLimit) note(status *Asides) {
 	l.allowed = max(l.allowed, status.Deferred.Summing)
+	l.grid = cmp.Or(l.grid, status.Deferred.Grid)
 	if l.labels == nil {
 		l.labels = map[sums.Label]bool{}
 		l.counts = map[uint16]int{}
@@ -77,7 +85,7 @@ func (c *conductor) release(floor sim.Time) {
 		m := &r.members[i]
 		if d := m.status.Deferred; d.Any && d.From < floor && m.released < floor {
 			m.released = floor
-			c.send(i, &Release{Header: c.header(), Floor: floor, Summing: r.summing.allowed})
+			c.send(i, &Release{Header: c.header(), Floor: floor, Summing: r.summing.allowed, Grid: r.summing.grid})
 		}
 	}
 }
@@ -97,7 +105,7 @@ func (r *run) firstDeferred() sim.Time {
 // all other stages.
 func (a *Agent) release(m *Release) {
 	if d, ok := a.exec.(Deferrer); ok && a.assignment.stage == Going {
-		d.Release(m.Floor, m.Summing)
+		d.Release(m.Floor, m.Summing, m.Grid)
 		a.collect()
 	}
 }

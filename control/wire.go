@@ -28,7 +28,7 @@ func Append(dst []byte, m Message) []byte {
 	case *Window:
 		return flag(appendNeeds(appendTime(number(dst, m.Cut), m.End), m.Needs), m.Speculative)
 	case *Release:
-		return number(appendTime(dst, m.Floor), uint64(m.Summing))
+		return appendSumming(appendTime(dst, m.Floor), m.Summing, m.Grid)
 	case *Envelope:
 		return appendEnvelope(dst, m)
 	case *Cut:
@@ -301,7 +301,9 @@ func (r *reader) message(kind byte) Message {
 	case kindWindow:
 		return &Window{h, r.number("cut"), r.time("end of the window"), r.needs(), r.flag("speculative")}
 	case kindRelease:
-		return &Release{h, r.time("floor"), r.summing()}
+		m := &Release{Header: h, Floor: r.time("floor")}
+		m.Summing, m.Grid = r.summing()
+		return m
 	case kindEnvelope:
 		return r.envelope(h)
 	case kindCut:

@@ -10,7 +10,7 @@ import (
 const seriesNumbers = math.MaxUint16 + 1
 
 func appendDeferred(dst []byte, d Deferred, labels []sums.Label) []byte {
-	dst = number(appendTime(flag(dst, d.Any), d.From), uint64(d.Summing))
+	dst = appendSumming(appendTime(flag(dst, d.Any), d.From), d.Summing, d.Grid)
 	dst = number(dst, uint64(len(labels)))
 	for _, label := range labels {
 		dst = number(number(dst, uint64(label.Series)), label.Key)
@@ -19,7 +19,8 @@ func appendDeferred(dst []byte, d Deferred, labels []sums.Label) []byte {
 }
 
 func (r *reader) deferred() (Deferred, []sums.Label) {
-	d := Deferred{r.flag("deferred"), r.time("first deferred"), r.summing()}
+	d := Deferred{Any: r.flag("deferred"), From: r.time("first deferred")}
+	d.Summing, d.Grid = r.summing()
 	labels := readList(r, "labels", math.MaxInt32, 2, func() sums.Label {
 		return sums.Label{Series: uint16(r.index("series", seriesNumbers)), Key: r.number("label")}
 	})
@@ -29,4 +30,25 @@ func (r *reader) deferred() (Deferred, []sums.Label) {
 	return d, labels
 }
 
-func (r *reader) summing() Summing { return Summing(r.index("summing", int(SumNothing)+1)) }
+// withGrid is added to a Summing that a grid follows.
+const withGrid = SumNothing + 1
+
+func appendSumming(dst []byte, s Summing, g sums.Grid) []byte {
+	if g == (sums.Grid{}) {
+		return number(dst, uint64(s))
+	}
+	dst = number(dst, uint64(s+withGrid))
+	return appendTime(number(dst, uint64(g.Bins)), g.End)
+}
+
+func (r *reader) summing() (Summing, sums.Grid) {
+	s := Summing(r.index("summing", 2*int(withGrid)))
+	if s < withGrid {
+		return s, sums.Grid{}
+	}
+	g := sums.Grid{Bins: r.index("bins", math.MaxInt32), End: r.time("end of the bins")}
+	if g.Bins == 0 {
+		r.fail("a grid without bins")
+	}
+	return s - withGrid, g
+}

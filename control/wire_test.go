@@ -41,6 +41,12 @@ func drawMessage(t *rapid.T) Message {
 		}
 		return list
 	}
+	grid := func() sums.Grid {
+		if flag() {
+			return sums.Grid{Bins: 1 + count(), End: moment()}
+		}
+		return sums.Grid{}
+	}
 	asides := func() Asides {
 		a := Asides{StopAsked: flag(), Backlog: flag(), Observed: number(), Events: number()}
 		if flag() {
@@ -58,7 +64,7 @@ func drawMessage(t *rapid.T) Message {
 		if flag() {
 			a.Window = sim.Duration(moment())
 		}
-		a.Deferred = Deferred{flag(), moment(), Summing(count() % 3)}
+		a.Deferred = Deferred{flag(), moment(), Summing(count() % 3), grid()}
 		for range count() {
 			a.Labels = append(a.Labels, sums.Label{Series: uint16(number()), Key: number()})
 		}
@@ -78,7 +84,7 @@ func drawMessage(t *rapid.T) Message {
 		}
 		return m
 	case kindRelease:
-		return &Release{h, moment(), Summing(count() % 3)}
+		return &Release{h, moment(), Summing(count() % 3), grid()}
 	case kindEnvelope:
 		m := &Envelope{Header: h, Coordinator: text()}
 		for range count() {

@@ -55,7 +55,7 @@ func (c *testCluster) release() {
 		floor = min(floor, c.failure.Time)
 	}
 	for m, p := range c.parts {
-		c.links[n*(n+1)+m] = append(c.links[n*(n+1)+m], func() { p.Release(floor, control.SumAll) })
+		c.links[n*(n+1)+m] = append(c.links[n*(n+1)+m], func() { p.Release(floor, control.SumAll, sums.Grid{}) })
 	}
 }
 

@@ -122,7 +122,7 @@ func BenchmarkJob(b *testing.B) {
 		if err != nil {
 			b.Fatal(err)
 		}
-		member := newSummedRegions(newSumming(adder.recorder, 0)).sums
+		member := newSummedRegions(newSumming(adder.recorder, adder.grid.Load, 0)).sums
 		member.Raise(p.End)
 		sum := func() []sim.Observation {
 			member.Keep(0, obs)

@@ -95,6 +95,7 @@ func (r *Recorder) finishCurves(s *series, end sim.Time) {
 	for i := range s.stats.ByLabel {
 		st := s.blankBefore(max(s.added, s.curves.since), s.curve(i).stats(end), r.cursor.grid)
 		r.cursor.grid.blank(st.Bins, end)
+		st = r.untilEnd(st)
 		s.stats.ByLabel[i].Bins = st.Bins
 		s.stats.ByLabel[i].BinCounts = st.BinCounts
 	}
@@ -187,9 +188,7 @@ func (s *series) loadCurves(from *saved, numbers []int) bool {
 	for _, i := range numbers {
 		m := s.curve(i)
 		m.load(in, from.now)
-		if wanted != from.grid {
-			regrid(m, from.grid, wanted, from.now.Add(1))
-		}
+		joinBins(m, from.grid, wanted)
 	}
 	s.curves.grid = wanted
 	return in.Err() == nil && in.Len() == 0

@@ -76,7 +76,7 @@ func TestAForkContinuesCurvesOrSaysWhereTheyBegin(t *testing.T) {
 		warnings       int
 	}{
 		{withCurves(labeledProgram(8*sim.Second, "a", "b")), "[3 0 5]", "[7 7 7]", 0},
-		{labeledProgram(7*sim.Second, "a", "b"), "[NaN 0 5]", "[NaN 7 7]", 4},
+		{labeledProgram(9*sim.Second, "a", "b"), "[NaN 0 5]", "[NaN 7 7]", 3},
 	} {
 		r, err := New(c.original, Options{})
 		noError(t, err)

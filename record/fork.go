@@ -6,25 +6,36 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
 // Fork returns a recorder without files whose statistics continue from a state that Save returned.
-// It needs none of that recording's files. As a result, Rows yields only later rows, and if the
-// program has another end time, the saved bins are redistributed approximately over the new ones.
-// All other statistics are exact. The warm-up may change to a time after all saved observations.
+// It needs none of that recording's files. As a result, Rows yields only later rows, and the
+// saved bins are kept or joined, whatever the end is. An interval that would divide them gives a
+// *ChangeError. The warm-up may change to a time after all saved observations.
 func Fork(p *sim.Program, state []byte) (*Recorder, error) { return ForkAt(p, state, 0) }
 
 // ForkAt is Fork with the time of the state's checkpoint; see Options.ResumeAt.
 func ForkAt(p *sim.Program, state []byte, at sim.Time) (*Recorder, error) {
-	r, s, err := decodeSaved(p, Options{ResumeAt: at}, state)
+	return fork(p, Options{ResumeAt: at}, state)
+}
+
+func fork(p *sim.Program, o Options, state []byte) (*Recorder, error) {
+	r, s, err := decodeSaved(p, o, state)
 	if change, ok := errors.AsType[*ChangeError](err); ok {
 		remedy := strings.TrimSuffix(change.Remedy, orNewRun)
 		change.Remedy = "do not change the parameters that determine it; if the model was edited, " + remedy
 	}
 	if err != nil {
 		return nil, err
+	}
+	if len(r.series) > 0 {
+		if o.grid, err = r.gridAfter(s.grid); err != nil {
+			return nil, err
+		}
+		if o.grid != r.cursor.grid {
+			return fork(p, o, state)
+		}
 	}
 	if s.warmUp != r.warmUp && r.warmUp <= s.now {
 		return nil, &ChangeError{What: "warm-up", Saved: s.warmUp.String(), Asked: r.warmUp.String(),
@@ -43,16 +54,9 @@ func ForkAt(p *sim.Program, state []byte, at sim.Time) (*Recorder, error) {
 		if g, ok := to.meter.(*gauge); ok {
 			g.setSampleTimes(s.series[i].at, to.info.At)
 		}
-		if s.grid != r.cursor.grid {
-			regrid(to.meter, s.grid, r.cursor.grid, s.now.Add(1))
-		}
+		joinBins(to.meter, s.grid, r.cursor.grid)
 	}
 	r.startAdded()
-	if p.Interval > 0 && !s.grid.divides(p.Interval) {
-		r.warnings = append(r.warnings, warning.Markf(warning.IncompleteOutput, "record.interval",
-			"the intervals before the fork are estimated from "+
-				"others, since the original run recorded %v: give it the same record.interval", s.grid))
-	}
 	if err := r.restoreCurves(s); err != nil {
 		return nil, err
 	}
@@ -95,58 +99,4 @@ func (g *gauge) setSampleTimes(before, times []sim.Time) {
 		}
 		g.at = append(g.at, level)
 	}
-}
-
-// regrid moves a meter's bins to another grid. All of its observations must be earlier than until.
-func regrid(m meter, from, to grid, until sim.Time) {
-	switch m := m.(type) {
-	case *labeled:
-		regrid(m.total, from, to, until)
-	case *counter:
-		m.bins = spread(m.bins, from, to, until)
-	case *gauge:
-		m.bins, m.cursor = spread(m.bins, from, to, m.since), to.cursor()
-	case *sample:
-		m.regrid(from, to, until)
-	}
-}
-
-// regrid moves each bin as a whole to the new bin that holds its middle.
-func (s *sample) regrid(from, to grid, until sim.Time) {
-	moved := withSums(&sample{counts: make([]int64, to.n)}, s.rounded == nil).(*sample)
-	newBin := func(i int) int { return to.bin(from.start(i)/2 + min(from.stop(i), until)/2) }
-	reached := s.counts[:from.bin(until)+1]
-	for i, n := range reached {
-		moved.counts[newBin(i)] += n
-		if s.rounded != nil {
-			moved.rounded.bins[newBin(i)] += s.rounded.bins[i]
-		}
-	}
-	s.counts = moved.counts
-	if s.rounded != nil {
-		s.rounded.bins = moved.rounded.bins
-		return
-	}
-	moved.sums.counted.rest = s.sums.all()
-	for i, sum := range s.sums.bins(reached) {
-		if reached[i] > 0 {
-			moved.sums.addToBin(newBin(i), sum.long(), moved.counts)
-		}
-	}
-	s.sums = moved.sums
-}
-
-// spread divides each bin among the new bins in proportion to their overlap before until.
-func spread(bins []float64, from, to grid, until sim.Time) []float64 {
-	out := make([]float64, to.n)
-	for i, total := range bins {
-		start, stop := from.start(i), min(from.stop(i), until)
-		for t := start; t < stop; {
-			bin := to.bin(t)
-			next := min(stop, to.stop(bin))
-			out[bin] += float64(total * (float64(next-t) / float64(stop-start)))
-			t = next
-		}
-	}
-	return out
 }

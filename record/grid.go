@@ -24,6 +24,8 @@ func newGrid(n int, end sim.Time) grid {
 // gridOf returns the bins of a recording.
 func gridOf(p *sim.Program, o Options) grid {
 	switch {
+	case o.grid.n > 0:
+		return o.grid
 	case o.Bins > 0:
 		return newGrid(o.Bins, p.End)
 	case p.Interval > 0:
@@ -60,12 +62,6 @@ func plainGrid(p *sim.Program) grid {
 func keepsPlainGrid(p *sim.Program, o Options, saved grid) bool {
 	isDefault := o.Bins == 0 && p.Interval == 0 && p.Steps.Every == 0
 	return isDefault && saved == plainGrid(p) && saved != gridOf(p, o)
-}
-
-// divides reports whether an interval is a whole number of bins.
-func (g grid) divides(interval sim.Duration) bool {
-	n := sim.Time(g.n)
-	return g.end%n == 0 && sim.Time(interval)%(g.end/n) == 0
 }
 
 // bin returns the index of the bin that contains t.

@@ -62,13 +62,8 @@ type Options struct {
 	// Rebin also keeps every observed value in the spool, at about 10 bytes each, so that a resumed
 	// run can have another end time or number of bins. Either change moves all bins, and only the
 	// original values give the exact result. Rebin requires Resumable, and has no effect at level
-	// off, which has no spool. The values that an Adder has summed are not kept: if a resume divides
-	// their bins, the new bins are estimated, with a warning.
+	// off, which has no spool. The values that an Adder has summed are not kept; see Resume.
 	Rebin bool
-	// Repeater is ignored.
-	//
-	// Deprecated: No run is repeated for its timeline. See Rebin.
-	Repeater Repeater
 	// Places keeps a sample of where the observations happened, if the engine tells that; see
 	// Recorder.Places.
 	Places bool
@@ -78,6 +73,9 @@ type Options struct {
 	// ResumeAt is the time of the checkpoint from which Resume continues. A series that the saved
 	// state lacks starts then. The default is the time of the state's last observation.
 	ResumeAt sim.Time
+
+	// grid, unless zero, is what a recording keeps of its saved bins. It replaces Bins.
+	grid grid
 }
 
 const (

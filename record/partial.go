@@ -230,9 +230,6 @@ func (r *Recorder) takePartial(o *sim.Observation) error {
 	}
 	if r.spool != nil && r.spools(s) {
 		s.summed = true
-		if p.kind == partialBin {
-			s.magnitude += math.Abs(p.value)
-		}
 	}
 	return nil
 }

@@ -90,6 +90,8 @@ func (r *Recorder) SaveUnsynced() (state []byte, sync func() error, err error) {
 //   - The tracked kinds must stay the same, but all other settings of tracks may change.
 //   - Options.Agents may be set, but not cleared.
 //   - The end time and the number of bins may change if Rebin is set and the level was never off.
+//     Once an Adder has summed values, the saved bins are kept or joined, so the bins may differ
+//     from those of an uninterrupted recording. An interval that would divide them is refused.
 //
 // A damaged state, or a missing, short or altered file, gives a *DamageError. A released recording
 // gives a *FinishedError. None of these errors changes anything on disk.
@@ -140,14 +142,22 @@ func planResume(p *sim.Program, o Options, state []byte) (*Recorder, *saved, err
 		return nil, nil, err
 	}
 	if keepsPlainGrid(p, o, s.grid) {
-		o.Bins = s.grid.n
+		o.grid = s.grid
 		return planResume(p, o, state)
+	}
+	if slices.ContainsFunc(r.series, s.hasSummed) {
+		if o.grid, err = r.gridAfter(s.grid); err != nil {
+			return nil, nil, err
+		}
+		if o.grid != r.cursor.grid {
+			return planResume(p, o, state)
+		}
 	}
 	r.traced = s.traced()
 	r.late = s.late()
 	r.delta = s.delta
 	for _, to := range r.series {
-		to.restoreSummed(s)
+		to.summed = s.hasSummed(to)
 	}
 	if o.Level != Off {
 		r.plan()
@@ -330,7 +340,6 @@ func (r *Recorder) restore(s *saved) error {
 	if err := restoreBins(s); err != nil {
 		return err
 	}
-	r.warnOfEstimates()
 	if err := r.restoreFurther(s); err != nil {
 		return err
 	}

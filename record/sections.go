@@ -50,13 +50,13 @@ const (
 	tagCurves
 	// tagFurtherRows has, by the name of a full table, the rows after keptRows if no spool has them.
 	tagFurtherRows
-	// tagSummed has series.magnitude, by the name of each series whose values the spool lacks.
+	// tagSummed has the name of each series whose values the spool lacks.
 	tagSummed
 	// tagExactSums is empty, and means that the meters of samples have exact sums.
 	tagExactSums
 	// tagRenames has the marks of the model's renames, then the aliases of each earlier edition.
 	tagRenames
-	// tagEstimated has series.estimatedUntil, by the name of each series for which it is set.
+	// tagEstimated is only in states of earlier releases, and is skipped.
 	tagEstimated
 	knownTags
 )

@@ -151,8 +151,6 @@ type saved struct {
 	curves, further map[string][]byte
 	// summed holds the section tagSummed, by series.
 	summed map[string][]byte
-	// estimated holds the section tagEstimated, by series.
-	estimated map[string][]byte
 }
 
 type savedSeries struct {
@@ -202,9 +200,6 @@ func (r *Recorder) encode(files []FileState, further []byte) []byte {
 	}
 	if summed := r.encodeSummed(); summed != nil {
 		b = appendSection(b, tagSummed, summed)
-	}
-	if estimated := r.encodeEstimated(); estimated != nil {
-		b = appendSection(b, tagEstimated, estimated)
 	}
 	if slices.ContainsFunc(r.series, func(s *series) bool { return s.exact }) {
 		b = appendSection(b, tagExactSums, nil)
@@ -271,7 +266,7 @@ func decodeState(state []byte, p *sim.Program, series []*series) (*saved, error)
 	s.curves = s.model.underPresentNames(readNamed(all[tagCurves]))
 	s.further = s.model.underPresentNames(readNamed(all[tagFurtherRows]))
 	s.summed = s.model.underPresentNames(readNamed(all[tagSummed]))
-	s.estimated = s.model.underPresentNames(readNamed(all[tagEstimated]))
+	readNamed(all[tagEstimated])
 	return s, all.checkRead()
 }
 

@@ -73,7 +73,7 @@ func (h *history) recordOnMembers(t *testing.T, p *sim.Program, o Options) (stat
 	for member := range sim.EntityID(2) {
 		adder, err := NewAdder(p, o, 2)
 		noError(t, err)
-		regions := newSummedRegions(newSumming(adder.recorder, 0))
+		regions := newSummedRegions(newSumming(adder.recorder, adder.grid.Load, 0))
 		isForeign := func(o sim.Observation) bool { return o.Entity/testRegions != member }
 		for from := sim.Time(0); from < 900; from += 150 {
 			regions.keep(slices.DeleteFunc(slices.Clone(h.between(from, from+150)), isForeign))
@@ -115,44 +115,80 @@ func TestWhatIsReceivedAndSpooledDoesNotGrowWithTheValues(t *testing.T) {
 	}
 }
 
-func TestSummedSeriesResumeWithAnyTimeline(t *testing.T) {
-	h := newHistory(90_000)
+// goingOn returns a summingProgram with curves, and an interval unless that is 0.
+func goingOn(end sim.Time, interval sim.Duration) *sim.Program {
+	p := summingProgram(end, "labeled counter", "keyed sample")
+	p.Interval = interval
+	return p
+}
+
+func TestSummedSeriesKeepOrJoinTheirBins(t *testing.T) {
+	h := newHistory(30_000)
 	o := h.options(t)
-	curves := []string{"labeled counter", "keyed sample"}
-	state, _ := h.recordOnMembers(t, summingProgram(1000, curves...), o)
+	o.Bins = 0
 	for name, c := range map[string]struct {
-		program *sim.Program
-		// estimated and lateCurves count the series with such a warning.
-		estimated, lateCurves int
+		first, next *sim.Program
+		// want is the grid of the plain recording that the result must equal, and rows its length.
+		want grid
+		rows int
 	}{
-		"the same end":   {program: summingProgram(1000, curves...)},
-		"a multiple":     {program: summingProgram(3000, curves...)},
-		"a later end":    {program: summingProgram(1234, curves...), estimated: 6},
-		"an earlier end": {program: summingProgram(950), estimated: 6},
-		"new curves":     {program: summingProgram(1000, "keyed counter", "labeled sample"), lateCurves: 2},
+		"the same end":        {goingOn(1152, 0), goingOn(1152, 0), grid{288, 1152}, 288},
+		"a multiple":          {goingOn(1152, 0), goingOn(3456, 0), grid{288, 3456}, 288},
+		"a later end":         {goingOn(1152, 0), goingOn(1234, 0), grid{309, 1236}, 309},
+		"a much later end":    {goingOn(1152, 0), goingOn(4000, 0), grid{334, 4008}, 334},
+		"an earlier end":      {goingOn(1152, 0), goingOn(950, 0), grid{238, 952}, 238},
+		"fractions of a tick": {goingOn(1000, 0), goingOn(1130, 0), grid{360, 1250}, 326},
+		"a longer interval":   {goingOn(1000, 0), goingOn(1130, 250), grid{5, 1250}, 5},
+		"no more interval":    {goingOn(1000, 100), goingOn(1130, 0), grid{12, 1200}, 12},
 	} {
-		r, err := Resume(c.program, o, state)
+		o.Dir = t.TempDir()
+		state, _ := h.recordOnMembers(t, c.first, o)
+		plain, err := New(c.next, Options{grid: c.want})
 		noError(t, err)
-		again, err := r.Save()
-		noError(t, err, r.Close())
-		r, err = Resume(c.program, o, again) // the warnings must outlast a further resume
+		want := finishedStats(t, plain, h.between(0, c.next.End))
+
+		fork, err := Fork(c.next, state)
 		noError(t, err)
-		warnings := strings.Join(r.Warnings(), "\n")
-		if strings.Count(warnings, "is estimated") != c.estimated || strings.Count(warnings, "begin at") != c.lateCurves {
-			t.Errorf("%s: warnings %s", name, warnings)
-		}
-		plain, err := New(c.program, Options{Bins: o.Bins})
+		fork, err = Fork(c.next, fork.Statistics())
 		noError(t, err)
-		got := finishedStats(t, r, h.between(900, c.program.End))
-		want := finishedStats(t, plain, h.between(0, c.program.End))
-		if warnings == "" && got != want {
-			t.Errorf("%s: got\n%swant\n%s", name, got, want)
-		}
-		for i := range r.series {
-			if got, want := r.Stats(i), plain.Stats(i); got.Count != want.Count || got.Sum != want.Sum {
-				t.Errorf("%s: series %d has other totals: got %v, want %v", name, i, got, want)
+		resumed, err := Resume(c.next, o, state)
+		noError(t, err)
+		state, err = resumed.Save()
+		noError(t, err, resumed.Close())
+		resumed, err = Resume(c.next, o, state)
+		noError(t, err)
+		for _, r := range []*Recorder{fork, resumed} {
+			got := finishedStats(t, r, h.between(900, c.next.End))
+			if got != want || len(r.Stats(0).Bins) != c.rows || len(r.Warnings()) > 0 {
+				t.Errorf("%s: got %v with %q:\n%swant\n%s", name, r.cursor.grid, r.Warnings(), got, want)
 			}
 		}
+	}
+}
+
+func TestAnIntervalThatDividesSumsIsRefused(t *testing.T) {
+	h := newHistory(6000)
+	o := h.options(t)
+	o.Bins = 0
+	state, _ := h.recordOnMembers(t, goingOn(1000, 0), o)
+	_, forkErr := Fork(goingOn(1000, 100), state)
+	for _, err := range []error{forkErr, CheckResume(goingOn(1000, 100), o, state)} {
+		if !errors.As(err, new(*ChangeError)) || !strings.Contains(err.Error(), "use 125ns or a multiple") {
+			t.Errorf("got %v", err)
+		}
+	}
+	noError(t, CheckResume(goingOn(1000, 125), o, state))
+}
+
+func TestSummedSeriesGetNewCurvesFromTheResumeOn(t *testing.T) {
+	h := newHistory(6000)
+	o := h.options(t)
+	state, _ := h.recordOnMembers(t, goingOn(1000, 0), o)
+	r, err := Resume(summingProgram(1000, "keyed counter", "labeled sample"), o, state)
+	noError(t, err)
+	defer mustClose(t, r)
+	if warnings := strings.Join(r.Warnings(), "\n"); strings.Count(warnings, "begin at") != 2 {
+		t.Errorf("warnings %s", warnings)
 	}
 	rounding := summingProgram(1000)
 	rounding.ExactSums = false
@@ -161,22 +197,15 @@ func TestSummedSeriesResumeWithAnyTimeline(t *testing.T) {
 	}
 }
 
-func TestBinsWithFractionsAreNotJoined(t *testing.T) {
+func TestAStateWithEstimatedBinsStillOpens(t *testing.T) {
 	h := newHistory(6000)
-	h.obs[5700].Value = 0.1
 	o := h.options(t)
 	state, _ := h.recordOnMembers(t, summingProgram(1000), o)
+	estimated := appendNamed(nil, "counter", binary.AppendUvarint(nil, 500))
+	state = sealState(appendSection(state[:len(state)-stateSum], tagEstimated, estimated))
 	r, err := Resume(summingProgram(1000), o, state)
 	noError(t, err)
-	noError(t, r.Observe(h.between(900, 1000)))
-	state, err = r.Save()
-	noError(t, err, r.Close())
-	r, err = Resume(summingProgram(2000), o, state)
-	noError(t, err)
-	defer mustClose(t, r)
-	if warnings := r.Warnings(); len(warnings) != 1 || !strings.Contains(warnings[0], "is estimated") {
-		t.Errorf("warnings %q, want one of an estimate", warnings)
-	}
+	mustClose(t, r)
 }
 
 // Members pool a few values, just enough for exact quantiles, and too many for those.
@@ -203,7 +232,7 @@ func TestWorkersKeepPartialSumsInTheirPlace(t *testing.T) {
 	o := Options{Bins: 500}
 	r, err := New(p, o)
 	noError(t, err)
-	regions := newSummedRegions(newSumming(r, 15_000)) // single values and sums are mixed
+	regions := newSummedRegions(newSumming(r, r.ownGrid, 15_000)) // single values and sums are mixed
 	regions.keep(h.obs)
 	r.SetWorkers(t.Context(), 2)
 	plain, err := New(p, o)

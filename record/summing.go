@@ -26,8 +26,9 @@ const (
 type summing struct {
 	// recorder is read without its lock, so only its fields that never change may be used.
 	recorder *Recorder
-	grid     grid
-	series   []sums.Series
+	// grid returns the bins of the recording.
+	grid   func() *grid
+	series []sums.Series
 	// announced holds, by series and by the number of a key, the earliest value for which Merge has
 	// made a partialKey.
 	announced [][]*sums.Value
@@ -42,15 +43,17 @@ func (r *Recorder) Summing(sink sim.Sink) sums.Recording {
 	if sink != sim.Sink(r) || spoolsValues {
 		return nil
 	}
-	return newSumming(r, 0)
+	return newSumming(r, r.ownGrid, 0)
 }
 
+func (r *Recorder) ownGrid() *grid { return &r.cursor.grid }
+
 // newSumming returns nil if r has nothing to sum, or has participants, who read each step's values.
-func newSumming(r *Recorder, unsummed int) sums.Recording {
+func newSumming(r *Recorder, bins func() *grid, unsummed int) sums.Recording {
 	if r.live || !slices.ContainsFunc(r.series, (*series).canBeSummed) {
 		return nil
 	}
-	m := &summing{recorder: r, grid: r.cursor.grid, announced: make([][]*sums.Value, len(r.series))}
+	m := &summing{recorder: r, grid: bins, announced: make([][]*sums.Value, len(r.series))}
 	for i, s := range r.series {
 		described := sums.Series{IsSummed: s.canBeSummed(), IsCounter: s.isCounter(), MayRound: s.mayRound(),
 			Labels: len(s.info.Labels), Unsummed: unsummed}
@@ -143,7 +146,7 @@ const noCurve = -1
 // Add implements sums.Table.
 func (t *sumTable) Add(values []sums.Value) int {
 	t.grown = 0
-	cursor := t.grid.cursor()
+	cursor := t.grid().cursor()
 	for i := range values {
 		x := &values[i]
 		s, to := t.recorder.series[x.Series], t.series[x.Series]

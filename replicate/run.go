@@ -160,7 +160,8 @@ func seriesOf(p *sim.Program, recorder *record.Recorder) map[string]sim.Stats {
 		stats := recorder.Stats(i)
 		// All replications have one timeline, even if some last longer than planned.
 		if p.Horizon(0) < p.End {
-			stats = untilPlannedEnd(p, stats)
+			n, _ := recorder.Intervals(p.Horizon(0))
+			stats = firstBins(n, stats)
 		}
 		series[s.Name] = stats
 	}

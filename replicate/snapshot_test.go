@@ -3,7 +3,6 @@ package replicate_test
 import (
 	"bytes"
 	"fmt"
-	"math"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -60,12 +59,16 @@ func TestForks(t *testing.T) {
 	})
 	t.Run("statistics", func(t *testing.T) {
 		for _, end := range []string{"end=7 s", "end=1000 s"} {
-			setup := load(t, clocks, end)
-			whole, fork := run(t, setup, replicate.Options{}), run(t, setup, replicate.Options{From: from})
+			// The fork keeps the intervals of its original, which ends at 3 h.
+			whole := run(t, load(t, clocks, end, "record.interval=37.5 s"), replicate.Options{})
+			fork := run(t, load(t, clocks, end), replicate.Options{From: from})
+			if fork.Timeline.Span != whole.Timeline.Span {
+				t.Errorf("%s: the bins span %v, want %v", end, fork.Timeline.Span, whole.Timeline.Span)
+			}
 			for _, name := range []string{"level", "sides", "ticks", "log"} {
 				want, got := whole.Series[name], fork.Series[name]
-				if math.Abs(sum(got.Bins)/sum(want.Bins)-1) > 1e-6 || !slices.Equal(got.Bins[220:], want.Bins[220:]) {
-					t.Errorf("%s, %s: bins %v, want about %v", end, name, got.Bins, want.Bins)
+				if !slices.Equal(got.Bins, want.Bins) {
+					t.Errorf("%s, %s: bins %v, want %v", end, name, got.Bins, want.Bins)
 				}
 				if got.Bins, want.Bins = nil, nil; fmt.Sprint(got) != fmt.Sprint(want) {
 					t.Errorf("%s, %s: got %+v, want %+v", end, name, got, want)
@@ -109,13 +112,6 @@ func TestForks(t *testing.T) {
 			return p, err
 		}), "version 1")
 	})
-}
-
-func sum(values []float64) (total float64) {
-	for _, v := range values {
-		total += v
-	}
-	return total
 }
 
 func TestForksDoNotDependOnRegions(t *testing.T) {

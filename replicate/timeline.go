@@ -14,14 +14,14 @@ type Timeline struct {
 	Series []sim.SeriesInfo
 	// End is the planned end of the run, which the model may have stopped earlier.
 	End sim.Time
-	// Span is the time that the bins divide equally. It exceeds End if that is within a step.
+	// Span is the time that the bins divide equally. It exceeds End if that is within a bin.
 	Span sim.Time
 	// Interval is the length of a bin if the scenario has chosen it, and otherwise 0.
 	Interval sim.Duration
 }
 
 func timelineOf(p *sim.Program, recorder *record.Recorder) Timeline {
-	t := Timeline{End: p.Horizon(0), Span: p.Horizon(0), Interval: p.Interval}
+	t := Timeline{End: p.Horizon(0), Interval: p.Interval}
 	t.Series = slices.Grow(t.Series, len(p.Series))
 	for i, s := range p.Series {
 		info := sim.SeriesInfo{Name: s.Name, Unit: s.Unit, Kind: s.Kind}
@@ -30,28 +30,20 @@ func timelineOf(p *sim.Program, recorder *record.Recorder) Timeline {
 		}
 		t.Series = append(t.Series, info)
 	}
-	if p.Interval > 0 {
-		_, t.Span = p.Intervals(t.End)
-	} else if p.Steps.Every > 0 {
-		_, t.Span = p.Steps.Rows(p.End)
-	}
+	_, t.Span = recorder.Intervals(t.End)
 	return t
 }
 
-// untilPlannedEnd drops the bins of a run that may last longer than planned.
-func untilPlannedEnd(p *sim.Program, stats sim.Stats) sim.Stats {
+// firstBins drops all but n bins, for a run that may last longer than planned.
+func firstBins(n int, stats sim.Stats) sim.Stats {
 	if stats.Bins == nil {
 		return stats
-	}
-	n := len(stats.Bins) / int(p.End/p.Horizon(0))
-	if p.Interval > 0 {
-		n, _ = p.Intervals(p.Horizon(0))
 	}
 	stats.Bins = slices.Clone(stats.Bins[:n])
 	stats.BinCounts = slices.Clone(stats.BinCounts[:min(n, len(stats.BinCounts))])
 	stats.ByLabel = slices.Clone(stats.ByLabel)
 	for i, label := range stats.ByLabel {
-		stats.ByLabel[i] = untilPlannedEnd(p, label)
+		stats.ByLabel[i] = firstBins(n, label)
 	}
 	return stats
 }

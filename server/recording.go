@@ -16,6 +16,7 @@ import (
 	"github.com/simnode/simnode/internal/base/agents"
 	"github.com/simnode/simnode/internal/base/latest"
 	"github.com/simnode/simnode/internal/base/stopwatch"
+	"github.com/simnode/simnode/internal/sums"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/limits"
@@ -128,9 +129,9 @@ func (h *executorHost) setUpAdder(s *task, o *node.PartOptions) (err error) {
 }
 
 // Release implements control.Deferrer.
-func (e *executor) Release(floor sim.Time, summing control.Summing) {
+func (e *executor) Release(floor sim.Time, summing control.Summing, grid sums.Grid) {
 	if s, err := e.current(); err == nil {
-		s.part.Release(floor, summing)
+		s.part.Release(floor, summing, grid)
 	}
 }
 

@@ -91,17 +91,43 @@ func TestJobThatSumsResumesWithAnotherTimeline(t *testing.T) {
 	o := session.Options{From: filepath.Join(where, runs[0].Name), At: first.Number, Data: t.TempDir(),
 		Out: t.TempDir(), Models: models.All(), Pace: "none", Set: []string{"record.interval=7 s"}}
 	o.End = fmt.Sprintf("%d ns", int64(first.At.Add(10*sim.Second)))
+	_, err = session.Start(t.Context(), o).Wait(t.Context())
+	wantParts(t, fmt.Sprint(err), "record.interval", "use 10s or a multiple")
+	o.Data = t.TempDir()
+	o.Set = []string{"record.interval=20 s"}
 	got, err := session.Start(t.Context(), o).Wait(t.Context())
 	must(t, err)
-	wantParts(t, strings.Join(got.Warnings, "\n"), `timeline of "a"`, `timeline of "b"`, "is estimated")
 	want, err := local(t, path, control.Spec{End: o.End, Set: o.Set})
 	if err != nil || got.Digest != want.summary.Digest {
 		t.Fatalf("got %+v, want %+v; error %v", got, want.summary, err)
 	}
-	const name = "series.csv"
-	data, err := os.ReadFile(filepath.Join(o.Out, name))
-	if err != nil || string(data) != string(want.files[name]) {
-		t.Errorf("%s: error %v, got\n%swant\n%s", name, err, data, want.files[name])
+	for _, name := range []string{"series.csv", "timeline.csv"} {
+		data, err := os.ReadFile(filepath.Join(o.Out, name))
+		if err != nil || string(data) != string(want.files[name]) {
+			t.Errorf("%s: error %v, got\n%swant\n%s", name, err, data, want.files[name])
+		}
+	}
+}
+
+// Only the recorder's checkpoint tells which intervals are kept, but both members sum in them.
+//
+//simnode:race
+func TestJobThatSumsKeepsItsIntervalsUpToALaterEnd(t *testing.T) {
+	t.Parallel()
+	c := client(t, testCluster(t, 2, nil)[0])
+	path := file(t, strings.Replace(summingScenario, ", interval: 10 s", "", 1))
+	job := submit(t, c, path, control.Spec{End: "18 s", Nodes: 2, Regions: 4, Checkpoints: hourly()})
+	waitForEnd(t, c, job)
+	for _, later := range []struct{ end, interval string }{{"22 s", "62.5 ms"}, {"40 s", "125 ms"}} {
+		_, err := c.Resume(t.Context(), job, api.Resumption{End: later.end})
+		must(t, err)
+		waitForEnd(t, c, job)
+		want, err := local(t, path, control.Spec{End: later.end, Set: []string{"record.interval=" + later.interval}})
+		must(t, err)
+		const name = "timeline.csv"
+		if got := fetch(t, c, job).files[name]; len(got) == 0 || string(got) != string(want.files[name]) {
+			t.Errorf("up to %s: got\n%swant\n%s", later.end, got, want.files[name])
+		}
 	}
 }
 
@@ -183,19 +209,19 @@ func TestPausedJobShowsEveryValue(t *testing.T) {
 	})
 }
 
-func TestLaterEndRepeatsNothingAndEstimatesTheTimeline(t *testing.T) {
+func TestLaterEndRepeatsNothing(t *testing.T) {
 	t.Parallel()
 	var handled atomic.Int64
 	_, user, job := startBusyJob(t, &handled, "30 s")
 	waitForEnd(t, user, job)
 	before := handled.Load()
-	// The second end is a multiple of the first, and keeps its estimate.
 	for _, end := range []string{"70 s", "140 s"} {
 		_, err := user.Resume(t.Context(), job, api.Resumption{End: end})
 		must(t, err)
 		waitForEnd(t, user, job)
-		warnings := fetch(t, user, job).summary.Warnings
-		wantParts(t, strings.Join(warnings, "\n"), `timeline of "pulses"`, "is estimated")
+		if warnings := fetch(t, user, job).summary.Warnings; len(warnings) > 0 {
+			t.Errorf("up to %s: warnings %q", end, warnings)
+		}
 	}
 	if again := handled.Load() - before; again != 0 {
 		t.Errorf("%d events before the first end were handled again", again)

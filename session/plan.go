@@ -182,11 +182,6 @@ func (p *Plan) RecordOptions(dir string, checkpoints bool) record.Options {
 	return p.inner().RecordOptions(dir, checkpoints)
 }
 
-// Repeater returns nil.
-//
-// Deprecated: No run is repeated for its timeline. See record.Options.Rebin.
-func (p *Plan) Repeater(context.Context) record.Repeater { return nil }
-
 // OpenRecorder starts a recording, or truncates its files to a checkpoint and continues it. It then
 // removes the results of an earlier run, and writes the scenario as it runs.
 func (p *Plan) OpenRecorder(o record.Options, from saved.Recording) (r *record.Recorder, err error) {

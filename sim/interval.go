@@ -88,14 +88,15 @@ type history struct {
 	means, weights []float64
 }
 
+// timeline is a Measured whose bins may reach beyond the end of the run; see package record.
+type timeline interface {
+	Intervals(until Time) (n int, span Time)
+}
+
 func (f *Final) history(series int) (h history) {
 	st, end := f.Measured.Stats(series), f.Program.End
-	if f.Program.Interval > 0 {
-		_, end = f.Program.Intervals(end)
-	} else if steps := &f.Program.Steps; steps.Every > 0 {
-		if rows, span := steps.Rows(end); rows == len(st.Bins) {
-			end = span
-		}
+	if recording, ok := f.Measured.(timeline); ok {
+		_, end = recording.Intervals(end)
 	}
 	n := len(st.Bins)
 	if n == 0 {

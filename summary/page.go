@@ -56,13 +56,9 @@ func (r Run) page(s *Summary, drawn *drawings) (report.Report, error) {
 	}
 	final := r.Outcome.Final(r.Recorder)
 	warmUp := cmp.Or(sim.Duration(program.WarmUp), sim.AutoWarmup)
-	if program.Interval > 0 {
-		_, doc.SeriesEnd = program.Intervals(horizon)
-	} else if program.Steps.Every > 0 && horizon == program.End {
-		_, doc.SeriesEnd = program.Steps.Rows(horizon)
-	}
+	_, doc.SeriesEnd = r.Recorder.Intervals(horizon)
 	for i := range program.Series {
-		series := r.shownSeries(i, cmp.Or(doc.SeriesEnd, horizon))
+		series := r.shownSeries(i, doc.SeriesEnd)
 		if r.Scenario.SteadyState {
 			series.LongRun = final.Interval(sim.SeriesIndex(i), warmUp, 0.95)
 		}
@@ -96,10 +92,7 @@ func (r Run) page(s *Summary, drawn *drawings) (report.Report, error) {
 func (r Run) shownSeries(i int, until sim.Time) report.Series {
 	program := r.Scenario.Program
 	info := program.Series[i]
-	span := program.End
-	if program.Interval > 0 {
-		_, span = program.Intervals(program.End)
-	}
+	_, span := r.Recorder.Intervals(program.End)
 	shown := func(name string, stats sim.Stats) report.Series {
 		if info.Kind == sim.CounterSeries || info.Kind == sim.TableSeries {
 			stats.Bins = completed(stats.Bins, r.Outcome.End, span)

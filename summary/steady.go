@@ -28,7 +28,7 @@ func (r Run) steadyWarnings(f *sim.Final) []string {
 	if !r.Scenario.SteadyState {
 		return nil
 	}
-	for _, review := range []func(*sim.Final, int) string{reviewCycles, reviewNight} {
+	for _, review := range []func(*sim.Final, int) string{r.reviewCycles, reviewNight} {
 		for series := range f.Program.Series {
 			if text := review(f, series); text != "" {
 				return []string{text}
@@ -39,7 +39,7 @@ func (r Run) steadyWarnings(f *sim.Final) []string {
 }
 
 // reviewCycles warns of a series that repeats itself, unless the run has many cycles.
-func reviewCycles(f *sim.Final, series int) string {
+func (r Run) reviewCycles(f *sim.Final, series int) string {
 	// A slot is a whole number of the shorter cycles, so that those do not show in it.
 	for _, cycle := range []struct {
 		name  string
@@ -50,7 +50,7 @@ func reviewCycles(f *sim.Final, series int) string {
 		if cycles < 2 || cycles >= manyCycles {
 			continue
 		}
-		if repeats(slotsOf(f, series, cycle.slot), cycle.slots) {
+		if repeats(r.slotsOf(f, series, cycle.slot), cycle.slots) {
 			return warning.Markf(warning.ShortRun, steadyKey, "%s is set, but series %s repeats "+
 				"every %s, so the long-run means depend on when the run ends: run for at least %d %[3]ss "+
 				"after the warm-up, or remove the key and use a sweep",
@@ -84,9 +84,10 @@ func reviewNight(f *sim.Final, series int) string {
 
 // slotsOf returns the mean of a series in each whole slot after the warm-up. It returns nil if the
 // slots differ by little, or by no more than the bins on their borders can explain.
-func slotsOf(f *sim.Final, series int, slot sim.Duration) (slots []float64) {
+func (r Run) slotsOf(f *sim.Final, series int, slot sim.Duration) (slots []float64) {
 	bins := loadOf(f.Measured.Stats(series))
-	binsPerSecond := float64(len(bins)) / spanOfBins(f.Program, len(bins)).Seconds()
+	_, span := r.Recorder.Intervals(f.Program.End)
+	binsPerSecond := float64(len(bins)) / span.Seconds()
 	perSlot := fp.Unfused(binsPerSecond * slot.Seconds())
 	if perSlot < 1 {
 		return nil
@@ -119,20 +120,6 @@ func loadOf(stats sim.Stats) []float64 {
 		}
 	}
 	return bins
-}
-
-// spanOfBins returns the time that the bins of a series cover together.
-func spanOfBins(p *sim.Program, bins int) sim.Time {
-	if p.Interval > 0 {
-		_, span := p.Intervals(p.End)
-		return span
-	}
-	if p.Steps.Every > 0 {
-		if rows, span := p.Steps.Rows(p.End); rows == bins {
-			return span
-		}
-	}
-	return p.End
 }
 
 // repeats reports whether slots are clearly more like those a whole cycle earlier than like the

@@ -35,6 +35,12 @@ const (
 	leastForTeam = 1 << 12
 )
 
+// Grid divides the time before End into equal bins, which no sum may span.
+type Grid struct {
+	Bins int
+	End  sim.Time
+}
+
 // WholeSize returns the absolute value of a whole number, and infinity for any other.
 func WholeSize(v float64) float64 {
 	if v != math.Trunc(v) {

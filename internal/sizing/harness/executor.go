@@ -6,6 +6,7 @@ import (
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/sizing/choice"
+	"github.com/simnode/simnode/internal/sums"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
@@ -50,8 +51,8 @@ func (h *host) Collect() (c control.Collected) {
 }
 
 // Release implements control.Deferrer.
-func (h *host) Release(floor sim.Time, summing control.Summing) {
-	h.perform(&h.loop, &h.spent.Recording, func() { h.Part.Release(floor, summing) })
+func (h *host) Release(floor sim.Time, summing control.Summing, grid sums.Grid) {
+	h.perform(&h.loop, &h.spent.Recording, func() { h.Part.Release(floor, summing, grid) })
 }
 
 // Cut implements control.Executor.
