@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/simnode/simnode/api"
@@ -35,8 +36,8 @@ const (
 )
 
 // clientOf returns the client of a submission, or nil if the client has not identified itself. A
-// client with another version of the model is refused, and a client of another program is asked for
-// a sample.
+// client with another version of the model is refused, and so is one that does not allow the nodes'
+// programs. Any other client of another program is asked for a sample.
 func (b backend) clientOf(s api.Submission) (*spotcheck.Client, error) {
 	sent, err := session.DecodeSubmitter(s.Client)
 	if err != nil {
@@ -48,10 +49,41 @@ func (b backend) clientOf(s api.Submission) (*spotcheck.Client, error) {
 	if err := sent.CheckVersion(b.config.Models); err != nil {
 		return nil, api.Errorf(api.Invalid, "%v", err)
 	}
+	if len(sent.Allowed) > 0 {
+		if err := b.checkAllowed(sent); err != nil {
+			return nil, err
+		}
+		// The client asks for the model as the nodes have it, so there is nothing to compare.
+		sent.Sample.Build = version.Build()
+		sent.Sample.Commit = version.Commit()
+	}
 	if !sent.Sampled && !version.IsThisProgram(sent.Sample.Build) {
 		return nil, api.ErrSampleWanted
 	}
 	return &spotcheck.Client{Sample: sent.Sample, Sampled: sent.Sampled}, nil
+}
+
+// checkAllowed refuses a client unless it allows all programs that may run its job. No check can
+// show that two programs have the same model, so only their builds count.
+func (b backend) checkAllowed(client *spotcheck.Client) error {
+	var others []string
+	allowsThis := slices.ContainsFunc(client.Allowed, version.IsThisProgram)
+	isRefused := false
+	for _, program := range b.programs() {
+		build := string(program)
+		if build == "" || build == client.Sample.Build {
+			continue
+		}
+		others = append(others, build)
+		isAllowed := slices.Contains(client.Allowed, build) || (program == ownProgram() && allowsThis)
+		isRefused = isRefused || !isAllowed
+	}
+	if !isRefused {
+		return nil
+	}
+	return api.Errorf(api.Invalid, "the nodes have another program (build %s) than the client (%v), so the job "+
+		"would lack any edit that only the client has: restart the nodes with the client's program, or add "+
+		"--nodes-build %[1]s to run the model as the nodes have it", strings.Join(others, ","), client.Build())
 }
 
 // accepted returns Job.Client for a client that this node has checked. client may be nil.

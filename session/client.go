@@ -3,14 +3,14 @@ package session
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/internal/base/diagnosis"
+	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/recovery/arithmetic"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/run/spotcheck"
-	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/sweep"
 )
@@ -26,33 +26,23 @@ type ownModel struct {
 // submit sends a submission with a description of this program. Only a node of another build asks
 // for a sample, so a client usually runs no handler.
 func (m *ownModel) submit(ctx context.Context, c *api.Client, s api.Submission, o *Options) (string, error) {
-	s.Client = spotcheck.Encode(spotcheck.NewClient(m.model, m.sample))
+	client := spotcheck.NewClient(m.model, m.sample)
+	client.Allowed = m.allowedBuilds(o)
+	s.Client = spotcheck.Encode(client)
 	id, err := c.Submit(ctx, s)
 	if errors.Is(err, api.ErrSampleWanted) && m.sample == nil {
-		if err := m.warnOfNodes(o); err != nil {
-			return "", err
-		}
 		m.sample = new(m.take(ctx))
 		return m.submit(ctx, c, s, o)
 	}
 	return id, err
 }
 
-// warnOfNodes says that the nodes have another program, if the model is a user's own.
-func (m *ownModel) warnOfNodes(o *Options) error {
-	if arithmetic.IsBuiltIn(m.model) {
+// allowedBuilds returns the builds that may run the job, or nil if any may.
+func (m *ownModel) allowedBuilds(o *Options) []string {
+	if len(o.NodesBuilds) == 0 && arithmetic.IsBuiltIn(m.model) {
 		return nil
 	}
-	text := warning.Markf(warning.OtherProgram, "", "the nodes have another program than this one (%v), "+
-		"and the job runs model %s as they have it: for this program's model, restart the nodes with it, "+
-		"or use run, sweep or k8s run", spotcheck.ThisBuild(), m.model.Name)
-	if o.Internal.WarnOfNodes != nil {
-		return o.Internal.WarnOfNodes(text)
-	}
-	if o.Notify != nil {
-		o.Notify(diagnosis.WarningMark + text)
-	}
-	return nil
+	return slices.Concat(version.Builds(), o.NodesBuilds)
 }
 
 // modelOfRun returns the model of a plan, which may be nil. Taking the sample runs the plan's

@@ -77,6 +77,9 @@ type Options struct {
 	// Key is an idempotency key for Submit: while the cluster keeps a job with this key, that job
 	// is returned.
 	Key string
+	// NodesBuilds names other builds than this program that may run a submitted job, with the model as
+	// they have it. Without it, the nodes refuse a job of your own model from another program.
+	NodesBuilds []string
 	// Priority orders the queue of the cluster that Submit calls; see control.Spec.
 	Priority int
 	// TimeLimit is the wall time for which a submitted job may have the nodes, or 0 for no limit.

@@ -28,8 +28,8 @@ type packedSweep struct {
 }
 
 // SubmitSweep submits a sweep to a cluster. Of the options, only Key, Priority, TimeLimit,
-// Patience, Nodes, MaxNodes, Notify, Workers (parallel runs per node) and Regions (per run) apply.
-// An empty name is derived from the scenario.
+// Patience, Nodes, MaxNodes, NodesBuilds, Notify, Workers (parallel runs per node) and Regions (per
+// run) apply. An empty name is derived from the scenario.
 func SubmitSweep(ctx context.Context, c *api.Client, name string, s *sweep.Sweep, o Options) (*Job, error) {
 	bundle, upload, err := packSweep(s)
 	if err != nil {

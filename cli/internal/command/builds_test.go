@@ -73,13 +73,14 @@ func (b rebuilt) asOneProgram() string {
 	return version.BuildsVariable + "=" + version.Build() + "," + version.BuildOf([]byte(read2(b.t, b.path)))
 }
 
-func TestClientWithAnotherModelIsRefusedOrNamed(t *testing.T) {
+func TestClientWithAnotherModelIsRefusedUnlessItNamesTheNodesBuild(t *testing.T) {
 	tier.Full(t)
 	b, scenario := withTwoBuilds(t)
 	d := daemonAt(t, b.dir, "a", onLoopback()...)
 	for _, kind := range []string{"--once", "--replications=2"} {
 		submit := []string{"submit", scenario, kind, "--cluster", d.at.API, "--wait=2m", "--watch", "-o", "json"}
-		b.says(true, BadUsage, otherEvents, submit...)
+		b.says(true, BadUsage, "add --nodes-build "+version.Build(), submit...)
+		b.says(true, BadUsage, "add --nodes-build "+version.Build(), append(submit, "--nodes-build", "0123")...)
 
 		cmd, stderr := b.command(false, submit...)
 		cmd.Env = append(cmd.Env, raisedProbe+"=1")
@@ -87,9 +88,13 @@ func TestClientWithAnotherModelIsRefusedOrNamed(t *testing.T) {
 			t.Errorf("%s with a raised version: got %q, want a refusal that names version 2", kind, stderr)
 		}
 
-		wantBuildsNamed(t, b.prints(append(submit, "--set", longerThanSample)...), true)
+		wantBuildsNamed(t, b.prints(append(submit, "--nodes-build", version.Build())...), false)
+		b.says(true, Done, "", append(submit, "--nodes-build", version.Build())...)
 		wantBuildsNamed(t, succeeds(t, submit...), false)
 	}
+	b.prints("submit", "queue-mm1", "--end", "11min", "--cluster", d.at.API, "--watch")
+	b.env = []string{b.asOneProgram()}
+	b.prints("submit", scenario, "--cluster", d.at.API, "--watch")
 }
 
 func TestNodeWithAnotherModelComputesNothing(t *testing.T) {
@@ -98,6 +103,7 @@ func TestNodeWithAnotherModelComputesNothing(t *testing.T) {
 	a := daemonAt(t, b.dir, "a", onLoopback()...)
 	b.node(true, "b", "--role", "worker", "--join", a.at.Address)
 	submit := []string{"submit", scenario, "--cluster", a.at.API, "--wait=2m", "--nodes", "2", "--watch"}
+	submit = append(submit, "--nodes-build", version.BuildOf([]byte(read2(t, b.path))))
 	if r := simnode(t.Context(), submit...); r.code == Done || !strings.Contains(r.stderr, otherEvents) {
 		t.Errorf("a run: got exit %d and %q, want a failure with %q", r.code, r.stderr, otherEvents)
 	}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -150,13 +151,14 @@ func (l editLoop) onAStandingCluster() {
 		eventually(t, func() bool { return strings.Contains(call(false, "status "+job).stdout, text) })
 	}
 	const submit = "submit s.yaml --wait=2m "
-	if r := call(true, submit+"--strict"); r.code != BadUsage || !strings.Contains(r.stderr, "another program") {
-		t.Errorf("with --strict: got %+v", r)
-	}
-	for _, kind := range []string{"--job-key first", "--replications 2"} {
-		r := call(true, submit+"--watch "+kind)
-		if first, _, _ := strings.Cut(r.stdout, "\n"); r.code != Done || !strings.Contains(first, "another program") {
-			t.Errorf("%s: the first line is %q: %+v", kind, first, r)
+	remedy := "--nodes-build " + version.Build()
+	for _, kind := range []string{"--job-key first ", "--replications 2 "} {
+		if r := call(true, submit+kind); r.code != BadUsage || !strings.Contains(r.stderr, remedy) {
+			t.Errorf("%s: got %+v", kind, r)
+		}
+		meant := submit + "--watch --strict -o json " + kind + remedy + " --cluster " + node.at.API
+		if got, _ := l.answer(true, meant); got != takingsBefore {
+			t.Errorf("%s: with the nodes' build, the takings are %s", kind, got)
 		}
 	}
 	if r := call(false, submit+"--watch --strict --job-key second"); r.code != Done || strings.Contains(r.stdout, "another") {

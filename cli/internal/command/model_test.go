@@ -37,7 +37,7 @@ const editedProbe = "TEST_EDITED_PROBE"
 // extendedProbe is an environment variable that gives the probe model a further series of that name.
 const extendedProbe = "TEST_EXTENDED_PROBE"
 
-// printingProbe is an environment variable whose text each entity prints when it starts.
+// printingProbe is an environment variable whose text the setup of the probe model prints.
 const printingProbe = "TEST_PRINTING_PROBE"
 
 // raisedProbe is an environment variable that raises the version of the probe model.
@@ -69,13 +69,12 @@ func probe() sim.Model {
 			level := sim.DefineGauge(b, "level", "1", "how many", 0)
 			wait := sim.DefineSample(b, "wait", "s", "how long")
 			rows := sim.DefineTable[probeRow](b, "rows", "what was counted")
-			printed := os.Getenv(printingProbe)
+			if printed := os.Getenv(printingProbe); printed != "" {
+				fmt.Println(printed)
+			}
 			first := int64(len(os.Getenv(editedProbe)))
 			sim.OnStart(k, func(c *sim.Context, s *probeState) {
 				s.N = first
-				if printed != "" {
-					fmt.Println(printed)
-				}
 				if p.Mode == "drop" {
 					sendToRemoved(c, tick)
 					return

@@ -119,16 +119,14 @@ func TestChangedProgramIsRefusedAndRebuiltOneAccepted(t *testing.T) {
 	}
 }
 
-func TestSubmitKeepsWhatHandlersPrintOutOfItsOutput(t *testing.T) {
+func TestSubmitKeepsWhatSetupPrintsOutOfItsOutput(t *testing.T) {
 	tier.Full(t)
 	skipIfShort(t)
 	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\n"})
-	other := rebuild(t, dir) // only another build makes a spot check
 	t.Parallel()
 	cluster := daemonAt(t, dir, "n", "--bind", "127.0.0.1:0", "--api", "127.0.0.1:0").at.API
 	env := []string{printingProbe + "=hello"}
 	cmd, stdout, stderr := process(t, dir, env, "submit", "s.yaml", "--cluster", cluster)
-	cmd.Path = other.path
 	if err := cmd.Run(); err != nil {
 		t.Fatalf("submit: %v: %s", err, stderr)
 	}

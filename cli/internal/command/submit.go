@@ -69,6 +69,8 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 	flags.StringVar(&f.From, "from", "", "resume archived run `NAME`; NAME@N selects checkpoint N")
 	design.AddDesign(flags)
 	flags.StringVar(&design.Spec.From, "fork", "", "start every run of a sweep from the newest checkpoint in `DIR`, or from DIR@N or DIR@TIME")
+	flags.StringSliceVar(&f.NodesBuilds, "nodes-build", nil,
+		"run your own model as the nodes have it, if they have `BUILD` and not this program; a refusal names that build")
 	flags.BoolVar(&once, "once", false, "submit a single run even if the scenario has a sweep section")
 	flags.Var((*priority)(&f.Priority), "priority",
 		"priority from -1000 to 1000: a higher-priority job runs first, and takes nodes from jobs of lower priority (default 0)")
@@ -92,7 +94,6 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 		f.MaxNodes = maxNodes.N
 		f.Notify = e.Notify
 		f.Warn = e.Warn
-		f.Internal.WarnOfNodes = e.warnOfNodes
 		e.refuseIfStrict(&f.Options)
 		f.Patience = cf.wait
 		job, err := e.submitJob(cmd, c, name, f, design, once)
@@ -122,16 +123,6 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 		return client.call(cmd, args, submit)
 	})
 	return cmd
-}
-
-// warnOfNodes prints the warning that the nodes have another program. With --strict, it refuses the
-// job.
-func (c *Console) warnOfNodes(text string) error {
-	if err := c.CheckStrict([]string{text}); err != nil {
-		return usage.Errorf("%s\nno job was submitted: %w", text, err)
-	}
-	c.Notify(c.warningText(text))
-	return nil
 }
 
 // submittedText announces a job. The cluster does not say whether a job with a key is new.

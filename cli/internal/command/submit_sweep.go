@@ -29,7 +29,7 @@ func FirstGiven(flags *pflag.FlagSet, names ...string) string {
 // submitJob submits a sweep if the flags ask for one, or if the scenario does and once is false.
 // Otherwise it submits a single run.
 func (e *Env) submitJob(cmd *cobra.Command, c *api.Client, name string, f *RunFlags, design *SweepFlags, once bool) (*session.Job, error) {
-	// A spot check runs handlers here, and what they print must not be taken for the job's ID.
+	// The model's setup runs here, and what it prints must not be taken for the job's ID.
 	if e.usesProcessStdout() {
 		stdout := os.Stdout
 		os.Stdout = os.Stderr

@@ -50,9 +50,6 @@ type Internal struct {
 	// JournalLimit, unless 0, is the size in bytes at which the journal of a run in this process is
 	// full. It lets tests reach a roll-over with few inputs.
 	JournalLimit int
-	// WarnOfNodes, unless nil, gets the warning that the nodes of a cluster have another program than
-	// the client of a job. If it returns an error, the job is not submitted.
-	WarnOfNodes func(warning string) error
 }
 
 // Load sets the scenario up with the states that keep names; nil keeps all. A program that lacks

@@ -22,6 +22,8 @@ type Client struct {
 	Sample Sample `json:"sample"`
 	// Sampled is set if the client has tried to take a sample.
 	Sampled bool `json:"sampled,omitempty"`
+	// Allowed, unless empty, lists the only builds that may run the job. It is only sent, not stored.
+	Allowed []string `json:"allowed,omitempty"`
 	// CheckedBy is the hash of the build that has accepted the job.
 	CheckedBy string `json:"checked_by,omitempty"`
 	// Same is set if the build CheckedBy has computed the whole run of a built-in model with the same
