@@ -54,7 +54,7 @@ func (m *randomModel) setUpWatching(b *sim.Builder) {
 	sim.OnStart(w.post, func(c *sim.Context, s *core) {
 		s.fold(uint64(len(c.Near(m.Limits.Range, sim.AnyKind)))) // nothing is visible yet
 		if m.Seed%4 == 0 {
-			c.Near(m.Limits.Range, 0) // this causes a warning
+			c.Near(m.Limits.Range, 0)
 		}
 		w.gaze.Schedule(c, w.delay(c, m.Watching.Gaze), sim.None{})
 	})

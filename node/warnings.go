@@ -12,16 +12,16 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// topic is a kind of action that a handler may take, but probably takes by mistake.
+// topic is a kind of action for which a new run is refused at its end, and a stored run warns.
 type topic int
 
-// These values are stored in checkpoints.
+// These values are stored in checkpoints, which may also have warnings on the unnamed topics.
 const (
-	clippedBox topic = iota
+	_ topic = iota
 	missingStop
 	missingStart
 	invertedBox
-	noKinds
+	_
 	topics
 )
 
@@ -63,7 +63,7 @@ func (r *region) warn(t topic, format string, args ...any) {
 	}
 	f := r.currentFailure()
 	f.Reason = fmt.Sprintf(format, args...)
-	r.warnings.first[t] = remark{f.Time, f.key, f.seq, warning.Mark(warning.DoubtfulCall, "", f.Error())}
+	r.warnings.first[t] = remark{f.Time, f.key, f.seq, warning.Mark(warning.Refused, "", f.Error())}
 }
 
 // warnOfOverdraft notes the warning that a field has fallen below 0. Every holder of the tile calls

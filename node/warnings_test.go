@@ -1,7 +1,6 @@
 package node_test
 
 import (
-	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -11,7 +10,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-func TestDoubtfulActionsAreWarnedOfOnce(t *testing.T) {
+func TestDoubtfulActionsAreNamedOnce(t *testing.T) {
 	east := sim.Vec{X: 1}
 	for name, c := range map[string]struct {
 		do   func(c *sim.Context)
@@ -23,12 +22,12 @@ func TestDoubtfulActionsAreWarnedOfOnce(t *testing.T) {
 		"a motion since 0": {func(c *sim.Context) {
 			c.Publish(sim.Motion{Stop: sim.Never, From: at(1, 1), Vel: east})
 		}, ""},
-		"a wide box":      {func(c *sim.Context) { c.Within(around(c.Position(), 4), sim.AnyKind) }, "raise Limits.Range to 5.7 "},
-		"an inverted box": {func(c *sim.Context) { c.Within(around(c.Position(), -1), sim.AnyKind) }, "Min exceeds its Max"},
-		"no kinds":        {func(c *sim.Context) { c.Near(1, 0) }, "empty set of kinds"},
-		"a box that just fits": {func(c *sim.Context) {
-			c.Within(around(c.Position(), 5/math.Sqrt2), sim.AnyKind)
+		"a whole lap": {func(c *sim.Context) {
+			c.Publish(sim.Motion{Stop: sim.Never, From: c.Position(), Vel: sim.Vec{X: 100}})
 		}, ""},
+		"a wide box":      {func(c *sim.Context) { c.Within(around(c.Position(), 4), sim.AnyKind) }, ""},
+		"an inverted box": {func(c *sim.Context) { c.Within(around(c.Position(), -1), sim.AnyKind) }, "Min exceeds its Max"},
+		"no kinds":        {func(c *sim.Context) { c.Near(1, 0) }, ""},
 	} {
 		y := &script{Space: torus(100, 100), Limits: sim.Limits{Lookahead: sim.Second, Range: 5}}
 		for i := range 10 {

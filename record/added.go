@@ -32,7 +32,7 @@ func (r *Recorder) startAdded() {
 		}
 		if s.added > 0 {
 			countFrom(s.meter, s.added)
-			r.warnings = append(r.warnings, warning.Markf(warning.IncompleteResult, s.info.Name,
+			r.warnings = append(r.warnings, warning.Markf(warning.EditedModel, s.info.Name,
 				"%s %q was added at %v, and covers only the "+
 					"time since then", s.info.Kind, s.info.Name, s.added))
 		}
@@ -67,7 +67,7 @@ func (r *Recorder) warnOfAdded(s *series, what string, names []string, added []s
 	}
 	list = wording.Abridge(list, mostNamed)
 	if len(list) > 0 {
-		r.warnings = append(r.warnings, warning.Markf(warning.IncompleteResult, s.info.Name,
+		r.warnings = append(r.warnings, warning.Markf(warning.EditedModel, s.info.Name,
 			"%s %q got new %s: %s",
 			s.info.Kind, s.info.Name, what, strings.Join(list, ", ")))
 	}

@@ -3,11 +3,13 @@ package replicate
 import (
 	"context"
 	"errors"
+	"strings"
 
 	"github.com/simnode/simnode/internal/run/compare"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/usage"
 )
 
 // Difference describes where two runs of one scenario first diverge.
@@ -51,8 +53,8 @@ func (d *Difference) Error() string {
 // with itself. progress may be nil.
 //
 // A last run undoes and repeats its events. If only that run differs, and the model does not allow
-// speculation, the difference is one of the Result's warnings. So is each broken promise that
-// further runs find, such as a label that changes a state.
+// speculation, the difference is one of the Result's warnings. A broken promise that further runs
+// find, such as a label that changes a state, is a usage error.
 func Compare(ctx context.Context, setup func() (*sim.Program, error), regions []int, progress func(node.Progress)) (Result, error) {
 	r, err := compare.Runs(ctx, setup, regions, progress)
 	if d, ok := errors.AsType[*compare.Difference](err); ok {
@@ -64,6 +66,9 @@ func Compare(ctx context.Context, setup func() (*sim.Program, error), regions []
 	if err == nil {
 		r.Warnings = append(r.Warnings, compare.Review(ctx, setup, r)...)
 		err = ctx.Err()
+	}
+	if texts := warning.Refusals(r.Warnings); err == nil && len(texts) > 0 {
+		err = usage.Errorf("%s", strings.Join(texts, "\n"))
 	}
 	return Result{End: r.End, Events: r.Events, Digest: r.Digest, Results: r.Results, Warnings: r.Warnings}, err
 }

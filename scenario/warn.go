@@ -99,7 +99,7 @@ func (b *binder) modelWarnings() (warnings []Problem) {
 	}
 	defer func() {
 		if r := recover(); r != nil {
-			warnings = append(warnings, newWarning(warning.DoubtfulCall, b.place("model"), "model",
+			warnings = append(warnings, newWarning(warning.Refused, b.place("model"), "model",
 				faultf(modelBugHelp, "its Warnings method panicked: %s (at %s)", shorten(fmt.Sprint(r)), callsite.Find())))
 		}
 	}()

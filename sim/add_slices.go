@@ -18,8 +18,8 @@ import (
 //
 // Slices that overlap count as one, whatever their kinds, fields and depths. A slice is reused if
 // it was given to several entities with different contents, and a value in it was overwritten. If
-// another slice of several entities changes, either may be meant: all get the final content, and a
-// warning says so.
+// another slice of several entities changes, either may be meant: that is refused, and in a stored
+// run all get the final content.
 //
 // A partial program sees only the slices of the states that it has kept. If those are unchanged or
 // show reuse, the others cannot affect them. Otherwise setup runs again, and keeps the whole kind
@@ -179,14 +179,14 @@ func (b *Builder) fillSlices() {
 		before := p.keptDigest(unseen)
 		defer func() { p.leftOutDigest += before - p.keptDigest(unseen) }()
 	}
-	warned := map[*codec.Field]bool{}
+	refused := map[*codec.Field]bool{}
 	for s := range b.slices.all {
 		if !s.isFilledIn() {
 			continue
 		}
-		if s.Update(); s.signs&several != 0 && !warned[s.Field] {
-			warned[s.Field] = true
-			b.warn("kind %s, %s: setup wrote to a slice after sim.Add had passed it to several entities, "+
+		if s.Update(); s.signs&several != 0 && !refused[s.Field] {
+			refused[s.Field] = true
+			b.refuse("kind %s, %s: setup wrote to a slice after sim.Add had passed it to several entities, "+
 				"and all of them start with its final content: fill it before the first Add, or pass slices.Clone of it",
 				p.Kinds[s.kind].Name, s.Field.Name())
 		}

@@ -115,7 +115,7 @@ func (a Agent[O]) End(c *Context, observation O, reward float64) { a.write(c, ob
 // asked. asked is set if that was at the last instant, so that no further step has begun. f is no
 // event of the run: it may look around and draw random numbers, but must change nothing.
 func OnCutOff[S, O any](k Kind[S], a Agent[O], f func(c *Context, s *S, asked bool) (O, float64)) {
-	k.b.warnIfReplaced("OnCutOff for one kind and agent", a.info.cutOffs[k.id] != nil)
+	k.b.refuseIfReplaced("OnCutOff for one kind and agent", a.info.cutOffs[k.id] != nil)
 	a.info.cutOffs[k.id] = func(c *Context, state unsafe.Pointer, asked bool) []byte {
 		observation, reward := f(c, (*S)(state), asked)
 		row := make([]byte, a.rowSize())

@@ -57,9 +57,6 @@ func (p *Program) AuditSparingly(lock sync.Locker, budget func(EntityID, Time) i
 func (p *Program) auditWith(entity EntityID, lock sync.Locker, budget func(EntityID, Time) int) {
 	p.audit = func(q *Program) { q.auditWith(entity, lock, budget) }
 	a := &auditor{prog: p, keepFailed: entity != 0, budget: budget, sizes: map[EntityID]int{}}
-	if budget != nil && p.notes != nil {
-		a.attributed = map[EntityID]bool{}
-	}
 	p.wrapHandlers(func(h Handler, kind uint16) Handler {
 		return func(c *Context, state unsafe.Pointer, m *Message) {
 			if entity != 0 && c.self != entity {
@@ -100,8 +97,6 @@ type auditor struct {
 	budget func(EntityID, Time) int
 	// sizes holds the last encoded size, in bytes, of each state that exceeds its budget.
 	sizes map[EntityID]int
-	// attributed holds the entities whose last publication had attributes, under AuditSparingly.
-	attributed map[EntityID]bool
 	// removed is true once the handler has removed its entity.
 	removed bool
 	// rows holds the rows that the engine has allocated. They are recorded after the handler
@@ -250,23 +245,7 @@ func (a *auditor) Publish(m Motion, public Body) {
 	f := math.Float64bits
 	a.put(entryPublish, a.context.public, a.words(uint64(m.Start), uint64(m.Stop), f(m.From.X), f(m.From.Y), f(m.From.Z), f(m.Vel.X), f(m.Vel.Y), f(m.Vel.Z),
 		public.A, public.B, public.C, public.D))
-	a.reviewAttributes(public)
 	a.Engine.Publish(m, public)
-}
-
-// reviewAttributes warns if a publication without attributes erases some.
-func (a *auditor) reviewAttributes(public Body) {
-	c := a.context
-	if c.public == 0 && a.attributed[c.self] {
-		a.prog.notes.warn("a handler of event %q calls Context.Publish, which erases the attributes "+
-			"that its entity has published: call Public.Publish, with zero attributes if that is meant",
-			a.prog.EventName(c.cur.Event()))
-	}
-	if public == (Body{}) {
-		delete(a.attributed, c.self)
-	} else if a.attributed != nil {
-		a.attributed[c.self] = true
-	}
 }
 
 func (a *auditor) Spawn(kind uint16, pos Vec) (EntityID, unsafe.Pointer) {

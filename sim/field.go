@@ -167,7 +167,7 @@ func (f *CellField) Set(c *Context, cell Cell, v float64) {
 	f.write(c, c.self, opSet, f.spot2(cell, "Set"), v, 0)
 }
 
-// Add adds to the value of a cell. The run warns if that takes it below 0; see AllowNegative.
+// Add adds to the value of a cell. The run fails if that takes it below 0; see AllowNegative.
 func (f *CellField) Add(c *Context, cell Cell, v float64) { f.add(c, f.spot2(cell, "Add"), v) }
 
 // Take claims an amount of a cell's value. The claim is won, and the amount subtracted, if that
@@ -231,7 +231,7 @@ func (f *CellField) write(c *Context, source EntityID, op uint8, at spot, v floa
 	return c.write(f.stencils == nil) || (ch.Visible == c.now && c.isOverdraft(op, at, v))
 }
 
-// isOverdraft reports whether a change that has failed at once was an addition, and warns of that.
+// isOverdraft reports whether a change that has failed at once was an addition, and notes it.
 func (c *Context) isOverdraft(op uint8, at spot, v float64) bool {
 	if op == opAdd {
 		c.shared.suspect(at, v)

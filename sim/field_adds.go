@@ -118,7 +118,7 @@ func (s *shared) applyList(ch *Change) {
 }
 
 // AllowNegative says that additions may take the values below 0, as with a temperature or a wave.
-// Otherwise the run warns of that, unless Fill or SetEdge has been given a negative value. It is
+// Otherwise that fails the run, unless Fill or SetEdge has been given a negative value. It is
 // for setup, and changes no result.
 func (f *CellField) AllowNegative() {
 	f.mustBeInSetup("AllowNegative")
@@ -154,7 +154,7 @@ func (s *shared) reportOverdrafts(t Time) {
 			continue
 		}
 		*first = declared.Overdraft{Time: int64(t), Rank: rank, Text: warning.Markf(
-			warning.OverdrawnField, f.what,
+			warning.Refused, f.what,
 			"the model takes more from %s than it holds: Add leaves %g in cell %v at %v; "+
 				"claim the amount with Take, which succeeds only while enough is left, "+
 				"or call the field's AllowNegative in setup if its values may be negative",

@@ -12,7 +12,7 @@ import (
 // lacks them in every layout. Grids, fields and totals can always be read.
 func (b *Builder) SetFinalKinds(kinds KindSet) {
 	b.mustBeInSetup("SetFinalKinds")
-	b.warnIfReplaced("SetFinalKinds", b.prog.unread != 0 && b.prog.unread != ^kinds)
+	b.refuseIfReplaced("SetFinalKinds", b.prog.unread != 0 && b.prog.unread != ^kinds)
 	b.prog.unread = ^kinds
 }
 

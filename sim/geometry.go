@@ -103,8 +103,8 @@ func (s *Space) period() Vec {
 type Motion struct {
 	// Start is when the segment begins, at From.
 	Start Time
-	// Stop is when the movement ends, or Never. If it is left out, the entity stands still whatever
-	// its velocity, and the run warns of that.
+	// Stop is when the movement ends, or Never. Leaving it out of a motion with a velocity fails
+	// the run.
 	Stop Time
 	// From is the position at Start.
 	From Vec

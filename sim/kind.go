@@ -302,7 +302,7 @@ func (e Event[P]) Init(b *Builder, id EntityID, at Time, payload P) {
 func (b *Builder) checkInitial(event uint16, id EntityID, at Time) bool {
 	p := b.prog
 	if b.done {
-		p.notes.warn("the model calls Event.Init of event %q during the run, which schedules "+
+		p.notes.refuse("the model calls Event.Init of event %q during the run, which schedules "+
 			"nothing: in a handler, call Schedule or Send", p.Events[event].Name)
 		return false
 	}

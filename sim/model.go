@@ -70,7 +70,7 @@ type Model struct {
 // column without duplicates) tagged table:"yes", Rows[T] for a table that is streamed, lists and
 // matrices of booleans, strings, integers, floats and durations, and structs, which are groups of
 // parameters such as params.contacts.home. The tags of a group apply to the members that lack them.
-// A tag that has no effect gets a warning. A [Presence] tells empty, unknown and zero apart.
+// A misspelt or malformed tag is refused. A [Presence] tells empty, unknown and zero apart.
 //
 // setup declares kinds, events, limits and entities. It must depend on its arguments alone.
 func Define[P any](m Model, setup func(b *Builder, p *P) error) Model {
@@ -166,8 +166,8 @@ type Builder struct {
 	seedRead bool
 	// redraws holds the arguments of SetRedraw.
 	redraws map[*Rand]Redraw
-	// streamWarned is set once a repeated call of Stream has been warned of.
-	streamWarned bool
+	// streamRefused is set once a repeated call of Stream has been refused.
+	streamRefused bool
 	// latestEnd is the argument of SetLatestEnd, or 0.
 	latestEnd Time
 	// endSet and spaceSet are true once a call of SetEnd or SetSpace has taken effect.
@@ -201,10 +201,10 @@ func (b *Builder) Seed() uint64 {
 
 // Stream returns a random stream for initial conditions. Streams of different names are independent
 // of one another and of all entities'. Every call starts the stream anew, so call it once for each
-// name and keep the result; a second call gets a warning.
+// name and keep the result; a second call is refused.
 func (b *Builder) Stream(name string) *Rand {
 	if b.done {
-		b.prog.notes.warn("the model calls Builder.Stream during the run, and each call with one " +
+		b.prog.notes.refuse("the model calls Builder.Stream during the run, and each call with one " +
 			"name returns the same numbers: in a handler, draw from Context.Rand")
 		b.prog.draws.Note()
 	} else {
@@ -221,10 +221,10 @@ func (b *Builder) countStream(name string) {
 	if b.streams == nil {
 		b.streams = map[string]int{}
 	}
-	if b.streams[name]++; b.streams[name] == 2 && !b.streamWarned {
-		b.streamWarned = true
-		b.warn("setup calls Stream(%q) more than once, and each call returns the same numbers again: "+
-			"call it once and keep the result, or use different names", name)
+	if b.streams[name]++; b.streams[name] == 2 && !b.streamRefused {
+		b.streamRefused = true
+		b.refuse("setup calls Stream(%q) more than once, and each call returns the same numbers again: "+
+			"call it once and keep the result, use different names, or copy the Rand to repeat its numbers", name)
 	}
 }
 
@@ -234,7 +234,7 @@ func (b *Builder) End() Time {
 	if !b.done {
 		b.prog.dependsOnEnd = true
 	} else if notes := b.prog.notes; !b.prog.dependsOnEnd && !notes.readEnd.Load() {
-		notes.warn("the model calls Builder.End during the run but not in setup, so the run would be " +
+		notes.refuse("the model calls Builder.End during the run but not in setup, so the run would be " +
 			"wrong if it were continued to a later end: call End in setup, and keep the result")
 		notes.readEnd.Store(true)
 	}
@@ -245,22 +245,22 @@ func (b *Builder) End() Time {
 // event or observation depends on the result, so a finished run can be continued to a later end.
 func (b *Builder) PeekEnd() Time { return b.prog.End }
 
-// SetEnd sets the end of a run whose scenario gives none. The first call counts; a later one with
-// another time gets a warning.
+// SetEnd sets the end of a run whose scenario gives none. A second call with another time is
+// refused.
 func (b *Builder) SetEnd(t Time) {
 	b.shouldBeInSetup("SetEnd")
 	switch {
 	case b.prog.End == Never:
 		b.prog.End, b.endSet = t, true
 	case b.endSet && t != b.prog.End:
-		b.warn("setup calls SetEnd(%v) after SetEnd(%v), but only the first call takes effect: call it once", t, b.prog.End)
+		b.refuse("setup calls SetEnd(%v) after SetEnd(%v), but only the first call takes effect: call it once", t, b.prog.End)
 	}
 }
 
 // SetStopEvery lets entities end the run: the run ends at the first multiple of d after an entity
 // has called Context.Stop. Without SetStopEvery, Context.Stop is a breach.
 func (b *Builder) SetStopEvery(d Duration) {
-	b.warnIfReplaced("SetStopEvery", b.prog.StopEvery != 0 && b.prog.StopEvery != d)
+	b.refuseIfReplaced("SetStopEvery", b.prog.StopEvery != 0 && b.prog.StopEvery != d)
 	if d <= 0 {
 		b.errorf("stop every %v: the duration must be above 0", d)
 		return
@@ -273,16 +273,15 @@ func (b *Builder) SetStopEvery(d Duration) {
 func (b *Builder) Space() Space { return b.prog.Space }
 
 // SetSpace sets the space of a run whose scenario gives none. It must come before the first entity.
-// The first call counts; a later one with another space gets a warning. On the earth, Dims and
-// Bounds may be left out.
+// A second call with another space is refused. On the earth, Dims and Bounds may be left out.
 func (b *Builder) SetSpace(s Space) {
 	b.shouldBeInSetup("SetSpace")
 	if s = s.withDefaults(); s.Kind == NoSpace && s != (Space{}) {
-		b.warn("setup calls SetSpace with a sim.Space without a Kind, which sets no space: give it sim.Plane, sim.Torus or sim.Earth")
+		b.refuse("setup calls SetSpace with a sim.Space without a Kind, which sets no space: give it sim.Plane, sim.Torus or sim.Earth")
 	}
 	if b.prog.Space.Kind != NoSpace {
 		if b.spaceSet && s != b.prog.Space {
-			b.warn("setup calls SetSpace twice with different spaces, but only the first call takes effect: call it once")
+			b.refuse("setup calls SetSpace twice with different spaces, but only the first call takes effect: call it once")
 		}
 		return
 	}
@@ -295,7 +294,7 @@ func (b *Builder) SetSpace(s Space) {
 
 // SetLimits declares lookahead, range and speed. A model that does not call it has lookahead 0.
 func (b *Builder) SetLimits(l Limits) {
-	b.warnIfReplaced("SetLimits", l.drops(b.prog.Limits))
+	b.refuseIfReplaced("SetLimits", l.drops(b.prog.Limits))
 	if l.Lookahead < 0 {
 		b.errorf("lookahead %v is negative", l.Lookahead)
 	}
@@ -333,13 +332,13 @@ func (b *Builder) SetLimits(l Limits) {
 // Results sets the function that makes the model's own results from the end of a run. The values
 // must be what encoding/json can write.
 func (b *Builder) Results(f func(f *Final) (map[string]any, error)) {
-	b.warnIfReplaced("Results", b.prog.results != nil)
+	b.refuseIfReplaced("Results", b.prog.results != nil)
 	b.prog.results = f
 }
 
 // Pictures sets the function that draws the model's own pictures for the report.
 func (b *Builder) Pictures(f func(f *Final) ([]Picture, error)) {
-	b.warnIfReplaced("Pictures", b.prog.pictures != nil)
+	b.refuseIfReplaced("Pictures", b.prog.pictures != nil)
 	b.prog.pictures = f
 }
 
@@ -350,9 +349,9 @@ func (b *Builder) mustBeInSetup(function string) {
 	}
 }
 
-// warn records a warning about something that setup may do, but probably did by mistake.
-func (b *Builder) warn(format string, args ...any) {
-	b.prog.Warnings = append(b.prog.Warnings, warning.Markf(warning.DoubtfulCall, "", format, args...))
+// refuse records a call that does not do what setup expects. Unlike faultf, it spares stored runs.
+func (b *Builder) refuse(format string, args ...any) {
+	b.prog.Warnings = append(b.prog.Warnings, warning.Markf(warning.Refused, "", format, args...))
 }
 
 // errorf records an error that the parameters may have caused.
@@ -530,7 +529,9 @@ func (b *Builder) check() {
 		names[e.Name] = true
 	}
 	if p.Limits.LocalSends && p.Space.Kind == NoSpace && p.Placed == nil {
-		b.warn("Limits.LocalSends has no effect without a space or a network: place the entities with Network.Place, or turn it off")
+		p.Warnings = append(p.Warnings, warning.Mark(warning.UnusedInput, "Limits.LocalSends",
+			"Limits.LocalSends has no effect without a space or a network: "+
+				"place the entities with Network.Place, or turn it off"))
 	}
 	b.checkStretch()
 	b.checkWatching()

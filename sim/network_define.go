@@ -110,7 +110,7 @@ func DefineNetwork(b *Builder, spec NetworkSpec) (*Network, error) {
 	defined := n.checksum()
 	b.later = append(b.later, func() {
 		if n.checksum() != defined {
-			b.warn("setup changes what Edges or Arcs of network %s has returned, so routes may be "+
+			b.refuse("setup changes what Edges or Arcs of network %s has returned, so routes may be "+
 				"wrong: change the edges before DefineNetwork, or work on a copy", n.name)
 		}
 	})

@@ -3,6 +3,7 @@ package sim
 import (
 	"reflect"
 	"sync"
+	"sync/atomic"
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/declared"
@@ -157,6 +158,7 @@ type Stats struct {
 	Quantiles [6]float64
 	// Bins holds one value for each of a number of equal intervals of the run, for plots: the count
 	// of a counter, the time average of a gauge, or the mean of a sample (NaN without values).
+	// The last interval may reach beyond the end of the run.
 	Bins []float64
 	// BinCounts are the numbers of values behind the Bins of a sample.
 	BinCounts []int64 `json:"-"`
@@ -203,6 +205,9 @@ type Final struct {
 	Team Team
 
 	remarks remarks
+	// hasReadSums is set once the model has read what may have been added up since time 0: its own
+	// states, or a total over the whole run.
+	hasReadSums atomic.Bool
 	// warning guards remarks.warnings, since the tasks of a team may read tables.
 	warning sync.Mutex
 }
@@ -238,6 +243,7 @@ func eachFinal[S any](f *Final, of uint16, yield func(id EntityID, s *S)) {
 		panic(breach("the final states of kind %s are read, but SetFinalKinds leaves it out: "+
 			"add it there", p.Kinds[of].Name))
 	}
+	f.hasReadSums.Store(true)
 	f.sent()(func(id EntityID, kind uint16, state unsafe.Pointer) bool {
 		if kind == of {
 			yield(id, (*S)(state))

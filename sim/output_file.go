@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"io"
 	"slices"
 	"strings"
@@ -33,7 +34,8 @@ func (b *Builder) File(name string, write func(f *Final, w io.Writer) error) {
 	case slices.ContainsFunc(b.prog.outputFiles, func(f OutputFile) bool { return f.Name == name }):
 		b.faultf("file %q is declared twice", name)
 	default:
-		b.prog.outputFiles = append(b.prog.outputFiles, OutputFile{Name: name, Write: write})
+		checked := func(f *Final, w io.Writer) error { return cmp.Or(write(f, w), f.Program.refusal(f)) }
+		b.prog.outputFiles = append(b.prog.outputFiles, OutputFile{Name: name, Write: checked})
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/stretch"
+	"github.com/simnode/simnode/internal/warning"
 )
 
 // MaxStretch is the largest factor by which a period may stretch.
@@ -146,9 +147,10 @@ func (p *periodic) arrive(c *Context, t *Turn) bool {
 		t.passed += uint64(c.now.Sub(t.from) / t.period)
 	}
 	if !isFirst && !t.isPending(c) && c.cur.Source() == c.self {
-		c.shared.prog.notes.warn("the model repeats the periodic event %q without its Periodic, so that it "+
-			"never stretches: call Periodic.Schedule, or Periodic.Start after a pause",
-			c.shared.prog.EventName(p.event))
+		name := c.shared.prog.EventName(p.event)
+		c.Advise(warning.Markf(warning.Speed, name, "the model repeats the periodic event %q without its "+
+			"Periodic, so that it never stretches: call Periodic.Schedule, or Periodic.Start after a pause",
+			name))
 	}
 	if isScheduled {
 		t.next = Ref{}

@@ -86,7 +86,7 @@ func DefineResource[S, J any](b *Builder, k Kind[S], spec ResourceSpec[S, J]) *R
 	return r
 }
 
-// reviewLabels warns if Queue.Label has changed during the run, or seems not to have been set.
+// reviewLabels refuses a Queue.Label that has changed during the run, and names unused labels.
 func (r *Resource[S, J]) reviewLabels(f *Final, k Kind[S]) {
 	if len(r.spec.Labels) < 2 || f.Measured == nil {
 		return
@@ -94,7 +94,7 @@ func (r *Resource[S, J]) reviewLabels(f *Final, k Kind[S]) {
 	onlyFirst := true
 	for label, busy := range r.Busy.Of(f).ByLabel {
 		if busy.Min < 0 {
-			f.Warn(warning.DoubtfulCall, r.spec.Name,
+			f.Warn(warning.Refused, r.spec.Name,
 				"resource %s: a queue has got the label %q while a server was busy, so the "+
 					"statistics by label are wrong: do not change Queue.Label", r.spec.Name, r.spec.Labels[label])
 		}
@@ -112,9 +112,9 @@ func (r *Resource[S, J]) reviewLabels(f *Final, k Kind[S]) {
 		}
 	})
 	if onlyFirst && queues > 1 {
-		f.Warn(warning.DoubtfulCall, r.spec.Name,
-			"resource %s: all %d queues have the label %q and its number of servers: "+
-				"set Queue.Label in the state of each entity", r.spec.Name, queues, r.spec.Labels[0])
+		f.Warn(warning.UnusedInput, r.spec.Name,
+			"resource %s: all %d queues have the label %q and its number of servers, so the other "+
+				"labels have no effect: set Queue.Label in the state of each entity", r.spec.Name, queues, r.spec.Labels[0])
 	}
 }
 

@@ -199,8 +199,8 @@ func GroupRows[R any, K comparable](r *Roster[R], key func(row R) K, none ...K) 
 	}
 	var zero K
 	if group, ok := index[zero]; ok && fmt.Sprint(zero) == "" {
-		r.b.warn("%s: all rows of %s with an empty key, such as row %d, form one group: fill in their "+
-			`keys, or pass "" to GroupRows as a key that stands for none`,
+		r.b.refuse("%s: all rows of %s with an empty key, such as row %d, form one group: fill in their "+
+			`keys, pass "" to GroupRows as a key that stands for none, or give that group another key`,
 			callsite.Find(), r.path, slices.Index(groupOf, group)+1)
 	}
 	return &RowGroups[R, K]{Keys[K]{r.b.reserve(r.path, len(index)), index, none}, r, groupOf}

@@ -10,11 +10,12 @@ import (
 	"github.com/simnode/simnode/internal/warning"
 )
 
-// This file warns of calls that a model may make, but that do not do what its author expects.
+// This file refuses the calls that do not do what a model's author expects. Setup and handlers go
+// on after such a call, because a stored run must keep its meaning.
 
 // runNotes is what the handlers of one process have noted without a Context.
 type runNotes struct {
-	// readEnd is set once Builder.End has warned, which keeps its later calls fast.
+	// readEnd is set once Builder.End has been refused, which keeps its later calls fast.
 	readEnd atomic.Bool
 
 	mu sync.Mutex
@@ -23,8 +24,8 @@ type runNotes struct {
 	warnings map[string]bool
 }
 
-func (n *runNotes) warn(format string, args ...any) {
-	n.add(warning.Markf(warning.DoubtfulCall, "", format, args...))
+func (n *runNotes) refuse(format string, args ...any) {
+	n.add(warning.Markf(warning.Refused, "", format, args...))
 }
 
 func (n *runNotes) add(line string) {
@@ -46,19 +47,19 @@ func (p *Program) RunWarnings() []string {
 	return slices.Sorted(maps.Keys(p.notes.warnings))
 }
 
-// shouldBeInSetup is mustBeInSetup for the functions that released programs may call later.
+// shouldBeInSetup is mustBeInSetup for the functions that the program of a stored run may call later.
 func (b *Builder) shouldBeInSetup(function string) {
 	if b.done {
-		b.prog.notes.warn("the model calls %s during the run, where it has no reliable effect: "+
+		b.prog.notes.refuse("the model calls %s during the run, where it has no reliable effect: "+
 			"call it in setup", function)
 	}
 }
 
-// warnIfReplaced warns of a second call of a function of which only the last call counts.
-func (b *Builder) warnIfReplaced(function string, isSet bool) {
+// refuseIfReplaced refuses a second call of a function of which only the last call counts.
+func (b *Builder) refuseIfReplaced(function string, isSet bool) {
 	b.shouldBeInSetup(function)
 	if isSet && !b.done {
-		b.warn("setup calls %s more than once, but only the last call takes effect: call it once",
+		b.refuse("setup calls %s more than once, but only the last call takes effect: call it once",
 			function)
 	}
 }

@@ -149,7 +149,7 @@ func (b *Builder) settleSteps() {
 	l.Hop = max(l.Hop, l.Speed*s.longest().Seconds())
 }
 
-// reviewLastStep warns of an end that lets only some of a step's phases run.
+// reviewLastStep refuses an end that lets only some of a step's phases run.
 func (b *Builder) reviewLastStep() {
 	p := b.prog
 	if p.End <= 0 || p.End == Never {
@@ -157,7 +157,7 @@ func (b *Builder) reviewLastStep() {
 	}
 	phases := p.Steps.Phases
 	if next, _ := p.Steps.NextPhase(p.End); next > 0 {
-		b.Warn(warning.IncompleteResult, "end", "the run ends at %v, after phase %s but before phase "+
+		b.Warn(warning.Refused, "end", "the run ends at %v, after phase %s but before phase "+
 			"%s, so its last step is half done, and claims may be undecided: end at %v",
 			p.End, p.EventName(phases[next-1].Event), p.EventName(phases[next].Event),
 			roundUp(p.End, Time(p.Steps.Every)))

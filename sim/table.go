@@ -85,10 +85,10 @@ func (t Table[R]) Write(c *Context, row R) {
 // Count returns how many rows were written since the warm-up.
 func (t Table[R]) Count(f *Final) int64 { return f.Measured.Stats(int(t.id)).Count }
 
-// Rows returns the kept rows since the warm-up, in order. The run warns if those are not all.
+// Rows returns the kept rows since the warm-up, in order. The run fails if those are not all.
 func (t Table[R]) Rows(f *Final) []Row[R] { return slices.Collect(t.all(f)) }
 
-// First returns up to n of the first rows of Rows, without a warning about the others.
+// First returns up to n of the first rows of Rows, however many others there are.
 func (t Table[R]) First(f *Final, n int) (rows []Row[R]) {
 	for row := range t.kept(f) {
 		if len(rows) >= n {
@@ -102,7 +102,7 @@ func (t Table[R]) First(f *Final, n int) (rows []Row[R]) {
 // All iterates over all rows since the warm-up, in order and in bounded memory.
 func (t FullTable[R]) All(f *Final) iter.Seq[Row[R]] { return t.all(f) }
 
-// all is kept, with a warning if the rows end before the table does.
+// all is kept, with a refusal if the rows end before the table does.
 func (t Table[R]) all(f *Final) iter.Seq[Row[R]] {
 	return func(yield func(Row[R]) bool) {
 		var read int64
@@ -113,17 +113,17 @@ func (t Table[R]) all(f *Final) iter.Seq[Row[R]] {
 			read++
 		}
 		if f.Program != nil && read < t.Count(f) {
-			f.warnOfRows(f.Program.Series[t.id], read, t.Count(f))
+			f.refuseRows(f.Program.Series[t.id], read, t.Count(f))
 		}
 	}
 }
 
-func (f *Final) warnOfRows(table *SeriesInfo, read, written int64) {
-	remedy := "declare it with sim.DefineFullTable, and iterate over All"
+func (f *Final) refuseRows(table *SeriesInfo, read, written int64) {
+	remedy := "declare it with sim.DefineFullTable and iterate over All, or call First if a part will do"
 	if table.Full {
 		remedy = "the others were written before it was a FullTable, so start a new run"
 	}
-	f.Warn(warning.IncompleteResult, table.Name,
+	f.Warn(warning.Refused, table.Name,
 		"the model has read only %s of the %s rows of table %q, so what it computes from them "+
 			"is incomplete: %s", numeral.Group(fmt.Sprint(read)), numeral.Group(fmt.Sprint(written)),
 		table.Name, remedy)

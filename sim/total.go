@@ -154,6 +154,9 @@ func (t *Total) Previous(c *Context) Tally {
 
 // Of returns what Read would have returned at the last instant of the run.
 func (t *Total) Of(f *Final) (last Tally) {
+	if !t.perStep {
+		f.hasReadSums.Store(true)
+	}
 	eachFinalTile(f, t.kind, func(tile *Tile, state unsafe.Pointer) {
 		if tile.layer == t {
 			last = t.readAt((*totalTile)(state), f.End-1)

@@ -3,10 +3,7 @@ package sim
 import (
 	"slices"
 	"strings"
-	"sync/atomic"
-	"unsafe"
 
-	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/internal/warning"
 )
 
@@ -35,9 +32,9 @@ func (f *Final) WarmUp() Time {
 func (f *Final) Period() Duration { return max(f.End.Sub(f.WarmUp()), 0) }
 
 // WholeRun names the results that include the warm-up, since entities have added them up in their
-// states. A run with a warm-up lists the names in a warning. If the results read states without a
-// call of WholeRun, such a run warns that any result may include the warm-up. A call without names
-// says that none does.
+// states. A run with a warm-up lists the names in a warning. If the results read states, agents or
+// a total of DefineTotal without a call of WholeRun, such a run warns that any result may include
+// the warm-up. A call without names says that none does.
 func (f *Final) WholeRun(results ...string) {
 	f.remarks.reviewed = true
 	for _, name := range results {
@@ -52,10 +49,10 @@ func (f *Final) WholeRun(results ...string) {
 
 // LaterWarmUp is for a model whose handlers observe nothing before a time that a parameter gives,
 // such as params.warmup. It returns the later of that time and WarmUp, from which the results then
-// count. The run warns if the parameter overrules the scenario's warm_up.
+// count. The run fails if the parameter overrules the scenario's warm_up.
 func (f *Final) LaterWarmUp(param string, own Time) Time {
 	if 0 < f.WarmUp() && f.WarmUp() < own {
-		f.Warn(warning.WarmUp, param,
+		f.Warn(warning.Refused, param,
 			"the model's results are collected from %v, since %s is later than warm_up (%v): set %s to 0 s",
 			own, param, f.WarmUp(), param)
 	}
@@ -93,27 +90,17 @@ func (p *Program) resultsAfterWarmUp(f *Final) (map[string]any, error) {
 	if p.results == nil {
 		return nil, nil
 	}
-	var readStates atomic.Bool // the results may divide their work among f.Team
-	noting := func(each declared.FinalStates[EntityID]) declared.FinalStates[EntityID] {
-		return func(yield func(EntityID, uint16, unsafe.Pointer) bool) {
-			readStates.Store(true)
-			each(yield)
-		}
-	}
-	states, sent := f.States, f.Sent
-	defer func() { f.States, f.Sent = states, sent }()
-	f.Sent = noting(f.sent())
-	f.States = noting(states)
+	f.hasReadSums.Store(false) // The reviews of package sim have read states too.
 	results, err := p.results(f)
 	switch {
 	case len(f.remarks.wholeRun) > 0:
 		f.Warn(warning.WarmUp, "results",
 			"these results cover the whole run, including the warm-up: %s",
 			strings.Join(f.remarks.wholeRun, ", "))
-	case readStates.Load() && !f.remarks.reviewed:
+	case f.hasReadSums.Load() && !f.remarks.reviewed:
 		f.Warn(warning.WarmUp, "results",
-			"model %s computes results from the states of its entities, which may include the "+
-				"warm-up: compute those from series, or declare them with Final.WholeRun", p.Model.Name)
+			"model %s computes results from the states of its entities or from a total of "+
+				"DefineTotal, which may include the warm-up: compute those from series, or declare them with Final.WholeRun", p.Model.Name)
 	}
 	return results, err
 }

@@ -10,22 +10,15 @@ import (
 	"github.com/simnode/simnode/simtest"
 )
 
-// wantReviewed checks what Same logs about a model. An empty text asks for nothing.
+// wantReviewed checks for what Same fails a test. An empty text asks for nothing.
 func wantReviewed(t *testing.T, m sim.Model, s simtest.Scenario, want string) {
 	t.Helper()
-	log := &logger{TB: t}
-	simtest.Same(log, m, s.File(t, m))
-	if got := strings.Join(log.lines, "\n"); !strings.Contains(got, want) || len(log.lines) != min(len(want), 1) {
-		t.Errorf("Same logs %q, want %q", got, want)
+	l := &listener{TB: t}
+	simtest.Same(l, m, s.File(t, m))
+	if !strings.Contains(l.said, want) || strings.Count(l.said, ".yaml: ") != min(len(want), 1) || l.logged != "" {
+		t.Errorf("Same fails with %q and logs %q, want %q", l.said, l.logged, want)
 	}
 }
-
-type logger struct {
-	testing.TB
-	lines []string
-}
-
-func (l *logger) Logf(_ string, args ...any) { l.lines = append(l.lines, args[len(args)-1].(string)) }
 
 func TestCheckFindsARateThatDividesByTheEnd(t *testing.T) {
 	type visit struct {
@@ -64,7 +57,7 @@ func TestCheckFindsARateThatDividesByTheEnd(t *testing.T) {
 			want = "result " + name + " divides by f.End"
 		}
 		wantReviewed(t, m, simtest.Scenario{End: "20 s", Keys: simtest.Params{"warm_up": "5 s"}}, want)
-		wantReviewed(t, m, simtest.Scenario{End: "20 s"}, want)
+		wantReviewed(t, m, simtest.Scenario{End: "20 s"}, "")
 	}
 }
 
@@ -190,7 +183,11 @@ func TestCheckFindsAForkTagThatTheModelIgnores(t *testing.T) {
 			bill.Init(b, sim.Add(k, sim.Vec{}, state{Price: p.Price, Flow: p.Pumps[0].Flow}), 0, sim.None{})
 			return nil
 		})
-		wantReviewed(t, m, simtest.Scenario{End: "9 s", Params: simtest.Params{"pumps": []pump{{5}}}}, want)
+		l := &listener{TB: t}
+		simtest.Same(l, m, simtest.Scenario{End: "9 s", Params: simtest.Params{"pumps": []pump{{5}}}}.File(t, m))
+		if l.said != "" || !strings.Contains(l.logged, want) || (want == "" && l.logged != "") {
+			t.Errorf("Same fails with %q and logs %q, want it to log %q", l.said, l.logged, want)
+		}
 	}
 }
 
@@ -264,7 +261,7 @@ func TestRepeatedAndEmptyEdgesAreNamed(t *testing.T) {
 	}
 }
 
-func TestAnEndBetweenTwoPhasesIsNamed(t *testing.T) {
+func TestAnEndBetweenTwoPhasesIsRefused(t *testing.T) {
 	m := defined(func(b *sim.Builder) {
 		b.SetSteps(10*sim.Second, sim.AllAtOnce)
 		b.SetLimits(sim.Limits{Lookahead: sim.Second})
@@ -277,6 +274,6 @@ func TestAnEndBetweenTwoPhasesIsNamed(t *testing.T) {
 	for end, want := range map[string]string{
 		"22 s": "after phase hunt but before phase settle", "25 s": "end at 30s", "21 s": "", "26 s": "", "30 s": "",
 	} {
-		wantSaid(t, m, simtest.Scenario{End: end}, want)
+		wantRefused(t, m, simtest.Scenario{End: end}, want)
 	}
 }

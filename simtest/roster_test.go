@@ -100,7 +100,7 @@ func TestBadKeysAndEntitiesOutOfTurnAreRefused(t *testing.T) {
 }
 
 func TestRowsWithoutAKeyAreNotGroupedSilently(t *testing.T) {
-	wantSaid(t, defined(func(b *sim.Builder) {
+	wantRefused(t, defined(func(b *sim.Builder) {
 		kind := sim.DefineKind[int](b, "unit", "")
 		staff := sim.NewRoster(b, "the staff", sim.RowsOf(employee{Boss: "bo"}, employee{}, employee{}))
 		byBoss := sim.GroupRows(staff, func(e employee) string { return e.Boss })

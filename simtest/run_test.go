@@ -52,6 +52,21 @@ func wantSaid(t *testing.T, m sim.Model, s simtest.Scenario, want string) {
 	}
 }
 
+// wantRefused checks for what Run ends a test. An empty text asks for a run without any warning.
+func wantRefused(t *testing.T, m sim.Model, s simtest.Scenario, want string) {
+	t.Helper()
+	l := &listener{TB: t}
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		simtest.Run(l, m, s)
+	}()
+	<-done
+	if !strings.Contains(l.said, want) || (want == "" && l.said+l.logged != "") {
+		t.Errorf("the run fails with %q and logs %q, want %q", l.said, l.logged, want)
+	}
+}
+
 func TestRunPassesValuesOfEveryKind(t *testing.T) {
 	type stop struct {
 		Name string       `col:"name"`
@@ -85,11 +100,12 @@ func TestRunPassesValuesOfEveryKind(t *testing.T) {
 	wantSaid(t, m, simtest.Scenario{End: "1 d", Params: simtest.Params{"sigth": "1 m"}}, `did you mean "sight"`)
 }
 
-func TestResultsReadAllRowsOrTheRunWarns(t *testing.T) {
+func TestResultsReadAllRowsOrTheRunFails(t *testing.T) {
 	type entry struct {
 		Odd    int8   `col:"odd"`
 		Parity string `col:"parity" size:"4"`
 	}
+	read := func(some sim.Table[entry], f *sim.Final) int { return len(some.First(f, 200_000)) }
 	m := defined(func(b *sim.Builder) {
 		some := sim.DefineTable[entry](b, "some", "")
 		all := sim.DefineFullTable[entry](b, "all", "")
@@ -105,16 +121,17 @@ func TestResultsReadAllRowsOrTheRunWarns(t *testing.T) {
 					odd++
 				}
 			}
-			return map[string]any{"odd": odd, "some": len(some.Rows(f)), "first": len(all.First(f, 3))}, nil
+			return map[string]any{"odd": odd, "some": read(some, f), "first": len(all.First(f, 3))}, nil
 		})
 	})
 	r := simtest.Run(t, m, simtest.Scenario{End: "300000 s"})
-	if got := fmt.Sprint(r.Results); got != "map[first:3 odd:150000 some:100000]" || len(r.Warnings) != 1 ||
-		!strings.Contains(r.Warnings[0], `100,000 of the 300,000 rows of table "some"`) {
+	if got := fmt.Sprint(r.Results); got != "map[first:3 odd:150000 some:100000]" || len(r.Warnings) > 0 {
 		t.Errorf("got %s with %q", got, r.Warnings)
 	}
-	wantSaid(t, m, simtest.Scenario{End: "100000 s"}, "")
-	wantSaid(t, m, simtest.Scenario{End: "100001 s", Keys: simtest.Params{"warm_up": "99990 s"}}, "only 10 of the 11 rows")
+	read = func(some sim.Table[entry], f *sim.Final) int { return len(some.Rows(f)) }
+	wantRefused(t, m, simtest.Scenario{End: "100000 s"}, "")
+	wantRefused(t, m, simtest.Scenario{End: "100001 s"}, "declare it with sim.DefineFullTable")
+	wantRefused(t, m, simtest.Scenario{End: "100001 s", Keys: simtest.Params{"warm_up": "99990 s"}}, "only 10 of the 11 rows")
 }
 
 func TestTextIsNeverCutShort(t *testing.T) {

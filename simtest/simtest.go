@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/run/compare"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -20,8 +21,8 @@ import (
 // equal runs.
 //
 // A last run undoes and repeats its events. If only that run differs, and the model does not allow
-// speculation, the message is logged and the test passes. The same holds for each broken promise
-// that the command check warns of, such as a label that changes a state.
+// speculation, the message is logged and the test passes. The test fails for whatever else the
+// command check refuses, such as a label that changes a state.
 func Same(t testing.TB, m sim.Model, file string, regions ...int) {
 	t.Helper()
 	setup := func() (*sim.Program, error) {
@@ -36,8 +37,12 @@ func Same(t testing.TB, m sim.Model, file string, regions ...int) {
 		t.Errorf("%s: %v", file, err)
 		return
 	}
-	for _, warning := range compare.Review(t.Context(), setup, result) {
-		t.Logf("%s: %s", file, warning)
+	for _, line := range compare.Review(t.Context(), setup, result) {
+		if found := warning.Read(line); found.Code == warning.Refused {
+			t.Errorf("%s: %s", file, found.Text)
+		} else {
+			t.Logf("%s: %s", file, line)
+		}
 	}
 	if result.Unrepeatable != "" {
 		t.Logf("%s: %s", file, result.Unrepeatable)

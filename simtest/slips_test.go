@@ -5,12 +5,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/run/compare"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/simtest"
 )
 
-func TestSlipsOfAModelAreWarnings(t *testing.T) {
+func TestSlipsOfAModelAreRefused(t *testing.T) {
 	idle := func(*sim.Context) {}
 	for want, setup := range map[string]func(b *sim.Builder){
 		`Event.Init of event "tick" during the run`: func(b *sim.Builder) {
@@ -42,10 +41,81 @@ func TestSlipsOfAModelAreWarnings(t *testing.T) {
 			net, _ := sim.DefineNetwork(b, sim.NetworkSpec{Name: "roads", Edges: []sim.Edge{{From: "a", To: "b"}}})
 			net.Edges()[0].Length = 5
 		},
-		`all 2 queues have the label "north"`: banks(0),
-		`has got the label "south"`:           banks(1),
+		`has got the label "south"`: banks(1),
 	} {
-		wantSaid(t, defined(setup), simtest.Scenario{End: "2 s"}, want)
+		wantRefused(t, defined(setup), simtest.Scenario{End: "2 s"}, want)
+	}
+}
+
+func TestSettingsWithoutEffectAreNotRefused(t *testing.T) {
+	for want, setup := range map[string]func(b *sim.Builder){
+		`all 2 queues have the label "north"`: banks(0),
+		"LocalSends has no effect": func(b *sim.Builder) {
+			every(b, sim.Second, func(*sim.Context) {})
+			b.SetLimits(sim.Limits{LocalSends: true})
+		},
+	} {
+		got := strings.Join(simtest.Run(t, defined(setup), simtest.Scenario{End: "2 s"}).Warnings, "\n")
+		if !strings.Contains(got, want) || !strings.Contains(got, "[unused-input") {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestAnOverdrawnFieldIsRefusedUnlessItMayBeNegative(t *testing.T) {
+	for want, allow := range map[string]func(*sim.CellField){
+		"AllowNegative": func(*sim.CellField) {},
+		"":              (*sim.CellField).AllowNegative,
+	} {
+		wantRefused(t, defined(func(b *sim.Builder) {
+			food := sim.DefineField(b, "food", "", sim.Lattice{Width: 1, Height: 1})
+			allow(food)
+			every(b, sim.Second, func(c *sim.Context) { food.Add(c, sim.Cell{}, -1) })
+		}), simtest.Scenario{End: "2 s"}, want)
+	}
+}
+
+func TestOnlyWhatTheModelAddsUpMayIncludeTheWarmUp(t *testing.T) {
+	type parts struct {
+		coins      sim.Kind[int]
+		step, ever *sim.Total
+		group      *sim.Group
+	}
+	const doubt = "may include the warm-up"
+	for name, c := range map[string]struct {
+		read func(*sim.Final, parts)
+		want string
+	}{
+		"a step total": {func(f *sim.Final, p parts) { p.step.Of(f) }, ""},
+		"a group":      {func(f *sim.Final, p parts) { p.group.Of(f) }, ""},
+		"a total":      {func(f *sim.Final, p parts) { p.ever.Of(f) }, doubt},
+		"states":       {func(f *sim.Final, p parts) { sim.Each(f, p.coins, func(sim.EntityID, *int) {}) }, doubt},
+	} {
+		m := defined(func(b *sim.Builder) {
+			b.SetSteps(sim.Second, sim.AllAtOnce)
+			p := parts{coins: sim.DefineKind[int](b, "coin", "")}
+			p.step = sim.DefineStepTotal(b, "heads", "", "")
+			p.ever = sim.DefineTotal(b, "tosses", "", "")
+			p.group = sim.DefineGroup(b, "purse", p.coins.Set())
+			sim.OnPhase(p.coins, sim.DefinePhase(b, "toss"), func(c *sim.Context, _ *int) { p.step.Add(c, 1) })
+			sim.Add(p.coins, sim.Vec{}, 0)
+			b.Results(func(f *sim.Final) (map[string]any, error) { c.read(f, p); return nil, nil })
+		})
+		t.Run(name, func(t *testing.T) {
+			wantSaid(t, m, simtest.Scenario{End: "20 s", Keys: simtest.Params{"warm_up": "5 s"}}, c.want)
+		})
+	}
+}
+
+func TestAWarmUpThatAParameterOverrulesIsRefused(t *testing.T) {
+	for own, want := range map[sim.Duration]string{0: "", 9 * sim.Second: "set params.warmup to 0 s"} {
+		wantRefused(t, defined(func(b *sim.Builder) {
+			every(b, sim.Second, func(*sim.Context) {})
+			b.Results(func(f *sim.Final) (map[string]any, error) {
+				f.LaterWarmUp("params.warmup", sim.Time(own))
+				return nil, nil
+			})
+		}), simtest.Scenario{End: "20 s", Keys: simtest.Params{"warm_up": "5 s"}}, want)
 	}
 }
 
@@ -69,7 +139,7 @@ func banks(label int) func(b *sim.Builder) {
 	}
 }
 
-func TestAParameterInLowerCaseIsNamed(t *testing.T) {
+func TestAParameterInLowerCaseIsRefused(t *testing.T) {
 	type params struct {
 		waning sim.Duration `default:"2 s"`
 	}
@@ -77,23 +147,7 @@ func TestAParameterInLowerCaseIsNamed(t *testing.T) {
 		every(b, sim.Second+p.waning, func(*sim.Context) {})
 		return nil
 	})
-	wantSaid(t, m, simtest.Scenario{End: "1 s"}, "params.waning: it is unexported")
-}
-
-func TestCheckNamesAPublicationThatErasesAttributes(t *testing.T) {
-	m := defined(func(b *sim.Builder) {
-		b.SetSpace(sim.Space{Kind: sim.Earth})
-		health := sim.DefinePublic[bool](b)
-		every(b, sim.Second, func(c *sim.Context) {
-			health.Publish(c, sim.At(c.Position()), true)
-			c.Publish(sim.At(c.Position()))
-		})
-	})
-	setup := func() (*sim.Program, error) { return sim.NewProgram(m, m.NewParams(), sim.Space{}, 1, 1) }
-	result, err := compare.Runs(t.Context(), setup, nil, nil)
-	if err != nil || !strings.Contains(strings.Join(result.Warnings, ""), "erases the attributes") {
-		t.Errorf("got %q and %v", result.Warnings, err)
-	}
+	wantRefused(t, m, simtest.Scenario{End: "1 s"}, "params.waning: it is unexported")
 }
 
 // keepsLists checks that thousands of lists keep their contents, even if the handler appends to them.

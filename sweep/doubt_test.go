@@ -29,8 +29,8 @@ import (
 
 type oddParams struct {
 	Text string `default:""`
-	// Twice sets the end a second time, which the engine warns of.
-	Twice bool `default:"false"`
+	// Local sets a limit without effect, which the engine warns of.
+	Local bool `default:"false"`
 	// While the file Hang exists, some runs hang at the place that Where names. With "always",
 	// every setup hangs.
 	Hang  string `default:""`
@@ -47,9 +47,8 @@ func odd() sim.Model {
 			}
 		}
 		hang("setup")
-		if b.SetEnd(sim.Time(sim.Second)); p.Twice {
-			b.SetEnd(sim.Time(u * float64(sim.Hour)))
-		}
+		b.SetEnd(sim.Time(sim.Second))
+		b.SetLimits(sim.Limits{LocalSends: p.Local})
 		type state struct{ X float64 }
 		kind := sim.DefineKind[state](b, "thing", "")
 		sim.Add(kind, sim.Vec{}, state{})
@@ -174,10 +173,10 @@ func TestWarningsOfInputAndRunsAreShownOnce(t *testing.T) {
 }
 
 func TestWarningsOfTheEngineReachTheSummary(t *testing.T) {
-	s, out := oddSweep(t, "replications: 3, outputs: [u], vary: {params.twice: [false, true]}"), t.TempDir()
+	s, out := oddSweep(t, "replications: 3, outputs: [u], vary: {params.local: [false, true]}"), t.TempDir()
 	for _, how := range []string{"new", "from the ledger"} {
 		result, _ := ran(t, s, Options{Out: out})
-		if w := result.Warnings; len(w) != 1 || !strings.HasSuffix(w[0], "(in 3 of 6 runs, first in replication 0 of point 1) [doubtful-call]") {
+		if w := result.Warnings; len(w) != 1 || !strings.HasSuffix(w[0], "(in 3 of 6 runs, first in replication 0 of point 1) [unused-input: Limits.LocalSends]") {
 			t.Errorf("%s: %q", how, w)
 		}
 	}

@@ -53,7 +53,7 @@ type model struct {
 	demand    sim.Sample
 	shortages sim.Counter
 	shedAt    sim.LabeledGauge
-	log       sim.Table[incident]
+	log       sim.FullTable[incident]
 }
 
 func setup(b *sim.Builder, p *Params) error {
@@ -117,7 +117,7 @@ func (m *model) defineSeries(b *sim.Builder, islands int) {
 	m.short = sim.DefineGauge(b, "short", "", "1 while any load is unserved", 0)
 	m.shortages = sim.DefineCounter(b, "shortages", "", "periods with unserved load")
 	m.shedAt = sim.DefineLabeledGauge(b, "shed", "MW", "load that the buses have shed", m.busNames())
-	m.log = sim.DefineTable[incident](b, "incidents", "faults and their consequences")
+	m.log = sim.DefineFullTable[incident](b, "incidents", "faults and their consequences")
 	if b.PeekEnd() > sim.Time(sim.Day) {
 		b.Plot("Capacity and load", "capacity", "daily_peak")
 	}

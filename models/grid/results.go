@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"html"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -56,19 +55,20 @@ func (m *model) results(f *sim.Final) (map[string]any, error) {
 	if len(m.Faults) == 0 {
 		return results, nil
 	}
-	rows := m.log.Rows(f)
-	for _, what := range []incidentKind{lineFault, breakerOpened, islanded, loadShed, agentLost} {
-		var first any
-		if i := slices.IndexFunc(rows, func(r sim.Row[incident]) bool { return r.Row.kind() == what }); i >= 0 {
-			first = float64(rows[i].Time) / float64(sim.Millisecond)
+	first := map[incidentKind]any{}
+	for r := range m.log.All(f) {
+		if what := r.Row.kind(); first[what] == nil {
+			first[what] = float64(r.Time) / float64(sim.Millisecond)
 		}
-		results[string(what)+"_ms"] = first
+	}
+	for _, what := range []incidentKind{lineFault, breakerOpened, islanded, loadShed, agentLost} {
+		results[string(what)+"_ms"] = first[what]
 	}
 	return results, nil
 }
 
 func (m *model) pictures(f *sim.Final) ([]sim.Picture, error) {
-	return drawIncidents(f, m.log, m.describe, incident.colour), nil
+	return drawIncidents(f, m.log.Table, m.describe, incident.colour), nil
 }
 
 // drawIncidents draws the first incidents, if there are any, each with its place in the run.

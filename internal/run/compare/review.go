@@ -12,7 +12,7 @@ import (
 )
 
 // Review tests the promises of a model that equal runs cannot show to be broken, and returns a
-// warning for each that it breaks. agreed is what Runs has returned for the same setup.
+// refusal for each that it breaks, among other warnings. agreed is what Runs has returned for the same setup.
 //
 // Some tests give the model values that it would never meet. So a test in which the model fails or
 // panics has found nothing.
@@ -50,6 +50,10 @@ func (r *review) warn(code, subject, format string, args ...any) {
 	if line := warning.Markf(code, subject, format, args...); !slices.Contains(r.warnings, line) {
 		r.warnings = append(r.warnings, line)
 	}
+}
+
+func (r *review) refuse(subject, format string, args ...any) {
+	r.warn(warning.Refused, subject, format, args...)
 }
 
 // params lists the model's parameters.
@@ -105,7 +109,7 @@ func (r *review) testPeekEnd() {
 	}
 	// The scenario may hold more than parameters, such as inputs.
 	if same, err := digestWith(o.End); err == nil && same != later {
-		r.warn(warning.DoubtfulCall, "Builder.PeekEnd", "a later end changes what happens before "+
+		r.refuse("Builder.PeekEnd", "a later end changes what happens before "+
 			"the present one, so a run that is continued to a later end would be wrong: call "+
 			"Builder.End in setup, instead of Builder.PeekEnd")
 	}
@@ -122,7 +126,7 @@ func (r *review) testMembers() {
 	}
 	*p.Declared().KeepMembers = true
 	if digest, err := r.digestAt(p, sim.Never); err == nil && digest != r.digest {
-		r.warn(warning.DoubtfulCall, "Group.Members", "a handler reads the list of Group.Members "+
+		r.refuse("Group.Members", "a handler reads the list of Group.Members "+
 			"after Leave or Remove has reordered it, and so meets a member twice: leave after the "+
 			"loop, or copy the list with slices.Clone")
 	}

@@ -18,7 +18,8 @@ import (
 
 // testForkTags finds the parameters with fork:"yes" that shape the beginning of a run, but whose
 // change has no effect on a fork. The fork is taken just after the start, so that the change has
-// the whole run in which to act.
+// the whole run in which to act. The tag may still be right, since the handlers may read the
+// parameter only in other scenarios.
 func (r *review) testForkTags() {
 	variants := r.forkVariants()
 	if len(variants) == 0 || r.original.Fork.Planner != nil || r.original.End <= 1 {
@@ -53,7 +54,7 @@ func (r *review) testForkTags() {
 				return hash == unchanged[stop-1]
 			}
 			if r.fork(image, v.params, isSame) {
-				r.warn(warning.WrongTag, v.name, `%s has the tag fork:"yes" and shapes the start of a `+
+				r.warn(warning.ForkInPart, v.name, `%s has the tag fork:"yes" and shapes the start of a `+
 					"run, but a change of it has no effect on a fork of this scenario: apply it in "+
 					"sim.OnFork, or remove the tag", v.name)
 			}

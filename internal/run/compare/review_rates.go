@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
@@ -15,19 +14,15 @@ import (
 
 // testRates finds the results that divide a total of a series by Final.End. Such a result changes
 // with the totals and with the end, but not if both are doubled, which would change a division by
-// Final.Period. Any scenario can set a warm-up, so the test assumes one.
+// Final.Period. Without a warm-up, both divisions are right.
 func (r *review) testRates(final func() *sim.Final) {
 	f := final()
 	p := f.Program
 	// A scenario's own results are checked when they are compiled.
-	if p.ResultsInfo() != nil || f.End < 64 || f.End > sim.Never/2 {
+	if p.ResultsInfo() != nil || p.WarmUp == 0 || f.End < 64 || f.End > sim.Never/2 {
 		return
 	}
-	defer func(warmUp sim.Time) {
-		p.WarmUp = warmUp
-		numbersOf(final()) // The model's last call has true values.
-	}(p.WarmUp)
-	p.WarmUp = f.End / 4
+	defer func() { numbersOf(final()) }() // The model's last call has true values.
 	numbersWith := func(end sim.Time, m sim.Measured) map[string]float64 {
 		altered := final()
 		altered.End = end
@@ -49,8 +44,8 @@ func (r *review) testRates(final func() *sim.Final) {
 		return
 	}
 	others := wording.MoreLikeIt(len(rates) - 1)
-	r.warn(warning.WarmUp, rates[0], "result %s%s divides by f.End, but its series leaves out the "+
-		"warm-up, so it is wrong in a scenario with warm_up: divide by f.Period()", rates[0], others)
+	r.refuse(rates[0], "result %s%s divides by f.End, but its series leaves out the "+
+		"warm-up: divide by f.Period()", rates[0], others)
 }
 
 // numbersOf returns the numbers among the results by their paths, or none if the results fail.

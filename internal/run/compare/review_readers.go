@@ -7,7 +7,6 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/run/host"
-	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
@@ -43,7 +42,7 @@ func (r *review) testReaders() {
 		return
 	}
 	if out.Digest != r.digest && len(r.warnings) == known {
-		r.warn(warning.DoubtfulCall, "drawing", "a label, an attribute, a figure or a detail changes "+
+		r.refuse("drawing", "a label, an attribute, a figure or a detail changes "+
 			"a variable that handlers read, so watching a run changes its results: let it only read")
 	}
 	r.testResults(simulation.Final(out), out)
@@ -120,7 +119,7 @@ func (r *review) testDrawing(p *sim.Program, out *node.Outcome) {
 			try(func() { d.call(id, state) })
 			if after = encode(after[:0], kind, state); !bytes.Equal(before, after) {
 				name := p.Kinds[kind].Name
-				r.warn(warning.DoubtfulCall, name, "%s changes the state of kind %s, so watching a "+
+				r.refuse(name, "%s changes the state of kind %s, so watching a "+
 					"run changes its results: work on a copy of the state and its slices", d.name, name)
 				before = append(before[:0], after...)
 			}
@@ -138,7 +137,7 @@ func (r *review) testResults(f *sim.Final, out *node.Outcome) {
 		after := hashStates(p, out)
 		for kind, k := range p.Kinds {
 			if before[kind] != after[kind] {
-				r.warn(warning.DoubtfulCall, k.Name, "the function for %s changes the states of kind "+
+				r.refuse(k.Name, "the function for %s changes the states of kind "+
 					"%s, so what is read or run afterwards differs between one process and nodes: work "+
 					"on a copy of the state and its slices", what, k.Name)
 			}
@@ -189,7 +188,7 @@ func (r *review) testWarner() {
 		try(func() { given.Addr().Interface().(sim.Warner).Warnings() })
 		for _, p := range r.params() {
 			if wasEqual[p.Path] && !isKept(p.Index) {
-				r.warn(warning.DoubtfulCall, "params."+p.Path, "the method Warnings changes params.%s, "+
+				r.refuse("params."+p.Path, "the method Warnings changes params.%s, "+
 					"but a sweep calls it for only some points: work on a copy, or move the change "+
 					"to setup", p.Path)
 			}

@@ -16,7 +16,7 @@ type param struct {
 	isColumn bool
 }
 
-// promises returns a warning for each tag added or fork that cannot do what it says.
+// promises returns a refusal for each tag added or fork that cannot do what it says.
 func promises(t reflect.Type) (warnings []string) {
 	all := paramsOf(t, "", "")
 	for _, p := range all {
@@ -29,7 +29,7 @@ func promises(t reflect.Type) (warnings []string) {
 				"but they get the default %q: make zero the default and the old behaviour, let it need "+
 				"another addition, or remove the tag", p.Tag.Get("default")))
 		}
-		warnings = append(warnings, about(p.owner, p.StructField, flaws)...)
+		warnings = append(warnings, findings{flaws: flaws}.about(p.owner, p.StructField)...)
 	}
 	return warnings
 }

@@ -4,6 +4,8 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+
+	"github.com/simnode/simnode/internal/warning"
 )
 
 func TestTagsWithoutEffectAreNamed(t *testing.T) {
@@ -22,6 +24,19 @@ func TestTagsWithoutEffectAreNamed(t *testing.T) {
 		got := strings.Join(Fields(reflect.StructOf([]reflect.StructField{field})), "\n")
 		if !strings.Contains(got, want) || want == "" && got != "" {
 			t.Errorf("%s: got %q, want %q", tags, got, want)
+		}
+	}
+}
+
+func TestOnlyATagThatCannotBeAnotherLibrarysIsRefused(t *testing.T) {
+	for tags, want := range map[reflect.StructTag]bool{
+		`defualt:"2"`: true, `units:"m"`: true, `Min:"1"`: true, `key:"true"`: true,
+		`gorm:"index"`: false, `env:"RATE"`: false, `form:"rate"`: false, `df:"rate"`: false,
+	} {
+		field := reflect.StructField{Name: "Rate", Type: reflect.TypeFor[int](), Tag: tags}
+		got := warning.Refusals(Fields(reflect.StructOf([]reflect.StructField{field})))
+		if isRefused := len(got) > 0; isRefused != want {
+			t.Errorf("%s: refusals %q", tags, got)
 		}
 	}
 }
