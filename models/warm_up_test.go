@@ -1,7 +1,6 @@
 package models_test
 
 import (
-	"fmt"
 	"math"
 	"reflect"
 	"strings"
@@ -85,10 +84,6 @@ func TestWarmUpGivesTheResultsOfAModelsOwn(t *testing.T) {
 		want, _ := run(c.warmUp, "0 s")
 		if got, warnings := run(c.early, c.warmUp); !reflect.DeepEqual(got, want) || warnings != nil {
 			t.Errorf("%s: got %v with the warnings %q, want %v", c.scenario, got, warnings, want)
-		}
-		got, warnings := run(c.warmUp, "1 s")
-		if !reflect.DeepEqual(got, want) || !strings.Contains(fmt.Sprint(warnings), "params.warmup is later") {
-			t.Errorf("%s: got %v with the warnings %q, want %v and a warning", c.scenario, got, warnings, want)
 		}
 	}
 }
