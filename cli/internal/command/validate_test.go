@@ -27,18 +27,18 @@ func TestValidateShowsTheWarningsOfRunAndSweep(t *testing.T) {
 }
 
 func TestValidateShowsTheWarningsOfSetup(t *testing.T) {
-	m := sim.Define(sim.Model{Name: "twice"}, func(b *sim.Builder, _ *struct{}) error {
+	m := sim.Define(sim.Model{Name: "doubting"}, func(b *sim.Builder, _ *struct{}) error {
 		b.SetEnd(sim.Time(sim.Second))
-		b.SetEnd(sim.Time(sim.Hour))
+		b.Warnf("the map is old")
 		sim.Add(sim.DefineKind[struct{ N int }](b, "thing", ""), sim.Vec{}, struct{ N int }{})
 		return nil
 	})
-	dir := tempDirWith(t, map[string]string{"s.yaml": "model: twice\n"})
+	dir := tempDirWith(t, map[string]string{"s.yaml": "model: doubting\n"})
 	file := filepath.Join(dir, "s.yaml")
 	for _, args := range [][]string{{"validate", file}, {"run", file, "--out", filepath.Join(dir, "o")}} {
 		var out, errs strings.Builder
 		code := Run(t.Context(), append([]string{"simnode"}, args...), &out, &errs, m)
-		if text := out.String() + errs.String(); code != Done || strings.Count(text, "setup calls SetEnd") != 1 {
+		if text := out.String() + errs.String(); code != Done || strings.Count(text, "the map is old") != 1 {
 			t.Errorf("%s: exit %d: %s", args[0], code, text)
 		}
 	}
