@@ -12,16 +12,17 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// topic is a kind of action for which a new run is refused at its end, and a stored run warns.
+// topic is a kind of action that a handler takes by mistake. Most fail a new run at its end.
 type topic int
 
-// These values are stored in checkpoints, which may also have warnings on the unnamed topics.
+// These values are stored in checkpoints, which may also have a warning on the unnamed topic.
 const (
 	_ topic = iota
 	missingStop
 	missingStart
 	invertedBox
-	_
+	// stopAtZero is a motion of time 0 that lacks its Stop, or else is meant to take no time.
+	stopAtZero
 	topics
 )
 
@@ -63,7 +64,11 @@ func (r *region) warn(t topic, format string, args ...any) {
 	}
 	f := r.currentFailure()
 	f.Reason = fmt.Sprintf(format, args...)
-	r.warnings.first[t] = remark{f.Time, f.key, f.seq, warning.Mark(warning.Refused, "", f.Error())}
+	code := warning.Refused
+	if t == stopAtZero {
+		code = warning.DoubtfulValue
+	}
+	r.warnings.first[t] = remark{f.Time, f.key, f.seq, warning.Mark(code, "", f.Error())}
 }
 
 // warnOfOverdraft notes the warning that a field has fallen below 0. Every holder of the tile calls

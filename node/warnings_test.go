@@ -6,6 +6,7 @@ import (
 	"testing"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
@@ -41,6 +42,24 @@ func TestDoubtfulActionsAreNamedOnce(t *testing.T) {
 			if c.want == "" && got != "" || c.want != "" && (!strings.Contains(got, c.want) || !placed || strings.Contains(got, "\n")) {
 				t.Errorf("%s, %d regions: warnings %q, want %q", name, regions, got, c.want)
 			}
+		}
+	}
+}
+
+func TestAMotionThatStopsAtZeroIsRefusedOnlyLater(t *testing.T) {
+	publish := func(c *sim.Context) { c.Publish(sim.Motion{Start: c.Now(), From: c.Position(), Vel: sim.Vec{X: 1}}) }
+	y := &script{Space: torus(100, 100), Limits: sim.Limits{Lookahead: sim.Second}}
+	y.Actors = []actor{{
+		Start: func(c *sim.Context, _ *actorState, p *modelDefs) {
+			publish(c)
+			p.cue.Schedule(c, 5*sim.Second, 0)
+		},
+		Cue: func(c *sim.Context, _ *actorState, _ *modelDefs, _ int64) { publish(c) },
+	}}
+	for end, want := range map[sim.Duration]int{2 * sim.Second: 0, 9 * sim.Second: 1} {
+		got := mustRun(t, y.program(t, end), node.Options{}).Warnings
+		if len(got) != 1+want || len(warning.Refusals(got)) != want {
+			t.Errorf("up to %v: warnings %q, want %d refusals", end, got, want)
 		}
 	}
 }

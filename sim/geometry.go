@@ -104,7 +104,7 @@ type Motion struct {
 	// Start is when the segment begins, at From.
 	Start Time
 	// Stop is when the movement ends, or Never. Leaving it out of a motion with a velocity fails
-	// the run.
+	// the run, or at time 0 gets a warning.
 	Stop Time
 	// From is the position at Start.
 	From Vec
