@@ -12,16 +12,17 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// topic is a kind of action that a handler may take, but probably takes by mistake.
+// topic is a kind of action that a handler takes by mistake. Most fail a new run at its end.
 type topic int
 
-// These values are stored in checkpoints.
+// These values are stored in checkpoints, which may also have a warning on the unnamed topic.
 const (
-	clippedBox topic = iota
+	_ topic = iota
 	missingStop
 	missingStart
 	invertedBox
-	noKinds
+	// stopAtZero is a motion of time 0 that lacks its Stop, or else is meant to take no time.
+	stopAtZero
 	topics
 )
 
@@ -63,7 +64,11 @@ func (r *region) warn(t topic, format string, args ...any) {
 	}
 	f := r.currentFailure()
 	f.Reason = fmt.Sprintf(format, args...)
-	r.warnings.first[t] = remark{f.Time, f.key, f.seq, warning.Mark(warning.DoubtfulCall, "", f.Error())}
+	code := warning.Refused
+	if t == stopAtZero {
+		code = warning.DoubtfulValue
+	}
+	r.warnings.first[t] = remark{f.Time, f.key, f.seq, warning.Mark(code, "", f.Error())}
 }
 
 // warnOfOverdraft notes the warning that a field has fallen below 0. Every holder of the tile calls

@@ -1,17 +1,17 @@
 package node_test
 
 import (
-	"math"
 	"slices"
 	"strings"
 	"testing"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
 
-func TestDoubtfulActionsAreWarnedOfOnce(t *testing.T) {
+func TestDoubtfulActionsAreNamedOnce(t *testing.T) {
 	east := sim.Vec{X: 1}
 	for name, c := range map[string]struct {
 		do   func(c *sim.Context)
@@ -23,12 +23,12 @@ func TestDoubtfulActionsAreWarnedOfOnce(t *testing.T) {
 		"a motion since 0": {func(c *sim.Context) {
 			c.Publish(sim.Motion{Stop: sim.Never, From: at(1, 1), Vel: east})
 		}, ""},
-		"a wide box":      {func(c *sim.Context) { c.Within(around(c.Position(), 4), sim.AnyKind) }, "raise Limits.Range to 5.7 "},
-		"an inverted box": {func(c *sim.Context) { c.Within(around(c.Position(), -1), sim.AnyKind) }, "Min exceeds its Max"},
-		"no kinds":        {func(c *sim.Context) { c.Near(1, 0) }, "empty set of kinds"},
-		"a box that just fits": {func(c *sim.Context) {
-			c.Within(around(c.Position(), 5/math.Sqrt2), sim.AnyKind)
+		"a whole lap": {func(c *sim.Context) {
+			c.Publish(sim.Motion{Stop: sim.Never, From: c.Position(), Vel: sim.Vec{X: 100}})
 		}, ""},
+		"a wide box":      {func(c *sim.Context) { c.Within(around(c.Position(), 4), sim.AnyKind) }, ""},
+		"an inverted box": {func(c *sim.Context) { c.Within(around(c.Position(), -1), sim.AnyKind) }, "Min exceeds its Max"},
+		"no kinds":        {func(c *sim.Context) { c.Near(1, 0) }, ""},
 	} {
 		y := &script{Space: torus(100, 100), Limits: sim.Limits{Lookahead: sim.Second, Range: 5}}
 		for i := range 10 {
@@ -42,6 +42,24 @@ func TestDoubtfulActionsAreWarnedOfOnce(t *testing.T) {
 			if c.want == "" && got != "" || c.want != "" && (!strings.Contains(got, c.want) || !placed || strings.Contains(got, "\n")) {
 				t.Errorf("%s, %d regions: warnings %q, want %q", name, regions, got, c.want)
 			}
+		}
+	}
+}
+
+func TestAMotionThatStopsAtZeroIsRefusedOnlyLater(t *testing.T) {
+	publish := func(c *sim.Context) { c.Publish(sim.Motion{Start: c.Now(), From: c.Position(), Vel: sim.Vec{X: 1}}) }
+	y := &script{Space: torus(100, 100), Limits: sim.Limits{Lookahead: sim.Second}}
+	y.Actors = []actor{{
+		Start: func(c *sim.Context, _ *actorState, p *modelDefs) {
+			publish(c)
+			p.cue.Schedule(c, 5*sim.Second, 0)
+		},
+		Cue: func(c *sim.Context, _ *actorState, _ *modelDefs, _ int64) { publish(c) },
+	}}
+	for end, want := range map[sim.Duration]int{2 * sim.Second: 0, 9 * sim.Second: 1} {
+		got := mustRun(t, y.program(t, end), node.Options{}).Warnings
+		if len(got) != 1+want || len(warning.Refusals(got)) != want {
+			t.Errorf("up to %v: warnings %q, want %d refusals", end, got, want)
 		}
 	}
 }
