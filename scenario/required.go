@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"github.com/simnode/simnode/internal/base/callsite"
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -20,8 +19,7 @@ type Requirer interface {
 // an earlier release has stored keeps the default.
 func (l *loader) checkRequired() {
 	r, ok := l.params.(Requirer)
-	isSpared := l.options.Rules != 0 && l.options.Rules < ruleset.Refusals
-	if !ok || isSpared {
+	if !ok || l.isSpared() {
 		return
 	}
 	defer func() {

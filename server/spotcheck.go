@@ -7,7 +7,7 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/compat"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/saved"
@@ -88,7 +88,7 @@ func (r *rank) spotCheck(ctx context.Context, p *plan.Plan, end *ending) (*endin
 	rules := was.RuleVersion()
 	if r.store.isUncorrected(newest) || (newest == nil && r.store.corrected != "") {
 		was = nil // The job starts from its scenario.
-		rules = compat.RepeatRules
+		rules = ruleset.Spared
 		r.run.Spec.Rules = rules
 	}
 	if err == nil && from == "" && end == nil && r.store.corrected == "" && p.Refusal != nil {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/compat"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
@@ -46,7 +47,7 @@ func (w *workspace) askRepeat(ctx context.Context, how saved.Resume) error {
 		return nil // The spot check says that the results are mixed.
 	}
 	s := &d.Settings
-	s.Rules = max(s.Rules, compat.RepeatRules)
+	s.Rules = max(s.Rules, ruleset.Spared)
 	s.Hash = p.HexHash()
 	s.Declarations = p.Declarations
 	if hasWork {

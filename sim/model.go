@@ -260,7 +260,8 @@ func (b *Builder) SetEnd(t Time) {
 // SetStopEvery lets entities end the run: the run ends at the first multiple of d after an entity
 // has called Context.Stop. Without SetStopEvery, Context.Stop is a breach.
 func (b *Builder) SetStopEvery(d Duration) {
-	b.refuseIfReplaced("SetStopEvery", b.prog.StopEvery != 0 && b.prog.StopEvery != d)
+	// A second call loses nothing if it keeps all times of the first.
+	b.refuseIfReplaced("SetStopEvery", d > 0 && b.prog.StopEvery%d != 0)
 	if d <= 0 {
 		b.errorf("stop every %v: the duration must be above 0", d)
 		return

@@ -16,7 +16,6 @@ import (
 
 	"github.com/simnode/simnode/internal/base/resultpath"
 	"github.com/simnode/simnode/internal/base/spare"
-	"github.com/simnode/simnode/internal/compat"
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/recovery/arithmetic"
 	"github.com/simnode/simnode/internal/run/spotcheck"
@@ -264,7 +263,7 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 	row.Events, row.Digest = result.Events, fmt.Sprintf("%016x", result.Digest)
 	row.Random = draws.found()
 	row.Corrections = len(r.Template.Model.Corrections)
-	row.Rules = max(r.rules(), compat.RepeatRules)
+	row.Rules = max(r.rules(), ruleset.Spared)
 	row.RoundedSums = r.roundsSums()
 	row.Arithmetic = arithmetic.Of(r.Template.Model)
 	if len(r.Template.Factors) > 0 {

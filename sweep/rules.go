@@ -9,7 +9,6 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/base/version"
-	"github.com/simnode/simnode/internal/compat"
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
 )
@@ -27,7 +26,7 @@ func (r Row) stamp() stamp { return stamp{r.Corrections, r.ruleVersion()} }
 
 // isCurrent reports whether rows with the stamp lack no correction of a model.
 func (st stamp) isCurrent(m sim.Model) bool {
-	return st.corrections >= len(m.Corrections) && st.rules >= compat.RepeatRules
+	return st.corrections >= len(m.Corrections) && st.rules >= ruleset.Spared
 }
 
 // ruleVersion returns the rule version whose corrections a successful row has.
@@ -46,7 +45,7 @@ func (s *Sweep) roundsSums() bool { return s.rules() < ruleset.ExactSums }
 // Following returns the sweep that continues from a successful stored row. It has the row's kind of
 // sums, and is spared the refusals if the row was.
 func (s *Sweep) Following(row Row) *Sweep {
-	rules := min(s.rules(), max(row.ruleVersion(), compat.RepeatRules))
+	rules := min(s.rules(), max(row.ruleVersion(), ruleset.Spared))
 	if row.hasRoundedSums() {
 		rules = min(rules, ruleset.ExactSums-1)
 	}

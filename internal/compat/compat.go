@@ -8,6 +8,7 @@ package compat
 import (
 	"slices"
 
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -53,43 +54,50 @@ const (
 // ManyLabels is a correction since release 1.0.0.
 const ManyLabels = "labels of parts on over 1,000 platforms"
 
-// The corrections of defaults since release 714b5c41.
-const (
-	QueueLookahead = "the default lookahead of scenarios with queues"
-	RadioDelay     = "the default delay of radios under a short lookahead"
-	Equilibrium    = "the routes of congested roads without the setting iterations"
-)
-
 // TimeShares adds the result time_shares. It is a correction since release 1.0.0.
 const TimeShares = "results, which lack the shares of machines' time"
 
 // LateTracks is a correction since release 1.2.0. It changes results, but no state or digest.
 const LateTracks = "counts of platforms whose tracks have not begun"
 
-// The corrections of rules and labels since release 1.3.0.
-const (
-	RepeatingRules = "rules that leave their own condition true"
-	SharedLabels   = "the labels of queues on spawned platforms"
-)
-
-// The corrections of stops, state machines and the start of a run since release 714b5c41.
-const (
-	LateStops      = "the time that a run went on after stop()"
-	FailedMachines = "state machines that stood still during a failure"
-	BlindSensors   = "conditions that were tested before a sensor had looked"
-	UnseenParents  = "parents that could not be seen at the start"
-)
-
-// ChangingSettings is a correction since release 1.3.0.
-const ChangingSettings = "settings, ratings and costs that read something which changes"
-
-// The corrections of waits and interruptions since release 1.3.0.
+// The corrections since release 1.3.0.
 const (
 	WithdrawnCommands = "requests, gets and puts whose wait has ended"
 	OwnCommands       = "waits for the event that ends a process's own command"
 	LastingEvents     = "parts that are broken, and stores that are full or empty already"
 	FailingResources  = "work at a resource that fails without on_failure"
+	QueueLookahead    = "the default lookahead of scenarios with queues"
+	RadioDelay        = "the default delay of radios under a short lookahead"
+	RepeatingRules    = "rules that leave their own condition true"
+	SharedLabels      = "the labels of queues on spawned platforms"
+	LateStops         = "the time that a run went on after stop()"
+	FailedMachines    = "state machines that stood still during a failure"
+	BlindSensors      = "conditions that were tested before a sensor had looked"
+	UnseenParents     = "parents that could not be seen at the start"
+	ChangingSettings  = "settings, ratings and costs that read something which changes"
+	Equilibrium       = "the routes of congested roads without the setting iterations"
 )
+
+// SinceRelease13 lists those corrections, all of which concern the model platforms. Only append to
+// the list, since stored work counts its entries.
+func SinceRelease13() []string {
+	return []string{
+		WithdrawnCommands,
+		OwnCommands,
+		LastingEvents,
+		FailingResources,
+		QueueLookahead,
+		RadioDelay,
+		RepeatingRules,
+		SharedLabels,
+		LateStops,
+		FailedMachines,
+		BlindSensors,
+		UnseenParents,
+		ChangingSettings,
+		Equilibrium,
+	}
+}
 
 // Since returns the entries of p.Model.Corrections[known:] that can affect the program's scenario.
 func Since(p *sim.Program, known int) (entries []string) {
@@ -114,6 +122,6 @@ func WithoutForks(entries []string) []string {
 // Changes reports whether p, which may be nil, is set up for work of an earlier release, and a
 // correction of its model changes what that work means.
 func Changes(entry string, p *sim.Program) bool {
-	isEarlier := p != nil && p.Rules != 0 && p.Rules <= RepeatRules
+	isEarlier := p != nil && p.Rules != 0 && p.Rules <= ruleset.Spared
 	return isEarlier && slices.Contains(p.Model.Corrections, entry) && affects(entry, p)
 }

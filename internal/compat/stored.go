@@ -8,10 +8,6 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// RepeatRules is the rule version of stored work that is computed again. It has every correction
-// and exact sums, but is spared the refusals, which are only for what a user gives.
-const RepeatRules = ruleset.Spared
-
 // Stored is what a stored run, or a row of a sweep, says about the programs that have computed it.
 type Stored struct {
 	// Corrections is the length of the model's Corrections in the last of those programs.
@@ -34,7 +30,7 @@ type Action int
 const (
 	// Continue goes on with the same digest, since no correction of simnode can affect the work.
 	Continue Action = iota
-	// Repeat computes the work again under RepeatRules, and keeps its old results beside the new.
+	// Repeat computes the work again under ruleset.Spared, and keeps its old results beside the new.
 	Repeat
 	// ContinueMixed goes on from the checkpoint under today's rules, and says so.
 	ContinueMixed
@@ -124,7 +120,7 @@ func (s Stored) lacks(entry string, m sim.Model) bool {
 	// Releases up to 1.3, whose lists end with LateTracks at the latest, applied these three only if
 	// the bundle had them.
 	isBundled := entry == ManyLabels || entry == TimeShares || entry == ruleset.RoadNetworks.String()
-	askedBundle := s.Rules != 0 && s.Rules <= RepeatRules && len(counted) <= slices.Index(m.Corrections, LateTracks)+1
+	askedBundle := s.Rules != 0 && s.Rules <= ruleset.Spared && len(counted) <= slices.Index(m.Corrections, LateTracks)+1
 	return isBundled && askedBundle && !slices.Contains(s.Bundled, entry)
 }
 
@@ -159,33 +155,13 @@ func firstRules(entry string) ruleset.Version {
 	case LateTracks:
 		return ruleset.BirthOrder
 	}
-	if slices.Contains(sinceRelease13(), entry) {
-		return RepeatRules
+	if slices.Contains(SinceRelease13(), entry) {
+		return ruleset.Spared
 	}
-	for v := ruleset.RouteTies; v <= RepeatRules; v++ {
+	for v := ruleset.RouteTies; v <= ruleset.Spared; v++ {
 		if entry == v.String() {
 			return v
 		}
 	}
 	return 0
-}
-
-// sinceRelease13 lists the corrections since release 1.3.0. Add each new correction here.
-func sinceRelease13() []string {
-	return []string{
-		QueueLookahead,
-		RadioDelay,
-		Equilibrium,
-		WithdrawnCommands,
-		OwnCommands,
-		LastingEvents,
-		FailingResources,
-		RepeatingRules,
-		SharedLabels,
-		LateStops,
-		FailedMachines,
-		BlindSensors,
-		UnseenParents,
-		ChangingSettings,
-	}
 }

@@ -23,7 +23,7 @@ func TestDecideRepeatsOnlyWorkThatLacksACorrectionWhichCanAffectIt(t *testing.T)
 		want       []string
 	}{
 		"a new run":    {stored: compat.Stored{Corrections: current, Rules: ruleset.Latest}},
-		"a repeat":     {stored: compat.Stored{Corrections: current, Rules: compat.RepeatRules}},
+		"a repeat":     {stored: compat.Stored{Corrections: current, Rules: ruleset.Spared}},
 		"the author's": {stored: compat.Stored{Corrections: current - 1, Rules: ruleset.Latest}},
 		"a low count": {
 			stored: compat.Stored{Corrections: of13, Rules: ruleset.Spared, Bundled: labels},

@@ -8,7 +8,6 @@ const (
 
 	UnusedInput       = "unused-input"
 	UnknownName       = "unknown-name"
-	AmbiguousName     = "ambiguous-name"
 	AssumedUnit       = "assumed-unit"
 	AssumedTime       = "assumed-time"
 	AssumedValue      = "assumed-value"
@@ -21,13 +20,8 @@ const (
 	AfterEnd          = "after-end"
 	DoubtfulValue     = "doubtful-value"
 	DoubtfulGeography = "doubtful-geography"
-	ImperfectMap      = "imperfect-map"
 	Unreachable       = "unreachable"
-	IdlePart          = "idle-part"
 	MissedChange      = "missed-change"
-	ChangedTest       = "changed-test"
-	StretchedSum      = "stretched-sum"
-	FailingScript     = "failing-script"
 	DoubtfulCounts    = "doubtful-counts"
 
 	WarmUp           = "warm-up"
@@ -35,11 +29,7 @@ const (
 	Unserved         = "unserved"
 	StillWaiting     = "still-waiting"
 	Deadlock         = "deadlock"
-	EndlessWait      = "endless-wait"
-	StillTrue        = "still-true"
 	EndlessRestart   = "endless-restart"
-	SharedGauge      = "shared-gauge"
-	LabelsLeftOut    = "labels-left-out"
 	LookaheadDelay   = "lookahead-delay"
 	NoEquilibrium    = "no-equilibrium"
 	Gridlock         = "gridlock"
@@ -47,15 +37,9 @@ const (
 	RoughClosure     = "rough-closure"
 	OverloadedLight  = "overloaded-light"
 	NotFinite        = "not-finite"
-	IncompleteResult = "incomplete-result"
 	ReducedDetail    = "reduced-detail"
 	IncompleteOutput = "incomplete-output"
-	RenamedColumn    = "renamed-column"
 	Speed            = "speed"
-
-	DoubtfulCall   = "doubtful-call"
-	WrongTag       = "wrong-tag"
-	OverdrawnField = "overdrawn-field"
 
 	OtherProgram = "other-program"
 	EarlierRules = "earlier-rules"
@@ -92,9 +76,8 @@ const (
 // Kinds lists all codes, in the order of the manual.
 func Kinds() []Kind {
 	return []Kind{
-		{UnusedInput, harmless, "A key, parameter, column, template or setting has no effect."},
+		{UnusedInput, harmless, "A key, parameter, column, template, part or setting has no effect."},
 		{UnknownName, biasing, "A name, heading or text matches nothing, and may be misspelt."},
-		{AmbiguousName, biasing, "A name or word could mean two things."},
 		{AssumedUnit, biasing, "A number has no unit, or an unclear one."},
 		{AssumedTime, biasing, "A date or a time could be read in another way."},
 		{AssumedValue, biasing, "Another value is read under an assumption, or is filled in."},
@@ -107,13 +90,8 @@ func Kinds() []Kind {
 		{AfterEnd, biasing, "Something is planned for a time that the run does not reach."},
 		{DoubtfulValue, biasing, "A value is valid, but implausible or at odds with another."},
 		{DoubtfulGeography, biasing, "A geographic file or its coordinates are read under an assumption."},
-		{ImperfectMap, harmless, "A street map has the flaws that every real map has."},
 		{Unreachable, biasing, "Part of a network is cut off, or some trips have no route."},
-		{IdlePart, biasing, "A part cannot do its work, since nothing uses or matches it."},
-		{MissedChange, biasing, "A rule or part would not notice a change or an interruption."},
-		{ChangedTest, biasing, "A rule changes what a later rule of the same event tests, so both may run."},
-		{StretchedSum, biasing, "A rule adds an amount in each turn, so the sum is too small while its period is stretched."},
-		{FailingScript, biasing, "A script fails whenever it is evaluated."},
+		{MissedChange, biasing, "A process was busy when a message or an event came, or never waits for a command that it gives."},
 		{DoubtfulCounts, biasing, "Traffic counts are ignored, or compared under an assumption."},
 
 		{WarmUp, biasing, "A result includes the warm-up, or covers another time than warm_up says."},
@@ -121,31 +99,21 @@ func Kinds() []Kind {
 		{Unserved, biasing, "Many have given up or were refused, and an answer uses times that leave them out."},
 		{StillWaiting, biasing, "Many still wait at the end, so a queue may keep growing."},
 		{Deadlock, biasing, "Requests wait for ever."},
-		{EndlessWait, biasing, "A process waits for the end of a command that its part is not carrying out."},
-		{StillTrue, biasing, "A rule has left its own condition true, and so has not run again."},
 		{EndlessRestart, biasing, "Work needs longer than any stretch between its interruptions."},
-		{SharedGauge, biasing, "Several platforms set one gauge, and replace each other's level."},
-		{LabelsLeftOut, harmless, "A part's statistics have totals, but no label for each platform, or may get too many."},
-		{LookaheadDelay, biasing, "The lookahead is a noticeable share of a measured time."},
-		{NoEquilibrium, biasing, "The drivers' routes are not in equilibrium."},
+		{LookaheadDelay, biasing, "The lookahead that the scenario sets is a noticeable share of a time at a queue."},
+		{NoEquilibrium, biasing, "The allowed iterations have not brought the drivers' routes into equilibrium."},
 		{Gridlock, biasing, "Road traffic has locked up."},
 		{UnfinishedTrips, biasing, "Trips have not started or arrived by the end."},
 		{RoughClosure, biasing, "The effect of a timed change of roads is rough, or consists of waiting for its end."},
 		{OverloadedLight, biasing, "A traffic light whose plan is only assumed holds up the traffic."},
 		{NotFinite, biasing, "A result is infinite, not a number, or missing in some runs."},
-		{IncompleteResult, biasing, "A result covers only some of the time or of the rows."},
 		{ReducedDetail, biasing, "A paced run has stretched periods or skipped steps, or the run repeats one that has."},
-		{IncompleteOutput, harmless, "Tracks, files of agents, curves or maps lack something, but the results do not."},
-		{RenamedColumn, harmless, "A column has another name than expected, because that name is taken."},
+		{IncompleteOutput, harmless, "Tracks, files of agents, curves or maps lack something, or a column has another name. The results are whole."},
 		{Speed, harmless, "The run is slower than it could be, or cannot have the layout that was asked for."},
-
-		{DoubtfulCall, biasing, "A call to package sim does not do what its author expects."},
-		{WrongTag, biasing, "A struct tag has no effect, or promises what the model does not do."},
-		{OverdrawnField, biasing, "The model takes more from a field than it holds."},
 
 		{OtherProgram, biasing, "Different programs have computed the results."},
 		{Refused, biasing, "Work that an earlier release has stored has a fault for which new work is refused."},
-		{EarlierRules, biasing, "A stored run keeps rules, defaults or a scenario that have since changed."},
+		{EarlierRules, biasing, "A stored run keeps defaults or a scenario that have since changed, or lacks a correction of your own model."},
 		{EditedModel, biasing, "An edit does not take full effect in a stored run."},
 		{ForkInPart, biasing, "A fork's change applies only in part."},
 		{SharedDraws, biasing, "Forks share random times, and so vary too little."},
@@ -161,5 +129,27 @@ func Kinds() []Kind {
 		{DoubtfulFit, biasing, "A fit has not converged, or has no single optimum."},
 
 		{Other, biasing, "The warning has no code: a Go model gave it with Warnf, or it was stored without one."},
+	}
+}
+
+// retired lists the codes that simnode has stopped giving. Stored work still has such warnings, and
+// scenarios still accept them.
+func retired() []Kind {
+	return []Kind{
+		{Code: "ambiguous-name", CanBias: biasing},
+		{Code: "changed-test", CanBias: biasing},
+		{Code: "doubtful-call", CanBias: biasing},
+		{Code: "endless-wait", CanBias: biasing},
+		{Code: "failing-script", CanBias: biasing},
+		{Code: "idle-part", CanBias: biasing},
+		{Code: "imperfect-map", CanBias: harmless},
+		{Code: "incomplete-result", CanBias: biasing},
+		{Code: "labels-left-out", CanBias: harmless},
+		{Code: "overdrawn-field", CanBias: biasing},
+		{Code: "renamed-column", CanBias: harmless},
+		{Code: "shared-gauge", CanBias: biasing},
+		{Code: "still-true", CanBias: biasing},
+		{Code: "stretched-sum", CanBias: biasing},
+		{Code: "wrong-tag", CanBias: biasing},
 	}
 }

@@ -83,14 +83,14 @@ func codeLetter(r rune) rune {
 	return '-'
 }
 
-// IsCode reports whether code is among Kinds, or has the form of a model's own code.
+// IsCode reports whether code is among Kinds, once was, or has the form of a model's own code.
 func IsCode(code string) bool {
 	_, known := find(code)
 	return known || (strings.HasPrefix(code, ownPrefix) && strings.Map(codeLetter, code) == code)
 }
 
 func find(code string) (Kind, bool) {
-	kinds := Kinds()
+	kinds := append(Kinds(), retired()...)
 	if i := slices.IndexFunc(kinds, func(k Kind) bool { return k.Code == code }); i >= 0 {
 		return kinds[i], true
 	}

@@ -147,3 +147,10 @@ func TestDetailsGiveTheirLinesBack(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestACodeOfAnEarlierReleaseKeepsItsMeaning(t *testing.T) {
+	lines := []string{"a rule is stuck [still-true: dock]", "ways are cut off [imperfect-map]"}
+	if !IsCode("still-true") || !AnyMarks(lines, nil) || AnyMarks(lines, []string{"still-true"}) {
+		t.Errorf("the lines are read as %+v", Details(lines, []string{"still-true"}))
+	}
+}

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/internal/compat"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/recovery/schema"
 	"github.com/simnode/simnode/sim"
 )
@@ -59,7 +59,7 @@ platforms: [{template: web}]
 	if _, err := schema.Compare(stored, schema.Of(p)); err == nil {
 		t.Error("a run of this release may change its lookahead")
 	}
-	p.Rules = compat.RepeatRules
+	p.Rules = ruleset.Spared
 	if _, err := schema.Compare(stored, schema.Of(p)); err != nil {
 		t.Error(err)
 	}

@@ -75,7 +75,7 @@ func Model(own ...platform.Part) sim.Model {
 			"and 64 rules.",
 		Titles:  resultTitles(),
 		Version: 1,
-		Corrections: []string{
+		Corrections: append([]string{
 			compat.AreaSides,
 			compat.Detours,
 			compat.TrackGaps,
@@ -108,21 +108,7 @@ func Model(own ...platform.Part) sim.Model {
 			ruleset.CutHolds.String(),
 			ruleset.NamesInLoops.String(),
 			compat.LateTracks,
-			compat.WithdrawnCommands,
-			compat.OwnCommands,
-			compat.LastingEvents,
-			compat.FailingResources,
-			compat.QueueLookahead,
-			compat.RadioDelay,
-			compat.RepeatingRules,
-			compat.SharedLabels,
-			compat.LateStops,
-			compat.FailedMachines,
-			compat.BlindSensors,
-			compat.UnseenParents,
-			compat.ChangingSettings,
-			compat.Equilibrium,
-		},
+		}, compat.SinceRelease13()...),
 	}, slices.Concat(Parts(), own)...)
 }
 

@@ -75,7 +75,8 @@ const (
 	Latest Version = iota
 )
 
-// Spared is the newest version of stored work. It has all corrections, but no refusals.
+// Spared is the newest version of stored work, and that of work which is computed again. It has
+// exact sums, but no refusals.
 const Spared = Refusals - 1
 
 // String names what the version has corrected. Stored bundles hold some of the names, so they must

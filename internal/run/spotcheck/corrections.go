@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/compat"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -14,7 +15,7 @@ func ForRepeat(line string) *Sample {
 	if line == "" {
 		return nil
 	}
-	return &Sample{Rules: compat.RepeatRules, Corrected: line}
+	return &Sample{Rules: ruleset.Spared, Corrected: line}
 }
 
 // IsBlank reports whether s stands for no work: it is nil, or comes from ForRepeat.
