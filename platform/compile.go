@@ -212,8 +212,12 @@ func (c *compiler) assemble() {
 		t.acceptCommands()
 	}
 	for _, t := range w.templates {
+		if t.followsInputs {
+			c.scripts.AfterChange = updateSettings
+		}
 		t.compileRules()
 		t.compileProcesses()
+		c.scripts.AfterChange = nil
 	}
 	for i := 0; i < len(c.deferred.later); i++ {
 		c.deferred.later[i]()

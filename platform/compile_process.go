@@ -107,7 +107,7 @@ func (pr *process) compileWait(t *template, call *script.Wait) *processWait {
 			w.IfThwarted = e.done.layout
 		}
 	}
-	w.reviewCommands(t)
+	pr.reviewCommands(t, w)
 	return w
 }
 

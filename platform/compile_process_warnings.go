@@ -11,7 +11,7 @@ import (
 // This file finds the ways in which a process can overlook what it should wait for.
 
 // reviewCommands reports the commands in a wait that act differently than the script suggests.
-func (w *processWait) reviewCommands(t *template) {
+func (pr *process) reviewCommands(t *template, w *processWait) {
 	var commands []int
 	for i, c := range w.causes {
 		if c.ending == nil {
@@ -30,6 +30,39 @@ func (w *processWait) reviewCommands(t *template) {
 	}
 	if len(commands) > 1 && !w.IsTested {
 		w.refuseUnreadChoice(t, commands)
+		return
+	}
+	t.compiler.deferred.last = append(t.compiler.deferred.last, func() { pr.refuseUnreadGrants(t, w) })
+}
+
+// refuseUnreadGrants refuses an untested wait that can withdraw a request without a hold, if timed
+// work follows and no script can tell whether the request was granted. It must run when all
+// listeners are known.
+func (pr *process) refuseUnreadGrants(t *template, w *processWait) {
+	if w.IsTested || !w.withdraws || w.Number == len(pr.waits) {
+		return
+	}
+	work := pr.waits[w.Number]
+	if work.timed < 0 || len(work.causes) > 1 {
+		return
+	}
+	comesBeforeWork := func(u Use) bool {
+		return u.rule == pr.rule && u.awaits == nil && w.Offset() < u.at.Offset() && u.at.Offset() < work.Offset()
+	}
+	isGivenFirst := func(m *Member) bool { return slices.ContainsFunc(m.uses, comesBeforeWork) }
+	for _, c := range w.causes {
+		if !c.canWithdraw() || c.own.ending.argument != "" || !c.own.slot.hasMember("holds") {
+			continue
+		}
+		isHeard := func(s *signal) bool { return s.scriptListeners(t) > 1 }
+		isNoticed := c.own.slot.isRead() || slices.ContainsFunc(c.own.ending.signals(), isHeard)
+		if !isNoticed && !slices.ContainsFunc(c.own.slot.members, isGivenFirst) {
+			w.Warn(warning.Refused,
+				fmt.Sprintf("write \"if %s:\", or give the request a wait of its own", w.Text),
+				"this wait can end without a grant for %s, and the process would go on as if it had one",
+				c.own.slot.name)
+			return
+		}
 	}
 }
 

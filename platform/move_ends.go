@@ -63,6 +63,8 @@ type MoveEnds struct {
 	done, failed, replaced, declined Signal[moveNews]
 	// reasons is filled in once a process waits for a command.
 	reasons [moveFailures]Text
+	// hasSupply is what GoesOnWhile was given, or nil.
+	hasSupply func(*Platform) bool
 }
 
 // DefineMoveEnds is for a part with the role MoverRole, whose signal of success is arrived.
@@ -145,6 +147,17 @@ func (m *MoveEnds) Fail(p *Platform, target sim.EntityID, why MoveFailure) {
 // Decline ends the wait for a command that the mover has rejected without calling Replace, so that
 // the earlier command goes on.
 func (m *MoveEnds) Decline(p *Platform, why MoveFailure) { m.raise(p, m.declined, 0, why) }
+
+// GoesOnWhile is for a mover that resumes its command after the failure StoreEmpty. hasSupply
+// reports whether it has something to move on.
+func (m *MoveEnds) GoesOnWhile(hasSupply func(*Platform) bool) { m.hasSupply = hasSupply }
+
+// stalls reports whether the signal s, which is being heard, tells of a failure that a refill mends.
+// m may be nil.
+func (m *MoveEnds) stalls(p *Platform, s *signal) bool {
+	return m != nil && m.hasSupply != nil && s == m.failed.s &&
+		(*moveNews)(p.frame.It).Reason == m.reasons[StoreEmpty]
+}
 
 // IsAwaited reports whether the running command is one whose end a process waits for.
 func (m *MoveEnds) IsAwaited(p *Platform) bool { return p.awaitsCommand }

@@ -92,6 +92,9 @@ func (pr *process) current(p *Platform) *processWait {
 	return nil
 }
 
+// InProcess reports whether the running command comes from a process, and not from a rule.
+func (p *Platform) InProcess() bool { return p.inProcess }
+
 func (pr *process) start(p *Platform) {
 	if !p.removed {
 		p.inProcess = true

@@ -80,7 +80,7 @@ func (pr *process) conclude(p *Platform, w *processWait, i int, hasFailed bool) 
 	e := c.ending
 	if c.own.hasEnded(p) {
 		e = &c.own.ending
-		hasFailed = c.own.stage(p) == commandFailed
+		hasFailed = c.own.stage(p) != commandSucceeded
 		c.own.state.Of(p).Stage = noCommand
 		if c.event != nil {
 			c.own.record.restore(p)

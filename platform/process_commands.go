@@ -25,6 +25,9 @@ const (
 	commandWithdrawing
 	commandWithdrawn
 	commandServed
+	// commandStalled is a move whose store has run empty. It has failed unless the store is refilled
+	// before the process waits for it.
+	commandStalled
 )
 
 type commandState struct {
@@ -88,13 +91,17 @@ func (own *ownCommand) stage(p *Platform) commandStage {
 
 func (own *ownCommand) hasEnded(p *Platform) bool {
 	stage := own.stage(p)
+	if stage == commandStalled {
+		return !own.ending.move.hasSupply(p)
+	}
 	return stage == commandSucceeded || stage == commandFailed
 }
 
 // note takes one of the signals of the ending, and reports whether it is about the command.
 func (own *ownCommand) note(p *Platform, s *signal) bool {
 	state, e := own.state.Of(p), &own.ending
-	isOpen := state.Stage == commandRunning || state.Stage == commandWithdrawing
+	isRunning := state.Stage == commandRunning || state.Stage == commandStalled
+	isOpen := isRunning || state.Stage == commandWithdrawing
 	if !isOpen || state.Marks > 0 {
 		return false
 	}
@@ -105,11 +112,13 @@ func (own *ownCommand) note(p *Platform, s *signal) bool {
 		own.record.keep(p, s.layout)
 	}
 	switch {
-	case hasFailed && state.Stage == commandRunning:
+	case hasFailed && e.move.stalls(p, s):
+		state.Stage = commandStalled
+	case hasFailed && isRunning:
 		state.Stage = commandFailed
 	case hasFailed:
 		state.Stage = commandWithdrawn
-	case s == e.done && state.Stage == commandRunning:
+	case s == e.done && isRunning:
 		state.Stage = commandSucceeded
 	case s == e.done:
 		state.Stage = commandServed

@@ -86,7 +86,8 @@ func (w *processWait) failIfWithdrawn(p *Platform, c *cause) {
 	}
 	help := "give it again"
 	if ended := hasEnded(c.own.slot, &c.own.ending); ended != "" {
-		help += ", or keep it by giving it without wait and waiting for the condition " + ended
+		help += "; or, to keep it, give it without wait, and let both that earlier wait and this one " +
+			"name the condition " + ended + " instead of the event"
 	}
 	w.Fail(&p.frame, "%s.%s will not come, since the command was withdrawn when an earlier wait ended: %s",
 		c.own.slot.name, c.event.name, help)

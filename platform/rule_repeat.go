@@ -112,25 +112,11 @@ type lateSetting struct {
 	change *LateChange
 }
 
-// AlsoBy declares that a setting which the part follows causes the change too; see Postpone.
+// AlsoBy declares that a setting which the part follows causes the change too.
 func (c *LateChange) AlsoBy(setting Number) {
 	if ins := setting.inputs; ins != nil {
 		ins.template.lateSettings = append(ins.template.lateSettings, lateSetting{ins, c})
 	}
-}
-
-// Postpone is Begin for a change of the setting. The rule that has changed the setting's variable
-// has ended by then, and is about to run again.
-func (c *LateChange) Postpone(p *Platform) {
-	rules := p.rearmed & c.awaiting
-	if rules == 0 {
-		return
-	}
-	p.rearmed &^= rules
-	p.template.ruling.Of(p).Holding |= rules
-	late := p.template.late.Of(p)
-	late.Awaiting |= rules
-	late.Changed |= rules
 }
 
 // IsAwaited reports whether Begin and End matter to any rule. It is for handlers and Slot.Later.

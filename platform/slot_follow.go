@@ -11,8 +11,8 @@ import (
 )
 
 // A setting changes in two ways. Its steps in time are known beforehand, and each has an event.
-// Any other change is found as a condition is: after each event of the platform, and at the times
-// that the setting's comparisons give.
+// Any other change is found after each statement of a script, and as a condition is: after each
+// event of the platform, and at the times that the setting's comparisons give.
 
 // Varying is a setting that may change: a Number or a Formula.
 type Varying interface{ value() Number }
@@ -43,6 +43,7 @@ func (s *Slot) Follow(setting string, value Varying, changed func(p *Platform)) 
 		return false
 	}
 	n.inputs.isFollowed = true
+	s.template.followsInputs = s.template.followsInputs || n.inputs.list != nil
 	changed = timed(s.label(), changed)
 	if n.stepsInTime() {
 		w := s.compiler.world
@@ -64,6 +65,10 @@ func (s *Slot) Follow(setting string, value Varying, changed func(p *Platform)) 
 func (n Number) Changes() bool {
 	return n.inputs != nil && (n.drifts() || n.inputs.changedByEvents() != "")
 }
+
+// ReadsState reports whether an event of the platform may change the number. It is for Slot.Later
+// and for handlers.
+func (n Number) ReadsState() bool { return n.inputs != nil && n.inputs.changedByEvents() != "" }
 
 // Linear reports whether the number changes at a steady rate between the events of its platform, as
 // the level of a store does.
@@ -170,6 +175,17 @@ func (s *Slot) watchSetting(n Number, changed func(*Platform)) {
 	}})
 	t.watchedSettings++
 	s.followsEvents = true
+}
+
+// updateSettings tells the parts of changed settings at once, so that the rest of a script finds
+// them as it would after a command.
+func updateSettings(f *script.Frame) {
+	p := platformOf(f)
+	for _, r := range p.template.conditions[:p.template.watchedSettings] {
+		if !p.removed && r.when.Bool(f) {
+			r.fire(p)
+		}
+	}
 }
 
 // AfterEvents calls f when each event of a platform is complete, with all that follows from it. f

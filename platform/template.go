@@ -39,6 +39,8 @@ type template struct {
 	slots  []*Slot
 	// startOrder holds the same slots in the order in which they start.
 	startOrder []*Slot
+	// followsInputs is set if a part follows a setting that reads a variable or an attribute.
+	followsInputs bool
 	// watchedSettings counts the first of conditions, which watch settings.
 	watchedSettings int
 	// lateSettings holds what LateChange.AlsoBy was given.

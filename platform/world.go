@@ -92,9 +92,6 @@ type named struct {
 // another platform, but see Slot.Transmits. It is known once the run has started.
 func (w *World) Lookahead() sim.Duration { return w.lookahead }
 
-// WarmUp returns the value of the key warm_up, or 0. It is for setup.
-func (w *World) WarmUp() sim.Time { return w.compiler.doc.WarmUp() }
-
 // UsualDelay returns the delay of a message for which the scenario states none: 100 ms, or the key
 // lookahead if that is shorter, or 0 if the lookahead is 0. It is known during setup.
 func (w *World) UsualDelay() sim.Duration { return w.usualDelay }

@@ -100,3 +100,6 @@ func (w *World) Ceiling(t Template) (altitude float64, known bool) {
 	}
 	return 0, false
 }
+
+// WarmUp returns the value of the key warm_up, or 0.
+func (w *World) WarmUp() sim.Time { return w.compiler.doc.WarmUp() }

@@ -109,7 +109,7 @@ func TestForksDrawWaitsWithoutMemoryAnew(t *testing.T) {
 		`rules: [{rate: "min(now / (1 s), 1) * 0.1/h", FAULT}]`,
 		`rules: [{every: exponential(10 h), FAULT}]`,
 		`rules: [{every: params.life, FAULT}]`,
-		`rules: [{every: params.life, stretch: 4, FAULT}]`,
+		`rules: [{every: params.life, stretch: 4, do: "count(faults, n=1 if elapsed > 0 s else 0)"}]`,
 		`rules: [{every: 2 * exponential(10) * 1 h / 2, FAULT}]`,
 		`rules: [{every: "weibull(10 h, 1)", FAULT}]`,
 		`rules: [{every: exponential(2 * life), FAULT}], vars: {life: 5 h}`,

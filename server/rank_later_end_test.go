@@ -39,6 +39,13 @@ func TestRanksKeepEveryCheckpointAndContinueToALaterEnd(t *testing.T) {
 	r.start("a", 1)
 	r.finished("a")
 
+	r.options.Set = []string{"record.interval=700 ms"}
+	r.start("a", 1)
+	if _, err := r.wait("a"); !usage.Is(err) || !strings.Contains(err.Error(), "record.interval cannot") {
+		t.Errorf("another interval: %v", err)
+	}
+	r.options.Set = nil
+
 	r.endIn("6 s")
 	r.start("a", 1)
 	if _, err := r.wait("a"); !usage.Is(err) || !strings.Contains(err.Error(), "only a later end") {

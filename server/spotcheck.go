@@ -94,8 +94,13 @@ func (r *rank) spotCheck(ctx context.Context, p *plan.Plan, end *ending) (*endin
 	if err == nil && from == "" && end == nil && r.store.corrected == "" && p.Refusal != nil {
 		return nil, p.Refusal
 	}
+	asked := p.Program.Interval
 	if err == nil {
 		p, err = r.storedPlan(ctx, p, from, rules, end)
+	}
+	if err == nil && asked > 0 && asked != p.Program.Interval {
+		err = usage.Errorf("%s contains a run that keeps the intervals of its timeline, so record.interval "+
+			"cannot become %v: leave that setting as it was, or use %w", r.store, asked, otherArchive())
 	}
 	switch {
 	case usage.Is(err):

@@ -91,7 +91,7 @@ func Kinds() []Kind {
 		{DoubtfulValue, biasing, "A value is valid, but implausible or at odds with another."},
 		{DoubtfulGeography, biasing, "A geographic file or its coordinates are read under an assumption."},
 		{Unreachable, biasing, "Part of a network is cut off, or some trips have no route."},
-		{MissedChange, biasing, "A process was busy when a message or an event came, or never waits for a command that it gives."},
+		{MissedChange, biasing, "A script may overlook a message, the end of a command or an interruption."},
 		{DoubtfulCounts, biasing, "Traffic counts are ignored, or compared under an assumption."},
 
 		{WarmUp, biasing, "A result includes the warm-up, or covers another time than warm_up says."},

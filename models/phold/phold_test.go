@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -86,17 +85,7 @@ func TestHistogramHasWholeBars(t *testing.T) {
 // accept any number except 1.
 func checkBars(t *testing.T, p Params, each int64) {
 	t.Helper()
-	var bars []report.Mark
-	var got int64
-	model := sim.Define(Model(), func(b *sim.Builder, p *Params) error {
-		err := setup(b, p)
-		b.Pictures(func(f *sim.Final) ([]sim.Picture, error) {
-			bars, got = histogram(f, sim.Kind[State]{})
-			return pictures(f, sim.Kind[State]{})
-		})
-		return err
-	})
-	prog, err := sim.NewProgram(model, &p, sim.Space{}, 1, sim.Time(60*sim.Second))
+	prog, err := sim.NewProgram(Model(), &p, sim.Space{}, 1, sim.Time(60*sim.Second))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -104,6 +93,7 @@ func checkBars(t *testing.T, p Params, each int64) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	bars, got := histogram(out.Final(nil), sim.Kind[State]{})
 	drawn, err := prog.Pictures(out.Final(nil))
 	if err != nil || len(drawn) != 1 || len(drawn[0].SVG) == 0 {
 		t.Fatalf("%v, %d pictures", err, len(drawn))

@@ -170,7 +170,7 @@ templates:
   car:
     accepts: {move.go: {}, move.head: {}, move.stop: {}, move.orbit: {}, move.square: {}, move.intercept: {}, move.set_altitude: {}, move.set_speed: {speed: {max: 30 m/s}}}
     parts: {move: {is: mover, speed: 20 m/s, %s}}
-platforms: [{template: car, count: 8}]
+platforms: [{template: car, count: 8, at: "point(0, 0)"}]
 `, space, limits))
 			p := c.Load().Program
 			c.Inputs = platformtest.RandomInputs(p, rand.New(rand.NewPCG(uint64(i), 0)), 300, p.End)

@@ -100,10 +100,10 @@ templates:
       for i in range(3): wait(link.done)
       observe(latency, now)
   shard:
-    parts: {link: {is: radio, %s}}
+    parts: {link: radio}
     process: wait(5 ms); link.send(done(), to=parent); remove()
 platforms: [{template: query}]
-`, recommended(t, "guides/queues.md", "delay: 0 s")).Run()
+`).Run()
 	r.Expect("latency.max", 0.005, 0)
 	expectWarningOn(t, r.Final.Warnings(), "", "")
 }

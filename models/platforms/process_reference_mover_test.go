@@ -43,6 +43,9 @@ func (w *referenceWorld) replaceMove(move *referenceMove) {
 func (w *referenceWorld) refuel() {
 	w.travel()
 	w.mover.fuel = fullTank
+	if move := w.mover.move; move != nil {
+		*move = referenceMove{to: move.to}
+	}
 	w.steer()
 }
 
@@ -81,9 +84,10 @@ func (w *referenceWorld) steer() {
 	}
 }
 
-// endMove tells the process that waits for a move, if any. Only the first end counts.
+// endMove tells the process that waits for a move, if any. An empty tank is not its last
+// end, since the move goes on after a refill.
 func (w *referenceWorld) endMove(move *referenceMove, failure string) {
-	if move.hasEnded {
+	if move.hasEnded && move.failure == failure {
 		return
 	}
 	move.hasEnded, move.failure = true, failure

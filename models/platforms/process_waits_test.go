@@ -84,7 +84,7 @@ platforms: [{template: shelf}, {template: maker, count: 2}, {template: taker, co
 
 func TestAWaitThatAWithdrawalWouldSpoilEndsTheRun(t *testing.T) {
 	for script, want := range map[string]string{
-		"wait(hand.get(), 2 s); wait(hand.got)":                                    "waiting for the condition not hand.waits",
+		"wait(hand.get(), 2 s); wait(hand.got)":                                    "name the condition not hand.waits",
 		"other.request(); turn.request()\nwhile not wait(turn.granted, 1 s): pass": "turn.granted will not come",
 		"wait(hand.put(amount=2))\nif wait(hand.get(), helper.get()): pass":        "have been served at once",
 		"saw.work(9 s); saw.cancel(); wait(saw.done)":                              `write "if not wait(saw.done):"`,
@@ -150,4 +150,30 @@ func TestOnlyScenariosWithSuchWaitsAreAffectedByTheirCorrections(t *testing.T) {
 			t.Errorf("%s: the corrections are %q", settings, compat.Since(p, 0))
 		}
 	}
+}
+
+func TestAnUntestedWaitThatMayLackItsGrantIsRefused(t *testing.T) {
+	const work = "; wait(5 s); turn.release()"
+	for _, script := range []string{
+		"wait(turn.request(), 5 s)",
+		"turn.request(); other.request(); wait(turn.granted, other.granted)",
+	} {
+		workerWith(t, "", script+work).Refused("can end without a grant for turn")
+	}
+	workerWith(t, "", "wait(turn.request(), 5 s); turn.release(); wait(5 s)").Load()
+	workerWith(t, "", "if wait(turn.request(), 5 s): count(served)"+work).Load()
+	workerWith(t, "", "wait(turn.request(), 5 s); observe(x, 1 if turn.holds else 0)"+work).Load()
+}
+
+func TestWorkThatMayNoticeAnInterruptionGetsAWarning(t *testing.T) {
+	r := caseOf(t, `
+end: 9 h
+templates:
+  a:
+    parts: {w: resource, k: {is: ticket, for: w}, f: {is: failure, after: 3 h, repair: 1 h, parts: [w]}}
+    rules: [{every: 1 min, do: "gauge(in_use, 1 if k.holds else 0)"}]
+    process: wait(k.request()); wait(4 h); k.release()
+platforms: [{template: a}]
+`)
+	expectWarning(t, r.Load().Warnings, "the work would go on meanwhile")
 }

@@ -240,11 +240,13 @@ func TestChildrenAreTheRunningExecutableAfterARebuild(t *testing.T) {
 	}
 	b, scenario := withTwoBuilds(t)
 	d, _ := b.node(false, "a")
+	build := version.BuildOf([]byte(read2(t, b.path)))
 	if err := os.Remove(b.path); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.WriteFile(b.path, []byte("#!/bin/sh\nexit 1\n"), 0o777); err != nil {
 		t.Fatal(err)
 	}
-	succeeds(t, "submit", scenario, "--replications", "2", "--cluster", d.at.API, "--wait=2m", "--time-limit", "2m", "--watch")
+	succeeds(t, "submit", scenario, "--replications", "2", "--cluster", d.at.API, "--wait=2m", "--time-limit", "2m", "--watch",
+		"--nodes-build", build)
 }

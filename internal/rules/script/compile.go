@@ -67,6 +67,9 @@ type Scope interface {
 type Compiler struct {
 	// Slots is the length that Frame.Slots needs.
 	Slots int
+	// AfterChange, unless nil, is called after each statement that may have changed a variable or a
+	// part. Plain assignments in a row count as one change.
+	AfterChange func(*Frame)
 	// Guard applies to the code that is being compiled.
 	Guard Guard
 	// Tests holds the conditions of the if statements that guard that code.

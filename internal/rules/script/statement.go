@@ -84,6 +84,9 @@ func (u *unit) block(stmts []syntax.Stmt) statement {
 	var lastWaits []int
 	for i, s := range stmts {
 		list[i] = u.statement(s)
+		if u.acts && u.AfterChange != nil && endsChange(s, stmts[i+1:]) {
+			list[i] = followedBy(list[i], u.AfterChange)
+		}
 		if i > 0 {
 			u.refusePulse(stmts[i-1], s)
 		}

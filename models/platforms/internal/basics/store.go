@@ -85,7 +85,11 @@ func installStore(slot *platform.Slot, set *storeSettings) {
 		})
 	})
 	slot.Follow("drain", set.Drain, func(p *platform.Platform) {
-		s.change(p, func(state *storeState) { state.Drain = set.Drain.Of(p) })
+		drain := set.Drain.Of(p)
+		if set.Drain.ReadsState() { // A script has changed it, as if by set_drain.
+			s.repeatBoundFor(p, drain)
+		}
+		s.change(p, func(state *storeState) { state.Drain = drain })
 	})
 	s.declareNames()
 }
@@ -112,9 +116,7 @@ func (s *store) declareNames() {
 	platform.Command(s.slot, "fill", "fills it immediately",
 		func(p *platform.Platform, _ sim.None) { s.addByCommand(p, math.Inf(1)) })
 	platform.Command(s.slot, "set_drain", "changes its own drain", func(p *platform.Platform, a drain) {
-		if state := s.state.Of(p); a.Drain != 0 && state.Working {
-			s.repeatBound(p, -(a.Drain + state.Load))
-		}
+		s.repeatBoundFor(p, a.Drain)
 		s.change(p, func(state *storeState) { state.Drain = a.Drain })
 	})
 }
@@ -122,6 +124,16 @@ func (s *store) declareNames() {
 func (s *store) addByCommand(p *platform.Platform, amount float64) {
 	s.repeatBound(p, amount)
 	s.Add(p, amount)
+}
+
+// repeatBoundFor is repeatBound for a new drain. A rule that only adjusts the rate begins no new
+// filling or draining, but a process may go on to wait for the event.
+func (s *store) repeatBoundFor(p *platform.Platform, drain float64) {
+	state := s.state.Of(p)
+	isAdjustment := state.Drain != 0 && (state.Drain > 0) == (drain > 0) && !p.InProcess()
+	if drain != 0 && state.Working && !isAdjustment {
+		s.repeatBound(p, -(drain + state.Load))
+	}
 }
 
 // repeatBound raises full or empty if a command is about to fill a full store, or to drain an empty

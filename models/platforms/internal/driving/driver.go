@@ -108,6 +108,7 @@ func installDriver(slot *platform.Slot, set *driverSettings) {
 		d.drive(p)
 	})
 	d.supply = movement.FindSupply(slot, set.SupplySettings, d.drive)
+	d.ends.GoesOnWhile(d.supply.Allows)
 	d.declareNames()
 	roads, highest := readRoads(slot, set, d.terrain), set.Speed.Highest()
 	if roads == nil || highest <= 0 {

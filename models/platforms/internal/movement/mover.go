@@ -171,6 +171,7 @@ func installMover(slot *platform.Slot, set *moverSettings) {
 		}
 	}
 	m.supply = FindSupply(slot, set.SupplySettings, m.steer)
+	m.ends.GoesOnWhile(m.supply.Allows)
 	slot.Later(m.declareSpeed)
 	slot.OnStart(func(p *platform.Platform) {
 		s := m.state.Of(p)

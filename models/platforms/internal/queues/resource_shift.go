@@ -2,6 +2,7 @@ package queues
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"github.com/simnode/simnode/models/platforms/internal/basics"
@@ -33,7 +34,7 @@ func (r *resource) step(p *platform.Platform) {
 	}
 	r.resize(p, capacity)
 	if r.line.state.Of(p).Due {
-		r.resized.Postpone(p)
+		r.resized.Begin(p)
 	}
 }
 
@@ -93,17 +94,20 @@ func (r *resource) settleFailures() {
 }
 
 // interruption says what can interrupt a holder whose priority number is at most the given one, and
-// which setting would prevent that. Both are empty if nothing can. It is for Slot.Later.
-func (r *resource) interruption(priority float64) (cause, setting string) {
+// which setting would prevent that. Both are empty if nothing can. isSure is false if that
+// rests on a priority without bounds. interruption is for Slot.Later.
+func (r *resource) interruption(priority float64) (cause, setting string, isSure bool) {
 	outranks := func(t *ticket) bool { return t.For == r.slot.Name() && t.firstPriority < priority }
 	canShrink := r.Capacity.Changes() || r.resizing.Used() || r.slot.Uses("switch_off")
 	switch {
 	case interrupts(cmp.Or(r.OnFailure, resumeHold)) && basics.CanFail(r.slot):
-		return "when it fails", "on_failure: finish"
+		return "when it fails", "on_failure: finish", true
 	case interrupts(r.ShiftEnd) && canShrink:
-		return "when its capacity falls", "shift_end: finish"
+		return "when its capacity falls", "shift_end: finish", true
 	case interrupts(r.Preemption) && slices.ContainsFunc(r.lending.tickets, outranks):
-		return "for a more urgent one", "preemption: none"
+		isKnownToOutrank := func(t *ticket) bool { return outranks(t) && !math.IsInf(t.firstPriority, 0) }
+		isSure = !math.IsInf(priority, 0) && slices.ContainsFunc(r.lending.tickets, isKnownToOutrank)
+		return "for a more urgent one", "preemption: none", isSure
 	}
-	return "", ""
+	return "", "", false
 }

@@ -227,21 +227,26 @@ func (t *ticket) checkDefaultOwner(u platform.Use) {
 	}
 }
 
-// refuseUnpausedWork refuses work that would go on during an interruption.
+// refuseUnpausedWork refuses work that would go on during an interruption as if nothing had happened.
+// It only warns if a script reads the ticket, which may be how the script notices, or if the
+// priorities of other requests are unknown.
 func (t *ticket) refuseUnpausedWork() {
-	isHandled := t.signals[interrupted].Heard(t.slot.Template()) ||
-		slices.ContainsFunc([]string{"holds", "waits"}, t.slot.Uses)
-	if !t.untimed || isHandled {
+	if !t.untimed || t.signals[interrupted].Heard(t.slot.Template()) {
 		return
 	}
+	mayNotice := slices.ContainsFunc([]string{"holds", "waits"}, t.slot.Uses)
 	for _, r := range t.resources {
-		cause, setting := r.interruption(t.lastUntimed)
+		cause, setting, isSure := r.interruption(t.lastUntimed)
 		if cause == "" {
 			continue
 		}
 		help := "time the work with request(hold=...), which pauses; or handle the event " + t.slot.Name() +
 			".interrupted; or let the work go on, with \"" + setting + "\" for " + t.For
-		t.slot.Setting("for").Warn(warning.Refused, help,
+		code := warning.Refused
+		if mayNotice || !isSure {
+			code = warning.MissedChange
+		}
+		t.slot.Setting("for").Warn(code, help,
 			"%s can interrupt a request that has no hold, %s, and the work would go on meanwhile", t.For, cause)
 		return
 	}
