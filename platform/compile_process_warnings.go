@@ -47,7 +47,7 @@ func (pr *process) refuseUnreadGrants(t *template, w *processWait) {
 		return
 	}
 	comesBeforeWork := func(u Use) bool {
-		return u.rule == pr.rule && u.awaits == nil && w.Offset() < u.at.Offset() && u.at.Offset() < work.Offset()
+		return u.rule == pr.rule && !u.isAwaited && w.Offset() < u.at.Offset() && u.at.Offset() < work.Offset()
 	}
 	isGivenFirst := func(m *Member) bool { return slices.ContainsFunc(m.uses, comesBeforeWork) }
 	for _, c := range w.causes {
