@@ -79,7 +79,7 @@ func (t *template) compileProcess(node scenario.Node, isInList bool) {
 }
 
 func (pr *process) compileWait(t *template, call *script.Wait) *processWait {
-	w := &processWait{Wait: call, timed: -1}
+	w := &processWait{Wait: call, timed: -1, loops: t.compiler.scripts.Loops()}
 	pr.waits = append(pr.waits, w)
 	for i := range call.Args() {
 		c := t.compileCause(call, i)
@@ -147,7 +147,7 @@ func (t *template) compileCause(call *script.Wait, i int) cause {
 	read := c.scripts.Read(func() *script.Expr { return call.Arg(i) })
 	switch e := read.Expr; e.Type.Kind {
 	case script.Bool:
-		return cause{condition: t.afterFirstLook(read, t.sightings[seen:])}
+		return cause{condition: t.afterFirstLook(read, t.sightings[seen:]), reads: read.Names}
 	case script.Number:
 		notNegative, _ := c.common.limitOf(`min:"0 s"`, e.Type)
 		return cause{duration: notNegative.enforce(notNegative.postponed(e, at), func(f *script.Frame, problem string) {

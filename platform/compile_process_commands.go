@@ -22,6 +22,7 @@ func (m *Member) followed(do func(*script.Frame)) func(*script.Frame) {
 		return do
 	}
 	call := &commandCall{process: pr, member: m, use: len(m.uses) - 1, nextWait: len(pr.waits)}
+	call.loops = m.slot.compiler.scripts.Loops()
 	pr.calls = append(pr.calls, call)
 	return func(f *script.Frame) {
 		if call.replaces == nil {
@@ -75,6 +76,12 @@ func (pr *process) followCommands(t *template) {
 			w.withdraws = w.withdraws || (c.canWithdraw() && len(w.causes) > 1)
 		}
 	}
+	for _, w := range pr.waits {
+		for i := range w.causes {
+			c := &w.causes[i]
+			c.mayGoOn = c.canWithdraw() && pr.mayAwaitAgain(w, c)
+		}
+	}
 	for _, own := range pr.ownCommands {
 		for _, call := range pr.calls {
 			if call.member.slot == own.slot {
@@ -82,6 +89,17 @@ func (pr *process) followCommands(t *template) {
 			}
 		}
 	}
+}
+
+// mayAwaitAgain reports whether the wait after w can be for the command of one of its causes: a wait
+// further down names the command, or w itself does, in a loop that does not give the command anew.
+func (pr *process) mayAwaitAgain(w *processWait, c *cause) bool {
+	isOutsideLoop := func(call *commandCall) bool {
+		return call.member.slot == c.own.slot && call.nextWait < w.Number && call.loops < w.loops
+	}
+	names := func(later *processWait) bool { return later.names(c.own) }
+	return slices.ContainsFunc(pr.waits[w.Number:], names) ||
+		(c.event != nil && slices.ContainsFunc(pr.calls, isOutsideLoop))
 }
 
 func (pr *process) ownCommandOf(event *signal) *ownCommand {

@@ -63,6 +63,8 @@ type processWait struct {
 	locals             []keptLocal
 	// withdraws is set if the wait can end while a command that can be withdrawn is pending.
 	withdraws bool
+	// loops is the number of loops that repeat the wait.
+	loops int
 }
 
 // keptLocal is a local variable of a process, with the field of the state that keeps it during a
@@ -99,6 +101,7 @@ func (pr *process) start(p *Platform) {
 	if !p.removed {
 		p.inProcess = true
 		pr.script.Start(&p.frame)
+		p.withdrawUndecided(nil)
 		p.inProcess = false
 	}
 }
@@ -108,6 +111,7 @@ func (pr *process) begin(p *Platform, w *processWait) script.Outcome {
 	if p.removed {
 		return script.Pending
 	}
+	p.withdrawUndecided(w)
 	p.signalsBeforeWait[pr.index] = int32(len(p.queue))
 	over, length := -1, sim.Forever
 	if w.withdraws { // a command that would be withdrawn at once must not take anything
@@ -193,6 +197,7 @@ func (pr *process) resume(p *Platform, w *processWait, outcome script.Outcome) {
 	w.restoreLocals(p)
 	p.inProcess = true
 	pr.script.Resume(&p.frame, w.Wait, outcome)
+	p.withdrawUndecided(nil)
 	p.inProcess = false
 }
 

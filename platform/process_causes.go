@@ -20,6 +20,10 @@ type cause struct {
 	own *ownCommand
 	// toldBit is the event's bit in process.told, or 0.
 	toldBit uint64
+	// reads holds the names in the condition.
+	reads []string
+	// mayGoOn is set if the next wait of the process may be for the same command.
+	mayGoOn bool
 }
 
 // announcer returns the event of the cause, or the one that announces its command's success. It is

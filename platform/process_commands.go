@@ -1,6 +1,7 @@
 package platform
 
 import (
+	"slices"
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/rules/script"
@@ -55,6 +56,8 @@ type commandCall struct {
 	member  *Member
 	// use is the index in Member.uses.
 	use int
+	// loops is the number of loops that repeat the call.
+	loops int
 	// nextWait is the index of the first wait that follows the call in the text.
 	nextWait int
 	// isAwaited is set if a wait for the command's event follows the call in the text.
@@ -64,6 +67,9 @@ type commandCall struct {
 }
 
 func (call *commandCall) give(p *Platform, do func(*script.Frame)) {
+	p.undecided = slices.DeleteFunc(p.undecided, func(own *ownCommand) bool {
+		return slices.Contains(call.replaces, own)
+	})
 	for _, own := range call.replaces {
 		own.state.Of(p).Stage = noCommand
 	}

@@ -10,6 +10,9 @@ import (
 // served a get or a put by the time that it learns of the withdrawal. So that no item is lost or
 // doubled, the process goes on only with the buffer's answer, and a command that was served counts
 // as the first to end.
+//
+// A command is kept if the process's very next wait is for it again. Where the text of the process
+// allows that, the withdrawal is put off until that wait begins, in the same event.
 
 // withdrawalState holds how a wait has ended, while the wait lasts for the answers of parts.
 type withdrawalState struct {
@@ -34,21 +37,54 @@ func (pr *process) withdraw(p *Platform, w *processWait, ended withdrawalState) 
 		if !c.canWithdraw() || c.own.stage(p) != commandRunning {
 			continue
 		}
-		switch c.own.ending.withdraw(p) {
-		case Withdrawn:
-			c.own.state.Of(p).Stage = commandWithdrawn
-		case WithdrawalAsked:
-			c.own.state.Of(p).Stage = commandWithdrawing
+		if c.mayGoOn {
+			p.undecided = append(p.undecided, c.own)
+		} else {
+			c.own.withdraw(p)
 		}
 	}
 	if !w.awaitsAnswer(p) {
 		return ended.Outcome
 	}
+	for _, own := range p.undecided { // Time passes, so they cannot wait for the script.
+		own.withdraw(p)
+	}
+	p.undecided = p.undecided[:0]
 	*pr.withdrawal.Of(p) = ended
 	if ended.Outcome == script.Fulfilled {
 		pr.withdrawalRecord.keep(p, w.IfFulfilled)
 	}
 	return script.Pending
+}
+
+func (own *ownCommand) withdraw(p *Platform) {
+	if own.stage(p) != commandRunning {
+		return
+	}
+	switch own.ending.withdraw(p) {
+	case Withdrawn:
+		own.state.Of(p).Stage = commandWithdrawn
+	case WithdrawalAsked:
+		own.state.Of(p).Stage = commandWithdrawing
+	}
+}
+
+// withdrawUndecided withdraws the commands for which the process does not go on waiting. next is the
+// wait that begins, or nil if the process has ended.
+func (p *Platform) withdrawUndecided(next *processWait) {
+	for _, own := range p.undecided {
+		if !p.removed && (next == nil || !next.names(own)) {
+			own.withdraw(p)
+		}
+	}
+	p.undecided = p.undecided[:0]
+}
+
+// names reports whether the wait is for the event of a command, or for a condition on its part.
+func (w *processWait) names(own *ownCommand) bool {
+	return slices.ContainsFunc(w.causes, func(c cause) bool {
+		return c.event == own.ending.announced || slices.Contains(c.reads, own.slot.name)
+	})
 }
 
 func (w *processWait) awaitsAnswer(p *Platform) bool {
@@ -84,11 +120,7 @@ func (w *processWait) failIfWithdrawn(p *Platform, c *cause) {
 	if c.own.stage(p) != commandWithdrawn {
 		return
 	}
-	help := "give it again"
-	if ended := hasEnded(c.own.slot, &c.own.ending); ended != "" {
-		help += "; or, to keep it, give it without wait, and let both that earlier wait and this one " +
-			"name the condition " + ended + " instead of the event"
-	}
-	w.Fail(&p.frame, "%s.%s will not come, since the command was withdrawn when an earlier wait ended: %s",
-		c.own.slot.name, c.event.name, help)
+	w.Fail(&p.frame, "%s.%s will not come, since the command was withdrawn when an earlier wait ended: "+
+		"give it again or, to keep it, name %[1]s.%[2]s in each wait since it was given",
+		c.own.slot.name, c.event.name)
 }

@@ -41,7 +41,14 @@ func TestAPendingCommandIsWithdrawnWhenItsWaitEnds(t *testing.T) {
 		{"a request by another command", "", taken + "ok = wait(saw.work(2 s), turn.request()); count(y, 1 if ok else 0)" + again, 31},
 		{"a request with a hold", "", taken + "wait(turn.request(hold=9 s), wear.down)" + again, 31},
 		{"a request in a statement of its own", "", taken + "turn.request(); wait(turn.granted, 2 s)" + again, 31},
-		{"a grant that is on its way", "", "wait(hand.put(), turn.request(), 1 s); wait(turn.holds or now >= 2 s); observe(x, now)", 2},
+		{"a grant that is on its way", "", "wait(hand.put(), turn.request(), 1 s); wait(now >= 2 s); observe(x, 0 s if turn.holds else now)", 2},
+		{"a request that the next wait keeps", "", taken + "pass\nif not wait(turn.request(), 2 s): wait(turn.granted)\nobserve(x, now)", 30},
+		{"a request that a condition keeps", "", taken + "pass\nif not wait(turn.request(), 2 s): wait(turn.holds)\nobserve(x, now)", 30},
+		{"a request that a loop keeps", "", taken + "turn.request()\nwhile not wait(turn.granted, 7 s): pass\nobserve(x, now)", 30},
+		{"a request whose loop is left", "", taken + "turn.request()\nwhile not wait(turn.granted, 7 s): break\npass" + again, 31},
+		{"a request in the branch that gives up", "", taken + "wait(turn.request(), 2 s)\nif n > 0: wait(turn.granted)\npass" + again, 31},
+		{"a get that the next wait keeps", late, "if not wait(hand.get(), 2 s): wait(hand.got)\nobserve(x, now)", 25},
+		{"a get in the branch that gives up", late, "wait(hand.get(), 2 s)\nif n > 0: wait(hand.got)\npass" + kept, 25},
 		{"a hold under way goes on", "", "wait(turn.request(hold=25 s), wear.down); wait(turn.released); observe(x, now)", 25},
 		{"a get", late, "wait(hand.get(), 2 s)" + kept, 25},
 		{"a get by a true condition", "", "wait(helper.put()); wait(hand.get(), n == 0); wait(1 s)" + kept, 1},
@@ -84,11 +91,11 @@ platforms: [{template: shelf}, {template: maker, count: 2}, {template: taker, co
 
 func TestAWaitThatAWithdrawalWouldSpoilEndsTheRun(t *testing.T) {
 	for script, want := range map[string]string{
-		"wait(hand.get(), 2 s); wait(hand.got)":                                    "name the condition not hand.waits",
-		"other.request(); turn.request()\nwhile not wait(turn.granted, 1 s): pass": "turn.granted will not come",
-		"wait(hand.put(amount=2))\nif wait(hand.get(), helper.get()): pass":        "have been served at once",
-		"saw.work(9 s); saw.cancel(); wait(saw.done)":                              `write "if not wait(saw.done):"`,
-		"other.request(); turn.request(patience=1 s); wait(turn.granted)":          `write "if not wait(turn.granted):"`,
+		"wait(hand.get(), 2 s); wait(1 s); wait(hand.got)":                              "name hand.got in each wait",
+		"other.request(); turn.request()\nwhile not wait(turn.granted, 1 s): wait(1 s)": "turn.granted will not come",
+		"wait(hand.put(amount=2))\nif wait(hand.get(), helper.get()): pass":             "have been served at once",
+		"saw.work(9 s); saw.cancel(); wait(saw.done)":                                   `write "if not wait(saw.done):"`,
+		"other.request(); turn.request(patience=1 s); wait(turn.granted)":               `write "if not wait(turn.granted):"`,
 	} {
 		if _, err := workerWith(t, "", script).Try(node.Options{}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: expected an error with %q, got %v", script, want, err)

@@ -155,6 +155,7 @@ func (u *unit) while(s *syntax.WhileStmt) statement {
 
 	var test *Expr
 	var afterTest []*local
+	u.loopsAround++
 	head := u.withWait(s, func() statement {
 		test = u.value(s.Cond, Want{Type: Type{Kind: Bool}})
 		afterTest = slices.Clip(u.assigned)
@@ -167,6 +168,7 @@ func (u *unit) while(s *syntax.WhileStmt) statement {
 			return broken
 		}
 	})
+	u.loopsAround--
 	lastOfHead := u.waitsSoFar()
 	body := u.loopBodyIf(s.Body, test)
 	u.assigned = afterTest

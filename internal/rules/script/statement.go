@@ -503,6 +503,9 @@ func (u *unit) loopBody(stmts []syntax.Stmt, iterations *Expr) statement {
 	return u.loopBodyIf(stmts, Failed())
 }
 
+// Loops returns the number of loops that repeat the code which is being compiled.
+func (c *Compiler) Loops() int { return c.loopsAround }
+
 // loopBodyIf compiles the body of a loop that runs only if a condition holds.
 func (u *unit) loopBodyIf(stmts []syntax.Stmt, runs *Expr) statement {
 	exits := u.exits
