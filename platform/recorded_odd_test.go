@@ -79,7 +79,7 @@ func TestARecordingThatIsWrongAsAWholeIsRefused(t *testing.T) {
 		"7,0 s,-122.1,37,0,0\n7,60 s,-122.1,37,0,0":                   "the coordinates look swapped",
 		"7,0 s,89.9,20,0,0\n7,60 s,89.95,20,0,0\n7,99 s,90.05,20,0,0": "the coordinates look swapped",
 		"7,0 s,6200000,500000,0,0":                                    "the coordinates look projected",
-		"7,01/05/2024 10:00,55,11,0,0\n7,01/05/2024 10:01,55,11,0,0":  "2 of 2 rows cannot be read",
+		"7,01/05/2024 10:00,55,11,0,0\n7,01/05/2024 10:01,55,11,0,0":  "t.csv: {dates: day first}",
 		"7,0 s,55,11,high,0\n7,60 s,55,11,low,0":                      "2 of 2 rows cannot be read",
 		"7,0 s,55,11,0,0\n7,1 s,55,11,0,0\n7,\"2 s\n7,3 s,55,11,0,0":  "misplaced quote",
 	} {

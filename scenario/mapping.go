@@ -19,9 +19,10 @@ const (
 	headingsKey = "headings"
 	valuesKey   = "values"
 	ignoreKey   = "ignore"
+	datesKey    = "dates"
 )
 
-func mappingKeys() []string { return []string{headingsKey, valuesKey, ignoreKey} }
+func mappingKeys() []string { return []string{headingsKey, valuesKey, ignoreKey, datesKey} }
 
 // mappings holds the entries of the section.
 type mappings []*mappingEntry
@@ -74,6 +75,19 @@ func (m tableMapping) text() string {
 
 // path returns the path of a key of the entry, for messages.
 func (m tableMapping) path(key string) string { return join(join(mappingsKey, m.key), key) }
+
+// copyOfEntry returns the table's entry, or an empty one, for a message to add to.
+func (m tableMapping) copyOfEntry() *node {
+	if m.written == nil {
+		return &node{Kind: yamltree.Mapping}
+	}
+	return m.written.Clone()
+}
+
+// pasteable ends a help with the table's whole entry on one line, and says where it belongs.
+func (m tableMapping) pasteable(entry *node) string {
+	return fmt.Sprintf("into the scenario's section %q: %s: %s", mappingsKey, yamltree.Quote(m.key), entry.Flow())
+}
 
 func cleanName(name string) string { return path.Clean(filepath.ToSlash(name)) }
 
@@ -176,6 +190,10 @@ func (b *binder) checkMapping(path string, n *node) bool {
 	if ignored != nil && (ignored.Kind == yamltree.Mapping || slices.ContainsFunc(ignored.Items, notText)) {
 		b.add(ignored.At, join(path, ignoreKey),
 			faultf("write, for example, [Owner, Remarks]", "expected a list of headings"))
+	}
+	if order := n.Present(datesKey); order != nil && !slices.Contains(dateOrders(), order.Text) {
+		b.add(order.At, join(path, datesKey),
+			faultf(choiceHelp(order.Text, "orders", dateOrders()), "unknown order of dates %s", order.Flow()))
 	}
 	return b.count == before
 }
@@ -341,6 +359,8 @@ func mappingsSchema() object {
 			valuesKey: each(each(text, ""), "For each column, what the table's values mean."),
 			ignoreKey: object{"type": append(scalarTypes(), "array", "null"), "items": text,
 				"description": "The headings of columns that are not to be read."},
+			datesKey: object{"enum": dateOrders(),
+				"description": "The order of the day and the month in dates that end with the year."},
 		},
 	}
 	return each(table, "How to read tables that have their own headings and values, "+

@@ -401,7 +401,9 @@ func (t *tableReader) parseCell(c *column, row []cell) (_ reflect.Value, at cell
 func (t *tableReader) cellProblem(c *column, row []cell, f *fault) {
 	at := row[max(c.at, 0)]
 	if t.problemCount < maxTableProblems && t.sheetFault(c, c.in(row)) == nil {
-		f = c.withNumberHelp(at.Text, f)
+		if c.order == "" {
+			f = c.withNumberHelp(at.Text, f)
+		}
 		switch merged := t.mergedHeaderHelp(row); {
 		case merged != "":
 			f.Help = merged

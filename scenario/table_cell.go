@@ -30,6 +30,8 @@ type column struct {
 	osmSpeed bool
 	// dated is set if the cells are dates.
 	dated bool
+	// order is that of dates that end with the year; see findDateOrder.
+	order quantity.DateOrder
 	// utc is set if the header says that the column's dates are in UTC.
 	utc bool
 	// suspects, unless nil, holds the hashes of the only values that may occur twice; see

@@ -22,6 +22,9 @@ func (t *tableReader) findDates() {
 		if c.at < 0 || c.measure.Dimension != quantity.Duration {
 			continue
 		}
+		if !t.findDateOrder(c) {
+			return
+		}
 		if date, ok := t.earliestDate(c); ok {
 			c.dated = true
 			if first == nil || date.Before(earliest) {
@@ -46,7 +49,7 @@ func (t *tableReader) findDates() {
 func (t *tableReader) earliestDate(c *column) (earliest time.Time, found bool) {
 	lead := 0
 	for row := range t.rows {
-		text := strings.TrimSpace(c.in(row).Text)
+		text := c.order.YearFirst(strings.TrimSpace(c.in(row).Text))
 		if c.isMissing(text) {
 			continue
 		}
@@ -75,7 +78,7 @@ func (t *tableReader) parseDate(c *column, text string) (time.Time, bool) {
 	if c.utc {
 		dates = &calendar{}
 	}
-	if date, ok := dates.parseDate(text); ok || c.time != timeStamp {
+	if date, ok := dates.parseDate(c.order.YearFirst(text)); ok || c.time != timeStamp {
 		// Programs write the first or the last of all years where they have no date.
 		return date, ok && !(t.recorded && (date.Year() <= 1 || date.Year() == 9999))
 	}
@@ -85,6 +88,9 @@ func (t *tableReader) parseDate(c *column, text string) (time.Time, bool) {
 // date reads a cell of a column of dates.
 func (t *tableReader) date(c *column, text string) (reflect.Value, *fault) {
 	date, ok := t.parseDate(c, text)
+	if !ok && c.order != "" {
+		return reflect.Value{}, faultf(fmt.Sprintf("the dates of this column have the %s", c.order), "%s is not a date", quote(text))
+	}
 	if !ok {
 		return reflect.Value{}, faultf(quantity.DateHelp, "%s is not a date", quote(text))
 	}

@@ -211,7 +211,7 @@ func (t *tableReader) assumption(c *column, text string) *fault {
 			return nil
 		}
 	}
-	return t.calendar.assumption(c.field, text)
+	return t.calendar.assumption(c.field, c.order.YearFirst(text))
 }
 
 // impliesUnit reports whether the column's name leaves no doubt about the unit of a bare number, as
