@@ -26,5 +26,10 @@ type (
 // given kind of space. A parameter that may name a Shapefile needs the tag geo:"yes".
 func ReadStreets(file sim.File, space sim.SpaceKind, profile string) (*Streets, error) {
 	options := streets.Options{Profile: profile, Earth: space == sim.Earth}
-	return options.Read(file.Data, nil)
+	network, err := options.Read(file.Data, nil)
+	if err != nil {
+		return nil, err
+	}
+	network.Warnings = append(network.Warnings, streets.DoubtsOf(network).WithoutMapping("oneway", "maxspeed", "lanes")...)
+	return network, nil
 }

@@ -167,6 +167,7 @@ func (ros *roster) trackColumns(b *batch) []column {
 	w := ros.world
 	also := func(headings string) string { return fmt.Sprintf(" also:%q", headings) }
 	id := also("mmsi,icao24,icao,hex,track_id,vessel_id,vehicle_id,flight_id,callsign,name")
+	id += ` id_before:"callsign,name"`
 	if b.node.Get("name").Written() {
 		id += " " + optionalTag
 	}

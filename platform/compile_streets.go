@@ -85,6 +85,7 @@ func (gf *geoFiles) readStreets(
 		for _, w := range network.Warnings {
 			gf.warn(warning.DoubtfulGeography, file, w)
 		}
+		refuseDoubts(gf.source.resolved(file), streets.DoubtsOf(network))
 		for _, note := range network.Notes {
 			gf.doc.Note("%s: %s", gf.source.resolved(file).Text(), note)
 		}
@@ -110,9 +111,40 @@ func (gf *geoFiles) streetReader(
 		}, ok
 	case streets.Features:
 		lines, ok := readGeographic(gf, file, gf.parseFeatures)
-		return func() (*geo.Streets, error) { return o.FromLines(lines) }, ok
+		mapping := roadMapping(gf.source.resolved(file))
+		return func() (*geo.Streets, error) { return o.FromLines(lines, mapping) }, ok
 	}
 	return func() (*geo.Streets, error) { return o.Read(f.data, places) }, true
+}
+
+// roadMapping returns what the section mappings says about the properties of a file of lines.
+func roadMapping(file scenario.Node) streets.Mapping {
+	entry, _ := file.Mapping()
+	entry.Known("headings", "values", "ignore")
+	var m streets.Mapping
+	for _, e := range entry.Get("headings").Entries() {
+		if f := m.Rename(e.Key, e.Value.Text()); f != nil {
+			e.Value.Errorf(f.Help, "%s", f.Text)
+		}
+	}
+	for _, property := range entry.Get("values").Entries() {
+		for _, e := range property.Value.Entries() {
+			m.Replace(property.Key, e.Key, e.Value.Text())
+		}
+	}
+	for _, item := range entry.Get("ignore").Items() {
+		m.Ignore(item.Text())
+	}
+	return m
+}
+
+// refuseDoubts refuses a file of lines whose properties would be lost or misread.
+func refuseDoubts(file scenario.Node, doubts streets.Doubts) {
+	if len(doubts.List) == 0 {
+		return
+	}
+	_, key := file.Mapping()
+	file.Warn(warning.Refused, doubts.Help(key), "%s: %s", file.Text(), doubts.Text())
 }
 
 // streetsAccepted is like accepted, but finds the line of a table's row.

@@ -110,6 +110,13 @@ func (v Node) FileHash() (sum [32]byte, isFile bool) {
 	return sum, isFile
 }
 
+// Mapping returns the entry of the section mappings for the file that v names, and the start of a
+// line that would replace that entry. It is for simnode itself, for files that are no tables.
+func (v Node) Mapping() (entry Node, key string) {
+	m := v.doc.mappings.use(v.path, v.fileName())
+	return Node{doc: v.doc, node: m.written, path: join(mappingsKey, m.key)}, yamltree.Quote(m.key) + ": "
+}
+
 // fileName returns the name of the file that v names, relative to the scenario.
 func (v Node) fileName() string {
 	name := v.Text()
@@ -169,6 +176,7 @@ type Table struct {
 //	any_unit:"yes"   the heading may give any unit; the caller converts by Table.Unit
 //	clock:"yes"      7:00 is a time of day, like 7:00 am
 //	clock_help:"..." how to get that reading, for the warning that 7:00 counts from the start
+//	id_before:"a,b"  the column is an ID: of its headings, only a and b yield to another silently
 //	rare:"yes"       a heading that resembles this optional column gets a warning, not an error
 func (v Node) Table(row reflect.Type) (Table, bool) { return v.table(row, false) }
 

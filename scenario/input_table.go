@@ -28,6 +28,8 @@ type inputTable struct {
 	// fields holds the column of each field of each input. Fields of one name but of different
 	// types or units read the same cells through different columns.
 	fields map[*sim.InputInfo][]*column
+	// receivers holds the entity of each input that only one entity accepts.
+	receivers map[*sim.InputInfo]sim.EntityID
 
 	inputs []sim.Input
 	// numbered holds the index of each input that has a participant and a sequence.
@@ -45,6 +47,7 @@ var jsonLine = regexp.MustCompile(`^\x{feff}?\s*\{\s*"`)
 // readInputTable returns the inputs of a table in the order of its rows.
 func readInputTable(r *tableReader, p *sim.Program) []sim.Input {
 	t := &inputTable{tableReader: r, program: p, known: tableInputsOf(p), numbered: map[inputNumber]int{}}
+	t.receivers = onlyReceivers(p, t.known.all)
 	indexes := t.declareColumns()
 	ahead := bufio.NewReader(t.tableReader.input)
 	t.tableReader.input = ahead
@@ -85,7 +88,7 @@ func (t *inputTable) declareColumns() map[*sim.InputInfo][]int {
 	when := endField()
 	when.name = "time"
 	onlyStretch := t.known.stretch != nil && len(t.program.Inputs) == 0
-	columns := []*field{when, text("entity", onlyStretch), text("input", len(t.program.Inputs) <= 1), text("participant", true),
+	columns := []*field{when, text("entity", onlyStretch || len(t.receivers) > 0), text("input", len(t.program.Inputs) <= 1), text("participant", true),
 		{name: "sequence", kind: uintField, typ: reflect.TypeFor[uint64](), measure: quantity.NewMeasure(""), optional: true}}
 	indexes := map[*sim.InputInfo][]int{}
 	t.choices = map[string][]string{}
@@ -200,11 +203,37 @@ func (t *inputTable) readTime(row []cell) sim.Time {
 	return 0
 }
 
+// onlyReceivers returns the entity of each input that only one entity of the setup accepts.
+func onlyReceivers(p *sim.Program, inputs []*sim.InputInfo) map[*sim.InputInfo]sim.EntityID {
+	counts := make([]int, len(p.Kinds))
+	for _, kind := range p.EntityKind {
+		counts[kind]++
+	}
+	receivers := map[*sim.InputInfo]sim.EntityID{}
+	for _, info := range inputs {
+		takes := func(kind uint16) bool { return info.Name != stretch.Input && p.Takes(kind, info) }
+		takers := 0
+		for kind, count := range counts {
+			if takes(uint16(kind)) {
+				takers += count
+			}
+		}
+		if takers == 1 {
+			receivers[info] = sim.EntityID(slices.IndexFunc(p.EntityKind, takes) + 1)
+		}
+	}
+	return receivers
+}
+
 // readReceiver returns the entity of a row. info is nil if the row's input is unknown.
 func (t *inputTable) readReceiver(row []cell, info *sim.InputInfo) sim.EntityID {
 	p, text := t.program, t.entity.in(row).Text
 	id, f := t.entityIn(text)
 	switch {
+	case t.entity.at < 0 && (info == nil || t.receivers[info] != 0):
+		return t.receivers[info]
+	case t.entity.at < 0:
+		f = faultf(`add a column "entity" with its name or ID`, "input %s has no single receiver", info.Name)
 	case text == "":
 		f = faultf("expected the name or the ID of the entity that receives the input", "the cell is empty")
 	case f != nil, isSpawned(id):

@@ -99,7 +99,7 @@ func (t *tableReader) checkPointHeadings() bool {
 				"the columns %s and %s both set %s", quote(t.header[c.at].Text), quote(h.Text), c.also[0]))
 		case meant >= 0:
 			help := fmt.Sprintf("did you mean %q? rename the column, or %s", t.columns[meant].name, notes)
-			t.problem(h.Line, h.Column, "", t.withProposal(faultf(help, "%s is not a parameter", quote(h.Text))))
+			t.problem(h.Line, h.Column, "", t.withProposal(faultf(help, "%s is not a parameter", quote(h.Text)), t.columns[meant]))
 		case isPath:
 			help := choiceHelp(name, "headings", fieldNames(t.field.columns))
 			t.problem(h.Line, h.Column, "", faultf(help, "%s is not a parameter", quote(h.Text)))

@@ -99,13 +99,11 @@ func (t *tableReader) likeliestHeader(best headerRow, candidates []headerRow) he
 	}
 	likeness := func(c headerRow) (sum int) {
 		for _, f := range t.field.columns {
-			most := 0
-			for _, h := range c.row[:min(len(c.row), maxGuessedHeadings)] {
-				most = max(most, f.wordScore(h.Text))
+			if slices.ContainsFunc(c.row, func(h cell) bool { return f.isMeantBy(h.Text) }) {
+				sum++
 			}
-			sum += most
 		}
-		return sum
+		return sum + c.score
 	}
 	wordiest := slices.MaxFunc(candidates, func(a, b headerRow) int { return texts(a) - texts(b) })
 	if texts(wordiest) > 1 && likeness(wordiest) >= likeness(best) {
@@ -359,17 +357,14 @@ func (t *tableReader) checkAbsent(c *column) {
 	}
 	rename, required := "", c.isRequired()
 	for i, h := range t.header {
-		if h.Text == "" || !c.resembles(h.Text) || !t.isSpare(i) {
+		if required || !t.isSpare(i) || h.Text == "" || !c.resembles(h.Text) {
 			continue
 		}
-		if required {
-			rename = fmt.Sprintf("did you mean the column %s? then rename it; ", quote(h.Text))
-			break
-		}
 		if t.couldHold(&column{field: c.field, at: i}) {
-			help := fmt.Sprintf("did you mean %q? rename it or, if it is something else, add an empty column %[1]q", c.name)
+			help := fmt.Sprintf("if it is something else, list it under %s in the table's mapping, or add an empty column %q",
+				ignoreKey, c.name)
 			t.problem(h.Line, h.Column, c.name, t.withProposal(faultf(help,
-				"the heading %s may refer to the optional column %q", quote(h.Text), c.name)))
+				"the heading %s may refer to the optional column %q", quote(h.Text), c.name), c))
 			return
 		}
 	}
@@ -399,7 +394,7 @@ func (t *tableReader) couldHold(c *column) bool {
 func (t *tableReader) headerHelp() string {
 	var shown []string
 	for i, h := range t.header {
-		if i == 12 {
+		if i == maxNamedColumns {
 			shown = append(shown, fmt.Sprintf("and %d more", len(t.header)-i))
 			break
 		}

@@ -230,6 +230,8 @@ func (t *tableReader) nearHeading(text string) string {
 func (t *tableReader) absentHelp(e *entry) string {
 	help := t.nearHeading(e.Key)
 	switch {
+	case e.Key == blankHeading(e.Value.Text):
+		help = "replace it by the heading that the table has for this column; "
 	case t.headingIndex(e.Key) >= 0:
 		help = "another entry has taken it, and a heading can stand for only one column; "
 	case t.columnNamed(e.Key) != nil && t.headingIndex(e.Value.Text) >= 0:
@@ -325,9 +327,9 @@ func plainValue(text string) string { return norm.NFC.String(strings.TrimSpace(t
 // replacement checks the value that a mapping gives to cells, and returns it as the text of a cell.
 func (t *tableReader) replacement(c *column, text string) (string, *fault) {
 	switch {
-	case text == noGuess && t.choicesOf(c.field) != nil:
+	case text == toFillIn && t.choicesOf(c.field) != nil:
 		return text, faultf("allowed: "+strings.Join(t.choicesOf(c.field), ", "),
-			"replace %s by the value that is meant", quote(noGuess))
+			"replace %s by the value that is meant", quote(toFillIn))
 	case c.isMissing(text):
 		return text, nil
 	case !c.numeric():

@@ -7,6 +7,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 )
 
@@ -15,8 +16,9 @@ import (
 const maxProposedValues = 40
 
 // withProposal adds a mapping to the help of a fault, unless an earlier message has one or there is
-// nothing to propose. The mapping is the table's whole entry, on one line that can be pasted.
-func (t *tableReader) withProposal(f *fault) *fault {
+// nothing to propose. The mapping is the table's whole entry, on one line that can be pasted. It has
+// a blank for the heading of each missing column that is required or wanted.
+func (t *tableReader) withProposal(f *fault, wanted ...*column) *fault {
 	if t.proposed || t.mapping.key == "" {
 		return f
 	}
@@ -27,42 +29,69 @@ func (t *tableReader) withProposal(f *fault) *fault {
 			quote(e.Key), yamltree.Quote(t.mapping.key))
 		return helped
 	}
-	if proposal := t.proposal(); proposal != "" {
+	if proposal := t.proposal(wanted); proposal != "" {
 		return helped.Advise(diagnosis.MapColumns.As(proposal))
 	}
 	return f
 }
 
-func (t *tableReader) proposal() string {
-	proposed := &node{Kind: yamltree.Mapping}
-	if t.mapping.written != nil {
-		proposed = t.mapping.written.Clone()
-	}
+// blankHeading stands in a proposal for the heading of a column, which the user has to fill in.
+func blankHeading(column string) string { return "<heading of " + column + ">" }
+
+func (t *tableReader) proposal(wanted []*column) string {
+	proposed := t.mapping.copyOfEntry()
 	before := proposed.Flow()
 	columns := slices.Clone(t.columns)
-	for _, g := range t.guessHeadings() {
-		heading := strings.Join(strings.Fields(t.header[g.at].Text), " ")
-		putText(proposed, g.column.name, headingsKey, heading)
-		columns = append(columns, &column{field: g.column.field, at: g.at})
-	}
-	verb := "check this guess"
-	for i, values := range t.unknownValues(columns) {
-		for _, text := range values {
-			meant := ""
-			if t.choicesOf(columns[i].field) != nil {
-				meant = t.guessValue(columns[i].field, text)
-			}
-			if meant == noGuess {
-				verb = fmt.Sprintf("check this guess, replace each %q,", noGuess)
-			}
-			putText(proposed, meant, valuesKey, t.valuesKeyOf(columns[i]), text)
+	meant := t.meantColumns()
+	for i, c := range meant {
+		if c != nil {
+			putText(proposed, c.name, headingsKey, singleSpaced(t.header[i].Text))
+			columns = append(columns, &column{field: c.field, at: i})
 		}
+	}
+	var blanks, optional []string
+	for _, c := range t.missingColumns() {
+		switch {
+		case slices.Contains(meant, c):
+		case (c.isRequired() && !t.ofPoints) || slices.Contains(wanted, c):
+			putText(proposed, c.name, headingsKey, blankHeading(c.name))
+			blanks = []string{"each " + blankHeading("...")}
+		case c.tag.Get("rare") != "yes":
+			optional = append(optional, c.name)
+		}
+	}
+	if t.proposeValues(proposed, columns) {
+		blanks = append(blanks, "each "+quote(toFillIn))
 	}
 	if proposed.Flow() == before {
 		return ""
 	}
-	return fmt.Sprintf("to read the table as it is, %s and put it into the scenario's section %q: %s: %s",
-		verb, mappingsKey, yamltree.Quote(t.mapping.key), proposed.Flow())
+	help := "to read the table as it is, check this mapping"
+	if blanks != nil {
+		help = "to read the table as it is, fill in " + strings.Join(blanks, " and ") + " of this mapping"
+	}
+	if optional != nil && slices.ContainsFunc(t.unusedColumns(), func(i int) bool { return meant[i] == nil }) {
+		help += ", add any of the optional columns (" + strings.Join(wording.Abridge(optional, maxNamedColumns), ", ") + "),"
+	}
+	return help + " and put it " + t.mapping.pasteable(proposed)
+}
+
+func singleSpaced(heading string) string { return strings.Join(strings.Fields(heading), " ") }
+
+// proposeValues adds the unknown values of some columns to a mapping, and reports whether the user
+// has to fill in any of them.
+func (t *tableReader) proposeValues(proposed *node, columns []*column) (hasBlank bool) {
+	for i, values := range t.unknownValues(columns) {
+		for _, text := range values {
+			meant := ""
+			if t.choicesOf(columns[i].field) != nil {
+				meant = t.meantValue(columns[i].field, text)
+			}
+			hasBlank = hasBlank || meant == toFillIn
+			putText(proposed, meant, valuesKey, t.valuesKeyOf(columns[i]), text)
+		}
+	}
+	return hasBlank
 }
 
 // showProposals adds the warnings that propose a mapping to the problems of a refused scenario,

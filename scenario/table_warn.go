@@ -86,6 +86,7 @@ func (t *tableReader) warnOfTable() {
 	t.warnOfTotals()
 	t.warnOfDegrees()
 	t.warnOfMapping()
+	t.refuseRivalIDs()
 	t.warnOfParquet()
 	unused, timed := t.checkTimelines(t.unusedColumns())
 	t.warnOfColumns(t.warnOfSplitTimes(unused))
@@ -253,10 +254,7 @@ func (t *tableReader) warnOfColumns(unused []int) {
 		return
 	}
 	var missing []string
-	meant := map[int]*column{}
-	for _, g := range t.guessHeadings() {
-		meant[g.at] = g.column
-	}
+	meant := t.meantColumns()
 	for _, c := range t.columns {
 		if c.at >= 0 || t.ofPoints {
 			continue
@@ -264,7 +262,7 @@ func (t *tableReader) warnOfColumns(unused []int) {
 		k := slices.IndexFunc(unused, func(i int) bool { return meant[i] == c })
 		if k < 0 {
 			k = slices.IndexFunc(unused, func(i int) bool {
-				return meant[i] == nil && c.looselyResembles(t.header[i].Text)
+				return meant[i] == nil && c.resembles(t.header[i].Text)
 			})
 		}
 		if k < 0 {
@@ -310,27 +308,15 @@ func (t *tableReader) warnOfColumns(unused []int) {
 		help = "optional columns that are missing and use their defaults: " + strings.Join(missing, ", ") + "; " + help
 	}
 	f := faultf(help, text, strings.Join(names, ", "))
-	if t.ofPoints && len(meant) > 0 {
+	if t.ofPoints {
 		f = t.withProposal(f)
 	}
 	code := warning.UnusedInput
-	mayBeMeant := func(g guess) bool { return g.score >= leastScore && slices.Contains(unused, g.at) }
-	if slices.ContainsFunc(t.candidates(), mayBeMeant) {
+	mayBeMeant := func(c *column) bool {
+		return slices.ContainsFunc(unused, func(i int) bool { return c.isMeantBy(t.header[i].Text) })
+	}
+	if slices.ContainsFunc(t.missingColumns(), mayBeMeant) {
 		code = warning.UnknownName // It fits several missing columns, so none was proposed.
 	}
 	t.warn(code, t.header[unused[0]], "", f)
-}
-
-// looselyResembles reports whether a heading loosely matches the column's name: one word in common
-// is enough. It only leads to warnings, so it is looser than resembles, which can reject a table.
-func (f *field) looselyResembles(heading string) bool {
-	if heading == "" || len(heading) > maxHeading {
-		return false
-	}
-	for _, word := range words(f.name) {
-		if len(word) > 2 && hasWord(heading, inflections(word)...) {
-			return true
-		}
-	}
-	return f.resembles(heading) || Nearest(fold(heading), []string{fold(f.name)}) != ""
 }

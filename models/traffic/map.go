@@ -58,6 +58,9 @@ func (p Params) fromMap(b *sim.Builder) (*Params, error) {
 	for _, w := range network.Warnings {
 		b.Warn(warning.DoubtfulGeography, "params.map", "%s: %v", p.Map.Name, w)
 	}
+	for _, doubt := range streets.DoubtsOf(network).WithoutMapping("oneway", "maxspeed") {
+		b.Warn(warning.Refused, "params.map", "%s: %v", p.Map.Name, doubt)
+	}
 	b.Note("%s: %s; this model uses no lanes, traffic lights or turn restrictions",
 		p.Map.Name, strings.Join(network.Notes, "; "))
 	b.DrawBase(network.Credit, network.Backdrop...)

@@ -71,7 +71,7 @@ func (o Options) Read(data []byte, places *Places) (*Network, error) {
 		if err != nil {
 			return nil, err
 		}
-		return o.FromLines(f)
+		return o.FromLines(f, Mapping{})
 	default:
 		return o.build(func(b *builder) error {
 			switch text, err := decode(data); {

@@ -26,18 +26,28 @@ type lineReader struct {
 	pairs map[[2]*geodata.Feature]int32
 }
 
-// FromLines joins the lines of a file where they share a vertex. If a line has a highway class, the
-// file is taken for an extract of OpenStreetMap. The links of a run are read as they are.
-func (o Options) FromLines(f *geodata.File) (*Network, error) {
+// FromLines joins the lines of a file where they share a vertex, after translating their properties.
+// If a line has a highway class of its own, the file is taken for an extract of OpenStreetMap. The
+// links of a run are read as they are.
+func (o Options) FromLines(f *geodata.File, m Mapping) (*Network, error) {
+	translated := m.translate(f)
+	extract := !m.touches("highway") && slices.ContainsFunc(translated.Features, func(f geodata.Feature) bool {
+		return featureTags(&f)("highway") != ""
+	})
+	network, err := o.joinLines(translated, extract)
+	if err == nil && !slices.ContainsFunc(f.Features, isLink) {
+		network.doubts = m.doubts(f, o.Profile)
+	}
+	return network, err
+}
+
+func (o Options) joinLines(f *geodata.File, extract bool) (*Network, error) {
 	return o.build(func(b *builder) error {
 		b.conversion = f.Conversion
 		b.Warnings = slices.Clone(f.Warnings)
 		if slices.ContainsFunc(f.Features, isLink) {
 			return b.readLinks(f.Features)
 		}
-		extract := slices.ContainsFunc(f.Features, func(f geodata.Feature) bool {
-			return featureTags(&f)("highway") != ""
-		})
 		r := lineReader{
 			builder: b,
 			index:   map[[2]int64]int32{},
@@ -260,15 +270,13 @@ func (b *builder) noteLookalikes(f *geodata.File) {
 		}
 	}
 	lookalikes := []struct{ fragment, meant string }{
-		{"speed", "maxspeed"}, {"lane", "lanes"}, {"cap", "capacity"}, {"way", "oneway"},
+		{"speed", "maxspeed"}, {"lane", "lanes"}, {"cap", "capacity"},
 	}
 	for _, l := range lookalikes {
 		for _, key := range slices.Sorted(maps.Keys(keys)) {
-			isRead := strings.HasPrefix(key, l.meant+":") || key == "highway" || key == "ways" ||
-				strings.Contains(key, ":"+l.meant) || strings.HasPrefix(key, "busway") ||
-				strings.HasPrefix(key, "cycleway")
+			isRead := strings.HasPrefix(key, l.meant+":") || strings.Contains(key, ":"+l.meant)
 			if strings.Contains(key, l.fragment) && !keys[l.meant] && !isRead {
-				b.losef("the property %s is not used (rename it to %s if that is what it means)",
+				b.losef("the property %s is not used (map it to %s if that is what it means)",
 					flaw.Quote(key), l.meant)
 			}
 		}

@@ -25,6 +25,7 @@ type Network struct {
 	Warnings []*geodata.Problem
 
 	conversion *crs.Conversion
+	doubts     Doubts
 	// whole is nil unless links were dropped on islands and in one-way dead ends.
 	whole *Network
 	// forbidden holds the turn restrictions that Link.Next cannot express.
