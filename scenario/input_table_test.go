@@ -208,7 +208,7 @@ func TestBadInputRowsAreNamed(t *testing.T) {
 	for table, want := range map[string]string{
 		"time,entity,speed\n1,anna,1\n":                    `the table has no column "input"`,
 		"time,entity,input\n1,anna,steer\n":                `in.csv:2:1: inputs.speed: input steer needs a value for speed; add a column "speed"`,
-		"time,entity,input,speed,headng\n1,anna,steer,1,2": `did you mean "heading"?`,
+		"time,entity,input,speed,headng\n1,anna,steer,1,2": `may refer to the optional column "heading"`,
 		"": "the table is empty",
 	} {
 		if _, err := loadFleet(table); err == nil || !strings.Contains(err.Error(), want) {

@@ -147,17 +147,40 @@ func TestMappingAppliesToParquet(t *testing.T) {
 	}
 }
 
+func TestProposalPairsOnlySynonyms(t *testing.T) {
+	for header, want := range map[string]string{
+		"ID,Origin,Destination,Distance (m)": `{ID: name, Origin: from, Destination: to, "Distance (m)": length}`,
+		"Line ID,From bus,to,Dist":           `{"<heading of name>": name, "<heading of from>": from}`,
+		"name,Origin,Source,to":              `{"<heading of from>": from}`,
+	} {
+		_, _, err := loadCables(t, withCables, header+"\na,A,B,1\n")
+		got := complaints(nil, err)
+		if !strings.Contains(pasted(t, got), "{headings: "+want+"}") || !strings.Contains(got, strings.ReplaceAll(header, ",", ", ")) {
+			t.Errorf("%s: want its headings and %s in\n%s", header, want, got)
+		}
+	}
+}
+
 func TestPastedProposalReadsTheTable(t *testing.T) {
-	_, _, err := loadCables(t, withCables, ownCables)
-	wantCleanCables(t, withCables+pasted(t, complaints(nil, err)), ownCables)
+	own := strings.Replace(cleanCables, "name,from", "Line,Origin", 1)
+	_, _, err := loadCables(t, withCables, own)
+	section := pasted(t, complaints(nil, err))
+	if _, _, err = loadCables(t, withCables+section, own); !strings.Contains(fmt.Sprint(err), "replace it by the heading") {
+		t.Errorf("a blank is not named: %v", err)
+	}
+	wantCleanCables(t, withCables+strings.Replace(section, "<heading of name>", "Line", 1), own)
+
+	// A proposal includes what the scenario has already.
+	_, _, err = loadCables(t, withCables+"mappings: {own.csv: {headings: {Line: name}}}", own)
+	wantCleanCables(t, withCables+pasted(t, complaints(nil, err)), own)
 
 	// Only the values are the table's own.
-	own := strings.NewReplacer("breaker", "CB", "recloser", "REC", "tie", "N/O").Replace(cleanCables)
+	own = strings.NewReplacer("breaker", "CB", "tie", "N/O").Replace(cleanCables)
 	_, _, err = loadCables(t, withCables, own)
 	wantCleanCables(t, withCables+pasted(t, complaints(nil, err)), own)
 
 	// Only optional columns are, so there is a warning.
-	own = strings.NewReplacer("length (m)", "Span (m)", "device", "Protection", "breaker", "CB").Replace(cleanCables)
+	own = strings.NewReplacer("device", "Protection", "breaker", "CB").Replace(cleanCables)
 	s, _, err := loadCables(t, withCables, own)
 	if err != nil {
 		t.Fatal(err)
@@ -167,10 +190,6 @@ func TestPastedProposalReadsTheTable(t *testing.T) {
 	// A refusal for another reason does not hide that warning's proposal.
 	_, _, err = loadCables(t, withCables+"pace: fast\n", own)
 	wantCleanCables(t, withCables+pasted(t, complaints(nil, err)), own)
-
-	// A proposal includes what the scenario has already.
-	_, _, err = loadCables(t, withCables+"mappings: {own.csv: {headings: {Line ID: name}}}", ownCables)
-	wantCleanCables(t, withCables+pasted(t, complaints(nil, err)), ownCables)
 }
 
 func TestProposalLeavesUnclearValuesToTheUser(t *testing.T) {
@@ -311,7 +330,8 @@ func TestSweepReadsMappedPointsAndTables(t *testing.T) {
 		return PackSweep(filepath.Join(writeFiles(t, files), "s.yaml"), o)
 	}
 	_, err := pack(text)
-	bundle, err := pack(text + pasted(t, complaints(nil, err)) + "  clean.csv: {}\n  own.csv:" + cablesMapping)
+	filled := strings.NewReplacer(`"<heading of crews>"`, "Lines file: lines, Repair crews")
+	bundle, err := pack(text + filled.Replace(pasted(t, complaints(nil, err))) + "  clean.csv: {}\n  own.csv:" + cablesMapping)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -99,11 +99,12 @@ func (t *tableReader) likeliestHeader(best headerRow, candidates []headerRow) he
 	}
 	likeness := func(c headerRow) (sum int) {
 		for _, f := range t.field.columns {
-			if slices.ContainsFunc(c.row, func(h cell) bool { return f.isMeantBy(h.Text) }) {
+			_, _, like := t.headings(f, t.withMappedHeadings(c.row))
+			if like != unlike || slices.ContainsFunc(c.row, func(h cell) bool { return f.isMeantBy(h.Text) }) {
 				sum++
 			}
 		}
-		return sum + c.score
+		return sum
 	}
 	wordiest := slices.MaxFunc(candidates, func(a, b headerRow) int { return texts(a) - texts(b) })
 	if texts(wordiest) > 1 && likeness(wordiest) >= likeness(best) {

@@ -25,7 +25,7 @@ func TestTableProblems(t *testing.T) {
 	}{
 		{"empty table", "", []string{"a.csv:1:1: params.airports: the table is empty; begin with a header: iata,latitude,longitude,size,note"}},
 		{"without a named column", "iata,lattitude,longitude\nA,1,1\n",
-			[]string{`a.csv:1:1: params.airports.latitude: the table has no column "latitude"; did you mean the column "lattitude"? then rename it; columns found: iata, lattitude, longitude`}},
+			[]string{`a.csv:1:1: params.airports.latitude: the table has no column "latitude"; columns found: iata, lattitude, longitude`}},
 		{"two columns of one name", "iata,latitude,longitude,iata\n", []string{"a.csv:1:25: params.airports.iata: two columns"}},
 		{"coordinate out of range", head + "A,1,2,3\nB,90.5,-181,3\n", []string{
 			`a.csv:3:3: params.airports.latitude: "90.5" is out of range; expected from -90 deg to 90 deg`,

@@ -99,7 +99,7 @@ func TestTableWarnings(t *testing.T) {
 		"name,load,gain (%)\na,50%,20":                     nil,
 		"name,service\n":                                   {`^t.csv:1:1: params.vans: the table has a header but no rows`},
 		"name,Number of Staff,colour\na,5,red":             {`^t.csv:1:6: params.vans: the columns "Number of Staff", "colour" are not used; optional .*drivers`},
-		"name,driver_count\na,5":                           {`^t.csv:1:6: params.vans: the column "driver_count" is not used; did you mean "drivers"\?`},
+		"name,driver_count\na,5":                           {`^t.csv:1:6: params.vans: the column "driver_count" is not used; optional columns that are missing.* drivers,`},
 		",name\n0,a":                                       {`the column 1 \(no heading\) is not used`},
 		"name,service\na,5 min\nb,12\nc,1e3":               {`^t.csv:3:3: params.vans.service: "12" has no unit and is read in s \(and 1 more like it\)`},
 		"name,service,service_unit\na,5,min":               {`"service_unit" is not used`, `"5" has no unit`},

@@ -34,9 +34,9 @@ func TestMappedTablesGiveTheResultsOfCleanOnes(t *testing.T) {
 		"demand.csv": "hour,calls (1/h)\n0,20\n1,40\n",
 		"calls.csv":  "time (min),entity,far (km),urgent\n5,Ada,2,yes\n9,Ben,3,no\n"})
 	own := tempDirWith(t, map[string]string{"s.yaml": surgery,
-		"staff.csv":  "Nurse ID,Range (km)\nAda,2\nBen,3\n",
-		"demand.csv": "Start (h),Rate (calls/h)\n0,20\n1,40\n",
-		"calls.csv":  "When (min),Receiver,Way (km),Is urgent\n5,Ada,2,x\n9,Ben,3,nein\n"})
+		"staff.csv":  "ID,Range (km)\nAda,2\nBen,3\n",
+		"demand.csv": "When (h),calls (1/h)\n0,20\n1,40\n",
+		"calls.csv":  "When (min),Receiver,far (km),urgent\n5,Ada,2,x\n9,Ben,3,nein\n"})
 	file, out := filepath.Join(own, "s.yaml"), filepath.Join(own, "o")
 	text := surgery + "mappings:\n"
 	proposal := regexp.MustCompile(`section "mappings": (.*\})`)
