@@ -2,6 +2,7 @@ package platform_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/simnode/simnode/internal/rules/platformtest"
@@ -26,7 +27,11 @@ func TestTwoHeadingsThatCouldBeTheIDAreRefused(t *testing.T) {
 	for _, heading := range []string{"vehicle_id", "DeviceID", "bus", "name"} {
 		line := "t.csv: {headings: {" + heading + ": id}}"
 		busesCase(t, "id,"+heading, numbered, "").Refused(line)
-		busesCase(t, "id,"+heading, numbered, "mappings: {"+line+"}").Run().Expect("buses", 2, 0)
+		mapped := busesCase(t, "id,"+heading, numbered, "mappings: {"+line+"}")
+		mapped.Run().Expect("buses", 2, 0)
+		if warnings := fmt.Sprint(mapped.Load().Warnings); strings.Contains(warnings, "id: name") {
+			t.Errorf("the row's number is proposed as the name: %s", warnings)
+		}
 	}
 	busesCase(t, "id,vehicle_id", numbered, "mappings: {t.csv: {headings: {id: id}}}").Run().Expect("buses", 4, 0)
 	busesCase(t, "track_id,vehicle_id", [4]string{"1,a", "1,a", "2,a", "2,a"}, "").Refused(`"track_id" and "vehicle_id"`)
@@ -36,6 +41,7 @@ func TestAnIDBesideItsLabelsIsClear(t *testing.T) {
 	for headings, cells := range map[string][4]string{
 		"id,vehicle_id":   {"1,a", "2,b", "1,a", "2,b"},
 		"icao24,callsign": {"1,a", "2,b", "1,c", "2,b"},
+		"id,route_name":   {"1,a", "2,a", "1,a", "2,a"},
 		"id,route_id":     {"1,a", "2,a", "1,a", "2,a"},
 	} {
 		busesCase(t, headings, cells, "").Run().Expect("buses", 2, 0)

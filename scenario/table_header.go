@@ -361,7 +361,9 @@ func (t *tableReader) checkAbsent(c *column) {
 		if required || !t.isSpare(i) || h.Text == "" || !c.resembles(h.Text) {
 			continue
 		}
-		if t.couldHold(&column{field: c.field, at: i}) {
+		terms := termsOf(h.Text)
+		isOfAnother := c.kind == textField && t.choicesOf(c.field) == nil && slices.Index(terms, c.name) > 0 // route_name
+		if !isOfAnother && t.couldHold(&column{field: c.field, at: i}) {
 			help := fmt.Sprintf("if it is something else, list it under %s in the table's mapping, or add an empty column %q",
 				ignoreKey, c.name)
 			t.problem(h.Line, h.Column, c.name, t.withProposal(faultf(help,
@@ -402,6 +404,10 @@ func (t *tableReader) headerHelp() string {
 		shown = append(shown, strings.Trim(quote(h.Text), `"`))
 	}
 	help := "columns found: " + strings.Join(shown, ", ")
+	isValue := func(h cell) bool { return h.Text == "" || quantity.Digits(h.Text) > 0 }
+	if len(t.header) > 1 && t.sheet == nil && !slices.ContainsFunc(t.header, isValue) {
+		return help // It is a header, in the table's own words.
+	}
 	if t.sheet != nil && t.score(t.header) == 0 {
 		help += fmt.Sprintf("; expected a header in the first %d rows, or choose a range", maxTitleRows)
 	} else if !t.scanner.ByRow && (t.score(t.header) == 0 || len(t.header) == 1) {

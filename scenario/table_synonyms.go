@@ -97,7 +97,7 @@ func (t *tableReader) meantColumns() []*column {
 	meant := make([]*column, len(t.header))
 	partners := map[string]int{}
 	for i, h := range t.header {
-		if !t.isSpare(i) || strings.HasPrefix(h.Text, notesPrefix) {
+		if !t.isForeign(i) {
 			continue
 		}
 		var fitting []*column
@@ -117,6 +117,13 @@ func (t *tableReader) meantColumns() []*column {
 		}
 	}
 	return meant
+}
+
+// isForeign reports whether heading i is spare, and neither notes nor the name of a column for which
+// the user has chosen another heading.
+func (t *tableReader) isForeign(i int) bool {
+	heading := t.header[i].Text
+	return t.isSpare(i) && !strings.HasPrefix(heading, notesPrefix) && t.columnNamed(heading) == nil
 }
 
 // missingColumns returns the columns that the table lacks and a mapping can supply, one of each name.

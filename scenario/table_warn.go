@@ -313,7 +313,7 @@ func (t *tableReader) warnOfColumns(unused []int) {
 	}
 	code := warning.UnusedInput
 	mayBeMeant := func(c *column) bool {
-		return slices.ContainsFunc(unused, func(i int) bool { return c.isMeantBy(t.header[i].Text) })
+		return slices.ContainsFunc(unused, func(i int) bool { return t.isForeign(i) && c.isMeantBy(t.header[i].Text) })
 	}
 	if slices.ContainsFunc(t.missingColumns(), mayBeMeant) {
 		code = warning.UnknownName // It fits several missing columns, so none was proposed.
