@@ -57,18 +57,18 @@ func TestNoMisleadingMappingIsProposed(t *testing.T) {
 		return modeltest.Table(t, param, fmt.Sprintf(format, heading, cells))
 	}
 	for set, want := range map[string]string{
-		table("lines", lines, "Temporary faults", "80%"): `Temporary faults: transient`,
-		table("lines", lines, "Failure rate", "0.1"):     `Failure rate: faults_per_year`,
+		table("lines", lines, "Temporary faults", "80%"): `^[^{]*"Temporary faults" is not used[^{]*$`,
+		table("lines", lines, "Failure rate", "0.1"):     `^[^{]*"Failure rate" is not used[^{]*$`,
 	} {
 		wantMessage(t, want, "grid-rbts2", set, table("buses", buses+"\nB3,1,1", "load (kW)", ""))
 	}
 	twoLoads := table("buses", buses+"\nB3,1,2,1", "Peak load (kW),Average load (kW)", ",")
-	wantMessage(t, `^[^{]*Peak load[^{]*$`, "grid-rbts2", twoLoads, table("lines", lines, "length (km)", "1"))
+	wantMessage(t, `Peak load.*\{headings: \{"<heading of load>": load\}\}`, "grid-rbts2", twoLoads, table("lines", lines, "length (km)", "1"))
 }
 
 func TestProposalsKnowTheWordsOfPowerGrids(t *testing.T) {
-	lines := modeltest.Table(t, "lines", "ID,from,to,Switchgear,Trafo,MTTR (h)\n"+
+	lines := modeltest.Table(t, "lines", "ID,from,to,Switchgear,Trafo,Restoration time (h)\n"+
 		"a,B2,B3,C.B.,no,1\nb,B3,B4,DS,yes,1\nc,B4,B5,N/O,no,1")
-	const want = `Switchgear: device, Trafo: transformer, "MTTR.*: repair_time.*: breaker, DS: switch, N/O: tie`
+	const want = `Switchgear: device, Trafo: transformer, "Restoration.*: repair_time.*: breaker, DS: switch, N/O: tie`
 	wantMessage(t, want, "grid-rbts2", lines)
 }
