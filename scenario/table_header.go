@@ -99,11 +99,10 @@ func (t *tableReader) likeliestHeader(best headerRow, candidates []headerRow) he
 	}
 	likeness := func(c headerRow) (sum int) {
 		for _, f := range t.field.columns {
-			most := 0
-			for _, h := range c.row[:min(len(c.row), maxGuessedHeadings)] {
-				most = max(most, f.wordScore(h.Text))
+			_, _, like := t.headings(f, t.withMappedHeadings(c.row))
+			if like != unlike || slices.ContainsFunc(c.row, func(h cell) bool { return f.isMeantBy(h.Text) }) {
+				sum++
 			}
-			sum += most
 		}
 		return sum
 	}
@@ -359,17 +358,16 @@ func (t *tableReader) checkAbsent(c *column) {
 	}
 	rename, required := "", c.isRequired()
 	for i, h := range t.header {
-		if h.Text == "" || !c.resembles(h.Text) || !t.isSpare(i) {
+		if required || !t.isSpare(i) || h.Text == "" || !c.resembles(h.Text) {
 			continue
 		}
-		if required {
-			rename = fmt.Sprintf("did you mean the column %s? then rename it; ", quote(h.Text))
-			break
-		}
-		if t.couldHold(&column{field: c.field, at: i}) {
-			help := fmt.Sprintf("did you mean %q? rename it or, if it is something else, add an empty column %[1]q", c.name)
+		terms := termsOf(h.Text)
+		isOfAnother := c.kind == textField && t.choicesOf(c.field) == nil && slices.Index(terms, c.name) > 0 // route_name
+		if !isOfAnother && t.couldHold(&column{field: c.field, at: i}) {
+			help := fmt.Sprintf("if it is something else, list it under %s in the table's mapping, or add an empty column %q",
+				ignoreKey, c.name)
 			t.problem(h.Line, h.Column, c.name, t.withProposal(faultf(help,
-				"the heading %s may refer to the optional column %q", quote(h.Text), c.name)))
+				"the heading %s may refer to the optional column %q", quote(h.Text), c.name), c))
 			return
 		}
 	}
@@ -399,13 +397,17 @@ func (t *tableReader) couldHold(c *column) bool {
 func (t *tableReader) headerHelp() string {
 	var shown []string
 	for i, h := range t.header {
-		if i == 12 {
+		if i == maxNamedColumns {
 			shown = append(shown, fmt.Sprintf("and %d more", len(t.header)-i))
 			break
 		}
 		shown = append(shown, strings.Trim(quote(h.Text), `"`))
 	}
 	help := "columns found: " + strings.Join(shown, ", ")
+	isValue := func(h cell) bool { return h.Text == "" || quantity.Digits(h.Text) > 0 }
+	if len(t.header) > 1 && t.sheet == nil && !slices.ContainsFunc(t.header, isValue) {
+		return help // It is a header, in the table's own words.
+	}
 	if t.sheet != nil && t.score(t.header) == 0 {
 		help += fmt.Sprintf("; expected a header in the first %d rows, or choose a range", maxTitleRows)
 	} else if !t.scanner.ByRow && (t.score(t.header) == 0 || len(t.header) == 1) {
