@@ -142,7 +142,7 @@ func entryKeys() []key {
 		{"table", "a table in a file, with a row for each platform; its columns are coordinates, name, side, group, status, " +
 			"strength, signature and variables", single()},
 		{"tracks", "a table or a GPX file of recorded tracks, each followed by one platform", anyShape()},
-		{"elements", "two-line elements, as a file or as the lines themselves; each satellite is a platform with an orbiter", oneOrMore()},
+		{"elements", "two-line elements or OMM in CSV, as a file or as the lines themselves; each satellite is a platform with an orbiter", oneOrMore()},
 		{"walker", "a constellation of such platforms: altitude, inclination, satellites (in all), planes, phasing and spread", mappingOf(single())},
 	}, trackKeys(), publicKeys(), []key{
 		{"vars", "initial values of the template's variables, computed for each platform", mappingOf(anyShape())},

@@ -74,7 +74,7 @@ func (w Walker) Elements(name string, date time.Time) (all []Elements) {
 	return all
 }
 
-// File is what a text of two-line elements holds.
+// File is what a text of two-line elements or a table of OMM holds.
 type File struct {
 	Sets []Elements
 	// Warnings holds at most maxWarnings warnings.
@@ -100,12 +100,17 @@ func IsInline(text string) bool {
 	return strings.Contains(text, "\n") || linePattern.MatchString(text)
 }
 
-// Read parses two-line element sets, each of which may be preceded by a line with its name.
+// Read parses two-line element sets, each of which may be preceded by a line with its name, or a
+// table of OMM.
 func Read(data []byte) (f *File, err error) {
 	if data, err = textfile.Gunzip(data, maxBytes); err == nil {
 		data, err = textfile.Decode(data)
 	}
 	f = &File{err: err}
+	if separator := ommSeparator(string(data)); separator != 0 {
+		f.readOMM(string(data), separator)
+		return f, f.err
+	}
 	var name, first, l line
 	// The extra line is taken for a name, and so reveals an incomplete set at the end of the file.
 	for text := range strings.Lines(string(data) + "\nend") {
@@ -132,7 +137,7 @@ func Read(data []byte) (f *File, err error) {
 	}
 	if f.Sets == nil && f.err == nil {
 		f.err = errors.New("there are no two-line elements, whose lines begin with 1 and 2; " +
-			"download the TLE or 3LE format")
+			"download the TLE, 3LE or CSV format")
 	}
 	return f, f.err
 }
