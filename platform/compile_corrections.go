@@ -13,6 +13,8 @@ type filesRead struct {
 	features, osmFeatures, heights, roads, tracks bool
 	// gaps is set if an empty cell in a table of platforms has another value than 0.
 	gaps bool
+	// exports is set if the declaration of a known export has changed a value of a track.
+	exports bool
 }
 
 // excludeCorrections declares the corrections of features that the scenario does not use.
@@ -45,6 +47,7 @@ func (c *compiler) excludeCorrections() {
 		{ruleset.GatesAndNames.String(), c.hasPart("roads")},
 		{compat.CountPeriods, c.hasSlot(hasCounts)},
 		{compat.RosterGaps, read.gaps},
+		{compat.KnownExports, read.exports},
 		{compat.ManyLabels, c.hasSlot(exceedsLabels)},
 		{compat.TimeShares, c.world.machines != nil},
 		{compat.QueueLookahead, c.limits.zeroForQueues},

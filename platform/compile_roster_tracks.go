@@ -219,6 +219,7 @@ func (ros *roster) tracksOfTable(b *batch, shared *recording) (f trackFile) {
 	if !ok {
 		return f
 	}
+	ros.noteExport(table, shared)
 	f.warn = func(p *geodata.Problem) {
 		table.Cell(p.Line, "time", "").Warn(warning.DoubtfulValue,
 			p.Help, "%s", p.Text)
@@ -296,6 +297,13 @@ func (ros *roster) tracksOfTable(b *batch, shared *recording) (f trackFile) {
 		}
 	}
 	return f
+}
+
+// noteExport takes into account that a table of tracks may be a known export.
+func (ros *roster) noteExport(table scenario.Table, shared *recording) {
+	export, matters := table.Export()
+	shared.rules.HasRepeats = export != ""
+	ros.files.read.exports = ros.files.read.exports || matters
 }
 
 // isNoLabel reports whether an ID or a name is missing. Case counts: a ship may be called NAN.

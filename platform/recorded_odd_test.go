@@ -152,13 +152,13 @@ func TestTheUsualColumnsOfAnExportGetNoWarning(t *testing.T) {
 		"Danish Maritime Authority": {"# Timestamp,Type of mobile,MMSI,Latitude,Longitude,Navigational status," +
 			"ROT,SOG,COG,Heading,IMO,Callsign,Name,Ship type,Cargo type,Width,Length," +
 			"Type of position fixing device,Draught,Destination,ETA,Data source type,A,B,C,D",
-			"2024-05-01 10:0@:00,Class A,7,55.5,11,Moored,0,9.1,90,90,Unknown,OX1,ADA,Cargo,,30,180,GPS,9.5,KIEL,,AIS,9,9,9,9", nil},
+			"01/05/2024 10:0@:00,Class A,7,55.5,11,Moored,0,9.1,90,90,Unknown,OX1,ADA,Cargo,,30,180,GPS,9.5,KIEL,,AIS,9,9,9,9", nil},
 		"OpenSky's states": {"time,icao24,lat,lon,velocity,heading,vertrate,callsign,onground,alert,spi,squawk," +
 			"baroaltitude,geoaltitude,lastposupdate,lastcontact",
-			"17145576@0,3c6444,55.5,11,230,90,0,DLH9,False,False,False,1000,9000,9100,1714557600,1714557600", nil},
+			"17145576@0,3c6444,55.5,11,230,90,0,DLH9,False,False,False,1000,9000,9100,17145576@0,1714557600", nil},
 		"OpenSky without altitudes": {"time,icao24,lat,lon,velocity,heading,vertrate,callsign,onground,alert,squawk",
 			"17145576@0,3c6444,55.5,11,230,90,0,DLH9,False,False,1000", nil},
-		"a column of the user's own": {"MMSI,time,lat,lon,SOG,owner", "7,2024-05-01 10:0@,55.5,11,9,Ada",
+		"a column of the user's own": {"MMSI,BaseDateTime,LAT,LON,SOG,COG,owner", "7,2024-05-01 10:0@,55.5,11,9,0,Ada",
 			[]string{`the column "owner" is not used; optional columns that are missing and use their defaults: name;`}},
 		"an altitude that may be in feet": {"icao24,time,lat,lon,geoaltitude", "a,2024-05-01 10:0@,55.5,11,300",
 			[]string{"has no unit"}},

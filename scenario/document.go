@@ -61,6 +61,7 @@ type Document struct {
 	repeats  int
 	calendar calendar
 	notes    []string
+	formats  []string
 	// listResults is what ListResults was given, or nil.
 	listResults func() []string
 	// inputs holds the hash of every file that was read, and of every text given to DependsOn.
@@ -231,6 +232,7 @@ func (l *loader) setUpDocument() {
 		warnings := slices.Concat(l.runWarnings(), l.recordReader().setTracks(l.scenario.Program))
 		l.recordReader().checkAgents(l.scenario.Program)
 		l.scenario.warnings = warnings
+		l.scenario.Formats = l.document.formats
 		l.scenario.Notes = slices.Concat(l.document.notes, l.scenario.Program.Declared().Notes)
 		l.scenario.Warnings = warningLines(warnings)
 	}

@@ -183,6 +183,7 @@ func (v Node) Table(row reflect.Type) (Table, bool) { return v.table(row, false)
 // Recording is Table for what a receiver or logger wrote. An optional cell that cannot be read, or
 // stands for no value, counts as empty, and any other row that cannot be read is left out. Both
 // get a warning. The table is refused if most of its rows, or most of a column, cannot be read.
+// A known export of tracks gives the columns id, time, name and alt, and the units of all.
 func (v Node) Recording(row reflect.Type) (Table, bool) { return v.table(row, true) }
 
 func (v Node) table(row reflect.Type, recorded bool) (Table, bool) {
@@ -216,6 +217,9 @@ func (v Node) table(row reflect.Type, recorded bool) (Table, bool) {
 		}
 		d.hasDescribedTable = d.hasDescribedTable || t.file.isDescribed
 	})
+	if export := t.file.export.Name; export != "" {
+		d.noteExport(v.fileName(), export)
+	}
 	t.by = v
 	return t, true
 }

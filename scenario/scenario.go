@@ -89,6 +89,8 @@ type Scenario struct {
 	Uncorrected string
 	// Notes says what the model has derived from the scenario, one line each.
 	Notes []string
+	// Formats names each table that is a known export, and that export.
+	Formats []string
 	// Program is what an engine runs. It may be used for one run.
 	Program *sim.Program
 	// Hash is the SHA-256 of everything that can change a result: model and version, seed, end,

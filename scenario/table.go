@@ -37,7 +37,8 @@ type tableFile struct {
 	// missing holds column.missing by the column's name.
 	missing map[string][]int
 	// units holds column.writtenUnit by the column's name.
-	units map[string]string
+	units  map[string]string
+	export exportFindings
 }
 
 // openTable returns a reader of the table that n names and the file to close, or nil after a problem.
@@ -61,6 +62,7 @@ func (b *binder) openTable(f *field, path string, n *node) (*tableReader, io.Clo
 func (t *tableReader) tableFile() *tableFile {
 	table := &tableFile{path: t.file, lines: t.lines, parquetFindings: t.parquetFindings,
 		headings: map[string]place{}, missing: map[string][]int{}, units: map[string]string{}}
+	table.export = t.exportFindings()
 	for _, c := range t.columns {
 		table.missing[c.name] = c.missing
 		table.units[c.name] = c.writtenUnit
@@ -87,6 +89,8 @@ type tableReader struct {
 	ofPoints bool
 	// recorded is set for a recording; see Node.Recording.
 	recorded bool
+	// export is the known export that a recording is, or nil.
+	export *export
 	// listsMissing is set if the table must answer Table.Missing.
 	listsMissing bool
 	// team reads blocks of about blockBytes in parallel.
@@ -133,6 +137,8 @@ type rowFindings struct {
 	lines rowLines
 	// oddRows counts the rows of a recording that cannot be read.
 	oddRows oddCells
+	// exportMatters is exportFindings.Matters.
+	exportMatters bool
 	// usedSums is set once a row has been compared with the sums of the rows above it.
 	usedSums bool
 	// doubtedLine is the line of the last row, if isSummary has warned that it may be a total.

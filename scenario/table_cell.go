@@ -28,6 +28,8 @@ type column struct {
 	unitAssumed bool
 	// osmSpeed is set for the column maxspeed of OpenStreetMap, which also holds lists and words.
 	osmSpeed bool
+	// exported is nil unless the table is a known export.
+	exported *exportedCells
 	// dated is set if the cells are dates.
 	dated bool
 	// order is that of dates that end with the year; see findDateOrder.

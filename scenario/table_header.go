@@ -197,8 +197,9 @@ func (t *tableReader) readHeader(start csvtext.Scanner) bool {
 	if t.refuseSplitHeader(above) {
 		return false
 	}
+	t.recogniseExport()
 	for _, f := range t.field.columns {
-		t.columns = append(t.columns, t.findColumn(f))
+		t.columns = append(t.columns, t.findExportedColumn(f))
 	}
 	before := t.problemCount
 	t.checkMapping()
@@ -213,7 +214,7 @@ func (t *tableReader) readHeader(start csvtext.Scanner) bool {
 		if c.osmSpeed = c.at >= 0 && t.header[c.at].Text == "maxspeed" && slices.Contains(c.also, "maxspeed"); c.osmSpeed && c.unit == "" {
 			c.unit = "km/h"
 		}
-		c.unitAssumed = c.unit == "" && !c.impliesUnit() && !t.isAltitudeOfOpenSky(c)
+		c.unitAssumed = c.unit == "" && !c.impliesUnit()
 		if c.at < 0 && isMappingSound && !t.ofPoints && c.tag.Get("rare") != "yes" {
 			t.checkAbsent(c)
 		}

@@ -50,6 +50,7 @@ type parsedHead struct {
 	Headings map[string]place
 	Missing  map[string][]int
 	Units    map[string]string
+	Export   exportFindings
 	Warnings []Problem
 }
 
@@ -143,6 +144,7 @@ func (t parsedTable) encode() ([]byte, error) {
 	head := parsedHead{
 		Rows: t.Rows.Len(), Path: t.file.path, Units: t.file.units, Parts: t.file.parts,
 		Headings: t.file.headings, Missing: t.file.missing, Warnings: t.warnings,
+		Export: t.file.export,
 	}
 	for _, jump := range t.file.lines.jumps {
 		head.Jumps = append(head.Jumps, [2]int{jump.row, jump.line})
@@ -177,7 +179,7 @@ func loadParsed(path string, slice reflect.Type) (parsedTable, error) {
 		return parsedTable{}, fmt.Errorf("%s has %d rows in %d bytes", path, head.Rows, buffer.Len())
 	}
 	file := &tableFile{path: head.Path, lines: rowLines{count: head.Rows}, headings: head.Headings,
-		missing: head.Missing, units: head.Units}
+		missing: head.Missing, units: head.Units, export: head.Export}
 	file.parts = head.Parts
 	for _, jump := range head.Jumps {
 		file.lines.jumps = append(file.lines.jumps, rowLine{row: jump[0], line: jump[1]})

@@ -3,7 +3,6 @@ package scenario
 import (
 	"reflect"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/simnode/simnode/internal/warning"
@@ -44,31 +43,11 @@ func (t *tableReader) readRecorded(row []cell, to reflect.Value) bool {
 	to.SetZero()
 	var missing []*column
 	for _, c := range t.columns {
-		at := c.in(row)
-		given := !c.isMissing(strings.TrimSpace(at.Text))
-		if given && c.optional && c.kind != textField && t.isNotAvailable(c, at.Text) {
-			c.notAvailable.note(at)
-			row[c.at].Text, given = "", false
-		}
-		v, place, f := t.parseCell(c, row)
-		if f != nil && (!c.optional || c.required) {
-			t.oddRows.note(cell{Line: row[0].Line, Column: place.Column}, c.withNumberHelp(at.Text, f))
+		isMissing, ok := t.readRecordedCell(c, row, to)
+		if !ok {
 			return false
-		} else if f != nil {
-			c.odd.note(place, c.withNumberHelp(at.Text, f))
-			v, _ = t.value(c, "")
 		}
-		if v.IsValid() {
-			to.FieldByIndex(c.path).Set(v)
-		}
-		if c.presence != nil {
-			presence := c.presenceOf(at.Text)
-			if presence == sim.CellGiven && (!given || f != nil) {
-				presence = sim.CellUnknown
-			}
-			to.FieldByIndex(c.presence.path).SetUint(uint64(presence))
-		}
-		if c.at >= 0 && (!given || f != nil) {
+		if isMissing {
 			missing = append(missing, c)
 		}
 	}
@@ -78,15 +57,57 @@ func (t *tableReader) readRecorded(row []cell, to reflect.Value) bool {
 	return true
 }
 
-// isNotAvailable reports whether text is how a program, ADS-B or AIS says that there is no value.
-func (t *tableReader) isNotAvailable(c *column, text string) bool {
-	text = strings.ToLower(text)
-	switch text {
+// readRecordedCell reads one column of a row into to. ok is false if the row must be left out.
+func (t *tableReader) readRecordedCell(c *column, row []cell, to reflect.Value) (isMissing, ok bool) {
+	if c.exported != nil && c.at < len(row) {
+		written := row[c.at]
+		defer func() { row[c.at] = written }() // A variable may read the same cell.
+		row[c.at] = t.exportedCell(c, row)
+	}
+	at := c.in(row)
+	given := !c.isMissing(strings.TrimSpace(at.Text))
+	if given && c.optional && c.kind != textField && t.isNotAvailable(c, at.Text) {
+		c.notAvailable.note(at)
+		row[c.at].Text, given = "", false
+	}
+	v, place, f := t.parseCell(c, row)
+	if f != nil && (!c.optional || c.required) {
+		t.oddRows.note(cell{Line: row[0].Line, Column: place.Column}, c.withNumberHelp(at.Text, f))
+		return false, false
+	} else if f != nil {
+		c.odd.note(place, c.withNumberHelp(at.Text, f))
+		v, _ = t.value(c, "")
+	}
+	if v.IsValid() {
+		to.FieldByIndex(c.path).Set(t.withoutAge(c, row, v))
+	}
+	if c.presence != nil {
+		presence := c.presenceOf(at.Text)
+		if presence == sim.CellGiven && (!given || f != nil) {
+			presence = sim.CellUnknown
+		}
+		to.FieldByIndex(c.presence.path).SetUint(uint64(presence))
+	}
+	return c.at >= 0 && (!given || f != nil), true
+}
+
+// isWordForNoValue reports whether text is how a program or ADS-B says that there is no number.
+func isWordForNoValue(text string) bool {
+	switch strings.ToLower(text) {
 	case "nan", "-nan", "none", "-", "ground":
 		return true
 	}
+	return false
+}
+
+// isNotAvailable reports whether text stands for no value: as a word or, in a table with an MMSI,
+// as one of the numbers that the standard of AIS reserves for that.
+func (t *tableReader) isNotAvailable(c *column, text string) bool {
+	if isWordForNoValue(text) {
+		return true
+	}
 	var headings []string
-	switch x, _ := strconv.ParseFloat(strings.Replace(text, ",", ".", 1), 64); x {
+	switch x, _ := plainNumberIn(text); x {
 	case 102.3:
 		headings = []string{"sog", "speed"}
 	case 360, -49.6: // MarineCadastre reads the 12 bits of 360 as a signed number.
@@ -101,41 +122,6 @@ func (t *tableReader) isNotAvailable(c *column, text string) bool {
 	return hasWord(t.header[c.at].Text, headings...) && slices.ContainsFunc(t.header, func(h cell) bool {
 		return hasWord(h.Text, "mmsi")
 	})
-}
-
-// The headings of the exports of MarineCadastre, the Danish Maritime Authority, the Norwegian Coastal
-// Administration, AISHub, MarineTraffic, OpenSky and readsb, as fold writes them.
-const (
-	aisHeadings = `a b c d callsign cargo cargotype cog course courseoverground datasourcetype dest
-		destination dimbow dimport dimstarboard dimstern draft draught eta flag hdg heading imo imonr
-		length messagetype mmsi msgtype name navigationalstatus navstat navstatus rateofturn rot shipid
-		shipname shiptype sog speed speedoverground status tobow toport tostarboard tostern transceiver
-		transceiverclass transcieverclass trueheading turn type typeofmobile typeofpositionfixingdevice
-		vesselname vesseltype width`
-	adsbHeadings = `alert barorate category emergency flight geomrate groundspeed gs hex hour icao icao24
-		ias lastcontact lastposition lastposupdate mach messages onground origincountry positionsource
-		registration rssi seen seenpos sensors serials spi squawk tas timeposition track truetrack
-		typecode velocity verticalrate vertrate`
-	altitudeHeadings = "altbaro altgeom altitude baroaltitude geoaltitude"
-)
-
-// isUsualInExports reports whether column i of a recording is a standard column of AIS or ADS-B
-// exports, so that leaving it unused deserves no warning. An unused altitude counts as standard
-// only if another altitude is read.
-func (t *tableReader) isUsualInExports(i int) bool {
-	isAmong := func(headings string) bool {
-		name, _, _ := strings.Cut(t.header[i].Text, "(") // A unit may follow.
-		return slices.Contains(strings.Fields(headings), fold(name))
-	}
-	readsAltitude := slices.ContainsFunc(t.columns, func(c *column) bool { return c.isAltitude() && c.at >= 0 })
-	return t.recorded && (isAmong(aisHeadings) || isAmong(adsbHeadings) || (readsAltitude && isAmong(altitudeHeadings)))
-}
-
-// isAltitudeOfOpenSky reports whether a column is the altitude in OpenSky's state vectors, which is in
-// metres. Programs that convert those to feet also drop or rename the time of the last contact.
-func (t *tableReader) isAltitudeOfOpenSky(c *column) bool {
-	isLastContact := func(h cell) bool { return fold(h.Text) == "lastcontact" }
-	return t.recorded && c.isAltitude() && slices.ContainsFunc(t.header, isLastContact)
 }
 
 func (f *field) isAltitude() bool { return f.name == "alt" || f.name == "z" }

@@ -280,7 +280,7 @@ func (t *tableReader) warnOfColumns(unused []int) {
 		t.warn(warning.UnknownName, h, "", f)
 		unused = slices.Delete(unused, k, k+1)
 	}
-	unused = slices.DeleteFunc(unused, t.isUsualInExports)
+	unused = slices.DeleteFunc(unused, t.isExported)
 	if len(unused) == 0 {
 		return
 	}

@@ -102,6 +102,8 @@ type Summary struct {
 	// Random is set if the run or its setup has drawn random numbers, so that its results are one
 	// draw of many.
 	Random bool `json:"random,omitempty"`
+	// Formats names each table that was read as a known export, as in "ais.csv: MarineCadastre".
+	Formats []string `json:"formats,omitempty"`
 
 	// End is EndTime in ticks.
 	End sim.Time `json:"-"`
@@ -171,6 +173,9 @@ func (s *Summary) facts() []report.Fact {
 		{Name: "regions", Value: strconv.Itoa(s.Regions)},
 		{Name: "workers", Value: strconv.Itoa(s.Workers)},
 		{Name: "end", Value: end},
+	}
+	for _, format := range s.Formats {
+		facts = append(facts, report.Fact{Name: "format", Value: format})
 	}
 	if s.WarmUp > 0 {
 		value := sim.FromSeconds(s.WarmUp).String() + ", excluded from the statistics"

@@ -119,6 +119,7 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 		Dropped: out.Dropped, AcceptWarnings: r.Scenario.AcceptWarnings, Title: r.Scenario.Title,
 	}
 	s.OtherProgram = r.OtherProgram
+	s.Formats = r.Scenario.Formats
 	s.Corrected = r.Corrected
 	s.Unarchived = r.Unarchived
 	s.Random = out.Draws().Found()

@@ -76,6 +76,7 @@ const (
 	UnseenParents     = "parents that could not be seen at the start"
 	ChangingSettings  = "settings, ratings and costs that read something which changes"
 	Equilibrium       = "the routes of congested roads without the setting iterations"
+	KnownExports      = "the units, times and altitudes of AIS and ADS-B exports"
 )
 
 // SinceRelease13 lists those corrections, all of which concern the model platforms. Only append to
@@ -96,6 +97,7 @@ func SinceRelease13() []string {
 		UnseenParents,
 		ChangingSettings,
 		Equilibrium,
+		KnownExports,
 	}
 }
 

@@ -37,6 +37,8 @@ type TrackRules struct {
 	MaxSpeed float64
 	// MaxGap is the longest time between two reports for which the way between them is known.
 	MaxGap sim.Duration
+	// HasRepeats is set if the source is known to repeat reports, which then get no warning.
+	HasRepeats bool
 }
 
 // Clean changes the tracks so that the times of each rise strictly from 0 or later, and no leg is
@@ -69,10 +71,12 @@ func (c *cleaner) ordered(reports []Report) []Report {
 	slices.SortStableFunc(reports, ByTime)
 	kept := reports[:min(len(reports), 1)]
 	for _, report := range reports[len(kept):] {
-		if report.At == kept[len(kept)-1].At {
-			c.repeated.notef(report.Row, "remove one", "%s already has a report for this time, so this one is not used", c.id)
-		} else {
+		last := kept[len(kept)-1]
+		isSamePlace := report.Position.X == last.Position.X && report.Position.Y == last.Position.Y
+		if report.At != last.At {
 			kept = append(kept, report)
+		} else if !c.HasRepeats || !isSamePlace {
+			c.repeated.notef(report.Row, "remove one", "%s already has a report for this time, so this one is not used", c.id)
 		}
 	}
 	return c.withAltitudes(kept)

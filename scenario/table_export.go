@@ -1,0 +1,258 @@
+package scenario
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"math"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/sim"
+)
+
+// This file reads a recording as the export that its headings identify. Whatever the table's own
+// header, its mapping or the tag heading says comes before the declaration.
+
+// exportFindings is what a table owes to the declaration of an export.
+type exportFindings struct {
+	// Name is that of the export, or empty for any other table.
+	Name string
+	// Matters is set if some value would be another without the declaration.
+	Matters bool
+}
+
+// exportedCells is what an export declares about the cells of one column.
+type exportedCells struct {
+	// sources holds the cells of a row to read, of which the first with a value counts.
+	sources []exportedSource
+	// ageAt is the index of the cell that holds the age of a time, or -1.
+	ageAt int
+}
+
+type exportedSource struct {
+	at       int
+	unknown  string
+	overflow float64
+}
+
+// exportHeading returns the form in which a heading is compared with a declaration.
+func exportHeading(text string) string {
+	name, _ := cutBrackets(text)
+	return fold(name)
+}
+
+// declaredFor returns the element of a declaration for a heading.
+func declaredFor[T any](declared map[string]T, h cell) (value T) {
+	for heading, v := range declared {
+		if exportHeading(heading) == exportHeading(h.Text) {
+			return v
+		}
+	}
+	return value
+}
+
+// exportIndex returns the index of a declared heading in the header, or -1.
+func (t *tableReader) exportIndex(heading string) int {
+	isIt := func(h cell) bool { return exportHeading(h.Text) == exportHeading(heading) }
+	if heading == "" {
+		return -1
+	}
+	return slices.IndexFunc(t.header, isIt)
+}
+
+// recogniseExport finds the export that the header of a recording identifies, if any.
+func (t *tableReader) recogniseExport() {
+	if !t.recorded {
+		return
+	}
+	isAbsent := func(heading string) bool { return t.exportIndex(heading) < 0 }
+	for _, e := range knownExports() {
+		if !slices.ContainsFunc(strings.Fields(e.identifiedBy), isAbsent) {
+			t.export = &e
+			return
+		}
+	}
+}
+
+// isExported reports whether the export declares heading i.
+func (t *tableReader) isExported(i int) bool {
+	e := t.export
+	if e == nil {
+		return false
+	}
+	declared := slices.Concat([]string{e.identifiedBy, e.others}, slices.Collect(maps.Values(e.headings)),
+		slices.Collect(maps.Keys(e.units)), slices.Collect(maps.Keys(e.unknown)))
+	isIt := func(heading string) bool { return t.exportIndex(heading) == i }
+	return slices.ContainsFunc(strings.Fields(strings.Join(declared, " ")), isIt)
+}
+
+// isChosen reports whether the user has said which heading is that of a column.
+func (t *tableReader) isChosen(f *field) bool {
+	usual, _ := t.mappedHeadings(f)
+	return f.heading != "" || (len(usual) > 0 && t.renamings[usual[0]].entry != nil)
+}
+
+// exportedHeadings returns the indexes of the headings that the export declares for a column. It
+// is empty if the user has chosen a heading, or has added one with the column's own name.
+func (t *tableReader) exportedHeadings(f *field) (found []int) {
+	if t.export == nil || t.isChosen(f) {
+		return nil
+	}
+	own, _ := t.headingsOf(f, renamed(t.header, t.renamings))
+	if len(own) > 0 && !t.isExported(own[0]) {
+		return nil
+	}
+	for _, heading := range strings.Fields(t.export.headings[f.name]) {
+		if i := t.exportIndex(heading); i >= 0 && !t.renamings[i].isSet() {
+			found = append(found, i)
+		}
+	}
+	return found
+}
+
+// findExportedColumn is findColumn for a table that may be an export.
+func (t *tableReader) findExportedColumn(f *field) *column {
+	found := t.exportedHeadings(f)
+	if len(found) == 0 {
+		c := t.findColumn(f)
+		if t.export != nil && c.at >= 0 {
+			t.applyExport(c, []int{c.at})
+		}
+		return c
+	}
+	if usual, _ := t.mappedHeadings(f); len(usual) == 0 || usual[0] != found[0] {
+		t.exportMatters = true
+	}
+	h := t.header[found[0]]
+	c := &column{field: f, at: found[0], utc: utcHeading.MatchString(fold(h.Text))}
+	_, unit := cutBrackets(h.Text)
+	if c.numeric() {
+		t.setUnit(c, h, unit)
+	}
+	hasOtherUnit := func(i int) bool {
+		_, other := cutBrackets(t.header[i].Text)
+		return other != unit
+	}
+	t.applyExport(c, slices.DeleteFunc(found, hasOtherUnit))
+	return c
+}
+
+// applyExport gives a column what the export declares about its headings, which are at found.
+func (t *tableReader) applyExport(c *column, found []int) {
+	e := t.export
+	c.exported = &exportedCells{ageAt: -1}
+	for _, i := range found {
+		source := exportedSource{at: i, unknown: declaredFor(e.unknown, t.header[i])}
+		if c.numeric() {
+			source.overflow = declaredFor(e.overflows, t.header[i])
+		} else if _, isNumber := plainNumberIn(source.unknown); isNumber {
+			source.unknown = "" // A text variable gets the mark itself.
+		}
+		c.exported.sources = append(c.exported.sources, source)
+	}
+	if c.time == timeStamp && !t.isChosen(c.field) {
+		c.exported.ageAt = t.exportIndex(e.age)
+	}
+	if c.measure.Dimension == quantity.Duration {
+		c.order = cmp.Or(t.mapping.dateOrder(), e.dates)
+	}
+	wasUTC := c.utc
+	// A variable of another dimension, such as a plain number of knots, gets the bare numbers.
+	if c.numeric() && c.unit == "" && c.takeUnit(declaredFor(e.units, t.header[c.at])) {
+		_, offset := t.calendar.start.Zone()
+		t.exportMatters = t.exportMatters || c.converts() || (c.utc != wasUTC && offset != 0)
+	}
+}
+
+// exportedCell returns the cell of a row that holds a column's value, as the export means it.
+func (t *tableReader) exportedCell(c *column, row []cell) cell {
+	own := c.in(row)
+	for _, source := range c.exported.sources {
+		if source.at >= len(row) {
+			continue
+		}
+		at := row[source.at]
+		text := strings.TrimSpace(at.Text)
+		if text == "" || (c.numeric() && (isMissingMarker(text) || isWordForNoValue(text))) {
+			continue
+		}
+		meant := source.meaning(text)
+		if meant == text && source.at == c.at {
+			return at
+		}
+		// AIS's own marks are empty cells in any table; see isNotAvailable.
+		isUsualMark := meant == "" && c.numeric() && t.isNotAvailable(c, text)
+		t.exportMatters = t.exportMatters || !isUsualMark
+		if meant != "" {
+			at.Text = meant
+			return at
+		}
+	}
+	own.Text = ""
+	return own
+}
+
+// meaning returns the text of a cell without an overflow, and "" for the mark of an unknown value.
+func (s exportedSource) meaning(text string) string {
+	if s.unknown == "" && s.overflow == 0 {
+		return text
+	}
+	x, isNumber := plainNumberIn(text)
+	if isNumber && x < 0 && s.overflow > 0 {
+		tenths := math.Round(x*10) + s.overflow
+		x = tenths / 10
+		text = fmt.Sprintf("%.0fe-1", tenths) // This proves no decimal mark.
+	}
+	mark, isMarkNumber := plainNumberIn(s.unknown)
+	if text == s.unknown || (isNumber && isMarkNumber && x == mark) {
+		return ""
+	}
+	return text
+}
+
+// plainNumberIn parses a number with either decimal mark, and without marks for thousands.
+func plainNumberIn(text string) (_ float64, ok bool) {
+	x, err := strconv.ParseFloat(strings.Replace(text, ",", ".", 1), 64)
+	return x, err == nil
+}
+
+// withoutAge returns the time at which a row's position was measured, given the row's time.
+func (t *tableReader) withoutAge(c *column, row []cell, time reflect.Value) reflect.Value {
+	if c.exported == nil || c.exported.ageAt < 0 || c.exported.ageAt >= len(row) {
+		return time
+	}
+	age, _ := plainNumberIn(strings.TrimSpace(row[c.exported.ageAt].Text))
+	if isPossible := age > 0 && age < sim.Day.Seconds(); !isPossible {
+		return time
+	}
+	t.exportMatters = true
+	return reflect.ValueOf(sim.Duration(time.Int()) - sim.FromSeconds(age))
+}
+
+func (t *tableReader) exportFindings() exportFindings {
+	if t.export == nil {
+		return exportFindings{}
+	}
+	return exportFindings{Name: t.export.name, Matters: t.exportMatters}
+}
+
+// Export returns the name of the known export that a recording is, or "". matters is set if some
+// value would be another in a table that is no such export. It is for simnode itself.
+func (t Table) Export() (name string, matters bool) {
+	return t.file.export.Name, t.file.export.Matters
+}
+
+// noteExport names the export that a file is, for Scenario.Formats and Scenario.Notes.
+func (d *Document) noteExport(file, export string) {
+	line := file + ": " + export
+	d.update(func() {
+		if !slices.Contains(d.formats, line) {
+			d.formats = append(d.formats, line)
+			d.notes = append(d.notes, file+" has a known format: "+export)
+		}
+	})
+}
