@@ -114,6 +114,7 @@ func TestOnlyAnExportThatGivesOtherValuesIsCorrected(t *testing.T) {
 		{"unread: 0", ", columns: {time: time}", openSkyHeader + plane, false},
 		{"unread: 0", ", columns: {time: time}", openSkyHeader + strings.Replace(plane, "9100", "", 1), true},
 		{"unread: 0", "", trafficHeader + "1714557660,a,55,11,400,35000,36000,1\n", true},
+		{"unread: 0", ", columns: {time: time}", openSkyHeader + "2024-05-01 10:01,a,55,11,200,0,9,9,1\n", true},
 		{"unread: 0", "", "mmsi,time,lat,lon\n7,1714557660,55,11\n", false},
 	} {
 		p := exportCase(t, c.variable, c.entry, "", c.table).Load().Program

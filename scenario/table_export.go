@@ -31,6 +31,8 @@ type exportedCells struct {
 	sources []exportedSource
 	// ageAt is the index of the cell that holds the age of a time, or -1.
 	ageAt int
+	// movesDates is set if only the export says that dates are in UTC, and the start is not.
+	movesDates bool
 }
 
 type exportedSource struct {
@@ -164,7 +166,8 @@ func (t *tableReader) applyExport(c *column, found []int) {
 	// A variable of another dimension, such as a plain number of knots, gets the bare numbers.
 	if c.numeric() && c.unit == "" && c.takeUnit(declaredFor(e.units, t.header[c.at])) {
 		_, offset := t.calendar.start.Zone()
-		t.exportMatters = t.exportMatters || c.converts() || (c.utc != wasUTC && offset != 0)
+		c.exported.movesDates = c.utc != wasUTC && offset != 0
+		t.exportMatters = t.exportMatters || c.converts()
 	}
 }
 
@@ -179,6 +182,9 @@ func (t *tableReader) exportedCell(c *column, row []cell) cell {
 		text := strings.TrimSpace(at.Text)
 		if text == "" || (c.numeric() && (isMissingMarker(text) || isWordForNoValue(text))) {
 			continue
+		}
+		if c.exported.movesDates && !unixTime.MatchString(text) {
+			t.exportMatters = true
 		}
 		meant := source.meaning(text)
 		if meant == text && source.at == c.at {
