@@ -77,6 +77,8 @@ func TestKnownExportsAreReadAsTheirPublishersMeanThem(t *testing.T) {
 			want{"t.min": 60, "height.min": 900, "height.max": 950, "v.min": 70}},
 		"traffic": {"groundspeed: 1 kt", "", "", traffic,
 			want{"height.min": 35000 * foot, "height.max": 36000 * foot, "v.min": 400 * knot}},
+		"flights of one aircraft": {"groundspeed: 1 kt", "", "",
+			strings.NewReplacer("lastcontact", "flight_id", "NaN,36000,1", "NaN,36000,2").Replace(traffic), want{"t.count": 2}},
 		"a unit in a heading": {"groundspeed: 1 kt", "", "", strings.NewReplacer(",altitude", ",altitude (m)", "NaN", "9").Replace(
 			strings.ReplaceAll(traffic, "35000", "900")), want{"height.max": 900}},
 		"readsb": {"baro_rate: 1 m/s", "", "",

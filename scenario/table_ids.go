@@ -10,11 +10,12 @@ import (
 
 // This file refuses a table in which two headings could both be the ID that groups its rows.
 
-// refuseRivalIDs checks each column with the tag id_before whose heading nobody has chosen.
+// refuseRivalIDs checks each column with the tag id_before whose heading neither the user nor a
+// known export has chosen.
 func (t *tableReader) refuseRivalIDs() {
 	for _, c := range t.columns {
 		labels, isID := c.tag.Lookup("id_before")
-		if !isID || c.at < 0 || c.heading != "" || t.renamings[c.at].isSet() {
+		if !isID || c.at < 0 || c.heading != "" || t.renamings[c.at].isSet() || t.isExported(c.at) {
 			continue
 		}
 		if rivals := t.rivalIDs(c, strings.Split(labels, ",")); rivals != nil {

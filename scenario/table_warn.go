@@ -236,11 +236,11 @@ func (f *field) impliesUnit() bool {
 }
 
 // unusedColumns returns the indexes of the columns that the model does not declare, without notes,
-// those that the mapping lists, and those that have neither a heading nor values.
+// those that the mapping or a known export lists, and those that have neither a heading nor values.
 func (t *tableReader) unusedColumns() []int {
 	var unused []int
 	for i, h := range t.header {
-		if t.isSpare(i) && !strings.HasPrefix(h.Text, notesPrefix) && (h.Text != "" || t.hasValues[i]) {
+		if t.isSpare(i) && !t.isExported(i) && !strings.HasPrefix(h.Text, notesPrefix) && (h.Text != "" || t.hasValues[i]) {
 			unused = append(unused, i)
 		}
 	}
@@ -280,7 +280,6 @@ func (t *tableReader) warnOfColumns(unused []int) {
 		t.warn(warning.UnknownName, h, "", f)
 		unused = slices.Delete(unused, k, k+1)
 	}
-	unused = slices.DeleteFunc(unused, t.isExported)
 	if len(unused) == 0 {
 		return
 	}
