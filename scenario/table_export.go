@@ -59,10 +59,11 @@ func declaredFor[T any](declared map[string]T, h cell) (value T) {
 
 // exportIndex returns the index of a declared heading in the header, or -1.
 func (t *tableReader) exportIndex(heading string) int {
-	isIt := func(h cell) bool { return exportHeading(h.Text) == exportHeading(heading) }
 	if heading == "" {
 		return -1
 	}
+	wanted := exportHeading(heading)
+	isIt := func(h cell) bool { return exportHeading(h.Text) == wanted }
 	return slices.IndexFunc(t.header, isIt)
 }
 
@@ -88,7 +89,8 @@ func (t *tableReader) isExported(i int) bool {
 	}
 	declared := slices.Concat([]string{e.identifiedBy, e.others}, slices.Collect(maps.Values(e.headings)),
 		slices.Collect(maps.Keys(e.units)), slices.Collect(maps.Keys(e.unknown)))
-	isIt := func(heading string) bool { return t.exportIndex(heading) == i }
+	own := exportHeading(t.header[i].Text)
+	isIt := func(heading string) bool { return exportHeading(heading) == own }
 	return slices.ContainsFunc(strings.Fields(strings.Join(declared, " ")), isIt)
 }
 

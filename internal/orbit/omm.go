@@ -16,7 +16,8 @@ import (
 // The headings are the keywords of CCSDS 502.0-B, and the values are those of two-line elements.
 
 // ommHeader matches a first line that has the heading MEAN_MOTION, and captures the separator.
-var ommHeader = regexp.MustCompile(`(?i)^\s*[^\n{\[<]*?\bMEAN_MOTION"?([,;\t])|^\s*[^\n{\[<]*([,;\t])"?MEAN_MOTION\b`)
+var ommHeader = regexp.MustCompile(
+	`(?i)^\s*[^\n{\[<]*?\bMEAN_MOTION"?([,;\t])|^\s*[^\n{\[<]*([,;\t])"?MEAN_MOTION\b`)
 
 // ommRow is a row of the table, with its cells by their headings.
 type ommRow struct {
