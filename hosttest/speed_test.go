@@ -109,7 +109,7 @@ func roadGrid(t testing.TB, trips int) string {
 	const side, reach = 159, 30
 	inside := func(x, y int) bool { return min(x, y) >= 0 && max(x, y) < side }
 	nodes := []byte("name,x (m),y (m)\n")
-	links := []byte("from,to,speed_limit (km/h),capacity\n")
+	links := []byte("from,to,speed_limit (km/h),capacity (1/h)\n")
 	table := []byte("depart (s),from,to\n")
 	for j := range side * side {
 		x, y := j%side, j/side

@@ -70,6 +70,10 @@ func (gf *geoFiles) accepted(file scenario.Node, err error) bool {
 
 func (gf *geoFiles) warn(code string, file scenario.Node, warnings ...*geodata.Problem) {
 	for _, p := range warnings {
+		code := code
+		if p.Refuses {
+			code = warning.Refused
+		}
 		gf.source.resolved(file).Warn(code, p.Help, "%s", gf.inFile(file, p))
 	}
 }

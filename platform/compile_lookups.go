@@ -120,7 +120,7 @@ func (l *lookup) read() {
 	}
 }
 
-// checkTimes reports keys that were meant as hours, or for every day.
+// checkTimes refuses keys that were meant as hours, or for every day.
 func (l *lookup) checkTimes() {
 	columns := l.node.Get("columns").Entries()
 	last := 0.0
@@ -139,10 +139,10 @@ func (l *lookup) checkTimes() {
 		columns[0].Value.Errorf(`if they are hours, write "`+columns[0].Key+`: h"`,
 			"the keys are read as seconds, and end at %g s after midnight", last)
 	case spansDays && l.Period == 0 && l.Otherwise == nil:
-		l.node.Key().Warn(warning.AssumedTime, `add "repeat: 1 d", or give the keys a unit such as h`,
+		l.node.Key().Warn(warning.Refused, `add "repeat: 1 d", or give the keys a unit such as h`,
 			"the keys look like times of day, but the last value stays in effect after the first day")
 	case spansDays && l.weekly && last < sim.Day.Seconds():
-		l.node.Key().Warn(warning.AssumedTime,
+		l.node.Key().Warn(warning.Refused,
 			`write "repeat: 1 d", or add days to the keys, as in "Mon 8:00"`,
 			"the keys look like times of day, but the last value stays in effect for the rest of the week")
 	}
@@ -290,11 +290,15 @@ const valueField = "Value"
 // lookupField returns the field for a column of numbers, and the factor to its base unit.
 func lookupField(name string, column scenario.Entry, t script.Type) (reflect.StructField, float64) {
 	unit, factor := t.Dim.Unit(), 1.0
-	if ratio, _, isUnit := units.Read(column.Value.Text()); isUnit {
+	ratio, _, isUnit := units.Read(column.Value.Text())
+	if isUnit {
 		unit = units.Symbol(column.Value.Text())
 		factor, _ = ratio.Float64()
 	}
 	tag := reflect.StructTag(fmt.Sprintf("col:%q unit:%q", column.Key, unit))
+	if isUnit {
+		tag += ` declared:"yes"`
+	}
 	if name == valueField {
 		tag += ` infinite:"yes"`
 	}

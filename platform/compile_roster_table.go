@@ -38,8 +38,8 @@ func (ros *roster) tableColumns(b *batch) []column {
 	columns := []column{{"name", textType(), optionalTag, nil},
 		{"side", textType(), optionalTag, nil}, {"group", textType(), optionalTag, nil},
 		{"status", textType(), optionalTag, nil},
-		{"strength", plainType(), byDefault(b.public.Strength) + ` min:"0"`, nil},
-		{"signature", plainType(), byDefault(b.public.Signature) + ` min:"0"`, nil}}
+		{"strength", plainType(), byDefault(b.public.Strength) + ` min:"0" standard:"yes"`, nil},
+		{"signature", plainType(), byDefault(b.public.Signature) + ` min:"0" standard:"yes"`, nil}}
 	for axis, name := range w.axisNames() {
 		tag := fmt.Sprintf("%s also:%q", w.axisLimits(axis), w.axisHeadings()[axis])
 		if axis == 2 || !w.earth || b.node.Get("in").Written() || b.node.Get("at").Written() {
@@ -73,6 +73,9 @@ func rowType(columns []column) reflect.Type {
 	fields := make([]reflect.StructField, len(columns))
 	for i, c := range columns {
 		tag := fmt.Sprintf("col:%q unit:%q %s", c.name, c.typ.Dim.Unit(), c.tag)
+		if c.variable != nil {
+			tag += fmt.Sprintf(" likely:%q", c.variable.unit)
+		}
 		fields[i] = reflect.StructField{
 			Name: fmt.Sprint("Column", i),
 			Type: goType(c.typ),

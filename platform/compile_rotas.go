@@ -246,12 +246,12 @@ func (l *lookup) reportGaps(gaps []string) {
 	if len(gaps) == 0 {
 		return
 	}
-	const help = `add rows, or set "otherwise" to a value`
+	const help = `add rows, or give the value for those times, as in "otherwise: 0"`
 	text := "no row covers " + gaps[0]
 	text += wording.MoreLikeIt(len(gaps) - 1)
 	if l.Otherwise != nil {
 		l.node.Key().Errorf(help, "%s", text)
 	} else {
-		l.node.Key().Warn(warning.MissingValue, help, "%s, so the value is 0 then", text)
+		l.node.Key().Warn(warning.Refused, help, "%s", text)
 	}
 }

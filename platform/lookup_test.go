@@ -207,13 +207,38 @@ func TestTimesThatATableWouldMisreadAreNamed(t *testing.T) {
 	} {
 		scenarioOf(t, computing(sections, "observe(x, t(now))"), "t.csv", "a,b\n0,2\n18,3\n").Refused(want)
 	}
-	for source, warns := range map[string]bool{
+	for source, isRefused := range map[string]bool{
 		`rows: {"0:00": 1, "6:00": 2}`: true, "file: t.csv, columns: {a: time, b: number}": true,
 		"rows: {0 h: 1, 6 h: 2}": false, `repeat: 1 d, rows: {"6:00": 2}`: false,
 	} {
 		text := strings.Replace(computing("tables: {t: {"+source+"}}", "observe(x, t(now))"), "1 s", "2 d", 1)
-		if got := scenarioOf(t, text, "t.csv", "a,b\n0:00,2\n18:00,3\n").Load().Warnings; strings.Contains(fmt.Sprint(got), "repeat: 1 d") != warns {
-			t.Errorf("%s has the warnings %q, want a hint at repeat: %t", source, got, warns)
+		s := scenarioOf(t, text, "t.csv", "a,b\n0:00,2\n18:00,3\n")
+		if isRefused {
+			s.Refused("repeat: 1 d")
+		} else if got := fmt.Sprint(s.Load().Warnings); strings.Contains(got, "repeat") {
+			t.Errorf("%s has the warnings %s", source, got)
 		}
 	}
+}
+
+func TestOnlyAUnitThatTheScenarioDeclaresForAColumnCounts(t *testing.T) {
+	with := func(columns string) string {
+		return computing("tables: {t: {file: t.csv, columns: {"+columns+"}}}", "observe(x, t(3 km))")
+	}
+	const table = "a,b\n0,2\n2,5\n"
+	if got := scenarioOf(t, with("a: km, b: kW"), "t.csv", table).Load().Warnings; len(got) > 0 {
+		t.Errorf("got the warnings %q", got)
+	}
+	scenarioOf(t, with("a: km, b: power"), "t.csv", table).Refused(`"2" has no unit`)
+}
+
+func TestATableOfPlatformsIsRefusedWithTheUnitOfItsVariable(t *testing.T) {
+	const text = `
+end: 1 s
+templates: {site: {vars: {demand: 5 kW}, rules: [{on: start, do: "gauge(load, by=demand)"}]}}
+platforms: [{template: site, table: t.csv}]
+`
+	scenarioOf(t, text, "t.csv", "name,demand\na,12\n").Refused(`"demand (kW)"`)
+	scenarioOf(t, text, "t.csv", "name,demand (kW),floors\na,12,3\n").Load()
+	scenarioOf(t, text, "t.csv", "name,x,y\na,24.94,60.17\n").Refused("look like degrees")
 }

@@ -160,8 +160,6 @@ func TestTheUsualColumnsOfAnExportGetNoWarning(t *testing.T) {
 			"17145576@0,3c6444,55.5,11,230,90,0,DLH9,False,False,1000", nil},
 		"a column of the user's own": {"MMSI,time,lat,lon,SOG,owner", "7,2024-05-01 10:0@,55.5,11,9,Ada",
 			[]string{`the column "owner" is not used; optional columns that are missing and use their defaults: name;`}},
-		"an altitude that may be in feet": {"icao24,time,lat,lon,geoaltitude", "a,2024-05-01 10:0@,55.5,11,300",
-			[]string{"has no unit"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			rows := strings.ReplaceAll(c.row, "@", "1") + "\n" + strings.ReplaceAll(c.row, "@", "2")

@@ -1,8 +1,6 @@
 package platform_test
 
 import (
-	"fmt"
-	"strings"
 	"testing"
 )
 
@@ -64,8 +62,5 @@ func TestDoubtfulRotasNameTheCause(t *testing.T) {
 	}
 	const file = "repeat: 1 week, file: d.csv, columns: {day: text, a: time, b: time, n: number}"
 	scenarioOf(t, computing(onWednesday(file), use), "d.csv", "day,a,b,n\nMon,,14:00,3").Refused("?-14:00")
-	s := scenarioOf(t, computing(onWednesday("repeat: 1 week, rows: {Mon-Fri: 3}"), use))
-	if got := fmt.Sprint(s.Load().Warnings); !strings.Contains(got, "Sat 00:00 to Mon 00:00") {
-		t.Errorf("the warnings are %s, want one about the weekend", got)
-	}
+	scenarioOf(t, computing(onWednesday("repeat: 1 week, rows: {Mon-Fri: 3}"), use)).Refused("Sat 00:00 to Mon 00:00")
 }

@@ -45,6 +45,18 @@ func (l *loader) excludeFileRules(p *sim.Program) {
 	}
 }
 
+// excludeTableRows declares that compat.TableRows cannot affect p, unless it has changed the reading
+// of a table. inInputs is set if it has changed that of the table of inputs.
+func (l *loader) excludeTableRows(p *sim.Program, inInputs bool) {
+	isAffected := inInputs || (l.hasSections && l.document.hasCorrectedTable)
+	for _, table := range l.tables {
+		isAffected = isAffected || (table != nil && table.isCorrected)
+	}
+	if !isAffected {
+		p.Unaffected = append(slices.Clip(p.Unaffected), compat.TableRows)
+	}
+}
+
 // fileRules returns the rule versions that can change how the scenario's tables and file parameters
 // are read.
 func (l *loader) fileRules() (used []ruleset.Version) {

@@ -69,6 +69,8 @@ type Document struct {
 	corrections map[string]bool
 	// hasDescribedTable is set once a table has been read that ruleset.ParquetMetadata concerns.
 	hasDescribedTable bool
+	// hasCorrectedTable is set once a table has been read that compat.TableRows concerns.
+	hasCorrectedTable bool
 }
 
 // documentFiles holds the files of a scenario, for all points and replications of its sweep.

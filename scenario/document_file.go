@@ -168,7 +168,10 @@ type Table struct {
 //
 //	any_unit:"yes"   the heading may give any unit; the caller converts by Table.Unit
 //	clock:"yes"      7:00 is a time of day, like 7:00 am
-//	clock_help:"..." how to get that reading, for the warning that 7:00 counts from the start
+//	clock_help:"..." how to get that reading, for the message that 7:00 counts from the start
+//	declared:"yes"   the scenario has stated the tag unit, so numbers need none
+//	likely:"kW"      the unit to propose for numbers without one
+//	standard:"yes"   tables usually lack this optional column, so no unused one is taken for it
 //	rare:"yes"       a heading that resembles this optional column gets a warning, not an error
 func (v Node) Table(row reflect.Type) (Table, bool) { return v.table(row, false) }
 
@@ -207,6 +210,7 @@ func (v Node) table(row reflect.Type, recorded bool) (Table, bool) {
 			d.calendar = f.calendar
 		}
 		d.hasDescribedTable = d.hasDescribedTable || t.file.isDescribed
+		d.hasCorrectedTable = d.hasCorrectedTable || t.file.isCorrected
 	})
 	t.by = v
 	return t, true

@@ -61,17 +61,18 @@ func (l *loader) checkInputsKey() {
 	}
 }
 
-// readInputs gives a program the journal of the scenario's table, if there is one.
-func (l *loader) readInputs(p *sim.Program) {
+// readInputs gives a program the journal of the scenario's table, if there is one. It reports
+// whether compat.TableRows concerns the table.
+func (l *loader) readInputs(p *sim.Program) (isCorrected bool) {
 	name := l.inputsName()
 	if name == "" {
-		return
+		return false
 	}
 	if l.lastTable != nil {
 		if last := l.lastTable.Load(); last.suits(p) {
 			p.Journal = last.journal
 			l.warnings = append(l.warnings, last.warnings...)
-			return
+			return last.isCorrected
 		}
 	}
 	mapping := l.mappings.use(inputsKey, name)
@@ -83,23 +84,26 @@ func (l *loader) readInputs(p *sim.Program) {
 		l.warnings = append(l.warnings, table.warnings...)
 	} else {
 		before := len(l.warnings)
-		if !l.parseInputs(p, name, mapping) || (l.lastTable == nil && l.sharedInputs == nil) {
-			return
+		isCorrected, ok := l.parseInputs(p, name, mapping)
+		if !ok || (l.lastTable == nil && l.sharedInputs == nil) {
+			return isCorrected
 		}
 		table = newReadTable(p, l.warnings[before:], l.calendar)
+		table.isCorrected = isCorrected
 		l.sharedInputs.keep(request, table)
 	}
 	if l.lastTable != nil {
 		l.lastTable.Store(table)
 	}
+	return table.isCorrected
 }
 
-// parseInputs is readInputs from the file, and reports whether the table has no problem.
-func (l *loader) parseInputs(p *sim.Program, name string, mapping tableMapping) bool {
+// parseInputs is readInputs from the file. ok is set if the table has no problem.
+func (l *loader) parseInputs(p *sim.Program, name string, mapping tableMapping) (isCorrected, ok bool) {
 	file, f := openChosen(l.files, name)
 	if f != nil {
 		l.add(l.place(inputsKey), inputsKey, f)
-		return false
+		return false, false
 	}
 	defer file.Close()
 	table := bufio.NewReader(file)
@@ -109,7 +113,7 @@ func (l *loader) parseInputs(p *sim.Program, name string, mapping tableMapping) 
 	r.mapping = mapping
 	p.Journal = sim.NewJournal(readInputTable(r, p))
 	p.Journal.Forget(gone)
-	return r.problemCount == 0
+	return r.isCorrected, r.problemCount == 0
 }
 
 // journal hashes the inputs of a run. It adds nothing if there are none.

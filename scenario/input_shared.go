@@ -24,6 +24,8 @@ type readTable struct {
 	warnings []Problem
 	// calendar has the start that the table's dates imply, if the scenario had none.
 	calendar calendar
+	// isCorrected is tableReader.isCorrected.
+	isCorrected bool
 }
 
 func newReadTable(p *sim.Program, warnings []Problem, c calendar) *readTable {

@@ -29,13 +29,13 @@ func loadScanner(table string, most int, input string) (*Scenario, error) {
 }
 
 func TestTablesHoldChangesOfTheStretch(t *testing.T) {
-	const header = "time,entity,input,factor\n"
+	const header = "time (s),entity,input,factor\n"
 	for _, c := range []struct {
 		table, input string
 		most         int
 		want         string
 	}{
-		{"time,factor\n1,4\n2,1\n", "", 8, "[{1000000000 4} {2000000000 1}]"},
+		{"time (s),factor\n1,4\n2,1\n", "", 8, "[{1000000000 4} {2000000000 1}]"},
 		{header + "1,1,zoom,0.5\n1,,stretch,3\n2,1,,2.5\n", "zoom", 8, "[{1000000000 3}]"},
 		{header + "1,1,stretch,2.5\n", "stretch", 1, "[]"},
 		{header + "1,,stretch,0\n", "", 8, "error: at least 1"},

@@ -86,7 +86,8 @@ func (t *inputTable) declareColumns() map[*sim.InputInfo][]int {
 	when.name = "time"
 	onlyStretch := t.known.stretch != nil && len(t.program.Inputs) == 0
 	columns := []*field{when, text("entity", onlyStretch), text("input", len(t.program.Inputs) <= 1), text("participant", true),
-		{name: "sequence", kind: uintField, typ: reflect.TypeFor[uint64](), measure: quantity.NewMeasure(""), optional: true}}
+		{name: "sequence", kind: uintField, typ: reflect.TypeFor[uint64](), measure: quantity.NewMeasure(""), optional: true,
+			tag: `standard:"yes"`}}
 	indexes := map[*sim.InputInfo][]int{}
 	t.choices = map[string][]string{}
 	for _, info := range t.known.all {
@@ -355,8 +356,7 @@ func (t *inputTable) warnOfInputs() {
 		t.warnOfTable()
 	case !t.isJournal():
 		t.warnOfSheet()
-		t.warn(warning.MissingValue,
-			t.header[0], "", faultf("add the rows; was it exported with a filter on?", "the table has a header but no rows"))
+		t.refuseEmpty()
 	}
 	if t.late.count > 0 {
 		t.warnOf(warning.AfterEnd, t.late, t.time.name, faultf(lateHelp(t.late.first.Text),

@@ -168,11 +168,11 @@ func TestTheHashCoversInputsAndTheirOrder(t *testing.T) {
 	hash := func(table string, set ...string) [32]byte {
 		return mustLoadFleet(t, table, append(set, "params.only=true")...).Hash
 	}
-	if hash(header+a+b) == hash(header+b+a) || hash(header+a) == hash(header+b) || hash(header+a) == hash(header) {
+	if hash(header+a+b) == hash(header+b+a) || hash(header+a) == hash(header+b) || hash(header+a) == hash(header+a, "inputs=") {
 		t.Error("different inputs have one hash")
 	}
-	if hash(header) != hash(header+a, "inputs=") {
-		t.Error("a table without rows changes the hash")
+	if hash("time,entity,input,participant,sequence\n") != hash(header+a, "inputs=") {
+		t.Error("a journal without rows changes the hash")
 	}
 }
 

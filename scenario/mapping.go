@@ -21,7 +21,7 @@ const (
 	ignoreKey   = "ignore"
 )
 
-func mappingKeys() []string { return []string{headingsKey, valuesKey, ignoreKey} }
+func mappingKeys() []string { return []string{headingsKey, valuesKey, ignoreKey, hiddenKey, totalsKey} }
 
 // mappings holds the entries of the section.
 type mappings []*mappingEntry
@@ -177,6 +177,7 @@ func (b *binder) checkMapping(path string, n *node) bool {
 		b.add(ignored.At, join(path, ignoreKey),
 			faultf("write, for example, [Owner, Remarks]", "expected a list of headings"))
 	}
+	b.checkRowChoices(path, n)
 	return b.count == before
 }
 
@@ -338,6 +339,10 @@ func mappingsSchema() object {
 		"properties": object{
 			headingsKey: each(text, "For each of the table's headings, the column that it means, "+
 				"with a unit if the heading has none."),
+			hiddenKey: object{"enum": []string{readHidden, skipHidden},
+				"description": "What happens to the hidden and filtered rows of a sheet."},
+			totalsKey: object{"enum": []string{noTotals},
+				"description": "Says that rows which look like totals are data."},
 			valuesKey: each(each(text, ""), "For each column, what the table's values mean."),
 			ignoreKey: object{"type": append(scalarTypes(), "array", "null"), "items": text,
 				"description": "The headings of columns that are not to be read."},

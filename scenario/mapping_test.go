@@ -156,13 +156,10 @@ func TestPastedProposalReadsTheTable(t *testing.T) {
 	_, _, err = loadCables(t, withCables, own)
 	wantCleanCables(t, withCables+pasted(t, complaints(nil, err)), own)
 
-	// Only optional columns are, so there is a warning.
+	// Only optional columns are, and one of them has numbers.
 	own = strings.NewReplacer("length (m)", "Span (m)", "device", "Protection", "breaker", "CB").Replace(cleanCables)
-	s, _, err := loadCables(t, withCables, own)
-	if err != nil {
-		t.Fatal(err)
-	}
-	wantCleanCables(t, withCables+pasted(t, complaints(s, nil)), own)
+	_, _, err = loadCables(t, withCables, own)
+	wantCleanCables(t, withCables+pasted(t, complaints(nil, err)), own)
 
 	// A refusal for another reason does not hide that warning's proposal.
 	_, _, err = loadCables(t, withCables+"pace: fast\n", own)
@@ -194,7 +191,7 @@ func TestUnitsOfMappedHeadings(t *testing.T) {
 		{"Span in miles", "length", "1609.344"},
 		{"L", "length (m)", "1"},
 		{"L (approx.)", "length_m", "1"},
-		{"L", "length", "has no unit and is read in km"},
+		{"L", "length", "has no unit, and would be read in km"},
 		{"L (ft)", "length (m)", "has the unit ft, not m"},
 		{"L (kg)", "length", `specifies the unit "kg"`},
 		{"L", "length (kg)", `"kg" cannot be converted`},

@@ -61,7 +61,7 @@ func (l *loader) noteWrittenParams() {
 	}
 }
 
-// checkPercentSign warns of an override that replaces a percentage by a doubtful plain number. It
+// checkPercentSign refuses an override that replaces a percentage by a doubtful plain number. It
 // skips parameters that are floats, whose fields make that check themselves.
 func (b *binder) checkPercentSign(path string, v *node) {
 	if f := b.paramAt(path); (f != nil && f.kind == floatField) || strings.HasPrefix(path, titlesKey) {
@@ -75,12 +75,15 @@ func (b *binder) checkPercentSign(path string, v *node) {
 	}
 	m, _ := quantity.Measure{Percent: quantity.AsFraction}.Resembling(was.Text)
 	if doubt := m.LostPercentSign(v.Text); doubt != nil {
-		b.warn(warning.AssumedUnit, v.At, path, doubt)
+		b.warn(warning.Refused, v.At, path, doubt)
 	}
 }
 
-// assumptionCode returns the code of the warning that calendar.assumption gives for f.
-func (f *field) assumptionCode() string {
+// assumptionCode returns the code of the warning that calendar.assumption gives for a text.
+func (f *field) assumptionCode(text string) string {
+	if f.measure.LostPercentSign(text) != nil {
+		return warning.Refused
+	}
 	if f.measure.Dimension == quantity.Duration {
 		return warning.AssumedTime
 	}

@@ -177,22 +177,23 @@ func TestADeclarationSaysHowPlainNumbersAreMeant(t *testing.T) {
 		sim.Add(sim.DefineKind[towerState](b, "van", ""), sim.Vec{}, towerState{})
 		return nil
 	})
-	for _, c := range []struct{ params, table, want, warning string }{
+	for _, c := range []struct{ params, table, want, refusal string }{
 		{"growth: 10%, faults_per_km_year: 0.1/km/yr", "", "{0.1 0.1 []}", ""},
-		{"growth: 10, faults_per_km_year: 1/km/d", "", "{10 365 []}", "no percent sign"},
+		{"growth: 1000%, faults_per_km_year: 1/km/d", "", "{10 365 []}", ""},
+		{"growth: 10", "", "", "no percent sign"},
 		{"rows: t.csv", "faults_per_year\n1/yr\n2/yr", "{0.05 0 [{0.05 1} {0.05 2}]}", ""},
 		{"rows: t.csv", "faults_per_year\n1/d\n2", "{0.05 0 [{0.05 730}]}", ""},
 		{"rows: t.csv", "growth (%),faults_per_year (1/yr)\n10,2", "{0.05 0 [{0.1 2}]}", ""},
-		{"rows: t.csv", "growth,faults_per_year (faults/day)\n10,2", "{0.05 0 [{10 730}]}", "no percent sign"},
+		{"rows: t.csv", "growth,faults_per_year (faults/day)\n1000%,2", "{0.05 0 [{10 730}]}", ""},
+		{"rows: t.csv", "growth,faults_per_year\n10,2", "", "no percent sign"},
 	} {
 		t.Chdir(writeFiles(t, map[string]string{"s.yaml": "model: m\nparams: {" + c.params + "}", "t.csv": c.table}))
 		s, err := Load("s.yaml", Options{Models: []sim.Model{m}})
-		if err != nil {
-			t.Fatal(err)
-		}
-		warnings := strings.Join(s.Warnings, "\n")
-		if got != c.want || !strings.Contains(warnings, c.warning) || (c.warning == "" && warnings != "") {
-			t.Errorf("%v: got %s, %q", c, got, warnings)
+		said := complaints(s, err)
+		if c.refusal != "" && (err == nil || !strings.Contains(said, c.refusal)) {
+			t.Errorf("%v: got %q", c, said)
+		} else if c.refusal == "" && (got != c.want || said != "") {
+			t.Errorf("%v: got %s, %q", c, got, said)
 		}
 	}
 }

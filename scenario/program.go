@@ -64,7 +64,7 @@ func (l *loader) checkedReading(seed uint64, antithetic bool) *sim.Program {
 	program.ExactSums = l.record.exactSums || program.Rules >= ruleset.ExactSums
 	l.recordReader().setTimeline(program)
 	l.excludeFileRules(program)
-	l.readInputs(program)
+	l.excludeTableRows(program, l.readInputs(program))
 	l.setApart(program)
 	return program
 }

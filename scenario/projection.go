@@ -114,9 +114,11 @@ func (l *loader) rasterWarnings() (warnings []Problem) {
 		}
 		for _, w := range r.Warnings {
 			if w != nil {
-				warnings = append(warnings,
-					newWarning(warning.DoubtfulGeography,
-						l.place(path), path, faultf(w.Help, "%s: %s", file.Name, w.Text)))
+				code := warning.DoubtfulGeography
+				if w.Refuses {
+					code = warning.Refused
+				}
+				warnings = append(warnings, newWarning(code, l.place(path), path, faultf(w.Help, "%s: %s", file.Name, w.Text)))
 			}
 		}
 	}

@@ -314,7 +314,7 @@ func TestSetupProblemsHavePlaces(t *testing.T) {
 }
 
 func TestMissingEnd(t *testing.T) {
-	files := map[string]string{"rows.csv": "from,n\n"}
+	files := map[string]string{"rows.csv": "from,n\na,1\n"}
 	wantProblems(t, "model: strict\nparams: {need: 1 m}\n", files, nil, "s.yaml:1:1: end: missing: set an end time")
 	wantProblems(t, "model: strict\nend: 1 s\n", files, nil, "s.yaml:1:1: params.need: missing... a length such as... description: how far")
 	s := mustLoad(t, "model: strict\nend: 1 s\nparams: {need: 1 m}\n", files)
@@ -393,7 +393,7 @@ func TestHashCoversOnlyWhatChangesResults(t *testing.T) {
 		"pace":                   hash(base+"pace: 60\n", files),
 		"unit":                   hash(strings.Replace(strings.Replace(base, "250 km", "250000.0 m", 1), "1 h", "60 min", 1), files),
 		"default written out":    hash(base+"seed: 1\n", files, "params.radars=3"),
-		"column order":           hash(base, map[string]string{"a.csv": "latitude,x,longitude,iata\r\n1.0,9,2,AAA\r\n", "p.rle": "x"}),
+		"column order":           hash(base, map[string]string{"a.csv": "latitude,_x,longitude,iata\r\n1.0,9,2,AAA\r\n", "p.rle": "x"}),
 	}
 	for name, h := range same {
 		if h != want {

@@ -77,7 +77,7 @@ func (sr sweepReader) readNumber(f *factor, as *field, e *entry) *big.Rat {
 		return nil
 	}
 	if doubt := as.measure.LostPercentSign(e.Value.Text); doubt != nil {
-		sr.warn(warning.AssumedUnit, e.Value.At, f.key(), doubt)
+		sr.warn(warning.Refused, e.Value.At, f.key(), doubt)
 	}
 	return f.inUnit(as.exactValue(e.Value.Text, v))
 }

@@ -38,6 +38,8 @@ type tableFile struct {
 	missing map[string][]int
 	// units holds column.writtenUnit by the column's name.
 	units map[string]string
+	// isCorrected is tableReader.isCorrected.
+	isCorrected bool
 }
 
 // openTable returns a reader of the table that n names and the file to close, or nil after a problem.
@@ -61,6 +63,7 @@ func (b *binder) openTable(f *field, path string, n *node) (*tableReader, io.Clo
 func (t *tableReader) tableFile() *tableFile {
 	table := &tableFile{path: t.file, lines: t.lines, parquetFindings: t.parquetFindings,
 		headings: map[string]place{}, missing: map[string][]int{}, units: map[string]string{}}
+	table.isCorrected = t.isCorrected
 	for _, c := range t.columns {
 		table.missing[c.name] = c.missing
 		table.units[c.name] = c.writtenUnit
@@ -85,6 +88,8 @@ type tableReader struct {
 	// ofPoints is set for a sweep's table of points. A column that it lacks has no default, and one
 	// that it has cannot be empty.
 	ofPoints bool
+	// ofParam is set for the table of a Go model's parameter.
+	ofParam bool
 	// recorded is set for a recording; see Node.Recording.
 	recorded bool
 	// listsMissing is set if the table must answer Table.Missing.
@@ -107,6 +112,10 @@ type tableReader struct {
 	parquetFindings
 	// sheet is set for a workbook.
 	sheet *tableSheet
+	// joined is set if two columns hold the days and the times of day of the rows.
+	joined joinedTimes
+	// isCorrected is set if the table has a total or joined times that compat.TableRows concerns.
+	isCorrected bool
 
 	header  []cell
 	columns []*column
@@ -135,7 +144,7 @@ type rowFindings struct {
 	oddRows oddCells
 	// usedSums is set once a row has been compared with the sums of the rows above it.
 	usedSums bool
-	// doubtedLine is the line of the last row, if isSummary has warned that it may be a total.
+	// doubtedLine is the line of the last row, if isSummary has reported that it may be a total.
 	doubtedLine int
 	// hasValues records, for each column of the header, whether any row has a value in it.
 	hasValues []bool

@@ -52,7 +52,7 @@ func TestASweepAndItsOriginalRunParseEachTableOnce(t *testing.T) {
 	files := map[string]string{
 		"s.yaml": "model: m\nend: 1 s\nparams: {streamed: a, fixed: a, varied: b}\n" +
 			"sweep: {vary: {params.varied: [b, c], params.rent: [1, 2]}}",
-		"a": "id,reach\nfirst,5\n", "b": "id\nsecond\n", "c": "id\nthird\n",
+		"a": "id,reach (m)\nfirst,5\n", "b": "id\nsecond\n", "c": "id\nthird\n",
 	}
 	parses := map[any]bool{} // Each parse makes a new source, or new strings.
 	o := modelOf(func(p *params) {

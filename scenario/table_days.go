@@ -10,28 +10,156 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// A point in time is read from one column. This file warns of a table that has its days in one
-// column and its times of day in another.
+// This file reads points in time whose days are in one column and whose times of day are in another.
+// It refuses a table that seems to have such a pair, if the two cannot be joined.
 
 // anyDate matches a date in any order of its parts, and without a time of day other than midnight.
-var anyDate = regexp.MustCompile(`^(\d{4}[-/.]\d\d?[-/.]\d\d?|\d\d?[-/. ]+(\d\d?|\pL{3,})[-/. ]+(\d\d|\d{4}))([T ]00:00(:00)?)?$`)
+var anyDate = regexp.MustCompile(`^(\d{4}[-/.]\d\d?[-/.]\d\d?|\d\d?[-/. ]+(\d\d?|\pL{3,})[-/. ]+(\d\d|\d{4})|\pL{3,}\.? \d\d?,? \d{4})([T ]00:00(:00)?)?$`)
 
-const joinHelp = `join both in one column, as in "2026-03-02 08:05:30" (in a spreadsheet, add the two cells); ` +
-	"if the column means something else, begin its heading with " + notesPrefix
+// joinedTimes names the two halves of a point in time, by their indexes in a row.
+type joinedTimes struct {
+	isSet      bool
+	day, clock int
+	// to is the one of the two that the model's column reads.
+	to int
+	// failure says why two columns that belong together are not joined, or is nil.
+	failure *fault
+}
 
-// warnOfSplitTimes warns of an unused column that holds the other half of a column of points in
-// time. It returns the remaining unused columns.
-func (t *tableReader) warnOfSplitTimes(unused []int) []int {
+// adds reports whether cell i of each row is added to column c.
+func (j *joinedTimes) adds(i int, c *column) bool {
+	return j.isSet && c.at == j.to && (i == j.day || i == j.clock)
+}
+
+// apply puts the whole point in time into the cell that is read.
+func (j *joinedTimes) apply(row []cell) {
+	if max(j.day, j.clock) >= len(row) {
+		return
+	}
+	day, clock := row[j.day].Text, row[j.clock].Text
+	if day == "" || clock == "" {
+		row[j.to].Text = "" // Half of a point in time is none.
+		return
+	}
+	if strings.Contains(day, ":") { // Spreadsheets and pandas add midnight to a date.
+		if g := anyDate.FindStringSubmatch(day); g != nil {
+			day = g[1]
+		}
+	}
+	row[j.to].Text = day + " " + clock
+}
+
+// joinTimes joins the table's only column of points in time with its other half, if it has one.
+func (t *tableReader) joinTimes() {
+	isOther := func(c *column) bool { return c.at < 0 || !c.isPointInTime() }
+	points := slices.DeleteFunc(slices.Clone(t.columns), isOther)
+	if len(points) != 1 {
+		return // The day of a start need not be that of its end.
+	}
+	c := points[0]
+	pairs := t.halvesOf(c)
+	if len(pairs) != 1 {
+		return
+	}
+	j := pairs[0]
+	headings := renamed(t.header, t.renamings)
+	isUTC := utcHeading.MatchString(fold(headings[j.day].Text)) || utcHeading.MatchString(fold(headings[j.clock].Text))
+	if t.joined.failure = t.tryJoin(c, j, isUTC); t.joined.failure == nil {
+		t.joined = j
+		t.isCorrected = true
+		c.utc = c.utc || isUTC
+	}
+}
+
+// halvesOf returns a pair for each unread column whose heading and cells make it the other half of c.
+func (t *tableReader) halvesOf(c *column) (pairs []joinedTimes) {
+	for i, h := range renamed(t.header, t.renamings) {
+		if t.columnAt(i) != nil || !namesHalfOf(h.Text, t.header[c.at].Text) {
+			continue
+		}
+		other := &column{field: c.field, at: i}
+		switch {
+		case isTimeOfDay(t.firstText(c)) && anyDate.MatchString(t.firstText(other)) && t.namesOtherDays(other):
+			pairs = append(pairs, joinedTimes{isSet: true, day: i, clock: c.at, to: c.at})
+		case isTimeOfDay(t.firstText(other)) && t.hasOnlyDays(c):
+			pairs = append(pairs, joinedTimes{isSet: true, day: c.at, clock: i, to: c.at})
+		}
+	}
+	return pairs
+}
+
+// namesHalfOf reports whether a heading names just a date or a time, or the date or time of what
+// another heading names. So "Arrival date" belongs to "Arrival time", and "Date of birth" does not.
+func namesHalfOf(heading, other string) bool {
+	halves := []string{"date", "day", "time", "clock", "hour"}
+	isFiller := func(word string) bool {
+		return slices.Contains(halves, word) || slices.Contains([]string{"of", "utc", "gmt", "local"}, word)
+	}
+	name, _ := cutBrackets(heading)
+	otherName, _ := cutBrackets(other)
+	subject := slices.DeleteFunc(words(name), isFiller)
+	isSame := len(subject) == 0 || slices.Equal(subject, slices.DeleteFunc(words(otherName), isFiller))
+	return isSame && hasWord(name, halves...) && !strings.HasPrefix(heading, notesPrefix)
+}
+
+func isTimeOfDay(text string) bool {
+	_, _, ok := quantity.ParseDate("2000-01-01 "+text, "+0000")
+	return ok && text != ""
+}
+
+// tryJoin returns the first fault that the joined cells of column c would have, or nil. A run that
+// an earlier release has stored must open even then, so the fault cannot be left to the reading.
+func (t *tableReader) tryJoin(c *column, j joinedTimes, isUTC bool) *fault {
+	trial := t.newDraft(block{start: t.body})
+	trial.problemCount = 0
+	trial.calendar = new(*t.calendar)
+	trial.joined = j
+	times := trial.columnAt(c.at)
+	times.utc = times.utc || isUTC
+	trial.findDates()
+	if trial.problemCount > 0 {
+		first := trial.problems.list[0]
+		return faultf(first.Help, "%s", first.Text)
+	}
+	if t.recorded && times.dated {
+		return nil // A recording leaves out the rows that cannot be read.
+	}
+	times.dated = true
+	for row := range t.rows {
+		isGiven := c.in(row).Text != "" || !c.optional
+		j.apply(row)
+		f := faultf("give each row a date and a time of day", "one of the two is missing")
+		if text := times.in(row).Text; text != "" {
+			_, f = trial.value(times, text)
+		}
+		if f != nil && isGiven {
+			return faultf(f.Help, "in %s %d, %s", t.scanner.LineWord(), row[0].Line, f.Text)
+		}
+	}
+	return nil
+}
+
+// refuseSplitTimes refuses an unused column that seems to hold the other half of a column of points
+// in time. It returns the remaining unused columns.
+func (t *tableReader) refuseSplitTimes(unused []int) []int {
 	for _, c := range t.columns {
 		if c.at < 0 || !c.isPointInTime() {
 			continue
 		}
 		for k, i := range unused {
-			if outcome := t.outcomeWithout(&column{at: i}, c); outcome != "" {
-				t.warn(warning.SplitTime, t.header[i], c.name, faultf(joinHelp,
-					"the column %s is not used, and %s %s", quote(t.header[i].Text), quote(t.header[c.at].Text), outcome))
-				return slices.Delete(unused, k, k+1)
+			outcome := t.outcomeWithout(&column{at: i}, c)
+			if outcome == "" {
+				continue
 			}
+			f := faultf(`put the dates under the heading "date" and times such as 08:05 under "time", `+
+				`or join both as in "2026-03-02 08:05"; `+t.notesHelp(i),
+				"the column %s is not used, and %s %s", quote(t.header[i].Text), quote(t.header[c.at].Text), outcome)
+			if failure := t.joined.failure; failure != nil {
+				f = faultf(failure.Help, "the columns %s and %s cannot be joined: %s",
+					quote(t.header[i].Text), quote(t.header[c.at].Text), failure.Text)
+			}
+			t.warn(warning.Refused, t.header[i], c.name, f)
+			return slices.Delete(unused, k, k+1)
 		}
 	}
 	return unused
@@ -43,9 +171,9 @@ func (t *tableReader) outcomeWithout(other, times *column) string {
 	heading := t.header[other.at].Text
 	first := t.firstText(other)
 	_, _, isClock := quantity.ReadClock(first)
-	isTimeOfDay := (isClock && hasWord(heading, "time", "hour", "clock")) || fold(heading) == "hour"
+	hasClocks := (isClock && hasWord(heading, "time", "hour", "clock")) || fold(heading) == "hour"
 	switch {
-	case times.dated && isTimeOfDay && t.hasOnlyDays(times):
+	case times.dated && hasClocks && t.hasOnlyDays(times):
 		return "has only dates, so each row is taken to be at midnight"
 	case !times.dated && (anyDate.MatchString(first) || hasWord(heading, "date", "day", "weekday")) &&
 		t.isWithinOneDay(times) && t.namesOtherDays(other):
@@ -54,16 +182,18 @@ func (t *tableReader) outcomeWithout(other, times *column) string {
 	return ""
 }
 
-// firstText returns the cell of a column in the first row of data.
+// firstText returns the first cell of a column that is not empty, or "".
 func (t *tableReader) firstText(c *column) string {
-	for row := range t.dataRows {
-		return c.in(row).Text
+	for row := range t.rows {
+		if text := c.in(row).Text; text != "" {
+			return strings.Clone(text)
+		}
 	}
 	return ""
 }
 
 func (t *tableReader) hasOnlyDays(c *column) bool {
-	for row := range t.dataRows {
+	for row := range t.rows {
 		if text := c.in(row).Text; !c.isMissing(text) && !anyDate.MatchString(text) {
 			return false
 		}
@@ -72,7 +202,7 @@ func (t *tableReader) hasOnlyDays(c *column) bool {
 }
 
 func (t *tableReader) isWithinOneDay(c *column) bool {
-	for row := range t.dataRows {
+	for row := range t.rows {
 		v, fault := t.value(c, c.in(row).Text)
 		if fault == nil && v.IsValid() && c.kind == durationField && sim.Duration(v.Int()) > sim.Day {
 			return false
@@ -81,13 +211,15 @@ func (t *tableReader) isWithinOneDay(c *column) bool {
 	return true
 }
 
-// namesOtherDays reports whether a column has several days, or one that is not that of the start.
+// namesOtherDays reports whether a column has several days, or one that does not begin with the run.
 func (t *tableReader) namesOtherDays(c *column) bool {
-	first := strings.Clone(t.firstText(c))
-	if date, ok := t.calendar.parseDate(first); ok && t.calendar.given && !date.Equal(midnight(t.calendar.start)) {
+	first := t.firstText(c)
+	date, ok := t.calendar.parseDate(first)
+	isStart := ok && date.Equal(t.calendar.start)
+	if t.calendar.given && anyDate.MatchString(first) && !isStart {
 		return true
 	}
-	for row := range t.dataRows {
+	for row := range t.rows {
 		if text := c.in(row).Text; text != "" && text != first {
 			return true
 		}

@@ -10,7 +10,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -23,6 +22,8 @@ type testBook struct {
 	afterSheets, afterRows string
 	// table holds the attributes of an Excel table.
 	table string
+	// hiddenRow is the number of a hidden row, or 0.
+	hiddenRow int
 }
 
 func cellXML(text string) string {
@@ -37,8 +38,8 @@ func cellXML(text string) string {
 
 func (b testBook) file() string {
 	var rows strings.Builder
-	for line := range strings.SplitSeq(b.rows, "\n") {
-		rows.WriteString("<row>")
+	for i, line := range strings.Split(b.rows, "\n") {
+		fmt.Fprintf(&rows, `<row hidden="%t">`, i+1 == b.hiddenRow)
 		for text := range strings.SplitSeq(line, ",") {
 			rows.WriteString(cellXML(text))
 		}
@@ -90,18 +91,10 @@ func doubtsAbout[Row any](t *testing.T, name, content string) []string {
 	return lines(whole)
 }
 
-func TestWarningsAboutWhichRowsAreDataCanBias(t *testing.T) {
-	for _, code := range []string{warning.TotalAsData, warning.OutsideRange, warning.StaleFormula, warning.SplitTime} {
-		if w := warning.Read(warning.Mark(code, "rows", "text")); w.Code != code || !w.CanBias {
-			t.Errorf("%s reads as %+v", code, w)
-		}
-	}
-}
-
 func TestNumbersShowARowOfTotals(t *testing.T) {
 	const nine = "2 9 7 5 3 10 8 6 4"
 	for numbers, want := range map[string][]string{
-		nine + " 54":                   {`^t.csv:11:1: rows: "54" is read as data, but is the sum .*\[total-as-data: rows\]$`},
+		nine + " 54":                   {`^t.csv:11:1: rows: "54" may be a total: it is the sum .*\[refused: rows\]$`},
 		"54 " + nine:                   {`^t.csv:2:1: .*is the sum of the rows below`},
 		"256 128 64 32 16 8 4 2 1 1":   nil,
 		nine + " 54 6 10":              {`^t.csv:11:1: .*is the sum`},
@@ -133,7 +126,7 @@ func TestNumbersShowARowOfTotals(t *testing.T) {
 		"duration,calls\n4,1\n7,1\n9,2\n20,4":                                    {`^t.csv:5:1: .*is the sum`},
 		"duration,calls\n4,1\n7,1\n9,1\n20,1":                                    nil,
 		"clerk,duration\na,4\nb,7\nc,9\nDesk,20":                                 {`contains the sum`},
-		"duration;clerk\n4,5;a\n7,25;b\n9;c\n20,75;":                             {`^t.csv:5:1: .*is the sum`},
+		"duration;clerk\n4,5;a\n7,25;\n9;c\n20,75;":                              {`^t.csv:5:1: .*is the sum`},
 		"clerk,duration\na,4\nb,7\nSubtotal,11\nc,9\nd,1\nSubtotal,10\nTotal,21": {`^t.csv:4:1: .*totals row`, `^t.csv:7:1: .*totals row`},
 		"clerk,duration\na,4\nb,7\nc,9\nTotal,20":                                nil,
 		"duration,calls\n4,1\n7,2\n9,3\n20,1\n1,1\n2,2\n3,4":                     nil,
@@ -197,7 +190,8 @@ func TestRandomNumbersAreSeldomTakenForTotals(t *testing.T) {
 func TestAFormulaShowsARowOfTotals(t *testing.T) {
 	const top = "duration,clerk,_sum\n1,Ada,1=SUM(A$2:A2)\n2=A2+1,Ada,3=SUM(A$2:A3)\n"
 	for rows, want := range map[string][]string{
-		"3=SUM(A2:A3)":                    {`^b.xlsx#Data!A4: rows: "3" is read as data, but its formula sums up .*total-as-data`},
+		"3=SUM(A2:A3)":                    nil,
+		"3=A2+A3,Both":                    {`^b.xlsx#Data!A4: rows: "3" may be a total: its formula sums up .*refused`},
 		"1.5=AVERAGE(A2:A3),Mean\n5,Ben":  {`^b.xlsx#Data!A4: .*its formula`},
 		"2=MAX(A2:A3)\n1=MIN(A2:A3)":      {`^b.xlsx#Data!A4: .*1 more like it`},
 		"7,2=COUNTA(B2:B3)":               {`^b.xlsx#Data!B4: .*its formula`},
@@ -216,7 +210,7 @@ func TestCellsNextToANamedRangeAreNamed(t *testing.T) {
 	const top = ",clerk,duration\n,Ada,1\n,Ben,2\n"
 	const below = `^b.xlsx#Data!B4: rows: this row is not read, since it lies below the range "Talks", which is B1:C3`
 	for rows, want := range map[string][]string{
-		top + ",Cy,5":                             {below + `; extend .*\[outside-range: rows\]$`},
+		top + ",Cy,5":                             {below + `; extend .*\[refused: rows\]$`},
 		top + ",Cy,5\n,Di,6\n\n,Ed,7":             {below + ` \(and 1 more like it\)`},
 		top + ",All,3=SUM(C2:C3)\n,Cy,5":          {`^b.xlsx#Data!B5: [^(]*$`},
 		",clerk,duration,_x,Calls\n,Ada,1,,2":     {`^b.xlsx#Data!E1: .*this column is not read, since it lies beside`},
@@ -243,7 +237,7 @@ func TestStaleFormulasAreNamedIfTheyAreRead(t *testing.T) {
 		read   = "clerk,duration\nAda,1\nBen,2=B2+1\nCy,5=B2*5"
 		unread = "clerk,duration,_twice\nAda,1,2=B2*2\nBen,2,4=B3*2\nTotal,3=SUM(B2:B3)"
 	)
-	stale := []string{`^b.xlsx#Data!B3: rows: the workbook asks to be recalculated.*1 more like it.*\[stale-formula: rows\]$`}
+	stale := []string{`^b.xlsx#Data!B3: rows: the workbook asks to be recalculated.*1 more like it.*\[refused: rows\]$`}
 	for book, want := range map[testBook][]string{
 		{rows: read, afterSheets: onLoad}:                                       stale,
 		{rows: read, afterSheets: `<calcPr calcMode="manual" calcOnSave="0"/>`}: stale,
@@ -296,36 +290,6 @@ func TestAHeaderOfTwoRowsIsRefusedAsSuch(t *testing.T) {
 	const units = "name,from,length\n,,km\na,b,4"
 	wantLines(t, "units", doubtsAbout[line](t, "b.xlsx", merged(units, "A1:A2", "B1:B2")))
 	wantLines(t, "among units", doubtsAbout[line](t, "t.csv", "name,from,length,Protection\n,,km,device\na,b,4,fuse"),
-		`"Protection" is not used`, `^t.csv:2:6: .*"device" is in the row of units.*unknown-name`)
+		`"Protection" is not used`, `^t.csv:2:6: .*"device" is in the row of units.*refused`)
 	wantLines(t, "title", doubtsAbout[line](t, "t.csv", "Names\nfrom,length (km)\nb,4"), `has no column "name"`)
-}
-
-func TestDaysAndTimesInTwoColumnsAreNamed(t *testing.T) {
-	const start = "start=2026-03-02 00:00Z"
-	firstDay := []string{`^in.csv:1:1: inputs.time: the column "\w+" is not used, and "time" has no dates, .*\[split-time: inputs.time\]$`}
-	harmless := []string{`\[unused-input`}
-	for _, c := range []struct {
-		headings, first, second string
-		want                    []string
-	}{
-		{"date,time", "2026-03-02,08:10:30", "2026-03-03,08:15:30", firstDay},
-		{"Datum,time", "02.03.2026,8:10 am", "03.03.2026,8:15 am", firstDay},
-		{"on,time", "2-Mar-26,08:10:30", "3-Mar-26,08:15:30", firstDay},
-		{"day,time", "Mon,8 h", "Tue,9 h", firstDay},
-		{"date,time", "2026-03-03,08:10:30", "2026-03-03,08:15:30", firstDay},
-		{"clock,time", "08:10:30,2026-03-02", "08:15:30,2026-03-03", []string{`only dates, .* at midnight.*split-time`}},
-		{"hour,time", "8,2026-03-02", "9,2026-03-03", []string{`only dates, .* at midnight.*split-time`}},
-		{"date,time", "2026-03-02,08:10:30", "2026-03-02,08:15:30", harmless},
-		{"date,time", "2026-03-02,8 h", "2026-03-03,32 h", harmless},
-		{"date,time", "2026-03-02,2026-03-02 08:10", "2026-03-03,2026-03-03 08:10", harmless},
-		{"colour,time", "red,08:10:30", "blue,08:15:30", harmless},
-		{"_date,time", "2026-03-02,08:10:30", "2026-03-03,08:15:30", nil},
-	} {
-		table := fmt.Sprintf("%s,entity,speed (m/s)\n%s,anna,1\n%s,anna,1\n", c.headings, c.first, c.second)
-		wantLines(t, table, mustLoadFleet(t, table, start, "end=9 d", "params.only=true").Warnings, c.want...)
-	}
-	type fault struct {
-		At sim.Duration `col:"at" time:"point"`
-	}
-	wantLines(t, "a parameter", doubtsAbout[fault](t, "t.csv", "date,at\n2026-03-02,8:00 am\n2026-03-03,9:00 am"), `split-time: rows.at`)
 }

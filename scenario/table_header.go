@@ -214,11 +214,14 @@ func (t *tableReader) readHeader(start csvtext.Scanner) bool {
 		if c.osmSpeed = c.at >= 0 && t.header[c.at].Text == "maxspeed" && slices.Contains(c.also, "maxspeed"); c.osmSpeed && c.unit == "" {
 			c.unit = "km/h"
 		}
-		c.unitAssumed = c.unit == "" && !c.impliesUnit() && !t.isAltitudeOfOpenSky(c)
+		c.unitAssumed = c.unit == "" && c.tag.Get("declared") != "yes" && !c.impliesUnit() && !t.isAltitudeOfOpenSky(c)
 		if c.at < 0 && isMappingSound && !t.ofPoints && c.tag.Get("rare") != "yes" {
 			t.checkAbsent(c)
 		}
 		t.refuseUnreadable(c)
+	}
+	if t.problemCount == 0 {
+		t.joinTimes()
 	}
 	if t.sheet != nil {
 		t.surveySheet()

@@ -63,11 +63,11 @@ func (t *tableReader) lackedHeadingIn(row []cell) (cell, bool) {
 	return cell{}, false
 }
 
-// warnOfHeadingAmongUnits warns of the name of a missing column in the row of units.
+// warnOfHeadingAmongUnits refuses the name of a missing column in the row of units.
 func (t *tableReader) warnOfHeadingAmongUnits(units []cell) {
 	h, ok := t.lackedHeadingIn(units)
 	if ok && t.columnAt(slices.Index(units, h)) == nil {
-		t.warn(warning.UnknownName, h, "", faultf("move it up into the row of the other headings",
+		t.warn(warning.Refused, h, "", faultf("move it up into the row of the other headings",
 			"the heading %s is in the row of units, so its column is not used", quote(h.Text)))
 	}
 }

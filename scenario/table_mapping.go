@@ -149,7 +149,7 @@ func (t *tableReader) mappedHeadings(f *field) (found []int, as *field) {
 // columnAt returns the first column that is read from cell i of a row, or nil.
 func (t *tableReader) columnAt(i int) *column {
 	for _, c := range t.columns {
-		if c.at == i {
+		if c.at == i || t.joined.adds(i, c) {
 			return c
 		}
 	}
@@ -346,7 +346,8 @@ func (t *tableReader) replacement(c *column, text string) (string, *fault) {
 	return fmt.Sprintf("%s%se%d%s", whole, fraction, power-len(fraction), rest), nil
 }
 
-// translate replaces the cells of a row that the mapping lists, and returns the row.
+// translate replaces the cells of a row that the mapping lists, joins its day and its time of day,
+// and returns the row.
 func (t *tableReader) translate(row []cell) []cell {
 	for _, tr := range t.translations {
 		if tr.at >= len(row) {
@@ -360,6 +361,9 @@ func (t *tableReader) translate(row []cell) []cell {
 		if isListed {
 			at.Text, at.Quoted = text, text != ""
 		}
+	}
+	if t.joined.isSet {
+		t.joined.apply(row)
 	}
 	return row
 }

@@ -134,6 +134,7 @@ func (b *binder) requestTable(f *field, path string, n *node) *tableRequest {
 func (r *tableRequest) newReader() *tableReader {
 	input := memoryFile{bytes.NewReader(r.data)}
 	t := newTableReader(r.field, r.path, r.shown, input, &problemList{})
+	t.ofParam = true
 	t.calendar = new(r.calendar)
 	t.spellings = maps.Clone(r.spellings)
 	t.team = r.team
@@ -158,7 +159,7 @@ func (r *tableRequest) parseQuickly() *paramTable {
 	if workbook.Is(r.shown, r.content) || !t.beginQuickly(r.content) {
 		return nil
 	}
-	if t.translations != nil && t.scanner.ByRow {
+	if (t.translations != nil || t.joined.isSet) && t.scanner.ByRow {
 		return nil // Only cells of text are translated.
 	}
 	if r.field.streamed {

@@ -104,7 +104,7 @@ func (t *tableReader) warnOfParquet() {
 			continue
 		}
 		if _, inHeading := t.countedUnit(c); !inHeading {
-			t.warn(warning.AssumedUnit, cell{}, c.name, faultf("convert them to numbers in the unit that is meant",
+			t.warn(warning.Refused, cell{}, c.name, faultf("convert them to numbers in the unit that is meant",
 				"the column has durations, but takes plain numbers, so they are counted in steps of %v", t.parquet[c.at].Tick))
 		}
 	}

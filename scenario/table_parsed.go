@@ -91,8 +91,9 @@ func (p *ParsedTables) read(r *tableReader, sum [32]byte) Table {
 	hadStart := r.calendar.known
 	table := r.readTable()
 	setsStart := r.calendar.known != hadStart
-	// Another process learns only by reading a described table that its run lacks a rule.
-	if r.problems.count == 0 && !setsStart && !r.isDescribed && table.Rows.Len() >= leastSharedRows {
+	// Another process learns only by reading such a table that its run lacks a correction.
+	showsCorrection := r.isDescribed || r.isCorrected
+	if r.problems.count == 0 && !setsStart && !showsCorrection && table.Rows.Len() >= leastSharedRows {
 		p.collect(name, parsedTable{table, r.problems.warnings})
 	}
 	return table

@@ -120,19 +120,24 @@ func (c *column) notePresence(at cell, v reflect.Value) {
 	}
 }
 
-// warnOfPresence warns of the cells that notePresence has counted.
+// warnOfPresence refuses the cells that notePresence has counted.
 func (t *tableReader) warnOfPresence(c *column) {
 	// A recording has gaps by nature, and Table.Missing tells its reader where they are.
 	if c.unknown.count > 0 && !t.recorded && !c.hasGaps {
-		t.warnOf(warning.MissingValue, c.unknown, c.name, faultf(
-			"fill in the value or, if the column's default is meant, leave the cell empty",
+		t.warnOf(warning.Refused, c.unknown, c.name, faultf(
+			"fill in the value or, if the column's default is meant, leave the cell empty or "+t.emptyingHelp(c, c.unknown),
 			"%s is an unknown value, but is read like an empty cell", quote(c.unknown.first.Text)))
 	}
 	if c.zeros.count > 0 {
-		t.warnOf(warning.AssumedValue, c.zeros, c.name, faultf(
-			"if that is meant, leave the cell empty; otherwise write a value above 0",
+		t.warnOf(warning.Refused, c.zeros, c.name, faultf(
+			"write a value above 0 or, if that is meant, leave the cell empty or "+t.emptyingHelp(c, c.zeros),
 			"%s is read like an empty cell, which means %s", quote(c.zeros.first.Text), c.zeroMeans))
 	}
+}
+
+// emptyingHelp says how a mapping makes cells like the first of some empty.
+func (t *tableReader) emptyingHelp(c *column, cells warnedCells) string {
+	return t.mapping.addHelp(valuesKey, fmt.Sprintf(`{%s: {%q: ""}}`, c.name, cells.first.Text))
 }
 
 // noteMissing remembers the columns in which the current row has no value, for Table.Missing.

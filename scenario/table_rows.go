@@ -14,9 +14,12 @@ import (
 // ruleMarks are the characters of a horizontal rule.
 const ruleMarks = "-:+"
 
-// isDecoration reports whether a row is a comment, a horizontal rule, or a header that is repeated
-// because files were concatenated.
+// isDecoration reports whether a row is a comment, a horizontal rule, a header that is repeated
+// because files were concatenated, or a hidden row that the mapping leaves out.
 func (t *tableReader) isDecoration(row []cell) bool {
+	if t.skipsAsHidden(row) {
+		return true
+	}
 	if len(t.header) == 1 {
 		return false
 	}
@@ -108,7 +111,9 @@ func namesTotal(label string) bool {
 func (t *tableReader) isSummary(row []cell) bool {
 	l := label(row)
 	labelled := namesTotal(l.Text)
-	if !labelled && !t.scanner.AtEnd() {
+	isFormula := t.isSumFormula(row)
+	mayBeSummary := labelled || isFormula || t.scanner.AtEnd()
+	if !mayBeSummary || t.mapping.choice(totalsKey) == noTotals {
 		return false
 	}
 	name := words(l.Text)
@@ -120,13 +125,18 @@ func (t *tableReader) isSummary(row []cell) bool {
 	case adds && ((labelled && unnamed) || (bare && t.count > 1 && t.scanner.AtEnd())):
 		t.endGroup()
 		return true
+	case isFormula || t.isNamelessSum(row):
+		t.endGroup()
+		t.usedSums = true // No draft can end a group.
+		t.isCorrected = true
+		return true
 	case adds && (t.count > 1 || (bare && t.scanner.AtEnd())):
 		t.endGroup()
-		t.problem(l.Line, l.Column, "", faultf("remove it or, if it is data, move it elsewhere",
+		t.problem(l.Line, l.Column, "", faultf(t.totalHelp(),
 			"this looks like a totals row: it contains the sum of the rows above it"))
 		return true
 	case bare && (t.count == 0 || t.scanner.AtEnd()):
-		t.problem(l.Line, l.Column, "", faultf("remove it or, if it is data, move it between other rows",
+		t.problem(l.Line, l.Column, "", faultf(t.totalHelp(),
 			"%s looks like a totals row, but does not contain the sums of the rows above it", quote(l.Text)))
 		return true
 	case csvtext.Filled(row) == 1 && csvtext.Filled(t.header) > 1 && len(name) > 1 && l.Line > t.nextLine && t.count > 0 && t.scanner.AtEnd():
@@ -135,9 +145,8 @@ func (t *tableReader) isSummary(row []cell) bool {
 		return true
 	case t.count > 1 && t.scanner.AtEnd() && t.mayBeTotal(row):
 		t.doubtedLine = row[0].Line
-		t.warn(warning.AssumedValue,
-			l, "", faultf("remove it or, if it is data, move it between other rows",
-				"%s is read as data, but contains the sum of the rows above it", quote(l.Text)))
+		t.warn(warning.Refused, l, "", faultf(t.totalHelp(),
+			"%s may be a total: it contains the sum of the rows above it", quote(l.Text)))
 	}
 	return false
 }

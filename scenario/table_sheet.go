@@ -3,6 +3,7 @@ package scenario
 import (
 	"crypto/sha256"
 	"errors"
+	"fmt"
 	"io"
 	"math"
 	"slices"
@@ -168,14 +169,25 @@ func (t *tableReader) surveySheet() {
 	for _, c := range t.columns {
 		t.warnOfLostPercents(c)
 	}
-	if hidden := s.Hidden[sort.SearchInts(s.Hidden, header+1):]; len(hidden) > 0 {
-		t.warnOf(warning.AssumedValue, warnedCells{cell{Line: hidden[0]}, len(hidden)}, "",
-			faultf("show the rows or, to leave them out, copy the others to a new sheet",
-				"this row is hidden or filtered out, but is read like the others"))
+	hidden := s.Hidden[sort.SearchInts(s.Hidden, header+1):]
+	if len(hidden) > 0 && t.mapping.choice(hiddenKey) == "" {
+		help := fmt.Sprintf("to read such rows, %s; to leave them out, write %s in place of %s",
+			t.mapping.addHelp(hiddenKey, readHidden), skipHidden, readHidden)
+		t.warnOf(warning.Refused, warnedCells{cell{Line: hidden[0]}, len(hidden)}, "",
+			faultf(help, "this row is hidden or filtered out, and may or may not be data"))
 	}
 }
 
-// warnOfLostPercents warns of a fraction among percentages, under a heading with (%). A spreadsheet
+// skipsAsHidden reports whether a row is hidden in its sheet, and the mapping leaves such rows out.
+func (t *tableReader) skipsAsHidden(row []cell) bool {
+	if t.sheet == nil {
+		return false
+	}
+	_, isHidden := slices.BinarySearch(t.sheet.Hidden, row[0].Line)
+	return isHidden && t.mapping.choice(hiddenKey) == skipHidden
+}
+
+// warnOfLostPercents refuses a fraction among percentages, under a heading with (%). A spreadsheet
 // stores 80% as 0.8, and shows that once the cell has lost its format.
 func (t *tableReader) warnOfLostPercents(c *column) {
 	if c.at < 0 || (c.unit != "%" && c.measure.Percent != quantity.AsPercent) {
@@ -193,7 +205,7 @@ func (t *tableReader) warnOfLostPercents(c *column) {
 		}
 	}
 	if percents.count > 0 && fractions.count > 0 {
-		t.warnOf(warning.AssumedUnit, fractions, c.name, faultf("format all cells as percentages, or none",
+		t.warnOf(warning.Refused, fractions, c.name, faultf("format all cells as percentages, or none",
 			"%s is no percentage, unlike %s, and is read as %[1]s%%", fractions.first.Text, percents.first.Text))
 	}
 }

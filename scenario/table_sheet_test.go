@@ -123,7 +123,7 @@ func TestMessagesNameSheetAndCell(t *testing.T) {
 	}
 	wantProblems(t, withAirports("openpyxl.xlsx#My airports"), files, []string{"params.fault=row"},
 		"openpyxl.xlsx#My airports!B5: params.airports: too close")
-	wantLines(t, "hidden", mustLoad(t, withAirports("openpyxl.xlsx#Filtered"), files).Warnings,
+	wantProblems(t, withAirports("openpyxl.xlsx#Filtered"), files, nil,
 		"openpyxl.xlsx#Filtered!A3: params.airports: this row is hidden")
 	_, b := bindSheet[[]struct {
 		Takes sim.Duration `col:"takes"`
@@ -170,7 +170,7 @@ func TestInputsAndPointsComeFromSheets(t *testing.T) {
 	if want := mustLoadFleet(t, "time,entity,input,speed\n90 s,anna,steer,2.5 m/s\n"); s.Hash != want.Hash {
 		t.Error("the inputs differ from those in CSV")
 	}
-	text := plainParam + "sweep: {table: b.xlsx#Points}\n"
+	text := plainParam + "sweep: {table: b.xlsx#Points}\nmappings: {sweep.table: {values: {share: {0.125: 12.5%}}}}\n"
 	sweep, err := openTemplate(files, "s.yaml", []byte(text), Options{Models: testModels()})
 	if err != nil {
 		t.Fatal(err)

@@ -10,7 +10,7 @@ import (
 	"github.com/simnode/simnode/scenario/internal/workbook"
 )
 
-// sheetReview warns of what the chosen cells of a sheet do not show: that their formulas are out of
+// sheetReview refuses what the chosen cells of a sheet do not show: that their formulas are out of
 // date, or that their named range has been outgrown.
 type sheetReview struct {
 	*workbook.Sheet
@@ -60,18 +60,18 @@ func (r *sheetReview) review() {
 	r.warnOfColumnsBeside()
 }
 
-// warn gives one warning at the first of some cells, if there are any.
-func (r *sheetReview) warn(code string, cells []workbook.Cell, f *fault) {
+// refuse gives one refusal at the first of some cells, if there are any.
+func (r *sheetReview) refuse(cells []workbook.Cell, f *fault) {
 	if len(cells) == 0 {
 		return
 	}
 	f.Text += wording.MoreLikeIt(len(cells) - 1)
-	r.to.warn(code, place{File: r.Name, Line: cells[0].Row(), Column: cells[0].Column()}, r.path, f)
+	r.to.warn(warning.Refused, place{File: r.Name, Line: cells[0].Row(), Column: cells[0].Column()}, r.path, f)
 }
 
 func (r *sheetReview) warnOfStaleFormulas() {
 	stale := slices.DeleteFunc(r.StaleCells(), func(c workbook.Cell) bool { return !r.isRead(c) })
-	r.warn(warning.StaleFormula, stale, faultf("open the workbook in a spreadsheet, recalculate all formulas and save it",
+	r.refuse(stale, faultf("open the workbook in a spreadsheet, recalculate all formulas and save it",
 		"the workbook asks to be recalculated, so the stored value of this formula may be out of date"))
 }
 
@@ -79,7 +79,7 @@ func (r *sheetReview) warnOfStaleFormulas() {
 func (r *sheetReview) warnOfRowsBelow() {
 	var rows []workbook.Cell
 	for _, row := range r.RowsBelow() {
-		isSummary := slices.ContainsFunc(row, func(c workbook.Cell) bool { return c.Origin == workbook.Summary })
+		isSummary := slices.ContainsFunc(row, func(c workbook.Cell) bool { return c.Origin.IsSummary() })
 		if !isSummary && !meansTotal(fold(row[0].Text)) && !strings.HasPrefix(row[0].Text, "# ") {
 			rows = append(rows, row[0])
 		}
@@ -95,7 +95,7 @@ func (r *sheetReview) warnOfColumnsBeside() {
 func (r *sheetReview) warnOfOutside(cells []workbook.Cell, what, where string) {
 	name, area := r.RangeName()
 	help := fmt.Sprintf("extend the range in the spreadsheet or, if the %s does not belong to it, "+
-		"leave an empty %[1]s between them", what)
-	r.warn(warning.OutsideRange, cells,
+		"leave an empty %[1]s between them, or name the cells, as in %q", what, fmt.Sprint(r.Name, "!", area))
+	r.refuse(cells,
 		faultf(help, "this %s is not read, since it lies %s the range %s, which is %v", what, where, quote(name), area))
 }

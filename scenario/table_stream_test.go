@@ -85,7 +85,7 @@ func TestStreamedTablesReadAsSlicesDo(t *testing.T) {
 // longTable returns a table of more than largeTable bytes that costs little to parse.
 func longTable(last string) string {
 	var b strings.Builder
-	b.WriteString("id,reach,_notes\r\n")
+	b.WriteString("id,reach (m),_notes\r\n")
 	for i := 0; b.Len() <= largeTable; i++ {
 		fmt.Fprintf(&b, "s%d,1.250,\"%s\r\n\"\"é\"\r\n", i, strings.Repeat("x", 3000+i))
 	}

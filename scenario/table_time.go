@@ -202,7 +202,7 @@ func (t *tableReader) checkTimelines(unused []int) (_ []int, timed bool) {
 	return unused, false
 }
 
-// checkTimeline warns of the first row whose position implies a different time than its cell gives.
+// checkTimeline refuses the first row whose position implies a different time than its cell gives.
 // Times may start at one step, as when hours are counted from 1, and may restart every day.
 func (t *tableReader) checkTimeline(tl timeline) {
 	step := t.field.step
@@ -220,8 +220,8 @@ func (t *tableReader) checkTimeline(tl timeline) {
 			continue
 		}
 		at.Line = row[0].Line
-		t.warn(warning.AssumedTime,
-			at, "", faultf(fmt.Sprintf("provide one row for every %v, in order and without gaps", step),
+		t.warn(warning.Refused,
+			at, "", faultf(fmt.Sprintf("provide one row for every %v, in order and without gaps; %s", step, t.notesHelp(tl.at)),
 				"the column %s is not used: this row contains %s, but is used for time %v because it is row %d",
 				quote(t.header[tl.at].Text), quote(at.Text), taken, n))
 		return

@@ -10,9 +10,8 @@ import (
 	"github.com/simnode/simnode/scenario/internal/workbook"
 )
 
-// This file warns of rows that have been read as data, although a formula or their numbers show
-// that they are totals of other rows. Totals that are also labelled as such are not among them,
-// since isSummary has left those out.
+// This file finds totals that have no such label. The certain ones are skipped. The table is refused
+// if a formula or the numbers suggest that a row which has been read as data is a total.
 
 const (
 	// manyNumbers is the number of rows whose sum or mean is hardly ever matched by chance.
@@ -149,9 +148,68 @@ func (t *tableReader) dataRows(yield func([]cell) bool) {
 	}
 }
 
-// warnOfTotals gives one warning for all rows that look like totals. It reads the table again only
+func (t *tableReader) totalHelp() string {
+	return "remove the row or, if it is data, " + t.mapping.addHelp(totalsKey, noTotals)
+}
+
+// isSumFormula reports whether a row of a sheet has a formula SUM over its own column, and no number
+// that does not sum up its column.
+func (t *tableReader) isSumFormula(row []cell) bool {
+	if t.sheet == nil || t.ofPoints {
+		return false
+	}
+	hasSum := false
+	for _, c := range t.columns {
+		at := c.in(row)
+		if !c.numeric() || at.Text == "" {
+			continue
+		}
+		origin := t.sheet.At(at.Line, t.sheet.Column(c.at)).Origin
+		if !origin.IsSummary() {
+			return false
+		}
+		hasSum = hasSum || origin == workbook.Total
+	}
+	return hasSum
+}
+
+// isNamelessSum reports whether a row is the last, has nothing but the sums of its columns, and lacks
+// the name that all rows above it have.
+func (t *tableReader) isNamelessSum(row []cell) bool {
+	if t.count < 2 || !t.scanner.AtEnd() || t.ofPoints {
+		return false
+	}
+	isOther := func(c *column) bool {
+		return c.in(row).Text != "" && (c.time != "" || !t.holdsSum(c, row) || t.isHalf(c, row))
+	}
+	if slices.ContainsFunc(t.columns, isOther) || !t.addsUp(row) {
+		return false
+	}
+	for i := range min(len(row), len(t.header)) {
+		c := t.columnAt(i)
+		if row[i].Text == "" && (c == nil || c.kind == textField) && t.isFilledAbove(i, row[0].Line) {
+			return true
+		}
+	}
+	return false
+}
+
+// isFilledAbove reports whether all rows above a line have a value in cell i.
+func (t *tableReader) isFilledAbove(i, line int) bool {
+	for row := range t.rows {
+		if row[0].Line < line && (i >= len(row) || row[i].Text == "") {
+			return false
+		}
+	}
+	return true
+}
+
+// warnOfTotals gives one refusal for all rows that look like totals. It reads the table again only
 // if the first reading has given it a reason to.
 func (t *tableReader) warnOfTotals() {
+	if t.mapping.choice(totalsKey) == noTotals {
+		return
+	}
 	amounts := t.amountColumns()
 	isSuspect := func(c *column) bool {
 		f := &c.totals
@@ -183,8 +241,8 @@ func (t *tableReader) warnOfTotals() {
 		}
 	}
 	if found.count > 0 {
-		t.warnOf(warning.TotalAsData, found, "", faultf("remove the row or, if it is data, accept this warning",
-			"%s is read as data, but %s", quote(found.first.Text), firstReason))
+		t.warnOf(warning.Refused, found, "", faultf(t.totalHelp(),
+			"%s may be a total: %s", quote(found.first.Text), firstReason))
 	}
 }
 
@@ -193,7 +251,7 @@ func (t *tableReader) warnOfTotals() {
 func (t *tableReader) summaryFormulaIn(row []cell) (cell, bool) {
 	for _, c := range t.columns {
 		at := c.in(row)
-		if t.sheet != nil && at.Text != "" && t.sheet.At(at.Line, t.sheet.Column(c.at)).Origin == workbook.Summary {
+		if t.sheet != nil && at.Text != "" && t.sheet.At(at.Line, t.sheet.Column(c.at)).Origin.IsSummary() {
 			return at, true
 		}
 	}
@@ -218,7 +276,7 @@ func (t *tableReader) sumIn(row []cell, amounts []*column, finders []totalFinder
 			continue
 		}
 		if x, given := t.amountIn(row, c); given && finders[i].add(x) && reason == "" && !t.isHalf(c, row) {
-			at, reason = c.in(row), "is the sum of rows above it"
+			at, reason = c.in(row), "it is the sum of rows above it"
 		}
 	}
 	return at, reason
@@ -228,7 +286,7 @@ func (t *tableReader) sumIn(row []cell, amounts []*column, finders []totalFinder
 func (t *tableReader) firstTotalIn(row []cell, amounts []*column) (at cell, reason string) {
 	for _, c := range amounts {
 		if c.totals.startsWithSum() && !c.isMissing(c.in(row).Text) && !t.isHalf(c, row) {
-			return c.in(row), "is the sum of the rows below it"
+			return c.in(row), "it is the sum of the rows below it"
 		}
 	}
 	return cell{}, ""
@@ -237,7 +295,7 @@ func (t *tableReader) firstTotalIn(row []cell, amounts []*column) (at cell, reas
 // finalTotalIn returns a sum or a mean in the last row. The sum of a few numbers counts only if the
 // row has nothing but sums.
 func (t *tableReader) finalTotalIn(row []cell, amounts []*column) (at cell, reason string) {
-	const isSum = "is the sum of the rows above it"
+	const isSum = "it is the sum of the rows above it"
 	hasOthers := false
 	for _, c := range amounts {
 		x, _ := t.amountIn(row, c)
@@ -248,7 +306,7 @@ func (t *tableReader) finalTotalIn(row []cell, amounts []*column) (at cell, reas
 		case f.endsWithSum() && f.above.nonZero >= manyNumbers:
 			return c.in(row), isSum
 		case f.endsWithMean() && hasManyDigits(c.in(row).Text):
-			return c.in(row), "is the mean of the rows above it"
+			return c.in(row), "it is the mean of the rows above it"
 		case f.above.addsUpTo(x, exactly):
 			at, reason = c.in(row), isSum
 		case !f.above.equals(x, exactly):

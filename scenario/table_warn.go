@@ -55,43 +55,39 @@ func (t *tableReader) warnOf(code string, d warnedCells, name string, f *fault) 
 	t.warn(code, d.first, name, f)
 }
 
-// warnOfTable warns of what was not used or was assumed in a table that has been read without
-// problems.
+// warnOfTable reviews a table that has been read without problems. It refuses what may have been
+// misread, and warns of what was not used.
 func (t *tableReader) warnOfTable() {
 	t.warnOfSheet()
 	if t.lines.count == 0 {
-		t.warn(warning.MissingValue,
-			t.header[0], "", faultf("add the rows; was it exported with a filter on?",
-				"the table has a header but no rows, so the model may run with its defaults instead"))
+		t.refuseEmpty()
 		return
 	}
+	degrees := t.refuseDegrees()
 	for _, c := range t.columns {
-		if c.bare.count > 0 {
-			t.warnOf(warning.AssumedUnit, c.bare, c.name, faultf(
-				fmt.Sprintf("write the unit in the cells or in the heading, as in %q", c.name+" ("+c.measure.Name+")"),
-				"%s has no unit and is read in %s", quote(c.bare.first.Text), c.measure.Name))
+		if c.bare.count > 0 && !slices.Contains(degrees, c) {
+			t.refuseBare(c)
 		}
 		if c.assumed.count > 0 {
-			t.warnOf(c.assumptionCode(), c.assumed, c.name, t.assumption(c, c.assumed.first.Text))
+			t.warnOf(t.assumedCellCode(c), c.assumed, c.name, t.assumption(c, c.assumed.first.Text))
 		}
 		t.warnOfThousands(c)
 		t.warnOfPresence(c)
 		if c.percents.count > 0 && c.nonPercents.count > 0 {
-			t.warnOf(warning.AssumedUnit,
+			t.warnOf(warning.Refused,
 				c.nonPercents, c.name, faultf("write all of them with a percent sign, or none",
 					"%s has no percent sign, unlike %s, and is read as a fraction, so that 1 is 100%%",
 					quote(c.nonPercents.first.Text), quote(c.percents.first.Text)))
 		}
 	}
 	t.warnOfTotals()
-	t.warnOfDegrees()
 	t.warnOfMapping()
 	t.warnOfParquet()
 	unused, timed := t.checkTimelines(t.unusedColumns())
-	t.warnOfColumns(t.warnOfSplitTimes(unused))
+	t.warnOfColumns(t.refuseLostNumbers(t.refuseSplitTimes(unused)))
 	// In a table of one column, an empty line is an empty cell.
 	if t.gaps.count > 0 && ((t.field.step > 0 && !timed) || len(t.header) == 1) {
-		t.warnOf(warning.MissingValue,
+		t.warnOf(warning.Refused,
 			t.gaps, "", faultf("fill in the missing value, or remove the line",
 				"this empty row is skipped, which moves the later rows up"))
 	}
@@ -143,12 +139,12 @@ const degreesHelp = "project them to metres, or specify them as lat and lon if t
 
 func (f *field) isPlaneAxis() bool { return (f.name == "x" || f.name == "y") && f.measure.Name == "m" }
 
-// warnOfDegrees warns if the columns x and y have no unit, and hold what may well be longitudes and
-// latitudes: numbers up to 180, not all of them whole.
-func (t *tableReader) warnOfDegrees() {
+// refuseDegrees refuses and returns the columns x and y if they have no unit, and hold what may well
+// be longitudes and latitudes: numbers up to 180, not all of them whole.
+func (t *tableReader) refuseDegrees() []*column {
 	axes := slices.DeleteFunc(slices.Clone(t.columns), func(c *column) bool { return !c.isPlaneAxis() || c.bare.count == 0 })
 	if len(axes) != 2 {
-		return
+		return nil
 	}
 	fractions := false
 	for row := range t.rows {
@@ -157,14 +153,17 @@ func (t *tableReader) warnOfDegrees() {
 			if x := math.Abs(magnitude(v)); x <= 181 { // AIS has 181 for no position.
 				fractions = fractions || x != math.Floor(x)
 			} else if !c.isMissing(c.in(row).Text) {
-				return
+				return nil
 			}
 		}
 	}
-	if fractions {
-		t.warn(warning.DoubtfulGeography,
-			t.header[axes[0].at], axes[0].name, faultf(degreesHelp, "the coordinates look like degrees, but are read as metres"))
+	if !fractions {
+		return nil
 	}
+	t.warn(warning.Refused, t.header[axes[0].at], axes[0].name,
+		faultf(degreesHelp+`; if they are metres, write the headings "x (m)" and "y (m)"`,
+			"the coordinates have no unit, and look like degrees"))
+	return axes
 }
 
 // noteAssumptions remembers what was assumed to read v from a cell.

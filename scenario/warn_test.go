@@ -45,7 +45,7 @@ func (p *depotParams) Warnings() []sim.ParamError {
 
 // depot writes a scenario and t.csv into a new working directory. Loading it fills the result.
 func depot(t *testing.T, text, table string, set ...string) (Options, *depotParams) {
-	t.Chdir(writeFiles(t, map[string]string{"s.yaml": "model: depot\n" + text, "t.csv": table, "u.csv": "name,x\na,1"}))
+	t.Chdir(writeFiles(t, map[string]string{"s.yaml": "model: depot\n" + text, "t.csv": table, "u.csv": "name,x\na,b"}))
 	params := new(depotParams)
 	m := sim.Define(sim.Model{Name: "depot"}, func(b *sim.Builder, p *depotParams) error {
 		*params = *p
@@ -97,19 +97,20 @@ func TestTableWarnings(t *testing.T) {
 		"name,service (min)\na,5\nb,1:30":                  nil,
 		"name,service (hh:mm)\na,1:30":                     nil,
 		"name,load,gain (%)\na,50%,20":                     nil,
-		"name,service\n":                                   {`^t.csv:1:1: params.vans: the table has a header but no rows`},
-		"name,Number of Staff,colour\na,5,red":             {`^t.csv:1:6: params.vans: the columns "Number of Staff", "colour" are not used; optional .*drivers`},
-		"name,driver_count\na,5":                           {`^t.csv:1:6: params.vans: the column "driver_count" is not used; did you mean "drivers"\?`},
+		"name,service\n":                                   {`^refused: t.csv:1:1: params.vans: the table has a header but no rows`},
+		"name,Number of Staff,colour\na,5,red":             {`^refused: t.csv:1:6: params.vans: the column "Number of Staff" is not used.*missing: drivers`},
+		"name,Crew,colour\na,Ada,red":                      {`^t.csv:1:6: params.vans: the columns "Crew", "colour" are not used; optional .*drivers`},
+		"name,driver_count\na,5":                           {`^refused: t.csv:1:6: params.vans: the column "driver_count" is not used.*missing: drivers`},
 		",name\n0,a":                                       {`the column 1 \(no heading\) is not used`},
-		"name,service\na,5 min\nb,12\nc,1e3":               {`^t.csv:3:3: params.vans.service: "12" has no unit and is read in s \(and 1 more like it\)`},
-		"name,service,service_unit\na,5,min":               {`"service_unit" is not used`, `"5" has no unit`},
-		"name,service\na,1:30":                             {`"1:30" is read as hours and minutes`},
-		"name,load\na,50%\nb,0\nc,1":                       {`^t.csv:4:3: .*"1" has no percent sign, unlike "50%"`},
+		"name,service\na,5 min\nb,12\nc,1e3":               {`^refused: t.csv:3:3: params.vans.service: "12" has no unit, and would be read in s \(and 1 more like it\)`},
+		"name,service,service_unit\na,5,min":               {`^refused: .*"5" has no unit`},
+		"name,service\na,1:30":                             {`^refused: .*"1:30" is read as hours and minutes`},
+		"name,load\na,50%\nb,0\nc,1":                       {`^refused: t.csv:4:3: .*"1" has no percent sign, unlike "50%"`},
 		"name,drivers\na,1\nb,2\nc,3":                      nil,
-		"name,drivers\na,1\nb,2\nAll vans,3":               {`^t.csv:4:1: .*contains the sum`},
-		"name,drivers,lat\na,1,5\nb,2,6\nc,4,7\nFleet,7,6": {`^t.csv:5:1: .*contains the sum`},
+		"name,drivers\na,1\nb,2\nAll vans,3":               {`^refused: t.csv:4:1: .*contains the sum`},
+		"name,drivers,lat\na,1,5\nb,2,6\nc,4,7\nFleet,7,6": {`^refused: t.csv:5:1: .*contains the sum`},
 		"name,gain\na,20%":                                 {`"20%" is read as a fraction`},
-		"name\na\n\nb\n\n":                                 {`^t.csv:3:1: params.vans: this empty row is skipped[^(]*$`},
+		"name\na\n\nb\n\n":                                 {`^refused: t.csv:3:1: params.vans: this empty row is skipped[^(]*$`},
 		"name,due\na,2024-03-02 06:00":                     {`params.vans.due: dates are read as the time since 2024-03-02 00:00:00; set start`},
 	} {
 		got, _ := loadDepot(t, "params: {vans: t.csv}", table)
@@ -128,15 +129,15 @@ func TestRowsThatAreSteps(t *testing.T) {
 		"time,factor\n00:00,1\n01:00,1": nil,
 		"time,factor\n2024-03-31T00:00+01,1\n2024-03-31T01:00+01,1\n2024-03-31T03:00+02,1": nil,
 
-		"factor\n1\n\n1": {`^t.csv:3:1: params.demand: this empty row`},
+		"factor\n1\n\n1": {`^refused: t.csv:3:1: params.demand: this empty row`},
 		"hour,factor\n0,1\n2,1": {
-			`^t.csv:3:1: params.demand: .*"hour" is not used: this row contains "2", but is used for time 1h`},
-		"hour,factor\n5,1\n6,1":                                    {`^t.csv:2:1: .*used for time 0s`},
-		"minutes,factor\n0,1\n30,1":                                {`^t.csv:3:1: .*contains "30"`},
-		"when,factor\n2024-01-01 00:00,1\n2024-01-01 00:15,1":      {`^t.csv:3:1: .*one row for every 1h`},
-		"when,factor\n2024-01-01 00:00,1\n2024-01-02 01:00,1":      {`^t.csv:3:1: `},
+			`^refused: t.csv:3:1: params.demand: .*"hour" is not used: this row contains "2", but is used for time 1h`},
+		"hour,factor\n5,1\n6,1":                                    {`^refused: t.csv:2:1: .*used for time 0s`},
+		"minutes,factor\n0,1\n30,1":                                {`^refused: t.csv:3:1: .*contains "30"`},
+		"when,factor\n2024-01-01 00:00,1\n2024-01-01 00:15,1":      {`^refused: t.csv:3:1: .*one row for every 1h`},
+		"when,factor\n2024-01-01 00:00,1\n2024-01-02 01:00,1":      {`^refused: t.csv:3:1: `},
 		"date,hour,factor\n2024-01-01,0,1\n2024-01-01,1,1":         {`the column "date" is not used`},
-		"date,factor\n2024-03-01,1\n2024-03-02,1":                  {`^t.csv:3:1: .*used for time 1h`},
+		"date,factor\n2024-03-01,1\n2024-03-02,1":                  {`^refused: t.csv:3:1: .*used for time 1h`},
 		"day,factor\n1,1\n1,1":                                     {`the column "day" is not used`},
 		"when,factor\n31/01/2024 00:00,0.5\n31/01/2024 00:15,0.25": {`the column "when" is not used`},
 	} {

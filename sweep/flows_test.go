@@ -29,7 +29,7 @@ c,d,400 m,10 m/s,East Street
 a,e,500 m,10 m/s,Ring
 e,d,600 m,10 m/s,Ring
 `
-	ringNodes = "name,x,y\na,0,0\nb,400,0\nc,600,0\nd,1000,0\ne,450,200\n"
+	ringNodes = "name,x (m),y (m)\na,0,0\nb,400,0\nc,600,0\nd,1000,0\ne,450,200\n"
 	// twoFiles compares the town with one that lacks the bridge and has a new road.
 	twoFiles = "vary: {params.map: [open.csv, closed.csv]}, replications: 6"
 )

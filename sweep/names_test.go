@@ -94,30 +94,45 @@ sweep: {vary: {params.plan: [today, extra, scanner]}}`
 	}
 }
 
-func TestAPercentageThatHasLostItsSignIsNamed(t *testing.T) {
-	const lost = `"10" has no percent sign, and is read as 1000%; write 10% or 1000% \[assumed-unit`
+func TestAPercentageThatHasLostItsSignIsRefused(t *testing.T) {
+	const lost = `"10" has no percent sign, and is read as 1000%; write 10% or 1000%`
+	wantLost := func(input string, err error) {
+		t.Helper()
+		if err == nil || !strings.Contains(err.Error(), lost) {
+			t.Errorf("%s: got %v, want %s", input, err, lost)
+		}
+	}
+	wantRunLost := func(file, set string) {
+		t.Helper()
+		_, err := scenario.Load(file, scenario.Options{Models: testModels(), Set: []string{set}})
+		wantLost(set, err)
+	}
 	file := writeScenario(t, "model: dice\nparams: {mean: 0.05}")
 	wantWarning(t, "plain", warningsOfRun(t, file, "params.mean=10"), "")
 	wantWarning(t, "plain", warningsOfRun(t, file, "params.mean=10%"), "write 0.1 if you mean that")
-	file = writeScenario(t, "model: dice\nparams: {mean: 5%}")
-	wantWarning(t, "Go", warningsOfRun(t, file, "params.mean=10"), lost)
+	wantRunLost(writeScenario(t, "model: dice\nparams: {mean: 5%}"), "params.mean=10")
 
 	file = writeScenario(t, shop+"    vars: {v: 5%}\nparams: {mean: 5%}\nresults: {x: params.mean}",
 		"t.csv", "mean\n150%\n20%")
-	for set, want := range map[string]string{
-		"params.mean=10%": "", "params.mean=0.1": "", "params.mean=10": lost,
-		"templates.shop.vars.v=10": lost, "templates.shop.vars.v=0.1": "",
-	} {
-		wantWarning(t, set, warningsOfRun(t, file, set), want)
+	for _, set := range []string{"params.mean=10%", "params.mean=0.1", "templates.shop.vars.v=0.1"} {
+		wantWarning(t, set, warningsOfRun(t, file, set), "")
 	}
-	for set, want := range map[string]string{
-		"{vary: {params.mean: [5%, 10%, 0.2]}}":                    "",
-		"{vary: {params.mean: [5%, 10]}}":                          lost,
-		"{vary: {params.mean: {from: 150%, to: 300%, step: 50%}}}": "",
-		"{vary: {params.mean: {from: 0, to: 10, count: 3}}}":       lost,
-		"{table: t.csv}": "",
+	wantRunLost(file, "params.mean=10")
+	wantRunLost(file, "templates.shop.vars.v=10")
+	for set, isLost := range map[string]bool{
+		"{vary: {params.mean: [5%, 10%, 0.2]}}":                    false,
+		"{vary: {params.mean: [5%, 10]}}":                          true,
+		"{vary: {params.mean: {from: 150%, to: 300%, step: 50%}}}": false,
+		"{vary: {params.mean: {from: 0, to: 10, count: 3}}}":       true,
+		"{table: t.csv}": false,
 	} {
-		wantWarning(t, set, warningsOf(t, Spec{Name: file, Set: []string{"sweep=" + set}}), want)
+		spec := Spec{Name: file, Set: []string{"sweep=" + set}}
+		if !isLost {
+			wantWarning(t, set, warningsOf(t, spec), "")
+			continue
+		}
+		_, err := Load(t.Context(), spec, testModels())
+		wantLost(set, err)
 	}
 }
 

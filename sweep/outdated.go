@@ -120,7 +120,7 @@ func (v *Review) lackedAt(at stampAt) (lacked []string, isSure bool) {
 		return nil, false
 	}
 	if p == nil { // Without a setup, any correction of the model may matter.
-		p = &sim.Program{}
+		p = &sim.Program{Unaffected: []string{compat.TableRows}}
 		for _, rules := range compat.FileRules() {
 			p.Unaffected = append(p.Unaffected, rules.String())
 		}
@@ -130,6 +130,7 @@ func (v *Review) lackedAt(at stampAt) (lacked []string, isSure bool) {
 		Corrections: at.corrections,
 		Rules:       at.rules,
 		Bundled:     p.Model.Corrections, // Each command that continues a sweep packs it anew.
+		IsRepeat:    at.isOwn,
 		IsFork:      s.fork != nil || s.Split != nil,
 	}
 	v.verdicts[at] = compat.Decide(stored, p).Corrections

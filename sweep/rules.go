@@ -20,13 +20,18 @@ import (
 type stamp struct {
 	corrections int
 	rules       ruleset.Version
+	// isOwn is set if this build has computed the row.
+	isOwn bool
 }
 
-func (r Row) stamp() stamp { return stamp{r.Corrections, r.ruleVersion()} }
+func (r Row) stamp() stamp {
+	return stamp{r.Corrections, r.ruleVersion(), r.Build == version.Build()}
+}
 
 // isCurrent reports whether rows with the stamp lack no correction of a model.
 func (st stamp) isCurrent(m sim.Model) bool {
-	return st.corrections >= len(m.Corrections) && st.rules >= ruleset.Spared
+	hasReaders := st.rules > ruleset.Spared || (st.rules == ruleset.Spared && st.isOwn)
+	return st.corrections >= len(m.Corrections) && hasReaders
 }
 
 // ruleVersion returns the rule version whose corrections a successful row has.

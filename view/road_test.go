@@ -18,7 +18,7 @@ func highStreet(t *testing.T, set ...string) setup {
 	dir := t.TempDir()
 	for name, text := range map[string]string{
 		"nodes.csv": "name,x (m),y (m)\nw,0,0\ne,1000,0\nn,1000,500\n",
-		"links.csv": "from,to,name,speed_limit (m/s),capacity\nw,e,<b>High St,200,360\ne,n,Mill Lane,10,1800\n",
+		"links.csv": "from,to,name,speed_limit (m/s),capacity (1/h)\nw,e,<b>High St,200,360\ne,n,Mill Lane,10,1800\n",
 		"trips.csv": "depart,from,to\n" + strings.Repeat("0 s,w,e\n", 100),
 		"s.yaml": `model: platforms
 services:

@@ -60,6 +60,10 @@ const TimeShares = "results, which lack the shares of machines' time"
 // LateTracks is a correction since release 1.2.0. It changes results, but no state or digest.
 const LateTracks = "counts of platforms whose tracks have not begun"
 
+// TableRows is a correction of the reader of tables since release 1.3.0. It concerns every model,
+// so none lists it.
+const TableRows = "rows of totals, and dates beside times of day, in tables"
+
 // The corrections since release 1.3.0.
 const (
 	WithdrawnCommands = "requests, gets and puts whose wait has ended"

@@ -18,6 +18,9 @@ type Stored struct {
 	Bundled []string
 	// Missed lists the corrections that an earlier part of the work is recorded to lack.
 	Missed []string
+	// IsRepeat is set if the work has been computed again since release 1.3.0. It then has TableRows,
+	// although its rule version is that of an earlier release.
+	IsRepeat bool
 	// IsFork is set if the work is forked or split.
 	IsFork bool
 	// IsUnrepeatable is set if something that a repeat needs is gone, such as the journal's start.
@@ -73,6 +76,9 @@ func Decide(s Stored, p *sim.Program) Decision {
 		if !isListed && s.Rules != 0 && s.Rules < v && affects(v.String(), p) {
 			lacked = append(lacked, v.String())
 		}
+	}
+	if s.Rules != 0 && s.Rules <= ruleset.Spared && !s.IsRepeat && affects(TableRows, p) {
+		lacked = append(lacked, TableRows)
 	}
 	switch {
 	case len(lacked) == 0:
@@ -155,7 +161,7 @@ func firstRules(entry string) ruleset.Version {
 	case LateTracks:
 		return ruleset.BirthOrder
 	}
-	if slices.Contains(SinceRelease13(), entry) {
+	if entry == TableRows || slices.Contains(SinceRelease13(), entry) {
 		return ruleset.Spared
 	}
 	for v := ruleset.RouteTies; v <= ruleset.Spared; v++ {

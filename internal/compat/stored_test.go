@@ -54,7 +54,7 @@ func TestDecideRepeatsOnlyWorkThatLacksACorrectionWhichCanAffectIt(t *testing.T)
 			unaffected: all[3:6],
 		},
 	} {
-		p := &sim.Program{Model: sim.Model{Corrections: all}, Unaffected: c.unaffected}
+		p := &sim.Program{Model: sim.Model{Corrections: all}, Unaffected: append(slices.Clip(c.unaffected), compat.TableRows)}
 		if got := compat.Decide(c.stored, p); got.Action != c.action || !slices.Equal(got.Corrections, c.want) {
 			t.Errorf("%s: got %+v, want action %d for %q", name, got, c.action, c.want)
 		}
@@ -62,5 +62,21 @@ func TestDecideRepeatsOnlyWorkThatLacksACorrectionWhichCanAffectIt(t *testing.T)
 	p := &sim.Program{Model: sim.Model{Corrections: all}}
 	if got := compat.OfAuthor(p, 0); !slices.Equal(got, all[6:]) {
 		t.Errorf("the author's corrections: got %q", got)
+	}
+}
+
+func TestACorrectionOfTablesRepeatsEarlierWorkOfAnyModelOnce(t *testing.T) {
+	p := &sim.Program{}
+	for _, c := range []struct {
+		stored compat.Stored
+		want   compat.Action
+	}{
+		{compat.Stored{Rules: ruleset.Spared}, compat.Repeat},
+		{compat.Stored{Rules: ruleset.Spared, IsRepeat: true}, compat.Continue},
+		{compat.Stored{Rules: ruleset.Latest}, compat.Continue},
+	} {
+		if got := compat.Decide(c.stored, p); got.Action != c.want {
+			t.Errorf("%+v: got %+v", c.stored, got)
+		}
 	}
 }

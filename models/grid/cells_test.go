@@ -67,7 +67,7 @@ func TestDoubtfulCellsAreNamed(t *testing.T) {
 		want string
 		set  []string
 	}{
-		{`^\S*lines.csv:2:\d+: params.lines.length: "n/a" is an unknown value[^\n]*$`, []string{trunk("n/a")}},
+		{`^refused: \S*lines.csv:2:\d+: params.lines.length: "n/a" is an unknown value[^\n]*$`, []string{trunk("n/a")}},
 		{`^refused: \S*lines.csv:2:.*no length, so it never fails; [^(]*$`, []string{trunk("")}},
 		{none, []string{trunk("0")}},
 		{none, twoLines(t, "transient", "0")},

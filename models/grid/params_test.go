@@ -16,11 +16,11 @@ func TestAScenarioWithoutSourcesMustGiveUnitsAndPeak(t *testing.T) {
 		`^refused: .*params.peak: missing`:              {units},
 		`^refused: .*params.units: missing`:             {"params.peak=1 MW"},
 		`(?s)^refused: .*units: missing.*peak: missing`: nil,
+		`^refused: .*params.units: .*no rows`:           {"params.peak=1 MW", noRows},
 		`^refused: .*params.units: it is empty`:         {"params.peak=1 MW", `params.units=""`},
 	} {
 		wantMessage(t, want, emptyScenario(t), set...)
 	}
 	modeltest.Open(t, Model(), emptyScenario(t), units, "params.peak=0 MW")
-	modeltest.Open(t, Model(), emptyScenario(t), noRows, "params.peak=1 MW")
 	modeltest.Open(t, Model(), "grid-rbts2")
 }

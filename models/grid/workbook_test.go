@@ -57,8 +57,8 @@ func TestNoMisleadingMappingIsProposed(t *testing.T) {
 		return modeltest.Table(t, param, fmt.Sprintf(format, heading, cells))
 	}
 	for set, want := range map[string]string{
-		table("lines", lines, "Temporary faults", "80%"): `Temporary faults: transient`,
-		table("lines", lines, "Failure rate", "0.1"):     `Failure rate: faults_per_year`,
+		table("lines", lines, "Temporary faults", "80%"): `"Temporary faults" is not used.* transient`,
+		table("lines", lines, "Failure rate", "0.1"):     `"Failure rate" is not used.* faults_per_year`,
 	} {
 		wantMessage(t, want, "grid-rbts2", set, table("buses", buses+"\nB3,1,1", "load (kW)", ""))
 	}

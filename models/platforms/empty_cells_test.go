@@ -28,7 +28,7 @@ platforms: [{template: van, table: t.csv, at: [100 m, 0 m]}]`
 	}
 }
 
-func TestCellsThatAreReadAsSomethingElseGetAWarning(t *testing.T) {
+func TestCellsThatAreReadAsSomethingElseAreNamed(t *testing.T) {
 	roster := func(table string) *platformtest.Case {
 		return single(t, "{vars: {crew: 2}}", "platforms: [{template: a, table: t.csv}]", "t.csv", table)
 	}
@@ -37,11 +37,12 @@ func TestCellsThatAreReadAsSomethingElseGetAWarning(t *testing.T) {
 		`"n/a" is an unknown value`: roster("name,crew\na,1\nb,n/a\n"),
 		"means the distance":        town(t, "s,t,0,10,1800", "trips: t.csv", "", "t.csv", trip),
 		"means an open road":        town(t, "s,t,600,0,1800", "trips: t.csv", "", "t.csv", trip),
-		"start or end is empty": town(t, link, "trips: t.csv, counts: c.csv", "", "t.csv", trip,
-			"c.csv", "from,to,count,start,end\ns,t,1,0 s,1 h\ns,t,1,,2 h\n"),
 	} {
-		expectWarning(t, c.Load().Warnings, want)
+		c.Refused(want)
 	}
+	counted := town(t, link, "trips: t.csv, counts: c.csv", "", "t.csv", trip,
+		"c.csv", "from,to,count,start,end\ns,t,1,0 s,1 h\ns,t,1,,2 h\n")
+	expectWarning(t, counted.Load().Warnings, "start or end is empty")
 	roster("x (m),y (m)\n1,1\n2,\n").Refused("has no y, and is placed")
 	town(t, link, "trips: t.csv", "", "t.csv", "depart,from_x (m),from_y (m),to\n0 s,1,1,t\n1 s,,1,t\n").
 		Refused("lacks a coordinate")

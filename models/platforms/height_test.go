@@ -57,7 +57,7 @@ places: {ground: {lat: 0 deg, lon: 0 deg}, orbit: {lat: 0 deg, lon: 0 deg, alt: 
 routes: {up: [ground, orbit]}
 templates: {post: {`+c.post+`}, craft: {`+c.craft+`}, probe: {}}
 platforms: [{template: post, side: blue, at: ground}, {template: craft, `+c.start+`}]`,
-			"track.csv", "id,time,lat,lon,alt (m)\n1,0,0,0,0\n1,600,0,0,500000\n")
+			"track.csv", "id,time (s),lat,lon,alt (m)\n1,0,0,0,0\n1,600,0,0,500000\n")
 		if c.want != "" {
 			if c.start == "table: track.csv" {
 				scenario.Refused(c.want, `the column "id" is not used`)

@@ -310,13 +310,13 @@ platforms: [{template: ward}, {template: guest}, {template: guest, vars: {comes:
 	r.Expect("ward.beds.pause.max", 8*3600, 1e-6)
 }
 
-func TestAWeeklyRotaWithoutDaysGetsAWarning(t *testing.T) {
+func TestAWeeklyRotaWithoutDaysIsRefused(t *testing.T) {
 	for rota, want := range map[string]int{
 		`{repeat: 1 week, rows: {"8:00": 3, "20:00": 1}}`:         1,
 		`{repeat: 1 d, rows: {"8:00": 3, "20:00": 1}}`:            0,
 		`{repeat: 1 week, rows: {"Mon 8:00": 3, "Mon 20:00": 1}}`: 0,
 	} {
-		got := platformtest.New(t, platforms.Model(), fmt.Sprintf(`
+		c := platformtest.New(t, platforms.Model(), fmt.Sprintf(`
 start: 2025-03-03 00:00Z
 end: 14 d
 tables:
@@ -324,9 +324,11 @@ tables:
 templates:
   ward: {parts: {beds: {is: resource, capacity: rota(now)}, bed: {is: ticket, for: beds}}}
 platforms: [{template: ward}]
-`, rota)).Load().Warnings
-		if len(got) != want {
-			t.Errorf("%s: got the warnings %q, want %d", rota, got, want)
+`, rota))
+		if want > 0 {
+			c.Refused("for the rest of the week")
+		} else if got := c.Load().Warnings; len(got) > 0 {
+			t.Errorf("%s: got the warnings %q", rota, got)
 		}
 	}
 }

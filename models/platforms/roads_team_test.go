@@ -24,7 +24,7 @@ import (
 // its path. Its positions lack units and one trip lacks a route, so that there are warnings.
 func writeGridCity(t *testing.T) string {
 	const side = 30
-	nodes := []string{"name,x,y", "trap,-200,0"}
+	nodes := []string{"name,x (m),y (m)", "trap,-200,0"}
 	links := []string{"from,to,speed_limit (km/h),one_way", "0,trap,30,true"}
 	trips := []string{"depart (s),from,to", "0,trap,5", "0,7,7"}
 	for j := range side * side {

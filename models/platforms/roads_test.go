@@ -20,7 +20,7 @@ import (
 // town returns a scenario of one-way links between the junctions s, a, b and t, each with from, to,
 // length, speed and capacity. The service has further settings, and the scenario further lines.
 func town(t *testing.T, links, settings, more string, files ...string) *platformtest.Case {
-	table := "from,to,length (m),speed_limit (m/s),capacity,one_way\n"
+	table := "from,to,length (m),speed_limit (m/s),capacity (1/h),one_way\n"
 	for _, link := range strings.Fields(links) {
 		table += link + ",true\n"
 	}

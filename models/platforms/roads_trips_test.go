@@ -73,7 +73,7 @@ func TestRunEndsAsPlannedIfAllHaveArrived(t *testing.T) {
 func TestRunWaitsForTheSlowestOfTwoServices(t *testing.T) {
 	const other = "  other: {is: roads, file: slow.csv, nodes: nodes.csv, trips: t.csv}\n"
 	r := town(t, "s,t,600,10,1800", "trips: t.csv", other,
-		"t.csv", tripsHeader+steadyTrips("s", 5, 1), "slow.csv", "from,to,capacity\ns,t,1\n").Run(2)
+		"t.csv", tripsHeader+steadyTrips("s", 5, 1), "slow.csv", "from,to,capacity (1/h)\ns,t,1\n").Run(2)
 	r.Expect("other.arrived", 5, 0)
 }
 

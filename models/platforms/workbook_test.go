@@ -21,7 +21,8 @@ func withWorkbook(t *testing.T, text string) *platformtest.Case {
 func TestRoadsComeFromTheSheetsOfAWorkbook(t *testing.T) {
 	with := func(matrix string) *platformtest.Case {
 		return withWorkbook(t, strings.ReplaceAll("end: 2 h\nservices:\n  city: {is: roads, "+
-			"file: town.xlsx#Links, nodes: town.xlsx#Nodes!A1:C4, matrix: town.xlsx#M}\n", "#M", matrix))
+			"file: town.xlsx#Links, nodes: town.xlsx#Nodes!A1:C4, matrix: town.xlsx#M}\n"+
+			"mappings: {town.xlsx#Links: {headings: {capacity: capacity (1/h)}}}\n", "#M", matrix))
 	}
 	with("#Square").Run().Expect("city.trips", 30, 0)
 	with("#Pairs").Run().Expect("city.trips", 30, 0)

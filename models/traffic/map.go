@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/geo/streets"
-	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -56,7 +55,7 @@ func (p Params) fromMap(b *sim.Builder) (*Params, error) {
 		p.Roads = append(p.Roads, road)
 	}
 	for _, w := range network.Warnings {
-		b.Warn(warning.DoubtfulGeography, "params.map", "%s: %v", p.Map.Name, w)
+		b.Warn(w.Code(), "params.map", "%s: %v", p.Map.Name, w)
 	}
 	b.Note("%s: %s; this model uses no lanes, traffic lights or turn restrictions",
 		p.Map.Name, strings.Join(network.Notes, "; "))

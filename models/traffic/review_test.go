@@ -87,8 +87,8 @@ func TestDegreesAreConvertedOrNamed(t *testing.T) {
 		t.Errorf("got %v, want 148 cells", got)
 	}
 	got := messages(roads, modeltest.Table(t, "junctions", nodes))
-	if !strings.Contains(got, "look like degrees") || !strings.Contains(got, "params.earth_junctions") {
-		t.Errorf("got %q, want a hint at degrees and params.earth_junctions", got)
+	if !strings.Contains(got, "look like degrees") || !strings.Contains(got, "lat and lon") {
+		t.Errorf("got %q, want a hint at degrees, lat and lon", got)
 	}
 }
 

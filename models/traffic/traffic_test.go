@@ -116,7 +116,8 @@ func tangle(r *sim.Rand) (csv string, cells []int32) {
 	csv, n := "from,to,length (m),one_way,limit (m/s)\n", 1+r.IntN(8)
 	for i := range n + r.IntN(8) {
 		cells = append(cells, int32(1+r.IntN(9)))
-		csv += fmt.Sprintf("j%d,j%d,%v,%t,%d\n", i%n, r.IntN(n), float64(cells[i])*cellLength, r.Bernoulli(0.5), 10*r.IntN(4))
+		csv += fmt.Sprintf("j%d,j%d,%v,%t,%s\n", i%n, r.IntN(n), float64(cells[i])*cellLength, r.Bernoulli(0.5),
+			[]string{"", "10", "20", "30"}[r.IntN(4)])
 	}
 	return csv, cells
 }

@@ -80,7 +80,7 @@ func TestWindAndSlopeScaleTheSpread(t *testing.T) {
 	}
 }
 
-func TestATerrainThatIsNotInMetresGetsAWarning(t *testing.T) {
+func TestATerrainThatIsNotInMetresIsNamed(t *testing.T) {
 	for _, c := range []struct{ cell, prj, want string }{
 		{"0.000277777778", "", "hills.asc: the coordinates look like degrees"},
 		{"0.5", "Projection GEOGRAPHIC", "hills.asc: the coordinates are in degrees"},
@@ -100,7 +100,12 @@ func TestATerrainThatIsNotInMetresGetsAWarning(t *testing.T) {
 		}
 		o := scenario.Options{Models: []sim.Model{Model()}}
 		bundle, err := scenario.Pack(filepath.Join(dir, "s.yaml"), o)
-		if err != nil {
+		if strings.Contains(c.want, "degrees") {
+			if !strings.Contains(fmt.Sprint(err), c.want) {
+				t.Errorf("%+v: got %v, want a refusal", c, err)
+			}
+			continue
+		} else if err != nil {
 			t.Fatal(err)
 		}
 		s, err := scenario.LoadBundle(bundle.Data, o)

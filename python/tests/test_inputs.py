@@ -1,6 +1,5 @@
 import contextlib
 import subprocess
-import warnings
 
 import pandas as pd
 import pytest
@@ -96,10 +95,9 @@ def test_a_participant_that_joins_again_repeats_nothing(program):
 
 
 def test_a_sweep_takes_and_varies_tables():
-    STEER.assign(course=["10 deg", "20.5 deg"]).to_csv("steer.csv", index=False)
-    with warnings.catch_warnings():
-        warnings.filterwarnings("ignore", ".*has no unit")  # the times of the file
-        varied = simnode.sweep(PATROL, {"inputs": ["", "steer.csv"]}, replications=1)
+    with_units = STEER.assign(time=["1 s", "2 s"], course=["10 deg", "20.5 deg"])
+    with_units.to_csv("steer.csv", index=False)
+    varied = simnode.sweep(PATROL, {"inputs": ["", "steer.csv"]}, replications=1)
     given = simnode.sweep(PATROL, inputs=STEER, replications=1)
     digests = [
         simnode.run(PATROL, seed=seed, inputs=inputs).digest

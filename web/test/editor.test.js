@@ -307,7 +307,7 @@ platforms:
   const view = await open(t, text, {
     files: {
       "more.yaml": "places: {port: [-10 km, 0 km]}\n",
-      "boats.csv": "name,x,y\nCy,0,10000\n",
+      "boats.csv": "name,x (m),y (m)\nCy,0,10000\n",
     },
   });
   const reasons = [
@@ -324,7 +324,7 @@ platforms:
   }
   await view.press("Delete");
   assert.equal(view.file.read(), text);
-  writeFileSync(join(view.file.path, "../boats.csv"), "name,x,y\nDoris,0,20000\n");
+  writeFileSync(join(view.file.path, "../boats.csv"), "name,x (m),y (m)\nDoris,0,20000\n");
   await view.tells([0, -200], "Doris");
 });
 

@@ -14,7 +14,7 @@ templates: {boat: {parts: {move: {is: mover, speed: 20 kt}}}}
 platforms:
   - {template: boat, name: leader, at: [-5 km, 50 km]}
 `;
-const table = `name,x,y\n${rows((name, x, y) => `${name},${x}000,${y}000`)}\n`;
+const table = `name,x (m),y (m)\n${rows((name, x, y) => `${name},${x}000,${y}000`)}\n`;
 const cases = {
   count: [`${head}  - {template: boat, count: ${count}, in: field}\n`],
   table: [`${head}  - {template: boat, table: boats.csv}\n`, { "boats.csv": table }],

@@ -36,7 +36,7 @@ func TestInputsFlagNamesATableOrAnOutputDirectory(t *testing.T) {
 	if got := digest("check", "sub/s.yaml", "--inputs", "."); got != want || want == free {
 		t.Errorf("digest %s with the table, %s in a check and %s without it", want, got, free)
 	}
-	write("inputs.csv", "time,entity,right\n")
+	write("inputs.csv", "time,entity,right,participant,sequence\n")
 	if digest("run", "first") != want || digest("run", "first", "--inputs", "inputs.csv") != free {
 		t.Error("as-run.yaml must read its copy of the table, and --inputs the file")
 	}

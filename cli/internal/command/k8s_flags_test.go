@@ -50,7 +50,7 @@ func reachingPods(inputs string) map[string][]string {
 
 func TestFlagsOfRunAndSweepReachThePods(t *testing.T) {
 	t.Parallel()
-	dir := tempDirWith(t, map[string]string{"inputs.csv": "time,entity,right\n"})
+	dir := tempDirWith(t, map[string]string{"inputs.csv": "time,entity,right\n50 ms,cart,yes\n"})
 	for command, examples := range reachingPods(filepath.Join(dir, "inputs.csv")) {
 		render := []string{"k8s", "render", "cartpole", "--value=security.enabled=false"}
 		for _, example := range examples {

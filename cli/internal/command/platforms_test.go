@@ -42,8 +42,8 @@ platforms:
 		"lib/base/cells.yaml": "templates: {cell: {parts: {battery: {is: store, capacity: 1 kJ, drain: params.drain}}}}\n",
 		"lib/weak.yaml":       "include: [base/small.yaml]\n",
 		"lib/base/small.yaml": "templates: {lamp: {parts: {battery: {is: store, capacity: 2.5 J, drain: params.drain}}}}\n",
-		"data/two.csv":        "name,x,y\na,0,0\nb,5000,0\n",
-		"data/three.csv":      "name,x,y\na,0,0\nb,5000,0\nc,0,5000\n",
+		"data/two.csv":        "name,x (m),y (m)\na,0,0\nb,5000,0\n",
+		"data/three.csv":      "name,x (m),y (m)\na,0,0\nb,5000,0\nc,0,5000\n",
 	} {
 		path := filepath.Join(dir, name)
 		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o777), os.WriteFile(path, []byte(text), 0o666)); err != nil {

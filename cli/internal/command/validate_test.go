@@ -12,11 +12,11 @@ import (
 func TestValidateShowsTheWarningsOfRunAndSweep(t *testing.T) {
 	file := filepath.Join(tempDirWith(t, map[string]string{
 		"s.yaml": "model: queue\nparams: {stations: s.csv}\nsweep: {vary: {params.servers: [1, 2]}}\n",
-		"s.csv":  "name,service,arrival_rate\ndesk,5,1 1/min\n",
+		"s.csv":  "name,service,arrival_rate,colour\ndesk,5 s,1 1/min,red\n",
 	}), "s.yaml")
 	r := simnode(t.Context(), "validate", file)
 	if r.code != Done || strings.Count(r.stderr, "warning: ") != 2 ||
-		!strings.Contains(r.stderr, "params.servers: not used") || !strings.Contains(r.stderr, `"5" has no unit`) {
+		!strings.Contains(r.stderr, "params.servers: not used") || !strings.Contains(r.stderr, `"colour" is not used`) {
 		t.Errorf("got %+v", r)
 	}
 	var v verdict

@@ -232,10 +232,10 @@ func (s System) AsMetres(x, y float64, format Format) *flaw.Flaw {
 	switch {
 	case s.Kind == Degrees && s.Name == "":
 		return flaw.New(format.Convert("-s_srs EPSG:4326 "+format.target(x, y)),
-			"the coordinates look like degrees, but are read as metres")
+			"the coordinates look like degrees, but are read as metres").Refusing()
 	case s.Kind == Degrees:
 		return flaw.New(format.Convert(format.target(x, y)),
-			"the coordinates are in degrees (%s), but are read as metres", name)
+			"the coordinates are in degrees (%s), but are read as metres", name).Refusing()
 	case s.webMercator:
 		lat := fp.Unfused(2*fp.Atan2(fp.Exp(y/radius), 1)) - math.Pi/2
 		return flaw.New(format.Convert(format.target(x/radius/degree, lat/degree)),

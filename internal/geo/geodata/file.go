@@ -23,6 +23,7 @@ import (
 	"github.com/simnode/simnode/internal/geo/osm"
 	"github.com/simnode/simnode/internal/geo/sidefiles"
 	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/textfile"
@@ -44,6 +45,16 @@ type Problem struct {
 	Text string
 	// Help is the remedy, unless Text has it.
 	Help string
+	// Refuses is flaw.Flaw.Refuses.
+	Refuses bool
+}
+
+// Code returns the code of p as a warning.
+func (p *Problem) Code() string {
+	if p.Refuses {
+		return warning.Refused
+	}
+	return warning.DoubtfulGeography
 }
 
 func (p *Problem) Error() string {
@@ -55,7 +66,7 @@ func (p *Problem) Error() string {
 }
 
 func problemf(line int, help, format string, args ...any) *Problem {
-	return &Problem{line, fmt.Sprintf(format, args...), help}
+	return &Problem{Line: line, Text: fmt.Sprintf(format, args...), Help: help}
 }
 
 // appendFlaw appends a flaw of the whole file, unless it is nil.
@@ -63,7 +74,7 @@ func appendFlaw(list []*Problem, f *flaw.Flaw) []*Problem {
 	if f == nil {
 		return list
 	}
-	return append(list, &Problem{0, f.Text, f.Help})
+	return append(list, &Problem{Text: f.Text, Help: f.Help, Refuses: f.Refuses})
 }
 
 // File is the content of a file of features.
@@ -273,7 +284,11 @@ func (f *File) check() *Problem {
 		f.Warnings = append(f.Warnings, problemf(0, "if that is not intended, put the longitude before the latitude",
 			"all positions are in the Antarctic"))
 	case !f.earth && (f.system.Kind == crs.Unnamed || f.system.Kind == crs.Unknown) && degrees && f.hasFineFractions():
-		f.Warnings = append(f.Warnings, problemf(0, earthHelp, "the coordinates look like degrees, but are read as metres"))
+		f.Warnings = append(f.Warnings, &Problem{
+			Text:    "the coordinates look like degrees, but are read as metres",
+			Help:    earthHelp + "; if they are metres, round them to two decimals",
+			Refuses: true,
+		})
 	}
 	f.checkStretch()
 	return nil

@@ -33,10 +33,10 @@ func (f *File) readOSM(data []byte) *Problem {
 	choice := osm.Choice{Node: tagged, Way: tagged, Relation: tagged, Most: maxTagged}
 	d, problem := osm.Read(data, choice)
 	if problem != nil {
-		return (*Problem)(problem)
+		return ProblemOf(problem)
 	}
 	for _, warning := range d.Warnings {
-		f.Warnings = append(f.Warnings, (*Problem)(warning))
+		f.Warnings = append(f.Warnings, ProblemOf(warning))
 	}
 	for i, n := range d.Nodes {
 		if tagged(n.Object) {
@@ -149,3 +149,6 @@ func (f *File) LeftOut(chosen, usable func(*Feature) bool) []*Problem {
 	}
 	return left.appendTo(nil)
 }
+
+// ProblemOf returns an error of a file of OpenStreetMap as a Problem.
+func ProblemOf(e *osm.Error) *Problem { return &Problem{Line: e.Line, Text: e.Text, Help: e.Help} }

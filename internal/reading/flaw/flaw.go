@@ -17,6 +17,8 @@ type Flaw struct {
 	Help string
 	// Remedy is the part of Help that names a flag, if any.
 	Remedy diagnosis.Remedy
+	// Refuses is set in a finding about a file that could be read, if new work must not use the file.
+	Refuses bool
 }
 
 // New returns a Flaw whose text is formatted as by fmt.Sprintf.
@@ -28,6 +30,12 @@ func New(help, format string, args ...any) *Flaw {
 func (f *Flaw) Advise(remedy diagnosis.Remedy) *Flaw {
 	f.Help += remedy.Text
 	f.Remedy = remedy
+	return f
+}
+
+// Refusing sets Refuses, and returns f.
+func (f *Flaw) Refusing() *Flaw {
+	f.Refuses = true
 	return f
 }
 

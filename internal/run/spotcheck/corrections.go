@@ -40,6 +40,7 @@ func (s *Sample) Stored(m sim.Model, bundled []string) compat.Stored {
 		Rules:          s.RuleVersion(),
 		Bundled:        bundled,
 		Missed:         s.missed(m),
+		IsRepeat:       s.Corrected != "",
 		IsUnrepeatable: slices.ContainsFunc(s.Changes, func(c Change) bool { return c.Unrepeatable }),
 	}
 }

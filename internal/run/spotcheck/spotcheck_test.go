@@ -61,6 +61,7 @@ func program(t *testing.T, e edit, end sim.Time) *sim.Program {
 	if err != nil {
 		t.Fatal(err)
 	}
+	p.Unaffected = append(p.Unaffected, compat.TableRows)
 	for _, v := range compat.FileRules() { // as for a scenario without files
 		p.Unaffected = append(p.Unaffected, v.String())
 	}

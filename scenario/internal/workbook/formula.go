@@ -15,9 +15,14 @@ const (
 	Typed Origin = iota
 	// Formula is the result of a formula that is no Summary.
 	Formula
-	// Summary is a sum, a mean or the like of other cells in the same column.
+	// Summary is a mean, a count or the like of other cells in the same column.
 	Summary
+	// Total is a Summary whose formula is just one call that adds the cells up.
+	Total
 )
+
+// IsSummary reports whether the origin is Summary or Total.
+func (o Origin) IsSummary() bool { return o == Summary || o == Total }
 
 // formula is the element f of a cell.
 type formula struct {
@@ -40,6 +45,7 @@ var (
 	// The remaining share =1-SUM(B2:B5) is data.
 	statistic = regexp.MustCompile(`^\+?(?:[\w.]*\()*(?:_XLFN\.)?(?:` + statistics + `)[\w.]*\(`)
 	addition  = regexp.MustCompile(`^\+?` + cellPattern + `(?:\+` + cellPattern + `)+$`)
+	plainSum  = regexp.MustCompile(`(?i)^\+?(?:SUM\(|SUBTOTAL\((?:9|109),)[^()]*\)$`)
 	// tableTotal matches what Excel writes into the totals row of a table.
 	tableTotal = regexp.MustCompile(`^SUBTOTAL\(\d+,[^\[\]]*\[[^\[\]@]+\]\)$`)
 	// reference has the groups: the mark of another sheet, the first cell, and the last cell.
@@ -104,15 +110,15 @@ func (s *summary) continues(earlier *summary) bool {
 type summaryFinder struct {
 	// latest holds the latest summary of each column.
 	latest map[int]*summary
-	// groups holds the groups of cells that share a summary.
-	groups map[string]bool
+	// groups holds the origin of each group of cells that share a summary.
+	groups map[string]Origin
 }
 
 // originOf returns the origin of a cell with a formula. The cell is about to be appended to cells
 // if isKept is set. An earlier one of cells may turn out to be no summary.
 func (sf *summaryFinder) originOf(f *formula, row, column int, cells []Cell, isKept bool) Origin {
-	if len(f.text) == 0 && sf.groups[f.group] {
-		return Summary
+	if len(f.text) == 0 && sf.groups[f.group].IsSummary() {
+		return sf.groups[f.group]
 	}
 	if shared, ok := parseRange(f.cells); ok && shared.Top < shared.Bottom {
 		return Formula // It has been filled down.
@@ -133,8 +139,12 @@ func (sf *summaryFinder) originOf(f *formula, row, column int, cells []Cell, isK
 		}
 		return Formula
 	}
-	if f.group != "" {
-		sf.groups[f.group] = true
+	origin := Summary
+	if plainSum.Match(f.text) {
+		origin = Total
 	}
-	return Summary
+	if f.group != "" {
+		sf.groups[f.group] = origin
+	}
+	return origin
 }

@@ -19,7 +19,7 @@ func summariesIn(t *testing.T, rows string) string {
 	var names []string
 	for row := 1; row < 20; row++ {
 		for column := 1; column < 5; column++ {
-			if sheet.At(row, column).Origin == workbook.Summary {
+			if sheet.At(row, column).Origin.IsSummary() {
 				names = append(names, fmt.Sprint(workbook.ColumnName(column), row))
 			}
 		}

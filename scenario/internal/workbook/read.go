@@ -167,7 +167,7 @@ func (b *book) readSheet(entry *sheetEntry, chosen selection) (*Sheet, *flaw.Fla
 	r := &sheetReader{book: b, sheet: &Sheet{Name: b.name + "#" + entry.Name}, area: area}
 	r.sheet.border.selection = chosen
 	r.sheet.needsCalculation = b.needsCalculation()
-	r.summaries = summaryFinder{latest: map[int]*summary{}, groups: map[string]bool{}}
+	r.summaries = summaryFinder{latest: map[int]*summary{}, groups: map[string]Origin{}}
 	var f *flaw.Flaw
 	if r.formats, f = b.readFormats(); f != nil {
 		return nil, f

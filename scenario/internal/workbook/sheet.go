@@ -97,9 +97,9 @@ func (s *Sheet) Index(column int) int {
 	return i
 }
 
-// HasSummaries reports whether any cell has the origin Summary.
+// HasSummaries reports whether any cell sums up its column.
 func (s *Sheet) HasSummaries() bool {
-	return slices.ContainsFunc(s.cells, func(c Cell) bool { return c.Origin == Summary })
+	return slices.ContainsFunc(s.cells, func(c Cell) bool { return c.Origin.IsSummary() })
 }
 
 // StaleCells returns the cells with formulas if the workbook asks to be recalculated.

@@ -71,7 +71,7 @@ func TestTrackThatBeginsLaterIsNoObjectAtTheStart(t *testing.T) {
 	t.Parallel()
 	o := optionsFor(t, "model: platforms\nend: 5 s\ntemplates: {ship: {}}\nplatforms: [{template: ship, tracks: t.csv}]\n")
 	must(t, os.WriteFile(filepath.Join(filepath.Dir(o.File), "t.csv"),
-		[]byte("id,time,x,y\nlate,2.5,7,0\nlate,9,7,0\nearly,0,3,0\nearly,9,3,0\n"), 0o666))
+		[]byte("id,time (s),x (m),y (m)\nlate,2.5,7,0\nlate,9,7,0\nearly,0,3,0\nearly,9,3,0\n"), 0o666))
 	x := startWith(t, o, patient)
 	p := x.join("a")
 	ship := p.watches("SimnodeEntity.ship", "Position")

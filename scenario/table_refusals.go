@@ -1,0 +1,127 @@
+package scenario
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/scenario/internal/yamltree"
+)
+
+// This file refuses tables whose numbers could be read only under an assumption.
+
+func (t *tableReader) refuseEmpty() {
+	t.warn(warning.Refused, t.header[0], "",
+		faultf("add the rows or, if there are none, leave the table out; was it exported with a filter on?",
+			"the table has a header but no rows"))
+}
+
+// refuseBare refuses the numbers of a column for which nothing gives a unit.
+func (t *tableReader) refuseBare(c *column) {
+	unit := cmp.Or(c.tag.Get("likely"), c.measure.Name)
+	heading := t.header[c.at].Text
+	help := fmt.Sprintf("write the unit of the numbers in the cells or in the heading, as in %q", c.name+" ("+unit+")")
+	if t.mapping.key != "" && t.renamings[c.at].entry == nil {
+		pair := fmt.Sprintf("{%s: %s (%s)}", yamltree.Quote(heading), c.name, unit)
+		help += "; to leave the file as it is, " + t.mapping.addHelp(headingsKey, pair)
+	} else if t.mapping.key != "" {
+		help = fmt.Sprintf("write the unit of the numbers under %s, as in `%s: %s (%s)`",
+			t.mapping.path(headingsKey), yamltree.Quote(heading), c.name, unit)
+	}
+	if c.isPointInTime() && isSerialDate(c.bare.first.Text) {
+		help = "if these are a spreadsheet's dates, give the cells the format of a date; otherwise " + help
+	}
+	if t.ofParam && c.isPlaneAxis() { // A Go model's space is in metres, and so are projected maps.
+		t.warnOf(warning.AssumedUnit, c.bare, c.name,
+			faultf(help, "%s has no unit and is read in m", quote(c.bare.first.Text)))
+		return
+	}
+	t.warnOf(warning.Refused, c.bare, c.name,
+		faultf(help, "%s has no unit, and would be read in %s", quote(c.bare.first.Text), c.measure.Name))
+}
+
+// isSerialDate reports whether a number is how spreadsheets store a date from 1982 to 2064.
+func isSerialDate(text string) bool {
+	days, err := strconv.ParseFloat(strings.Replace(text, ",", ".", 1), 64)
+	return err == nil && days >= 30_000 && days < 60_000
+}
+
+// assumedCellCode returns the code for what was assumed about the cells of a column. A duration
+// such as 1:30 has two meanings, and so has 8:00 in a run that does not start at midnight.
+func (t *tableReader) assumedCellCode(c *column) string {
+	text := strings.TrimSpace(c.assumed.first.Text)
+	_, isHalfDay, isClock := quantity.ReadClock(text)
+	isDuration := c.measure.Dimension == quantity.Duration && !c.mayMeanClock() && c.time == "" && !c.onClock
+	mayBeClock := isClock && !isHalfDay && !c.onClock && t.calendar.startOfDay() > 0 && c.mayMeanClock()
+	if mayBeClock || (isDuration && quantity.IsShortClock(text)) {
+		return warning.Refused
+	}
+	return c.assumptionCode(text)
+}
+
+// notesHelp says how to keep column i without using it.
+func (t *tableReader) notesHelp(i int) string {
+	help := "if the column means something else, begin its heading with " + notesPrefix
+	if t.mapping.key == "" {
+		return help
+	}
+	return help + ", or " + t.mapping.addHelp(ignoreKey, "["+yamltree.Quote(t.header[i].Text)+"]")
+}
+
+// refuseLostNumbers refuses each unused column of numbers that could be a column which the table
+// lacks, since the model would use a default in their place. It returns the other unused columns.
+func (t *tableReader) refuseLostNumbers(unused []int) []int {
+	if t.recorded {
+		return unused // A receiver writes many numbers, whatever the model needs.
+	}
+	return slices.DeleteFunc(unused, func(i int) bool {
+		h := t.header[i]
+		if h.Text == "" || hasWord(h.Text, "id", "index") {
+			return false
+		}
+		first := t.firstText(&column{at: i})
+		var fitting []string
+		for _, c := range t.columns {
+			if c.at < 0 && c.couldBe(h.Text, first) && !slices.Contains(fitting, c.name) {
+				fitting = append(fitting, c.name)
+			}
+		}
+		if fitting == nil {
+			return false
+		}
+		meant := "COLUMN"
+		if len(fitting) == 1 {
+			meant = fitting[0]
+		}
+		pair := fmt.Sprintf("{%s: %s}", yamltree.Quote(h.Text), meant)
+		help := "to read it, rename it or " + t.mapping.addHelp(headingsKey, pair) + "; " + t.notesHelp(i)
+		t.warn(warning.Refused, h, "", faultf(help,
+			"the column %s is not used, but has numbers that would suit a column which is missing: %s",
+			quote(h.Text), strings.Join(fitting, ", ")))
+		return true
+	})
+}
+
+// couldBe reports whether a column with a heading and a first cell has numbers of f's dimension.
+func (f *field) couldBe(heading, first string) bool {
+	isSeldom := f.tag.Get("standard") == "yes" || f.tag.Get("rare") == "yes"
+	n := cellNumeral(first)
+	if !f.numeric() || isSeldom || n.Body == "" {
+		return false
+	}
+	unit, _ := f.unitIn(heading)
+	if unit != "" {
+		return (&column{field: f}).takeUnit(unit) && n.Rest == ""
+	}
+	if list := words(heading); len(list) > 1 && n.Rest == "" {
+		if _, isUnit := quantity.SpelledUnit(list[len(list)-1]); isUnit {
+			return false // It is of another dimension.
+		}
+	}
+	_, fault := f.parse(first, false)
+	return fault == nil && (n.Rest != "" || f.measure.Name == "")
+}
