@@ -319,7 +319,7 @@ func (t *tableReader) finalTotalIn(row []cell, amounts []*column) (at cell, reas
 	return at, reason
 }
 
-// hasManyDigits reports whether a number is a fraction with at least three significant digits. A
+// hasManyDigits reports whether a number has at least two decimals and three significant digits. A
 // rounder number is often the mean of its column by chance.
 func hasManyDigits(text string) bool {
 	n := cellNumeral(text)
@@ -329,5 +329,5 @@ func hasManyDigits(text string) bool {
 	}
 	whole, fraction, _ := strings.Cut(n.Body, mark)
 	fraction = strings.TrimRight(fraction, "0")
-	return fraction != "" && len(strings.TrimLeft(whole+fraction, "0")) >= 3
+	return len(fraction) >= 2 && len(strings.TrimLeft(whole+fraction, "0")) >= 3
 }
