@@ -8,10 +8,10 @@ package sim
 //		RateCell sim.Presence `of:"rate"`
 //	}
 //
-// The column's own field holds its default unless the cell is given. An unknown cell gets a warning
+// The column's own field holds its default unless the cell is given. An unknown cell is refused
 // only in a column without a Presence, so the model must deal with it. If the model uses a Presence
 // only for its warnings, add hash:"no": the scenario's hash then leaves it out, and unknown cells
-// keep their warning.
+// are still refused.
 type Presence uint8
 
 const (
