@@ -39,6 +39,8 @@ type tableFile struct {
 	// units holds column.writtenUnit by the column's name.
 	units  map[string]string
 	export exportFindings
+	// isCorrected is tableReader.isCorrected.
+	isCorrected bool
 }
 
 // openTable returns a reader of the table that n names and the file to close, or nil after a problem.
@@ -63,6 +65,7 @@ func (t *tableReader) tableFile() *tableFile {
 	table := &tableFile{path: t.file, lines: t.lines, parquetFindings: t.parquetFindings,
 		headings: map[string]place{}, missing: map[string][]int{}, units: map[string]string{}}
 	table.export = t.exportFindings()
+	table.isCorrected = t.isCorrected
 	for _, c := range t.columns {
 		table.missing[c.name] = c.missing
 		table.units[c.name] = c.writtenUnit
@@ -87,6 +90,8 @@ type tableReader struct {
 	// ofPoints is set for a sweep's table of points. A column that it lacks has no default, and one
 	// that it has cannot be empty.
 	ofPoints bool
+	// ofParam is set for the table of a Go model's parameter.
+	ofParam bool
 	// recorded is set for a recording; see Node.Recording.
 	recorded bool
 	// export is the known export that a recording is, or nil.
@@ -111,6 +116,10 @@ type tableReader struct {
 	parquetFindings
 	// sheet is set for a workbook.
 	sheet *tableSheet
+	// joined is set if two columns hold the days and the times of day of the rows.
+	joined joinedTimes
+	// isCorrected is set if the table has a total or joined times that compat.TableRows concerns.
+	isCorrected bool
 
 	header  []cell
 	columns []*column
@@ -141,7 +150,7 @@ type rowFindings struct {
 	exportMatters bool
 	// usedSums is set once a row has been compared with the sums of the rows above it.
 	usedSums bool
-	// doubtedLine is the line of the last row, if isSummary has warned that it may be a total.
+	// doubtedLine is the line of the last row, if isSummary has reported that it may be a total.
 	doubtedLine int
 	// hasValues records, for each column of the header, whether any row has a value in it.
 	hasValues []bool
