@@ -93,7 +93,7 @@ func warnWithoutSpace(b *sim.Builder, file sim.File) {
 
 func warnOf(b *sim.Builder, file sim.File, warnings []*geodata.Problem) {
 	for _, p := range warnings {
-		b.Warn(warning.DoubtfulGeography, file.Name, "%s: %v", file.Name, p)
+		b.Warn(p.Code(warning.DoubtfulGeography), file.Name, "%s: %v", file.Name, p)
 	}
 }
 

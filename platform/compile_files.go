@@ -70,7 +70,7 @@ func (gf *geoFiles) accepted(file scenario.Node, err error) bool {
 
 func (gf *geoFiles) warn(code string, file scenario.Node, warnings ...*geodata.Problem) {
 	for _, p := range warnings {
-		gf.source.resolved(file).Warn(code, p.Help, "%s", gf.inFile(file, p))
+		gf.source.resolved(file).Warn(p.Code(code), p.Help, "%s", gf.inFile(file, p))
 	}
 }
 

@@ -207,7 +207,7 @@ func (a *AsRun) overridden() (*loader, error) {
 	o := a.options
 	l := newLoader(nil, a.path, o)
 	l.stored = a.defaults
-	if l.root = parseYAML(l.file, a.text, &l.problemList); l.root == nil {
+	if l.root = parseYAML(l.file, migrateText(a.text, l.isSpared()), &l.problemList); l.root == nil {
 		return nil, l.err()
 	}
 	l.root.Kind = yamltree.Mapping // An empty file gets everything from overrides.

@@ -220,7 +220,7 @@ func (l *loader) sections() []string {
 // setUpDocument runs the setup of a Reader. It does so despite other problems, to list all at once,
 // and also for a sweep, to find the files that the sections name.
 func (l *loader) setUpDocument() {
-	l.documentFiles.addOrigin(l.file, "", l.data)
+	l.documentFiles.addOrigin(l.file, "", migrateText(l.data, l.isSpared()))
 	for _, key := range l.reader().Sections() {
 		yamltree.RejoinCalls(l.root.Present(key), key, l.add)
 	}

@@ -58,10 +58,16 @@ func readAs[T any](v Node, geographic bool, parse func(data []byte) (T, error)) 
 		v.doc.files.mu.Lock()
 		noteChoice(v.doc.files.source, name, wholeWorkbook)
 		v.doc.files.mu.Unlock()
-		value, err := parse(data)
-		f.value = value
+		var err error
+		if v.doc.spared {
+			f.value, err = parseMigrated(data, parse)
+		} else {
+			f.value, err = parse(data)
+		}
 		if err != nil {
-			v.Errorf("", "%s: %s", v.doc.files.shown(name), shorten(err.Error()))
+			refusal := faultf("", "%s: %s", v.doc.files.shown(name), shorten(err.Error()))
+			refusal.SparesStored = !isUTF8(data)
+			v.doc.report(v.place(), v.path, refusal)
 		}
 		return err == nil
 	})
@@ -134,6 +140,7 @@ func (v Node) Include() Node {
 		var r problemList
 		defer v.doc.adopt(&r)
 		shown := v.doc.files.shown(name)
+		data = migrateText(data, v.doc.spared)
 		root := parseYAML(shown, data, &r)
 		yamltree.RejoinCalls(root, "", r.add)
 		v.doc.files.addOrigin(shown, name, data)
@@ -194,6 +201,7 @@ func (v Node) table(row reflect.Type, recorded bool) (Table, bool) {
 		r := newTableReader(declared, v.path, d.files.shownName(name), memoryFile{bytes.NewReader(data)}, &problems)
 		r.calendar, r.recorded = &f.calendar, recorded
 		r.team = d.Team()
+		r.isSpared = d.spared
 		r.mapping = d.mappings.use(v.path, name)
 		f.value = d.parsed.read(r, f.sum)
 		return problems.count == 0
@@ -227,6 +235,7 @@ func (v Node) FirstCells(column string, n int) []string {
 	f := v.read(row, maxTable, func(name string, data []byte, f *parsedFile) bool {
 		r := newTableReader(declared, v.path, name, memoryFile{bytes.NewReader(data)}, &problemList{})
 		r.team = v.doc.Team()
+		r.isSpared = v.doc.spared
 		r.mapping = v.doc.mappings.use(v.path, name)
 		f.value = r.firstCells(n)
 		return true

@@ -106,6 +106,7 @@ func (l *loader) parseInputs(p *sim.Program, name string, mapping tableMapping) 
 	gone := sim.ForgottenInputs{Before: rolledBefore(table)}
 	r := newTableReader(nil, inputsKey, shownName(l.files, name), table, &l.problemList)
 	r.calendar = &l.calendar
+	r.isSpared = l.isSpared()
 	r.mapping = mapping
 	p.Journal = sim.NewJournal(readInputTable(r, p))
 	p.Journal.Forget(gone)
@@ -160,7 +161,7 @@ func (t *Template) checkInputs() error {
 		}
 		l := v.loader
 		l.params = l.copyParams()
-		if p, err := l.newProgram(t.Seed, false); err == nil && l.count == 0 {
+		if p, err := l.newMigratedProgram(t.Seed, false); err == nil && l.count == 0 {
 			l.warnings = nil
 			if l.readInputs(p); l.count > 0 {
 				return l.err()

@@ -12,5 +12,6 @@ func IsSweep(path string, o Options) bool {
 		return true
 	}
 	f, err := find(path, o)
-	return err == nil && parseYAML(f.path, f.text, new(problemList)).Get("sweep") != nil
+	// The sweep may continue stored work. If it does not, loading it refuses its encoding.
+	return err == nil && parseYAML(f.path, migrateText(f.text, true), new(problemList)).Get("sweep") != nil
 }

@@ -65,7 +65,7 @@ func (l *loader) load(data []byte) error {
 		origins: map[string]origin{},
 	}
 	l.data = data
-	l.root = parseYAML(l.file, data, &l.problemList)
+	l.root = parseYAML(l.file, migrateText(data, l.isSpared()), &l.problemList)
 	if l.root != nil {
 		l.run()
 		l.refuse(l.scenario.warnings, l.scenario.Program)

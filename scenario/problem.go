@@ -100,13 +100,15 @@ type problemList struct {
 func newProblem(at place, field string, f *fault) Problem {
 	return Problem{
 		File: at.File, Line: at.Line, Column: at.Column, Field: field,
-		Text: oneLine(f.Text), Help: oneLine(f.Help), remedy: f.Remedy,
+		Text: oneLine(f.Text), Help: oneLine(f.Help), remedy: f.Remedy, sparesStored: f.SparesStored,
 	}
 }
 
 func (p Problem) place() place { return place{File: p.File, Line: p.Line, Column: p.Column} }
 
-func (p Problem) fault() *fault { return &fault{Text: p.Text, Help: p.Help, Remedy: p.remedy} }
+func (p Problem) fault() *fault {
+	return &fault{Text: p.Text, Help: p.Help, Remedy: p.remedy, SparesStored: p.sparesStored}
+}
 
 func comparePlaces(a, b Problem) int {
 	return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line), cmp.Compare(a.Column, b.Column))

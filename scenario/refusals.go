@@ -32,7 +32,9 @@ func (l *loader) refuse(findings []Problem, p *sim.Program) {
 	}
 }
 
-func (l *loader) isSpared() bool { return l.options.Rules.OrLatest() < ruleset.Refusals }
+func (l *loader) isSpared() bool { return l.options.isSpared() }
+
+func (o Options) isSpared() bool { return o.Rules.OrLatest() < ruleset.Refusals }
 
 // IsSpared reports whether an earlier release has stored the run, so that no finding refuses it. It
 // is for simnode itself.

@@ -227,7 +227,7 @@ func TestBadInput(t *testing.T) {
 		{"directive", "%YAML 1.2\n---\nmodel: tower\n", "s.yaml:1:1: YAML directives"},
 		{"tab", "model: tower\nparams:\n\tplain: 1\n", "s.yaml:3:1: not valid YAML: a tab where spaces are needed"},
 		{"not UTF-8", "model: tower\ntitle: caf\x82\n", "s.yaml:2:11: byte 0x82 is not valid UTF-8"},
-		{"binary", "model: tower\x00\n", "s.yaml:1:13: control character 0x00"},
+		{"binary", "model: tower\x00\n", "s.yaml:1:13: the text has a zero byte"},
 		{"a list", "- model: tower\n", "s.yaml:1:1: a scenario must be a mapping, not a list"},
 		{"a word", "tower\n", "s.yaml:1:1: a scenario must be a mapping, not a single value"},
 		{"open bracket", "model: [tower\n", "s.yaml:1:8: not valid YAML"},

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/scenario/internal/yamltree"
+	"github.com/simnode/simnode/textfile"
 )
 
 // This file reads a sweep.table that has a mapping on each line. Its values are read as those of
@@ -29,6 +30,11 @@ func (sr sweepReader) readPointList(n *node) {
 	}
 	before := sr.count
 	at := place{File: shownName(sr.files, n.Text), Column: 1}
+	data, err := textfile.Decode(migrateText(data, sr.options.isSpared()))
+	if err != nil {
+		sr.add(place{File: at.File}, pointTableKey, &fault{Text: err.Error(), SparesStored: true})
+		return
+	}
 	var points []listedPoint
 	for line := range strings.Lines(string(data)) {
 		at.Line++

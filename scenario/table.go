@@ -53,6 +53,7 @@ func (b *binder) openTable(f *field, path string, n *node) (*tableReader, io.Clo
 	r := newTableReader(f, path, shownName(b.files, n.Text), file, &b.problemList)
 	r.calendar = &b.calendar
 	r.team = b.options.Team
+	r.isSpared = b.options.isSpared()
 	r.mapping = b.mappings.use(path, n.Text)
 	return r, file
 }
@@ -87,6 +88,8 @@ type tableReader struct {
 	ofPoints bool
 	// recorded is set for a recording; see Node.Recording.
 	recorded bool
+	// isSpared is set if an earlier release has stored the work.
+	isSpared bool
 	// listsMissing is set if the table must answer Table.Missing.
 	listsMissing bool
 	// team reads blocks of about blockBytes in parallel.
@@ -96,6 +99,8 @@ type tableReader struct {
 	isDraft bool
 	// stream is the text of a streamed table, which is read in place of input.
 	stream *textStream
+	// misencoded is nil unless the text has been refused for its encoding.
+	misencoded *textfile.EncodingError
 	// problemCount counts the table's problems, listed or not.
 	problemCount int
 	// last is the place of the last problem listed.
@@ -173,11 +178,8 @@ func (t *tableReader) readText() (string, *fault) {
 		}
 		return table.Text()
 	}
-	text, err := textfile.Decode(data)
-	if err != nil {
-		return "", faultf("", "%v", err)
-	}
-	return string(text), nil
+	text, err := textfile.Decode(migrateText(data, t.isSpared))
+	return string(text), t.decodingFault(err)
 }
 
 // read returns the rows as a slice. Rows with problems are left out.
@@ -219,7 +221,8 @@ func (t *tableReader) finish() {
 func (t *tableReader) begin() bool {
 	text, fault := t.readText()
 	if fault != nil {
-		t.problem(t.scanner.FirstLine(), 1, "", fault)
+		line, column := t.textPosition()
+		t.problem(line, column, "", fault)
 		return false
 	}
 	return t.readHeader(csvtext.Scanner{Text: text})

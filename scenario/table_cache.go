@@ -40,7 +40,7 @@ func (r *tableRequest) key() tableKey {
 	c := r.calendar
 	_, offset := c.start.Zone()
 	text := fmt.Sprintln(hash, r.field.name, r.field.step, r.spellings == nil, offset)
-	text += fmt.Sprintln(r.mapping.text(), sheetOf(r.shown))
+	text += fmt.Sprintln(r.mapping.text(), sheetOf(r.shown), r.isSpared)
 	if c.known {
 		text += fmt.Sprintln(c.start, c.given, c.zoned)
 	}

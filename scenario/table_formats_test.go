@@ -19,7 +19,7 @@ func savedTables() map[string]string {
 	with := func(pairs ...string) string { return strings.NewReplacer(pairs...).Replace(cleanTable) }
 	return map[string]string{
 		"Macintosh":           with("\n", "\r"),
-		"Windows":             with("\n", "\r\n", "É", "\xc9") + "\x1a",
+		"Windows":             with("\n", "\r\n") + "\x1a",
 		"German Excel":        with(",", ";", ".", ",", "9847", "9.847", "12000", "12.000"),
 		"French Excel":        with(",", ";", ".", ",", "9847", "9\u202f847"),
 		"Google Sheets":       with("9847", `"9,847"`, "12000", `"12,000"`),
@@ -189,7 +189,7 @@ func TestTooLargeATableIsRefused(t *testing.T) {
 func TestScenarioAsTyped(t *testing.T) {
 	const binary = "\xff\xfe\r\n\x00\x1a"
 	t.Setenv("HOME", writeFiles(t, map[string]string{"p": binary}))
-	p := loadParams(t, "model: tower\rparams:\r\xa0 plain:\xa016,384\r  share: 0,25\r  mode: Hourly\r  label: caf\xe9\r  pattern: ~/p\r", nil)
+	p := loadParams(t, "model: tower\rparams:\r\u00a0 plain:\u00a016,384\r  share: 0,25\r  mode: Hourly\r  label: café\r  pattern: ~/p\r", nil)
 	if p.Plain != 16384 || p.Share != 0.25 || p.Mode != "hourly" || p.Label != "café" || string(p.Pattern.Data) != binary {
 		t.Errorf("got %+v", p)
 	}

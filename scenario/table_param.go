@@ -29,6 +29,7 @@ type tableRequest struct {
 	spellings spellings
 	team      parallel.Team
 	mapping   tableMapping
+	isSpared  bool
 }
 
 // paramTable is the result of a tableRequest.
@@ -103,6 +104,7 @@ func (t *tableFile) named(path string) *tableFile {
 func (b *binder) requestTable(f *field, path string, n *node) *tableRequest {
 	r := &tableRequest{field: f, path: path, calendar: b.calendar, team: b.options.Team}
 	r.mapping = b.mappings.use(path, n.Text)
+	r.isSpared = b.options.isSpared()
 	// A streamed table remembers no spellings, and the names in other tables have to match its own.
 	if !f.streamed && !slices.ContainsFunc(b.fields, func(f *field) bool { return f.streamed }) {
 		r.spellings = b.spellings
@@ -138,6 +140,7 @@ func (r *tableRequest) newReader() *tableReader {
 	t.spellings = maps.Clone(r.spellings)
 	t.team = r.team
 	t.mapping = r.mapping
+	t.isSpared = r.isSpared
 	return t
 }
 
@@ -203,7 +206,7 @@ func (r *tableRequest) parseByRules() *paramTable {
 	rows := newStreamBuilder(t)
 	if failure := t.check(r.content, rows); failure != nil {
 		*t.problems = problemList{} // Whatever else was found may come from text that is cut short.
-		t.problems.add(t.place(t.scanner.FirstLine(), 1), t.path, failure)
+		t.problems.add(t.place(t.textPosition()), t.path, failure)
 	}
 	if t.problems.count > 0 {
 		rows.table.spool.discard()

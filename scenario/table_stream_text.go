@@ -53,8 +53,11 @@ func (t *tableReader) openText(file *io.SectionReader, limit int64) (*textStream
 		return nil, faultf("unpack it: Parquet compresses its own pages", "a gzipped Parquet file cannot be streamed")
 	}
 	text, err := textfile.NewStream(file, limit)
+	if _, isMisencoded := errors.AsType[*textfile.EncodingError](err); isMisencoded && t.isSpared {
+		text, err = migrateStream(file, limit)
+	}
 	if err != nil {
-		return nil, orFileFault(file, textFault(err))
+		return nil, orFileFault(file, t.decodingFault(err))
 	}
 	return &textStream{file: file, begin: func() nextPiece {
 		next := text.Pieces()
@@ -72,6 +75,25 @@ func isGzippedParquet(file *io.SectionReader) bool {
 	}
 	head, _ := io.ReadAll(io.LimitReader(z, 16)) // Reading it as text reports an error.
 	return parquettext.IsParquet(inMemory(head))
+}
+
+// decodingFault is textFault for the first reading of the text. It notes where bytes are not UTF-8.
+func (t *tableReader) decodingFault(err error) *fault {
+	e, isMisencoded := errors.AsType[*textfile.EncodingError](err)
+	if !isMisencoded {
+		return textFault(err)
+	}
+	t.misencoded = e
+	help := `in a spreadsheet, choose "CSV UTF-8", or name the workbook itself`
+	return &fault{Text: e.Problem(), Help: e.Remedy() + "; " + help, SparesStored: true}
+}
+
+// textPosition returns the line and column of a fault that keeps the text from being read.
+func (t *tableReader) textPosition() (line, column int) {
+	if t.misencoded != nil {
+		return t.misencoded.Line, t.misencoded.Column
+	}
+	return t.scanner.FirstLine(), 1
 }
 
 func textFault(err error) *fault {

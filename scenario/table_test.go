@@ -48,7 +48,7 @@ func TestTableProblems(t *testing.T) {
 		{"JSON lines", `{"iata":"A","latitude":1}`, []string{"a.csv:1:1: params.airports: the file is JSON"}},
 		{"bare quote", head + "A\"B,1,2,3\nC,x,2,3\n", []string{"a.csv:2:2: params.airports: misplaced quote", "a.csv:3:3: params.airports.latitude: "}},
 		{"open quote", head + "\"A,1,2,3\nC,1,2,3\n", []string{"a.csv:...params.airports: misplaced quote"}},
-		{"not UTF-8", head + "A\xff,1,2,3\n", []string{`a.csv:2:1: params.airports.iata: "A\xff" is not valid UTF-8`}},
+		{"not UTF-8", head + "A\xff,1,2,3\n", []string{`a.csv:2:2: params.airports: byte 0xff is not valid UTF-8`}},
 		{"not a number", head + "A,NaN,Inf,3\n", []string{`a.csv:2:3: params.airports.latitude: "NaN" is not`, `a.csv:2:7: params.airports.longitude: "Inf" is not`}},
 	} {
 		t.Run(c.name, func(t *testing.T) { wantProblems(t, withTable, map[string]string{"a.csv": c.table}, nil, c.want...) })

@@ -3,122 +3,67 @@ package textfile
 import (
 	"bytes"
 	"fmt"
-	"strings"
 	"unicode/utf8"
 
-	"golang.org/x/text/encoding"
-	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/encoding/unicode/utf32"
+	"golang.org/x/text/transform"
 )
 
 const byteOrderMark = "\ufeff"
 
-// wide is an encoding with more than one byte per code unit.
-type wide struct {
-	encoding.Encoding
-	// mark is the byte order mark, which is one code unit long.
-	mark string
-	// low is the index of the least significant byte in a unit.
-	low int
+// toUTF8 converts UTF-16 that has a byte order mark, and passes all other bytes on unchanged, so
+// that checkUTF8 sees them.
+func toUTF8() transform.Transformer { return unicode.BOMOverride(transform.Nop) }
+
+// EncodingError is the error for a file that is not UTF-8 text. Its encoding cannot be known.
+type EncodingError struct {
+	// Line and Column count from 1.
+	Line, Column int
+	// Byte is the first one that is zero or is not valid UTF-8.
+	Byte byte
 }
 
-func toUTF8(data []byte) ([]byte, error) {
-	if w := findWide(data); w.Encoding != nil {
-		return w.decode(data)
-	}
-	if err := checkNarrowEnd(data); err != nil {
-		return nil, err
-	}
-	if utf8.Valid(data) {
-		return data, nil
-	}
-	return fromWindows1252(data), nil
+func (e *EncodingError) Error() string {
+	return fmt.Sprintf("line %d: %s; %s", e.Line, e.Problem(), e.Remedy())
 }
 
-// findWide returns the wide encoding that data begins in. Its Encoding is nil if there is none.
-func findWide(data []byte) (best wide) {
-	most := 0
-	// UTF-32 comes first: its little-endian mark begins with that of UTF-16.
-	for _, w := range []wide{
-		{utf32.UTF32(utf32.LittleEndian, utf32.IgnoreBOM), "\xff\xfe\x00\x00", 0},
-		{utf32.UTF32(utf32.BigEndian, utf32.IgnoreBOM), "\x00\x00\xfe\xff", 3},
-		{unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM), "\xff\xfe", 0},
-		{unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM), "\xfe\xff", 1},
-	} {
-		if bytes.HasPrefix(data, []byte(w.mark)) {
-			return w
-		}
-		if n := w.evidence(data); n > most {
-			best, most = w, n
-		}
+// Problem says what is wrong, without the line.
+func (e *EncodingError) Problem() string {
+	if e.Byte == 0 {
+		return "the text has a zero byte, as in UTF-16 without a byte order mark"
 	}
-	return best
+	return fmt.Sprintf("byte 0x%02x is not valid UTF-8", e.Byte)
 }
 
-func checkNarrowEnd(data []byte) error {
-	if bytes.HasSuffix(data, []byte("\r\x00\n\x00")) {
-		return fmt.Errorf("the file ends in UTF-16 but does not begin in it, as after >> in Windows PowerShell; retype the appended lines and save it as UTF-8")
+// Remedy says how to mend the file.
+func (e *EncodingError) Remedy() string {
+	example := "WINDOWS-1252"
+	if e.Byte == 0 {
+		example = "UTF-16LE"
 	}
-	return nil
+	return "save the file as UTF-8, or convert it with iconv -f ENCODING -t UTF-8, " +
+		"where ENCODING is that of the file, such as " + example
 }
 
-// evidence counts the bytes at the start of data that encode ASCII characters in this encoding. It
-// returns 0 if there are too few.
-func (w wide) evidence(data []byte) int {
-	size := len(w.mark)
-	units, ascii := min(len(data), 2048)/size, 0
-	for i := range units {
-		unit := data[i*size:][:size]
+// checkUTF8 returns an *EncodingError unless text is UTF-8 without zero bytes. The text has line
+// feeds, and begins on firstLine of its file.
+func checkUTF8(text []byte, firstLine int) error {
+	if utf8.Valid(text) && bytes.IndexByte(text, 0) < 0 {
+		return nil
+	}
+	e := &EncodingError{Line: firstLine, Column: 1}
+	for {
+		r, size := utf8.DecodeRune(text)
 		switch {
-		case unit[w.low] != 0 && bytes.Count(unit, []byte{0}) == size-1:
-			ascii++
-		case ascii == 0 && bytes.IndexByte(unit, '\n') >= 0 && utf8.Valid(data[:i*size]) && i > 2:
-			return 0 // The first line is narrow text.
+		case r == 0, r == utf8.RuneError && size == 1:
+			e.Byte = text[0]
+			return e
+		case r == '\n':
+			e.Line++
+			e.Column = 1
+		default:
+			e.Column++
 		}
+		text = text[size:]
 	}
-	if ascii < 2 || ascii*4 <= units {
-		return 0
-	}
-	return ascii * size
-}
-
-func (w wide) decode(data []byte) ([]byte, error) {
-	size := len(w.mark)
-	if len(data)%size == 1 {
-		data = bytes.TrimSuffix(data, []byte("\x1a"))
-	}
-	narrowEnd := len(data) >= 2 && data[len(data)-1] == '\n' && data[len(data)-2] != 0
-	if len(data)%size != 0 || narrowEnd {
-		return nil, fmt.Errorf("the file is UTF-%d but is truncated or ends in another encoding; "+
-			"check its last lines and save it as UTF-8", 8*size)
-	}
-	return w.NewDecoder().Bytes(data)
-}
-
-// fromWindows1252 converts the bytes that are not UTF-8. It returns data unchanged if they do not
-// look like Western European text: other scripts give long runs of them, and the code pages of DOS
-// and the classic Mac put common letters where Windows-1252 has rare signs.
-func fromWindows1252(data []byte) []byte {
-	const longestRun, rare = 3, "\ufffd‚ƒ†‡ˆ‰Š‹Ž˜›Ÿ¤¦¨¬¯¸ÿ"
-	out := make([]byte, 0, len(data)+len(data)/16)
-	run, foreign := 0, false
-	for rest := data; len(rest) > 0; {
-		r, size := utf8.DecodeRune(rest)
-		if r == utf8.RuneError && size == 1 {
-			r, foreign = charmap.Windows1252.DecodeByte(rest[0]), true
-			if r < '\u00a0' || strings.ContainsRune(rare, r) {
-				return data
-			}
-		}
-		run += size
-		if r < utf8.RuneSelf || r == '\u00a0' {
-			run, foreign = 0, false
-		}
-		if foreign && run > longestRun {
-			return data
-		}
-		out, rest = utf8.AppendRune(out, r), rest[size:]
-	}
-	return out
 }

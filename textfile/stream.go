@@ -7,6 +7,8 @@ import (
 	"errors"
 	"io"
 	"unicode/utf8"
+
+	"golang.org/x/text/transform"
 )
 
 // pieceSize is the number of bytes that a Stream reads at a time.
@@ -23,14 +25,9 @@ type Stream struct {
 	// whole is the decoded text if short is set, for a file of no more than one piece.
 	whole []byte
 	short bool
-	// wide is the encoding if it is UTF-16 or UTF-32, and size the number of bytes in that encoding.
-	wide wide
-	size int64
-	// western is set if the bytes that are not UTF-8 are Windows-1252.
-	western bool
 }
 
-// NewStream reads a file once to find its encoding. It may have up to limit bytes when unpacked.
+// NewStream reads a file once to check its text. It may have up to limit bytes when unpacked.
 func NewStream(file *io.SectionReader, limit int64) (*Stream, error) {
 	magic := make([]byte, len(gzipMagic))
 	_, _ = file.ReadAt(magic, 0) // An error recurs below.
@@ -50,38 +47,25 @@ func NewStream(file *io.SectionReader, limit int64) (*Stream, error) {
 	if err := checkFormat(head); err != nil {
 		return nil, err
 	}
-	s.wide = findWide(head)
-	return s, s.survey(io.MultiReader(bytes.NewReader(head), r), limit)
+	return s, s.check(limit)
 }
 
-// survey reads the unpacked file, and decides what Decode decides from all of it.
-func (s *Stream) survey(r io.Reader, limit int64) error {
-	const tailSize = 12
-	var tail []byte
-	var invalid, foreign bool
-	for c, more := (&cutter{from: r}), true; more; {
-		piece, err := c.next()
-		if more = err == nil; !more && err != io.EOF {
+// check reads all of the text, so that a reader of its pieces meets no error halfway.
+func (s *Stream) check(limit int64) error {
+	next := s.Pieces()
+	for line := 1; ; {
+		piece, err := next()
+		if err != nil && err != io.EOF {
 			return err
 		}
-		if s.size += int64(len(piece)); s.size > limit {
+		if limit -= int64(len(piece)); limit < 0 {
 			return ErrTooLarge
 		}
-		tail = append(tail, piece[max(len(piece)-tailSize, 0):]...)
-		tail = tail[max(len(tail)-tailSize, 0):]
-		if s.wide.Encoding == nil && !foreign && !utf8.Valid(piece) {
-			invalid, foreign = true, len(fromWindows1252(piece)) == len(piece)
+		if invalid := checkUTF8(piece, line); invalid != nil || err == io.EOF {
+			return invalid
 		}
+		line += bytes.Count(piece, []byte("\n"))
 	}
-	if s.wide.Encoding == nil {
-		s.western = invalid && !foreign
-		return checkNarrowEnd(tail)
-	}
-	unit := int64(len(s.wide.mark))
-	extra := s.size % unit
-	s.size -= extra // Only a final Ctrl-Z passes the check below.
-	_, err := s.wide.decode(tail[tailSize-int(2*unit+extra):])
-	return err
 }
 
 // Pieces returns a function that gives the decoded text piece by piece, the last with io.EOF. A
@@ -94,15 +78,10 @@ func (s *Stream) Pieces() func() (piece []byte, err error) {
 	if err != nil {
 		return func() ([]byte, error) { return nil, err }
 	}
-	if s.wide.Encoding != nil {
-		r = s.wide.NewDecoder().Reader(io.LimitReader(r, s.size))
-	}
-	c, first := &cutter{from: r}, true
+	c := &cutter{from: transform.NewReader(r, toUTF8())}
+	first := true
 	return func() ([]byte, error) {
 		piece, err := c.next()
-		if s.western && !utf8.Valid(piece) {
-			piece = fromWindows1252(piece)
-		}
 		if first {
 			piece, first = bytes.TrimLeft(piece, byteOrderMark), false
 		}
@@ -114,11 +93,12 @@ func (s *Stream) Pieces() func() (piece []byte, err error) {
 }
 
 func (s *Stream) unpacked() (io.Reader, error) {
-	r := io.NewSectionReader(s.file, 0, s.file.Size())
+	// The decoder reads a few kilobytes at a time.
+	r := bufio.NewReaderSize(io.NewSectionReader(s.file, 0, s.file.Size()), pieceSize)
 	if !s.gzipped {
 		return r, nil
 	}
-	z, err := gzip.NewReader(bufio.NewReaderSize(r, pieceSize))
+	z, err := gzip.NewReader(r)
 	if err != nil {
 		return nil, damagedGzip(err)
 	}
@@ -153,8 +133,11 @@ func (c *cutter) next() ([]byte, error) {
 		return c.buffer, err
 	}
 	c.cut = len(bytes.TrimRight(c.buffer[:bytes.LastIndexAny(c.buffer, "\r\n")+1], "\r\n"))
-	if c.cut == 0 {
-		c.cut = len(c.buffer) // The line is longer than any that is read.
+	if c.cut == 0 { // The line is longer than any that is read, so any character may end the piece.
+		c.cut = len(c.buffer) - 1
+		for c.cut > len(c.buffer)-utf8.UTFMax && !utf8.RuneStart(c.buffer[c.cut]) {
+			c.cut--
+		}
 	}
 	return c.buffer[:c.cut], nil
 }

@@ -45,7 +45,7 @@ func TestStreamGivesWhatDecodeGives(t *testing.T) {
 		"Macintosh":         long("é,b\r") + "\x1a",
 		"Windows-1252":      long("a,b\r\n") + "\xc9,c\r\n",
 		"another code page": "\xc9\n" + long("a,b\n") + "\xe0\xe1\xe2\xe3\xe4",
-		"one line":          long("a"),
+		"one line":          long("京"),
 		"UTF-16":            wide,
 		"UTF-16 and Ctrl-Z": wide + "\x1a",
 		"UTF-16, cut short": wide[:len(wide)-1],

@@ -12,6 +12,8 @@ import (
 	"strings"
 	"unicode"
 
+	"golang.org/x/text/transform"
+
 	"github.com/simnode/simnode/internal/base/bytesize"
 )
 
@@ -38,23 +40,23 @@ func ReadFile(path string) ([]byte, error) {
 	return data, nil
 }
 
-// Decode converts UTF-8, UTF-16, UTF-32 or Windows-1252 to UTF-8, and all line ends to line feeds.
-// It drops byte order marks, a final Ctrl-Z and a Markdown code fence around the text. Workbooks,
-// archives and other well-known formats are refused by name.
-//
-// Bytes of any other code page are left alone, because they may sit in a comment or an unused
-// column: callers check that the text they use is valid UTF-8. Decode never modifies data, but may
-// return part of it.
+// Decode returns the text of a file in UTF-8, or in UTF-16 with a byte order mark, as UTF-8 with
+// line feeds. It drops byte order marks, a final Ctrl-Z and a Markdown code fence around the text.
+// Workbooks, archives and other well-known formats are refused by name, and all other encodings
+// with an *EncodingError. Decode never modifies data.
 func Decode(data []byte) ([]byte, error) {
 	if err := checkFormat(data); err != nil {
 		return nil, err
 	}
-	data, err := toUTF8(data)
+	text, _, err := transform.Bytes(toUTF8(), data)
 	if err != nil {
 		return nil, err
 	}
-	data = bytes.TrimRight(bytes.TrimLeft(data, byteOrderMark), "\x1a")
-	return unfence(plainLineEnds(data)), nil
+	text = plainLineEnds(bytes.TrimRight(bytes.TrimLeft(text, byteOrderMark), "\x1a"))
+	if err := checkUTF8(text, 1); err != nil {
+		return nil, err
+	}
+	return unfence(text), nil
 }
 
 func plainLineEnds(data []byte) []byte {

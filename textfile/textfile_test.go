@@ -9,14 +9,12 @@ import (
 
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/encoding/unicode/utf32"
 	"pgregory.net/rapid"
 )
 
 func TestEveryEncodingGivesTheSameText(t *testing.T) {
 	encodings := []encoding.Encoding{
-		unicode.UTF8, unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM), unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM),
-		utf32.UTF32(utf32.LittleEndian, utf32.IgnoreBOM), utf32.UTF32(utf32.BigEndian, utf32.IgnoreBOM),
+		unicode.UTF8, unicode.UTF8BOM, unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), unicode.UTF16(unicode.BigEndian, unicode.UseBOM),
 	}
 	rapid.Check(t, func(t *rapid.T) {
 		pick := func(list ...string) string { return rapid.SampledFrom(list).Draw(t, "form") }
@@ -34,11 +32,6 @@ func TestEveryEncodingGivesTheSameText(t *testing.T) {
 
 func TestDecodeYAML(t *testing.T) {
 	for data, want := range map[string]string{
-		"Z\xfcrich \x96 5\x80":             "Zürich – 5€",
-		"N\x00N\x00\x00,\x00,\x00,\x00\n":  "一一,,,\n", // begins like the other byte order
-		"Zürich, Gen\xe8ve":                "Zürich, Genève",
-		"Z\x9frich":                        "Z\x9frich",                // Mac Roman
-		"\xcc\xee\xf1\xea\xe2\xe0":         "\xcc\xee\xf1\xea\xe2\xe0", // Windows-1251
 		"```yaml\na: 1\n```\n":             "\na: 1\n",
 		"\u00a0 a:\u00a0b\u00a0c\u00a0# d": "  a: b\u00a0c # d",
 	} {
@@ -53,7 +46,9 @@ func TestRefusalsNameFileAndCause(t *testing.T) {
 	for data, want := range map[string]string{
 		"PK\x03\x04[Content_Types].xml": ".xlsx", "PK\x03\x04opendocument.spreadsheet": ".ods", "PK\x03\x04": "zip",
 		"\xd0\xcf\x11\xe0": ".xls", "\x1f\x8b": "gzip", `{\rtf1`: "RTF", "\n<!DOCTYPE html>": "web page",
-		"\xff\xfea\x00b": "truncated", "\xff\xfea\x00\n\x00b\n": "another encoding", "name: abc\nb\x00\r\x00\n\x00": "PowerShell",
+		"a\r\nb\rGy\xf5r": "line 3: byte 0xf5", "\ufeffZ\xfcrich": "line 1: byte 0xfc", "# \xcc\xee\n": "iconv",
+		"a\x00\n\x00": "line 1: the text has a zero byte", "\xff\xfe\x00\x00a\x00\x00\x00": "zero byte",
+		"name: abc\nb\x00\r\x00\n\x00":  "line 2: the text has a zero byte",
 		strings.Repeat("a", maxSmall+1): "larger than",
 	} {
 		if err := os.WriteFile(path, []byte(data), 0o600); err != nil {

@@ -24,7 +24,7 @@ internal/base/callsite internal/base/units internal/reading/flaw internal/readin
 internal/base/paging
 internal/base/declared internal/base/edges internal/base/spare internal/base/stopping usage limits internal/base/filelock watchdog internal/recovery/stuck internal/recovery/storing internal/recovery/upgrade hugepages prefetch textfile fp stored web internal/base/version internal/base/stopwatch internal/base/alarm internal/base/profile internal/base/cputime
 internal/base/secret
-internal/reading/asciigrid internal/reading/csvtext stats picture k8s/image internal/outdir/asrun internal/outdir/opening internal/outdir/dataset
+internal/reading/codepage internal/compat/oldtext internal/reading/asciigrid internal/reading/csvtext stats picture k8s/image internal/outdir/asrun internal/outdir/opening internal/outdir/dataset
 internal/outdir/header internal/outdir/agentfiles internal/geo/crs internal/geo/sidefiles
 sim/internal/codec internal/geo/raster internal/outdir/written
 sim

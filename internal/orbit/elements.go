@@ -154,7 +154,7 @@ func (f *File) add(name, first, second line) {
 	if !f.whole(first) || !f.whole(second) {
 		return
 	}
-	title := strings.ToValidUTF8(strings.TrimPrefix(name.text, "0 "), "?")
+	title := strings.TrimPrefix(name.text, "0 ")
 	el := Elements{Name: flaw.Clip(title, 100), Number: catalogueNumber(first)}
 	if other := catalogueNumber(second); other != el.Number {
 		f.fail(second, "is a line missing?", "this is satellite %s, but the previous line is for %s",

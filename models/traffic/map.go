@@ -56,7 +56,7 @@ func (p Params) fromMap(b *sim.Builder) (*Params, error) {
 		p.Roads = append(p.Roads, road)
 	}
 	for _, w := range network.Warnings {
-		b.Warn(warning.DoubtfulGeography, "params.map", "%s: %v", p.Map.Name, w)
+		b.Warn(w.Code(warning.DoubtfulGeography), "params.map", "%s: %v", p.Map.Name, w)
 	}
 	b.Note("%s: %s; this model uses no lanes, traffic lights or turn restrictions",
 		p.Map.Name, strings.Join(network.Notes, "; "))

@@ -16,9 +16,7 @@ import (
 	"time"
 
 	"golang.org/x/text/encoding"
-	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/encoding/unicode/utf32"
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
@@ -131,36 +129,28 @@ func (e *editor) holds(content string) {
 	}
 }
 
-func TestEditorKeepsEncodingsAndLineEnds(t *testing.T) {
+func TestEditorKeepsLineEndsAndSavesUTF8(t *testing.T) {
 	const text = "# Zürich – 5 €\r\nmodel: platforms\nend: 1 h\r\n"
-	for _, c := range []struct {
-		encoding.Encoding
-		head, tail string
-	}{
-		{unicode.UTF8, "", ""}, {unicode.UTF8, "\ufeff", "\x1a"}, {charmap.Windows1252, "", ""},
-		{unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM), "\ufeff", ""}, {unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM), "", ""},
-		{unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM), "\ufeff", ""}, {utf32.UTF32(utf32.LittleEndian, utf32.IgnoreBOM), "\ufeff", ""},
+	for from, mark := range map[encoding.Encoding]string{
+		unicode.UTF8: "", unicode.UTF8BOM: "\ufeff",
+		unicode.UTF16(unicode.LittleEndian, unicode.UseBOM): "", unicode.UTF16(unicode.BigEndian, unicode.UseBOM): "",
 	} {
-		encoded := func(text string) string {
-			s, err := c.NewEncoder().String(c.head + text + c.tail)
-			check(t, err)
-			return s
-		}
-		e := editText(t, encoded(text))
+		encoded, err := from.NewEncoder().String(text)
+		check(t, err)
+		e := editText(t, encoded)
 		if got := e.file(); got.Text != text {
-			t.Fatalf("%v: %+v", c, got)
+			t.Fatalf("%v: %+v", from, got)
 		}
 		for _, next := range []string{"model: platforms\r\n", text} {
 			e.mustSave(next)
-			e.holds(encoded(next))
+			e.holds(mark + next)
 		}
 	}
 }
 
 func TestEditorRefusesWhatItCannotKeep(t *testing.T) {
 	for _, c := range []struct{ content, text, says string }{
-		{"title: Z\xfcrich\n", "title: 東京\n", "convert the file to UTF-8"},
-		{"title: Z\xfcrich and Zürich\n", "a: b\n", "save it as UTF-8"},
+		{"title: Z\xfcrich\n", "a: b\n", "line 1: byte 0xfc is not valid UTF-8"},
 		{"PK\x03\x04", "a: b\n", "zip archive"},
 		{"a: b\n", "a: \x00\n", "cannot hold"},
 		{"a: b\n", "<html>", "cannot hold"},

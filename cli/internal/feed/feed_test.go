@@ -31,7 +31,6 @@ func TestLinesAsPeopleWriteThemGiveTheSameInputs(t *testing.T) {
 		"BOM and CRLF": {"", "\ufeff" + strings.ReplaceAll(plain, "\n", "\r\n") + "\r\n,,,\r\n\x1a"},
 		"CR":           {"", strings.TrimSuffix(strings.ReplaceAll(plain, "\n", "\r"), "\r")},
 		"UTF-16":       {"", wide},
-		"Windows-1252": {"", strings.ReplaceAll(plain, "é", "\xe9")},
 		"semicolons":   {"", "sep=;\nTime; N; Speed; Text;\n1,5; 1; 2,5; é, \"b\";\n3;2;;\n"},
 		"joined tabs":  {"", "# a log\ntime\tn\tspeed [km/h]\ttext\n1500ms\t1\t9\té, \"b\"\n\ufefftime\tn\tspeed [km/h]\ttext\n3 s\t2\t\t\n"},
 		"JSON":         {"", `{"time":1.5,"n":1,"speed":"9 km/h","text":"é, \"b\""}` + "\n" + `{"time_ns":3000000000,"entity":1,"input":"say","values":{"n":2,"text":null}}`},
@@ -47,6 +46,14 @@ func TestLinesAsPeopleWriteThemGiveTheSameInputs(t *testing.T) {
 				t.Errorf("got %v, %v and the messages %q", got, counts, x.said)
 			}
 		})
+	}
+}
+
+func TestALineThatIsNotUTF8IsBad(t *testing.T) {
+	var s splitter
+	lines := s.split([]byte("Győr\nGy\xf5r\nG\x00y\x00\n"))
+	if len(lines) != 3 || lines[0].problem != nil || lines[1].problem == nil || lines[2].problem == nil {
+		t.Errorf("got %+v", lines)
 	}
 }
 

@@ -65,10 +65,8 @@ func (s *splitter) end(lines []line, problem error) []line {
 	if len(text) > maxLine {
 		text = text[:80]
 		problem = fmt.Errorf("it is longer than %d KiB", maxLine>>10)
-	} else if !utf8.Valid(text) {
-		if decoded, err := textfile.Decode(text); err == nil {
-			text = decoded
-		}
+	} else if problem == nil && (!utf8.Valid(text) || bytes.IndexByte(text, 0) >= 0) {
+		problem = errors.New("it is not UTF-8 text: send UTF-8, or convert it with iconv -f ENCODING -t UTF-8")
 	}
 	// Files that were joined have these marks between their lines.
 	l := line{number: s.number, text: strings.Trim(string(text), "\ufeff\x1a "), problem: problem, first: !s.started}

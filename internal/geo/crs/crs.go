@@ -3,6 +3,7 @@
 package crs
 
 import (
+	"bytes"
 	"cmp"
 	_ "embed"
 	"fmt"
@@ -124,7 +125,9 @@ func coded(name string) System {
 // Parse returns the system of a name such as EPSG:3857, which may be a URN or an address, or the
 // system that the content of a .prj file describes.
 func Parse(prj []byte) System {
-	prj, _ = textfile.Decode(prj[:min(len(prj), MaxDescription)]) // What is not text names no system.
+	// Only ASCII describes a system. Other letters, in whatever encoding, are part of its title.
+	prj = bytes.ReplaceAll(prj[:min(len(prj), MaxDescription)], []byte{0}, nil)
+	prj, _ = textfile.Decode(bytes.ToValidUTF8(prj, nil)) // What is not text names no system.
 	name := wktName.FindStringSubmatch(string(prj))
 	if name == nil {
 		return coded(strings.TrimSpace(string(prj)))

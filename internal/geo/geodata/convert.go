@@ -56,7 +56,7 @@ func (f *File) convert() *Problem {
 	x, y := f.middle()
 	c, flawed := f.system.Into(f.earth, x, y)
 	if flawed != nil {
-		return &Problem{0, flawed.Text, flawed.Help}
+		return &Problem{Text: flawed.Text, Help: flawed.Help}
 	}
 	f.Conversion = c
 	f.Warnings = appendFlaw(f.Warnings, c.Warning)

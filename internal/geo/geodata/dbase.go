@@ -5,7 +5,6 @@ import (
 	"encoding/binary"
 	"fmt"
 	"math"
-	"regexp"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -13,6 +12,7 @@ import (
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/charmap"
 
+	"github.com/simnode/simnode/internal/reading/codepage"
 	"github.com/simnode/simnode/internal/reading/flaw"
 )
 
@@ -86,11 +86,12 @@ func (f *File) readDBase(data []byte, cpg string, shapes int) ([]map[string]stri
 	}
 	f.Warnings = binaries.appendTo(f.Warnings)
 	if page.guessed {
-		f.Warnings = append(f.Warnings, problemf(0,
-			"if names look wrong, convert it, for example with: "+
-				"ogr2ogr -oo ENCODING=CP932 -lco ENCODING=UTF-8 out.shp FILE, with the file's code page",
-			"the code page of the .dbf file is missing or unknown, "+
-				"and its text is read as Windows-1252"))
+		f.Warnings = append(f.Warnings, &Problem{
+			Text: "the text of the .dbf file is not UTF-8, and its code page is missing or unknown",
+			Help: "write the code page, such as 1252, into a .cpg file of the same name, or convert it " +
+				"with: ogr2ogr -oo ENCODING=CODEPAGE -lco ENCODING=UTF-8 out.shp FILE",
+			IsRefusal: true,
+		})
 	}
 	return rows, nil
 }
@@ -134,18 +135,13 @@ type codePage struct {
 	table *encoding.Decoder
 	// named is set if the .cpg file names the code page. The table's own header is often wrong.
 	named bool
-	// guessed is set once a text has been read as Windows-1252 for want of a code page.
+	// guessed is set once a text has been read as Windows-1252 for want of a code page. Only
+	// stored work may go on with such a text.
 	guessed bool
 }
 
-// codePageName matches the distinctive part of a name such as ANSI 1251 or ISO-8859-2.
-var codePageName = regexp.MustCompile(`(?i)koi8.?[ru]|utf.?8|8859\D?\d+|\d{3,}`)
-
 func newCodePage(cpg string, driver byte) *codePage {
-	key := func(name string) string {
-		return strings.NewReplacer("-", "", "_", "", " ", "").Replace(strings.ToLower(codePageName.FindString(name)))
-	}
-	name := key(cpg)
+	name := codepage.Key(cpg)
 	page := &codePage{named: name == "utf8" || name == "65001"}
 	if name == "" {
 		byDriver := map[byte]string{
@@ -155,10 +151,8 @@ func newCodePage(cpg string, driver byte) *codePage {
 		}
 		name = byDriver[driver]
 	}
-	for _, e := range charmap.All {
-		if name != "" && key(fmt.Sprint(e)) == name {
-			return &codePage{table: e.NewDecoder(), named: key(cpg) != ""}
-		}
+	if e := codepage.Find(name); e != nil {
+		return &codePage{table: e.NewDecoder(), named: codepage.Key(cpg) != ""}
 	}
 	return page
 }

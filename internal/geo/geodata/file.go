@@ -22,7 +22,9 @@ import (
 	"github.com/simnode/simnode/internal/geo/crs"
 	"github.com/simnode/simnode/internal/geo/osm"
 	"github.com/simnode/simnode/internal/geo/sidefiles"
+	"github.com/simnode/simnode/internal/reading/codepage"
 	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/textfile"
@@ -44,6 +46,16 @@ type Problem struct {
 	Text string
 	// Help is the remedy, unless Text has it.
 	Help string
+	// IsRefusal is set for a warning that refuses new work.
+	IsRefusal bool
+}
+
+// Code returns the code of the warning, which is usual unless the warning is a refusal.
+func (p *Problem) Code(usual string) string {
+	if p.IsRefusal {
+		return warning.Refused
+	}
+	return usual
 }
 
 func (p *Problem) Error() string {
@@ -55,7 +67,7 @@ func (p *Problem) Error() string {
 }
 
 func problemf(line int, help, format string, args ...any) *Problem {
-	return &Problem{line, fmt.Sprintf(format, args...), help}
+	return &Problem{Line: line, Text: fmt.Sprintf(format, args...), Help: help}
 }
 
 // appendFlaw appends a flaw of the whole file, unless it is nil.
@@ -63,7 +75,7 @@ func appendFlaw(list []*Problem, f *flaw.Flaw) []*Problem {
 	if f == nil {
 		return list
 	}
-	return append(list, &Problem{0, f.Text, f.Help})
+	return append(list, &Problem{Text: f.Text, Help: f.Help})
 }
 
 // File is the content of a file of features.
@@ -223,11 +235,7 @@ func decode(data []byte) ([]byte, *Problem) {
 	if err != nil {
 		return nil, problemf(0, "", "%v", err)
 	}
-	// Decode refuses XML by its declaration, in which a tab means the same as a space.
-	if declaration := []byte("<?xml "); bytes.Contains(data[:min(len(data), 256)], declaration) {
-		data = bytes.Replace(data, declaration, []byte("<?xml\t"), 1)
-	}
-	if data, err = textfile.Decode(data); err != nil {
+	if data, err = codepage.DecodeXML(data); err != nil {
 		return nil, problemf(0, "", "%v", err)
 	}
 	return data, nil

@@ -93,7 +93,7 @@ func saved(text string) map[string][]byte {
 	w := gzip.NewWriter(&packed)
 	w.Write([]byte(text))
 	w.Close()
-	little, big := []byte{0xff, 0xfe}, []byte{}
+	little, big := []byte{0xff, 0xfe}, []byte{0xfe, 0xff}
 	for _, u := range utf16.Encode([]rune(text)) {
 		little, big = append(little, byte(u), byte(u>>8)), append(big, byte(u>>8), byte(u))
 	}
@@ -101,7 +101,6 @@ func saved(text string) map[string][]byte {
 		"byte order mark": []byte("\ufeff" + text),
 		"CRLF":            []byte(strings.ReplaceAll(text, "\n", "\r\n")),
 		"CR":              []byte(strings.ReplaceAll(text, "\n", "\r")),
-		"Windows-1252":    []byte(strings.ReplaceAll(text, "ü", "\xfc")),
 		"UTF-16LE":        little,
 		"UTF-16BE":        big,
 		"gzip":            packed.Bytes(),
@@ -116,6 +115,9 @@ func TestFilesAsPeopleSaveThemReadTheSame(t *testing.T) {
 				t.Errorf("%s: got %+v, %v", name, got, err)
 			}
 		}
+	}
+	if got := mustRead(t, strings.ReplaceAll(walk, "ü", "\xfc"), true); !reflect.DeepEqual(got, mustRead(t, walk, true)) {
+		t.Errorf("in the code page that the file states: got %+v", got)
 	}
 	want := mustGrid(t, hill, false)
 	for name, data := range saved(hill) {

@@ -60,7 +60,7 @@ func ReadGrid(name string, data, prj []byte, earth bool) (*Grid, error) {
 	}}
 	f := r.ReadHeader(name, data, prj)
 	if f != nil {
-		return nil, &Problem{r.Line, f.Text, f.Help}
+		return nil, &Problem{Line: r.Line, Text: f.Text, Help: f.Help}
 	}
 	g := &Grid{
 		earth:   earth,
@@ -73,7 +73,7 @@ func ReadGrid(name string, data, prj []byte, earth bool) (*Grid, error) {
 	}
 	f = g.place(r)
 	if f != nil {
-		return nil, &Problem{0, f.Text, f.Help}
+		return nil, &Problem{Text: f.Text, Help: f.Help}
 	}
 	var missing tally
 	g.heights, f = r.ReadValues(func(c asciigrid.Cell) (float64, *flaw.Flaw) {
@@ -91,7 +91,7 @@ func ReadGrid(name string, data, prj []byte, earth bool) (*Grid, error) {
 			"%v in row %d from the top, column %d is not a valid height", c.Value, c.Row+1, c.Column+1)
 	})
 	if f != nil {
-		return nil, &Problem{r.Line, f.Text, f.Help}
+		return nil, &Problem{Line: r.Line, Text: f.Text, Help: f.Help}
 	}
 	g.Warnings = missing.appendTo(g.Warnings)
 	g.buildPeaks()

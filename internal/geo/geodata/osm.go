@@ -33,10 +33,10 @@ func (f *File) readOSM(data []byte) *Problem {
 	choice := osm.Choice{Node: tagged, Way: tagged, Relation: tagged, Most: maxTagged}
 	d, problem := osm.Read(data, choice)
 	if problem != nil {
-		return (*Problem)(problem)
+		return FromOSM(problem)
 	}
 	for _, warning := range d.Warnings {
-		f.Warnings = append(f.Warnings, (*Problem)(warning))
+		f.Warnings = append(f.Warnings, FromOSM(warning))
 	}
 	for i, n := range d.Nodes {
 		if tagged(n.Object) {
@@ -149,3 +149,6 @@ func (f *File) LeftOut(chosen, usable func(*Feature) bool) []*Problem {
 	}
 	return left.appendTo(nil)
 }
+
+// FromOSM returns a problem of OpenStreetMap's reader as one of this package.
+func FromOSM(p *osm.Error) *Problem { return &Problem{Line: p.Line, Text: p.Text, Help: p.Help} }

@@ -164,7 +164,7 @@ func TestCodePagesAreHonoured(t *testing.T) {
 		cpg        string
 		driver     byte
 		text, want string
-		warned     bool
+		refused    bool
 	}{
 		{"UTF-8\r\n", 0x57, "Zü\xc3", "Zü", false}, {"", 0x57, "Zü", "Zü", false}, {"", 0x57, "Z\xfc", "Zü", false},
 		{"", 0xc9, "\xdf", "Я", false}, {"ANSI 1251", 0x57, "\xdf", "Я", false}, {"88592", 0, "\xa3", "Ł", false},
@@ -173,9 +173,9 @@ func TestCodePagesAreHonoured(t *testing.T) {
 	} {
 		f := mustRead(t, zipped("a.shp", shp(record(1, []float64{1, 2})), "a.cpg", c.cpg, "a.dbf",
 			dbf(c.driver, []string{"Cname"}, " "+c.text)), false)
-		if f.Features[0].Name != c.want || (len(f.Warnings) > 0) != c.warned {
-			t.Errorf("%+v: got %q, %v, want %q, with a warning: %v",
-				c, f.Features[0].Name, f.Warnings, c.want, c.warned)
+		if f.Features[0].Name != c.want || (len(f.Warnings) > 0 && f.Warnings[0].IsRefusal) != c.refused {
+			t.Errorf("%+v: got %q, %v, want %q, with a refusal: %v",
+				c, f.Features[0].Name, f.Warnings, c.want, c.refused)
 		}
 	}
 }

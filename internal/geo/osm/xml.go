@@ -9,9 +9,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/internal/reading/codepage"
 	"github.com/simnode/simnode/internal/reading/flaw"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/textfile"
 )
 
 // maxDepth bounds the nesting of elements, which is 4 in the output of Overpass.
@@ -74,8 +74,7 @@ func (r *reader) openXML(data []byte) {
 }
 
 func (r *document) parse(data []byte) {
-	// textfile.Decode refuses a file that starts with "<?xml ". To XML, a tab there means the same.
-	data, err := textfile.Decode(bytes.Replace(data, []byte("<?xml "), []byte("<?xml\t"), 1))
+	data, err := codepage.DecodeXML(data)
 	if err != nil {
 		r.failf("", "%v", err)
 		return

@@ -25,7 +25,7 @@ func (o Options) choice() osm.Choice {
 // warnOfFile passes on the warnings about a file as a whole.
 func (b *builder) warnOfFile(d *osm.Data) {
 	for _, warning := range d.Warnings {
-		b.Warnings = append(b.Warnings, (*geodata.Problem)(warning))
+		b.Warnings = append(b.Warnings, geodata.FromOSM(warning))
 	}
 }
 

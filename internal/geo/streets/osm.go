@@ -20,7 +20,7 @@ const MaxLayer = 100_000
 func (o Options) readOSM(data []byte) (*Network, error) {
 	d, problem := osm.Read(data, o.choice())
 	if problem != nil {
-		return nil, (*geodata.Problem)(problem)
+		return nil, geodata.FromOSM(problem)
 	}
 	if err := o.checkVertices(d); err != nil {
 		return nil, err

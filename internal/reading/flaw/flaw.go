@@ -17,6 +17,8 @@ type Flaw struct {
 	Help string
 	// Remedy is the part of Help that names a flag, if any.
 	Remedy diagnosis.Remedy
+	// SparesStored is set if work that an earlier release has stored may not have the flaw.
+	SparesStored bool
 }
 
 // New returns a Flaw whose text is formatted as by fmt.Sprintf.

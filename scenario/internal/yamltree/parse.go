@@ -42,7 +42,11 @@ func Parse(file string, data []byte, report Reporter) (root *Node) {
 		}
 	}()
 	data, err := textfile.DecodeYAML(data)
-	if err != nil {
+	if e, ok := errors.AsType[*textfile.EncodingError](err); ok {
+		at := flaw.Place{File: file, Line: e.Line, Column: e.Column}
+		report(at, "", &flaw.Flaw{Text: e.Problem(), Help: e.Remedy(), SparesStored: true})
+		return nil
+	} else if err != nil {
 		report(startOf(file), "", flaw.New("", "%v", err))
 		return nil
 	}
@@ -94,7 +98,7 @@ func secondDocument(file string, d *ast.DocumentNode) flaw.Place {
 	return startOf(file)
 }
 
-// checkText reports whether data is valid UTF-8 without control characters other than tab and
+// checkText reports whether data is free of control characters other than tab and
 // newline. It calls report for the first character that is not allowed.
 func checkText(file string, data []byte, report Reporter) bool {
 	line, start := 1, 0
@@ -105,9 +109,6 @@ func checkText(file string, data []byte, report Reporter) bool {
 			return flaw.Place{File: file, Line: line, Column: utf8.RuneCount(data[start:i]) + 1}
 		}
 		switch {
-		case c == utf8.RuneError && size == 1:
-			report(at(), "", flaw.New("save the file as UTF-8", "byte 0x%02x is not valid UTF-8", data[i]))
-			return false
 		case c == '\n':
 			line, start = line+1, i+1
 		case c < ' ' && c != '\t', c == 0x7f:

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/goccy/go-yaml/ast"
 	"github.com/goccy/go-yaml/lexer"
@@ -94,9 +93,6 @@ func parseEntry(file string, e *ast.MappingValueNode, keys []string, values map[
 	text, err := parseValue(e.Value)
 	if err != nil {
 		return fmt.Errorf("%s: %s: %w", at, key.Value, err)
-	}
-	if strings.ContainsRune(text, utf8.RuneError) {
-		return fmt.Errorf("%s: %s: the value is not valid UTF-8; save the file as UTF-8", at, key.Value)
 	}
 	values[key.Value] = Value{text, at}
 	return nil

@@ -17,10 +17,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"golang.org/x/text/encoding"
-	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/encoding/unicode/utf32"
+	"golang.org/x/text/transform"
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/base/atomicfile"
@@ -31,7 +29,8 @@ import (
 )
 
 const (
-	maxFileBytes = 4 << 20
+	maxFileBytes  = 4 << 20
+	byteOrderMark = "\ufeff"
 	// Follow reads the file every pollEvery, for up to pollFor.
 	pollEvery = 30 * time.Millisecond
 	pollFor   = 15 * time.Second
@@ -43,17 +42,9 @@ const (
 type File struct {
 	Path   string
 	Models []sim.Model
-	// writing guards the file and its format. settingUp admits one setup at a time.
+	// writing guards the file. settingUp admits one setup at a time.
 	writing, settingUp sync.Mutex
-	format             format
 	latest             atomic.Pointer[surveyed]
-}
-
-// format describes how a file encodes its text. head holds any leading byte order marks, and tail
-// holds any final Ctrl-Z.
-type format struct {
-	encoding.Encoding
-	head, tail string
 }
 
 // id returns SavedFile.ID. The host is a part of it, since a tunnel can lead to any machine.
@@ -87,35 +78,20 @@ func (f *File) read() (data []byte, revision string, _ error) {
 	return data, stored.Hash(data), nil
 }
 
-// decode returns the text of a file and its format. The encoding must give the text that the loader
-// reads, and must encode that text to the same bytes again. The file's earlier encoding is tried
-// first, since ASCII alone does not tell Windows-1252 from UTF-8.
-func (had format) decode(data []byte) (text string, _ format, _ error) {
-	want, err := textfile.Decode(data)
-	for _, e := range []encoding.Encoding{cmp.Or(had.Encoding, unicode.UTF8), unicode.UTF8,
-		charmap.Windows1252,
-		unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM),
-		unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM),
-		utf32.UTF32(utf32.LittleEndian, utf32.IgnoreBOM), utf32.UTF32(utf32.BigEndian, utf32.IgnoreBOM)} {
-		plain, _ := e.NewDecoder().Bytes(data) // the comparisons find every error
-		again, _ := e.NewEncoder().Bytes(plain)
-		got, _ := textfile.Decode(plain)
-		if err == nil && bytes.Equal(got, want) && bytes.Equal(again, data) &&
-			!bytes.Contains(plain, []byte{0}) {
-			rest := strings.TrimLeft(string(plain), "\ufeff")
-			text = strings.TrimRight(rest, "\x1a")
-			return text, format{e, string(plain[:len(plain)-len(rest)]), rest[len(text):]}, nil
-		}
+// decode returns the text of a file. Unlike the loader's text, it keeps its line ends.
+func decode(data []byte) (string, error) {
+	if _, err := textfile.Decode(data); err != nil {
+		return "", err
 	}
-	return "", had, cmp.Or(err,
-		errors.New("the file is not text, or has an encoding that cannot be preserved; save it as UTF-8"))
+	text, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), data)
+	return strings.TrimRight(strings.TrimLeft(string(text), byteOrderMark), "\x1a"), err
 }
 
-// current reads the file and notes its format. The caller holds f.writing.
-func (f *File) current() SavedFile {
+// current reads the file. isMarked is set if it is UTF-8 with a byte order mark. The caller holds
+// f.writing.
+func (f *File) current() (_ SavedFile, isMarked bool) {
 	data, revision, readErr := f.read()
-	text, format, decodeErr := f.format.decode(data)
-	f.format = format
+	text, decodeErr := decode(data)
 	saved := SavedFile{
 		ID:       f.id(),
 		Name:     filepath.Base(f.Path),
@@ -127,7 +103,7 @@ func (f *File) current() SavedFile {
 	if err := cmp.Or(readErr, decodeErr); err != nil && saved.Exists {
 		saved.Unreadable = err.Error()
 	}
-	return saved
+	return saved, bytes.HasPrefix(data, []byte(byteOrderMark))
 }
 
 // Follow waits until the file's revision differs from known, or until a file that the scenario
@@ -148,26 +124,28 @@ func (f *File) Follow(ctx context.Context, known string) SavedFile {
 	}
 	f.writing.Lock()
 	defer f.writing.Unlock()
-	return f.current()
+	saved, _ := f.current()
+	return saved
 }
 
-// Save replaces the file's text, if the file still has the revision base.
+// Save replaces the file's text, if the file still has the revision base. It writes UTF-8.
 func (f *File) Save(text, base string) (SavedFile, error) {
 	f.writing.Lock()
 	defer f.writing.Unlock()
-	saved := f.current()
+	saved, isMarked := f.current()
 	if saved.Revision != base {
 		return SavedFile{}, f.conflict()
 	}
 	if saved.Unreadable != "" {
 		return SavedFile{}, errors.New(saved.Unreadable)
 	}
-	data, _ := f.format.NewEncoder().Bytes([]byte(f.format.head + text + f.format.tail))
-	decoded, _, err := f.format.decode(data)
+	data := []byte(text)
+	if isMarked {
+		data = []byte(byteOrderMark + text)
+	}
+	decoded, err := decode(data)
 	if err != nil || decoded != text || len(data) > maxFileBytes {
-		return SavedFile{}, fmt.Errorf("%s cannot hold this text, which must be YAML of at most "+
-			"4 MiB in the file's encoding, %v; for other characters, convert the file to UTF-8",
-			f.Path, f.format.Encoding)
+		return SavedFile{}, fmt.Errorf("%s cannot hold this text, which must be YAML of at most 4 MiB", f.Path)
 	}
 	if err := f.replace(data, base); err != nil {
 		return SavedFile{}, err

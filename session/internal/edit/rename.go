@@ -18,7 +18,7 @@ func (f *File) Rename(path, from, to string) (Renamed, error) {
 		return Renamed{}, err
 	}
 	f.writing.Lock()
-	saved := f.current()
+	saved, _ := f.current()
 	f.writing.Unlock()
 
 	f.settingUp.Lock()

@@ -21,7 +21,7 @@ export interface SavedFile {
   id: string;
   name: string;
   exists: boolean;
-  /** text has the line ends of the file. The server keeps its encoding. */
+  /** text has the line ends of the file. */
   text: string;
   revision: string;
   /** inputs changes, and ends the wait, when an included file or a table changes. */

@@ -169,7 +169,7 @@ func TestEveryFormOfAModuleGivesTheSameModel(t *testing.T) {
 	written := string(parse(t, "", base).XML())
 	for form, text := range map[string]string{
 		"BOM": "\ufeff" + base, "CRLF": strings.ReplaceAll(base, "\n", "\r\n"), "Latin-1": string(latin), "UTF-16": string(wide),
-		"UTF-16 without BOM": string(wide[2:]), "written": written,
+		"written": written,
 	} {
 		if !reflect.DeepEqual(with(t, New(), text), with(t, New(), base)) || string(parse(t, "", text).XML()) != written {
 			t.Errorf("%s gives another model", form)

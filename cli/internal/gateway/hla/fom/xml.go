@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/simnode/simnode/internal/reading/codepage"
 	"github.com/simnode/simnode/textfile"
 )
 
@@ -24,17 +25,12 @@ func Parse(name string, data []byte) (*Module, error) {
 		c.failf(0, "it has more than %d MiB: divide it into modules", MaxSize>>20)
 		return nil, c.err
 	}
-	// Decode refuses a text that starts as XML does, taking it for a table in the wrong format.
-	if bytes.HasPrefix(bytes.TrimLeft(data, "\ufeff \r\n"), []byte("<")) && !bytes.HasPrefix(data, []byte("<\x00")) {
-		data = append([]byte("<!---->"), data...)
-	}
-	data, err := textfile.Decode(data)
+	data, err := codepage.DecodeXML(data)
 	if err != nil {
 		c.failf(0, "%v", err)
 		return nil, c.err
 	}
-	// Bytes of an unknown code page are harmless in the prose of a module.
-	r := &reader{from: xml.NewDecoder(bytes.NewReader(bytes.ToValidUTF8(data, []byte("\ufffd"))))}
+	r := &reader{from: xml.NewDecoder(bytes.NewReader(data))}
 	// The text is UTF-8 by now, whatever it declares.
 	r.from.CharsetReader = func(_ string, text io.Reader) (io.Reader, error) { return text, nil }
 	m := &Module{Name: name}
