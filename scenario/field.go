@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/reading/paramstruct"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/sim"
@@ -349,7 +350,8 @@ func (f *field) parseText(text string) (v reflect.Value, _ *fault) {
 	if len(f.enum) == 0 || slices.Contains(f.enum, text) {
 		return reflect.ValueOf(text).Convert(f.typ), nil
 	}
-	alike := slices.DeleteFunc(slices.Clone(f.enum), func(e string) bool { return !strings.EqualFold(e, textfile.PlainSpaces(text)) })
+	key := spelling.Key(textfile.PlainSpaces(text))
+	alike := slices.DeleteFunc(slices.Clone(f.enum), func(e string) bool { return !strings.EqualFold(spelling.Key(e), key) })
 	if len(alike) == 1 {
 		return reflect.ValueOf(alike[0]).Convert(f.typ), nil
 	}

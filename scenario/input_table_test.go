@@ -144,6 +144,17 @@ func savedInputTables() []string {
 	}
 }
 
+func TestAccentsInInputsMayBeDecomposed(t *testing.T) {
+	const composed, decomposed = "Z\u00fcrich", "Zu\u0308rich"
+	if got, f := inputText(&sim.InputField{Enum: []string{"Bern", composed}}, decomposed); f != nil || got != composed {
+		t.Errorf("as a value: got %q, %v", got, f)
+	}
+	table := inputTable{program: &sim.Program{Names: map[string]sim.EntityID{composed: 7}}}
+	if id, f := table.entityIn(decomposed); f != nil || id != 7 {
+		t.Errorf("as an entity: got %d, %v", id, f)
+	}
+}
+
 func TestInputsAsPeopleSaveThemGiveTheSameRun(t *testing.T) {
 	want := mustLoadFleet(t, savedInputTables()[0])
 	const rows = "90,anna,steer,,,2.5,0,,,,,,,\n90,anna,hail,,,,,,,,,,ahoy,calm\n5400,anna,steer,,,10,0,,,,,,,\n"

@@ -56,12 +56,12 @@ func TestOnlyAStoredScenarioAndItsFilesAreReadInAGuessedEncoding(t *testing.T) {
 	type params struct{ Names, Raw sim.File }
 	const raw = "\xe9\x01\x00"
 	var names string
-	model := sim.Define("names", 1, "reads a text and a binary file", func(b *sim.Builder, p *params) error {
+	model := sim.Define(sim.Model{Name: "names"}, func(b *sim.Builder, p *params) error {
 		text, err := textfile.Decode(p.Names.Data)
 		if names = string(text); string(p.Raw.Data) != raw {
 			t.Errorf("the binary file has become %q", p.Raw.Data)
 		}
-		b.SetLimits(sim.Limits{Lookahead: sim.Second})
+		sim.Add(sim.DefineKind[towerState](b, "thing", ""), sim.Vec{}, towerState{})
 		return err
 	})
 	hashes := map[[32]byte]bool{}

@@ -74,16 +74,9 @@ func TestTableMissing(t *testing.T) {
 }
 
 func TestTableLongLine(t *testing.T) {
-	dir := writeFiles(t, map[string]string{"s.yaml": withTable, "a.csv": "iata,latitude,longitude\nA,1,1\n"})
-	file, err := os.OpenFile(filepath.Join(dir, "a.csv"), os.O_WRONLY, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer file.Close()
-	if err := file.Truncate(tier.Pick[int64](4, 100) << 20); err != nil {
-		t.Fatal(err)
-	}
-	_, err = Load(filepath.Join(dir, "s.yaml"), Options{Models: testModels()})
+	long := strings.Repeat("x", tier.Pick(4, 100)<<20)
+	dir := writeFiles(t, map[string]string{"s.yaml": withTable, "a.csv": "iata,latitude,longitude\nA,1,1\n" + long})
+	_, err := Load(filepath.Join(dir, "s.yaml"), Options{Models: testModels()})
 	if err == nil || !strings.Contains(err.Error(), "a row is longer than 1 MiB") || len(err.Error()) > 1000 {
 		t.Errorf("got %.300v", err)
 	}

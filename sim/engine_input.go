@@ -86,6 +86,9 @@ func (p *Program) EntityNamed(text string) (EntityID, error) {
 	if id, err := strconv.ParseUint(text, 10, keyBits); err == nil && id > 0 {
 		return EntityID(id), nil
 	}
+	if id, ok := p.Names[spelling.Key(text)]; ok { // macOS writes an accent as a mark of its own.
+		return id, nil
+	}
 	help := "expected an ID, or a name defined in the scenario"
 	if len(p.Names) <= maxSuggested {
 		names := slices.Sorted(maps.Keys(p.Names))

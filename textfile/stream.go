@@ -6,6 +6,7 @@ import (
 	"compress/gzip"
 	"errors"
 	"io"
+	"math"
 	"unicode/utf8"
 
 	"golang.org/x/text/transform"
@@ -47,18 +48,19 @@ func NewStream(file *io.SectionReader, limit int64) (*Stream, error) {
 	if err := checkFormat(head); err != nil {
 		return nil, err
 	}
-	return s, s.check(limit)
+	return s, checkStream(io.MultiReader(bytes.NewReader(head), r), limit)
 }
 
-// check reads all of the text, so that a reader of its pieces meets no error halfway.
-func (s *Stream) check(limit int64) error {
-	next := s.Pieces()
+// checkStream reads all of an unpacked file, so that a reader of its pieces meets no error halfway.
+func checkStream(r io.Reader, limit int64) error {
+	limited := &io.LimitedReader{R: r, N: min(limit, math.MaxInt64-1) + 1}
+	next := piecesOf(limited)
 	for line := 1; ; {
 		piece, err := next()
 		if err != nil && err != io.EOF {
 			return err
 		}
-		if limit -= int64(len(piece)); limit < 0 {
+		if limited.N <= 0 {
 			return ErrTooLarge
 		}
 		if invalid := checkUTF8(piece, line); invalid != nil || err == io.EOF {
@@ -78,6 +80,10 @@ func (s *Stream) Pieces() func() (piece []byte, err error) {
 	if err != nil {
 		return func() ([]byte, error) { return nil, err }
 	}
+	return piecesOf(r)
+}
+
+func piecesOf(r io.Reader) func() (piece []byte, err error) {
 	c := &cutter{from: transform.NewReader(r, toUTF8())}
 	first := true
 	return func() ([]byte, error) {

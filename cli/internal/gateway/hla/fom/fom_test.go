@@ -139,10 +139,10 @@ func TestBadModulesAreRefusedWithTheirLine(t *testing.T) {
 	for _, c := range [][2]string{
 		{"", "no <objectModel>"},
 		{"(FED (Federation old))", "no <objectModel>"},
-		{"<html/>", "starts with <html>"},
+		{"<gpx/>", "starts with <gpx>"},
 		{base + base, "line 18: <objectModel> follows"},
 		{base[:strings.Index(base, "Ferry")], "line 7: it is not well-formed"},
-		{`<!DOCTYPE a [<!ENTITY e "text">]>` + ship("&e;"), "line 2: it is not well-formed"},
+		{`<?xml version="1.0"?><!DOCTYPE a [<!ENTITY e "text">]>` + ship("&e;"), "line 2: it is not well-formed"},
 		{ship(`<attribute name="old" line="9"/>`), "line 2: <attribute> has no <name>"},
 		{ship(named("attribute", "A", tag("order", "Soon"))), `line 2: A has the order "Soon"`},
 		{ship(named("attribute", "A\u009bB")), "printable"},
