@@ -5,8 +5,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -147,6 +149,22 @@ platforms: [{template: duck, at: hut.gpx}]`, files...)
 	}
 	expectWarnings(t, load("", "1252"), "converted from degrees",
 		`hut.gpx has coordinates in metres in UTM zone 31N (EPSG:32631), but land.shp has them in "RD_New"`)
+}
+
+func TestOnlyStoredFeaturesAreReadInAGuessedEncoding(t *testing.T) {
+	c := platformtest.New(t, dataModel(), `
+end: 1 s
+areas: {town: {file: t.geojson, feature: Köln}}
+templates: {duck: {rules: [{on: start, do: "observe(within, 1 if inside(town) else 0)"}]}}
+platforms: [{template: duck}]
+`, "t.geojson", `{"type": "Feature", "properties": {"name": "K`+"\xf6"+`ln"},
+"geometry": {"type": "Polygon", "coordinates": [[[-500,-500],[500,-500],[500,500],[-500,500],[-500,-500]]]}}`)
+	_, err := scenario.Load(c.Path, scenario.Options{Models: []sim.Model{c.Model}})
+	if !scenario.RefusesOnlyNewWork(err) || !strings.Contains(err.Error(), "t.geojson: line 1: byte 0xf6") {
+		t.Errorf("a new run gets %v", err)
+	}
+	c.Rules = ruleset.Spared
+	c.Run().Expect("within.min", 1, 0)
 }
 
 func TestABrokenPolygonAmongThoseOfAPropertyIsLeftOut(t *testing.T) {

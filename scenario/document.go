@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/simnode/simnode/internal/base/parallel"
@@ -78,6 +79,8 @@ type documentFiles struct {
 	parsed map[parsedKey]*parsedFile
 	// origins holds the scenario and the files that it includes, by the name in messages.
 	origins map[string]origin
+	// hasOtherBytes is set once a model has read a file that is not UTF-8, be it text or binary.
+	hasOtherBytes atomic.Bool
 }
 
 // origin is a YAML file.

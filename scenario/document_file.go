@@ -58,16 +58,17 @@ func readAs[T any](v Node, geographic bool, parse func(data []byte) (T, error)) 
 		v.doc.files.mu.Lock()
 		noteChoice(v.doc.files.source, name, wholeWorkbook)
 		v.doc.files.mu.Unlock()
+		if !isUTF8(data) {
+			v.doc.files.hasOtherBytes.Store(true)
+		}
 		var err error
 		if v.doc.spared {
-			f.value, err = parseMigrated(data, parse)
+			f.value, err = parseMigrated(data, geographic, parse)
 		} else {
 			f.value, err = parse(data)
 		}
 		if err != nil {
-			refusal := faultf("", "%s: %s", v.doc.files.shown(name), shorten(err.Error()))
-			refusal.SparesStored = !isUTF8(data)
-			v.doc.report(v.place(), v.path, refusal)
+			v.Errorf("", "%s: %s", v.doc.files.shown(name), shorten(err.Error()))
 		}
 		return err == nil
 	})

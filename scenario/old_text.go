@@ -3,6 +3,7 @@ package scenario
 import (
 	"bytes"
 	"io"
+	"slices"
 	"unicode/utf8"
 
 	"github.com/simnode/simnode/internal/compat/oldtext"
@@ -23,38 +24,44 @@ func migrateText(text []byte, isSpared bool) []byte {
 	return oldtext.ToUTF8(text)
 }
 
-// migrateFile unpacks a file that may be text, and converts it. It returns nil if there is nothing
-// to convert.
-func migrateFile(data []byte) []byte {
-	text, err := textfile.Gunzip(data, maxStreamed)
-	if err != nil || isUTF8(text) {
-		return nil
+// migrateFile unpacks and converts a file of spared work that may be text. isChanged is false for
+// UTF-8 and for a binary file, which are returned as they are.
+func migrateFile(data []byte) (_ []byte, isChanged bool) {
+	text, err := textfile.Gunzip(data, maxTable)
+	// Binary numbers can pass for UTF-16, but begin with a zero byte or have a run of them.
+	if err != nil || isUTF8(text) || text[0] == 0 || bytes.Contains(text, make([]byte, 4)) {
+		return data, false
 	}
-	return oldtext.ToUTF8(text)
+	text = oldtext.ToUTF8(text)
+	if bytes.ContainsFunc(text, func(r rune) bool { return r < '\t' }) {
+		return data, false
+	}
+	return text, true
 }
 
 // migrateStream is textfile.NewStream for a table of spared work that is not UTF-8. The stream
 // holds all of the text in memory.
 func migrateStream(file *io.SectionReader, limit int64) (*textfile.Stream, error) {
 	data, err := io.ReadAll(io.NewSectionReader(file, 0, file.Size()))
+	if err == nil {
+		data, err = textfile.Gunzip(data, limit)
+	}
 	if err != nil {
 		return nil, err
 	}
-	return textfile.NewStream(inMemory(migrateFile(data)), limit)
+	return textfile.NewStream(inMemory(oldtext.ToUTF8(data)), limit)
 }
 
-// parseMigrated parses a file of spared work. Only parse knows whether the file is text or binary,
-// so it gets the converted file after it has refused the stored one. XML is always converted,
-// because earlier releases overlooked the code page in its declaration.
-func parseMigrated[T any](data []byte, parse func([]byte) (T, error)) (T, error) {
-	value, err := parse(data)
-	if err == nil && !bytes.HasPrefix(data, []byte("<?xml")) {
-		return value, nil
+// parseMigrated parses a file of spared work. A model may read its own formats in any encoding, so
+// parse gets such a file converted only after it has refused the stored one.
+func parseMigrated[T any](data []byte, geographic bool, parse func([]byte) (T, error)) (T, error) {
+	text, isChanged := migrateFile(data)
+	if isChanged && !geographic {
+		if value, err := parse(data); err == nil {
+			return value, nil
+		}
 	}
-	if text := migrateFile(data); text != nil {
-		return parse(text)
-	}
-	return value, err
+	return parse(text)
 }
 
 // filesToMigrate returns the file parameters that are not UTF-8, be they text or binary.
@@ -79,7 +86,7 @@ func (l *loader) newMigratedProgram(seed uint64, antithetic bool) (*sim.Program,
 	}
 	hasChanged := false
 	for _, file := range l.filesToMigrate() {
-		if text := migrateFile(file.Data); text != nil && isPrintable(text) {
+		if text, isChanged := migrateFile(file.Data); isChanged {
 			defer func(stored []byte) { file.Data = stored }(file.Data)
 			file.Data = text
 			hasChanged = true
@@ -91,7 +98,14 @@ func (l *loader) newMigratedProgram(seed uint64, antithetic bool) (*sim.Program,
 	return l.newProgram(seed, antithetic)
 }
 
-// isPrintable reports whether text lacks the control characters that binary files have.
-func isPrintable(text []byte) bool {
-	return !bytes.ContainsFunc(text, func(r rune) bool { return r < '\t' })
+// markForMigration lets the problems of a setup spare stored work if their cause may be a file that
+// is not UTF-8.
+func (l *loader) markForMigration() {
+	if len(l.list) == 0 {
+		return
+	}
+	if len(l.filesToMigrate()) > 0 || l.documentFiles.hasOtherBytes.Load() {
+		l.list = slices.Clone(l.list) // The points of a sweep share the list.
+		l.list[len(l.list)-1].sparesStored = true
+	}
 }

@@ -43,6 +43,7 @@ func (l *loader) hashProgram() [32]byte {
 
 // checkedReading runs the setup once and reports what is wrong with it.
 func (l *loader) checkedReading(seed uint64, antithetic bool) *sim.Program {
+	defer l.markForMigration()
 	program, err := l.newMigratedProgram(seed, antithetic)
 	if l.hasSections && l.document.analysis != nil {
 		l.document.analysis.Program = program
@@ -52,9 +53,6 @@ func (l *loader) checkedReading(seed uint64, antithetic bool) *sim.Program {
 	}
 	if err != nil {
 		l.setupProblems(err)
-		if len(l.list) > 0 && len(l.filesToMigrate()) > 0 {
-			l.list[len(l.list)-1].sparesStored = true // The cause may be the encoding of a file.
-		}
 		return nil
 	}
 	program.Title = l.scenario.Title
