@@ -6,7 +6,7 @@ import (
 	"slices"
 	"unicode/utf8"
 
-	"github.com/simnode/simnode/internal/compat/oldtext"
+	"github.com/simnode/simnode/scenario/internal/oldtext"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/textfile"
 )

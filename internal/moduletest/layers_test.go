@@ -24,7 +24,7 @@ internal/base/callsite internal/base/units internal/reading/flaw internal/readin
 internal/base/paging
 internal/base/declared internal/base/edges internal/base/spare internal/base/stopping usage limits internal/base/filelock watchdog internal/recovery/stuck internal/recovery/storing internal/recovery/upgrade hugepages prefetch textfile fp stored web internal/base/version internal/base/stopwatch internal/base/alarm internal/base/profile internal/base/cputime
 internal/base/secret
-internal/reading/codepage internal/compat/oldtext internal/reading/asciigrid internal/reading/csvtext stats picture k8s/image internal/outdir/asrun internal/outdir/opening internal/outdir/dataset
+internal/reading/codepage internal/reading/asciigrid internal/reading/csvtext stats picture k8s/image internal/outdir/asrun internal/outdir/opening internal/outdir/dataset
 internal/outdir/header internal/outdir/agentfiles internal/geo/crs internal/geo/sidefiles
 sim/internal/codec internal/geo/raster internal/outdir/written
 sim
@@ -42,7 +42,7 @@ archive
 control cluster/link cluster/logstore cluster/certs internal/run/turns
 cluster/transport nodeloop internal/run/holders internal/run/attempts
 cluster internal/run/crash
-node/internal/eventqueue node/internal/margins node/internal/placement node/internal/poll scenario/internal/inputs scenario/internal/yamltree scenario/internal/parquettext scenario/internal/workbook internal/reading/paramstruct
+node/internal/eventqueue node/internal/margins node/internal/placement node/internal/poll scenario/internal/inputs scenario/internal/oldtext scenario/internal/yamltree scenario/internal/parquettext scenario/internal/workbook internal/reading/paramstruct
 node scenarios
 internal/geo/playback internal/sizing/harness
 record scenario

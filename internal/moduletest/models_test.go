@@ -24,7 +24,7 @@ internal/base/diagnosis
 internal/base/bytesize internal/base/numeral internal/base/resultpath internal/base/stray internal/base/units
 internal/geo/crs internal/geo/geodata internal/geo/netdraw internal/geo/osm internal/geo/raster
 internal/geo/sidefiles
-internal/reading/asciigrid internal/reading/csvtext internal/reading/flaw internal/geo/raster/internal/geotiff
+internal/reading/asciigrid internal/reading/codepage internal/reading/csvtext internal/reading/flaw internal/geo/raster/internal/geotiff
 internal/rules/analysis
 `
 
