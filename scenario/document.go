@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/simnode/simnode/internal/base/parallel"
@@ -81,6 +82,8 @@ type documentFiles struct {
 	parsed map[parsedKey]*parsedFile
 	// origins holds the scenario and the files that it includes, by the name in messages.
 	origins map[string]origin
+	// hasOtherBytes is set once a model has read a file that is not UTF-8, be it text or binary.
+	hasOtherBytes atomic.Bool
 }
 
 // origin is a YAML file.
@@ -223,7 +226,7 @@ func (l *loader) sections() []string {
 // setUpDocument runs the setup of a Reader. It does so despite other problems, to list all at once,
 // and also for a sweep, to find the files that the sections name.
 func (l *loader) setUpDocument() {
-	l.documentFiles.addOrigin(l.file, "", l.data)
+	l.documentFiles.addOrigin(l.file, "", migrateText(l.data, l.isSpared()))
 	for _, key := range l.reader().Sections() {
 		yamltree.RejoinCalls(l.root.Present(key), key, l.add)
 	}

@@ -43,7 +43,8 @@ func (l *loader) hashProgram() [32]byte {
 
 // checkedReading runs the setup once and reports what is wrong with it.
 func (l *loader) checkedReading(seed uint64, antithetic bool) *sim.Program {
-	program, err := l.newProgram(seed, antithetic)
+	defer l.markForMigration()
+	program, err := l.newMigratedProgram(seed, antithetic)
 	if l.hasSections && l.document.analysis != nil {
 		l.document.analysis.Program = program
 	}

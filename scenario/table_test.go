@@ -48,7 +48,7 @@ func TestTableProblems(t *testing.T) {
 		{"JSON lines", `{"iata":"A","latitude":1}`, []string{"a.csv:1:1: params.airports: the file is JSON"}},
 		{"bare quote", head + "A\"B,1,2,3\nC,x,2,3\n", []string{"a.csv:2:2: params.airports: misplaced quote", "a.csv:3:3: params.airports.latitude: "}},
 		{"open quote", head + "\"A,1,2,3\nC,1,2,3\n", []string{"a.csv:...params.airports: misplaced quote"}},
-		{"not UTF-8", head + "A\xff,1,2,3\n", []string{`a.csv:2:1: params.airports.iata: "A\xff" is not valid UTF-8`}},
+		{"not UTF-8", head + "A\xff,1,2,3\n", []string{`a.csv:2:2: params.airports: byte 0xff is not valid UTF-8`}},
 		{"not a number", head + "A,NaN,Inf,3\n", []string{`a.csv:2:3: params.airports.latitude: "NaN" is not`, `a.csv:2:7: params.airports.longitude: "Inf" is not`}},
 	} {
 		t.Run(c.name, func(t *testing.T) { wantProblems(t, withTable, map[string]string{"a.csv": c.table}, nil, c.want...) })
@@ -74,16 +74,9 @@ func TestTableMissing(t *testing.T) {
 }
 
 func TestTableLongLine(t *testing.T) {
-	dir := writeFiles(t, map[string]string{"s.yaml": withTable, "a.csv": "iata,latitude,longitude\nA,1,1\n"})
-	file, err := os.OpenFile(filepath.Join(dir, "a.csv"), os.O_WRONLY, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer file.Close()
-	if err := file.Truncate(tier.Pick[int64](4, 100) << 20); err != nil {
-		t.Fatal(err)
-	}
-	_, err = Load(filepath.Join(dir, "s.yaml"), Options{Models: testModels()})
+	long := strings.Repeat("x", tier.Pick(4, 100)<<20)
+	dir := writeFiles(t, map[string]string{"s.yaml": withTable, "a.csv": "iata,latitude,longitude\nA,1,1\n" + long})
+	_, err := Load(filepath.Join(dir, "s.yaml"), Options{Models: testModels()})
 	if err == nil || !strings.Contains(err.Error(), "a row is longer than 1 MiB") || len(err.Error()) > 1000 {
 		t.Errorf("got %.300v", err)
 	}

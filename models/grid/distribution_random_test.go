@@ -62,7 +62,7 @@ func newSketch(t *testing.T, r *rand.Rand) *sketch {
 	}
 	r.Shuffle(len(rows), func(i, j int) { rows[i], rows[j] = rows[j], rows[i] })
 	const header = "name,from,to,length_km,device,far_device,switching_time\n"
-	k.set = []string{"params.sources=[b0, b1]", modeltest.Table(t, "buses", buses),
+	k.set = []string{"params.sources=[b0, b1]", "mappings={params.buses: {totals: none}}", modeltest.Table(t, "buses", buses),
 		modeltest.Table(t, "lines", header+strings.Join(rows, "\n"))}
 	return k
 }

@@ -56,7 +56,7 @@ func (p Params) fromMap(b *sim.Builder) (*Params, error) {
 		p.Roads = append(p.Roads, road)
 	}
 	for _, w := range network.Warnings {
-		b.Warn(w.Code(), "params.map", "%s: %v", p.Map.Name, w)
+		b.Warn(w.Code(warning.DoubtfulGeography), "params.map", "%s: %v", p.Map.Name, w)
 	}
 	for _, doubt := range streets.DoubtsOf(network).WithoutMapping("oneway", "maxspeed") {
 		b.Warn(warning.Refused, "params.map", "%s: %v", p.Map.Name, doubt)

@@ -22,6 +22,7 @@ import (
 	"github.com/simnode/simnode/internal/geo/crs"
 	"github.com/simnode/simnode/internal/geo/osm"
 	"github.com/simnode/simnode/internal/geo/sidefiles"
+	"github.com/simnode/simnode/internal/reading/codepage"
 	"github.com/simnode/simnode/internal/reading/flaw"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/internal/wording"
@@ -49,12 +50,12 @@ type Problem struct {
 	Refuses bool
 }
 
-// Code returns the code of p as a warning.
-func (p *Problem) Code() string {
+// Code returns the code of the warning, which is usual unless the warning is a refusal.
+func (p *Problem) Code(usual string) string {
 	if p.Refuses {
 		return warning.Refused
 	}
-	return warning.DoubtfulGeography
+	return usual
 }
 
 func (p *Problem) Error() string {
@@ -234,11 +235,7 @@ func decode(data []byte) ([]byte, *Problem) {
 	if err != nil {
 		return nil, problemf(0, "", "%v", err)
 	}
-	// Decode refuses XML by its declaration, in which a tab means the same as a space.
-	if declaration := []byte("<?xml "); bytes.Contains(data[:min(len(data), 256)], declaration) {
-		data = bytes.Replace(data, declaration, []byte("<?xml\t"), 1)
-	}
-	if data, err = textfile.Decode(data); err != nil {
+	if data, err = codepage.DecodeXML(data); err != nil {
 		return nil, problemf(0, "", "%v", err)
 	}
 	return data, nil

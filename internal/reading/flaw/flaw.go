@@ -19,6 +19,8 @@ type Flaw struct {
 	Remedy diagnosis.Remedy
 	// Refuses is set in a finding about a file that could be read, if new work must not use the file.
 	Refuses bool
+	// SparesStored is set if work that an earlier release has stored may not have the flaw.
+	SparesStored bool
 }
 
 // New returns a Flaw whose text is formatted as by fmt.Sprintf.
