@@ -188,7 +188,7 @@ func TestPastedProposalReadsTheTable(t *testing.T) {
 	wantCleanCables(t, withCables+pasted(t, complaints(s, nil)), own)
 
 	// Only optional columns are, and one of them has numbers.
-	own = strings.NewReplacer("length (m)", "Span (m)", "device", "Protection", "breaker", "CB").Replace(cleanCables)
+	own = strings.NewReplacer("length (m)", "Distance (m)", "device", "Protection", "breaker", "CB").Replace(cleanCables)
 	_, _, err = loadCables(t, withCables, own)
 	wantCleanCables(t, withCables+pasted(t, complaints(nil, err)), own)
 

@@ -81,3 +81,12 @@ func TestThePrintedLineSettlesTheOrderOfDates(t *testing.T) {
 		t.Errorf("%s\ngives %s", refusal, got)
 	}
 }
+
+func TestAWordAmongDatesIsTheOnlyCellThatIsBlamed(t *testing.T) {
+	for _, param := range []string{"few", "many"} {
+		got := readDates(t, param, "2025-01-02 08:05|2025-01-03 08:12|pending", "")
+		if !strings.Contains(got, `t.csv:4:1: params.`+param+`.at: "pending" is not a date`) || strings.Contains(got, "\n") {
+			t.Errorf("%s: %s", param, got)
+		}
+	}
+}

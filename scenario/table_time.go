@@ -43,9 +43,10 @@ func (t *tableReader) findDates() {
 			"dates are read as the time since %s", formatDate(t.calendar.start)))
 }
 
-// earliestDate returns the earliest date in a column. found is false unless the column has dates
-// and no other values or, in a recording, no more other values than dates. If the scenario has a
-// start, which date is the earliest does not matter, and any of them is returned.
+// earliestDate returns the earliest date in a column. found is false unless the column has dates,
+// and no more other values than dates. Except in a recording, those others must be words, such as
+// Total. If the scenario has a start, which date is the earliest does not matter, and any of them
+// is returned.
 func (t *tableReader) earliestDate(c *column) (earliest time.Time, found bool) {
 	lead := 0
 	for row := range t.rows {
@@ -60,7 +61,7 @@ func (t *tableReader) earliestDate(c *column) (earliest time.Time, found bool) {
 		date, ok := t.parseDate(c, text)
 		if ok || quantity.LooksLikeDate(text) {
 			lead++
-		} else if t.recorded {
+		} else if t.recorded || !strings.ContainsAny(text, "0123456789") {
 			lead--
 		} else {
 			return earliest, false
