@@ -68,7 +68,11 @@ func (l *loader) load(data []byte) error {
 	l.root = parseYAML(l.file, migrateText(data, l.isSpared()), &l.problemList)
 	if l.root != nil {
 		l.run()
-		l.refuse(l.scenario.warnings, l.scenario.Program)
+		findings := l.scenario.warnings
+		if l.count > 0 {
+			findings = l.warnings // A misread table may be why the setup has failed.
+		}
+		l.refuse(findings, l.scenario.Program)
 		l.noteDefaults()
 		l.showProposals()
 	}

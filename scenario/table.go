@@ -155,6 +155,8 @@ type rowFindings struct {
 	exportMatters bool
 	// usedSums is set once a row has been compared with the sums of the rows above it.
 	usedSums bool
+	// endsWithMeanLabel is set if the last row has a label such as Average.
+	endsWithMeanLabel bool
 	// doubtedLine is the line of the last row, if isSummary has reported that it may be a total.
 	doubtedLine int
 	// hasValues records, for each column of the header, whether any row has a value in it.

@@ -139,30 +139,36 @@ func (t *tableReader) tryJoin(c *column, j joinedTimes, isUTC bool) *fault {
 	return nil
 }
 
-// refuseSplitTimes refuses an unused column that seems to hold the other half of a column of points
-// in time. It returns the remaining unused columns.
+// refuseSplitTimes refuses the first unused column that seems to hold the other half of a column of
+// points in time. It returns the remaining unused columns.
 func (t *tableReader) refuseSplitTimes(unused []int) []int {
+	if k := slices.IndexFunc(unused, t.refuseSplitTime); k >= 0 {
+		return slices.Delete(unused, k, k+1)
+	}
+	return unused
+}
+
+// refuseSplitTime refuses cell i of the header, and returns true, if its column is such a half.
+func (t *tableReader) refuseSplitTime(i int) bool {
 	for _, c := range t.columns {
 		if c.at < 0 || !c.isPointInTime() {
 			continue
 		}
-		for k, i := range unused {
-			outcome := t.outcomeWithout(&column{at: i}, c)
-			if outcome == "" {
-				continue
-			}
-			f := faultf(`put the dates under the heading "date" and times such as 08:05 under "time", `+
-				`or join both as in "2026-03-02 08:05"; `+t.notesHelp(i),
-				"the column %s is not used, and %s %s", quote(t.header[i].Text), quote(t.header[c.at].Text), outcome)
-			if failure := t.joined.failure; failure != nil {
-				f = faultf(failure.Help, "the columns %s and %s cannot be joined: %s",
-					quote(t.header[i].Text), quote(t.header[c.at].Text), failure.Text)
-			}
-			t.warn(warning.Refused, t.header[i], c.name, f)
-			return slices.Delete(unused, k, k+1)
+		outcome := t.outcomeWithout(&column{at: i}, c)
+		if outcome == "" {
+			continue
 		}
+		f := faultf(`put the dates under the heading "date" and times such as 08:05 under "time", `+
+			`or join both as in "2026-03-02 08:05"; `+t.notesHelp(i),
+			"the column %s is not used, and %s %s", quote(t.header[i].Text), quote(t.header[c.at].Text), outcome)
+		if failure := t.joined.failure; failure != nil {
+			f = faultf(failure.Help, "the columns %s and %s cannot be joined: %s",
+				quote(t.header[i].Text), quote(t.header[c.at].Text), failure.Text)
+		}
+		t.warn(warning.Refused, t.header[i], c.name, f)
+		return true
 	}
-	return unused
+	return false
 }
 
 // outcomeWithout is for a column other that is not read. If other holds the missing days or times
@@ -171,7 +177,7 @@ func (t *tableReader) outcomeWithout(other, times *column) string {
 	heading := t.header[other.at].Text
 	first := t.firstText(other)
 	_, _, isClock := quantity.ReadClock(first)
-	hasClocks := (isClock && hasWord(heading, "time", "hour", "clock")) || fold(heading) == "hour"
+	hasClocks := isClock || fold(heading) == "hour"
 	switch {
 	case times.dated && hasClocks && t.hasOnlyDays(times):
 		return "has only dates, so each row is taken to be at midnight"

@@ -385,7 +385,7 @@ func (tr *translation) ofNumber(cell string, separator byte) (text string, isLis
 // places in the table, since they are cached with it.
 func (t *tableReader) warnOfMapping() {
 	for i, r := range t.renamings {
-		if r.entry != nil && t.columnAt(i) == nil {
+		if r.entry != nil && t.columnAt(i) == nil && !t.refuseSplitTime(i) {
 			t.warn(warning.UnknownName, t.header[i], "",
 				faultf(choiceHelp(r.entry.Value.Text, "columns", t.columnNames()),
 					"the column %s is not used, because it is mapped to the unknown column %s",

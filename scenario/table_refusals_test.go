@@ -102,6 +102,8 @@ func TestADoubtfulTableIsRefusedUnlessItIsStoredOrItsPrintedLineIsAdded(t *testi
 		{"demand\n12", `"12" has no unit.*"demand \(kW\)"`, "12@0", "12@0"},
 		{"time\n46083.5", "a spreadsheet's dates", "0@12.800972222222223", "0@12.800972222222223"},
 		{"name,demand (kW)\na,4\nb,7\nc,9\nd,20", "may be a total", "4@0 7@0 9@0 20@0", "4@0 7@0 9@0 20@0"},
+		{"name,demand (kW)\na,4\nb,7\nc,9\nAverage,6.7", "is the mean", "4@0 7@0 9@0 6.7@0", "4@0 7@0 9@0 6.7@0"},
+		{"Uhrzeit,time\n08:00,2026-03-03", "at midnight", "0@24", "0@24"},
 		{"name,staff\na,3", `"staff" is not used.*missing: servers`, "0@0", "0@0"},
 		{"name,load (MW)\na,3", `missing: demand;`, "0@0", "3000@0"},
 		{"name,load\na,3 MW", `missing: demand;`, "0@0", "3000@0"},
@@ -156,5 +158,17 @@ func TestAMappingSaysWhichRowsOfASheetAreData(t *testing.T) {
 		if got.rows != c.want && !strings.Contains(got.refusal, c.want) {
 			t.Errorf("%q: got %+v, want %s", c.mapping, got, c.want)
 		}
+	}
+}
+
+func TestDatesThatAreMappedButCannotBeJoinedAreRefused(t *testing.T) {
+	const content = "Visit,time\n02/03/2026,10:00:00\n03/03/2026,10:00:00"
+	got := readSites(t, "t.csv", content, "mappings: {t.csv: {headings: {Visit: date}}}", 0)
+	if !strings.Contains(got.refusal, "dates: day first") {
+		t.Errorf("got %+v", got)
+	}
+	got = readSites(t, "t.csv", content, "mappings: {t.csv: {headings: {Visit: date}, dates: day first}}", 0)
+	if got.rows != "0@10 0@34" {
+		t.Errorf("with the order: got %+v", got)
 	}
 }

@@ -116,6 +116,9 @@ func (t *tableReader) isSummary(row []cell) bool {
 	if !mayBeSummary || t.mapping.choice(totalsKey) == noTotals {
 		return false
 	}
+	if t.scanner.AtEnd() && namesMean(l.Text) {
+		t.endsWithMeanLabel, t.usedSums = true, true // A draft would lose it.
+	}
 	name := words(l.Text)
 	// SUM in capitals may well be a code.
 	bare := labelled && meansTotal(fold(l.Text)) && l.Text != "SUM"

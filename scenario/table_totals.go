@@ -20,6 +20,8 @@ const (
 	exactly = 1e-6
 	// roughly is the relative error of a sum of numbers that were rounded when they were saved.
 	roughly = 0.005
+	// loosely is the relative error of a mean that was rounded to two digits.
+	loosely = 0.05
 )
 
 // numberRun describes consecutive numbers of a column.
@@ -113,10 +115,15 @@ func (f *totalFinder) startsWithSum() bool {
 func (f *totalFinder) endsWithSum() bool { return f.above.addsUpTo(f.latest, roughly) }
 
 func (f *totalFinder) endsWithMean() bool {
-	if f.above.count < manyNumbers || f.latest >= f.above.largest {
-		return false
-	}
-	return math.Abs(f.latest-f.above.sum/float64(f.above.count)) < f.latest*exactly
+	return f.above.count >= manyNumbers && f.endsNearMean(exactly)
+}
+
+func (f *totalFinder) endsNearMean(tolerance float64) bool {
+	return f.latest < f.above.largest && math.Abs(f.latest-f.above.sum/float64(f.above.count)) < f.latest*tolerance
+}
+
+func namesMean(label string) bool {
+	return hasWord(label, "average", "avg", "mean", "mittelwert", "durchschnitt", "moyenne", "promedio", "gemiddelde")
 }
 
 // amountColumns returns the columns whose numbers someone may add up. It returns none if each row
@@ -213,7 +220,7 @@ func (t *tableReader) warnOfTotals() {
 	amounts := t.amountColumns()
 	isSuspect := func(c *column) bool {
 		f := &c.totals
-		return f.hasSums() || f.startsWithSum() || f.endsWithSum() || f.endsWithMean()
+		return f.hasSums() || f.startsWithSum() || f.endsWithSum() || f.endsWithMean() || (t.endsWithMeanLabel && f.endsNearMean(loosely))
 	}
 	if !slices.ContainsFunc(amounts, isSuspect) && (t.sheet == nil || !t.sheet.HasSummaries()) {
 		return
@@ -305,7 +312,7 @@ func (t *tableReader) finalTotalIn(row []cell, amounts []*column) (at cell, reas
 			hasOthers = true
 		case f.endsWithSum() && f.above.nonZero >= manyNumbers:
 			return c.in(row), isSum
-		case f.endsWithMean() && hasManyDigits(c.in(row).Text):
+		case f.endsWithMean() && hasManyDigits(c.in(row).Text), t.endsWithMeanLabel && f.endsNearMean(loosely):
 			return c.in(row), "it is the mean of the rows above it"
 		case f.above.addsUpTo(x, exactly):
 			at, reason = c.in(row), isSum

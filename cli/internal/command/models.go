@@ -166,7 +166,7 @@ func describeParam(b *strings.Builder, p scenario.ParamDoc, indent string, colum
 	if len(p.Units) > 0 {
 		facts = append(facts, "units "+strings.Join(p.Units, " "))
 		if column {
-			facts = append(facts, "a number without a unit is in "+p.Unit)
+			facts = append(facts, "the unit may stand in the heading")
 		}
 	}
 	if p.Allowed != "" {

@@ -46,7 +46,7 @@ func TestValidateShowsTheWarningsOfSetup(t *testing.T) {
 
 func TestModelsSaysWhenInputIsUsed(t *testing.T) {
 	text := strings.Join(strings.Fields(simnode(t.Context(), "models", "queue").stdout), " ")
-	for _, want := range []string{"not used if params.stations is given", "a number without a unit is in s"} {
+	for _, want := range []string{"not used if params.stations is given", "the unit may stand in the heading"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("%q is missing in %s", want, text)
 		}
