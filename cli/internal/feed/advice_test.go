@@ -19,7 +19,9 @@ func TestTimesAreReadAsInATableOfInputs(t *testing.T) {
 		const scenario = "start: 2020-06-30 08:00\nend: 91 min\n"
 		x := newTrial(t, scenario).start(0)
 		table := newTrial(t, scenario+"inputs: in.csv")
-		table.write("in.csv", strings.Replace(strings.ReplaceAll(text, "\n", ",log\n"), "log", "entity", 1))
+		// A table refuses the times of which a feed only says how it reads them.
+		plain := strings.Replace(text, "\n1:30,2\n90,3", "\n1h30m,2\n90 s,3", 1)
+		table.write("in.csv", strings.Replace(strings.ReplaceAll(plain, "\n", ",log\n"), "log", "entity", 1))
 		table.o.Participants = nil
 		_, got := x.play(x.open(x.write("lines", text), nil))()
 		if want := table.start(0).heard(); len(want) == 0 || fmt.Sprint(got) != fmt.Sprint(want) {

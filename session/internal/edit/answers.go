@@ -19,7 +19,7 @@ type SavedFile struct {
 	ID     string `json:"id"`
 	Name   string `json:"name"`
 	Exists bool   `json:"exists"`
-	// Text has the line ends of the file. The server keeps its encoding.
+	// Text has the line ends of the file.
 	Text     string `json:"text"`
 	Revision string `json:"revision"`
 	// Inputs changes, and ends the wait, when an included file or a table changes.
