@@ -31,7 +31,7 @@ func TestTypedCountsFitLikeCleanOnes(t *testing.T) {
 		{", times: clock", "start,end,count|07:00,08:00,720", ""},
 		{", times: clock", "start,count|07:15,180|07:30,180", ""},
 		{", sample: 0.5", "count (veh/h)|720", ""},
-		{"", "start,end,count|01:00,02:00,720", "times: clock"},
+		{"", "start,end,count|1 h,2 h,720", ""},
 		{"", "date,time,count|2019-05-05,7-8,720", "days of the counts are not used"},
 		{"", "direction,count|N,720", "no link there runs"},
 		{", interval: 15 min", "time,count|7-8,720|07:05-07:10,5", "do not fill intervals"},
@@ -56,6 +56,7 @@ func TestTypedCountsFitLikeCleanOnes(t *testing.T) {
 		})
 	}
 	tuesday(t, "counts: c.csv", "name,direction,count\nHigh Street,inbound,5").Refused("is not understood")
+	tuesday(t, "counts: c.csv", "name,start,end,count\nHigh Street,01:00,02:00,720").Refused("times: clock")
 	tuesday(t, "counts: c.csv", "name,count (km)\nHigh Street,5").Refused(`unknown unit "km"`)
 }
 
