@@ -203,10 +203,11 @@ func TestTimesThatATableWouldMisreadAreNamed(t *testing.T) {
 		"start: 2025-01-01\ntables: {t: {repeat: 1 week, rows: {Mon: 1, 5 d: 2}}}": `"5 d" is not a valid time of the week`,
 		"start: 2025-01-01\ntables: {t: {repeat: 1 week, rows: {2025-01-06: 1}}}":  "a day such as Mon",
 		"tables: {t: {rows: {Mon: 1}}}":                                            "repeat: 1 week",
-		"tables: {t: {repeat: 1 d, file: t.csv, columns: {a: time, b: number}}}":   `write "a: h"`,
 	} {
-		scenarioOf(t, computing(sections, "observe(x, t(now))"), "t.csv", "a,b\n0,2\n18,3\n").Refused(want)
+		scenarioOf(t, computing(sections, "observe(x, t(now))")).Refused(want)
 	}
+	const daily = "tables: {t: {repeat: 1 d, file: t.csv, columns: {a: time, b: number}}}"
+	scenarioOf(t, computing(daily, "observe(x, t(now))"), "t.csv", "a,b\n0,2\n18,3\n").Refused(`write "a: h"`, "has no unit")
 	for source, isRefused := range map[string]bool{
 		`rows: {"0:00": 1, "6:00": 2}`: true, "file: t.csv, columns: {a: time, b: number}": true,
 		"rows: {0 h: 1, 6 h: 2}": false, `repeat: 1 d, rows: {"6:00": 2}`: false,

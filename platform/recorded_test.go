@@ -137,7 +137,7 @@ func TestMistakesWithTracksHaveARemedy(t *testing.T) {
 		{"template: ship, tracks: t.csv", "boat,time,lat,lon\na,0,1,2", "may also be called mmsi"},
 		{"template: ship, tracks: t.csv", "id,time,lon\na,0,2", `no column "lat"`},
 		{"template: ship, tracks: t.csv", "id,time,lat,lon\na,0,-122,37", "t.csv:2:1: platforms[0].tracks.lon: -122 is not a latitude"},
-		{"template: ship, tracks: t.csv", "id,time,lat,lon\na,7200,1,2", "no track has a position between the start and the end"},
+		{"template: ship, tracks: t.csv", "id,time,lat,lon\na,7200 s,1,2", "no track has a position between the start and the end"},
 		{"template: ship, tracks: t.geojson", table, "not GeoJSON, GPX"},
 	} {
 		platformtest.New(t, dataModel(mover), "end: 1 h\nspace: {kind: earth}\ntemplates: {ship: {}, boat: {parts: {move: oars}}}\nplatforms: [{"+c.entry+"}]",

@@ -70,7 +70,9 @@ func (l *loader) load(data []byte) error {
 		l.run()
 		findings := l.scenario.warnings
 		if l.count > 0 {
-			findings = l.warnings // A misread table may be why the setup has failed.
+			// A misread table may be why the setup has failed. Other findings may follow from the failure.
+			isOfYAML := func(p Problem) bool { return p.File == l.file || isYAML(p.File) }
+			findings = slices.DeleteFunc(slices.Clone(l.warnings), isOfYAML)
 		}
 		l.refuse(findings, l.scenario.Program)
 		l.noteDefaults()

@@ -56,7 +56,7 @@ func TestTypedCountsFitLikeCleanOnes(t *testing.T) {
 		})
 	}
 	tuesday(t, "counts: c.csv", "name,direction,count\nHigh Street,inbound,5").Refused("is not understood")
-	tuesday(t, "counts: c.csv", "name,start,end,count\nHigh Street,01:00,02:00,720").Refused("times: clock")
+	tuesday(t, "counts: c.csv", "name,start,end,count\nHigh Street,01:00,02:00,720").Refused("times: clock", "times: clock")
 	tuesday(t, "counts: c.csv", "name,count (km)\nHigh Street,5").Refused(`unknown unit "km"`)
 }
 
