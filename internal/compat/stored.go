@@ -31,11 +31,11 @@ type Stored struct {
 type Action int
 
 const (
-	// Continue goes on with the same digest, since no correction of simnode can affect the work.
+	// Continue resumes with the same digest, since no correction of simnode can affect the work.
 	Continue Action = iota
 	// Repeat computes the work again under ruleset.Spared, and keeps its old results beside the new.
 	Repeat
-	// ContinueMixed goes on from the checkpoint under today's rules, and says so.
+	// ContinueMixed resumes from the checkpoint under today's rules, and says so.
 	ContinueMixed
 )
 

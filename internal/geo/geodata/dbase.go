@@ -136,7 +136,7 @@ type codePage struct {
 	// named is set if the .cpg file names the code page. The table's own header is often wrong.
 	named bool
 	// guessed is set once a text has been read as Windows-1252 for want of a code page. Only
-	// stored work may go on with such a text.
+	// stored work may be resumed with such a text.
 	guessed bool
 }
 

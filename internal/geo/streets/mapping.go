@@ -24,7 +24,7 @@ type renaming struct{ property, tag, unit string }
 // replacement gives a meaning to one value. key is a tag, or the property that stands for one.
 type replacement struct{ key, value, meaning string }
 
-// mappableTags returns the tags that a property can stand for. A tag may go on after a colon, as
+// mappableTags returns the tags that a property can stand for. A tag may continue after a colon, as
 // lanes:forward does.
 func mappableTags() []string {
 	return []string{"oneway", "maxspeed", "lanes", "capacity", "highway", "name", "ref", "junction",
