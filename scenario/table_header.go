@@ -214,7 +214,7 @@ func (t *tableReader) readHeader(start csvtext.Scanner) bool {
 		if c.osmSpeed = c.at >= 0 && t.header[c.at].Text == "maxspeed" && slices.Contains(c.also, "maxspeed"); c.osmSpeed && c.unit == "" {
 			c.unit = "km/h"
 		}
-		c.unitAssumed = c.unit == "" && c.tag.Get("declared") != "yes" && !c.impliesUnit()
+		c.unitAssumed = c.unit == "" && c.tag.Get("declared") != "yes" && !c.impliesUnit() && !t.isOSMnxLength(c)
 		if c.at < 0 && isMappingSound && !t.ofPoints && c.tag.Get("rare") != "yes" {
 			t.checkAbsent(c)
 		}
@@ -232,6 +232,13 @@ func (t *tableReader) readHeader(start csvtext.Scanner) bool {
 		}
 	}
 	return t.problemCount == 0
+}
+
+// isOSMnxLength reports whether c holds the lengths of edges from u to v, which osmnx writes in
+// metres.
+func (t *tableReader) isOSMnxLength(c *column) bool {
+	isEdges := t.headingIndex("u") >= 0 && t.headingIndex("v") >= 0
+	return isEdges && c.name == "length" && c.at == t.headingIndex("length") && c.measure.Name == "m"
 }
 
 // isColumnWithCommas reports whether the table is one column of numbers with commas in them. Such a

@@ -12,7 +12,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-const triangle = "u,v,oneway,length (m)\na,b,False,150\nb,c,False,150\nc,a,False,150\n"
+const triangle = "u,v,oneway,length\na,b,False,150\nb,c,False,150\nc,a,False,150\n"
 
 // messages returns the warnings and notes, or the error, of a scenario.
 func messages(set ...string) string {

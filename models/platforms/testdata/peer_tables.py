@@ -122,7 +122,10 @@ def write_plain(path: Path, columns: list[Column], origin: datetime) -> None:
             return f"{value // timedelta(milliseconds=1)} ms"
         return f"{value * column.factor:e}" if isinstance(value, Decimal) else value
 
-    write_csv(path, [[c.name, *(cell(v, c) for v in c.values)] for c in columns])
+    headings = {"reach": "reach (m)", "pace": "pace (m/s)"}
+    write_csv(
+        path, [[headings.get(c.name, c.name), *(cell(v, c) for v in c.values)] for c in columns]
+    )
 
 
 def write_csv(path: Path, columns: list[list[Any]]) -> None:

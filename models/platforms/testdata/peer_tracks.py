@@ -31,6 +31,7 @@ templates:
           observe(alt, position.alt); observe(pace, sog)
 platforms: [{{template: craft, tracks: {file}}}]
 """
+UNITS = "mappings: {{{file}: {{headings: {{ele: alt (m), SOG: sog (m/s)}}}}}}\n"
 
 
 def draw_reports(rng):
@@ -136,7 +137,8 @@ def scenario(seed, folder):
         form, file = rng.choice([with_pandas, with_gdal])(rng, folder, reports, zone)
         outcome = expected(reports, is_gpx=form == "gdal-gpx")
     path = folder / "s.yaml"
-    path.write_text(SCENARIO.format(start=START.tz_convert(zone).isoformat(), file=file))
+    text = SCENARIO if form == "gdal-gpx" else SCENARIO + UNITS
+    path.write_text(text.format(start=START.tz_convert(zone).isoformat(), file=file))
     return {"name": f"{seed}-{form}", "path": str(path)} | outcome
 
 
