@@ -324,7 +324,7 @@ func TestFlawsOfADistributionNetworkAreNamed(t *testing.T) {
 // breaker, and a tie joins each to the next.
 func chainOfFeeders(t testing.TB, feeders int) []string {
 	buses := []byte("name,customers,load_kW\nB2,0,0\nbar,0,0\n")
-	lines := []byte("name,from,to,length_km,transformer,device\nin,B2,bar,,,breaker\n")
+	lines := []byte("name,from,to,length_km,transformer,device\nin,B2,bar,0,,breaker\n")
 	for f := range feeders {
 		from, device := "bar", "breaker"
 		for i := range 50 {
