@@ -41,6 +41,8 @@ func (w *writer) beginAnalyses(ctx context.Context, dir string) (err error) {
 			return err
 		}
 		w.analyses = append(w.analyses, c)
+	} else if err := w.addScreener(ctx); err != nil {
+		return err
 	}
 	if len(w.Sweep.OverTime) > 0 {
 		b, err := w.newBandWriter(dir)

@@ -1,7 +1,6 @@
 package sweep
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -13,14 +12,7 @@ import (
 	"github.com/simnode/simnode/record"
 )
 
-const (
-	compareFile = "compare.csv"
-	// maxLeaders is how many of the lowest, and of the highest, points every point is tested against.
-	// Testing against all would take the square of their number, and fewer only keep more candidates.
-	maxLeaders = 2
-	// maxCandidates is how many candidates a summary lists.
-	maxCandidates = 100
-)
+const compareFile = "compare.csv"
 
 // Comparison says how the points were compared. Each Output has its own Difference.
 type Comparison struct {
@@ -36,26 +28,6 @@ type Comparison struct {
 	Best map[string]*Best `json:"best"`
 	// Flows compares the traffic of links at the first 8 other points, if the model has any.
 	Flows []FlowComparison `json:"flows,omitempty"`
-}
-
-// Best holds the points that may have the lowest true mean of an output, and the highest. Each set
-// contains that point with at least the confidence of the sweep.
-type Best struct {
-	Lowest  Candidates `json:"lowest"`
-	Highest Candidates `json:"highest"`
-}
-
-// Candidates is a set of points.
-type Candidates struct {
-	Count int `json:"count"`
-	// Points has the numbers of the first 100.
-	Points []int `json:"points"`
-}
-
-func (c *Candidates) add(point int) {
-	if c.Count++; c.Count <= maxCandidates {
-		c.Points = append(c.Points, point)
-	}
 }
 
 // Difference is the mean of an output at a point less that at the baseline. N counts the runs of
@@ -90,14 +62,9 @@ func (d *Difference) verdict() string {
 
 // comparer is the analysis of sweep.baseline.
 type comparer struct {
-	*writer
+	*screener
 	*Comparison
-	table   *record.Table
-	current observations
-	// rivals has, by output, the points against which screen tests each candidate.
-	rivals map[string][]int
-	// known has the observations of the rivals and of the baseline, by point.
-	known map[int]observations
+	table *record.Table
 	// unmatched counts the points with a difference that leaves out runs of either side.
 	unmatched int
 	// unmatchedOutputs holds the outputs that have such a difference.
@@ -107,19 +74,16 @@ type comparer struct {
 }
 
 func (w *writer) newComparer(ctx context.Context, dir string) (_ *comparer, err error) {
-	s, outputs := w.Sweep, w.summary.Outputs
-	c := &comparer{writer: w, current: s.newObservations(outputs), Comparison: &Comparison{
-		Baseline: *s.Baseline, Paired: s.Common, Comparisons: s.comparisons(),
-		Best: map[string]*Best{},
+	s := w.Sweep
+	screener, err := w.newScreener(ctx, w.summary.Outputs)
+	if err != nil {
+		return nil, err
+	}
+	c := &comparer{screener: screener, Comparison: &Comparison{
+		Baseline: *s.Baseline, Paired: s.Common, Comparisons: s.comparisons(), Best: screener.best,
 	}}
 	c.Label = s.label(c.Baseline)
 	c.unmatchedOutputs = map[string]bool{}
-	for _, name := range outputs {
-		c.Best[name] = &Best{Candidates{Points: []int{}}, Candidates{Points: []int{}}}
-	}
-	if err := c.findRivals(ctx); err != nil {
-		return nil, err
-	}
 	if err := c.countBaselineWarnings(ctx); err != nil {
 		return nil, err
 	}
@@ -149,57 +113,6 @@ func (c *comparer) countBaselineWarnings(ctx context.Context) error {
 		return nil
 	})
 }
-
-// read returns the observations of some outputs at a point.
-func (c *comparer) read(ctx context.Context, point int, outputs []string) (observations, error) {
-	all := c.Sweep.newObservations(outputs)
-	return all, c.eachRow(ctx, point, int(c.counts[point]), func(r Row) error {
-		c.Sweep.observe(all, r)
-		return nil
-	})
-}
-
-// findRivals reads all rows to find the leaders of each output, and keeps their observations and
-// those of the baseline.
-func (c *comparer) findRivals(ctx context.Context) (err error) {
-	type leader struct {
-		point int
-		mean  float64
-	}
-	leaders := map[string][]leader{}
-	for _, p := range c.summary.Points {
-		all, err := c.read(ctx, p.Point, c.summary.Outputs)
-		if err != nil {
-			return err
-		}
-		for name, o := range all {
-			if o.units.N < 2 {
-				continue
-			}
-			list := append(leaders[name], leader{p.Point, o.units.Mean})
-			slices.SortStableFunc(list, func(a, b leader) int { return cmp.Compare(a.mean, b.mean) })
-			if len(list) > 2*maxLeaders {
-				list = slices.Delete(list, maxLeaders, maxLeaders+1)
-			}
-			leaders[name] = list
-		}
-	}
-	c.rivals, c.known = map[string][]int{}, map[int]observations{}
-	needed := map[int][]string{}
-	for _, name := range c.summary.Outputs {
-		for _, l := range append(leaders[name], leader{point: c.Baseline}) {
-			c.rivals[name], needed[l.point] = append(c.rivals[name], l.point), append(needed[l.point], name)
-		}
-	}
-	for _, point := range slices.Sorted(maps.Keys(needed)) {
-		if c.known[point], err = c.read(ctx, point, needed[point]); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (c *comparer) addRow(r Row) { c.Sweep.observe(c.current, r) }
 
 // comparisons returns the value of Comparison.Comparisons.
 func (s *Sweep) comparisons() int { return max(s.Template.Points-1, 1) }
@@ -252,38 +165,13 @@ func (c *comparer) addPoint(_ context.Context, p *Point) error {
 	return nil
 }
 
-// screen keeps a point as a candidate for the best unless a rival beats it in a one-sided test
-// (Nelson, Swann, Goldsman and Song 2001). Each test has the error probability Sweep.risk, since
-// the true best could lose any of the comparisons by chance. A rival must win by more than the sum
-// of the two points' margins.
-func (c *comparer) screen(name string, point int, o *Output) {
-	lowest, highest := o.N > 0, o.N > 0
-	oneSided := 1 - fp.Unfused(2*c.Sweep.risk())
-	for _, rival := range c.rivals[name] {
-		if rival != point && (lowest || highest) {
-			own, other := c.current[name], c.known[rival][name]
-			ends := c.Sweep.contrast(own, other).interval(oneSided)
-			margin := Number(own.margins.size.Mean + other.margins.size.Mean)
-			lowest, highest = lowest && !(ends[0] > margin), highest && !(ends[1] < -margin)
-		}
-	}
-	o.MayBeLowest = lowest
-	if lowest {
-		c.Best[name].Lowest.add(point)
-	}
-	o.MayBeHighest = highest
-	if highest {
-		c.Best[name].Highest.add(point)
-	}
-}
-
-func (c *comparer) finish(context.Context, string) error {
+func (c *comparer) finish(ctx context.Context, dir string) error {
 	s := c.summary
 	s.Comparison = c.Comparison
 	if !slices.ContainsFunc(s.Points, func(p Point) bool { return p.Point == c.Baseline && p.N > 0 }) {
 		s.AddWarnings(warning.Markf(warning.FailedRuns, "sweep.baseline",
-			"the baseline, point %d, has no successful run, "+
-				"so there are no differences from it", c.Baseline))
+			"the baseline, %s, has no successful run, "+
+				"so there are no differences from it", c.Label))
 	}
 	if c.unmatched > 0 {
 		s.AddWarnings(warning.Markf(warning.NotFinite, "sweep.baseline",
@@ -291,5 +179,5 @@ func (c *comparer) finish(context.Context, string) error {
 				"with the baseline's; the differences in %s exclude them, and so do not equal the differences of the means",
 			c.unmatched, c.Comparisons, wording.Some(slices.Sorted(maps.Keys(c.unmatchedOutputs)))))
 	}
-	return nil
+	return c.screener.finish(ctx, dir)
 }

@@ -1,9 +1,7 @@
 package sweep
 
 import (
-	"cmp"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -13,7 +11,7 @@ import (
 
 // title names the baseline.
 func (c *Comparison) title() string {
-	return fmt.Sprintf("Differences from point %d (%s)", c.Baseline, longLabel(c.Label))
+	return "Differences from " + longLabel(c.Label)
 }
 
 // method says how to read the differences.
@@ -88,29 +86,23 @@ func (s *Summary) candidates(outputs []string) finding {
 	return f
 }
 
-// setText names a few points by their settings, and more by their numbers.
+// setText names a few points, and counts the others.
 func (s *Summary) setText(c Candidates) string {
-	const maxLabels, maxNumbers = 3, 10
-	if c.Count == len(s.Points) && c.Count > 1 {
+	const maxLabels = 3
+	switch {
+	case c.Count == 0:
+		return "-"
+	case c.Count == len(s.Points) && c.Count > 1:
 		return "any point"
 	}
-	var labels, numbers []string
-	for _, p := range s.Points[:min(len(s.Points), maxLines)] { // a brief summary has their Params
-		if slices.Contains(c.Points, p.Point) && len(p.Params) <= 2 {
-			labels = append(labels, longLabel(p.Label()))
-		}
+	var labels []string
+	for _, point := range c.Points[:min(len(c.Points), maxLabels)] {
+		labels = append(labels, s.labelOf(point))
 	}
-	if len(labels) == c.Count && c.Count <= maxLabels {
-		return cmp.Or(strings.Join(labels, " or "), "-")
+	if more := c.Count - len(labels); more > 0 {
+		labels = append(labels, fmt.Sprintf("%d more in %s", more, compareFile))
 	}
-	for _, point := range c.Points[:min(len(c.Points), maxNumbers)] {
-		numbers = append(numbers, strconv.Itoa(point))
-	}
-	text := "point " + strings.Join(numbers, ", ")
-	if more := c.Count - len(numbers); more > 0 {
-		text += fmt.Sprintf(" and %d more in %s", more, compareFile)
-	}
-	return text
+	return strings.Join(labels, " or ")
 }
 
 // comparison shows the differences of the section's output.
@@ -118,7 +110,7 @@ func (s *section) comparison() finding {
 	rows := spread(s.Rows, pageBoxes)
 	f := finding{
 		Title: s.Comparison.title(), Text: s.Comparison.method(),
-		Columns: append([]string{"Point", "At"}, s.differenceColumns()...),
+		Columns: append([]string{"Alternative"}, s.differenceColumns()...),
 	}
 	if suffix := s.differenceSuffix(s.Name); suffix != "" {
 		f.Text += " Differences are in" + suffix + "."
@@ -126,20 +118,16 @@ func (s *section) comparison() finding {
 	if len(rows) < len(s.Points) {
 		f.Text += " " + s.share(len(rows)) + " All are in " + compareFile + "."
 	}
-	x := report.Axis{Label: "point"}
+	x := s.axisOf(rows)
 	marks := map[string][]report.Mark{}
 	for i, r := range rows {
-		x.Names = append(x.Names, strconv.Itoa(r.Point))
-		if len(s.Varied) == 1 && len(rows) <= pageBoxes/2 {
-			x.Label, x.Names[i] = s.Varied[0].Name, s.Varied[0].text(r.Index)
-		}
 		d := s.at(r.Index).Difference
 		if d == nil {
 			marks["baseline"] = []report.Mark{{X: float64(i)}}
 			continue
 		}
-		at := []string{strconv.Itoa(r.Point), settings(r.Index, s.Varied)}
-		f.Rows = append(f.Rows, append(at, s.differenceCells(r.Point, d)...))
+		cells := s.differenceCells(s.Points[r.Index].Point, d)
+		f.Rows = append(f.Rows, append([]string{r.Where}, cells...))
 		joint := Estimate{Mean: d.Mean, Interval: d.Joint}
 		verdict := d.verdict()
 		if d.Margin.isWithin() {

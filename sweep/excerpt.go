@@ -16,8 +16,7 @@ type excerpt struct {
 	// extremes has, by output, the first points with the lowest mean, the highest mean and the
 	// highest value.
 	extremes map[string]*[3]extreme
-	// ranked has, by output, the points at both ends of a ranking, from the highest mean to the lowest.
-	// It is nil unless the sweep lists its points.
+	// ranked has, by output, the points at both ends of its range, from the lowest mean to the highest.
 	ranked map[string][]extreme
 }
 
@@ -28,14 +27,17 @@ type extreme struct {
 }
 
 // newExcerpt returns the excerpt for a summary, whose points need to have only their Values set.
-func newExcerpt(s *Summary) *excerpt {
+// baseline may be nil.
+func newExcerpt(s *Summary, baseline *int) *excerpt {
 	e := &excerpt{shown: map[int]bool{}, points: len(s.Points), extremes: map[string]*[3]extreme{}}
-	if s.listsValues() {
-		e.ranked = map[string][]extreme{}
-	}
+	e.ranked = map[string][]extreme{}
 	shown := s.sample()
 	for _, f := range s.varied() {
 		shown = append(shown, slices.Concat(f.curves...)...)
+	}
+	if baseline != nil {
+		index, _ := s.indexOf(*baseline)
+		shown = append(shown, index)
 	}
 	for _, i := range shown {
 		e.shown[i] = true
@@ -70,15 +72,15 @@ func (e *excerpt) trim(index int, p Point) Point {
 	return p
 }
 
-// rank adds a point to the ranking by an output, and keeps only the rankedEnds highest and lowest.
+// rank adds a point to the ranking by an output, and keeps only the mostAtEnd highest and lowest.
 func (e *excerpt) rank(name string, x extreme) {
-	if e.ranked == nil || !finite(float64(x.score)) {
+	if !finite(float64(x.score)) {
 		return
 	}
 	list := append(e.ranked[name], x)
-	slices.SortStableFunc(list, func(a, b extreme) int { return cmp.Compare(b.score, a.score) })
-	if len(list) > 2*rankedEnds {
-		list = slices.Delete(list, rankedEnds, rankedEnds+1)
+	slices.SortStableFunc(list, func(a, b extreme) int { return cmp.Compare(a.score, b.score) })
+	if len(list) > 2*mostAtEnd {
+		list = slices.Delete(list, mostAtEnd, mostAtEnd+1)
 	}
 	e.ranked[name] = list
 }

@@ -232,7 +232,7 @@ func (w *fitWriter) observedCharts(p fitPoint) (charts []report.Chart) {
 
 func (f *Fitted) finding() finding {
 	shown := finding{Title: "Best fit", Columns: []string{"Parameter", "Value"},
-		Text: fmt.Sprintf("The %s after %d rounds is %.6g, at point %d. Run it with: %s", f.Goal, f.Rounds, f.Objective, f.Point, f.Command)}
+		Text: fmt.Sprintf("The %s after %d rounds is %.6g. Run it with: %s", f.Goal, f.Rounds, f.Objective, f.Command)}
 	for _, path := range slices.Sorted(maps.Keys(f.Params)) {
 		shown.Rows = append(shown.Rows, []string{withoutParams(path), fmt.Sprint(f.Params[path])})
 	}

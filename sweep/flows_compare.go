@@ -175,7 +175,7 @@ func (c *flowComparer) load(
 	if base != nil && base.keys == flows.keys && base.network.Flows().Changes == nil {
 		linked = &linkedFlows{flows, base.program, base.network, base.links}
 	} else if linked, err = c.Sweep.setUpLinks(flows, network, 0); err != nil {
-		c.warnf("the map of %s omits point %d: %v", network, point, err)
+		c.warnf("the map of %s omits %s: %v", network, c.Sweep.label(point), err)
 		return nil, nil
 	}
 	if linked.network.Flows().Margins != nil {
@@ -189,14 +189,15 @@ func (c *flowComparer) warnOfMargins(p *pointFlows, network string) {
 	if p.unbounded < len(p.runs) {
 		return
 	}
-	subject := fmt.Sprintf("%s at point %d", network, p.point)
+	label := c.Sweep.label(p.point)
+	subject := network + " with " + label
 	text := warning.Markf(warning.IncompleteOutput, subject,
-		"the runs of point %d are from an earlier program, so no verdict on %s allows for their "+
-			"remaining gaps: repeat them with sweep --fresh", p.point, network)
+		"the runs with %s are from an earlier program, so no verdict on %s allows for their "+
+			"remaining gaps: repeat them with sweep --fresh", label, network)
 	if p.runs[0].margin != nil {
 		text = warning.Markf(warning.IncompleteOutput, subject,
-			"the runs of point %d had no room for the margins of the links of %s, so the map does not "+
-				"allow for their remaining gaps: name the streets that matter under flows", p.point, network)
+			"the runs with %s had no room for the margins of the links of %s, so the map does not "+
+				"allow for their remaining gaps: name the streets that matter under flows", label, network)
 	}
 	c.notes = append(c.notes, text)
 }
@@ -206,15 +207,15 @@ func (c *flowComparer) warnOfGaps(p *pointFlows, network string) {
 	if len(p.runs) == 0 {
 		effect = "is omitted"
 	}
-	const opening = "%d of %d runs of point %d did not store the traffic of their links, so the " +
+	const opening = "%d of %d runs with %s did not store the traffic of their links, so the " +
 		"map of %s %s: "
 	if p.unkept > 0 {
 		c.warnf(opening+"if they are from an earlier program or a larger design, "+
-			"repeat them with sweep --fresh", p.unkept, p.succeeded, p.point, network, effect)
+			"repeat them with sweep --fresh", p.unkept, p.succeeded, c.Sweep.label(p.point), network, effect)
 	}
 	if p.tooLarge > 0 {
 		c.warnf(opening+"a run stores at most %d kB, and a sweep %s links × points × runs; "+
-			"use a smaller network or fewer points", p.tooLarge, p.succeeded, p.point, network,
+			"use a smaller network or fewer points", p.tooLarge, p.succeeded, c.Sweep.label(p.point), network,
 			effect, maxFlowBytes/1000, summary.Group(maxFlowValues))
 	}
 }
@@ -316,9 +317,9 @@ func (c *flowComparer) comparePoint(here, base *linkedFlows) ([]mapdraw.Differen
 		}
 	}
 	if added, removed := len(pairs)-len(base.links), len(pairs)-len(here.links); added+removed > 0 {
-		c.warnf("at point %d, %s lacks %d of the baseline's links and has %d others; "+
+		c.warnf("with %s, %s lacks %d of the baseline's links and has %d others; "+
 			"a missing link counts as empty, even if its street is merely divided differently",
-			here.point, result.Network, removed, added)
+			c.Sweep.label(here.point), result.Network, removed, added)
 	}
 	result.Gains = leadingStreets(listed, 1)
 	result.Losses = leadingStreets(listed, -1)

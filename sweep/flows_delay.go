@@ -164,16 +164,15 @@ func (s *Summary) delays() (list []finding) {
 func (s *Summary) delay(c FlowComparison) finding {
 	d := c.Delay
 	decisive := cmp.Or(d.Joint, d.PerTrip.Interval) // The summaries of earlier releases have no Joint.
-	verdict := "Trip times do not differ clearly from those at"
+	verdict := "Trip times do not differ clearly from those with"
 	if decisive[0] > 0 {
-		verdict = "Trips take longer than at"
+		verdict = "Trips take longer than with"
 	} else if decisive[1] < 0 {
-		verdict = "Trips take less time than at"
+		verdict = "Trips take less time than with"
 	}
 	f := finding{
-		Title: fmt.Sprintf("Delay on %s at point %d (%s)",
-			report.Label(c.Network), c.Point, report.Label(c.Label)),
-		Text: fmt.Sprintf("%s point %d (%s)%s%s.%s", verdict, s.Comparison.Baseline,
+		Title: fmt.Sprintf("Delay on %s with %s", report.Label(c.Network), report.Label(c.Label)),
+		Text: fmt.Sprintf("%s %s%s%s.%s", verdict,
 			report.Label(s.Comparison.Label), s.caveat(c.Point, s.Comparison.Baseline),
 			d.Margin.markIn(" s per trip"), d.Margin.remedy()),
 		Columns: []string{"Delay", "Trips", "Mean [" + s.level() + " interval]"},

@@ -13,8 +13,8 @@ import (
 // addMap gives a comparison its map, if the page has room for the map.
 func (c *flowComparer) addMap(to *FlowComparison, m report.Map) {
 	if len(m.SVG) > c.room {
-		c.warnf("the map of %s at point %d is omitted to keep the report small; %s lists its links",
-			to.Network, to.Point, linksMapFile)
+		c.warnf("the map of %s with %s is omitted to keep the report small; %s lists its links",
+			to.Network, longLabel(to.Label), linksMapFile)
 		return
 	}
 	c.room -= len(m.SVG)
@@ -32,9 +32,9 @@ func (c *flowComparer) addMap(to *FlowComparison, m report.Map) {
 func (s *Summary) flowFindings(streets int) (list []finding) {
 	for _, c := range s.flows() {
 		f := s.streets(c, streets)
-		f.Title = fmt.Sprintf("Traffic on %s at point %d (%s)", longLabel(c.Network), c.Point, longLabel(c.Label))
+		f.Title = fmt.Sprintf("Traffic on %s with %s", longLabel(c.Network), longLabel(c.Label))
 		baseline := s.Comparison.Baseline
-		f.Text = s.flowText(c, fmt.Sprint("point ", baseline), s.caveat(c.Point, baseline))
+		f.Text = s.flowText(c, longLabel(s.Comparison.Label), s.caveat(c.Point, baseline))
 		list = append(list, f)
 	}
 	return list
@@ -44,7 +44,7 @@ func (s *Summary) flowFindings(streets int) (list []finding) {
 func (p *page) maps() (list []finding) {
 	for _, c := range p.flows() {
 		f := p.streets(c, maxStreets)
-		f.Title = "Traffic on " + longLabel(c.Network) + " with " + p.whereIs(c.Point)
+		f.Title = "Traffic on " + longLabel(c.Network) + " with " + p.WhereIs(c.Point)
 		caveat := ""
 		if p.warnedRuns(c.Point, p.Comparison.Baseline) != "" {
 			caveat = ", but with warnings"
@@ -98,7 +98,7 @@ func (s *Summary) flowText(c FlowComparison, baseline, caveat string) string {
 }
 
 // delayTable returns one table with the delays of all comparisons, or nil if there are none. It has
-// no verdicts, since the ranking shows those.
+// no verdicts, since the table of decision shows those.
 func (p *page) delayTable() []finding {
 	f := finding{
 		Title: "Delay of trips",
@@ -127,7 +127,7 @@ func (p *page) delayTable() []finding {
 			total = d.text(d.Trips / 3600)
 		}
 		f.Rows = append(f.Rows, []string{
-			p.whereIs(c.Point), longLabel(c.Network), trips, d.text(1), wholeNumber(d.Affected), perAffected, total,
+			p.WhereIs(c.Point), longLabel(c.Network), trips, d.text(1), wholeNumber(d.Affected), perAffected, total,
 		})
 	}
 	if f.Rows == nil {

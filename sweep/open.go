@@ -3,6 +3,7 @@ package sweep
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/simnode/simnode/replicate"
 	"github.com/simnode/simnode/usage"
@@ -73,6 +74,33 @@ func (*opener) finish(context.Context, string) error   { return nil }
 
 // Opener is nil if no run can be viewed.
 func (p *page) Opener() *opener { return p.opener }
+
+// alternative is an entry of the menu in which the reader chooses a run to view.
+type alternative struct {
+	Point int
+	Name  string
+}
+
+// Alternatives returns the points that the page's tables and links mention. It needs an opener.
+func (p *page) Alternatives() (list []alternative) {
+	var numbers []int
+	for _, index := range p.sample {
+		numbers = append(numbers, p.Points[index].Point)
+	}
+	for _, row := range p.Decision.Rows {
+		numbers = append(numbers, row.Point)
+	}
+	for _, runs := range p.opener.extremes {
+		if runs != nil {
+			numbers = append(numbers, runs[0].Point, runs[1].Point)
+		}
+	}
+	slices.Sort(numbers)
+	for _, number := range slices.Compact(numbers) {
+		list = append(list, alternative{number, longLabel(p.WhereIs(number))})
+	}
+	return list
+}
 
 // Extremes returns the runs with the lowest and the highest value of the output, if they differ.
 func (s *section) Extremes() []notableRun {

@@ -49,10 +49,11 @@ type page struct {
 	Varied   []factor
 	// Found and OverTime follow the plots of the answers.
 	Found, OverTime []template.HTML
-	// Traffic has the delays and the maps of roads, and Details further tables about the points.
-	// Both are folded.
-	Traffic, Details []template.HTML
-	// answerNames are the outputs with which the page opens.
+	// Traffic has the delays and the maps of roads, which are folded.
+	Traffic []template.HTML
+	// HasNames is set if a table of points has named the alternatives.
+	HasNames bool
+	// answerNames are the outputs that have cards, or plots at the top of the page.
 	answerNames []string
 	// factors has, by output, the number by which Summary.inUnits has multiplied its values.
 	factors map[string]Number
@@ -81,9 +82,7 @@ type section struct {
 // pointRow is an output at a point.
 type pointRow struct {
 	// Index is the index in Summary.Points.
-	Index int
-	// Point is the point's number. It can differ from Index if the summary is partial.
-	Point                 int
+	Index                 int
 	Where, Mean, Interval string
 	Cells                 []pageCell
 	Imprecise             bool
@@ -106,15 +105,13 @@ func (s *Summary) Page() ([]byte, error) {
 		return b.String()
 	}
 	p := newPage(s)
-	found := append(p.unseenFindings(p.firstShown(pageListed)), p.findingsAbout("")...)
-	var details []finding
-	if p.Comparison != nil {
-		details = append(details, p.candidates(p.answerNames))
+	found := p.findingsAbout("")
+	if !p.opensWithDecision() {
+		found = append(p.unseenFindings(p.firstShown(pageListed)), found...)
 	}
-	details = append(details, p.warnedPoints(p.warningByCode)...)
 	traffic := slices.Concat(p.delayTable(), p.maps())
 	overTime := p.overTime()
-	data := p.asData(traffic, slices.Concat(found, details, overTime)).Line()
+	data := p.asData(traffic, slices.Concat(found, overTime)).Line()
 	room := pageBytes - len(render("page", p)) - len(data)
 	fitting := func(findings []finding) (list []template.HTML) {
 		for _, f := range findings {
@@ -125,7 +122,6 @@ func (s *Summary) Page() ([]byte, error) {
 		return list
 	}
 	p.Found = fitting(found)
-	p.Details = fitting(details)
 	p.Traffic = fitting(traffic)
 	p.OverTime = fitting(overTime)
 	for i := range min(len(p.Overview), pageOutputs) {
@@ -165,19 +161,19 @@ func newPage(s *Summary) *page {
 		Script: template.JS(pageScript),
 	}
 	if len(s.Points) == 0 {
-		p.sortWarnings()
+		p.Doubts = s.Warnings
 		return p
 	}
 	p.Summary, p.factors = s.inUnits(s.chooseUnits())
 	p.Facts = p.facts()
 	p.Varied = s.varied()
+	p.HasNames = slices.ContainsFunc(s.Points, func(point Point) bool { return point.FullName != "" })
 	p.sample = s.sample()
 	for _, name := range s.firstShown(pageListed) {
 		lowest, highest := p.extremes(name)
 		p.Overview = append(p.Overview, overview{name, p.withUnit(name), p.row(name, lowest), p.row(name, highest)})
 	}
-	p.answerNames = p.chooseAnswers()
-	p.sortWarnings()
+	p.answerNames = p.chooseAnswers(openingAnswers)
 	p.addAnswers()
 	return p
 }
@@ -287,7 +283,7 @@ func (s *section) at(point int) *Output { return s.Points[point].Outputs[s.Name]
 func (p *page) row(name string, index int) pointRow {
 	point := p.Points[index]
 	o := point.Outputs[name]
-	r := pointRow{Index: index, Point: point.Point, Where: p.where(index), Mean: report.Number(float64(o.Mean)), Interval: "–",
+	r := pointRow{Index: index, Where: p.where(index), Mean: report.Number(float64(o.Mean)), Interval: "–",
 		Imprecise: point.Precise != nil && !*point.Precise, Warned: point.Warned}
 	width := float64(o.Interval[1] - o.Interval[0])
 	if width > 0 {
@@ -313,9 +309,12 @@ func (p *page) row(name string, index int) pointRow {
 // where names the point with an index.
 func (p *page) where(index int) string { return p.pointName(index, p.Varied) }
 
-// whereIs names the point with a number, which must have runs.
-func (p *page) whereIs(number int) string {
-	index, _ := p.indexOf(number)
+// WhereIs names the point with a number.
+func (p *page) WhereIs(number int) string {
+	index, found := p.indexOf(number)
+	if !found {
+		return "-"
+	}
 	return p.where(index)
 }
 

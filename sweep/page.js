@@ -2,7 +2,7 @@
 "use strict";
 
 function chooseOutput(sections) {
-  const menu = document.querySelector("select");
+  const menu = document.querySelector("nav select");
   const show = () => {
     const name = location.hash.slice(1);
     if (sections.some(s => s.dataset.name === name)) {
@@ -70,7 +70,7 @@ function filterOnDrag(figure, rows) {
 }
 
 function completeCommand(box) {
-  const inputs = [...box.querySelectorAll("input")];
+  const inputs = [...box.querySelectorAll("select, input")];
   box.oninput = () => { box.querySelector(".run").textContent = inputs.map(input => input.value || 0).join(":"); };
   box.oninput();
   box.querySelector("p").hidden = false;

@@ -9,28 +9,22 @@ import (
 )
 
 // asData returns the top of the page for notebooks, with the findings about traffic, and those
-// that follow the verdicts.
+// that follow the plots.
 func (p *page) asData(traffic, later []finding) *opening.Opening {
 	o := &opening.Opening{Title: p.Heading + p.headingSuffix()}
-	if r := p.Ranking; r != nil {
-		f := r.finding()
-		f.Text = strings.TrimSpace(f.Text + " " + strings.Join(r.Notes, " "))
-		addFindings(o, []finding{f})
+	if d := p.Decision; len(d.Rows) > 0 {
+		o.Add(d.asData(p.Reading))
+		o.WarningsAtRows = slices.DeleteFunc(slices.Clone(p.Warnings), func(line string) bool {
+			return slices.Contains(d.Warnings, line)
+		})
 	}
 	answers := opening.Section{Remark: p.Reading}
 	for _, c := range p.Cards {
-		answer := opening.Answer{Title: c.Name, Value: c.Value}
-		for _, line := range c.Lines {
-			answer.Lines = append(answer.Lines, strings.TrimSuffix(line.Text+", "+line.Verdict, ", ")+line.Mark)
-		}
-		answers.Answers = append(answers.Answers, answer)
+		answers.Answers = append(answers.Answers, opening.Answer{Title: c.Name, Value: c.Value, Lines: c.Lines})
 	}
 	o.Add(answers)
 	addFindings(o, traffic)
 	o.Add(opening.Section{}, report.Standalone(p.LeadPlots...)...)
-	if v := p.Verdicts(); v != nil {
-		o.Add(v.asData())
-	}
 	addFindings(o, later)
 	return o
 }
@@ -49,16 +43,27 @@ func addFindings(o *opening.Opening, findings []finding) {
 	}
 }
 
-func (v *verdicts) asData() opening.Section {
-	s := opening.Section{Title: v.Title, Remark: v.Text, Columns: slices.Concat([]string{"At"}, v.Answers)}
-	for _, row := range v.Rows {
-		cells := []string{row.Where}
+// asData returns the table for notebooks. reading follows its notes.
+func (d Decision) asData(reading string) opening.Section {
+	s := opening.Section{Columns: []string{"Alternative"}}
+	s.Notes = slices.Clone(d.Notes)
+	if reading != "" {
+		s.Notes = append(s.Notes, strings.TrimSpace(reading))
+	}
+	for _, c := range d.Columns {
+		s.Columns = append(s.Columns, strings.TrimSpace(c.Heading()+"\n"+c.Preference()))
+	}
+	for _, row := range d.Rows {
+		cells := []string{row.Name}
+		if row.IsBaseline {
+			cells[0] += "\n(baseline)"
+		}
 		for _, c := range row.Cells {
-			cells = append(cells, strings.TrimSpace(c.Verdict+" "+c.Text)+c.Mark)
+			cells = append(cells, strings.Join(c.lines(true), "\n"))
 		}
 		s.Rows = append(s.Rows, cells)
-		if row.Mark != "" {
-			s.Rows = append(s.Rows, []string{"", row.Mark})
+		for _, text := range row.Warnings {
+			s.Rows = append(s.Rows, []string{"Warning: " + text})
 		}
 	}
 	return s

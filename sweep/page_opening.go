@@ -9,64 +9,57 @@ import (
 
 	"github.com/simnode/simnode/internal/titles"
 	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/record/report"
 )
 
 // These limits keep the answers and their first plots on one screen.
 const (
-	openingAnswers  = 6
-	openingPlots    = 2 // they fill a row
-	openingWarnings = 3
-	// cardPoints is the number of points that a card can list one by one.
-	cardPoints = 4
+	openingAnswers = 6
+	openingPlots   = 2 // they fill a row
 )
 
 // firstScreen is the top of the page: the answers, and how they change with what was varied.
 type firstScreen struct {
-	// Doubts are the first warnings that can bias an answer, and MoreDoubts the rest of them.
-	Doubts, MoreDoubts []string
-	// Notices are the other warnings.
-	Notices []string
-	// Ranking is nil unless the sweep has alternatives. The cards then have the other answers.
-	Ranking *ranking
-	Cards   []card
+	// Decision has no rows if the page opens with Cards.
+	Decision Decision
+	Cards    []card
 	// Reading says how to read the cards.
 	Reading string
-	// LeadPlots precede the verdicts, and MorePlots follow them.
+	// Doubts are the warnings that stand at no row and can bias an answer, and Notices the others.
+	Doubts, Notices []string
+	// LeadPlots precede the findings, and MorePlots follow them.
 	LeadPlots, MorePlots []report.Figure
 }
 
 // card is an answer, with lines that explain it.
 type card struct {
 	Name, Value string
-	Lines       []cardLine
+	Lines       []string
 }
 
-// cardLine is a text, followed by a verdict that stands out and by the mark that qualifies both.
-type cardLine struct {
-	Text, Verdict, Mark string
-	IsUnclear           bool
+// namedAnswers returns the outputs with a rank. Without ranks, these are the outputs that the sweep
+// names and the scenario's own results.
+func (s *Summary) namedAnswers() []string {
+	if names := titles.Answers(s.Titles); len(names) > 0 {
+		return names
+	}
+	named := slices.Concat(s.declared.Asked, s.declared.Own)
+	return slices.DeleteFunc(s.firstShown(pageListed), func(name string) bool {
+		return !slices.Contains(named, name)
+	})
 }
 
-// chooseAnswers returns the outputs with which the page opens. Without ranks, these are the outputs
-// that the sweep names and the scenario's own results, or else single values and means.
-func (s *Summary) chooseAnswers() []string {
-	names := titles.Answers(s.Titles)
-	shown := s.firstShown(pageListed)
-	if len(names) == 0 {
-		named := slices.Concat(s.declared.Asked, s.declared.Own)
-		names = slices.DeleteFunc(slices.Clone(shown), func(name string) bool {
-			return !slices.Contains(named, name)
-		})
+// chooseAnswers returns up to n outputs to open with. If none is named, it picks a few single values
+// and means.
+func (s *Summary) chooseAnswers(n int) []string {
+	if names := s.namedAnswers(); len(names) > 0 {
+		return names[:min(len(names), n)]
 	}
+	names := s.changingFirst(slices.DeleteFunc(s.firstShown(pageListed), isDetail))
 	if len(names) == 0 {
-		names = s.changingFirst(slices.DeleteFunc(slices.Clone(shown), isDetail))
+		names = s.firstShown(pageListed)
 	}
-	if len(names) == 0 {
-		names = shown
-	}
-	return names[:min(len(names), openingAnswers)]
+	return names[:min(len(names), n, openingAnswers)]
 }
 
 // changingFirst moves the outputs that always have the same value to the end.
@@ -74,7 +67,7 @@ func (s *Summary) changingFirst(names []string) []string {
 	var changing, constant []string
 	for _, name := range names {
 		lowest, highest := s.extremes(name)
-		if o := s.Points[lowest].Outputs[name]; lowest != highest || o.Min < o.Max {
+		if o := s.Points[lowest].Outputs[name]; lowest != highest || (o != nil && o.Min < o.Max) {
 			changing = append(changing, name)
 		} else {
 			constant = append(constant, name)
@@ -90,47 +83,32 @@ func isDetail(name string) bool {
 	return strings.HasPrefix(name, "reached.") || (dot > 0 && slices.Contains(statistics, name[dot+1:]))
 }
 
-// sortWarnings divides the warnings into Doubts and MoreDoubts, which can bias an answer, and
-// Notices. If there are no answers, all warnings count as doubts, since any may give the reason.
-func (p *page) sortWarnings() {
-	for _, line := range p.Warnings {
+// sortWarnings divides warnings into Doubts, which can bias one of the answers, and Notices. If there
+// are no answers, all warnings count as doubts, since any may give the reason.
+func (p *page) sortWarnings(lines, answers []string) {
+	for _, line := range lines {
 		w := warning.Read(line)
-		aboutOther := slices.Contains(p.Outputs, w.Subject) && !slices.Contains(p.answerNames, w.Subject)
-		switch {
-		case len(p.answerNames) > 0 && (!w.CanBias || aboutOther):
+		aboutOther := slices.Contains(p.Outputs, w.Subject) && !slices.Contains(answers, w.Subject)
+		if len(answers) > 0 && (!w.CanBias || aboutOther) {
 			p.Notices = append(p.Notices, line)
-		case len(p.Doubts) < openingWarnings:
+		} else {
 			p.Doubts = append(p.Doubts, line)
-		default:
-			p.MoreDoubts = append(p.MoreDoubts, line)
 		}
 	}
 }
 
-// addAnswers adds the cards and the plots, in the way that suits the design.
+// addAnswers adds the table or the cards, the warnings and the plots.
 func (p *page) addAnswers() {
 	var plots []report.Figure
-	switch {
-	case len(p.Sensitivity) > 0:
-		plots = p.addEffects()
-	case p.Fit != nil:
-		plots = p.addBestFit()
-	case len(p.Points) == 1:
-		plots = p.addOnlyPoint()
-	default:
-		p.Ranking = p.rank()
-		for _, name := range p.Ranking.others(p.answerNames) {
-			p.Cards = append(p.Cards, p.rangeCard(name))
-		}
-		if len(p.Cards) > 0 {
-			p.Reading = p.aboutMeans()
-		}
-		if len(p.Cards) > 0 && p.Comparison != nil {
-			p.Reading += " Verdicts compare a point with the baseline."
-		}
+	if p.opensWithDecision() {
+		p.Decision = decide(p.Summary)
+		p.sortWarnings(p.Decision.Warnings, p.chooseAnswers(mostColumns))
 		plots = p.responses()
+	} else {
+		p.sortWarnings(p.Warnings, p.answerNames)
+		plots = p.addCards()
+		p.Reading = joinWords(p.Reading, p.aboutOtherAnswers(p.answerNames))
 	}
-	p.mentionOtherAnswers()
 	if p.WarmUp > 0 {
 		p.Reading += " Statistics are collected from " + p.WarmUpText() + ", the end of the warm-up."
 	}
@@ -138,18 +116,15 @@ func (p *page) addAnswers() {
 	p.LeadPlots, p.MorePlots = plots[:lead], plots[lead:]
 }
 
-// mentionOtherAnswers names the results that the user has asked for, but for which there is no card.
-func (p *page) mentionOtherAnswers() {
-	var others []string
-	for _, name := range p.firstShown(len(p.Outputs)) {
-		isNamed := slices.Contains(p.declared.Asked, name) || slices.Contains(p.declared.Own, name)
-		if isNamed && !slices.Contains(p.answerNames, name) {
-			others = append(others, p.title(name))
-		}
+// addCards adds the cards that suit the design, and returns its plots.
+func (p *page) addCards() []report.Figure {
+	switch {
+	case len(p.Sensitivity) > 0:
+		return p.addEffects()
+	case p.Fit != nil:
+		return p.addBestFit()
 	}
-	if len(others) > 0 {
-		p.Reading += " More results are under “Outputs” below: " + wording.Some(others) + "."
-	}
+	return p.addOnlyPoint()
 }
 
 // addCardsAt adds a card for each answer at a point.
@@ -157,7 +132,7 @@ func (p *page) addCardsAt(point int) {
 	for _, f := range p.answers(p.answerNames, point) {
 		c := card{Name: f.Name, Value: f.Value}
 		if f.Doc != "" {
-			c.Lines = []cardLine{{Text: f.Doc}}
+			c.Lines = []string{f.Doc}
 		}
 		p.Cards = append(p.Cards, c)
 	}
@@ -180,7 +155,7 @@ func (s *Summary) aboutMeans() string {
 func (p *page) addOnlyPoint() (plots []report.Figure) {
 	p.addCardsAt(0)
 	if len(p.Varied) > 0 {
-		p.Reading = "At " + settings(0, p.Varied) + ". " + p.Reading
+		p.Reading = "At " + p.where(0) + ". " + p.Reading
 	}
 	for _, name := range p.answerNames {
 		s := &section{page: p, Name: name}
@@ -204,7 +179,7 @@ func (p *page) addBestFit() (plots []report.Figure) {
 	if best < maxLines || slices.Contains(p.sample, best) || slices.ContainsFunc(p.Overview, isExtreme) {
 		p.addCardsAt(best)
 	}
-	p.Reading = fmt.Sprintf("At point %d, which has the %s. %s", p.Fit.Point, p.Fit.Goal, p.Reading)
+	p.Reading = fmt.Sprintf("These values have the %s. %s", p.Fit.Goal, p.Reading)
 	for _, c := range p.Fit.charts {
 		if name := c.Y.Label; c.X.Label == "round" && slices.Contains(p.Outputs, name) {
 			c = scaledChart(c, float64(cmp.Or(p.factors[name], 1)))
@@ -232,7 +207,7 @@ func (p *page) addEffects() (plots []report.Figure) {
 				if e.Total != nil {
 					size = quantity(e.Total.times(100), " "+titles.Percent)
 				}
-				c.Lines = append(c.Lines, cardLine{Text: withoutParams(e.Parameter) + ": " + size})
+				c.Lines = append(c.Lines, withoutParams(e.Parameter)+": "+size)
 			}
 			plots = append(plots, p.effectsChart(of).Figure())
 		}
@@ -246,64 +221,10 @@ func (p *page) addEffects() (plots []report.Figure) {
 	return plots
 }
 
-// rangeCard shows the range of an answer's means, and then each of a few points, or the lowest and
-// the highest of many.
-func (p *page) rangeCard(name string) card {
-	lowest, highest := p.extremes(name)
-	c := card{Name: p.title(name), Value: "no estimate"}
-	if !finite(p.mean(name, lowest)) {
-		return c
-	}
-	low, high := p.Points[lowest].Outputs[name], p.Points[highest].Outputs[name]
-	c.Value = low.meanText()
-	if high.meanText() != c.Value {
-		c.Value += " to " + high.meanText()
-	}
-	c.Value += p.suffixOf(name, low) + p.estimateSuffix()
-	switch {
-	case lowest == highest && low.Min == low.Max && p.Failed == 0 && !low.isUnseen():
-		c.Lines = []cardLine{{Text: "The same at every point that has a value."}}
-	case len(p.Points) <= cardPoints:
-		for i := range p.Points {
-			c.Lines = append(c.Lines, p.lineAt("", name, i))
-		}
-	default:
-		c.Lines = []cardLine{p.lineAt("Lowest at ", name, lowest), p.lineAt("Highest at ", name, highest)}
-	}
-	return c
-}
-
-// lineAt gives an answer at a point, with its verdict.
-func (p *page) lineAt(prefix, name string, index int) cardLine {
-	point := p.Points[index]
-	o := point.Outputs[name]
-	line := cardLine{Text: prefix + p.where(index) + ": " + quantity(o.Estimate, "") + o.boundSuffix()}
-	warned := []int{point.Point}
-	if p.Comparison != nil && finite(float64(o.Mean)) {
-		line.Verdict, line.IsUnclear = p.verdictOf(name, o)
-	}
-	if o.Difference != nil {
-		warned = append(warned, p.Comparison.Baseline)
-		line.Mark = o.Difference.Margin.markIn(p.differenceSuffix(name))
-	}
-	// The table of verdicts has room to count the runs.
-	if p.caveat(warned...) != "" {
-		line.Mark = ", but with warnings" + line.Mark
-	}
-	if point.Failed > 0 {
-		line.Mark += fmt.Sprintf(" (%d of %d runs failed)", point.Failed, point.N+point.Failed)
-	}
-	return line
-}
-
 // responses plots each answer that changes against the parameter that explains it best. A single
 // answer is also plotted against the second best.
 func (p *page) responses() (plots []report.Figure) {
-	names := p.answerNames
-	if len(p.Varied) == 1 && p.Varied[0].axis.Names != nil {
-		names = p.Ranking.others(names) // Along a list of names, a plot would only repeat the ranking.
-	}
-	for _, name := range names {
+	for _, name := range p.answerNames {
 		lowest, highest := p.extremes(name)
 		if lowest == highest {
 			continue

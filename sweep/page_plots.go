@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/simnode/simnode/fp"
@@ -108,17 +107,10 @@ func (p *page) share(n int) string {
 
 func (s *section) boxes(y report.Axis) report.Chart {
 	rows := spread(s.Rows, pageBoxes)
-	if len(s.Points) > pagePoints { // their numbers need more room
-		rows = spread(s.Rows, pageBoxes/2)
-	}
-	x, name := report.Axis{Label: "point"}, func(i int) string { return strconv.Itoa(s.Points[i].Point) }
-	if len(s.Varied) == 1 && len(rows) <= pageBoxes/2 {
-		x.Label, name = s.Varied[0].Name, s.Varied[0].text
-	}
+	x := s.axisOf(rows)
 	var marks []report.Mark
 	for i, r := range rows {
 		q := s.at(r.Index).Quantiles
-		x.Names = append(x.Names, name(r.Index))
 		if q.P05 <= 0 {
 			y.Log = false
 		}
@@ -132,10 +124,11 @@ func (s *section) boxes(y report.Axis) report.Chart {
 
 // detail returns a chart about one point.
 func (p *page) detail(title string, point int, marks []report.Mark) report.Chart {
-	if len(p.Points) > 1 {
-		title += fmt.Sprintf(" at point %d", p.Points[point].Point)
+	c := report.Chart{Title: title, Curves: []report.Curve{{Marks: marks}}}
+	if len(p.Varied) > 0 {
+		c.Caption = p.where(point)
 	}
-	return report.Chart{Title: title, Caption: settings(point, p.Varied), Curves: []report.Curve{{Marks: marks}}}
+	return c
 }
 
 func (s *section) histogram(point int) report.Chart {

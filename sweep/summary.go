@@ -59,6 +59,9 @@ type Summary struct {
 	Tables map[string]string `json:"tables,omitempty"`
 	// Comparison is nil unless the sweep has a baseline.
 	Comparison *Comparison `json:"comparison,omitempty"`
+	// Best has the points that may be the best, for each answer that says what is better. Their
+	// outputs have MayBeLowest or MayBeHighest.
+	Best map[string]Candidates `json:"best,omitempty"`
 	Findings
 	// Titles says how up to 500 outputs are shown. The answers come first, in the order of their ranks.
 	Titles []sim.ResultTitle `json:"titles,omitempty"`
@@ -139,9 +142,10 @@ type Output struct {
 	Infinite int `json:"infinite,omitempty"`
 	// Difference is nil at the baseline, and in a sweep without one.
 	Difference *Difference `json:"difference,omitempty"`
-	// MayBeLowest is set if the point is among Best.Lowest.
+	// MayBeLowest is set if the point may have the lowest true mean. It is known in a sweep with a
+	// baseline, and otherwise only for the answers in Summary.Best.
 	MayBeLowest bool `json:"may_be_lowest,omitempty"`
-	// MayBeHighest is set if the point is among Best.Highest.
+	// MayBeHighest is the same for the highest true mean.
 	MayBeHighest bool `json:"may_be_highest,omitempty"`
 
 	// Histogram holds the values behind Quantiles. It is kept for at most maxDetailed points,
@@ -199,9 +203,14 @@ func (e Estimate) texts() (mean, from, to string) {
 const maxLines = 60
 
 // Print writes the summary as "json", or else as text with as much as fits on a screen. The
-// format summary.Short shows only the answers, if there are any, ranks alternatives by the first of
-// them, and uses Titles and ShownUnits.
+// format summary.Short shows only the answers, as a Decision if there are alternatives, and uses
+// Titles and ShownUnits.
 func (s *Summary) Print(w io.Writer, format string) error {
+	return PrintWithin(w, s, format, usualWidth)
+}
+
+// PrintWithin is Summary.Print for a terminal that has room for width characters in a line.
+func PrintWithin(w io.Writer, s *Summary, format string, width int) error {
 	const maxShown = 5
 	if format == "json" {
 		data, err := summary.Encode(s)
@@ -229,12 +238,12 @@ func (s *Summary) Print(w io.Writer, format string) error {
 	}
 	fmt.Fprintf(t, "%s: model %s, seed %d, %s runs%s%s\n", summary.OneLine(s.Scenario),
 		summary.OneLine(s.Model), s.Seed, summary.Group(uint64(s.Runs)), warmUp, s.headingSuffix())
-	var r *ranking
-	if format == summary.Short {
-		r = s.rank()
-	}
-	if r != nil {
-		s.printRanking(t, r)
+	warnings := s.Warnings
+	if format == summary.Short && s.opensWithDecision() {
+		d := decide(s)
+		d.print(t, width)
+		warnings = d.Warnings
+		fmt.Fprintf(t, "(--full prints more; %s has all %d outputs)\n", pointsFile, len(s.Outputs))
 	} else {
 		s.printResults(t, format)
 	}
@@ -243,9 +252,9 @@ func (s *Summary) Print(w io.Writer, format string) error {
 		fmt.Fprintf(t, "\nThe tables of the runs are Parquet data sets: %s\n", summary.OneLine(dirs))
 	}
 	for _, f := range s.Failures[:min(len(s.Failures), maxShown)] {
-		fmt.Fprintf(t, "\n%s\n", summary.Printable(f.Error()))
+		fmt.Fprintf(t, "\n%s\n", summary.Printable(f.describe(withLabel(s.labelOf(f.Point)))))
 	}
-	for _, line := range s.Warnings {
+	for _, line := range warnings {
 		fmt.Fprintf(t, "\nwarning: %s\n", summary.OneLine(line))
 	}
 	if accepted := warning.DescribeAccepted(s.WarningDetails); accepted != "" {
@@ -269,12 +278,12 @@ func (s *Summary) printResults(w io.Writer, format string) {
 	switch {
 	case s.Fit != nil || len(s.Sensitivity) > 0:
 		points = nil // They are only the way to the findings.
-	case format == summary.Short && s.variesNothing():
+	case format == summary.Short && len(s.Points) == 1:
 		s.printAnswers(w, outputs)
 	default:
 		s.printEstimates(w, outputs, points)
 	}
-	if format == summary.Short && s.variesNothing() && len(outputs) < len(s.Outputs) {
+	if format == summary.Short && len(s.Points) == 1 && len(outputs) < len(s.Outputs) {
 		fmt.Fprintf(w, "(%s has all %d outputs)\n", pointsFile, len(s.Outputs))
 	} else if len(points) < len(s.Points) || len(outputs) < len(s.Outputs) {
 		fmt.Fprintf(w, "(%s has all %d points and %d outputs)\n", pointsFile, len(s.Points), len(s.Outputs))
@@ -284,7 +293,7 @@ func (s *Summary) printResults(w io.Writer, format string) {
 		s.candidates(outputs).print(w)
 	}
 	for _, f := range slices.Concat(s.unseenFindings(outputs), s.flowFindings(streetsShown),
-		s.designFindings(), s.warnedPoints(warningInFull)) {
+		s.designFindings(), s.warnedPoints()) {
 		f.print(w)
 	}
 }

@@ -372,8 +372,12 @@ type Failure struct {
 	Command     string `json:"command"`
 }
 
-func (f *Failure) Error() string {
-	return fmt.Sprintf("replication %d of point %d (seed %d) failed: %s\nrepeat it with: %s", f.Replication, f.Point, f.Seed, f.Reason, f.Command)
+func (f *Failure) Error() string { return f.describe(fmt.Sprint(" of point ", f.Point)) }
+
+// describe words the failure. where follows the number of the replication.
+func (f *Failure) describe(where string) string {
+	return fmt.Sprintf("replication %d%s (seed %d) failed: %s\nrepeat it with: %s",
+		f.Replication, where, f.Seed, f.Reason, f.Command)
 }
 
 func (s *Sweep) failure(r Row) *Failure {

@@ -79,10 +79,10 @@ func (s *Summary) answers(outputs []string, index int) (facts []report.Fact) {
 	return facts
 }
 
-// variesNothing reports whether the sweep only repeats its scenario.
-func (s *Summary) variesNothing() bool { return len(s.Points) == 1 && len(s.Points[0].Params) == 0 }
-
 func (s *Summary) printAnswers(w io.Writer, outputs []string) {
+	if len(s.Points[0].Params) > 0 {
+		fmt.Fprintf(w, "At %s:\n", summary.OneLine(s.pointName(0, s.varied())))
+	}
 	for _, f := range s.answers(outputs, 0) {
 		fmt.Fprintf(w, "%s: %s\n", summary.OneLine(f.Name), summary.OneLine(f.Value))
 	}

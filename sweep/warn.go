@@ -218,10 +218,11 @@ func (w *writer) warnings(ctx context.Context) (list []string) {
 	list = append(list, w.warningsOfRuns()...)
 	if len(d.unreached) > 0 {
 		add(warning.Imprecise, "sweep.split",
-			"at %d of %d points no trial of the splitting reached the last level (at point %d, none reached %g), "+
+			"at %d of %d points no trial of the splitting reached the last level (none reached %g%s), "+
 				"so a probability of 0 only indicates that the event was too rare to find: "+
 				"raise sweep.split.effort, or add levels below that one",
-			len(d.unreached), len(s.Points), d.unreached[0].point, d.unreached[0].level)
+			len(d.unreached), len(s.Points), d.unreached[0].level,
+			withLabel(w.Sweep.PointLabel(d.unreached[0].point)))
 	}
 	if d.imprecise > 0 {
 		add(warning.Imprecise, "sweep.until",
@@ -255,8 +256,8 @@ func (w *writer) warningsOfRuns() (list []string) {
 			continue
 		}
 		list = append(list, warning.Reword(n.text, func(text string) string {
-			return fmt.Sprintf("%s (in %d of %d runs, first in replication %d of point %d)",
-				text, n.runs, w.summary.Runs, n.first[1], n.first[0])
+			return fmt.Sprintf("%s (in %d of %d runs, first in %s)",
+				text, n.runs, w.summary.Runs, w.Sweep.runName(n.first[0], n.first[1]))
 		}))
 	}
 	for _, code := range w.warned.ofSweep.more {

@@ -4,16 +4,14 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/record/report"
 )
 
 // This file shows the warnings of runs beside the points and verdicts that they put in doubt.
 
-// maxWarnedPoints is the number of points whose warnings the text and the report list.
+// maxWarnedPoints is the number of points whose warnings the long text lists.
 const maxWarnedPoints = 20
 
 // RunWarning is a warning that runs of a point have given. Warnings with the same code and subject
@@ -59,7 +57,7 @@ func (s *Summary) warnedRuns(points ...int) string {
 	var parts []string
 	for _, number := range points {
 		if p := s.point(number); p != nil && p.Warned > 0 {
-			parts = append(parts, fmt.Sprintf("%d of %d runs of point %d", p.Warned, p.N, number))
+			parts = append(parts, fmt.Sprintf("%d of %d runs with %s", p.Warned, p.N, s.labelOf(number)))
 		}
 	}
 	text := strings.Join(parts[:min(len(parts), maxNamed)], " and ")
@@ -70,12 +68,12 @@ func (s *Summary) warnedRuns(points ...int) string {
 }
 
 // warnedPoints says which points have runs that warned, and of what. With a single point, the
-// summary's own warnings say as much. describe words the point and the warning of a row.
-func (s *Summary) warnedPoints(describe func(Point, RunWarning) (at, text string)) []finding {
+// summary's own warnings say as much.
+func (s *Summary) warnedPoints() []finding {
 	f := finding{
 		Title:   "Points with warnings",
 		Text:    "Their results, and any comparison with them, may be misleading.",
-		Columns: []string{"Point", "At", "Runs", "Warning"},
+		Columns: []string{"Point", "Runs", "Warning"},
 	}
 	count := 0
 	for _, p := range s.Points {
@@ -90,8 +88,7 @@ func (s *Summary) warnedPoints(describe func(Point, RunWarning) (at, text string
 				continue
 			}
 			runs := fmt.Sprintf("%d of %d", w.Runs, p.N)
-			at, text := describe(p, w)
-			f.Rows = append(f.Rows, []string{strconv.Itoa(p.Point), at, runs, text})
+			f.Rows = append(f.Rows, []string{s.labelOf(p.Point), runs, w.Text})
 		}
 	}
 	if count == 0 || len(s.Points) == 1 {
@@ -102,15 +99,6 @@ func (s *Summary) warnedPoints(describe func(Point, RunWarning) (at, text string
 			maxWarnedPoints, count, pointsFile)
 	}
 	return []finding{f}
-}
-
-// warningInFull gives the whole text of a warning.
-func warningInFull(p Point, w RunWarning) (at, text string) { return report.Label(p.Label()), w.Text }
-
-// warningByCode gives only the code and the subject of a warning, since the page has its text
-// elsewhere. A warning without a code has nothing but its text.
-func (p *page) warningByCode(point Point, w RunWarning) (at, text string) {
-	return p.whereIs(point.Point), cmp.Or(strings.TrimSpace(warning.Suffix(w.Code, w.Subject)), w.Text)
 }
 
 // hasBiasWarning reports whether a run has given a warning that can bias a result and is not

@@ -148,7 +148,7 @@ func (d *Drive) newWriter() *writer {
 	}
 	w.summary.advised = w.findAnswers()
 	if d.Brief {
-		w.excerpt = newExcerpt(w.summary)
+		w.excerpt = newExcerpt(w.summary, s.Baseline)
 	}
 	return w
 }
@@ -273,14 +273,8 @@ func (w *writer) writePoint(ctx context.Context, index int) error {
 	p.Failed = d.failed
 	p.Warned = d.warned
 	p.Warnings = w.warned.endPoint(s.Template.AcceptWarnings)
-	p.Params = map[string]any{}
+	p.Params = w.summary.paramsOf(p.Values)
 	p.Outputs = map[string]*Output{}
-	for i, f := range w.summary.Factors {
-		p.Params[f.Path] = key[i+1]
-		if f.Unit != "" {
-			p.Params[f.Path] = p.Values[i].Plain()
-		}
-	}
 	finished := !w.unfinished[p.Point]
 	if len(s.Until) > 0 {
 		p.Precise = new(finished && d.precise())

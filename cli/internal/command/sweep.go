@@ -16,6 +16,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"golang.org/x/term"
+
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/base/bytesize"
@@ -327,7 +329,7 @@ func (e *Env) runSweep(ctx context.Context, s *sweep.Sweep, f *SweepFlags, run f
 	if result != nil && f.format.Text != "json" {
 		shown := *result
 		shown.Warnings = e.unrepeated(result.Warnings)
-		printed := shown.Print(e.Stdout, e.SummaryFormat(f.format.Text))
+		printed := e.PrintSweep(&shown, f.format.Text)
 		files := strings.Join(append(result.Files(), asrun.Scenario), ", ")
 		if printed == nil {
 			took := time.Since(p.made).Round(10 * time.Millisecond)
@@ -358,6 +360,17 @@ func (e *Env) runSweep(ctx context.Context, s *sweep.Sweep, f *SweepFlags, run f
 	return e.CheckStrict(result.Warnings)
 }
 
+// PrintSweep prints the summary of a sweep, for the value of --output.
+func (e *Env) PrintSweep(s *sweep.Summary, output string) error {
+	format := e.SummaryFormat(output)
+	if format == summary.Short {
+		if width, _, err := term.GetSize(int(e.stdoutFile.Fd())); err == nil && width > 0 {
+			return sweep.PrintWithin(e.Stdout, s, format, width)
+		}
+	}
+	return s.Print(e.Stdout, format)
+}
+
 // NameReport ends the summary of a sweep with the path of its report, which is in dir.
 func (e *Env) NameReport(dir string) error {
 	return e.Printf("report     %s\n", summary.OneLine(archive.Join(dir, summary.Page)))
@@ -365,7 +378,7 @@ func (e *Env) NameReport(dir string) error {
 
 // printFetchedSweep prints the summary of a cluster's sweep. dir has its files, unless it is empty.
 func (e *Env) printFetchedSweep(s *sweep.Summary, format, dir string) error {
-	if err := s.Print(e.Stdout, e.SummaryFormat(format)); err != nil || format == "json" || dir == "" {
+	if err := e.PrintSweep(s, format); err != nil || format == "json" || dir == "" {
 		return err
 	}
 	return cmp.Or(e.Printf("\n"), e.NameReport(cmp.Or(s.KeptIn, dir)))

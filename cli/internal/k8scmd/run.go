@@ -324,7 +324,7 @@ func (e *env) fetchK8sResults(ctx context.Context, c *client.Client, j *client.J
 		return fmt.Errorf("%s is not the summary of a sweep: %w", filepath.Join(dir, summary.File), err)
 	}
 	s.AddWarnings(e.authorWarnings(s.Model, author)...)
-	if err = s.Print(e.Stdout, e.SummaryFormat(format)); err == nil && format != "json" {
+	if err = e.PrintSweep(&s, format); err == nil && format != "json" {
 		err = cmp.Or(e.Printf("\n%s has %s\n", dir, strings.Join(s.Files(), ", ")), e.NameReport(dir))
 	}
 	return cmp.Or(err, e.CheckStrict(s.Warnings))

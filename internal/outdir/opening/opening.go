@@ -15,17 +15,21 @@ const (
 type Opening struct {
 	Title    string    `json:"title"`
 	Sections []Section `json:"sections,omitempty"`
+	// WarningsAtRows are the warnings of the summary that a table shows, and so need no repeating.
+	WarningsAtRows []string `json:"warnings_at_rows,omitempty"`
 
 	figures, drawn int
 }
 
 // Section has its parts in the order in which they are shown.
 type Section struct {
-	Title   string     `json:"title,omitempty"`
-	Answers []Answer   `json:"answers,omitempty"`
-	Remark  string     `json:"remark,omitempty"`
-	Columns []string   `json:"columns,omitempty"`
+	Title   string   `json:"title,omitempty"`
+	Answers []Answer `json:"answers,omitempty"`
+	Remark  string   `json:"remark,omitempty"`
+	Columns []string `json:"columns,omitempty"`
+	// Rows may have cells of several lines. A row of a single cell spans all columns.
 	Rows    [][]string `json:"rows,omitempty"`
+	Notes   []string   `json:"notes,omitempty"`
 	Figures []Figure   `json:"figures,omitempty"`
 }
 

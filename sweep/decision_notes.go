@@ -1,0 +1,150 @@
+package sweep
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/internal/titles"
+	"github.com/simnode/simnode/internal/wording"
+	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
+)
+
+// inEveryRun stands in place of the interval of an answer that random runs agree on.
+const inEveryRun = "in every run"
+
+// notes returns Decision.Notes for a table that is otherwise complete.
+func (b *decisionBuilder) notes(d Decision) []string {
+	list := []string{b.aboutRows(), b.aboutMeans(), b.aboutMarks(d), b.aboutBounds()}
+	list = append(list, b.aboutDifferences(d))
+	for _, name := range b.answers {
+		list = append(list, b.aboutMargins(name))
+	}
+	list = append(list, b.aboutOtherAnswers(b.answers))
+	return slices.DeleteFunc(list, func(note string) bool { return note == "" })
+}
+
+func (b *decisionBuilder) aboutRows() string {
+	switch {
+	case b.Fit != nil:
+		return "These values have the " + b.Fit.Goal + "."
+	case b.isWhole():
+		return ""
+	}
+	return fmt.Sprintf("These are %d of %s alternatives: the best in each answer, or the lowest and "+
+		"the highest if neither is better. All are in %s.",
+		len(b.listed), summary.Group(uint64(len(b.Points))), pointsFile)
+}
+
+func (b *decisionBuilder) aboutMarks(d Decision) string {
+	if len(b.Points) == 1 || b.Fit != nil {
+		return ""
+	}
+	if !slices.ContainsFunc(d.Columns, func(c DecisionColumn) bool { return c.Better != "" }) {
+		return "To mark the best alternative, say whether lower or higher is better, as with --set " +
+			usage.Quote("titles."+b.answers[0]+".better=lower") + "."
+	}
+	var marks []string
+	for _, row := range d.Rows {
+		for _, c := range row.Cells {
+			marks = append(marks, c.Mark)
+		}
+	}
+	var sentences []string
+	if slices.Contains(marks, bestMark) {
+		sentences = append(sentences, "“best”: every other alternative is clearly worse.")
+	}
+	if slices.Contains(marks, tiedMark) {
+		sentences = append(sentences, "“tied”: the runs cannot tell which of these is the best.")
+	}
+	for i, c := range d.Columns {
+		if unlisted := b.Best[c.Output].Count - marked(d, i); unlisted > 0 {
+			sentences = append(sentences, fmt.Sprintf("%s more may be the best in %s.",
+				summary.Group(uint64(unlisted)), c.Title))
+		}
+	}
+	return strings.Join(sentences, " ")
+}
+
+// marked counts the marks in a column.
+func marked(d Decision, column int) (n int) {
+	for _, row := range d.Rows {
+		if row.Cells[column].Mark != "" {
+			n++
+		}
+	}
+	return n
+}
+
+// aboutBounds explains inEveryRun, with the widest of the bounds that it stands for.
+func (b *decisionBuilder) aboutBounds() string {
+	var widest *Output
+	for _, name := range b.answers {
+		for _, index := range b.listed {
+			o := b.Points[index].Outputs[name]
+			if o.isUnseen() && (widest == nil || o.N < widest.N) {
+				widest = o
+			}
+		}
+	}
+	if widest == nil {
+		return ""
+	}
+	return "“" + inEveryRun + "”: " + widest.boundText() +
+		". To measure a rare event, add replications, or use splitting (sweep.split)."
+}
+
+func (b *decisionBuilder) aboutDifferences(d Decision) string {
+	baseline := slices.IndexFunc(d.Rows, func(row DecisionRow) bool { return row.IsBaseline })
+	if baseline < 0 || len(d.Rows) == 1 {
+		return ""
+	}
+	text := "Each difference is the value minus that of the baseline"
+	if slices.ContainsFunc(b.answers, func(name string) bool { return b.unit(name) == titles.Percent }) {
+		text += ", for shares in percentage points"
+	}
+	text += "."
+	if b.Comparison.Comparisons > 1 && b.hasReplications() {
+		text += " The intervals of an answer's differences hold for all alternatives at once."
+	}
+	if b.Points[b.listed[baseline]].Warned > 0 {
+		text += " The baseline has warnings, so all differences may mislead."
+	}
+	return text
+}
+
+// aboutMargins explains marginSign in the column of an answer.
+func (b *decisionBuilder) aboutMargins(name string) string {
+	var widest Margin
+	for _, index := range b.listed {
+		o := b.Points[index].Outputs[name]
+		if o == nil || o.Difference == nil {
+			continue
+		}
+		if m := o.Difference.Margin; m.isWithin() && m.Size > widest.Size {
+			widest = *m
+		}
+	}
+	if !widest.Within {
+		return ""
+	}
+	return fmt.Sprintf("%s %s: the remaining gaps could explain up to ±%s%s: %s.", marginSign,
+		b.title(name), report.Rounded(float64(widest.Size)), b.differenceSuffix(name), widest.Advice)
+}
+
+// aboutOtherAnswers names the answers that are not among those shown, or returns "".
+func (s *Summary) aboutOtherAnswers(shown []string) string {
+	var others []string
+	for _, name := range s.namedAnswers() {
+		if !slices.Contains(shown, name) {
+			others = append(others, s.title(name))
+		}
+	}
+	if len(others) == 0 {
+		return ""
+	}
+	return "More answers are in " + pointsFile + ", and in the report under “Outputs”: " +
+		wording.Some(others) + "."
+}
