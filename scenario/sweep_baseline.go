@@ -6,7 +6,9 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/simnode/simnode/design"
 	"github.com/simnode/simnode/internal/base/diagnosis"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 )
 
@@ -19,34 +21,63 @@ func (sr sweepReader) readBaseline(n *node) {
 		return
 	}
 	point, notNumber := strconv.Atoi(n.Text)
+	isNumber := notNumber == nil
+	isPoint := isNumber && point >= 0 && point < sr.points
 	switch name := sr.sweep.Design; {
-	case n.Kind != yamltree.Mapping && notNumber != nil:
-		sr.reject(baselineKey, "write, for example, 0 or {params.servers: 2}", "expected the number of a point or its values")
+	case n.Kind == yamltree.List:
+		sr.reject(baselineKey, "write, for example, 0 or {params.servers: 2}",
+			"expected the name of a point, its number or its values")
 	case name == fitDesign || name == saltelliDesign || name == morrisDesign:
 		sr.reject(baselineKey, "remove it", "design %s has no baseline", name)
 	case !sr.sweeping:
 	case sr.points < 2:
 		sr.add(sr.place(baselineKey), baselineKey,
 			faultf("add vary, or use ", "there is no other point to compare with").Advise(diagnosis.Flag("--vary")))
-	case n.Kind == yamltree.Mapping && !sr.sweep.combines():
+	case isPoint:
+		sr.refuseNumberThatIsName(point, n.Text)
+		sr.sweep.Baseline = &point
+	case isNumber && !sr.names.has(n.Text):
+		sr.reject(baselineKey, fmt.Sprintf("expected 0 to %d", sr.points-1), "there is no point %d", point)
+	case !sr.sweep.combines():
 		sr.reject(baselineKey, "specify the number of a point", "design %s samples its values", name)
-	case n.Kind == yamltree.Mapping:
+	default:
 		if point, problem := sr.findPoint(n); problem != nil {
 			sr.add(sr.place(baselineKey), baselineKey, problem)
 		} else {
 			sr.sweep.Baseline = &point
 		}
-	case point < 0 || point >= sr.points:
-		sr.reject(baselineKey, fmt.Sprintf("expected 0 to %d", sr.points-1), "there is no point %d", point)
-	default:
-		sr.sweep.Baseline = &point
 	}
 }
 
-// findPoint returns the only point of a grid that has the values in n.
+// refuseNumberThatIsName refuses a baseline that is the number of one point and the name of another.
+func (sr sweepReader) refuseNumberThatIsName(point int, text string) {
+	row, problem := sr.names.rowNamed(text)
+	if problem != nil || row == design.Grid(sr.sizes, point)[tableAxis] {
+		return
+	}
+	help := fmt.Sprintf("write {%s: %s} for the name, or else the values of point %d",
+		sr.headingOfNames(), text, point)
+	sr.warn(warning.Refused, sr.place(baselineKey), baselineKey,
+		faultf(help, "%s is the number of one point and the name of another", text))
+}
+
+// findPoint returns the only point of a grid that n describes: by its name, or by a mapping of
+// values, among which can be the name.
 func (sr sweepReader) findPoint(n *node) (point int, _ *fault) {
+	entries := n.Entries
+	if n.Kind == yamltree.Scalar {
+		entries = []*entry{{Key: sr.headingOfNames(), Value: n}}
+	}
 	differs := make([][]func(k int) bool, len(sr.sizes))
-	for _, e := range n.Entries {
+	for _, e := range entries {
+		if e.Key == sr.headingOfNames() {
+			row, problem := sr.names.rowNamed(e.Value.Text)
+			if problem != nil {
+				return 0, problem
+			}
+			differs[tableAxis] = append(differs[tableAxis], func(k int) bool { return k != row })
+			continue
+		}
 		f, problem := sr.varied(e.Key, e.Key)
 		if problem != nil {
 			return 0, problem
@@ -65,11 +96,20 @@ func (sr sweepReader) findPoint(n *node) (point int, _ *fault) {
 		case 0:
 			return 0, faultf("use values that are varied, with their units; sweep plan shows points", "no point has these values")
 		case 2:
-			return 0, faultf("specify a value for each varied path, or the number of a point", "several points have these values")
+			return 0, faultf(sr.uniquePointHelp(), "several points have these values")
 		}
 		point = point*size + found[0]
 	}
 	return point, nil
+}
+
+func (sr sweepReader) uniquePointHelp() string {
+	i := slices.IndexFunc(sr.factors, func(f *factor) bool { return !f.tabled })
+	if len(sr.names.places) == 0 || i < 0 {
+		return "specify a value for each varied path, or the number of a point"
+	}
+	return fmt.Sprintf("add a value for each path of vary, as in {%s: NAME, %s: %s}",
+		sr.headingOfNames(), sr.factors[i].Path, sr.factors[i].sample(0).Text)
 }
 
 // meaning returns something that is equal for all spellings of a factor's value.

@@ -29,6 +29,7 @@ type sweepPlan struct {
 	// sizes holds the number of values on each axis.
 	sizes  []int
 	points int
+	names  pointNames
 }
 
 // applyVary writes the --vary flags into the sweep section.

@@ -43,6 +43,7 @@ func (sr sweepReader) readPointList(n *node) {
 		}
 		p := listedPoint{at, map[*factor]*node{}}
 		if v := sr.parseSet(at, "", line); v != nil {
+			sr.readListedName(at, v)
 			sr.readListedValues(p, "", v)
 		}
 		if sr.count != before {
@@ -61,6 +62,21 @@ func (sr sweepReader) readPointList(n *node) {
 	for i := 0; i < len(sr.factors) && sr.count == before; i++ {
 		sr.readListedFactor(sr.factors[i], points)
 	}
+}
+
+// readListedName records the name in the line of a point, and removes it from the line.
+func (sr sweepReader) readListedName(at place, line *node) {
+	key := sr.headingOfNames()
+	name := ""
+	if line.Kind == yamltree.Mapping && key != "" {
+		if n := line.Present(key); n != nil && n.Kind == yamltree.Scalar {
+			name = n.Text
+		} else if n != nil {
+			sr.add(at, key, faultf("put it in quotes", "expected the point's name, not %v", n.Kind))
+		}
+		line.Remove(key)
+	}
+	sr.addName(at, name)
 }
 
 // readListedValues adds to a point the values in a mapping, which is its line or a group in it.

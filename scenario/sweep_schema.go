@@ -22,7 +22,7 @@ type (
 		Outputs      []string     `doc:"Outputs to keep; default all."`
 		OnError      string       `param:"on_error" doc:"stop (the default), skip or retry(N)."`
 		Timeout      sim.Duration `min:"0" doc:"Wall time after which a run fails; default 0 s, no limit"`
-		Table        string       `doc:"A table with a point in each row and a parameter in each column."`
+		Table        string       `doc:"A table with a point in each row, a parameter in each column, and optionally a column name."`
 		OverTime     []string     `param:"over_time" doc:"Series to summarise over time; at most 8."`
 		KeepTables   []string     `param:"keep_tables" doc:"Tables to keep for every run, as Parquet data sets; at most 8."`
 	}
@@ -104,8 +104,8 @@ func sweepSchema() object {
 			"items": object{"type": "array", "minItems": 2, "items": object{"type": "string"}}},
 		"until": object{"description": "Replicate until this precision is reached.", "oneOf": []any{target, object{"type": "array", "items": target}}},
 		"fit":   withDoc(keysSchema[fitKeys](object{}), "Search the ranges for the best values."),
-		"baseline": object{"type": []string{"integer", "object", "null"}, "minimum": 0,
-			"description": "The point that the others are compared with: its number, or its values by path."},
+		"baseline": object{"type": []string{"integer", "string", "object", "null"}, "minimum": 0,
+			"description": "The point that the others are compared with: its name, its number, or its values by path."},
 		"split": withDoc(keysSchema[splitKeys](object{}, "series", "levels", "every"), "Estimate a rare event by multilevel splitting."),
 	}), "Replications and varied parameters for the sweep command.")
 }

@@ -22,6 +22,10 @@ func numberField(name string) *field {
 	return &field{name: name, kind: floatField, typ: reflect.TypeFor[float64](), measure: quantity.NewMeasure("")}
 }
 
+func textColumn() field {
+	return field{kind: textField, typ: reflect.TypeFor[string](), measure: quantity.NewMeasure("")}
+}
+
 // openSweepTable reads the header of the table that n names. It returns nil after a problem.
 func (sr sweepReader) openSweepTable(path string, n *node, columns []*field) *tableReader {
 	t, file := sr.openTable(&field{kind: tableField, columns: columns}, path, n)
@@ -59,13 +63,14 @@ func (t *tableReader) eachSweepRow(take func([]cell)) bool {
 	return t.problemCount == 0
 }
 
-// pointColumns returns a column for everything that can be varied. Its further heading is its path.
+// pointColumns returns a column for everything that can be varied, whose further heading is its
+// path, and one for the names of the points.
 func (ps *paramSet) pointColumns() (columns []*field) {
 	paths, fields := ps.variablePaths()
 	for i, f := range fields {
 		c := *f
 		if c.kind == fileField || c.kind == tableField || c.kind == listField {
-			c = field{kind: textField, typ: reflect.TypeFor[string](), measure: quantity.NewMeasure("")}
+			c = textColumn()
 		}
 		if c.name = strings.TrimPrefix(paths[i], "params."); slices.Contains(paths, c.name) {
 			c.name = paths[i]
@@ -75,8 +80,17 @@ func (ps *paramSet) pointColumns() (columns []*field) {
 		c.hasDefault = false
 		columns = append(columns, &c)
 	}
+	if heading := ps.headingOfNames(); heading != "" {
+		c := textColumn()
+		c.name = heading
+		c.optional = true
+		columns = append(columns, &c)
+	}
 	return columns
 }
+
+// setsParam reports whether one of pointColumns has values of a path, and not the points' names.
+func setsParam(c *column) bool { return len(c.also) > 0 }
 
 // checkPointHeadings refuses an unused column that repeats or misspells a parameter, whose values
 // would otherwise not be varied. It reports whether there is none.
@@ -87,10 +101,11 @@ func (t *tableReader) checkPointHeadings() bool {
 		name, isPath := strings.CutPrefix(h.Text, "params.")
 		repeated := slices.IndexFunc(t.columns, func(c *column) bool {
 			like, _ := c.namedBy(name)
-			return c.at >= 0 && like != unlike
+			return c.at >= 0 && like != unlike && setsParam(c)
 		})
 		meant := slices.IndexFunc(t.columns, func(c *column) bool {
-			return c.at < 0 && c.resembles(name) && t.couldHold(&column{field: c.field, at: i})
+			isAbsent := c.at < 0 && setsParam(c)
+			return isAbsent && c.resembles(name) && t.couldHold(&column{field: c.field, at: i})
 		})
 		switch {
 		case repeated >= 0:
@@ -114,7 +129,17 @@ func (sr sweepReader) readPointTable(n *node) {
 	if t == nil || !t.checkPointHeadings() {
 		return
 	}
-	given := slices.DeleteFunc(slices.Clone(t.columns), func(c *column) bool { return c.at < 0 })
+	var given []*column
+	var names *column
+	for _, c := range t.columns {
+		switch {
+		case c.at < 0:
+		case setsParam(c):
+			given = append(given, c)
+		default:
+			names = c
+		}
+	}
 	if len(given) == 0 {
 		help := choiceHelp("", "headings", fieldNames(t.field.columns)) + "; " + t.headerHelp()
 		t.problem(t.header[0].Line, 1, "", t.withProposal(faultf(help, "no column is named after a parameter")))
@@ -132,6 +157,10 @@ func (sr sweepReader) readPointTable(n *node) {
 	}
 	before, items := sr.count, make([][]*node, len(given))
 	t.eachSweepRow(func(row []cell) {
+		if names != nil { // The text counts as it stands: "None" and "007" are names too.
+			in := names.in(row)
+			sr.addName(t.place(row[0].Line, in.Column), in.Text)
+		}
 		for i, c := range given {
 			v, in := t.readCell(c, row), c.in(row)
 			if t.problemCount == 0 {

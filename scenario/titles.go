@@ -12,7 +12,11 @@ import (
 // titlesKey is the section that says how results are shown.
 const titlesKey = "titles"
 
-func titleKeys() []string { return []string{"title", "unit", "doc", "rank"} }
+func titleKeys() []string { return []string{"title", "unit", "doc", "rank", "better"} }
+
+func betterChoices() []string {
+	return []string{string(sim.LowerIsBetter), string(sim.HigherIsBetter), string(sim.NeitherIsBetter)}
+}
 
 // modelOwns reports whether the model has a section of its own with this key.
 func (l *loader) modelOwns(key string) bool {
@@ -72,6 +76,8 @@ func (l *loader) readResultTitle(result string, n *node) sim.ResultTitle {
 			t.Doc, _ = l.text(e, at)
 		case "rank":
 			t.Rank = l.readRank(e, at)
+		case "better":
+			t.Better = l.readBetter(e, at)
 		default:
 			help := choiceHelp(e.Key, "keys", titleKeys())
 			if e.Value.Kind == yamltree.Null {
@@ -91,6 +97,15 @@ func (t *tree) readRank(e *entry, path string) int {
 			"%s is not a rank", quote(text)))
 	}
 	return rank
+}
+
+func (t *tree) readBetter(e *entry, path string) sim.Better {
+	text, ok := t.text(e, path)
+	if ok && !slices.Contains(betterChoices(), text) {
+		t.add(e.Value.At, path, faultf("write lower, higher or neither",
+			"%s does not say which values are better", quote(text)))
+	}
+	return sim.Better(text)
 }
 
 // titleSteps splits the path of an override below titles. The path of the result is one key.
@@ -114,6 +129,8 @@ func titlesSchema() object {
 			"doc":   text("A sentence that says what the result means."),
 			"rank": object{"type": "integer", "minimum": 1,
 				"description": "The result's place among the answers, with 1 for the first."},
+			"better": object{"type": "string", "enum": betterChoices(),
+				"description": "Which values are better. A sweep then marks its best alternative."},
 		},
 	}
 	return object{

@@ -61,7 +61,8 @@
 //   - Report: [Builder.Results], [Final], [Each], [Stats], [Row], [Series], [Interval], [AutoWarmup],
 //     [Builder.Plot], [Builder.Pictures], [Picture], [EdgeHistory], [Builder.File],
 //     [Builder.DescribeIterations], [Iterations], [Flows], [FlowLink], [FlowChange],
-//     [Builder.SetFinalKinds], [Project], [Projection], [ResultTitle], [Builder.Margins], [Margin].
+//     [Builder.SetFinalKinds], [Project], [Projection], [ResultTitle], [Better],
+//     [Builder.Margins], [Margin].
 //   - Leave out the warm-up, and warn of a result: [Final.WarmUp], [Final.Period], [Final.WholeRun],
 //     [Final.LaterWarmUp], [Final.Warn], [Final.Warnf].
 //   - Style the live view: [Draw], [Style], [Builder.DrawIn], [Builder.DrawCategories],

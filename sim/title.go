@@ -15,4 +15,20 @@ type ResultTitle struct {
 	// Rank, if positive, makes the result one of the answers with which summaries and reports
 	// begin. Rank 1 comes first.
 	Rank int `json:"rank,omitempty"`
+	// Better says which values are preferred, so that a sweep can mark its best alternative. Leave
+	// it empty if that depends on the viewpoint, as for a utilisation.
+	Better Better `json:"better,omitempty"`
 }
+
+// Better says whether lower or higher values of a result are preferred.
+type Better string
+
+const (
+	// LowerIsBetter suits a wait, a loss or a cost.
+	LowerIsBetter Better = "lower"
+	// HigherIsBetter suits a throughput or a service level.
+	HigherIsBetter Better = "higher"
+	// NeitherIsBetter overrides the title of a group, or that of the model. A summary has an empty
+	// Better in its place.
+	NeitherIsBetter Better = "neither"
+)

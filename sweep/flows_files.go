@@ -88,7 +88,7 @@ func (f *linkFiles) create() error {
 // startPoint precedes the links of a comparison, whose network belongs to p.
 func (f *linkFiles) startPoint(c *FlowComparison, p *sim.Program) error {
 	f.current = c
-	f.cells = f.key(Point{Point: c.Point, Values: f.Sweep.Template.Point(c.Point)})
+	f.cells = f.key(f.Sweep.newPoint(c.Point))
 	for _, credit := range p.BaseMap().Credits {
 		if !slices.Contains(f.credits, credit) {
 			f.credits = append(f.credits, credit)

@@ -94,6 +94,11 @@ type Summary struct {
 // Point is the result at one combination of parameters.
 type Point struct {
 	Point int `json:"point"`
+	// Name is the name that the table of points gives to this one, or empty.
+	Name string `json:"name,omitempty"`
+	// FullName is Name, followed by the values of sweep.vary if that makes several points of each
+	// row of the table. No two points share it, and it is what people see.
+	FullName string `json:"full_name,omitempty"`
 	// Params maps the varied paths to their values: numbers, or text where there is a unit.
 	Params map[string]any `json:"params"`
 	// N counts the replications that have succeeded.
@@ -312,8 +317,12 @@ func (s *Summary) headingSuffix() (suffix string) {
 	return suffix
 }
 
-// Label describes the point, as in "radars=10, range=200 km". It returns "-" if nothing is varied.
+// Label returns the point's FullName, or else its values, as in "radars=10, range=200 km". It returns
+// "-" if nothing is varied.
 func (p *Point) Label() string {
+	if p.FullName != "" {
+		return p.FullName
+	}
 	var parts []string
 	for _, path := range slices.Sorted(maps.Keys(p.Params)) {
 		parts = append(parts, fmt.Sprintf("%s=%v", strings.TrimPrefix(path, "params."), p.Params[path]))

@@ -36,8 +36,11 @@ type tidyColumn struct {
 // tidyColumns returns the columns, without the units of results. A parameter yields its name only to
 // the names that every sweep reserves, and a result also to the parameters. A parameter thus keeps
 // its name whichever results the runs have. Some readers ignore case, so these rules do too.
-func tidyColumns(settings []scenario.Column, outputs []record.Column) (list []tidyColumn) {
+func tidyColumns(settings []scenario.Column, outputs []record.Column, hasNames bool) (list []tidyColumn) {
 	own := slices.Concat(columnsLike(0, "point", "replication", "seed"), columnsLike("", "error"))
+	if hasNames {
+		own = append(own, columnsLike("", nameColumn)...)
+	}
 	taken := map[string]bool{"end": true, "warm_up": true, "inputs": true}
 	for _, c := range own {
 		taken[c.Name] = true
@@ -86,7 +89,8 @@ func (w *writer) newTidyWriter(dir string) (*tidyWriter, error) {
 		outputs = append(outputs, columnsLike(w.cell(name, false), name)...)
 	}
 	settings, valueAt := w.Sweep.Template.Columns()
-	t := &tidyWriter{writer: w, layout: tidyColumns(settings, outputs), valueAt: valueAt}
+	layout := tidyColumns(settings, outputs, w.Sweep.Template.HasNames())
+	t := &tidyWriter{writer: w, layout: layout, valueAt: valueAt}
 	for _, c := range t.layout {
 		columns = append(columns, c.Column)
 	}
@@ -103,7 +107,12 @@ func (t *tidyWriter) writeRows(rows []Row) error {
 	if len(rows) == 0 {
 		return nil
 	}
-	settings := t.valueAt(rows[0].Point)
+	var ofPoint []any
+	if t.Sweep.Template.HasNames() {
+		name, _ := t.Sweep.Template.PointName(rows[0].Point)
+		ofPoint = append(ofPoint, name)
+	}
+	ofPoint = append(ofPoint, t.valueAt(rows[0].Point)...)
 	for _, r := range rows {
 		var reason any
 		if r.Error != "" {
@@ -111,7 +120,7 @@ func (t *tidyWriter) writeRows(rows []Row) error {
 		}
 		seed, _ := t.Sweep.Seed(r.Point, r.Replication)
 		t.cells = append(t.cells[:0], r.Point, r.Replication, int(seed), reason)
-		t.cells = append(t.cells, settings...)
+		t.cells = append(t.cells, ofPoint...)
 		for _, name := range t.summary.Outputs {
 			t.cells = append(t.cells, t.cell(name, r.output(name)))
 		}

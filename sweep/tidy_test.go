@@ -55,7 +55,7 @@ func TestAResultYieldsItsTidyNameToAParameter(t *testing.T) {
 	}
 	outputs := columnsLike(0.0, "Wait", "wait.mean", "wait_mean", "point", "results.point", "inputs")
 	var got []string
-	for _, c := range tidyColumns(settings, outputs) {
+	for _, c := range tidyColumns(settings, outputs, false) {
 		got = append(got, c.Name)
 	}
 	want := strings.Fields(`point replication seed error wait params.Seed params.end params.space.x end space.size

@@ -100,8 +100,18 @@ func (s *section) About() string {
 	return strings.TrimSpace(t.Doc + " In files and settings, this output is " + s.Name + ".")
 }
 
-// PointLabel describes a point by its values, as Point.Label does. It is empty if nothing is varied.
+// newPoint returns a point with its number, name and values, and without results.
+func (s *Sweep) newPoint(point int) Point {
+	p := Point{Point: point, Values: s.Template.Point(point)}
+	p.Name, p.FullName = s.Template.PointName(point)
+	return p
+}
+
+// PointLabel describes a point as Point.Label does. It is empty if nothing is varied.
 func (s *Sweep) PointLabel(point int) string {
+	if _, name := s.Template.PointName(point); name != "" {
+		return name
+	}
 	var parts []string
 	for i, v := range s.Template.Point(point) {
 		parts = append(parts, withoutParams(s.Template.Factors[i].Path)+"="+v.Plain())

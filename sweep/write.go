@@ -24,6 +24,9 @@ const (
 	pointsFile = "points.csv"
 	failedFile = "failed.csv"
 
+	// nameColumn is in the tables of a sweep whose points have names.
+	nameColumn = "point_name"
+
 	maxFailures = 100
 	maxSample   = 100_000
 	maxDetailed = 50
@@ -143,7 +146,7 @@ func (d *Drive) newWriter() *writer {
 	}
 	for point, count := range d.counts {
 		if count > 0 {
-			w.summary.Points = append(w.summary.Points, Point{Point: point, Values: t.Point(point)})
+			w.summary.Points = append(w.summary.Points, s.newPoint(point))
 		}
 	}
 	w.summary.advised = w.findAnswers()
@@ -190,9 +193,12 @@ func (o *Output) cells() []any {
 // keyColumns returns the columns of the cells that key returns.
 func (w *writer) keyColumns() []record.Column {
 	key := columnsLike(0, "point")
-	for i, like := range w.key(Point{Values: w.Sweep.Template.Point(0)})[1:] {
-		f := w.summary.Factors[i]
-		key = append(key, columnsLike(like, strings.TrimSuffix(f.Path+"_"+f.Unit, "_"))...)
+	like := w.key(w.Sweep.newPoint(0))[1:]
+	for i, f := range w.summary.Factors {
+		key = append(key, columnsLike(like[i], strings.TrimSuffix(f.Path+"_"+f.Unit, "_"))...)
+	}
+	if w.Sweep.Template.HasNames() {
+		key = append(key, columnsLike("", nameColumn)...)
 	}
 	return key
 }
@@ -243,6 +249,9 @@ func (w *writer) key(p Point) []any {
 		if w.summary.Factors[i].Numeric {
 			cells[i+1] = v.Number
 		}
+	}
+	if w.Sweep.Template.HasNames() {
+		cells = append(cells, p.Name)
 	}
 	return slices.Clip(cells)
 }

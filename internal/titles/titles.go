@@ -82,7 +82,13 @@ func (s Set) of(path string) sim.ResultTitle {
 		if sharesUnit(rest) {
 			title.Unit = cmp.Or(title.Unit, t.Unit)
 		}
+		if title.Better == "" && sharesBetter(rest) {
+			title.Better = t.Better
+		}
 		title.Doc = cmp.Or(title.Doc, t.Doc)
+	}
+	if title.Better == sim.NeitherIsBetter {
+		title.Better = ""
 	}
 	return title
 }
@@ -260,4 +266,11 @@ func memberTitle(title string, keys []string, rest string) string {
 func sharesUnit(member string) bool {
 	last := member[strings.LastIndex(member, ".")+1:]
 	return !slices.Contains([]string{"count", "sum", "variance", "confidence", "warmup_s"}, last)
+}
+
+// sharesBetter reports whether a member is better in the same direction as its group. The size and
+// the spread of a sample are not: a short wait is good, but few waits need not be.
+func sharesBetter(member string) bool {
+	last := member[strings.LastIndex(member, ".")+1:]
+	return sharesUnit(member) && !slices.Contains([]string{"sd", "stderr", "half_width"}, last)
 }
