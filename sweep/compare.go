@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/record"
@@ -95,8 +94,11 @@ func (w *writer) newComparer(ctx context.Context, dir string) (_ *comparer, err 
 	return c, err
 }
 
-// label names a point by its settings.
+// label names a point by its name, or else by its settings.
 func (s *Sweep) label(point int) string {
+	if _, name := s.Template.PointName(point); name != "" {
+		return name
+	}
 	var settings []string
 	for _, set := range s.Describe(point) {
 		settings = append(settings, strings.TrimPrefix(set, "params."))

@@ -18,17 +18,24 @@ _QUIET = "opacity:0.75;font-size:0.9em"
 
 
 def table(header: Sequence[str], rows: Sequence[Sequence[object]]) -> str:
-    """Return a table of the first rows."""
+    """Return a table of the first rows. A row of one cell is a remark on the row above it."""
     if not rows:
         return ""
-    head = "".join(f"<th>{_text(name)}</th>" for name in header)
-    body = "".join(
-        "<tr>" + "".join(f"<td>{_text(cell)}</td>" for cell in row) + "</tr>"
-        for row in rows[:_MOST_ROWS]
-    )
-    more = len(rows) - _MOST_ROWS
+    head = "".join(f"<th>{_lines(name)}</th>" for name in header)
+    body = []
+    shown = more = 0
+    for row in rows:
+        is_remark = len(row) == 1 < len(header)
+        if not is_remark and shown == _MOST_ROWS:
+            more += 1
+        elif not is_remark:
+            shown += 1
+            body.append("<tr>" + "".join(f"<td>{_lines(cell)}</td>" for cell in row) + "</tr>")
+        elif not more:
+            span = f'colspan="{len(header)}" style="text-align:left;{_QUIET}"'
+            body.append(f"<tr><td {span}>{_text(row[0])}</td></tr>")
     rest = remark(f"and {more:,} more rows") if more > 0 else ""
-    whole = f"<table><thead><tr>{head}</tr></thead><tbody>{body}</tbody></table>"
+    whole = f"<table><thead><tr>{head}</tr></thead><tbody>{''.join(body)}</tbody></table>"
     return f'<div style="overflow-x:auto">{whole}</div>{rest}'
 
 
@@ -101,6 +108,10 @@ def flatten(value: object, path: str = "") -> Iterator[tuple[str, object]]:
             yield from flatten(inner, f"{path}.{key}" if path else key)
     else:
         yield path, value
+
+
+def _lines(value: object) -> str:
+    return _text(value).replace("\n", "<br>")
 
 
 def _text(value: object) -> str:

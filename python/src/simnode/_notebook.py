@@ -80,7 +80,7 @@ def _page(result: RunResult | SweepResult, name: str, answers: str, folded: str)
     opening = _opening(report)
     title = opening.get("title") or result.summary.get("title") or name
     sections = opening.get("sections", ())
-    # A sweep's only answer may be its ranking, which is a table.
+    # A sweep's answers are in its table of decision.
     is_answered = any("answers" in each or "rows" in each for each in sections)
     first = "" if is_answered else answers
     first += "".join(map(_section, sections))
@@ -88,7 +88,9 @@ def _page(result: RunResult | SweepResult, name: str, answers: str, folded: str)
         folded = _html.frame(report.decode(errors="replace")) + folded
     if report:
         folded += _html.remark("The result's attribute report is the path of the whole report.")
-    return _html.page(title, first, result.warnings, "More results", folded)
+    at_rows = opening.get("warnings_at_rows", ())
+    warnings = [text for text in result.warnings if text not in at_rows]
+    return _html.page(title, first, warnings, "More results", folded)
 
 
 def _section(section: Mapping[str, Any]) -> str:
@@ -98,6 +100,7 @@ def _section(section: Mapping[str, Any]) -> str:
         + _html.answers(answers)
         + _html.remark(section.get("remark", ""))
         + _html.table(section.get("columns", ()), section.get("rows", ()))
+        + "".join(map(_html.remark, section.get("notes", ())))
         + "".join(map(_html.figure, section.get("figures", ())))
     )
 
@@ -132,13 +135,16 @@ def _sweep_answers(titles: Titles, paths: list[str], points: list[dict[str, Any]
         output = point["outputs"][path]
         return titles.value(path, output["mean"], *output["interval"])
 
-    varied = [name.removeprefix("params.") for point in points[:1] for name in point["params"]]
-    if len(points) == 1 and not varied:
+    if len(points) == 1 and not points[0]["params"]:
         only = points[0]
         return _html.answers(
             [(titles.name(path), estimate(only, path), [titles.meaning(path)]) for path in paths]
         )
-    rows = [
-        [*point["params"].values(), *(estimate(point, path) for path in paths)] for point in points
-    ]
-    return _html.table([*varied, *map(titles.name, paths)], rows)
+    rows = [[_alternative(point), *(estimate(point, path) for path in paths)] for point in points]
+    return _html.table(["Alternative", *map(titles.name, paths)], rows)
+
+
+def _alternative(point: Mapping[str, Any]) -> str:
+    """Return the name of a point, or else its values."""
+    values = (f"{path.removeprefix('params.')} = {x}" for path, x in point["params"].items())
+    return point.get("full_name") or ", ".join(values)
