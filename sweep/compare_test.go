@@ -235,11 +235,10 @@ func TestAnswersAreTheSameHoweverTheSweepRuns(t *testing.T) {
 	check(t, json.Unmarshal(content(t, want, summary.File), &result))
 	check(t, result.Print(&text, "text"))
 	for in, marks := range map[string][]string{
-		text.String():                         {"Differences from point 1 (mean=11)", "lower\n", "higher\n", "MAY BE LOWEST", "mean=10", "mean=12"},
+		text.String():                         {"Differences from mean=11", "lower\n", "higher\n", "MAY BE LOWEST", "mean=10", "mean=12"},
 		string(content(t, want, compareFile)): {"lower,true,false", "baseline,false,false", "higher,false,true"},
-		string(content(t, want, summary.Page)): {"Warning: ", "Compared with mean = 11", "drawn over time",
-			"may be the best", ">Outputs<",
-			"Differences from point 1", "data-run=\"2:", "--view", "successful runs per point"},
+		string(content(t, want, summary.Page)): {"mean = 11 <span>baseline", "Warning: ", "drawn over time",
+			">Outputs<", "Differences from mean=11", "data-run=\"2:", "--view", "successful runs per point"},
 	} {
 		for _, mark := range marks {
 			var found bool

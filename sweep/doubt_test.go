@@ -161,7 +161,7 @@ func TestWarningsOfInputAndRunsAreShownOnce(t *testing.T) {
 	check(t, d.Run(t.Context()))
 	result, err := d.Write(t.Context(), out)
 	check(t, err)
-	want := []string{"params.a is not used", "entity 0 dropped 9.5 events (in 3 of 4 runs, first in replication 1 of point 0)"}
+	want := []string{"params.a is not used", "entity 0 dropped 9.5 events (in 3 of 4 runs, first in replication 1)"}
 	if !slices.Equal(result.Warnings, want) {
 		t.Errorf("got %q, want %q", result.Warnings, want)
 	}
@@ -176,7 +176,7 @@ func TestWarningsOfTheEngineReachTheSummary(t *testing.T) {
 	s, out := oddSweep(t, "replications: 3, outputs: [u], vary: {params.local: [false, true]}"), t.TempDir()
 	for _, how := range []string{"new", "from the ledger"} {
 		result, _ := ran(t, s, Options{Out: out})
-		if w := result.Warnings; len(w) != 1 || !strings.HasSuffix(w[0], "(in 3 of 6 runs, first in replication 0 of point 1) [unused-input: Limits.LocalSends]") {
+		if w := result.Warnings; len(w) != 1 || !strings.HasSuffix(w[0], "(in 3 of 6 runs, first in replication 0 with local=true) [unused-input: Limits.LocalSends]") {
 			t.Errorf("%s: %q", how, w)
 		}
 	}

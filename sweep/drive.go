@@ -20,6 +20,7 @@ import (
 	"github.com/simnode/simnode/internal/timeshares"
 	"github.com/simnode/simnode/internal/titles"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
 )
@@ -368,7 +369,7 @@ func (s *Sweep) Status(p Progress, timeLeft string) string {
 	}
 	names := s.order(maps.Keys(p.Estimates), titles.Answers(p.Titles))
 	if s.Template.Points > 1 && len(names) > 0 {
-		line += fmt.Sprintf("  point %d:", p.Point)
+		line += "  " + summary.OneLine(report.Label(s.PointLabel(p.Point))) + ":"
 	}
 	for _, name := range names[:min(len(names), 2)] {
 		line += fmt.Sprintf("  %s %v", name, p.Estimates[name])

@@ -13,7 +13,9 @@ func (d *Difference) plainVerdict() string {
 	switch {
 	case !finite(float64(d.Mean)):
 		return "no comparison"
-	case !finite(float64(d.Joint[0])):
+	case d.Unseen:
+		return "no run differs"
+	case verdict == "unclear" && !finite(float64(d.Joint[0])):
 		return "no verdict"
 	case verdict == "same":
 		verdict = "no difference"

@@ -37,7 +37,7 @@ sweep: {vary: {params.shut: [false, true]}, common: true, replications: 3, outpu
 			t.Errorf("got %+v, want %v s for 30 of 100 trips", d, 10*sign)
 		}
 		page := string(content(t, out, summary.Page))
-		wantInOrder(t, page, "from highest to lowest", "Delay of trips", "<td>shut = ", "<td>100<td>", "<td>30<td>",
+		wantInOrder(t, page, ">Alternative<", "Delay of trips", "<td>shut = ", "<td>100<td>", "<td>30<td>",
 			"Traffic on town.roads with shut = ")
 		if _, firstBlock, _ := strings.Cut(printed(t, result), "\n\n"); !strings.HasPrefix(firstBlock, "Delay") {
 			t.Errorf("the text opens with %.30q", firstBlock)

@@ -224,7 +224,7 @@ func TestRowsOfAnEarlierProgramAreKeptWithoutAMap(t *testing.T) {
 	ofOtherBuild := strings.Replace(files[0], build, strings.Repeat("0", 16), 1)
 	check(t, os.WriteFile(ofOtherBuild, earlier, 0o600))
 	result, progress := ran(t, s, Options{Out: out, Workers: 1})
-	warns(t, result, "6 of 6 runs of point 0 did not store the traffic", "--fresh")
+	warns(t, result, "6 of 6 runs with ", "did not store the traffic", "--fresh")
 	if progress.Reused != 12 || result.Comparison.Flows != nil || exists(out, "compare_links.*") {
 		t.Errorf("%d runs were reused, and the files are %v", progress.Reused, result.Files())
 	}

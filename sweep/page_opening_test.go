@@ -67,33 +67,21 @@ func wantInOrder(t *testing.T, text string, parts ...string) {
 
 func TestPageOpensWithAnswersPlotsAndVerdicts(t *testing.T) {
 	s := staffing([2]float64{2, 1}, [2]float64{3, 1}, [2]float64{2, 2}, [2]float64{3, 2}, [2]float64{4, 1}, [2]float64{4, 2})
-	s.Points[1].Warned = 3
+	s.Points[0].Warned = 3
 	s.Points[4].Outputs["wait"].Difference.Margin = &Margin{Size: 14400, Within: true, Advice: "set gap to 1"}
 	s.AddWarnings(warning.Mark(warning.UnusedInput, "", "unused"), warning.Mark(warning.NotFinite, "aside", "gaps aside"),
 		warning.Mark(warning.NotFinite, "wait", "gaps in the wait"))
-	wantInOrder(t, openingOf(t, s), "Warning: gaps in the wait",
-		"Wait, from highest to lowest Compared with nurses = 1, doctors = 2.",
-		"nurses = 2, doctors = 2 6.00 [5.50, 6.50] 0.00 [-0.50, +0.50] no clear difference 2",
-		"nurses = 1, doctors = 3 4.00 [3.50, 4.50] -2.00 [-2.50, -1.50] lower * 1",
-		"nurses = 1, doctors = 4 3.00 [2.50, 3.50] -3.00 [-3.50, -2.50] perhaps lower † 4",
-		"* This rests on runs with warnings", "† The remaining gaps could explain up to ±4 h: set gap to 1.",
-		"Other answers Late 15.0 to 30.0 % of the runs",
-		"Lowest at nurses = 1, doctors = 4: 15.0 [10.0, 20.0], lower by 15.0 percentage points",
+	wantInOrder(t, openingOf(t, s), "nurses = 1, doctors = 2 baseline",
+		"nurses = 1, doctors = 3 4.00 [3.50, 4.50] lower -2.00 [-2.50, -1.50] 20.0",
+		"nurses = 2, doctors = 2 6.00 [5.50, 6.50] no clear difference 0.00 [-0.50, +0.50]",
+		"nurses = 1, doctors = 4 3.00 [2.50, 3.50] perhaps lower † -3.00 [-3.50, -2.50]",
+		"The baseline has warnings", "† Wait: the remaining gaps could explain up to ±4 h: set gap to 1.",
+		"Warning: gaps in the wait",
 		"Wait, by doctors", "Wait (h)", "nurses = 1 nurses = 2", "Late, by doctors", "Late (%)",
 		"Notices", "unused", "gaps aside")
-	wantInOrder(t, pageWith(t, s), "Points in detail", "Compared with nurses = 1, doctors = 2",
-		"lower by 10.0 percentage points", "[-15.0, -5.0] percentage points", "with warnings in 3 of 10 runs of point 1")
 	if got := s.Points[0].Outputs["wait"].Mean; got != 21600 {
 		t.Errorf("the page has changed the summary's wait to %v", got)
 	}
-}
-
-func TestPageListsAFewPointsOnItsCards(t *testing.T) {
-	s := staffing([2]float64{2, 1}, [2]float64{1, 1})
-	s.Points[1].Failed = 2
-	wantInOrder(t, openingOf(t, s), "doctors = 1 12.00 [11.50, 12.50] (2 of 12 runs failed)",
-		"doctors = 2: 30.0 [25.0, 35.0], baseline",
-		"doctors = 1: 60.0 [55.0, 65.0], higher by 30.0 percentage points (2 of 12 runs failed)")
 }
 
 func TestPageJoinsNoUnrelatedPoints(t *testing.T) {
@@ -154,20 +142,20 @@ func TestPageWritesTimesAndRatesAsOneSaysThem(t *testing.T) {
 	s := staffing([2]float64{30, 1}, [2]float64{300, 1}, [2]float64{130, 1}, [2]float64{7200, 1})
 	s.Factors[1].Unit = "s"
 	s.units["wait"] = "1/d"
-	wantInOrder(t, openingOf(t, s), "Mean (per day)", "doctors = 30 s 1440", "doctors = 130 s",
-		"doctors = 5 min", "doctors = 2 h", "doctors (h)")
+	wantInOrder(t, openingOf(t, s), "Wait (per day)", "doctors = 30 s baseline 1440", "doctors = 5 min",
+		"doctors = 130 s", "doctors = 2 h", "doctors (h)")
 }
 
-func TestPageMentionsNamedResultsWithoutACard(t *testing.T) {
+func TestPageMentionsNamedResultsWithoutAColumn(t *testing.T) {
 	s := madeUp(2, 0, "x", rising)
-	s.Outputs = strings.Fields("a b c d e f g unnamed")
-	s.declared.Own = s.Outputs[:7]
+	s.Outputs = strings.Fields("a b c d e f g h i j k l m unnamed")
+	s.declared.Own = s.Outputs[:13]
 	for _, name := range s.Outputs {
 		for _, p := range s.Points {
 			p.Outputs[name] = &Output{}
 		}
 	}
-	wantInOrder(t, openingOf(t, s), "More results are under “Outputs” below: g.")
+	wantInOrder(t, openingOf(t, s), "k l x = ", "under “Outputs”: m.")
 }
 
 func TestParallelLabelsAreWrappedAndKeptApart(t *testing.T) {

@@ -62,7 +62,7 @@ func pageWith(t *testing.T, s *Summary, wanted ...string) string {
 
 func TestPageOfASweep(t *testing.T) {
 	s, _ := ran(t, diceSweep(t, "on_error: skip, vary: {params.mean: [1, 2, 4], params.fault: [none, panic]}"), Options{})
-	text := pageWith(t, s, "x, by mean", "x, by fault", "fault = panic", "Distribution at point", "Convergence at point",
+	text := pageWith(t, s, "x, by mean", "x, by fault", "fault = panic", ">Distribution<", ">Convergence<",
 		"<polyline", "=unlucky", fmt.Sprint("--seed ", s.Failures[0].Seed), "runs failed", "Every value of this output is 0.", "too few values")
 	if text != pageWith(t, s) {
 		t.Error("the same summary gives another page")

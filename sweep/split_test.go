@@ -22,5 +22,5 @@ sweep:
 	s, err := Load(t.Context(), spec, []sim.Model{queue.Model()})
 	check(t, err)
 	summary, _ := ran(t, s, Options{Workers: 1})
-	warns(t, summary, "at 1 of 2 points no trial of the splitting reached the last level (at point 1, none reached 3)")
+	warns(t, summary, "at 1 of 2 points no trial of the splitting reached the last level (none reached 3 with capacity=2)")
 }

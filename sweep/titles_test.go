@@ -59,9 +59,9 @@ titles: {height.max: {title: Top, rank: 1}}`), 0o600))
 	result, _ := ran(t, s, Options{Workers: 1})
 	page, err := result.Page()
 	check(t, err)
-	_, table, _ := strings.Cut(string(page), "Points that may be the best")
+	_, table, _ := strings.Cut(string(page), ">Alternative<")
 	table, _, _ = strings.Cut(table, "</table>")
-	if !strings.Contains(table, "<td>Top") || strings.Contains(table, "height") {
+	if !strings.Contains(table, ">Top") || strings.Contains(table, "height") {
 		t.Errorf("want only the answer, got\n%s", table)
 	}
 }
@@ -77,7 +77,7 @@ func TestATerminalHasTheUnitsOfTheReportAlsoForAFetchedSummary(t *testing.T) {
 	for _, each := range []*Summary{s, &fetched} {
 		var b strings.Builder
 		check(t, each.Print(&b, summary.Short))
-		wantInOrder(t, b.String(), "Wait", "MEAN (H)", " 12.0", " -6.00 ", "Late (%)", " 30.0 ")
+		wantInOrder(t, b.String(), "Wait (h)", "Late (% of the runs)", " 12.0", " 30.0", " -6.00 ")
 	}
 	if got := printed(t, s); got != piped {
 		t.Errorf("a pipe gets\n%s\nwant\n%s", got, piped)

@@ -63,8 +63,8 @@ func TestAnAnswerThatIsAlwaysZeroShowsOnlyABound(t *testing.T) {
 	out := t.TempDir()
 	result, _ := ran(t, diceSweep(t, twoRisks+", outputs: [lost]", "model=rare"), Options{Out: out})
 	wantTexts(t, "text", printed(t, result), bound, "unclear, since both are 0 in every run", "sweep.split")
-	pageWith(t, result, bound, "no verdict, since both are 0 in every run", "sweep.split",
-		`"title":"Answers that are 0 in every run"`) // The last is for notebooks.
+	pageWith(t, result, "<span>in every run<", "no run differs", "up to 3.7 % of runs may differ", "sweep.split",
+		`"notes":[`) // The last is for notebooks.
 	wantTexts(t, summary.File, string(content(t, out, summary.File)), `"nonzero_share_high": 0.03699`, `"unseen": true`)
 	for _, c := range [][3]string{
 		{pointsFile, "low", ""}, {pointsFile, "high", ""}, {compareFile, "joint_high", ""}, {compareFile, "verdict", "unclear"},

@@ -66,13 +66,13 @@ func TestVerdictsNameThePointsWhoseRunsWarned(t *testing.T) {
 	}).Write(t.Context(), dir)
 	check(t, err)
 	verdicts := []string{
-		"lower, but with warnings in 3 of 4 runs of point 0 and 1 of 4 runs of point 2",
-		"lower, but with warnings in 1 of 4 runs of point 2",
-		"mean=1, but with warnings in 3 of 4 runs of point 0",
+		"lower, but with warnings in 3 of 4 runs with mean=1 and 1 of 4 runs with mean=3",
+		"lower, but with warnings in 1 of 4 runs with mean=3",
+		"mean=1, but with warnings in 3 of 4 runs with mean=1",
 	}
-	wantTexts(t, "text", printed(t, s), append(verdicts, "0 mean=1 3 of 4 6 <b>still</b> wait")...)
+	wantTexts(t, "text", printed(t, s), append(verdicts, "mean=1 3 of 4 6 <b>still</b> wait")...)
 	wantTexts(t, "page", string(content(t, dir, summary.Page)),
-		append(verdicts, "<td>3 of 4<td>6 &lt;b&gt;still")...)
+		append(verdicts[:2:2], "6 &lt;b&gt;still&lt;/b&gt; wait (in 3 of 4 runs)")...)
 	wantTexts(t, "JSON", string(content(t, dir, summary.File)),
 		`"warned": 3, "baseline_warned": 1`,
 		`"warned": 3, "warnings": [ { "text": "6 <b>still</b> wait", "runs": 3, "code": "other", "can_bias": true } ]`)
@@ -91,7 +91,7 @@ func TestABriefSummaryKeepsTheFirstWarnedPoints(t *testing.T) {
 	d.Brief = true
 	s, err := d.Write(t.Context(), t.TempDir())
 	check(t, err)
-	wantTexts(t, "text", printed(t, s), "the first 20 of 100", "1400 mean=1401 1 of 1", "1419 mean=1420 1 of 1")
+	wantTexts(t, "text", printed(t, s), "the first 20 of 100", "mean=1401 1 of 1", "mean=1420 1 of 1")
 }
 
 func TestWarningsOfResultsAndInputSurviveResumingAndMerging(t *testing.T) {
@@ -123,7 +123,7 @@ sweep:
 	if !reflect.DeepEqual(warned, []int{0, 3, 3}) {
 		t.Errorf("got %v runs with warnings, want 0, 3 and 3", warned)
 	}
-	wantTexts(t, "text", printed(t, result), "lower, but with warnings in 3 of 3 runs of point 1", "before the end of its warm-up")
+	wantTexts(t, "text", printed(t, result), "lower, but with warnings in 3 of 3 runs with when=6 h, warm_up=5 h", "before the end of its warm-up")
 
 	parts := t.TempDir()
 	for i := range 2 {
@@ -191,7 +191,7 @@ func TestWarningsAreGroupedByCodeAndSubject(t *testing.T) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 	last := summary.Warning{Code: "unserved", Subject: "till1", CanBias: true,
-		Text: "many left (in 1 of 3 runs, first in replication 2 of point 0)"}
+		Text: "many left (in 1 of 3 runs, first in replication 2)"}
 	if len(s.WarningDetails) != len(want) || s.WarningDetails[3] != last {
 		t.Errorf("got the details %+v", s.WarningDetails)
 	}

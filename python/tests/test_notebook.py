@@ -156,11 +156,22 @@ def test_a_share_is_a_percentage_because_the_summary_says_so():
         assert answers(result._repr_html_()) == {"Share lost": "0.125"}
 
 
-def test_a_sweep_shows_its_verdicts():
-    vary, baseline = {"traffic": [0.2, 0.8]}, {"sweep.baseline": 0}
-    result = simnode.sweep("queue-mm1", vary, replications=5, end="30 min", set=baseline)
-    table = before_fold(result._repr_html_()).partition("Compared with traffic = 0.2")[2]
-    assert re.search("<td>traffic = 0.8</td>(<td>[^<]*</td>){2}<td>higher", table)
+def test_a_sweep_shows_its_table_of_decision():
+    vary = {"traffic": [0.2, 0.8]}
+    settings = {"sweep.baseline": 0, "titles.wait_s.better": "lower"}
+    result = simnode.sweep("queue-mm1", vary, replications=5, end="30 min", set=settings)
+    table = before_fold(result._repr_html_()).partition("<th>Alternative</th>")[2]
+    assert "<br>lower is better</th>" in table
+    assert re.search(r"<td>traffic = 0.2<br>\(baseline\)</td><td>[\d.]+ best<br>", table)
+    assert re.search("<td>traffic = 0.8</td><td>([^<]*<br>){3}higher</td>", table)
+
+
+def test_a_warning_stands_once_and_at_its_row():
+    scenario = SHOP | {"params": {"n": 1}, "results": {"ratio": "1 / params.n"}}
+    result = simnode.sweep(scenario, {"n": [0, 1]}, replications=2, workers=1)
+    page = before_fold(result._repr_html_())
+    assert re.search("<td>n = 0</td>.*<td colspan[^>]*>Warning: Ratio is .*<td>n = 1</td>", page)
+    assert page.count("[not-finite: ratio]") == 1
 
 
 def erlang_late(agents, calls, minutes):

@@ -53,7 +53,7 @@ func fetchesExtraFiles(t *testing.T, file string, ask func(...string) result) {
 	here := t.TempDir()
 	design := []string{file, "--vary", "params.entities=3,4", "--set", "sweep.baseline=0", "--set", "sweep.over_time=[ticks]"}
 	succeeds(t, append([]string{"sweep", "--out", here}, design...)...)
-	if r := ask(append([]string{"submit", "--watch"}, design...)...); !strings.Contains(r.stdout, "Differences from point 0") {
+	if r := ask(append([]string{"submit", "--watch"}, design...)...); !strings.Contains(r.stdout, "Differences from entities=3") {
 		t.Fatalf("%+v", r)
 	}
 	for _, scheme := range []string{"", "file://"} {
