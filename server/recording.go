@@ -477,6 +477,7 @@ func (r *recording) summarise(out *node.Outcome, note buildsNote) (*summary.Summ
 	}
 	run := summary.Run{Path: r.dir, Regions: len(job.Owner), Workers: r.workersOf(job), Recorder: r.recorder, Outcome: out, Wall: out.Elapsed}
 	run.Paused = r.task.clock.pauses.Elapsed()
+	run.IsJob = r.parent == nil
 	run.Note = note.warning
 	run.OtherProgram = note.headline
 	run.Corrected = note.corrected

@@ -11,10 +11,12 @@ import (
 
 	"github.com/simnode/simnode/internal/geo/netdraw"
 	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/internal/outdir/header"
 	"github.com/simnode/simnode/internal/spans"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -39,6 +41,7 @@ func (r Run) page(s *Summary, drawn *drawings) (report.Report, error) {
 		Files: r.Recorder.Outputs(), WarmUp: program.WarmUp,
 		Iterations: program.Iterations(), Clock: spans.ClockOf(program), Stretch: s.Stretch,
 	}
+	doc.Params = otherParams(r.Scenario.Settings, doc.Overrides)
 	doc.Facts = append(doc.Facts, s.Profile.facts()...)
 	if s.Interrupted {
 		doc.Warnings = []string{fmt.Sprintf("The run was interrupted at %v, before its end at %v.", s.End, horizon)}
@@ -124,6 +127,20 @@ func setupOverrides(set []string) []string {
 		section, _, _ := strings.Cut(strings.TrimSpace(path), ".")
 		return slices.Contains([]string{"seed", "end", "pace", "record", "apart"}, section)
 	})
+}
+
+// otherParams returns the parameters that have a value, apart from those that an override shows.
+func otherParams(settings []scenario.Setting, overrides []string) (list []header.Parameter) {
+	isShown := map[string]bool{}
+	for _, p := range header.Set(overrides) {
+		isShown[p.Path] = true
+	}
+	for _, s := range settings {
+		if s.Text != "" && !isShown["params."+s.Name] {
+			list = append(list, header.Parameter{Path: s.Name, Value: s.Text})
+		}
+	}
+	return list
 }
 
 // Overrides returns the overrides listed in an output directory's report, if it has one. The

@@ -23,10 +23,14 @@ func (s *Summary) singleDraw() string {
 
 // sweepCommand returns the command that repeats the run with other seeds.
 func (s *Summary) sweepCommand() string {
-	if asrun.ShownName(s.Scenario) == asrun.FromPython {
+	file := s.Scenario
+	if s.ScenarioFile != "" {
+		file = s.ScenarioFile
+	}
+	if asrun.ShownName(file) == asrun.FromPython {
 		return "simnode.sweep(scenario)"
 	}
-	words := []string{"simnode", "sweep", usage.Quote(s.Scenario)}
+	words := []string{"simnode", "sweep", usage.Quote(file)}
 	for _, word := range s.sweepFlags {
 		words = append(words, usage.Quote(word))
 	}

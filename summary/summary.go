@@ -104,6 +104,8 @@ type Summary struct {
 	Random bool `json:"random,omitempty"`
 	// Formats names each table that was read as a known export, as in "ais.csv: MarineCadastre".
 	Formats []string `json:"formats,omitempty"`
+	// ScenarioFile is the scenario as it was submitted, if Scenario is the name of a cluster's job.
+	ScenarioFile string `json:"scenario_file,omitempty"`
 
 	// End is EndTime in ticks.
 	End sim.Time `json:"-"`

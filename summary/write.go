@@ -35,6 +35,8 @@ type Run struct {
 	Scenario *scenario.Scenario
 	// Name is the scenario's name as the user gave it.
 	Name string
+	// IsJob is set if Name is that of a cluster's job, and so need not lead to the scenario.
+	IsJob bool
 	// Dir is the output directory as the summary names it. Path is where the files really are; it
 	// defaults to Dir.
 	Dir, Path string
@@ -117,6 +119,9 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 		Outputs: []string{}, Results: results, End: out.End, Planned: program.Horizon(out.End), Limit: r.limit(),
 		WarmUp: program.WarmUp.Seconds(), leftOut: describePauses(r.Paused),
 		Dropped: out.Dropped, AcceptWarnings: r.Scenario.AcceptWarnings, Title: r.Scenario.Title,
+	}
+	if r.IsJob && r.Scenario.Path != r.Name {
+		s.ScenarioFile = r.Scenario.Path
 	}
 	s.OtherProgram = r.OtherProgram
 	s.Formats = r.Scenario.Formats

@@ -45,7 +45,10 @@ func newParameterTable(parameters []header.Parameter) parameterTable {
 
 // Header returns the top of the page.
 func (v *view) Header() header.Header {
-	return header.Header{Title: v.Title, Model: v.Model, Scenario: v.Scenario, Parameters: header.Set(v.Overrides)}
+	return header.Header{
+		Title: v.Title, Model: v.Model, Scenario: v.Scenario,
+		Parameters: header.Set(v.Overrides), Others: v.Params,
+	}
 }
 
 // overrideMark finds an override in a row of the table, or in the element of a release before 1.2.

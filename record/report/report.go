@@ -14,6 +14,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/numeral"
 	"github.com/simnode/simnode/internal/live/stretched"
+	"github.com/simnode/simnode/internal/outdir/header"
 	"github.com/simnode/simnode/internal/outdir/opening"
 	"github.com/simnode/simnode/internal/spans"
 	"github.com/simnode/simnode/internal/titles"
@@ -28,6 +29,8 @@ type Report struct {
 	Title, Model, Scenario string
 	// Overrides are the overrides of the scenario, as "path=value".
 	Overrides []string
+	// Params are the parameters that no override has set.
+	Params []header.Parameter
 	// Facts are the lines of the summary, in display order.
 	Facts []Fact
 	// Own are the results of the first screen, such as those that the user has defined.

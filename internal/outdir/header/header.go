@@ -11,6 +11,8 @@ type Header struct {
 	Remarks []Remark
 	// Parameters are those whose values are not simply the values of the scenario's file.
 	Parameters []Parameter
+	// Others are the remaining parameters, with their values from the scenario or their defaults.
+	Others []Parameter
 }
 
 // Remark is a few words, which may lead to a section of the page.
