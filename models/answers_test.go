@@ -10,6 +10,7 @@ import (
 	"github.com/simnode/simnode/internal/titles"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )
 
@@ -124,5 +125,47 @@ func TestOnlyWarningsThatCanBiasStandAboveTheAnswers(t *testing.T) {
 	}
 	if !slices.Contains(sides, true) || !slices.Contains(sides, false) {
 		t.Errorf("want warnings of both kinds, got %v", s.WarningDetails)
+	}
+}
+
+func TestAResultThatRepeatsAnotherIsBetterTheSameWay(t *testing.T) {
+	s, _ := study(t, `
+end: 1 h
+templates:
+  shop:
+    parts: {till: {is: resource, capacity: 1}}
+    rules: [{every: 1 min, do: "observe(sale, 3); observe(stock, 2)"}]
+platforms: [{template: shop}]
+results:
+  slow: shop.till.wait.p90 in min
+  served: shop.till.wait.count
+  spread: shop.till.wait.sd
+  slack: 1 h - shop.till.wait.mean
+  busy: shop.till.busy.mean
+  queue: shop.till.waiting.mean
+  takings: sale.sum
+  held: stock.mean
+titles:
+  sale: {better: higher}
+  queue: {better: neither}`, nil)
+	want := map[string]sim.Better{"slow": sim.LowerIsBetter, "takings": sim.HigherIsBetter}
+	for _, name := range s.OwnResults {
+		if got := titles.Find(s.Titles, name).Better; got != want[name] {
+			t.Errorf("%s: better is %q, want %q", name, got, want[name])
+		}
+	}
+}
+
+func TestTheReportListsEachParameterOnce(t *testing.T) {
+	_, page := study(t, `
+end: 1 s
+params: {tills: 2, speed: 8 km/h, motto: <b>}
+templates: {shop: {}}
+platforms: [{template: shop}]`, []string{"params.tills=3"})
+	top, _, _ := strings.Cut(page, "</header>")
+	for _, row := range []string{"tills</th><td>", "tills</th><td>3<", "speed</th><td>8 km/h<", "&lt;b&gt;"} {
+		if strings.Count(top, row) != 1 {
+			t.Errorf("the header does not have %s once", row)
+		}
 	}
 }

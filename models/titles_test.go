@@ -32,6 +32,9 @@ func TestEveryShippedScenarioHasTitledAnswers(t *testing.T) {
 			if answers := titles.Answers(s.Titles); len(answers) < 3 {
 				t.Errorf("the answers are %q", answers)
 			}
+			if want, ok := directionsOfAnswers()[example.Name]; ok && directions(s) != want {
+				t.Errorf("the answers %q are better %q, want %q", answerTitles(s), directions(s), want)
+			}
 			for _, title := range s.Titles {
 				if title.Title == "" || title.Doc == "" {
 					t.Errorf("%s lacks a title or a sentence", title.Result)
@@ -47,6 +50,23 @@ func TestEveryShippedScenarioHasTitledAnswers(t *testing.T) {
 				t.Errorf("the run warns: %s", warnings)
 			}
 		})
+	}
+}
+
+// directions has a sign for each answer: < if lower is better, > if higher is, and otherwise a dot.
+func directions(s *summary.Summary) (signs string) {
+	sign := map[sim.Better]string{sim.LowerIsBetter: "<", sim.HigherIsBetter: ">", "": "."}
+	for _, path := range titles.Answers(s.Titles) {
+		signs += sign[titles.Find(s.Titles, path).Better]
+	}
+	return signs
+}
+
+func directionsOfAnswers() map[string]string {
+	return map[string]string{
+		"city": "<<<>.", "dispatch": "><<<.<", "emergency": "><<<.", "job-shop": "<<<<<<",
+		"epidemic-town": "<<<>.", "queue-mm1": "<<<<<.", "grid-rts79": "<<<<", "radar": ">>>><",
+		"rescue": "><<<", "lanchester": "...",
 	}
 }
 

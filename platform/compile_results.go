@@ -47,6 +47,8 @@ type resultUses struct {
 	paths []string
 	// offsets moves some of those results while the margin of the formula is computed.
 	offsets map[string]float64
+	// repeated is the path of the result that is the whole formula, or empty.
+	repeated string
 }
 
 // warmUpName is the name of the scenario's warm-up, unless the scenario declares that name itself.
@@ -242,6 +244,7 @@ func (out *outputs) readResult(node scenario.Node, uses *resultUses) (value *scr
 			return script.Failed(), ""
 		}
 	}
+	uses.repeated = pathOfFormula(text.Text)
 	// A result that cannot be computed is null, and does not prevent the run.
 	out.scripts.Under(script.Undecided, func() {
 		value = out.scripts.Steady(text, resultScope{out.values.globalScope(node), uses}, want)
@@ -308,6 +311,7 @@ func (out *outputs) readResults() func(*sim.Final) (map[string]any, error) {
 	info := out.describeResults(names, unitOf)
 	info.Sources = sources
 	info.Shown.Titles = out.resultTitles(names)
+	info.Shown.Repeats = repeatedResults(formulas)
 	info.Shown.Unplotted = out.unplotted
 	if all := w.machines; all != nil && !all.inResults {
 		info.SkipShares = func() { all.skipped = true }

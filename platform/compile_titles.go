@@ -3,6 +3,7 @@ package platform
 import (
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/internal/titles"
@@ -110,4 +111,28 @@ func rankInOrder(list []sim.ResultTitle, isWanted bool) {
 			t.Rank = i + 1
 		}
 	}
+}
+
+// pathOfFormula returns the path of the result that a formula such as wait.of(red).mean consists of.
+// It returns "" if the formula computes anything.
+func pathOfFormula(formula string) string {
+	path := strings.NewReplacer(".of(", ".of.", ")", "", `"`, "", "'", "").Replace(formula)
+	isOperator := func(r rune) bool {
+		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '_' && r != '.'
+	}
+	if strings.ContainsFunc(path, isOperator) {
+		return ""
+	}
+	return path
+}
+
+// repeatedResults returns the value of declared.Shown.Repeats.
+func repeatedResults(formulas []ownResult) map[string]string {
+	repeats := map[string]string{}
+	for _, f := range formulas {
+		if f.uses.repeated != "" {
+			repeats[f.name] = f.uses.repeated
+		}
+	}
+	return repeats
 }

@@ -66,7 +66,8 @@ func (l *loader) checkTitles(p *sim.Program) {
 }
 
 // addTitlesOfSetup adds to the model's titles those that the setup has derived from the scenario.
-// They lose their ranks if the scenario ranks any result itself.
+// They lose their ranks if the scenario ranks any result itself. A result that repeats another is
+// better in the same direction.
 func (l *loader) addTitlesOfSetup(p *sim.Program) {
 	info := p.ResultsInfo()
 	if info == nil || l.hasTitlesOfSetup {
@@ -77,6 +78,12 @@ func (l *loader) addTitlesOfSetup(p *sim.Program) {
 	if len(titles.Answers(l.scenario.Titles)) > 0 {
 		for i := range added {
 			added[i].Rank = 0
+		}
+	}
+	set := titles.Set{Model: slices.Concat(l.scenario.Model.Titles, added), Scenario: l.scenario.Titles}
+	for i, t := range added {
+		if source, ok := info.Shown.Repeats[t.Result]; ok {
+			added[i].Better = set.Better(source)
 		}
 	}
 	l.scenario.Model.Titles = slices.Concat(l.scenario.Model.Titles, added)

@@ -51,7 +51,8 @@ func (sr sweepReader) addName(at place, text string) {
 		return
 	}
 	if first, isTaken := sr.names.places[name]; isTaken {
-		help := "give each point a name of its own, or leave the name empty"
+		help := "give each point a name of its own or none, or begin the heading with " +
+			notesPrefix + " to keep the column as notes"
 		sr.warn(warning.Refused, at, pointTableKey,
 			faultf(help, "%s is also the name of the point in line %d", quote(name), first.Line))
 		return

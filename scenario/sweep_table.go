@@ -136,7 +136,7 @@ func (sr sweepReader) readPointTable(n *node) {
 		case c.at < 0:
 		case setsParam(c):
 			given = append(given, c)
-		default:
+		case !strings.HasPrefix(t.header[c.at].Text, notesPrefix):
 			names = c
 		}
 	}

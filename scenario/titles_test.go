@@ -14,9 +14,11 @@ func TestTitlesAreReadAndChangeNoIdentity(t *testing.T) {
 	t.Chdir(writeFiles(t, map[string]string{"s.yaml": "model: shop"}))
 	o := shopWith(new(struct{}), 1)
 	plain := identityOf(t, "s.yaml", o)
-	o.Set = []string{"titles={a: A, w.of(red).mean: {unit: s, doc: D.}}", "titles.b.max.rank=2"}
+	o.Set = []string{"titles={a: A, w.of(red).mean: {unit: s, doc: D.}}", "titles.b.max.rank=2",
+		"titles.b.max.better=lower"}
 	want := []sim.ResultTitle{
-		{Result: "a", Title: "A"}, {Result: "w.of.red.mean", Unit: "s", Doc: "D."}, {Result: "b.max", Rank: 2},
+		{Result: "a", Title: "A"}, {Result: "w.of.red.mean", Unit: "s", Doc: "D."},
+		{Result: "b.max", Rank: 2, Better: sim.LowerIsBetter},
 	}
 	if got := mustPack(t, "s.yaml", o).Scenario.Titles; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
@@ -29,6 +31,7 @@ func TestTitlesAreReadAndChangeNoIdentity(t *testing.T) {
 		"[a]":                      "expected a mapping",
 		"{a: [b]}":                 "expected a title",
 		"{a: {rank: first}}":       "not a rank",
+		"{a: {better: less}}":      "lower, higher or neither",
 		"{a: {titel: A}}":          `did you mean "title"`,
 		"{a: {title: Wait, mean}}": "quotes",
 	} {

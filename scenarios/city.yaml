@@ -67,6 +67,7 @@ titles:
     doc: The gap of the routes in the last morning, estimated from up to 1,000 trips.
   response:
     title: Response time
+    better: lower
     doc: The time from a call until an ambulance arrives.
   series.city.driving: Vehicles under way
   series.city.trip_time: Trip time

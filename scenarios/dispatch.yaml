@@ -98,12 +98,14 @@ titles:
     doc: How long a crew waits for a free bay.
   response:
     title: Response time
+    better: lower
     doc: The time from a call until a crew arrives at the scene.
   response.of.1: Response time of urgent calls
   response.of.2: Response time at grade 2
   response.of.3: Response time at grade 3
   in_time:
     title: Calls reached in time
+    better: higher
     doc: 1 for a call that is reached within the target, and otherwise 0. The mean is the share.
   in_time.of.1: Urgent calls reached in time
   in_time.of.2: Calls of grade 2 reached in time

@@ -56,6 +56,7 @@ titles:
   left_unseen:
     title: Left without being seen
     rank: 2
+    better: lower
     doc: The patients who gave up waiting for a doctor.
   stay_p90:
     title: 90 % of stays end within
@@ -71,12 +72,14 @@ titles:
     doc: The share of their shifts that doctors spend with patients.
   stay:
     title: Length of stay
+    better: lower
     doc: The time from arrival to the end of treatment. Those who leave unseen are left out.
   stay.of.1: Stay of urgent patients
   stay.of.2: Stay at grade 2
   stay.of.3: Stay at grade 3
   in_time:
     title: Patients treated in time
+    better: higher
     doc: 1 if treatment ends within four hours of arrival, and otherwise 0. The mean is the share.
   in_time.of.1: Urgent patients treated in time
   in_time.of.2: Patients of grade 2 treated in time

@@ -102,6 +102,7 @@ titles:
     title: Largest shortfall
     unit: MW
     rank: 5
+    better: lower
     doc: The most load that was unserved at once.
   agent_lost_ms:
     title: Agent is missed at
@@ -125,6 +126,7 @@ titles:
     doc: The time at which the operator gives up on an agent whose heartbeats have stopped.
   unserved:
     title: Unserved load
+    better: lower
     doc: The load that all buses together have shed.
   series.line.breaker: State of the lines
   series.line.breaker.closed: Lines in service

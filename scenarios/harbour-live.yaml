@@ -95,6 +95,7 @@ titles:
     doc: It has no value unless the vessel is in the harbour.
   reckoning_error:
     title: Error of dead reckoning
+    better: lower
     doc: How far a vessel's next report is from its predicted position.
   bay:
     title: Vessels in the Upper Bay

@@ -58,6 +58,7 @@ titles:
     doc: The time that all boats together spent within 100 m of another.
   close_quarters:
     title: Turns at close quarters
+    better: lower
     doc: The time since a lookout's last turn, for each turn in which another boat was within 100 m.
   visitors:
     title: Visitors

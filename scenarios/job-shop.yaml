@@ -85,6 +85,7 @@ titles:
     doc: How long a job queues until a grinder is free.
   lead:
     title: Time in the shop
+    better: lower
     doc: The time from a job's arrival until its last step is done.
   group: Groups of machines
   group.machines.wait:

@@ -73,6 +73,7 @@ titles:
   pursuer_reward:
     title: Reward of the pursuer
     rank: 3
+    better: higher
     doc: Each step costs 1 for every 100 m between the two.
   earned:
     title: Reward so far

@@ -94,22 +94,26 @@ titles:
     doc: The distance between a track and its true target.
   first_detection:
     title: Distance at detection
+    better: higher
     doc: How far away a raider is when the radar first finds it.
   first_detection.of.bomber: Distance of bombers at detection
   first_detection.of.fighter: Distance of fighters at detection
   first_detection.of.missile: Distance of missiles at detection
   first_heard:
     title: Distance when heard
+    better: higher
     doc: How far away a fighter or the jammer is when the passive receiver finds it.
   first_heard.of.fighter: Distance of fighters when heard
   first_heard.of.escort: Distance of the jammer when heard
   confirmed:
     title: Distance at confirmation
+    better: higher
     doc: How far away a raider's track is when the tracker confirms it. A raider may get several.
   confirmed.of.bomber: Distance of bombers at confirmation
   confirmed.of.fighter: Distance of fighters at confirmation
   confirmed.of.missile: Distance of missiles at confirmation
   track_error:
     title: Track error
+    better: lower
     doc: The distance between a track and its true target, at each update of the track.
   series.detections: Radar detections

@@ -64,6 +64,7 @@ titles:
   saved:
     title: Share of rafts rescued
     rank: 1
+    better: higher
     doc: The rafts that the lifeboat has picked up.
   found_after.mean:
     title: Mean time until a raft is found
@@ -79,7 +80,9 @@ titles:
     doc: The time from the start until the last of the rescued rafts was picked up.
   found_after:
     title: Time until found
+    better: lower
     doc: The time from the start until a raft is on the lifeboat's chart.
   rescued_after:
     title: Time until rescue
+    better: lower
     doc: The time from the start until a raft is picked up.

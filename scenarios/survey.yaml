@@ -72,6 +72,7 @@ titles:
   share_mapped:
     title: Share of sites mapped
     rank: 1
+    better: higher
     doc: The sites of which a report has reached the base.
   mapped.last:
     title: Sites mapped
@@ -83,6 +84,7 @@ titles:
     doc: How often a drone's camera found a site.
   mapped:
     title: Sites on the map
+    better: higher
     doc: The sites of which a report has reached the base so far.
   series.surveyor.task: What the drones are doing
   series.surveyor.task.outbound: Drones on their way out

@@ -93,6 +93,9 @@ func (s Set) of(path string) sim.ResultTitle {
 	return title
 }
 
+// Better says which values of a result are better, or is empty.
+func (s Set) Better(path string) sim.Better { return s.of(path).Better }
+
 // OfSeries returns the title of one of a program's series, or "" if it has none.
 func (s Set) OfSeries(p *sim.Program, name string) string {
 	title := s.of(SeriesPrefix + name).Title
@@ -272,5 +275,5 @@ func sharesUnit(member string) bool {
 // the spread of a sample are not: a short wait is good, but few waits need not be.
 func sharesBetter(member string) bool {
 	last := member[strings.LastIndex(member, ".")+1:]
-	return sharesUnit(member) && !slices.Contains([]string{"sd", "stderr", "half_width"}, last)
+	return !slices.Contains([]string{"count", "variance", "sd", "confidence", "warmup_s"}, last)
 }

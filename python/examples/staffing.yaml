@@ -34,8 +34,8 @@ results:
   mean_wait: team.agents.wait.mean in s
 
 titles:
-  late: {title: Calls answered late, rank: 1, doc: The share of all callers who wait for more than 20 seconds.}
-  wages: {title: Wages, unit: euros an hour, rank: 2, doc: The cost of all four teams.}
+  late: {title: Calls answered late, rank: 1, better: lower, doc: The share of all callers who wait for more than 20 seconds.}
+  wages: {title: Wages, unit: euros an hour, rank: 2, better: lower, doc: The cost of all four teams.}
   mean_wait: {title: Mean wait, rank: 3, doc: The time until an agent answers.}
   waited_long: Calls answered late
   team.agents.wait: Wait for an agent

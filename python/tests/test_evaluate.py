@@ -100,3 +100,13 @@ def test_only_an_interrupted_call_with_out_offers_to_resume(out, advice, caplog)
     with pytest.raises(KeyboardInterrupt):
         evaluate([{}], end="1000 d", workers=1, out=out, progress=interrupt)
     assert advice in caplog.text
+
+
+def test_points_have_names_that_stay_text():
+    points = pd.DataFrame({"name": ["007", "1.50"], "servers": [1, 2]}).set_index("name")
+    result = evaluate(points, replications=2, set={"sweep.baseline": "1.50"})
+    for table in (result.tidy, result.runs, result.points, result.compare):
+        assert table.point_name.unique().tolist() == ["007", "1.50"]
+    assert "name" not in result.params(0)
+    listed = evaluate([{"name": "Today"}, {"servers": 2}])
+    assert listed.tidy.point_name.tolist() == ["Today", ""]

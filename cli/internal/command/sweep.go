@@ -471,7 +471,11 @@ are estimated from trials of up to three points, of at most 5 s each.`,
 		}
 		rows := planRows(s, p)
 		for i := 0; i < min(p.Points, shown) && len(s.Describe(i)) > 0; i++ {
-			rows = append(rows, []string{fmt.Sprint("point ", i), strings.Join(s.Describe(i), ", ")})
+			values := strings.Join(s.Describe(i), ", ")
+			if name, _ := s.Template.PointName(i); name != "" {
+				values = name + ": " + values
+			}
+			rows = append(rows, []string{fmt.Sprint("point ", i), values})
 		}
 		return e.Table(rows)
 	})

@@ -4,6 +4,8 @@ package declared
 type Shown[Title any] struct {
 	// Titles adds to those of the model. Their ranks count only if the scenario ranks nothing.
 	Titles []Title
+	// Repeats has, for each result whose formula only names another result, the path of that one.
+	Repeats map[string]string
 	// Unplotted names the series whose plot over time would mislead.
 	Unplotted []string
 }

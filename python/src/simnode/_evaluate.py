@@ -53,7 +53,8 @@ def evaluate(
         points: dicts of parameters by name, or a DataFrame with a column for each. They can also
             have paths such as "end". A parameter that a point lacks, or whose cell is empty, has
             its value from `params` or the scenario. A name can give the unit of its numbers, as in
-            "service (s)".
+            "service (s)". The key "name" names the point, or "point_name" if a parameter is
+            called name.
         replications: the number of runs at each point.
         seed: the seed from which those of the runs are derived; by default the scenario's.
             Another one gives independent runs.

@@ -180,5 +180,5 @@ def sweep_result(
         warnings=summary["warnings"],
         summary=summary,
         out=out,
-        tables=_tidy.SweepTables(files, scratch, text_columns),
+        tables=_tidy.SweepTables(files, scratch, [*text_columns, "point_name"]),
     )

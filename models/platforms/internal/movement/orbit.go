@@ -262,8 +262,10 @@ func installPasses(slot *platform.Slot, set *passesSettings) {
 			return empty(p) * p.Now().Sub(max(w.state.Of(p).Set, p.Since())).Seconds()
 		}).Linear(empty)
 	slot.Titles(
-		sim.ResultTitle{Result: "coverage", Title: "Share of the time with a satellite in view", Rank: 1},
-		sim.ResultTitle{Result: "longest_gap", Title: "Longest time without a satellite", Rank: 2})
+		sim.ResultTitle{Result: "coverage", Title: "Share of the time with a satellite in view", Rank: 1,
+			Better: sim.HigherIsBetter},
+		sim.ResultTitle{Result: "longest_gap", Title: "Longest time without a satellite", Rank: 2,
+			Better: sim.LowerIsBetter})
 	slot.Outcome("longest_gap", "s", func(p *platform.Platform, end sim.Time) float64 {
 		return max(w.state.Of(p).Longest, w.state.Of(p).openGap(end)).Seconds()
 	})

@@ -171,9 +171,12 @@ func (b *buffer) defineSeries() {
 	b.refused = define(sim.CounterSeries, "refused", "the puts and gets that were given up")
 	b.slot.Titles(
 		sim.ResultTitle{Result: "level", Title: "Items in stock", Rank: 1},
-		sim.ResultTitle{Result: "blocked", Title: "Suppliers waiting for room", Rank: 2},
-		sim.ResultTitle{Result: "starved", Title: "Consumers waiting for items", Rank: 3},
-		sim.ResultTitle{Result: "refused", Title: "Puts and gets given up"})
+		sim.ResultTitle{Result: "blocked", Title: "Suppliers waiting for room", Rank: 2,
+			Better: sim.LowerIsBetter},
+		sim.ResultTitle{Result: "starved", Title: "Consumers waiting for items", Rank: 3,
+			Better: sim.LowerIsBetter},
+		sim.ResultTitle{Result: "refused", Title: "Puts and gets given up",
+			Better: sim.LowerIsBetter})
 }
 
 func (b *buffer) start(p *platform.Platform) {

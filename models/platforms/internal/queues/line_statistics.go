@@ -84,11 +84,13 @@ func defineLineStatistics(slot *platform.Slot) lineStatistics {
 		return defineLineSeries(slot, kind, name, unit, doc)
 	}
 	slot.Titles(
-		sim.ResultTitle{Result: "wait", Title: "Wait", Rank: 1},
-		sim.ResultTitle{Result: "waiting", Title: "Length of the queue", Rank: 2},
+		sim.ResultTitle{Result: "wait", Title: "Wait", Rank: 1, Better: sim.LowerIsBetter},
+		sim.ResultTitle{Result: "waiting", Title: "Length of the queue", Rank: 2,
+			Better: sim.LowerIsBetter},
 		sim.ResultTitle{Result: "busy", Title: "Capacity in use", Rank: 3},
-		sim.ResultTitle{Result: "refused", Title: "Not served", Rank: 4},
-		sim.ResultTitle{Result: "delayed", Title: "Share that has to wait"},
+		sim.ResultTitle{Result: "refused", Title: "Not served", Rank: 4, Better: sim.LowerIsBetter},
+		sim.ResultTitle{Result: "delayed", Title: "Share that has to wait",
+			Better: sim.LowerIsBetter},
 		sim.ResultTitle{Result: "capacity", Title: "Capacity"})
 	return lineStatistics{
 		wait: define(sim.SampleSeries, "wait", "s",

@@ -71,9 +71,12 @@ func newInterrupter(r *resource) *interrupter {
 		in.pauseLengths = defineLineSeries(slot, sim.SampleSeries, "pause", "s",
 			"the time from an interruption until the request resumes, which is not included in wait")
 		slot.Titles(
-			sim.ResultTitle{Result: "interrupted", Title: "Interruptions"},
-			sim.ResultTitle{Result: "paused", Title: "Interrupted and waiting"},
-			sim.ResultTitle{Result: "pause", Title: "Length of an interruption"})
+			sim.ResultTitle{Result: "interrupted", Title: "Interruptions",
+				Better: sim.LowerIsBetter},
+			sim.ResultTitle{Result: "paused", Title: "Interrupted and waiting",
+				Better: sim.LowerIsBetter},
+			sim.ResultTitle{Result: "pause", Title: "Length of an interruption",
+				Better: sim.LowerIsBetter})
 		in.watchRestarts()
 	})
 	return in
