@@ -21,28 +21,46 @@ const (
 	leastWidth = 36
 	// columnGap separates the columns.
 	columnGap = "  "
-	// headingWidth is the width to which a heading can widen its column before it wraps.
-	headingWidth = 16
 )
+
+// textLayout is a way to arrange the table.
+type textLayout struct {
+	// isStacked puts the intervals below the values.
+	isStacked bool
+	// nameWidth is the width at which the name of an alternative wraps.
+	nameWidth int
+	// headingWidth is the width to which a heading can widen its column before it wraps.
+	headingWidth int
+}
 
 // textColumn has the lines of a column's heading, and then those of each of its cells.
 type textColumn [][]string
 
 func (c textColumn) width() int { return widestOf(slices.Concat(c...)) }
 
-// print writes the table and its notes. If the answers do not fit side by side, the intervals move
-// below the values, and then the table continues below itself with the remaining answers.
+// blocks returns the roomiest layout among those that need the fewest blocks.
+func (d Decision) blocks(room int) (fewest [][]textColumn) {
+	for _, l := range []textLayout{
+		{nameWidth: room / 3, headingWidth: 24},
+		{isStacked: true, nameWidth: room / 3, headingWidth: 16},
+		{isStacked: true, nameWidth: min(room/3, 20), headingWidth: 10},
+	} {
+		blocks := inBlocks(d.nameColumn(l.nameWidth), d.answerColumns(l), room)
+		if fewest == nil || len(blocks) < len(fewest) {
+			fewest = blocks
+		}
+	}
+	return fewest
+}
+
+// print writes the table and its notes. If the answers do not fit side by side, the table continues
+// below itself with the remaining answers.
 func (d Decision) print(w io.Writer, room int) {
 	if len(d.Rows) == 0 {
 		return
 	}
 	room = max(room, leastWidth)
-	names := d.nameColumn(room / 3)
-	blocks := inBlocks(names, d.answerColumns(false), room)
-	if len(blocks) > 1 {
-		blocks = inBlocks(names, d.answerColumns(true), room)
-	}
-	for i, block := range blocks {
+	for i, block := range d.blocks(room) {
 		fmt.Fprintln(w)
 		printRow(w, block, 0)
 		fmt.Fprintln(w, strings.Repeat("-", totalWidth(block)))
@@ -82,13 +100,13 @@ func wrapName(name string, room int) (lines []string) {
 	return lines
 }
 
-func (d Decision) answerColumns(isStacked bool) (columns []textColumn) {
+func (d Decision) answerColumns(l textLayout) (columns []textColumn) {
 	for i, c := range d.Columns {
 		column := textColumn{nil}
 		for _, row := range d.Rows {
-			column = append(column, row.Cells[i].lines(isStacked))
+			column = append(column, row.Cells[i].lines(l.isStacked))
 		}
-		room := max(column.width(), headingWidth)
+		room := max(column.width(), l.headingWidth)
 		column[0] = slices.Concat(wrapWords(c.Heading(), room), wrapWords(c.Preference(), room))
 		columns = append(columns, column)
 	}

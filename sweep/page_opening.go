@@ -221,8 +221,8 @@ func (p *page) addEffects() (plots []report.Figure) {
 	return plots
 }
 
-// responses plots each answer that changes against the parameter that explains it best. A single
-// answer is also plotted against the second best.
+// responses plots each answer that changes against the names of the alternatives, or else against
+// the parameter that explains it best. A single answer is also plotted against the second best.
 func (p *page) responses() (plots []report.Figure) {
 	for _, name := range p.answerNames {
 		lowest, highest := p.extremes(name)
@@ -231,14 +231,24 @@ func (p *page) responses() (plots []report.Figure) {
 		}
 		s := &section{page: p, Name: name}
 		y := report.Axis{Label: p.withUnit(name), Log: needsLog(s.at(lowest), s.at(highest))}
-		factors := s.factorsForAxis()
-		for _, f := range factors[:min(len(factors), max(1, openingPlots/len(p.answerNames)))] {
-			c := s.response(f, y)
+		for _, c := range s.leadCharts(y) {
 			c.Caption = strings.TrimSpace(titles.Find(p.Titles, name).Doc + " " + c.Caption)
 			plots = append(plots, c.Figure())
 		}
 	}
 	return plots
+}
+
+// leadCharts returns the plots of the section's output for the top of the page.
+func (s *section) leadCharts(y report.Axis) (charts []report.Chart) {
+	if s.HasNames && len(s.Points) <= pageBoxes {
+		return []report.Chart{s.byAlternative(y)}
+	}
+	factors := s.factorsForAxis()
+	for _, f := range factors[:min(len(factors), max(1, openingPlots/len(s.answerNames)))] {
+		charts = append(charts, s.response(f, y))
+	}
+	return charts
 }
 
 // factorsForAxis returns the factors that vary, beginning with the best for an axis. Along a grid,

@@ -97,6 +97,19 @@ func (s *section) response(f factor, y report.Axis) report.Chart {
 	return c
 }
 
+// byAlternative has a dot for each point, above its name. The summary must have all their outputs.
+func (s *section) byAlternative(y report.Axis) report.Chart {
+	var x report.Axis
+	var marks []report.Mark
+	for i := range s.Points {
+		x.Names = append(x.Names, s.where(i))
+		marks = append(marks, s.at(i).mark(float64(i)))
+	}
+	return report.Chart{
+		Title: s.title(s.Name), X: x, Y: y, Shape: report.Dots, Curves: []report.Curve{{Marks: marks}},
+	}
+}
+
 // share returns a caption saying that a plot shows only n of the points, or "" if it shows all.
 func (p *page) share(n int) string {
 	if n == len(p.Points) {
