@@ -19,8 +19,8 @@ import (
 	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/internal/timeshares"
 	"github.com/simnode/simnode/internal/titles"
-	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
 )

@@ -151,7 +151,7 @@ func TestASmallDetourIsMarkedAndAClosedMainRoadIsNot(t *testing.T) {
 	wantTexts(t, "text", printed(t, result),
 		" s per trip. For a difference of this size, set until_gap of city to 0.00", " from the gaps")
 	wantTexts(t, "page", string(content(t, out, summary.Page)),
-		"† Mean trip time: the remaining gaps could explain up to", "set until_gap of city to 0.00", " from the gaps")
+		"† ", ": the remaining gaps could explain up to", "set until_gap of city to 0.00", " from the gaps")
 	if !strings.Contains(string(content(t, out, linksFile)), ",true\n") {
 		t.Errorf("%s marks no link", linksFile)
 	}

@@ -222,6 +222,9 @@ func (p *page) Columns() (names []string) {
 	return names
 }
 
+// Words splits a text, so that the page can keep a number such as 7.8e-05 on one line.
+func (*page) Words(text string) []string { return strings.Fields(text) }
+
 // Count prints a whole number.
 func (*page) Count(n int) string { return report.Number(float64(n)) }
 

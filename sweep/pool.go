@@ -275,6 +275,7 @@ func (p *Pool) start(alone bool) (*process, error) {
 		return nil, fmt.Errorf("cannot start a worker process: %w", err)
 	}
 	w.notify = p.guard.notify
+	w.runName = p.sweep.runName
 	p.guard.add(w)
 	return w, nil
 }

@@ -39,6 +39,8 @@ type process struct {
 	// stuck describes a call of the model that has not returned in the current run, or is empty.
 	stuck  string
 	notify func(string)
+	// runName names a run in such a notice.
+	runName func(point, replication int) string
 	// startup is the wall time that the process took to get ready.
 	startup time.Duration
 	// firstPoint is the point of its first run, or nil until that has ended.

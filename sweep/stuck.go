@@ -60,8 +60,8 @@ func (w *process) takeNote(line []byte, task Row) {
 	}
 	w.stuck = note.Stuck
 	if note.Warn {
-		w.notify(diagnosis.WarningMark + fmt.Sprintf("in replication %d of point %d, %s",
-			task.Replication, task.Point, note.Stuck))
+		w.notify(diagnosis.WarningMark + fmt.Sprintf("in %s, %s",
+			w.runName(task.Point, task.Replication), note.Stuck))
 	}
 }
 

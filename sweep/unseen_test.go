@@ -63,7 +63,7 @@ func TestAnAnswerThatIsAlwaysZeroShowsOnlyABound(t *testing.T) {
 	out := t.TempDir()
 	result, _ := ran(t, diceSweep(t, twoRisks+", outputs: [lost]", "model=rare"), Options{Out: out})
 	wantTexts(t, "text", printed(t, result), bound, "unclear, since both are 0 in every run", "sweep.split")
-	pageWith(t, result, "<span>in every run<", "no run differs", "up to 3.7 % of runs may differ", "sweep.split",
+	pageWith(t, result, "“in every run”", "no run differs", "up to 3.7 % of runs may differ", "sweep.split",
 		`"notes":[`) // The last is for notebooks.
 	wantTexts(t, summary.File, string(content(t, out, summary.File)), `"nonzero_share_high": 0.03699`, `"unseen": true`)
 	for _, c := range [][3]string{

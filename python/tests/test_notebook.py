@@ -102,7 +102,7 @@ def test_a_sweep_shows_its_answers_with_intervals_also_without_its_report(vary):
     wait = result.summary["points"][0]["outputs"]["wait_s"]
     for shown in page, result._repr_html_():
         first = before_fold(shown).partition("Mean wait")[2]
-        estimates = re.findall(r"([\d.]+)(?: s)? \[([\d.]+), ([\d.]+)\]", first)
+        estimates = re.findall(r"([\d.]+)(?: s| best)?(?: |<br>)\[([\d.]+), ([\d.]+)\]", first)
         numbers = [[float(number) for number in each] for each in estimates[:2]]
         assert pytest.approx([wait["mean"], *wait["interval"]], abs=0.05) in numbers
 
@@ -168,7 +168,8 @@ def test_a_sweep_shows_its_table_of_decision():
 
 def test_a_warning_stands_once_and_at_its_row():
     scenario = SHOP | {"params": {"n": 1}, "results": {"ratio": "1 / params.n"}}
-    result = simnode.sweep(scenario, {"n": [0, 1]}, replications=2, workers=1)
+    with pytest.warns(simnode.SimnodeWarning, match="not-finite"):
+        result = simnode.sweep(scenario, {"n": [0, 1]}, replications=2, workers=1)
     page = before_fold(result._repr_html_())
     assert re.search("<td>n = 0</td>.*<td colspan[^>]*>Warning: Ratio is .*<td>n = 1</td>", page)
     assert page.count("[not-finite: ratio]") == 1
