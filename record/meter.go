@@ -108,10 +108,24 @@ func (s *sample) stats(sim.Time) sim.Stats {
 	if s.rounded != nil {
 		st.Sum, st.Mean, st.Variance = s.rounded.statistics(st.Count)
 		st.Bins = s.rounded.means(s.counts)
-		return st
+		return missingIfEmpty(st)
 	}
 	st.Sum, st.Mean, st.Variance = s.sums.all().statistics(st.Count)
 	st.Bins = s.sums.means(s.counts)
+	return missingIfEmpty(st)
+}
+
+// missingIfEmpty puts NaN in place of the statistics that a sample without values does not have.
+func missingIfEmpty(st sim.Stats) sim.Stats {
+	if st.Count > 0 {
+		return st
+	}
+	for _, x := range []*float64{&st.Mean, &st.Variance, &st.Min, &st.Max, &st.Last} {
+		*x = math.NaN()
+	}
+	for i := range st.Quantiles {
+		st.Quantiles[i] = math.NaN()
+	}
 	return st
 }
 

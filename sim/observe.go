@@ -137,8 +137,8 @@ func (s Gauge) Set(c *Context, v float64) { c.eng.Observe(s.id, OpSet, v) }
 // Observe adds one value.
 func (s Sample) Observe(c *Context, v float64) { c.eng.Observe(s.id, OpSet, v) }
 
-// Stats are the statistics of one series from the warm-up to the end of the run. Only At, Bins and
-// BinCounts include the warm-up.
+// Stats are the statistics of one series after the warm-up, which only At, Bins and BinCounts
+// include. A sample without values has NaN for Mean, Variance, Min, Max, Last and Quantiles.
 type Stats struct {
 	// Count is the number of observations, or of a table's rows.
 	Count int64

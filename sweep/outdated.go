@@ -19,10 +19,12 @@ type Review struct {
 	hasEnded  func() bool
 
 	// setups lets one point be set up at a time, since the workers need the memory. It guards
-	// verdicts.
+	// verdicts and samples.
 	setups sync.Mutex
 	// verdicts holds the corrections that the rows with a stamp lack at a point.
 	verdicts map[stampAt][]string
+	// samples describes the samples of each point that has a verdict.
+	samples map[int]samples
 
 	mu sync.Mutex
 	// stamps has the stamp of each build, for its failed rows, which have none.
@@ -44,6 +46,7 @@ func (s *Sweep) NewReview(ctx context.Context) *Review {
 		programAt: func(point int) *sim.Program { return s.programAt(ctx, point) },
 		hasEnded:  func() bool { return ctx.Err() != nil },
 		verdicts:  map[stampAt][]string{},
+		samples:   map[int]samples{},
 		stamps:    map[string]stamp{},
 	}
 }
@@ -98,6 +101,9 @@ func (v *Review) IsOutdated(r Row) bool {
 	if !isSure {
 		return true
 	}
+	if !st.hasUnlisted() && v.samplesAt(r.Point).mayHaveFalseZero(r) {
+		lacked = append(slices.Clip(lacked), compat.EmptySamples)
+	}
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	for _, correction := range lacked {
@@ -126,6 +132,7 @@ func (v *Review) lackedAt(at stampAt) (lacked []string, isSure bool) {
 		}
 	}
 	p.Model = s.Template.Model // Rows count the corrections of this model.
+	v.samples[at.point] = samplesOf(p)
 	stored := compat.Stored{
 		Corrections: at.corrections,
 		Rules:       at.rules,

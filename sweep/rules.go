@@ -30,8 +30,12 @@ func (r Row) stamp() stamp {
 
 // isCurrent reports whether rows with the stamp lack no correction of a model.
 func (st stamp) isCurrent(m sim.Model) bool {
-	hasReaders := st.rules > ruleset.Spared || (st.rules == ruleset.Spared && st.isOwn)
-	return st.corrections >= len(m.Corrections) && hasReaders
+	return st.corrections >= len(m.Corrections) && st.hasUnlisted()
+}
+
+// hasUnlisted reports whether rows with the stamp have the corrections that concern every model.
+func (st stamp) hasUnlisted() bool {
+	return st.rules > ruleset.Spared || (st.rules == ruleset.Spared && st.isOwn)
 }
 
 // ruleVersion returns the rule version whose corrections a successful row has.

@@ -64,6 +64,10 @@ const LateTracks = "counts of platforms whose tracks have not begun"
 // so none lists it.
 const TableRows = "rows of totals, and dates beside times of day, in tables"
 
+// EmptySamples is a correction since release 1.3.0 of what a sweep's row holds. It changes no state
+// or digest, and concerns every model, so none lists it.
+const EmptySamples = "the mean, least and greatest of no values"
+
 // The corrections since release 1.3.0.
 const (
 	WithdrawnCommands = "requests, gets and puts whose wait has ended"

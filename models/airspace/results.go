@@ -52,13 +52,16 @@ func (m *airspace) results(f *sim.Final) (map[string]any, error) {
 		"mean_airborne":               airborne.Mean,
 		"mean_airborne_expected":      want.airborne,
 		"max_airborne":                int64(airborne.Max),
-		"mean_flight_time_s":          m.flightTime.Of(f).Mean,
+		"mean_flight_time_s":          nil,
 		"mean_flight_time_expected_s": want.flightTime,
 		"detections_total":            int64(m.detections.Of(f).Last),
 		"detections":                  byRadar,
 		"conflicts":                   m.conflictRows.Count(f),
 		"routes":                      len(m.net.routes),
 		"airports":                    len(m.net.codes),
+	}
+	if times := m.flightTime.Of(f); times.Count > 0 {
+		results["mean_flight_time_s"] = times.Mean
 	}
 	if m.net.leftOut > 0 {
 		results["airports_left_out"] = m.net.leftOut

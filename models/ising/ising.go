@@ -105,7 +105,11 @@ func setup(b *sim.Builder, p *Params) error {
 	}
 	b.Results(func(f *sim.Final) (map[string]any, error) {
 		f.LaterWarmUp("params.warmup", sim.Time(p.Warmup))
-		return map[string]any{"magnetisation": seen.Of(f).Mean, "flips": flips.Of(f).Sum}, nil
+		results := map[string]any{"magnetisation": nil, "flips": flips.Of(f).Sum}
+		if values := seen.Of(f); values.Count > 0 {
+			results["magnetisation"] = values.Mean
+		}
+		return results, nil
 	})
 	return nil
 }

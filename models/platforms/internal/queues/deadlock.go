@@ -74,10 +74,7 @@ func (r *resource) addWaits(f *sim.Final, list []*standstill) []*standstill {
 	if r.line.series.waiting.stats(f).Last == 0 && r.interrupter == nil {
 		return list
 	}
-	var longest sim.Duration
-	if wait := r.line.series.wait.stats(f); wait.Count > 0 {
-		longest = sim.FromSeconds(wait.Max)
-	}
+	longest := sim.FromSeconds(longestOf(r.line.series.wait.stats(f)))
 	capacities := r.line.series.capacity.byPlatform(f)
 	r.slot.Each(f, func(p *platform.Platform) {
 		state := r.state.Of(p)

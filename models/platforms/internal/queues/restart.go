@@ -158,6 +158,14 @@ func (in *interrupter) watchRestarts() {
 	})
 }
 
+// longestOf returns the longest of a sample of durations, or 0 if the sample has none.
+func longestOf(seconds sim.Stats) float64 {
+	if seconds.Count == 0 {
+		return 0
+	}
+	return seconds.Max
+}
+
 // obstacle is restarter.obstacle for a request. No setting tells when rules and urgent requests
 // will interrupt. But if a request is much older than its hold and all pauses together, it must
 // have restarted often.
@@ -165,7 +173,7 @@ func (in *interrupter) obstacle(
 	f *sim.Final, p *platform.Platform, r restarter, b *begun, waits, pauses sim.Stats,
 ) string {
 	request := b.Job.What
-	latestGrant := max(b.Job.Since.Add(sim.FromSeconds(waits.Max)), f.WarmUp())
+	latestGrant := max(b.Job.Since.Add(sim.FromSeconds(longestOf(waits))), f.WarmUp())
 	underWay := in.lastChange(p, b).Sub(latestGrant)
 	ticket := in.lending.tickets[request.Ticket]
 	mayLeave := ticket.signals[interrupted].Heard(ticket.slot.Template())
@@ -176,7 +184,7 @@ func (in *interrupter) obstacle(
 	if why := r.obstacle(f, p, request.Hold, fits); why != "" {
 		return why
 	}
-	restarts := int64(underWay.Seconds() / (request.Hold.Seconds() + pauses.Max + 1e-9))
+	restarts := int64(underWay.Seconds() / (request.Hold.Seconds() + longestOf(pauses) + 1e-9))
 	isLasting := underWay.Seconds() >= notableLeftOut*f.Period().Seconds()
 	if restarts < manyRestarts || !isLasting {
 		return ""
