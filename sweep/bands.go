@@ -71,17 +71,18 @@ func (t *bandTally) distributions(confidence float64) []Output {
 		for _, x := range t.samples[i] {
 			sample = append(sample, float64(x))
 		}
-		at[i] = t.stats[i].distribution(sample, confidence)
+		e := t.stats[i].estimateIn(func() string { return t.first.Unit }, confidence)
+		at[i] = t.stats[i].distribution(sample, e)
 	}
 	return at
 }
 
 // distribution describes an output, with the quantiles of a sample of it, which it sorts.
-func (m *outputStats) distribution(sample []float64, confidence float64) Output {
+func (m *outputStats) distribution(sample []float64, e Estimate) Output {
 	slices.Sort(sample)
 	q := func(p float64) Number { return Number(stats.Quantile(sample, p)) }
 	o := Output{
-		Estimate: m.estimate(confidence), Min: Number(math.NaN()), Max: Number(math.NaN()),
+		Estimate: e, Min: Number(math.NaN()), Max: Number(math.NaN()),
 		Quantiles: Quantiles{q(0.05), q(0.25), q(0.5), q(0.75), q(0.95)},
 	}
 	if m.runs.N > 0 {

@@ -68,19 +68,24 @@ type Difference struct {
 	// baseline. Unless both are 0, the difference may mislead.
 	Warned         int `json:"warned,omitempty"`
 	BaselineWarned int `json:"baseline_warned,omitempty"`
-	// Unseen is set if an answer is 0 in every run of both points, although runs draw random numbers.
-	// The difference then has no intervals.
+	// Unseen is set if the difference is 0 in every run, although the runs draw random numbers.
 	Unseen bool `json:"unseen,omitempty"`
+	// NonzeroShareHigh is like Output.NonzeroShareHigh, for a difference that is the same in every
+	// run. The difference then has no intervals.
+	NonzeroShareHigh Number `json:"nonzero_share_high,omitempty"`
 	// Margin is nil unless the model says how far the output may be off.
 	Margin *Margin `json:"margin,omitempty"`
 }
 
-// verdict says on which side of the baseline the joint interval lies.
+// isConstant reports whether random runs have all had the same difference.
+func (d *Difference) isConstant() bool { return d.StdErr == 0 && !finite(float64(d.Joint[0])) }
+
+// verdict says on which side of the baseline the joint interval lies, or a constant difference.
 func (d *Difference) verdict() string {
 	switch {
-	case d.Joint[0] > 0:
+	case d.Joint[0] > 0, d.isConstant() && d.Mean > 0:
 		return "higher"
-	case d.Joint[1] < 0:
+	case d.Joint[1] < 0, d.isConstant() && d.Mean < 0:
 		return "lower"
 	case d.Joint == [2]Number{}:
 		return "same"
@@ -127,7 +132,8 @@ func (w *writer) newComparer(ctx context.Context, dir string) (_ *comparer, err 
 		columnsLike(0.0, "difference", "stderr", "low", "high", "joint_low", "joint_high"),
 		columnsLike("", "verdict"), columnsLike(false, "may_be_lowest", "may_be_highest"),
 		columnsLike(0, "warned", "baseline_warned"),
-		columnsLike(0.0, "margin"), columnsLike(false, "within_margin"), columnsLike("", "advice"))
+		columnsLike(0.0, "margin"), columnsLike(false, "within_margin"), columnsLike("", "advice"),
+		columnsLike(0.0, "nonzero_share_high"))
 	return c, err
 }
 
@@ -173,6 +179,7 @@ func (c *comparer) findRivals(ctx context.Context) (err error) {
 			return err
 		}
 		for name, o := range all {
+			o = o.settled()
 			if o.units.N < 2 {
 				continue
 			}
@@ -213,25 +220,21 @@ func (c *comparer) addPoint(_ context.Context, p *Point) error {
 	unmatched := false
 	for _, name := range c.summary.Outputs {
 		o := p.Outputs[name]
-		here := c.current[name]
-		base := c.known[c.Baseline][name]
+		here := c.current[name].settled()
+		base := c.known[c.Baseline][name].settled()
 		c.screen(name, p.Point, o)
 		cells := []any{name, o.N, nil, nil, nil, nil, nil, nil, "baseline"}
 		var margin Margin
+		var bound Number
 		if p.Point != c.Baseline {
-			x := s.contrast(here, base)
-			d := &Difference{Joint: x.interval(1 - s.risk()), Estimate: s.estimateOf(x)}
-			if bothUnseen(here, base) {
-				d.Unseen = true
-				d.Interval = noInterval()
-				d.Joint = noInterval()
-			}
+			d := s.difference(here, base)
+			bound = d.NonzeroShareHigh
 			d.Warned = p.Warned
 			d.BaselineWarned = c.baselineWarned
-			d.Margin = marginOf(here, base, d.Mean, d.Joint)
 			margin = d.Margin.orZero()
 			o.Difference = d
-			if c.Paired && x.n > 0 && x.n < max(here.units.N, base.units.N) {
+			pairs := d.N / s.runsPerObservation()
+			if c.Paired && pairs > 0 && pairs < max(here.units.N, base.units.N) {
 				unmatched = true
 				c.unmatchedOutputs[name] = true
 			}
@@ -240,7 +243,7 @@ func (c *comparer) addPoint(_ context.Context, p *Point) error {
 				[]any{d.verdict()})
 		}
 		cells = append(cells, o.MayBeLowest, o.MayBeHighest, p.Warned, c.baselineWarned,
-			float64(margin.Size), margin.Within, margin.Advice)
+			float64(margin.Size), margin.Within, margin.Advice, boundCell(bound))
 		if err := c.table.Write(append(key, cells...)); err != nil {
 			return err
 		}

@@ -42,9 +42,12 @@ func (s *Summary) differenceCells(point int, d *Difference) []string {
 		_, low, high := stats.Format(float64(d.Mean), float64(d.Joint[0]), float64(d.Joint[1]))
 		joint = "[" + low + ", " + high + "]"
 	}
+	if d.NonzeroShareHigh > 0 {
+		joint = boundText(d.NonzeroShareHigh)
+	}
 	verdict := d.verdict()
 	if d.Unseen {
-		verdict += ", " + bothZero
+		verdict += ", " + noRunDiffers
 	}
 	verdict += s.caveat(point, s.Comparison.Baseline) + d.Margin.markWithAdvice()
 	return []string{strconv.Itoa(d.N), d.String(), joint, verdict}

@@ -187,8 +187,8 @@ func TestDifferencesOfAwkwardOutputs(t *testing.T) {
 		values        [2][]any
 		want, warning string
 	}{
-		{[2][]any{{2.0, nil, 31.0, 41.0, 9.0}, {1.0, 20.0, 30.0, 40.0}}, "3 1 - higher", "could not be paired with the baseline's; the differences in x exclude"},
-		{[2][]any{{1.0, 2.0}, {1.0, 2.0}}, "2 0 - same", ""},
+		{[2][]any{{2.0, nil, 31.0, 41.0, 9.0}, {1.0, 20.0, 30.0, 40.0}}, "3 1 up to 56.1 % of runs may differ higher", "could not be paired with the baseline's; the differences in x exclude"},
+		{[2][]any{{1.0, 2.0}, {1.0, 2.0}}, "2 0 up to 65.8 % of runs may differ unclear, since no run differs", ""},
 		{[2][]any{{5.0}, {1.0}}, "1 4 - unclear", ""},
 		{[2][]any{{true, true}, {false, false}}, "2 1.0 [-1.0, 1.0] [-1.0, 1.0] unclear", ""},
 		{[2][]any{{1.0, 2.0}, nil}, "0 - - unclear", "no successful run"},
@@ -294,6 +294,7 @@ func TestRoundingIsNoDifference(t *testing.T) {
 		s := designed(t, "model: formulas\nsweep: {baseline: 0, vary: {params.a: [1, 2, 3]}}", "", "sweep.common="+common)
 		outputs, _ := compared(t, s, t.TempDir(), []int32{5, 5, 5}, func(r Row) Row {
 			r.Outputs = map[string]any{"x": []float64{0.1, math.Nextafter(0.1, 1), 0.1 + 1e-12}[r.Point]}
+			r.Random = new(false)
 			return r
 		})
 		if a, b := outputs[1].Difference.verdict(), outputs[2].Difference.verdict(); a != "same" || b != "higher" {

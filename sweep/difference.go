@@ -4,13 +4,8 @@ import (
 	"math"
 	"slices"
 
-	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/stats"
 )
-
-// maxWidening is the share by which skewness may lengthen one side of an interval. A few values
-// often look skewed by chance, and more would hide clear differences for little gain in coverage.
-const maxWidening = 0.6
 
 // observed holds the independent observations of an output at a point: its values, or the means of
 // its antithetic pairs.
@@ -21,6 +16,8 @@ type observed struct {
 	margins margins
 	// certain is set if the runs draw no random numbers.
 	certain bool
+	// ratio is nil unless the output is a ratio of sums. Estimates then come from settled.
+	ratio *ratioRuns
 }
 
 // observations holds those of a point, by output.
@@ -30,6 +27,7 @@ func (s *Sweep) newObservations(outputs []string) observations {
 	all := observations{}
 	for _, name := range outputs {
 		all[name] = s.newObserved()
+		all[name].ratio = s.newRatioRuns(name)
 	}
 	return all
 }
@@ -42,6 +40,7 @@ func (s *Sweep) newObserved() *observed {
 func (s *Sweep) observe(all observations, r Row) {
 	for name, o := range all {
 		o.observe(r.Replication, r.output(name))
+		o.ratio.add(r)
 		o.certain = o.certain || r.isCertain()
 		if m, has := r.Margins[name]; has {
 			o.margins.add(m)
@@ -75,10 +74,14 @@ type contrast struct {
 	n int
 	// skewness is that of the estimate.
 	skewness float64
-	// padded is set for booleans, and gives their interval. It includes one more observation of
-	// each extreme (Agresti and Caffo 2000; Bonett and Price 2012), because a few runs that all
-	// agree would otherwise make a difference look certain.
+	// padded is set for outputs of 0 and 1, and gives their interval. It includes one more
+	// observation of each extreme (Agresti and Caffo 2000; Bonett and Price 2012), because a few runs
+	// that nearly all agree would otherwise make a difference look certain.
 	padded *stats.Difference
+	// isConstant is set if the difference of two numbers is the same in all observations.
+	isConstant bool
+	// isRounding is set if observations differ, but by no more than rounding errors.
+	isRounding bool
 }
 
 // contrast returns a less b. With common random numbers, it uses the observations that both have.
@@ -88,6 +91,8 @@ func (s *Sweep) contrast(a, b *observed) contrast {
 		m.Add(high)
 		return m
 	}
+	a, b = a.settled(), b.settled()
+	noise := max(a.roundingError(), b.roundingError())
 	var c contrast
 	var padded stats.Difference
 	if s.Common {
@@ -101,27 +106,51 @@ func (s *Sweep) contrast(a, b *observed) contrast {
 		}
 		c.Difference = stats.Paired(pairs)
 		c.n = pairs.N
+		c.isConstant = pairs.N > 1 && pairs.Max-pairs.Min <= noise
 		padded = stats.Paired(with(pairs, -1, 1))
 		c.skewness = stats.Skewness(differences) / math.Sqrt(float64(pairs.N))
 	} else {
 		c.Difference, c.n = stats.Welch(a.units, b.units), a.units.N
+		c.isConstant = a.isUniform() && b.isUniform()
 		padded = stats.Welch(with(a.units, 0, 1), with(b.units, 0, 1))
 		c.skewness = a.skewnessIn(c.StdErr) - b.skewnessIn(c.StdErr)
 	}
 	if !finite(c.skewness) {
 		c.skewness = 0
 	}
-	// Outputs that differ only in their last bits would otherwise differ with certainty.
-	if rounding := 1e-15 * max(math.Abs(a.units.Mean), math.Abs(b.units.Mean)); c.StdErr <= rounding {
+	if c.isConstant {
+		// Outputs that differ only in their last bits would otherwise differ with certainty.
+		c.isRounding = math.Abs(c.Mean) <= noise && (c.Mean != 0 || c.StdErr != 0)
 		c.StdErr = 0
-		if math.Abs(c.Mean) <= rounding {
+		if c.isRounding {
 			c.Mean = 0
 		}
 	}
-	if a.proportion() && b.proportion() && finite(c.Mean) {
+	areBooleans := a.proportion() && b.proportion()
+	c.isConstant = c.isConstant && !areBooleans
+	if a.isZeroOrOne() && b.isZeroOrOne() && finite(c.Mean) && (areBooleans || c.StdErr > 0) {
 		c.padded = &padded
 	}
 	return c
+}
+
+// difference returns the mean at a point less that at another, with its intervals or its bound.
+func (s *Sweep) difference(here, base *observed) *Difference {
+	here, base = here.settled(), base.settled()
+	c := s.contrast(here, base)
+	d := &Difference{Estimate: s.estimateOf(c), Joint: c.interval(1 - s.risk())}
+	d.Margin = marginOf(here, base, d.Mean, d.Joint)
+	areCertain := here.certain && base.certain
+	// Outputs that vary from run to run, and agree up to rounding in each, are the same.
+	areSame := c.isRounding && !here.constant()
+	if !c.isConstant || areCertain || areSame {
+		return d
+	}
+	d.Interval = noInterval()
+	d.Joint = noInterval()
+	d.Unseen = d.Mean == 0
+	d.NonzeroShareHigh = s.boundAfter(min(c.n, base.units.N))
+	return d
 }
 
 // estimateOf returns a contrast with its interval at the confidence of the sweep.
@@ -139,9 +168,8 @@ func (o *observed) skewnessIn(stderr float64) float64 {
 
 func (c contrast) interval(confidence float64) [2]Number {
 	if c.padded == nil {
-		low, high := c.SkewedInterval(confidence, c.skewness)
-		reach := fp.Unfused((1 + maxWidening) * min(c.Mean-low, high-c.Mean)) // one side is Student's
-		return [2]Number{Number(max(low, c.Mean-reach)), Number(min(high, c.Mean+reach))}
+		low, high := skewedInterval(c.Difference, c.skewness, confidence)
+		return [2]Number{Number(low), Number(high)}
 	}
 	low, high := c.padded.Interval(confidence)
 	return [2]Number{Number(max(min(low, c.Mean), -1)), Number(min(max(high, c.Mean), 1))}

@@ -131,11 +131,11 @@ func TestValuesThatAreLeftOutAreCounted(t *testing.T) {
 	if n == 0 || *result.Points[0].Precise {
 		t.Errorf("with %d infinite values: %+v", n, result.Points[0])
 	}
-	share := fmt.Sprintf(" in %d of 30 runs", n)
+	share := fmt.Sprintf(" in %d of %d runs", n, len(rows))
 	warns(t, result, "never is infinite"+share, "lows.a[0].0 is infinite"+share,
 		"nan is NaN or missing"+share, "absent is NaN or missing"+share)
 	for _, row := range csvRows(t, out, pointsFile) {
-		want := map[string][2]int{"never": {0, n}, "lows.a[0].0": {30 - n, n}, "nan": {n, 0}, "absent": {n, 0}}[row[1]]
+		want := map[string][2]int{"never": {0, n}, "lows.a[0].0": {len(rows) - n, n}, "nan": {n, 0}, "absent": {n, 0}}[row[1]]
 		if got := row[len(row)-4 : len(row)-2]; fmt.Sprint(got) != fmt.Sprint(want) {
 			t.Errorf("%s: missing and infinite are %v, want %v", row[1], got, want)
 		}

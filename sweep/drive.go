@@ -335,8 +335,8 @@ func (d *Drive) Progress() Progress {
 		total += needed
 		if len(p.Estimates) == 0 {
 			p.Point, p.Estimates = point, map[string]Estimate{}
-			for name, m := range t.outputs {
-				p.Estimates[name] = m.estimate(s.Confidence)
+			for name := range t.outputs {
+				p.Estimates[name] = t.estimate(name)
 			}
 			p.Titles = s.titleSet(t.own, t.units).Apply(slices.Sorted(maps.Keys(t.outputs)))
 		}

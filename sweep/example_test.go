@@ -36,7 +36,7 @@ func Example() {
 			p.Params["params.servers"], wait.Mean, wait.Interval, p.N)
 	}
 	// Output:
-	// servers 1: 4.02 s, interval [3.48 4.56], from 10 runs
+	// servers 1: 4.02 s, interval [3.48 4.65], from 10 runs
 	// servers 2: 0.18 s, interval [0.17 0.20], from 10 runs
 }
 

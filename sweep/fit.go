@@ -126,12 +126,13 @@ type fitScore struct {
 
 // score rates a finished point.
 func (d *Drive) score(ctx context.Context, point int) (score fitScore, _ error) {
-	fit, output := d.Sweep.Fit, outputStats{paired: d.Sweep.Antithetic, previous: -1}
+	fit := d.Sweep.Fit
+	all := d.Sweep.newObservations([]string{fit.Output})
 	for _, o := range fit.Observed {
 		score.simulated = append(score.simulated, make([]stats.Moments, len(o.Times)))
 	}
 	err := d.eachRow(ctx, point, int(d.counts[point]), func(r Row) error {
-		output.add(r.Replication, r.output(fit.Output))
+		d.Sweep.observe(all, r)
 		for i, o := range fit.Observed {
 			curve := r.Curves[d.Sweep.fitCurve(o.Series)]
 			for k, t := range o.Times {
@@ -142,6 +143,7 @@ func (d *Drive) score(ctx context.Context, point int) (score fitScore, _ error) 
 		}
 		return nil
 	})
+	output := all[fit.Output].settled()
 	switch score.objective = math.NaN(); {
 	case fit.Output == "":
 		score.objective = d.Sweep.distance(score.simulated)

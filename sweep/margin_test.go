@@ -26,7 +26,7 @@ func TestVerdictsWithinTheMarginsAreMarked(t *testing.T) {
 			margin := sim.Margin{Size: sizes[point], Setting: "params.tolerance", Reached: sizes[point] / 100}
 			check(t, done(Row{
 				Point: point, Replication: i, Outputs: map[string]any{"x": values[point]},
-				Margins: map[string]sim.Margin{"x": margin},
+				Margins: map[string]sim.Margin{"x": margin}, Random: new(false),
 			}))
 		}
 		return nil
@@ -40,7 +40,7 @@ func TestVerdictsWithinTheMarginsAreMarked(t *testing.T) {
 	wantTexts(t, "page", string(content(t, dir, summary.Page)), mark)
 	wantTexts(t, "JSON", string(content(t, dir, summary.File)),
 		`"margin": { "size": 4, "within": true, "advice": "set params.tolerance to 0.01" }`)
-	wantTexts(t, compareFile, string(content(t, dir, compareFile)), ",margin,within_margin,advice ",
+	wantTexts(t, compareFile, string(content(t, dir, compareFile)), ",margin,within_margin,advice,",
 		",lower,true,false,0,0,4,true,set params.tolerance to 0.01", ",higher,false,true,0,0,4,false,")
 	if best := result.Comparison.Best["x"]; best.Lowest.Count != 4 || best.Highest.Count != 1 {
 		t.Errorf("the candidates are %+v, want all but one as the lowest", best)

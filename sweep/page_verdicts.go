@@ -88,8 +88,8 @@ func (d *Difference) plainVerdict() (verdict string, isClear bool) {
 	case !finite(float64(d.Mean)):
 		return "no comparison", false
 	case d.Unseen:
-		return "no verdict, " + bothZero, false
-	case !finite(float64(d.Joint[0])):
+		return "no verdict, " + noRunDiffers, false
+	case !finite(float64(d.Joint[0])) && !d.isConstant():
 		return "no verdict from a single run", false
 	case d.verdict() == "same":
 		return "no difference", false

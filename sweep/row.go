@@ -290,7 +290,7 @@ func (s *Sweep) setOutputs(row *Row, r replicate.Result) {
 		flatten(all, name, v)
 	}
 	if len(all) > maxOutputs && len(s.Outputs) > 0 {
-		maps.DeleteFunc(all, func(name string, _ any) bool { return !s.shows(name) })
+		maps.DeleteFunc(all, func(name string, _ any) bool { return !s.shows(name) && !s.isRatioTerm(name) })
 	}
 	maps.Copy(all, shares)
 	for name, sign := range r.Infinite {
@@ -365,7 +365,7 @@ func (s *Sweep) reusable(r Row) bool {
 	if r.Error != "" {
 		return s.Skip && (r.Timeout == 0 || (0 < s.Timeout && s.Timeout <= r.Timeout))
 	}
-	if _, lacks := s.lacksCurve(r); lacks {
+	if _, lacks := s.lacksCurve(r); lacks || s.lacksRatioTerm(r) {
 		return false
 	}
 	return !slices.ContainsFunc(s.wanted, func(name string) bool { return !s.has(r, name) })

@@ -137,9 +137,7 @@ func (w *sensitivityWriter) effects(means []float64) (list []Effect, complete in
 			blocks, numbers = append(blocks, y), append(numbers, i)
 		}
 	}
-	estimate := func(m stats.Moments) *Estimate {
-		return new((&outputStats{numeric: true, runs: m, units: m}).uncutEstimate(s.Confidence))
-	}
+	estimate := func(m stats.Moments) *Estimate { return new(studentEstimate(m, s.Confidence)) }
 	for axis, paths := range s.Template.Axes() {
 		e := Effect{Parameter: strings.Join(paths, " + ")}
 		if s.Design == saltelliDesign {

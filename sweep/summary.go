@@ -128,8 +128,8 @@ type Output struct {
 	Max       Number    `json:"max"`
 	// Proportion is set if the values are booleans. The interval is then Wilson's.
 	Proportion bool `json:"proportion,omitempty"`
-	// NonzeroShareHigh is set if the output is 0 in every run, although the runs draw random numbers.
-	// It is the upper confidence limit of the share of runs in which the output is not 0. The mean
+	// NonzeroShareHigh is set if the output is the same in every run, although the runs draw random
+	// numbers. It is the upper confidence limit of the share of runs with another value. The mean
 	// then has no interval.
 	NonzeroShareHigh Number `json:"nonzero_share_high,omitempty"`
 	// Missing counts the successful runs in which the output is NaN or absent. They are left out of

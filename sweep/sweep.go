@@ -91,6 +91,8 @@ type Sweep struct {
 	rule string
 	// wanted are the outputs that the sweep names.
 	wanted []string
+	// ratios has the model's results that are ratios of sums, by name.
+	ratios map[string]ratio
 	// followed are the keys of the curves that rows hold: names of series, and their fitCurve.
 	followed []string
 	// lastObserved is the time of a fit's last observation, or 0.
@@ -268,6 +270,7 @@ func openWithCache(s Spec, models []sim.Model, cache *scenario.TableCache) (*Swe
 		return nil, err
 	}
 	w := &Sweep{Spec: s, Template: t, Sweep: t.Sweep, Program: "simnode", wanted: slices.Clone(t.Sweep.Outputs)}
+	w.ratios = ratiosOf(t.Model)
 	if s.Fork != nil {
 		if w.fork, err = w.Spec.openFork(); err != nil {
 			return nil, err

@@ -183,16 +183,19 @@ func TestStatisticsAgreeWithGonumAndStopAtTheFirstPreciseRound(t *testing.T) {
 	}](filepath.Join(out, runsFile))
 	check(t, err)
 	var xs []float64
-	var mean, half float64
+	var mean, reach float64
 	for i, r := range rows {
 		if xs = append(xs, r.X); r.Replication != int64(i) {
 			t.Fatalf("row %d is replication %d", i, r.Replication)
 		}
 		if n := float64(len(xs)); len(xs)%70 == 30 {
 			mean = stat.Mean(xs, nil)
-			half = distuv.StudentsT{Sigma: 1, Nu: n - 1}.Quantile(0.975) * stat.StdErr(stat.StdDev(xs, nil), n)
-			if (half <= 0.05*mean) != (len(xs) == len(rows)) {
-				t.Errorf("%v ± %v after %d of %d runs", mean, half, len(xs), len(rows))
+			// Willink's upper end, which is the farther one for an exponential output.
+			a := stat.Skew(xs, nil) / (6 * math.Sqrt(n))
+			quantile := distuv.StudentsT{Sigma: 1, Nu: n - 1}.Quantile(0.975)
+			reach = (1 - math.Cbrt(1-6*a*(quantile+a))) / (2 * a) * stat.StdErr(stat.StdDev(xs, nil), n)
+			if (reach <= 0.05*mean) != (len(xs) == len(rows)) {
+				t.Errorf("%v ± %v after %d of %d runs", mean, reach, len(xs), len(rows))
 			}
 		}
 	}
@@ -200,7 +203,7 @@ func TestStatisticsAgreeWithGonumAndStopAtTheFirstPreciseRound(t *testing.T) {
 	p, n := result.Points[0], len(xs)
 	x, high := p.Outputs["x"], p.Outputs["high"]
 	got := []float64{float64(x.Mean), float64(x.Interval[1]), float64(x.Quantiles.P50), float64(x.Max)}
-	if want := []float64{mean, mean + half, (xs[n/2-1] + xs[n/2]) / 2, xs[n-1]}; !floats.EqualApprox(got, want, 1e-9) || p.N != n || n <= mostRowsAtOnce || !*p.Precise {
+	if want := []float64{mean, mean + reach, (xs[n/2-1] + xs[n/2]) / 2, xs[n-1]}; !floats.EqualApprox(got, want, 1e-9) || p.N != n || n <= mostRowsAtOnce || !*p.Precise {
 		t.Errorf("%v of %d runs, not %v of %d", got, p.N, want, n)
 	}
 	if low, _ := stats.Wilson(float64(high.Mean), float64(n), 0.95); !high.Proportion || float64(high.Interval[0]) != low || math.Abs(float64(high.Mean)-1/math.E) > 0.05 {

@@ -5,8 +5,9 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/resultpath"
+	"github.com/simnode/simnode/internal/titles"
 	"github.com/simnode/simnode/scenario"
-	"github.com/simnode/simnode/stats"
 )
 
 // tally sums up the rows of a point, which must come in order.
@@ -18,6 +19,8 @@ type tally struct {
 	warned  int
 	failed  int
 	outputs map[string]*outputStats
+	// ratios has the terms of those outputs that are ratios of sums.
+	ratios map[string]*ratioRuns
 	// own is Row.Own.
 	own []string
 	// onlyOwn is set if any row has Row.OnlyOwn.
@@ -30,7 +33,9 @@ type tally struct {
 	networks []string
 }
 
-func (s *Sweep) newTally() *tally { return &tally{sweep: s, outputs: map[string]*outputStats{}} }
+func (s *Sweep) newTally() *tally {
+	return &tally{sweep: s, outputs: map[string]*outputStats{}, ratios: map[string]*ratioRuns{}}
+}
 
 func (t *tally) add(r Row) {
 	if r.Error != "" {
@@ -62,51 +67,40 @@ func (t *tally) add(r Row) {
 		if m == nil {
 			m = &outputStats{paired: t.sweep.Antithetic, previous: -1}
 			t.outputs[name] = m
+			if runs := t.sweep.newRatioRuns(name); runs != nil {
+				t.ratios[name] = runs
+			}
 		}
+		t.ratios[name].add(r)
 		m.add(r.Replication, r.output(name))
 		m.nullBoolean = m.nullBoolean || slices.Contains(r.NullBooleans, name)
 	}
 }
 
-// outputStats sums up one output.
-type outputStats struct {
-	paired bool
-	// numeric is set if some value is not a boolean.
-	numeric bool
-	// nullBoolean is set if some run has named the output among its NullBooleans.
-	nullBoolean bool
-	// runs covers the finite value of every run.
-	runs stats.Moments
-	// units covers the independent observations: the runs, or the means of complete antithetic
-	// pairs.
-	units stats.Moments
-	// infinite counts the values that are left out because they are infinite.
-	infinite int
-	// previous is the last replication that had a finite value.
-	previous int
-	// last is the value of previous.
-	last float64
+// statsOf returns what the estimate of an output rests on, or nil if no run has the output.
+func (t *tally) statsOf(name string) *outputStats {
+	if r := t.ratios[name]; r != nil {
+		return &r.linearised(t.outputs[name]).outputStats
+	}
+	return t.outputs[name]
 }
 
-func (m *outputStats) add(replication int, value any) {
-	x := number(value)
-	if math.IsNaN(x) {
-		return
+// estimate returns the estimate of an output as it is shown and written.
+func (t *tally) estimate(name string) Estimate {
+	m := t.statsOf(name)
+	if m == nil {
+		m = &outputStats{}
 	}
-	if _, is := value.(float64); is {
-		m.numeric = true
+	return m.estimateIn(func() string { return t.unitOf(name) }, t.sweep.Confidence)
+}
+
+func (t *tally) unitOf(name string) string {
+	set := t.sweep.titleSet(nil, t.units)
+	if unit := titles.Find(set.Apply([]string{name}), name).Unit; unit != "" {
+		return unit
 	}
-	if math.IsInf(x, 0) {
-		m.infinite++
-		return
-	}
-	m.runs.Add(x)
-	if !m.paired {
-		m.units.Add(x)
-	} else if replication%2 == 1 && m.previous == replication-1 {
-		m.units.Add(fp.Unfused((m.last + x) / 2))
-	}
-	m.previous, m.last = replication, x
+	key, _ := resultpath.Find(t.units, name)
+	return t.units[key]
 }
 
 // outputType is the type of an output, as far as runs have shown it. If runs disagree, the highest
@@ -130,77 +124,48 @@ func (m *outputStats) outputType() outputType {
 	return unknownOutput
 }
 
-func (m *outputStats) proportion() bool { return !m.numeric && m.runs.N > 0 }
-
-// constant reports whether all observations of a number are equal, apart from rounding errors.
-// The interval of such an output says nothing about rarer values.
-func (m *outputStats) constant() bool {
-	return m.numeric && m.units.N > 1 && m.units.Max-m.units.Min <= 1e-12*math.Abs(m.units.Mean)
-}
-
-// estimate returns the estimate as it is shown and written.
-func (m *outputStats) estimate(confidence float64) Estimate {
-	e := m.uncutEstimate(confidence)
-	e.Interval[0] = Number(stats.CutAtZero(float64(e.Interval[0]), m.runs.Min))
-	return e
-}
-
-// uncutEstimate has an interval that may reach below 0, and whose width measures the precision.
-func (m *outputStats) uncutEstimate(confidence float64) Estimate {
-	nan := Number(math.NaN())
-	e := Estimate{N: m.runs.N, Mean: nan, StdErr: nan, Interval: [2]Number{nan, nan}}
-	if m.units.N == 0 {
-		return e
-	}
-	mean, stderr := m.units.Mean, m.units.StdErr()
-	low, high := m.units.Interval(confidence)
-	n := float64(m.units.N)
-	if m.proportion() {
-		mean = math.Round(2*n*mean) / (2 * n) // without the rounding errors of a running mean
-		if m.paired && stderr > 0 {
-			// The independent runs that the pairs are worth.
-			n = mean * (1 - mean) / (stderr * stderr)
-		}
-		low, high = stats.Wilson(mean, n, confidence)
-	}
-	e.Mean = Number(mean)
-	e.StdErr = Number(stderr)
-	e.Interval = [2]Number{Number(low), Number(high)}
-	return e
-}
+// fewestDiffering is how many runs must differ from a target's commonest value before its interval
+// can end a point. A few small values of a rare loss would otherwise look precise.
+const fewestDiffering = 30
 
 // excess returns the largest ratio of an interval's width to its target. A result of at most 1
-// means that the point needs no more runs.
+// means that the point needs no more runs, and its square is about how many times as many it needs.
 func (t *tally) excess() (worst float64) {
 	for _, target := range t.sweep.Until {
-		m := t.outputs[target.Output]
+		m := t.statsOf(target.Output)
 		if m == nil {
 			return math.Inf(1)
 		}
-		e := m.uncutEstimate(target.Confidence)
-		half := float64(e.Interval[1]-e.Interval[0]) / 2
-		size := math.Abs(float64(e.Mean))
-		tolerance := max(target.Absolute, target.Relative*size)
-		switch {
-		// All zeros say nothing about a rare event.
-		case math.IsNaN(half) || (m.constant() && size == 0):
-			return math.Inf(1)
-		case m.constant():
-			// The rule of three: after so many equal values, the share of other values is too
-			// small to matter, unless they differ by more than the mean.
-			stopWaiting := -fp.Log(1-target.Confidence) * size / tolerance
-			worst = max(worst, math.Sqrt(stopWaiting/float64(m.units.N)))
-		default:
-			worst = max(worst, half/tolerance)
-		}
+		worst = max(worst, m.excess(target))
 	}
 	return worst
+}
+
+func (m *outputStats) excess(target scenario.Target) float64 {
+	e := m.uncutEstimate(target.Confidence)
+	half := float64(e.Interval[1]-e.Interval[0]) / 2
+	size := math.Abs(float64(e.Mean))
+	tolerance := max(target.Absolute, target.Relative*size)
+	switch {
+	// All zeros say nothing about a rare event.
+	case math.IsNaN(half) || (m.constant() && size == 0):
+		return math.Inf(1)
+	case m.constant():
+		// The rule of three: after so many equal values, the share of other values is too
+		// small to matter, unless they differ by more than the mean.
+		stopWaiting := -fp.Log(1-target.Confidence) * size / tolerance
+		return math.Sqrt(stopWaiting / float64(m.units.N))
+	case m.proportion(): // A boolean has no larger value that the runs could have missed.
+		return half / tolerance
+	}
+	longerSide := float64(max(e.Interval[1]-e.Mean, e.Mean-e.Interval[0]))
+	return max(longerSide/tolerance, math.Sqrt(fewestDiffering/float64(m.variety.differing())))
 }
 
 // precise reports whether all targets are met by intervals that mean something.
 func (t *tally) precise() bool {
 	return t.excess() <= 1 && !slices.ContainsFunc(t.sweep.Until, func(target scenario.Target) bool {
-		m := t.outputs[target.Output]
+		m := t.statsOf(target.Output)
 		return m.constant() || m.infinite > 0
 	})
 }

@@ -10,13 +10,14 @@ import (
 	"github.com/simnode/simnode/stats"
 )
 
-// An output is unseen at a point if it is 0 in every run, although the runs draw random numbers.
-// Such runs bound how often the output is not 0, but not how large it is then, so its mean has no
-// interval. Advice is printed only for the answers (see findAnswers), since most other zeros follow
-// from the model's structure. There is no warning, since 0 is often what the user has hoped for.
+// An output is unseen at a point if it is the same in every run, although the runs draw random
+// numbers. Such runs bound how often the output has another value, but not how far off that is, so
+// its mean has no interval. Advice is printed only for the answers (see findAnswers), since most
+// other constants follow from the model's structure. There is no warning, since a loss of 0 or an
+// availability of 1 is often what the user has hoped for.
 
-// bothZero explains the verdict between two points at which an answer is unseen.
-const bothZero = "since both are 0 in every run"
+// noRunDiffers explains the verdict on a difference that is unseen.
+const noRunDiffers = "since no run differs"
 
 // findAnswers returns the outputs that the user has named or that have a rank. If there are none,
 // it returns the single values and means, provided that the report opens with all of them.
@@ -32,47 +33,45 @@ func (w *writer) findAnswers() []string {
 	return nil
 }
 
-// alwaysZero reports whether a numeric output is 0 in every run. It is false for a boolean, whose
-// Wilson interval has a width even then.
-func (m *outputStats) alwaysZero() bool { return m.constant() && m.runs.Min == 0 && m.runs.Max == 0 }
-
 func noInterval() [2]Number { return [2]Number{Number(math.NaN()), Number(math.NaN())} }
 
 // boundIfUnseen replaces the interval of an unseen answer with the bound that a boolean would have.
 func (w *writer) boundIfUnseen(name string, o *Output, t *tally) {
-	m := t.outputs[name]
-	if m == nil || !m.alwaysZero() || t.certain {
+	m := t.statsOf(name)
+	if m == nil || !m.constant() || t.certain {
 		return
 	}
 	o.Interval = noInterval()
-	// A replication of a splitting is many trials, so the share of replications bounds nothing.
-	if w.Sweep.Split == nil {
-		_, high := stats.Wilson(0, float64(m.units.N), w.Sweep.Confidence)
-		o.NonzeroShareHigh = Number(high)
-	}
+	o.NonzeroShareHigh = w.Sweep.boundAfter(m.units.N)
 }
 
-// bothUnseen reports whether an output is 0 in all runs of two points, and unseen at one at least.
-func bothUnseen(a, b *observed) bool {
-	bothCertain := a.certain && b.certain
-	return a.alwaysZero() && b.alwaysZero() && !bothCertain
+// boundAfter returns the upper confidence limit of the share of observations that differ from n
+// equal ones. It is 0 for a splitting, whose replications are many trials each and bound no share.
+func (s *Sweep) boundAfter(n int) Number {
+	if s.Split != nil {
+		return 0
+	}
+	_, high := stats.Wilson(0, float64(n), s.Confidence)
+	return Number(high)
 }
 
 // isUnseen reports whether the output is unseen and has a bound. o may be nil.
 func (o *Output) isUnseen() bool { return o != nil && o.NonzeroShareHigh > 0 }
 
-// boundCell returns the cell of points.csv, which is empty unless the answer is unseen.
-func (o *Output) boundCell() any {
-	if !o.isUnseen() {
+// boundCell returns the cell of the column nonzero_share_high, which is empty without a bound.
+func boundCell(bound Number) any {
+	if bound == 0 {
 		return nil
 	}
-	return float64(o.NonzeroShareHigh)
+	return float64(bound)
 }
 
-// boundText stands in for the interval of an unseen answer.
-func (o *Output) boundText() string {
-	return "up to " + report.Rounded(100*float64(o.NonzeroShareHigh)) + " % of runs may differ"
+// boundText stands in for the interval of a constant.
+func boundText(bound Number) string {
+	return "up to " + report.Rounded(100*float64(bound)) + " % of runs may differ"
 }
+
+func (o *Output) boundText() string { return boundText(o.NonzeroShareHigh) }
 
 // boundSuffix returns what follows the mean of an unseen answer, or "".
 func (o *Output) boundSuffix() string {
@@ -85,7 +84,7 @@ func (o *Output) boundSuffix() string {
 // unseenFindings explains the bounds of some outputs, if they have any.
 func (s *Summary) unseenFindings(outputs []string) []finding {
 	f := finding{
-		Title: "Answers that are 0 in every run",
+		Title: "Answers that are the same in every run",
 		Text: "Such runs only bound the share of runs with another value, at " + s.level() +
 			" confidence. To measure a rare event, add replications or, if a series approaches the event " +
 			"in steps, use splitting (sweep.split).",
@@ -104,7 +103,7 @@ func (s *Summary) unseenFindings(outputs []string) []finding {
 }
 
 // unseenAt returns a point at which an answer is unseen, or nil. It looks at the first points and
-// at the one with the lowest mean, since a brief summary has the outputs of those.
+// at those with the lowest and the highest mean, since a brief summary has the outputs of those.
 func (s *Summary) unseenAt(name string) *Point {
 	if len(s.Points) == 0 {
 		return nil
@@ -114,8 +113,11 @@ func (s *Summary) unseenAt(name string) *Point {
 			return &s.Points[i]
 		}
 	}
-	if lowest, _ := s.extremes(name); s.Points[lowest].Outputs[name].isUnseen() {
-		return &s.Points[lowest]
+	lowest, highest := s.extremes(name)
+	for _, i := range []int{lowest, highest} {
+		if s.Points[i].Outputs[name].isUnseen() {
+			return &s.Points[i]
+		}
 	}
 	return nil
 }

@@ -1,7 +1,7 @@
 package sweep
 
 import (
-	"math"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -37,7 +37,7 @@ func rare() sim.Model {
 		})
 		b.Results(func(f *sim.Final) (map[string]any, error) {
 			n := lost.Of(f).Sum
-			return map[string]any{"lost": n, "gain": -n, "unused": 0}, nil
+			return map[string]any{"lost": n, "gain": -n, "kept": 1 - n, "unused": 0}, nil
 		})
 		return nil
 	})
@@ -58,22 +58,28 @@ func cellOf(t *testing.T, dir, file, output, column string) (cell string) {
 	return cell
 }
 
-func TestAnAnswerThatIsAlwaysZeroShowsOnlyABound(t *testing.T) {
-	const bound = "0 (up to 3.7 % of runs may differ)"
+func TestAConstantAnswerShowsOnlyABound(t *testing.T) {
+	expectOnlyABound(t, "lost", "0 (up to 3.7 % of runs may differ)")
+	expectOnlyABound(t, "kept", "1 (up to 3.7 % of runs may differ)")
+}
+
+func expectOnlyABound(t *testing.T, output, bound string) {
 	out := t.TempDir()
-	result, _ := ran(t, diceSweep(t, twoRisks+", outputs: [lost]", "model=rare"), Options{Out: out})
-	wantTexts(t, "text", printed(t, result), bound, "unclear, since both are 0 in every run", "sweep.split")
-	pageWith(t, result, bound, "no verdict, since both are 0 in every run", "sweep.split",
-		`"title":"Answers that are 0 in every run"`) // The last is for notebooks.
+	result, _ := ran(t, diceSweep(t, twoRisks+", outputs: ["+output+"]", "model=rare"), Options{Out: out})
+	wantTexts(t, "text", printed(t, result), bound, "unclear, since no run differs", "sweep.split")
+	pageWith(t, result, bound, "no verdict, since no run differs", "sweep.split",
+		`"title":"Answers that are the same in every run"`) // The last is for notebooks.
 	wantTexts(t, summary.File, string(content(t, out, summary.File)), `"nonzero_share_high": 0.03699`, `"unseen": true`)
 	for _, c := range [][3]string{
 		{pointsFile, "low", ""}, {pointsFile, "high", ""}, {compareFile, "joint_high", ""}, {compareFile, "verdict", "unclear"},
 	} {
-		if got := cellOf(t, out, c[0], "lost", c[1]); got != c[2] {
+		if got := cellOf(t, out, c[0], output, c[1]); got != c[2] {
 			t.Errorf("%s has %s = %q, want %q", c[0], c[1], got, c[2])
 		}
 	}
-	wantTexts(t, pointsFile, cellOf(t, out, pointsFile, "lost", "nonzero_share_high"), "0.03699")
+	for _, file := range []string{pointsFile, compareFile} {
+		wantTexts(t, file, cellOf(t, out, file, output, "nonzero_share_high"), "0.03699")
+	}
 	if len(result.Warnings) > 0 {
 		t.Errorf("--strict would fail: %q", result.Warnings)
 	}
@@ -121,48 +127,37 @@ func TestSplittingThatFindsNothingHasNeitherIntervalNorBound(t *testing.T) {
 }
 
 func TestAnIntervalEndsAtZeroUnlessARunIsNegative(t *testing.T) {
-	var count, gain outputStats
-	for i := range 30 {
-		x := float64(i / 28) // 1 in the last two runs
-		count.add(i, x)
-		gain.add(i, x-1e-9)
-	}
-	if got := count.estimate(0.95).String(); got != "0.067 [0.000, 0.161]" {
-		t.Errorf("a count has %s", got)
-	}
-	if got := gain.estimate(0.95).String(); got != "0.067 [-0.028, 0.161]" {
-		t.Errorf("an output with negative values has %s", got)
+	s := diceSweep(t, "")
+	count := tallyOf(s, append(make([]float64, 28), 2, 2)...).estimate("x")
+	gain := tallyOf(s, append(make([]float64, 27), -1e-9, 2, 2)...).estimate("x")
+	if count.Interval[0] != 0 || fmt.Sprintf("%.3f", gain.Interval[0]) != "-0.056" {
+		t.Errorf("a count has %v, and an output with a negative value %v", count, gain)
 	}
 }
 
 func TestCuttingAnIntervalDoesNotMakeItPrecise(t *testing.T) {
-	tally := diceSweep(t, "until: {output: x, absolute: 0.09}").newTally()
-	for i := range 30 {
-		tally.add(Row{Replication: i, Outputs: map[string]any{"x": float64(i / 28)}})
+	values := []float64{0.01}
+	for i := range 40 {
+		values = append(values, 1-float64(i)/1e6)
 	}
-	if got := tally.excess(); math.Abs(got-0.0947/0.09) > 0.01 {
-		t.Errorf("the half-width is %g times its target", got)
+	sums := tallyOf(diceSweep(t, "until: {output: x, absolute: 0.01}"), values...)
+	e := sums.estimate("x")
+	if got, want := sums.excess(), float64(e.Mean-e.Interval[0])/0.01; e.Interval[1] != 1 || got != want {
+		t.Errorf("%v is %g times as wide as its target, want %g", e, got, want)
 	}
 }
 
-func TestASweepOfAnEarlierReleaseKeepsItsTableOfPoints(t *testing.T) {
-	for _, c := range []struct {
-		random     *bool
-		isNegative bool
-	}{{nil, true}, {new(true), false}} {
-		rows := make([]Row, 30)
-		for i := range rows {
-			rows[i] = Row{Replication: i, Outputs: map[string]any{"x": float64(i / 28)}}
-		}
-		rows[0].Random = c.random
-		out := t.TempDir()
-		d := &Drive{Sweep: diceSweep(t, "replications: 30"), Ledger: tableLedger{rows}}
-		check(t, d.Run(t.Context()))
-		result, err := d.Write(t.Context(), out)
-		check(t, err)
-		low := cellOf(t, out, pointsFile, "x", "low")
-		if strings.HasPrefix(low, "-") != c.isNegative || result.Points[0].Outputs["x"].Interval[0] != 0 {
-			t.Errorf("earlier %v: the table has %s, the summary %v", c.random == nil, low, result.Points[0].Outputs["x"])
-		}
+func TestASweepOfAnEarlierReleaseGetsTodaysIntervals(t *testing.T) {
+	rows := make([]Row, 30)
+	for i := range rows {
+		rows[i] = Row{Replication: i, Outputs: map[string]any{"x": float64(i / 28 * 2)}}
+	}
+	out := t.TempDir()
+	d := &Drive{Sweep: diceSweep(t, "replications: 30"), Ledger: tableLedger{rows}}
+	check(t, d.Run(t.Context()))
+	_, err := d.Write(t.Context(), out)
+	check(t, err)
+	if low := cellOf(t, out, pointsFile, "x", "low"); low != "0" {
+		t.Errorf("the interval begins at %s", low)
 	}
 }

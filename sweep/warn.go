@@ -142,8 +142,8 @@ func (d *summaryWarnings) addPrecision(t *tally) {
 		d.imprecise++
 		return
 	}
-	for name, m := range t.outputs {
-		if m.constant() {
+	for name := range t.outputs {
+		if t.statsOf(name).constant() {
 			d.constant[name]++
 		}
 	}
@@ -225,8 +225,9 @@ func (w *writer) warnings(ctx context.Context) (list []string) {
 	}
 	if d.imprecise > 0 {
 		add(warning.Imprecise, "sweep.until",
-			"%d of %d points did not reach the requested precision; raise sweep.most (%d) to continue",
-			d.imprecise, len(s.Points), w.Sweep.Most)
+			"%d of %d points did not reach the requested precision, which for a number also takes %d "+
+				"runs that differ from its commonest value; raise sweep.most (%d) to continue",
+			d.imprecise, len(s.Points), fewestDiffering, w.Sweep.Most)
 	}
 	for _, name := range s.Outputs {
 		if n := d.constant[name]; n > 0 && w.Sweep.isTarget(name) {

@@ -47,8 +47,6 @@ type writer struct {
 	runCells []any
 	// tables are those that are open.
 	tables []*record.Table
-	// begunEarlier is set if the first run is that of release 1.2 or earlier.
-	begunEarlier bool
 }
 
 // Write writes the scenario as it ran and the results to a directory. Call it after Run of the
@@ -293,8 +291,8 @@ func (w *writer) writePoint(ctx context.Context, index int) error {
 		w.boundIfUnseen(name, o, d.tally)
 		p.Outputs[name] = o
 		w.warned.addOutput(name, o, slices.Contains(s.wanted, name) || slices.Contains(w.own, name))
-		cells := slices.Concat(key, []any{name, o.N, p.Failed}, w.pointCells(o, d.outputs[name]))
-		if err := w.points.Write(append(cells, o.Missing, o.Infinite, p.Warned, o.boundCell())); err != nil {
+		cells := slices.Concat(key, []any{name, o.N, p.Failed}, o.cells())
+		if err := w.points.Write(append(cells, o.Missing, o.Infinite, p.Warned, boundCell(o.NonzeroShareHigh))); err != nil {
 			return err
 		}
 	}
@@ -335,7 +333,6 @@ func (w *writer) addRows(rows []Row, key []any, d *distributions, last int) (err
 		for _, r := range rows {
 			d.add(r, r.Replication == last)
 			w.warned.addRow(r)
-			w.noteRelease(r)
 			for _, a := range w.analyses {
 				a.addRow(r)
 			}
@@ -388,19 +385,19 @@ func (d *distributions) add(r Row, last bool) {
 	if mark {
 		d.due = d.n + d.n/8 + 1
 	}
-	for name, m := range d.outputs {
+	for name := range d.outputs {
 		if x := number(r.Outputs[name]); !math.IsNaN(x) && len(d.samples[name]) < maxSample {
 			d.samples[name] = append(d.samples[name], x)
 		}
 		if mark {
-			d.convergence[name] = append(d.convergence[name], m.estimate(d.sweep.Confidence))
+			d.convergence[name] = append(d.convergence[name], d.estimate(name))
 		}
 	}
 }
 
 func (d *distributions) output(name string) *Output {
-	m, sample := cmp.Or(d.outputs[name], &outputStats{}), d.samples[name]
-	o := new(m.distribution(sample, d.sweep.Confidence))
+	m, sample := cmp.Or(d.statsOf(name), &outputStats{}), d.samples[name]
+	o := new(m.distribution(sample, d.estimate(name)))
 	o.Missing, o.Infinite = d.n-o.N-m.infinite, m.infinite
 	if d.convergence != nil && len(sample) > 0 {
 		o.Convergence = d.convergence[name]

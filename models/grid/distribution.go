@@ -226,10 +226,7 @@ func (d *distribution) repairTimesOf(row int) repairTimes {
 
 // chooseEnd gives a small network a century, since one of its years has only a few faults.
 func (d *distribution) chooseEnd(b *sim.Builder) {
-	const (
-		smallNetwork = 1000
-		fewFaults    = 30
-	)
+	const smallNetwork = 1000
 	rate := d.faultsPerYear()
 	end := year
 	if rate > 0 && len(d.buses) <= smallNetwork {
@@ -245,9 +242,5 @@ func (d *distribution) chooseEnd(b *sim.Builder) {
 		b.Warn(warning.ShortRun, "end",
 			"the run is shorter than a year, so its indices are totals of the run and not "+
 				"annual values: for those, set end to at least 365 d")
-	case rate > 0 && rate*years < fewFaults:
-		b.Warn(warning.ShortRun, "caidi",
-			"a run has only about %.2g faults, so the mean caidi of such runs is not the "+
-				"long-run value: divide the mean saidi by the mean saifi, or set a later end", rate*years)
 	}
 }

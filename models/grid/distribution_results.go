@@ -138,7 +138,7 @@ func (d *distribution) results(f *sim.Final) (map[string]any, error) {
 		points := map[string]any{}
 		for _, bus := range d.reported {
 			point := t.byBus[bus].per(t.years).byName()
-			// One bus has too few interruptions for a sweep to average this ratio.
+			// One bus has too few interruptions for this ratio.
 			delete(point, "caidi")
 			delete(point, "maifi_e") // A sweep would have room for fewer load points.
 			points[d.Name(bus)] = point

@@ -312,7 +312,6 @@ func TestFlawsOfADistributionNetworkAreNamed(t *testing.T) {
 		`the lengths are not used`:            "params.faults_per_km_year=0",
 		`neither customers nor load`:          "params.load_points=[B3]",
 		`not one of the allowed values`:       "params.without=[fuse]",
-		`mean caidi`:                          "end=365 d",
 		`totals of the run`:                   "end=30 d",
 		`params.units: missing`:               "params.sources=[]",
 	} {

@@ -116,8 +116,8 @@ class SweepResult:
     def interval(self, output: str) -> tuple[NDArray[np.float64], NDArray[np.float64]]:
         """Return the low and the high ends of the confidence intervals of `mean`.
 
-        They are NaN where there are too few runs, and where an answer is 0 in every run. For such
-        an answer, `points` has a bound in the column nonzero_share_high.
+        They are NaN where there are too few runs, and where an answer is the same in every run.
+        For such an answer, `points` has a bound in the column nonzero_share_high.
         """
         ends = np.array([each["interval"] for each in self._estimates(output)], float)
         return ends[:, 0], ends[:, 1]

@@ -40,7 +40,7 @@ _FLOATS = {
     "series": _STATISTICS,
     "series.labels": _STATISTICS,
     "points": f"{_STATISTICS} nonzero_share_high",
-    "compare": "difference stderr low high joint_low joint_high margin",
+    "compare": "difference stderr low high joint_low joint_high margin nonzero_share_high",
     "sensitivity": "total total_low total_high first first_low first_high "
     "mu_star mu_star_low mu_star_high mu mu_low mu_high sigma",
     "fit": "objective",
