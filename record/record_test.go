@@ -293,8 +293,10 @@ func TestSampleAgainstTwoPasses(t *testing.T) {
 			rt.Fatalf("count %d", st.Count)
 		}
 		if n == 0 {
-			if st.Mean != 0 || st.Variance != 0 || st.Quantiles != [6]float64{} {
-				rt.Fatalf("an empty sample has %+v", st)
+			for _, x := range append(st.Quantiles[:], st.Mean, st.Variance, st.Min, st.Max, st.Last) {
+				if !math.IsNaN(x) || st.Sum != 0 {
+					rt.Fatalf("an empty sample has %+v", st)
+				}
 			}
 			return
 		}

@@ -2,8 +2,8 @@ package sweep
 
 import (
 	"math"
-	"slices"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/stats"
 )
 
@@ -72,8 +72,7 @@ type contrast struct {
 	stats.Difference
 	// n counts the observations of the first point that enter it.
 	n int
-	// skewness is that of the estimate.
-	skewness float64
+	tail
 	// padded is set for outputs of 0 and 1, and gives their interval. It includes one more
 	// observation of each extreme (Agresti and Caffo 2000; Bonett and Price 2012), because a few runs
 	// that nearly all agree would otherwise make a difference look certain.
@@ -98,19 +97,23 @@ func (s *Sweep) contrast(a, b *observed) contrast {
 	if s.Common {
 		var pairs stats.Moments
 		var differences []float64
+		var kinds variety
 		for i := range min(len(a.values), len(b.values)) {
 			if d := a.values[i] - b.values[i]; !math.IsNaN(d) {
 				pairs.Add(d)
+				kinds.add(d, noise)
 				differences = append(differences, d)
 			}
 		}
 		c.Difference = stats.Paired(pairs)
 		c.n = pairs.N
+		c.differing = kinds.differing()
 		c.isConstant = pairs.N > 1 && pairs.Max-pairs.Min <= noise
 		padded = stats.Paired(with(pairs, -1, 1))
 		c.skewness = stats.Skewness(differences) / math.Sqrt(float64(pairs.N))
 	} else {
 		c.Difference, c.n = stats.Welch(a.units, b.units), a.units.N
+		c.differing = a.variety.differing() + b.variety.differing()
 		c.isConstant = a.isUniform() && b.isUniform()
 		padded = stats.Welch(with(a.units, 0, 1), with(b.units, 0, 1))
 		c.skewness = a.skewnessIn(c.StdErr) - b.skewnessIn(c.StdErr)
@@ -162,13 +165,13 @@ func (s *Sweep) estimateOf(c contrast) Estimate {
 // skewnessIn returns what the mean adds to the skewness of a sum of independent terms that has the
 // given standard error.
 func (o *observed) skewnessIn(stderr float64) float64 {
-	values, share := slices.DeleteFunc(slices.Clone(o.values), math.IsNaN), o.units.StdErr()/stderr
-	return share * share * share * stats.Skewness(values) / math.Sqrt(float64(o.units.N))
+	share := o.units.StdErr() / stderr
+	return fp.Unfused(share * share * share * o.skewness())
 }
 
 func (c contrast) interval(confidence float64) [2]Number {
 	if c.padded == nil {
-		low, high := skewedInterval(c.Difference, c.skewness, confidence)
+		low, high := c.tail.interval(c.Difference, confidence)
 		return [2]Number{Number(low), Number(high)}
 	}
 	low, high := c.padded.Interval(confidence)

@@ -56,7 +56,7 @@ func (m *outputStats) add(replication int, value any) {
 		return
 	}
 	m.runs.Add(x)
-	m.variety.add(x)
+	m.variety.add(x, roundingShare*math.Abs(x))
 	m.hasOtherValues = m.hasOtherValues || (x != 0 && x != 1)
 	if !m.paired {
 		m.addUnit(x)
@@ -144,7 +144,7 @@ func (m *outputStats) uncutEstimate(confidence float64) Estimate {
 	if m.proportion() || (m.isZeroOrOne() && d.StdErr > 0) {
 		low, high = m.wilsonInterval(d, confidence)
 	} else {
-		low, high = m.meanInterval(d, confidence)
+		low, high = tail{m.skewness(), m.variety.differing()}.interval(d, confidence)
 	}
 	return Estimate{m.runs.N, Number(d.Mean), Number(d.StdErr), [2]Number{Number(low), Number(high)}}
 }
@@ -158,18 +158,24 @@ func (m *outputStats) wilsonInterval(share stats.Difference, confidence float64)
 	return stats.Wilson(share.Mean, n, confidence)
 }
 
-// meanInterval is Student's interval, widened on the side of the long tail. Only the runs that
-// differ from the commonest value show how long that tail is, so they give its degrees of freedom.
-func (m *outputStats) meanInterval(mean stats.Difference, confidence float64) (low, high float64) {
-	skewness := m.skewness()
-	low, high = skewedInterval(mean, skewness, confidence)
-	differing := float64(m.variety.differing())
-	if differing == 0 || differing >= mean.Freedom {
+// tail describes the longer tail of an estimate.
+type tail struct {
+	// skewness is that of the estimate.
+	skewness float64
+	// differing counts the values that differ from the commonest one.
+	differing int
+}
+
+// interval is Student's interval, widened on the side of the tail. Only the values that differ from
+// the commonest one show how long the tail is, so they give that side its degrees of freedom.
+func (t tail) interval(d stats.Difference, confidence float64) (low, high float64) {
+	low, high = skewedInterval(d, t.skewness, confidence)
+	if t.differing == 0 || float64(t.differing) >= d.Freedom {
 		return low, high
 	}
-	mean.Freedom = differing
-	tailLow, tailHigh := skewedInterval(mean, skewness, confidence)
-	if skewness < 0 {
+	d.Freedom = float64(t.differing)
+	tailLow, tailHigh := skewedInterval(d, t.skewness, confidence)
+	if t.skewness < 0 {
 		return tailLow, high
 	}
 	return low, tailHigh
@@ -204,13 +210,14 @@ type valueCount struct {
 	count int
 }
 
-func (v *variety) add(x float64) {
+// add takes values for equal that differ by no more than noise.
+func (v *variety) add(x, noise float64) {
 	v.runs++
 	if v.isAmple {
 		return
 	}
 	i := 0
-	for i < len(v.values) && math.Abs(x-v.values[i].value) > roundingShare*math.Abs(x) {
+	for i < len(v.values) && math.Abs(x-v.values[i].value) > noise {
 		i++
 	}
 	if i == len(v.values) {

@@ -96,6 +96,29 @@ func TestIntervalsOfMeansCoverTheTruth(t *testing.T) {
 	}
 }
 
+// The points share their noise, and only the second has a rare loss.
+func TestIntervalsOfARareDifferenceCoverTheTruth(t *testing.T) {
+	s := diceSweep(t, "common: true")
+	random, loss := rand.New(rand.NewPCG(1, 1)), knownOutputs()[2]
+	var intervals, covered int
+	for range tier.Size(1000, 4000) {
+		base, here := s.newObserved(), s.newObserved()
+		for i := range 100 {
+			noise := random.NormFloat64()
+			base.observe(i, 1000+noise)
+			here.observe(i, 1000+noise+loss.draw(random))
+		}
+		if d := s.difference(here, base); !d.Unseen {
+			intervals++
+			covered += covers(d.Interval, Number(loss.mean))
+		}
+	}
+	t.Logf("%d of %d", covered, intervals)
+	if intervals == 0 || 100*covered < 92*intervals {
+		t.Error("expected at least 92 %")
+	}
+}
+
 func TestATargetNeedsThirtyRunsThatDifferFromItsCommonestValue(t *testing.T) {
 	s := diceSweep(t, "until: {output: x, absolute: 1000}")
 	for _, usual := range []float64{0, 1, -7.5} {
