@@ -117,6 +117,7 @@ func (c *screener) findRivals(ctx context.Context) (err error) {
 			return err
 		}
 		for name, o := range all {
+			o = o.settled()
 			if o.units.N < 2 && !o.isExact() {
 				continue
 			}
@@ -184,6 +185,8 @@ func (c *screener) screen(name string, point int, o *Output) {
 
 // limits returns one-sided confidence limits of the mean of a less that of b.
 func (c *screener) limits(a, b *observed) [2]Number {
+	a = a.settled()
+	b = b.settled()
 	if !a.isExact() || !b.isExact() {
 		oneSided := 1 - fp.Unfused(2*c.Sweep.risk())
 		return c.Sweep.contrast(a, b).interval(oneSided)
