@@ -75,8 +75,8 @@ func (f *forkPlanner) Plan(original sim.ForkPlanner, at sim.Time) (plan sim.Fork
 	if shared := was.sharedDraws; len(shared) > 0 && at > 0 {
 		plan.Warnings = append(plan.Warnings,
 			warning.Markf(warning.SharedDraws, "", "all forks share the exponential times that the run "+
-				"has drawn at %s, so they may vary too little: repeat the original run with "+
-				"exponential(FIXED MEAN) written directly as the wait, or use a rule with rate there", wording.Some(shared)))
+				"has drawn at %s, so they may vary too little: in the run that is forked, write "+
+				"exponential(FIXED MEAN) directly as the wait, or use a rule with rate there", wording.Some(shared)))
 	}
 	compared := newComparison(was.source, now.source)
 	for _, path := range slices.Sorted(maps.Keys(after)) {

@@ -7,14 +7,17 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 	"sync"
 
 	"github.com/simnode/simnode/internal/base/declared"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/reading/paramstruct"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/usage"
 )
 
 // A fork takes its states and events from the checkpoint, so a changed parameter has no effect
@@ -69,23 +72,35 @@ func (o *original) admit(p *sim.Program, now shape) error {
 		Timetables: o.timetables,
 		SetUp:      func() (any, error) { return o.programWith(nil) },
 	}
-	p.Warnings = append(p.Warnings, plan.Warnings...)
+	findings := slices.Clone(plan.Warnings) // Other forks share the plan.
 	if o.at > 0 {
-		p.Warnings = append(p.Warnings, sharedWaits(p, fmt.Sprint("at ", o.at))...)
+		findings = append(findings, sharedWaits(p, fmt.Sprint("at ", o.at))...)
 	}
-	return nil
+	p.Warnings = append(p.Warnings, findings...)
+	return refusal(p, findings)
 }
 
-// sharedWaits returns the warning about a Go model whose forks redraw no waits, or none. when names
-// the time of the forks. A model with a planner gives its own warning, and one with steps draws
-// anew in each step.
-func sharedWaits(p *sim.Program, when string) []string {
-	if p.Fork.Planner != nil || len(p.Fork.Handlers) > 0 || p.Steps.Every > 0 {
+// refusal returns the error for those findings about a program that make its results
+// wrong. It returns nil if there are none, or if an earlier release has stored the work.
+func refusal(p *sim.Program, findings []string) error {
+	texts := warning.Refusals(findings)
+	if len(texts) == 0 || p.Rules.OrLatest() < ruleset.Refusals {
 		return nil
 	}
-	return []string{warning.Markf(warning.SharedDraws, "",
-		"all forks share the waits in progress %s, so they vary too "+
-			"little if those waits are random: model %s has no sim.OnFork handler to redraw them",
+	return usage.Errorf("%s", strings.Join(texts, "\n"))
+}
+
+// sharedWaits returns the finding about a Go model that does not say which waits its forks draw
+// anew, or none. when names the time of the forks. A model with a planner has its own finding, and
+// one with steps draws anew in each step.
+func sharedWaits(p *sim.Program, when string) []string {
+	if p.Fork.Planner != nil || p.Fork.HasOwnHandler || p.Steps.Every > 0 {
+		return nil
+	}
+	return []string{warning.Markf(warning.Refused, "sim.OnFork",
+		"all forks share the waits in progress %s, because model %s has no handler of sim.OnFork: "+
+			"add one that draws its exponential waits anew (simnode docs docs/reference/model-rules.md), "+
+			"or, if nothing needs a new draw, sim.OnFork(KIND, func(*sim.Context, *STATE) {})",
 		when, p.Model.Name)}
 }
 
@@ -131,21 +146,35 @@ func (o *original) planChanges(changes []change, fits bool) (sim.ForkPlan, error
 	}
 	err := o.compareBeginnings(undeclared)
 	if err == nil {
-		plan.Warnings = []string{warning.Markf(warning.ForkInPart, "",
-			"the change of %s applies only where handlers read it after the "+
-				"fork: states and waits in progress still reflect the old value; %s",
-			strings.Join(namesOf(undeclared), ", "), declareHelp)}
+		plan.Warnings = o.appliedInPart(undeclared)
 		return plan, nil
 	}
 	names := blame(undeclared, o.compareBeginnings, err)
 	if errors.Is(err, errPastTimes) {
-		plan.Warnings = []string{warning.Markf(warning.ForkInPart, "",
-			"the fork changes %s: %v, and pending events keep their times "+
-				"unless the model moves them with sim.OnFork; %s", names, err, declareHelp)}
+		plan.Warnings = []string{warning.Markf(warning.Refused, "",
+			"the fork changes %s: %v, and pending events keep their times unless the model moves "+
+				"them with sim.OnFork: keep the value, or sweep from the start; %s", names, err, declareHelp)}
 		return plan, nil
 	}
 	return plan, fmt.Errorf("a fork cannot change %s: %w: keep the value, or sweep from the start; %s",
 		names, err, declareHelp)
+}
+
+// appliedInPart returns the finding about undeclared changes that leave the beginning of the run as
+// it was, or none.
+func (o *original) appliedInPart(changes []change) []string {
+	if o.at == 0 { // no handler has read the old values
+		return nil
+	}
+	// A point in time that lies ahead cannot have the tag, which would also admit one that has passed.
+	code := warning.ForkInPart
+	if slices.ContainsFunc(changes, func(c change) bool { return !c.isPointInTime() }) {
+		code = warning.Refused
+	}
+	return []string{warning.Markf(code, "",
+		"the change of %s applies only where handlers read it after the fork, while states and "+
+			"waits in progress may reflect the old value: keep the value, or sweep from the start; %s",
+		strings.Join(namesOf(changes), ", "), declareHelp)}
 }
 
 const declareHelp = `a model that applies the change declares this with the tag fork:"yes"`
@@ -325,7 +354,7 @@ func (c change) check(at sim.Time) error {
 	case "no":
 		return errors.New("the model needs one value for the whole run: keep it, or sweep from the start")
 	}
-	if c.field.Tag.Get("time") == "point" && c.was.CanInt() {
+	if c.isPointInTime() {
 		if first := sim.Time(min(c.was.Int(), c.now.Int())); first < at {
 			return fmt.Errorf("the time %v has passed: keep the value, or choose an earlier checkpoint",
 				first)
@@ -333,6 +362,8 @@ func (c change) check(at sim.Time) error {
 	}
 	return nil
 }
+
+func (c change) isPointInTime() bool { return c.field.Tag.Get("time") == "point" && c.was.CanInt() }
 
 // undeclared returns the part of the change that is not tagged fork:"yes", and whether any is left.
 func (c change) undeclared() (rest change, some bool) {

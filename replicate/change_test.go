@@ -8,9 +8,11 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/replicate"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/usage"
 )
 
 // pumpParams has a parameter for each place at which a model can read one.
@@ -82,16 +84,18 @@ func TestAForkNamesTheParamsOfAGoModelThatShapeItsBeginning(t *testing.T) {
 		name, _, _ := strings.Cut(set, "=")
 		wantError(t, from.Check(s.with("params."+set).setup()), "a fork cannot change params."+name+":")
 	}
+	wantError(t, from.Check(s.setup()), "change of params.handled applies only")
+	s = s.with("params.handled=1")
+	wantError(t, from.Check(s.with("params.past=2").setup()), "changes params.past:")
 	r, err := s.fork(from)
-	if err != nil || faults(r) != 2*59 || !strings.Contains(fmt.Sprint(r.Warnings), "change of params.handled applies") {
-		t.Errorf("%g faults, want 118 and a warning about params.handled (%v, %q)", faults(r), err, r.Warnings)
+	if err != nil || faults(r) != 59 || len(r.Warnings) > 0 {
+		t.Errorf("got %g faults, %v and %q, want 59 from a declared change", faults(r), err, r.Warnings)
 	}
-	if r, err = s.with("params.handled=1").fork(from); err != nil || len(r.Warnings) > 0 {
-		t.Errorf("got %v and %q, want no warning about a declared change", err, r.Warnings)
-	}
-	r, err = s.with("params.past=2").fork(from)
-	if err != nil || !strings.Contains(fmt.Sprint(r.Warnings), "changes params.past:") {
-		t.Errorf("got %v and %q, want a warning about params.past", err, r.Warnings)
+	s = s.with("params.handled=2")
+	s.options.Rules = ruleset.Spared
+	r, err = s.fork(from)
+	if err != nil || faults(r) != 2*59 || !strings.Contains(fmt.Sprint(r.Warnings), "params.handled") {
+		t.Errorf("got %g faults, %v and %q, want 118 and a warning in stored work", faults(r), err, r.Warnings)
 	}
 }
 
@@ -149,10 +153,12 @@ func changeEachNumber(t *testing.T, s study) {
 		if _, err := scenario.Load(s.path, changed.options); err != nil {
 			continue
 		}
-		switch r, err := changed.fork(from); {
+		switch _, err := changed.fork(from); {
 		case err != nil:
-			wantError(t, err, "a fork cannot change "+param.Path+":")
-		case strings.Contains(fmt.Sprint(r.Warnings), "the fork changes "+param.Path):
+			wantError(t, err, " "+param.Path)
+			if !usage.Is(err) {
+				t.Errorf("%s: got %v, want a refusal", param.Path, err)
+			}
 		case describe(changed, from) == forked && describe(changed, nil) != whole:
 			t.Errorf("%s changes a whole run, and a fork ignores it", param.Path)
 		}
@@ -205,10 +211,10 @@ func TestAForkChangesOnlyTheDeclaredColumnsOfATable(t *testing.T) {
 	wantAbout(t, r.Series["capacity"].Mean, 2.5, 0.6)
 }
 
-func TestAForkOfAModelWithoutForkHandlersSaysWhatItShares(t *testing.T) {
-	s := newStudy(t, "{model: phold, end: 2 s, params: {entities: 4}}")
-	r, err := s.fork(s.snapshot(sim.Second))
-	if err != nil || !strings.Contains(fmt.Sprint(r.Warnings), "all forks share the waits") {
-		t.Errorf("got %v and %q, want a warning about shared waits", err, r.Warnings)
+func TestAForkOfAModelWithoutForkHandlersIsRefused(t *testing.T) {
+	// The handler of a resource draws nothing, and so must not pass for one of the model.
+	for _, quirk := range []string{"unforkable", "resource"} {
+		s := newStudy(t, "{model: clocks, params: {quirk: "+quirk+"}}")
+		wantError(t, s.snapshot(sim.Second).Check(s.setup()), "has no handler of sim.OnFork")
 	}
 }

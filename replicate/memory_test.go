@@ -26,8 +26,8 @@ type vaultParams struct {
 	Expected int `default:"0"`
 	// Table is the sort of table that the results read.
 	Table string `default:"full" enum:"full,plain,unread"`
-	// Fee has no tag, so a fork that changes it compares the starts of two runs.
-	Fee uint64 `default:"1"`
+	// Closing has no fork tag, so a fork that changes it compares the starts of two runs.
+	Closing sim.Duration `default:"1 h" time:"point"`
 }
 
 // box is a state of 1 KiB that cannot be compressed.
@@ -43,6 +43,7 @@ func vault(look func(phase string)) sim.Model {
 		b.SetEnd(sim.Time(10 * sim.Second))
 		b.ExpectAgents(p.Expected, 64)
 		boxes, open := sim.DefineKind[box](b, "box", ""), sim.DefineEvent[sim.None](b, "open", sim.Planned)
+		sim.OnFork(boxes, func(*sim.Context, *box) {})
 		write, count := defineVisits(b, p.Table)
 		sim.OnStart(boxes, func(c *sim.Context, _ *box) {
 			if c.Self() == 1 {
@@ -51,7 +52,7 @@ func vault(look func(phase string)) sim.Model {
 		})
 		sim.Handle(boxes, open, func(c *sim.Context, s *box, _ sim.None) {
 			look("handler")
-			s.Coins[c.Rand().IntN(128)] += p.Fee
+			s.Coins[c.Rand().IntN(128)] += uint64(p.Closing / sim.Hour)
 			write(c, visit{c.Rand().Float64()})
 			c.Again(sim.Second)
 		})
@@ -121,7 +122,7 @@ func TestALargeForkHoldsItsStatesOnce(t *testing.T) {
 	look := func(phase string) { peaks[phase] = max(peaks[phase], heapBytes()-before) }
 	models := []sim.Model{vault(look)}
 
-	from.Set = []string{"params.fee=2"}
+	from.Set = []string{"params.closing=2h"}
 	s, err := sweep.Load(t.Context(), from, models)
 	check(t, err)
 	if held := heapBytes() - before; held > boxes<<10/8 {

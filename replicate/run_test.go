@@ -46,7 +46,7 @@ func wantError(t *testing.T, err error, text string) {
 }
 
 type clockParams struct {
-	Step      float64      `default:"1"`
+	Step      float64      `default:"1" fork:"yes"`
 	Clocks    int          `default:"1"`
 	Lookahead sim.Duration `default:"1 s"`
 	Quirk     string       `default:"none"`
@@ -67,7 +67,16 @@ func setUpClocks(b *sim.Builder, p *clockParams) error {
 	sides := sim.DefineLabeledGauge(b, "sides", "", "", []string{"left", "right"})
 	ticks, log := sim.DefineCounter(b, "ticks", "", ""), sim.DefineTable[clockRow](b, "log", "")
 	draws := sim.DefineLabeledSample(b, "draws", "", "", []string{"own", "child"})
+	if p.Quirk != "unforkable" && p.Quirk != "resource" {
+		sim.OnFork(clock, func(*sim.Context, *int) {})
+	}
 	switch p.Quirk {
+	case "resource":
+		sim.DefineResource(b, sim.DefineKind[sim.Queue[int]](b, "till", ""), sim.ResourceSpec[sim.Queue[int], int]{
+			Name: "till", Labels: []string{"till"}, Servers: []int{1},
+			Queue: func(q *sim.Queue[int]) *sim.Queue[int] { return q },
+			Start: func(*sim.Context, *sim.Queue[int], int, sim.Duration) {},
+		})
 	case "kind":
 		sim.DefineKind[int](b, "extra", "")
 	case "series":

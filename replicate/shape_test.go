@@ -9,7 +9,7 @@ import (
 func pastureModel() sim.Model {
 	type params struct {
 		Step       sim.Duration `default:"1 s"`
-		Size, Rate float64      `default:"0"`
+		Size, Rate float64      `default:"0" fork:"yes"`
 		Exclusive  bool         `default:"false"`
 	}
 	model := sim.Model{Name: "pasture", Version: 1}

@@ -24,7 +24,7 @@ type splitter struct {
 	result Result
 	// forked is set once a trial has continued another.
 	forked bool
-	// shared holds the warnings about the draws that such trials have in common.
+	// shared holds the findings about the draws that such trials have in common.
 	shared []string
 }
 
@@ -52,10 +52,7 @@ func split(ctx context.Context, setup Setup, o Options) (_ Result, err error) {
 			break
 		}
 	}
-	// A splitting that starts from a checkpoint has usually been warned already.
-	if !slices.ContainsFunc(s.result.Warnings, isAboutSharedDraws) {
-		s.result.Warnings = append(s.result.Warnings, s.shared...)
-	}
+	s.result.Warnings = append(s.result.Warnings, s.shared...)
 	s.result.Results, err = summary.Encode(map[string]any{"probability": probability, "reached": reached[:max(len(reached)-1, 0)]})
 	return s.result, err
 }
@@ -110,11 +107,14 @@ func (s *splitter) child(ctx context.Context, parent path, seed uint64, level fl
 		if s.shared, err = sharedByTrials(p, sim.Time(s.Split.Every)); err != nil {
 			return path{}, err
 		}
+		if err := refusal(p, s.shared); err != nil {
+			return path{}, err
+		}
 	}
 	return s.extend(ctx, p, parent, seed, level)
 }
 
-// sharedByTrials returns the warnings about the draws that the forks of a trial have in common.
+// sharedByTrials returns the findings about the draws that the forks of a trial have in common.
 // earliest is the first time at which a trial can be forked.
 func sharedByTrials(p *sim.Program, earliest sim.Time) ([]string, error) {
 	planner := p.Fork.Planner
@@ -122,10 +122,15 @@ func sharedByTrials(p *sim.Program, earliest sim.Time) ([]string, error) {
 		return sharedWaits(p, "when a trial of the splitting reaches a level"), nil
 	}
 	unchanged, err := planner.Plan(planner, earliest)
-	return unchanged.Warnings, err
+	var findings []string
+	// A few shared draws can decide whether any trial reaches the next level.
+	for _, line := range unchanged.Warnings {
+		findings = append(findings, warning.Markf(warning.Refused, "sweep.split",
+			"sweep.split: %s; for a time that the trials are meant to share, write MEAN * exponential(1), "+
+				"which has the same distribution", warning.Read(line).Text))
+	}
+	return findings, err
 }
-
-func isAboutSharedDraws(line string) bool { return warning.Read(line).Code == warning.SharedDraws }
 
 // extend runs a copy of a path until it has reached the level or its end.
 func (s *splitter) extend(ctx context.Context, p *sim.Program, from path, seed uint64, level float64) (path, error) {
@@ -134,6 +139,10 @@ func (s *splitter) extend(ctx context.Context, p *sim.Program, from path, seed u
 	s.branch(trial, from.image, seed)
 	out, image, err := trial.RunUntil(ctx, s.Split.Every, func() bool { return peak.Max >= level })
 	if err != nil {
+		return path{}, err
+	}
+	// A trial computes no results, with which other runs are refused.
+	if err := refusal(p, out.Warnings); err != nil {
 		return path{}, err
 	}
 	peak.Reach(out.End)

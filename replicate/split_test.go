@@ -11,6 +11,7 @@ import (
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stats"
+	"github.com/simnode/simnode/usage"
 )
 
 func levels(series string, effort int, levels ...float64) *scenario.Split {
@@ -93,23 +94,27 @@ func TestSplittingSeesExactlyTheRun(t *testing.T) {
 	wantError(t, err, `no series "lever"`)
 }
 
-func TestSplittingNamesTheDrawsThatItsTrialsShare(t *testing.T) {
+func TestSplittingRefusesTheDrawsThatItsTrialsWouldShare(t *testing.T) {
 	const pump = `{model: platforms, end: 5 s, platforms: [{template: pump}],
   templates: {pump: {rules: [{every: 1 s, do: count(ticks)}, {every: "%s", do: count(faults)}]}}}`
+	const unforkable = "{model: clocks, params: {quirk: unforkable}}"
 	for _, c := range []struct {
 		scenario string
 		split    *scenario.Split
-		want     int
+		want     string
 	}{
-		{clocks, levels("ticks", 2, 1, 2, 3), 1},
-		{clocks, levels("ticks", 2, 3), 0}, // no trial is forked
-		{"{model: queue, end: 10 s, params: {transit: 0 s}}", levels("in_system", 2, 1, 2), 0},
-		{fmt.Sprintf(pump, "exponential(exponential(1 h))"), levels("ticks", 2, 1, 2), 1},
-		{fmt.Sprintf(pump, "exponential(1 h)"), levels("ticks", 2, 1, 2), 0},
+		{unforkable, levels("ticks", 2, 1, 2, 3), "sim.OnFork"},
+		{unforkable, levels("ticks", 2, 3), ""}, // no trial is forked
+		{clocks, levels("ticks", 2, 1, 2, 3), ""},
+		{"{model: queue, end: 10 s, params: {transit: 0 s}}", levels("in_system", 2, 1, 2), ""},
+		{fmt.Sprintf(pump, "1 min + exponential(1 h)"), levels("ticks", 2, 1, 2), "MEAN * exponential(1)"},
+		{fmt.Sprintf(pump, "1 min + 1 h * exponential(1)"), levels("ticks", 2, 1, 2), ""},
+		{fmt.Sprintf(pump, "exponential(1 h)"), levels("ticks", 2, 1, 2), ""},
 	} {
-		got := run(t, load(t, c.scenario), replicate.Options{Split: c.split})
-		if strings.Count(fmt.Sprint(got.Warnings), "[shared-draws]") != c.want {
-			t.Errorf("%s, levels %v: got %q, want %d about shared draws", c.scenario, c.split.Levels, got.Warnings, c.want)
+		got, err := replicate.Run(t.Context(), load(t, c.scenario), replicate.Options{Split: c.split})
+		isRefused := usage.Is(err) && strings.Contains(err.Error(), c.want)
+		if isRefused != (c.want != "") || (err != nil && !isRefused) || len(got.Warnings) > 0 {
+			t.Errorf("%s, levels %v: got %v and %q, want %q", c.scenario, c.split.Levels, err, got.Warnings, c.want)
 		}
 	}
 }

@@ -4,8 +4,10 @@ import "unsafe"
 
 // ForkHooks is the part of a Program that only a fork uses.
 type ForkHooks struct {
-	// Handlers holds the functions that OnFork was given, in order.
+	// Handlers holds the functions that OnFork was given, and those of resources, in order.
 	Handlers []ForkHandler
+	// HasOwnHandler is set if the model has called OnFork.
+	HasOwnHandler bool
 	// Adapters run after Handlers. The fork sets them from its ForkPlan, before the program runs.
 	Adapters []ForkHandler
 	// Params points to the parameters as they were before setup. It is nil in a partial program,
@@ -36,7 +38,7 @@ type ForkPlan struct {
 	Changed []string
 	// Adapters bring pending events into line with the changes.
 	Adapters []ForkHandler
-	// Warnings names the changes that may apply only in part.
+	// Warnings has the findings about the fork, some of which may refuse it.
 	Warnings []string
 }
 

@@ -4,7 +4,8 @@ import "unsafe"
 
 // OnFork adds a handler that each entity of kind k runs when a run is forked with a new seed, as in
 // a sweep from a checkpoint and in splitting. Use it to redraw memoryless waits, which all forks
-// would otherwise share, and to apply parameters that the fork has changed.
+// would otherwise share, and to apply parameters that the fork has changed. A model without steps
+// needs a handler to be forked in a sweep; an empty one says that nothing needs a new draw.
 //
 // The handler runs before the events of the fork's time, with the entity's new random stream. It
 // may change the state, draw, and schedule, cancel and withdraw the entity's own events. For
@@ -12,6 +13,11 @@ import "unsafe"
 // time 0, where no entity has started.
 func OnFork[S any](k Kind[S], h func(c *Context, s *S)) {
 	k.b.mustBeInSetup("OnFork")
+	k.b.prog.Fork.HasOwnHandler = true
+	addForkHandler(k, h)
+}
+
+func addForkHandler[S any](k Kind[S], h func(c *Context, s *S)) {
 	hooks := &k.b.prog.Fork
 	hooks.Handlers = append(hooks.Handlers, ForkHandler{
 		Kind: k.id,

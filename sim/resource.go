@@ -81,7 +81,7 @@ func DefineResource[S, J any](b *Builder, k Kind[S], spec ResourceSpec[S, J]) *R
 		timeout: DefineEvent[uint64](b, spec.Name+"_timeout", Statistics),
 	}
 	Handle(k, r.timeout, r.renege)
-	OnFork(k, r.useAddedServers)
+	addForkHandler(k, r.useAddedServers)
 	b.prog.reviews = append(b.prog.reviews, func(f *Final) { r.reviewLabels(f, k) })
 	return r
 }

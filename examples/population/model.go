@@ -8,7 +8,7 @@ type resident struct {
 	Y         float64 `col:"y" unit:"m"`
 	Age       int     `col:"age" min:"0"`
 	Household int     `col:"household"`
-	Work      int     `col:"work" default:"-1" doc:"workplace or school; -1 for none"`
+	Work      int     `col:"work" default:"-1" fork:"yes" doc:"workplace or school; -1 for none"`
 	Town      int     `col:"town"`
 }
 
@@ -23,10 +23,10 @@ type params struct {
 }
 
 type contacts struct {
-	Home float64 `default:"0.3" above:"0" doc:"per day, with any member of the household"`
+	Home float64 `default:"0.3" above:"0" fork:"yes" doc:"per day, with any member of the household"`
 	Work float64 `default:"0.2" min:"0" doc:"per day, at work or school"`
 	// A row for each age group that makes the contact, and a column for each that receives it.
-	Town [3][3]float64 `default:"[[0.1, 0.06, 0.02], [0.03, 0.12, 0.03], [0.02, 0.08, 0.08]]" min:"0" doc:"per day, by age groups"`
+	Town [3][3]float64 `default:"[[0.1, 0.06, 0.02], [0.03, 0.12, 0.03], [0.02, 0.08, 0.08]]" min:"0" fork:"yes" doc:"per day, by age groups"`
 }
 
 // The age groups.

@@ -11,10 +11,10 @@ import (
 
 type params struct {
 	Side     float64 `default:"2 mm" unit:"m" min:"0.2 mm" max:"10 mm" doc:"side of the tissue around the tumour"`
-	Cycle    int32   `default:"3" min:"1" doc:"steps with oxygen that a cell needs to divide, on average"`
-	Crowding int32   `default:"9" min:"1" doc:"number of touching cells at which a cell stops dividing"`
-	Uptake   float64 `default:"0.0002" above:"0" max:"1" doc:"share of a full voxel's oxygen that a cell uses in a step"`
-	Patience int32   `default:"3" min:"1" doc:"steps without oxygen, on end, after which a cell dies"`
+	Cycle    int32   `default:"3" min:"1" fork:"yes" doc:"steps with oxygen that a cell needs to divide, on average"`
+	Crowding int32   `default:"9" min:"1" fork:"yes" doc:"number of touching cells at which a cell stops dividing"`
+	Uptake   float64 `default:"0.0002" above:"0" max:"1" fork:"yes" doc:"share of a full voxel's oxygen that a cell uses in a step"`
+	Patience int32   `default:"3" min:"1" fork:"yes" doc:"steps without oxygen, on end, after which a cell dies"`
 }
 
 const (

@@ -19,11 +19,11 @@ type Params struct {
 	Flights        []Pair       `param:"flights" table:"yes" default:"data/us-air/flights-airport.csv" doc:"flights per year for each airport pair"`
 	YearDays       float64      `param:"year_days" default:"366" above:"0" max:"366" fork:"yes" doc:"number of days covered by the flights table; 2008 had 366"`
 	Speed          float64      `param:"speed" default:"230 m/s" unit:"m/s" min:"1 m/s" max:"1000 m/s" fork:"no" doc:"ground speed of every aircraft"`
-	RadarRange     float64      `param:"radar_range" default:"250 km" unit:"m" above:"0 m" max:"5000 km" needs:"radars" doc:"ground range of a radar; altitude is ignored"`
+	RadarRange     float64      `param:"radar_range" default:"250 km" unit:"m" above:"0 m" max:"5000 km" needs:"radars" fork:"yes" doc:"ground range of a radar; altitude is ignored"`
 	RadarPeriod    sim.Duration `param:"radar_period" default:"12 s" min:"100 ms" needs:"radars" doc:"time between two scans of a radar"`
 	LookPeriod     sim.Duration `param:"look_period" default:"10 s" min:"100 ms" doc:"time between an aircraft's separation checks"`
-	Separation     float64      `param:"separation" default:"5 NM" unit:"m" above:"0 m" max:"1000 km" doc:"two aircraft closer than this, and closer than vertical_separation, have lost separation"`
-	Vertical       float64      `param:"vertical_separation" default:"1000 ft" unit:"m" min:"0 m" max:"20 km" doc:"minimum altitude difference that separates two aircraft at any distance"`
+	Separation     float64      `param:"separation" default:"5 NM" unit:"m" above:"0 m" max:"1000 km" fork:"yes" doc:"two aircraft closer than this, and closer than vertical_separation, have lost separation"`
+	Vertical       float64      `param:"vertical_separation" default:"1000 ft" unit:"m" min:"0 m" max:"20 km" fork:"yes" doc:"minimum altitude difference that separates two aircraft at any distance"`
 	TerminalRadius float64      `param:"terminal_radius" default:"40 NM" unit:"m" min:"0 m" max:"1000 km" doc:"within this distance of its origin or destination an aircraft is separated by approach control and is not checked"`
 	Lookahead      sim.Duration `param:"lookahead" default:"10 s" min:"0 s" max:"1 h" doc:"delay after departure until an aircraft is visible to others; also how far one region may run ahead of another"`
 	Start          string       `param:"start" default:"steady" enum:"steady,empty" doc:"steady: begin with the aircraft that departed before time 0 and are still airborne; empty: begin with none"`

@@ -7,12 +7,12 @@ type Params struct {
 	Activation sim.Activation `default:"one-after-another" enum:"one-after-another,all-at-once" doc:"activation order of the birds"`
 	Birds      int            `default:"400" min:"1" max:"20000000" doc:"number of birds"`
 	Side       float64        `default:"150 m" unit:"m" min:"2 m" doc:"side of the torus"`
-	Sight      float64        `default:"15 m" unit:"m" above:"0 m" doc:"how far a bird sees; at most half the side"`
-	Separation float64        `default:"1 m" unit:"m" min:"0 m" doc:"distance that a bird keeps from others"`
-	Cohere     float64        `default:"0.03" min:"0" max:"1" doc:"weight of the vector towards the neighbours"`
-	Separate   float64        `default:"0.015" min:"0" max:"1" doc:"weight of the vector away from birds that are too close"`
-	Match      float64        `default:"0.05" min:"0" max:"1" doc:"weight of the neighbours' headings"`
-	Summed     bool           `default:"false" added:"yes" doc:"sum over the neighbours without building a list, which is faster and rounds differently"`
+	Sight      float64        `default:"15 m" unit:"m" above:"0 m" fork:"yes" doc:"how far a bird sees; at most half the side"`
+	Separation float64        `default:"1 m" unit:"m" min:"0 m" fork:"yes" doc:"distance that a bird keeps from others"`
+	Cohere     float64        `default:"0.03" min:"0" max:"1" fork:"yes" doc:"weight of the vector towards the neighbours"`
+	Separate   float64        `default:"0.015" min:"0" max:"1" fork:"yes" doc:"weight of the vector away from birds that are too close"`
+	Match      float64        `default:"0.05" min:"0" max:"1" fork:"yes" doc:"weight of the neighbours' headings"`
+	Summed     bool           `default:"false" added:"yes" fork:"yes" doc:"sum over the neighbours without building a list, which is faster and rounds differently"`
 	Stretch    int            `default:"0" min:"0" max:"1000" added:"yes" doc:"a paced run that is behind may run only one step in so many; 0 for never"`
 }
 

@@ -13,8 +13,8 @@ import (
 // Params are the parameters of the model.
 type Params struct {
 	Carts      int       `default:"1" min:"1" max:"1000000" doc:"number of carts, which do not affect each other"`
-	Controller string    `default:"outside" enum:"outside,random,linear" doc:"source of the pushes: inputs, a coin toss, or the gains; each push lasts until the next"`
-	Gains      []float64 `default:"[0, 0, 1, 1]" needs:"controller=linear" doc:"weights of x, speed, angle and spin; the cart is pushed to the right if their sum is above 0"`
+	Controller string    `default:"outside" enum:"outside,random,linear" fork:"yes" doc:"source of the pushes: inputs, a coin toss, or the gains; each push lasts until the next"`
+	Gains      []float64 `default:"[0, 0, 1, 1]" needs:"controller=linear" fork:"yes" doc:"weights of x, speed, angle and spin; the cart is pushed to the right if their sum is above 0"`
 }
 
 // Model returns the model.
@@ -69,6 +69,7 @@ func setup(b *sim.Builder, p *Params) error {
 	b.SetLimits(sim.Limits{Lookahead: step})
 	b.SetReusable()
 	kind := sim.DefineKind[cart](b, "cart", "a cart with its pole")
+	sim.OnFork(kind, func(*sim.Context, *cart) {}) // No wait is random.
 	tick := sim.DefineEvent[sim.None](b, "step", sim.Planned)
 	pushed := sim.DefineInput[push](b, "push", "sets the direction of the push")
 	agent := sim.DefineAgent[motion](b, "balance", "a cart that asks for the direction of the next push", pushed)

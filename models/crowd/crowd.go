@@ -17,8 +17,8 @@ type Params struct {
 	Width       float64      `param:"width" default:"480 m" unit:"m" min:"1 m" max:"1000 km" doc:"width of the area, which wraps around"`
 	Height      float64      `param:"height" default:"360 m" unit:"m" min:"1 m" max:"1000 km" doc:"height of the area, which wraps around"`
 	Speed       float64      `param:"speed" default:"1.3 m/s" unit:"m/s" min:"0.001 m/s" max:"1000 m/s" fork:"yes" doc:"speed of every person"`
-	Radius      float64      `param:"radius" default:"3 m" unit:"m" min:"0.01 m" doc:"distance within which people align"`
-	Noise       float64      `param:"noise" default:"1" min:"0" max:"6.2832" doc:"width in radians of the uniform random turn at each step"`
+	Radius      float64      `param:"radius" default:"3 m" unit:"m" min:"0.01 m" fork:"yes" doc:"distance within which people align"`
+	Noise       float64      `param:"noise" default:"1" min:"0" max:"6.2832" fork:"yes" doc:"width in radians of the uniform random turn at each step"`
 	Groups      int          `param:"groups" default:"5" min:"0" max:"1000" doc:"number of groups; 0 gives the plain Vicsek model"`
 	Grouped     float64      `param:"grouped" default:"0.7" min:"0" max:"1" needs:"groups" doc:"fraction of the people who belong to a group"`
 	GroupRadius float64      `param:"group_radius" default:"36 m" unit:"m" min:"0.01 m" max:"1000 km" needs:"groups,grouped" doc:"radius of the disc that a group fills"`
@@ -107,6 +107,7 @@ func setup(b *sim.Builder, p *Params) error {
 	b.SetLimits(sim.Limits{Lookahead: step, Range: p.Radius, Speed: p.Speed})
 
 	w := &crowd{Params: *p, public: sim.DefinePublic[heading](b), kind: sim.DefineKind[person](b, "person", "walks at a constant speed")}
+	sim.OnFork(w.kind, func(*sim.Context, *person) {}) // Each step draws its own noise.
 	for g := range p.Groups {
 		w.paths = append(w.paths, p.pathOf(g))
 	}

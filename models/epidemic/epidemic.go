@@ -17,8 +17,8 @@ type Params struct {
 	Towns      []Town       `param:"towns" table:"yes" default:"" doc:"the towns"`
 	Origin     string       `param:"origin" default:"" doc:"name of the town of the first cases; by default the first town"`
 	Travel     float64      `param:"travel" default:"0.001" min:"0" max:"1" needs:"towns>1" fork:"yes" doc:"journeys per person per day, before the effect of distance"`
-	Reach      float64      `param:"reach" default:"500 km" unit:"m" min:"1 m" needs:"towns>1,travel,decay" doc:"distance from which travel falls off"`
-	Decay      float64      `param:"decay" default:"2" min:"0" max:"10" needs:"towns>1,travel" doc:"exponent with which travel falls off"`
+	Reach      float64      `param:"reach" default:"500 km" unit:"m" min:"1 m" needs:"towns>1,travel,decay" fork:"yes" doc:"distance from which travel falls off"`
+	Decay      float64      `param:"decay" default:"2" min:"0" max:"10" needs:"towns>1,travel" fork:"yes" doc:"exponent with which travel falls off"`
 	Transit    sim.Duration `param:"transit" default:"12 h" min:"0 s" needs:"towns>1,travel" doc:"duration of a journey; also how far one region may run ahead of another"`
 	Exact      int64        `param:"exact" default:"1000" min:"50" fork:"yes" doc:"a town with more infectious people than this advances in leaps, not case by case"`
 }

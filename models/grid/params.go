@@ -10,12 +10,12 @@ type Params struct {
 	Buses     []Bus        `param:"buses" table:"yes" default:"" fork:"no" doc:"the buses; without them, all units and load are on one bus"`
 	Lines     []Line       `param:"lines" table:"yes" default:"" fork:"no" doc:"the lines between buses"`
 	Faults    []Fault      `param:"faults" table:"yes" default:"" fork:"no" doc:"faults of lines and agents at given times"`
-	Breaker   sim.Duration `param:"breaker_delay" default:"80 ms" min:"0 s" needs:"lines" doc:"time from a line fault until its breaker is open"`
-	Islanding sim.Duration `param:"islanding_delay" default:"120 ms" above:"0 s" needs:"lines" unless:"sources" doc:"time from when a breaker switches until the operator has formed the islands"`
-	Shedding  sim.Duration `param:"shedding_delay" default:"30 ms" above:"0 s" unless:"sources" doc:"time from a shortage until the buses have shed load"`
+	Breaker   sim.Duration `param:"breaker_delay" default:"80 ms" min:"0 s" needs:"lines" fork:"yes" doc:"time from a line fault until its breaker is open"`
+	Islanding sim.Duration `param:"islanding_delay" default:"120 ms" above:"0 s" needs:"lines" unless:"sources" fork:"yes" doc:"time from when a breaker switches until the operator has formed the islands"`
+	Shedding  sim.Duration `param:"shedding_delay" default:"30 ms" above:"0 s" unless:"sources" fork:"yes" doc:"time from a shortage until the buses have shed load"`
 	Latency   sim.Duration `param:"latency" default:"10 ms" above:"0 s" doc:"time for a heartbeat or a unit's status to reach the operator"`
 	Heartbeat sim.Duration `param:"heartbeat" default:"0 s" min:"0 s" unless:"sources" doc:"time between the heartbeats of each bus's agent; 0 means none"`
-	Missed    int64        `param:"missed" default:"3" min:"1" needs:"heartbeat" doc:"number of consecutive missed heartbeats after which an agent is marked as lost"`
+	Missed    int64        `param:"missed" default:"3" min:"1" needs:"heartbeat" fork:"yes" doc:"number of consecutive missed heartbeats after which an agent is marked as lost"`
 
 	Profiles []ProfileHour `param:"profiles" table:"yes" default:"" added:"yes" needs:"units" fork:"no" doc:"the hourly output of units, such as solar plants; each profile is repeated cyclically"`
 
@@ -30,7 +30,7 @@ type Params struct {
 	RepairDistribution   string       `param:"repair_distribution" default:"shifted" enum:"shifted,exponential,lognormal,fixed" added:"yes" needs:"sources" fork:"yes" doc:"how repair times vary about their mean; shifted is the time for switching plus an exponential rest"`
 	RepairSpread         float64      `param:"repair_spread" default:"0.5" above:"0" max:"10" added:"yes" needs:"sources,repair_distribution=lognormal" fork:"yes" doc:"standard deviation of the repair times, divided by their mean"`
 	Switching            sim.Duration `param:"switching_time" default:"1 h" above:"0 s" added:"yes" needs:"sources" fork:"no" doc:"time from an interruption until a switch is open, a tie closed or, after a transient fault, a breaker or fuse back in service"`
-	DeadTime             sim.Duration `param:"dead_time" default:"0.5 s" above:"0 s" added:"yes" needs:"sources" doc:"time after which a recloser tries again"`
+	DeadTime             sim.Duration `param:"dead_time" default:"0.5 s" above:"0 s" added:"yes" needs:"sources" fork:"yes" doc:"time after which a recloser tries again"`
 	Without              []string     `param:"without" default:"" enum:"switches,fuses,reclosers,ties" added:"yes" needs:"sources" fork:"no" doc:"devices of the lines table to leave out; reclosers become breakers"`
 	Plans                []Change     `param:"plans" table:"yes" default:"" added:"yes" needs:"sources" fork:"no" doc:"changes of devices and new ties, to be compared"`
 	Plan                 string       `param:"plan" default:"none" added:"yes" needs:"sources" fork:"no" doc:"the plan to apply, or none"`

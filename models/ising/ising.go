@@ -25,9 +25,9 @@ func Model() sim.Model {
 // Params are the parameters of the model.
 type Params struct {
 	Side        int          `default:"256" min:"4" max:"4096" doc:"spins along each side of the torus"`
-	Temperature float64      `default:"2" above:"0" doc:"in units of the coupling"`
+	Temperature float64      `default:"2" above:"0" fork:"yes" doc:"in units of the coupling"`
 	Delay       sim.Duration `default:"1 ns" min:"0 s" doc:"delay until the neighbours learn of a flip; also the lookahead"`
-	Work        int          `default:"0" min:"0" doc:"rounds of dummy arithmetic per attempt, to imitate a more expensive model"`
+	Work        int          `default:"0" min:"0" fork:"yes" doc:"rounds of dummy arithmetic per attempt, to imitate a more expensive model"`
 	Warmup      sim.Duration `default:"20 s" min:"0 s" time:"point" doc:"warm-up period, excluded from the magnetisation"`
 }
 

@@ -13,7 +13,7 @@ import (
 // Params are the parameters of the model.
 type Params struct {
 	Pattern     sim.File `param:"pattern" doc:"RLE file of the pattern at generation 0"`
-	Generations int64    `param:"generations" default:"100" min:"1" max:"1000000000" doc:"last generation, at one generation per second"`
+	Generations int64    `param:"generations" default:"100" min:"1" max:"1000000000" fork:"yes" doc:"last generation, at one generation per second"`
 	Report      []int64  `param:"report" default:"[]" doc:"generations whose population is reported in the results"`
 	Width       int      `param:"width" default:"0" min:"0" max:"100000" doc:"columns of the grid; 0 means the pattern's width plus twice the margin"`
 	Height      int      `param:"height" default:"0" min:"0" max:"100000" doc:"rows of the grid; 0 means the pattern's height plus twice the margin"`
@@ -174,6 +174,7 @@ func (g *grid) declare(b *sim.Builder) {
 	g.tell = sim.DefineEvent[int8](b, "tell", sim.Interaction)
 	g.decide = sim.DefineEvent[sim.None](b, "decide", sim.Planned)
 	g.kind = sim.DefineKind[cell](b, "cell", "a square of the grid")
+	sim.OnFork(g.kind, func(*sim.Context, *cell) {}) // No wait is random.
 	sim.Handle(g.kind, g.wake, g.handleWake)
 	sim.Handle(g.kind, g.tell, g.handleTell)
 	sim.Handle(g.kind, g.decide, g.handleDecide)

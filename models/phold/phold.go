@@ -16,9 +16,9 @@ type Params struct {
 	Population   int64        `param:"population" default:"1" min:"1" max:"1000000" doc:"events in flight per entity"`
 	Lookahead    sim.Duration `param:"lookahead" default:"0.1 s" above:"0 s" doc:"minimum delay of an event"`
 	Mean         sim.Duration `param:"mean" default:"1 s" above:"0 s" fork:"yes" doc:"mean delay of an event, including the lookahead; the remainder is exponential"`
-	Remote       float64      `param:"remote" default:"0.5" min:"0" max:"1" doc:"fraction of events that go to another entity"`
+	Remote       float64      `param:"remote" default:"0.5" min:"0" max:"1" fork:"yes" doc:"fraction of events that go to another entity"`
 	Destinations string       `param:"destinations" default:"uniform" enum:"uniform,spatial" doc:"where remote events go: to any entity, or to one within the radius on a torus"`
-	Radius       int64        `param:"radius" default:"3" min:"1" max:"1000" needs:"destinations=spatial,remote" doc:"with spatial destinations, the maximum number of grid steps a remote event travels along each axis"`
+	Radius       int64        `param:"radius" default:"3" min:"1" max:"1000" needs:"destinations=spatial,remote" fork:"yes" doc:"with spatial destinations, the maximum number of grid steps a remote event travels along each axis"`
 }
 
 // maxInFlight bounds the events in flight, and with them memory.
@@ -73,6 +73,8 @@ func setup(b *sim.Builder, p *Params) error {
 	}
 	hold := sim.DefineEvent[sim.None](b, "hold", sim.Planned)
 	k := sim.DefineKind[State](b, "entity", "handles events and forwards them")
+	// A fork cannot withdraw events that other entities have sent, so all forks share those in flight.
+	sim.OnFork(k, func(*sim.Context, *State) {})
 	above := p.Mean - p.Lookahead
 	send := func(c *sim.Context) {
 		r := c.Rand()

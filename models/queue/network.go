@@ -13,20 +13,20 @@ import (
 // Station is a row of the stations table.
 type Station struct {
 	Name     string       `col:"name" key:"yes" doc:"name of the station"`
-	Service  sim.Duration `col:"service" default:"0 s" min:"0 s" doc:"mean service time, or the value of service in a service_time; required unless the service_time does not use it"`
-	Servers  int          `col:"servers" default:"1" min:"1" doc:"number of servers"`
+	Service  sim.Duration `col:"service" default:"0 s" min:"0 s" fork:"yes" doc:"mean service time, or the value of service in a service_time; required unless the service_time does not use it"`
+	Servers  int          `col:"servers" default:"1" min:"1" fork:"yes" doc:"number of servers"`
 	Arrivals float64      `col:"arrival_rate" default:"0 1/s" unit:"1/s" min:"0 1/s" max:"1000000 1/s" fork:"yes" doc:"rate of arrivals from outside"`
-	Patience sim.Duration `col:"patience" default:"0 s" min:"0 s" zero:"that customers never give up" doc:"mean time until a waiting customer gives up; if empty, never"`
+	Patience sim.Duration `col:"patience" default:"0 s" min:"0 s" zero:"that customers never give up" fork:"yes" doc:"mean time until a waiting customer gives up; if empty, never"`
 
-	ServiceTime string `col:"service_time" default:"" added:"yes" doc:"distribution of the service time; replaces params.service_time"`
-	Capacity    int    `col:"capacity" default:"0" min:"0" added:"yes" zero:"no limit" doc:"limit on customers waiting or in service; if empty, there is none"`
+	ServiceTime string `col:"service_time" default:"" added:"yes" fork:"yes" doc:"distribution of the service time; replaces params.service_time"`
+	Capacity    int    `col:"capacity" default:"0" min:"0" added:"yes" zero:"no limit" fork:"yes" doc:"limit on customers waiting or in service; if empty, there is none"`
 }
 
 // Route is a row of the routes table.
 type Route struct {
 	From        string  `col:"from" doc:"station that has served the customer"`
 	To          string  `col:"to" doc:"next station"`
-	Probability float64 `col:"probability" min:"0" max:"1" doc:"fraction of the served customers who take this route"`
+	Probability float64 `col:"probability" min:"0" max:"1" fork:"yes" doc:"fraction of the served customers who take this route"`
 }
 
 // network has a node for each station, and an edge for each route.

@@ -12,18 +12,18 @@ import (
 // Params are the parameters of the model.
 type Params struct {
 	Arrivals float64      `param:"arrival_rate" default:"0.8 1/s" unit:"1/s" min:"0 1/s" max:"1000000 1/s" unless:"stations" fork:"yes" doc:"without a stations table: rate of arrivals"`
-	Service  sim.Duration `param:"service" default:"1 s" above:"0 s" unless:"stations" doc:"without a stations table: mean service time, or the value of service in service_time"`
-	Servers  int          `param:"servers" default:"1" min:"1" unless:"stations" doc:"without a stations table: number of servers"`
-	Patience sim.Duration `param:"patience" default:"0 s" min:"0 s" unless:"stations" doc:"without a stations table: mean time until a waiting customer gives up; 0 means never"`
+	Service  sim.Duration `param:"service" default:"1 s" above:"0 s" unless:"stations" fork:"yes" doc:"without a stations table: mean service time, or the value of service in service_time"`
+	Servers  int          `param:"servers" default:"1" min:"1" unless:"stations" fork:"yes" doc:"without a stations table: number of servers"`
+	Patience sim.Duration `param:"patience" default:"0 s" min:"0 s" unless:"stations" fork:"yes" doc:"without a stations table: mean time until a waiting customer gives up; 0 means never"`
 	Stations []Station    `param:"stations" table:"yes" default:"" doc:"the stations of a network"`
 	Routes   []Route      `param:"routes" table:"yes" default:"" doc:"where customers go after service; the rest leave"`
 	Traffic  float64      `param:"traffic" default:"1" min:"0" max:"100" fork:"yes" doc:"scale factor of every arrival rate"`
-	Urgent   float64      `param:"urgent" default:"0" min:"0" max:"1" doc:"fraction of customers who are served first, without preemption"`
+	Urgent   float64      `param:"urgent" default:"0" min:"0" max:"1" fork:"yes" doc:"fraction of customers who are served first, without preemption"`
 	Transit  sim.Duration `param:"transit" default:"1 s" min:"0 s" doc:"travel time to a station; also the lookahead. A closed network must state it"`
 	Warmup   sim.Duration `param:"warmup" time:"point" default:"10 min" min:"0 s" doc:"initial period excluded from the results"`
 
-	ServiceTime string `param:"service_time" default:"" added:"yes" doc:"distribution of the service time, such as lognormal(1 s, 0.5) or uniform(0 s, 2 * service); by default exponential(service)"`
-	Capacity    int    `param:"capacity" default:"0" min:"0" unless:"stations" added:"yes" doc:"without a stations table: maximum number of customers waiting or in service, beyond which arrivals are lost; 0 means no limit"`
+	ServiceTime string `param:"service_time" default:"" added:"yes" fork:"yes" doc:"distribution of the service time, such as lognormal(1 s, 0.5) or uniform(0 s, 2 * service); by default exponential(service)"`
+	Capacity    int    `param:"capacity" default:"0" min:"0" unless:"stations" added:"yes" fork:"yes" doc:"without a stations table: maximum number of customers waiting or in service, beyond which arrivals are lost; 0 means no limit"`
 	Customers   int    `param:"customers" default:"0" min:"0" max:"1000000" added:"yes" doc:"customers at the first station at the start, such as the population of a closed network"`
 }
 

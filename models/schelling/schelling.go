@@ -7,8 +7,8 @@ type Params struct {
 	Activation sim.Activation `default:"one-after-another" enum:"one-after-another,all-at-once" doc:"activation order of the people"`
 	Side       int            `default:"100" min:"1" max:"8192" doc:"cells along each side of the town"`
 	People     int            `default:"8000" min:"1" doc:"number of people, in two groups of equal size"`
-	Radius     int            `default:"2" min:"0" max:"100" doc:"how many cells away, in each direction, a neighbour may live"`
-	Wanted     int            `default:"8" min:"0" doc:"neighbours of the same group that make a person happy"`
+	Radius     int            `default:"2" min:"0" max:"100" fork:"yes" doc:"how many cells away, in each direction, a neighbour may live"`
+	Wanted     int            `default:"8" min:"0" fork:"yes" doc:"neighbours of the same group that make a person happy"`
 }
 
 type person struct {

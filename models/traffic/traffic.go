@@ -18,9 +18,9 @@ type Params struct {
 	Stretches      int64           `default:"32" min:"1" max:"1000000" unless:"roads|map" doc:"maximum number of roads in the ring"`
 	Density        float64         `default:"0.1" min:"0" max:"1" doc:"fraction of cells occupied by a vehicle"`
 	TopSpeed       int32           `param:"top_speed" default:"5" min:"1" max:"100" doc:"maximum speed in cells per step; one cell per step is 27 km/h"`
-	Slowdown       float64         `default:"0.25" min:"0" max:"1" doc:"probability that a vehicle slows down in a step"`
+	Slowdown       float64         `default:"0.25" min:"0" max:"1" fork:"yes" doc:"probability that a vehicle slows down in a step"`
 	Destinations   int             `default:"200" min:"2" max:"1000000" needs:"roads|map" doc:"maximum number of junctions chosen at random as destinations"`
-	Patience       sim.Duration    `default:"30 s" min:"1 s" needs:"roads|map" doc:"waiting time at a junction after which a driver takes any road"`
+	Patience       sim.Duration    `default:"30 s" min:"1 s" needs:"roads|map" fork:"yes" doc:"waiting time at a junction after which a driver takes any road"`
 	Warmup         sim.Duration    `default:"0 s" min:"0 s" time:"point" doc:"start of the period covered by the results"`
 	Map            sim.File        `default:"" added:"yes" geo:"yes" fork:"no" doc:"instead of roads: OpenStreetMap, lines in GeoJSON, the edges of osmnx, or TNTP"`
 }

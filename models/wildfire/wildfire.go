@@ -16,10 +16,10 @@ type Params struct {
 	Terrain    sim.File `default:"" geo:"field" doc:"elevations as a GeoTIFF, an SRTM tile or an ESRI ASCII grid; flat by default"`
 	Side       int      `default:"300" min:"2" max:"16384" unless:"terrain" doc:"cells along each side of flat ground"`
 	Density    float64  `default:"0.62" min:"0" max:"1" doc:"probability that a cell has a tree"`
-	Neighbours int      `default:"4" min:"4" max:"8" doc:"number of neighbouring cells that a fire can spread to: 4 or 8"`
-	Spread     float64  `default:"1" min:"0" max:"1" doc:"probability that a burning tree ignites a neighbour, without wind or slope"`
-	Wind       float64  `default:"0 m/s" unit:"m/s" min:"0 m/s" max:"100 m/s" doc:"speed of the wind"`
-	WindFrom   float64  `param:"wind_from" default:"270 deg" unit:"deg" min:"0 deg" max:"360 deg" needs:"wind" doc:"where the wind comes from, clockwise from north"`
+	Neighbours int      `default:"4" min:"4" max:"8" fork:"yes" doc:"number of neighbouring cells that a fire can spread to: 4 or 8"`
+	Spread     float64  `default:"1" min:"0" max:"1" fork:"yes" doc:"probability that a burning tree ignites a neighbour, without wind or slope"`
+	Wind       float64  `default:"0 m/s" unit:"m/s" min:"0 m/s" max:"100 m/s" fork:"yes" doc:"speed of the wind"`
+	WindFrom   float64  `param:"wind_from" default:"270 deg" unit:"deg" min:"0 deg" max:"360 deg" needs:"wind" fork:"yes" doc:"where the wind comes from, clockwise from north"`
 	Ignition   string   `default:"west" enum:"west,centre" doc:"what burns at the start: the trees on the western edge, or the cell in the centre"`
 }
 

@@ -11,8 +11,8 @@ type Params struct {
 	Regrowth   int64          `default:"10" min:"1" max:"1000000" doc:"number of steps until eaten grass regrows"`
 	SheepGain  int64          `param:"sheep_gain" default:"5" min:"1" max:"1000" fork:"yes" doc:"energy that a sheep gets from a meal"`
 	WolfGain   int64          `param:"wolf_gain" default:"13" min:"1" max:"1000" fork:"yes" doc:"energy that a wolf gets from a meal"`
-	SheepBirth float64        `param:"sheep_birth" default:"0.4" min:"0" max:"1" doc:"probability that a sheep breeds in a step"`
-	WolfBirth  float64        `param:"wolf_birth" default:"0.2" min:"0" max:"1" doc:"probability that a wolf breeds in a step"`
+	SheepBirth float64        `param:"sheep_birth" default:"0.4" min:"0" max:"1" fork:"yes" doc:"probability that a sheep breeds in a step"`
+	WolfBirth  float64        `param:"wolf_birth" default:"0.2" min:"0" max:"1" fork:"yes" doc:"probability that a wolf breeds in a step"`
 }
 
 type animal struct{ Energy float64 }

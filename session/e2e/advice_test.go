@@ -55,6 +55,7 @@ func coopWith[P, Field any](e coop) sim.Model {
 		}
 		b.SetLimits(sim.Limits{Lookahead: sim.Second})
 		hens := sim.DefineKind[hen](b, "hen", "")
+		sim.OnFork(hens, func(*sim.Context, *hen) {})
 		lay := sim.DefineEvent[sim.None](b, "lay", sim.Planned)
 		rest := sim.DefineEvent[sim.None](b, "rest", sim.Planned)
 		visits := sim.DefineCounter(b, "visits", "1", "")

@@ -37,6 +37,7 @@ func census() sim.Model {
 		b.SetLimits(sim.Limits{Lookahead: sim.Second})
 		b.SetSpace(sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 1000, Y: 1000}}})
 		k := sim.DefineKind[state](b, "person", "")
+		sim.OnFork(k, func(*sim.Context, *state) {})
 		tell := sim.DefineEvent[uint64](b, "tell", sim.Planned)
 		pass := func(c *sim.Context, s *state, word uint64) {
 			r := c.Rand()

@@ -61,6 +61,7 @@ func probe() sim.Model {
 			b.SetSpace(sim.Space{Kind: sim.Torus, Dims: 2, Periodic: [3]bool{true, true}, Bounds: sim.Box{Max: sim.Vec{X: 100, Y: 100}}})
 			b.SetLimits(sim.Limits{Lookahead: p.Lookahead, Range: p.Reach, Speed: 1})
 			k := sim.DefineKind[probeState](b, "counter", "counts")
+			sim.OnFork(k, func(*sim.Context, *probeState) {})
 			tick := sim.DefineEvent[sim.None](b, "tick", sim.Planned)
 			if name := os.Getenv(extendedProbe); name != "" {
 				sim.DefineCounter(b, name, "1", "an addition")

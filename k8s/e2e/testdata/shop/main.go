@@ -12,7 +12,7 @@ const price = 2
 const surcharge = 0
 
 type params struct {
-	Share float64 `param:"share" default:"1" min:"0" max:"1" doc:"share of the customers who buy"`
+	Share float64 `param:"share" default:"1" min:"0" max:"1" fork:"yes" doc:"share of the customers who buy"`
 }
 
 type till struct{ Takings int64 }
@@ -20,6 +20,7 @@ type till struct{ Takings int64 }
 func setup(b *sim.Builder, p *params) error {
 	b.SetLimits(sim.Limits{Lookahead: sim.Minute})
 	tills := sim.DefineKind[till](b, "till", "serves a customer an hour")
+	sim.OnFork(tills, func(*sim.Context, *till) {}) // No wait is random.
 	serve := sim.DefineEvent[sim.None](b, "serve", sim.Planned)
 	sim.Handle(tills, serve, func(c *sim.Context, t *till, _ sim.None) {
 		if c.Rand().Float64() < p.Share {

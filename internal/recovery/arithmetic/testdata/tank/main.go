@@ -12,6 +12,7 @@ type tank struct{ Level float64 }
 func setup(b *sim.Builder, _ *struct{}) error {
 	b.SetLimits(sim.Limits{Lookahead: sim.Minute})
 	tanks := sim.DefineKind[tank](b, "tank", "leaks and is refilled")
+	sim.OnFork(tanks, func(*sim.Context, *tank) {})
 	refill := sim.DefineEvent[sim.None](b, "refill", sim.Planned)
 	levels := sim.DefineSample(b, "level", "m", "the level after a refill")
 	sim.OnStart(tanks, func(c *sim.Context, _ *tank) { refill.Schedule(c, sim.Minute, sim.None{}) })
