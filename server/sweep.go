@@ -227,6 +227,7 @@ func (w *sweeper) complete(ctx context.Context, job *control.Job) ([]byte, error
 		return nil, fmt.Errorf("restoring finished runs from the cluster log: %w", err)
 	}
 	ledger, d := &loggedLedger{Ledger: files}, newDispatcher(w.Node, job, s, builds)
+	d.review = review
 	drive := &sweep.Drive{
 		Sweep:    s,
 		Ledger:   ledger,

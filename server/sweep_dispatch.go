@@ -36,6 +36,8 @@ type dispatcher struct {
 	job    *control.Job
 	sweep  *sweep.Sweep
 	builds *sweepBuilds
+	// review is that of the sweep's ledger.
+	review *sweep.Review
 	// tableCopies has a unit for each table that may be copied at once.
 	tableCopies *semaphore.Weighted
 	// lostTables holds each dataset.File that no node had.
@@ -180,6 +182,7 @@ func (d *dispatcher) feed(ctx context.Context, node control.Node) error {
 		b.Runs, queued = d.handOut(held, workers, depth)
 		d.noteHolding(node.Name, len(held))
 		b.At = d.positions(b.Runs)
+		b.WorkerPerRun = d.review.NeedsWorkerPerRun()
 		began, before := time.Now(), len(held)
 		a, err := d.send(ctx, node, request{Ask: askBlock, Job: d.job.ID, Block: b})
 		if err == nil {

@@ -31,7 +31,10 @@ func turnstile() sim.Model {
 		Tickets string
 		Mean    float64
 		Rows    int `default:"0"`
+		// Leaks adds the earlier runs of the process to the result, as a package variable would.
+		Leaks bool `default:"false"`
 	}
+	earlierRuns := 0.0
 	corrections := []string{ruleset.QueueTies.String()} // It outdates a row without a stamp.
 	return sim.Define(sim.Model{Name: "turnstile", Version: 1, Corrections: corrections}, func(b *sim.Builder, p *params) error {
 		b.SetEnd(sim.Time(sim.Second))
@@ -57,7 +60,12 @@ func turnstile() sim.Model {
 			if drawn.Of(f).Last > 3*p.Mean {
 				return nil, errors.New("too large")
 			}
-			return map[string]any{"x": drawn.Of(f).Last}, nil
+			x := drawn.Of(f).Last
+			if p.Leaks {
+				x += earlierRuns
+				earlierRuns++
+			}
+			return map[string]any{"x": x}, nil
 		})
 		return nil
 	})

@@ -32,6 +32,8 @@ type block struct {
 	Runs  []runKey `json:"runs,omitempty"`
 	// At has the positions of the points in Runs, if the sweep is a fit.
 	At map[int][]float64 `json:"at,omitempty"`
+	// WorkerPerRun is set if the runs need sweep.Pool.UseWorkerPerRun.
+	WorkerPerRun bool `json:"worker_per_run,omitempty"`
 }
 
 // sweepTask is a replication that waits for a worker.
@@ -51,6 +53,8 @@ type sweepWorkers struct {
 	rows    chan []byte
 	// pool is nil until the sweep has been opened.
 	pool atomic.Pointer[sweep.Pool]
+	// workerPerRun is set once a block has had WorkerPerRun.
+	workerPerRun atomic.Bool
 	// held counts the replications whose rows have not been sent.
 	held int
 }
@@ -84,6 +88,9 @@ func (n *Node) takeBlock(ctx context.Context, id string, b block) (*response, er
 	}
 	if c == nil || c.id != b.Crew {
 		return nil, errors.New("its workers were restarted")
+	}
+	if b.WorkerPerRun {
+		c.workerPerRun.Store(true)
 	}
 	rows, err := c.exchange(ctx, b.Runs, b.At)
 	a := &response{Data: rows, Build: version.Build()}
@@ -133,6 +140,9 @@ func (c *sweepWorkers) work(s *sweep.Sweep, pool *sweep.Pool) (err error) {
 	for err == nil {
 		select {
 		case t := <-c.todo:
+			if c.workerPerRun.Load() {
+				pool.UseWorkerPerRun()
+			}
 			if t.at != nil {
 				err = s.Template.Place(t.run[0], t.at)
 			}
@@ -150,7 +160,10 @@ func (c *sweepWorkers) finish(r sweep.Row) error {
 	data, err := json.Marshal(r)
 	if len(data) > maxResponseData {
 		reason := fmt.Sprintf("it has too many numeric results (%d): select fewer with sweep.outputs", len(r.Outputs))
-		data, err = json.Marshal(sweep.Row{Point: r.Point, Replication: r.Replication, Error: reason})
+		data, err = json.Marshal(sweep.Row{
+			Point: r.Point, Replication: r.Replication, Error: reason,
+			Isolated: r.Isolated, Unrepeatable: r.Unrepeatable,
+		})
 	}
 	if err == nil {
 		c.rows <- data

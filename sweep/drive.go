@@ -3,6 +3,7 @@ package sweep
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"math"
@@ -74,8 +75,8 @@ type Drive struct {
 	course  fitCourse
 	// differs is set if this executable has repeated a stored run with other results.
 	differs bool
-	// stale is the warning that a stored run of this program no longer repeats, or "".
-	stale string
+	// isIsolating is what Review.NeedsWorkerPerRun was when the present pass began.
+	isIsolating bool
 
 	mu sync.Mutex
 	// planned is the number of points. In a fit it is an upper bound until the searches have ended.
@@ -128,7 +129,30 @@ type Progress struct {
 // Run returns when every point has all the rows that it needs. Under on_error stop, the error can
 // be a *Failure.
 func (d *Drive) Run(ctx context.Context) error {
+	d.beginPass()
+	err := d.runPass(ctx)
+	if !d.isOvertaken() {
+		return err
+	}
+	// Even after an error, what the pass has counted must not reach partial results.
+	d.beginPass()
+	if !errors.Is(err, errOvertaken) {
+		return err
+	}
+	return d.runPass(ctx)
+}
+
+// beginPass forgets all that has been counted.
+func (d *Drive) beginPass() {
 	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.isIsolating = d.Review.NeedsWorkerPerRun()
+	d.course = fitCourse{sought: d.course.sought}
+	d.progress = Progress{}
+	d.onlyOwn = false
+	d.finished = 0
+	d.runs = 0
+	d.failed = 0
 	d.counts = make([]int32, d.Sweep.knownPoints())
 	d.columns = map[string]outputType{}
 	d.active = map[int]*tally{}
@@ -138,13 +162,18 @@ func (d *Drive) Run(ctx context.Context) error {
 			d.columns[name] = unknownOutput
 		}
 	}
-	// A part lacks the rows of the others, so the searches are left to the merge.
-	searching := d.Sweep.Fit != nil && d.Part.Of == 0
-	if searching {
+	if d.isSearching() {
 		d.planned = d.Sweep.Template.Points
 	}
-	d.mu.Unlock()
-	if err := d.runPoints(ctx, 0); err != nil || !searching {
+}
+
+// isSearching reports whether the drive follows the searches of a fit. A part lacks the rows of the
+// others, so it leaves the searches to the merge.
+func (d *Drive) isSearching() bool { return d.Sweep.Fit != nil && d.Part.Of == 0 }
+
+// runPass walks over all points once.
+func (d *Drive) runPass(ctx context.Context) error {
+	if err := d.runPoints(ctx, 0); err != nil || !d.isSearching() {
 		return err
 	}
 	return d.runSearches(ctx)
@@ -154,10 +183,14 @@ func (d *Drive) Run(ctx context.Context) error {
 func (d *Drive) runPoints(ctx context.Context, first int) error {
 	group, inner := errgroup.WithContext(ctx)
 	group.SetLimit(max(d.Parallel, 1))
-	for point := first; point < len(d.counts) && inner.Err() == nil; point++ {
+	for point := first; point < len(d.counts) && inner.Err() == nil && !d.isOvertaken(); point++ {
 		group.Go(func() error { return d.runPoint(inner, point) })
 	}
-	return cmp.Or(group.Wait(), ctx.Err())
+	err := cmp.Or(group.Wait(), ctx.Err())
+	if err == nil && d.isOvertaken() {
+		return errOvertaken
+	}
+	return err
 }
 
 func (d *Drive) runPoint(ctx context.Context, point int) error {
@@ -171,7 +204,7 @@ func (d *Drive) runPoint(ctx context.Context, point int) error {
 	}
 	for n < check {
 		to := min(check, n+s.rowsAtOnce()*s.partsPerPoint(d.Part))
-		if err := d.tallyRange(ctx, t, point, n, to); err != nil {
+		if err := d.tallyRange(ctx, t, point, n, to); err != nil || d.isOvertaken() {
 			return err
 		}
 		allFailed := t.n == 0 && t.failed > 0
@@ -275,6 +308,10 @@ func (d *Drive) tallyRange(ctx context.Context, t *tally, point, from, to int) e
 // count adds the next row of a point to its tally. d.mu must be held.
 func (d *Drive) count(t *tally, r Row) error {
 	switch s := d.Sweep; {
+	case r.Refused && (r.Isolated || !d.isOvertaken()):
+		return s.refusal(r)
+	case d.isOvertaken():
+		return nil
 	case r.Error != "" && !s.Skip:
 		return s.failure(r)
 	case r.Error != "":

@@ -62,7 +62,7 @@ func (e *execution) joinFamily(ctx context.Context) ([]*earlierRuns, error) {
 	e.counted.sort(builds)
 	var all []*earlierRuns
 	for _, build := range builds {
-		runs := &earlierRuns{ledger: e.newLedger(e.ledger.dir, "", e.counted, nil), points: map[string][]int{}, build: build}
+		runs := &earlierRuns{ledger: e.newLedger(e.ledger.dir, "", e.counted, e.ledger.review), points: map[string][]int{}, build: build}
 		for _, name := range names {
 			if buildOf(name) != build {
 				continue

@@ -36,8 +36,12 @@ func (s *Sweep) Locate(ctx context.Context, point int, o Options) error {
 		o.Notify(fmt.Sprintf("point %d of a fit depends on earlier runs: repeating those missing from %s", point, o.Out))
 	})
 	d := &Drive{Sweep: s, Ledger: ledger, Parallel: o.Workers, course: fitCourse{sought: point}}
+	d.Review = ledger.review
 	d.Runner = func(ctx context.Context, point int, replications []int, done func(Row) error) error {
 		tell()
+		if d.Review.NeedsWorkerPerRun() {
+			pool.UseWorkerPerRun()
+		}
 		return pool.Run(ctx, point, replications, done)
 	}
 	switch err := d.Run(ctx); {

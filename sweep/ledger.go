@@ -51,6 +51,8 @@ type fileLedger struct {
 	roundsSums bool
 	// review, unless nil, hides the outdated rows.
 	review *Review
+	// loaded is the number of rows in the files that scan has indexed.
+	loaded int
 
 	mu    sync.Mutex
 	index map[spanKey][]span
@@ -147,6 +149,8 @@ func (l *fileLedger) scan(name string, see func(point int, data []byte)) error {
 	for line := range bytes.Lines(l.counted.countedPrefix(name, content)) {
 		if point, replication, data, ok := decodeLine(line); ok {
 			l.addToIndex(point, replication, span{name, at, at + int64(len(line))})
+			l.review.noteStored(data)
+			l.loaded++
 			see(point, data)
 		}
 		at += int64(len(line))

@@ -4,14 +4,15 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/simnode/simnode/internal/compat"
 	"github.com/simnode/simnode/sim"
 )
 
 // Review finds the outdated rows of a sweep: those that lack a correction of simnode which can
-// affect their point. A ledger hides such rows, and so Drive has their runs computed again. Review
-// is for simnode itself, and is safe for concurrent use.
+// affect their point, and those that another run may have tainted. A ledger hides such rows, and so
+// Drive has their runs computed again. Review is for simnode itself, and is safe for concurrent use.
 type Review struct {
 	sweep *Sweep
 	// programAt is Sweep.programAt. hasEnded reports that it fails because the sweep was stopped.
@@ -23,6 +24,9 @@ type Review struct {
 	setups sync.Mutex
 	// verdicts holds the corrections that the rows with a stamp lack at a point.
 	verdicts map[stampAt][]string
+
+	// carriesOver is set once a row has shown that a worker carries values from run to run.
+	carriesOver atomic.Bool
 
 	mu sync.Mutex
 	// stamps has the stamp of each build, for its failed rows, which have none.
@@ -58,8 +62,10 @@ func (v *Review) Corrections() []string {
 	return slices.Clone(v.lacked)
 }
 
-// note learns from a successful row which corrections its build has.
+// note learns from a row whether runs repeat and, if it has succeeded, which corrections its build
+// has.
 func (v *Review) note(r Row) {
+	v.noteCarryOver(r)
 	if v == nil || r.Error != "" {
 		return
 	}
@@ -85,6 +91,9 @@ func (v *Review) stampOf(r Row) (_ stamp, isKnown bool) {
 func (v *Review) IsOutdated(r Row) bool {
 	if v == nil {
 		return false
+	}
+	if v.NeedsWorkerPerRun() && !r.Isolated {
+		return true
 	}
 	s := v.sweep
 	st, isKnown := v.stampOf(r)

@@ -259,7 +259,7 @@ func (p *page) rangeCard(name string) card {
 	if high.meanText() != c.Value {
 		c.Value += " to " + high.meanText()
 	}
-	c.Value += p.suffixOf(name, low) + p.estimateSuffix()
+	c.Value += p.suffixOf(name, low)
 	switch {
 	case lowest == highest && low.Min == low.Max && p.Failed == 0 && !low.isUnseen():
 		c.Lines = []cardLine{{Text: "The same at every point that has a value."}}

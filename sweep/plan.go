@@ -109,6 +109,8 @@ func (s *Sweep) trial(ctx context.Context, point, regions int, patience time.Dur
 	switch r, err = pool.replicate(ctx, &w, batchOf(Row{Point: point})); {
 	case err != nil:
 		return r, err
+	case r.Row.Refused:
+		return r, s.refusal(r.Row)
 	case r.Row.Error != "" && !s.Skip:
 		return r, s.failure(r.Row)
 	case r.Row.Error == "":

@@ -37,8 +37,6 @@ type Pool struct {
 	tables dataset.Store
 	// spares may be nil.
 	spares *Spares
-	// workerPerRun is Options.WorkerPerRun.
-	workerPerRun bool
 }
 
 // NewPool returns a pool that runs up to workers replications at once, each in the given number of
@@ -172,8 +170,11 @@ func (p *Pool) replicate(ctx context.Context, w **process, b batch) (r reply, er
 			return r, fmt.Errorf("cannot keep the tables of replication %d of point %d: %s; "+
 				"the same command continues once that is fixed", task.Replication, task.Point, r.Unwritten)
 		}
-		if retries--; r.Row.Error == "" || retries < 0 {
+		if retries--; r.Row.Error == "" || r.Row.Refused || retries < 0 {
 			return r, nil
+		}
+		if *w != nil && !p.repetitions.isBuiltIn {
+			(*w).end() // A retry must not find what the failed run has left behind.
 		}
 	}
 }
@@ -223,14 +224,13 @@ func (p *Pool) attempt(ctx context.Context, w **process, b batch, alone bool) (r
 	return r, dead, err
 }
 
-func (p *Pool) isWorkerPerRun() bool { return p.workerPerRun && !p.repetitions.isBuiltIn }
-
 // needsReplacing reports whether a worker must be replaced before the next run. A worker that was
 // killed within a batch is kept until its replies are read, since the first run without a reply is
 // the one that has exhausted the memory.
 func (p *Pool) needsReplacing(w *process) bool {
 	wasKilledIdle := w.starved.Load() && w.unanswered == 0
-	return w.gone() || wasKilledIdle || (p.isWorkerPerRun() && w.firstPoint != nil)
+	isUsed := w.firstPoint != nil
+	return w.gone() || wasKilledIdle || (p.isWorkerPerRun() && isUsed)
 }
 
 // workerEnv returns the environment of a worker process.

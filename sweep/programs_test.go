@@ -353,19 +353,6 @@ func TestAnAdoptionLeavesOutTheRowsThatAFileGetsLater(t *testing.T) {
 	}
 }
 
-func TestAFinishedSweepNoticesThatItsRunsAreOutOfDate(t *testing.T) {
-	o := Options{Out: t.TempDir()}
-	s := diceSweep(t, "replications: 2")
-	ran(t, s, o)
-	for _, outside := range []string{"", "changed"} {
-		t.Setenv("DICE_EDIT", outside)
-		result, p := ran(t, s, o)
-		if warned := strings.Contains(strings.Join(result.Warnings, " "), "sim.File"); warned != (outside != "") || p.Reused != 2 {
-			t.Errorf("with %q outside the program: got %+v and the warnings %q", outside, p, result.Warnings)
-		}
-	}
-}
-
 func TestPruningKeepsWhatTheLastProgramUses(t *testing.T) {
 	out := t.TempDir()
 	ledger := func() string {

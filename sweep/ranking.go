@@ -82,7 +82,7 @@ func (s *Summary) rank() *ranking {
 	}
 	r := &ranking{
 		output: name,
-		Title:  s.title(name) + ", from highest to lowest" + s.estimateSuffix(),
+		Title:  s.title(name) + ", from highest to lowest",
 		Text:   titles.Find(s.Titles, name).Doc,
 	}
 	varied := s.varied()
@@ -294,7 +294,7 @@ func (r *ranking) others(answers []string) []string {
 
 // otherAnswers gives the lowest and the highest mean of some answers.
 func (s *Summary) otherAnswers(answers []string, varied []factor) finding {
-	f := finding{Title: "Other answers" + s.estimateSuffix(), Columns: []string{"Answer", "Lowest", "Highest"}}
+	f := finding{Title: "Other answers", Columns: []string{"Answer", "Lowest", "Highest"}}
 	for _, name := range answers {
 		lowest, highest := s.extremes(name)
 		at := func(index int) string {

@@ -2,10 +2,13 @@ package sweep
 
 import (
 	"context"
+	"errors"
 
 	"github.com/simnode/simnode/internal/compat/ruleset"
+	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/usage"
 )
 
 // LoadFor is Load for a sweep that will run in an output directory or object store, which out
@@ -13,7 +16,7 @@ import (
 // refused.
 func LoadFor(ctx context.Context, s Spec, models []sim.Model, out func(*Sweep) string) (*Sweep, error) {
 	loaded, refusal := Load(ctx, s, models)
-	if !scenario.RefusesOnlyNewWork(refusal) {
+	if !scenario.RefusesOnlyNewWork(refusal) && !errors.Is(refusal, errLostFork) {
 		return loaded, refusal
 	}
 	s.Rules = ruleset.Spared
@@ -36,4 +39,43 @@ func (s *Sweep) isBegunIn(ctx context.Context, out string) bool {
 	}
 	found, _ := s.findByOrigin(ctx, store, nil, func(string) {})
 	return found != nil
+}
+
+// errLostFork refuses a sweep of forks that is repeated without its checkpoint.
+var errLostFork = errors.New("the runs would start at time 0")
+
+// checkLostFork refuses the as-run.yaml of a sweep of forks, for a sweep without a checkpoint.
+func (s *Sweep) checkLostFork() error {
+	from := scenario.ForkedFrom(s.Spec.Name)
+	if from == "" {
+		return nil
+	}
+	err := usage.Errorf("%w, but %s describes forks: add --from %s, or remove as_run.from there",
+		errLostFork, s.Spec.Name, usage.Quote(from))
+	if s.rules() >= ruleset.Refusals {
+		return err
+	}
+	line := warning.Mark(warning.Refused, "--from", err.Error())
+	s.Template.Warnings = append(s.Template.Warnings, line)
+	return nil
+}
+
+// isRefusal reports whether the error of a run says that its input or its model must be changed.
+// A setup that merely fails is no refusal, since that may depend on the seed.
+func isRefusal(err error) bool {
+	if errors.As(err, new(scenario.Problems)) {
+		return scenario.RefusesOnlyNewWork(err)
+	}
+	return usage.Is(err)
+}
+
+// refusal returns the error with which a refused run ends the sweep.
+func (s *Sweep) refusal(r Row) error {
+	if r.Unrepeatable != nil {
+		return usage.Errorf("%s does not repeat: %s. The model may depend on the clock, the order of a "+
+			"map, or random numbers other than those of c.Rand: find the cause with %s check, and start "+
+			"over with sweep --fresh", r.name(), r.Error, s.Program)
+	}
+	return usage.Errorf("%s: %s\nrepeat it with: %s",
+		r.name(), r.Error, s.Command(r.Point, r.Replication))
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/semaphore"
@@ -15,7 +16,11 @@ import (
 // A worker performs one run after another, so a model's package variables can carry values from run
 // to run. A pool either rules that out, by giving each run a fresh worker, or looks for it, by
 // repeating some runs in a fresh worker. The pool chooses by the wall time that each way costs. A
-// model whose runs repeat has the same rows either way.
+// model whose runs repeat has the same results either way.
+//
+// Once a run has differed, the pool gives each run a fresh worker, and marks a row. Whoever finds
+// that row in a ledger hides all rows of used workers; see carry_over.go. A run that differs between
+// two fresh workers ends the sweep.
 const (
 	// smallShare is the reciprocal of the share of a pool's time that optional repetitions may take.
 	smallShare = 20
@@ -28,10 +33,8 @@ const (
 	costlyRun = time.Second
 	// fewRuns is the number of runs for each worker below which a costly run is never repeated.
 	fewRuns = 10
-	// maxDifferences is how many names Row.Unrepeatable and Summary.Unrepeatable hold.
+	// maxDifferences is how many names Row.Unrepeatable holds.
 	maxDifferences = 20
-
-	doNotRepeat = "runs do not repeat"
 )
 
 // workerPast is what a worker had done before a run.
@@ -66,11 +69,13 @@ type repetitions struct {
 	// isBuiltIn is set if the model has only simnode's own code. Its runs need no repetition, since
 	// tests show that they carry no values over.
 	isBuiltIn bool
+	// workerPerRun is set once each run gets a fresh worker.
+	workerPerRun atomic.Bool
 	// lock guards the fields below. It is held during a repetition, so that no row of a used worker
 	// is stored before the verdict, which a kill would then lose.
 	lock  *semaphore.Weighted
 	began time.Time
-	// runs counts the runs in used workers.
+	// runs counts the runs that could have been repeated.
 	runs int
 	// next is the value of runs from which an optional repetition is due.
 	next int
@@ -82,7 +87,7 @@ type repetitions struct {
 	spent time.Duration
 	// last is the wall time of the latest repetition.
 	last time.Duration
-	// differences is nil as long as all runs have repeated.
+	// differences is nil as long as all runs of used workers have repeated.
 	differences []string
 	// skipped makes skipsRepetition notify the user only once.
 	skipped sync.Once
@@ -92,11 +97,9 @@ func newRepetitions() *repetitions {
 	return &repetitions{lock: semaphore.NewWeighted(1), began: time.Now()}
 }
 
-// due reports whether to repeat a run of a used worker.
+// due reports whether to repeat a run.
 func (c *repetitions) due(r reply, elapsed time.Duration) bool {
 	switch {
-	case c.differences != nil:
-		return false
 	case r.Row.Error != "":
 		return !c.checkedFailure
 	case r.past > c.checked:
@@ -120,6 +123,14 @@ func (c *repetitions) note(r reply, took time.Duration) {
 // SetPools tells the pool how many pools share the runs of the sweep, by default 1. That affects
 // only its speed. SetPools must be called before Run.
 func (p *Pool) SetPools(n int) { p.pools = max(n, 1) }
+
+// UseWorkerPerRun gives each further run of a user's own model a fresh worker. It can be called at
+// any time.
+func (p *Pool) UseWorkerPerRun() { p.repetitions.workerPerRun.Store(true) }
+
+func (p *Pool) isWorkerPerRun() bool {
+	return p.repetitions.workerPerRun.Load() && !p.repetitions.isBuiltIn
+}
 
 func (p *Pool) runsPerWorker() float64 {
 	runs := float64(p.sweep.Template.Points) * float64(p.sweep.Most)
@@ -152,11 +163,16 @@ func (p *Pool) prefersFreshWorkers(r reply, startup time.Duration) bool {
 
 // replicateAndCheck is replicate, with the defences against values that a worker carries over.
 func (p *Pool) replicateAndCheck(ctx context.Context, w **process, b batch) (Row, error) {
+	// The row keeps this even if the worker dies, which leaves its past unknown.
+	b.Like.Isolated = p.isWorkerPerRun()
 	r, err := p.replicate(ctx, w, b)
 	if p.repetitions.isBuiltIn {
 		return r.Row, err
 	}
-	if err == nil && r.past > noRuns {
+	if r.past == noRuns {
+		r.Row = r.Row.isolated()
+	}
+	if err == nil && (r.past > noRuns || (b.Like.Isolated && r.past == noRuns)) {
 		r.Row, err = p.check(ctx, w, b.first(), r)
 	}
 	if *w != nil && p.prefersFreshWorkers(r, (*w).startup) {
@@ -165,8 +181,8 @@ func (p *Pool) replicateAndCheck(ctx context.Context, w **process, b batch) (Row
 	return r.Row, err
 }
 
-// check returns the row of a run in a used worker, after repeating the run if that is due. Once a
-// run has differed, all such rows are marked, since any one of them may not count in the results.
+// check returns the row of a run, after repeating the run if that is due. Once a run has differed,
+// all rows of used workers are marked, so that none is stored without the verdict.
 func (p *Pool) check(ctx context.Context, w **process, task Row, r reply) (Row, error) {
 	c, row := p.repetitions, r.Row
 	// A run that has ended just before a signal is still stored, unless it has to wait.
@@ -176,32 +192,78 @@ func (p *Pool) check(ctx context.Context, w **process, task Row, r reply) (Row, 
 		}
 	}
 	defer c.lock.Release(1)
-	c.runs++
-	// A repetition ends the worker, so it waits for the end of a batch.
-	isInBatch := (*w).unanswered > 0
-	if isInBatch || !c.due(r, time.Since(c.began)) || p.skipsRepetition(r) {
+	if p.isWorkerPerRun() && !row.Isolated {
 		return row.markedWith(c.differences), nil
 	}
+	c.runs++
+	// A repetition ends the worker, so it waits for the end of a batch.
+	isInBatch := *w != nil && (*w).unanswered > 0
+	if isInBatch || !c.due(r, time.Since(c.began)) || p.skipsRepetition(r) {
+		return row, nil
+	}
 	began := time.Now()
-	(*w).end() // The fresh worker takes its place, and so needs no more memory.
-	fresh, err := p.replicate(ctx, w, batchOf(task))
+	fresh, differences, err := p.compareWithFresh(ctx, w, task, row)
 	if err != nil {
 		return row, err
 	}
 	c.note(r, time.Since(began))
-	run := fmt.Sprintf("replication %d of point %d", task.Replication, task.Point)
-	if fresh.past == unknownPast {
+	switch {
+	case differences == nil:
+		return row, nil
+	case row.Isolated:
+		return task.unrepeatable(differences), nil
+	}
+	c.differences = differences
+	p.UseWorkerPerRun()
+	p.guard.notify(fmt.Sprintf("%s, repeated in a fresh worker, differs in %s, as with a package "+
+		"variable: starting again with a worker for each run", task.name(), strings.Join(differences, ", ")))
+	// This run is known to show the cause, so it is the best test of whether fresh workers help.
+	// After an error, the fresh row still takes the verdict to the ledger.
+	if _, still, _ := p.compareWithFresh(ctx, w, task, fresh); still != nil {
+		return task.unrepeatable(still), nil
+	}
+	return fresh.markedWith(differences), nil
+}
+
+// compareWithFresh repeats a run in a fresh worker, and names what differs from its row. Nothing
+// differs if that worker dies.
+func (p *Pool) compareWithFresh(
+	ctx context.Context, w **process, task, was Row,
+) (fresh Row, differences []string, _ error) {
+	r, err := p.replicateAfresh(ctx, w, task)
+	if err != nil {
+		return r.Row, nil, err
+	}
+	if r.past == unknownPast {
 		p.guard.notify(fmt.Sprintf("cannot check that %s repeats in a fresh worker: %s",
-			run, fresh.Row.Error))
-		return row, nil
+			task.name(), r.Row.Error))
+		return r.Row, nil, nil
 	}
-	c.differences = differencesOf(row, fresh.Row)
-	if c.differences == nil {
-		return row, nil
+	return r.Row.isolated(), differencesOf(was, r.Row), nil
+}
+
+// replicateAfresh is replicate in a worker that has performed no run.
+func (p *Pool) replicateAfresh(ctx context.Context, w **process, task Row) (reply, error) {
+	if *w != nil {
+		(*w).end() // The fresh worker takes its place, and so needs no more memory.
 	}
-	p.guard.notify(fmt.Sprintf("%s, repeated in a fresh worker, differs in %s: "+
-		"the estimates will be marked", run, strings.Join(c.differences, ", ")))
-	return fresh.Row.markedWith(c.differences), nil
+	return p.replicate(ctx, w, batchOf(task))
+}
+
+// name returns what messages call the row's run.
+func (r Row) name() string { return fmt.Sprintf("replication %d of point %d", r.Replication, r.Point) }
+
+func (r Row) isolated() Row {
+	r.Isolated = true
+	r.encoded = nil
+	return r
+}
+
+// unrepeatable returns the row of a task whose run differs between two fresh workers.
+func (r Row) unrepeatable(differences []string) Row {
+	r.Refused = true
+	r = r.failedWith("two fresh workers differ in " + strings.Join(differences, ", "))
+	return r.isolated().markedWith(differences)
 }
 
 // markedWith returns the row with the differences that a repetition has shown, if any.
@@ -232,7 +294,9 @@ func differencesOf(a, b Row) []string {
 	if a.Digest != b.Digest {
 		names = append(names, "the digest")
 	}
-	return joinDifferences(names, nil)
+	slices.Sort(names)
+	names = slices.Compact(names)
+	return names[:min(len(names), maxDifferences)]
 }
 
 func differingKeys[V any](prefix string, a, b map[string]V) (names []string) {
@@ -244,28 +308,4 @@ func differingKeys[V any](prefix string, a, b map[string]V) (names []string) {
 		}
 	}
 	return names
-}
-
-// joinDifferences returns the first names of the sorted union, or nil if there are none.
-func joinDifferences(a, b []string) []string {
-	names := slices.Concat(a, b)
-	slices.Sort(names)
-	names = slices.Compact(names)
-	return names[:min(len(names), maxDifferences)]
-}
-
-func (s *Sweep) unrepeatableWarning(differences []string) string {
-	return fmt.Sprintf("%s, so these estimates cannot be trusted: a run that was repeated in a fresh "+
-		"worker differs in %s. The model may carry a package variable from run to run, or depend on "+
-		"the clock or the order of a map: keep what changes in the states of entities, test the model "+
-		"with %s check, and start over with sweep --fresh",
-		doNotRepeat, strings.Join(differences, ", "), s.Program)
-}
-
-// estimateSuffix returns the mark that follows each printed estimate.
-func (s *Summary) estimateSuffix() string {
-	if len(s.Unrepeatable) > 0 {
-		return " (unreliable)"
-	}
-	return ""
 }

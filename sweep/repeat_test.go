@@ -1,24 +1,28 @@
 package sweep
 
 import (
+	"cmp"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
 )
 
 // leaky keeps values for as long as its process lives, as package variables do. In a fresh process,
 // its result deaths is the parameter of that name.
 func leaky() sim.Model {
 	type params struct {
-		Leak   string       `default:"result" enum:"result,state,cache,failure"`
+		Leak   string       `default:"result" enum:"result,state,cache,failure,late,process,edit"`
 		Deaths int          `default:"10"`
 		Sleep  sim.Duration `default:"0 s"`
 	}
@@ -28,7 +32,9 @@ func leaky() sim.Model {
 		b.SetEnd(sim.Time(sim.Second))
 		kind := sim.DefineKind[state](b, "town", "")
 		sim.Add(kind, sim.Vec{}, state{})
-		sim.OnStart(kind, func(_ *sim.Context, s *state) {
+		ticks := sim.DefineCounter(b, "ticks", "", "")
+		sim.OnStart(kind, func(c *sim.Context, s *state) {
+			ticks.Add(c, 1)
 			time.Sleep(time.Duration(p.Sleep))
 			runs++
 			if runs == 1 {
@@ -43,6 +49,18 @@ func leaky() sim.Model {
 			if p.Leak == "result" {
 				deaths *= runs
 			}
+			if p.Leak == "late" && runs > 2 {
+				deaths++
+			}
+			if p.Leak == "process" {
+				deaths = os.Getpid()
+			}
+			if p.Leak == "edit" {
+				deaths = p.Deaths
+				if os.Getenv("LEAKY_EDIT") == strconv.Itoa(p.Deaths) {
+					deaths++
+				}
+			}
 			if p.Leak == "failure" && runs > 1 {
 				return nil, errors.New("registered twice")
 			}
@@ -52,60 +70,171 @@ func leaky() sim.Model {
 	})
 }
 
-func wantUnrepeatable(t *testing.T, s *Summary, want ...string) {
+// wantFreshResults checks that all runs of leaky have the result of a fresh process.
+func wantFreshResults(t *testing.T, s *Summary, runs int, deaths ...float64) {
 	t.Helper()
-	if !slices.Equal(s.Unrepeatable, want) {
-		t.Errorf("got the differences %q, want %q", s.Unrepeatable, want)
+	if s.Runs != runs || s.Failed != 0 {
+		t.Errorf("got %d runs and %d failures, want %d and none", s.Runs, s.Failed, runs)
 	}
-}
-
-func TestValuesCarriedFromRunToRunAreFound(t *testing.T) {
-	for _, c := range []struct{ leak, section, want string }{
-		{"result", "replications: 30", "deaths"},
-		{"state", "replications: 20", "the digest"},
-		{"cache", "replications: 10, vary: {params.deaths: [1, 2]}", "deaths"},
-		{"failure", "replications: 20, on_error: skip", "whether it fails"},
-	} {
-		got, _ := ran(t, diceSweep(t, c.section, "model=leaky", "params.leak="+c.leak), Options{Workers: 1})
-		wantUnrepeatable(t, got, c.want)
-		warns(t, got, "differs in "+c.want, "package variable", "--fresh")
-	}
-}
-
-func TestTheMarkSurvivesPartsAndAResume(t *testing.T) {
-	s, out := diceSweep(t, "replications: 40", "model=leaky"), t.TempDir()
-	for i := range 2 {
-		ran(t, s, Options{Out: out, Part: Part{i, 2}, Workers: 1})
-	}
-	got, last := ran(t, s, Options{Out: out})
-	if last.Reused != 40 || got.Points[0].Warned != 38 {
-		t.Errorf("%d runs are reused and %d marked, want 40 and 38", last.Reused, got.Points[0].Warned)
-	}
-	var printed strings.Builder
-	check(t, got.Print(&printed, "text"))
-	for want, text := range map[string]string{
-		"] (unreliable)":                   printed.String(),
-		`"unrepeatable"`:                   string(content(t, out, summary.File)),
-		"(unreliable: runs do not repeat)": string(content(t, out, summary.Page)),
-	} {
-		if !strings.Contains(text, want) {
-			t.Errorf("%q is missing from %.1000s", want, text)
+	for i, want := range deaths {
+		if o := s.Points[i].Outputs["deaths"]; float64(o.Min) != want || float64(o.Max) != want {
+			t.Errorf("point %d has %v to %v deaths, want %v", i, o.Min, o.Max, want)
 		}
 	}
 }
 
-func TestFewRunsAreRightOrMarked(t *testing.T) {
+// fails runs a sweep that must be refused with a text, and write no results.
+func fails(t *testing.T, s *Sweep, o Options, want string) {
+	t.Helper()
+	o.Workers = cmp.Or(o.Workers, 1)
+	result, err := s.Run(t.Context(), o)
+	if result != nil || !usage.Is(err) || !strings.Contains(err.Error(), want) {
+		t.Errorf("got the error %v, want no results and a refusal with %q", err, want)
+	}
+}
+
+//simnode:race
+func TestValuesCarriedFromRunToRunReachNoResult(t *testing.T) {
+	for _, c := range []struct {
+		leak, section, differs string
+		deaths                 []float64
+	}{
+		{"result", "replications: 6", "deaths", []float64{10}},
+		{"state", "replications: 6", "the digest", []float64{10}},
+		{"cache", "replications: 3, vary: {params.deaths: [1, 2]}", "deaths", []float64{1, 2}},
+		{"failure", "replications: 6", "whether it fails", []float64{10}},
+		{"failure", "replications: 6, on_error: skip", "whether it fails", []float64{10}},
+	} {
+		s := diceSweep(t, c.section, "model=leaky", "params.leak="+c.leak)
+		got, last, said := told(t, s, Options{Workers: 1})
+		wantFreshResults(t, got, 6, c.deaths...)
+		if !strings.Contains(said, "differs in "+c.differs) || last.Done != 6 {
+			t.Errorf("%s: got %d runs and %q, want 6 and a notice of %s", c.leak, last.Done, said, c.differs)
+		}
+	}
+	got, _ := ran(t, diceSweep(t, "replications: 8", "model=leaky"), Options{Workers: 3})
+	wantFreshResults(t, got, 8, 10)
+}
+
+// foundLateLeak stores the row with which a pool reports the leak, as if a kill had followed it.
+func foundLateLeak(t *testing.T, s *Sweep, out string) {
+	t.Helper()
+	ledger := newFileLedger(filepath.Join(out, ledgerDir), s.id+"-"+version.Build()+"-0of0-")
+	row := Row{Replication: 99, Key: s.pointKey(0), Unrepeatable: []string{"deaths"}}
+	check(t, ledger.Append(row.ofThisBuild()))
+	check(t, ledger.flush())
+}
+
+func TestStoredRunsOfUsedWorkersNeverCountAgain(t *testing.T) {
+	const section = "replications: 5, vary: {params.deaths: [1]}"
+	s, out := diceSweep(t, section, "model=leaky", "params.leak=late"), t.TempDir()
+	if got, _ := ran(t, s, Options{Out: out, Workers: 1}); got.Points[0].Outputs["deaths"].Max != 2 {
+		t.Fatal("the leak was found too early for this test")
+	}
+	foundLateLeak(t, s, out)
+	// Another design must not copy the runs either.
+	wider := diceSweep(t, strings.Replace(section, "[1]", "[1, 5]", 1), "model=leaky", "params.leak=late")
+	got, _ := ran(t, wider, Options{Out: out})
+	wantFreshResults(t, got, 10, 1, 5)
+	for range 2 {
+		got, _ = ran(t, s, Options{Out: out})
+		wantFreshResults(t, got, 5, 1)
+	}
+	if _, last := ran(t, s, Options{Out: out}); last.Reused != 5 {
+		t.Errorf("%d runs are reused, want 5", last.Reused)
+	}
+}
+
+func TestAMergeReplacesTheRunsOfAPartThatHasMissedTheLeak(t *testing.T) {
+	s := diceSweep(t, "replications: 10", "model=leaky", "params.leak=late")
+	outs := []string{t.TempDir(), t.TempDir()}
+	for i, out := range outs {
+		ran(t, s, Options{Out: out, Part: Part{i, 2}, Workers: 1})
+	}
+	foundLateLeak(t, s, outs[1])
+	parts, err := FindParts(t.Context(), outs, testModels())
+	check(t, err)
+	defer parts.Close()
+	got, err := parts.Merge(t.Context(), Options{Out: t.TempDir(), Workers: 1})
+	check(t, err)
+	wantFreshResults(t, got, 10, 10)
+}
+
+func TestAFitStartsAgainWithAWorkerForEachRun(t *testing.T) {
+	s := diceSweep(t, "replications: 2, vary: {params.deaths: {from: 1, to: 9}}, "+
+		"fit: {minimize: deaths, survey: 3, starts: 1, rounds: 2}", "model=leaky", "params.leak=cache")
+	got, _ := ran(t, s, Options{Workers: 1})
+	for _, p := range got.Points {
+		want := s.Template.Point(p.Point)[0].Text
+		if mean := fmt.Sprint(float64(p.Outputs["deaths"].Mean)); mean != want {
+			t.Errorf("point %d has %s deaths, want %s", p.Point, mean, want)
+		}
+	}
+}
+
+func TestARunThatDiffersInFreshWorkersEndsTheSweepForGood(t *testing.T) {
+	s := diceSweep(t, "replications: 6, on_error: skip", "model=leaky", "params.leak=process")
+	o := Options{Out: t.TempDir()}
+	for range 2 {
+		fails(t, s, o, "does not repeat: two fresh workers differ in deaths")
+	}
+}
+
+func TestFewCostlyRunsGetFreshWorkers(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()
-	cheap, _ := ran(t, diceSweep(t, "replications: 5", "model=leaky"), Options{Workers: 2})
-	if cheap.Points[0].Outputs["deaths"].Mean != 10 {
-		wantUnrepeatable(t, cheap, "deaths")
+	s := diceSweep(t, "replications: 2", "model=leaky", "params.sleep=1s")
+	got, last := ran(t, s, Options{Workers: 1})
+	wantFreshResults(t, got, 2, 10)
+	if last.Timing.Finished != 2 {
+		t.Errorf("%d runs were performed, want 2", last.Timing.Finished)
 	}
-	costly, last := ran(t, diceSweep(t, "replications: 2", "model=leaky", "params.sleep=1s"), Options{Workers: 1})
-	wantUnrepeatable(t, costly)
-	if mean := costly.Points[0].Outputs["deaths"].Mean; mean != 10 || last.Timing.Finished != 2 {
-		t.Errorf("got %v deaths from %d runs, want 10 from 2", mean, last.Timing.Finished)
+}
+
+//simnode:race
+func TestTheSpotCheckFindsAnEditAtAnyPoint(t *testing.T) {
+	const section = "replications: 20, vary: {params.deaths: [1, 2, 3]}"
+	s, out := diceSweep(t, section, "model=leaky", "params.leak=edit"), t.TempDir()
+	other := diceSweep(t, strings.Replace(section, "3]", "3, 4]", 1), "model=leaky", "params.leak=edit")
+	ran(t, s, Options{Out: out})
+	attribute(t, out, "a")
+	o := Options{Out: out, Resume: true, Workers: 2}
+	t.Setenv("LEAKY_EDIT", "2")
+	for range 2 { // The points that have passed do not vouch for the other one.
+		fails(t, s, o, "of point 1)")
 	}
+	fails(t, other, o, "of point 1)")
+	t.Setenv("LEAKY_EDIT", "")
+	if _, last := ran(t, s, o); last.Reused != 60 {
+		t.Errorf("%d runs are reused, want 60", last.Reused)
+	}
+}
+
+func TestALongSpotCheckIsASmallShareAndSpreadsOverThePoints(t *testing.T) {
+	c := &checker{execution: &execution{ledger: &fileLedger{loaded: 100}}, spent: time.Minute}
+	c.verdicts = map[checkKey]func() error{}
+	var checked []int
+	for _, point := range spreadOut([]int{0, 1, 2, 3, 4, 5, 6, 7, 8}) {
+		if c.affords("a") {
+			c.verdicts[checkKey{"a", point}] = nil
+			checked = append(checked, point)
+		}
+	}
+	if want := []int{0, 8, 4, 2, 6}; !slices.Equal(checked, want) || !c.affords("b") {
+		t.Errorf("got the points %v, want %v and one of any other build", checked, want)
+	}
+}
+
+func TestAFinishedSweepWhoseRunsHaveChangedIsRefused(t *testing.T) {
+	s, o := diceSweep(t, "replications: 2"), Options{Out: t.TempDir()}
+	ran(t, s, o)
+	if _, last := ran(t, s, o); last.Reused != 2 {
+		t.Errorf("%d runs are reused, want 2", last.Reused)
+	}
+	t.Setenv("DICE_EDIT", "1")
+	fails(t, s, o, "sim.File")
+	o.Fresh = true
+	ran(t, s, o)
 }
 
 func TestRepetitionsAreASmallShareOfTheWork(t *testing.T) {
@@ -135,13 +264,4 @@ func TestFewCostlyRunsAreNotRepeatedAndTheUserIsTold(t *testing.T) {
 		}
 		p.Close()
 	}
-}
-
-func TestForksThatAreRepeatedWithoutTheirCheckpointGetAWarning(t *testing.T) {
-	file := filepath.Join(t.TempDir(), "as-run.yaml")
-	check(t, os.WriteFile(file, []byte("model: dice\nas_run:\n  from: base@2\n"), 0o600))
-	s, err := Load(t.Context(), Spec{Name: file, Replications: 2}, testModels())
-	check(t, err)
-	got, _ := ran(t, s, Options{})
-	warns(t, got, "start at time 0", "base@2")
 }

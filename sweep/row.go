@@ -83,11 +83,15 @@ type Row struct {
 	// DeclaredTables names the tables of the model, if one that the sweep keeps is not among them.
 	DeclaredTables []string `json:"declared_tables,omitzero"`
 	// Unrepeatable names what differed when this run, or an earlier one of its pool, was repeated in
-	// a fresh worker.
+	// a fresh worker. From then on, only rows with Isolated count.
 	Unrepeatable []string `json:"unrepeatable,omitempty"`
+	// Isolated is set if a worker has performed this run of a user's own model before any other.
+	Isolated bool `json:"isolated,omitempty"`
 	// Warnings are those that a single run would give: about the model, its results and its input.
 	Warnings []string `json:"warnings,omitempty"`
 	Error    string   `json:"error,omitempty"`
+	// Refused is set if the error is a refusal, which ends the sweep whatever on_error says.
+	Refused bool `json:"refused,omitempty"`
 	// Timeout is the limit that the run has exceeded, if that is the error.
 	Timeout time.Duration `json:"timeout,omitempty"`
 	// Build is the hash of the executable that has computed the row. Older rows have none.
@@ -130,8 +134,6 @@ func (r *Row) setInfinite(name string, sign int) {
 // combine merges two rows of one replication. The result does not depend on their order. A success
 // beats a failure, any other failure beats a timeout, and a longer timeout beats a shorter one.
 func (r Row) combine(other Row) Row {
-	r.Unrepeatable = joinDifferences(r.Unrepeatable, other.Unrepeatable)
-	other.Unrepeatable = r.Unrepeatable
 	switch {
 	case r.Error == "" && other.Error == "":
 		if r.Outputs == nil {
@@ -140,6 +142,7 @@ func (r Row) combine(other Row) Row {
 		if other.Build != r.Build || other.combined != nil {
 			r.combined = other.addBuilds(r.combined)
 		}
+		r.Isolated = r.Isolated && other.Isolated
 		r.Tables = joinTables(r.Tables, other.Tables)
 		r.Corrections = min(r.Corrections, other.Corrections)
 		maps.Copy(r.Outputs, other.Outputs)
@@ -258,6 +261,7 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 	}
 	if err != nil {
 		r.tables.noteFailure(err)
+		row.Refused = isRefusal(err)
 		return row.failedWith(err.Error())
 	}
 	row.Events, row.Digest = result.Events, fmt.Sprintf("%016x", result.Digest)
@@ -362,6 +366,10 @@ func standsForAnyLabel(name string) bool {
 // reusable reports whether a stored row is still valid. It may not be if on_error, outputs or
 // the series to follow have changed since, or if the timeout was raised.
 func (s *Sweep) reusable(r Row) bool {
+	if r.Refused {
+		// Another attempt at a run that does not repeat could pass by chance.
+		return r.Unrepeatable != nil
+	}
 	if r.Error != "" {
 		return s.Skip && (r.Timeout == 0 || (0 < s.Timeout && s.Timeout <= r.Timeout))
 	}

@@ -60,9 +60,6 @@ type Options struct {
 	Notify func(string)
 	// Spares, unless nil, supplies the workers of earlier sweeps, and keeps those of this one.
 	Spares *Spares
-	// WorkerPerRun gives each run of a user's own model or part a new process. That takes longer,
-	// but no package variable can then carry a value from run to run.
-	WorkerPerRun bool
 	// Advise, unless nil, gets the messages that name a flag, in place of Notify. It is for simnode's
 	// own commands, and no promise.
 	Advise func(text string, remedy diagnosis.Remedy)
@@ -168,7 +165,6 @@ func (e *execution) run(ctx context.Context, sources []*outputStore, lock bool) 
 	e.pool.SetNotify(o.Notify)
 	e.pool.SetPools(o.Part.Of)
 	e.pool.spares = o.Spares
-	e.pool.workerPerRun = o.WorkerPerRun
 	defer e.pool.Close()
 	if archive.IsURL(o.Out) {
 		if e.dir, err = os.MkdirTemp("", "simnode-sweep-"); err != nil {
@@ -333,6 +329,9 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 		}
 		if err := e.old.keep(ctx); err != nil {
 			return err
+		}
+		if d.Review.NeedsWorkerPerRun() {
+			e.pool.UseWorkerPerRun()
 		}
 		return e.pool.run(ctx, Row{Point: point, Key: e.pointKey(point)}, replications, done)
 	}

@@ -52,9 +52,6 @@ type Summary struct {
 	// Warnings name unused input and doubtful actions of the model, and say why a number may be
 	// less trustworthy than it looks.
 	Warnings []string `json:"warnings,omitempty"`
-	// Unrepeatable names up to 20 results, and other things, that differed when a run was repeated in
-	// a fresh worker. Unless it is empty, the estimates cannot be trusted.
-	Unrepeatable []string `json:"unrepeatable,omitempty"`
 	// Tables has the directory of each kept table within the results, by the name of the table.
 	Tables map[string]string `json:"tables,omitempty"`
 	// Comparison is nil unless the sweep has a baseline.
@@ -295,7 +292,7 @@ func (s *Summary) printEstimates(w io.Writer, outputs []string, points []Point) 
 		for _, p := range points {
 			if o := p.Outputs[name]; o != nil {
 				fmt.Fprintf(w, "%s\t%s\t%d\t%v%s\n", summary.OneLine(s.withUnit(name)),
-					summary.OneLine(p.Label()), o.N, o.Estimate, o.boundSuffix()+s.estimateSuffix())
+					summary.OneLine(p.Label()), o.N, o.Estimate, o.boundSuffix())
 			}
 		}
 	}
@@ -305,9 +302,6 @@ func (s *Summary) printEstimates(w io.Writer, outputs []string, points []Point) 
 func (s *Summary) headingSuffix() (suffix string) {
 	if s.Partial {
 		suffix = " (partial results)"
-	}
-	if len(s.Unrepeatable) > 0 {
-		suffix += " (unreliable: " + doNotRepeat + ")"
 	}
 	return suffix
 }

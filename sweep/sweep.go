@@ -143,7 +143,9 @@ func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error)
 	}
 	w.isLoaded = true
 	if w.fork == nil {
-		w.warnOfLostFork()
+		if err := w.checkLostFork(); err != nil {
+			return nil, err
+		}
 	}
 	if w.fork == nil && w.Split == nil {
 		return w, nil
@@ -202,16 +204,6 @@ func (s *Spec) readSentFork(ctx context.Context) ([]byte, error) {
 	}
 	s.End, err = endAfter(fork.At, s.End)
 	return fork.Bundle(), err
-}
-
-// warnOfLostFork names the checkpoint of a sweep of forks that is repeated without it.
-func (s *Sweep) warnOfLostFork() {
-	if from := scenario.ForkedFrom(s.Spec.Name); from != "" {
-		line := warning.Markf(warning.ForkInPart, "--from",
-			"these runs start at time 0, but %s describes forks: to repeat those, "+
-				"add --from %s", s.Spec.Name, usage.Quote(from))
-		s.Template.Warnings = append(s.Template.Warnings, line)
-	}
 }
 
 // warnOfLateStart names a checkpoint that is noticeably later than the time that has chosen it.

@@ -46,7 +46,7 @@ func (t *tally) add(r Row) {
 	}
 	t.onlyOwn = t.onlyOwn || r.OnlyOwn
 	t.certain = t.certain || r.isCertain()
-	if t.sweep.hasBiasWarning(r) || len(r.Unrepeatable) > 0 {
+	if t.sweep.hasBiasWarning(r) {
 		t.warned++
 	}
 	for _, f := range r.Flows {

@@ -74,7 +74,7 @@ func (s *Summary) answers(outputs []string, index int) (facts []report.Fact) {
 			text += ", n = " + summary.Group(uint64(o.N))
 		}
 		t := titles.Find(s.Titles, name)
-		facts = append(facts, report.Fact{Name: t.Title, Value: text + s.estimateSuffix(), Doc: t.Doc})
+		facts = append(facts, report.Fact{Name: t.Title, Value: text, Doc: t.Doc})
 	}
 	return facts
 }

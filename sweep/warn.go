@@ -30,8 +30,6 @@ type summaryWarnings struct {
 	// ofSweep holds the warnings of all runs, and ofPoint those of the point that is being written.
 	ofSweep, ofPoint modelWarnings
 	rules            rowRules
-	// unrepeatable joins Row.Unrepeatable of all rows.
-	unrepeatable []string
 }
 
 // leftOut counts the values of an output that its statistics lack.
@@ -103,10 +101,6 @@ func (d *summaryWarnings) addRow(r Row) {
 	d.rules.add(r)
 	d.builds = r.addBuilds(d.builds)
 	run := [2]int{r.Point, r.Replication}
-	if len(r.Unrepeatable) > 0 {
-		d.unrepeatable = joinDifferences(d.unrepeatable, r.Unrepeatable)
-		d.ofPoint.add(warningKey{code: warning.Unrepeatable}, warning.Mark(warning.Unrepeatable, "", doNotRepeat), run)
-	}
 	var keys []warningKey
 	for _, line := range r.Warnings {
 		key := keyOf(warning.Read(line))
@@ -182,12 +176,6 @@ func (w *writer) warnings(ctx context.Context) (list []string) {
 	s, d := w.summary, &w.warned
 	add := func(code, subject, format string, args ...any) {
 		list = append(list, warning.Markf(code, subject, format, args...))
-	}
-	if len(d.unrepeatable) > 0 {
-		add(warning.Unrepeatable, "", "%s", w.Sweep.unrepeatableWarning(d.unrepeatable))
-	}
-	if w.stale != "" {
-		add(warning.Unrepeatable, ledgerDir, "%s", w.stale)
 	}
 	if s.Partial {
 		add(warning.PartialSweep, "",

@@ -96,7 +96,6 @@ func (d *Drive) write(ctx context.Context, dir string) (_ *Summary, err error) {
 	}
 	w.summary.declared = d.Sweep.titleSet(d.own, w.summary.units)
 	w.summary.Titles = w.summary.declared.Apply(w.summary.Outputs)
-	w.summary.Unrepeatable = w.warned.unrepeatable
 	w.summary.AddWarnings(w.warnings(ctx)...)
 	if w.excerpt != nil {
 		w.excerpt.restore(w.summary)

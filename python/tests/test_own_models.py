@@ -74,7 +74,6 @@ def processes_of(call, runs):
     Path("started.txt").write_text("")
     result = call(SHOP, points_of(call, [1, 2]), replications=runs // 2, workers=1)
     assert list(result.mean("income")) == [1, 2]
-    assert result.unrepeatable == []
     return set(Path("started.txt").read_text().split())
 
 
@@ -88,16 +87,8 @@ def test_the_runs_of_a_call_share_processes_and_calls_do_not(call):
 
 @pytest.mark.parametrize("flags", [[], ["--fresh"]])
 @pytest.mark.parametrize("call", [simnode.sweep, simnode.evaluate])
-def test_a_package_variable_that_changes_a_run_of_a_sweep_is_warned_of(call, flags):
-    with pytest.warns(simnode.SimnodeWarning, match="runs do not repeat.* package variable"):
-        result = call(LEAKY, points_of(call, [1, 2, 3]), replications=1, workers=1, flags=flags)
-    assert result.unrepeatable == ["income", "sales"]
-
-
-@pytest.mark.parametrize("call", [simnode.sweep, simnode.evaluate])
-def test_a_variable_gives_each_run_of_a_sweep_a_new_process(call, monkeypatch):
-    monkeypatch.setenv("SIMNODE_WORKER_PER_RUN", "1")  # The package of release 1.2 sets it too.
-    result = call(LEAKY, points_of(call, [1, 2, 3]), replications=2, workers=1)
+def test_a_package_variable_reaches_no_result_of_a_sweep(call, flags):
+    result = call(LEAKY, points_of(call, [1, 2, 3]), replications=2, workers=1, flags=flags)
     assert list(result.mean("income")) == [1, 2, 3]
     assert list(result.mean("sales")) == [1, 1, 1]
 

@@ -153,7 +153,6 @@ def test_a_kept_table_has_the_rows_of_single_runs():
     kept = rows[(rows.end_s == run.end_s) & (rows.replication == 10)]
     assert kept.time_ns.tolist() == single.tables["incidents"].time_ns.tolist() != []
     assert pickle.loads(pickle.dumps(result)).table("incidents").equals(rows)
-    assert result.unrepeatable == []
     with pytest.raises(KeyError, match="kept are: incidents"):
         result.table("other")
 

@@ -42,10 +42,6 @@ const (
 	residentMemory = 256 << 20
 )
 
-// wantsWorkerPerRun returns sweep.Options.WorkerPerRun. A user can set the variable, and the Python
-// package of release 1.2 always sets it.
-func wantsWorkerPerRun() bool { return os.Getenv("SIMNODE_WORKER_PER_RUN") != "" }
-
 // residentRequest asks for one command, run or sweep.
 type residentRequest struct {
 	// Program is the file that the parent has started, and watches for changes.

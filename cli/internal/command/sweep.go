@@ -278,6 +278,9 @@ func (e *Env) sweepOnly(ctx context.Context, s *sweep.Sweep, f *SweepFlags) erro
 		return e.viewReplication(ctx, s, f, point, replication)
 	}
 	row := s.Replicate(ctx, point, replication, f.regions.N)
+	if row.Refused {
+		return usage.Errorf("%s", row.Error)
+	}
 	if row.Error != "" {
 		return cmp.Or(ctx.Err(), errors.New(row.Error))
 	}
@@ -296,7 +299,6 @@ func (e *Env) runSweep(ctx context.Context, s *sweep.Sweep, f *SweepFlags, run f
 	var last sweep.Progress
 	o.Brief = true
 	o.Spares = e.life.spares
-	o.WorkerPerRun = wantsWorkerPerRun()
 	if f.format.Text == "json" {
 		o.JSON = afterProgress{p, e.Stdout}
 	}

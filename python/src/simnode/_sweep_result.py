@@ -104,11 +104,6 @@ class SweepResult:
         """A row for each point of a fit: round, search, objective. summary["fit"] has the best."""
         return self._optional("fit", "sweep.fit")
 
-    @property
-    def unrepeatable(self) -> list[str]:
-        """What differed when a run was repeated. If anything did, the estimates are unreliable."""
-        return list(self.summary.get("unrepeatable", ()))
-
     def mean(self, output: str) -> NDArray[np.float64]:
         """Return the mean of an output at each point. It is NaN where no run has a value."""
         return np.array([each["mean"] for each in self._estimates(output)], float)
