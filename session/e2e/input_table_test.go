@@ -33,6 +33,7 @@ func tillModel() sim.Model {
 		b.SetEnd(sim.Time(10 * sim.Second))
 		b.SetLimits(sim.Limits{Lookahead: sim.Second})
 		kind, rows := sim.DefineKind[till](b, "till", ""), sim.DefineTable[deposit](b, p.Table, "")
+		sim.OnFork(kind, func(*sim.Context, *till) {})
 		tick := sim.DefineEvent[sim.None](b, "tick", sim.Planned)
 		sim.OnStart(kind, func(c *sim.Context, _ *till) { tick.Schedule(c, sim.Second/2, sim.None{}) })
 		sim.Handle(kind, tick, func(c *sim.Context, _ *till, _ sim.None) { tick.Schedule(c, sim.Second/2, sim.None{}) })

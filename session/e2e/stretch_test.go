@@ -37,6 +37,7 @@ func patrol(boats int, work func(sim.Time)) sim.Model {
 		const period = 100 * sim.Millisecond
 		b.SetLimits(sim.Limits{Lookahead: period})
 		kind := sim.DefineKind[patrolBoat](b, "boat", "")
+		sim.OnFork(kind, func(*sim.Context, *patrolBoat) {})
 		scan := sim.DefineEvent[sim.None](b, "scan", sim.Planned)
 		turns := sim.DefineCounter(b, "turns", "1", "")
 		scanning := sim.DefinePeriodic(kind, scan, 50, func(s *patrolBoat) *sim.Turn { return &s.Scan })
