@@ -71,10 +71,10 @@ func (b *decisionBuilder) isInEveryRun(w RunWarning) bool {
 }
 
 // sumsUp reports whether a warning of the sweep is the one that warningsOfRuns has made from a
-// warning of a point. Runs that do not repeat are a fault of the model, which the sweep explains.
+// warning of a point.
 func sumsUp(ofSweep warning.Warning, ofPoint RunWarning) bool {
 	w := warning.Read(ofPoint.Text)
-	return w.Code != warning.Unrepeatable && w.Code == ofSweep.Code && w.Subject == ofSweep.Subject &&
+	return w.Code == ofSweep.Code && w.Subject == ofSweep.Subject &&
 		strings.HasPrefix(ofSweep.Text, w.Text)
 }
 
