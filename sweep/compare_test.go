@@ -187,8 +187,8 @@ func TestDifferencesOfAwkwardOutputs(t *testing.T) {
 		values        [2][]any
 		want, warning string
 	}{
-		{[2][]any{{2.0, nil, 31.0, 41.0, 9.0}, {1.0, 20.0, 30.0, 40.0}}, "3 1 - higher", "could not be paired with the baseline's; the differences in x exclude"},
-		{[2][]any{{1.0, 2.0}, {1.0, 2.0}}, "2 0 - same", ""},
+		{[2][]any{{2.0, nil, 31.0, 41.0, 9.0}, {1.0, 20.0, 30.0, 40.0}}, "3 1 up to 56.1 % of runs may differ higher", "could not be paired with the baseline's; the differences in x exclude"},
+		{[2][]any{{1.0, 2.0}, {1.0, 2.0}}, "2 0 up to 65.8 % of runs may differ unclear, since no run differs", ""},
 		{[2][]any{{5.0}, {1.0}}, "1 4 - unclear", ""},
 		{[2][]any{{true, true}, {false, false}}, "2 1.0 [-1.0, 1.0] [-1.0, 1.0] unclear", ""},
 		{[2][]any{{1.0, 2.0}, nil}, "0 - - unclear", "no successful run"},
@@ -235,11 +235,10 @@ func TestAnswersAreTheSameHoweverTheSweepRuns(t *testing.T) {
 	check(t, json.Unmarshal(content(t, want, summary.File), &result))
 	check(t, result.Print(&text, "text"))
 	for in, marks := range map[string][]string{
-		text.String():                         {"Differences from point 1 (mean=11)", "lower\n", "higher\n", "MAY BE LOWEST", "mean=10", "mean=12"},
+		text.String():                         {"Differences from mean=11", "lower\n", "higher\n", "MAY BE LOWEST", "mean=10", "mean=12"},
 		string(content(t, want, compareFile)): {"lower,true,false", "baseline,false,false", "higher,false,true"},
-		string(content(t, want, summary.Page)): {"Warning: ", "Compared with mean = 11", "drawn over time",
-			"may be the best", ">Outputs<",
-			"Differences from point 1", "data-run=\"2:", "--view", "successful runs per point"},
+		string(content(t, want, summary.Page)): {"mean = 11 <span>baseline", "Warning: ", "drawn over time",
+			">Outputs<", "Differences from mean=11", "data-run=\"2:", "--view", "successful runs per point"},
 	} {
 		for _, mark := range marks {
 			var found bool
@@ -294,6 +293,7 @@ func TestRoundingIsNoDifference(t *testing.T) {
 		s := designed(t, "model: formulas\nsweep: {baseline: 0, vary: {params.a: [1, 2, 3]}}", "", "sweep.common="+common)
 		outputs, _ := compared(t, s, t.TempDir(), []int32{5, 5, 5}, func(r Row) Row {
 			r.Outputs = map[string]any{"x": []float64{0.1, math.Nextafter(0.1, 1), 0.1 + 1e-12}[r.Point]}
+			r.Random = new(false)
 			return r
 		})
 		if a, b := outputs[1].Difference.verdict(), outputs[2].Difference.verdict(); a != "same" || b != "higher" {

@@ -131,11 +131,11 @@ func TestValuesThatAreLeftOutAreCounted(t *testing.T) {
 	if n == 0 || *result.Points[0].Precise {
 		t.Errorf("with %d infinite values: %+v", n, result.Points[0])
 	}
-	share := fmt.Sprintf(" in %d of 30 runs", n)
+	share := fmt.Sprintf(" in %d of %d runs", n, len(rows))
 	warns(t, result, "never is infinite"+share, "lows.a[0].0 is infinite"+share,
 		"nan is NaN or missing"+share, "absent is NaN or missing"+share)
 	for _, row := range csvRows(t, out, pointsFile) {
-		want := map[string][2]int{"never": {0, n}, "lows.a[0].0": {30 - n, n}, "nan": {n, 0}, "absent": {n, 0}}[row[1]]
+		want := map[string][2]int{"never": {0, n}, "lows.a[0].0": {len(rows) - n, n}, "nan": {n, 0}, "absent": {n, 0}}[row[1]]
 		if got := row[len(row)-4 : len(row)-2]; fmt.Sprint(got) != fmt.Sprint(want) {
 			t.Errorf("%s: missing and infinite are %v, want %v", row[1], got, want)
 		}
@@ -161,7 +161,7 @@ func TestWarningsOfInputAndRunsAreShownOnce(t *testing.T) {
 	check(t, d.Run(t.Context()))
 	result, err := d.Write(t.Context(), out)
 	check(t, err)
-	want := []string{"params.a is not used", "entity 0 dropped 9.5 events (in 3 of 4 runs, first in replication 1 of point 0)"}
+	want := []string{"params.a is not used", "entity 0 dropped 9.5 events (in 3 of 4 runs, first in replication 1)"}
 	if !slices.Equal(result.Warnings, want) {
 		t.Errorf("got %q, want %q", result.Warnings, want)
 	}
@@ -176,7 +176,7 @@ func TestWarningsOfTheEngineReachTheSummary(t *testing.T) {
 	s, out := oddSweep(t, "replications: 3, outputs: [u], vary: {params.local: [false, true]}"), t.TempDir()
 	for _, how := range []string{"new", "from the ledger"} {
 		result, _ := ran(t, s, Options{Out: out})
-		if w := result.Warnings; len(w) != 1 || !strings.HasSuffix(w[0], "(in 3 of 6 runs, first in replication 0 of point 1) [unused-input: Limits.LocalSends]") {
+		if w := result.Warnings; len(w) != 1 || !strings.HasSuffix(w[0], "(in 3 of 6 runs, first in replication 0 with local=true) [unused-input: Limits.LocalSends]") {
 			t.Errorf("%s: %q", how, w)
 		}
 	}

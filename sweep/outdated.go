@@ -4,14 +4,15 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/simnode/simnode/internal/compat"
 	"github.com/simnode/simnode/sim"
 )
 
 // Review finds the outdated rows of a sweep: those that lack a correction of simnode which can
-// affect their point. A ledger hides such rows, and so Drive has their runs computed again. Review
-// is for simnode itself, and is safe for concurrent use.
+// affect their point, and those that another run may have tainted. A ledger hides such rows, and so
+// Drive has their runs computed again. Review is for simnode itself, and is safe for concurrent use.
 type Review struct {
 	sweep *Sweep
 	// programAt is Sweep.programAt. hasEnded reports that it fails because the sweep was stopped.
@@ -19,10 +20,15 @@ type Review struct {
 	hasEnded  func() bool
 
 	// setups lets one point be set up at a time, since the workers need the memory. It guards
-	// verdicts.
+	// verdicts and samples.
 	setups sync.Mutex
 	// verdicts holds the corrections that the rows with a stamp lack at a point.
 	verdicts map[stampAt][]string
+	// samples describes the samples of each point that has a verdict.
+	samples map[int]samples
+
+	// carriesOver is set once a row has shown that a worker carries values from run to run.
+	carriesOver atomic.Bool
 
 	mu sync.Mutex
 	// stamps has the stamp of each build, for its failed rows, which have none.
@@ -44,6 +50,7 @@ func (s *Sweep) NewReview(ctx context.Context) *Review {
 		programAt: func(point int) *sim.Program { return s.programAt(ctx, point) },
 		hasEnded:  func() bool { return ctx.Err() != nil },
 		verdicts:  map[stampAt][]string{},
+		samples:   map[int]samples{},
 		stamps:    map[string]stamp{},
 	}
 }
@@ -58,8 +65,10 @@ func (v *Review) Corrections() []string {
 	return slices.Clone(v.lacked)
 }
 
-// note learns from a successful row which corrections its build has.
+// note learns from a row whether runs repeat and, if it has succeeded, which corrections its build
+// has.
 func (v *Review) note(r Row) {
+	v.noteCarryOver(r)
 	if v == nil || r.Error != "" {
 		return
 	}
@@ -86,6 +95,9 @@ func (v *Review) IsOutdated(r Row) bool {
 	if v == nil {
 		return false
 	}
+	if v.NeedsWorkerPerRun() && !r.Isolated {
+		return true
+	}
 	s := v.sweep
 	st, isKnown := v.stampOf(r)
 	if !isKnown || st.isCurrent(s.Template.Model) {
@@ -97,6 +109,9 @@ func (v *Review) IsOutdated(r Row) bool {
 	lacked, isSure := v.lackedAt(stampAt{st, r.Point})
 	if !isSure {
 		return true
+	}
+	if !st.hasUnlisted() && v.samplesAt(r.Point).mayHaveFalseZero(r) {
+		lacked = append(slices.Clip(lacked), compat.EmptySamples)
 	}
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -126,6 +141,7 @@ func (v *Review) lackedAt(at stampAt) (lacked []string, isSure bool) {
 		}
 	}
 	p.Model = s.Template.Model // Rows count the corrections of this model.
+	v.samples[at.point] = samplesOf(p)
 	stored := compat.Stored{
 		Corrections: at.corrections,
 		Rules:       at.rules,

@@ -91,6 +91,8 @@ type Sweep struct {
 	rule string
 	// wanted are the outputs that the sweep names.
 	wanted []string
+	// ratios has the model's results that are ratios of sums, by name.
+	ratios map[string]ratio
 	// followed are the keys of the curves that rows hold: names of series, and their fitCurve.
 	followed []string
 	// lastObserved is the time of a fit's last observation, or 0.
@@ -143,7 +145,9 @@ func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error)
 	}
 	w.isLoaded = true
 	if w.fork == nil {
-		w.warnOfLostFork()
+		if err := w.checkLostFork(); err != nil {
+			return nil, err
+		}
 	}
 	if w.fork == nil && w.Split == nil {
 		return w, nil
@@ -204,16 +208,6 @@ func (s *Spec) readSentFork(ctx context.Context) ([]byte, error) {
 	return fork.Bundle(), err
 }
 
-// warnOfLostFork names the checkpoint of a sweep of forks that is repeated without it.
-func (s *Sweep) warnOfLostFork() {
-	if from := scenario.ForkedFrom(s.Spec.Name); from != "" {
-		line := warning.Markf(warning.ForkInPart, "--from",
-			"these runs start at time 0, but %s describes forks: to repeat those, "+
-				"add --from %s", s.Spec.Name, usage.Quote(from))
-		s.Template.Warnings = append(s.Template.Warnings, line)
-	}
-}
-
 // warnOfLateStart names a checkpoint that is noticeably later than the time that has chosen it.
 func (s *Sweep) warnOfLateStart(chosen sim.Time) {
 	if chosen > 0 && s.fork.At-chosen > chosen/1000 {
@@ -268,6 +262,7 @@ func openWithCache(s Spec, models []sim.Model, cache *scenario.TableCache) (*Swe
 		return nil, err
 	}
 	w := &Sweep{Spec: s, Template: t, Sweep: t.Sweep, Program: "simnode", wanted: slices.Clone(t.Sweep.Outputs)}
+	w.ratios = ratiosOf(t.Model)
 	if s.Fork != nil {
 		if w.fork, err = w.Spec.openFork(); err != nil {
 			return nil, err
@@ -372,8 +367,12 @@ type Failure struct {
 	Command     string `json:"command"`
 }
 
-func (f *Failure) Error() string {
-	return fmt.Sprintf("replication %d of point %d (seed %d) failed: %s\nrepeat it with: %s", f.Replication, f.Point, f.Seed, f.Reason, f.Command)
+func (f *Failure) Error() string { return f.describe(fmt.Sprint(" of point ", f.Point)) }
+
+// describe words the failure. where follows the number of the replication.
+func (f *Failure) describe(where string) string {
+	return fmt.Sprintf("replication %d%s (seed %d) failed: %s\nrepeat it with: %s",
+		f.Replication, where, f.Seed, f.Reason, f.Command)
 }
 
 func (s *Sweep) failure(r Row) *Failure {

@@ -74,15 +74,15 @@ func (s *Summary) answers(outputs []string, index int) (facts []report.Fact) {
 			text += ", n = " + summary.Group(uint64(o.N))
 		}
 		t := titles.Find(s.Titles, name)
-		facts = append(facts, report.Fact{Name: t.Title, Value: text + s.estimateSuffix(), Doc: t.Doc})
+		facts = append(facts, report.Fact{Name: t.Title, Value: text, Doc: t.Doc})
 	}
 	return facts
 }
 
-// variesNothing reports whether the sweep only repeats its scenario.
-func (s *Summary) variesNothing() bool { return len(s.Points) == 1 && len(s.Points[0].Params) == 0 }
-
 func (s *Summary) printAnswers(w io.Writer, outputs []string) {
+	if len(s.Points[0].Params) > 0 {
+		fmt.Fprintf(w, "At %s:\n", summary.OneLine(s.pointName(0, s.varied())))
+	}
 	for _, f := range s.answers(outputs, 0) {
 		fmt.Fprintf(w, "%s: %s\n", summary.OneLine(f.Name), summary.OneLine(f.Value))
 	}
@@ -100,8 +100,18 @@ func (s *section) About() string {
 	return strings.TrimSpace(t.Doc + " In files and settings, this output is " + s.Name + ".")
 }
 
-// PointLabel describes a point by its values, as Point.Label does. It is empty if nothing is varied.
+// newPoint returns a point with its number, name and values, and without results.
+func (s *Sweep) newPoint(point int) Point {
+	p := Point{Point: point, Values: s.Template.Point(point)}
+	p.Name, p.FullName = s.Template.PointName(point)
+	return p
+}
+
+// PointLabel describes a point as Point.Label does. It is empty if nothing is varied.
 func (s *Sweep) PointLabel(point int) string {
+	if _, name := s.Template.PointName(point); name != "" {
+		return name
+	}
 	var parts []string
 	for i, v := range s.Template.Point(point) {
 		parts = append(parts, withoutParams(s.Template.Factors[i].Path)+"="+v.Plain())

@@ -30,8 +30,6 @@ type summaryWarnings struct {
 	// ofSweep holds the warnings of all runs, and ofPoint those of the point that is being written.
 	ofSweep, ofPoint modelWarnings
 	rules            rowRules
-	// unrepeatable joins Row.Unrepeatable of all rows.
-	unrepeatable []string
 }
 
 // leftOut counts the values of an output that its statistics lack.
@@ -103,10 +101,6 @@ func (d *summaryWarnings) addRow(r Row) {
 	d.rules.add(r)
 	d.builds = r.addBuilds(d.builds)
 	run := [2]int{r.Point, r.Replication}
-	if len(r.Unrepeatable) > 0 {
-		d.unrepeatable = joinDifferences(d.unrepeatable, r.Unrepeatable)
-		d.ofPoint.add(warningKey{code: warning.Unrepeatable}, warning.Mark(warning.Unrepeatable, "", doNotRepeat), run)
-	}
 	var keys []warningKey
 	for _, line := range r.Warnings {
 		key := keyOf(warning.Read(line))
@@ -142,8 +136,8 @@ func (d *summaryWarnings) addPrecision(t *tally) {
 		d.imprecise++
 		return
 	}
-	for name, m := range t.outputs {
-		if m.constant() {
+	for name := range t.outputs {
+		if t.statsOf(name).constant() {
 			d.constant[name]++
 		}
 	}
@@ -183,12 +177,6 @@ func (w *writer) warnings(ctx context.Context) (list []string) {
 	add := func(code, subject, format string, args ...any) {
 		list = append(list, warning.Markf(code, subject, format, args...))
 	}
-	if len(d.unrepeatable) > 0 {
-		add(warning.Unrepeatable, "", "%s", w.Sweep.unrepeatableWarning(d.unrepeatable))
-	}
-	if w.stale != "" {
-		add(warning.Unrepeatable, ledgerDir, "%s", w.stale)
-	}
 	if s.Partial {
 		add(warning.PartialSweep, "",
 			"these results are partial: the sweep ended early, with %d of %d points complete; "+
@@ -218,15 +206,17 @@ func (w *writer) warnings(ctx context.Context) (list []string) {
 	list = append(list, w.warningsOfRuns()...)
 	if len(d.unreached) > 0 {
 		add(warning.Imprecise, "sweep.split",
-			"at %d of %d points no trial of the splitting reached the last level (at point %d, none reached %g), "+
+			"at %d of %d points no trial of the splitting reached the last level (none reached %g%s), "+
 				"so a probability of 0 only indicates that the event was too rare to find: "+
 				"raise sweep.split.effort, or add levels below that one",
-			len(d.unreached), len(s.Points), d.unreached[0].point, d.unreached[0].level)
+			len(d.unreached), len(s.Points), d.unreached[0].level,
+			withLabel(w.Sweep.PointLabel(d.unreached[0].point)))
 	}
 	if d.imprecise > 0 {
 		add(warning.Imprecise, "sweep.until",
-			"%d of %d points did not reach the requested precision; raise sweep.most (%d) to continue",
-			d.imprecise, len(s.Points), w.Sweep.Most)
+			"%d of %d points did not reach the requested precision, which for a number also takes %d "+
+				"runs that differ from its commonest value; raise sweep.most (%d) to continue",
+			d.imprecise, len(s.Points), fewestDiffering, w.Sweep.Most)
 	}
 	for _, name := range s.Outputs {
 		if n := d.constant[name]; n > 0 && w.Sweep.isTarget(name) {
@@ -255,8 +245,8 @@ func (w *writer) warningsOfRuns() (list []string) {
 			continue
 		}
 		list = append(list, warning.Reword(n.text, func(text string) string {
-			return fmt.Sprintf("%s (in %d of %d runs, first in replication %d of point %d)",
-				text, n.runs, w.summary.Runs, n.first[1], n.first[0])
+			return fmt.Sprintf("%s (in %d of %d runs, first in %s)",
+				text, n.runs, w.summary.Runs, w.Sweep.runName(n.first[0], n.first[1]))
 		}))
 	}
 	for _, code := range w.warned.ofSweep.more {

@@ -24,6 +24,9 @@ const (
 	pointsFile = "points.csv"
 	failedFile = "failed.csv"
 
+	// nameColumn is in the tables of a sweep whose points have names.
+	nameColumn = "point_name"
+
 	maxFailures = 100
 	maxSample   = 100_000
 	maxDetailed = 50
@@ -47,8 +50,6 @@ type writer struct {
 	runCells []any
 	// tables are those that are open.
 	tables []*record.Table
-	// begunEarlier is set if the first run is that of release 1.2 or earlier.
-	begunEarlier bool
 }
 
 // Write writes the scenario as it ran and the results to a directory. Call it after Run of the
@@ -96,7 +97,6 @@ func (d *Drive) write(ctx context.Context, dir string) (_ *Summary, err error) {
 	}
 	w.summary.declared = d.Sweep.titleSet(d.own, w.summary.units)
 	w.summary.Titles = w.summary.declared.Apply(w.summary.Outputs)
-	w.summary.Unrepeatable = w.warned.unrepeatable
 	w.summary.AddWarnings(w.warnings(ctx)...)
 	if w.excerpt != nil {
 		w.excerpt.restore(w.summary)
@@ -143,12 +143,12 @@ func (d *Drive) newWriter() *writer {
 	}
 	for point, count := range d.counts {
 		if count > 0 {
-			w.summary.Points = append(w.summary.Points, Point{Point: point, Values: t.Point(point)})
+			w.summary.Points = append(w.summary.Points, s.newPoint(point))
 		}
 	}
 	w.summary.advised = w.findAnswers()
 	if d.Brief {
-		w.excerpt = newExcerpt(w.summary)
+		w.excerpt = newExcerpt(w.summary, s.Baseline)
 	}
 	return w
 }
@@ -190,9 +190,12 @@ func (o *Output) cells() []any {
 // keyColumns returns the columns of the cells that key returns.
 func (w *writer) keyColumns() []record.Column {
 	key := columnsLike(0, "point")
-	for i, like := range w.key(Point{Values: w.Sweep.Template.Point(0)})[1:] {
-		f := w.summary.Factors[i]
-		key = append(key, columnsLike(like, strings.TrimSuffix(f.Path+"_"+f.Unit, "_"))...)
+	like := w.key(w.Sweep.newPoint(0))[1:]
+	for i, f := range w.summary.Factors {
+		key = append(key, columnsLike(like[i], strings.TrimSuffix(f.Path+"_"+f.Unit, "_"))...)
+	}
+	if w.Sweep.Template.HasNames() {
+		key = append(key, columnsLike("", nameColumn)...)
 	}
 	return key
 }
@@ -244,6 +247,9 @@ func (w *writer) key(p Point) []any {
 			cells[i+1] = v.Number
 		}
 	}
+	if w.Sweep.Template.HasNames() {
+		cells = append(cells, p.Name)
+	}
 	return slices.Clip(cells)
 }
 
@@ -273,14 +279,8 @@ func (w *writer) writePoint(ctx context.Context, index int) error {
 	p.Failed = d.failed
 	p.Warned = d.warned
 	p.Warnings = w.warned.endPoint(s.Template.AcceptWarnings)
-	p.Params = map[string]any{}
+	p.Params = w.summary.paramsOf(p.Values)
 	p.Outputs = map[string]*Output{}
-	for i, f := range w.summary.Factors {
-		p.Params[f.Path] = key[i+1]
-		if f.Unit != "" {
-			p.Params[f.Path] = p.Values[i].Plain()
-		}
-	}
 	finished := !w.unfinished[p.Point]
 	if len(s.Until) > 0 {
 		p.Precise = new(finished && d.precise())
@@ -293,8 +293,8 @@ func (w *writer) writePoint(ctx context.Context, index int) error {
 		w.boundIfUnseen(name, o, d.tally)
 		p.Outputs[name] = o
 		w.warned.addOutput(name, o, slices.Contains(s.wanted, name) || slices.Contains(w.own, name))
-		cells := slices.Concat(key, []any{name, o.N, p.Failed}, w.pointCells(o, d.outputs[name]))
-		if err := w.points.Write(append(cells, o.Missing, o.Infinite, p.Warned, o.boundCell())); err != nil {
+		cells := slices.Concat(key, []any{name, o.N, p.Failed}, o.cells())
+		if err := w.points.Write(append(cells, o.Missing, o.Infinite, p.Warned, boundCell(o.NonzeroShareHigh))); err != nil {
 			return err
 		}
 	}
@@ -335,7 +335,6 @@ func (w *writer) addRows(rows []Row, key []any, d *distributions, last int) (err
 		for _, r := range rows {
 			d.add(r, r.Replication == last)
 			w.warned.addRow(r)
-			w.noteRelease(r)
 			for _, a := range w.analyses {
 				a.addRow(r)
 			}
@@ -388,19 +387,19 @@ func (d *distributions) add(r Row, last bool) {
 	if mark {
 		d.due = d.n + d.n/8 + 1
 	}
-	for name, m := range d.outputs {
+	for name := range d.outputs {
 		if x := number(r.Outputs[name]); !math.IsNaN(x) && len(d.samples[name]) < maxSample {
 			d.samples[name] = append(d.samples[name], x)
 		}
 		if mark {
-			d.convergence[name] = append(d.convergence[name], m.estimate(d.sweep.Confidence))
+			d.convergence[name] = append(d.convergence[name], d.estimate(name))
 		}
 	}
 }
 
 func (d *distributions) output(name string) *Output {
-	m, sample := cmp.Or(d.outputs[name], &outputStats{}), d.samples[name]
-	o := new(m.distribution(sample, d.sweep.Confidence))
+	m, sample := cmp.Or(d.statsOf(name), &outputStats{}), d.samples[name]
+	o := new(m.distribution(sample, d.estimate(name)))
 	o.Missing, o.Infinite = d.n-o.N-m.infinite, m.infinite
 	if d.convergence != nil && len(sample) > 0 {
 		o.Convergence = d.convergence[name]

@@ -82,10 +82,19 @@ func (s Set) of(path string) sim.ResultTitle {
 		if sharesUnit(rest) {
 			title.Unit = cmp.Or(title.Unit, t.Unit)
 		}
+		if title.Better == "" && sharesBetter(rest) {
+			title.Better = t.Better
+		}
 		title.Doc = cmp.Or(title.Doc, t.Doc)
+	}
+	if title.Better == sim.NeitherIsBetter {
+		title.Better = ""
 	}
 	return title
 }
+
+// Better says which values of a result are better, or is empty.
+func (s Set) Better(path string) sim.Better { return s.of(path).Better }
 
 // OfSeries returns the title of one of a program's series, or "" if it has none.
 func (s Set) OfSeries(p *sim.Program, name string) string {
@@ -260,4 +269,11 @@ func memberTitle(title string, keys []string, rest string) string {
 func sharesUnit(member string) bool {
 	last := member[strings.LastIndex(member, ".")+1:]
 	return !slices.Contains([]string{"count", "sum", "variance", "confidence", "warmup_s"}, last)
+}
+
+// sharesBetter reports whether a member is better in the same direction as its group. The size and
+// the spread of a sample are not: a short wait is good, but few waits need not be.
+func sharesBetter(member string) bool {
+	last := member[strings.LastIndex(member, ".")+1:]
+	return !slices.Contains([]string{"count", "variance", "sd", "confidence", "warmup_s"}, last)
 }

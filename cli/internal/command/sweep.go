@@ -16,6 +16,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"golang.org/x/term"
+
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/base/bytesize"
@@ -278,6 +280,9 @@ func (e *Env) sweepOnly(ctx context.Context, s *sweep.Sweep, f *SweepFlags) erro
 		return e.viewReplication(ctx, s, f, point, replication)
 	}
 	row := s.Replicate(ctx, point, replication, f.regions.N)
+	if row.Refused {
+		return usage.Errorf("%s", row.Error)
+	}
 	if row.Error != "" {
 		return cmp.Or(ctx.Err(), errors.New(row.Error))
 	}
@@ -296,7 +301,6 @@ func (e *Env) runSweep(ctx context.Context, s *sweep.Sweep, f *SweepFlags, run f
 	var last sweep.Progress
 	o.Brief = true
 	o.Spares = e.life.spares
-	o.WorkerPerRun = wantsWorkerPerRun()
 	if f.format.Text == "json" {
 		o.JSON = afterProgress{p, e.Stdout}
 	}
@@ -327,7 +331,7 @@ func (e *Env) runSweep(ctx context.Context, s *sweep.Sweep, f *SweepFlags, run f
 	if result != nil && f.format.Text != "json" {
 		shown := *result
 		shown.Warnings = e.unrepeated(result.Warnings)
-		printed := shown.Print(e.Stdout, e.SummaryFormat(f.format.Text))
+		printed := e.PrintSweep(&shown, f.format.Text)
 		files := strings.Join(append(result.Files(), asrun.Scenario), ", ")
 		if printed == nil {
 			took := time.Since(p.made).Round(10 * time.Millisecond)
@@ -358,6 +362,17 @@ func (e *Env) runSweep(ctx context.Context, s *sweep.Sweep, f *SweepFlags, run f
 	return e.CheckStrict(result.Warnings)
 }
 
+// PrintSweep prints the summary of a sweep, for the value of --output.
+func (e *Env) PrintSweep(s *sweep.Summary, output string) error {
+	format := e.SummaryFormat(output)
+	if format == summary.Short {
+		if width, _, err := term.GetSize(int(e.stdoutFile.Fd())); err == nil && width > 0 {
+			return sweep.PrintWithin(e.Stdout, s, format, width)
+		}
+	}
+	return s.Print(e.Stdout, format)
+}
+
 // NameReport ends the summary of a sweep with the path of its report, which is in dir.
 func (e *Env) NameReport(dir string) error {
 	return e.Printf("report     %s\n", summary.OneLine(archive.Join(dir, summary.Page)))
@@ -365,7 +380,7 @@ func (e *Env) NameReport(dir string) error {
 
 // printFetchedSweep prints the summary of a cluster's sweep. dir has its files, unless it is empty.
 func (e *Env) printFetchedSweep(s *sweep.Summary, format, dir string) error {
-	if err := s.Print(e.Stdout, e.SummaryFormat(format)); err != nil || format == "json" || dir == "" {
+	if err := e.PrintSweep(s, format); err != nil || format == "json" || dir == "" {
 		return err
 	}
 	return cmp.Or(e.Printf("\n"), e.NameReport(cmp.Or(s.KeptIn, dir)))
@@ -471,7 +486,11 @@ are estimated from trials of up to three points, of at most 5 s each.`,
 		}
 		rows := planRows(s, p)
 		for i := 0; i < min(p.Points, shown) && len(s.Describe(i)) > 0; i++ {
-			rows = append(rows, []string{fmt.Sprint("point ", i), strings.Join(s.Describe(i), ", ")})
+			values := strings.Join(s.Describe(i), ", ")
+			if name, _ := s.Template.PointName(i); name != "" {
+				values = name + ": " + values
+			}
+			rows = append(rows, []string{fmt.Sprint("point ", i), values})
 		}
 		return e.Table(rows)
 	})

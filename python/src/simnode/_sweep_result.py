@@ -104,11 +104,6 @@ class SweepResult:
         """A row for each point of a fit: round, search, objective. summary["fit"] has the best."""
         return self._optional("fit", "sweep.fit")
 
-    @property
-    def unrepeatable(self) -> list[str]:
-        """What differed when a run was repeated. If anything did, the estimates are unreliable."""
-        return list(self.summary.get("unrepeatable", ()))
-
     def mean(self, output: str) -> NDArray[np.float64]:
         """Return the mean of an output at each point. It is NaN where no run has a value."""
         return np.array([each["mean"] for each in self._estimates(output)], float)
@@ -116,8 +111,8 @@ class SweepResult:
     def interval(self, output: str) -> tuple[NDArray[np.float64], NDArray[np.float64]]:
         """Return the low and the high ends of the confidence intervals of `mean`.
 
-        They are NaN where there are too few runs, and where an answer is 0 in every run. For such
-        an answer, `points` has a bound in the column nonzero_share_high.
+        They are NaN where there are too few runs, and where an answer is the same in every run.
+        For such an answer, `points` has a bound in the column nonzero_share_high.
         """
         ends = np.array([each["interval"] for each in self._estimates(output)], float)
         return ends[:, 0], ends[:, 1]
@@ -180,5 +175,5 @@ def sweep_result(
         warnings=summary["warnings"],
         summary=summary,
         out=out,
-        tables=_tidy.SweepTables(files, scratch, text_columns),
+        tables=_tidy.SweepTables(files, scratch, [*text_columns, "point_name"]),
     )
