@@ -166,11 +166,11 @@ type tail struct {
 	differing int
 }
 
-// interval is Student's interval, widened on the side of the tail. Only the values that differ from
-// the commonest one show how long the tail is, so they give that side its degrees of freedom.
+// interval is Student's interval, widened on the side of the tail. If two values in three are
+// equal, only the others show how long the tail is, so they give that side its degrees of freedom.
 func (t tail) interval(d stats.Difference, confidence float64) (low, high float64) {
 	low, high = skewedInterval(d, t.skewness, confidence)
-	if t.differing == 0 || float64(t.differing) >= d.Freedom {
+	if t.differing == 0 || float64(3*t.differing) > d.Freedom {
 		return low, high
 	}
 	d.Freedom = float64(t.differing)

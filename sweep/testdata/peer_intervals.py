@@ -25,7 +25,7 @@ def interval(values: np.ndarray) -> list[float]:
     if set(values) == {0, 1}:
         return list(stats.binomtest(int(values.sum()), n).proportion_ci(method="wilson"))
     differing = n - max(Counter(values).values())
-    of_tail = differing if differing < 30 else n - 1
+    of_tail = differing if differing < min(30, n / 3) else n - 1
     tail = -1 if stats.skew(values) < 0 else 1
     return [mean + s * reach(values, s, of_tail if s == tail else n - 1) for s in (-1, 1)]
 
