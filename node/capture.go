@@ -135,6 +135,16 @@ func (w *world) trackChanges() {
 	}
 }
 
+// trackFromScratch makes the next capture a full one, and turns on change tracking if it is off.
+func (w *world) trackFromScratch() {
+	if !w.rs[0].track.on {
+		w.trackChanges()
+	}
+	for _, r := range w.rs {
+		r.track.rolling = rolling{}
+	}
+}
+
 // beginCapture starts checkpoint n at time t. All events before t must have run, and no region
 // may be running.
 func (c *scheduler) beginCapture(n uint64, t sim.Time) (*Capture, error) {

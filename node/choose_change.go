@@ -105,12 +105,9 @@ func (c *localRun) image(t sim.Time) (*Image, error) {
 // regions at once.
 func (c *localRun) eachChunk(t sim.Time, take func(region int, chunk ImageChunk)) error {
 	c.mu.Lock() // excludes looks
-	if !c.w.rs[0].track.on {
-		c.w.trackChanges()
-	}
+	c.w.trackFromScratch()
 	for _, r := range c.w.rs {
 		c.takeInbox(r)
-		r.track.rolling = rolling{}
 	}
 	k, err := c.beginCapture(1, t)
 	c.mu.Unlock()

@@ -21,6 +21,9 @@ type Checkpoints struct {
 	Due func() bool
 	// Final makes an interrupted run take a checkpoint when it stops.
 	Final bool
+	// Whole makes each checkpoint a full one, which needs no earlier one. The run then tracks no
+	// changes before its first checkpoint.
+	Whole bool
 	// Closing makes the run take a checkpoint at lbts.ClosingTime, and wait for it before it ends.
 	Closing bool
 	// Number returns the number of the next checkpoint, which must exceed all earlier ones.
@@ -163,13 +166,21 @@ func (c *localRun) startCheckpoint(t sim.Time) {
 	if !c.speed.followsClock() {
 		c.capture.wasOnPace.Store(false)
 	}
-	k, err := c.beginCapture(s.Number(), t)
+	k, err := c.beginCheckpoint(t)
 	if err != nil {
 		c.check(err)
 		return
 	}
 	s.taken = k
 	c.notifyFull() // wake deliver, which takes the sink's snapshot
+}
+
+// beginCheckpoint is beginCapture for the run's next checkpoint.
+func (c *localRun) beginCheckpoint(t sim.Time) (*Capture, error) {
+	if c.saver.Whole {
+		c.w.trackFromScratch()
+	}
+	return c.beginCapture(c.saver.Number(), t)
 }
 
 // startWriter takes the sink's snapshot and starts a goroutine that writes the waiting capture. The
@@ -235,7 +246,7 @@ func (c *localRun) finishCheckpoints() error {
 	for _, r := range c.w.rs {
 		c.takeInbox(r)
 	}
-	k, err := c.beginCapture(s.Number(), c.pacing.cap)
+	k, err := c.beginCheckpoint(c.pacing.cap)
 	c.mu.Unlock()
 	if err != nil {
 		return err

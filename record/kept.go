@@ -46,7 +46,7 @@ func (r *Recorder) keep(s *series, o *sim.Observation) error {
 		s.kept.add(o)
 		return nil
 	}
-	if !s.info.Full {
+	if !s.info.Full && s.fileDir == "" {
 		return nil
 	}
 	if err := r.keepFurther(s, o); err != nil {
@@ -58,7 +58,7 @@ func (r *Recorder) keep(s *series, o *sim.Observation) error {
 
 func (r *Recorder) keepFurther(s *series, o *sim.Observation) error {
 	if s.further == nil {
-		f, err := r.temporaryFile()
+		f, err := r.temporaryFile(s)
 		if err != nil {
 			return err
 		}
@@ -73,8 +73,11 @@ func (r *Recorder) keepFurther(s *series, o *sim.Observation) error {
 
 // temporaryFile returns a file that lasts as long as the recorder, since results are computed after
 // Finish. It has no name where the system allows that, so a killed run leaves nothing behind.
-func (r *Recorder) temporaryFile() (*os.File, error) {
+func (r *Recorder) temporaryFile(s *series) (*os.File, error) {
 	dir := os.TempDir()
+	if s.fileDir != "" {
+		dir = s.fileDir
+	}
 	if r.options.Level > Off {
 		dir = r.options.Dir
 		if err := makeDir(dir); err != nil {

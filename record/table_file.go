@@ -21,6 +21,7 @@ func (r *Recorder) WriteTable(series int, path string, reserved []string) error 
 	if err := o.begin(); err != nil {
 		return err
 	}
+	s.fileDir = o.dir
 	s.table = append(s.table, o)
 	r.outputs = append(r.outputs, o)
 	return nil

@@ -21,8 +21,8 @@ const (
 	// packHeader is followed by the image in JSON. The hash of these bytes identifies stored sweeps,
 	// so they cannot change.
 	packHeader = "simnode fork 1, sha256 "
-	// rawHeader is for runs with large tables. It is followed by a line with a rawIndex, and then by
-	// the data of all chunks, which a Snapshot uses without a copy.
+	// rawHeader is for runs with large tables, and for replications. It is followed by a line with a
+	// rawIndex, and then by the data of all chunks, which a Snapshot uses without a copy.
 	rawHeader = "simnode fork 2, sha256 "
 	// headerSize is the length of either line.
 	headerSize = int64(len(packHeader) + 2*sha256.Size + 1)
@@ -41,14 +41,22 @@ type rawIndex struct {
 	Image saved.Image `json:"image"`
 	// Sizes has the number of bytes of each chunk, region after region.
 	Sizes []int `json:"sizes"`
+	// Replication is nil in the checkpoint of a run.
+	Replication *replicationIndex `json:"replication,omitempty"`
 }
 
 // WriteImage writes the bytes that Pack returns, without holding them, and returns their number.
 // regions takes the place of image.Regions, and is read twice.
 func WriteImage(to io.WriterAt, image *saved.Image, regions []node.RegionChunks) (size int64, err error) {
+	return writeSealed(to, func(body io.Writer) (string, error) { return writeBody(body, *image, regions) })
+}
+
+// writeSealed writes the first line and what fill writes, and returns the number of bytes. fill
+// returns the header of that line.
+func writeSealed(to io.WriterAt, fill func(io.Writer) (string, error)) (size int64, err error) {
 	hash, rest := sha256.New(), io.NewOffsetWriter(to, headerSize)
 	body := bufio.NewWriterSize(io.MultiWriter(rest, hash), bufferSize)
-	header, err := writeBody(body, *image, regions)
+	header, err := fill(body)
 	if err != nil {
 		return 0, err
 	}
@@ -78,7 +86,7 @@ func writeBody(w io.Writer, image saved.Image, regions []node.RegionChunks) (hea
 	if len(scenario.LargeTables(image.Bundle)) == 0 {
 		return packHeader, writeJSON(w, image, regions)
 	}
-	return rawHeader, writeRaw(w, image, regions)
+	return rawHeader, writeRaw(w, image, regions, nil)
 }
 
 // writeJSON writes what json.Marshal makes of the whole image, one chunk at a time.
@@ -109,11 +117,12 @@ func writeJSON(w io.Writer, image saved.Image, regions []node.RegionChunks) erro
 	return err
 }
 
-func writeRaw(w io.Writer, image saved.Image, regions []node.RegionChunks) error {
+func writeRaw(w io.Writer, image saved.Image, regions []node.RegionChunks, r *replicationIndex) error {
 	index, err := indexOf(image, regions, nil)
 	if err != nil {
 		return err
 	}
+	index.Replication = r
 	if err := json.NewEncoder(w).Encode(index); err != nil {
 		return err
 	}

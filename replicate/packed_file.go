@@ -29,6 +29,8 @@ type packedFile struct {
 	extents [][]extent
 	// isBase64 is set for the encoding of packHeader.
 	isBase64 bool
+	// replication is rawIndex.Replication.
+	replication *replicationIndex
 }
 
 // extent is the place of a chunk's data in a file.
@@ -77,6 +79,7 @@ func (f *packedFile) scanRaw(body *bufio.Reader) error {
 		return err
 	}
 	f.image = index.Image
+	f.replication = index.Replication
 	var found []extent
 	at := headerSize + int64(len(line))
 	for _, size := range index.Sizes {

@@ -3,7 +3,8 @@
 //
 // It runs one replication of a scenario in memory: from its start, as a fork of a
 // checkpoint, or as an estimate of a rare event's probability. It also compares runs that should be
-// equal. It writes no files but the tables that are asked for, and draws no pictures.
+// equal. It writes no files but the tables and checkpoints that are asked for, and draws no
+// pictures.
 package replicate
 
 import (
@@ -42,6 +43,8 @@ type Options struct {
 	// Spare, unless nil, hands memory from one replication to the next. It is for simnode's own
 	// workers, and no promise.
 	Spare *spare.Memory
+	// Checkpoints may be nil. Split ignores it.
+	Checkpoints *Checkpoints
 }
 
 // Result is the outcome of a replication.
@@ -118,7 +121,7 @@ func (o *Options) run(ctx context.Context, setup Setup, readsPast bool) (Result,
 	if p.IsSequential() {
 		regions = 1
 	}
-	out, err := simulation.Complete(ctx, node.Options{Regions: regions, Spare: o.Spare})
+	out, err := o.Checkpoints.complete(ctx, simulation, early, node.Options{Regions: regions, Spare: o.Spare})
 	if err != nil {
 		return Result{}, err
 	}

@@ -22,10 +22,12 @@ type batch struct {
 	// Like is what the rows of the runs have in common.
 	Like         Row
 	Replications []int
+	// Continues is the file of the checkpoint from which a single run continues, or "".
+	Continues string `json:",omitempty"`
 }
 
 // batchOf returns a batch with a single run.
-func batchOf(task Row) batch { return batch{task, []int{task.Replication}} }
+func batchOf(task Row) batch { return batch{Like: task, Replications: []int{task.Replication}} }
 
 // first returns the row that the first run fills in.
 func (b batch) first() Row {

@@ -35,6 +35,8 @@ type Pool struct {
 	repetitions *repetitions
 	// tables is empty unless the runs write tables.
 	tables dataset.Store
+	// checkpoints is nil unless the runs take checkpoints.
+	checkpoints *ledgerCheckpoints
 	// spares may be nil.
 	spares *Spares
 	// workerPerRun is Options.WorkerPerRun.
@@ -105,7 +107,7 @@ func (p *Pool) run(ctx context.Context, like Row, replications []int, done func(
 				if len(taken) == 0 {
 					return nil
 				}
-				if err := p.runBatch(ctx, &w, batch{like, taken}, done); err != nil {
+				if err := p.runBatch(ctx, &w, batch{Like: like, Replications: taken}, done); err != nil {
 					return err
 				}
 			}
@@ -149,10 +151,15 @@ func (p *Pool) replicate(ctx context.Context, w **process, b batch) (r reply, er
 		if r, dead, err = p.attempt(ctx, w, b, alone); err != nil && dead == nil {
 			return r, err
 		}
+		if unread, ok := errors.AsType[*fetchError](err); ok {
+			return r, unread.error
+		}
 		if err != nil {
 			switch r.Row = task.failedWith("its process crashed: " + dead.reason); {
 			case ctx.Err() != nil:
 				return r, ctx.Err()
+			case errors.Is(err, errBeginAgain):
+				continue
 			case errors.Is(err, errTimeout):
 				r = reply{Row: task.timedOut(p.sweep.Timeout).heldUpBy(dead.stuck), Wall: p.sweep.Timeout}
 			case dead.starved.Load() && !alone:
@@ -172,6 +179,7 @@ func (p *Pool) replicate(ctx context.Context, w **process, b batch) (r reply, er
 			return r, fmt.Errorf("cannot keep the tables of replication %d of point %d: %s; "+
 				"the same command continues once that is fixed", task.Replication, task.Point, r.Unwritten)
 		}
+		p.checkpoints.forget(runOf(task))
 		if retries--; r.Row.Error == "" || retries < 0 {
 			return r, nil
 		}
@@ -211,7 +219,7 @@ func (p *Pool) attempt(ctx context.Context, w **process, b batch, alone bool) (r
 		}
 	}
 	stop, ended := p.watch.start(task, time.Now()), p.guard.running(*w, task)
-	r, err = (*w).runFirst(ctx, b, p.sweep.Timeout)
+	r, err = p.runOrContinue(ctx, *w, b)
 	stop(r)
 	if err == nil {
 		r.past = (*w).noteRun(task)
@@ -243,6 +251,14 @@ func (p *Pool) workerEnv(alone bool) []string {
 	return append(os.Environ(), workerVariable+"=1", threads, limits.SharedBy(sharers))
 }
 
+func (p *Pool) newInit() *workerInit {
+	g := &workerInit{Spec: p.sweep.Spec, Regions: p.regions}
+	if p.checkpoints != nil {
+		g.Checkpoints = &p.checkpoints.orders
+	}
+	return g
+}
+
 func (p *Pool) start(alone bool) (*process, error) {
 	env := p.workerEnv(alone)
 	if alone && p.spares != nil {
@@ -257,7 +273,7 @@ func (p *Pool) start(alone bool) (*process, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot start a worker process: %w", err)
 	}
-	w := &process{cmd: cmd, init: &workerInit{Spec: p.sweep.Spec, Regions: p.regions}, oomKills: limits.Kills(), alone: alone}
+	w := &process{cmd: cmd, init: p.newInit(), oomKills: limits.Kills(), alone: alone}
 	if w.tables, err = newTableWriter(p.tables); err != nil {
 		return nil, fmt.Errorf("cannot keep the tables of runs: %w", err)
 	}

@@ -23,7 +23,7 @@ type process struct {
 	cmd *exec.Cmd
 	// init is the first message to send. It is nil once the process has answered it.
 	init *workerInit
-	in   io.Writer
+	in   io.WriteCloser
 	out  *bufio.Reader
 	// outPipe is what out reads.
 	outPipe *os.File
@@ -47,6 +47,10 @@ type process struct {
 	// unanswered is the number of runs that the worker has been sent, and will still reply to.
 	unanswered int
 	recent     pointTime
+
+	// storing is the context for storing its checkpoints, which outlasts a stop until giveUp is called.
+	storing context.Context
+	giveUp  context.CancelFunc
 
 	ending sync.Once
 	ended  atomic.Bool
@@ -72,6 +76,7 @@ func (w *process) start() (err error) {
 	if err != nil {
 		return errors.Join(err, out.Close())
 	}
+	w.storing, w.giveUp = context.WithCancel(context.Background())
 	w.outPipe, w.out = out, bufio.NewReaderSize(out, pipeSize)
 	return nil
 }
@@ -80,10 +85,12 @@ func (w *process) start() (err error) {
 // already working on it. After an error the process cannot be used again. The timeout excludes the
 // start of the process. When it expires the process is killed, since a model's code cannot be
 // interrupted.
-func (w *process) runFirst(ctx context.Context, b batch, timeout time.Duration) (r reply, err error) {
+func (w *process) runFirst(
+	ctx context.Context, b batch, timeout time.Duration, run *runInProgress,
+) (r reply, err error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	defer context.AfterFunc(ctx, func() { _ = w.cmd.Process.Kill() })()
+	defer context.AfterFunc(ctx, func() { w.interrupt(ctx, run) })()
 	if w.init != nil {
 		began := time.Now()
 		err = w.init.writeTo(w.in)
@@ -120,6 +127,7 @@ func (w *process) runFirst(ctx context.Context, b batch, timeout time.Duration) 
 			return r, errors.New("the worker has run out of memory")
 		}
 		w.takeNote(line, b.first())
+		run.takeNote(w.storing, line)
 	}
 	return r, cmp.Or(context.Cause(ctx), err)
 }
@@ -127,7 +135,7 @@ func (w *process) runFirst(ctx context.Context, b batch, timeout time.Duration) 
 // end kills the process and waits for it. It may be called more than once.
 func (w *process) end() {
 	w.ending.Do(func() {
-		_ = w.cmd.Process.Kill()
+		w.kill()
 		_ = w.cmd.Wait()
 		_ = w.outPipe.Close()
 		w.tables.close()

@@ -62,6 +62,7 @@ func (s *Sweep) chooseRows(ctx context.Context, store *outputStore, o Options) (
 	}
 	c := &counted{Turn: choice.Turn, authors: choice.Turn.Program, choice: choice}
 	if store != nil {
+		c.adoptCheckpoints(store)
 		store.keepOnly(c)
 	}
 	return c, nil

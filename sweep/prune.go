@@ -58,6 +58,7 @@ func Prune(ctx context.Context, out string, named []string, onlyShow bool) (none
 			return none, err
 		}
 	}
+	held.Work = append(held.Work, store.checkpointWork()...)
 	p, err := turns.Prune(held, inUse, named)
 	if err != nil {
 		return none, usage.Wrap(err)

@@ -209,6 +209,11 @@ type replicator struct {
 	variant *scenario.Variant
 	tables  tableWriter
 	spare   spare.Memory
+	// saver is nil unless the runs take checkpoints, and checkpoints are those of the current run.
+	saver       *runSaver
+	checkpoints *replicate.Checkpoints
+	// cannotContinue is set if the latest run could not use its checkpoint.
+	cannotContinue bool
 	// memory is the peak memory of a worker process, as of memoryRead.
 	memory     int64
 	memoryRead time.Time
@@ -231,6 +236,7 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 	o := r.runOptions(row.Point, row.Replication)
 	o.Regions = r.regions
 	o.Spare = &r.spare
+	o.Checkpoints = r.checkpoints
 	o.Tables = r.tables.request(r.KeepTables)
 	var described *sim.ResultsInfo
 	var aboutInput []string
@@ -247,6 +253,7 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 		}
 		return p, err
 	}, o)
+	r.cannotContinue = errors.Is(err, replicate.ErrCannotContinue)
 	if err == nil {
 		err = r.setFlows(&row, program, result)
 	}

@@ -69,6 +69,8 @@ type Options struct {
 
 	// counted says whose rows count. Run and Merge set it once, for all their executions.
 	counted *counted
+	// schedule is nil except in tests.
+	schedule *checkpointSchedule
 }
 
 // shownOut returns Out without the parameters of a URL.
@@ -298,6 +300,8 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 		return nil, err
 	}
 	e.pool.guard.keep(suspects)
+	checkpoints := e.openCheckpoints()
+	e.pool.checkpoints = checkpoints
 	d := &Drive{Sweep: e.Sweep, Ledger: e.ledger, Part: e.Part, Parallel: e.Workers, Brief: e.Brief}
 	d.Review = e.ledger.review
 	e.keepTables(d, merging)
@@ -334,6 +338,7 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 		if err := e.old.keep(ctx); err != nil {
 			return err
 		}
+		done = checkpoints.removingAfter(ctx, done)
 		return e.pool.run(ctx, Row{Point: point, Key: e.pointKey(point)}, replications, done)
 	}
 	earlier, err := e.joinFamily(ctx)
@@ -368,6 +373,7 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 	unsent, unflushed := endMirror(), e.ledger.flush()
 	if e.unsent = unsent != nil; !e.unsent && unflushed == nil {
 		e.pool.guard.settle(e.ledger)
+		checkpoints.settle(ctx, e.Part, err == nil)
 	}
 	if err = cmp.Or(unsent, err, unflushed); err != nil {
 		return d, err

@@ -72,7 +72,8 @@ func (p *Pool) takeSpare(env []string) *process {
 			w.end() // Its memory is better left to the workers that will start.
 			continue
 		}
-		w.init = &workerInit{Spec: p.sweep.Spec, Regions: p.regions, Dir: dir}
+		w.init = p.newInit()
+		w.init.Dir = dir
 		w.oomKills = limits.Kills()
 		w.recent = pointTime{}
 		w.notify = p.guard.notify

@@ -44,6 +44,7 @@ import (
 //	HASH.kept                      the results from before a correction have been kept; see keeper
 //	FAMILY-ID.family               empty; sweeps of one family differ only in their points
 //	ID-IofN[-BUILD].memory         the runs that were filling the memory of that part; see suspects
+//	ID-POINT-REPLICATION-….checkpoint  a run in progress; see runCheckpoint
 //	tables/HASH.table              a table of a run, which rows name; see dataset.Store
 //	alive/RULE-IofN.beat           heartbeat of whoever runs or merges that share; see crew
 //	alive/RULE-IofN-MACHINE.watch  heartbeat of that part while it waits for the others
@@ -270,7 +271,8 @@ func (p *outputStore) finish(ctx context.Context, s *Sweep, part Part) error {
 // clear removes the ledgers of all sweeps.
 func (p *outputStore) clear(ctx context.Context) error {
 	suffixes := []string{".rows", ".sweep", ".part", doneSuffix, resultsSuffix, familySuffix, originSuffix,
-		turns.Suffix, keptSuffix, checkSuffix, suspectsSuffix, beatSuffix, watchSuffix, dataset.Suffix}
+		turns.Suffix, keptSuffix, checkSuffix, suspectsSuffix, beatSuffix, watchSuffix, dataset.Suffix,
+		checkpointSuffix, unfinishedSuffix}
 	for name := range p.sizes {
 		if name == usedFile || strings.HasPrefix(name, parcelDir+"/") || slices.Contains(suffixes, filepath.Ext(name)) {
 			if err := p.Delete(ctx, ledgerDir+"/"+name); err != nil {

@@ -37,6 +37,8 @@ type workerInit struct {
 	Spec    Spec
 	Regions int
 	Tables  tableWriter
+	// Checkpoints is nil if the runs take none.
+	Checkpoints *checkpointOrders `json:",omitempty"`
 	// Dir is the working directory, for a worker that has served another sweep.
 	Dir string `json:",omitempty"`
 }
@@ -91,6 +93,8 @@ type reply struct {
 	Memory int64
 	// Replayed is set if the worker has repeated the original run of a fork, which it does once.
 	Replayed bool `json:",omitempty"`
+	// CannotContinue is set if the error of Row is about the checkpoint in batch.Continues.
+	CannotContinue bool `json:",omitempty"`
 	// Unwritten says why the run's tables could not be written. Row is then of no use.
 	Unwritten string `json:",omitempty"`
 
@@ -169,12 +173,16 @@ func serveSweep(input *bufio.Reader, out io.Writer, models []sim.Model) error {
 	ctx, endWatch := replies.watchModel()
 	defer endWatch()
 	defer replies.watchMemory()()
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	if g.Checkpoints != nil {
+		r.saver = &runSaver{checkpointOrders: *g.Checkpoints, input: input, replies: replies, stop: stop}
+	}
 	if s.fork != nil {
-		ctx, stop := context.WithCancel(ctx)
-		defer stop()
 		limits.CollectEarly(ctx)
 	}
 	for {
+		r.saver.releaseInput()
 		line, err := input.ReadBytes('\n')
 		if err != nil || len(line) == 1 {
 			return err
@@ -192,7 +200,11 @@ func serveSweep(input *bufio.Reader, out io.Writer, models []sim.Model) error {
 // answerBatch replies to the runs of a batch, up to the first that fails.
 func (r *replicator) answerBatch(ctx context.Context, b batch, replies *workerOutput) error {
 	for ; len(b.Replications) > 0; b.Replications = b.Replications[1:] {
+		r.checkpoints = r.saver.begin(b.first(), b.Continues)
 		a := r.answer(ctx, b.first())
+		if a.Row.Error != "" && ctx.Err() != nil { // It has not failed, but has been stopped.
+			return ctx.Err()
+		}
 		if err := replies.send(&a); err != nil || a.Row.Error != "" {
 			return err
 		}
@@ -212,6 +224,7 @@ func (r *replicator) answer(ctx context.Context, task Row) reply {
 		r.memory, r.memoryRead = summary.PeakRSS(), time.Now()
 	}
 	a.Memory = r.memory
+	a.CannotContinue = r.cannotContinue
 	a.Replayed = r.fork != nil && r.fork.HasReplayed()
 	if r.tables.err != nil {
 		a.Unwritten = r.tables.err.Error()

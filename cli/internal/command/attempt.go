@@ -54,7 +54,7 @@ func (l *lifecycle) beginPart(ctx context.Context, f *SweepFlags, notify func(st
 		Where: f.options.Out, Name: name, Resume: f.options.Resume, ResumeBuild: f.options.ResumeBuild,
 		Turns: attempts.LedgerDir, Progress: attempts.SweepProgress,
 	}
-	err := l.beginAttempt(ctx, o, "no further run was stored", "use fewer --workers or shorter runs", notify)
+	err := l.beginAttempt(ctx, o, "no further run or checkpoint was stored", "use fewer --workers", notify)
 	return attempts.NewContext(ctx, l.attempt), err
 }
 

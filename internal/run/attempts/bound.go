@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"maps"
 	"path"
 	"slices"
@@ -141,18 +142,29 @@ func LastCheckpoint(ctx context.Context, a *archive.Archive) (newest checkpoint.
 // LedgerDir is the directory in the output of a sweep that has its runs and its turns.
 const LedgerDir = "ledger"
 
-// SweepProgress describes the progress in the output of a sweep. It changes with each run that any
-// part stores, and with each part that finishes.
+// CheckpointSuffix ends the name of a run's checkpoint in LedgerDir. A later checkpoint has another
+// name.
+const CheckpointSuffix = ".checkpoint"
+
+// SweepProgress describes the progress in the output of a sweep. It changes with each run and each
+// checkpoint that any part stores, and with each part that finishes.
 func SweepProgress(ctx context.Context, a *archive.Archive) (string, error) {
 	sizes, err := a.List(ctx, LedgerDir)
 	var rows, done int64
+	var checkpoints uint32
 	for name, size := range sizes {
 		switch path.Ext(name) {
 		case ".rows":
 			rows += size
 		case ".done":
 			done++
+		case CheckpointSuffix:
+			checkpoints += crc32.ChecksumIEEE([]byte(name))
 		}
 	}
-	return fmt.Sprintf("%d bytes of runs, %d parts done", rows, done), err
+	progress := fmt.Sprintf("%d bytes of runs, %d parts done", rows, done)
+	if checkpoints != 0 {
+		progress += fmt.Sprintf(", checkpoints %08x", checkpoints)
+	}
+	return progress, err
 }

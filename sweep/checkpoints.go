@@ -1,0 +1,315 @@
+package sweep
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+
+	"github.com/simnode/simnode/internal/base/diagnosis"
+	"github.com/simnode/simnode/internal/base/secret"
+	"github.com/simnode/simnode/internal/compat/ruleset"
+	"github.com/simnode/simnode/internal/recovery/arithmetic"
+	"github.com/simnode/simnode/stored"
+)
+
+// ledgerCheckpoints holds the checkpoints of the runs of an execution. A checkpoint only saves
+// time: a run whose checkpoint is lost, or cannot be used, begins again and has the same row.
+// Its methods are safe for concurrent use.
+type ledgerCheckpoints struct {
+	sweep  *Sweep
+	store  *outputStore
+	ledger *fileLedger
+	// isMirrored is set if the ledger's directory is only a copy of an object store.
+	isMirrored bool
+	build      string
+	orders     checkpointOrders
+	notify     func(string)
+	// sayContinuing and sayUnsaved tell the user once.
+	sayContinuing, sayUnsaved sync.Once
+
+	mu sync.Mutex
+	// usable holds the checkpoints from which the runs of a point may continue.
+	usable map[int][]runCheckpoint
+	// files holds the names that are to go once the row of a run is stored.
+	files map[runID][]string
+	// spent holds the names whose rows may not have reached the object store, with the rows that
+	// the store must have first.
+	spent map[string]span
+}
+
+// openCheckpoints finds the checkpoints that count, and has the pool take new ones. It returns nil
+// for a splitting, whose replications consist of many runs.
+func (e *execution) openCheckpoints() *ledgerCheckpoints {
+	if e.Split != nil {
+		return nil
+	}
+	l := &ledgerCheckpoints{
+		sweep: e.Sweep, store: e.store, ledger: e.ledger, isMirrored: e.dir != e.Out, build: e.build,
+		orders: checkpointOrders{usualSchedule(), e.ledger.dir, e.id}, notify: e.Notify,
+		usable: map[int][]runCheckpoint{}, files: map[runID][]string{}, spent: map[string]span{},
+	}
+	if e.schedule != nil {
+		l.orders.checkpointSchedule = *e.schedule
+	}
+	for _, c := range e.store.checkpoints() {
+		isOfOtherProgram := c.isFinished() && e.counted != nil && !e.counted.Counts(c.work())
+		if c.sweep != e.id || isOfOtherProgram {
+			continue
+		}
+		l.files[c.run] = append(l.files[c.run], c.name)
+		if c.isFinished() {
+			l.usable[c.run.Point] = append(l.usable[c.run.Point], c)
+		}
+	}
+	return l
+}
+
+// hasPoint reports whether a run of a point may continue. l may be nil.
+func (l *ledgerCheckpoints) hasPoint(point int) bool {
+	if l == nil {
+		return false
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return len(l.usable[point]) > 0
+}
+
+// newest returns the checkpoint from which a run continues, or nil.
+func (l *ledgerCheckpoints) newest(task Row) *runCheckpoint {
+	l.mu.Lock()
+	all := slices.Clone(l.usable[task.Point])
+	l.mu.Unlock()
+	slices.SortStableFunc(all, func(a, b runCheckpoint) int { return cmp.Compare(b.at, a.at) })
+	for _, c := range all {
+		if c.run == runOf(task) && c.key == l.sweep.checkpointKey(task) && l.mayContinue(c, task) {
+			return &c
+		}
+	}
+	return nil
+}
+
+// mayContinue judges the checkpoint of another build like a row of that build.
+func (l *ledgerCheckpoints) mayContinue(c runCheckpoint, task Row) bool {
+	if slices.Equal(c.authors, []string{l.build}) {
+		return true
+	}
+	// The repetition that checks another build must be this build's own work.
+	if task.Build == "" || len(l.withThisBuild(c.authors)) > mostAuthors {
+		return false
+	}
+	task.Build = c.authors[0]
+	task.Corrections = c.corrections
+	task.Rules = c.rules
+	task.Arithmetic = arithmetic.Of(l.sweep.Template.Model)
+	return !l.ledger.review.IsOutdated(task)
+}
+
+func (l *ledgerCheckpoints) withThisBuild(authors []string) []string {
+	if slices.Contains(authors, l.build) {
+		return authors
+	}
+	return append(slices.Clone(authors), l.build)
+}
+
+// fetch returns a local file with a checkpoint, which lasts until release is called.
+func (l *ledgerCheckpoints) fetch(ctx context.Context, c runCheckpoint) (path string, release func(), _ error) {
+	l.sayContinuing.Do(func() { l.notify("continuing the runs that were in progress from their checkpoints") })
+	path = filepath.Join(l.orders.Dir, c.name)
+	if !l.isMirrored {
+		return path, func() {}, nil
+	}
+	release = func() { _ = os.Remove(path) }
+	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, secret.Private)
+	if err != nil {
+		return "", nil, err
+	}
+	// The worker reports a checkpoint that another process has removed, as it does a damaged one.
+	if err := errors.Join(l.store.Get(ctx, ledgerDir+"/"+c.name, f), f.Close()); err != nil && l.isListed(ctx, c) {
+		release()
+		return "", nil, err
+	}
+	return path, release, nil
+}
+
+// isListed reports whether the store may still have a checkpoint.
+func (l *ledgerCheckpoints) isListed(ctx context.Context, c runCheckpoint) bool {
+	sizes, err := l.store.List(ctx, ledgerDir)
+	_, isListed := sizes[c.name]
+	return isListed || err != nil
+}
+
+// take moves the file of a worker's note into the store, and removes the run's earlier checkpoints.
+// from is the checkpoint from which the worker has continued, or nil.
+func (l *ledgerCheckpoints) take(ctx context.Context, task Row, from *runCheckpoint, note checkpointNote) {
+	s := l.sweep
+	c := runCheckpoint{
+		sweep: s.id, run: runOf(task), key: s.checkpointKey(task), at: note.At, wall: note.Wall,
+		corrections: len(s.Template.Model.Corrections), rules: max(s.rules(), ruleset.Spared),
+		authors: []string{l.build},
+	}
+	if from != nil {
+		c.wall += from.wall
+		c.corrections = min(c.corrections, from.corrections)
+		c.authors = l.withThisBuild(from.authors)
+	}
+	c.name = c.fileName()
+	// The file is gone if another process has finished the run.
+	if err := l.put(ctx, note.Checkpoint, c.name); err != nil {
+		if !errors.Is(err, fs.ErrNotExist) {
+			l.warnOfUnsaved(err.Error())
+		}
+		return
+	}
+	isReplaced := func(old runCheckpoint) bool { return old.run == c.run && old.at <= c.at && old.key == c.key }
+	var replaced []string
+	l.mu.Lock()
+	for _, old := range l.usable[task.Point] {
+		if isReplaced(old) && old.name != c.name {
+			replaced = append(replaced, old.name)
+		}
+	}
+	l.usable[task.Point] = append(slices.DeleteFunc(l.usable[task.Point], isReplaced), c)
+	kept := slices.DeleteFunc(l.files[c.run], func(name string) bool { return slices.Contains(replaced, name) })
+	l.files[c.run] = append(kept, c.name)
+	l.mu.Unlock()
+	l.remove(ctx, replaced)
+	l.removeSpent(ctx)
+}
+
+// put stores a local file under a name. In any case, the local file is gone afterwards.
+func (l *ledgerCheckpoints) put(ctx context.Context, path, name string) error {
+	defer os.Remove(path)
+	if l.isMirrored {
+		return l.store.putFile(ctx, ledgerDir+"/"+name, path)
+	}
+	if err := os.Rename(path, filepath.Join(l.orders.Dir, name)); err != nil {
+		return err
+	}
+	return stored.SyncDir(l.orders.Dir)
+}
+
+func (l *ledgerCheckpoints) warnOfUnsaved(reason string) {
+	l.sayUnsaved.Do(func() {
+		l.notify(diagnosis.WarningMark + fmt.Sprintf("cannot store the checkpoint of a run: %s; "+
+			"after a stop, that run continues from an earlier checkpoint, or begins again", reason))
+	})
+}
+
+// reject removes a checkpoint that a worker could not use.
+func (l *ledgerCheckpoints) reject(ctx context.Context, c runCheckpoint, reason string) {
+	l.notify(fmt.Sprintf("replication %d of point %d begins again: %s", c.run.Replication, c.run.Point, reason))
+	l.forget(c.run)
+	l.remove(ctx, []string{c.name})
+}
+
+// forget makes a run that has ended begin again if it is retried or repeated. l may be nil.
+func (l *ledgerCheckpoints) forget(run runID) {
+	if l == nil {
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if list := l.usable[run.Point]; len(list) > 0 {
+		l.usable[run.Point] = slices.DeleteFunc(list, func(c runCheckpoint) bool { return c.run == run })
+	}
+}
+
+// removingAfter returns a function that passes a row to store, and then sees to it that the
+// checkpoints of its run go. l may be nil.
+func (l *ledgerCheckpoints) removingAfter(ctx context.Context, store func(Row) error) func(Row) error {
+	if l == nil {
+		return store
+	}
+	return func(r Row) error {
+		err := store(r)
+		l.mu.Lock()
+		names := l.files[runOf(r)]
+		delete(l.files, runOf(r))
+		l.mu.Unlock()
+		if len(names) > 0 {
+			l.spend(ctx, names)
+		}
+		return err
+	}
+}
+
+// spend removes checkpoints as soon as the rows so far are in the store.
+func (l *ledgerCheckpoints) spend(ctx context.Context, names []string) {
+	end, err := l.ledger.syncNow()
+	if err != nil {
+		return
+	}
+	if !l.isMirrored {
+		l.remove(context.WithoutCancel(ctx), names)
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, name := range names {
+		l.spent[name] = end
+	}
+}
+
+// removeSpent removes the checkpoints whose rows have reached the object store.
+func (l *ledgerCheckpoints) removeSpent(ctx context.Context) {
+	l.mu.Lock()
+	spent := maps.Clone(l.spent)
+	l.mu.Unlock()
+	if len(spent) == 0 {
+		return
+	}
+	sizes, _ := l.store.List(ctx, ledgerDir) // After an error, they stay until the next call.
+	for name, rows := range spent {
+		if sizes[rows.name] < rows.to {
+			continue
+		}
+		l.remove(ctx, []string{name})
+		l.mu.Lock()
+		delete(l.spent, name)
+		l.mu.Unlock()
+	}
+}
+
+// settle is called when the runs have ended, and their rows are stored. A share that is finished
+// also loses the checkpoints that a crash has left, and those of repetitions. l may be nil.
+func (l *ledgerCheckpoints) settle(ctx context.Context, share Part, isFinished bool) {
+	if l == nil {
+		return
+	}
+	ctx, cancel := finalContext(ctx)
+	defer cancel()
+	l.mu.Lock()
+	names := slices.Collect(maps.Keys(l.spent))
+	for run, files := range l.files {
+		if isFinished && l.sweep.owns(share, run.Point, run.Replication) {
+			names = append(names, files...)
+		}
+	}
+	l.mu.Unlock()
+	l.remove(ctx, names)
+}
+
+// remove ignores errors, since whoever next finishes the sweep tries again.
+func (l *ledgerCheckpoints) remove(ctx context.Context, names []string) {
+	for _, name := range names {
+		_ = l.store.Delete(ctx, ledgerDir+"/"+name)
+	}
+}
+
+// syncNow makes all rows so far durable, and returns the file that has the last of them.
+func (l *fileLedger) syncNow() (span, error) {
+	l.sync()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.err != nil {
+		return span{}, l.err
+	}
+	return span{name: l.written[len(l.written)-1], to: l.size}, nil
+}
