@@ -17,6 +17,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 )
@@ -109,11 +110,14 @@ func TestEmulatedStores(t *testing.T) {
 	s3 := "s3://runs/a b" + startMinIO(t)
 	t.Run("s3/checksums", func(t *testing.T) { testObjects(t, s3+"&request_checksum_calculation=when_supported") })
 	roots := map[string]string{"s3": s3, "google": "gs://runs/a b", "azure": "azblob://runs/a b" + startAzurite(t)}
+	undisturbed := t.TempDir()
+	start(t, sweepOfALongRun(undisturbed)...).finish(t)
 	for name, root := range roots {
 		t.Run(name+"/objects", func(t *testing.T) { testObjects(t, root) })
 		t.Run(name+"/resume", func(t *testing.T) { testKillAndResume(t, root) })
 		t.Run(name+"/ranks", func(t *testing.T) { testRanks(t, root) })
 		t.Run(name+"/sweep", func(t *testing.T) { testSweepInParts(t, root) })
+		t.Run(name+"/long runs", func(t *testing.T) { testStoppedRunOfASweep(t, root, undisturbed) })
 	}
 	t.Run("signatures", func(t *testing.T) { // the emulators do check them
 		t.Setenv("AWS_SECRET_ACCESS_KEY", "wrong")
@@ -277,5 +281,53 @@ func testSweepInParts(t *testing.T, root string) {
 	got, err := Download(t.Context(), Join(where, "points.csv"), 1<<20)
 	if must(t, err); !bytes.Equal(got, want) {
 		t.Errorf("the results are\n%s\nwant\n%s", got, want)
+	}
+}
+
+// sweepOfALongRun returns a command whose one run computes for about ten seconds.
+func sweepOfALongRun(out string) []string {
+	return []string{"sweep", "vicsek", "--set", "params.birds=20000", "--set", "params.side=4km", "--end", "1200s",
+		"--replications", "1", "--no-progress", "--out", out}
+}
+
+func testStoppedRunOfASweep(t *testing.T, root, undisturbed string) {
+	where := Join(root, "long")
+	a, err := OpenResults(t.Context(), where)
+	must(t, err)
+	defer a.Close()
+	hasCheckpoint := func() bool {
+		sizes, err := a.List(t.Context(), "ledger")
+		must(t, err)
+		for name := range sizes {
+			if strings.HasSuffix(name, ".checkpoint") {
+				return true
+			}
+		}
+		return false
+	}
+	// Nothing shows when the run is old enough for a checkpoint, so each start gets more time.
+	for limit := 2 * time.Second; !hasCheckpoint(); limit += time.Second {
+		p := start(t, sweepOfALongRun(where)...)
+		signal := time.AfterFunc(limit, func() { _ = p.Process.Signal(syscall.SIGTERM) })
+		err := p.Wait()
+		if signal.Stop() || err == nil {
+			t.Fatalf("the sweep has ended before any stop has left a checkpoint: %v\n%s", err, p.stderr())
+		}
+	}
+	p := start(t, sweepOfALongRun(where)...)
+	p.finish(t)
+	if said := p.stderr(); !strings.Contains(said, "from their checkpoints") || strings.Contains(said, "begins again") {
+		t.Errorf("the run has not continued:\n%s", said)
+	}
+	for _, name := range []string{"points.csv", "tidy.csv", "runs.parquet"} {
+		want, err := os.ReadFile(filepath.Join(undisturbed, name))
+		must(t, err)
+		got, err := Download(t.Context(), Join(where, name), 1<<20)
+		if must(t, err); !bytes.Equal(got, want) {
+			t.Errorf("%s differs from that of the undisturbed sweep", name)
+		}
+	}
+	if hasCheckpoint() {
+		t.Error("a checkpoint is left")
 	}
 }

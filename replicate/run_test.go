@@ -105,6 +105,9 @@ func setUpClocks(b *sim.Builder, p *clockParams) error {
 		if p.Quirk == "results" {
 			panic("broken")
 		}
+		if p.Quirk == "unread" {
+			return map[string]any{"world": world}, nil
+		}
 		logged, by := 0.0, draws.Of(f).ByLabel
 		for _, r := range log.Rows(f) {
 			logged += r.Row.Step

@@ -14,7 +14,6 @@ import (
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/secret"
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/recovery/arithmetic"
 	"github.com/simnode/simnode/stored"
 )
@@ -81,14 +80,18 @@ func (l *ledgerCheckpoints) hasPoint(point int) bool {
 	return len(l.usable[point]) > 0
 }
 
-// newest returns the checkpoint from which a run continues, or nil.
-func (l *ledgerCheckpoints) newest(task Row) *runCheckpoint {
+// newest returns the checkpoint from which a run continues, or nil. With onlyFresh, it leaves out
+// those into which a worker may have carried values from another run.
+func (l *ledgerCheckpoints) newest(task Row, onlyFresh bool) *runCheckpoint {
 	l.mu.Lock()
 	all := slices.Clone(l.usable[task.Point])
 	l.mu.Unlock()
 	slices.SortStableFunc(all, func(a, b runCheckpoint) int { return cmp.Compare(b.at, a.at) })
 	for _, c := range all {
-		if c.run == runOf(task) && c.key == l.sweep.checkpointKey(task) && l.mayContinue(c, task) {
+		if c.run != runOf(task) || (onlyFresh && c.past > noRuns) {
+			continue
+		}
+		if c.key == l.sweep.checkpointKey(task) && l.mayContinue(c, task) {
 			return &c
 		}
 	}
@@ -145,39 +148,29 @@ func (l *ledgerCheckpoints) isListed(ctx context.Context, c runCheckpoint) bool 
 	return isListed || err != nil
 }
 
-// take moves the file of a worker's note into the store, and removes the run's earlier checkpoints.
-// from is the checkpoint from which the worker has continued, or nil.
-func (l *ledgerCheckpoints) take(ctx context.Context, task Row, from *runCheckpoint, note checkpointNote) {
-	s := l.sweep
-	c := runCheckpoint{
-		sweep: s.id, run: runOf(task), key: s.checkpointKey(task), at: note.At, wall: note.Wall,
-		corrections: len(s.Template.Model.Corrections), rules: max(s.rules(), ruleset.Spared),
-		authors: []string{l.build},
-	}
-	if from != nil {
-		c.wall += from.wall
-		c.corrections = min(c.corrections, from.corrections)
-		c.authors = l.withThisBuild(from.authors)
-	}
-	c.name = c.fileName()
-	// The file is gone if another process has finished the run.
-	if err := l.put(ctx, note.Checkpoint, c.name); err != nil {
+// take moves a worker's file into the store as the checkpoint c. That replaces the other checkpoints
+// of the run, even later ones: the repetition of a run must not begin again at each start.
+func (l *ledgerCheckpoints) take(ctx context.Context, path string, c runCheckpoint) {
+	if err := l.put(ctx, path, c.name); err != nil {
+		// The file is gone if another process has finished the run.
 		if !errors.Is(err, fs.ErrNotExist) {
 			l.warnOfUnsaved(err.Error())
 		}
 		return
 	}
-	isReplaced := func(old runCheckpoint) bool { return old.run == c.run && old.at <= c.at && old.key == c.key }
+	l.forget(c.run)
+	kept := []string{c.name}
 	var replaced []string
 	l.mu.Lock()
-	for _, old := range l.usable[task.Point] {
-		if isReplaced(old) && old.name != c.name {
-			replaced = append(replaced, old.name)
+	for _, name := range l.files[c.run] {
+		if old, _ := parseCheckpoint(name); old.key != c.key {
+			kept = append(kept, name)
+		} else if name != c.name {
+			replaced = append(replaced, name)
 		}
 	}
-	l.usable[task.Point] = append(slices.DeleteFunc(l.usable[task.Point], isReplaced), c)
-	kept := slices.DeleteFunc(l.files[c.run], func(name string) bool { return slices.Contains(replaced, name) })
-	l.files[c.run] = append(kept, c.name)
+	l.files[c.run] = kept
+	l.usable[c.run.Point] = append(l.usable[c.run.Point], c)
 	l.mu.Unlock()
 	l.remove(ctx, replaced)
 	l.removeSpent(ctx)

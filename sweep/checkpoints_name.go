@@ -39,6 +39,8 @@ type runCheckpoint struct {
 	// corrections and rules are as in a Row.
 	corrections int
 	rules       ruleset.Version
+	// past is the highest past of the workers that have computed the run so far.
+	past workerPast
 	// authors lists the builds that have computed the run so far, the first one first.
 	authors []string
 }
@@ -49,13 +51,13 @@ func runPrefix(sweep string, run runID) string {
 }
 
 func (c runCheckpoint) fileName() string {
-	return fmt.Sprintf("%s%s-%d-%d-%d-%d-%s%s", runPrefix(c.sweep, c.run), c.key, int64(c.at),
-		c.wall.Milliseconds(), c.corrections, c.rules, strings.Join(c.authors, "-"), checkpointSuffix)
+	return fmt.Sprintf("%s%s-%d-%d-%d-%d-%d-%s%s", runPrefix(c.sweep, c.run), c.key, int64(c.at),
+		c.wall.Milliseconds(), c.corrections, c.rules, c.past, strings.Join(c.authors, "-"), checkpointSuffix)
 }
 
 // parseCheckpoint reads the name of a checkpoint, which may be unfinished.
 func parseCheckpoint(name string) (c runCheckpoint, ok bool) {
-	const runFields, allFields = 3, 9
+	const runFields, allFields = 3, 10
 	stem, isFinished := strings.CutSuffix(name, checkpointSuffix)
 	if !isFinished && !strings.HasSuffix(name, unfinishedSuffix) {
 		return c, false
@@ -77,7 +79,8 @@ func parseCheckpoint(name string) (c runCheckpoint, ok bool) {
 		c.wall = time.Duration(number(5)) * time.Millisecond
 		c.corrections = int(number(6))
 		c.rules = ruleset.Version(number(7))
-		c.authors = fields[8:]
+		c.past = workerPast(number(8))
+		c.authors = fields[9:]
 	}
 	return c, ok
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/compat/ruleset"
 )
 
 // checkpointGrace is how long after a signal a run may take to store its checkpoint. With
@@ -22,6 +23,8 @@ var errBeginAgain = errors.New("the run must begin again")
 type runInProgress struct {
 	checkpoints *ledgerCheckpoints
 	task        Row
+	// past is what the worker had done before this run.
+	past workerPast
 	// from is the checkpoint that the run continues, or nil.
 	from *runCheckpoint
 	// isStoppable is set once the worker has said that it takes a checkpoint when it is stopped.
@@ -33,10 +36,11 @@ type runInProgress struct {
 func (p *Pool) runOrContinue(ctx context.Context, w *process, b batch) (reply, error) {
 	l, timeout := p.checkpoints, p.sweep.Timeout
 	run := &runInProgress{checkpoints: l, task: b.first()}
+	run.past = w.pastBefore(run.task)
 	// A worker starts the later runs of a batch by itself, and so from their beginning.
 	if w.unanswered == 0 && l.hasPoint(run.task.Point) {
 		b = batchOf(run.task)
-		run.from = l.newest(run.task)
+		run.from = l.newest(run.task, p.isWorkerPerRun())
 	}
 	if run.from == nil {
 		return w.runFirst(ctx, b, timeout, run)
@@ -59,6 +63,7 @@ func (p *Pool) runOrContinue(ctx context.Context, w *process, b batch) (reply, e
 		return reply{}, errBeginAgain
 	}
 	r.Wall += run.from.wall
+	r.past = run.from.past
 	r.Row = r.Row.continuing(*run.from)
 	return r, nil
 }
@@ -111,6 +116,24 @@ func (run *runInProgress) takeNote(ctx context.Context, line []byte) {
 		run.checkpoints.warnOfUnsaved(note.Unwritten)
 	}
 	if note.Checkpoint != "" {
-		run.checkpoints.take(ctx, run.task, run.from, note)
+		run.checkpoints.take(ctx, note.Checkpoint, run.describe(note))
 	}
+}
+
+// describe returns the checkpoint of a note.
+func (run *runInProgress) describe(note checkpointNote) runCheckpoint {
+	l, s := run.checkpoints, run.checkpoints.sweep
+	c := runCheckpoint{
+		sweep: s.id, run: runOf(run.task), key: s.checkpointKey(run.task), at: note.At, wall: note.Wall,
+		corrections: len(s.Template.Model.Corrections), rules: max(s.rules(), ruleset.Spared),
+		past: run.past, authors: []string{l.build},
+	}
+	if from := run.from; from != nil {
+		c.wall += from.wall
+		c.corrections = min(c.corrections, from.corrections)
+		c.past = max(c.past, from.past)
+		c.authors = l.withThisBuild(from.authors)
+	}
+	c.name = c.fileName()
+	return c
 }

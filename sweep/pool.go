@@ -222,7 +222,7 @@ func (p *Pool) attempt(ctx context.Context, w **process, b batch, alone bool) (r
 	r, err = p.runOrContinue(ctx, *w, b)
 	stop(r)
 	if err == nil {
-		r.past = (*w).noteRun(task)
+		r.past = max(r.past, (*w).noteRun(task))
 	}
 	if ended(); err != nil || alone {
 		dead, *w = *w, nil

@@ -51,9 +51,16 @@ const (
 
 // noteRun records that the worker has answered a task, and returns its past before that task.
 func (w *process) noteRun(task Row) workerPast {
+	past := w.pastBefore(task)
+	if past == noRuns {
+		w.firstPoint = new(task.Point)
+	}
+	return past
+}
+
+func (w *process) pastBefore(task Row) workerPast {
 	switch {
 	case w.firstPoint == nil:
-		w.firstPoint = new(task.Point)
 		return noRuns
 	case *w.firstPoint == task.Point:
 		return beganAtThisPoint

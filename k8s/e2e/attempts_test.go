@@ -51,6 +51,8 @@ func (s *space) startOf(release, store string, n int) (r attempts.Record) {
 func TestPartThatIsAlwaysEvictedFailsItsJob(t *testing.T) {
 	s := newBackoffSpace(t)
 	endless := s.render("big", append(s.limitOfStarts("2"), "queue-mm1", "--replications", "2", "--parts", "1", "--end", "50000d", "--cpu", "100m",
+		// A splitting takes no checkpoints, which would count as progress.
+		"--set", "sweep.split={series: in_system, levels: [1000000], every: 1 h, effort: 10}",
 		// The kubelet evicts a pod that exceeds this, and an empty directory already does.
 		"--value", "resources.limits.ephemeral-storage=1Ki")...)
 	s.apply(endless)

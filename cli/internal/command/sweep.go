@@ -127,7 +127,8 @@ func (e *Env) sweepCommand() *cobra.Command {
 		Long: `Runs the scenario in FILE with many seeds and parameter values, as specified by its sweep section or by
 --replications and --vary. Writes a table of all runs, means with confidence intervals, and a report.
 
-Each run is stored when it ends. After Ctrl-C or a crash, the same command continues with the missing runs.
+Each run is stored when it ends. After Ctrl-C or a crash, the same command continues with the missing runs,
+and long runs continue from their checkpoints.
 After a rebuild of your own Go model it computes all runs anew, unless you add --resume; see also prune.
 A sweep that is stopped, or ended by a failed run, writes its results so far and marks them as partial.
 Results do not depend on --workers, --regions, --part or interruptions.
