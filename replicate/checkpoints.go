@@ -24,11 +24,11 @@ import (
 var ErrCannotContinue = errors.New("its checkpoint cannot be used")
 
 // Checkpoints lets a replication take checkpoints, and continue from one. Neither changes its
-// result. It takes a checkpoint when Due says so, and when it ends early because its context is done.
+// result. It takes a checkpoint when Due says so, and when its context ends it early.
 type Checkpoints struct {
 	// From is the file of the checkpoint to continue from, or "".
 	From string
-	// Due is asked several times a second while the engine runs, on the goroutine that has called Run.
+	// Due is asked several times a second while the engine runs, on the goroutine of Run.
 	Due func() bool
 	// Save is called for each checkpoint, possibly on another goroutine, but for one at a time. It
 	// calls write with the path of a new file. After an error, write leaves no file.

@@ -30,8 +30,8 @@ type ledgerCheckpoints struct {
 	build      string
 	orders     checkpointOrders
 	notify     func(string)
-	// sayContinuing and sayUnsaved tell the user once.
-	sayContinuing, sayUnsaved sync.Once
+	// Each of these tells the user once.
+	sayContinuing, sayStopping, sayUnsaved sync.Once
 
 	mu sync.Mutex
 	// usable holds the checkpoints from which the runs of a point may continue.

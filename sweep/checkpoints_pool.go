@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"sync/atomic"
 	"time"
 
@@ -94,6 +95,10 @@ func (w *process) interrupt(ctx context.Context, run *runInProgress) {
 		return
 	}
 	_ = w.in.Close()
+	l := run.checkpoints
+	l.sayStopping.Do(func() {
+		l.notify(fmt.Sprintf("stopping: the runs in progress have %v to store checkpoints", checkpointGrace))
+	})
 	_ = wait.Sleep(w.storing, checkpointGrace)
 	w.kill()
 }

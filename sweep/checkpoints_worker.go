@@ -69,7 +69,7 @@ type runSaver struct {
 	input   *bufio.Reader
 	replies *workerOutput
 	stop    context.CancelFunc
-	// watching is nil unless input is being watched. It is closed once there is input, or none is left.
+	// watching is nil unless input is being watched. It is closed when input comes or ends.
 	watching chan struct{}
 
 	mu  sync.Mutex

@@ -48,7 +48,7 @@ type process struct {
 	unanswered int
 	recent     pointTime
 
-	// storing is the context for storing its checkpoints, which outlasts a stop until giveUp is called.
+	// storing is the context for storing its checkpoints. It outlasts a stop, until giveUp.
 	storing context.Context
 	giveUp  context.CancelFunc
 
@@ -90,7 +90,12 @@ func (w *process) runFirst(
 ) (r reply, err error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	defer context.AfterFunc(ctx, func() { w.interrupt(ctx, run) })()
+	spare := context.AfterFunc(ctx, func() { w.interrupt(ctx, run) })
+	defer func() {
+		if !spare() && err == nil { // It has answered just in time, but takes no further run.
+			w.end()
+		}
+	}()
 	if w.init != nil {
 		began := time.Now()
 		err = w.init.writeTo(w.in)
