@@ -7,6 +7,7 @@ import (
 	"runtime"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/oserror"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -36,7 +37,12 @@ type Failure struct {
 	hop float64
 	// name is the entity's name in brackets, after a space, if the model has names.
 	name string
+	// isOfMachine is set if the handler has panicked with a fault of the machine.
+	isOfMachine bool
 }
+
+// Is reports whether the failure is a fault of the machine, if target is oserror.ErrMachine.
+func (f *Failure) Is(target error) bool { return f.isOfMachine && target == oserror.ErrMachine }
 
 func (f *Failure) Error() string {
 	if f.hop > 0 {
@@ -91,6 +97,7 @@ func (r *region) recoverFailure() {
 		f.Reason = v.Reason
 	case error:
 		f.Reason = "the model panicked: " + v.Error()
+		f.isOfMachine = oserror.IsMachineFault(v)
 	default:
 		f.Reason = fmt.Sprintf("the model panicked: %v", v)
 	}

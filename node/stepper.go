@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/base/oserror"
 	"github.com/simnode/simnode/internal/base/spare"
 	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/lbts"
@@ -306,7 +307,7 @@ func (s *Stepper) Visit(id sim.EntityID, f func(c *sim.Context, state unsafe.Poi
 	defer func() {
 		r.msg, r.self = msg, self
 		if v := recover(); v != nil {
-			err = fmt.Errorf("%v", v)
+			err = oserror.FromPanic(v, fmt.Errorf("%v", v))
 		}
 	}()
 	r.slot = slot

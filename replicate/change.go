@@ -11,6 +11,7 @@ import (
 	"sync"
 
 	"github.com/simnode/simnode/internal/base/declared"
+	"github.com/simnode/simnode/internal/base/oserror"
 	"github.com/simnode/simnode/internal/reading/paramstruct"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/node"
@@ -176,7 +177,7 @@ func blame(changes []change, compare func([]change) error, err error) string {
 func (o *original) programWith(changes []change) (_ *sim.Program, err error) {
 	defer func() {
 		if v := recover(); v != nil {
-			err = fmt.Errorf("the model's setup panicked: %v", v)
+			err = oserror.FromPanic(v, fmt.Errorf("the model's setup panicked: %v", v))
 		}
 	}()
 	o.collect()

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/oserror"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -22,7 +23,7 @@ func (r *Result) readFlows(f *sim.Final) (err error) {
 	model := f.Program.Model.Name
 	defer func() {
 		if v := recover(); v != nil {
-			err = fmt.Errorf("model %s: reading its flows panicked: %v", model, v)
+			err = oserror.FromPanic(v, fmt.Errorf("model %s: reading its flows panicked: %v", model, v))
 		}
 	}()
 	for _, n := range f.Program.DrawnNetworks() {

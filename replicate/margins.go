@@ -5,6 +5,7 @@ import (
 	"maps"
 	"math"
 
+	"github.com/simnode/simnode/internal/base/oserror"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -19,7 +20,7 @@ func (r *Result) readMargins(f *sim.Final) (err error) {
 	model := f.Program.Model.Name
 	defer func() {
 		if v := recover(); v != nil {
-			err = fmt.Errorf("model %s: reading its margins panicked: %v", model, v)
+			err = oserror.FromPanic(v, fmt.Errorf("model %s: reading its margins panicked: %v", model, v))
 		}
 	}()
 	if of, _ := f.Program.Declared().Margins.(func(*sim.Final) map[string]sim.Margin); of != nil {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
+	"github.com/simnode/simnode/internal/base/oserror"
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/reading/flaw"
 	"github.com/simnode/simnode/scenario/internal/workbook"
@@ -28,6 +29,8 @@ type Problem struct {
 	remedy diagnosis.Remedy
 	// sparesStored is set if work that an earlier release has stored would only get a warning.
 	sparesStored bool
+	// isOfMachine is set if the problem may be gone later, or on another machine.
+	isOfMachine bool
 }
 
 // String prints "file:line:column: field: text; help", with "file.xlsx#Sheet!D7" for a cell.
@@ -76,6 +79,12 @@ func (p Problems) Unwrap() []error {
 	return remedies
 }
 
+// Is reports whether a problem is a fault of the machine, if target is simnode's error for those.
+func (p Problems) Is(target error) bool {
+	isOfMachine := func(q Problem) bool { return q.isOfMachine }
+	return target == oserror.ErrMachine && slices.ContainsFunc(p, isOfMachine)
+}
+
 // maxProblems bounds how many problems are listed; the others are counted.
 const maxProblems = 200
 
@@ -85,6 +94,12 @@ type fault = flaw.Flaw
 type place = flaw.Place
 
 func faultf(help, format string, args ...any) *fault { return flaw.New(help, format, args...) }
+
+// ofMachine marks f as a fault of the machine, and returns f.
+func ofMachine(f *fault) *fault {
+	f.IsOfMachine = true
+	return f
+}
 
 func quote(s string) string { return flaw.Quote(s) }
 
@@ -101,13 +116,17 @@ func newProblem(at place, field string, f *fault) Problem {
 	return Problem{
 		File: at.File, Line: at.Line, Column: at.Column, Field: field,
 		Text: oneLine(f.Text), Help: oneLine(f.Help), remedy: f.Remedy, sparesStored: f.SparesStored,
+		isOfMachine: f.IsOfMachine,
 	}
 }
 
 func (p Problem) place() place { return place{File: p.File, Line: p.Line, Column: p.Column} }
 
 func (p Problem) fault() *fault {
-	return &fault{Text: p.Text, Help: p.Help, Remedy: p.remedy, SparesStored: p.sparesStored}
+	return &fault{
+		Text: p.Text, Help: p.Help, Remedy: p.remedy, SparesStored: p.sparesStored,
+		IsOfMachine: p.isOfMachine,
+	}
 }
 
 func comparePlaces(a, b Problem) int {

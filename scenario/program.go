@@ -8,6 +8,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/callsite"
 	"github.com/simnode/simnode/internal/base/declared"
+	"github.com/simnode/simnode/internal/base/oserror"
 	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
@@ -77,7 +78,8 @@ func (l *loader) newProgram(seed uint64, antithetic bool) (p *sim.Program, err e
 		if failed, ok := r.(*streamError); ok {
 			p, err = nil, failed
 		} else if r != nil {
-			p, err = nil, fmt.Errorf("the model's setup panicked: %s (at %s)", shorten(fmt.Sprint(r)), callsite.Find())
+			report := fmt.Errorf("the model's setup panicked: %s (at %s)", shorten(fmt.Sprint(r)), callsite.Find())
+			p, err = nil, oserror.FromPanic(r, report)
 		}
 	}()
 	params := l.params
@@ -112,6 +114,9 @@ func (l *loader) setupProblems(err error) {
 		return
 	case errors.As(err, &failed):
 		l.add(place{File: failed.file}, failed.path, failed.fault)
+		return
+	case oserror.IsMachineFault(err):
+		l.add(l.place("model"), "model", ofMachine(faultf("", "%s", err.Error())))
 		return
 	case errors.As(err, &own):
 		l.reject("model", modelBugHelp, "model %s: %s", l.scenario.Model.Name, err.Error())

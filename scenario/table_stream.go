@@ -9,6 +9,7 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/oserror"
 	"github.com/simnode/simnode/internal/reading/csvtext"
 	"github.com/simnode/simnode/sim"
 )
@@ -235,8 +236,8 @@ func (s *streamedTable) Each(to any, yield func() bool) error {
 	}
 	row.SetZero()
 	if err := s.spool.each(s.reader.field.cellsOf(row), yield); err != nil {
-		return &streamError{s.reader.file, s.reader.path, faultf("set TMPDIR to a local directory",
-			"the temporary copy of its rows cannot be read: %s", reason(err))}
+		return &streamError{s.reader.file, s.reader.path, ofMachine(faultf("set TMPDIR to a local directory",
+			"the temporary copy of its rows cannot be read: %s", reason(err)))}
 	}
 	return nil
 }
@@ -276,4 +277,8 @@ type streamError struct {
 
 func (e *streamError) Error() string {
 	return newProblem(place{File: e.file}, e.path, e.fault).String()
+}
+
+func (e *streamError) Is(target error) bool {
+	return e.fault.IsOfMachine && target == oserror.ErrMachine
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/simnode/simnode/hugepages"
 	"github.com/simnode/simnode/internal/base/declared"
+	"github.com/simnode/simnode/internal/base/oserror"
 )
 
 // A node of a cluster needs the kinds and positions of all entities, to find the partition, but
@@ -188,7 +189,7 @@ func (b *Builder) addInitial(e InitialEvent) {
 func (p *Program) revisit(kinds KindSet, visit func(id EntityID, kind uint16, state unsafe.Pointer)) (err error) {
 	defer func() {
 		if r := recover(); r != nil {
-			err = fmt.Errorf("%v", r)
+			err = oserror.FromPanic(r, fmt.Errorf("%v", r))
 		}
 		if err != nil {
 			err = fmt.Errorf("setting model %s up again to read its states: %w", p.Model.Name, err)

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/callsite"
+	"github.com/simnode/simnode/internal/base/oserror"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/internal/outdir/written"
 	"github.com/simnode/simnode/node"
@@ -313,8 +314,8 @@ func modelPictures(f *sim.Final) (pictures []sim.Picture, err error) {
 func askModel(f *sim.Final, what string, ask func() error) (err error) {
 	defer func() {
 		if v := recover(); v != nil {
-			err = fmt.Errorf("model %s: its %s panicked: %v (at %s)",
-				f.Program.Model.Name, what, v, callsite.Find())
+			err = oserror.FromPanic(v, fmt.Errorf("model %s: its %s panicked: %v (at %s)",
+				f.Program.Model.Name, what, v, callsite.Find()))
 		}
 	}()
 	if err := ask(); err != nil {

@@ -21,6 +21,8 @@ type Flaw struct {
 	Refuses bool
 	// SparesStored is set if work that an earlier release has stored may not have the flaw.
 	SparesStored bool
+	// IsOfMachine is set if the file could not be read, so that the flaw says nothing of its content.
+	IsOfMachine bool
 }
 
 // New returns a Flaw whose text is formatted as by fmt.Sprintf.
