@@ -136,7 +136,7 @@ func TestRowsAreDecodedAsTheStandardLibraryDoes(t *testing.T) {
 			Margins:        rapid.MapOf(rapid.String(), rapid.Make[sim.Margin]()).Draw(t, "margins"),
 			Tables:         rapid.SliceOf(rapid.Make[TableFile]()).Draw(t, "files"),
 		}
-		sent, err := json.Marshal(reply{Row: row, Unwritten: strings.Join(row.Warnings, "")})
+		sent, err := json.Marshal(reply{Row: row, Fault: strings.Join(row.Warnings, "")})
 		if err != nil {
 			t.Fatal(err)
 		}

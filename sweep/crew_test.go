@@ -127,10 +127,17 @@ func TestAWaitingPartGivesUpOnAStoreThatFails(t *testing.T) {
 	})
 }
 
-// breakStore puts a file in the place of a ledger.
+// breakStore puts a file in the place of a ledger, which repairStore brings back.
 func breakStore(t *testing.T, out string) {
 	dir := filepath.Join(out, ledgerDir)
-	if err := errors.Join(os.RemoveAll(dir), os.WriteFile(dir, nil, 0o600)); err != nil {
+	if err := errors.Join(os.Rename(dir, dir+".aside"), os.WriteFile(dir, nil, 0o600)); err != nil {
+		t.Error(err)
+	}
+}
+
+func repairStore(t *testing.T, out string) {
+	dir := filepath.Join(out, ledgerDir)
+	if err := errors.Join(os.Remove(dir), os.Rename(dir+".aside", dir)); err != nil {
 		t.Error(err)
 	}
 }
@@ -178,7 +185,7 @@ func TestRowsThatCannotBeUploadedAreReported(t *testing.T) {
 				cancel()
 			}
 			if c.repair {
-				time.AfterFunc(3*time.Second, func() { _ = os.Remove(filepath.Join(out, ledgerDir)) })
+				time.AfterFunc(3*time.Second, func() { repairStore(t, out) })
 			}
 			began := time.Now()
 			err := end()

@@ -69,9 +69,9 @@ type Drive struct {
 
 	// lacksTables, unless nil, is called for each stored run whose tables are missing.
 	lacksTables func()
-	// earlier, unless nil, finds runs that other designs have stored.
-	earlier func(ctx context.Context, point int, replications []int) (map[int]Row, error)
-	course  fitCourse
+	// family, unless nil, has the runs that other designs have stored.
+	family *family
+	course fitCourse
 	// differs is set if this executable has repeated a stored run with other results.
 	differs bool
 	// stale is the warning that a stored run of this program no longer repeats, or "".
@@ -223,18 +223,18 @@ func (d *Drive) tallyRange(ctx context.Context, t *tally, point, from, to int) e
 	if err := d.dropRowsWithoutTables(ctx, rows); err != nil {
 		return err
 	}
-	var waiting, missing []int
+	var waiting []int
 	for i := from; i < to; i++ {
 		if !s.owns(d.Part, point, i) {
 			continue
 		}
-		if r, have := rows[i]; !have || !s.reusable(r) {
-			missing = append(missing, i)
+		if r, have := rows[i]; have && !s.reusable(r) {
 			delete(rows, i)
 		}
 		waiting = append(waiting, i)
 	}
-	if missing, err = d.copyEarlierRuns(ctx, point, missing, rows); err != nil {
+	missing, err := d.copyEarlierRuns(ctx, point, waiting, rows)
+	if err != nil {
 		return err
 	}
 	advance := func() error {

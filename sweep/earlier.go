@@ -60,15 +60,15 @@ func (e *execution) joinFamily(ctx context.Context) ([]*earlierRuns, error) {
 	names := e.familyFiles(e.store)
 	builds := buildsOf(names)
 	e.counted.sort(builds)
+	if err := e.store.download(ctx, names, e.ledger.dir); err != nil {
+		return nil, err
+	}
 	var all []*earlierRuns
 	for _, build := range builds {
 		runs := &earlierRuns{ledger: e.newLedger(e.ledger.dir, "", e.counted, nil), points: map[string][]int{}, build: build}
 		for _, name := range names {
 			if buildOf(name) != build {
 				continue
-			}
-			if err := e.store.download(ctx, name, e.ledger.dir); err != nil {
-				return nil, err
 			}
 			if err := runs.load(name); err != nil {
 				return nil, err
@@ -96,43 +96,112 @@ func (r *earlierRuns) load(name string) error {
 	})
 }
 
-// findEarlier returns the successful runs of other designs that equal replications of a point,
-// which must be sorted.
-func (e *execution) findEarlier(
-	ctx context.Context, checks *checker, in []*earlierRuns, point int, replications []int,
-) (map[int]Row, error) {
-	found, key := map[int]Row{}, e.pointKey(point)
-	from, to := replications[0], replications[len(replications)-1]+1
-	isOutdated := func(r Row) bool {
-		r.Point = point
-		r.At = e.Template.Position(point)
-		return e.ledger.review.IsOutdated(r)
+// family gives a sweep the runs that other designs have stored. Of the rows of one run, the row of
+// the preferred build counts, whichever design has stored it.
+type family struct {
+	*checker
+	members []*earlierRuns
+	// adopt must succeed before this program adds a row to the ledger.
+	adopt func() error
+}
+
+// earlierRow is a row of another design, with the number that its point has in this design.
+type earlierRow struct {
+	Row
+	// storedBy is the build whose file has the row.
+	storedBy string
+}
+
+// copyRuns brings rows, which has the ledger's reusable rows of a point, into line with the other
+// designs. It adds their rows to the ledger too, so that parts and merges need not know where the
+// rows came from. The replications must be sorted.
+func (f *family) copyRuns(ctx context.Context, point int, replications []int, rows map[int]Row) error {
+	open := slices.DeleteFunc(slices.Clone(replications), func(i int) bool {
+		r, have := rows[i]
+		return have && f.counted.isOwn(r)
+	})
+	if len(open) == 0 {
+		return nil
 	}
-	for _, runs := range in {
+	from, to := open[0], open[len(open)-1]+1
+	earlier, err := f.preferredRows(point, from, to)
+	if err != nil || len(earlier) == 0 {
+		return err
+	}
+	// A row that is not reusable still hides the rows of less preferred builds.
+	stored, err := f.ledger.Read(point, from, to)
+	if err != nil {
+		return err
+	}
+	copies := map[int]Row{}
+	for _, i := range open {
+		r, isEarlier := earlier[i]
+		was, isStored := stored[i]
+		_, isReusable := rows[i]
+		isBetter := r.rank < was.rank || (r.rank == was.rank && !isReusable)
+		if !isEarlier || (isStored && !isBetter) {
+			continue
+		}
+		// Without a copy, the run is computed again rather than taken from a less preferred build.
+		delete(rows, i)
+		if f.canCopy(r.Row) {
+			copies[i] = r.Row
+		}
+	}
+	if err := f.drive.dropRowsWithoutTables(ctx, copies); err != nil {
+		return err
+	}
+	for _, i := range slices.Sorted(maps.Keys(copies)) {
+		if err := f.append(ctx, earlier[i]); err != nil {
+			return err
+		}
+		rows[i] = copies[i]
+	}
+	return nil
+}
+
+func (f *family) canCopy(r Row) bool { return r.Error == "" && f.reusable(r) }
+
+// append adds a row to the ledger, once its build has passed the spot check.
+func (f *family) append(ctx context.Context, r earlierRow) error {
+	if err := f.adopt(); err != nil {
+		return err
+	}
+	if err := f.checkBuild(ctx, r.storedBy, r.Row); err != nil {
+		return err
+	}
+	return f.ledger.Append(r.Row)
+}
+
+// preferredRows returns the preferred row among the other designs for each replication of a point in
+// [from, to). Among rows of equal rank, that is one which can be copied.
+func (f *family) preferredRows(point, from, to int) (map[int]earlierRow, error) {
+	key := f.pointKey(point)
+	renumbered := func(r Row) Row {
+		r.Point = point
+		r.At = f.Template.Position(point)
+		return r
+	}
+	isOutdated := func(r Row) bool { return f.ledger.review.IsOutdated(renumbered(r)) }
+	preferred := map[int]earlierRow{}
+	for _, runs := range f.members {
 		for _, was := range runs.points[key] {
 			rows, err := runs.ledger.readKeyed(key, was, from, to, isOutdated)
 			if err != nil {
 				return nil, err
 			}
-			for _, i := range replications {
-				r, have := rows[i]
-				_, isFound := found[i]
-				if isFound || !have || r.Error != "" || !e.reusable(r) {
+			for i, r := range rows {
+				if runs.build != f.build && r.Error == "" && !f.servesOtherDesign(r) {
 					continue
 				}
-				if runs.build != e.build && !e.servesOtherDesign(r) {
-					continue
+				best, isFound := preferred[i]
+				if !isFound || r.rank < best.rank || (r.rank == best.rank && !f.canCopy(best.Row)) {
+					preferred[i] = earlierRow{renumbered(r), runs.build}
 				}
-				r.Point = point
-				r.At = e.Template.Position(point)
-				if err := checks.checkBuild(ctx, runs.build, r); err != nil {
-					return nil, err
-				}
-				found[i] = r
 			}
 		}
 	}
-	return found, nil
+	return preferred, nil
 }
 
 // servesOtherDesign reports whether a row of another build, unless it is outdated, can stand for a
@@ -142,23 +211,20 @@ func (s *Sweep) servesOtherDesign(r Row) bool {
 		r.hasRoundedSums() == s.roundsSums()
 }
 
-// copyEarlierRuns looks for the missing replications among the runs of earlier designs. It adds
-// those that it finds to rows and to the ledger, so that parts and merges need not know where they
-// came from. It returns the replications that are still missing.
-func (d *Drive) copyEarlierRuns(ctx context.Context, point int, missing []int, rows map[int]Row) (left []int, _ error) {
-	if d.earlier == nil || len(missing) == 0 {
-		return missing, nil
-	}
-	found, err := d.earlier(ctx, point, missing)
-	if err == nil {
-		err = d.dropRowsWithoutTables(ctx, found)
-	}
-	for _, i := range missing {
-		if r, have := found[i]; have && err == nil {
-			rows[i], err = r, d.Ledger.Append(r)
-		} else {
-			left = append(left, i)
+// copyEarlierRuns adds the runs of other designs to rows; see family.copyRuns. It returns the
+// replications that are still missing.
+func (d *Drive) copyEarlierRuns(
+	ctx context.Context, point int, replications []int, rows map[int]Row,
+) (missing []int, _ error) {
+	if d.family != nil {
+		if err := d.family.copyRuns(ctx, point, replications, rows); err != nil {
+			return nil, err
 		}
 	}
-	return left, err
+	for _, i := range replications {
+		if _, have := rows[i]; !have {
+			missing = append(missing, i)
+		}
+	}
+	return missing, nil
 }

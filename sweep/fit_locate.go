@@ -62,10 +62,11 @@ func (s *Sweep) copyLedger(ctx context.Context, o Options, dir string) (*fileLed
 		return nil, err
 	}
 	s.announce(store, ledger.counted, o)
-	for _, name := range store.rowFiles(s.id, Part{}) {
-		if err := store.download(ctx, name, dir); err != nil {
-			return nil, err
-		}
+	names := store.rowFiles(s.id, Part{})
+	if err := store.download(ctx, names, dir); err != nil {
+		return nil, err
+	}
+	for _, name := range names {
 		if _, err := ledger.load(name); err != nil {
 			return nil, err
 		}

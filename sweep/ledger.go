@@ -24,8 +24,8 @@ import (
 )
 
 const (
-	// maxSegment is the size in bytes at which a new file is started. It bounds the data that is
-	// uploaded again to an object store when a file grows.
+	// maxSegment is the size in bytes at which a new file is started. A file is read into memory
+	// as a whole.
 	maxSegment = 4 << 20
 	// writeEvery is the minimum time between writes of rows. A row that comes sooner waits for a later
 	// one, or for the next sync. Once written, it survives a killed process.
@@ -51,6 +51,8 @@ type fileLedger struct {
 	roundsSums bool
 	// review, unless nil, hides the outdated rows.
 	review *Review
+	// retriesOthers hides the runs that have failed in other builds, so that they are tried again.
+	retriesOthers bool
 
 	mu    sync.Mutex
 	index map[spanKey][]span
@@ -191,27 +193,27 @@ func (l *fileLedger) readKeyed(
 		return nil, writeError(err)
 	}
 	rows := map[int]Row{}
-	ranks := map[int]int{}
 	for _, s := range spans {
 		content, err := l.read(s)
 		if err != nil {
 			return nil, fmt.Errorf("reading the sweep's ledger: %w", err)
 		}
 		for _, r := range decodeRows(content, point, from, to) {
-			rank := l.counted.rank(r, s.name, l.roundsSums)
-			if rank < 0 || (key != "" && r.Key != key) || isOutdated(r) {
+			r.rank = l.counted.rank(r, s.name, l.roundsSums)
+			isRetried := l.retriesOthers && r.isFailureOfOtherBuild()
+			if r.rank < 0 || isRetried || (key != "" && r.Key != key) || isOutdated(r) {
 				continue
 			}
 			switch was, twice := rows[r.Replication]; {
 			case !twice:
-			case rank == ranks[r.Replication] || r.Build == was.Build:
+			case r.rank == was.rank || r.Build == was.Build:
+				rank := min(r.rank, was.rank)
 				r = was.combine(r)
-				rank = min(rank, ranks[r.Replication])
-			case rank > ranks[r.Replication]:
+				r.rank = rank
+			case r.rank > was.rank:
 				continue
 			}
 			rows[r.Replication] = r
-			ranks[r.Replication] = rank
 		}
 	}
 	return rows, nil
@@ -340,10 +342,23 @@ func (l *fileLedger) flush() error {
 	return nil
 }
 
-// files returns the names of the files that the ledger has created, which then hold all its rows.
-func (l *fileLedger) files() []string {
+// endFile closes the current file, so that the next row starts a new one. It reports whether there
+// was such a file.
+func (l *fileLedger) endFile() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	_ = l.write() // The next Append or flush returns the error.
+	isOpen := l.file != nil
+	l.err = cmp.Or(l.err, l.closeFile()) // The next Append or flush returns the error.
+	return isOpen
+}
+
+// closedFiles returns the names of the files that the ledger has created and will not change again,
+// the oldest first.
+func (l *fileLedger) closedFiles() []string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.file != nil {
+		return slices.Clone(l.written[:len(l.written)-1])
+	}
 	return slices.Clone(l.written)
 }

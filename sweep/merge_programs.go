@@ -41,12 +41,17 @@ func (e *execution) announceOwnRows(sources []*outputStore) {
 	if e.counted == nil {
 		return
 	}
-	var merged []string
+	isMerged := map[string]bool{}
+	mergesOther := false
 	for _, source := range sources {
-		merged = append(merged, source.rowFiles(e.id, Part{})...)
+		for _, file := range source.rowFiles(e.id, Part{}) {
+			isMerged[file] = true
+			mergesOther = mergesOther || e.counted.isAdopted(file)
+		}
 	}
-	isOwnInOut := func(file string) bool { return !e.counted.isAdopted(file) && !slices.Contains(merged, file) }
-	if slices.ContainsFunc(merged, e.counted.isAdopted) && slices.ContainsFunc(e.store.rowFiles(e.id, Part{}), isOwnInOut) {
+	isOwnInOut := func(file string) bool { return !e.counted.isAdopted(file) && !isMerged[file] }
+	inOut := slices.Concat(e.store.rowFiles(e.id, Part{}), e.familyFiles(e.store))
+	if mergesOther && slices.ContainsFunc(inOut, isOwnInOut) {
 		e.Notify(fmt.Sprintf("%s already has runs of this program, which are used in place of the same runs that "+
 			"another program has computed in the parts; for the results of those parts, merge into a new --out", e.shownOut()))
 	}

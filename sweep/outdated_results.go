@@ -158,8 +158,7 @@ func (k *keeper) copyObject(ctx context.Context, from, to string) error {
 	} else if err != nil {
 		return err
 	}
-	_, err = k.store.upload(ctx, to, file.Name(), -1)
-	return err
+	return k.store.putFile(ctx, to, file.Name())
 }
 
 // linkInto makes a folder of dir appear with those of the named files that exist, or not at all. It

@@ -168,9 +168,8 @@ func (p *Pool) replicate(ctx context.Context, w **process, b batch) (r reply, er
 				return r, fmt.Errorf("a worker process did not start: %s; does this program's main function call cli.Main or sweep.Init?", dead.reason)
 			}
 		}
-		if r.Unwritten != "" {
-			return r, fmt.Errorf("cannot keep the tables of replication %d of point %d: %s; "+
-				"the same command continues once that is fixed", task.Replication, task.Point, r.Unwritten)
+		if r.Fault != "" {
+			return r, machineFault(task, r.Fault)
 		}
 		if retries--; r.Row.Error == "" || retries < 0 {
 			return r, nil

@@ -205,6 +205,9 @@ func (c *counted) rank(r Row, file string, roundsSums bool) int {
 	return position + 1
 }
 
+// isOwn reports whether no row of another design can take the place of a row that a ledger has read.
+func (c *counted) isOwn(r Row) bool { return c == nil || r.rank <= len(c.Program) }
+
 // putTurn stores the turn of this build, unless this command has done so.
 func (e *execution) putTurn(ctx context.Context) error {
 	c := e.counted

@@ -467,3 +467,23 @@ func TestAMistypedBuildIsRefusedWithTheRightOnes(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+func TestAnAdoptionPrefersOwnRunsOfASmallerDesign(t *testing.T) {
+	design := func(means string) *Sweep { return diceSweep(t, "replications: 2, vary: {params.mean: "+means+"}") }
+	out := t.TempDir()
+	ran(t, design("[1, 2, 3]"), Options{Out: out})
+	attribute(t, out, "a")
+	ran(t, design("[1, 2]"), Options{Out: out})
+	o := Options{Out: out, ResumeBuild: buildNamed("a")}
+	whole := design("[1, 2, 3]")
+	if _, p := ran(t, whole, o); p.Reused != p.Done {
+		t.Errorf("%d of %d runs are reused, want all", p.Reused, p.Done)
+	}
+	used, err := whole.copyLedger(t.Context(), o.withDefaults(), t.TempDir())
+	check(t, err)
+	for point, want := range []string{version.Build(), version.Build(), buildNamed("a")} {
+		if rows, err := used.Read(point, 0, 2); err != nil || rows[0].Build != want || rows[1].Build != want {
+			t.Errorf("point %d has the runs %+v (%v), want those of %s", point, rows, err, want)
+		}
+	}
+}

@@ -50,13 +50,9 @@ func Prune(ctx context.Context, out string, named []string, onlyShow bool) (none
 	if err != nil {
 		return none, err
 	}
-	tables := map[string][]string{}
-	for i := range held.Work {
-		w := &held.Work[i]
-		w.IsFinished = true
-		if w.Runs, tables[w.Name], err = store.readRuns(ctx, w.Name); err != nil {
-			return none, err
-		}
+	tables, err := store.readAllRuns(ctx, held.Work)
+	if err != nil {
+		return none, err
 	}
 	p, err := turns.Prune(held, inUse, named)
 	if err != nil {
@@ -67,21 +63,36 @@ func Prune(ctx context.Context, out string, named []string, onlyShow bool) (none
 	if p, err = turns.Prune(held, inUse, named); err != nil || onlyShow {
 		return p, err
 	}
-	// The turns go last, since rows without a turn would pass for those of an earlier release.
-	var names []string
+	var tableFiles, rowFiles, turnFiles []string
 	for _, w := range p.Work {
-		names = slices.Concat(names, tables[w.Name], []string{w.Name})
+		tableFiles = append(tableFiles, tables[w.Name]...)
+		rowFiles = append(rowFiles, w.Name)
 	}
-	names = append(names, store.marksOf(p.Builds)...)
 	for _, build := range p.Builds {
-		names = append(names, build+turns.Suffix)
+		turnFiles = append(turnFiles, build+turns.Suffix)
 	}
-	for _, name := range names {
-		if err := store.Delete(ctx, ledgerDir+"/"+name); err != nil {
+	// The turns go last, since rows without a turn would pass for those of an earlier release.
+	for _, names := range [][]string{tableFiles, rowFiles, store.marksOf(p.Builds), turnFiles} {
+		if err := store.remove(ctx, names); err != nil {
 			return p, err
 		}
 	}
 	return p, nil
+}
+
+// readAllRuns fills in the runs of each file of rows. It returns the tables that each file names.
+func (p *outputStore) readAllRuns(ctx context.Context, work []turns.Work) (map[string][]string, error) {
+	named := make([][]string, len(work))
+	err := inParallel(ctx, len(work), func(ctx context.Context, i int) (err error) {
+		work[i].IsFinished = true
+		work[i].Runs, named[i], err = p.readRuns(ctx, work[i].Name)
+		return err
+	})
+	tables := map[string][]string{}
+	for i, w := range work {
+		tables[w.Name] = named[i]
+	}
+	return tables, err
 }
 
 // turnsInUse returns the turn in which the store's results were written, and the turn that a merge
@@ -96,8 +107,9 @@ func (p *outputStore) turnsInUse(ctx context.Context, held turns.Store, named []
 	}
 	shares := map[string][]turns.Share{}
 	for _, w := range held.Work {
-		if build := buildOf(w.Name); !slices.Contains(named, build) {
-			shares[build] = append(shares[build], turns.Share(partOf(w.Name)))
+		build, share := buildOf(w.Name), turns.Share(partOf(w.Name))
+		if !slices.Contains(named, build) && !slices.Contains(shares[build], share) {
+			shares[build] = append(shares[build], share)
 		}
 	}
 	last, _ := turns.Newest(held.Turns)

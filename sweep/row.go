@@ -97,6 +97,8 @@ type Row struct {
 
 	// combined has the builds of the rows that combine has merged into this one.
 	combined []spotcheck.Build
+	// rank is counted.rank, in a row that a fileLedger has read.
+	rank int
 	// encoded is the JSON in which a worker has sent the row, for the ledger. Whoever changes the row
 	// must set it to nil.
 	encoded []byte
@@ -212,6 +214,8 @@ type replicator struct {
 	// memory is the peak memory of a worker process, as of memoryRead.
 	memory     int64
 	memoryRead time.Time
+	// fault is the reply.Fault of the latest run.
+	fault string
 }
 
 func (r *replicator) run(ctx context.Context, row Row) Row {
@@ -224,7 +228,7 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 	if r.variant == nil || r.point != row.Point {
 		v, err := r.Template.At(row.Point)
 		if err != nil {
-			return row.failedWith(err.Error())
+			return r.failed(row, err)
 		}
 		r.point, r.variant = row.Point, v
 	}
@@ -257,8 +261,7 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 		err = r.setTables(&row, program, o.Tables)
 	}
 	if err != nil {
-		r.tables.noteFailure(err)
-		return row.failedWith(err.Error())
+		return r.failed(row, err)
 	}
 	row.Events, row.Digest = result.Events, fmt.Sprintf("%016x", result.Digest)
 	row.Random = draws.found()

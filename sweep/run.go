@@ -215,6 +215,8 @@ func (e *execution) openLedger(ctx context.Context, sources []*outputStore) (err
 	}
 	prefix := fmt.Sprintf("%s-%s-%dof%d-", e.id, e.build, e.Part.Index, e.Part.Of)
 	e.ledger = e.newLedger(filepath.Join(e.dir, ledgerDir), prefix, e.counted, e.NewReview(ctx))
+	// For a user's model, counted decides whose failures count.
+	e.ledger.retriesOthers = sources == nil && e.counted == nil
 	if e.Fit != nil { // With other data or replications, it has placed its points elsewhere.
 		e.ledger.keyOf = e.pointKey
 	}
@@ -231,15 +233,16 @@ func (e *execution) openLedger(ctx context.Context, sources []*outputStore) (err
 	var names []string
 	for _, p := range append([]*outputStore{e.store}, sources...) {
 		p.keepOnly(e.counted)
-		for _, name := range p.rowFiles(e.id, share) {
+		files := p.rowFiles(e.id, share)
+		for _, name := range files {
 			if _, isInOut := e.store.sizes[name]; !isInOut {
 				e.hasCopies = true
 			}
-			if err := p.download(ctx, name, e.ledger.dir); err != nil {
-				return err
-			}
-			names = append(names, name)
 		}
+		if err := p.download(ctx, files, e.ledger.dir); err != nil {
+			return err
+		}
+		names = append(names, files...)
 	}
 	slices.Sort(names)
 	for _, name := range slices.Compact(names) {
@@ -341,12 +344,7 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 		return nil, err
 	}
 	if len(earlier) > 0 {
-		d.earlier = func(ctx context.Context, point int, replications []int) (map[int]Row, error) {
-			if err := adopt(); err != nil {
-				return nil, err
-			}
-			return e.findEarlier(ctx, checks, earlier, point, replications)
-		}
+		d.family = &family{checker: checks, members: earlier, adopt: adopt}
 	}
 	endMirror := func() error { return nil }
 	if e.dir != e.Out {

@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -16,6 +17,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/base/atomicfile"
@@ -271,12 +274,14 @@ func (p *outputStore) finish(ctx context.Context, s *Sweep, part Part) error {
 func (p *outputStore) clear(ctx context.Context) error {
 	suffixes := []string{".rows", ".sweep", ".part", doneSuffix, resultsSuffix, familySuffix, originSuffix,
 		turns.Suffix, keptSuffix, checkSuffix, suspectsSuffix, beatSuffix, watchSuffix, dataset.Suffix}
+	var names []string
 	for name := range p.sizes {
 		if name == usedFile || strings.HasPrefix(name, parcelDir+"/") || slices.Contains(suffixes, filepath.Ext(name)) {
-			if err := p.Delete(ctx, ledgerDir+"/"+name); err != nil {
-				return err
-			}
+			names = append(names, name)
 		}
+	}
+	if err := p.remove(ctx, names); err != nil {
+		return err
 	}
 	p.sizes = nil
 	return nil
@@ -293,32 +298,51 @@ func (p *outputStore) rowFiles(id string, part Part) (names []string) {
 	return names
 }
 
-// download copies a file of rows to a local ledger, unless the local copy is at least as long.
-func (p *outputStore) download(ctx context.Context, name, dir string) error {
-	if info, err := os.Stat(filepath.Join(dir, name)); err == nil && info.Size() >= p.sizes[name] {
-		return nil
+// download copies files of rows to a local ledger, except those whose local copy is at least as long.
+func (p *outputStore) download(ctx context.Context, names []string, dir string) error {
+	return inParallel(ctx, len(names), func(ctx context.Context, i int) error {
+		path := filepath.Join(dir, names[i])
+		if info, err := os.Stat(path); err == nil && info.Size() >= p.sizes[names[i]] {
+			return nil
+		}
+		f, err := os.Create(path)
+		if err != nil {
+			return err
+		}
+		return errors.Join(p.Get(ctx, ledgerDir+"/"+names[i], f), f.Close())
+	})
+}
+
+// remove deletes files of the ledger, in any order.
+func (p *outputStore) remove(ctx context.Context, names []string) error {
+	return inParallel(ctx, len(names), func(ctx context.Context, i int) error {
+		return p.Delete(ctx, ledgerDir+"/"+names[i])
+	})
+}
+
+// inParallel makes the requests 0 to n-1 to a store, several at once, until one fails.
+func inParallel(ctx context.Context, n int, request func(ctx context.Context, i int) error) error {
+	group, inner := errgroup.WithContext(ctx)
+	group.SetLimit(parallelCopies)
+	for i := range n {
+		if inner.Err() != nil {
+			return cmp.Or(group.Wait(), ctx.Err())
+		}
+		group.Go(func() error { return request(inner, i) })
 	}
-	f, err := os.Create(filepath.Join(dir, name))
+	return group.Wait()
+}
+
+// putFile copies a local file to the store.
+func (p *outputStore) putFile(ctx context.Context, key, path string) error {
+	f, err := os.Open(path)
 	if err != nil {
 		return err
 	}
-	return errors.Join(p.Get(ctx, ledgerDir+"/"+name, f), f.Close())
-}
-
-// upload copies a local file to the store, unless the file's size equals had, its size at the last
-// upload. It returns the size that the store now has.
-func (p *outputStore) upload(ctx context.Context, key, path string, had int64) (int64, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return had, err
-	}
 	defer f.Close()
 	size, err := f.Seek(0, io.SeekEnd)
-	if err == nil && size != had {
-		err = p.Put(ctx, key, f, size)
-	}
 	if err != nil {
-		return had, err
+		return err
 	}
-	return size, nil
+	return p.Put(ctx, key, f, size)
 }

@@ -90,7 +90,7 @@ func misbehave(p *diceParams) {
 }
 
 func testModels() []sim.Model {
-	return append(models.All(), dice(), odd(), hog(), formulas(), leaky(), diary(), clinic(), rare(), tripwire())
+	return append(models.All(), dice(), depot(), odd(), hog(), formulas(), leaky(), diary(), clinic(), rare(), tripwire())
 }
 
 func TestMain(m *testing.M) {
@@ -313,7 +313,7 @@ func TestLedgerReturnsWhatWasAppended(t *testing.T) {
 		}
 		check(t, l.flush())
 		again := newFileLedger(dir, "")
-		for _, name := range l.files() {
+		for _, name := range l.closedFiles() {
 			_, err := again.load(name)
 			check(t, err)
 		}

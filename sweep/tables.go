@@ -40,8 +40,6 @@ type tableWriter struct {
 	Store dataset.Store
 	// Scratch is the worker's own directory for unfinished files.
 	Scratch string
-	// err is a failure of the disk. It ends the sweep, and must not be stored as a run's outcome.
-	err error
 }
 
 func newTableWriter(store dataset.Store) (tableWriter, error) {
@@ -57,7 +55,6 @@ func (t *tableWriter) close() { _ = os.RemoveAll(t.Scratch) }
 
 // request returns the files that the next run is to write, or nil.
 func (t *tableWriter) request(tables []string) *replicate.Tables {
-	t.err = nil
 	if t.Store == "" {
 		return nil
 	}
@@ -68,17 +65,15 @@ func (t *tableWriter) request(tables []string) *replicate.Tables {
 	return &replicate.Tables{Paths: paths}
 }
 
-// noteFailure keeps the error of a run if it is about one of the requested files.
-func (t *tableWriter) noteFailure(err error) {
+// isAboutOwnFile reports whether the error of a run is about one of the requested files.
+func (t *tableWriter) isAboutOwnFile(err error) bool {
 	path := ""
 	if failed, ok := errors.AsType[*fs.PathError](err); ok {
 		path = failed.Path
 	} else if failed, ok := errors.AsType[*os.LinkError](err); ok {
 		path = failed.Old
 	}
-	if t.Store != "" && filepath.Dir(path) == filepath.Clean(t.Scratch) {
-		t.err = err
-	}
+	return t.Store != "" && filepath.Dir(path) == filepath.Clean(t.Scratch)
 }
 
 // setTables stores the files that a run of p has written, and names them in its row.

@@ -19,7 +19,7 @@ import (
 const (
 	// tablesDir is the dataset.Store within a ledger.
 	tablesDir = "tables"
-	// parallelCopies is how many tables travel to or from an object store at once.
+	// parallelCopies is how many files travel to or from an object store at once.
 	parallelCopies = 8
 )
 
@@ -45,12 +45,6 @@ func (p *outputStore) hasTable(f TableFile) bool {
 
 func (p *outputStore) downloadTable(ctx context.Context, f TableFile, to dataset.Store) error {
 	return to.Receive(f, func(w io.Writer) error { return p.Get(ctx, ledgerKeyOfTable(f.Name()), w) })
-}
-
-// putFile copies a local file to the store.
-func (p *outputStore) putFile(ctx context.Context, key, path string) error {
-	_, err := p.upload(ctx, key, path, -1)
-	return err
 }
 
 // keepTables connects the drive and the pool to the tables in the ledger.

@@ -177,7 +177,7 @@ func TestAFailingDiskIsNoFailedRun(t *testing.T) {
 	defer pool.Close()
 	pool.SetTableDir(dir)
 	err := pool.Run(t.Context(), 0, []int{0, 1}, func(Row) error { return os.RemoveAll(dir) })
-	if err == nil || !strings.Contains(err.Error(), "cannot keep the tables of replication 1") {
+	if err == nil || !strings.Contains(err.Error(), "replication 1 of point 0 has met a fault of the machine") {
 		t.Errorf("got %v, want an error that ends the sweep", err)
 	}
 }

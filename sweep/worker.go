@@ -91,8 +91,8 @@ type reply struct {
 	Memory int64
 	// Replayed is set if the worker has repeated the original run of a fork, which it does once.
 	Replayed bool `json:",omitempty"`
-	// Unwritten says why the run's tables could not be written. Row is then of no use.
-	Unwritten string `json:",omitempty"`
+	// Fault describes a fault of the machine that has ended the run. Row is then of no use.
+	Fault string `json:",omitempty"`
 
 	// past is what the worker had done before this run. The pool sets it.
 	past workerPast
@@ -213,8 +213,7 @@ func (r *replicator) answer(ctx context.Context, task Row) reply {
 	}
 	a.Memory = r.memory
 	a.Replayed = r.fork != nil && r.fork.HasReplayed()
-	if r.tables.err != nil {
-		a.Unwritten = r.tables.err.Error()
-	}
+	a.Fault = r.fault
+	r.fault = ""
 	return a
 }

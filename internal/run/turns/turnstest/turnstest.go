@@ -30,6 +30,16 @@ type Work struct {
 	Name    string
 	Authors []string
 	Failed  bool
+	// CopyOf is the program that has computed a run which the author has only copied, or "".
+	CopyOf string
+}
+
+// Origin returns the program that has computed the work, or begun it.
+func (w Work) Origin() string {
+	if w.CopyOf != "" {
+		return w.CopyOf
+	}
+	return w.Authors[0]
 }
 
 // Outcome is what a command does with a store.
@@ -60,8 +70,11 @@ type Store struct {
 	// newestFirst lists the programs by their last starts.
 	newestFirst []string
 	reaches     map[string]reach
-	parts       map[string][]int
+	parts       map[sweepOf][]int
 }
+
+// sweepOf is one design of a sweep, as one program has worked on it.
+type sweepOf struct{ design, program string }
 
 // Draw returns a program and a request for the next start. It often keeps the last program.
 func (s *Store) Draw(random *rand.Rand, programs []string) (program, request string) {
@@ -80,12 +93,13 @@ func (s *Store) Remove(name string) {
 	s.work = slices.DeleteFunc(s.work, func(w Work) bool { return w.Name == name })
 }
 
-// AddPart notes that a program has started a part.
-func (s *Store) AddPart(program string, index int) {
+// AddPart notes that a program has started a part of a design.
+func (s *Store) AddPart(design, program string, index int) {
 	if s.parts == nil {
-		s.parts = map[string][]int{}
+		s.parts = map[sweepOf][]int{}
 	}
-	s.parts[program] = append(s.parts[program], index)
+	key := sweepOf{design, program}
+	s.parts[key] = append(s.parts[key], index)
 }
 
 func (s *Store) usedBy(r reach) (used []Work) {
@@ -183,13 +197,17 @@ func (s *Store) record(r reach) {
 // withFailures.
 func (s *Store) usable(r reach, withFailures []string) []Work {
 	used := slices.DeleteFunc(s.usedBy(r), func(w Work) bool {
-		return w.Failed && !slices.Contains(withFailures, w.Authors[0])
+		isLeftOut := w.Failed && !slices.Contains(withFailures, w.Origin())
+		return isLeftOut || !slices.Contains(r.programs, w.Origin())
 	})
 	place := func(w Work) int {
-		if w.Failed && w.Authors[0] != r.programs[0] {
-			return len(r.programs)
+		switch {
+		case w.Failed && w.Origin() != r.programs[0]:
+			return 2 * len(r.programs)
+		case w.Failed:
+			return 1
 		}
-		return slices.Index(r.programs, w.Authors[0])
+		return 2 * slices.Index(r.programs, w.Origin())
 	}
 	slices.SortStableFunc(used, func(a, b Work) int { return place(a) - place(b) })
 	return used
@@ -208,21 +226,22 @@ func (s *Store) leftAside(r reach, others []string) (named []string) {
 	return named
 }
 
-// Merge returns the outcome of a merge by a program, and leaves the store as it is. The store must
-// hold only parts.
-func (s *Store) Merge(program string) (o Outcome) {
+// Merge returns the outcome of a merge of a design by a program, and leaves the store as it is. The
+// store must hold only parts.
+func (s *Store) Merge(design, program string) (o Outcome) {
 	all := reach{programs: []string{program}}
 	var merged []string
 	var taken []int
 	for _, p := range slices.Concat([]string{program}, s.othersThan(program)) {
-		isReplaced := slices.ContainsFunc(s.parts[p], func(part int) bool { return slices.Contains(taken, part) })
-		if len(s.parts[p]) == 0 || isReplaced {
+		parts := s.parts[sweepOf{design, p}]
+		isReplaced := slices.ContainsFunc(parts, func(part int) bool { return slices.Contains(taken, part) })
+		if len(parts) == 0 || isReplaced {
 			continue
 		}
 		merged = append(merged, p)
 		all = s.extend(all, s.reaches[p])
 		for _, adopted := range s.reaches[p].programs {
-			taken = append(taken, s.parts[adopted]...)
+			taken = append(taken, s.parts[sweepOf{design, adopted}]...)
 		}
 	}
 	switch {
