@@ -23,7 +23,7 @@ type process struct {
 	cmd *exec.Cmd
 	// init is the first message to send. It is nil once the process has answered it.
 	init *workerInit
-	in   io.Writer
+	in   io.WriteCloser
 	out  *bufio.Reader
 	// outPipe is what out reads.
 	outPipe *os.File
@@ -50,6 +50,10 @@ type process struct {
 	unanswered int
 	recent     pointTime
 
+	// storing is the context for storing its checkpoints. It outlasts a stop, until giveUp.
+	storing context.Context
+	giveUp  context.CancelFunc
+
 	ending sync.Once
 	ended  atomic.Bool
 	// reason says why the process has ended. It is set by end, and has meaning only if the process
@@ -74,6 +78,7 @@ func (w *process) start() (err error) {
 	if err != nil {
 		return errors.Join(err, out.Close())
 	}
+	w.storing, w.giveUp = context.WithCancel(context.Background())
 	w.outPipe, w.out = out, bufio.NewReaderSize(out, pipeSize)
 	return nil
 }
@@ -82,10 +87,17 @@ func (w *process) start() (err error) {
 // already working on it. After an error the process cannot be used again. The timeout excludes the
 // start of the process. When it expires the process is killed, since a model's code cannot be
 // interrupted.
-func (w *process) runFirst(ctx context.Context, b batch, timeout time.Duration) (r reply, err error) {
+func (w *process) runFirst(
+	ctx context.Context, b batch, timeout time.Duration, run *runInProgress,
+) (r reply, err error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	defer context.AfterFunc(ctx, func() { _ = w.cmd.Process.Kill() })()
+	spare := context.AfterFunc(ctx, func() { w.interrupt(ctx, run) })
+	defer func() {
+		if !spare() && err == nil { // It has answered just in time, but takes no further run.
+			w.end()
+		}
+	}()
 	if w.init != nil {
 		began := time.Now()
 		err = w.init.writeTo(w.in)
@@ -122,6 +134,7 @@ func (w *process) runFirst(ctx context.Context, b batch, timeout time.Duration) 
 			return r, errors.New("the worker has run out of memory")
 		}
 		w.takeNote(line, b.first())
+		run.takeNote(w.storing, line)
 	}
 	return r, cmp.Or(context.Cause(ctx), err)
 }
@@ -129,7 +142,7 @@ func (w *process) runFirst(ctx context.Context, b batch, timeout time.Duration) 
 // end kills the process and waits for it. It may be called more than once.
 func (w *process) end() {
 	w.ending.Do(func() {
-		_ = w.cmd.Process.Kill()
+		w.kill()
 		_ = w.cmd.Wait()
 		_ = w.outPipe.Close()
 		w.tables.close()

@@ -62,6 +62,7 @@ func (s *Sweep) chooseRows(ctx context.Context, store *outputStore, o Options) (
 	}
 	c := &counted{Turn: choice.Turn, authors: choice.Turn.Program, choice: choice}
 	if store != nil {
+		c.adoptCheckpoints(store)
 		store.keepOnly(c)
 	}
 	return c, nil
@@ -204,6 +205,9 @@ func (c *counted) rank(r Row, file string, roundsSums bool) int {
 	}
 	return position + 1
 }
+
+// isOwn reports whether no row of another design can take the place of a row that a ledger has read.
+func (c *counted) isOwn(r Row) bool { return c == nil || r.rank <= len(c.Program) }
 
 // putTurn stores the turn of this build, unless this command has done so.
 func (e *execution) putTurn(ctx context.Context) error {

@@ -101,6 +101,8 @@ type Row struct {
 
 	// combined has the builds of the rows that combine has merged into this one.
 	combined []spotcheck.Build
+	// rank is counted.rank, in a row that a fileLedger has read.
+	rank int
 	// encoded is the JSON in which a worker has sent the row, for the ledger. Whoever changes the row
 	// must set it to nil.
 	encoded []byte
@@ -212,9 +214,16 @@ type replicator struct {
 	variant *scenario.Variant
 	tables  tableWriter
 	spare   spare.Memory
+	// saver is nil unless the runs take checkpoints, and checkpoints are those of the current run.
+	saver       *runSaver
+	checkpoints *replicate.Checkpoints
+	// cannotContinue is set if the latest run could not use its checkpoint.
+	cannotContinue bool
 	// memory is the peak memory of a worker process, as of memoryRead.
 	memory     int64
 	memoryRead time.Time
+	// fault is the reply.Fault of the latest run.
+	fault string
 }
 
 func (r *replicator) run(ctx context.Context, row Row) Row {
@@ -227,13 +236,14 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 	if r.variant == nil || r.point != row.Point {
 		v, err := r.Template.At(row.Point)
 		if err != nil {
-			return row.failedWith(err.Error())
+			return r.failed(row, err)
 		}
 		r.point, r.variant = row.Point, v
 	}
 	o := r.runOptions(row.Point, row.Replication)
 	o.Regions = r.regions
 	o.Spare = &r.spare
+	o.Checkpoints = r.checkpoints
 	o.Tables = r.tables.request(r.KeepTables)
 	var described *sim.ResultsInfo
 	var aboutInput []string
@@ -250,6 +260,7 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 		}
 		return p, err
 	}, o)
+	r.cannotContinue = errors.Is(err, replicate.ErrCannotContinue)
 	if err == nil {
 		err = r.setFlows(&row, program, result)
 	}
@@ -260,9 +271,8 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 		err = r.setTables(&row, program, o.Tables)
 	}
 	if err != nil {
-		r.tables.noteFailure(err)
 		row.Refused = isRefusal(err)
-		return row.failedWith(err.Error())
+		return r.failed(row, err)
 	}
 	row.Events, row.Digest = result.Events, fmt.Sprintf("%016x", result.Digest)
 	row.Random = draws.found()

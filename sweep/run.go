@@ -66,6 +66,8 @@ type Options struct {
 
 	// counted says whose rows count. Run and Merge set it once, for all their executions.
 	counted *counted
+	// schedule is nil except in tests.
+	schedule *checkpointSchedule
 }
 
 // shownOut returns Out without the parameters of a URL.
@@ -211,6 +213,8 @@ func (e *execution) openLedger(ctx context.Context, sources []*outputStore) (err
 	}
 	prefix := fmt.Sprintf("%s-%s-%dof%d-", e.id, e.build, e.Part.Index, e.Part.Of)
 	e.ledger = e.newLedger(filepath.Join(e.dir, ledgerDir), prefix, e.counted, e.NewReview(ctx))
+	// For a user's model, counted decides whose failures count.
+	e.ledger.retriesOthers = sources == nil && e.counted == nil
 	if e.Fit != nil { // With other data or replications, it has placed its points elsewhere.
 		e.ledger.keyOf = e.pointKey
 	}
@@ -227,15 +231,16 @@ func (e *execution) openLedger(ctx context.Context, sources []*outputStore) (err
 	var names []string
 	for _, p := range append([]*outputStore{e.store}, sources...) {
 		p.keepOnly(e.counted)
-		for _, name := range p.rowFiles(e.id, share) {
+		files := p.rowFiles(e.id, share)
+		for _, name := range files {
 			if _, isInOut := e.store.sizes[name]; !isInOut {
 				e.hasCopies = true
 			}
-			if err := p.download(ctx, name, e.ledger.dir); err != nil {
-				return err
-			}
-			names = append(names, name)
 		}
+		if err := p.download(ctx, files, e.ledger.dir); err != nil {
+			return err
+		}
+		names = append(names, files...)
 	}
 	slices.Sort(names)
 	for _, name := range slices.Compact(names) {
@@ -294,6 +299,8 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 		return nil, err
 	}
 	e.pool.guard.keep(suspects)
+	checkpoints := e.openCheckpoints()
+	e.pool.checkpoints = checkpoints
 	d := &Drive{Sweep: e.Sweep, Ledger: e.ledger, Part: e.Part, Parallel: e.Workers, Brief: e.Brief}
 	d.Review = e.ledger.review
 	e.keepTables(d, merging)
@@ -330,6 +337,7 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 		if err := e.old.keep(ctx); err != nil {
 			return err
 		}
+		done = checkpoints.removingAfter(ctx, done)
 		if d.Review.NeedsWorkerPerRun() {
 			e.pool.UseWorkerPerRun()
 		}
@@ -340,12 +348,7 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 		return nil, err
 	}
 	if len(earlier) > 0 {
-		d.earlier = func(ctx context.Context, point int, replications []int) (map[int]Row, error) {
-			if err := adopt(); err != nil {
-				return nil, err
-			}
-			return e.findEarlier(ctx, checks, earlier, point, replications)
-		}
+		d.family = &family{checker: checks, members: earlier, adopt: adopt}
 	}
 	endMirror := func() error { return nil }
 	if e.dir != e.Out {
@@ -367,6 +370,7 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 	unsent, unflushed := endMirror(), e.ledger.flush()
 	if e.unsent = unsent != nil; !e.unsent && unflushed == nil {
 		e.pool.guard.settle(e.ledger)
+		checkpoints.settle(ctx, e.Part, err == nil)
 	}
 	if err = cmp.Or(unsent, err, unflushed); err != nil {
 		return d, err
