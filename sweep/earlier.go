@@ -51,21 +51,30 @@ func (s *Sweep) familyFiles(store *outputStore) (names []string) {
 	return names
 }
 
-// joinFamily marks the sweep as a member of its family, and indexes the rows of the other members.
-// It returns the rows of the preferred build first.
-func (e *execution) joinFamily(ctx context.Context) ([]*earlierRuns, error) {
+// joinFamily marks the sweep as a member of its family.
+func (e *execution) joinFamily(ctx context.Context) error {
 	if len(e.Template.Factors) == 0 {
-		return nil, nil
+		return nil
 	}
-	names := e.familyFiles(e.store)
+	mark := e.familyMark()(e.id)
+	if _, marked := e.store.sizes[mark]; marked {
+		return nil
+	}
+	return e.store.Put(ctx, ledgerDir+"/"+mark, bytes.NewReader(nil), 0)
+}
+
+// openFamily indexes the rows of the family's other members, those of the preferred build first. It
+// returns nil if there are none.
+func (c *checker) openFamily(ctx context.Context, adopt func() error) (*family, error) {
+	names := c.familyFiles(c.store)
 	builds := buildsOf(names)
-	e.counted.sort(builds)
-	if err := e.store.download(ctx, names, e.ledger.dir); err != nil {
+	c.counted.sort(builds)
+	if err := c.store.download(ctx, names, c.ledger.dir); err != nil {
 		return nil, err
 	}
 	var all []*earlierRuns
 	for _, build := range builds {
-		runs := &earlierRuns{ledger: e.newLedger(e.ledger.dir, "", e.counted, e.ledger.review), points: map[string][]int{}, build: build}
+		runs := &earlierRuns{ledger: c.newLedger(c.ledger.dir, "", c.counted, c.ledger.review), points: map[string][]int{}, build: build}
 		for _, name := range names {
 			if buildOf(name) != build {
 				continue
@@ -78,11 +87,10 @@ func (e *execution) joinFamily(ctx context.Context) ([]*earlierRuns, error) {
 			all = append(all, runs)
 		}
 	}
-	mark := e.familyMark()(e.id)
-	if _, marked := e.store.sizes[mark]; marked {
-		return all, nil
+	if len(all) == 0 {
+		return nil, nil
 	}
-	return all, e.store.Put(ctx, ledgerDir+"/"+mark, bytes.NewReader(nil), 0)
+	return &family{checker: c, members: all, adopt: adopt}, nil
 }
 
 func (r *earlierRuns) load(name string) error {

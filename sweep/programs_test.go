@@ -474,3 +474,23 @@ func TestAnAdoptionPrefersOwnRunsOfASmallerDesign(t *testing.T) {
 		}
 	}
 }
+
+func TestTheSpotCheckPassesOverRunsThatTheMendedModelHasReplaced(t *testing.T) {
+	design := func(replications, means string) *Sweep {
+		return diceSweep(t, "replications: "+replications+", vary: {params.mean: "+means+"}")
+	}
+	out := t.TempDir()
+	ran(t, design("2", "[1, 2]"), Options{Out: out})
+	attribute(t, out, "a")
+	t.Setenv("DICE_EDIT", "mended")
+	o := Options{Out: out, ResumeBuild: buildNamed("a"), Workers: 1}
+	ran(t, design("1", "[1, 2, 3]"), Options{Out: out})
+	if _, err := design("2", "[1, 2]").Run(t.Context(), o); !usage.Is(err) {
+		t.Errorf("got %v, want a refusal of the second replications, which only the old model has", err)
+	}
+	ran(t, design("2", "[1, 2, 3]"), Options{Out: out})
+	s, want := design("2", "[1, 2]"), t.TempDir()
+	ran(t, s, o)
+	ran(t, s, Options{Out: want})
+	sameResults(t, "after the adoption", out, want)
+}

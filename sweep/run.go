@@ -273,6 +273,9 @@ func (e *execution) begin(ctx context.Context, merging bool) error {
 	if err := e.putOrigin(ctx); err != nil {
 		return err
 	}
+	if err := e.joinFamily(ctx); err != nil {
+		return err
+	}
 	// Rows without a turn would pass for those of an earlier release.
 	if !merging || e.hasCopies {
 		if err := e.putTurn(ctx); err != nil {
@@ -321,6 +324,9 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 		}
 		return e.putTurn(ctx)
 	})
+	if d.family, err = checks.openFamily(ctx, adopt); err != nil {
+		return nil, err
+	}
 	// Any machine can merge the rows of one executable, as long as it adds no rows.
 	if !merging || len(e.samples) > 1 {
 		if err := check(); err != nil {
@@ -342,13 +348,6 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 			e.pool.UseWorkerPerRun()
 		}
 		return e.pool.run(ctx, Row{Point: point, Key: e.pointKey(point)}, replications, done)
-	}
-	earlier, err := e.joinFamily(ctx)
-	if err != nil {
-		return nil, err
-	}
-	if len(earlier) > 0 {
-		d.family = &family{checker: checks, members: earlier, adopt: adopt}
 	}
 	endMirror := func() error { return nil }
 	if e.dir != e.Out {

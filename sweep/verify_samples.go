@@ -42,8 +42,12 @@ func spreadOut(sorted []int) []int {
 }
 
 // sampleOf returns a row of a point in some spans that has succeeded, counts and is not outdated,
-// or nil.
-func (l *fileLedger) sampleOf(point int, spans []span) (*Row, error) {
+// or nil. It passes over a row whose place a preferred build has taken: no result uses that row, and
+// a mended model should differ from it.
+func (c *checker) sampleOf(point int, spans []span) (*Row, error) {
+	l := c.ledger
+	// bestRanks holds the results of c.bestRanks, by block.
+	bestRanks := map[int]map[int]int{}
 	for _, s := range spans {
 		content, err := l.read(s)
 		if err != nil {
@@ -55,10 +59,40 @@ func (l *fileLedger) sampleOf(point int, spans []span) (*Row, error) {
 			if !ok || p != point || fastjson.Unmarshal(data, &r) != nil || r.Error != "" {
 				continue
 			}
-			if l.counted.rank(r, s.name, l.roundsSums) >= 0 && !l.review.IsOutdated(r) {
+			if r.rank = l.counted.rank(r, s.name, l.roundsSums); r.rank < 0 || l.review.IsOutdated(r) {
+				continue
+			}
+			if l.counted.isOwn(r) {
+				return &r, nil
+			}
+			block := r.Replication / spanSize
+			if bestRanks[block] == nil {
+				if bestRanks[block], err = c.bestRanks(point, block); err != nil {
+					return nil, err
+				}
+			}
+			if best, isRead := bestRanks[block][r.Replication]; !isRead || r.rank <= best {
 				return &r, nil
 			}
 		}
 	}
 	return nil, nil
+}
+
+// bestRanks returns the rank of the preferred row, in any design, for the replications in a block.
+func (c *checker) bestRanks(point, block int) (map[int]int, error) {
+	from, to := block*spanSize, (block+1)*spanSize
+	stored, err := c.ledger.Read(point, from, to)
+	var earlier map[int]earlierRow
+	if err == nil && c.drive.family != nil {
+		earlier, err = c.drive.family.preferredRows(point, from, to)
+	}
+	ranks := map[int]int{}
+	for i, r := range stored {
+		ranks[i] = r.rank
+		if other, isEarlier := earlier[i]; isEarlier {
+			ranks[i] = min(r.rank, other.rank)
+		}
+	}
+	return ranks, err
 }
