@@ -77,6 +77,8 @@ type Drive struct {
 	differs bool
 	// isIsolating is what Review.NeedsWorkerPerRun was when the present pass began.
 	isIsolating bool
+	// kept counts the runs of a first pass that a second pass finds stored. mu guards it.
+	kept int
 
 	mu sync.Mutex
 	// planned is the number of points. In a fit it is an upper bound until the searches have ended.
@@ -301,6 +303,9 @@ func (d *Drive) tallyRange(ctx context.Context, t *tally, point, from, to int) e
 		defer d.mu.Unlock()
 		rows[r.Replication] = r
 		d.progress.Done++
+		if r.Isolated && !d.isIsolating {
+			d.kept++
+		}
 		return advance()
 	})
 }
@@ -360,6 +365,9 @@ func (d *Drive) Progress() Progress {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	s, p := d.Sweep, d.progress
+	if d.isIsolating {
+		p.Reused = max(p.Reused-d.kept, 0)
+	}
 	fewest, most := float64(s.Fewest)/float64(s.partsPerPoint(d.Part)), float64(s.Most)/float64(s.partsPerPoint(d.Part))
 	total := float64(d.runs)
 	for _, point := range slices.Sorted(maps.Keys(d.active)) {

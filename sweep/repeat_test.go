@@ -108,8 +108,8 @@ func TestValuesCarriedFromRunToRunReachNoResult(t *testing.T) {
 		s := diceSweep(t, c.section, "model=leaky", "params.leak="+c.leak)
 		got, last, said := told(t, s, Options{Workers: 1})
 		wantFreshResults(t, got, 6, c.deaths...)
-		if !strings.Contains(said, "differs in "+c.differs) || last.Done != 6 {
-			t.Errorf("%s: got %d runs and %q, want 6 and a notice of %s", c.leak, last.Done, said, c.differs)
+		if !strings.Contains(said, "differs in "+c.differs) || last.Done != 6 || last.Reused != 0 {
+			t.Errorf("%s: got %+v and %q, want 6 new runs and a notice of %s", c.leak, last, said, c.differs)
 		}
 	}
 	got, _ := ran(t, diceSweep(t, "replications: 8", "model=leaky"), Options{Workers: 3})
