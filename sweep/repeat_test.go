@@ -210,6 +210,19 @@ func TestTheSpotCheckFindsAnEditAtAnyPoint(t *testing.T) {
 	}
 }
 
+func TestTheSpotCheckPassesOverRunsThatThisProgramHasReplaced(t *testing.T) {
+	const section = "replications: 2, vary: {params.deaths: [1, 2, 3]}"
+	s, out := diceSweep(t, section, "model=leaky", "params.leak=edit"), t.TempDir()
+	ran(t, s, Options{Out: out})
+	attribute(t, out, "a")
+	t.Setenv("LEAKY_EDIT", "2")
+	fewer := strings.Replace(section, ", 3]", "]", 1)
+	ran(t, diceSweep(t, fewer, "model=leaky", "params.leak=edit"), Options{Out: out})
+	if _, last := ran(t, s, Options{Out: out, ResumeBuild: buildNamed("a")}); last.Reused != 6 {
+		t.Errorf("%d runs are reused, want 6", last.Reused)
+	}
+}
+
 func TestALongSpotCheckIsASmallShareAndSpreadsOverThePoints(t *testing.T) {
 	c := &checker{execution: &execution{ledger: &fileLedger{loaded: 100}}, spent: time.Minute}
 	c.verdicts = map[checkKey]func() error{}

@@ -125,6 +125,10 @@ func (c *checker) sampledBuilds() []string {
 
 // checkPoints checks the points at which a build has rows in the ledger, several at once.
 func (c *checker) checkPoints(ctx context.Context, build string) error {
+	replaced, err := c.replacedRuns(ctx, build)
+	if err != nil {
+		return err
+	}
 	spans := c.ledger.spansOf(build)
 	points := spreadOut(slices.Sorted(maps.Keys(spans)))
 	group, inner := errgroup.WithContext(ctx)
@@ -136,7 +140,7 @@ func (c *checker) checkPoints(ctx context.Context, build string) error {
 			break
 		}
 		var was *Row
-		if was, unread = c.ledger.sampleOf(point, spans[point]); unread != nil {
+		if was, unread = c.ledger.sampleOf(point, spans[point], replaced); unread != nil {
 			break
 		}
 		if was == nil {
@@ -151,7 +155,7 @@ func (c *checker) checkPoints(ctx context.Context, build string) error {
 		checked++
 		group.Go(verdict)
 	}
-	err := group.Wait()
+	err = group.Wait()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return cmp.Or(err, unread, ctx.Err(), c.save(ctx))
@@ -280,7 +284,7 @@ func (c *checker) checkInputs(ctx context.Context) error {
 		return nil
 	}
 	point := c.samples[builds[0]].Point
-	was, err := c.ledger.sampleOf(point, c.ledger.spansOf(builds[0])[point])
+	was, err := c.ledger.sampleOf(point, c.ledger.spansOf(builds[0])[point], nil)
 	if was == nil || was.predates(len(c.Template.Model.Corrections)) {
 		return err // The summary already says that an older run may differ.
 	}

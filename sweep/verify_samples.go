@@ -3,6 +3,7 @@ package sweep
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"maps"
 	"math/bits"
 	"slices"
@@ -41,9 +42,9 @@ func spreadOut(sorted []int) []int {
 	})
 }
 
-// sampleOf returns a row of a point in some spans that has succeeded, counts and is not outdated,
-// or nil.
-func (l *fileLedger) sampleOf(point int, spans []span) (*Row, error) {
+// sampleOf returns a row of a point in some spans that has succeeded, counts and is neither outdated
+// nor replaced, or nil.
+func (l *fileLedger) sampleOf(point int, spans []span, replaced map[keyedRun]bool) (*Row, error) {
 	for _, s := range spans {
 		content, err := l.read(s)
 		if err != nil {
@@ -55,10 +56,49 @@ func (l *fileLedger) sampleOf(point int, spans []span) (*Row, error) {
 			if !ok || p != point || fastjson.Unmarshal(data, &r) != nil || r.Error != "" {
 				continue
 			}
+			if replaced[keyedRun{r.Key, r.Replication}] {
+				continue
+			}
 			if l.counted.rank(r, s.name, l.roundsSums) >= 0 && !l.review.IsOutdated(r) {
 				return &r, nil
 			}
 		}
 	}
 	return nil, nil
+}
+
+// keyedRun names a run in all designs of a family.
+type keyedRun struct {
+	key         string
+	replication int
+}
+
+// replacedRuns returns the runs that this program has computed itself, in any design, if a build is
+// adopted. The adopted rows of those runs are not used, and so may differ.
+func (e *execution) replacedRuns(ctx context.Context, build string) (map[keyedRun]bool, error) {
+	if e.counted == nil || slices.Contains(e.counted.Program, build) {
+		return nil, nil
+	}
+	isOwn := func(build string) bool { return slices.Contains(e.counted.Program, build) }
+	replaced := map[keyedRun]bool{}
+	for _, name := range slices.Concat(e.store.rowFiles(e.id, Part{}), e.familyFiles(e.store)) {
+		if !isOwn(buildOf(name)) {
+			continue
+		}
+		var content bytes.Buffer
+		if err := e.store.Get(ctx, ledgerDir+"/"+name, &content); err != nil {
+			return nil, err
+		}
+		for line := range bytes.Lines(e.counted.countedPrefix(name, content.Bytes())) {
+			var r Row
+			_, _, data, ok := decodeLine(line)
+			if !ok || fastjson.Unmarshal(data, &r) != nil || !isOwn(r.Build) {
+				continue
+			}
+			if r.Isolated || !e.ledger.review.NeedsWorkerPerRun() {
+				replaced[keyedRun{r.Key, r.Replication}] = true
+			}
+		}
+	}
+	return replaced, nil
 }

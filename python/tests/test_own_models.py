@@ -138,16 +138,16 @@ def test_a_rebuilt_model_computes_anew_and_keeps_the_earlier_runs(call, build, c
 
 @pytest.mark.parametrize("call", [simnode.sweep, simnode.evaluate])
 def test_resume_uses_the_runs_of_the_previous_build_if_they_pass_the_spot_check(call, build):
-    study(call, [5, 10, 40])
+    study(call, [5, 10, 15])
     build(20)
     with pytest.warns(simnode.SimnodeWarning):
-        assert list(study(call, [5, 10, 40], resume=True).mean("income")) == [5, 10, 30]
+        assert list(study(call, [5, 10, 15], resume=True).mean("income")) == [5, 10, 15]
     shutil.rmtree("study")
-    study(call, [40])
+    study(call, [5, 10, 40])
     build(30)
     with pytest.raises(simnode.UsageError, match="own runs, without resume=True"):
-        study(call, [40], resume=True)
-    assert list(study(call, [40]).mean("income")) == [30]
+        study(call, [5, 10, 40], resume=True)
+    assert list(study(call, [5, 10, 40]).mean("income")) == [5, 10, 30]
 
 
 @pytest.mark.parametrize("call", [simnode.sweep, simnode.evaluate])
