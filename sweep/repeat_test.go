@@ -108,8 +108,8 @@ func TestValuesCarriedFromRunToRunReachNoResult(t *testing.T) {
 		s := diceSweep(t, c.section, "model=leaky", "params.leak="+c.leak)
 		got, last, said := told(t, s, Options{Workers: 1})
 		wantFreshResults(t, got, 6, c.deaths...)
-		if !strings.Contains(said, "differs in "+c.differs) || last.Done != 6 {
-			t.Errorf("%s: got %d runs and %q, want 6 and a notice of %s", c.leak, last.Done, said, c.differs)
+		if !strings.Contains(said, "differs in "+c.differs) || last.Done != 6 || last.Reused != 0 {
+			t.Errorf("%s: got %+v and %q, want 6 new runs and a notice of %s", c.leak, last, said, c.differs)
 		}
 	}
 	got, _ := ran(t, diceSweep(t, "replications: 8", "model=leaky"), Options{Workers: 3})
@@ -207,6 +207,19 @@ func TestTheSpotCheckFindsAnEditAtAnyPoint(t *testing.T) {
 	t.Setenv("LEAKY_EDIT", "")
 	if _, last := ran(t, s, o); last.Reused != 60 {
 		t.Errorf("%d runs are reused, want 60", last.Reused)
+	}
+}
+
+func TestTheSpotCheckPassesOverRunsThatThisProgramHasReplaced(t *testing.T) {
+	const section = "replications: 2, vary: {params.deaths: [1, 2, 3]}"
+	s, out := diceSweep(t, section, "model=leaky", "params.leak=edit"), t.TempDir()
+	ran(t, s, Options{Out: out})
+	attribute(t, out, "a")
+	t.Setenv("LEAKY_EDIT", "2")
+	fewer := strings.Replace(section, ", 3]", "]", 1)
+	ran(t, diceSweep(t, fewer, "model=leaky", "params.leak=edit"), Options{Out: out})
+	if _, last := ran(t, s, Options{Out: out, ResumeBuild: buildNamed("a")}); last.Reused != 6 {
+		t.Errorf("%d runs are reused, want 6", last.Reused)
 	}
 }
 
