@@ -204,9 +204,8 @@ func (e Estimate) texts() (mean, from, to string) {
 // maxLines is how many estimates Print shows as text.
 const maxLines = 60
 
-// Print writes the summary as "json", or else as text with as much as fits on a screen. The
-// format summary.Short shows only the answers, as a Decision if there are alternatives, and uses
-// Titles and ShownUnits.
+// Print writes the summary as "json", or else as text, which opens with a Decision if there are
+// alternatives. The format summary.Short shows only the answers, and uses Titles and ShownUnits.
 func (s *Summary) Print(w io.Writer, format string) error {
 	return PrintWithin(w, s, format, usualWidth)
 }
@@ -220,6 +219,10 @@ func PrintWithin(w io.Writer, s *Summary, format string, width int) error {
 			_, err = w.Write(data)
 		}
 		return err
+	}
+	var decision *Decision
+	if s.opensWithDecision() {
+		decision = new(NewDecision(s))
 	}
 	if format == summary.Short {
 		s, _ = s.inUnits(s.ShownUnits)
@@ -241,10 +244,11 @@ func PrintWithin(w io.Writer, s *Summary, format string, width int) error {
 	fmt.Fprintf(t, "%s: model %s, seed %d, %s runs%s%s\n", summary.OneLine(s.Scenario),
 		summary.OneLine(s.Model), s.Seed, summary.Group(uint64(s.Runs)), warmUp, s.headingSuffix())
 	warnings := s.Warnings
-	if format == summary.Short && s.opensWithDecision() {
-		d := decide(s)
-		d.print(t, width)
-		warnings = d.Warnings
+	if decision != nil {
+		decision.print(t, width)
+	}
+	if decision != nil && format == summary.Short {
+		warnings = decision.Warnings
 		fmt.Fprintf(t, "(--full prints more; %s has all %d outputs)\n", pointsFile, len(s.Outputs))
 	} else {
 		s.printResults(t, format)
