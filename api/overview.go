@@ -8,6 +8,8 @@ import (
 const (
 	// pathOverview is served only if the backend is an overviewer. It needs role Read.
 	pathOverview = "/overview"
+	// pathSweepOverview is served like pathOverview.
+	pathSweepOverview = pathOverview + "/sweep"
 	// maxOverviewNodes limits the nodes that one request makes the backend query.
 	maxOverviewNodes = 100
 )
@@ -17,6 +19,8 @@ const (
 type overviewer interface {
 	// Overview returns JSON with the details of a job, which may be "", and of the named nodes.
 	Overview(ctx context.Context, job string, nodes []string) ([]byte, error)
+	// SweepOverview returns JSON with the table of decision of a sweep that has ended.
+	SweepOverview(ctx context.Context, job string) ([]byte, error)
 }
 
 func (s *Server) overviewRoute(mux *http.ServeMux) {
@@ -35,14 +39,24 @@ func (s *Server) overviewRoute(mux *http.ServeMux) {
 			return
 		}
 		data, err := backend.Overview(r.Context(), query.Get("job"), nodes)
-		if err != nil {
-			s.plainError(r.Context(), w, "overview", err)
-			return
-		}
-		h := w.Header()
-		h.Set("Content-Type", "application/json")
-		h.Set("X-Content-Type-Options", "nosniff")
-		h.Set("Cache-Control", "no-store")
-		_, _ = w.Write(data) // a client that was disconnected will retry
+		s.sendOverview(w, r, data, err)
 	})
+	s.rules[pathSweepOverview] = Read
+	mux.HandleFunc("GET "+pathSweepOverview, func(w http.ResponseWriter, r *http.Request) {
+		data, err := backend.SweepOverview(r.Context(), r.URL.Query().Get("job"))
+		s.sendOverview(w, r, data, err)
+	})
+}
+
+// sendOverview responds with what an overviewer has returned.
+func (s *Server) sendOverview(w http.ResponseWriter, r *http.Request, data []byte, err error) {
+	if err != nil {
+		s.plainError(r.Context(), w, "overview", err)
+		return
+	}
+	h := w.Header()
+	h.Set("Content-Type", "application/json")
+	h.Set("X-Content-Type-Options", "nosniff")
+	h.Set("Cache-Control", "no-store")
+	_, _ = w.Write(data) // a client that was disconnected will retry
 }

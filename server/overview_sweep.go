@@ -28,7 +28,7 @@ const (
 // the sweep that have failed.
 type sweepTrend struct {
 	Point int `json:"point"`
-	// Label gives the values of the point.
+	// Label gives the name or the values of the point.
 	Label      string        `json:"label,omitempty"`
 	Confidence float64       `json:"confidence"`
 	Outputs    []outputTrend `json:"outputs,omitempty"`
@@ -47,6 +47,8 @@ type failedRun struct {
 	Label       string `json:"label,omitempty"`
 	Replication int    `json:"replication"`
 	Error       string `json:"error"`
+	// Command repeats the run. It is known once the sweep has ended.
+	Command string `json:"command,omitempty"`
 }
 
 // trends holds the trend of each sweep that this node has driven and the cluster still keeps.
@@ -154,7 +156,9 @@ func (l trendLedger) Append(r sweep.Row) error {
 		})
 		if r.Error != "" && len(t.Failures) < trendFailures {
 			text := fmt.Sprintf("%.*s", maxMilestoneText, r.Error)
-			t.Failures = append(t.Failures, failedRun{r.Point, l.sweep.PointLabel(r.Point), r.Replication, text})
+			t.Failures = append(t.Failures, failedRun{
+				Point: r.Point, Label: l.sweep.PointLabel(r.Point), Replication: r.Replication, Error: text,
+			})
 		}
 	})
 	return l.Ledger.Append(r)

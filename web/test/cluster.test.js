@@ -79,7 +79,7 @@ test("the overview follows a sweep, and a job that loses a node", {
   await page.getByRole("table", { name: "Results" }).getByText("digest").waitFor();
   await photograph(page, "cluster-job", "body");
   await page.getByRole("link", { name: "job-1", exact: true }).click();
-  await row(view, "Results", /mean_throw0\.\d+ \[/).waitFor();
+  await row(view, "Results", /0\.\d+ +\[/).waitFor();
   const [download] = await Promise.all([page.waitForEvent("download"), view.click("summary.json")]);
   assert.equal(download.suggestedFilename(), "summary.json");
   await photograph(page, "cluster-results", "body");

@@ -1,9 +1,12 @@
 // What the overview of a cluster shows after resumes, faults and a revoked token, with real nodes.
 import assert from "node:assert/strict";
-import { writeFileSync } from "node:fs";
+import { execFile } from "node:child_process";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { launch, photograph, View } from "./harness.js";
+import { pathToFileURL } from "node:url";
+import { promisify } from "node:util";
+import { launch, photograph, simnode, View } from "./harness.js";
 import { row, startCluster, tokenOf, until } from "./nodes.js";
 
 const limit = { timeout: 240_000 };
@@ -165,3 +168,69 @@ for (const place of ["overview", "run"]) {
     await page.getByText("alice").first().waitFor({ state: "attached" });
   });
 }
+
+const shop = `model: platforms
+end: 8 h
+params: {tills: 1}
+templates:
+  shop:
+    parts: {till: {is: resource, capacity: params.tills}}
+    rules: [{rate: 50/h, do: "spawn(customer)"}]
+  customer:
+    parts: {turn: {is: ticket, for: till}}
+    process: wait(turn.request(hold=exponential(2 min))); remove()
+platforms: [{template: shop}]
+results:
+  mean_wait: shop.till.wait.mean in min
+  wages: params.tills * 160
+  busy: shop.till.busy.mean / params.tills in %
+titles: {wages: {better: lower}}
+sweep: {table: tills.csv, replications: 10, baseline: Today}
+`;
+
+/** cellsOf returns the words in each cell of a table of decision, apart from its warnings. */
+function cellsOf(page) {
+  return page
+    .locator(".decision tr:not(.warned) :is(th, td)")
+    .evaluateAll((cells) => cells.map((cell) => cell.textContent.trim().split(/\s+/).join(" ")));
+}
+
+test("a finished sweep shows the table of its report", limit, async (t) => {
+  const cluster = await startCluster(t, { a: "both" });
+  const markup = "<img src=x>";
+  writeFileSync(join(cluster.dir, "shop.yaml"), shop);
+  writeFileSync(join(cluster.dir, "tills.csv"), `name,tills\nOne,1\nToday,2\n${markup},3\n,20\n`);
+  await cluster.client("a")("submit", "shop.yaml", "--watch", "--out=out");
+  const view = await open(t, `${cluster.url("a")}&overview=job-1`);
+  const { page } = view;
+  await row(view, "Results", markup).waitFor();
+  const report = await browser.newPage();
+  t.after(() => report.close());
+  await report.goto(pathToFileURL(join(cluster.dir, "out", "report.html")).href);
+  const cells = await cellsOf(page);
+  assert.deepEqual(cells, await cellsOf(report));
+  assert.deepEqual(
+    cells.filter((_, i) => i % 4 === 0),
+    ["Alternative", "One", "Today baseline", markup, "tills = 20"],
+  );
+  assert.equal(cells[1], "Mean wait (min) lower is better");
+  assert.match(cells[6], /^160 best/);
+  const warned = page.locator(".decision tbody", { hasText: "Warning:" });
+  assert.equal(await warned.first().getByRole("rowheader").innerText(), "One");
+  assert.equal(await page.locator("main img").count(), 0);
+
+  await page.setViewportSize({ width: 390, height: 800 });
+  const pane = page.locator("main.overview");
+  assert.ok(await pane.evaluate((main) => main.scrollWidth <= main.clientWidth));
+  assert.deepEqual(view.errors, []);
+});
+
+test("the command that the report of a job advises works", limit, async (t) => {
+  const cluster = await startCluster(t, { a: "both" });
+  await submit(cluster, "--name=night", "--end=1h", "--watch", "--out=out");
+  const report = readFileSync(join(cluster.dir, "out", "report.html"), "utf8");
+  const [, advised] = report.match(/run <code>simnode (.*?)<\/code>/);
+  assert.equal(advised, "sweep helpdesk.yaml --end 1h");
+  const { stdout } = await promisify(execFile)(simnode(), advised.split(" "), { cwd: cluster.dir });
+  assert.match(stdout, /30 runs/);
+});

@@ -5,8 +5,8 @@ import type { Host } from "../host";
 import { Poll } from "../poll";
 import type { Summary } from "../results/outcome";
 import { ResultTable } from "../results/Tables";
-import type { Job, SweepSummary } from "./answers";
-import { formatBytes } from "./parts";
+import type { Job, SweepOutcome } from "./answers";
+import { formatBytes, Warnings } from "./parts";
 import { SweepResults } from "./Sweep";
 
 /** A summary of more bytes is only offered as a file. */
@@ -15,7 +15,7 @@ const mostSummaryBytes = 8e6;
 const mostFileBytes = 500e6;
 
 interface Results {
-  summary?: Summary | SweepSummary;
+  summary?: Summary;
   files: { name: string; size?: string }[];
 }
 
@@ -23,14 +23,19 @@ function filePath(job: string, name: string): string {
   return `jobs/${encodeURIComponent(job)}/files/${encodeURIComponent(name)}`;
 }
 
-async function fetchResults(client: Client, job: string): Promise<Results> {
+async function fetchResults(client: Client, job: string, isSweep: boolean): Promise<Results> {
   const answer = await client.send("simnode.v1.Cluster/Results", { job });
   const { summary, files = [] }: { summary?: string; files?: Results["files"] } =
     await answer.json();
+  if (isSweep) return { files };
   if (summary) return { summary: JSON.parse(summary), files };
   const file = files.find(({ name }) => name === "summary.json");
   if (!file || Number(file.size) > mostSummaryBytes) return { files };
   return { summary: await (await client.send(filePath(job, file.name))).json(), files };
+}
+
+async function fetchOutcome(client: Client, job: string): Promise<SweepOutcome> {
+  return (await client.send(`overview/sweep?${new URLSearchParams({ job })}`)).json();
 }
 
 /** download saves a file. A plain link would not send the token. */
@@ -44,11 +49,14 @@ async function download(client: Client, job: string, name: string): Promise<void
 /** JobResults shows the results and files of a job that has ended. */
 export function JobResults({ page: { client }, job }: { page: Host; job: Job }): JSX.Element {
   const [results, setResults] = useState<Results>();
+  const [outcome, setOutcome] = useState<SweepOutcome>();
+  const isSweep = job.spec?.sweep ?? false;
   const [problem, setProblem] = useState("");
   useEffect(() => {
     const poll = new Poll(async () => {
       try {
-        setResults(await fetchResults(client, job.id));
+        setResults(await fetchResults(client, job.id, isSweep));
+        if (isSweep) setOutcome(await fetchOutcome(client, job.id));
         setProblem("");
       } catch (error) {
         setProblem(refusal(error).message);
@@ -58,18 +66,14 @@ export function JobResults({ page: { client }, job }: { page: Host; job: Job }):
       return Infinity;
     });
     return () => poll.stop();
-  }, [client, job.id]);
+  }, [client, job.id, isSweep]);
   const { summary, files = [] } = results ?? {};
   return (
     <>
       {problem && <p role="status">{problem}</p>}
-      {summary?.warnings?.map((warning) => (
-        <p key={warning} class="notice">
-          Warning: {warning}
-        </p>
-      ))}
-      {summary && "points" in summary && <SweepResults job={job} summary={summary} />}
-      {summary && !("points" in summary) && (
+      <Warnings list={summary?.warnings} />
+      {outcome && <SweepResults job={job} outcome={outcome} />}
+      {summary && (
         <section class="results">
           <ResultTable first={{ id: job.id, summary }} second={{ id: "" }} />
         </section>

@@ -1,9 +1,10 @@
 import type { JSX } from "preact";
 import { formatNumber } from "../format";
-import { answersFirst, byResult, shortName, type Title } from "../results/outcome";
+import type { Title } from "../results/outcome";
 import { ResultName } from "../results/Tables";
-import type { Estimate, FailedRun, Job, OutputTrend, SweepSummary, Trend } from "./answers";
-import { List } from "./parts";
+import type { Estimate, FailedRun, Job, OutputTrend, SweepOutcome, Trend } from "./answers";
+import { DecisionTable } from "./Decision";
+import { List, Warnings } from "./parts";
 
 function formatEstimate({ mean, interval: [low, high] }: Estimate, title?: Title): string {
   if (mean === null) return "–";
@@ -14,17 +15,6 @@ function formatEstimate({ mean, interval: [low, high] }: Estimate, title?: Title
   const digits = Math.min(Math.max(needed, 3), 12);
   const format = (value: number): string => formatNumber(value, digits);
   return `${format(mean)}${unit} [${format(low)}, ${format(high)}]`;
-}
-
-function describePoint(point: number, label?: string): string {
-  return label ? `${point} (${label})` : String(point);
-}
-
-/** labelOf lists the values of a point, as sweep.Point.Label does. */
-function labelOf(params?: object | null): string {
-  return Object.entries(params ?? {})
-    .map(([path, value]) => `${shortName(path)}=${value}`)
-    .join(", ");
 }
 
 function describeConfidence(confidence: number): string {
@@ -48,10 +38,11 @@ export function Estimates({ trend }: { trend: Trend }): JSX.Element {
       </tr>
     );
   };
+  const alternative = trend.label ? `for ${trend.label}, ` : "";
   return (
     <List
       title="Estimates"
-      note={`at point ${describePoint(trend.point, trend.label)}, with ${describeConfidence(trend.confidence)}`}
+      note={`${alternative}with ${describeConfidence(trend.confidence)}`}
       columns={["Output", "Mean", "Runs", "As the runs grow"]}
       items={trend.outputs ?? []}
       text={({ name, title }) => `${name} ${title?.title ?? ""}`}
@@ -91,7 +82,7 @@ export function FailedRuns({ job, runs }: { job: Job; runs: FailedRun[] }): JSX.
   const failed = Number(job.progress?.sweep?.failed ?? 0);
   const row = ({ point, label, replication, error, command }: FailedRun): JSX.Element => (
     <tr key={`${point} ${replication}`}>
-      <td class="text">{describePoint(point, label)}</td>
+      <td class="text">{label ?? "-"}</td>
       <td>{replication}</td>
       <td class="text">
         {error}
@@ -103,7 +94,7 @@ export function FailedRuns({ job, runs }: { job: Job; runs: FailedRun[] }): JSX.
     <List
       title="Failed runs"
       note={failed > runs.length ? `${runs.length} of ${formatNumber(failed)}` : ""}
-      columns={["Point", "Replication", "Error"]}
+      columns={["Alternative", "Replication", "Error"]}
       items={runs}
       text={({ error }) => error}
       row={row}
@@ -111,40 +102,15 @@ export function FailedRuns({ job, runs }: { job: Job; runs: FailedRun[] }): JSX.
   );
 }
 
-export function SweepResults({ job, summary }: { job: Job; summary: SweepSummary }): JSX.Element {
-  const titles = byResult(summary.titles);
-  const names = answersFirst(titles, summary.shown_outputs ?? summary.output_names);
-  const failures = (summary.failures ?? []).map((run) => ({
-    ...run,
-    label: labelOf(summary.points?.find(({ point }) => point === run.point)?.params),
-  }));
-  const rows = (summary.points ?? []).flatMap(({ point, params, outputs }) => {
-    const label = describePoint(point, labelOf(params));
-    return names.flatMap((name) =>
-      outputs && Object.hasOwn(outputs, name) ? [{ label, name, estimate: outputs[name] }] : [],
-    );
-  });
+export function SweepResults({ job, outcome }: { job: Job; outcome: SweepOutcome }): JSX.Element {
   return (
     <>
-      <List
-        title="Results"
-        note={`with ${describeConfidence(summary.confidence)}`}
-        columns={["Point", "Output", "Mean", "Runs"]}
-        items={rows}
-        text={({ label, name }) => `${label} ${name} ${titles.get(name)?.title ?? ""}`}
-        row={({ label, name, estimate }) => (
-          <tr key={`${label} ${name}`}>
-            <td class="text">{label}</td>
-            <td class="text">
-              <ResultName path={name} title={titles.get(name)} />
-            </td>
-            <td>{formatEstimate(estimate, titles.get(name))}</td>
-            <td>{formatNumber(estimate.n)}</td>
-          </tr>
-        )}
-        empty="No run has succeeded."
-      />
-      <FailedRuns job={job} runs={failures} />
+      <section aria-label="Results">
+        <h2>Results {outcome.partial && <span class="muted">of the runs that finished</span>}</h2>
+        <DecisionTable decision={outcome.decision} />
+      </section>
+      <Warnings list={outcome.decision.warnings} />
+      <FailedRuns job={job} runs={outcome.failures ?? []} />
     </>
   );
 }

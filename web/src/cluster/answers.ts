@@ -119,15 +119,33 @@ export interface FailedRun {
   command?: string;
 }
 
-/** SweepSummary is the part of a sweep's summary.json that the page shows. */
-export interface SweepSummary {
-  confidence: number;
-  output_names: string[];
-  shown_outputs?: string[];
-  titles?: Title[];
-  points:
-    | { point: number; params: object | null; outputs: Record<string, Estimate> | null }[]
-    | null;
-  failures: FailedRun[] | null;
+/** SweepOutcome mirrors sweepOutcome in server/overview_results.go. */
+export interface SweepOutcome {
+  decision: Decision;
+  partial?: boolean;
+  failures?: FailedRun[];
+}
+
+/** Decision mirrors sweep.Decision, whose texts are ready to show. */
+export interface Decision {
+  columns: { output: string; title: string; unit?: string; doc?: string; better?: string }[];
+  rows: DecisionRow[];
+  notes?: string[];
   warnings?: string[];
+}
+
+export interface DecisionRow {
+  point: number;
+  name: string;
+  baseline?: boolean;
+  cells: DecisionCell[];
+  warnings?: string[];
+}
+
+export interface DecisionCell {
+  value: string;
+  interval?: string;
+  mark?: "best" | "tied";
+  difference?: string;
+  verdict?: string;
 }

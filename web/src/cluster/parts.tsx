@@ -84,6 +84,18 @@ export function List<T>(props: ListProps<T>): JSX.Element {
   );
 }
 
+export function Warnings({ list = [] }: { list?: string[] }): JSX.Element {
+  return (
+    <>
+      {list.map((warning) => (
+        <p key={warning} class="notice">
+          Warning: {warning}
+        </p>
+      ))}
+    </>
+  );
+}
+
 /** Bar shows a share from 0 to 1, which the text beside it also gives. */
 export function Bar({ share }: { share: number }): JSX.Element {
   return (
