@@ -104,8 +104,6 @@ type Summary struct {
 	Random bool `json:"random,omitempty"`
 	// Formats names each table that was read as a known export, as in "ais.csv: MarineCadastre".
 	Formats []string `json:"formats,omitempty"`
-	// ScenarioFile is the scenario as it was submitted, if Scenario is the name of a cluster's job.
-	ScenarioFile string `json:"scenario_file,omitempty"`
 
 	// End is EndTime in ticks.
 	End sim.Time `json:"-"`
@@ -113,6 +111,9 @@ type Summary struct {
 	Planned sim.Time `json:"-"`
 	// Layout says why the engine chose this number of regions. It is empty if it had no choice.
 	Layout string `json:"-"`
+	// ScenarioFile is the scenario as it was submitted, if that is known and Scenario is the name of
+	// a cluster's job. It is not stored, so that the summary of a job equals that of a run.
+	ScenarioFile string `json:"-"`
 
 	// leftOut names the pauses that Wall leaves out. It is empty if there were none to speak of.
 	leftOut string

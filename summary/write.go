@@ -120,7 +120,7 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 		WarmUp: program.WarmUp.Seconds(), leftOut: describePauses(r.Paused),
 		Dropped: out.Dropped, AcceptWarnings: r.Scenario.AcceptWarnings, Title: r.Scenario.Title,
 	}
-	if r.IsJob && r.Scenario.Path != r.Name {
+	if r.IsJob {
 		s.ScenarioFile = r.Scenario.Path
 	}
 	s.OtherProgram = r.OtherProgram

@@ -105,7 +105,7 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 			if !f.quiet {
 				p.Say(submittedText(job.ID, f.Key))
 			}
-			return e.watch(ctx, job, cf.format.Text, f.Out, p)
+			return e.watch(ctx, job, f.File, cf.format.Text, f.Out, p)
 		case cf.format.Text == "json":
 			return e.PrintJSON(map[string]string{"job": job.ID})
 		}

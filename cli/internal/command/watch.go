@@ -48,7 +48,7 @@ JOB defaults to your only unfinished job, or to your last if all have finished.
 			if err != nil {
 				return err
 			}
-			return e.watch(ctx, session.Attach(c, job), f.format.Text, "", e.NewProgress(quiet))
+			return e.watch(ctx, session.Attach(c, job), "", f.format.Text, "", e.NewProgress(quiet))
 		})
 	})
 	return cmd
@@ -72,7 +72,8 @@ func hasJob(ctx context.Context, c *api.Client, args []string) error {
 
 // watch follows a job to its end and prints its summary. If out is not empty, it also fetches the
 // files. An interrupt ends only the watching, not the job.
-func (e *Env) watch(ctx context.Context, job *session.Job, format, out string, p *progress) error {
+// file is the scenario as it was submitted, or "" if that is not known.
+func (e *Env) watch(ctx context.Context, job *session.Job, file, format, out string, p *progress) error {
 	err := job.Follow(ctx, func(now session.Progress) { p.update(job.ID, now) })
 	p.close()
 	if err == nil {
@@ -87,6 +88,9 @@ func (e *Env) watch(ctx context.Context, job *session.Job, format, out string, p
 		s, err := job.Wait(ctx)
 		if err == nil && out != "" {
 			s, err = job.Results(ctx, out)
+		}
+		if s != nil {
+			s.ScenarioFile = file
 		}
 		return e.printSummary(s, err, format)
 	}
