@@ -1,6 +1,6 @@
 """Usage: read_parquet.py PROGRAM DIR
 
-Has PROGRAM (record/testdata/columns) write runs and a sweep below DIR, and compares what DuckDB,
+Has PROGRAM (internal/record/testdata/columns) write runs and a sweep below DIR, and compares what DuckDB,
 pyarrow and fastparquet read from each Parquet file with the CSV files.
 """
 

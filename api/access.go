@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/api/simnodev1/simnodev1connect"
-	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/internal/formats/flaw"
+	"github.com/simnode/simnode/internal/protocol/control"
 )
 
 // Access configures authentication. The zero value refuses every request except those to public

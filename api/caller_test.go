@@ -8,8 +8,8 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/view"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/view"
 )
 
 const aliceToken, bobToken = "alice-0123456789abcdef", "bob-0123456789abcdef"

@@ -18,12 +18,12 @@ import (
 	"connectrpc.com/connect"
 
 	pb "github.com/simnode/simnode/api/simnodev1"
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/formats/agentfiles"
 	"github.com/simnode/simnode/internal/live/gate"
-	"github.com/simnode/simnode/internal/outdir/agentfiles"
-	"github.com/simnode/simnode/internal/setting"
-	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
+	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/scenario"
 )
 

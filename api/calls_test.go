@@ -24,7 +24,7 @@ import (
 
 	pb "github.com/simnode/simnode/api/simnodev1"
 	"github.com/simnode/simnode/api/simnodev1/simnodev1connect"
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/sim"
 )
 

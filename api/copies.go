@@ -2,7 +2,7 @@ package api
 
 import (
 	pb "github.com/simnode/simnode/api/simnodev1"
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
 )
 
 // Copies says how often a checkpoint exists at present.

@@ -6,7 +6,7 @@ import (
 	"connectrpc.com/connect"
 
 	pb "github.com/simnode/simnode/api/simnodev1"
-	"github.com/simnode/simnode/internal/team"
+	"github.com/simnode/simnode/internal/protocol/team"
 )
 
 func (c teamCalls) Delete(

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/participant"
 )
 

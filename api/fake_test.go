@@ -18,11 +18,11 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"go.uber.org/goleak"
 
-	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/base/secret"
+	"github.com/simnode/simnode/internal/formats/secret"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/view"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -3,7 +3,7 @@ package api
 import (
 	"context"
 
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
 )
 
 // History is a Backend that keeps a job's results after the job has left the list of jobs.

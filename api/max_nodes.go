@@ -4,8 +4,8 @@ import (
 	"context"
 
 	pb "github.com/simnode/simnode/api/simnodev1"
-	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/team"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/team"
 )
 
 // checkNodes validates a submission's greatest number of nodes.

@@ -8,7 +8,7 @@ import (
 	"connectrpc.com/connect"
 
 	pb "github.com/simnode/simnode/api/simnodev1"
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
 )
 
 // An administrator can let only a job's owner and administrators change it. The node that receives

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/internal/formats/asrun"
 )
 
 // withScenario is a backend whose results consist of the scenario as it ran.

@@ -2,7 +2,7 @@ package api
 
 import (
 	pb "github.com/simnode/simnode/api/simnodev1"
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
 )
 
 // SweepProgress is the progress of a sweep. Its JSON is part of the output of status -o json.

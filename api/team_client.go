@@ -8,7 +8,7 @@ import (
 
 	pb "github.com/simnode/simnode/api/simnodev1"
 	"github.com/simnode/simnode/api/simnodev1/simnodev1connect"
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
 )
 
 // OwnerLimits bound what one owner may have. The zero value allows everything.

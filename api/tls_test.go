@@ -17,7 +17,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
 )
 
 // syncBuffer is a log buffer that is safe for concurrent use.

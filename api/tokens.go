@@ -16,8 +16,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/base/secret"
+	"github.com/simnode/simnode/internal/formats/secret"
+	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/textfile"
 )
 

@@ -12,7 +12,7 @@ import (
 	"net/http/httptrace"
 	"time"
 
-	"github.com/simnode/simnode/internal/base/secret"
+	"github.com/simnode/simnode/internal/formats/secret"
 )
 
 // A client without credentials sends the user's token. But any user of the machine can listen on a

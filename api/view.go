@@ -10,8 +10,8 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/view"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/web"
 )
 

@@ -5,7 +5,7 @@ import (
 	"net/http/httptest"
 	"testing"
 
-	"github.com/simnode/simnode/view"
+	"github.com/simnode/simnode/internal/view"
 )
 
 type editingBackend struct{ Backend }

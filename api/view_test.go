@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/view"
+	"github.com/simnode/simnode/internal/view"
 )
 
 func TestViewIsGuarded(t *testing.T) {

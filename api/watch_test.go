@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
 )
 
 //simnode:race

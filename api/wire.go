@@ -14,9 +14,9 @@ import (
 	"connectrpc.com/connect"
 
 	pb "github.com/simnode/simnode/api/simnodev1"
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/label"
-	"github.com/simnode/simnode/internal/setting"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/sim"
 )

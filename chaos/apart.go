@@ -3,8 +3,8 @@ package chaos
 import (
 	"slices"
 
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/label"
+	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/sim"
 )
 

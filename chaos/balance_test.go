@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/protocol/control"
 )
 
 // balanced sets a scene's number of regions, number of working nodes and load balancing policy.

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/simnode/simnode/limits"
+	"github.com/simnode/simnode/internal/base/limits"
 )
 
 // Options configures a campaign.

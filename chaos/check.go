@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/diagnosis"
+	"github.com/simnode/simnode/internal/protocol/control"
 )
 
 // checkTransition checks a transition of the replicated state: the jobs that ended, new epochs and

@@ -3,9 +3,9 @@ package chaos
 import (
 	"encoding/json"
 
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/nodeloop"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/nodeloop"
 	"github.com/simnode/simnode/sim"
 )
 

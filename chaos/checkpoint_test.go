@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/sim"
 )
 

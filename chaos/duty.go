@@ -3,8 +3,8 @@ package chaos
 import (
 	"slices"
 
-	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/sizing/duty"
+	"github.com/simnode/simnode/internal/base/duty"
+	"github.com/simnode/simnode/internal/protocol/control"
 )
 
 // dutyShare says that in one of every dutyShare seeds, jobs make room for coordinating and

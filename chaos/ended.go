@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/team"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/team"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )

@@ -3,8 +3,8 @@ package chaos
 import (
 	"time"
 
-	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/team"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/team"
 )
 
 // keeping is sharing on a cluster that keeps ended jobs for a while, and expects all its workers.

@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/declared"
-	"github.com/simnode/simnode/internal/run/holders"
-	"github.com/simnode/simnode/internal/sums"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/holders"
+	"github.com/simnode/simnode/internal/results/sums"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"

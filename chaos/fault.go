@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
 )
 
 // begin schedules the start and the end of a fault.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
 )
 
 // gossip models a membership protocol. Nodes hear from each other directly or through a third node,

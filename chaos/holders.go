@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/run/holders"
-	"github.com/simnode/simnode/internal/team"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/holders"
+	"github.com/simnode/simnode/internal/protocol/team"
 )
 
 // This file models the copies on nodes that are no members. They travel as requests between nodes

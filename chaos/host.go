@@ -3,7 +3,7 @@ package chaos
 import (
 	"time"
 
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
 )
 
 // host is a machine on which the successive processes of one node run.

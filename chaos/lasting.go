@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/diagnosis"
+	"github.com/simnode/simnode/internal/protocol/control"
 )
 
 // A lasting fault harms one node or one link, and leaves a majority of the voters and a worker

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/protocol/control"
 )
 
 // lastingScene has a fault that never ends on the first worker, or on its link to the second.

@@ -4,8 +4,8 @@ import (
 	"errors"
 	"time"
 
-	"github.com/simnode/simnode/cluster/link"
-	"github.com/simnode/simnode/nodeloop"
+	"github.com/simnode/simnode/internal/protocol/link"
+	"github.com/simnode/simnode/internal/protocol/nodeloop"
 )
 
 // clusterName is the cluster name of every node.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
 )
 
 // replog models a replicated log with the guarantees of hashicorp/raft, and no others. Each term

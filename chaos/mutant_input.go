@@ -3,8 +3,8 @@ package chaos
 import (
 	"slices"
 
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/protocol/control"
 )
 
 // updates brings the journal of a task up to a gate.

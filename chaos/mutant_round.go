@@ -3,7 +3,7 @@ package chaos
 import (
 	"encoding/binary"
 
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -1,6 +1,6 @@
 package chaos
 
-import "github.com/simnode/simnode/control"
+import "github.com/simnode/simnode/internal/protocol/control"
 
 // applied returns the state that the log arrives at in place of after.
 func (m *Mutant) applied(before, after *control.State) *control.State {

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -4,7 +4,7 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
 )
 
 // phase is what a job is doing at the moment when a process is killed.

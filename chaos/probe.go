@@ -3,7 +3,7 @@ package chaos
 import (
 	"time"
 
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
 )
 
 // probe sits between a process's message loop and its state machines. It passes all messages to the

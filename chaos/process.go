@@ -5,9 +5,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/nodeloop"
 	"github.com/simnode/simnode/lbts"
-	"github.com/simnode/simnode/nodeloop"
 )
 
 // process is one process of a node. It drives the production message loop in simulated time, as its

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
 )
 
 // tooManyNodes is more nodes than any simulated cluster has.

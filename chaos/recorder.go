@@ -5,8 +5,8 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/sums"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/results/sums"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )

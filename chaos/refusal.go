@@ -4,8 +4,8 @@ import (
 	"encoding/json"
 	"slices"
 
-	"github.com/simnode/simnode/control"
-	recording "github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/internal/protocol/control"
+	recording "github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/nodeloop"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/nodeloop"
 )
 
 // relayShare says that one of every relayShare seeds has relays, as otherwise only large jobs do.

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/simnode/simnode/nodeloop"
+	"github.com/simnode/simnode/internal/protocol/nodeloop"
 )
 
 // oneRelay makes the last working node of a scene the relay of the others.

@@ -6,8 +6,8 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/team"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/team"
 	"github.com/simnode/simnode/node"
 )
 

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/sim"
 )
 

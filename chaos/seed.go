@@ -4,12 +4,12 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/simnode/simnode/cluster/link"
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/link"
+	"github.com/simnode/simnode/internal/protocol/nodeloop"
+	"github.com/simnode/simnode/internal/protocol/team"
 	"github.com/simnode/simnode/internal/sizing/choice"
-	"github.com/simnode/simnode/internal/team"
 	"github.com/simnode/simnode/lbts"
-	"github.com/simnode/simnode/nodeloop"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
 )
 
 // A stopped job does not wait for slow regions to catch up, and its recorded output is correct.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
+	recording "github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/node"
-	recording "github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/team"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/team"
 )
 
 // limitChange is an operator's command, and its time relative to the start of the cluster.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
 )
 
 // timeOnNodes is what the checks know of a job's present or last time on the nodes.

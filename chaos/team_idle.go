@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
 )
 
 // nodesWithin is how long a job may go without nodes that it should have, while no fault begins or

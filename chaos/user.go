@@ -5,11 +5,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/live/gate"
-	"github.com/simnode/simnode/internal/team"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/team"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/stored"
 )
 
 // user submits jobs, and pauses and stops them.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/tally"
 
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
 )
 
 // world is one simulated cluster, with its faults, its user and its checks.

@@ -7,7 +7,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/simnode/simnode/stored"
+	"github.com/simnode/simnode/internal/base/stored"
 )
 
 const (

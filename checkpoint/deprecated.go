@@ -1,6 +1,6 @@
 package checkpoint
 
-import "github.com/simnode/simnode/stored"
+import "github.com/simnode/simnode/internal/base/stored"
 
 // FormatError reports data in a format that this program cannot read.
 //

@@ -10,7 +10,7 @@ import (
 	"reflect"
 	"testing"
 
-	"github.com/simnode/simnode/stored"
+	"github.com/simnode/simnode/internal/base/stored"
 )
 
 func TestFormatMatchesMigrations(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/simnode/simnode/stored"
+	"github.com/simnode/simnode/internal/base/stored"
 )
 
 // load reads all records from the database and checks them against the head.

@@ -11,8 +11,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/stored"
 )
 
 // rootVersion is hashed into every Root. It does not follow Format: stored roots must stay valid

@@ -14,8 +14,8 @@ import (
 
 	"github.com/simnode/simnode/internal/base/filelock"
 	"github.com/simnode/simnode/internal/base/garbage"
+	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/base/stray"
-	"github.com/simnode/simnode/stored"
 )
 
 // Options configure a Store.

@@ -16,8 +16,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/stored"
 )
 
 // small returns the options that most tests use.

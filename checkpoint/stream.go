@@ -13,7 +13,7 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
-	"github.com/simnode/simnode/stored"
+	"github.com/simnode/simnode/internal/base/stored"
 )
 
 // A stream is a magic line followed by records. Each record has a 13-byte header with its kind, its

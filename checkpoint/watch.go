@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/wait"
-	"github.com/simnode/simnode/watchdog"
+	"github.com/simnode/simnode/internal/base/watchdog"
 )
 
 // A hung disk returns no error: a write blocks, and neither a signal nor the exit of the process

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
 )
 
 // listed returns a node of the roster, and whether the roster has it.

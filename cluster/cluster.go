@@ -11,9 +11,9 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/simnode/simnode/cluster/logstore"
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/filelock"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/protocol/control"
 )
 
 // ErrStopped means that a call could not complete because the node has stopped.

@@ -12,12 +12,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/simnode/simnode/cluster/link"
 	"github.com/simnode/simnode/cluster/transport"
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/label"
-	"github.com/simnode/simnode/internal/recovery/upgrade"
-	"github.com/simnode/simnode/internal/team"
+	"github.com/simnode/simnode/internal/base/upgrade"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/link"
+	"github.com/simnode/simnode/internal/protocol/team"
 )
 
 // MaxVoters is the maximum number of Raft voters.

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/protocol/control"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/simnode/simnode/watchdog"
+	"github.com/simnode/simnode/internal/base/watchdog"
 )
 
 // inbox sits between incoming RPCs and Raft's main goroutine, which can be blocked on the disk.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/simnode/simnode/internal/recovery/upgrade"
+	"github.com/simnode/simnode/internal/base/upgrade"
 )
 
 // electionGrace is how long a cluster may be leaderless before this is treated as a problem rather

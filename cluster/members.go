@@ -3,8 +3,8 @@ package cluster
 import (
 	"time"
 
-	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/team"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/team"
 )
 
 // notifyMembers schedules a call of Events.Members with the nodes known at the time of that call.

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/label"
 	"github.com/simnode/simnode/internal/base/wire"
+	"github.com/simnode/simnode/internal/protocol/control"
 )
 
 // meta is the metadata that a node announces in gossip.

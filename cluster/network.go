@@ -12,11 +12,11 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/simnode/simnode/cluster/link"
 	"github.com/simnode/simnode/cluster/transport"
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/oserror"
 	"github.com/simnode/simnode/internal/base/request"
+	"github.com/simnode/simnode/internal/protocol/link"
 )
 
 // Kinds of streams on the port.

@@ -19,8 +19,8 @@ import (
 
 	"github.com/simnode/simnode/cluster/certs"
 	"github.com/simnode/simnode/cluster/logstore"
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/protocol/control"
 )
 
 // These tests run nodes over the loopback network with their logs on disk.

@@ -6,7 +6,7 @@ import (
 	"io/fs"
 	"os"
 
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
 )
 
 // Shrink records in the log that an operator is making the cluster smaller. From then on,

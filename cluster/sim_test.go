@@ -16,8 +16,8 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/protocol/control"
 )
 
 // These tests run the real Raft and memberlist in simulated time, over an in-memory network.

@@ -7,7 +7,7 @@ import (
 	"reflect"
 	"testing"
 
-	"github.com/simnode/simnode/stored"
+	"github.com/simnode/simnode/internal/base/stored"
 )
 
 func TestSnapshotMigration(t *testing.T) {

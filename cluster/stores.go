@@ -11,7 +11,7 @@ import (
 
 	"github.com/simnode/simnode/cluster/logstore"
 	"github.com/simnode/simnode/internal/base/filelock"
-	"github.com/simnode/simnode/internal/recovery/upgrade"
+	"github.com/simnode/simnode/internal/base/upgrade"
 )
 
 // stores is Raft's storage: on disk in production, and in memory in tests with simulated time.

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/formats/sidefiles"
 	"github.com/simnode/simnode/internal/geo/geodata"
-	"github.com/simnode/simnode/internal/geo/sidefiles"
-	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )

@@ -14,7 +14,7 @@ import (
 
 func TestMonitoringUsesMetricsThatExist(t *testing.T) {
 	var source strings.Builder
-	for _, file := range must(filepath.Glob("../server/*.go")) {
+	for _, file := range must(filepath.Glob("../internal/server/*.go")) {
 		if !strings.HasSuffix(file, "_test.go") {
 			source.Write(must(os.ReadFile(file)))
 		}

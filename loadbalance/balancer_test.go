@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/duty"
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/internal/sizing/duty"
 	"github.com/simnode/simnode/partition"
 	"github.com/simnode/simnode/sim"
 )

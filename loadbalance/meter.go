@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/simnode/simnode/internal/sizing/duty"
+	"github.com/simnode/simnode/internal/base/duty"
 )
 
 // Counters holds a region's cumulative work since setup, and its current numbers of entities and

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/titles"
+	"github.com/simnode/simnode/internal/results/titles"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"

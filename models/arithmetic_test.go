@@ -3,7 +3,7 @@ package models_test
 import (
 	"testing"
 
-	"github.com/simnode/simnode/internal/recovery/arithmetic"
+	"github.com/simnode/simnode/internal/program/arithmetic"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/platform"

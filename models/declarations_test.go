@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/internal/recovery/schema"
+	"github.com/simnode/simnode/internal/program/schema"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/scenarios"

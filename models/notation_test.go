@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/rules/platformtest"
+	"github.com/simnode/simnode/internal/testing/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"

@@ -16,9 +16,9 @@ import (
 
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/base/units"
+	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/scenarios"
 	"github.com/simnode/simnode/sim"

@@ -6,10 +6,10 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/internal/rules/platformtest"
+	"github.com/simnode/simnode/internal/run/replicate"
+	"github.com/simnode/simnode/internal/testing/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/platform"
-	"github.com/simnode/simnode/replicate"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/internal/run/compare"
+	"github.com/simnode/simnode/internal/testing/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"

@@ -6,9 +6,9 @@ import (
 	"testing"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/picture"
-	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -8,10 +8,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/titles"
+	"github.com/simnode/simnode/internal/record"
+	"github.com/simnode/simnode/internal/results/titles"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/scenarios"
 	"github.com/simnode/simnode/sim"

@@ -6,12 +6,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/models/airspace"
 	"github.com/simnode/simnode/models/internal/modeltest"
 	"github.com/simnode/simnode/models/queue"
 	"github.com/simnode/simnode/models/traffic"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
 )
 

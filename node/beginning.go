@@ -7,7 +7,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/garbage"
-	"github.com/simnode/simnode/internal/recovery/streamed"
+	"github.com/simnode/simnode/internal/program/streamed"
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/sim"
 )

@@ -3,9 +3,9 @@ package node
 import (
 	"time"
 
+	"github.com/simnode/simnode/internal/base/limits"
 	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/lbts"
-	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/node/internal/margins"
 	"github.com/simnode/simnode/sim"
 )

@@ -5,7 +5,7 @@ import (
 	"sort"
 
 	"github.com/simnode/simnode/internal/base/parallel"
-	"github.com/simnode/simnode/prefetch"
+	"github.com/simnode/simnode/internal/base/prefetch"
 	"github.com/simnode/simnode/sim"
 )
 

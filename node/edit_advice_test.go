@@ -13,9 +13,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/recovery/schema"
+	"github.com/simnode/simnode/internal/program/schema"
+	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -489,9 +489,9 @@ func TestTheAdviceOfEveryRefusedEditArrives(t *testing.T) {
 			}
 		})
 	}
-	files, _ := filepath.Glob("../internal/recovery/schema/*.go")
+	files, _ := filepath.Glob("../internal/program/schema/*.go")
 	files = slices.DeleteFunc(files, func(name string) bool { return strings.HasSuffix(name, "_test.go") })
-	found := refusalsIn(t, append(files, "../record/match.go", "../record/renamed.go", "../record/edition.go"))
+	found := refusalsIn(t, append(files, "../internal/record/match.go", "../internal/record/renamed.go", "../internal/record/edition.go"))
 	if len(found) < 25 {
 		t.Errorf("only %d refusals are found", len(found))
 	}

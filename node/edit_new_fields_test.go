@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/sim"
 )
 

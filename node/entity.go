@@ -3,7 +3,7 @@ package node
 import (
 	"unsafe"
 
-	"github.com/simnode/simnode/hugepages"
+	"github.com/simnode/simnode/internal/base/hugepages"
 	"github.com/simnode/simnode/node/internal/eventqueue"
 	"github.com/simnode/simnode/sim"
 )

@@ -11,7 +11,7 @@ import (
 	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/sizing/choice"
-	"github.com/simnode/simnode/internal/sizing/harness"
+	"github.com/simnode/simnode/internal/testing/harness"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"

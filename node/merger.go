@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/limits"
 	"github.com/simnode/simnode/internal/base/parallel"
-	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/simnode/simnode/internal/base/prefetch"
 	"github.com/simnode/simnode/internal/geo/places"
-	"github.com/simnode/simnode/prefetch"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/agents"
 	"github.com/simnode/simnode/internal/geo/places"
-	"github.com/simnode/simnode/internal/sums"
+	"github.com/simnode/simnode/internal/results/sums"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -6,13 +6,13 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/agents"
+	"github.com/simnode/simnode/internal/base/duty"
+	"github.com/simnode/simnode/internal/base/limits"
 	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/base/spare"
 	"github.com/simnode/simnode/internal/live/governor"
 	"github.com/simnode/simnode/internal/sizing/choice"
-	"github.com/simnode/simnode/internal/sizing/duty"
 	"github.com/simnode/simnode/lbts"
-	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/sim"
 )

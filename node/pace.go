@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/alarm"
+	"github.com/simnode/simnode/internal/base/limits"
 	"github.com/simnode/simnode/lbts"
-	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -4,7 +4,7 @@ import (
 	"runtime"
 	"slices"
 
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/sim"
 )

@@ -3,7 +3,7 @@ package node
 import (
 	"context"
 
-	"github.com/simnode/simnode/hugepages"
+	"github.com/simnode/simnode/internal/base/hugepages"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -8,11 +8,11 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/geo/places"
-	"github.com/simnode/simnode/internal/sums"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/record"
+	"github.com/simnode/simnode/internal/results/sums"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -5,8 +5,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/simnode/simnode/internal/recovery/schema"
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/program/schema"
 	"github.com/simnode/simnode/sim"
 )
 

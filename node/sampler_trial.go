@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/cputime"
+	"github.com/simnode/simnode/internal/base/limits"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/internal/sizing/forecast"
-	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"sync"
 
-	"github.com/simnode/simnode/internal/recovery/schema"
+	"github.com/simnode/simnode/internal/program/schema"
 	"github.com/simnode/simnode/sim"
 )
 

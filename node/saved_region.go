@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/simnode/simnode/internal/recovery/schema"
+	"github.com/simnode/simnode/internal/program/schema"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -4,9 +4,9 @@ import (
 	"context"
 	"math"
 
-	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/recovery/arithmetic"
-	"github.com/simnode/simnode/internal/recovery/schema"
+	"github.com/simnode/simnode/internal/program/arithmetic"
+	"github.com/simnode/simnode/internal/program/schema"
+	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -6,7 +6,7 @@ import (
 	"runtime/debug"
 	"slices"
 
-	"github.com/simnode/simnode/internal/sizing/duty"
+	"github.com/simnode/simnode/internal/base/duty"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -4,7 +4,7 @@ import (
 	"math"
 	"testing"
 
-	"github.com/simnode/simnode/internal/sizing/duty"
+	"github.com/simnode/simnode/internal/base/duty"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )

@@ -3,7 +3,7 @@ package node
 import (
 	"unsafe"
 
-	"github.com/simnode/simnode/internal/recovery/schema"
+	"github.com/simnode/simnode/internal/program/schema"
 	"github.com/simnode/simnode/sim"
 )
 

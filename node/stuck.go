@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/recovery/stuck"
+	"github.com/simnode/simnode/internal/base/stuck"
 	"github.com/simnode/simnode/sim"
 )
 

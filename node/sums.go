@@ -2,7 +2,7 @@ package node
 
 import (
 	"github.com/simnode/simnode/internal/geo/tracks"
-	"github.com/simnode/simnode/internal/sums"
+	"github.com/simnode/simnode/internal/results/sums"
 	"github.com/simnode/simnode/sim"
 )
 

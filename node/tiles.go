@@ -8,7 +8,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/hugepages"
+	"github.com/simnode/simnode/internal/base/hugepages"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )

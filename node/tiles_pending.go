@@ -7,7 +7,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/declared"
-	"github.com/simnode/simnode/prefetch"
+	"github.com/simnode/simnode/internal/base/prefetch"
 	"github.com/simnode/simnode/sim"
 )
 

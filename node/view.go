@@ -1,7 +1,7 @@
 package node
 
 import (
-	"github.com/simnode/simnode/prefetch"
+	"github.com/simnode/simnode/internal/base/prefetch"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )

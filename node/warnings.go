@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/declared"
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/sim"
 )
 

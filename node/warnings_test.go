@@ -6,7 +6,7 @@ import (
 	"testing"
 	"unsafe"
 
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )

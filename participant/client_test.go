@@ -16,7 +16,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/simnode/simnode/internal/live/gate"
-	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -13,8 +13,8 @@ import (
 	"errors"
 
 	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
 )
 

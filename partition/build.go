@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/internal/sizing/duty"
+	"github.com/simnode/simnode/internal/base/duty"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/titles"
+	"github.com/simnode/simnode/internal/results/titles"
 )
 
 // This file tells a part which series a study asks for, so that the part warns only of those.

@@ -1,7 +1,7 @@
 package platform
 
 import (
-	"github.com/simnode/simnode/internal/recovery/schema"
+	"github.com/simnode/simnode/internal/program/schema"
 )
 
 // Birth is a platform's place in the order of spawns. Its method Compare puts listed platforms

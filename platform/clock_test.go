@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/simnode/simnode/internal/rules/platformtest"
+	"github.com/simnode/simnode/internal/testing/platformtest"
 )
 
 // onCalendar is a scenario of nine days whose one platform has some rules.

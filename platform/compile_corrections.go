@@ -3,8 +3,8 @@ package platform
 import (
 	"slices"
 
-	"github.com/simnode/simnode/internal/compat"
-	"github.com/simnode/simnode/internal/compat/ruleset"
+	"github.com/simnode/simnode/internal/base/ruleset"
+	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/scenario"
 )
 

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/geo/geodata"
-	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )

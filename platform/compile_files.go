@@ -9,9 +9,9 @@ import (
 
 	"github.com/simnode/simnode/geo"
 	"github.com/simnode/simnode/internal/base/spelling"
-	"github.com/simnode/simnode/internal/geo/crs"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/formats/crs"
 	"github.com/simnode/simnode/internal/geo/geodata"
-	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )

@@ -4,8 +4,8 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/rules/script"
-	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 

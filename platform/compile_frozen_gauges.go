@@ -3,8 +3,8 @@ package platform
 import (
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/rules/script"
-	"github.com/simnode/simnode/internal/warning"
 )
 
 // gaugeWriter is a call that sets or changes a gauge.

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/rules/script"
-	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )

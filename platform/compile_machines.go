@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/base/resultpath"
+	"github.com/simnode/simnode/internal/results/timeshares"
 	"github.com/simnode/simnode/internal/rules/script"
-	"github.com/simnode/simnode/internal/timeshares"
 	"github.com/simnode/simnode/sim"
 )
 

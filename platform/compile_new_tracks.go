@@ -3,8 +3,8 @@ package platform
 import (
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/rules/script"
-	"github.com/simnode/simnode/internal/warning"
 )
 
 // noteMotionOf is called where a script reads the speed or the course of a record. r may be nil.

@@ -12,9 +12,9 @@ import (
 	"github.com/simnode/simnode/internal/base/resultpath"
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/base/units"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/results/timeshares"
 	"github.com/simnode/simnode/internal/rules/script"
-	"github.com/simnode/simnode/internal/timeshares"
-	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )

@@ -7,9 +7,9 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/spelling"
-	"github.com/simnode/simnode/internal/orbit"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/geo/orbit"
 	"github.com/simnode/simnode/internal/rules/script"
-	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/simnode/simnode/internal/orbit"
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/geo/orbit"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )

@@ -4,8 +4,8 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/rules/script"
-	"github.com/simnode/simnode/internal/warning"
 )
 
 // refuseChangedTests refuses two rules of one event whose tests exclude each other, if the first

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/spelling"
-	"github.com/simnode/simnode/internal/reading/filetype"
+	"github.com/simnode/simnode/internal/formats/filetype"
 	"github.com/simnode/simnode/scenario"
 )
 

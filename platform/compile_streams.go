@@ -3,7 +3,7 @@ package platform
 import (
 	"reflect"
 
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/warning"
 )
 
 // readStreams reads the key streams. All parts and rules must be compiled, since they tell which

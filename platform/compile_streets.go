@@ -7,9 +7,9 @@ import (
 	"sync"
 
 	"github.com/simnode/simnode/geo"
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/geo/streets"
-	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/rules/script"
-	"github.com/simnode/simnode/internal/warning"
 )
 
 // This file checks a text that a script compares or asks for, and that no value can equal.

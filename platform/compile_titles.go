@@ -5,8 +5,8 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/simnode/simnode/internal/results/titles"
 	"github.com/simnode/simnode/internal/rules/script"
-	"github.com/simnode/simnode/internal/titles"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/units"
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/internal/rules/script"
-	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario"
 )
 

@@ -5,11 +5,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/rules/platformtest"
+	"github.com/simnode/simnode/internal/record"
+	"github.com/simnode/simnode/internal/testing/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/platform"
-	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
 )
 

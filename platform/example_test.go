@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"log"
 
+	"github.com/simnode/simnode/internal/run/replicate"
 	"github.com/simnode/simnode/platform"
-	"github.com/simnode/simnode/replicate"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )

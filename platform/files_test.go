@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
-	"github.com/simnode/simnode/internal/rules/platformtest"
+	"github.com/simnode/simnode/internal/base/ruleset"
+	"github.com/simnode/simnode/internal/testing/platformtest"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"

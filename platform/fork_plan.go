@@ -8,8 +8,8 @@ import (
 	"strings"
 	"unsafe"
 
-	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/internal/wording"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/base/resultpath"
-	"github.com/simnode/simnode/internal/timeshares"
+	"github.com/simnode/simnode/internal/results/timeshares"
 	"github.com/simnode/simnode/sim"
 )
 

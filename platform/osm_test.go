@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/simnode/simnode/internal/rules/platformtest"
+	"github.com/simnode/simnode/internal/testing/platformtest"
 )
 
 // overpassExport has a pond, a lake that lacks a member, and two clinics, one with only its centre.

@@ -3,7 +3,7 @@ package platform_test
 import (
 	"testing"
 
-	"github.com/simnode/simnode/internal/rules/platformtest"
+	"github.com/simnode/simnode/internal/testing/platformtest"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/compat"
-	"github.com/simnode/simnode/internal/rules/platformtest"
+	"github.com/simnode/simnode/internal/program/compat"
+	"github.com/simnode/simnode/internal/testing/platformtest"
 )
 
 const (

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/rules/platformtest"
+	"github.com/simnode/simnode/internal/testing/platformtest"
 )
 
 func recordingCase(t *testing.T, name, content string) *platformtest.Case {

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/simnode/simnode/internal/rules/platformtest"
+	"github.com/simnode/simnode/internal/testing/platformtest"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )

@@ -6,9 +6,9 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/resultpath"
+	"github.com/simnode/simnode/internal/base/stats"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/stats"
 )
 
 // Result adds a number in a base unit to the results, as SERVICE.NAME. The result is null if the

@@ -4,7 +4,7 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/simnode/simnode/internal/recovery/schema"
+	"github.com/simnode/simnode/internal/program/schema"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"

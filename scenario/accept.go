@@ -3,7 +3,7 @@ package scenario
 import (
 	"strings"
 
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 )
 

@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	nodelabel "github.com/simnode/simnode/internal/base/label"
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/reading/quantity"
-	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
 )

@@ -17,12 +17,12 @@ import (
 
 	"github.com/klauspost/compress/flate"
 
-	"github.com/simnode/simnode/internal/base/secret"
+	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/base/version"
-	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/internal/formats/asrun"
+	"github.com/simnode/simnode/internal/formats/secret"
 	"github.com/simnode/simnode/scenario/internal/workbook"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
-	"github.com/simnode/simnode/stored"
 )
 
 // AsRun is a scenario as an output directory holds it: as-run.yaml, a scenario with all overrides

@@ -15,10 +15,10 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"github.com/simnode/simnode/internal/base/sharing"
-	"github.com/simnode/simnode/internal/outdir/asrun"
-	"github.com/simnode/simnode/internal/reading/filetype"
+	"github.com/simnode/simnode/internal/base/stored"
+	"github.com/simnode/simnode/internal/formats/asrun"
+	"github.com/simnode/simnode/internal/formats/filetype"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
-	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/textfile"
 )
 

@@ -9,9 +9,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/reading/filetype"
+	"github.com/simnode/simnode/internal/base/stored"
+	"github.com/simnode/simnode/internal/formats/filetype"
 	"github.com/simnode/simnode/scenario/internal/workbook"
-	"github.com/simnode/simnode/stored"
 )
 
 // Results are handed on, so their copy of a workbook has only the sheets that were read. So has the

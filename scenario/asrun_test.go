@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/outdir/asrun"
-	"github.com/simnode/simnode/stored"
+	"github.com/simnode/simnode/internal/base/stored"
+	"github.com/simnode/simnode/internal/formats/asrun"
 )
 
 // writeAsRun writes the files into a new directory, and returns the path and text of the scenario.

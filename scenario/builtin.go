@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/outdir/asrun"
-	"github.com/simnode/simnode/internal/reading/filetype"
+	"github.com/simnode/simnode/internal/formats/asrun"
+	"github.com/simnode/simnode/internal/formats/filetype"
 	"github.com/simnode/simnode/scenarios"
 )
 

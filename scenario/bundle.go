@@ -14,8 +14,8 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
-	"github.com/simnode/simnode/stored"
 )
 
 // Size limits of a bundle.

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/compat"
-	"github.com/simnode/simnode/internal/compat/ruleset"
-	"github.com/simnode/simnode/internal/geo/sidefiles"
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/ruleset"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/formats/sidefiles"
+	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/sim"
 )
 

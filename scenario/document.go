@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/parallel"
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/rules/analysis"
-	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
 )

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/geo/sidefiles"
+	"github.com/simnode/simnode/internal/formats/sidefiles"
 	"github.com/simnode/simnode/scenario/internal/workbook"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/textfile"

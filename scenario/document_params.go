@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/reading/filetype"
+	"github.com/simnode/simnode/internal/formats/filetype"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"

@@ -10,9 +10,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
-	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/internal/wording"
+	"github.com/simnode/simnode/internal/base/ruleset"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 )
 

@@ -8,11 +8,11 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/simnode/simnode/internal/outdir/asrun"
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/stored"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/formats/asrun"
 	"github.com/simnode/simnode/scenarios"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/stored"
 )
 
 func keepNoState(sim.EntityID, uintptr) bool { return false }

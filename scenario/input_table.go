@@ -13,8 +13,8 @@ import (
 
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/base/stretch"
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/reading/quantity"
-	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 

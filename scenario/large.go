@@ -13,8 +13,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/outdir/asrun"
-	"github.com/simnode/simnode/internal/reading/csvtext"
+	"github.com/simnode/simnode/internal/formats/asrun"
+	"github.com/simnode/simnode/internal/formats/csvtext"
 )
 
 // largeTable is the size in bytes above which the file of a streamed table is neither held in

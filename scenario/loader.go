@@ -8,8 +8,8 @@ import (
 	"sync/atomic"
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/reading/quantity"
-	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
 )

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
+	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/textfile"
 )

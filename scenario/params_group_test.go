@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/internal/formats/asrun"
 	"github.com/simnode/simnode/sim"
 )
 

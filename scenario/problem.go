@@ -9,7 +9,7 @@ import (
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/oserror"
 	"github.com/simnode/simnode/internal/base/spelling"
-	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/internal/formats/flaw"
 	"github.com/simnode/simnode/scenario/internal/workbook"
 )
 

@@ -9,8 +9,8 @@ import (
 	"github.com/simnode/simnode/internal/base/callsite"
 	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/internal/base/oserror"
-	"github.com/simnode/simnode/internal/compat/ruleset"
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/ruleset"
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )

@@ -5,12 +5,12 @@ import (
 	"reflect"
 
 	"github.com/simnode/simnode/internal/base/bytesize"
-	"github.com/simnode/simnode/internal/geo/crs"
-	"github.com/simnode/simnode/internal/geo/raster"
-	"github.com/simnode/simnode/internal/geo/sidefiles"
-	"github.com/simnode/simnode/internal/reading/asciigrid"
-	"github.com/simnode/simnode/internal/reading/flaw"
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/formats/asciigrid"
+	"github.com/simnode/simnode/internal/formats/crs"
+	"github.com/simnode/simnode/internal/formats/flaw"
+	"github.com/simnode/simnode/internal/formats/raster"
+	"github.com/simnode/simnode/internal/formats/sidefiles"
 	"github.com/simnode/simnode/sim"
 )
 

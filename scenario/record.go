@@ -3,7 +3,7 @@ package scenario
 import (
 	"reflect"
 
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/warning"
 )
 
 // Record holds the recording settings of a run.

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/base/agents"
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/reading/quantity"
-	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 

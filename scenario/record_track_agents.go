@@ -6,8 +6,8 @@ import (
 
 	"github.com/simnode/simnode/internal/base/agents"
 	"github.com/simnode/simnode/internal/base/declared"
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/reading/quantity"
-	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -4,8 +4,8 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/ruleset"
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/simnode/simnode/internal/base/paging"
-	"github.com/simnode/simnode/internal/compat/ruleset"
+	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/internal/rules/analysis"
 	"github.com/simnode/simnode/sim"
 )

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/simnode/simnode/design"
 	"github.com/simnode/simnode/internal/base/diagnosis"
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/results/design"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 )
 

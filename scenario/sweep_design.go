@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/design"
 	"github.com/simnode/simnode/internal/base/diagnosis"
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/reading/quantity"
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/results/design"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 )
 

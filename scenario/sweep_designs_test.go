@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/design"
+	"github.com/simnode/simnode/internal/base/stats"
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/stats"
+	"github.com/simnode/simnode/internal/results/design"
 )
 
 // sweepWithData opens a sweep beside a file d.csv.

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 )
 

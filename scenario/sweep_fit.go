@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/design"
 	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/internal/results/design"
 	"github.com/simnode/simnode/sim"
 )
 

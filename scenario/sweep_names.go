@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/design"
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/results/design"
 )
 
 // This file reads the names that a table gives to its points. Names enter no hash, so a point can be

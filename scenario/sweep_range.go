@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/simnode/simnode/design"
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/results/design"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 )
 

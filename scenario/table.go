@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/parallel"
-	"github.com/simnode/simnode/internal/reading/csvtext"
+	"github.com/simnode/simnode/internal/formats/csvtext"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/scenario/internal/parquettext"
 	"github.com/simnode/simnode/scenario/internal/workbook"

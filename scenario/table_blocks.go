@@ -5,7 +5,7 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/simnode/simnode/internal/reading/csvtext"
+	"github.com/simnode/simnode/internal/formats/csvtext"
 )
 
 // A table is read in blocks of rows. With several workers, each block is first read by a draft: a

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/simnode/simnode/stored"
+	"github.com/simnode/simnode/internal/base/stored"
 )
 
 // TableCache lets the scenarios of one process share the parsed tables of their parameters. It

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/reading/csvtext"
+	"github.com/simnode/simnode/internal/formats/csvtext"
 	"github.com/simnode/simnode/internal/reading/quantity"
 )
 

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/simnode/simnode/internal/reading/csvtext"
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/formats/csvtext"
 )
 
 // A header is one row. This file gives the messages for a table whose headings are in two.

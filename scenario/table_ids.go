@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/warning"
 )
 
 // This file refuses a table in which two headings could both be the ID that groups its rows.

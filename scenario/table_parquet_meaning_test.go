@@ -9,7 +9,7 @@ import (
 
 	"github.com/parquet-go/parquet-go"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
+	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -12,8 +12,8 @@ import (
 
 	"github.com/parquet-go/parquet-go"
 
+	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/stored"
 )
 
 type partRow struct {

@@ -13,9 +13,9 @@ import (
 	"sync"
 
 	"github.com/simnode/simnode/internal/base/atomicfile"
+	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/base/wire"
 	"github.com/simnode/simnode/scenario/internal/parquettext"
-	"github.com/simnode/simnode/stored"
 )
 
 // leastSharedRows is the minimum number of rows for a parsed table to be worth sharing with other

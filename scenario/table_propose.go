@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
-	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/internal/wording"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 )
 

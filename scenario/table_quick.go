@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/simnode/simnode/internal/reading/csvtext"
+	"github.com/simnode/simnode/internal/formats/csvtext"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/scenario/internal/parquettext"
 )

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/reading/csvtext"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/formats/csvtext"
 	"github.com/simnode/simnode/internal/reading/quantity"
-	"github.com/simnode/simnode/internal/warning"
 )
 
 // ruleMarks are the characters of a horizontal rule.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/internal/wording"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/scenario/internal/workbook"
 )
 

@@ -10,7 +10,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/base/oserror"
-	"github.com/simnode/simnode/internal/reading/csvtext"
+	"github.com/simnode/simnode/internal/formats/csvtext"
 	"github.com/simnode/simnode/sim"
 )
 

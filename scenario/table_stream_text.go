@@ -5,7 +5,7 @@ import (
 	"errors"
 	"io"
 
-	"github.com/simnode/simnode/internal/reading/csvtext"
+	"github.com/simnode/simnode/internal/formats/csvtext"
 	"github.com/simnode/simnode/scenario/internal/parquettext"
 	"github.com/simnode/simnode/scenario/internal/workbook"
 	"github.com/simnode/simnode/textfile"

@@ -12,7 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/internal/reading/csvtext"
+	"github.com/simnode/simnode/internal/formats/csvtext"
 )
 
 const withTable = "model: tower\nparams: {plain: 1, airports: a.csv}\n"

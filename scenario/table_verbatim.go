@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/reading/csvtext"
+	"github.com/simnode/simnode/internal/formats/csvtext"
 )
 
 // verbatim reports whether the scenario's bundle lacks contents.Tolerant, or its as_run section

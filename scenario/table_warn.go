@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/reading/quantity"
-	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/scenario/internal/workbook"
 )
 

@@ -6,9 +6,9 @@ import (
 	"reflect"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/reading/quantity"
-	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/callsite"
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -8,12 +8,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/internal/run/plan"
-	"github.com/simnode/simnode/internal/setting"
-	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/internal/saved"
 )
 
 // replan sets up the run in a run directory, with the changes that the options request. It

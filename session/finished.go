@@ -9,12 +9,12 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/simnode/simnode/internal/outdir/asrun"
-	"github.com/simnode/simnode/internal/outdir/written"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/formats/asrun"
+	"github.com/simnode/simnode/internal/formats/written"
 	"github.com/simnode/simnode/internal/run/plan"
-	"github.com/simnode/simnode/internal/run/spotcheck"
-	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/internal/saved"
+	"github.com/simnode/simnode/internal/saved/spotcheck"
 	"github.com/simnode/simnode/summary"
 )
 

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"strconv"
 
-	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/archive"
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/run/plan"
-	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/usage"
 )

@@ -9,11 +9,11 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/run/plan"
+	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/participant"
-	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"

@@ -11,8 +11,8 @@ import (
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/internal/run/plan"
+	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/lbts"
-	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -11,14 +11,14 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/checkpoint"
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/run/live"
+	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
-	"github.com/simnode/simnode/view"
 )
 
 // backend executes a run that has been opened. It can be steered once it has reported progress.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/cputime"
 	"github.com/simnode/simnode/internal/base/parallel"
-	"github.com/simnode/simnode/internal/outdir/written"
+	"github.com/simnode/simnode/internal/formats/written"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/session/supervisor"

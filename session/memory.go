@@ -5,12 +5,12 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/simnode/simnode/internal/base/limits"
 	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/base/spoken"
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/internal/run/plan"
-	"github.com/simnode/simnode/internal/setting"
 	"github.com/simnode/simnode/internal/sizing/footprint"
-	"github.com/simnode/simnode/limits"
 )
 
 // observer returns the observer of a setup, or nil for the outline of a run on nodes.

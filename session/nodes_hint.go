@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/view"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/view"
 )
 
 // phaseWait is the timeout for asking the nodes whether their job is paused. After it, the last

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/run/plan"
-	"github.com/simnode/simnode/internal/run/spotcheck"
+	"github.com/simnode/simnode/internal/saved/spotcheck"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
 )

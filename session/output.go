@@ -8,9 +8,9 @@ import (
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/filelock"
-	"github.com/simnode/simnode/internal/outdir/written"
-	"github.com/simnode/simnode/record"
-	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/internal/formats/written"
+	"github.com/simnode/simnode/internal/record"
+	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/session/supervisor"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"

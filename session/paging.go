@@ -6,9 +6,9 @@ import (
 	"path/filepath"
 
 	"github.com/simnode/simnode/internal/base/paging"
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/internal/run/plan"
-	"github.com/simnode/simnode/internal/setting"
-	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/usage"
 )
 

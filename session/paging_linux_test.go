@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/paging"
-	"github.com/simnode/simnode/internal/setting"
-	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/internal/protocol/setting"
+	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )

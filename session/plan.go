@@ -3,12 +3,12 @@ package session
 import (
 	"context"
 
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/internal/run/live"
 	"github.com/simnode/simnode/internal/run/plan"
-	"github.com/simnode/simnode/internal/run/spotcheck"
-	"github.com/simnode/simnode/record"
-	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/internal/saved"
+	"github.com/simnode/simnode/internal/saved/spotcheck"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/internal/formats/asrun"
 	"github.com/simnode/simnode/summary"
 )
 

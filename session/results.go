@@ -11,15 +11,15 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/archive"
-	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/outdir/asrun"
-	"github.com/simnode/simnode/internal/outdir/dataset"
-	"github.com/simnode/simnode/internal/outdir/written"
+	"github.com/simnode/simnode/internal/archive"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/formats/asrun"
+	"github.com/simnode/simnode/internal/formats/dataset"
+	"github.com/simnode/simnode/internal/formats/written"
+	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/run/resultstore"
-	"github.com/simnode/simnode/internal/run/tablestore"
-	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/internal/saved"
+	"github.com/simnode/simnode/internal/saved/tablestore"
 	"github.com/simnode/simnode/summary"
 )
 

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/internal/outdir/agentfiles"
+	"github.com/simnode/simnode/internal/formats/agentfiles"
 )
 
 // downloadAgents replaces the files of agents in out with those that the job's index lists, if it

@@ -9,7 +9,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/base/wait"
-	"github.com/simnode/simnode/internal/outdir/dataset"
+	"github.com/simnode/simnode/internal/formats/dataset"
 )
 
 // downloadDataSets unpacks the tables that a sweep has kept, as they arrive.

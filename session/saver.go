@@ -7,13 +7,13 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/internal/base/stopwatch"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/record"
+	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/record"
-	"github.com/simnode/simnode/saved"
 )
 
 // saveError marks a checkpoint's error, so that it can be recognised when the engine returns it.

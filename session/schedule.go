@@ -4,8 +4,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/saved"
 )
 
 // schedule decides when a checkpoint is due by wall time.

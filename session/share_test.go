@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/sim"
 )

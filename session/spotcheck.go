@@ -5,10 +5,10 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/internal/run/plan"
-	"github.com/simnode/simnode/internal/run/spotcheck"
-	"github.com/simnode/simnode/record"
-	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/internal/saved"
+	"github.com/simnode/simnode/internal/saved/spotcheck"
 	"github.com/simnode/simnode/usage"
 )
 

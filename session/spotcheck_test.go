@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/run/spotcheck"
+	"github.com/simnode/simnode/internal/saved/spotcheck"
 	"github.com/simnode/simnode/usage"
 )
 

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
-	"github.com/simnode/simnode/internal/recovery/stuck"
+	"github.com/simnode/simnode/internal/base/stuck"
 )
 
 // leastBlamed is the shortest grace period whose expiry is blamed on a call of the model.

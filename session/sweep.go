@@ -9,8 +9,8 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/run/tablestore"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/saved/tablestore"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"

@@ -5,8 +5,8 @@ import (
 	"context"
 	"os"
 
-	"github.com/simnode/simnode/record"
-	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/internal/record"
+	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/sim"
 )
 

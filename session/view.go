@@ -17,9 +17,9 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/internal/base/secret"
+	"github.com/simnode/simnode/internal/formats/secret"
+	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/usage"
-	"github.com/simnode/simnode/view"
 )
 
 // closeWait is how long Close waits for calls in progress.

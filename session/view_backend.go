@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/participant"
-	"github.com/simnode/simnode/view"
 )
 
 // pauseWait is how long a request to pause waits for the view to be paused.

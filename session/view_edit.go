@@ -13,11 +13,11 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/run/plan"
+	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/scenarios"
 	"github.com/simnode/simnode/session/internal/edit"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
-	"github.com/simnode/simnode/view"
 )
 
 // OpenEditor is like OpenView, for a view whose page also has, at #edit, the editor of a scenario

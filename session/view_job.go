@@ -13,15 +13,15 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/outdir/agentfiles"
+	"github.com/simnode/simnode/internal/formats/agentfiles"
+	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/run/live"
 	"github.com/simnode/simnode/internal/run/plan"
+	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
-	"github.com/simnode/simnode/view"
 )
 
 // viewJob is a run in a View.

@@ -8,14 +8,14 @@ import (
 	"strings"
 	"time"
 
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/run/replicate"
+	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/replicate"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/sweep"
 	"github.com/simnode/simnode/usage"
-	"github.com/simnode/simnode/view"
 )
 
 // ShowReplication runs one replication of a sweep in memory, in the given number of regions, and

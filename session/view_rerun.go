@@ -6,15 +6,15 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/run/host"
+	"github.com/simnode/simnode/internal/host"
+	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/run/live"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/sizing/footprint"
+	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/summary"
-	"github.com/simnode/simnode/view"
 )
 
 // rerun runs a plan in memory up to the time that a stored run reached, and returns it as a job if

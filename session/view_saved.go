@@ -11,20 +11,20 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
-	"github.com/simnode/simnode/internal/compat/ruleset"
+	"github.com/simnode/simnode/internal/archive"
+	"github.com/simnode/simnode/internal/base/ruleset"
+	"github.com/simnode/simnode/internal/formats/asrun"
 	"github.com/simnode/simnode/internal/geo/tracks"
-	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/internal/run/plan"
+	"github.com/simnode/simnode/internal/saved"
+	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
-	"github.com/simnode/simnode/view"
 )
 
 // Stored selects the finished or stopped runs that a View is to show.

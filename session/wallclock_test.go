@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/run/live"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"

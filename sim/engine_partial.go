@@ -7,8 +7,8 @@ import (
 	"runtime/debug"
 	"unsafe"
 
-	"github.com/simnode/simnode/hugepages"
 	"github.com/simnode/simnode/internal/base/declared"
+	"github.com/simnode/simnode/internal/base/hugepages"
 	"github.com/simnode/simnode/internal/base/oserror"
 )
 

@@ -7,11 +7,11 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/hugepages"
 	"github.com/simnode/simnode/internal/base/declared"
+	"github.com/simnode/simnode/internal/base/hugepages"
 	"github.com/simnode/simnode/internal/base/idmap"
 	"github.com/simnode/simnode/internal/base/lots"
-	"github.com/simnode/simnode/prefetch"
+	"github.com/simnode/simnode/internal/base/prefetch"
 )
 
 // Grids, fields, totals and groups are layers: data that entities share. A layer is stored in tiles,

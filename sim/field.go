@@ -9,7 +9,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/hugepages"
+	"github.com/simnode/simnode/internal/base/hugepages"
 )
 
 // CellField is a number in each cell of a lattice, which starts as 0. Any entity may read and

@@ -6,7 +6,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/declared"
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/warning"
 )
 
 // The agents of one container make thousands of additions to a few tiles in one handler. All have

@@ -6,7 +6,7 @@ import (
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/base/declared"
-	"github.com/simnode/simnode/prefetch"
+	"github.com/simnode/simnode/internal/base/prefetch"
 )
 
 // MaxStencilRadius is the largest radius of a stencil, in cells.

@@ -5,8 +5,8 @@ import (
 	"reflect"
 	"unsafe"
 
-	"github.com/simnode/simnode/hugepages"
-	"github.com/simnode/simnode/prefetch"
+	"github.com/simnode/simnode/internal/base/hugepages"
+	"github.com/simnode/simnode/internal/base/prefetch"
 	"github.com/simnode/simnode/sim/internal/codec"
 )
 

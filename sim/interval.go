@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/base/edges"
-	"github.com/simnode/simnode/stats"
+	"github.com/simnode/simnode/internal/base/stats"
 )
 
 // AutoWarmup makes Final.Interval find the warm-up by the MSER rule.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/internal/base/paging"
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/sim/internal/tagcheck"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/internal/wording"
+	"github.com/simnode/simnode/internal/base/wording"
 )
 
 // Edge joins two nodes of a network. A parameter of type []Edge is a table of edges. For a table

@@ -4,8 +4,8 @@ import (
 	"math"
 	"reflect"
 
-	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/internal/wording"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/base/wording"
 )
 
 // reviewEdges warns of edges that are valid, but seldom meant. table names their source.

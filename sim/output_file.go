@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/reading/filetype"
+	"github.com/simnode/simnode/internal/formats/filetype"
 )
 
 // File adds a file, such as "links.geojson", to the output directory. write is called at the end of

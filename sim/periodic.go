@@ -7,7 +7,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/stretch"
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/warning"
 )
 
 // MaxStretch is the largest factor by which a period may stretch.

@@ -3,9 +3,9 @@ package sim
 import (
 	"fmt"
 
-	"github.com/simnode/simnode/internal/geo/raster"
-	"github.com/simnode/simnode/internal/reading/asciigrid"
-	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/internal/formats/asciigrid"
+	"github.com/simnode/simnode/internal/formats/flaw"
+	"github.com/simnode/simnode/internal/formats/raster"
 )
 
 // Raster is a value for each cell of a lattice, outside any run: the terrain that a model has read,

@@ -8,7 +8,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/numeral"
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/sim/internal/codec"
 	"github.com/simnode/simnode/sim/internal/tagcheck"
 )

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"unsafe"
 
-	"github.com/simnode/simnode/hugepages"
+	"github.com/simnode/simnode/internal/base/hugepages"
 )
 
 // tiling is a lattice that is stored in tiles.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/warning"
 )
 
 // The warm-up is hidden from setup and handlers, so that it cannot change a digest. Only the

@@ -3,7 +3,7 @@ package sim
 import (
 	"fmt"
 
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/warning"
 )
 
 // Warner is implemented by a parameter struct that can tell when valid input is probably not what

@@ -3,7 +3,7 @@ package spatial
 import (
 	"math"
 
-	"github.com/simnode/simnode/prefetch"
+	"github.com/simnode/simnode/internal/base/prefetch"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -3,7 +3,7 @@ package spatial
 import (
 	"unsafe"
 
-	"github.com/simnode/simnode/prefetch"
+	"github.com/simnode/simnode/internal/base/prefetch"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -6,7 +6,7 @@ import (
 	"math/bits"
 	"slices"
 
-	"github.com/simnode/simnode/hugepages"
+	"github.com/simnode/simnode/internal/base/hugepages"
 	"github.com/simnode/simnode/sim"
 )
 

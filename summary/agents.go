@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/bytesize"
-	"github.com/simnode/simnode/internal/outdir/agentfiles"
-	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/internal/formats/agentfiles"
+	"github.com/simnode/simnode/internal/record/report"
 )
 
 // AgentFiles describes the Parquet files with the agents of one swarm.

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/simnode/simnode/internal/record/report"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/record/report"
 )
 
 // Balance summarizes load balancing; see node.Balanced. It depends on wall time, so it differs from

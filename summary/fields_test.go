@@ -9,9 +9,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/record/report"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/picture"
-	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -9,11 +9,11 @@ import (
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/base/numeral"
-	"github.com/simnode/simnode/internal/spans"
-	"github.com/simnode/simnode/internal/timeshares"
-	"github.com/simnode/simnode/internal/titles"
-	"github.com/simnode/simnode/internal/wording"
-	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/internal/base/wording"
+	"github.com/simnode/simnode/internal/record/report"
+	"github.com/simnode/simnode/internal/results/spans"
+	"github.com/simnode/simnode/internal/results/timeshares"
+	"github.com/simnode/simnode/internal/results/titles"
 )
 
 // maxHeadline is the number of answers on the first screen of the report.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/timeshares"
+	"github.com/simnode/simnode/internal/results/timeshares"
 )
 
 func TestHeadlineWordsRatesAndSharesAndPointsToOtherResults(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"fmt"
 
-	"github.com/simnode/simnode/internal/timeshares"
+	"github.com/simnode/simnode/internal/results/timeshares"
 )
 
 // printMachines prints how the machines of a production line have spent their time, if there are any.

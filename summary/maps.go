@@ -11,11 +11,11 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/geo/crowd"
-	"github.com/simnode/simnode/internal/geo/mapdraw"
-	"github.com/simnode/simnode/internal/geo/playback"
 	"github.com/simnode/simnode/internal/geo/tracks"
-	"github.com/simnode/simnode/record"
-	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/internal/record"
+	"github.com/simnode/simnode/internal/record/mapdraw"
+	"github.com/simnode/simnode/internal/record/playback"
+	"github.com/simnode/simnode/internal/record/report"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -15,10 +15,10 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/record"
+	"github.com/simnode/simnode/internal/record/report"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/record"
-	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )

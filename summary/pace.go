@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/numeral"
+	"github.com/simnode/simnode/internal/record/report"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -9,13 +9,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/formats/asrun"
+	"github.com/simnode/simnode/internal/formats/header"
 	"github.com/simnode/simnode/internal/geo/netdraw"
-	"github.com/simnode/simnode/internal/outdir/asrun"
-	"github.com/simnode/simnode/internal/outdir/header"
-	"github.com/simnode/simnode/internal/spans"
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/record/report"
+	"github.com/simnode/simnode/internal/results/spans"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/record/report"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/record/report"
 )
 
 // Paging says what a run has paged since it started or was last resumed or handed over. It depends

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/profile"
-	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/internal/record/report"
 )
 
 // Profile holds the wall time of a model's handlers, summed over all workers and nodes, since the

@@ -1,6 +1,6 @@
 package summary
 
-import "github.com/simnode/simnode/internal/warning"
+import "github.com/simnode/simnode/internal/base/warning"
 
 // programWarnings returns the warnings about a change of the program, for a run that has ended
 // with digest.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/titles"
-	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/internal/record/report"
+	"github.com/simnode/simnode/internal/results/titles"
 )
 
 // seriesTitles maps the name of each series to what the report calls it. No two are called the same.

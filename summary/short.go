@@ -8,9 +8,9 @@ import (
 	"slices"
 	"text/tabwriter"
 
-	"github.com/simnode/simnode/internal/spans"
-	"github.com/simnode/simnode/internal/titles"
-	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/internal/record/report"
+	"github.com/simnode/simnode/internal/results/spans"
+	"github.com/simnode/simnode/internal/results/titles"
 )
 
 // Short is the format for a person at a terminal: the answers under their titles, and little else.

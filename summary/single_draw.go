@@ -3,7 +3,7 @@ package summary
 import (
 	"strings"
 
-	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/internal/formats/asrun"
 	"github.com/simnode/simnode/usage"
 )
 

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/spans"
-	"github.com/simnode/simnode/internal/titles"
+	"github.com/simnode/simnode/internal/results/spans"
+	"github.com/simnode/simnode/internal/results/titles"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -12,9 +12,9 @@ import (
 
 	"github.com/simnode/simnode/internal/base/bytesize"
 	"github.com/simnode/simnode/internal/base/numeral"
-	"github.com/simnode/simnode/internal/outdir/asrun"
-	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/formats/asrun"
+	"github.com/simnode/simnode/internal/record/report"
 	"github.com/simnode/simnode/sim"
 )
 

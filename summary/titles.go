@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/numeral"
-	"github.com/simnode/simnode/internal/titles"
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/results/titles"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -3,7 +3,7 @@ package summary
 import (
 	"slices"
 
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/warning"
 )
 
 // Warning is a warning as data. It has these fields:

@@ -14,11 +14,11 @@ import (
 
 	"github.com/simnode/simnode/internal/base/callsite"
 	"github.com/simnode/simnode/internal/base/oserror"
-	"github.com/simnode/simnode/internal/outdir/asrun"
-	"github.com/simnode/simnode/internal/outdir/written"
+	"github.com/simnode/simnode/internal/formats/asrun"
+	"github.com/simnode/simnode/internal/formats/written"
+	"github.com/simnode/simnode/internal/record"
+	"github.com/simnode/simnode/internal/record/report"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/record"
-	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )

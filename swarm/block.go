@@ -4,7 +4,7 @@ import (
 	"slices"
 	"unsafe"
 
-	"github.com/simnode/simnode/prefetch"
+	"github.com/simnode/simnode/internal/base/prefetch"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/swarm"
 )

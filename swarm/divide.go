@@ -5,7 +5,7 @@ import (
 	"math/bits"
 	"slices"
 
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/recovery/schema"
+	"github.com/simnode/simnode/internal/program/schema"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/swarm"
 )

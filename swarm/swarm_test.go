@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/stats"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/stats"
 	"github.com/simnode/simnode/swarm"
 )
 

@@ -6,7 +6,7 @@ import (
 	"io"
 	"strings"
 
-	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/internal/record/report"
 	"github.com/simnode/simnode/summary"
 )
 

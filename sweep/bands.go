@@ -5,8 +5,8 @@ import (
 	"math"
 	"slices"
 
-	"github.com/simnode/simnode/record"
-	"github.com/simnode/simnode/stats"
+	"github.com/simnode/simnode/internal/base/stats"
+	"github.com/simnode/simnode/internal/record"
 )
 
 const (

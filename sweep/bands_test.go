@@ -11,7 +11,7 @@ import (
 	"github.com/parquet-go/parquet-go"
 
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/replicate"
+	"github.com/simnode/simnode/internal/run/replicate"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/internal/titles"
+	"github.com/simnode/simnode/internal/results/titles"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/simnode/simnode/internal/recovery/arithmetic"
-	"github.com/simnode/simnode/internal/run/spotcheck"
+	"github.com/simnode/simnode/internal/program/arithmetic"
+	"github.com/simnode/simnode/internal/saved/spotcheck"
 	"github.com/simnode/simnode/usage"
 )
 

@@ -13,9 +13,9 @@ import (
 	"sync"
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
-	"github.com/simnode/simnode/internal/base/secret"
-	"github.com/simnode/simnode/internal/recovery/arithmetic"
-	"github.com/simnode/simnode/stored"
+	"github.com/simnode/simnode/internal/base/stored"
+	"github.com/simnode/simnode/internal/formats/secret"
+	"github.com/simnode/simnode/internal/program/arithmetic"
 )
 
 // ledgerCheckpoints holds the checkpoints of the runs of an execution. A checkpoint only saves

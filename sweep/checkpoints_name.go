@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
-	"github.com/simnode/simnode/internal/run/attempts"
-	"github.com/simnode/simnode/internal/run/turns"
+	"github.com/simnode/simnode/internal/archive/attempts"
+	"github.com/simnode/simnode/internal/archive/turns"
+	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/sim"
 )
 

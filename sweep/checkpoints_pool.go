@@ -9,8 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/internal/base/wait"
-	"github.com/simnode/simnode/internal/compat/ruleset"
 )
 
 // checkpointGrace is how long after a signal a run may take to store its checkpoint. With

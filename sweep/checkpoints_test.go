@@ -11,11 +11,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/archive"
+	"github.com/simnode/simnode/internal/archive/attempts"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/base/version"
-	"github.com/simnode/simnode/internal/outdir/dataset"
-	"github.com/simnode/simnode/internal/run/attempts"
+	"github.com/simnode/simnode/internal/formats/dataset"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -11,8 +11,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/simnode/simnode/internal/run/replicate"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/replicate"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/resultpath"
-	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/record"
 )
 
 // This file gives each column of the table of runs a name of its own. Dots become underscores and

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/internal/wording"
-	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/base/wording"
+	"github.com/simnode/simnode/internal/record"
 )
 
 const compareFile = "compare.csv"

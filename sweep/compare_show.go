@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/simnode/simnode/record/report"
-	"github.com/simnode/simnode/stats"
+	"github.com/simnode/simnode/internal/base/stats"
+	"github.com/simnode/simnode/internal/record/report"
 )
 
 // title names the baseline.

@@ -4,9 +4,9 @@ import (
 	"context"
 	"slices"
 
-	"github.com/simnode/simnode/internal/compat"
-	"github.com/simnode/simnode/internal/recovery/arithmetic"
-	"github.com/simnode/simnode/internal/run/spotcheck"
+	"github.com/simnode/simnode/internal/program/arithmetic"
+	"github.com/simnode/simnode/internal/program/compat"
+	"github.com/simnode/simnode/internal/saved/spotcheck"
 	"github.com/simnode/simnode/sim"
 )
 

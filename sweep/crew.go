@@ -9,10 +9,10 @@ import (
 	"sync"
 	"time"
 
+	"github.com/simnode/simnode/internal/archive/attempts"
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/wait"
-	"github.com/simnode/simnode/internal/run/attempts"
-	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/usage"
 )

@@ -10,7 +10,7 @@ import (
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/base/spelling"
-	"github.com/simnode/simnode/replicate"
+	"github.com/simnode/simnode/internal/run/replicate"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
 )

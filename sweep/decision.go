@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/simnode/simnode/internal/titles"
-	"github.com/simnode/simnode/internal/wording"
+	"github.com/simnode/simnode/internal/base/wording"
+	"github.com/simnode/simnode/internal/results/titles"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/titles"
-	"github.com/simnode/simnode/internal/wording"
-	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/internal/base/wording"
+	"github.com/simnode/simnode/internal/record/report"
+	"github.com/simnode/simnode/internal/results/titles"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
 )

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/warning"
 )
 
 // mostAtRow is the number of its runs' warnings that a row shows.

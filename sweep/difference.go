@@ -4,7 +4,7 @@ import (
 	"math"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/stats"
+	"github.com/simnode/simnode/internal/base/stats"
 )
 
 // observed holds the independent observations of an output at a point: its values, or the means of

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/recovery/arithmetic"
+	"github.com/simnode/simnode/internal/program/arithmetic"
 )
 
 // pointKey is the same for points, in sweeps of one family, that have the same values and seeds.

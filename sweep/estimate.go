@@ -4,8 +4,8 @@ import (
 	"math"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/internal/titles"
-	"github.com/simnode/simnode/stats"
+	"github.com/simnode/simnode/internal/base/stats"
+	"github.com/simnode/simnode/internal/results/titles"
 )
 
 // This file estimates the mean of one output at one point, in constant memory.

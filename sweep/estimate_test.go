@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/stats"
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/stats"
 )
 
 // tallyOf sums up runs whose output x has the given values.

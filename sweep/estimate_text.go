@@ -3,8 +3,8 @@ package sweep
 import (
 	"strings"
 
-	"github.com/simnode/simnode/internal/titles"
-	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/internal/record/report"
+	"github.com/simnode/simnode/internal/results/titles"
 )
 
 // plainVerdict returns the result of d.verdict in words for the reader.

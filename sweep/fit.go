@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/stats"
+	"github.com/simnode/simnode/internal/base/stats"
 	"github.com/simnode/simnode/usage"
 )
 

@@ -9,12 +9,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/record"
-	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/internal/base/stats"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/record"
+	"github.com/simnode/simnode/internal/record/report"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/stats"
 )
 
 // Fitted is the best point that a fit has found.

@@ -10,7 +10,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/simnode/simnode/replicate"
+	"github.com/simnode/simnode/internal/run/replicate"
 	"github.com/simnode/simnode/sim"
 )
 

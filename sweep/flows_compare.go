@@ -9,9 +9,9 @@ import (
 	"math"
 	"slices"
 
-	"github.com/simnode/simnode/internal/geo/mapdraw"
-	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/record/mapdraw"
+	"github.com/simnode/simnode/internal/record/report"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )

@@ -7,8 +7,8 @@ import (
 	"math"
 	"slices"
 
-	"github.com/simnode/simnode/internal/geo/mapdraw"
-	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/internal/record/mapdraw"
+	"github.com/simnode/simnode/internal/record/report"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/atomicfile"
-	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -6,8 +6,8 @@ import (
 	"html/template"
 	"slices"
 
-	"github.com/simnode/simnode/internal/wording"
-	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/internal/base/wording"
+	"github.com/simnode/simnode/internal/record/report"
 )
 
 // addMap gives a comparison its map, if the page has room for the map.

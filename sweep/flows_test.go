@@ -12,11 +12,11 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/stats"
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/record"
+	"github.com/simnode/simnode/internal/run/replicate"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/record"
-	"github.com/simnode/simnode/replicate"
-	"github.com/simnode/simnode/stats"
 	"github.com/simnode/simnode/summary"
 )
 

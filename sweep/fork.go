@@ -13,14 +13,14 @@ import (
 	"runtime/debug"
 
 	"github.com/simnode/simnode/internal/base/garbage"
-	"github.com/simnode/simnode/internal/recovery/streamed"
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/stored"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/program/streamed"
+	"github.com/simnode/simnode/internal/run/replicate"
+	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/replicate"
-	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/usage"
 )
 

@@ -8,9 +8,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/limits"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/sizing/footprint"
-	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/usage"
 )
 

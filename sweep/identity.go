@@ -11,10 +11,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/archive"
 	"github.com/simnode/simnode/internal/base/diagnosis"
-	"github.com/simnode/simnode/internal/outdir/asrun"
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/formats/asrun"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/scenarios"
 	"github.com/simnode/simnode/sim"

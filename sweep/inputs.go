@@ -6,10 +6,10 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/simnode/simnode/archive"
-	"github.com/simnode/simnode/internal/outdir/asrun"
-	"github.com/simnode/simnode/internal/outdir/dataset"
-	"github.com/simnode/simnode/internal/outdir/written"
+	"github.com/simnode/simnode/internal/archive"
+	"github.com/simnode/simnode/internal/formats/asrun"
+	"github.com/simnode/simnode/internal/formats/dataset"
+	"github.com/simnode/simnode/internal/formats/written"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/summary"
 )

@@ -18,9 +18,9 @@ import (
 
 	fastjson "github.com/goccy/go-json"
 
+	"github.com/simnode/simnode/internal/base/limits"
 	"github.com/simnode/simnode/internal/base/parallel"
-	"github.com/simnode/simnode/limits"
-	"github.com/simnode/simnode/stored"
+	"github.com/simnode/simnode/internal/base/stored"
 )
 
 const (

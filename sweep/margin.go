@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/internal/base/stats"
+	"github.com/simnode/simnode/internal/record/report"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/stats"
 )
 
 // Margin says how much of a difference could be due to iterations that have stopped short of their

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/simnode/simnode/internal/run/turns"
+	"github.com/simnode/simnode/internal/archive/turns"
 )
 
 // chooseRows decides which builds' parts are merged, and hides all other rows. markers belong to

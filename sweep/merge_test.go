@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/internal/saved"
 )
 
 // rowsIn counts the lines in a ledger.

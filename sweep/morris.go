@@ -5,10 +5,10 @@ import (
 	"math"
 	"slices"
 
-	"github.com/simnode/simnode/design"
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/stats"
+	"github.com/simnode/simnode/internal/results/design"
 	"github.com/simnode/simnode/scenario"
-	"github.com/simnode/simnode/stats"
 )
 
 // morrisSteps returns the step from the lower level to the higher, indexed by axis and path. The

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/simnode/simnode/replicate"
+	"github.com/simnode/simnode/internal/run/replicate"
 	"github.com/simnode/simnode/usage"
 )
 

@@ -12,11 +12,11 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/simnode/simnode/archive"
-	"github.com/simnode/simnode/internal/outdir/asrun"
-	"github.com/simnode/simnode/internal/outdir/dataset"
-	"github.com/simnode/simnode/internal/outdir/written"
-	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/internal/archive"
+	"github.com/simnode/simnode/internal/formats/asrun"
+	"github.com/simnode/simnode/internal/formats/dataset"
+	"github.com/simnode/simnode/internal/formats/written"
+	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/summary"
 )
 

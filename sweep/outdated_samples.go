@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/recovery/arithmetic"
+	"github.com/simnode/simnode/internal/program/arithmetic"
 	"github.com/simnode/simnode/sim"
 )
 

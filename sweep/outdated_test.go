@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
+	"github.com/simnode/simnode/internal/base/ruleset"
 )
 
 // stopping loads a sweep of two points. The correction PromptStop can affect only the first.

@@ -11,10 +11,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/outdir/asrun"
-	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/internal/base/stats"
+	"github.com/simnode/simnode/internal/formats/asrun"
+	"github.com/simnode/simnode/internal/record/report"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/stats"
 )
 
 // These limits keep the page quick to write and to open.

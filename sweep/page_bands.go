@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/base/numeral"
-	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/internal/record/report"
 )
 
 // overTime returns a finding for each series that the sweep follows.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/outdir/opening"
-	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/internal/formats/opening"
+	"github.com/simnode/simnode/internal/record/report"
 )
 
 // asData returns the top of the page for notebooks, with the findings about traffic, and those

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/numeral"
-	"github.com/simnode/simnode/internal/wording"
-	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/internal/base/wording"
+	"github.com/simnode/simnode/internal/record/report"
 )
 
 const (

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/outdir/asrun"
-	"github.com/simnode/simnode/internal/outdir/header"
+	"github.com/simnode/simnode/internal/formats/asrun"
+	"github.com/simnode/simnode/internal/formats/header"
 )
 
 // overrides returns what the spec changes in every run, as "path=value". It leaves out the design

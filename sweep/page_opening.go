@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/titles"
-	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/record/report"
+	"github.com/simnode/simnode/internal/results/titles"
 )
 
 // These limits keep the answers and their first plots on one screen.

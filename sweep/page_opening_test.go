@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/titles"
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/results/titles"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )

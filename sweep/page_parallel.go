@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/record/report"
 	"github.com/simnode/simnode/picture"
-	"github.com/simnode/simnode/record/report"
 )
 
 // The axes of parallel coordinates span this box, around which page.html leaves a margin.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/internal/record/report"
 )
 
 const (

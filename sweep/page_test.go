@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/stats"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/scenario"
-	"github.com/simnode/simnode/stats"
 )
 
 // madeUp returns a grid of a number by ten categories, in which every name and message begins with

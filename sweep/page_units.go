@@ -5,9 +5,9 @@ import (
 	"math"
 	"slices"
 
-	"github.com/simnode/simnode/internal/titles"
-	"github.com/simnode/simnode/internal/wording"
-	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/internal/base/wording"
+	"github.com/simnode/simnode/internal/record/report"
+	"github.com/simnode/simnode/internal/results/titles"
 )
 
 // inUnits returns a copy of the summary in which some outputs have other units. factors has, for

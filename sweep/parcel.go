@@ -5,9 +5,9 @@ import (
 	"io"
 	"slices"
 
-	"github.com/simnode/simnode/archive"
-	"github.com/simnode/simnode/internal/run/tablestore"
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/archive"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/saved/tablestore"
 	"github.com/simnode/simnode/scenario"
 )
 

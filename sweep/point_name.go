@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/internal/record/report"
 	"github.com/simnode/simnode/scenario"
 )
 

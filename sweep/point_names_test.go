@@ -3,7 +3,7 @@ package sweep
 import (
 	"testing"
 
-	"github.com/simnode/simnode/internal/titles"
+	"github.com/simnode/simnode/internal/results/titles"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )

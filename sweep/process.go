@@ -15,7 +15,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/simnode/simnode/limits"
+	"github.com/simnode/simnode/internal/base/limits"
 )
 
 // process is a worker process.

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/archive/turns"
 	"github.com/simnode/simnode/internal/base/version"
-	"github.com/simnode/simnode/internal/recovery/arithmetic"
-	"github.com/simnode/simnode/internal/run/turns"
+	"github.com/simnode/simnode/internal/program/arithmetic"
 	"github.com/simnode/simnode/usage"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/base/version"
-	"github.com/simnode/simnode/internal/run/turns/turnstest"
+	"github.com/simnode/simnode/internal/testing/turnstest"
 	"github.com/simnode/simnode/usage"
 )
 

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/archive/turns"
 	"github.com/simnode/simnode/internal/base/version"
-	"github.com/simnode/simnode/internal/run/turns"
 	"github.com/simnode/simnode/usage"
 )
 

@@ -9,9 +9,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/archive"
-	"github.com/simnode/simnode/internal/run/turns"
-	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/internal/archive"
+	"github.com/simnode/simnode/internal/archive/turns"
+	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/usage"
 )
 

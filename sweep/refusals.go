@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/ruleset"
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"

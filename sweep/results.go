@@ -11,14 +11,14 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/archive"
+	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/base/version"
-	"github.com/simnode/simnode/internal/outdir/asrun"
-	"github.com/simnode/simnode/internal/outdir/written"
+	"github.com/simnode/simnode/internal/formats/asrun"
+	"github.com/simnode/simnode/internal/formats/written"
+	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/internal/run/resultstore"
-	"github.com/simnode/simnode/internal/run/tablestore"
-	"github.com/simnode/simnode/record"
-	"github.com/simnode/simnode/stored"
+	"github.com/simnode/simnode/internal/saved/tablestore"
 	"github.com/simnode/simnode/summary"
 )
 

@@ -15,11 +15,11 @@ import (
 	fastjson "github.com/goccy/go-json"
 
 	"github.com/simnode/simnode/internal/base/resultpath"
+	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/internal/base/spare"
-	"github.com/simnode/simnode/internal/compat/ruleset"
-	"github.com/simnode/simnode/internal/recovery/arithmetic"
-	"github.com/simnode/simnode/internal/run/spotcheck"
-	"github.com/simnode/simnode/replicate"
+	"github.com/simnode/simnode/internal/program/arithmetic"
+	"github.com/simnode/simnode/internal/run/replicate"
+	"github.com/simnode/simnode/internal/saved/spotcheck"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )

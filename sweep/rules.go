@@ -8,8 +8,8 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/internal/base/version"
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/sim"
 )
 

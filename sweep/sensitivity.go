@@ -8,11 +8,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/design"
-	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/record"
-	"github.com/simnode/simnode/record/report"
-	"github.com/simnode/simnode/stats"
+	"github.com/simnode/simnode/internal/base/stats"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/record"
+	"github.com/simnode/simnode/internal/record/report"
+	"github.com/simnode/simnode/internal/results/design"
 )
 
 // Sensitivity says how much each parameter matters for an output.

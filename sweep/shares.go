@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/resultpath"
-	"github.com/simnode/simnode/internal/compat"
-	"github.com/simnode/simnode/internal/timeshares"
+	"github.com/simnode/simnode/internal/program/compat"
+	"github.com/simnode/simnode/internal/results/timeshares"
 	"github.com/simnode/simnode/sim"
 )
 

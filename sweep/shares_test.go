@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/timeshares"
+	"github.com/simnode/simnode/internal/results/timeshares"
 )
 
 // lineOf returns a sweep of a production line, whose machines work 3 minutes in 4.

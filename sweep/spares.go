@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/simnode/simnode/limits"
+	"github.com/simnode/simnode/internal/base/limits"
 )
 
 // spareMemory is the most memory that a worker may hold while it waits for another sweep.

@@ -20,14 +20,14 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/archive"
+	"github.com/simnode/simnode/internal/archive/turns"
 	"github.com/simnode/simnode/internal/base/atomicfile"
-	"github.com/simnode/simnode/internal/base/secret"
-	"github.com/simnode/simnode/internal/outdir/dataset"
-	"github.com/simnode/simnode/internal/run/turns"
-	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/internal/base/stored"
+	"github.com/simnode/simnode/internal/formats/dataset"
+	"github.com/simnode/simnode/internal/formats/secret"
+	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/scenario"
-	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/usage"
 )
 

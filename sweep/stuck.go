@@ -9,7 +9,7 @@ import (
 	"sync"
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
-	"github.com/simnode/simnode/internal/recovery/stuck"
+	"github.com/simnode/simnode/internal/base/stuck"
 )
 
 // stuckNote is what a worker writes between replies, about a call of the model that has not

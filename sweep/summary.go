@@ -11,11 +11,11 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"github.com/simnode/simnode/internal/titles"
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/stats"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/results/titles"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/stats"
 	"github.com/simnode/simnode/summary"
 )
 

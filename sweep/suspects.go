@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/simnode/simnode/limits"
+	"github.com/simnode/simnode/internal/base/limits"
 )
 
 // suspectsTimeout bounds a write of suspects, during which the workers are frozen.

@@ -22,16 +22,16 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/archive"
 	"github.com/simnode/simnode/internal/base/diagnosis"
-	"github.com/simnode/simnode/internal/compat/ruleset"
-	"github.com/simnode/simnode/internal/run/tablestore"
-	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/replicate"
-	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/internal/base/ruleset"
+	"github.com/simnode/simnode/internal/base/stored"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/run/replicate"
+	"github.com/simnode/simnode/internal/saved"
+	"github.com/simnode/simnode/internal/saved/tablestore"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/usage"
 )
 

@@ -22,10 +22,10 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/internal/base/stats"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/stats"
 	"github.com/simnode/simnode/usage"
 )
 

@@ -14,8 +14,8 @@ import (
 
 	"github.com/simnode/simnode/internal/base/atomicfile"
 	"github.com/simnode/simnode/internal/base/spelling"
-	"github.com/simnode/simnode/internal/outdir/dataset"
-	"github.com/simnode/simnode/replicate"
+	"github.com/simnode/simnode/internal/formats/dataset"
+	"github.com/simnode/simnode/internal/run/replicate"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
 )

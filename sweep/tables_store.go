@@ -13,7 +13,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/simnode/simnode/internal/outdir/dataset"
+	"github.com/simnode/simnode/internal/formats/dataset"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 	"github.com/parquet-go/parquet-go"
 
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/internal/outdir/dataset"
+	"github.com/simnode/simnode/internal/formats/dataset"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )

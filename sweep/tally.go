@@ -6,7 +6,7 @@ import (
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/base/resultpath"
-	"github.com/simnode/simnode/internal/titles"
+	"github.com/simnode/simnode/internal/results/titles"
 	"github.com/simnode/simnode/scenario"
 )
 

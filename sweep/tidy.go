@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/scenario"
 )
 

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/resultpath"
-	"github.com/simnode/simnode/internal/timeshares"
-	"github.com/simnode/simnode/internal/titles"
-	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/internal/record/report"
+	"github.com/simnode/simnode/internal/results/timeshares"
+	"github.com/simnode/simnode/internal/results/titles"
 	"github.com/simnode/simnode/summary"
 )
 

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/simnode/simnode/internal/titles"
-	"github.com/simnode/simnode/record/report"
-	"github.com/simnode/simnode/stats"
+	"github.com/simnode/simnode/internal/base/stats"
+	"github.com/simnode/simnode/internal/record/report"
+	"github.com/simnode/simnode/internal/results/titles"
 )
 
 // An output is unseen at a point if it is the same in every run, although the runs draw random

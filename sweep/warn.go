@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/compat"
-	"github.com/simnode/simnode/internal/run/spotcheck"
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/program/compat"
+	"github.com/simnode/simnode/internal/saved/spotcheck"
 )
 
 // maxWarningsPerKind limits a summary's warnings about outputs and, separately, the warnings of its

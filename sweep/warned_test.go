@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/summary"
 )
 

@@ -15,9 +15,9 @@ import (
 
 	fastjson "github.com/goccy/go-json"
 
+	"github.com/simnode/simnode/internal/base/limits"
 	"github.com/simnode/simnode/internal/base/version"
-	"github.com/simnode/simnode/internal/run/tablestore"
-	"github.com/simnode/simnode/limits"
+	"github.com/simnode/simnode/internal/saved/tablestore"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )

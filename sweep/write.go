@@ -9,13 +9,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/limits"
 	"github.com/simnode/simnode/internal/base/parallel"
-	"github.com/simnode/simnode/internal/outdir/dataset"
-	"github.com/simnode/simnode/limits"
-	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/internal/base/stats"
+	"github.com/simnode/simnode/internal/formats/dataset"
+	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/stats"
 	"github.com/simnode/simnode/summary"
 )
 

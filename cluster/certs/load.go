@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/simnode/simnode/internal/base/secret"
+	"github.com/simnode/simnode/internal/formats/secret"
 )
 
 // checkEvery is the minimum interval between checks for changed files. There is no timer: the files

@@ -3,7 +3,7 @@ package certs
 import (
 	"crypto/tls"
 
-	"github.com/simnode/simnode/internal/base/secret"
+	"github.com/simnode/simnode/internal/formats/secret"
 )
 
 // LoadPair is like tls.LoadX509KeyPair, but accepts PEM files in any encoding that an editor may

@@ -4,7 +4,7 @@ import (
 	"io"
 	"os"
 
-	"github.com/simnode/simnode/stored"
+	"github.com/simnode/simnode/internal/base/stored"
 )
 
 // Disk is a directory. Tests implement it to make writes fail, hang, tear or get lost. File names

@@ -1,6 +1,6 @@
 package logstore
 
-import "github.com/simnode/simnode/stored"
+import "github.com/simnode/simnode/internal/base/stored"
 
 // logFormat lists the migrations of a log directory. Open runs them in place before it reads any
 // segment.

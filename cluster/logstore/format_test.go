@@ -6,7 +6,7 @@ import (
 	"reflect"
 	"testing"
 
-	"github.com/simnode/simnode/stored"
+	"github.com/simnode/simnode/internal/base/stored"
 )
 
 // renumber migrates a log of entries 1 to 3 to a version that counts from 101. It writes a new

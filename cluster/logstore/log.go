@@ -10,7 +10,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/simnode/simnode/watchdog"
+	"github.com/simnode/simnode/internal/base/watchdog"
 )
 
 // Options configures a Log.

@@ -9,7 +9,7 @@ import (
 	"os"
 	"slices"
 
-	"github.com/simnode/simnode/stored"
+	"github.com/simnode/simnode/internal/base/stored"
 )
 
 // state is everything that a Log stores apart from its entries.

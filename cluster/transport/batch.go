@@ -3,7 +3,7 @@ package transport
 import (
 	"net"
 
-	"github.com/simnode/simnode/cluster/link"
+	"github.com/simnode/simnode/internal/protocol/link"
 )
 
 // batch gathers frames for a single write. Small frames are copied into one buffer, and large

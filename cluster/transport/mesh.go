@@ -11,8 +11,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/simnode/simnode/cluster/link"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/protocol/link"
 )
 
 // ErrForgotten is returned by SendWait if the node is forgotten during the wait.

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/simnode/simnode/cluster/link"
+	"github.com/simnode/simnode/internal/protocol/link"
 )
 
 func sizes(i int) int {

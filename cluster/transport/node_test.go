@@ -18,7 +18,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/simnode/simnode/cluster/link"
+	"github.com/simnode/simnode/internal/protocol/link"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

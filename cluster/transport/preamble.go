@@ -9,8 +9,8 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/simnode/simnode/cluster/link"
-	"github.com/simnode/simnode/internal/base/secret"
+	"github.com/simnode/simnode/internal/formats/secret"
+	"github.com/simnode/simnode/internal/protocol/link"
 )
 
 // A connection starts with a preamble in each direction. A preamble consists of a four-byte magic,

@@ -12,8 +12,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/simnode/simnode/cluster/link"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/protocol/link"
 )
 
 // ErrClosed is returned after the Transport, Mesh or layer has been closed.

@@ -19,8 +19,8 @@ import (
 
 	"github.com/simnode/simnode/cluster/certs"
 
-	"github.com/simnode/simnode/cluster/link"
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/protocol/link"
 )
 
 // echo serves a layer by sending back everything that it receives.

@@ -3,7 +3,7 @@ package main
 import (
 	"testing"
 
-	"github.com/simnode/simnode/internal/run/wholerun"
+	"github.com/simnode/simnode/internal/testing/wholerun"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -11,9 +11,9 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/archive"
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/internal/run/study"
-	"github.com/simnode/simnode/internal/setting"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/usage"
 )

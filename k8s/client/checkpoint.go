@@ -12,11 +12,11 @@ import (
 
 	"k8s.io/client-go/util/exec"
 
-	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/internal/archive"
 	"github.com/simnode/simnode/internal/base/atomicfile"
 	"github.com/simnode/simnode/internal/base/diagnosis"
-	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/usage"
 )

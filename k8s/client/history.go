@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/simnode/simnode/archive"
-	"github.com/simnode/simnode/internal/run/attempts"
+	"github.com/simnode/simnode/internal/archive"
+	"github.com/simnode/simnode/internal/archive/attempts"
 	"github.com/simnode/simnode/internal/run/study"
 )
 

@@ -12,10 +12,10 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/archive"
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/sharing"
-	"github.com/simnode/simnode/internal/run/tablestore"
+	"github.com/simnode/simnode/internal/saved/tablestore"
 	"github.com/simnode/simnode/usage"
 )
 

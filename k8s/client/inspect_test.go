@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/archive/attempts"
 	"github.com/simnode/simnode/internal/base/diagnosis"
-	"github.com/simnode/simnode/internal/run/attempts"
 	"github.com/simnode/simnode/k8s"
 )
 

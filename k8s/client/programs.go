@@ -7,10 +7,10 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/simnode/simnode/internal/archive/turns"
 	"github.com/simnode/simnode/internal/base/version"
-	"github.com/simnode/simnode/internal/run/spotcheck"
 	"github.com/simnode/simnode/internal/run/study"
-	"github.com/simnode/simnode/internal/run/turns"
+	"github.com/simnode/simnode/internal/saved/spotcheck"
 	"github.com/simnode/simnode/usage"
 )
 

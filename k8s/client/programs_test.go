@@ -10,10 +10,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/simnode/simnode/internal/run/attempts"
+	"github.com/simnode/simnode/internal/archive/attempts"
+	"github.com/simnode/simnode/internal/archive/turns"
 	"github.com/simnode/simnode/internal/run/study"
-	"github.com/simnode/simnode/internal/run/tablestore"
-	"github.com/simnode/simnode/internal/run/turns"
+	"github.com/simnode/simnode/internal/saved/tablestore"
 	"github.com/simnode/simnode/usage"
 )
 

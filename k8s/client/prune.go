@@ -6,9 +6,9 @@ import (
 	"path"
 	"slices"
 
-	"github.com/simnode/simnode/archive"
-	"github.com/simnode/simnode/internal/run/tablestore"
-	"github.com/simnode/simnode/internal/run/turns"
+	"github.com/simnode/simnode/internal/archive"
+	"github.com/simnode/simnode/internal/archive/turns"
+	"github.com/simnode/simnode/internal/saved/tablestore"
 	"github.com/simnode/simnode/scenario"
 )
 

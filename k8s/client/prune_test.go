@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/run/tablestore"
+	"github.com/simnode/simnode/internal/saved/tablestore"
 )
 
 // editedStudy returns a server whose study town has had four programs. Its Job runs the third, and

@@ -21,8 +21,8 @@ import (
 	"k8s.io/klog/v2"
 	"k8s.io/streaming/pkg/httpstream/wsstream"
 
-	"github.com/simnode/simnode/internal/run/tablestore"
-	"github.com/simnode/simnode/internal/run/turns"
+	"github.com/simnode/simnode/internal/archive/turns"
+	"github.com/simnode/simnode/internal/saved/tablestore"
 	"github.com/simnode/simnode/k8s"
 	"github.com/simnode/simnode/usage"
 )

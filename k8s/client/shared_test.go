@@ -13,14 +13,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/archive"
 	"github.com/simnode/simnode/internal/base/sharing"
+	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/internal/outdir/asrun"
-	"github.com/simnode/simnode/internal/run/tablestore"
+	"github.com/simnode/simnode/internal/formats/asrun"
+	"github.com/simnode/simnode/internal/saved/tablestore"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
-	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/summary"
 )
 

@@ -13,8 +13,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
+	"github.com/simnode/simnode/internal/archive/attempts"
 	"github.com/simnode/simnode/internal/base/diagnosis"
-	"github.com/simnode/simnode/internal/run/attempts"
 	"github.com/simnode/simnode/internal/run/study"
 	"github.com/simnode/simnode/usage"
 )

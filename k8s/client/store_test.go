@@ -7,8 +7,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/simnode/simnode/internal/outdir/dataset"
-	"github.com/simnode/simnode/internal/outdir/written"
+	"github.com/simnode/simnode/internal/formats/dataset"
+	"github.com/simnode/simnode/internal/formats/written"
 	"github.com/simnode/simnode/summary"
 )
 

@@ -15,12 +15,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/archive"
+	"github.com/simnode/simnode/internal/archive/attempts"
 	"github.com/simnode/simnode/internal/base/sharing"
-	"github.com/simnode/simnode/internal/run/attempts"
+	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/run/study"
-	"github.com/simnode/simnode/internal/run/tablestore"
-	"github.com/simnode/simnode/stored"
+	"github.com/simnode/simnode/internal/saved/tablestore"
 	"github.com/simnode/simnode/summary"
 )
 
@@ -34,7 +34,7 @@ const (
 	summaryKey     = resultsDir + "/" + summary.File
 )
 
-// The ranks' endings; see server/rank_store.go.
+// The ranks' endings; see internal/server/rank_store.go.
 const (
 	endingsDir   = checkpointsDir + "/ranks/ended/"
 	endingHeader = "simnode ending 1 "

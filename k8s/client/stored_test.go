@@ -14,10 +14,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/simnode/simnode/internal/run/attempts"
-	"github.com/simnode/simnode/internal/run/tablestore"
-	"github.com/simnode/simnode/internal/run/turns"
-	"github.com/simnode/simnode/stored"
+	"github.com/simnode/simnode/internal/archive/attempts"
+	"github.com/simnode/simnode/internal/archive/turns"
+	"github.com/simnode/simnode/internal/base/stored"
+	"github.com/simnode/simnode/internal/saved/tablestore"
 )
 
 // describe does what the commands of "simnode k8s store" do that print JSON.

@@ -12,8 +12,8 @@ import (
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/sharing"
-	"github.com/simnode/simnode/internal/run/tablestore"
-	"github.com/simnode/simnode/stored"
+	"github.com/simnode/simnode/internal/base/stored"
+	"github.com/simnode/simnode/internal/saved/tablestore"
 	"github.com/simnode/simnode/summary"
 )
 

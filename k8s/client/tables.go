@@ -8,7 +8,7 @@ import (
 	"io"
 
 	"github.com/simnode/simnode/internal/base/bytesize"
-	"github.com/simnode/simnode/internal/run/tablestore"
+	"github.com/simnode/simnode/internal/saved/tablestore"
 )
 
 // This file implements both ends of the upload of a large table or another shared file. Both name

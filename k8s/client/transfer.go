@@ -19,10 +19,10 @@ import (
 	"k8s.io/streaming/pkg/httpstream"
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
-	"github.com/simnode/simnode/internal/outdir/agentfiles"
-	"github.com/simnode/simnode/internal/outdir/written"
+	"github.com/simnode/simnode/internal/formats/agentfiles"
+	"github.com/simnode/simnode/internal/formats/written"
 	"github.com/simnode/simnode/internal/run/study"
-	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
 )

@@ -12,9 +12,9 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/simnode/simnode/internal/outdir/asrun"
-	"github.com/simnode/simnode/internal/outdir/written"
-	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/internal/formats/asrun"
+	"github.com/simnode/simnode/internal/formats/written"
+	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
 )

@@ -9,11 +9,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/archive"
 	"github.com/simnode/simnode/internal/base/bytesize"
 	"github.com/simnode/simnode/internal/base/sharing"
 	"github.com/simnode/simnode/internal/run/study"
-	"github.com/simnode/simnode/internal/run/tablestore"
+	"github.com/simnode/simnode/internal/saved/tablestore"
 	"github.com/simnode/simnode/scenario"
 )
 

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/archive"
-	"github.com/simnode/simnode/internal/run/attempts"
+	"github.com/simnode/simnode/internal/archive"
+	"github.com/simnode/simnode/internal/archive/attempts"
 )
 
 // newBackoffSpace returns a space for a test that waits while Kubernetes backs off.

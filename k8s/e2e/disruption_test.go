@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/simnode/simnode/internal/run/attempts"
+	"github.com/simnode/simnode/internal/archive/attempts"
 	"github.com/simnode/simnode/k8s/client"
 )
 

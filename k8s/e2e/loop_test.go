@@ -13,7 +13,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/sim"
 )
 

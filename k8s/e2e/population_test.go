@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -16,8 +16,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/base/version"
-	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/usage"
 )
 

@@ -5,7 +5,7 @@ import (
 	"math"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/internal/compat"
+	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )

@@ -3,7 +3,7 @@ package epidemic
 
 import (
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/internal/compat"
+	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/simnode/simnode/internal/compat"
+	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/models/internal/modeltest"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"

@@ -8,10 +8,10 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/stats"
+	"github.com/simnode/simnode/internal/record/report"
 	"github.com/simnode/simnode/picture"
-	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/stats"
 )
 
 func (d *distribution) pictures(f *sim.Final) ([]sim.Picture, error) {

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/stats"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/stats"
 )
 
 // indices are those of IEEE 1366, for a group of customers and a period.

@@ -10,11 +10,11 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/stats"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/models/internal/modeltest"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/stats"
 )
 
 // study is a scenario of a distribution network whose tables can be read after a run.

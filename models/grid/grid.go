@@ -8,7 +8,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/simnode/simnode/internal/compat"
+	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/sim"
 )
 

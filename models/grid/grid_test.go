@@ -6,11 +6,11 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/stats"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/models/internal/modeltest"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/stats"
 )
 
 // exact returns the expected results of grid-rts79's first hours, from its capacity outage table.

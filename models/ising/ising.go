@@ -2,7 +2,7 @@
 package ising
 
 import (
-	"github.com/simnode/simnode/internal/compat"
+	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"strconv"
 
-	"github.com/simnode/simnode/internal/compat"
+	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/sim"
 )
 

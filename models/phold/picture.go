@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"math"
 
-	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/internal/record/report"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/rules/platformtest"
+	"github.com/simnode/simnode/internal/testing/platformtest"
 	"github.com/simnode/simnode/models/internal/modeltest"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/node"

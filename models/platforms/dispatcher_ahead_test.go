@@ -5,8 +5,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/simnode/simnode/internal/compat"
-	"github.com/simnode/simnode/internal/rules/platformtest"
+	"github.com/simnode/simnode/internal/program/compat"
+	"github.com/simnode/simnode/internal/testing/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 )
 

@@ -4,7 +4,7 @@ import (
 	"math"
 	"testing"
 
-	"github.com/simnode/simnode/internal/rules/platformtest"
+	"github.com/simnode/simnode/internal/testing/platformtest"
 )
 
 // adrift has rafts at home, which observe where they are after 1000 s.

@@ -3,7 +3,7 @@ package platforms_test
 import (
 	"testing"
 
-	"github.com/simnode/simnode/internal/rules/platformtest"
+	"github.com/simnode/simnode/internal/testing/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"

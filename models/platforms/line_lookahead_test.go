@@ -3,9 +3,9 @@ package platforms_test
 import (
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/internal/compat/ruleset"
-	"github.com/simnode/simnode/internal/recovery/schema"
+	"github.com/simnode/simnode/internal/program/schema"
 	"github.com/simnode/simnode/sim"
 )
 

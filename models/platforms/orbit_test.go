@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/internal/rules/platformtest"
+	"github.com/simnode/simnode/internal/testing/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
@@ -20,7 +20,7 @@ const stationElements = `1 25544U 98067A   08264.51782528 -.00002182  00000-0 -1
 // valladoSets returns the blocks of the test vectors by catalogue number.
 func valladoSets(t *testing.T) map[string][]string {
 	sets := map[string][]string{}
-	for _, block := range strings.Split(strings.TrimSpace(string(readFile(t, "../../internal/orbit/testdata/vallado.txt"))), "\n\n")[1:] {
+	for _, block := range strings.Split(strings.TrimSpace(string(readFile(t, "../../internal/geo/orbit/testdata/vallado.txt"))), "\n\n")[1:] {
 		if lines := strings.Split(block, "\n"); sets[block[2:7]] == nil {
 			sets[block[2:7]] = lines
 		}

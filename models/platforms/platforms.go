@@ -6,8 +6,8 @@ package platforms
 import (
 	"slices"
 
-	"github.com/simnode/simnode/internal/compat"
-	"github.com/simnode/simnode/internal/compat/ruleset"
+	"github.com/simnode/simnode/internal/base/ruleset"
+	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/models/platforms/internal/basics"
 	"github.com/simnode/simnode/models/platforms/internal/driving"
 	"github.com/simnode/simnode/models/platforms/internal/effects"

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/rules/platformtest"
+	"github.com/simnode/simnode/internal/testing/platformtest"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )

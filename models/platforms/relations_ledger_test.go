@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"testing"
 
-	"github.com/simnode/simnode/internal/rules/platformtest"
+	"github.com/simnode/simnode/internal/testing/platformtest"
 	"github.com/simnode/simnode/sim"
 )
 

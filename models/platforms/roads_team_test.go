@@ -12,9 +12,9 @@ import (
 
 	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"

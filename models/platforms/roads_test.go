@@ -11,10 +11,10 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/internal/rules/platformtest"
+	"github.com/simnode/simnode/internal/record"
+	"github.com/simnode/simnode/internal/testing/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/record"
 )
 
 // town returns a scenario of one-way links between the junctions s, a, b and t, each with from, to,

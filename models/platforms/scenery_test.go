@@ -6,13 +6,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/compat"
-	"github.com/simnode/simnode/internal/geo/mapdraw"
-	"github.com/simnode/simnode/internal/rules/platformtest"
+	"github.com/simnode/simnode/internal/program/compat"
+	"github.com/simnode/simnode/internal/record/mapdraw"
+	"github.com/simnode/simnode/internal/record/report"
+	"github.com/simnode/simnode/internal/testing/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/participant"
-	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/sim"
 )
 

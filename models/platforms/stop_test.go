@@ -3,7 +3,7 @@ package platforms_test
 import (
 	"testing"
 
-	"github.com/simnode/simnode/internal/compat"
+	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/live/journal"
-	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/internal/run/compare"
+	"github.com/simnode/simnode/internal/testing/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"

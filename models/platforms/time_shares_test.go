@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/timeshares"
+	"github.com/simnode/simnode/internal/results/timeshares"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )

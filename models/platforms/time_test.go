@@ -5,7 +5,7 @@ import (
 	"math"
 	"testing"
 
-	"github.com/simnode/simnode/internal/rules/platformtest"
+	"github.com/simnode/simnode/internal/testing/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"

@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/simnode/simnode/internal/compat"
+	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/sim"
 )
 

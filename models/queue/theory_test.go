@@ -6,12 +6,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/ruleset"
+	"github.com/simnode/simnode/internal/base/stats"
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/internal/compat/ruleset"
 	"github.com/simnode/simnode/models/internal/modeltest"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/stats"
 )
 
 // agrees compares the means of independent runs with exact values.

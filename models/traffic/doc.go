@@ -6,8 +6,8 @@
 package traffic
 
 import (
-	"github.com/simnode/simnode/internal/compat"
-	"github.com/simnode/simnode/internal/compat/ruleset"
+	"github.com/simnode/simnode/internal/base/ruleset"
+	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/sim"
 )
 

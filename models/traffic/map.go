@@ -3,8 +3,8 @@ package traffic
 import (
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/geo/streets"
-	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 

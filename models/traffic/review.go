@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/internal/wording"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/sim"
 )
 

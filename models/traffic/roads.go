@@ -6,7 +6,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/simnode/simnode/internal/wording"
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -7,9 +7,9 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/stats"
 	"github.com/simnode/simnode/models/internal/modeltest"
 	"github.com/simnode/simnode/models/vicsek"
-	"github.com/simnode/simnode/stats"
 )
 
 const birds, side, sight, speed, steps = 150, 300, 50, 10, 100

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/stats"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/models/internal/modeltest"
-	"github.com/simnode/simnode/stats"
 )
 
 // loops is the model as plain loops, one animal after another, with a countdown for the grass.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/agents"
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/internal/run/agentwriter/agenttest"
+	"github.com/simnode/simnode/internal/testing/agenttest"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"

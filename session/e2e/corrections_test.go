@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/compat"
-	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/internal/program/compat"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"

@@ -9,10 +9,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
 )

@@ -9,10 +9,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/outdir/written"
+	"github.com/simnode/simnode/internal/formats/written"
+	"github.com/simnode/simnode/internal/run/replicate"
+	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/participant"
-	"github.com/simnode/simnode/replicate"
-	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"

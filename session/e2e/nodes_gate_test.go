@@ -15,9 +15,9 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/participant"
-	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 )

@@ -9,9 +9,9 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/session"
-	"github.com/simnode/simnode/view"
 )
 
 const turncoat = `

@@ -18,14 +18,14 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/run/replicate"
+	"github.com/simnode/simnode/internal/saved"
+	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/participant"
-	"github.com/simnode/simnode/replicate"
-	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
-	"github.com/simnode/simnode/view"
 )
 
 // twin folds every report into a state, so that a lost, repeated or moved one changes the digest.

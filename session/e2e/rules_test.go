@@ -8,14 +8,14 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/geo"
+	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/internal/compat"
-	"github.com/simnode/simnode/internal/compat/ruleset"
+	"github.com/simnode/simnode/internal/program/compat"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/server"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/scenario"
-	"github.com/simnode/simnode/server"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
@@ -211,7 +211,7 @@ func TestEveryCorrectionOfABuiltInModelCountsAsSimnodes(t *testing.T) {
 	for _, m := range models.All() {
 		for _, entry := range m.Corrections {
 			if !compat.IsOfSimnode(entry) {
-				t.Errorf("model %s: add %q to sinceRelease13 in internal/compat", m.Name, entry)
+				t.Errorf("model %s: add %q to sinceRelease13 in internal/program/compat", m.Name, entry)
 			}
 		}
 	}

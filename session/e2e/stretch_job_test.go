@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/server"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/server"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 )

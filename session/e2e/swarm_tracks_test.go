@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/internal/geo/playback"
+	"github.com/simnode/simnode/internal/record/playback"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/session"

@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/models"
-	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/session"
 )
 

@@ -10,10 +10,10 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/view"
 )
 
 type survey struct {

@@ -8,14 +8,14 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/saved"
+	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/view"
 )
 
 func viewedOptions(t *testing.T) session.Options {

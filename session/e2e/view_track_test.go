@@ -8,9 +8,9 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/view"
 )
 
 //simnode:race

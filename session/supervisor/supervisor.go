@@ -25,10 +25,10 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/base/filelock"
+	"github.com/simnode/simnode/internal/base/limits"
 	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/base/wait"
-	"github.com/simnode/simnode/limits"
 )
 
 const (

@@ -1,4 +1,4 @@
-// The JSON of the server's calls. view/answers.go explains each field.
+// The JSON of the server's calls. internal/view/answers.go explains each field.
 
 export interface Moment { text: string; s: number }
 export type Box = [number, number, number, number];

@@ -115,7 +115,7 @@ test("links and pictures lead to files of the site", async (t) => {
     const missing = targets.filter((url) => url.startsWith("file:") && !existsSync(new URL(url)));
     assert.deepEqual(missing, []);
   }
-  await page.getByText("(hosttest/doc.go in the source)").first().waitFor();
+  await page.getByText("(internal/testing/hosttest/doc.go in the source)").first().waitFor();
 });
 
 test("the front page lists the contents once", async (t) => {

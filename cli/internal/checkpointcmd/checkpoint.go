@@ -14,9 +14,9 @@ import (
 
 	"github.com/simnode/simnode/cli/internal/command"
 	"github.com/simnode/simnode/internal/base/bytesize"
-	"github.com/simnode/simnode/internal/wording"
+	"github.com/simnode/simnode/internal/base/wording"
+	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"

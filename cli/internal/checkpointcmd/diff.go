@@ -11,8 +11,8 @@ import (
 
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/cli/internal/command"
+	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -10,7 +10,7 @@ import (
 	"github.com/simnode/simnode/cli/internal/command"
 	"github.com/simnode/simnode/internal/base/bytesize"
 	"github.com/simnode/simnode/internal/base/spoken"
-	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/usage"
 )
 

@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/run/study"
-	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/summary"
 )
 

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/outdir/asrun"
-	"github.com/simnode/simnode/stored"
+	"github.com/simnode/simnode/internal/base/stored"
+	"github.com/simnode/simnode/internal/formats/asrun"
 	"github.com/simnode/simnode/summary"
 )
 

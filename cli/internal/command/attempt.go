@@ -9,12 +9,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/simnode/simnode/internal/archive/attempts"
+	"github.com/simnode/simnode/internal/archive/turns"
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/version"
-	"github.com/simnode/simnode/internal/run/attempts"
-	"github.com/simnode/simnode/internal/run/turns"
-	"github.com/simnode/simnode/internal/wording"
-	"github.com/simnode/simnode/server"
+	"github.com/simnode/simnode/internal/base/wording"
+	"github.com/simnode/simnode/internal/server"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/usage"
 )

@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/archive"
+	"github.com/simnode/simnode/internal/archive/attempts"
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/internal/run/attempts"
 )
 
 // batchJob starts the processes of a job as a scheduler would, with a limit of two starts.

@@ -6,10 +6,10 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/loadbalance"
-	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/summary"
 )
 

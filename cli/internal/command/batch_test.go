@@ -11,9 +11,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/base/secret"
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/formats/secret"
+	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 )

@@ -10,9 +10,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/run/replicate"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/replicate"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"

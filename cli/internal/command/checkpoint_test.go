@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/internal/outdir/written"
-	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/internal/formats/written"
+	"github.com/simnode/simnode/internal/saved"
 )
 
 func decode(t testing.TB, r result, to any) {

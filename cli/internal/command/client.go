@@ -15,7 +15,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/cluster/certs"
 	"github.com/simnode/simnode/internal/base/diagnosis"
-	"github.com/simnode/simnode/internal/base/secret"
+	"github.com/simnode/simnode/internal/formats/secret"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/usage"
 )

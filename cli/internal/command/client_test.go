@@ -19,13 +19,13 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/record"
+	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
-	"github.com/simnode/simnode/view"
 )
 
 // smallCluster is a fake single-node cluster, which runs a job synchronously in Submit.

@@ -18,8 +18,8 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/view"
 )
 
 // asOwner is an environment variable that makes the test program call Main, with the model hazard.

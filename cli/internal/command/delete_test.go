@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
 )
 
 func TestStatusShowsUntilWhenAnEndedJobIsKept(t *testing.T) {

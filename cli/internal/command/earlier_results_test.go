@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/simnode/simnode/internal/outdir/written"
+	"github.com/simnode/simnode/internal/formats/written"
 )
 
 // resultsIn returns the files of an output directory that are results of its own.

@@ -18,11 +18,11 @@ import (
 	"golang.org/x/term"
 
 	"github.com/simnode/simnode/cli/internal/feed"
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/participant"
-	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/simnode/simnode/internal/base/spelling"
-	"github.com/simnode/simnode/server"
+	"github.com/simnode/simnode/internal/server"
 	"github.com/simnode/simnode/textfile"
 	"github.com/simnode/simnode/usage"
 )

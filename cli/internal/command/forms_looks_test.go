@@ -18,8 +18,8 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/cli/internal/lockstep"
+	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/view"
 )
 
 // sighting is what must be seen at the lookTime: so many of a kind, and one of them at a place.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/internal/formats/asrun"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/textfile"

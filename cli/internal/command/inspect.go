@@ -13,10 +13,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/internal/base/agents"
+	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
-	"github.com/simnode/simnode/view"
 )
 
 func (e *Env) inspectCommand() *cobra.Command {

@@ -11,13 +11,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/archive/attempts"
+	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/base/version"
-	"github.com/simnode/simnode/internal/run/attempts"
 	"github.com/simnode/simnode/internal/run/plan"
-	"github.com/simnode/simnode/internal/run/spotcheck"
+	"github.com/simnode/simnode/internal/saved/spotcheck"
 	"github.com/simnode/simnode/session"
-	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/sweep"
 )
 

@@ -9,11 +9,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/simnode/simnode/internal/archive/attempts"
 	"github.com/simnode/simnode/internal/base/diagnosis"
-	"github.com/simnode/simnode/internal/run/attempts"
-	"github.com/simnode/simnode/internal/run/crash"
+	"github.com/simnode/simnode/internal/base/limits"
 	"github.com/simnode/simnode/internal/run/plan"
-	"github.com/simnode/simnode/limits"
+	"github.com/simnode/simnode/internal/server/crash"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/sweep"
 )

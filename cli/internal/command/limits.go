@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
 )

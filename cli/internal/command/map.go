@@ -8,9 +8,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/record/report"
 	"github.com/simnode/simnode/partition"
-	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
 )

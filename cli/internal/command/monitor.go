@@ -8,7 +8,7 @@ import (
 	"slices"
 	"syscall"
 
-	"github.com/simnode/simnode/internal/run/crash"
+	"github.com/simnode/simnode/internal/server/crash"
 )
 
 // monitorFor returns the monitor that a command line needs, or nil. A node of a standing cluster

@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/server"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/server"
 	"github.com/simnode/simnode/usage"
 )
 

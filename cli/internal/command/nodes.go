@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/label"
+	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/summary"
 )
 

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/internal/saved"
 )
 
 // leftByRelease is like leftByNodes, in the layout of release 9c528e1: an empty store, no output,

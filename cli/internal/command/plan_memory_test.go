@@ -6,11 +6,11 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/run/replicate"
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/internal/sizing/forecast"
 	"github.com/simnode/simnode/models/vicsek"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/replicate"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 )

@@ -11,10 +11,10 @@ import (
 	"text/tabwriter"
 
 	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/internal/sizing/forecast"
-	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"

@@ -8,9 +8,9 @@ import (
 	"github.com/simnode/simnode/internal/base/bytesize"
 	"github.com/simnode/simnode/internal/base/garbage"
 	"github.com/simnode/simnode/internal/base/paging"
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/internal/sizing/forecast"
-	"github.com/simnode/simnode/internal/wording"
 )
 
 // shownUnpaged limits the kinds that cannot be paged in the text of a plan.

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"os"
 
-	"github.com/simnode/simnode/internal/run/spotcheck"
+	"github.com/simnode/simnode/internal/saved/spotcheck"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sweep"

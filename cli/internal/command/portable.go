@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/simnode/simnode/internal/recovery/arithmetic"
+	"github.com/simnode/simnode/internal/program/arithmetic"
 	"github.com/simnode/simnode/usage"
 )
 

@@ -8,12 +8,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/archive"
+	"github.com/simnode/simnode/internal/archive/attempts"
+	"github.com/simnode/simnode/internal/archive/turns"
 	"github.com/simnode/simnode/internal/base/bytesize"
 	"github.com/simnode/simnode/internal/base/diagnosis"
-	"github.com/simnode/simnode/internal/run/attempts"
-	"github.com/simnode/simnode/internal/run/rankwork"
-	"github.com/simnode/simnode/internal/run/turns"
+	"github.com/simnode/simnode/internal/saved/rankwork"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/sweep"
 	"github.com/simnode/simnode/usage"

@@ -17,11 +17,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/archive"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/base/wait"
-	"github.com/simnode/simnode/internal/run/turns/turnstest"
+	"github.com/simnode/simnode/internal/testing/turnstest"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/simnode/simnode/server"
+	"github.com/simnode/simnode/internal/server"
 	"github.com/simnode/simnode/usage"
 )
 

@@ -3,7 +3,7 @@ package command
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/simnode/simnode/server"
+	"github.com/simnode/simnode/internal/server"
 	"github.com/simnode/simnode/usage"
 )
 

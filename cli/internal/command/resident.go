@@ -16,7 +16,7 @@ import (
 	"github.com/simnode/simnode/internal/base/cputime"
 	"github.com/simnode/simnode/internal/base/spare"
 	"github.com/simnode/simnode/internal/base/wait"
-	"github.com/simnode/simnode/internal/recovery/arithmetic"
+	"github.com/simnode/simnode/internal/program/arithmetic"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"

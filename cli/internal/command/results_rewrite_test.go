@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/cluster"
-	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/server"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/server"
 	"github.com/simnode/simnode/summary"
 )
 

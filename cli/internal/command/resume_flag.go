@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/simnode/simnode/internal/run/turns"
+	"github.com/simnode/simnode/internal/archive/turns"
 )
 
 // resumeFlag is the value of --resume for sweeps and ranks: true, false, or a build.

@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/internal/saved"
 )
 
 // File names, which are part of the stored format.

@@ -6,8 +6,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/setting"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/session/supervisor"

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/internal/saved"
 )
 
 // A leg is one of the successive processes of a run, with or without nodes. It is ended by a signal

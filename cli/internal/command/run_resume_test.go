@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/protocol/control"
 )
 
 // The same command line starts a run, resumes it after each signal, and prints its summary again

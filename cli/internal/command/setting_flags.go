@@ -7,8 +7,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/simnode/simnode/internal/setting"
-	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/internal/protocol/setting"
+	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/session"
 )
 

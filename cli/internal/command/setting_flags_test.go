@@ -9,10 +9,10 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/internal/setting"
-	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
+	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/session"
 )
 

@@ -18,7 +18,7 @@ import (
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/base/units"
-	"github.com/simnode/simnode/internal/reading/filetype"
+	"github.com/simnode/simnode/internal/formats/filetype"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/scenarios"
 )

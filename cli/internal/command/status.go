@@ -13,8 +13,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/spoken"
+	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/internal/wording"
+	"github.com/simnode/simnode/internal/base/wording"
 )
 
 // shownNodes returns the nodes that a job has or, once it has ended, that it last had.

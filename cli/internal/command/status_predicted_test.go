@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
 )
 
 func TestStatusSaysWhatIsPredictedAndWhatIsNot(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/protocol/control"
 )
 
 // Status reports that checkpoints cannot be stored: for one job, for all jobs, and as JSON.

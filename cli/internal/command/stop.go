@@ -7,11 +7,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/spoken"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
-	"github.com/simnode/simnode/view"
 )
 
 func (e *Env) stopCommand() *cobra.Command {

@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
-	"github.com/simnode/simnode/internal/recovery/stuck"
+	"github.com/simnode/simnode/internal/base/stuck"
 )
 
 // watchModel watches a command that calls the model outside of any run, until end is called. The

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/simnode/simnode/view"
+	"github.com/simnode/simnode/internal/view"
 )
 
 func TestValidateAndTheSummaryCountAgents(t *testing.T) {

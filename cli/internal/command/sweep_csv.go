@@ -10,9 +10,9 @@ import (
 	"github.com/parquet-go/parquet-go"
 	"github.com/spf13/pflag"
 
-	"github.com/simnode/simnode/archive"
-	"github.com/simnode/simnode/internal/outdir/written"
-	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/internal/archive"
+	"github.com/simnode/simnode/internal/formats/written"
+	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/sweep"
 	"github.com/simnode/simnode/usage"
 )

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/internal/record"
 )
 
 func TestRunsAsCSVEqualATableWrittenAsCSV(t *testing.T) {

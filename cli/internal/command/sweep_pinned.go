@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
+	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/sweep"
 	"github.com/simnode/simnode/usage"
 )

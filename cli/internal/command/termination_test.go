@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/limits"
+	"github.com/simnode/simnode/internal/base/limits"
 )
 
 func TestTheTerminationMessageSaysWhyACommandEnded(t *testing.T) {

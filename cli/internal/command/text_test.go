@@ -11,8 +11,8 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/diagnosis"
+	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"

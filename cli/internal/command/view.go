@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/simnode/simnode/internal/base/secret"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/formats/secret"
 	"github.com/simnode/simnode/session"
 )
 

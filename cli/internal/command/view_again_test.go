@@ -15,9 +15,9 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/summary"
-	"github.com/simnode/simnode/view"
 )
 
 const smallQueue = "model: queue\nend: 50 s\nparams: {arrival_rate: 0.8 1/s, service: 1 s, warmup: 0 s}\n"

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/session"
-	"github.com/simnode/simnode/view"
 )
 
 //simnode:race

@@ -12,9 +12,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/simnode/simnode/internal/base/secret"
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/view"
+	"github.com/simnode/simnode/internal/formats/secret"
+	"github.com/simnode/simnode/internal/view"
 )
 
 // viewed is a running command that serves a view.

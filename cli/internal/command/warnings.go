@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/limits"
+	"github.com/simnode/simnode/internal/base/limits"
 	"github.com/simnode/simnode/summary"
 )
 

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/diagnosis"
+	"github.com/simnode/simnode/internal/protocol/control"
 )
 
 func TestALastingTroubleIsRepeatedEvenWithoutProgressLines(t *testing.T) {

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/live/feedstate"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/usage"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/oserror"
 	"github.com/simnode/simnode/internal/base/wait"
-	"github.com/simnode/simnode/internal/outdir/written"
+	"github.com/simnode/simnode/internal/formats/written"
 )
 
 // destination takes lines of rows.

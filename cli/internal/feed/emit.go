@@ -13,8 +13,8 @@ import (
 
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/live/feedstate"
+	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/lbts"
-	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
 )

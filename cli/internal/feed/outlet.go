@@ -5,8 +5,8 @@ import (
 	"sync"
 
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/participant"
-	"github.com/simnode/simnode/record"
 )
 
 // outlet writes each row to a destination once, and in order. Rows reach it in two ways. An

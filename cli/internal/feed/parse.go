@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/reading/csvtext"
+	"github.com/simnode/simnode/internal/formats/csvtext"
 )
 
 // cell is a value of a line: a string, or from JSON also a json.Number, a bool or a list.

@@ -13,8 +13,8 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/participant"
-	"github.com/simnode/simnode/record"
 )
 
 // format writes the rows of a table as lines. The columns are those of the table's file, after the

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/spelling"
-	"github.com/simnode/simnode/internal/reading/csvtext"
+	"github.com/simnode/simnode/internal/formats/csvtext"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/textfile"
 )

@@ -8,8 +8,8 @@ import (
 
 	"github.com/simnode/simnode/cli/internal/command"
 	"github.com/simnode/simnode/cli/internal/gateway/hla"
-	"github.com/simnode/simnode/internal/base/secret"
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/formats/secret"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"

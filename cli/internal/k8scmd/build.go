@@ -19,12 +19,12 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/simnode/simnode/cli/internal/command"
+	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/run/study"
-	"github.com/simnode/simnode/internal/run/tablestore"
+	"github.com/simnode/simnode/internal/saved/tablestore"
 	"github.com/simnode/simnode/k8s"
 	"github.com/simnode/simnode/k8s/client"
-	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/usage"
 )
 

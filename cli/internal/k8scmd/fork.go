@@ -14,14 +14,14 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/cli/internal/command"
+	"github.com/simnode/simnode/internal/archive"
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/sharing"
-	"github.com/simnode/simnode/internal/run/tablestore"
+	"github.com/simnode/simnode/internal/saved"
+	"github.com/simnode/simnode/internal/saved/tablestore"
 	"github.com/simnode/simnode/k8s"
 	"github.com/simnode/simnode/k8s/client"
-	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/usage"
 )
 

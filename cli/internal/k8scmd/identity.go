@@ -9,12 +9,12 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/cli/internal/command"
-	"github.com/simnode/simnode/internal/run/spotcheck"
+	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/run/study"
+	"github.com/simnode/simnode/internal/saved/spotcheck"
 	"github.com/simnode/simnode/k8s"
 	"github.com/simnode/simnode/k8s/client"
 	"github.com/simnode/simnode/scenario"
-	"github.com/simnode/simnode/stored"
 )
 
 // startRelease starts the job of a release, or attaches to it or replaces it, as the order says. A

@@ -14,7 +14,7 @@ import (
 
 	"github.com/simnode/simnode/cli/internal/command"
 	"github.com/simnode/simnode/internal/base/atomicfile"
-	"github.com/simnode/simnode/internal/outdir/written"
+	"github.com/simnode/simnode/internal/formats/written"
 	"github.com/simnode/simnode/k8s/image"
 	"github.com/simnode/simnode/usage"
 )

@@ -16,7 +16,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/cli/internal/command"
-	"github.com/simnode/simnode/internal/recovery/arithmetic"
+	"github.com/simnode/simnode/internal/program/arithmetic"
 	"github.com/simnode/simnode/usage"
 )
 

@@ -8,8 +8,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/resource"
 
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/internal/run/study"
-	"github.com/simnode/simnode/internal/setting"
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/k8s"
 	"github.com/simnode/simnode/session"

@@ -10,9 +10,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/cli/internal/command"
+	"github.com/simnode/simnode/internal/archive/turns"
 	"github.com/simnode/simnode/internal/base/diagnosis"
-	"github.com/simnode/simnode/internal/run/tablestore"
-	"github.com/simnode/simnode/internal/run/turns"
+	"github.com/simnode/simnode/internal/saved/tablestore"
 	"github.com/simnode/simnode/k8s/client"
 )
 

@@ -14,11 +14,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/cli/internal/command"
+	"github.com/simnode/simnode/internal/archive"
 	"github.com/simnode/simnode/internal/base/atomicfile"
-	"github.com/simnode/simnode/internal/outdir/written"
-	"github.com/simnode/simnode/internal/run/tablestore"
+	"github.com/simnode/simnode/internal/formats/written"
+	"github.com/simnode/simnode/internal/saved/tablestore"
 	"github.com/simnode/simnode/k8s"
 	"github.com/simnode/simnode/k8s/client"
 	"github.com/simnode/simnode/scenario"

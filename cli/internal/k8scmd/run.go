@@ -16,9 +16,9 @@ import (
 
 	"github.com/simnode/simnode/cli/internal/command"
 	"github.com/simnode/simnode/internal/run/study"
+	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/k8s"
 	"github.com/simnode/simnode/k8s/client"
-	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/sweep"

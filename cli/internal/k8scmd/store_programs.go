@@ -17,16 +17,16 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/cli/internal/command"
-	"github.com/simnode/simnode/internal/run/attempts"
-	"github.com/simnode/simnode/internal/run/rankwork"
-	"github.com/simnode/simnode/internal/run/spotcheck"
+	"github.com/simnode/simnode/internal/archive"
+	"github.com/simnode/simnode/internal/archive/attempts"
+	"github.com/simnode/simnode/internal/archive/turns"
+	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/run/study"
-	"github.com/simnode/simnode/internal/run/tablestore"
-	"github.com/simnode/simnode/internal/run/turns"
-	"github.com/simnode/simnode/saved"
-	"github.com/simnode/simnode/stored"
+	"github.com/simnode/simnode/internal/saved"
+	"github.com/simnode/simnode/internal/saved/rankwork"
+	"github.com/simnode/simnode/internal/saved/spotcheck"
+	"github.com/simnode/simnode/internal/saved/tablestore"
 	"github.com/simnode/simnode/sweep"
 )
 
@@ -95,7 +95,7 @@ func programsOfRanks(ctx context.Context, where string) (turns.Store, error) {
 }
 
 // authorOfRun returns the program that has computed the results of a run. It reads that from the
-// ending, which ranks store with their checkpoints; see server/rank_store.go.
+// ending, which ranks store with their checkpoints; see internal/server/rank_store.go.
 func authorOfRun(ctx context.Context, results string) (none study.Program, _ error) {
 	a, err := openCheckpoints(ctx, results)
 	if err != nil {

@@ -7,7 +7,7 @@ import (
 	"math"
 	"os"
 
-	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/archive"
 )
 
 // readPacked returns the packed scenario at a path or URL.

@@ -15,8 +15,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/simnode/simnode/archive"
-	"github.com/simnode/simnode/server"
+	"github.com/simnode/simnode/internal/archive"
+	"github.com/simnode/simnode/internal/server"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/usage"
 )

@@ -9,7 +9,7 @@ import (
 	"strconv"
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"

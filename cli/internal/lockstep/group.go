@@ -8,7 +8,7 @@ import (
 	"math"
 	"sync"
 
-	"github.com/simnode/simnode/limits"
+	"github.com/simnode/simnode/internal/base/limits"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
 )

@@ -3,9 +3,9 @@ package lockstep
 import (
 	"slices"
 
+	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/participant"
-	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
 )

@@ -1,6 +1,6 @@
 package refpages
 
-import "github.com/simnode/simnode/internal/warning"
+import "github.com/simnode/simnode/internal/base/warning"
 
 // WarningCodes returns the page of the codes of warnings.
 func WarningCodes() string {

@@ -20,7 +20,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/simnode/simnode/internal/outdir/written"
+	"github.com/simnode/simnode/internal/formats/written"
 )
 
 // Front is the first page of the manual.

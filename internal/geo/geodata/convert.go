@@ -6,7 +6,7 @@ import (
 	"math"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/internal/geo/crs"
+	"github.com/simnode/simnode/internal/formats/crs"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -12,8 +12,8 @@ import (
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/charmap"
 
-	"github.com/simnode/simnode/internal/reading/codepage"
-	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/internal/formats/codepage"
+	"github.com/simnode/simnode/internal/formats/flaw"
 )
 
 // maxValues is the maximum number of non-empty cells in a .dbf file.

@@ -15,8 +15,8 @@ import (
 	"github.com/twpayne/go-geom"
 	"github.com/twpayne/go-geom/encoding/geojson"
 
-	"github.com/simnode/simnode/internal/geo/crs"
-	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/internal/formats/crs"
+	"github.com/simnode/simnode/internal/formats/flaw"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/simnode/simnode/internal/geo/crs"
-	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/internal/formats/crs"
+	"github.com/simnode/simnode/internal/formats/flaw"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/sim"
 )

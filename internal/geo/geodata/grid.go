@@ -4,10 +4,10 @@ import (
 	"math"
 	"strings"
 
-	"github.com/simnode/simnode/internal/geo/crs"
-	"github.com/simnode/simnode/internal/geo/raster"
-	"github.com/simnode/simnode/internal/reading/asciigrid"
-	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/internal/formats/asciigrid"
+	"github.com/simnode/simnode/internal/formats/crs"
+	"github.com/simnode/simnode/internal/formats/flaw"
+	"github.com/simnode/simnode/internal/formats/raster"
 )
 
 // Limits on a grid.

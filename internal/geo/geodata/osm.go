@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/simnode/simnode/internal/geo/crs"
+	"github.com/simnode/simnode/internal/formats/crs"
+	"github.com/simnode/simnode/internal/formats/flaw"
 	"github.com/simnode/simnode/internal/geo/osm"
-	"github.com/simnode/simnode/internal/reading/flaw"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -8,8 +8,8 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/internal/geo/crs"
-	"github.com/simnode/simnode/internal/geo/sidefiles"
+	"github.com/simnode/simnode/internal/formats/crs"
+	"github.com/simnode/simnode/internal/formats/sidefiles"
 	"github.com/simnode/simnode/sim"
 )
 

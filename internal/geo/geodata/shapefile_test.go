@@ -16,7 +16,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/internal/geo/sidefiles"
+	"github.com/simnode/simnode/internal/formats/sidefiles"
 	"github.com/simnode/simnode/sim"
 )
 

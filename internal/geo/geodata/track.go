@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/internal/formats/flaw"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )

@@ -9,8 +9,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/simnode/simnode/internal/reading/codepage"
-	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/internal/formats/codepage"
+	"github.com/simnode/simnode/internal/formats/flaw"
 	"github.com/simnode/simnode/sim"
 )
 

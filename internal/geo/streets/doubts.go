@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/wording"
+	"github.com/simnode/simnode/internal/formats/flaw"
 	"github.com/simnode/simnode/internal/geo/geodata"
-	"github.com/simnode/simnode/internal/reading/flaw"
-	"github.com/simnode/simnode/internal/wording"
 )
 
 // This file finds the properties of a file of lines that would be lost or misread, and proposes the

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/simnode/simnode/internal/base/wording"
+	"github.com/simnode/simnode/internal/formats/flaw"
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/geo/osm"
-	"github.com/simnode/simnode/internal/reading/flaw"
-	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/reading/flaw"
-	"github.com/simnode/simnode/internal/wording"
+	"github.com/simnode/simnode/internal/base/wording"
+	"github.com/simnode/simnode/internal/formats/flaw"
 )
 
 // losses counts what a reader has dropped or guessed, for the file's one note about that.

@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/internal/formats/flaw"
 	"github.com/simnode/simnode/internal/geo/geodata"
-	"github.com/simnode/simnode/internal/reading/flaw"
 )
 
 // Mapping translates the properties of a file of lines into the tags of OpenStreetMap. Like those

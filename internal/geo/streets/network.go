@@ -5,7 +5,7 @@ package streets
 import (
 	"cmp"
 
-	"github.com/simnode/simnode/internal/geo/crs"
+	"github.com/simnode/simnode/internal/formats/crs"
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/sim"
 )

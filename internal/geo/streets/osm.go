@@ -6,10 +6,10 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/internal/geo/crs"
+	"github.com/simnode/simnode/internal/base/wording"
+	"github.com/simnode/simnode/internal/formats/crs"
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/geo/osm"
-	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/sim"
 )
 

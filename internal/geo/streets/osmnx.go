@@ -8,10 +8,10 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/internal/formats/csvtext"
+	"github.com/simnode/simnode/internal/formats/flaw"
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/geo/osm"
-	"github.com/simnode/simnode/internal/reading/csvtext"
-	"github.com/simnode/simnode/internal/reading/flaw"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/geo/osm"
-	"github.com/simnode/simnode/internal/wording"
 )
 
 // mostMembers bounds the members of a turn restriction, and the steps at one of its vertices.

@@ -9,9 +9,9 @@ import (
 	"unicode"
 
 	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/formats/csvtext"
+	"github.com/simnode/simnode/internal/formats/flaw"
 	"github.com/simnode/simnode/internal/geo/geodata"
-	"github.com/simnode/simnode/internal/reading/csvtext"
-	"github.com/simnode/simnode/internal/reading/flaw"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/textfile"
 )

@@ -8,10 +8,10 @@ import (
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/formats/flaw"
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/geo/netdraw"
 	"github.com/simnode/simnode/internal/geo/osm"
-	"github.com/simnode/simnode/internal/reading/flaw"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/internal/formats/flaw"
 )
 
 // tntpRows iterates over the lines of a TNTP file that are neither metadata nor comments. It gives

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/internal/formats/flaw"
 	"github.com/simnode/simnode/internal/reading/quantity"
 )
 

@@ -8,7 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/simnode/simnode/stored"
+	"github.com/simnode/simnode/internal/base/stored"
 )
 
 const header = "simnode feed, state 1, sha256 "

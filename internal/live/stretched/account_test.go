@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/stretch"
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/live/journal"
-	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/units"
-	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/internal/formats/flaw"
 	"github.com/simnode/simnode/sim"
 )
 

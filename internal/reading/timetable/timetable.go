@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/internal/formats/flaw"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/textfile"

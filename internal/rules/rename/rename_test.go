@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/rules/rename"
-	"github.com/simnode/simnode/internal/rules/renametest"
+	"github.com/simnode/simnode/internal/testing/renametest"
 	"github.com/simnode/simnode/models/platforms"
 )
 

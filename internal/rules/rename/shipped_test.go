@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/internal/rules/renametest"
+	"github.com/simnode/simnode/internal/testing/renametest"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/scenarios"
 )

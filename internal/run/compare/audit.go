@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/wait"
-	"github.com/simnode/simnode/internal/run/host"
+	"github.com/simnode/simnode/internal/host"
+	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )

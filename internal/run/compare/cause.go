@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/simnode/simnode/internal/run/host"
+	"github.com/simnode/simnode/internal/host"
 )
 
 // chance lists the usual sources of nondeterminism.

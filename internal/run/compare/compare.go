@@ -13,8 +13,8 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/sizing/footprint"
-	"github.com/simnode/simnode/internal/wording"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"

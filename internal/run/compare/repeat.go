@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/simnode/simnode/internal/run/host"
+	"github.com/simnode/simnode/internal/host"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )

@@ -5,9 +5,9 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/host"
 	"github.com/simnode/simnode/internal/reading/paramstruct"
-	"github.com/simnode/simnode/internal/run/host"
-	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/declared"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/host"
 	"github.com/simnode/simnode/internal/reading/paramstruct"
-	"github.com/simnode/simnode/internal/run/host"
-	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"

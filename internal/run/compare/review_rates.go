@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/wording"
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )

@@ -6,7 +6,7 @@ import (
 	"reflect"
 	"unsafe"
 
-	"github.com/simnode/simnode/internal/run/host"
+	"github.com/simnode/simnode/internal/host"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )

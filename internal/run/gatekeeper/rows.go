@@ -5,8 +5,8 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/participant"
-	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
 )
 

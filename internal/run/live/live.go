@@ -12,10 +12,10 @@ import (
 
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/live/governor"
+	"github.com/simnode/simnode/internal/record"
+	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/view"
 )
 
 // LongestWait is the wall time after which a call is answered although the run has not arrived.

@@ -10,14 +10,14 @@ import (
 	"github.com/simnode/simnode/internal/base/stopwatch"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/geo/tracks"
+	"github.com/simnode/simnode/internal/host"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/live/governor"
-	"github.com/simnode/simnode/internal/run/host"
+	"github.com/simnode/simnode/internal/record"
+	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/participant"
-	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/view"
 )
 
 // Owner is what opens a run in this process, and writes its results once the engine has ended.

@@ -10,9 +10,9 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/live/governor"
+	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/participant"
-	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )

@@ -6,10 +6,10 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/base/agents"
-	"github.com/simnode/simnode/internal/outdir/agentfiles"
-	"github.com/simnode/simnode/internal/run/agentwriter"
-	"github.com/simnode/simnode/internal/warning"
-	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/formats/agentfiles"
+	"github.com/simnode/simnode/internal/record"
+	"github.com/simnode/simnode/internal/record/agentwriter"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/summary"
 )

@@ -1,8 +1,8 @@
 package plan
 
 import (
-	"github.com/simnode/simnode/internal/compat"
-	"github.com/simnode/simnode/internal/run/spotcheck"
+	"github.com/simnode/simnode/internal/program/compat"
+	"github.com/simnode/simnode/internal/saved/spotcheck"
 	"github.com/simnode/simnode/scenario"
 )
 

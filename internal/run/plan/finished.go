@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/simnode/simnode/internal/run/spotcheck"
+	"github.com/simnode/simnode/internal/saved"
+	"github.com/simnode/simnode/internal/saved/spotcheck"
 	"github.com/simnode/simnode/lbts"
-	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )

@@ -3,13 +3,13 @@ package plan
 import (
 	"cmp"
 
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/cputime"
+	"github.com/simnode/simnode/internal/base/limits"
 	"github.com/simnode/simnode/internal/base/parallel"
-	"github.com/simnode/simnode/internal/setting"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/lbts"
-	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"

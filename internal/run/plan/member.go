@@ -8,13 +8,13 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/run/spotcheck"
-	"github.com/simnode/simnode/internal/sizing/duty"
+	"github.com/simnode/simnode/internal/base/duty"
+	"github.com/simnode/simnode/internal/base/limits"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/saved"
+	"github.com/simnode/simnode/internal/saved/spotcheck"
 	"github.com/simnode/simnode/internal/sizing/footprint"
-	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )

@@ -10,11 +10,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/archive"
-	"github.com/simnode/simnode/internal/outdir/agentfiles"
-	"github.com/simnode/simnode/internal/outdir/asrun"
-	"github.com/simnode/simnode/internal/outdir/written"
-	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/internal/archive"
+	"github.com/simnode/simnode/internal/formats/agentfiles"
+	"github.com/simnode/simnode/internal/formats/asrun"
+	"github.com/simnode/simnode/internal/formats/written"
+	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )

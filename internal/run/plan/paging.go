@@ -5,9 +5,9 @@ import (
 	"fmt"
 
 	"github.com/simnode/simnode/internal/base/paging"
-	"github.com/simnode/simnode/internal/setting"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/internal/sizing/footprint"
-	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
 )

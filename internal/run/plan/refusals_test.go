@@ -6,10 +6,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/compat/ruleset"
-	"github.com/simnode/simnode/internal/run/host"
+	"github.com/simnode/simnode/internal/base/ruleset"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/host"
 	"github.com/simnode/simnode/internal/run/plan"
-	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"

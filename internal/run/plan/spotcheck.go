@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/simnode/simnode/internal/run/spotcheck"
+	"github.com/simnode/simnode/internal/saved/spotcheck"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )

@@ -3,7 +3,7 @@ package plan
 import (
 	"github.com/simnode/simnode/internal/live/governor"
 	"github.com/simnode/simnode/internal/live/journal"
-	"github.com/simnode/simnode/internal/setting"
+	"github.com/simnode/simnode/internal/protocol/setting"
 )
 
 // StretchLimits returns the limits for the governor of the plan's run.

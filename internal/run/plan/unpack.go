@@ -6,11 +6,11 @@ import (
 	"runtime"
 	"runtime/debug"
 
-	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/garbage"
+	"github.com/simnode/simnode/internal/base/limits"
 	"github.com/simnode/simnode/internal/base/paging"
+	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/sizing/footprint"
-	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )

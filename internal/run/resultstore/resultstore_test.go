@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/outdir/written"
+	"github.com/simnode/simnode/internal/formats/written"
 	"github.com/simnode/simnode/internal/run/resultstore"
 	"github.com/simnode/simnode/usage"
 )

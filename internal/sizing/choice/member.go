@@ -3,7 +3,7 @@ package choice
 import (
 	"github.com/simnode/simnode/loadbalance"
 
-	"github.com/simnode/simnode/internal/sizing/duty"
+	"github.com/simnode/simnode/internal/base/duty"
 )
 
 // Dealing says when the entities of a run are dealt out to its regions.

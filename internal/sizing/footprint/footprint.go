@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/bytesize"
-	"github.com/simnode/simnode/limits"
+	"github.com/simnode/simnode/internal/base/limits"
 	"github.com/simnode/simnode/sim"
 )
 

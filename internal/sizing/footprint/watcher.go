@@ -10,7 +10,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/bytesize"
 	"github.com/simnode/simnode/internal/base/garbage"
-	"github.com/simnode/simnode/limits"
+	"github.com/simnode/simnode/internal/base/limits"
 )
 
 // This file holds the rule by which a process has run out of memory, whatever it runs.

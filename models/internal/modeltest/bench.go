@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/simnode/simnode/internal/run/host"
+	"github.com/simnode/simnode/internal/host"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/scenario"
 )

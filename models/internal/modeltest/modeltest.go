@@ -9,12 +9,12 @@ import (
 	"reflect"
 	"testing"
 
-	"github.com/simnode/simnode/internal/run/host"
+	"github.com/simnode/simnode/internal/base/stats"
+	"github.com/simnode/simnode/internal/host"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/stats"
 )
 
 // Open reads a shipped scenario once, for any number of runs. Each element of set is an override in

@@ -9,8 +9,8 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/base/declared"
+	"github.com/simnode/simnode/internal/base/duty"
 	"github.com/simnode/simnode/internal/base/parallel"
-	"github.com/simnode/simnode/internal/sizing/duty"
 	"github.com/simnode/simnode/partition"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from ._run_result import RunResult
     from ._sweep_result import SweepResult
 
-# The last line of a report has its opening as JSON; see internal/outdir/opening.
+# The last line of a report has its opening as JSON; see internal/formats/opening.
 _OPENING_MARK = b"\n<!--simnode opening "
 
 

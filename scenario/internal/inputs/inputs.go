@@ -10,7 +10,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
-	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/internal/formats/asrun"
 	"github.com/simnode/simnode/usage"
 )
 

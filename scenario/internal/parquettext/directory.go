@@ -13,7 +13,7 @@ import (
 	"sort"
 	"strings"
 
-	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/internal/formats/flaw"
 )
 
 const (

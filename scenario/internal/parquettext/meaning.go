@@ -8,8 +8,8 @@ import (
 
 	"github.com/parquet-go/parquet-go/format"
 
-	"github.com/simnode/simnode/internal/reading/flaw"
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/formats/flaw"
 )
 
 // meaning is what Arrow or pandas says about a column beyond its Parquet type.

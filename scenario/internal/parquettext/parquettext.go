@@ -20,8 +20,8 @@ import (
 	"github.com/parquet-go/parquet-go/format"
 
 	"github.com/simnode/simnode/internal/base/bytesize"
-	"github.com/simnode/simnode/internal/reading/csvtext"
-	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/internal/formats/csvtext"
+	"github.com/simnode/simnode/internal/formats/flaw"
 )
 
 const (

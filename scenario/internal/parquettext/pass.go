@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"github.com/simnode/simnode/internal/base/bytesize"
-	"github.com/simnode/simnode/internal/reading/csvtext"
-	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/internal/formats/csvtext"
+	"github.com/simnode/simnode/internal/formats/flaw"
 )
 
 // tablePass is one reading of a table. It holds one page of each column at a time.

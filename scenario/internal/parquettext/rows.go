@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"math"
 
-	"github.com/simnode/simnode/internal/reading/csvtext"
+	"github.com/simnode/simnode/internal/formats/csvtext"
 )
 
 // Kind says which method of Value gives a column's values without a conversion.

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/spelling"
-	"github.com/simnode/simnode/internal/reading/flaw"
-	"github.com/simnode/simnode/internal/wording"
+	"github.com/simnode/simnode/internal/base/wording"
+	"github.com/simnode/simnode/internal/formats/flaw"
 )
 
 // This file finds the cells that the text after # chooses.

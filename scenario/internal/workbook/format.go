@@ -9,7 +9,7 @@ import (
 
 	"github.com/xuri/nfp"
 
-	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/internal/formats/flaw"
 	"github.com/simnode/simnode/internal/reading/quantity"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/simnode/simnode/internal/reading/filetype"
+	"github.com/simnode/simnode/internal/formats/filetype"
 )
 
 // The size of a sheet.

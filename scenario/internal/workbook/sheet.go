@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/bytesize"
-	"github.com/simnode/simnode/internal/reading/csvtext"
-	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/internal/formats/csvtext"
+	"github.com/simnode/simnode/internal/formats/flaw"
 	"github.com/simnode/simnode/internal/reading/quantity"
 )
 

@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/internal/formats/flaw"
 )
 
 // This file makes a copy of a workbook without the sheets that were not read. The copy gets only

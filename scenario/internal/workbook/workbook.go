@@ -12,9 +12,9 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/bytesize"
-	"github.com/simnode/simnode/internal/reading/csvtext"
-	"github.com/simnode/simnode/internal/reading/filetype"
-	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/internal/formats/csvtext"
+	"github.com/simnode/simnode/internal/formats/filetype"
+	"github.com/simnode/simnode/internal/formats/flaw"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/reading/csvtext"
+	"github.com/simnode/simnode/internal/formats/csvtext"
 	"github.com/simnode/simnode/scenario/internal/workbook"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/internal/formats/flaw"
 )
 
 // Locate returns the place in the file of the character at offset in value, where value is a scalar

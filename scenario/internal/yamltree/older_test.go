@@ -3,7 +3,7 @@ package yamltree
 import (
 	"testing"
 
-	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/internal/formats/flaw"
 )
 
 func TestWordsThatPyYAMLHasWrittenAsBoolsAreRestored(t *testing.T) {

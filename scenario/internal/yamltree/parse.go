@@ -13,7 +13,7 @@ import (
 	"github.com/goccy/go-yaml/parser"
 	"github.com/goccy/go-yaml/token"
 
-	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/internal/formats/flaw"
 	"github.com/simnode/simnode/textfile"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/internal/formats/flaw"
 )
 
 // read returns a text in flow style, or its problems.

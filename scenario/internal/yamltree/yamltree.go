@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/internal/formats/flaw"
 )
 
 // Kind is the form of a value.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/simnode/simnode/internal/rules/analysis"
 	"github.com/simnode/simnode/internal/rules/manual"
-	"github.com/simnode/simnode/view"
+	"github.com/simnode/simnode/internal/view"
 )
 
 // This file holds the answers to the editor's calls. web/src/edit/answers.ts is generated from it.

@@ -11,13 +11,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/rules/analysis"
 	"github.com/simnode/simnode/internal/rules/manual"
+	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/sweep"
-	"github.com/simnode/simnode/view"
 )
 
 // surveyed holds a survey and the inputs from which the survey was made. It is immutable.

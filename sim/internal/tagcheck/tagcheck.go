@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/spelling"
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/warning"
 )
 
 const (

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/warning"
 )
 
 func TestTagsWithoutEffectAreNamed(t *testing.T) {

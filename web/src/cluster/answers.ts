@@ -67,7 +67,7 @@ export interface Node {
   lostMs?: number;
 }
 
-/** Details mirrors overview in server/overview.go. */
+/** Details mirrors overview in internal/server/overview.go. */
 export interface Details {
   usage: Record<string, Usage>;
   lost?: { name: string; role: string; time_ms?: number }[];
@@ -119,7 +119,7 @@ export interface FailedRun {
   command?: string;
 }
 
-/** SweepOutcome mirrors sweepOutcome in server/overview_results.go. */
+/** SweepOutcome mirrors sweepOutcome in internal/server/overview_results.go. */
 export interface SweepOutcome {
   decision: Decision;
   partial?: boolean;

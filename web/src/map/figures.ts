@@ -18,7 +18,7 @@ import {
 import type { Place, Projection } from "./projection";
 import { palette, type Styling } from "./styling";
 
-/** mostSelected is maxSelected of view/figures.go. */
+/** mostSelected is maxSelected of internal/view/figures.go. */
 export const mostSelected = 20;
 const mostNames = 60;
 /** Among more figures than this, those that do not stand out are paler. */

@@ -13,7 +13,7 @@ export interface Edges {
   flags: Uint8Array;
 }
 
-/** Frame is the binary answer to "frame", which view/answers.go describes. Its arrays are views of the answer, not copies. */
+/** Frame is the binary answer to "frame", which internal/view/answers.go describes. Its arrays are views of the answer, not copies. */
 export class Frame {
   readonly header: FrameHeader;
   readonly count: number;

@@ -1,4 +1,4 @@
-// The road that the user has clicked. view/road.go explains the answer's fields.
+// The road that the user has clicked. internal/view/road.go explains the answer's fields.
 import type { Field, Moment } from "../answers";
 import { query } from "../client";
 import { categories } from "../colours";

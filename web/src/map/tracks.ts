@@ -9,7 +9,7 @@ import { mostNamed } from "./marks";
 import { nearest, type Place, type Projection } from "./projection";
 import type { Styling } from "./styling";
 
-/** view/track.go explains these. */
+/** internal/view/track.go explains these. */
 export interface Track {
   id: string;
   points: [seconds: number, x: number, y: number, z: number][];

@@ -1,4 +1,4 @@
-// The units in which plots show series. It follows record/report/measure.go.
+// The units in which plots show series. It follows internal/record/report/measure.go.
 import type { SeriesInfo } from "../answers";
 import { day, formatDuration, hour, minute } from "../format";
 

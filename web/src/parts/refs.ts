@@ -1,6 +1,6 @@
 import type { Field } from "../answers";
 
-/** foldRefs makes one field of the three of each sim.Ref, as view/changes.go does for changes. */
+/** foldRefs makes one field of the three of each sim.Ref, as internal/view/changes.go does for changes. */
 export function foldRefs(fields: Field[]): Field[] {
   const folded: Field[] = [];
   for (let i = 0; i < fields.length; i++) {

@@ -1,4 +1,4 @@
-// The answer to "stretch". view/stretch.go and internal/live/stretched explain each field.
+// The answer to "stretch". internal/view/stretch.go and internal/live/stretched explain each field.
 
 export interface Stretch {
   possible: boolean;

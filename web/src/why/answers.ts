@@ -1,4 +1,4 @@
-// The JSON of the calls about past events. view/answers_why.go explains each field.
+// The JSON of the calls about past events. internal/view/answers_why.go explains each field.
 import type { Brief, Effect, Event, Field, Moment } from "../answers";
 
 export interface Occurrence extends Event {

@@ -8,8 +8,8 @@ import (
 	"math"
 	"slices"
 
+	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/participant"
-	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
 )
 

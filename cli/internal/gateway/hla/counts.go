@@ -7,7 +7,7 @@ import (
 
 	"github.com/simnode/simnode/cli/internal/gateway/exchange"
 	"github.com/simnode/simnode/cli/internal/gateway/hla/fedpro"
-	"github.com/simnode/simnode/internal/wording"
+	"github.com/simnode/simnode/internal/base/wording"
 )
 
 // Counts says what has passed between a run and its federation. Received is the sum of Applied,

@@ -17,7 +17,7 @@ import (
 	"github.com/simnode/simnode/cli/internal/gateway/hla/fedpro"
 	"github.com/simnode/simnode/cli/internal/gateway/hla/rti"
 	"github.com/simnode/simnode/cluster/certs"
-	"github.com/simnode/simnode/internal/base/secret"
+	"github.com/simnode/simnode/internal/formats/secret"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
 )

@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"github.com/simnode/simnode/cli/internal/gateway/hla/fedpb"
+	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/participant"
-	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
 )
 

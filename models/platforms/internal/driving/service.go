@@ -7,8 +7,8 @@ import (
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/geo"
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/geo/streets"
-	"github.com/simnode/simnode/internal/warning"
 	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/models/platforms/internal/roads"
 	"github.com/simnode/simnode/platform"

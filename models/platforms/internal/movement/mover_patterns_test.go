@@ -10,7 +10,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/tier"
-	"github.com/simnode/simnode/internal/rules/platformtest"
+	"github.com/simnode/simnode/internal/testing/platformtest"
 	"github.com/simnode/simnode/models/platforms/internal/kinematics"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"

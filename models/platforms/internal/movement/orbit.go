@@ -5,8 +5,8 @@ import (
 	"math"
 	"slices"
 
-	"github.com/simnode/simnode/internal/orbit"
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/geo/orbit"
 	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/models/platforms/internal/kinematics"
 	"github.com/simnode/simnode/platform"

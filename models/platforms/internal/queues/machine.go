@@ -3,7 +3,7 @@ package queues
 import (
 	"slices"
 
-	"github.com/simnode/simnode/internal/timeshares"
+	"github.com/simnode/simnode/internal/results/timeshares"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )

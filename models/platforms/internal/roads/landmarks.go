@@ -3,7 +3,7 @@ package roads
 import (
 	"slices"
 
-	"github.com/simnode/simnode/hugepages"
+	"github.com/simnode/simnode/internal/base/hugepages"
 	"github.com/simnode/simnode/sim"
 )
 

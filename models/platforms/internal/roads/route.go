@@ -5,7 +5,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/simnode/simnode/hugepages"
+	"github.com/simnode/simnode/internal/base/hugepages"
 	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/sim"
 )

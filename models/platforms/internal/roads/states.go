@@ -1,7 +1,7 @@
 package roads
 
 import (
-	"github.com/simnode/simnode/hugepages"
+	"github.com/simnode/simnode/internal/base/hugepages"
 	"github.com/simnode/simnode/internal/geo/streets"
 )
 

@@ -4,11 +4,11 @@ import (
 	"math"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/internal/warning"
+	"github.com/simnode/simnode/internal/base/prefetch"
+	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/models/platforms/internal/kinematics"
 	"github.com/simnode/simnode/models/platforms/internal/sortedlist"
 	"github.com/simnode/simnode/platform"
-	"github.com/simnode/simnode/prefetch"
 	"github.com/simnode/simnode/sim"
 )
 

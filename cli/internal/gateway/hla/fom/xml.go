@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/simnode/simnode/internal/reading/codepage"
+	"github.com/simnode/simnode/internal/formats/codepage"
 	"github.com/simnode/simnode/textfile"
 )
 

@@ -1,0 +1,24 @@
+package server
+
+import (
+	"testing"
+
+	"github.com/simnode/simnode/internal/archive"
+	"github.com/simnode/simnode/scenario"
+)
+
+func TestFailureWithoutACheckpointDoesNotBarACorrectedScenario(t *testing.T) {
+	a, err := archive.Open(t.Context(), t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer a.Close()
+	wrong := &rankStore{Archive: a, given: scenario.Identity{Hash: "wrong"}}
+	if err := wrong.end(t.Context(), "first", &ending{Failure: "the fuse has blown"}); err != nil {
+		t.Fatal(err)
+	}
+	corrected := &rankStore{Archive: a, given: scenario.Identity{Hash: "corrected"}}
+	if e, err := corrected.ending(t.Context(), "first"); err != nil || e.Final {
+		t.Errorf("the ending of the earlier cluster is %+v, %v", e, err)
+	}
+}

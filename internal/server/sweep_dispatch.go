@@ -1,0 +1,320 @@
+package server
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/rand"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/semaphore"
+
+	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/sweep"
+)
+
+const (
+	// blockTime is about how long the replications that a node holds at once should keep it busy.
+	// It is also the delay before a node is fed again after a failed request.
+	blockTime = 500 * time.Millisecond
+	// maxBlock is the maximum number of replications that a node holds.
+	maxBlock = 2048
+)
+
+// runKey is a point and a replication.
+type runKey [2]int
+
+// dispatcher hands the replications of a sweep to the nodes, and takes back those of a node that is
+// lost.
+type dispatcher struct {
+	*Node
+	job    *control.Job
+	sweep  *sweep.Sweep
+	builds *sweepBuilds
+	// review is that of the sweep's ledger.
+	review *sweep.Review
+	// tableCopies has a unit for each table that may be copied at once.
+	tableCopies *semaphore.Weighted
+	// lostTables holds each dataset.File that no node had.
+	lostTables sync.Map
+
+	mu sync.Mutex
+	// wanted maps each unfinished replication to the channel for its row. Each is either in queue
+	// or held by one node.
+	wanted map[runKey]chan<- deliveredRow
+	queue  []runKey
+	// queued is closed and replaced when the queue grows.
+	queued chan struct{}
+	// holding counts the replications that each node holds.
+	holding map[string]int
+	// problems maps a node's name to the error of its last request.
+	problems map[string]string
+	// timings maps a node's name to the timing that it reported last.
+	timings map[string]sweep.Timing
+}
+
+func newDispatcher(n *Node, job *control.Job, s *sweep.Sweep, builds *sweepBuilds) *dispatcher {
+	return &dispatcher{
+		Node: n, job: job, sweep: s, wanted: map[runKey]chan<- deliveredRow{}, queued: make(chan struct{}),
+		problems: map[string]string{}, timings: map[string]sweep.Timing{}, builds: builds,
+		holding:     map[string]int{},
+		tableCopies: semaphore.NewWeighted(parallelTableCopies),
+	}
+}
+
+// run is a sweep.Runner.
+func (d *dispatcher) run(ctx context.Context, point int, replications []int, done func(sweep.Row) error) error {
+	rows := make(chan deliveredRow, len(replications))
+	d.enqueueRuns(point, replications, rows)
+	for left := len(replications); left > 0; {
+		select {
+		case r := <-rows:
+			complete, err := d.collectTables(ctx, r, rows)
+			if complete {
+				left--
+				err = done(r.Row)
+			}
+			if err != nil {
+				return err
+			}
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+	return nil
+}
+
+// enqueueRuns queues replications of a point. The channel must have room for their rows.
+func (d *dispatcher) enqueueRuns(point int, replications []int, rows chan<- deliveredRow) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for _, i := range replications {
+		d.wanted[runKey{point, i}] = rows
+		d.queue = append(d.queue, runKey{point, i})
+	}
+	d.announce()
+}
+
+// announce wakes the goroutines that feed idle nodes. d.mu must be held.
+func (d *dispatcher) announce() {
+	close(d.queued)
+	d.queued = make(chan struct{})
+}
+
+// takers returns the sweep's nodes that can work on it. It clears their health, because feedNodes
+// takes a node that differs in any field for a new one.
+func (d *dispatcher) takers() []control.Node {
+	var own []string
+	if job := d.machine.state.Load().Job(d.job.ID); job != nil {
+		own = job.Nodes()
+	}
+	isOthers := func(n control.Node) bool { return !slices.Contains(own, n.Name) }
+	takers := slices.DeleteFunc(d.job.Takers(d.nodes.all()), isOthers)
+	for i := range takers {
+		takers[i].Health = control.Health{}
+	}
+	return takers
+}
+
+// workersOf returns how many replications some nodes run at once.
+func (d *dispatcher) workersOf(nodes []control.Node) (n int) {
+	for _, node := range nodes {
+		n += runsAtOnce(d.job, node.Workers)
+	}
+	return n
+}
+
+// feedNodes runs feed for each node that can work on the sweep, following nodes that join and
+// leave, until ctx is done. When feed fails, the error is noted and feed is run again.
+func (d *dispatcher) feedNodes(ctx context.Context) {
+	var group sync.WaitGroup
+	defer group.Wait()
+	feeding := map[control.Node]context.CancelFunc{}
+	for err := ctx.Err(); err == nil; err = wait.Sleep(ctx, sweepTick) {
+		takers := d.takers()
+		for node, stopFeeding := range feeding {
+			if !slices.Contains(takers, node) {
+				d.log.Info("a node left the sweep", "job", d.job.ID, "node", node.Name)
+				stopFeeding()
+				delete(feeding, node)
+			}
+		}
+		for _, node := range takers {
+			if feeding[node] != nil {
+				continue
+			}
+			d.log.Info("a node joined the sweep", "job", d.job.ID, "node", node.Name)
+			ctx, stopFeeding := context.WithCancel(ctx)
+			feeding[node] = stopFeeding
+			group.Go(func() {
+				for err := d.feed(ctx, node); ctx.Err() == nil; err = d.feed(ctx, node) {
+					d.noteProblem(node.Name, err.Error())
+					_ = wait.Sleep(ctx, blockTime) // the loop ends with ctx
+				}
+			})
+		}
+	}
+}
+
+// feed starts workers on a node, and then sends them replications and collects their rows until a
+// request fails.
+func (d *dispatcher) feed(ctx context.Context, node control.Node) error {
+	held, workers := map[runKey]bool{}, runsAtOnce(d.job, node.Workers)
+	defer d.noteHolding(node.Name, 0)
+	defer d.takeBack(held)
+	defer d.noteTiming(node.Name, sweep.Timing{})
+	defer d.builds.setNode(node, "")
+	b := block{Crew: rand.Text()}
+	if err := d.admit(ctx, node, b.Crew); err != nil {
+		return err
+	}
+	// busy is the workers' recent busy time in nanoseconds, and finished the number of runs that
+	// they completed in that time. The ratio gives the number of runs that fill blockTime.
+	var busy, finished float64
+	for first := true; ctx.Err() == nil; first = false {
+		depth := max(1, int(finished*float64(blockTime)/max(busy, 1)))
+		var queued <-chan struct{}
+		b.Runs, queued = d.handOut(held, workers, depth)
+		d.noteHolding(node.Name, len(held))
+		b.At = d.positions(b.Runs)
+		b.WorkerPerRun = d.review.NeedsWorkerPerRun()
+		began, before := time.Now(), len(held)
+		a, err := d.send(ctx, node, request{Ask: askBlock, Job: d.job.ID, Block: b})
+		if err == nil {
+			err = d.collect(node.Name, held, a.Data)
+		}
+		if err != nil {
+			return err
+		}
+		d.noteTiming(node.Name, a.Timing)
+		busy += float64(time.Since(began) * time.Duration(min(before, workers)))
+		if finished += float64(before - len(held)); finished > float64(8*workers) {
+			busy, finished = busy/2, finished/2
+		}
+		if !first {
+			d.noteProblem(node.Name, "")
+		}
+		if before == 0 {
+			wait.Within(ctx, blockWait, queued)
+		}
+	}
+	return ctx.Err()
+}
+
+// positions returns where a fit has placed the points of some runs.
+func (d *dispatcher) positions(runs []runKey) map[int][]float64 {
+	all := map[int][]float64{}
+	for _, run := range runs {
+		if at := d.sweep.Template.Position(run[0]); at != nil {
+			all[run[0]] = at
+		}
+	}
+	return all
+}
+
+func (d *dispatcher) send(ctx context.Context, node control.Node, q request) (*response, error) {
+	if node.Name == d.config.Name {
+		return d.serve(ctx, &q)
+	}
+	// Wait until the link has reached the node's current process, because a link drops what was
+	// sent before it reached a restarted node.
+	linking, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	for d.cluster.Boot(node.Name) != node.Boot && wait.Sleep(linking, sweepTick) == nil {
+	}
+	return d.peers.ask(ctx, node.Name, q)
+}
+
+// handOut moves replications from the queue to held, a node's set, and returns the moved ones. It
+// fills held up to depth per worker, but not beyond the node's share of the unfinished replications
+// or maxBlock. It moves none unless the job is running.
+func (d *dispatcher) handOut(held map[runKey]bool, workers, depth int) (runs []runKey, queued <-chan struct{}) {
+	job, all := d.machine.state.Load().Job(d.job.ID), max(d.workersOf(d.takers()), 1)
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if job == nil || job.Phase != control.Running {
+		return nil, d.queued
+	}
+	limit := min(workers*min(depth, (len(d.wanted)+all-1)/all), maxBlock)
+	for ; len(held) < limit && len(d.queue) > 0; d.queue = d.queue[1:] {
+		held[d.queue[0]], runs = true, append(runs, d.queue[0])
+	}
+	return runs, d.queued
+}
+
+// collect passes on the rows that a node has sent.
+func (d *dispatcher) collect(node string, held map[runKey]bool, rows []byte) error {
+	return readRows(bytes.NewReader(rows), func(r sweep.Row) error {
+		key := runKey{r.Point, r.Replication}
+		if !held[key] {
+			return fmt.Errorf("it sent replication %d of point %d, which is not assigned to it", r.Replication, r.Point)
+		}
+		d.builds.addRow(r)
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		d.wanted[key] <- deliveredRow{r, node}
+		delete(d.wanted, key)
+		delete(held, key)
+		return nil
+	})
+}
+
+func (d *dispatcher) takeBack(held map[runKey]bool) {
+	runs := slices.SortedFunc(maps.Keys(held), func(a, b runKey) int { return slices.Compare(a[:], b[:]) })
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.queue = append(runs, d.queue...)
+	d.announce()
+}
+
+func (d *dispatcher) noteProblem(node, problem string) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if problem != "" && problem != d.problems[node] {
+		d.log.Warn("a node cannot work on the sweep; retrying", "job", d.job.ID, "node", node, "error", problem)
+	}
+	d.problems[node] = problem
+}
+
+func (d *dispatcher) noteTiming(node string, t sweep.Timing) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.timings[node] = t
+}
+
+// timing combines the timings that the nodes reported last.
+func (d *dispatcher) timing() (all sweep.Timing) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for _, t := range d.timings {
+		all = all.Add(t)
+	}
+	return all
+}
+
+// trouble describes what is delaying the sweep, or returns "".
+func (d *dispatcher) trouble() string {
+	takers := d.takers()
+	if len(takers) == 0 {
+		return "waiting for a worker node"
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for _, node := range takers {
+		if problem := d.problems[node.Name]; problem != "" {
+			return fmt.Sprintf("node %s cannot work on the sweep: %s", node.Name, problem)
+		}
+	}
+	return ""
+}
+
+// runsAtOnce returns how many replications a node with the given number of workers runs in
+// parallel.
+func runsAtOnce(job *control.Job, workers int) int {
+	return cmp.Or(job.Spec.Workers, max(workers/max(job.Spec.Regions, 1), 1))
+}

@@ -1,0 +1,139 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/formats/dataset"
+	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/sweep"
+)
+
+// The tables that a sweep keeps are too large for the Raft log. While the job may run, its tables
+// stay on the node that wrote them, and the leader copies them before it counts the run. The next
+// leader looks for them on all nodes, and repeats the runs whose tables it does not find.
+
+const (
+	// keptTablesDir is the subdirectory of the data directory with a dataset.Store for each job.
+	keptTablesDir = "sweep-tables"
+	// parallelTableCopies is how many tables the leader copies at once. It is well below maxServed.
+	parallelTableCopies = 8
+	// keptTablesCleanup is the interval at which the tables of ended jobs are removed.
+	keptTablesCleanup = 5 * time.Second
+)
+
+// deliveredRow is a row and the name of the node that has computed it.
+type deliveredRow struct {
+	sweep.Row
+	node string
+}
+
+func (n *Node) keptTables(job string) dataset.Store {
+	return dataset.Store(filepath.Join(n.config.Dir, keptTablesDir, job))
+}
+
+// removeKeptTables removes the tables of the jobs that will not run again, until the node stops. What
+// fails is tried again.
+func (n *Node) removeKeptTables() {
+	for wait.Sleep(n.ctx, keptTablesCleanup) == nil {
+		entries, _ := os.ReadDir(filepath.Join(n.config.Dir, keptTablesDir))
+		state := n.machine.state.Load()
+		for _, e := range entries {
+			job := state.Job(e.Name())
+			if (job != nil && job.Phase.Ended() && !job.Team.IsResumable()) || (job == nil && wasAssigned(e.Name(), state)) {
+				_ = os.RemoveAll(string(n.keptTables(e.Name())))
+			}
+		}
+	}
+}
+
+// serveKeptTable answers with up to maxResponseData bytes of the table whose hash is q.File.
+func (n *Node) serveKeptTable(q *request) (*response, error) {
+	if !control.IsJobID(q.Job) {
+		return nil, errIncomplete
+	}
+	f, err := os.Open(n.keptTables(q.Job).Path(dataset.File{Hash: q.File}))
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	data, err := io.ReadAll(io.NewSectionReader(f, q.Offset, maxResponseData))
+	return &response{Data: data}, err
+}
+
+// fetchTable is sweep.Drive.FetchTable. It looks for a lost file only once, so that all passes over
+// the rows of a stopped sweep count the same runs.
+func (d *dispatcher) fetchTable(ctx context.Context, f dataset.File) (bool, error) {
+	if _, lost := d.lostTables.Load(f); lost {
+		return false, nil
+	}
+	for _, node := range d.nodes.names() {
+		if found, err := d.copyTable(ctx, node, f); found || err != nil {
+			return found, err
+		}
+	}
+	d.lostTables.Store(f, true)
+	return false, nil
+}
+
+// collectTables copies the tables of a new row to this node. If they are lost, it queues the run
+// again, for a row on the same channel, and returns false.
+func (d *dispatcher) collectTables(ctx context.Context, r deliveredRow, rows chan<- deliveredRow) (bool, error) {
+	for _, f := range r.Tables {
+		found, err := d.copyTable(ctx, r.node, f)
+		if err != nil {
+			return false, err
+		}
+		if !found {
+			d.log.Warn("a run's table cannot be copied; repeating the run",
+				"job", d.job.ID, "node", r.node, "point", r.Point, "replication", r.Replication)
+			d.enqueueRuns(r.Point, []int{r.Replication}, rows)
+			return false, nil
+		}
+	}
+	return true, nil
+}
+
+// copyTable copies a file from a node unless this node has it, and reports whether this node has
+// it afterwards. A failure of the other node is no error.
+func (d *dispatcher) copyTable(ctx context.Context, node string, f dataset.File) (bool, error) {
+	if err := d.tableCopies.Acquire(ctx, 1); err != nil {
+		return false, err
+	}
+	defer d.tableCopies.Release(1)
+	store := d.keptTables(d.job.ID)
+	if store.Has(f) {
+		return true, nil
+	}
+	others := d.nodes.except(d.config.Name)
+	i := slices.IndexFunc(others, func(n control.Node) bool { return n.Name == node && n.Alive })
+	if i < 0 {
+		return false, nil
+	}
+	err := store.Receive(f, func(w io.Writer) error { return d.readKeptTable(ctx, others[i], f, w) })
+	if errors.As(err, new(*fs.PathError)) || errors.As(err, new(*os.LinkError)) {
+		return false, fmt.Errorf("storing table %s of a run: %w", f.Table, err)
+	}
+	return err == nil, ctx.Err()
+}
+
+func (d *dispatcher) readKeptTable(ctx context.Context, node control.Node, f dataset.File, w io.Writer) error {
+	for at := int64(0); at < f.Size; at += maxResponseData {
+		a, err := d.send(ctx, node, request{Ask: askKept, Job: d.job.ID, File: f.Hash, Offset: at})
+		if err != nil {
+			return err
+		}
+		if _, err := w.Write(a.Data); err != nil {
+			return err
+		}
+	}
+	return nil
+}
