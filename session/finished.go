@@ -30,7 +30,7 @@ func (w *workspace) openFinished(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := w.checkOptionsOfFinished(stored); err != nil {
+	if err := w.checkOutOfFinished(stored); err != nil {
 		return err
 	}
 	was := d.FinalSample()
@@ -60,13 +60,10 @@ func (w *workspace) openFinished(ctx context.Context) error {
 	return w.reportCheck(verdict.Note, nil)
 }
 
-// checkOptionsOfFinished refuses what a finished run cannot change. It accepts an output directory
-// to which the user has moved or copied the files.
-func (w *workspace) checkOptionsOfFinished(stored *summary.Summary) (err error) {
+// checkOutOfFinished accepts another output directory only if the user has moved or copied the
+// files there.
+func (w *workspace) checkOutOfFinished(stored *summary.Summary) (err error) {
 	d := w.dir
-	if err := w.checkSameResults(); err != nil {
-		return err
-	}
 	if w.Out == "" || d.WritesTo(w.Out) {
 		return nil
 	}
@@ -76,15 +73,6 @@ func (w *workspace) checkOptionsOfFinished(stored *summary.Summary) (err error) 
 	}
 	return d.Errorf("the run has finished and its files are in %s: copy them from there to %s",
 		was, w.Out)
-}
-
-// checkSameResults refuses the options that would give a finished run other results.
-func (w *workspace) checkSameResults() error {
-	if w.File != "" || (!w.changesResults() && w.At == saved.Latest) {
-		return nil
-	}
-	return w.dir.Errorf("the run has finished and its files are in %s: continue it with a later --end, "+
-		"or start a new one with run", w.dir.Out())
 }
 
 // otherOwner returns the run directory to which the output directory belongs, or "" if that is this

@@ -65,12 +65,12 @@ func (r *local) openGate(w *workspace, run backend) (err error) {
 }
 
 // readGate reads the journal of a run that resumes, before anything is changed.
-func (w *workspace) readGate() (err error) {
-	start := w.start
-	if w.uncorrected != nil {
-		start = w.uncorrected.Newest
+func (w *workspace) readGate(s start) (err error) {
+	from := w.start
+	if s.kind == computedAgain {
+		from = s.uncorrected.Newest
 	}
-	if w.resumedGate, err = w.dir.Gate(start); err != nil {
+	if w.resumedGate, err = w.dir.Gate(from); err != nil {
 		return err
 	}
 	w.plan.SetGoverned(w.resumedGate.IsGoverned() || w.plan.WantsGovernor())

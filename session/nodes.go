@@ -25,6 +25,7 @@ import (
 	"github.com/simnode/simnode/internal/run/live"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/internal/sizing/choice"
+	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/session/supervisor"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
@@ -378,4 +379,23 @@ func moveResults(from, to string) error {
 		return move(summary.File)
 	}
 	return err
+}
+
+// awaitClosing gives the nodes of a job that has reached its end a moment to pass on the commit of
+// its closing checkpoint, which they do in the background.
+func (n *nodes) awaitClosing(ctx context.Context) {
+	if !n.w.closing || n.last.Now < n.last.End {
+		return
+	}
+	next := n.writer.After() + 1
+	if c := n.writer.Newest(); c != nil {
+		if c.At >= lbts.ClosingTime(n.last.End) {
+			return
+		}
+		next = c.Number + 1
+	}
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	// Without that checkpoint, a later end starts from an older one.
+	_ = n.writer.Await(ctx, func(context.Context) (uint64, error) { return next, nil })
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/saved"
@@ -40,6 +41,17 @@ func (s *Stored) checkReplay(ctx context.Context, d *saved.Dir, p *plan.Plan) (b
 		s.Notify(d.Path + ": " + verdict.Note)
 	}
 	return !verdict.Change.IsEdit(), nil
+}
+
+// checkCorrected refuses to replay a run that is to be computed again.
+func checkCorrected(d *saved.Dir, p *plan.Plan, hasRolled bool) error {
+	was, hasWork := d.StoredWork()
+	decision := p.Decide(was, hasRolled)
+	if !hasWork || decision.Action != compat.Repeat {
+		return nil
+	}
+	return d.Errorf("it cannot be replayed, because %s: compute it again with resume %s, which keeps its "+
+		"earlier results", decision.Cause(), usage.Quote(d.Path))
 }
 
 // checkRecording refuses a recording that cannot be resumed.
