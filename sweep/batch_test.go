@@ -7,7 +7,6 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -15,6 +14,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/sweep/internal/workers"
 )
 
 // tripwire is very short, but for the run with the seed Seed. That run misbehaves the first Times
@@ -72,17 +72,17 @@ func TestFaultWithinABatchIsThatOfItsOwnRun(t *testing.T) {
 			fmt.Sprint("params.times=", c.times), "params.log="+log)
 		pool := s.NewPool(1, 1)
 		pool.repetitions.isBuiltIn = true // a repetition would be a further attempt
-		w := <-pool.idle
+		w := <-pool.workers.Idle()
 		all := make([]int, runs)
 		for i := range all {
 			all[i] = i
 		}
 		var rows []Row
-		check(t, pool.runBatch(t.Context(), &w, batch{Replications: all}, func(r Row) error {
+		check(t, pool.runBatch(t.Context(), w, batch{Replications: all}, func(r Row) error {
 			rows = append(rows, r)
 			return nil
 		}))
-		pool.idle <- w
+		w.Release()
 		pool.Close()
 		for i, r := range rows {
 			wantsError := i == tripped && c.wantError != ""
@@ -93,28 +93,6 @@ func TestFaultWithinABatchIsThatOfItsOwnRun(t *testing.T) {
 		if attempts := len(content(t, "", log)); len(rows) != runs || attempts != c.wantAttempts {
 			t.Errorf("%+v: %d rows, and %d attempts", c, len(rows), attempts)
 		}
-	}
-}
-
-func TestBatchesGrowOnlyForShortRunsOfOnePoint(t *testing.T) {
-	exchanges := func(wall time.Duration, workers int) (n int) {
-		todo, w := &pendingRuns{workers: workers, replications: make([]int, 1000)}, new(process)
-		for taken := todo.take(w.batchLimit(7)); len(taken) > 0; taken = todo.take(w.batchLimit(7)) {
-			if n++; len(taken) > 1 && time.Duration(len(taken))*wall > batchTime {
-				t.Errorf("a batch has %d runs of %v", len(taken), wall)
-			}
-			for range taken {
-				w.recent.add(reply{Row: Row{Point: 7}, Wall: wall})
-			}
-		}
-		if limit := w.batchLimit(8); limit != 1 {
-			t.Errorf("the first batch of another point has %d runs", limit)
-		}
-		return n
-	}
-	got := []int{exchanges(100*time.Microsecond, 1), exchanges(100*time.Microsecond, 2), exchanges(time.Second, 2)}
-	if want := []int{13, 20, 1000}; !slices.Equal(got, want) {
-		t.Errorf("1,000 runs take %v exchanges, want %v", got, want)
 	}
 }
 
@@ -168,20 +146,20 @@ func TestResultsBesideAnEnormousNumberAreKept(t *testing.T) {
 //
 //simnode:race
 func TestNoRunIsAheadOfATimeoutOrARepetition(t *testing.T) {
-	for section, wantAhead := range map[string]int{"replications: 3": 1, "replications: 3, timeout: 1 h": 0} {
+	for section, wantAhead := range map[string]bool{"replications: 3": true, "replications: 3, timeout: 1 h": false} {
 		pool := diceSweep(t, section).NewPool(1, 1)
-		w := <-pool.idle
+		w := <-pool.workers.Idle()
 		b := batch{Replications: []int{0, 1, 2}}
 		for range 2 {
-			_, err := pool.replicateAndCheck(t.Context(), &w, b)
+			_, err := pool.replicateAndCheck(t.Context(), w, b)
 			check(t, err)
 			b.Replications = b.Replications[1:]
 		}
-		hasRepeated := pool.repetitions.checked > noRuns
-		if w.unanswered != wantAhead || hasRepeated != (wantAhead == 0) {
-			t.Errorf("%s: %d runs are ahead, and a run was repeated: %t", section, w.unanswered, hasRepeated)
+		hasRepeated := pool.repetitions.checked > workers.NoRuns
+		if w.IsInBatch() != wantAhead || hasRepeated == wantAhead {
+			t.Errorf("%s: the third run is ahead: %t, and a run was repeated: %t", section, w.IsInBatch(), hasRepeated)
 		}
-		pool.idle <- w
+		w.Release()
 		pool.Close()
 	}
 }

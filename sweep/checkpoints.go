@@ -16,6 +16,7 @@ import (
 	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/formats/secret"
 	"github.com/simnode/simnode/internal/program/arithmetic"
+	"github.com/simnode/simnode/sweep/internal/workers"
 )
 
 // ledgerCheckpoints holds the checkpoints of the runs of an execution. A checkpoint only saves
@@ -37,7 +38,7 @@ type ledgerCheckpoints struct {
 	// usable holds the checkpoints from which the runs of a point may continue.
 	usable map[int][]runCheckpoint
 	// files holds the names that are to go once the row of a run is stored.
-	files map[runID][]string
+	files map[workers.RunID][]string
 	// spent holds the names whose rows may not have reached the object store, with the rows that
 	// the store must have first.
 	spent map[string]span
@@ -52,7 +53,7 @@ func (e *execution) openCheckpoints() *ledgerCheckpoints {
 	l := &ledgerCheckpoints{
 		sweep: e.Sweep, store: e.store, ledger: e.ledger, isMirrored: e.dir != e.Out, build: e.build,
 		orders: checkpointOrders{usualSchedule(), e.ledger.dir, e.id}, notify: e.Notify,
-		usable: map[int][]runCheckpoint{}, files: map[runID][]string{}, spent: map[string]span{},
+		usable: map[int][]runCheckpoint{}, files: map[workers.RunID][]string{}, spent: map[string]span{},
 	}
 	if e.schedule != nil {
 		l.orders.checkpointSchedule = *e.schedule
@@ -88,7 +89,7 @@ func (l *ledgerCheckpoints) newest(task Row, onlyFresh bool) *runCheckpoint {
 	l.mu.Unlock()
 	slices.SortStableFunc(all, func(a, b runCheckpoint) int { return cmp.Compare(b.at, a.at) })
 	for _, c := range all {
-		if c.run != runOf(task) || (onlyFresh && c.past > noRuns) {
+		if c.run != runOf(task) || (onlyFresh && c.past > workers.NoRuns) {
 			continue
 		}
 		if c.key == l.sweep.checkpointKey(task) && l.mayContinue(c, task) {
@@ -203,7 +204,7 @@ func (l *ledgerCheckpoints) reject(ctx context.Context, c runCheckpoint, reason 
 }
 
 // forget makes a run that has ended begin again if it is retried or repeated. l may be nil.
-func (l *ledgerCheckpoints) forget(run runID) {
+func (l *ledgerCheckpoints) forget(run workers.RunID) {
 	if l == nil {
 		return
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/simnode/simnode/internal/archive/turns"
 	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/sweep/internal/workers"
 )
 
 const (
@@ -27,7 +28,7 @@ type runCheckpoint struct {
 	name  string
 	size  int64
 	sweep string
-	run   runID
+	run   workers.RunID
 
 	// The other fields are zero for an unfinished file.
 
@@ -40,13 +41,13 @@ type runCheckpoint struct {
 	corrections int
 	rules       ruleset.Version
 	// past is the highest past of the workers that have computed the run so far.
-	past workerPast
+	past workers.Past
 	// authors lists the builds that have computed the run so far, the first one first.
 	authors []string
 }
 
 // runPrefix begins the names of all checkpoints of a run.
-func runPrefix(sweep string, run runID) string {
+func runPrefix(sweep string, run workers.RunID) string {
 	return fmt.Sprintf("%s-%d-%d-", sweep, run.Point, run.Replication)
 }
 
@@ -72,14 +73,15 @@ func parseCheckpoint(name string) (c runCheckpoint, ok bool) {
 		ok = ok && err == nil
 		return n
 	}
-	c = runCheckpoint{name: name, sweep: fields[0], run: runID{int(number(1)), int(number(2))}}
+	run := workers.RunID{Point: int(number(1)), Replication: int(number(2))}
+	c = runCheckpoint{name: name, sweep: fields[0], run: run}
 	if isFinished {
 		c.key = fields[3]
 		c.at = sim.Time(number(4))
 		c.wall = time.Duration(number(5)) * time.Millisecond
 		c.corrections = int(number(6))
 		c.rules = ruleset.Version(number(7))
-		c.past = workerPast(number(8))
+		c.past = workers.Past(number(8))
 		c.authors = fields[9:]
 	}
 	return c, ok

@@ -6,56 +6,53 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"sync/atomic"
 	"time"
 
 	"github.com/simnode/simnode/internal/base/ruleset"
-	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/sweep/internal/workers"
 )
-
-// checkpointGrace is how long after a signal a run may take to store its checkpoint. With
-// signalGrace, which follows it, it is below the 30 s after which Kubernetes and Slurm kill.
-const checkpointGrace = 15 * time.Second
 
 // errBeginAgain reports that a worker could not use the checkpoint of a run.
 var errBeginAgain = errors.New("the run must begin again")
 
-// runInProgress connects one attempt at a run with the checkpoints of the ledger.
+// runInProgress is the workers.Run of one attempt, which it connects with the checkpoints of the
+// ledger.
 type runInProgress struct {
 	checkpoints *ledgerCheckpoints
-	task        Row
+	// batch begins with the run.
+	batch batch
 	// past is what the worker had done before this run.
-	past workerPast
+	past workers.Past
 	// from is the checkpoint that the run continues, or nil.
 	from *runCheckpoint
 	// isStoppable is set once the worker has said that it takes a checkpoint when it is stopped.
 	isStoppable atomic.Bool
 }
 
-// runOrContinue is runFirst for a run that may have a checkpoint, and may take some. After
-// errBeginAgain, the process cannot be used again.
-func (p *Pool) runOrContinue(ctx context.Context, w *process, b batch) (reply, error) {
+// runOrContinue performs the first run of a batch, from its checkpoint if it has one.
+func (p *Pool) runOrContinue(ctx context.Context, process *workers.Process, b batch) (reply, error) {
 	l, timeout := p.checkpoints, p.sweep.Timeout
-	run := &runInProgress{checkpoints: l, task: b.first()}
-	run.past = w.pastBefore(run.task)
+	run := &runInProgress{checkpoints: l, batch: b, past: process.PastBefore(b.Like.Point)}
 	// A worker starts the later runs of a batch by itself, and so from their beginning.
-	if w.unanswered == 0 && l.hasPoint(run.task.Point) {
-		b = batchOf(run.task)
-		run.from = l.newest(run.task, p.isWorkerPerRun())
+	if !process.IsInBatch() && l.hasPoint(b.Like.Point) {
+		run.batch = batchOf(b.first())
+		run.from = l.newest(b.first(), p.isWorkerPerRun())
 	}
 	if run.from == nil {
-		return w.runFirst(ctx, b, timeout, run)
+		return run.perform(ctx, process, timeout)
 	}
 	path, release, err := l.fetch(ctx, *run.from)
 	if err != nil {
 		return reply{}, &fetchError{err}
 	}
 	defer release()
-	b.Continues = path
+	run.batch.Continues = path
 	if timeout > 0 {
 		timeout = max(timeout-run.from.wall, time.Nanosecond)
 	}
-	r, err := w.runFirst(ctx, b, timeout, run)
+	r, err := run.perform(ctx, process, timeout)
 	if err != nil {
 		return r, err
 	}
@@ -64,9 +61,26 @@ func (p *Pool) runOrContinue(ctx context.Context, w *process, b batch) (reply, e
 		return reply{}, errBeginAgain
 	}
 	r.Wall += run.from.wall
-	r.past = run.from.past
+	r.past = max(r.past, run.from.past)
 	r.Row = r.Row.continuing(*run.from)
 	return r, nil
+}
+
+func (run *runInProgress) perform(
+	ctx context.Context, process *workers.Process, timeout time.Duration,
+) (r reply, _ error) {
+	line, err := process.Perform(ctx, run, timeout)
+	if err != nil {
+		return r, err
+	}
+	if r, err = decodeReply(line); err == nil {
+		r.past = run.past
+	}
+	return r, err
+}
+
+func (run *runInProgress) SendBatch(to io.Writer) (runs int, err error) {
+	return len(run.batch.Replications), json.NewEncoder(to).Encode(&run.batch)
 }
 
 // fetchError reports that the store has failed before a worker got its run.
@@ -87,30 +101,20 @@ func (r Row) continuing(from runCheckpoint) Row {
 	return r
 }
 
-// interrupt ends the run of a worker whose context is done. A run that can take a checkpoint gets
-// time for that, and its worker then exits.
-func (w *process) interrupt(ctx context.Context, run *runInProgress) {
-	if !run.isStoppable.Load() || errors.Is(context.Cause(ctx), errTimeout) {
-		w.kill()
-		return
+func (run *runInProgress) BeginStop() bool {
+	if !run.isStoppable.Load() {
+		return false
 	}
-	_ = w.in.Close()
 	l := run.checkpoints
 	l.sayStopping.Do(func() {
-		l.notify(fmt.Sprintf("stopping: the runs in progress have %v to store checkpoints", checkpointGrace))
+		l.notify(fmt.Sprintf("stopping: the runs in progress have %v to store checkpoints",
+			workers.CheckpointGrace))
 	})
-	_ = wait.Sleep(w.storing, checkpointGrace)
-	w.kill()
+	return true
 }
 
-// kill ends the process, and any upload of its checkpoint.
-func (w *process) kill() {
-	w.giveUp()
-	_ = w.cmd.Process.Kill()
-}
-
-// takeNote handles a line of the worker's output, if the line holds a checkpointNote.
-func (run *runInProgress) takeNote(ctx context.Context, line []byte) {
+// TakeNote handles a line of the worker's output, if the line holds a checkpointNote.
+func (run *runInProgress) TakeNote(ctx context.Context, line []byte) {
 	var note checkpointNote
 	start := bytes.Index(line, []byte(checkpointNoteStart))
 	if run.checkpoints == nil || start < 0 || json.Unmarshal(line[start:], &note) != nil {
@@ -128,8 +132,9 @@ func (run *runInProgress) takeNote(ctx context.Context, line []byte) {
 // describe returns the checkpoint of a note.
 func (run *runInProgress) describe(note checkpointNote) runCheckpoint {
 	l, s := run.checkpoints, run.checkpoints.sweep
+	task := run.batch.first()
 	c := runCheckpoint{
-		sweep: s.id, run: runOf(run.task), key: s.checkpointKey(run.task), at: note.At, wall: note.Wall,
+		sweep: s.id, run: runOf(task), key: s.checkpointKey(task), at: note.At, wall: note.Wall,
 		corrections: len(s.Template.Model.Corrections), rules: max(s.rules(), ruleset.Spared),
 		past: run.past, authors: []string{l.build},
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/formats/dataset"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/sweep/internal/workers"
 )
 
 // marathonVariable changes how a run of marathon behaves, and none of its results. With "slow" it
@@ -83,7 +84,7 @@ func stopSlowRuns(t *testing.T, s *Sweep, o Options, n int) []string {
 	o.Workers = n
 	o.schedule = &checkpointSchedule{Least: time.Millisecond, Most: time.Millisecond}
 	o.Progress = func(Progress) {
-		runs := map[runID]bool{}
+		runs := map[workers.RunID]bool{}
 		for _, path := range checkpointsIn(o.Out) {
 			if c, _ := parseCheckpoint(filepath.Base(path)); !slices.Contains(before, path) {
 				runs[c.run] = true
@@ -203,7 +204,7 @@ func TestARunWithADamagedCheckpointBeginsAgain(t *testing.T) {
 	check(t, os.WriteFile(paths[1], content[:len(content)/2], 0o600))
 	content[len(content)-1]++
 	check(t, os.WriteFile(paths[0], content, 0o600))
-	torn := runPrefix(s.id, runID{0, 1}) + "torn" + unfinishedSuffix
+	torn := runPrefix(s.id, workers.RunID{0, 1}) + "torn" + unfinishedSuffix
 	check(t, os.WriteFile(filepath.Join(out, ledgerDir, torn), content[:9], 0o600))
 	if _, _, said := told(t, s, Options{Out: out}); strings.Count(said, "begins again") != 2 {
 		t.Errorf("the sweep has said:\n%s", said)

@@ -1,7 +1,6 @@
 package sweep
 
 import (
-	"bufio"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -14,6 +13,7 @@ import (
 	"github.com/simnode/simnode/internal/run/replicate"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/sweep/internal/workers"
 )
 
 // A worker writes each checkpoint of a run to a new file, and names that in a checkpointNote. The
@@ -66,10 +66,9 @@ const checkpointNoteStart = `{"Checkpoint":`
 // runSaver decides when the runs of a worker take checkpoints. Its methods do nothing if it is nil.
 type runSaver struct {
 	checkpointOrders
-	input   *bufio.Reader
-	replies *workerOutput
-	stop    context.CancelFunc
-	// watching is nil unless input is being watched. It is closed when input comes or ends.
+	parent *workers.Parent
+	stop   context.CancelFunc
+	// watching is nil unless the parent's input is watched. It is closed when input comes or ends.
 	watching chan struct{}
 
 	mu  sync.Mutex
@@ -78,7 +77,7 @@ type runSaver struct {
 
 // savedRun is what a runSaver knows of the run in progress.
 type savedRun struct {
-	id          runID
+	id          workers.RunID
 	isContinued bool
 	// isStoppable is set once the pool has been told so.
 	isStoppable bool
@@ -111,7 +110,7 @@ func (s *runSaver) isDue() bool {
 	if !run.isStoppable && (run.isContinued || age >= s.OnStop) {
 		run.isStoppable = true
 		s.watchInput()
-		_ = s.replies.send(checkpointNote{}) // writing the reply will fail too
+		_ = s.parent.Send(checkpointNote{}) // writing the reply will fail too
 	}
 	if now.Before(run.next) {
 		return false
@@ -133,7 +132,7 @@ func (s *runSaver) watchInput() {
 	s.watching = done
 	go func() {
 		defer close(done)
-		if _, err := s.input.Peek(1); err != nil {
+		if _, err := s.parent.Input.Peek(1); err != nil {
 			s.stop()
 		}
 	}()
@@ -164,5 +163,5 @@ func (s *runSaver) save(at sim.Time, write func(path string) error) {
 	s.run.file = note.Checkpoint
 	s.run.next = time.Now().Add(s.pause(time.Since(run.began), time.Since(began)))
 	s.mu.Unlock()
-	_ = s.replies.send(note) // writing the reply will fail too
+	_ = s.parent.Send(note) // writing the reply will fail too
 }

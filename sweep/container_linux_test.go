@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/internal/sizing/footprint"
 )
 
 // container is a memory cgroup of version 1 below that of the test. That version lacks
@@ -78,7 +79,7 @@ func (c *container) killAll() {
 // run restarts a sweep, like a scheduler, until it ends by itself.
 func (c *container) run(o order, guard string) (last *child, kills int) {
 	for ; kills < 20; kills++ {
-		last = startChild(c.T, o, []string{guardVariable + "=" + guard}, c.wrapper()...)
+		last = startChild(c.T, o, []string{footprint.GuardVariable + "=" + guard}, c.wrapper()...)
 		await(c.T, "an end", func() bool {
 			return last.hasEnded() || strings.Contains(c.get("memory.oom_control"), "oom_kill_disable 1\nunder_oom 1")
 		})

@@ -8,6 +8,7 @@ import (
 	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/internal/saved/spotcheck"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/sweep/internal/workers"
 )
 
 // predates reports whether a program with the given number of corrections may get other results
@@ -95,7 +96,7 @@ func (s *Sweep) programAt(ctx context.Context, point int) *sim.Program {
 	if ctx.Err() != nil {
 		return nil
 	}
-	p, _ := callWithTimeout(ctx, s.Timeout, func() *sim.Program {
+	p, _ := workers.CallWithTimeout(ctx, s.Timeout, func() *sim.Program {
 		variant, err := s.Template.At(point)
 		if err != nil {
 			return nil

@@ -32,8 +32,6 @@ const (
 	referencePrefix = "simnode fork by hash "
 	// largeFork is the size in bytes above which a checkpoint stays outside its Spec.
 	largeFork = 4 << 20
-	// forkDescriptor is the descriptor of the first file that a process inherits.
-	forkDescriptor = 3
 )
 
 // temporaryFile has no name, so it lasts as long as a process refers to it, and no longer.

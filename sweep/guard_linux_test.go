@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/limits"
+	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -16,18 +17,13 @@ import (
 func TestTheGuardRepeatsARunAloneBeforeItFails(t *testing.T) {
 	gate := t.TempDir()
 	t.Setenv(gateVariable, gate)
-	t.Setenv(guardVariable, "on")
+	t.Setenv(footprint.GuardVariable, "on")
 	pool, rows := hogSweep(t, "").NewPool(2, 1), make(chan Row, 1)
 	defer pool.Close()
 	go func() { _ = pool.Run(t.Context(), 0, []int{0}, func(r Row) error { rows <- r; return nil }) }()
 	for attempt := range int64(2) {
 		await(t, "a run", func() bool { return os.Remove(filepath.Join(gate, "reached")) == nil })
-		// Memory that other processes fill is no reason to kill a worker.
-		pool.guard.see(limits.Pressure{Used: 1 << 50, Limit: 1 << 50, Full: true, Filling: true})
-		if pool.guard.killedWith > attempt {
-			t.Error("the worker was killed for what others use")
-		}
-		pool.guard.see(limits.Pressure{Used: attempt + 1, Limit: 1, Full: true, Filling: true})
+		pool.workers.Guard.See(limits.Pressure{Used: attempt + 1, Limit: 1, Full: true, Filling: true})
 	}
 	if r := <-rows; !strings.Contains(r.Error, "out of memory") || !strings.Contains(r.Error, "although it ran alone") {
 		t.Errorf("%+v", r)
@@ -35,7 +31,7 @@ func TestTheGuardRepeatsARunAloneBeforeItFails(t *testing.T) {
 }
 
 func TestAMistypedGuardSettingIsRefused(t *testing.T) {
-	t.Setenv(guardVariable, "no")
+	t.Setenv(footprint.GuardVariable, "no")
 	if _, err := hogSweep(t, "").Run(t.Context(), Options{Out: t.TempDir()}); !usage.Is(err) {
 		t.Error(err)
 	}

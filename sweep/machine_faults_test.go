@@ -14,6 +14,7 @@ import (
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/sweep/internal/workers"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -45,7 +46,7 @@ func depot() sim.Model {
 		isBusy := b.Stream("busy").Bernoulli(0.5)
 		meet := func(place string) error {
 			err := faultOfDepot()
-			isInWorker := os.Getenv(workerVariable) != ""
+			isInWorker := workers.IsWorker()
 			if err == nil || !isBusy || !isInWorker || !strings.HasPrefix(p.Where, place) {
 				return nil
 			}

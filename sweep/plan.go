@@ -101,12 +101,10 @@ func (s *Sweep) trial(ctx context.Context, point, regions int, patience time.Dur
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	pool := s.NewPool(1, regions)
-	w := <-pool.idle
-	defer func() {
-		pool.idle <- w
-		pool.Close()
-	}()
-	switch r, err = pool.replicate(ctx, &w, batchOf(Row{Point: point})); {
+	defer pool.Close()
+	w := <-pool.workers.Idle()
+	defer w.Release()
+	switch r, err = pool.replicate(ctx, w, batchOf(Row{Point: point})); {
 	case err != nil:
 		return r, err
 	case r.Row.Refused:
@@ -121,7 +119,7 @@ func (s *Sweep) trial(ctx context.Context, point, regions int, patience time.Dur
 	}
 	total := time.Duration(0)
 	for i := 1; i <= more && err == nil; i++ {
-		r, err = pool.replicate(ctx, &w, batchOf(Row{Point: point, Replication: i}))
+		r, err = pool.replicate(ctx, w, batchOf(Row{Point: point, Replication: i}))
 		total += r.Wall
 	}
 	r.Wall = total / more

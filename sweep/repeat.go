@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"golang.org/x/sync/semaphore"
+
+	"github.com/simnode/simnode/sweep/internal/workers"
 )
 
 // A worker performs one run after another, so a model's package variables can carry values from run
@@ -37,40 +39,6 @@ const (
 	maxDifferences = 20
 )
 
-// workerPast is what a worker had done before a run.
-type workerPast int
-
-const (
-	// unknownPast is that of a worker that has not answered.
-	unknownPast workerPast = iota
-	noRuns
-	// beganAtThisPoint means that the worker's first run was of the same point. A repetition then
-	// reveals a variable that accumulates.
-	beganAtThisPoint
-	// beganAtOtherPoint means that its first run was of another point. A repetition then also
-	// reveals a variable that is computed once from the parameters.
-	beganAtOtherPoint
-)
-
-// noteRun records that the worker has answered a task, and returns its past before that task.
-func (w *process) noteRun(task Row) workerPast {
-	past := w.pastBefore(task)
-	if past == noRuns {
-		w.firstPoint = new(task.Point)
-	}
-	return past
-}
-
-func (w *process) pastBefore(task Row) workerPast {
-	switch {
-	case w.firstPoint == nil:
-		return noRuns
-	case *w.firstPoint == task.Point:
-		return beganAtThisPoint
-	}
-	return beganAtOtherPoint
-}
-
 // repetitions decides which runs of a pool are repeated, and holds the verdict.
 type repetitions struct {
 	// isBuiltIn is set if the model has only simnode's own code. Its runs need no repetition, since
@@ -87,7 +55,7 @@ type repetitions struct {
 	// next is the value of runs from which an optional repetition is due.
 	next int
 	// checked is the highest past of a successful run that was repeated.
-	checked workerPast
+	checked workers.Past
 	// checkedFailure is set once a failed run was repeated.
 	checkedFailure bool
 	// spent is the wall time of all repetitions.
@@ -141,7 +109,7 @@ func (p *Pool) isWorkerPerRun() bool {
 
 func (p *Pool) runsPerWorker() float64 {
 	runs := float64(p.sweep.Template.Points) * float64(p.sweep.Most)
-	return runs / float64(p.pools*cap(p.idle))
+	return runs / float64(p.pools*p.workers.Size())
 }
 
 // skipsRepetition reports whether repeating a run like r would be too large a share of the work.
@@ -151,7 +119,7 @@ func (p *Pool) skipsRepetition(r reply) bool {
 		return false
 	}
 	p.repetitions.skipped.Do(func() {
-		p.guard.notify(fmt.Sprintf("these runs are too few and costly to repeat one in a fresh worker: "+
+		p.notify(fmt.Sprintf("these runs are too few and costly to repeat one in a fresh worker: "+
 			"use %s check to test that the model carries nothing from run to run", p.sweep.Program))
 	})
 	return true
@@ -169,28 +137,28 @@ func (p *Pool) prefersFreshWorkers(r reply, startup time.Duration) bool {
 }
 
 // replicateAndCheck is replicate, with the defences against values that a worker carries over.
-func (p *Pool) replicateAndCheck(ctx context.Context, w **process, b batch) (Row, error) {
+func (p *Pool) replicateAndCheck(ctx context.Context, w *workers.Worker, b batch) (Row, error) {
 	// The row keeps this even if the worker dies, which leaves its past unknown.
 	b.Like.Isolated = p.isWorkerPerRun()
 	r, err := p.replicate(ctx, w, b)
 	if p.repetitions.isBuiltIn {
 		return r.Row, err
 	}
-	if r.past == noRuns {
+	if r.past == workers.NoRuns {
 		r.Row = r.Row.isolated()
 	}
-	if err == nil && (r.past > noRuns || (b.Like.Isolated && r.past == noRuns)) {
+	if err == nil && (r.past > workers.NoRuns || (b.Like.Isolated && r.past == workers.NoRuns)) {
 		r.Row, err = p.check(ctx, w, b.first(), r)
 	}
-	if *w != nil && p.prefersFreshWorkers(r, (*w).startup) {
-		(*w).end()
+	if p.prefersFreshWorkers(r, w.Startup()) {
+		w.End()
 	}
 	return r.Row, err
 }
 
 // check returns the row of a run, after repeating the run if that is due. Once a run has differed,
 // all rows of used workers are marked, so that none is stored without the verdict.
-func (p *Pool) check(ctx context.Context, w **process, task Row, r reply) (Row, error) {
+func (p *Pool) check(ctx context.Context, w *workers.Worker, task Row, r reply) (Row, error) {
 	c, row := p.repetitions, r.Row
 	// A run that has ended just before a signal is still stored, unless it has to wait.
 	if !c.lock.TryAcquire(1) {
@@ -204,8 +172,7 @@ func (p *Pool) check(ctx context.Context, w **process, task Row, r reply) (Row, 
 	}
 	c.runs++
 	// A repetition ends the worker, so it waits for the end of a batch.
-	isInBatch := *w != nil && (*w).unanswered > 0
-	if isInBatch || !c.due(r, time.Since(c.began)) || p.skipsRepetition(r) {
+	if w.IsInBatch() || !c.due(r, time.Since(c.began)) || p.skipsRepetition(r) {
 		return row, nil
 	}
 	began := time.Now()
@@ -222,7 +189,7 @@ func (p *Pool) check(ctx context.Context, w **process, task Row, r reply) (Row, 
 	}
 	c.differences = differences
 	p.UseWorkerPerRun()
-	p.guard.notify(fmt.Sprintf("%s, repeated in a fresh worker, differs in %s, as with a package "+
+	p.notify(fmt.Sprintf("%s, repeated in a fresh worker, differs in %s, as with a package "+
 		"variable: starting again with a worker for each run", task.name(), strings.Join(differences, ", ")))
 	// This run is known to show the cause, so it is the best test of whether fresh workers help.
 	// After an error, the fresh row still takes the verdict to the ledger.
@@ -235,14 +202,14 @@ func (p *Pool) check(ctx context.Context, w **process, task Row, r reply) (Row, 
 // compareWithFresh repeats a run in a fresh worker, and names what differs from its row. Nothing
 // differs if that worker dies.
 func (p *Pool) compareWithFresh(
-	ctx context.Context, w **process, task, was Row,
+	ctx context.Context, w *workers.Worker, task, was Row,
 ) (fresh Row, differences []string, _ error) {
 	r, err := p.replicateAfresh(ctx, w, task)
 	if err != nil {
 		return r.Row, nil, err
 	}
-	if r.past == unknownPast {
-		p.guard.notify(fmt.Sprintf("cannot check that %s repeats in a fresh worker: %s",
+	if r.past == workers.UnknownPast {
+		p.notify(fmt.Sprintf("cannot check that %s repeats in a fresh worker: %s",
 			task.name(), r.Row.Error))
 		return r.Row, nil, nil
 	}
@@ -250,10 +217,8 @@ func (p *Pool) compareWithFresh(
 }
 
 // replicateAfresh is replicate in a worker that has performed no run.
-func (p *Pool) replicateAfresh(ctx context.Context, w **process, task Row) (reply, error) {
-	if *w != nil {
-		(*w).end() // The fresh worker takes its place, and so needs no more memory.
-	}
+func (p *Pool) replicateAfresh(ctx context.Context, w *workers.Worker, task Row) (reply, error) {
+	w.End() // The fresh process takes its place, and so needs no more memory.
 	return p.replicate(ctx, w, batchOf(task))
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/sweep/internal/workers"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -253,7 +254,7 @@ func TestAFinishedSweepWhoseRunsHaveChangedIsRefused(t *testing.T) {
 func TestRepetitionsAreASmallShareOfTheWork(t *testing.T) {
 	const runs = 1000
 	for cost, want := range map[time.Duration]int{time.Second: 6, time.Minute: 1} {
-		c, r := newRepetitions(), reply{past: beganAtThisPoint}
+		c, r := newRepetitions(), reply{past: workers.BeganAtThisPoint}
 		for c.runs = 1; c.runs <= runs; c.runs++ {
 			if c.due(r, time.Duration(c.runs)*time.Second) {
 				c.note(r, cost)
@@ -269,7 +270,7 @@ func TestFewCostlyRunsAreNotRepeatedAndTheUserIsTold(t *testing.T) {
 	for section, want := range map[string]int{"replications: 9": 1, "replications: 10": 0} {
 		told := 0
 		p := diceSweep(t, section).NewPool(1, 1)
-		p.guard.notify = func(string) { told++ }
+		p.notify = func(string) { told++ }
 		costly := reply{Wall: time.Minute}
 		p.skipsRepetition(costly)
 		if p.skipsRepetition(costly) != (want == 1) || p.skipsRepetition(reply{}) || told != want {

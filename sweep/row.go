@@ -22,6 +22,7 @@ import (
 	"github.com/simnode/simnode/internal/saved/spotcheck"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/sweep/internal/workers"
 )
 
 const (
@@ -196,9 +197,9 @@ func (s *Sweep) Replicate(ctx context.Context, point, replication, regions int) 
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	r, task := &replicator{Sweep: s, regions: regions}, Row{Point: point, Replication: replication}
-	row, err := callWithTimeout(ctx, s.Timeout, func() Row { return r.run(ctx, task) })
+	row, err := workers.CallWithTimeout(ctx, s.Timeout, func() Row { return r.run(ctx, task) })
 	switch {
-	case errors.Is(err, errTimeout):
+	case errors.Is(err, workers.ErrTimeout):
 		return task.timedOut(s.Timeout)
 	case err != nil:
 		return task.failedWith(err.Error())

@@ -22,6 +22,7 @@ import (
 	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/internal/saved/spotcheck"
+	"github.com/simnode/simnode/sweep/internal/workers"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -125,7 +126,7 @@ func (s *Sweep) checkOptions(o Options, stored bool) error {
 	if o.Fresh && o.Part.Of > 0 {
 		return usage.Errorf("--fresh would discard the rows of other parts too: remove %s/%s before starting them", o.Out, ledgerDir)
 	}
-	return cmp.Or(checkGuardVariable(), s.checkOutput(o.Out, stored))
+	return cmp.Or(workers.CheckGuardVariable(), s.checkOutput(o.Out, stored))
 }
 
 // execution is a sweep on this machine.
@@ -163,10 +164,9 @@ func (s *Sweep) newExecution(o Options) *execution {
 // directory against other writers.
 func (e *execution) run(ctx context.Context, sources []*outputStore, lock bool) (_ *Summary, err error) {
 	o := e.Options
-	e.pool = e.NewPool(o.Workers, o.Regions)
+	e.pool = e.newPool(o.Workers, o.Regions, o.Spares)
 	e.pool.SetNotify(o.Notify)
 	e.pool.SetPools(o.Part.Of)
-	e.pool.spares = o.Spares
 	defer e.pool.Close()
 	if archive.IsURL(o.Out) {
 		if e.dir, err = os.MkdirTemp("", "simnode-sweep-"); err != nil {
@@ -297,11 +297,9 @@ func (e *execution) begin(ctx context.Context, merging bool) error {
 
 // drive completes the ledger.
 func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
-	suspects, err := e.loadSuspects(ctx)
-	if err != nil {
+	if err := e.keepSuspects(ctx); err != nil {
 		return nil, err
 	}
-	e.pool.guard.keep(suspects)
 	checkpoints := e.openCheckpoints()
 	e.pool.checkpoints = checkpoints
 	d := &Drive{Sweep: e.Sweep, Ledger: e.ledger, Part: e.Part, Parallel: e.Workers, Brief: e.Brief}
@@ -368,7 +366,7 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 	}
 	unsent, unflushed := endMirror(), e.ledger.flush()
 	if e.unsent = unsent != nil; !e.unsent && unflushed == nil {
-		e.pool.guard.settle(e.ledger)
+		e.settleSuspects()
 		checkpoints.settle(ctx, e.Part, err == nil)
 	}
 	if err = cmp.Or(unsent, err, unflushed); err != nil {

@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"os"
 	"testing"
 )
 
@@ -15,11 +16,12 @@ func TestSpareWorkersServeLaterSweepsOfBuiltInModels(t *testing.T) {
 		ran(t, s, o)
 		return o.Out
 	}
-	waiting := func() *process {
-		if len(spares.workers) != 1 {
-			t.Fatalf("%d workers wait, want 1", len(spares.workers))
+	waiting := func() *os.Process {
+		list := spares.processes.Waiting()
+		if len(list) != 1 {
+			t.Fatalf("%d workers wait, want 1", len(list))
 		}
-		return spares.workers[0]
+		return list[0]
 	}
 	want := run(Options{})
 	run(Options{Spares: spares}, "params.servers=2")
@@ -28,12 +30,12 @@ func TestSpareWorkersServeLaterSweepsOfBuiltInModels(t *testing.T) {
 	if waiting() != first {
 		t.Error("the second sweep has started a worker")
 	}
-	check(t, first.cmd.Process.Kill())
+	check(t, first.Kill())
 	sameResults(t, "after a kill", run(Options{Spares: spares}), want)
 
 	second := waiting()
 	ran(t, diceSweep(t, "replications: 1"), Options{Workers: 1, Spares: spares})
-	if len(spares.workers) > 0 || !second.gone() {
+	if len(spares.processes.Waiting()) > 0 || second.Kill() == nil {
 		t.Error("a worker remains after the sweep of a user's model")
 	}
 }

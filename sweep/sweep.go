@@ -32,6 +32,7 @@ import (
 	"github.com/simnode/simnode/internal/saved/tablestore"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/sweep/internal/workers"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -159,8 +160,8 @@ func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error)
 		w.warnOfLateStart(choice.At)
 	}
 	for _, point := range w.trialPoints() {
-		refusal, err := callWithTimeout(ctx, w.Timeout, func() error { return w.checkSetup(point) })
-		if errors.Is(err, errTimeout) {
+		refusal, err := workers.CallWithTimeout(ctx, w.Timeout, func() error { return w.checkSetup(point) })
+		if errors.Is(err, workers.ErrTimeout) {
 			break // the runs report it
 		}
 		if err = cmp.Or(err, refusal); err != nil {

@@ -1,13 +1,9 @@
 package sweep
 
 import (
-	"context"
-	"errors"
 	"fmt"
 	"sync"
 	"time"
-
-	"github.com/simnode/simnode/internal/base/wait"
 )
 
 const (
@@ -18,8 +14,6 @@ const (
 	// slowAloneAfter replaces that rule until a run has finished.
 	slowAloneAfter = 10 * time.Second
 )
-
-var errTimeout = errors.New("sweep.timeout has passed")
 
 // Timing is the wall time of the runs of one or more pools. It affects no result.
 type Timing struct {
@@ -98,37 +92,4 @@ func (w *stopwatch) timing(now time.Time) Timing {
 		t = t.Add(Timing{Running: now.Sub(began), Point: task.Point, Replication: task.Replication})
 	}
 	return t
-}
-
-// sleepInSteps waits for d, and reports false if ctx is done first. It waits in steps, so that a
-// sweep that is suspended, by Ctrl-Z or a scheduler, loses at most one step of its timeout.
-func sleepInSteps(ctx context.Context, d time.Duration) bool {
-	step := min(max(d/10, time.Millisecond), time.Second)
-	for ; d > 0; d -= step {
-		if wait.Sleep(ctx, min(d, step)) != nil {
-			return false
-		}
-	}
-	return true
-}
-
-// callWithTimeout returns the result of f. It abandons f when ctx is done, or with errTimeout when
-// timeout expires. A timeout of 0 means no limit.
-func callWithTimeout[T any](ctx context.Context, timeout time.Duration, f func() T) (result T, err error) {
-	waiting, done := context.WithCancel(ctx)
-	defer done()
-	results := make(chan T, 1)
-	go func() {
-		results <- f()
-		done()
-	}()
-	if timeout > 0 && sleepInSteps(waiting, timeout) {
-		return result, errTimeout
-	}
-	select {
-	case result = <-results:
-		return result, nil
-	case <-ctx.Done():
-		return result, ctx.Err()
-	}
 }

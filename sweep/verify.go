@@ -296,10 +296,10 @@ func (c *checker) checkInputs(ctx context.Context) error {
 
 // repeat runs a stored replication again.
 func (c *checker) repeat(ctx context.Context, was Row) (Row, error) {
-	w := <-c.pool.idle
-	defer func() { c.pool.idle <- w }()
+	w := <-c.pool.workers.Idle()
+	defer w.Release()
 	task := Row{Point: was.Point, Replication: was.Replication, At: was.At}
-	r, err := c.pool.replicateAfresh(ctx, &w, task)
+	r, err := c.pool.replicateAfresh(ctx, w, task)
 	r.Row.encoded = nil // callers change the row
 	return r.Row, err
 }
