@@ -27,14 +27,14 @@ func (c *Comparison) method() string {
 	return text
 }
 
-func (s *Summary) level() string { return fmt.Sprintf("%.6g %%", 100*s.Confidence) }
+func (s *display) level() string { return fmt.Sprintf("%.6g %%", 100*s.Confidence) }
 
-func (s *Summary) differenceColumns() []string {
+func (s *display) differenceColumns() []string {
 	return []string{"n", "Difference [" + s.level() + " interval]", "Joint interval", "Verdict"}
 }
 
 // differenceCells returns the cells under differenceColumns for the difference at a point.
-func (s *Summary) differenceCells(point int, d *Difference) []string {
+func (s *display) differenceCells(point int, d *Difference) []string {
 	joint := "-"
 	if d.Joint[1] > d.Joint[0] {
 		_, low, high := stats.Format(float64(d.Mean), float64(d.Joint[0]), float64(d.Joint[1]))
@@ -52,7 +52,7 @@ func (s *Summary) differenceCells(point int, d *Difference) []string {
 }
 
 // differences lists the differences from the baseline, for some outputs at some points.
-func (s *Summary) differences(outputs []string, points []Point) finding {
+func (s *display) differences(outputs []string, points []Point) finding {
 	f := finding{
 		Title: s.Comparison.title(), Text: s.Comparison.method(),
 		Columns: append([]string{"Output", "Point"}, s.differenceColumns()...),
@@ -73,7 +73,7 @@ func (s *Summary) differences(outputs []string, points []Point) finding {
 }
 
 // candidates lists the points that may be the best in some outputs.
-func (s *Summary) candidates(outputs []string) finding {
+func (s *display) candidates(outputs []string) finding {
 	f := finding{
 		Title:   "Points that may be the best",
 		Text:    "Each set contains the point with the true lowest or highest mean, at " + s.level() + " confidence.",
@@ -90,7 +90,7 @@ func (s *Summary) candidates(outputs []string) finding {
 }
 
 // setText names a few points, and counts the others.
-func (s *Summary) setText(c Candidates) string {
+func (s *display) setText(c Candidates) string {
 	const maxLabels = 3
 	switch {
 	case c.Count == 0:

@@ -198,7 +198,7 @@ func TestDifferencesOfAwkwardOutputs(t *testing.T) {
 			r.Outputs = map[string]any{"x": c.values[r.Point][r.Replication]}
 			return r
 		})
-		got, warned := strings.Join(result.differenceCells(0, outputs[0].Difference), " "), strings.Join(result.Warnings, "")
+		got, warned := strings.Join(result.asInFiles().differenceCells(0, outputs[0].Difference), " "), strings.Join(result.Warnings, "")
 		if got != c.want || !strings.Contains(warned, c.warning) || c.warning == "" && warned != "" {
 			t.Errorf("%v: %q with warning %q", c.values, got, warned)
 		}

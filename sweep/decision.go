@@ -93,8 +93,7 @@ func (c DecisionColumn) Preference() string {
 
 // decisionBuilder holds what the parts of a Decision are made from.
 type decisionBuilder struct {
-	// Summary has the units in which the table shows the answers.
-	*Summary
+	*display
 	// answers are the outputs of the columns.
 	answers []string
 	// listed has the index in Points of each row.
@@ -103,17 +102,13 @@ type decisionBuilder struct {
 
 // NewDecision returns the table of a summary, which may have been read from JSON. The table has no
 // rows if the sweep has no answers.
-func NewDecision(s *Summary) Decision {
-	shown, _ := s.inUnits(s.ShownUnits)
-	return decide(shown)
-}
+func NewDecision(s *Summary) Decision { return decide(s.inUnits(s.ShownUnits)) }
 
-// decide is NewDecision for a summary that is already in the units to show.
-func decide(s *Summary) Decision {
+func decide(s *display) Decision {
 	if len(s.Points) == 0 || len(s.Outputs) == 0 {
 		return Decision{Columns: []DecisionColumn{}, Rows: []DecisionRow{}, Warnings: s.Warnings}
 	}
-	b := &decisionBuilder{Summary: s, answers: s.chooseAnswers(mostColumns)}
+	b := &decisionBuilder{display: s, answers: s.chooseAnswers(mostColumns)}
 	b.listed = b.chooseRows()
 	var d Decision
 	for _, name := range b.answers {

@@ -135,7 +135,7 @@ func (b *decisionBuilder) aboutMargins(name string) string {
 }
 
 // aboutOtherAnswers names the answers that are not among those shown, or returns "".
-func (s *Summary) aboutOtherAnswers(shown []string) string {
+func (s *display) aboutOtherAnswers(shown []string) string {
 	var others []string
 	for _, name := range s.namedAnswers() {
 		if !slices.Contains(shown, name) {

@@ -215,7 +215,7 @@ func TestARowSaysWhereOtherTripsArrive(t *testing.T) {
 		{Point: 3, Delay: &Delay{Trips: 1510, BaselineTrips: 1500}},
 	}}}
 	for point, want := range []string{"", "685 fewer trips arrive", "", "10 more trips arrive"} {
-		if got := s.otherArrivals(point); got != want {
+		if got := s.asInFiles().otherArrivals(point); got != want {
 			t.Errorf("point %d has the remark %q, want %q", point, got, want)
 		}
 	}

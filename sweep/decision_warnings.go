@@ -127,7 +127,7 @@ func (b *decisionBuilder) countsShortcomings(w warning.Warning) bool {
 // otherArrivals returns a remark such as "12 fewer trips arrive" for a point that differs from the
 // baseline in its arrivals, or "". Without the remark, a closure that strands the long trips would
 // seem to shorten the mean trip.
-func (s *Summary) otherArrivals(point int) string {
+func (s *display) otherArrivals(point int) string {
 	var more Number
 	for _, c := range s.flows() {
 		if c.Point == point && c.Delay != nil && c.Delay.hasOtherArrivals() {

@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/record/report"
-	"github.com/simnode/simnode/internal/results/titles"
 )
 
 // plainVerdict returns the result of d.verdict in words for the reader.
@@ -28,14 +27,6 @@ func (d *Difference) plainVerdict() string {
 		verdict += " " + marginSign
 	}
 	return verdict
-}
-
-// differenceSuffix returns what follows a difference in an output.
-func (s *Summary) differenceSuffix(name string) string {
-	if s.unit(name) == titles.Percent {
-		return " percentage points"
-	}
-	return s.unitSuffix(name)
 }
 
 // signedText returns the difference with its joint interval, as in "+2.3 [-1.5, +6.0]".

@@ -18,7 +18,7 @@ type Findings struct {
 }
 
 // designFindings presents Findings.
-func (s *Summary) designFindings() []finding {
+func (s *display) designFindings() []finding {
 	switch {
 	case s.Fit != nil:
 		return []finding{s.Fit.finding()}

@@ -152,7 +152,7 @@ func (s *Sweep) countAffected(
 }
 
 // delays returns a finding for each comparison that has a delay.
-func (s *Summary) delays() (list []finding) {
+func (s *display) delays() (list []finding) {
 	for _, c := range s.flows() {
 		if c.Delay != nil {
 			list = append(list, s.delay(c))
@@ -161,7 +161,7 @@ func (s *Summary) delays() (list []finding) {
 	return list
 }
 
-func (s *Summary) delay(c FlowComparison) finding {
+func (s *display) delay(c FlowComparison) finding {
 	d := c.Delay
 	decisive := cmp.Or(d.Joint, d.PerTrip.Interval) // The summaries of earlier releases have no Joint.
 	verdict := "Trip times do not differ clearly from those with"

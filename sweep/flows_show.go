@@ -29,7 +29,7 @@ func (c *flowComparer) addMap(to *FlowComparison, m report.Map) {
 
 // flowFindings returns a finding for each comparison. streets limits the number of gains that a
 // finding lists, and the number of losses.
-func (s *Summary) flowFindings(streets int) (list []finding) {
+func (s *display) flowFindings(streets int) (list []finding) {
 	for _, c := range s.flows() {
 		f := s.streets(c, streets)
 		f.Title = fmt.Sprintf("Traffic on %s with %s", longLabel(c.Network), longLabel(c.Label))
@@ -64,7 +64,7 @@ func (s *Summary) flows() []FlowComparison {
 }
 
 // streets returns a table of up to n gains and as many losses.
-func (s *Summary) streets(c FlowComparison, n int) finding {
+func (s *display) streets(c FlowComparison, n int) finding {
 	f := finding{Columns: []string{
 		"Street", "Link", "Baseline (" + c.Unit + ")", "Difference [" + s.level() + " interval]",
 	}}
@@ -85,7 +85,7 @@ func (s *Summary) streets(c FlowComparison, n int) finding {
 }
 
 // flowText says what the table of a comparison holds.
-func (s *Summary) flowText(c FlowComparison, baseline, caveat string) string {
+func (s *display) flowText(c FlowComparison, baseline, caveat string) string {
 	runs := wording.Counted(c.N, "run")
 	if p := s.point(c.Point); p != nil && p.N > c.N {
 		runs = fmt.Sprintf("%d of %d runs", c.N, p.N)

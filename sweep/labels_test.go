@@ -47,7 +47,7 @@ sweep: {replications: 12, vary: {params.heads: [0, 0.5]}`+more+"}\n"), 0o600))
 				i, heads.Estimate, tails.Estimate, height.Estimate)
 		}
 	}
-	if got := all.withUnit("height.of.a.head.mean") + all.withUnit("height.of.tail.count"); got != "Height, a, head, mean (m)Height, tail, count" {
+	if got := all.declaredNames().withUnit("height.of.a.head.mean") + all.declaredNames().withUnit("height.of.tail.count"); got != "Height, a, head, mean (m)Height, tail, count" {
 		t.Errorf("the names with units are %q, want (m) on the mean and no unit on the count", got)
 	}
 	if edge := sweep(", outputs: [throws.of.edge]").Points[1].Outputs["throws.of.edge"]; edge.N != 12 || edge.Mean != 0 {

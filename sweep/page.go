@@ -35,8 +35,7 @@ var (
 
 // page is what page.html shows.
 type page struct {
-	// Summary has the units in which the page shows the outputs.
-	*Summary
+	*display
 	firstScreen
 	Heading string
 	Facts   []report.Fact
@@ -55,8 +54,6 @@ type page struct {
 	HasNames bool
 	// answerNames are the outputs that have cards, or plots at the top of the page.
 	answerNames []string
-	// factors has, by output, the number by which Summary.inUnits has multiplied its values.
-	factors map[string]Number
 	// sample lists the points in tables and scatter plots.
 	sample []int
 }
@@ -139,7 +136,7 @@ func (s *Summary) Page() ([]byte, error) {
 }
 
 // findingsAbout returns the design's findings about an output or, for "", about the whole sweep.
-func (s *Summary) findingsAbout(output string) []finding {
+func (s *display) findingsAbout(output string) []finding {
 	list := slices.DeleteFunc(s.designFindings(), func(f finding) bool { return f.Output != output })
 	if s.Fit != nil && output == "" {
 		list[0].Figures = nil // The page opens with them.
@@ -148,23 +145,23 @@ func (s *Summary) findingsAbout(output string) []finding {
 }
 
 // subject names what was swept: the scenario's file or, if the user has named none, the model.
-func (s *Summary) subject() string {
+func (s *display) subject() string {
 	if s.Scenario == "" || asrun.ShownName(s.Scenario) == asrun.FromPython {
 		return s.Model
 	}
 	return strings.TrimSuffix(filepath.Base(s.Scenario), filepath.Ext(s.Scenario))
 }
 
-func newPage(s *Summary) *page {
+func newPage(of *Summary) *page {
+	s := of.inUnits(of.chooseUnits())
 	p := &page{
-		Summary: s, Heading: cmp.Or(s.Title, "Sweep of "+s.subject()), Level: s.level(),
+		display: s, Heading: cmp.Or(s.Title, "Sweep of "+s.subject()), Level: s.level(),
 		Script: template.JS(pageScript),
 	}
 	if len(s.Points) == 0 {
 		p.Doubts = s.Warnings
 		return p
 	}
-	p.Summary, p.factors = s.inUnits(s.chooseUnits())
 	p.Facts = p.facts()
 	p.Varied = s.varied()
 	p.HasNames = slices.ContainsFunc(s.Points, func(point Point) bool { return point.FullName != "" })

@@ -101,7 +101,7 @@ func (p *page) sortWarnings(lines, answers []string) {
 func (p *page) addAnswers() {
 	var plots []report.Figure
 	if p.opensWithDecision() {
-		p.Decision = decide(p.Summary)
+		p.Decision = decide(p.display)
 		p.sortWarnings(p.Decision.Warnings, p.chooseAnswers(mostColumns))
 		plots = p.responses()
 	} else {
@@ -143,7 +143,7 @@ func (s *Summary) hasReplications() bool {
 	return slices.ContainsFunc(s.Points, func(point Point) bool { return point.N > 1 })
 }
 
-func (s *Summary) aboutMeans() string {
+func (s *display) aboutMeans() string {
 	if !s.hasReplications() {
 		return "Each value is that of a single run; more replications would give confidence intervals."
 	}

@@ -19,7 +19,7 @@ import (
 func staffing(points ...[2]float64) *Summary {
 	s := &Summary{
 		Model: "m", Design: "grid", Confidence: 0.95, Runs: 10 * len(points), Comparison: &Comparison{},
-		Outputs: []string{"aside", "late", "wait"}, units: map[string]string{"wait": "s"},
+		Outputs: []string{"aside", "late", "wait"}, declared: titles.Set{Units: map[string]string{"wait": "s"}},
 		Factors: []scenario.Factor{{Path: "params.nurses", Numeric: true}, {Path: "params.doctors", Numeric: true}},
 		Titles:  []sim.ResultTitle{{Result: "wait", Title: "Wait", Rank: 1}, {Result: "late", Title: "Late", Rank: 2}},
 	}
@@ -141,7 +141,7 @@ func TestWrapKeepsEveryCharacter(t *testing.T) {
 func TestPageWritesTimesAndRatesAsOneSaysThem(t *testing.T) {
 	s := staffing([2]float64{30, 1}, [2]float64{300, 1}, [2]float64{130, 1}, [2]float64{7200, 1})
 	s.Factors[1].Unit = "s"
-	s.units["wait"] = "1/d"
+	s.declared.Units["wait"] = "1/d"
 	wantInOrder(t, openingOf(t, s), "Wait (per day)", "doctors = 30 s baseline 1440", "doctors = 5 min",
 		"doctors = 130 s", "doctors = 2 h", "doctors (h)")
 }

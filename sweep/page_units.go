@@ -1,47 +1,12 @@
 package sweep
 
 import (
-	"maps"
 	"math"
 	"slices"
 
-	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/record/report"
 	"github.com/simnode/simnode/internal/results/titles"
 )
-
-// inUnits returns a copy of the summary in which some outputs have other units. factors has, for
-// each output that has changed, the number by which its values were multiplied.
-func (s *Summary) inUnits(units map[string]titles.Shown) (_ *Summary, factors map[string]Number) {
-	shown := *s
-	shown.units = map[string]string{}
-	factors = map[string]Number{}
-	for name, u := range units {
-		shown.units[name] = u.Unit
-		if u.Factor != 1 {
-			factors[name] = Number(u.Factor)
-		}
-	}
-	if len(factors) == 0 {
-		return &shown, nil
-	}
-	shown.Points = slices.Clone(s.Points)
-	for i, p := range s.Points {
-		shown.Points[i].Outputs = maps.Clone(p.Outputs)
-		for name, factor := range factors {
-			if o := p.Outputs[name]; o != nil {
-				shown.Points[i].Outputs[name] = o.scaled(factor)
-			}
-		}
-	}
-	shown.Sensitivity = slices.Clone(s.Sensitivity)
-	for i, of := range s.Sensitivity {
-		if factor, has := factors[of.Output]; has && s.Design == morrisDesign {
-			shown.Sensitivity[i] = of.scaled(factor)
-		}
-	}
-	return &shown, factors
-}
 
 // chooseUnits returns Summary.ShownUnits. It judges an output at the points with the lowest and the
 // highest mean, which a brief summary has too.
@@ -52,7 +17,7 @@ func (s *Summary) chooseUnits() map[string]titles.Shown {
 	units := map[string]titles.Shown{}
 	for _, name := range s.firstShown(pageListed) {
 		title := titles.Find(s.Titles, name)
-		title.Unit = s.unit(name)
+		title.Unit = s.declaredNames().unit(name)
 		lowest, highest := s.extremes(name)
 		shown := titles.Show(title, func(path string) *titles.Values {
 			return valuesOfBoth(s.Points[lowest].Outputs[path], s.Points[highest].Outputs[path])
@@ -117,7 +82,7 @@ func (s Sensitivity) scaled(factor Number) Sensitivity {
 }
 
 // seriesTitle returns the title of a series, or else its name.
-func (s *Summary) seriesTitle(name string) string {
+func (s *display) seriesTitle(name string) string {
 	for _, path := range []string{titles.SeriesPrefix + name, name} {
 		if title := s.declared.Declared(path); title != "" {
 			return title
@@ -132,12 +97,4 @@ func (s *section) RunValue(r notableRun) string {
 		r.Value *= float64(factor)
 	}
 	return report.Number(r.Value) + s.unitSuffix(s.Name)
-}
-
-// unitSuffix returns what follows a value of an output.
-func (s *Summary) unitSuffix(name string) string {
-	if unit := s.unit(name); unit != "" {
-		return " " + wording.Unit(unit)
-	}
-	return ""
 }

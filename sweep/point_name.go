@@ -12,7 +12,7 @@ import (
 
 // pointName returns the name of a point, or else its values, as in "drones = 2". A summary that was
 // read from JSON has no factors, so its Params serve instead.
-func (s *Summary) pointName(index int, varied []factor) string {
+func (s *display) pointName(index int, varied []factor) string {
 	point := s.Points[index]
 	switch {
 	case point.FullName != "":
@@ -36,7 +36,7 @@ func (s *Summary) pointName(index int, varied []factor) string {
 }
 
 // baselineName also names a baseline that has no runs.
-func (s *Summary) baselineName(varied []factor) string {
+func (s *display) baselineName(varied []factor) string {
 	if i, found := s.indexOf(s.Comparison.Baseline); found {
 		return s.pointName(i, varied)
 	}
@@ -45,7 +45,7 @@ func (s *Summary) baselineName(varied []factor) string {
 
 // labelOf returns the Label of the point with a number. It also serves a point that a brief summary
 // has left without Params.
-func (s *Summary) labelOf(number int) string {
+func (s *display) labelOf(number int) string {
 	point := s.point(number)
 	if point == nil {
 		return "-"

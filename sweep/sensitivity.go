@@ -189,7 +189,7 @@ func (w *sensitivityWriter) writeEffects(dir string) (err error) {
 }
 
 // sensitivityFindings returns an overview, and then the effects on each output.
-func (s *Summary) sensitivityFindings() []finding {
+func (s *display) sensitivityFindings() []finding {
 	measures := s.measures()
 	text := "The total index is the share of an output's variance to which a parameter contributes; " +
 		"the first-order index is the share that it causes alone."
@@ -233,7 +233,7 @@ func (s Sensitivity) leadIsClear() bool {
 }
 
 // measures names the weight of an effect, its detail, and what else the design has.
-func (s *Summary) measures() []string {
+func (s *display) measures() []string {
 	if s.Design == morrisDesign {
 		return []string{"Mean size (mu*)", "Mean (mu)", "Spread (sigma)"}
 	}
@@ -241,14 +241,14 @@ func (s *Summary) measures() []string {
 }
 
 // effectsTitle is the title of an output, with its unit if the effects have that unit.
-func (s *Summary) effectsTitle(name string) string {
+func (s *display) effectsTitle(name string) string {
 	if s.Design == morrisDesign {
 		return s.withUnit(name)
 	}
 	return s.title(name)
 }
 
-func (s *Summary) effectsFinding(of Sensitivity) finding {
+func (s *display) effectsFinding(of Sensitivity) finding {
 	f := finding{
 		Title: "What matters for " + s.effectsTitle(of.Output), Output: of.Output,
 		Columns: append([]string{"Parameter"}, s.measures()...),
@@ -264,7 +264,7 @@ func (s *Summary) effectsFinding(of Sensitivity) finding {
 	return f
 }
 
-func (s *Summary) effectsChart(of Sensitivity) report.Chart {
+func (s *display) effectsChart(of Sensitivity) report.Chart {
 	axis, factor := "share of the variance (%)", Number(100)
 	if s.Design == morrisDesign {
 		axis, factor = "change in "+s.withUnit(of.Output), 1

@@ -84,10 +84,9 @@ type Summary struct {
 	// bands are those that the report draws.
 	bands  []band
 	opener *opener
-	units  map[string]string
 	// advised holds the outputs whose bounds the text and the report explain.
 	advised []string
-	// declared is what Titles was made from.
+	// declared is what Titles was made from, and has the units of the values.
 	declared titles.Set
 }
 
@@ -212,7 +211,6 @@ func (s *Summary) Print(w io.Writer, format string) error {
 
 // PrintWithin is Summary.Print for a terminal that has room for width characters in a line.
 func PrintWithin(w io.Writer, s *Summary, format string, width int) error {
-	const maxShown = 5
 	if format == "json" {
 		data, err := summary.Encode(s)
 		if err == nil {
@@ -225,12 +223,14 @@ func PrintWithin(w io.Writer, s *Summary, format string, width int) error {
 		decision = new(NewDecision(s))
 	}
 	if format == summary.Short {
-		s, _ = s.inUnits(s.ShownUnits)
-	} else {
-		s = new(*s)
-		s.Titles = nil
-		s.ShownUnits = nil
+		return s.inUnits(s.ShownUnits).print(w, format, decision, width)
 	}
+	return s.asInFiles().print(w, format, decision, width)
+}
+
+// print writes the text form of the summary. decision may be nil.
+func (s *display) print(w io.Writer, format string, decision *Decision, width int) error {
+	const maxShown = 5
 	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	for _, notice := range []string{s.OtherProgram, s.Corrected} {
 		if notice != "" {
@@ -270,7 +270,7 @@ func PrintWithin(w io.Writer, s *Summary, format string, width int) error {
 }
 
 // printResults prints the estimates, and all that the sweep has found from them.
-func (s *Summary) printResults(w io.Writer, format string) {
+func (s *display) printResults(w io.Writer, format string) {
 	const streetsShown = 3
 	for _, f := range s.delays() {
 		f.print(w)
@@ -304,7 +304,7 @@ func (s *Summary) printResults(w io.Writer, format string) {
 	}
 }
 
-func (s *Summary) printEstimates(w io.Writer, outputs []string, points []Point) {
+func (s *display) printEstimates(w io.Writer, outputs []string, points []Point) {
 	fmt.Fprintf(w, "OUTPUT\tPOINT\tN\tMEAN [%.6g %% INTERVAL]\n", 100*s.Confidence)
 	for _, name := range outputs {
 		for _, p := range points {
@@ -317,7 +317,7 @@ func (s *Summary) printEstimates(w io.Writer, outputs []string, points []Point) 
 }
 
 // headingSuffix returns the suffix of a heading.
-func (s *Summary) headingSuffix() (suffix string) {
+func (s *display) headingSuffix() (suffix string) {
 	if s.Partial {
 		suffix = " (partial results)"
 	}

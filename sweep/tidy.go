@@ -141,7 +141,7 @@ func (t *tidyWriter) describeColumns(dir string) error {
 	for i := 0; i < len(t.layout) && err == nil; i++ {
 		c := t.layout[i]
 		if c.role == "result" {
-			c.unit = t.summary.unit(c.path)
+			c.unit = t.summary.declaredNames().unit(c.path)
 		}
 		err = table.Write([]any{c.Name, c.role, c.path, typeName(c.Like), c.unit})
 	}

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/base/resultpath"
 	"github.com/simnode/simnode/internal/record/report"
 	"github.com/simnode/simnode/internal/results/timeshares"
 	"github.com/simnode/simnode/internal/results/titles"
@@ -35,34 +34,8 @@ func (s *Sweep) seriesToList() string {
 	return fmt.Sprintf("as with --set 'sweep.outputs=[%s]'", strings.Join(names, ", "))
 }
 
-// title returns the title of an output, or else its name.
-func (s *Summary) title(name string) string { return titles.Find(s.Titles, name).Title }
-
-func (s *Summary) unit(name string) string {
-	if key, found := resultpath.Find(s.units, name); found {
-		return s.units[key]
-	}
-	return titles.Find(s.Titles, name).Unit
-}
-
-// withUnit returns the title of an output and, if it is known, its unit.
-func (s *Summary) withUnit(name string) string {
-	if unit := s.unit(name); unit != "" {
-		return s.title(name) + " (" + unit + ")"
-	}
-	return s.title(name)
-}
-
-// suffixOf returns what follows the mean of an output.
-func (s *Summary) suffixOf(name string, o *Output) string {
-	if o.Proportion {
-		return s.unitSuffix(name) + " of the runs"
-	}
-	return s.unitSuffix(name)
-}
-
 // answers returns the estimates of some outputs at a point, such as "9.5 h [9.0, 10.0]".
-func (s *Summary) answers(outputs []string, index int) (facts []report.Fact) {
+func (s *display) answers(outputs []string, index int) (facts []report.Fact) {
 	point := s.Points[index]
 	for _, name := range outputs {
 		o := point.Outputs[name]
@@ -79,7 +52,7 @@ func (s *Summary) answers(outputs []string, index int) (facts []report.Fact) {
 	return facts
 }
 
-func (s *Summary) printAnswers(w io.Writer, outputs []string) {
+func (s *display) printAnswers(w io.Writer, outputs []string) {
 	if len(s.Points[0].Params) > 0 {
 		fmt.Fprintf(w, "At %s:\n", summary.OneLine(s.pointName(0, s.varied())))
 	}

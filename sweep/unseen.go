@@ -82,7 +82,7 @@ func (o *Output) boundSuffix() string {
 }
 
 // unseenFindings explains the bounds of some outputs, if they have any.
-func (s *Summary) unseenFindings(outputs []string) []finding {
+func (s *display) unseenFindings(outputs []string) []finding {
 	f := finding{
 		Title: "Answers that are the same in every run",
 		Text: "Such runs only bound the share of runs with another value, at " + s.level() +

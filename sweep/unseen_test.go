@@ -113,7 +113,7 @@ sweep: {replications: 3}
 	if !result.Points[0].Outputs["leaks"].isUnseen() {
 		t.Errorf("of the outputs %q, leaks has no bound", result.Outputs)
 	}
-	if found := result.unseenFindings(result.Outputs); len(found) != 1 || len(found[0].Rows) != 1 {
+	if found := result.asInFiles().unseenFindings(result.Outputs); len(found) != 1 || len(found[0].Rows) != 1 {
 		t.Errorf("got %+v, want only a row for broken", found)
 	}
 }

@@ -44,7 +44,7 @@ func (s *Summary) point(number int) *Point {
 
 // caveat returns what to append to a statement about some points. It is empty unless their runs
 // have given a warning that can bias a result.
-func (s *Summary) caveat(points ...int) string {
+func (s *display) caveat(points ...int) string {
 	if runs := s.warnedRuns(points...); runs != "" {
 		return ", but with warnings in " + runs
 	}
@@ -52,7 +52,7 @@ func (s *Summary) caveat(points ...int) string {
 }
 
 // warnedRuns says how many runs of the points have warned, or returns "".
-func (s *Summary) warnedRuns(points ...int) string {
+func (s *display) warnedRuns(points ...int) string {
 	const maxNamed = 3
 	var parts []string
 	for _, number := range points {
@@ -69,7 +69,7 @@ func (s *Summary) warnedRuns(points ...int) string {
 
 // warnedPoints says which points have runs that warned, and of what. With a single point, the
 // summary's own warnings say as much.
-func (s *Summary) warnedPoints() []finding {
+func (s *display) warnedPoints() []finding {
 	f := finding{
 		Title:   "Points with warnings",
 		Text:    "Their results, and any comparison with them, may be misleading.",

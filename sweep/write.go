@@ -44,6 +44,8 @@ type writer struct {
 	warned   summaryWarnings
 	analyses []analysis
 	tidy     *tidyWriter
+	// units is Row.Units, once a row has had any.
+	units map[string]string
 	// renamed holds the warnings about the names of columns.
 	renamed []string
 	// runCells is the memory for a row of runs.
@@ -95,7 +97,7 @@ func (d *Drive) write(ctx context.Context, dir string) (_ *Summary, err error) {
 	if err := w.writeTables(ctx, dir); err != nil {
 		return nil, err
 	}
-	w.summary.declared = d.Sweep.titleSet(d.own, w.summary.units)
+	w.summary.declared = d.Sweep.titleSet(d.own, w.units)
 	w.summary.Titles = w.summary.declared.Apply(w.summary.Outputs)
 	w.summary.AddWarnings(w.warnings(ctx)...)
 	if w.excerpt != nil {
@@ -323,7 +325,7 @@ func (w *writer) addRows(rows []Row, key []any, d *distributions, last int) (err
 	}
 	for _, r := range rows {
 		if r.complete(w.summary.Outputs); r.Units != nil {
-			w.summary.units = r.Units
+			w.units = r.Units
 		}
 	}
 	writeRuns := func() {
