@@ -200,6 +200,9 @@ func (c *screener) limits(a, b *observed) [2]Number {
 func (o *observed) isExact() bool { return o.certain && o.units.N > 0 && o.units.Min == o.units.Max }
 
 func (c *screener) finish(context.Context, string) error {
+	if c.summary.Partial {
+		return nil // The best point may be among those that have not run.
+	}
 	for _, t := range c.preferredAnswers() {
 		if !c.hasLeaders[t.Result] || len(c.summary.Points) < 2 {
 			continue

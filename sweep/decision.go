@@ -24,6 +24,9 @@ const (
 	tiedMark = "tied"
 )
 
+// noValue is the DecisionCell.Value of an answer that no run has given.
+const noValue = "no value"
+
 // marginSign follows a verdict, and refers to a note below the table.
 const marginSign = "†"
 
@@ -243,7 +246,7 @@ func (b *decisionBuilder) row(index int, varied []factor) DecisionRow {
 // cell accepts a nil output.
 func (b *decisionBuilder) cell(name string, o *Output) DecisionCell {
 	if o == nil || !finite(float64(o.Mean)) {
-		return DecisionCell{Value: "no value"}
+		return DecisionCell{Value: noValue}
 	}
 	c := DecisionCell{Value: o.meanText(), Interval: o.intervalText(), Mark: b.mark(name, o)}
 	if o.isUnseen() {

@@ -46,6 +46,9 @@ func (b *decisionBuilder) aboutMarks(d Decision) string {
 		return "To mark the best alternative, say whether lower or higher is better, as with --set " +
 			usage.Quote("titles."+b.answers[0]+".better=lower") + "."
 	}
+	if b.Partial {
+		return "The best alternative is marked once all runs are done."
+	}
 	var marks []string
 	for _, row := range d.Rows {
 		for _, c := range row.Cells {
@@ -60,12 +63,21 @@ func (b *decisionBuilder) aboutMarks(d Decision) string {
 		sentences = append(sentences, "“tied”: the runs cannot tell which of these is the best.")
 	}
 	for i, c := range d.Columns {
+		if marked(d, i) > 0 && lacksValues(d, i) {
+			sentences = append(sentences, "The marks of "+c.Title+
+				" leave out the alternatives without a value.")
+		}
 		if unlisted := b.Best[c.Output].Count - marked(d, i); unlisted > 0 {
 			sentences = append(sentences, fmt.Sprintf("%s more may be the best in %s.",
 				summary.Group(uint64(unlisted)), c.Title))
 		}
 	}
 	return strings.Join(sentences, " ")
+}
+
+// lacksValues reports whether some row has no value in a column.
+func lacksValues(d Decision, column int) bool {
+	return slices.ContainsFunc(d.Rows, func(row DecisionRow) bool { return row.Cells[column].Value == noValue })
 }
 
 // marked counts the marks in a column.

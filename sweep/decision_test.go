@@ -53,7 +53,7 @@ func writtenWith(t *testing.T, s *Sweep, dir string, fill func(*Row)) *Summary {
 	return result
 }
 
-func TestThePageAndATerminalOpenWithOneTableButAPipeDoesNot(t *testing.T) {
+func TestThePageATerminalAndAPipeOpenWithOneTable(t *testing.T) {
 	s := staffing([2]float64{2, 1}, [2]float64{3, 1}, [2]float64{1, 1})
 	s.ShownUnits = s.chooseUnits()
 	wantInOrder(t, openingOf(t, s), "Alternative Wait (h) Late (% of the runs)",
@@ -64,7 +64,7 @@ func TestThePageAndATerminalOpenWithOneTableButAPipeDoesNot(t *testing.T) {
 	check(t, PrintWithin(&b, s, summary.Short, 120))
 	wantInOrder(t, b.String(), "\nAlternative  ", "Wait (h)  ", "Late (% of the runs)\n", "doctors = 2  ",
 		"6.00 [5.50, 6.50]", "\n(baseline)\n", "-2.00 [-2.50, -1.50] lower   -10.0 [-15.0, -5.0] lower\n")
-	wantInOrder(t, printed(t, s), "OUTPUT", "Differences from", "Points that may be the best")
+	wantInOrder(t, printed(t, s), "Alternative", "Wait (h)", "[5.50, 6.50]", "OUTPUT", "Differences from", "Points that may be the best")
 }
 
 func TestANarrowTerminalShowsEveryCell(t *testing.T) {
@@ -126,6 +126,10 @@ func TestTheBestAndItsTiesAreMarked(t *testing.T) {
 		if got := firstMarks(d); got != c.want {
 			t.Errorf("%s, %s is better: got %q, want %q", c.section, c.better, got, c.want)
 		}
+		isLeftOut := d.Rows[0].Cells[0].Value == noValue
+		if notes := strings.Join(d.Notes, " "); strings.Contains(notes, "without a value") != isLeftOut {
+			t.Errorf("%s: got the notes %q", c.section, notes)
+		}
 		page := string(content(t, dir, summary.Page))
 		for _, mark := range []string{bestMark, tiedMark} {
 			if strings.Count(page, "<mark>"+mark) != strings.Count(c.want, mark) {
@@ -137,6 +141,36 @@ func TestTheBestAndItsTiesAreMarked(t *testing.T) {
 		if got := NewDecision(&fetched); !reflect.DeepEqual(got, d) {
 			t.Errorf("a fetched summary gives %+v, want %+v", got, d)
 		}
+	}
+}
+
+func TestAPartialSweepMarksNoBest(t *testing.T) {
+	s := diceSweep(t, "replications: 10, vary: {params.mean: [1, 2, 3]}", "titles.x.better=higher")
+	ledger, closeFiles := NewScratchLedger(t.TempDir(), nil)
+	t.Cleanup(closeFiles)
+	d := &Drive{Sweep: s, Ledger: ledger}
+	for point := range 2 {
+		for i := range 10 {
+			outputs := map[string]any{"x": float64(100*point + i)}
+			check(t, ledger.Append(Row{Point: point, Replication: i, Outputs: outputs}))
+		}
+	}
+	d.Runner = func(context.Context, int, []int, func(Row) error) error { return context.Canceled }
+	if d.Run(t.Context()) == nil {
+		t.Fatal("the sweep has finished")
+	}
+	check(t, d.recordUnfinished(t.Context()))
+	got, err := d.Write(t.Context(), t.TempDir())
+	check(t, err)
+	if marks := firstMarks(NewDecision(got)); !got.Partial || marks != "- -" || got.Best != nil {
+		t.Errorf("got the marks %q and the candidates %v, want none in a partial sweep", marks, got.Best)
+	}
+}
+
+func TestASmallDifferenceWithALongTailIsNotShownAsZero(t *testing.T) {
+	d := &Difference{Estimate: Estimate{Mean: 0.2}, Joint: [2]Number{-1, 28}}
+	if got := d.signedText(); got != "+0.2 [-1, +28]" {
+		t.Errorf("got %q", got)
 	}
 }
 

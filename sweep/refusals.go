@@ -21,24 +21,42 @@ func LoadFor(ctx context.Context, s Spec, models []sim.Model, out func(*Sweep) s
 	}
 	s.Rules = ruleset.Spared
 	loaded, err := Load(ctx, s, models)
-	if err != nil || !loaded.isBegunIn(ctx, out(loaded)) {
+	if err != nil || !loaded.isSparedIn(ctx, out(loaded)) {
 		return nil, refusal
 	}
 	return loaded, nil
 }
 
-// isBegunIn reports whether out can be read, and has rows of the sweep.
-func (s *Sweep) isBegunIn(ctx context.Context, out string) bool {
+// isSparedIn reports whether out can be read, and an earlier release has begun the sweep there.
+func (s *Sweep) isSparedIn(ctx context.Context, out string) bool {
 	store, _ := openIfUsed(ctx, out)
 	if store == nil {
 		return false
 	}
 	defer store.Close()
 	if store.hasRows(s.id) {
-		return true
+		return store.hasOnlySparedRows(ctx, s.id)
 	}
 	found, _ := s.findByOrigin(ctx, store, nil, func(string) {})
-	return found != nil
+	return found != nil && store.hasOnlySparedRows(ctx, found.id)
+}
+
+// hasOnlySparedRows reports whether a sweep has successful runs, and all were spared the refusals.
+// The runs of one build have the same rules, so it reads one of each.
+func (p *outputStore) hasOnlySparedRows(ctx context.Context, id string) bool {
+	spared := map[string]bool{}
+	for _, name := range p.rowFiles(id, Part{}) {
+		if spared[buildOf(name)] {
+			continue
+		}
+		if row, found := p.firstSuccess(ctx, name); found {
+			if row.ruleVersion() >= ruleset.Refusals {
+				return false
+			}
+			spared[buildOf(name)] = true
+		}
+	}
+	return len(spared) > 0
 }
 
 // errLostFork refuses a sweep of forks that is repeated without its checkpoint.

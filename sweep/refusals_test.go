@@ -64,3 +64,18 @@ func TestForksThatAreRepeatedWithoutTheirCheckpointAreRefused(t *testing.T) {
 	got, _ := ran(t, s, Options{})
 	warns(t, got, "start at time 0", "base@2")
 }
+
+func TestOnlyASweepOfAnEarlierReleaseIsSparedARefusal(t *testing.T) {
+	for rules, wantsRefusal := range map[ruleset.Version]bool{ruleset.Spared: false, ruleset.Latest: true} {
+		s, err := loadText(t, "model: dice\n", Spec{Rules: rules})
+		check(t, err)
+		out := t.TempDir()
+		ran(t, s, Options{Out: out})
+		edited := Spec{Name: filepath.Join(t.TempDir(), "as-run.yaml"), Replications: 2}
+		check(t, os.WriteFile(edited.Name, []byte("model: dice\nas_run:\n  from: base@2\n"), 0o600))
+		_, err = LoadFor(t.Context(), edited, testModels(), func(*Sweep) string { return out })
+		if (err != nil) != wantsRefusal {
+			t.Errorf("with stored runs of rule version %d, got the error %v", rules, err)
+		}
+	}
+}
