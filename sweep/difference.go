@@ -73,7 +73,9 @@ type contrast struct {
 	// n counts the observations of the first point that enter it.
 	n int
 	tail
-	// padded is set for outputs of 0 and 1, and gives their interval. It includes one more
+	// whole is the value of a yes in an output that has padded: 1 or 100.
+	whole float64
+	// padded is set for outputs of yes and no, and gives their interval. It includes one more
 	// observation of each extreme (Agresti and Caffo 2000; Bonett and Price 2012), because a few runs
 	// that nearly all agree would otherwise make a difference look certain.
 	padded *stats.Difference
@@ -92,7 +94,7 @@ func (s *Sweep) contrast(a, b *observed) contrast {
 	}
 	a, b = a.settled(), b.settled()
 	noise := max(a.roundingError(), b.roundingError())
-	var c contrast
+	c := contrast{whole: max(a.whole, b.whole, 1)}
 	var padded stats.Difference
 	if s.Common {
 		var pairs stats.Moments
@@ -109,13 +111,13 @@ func (s *Sweep) contrast(a, b *observed) contrast {
 		c.n = pairs.N
 		c.differing = kinds.differing()
 		c.isConstant = pairs.N > 1 && pairs.Max-pairs.Min <= noise
-		padded = stats.Paired(with(pairs, -1, 1))
+		padded = stats.Paired(with(pairs, -c.whole, c.whole))
 		c.skewness = stats.Skewness(differences) / math.Sqrt(float64(pairs.N))
 	} else {
 		c.Difference, c.n = stats.Welch(a.units, b.units), a.units.N
 		c.differing = a.variety.differing() + b.variety.differing()
 		c.isConstant = a.isUniform() && b.isUniform()
-		padded = stats.Welch(with(a.units, 0, 1), with(b.units, 0, 1))
+		padded = stats.Welch(with(a.units, 0, c.whole), with(b.units, 0, c.whole))
 		c.skewness = a.skewnessIn(c.StdErr) - b.skewnessIn(c.StdErr)
 	}
 	if !finite(c.skewness) {
@@ -131,7 +133,7 @@ func (s *Sweep) contrast(a, b *observed) contrast {
 	}
 	areBooleans := a.proportion() && b.proportion()
 	c.isConstant = c.isConstant && !areBooleans
-	if a.isZeroOrOne() && b.isZeroOrOne() && finite(c.Mean) && (areBooleans || c.StdErr > 0) {
+	if a.isYesOrNo(c.whole) && b.isYesOrNo(c.whole) && finite(c.Mean) && (areBooleans || c.StdErr > 0) {
 		c.padded = &padded
 	}
 	return c
@@ -175,5 +177,5 @@ func (c contrast) interval(confidence float64) [2]Number {
 		return [2]Number{Number(low), Number(high)}
 	}
 	low, high := c.padded.Interval(confidence)
-	return [2]Number{Number(max(min(low, c.Mean), -1)), Number(min(max(high, c.Mean), 1))}
+	return [2]Number{Number(max(min(low, c.Mean), -c.whole)), Number(min(max(high, c.Mean), c.whole))}
 }

@@ -23,7 +23,9 @@ type outputStats struct {
 	paired bool
 	// numeric is set if some value is not a boolean.
 	numeric bool
-	// hasOtherValues is set if some finite value is neither 0 nor 1.
+	// whole is the first value of 1 or 100, which is a yes as a share or in percent. It is 0 before.
+	whole float64
+	// hasOtherValues is set if some finite value is neither 0 nor whole.
 	hasOtherValues bool
 	// nullBoolean is set if some run has named the output among its NullBooleans.
 	nullBoolean bool
@@ -57,7 +59,10 @@ func (m *outputStats) add(replication int, value any) {
 	}
 	m.runs.Add(x)
 	m.variety.add(x, roundingShare*math.Abs(x))
-	m.hasOtherValues = m.hasOtherValues || (x != 0 && x != 1)
+	if m.whole == 0 && (x == 1 || x == 100) {
+		m.whole = x
+	}
+	m.hasOtherValues = m.hasOtherValues || (x != 0 && x != m.whole)
 	if !m.paired {
 		m.addUnit(x)
 	} else if replication%2 == 1 && m.previous == replication-1 {
@@ -89,8 +94,10 @@ func (m *outputStats) skewness() float64 {
 
 func (m *outputStats) proportion() bool { return !m.numeric && m.runs.N > 0 }
 
-// isZeroOrOne reports whether the runs have had values, and none but 0 and 1.
-func (m *outputStats) isZeroOrOne() bool { return !m.hasOtherValues && m.runs.N > 0 }
+// isYesOrNo reports whether the runs have had values, and none but 0 and whole.
+func (m *outputStats) isYesOrNo(whole float64) bool {
+	return !m.hasOtherValues && m.runs.N > 0 && (m.whole == 0 || m.whole == whole)
+}
 
 // roundingError returns by how much two values may differ through rounding alone.
 func (m *outputStats) roundingError() float64 {
@@ -141,7 +148,7 @@ func (m *outputStats) uncutEstimate(confidence float64) Estimate {
 		d.Mean = math.Round(runs*d.Mean) / runs
 	}
 	var low, high float64
-	if m.proportion() || (m.isZeroOrOne() && d.StdErr > 0) {
+	if m.proportion() || (m.isYesOrNo(m.whole) && d.StdErr > 0) {
 		low, high = m.wilsonInterval(d, confidence)
 	} else {
 		low, high = tail{m.skewness(), m.variety.differing()}.interval(d, confidence)
@@ -149,13 +156,16 @@ func (m *outputStats) uncutEstimate(confidence float64) Estimate {
 	return Estimate{m.runs.N, Number(d.Mean), Number(d.StdErr), [2]Number{Number(low), Number(high)}}
 }
 
-func (m *outputStats) wilsonInterval(share stats.Difference, confidence float64) (low, high float64) {
+func (m *outputStats) wilsonInterval(d stats.Difference, confidence float64) (low, high float64) {
+	whole := max(m.whole, 1)
+	share := d.Mean / whole
 	n := float64(m.units.N)
-	if m.paired && share.StdErr > 0 {
+	if stderr := d.StdErr / whole; m.paired && stderr > 0 {
 		// The independent runs that the pairs are worth.
-		n = share.Mean * (1 - share.Mean) / (share.StdErr * share.StdErr)
+		n = share * (1 - share) / (stderr * stderr)
 	}
-	return stats.Wilson(share.Mean, n, confidence)
+	low, high = stats.Wilson(share, n, confidence)
+	return fp.Unfused(whole * low), fp.Unfused(whole * high)
 }
 
 // tail describes the longer tail of an estimate.

@@ -145,6 +145,30 @@ func TestNumbersThatAreZeroOrOneGetWilsonsInterval(t *testing.T) {
 	if got.String() != "0.90 [0.60, 0.98]" {
 		t.Errorf("nine in ten give %v", got)
 	}
+	got = tallyOf(diceSweep(t, ""), 100, 100, 100, 100, 0, 100, 100, 100, 100, 100).estimate("x")
+	if got.String() != "90 [60, 98]" {
+		t.Errorf("nine in ten, in percent, give %v", got)
+	}
+}
+
+func TestADifferenceOfSharesIsTheSameInPercent(t *testing.T) {
+	for _, section := range []string{"", "common: true"} {
+		s := diceSweep(t, section)
+		intervalWith := func(yes float64) [2]Number {
+			here, base := s.newObserved(), s.newObserved()
+			for i, x := range []float64{yes, yes, 0, yes, yes, yes} {
+				here.observe(i, x)
+				base.observe(i, 0.0)
+			}
+			return s.difference(here, base).Interval
+		}
+		share, percent := intervalWith(1), intervalWith(100)
+		for end := range share {
+			if !(math.Abs(float64(100*share[end]-percent[end])) < 1e-9) {
+				t.Errorf("with %q, a share has %v, and in percent %v", section, share, percent)
+			}
+		}
+	}
 }
 
 func TestTheIntervalOfAShareEndsAtTheWhole(t *testing.T) {

@@ -44,7 +44,7 @@ func (d *Difference) signedText() string {
 		return ""
 	}
 	text := Estimate{Mean: d.Mean, Interval: d.Joint}.meanText()
-	if strings.Trim(text, "0.") == "" { // A long tail makes the interval's digits too coarse.
+	if d.Mean != 0 && strings.Trim(text, "0.") == "" { // A long tail makes the digits too coarse.
 		text = report.Rounded(float64(d.Mean))
 	}
 	if d.Mean > 0 {
