@@ -12,7 +12,7 @@ permissions:
   contents: read
 
 jobs:
-  # Each stage of .ci/run is a job. CONTRIBUTING.md says what they check.
+  # Each stage of .ci/run is a job. docs/internals/testing.md says what they check.
   check:
     name: ${{ matrix.stage }}
     strategy:
@@ -92,7 +92,7 @@ jobs:
         run: |
           version=$(deploy/version.sh)
           if [ "$GITHUB_REF_NAME" != "$version" ]; then
-            echo "the tag is $GITHUB_REF_NAME, but the source has $version: see Releases in CONTRIBUTING.md"
+            echo "the tag is $GITHUB_REF_NAME, but the source has $version: see docs/internals/releases.md"
             exit 1
           fi
       - uses: actions/setup-go@v6

@@ -29,7 +29,6 @@ func TestManualHasTheProgramsVersion(t *testing.T) {
 	// A version counts where it names the program, a release's file, or a build of one's own.
 	copies := regexp.MustCompile(`(simnode[_-]|simnode v|VERSION=v)\d+\.\d+\.\d+(-[a-z]+\.\d+)?`)
 	found := checkCopies(t, filepath.Join(root, "README.md"), copies, "${1}"+Number)
-	checkCopies(t, filepath.Join(root, "CONTRIBUTING.md"), copies, "${1}"+Number)
 	err := filepath.WalkDir(filepath.Join(root, "docs"), func(path string, _ fs.DirEntry, err error) error {
 		// Upgrading describes earlier releases, whose numbers stay.
 		if filepath.Ext(path) == ".md" && !strings.HasPrefix(filepath.Base(path), "upgrading") {

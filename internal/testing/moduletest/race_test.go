@@ -142,7 +142,7 @@ func faultOfMark(mark string, test *ast.FuncDecl, file *ast.File, skips bool) st
 	case strings.HasPrefix(mark, exemptionMark):
 		return ""
 	case mark != "":
-		return "has " + mark + ", which is no mark: CONTRIBUTING.md lists them"
+		return "has " + mark + ", which is no mark: docs/internals/testing.md lists them"
 	case startsSomething(test) && !skips:
 		return "starts a goroutine, a socket or a process: end its doc comment with " +
 			raceMark + " or " + exemptionMark + "REASON"
