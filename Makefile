@@ -3,10 +3,9 @@
 # The settings of the go command, here and in .ci/run. All targets share them, so each package is
 # compiled once. Your own GOFLAGS come last, and win.
 #   -dwarf=false, -s  leave out what only a debugger reads; stack traces and profiles still have names
-#   noblob            leaves out archive.Over, which the program never calls, and with it gRPC
 #   -vet=off          leaves vet to the stage lint of .ci/run
 COMPILER = -dwarf=false$(ONE_THREAD)
-FLAGS = '-gcflags=all=$(COMPILER)' $(INLINE_LESS) -ldflags=-s -tags=noblob -vet=off $(COLLECT_LESS)
+FLAGS = '-gcflags=all=$(COMPILER)' $(INLINE_LESS) -ldflags=-s -vet=off $(COLLECT_LESS)
 SETTINGS = CGO_ENABLED=$${CGO_ENABLED:-0} GOFLAGS="$(strip $(FLAGS)) $$(go env GOFLAGS)"
 
 # These libraries talk to Kubernetes, clouds, DNS and monitors, and no simulation waits for their
@@ -60,7 +59,7 @@ env:
 TAG = localhost/simnode:dev
 ARCH = amd64,arm64
 image: build
-	GOFLAGS="-tags=noblob $$(go env GOFLAGS) -trimpath '-ldflags=-s -w -X github.com/simnode/simnode/internal/base/version.release=$(VERSION)'" \
+	GOFLAGS="$$(go env GOFLAGS) -trimpath '-ldflags=-s -w -X github.com/simnode/simnode/internal/base/version.release=$(VERSION)'" \
 		./simnode k8s image ./cmd/simnode --arch $(ARCH) --tag $(TAG)
 
 # Archives and wheels for all platforms, and the source, in dist/. For some: make release TARGETS="linux/amd64 source"

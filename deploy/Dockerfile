@@ -14,7 +14,7 @@ RUN go mod download
 COPY . .
 # Optional: replaces the version that the source has.
 ARG VERSION
-RUN CGO_ENABLED=0 go build -trimpath -tags noblob -ldflags "-s -w -X github.com/simnode/simnode/internal/base/version.release=$VERSION" -o /image/simnode ./cmd/simnode
+RUN CGO_ENABLED=0 go build -trimpath -ldflags "-s -w -X github.com/simnode/simnode/internal/base/version.release=$VERSION" -o /image/simnode ./cmd/simnode
 # The CA certificates are for archives in object stores.
 RUN install -d -m 1777 /image/tmp /image/data && \
     install -m 644 deploy/LICENSES.txt /image/LICENSES.txt && \

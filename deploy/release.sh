@@ -37,7 +37,7 @@ pack_program() {
 	local os=${1%/*} arch=${1#*/}
 	local name=simnode_${version#v}_${os}_$arch
 	mkdir -p "$work/$name"
-	CGO_ENABLED=0 GOOS=$os GOARCH=$arch GOAMD64=v1 GOARM64=v8.0 go build -trimpath -tags noblob \
+	CGO_ENABLED=0 GOOS=$os GOARCH=$arch GOAMD64=v1 GOARM64=v8.0 go build -trimpath \
 		-ldflags "-s -w -X github.com/simnode/simnode/internal/base/version.release=$version" -o "$work/$name/" ./cmd/simnode
 	GOOS=$os GOARCH=$arch "$work/cyclonedx-gomod" bin -json -std -version "$version" \
 		-output "$work/dist/$name.cdx.json" "$work/$name"/simnode*

@@ -429,11 +429,7 @@ func TestKeysAreEscapedAsInExistingArchives(t *testing.T) {
 }
 
 func TestMemoryWritesALargeObjectWholeOrNotAtAll(t *testing.T) {
-	checkWritesWholeOrNotAtAll(t, openAt(t, "mem://"))
-}
-
-func checkWritesWholeOrNotAtAll(t *testing.T, a *Archive) {
-	t.Helper()
+	a := openAt(t, "mem://")
 	must(t, useObjects(t, a))
 	_, err := putInSmallParts(t, a, "x", func(w io.Writer) error { return errors.Join(writeBytes([]byte("0123456789"))(w), io.ErrClosedPipe) })
 	if there, _ := a.exists(t.Context(), "x"); there || !errors.Is(err, io.ErrClosedPipe) {

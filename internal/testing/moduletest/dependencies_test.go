@@ -15,7 +15,7 @@ import (
 // These patterns match the import paths of heavy libraries.
 const (
 	kubernetes = `k8s(\.io|/|$)|Masterminds|jsonschema`
-	cloud      = `gocloud|aws|Azure|cloud\.google|googleapis|google\.golang\.org/(api|grpc)|opentelemetry.io/otel/sdk`
+	cloud      = `aws|Azure|cloud\.google|googleapis|google\.golang\.org/(api|grpc)|opentelemetry.io/otel/sdk`
 )
 
 // dependenciesMatching returns the packages that pkg needs, with the given build tags, whose import
@@ -75,10 +75,11 @@ func TestBuildTagsLeaveOutTheirLibraries(t *testing.T) {
 	}
 }
 
-func TestTagNoblobLeavesOutBucketsAndGRPC(t *testing.T) {
+// Libraries for clouds easily bring these along. Azure's needs Arrow from azblob v1.8.1 on.
+func TestProgramNeedsNoGRPCOrArrow(t *testing.T) {
 	tier.Full(t)
-	const blob = `^(gocloud\.dev/blob|google\.golang\.org/grpc|go\.opentelemetry\.io/otel/sdk)`
-	if found := dependenciesMatching(t, "./cmd/simnode", "noblob", blob); len(found) > 0 {
+	const heavy = `^(google\.golang\.org/grpc|go\.opentelemetry\.io/otel/sdk|github\.com/apache/arrow)`
+	if found := dependenciesMatching(t, "./cmd/simnode", "", heavy); len(found) > 0 {
 		t.Errorf("the program depends on %v", found)
 	}
 }
