@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
@@ -69,12 +70,27 @@ func TestURLsAndSettingsGiveTheRightRequest(t *testing.T) {
 		{"s3://bucket?region=r&ssetype=aes256", "AWS_SESSION_TOKEN=t", "Encryption:[AES256] X-Amz-Security-Token:[t]"},
 		{"s3://bucket?region=r&ssetype=aws:kms&kmskeyid=id", "", "Encryption:[aws:kms] Key-Id:[id]"},
 		{"s3://bucket?region=r&ssetype=rot13", "", "expected AES256"},
+		{"s3://bucket?region=r", "", "!x-id !UNSIGNED !accept-encoding !Trailer !aws-chunked"},
+		{"s3://bucket?region=r", "AWS_REQUEST_CHECKSUM_CALCULATION=when_required", "Authorization !Checksum"},
+		{"s3://bucket?region=r&request_checksum_calculation=never", "", "when_required"},
+		{"s3://bucket?region=a.test/", "", "AWS_REGION"},
+		{"s3://bucket?endpoint=https://store.test&region=my_room", "", "https://store.test/bucket/k /my_room/s3/"},
+		{"s3://bucket?endpoint=https://store.test&fips=true", "AWS_USE_DUALSTACK_ENDPOINT=true", "https://store.test/bucket/k"},
+		{"s3://bucket?endpoint=https://store.test&disable_https=true", "", "http://store.test/bucket/k"},
+		{"s3://bucket?endpoint=https://store.test", "AWS_ENDPOINT_URL_S3=https://s3.test", "https://store.test/bucket/k"},
+		{"s3://bucket?region=r&rate_limiter_capacity=many", "", "whole"},
+		{"s3://bucket?region=r&role_duration=1h", "", "ARN"},
+		{"s3://bucket?region=r&role=arn:role&role_duration=long", "", "1h"},
+		{"s3://bucket?region=r&role=arn:role&anonymous=true", "", "remove"},
+		{"s3://bucket?role=arn:role", "", "AWS_REGION"},
 
 		{"gs://bucket?anonymous=true", "", "https://storage.googleapis.com/upload/storage/v1/b/bucket/o? !Authorization"},
 		{"gs://bucket?anonymous=true", "GOOGLE_CLOUD_UNIVERSE_DOMAIN=cloud.test", "https://storage.cloud.test/upload/"},
 		{"gs://bucket", "STORAGE_EMULATOR_HOST=127.0.0.1:1", "http://127.0.0.1:1/upload/ !Authorization"},
 
 		{"azblob://box?storage_account=a", "AZURE_STORAGE_KEY=a2V5", "https://a.blob.core.windows.net/box/k SharedKey"},
+		{"azblob://box?storage_account=a", "AZURE_STORAGE_KEY=a2V5", "X-Ms-Version:[2021-12-02] !x-ms-version"},
+		{"azblob://box?storage_account=a", "AZURE_STORAGE_KEY=hush!", "malformed !hush"},
 		{"azblob://box?domain=blob.core.chinacloudapi.cn", "AZURE_STORAGE_ACCOUNT=a AZURE_STORAGE_SAS_TOKEN=?sig=x", "https://a.blob.core.chinacloudapi.cn/box/k?sig=x !Authorization"},
 		{"azblob://box?storage_account=a", "AZURE_STORAGE_KEY=a2V5 AZURE_STORAGE_IS_LOCAL_EMULATOR=1 AZURE_STORAGE_PROTOCOL=http AZURE_STORAGE_DOMAIN=localhost:1", "http://localhost:1/a/box/k"},
 		{"azblob://box?storage_account=a&localemu=true&protocol=http&domain=store.test", "", "allowed"},
@@ -82,7 +98,7 @@ func TestURLsAndSettingsGiveTheRightRequest(t *testing.T) {
 		{"azblob://box?storage_account=a&localemu=true&protocol=http&domain=localhost:1", "", "TLS"},
 		{"azblob://box?storage_account=store.test/", "", "letters"},
 		{"azblob://box", connection + "AccountName=a;AccountKey=a2V5;EndpointSuffix=core.test;", "https://a.blob.core.test/box/k SharedKey"},
-		{"azblob://box", connection + "BlobEndpoint=https://a.test/;SharedAccessSignature=sv=1&sig=x%2B", "https://a.test/box/k?sv=1&sig=x%2B"},
+		{"azblob://box", connection + "BlobEndpoint=https://a.test/;SharedAccessSignature=sv=1&sig=x%2B", "https://a.test/box/k?sig=x%2B&sv=1"},
 		{"azblob://box", connection + "AccountName=a;AccountKey=hush!", "malformed !hush"},
 		{"azblob://box", connection + "hush", "malformed !hush"},
 	} {
@@ -119,6 +135,45 @@ func TestS3RoleIsAssumed(t *testing.T) {
 	t.Setenv("AWS_ENDPOINT_URL", server.URL)
 	if got := describeRequest(t, "s3://bucket?region=r&role=arn:role&role_external_id=outside"); !strings.Contains(got, "Credential=assumed/") {
 		t.Errorf("got the request %s, want the assumed role's credential", got)
+	}
+}
+
+func TestS3RoleIsAssumedWithAWebIdentity(t *testing.T) {
+	isolate(t)
+	token := filepath.Join(t.TempDir(), "token")
+	must(t, os.WriteFile(token, []byte("proof"), 0o600))
+	server := serve(t, func(w http.ResponseWriter, r *http.Request) {
+		got := r.FormValue("WebIdentityToken") + " " + r.FormValue("RoleSessionName") + " " +
+			r.FormValue("DurationSeconds")
+		if got != "proof day 7200" {
+			t.Errorf("got the token, session and duration %q", got)
+		}
+		fmt.Fprint(w, "<AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityResult><Credentials>"+
+			"<AccessKeyId>assumed</AccessKeyId><SecretAccessKey>secret</SecretAccessKey>"+
+			"<SessionToken>t</SessionToken><Expiration>2200-01-01T00:00:00Z</Expiration>"+
+			"</Credentials></AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>")
+	})
+	t.Setenv("AWS_ENDPOINT_URL", server.URL)
+	got := describeRequest(t, "s3://bucket?region=r&role=arn:role&role_session_name=day&role_duration=2h"+
+		"&web_identity_token_file="+url.QueryEscape(token))
+	if !strings.Contains(got, "Credential=assumed/") {
+		t.Errorf("got the request %s, want the assumed role's credential", got)
+	}
+}
+
+func TestS3IgnoresAmazonsSettingsForRetries(t *testing.T) {
+	isolate(t)
+	t.Setenv("AWS_MAX_ATTEMPTS", "5")
+	var requests atomic.Int32
+	server := serve(t, func(w http.ResponseWriter, _ *http.Request) {
+		requests.Add(1)
+		w.WriteHeader(http.StatusInternalServerError)
+	})
+	a := openAt(t, "s3://bucket?endpoint="+server.URL)
+	a.bucket.(*cloudBucket).pause = time.Millisecond
+	if err := a.Delete(t.Context(), "x"); err == nil || requests.Load() != requestAttempts {
+		t.Errorf("got %d requests and error %v, want %d and an error",
+			requests.Load(), err, requestAttempts)
 	}
 }
 

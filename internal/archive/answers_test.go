@@ -89,7 +89,9 @@ func TestTheStoreSetsThePauseBeforeARetry(t *testing.T) {
 					w.Header().Set("Date", "Mon, 01 Jan 2024 00:00:00 GMT")
 					w.Header().Set(c.name, c.value)
 					w.WriteHeader(http.StatusServiceUnavailable)
+					return
 				}
+				confirmRemoval(scheme, w)
 			}, func(t *testing.T, a *Archive) {
 				start := time.Now()
 				must(t, a.Delete(t.Context(), "x"))

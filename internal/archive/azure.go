@@ -3,110 +3,173 @@
 package archive
 
 import (
+	"bytes"
 	"context"
 	"crypto/rand"
 	"encoding/base64"
-	"encoding/xml"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
-	"net/url"
-	"strconv"
 	"strings"
+
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/runtime"
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/streaming"
+	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob/blob"
+	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob/blockblob"
+	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob/container"
 )
 
-// azureStore speaks the API of Azure Blob Storage.
-type azureStore struct{ *rest }
+// azureStore is a container of Azure Blob Storage.
+type azureStore struct {
+	*httpClient
+	sdk *container.Client
+}
+
+// azureName returns the name of the object with a key.
+func azureName(key string) string {
+	return escape(key, func(c byte) bool {
+		return c < ' ' || strings.IndexByte("\"#%?\\\x7f", c) >= 0
+	})
+}
+
+func (s azureStore) blob(key string) *blockblob.Client {
+	return s.sdk.NewBlockBlobClient(azureName(key))
+}
+
+func (s azureStore) head(ctx context.Context, key string) error {
+	_, err := s.blob(key).GetProperties(ctx, nil)
+	return s.outcome(ctx, err)
+}
 
 func (s azureStore) get(ctx context.Context, key string, offset int64) (*download, error) {
-	return s.download(ctx, s.objectURL(key), fields{}, offset)
+	var response *http.Response
+	options := &blob.DownloadStreamOptions{Range: blob.HTTPRange{Offset: offset}}
+	_, err := s.blob(key).DownloadStream(policy.WithCaptureResponse(ctx, &response), options)
+	if err == nil {
+		return newDownload(response, offset)
+	}
+	if response != nil {
+		defer response.Body.Close() // the SDK leaves it open if a header is malformed
+	}
+	return nil, s.outcome(ctx, err)
+}
+
+func azureBody(data []byte) io.ReadSeekCloser { return streaming.NopCloser(bytes.NewReader(data)) }
+
+func azureHeaders() *blob.HTTPHeaders {
+	return &blob.HTTPHeaders{BlobContentType: new(contentType)}
+}
+
+// azureConditions keeps a write from replacing an object, unless it is meant to.
+func azureConditions(to target) *blob.AccessConditions {
+	if to.replace {
+		return nil
+	}
+	absent := &blob.ModifiedAccessConditions{IfNoneMatch: new(azcore.ETagAny)}
+	return &blob.AccessConditions{ModifiedAccessConditions: absent}
 }
 
 func (s azureStore) put(ctx context.Context, to target, data []byte) error {
-	header := fields{"X-Ms-Blob-Type": "BlockBlob", "Content-Type": contentType, "If-None-Match": onlyIf(!to.replace, "*")}
-	return s.write(ctx, request{http.MethodPut, s.objectURL(to.key), nil, header, data})
-}
-
-// write sends a request of an upload. Azure answers with status 201, so any other success must come
-// from something else.
-func (s azureStore) write(ctx context.Context, q request) error {
-	response, _, err := s.call(ctx, q)
-	if err == nil && response.StatusCode != http.StatusCreated {
-		return garbled("its status is %d instead of 201", response.StatusCode)
-	}
-	return err
+	_, err := s.blob(to.key).Upload(ctx, azureBody(data), &blockblob.UploadOptions{
+		HTTPHeaders:      azureHeaders(),
+		AccessConditions: azureConditions(to),
+	})
+	return s.outcome(ctx, err)
 }
 
 // begin starts a list of blocks. Azure itself removes blocks that never become part of an object.
 func (s azureStore) begin(_ context.Context, to target) (*upload, error) {
-	address, writer := s.objectURL(to.key), rand.Text()
-	return &upload{
-		parallel: 2,
-		send: func(ctx context.Context, p part) (string, error) {
-			// Block IDs must differ between all writers of an object, but have the same length.
-			// Azure's own library uses 64 bytes.
-			id := base64.StdEncoding.EncodeToString(fmt.Appendf(nil, "%32.32s%032d", writer, p.number))
-			return "<Latest>" + id + "</Latest>", s.write(ctx, request{http.MethodPut, address, fields{"comp": "block", "blockid": id}, nil, p.data})
-		},
-		finish: func(ctx context.Context, receipts string) error {
-			header := fields{"X-Ms-Blob-Content-Type": contentType, "Content-Type": "application/xml", "If-None-Match": onlyIf(!to.replace, "*")}
-			blocks := xml.Header + "<BlockList>" + receipts + "</BlockList>"
-			return s.write(ctx, request{http.MethodPut, address, fields{"comp": "blocklist"}, header, []byte(blocks)})
-		},
-	}, nil
+	writer := rand.Text()
+	send := func(ctx context.Context, p part) (receipt, error) {
+		// Block IDs must differ between all writers of an object, but have the same length.
+		// The SDK's own uploads use 64 bytes.
+		id := base64.StdEncoding.EncodeToString(fmt.Appendf(nil, "%32.32s%032d", writer, p.number))
+		_, err := s.blob(to.key).StageBlock(ctx, id, azureBody(p.data), nil)
+		return receipt{id: id}, s.outcome(ctx, err)
+	}
+	finish := func(ctx context.Context, receipts []receipt) error {
+		var ids []string
+		for _, r := range receipts {
+			ids = append(ids, r.id)
+		}
+		_, err := s.blob(to.key).CommitBlockList(ctx, ids, &blockblob.CommitBlockListOptions{
+			HTTPHeaders:      azureHeaders(),
+			AccessConditions: azureConditions(to),
+		})
+		return s.outcome(ctx, err)
+	}
+	return &upload{parallel: 2, send: send, finish: finish}, nil
 }
 
-// azureEntry is an entry of a listing.
-type azureEntry struct {
-	Name struct {
-		Text string `xml:",chardata"`
-		// Encoded is set for a name that XML cannot hold.
-		Encoded bool `xml:",attr"`
-	}
-	Size int64 `xml:"Properties>Content-Length"`
-	// Type or IsFolder marks a directory of a hierarchical namespace.
-	Type     string `xml:"Properties>ResourceType"`
-	IsFolder string `xml:"Metadata>hdi_isfolder"`
+func (s azureStore) delete(ctx context.Context, key string) error {
+	_, err := s.blob(key).Delete(ctx, nil)
+	return s.outcome(ctx, err)
 }
 
-func (e azureEntry) key() string {
-	if decoded, err := url.QueryUnescape(e.Name.Text); e.Name.Encoded && err == nil {
-		return unescape(decoded)
+func (s azureStore) list(ctx context.Context, l listing) (page, error) {
+	listed, err := s.sdk.NewListBlobsHierarchyPager(l.delimiter, &container.ListBlobsHierarchyOptions{
+		Include:    container.ListBlobsInclude{Metadata: true},
+		Prefix:     optional(azureName(l.prefix)),
+		Marker:     optional(l.token),
+		MaxResults: new(int32(l.limit)),
+	}).NextPage(ctx)
+	if err != nil {
+		return page{}, s.outcome(ctx, err)
 	}
-	return unescape(e.Name.Text)
-}
-
-func (s azureStore) list(ctx context.Context, l listing) (p page, err error) {
-	var answer struct {
-		XMLName    xml.Name     `xml:"EnumerationResults"`
-		Blobs      []azureEntry `xml:"Blobs>Blob"`
-		Prefixes   []azureEntry `xml:"Blobs>BlobPrefix"`
-		NextMarker string
+	if listed.Segment == nil { // the SDK accepts any XML, and an empty response too
+		return page{}, garbled("it is not a listing")
 	}
-	query := fields{
-		"restype":    "container",
-		"comp":       "list",
-		"include":    "metadata",
-		"prefix":     s.escape(l.prefix),
-		"delimiter":  l.delimiter,
-		"marker":     l.token,
-		"maxresults": strconv.Itoa(l.limit),
-	}
-	err = s.decode(ctx, request{method: http.MethodGet, url: s.base, query: query}, xml.Unmarshal, &answer)
-	for _, entry := range answer.Blobs {
+	p := page{next: orZero(listed.NextMarker)}
+	for _, item := range listed.Segment.BlobItems {
+		key := unescape(orZero(item.Name))
 		switch {
-		case entry.Type != "directory" && !strings.EqualFold(entry.IsFolder, "true"):
-			p.objects = append(p.objects, object{entry.key(), entry.Size})
+		case !isAzureDirectory(item):
+			p.objects = append(p.objects, object{key, orZero(orZero(item.Properties).ContentLength)})
 		case l.delimiter == "": // otherwise the directory is among the prefixes
-			p.dirs = append(p.dirs, entry.key()+"/")
+			p.dirs = append(p.dirs, key+"/")
 		}
 	}
-	for _, entry := range answer.Prefixes {
-		p.dirs = append(p.dirs, entry.key())
+	for _, prefix := range listed.Segment.BlobPrefixes {
+		p.dirs = append(p.dirs, unescape(orZero(prefix.Name)))
 	}
-	p.next = answer.NextMarker
-	return p, err
+	return p, nil
+}
+
+// isAzureDirectory reports whether an item is a directory of a hierarchical namespace.
+func isAzureDirectory(item *container.BlobItem) bool {
+	return orZero(orZero(item.Properties).ResourceType) == "directory" ||
+		strings.EqualFold(orZero(item.Metadata["hdi_isfolder"]), "true")
+}
+
+// orZero returns the value of a field that a response may lack.
+func orZero[T any](field *T) (value T) {
+	if field != nil {
+		return *field
+	}
+	return value
+}
+
+// outcome turns the result of a call of the SDK into that of the store interface.
+func (s azureStore) outcome(ctx context.Context, err error) error {
+	if err == nil {
+		return nil
+	}
+	if known := knownFailure(ctx, err); known != nil {
+		return known
+	}
+	refused, ok := errors.AsType[*azcore.ResponseError](err)
+	switch {
+	case !ok: // the SDK could not read the response
+		return garbled("%v", err)
+	case refused.StatusCode/100 == 2:
+		return garbled("it has the status %d, which Azure does not use here", refused.StatusCode)
+	}
+	body, _ := runtime.Payload(refused.RawResponse) // the status is enough
+	return s.explain(refusal(refused.StatusCode, refused.RawResponse.Header, body))
 }
 
 func explainAzure(e *storeError) *storeError {

@@ -4,12 +4,9 @@ package archive
 
 import (
 	"cmp"
-	"crypto/hmac"
-	"crypto/sha256"
-	"encoding/base64"
+	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"net"
 	"net/http"
 	"net/url"
@@ -18,46 +15,51 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 	"github.com/Azure/azure-sdk-for-go/sdk/azidentity"
+	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob/container"
 )
 
-// azureAccount is a storage account. Only one of key, sas and identity is set.
-type azureAccount struct {
-	name, endpoint string
-	key            []byte
-	sas            string
-	identity       azcore.TokenCredential
-}
-
 // openAzure opens a container of Azure Blob Storage.
-func openAzure(client *rest, container string, query url.Values) (store, error) {
+func openAzure(client *httpClient, name string, query url.Values) (store, error) {
 	err := checkParameters(query, "storage_account", "domain", "protocol", "localemu")
 	if err != nil {
 		return nil, err
 	}
-	var a *azureAccount
-	if connection := azureConnection(query.Get("storage_account")); connection == "" {
-		a, err = namedAzureAccount(query)
-	} else if a, err = parseAzureConnection(connection); err != nil {
-		err = fmt.Errorf("AZURE_STORAGE_CONNECTION_STRING is malformed: %w", err)
+	client.explain = explainAzure
+	connection := azureConnection(query.Get("storage_account"))
+	if connection == "" {
+		sdk, err := namedAzureContainer(client, name, query)
+		return azureStore{client, sdk}, err
 	}
+	sdk, err := container.NewClientFromConnectionString(connection, name, azureOptions(client))
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("AZURE_STORAGE_CONNECTION_STRING is malformed: %w", err)
 	}
-	return a.container(client, container), nil
+	return azureStore{client, sdk}, nil
 }
 
-// container returns one of the account's containers.
-func (a *azureAccount) container(client *rest, name string) azureStore {
-	client.base = strings.TrimRight(a.endpoint, "/") + "/" + url.PathEscape(name)
-	client.special = func(c byte) bool { return c < ' ' || strings.IndexByte("\"#%?\\\x7f", c) >= 0 }
-	client.authorize = a.authorize
-	client.explain = explainAzure
-	client.pipeline = newAzurePipeline(client, a.identity)
-	return azureStore{client}
+// azureOptions makes the SDK send single attempts through client.
+func azureOptions(client *httpClient) *container.ClientOptions {
+	options := new(container.ClientOptions)
+	options.Transport = client
+	options.Retry.MaxRetries = -1
+	options.Telemetry.Disabled = true
+	options.PerCallPolicies = []policy.Policy{azureVersion("2021-12-02")}
+	return options
+}
+
+// azureVersion is the version of the API that requests ask for. The SDK would ask for its newest,
+// which emulators and some of Azure's clouds refuse for months.
+type azureVersion string
+
+func (v azureVersion) Do(r *policy.Request) (*http.Response, error) {
+	header := r.Raw().Header
+	delete(header, "x-ms-version") // the SDK does not use the canonical spelling
+	header.Set("X-Ms-Version", string(v))
+	return r.Next()
 }
 
 // azureConnection returns the connection string, or "" if there is none. If account is not empty, a
@@ -71,48 +73,54 @@ func azureConnection(account string) string {
 	return ""
 }
 
-func parseAzureConnection(connection string) (a *azureAccount, err error) {
-	set := map[string]string{}
-	for setting := range strings.SplitSeq(strings.TrimRight(connection, ";"), ";") {
-		name, value, ok := strings.Cut(setting, "=")
-		set[name] = value
-		if !ok {
-			return nil, errors.New("expected NAME=VALUE settings separated by semicolons")
+// namedAzureContainer returns a container of the account that the query or the environment names.
+func namedAzureContainer(
+	client *httpClient, name string, query url.Values,
+) (*container.Client, error) {
+	account := cmp.Or(query.Get("storage_account"), os.Getenv("AZURE_STORAGE_ACCOUNT"))
+	endpoint, err := azureEndpoint(account, query)
+	if err != nil {
+		return nil, err
+	}
+	address := endpoint + "/" + url.PathEscape(name)
+	if token := os.Getenv("AZURE_STORAGE_SAS_TOKEN"); token != "" {
+		address += "?" + strings.TrimPrefix(token, "?")
+		return container.NewClientWithNoCredential(address, azureOptions(client))
+	}
+	if key := os.Getenv("AZURE_STORAGE_KEY"); key != "" {
+		credential, err := container.NewSharedKeyCredential(account, key)
+		if err != nil {
+			return nil, fmt.Errorf("AZURE_STORAGE_KEY is malformed: %w", err)
 		}
+		return container.NewClientWithSharedKeyCredential(address, credential, azureOptions(client))
 	}
-	a = &azureAccount{name: set["AccountName"]}
-	protocol := cmp.Or(set["DefaultEndpointsProtocol"], "https")
-	suffix := cmp.Or(set["EndpointSuffix"], "core.windows.net")
-	usual := protocol + "://" + a.name + ".blob." + suffix
-	a.endpoint = cmp.Or(set["BlobEndpoint"], onlyIf(a.name != "", usual))
-	switch {
-	case a.endpoint == "":
-		err = errors.New("it needs AccountName or BlobEndpoint")
-	case a.name != "" && set["AccountKey"] != "":
-		a.key, err = base64.StdEncoding.DecodeString(set["AccountKey"])
-	case set["SharedAccessSignature"] != "":
-		a.sas = set["SharedAccessSignature"]
-	default:
-		err = errors.New("it needs AccountName and AccountKey, or SharedAccessSignature")
+	if !strings.HasPrefix(address, "https:") {
+		return nil, errors.New("an identity's token cannot be sent without TLS: " +
+			"set AZURE_STORAGE_KEY or AZURE_STORAGE_SAS_TOKEN")
 	}
-	return a, err
+	identity, err := azidentity.NewDefaultAzureCredential(nil)
+	if err != nil {
+		return nil, err
+	}
+	return container.NewClient(address, azureIdentity{identity, client}, azureOptions(client))
 }
 
-// namedAzureAccount returns the account specified by the query and the environment.
-func namedAzureAccount(query url.Values) (a *azureAccount, err error) {
-	a = &azureAccount{
-		name: cmp.Or(query.Get("storage_account"), os.Getenv("AZURE_STORAGE_ACCOUNT")),
-		sas:  os.Getenv("AZURE_STORAGE_SAS_TOKEN"),
+// azureIdentity is a source of tokens that is watched for stalls.
+type azureIdentity struct {
+	source azcore.TokenCredential
+	client *httpClient
+}
+
+func (i azureIdentity) GetToken(
+	ctx context.Context, o policy.TokenRequestOptions,
+) (azcore.AccessToken, error) {
+	w := i.client.startWatch(ctx)
+	defer w.end()
+	token, err := i.source.GetToken(w.ctx, o)
+	if err != nil {
+		return token, w.failure(credentialsError{err})
 	}
-	if a.endpoint, err = azureEndpoint(a.name, query); err != nil || a.sas != "" {
-		return a, err
-	}
-	if key := os.Getenv("AZURE_STORAGE_KEY"); key == "" {
-		a.identity, err = azidentity.NewDefaultAzureCredential(nil)
-	} else if a.key, err = base64.StdEncoding.DecodeString(key); err != nil {
-		err = fmt.Errorf("AZURE_STORAGE_KEY is malformed: %w", err)
-	}
-	return a, err
+	return token, nil
 }
 
 var azureAccountName = regexp.MustCompile(`^[\pL\pN]+$`)
@@ -159,42 +167,4 @@ func isLoopback(address string) bool {
 	host := strings.TrimSuffix(u.Hostname(), ".")
 	return host == "localhost" || strings.HasSuffix(host, ".localhost") ||
 		net.ParseIP(host).IsLoopback()
-}
-
-// authorize adds the account's SAS token or signature. The pipeline adds the token of an identity.
-func (a *azureAccount) authorize(r *http.Request, _ []byte) error {
-	r.Header.Set("X-Ms-Version", "2021-12-02")
-	r.Header.Set("X-Ms-Date", time.Now().UTC().Format(http.TimeFormat))
-	switch {
-	case a.sas != "":
-		r.URL.RawQuery += onlyIf(r.URL.RawQuery != "", "&") + strings.TrimPrefix(a.sas, "?")
-	case a.identity == nil:
-		r.Header.Set("Authorization", "SharedKey "+a.name+":"+a.signature(r))
-	case r.URL.Scheme != "https":
-		return credentialsError{errors.New("an identity token cannot be sent without TLS")}
-	}
-	return nil
-}
-
-// signature signs a request with the account's key, as "Authorize with Shared Key" in Azure's
-// manual says. The empty lines stand for headers that are never sent.
-func (a *azureAccount) signature(r *http.Request) string {
-	length := onlyIf(r.ContentLength > 0, strconv.FormatInt(r.ContentLength, 10))
-	lines := []string{
-		r.Method, "", "", length, "", r.Header.Get("Content-Type"), "", "", "",
-		r.Header.Get("If-None-Match"), "", r.Header.Get("Range"),
-	}
-	for _, name := range slices.Sorted(maps.Keys(r.Header)) {
-		if strings.HasPrefix(name, "X-Ms-") {
-			lines = append(lines, strings.ToLower(name)+":"+r.Header.Get(name))
-		}
-	}
-	lines = append(lines, "/"+a.name+r.URL.EscapedPath())
-	query := r.URL.Query()
-	for _, name := range slices.Sorted(maps.Keys(query)) {
-		lines = append(lines, name+":"+query.Get(name))
-	}
-	mac := hmac.New(sha256.New, a.key)
-	mac.Write([]byte(strings.Join(lines, "\n")))
-	return base64.StdEncoding.EncodeToString(mac.Sum(nil))
 }

@@ -18,6 +18,7 @@ import (
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
+	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob/container"
 )
 
 // tokenSource is an identity of Azure whose tokens are numbered, and last an hour.
@@ -38,7 +39,8 @@ func (s *tokenSource) GetToken(_ context.Context, o policy.TokenRequestOptions) 
 func TestAzureTokenIsKeptUntilItNearlyExpiresOrIsRefused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var valid, challenge string
-		client := newREST(defaultStallTimeout)
+		client := newHTTPClient(defaultStallTimeout)
+		client.explain = explainAzure
 		client.send = func(r *http.Request) (*http.Response, error) {
 			if body, _ := io.ReadAll(r.Body); string(body) != "x" || r.ContentLength != 1 {
 				t.Errorf("got body %q with length %d, want \"x\" with length 1",
@@ -52,8 +54,10 @@ func TestAzureTokenIsKeptUntilItNearlyExpiresOrIsRefused(t *testing.T) {
 			return response, nil
 		}
 		identity := new(tokenSource)
-		account := &azureAccount{endpoint: "https://account.test", identity: identity}
-		container := account.container(client, "box")
+		sdk, err := container.NewClient("https://account.test/box", azureIdentity{identity, client},
+			azureOptions(client))
+		must(t, err)
+		box := azureStore{client, sdk}
 		const plain = "Bearer resource_id=https://storage.azure.com"
 		for _, step := range []struct {
 			name, valid, challenge string
@@ -72,7 +76,7 @@ func TestAzureTokenIsKeptUntilItNearlyExpiresOrIsRefused(t *testing.T) {
 			time.Sleep(step.after)
 			valid, challenge = step.valid, step.challenge
 			identity.failure = step.failure
-			err := container.put(t.Context(), target{key: "k"}, []byte("x"))
+			err := box.put(t.Context(), target{key: "k"}, []byte("x"))
 			if httpStatus(err) != step.status || step.status == 0 && err != nil {
 				t.Errorf("%s: got error %v, want status %d", step.name, err, step.status)
 			}
@@ -100,6 +104,7 @@ func (n *namespace) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			refuse("azblob", http.StatusConflict, "DirectoryIsNotEmpty")(w, r)
 		} else {
 			n.entries = slices.DeleteFunc(n.entries, isSelf)
+			w.WriteHeader(http.StatusAccepted)
 		}
 		return
 	}

@@ -5,6 +5,7 @@ package archive
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"crypto/tls"
 	"encoding/json"
 	"encoding/xml"
@@ -36,6 +37,18 @@ func newStoreError(err error) *storeError {
 	return &storeError{text: strings.Join(strings.Fields(text), " "), err: err}
 }
 
+// knownFailure returns the error of this package or of ctx that an SDK has wrapped in err, or nil
+// if err is the SDK's own.
+func knownFailure(ctx context.Context, err error) error {
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+	if e, ok := errors.AsType[*storeError](err); ok {
+		return e
+	}
+	return nil
+}
+
 // refusal returns the error in a response: XML from S3 and Azure, JSON from Google, or anything
 // from a proxy.
 func refusal(status int, header http.Header, body []byte) *storeError {
@@ -46,8 +59,14 @@ func refusal(status int, header http.Header, body []byte) *storeError {
 	if said.Code = header.Get("X-Ms-Error-Code"); said.Code == "" { // Azure's body may quote the signature
 		_, _ = xml.Unmarshal(body, &said), json.Unmarshal(body, &said)
 	}
-	e := newStoreError(fmt.Errorf("HTTP status %d %s %s", status, said.Code, cmp.Or(said.Message, said.Error.Message)))
-	e.status, e.code = status, said.Code
+	return statusError(status, header, said.Code, cmp.Or(said.Message, said.Error.Message))
+}
+
+// statusError returns the error for a response that is no success. code and message may be empty.
+func statusError(status int, header http.Header, code, message string) *storeError {
+	e := newStoreError(fmt.Errorf("HTTP status %d %s %s", status, code, message))
+	e.status = status
+	e.code = code
 	e.retryAfter = retryAfter(header)
 	e.transient = status == http.StatusRequestTimeout || status == http.StatusTooManyRequests ||
 		(status >= http.StatusInternalServerError && status != http.StatusNotImplemented && status != http.StatusInsufficientStorage)

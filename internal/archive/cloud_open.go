@@ -36,7 +36,7 @@ func openObjectStore(ctx context.Context, where string) (*Archive, error) {
 		return nil, fmt.Errorf("archive %s: %w", shown, err)
 	}
 	var s store
-	switch client := newREST(stallTimeout); scheme {
+	switch client := newHTTPClient(stallTimeout); scheme {
 	case "gs":
 		s, err = openGoogle(client, u.Host, query)
 	case "azblob":

@@ -25,15 +25,11 @@ type download struct {
 	unframed bool
 }
 
-// download gets the object at a URL from offset on.
-func (c *rest) download(
-	ctx context.Context, address string, header fields, offset int64,
-) (*download, error) {
-	header["Range"] = onlyIf(offset > 0, fmt.Sprintf("bytes=%d-", offset))
-	response, err := c.start(ctx, request{method: http.MethodGet, url: address, header: header})
-	if err != nil {
-		return nil, err
-	}
+// rangeFrom returns the header Range that asks for an object from offset on, or "" for all of it.
+func rangeFrom(offset int64) string { return onlyIf(offset > 0, fmt.Sprintf("bytes=%d-", offset)) }
+
+// newDownload takes over the response to a request for an object from offset on.
+func newDownload(response *http.Response, offset int64) (_ *download, err error) {
 	h := response.Header
 	tag := strings.TrimPrefix(h.Get("ETag"), "W/") // a proxy may mark the tag as weak
 	d := &download{

@@ -20,6 +20,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/aws/aws-sdk-go-v2/service/s3"
 )
 
 // startEmulator starts a program in EMULATORS, and returns the HOST:PORT in its line that has the
@@ -70,14 +72,15 @@ func startAzurite(t *testing.T) (query string) {
 	const key = "ZHVtbXk="
 	t.Setenv("AZURITE_ACCOUNTS", "account:"+key)
 	address := startEmulator(t, "listens on", "node_modules/.bin/azurite-blob",
-		"--blobHost", "127.0.0.1", "--blobPort", "0", "--inMemoryPersistence", "--disableTelemetry", "--skipApiVersionCheck", "--silent")
+		"--blobHost", "127.0.0.1", "--blobPort", "0", "--inMemoryPersistence", "--disableTelemetry", "--silent")
 	if address == "" {
 		t.Fatal("Azurite does not start")
 	}
 	t.Setenv("AZURE_STORAGE_KEY", key)
 	query = "?storage_account=account&localemu=true&protocol=http&domain=" + address
-	client := clientOf(openAt(t, "azblob://runs"+query))
-	must(t, client.do(t.Context(), request{method: http.MethodPut, url: client.base + "?restype=container"}))
+	runs := openAt(t, "azblob://runs"+query).bucket.(*cloudBucket).store.(azureStore)
+	_, err := runs.sdk.Create(t.Context(), nil)
+	must(t, err)
 	return query
 }
 
@@ -93,9 +96,11 @@ func startMinIO(t *testing.T) (query string) {
 		return startEmulator(t, "API:", "minio/bin/minio", "server", "--address", address, "--certs-dir", t.TempDir(), t.TempDir())
 	})
 	query = "?endpoint=http://" + address
-	a := openAt(t, "s3://runs"+query)
-	must(t, a.bucket.(*cloudBucket).do(t.Context(), func() error {
-		return clientOf(a).do(t.Context(), request{method: http.MethodPut, url: clientOf(a).base})
+	bucket := openAt(t, "s3://runs"+query).bucket.(*cloudBucket)
+	runs := bucket.store.(*s3Store)
+	must(t, bucket.do(t.Context(), func() error {
+		_, err := runs.sdk.CreateBucket(t.Context(), &s3.CreateBucketInput{Bucket: runs.bucket})
+		return runs.outcome(t.Context(), err)
 	}))
 	return query
 }

@@ -50,6 +50,7 @@ func openFake(t *testing.T, scheme, query string) (*Archive, *fakeStore) {
 		if err != nil {
 			return
 		}
+		readAzureRange(r)
 		r.Body = io.NopCloser(bytes.NewReader(body))
 		s.mu.Lock()
 		defer s.mu.Unlock()
@@ -60,6 +61,13 @@ func openFake(t *testing.T, scheme, query string) (*Archive, *fakeStore) {
 			s.handle(w, r)
 		}
 	}), s
+}
+
+// readAzureRange moves Azure's own header for a range to the usual one.
+func readAzureRange(r *http.Request) {
+	if wanted := r.Header.Get("X-Ms-Range"); wanted != "" {
+		r.Header.Set("Range", wanted)
+	}
 }
 
 // with calls f while the store handles no request.
@@ -82,6 +90,7 @@ func (s *fakeStore) handle(w http.ResponseWriter, r *http.Request) {
 		refuse(s.scheme, http.StatusNotFound, "NoSuchKey")(w, r)
 	case r.Method == http.MethodDelete:
 		delete(s.objects, key)
+		confirmRemoval(s.scheme, w)
 	case s.scheme == "gs" && r.FormValue("alt") != "media":
 		fmt.Fprint(w, "{}")
 	default:
@@ -127,6 +136,13 @@ func confirm(scheme string, w http.ResponseWriter) {
 		fmt.Fprint(w, "{}")
 	default:
 		w.WriteHeader(http.StatusCreated)
+	}
+}
+
+// confirmRemoval answers a removal that has succeeded.
+func confirmRemoval(scheme string, w http.ResponseWriter) {
+	if scheme == "azblob" {
+		w.WriteHeader(http.StatusAccepted)
 	}
 }
 

@@ -29,13 +29,21 @@ const googleKeyVariable = "GOOGLE_APPLICATION_CREDENTIALS_JSON"
 
 // googleStore speaks the JSON API of Google Cloud Storage.
 type googleStore struct {
-	*rest
-	uploadURL string
+	*httpClient
+	// objectsURL and uploadURL are the addresses at which objects are read and written.
+	objectsURL, uploadURL string
+	// login is nil for anonymous access.
+	login *googleLogin
+}
+
+// googleName returns the name of the object with a key.
+func googleName(key string) string {
+	return escape(key, func(c byte) bool { return c == '\n' || c == '\r' })
 }
 
 // openGoogle opens a bucket of Google Cloud Storage. The URL cannot name an endpoint: the URL may
 // come from stored settings, and the endpoint would get the user's token.
-func openGoogle(client *rest, bucket string, query url.Values) (store, error) {
+func openGoogle(client *httpClient, bucket string, query url.Values) (store, error) {
 	anonymous, err := takeSwitch(query, "anonymous", false)
 	if err = cmp.Or(err, checkParameters(query, "anonymous")); err != nil {
 		return nil, err
@@ -49,14 +57,17 @@ func openGoogle(client *rest, bucket string, query url.Values) (store, error) {
 		service, anonymous = u.Scheme+"://"+u.Host, true
 	}
 	objects := "/storage/v1/b/" + url.PathEscape(bucket) + "/o"
-	client.base = service + objects
-	client.special = func(c byte) bool { return c == '\n' || c == '\r' }
 	client.explain = explainGoogle
 	client.send = (&http.Client{Transport: client.transport, CheckRedirect: keepMethod}).Do
-	if !anonymous {
-		client.authorize = new(googleLogin).authorize
+	s := googleStore{
+		httpClient: client,
+		objectsURL: service + objects,
+		uploadURL:  service + "/upload" + objects,
 	}
-	return googleStore{client, service + "/upload" + objects}, nil
+	if !anonymous {
+		s.login = new(googleLogin)
+	}
+	return s, nil
 }
 
 // keepMethod refuses a redirect that would turn a write into a GET, whose success would mislead.
@@ -87,33 +98,40 @@ func (l *googleLogin) credentials() (_ *auth.Credentials, err error) {
 	return l.found, err
 }
 
-func (l *googleLogin) authorize(r *http.Request, _ []byte) error {
+func (l *googleLogin) token(ctx context.Context) (string, error) {
 	found, err := l.credentials()
 	if err != nil {
-		return credentialsError{err}
+		return "", credentialsError{err}
 	}
-	token, err := found.Token(r.Context())
+	token, err := found.Token(ctx)
 	if refused, ok := errors.AsType[*auth.Error](err); (ok && refused.Temporary()) || errors.As(err, new(*net.OpError)) {
-		return err // it is tried again, like a failure of the store
+		return "", err // it is tried again, like a failure of the store
 	}
 	if err != nil {
-		return credentialsError{err}
+		return "", credentialsError{err}
 	}
-	r.Header.Set("Authorization", "Bearer "+token.Value)
-	return nil
+	return token.Value, nil
 }
 
 // objectURL returns the address of an object, in which even slashes are escaped.
 func (s googleStore) objectURL(key string) string {
-	return s.base + "/" + httpbinding.EscapePath(s.escape(key), true)
+	return s.objectsURL + "/" + httpbinding.EscapePath(googleName(key), true)
 }
 
 func (s googleStore) head(ctx context.Context, key string) error {
-	return s.decode(ctx, request{method: http.MethodGet, url: s.objectURL(key)}, json.Unmarshal, new(struct{}))
+	return s.decode(ctx, request{method: http.MethodGet, url: s.objectURL(key)}, new(struct{}))
 }
 
 func (s googleStore) get(ctx context.Context, key string, offset int64) (*download, error) {
-	return s.download(ctx, s.objectURL(key)+"?alt=media", fields{}, offset)
+	response, err := s.start(ctx, request{
+		method: http.MethodGet,
+		url:    s.objectURL(key) + "?alt=media",
+		header: fields{"Range": rangeFrom(offset)},
+	})
+	if err != nil {
+		return nil, err
+	}
+	return newDownload(response, offset)
 }
 
 func (s googleStore) delete(ctx context.Context, key string) error {
@@ -122,7 +140,7 @@ func (s googleStore) delete(ctx context.Context, key string) error {
 
 // create returns the request that starts an upload of the given kind, with the object's metadata.
 func (s googleStore) create(kind string, to target, metadata fields) request {
-	metadata["name"], metadata["contentType"] = s.escape(to.key), contentType
+	metadata["name"], metadata["contentType"] = googleName(to.key), contentType
 	body, _ := json.Marshal(metadata) // strings cannot fail
 	query := fields{"uploadType": kind, "name": metadata["name"], "ifGenerationMatch": onlyIf(!to.replace, "0")}
 	return request{http.MethodPost, s.uploadURL, query, fields{"Content-Type": "application/json"}, body}
@@ -179,12 +197,12 @@ func (s googleStore) begin(ctx context.Context, to target) (*upload, error) {
 		return nil, garbled("it contains no upload URL")
 	}
 	sum, summed := newCRC32C(), 0
-	return &upload{parallel: 1, send: func(ctx context.Context, p part) (string, error) {
+	return &upload{parallel: 1, send: func(ctx context.Context, p part) (receipt, error) {
 		if p.number > summed { // not for a retry
 			sum.Write(p.data)
 			summed = p.number
 		}
-		return "", s.sendPart(ctx, session, p, addToSum(sum, nil))
+		return receipt{}, s.sendPart(ctx, session, p, addToSum(sum, nil))
 	}}, nil
 }
 
@@ -227,10 +245,17 @@ func (s googleStore) list(ctx context.Context, l listing) (p page, err error) {
 		Prefixes      []string
 		NextPageToken string
 	}
-	query := fields{"prefix": s.escape(l.prefix), "delimiter": l.delimiter, "pageToken": l.token, "maxResults": strconv.Itoa(l.limit),
+	query := fields{"prefix": googleName(l.prefix), "delimiter": l.delimiter, "pageToken": l.token, "maxResults": strconv.Itoa(l.limit),
 		"fields": "items(name,size),prefixes,nextPageToken"}
-	err = s.decode(ctx, request{method: http.MethodGet, url: s.base, query: query}, json.Unmarshal, &answer)
-	return unescapedPage([]listedObject(answer.Items), answer.Prefixes, answer.NextPageToken), err
+	err = s.decode(ctx, request{method: http.MethodGet, url: s.objectsURL, query: query}, &answer)
+	for _, item := range answer.Items {
+		p.objects = append(p.objects, object{unescape(item.Name), item.Size})
+	}
+	for _, dir := range answer.Prefixes {
+		p.dirs = append(p.dirs, unescape(dir))
+	}
+	p.next = answer.NextPageToken
+	return p, err
 }
 
 func explainGoogle(e *storeError) *storeError {

@@ -75,11 +75,11 @@ func (s *inMemory) begin(_ context.Context, to target) (*upload, error) {
 	var data []byte
 	return &upload{
 		parallel: 1,
-		send: func(_ context.Context, p part) (string, error) {
+		send: func(_ context.Context, p part) (receipt, error) {
 			data = append(data, p.data...)
-			return "", nil
+			return receipt{}, nil
 		},
-		finish: func(ctx context.Context, _ string) error { return s.put(ctx, to, data) },
+		finish: func(ctx context.Context, _ []receipt) error { return s.put(ctx, to, data) },
 	}, nil
 }
 

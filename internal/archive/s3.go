@@ -3,156 +3,184 @@
 package archive
 
 import (
+	"bytes"
 	"context"
-	"encoding/xml"
-	"fmt"
 	"hash/crc32"
-	"html"
-	"net/http"
-	"net/url"
-	"strconv"
-	"strings"
 
-	"github.com/aws/aws-sdk-go-v2/aws/retry"
+	"github.com/aws/aws-sdk-go-v2/aws"
+	awsmiddleware "github.com/aws/aws-sdk-go-v2/aws/middleware"
+	"github.com/aws/aws-sdk-go-v2/service/s3"
+	"github.com/aws/aws-sdk-go-v2/service/s3/types"
+	smithyhttp "github.com/aws/smithy-go/transport/http"
 )
 
-// s3Store speaks the API of Amazon S3.
+// s3Store is a bucket of Amazon S3, or of a store with its API.
 type s3Store struct {
-	*rest
+	*httpClient
+	sdk    *s3.Client
+	bucket *string
 	// encryption and kmsKey say how new objects are encrypted. They may be empty.
-	encryption, kmsKey string
-	// sendsChecksums and wantsChecksums add a CRC to uploads, and ask for a checksum with downloads.
-	sendsChecksums, wantsChecksums bool
+	encryption types.ServerSideEncryption
+	kmsKey     *string
+	// sendsChecksums adds a CRC to uploads, as a bucket with Object Lock demands.
+	sendsChecksums bool
+	// checksDownloads asks for a checksum with downloads.
+	checksDownloads bool
+	// budget limits the retries of all requests together.
+	budget aws.Retryer
+}
+
+// s3Name returns the name of the object with a key.
+func s3Name(key string) *string {
+	return optional(escape(key, func(c byte) bool { return c < ' ' }))
+}
+
+func (s *s3Store) head(ctx context.Context, key string) error {
+	_, err := s.sdk.HeadObject(ctx, &s3.HeadObjectInput{Bucket: s.bucket, Key: s3Name(key)})
+	return s.outcome(ctx, err)
 }
 
 func (s *s3Store) get(ctx context.Context, key string, offset int64) (*download, error) {
-	return s.download(ctx, s.objectURL(key), fields{"X-Amz-Checksum-Mode": onlyIf(s.wantsChecksums, "ENABLED")}, offset)
-}
-
-// newObject returns the headers that describe a new object.
-func (s *s3Store) newObject() fields {
-	return fields{"Content-Type": contentType, "X-Amz-Server-Side-Encryption": s.encryption, "X-Amz-Server-Side-Encryption-Aws-Kms-Key-Id": s.kmsKey}
-}
-
-// addChecksum adds the checksum of data to a header, as a bucket with Object Lock demands.
-func (s *s3Store) addChecksum(header fields, data []byte) fields {
-	if s.sendsChecksums {
-		header["X-Amz-Sdk-Checksum-Algorithm"], header["X-Amz-Checksum-Crc32"] = "CRC32", addToSum(crc32.NewIEEE(), data)
+	input := &s3.GetObjectInput{Bucket: s.bucket, Key: s3Name(key), Range: optional(rangeFrom(offset))}
+	var options []func(*s3.Options)
+	if s.checksDownloads {
+		// With the field ChecksumMode, the SDK would check each response by itself. But the
+		// checksum covers the whole object, which may take several responses.
+		ask := smithyhttp.SetHeaderValue("X-Amz-Checksum-Mode", "ENABLED")
+		options = append(options, s3.WithAPIOptions(ask))
 	}
-	return header
+	got, err := s.sdk.GetObject(ctx, input, options...)
+	if err := s.outcome(ctx, err); err != nil {
+		return nil, err
+	}
+	response := awsmiddleware.GetRawResponse(got.ResultMetadata).(*smithyhttp.Response)
+	return newDownload(response.Response, offset)
+}
+
+// algorithm returns the kind of checksum that uploads have, or "".
+func (s *s3Store) algorithm() types.ChecksumAlgorithm {
+	if s.sendsChecksums {
+		return types.ChecksumAlgorithmCrc32
+	}
+	return ""
+}
+
+// checksum returns the checksum that is sent with data, or "".
+func (s *s3Store) checksum(data []byte) string {
+	if s.sendsChecksums {
+		return addToSum(crc32.NewIEEE(), data)
+	}
+	return ""
 }
 
 func (s *s3Store) put(ctx context.Context, to target, data []byte) error {
-	header := s.addChecksum(s.newObject(), data)
-	header["If-None-Match"] = onlyIf(!to.replace, "*")
-	return s.do(ctx, request{http.MethodPut, s.objectURL(to.key), nil, header, data})
+	_, err := s.sdk.PutObject(ctx, &s3.PutObjectInput{
+		Bucket:               s.bucket,
+		Key:                  s3Name(to.key),
+		Body:                 bytes.NewReader(data),
+		IfNoneMatch:          optional(onlyIf(!to.replace, "*")),
+		ContentType:          aws.String(contentType),
+		ServerSideEncryption: s.encryption,
+		SSEKMSKeyId:          s.kmsKey,
+		ChecksumAlgorithm:    s.algorithm(),
+		ChecksumCRC32:        optional(s.checksum(data)),
+	})
+	return s.outcome(ctx, err)
 }
 
 func (s *s3Store) begin(ctx context.Context, to target) (*upload, error) {
-	address, header := s.objectURL(to.key), s.newObject()
-	header["X-Amz-Checksum-Algorithm"] = onlyIf(s.sendsChecksums, "CRC32")
-	var begun struct {
-		ID string `xml:"UploadId"`
-	}
-	if err := s.decode(ctx, request{http.MethodPost, address + "?uploads", nil, header, nil}, xml.Unmarshal, &begun); err != nil {
+	begun, err := s.sdk.CreateMultipartUpload(ctx, &s3.CreateMultipartUploadInput{
+		Bucket:               s.bucket,
+		Key:                  s3Name(to.key),
+		ContentType:          aws.String(contentType),
+		ServerSideEncryption: s.encryption,
+		SSEKMSKeyId:          s.kmsKey,
+		ChecksumAlgorithm:    s.algorithm(),
+	})
+	if err := s.outcome(ctx, err); err != nil {
 		return nil, err
 	}
-	if begun.ID == "" {
+	if aws.ToString(begun.UploadId) == "" {
 		return nil, garbled("it contains no upload ID")
 	}
-	address += "?uploadId=" + url.QueryEscape(begun.ID)
-	return &upload{
-		parallel: 2,
-		send:     func(ctx context.Context, p part) (string, error) { return s.sendPart(ctx, address, p) },
-		finish:   func(ctx context.Context, receipts string) error { return s.complete(ctx, address, to, receipts) },
-		// If this request fails too, the parts stay until a rule of the bucket removes them.
-		abort: func(ctx context.Context) { _ = s.do(ctx, request{method: http.MethodDelete, url: address}) },
-	}, nil
+	u := s3Upload{s, to, begun.UploadId}
+	return &upload{parallel: 2, send: u.sendPart, finish: u.complete, abort: u.abort}, nil
 }
 
-func (s *s3Store) sendPart(ctx context.Context, address string, p part) (receipt string, err error) {
-	header := s.addChecksum(fields{}, p.data)
-	response, _, err := s.call(ctx, request{http.MethodPut, address, fields{"partNumber": strconv.Itoa(p.number)}, header, p.data})
-	if err != nil {
-		return "", err
-	}
-	checksum := onlyIf(s.sendsChecksums, "<ChecksumCRC32>"+header["X-Amz-Checksum-Crc32"]+"</ChecksumCRC32>")
-	return fmt.Sprintf("<Part>%s<ETag>%s</ETag><PartNumber>%d</PartNumber></Part>", checksum, html.EscapeString(response.Header.Get("ETag")), p.number), nil
+// s3Upload is a multipart upload that has begun.
+type s3Upload struct {
+	*s3Store
+	to target
+	id *string
 }
 
-func (s *s3Store) complete(ctx context.Context, address string, to target, receipts string) error {
-	parts := `<CompleteMultipartUpload xmlns="http://s3.amazonaws.com/doc/2006-03-01/">` + receipts + "</CompleteMultipartUpload>"
-	header := fields{"Content-Type": "application/xml", "If-None-Match": onlyIf(!to.replace, "*")}
-	response, body, err := s.call(ctx, request{http.MethodPost, address, nil, header, []byte(parts)})
-	var answer struct{ XMLName xml.Name }
-	// The status 200 comes first, and the response may end before the outcome.
-	if err == nil && (xml.Unmarshal(body, &answer) != nil || !strings.HasPrefix(answer.XMLName.Local, "CompleteMultipartUpload")) {
-		return s.explain(refusal(http.StatusInternalServerError, response.Header, body))
+func (u s3Upload) sendPart(ctx context.Context, p part) (receipt, error) {
+	sum := u.checksum(p.data)
+	sent, err := u.sdk.UploadPart(ctx, &s3.UploadPartInput{
+		Bucket:            u.bucket,
+		Key:               s3Name(u.to.key),
+		UploadId:          u.id,
+		PartNumber:        aws.Int32(int32(p.number)),
+		Body:              bytes.NewReader(p.data),
+		ChecksumAlgorithm: u.algorithm(),
+		ChecksumCRC32:     optional(sum),
+	})
+	if err := u.outcome(ctx, err); err != nil {
+		return receipt{}, err
 	}
-	return err
+	return receipt{id: aws.ToString(sent.ETag), checksum: sum}, nil
 }
 
-func (s *s3Store) list(ctx context.Context, l listing) (p page, err error) {
-	var answer struct {
-		XMLName  xml.Name
-		Contents []struct {
-			Name string `xml:"Key"`
-			Size int64
-		}
-		Dirs        []string `xml:"CommonPrefixes>Prefix"`
-		IsTruncated bool
-		Next        string `xml:"NextContinuationToken"`
+func (u s3Upload) complete(ctx context.Context, receipts []receipt) error {
+	var parts []types.CompletedPart
+	for i, r := range receipts {
+		parts = append(parts, types.CompletedPart{
+			PartNumber:    aws.Int32(int32(i + 1)),
+			ETag:          &r.id,
+			ChecksumCRC32: optional(r.checksum),
+		})
 	}
-	query := fields{"list-type": "2", "prefix": s.escape(l.prefix), "delimiter": l.delimiter, "continuation-token": l.token, "max-keys": strconv.Itoa(l.limit)}
-	err = s.decode(ctx, request{method: http.MethodGet, url: s.base, query: query}, xml.Unmarshal, &answer)
-	// Some stores name the element after the call, ListObjectsV2.
-	if root := answer.XMLName.Local; err == nil && !strings.HasPrefix(root, "ListBucket") && !strings.HasPrefix(root, "ListObjects") {
-		err = garbled("it has <%s> instead of a listing", root)
-	}
-	if err == nil && answer.IsTruncated && answer.Next == "" && l.limit == pageSize {
-		err = garbled("the listing is incomplete, but has no continuation token")
-	}
-	return unescapedPage([]listedObject(answer.Contents), answer.Dirs, answer.Next), err
+	_, err := u.sdk.CompleteMultipartUpload(ctx, &s3.CompleteMultipartUploadInput{
+		Bucket:          u.bucket,
+		Key:             s3Name(u.to.key),
+		UploadId:        u.id,
+		IfNoneMatch:     optional(onlyIf(!u.to.replace, "*")),
+		MultipartUpload: &types.CompletedMultipartUpload{Parts: parts},
+	})
+	return u.outcome(ctx, err)
 }
 
-const wrongClock = "this machine's clock differs too much from the store's; set the correct time"
-
-func explainS3(e *storeError) *storeError {
-	const credentials = "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or the files in ~/.aws"
-	switch {
-	case e.code == "PreconditionFailed":
-		e.status, e.transient = http.StatusPreconditionFailed, false
-	case e.code == "ConditionalRequestConflict" || e.code == "NoSuchUpload": // an attempt whose response was lost may have ended the upload
-		e.status, e.transient = http.StatusConflict, false
-		e.advice = commonAdvice(e, credentials)
-	case isThrottling(e.code):
-		e.transient = true
-		e.advice = overloaded
-	case e.code == "RequestTimeout", e.code == "RequestTimeoutException", e.code == "IncompleteBody", e.code == "BadDigest":
-		e.transient = true
-	case e.code == "NoSuchBucket":
-		e.advice = noSuchBucket
-	case e.code == "SignatureDoesNotMatch":
-		e.advice = "the store computed a different signature for the request: either the secret key is wrong, or a proxy in between " +
-			"changes signed headers, or the store does not support S3 checksums " +
-			"(add request_checksum_calculation=when_required to the URL)"
-	case e.code == "RequestTimeTooSkewed":
-		e.advice = wrongClock
-	case e.code == "AccessDenied":
-		e.advice = notAllowed(credentials, "permission to list, get, put and delete objects")
-	case e.code == "AuthorizationHeaderMalformed" || e.status == http.StatusMovedPermanently:
-		e.advice = "the bucket is in another region; correct the region in the URL"
-	case e.status == http.StatusNotImplemented:
-		e.advice = "the store does not support an S3 feature, most likely conditional writes (If-None-Match), which keep runs from " +
-			"overwriting each other's checkpoints; upgrade the store, or use another store or a directory"
-	default:
-		e.advice = commonAdvice(e, credentials)
-	}
-	return e
+// abort drops the parts. If that fails too, they stay until a rule of the bucket removes them.
+func (u s3Upload) abort(ctx context.Context) {
+	input := &s3.AbortMultipartUploadInput{Bucket: u.bucket, Key: s3Name(u.to.key), UploadId: u.id}
+	_, _ = u.sdk.AbortMultipartUpload(ctx, input)
 }
 
-// isThrottling reports whether an error's code asks for fewer requests. Its status may be 400.
-func isThrottling(code string) bool {
-	_, ok := retry.DefaultThrottleErrorCodes[code]
-	return ok
+func (s *s3Store) delete(ctx context.Context, key string) error {
+	_, err := s.sdk.DeleteObject(ctx, &s3.DeleteObjectInput{Bucket: s.bucket, Key: s3Name(key)})
+	return s.outcome(ctx, err)
+}
+
+func (s *s3Store) list(ctx context.Context, l listing) (page, error) {
+	listed, err := s.sdk.ListObjectsV2(ctx, &s3.ListObjectsV2Input{
+		Bucket:            s.bucket,
+		Prefix:            s3Name(l.prefix),
+		Delimiter:         optional(l.delimiter),
+		ContinuationToken: optional(l.token),
+		MaxKeys:           aws.Int32(int32(l.limit)),
+	})
+	if err := s.outcome(ctx, err); err != nil {
+		return page{}, err
+	}
+	p := page{next: aws.ToString(listed.NextContinuationToken)}
+	if aws.ToBool(listed.IsTruncated) && p.next == "" && l.limit == pageSize {
+		return page{}, garbled("the listing is incomplete, but has no continuation token")
+	}
+	for _, o := range listed.Contents {
+		p.objects = append(p.objects, object{unescape(aws.ToString(o.Key)), aws.ToInt64(o.Size)})
+	}
+	for _, dir := range listed.CommonPrefixes {
+		p.dirs = append(p.dirs, unescape(aws.ToString(dir.Prefix)))
+	}
+	return p, nil
 }

@@ -40,7 +40,7 @@ func TestAnUploadMovesAsLongAsTheKernelSendsIt(t *testing.T) {
 	}
 
 	synctest.Test(t, func(t *testing.T) {
-		w := newREST(defaultStallTimeout).startWatch(t.Context())
+		w := newHTTPClient(defaultStallTimeout).startWatch(t.Context())
 		defer w.end()
 		ctx, stop := w.followUpload(enough)
 		defer stop()

@@ -20,11 +20,11 @@ type watch struct {
 	ctx    context.Context
 	cancel context.CancelCauseFunc
 	timer  *time.Timer
-	client *rest
+	client *httpClient
 }
 
 // startWatch starts to wait for the store. The caller must end the watch.
-func (c *rest) startWatch(ctx context.Context) *watch {
+func (c *httpClient) startWatch(ctx context.Context) *watch {
 	w := &watch{client: c}
 	w.ctx, w.cancel = context.WithCancelCause(ctx)
 	w.timer = time.AfterFunc(c.stallTimeout, func() { w.cancel(ErrStalled) })

@@ -18,6 +18,12 @@ import (
 	"testing/iotest"
 	"testing/synctest"
 	"time"
+
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
+	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob/container"
+	"github.com/aws/aws-sdk-go-v2/aws"
+	"github.com/aws/aws-sdk-go-v2/service/s3"
 )
 
 //simnode:race stores
@@ -45,6 +51,36 @@ func TestEveryCallToASilentStoreEnds(t *testing.T) {
 		}
 	}
 	all.Wait()
+}
+
+// silentSource is a source of credentials that never answers.
+type silentSource struct{}
+
+func (silentSource) Retrieve(ctx context.Context) (aws.Credentials, error) {
+	<-ctx.Done()
+	return aws.Credentials{}, ctx.Err()
+}
+
+func (silentSource) GetToken(ctx context.Context, _ policy.TokenRequestOptions) (azcore.AccessToken, error) {
+	<-ctx.Done()
+	return azcore.AccessToken{}, ctx.Err()
+}
+
+func TestTheWaitForCredentialsEnds(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		client := newHTTPClient(defaultStallTimeout)
+		client.send = func(*http.Request) (*http.Response, error) { return nil, io.ErrClosedPipe }
+		amazon := &s3Store{httpClient: client, bucket: new("bucket")}
+		amazon.sdk = s3.New(s3.Options{Region: "r", Credentials: silentSource{}}, amazon.adaptSDK)
+		box, err := container.NewClient("https://account.test/box",
+			azureIdentity{silentSource{}, client}, azureOptions(client))
+		must(t, err)
+		for _, s := range []store{amazon, azureStore{client, box}} {
+			if err := s.head(t.Context(), "x"); !errors.Is(err, ErrStalled) {
+				t.Errorf("%T: got error %v, want ErrStalled", s, err)
+			}
+		}
+	})
 }
 
 // pipes is a listener whose connections are in memory.
@@ -101,6 +137,7 @@ func TestStalledMultipartUploadEnds(t *testing.T) {
 
 // serveHalf sends the first half of what a request asks for, and then nothing.
 func serveHalf(w http.ResponseWriter, r *http.Request, content []byte, modified time.Time) {
+	readAzureRange(r)
 	whole := httptest.NewRecorder()
 	http.ServeContent(whole, r, "", modified, bytes.NewReader(content))
 	for name, values := range whole.Header() {

@@ -182,14 +182,14 @@ func openAzureWith(t *testing.T, send func(*http.Request) (*http.Response, error
 	return a
 }
 
-func clientOf(a *Archive) *rest {
+func clientOf(a *Archive) *httpClient {
 	switch s := a.bucket.(*cloudBucket).store.(type) {
 	case googleStore:
-		return s.rest
+		return s.httpClient
 	case azureStore:
-		return s.rest
+		return s.httpClient
 	default:
-		return s.(*s3Store).rest
+		return s.(*s3Store).httpClient
 	}
 }
 

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"io"
 	"net/http"
-	"strings"
 	"unicode/utf8"
 
 	"golang.org/x/sync/errgroup"
@@ -33,12 +32,20 @@ type target struct {
 type upload struct {
 	// parallel is how many parts may be under way. With 1, the parts are sent in order.
 	parallel int
-	// send writes a part, and returns a receipt with what finish needs to know about the part.
-	send func(context.Context, part) (receipt string, err error)
-	// finish creates the object. It gets the receipts of all parts, joined in order. It may be nil.
-	finish func(ctx context.Context, receipts string) error
+	// send writes a part.
+	send func(context.Context, part) (receipt, error)
+	// finish creates the object. It gets the receipts of all parts in order. It may be nil.
+	finish func(context.Context, []receipt) error
 	// abort drops the parts after a failure. It may be nil.
 	abort func(context.Context)
+}
+
+// receipt is what the end of an upload needs to know about a part that was sent.
+type receipt struct {
+	// id is the store's name for the part.
+	id string
+	// checksum is the one that was sent with the part. It may be empty.
+	checksum string
 }
 
 // part is a piece of an upload. It is never empty.
@@ -98,7 +105,7 @@ type partWriter struct {
 	next   part
 	// upload is nil as long as the object fits into one part.
 	upload   *upload
-	receipts []*string
+	receipts []*receipt
 	parts    *errgroup.Group
 	// partsCtx is cancelled when a part fails.
 	partsCtx context.Context
@@ -136,11 +143,11 @@ func (w *partWriter) sendNext() error {
 		w.parts.SetLimit(w.upload.parallel)
 	}
 	p := w.next
-	receipt := new(string)
-	w.receipts = append(w.receipts, receipt)
+	sent := new(receipt)
+	w.receipts = append(w.receipts, sent)
 	w.parts.Go(func() error {
 		return w.bucket.retry(w.partsCtx, func() (err error) {
-			*receipt, err = w.upload.send(w.partsCtx, p)
+			*sent, err = w.upload.send(w.partsCtx, p)
 			return err
 		})
 	})
@@ -161,9 +168,9 @@ func (w *partWriter) finish() error {
 	if err := cmp.Or(w.sendNext(), w.parts.Wait()); err != nil || w.upload.finish == nil {
 		return err
 	}
-	var receipts strings.Builder
-	for _, receipt := range w.receipts {
-		receipts.WriteString(*receipt)
+	var receipts []receipt
+	for _, sent := range w.receipts {
+		receipts = append(receipts, *sent)
 	}
-	return w.bucket.retry(w.ctx, func() error { return w.upload.finish(w.ctx, receipts.String()) })
+	return w.bucket.retry(w.ctx, func() error { return w.upload.finish(w.ctx, receipts) })
 }

@@ -52,7 +52,7 @@ const libraries = `
 	github.com/santhosh-tekuri github.com/sean- github.com/shopspring github.com/spf13
 	github.com/tidwall github.com/twpayne github.com/x448 github.com/xuri
 	go.opentelemetry.io go.starlark.net
-	go.uber.org go.yaml.in gocloud.dev golang.org google.golang.org gopkg.in k8s.io pgregory.net
+	go.uber.org go.yaml.in golang.org google.golang.org gopkg.in k8s.io pgregory.net
 	sigs.k8s.io`
 
 // roles knows the role of each function of a program.
