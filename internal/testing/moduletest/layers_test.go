@@ -80,6 +80,7 @@ func TestARoomImportsOnlyRoomsBelowIt(t *testing.T) {
 			checked++
 			from, to := roomOf(user), roomOf(imported)
 			switch {
+			case from == ".ci": // Its tools are no part of the module's packages.
 			case level[from] == 0 || level[to] == 0:
 				t.Errorf("%s imports %s, and one of their rooms is not listed", user, imported)
 			case from == "cli" && imported == "examples":
