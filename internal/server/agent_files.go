@@ -23,23 +23,25 @@ import (
 
 // setUpExport sets s.export if the job writes agents.
 func (h *executorHost) setUpExport(s *task) error {
-	if err := h.checkAgentPlace(s.plan); err != nil {
-		return &control.Unable{Err: err}
+	if s.plan.WritesAgents() && !h.storage.hasAgentPlace() {
+		return &control.Unable{Err: errNoAgentPlace}
 	}
-	if p := h.parent; p != nil {
-		s.export = s.plan.AgentExport(agentwriter.Place{Dir: p.RecordIn, Durable: !p.Temporary})
-		return nil
-	}
+	s.export = s.plan.AgentExport(h.storage.agentPlace(s))
+	return nil
+}
+
+func (k nodeStorage) hasAgentPlace() bool { return k.e.archive != nil }
+
+func (k nodeStorage) agentPlace(s *task) agentwriter.Place {
 	// If a crash leaves a draft behind, the node's next start removes it along with the rest of
 	// fetchedDir.
-	drafts := filepath.Join(h.store.dir, fetchedDir, agentfiles.Root)
+	drafts := filepath.Join(k.e.store.dir, fetchedDir, agentfiles.Root)
 	send := func(key string, file *agentfiles.Draft) error {
-		return h.inOwnRun(s, file.Size(), func(ctx context.Context, a *archive.Archive) error {
+		return k.e.inOwnRun(s, file.Size(), func(ctx context.Context, a *archive.Archive) error {
 			return a.Put(ctx, key, file, file.Size())
 		})
 	}
-	s.export = s.plan.AgentExport(agentwriter.Place{Dir: drafts, Send: send})
-	return nil
+	return agentwriter.Place{Dir: drafts, Send: send}
 }
 
 // inOwnRun calls f with the job's run in the archive, to transfer a number of bytes. The job waits
@@ -61,8 +63,8 @@ func (h *executorHost) inOwnRun(s *task, bytes int64, f func(context.Context, *a
 
 // adoptAgents copies the agents up to checkpoint c from the run that the job continues to its own.
 // The recorded files of c are in dir.
-func (e *executor) adoptAgents(s *task, c *control.Checkpoint, dir string) error {
-	if s.export == nil || e.parent != nil || c == nil || !s.job.Origin(c) {
+func (k nodeStorage) adoptAgents(s *task, c *control.Checkpoint, dir string) error {
+	if s.export == nil || c == nil || !s.job.Origin(c) {
 		return nil
 	}
 	files, err := agentfiles.LoadIndex(filepath.Join(dir, agentfiles.Index+".partial"))
@@ -72,8 +74,8 @@ func (e *executor) adoptAgents(s *task, c *control.Checkpoint, dir string) error
 	if err != nil {
 		return &unreadable{c.Recorder, err}
 	}
-	return e.fromArchive(s, c, c.Recorder, func(ctx context.Context, from *archive.Archive) error {
-		own, err := e.archive.run(ctx, e.runName(s.job.ID))
+	return k.e.fromArchive(s, c, c.Recorder, func(ctx context.Context, from *archive.Archive) error {
+		own, err := k.e.archive.run(ctx, k.e.runName(s.job.ID))
 		if err != nil {
 			return err
 		}
@@ -120,22 +122,21 @@ func (r *recording) listFinalAgents(end sim.Time) error {
 	return nil
 }
 
-// pruneArchivedAgents removes the files of lost work from the archive, once the index is complete.
-func (r *recording) pruneArchivedAgents() error {
-	if r.task.export == nil || r.parent != nil {
+func (k nodeStorage) pruneAgents(s *task, dir string) error {
+	if s.export == nil {
 		return nil
 	}
-	listed, err := agentfiles.LoadIndex(filepath.Join(r.dir, agentfiles.Index))
+	listed, err := agentfiles.LoadIndex(filepath.Join(dir, agentfiles.Index))
 	if err != nil {
 		return err
 	}
 	var stored agentfiles.Sizes
-	err = r.inOwnRun(r.task, 0, func(ctx context.Context, a *archive.Archive) (err error) {
+	err = k.e.inOwnRun(s, 0, func(ctx context.Context, a *archive.Archive) (err error) {
 		stored, err = agentfiles.PruneStore(ctx, a, listed)
 		return err
 	})
 	if err == nil {
-		r.task.plan.AgentsAreStored(stored)
+		s.plan.AgentsAreStored(stored)
 	}
 	return err
 }

@@ -10,7 +10,6 @@ import (
 
 	"github.com/simnode/simnode/internal/archive"
 	"github.com/simnode/simnode/internal/base/wait"
-	"github.com/simnode/simnode/internal/run/plan"
 )
 
 // ArchiveTiming holds the timeouts of a node's archive operations. A zero field selects its
@@ -121,16 +120,6 @@ func callWithTimeout(ctx context.Context, d time.Duration, f func(context.Contex
 	}
 	return nil, result
 }
-
-// checkAgentPlace returns an error if a job writes agents, and this node has no place for them.
-func (h *executorHost) checkAgentPlace(p *plan.Plan) error {
-	if p.WritesAgents() && !h.hasAgentPlace() {
-		return errNoAgentPlace
-	}
-	return nil
-}
-
-func (h *executorHost) hasAgentPlace() bool { return h.parent != nil || h.archive != nil }
 
 var errNoAgentPlace = errors.New("record.agents: each node writes its own agents to the cluster's archive, " +
 	"and this node has none: start all nodes with the same --archive, or use run --nodes")

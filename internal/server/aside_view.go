@@ -14,6 +14,7 @@ import (
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/record"
+	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/internal/server/crash"
 	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/node"
@@ -289,11 +290,14 @@ func (r *remoteRun) records(ctx context.Context, q record.Query) (*record.Glance
 
 func (r *remoteRun) checkpoints(ctx context.Context) ([]view.Checkpoint, error) {
 	a, err := r.call(ctx, runCall{Checkpoints: true})
-	reader := checkpointReader{job: r.job.ID, log: r.leader.log}
-	reader.isAlive = func(name string) bool { return slices.Contains(a.Alive, name) }
-	reader.ask = func(ctx context.Context, holder string, q request) (*response, error) {
+	isAlive := func(name string) bool { return slices.Contains(a.Alive, name) }
+	ask := func(ctx context.Context, holder string, q request) (*response, error) {
 		q.From = holder
 		return r.leader.ask(ctx, otherEnd, q)
+	}
+	reader := checkpointReader{job: r.job.ID, log: r.leader.log}
+	reader.readers = func(ctx context.Context, job string, part *control.CheckpointPart) []saved.PartReader {
+		return holderStores(remoteStore{ctx: ctx, ask: ask, job: job}, part, isAlive)
 	}
 	return reader.origins(a.Checkpoints), err
 }

@@ -49,8 +49,9 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 			return "", err
 		}
 	}
-	if p := b.config.Parent; p != nil {
-		s.Spec.Rules = p.Rules
+	brief := &b.config.brief
+	if b.config.isLocal() {
+		s.Spec.Rules = brief.Rules
 	}
 	path, err := scenario.CheckBundle(s.Bundle)
 	if err != nil {
@@ -82,14 +83,12 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 		study.Span = max(study.Span-from.Checkpoint.At.Seconds(), 0)
 	}
 	pace := job.Pace
-	if p := b.config.Parent; p != nil {
-		job.After = p.After
-		if p.Start != nil {
-			job.From = control.NewOrigin("the run directory", *p.Start)
-		}
-		if p.Paused {
-			job.Pace = standstill
-		}
+	job.After = brief.After
+	if brief.Start != nil {
+		job.From = control.NewOrigin("the run directory", *brief.Start)
+	}
+	if brief.Paused {
+		job.Pace = standstill
 	}
 	bundles := [][]byte{s.Bundle}
 	if packed, err := b.startingGate(ctx, from, s.Spec.Participants, passed.MayStretch, passed.WantsGovernor); err != nil {

@@ -28,7 +28,7 @@ var errNoKeeper = api.Errorf(api.Unavailable, "the coordinator is changing; retr
 // Exchange implements api.Exchanger. The keeper is on the leader, so other nodes forward the
 // request.
 func (b backend) Exchange(ctx context.Context, id string, q participant.Request) (*participant.Reply, error) {
-	if b.config.Parent != nil {
+	if b.config.isLocal() {
 		return nil, api.Errorf(api.Conflict, "this node belongs to a local run: use the address of its --view")
 	}
 	// A node that lags, or a leader that was deposed, must not tell a participant where it stands
@@ -92,7 +92,7 @@ func afterEnd(job *control.Job, q *participant.Request) (*participant.Reply, err
 
 // Relay implements api.Relayer.
 func (b backend) Relay(ctx context.Context, id string, call []byte) (any, error) {
-	if b.config.Parent == nil {
+	if !b.config.isLocal() {
 		return nil, api.Errorf(api.Forbidden, "only the nodes of a local run accept this call: use /jobs/JOB/exchange")
 	}
 	q := request{Ask: askRelay, Job: id, Gate: new(live.Call)}
@@ -165,8 +165,8 @@ func (g *jobGate) exchange(ctx context.Context, q *participant.Request) (*partic
 func (b backend) startingGate(
 	ctx context.Context, from *control.Origin, terms []gate.Terms, mayStretch, wantsGovernor bool,
 ) (_ []byte, err error) {
-	if b.config.Parent != nil {
-		return []byte(b.config.Parent.Gate), nil
+	if b.config.isLocal() {
+		return []byte(b.config.brief.Gate), nil
 	}
 	state, at := gate.New(terms, 0, nil), sim.Time(0)
 	if from != nil && (len(terms) > 0 || mayStretch) {
@@ -196,7 +196,7 @@ func (b backend) SetPace(ctx context.Context, id string, pace float64) error {
 // tellNoStretch warns that a pace has come too late for a job whose model could stretch.
 func (b backend) tellNoStretch(id string) {
 	s := b.exec.published.Load()
-	if b.config.Parent != nil || s == nil || s.job.ID != id || !s.ready.Load() {
+	if b.config.isLocal() || s == nil || s.job.ID != id || !s.ready.Load() {
 		return
 	}
 	if !s.job.Gate.IsGoverned() && s.plan.Pace == 0 && s.plan.StretchLimits().Most > 1 {

@@ -259,27 +259,6 @@ func (e *executorHost) withSample(run *saved.Run, job *control.Job) *saved.Run {
 	return &sampled
 }
 
-// buildsNote is what a summary says about the programs of its job. All texts may be empty.
-type buildsNote struct{ warning, headline, corrected string }
-
-// buildsNote returns the note for a job that has ended.
-func (r *recording) buildsNote() (buildsNote, error) {
-	if r.parent != nil {
-		return buildsNote{warning: r.parent.Note, corrected: r.parent.Corrected}, nil
-	}
-	// A short run can end before this node has read which builds have joined the run.
-	if err := r.readLog(r.task.ctx); err != nil {
-		return buildsNote{}, errDropped
-	}
-	sample, err := spotcheck.Decode[spotcheck.Sample](r.loggedSample(r.task.job))
-	if sample == nil {
-		return buildsNote{}, err
-	}
-	client, err := session.DecodeSubmitter(r.task.job.Client)
-	headline := spotcheck.Headline(r.task.plan.Model, sample.Builds(), client.Build())
-	return buildsNote{sample.Warning(client), headline, sample.Corrected}, err
-}
-
 // readLog waits until this node has applied all that the Raft log has committed. It fails only when
 // ctx is done or the node stops.
 func (n *Node) readLog(ctx context.Context) error { return n.cluster.Fresh(ctx) }

@@ -48,9 +48,9 @@ type checked struct {
 
 // check sets a submission up as the job's members will, and repeats the samples of other programs.
 func (b backend) check(ctx context.Context, bundle []byte, c *check) (out checked, err error) {
-	c.HasAgentPlace = b.exec.hasAgentPlace()
-	switch p := b.config.Parent; {
-	case p != nil && p.MostRegions > 0 && !c.Spec.Sweep:
+	c.HasAgentPlace = b.exec.storage.hasAgentPlace()
+	switch p := &b.config.brief; {
+	case p.MostRegions > 0 && !c.Spec.Sweep:
 		out.Job = control.Submit{MostRegions: p.MostRegions, Pace: p.Pace, Client: accepted(c.Client)}
 	case b.runsAside(bundle, c.Spec):
 		out, err = b.checkAside(ctx, bundle, c)

@@ -67,9 +67,11 @@ type Config struct {
 	// Parent is set for a node of a local run (--nodes). Such a node sends its checkpoints to the
 	// process that started it, and records into a directory that this process names.
 	Parent *saved.Remote
+	// brief is that of Parent. It is zero on any other node.
+	brief saved.Brief
 	// Spin lets a node with one processor poll briefly for the next message before it sleeps.
 	Spin bool
-	// ownTables is set for a rank, which reads large tables from the files of its scenario.
+	// ownTables has the large tables of a rank or a local node. If it is nil, the archive has them.
 	ownTables scenario.TableStore
 	// Grace is how long Shutdown waits for a final checkpoint and for the handover of the node's
 	// regions. If it is 0, the node requests neither. It is also how long a call of the model may
@@ -115,7 +117,7 @@ type Config struct {
 	pagingTrial paging.Trial
 	// keepEnded is how long a job is kept once it has ended. 0 means team.KeepForever.
 	keepEnded time.Duration
-	// takesAnyProgram is set for a rank that may use the work of other programs.
+	// takesAnyProgram is set if jobs are not bound to the programs that the nodes have at first.
 	takesAnyProgram bool
 	// certFiles names the files of Certs, for the node's monitor.
 	certFiles struct{ ca, cert, key string }
@@ -137,6 +139,22 @@ type Config struct {
 	Version string
 	// warnings holds warnings about the settings, which are logged when the node starts.
 	warnings []error
+}
+
+// isLocal reports whether the node belongs to a local run, whose parent submits the job, keeps its
+// gate and watches the machine. What is stored where is for the node's storage to say.
+func (c *Config) isLocal() bool { return c.Parent != nil }
+
+// followParent applies what the parent of a local run has told its nodes.
+func (c *Config) followParent() {
+	if !c.isLocal() {
+		return
+	}
+	c.brief = c.Parent.Brief
+	c.Control.Disposable = true
+	c.Control.Closing = c.brief.Closing
+	c.ownTables = scenario.TablesIn(c.brief.Tables)
+	c.takesAnyProgram = true // all nodes are the parent's executable
 }
 
 // logger returns a logger that writes only to Log, for use while no node is running.

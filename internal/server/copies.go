@@ -284,7 +284,7 @@ func (c *copies) fill(ctx context.Context, job *control.Job, gap team.MoveCopy) 
 
 // Copies says where the newest checkpoint of a job is, for package api.
 func (b backend) Copies(job *control.Job) *api.Copies {
-	if !hasCopies(job) || b.config.Parent != nil {
+	if !hasCopies(job) || b.config.isLocal() {
 		return nil
 	}
 	count, where := holders.Count(job, b.nodes.all())

@@ -48,8 +48,10 @@ type executorHost struct {
 	// workersAt returns the number of workers of any node, or 1 if that is unknown.
 	workersAt func(node string) int
 	store     store
-	// parent is Config.Parent.
-	parent *saved.Remote
+	// storage keeps the checkpoints and the output of jobs.
+	storage storage
+	// brief is what the parent of a local run tells its nodes. It is zero on any other node.
+	brief saved.Brief
 	// disk is Config.disk.
 	disk checkpoint.Disk
 	log  *slog.Logger
@@ -226,9 +228,8 @@ func (e *executor) prepare(s *task, data []byte) error {
 	}
 	spec := s.job.Spec
 	member := plan.Member{Job: s.job, Index: s.me, Workers: e.workers}
-	if e.parent != nil {
-		member.RegionsIn, member.ParsedIn = e.parent.RegionsIn, e.parent.ParsedIn
-	}
+	member.RegionsIn = e.brief.RegionsIn
+	member.ParsedIn = e.brief.ParsedIn
 	err := e.openPaging(s)
 	if err != nil {
 		return err
@@ -241,7 +242,7 @@ func (e *executor) prepare(s *task, data []byte) error {
 	if s.ctx.Err() != nil {
 		return errDropped
 	}
-	if err := e.spotCheck(s); err != nil {
+	if err := e.storage.admit(s); err != nil {
 		return err
 	}
 	o := node.PartOptions{
@@ -284,7 +285,7 @@ func (e *executor) prepare(s *task, data []byte) error {
 		return err
 	}
 	if s.records() {
-		ended, err := e.claimRecording(s)
+		ended, err := e.storage.claimRecording(s)
 		if err != nil {
 			return err
 		}
@@ -299,29 +300,6 @@ func (e *executor) prepare(s *task, data []byte) error {
 	}
 	s.part.Start()
 	return nil
-}
-
-// claimRecording waits until the job's previous recording has released its files.
-// It returns the function to call when this recording has released its own.
-func (e *executor) claimRecording(s *task) (func(), error) {
-	if e.parent != nil {
-		return e.parent.ClaimRecording(s.ctx)
-	}
-	ended := make(chan struct{})
-	end := func() {
-		close(ended)
-		e.recordings.CompareAndDelete(s.job.ID, ended)
-	}
-	previous, _ := e.recordings.Swap(s.job.ID, ended)
-	before, writing := previous.(chan struct{})
-	if !writing || wait.For(s.ctx, before) {
-		return end, nil
-	}
-	go func() { // the next recording must still wait for the previous one
-		<-before
-		end()
-	}()
-	return nil, errDropped
 }
 
 // release frees a task's resources. It waits for running handlers.

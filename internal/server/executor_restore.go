@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/checkpoint"
-	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/program/schema"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/protocol/team"
@@ -27,7 +26,7 @@ func (e *executor) record(s *task) (err error) {
 				"but is not assigned to read the output recorded up to %v; please report it", from.At)
 		}
 		origin = from.Sources[source]
-		_, store, err := e.openSource(s, c, origin)
+		_, store, err := e.storage.openSource(s, c, origin)
 		if err != nil {
 			return err
 		}
@@ -35,16 +34,8 @@ func (e *executor) record(s *task) (err error) {
 			return &unreadable{c.Recorder, err}
 		}
 	}
-	dir, err := e.recordedFiles(s, c, origin)
+	dir, err := e.storage.recordedFiles(s, c, origin)
 	if err != nil {
-		return err
-	}
-	if err := e.adoptAgents(s, c, dir); err != nil {
-		return err
-	}
-	// The recorder drops any mirror, the copy of the recorded files that it kept as a partner. That
-	// way, a mirror on a node is always newer than the files that the node recorded itself.
-	if err := s.replicaStore.DropMirror(); err != nil {
 		return err
 	}
 	if s.recording, err = newRecording(e.executorHost, s, dir); c != nil && saved.IsDamage(err) {
@@ -53,74 +44,14 @@ func (e *executor) record(s *task) (err error) {
 	return err
 }
 
-// recordedFiles returns the directory to record in. Unless c is nil, the directory holds the
-// recorded files of checkpoint c.
-func (e *executor) recordedFiles(s *task, c *control.Checkpoint, source control.Source) (string, error) {
-	dir, err := e.store.job(s.job.ID)
-	switch dir = filesOf(dir); {
-	case err != nil:
-		return "", err
-	case e.parent != nil:
-		return e.parent.RecordIn, nil
-	case c == nil:
-		return e.store.create(s.job.ID)
-	case source.Archive:
-		return dir, e.fetchFiles(s, c, dir)
-	case e.isOutsideStore(s, c, source):
-		return dir, e.fetchCopiedFiles(s, c, source, dir)
-	}
-	if err := s.replicaStore.TakeFiles(dir, s.start); err != nil {
-		return "", &unreadable{c.Recorder, err}
-	}
-	return dir, nil
-}
-
 // reads reports whether this member reads the part of a source.
 func (s *task) reads(source control.Source) bool {
 	return team.Reader(source.Node, source.Part, s.job.Members) == s.job.Members[s.me]
 }
 
-// isOutsideStore reports whether a source is another node, or a copy that this node holds without
-// being a member.
-func (e *executor) isOutsideStore(s *task, c *control.Checkpoint, source control.Source) bool {
-	if e.parent != nil || source.Archive {
-		return false
-	}
-	return source.Node != e.self || e.copies.heldOf(s.job.ID).has(partID{s.job.ID, c.Number, source.Part})
-}
-
-// openSource returns a checkpoint part that this node is to read, and the store that holds it.
-func (e *executor) openSource(s *task, c *control.Checkpoint, source control.Source) (*checkpoint.Part, saved.PartReader, error) {
-	if !e.isOutsideStore(s, c, source) {
-		return e.open(s, c, source.Part, source.Archive)
-	}
-	store, err := e.fetchCopy(s, c, source)
-	if err != nil {
-		return nil, nil, err
-	}
-	p, err := store.Part(c.Number, source.Part)
-	return p, store, err
-}
-
-// open is openSource for a part in the archive, or in the store of this node or of its parent.
-func (e *executor) open(s *task, c *control.Checkpoint, part int, archived bool) (p *checkpoint.Part, store saved.PartReader, err error) {
-	switch {
-	case e.parent != nil:
-		store = e.parent
-	case archived:
-		if store, err = e.fetch(s, c, part); err != nil {
-			return nil, nil, err
-		}
-	default:
-		store, err = s.replicaStore.Open()
-	}
-	if errors.As(err, new(*stored.FormatError)) {
-		// The copy is intact, but needs another version of the program.
-		return nil, nil, &control.Unable{Err: err}
-	}
-	if err == nil {
-		p, err = saved.CommittedPart(store, c.Number, part, c.Parts[part].Root)
-	}
+// openPart returns a part of a committed checkpoint, and the store that was given.
+func openPart(store saved.PartReader, c *control.Checkpoint, part int) (*checkpoint.Part, saved.PartReader, error) {
+	p, err := saved.CommittedPart(store, c.Number, part, c.Parts[part].Root)
 	if err != nil {
 		return nil, nil, &unreadable{part, err}
 	}
@@ -189,7 +120,7 @@ func (e *executor) retrieve(s *task) error {
 		if !s.reads(source) {
 			continue
 		}
-		p, store, err := e.openSource(s, c, source)
+		p, store, err := e.storage.openSource(s, c, source)
 		if err != nil {
 			return err
 		}

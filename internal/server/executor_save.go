@@ -113,15 +113,7 @@ func (e *executor) save(ctx context.Context, s *task, c *node.Capture, partner s
 			return nil, fmt.Errorf("the recording cannot be saved: %w", got.err)
 		}
 		chain := s.saves.from(c.Base())
-		if e.parent == nil {
-			return s.replicaStore.Save(ctx, c, s.job.Epoch, s.me, partner, chain, got.rec)
-		}
-		// The partner needs no copy of the part, since it can read the parent's store too.
-		w, err := e.parent.Write(ctx, c.Number(), s.me, chain)
-		if err != nil {
-			return nil, err
-		}
-		return saved.WritePart(ctx, w, c, got.rec.State)
+		return e.storage.save(ctx, s, newPart{capture: c, chain: chain, partner: partner, recorded: got.rec})
 	case <-ctx.Done():
 		return nil, context.Cause(ctx)
 	}
@@ -210,17 +202,9 @@ func (e *executor) Committed(n uint64, kept []control.Checkpoint) {
 	if i < 0 {
 		return
 	}
-	// A commit reads all that was written. It must not keep the task's regions alive meanwhile, or
-	// a recovery would need their memory twice.
 	wall := s.clock.Elapsed()
 	job := s.job.ID
-	run := e.withSample(s.run, s.job)
-	store := s.replicaStore
-	e.useStore(job)
-	commit := func() error { return store.Commit(run.Manifest(&kept[i], wall)) }
-	if e.parent != nil {
-		commit = func() error { return e.parent.CommitAfter(kept[i], wall) }
-	}
+	commit := e.storage.committer(s, &kept[i], wall)
 	if a := e.archiverFor(s); a != nil {
 		a.committed(n, wall)
 	}

@@ -92,6 +92,7 @@ func TestEpochEndsWhilePartsAreFetched(t *testing.T) {
 		room:    func(ctx context.Context, _ string) error { return ctx.Err() },
 		runName: n.exec.runName, archive: newLazyArchive(where, ArchiveTiming{}),
 	}, bundle: func(string) []byte { return data }}
+	e.storage = nodeStorage{e: e}
 	for epoch := uint64(100); epoch < 120; epoch++ {
 		job := *was
 		job.Epoch, job.Members, job.Boots, job.Owner, job.Recorder = epoch, []string{"a", "b"}, []string{was.Boots[0], "y"}, []int{0, 1}, 1

@@ -112,7 +112,7 @@ func TestOtherFormatIsNoDamage(t *testing.T) {
 	setFormat(t, replica.DatabaseDir(kept), 1)
 	before := contents(t, kept)
 	from := &control.Checkpoint{Number: 3, Parts: []control.CheckpointPart{{}}}
-	_, _, err := new(executor).open(&task{replicaStore: k}, from, 0, false)
+	_, _, err := openOwnPart(k, from, 0)
 	var unable *control.Unable
 	var bad *unreadable
 	if !errors.As(err, &unable) || errors.As(err, &bad) {

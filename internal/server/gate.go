@@ -70,7 +70,7 @@ func (s *gates) follow() {
 func (s *gates) openGate(job *control.Job) *jobGate {
 	life, end := context.WithCancel(s.node.ctx)
 	g := &jobGate{liveJob: s.node.liveJob(life, job.ID), first: job.Gate, close: end, ready: make(chan struct{})}
-	if s.node.config.Parent == nil { // otherwise the parent is the keeper
+	if !s.node.config.isLocal() { // otherwise the parent is the keeper
 		s.group.Go(func() { g.keep(job) })
 	}
 	return g

@@ -91,6 +91,7 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 	if err := c.useUserToken(); err != nil {
 		return nil, err
 	}
+	c.followParent()
 	n := &Node{config: c, logLines: newLogBuffer(), store: store{c.Dir}, drain: newDrain()}
 	n.bundleFiles.dir = filepath.Join(c.Dir, bundlesDir)
 	n.log = slog.New(&bufferHandler{logLines: n.logLines, level: c.Level, also: c.Log})
@@ -182,7 +183,7 @@ func (n *Node) startComponents(ctx context.Context) error {
 			return "" // the cluster is new and has no ID yet
 		},
 		disk:          c.disk,
-		parent:        c.Parent,
+		brief:         c.brief,
 		pagingFile:    c.openPagingFile,
 		unpacker:      n.unpacker(),
 		job:           func(id string) *control.Job { return n.machine.state.Load().Job(id) },
@@ -191,6 +192,7 @@ func (n *Node) startComponents(ctx context.Context) error {
 		readLog:       n.readLog,
 		ask:           n.peers.ask,
 	}}
+	n.exec.storage = n.newStorage()
 	n.exec.copies = newCopies(n)
 	n.exec.takesClosing = n.exec.archive != nil && c.Control.Closing
 	if c.Failed == nil {
@@ -198,12 +200,9 @@ func (n *Node) startComponents(ctx context.Context) error {
 	}
 	c.OrderFor = cmp.Or(c.OrderFor, 30*time.Second)
 	c.Control.ExpectedNodes = cmp.Or(c.Control.ExpectedNodes, c.JobNodes)
-	c.Control.Disposable = c.Control.Disposable || c.disposable != nil || c.Parent != nil
+	c.Control.Disposable = c.Control.Disposable || c.disposable != nil
 	n.exec.disposable = c.Control.Disposable
 	c.Control.LostAfter = cmp.Or(c.Control.LostAfter, lostAfter)
-	if c.Parent != nil {
-		c.Control.Closing = c.Parent.Closing
-	}
 	n.loop = newLoop(c.Name, boot, c.Control, n.exec, n.log)
 	n.loop.propose = n.commandQueue.put
 	n.machine = newMachine(func(s *control.State) {
@@ -260,7 +259,7 @@ func (n *Node) startComponents(ctx context.Context) error {
 		}
 	})
 	n.log.Info("node started", "node", c.Name, "cluster", c.Cluster, "role", c.Role, "address", n.Address(), "api", n.API(), "version", c.Version)
-	if c.Parent == nil {
+	if !c.isLocal() {
 		n.log.Info("summaries identify this program by its build", "build", version.Build())
 	}
 	return nil
@@ -303,7 +302,7 @@ func (n *Node) clusterConfig(boot string) cluster.Config {
 		Dir: filepath.Join(c.Dir, logDir), Role: c.Role, Workers: c.Workers, Capacity: c.Capacity, Labels: c.Labels, Expected: c.Expected, GossipKey: c.GossipKey,
 		Program: ownProgram(), CommitUpgrade: upgradeOnce(c.Dir),
 		Version: Protocol, Release: c.Version, Log: n.log, FSM: n.machine, Timing: c.Timing, Failed: c.Failed, Disposable: c.disposable,
-		Volatile: c.Parent != nil, // the parent keeps the journal and the checkpoints
+		Volatile: c.isLocal(), // the parent keeps the journal and the checkpoints
 		Events: cluster.Events{
 			Lead:     n.lead,
 			Follow:   n.follow,
@@ -317,7 +316,7 @@ func (n *Node) clusterConfig(boot string) cluster.Config {
 		},
 	}
 	out.Link.Memory, out.Link.MaxMessage = &n.frames, c.maxMessage
-	if c.Parent == nil { // the nodes of a local run share one machine, which their parent watches
+	if !c.isLocal() { // the nodes of a local run share one machine, which their parent watches
 		out.Faults = n.ownFaults
 	}
 	if c.Compress {

@@ -47,7 +47,7 @@ func (n *Node) programs() team.Programs {
 // If another program has submitted or computed a job with the same key, that job's answer is not the
 // one that the client asks for. The job then gets a key that is derived from both programs.
 func (n *Node) bindToPrograms(job *control.Submit, bundle []byte) {
-	if n.config.Parent != nil || n.config.takesAnyProgram || !n.isOfOwnModel(bundle, job.Spec) {
+	if n.config.takesAnyProgram || !n.isOfOwnModel(bundle, job.Spec) {
 		return
 	}
 	job.Programs = n.programs()

@@ -82,7 +82,7 @@ type lastPlan struct {
 // local runs, whose jobs no user submits.
 func (n *Node) adviceOnMissingNodes(job *control.Job) string {
 	available := len(job.Takers(n.nodes.except("")))
-	submitted := n.config.disposable == nil && n.exec.parent == nil
+	submitted := n.config.disposable == nil && !n.config.isLocal()
 	if !submitted || available == 0 || job.Away || job.Phase == control.Paused {
 		return ""
 	}

@@ -11,7 +11,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/base/agents"
 	"github.com/simnode/simnode/internal/base/latest"
 	"github.com/simnode/simnode/internal/base/limits"
@@ -109,7 +108,7 @@ type recording struct {
 
 // recordOptions returns the options with which the recorder of a task's job writes into dir.
 func (h *executorHost) recordOptions(s *task, dir string) record.Options {
-	temporary := s.job.Unsaved() || (h.parent != nil && h.parent.Temporary)
+	temporary := s.job.Unsaved() || h.brief.Temporary
 	options := s.plan.RecordOptions(dir, !temporary)
 	options.Resumable = true // any job may be handed over
 	return options
@@ -426,7 +425,7 @@ func (r *recording) conclude() ([]byte, error) {
 	if err := r.recorder.Finish(at); err != nil {
 		return nil, err
 	}
-	if err := r.pruneArchivedAgents(); err != nil {
+	if err := r.storage.pruneAgents(r.task, r.dir); err != nil {
 		return nil, err
 	}
 	if r.end.how == control.EndFailed {
@@ -442,13 +441,13 @@ func (r *recording) conclude() ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	note, err := r.buildsNote()
+	origin, err := r.storage.provenance(r.task)
 	if err != nil {
 		return nil, err
 	}
 	var s *summary.Summary
 	failure := guard("computing the results", func() (err error) {
-		s, err = r.summarise(out, note)
+		s, err = r.summarise(out, origin)
 		return err
 	})
 	if err := r.assembly.Err(); err != nil {
@@ -458,7 +457,7 @@ func (r *recording) conclude() ([]byte, error) {
 	return r.keep(s, finalLoad(out), failure)
 }
 
-func (r *recording) summarise(out *node.Outcome, note buildsNote) (*summary.Summary, error) {
+func (r *recording) summarise(out *node.Outcome, origin provenance) (*summary.Summary, error) {
 	job := r.task.job
 	out.Timing = r.timing.Get()
 	out.Rollback = job.Rollback
@@ -477,18 +476,16 @@ func (r *recording) summarise(out *node.Outcome, note buildsNote) (*summary.Summ
 	}
 	run := summary.Run{Path: r.dir, Regions: len(job.Owner), Workers: r.workersOf(job), Recorder: r.recorder, Outcome: out, Wall: out.Elapsed}
 	run.Paused = r.task.clock.pauses.Elapsed()
-	run.IsJob = r.parent == nil
-	run.Note = note.warning
-	run.OtherProgram = note.headline
-	run.Corrected = note.corrected
+	run.IsJob = origin.isJob
+	run.Note = origin.note
+	run.OtherProgram = origin.otherProgram
+	run.Corrected = origin.corrected
+	run.Repeats = origin.repeats
+	run.Dir = origin.dir
+	run.From = origin.from
 	run.Unarchived = r.task.archiver.Load().unarchived()
 	run.Team.Workers = min(cmp.Or(job.Spec.Workers, r.workers), limits.Processors())
-	if p := r.parent; p != nil {
-		plan.Name = p.Name
-		run.Dir = p.Out
-		run.From = p.At
-		run.Repeats = p.Repeats
-	}
+	plan.Name = origin.name
 	return plan.Summarize(run)
 }
 
@@ -517,12 +514,9 @@ func (r *recording) keep(s *summary.Summary, load *loadReading, failure error) (
 	if failure != nil {
 		s = nil
 	}
-	var files []api.File
-	if r.parent == nil { // a parent already has the files
-		var err error
-		if files, err = r.store.files(id, s); err != nil {
-			return nil, fmt.Errorf("listing the files of %s: %w", id, err)
-		}
+	files, err := r.storage.resultFiles(id, s)
+	if err != nil {
+		return nil, fmt.Errorf("listing the files of %s: %w", id, err)
 	}
 	res := &result{
 		Recorder: r.self, Files: files, Reached: min(r.end.at, r.task.plan.Program.End),

@@ -4,8 +4,6 @@ import (
 	"context"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/checkpoint"
-	"github.com/simnode/simnode/internal/archive"
 	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/run/plan"
@@ -13,58 +11,6 @@ import (
 	"github.com/simnode/simnode/internal/saved/spotcheck"
 	"github.com/simnode/simnode/usage"
 )
-
-// spotCheck returns an error if this program computes differently from the others of a task's job.
-// It also adds the wall time of the checkpoint that the task resumes from to the task's clock.
-func (e *executor) spotCheck(s *task) error {
-	from, err := e.startingPoint(s)
-	if err != nil {
-		return err
-	}
-	s.clock.Add(from.Wall)
-	if e.parent != nil { // the parent has made the check, and all nodes are its executable
-		return nil
-	}
-	return e.admitBuild(s, from)
-}
-
-// startingPoint returns what this node can learn about the checkpoint that a task resumes from. A
-// node that has just joined knows nothing, unless it reads a part.
-func (e *executor) startingPoint(s *task) (saved.Point, error) {
-	c := restoreCheckpoint(s.job)
-	if c == nil {
-		return saved.Point{}, nil
-	}
-	if e.parent != nil {
-		return saved.Point{Wall: e.parent.NewestWall()}, nil
-	}
-	// The restore reads the same sources and reports their errors, but a holder is awaited once.
-	var m *checkpoint.Manifest
-	for _, source := range s.job.Restore.Sources {
-		switch {
-		case m != nil || !s.reads(source):
-		case e.isOutsideStore(s, c, source):
-			l, err := e.listCopy(s, c, source)
-			return saved.Point{Wall: l.Wall}, err
-		case source.Archive:
-			var archived *archive.Checkpoint
-			err := e.fromArchive(s, c, source.Part, func(ctx context.Context, a *archive.Archive) (err error) {
-				archived, err = a.Checkpoint(ctx, c.Number)
-				return err
-			})
-			if err == nil { // after an error, the call may still be running
-				m = archived.Manifest
-			}
-		default:
-			if store, err := s.replicaStore.Open(); err == nil {
-				if m, err = store.Manifest(c.Number); err != nil {
-					m = store.Latest()
-				}
-			}
-		}
-	}
-	return saved.PointOf(m), nil
-}
 
 // checkOrigin refuses to resume an archived run that this program would compute differently.
 func checkOrigin(ctx context.Context, p *plan.Plan, from *control.Origin, sample *spotcheck.Sample) error {

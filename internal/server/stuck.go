@@ -157,7 +157,7 @@ func (n *Node) pollActive(state *control.State, job *control.Job, w *jobWatch) *
 		grace *= makeWayFactor
 	}
 	// The parent of a local run has its own deadline for the final checkpoint.
-	enforced := demand != "" && (n.config.Parent == nil || job.Phase == control.Stopping)
+	enforced := demand != "" && (!n.config.isLocal() || job.Phase == control.Stopping)
 	if enforced && w.timer.Overdue(grace) {
 		reason := fmt.Sprintf("%s did not release the nodes within %v (%s): on node %s, %v",
 			job.ID, grace, demand, n.Name(), call)
@@ -247,7 +247,7 @@ func (n *Node) suspendOverdue(job *control.Job, reason string) {
 // take the command, the job stays active and the caller tries again.
 func (n *Node) abort(job *control.Job, why error) {
 	reason := why.Error()
-	if c := job.Newest(); c != nil && n.config.Parent == nil {
+	if c := job.Newest(); c != nil && !n.config.isLocal() {
 		reason += fmt.Sprintf("; checkpoint %d at %v is kept", c.Number, spoken.Time(c.At))
 	}
 	ctx, cancel := context.WithTimeout(n.ctx, proposeTimeout)

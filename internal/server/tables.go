@@ -34,11 +34,8 @@ var _ api.TableKeeper = backend{}
 
 // unpacker returns what sets up the bundles of jobs on this node.
 func (n *Node) unpacker() plan.Unpacker {
-	switch c := &n.config; {
-	case c.Parent != nil:
-		return plan.Unpacker{Tables: scenario.TablesIn(c.Parent.Tables)}
-	case c.ownTables != nil:
-		return plan.Unpacker{Tables: c.ownTables}
+	if own := n.config.ownTables; own != nil {
+		return plan.Unpacker{Tables: own}
 	}
 	return plan.Unpacker{Tables: n.archivedTable}
 }

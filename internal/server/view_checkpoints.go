@@ -20,16 +20,14 @@ const maxChunkBytesPerResponse = 8 << 20
 
 // checkpoints is view.Source.Checkpoints.
 func (j *liveJob) checkpoints(context.Context) ([]view.Checkpoint, error) {
-	n := j.node
-	reader := checkpointReader{job: j.id, parent: n.config.Parent, log: n.log, isAlive: n.nodes.isAlive, ask: n.askNode}
+	reader := checkpointReader{job: j.id, log: j.node.log, readers: j.node.exec.storage.readers}
 	return reader.origins(j.storedCheckpoints()), nil
 }
 
 // storedCheckpoints returns the checkpoints of the job that can be read.
 func (j *liveJob) storedCheckpoints() []control.Checkpoint {
 	job, _, _ := j.job()
-	// The parent of a local run keeps the checkpoints that its nodes remove.
-	if job == nil || (!hasCopies(job) && j.node.config.Parent == nil) {
+	if job == nil || !j.node.exec.storage.keepsCheckpoints(job) {
 		return nil
 	}
 	// A replay from the closing checkpoint would show no rows or tracks.
@@ -41,11 +39,9 @@ func (j *liveJob) storedCheckpoints() []control.Checkpoint {
 // checkpointReader reads the checkpoints of a job for its view.
 type checkpointReader struct {
 	job string
-	// parent is Config.Parent.
-	parent  *saved.Remote
-	log     *slog.Logger
-	isAlive func(node string) bool
-	ask     func(ctx context.Context, node string, q request) (*response, error)
+	log *slog.Logger
+	// readers is storage.readers.
+	readers func(ctx context.Context, job string, part *control.CheckpointPart) []saved.PartReader
 }
 
 func (r checkpointReader) origins(stored []control.Checkpoint) (list []view.Checkpoint) {
@@ -80,26 +76,28 @@ func (r checkpointReader) read(ctx context.Context, c *control.Checkpoint, resto
 // findPart returns a part of a checkpoint, and a store that has it.
 func (r checkpointReader) findPart(ctx context.Context, c *control.Checkpoint, i int) (p *checkpoint.Part, store saved.PartReader, err error) {
 	part := &c.Parts[i]
-	if parent := r.parent; parent != nil {
-		p, err = saved.CommittedPart(parent, c.Number, i, part.Root)
-		return p, parent, err
-	}
-	holders := []string{part.Member}
-	if part.Partner != "" {
-		holders = append(holders, part.Partner)
-	}
-	// If the member is down, try its partner first, because a request to a dead node takes long to
-	// fail.
-	if !r.isAlive(part.Member) {
-		slices.Reverse(holders)
-	}
-	for _, name := range holders {
-		store = remoteStore{ctx, r.ask, name, r.job}
+	for _, store = range r.readers(ctx, r.job, part) {
 		if p, err = saved.CommittedPart(store, c.Number, i, part.Root); err == nil {
 			break
 		}
 	}
 	return p, store, err
+}
+
+// holderStores returns a copy of store for each node that holds a part, in the order to try them.
+func holderStores(store remoteStore, part *control.CheckpointPart, isAlive func(node string) bool) []saved.PartReader {
+	store.holder = part.Member
+	stores := []saved.PartReader{store}
+	if part.Partner != "" {
+		store.holder = part.Partner
+		stores = append(stores, store)
+	}
+	// If the member is down, try its partner first, because a request to a dead node takes long to
+	// fail.
+	if !isAlive(part.Member) {
+		slices.Reverse(stores)
+	}
+	return stores
 }
 
 // remoteStore is a saved.PartReader that reads a job's checkpoints from a node.
