@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/saved"
+	"github.com/simnode/simnode/internal/server/internal/calls"
 )
 
 // The results of a finished job are stored on its recorder. When that node is drained, another node
@@ -20,7 +21,7 @@ import (
 
 // adoptCopyTime is how long a node copies results for one askAdopt request before it answers. The
 // next request continues the copy.
-const adoptCopyTime = requestTimeout / 5
+const adoptCopyTime = calls.Timeout / 5
 
 // holder returns the name of a live node that stores want, the job's result in the Raft log. If it
 // finds no such node, it returns "".
@@ -62,8 +63,9 @@ func (n *Node) transferJobResults(ctx context.Context, job string) error {
 	for _, successor := range slices.DeleteFunc(n.nodes.except(n.config.Name), func(x control.Node) bool { return !x.Alive || x.Leaving || x.Draining }) {
 		n.drain.report(fmt.Sprintf("copying the results of %s to node %s", job, successor.Name))
 		for err = nil; err == nil; {
-			var a *response
-			if a, err = n.peers.ask(ctx, successor.Name, request{Ask: askAdopt, Job: job, From: n.config.Name}); err == nil && a.Adopted {
+			var done bool
+			done, err = askAdopt.Ask(ctx, n.peers, successor.Name, adoptRequest{Job: job, From: n.config.Name})
+			if err == nil && done {
 				return nil
 			}
 		}
@@ -71,16 +73,25 @@ func (n *Node) transferJobResults(ctx context.Context, job string) error {
 	return err
 }
 
+// askAdopt has a node call adopt.
+var askAdopt = calls.Kind[adoptRequest, bool]{Name: "adopt"}
+
+type adoptRequest struct {
+	Job string
+	// From is the node that has the results.
+	From string
+}
+
 // adopt copies a job's results from another node for about adoptCopyTime, and reports whether the
 // copy is complete.
-func (n *Node) adopt(ctx context.Context, from, job string) (done bool, err error) {
+func (n *Node) adopt(ctx context.Context, q adoptRequest) (done bool, err error) {
 	n.adopting.Lock()
 	defer n.adopting.Unlock()
-	dir, err := n.store.job(job)
+	dir, err := n.store.job(q.Job)
 	if err != nil {
 		return false, err
 	}
-	r, err := backend{n}.resultAt(ctx, from, job)
+	r, err := backend{n}.resultAt(ctx, q.From, q.Job)
 	if err != nil {
 		return false, err
 	}
@@ -89,7 +100,7 @@ func (n *Node) adopt(ctx context.Context, from, job string) (done bool, err erro
 		return false, err
 	}
 	for _, f := range r.Files {
-		source := &remoteFile{ctx: ctx, peers: n.peers, node: from, job: job, name: f.Name}
+		source := &remoteFile{ctx: ctx, peers: n.peers, node: q.From, job: q.Job, name: f.Name}
 		if err := continueCopy(partial, f, source, until); err != nil || source.left > 0 {
 			return false, err
 		}
@@ -97,7 +108,7 @@ func (n *Node) adopt(ctx context.Context, from, job string) (done bool, err erro
 	if err := saved.ReplaceDir(filesOf(dir), partial); err != nil {
 		return false, err
 	}
-	err = n.store.finish(job, r)
+	err = n.store.finish(q.Job, r)
 	n.history.loop.Wake()
 	if n.drain.started() { // check for a drain last: one that starts later passes these results on
 		err = fmt.Errorf("node %s is draining too", n.config.Name)
@@ -116,7 +127,7 @@ func continueCopy(dir string, file api.File, source *remoteFile, until time.Time
 	source.at, err = f.Seek(0, io.SeekEnd)
 	source.left = file.Size - source.at
 	for err == nil && source.left > 0 && time.Now().Before(until) {
-		_, err = io.CopyN(f, source, min(maxResponseData, source.left))
+		_, err = io.CopyN(f, source, min(calls.MaxData, source.left))
 	}
 	return err
 }

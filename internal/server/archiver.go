@@ -14,6 +14,7 @@ import (
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/internal/saved/replica"
+	"github.com/simnode/simnode/internal/server/internal/calls"
 )
 
 const (
@@ -213,7 +214,7 @@ func (a *archiver) newestCopiedByAll(ctx context.Context) (newest *control.Check
 		if i == a.me {
 			continue
 		}
-		answer, err := a.e.ask(ctx, name, request{Ask: askArchived, Job: a.job.ID, Epoch: a.job.Epoch})
+		answer, err := askArchived.Ask(ctx, a.e.peers, name, epochOf(a.job))
 		if err != nil {
 			return nil, "" // the member may be lost or busy
 		}
@@ -302,4 +303,19 @@ func (e *executor) archived(job string, epoch uint64) (numbers []uint64, trouble
 		return nil, ""
 	}
 	return a.has()
+}
+
+// askArchived asks a member what executor.archived returns there.
+var askArchived = calls.Kind[epochID, archivedResponse]{Name: "archived"}
+
+type archivedResponse struct {
+	// Numbers lists the checkpoints for which the node has archived its part.
+	Numbers []uint64
+	// Trouble is the node's current archive error, if any.
+	Trouble string
+}
+
+func (e *executor) serveArchived(_ context.Context, q epochID) (archivedResponse, error) {
+	numbers, trouble := e.archived(q.Job, q.Epoch)
+	return archivedResponse{Numbers: numbers, Trouble: trouble}, nil
 }

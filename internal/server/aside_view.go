@@ -2,7 +2,6 @@ package server
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"log/slog"
 	"slices"
@@ -11,17 +10,26 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/internal/server/crash"
+	"github.com/simnode/simnode/internal/server/internal/calls"
 	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
 
-// The leader and the process of a view ask each other as nodes do. The leader sends askView and
-// askSteer. The process sends askPart and askChunks for the node From, and askView with a runCall.
+// The leader and the process of a view call each other as nodes do. The leader sends askAside and
+// askSteers. The process sends askRun, and askPart and askChunks, which the leader passes on.
+var (
+	// askAside passes a call to the view, and returns the body of its answer.
+	askAside = calls.Kind[view.Call, []byte]{Name: "aside", Class: calls.View}
+	// askSteers reports whether the view steers its job.
+	askSteers = calls.Kind[struct{}, bool]{Name: "steers"}
+	askRun    = calls.Kind[runCall, runAnswer]{Name: "run", Class: calls.View}
+)
 
 const (
 	// otherEnd is the name of the only peer on a pipe.
@@ -54,25 +62,25 @@ type runAnswer struct {
 	Alive []string
 }
 
-// pipeLinks implements links for a pipe.
-type pipeLinks struct{ pipe *crash.Pipe }
-
-// Send fails only if the other process has ended. listen then returns, and its caller knows why.
-func (l pipeLinks) Send(_ string, payload []byte) error {
-	_ = l.pipe.Send(payload)
-	return nil
+// pipePeers returns one end of the calls on a pipe.
+func pipePeers(ctx context.Context, pipe *crash.Pipe, log *slog.Logger) *calls.Peers {
+	send := func(_ string, payload []byte) error {
+		// This fails only if the other process has ended. listenOnPipe then returns, and its caller
+		// knows why.
+		_ = pipe.Send(payload)
+		return nil
+	}
+	return calls.NewPeers(ctx, "", send, log)
 }
 
-func (l pipeLinks) Boot(string) string { return "" }
-
-// listen passes the messages of a pipe to p, until the other process has ended.
-func (l pipeLinks) listen(p *peers) {
+// listenOnPipe passes the messages of a pipe to p, until the other process has ended.
+func listenOnPipe(pipe *crash.Pipe, p *calls.Peers) {
 	for {
-		payload, err := l.pipe.Receive()
+		payload, err := pipe.Receive()
 		if err != nil {
 			return
 		}
-		_ = p.receive(otherEnd, payload[0], payload[1:]) // the request then times out
+		_ = p.Receive(otherEnd, payload[0], payload[1:]) // the request then times out
 	}
 }
 
@@ -85,7 +93,7 @@ type asideView struct {
 	end   context.CancelCauseFunc
 	start func()
 	// peers is nil until the process has started.
-	peers atomic.Pointer[peers]
+	peers atomic.Pointer[calls.Peers]
 	group sync.WaitGroup
 	// forget makes the next call open a new view.
 	forget func()
@@ -103,14 +111,14 @@ func (n *Node) viewAside(ctx context.Context, forget func(), job *control.Job, b
 			v.end(err)
 			return
 		}
-		p, pipe := newPeers(v.life, n.log, v.serve), pipeLinks{&process.Pipe}
-		p.links = pipe
+		p := pipePeers(v.life, &process.Pipe, n.log)
+		v.serveCalls(p)
 		v.peers.Store(p)
 		v.group.Go(func() {
-			pipe.listen(p)
+			listenOnPipe(&process.Pipe, p)
 			v.end(api.Errorf(api.Conflict, "the model has ended the process of the view of %s, which does not "+
 				"affect the job: %s; the next call opens the view again", job.ID, process.Cause()))
-			p.wait()
+			p.Wait()
 		})
 	})
 	return v
@@ -120,9 +128,9 @@ func (n *Node) viewAside(ctx context.Context, forget func(), job *control.Job, b
 func (v *asideView) Serve(ctx context.Context, c view.Call) ([]byte, error) {
 	v.start()
 	if p := v.peers.Load(); p != nil {
-		a, err := p.ask(ctx, otherEnd, request{Ask: askView, Call: &c})
+		data, err := askAside.Ask(ctx, p, otherEnd, c)
 		if err == nil {
-			return a.Data, nil
+			return data, nil
 		}
 		if v.life.Err() == nil {
 			return nil, err
@@ -140,8 +148,8 @@ func (v *asideView) Steers() bool {
 	}
 	ctx, cancel := context.WithTimeout(v.life, steersWithin)
 	defer cancel()
-	a, err := p.ask(ctx, otherEnd, request{Ask: askSteer})
-	return err == nil && a.Steered
+	steers, err := askSteers.Ask(ctx, p, otherEnd, struct{}{})
+	return err == nil && steers
 }
 
 // Close implements jobView.
@@ -151,24 +159,19 @@ func (v *asideView) Close() {
 	v.group.Wait()
 }
 
-// serve answers a request of the process.
-func (v *asideView) serve(ctx context.Context, q *request) (*response, error) {
-	if q.Ask != askView {
-		return v.run.node.askNode(ctx, q.From, *q)
-	}
-	var call runCall
-	if err := json.Unmarshal(q.Call.Body, &call); err != nil {
-		return nil, err
-	}
-	a, err := v.answer(ctx, &call)
-	if a.Gone = errors.Is(err, view.ErrGone); err != nil && !a.Gone {
-		return nil, err
-	}
-	data, err := json.Marshal(a)
-	return &response{Data: data}, err
+// serveCalls registers the calls that the process may make.
+func (v *asideView) serveCalls(process *calls.Peers) {
+	nodes := v.run.node.peers
+	askRun.Serve(process, v.answer)
+	askPart.Serve(process, func(ctx context.Context, q partRequest) (*checkpoint.Part, error) {
+		return askPart.Ask(ctx, nodes, q.Holder, q)
+	})
+	askChunks.Serve(process, func(ctx context.Context, q chunksRequest) (chunksResponse, error) {
+		return askChunks.Ask(ctx, nodes, q.Holder, q)
+	})
 }
 
-func (v *asideView) answer(ctx context.Context, c *runCall) (a runAnswer, err error) {
+func (v *asideView) answer(ctx context.Context, c runCall) (a runAnswer, err error) {
 	switch run := v.run; {
 	case c.Status:
 		a.Status, err = run.Status(ctx)
@@ -194,6 +197,10 @@ func (v *asideView) answer(ctx context.Context, c *runCall) (a runAnswer, err er
 			}
 		}
 	}
+	if errors.Is(err, view.ErrGone) {
+		a.Gone = true
+		return a, nil
+	}
 	return a, err
 }
 
@@ -202,49 +209,38 @@ func serveViewAside(leader *crash.Pipe, s scene) {
 	run := &remoteRun{job: s.job}
 	s.openJournal = run.openJournal
 	v := s.newView(view.Source{Run: run, Records: run.records, Checkpoints: run.checkpoints})
-	serve := func(ctx context.Context, q *request) (*response, error) {
-		if q.Ask == askSteer {
-			return &response{Steered: v.Steers()}, nil
-		}
-		data, err := v.Serve(ctx, *q.Call)
-		return &response{Data: data}, api.ViewError(err)
-	}
-	pipe := pipeLinks{leader}
-	run.leader = newPeers(context.Background(), slog.New(slog.DiscardHandler), serve)
-	run.leader.links = pipe
+	run.leader = pipePeers(context.Background(), leader, slog.New(slog.DiscardHandler))
+	askSteers.Serve(run.leader, func(context.Context, struct{}) (bool, error) { return v.Steers(), nil })
+	askAside.Serve(run.leader, func(ctx context.Context, c view.Call) ([]byte, error) {
+		data, err := v.Serve(ctx, c)
+		return data, api.ViewError(err)
+	})
 	go func() { // A journal that falls behind what the job has forgotten never catches up.
 		for range time.Tick(time.Second) {
 			_ = run.followInputs(context.Background()) // the next round tries again
 		}
 	}()
-	pipe.listen(run.leader)
+	listenOnPipe(leader, run.leader)
 }
 
 // remoteRun is the view.Run of a job, in the process of its view.
 type remoteRun struct {
 	// job is the job as it was when the view was opened.
 	job    *control.Job
-	leader *peers
+	leader *calls.Peers
 
 	mu sync.Mutex
 	// journal is nil until the first setup, and for a job without a gate.
 	journal *sim.Journal
 }
 
-func (r *remoteRun) call(ctx context.Context, c runCall) (a runAnswer, err error) {
-	body, err := json.Marshal(c)
-	if err != nil {
-		return a, err
-	}
-	got, err := r.leader.ask(ctx, otherEnd, request{Ask: askView, Call: &view.Call{Body: body}})
-	if ctx.Err() != nil {
-		return a, ctx.Err()
-	}
-	if err == nil {
-		err = json.Unmarshal(got.Data, &a)
-	}
-	if a.Gone {
-		err = view.ErrGone
+func (r *remoteRun) call(ctx context.Context, c runCall) (runAnswer, error) {
+	a, err := askRun.Ask(ctx, r.leader, otherEnd, c)
+	switch {
+	case ctx.Err() != nil:
+		return runAnswer{}, ctx.Err()
+	case a.Gone:
+		return a, view.ErrGone
 	}
 	return a, err
 }
@@ -289,12 +285,8 @@ func (r *remoteRun) records(ctx context.Context, q record.Query) (*record.Glance
 
 func (r *remoteRun) checkpoints(ctx context.Context) ([]view.Checkpoint, error) {
 	a, err := r.call(ctx, runCall{Checkpoints: true})
-	reader := checkpointReader{job: r.job.ID, log: r.leader.log}
+	reader := checkpointReader{job: r.job.ID, log: slog.New(slog.DiscardHandler), peers: r.leader, via: otherEnd}
 	reader.isAlive = func(name string) bool { return slices.Contains(a.Alive, name) }
-	reader.ask = func(ctx context.Context, holder string, q request) (*response, error) {
-		q.From = holder
-		return r.leader.ask(ctx, otherEnd, q)
-	}
 	return reader.origins(a.Checkpoints), err
 }
 

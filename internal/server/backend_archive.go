@@ -86,7 +86,7 @@ func (b backend) ArchiveTrouble(ctx context.Context, id string) string {
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
-	a, err := b.peers.ask(ctx, recorder, request{Ask: askArchived, Job: id})
+	a, err := askArchived.Ask(ctx, b.peers, recorder, epochID{Job: id})
 	if err != nil {
 		return "" // an unresponsive node is reported elsewhere
 	}

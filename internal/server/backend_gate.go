@@ -12,6 +12,7 @@ import (
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/run/live"
+	"github.com/simnode/simnode/internal/server/internal/calls"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
@@ -24,6 +25,33 @@ var (
 
 // errNoKeeper is returned for a participant's request that did not reach the leader.
 var errNoKeeper = api.Errorf(api.Unavailable, "the coordinator is changing; retry the request")
+
+// askExchange passes the request of a participant to the leader, and askRelay a call of the parent
+// of a local run.
+var (
+	askExchange = calls.Kind[exchangeRequest, gateResponse[*participant.Reply]]{
+		Name: "exchange", Class: calls.Participant,
+	}
+	askRelay = calls.Kind[relayRequest, gateResponse[live.Answer]]{
+		Name: "relay", Class: calls.Participant,
+	}
+)
+
+type exchangeRequest struct {
+	Job     string
+	Request participant.Request
+}
+
+type relayRequest struct {
+	Job  string
+	Call live.Call
+}
+
+// gateResponse has the answer of a job's gate, unless NotRunning says why the caller has to wait.
+type gateResponse[A any] struct {
+	Answer     A
+	NotRunning string
+}
 
 // Exchange implements api.Exchanger. The keeper is on the leader, so other nodes forward the
 // request.
@@ -63,17 +91,17 @@ func (b backend) exchange(ctx context.Context, id string, q *participant.Request
 		return nil, &api.NotRunning{Text: fmt.Sprintf("%s is %s; retry the request", id, job.Status())}
 	}
 	const rest = 1 << 10 // for the other fields of the request between nodes
-	if text, err := json.Marshal(q); err != nil || len(text) > maxRequestBytes-rest {
+	if text, err := json.Marshal(q); err != nil || len(text) > calls.MaxRequestBytes-rest {
 		return nil, api.Errorf(api.Invalid, "the request is too large: send its inputs in several requests")
 	}
-	a, err := b.askKeeper(ctx, request{Ask: askExchange, Job: id, Exchange: q})
+	reply, err := askKeeper(ctx, b.Node, askExchange, exchangeRequest{Job: id, Request: *q})
 	switch {
 	case err != nil:
 		return nil, err
-	case a.Reply == nil:
-		return nil, errIncomplete
+	case reply == nil:
+		return nil, calls.ErrIncomplete
 	}
-	return a.Reply, nil
+	return reply, nil
 }
 
 // afterEnd answers a participant of a job that has ended.
@@ -95,59 +123,66 @@ func (b backend) Relay(ctx context.Context, id string, call []byte) (any, error)
 	if b.config.Parent == nil {
 		return nil, api.Errorf(api.Forbidden, "only the nodes of a local run accept this call: use /jobs/JOB/exchange")
 	}
-	q := request{Ask: askRelay, Job: id, Gate: new(live.Call)}
-	if err := json.Unmarshal(call, q.Gate); err != nil {
+	q := relayRequest{Job: id}
+	if err := json.Unmarshal(call, &q.Call); err != nil {
 		return nil, api.Errorf(api.Invalid, "cannot read the request: %v", err)
 	}
-	a, err := b.askKeeper(ctx, q)
+	answer, err := askKeeper(ctx, b.Node, askRelay, q)
 	if errors.As(err, new(*api.NotRunning)) { // the parent's participants decide how long they wait
 		err = api.Errorf(api.Unavailable, "the nodes are being set up or recovered")
 	}
 	if err != nil {
 		return nil, err
 	}
-	return a.Gate, nil
+	return answer, nil
 }
 
-// askKeeper sends a request to the gate on the leader.
-func (b backend) askKeeper(ctx context.Context, q request) (*response, error) {
-	a, err := b.askLeader(ctx, q)
+// askKeeper calls the gate on the leader.
+func askKeeper[Q, A any](ctx context.Context, n *Node, call calls.Kind[Q, gateResponse[A]], q Q) (A, error) {
+	a, err := askLeader(ctx, n, call, q)
 	switch {
 	case errors.Is(err, errNoViewer):
-		return nil, errNoKeeper
+		err = errNoKeeper
 	case err == nil && a.NotRunning != "":
-		return nil, &api.NotRunning{Text: a.NotRunning}
+		err = &api.NotRunning{Text: a.NotRunning}
 	}
-	return a, err
+	return a.Answer, err
 }
 
-// serveGate answers askExchange and askRelay on the leader.
-func (n *Node) serveGate(ctx context.Context, q *request) (a *response, err error) {
-	if q.Gate != nil && q.Gate.Commit != nil { // the log takes it whether or not the job runs
-		return &response{}, n.take(q.Job, *q.Gate.Commit)
+func (n *Node) serveExchange(ctx context.Context, q exchangeRequest) (gateResponse[*participant.Reply], error) {
+	return onGate(ctx, &n.gates, q.Job, func(ctx context.Context, g *jobGate) (*participant.Reply, error) {
+		return g.exchange(ctx, &q.Request)
+	})
+}
+
+func (n *Node) serveRelay(ctx context.Context, q relayRequest) (gateResponse[live.Answer], error) {
+	if q.Call.Commit != nil { // the log takes it whether or not the job runs
+		return gateResponse[live.Answer]{}, n.take(q.Job, *q.Call.Commit)
 	}
-	n.gates.follow()
-	g := n.gates.find(q.Job)
+	return onGate(ctx, &n.gates, q.Job, func(ctx context.Context, g *jobGate) (live.Answer, error) {
+		return q.Call.On(ctx, g)
+	})
+}
+
+// onGate is the leader's side of askKeeper. It calls do with the gate of a job.
+func onGate[A any](
+	ctx context.Context, all *gates, job string, do func(context.Context, *jobGate) (A, error),
+) (gateResponse[A], error) {
+	all.follow()
+	g := all.find(job)
 	if g == nil {
-		return nil, errNoKeeper
+		return gateResponse[A]{}, errNoKeeper
 	}
 	ctx, cancel := wait.Either(ctx, g.life)
 	defer cancel()
-	switch a = new(response); {
-	case q.Ask == askExchange && q.Exchange != nil:
-		a.Reply, err = g.exchange(ctx, q.Exchange)
-	case q.Ask == askRelay && q.Gate != nil:
-		a.Gate, err = q.Gate.On(ctx, g)
-	default:
-		err = errIncomplete
-	}
+	answer, err := do(ctx, g)
 	switch {
 	case errors.As(err, new(*api.NotRunning)):
-		return &response{NotRunning: err.Error()}, nil
+		return gateResponse[A]{NotRunning: err.Error()}, nil
 	case err != nil && ctx.Err() != nil:
-		return nil, errNoKeeper
+		return gateResponse[A]{}, errNoKeeper
 	}
-	return a, api.ExchangeError(err)
+	return gateResponse[A]{Answer: answer}, api.ExchangeError(err)
 }
 
 func (g *jobGate) exchange(ctx context.Context, q *participant.Request) (*participant.Reply, error) {

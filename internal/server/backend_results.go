@@ -10,6 +10,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/formats/agentfiles"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/server/internal/calls"
 )
 
 // ArchivedJob implements api.History.
@@ -110,14 +111,37 @@ func (b backend) wholeResult(ctx context.Context, id string) (*result, error) {
 
 // resultAt returns the result of a job that is stored on the given node.
 func (b backend) resultAt(ctx context.Context, node, id string) (*result, error) {
-	a, err := b.askNode(ctx, node, request{Ask: askResult, Job: id})
-	if err != nil {
-		return nil, err
+	r, err := askResult.Ask(ctx, b.peers, node, resultRequest{Job: id})
+	if err == nil && r == nil {
+		err = fmt.Errorf("node %s responded without the result of %s", node, id)
 	}
-	if a.Result == nil {
-		return nil, fmt.Errorf("node %s responded without the result of %s", node, id)
+	return r, err
+}
+
+var (
+	// askResult returns the result of a job that a node stores.
+	askResult = calls.Kind[resultRequest, *result]{Name: "result"}
+	// askFile returns up to calls.MaxData bytes of a file that such a result lists.
+	askFile = calls.Kind[fileRequest, []byte]{Name: "file"}
+)
+
+type resultRequest struct{ Job string }
+
+type fileRequest struct {
+	Job, Name string
+	Offset    int64
+}
+
+func (n *Node) serveResult(_ context.Context, q resultRequest) (*result, error) {
+	r, err := n.store.load(q.Job)
+	if err == nil && r == nil {
+		err = api.Errorf(api.NotFound, "the results of %s are no longer in the data directory of node %s", q.Job, n.config.Name)
 	}
-	return a.Result, nil
+	return r, err
+}
+
+func (n *Node) serveFile(_ context.Context, q fileRequest) ([]byte, error) {
+	return n.store.read(q.Job, q.Name, q.Offset)
 }
 
 // OpenFile implements api.Backend.
@@ -149,7 +173,7 @@ func (b backend) OpenFile(ctx context.Context, id, name string) (io.ReadCloser, 
 // remoteFile reads a result file from another node, one piece at a time.
 type remoteFile struct {
 	ctx             context.Context
-	peers           *peers
+	peers           *calls.Peers
 	node, job, name string
 	at, left        int64
 	data            []byte
@@ -161,16 +185,16 @@ func (f *remoteFile) Read(p []byte) (int, error) {
 		if f.left <= 0 {
 			return 0, io.EOF
 		}
-		a, err := f.peers.ask(f.ctx, f.node, request{Ask: askFile, Job: f.job, File: f.name, Offset: f.at})
+		data, err := askFile.Ask(f.ctx, f.peers, f.node, fileRequest{Job: f.job, Name: f.name, Offset: f.at})
 		if err != nil {
 			return 0, err
 		}
-		if len(a.Data) == 0 {
+		if len(data) == 0 {
 			return 0, fmt.Errorf("%s of %s on node %s ends %d bytes early: %w", f.name, f.job, f.node, f.left, io.ErrUnexpectedEOF)
 		}
-		f.data = a.Data
-		f.at += int64(len(a.Data))
-		f.left -= int64(len(a.Data))
+		f.data = data
+		f.at += int64(len(data))
+		f.left -= int64(len(data))
 	}
 	n := copy(p, f.data)
 	f.data = f.data[n:]

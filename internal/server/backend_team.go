@@ -8,6 +8,7 @@ import (
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/protocol/team"
+	"github.com/simnode/simnode/internal/server/internal/calls"
 )
 
 // Policy returns the rules for owners as this node knows them.
@@ -19,9 +20,9 @@ func (b backend) LeadersPolicy(ctx context.Context) (team.Policy, error) {
 	ctx, cancel := context.WithTimeout(ctx, b.config.OrderFor)
 	defer cancel()
 	for {
-		a, err := b.askLeader(ctx, request{Ask: askPolicy})
+		policy, err := askLeader(ctx, b.Node, askPolicy, struct{}{})
 		if err == nil {
-			return a.Policy, nil
+			return policy, nil
 		}
 		if wait.Sleep(ctx, watchEvery) != nil {
 			return team.Policy{}, err
@@ -29,12 +30,14 @@ func (b backend) LeadersPolicy(ctx context.Context) (team.Policy, error) {
 	}
 }
 
-// servePolicy is the leader's side of LeadersPolicy.
-func (n *Node) servePolicy(ctx context.Context) (*response, error) {
+// askPolicy asks the leader for the rules for owners.
+var askPolicy = calls.Kind[struct{}, team.Policy]{Name: "policy"}
+
+func (n *Node) servePolicy(ctx context.Context, _ struct{}) (team.Policy, error) {
 	if err := n.cluster.Fresh(ctx); err != nil {
-		return nil, err
+		return team.Policy{}, err
 	}
-	return &response{Policy: backend{n}.Policy()}, nil
+	return n.machine.state.Load().Team.Policy, nil
 }
 
 // Owners lists those who have limits of their own, unfinished jobs or recent use.

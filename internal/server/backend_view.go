@@ -8,76 +8,54 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/server/internal/calls"
 	"github.com/simnode/simnode/internal/view"
 )
 
 // maxViewCall is the size limit of a view call in bytes. It ensures that the call fits into
-// maxRequestBytes however it is escaped.
+// calls.MaxRequestBytes however it is escaped.
 const maxViewCall = 8 << 10
+
+var (
+	// askView passes a call to the viewer of a job, and returns the body of its answer.
+	askView = calls.Kind[viewRequest, []byte]{Name: "view", Class: calls.View}
+	// askSteer reports whether a viewer has accepted to steer a job to a phase.
+	askSteer = calls.Kind[steerRequest, bool]{Name: "steer"}
+)
+
+type viewRequest struct {
+	Job  string
+	Call view.Call
+}
+
+type steerRequest struct {
+	Job string
+	To  control.Phase
+}
 
 // View implements api.Backend. Viewers live on the leader, so other nodes forward the call.
 func (b backend) View(ctx context.Context, job string, call view.Call) ([]byte, error) {
 	if size := len(job) + len(call.Name) + len(call.Query) + len(call.Body); size > maxViewCall {
 		return nil, api.Errorf(api.Invalid, "the request has %d bytes: the limit is %d", size, maxViewCall)
 	}
-	a, err := b.askLeader(ctx, request{Ask: askView, Job: job, Call: &call})
-	if err != nil {
-		return nil, err
-	}
-	return a.Data, nil
+	return askLeader(ctx, b.Node, askView, viewRequest{Job: job, Call: call})
 }
 
 // errNoViewer is returned for a call whose viewer was closed, that reached a node other than the
 // leader, or that was made while the leader was unknown or changing.
 var errNoViewer = api.Errorf(api.Unavailable, "the view is not available while the coordinator changes; try again in a moment")
 
-// askLeader sends a request to the leader, without retries. It gives up if the leader changes.
-func (n *Node) askLeader(ctx context.Context, q request) (*response, error) {
-	leader, term := n.cluster.Leader()
-	if leader == "" {
-		return nil, errNoViewer
-	}
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	go func() {
-		for wait.Sleep(ctx, watchEvery) == nil {
-			// A leader that was restarted at once has its old name, but not the request.
-			if now, nowTerm := n.cluster.Leader(); now != leader || nowTerm != term {
-				cancel()
-			}
-		}
-	}()
-	a, err := n.askNode(ctx, leader, q)
-	if err != nil && ctx.Err() != nil {
-		return nil, errNoViewer
-	}
-	return a, err
-}
-
-// askNode sends a request to any node, including this one.
-func (n *Node) askNode(ctx context.Context, name string, q request) (*response, error) {
-	if name != n.config.Name {
-		return n.peers.ask(ctx, name, q)
-	}
-	ctx, cancel := context.WithTimeout(ctx, q.timeout())
-	defer cancel()
-	return n.serve(ctx, &q)
-}
-
 // serveView answers a view call on the leader.
-func (n *Node) serveView(ctx context.Context, job string, call *view.Call) (*response, error) {
-	if call == nil {
-		return nil, errIncomplete
-	}
-	v, err := n.views.open(job)
+func (n *Node) serveView(ctx context.Context, q viewRequest) ([]byte, error) {
+	v, err := n.views.open(q.Job)
 	if err != nil {
 		return nil, err
 	}
-	data, err := v.Serve(ctx, *call)
+	data, err := v.Serve(ctx, q.Call)
 	if errors.Is(err, context.Canceled) {
 		err = errNoViewer
 	}
-	return &response{Data: data}, api.ViewError(err)
+	return data, api.ViewError(err)
 }
 
 // Steer implements api.Steerer.
@@ -85,8 +63,8 @@ func (b backend) Steer(ctx context.Context, id string, to control.Phase) bool {
 	if to != control.Paused && to != control.Running {
 		return false
 	}
-	a, err := b.askLeader(ctx, request{Ask: askSteer, Job: id, To: to})
-	if err != nil || !a.Steered {
+	steered, err := askLeader(ctx, b.Node, askSteer, steerRequest{Job: id, To: to})
+	if err != nil || !steered {
 		return false
 	}
 	ctx, cancel := context.WithTimeout(ctx, b.config.OrderFor)
@@ -100,24 +78,25 @@ func (b backend) Steer(ctx context.Context, id string, to control.Phase) bool {
 }
 
 // serveSteer is the leader's side of Steer.
-func (n *Node) serveSteer(ctx context.Context, id string, to control.Phase) (*response, error) {
-	v, job := n.views.find(id), n.machine.state.Load().Job(id)
+func (n *Node) serveSteer(ctx context.Context, q steerRequest) (steered bool, _ error) {
+	v := n.views.find(q.Job)
+	job := n.machine.state.Load().Job(q.Job)
 	if v == nil || job == nil || !v.Steers() {
-		return &response{}, nil
+		return false, nil
 	}
 	if !inProgress(job) {
-		if job.Phase == control.Suspended && to == control.Running {
+		if job.Phase == control.Suspended && q.To == control.Running {
 			v.close() // otherwise the viewer would keep showing its replay
 		}
-		return &response{}, nil
+		return false, nil
 	}
 	command := view.Command{Action: "continue"}
-	if to == control.Paused {
+	if q.To == control.Paused {
 		command.Action = "pause"
 	}
 	body, _ := json.Marshal(command) // never fails
 	_, err := v.Serve(ctx, view.Call{Name: view.ControlCall, Body: body})
-	return &response{Steered: err == nil}, api.ViewError(err)
+	return err == nil, api.ViewError(err)
 }
 
 // inProgress reports whether a job is running or paused on its members.

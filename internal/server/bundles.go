@@ -14,6 +14,7 @@ import (
 	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/base/stray"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/server/internal/calls"
 	"github.com/simnode/simnode/scenario"
 )
 
@@ -97,10 +98,36 @@ func (f *bundleFiles) read(hash string) ([]byte, error) {
 	return data, nil
 }
 
+var (
+	// askBundles returns those of the hashes that have a file on a node.
+	askBundles = calls.Kind[bundlesRequest, []string]{Name: "bundles"}
+	// askBundle reads a piece of such a file.
+	askBundle = calls.Kind[bundleRequest, []byte]{Name: "bundle"}
+)
+
+type bundlesRequest struct {
+	// Hashes is sorted.
+	Hashes []string
+}
+
+type bundleRequest struct {
+	Hash   string
+	Offset int64
+}
+
+func (f *bundleFiles) serveCalls(p *calls.Peers) {
+	askBundles.Serve(p, func(_ context.Context, q bundlesRequest) ([]string, error) {
+		return f.among(q.Hashes), nil
+	})
+	askBundle.Serve(p, func(_ context.Context, q bundleRequest) ([]byte, error) {
+		return f.readPiece(q.Hash, q.Offset)
+	})
+}
+
 // readPiece answers askBundle with pieceBytes of a bundle, or with fewer at its end.
 func (f *bundleFiles) readPiece(hash string, offset int64) ([]byte, error) {
 	if !scenario.IsTableHash(hash) {
-		return nil, errIncomplete
+		return nil, calls.ErrIncomplete
 	}
 	if offset == 0 { // a transfer begins with a check of the whole file
 		data, err := f.read(hash)
@@ -158,22 +185,22 @@ func (n *Node) otherKeepers() []control.Node {
 
 // bundlesAt returns those of the hashes that have a file on a node, or none if it does not answer.
 func (n *Node) bundlesAt(ctx context.Context, node string, hashes []string) []string {
-	a, err := n.askNode(ctx, node, request{Ask: askBundles, Bundles: hashes})
+	found, err := askBundles.Ask(ctx, n.peers, node, bundlesRequest{Hashes: hashes})
 	if err != nil {
 		return nil
 	}
-	return a.Bundles
+	return found
 }
 
 func (n *Node) downloadBundle(ctx context.Context, node, hash string) ([]byte, error) {
 	var data []byte
 	for len(data) <= control.MaxBundle {
-		a, err := n.peers.ask(ctx, node, request{Ask: askBundle, File: hash, Offset: int64(len(data))})
+		next, err := askBundle.Ask(ctx, n.peers, node, bundleRequest{Hash: hash, Offset: int64(len(data))})
 		if err != nil {
 			return nil, err
 		}
-		data = append(data, a.Data...)
-		if len(a.Data) < pieceBytes {
+		data = append(data, next...)
+		if len(next) < pieceBytes {
 			break
 		}
 	}

@@ -8,7 +8,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/simnode/simnode/api"
@@ -19,6 +21,7 @@ import (
 	"github.com/simnode/simnode/internal/protocol/team"
 	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/internal/saved"
+	"github.com/simnode/simnode/internal/server/internal/calls"
 )
 
 // Members copy their parts to each other while they write them (package replica). Every other copy
@@ -26,10 +29,10 @@ import (
 // (copies_hold.go), or by a member that restores the part (fetching.go).
 
 const (
-	// answerWithin is how long a node works on an askCopy before it answers that it needs longer.
+	// answerWithin is how long a node works on an askPiece or askHold before it answers that it needs longer.
 	answerWithin = time.Second
-	// holderPatience is how long a node that is alive may leave an askCopy unanswered.
-	holderPatience = 2 * requestTimeout
+	// holderPatience is how long a node that is alive may leave such a call unanswered.
+	holderPatience = 2 * calls.Timeout
 	// stallLimit is how long a node may answer without progress. It may be checking a large store.
 	stallLimit = 2 * time.Minute
 	// holdStallLimit replaces stallLimit for a node that is making a copy as a holder, since a
@@ -39,7 +42,23 @@ const (
 
 // copies keeps and moves the copies of checkpoint parts outside the members of an epoch.
 type copies struct {
-	*Node
+	// ctx ends when the node stops.
+	ctx     context.Context
+	self    string
+	control control.Config
+	disk    checkpoint.Disk
+	store   store
+	log     *slog.Logger
+	exec    *executor
+	machine *machine
+	nodes   *knownNodes
+	peers   *calls.Peers
+	drain   *drain
+	// windingDown, catchUp and commitTeam are those of Node.
+	windingDown *atomic.Bool
+	catchUp     func(context.Context) error
+	commitTeam  func(context.Context, *team.Command) error
+
 	started time.Time
 	// tidying is held while all copies of a job are removed.
 	tidying sync.Mutex
@@ -52,7 +71,12 @@ type copies struct {
 }
 
 func newCopies(n *Node) *copies {
-	return &copies{Node: n, started: time.Now(), streams: map[string]*outflow{}, pulls: map[string]*pull{}}
+	return &copies{
+		ctx: n.ctx, self: n.config.Name, control: n.config.Control, disk: n.config.disk,
+		store: n.store, log: n.log, exec: n.exec, machine: n.machine, nodes: &n.nodes, peers: n.peers,
+		drain: n.drain, windingDown: &n.windingDown, catchUp: n.catchUp, commitTeam: n.commitTeam,
+		started: time.Now(), streams: map[string]*outflow{}, pulls: map[string]*pull{},
+	}
 }
 
 // partID names a part of a checkpoint.
@@ -82,51 +106,55 @@ type content struct {
 	Skip int64 `json:"skip,omitempty"`
 }
 
-// copyRequest is the body of an askCopy. It asks for a piece of a stream, or to hold the part.
-type copyRequest struct {
+// A caller repeats each of these calls until the response has Done set. An error of the kind
+// api.NotFound means that the node has no good copy, and after api.Unavailable the request may be
+// repeated.
+var (
+	// askPiece reads the next piece of a content of a node's copy.
+	askPiece = calls.Kind[pieceRequest, piece]{Name: "piece"}
+	// askHold tells a node to hold a part.
+	askHold = calls.Kind[holdRequest, holdResponse]{Name: "hold"}
+)
+
+type pieceRequest struct {
 	partID
 	content
 	// Stream is chosen by the reader, and Offset counts the bytes that it has got.
-	Stream string `json:"stream,omitempty"`
-	Offset int64  `json:"offset,omitempty"`
-	Hold   *order `json:"hold,omitempty"`
+	Stream string
+	Offset int64
 }
 
-// order tells a node to hold a part.
-type order struct {
-	From  string `json:"from"`
-	Root  string `json:"root"`
-	Epoch uint64 `json:"epoch"`
+type piece struct {
+	Data []byte
+	Done bool
 }
 
-// copyAnswer answers a copyRequest, which is repeated until Done is set.
-type copyAnswer struct {
-	Data []byte `json:"data,omitempty"`
-	// Copied counts the bytes that a holder has got.
-	Copied int64 `json:"copied,omitempty"`
-	Done   bool  `json:"done,omitempty"`
+type holdRequest struct {
+	partID
+	// From is the node from which to fetch the part.
+	From  string
+	Root  string
+	Epoch uint64
 }
 
-// serveCopy serves askCopy. An error of the kind api.NotFound means that this node has no good
-// copy, and after api.Unavailable the request may be repeated.
-func (c *copies) serveCopy(ctx context.Context, q *copyRequest) (*response, error) {
-	if q == nil || !control.IsJobID(q.Job) {
-		return nil, errIncomplete
-	}
-	serve := c.nextPiece
-	if q.Hold != nil {
-		serve = c.hold
-	}
-	a, err := serve(ctx, q)
-	return &response{Copy: a}, err
+type holdResponse struct {
+	// Copied counts the bytes that the holder has got.
+	Copied int64
+	Done   bool
+}
+
+func (c *copies) serveCalls(p *calls.Peers) {
+	askPiece.Serve(p, c.nextPiece)
+	askHold.Serve(p, c.hold)
 }
 
 // unanswered is the error of a node that cannot be asked at present. Its copy may well be good.
 type unanswered struct{ error }
 
 // askAbout sends a request until the node answers it, or seems dead.
-func (c *copies) askAbout(ctx context.Context, node string, q copyRequest) (copyAnswer, error) {
-	isAlive := func() bool { return node == c.config.Name || c.nodes.isAlive(node) }
+func askAbout[Q, A any](ctx context.Context, c *copies, call calls.Kind[Q, A], node string, q Q) (A, error) {
+	var none A
+	isAlive := func() bool { return node == c.self || c.nodes.isAlive(node) }
 	asking, cancel := context.WithTimeout(ctx, holderPatience)
 	defer cancel()
 	defer wait.Beside(asking, func(ctx context.Context) {
@@ -137,14 +165,14 @@ func (c *copies) askAbout(ctx context.Context, node string, q copyRequest) (copy
 		}
 	})()
 	for {
-		a, err := c.askNode(asking, node, request{Ask: askCopy, Copy: &q})
+		a, err := call.Ask(asking, c.peers, node, q)
 		switch {
 		case err == nil:
-			return a.Copy, nil
+			return a, nil
 		case hasKind(err, api.NotFound):
-			return copyAnswer{}, err
+			return none, err
 		case hasKind(err, api.Conflict), wait.Sleep(asking, pollInterval) != nil:
-			return copyAnswer{}, &unanswered{err}
+			return none, &unanswered{err}
 		}
 	}
 }
@@ -159,7 +187,7 @@ type download struct {
 	c    *copies
 	ctx  context.Context
 	node string
-	q    copyRequest
+	q    pieceRequest
 	rest []byte
 	done bool
 	// err is the failure of the node or of its copy, as opposed to one of whoever reads.
@@ -170,7 +198,7 @@ type download struct {
 // or the listing. It wraps the errors for which that node or its copy is to blame in an
 // *unreadable.
 func (c *copies) download(ctx context.Context, node string, id partID, what content, use func(io.Reader) error) error {
-	d := &download{c: c, ctx: ctx, node: node, q: copyRequest{partID: id, content: what, Stream: rand.Text()}}
+	d := &download{c: c, ctx: ctx, node: node, q: pieceRequest{partID: id, content: what, Stream: rand.Text()}}
 	switch err := use(d); {
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
@@ -195,8 +223,8 @@ func (d *download) Read(p []byte) (int, error) {
 			d.err = &unanswered{fmt.Errorf("it has read nothing for %v; check its disk", stallLimit)}
 			continue
 		}
-		var a copyAnswer
-		a, d.err = d.c.askAbout(d.ctx, d.node, d.q)
+		var a piece
+		a, d.err = askAbout(d.ctx, d.c, askPiece, d.node, d.q)
 		d.rest, d.done = a.Data, a.Done
 		d.q.Offset += int64(len(a.Data))
 	}
@@ -218,7 +246,7 @@ func (c *copies) list(ctx context.Context, node string, id partID, root string) 
 // place asks one node after another to hold a part that this node has. It returns the first node
 // that has made a durable copy, or "".
 func (c *copies) place(ctx context.Context, nodes []control.Node, id partID, root string, epoch uint64) string {
-	q := copyRequest{partID: id, Hold: &order{From: c.config.Name, Root: root, Epoch: epoch}}
+	q := holdRequest{partID: id, From: c.self, Root: root, Epoch: epoch}
 	for _, n := range nodes {
 		err := c.awaitHeld(ctx, n.Name, q)
 		if err == nil {
@@ -235,10 +263,10 @@ func (c *copies) place(ctx context.Context, nodes []control.Node, id partID, roo
 	return ""
 }
 
-func (c *copies) awaitHeld(ctx context.Context, node string, q copyRequest) error {
+func (c *copies) awaitHeld(ctx context.Context, node string, q holdRequest) error {
 	copied, since := int64(0), time.Now()
 	for time.Since(since) < holdStallLimit {
-		a, err := c.askAbout(ctx, node, q)
+		a, err := askAbout(ctx, c, askHold, node, q)
 		if err != nil || a.Done {
 			return err
 		}
@@ -253,10 +281,10 @@ func (c *copies) awaitHeld(ctx context.Context, node string, q copyRequest) erro
 // or "". A copy that would make the checkpoint too late is left to copies.mend.
 func (c *copies) findHolder(ctx context.Context, job *control.Job, p *checkpoint.Part, began time.Time) string {
 	const defaultSaveWait = 5 * time.Minute
-	ctx, cancel := context.WithDeadline(ctx, began.Add(cmp.Or(c.config.Control.SaveWait, defaultSaveWait)/2))
+	ctx, cancel := context.WithDeadline(ctx, began.Add(cmp.Or(c.control.SaveWait, defaultSaveWait)/2))
 	defer cancel()
 	c.mu.Lock()
-	nodes := c.choice.Next(cmp.Or(c.exec.job(job.ID), job), c.config.Name, c.nodes.all(), time.Since(c.started))
+	nodes := c.choice.Next(cmp.Or(c.exec.job(job.ID), job), c.self, c.nodes.all(), time.Since(c.started))
 	c.mu.Unlock()
 	return c.place(ctx, nodes, partID{job.ID, p.Number, p.Part}, p.Root, job.Epoch)
 }
@@ -265,7 +293,7 @@ func (c *copies) findHolder(ctx context.Context, job *control.Job, p *checkpoint
 func (c *copies) takers(job *control.Job, part int) []control.Node {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.choice.Further(job, part, c.config.Name, c.nodes.all(), time.Since(c.started))
+	return c.choice.Further(job, part, c.self, c.nodes.all(), time.Since(c.started))
 }
 
 // fill asks a further node to copy a part of a job's newest checkpoint, and records the new copy in

@@ -18,6 +18,7 @@ import (
 	"github.com/simnode/simnode/internal/base/storing"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/server/internal/calls"
 )
 
 // heldDir is the subdirectory of a job's checkpoints for the copies that a node holds without being
@@ -95,8 +96,7 @@ func (h shelf) recorded(job *control.Job) map[string]int64 {
 
 // pull is a copy that this node makes as a holder.
 type pull struct {
-	partID
-	order
+	holdRequest
 	cancel context.CancelFunc
 	copied atomic.Int64
 	// added lists the files of the increments that it has fetched.
@@ -108,40 +108,43 @@ type pull struct {
 }
 
 // hold answers an order to hold a part.
-func (c *copies) hold(ctx context.Context, q *copyRequest) (copyAnswer, error) {
+func (c *copies) hold(ctx context.Context, q holdRequest) (holdResponse, error) {
+	if !control.IsJobID(q.Job) {
+		return holdResponse{}, calls.ErrIncomplete
+	}
 	job := c.exec.job(q.Job)
 	switch {
 	case c.drain.started() || c.windingDown.Load():
-		return copyAnswer{}, api.Errorf(api.Conflict, "it is leaving")
-	case job == nil || job.Epoch < q.Hold.Epoch:
-		return copyAnswer{}, api.Errorf(api.Unavailable, "it is behind the cluster's log")
-	case job.Epoch > q.Hold.Epoch || (job.Phase.Ended() && !hasCopies(job)):
-		return copyAnswer{}, api.Errorf(api.Conflict, "epoch %d is over", q.Hold.Epoch)
+		return holdResponse{}, api.Errorf(api.Conflict, "it is leaving")
+	case job == nil || job.Epoch < q.Epoch:
+		return holdResponse{}, api.Errorf(api.Unavailable, "it is behind the cluster's log")
+	case job.Epoch > q.Epoch || (job.Phase.Ended() && !hasCopies(job)):
+		return holdResponse{}, api.Errorf(api.Conflict, "epoch %d is over", q.Epoch)
 	}
 	p := c.pullFor(job, q)
 	if !wait.Within(ctx, answerWithin, p.done) || p.partID != q.partID {
-		return copyAnswer{Copied: p.copied.Load()}, nil
+		return holdResponse{Copied: p.copied.Load()}, nil
 	}
 	if p.err == nil {
-		return copyAnswer{Done: true}, nil
+		return holdResponse{Done: true}, nil
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.pulls[q.Job] == p {
 		delete(c.pulls, q.Job)
 	}
-	return copyAnswer{}, api.Errorf(api.Conflict, "%v", p.err)
+	return holdResponse{}, api.Errorf(api.Conflict, "%v", p.err)
 }
 
 // pullFor returns the pull that serves an order, or else another pull of the same job, for whose
 // end the order must wait.
-func (c *copies) pullFor(job *control.Job, q *copyRequest) *pull {
+func (c *copies) pullFor(job *control.Job, q holdRequest) *pull {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch p := c.pulls[q.Job]; {
 	case p == nil:
 	case !wait.IsClosed(p.done):
-		if p.Number < q.Number || p.Epoch < q.Hold.Epoch {
+		if p.Number < q.Number || p.Epoch < q.Epoch {
 			p.cancel()
 		}
 		return p
@@ -150,7 +153,7 @@ func (c *copies) pullFor(job *control.Job, q *copyRequest) *pull {
 		return p
 	}
 	ctx, cancel := context.WithCancel(c.ctx)
-	p := &pull{partID: q.partID, order: *q.Hold, cancel: cancel, done: make(chan struct{})}
+	p := &pull{holdRequest: q, cancel: cancel, done: make(chan struct{})}
 	c.pulls[q.Job] = p
 	c.exec.group.Go(func() {
 		defer close(p.done)
@@ -162,7 +165,7 @@ func (c *copies) pullFor(job *control.Job, q *copyRequest) *pull {
 			}
 		}
 		p.ended = time.Now()
-		c.noteAttempt(storing.Attempt{Job: job.ID, Member: p.From, Err: p.err})
+		c.exec.noteAttempt(storing.Attempt{Job: job.ID, Member: p.From, Err: p.err})
 	})
 	return p
 }
@@ -209,7 +212,7 @@ func (c *copies) pull(ctx context.Context, job *control.Job, p *pull) error {
 		return err
 	}
 	top := c.exec.checkpointsOf(job.ID)
-	if err := syncDirs(h.files(), string(h), top, filepath.Dir(top), c.config.Dir); err != nil {
+	if err := syncDirs(h.files(), string(h), top, filepath.Dir(top), c.store.dir); err != nil {
 		return err
 	}
 	if err := atomicfile.WriteBytes(h.listingFile(p.partID), c.heldFile(), data); err != nil {
@@ -223,7 +226,7 @@ func (c *copies) heldFile() atomicfile.Options {
 }
 
 func (c *copies) sync(f *os.File) error {
-	if sync := c.config.disk.Sync; sync != nil {
+	if sync := c.disk.Sync; sync != nil {
 		return sync(f)
 	}
 	return f.Sync()
@@ -304,7 +307,7 @@ type carefulWriter struct {
 func (w *carefulWriter) Write(p []byte) (n int, err error) {
 	defer func() { w.err = cmp.Or(w.err, err) }()
 	if w.unchecked -= len(p); w.unchecked < 0 {
-		if w.c.config.disk.LacksRoom(filepath.Dir(w.f.Name())) {
+		if w.c.disk.LacksRoom(filepath.Dir(w.f.Name())) {
 			return 0, errNoRoom
 		}
 		w.unchecked = pieceBytes

@@ -20,6 +20,7 @@ import (
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/internal/saved"
+	"github.com/simnode/simnode/internal/server/internal/calls"
 )
 
 const (
@@ -46,7 +47,7 @@ type outflow struct {
 }
 
 type outPiece struct {
-	copyAnswer
+	piece
 	err error
 }
 
@@ -66,13 +67,13 @@ func (s *outflow) Write(p []byte) (int, error) {
 func (s *outflow) offer(done bool, err error) bool {
 	ctx, cancel := context.WithTimeout(s.ctx, streamIdle)
 	defer cancel()
-	next := outPiece{copyAnswer{Data: s.filling, Done: done}, err}
+	next := outPiece{piece{Data: s.filling, Done: done}, err}
 	s.filling = nil
 	return wait.Send(ctx, s.pieces, next)
 }
 
 // streamFor returns the stream of a request, which it starts at the first request, or nil.
-func (c *copies) streamFor(q *copyRequest) *outflow {
+func (c *copies) streamFor(q pieceRequest) *outflow {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if s := c.streams[q.Stream]; s != nil || q.Offset > 0 {
@@ -92,7 +93,7 @@ func (c *copies) streamFor(q *copyRequest) *outflow {
 	return s
 }
 
-// blame converts an error in reading this node's copy into the kind of api error that serveCopy
+// blame converts an error in reading this node's copy into the kind of api error that askPiece
 // describes.
 func (c *copies) blame(err error) error {
 	switch {
@@ -106,10 +107,13 @@ func (c *copies) blame(err error) error {
 }
 
 // nextPiece answers a request for a piece. The piece is empty if it is not ready yet.
-func (c *copies) nextPiece(ctx context.Context, q *copyRequest) (copyAnswer, error) {
+func (c *copies) nextPiece(ctx context.Context, q pieceRequest) (piece, error) {
+	if !control.IsJobID(q.Job) {
+		return piece{}, calls.ErrIncomplete
+	}
 	s := c.streamFor(q)
 	if s == nil {
-		return copyAnswer{}, api.Errorf(api.Conflict, "the transfer broke off")
+		return piece{}, api.Errorf(api.Conflict, "the transfer broke off")
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -120,10 +124,10 @@ func (c *copies) nextPiece(ctx context.Context, q *copyRequest) (copyAnswer, err
 		case s.last = <-s.pieces:
 			s.offset += int64(len(s.last.Data))
 		case <-ctx.Done():
-			return copyAnswer{}, nil
+			return piece{}, nil
 		}
 	}
-	return s.last.copyAnswer, s.last.err
+	return s.last.piece, s.last.err
 }
 
 // write writes a content of this node's copy of a part.
@@ -149,7 +153,7 @@ func (c *copies) writeStored(w io.Writer, id partID, what content) error {
 		// A mirror is always newer than the files that the node has recorded itself.
 		dir := filepath.Join(c.exec.checkpointsOf(id.Job), mirrorDir)
 		if !(saved.Recording{Files: []record.FileState{what.File}}).In(dir) {
-			own, _ := c.store.job(id.Job) // serveCopy has checked the ID
+			own, _ := c.store.job(id.Job) // nextPiece has checked the ID
 			dir = filesOf(own)
 		}
 		return writeRecorded(w, dir, what)

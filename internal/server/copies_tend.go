@@ -26,12 +26,12 @@ func hasCopies(job *control.Job) bool {
 // absence returns how long a holder may be away before it is replaced. That time also determines
 // the interval at which a node looks after its copies.
 func (c *copies) absence() time.Duration {
-	return cmp.Or(c.config.Control.ArchiveAfter, 5*time.Second)
+	return cmp.Or(c.control.ArchiveAfter, 5*time.Second)
 }
 
 // tend looks after this node's copies until the node stops. A long copy does not delay removals.
 func (c *copies) tend() {
-	if c.config.Control.Disposable {
+	if c.control.Disposable {
 		return
 	}
 	every := max(c.absence()/5, pollInterval)
@@ -84,7 +84,7 @@ func (c *copies) mend(jobs []*control.Job, seen map[team.MoveCopy]time.Time) map
 		if !hasCopies(job) || c.reportVanished(job) {
 			continue
 		}
-		for _, gap := range holders.Gaps(job, c.config.Name, c.nodes.all()) {
+		for _, gap := range holders.Gaps(job, c.self, c.nodes.all()) {
 			gaps[gap] = cmp.Or(seen[gap], time.Now())
 			if time.Since(gaps[gap]) >= c.absence() && c.fill(c.ctx, job, gap) != nil {
 				gaps[gap] = time.Now()
@@ -97,7 +97,7 @@ func (c *copies) mend(jobs []*control.Job, seen map[team.MoveCopy]time.Time) map
 // reportVanished logs the parts of a job's newest checkpoint that this node has lost with its disk,
 // and reports whether there are any.
 func (c *copies) reportVanished(job *control.Job) (found bool) {
-	self, newest := c.config.Name, job.Newest()
+	self, newest := c.self, job.Newest()
 	isMissing := func(path string) bool {
 		_, err := os.Stat(path)
 		return errors.Is(err, os.ErrNotExist)
@@ -144,7 +144,7 @@ func (c *copies) removeStale(id string) error {
 func (c *copies) removeStaleHeld(job *control.Job) error {
 	h, newest := c.heldOf(job.ID), job.Newest()
 	entries, _ := os.ReadDir(string(h)) // there may be none
-	kept := holders.HeldBy(job, c.config.Name)
+	kept := holders.HeldBy(job, c.self)
 	needed, isNeeded := control.Needed(kept), false
 	var errs []error
 	for _, entry := range entries {
@@ -180,7 +180,7 @@ func (c *copies) hasPulledLately(job string) bool {
 // removeStaleStore removes what this node has stored and recorded as a member of an unfinished job,
 // once no retained checkpoint needs it.
 func (c *copies) removeStaleStore(job *control.Job) error {
-	self, dir := c.config.Name, c.exec.checkpointsOf(job.ID)
+	self, dir := c.self, c.exec.checkpointsOf(job.ID)
 	if _, err := os.Stat(replica.DatabaseDir(dir)); err != nil || job.Phase.Ended() || slices.Contains(job.Members, self) {
 		return nil
 	}
@@ -213,7 +213,7 @@ func (c *copies) lastCopies(job *control.Job) []team.MoveCopy {
 	if job.Active() || !hasCopies(job) {
 		return nil
 	}
-	self := control.Node{Name: c.config.Name, Alive: true}
+	self := control.Node{Name: c.self, Alive: true}
 	staying := slices.DeleteFunc(c.nodes.except(self.Name), func(n control.Node) bool { return n.Draining })
 	return holders.Gaps(job, self.Name, append(staying, self))
 }

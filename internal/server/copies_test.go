@@ -248,7 +248,7 @@ func TestAStreamOfSeveralPieces(t *testing.T) {
 	}
 
 	// A response that came too late is repeated.
-	q := &copyRequest{partID: partID{"job-1", 1, 0}, Stream: "x"}
+	q := pieceRequest{partID: partID{"job-1", 1, 0}, Stream: "x"}
 	q.File = record.FileState{Name: "rows", Length: int64(len(data))}
 	for range 2 {
 		eventually(t, "the first piece", func() bool {

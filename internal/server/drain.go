@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/protocol/team"
+	"github.com/simnode/simnode/internal/server/internal/calls"
 )
 
 // drainLinger is the longest that a drained node waits for a client to see the end of the drain
@@ -64,24 +65,34 @@ func (d *drain) started() bool {
 // then call Shutdown.
 func (n *Node) Drained() <-chan struct{} { return n.drain.drained }
 
+// askDrain has a node call drainSelf.
+var askDrain = calls.Kind[drainRequest, api.DrainStatus]{Name: "drain"}
+
+type drainRequest struct {
+	// Poll requests the status of a drain without starting one.
+	Poll bool
+	// Remove makes the node leave the cluster for good.
+	Remove bool
+}
+
 // Drain implements api.Backend.
 func (b backend) Drain(ctx context.Context, name string, poll bool) (api.DrainStatus, error) {
-	return b.askToDrain(ctx, name, request{Ask: askDrain, Poll: poll})
+	return b.askToDrain(ctx, name, drainRequest{Poll: poll})
 }
 
 // Remove implements api.Remover.
 func (b backend) Remove(ctx context.Context, name string) (api.DrainStatus, error) {
-	return b.askToDrain(ctx, name, request{Ask: askRemove})
+	return b.askToDrain(ctx, name, drainRequest{Remove: true})
 }
 
-func (b backend) askToDrain(ctx context.Context, name string, q request) (api.DrainStatus, error) {
+func (b backend) askToDrain(ctx context.Context, name string, q drainRequest) (api.DrainStatus, error) {
 	if name == b.config.Name {
 		return b.drainSelf(ctx, q)
 	}
 	for _, n := range b.cluster.Roster() {
 		switch {
 		case n.Name != name:
-		case n.Leaving && q.Ask == askRemove:
+		case n.Leaving && q.Remove:
 			return api.DrainStatus{}, api.Errorf(api.Conflict,
 				"cannot remove node %s: it has already left; if it was drained without --remove, try again once it is back", name)
 		case n.Leaving:
@@ -91,19 +102,15 @@ func (b backend) askToDrain(ctx context.Context, name string, q request) (api.Dr
 				"over its work; if it is permanently lost, lower --job-nodes on the others, or submit with --nodes", name, stateOf(n))
 		}
 	}
-	a, err := b.peers.ask(ctx, name, q)
-	if err != nil {
-		return api.DrainStatus{}, err
-	}
-	return a.Drain, nil
+	return askDrain.Ask(ctx, b.peers, name, q)
 }
 
 // drainSelf starts to drain this node, unless q only polls or a drain is in progress. It returns
 // the drain's status.
-func (n *Node) drainSelf(ctx context.Context, q request) (api.DrainStatus, error) {
+func (n *Node) drainSelf(ctx context.Context, q drainRequest) (api.DrainStatus, error) {
 	d := n.drain
 	poll := q.Poll
-	remove := q.Ask == askRemove
+	remove := q.Remove
 	if remove && n.config.disposable != nil {
 		return api.DrainStatus{}, api.Errorf(api.Conflict,
 			"cannot remove node %s: it is a rank, which is replaced when it exits; drain it without --remove", n.config.Name)
@@ -139,7 +146,7 @@ func (n *Node) drainSelf(ctx context.Context, q request) (api.DrainStatus, error
 // catchUp waits until this node has applied all committed entries of the Raft log.
 func (n *Node) catchUp(ctx context.Context) error {
 	// Time out before a request from another node does, to leave time for the answer.
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout-time.Second)
+	ctx, cancel := context.WithTimeout(ctx, calls.Timeout-time.Second)
 	defer cancel()
 	return backend{n}.Fresh(ctx)
 }

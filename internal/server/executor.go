@@ -22,6 +22,7 @@ import (
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/internal/saved/replica"
 	"github.com/simnode/simnode/internal/server/crash"
+	"github.com/simnode/simnode/internal/server/internal/calls"
 	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
@@ -79,8 +80,8 @@ type executorHost struct {
 	noteAttempt func(storing.Attempt)
 	// readLog is Node.readLog.
 	readLog func(context.Context) error
-	// ask sends a request to another node and waits for the response.
-	ask func(ctx context.Context, node string, q request) (*response, error)
+	// peers makes calls to other nodes.
+	peers *calls.Peers
 	// room waits until the links can take another piece of a result or restored checkpoint.
 	room func(ctx context.Context, to string) error
 	// unacknowledged returns the bytes that the link to a node still holds. It is nil in some tests.

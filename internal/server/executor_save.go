@@ -91,7 +91,7 @@ func (e *executor) beginSave(
 		})
 		e.noteAttempt(storing.Attempt{Job: s.job.ID, Member: e.self, Err: v.err})
 		// The checkpoints of a disposable cluster are kept elsewhere.
-		if c := e.copies; v.err == nil && partner == "" && c != nil && !c.config.Control.Disposable {
+		if c := e.copies; v.err == nil && partner == "" && c != nil && !c.control.Disposable {
 			holder = c.findHolder(ctx, s.job, v.part, began)
 		}
 		e.awaitKept(ctx, s)

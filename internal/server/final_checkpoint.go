@@ -13,6 +13,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/server/internal/calls"
 )
 
 const (
@@ -158,8 +159,8 @@ func (n *Node) awaitPropagation(ctx context.Context, id string, number uint64) {
 	defer cancel()
 	for _, name := range n.nodes.names() {
 		for name != n.config.Name && n.nodes.isAlive(name) && ctx.Err() == nil {
-			a, err := n.peers.ask(ctx, name, request{Ask: askKnows, Job: id, Number: number})
-			if err == nil && a.Knows {
+			knows, err := askKnows.Ask(ctx, n.peers, name, knowsRequest{Job: id, Number: number})
+			if err == nil && knows {
 				break
 			}
 			_ = wait.Sleep(ctx, pollInterval) // the loop ends with ctx
@@ -167,11 +168,18 @@ func (n *Node) awaitPropagation(ctx context.Context, id string, number uint64) {
 	}
 }
 
-// knows reports whether this node knows that a job's checkpoint with the given number, or a newer
+// askKnows reports whether a node knows that a job's checkpoint with the given number, or a newer
 // one, is committed. It also reports true if the job has ended or is unknown.
-func (n *Node) knows(id string, number uint64) bool {
-	job := n.machine.state.Load().Job(id)
-	return job == nil || job.Phase.Ended() || (job.Newest() != nil && job.Newest().Number >= number)
+var askKnows = calls.Kind[knowsRequest, bool]{Name: "knows"}
+
+type knowsRequest struct {
+	Job    string
+	Number uint64
+}
+
+func (n *Node) knows(_ context.Context, q knowsRequest) (bool, error) {
+	job := n.machine.state.Load().Job(q.Job)
+	return job == nil || job.Phase.Ended() || (job.Newest() != nil && job.Newest().Number >= q.Number), nil
 }
 
 // awaitArchived waits until a checkpoint is archived. It also returns nil if there is no archive,

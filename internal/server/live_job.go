@@ -23,7 +23,7 @@ import (
 const readyWithin, readyEvery = 3 * time.Second, 5 * time.Millisecond
 
 // maxGateQueries is the number of queries of members that participants may cause at once. It is
-// well below maxServed, above which members drop requests.
+// well below the limit of calls.Quick, above which members drop requests.
 const maxGateQueries = 8
 
 // liveJob is the live.Viewed of a job, on the leader. Its viewer has one, and so has its gate.

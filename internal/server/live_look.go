@@ -11,7 +11,7 @@ import (
 	"github.com/simnode/simnode/internal/live/governor"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/record"
-	"github.com/simnode/simnode/internal/run/live"
+	"github.com/simnode/simnode/internal/server/internal/calls"
 	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
@@ -88,11 +88,12 @@ func namesEachOnce(q node.Question, a *node.Answer) bool {
 }
 
 func (n *Node) lookAtMembers(ctx context.Context, job *control.Job, q node.Question) (*node.Answer, error) {
-	answers, errs := make([]*response, len(job.Members)), make([]error, len(job.Members))
+	answers := make([]*node.Answer, len(job.Members))
+	errs := make([]error, len(job.Members))
 	var group sync.WaitGroup
 	for i, name := range job.Members {
 		group.Go(func() {
-			answers[i], errs[i] = n.askNode(ctx, name, request{Ask: askLook, Job: job.ID, Epoch: job.Epoch, Look: &q})
+			answers[i], errs[i] = askLook.Ask(ctx, n.peers, name, lookRequest{epochOf(job), q})
 		})
 	}
 	group.Wait()
@@ -101,10 +102,10 @@ func (n *Node) lookAtMembers(ctx context.Context, job *control.Job, q node.Quest
 	}
 	all := &node.Answer{}
 	for i, a := range answers {
-		if a.Look == nil {
-			return nil, errIncomplete
+		if a == nil {
+			return nil, calls.ErrIncomplete
 		}
-		all.Merge(job.Members[i], a.Look)
+		all.Merge(job.Members[i], a)
 	}
 	return all, nil
 }
@@ -182,8 +183,8 @@ func (j *liveJob) Await(ctx context.Context, t sim.Time, patience time.Duration)
 // Rows implements live.Reader.
 func (j *liveJob) Rows(ctx context.Context, series int, from int64, t sim.Time) (rows *record.Rows, err error) {
 	err = j.query(ctx, t, func(job *control.Job, _ control.Position) error {
-		call := &live.Call{Rows: &live.RowsCall{Series: series, From: from}, Time: t}
-		rows, err = j.askRecorder(ctx, job, askRows, call)
+		q := rowsRequest{epochID: epochOf(job), Series: series, From: from, Time: t}
+		rows, err = askRecorder(ctx, j.node.peers, job, askRows, q)
 		return err
 	})
 	return rows, err
@@ -195,35 +196,28 @@ func (j *liveJob) WatchRows(ctx context.Context, series int, from int64) (*recor
 	if at := j.position.Get(); job == nil || at.Job != j.id || job.Epoch != at.Epoch || !inProgress(job) {
 		return nil, j.notRunning()
 	}
-	call := &live.Call{Rows: &live.RowsCall{Series: series, From: from, Watch: true}}
-	return j.askRecorder(ctx, job, askWatch, call)
+	q := watchRequest{epochID: epochOf(job), Series: series, From: from}
+	return askRecorder(ctx, j.node.peers, job, askWatch, q)
 }
 
-func (j *liveJob) askRecorder(
-	ctx context.Context, job *control.Job, ask string, call *live.Call,
+func askRecorder[Q any](
+	ctx context.Context, p *calls.Peers, job *control.Job, call calls.Kind[Q, *record.Rows], q Q,
 ) (*record.Rows, error) {
-	q := request{Ask: ask, Job: j.id, Epoch: job.Epoch, Gate: call}
-	a, err := j.node.askNode(ctx, job.Members[job.Recorder], q)
-	if err != nil {
-		return nil, err
+	rows, err := call.Ask(ctx, p, job.Members[job.Recorder], q)
+	if err == nil && rows == nil {
+		return nil, calls.ErrIncomplete
 	}
-	if a.Gate.Rows == nil {
-		return nil, errIncomplete
-	}
-	return a.Gate.Rows, nil
+	return rows, err
 }
 
 // Records implements live.Viewed.
 func (j *liveJob) Records(ctx context.Context, q record.Query) (g *record.Glance, err error) {
 	err = j.ask(ctx, func(job *control.Job, _ control.Position) error {
-		a, err := j.node.askNode(ctx, job.Members[job.Recorder], request{Ask: askGlance, Job: j.id, Epoch: job.Epoch, Glance: &q})
-		if err != nil {
-			return err
-		}
-		if g = a.Glance; g == nil {
+		g, err = askGlance.Ask(ctx, j.node.peers, job.Members[job.Recorder], glanceRequest{epochOf(job), q})
+		if err == nil && g == nil {
 			return view.ErrGone
 		}
-		return nil
+		return err
 	})
 	return g, err
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/protocol/link"
 	"github.com/simnode/simnode/internal/protocol/nodeloop"
+	"github.com/simnode/simnode/internal/server/internal/calls"
 )
 
 // shutLink is a link that is full until it is opened.
@@ -140,8 +141,8 @@ func TestRecordingBacklog(t *testing.T) {
 // Malformed messages are refused and counted.
 func TestMalformedMessagesAreRefused(t *testing.T) {
 	loop := quietLoop(&shutLink{})
-	n := &Node{loop: loop, log: loop.log, peers: newPeers(t.Context(), loop.log, nil)}
-	for i, payload := range [][]byte{nil, {0}, {9, 1, 2}, {nodeloop.KindControl}, {nodeloop.KindControl, 255, 255}, {nodeloop.KindQuestion, '{'}, {nodeloop.KindAnswer, '['}, append([]byte{nodeloop.KindQuestion}, make([]byte, maxRequestBytes+1)...)} {
+	n := &Node{loop: loop, log: loop.log, peers: calls.NewPeers(t.Context(), "a", nil, loop.log)}
+	for i, payload := range [][]byte{nil, {0}, {9, 1, 2}, {nodeloop.KindControl}, {nodeloop.KindControl, 255, 255}, {nodeloop.KindQuestion, '{'}, {nodeloop.KindAnswer, '['}, append([]byte{nodeloop.KindQuestion}, make([]byte, calls.MaxRequestBytes+1)...)} {
 		n.received("b", "boot", payload)
 		if got := n.refused.total(); got != uint64(i+1) {
 			t.Fatalf("payload %d: %d were refused", i, got)

@@ -28,6 +28,7 @@ import (
 	"github.com/simnode/simnode/internal/protocol/nodeloop"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/internal/server/crash"
+	"github.com/simnode/simnode/internal/server/internal/calls"
 	"github.com/simnode/simnode/internal/server/internal/settings"
 )
 
@@ -55,7 +56,7 @@ type Node struct {
 	machine        *machine
 	exec           *executor
 	loop           *loop
-	peers          *peers
+	peers          *calls.Peers
 	progressSource *progressSource
 	commandQueue   commandQueue
 	nodes          knownNodes
@@ -150,11 +151,8 @@ func (n *Node) startComponents(ctx context.Context) error {
 	boot := rand.Text()
 	c := &n.config
 	n.commandQueue.more = make(chan struct{}, 1)
-	n.peers = newPeers(n.ctx, n.log, n.serve)
-	// Start the request IDs at a new number, so that a late response to this node's previous
-	// process matches no request.
-	n.peers.last = uint64(time.Now().UnixNano())
-	n.progressSource = &progressSource{Node: n}
+	late := &lateLinks{ready: make(chan struct{}), ctx: n.ctx}
+	n.peers = calls.NewPeers(n.ctx, c.Name, late.Send, n.log)
 	n.sweeper = newSweeper(n)
 	n.views.node = n
 	n.gates.node = n
@@ -171,7 +169,7 @@ func (n *Node) startComponents(ctx context.Context) error {
 		log:       n.log,
 		input:     func(in control.Input) { n.loop.put(in) },
 		wake:      func() { n.loop.wake() },
-		deliver:   n.peers.sendRaw,
+		deliver:   n.peers.Deliver,
 		room:      func(ctx context.Context, to string) error { return n.loop.room(ctx, to) },
 		full:      func() bool { return n.loop.full() },
 		archive:   newLazyArchive(c.Archive, c.ArchiveTiming),
@@ -189,9 +187,8 @@ func (n *Node) startComponents(ctx context.Context) error {
 		commitCommand: n.commitCommand,
 		noteAttempt:   n.noteAttempt,
 		readLog:       n.readLog,
-		ask:           n.peers.ask,
+		peers:         n.peers,
 	}}
-	n.exec.copies = newCopies(n)
 	n.exec.takesClosing = n.exec.archive != nil && c.Control.Closing
 	if c.Failed == nil {
 		c.Failed = failed(c.Name)
@@ -213,15 +210,16 @@ func (n *Node) startComponents(ctx context.Context) error {
 		n.gates.follow()
 	})
 	n.exec.bundle = n.bundle
+	n.exec.copies = newCopies(n)
+	n.progressSource = newProgressSource(n)
 	n.history = startHistory(n)
+	n.serveCalls()
 
 	listener, err := net.Listen("tcp", c.API)
 	if err != nil {
 		return fmt.Errorf("the API cannot listen: %w; %w", err, otherAddress("api"))
 	}
 	n.apiAt = listener.Addr()
-	late := &lateLinks{ready: make(chan struct{}), ctx: n.ctx}
-	n.peers.links = late
 	if n.cluster, err = cluster.Start(ctx, n.clusterConfig(boot)); err != nil {
 		if listen, ok := errors.AsType[*net.OpError](err); ok && listen.Op == "listen" {
 			err = fmt.Errorf("cannot listen for cluster traffic: %w; %w", err, otherAddress("bind"))
@@ -271,28 +269,19 @@ func (n *Node) startComponents(ctx context.Context) error {
 // of its own, or when it knows that the node's process has ended.
 const lostAfter = 300 * time.Millisecond
 
-// lateLinks stands in for the links while the cluster starts. Its methods block until ready or done
-// is closed.
+// lateLinks stands in for the links while the cluster starts.
 type lateLinks struct {
 	ready chan struct{}
 	ctx   context.Context
-	links
+	links links
 }
 
-// Send implements links.
+// Send blocks until ready is closed or ctx is done.
 func (l *lateLinks) Send(to string, payload []byte) error {
 	if !wait.For(l.ctx, l.ready) {
 		return context.Canceled
 	}
 	return l.links.Send(to, payload)
-}
-
-// Boot implements links.
-func (l *lateLinks) Boot(of string) string {
-	if !wait.For(l.ctx, l.ready) {
-		return ""
-	}
-	return l.links.Boot(of)
 }
 
 func (n *Node) clusterConfig(boot string) cluster.Config {
@@ -312,7 +301,7 @@ func (n *Node) clusterConfig(boot string) cluster.Config {
 			Received: n.received,
 			Replaced: func(peer, boot string) {
 				n.log.Info("a node's process was replaced", "node", peer)
-				n.peers.cancelCalls(peer)
+				n.peers.CancelFrom(peer)
 			},
 		},
 	}
@@ -401,7 +390,7 @@ func (n *Node) receive(from, boot string, payload []byte) error {
 		}
 		n.loop.receive(p.Input, len(p.Data))
 	case nodeloop.KindQuestion, nodeloop.KindAnswer:
-		return n.peers.receive(from, p.Kind, p.Data)
+		return n.peers.Receive(from, p.Kind, p.Data)
 	case nodeloop.KindCopy:
 		k := n.exec.replicaStore.Load()
 		if k == nil {
@@ -562,7 +551,7 @@ func (n *Node) stopComponents(ctx context.Context) error {
 		n.group.Wait()
 		n.views.wait()
 		n.gates.wait()
-		n.peers.wait()
+		n.peers.Wait()
 		n.currentWorkers.group.Wait()
 	})
 	if wait.For(ctx, done) {

@@ -1,7 +1,6 @@
 package server
 
 import (
-	"context"
 	"fmt"
 	"hash/crc32"
 	"math/rand/v2"
@@ -135,12 +134,4 @@ func TestLargeEntitiesOutliveANode(t *testing.T) {
 		t.Fatal(err)
 	}
 	wantParts(t, string(r.Summary), fmt.Sprint(" ", crc32.ChecksumIEEE(cargoOf(1, cargo)), " ", crc32.ChecksumIEEE(cargoOf(2, cargo))))
-}
-
-func TestARequestThatIsTooLargeFailsAtOnce(t *testing.T) {
-	a, _, _ := twoPeers(t.Context(), func(context.Context, *request) (*response, error) { return &response{}, nil })
-	_, err := a.ask(t.Context(), "b", request{Ask: askFile, File: strings.Repeat("x", maxRequestBytes)})
-	if err == nil || !strings.Contains(err.Error(), "the request has") {
-		t.Fatal(err)
-	}
 }

@@ -65,8 +65,8 @@ func (b backend) Overview(ctx context.Context, id string, nodes []string) ([]byt
 	var group sync.WaitGroup
 	if job != nil && job.Spec.Sweep {
 		group.Go(func() {
-			if a, err := b.askLeader(ctx, request{Ask: askTrend, Job: id}); err == nil {
-				o.Sweep = a.Trend
+			if trend, err := askLeader(ctx, b.Node, askTrend, trendRequest{Job: id}); err == nil {
+				o.Sweep = trend
 			}
 		})
 	}
@@ -76,13 +76,13 @@ func (b backend) Overview(ctx context.Context, id string, nodes []string) ([]byt
 			continue
 		}
 		group.Go(func() {
-			a, err := b.askNode(ctx, name, request{Ask: askUsage})
-			if err != nil || a.Usage == nil {
+			use, err := askUsage.Ask(ctx, b.peers, name, struct{}{})
+			if err != nil || use == nil {
 				return
 			}
 			mu.Lock()
 			defer mu.Unlock()
-			o.Usage[name] = a.Usage
+			o.Usage[name] = use
 		})
 	}
 	group.Wait()

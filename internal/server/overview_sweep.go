@@ -11,6 +11,7 @@ import (
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/results/titles"
+	"github.com/simnode/simnode/internal/server/internal/calls"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/sweep"
 )
@@ -75,6 +76,15 @@ func (t *trends) update(job string, change func(*sweepTrend)) {
 	if trend := t.byJob[job]; trend != nil {
 		change(trend)
 	}
+}
+
+// askTrend asks the leader for the trend of a sweep, which is nil if it has none.
+var askTrend = calls.Kind[trendRequest, *sweepTrend]{Name: "trend"}
+
+type trendRequest struct{ Job string }
+
+func (t *trends) serve(_ context.Context, q trendRequest) (*sweepTrend, error) {
+	return t.of(q.Job), nil
 }
 
 // of returns a copy of a job's trend, or nil.

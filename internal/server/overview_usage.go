@@ -1,9 +1,11 @@
 package server
 
 import (
+	"context"
 	"time"
 
 	"github.com/simnode/simnode/internal/base/limits"
+	"github.com/simnode/simnode/internal/server/internal/calls"
 )
 
 // processUse is the processor time and resident memory of a node's own process, and of its child
@@ -27,6 +29,11 @@ type nodeUsage struct {
 	// MemoryLimit is the memory of the container or machine in bytes, or 0 if that is unknown.
 	MemoryLimit int64 `json:"memory_limit_bytes"`
 }
+
+// askUsage returns what readUsage returns on a node.
+var askUsage = calls.Kind[struct{}, *nodeUsage]{Name: "usage"}
+
+func serveUsage(context.Context, struct{}) (*nodeUsage, error) { return readUsage(), nil }
 
 // readUsage returns nil on a system without /proc.
 func readUsage() *nodeUsage {

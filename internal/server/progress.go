@@ -2,6 +2,7 @@ package server
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -12,11 +13,96 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/server/internal/calls"
 	"github.com/simnode/simnode/sim"
 )
 
 // silenceThreshold is how long a member may be silent before the job's progress mentions it.
 const silenceThreshold = 5 * time.Second
+
+// progress is the progress of a job as its coordinator sees it.
+type progress struct {
+	Now    sim.Time `json:"now"`
+	End    sim.Time `json:"end"`
+	Events uint64   `json:"events"`
+	Rate   float64  `json:"rate"`
+	// Waits describes what the job is waiting for.
+	Waits string          `json:"waits,omitempty"`
+	Cause diagnosis.Cause `json:"cause,omitempty"`
+	// LacksNodes is set if the job cannot recover on the nodes that are there.
+	LacksNodes bool `json:"lacks_nodes,omitempty"`
+	// Unsaved describes the last abandoned checkpoint, until a later one is committed.
+	Unsaved string `json:"unsaved,omitempty"`
+	// Load is the load of the job's regions.
+	Load  *loadReading      `json:"load,omitempty"`
+	Sweep api.SweepProgress `json:"sweep,omitzero"`
+	// Federation is nil unless a participant has shown one to this leader.
+	Federation *api.Federation `json:"federation,omitempty"`
+}
+
+// askProgress asks the leader for the progress of a job. The response is that of
+// progressSource.own.
+var askProgress = calls.Kind[progressRequest, *progress]{Name: "progress"}
+
+type progressRequest struct{ Job string }
+
+// progressSource obtains the progress of jobs from the coordinator, and caches it.
+type progressSource struct {
+	self  string
+	peers *calls.Peers
+	// leader returns the name of the leader, or "", and its term.
+	leader func() (string, uint64)
+	// On the leader, these know how far a job is and what it waits for.
+	loop        *loop
+	sweeper     *sweeper
+	gates       *gates
+	stuckReport *stuckReport
+
+	cache cache
+	last  lastKnown
+}
+
+func newProgressSource(n *Node) *progressSource {
+	return &progressSource{
+		self:        n.config.Name,
+		peers:       n.peers,
+		leader:      func() (string, uint64) { return n.cluster.Leader() }, // n.cluster is set later
+		loop:        n.loop,
+		sweeper:     n.sweeper,
+		gates:       &n.gates,
+		stuckReport: &n.stuckReport,
+	}
+}
+
+func (f *progressSource) serveCalls(p *calls.Peers) {
+	askProgress.Serve(p, func(_ context.Context, q progressRequest) (*progress, error) {
+		return f.own(q.Job), nil
+	})
+}
+
+// progress returns the progress of a job that has not ended. If that is unknown, p is nil and why
+// may give the reason.
+func (f *progressSource) progress(ctx context.Context, job string) (p *progress, why string) {
+	leader, _ := f.leader()
+	switch leader {
+	case f.self:
+		return f.own(job), ""
+	case "":
+		return nil, "the cluster has no coordinator"
+	}
+	p = f.cache.get(job, func() *progress {
+		told, err := askProgress.Ask(ctx, f.peers, leader, progressRequest{Job: job})
+		switch {
+		case err != nil:
+			return &progress{Waits: "coordinator " + leader + " is not responding", Cause: diagnosis.NoCoordinator}
+		case told == nil:
+			return &progress{}
+		}
+		return told
+	})
+	known := *p // copy, so that the caller cannot modify the cached value
+	return &known, ""
+}
 
 // own returns a job's progress from this node's coordinator, or nil if that does not run the job.
 func (f *progressSource) own(job string) *progress {

@@ -55,7 +55,7 @@ func (n *Node) recordRemoval(ctx context.Context) error {
 func (n *Node) resumeRemoval() {
 	n.log.Info("resuming the removal of this node", "node", n.config.Name)
 	for refusals := 0; isRemoved(n.config.Dir); {
-		_, err := n.drainSelf(n.ctx, request{Ask: askRemove})
+		_, err := n.drainSelf(n.ctx, drainRequest{Remove: true})
 		if hasKind(err, api.Conflict) {
 			refusals++
 		}

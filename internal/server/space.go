@@ -12,6 +12,7 @@ import (
 	"github.com/simnode/simnode/internal/base/oserror"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/protocol/team"
+	"github.com/simnode/simnode/internal/server/internal/calls"
 )
 
 // No job is deleted to make room for another. A cluster whose disks are full refuses new jobs.
@@ -19,7 +20,13 @@ import (
 // spaceTimeout is how long a submission waits for a node to say whether it has room.
 const spaceTimeout = time.Second
 
-// space answers askSpace.
+var (
+	askSpace = calls.Kind[struct{}, space]{Name: "space"}
+	// askStored returns the size of a node's files in bytes, by job.
+	askStored = calls.Kind[struct{}, map[string]int64]{Name: "stored"}
+)
+
+// space says whether a node has room on its disk.
 type space struct {
 	// IsFull is set if the node cannot write a file, and IsLow if it cannot store a checkpoint.
 	IsFull bool `json:"is_full,omitempty"`
@@ -28,7 +35,7 @@ type space struct {
 	IsCrowded bool `json:"is_crowded,omitempty"`
 }
 
-func (n *Node) space() space {
+func (n *Node) space(context.Context, struct{}) (space, error) {
 	s := space{IsFull: oserror.IsDiskFull(tryToWrite(n.config.Dir)), IsLow: n.lacksRoom()}
 	if s.IsLow {
 		var total int64
@@ -37,11 +44,10 @@ func (n *Node) space() space {
 		}
 		s.IsCrowded = total >= control.MaxBundle
 	}
-	return s
+	return s, nil
 }
 
-// storedBytes answers askStored with the size of this node's files, by job.
-func (n *Node) storedBytes() map[string]int64 {
+func (n *Node) storedBytes(context.Context, struct{}) (map[string]int64, error) {
 	sizes := map[string]int64{}
 	isCounted := map[string]bool{} // jobs share a bundle
 	for _, job := range n.machine.state.Load().Jobs {
@@ -59,7 +65,7 @@ func (n *Node) storedBytes() map[string]int64 {
 			})
 		}
 	}
-	return sizes
+	return sizes, nil
 }
 
 // checkSpace refuses a new job if no worker node has room for it. A node that lacks room only for a
@@ -83,11 +89,11 @@ func (b backend) checkSpace(ctx context.Context, job *control.Submit) error {
 		if !node.Able() {
 			continue
 		}
-		a, err := b.askNode(asking, node.Name, request{Ask: askSpace})
+		room, err := askSpace.Ask(asking, b.peers, node.Name, struct{}{})
 		if err != nil {
 			return nil // the node may well have room
 		}
-		if !a.Space.IsFull && !(needsRoom && a.Space.IsLow) {
+		if !room.IsFull && !(needsRoom && room.IsLow) {
 			return nil
 		}
 		full = append(full, node.Name)
@@ -106,8 +112,8 @@ func (b backend) checkLeadersSpace(ctx context.Context, jobs []*control.Job) err
 	asking, cancel := context.WithTimeout(ctx, spaceTimeout)
 	defer cancel()
 	leader, _ := b.cluster.Leader()
-	a, err := b.askNode(asking, leader, request{Ask: askSpace})
-	if err != nil || !a.Space.IsCrowded {
+	room, err := askSpace.Ask(asking, b.peers, leader, struct{}{})
+	if err != nil || !room.IsCrowded {
 		return nil
 	}
 	return api.Errorf(api.Conflict, "the disk of coordinator %s is nearly full with the input files of ended jobs, "+
@@ -118,8 +124,8 @@ func (b backend) checkLeadersSpace(ctx context.Context, jobs []*control.Job) err
 func (b backend) whoStores(ctx context.Context, jobs []*control.Job, nodes []string) string {
 	sizes := map[string]int64{}
 	for _, node := range nodes {
-		if a, err := b.askNode(ctx, node, request{Ask: askStored}); err == nil {
-			for job, size := range a.Stored {
+		if own, err := askStored.Ask(ctx, b.peers, node, struct{}{}); err == nil {
+			for job, size := range own {
 				sizes[job] += size
 			}
 		}

@@ -17,6 +17,7 @@ import (
 	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/base/stray"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/server/internal/calls"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )
@@ -184,17 +185,14 @@ func (s store) open(id, name string) (*os.File, error) {
 	return os.OpenInRoot(filesOf(dir), name)
 }
 
-// maxResponseData is the maximum number of bytes of a file in one response to another node.
-const maxResponseData = 256 << 10
-
-// read returns up to maxResponseData bytes of a result file, starting at offset.
+// read returns up to calls.MaxData bytes of a result file, starting at offset.
 func (s store) read(id, name string, offset int64) ([]byte, error) {
 	f, err := s.open(id, name)
 	if err != nil {
 		return nil, err
 	}
 	defer f.Close()
-	data := make([]byte, maxResponseData)
+	data := make([]byte, calls.MaxData)
 	n, err := f.ReadAt(data, offset)
 	if errors.Is(err, io.EOF) {
 		err = nil

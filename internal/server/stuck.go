@@ -17,6 +17,7 @@ import (
 	"github.com/simnode/simnode/internal/base/stuck"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/server/internal/calls"
 )
 
 // A member that is stuck in a call of the model cannot play its part in ending or suspending the
@@ -175,8 +176,8 @@ func (n *Node) pollActive(state *control.State, job *control.Job, w *jobWatch) *
 	warning := fmt.Sprintf("on node %s, %s", n.Name(), w.timer.Warning)
 	ctx, cancel := context.WithTimeout(n.ctx, stuck.PollEvery)
 	defer cancel()
-	report := request{Ask: askStuck, Job: job.ID, From: n.Name(), Warning: warning}
-	_, _ = n.askLeader(ctx, report) // the next poll sends the warning again
+	report := stuckRequest{Job: job.ID, From: n.Name(), Warning: warning}
+	_, _ = askLeader(ctx, n, askStuck, report) // the next poll sends the warning again
 	return &warning
 }
 
@@ -282,20 +283,37 @@ func (e *executor) awaitUnlessStuck(ctx context.Context, done <-chan struct{}) e
 	return nil
 }
 
+// askStuck tells the leader about a call of the model that has not returned.
+var askStuck = calls.Kind[stuckRequest, struct{}]{Name: "stuck"}
+
+type stuckRequest struct {
+	Job string
+	// From is the member that sends the warning.
+	From    string
+	Warning string
+}
+
 // stuckReport is the leader's copy of one member's warning.
 type stuckReport struct {
 	mu       sync.Mutex
-	latest   request
+	latest   stuckRequest
 	received time.Time
 }
 
-// put takes a request of the kind askStuck. As long as one member repeats its warning, the warnings
-// of other members are ignored.
-func (r *stuckReport) put(q *request) {
+func (r *stuckReport) serveCalls(p *calls.Peers) {
+	askStuck.Serve(p, func(_ context.Context, q stuckRequest) (struct{}, error) {
+		r.put(q)
+		return struct{}{}, nil
+	})
+}
+
+// put takes a warning. As long as one member repeats its warning, the warnings of other members are
+// ignored.
+func (r *stuckReport) put(q stuckRequest) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if q.From == r.latest.From || time.Since(r.received) > stuckReportLife {
-		r.latest = *q
+		r.latest = q
 		r.received = time.Now()
 	}
 }

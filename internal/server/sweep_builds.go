@@ -124,7 +124,7 @@ func (b *sweepBuilds) refusesAll(takers []control.Node) bool {
 func (d *dispatcher) admit(ctx context.Context, node control.Node, crew string) error {
 	// The empty blocks also keep the workers' lease while the node waits.
 	for b := (block{Crew: crew, First: true}); ctx.Err() == nil; b.First = false {
-		a, err := d.send(ctx, node, request{Ask: askBlock, Job: d.job.ID, Block: b})
+		a, err := d.send(ctx, node, b)
 		if err != nil {
 			return err
 		}
@@ -150,15 +150,15 @@ func (d *dispatcher) admit(ctx context.Context, node control.Node, crew string) 
 // repeat has a node repeat a run, and records the verdict on its build.
 func (d *dispatcher) repeat(ctx context.Context, node control.Node, crew string, was sweep.Row) (err error) {
 	b := block{Crew: crew, Runs: []runKey{{was.Point, was.Replication}}, At: map[int][]float64{was.Point: was.At}}
-	a := new(response)
-	for len(a.Data) == 0 {
-		a, err = d.send(ctx, node, request{Ask: askBlock, Job: d.job.ID, Block: b})
+	var a blockResponse
+	for len(a.Rows) == 0 {
+		a, err = d.send(ctx, node, b)
 		if err = cmp.Or(err, ctx.Err()); err != nil {
 			return err
 		}
 		b = block{Crew: crew}
 	}
-	return readRows(bytes.NewReader(a.Data), func(now sweep.Row) error {
+	return readRows(bytes.NewReader(a.Rows), func(now sweep.Row) error {
 		switch err := d.sweep.CheckRepetition(was, now); {
 		case err == nil:
 			d.builds.addRow(now)

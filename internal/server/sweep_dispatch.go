@@ -15,6 +15,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/server/internal/calls"
 	"github.com/simnode/simnode/sweep"
 )
 
@@ -184,9 +185,9 @@ func (d *dispatcher) feed(ctx context.Context, node control.Node) error {
 		b.At = d.positions(b.Runs)
 		b.WorkerPerRun = d.review.NeedsWorkerPerRun()
 		began, before := time.Now(), len(held)
-		a, err := d.send(ctx, node, request{Ask: askBlock, Job: d.job.ID, Block: b})
+		a, err := d.send(ctx, node, b)
 		if err == nil {
-			err = d.collect(node.Name, held, a.Data)
+			err = d.collect(node.Name, held, a.Rows)
 		}
 		if err != nil {
 			return err
@@ -217,17 +218,22 @@ func (d *dispatcher) positions(runs []runKey) map[int][]float64 {
 	return all
 }
 
-func (d *dispatcher) send(ctx context.Context, node control.Node, q request) (*response, error) {
+func (d *dispatcher) send(ctx context.Context, node control.Node, b block) (blockResponse, error) {
+	b.Job = d.job.ID
+	d.awaitLink(ctx, node)
+	return askBlock.Ask(ctx, d.peers, node.Name, b)
+}
+
+// awaitLink waits until the link has reached a node's current process, because a link drops what
+// was sent before it reached a restarted node.
+func (d *dispatcher) awaitLink(ctx context.Context, node control.Node) {
 	if node.Name == d.config.Name {
-		return d.serve(ctx, &q)
+		return
 	}
-	// Wait until the link has reached the node's current process, because a link drops what was
-	// sent before it reached a restarted node.
-	linking, cancel := context.WithTimeout(ctx, requestTimeout)
+	ctx, cancel := context.WithTimeout(ctx, calls.Timeout)
 	defer cancel()
-	for d.cluster.Boot(node.Name) != node.Boot && wait.Sleep(linking, sweepTick) == nil {
+	for d.cluster.Boot(node.Name) != node.Boot && wait.Sleep(ctx, sweepTick) == nil {
 	}
-	return d.peers.ask(ctx, node.Name, q)
 }
 
 // handOut moves replications from the queue to held, a node's set, and returns the moved ones. It

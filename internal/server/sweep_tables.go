@@ -14,6 +14,7 @@ import (
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/formats/dataset"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/server/internal/calls"
 	"github.com/simnode/simnode/sweep"
 )
 
@@ -24,7 +25,8 @@ import (
 const (
 	// keptTablesDir is the subdirectory of the data directory with a dataset.Store for each job.
 	keptTablesDir = "sweep-tables"
-	// parallelTableCopies is how many tables the leader copies at once. It is well below maxServed.
+	// parallelTableCopies is how many tables the leader copies at once. It is well below the
+	// limit of calls.Quick.
 	parallelTableCopies = 8
 	// keptTablesCleanup is the interval at which the tables of ended jobs are removed.
 	keptTablesCleanup = 5 * time.Second
@@ -55,18 +57,24 @@ func (n *Node) removeKeptTables() {
 	}
 }
 
-// serveKeptTable answers with up to maxResponseData bytes of the table whose hash is q.File.
-func (n *Node) serveKeptTable(q *request) (*response, error) {
+// askKept reads up to calls.MaxData bytes of a table that a node keeps.
+var askKept = calls.Kind[keptRequest, []byte]{Name: "kept"}
+
+type keptRequest struct {
+	Job, Hash string
+	Offset    int64
+}
+
+func (n *Node) serveKeptTable(_ context.Context, q keptRequest) ([]byte, error) {
 	if !control.IsJobID(q.Job) {
-		return nil, errIncomplete
+		return nil, calls.ErrIncomplete
 	}
-	f, err := os.Open(n.keptTables(q.Job).Path(dataset.File{Hash: q.File}))
+	f, err := os.Open(n.keptTables(q.Job).Path(dataset.File{Hash: q.Hash}))
 	if err != nil {
 		return nil, err
 	}
 	defer f.Close()
-	data, err := io.ReadAll(io.NewSectionReader(f, q.Offset, maxResponseData))
-	return &response{Data: data}, err
+	return io.ReadAll(io.NewSectionReader(f, q.Offset, calls.MaxData))
 }
 
 // fetchTable is sweep.Drive.FetchTable. It looks for a lost file only once, so that all passes over
@@ -126,12 +134,13 @@ func (d *dispatcher) copyTable(ctx context.Context, node string, f dataset.File)
 }
 
 func (d *dispatcher) readKeptTable(ctx context.Context, node control.Node, f dataset.File, w io.Writer) error {
-	for at := int64(0); at < f.Size; at += maxResponseData {
-		a, err := d.send(ctx, node, request{Ask: askKept, Job: d.job.ID, File: f.Hash, Offset: at})
+	for at := int64(0); at < f.Size; at += calls.MaxData {
+		d.awaitLink(ctx, node)
+		data, err := askKept.Ask(ctx, d.peers, node.Name, keptRequest{Job: d.job.ID, Hash: f.Hash, Offset: at})
 		if err != nil {
 			return err
 		}
-		if _, err := w.Write(a.Data); err != nil {
+		if _, err := w.Write(data); err != nil {
 			return err
 		}
 	}

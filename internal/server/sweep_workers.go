@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/server/crash"
+	"github.com/simnode/simnode/internal/server/internal/calls"
 	"github.com/simnode/simnode/sweep"
 )
 
@@ -20,13 +21,16 @@ const (
 	// blockWait is the longest that a node waits for rows before it responds.
 	blockWait = 200 * time.Millisecond
 	// workersLease is the time without a request after which a node stops its workers.
-	workersLease = 2 * requestTimeout
+	workersLease = 2 * calls.Timeout
 )
+
+var askBlock = calls.Kind[block, blockResponse]{Name: "block"}
 
 // block asks a node's workers to run replications and to return the rows that they have finished. A
 // block with First set starts new workers in place of any others. After a failed request, the
 // leader does not know which replications the workers hold, so it starts new workers.
 type block struct {
+	Job   string   `json:"job"`
 	Crew  string   `json:"crew"`
 	First bool     `json:"first,omitempty"`
 	Runs  []runKey `json:"runs,omitempty"`
@@ -34,6 +38,15 @@ type block struct {
 	At map[int][]float64 `json:"at,omitempty"`
 	// WorkerPerRun is set if the runs need sweep.Pool.UseWorkerPerRun.
 	WorkerPerRun bool `json:"worker_per_run,omitempty"`
+}
+
+type blockResponse struct {
+	// Rows holds the finished rows in JSON.
+	Rows []byte
+	// Timing covers the sweep's runs on the node.
+	Timing sweep.Timing
+	// Build is the hash of the executable that computes those runs.
+	Build string
 }
 
 // sweepTask is a replication that waits for a worker.
@@ -66,15 +79,13 @@ type currentWorkers struct {
 	group   sync.WaitGroup
 }
 
-// takeBlock serves a block. The response holds finished rows in JSON and the timing of the node's
-// runs.
-func (n *Node) takeBlock(ctx context.Context, id string, b block) (*response, error) {
-	job := n.machine.state.Load().Job(id)
+func (n *Node) takeBlock(ctx context.Context, b block) (blockResponse, error) {
+	job := n.machine.state.Load().Job(b.Job)
 	if !n.isGivenTo(job) && n.catchUp(ctx) == nil {
-		job = n.machine.state.Load().Job(id)
+		job = n.machine.state.Load().Job(b.Job)
 	}
 	if !n.isGivenTo(job) {
-		return nil, fmt.Errorf("its copy of the cluster log does not give it to %s", id)
+		return blockResponse{}, fmt.Errorf("its copy of the cluster log does not give it to %s", b.Job)
 	}
 	n.currentWorkers.mu.Lock()
 	defer n.currentWorkers.mu.Unlock()
@@ -87,13 +98,13 @@ func (n *Node) takeBlock(ctx context.Context, id string, b block) (*response, er
 		n.currentWorkers.current = c
 	}
 	if c == nil || c.id != b.Crew {
-		return nil, errors.New("its workers were restarted")
+		return blockResponse{}, errors.New("its workers were restarted")
 	}
 	if b.WorkerPerRun {
 		c.workerPerRun.Store(true)
 	}
 	rows, err := c.exchange(ctx, b.Runs, b.At)
-	a := &response{Data: rows, Build: version.Build()}
+	a := blockResponse{Rows: rows, Build: version.Build()}
 	if pool := c.pool.Load(); pool != nil {
 		a.Timing = pool.Timing()
 	}
@@ -158,7 +169,7 @@ func (c *sweepWorkers) work(s *sweep.Sweep, pool *sweep.Pool) (err error) {
 
 func (c *sweepWorkers) finish(r sweep.Row) error {
 	data, err := json.Marshal(r)
-	if len(data) > maxResponseData {
+	if len(data) > calls.MaxData {
 		reason := fmt.Sprintf("it has too many numeric results (%d): select fewer with sweep.outputs", len(r.Outputs))
 		data, err = json.Marshal(sweep.Row{
 			Point: r.Point, Replication: r.Replication, Error: reason,
@@ -172,7 +183,7 @@ func (c *sweepWorkers) finish(r sweep.Row) error {
 }
 
 // exchange queues replications and returns finished rows. It returns as soon as a worker runs out
-// of work or the rows reach maxResponseData bytes, and at the latest after blockWait.
+// of work or the rows reach calls.MaxData bytes, and at the latest after blockWait.
 func (c *sweepWorkers) exchange(ctx context.Context, runs []runKey, at map[int][]float64) (rows []byte, err error) {
 	if c.held+len(runs) > maxBlock {
 		return nil, fmt.Errorf("%d replications at once: the limit is %d", c.held+len(runs), maxBlock)
@@ -184,7 +195,7 @@ func (c *sweepWorkers) exchange(ctx context.Context, runs []runKey, at map[int][
 	}
 	ctx, cancel := context.WithTimeout(ctx, blockWait)
 	defer cancel()
-	for c.held > 0 && len(rows) < maxResponseData && (rows == nil || c.held >= c.workers || len(c.rows) > 0) {
+	for c.held > 0 && len(rows) < calls.MaxData && (rows == nil || c.held >= c.workers || len(c.rows) > 0) {
 		select {
 		case row := <-c.rows:
 			rows, c.held = append(rows, row...), c.held-1

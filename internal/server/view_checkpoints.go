@@ -9,6 +9,7 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/saved"
+	"github.com/simnode/simnode/internal/server/internal/calls"
 	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
@@ -21,7 +22,7 @@ const maxChunkBytesPerResponse = 8 << 20
 // checkpoints is view.Source.Checkpoints.
 func (j *liveJob) checkpoints(context.Context) ([]view.Checkpoint, error) {
 	n := j.node
-	reader := checkpointReader{job: j.id, parent: n.config.Parent, log: n.log, isAlive: n.nodes.isAlive, ask: n.askNode}
+	reader := checkpointReader{job: j.id, parent: n.config.Parent, log: n.log, isAlive: n.nodes.isAlive, peers: n.peers}
 	return reader.origins(j.storedCheckpoints()), nil
 }
 
@@ -45,7 +46,9 @@ type checkpointReader struct {
 	parent  *saved.Remote
 	log     *slog.Logger
 	isAlive func(node string) bool
-	ask     func(ctx context.Context, node string, q request) (*response, error)
+	peers   *calls.Peers
+	// via is the peer that passes requests on to the holders, or "" if they are asked directly.
+	via string
 }
 
 func (r checkpointReader) origins(stored []control.Checkpoint) (list []view.Checkpoint) {
@@ -94,7 +97,7 @@ func (r checkpointReader) findPart(ctx context.Context, c *control.Checkpoint, i
 		slices.Reverse(holders)
 	}
 	for _, name := range holders {
-		store = remoteStore{ctx, r.ask, name, r.job}
+		store = remoteStore{ctx: ctx, peers: r.peers, via: r.via, holder: name, job: r.job}
 		if p, err = saved.CommittedPart(store, c.Number, i, part.Root); err == nil {
 			break
 		}
@@ -102,29 +105,63 @@ func (r checkpointReader) findPart(ctx context.Context, c *control.Checkpoint, i
 	return p, store, err
 }
 
+var (
+	// askPart describes a part of a checkpoint that a node has stored.
+	askPart = calls.Kind[partRequest, *checkpoint.Part]{Name: "part"}
+	// askChunks reads consecutive chunks of one region of such a part.
+	askChunks = calls.Kind[chunksRequest, chunksResponse]{Name: "chunks"}
+)
+
+type partRequest struct {
+	partID
+	// Holder is the node that has the part.
+	Holder string
+}
+
+type chunksRequest struct {
+	partRequest
+	Region int
+	// Skip is the number of chunks that the caller has got.
+	Skip int
+}
+
+type chunksResponse struct {
+	Chunks []node.ImageChunk
+	// More is set if further chunks follow.
+	More bool
+}
+
 // remoteStore is a saved.PartReader that reads a job's checkpoints from a node.
 type remoteStore struct {
-	ctx         context.Context
-	ask         func(ctx context.Context, node string, q request) (*response, error)
+	ctx   context.Context
+	peers *calls.Peers
+	// via is checkpointReader.via.
+	via         string
 	holder, job string
+}
+
+// peer returns the peer to which the requests go.
+func (s remoteStore) peer() string {
+	if s.via != "" {
+		return s.via
+	}
+	return s.holder
 }
 
 // Part implements saved.PartReader.
 func (s remoteStore) Part(number uint64, part int) (*checkpoint.Part, error) {
-	a, err := s.ask(s.ctx, s.holder, request{Ask: askPart, Job: s.job, Number: number, Part: part})
-	if err != nil {
-		return nil, err
+	p, err := askPart.Ask(s.ctx, s.peers, s.peer(), partRequest{partID{s.job, number, part}, s.holder})
+	if err == nil && p == nil {
+		return nil, calls.ErrIncomplete
 	}
-	if a.Part == nil {
-		return nil, errIncomplete
-	}
-	return a.Part, nil
+	return p, err
 }
 
 // Read implements saved.PartReader.
 func (s remoteStore) Read(number uint64, part, region int, yield func(number uint64, kind byte, data []byte) error) error {
-	for q := (request{Ask: askChunks, Job: s.job, Number: number, Part: part, Region: region}); ; {
-		a, err := s.ask(s.ctx, s.holder, q)
+	q := chunksRequest{partRequest: partRequest{partID{s.job, number, part}, s.holder}, Region: region}
+	for {
+		a, err := askChunks.Ask(s.ctx, s.peers, s.peer(), q)
 		if err != nil {
 			return err
 		}
@@ -133,31 +170,25 @@ func (s remoteStore) Read(number uint64, part, region int, yield func(number uin
 				return err
 			}
 		}
-		q.Offset += int64(len(a.Chunks))
+		q.Skip += len(a.Chunks)
 		if !a.More {
 			return nil
 		}
 	}
 }
 
-// stored serves askPart and askChunks.
-func (e *executor) stored(q *request) (a *response, err error) {
+func (e *executor) storedPart(_ context.Context, q partRequest) (p *checkpoint.Part, err error) {
 	err = e.withStore(q.Job, func(store *checkpoint.Store) error {
-		a, err = readStored(store, q)
+		p, err = store.Part(q.Number, q.Part)
 		return err
 	})
-	return a, err
+	return p, err
 }
 
-func readStored(store *checkpoint.Store, q *request) (_ *response, err error) {
-	a := &response{}
-	if q.Ask == askPart {
-		a.Part, err = store.Part(q.Number, q.Part)
-		return a, err
-	}
-	skip, size := q.Offset, 0
-	err = store.Read(q.Number, q.Part, q.Region, func(number uint64, kind byte, data []byte) error {
-		if skip--; skip >= 0 {
+func (e *executor) storedChunks(_ context.Context, q chunksRequest) (a chunksResponse, err error) {
+	size := 0
+	add := func(number uint64, kind byte, data []byte) error {
+		if q.Skip--; q.Skip >= 0 {
 			return nil
 		}
 		if a.More = size >= maxChunkBytesPerResponse; a.More {
@@ -166,9 +197,12 @@ func readStored(store *checkpoint.Store, q *request) (_ *response, err error) {
 		size += len(data)
 		a.Chunks = append(a.Chunks, node.ImageChunk{Number: number, Kind: kind, Data: slices.Clone(data)})
 		return nil
+	}
+	err = e.withStore(q.Job, func(store *checkpoint.Store) error {
+		return store.Read(q.Number, q.Part, q.Region, add)
 	})
 	if a.More {
-		err = nil
+		return a, nil
 	}
 	return a, err
 }
