@@ -89,5 +89,5 @@ func (n *Node) newStorage() storage {
 	if n.config.isLocal() {
 		return parentStorage{n.config.Parent}
 	}
-	return nodeStorage{e: n.exec, isAlive: n.nodes.isAlive, ask: n.askNode}
+	return nodeStorage{e: n.exec, isAlive: n.nodes.isAlive}
 }

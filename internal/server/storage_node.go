@@ -23,8 +23,6 @@ import (
 type nodeStorage struct {
 	e       *executor
 	isAlive func(node string) bool
-	// ask sends a request to any node, this one included.
-	ask func(ctx context.Context, node string, q request) (*response, error)
 }
 
 func (nodeStorage) save(ctx context.Context, s *task, p newPart) (*checkpoint.Part, error) {
@@ -127,7 +125,7 @@ func openOwnPart(own *replica.Store, c *control.Checkpoint, part int) (*checkpoi
 func (nodeStorage) keepsCheckpoints(job *control.Job) bool { return hasCopies(job) }
 
 func (k nodeStorage) readers(ctx context.Context, job string, part *control.CheckpointPart) []saved.PartReader {
-	return holderStores(remoteStore{ctx: ctx, ask: k.ask, job: job}, part, k.isAlive)
+	return holderStores(remoteStore{ctx: ctx, peers: k.e.peers, job: job}, part, k.isAlive)
 }
 
 func (k nodeStorage) claimRecording(s *task) (func(), error) {
