@@ -4,12 +4,11 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"sync"
 	"time"
 
 	"github.com/simnode/simnode/internal/archive"
-	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/server/internal/archiving"
 )
 
 // ArchiveTiming holds the timeouts of a node's archive operations. A zero field selects its
@@ -26,7 +25,7 @@ type ArchiveTiming struct {
 }
 
 func (t ArchiveTiming) withDefaults() ArchiveTiming {
-	return ArchiveTiming{cmp.Or(t.Copy, 10*time.Minute), cmp.Or(t.Look, 30*time.Second), cmp.Or(t.Pause, time.Second)}
+	return ArchiveTiming{cmp.Or(t.Copy, archiving.CopyTimeout), cmp.Or(t.Look, archiving.LookTimeout), cmp.Or(t.Pause, time.Second)}
 }
 
 // maxRetryDelay is the longest delay between retries of an archive operation.
@@ -76,11 +75,11 @@ func (v *lazyArchive) run(ctx context.Context, name string) (*archive.Archive, e
 	return a.Sub(name)
 }
 
-// inRun calls f with the run of the given name. Its timeout and results are those of callWithTimeout.
+// inRun calls f with the named run. Its timeout and results are those of archiving.Call.
 func (v *lazyArchive) inRun(
 	ctx context.Context, timeout time.Duration, name string, f func(context.Context, *archive.Archive) error,
 ) (left <-chan struct{}, err error) {
-	return callWithTimeout(ctx, timeout, func(ctx context.Context) error {
+	return archiving.Call(ctx, timeout, func(ctx context.Context) error {
 		a, err := v.run(ctx, name)
 		if err != nil {
 			return err
@@ -101,24 +100,6 @@ func (v *lazyArchive) close() error {
 	a := v.open
 	v.open = nil
 	return a.Close()
-}
-
-// callWithTimeout calls f with a context that expires after d. If f has not returned a second after
-// that context is done, as on a hung file system, callWithTimeout abandons the call. It then
-// returns an error, and a channel left that is closed when f does return. Otherwise left is nil.
-// After an error, the caller must therefore leave alone the variables that f writes.
-func callWithTimeout(ctx context.Context, d time.Duration, f func(context.Context) error) (left <-chan struct{}, err error) {
-	ctx, cancel := context.WithTimeout(ctx, d)
-	var result error
-	returned := wait.Go(func() {
-		defer cancel()
-		result = guard("the archive", func() error { return f(ctx) })
-	})
-	<-ctx.Done() // f has returned, or gets a moment to notice that its time is up
-	if !wait.Within(context.Background(), time.Second, returned) {
-		return returned, fmt.Errorf("no response within %v", d)
-	}
-	return nil, result
 }
 
 var errNoAgentPlace = errors.New("record.agents: each node writes its own agents to the cluster's archive, " +

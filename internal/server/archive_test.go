@@ -15,6 +15,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/server/internal/archiving"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -204,13 +205,13 @@ func TestSubmissionFromMissingArchivedRun(t *testing.T) {
 func TestHungCallsAreAbandoned(t *testing.T) {
 	t.Parallel()
 	stop := make(chan struct{})
-	left, err := callWithTimeout(context.Background(), time.Millisecond, func(context.Context) error { <-stop; return nil })
+	left, err := archiving.Call(context.Background(), time.Millisecond, func(context.Context) error { <-stop; return nil })
 	if err == nil || left == nil {
 		t.Fatal(err)
 	}
 	close(stop)
 	<-left
-	if left, err := callWithTimeout(context.Background(), time.Minute, func(context.Context) error { panic("x") }); err == nil || left != nil {
+	if left, err := archiving.Call(context.Background(), time.Minute, func(context.Context) error { panic("x") }); err == nil || left != nil {
 		t.Error(err)
 	}
 }

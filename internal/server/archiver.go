@@ -14,6 +14,7 @@ import (
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/internal/saved/replica"
+	"github.com/simnode/simnode/internal/server/internal/archiving"
 	"github.com/simnode/simnode/internal/server/internal/calls"
 )
 
@@ -112,12 +113,12 @@ func (a *archiver) catchUp(error) error {
 		a.mu.Lock()
 		newest := a.newest
 		a.mu.Unlock()
-		left, err := callWithTimeout(a.ctx, times.Look, a.openRun)
+		left, err := archiving.Call(a.ctx, times.Look, a.openRun)
 		if err == nil {
-			left, err = callWithTimeout(a.ctx, times.Copy, func(ctx context.Context) error { return a.copyPart(ctx, newest) })
+			left, err = archiving.Call(a.ctx, times.Copy, func(ctx context.Context) error { return a.copyPart(ctx, newest) })
 		}
 		if err == nil && a.records() {
-			left, err = callWithTimeout(a.ctx, times.Copy, a.complete)
+			left, err = archiving.Call(a.ctx, times.Copy, a.complete)
 		}
 		if errors.Is(err, errSuperseded) {
 			continue

@@ -2,12 +2,10 @@ package server
 
 import (
 	"context"
-	"errors"
-	"io/fs"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/internal/base/oserror"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/server/internal/archiving"
 )
 
 // A run goes on while its archive fails. This file tells the user so: in the node's log, in the
@@ -22,7 +20,7 @@ func (a *archiver) note(err error) {
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	cause := innermost(err)
+	cause := archiving.Innermost(err)
 	if cause == a.cause {
 		return
 	}
@@ -32,30 +30,10 @@ func (a *archiver) note(err error) {
 		a.e.log.Info("archiving recovered", "job", a.job.ID)
 		return
 	}
-	a.trouble = describeTrouble(err)
+	a.trouble = archiving.DescribeTrouble(err)
 	a.lastTrouble = a.trouble
 	a.e.log.Warn("cannot copy checkpoints to the archive; the run continues and will retry",
 		"job", a.job.ID, "error", a.trouble)
-}
-
-// innermost returns the text of the last error in a chain, or "" for nil.
-func innermost(err error) (text string) {
-	for ; err != nil; err = errors.Unwrap(err) {
-		text = err.Error()
-	}
-	return text
-}
-
-// describeTrouble adds advice to a timeout and to an error of a file system. Package archive adds
-// its own advice for a full store and for the refusals of object stores.
-func describeTrouble(err error) string {
-	switch {
-	case errors.Is(err, context.DeadlineExceeded):
-		return err.Error() + "; check that the archive responds"
-	case errors.As(err, new(*fs.PathError)) && !oserror.IsDiskFull(err):
-		return err.Error() + "; check that this path is mounted and can be written"
-	}
-	return err.Error()
 }
 
 // isFailing reports whether the last attempt has failed. a may be nil.

@@ -15,6 +15,7 @@ import (
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/internal/saved"
+	"github.com/simnode/simnode/internal/server/internal/archiving"
 	"github.com/simnode/simnode/scenario"
 )
 
@@ -25,7 +26,7 @@ func (b backend) Archives(ctx context.Context) (string, []api.ArchivedRun, error
 	}
 	var where string
 	var runs []api.ArchivedRun
-	_, err := callWithTimeout(ctx, b.exec.archive.times.Look, func(ctx context.Context) error {
+	_, err := archiving.Call(ctx, b.exec.archive.times.Look, func(ctx context.Context) error {
 		all, err := b.exec.archive.all(ctx)
 		if err != nil {
 			return err
@@ -45,7 +46,7 @@ func (b backend) Archives(ctx context.Context) (string, []api.ArchivedRun, error
 
 // archivedRun describes a run in the archive. Any error goes into the Problem field.
 func archivedRun(ctx context.Context, all *archive.Archive, name string) api.ArchivedRun {
-	a, s, err := openArchivedRun(ctx, all, name)
+	a, s, err := archiving.OpenRun(ctx, all, name)
 	if err != nil {
 		return api.ArchivedRun{Name: name, Problem: err.Error()}
 	}
@@ -58,17 +59,6 @@ func archivedRun(ctx context.Context, all *archive.Archive, name string) api.Arc
 		out.Problem = err.Error()
 	}
 	return out
-}
-
-func openArchivedRun(ctx context.Context, all *archive.Archive, name string) (a *archive.Archive, s saved.Settings, err error) {
-	if a, err = all.Sub(name); err != nil {
-		return nil, s, err
-	}
-	run, err := a.Run(ctx)
-	if err == nil {
-		s, err = saved.ArchivedSettings(a, run)
-	}
-	return a, s, err
 }
 
 // ArchiveTrouble implements api.Backend.

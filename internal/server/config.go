@@ -129,7 +129,7 @@ type Config struct {
 	maxMessage int
 	// hungAfter, if not 0, replaces the package's constant hungAfter in tests.
 	hungAfter time.Duration
-	// heartbeat, if not 0, replaces the package's constant heartbeat in tests.
+	// heartbeat is rank.Config.Heartbeat.
 	heartbeat time.Duration
 	// disposable is set for the node of a rank.
 	disposable *cluster.Disposable

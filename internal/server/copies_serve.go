@@ -220,3 +220,13 @@ func writeRecorded(w io.Writer, dir string, what content) error {
 	}
 	return err
 }
+
+func copyFileTo(w io.Writer, path string) error {
+	f, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	_, err = io.Copy(w, f)
+	return err
+}

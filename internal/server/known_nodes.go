@@ -52,17 +52,6 @@ func (r *knownNodes) names() (list []string) {
 	return list
 }
 
-// present returns self and the names of the other nodes that are alive and not leaving.
-func (r *knownNodes) present(self string) []string {
-	list := []string{self}
-	for _, n := range r.except(self) {
-		if n.Alive && !n.Leaving {
-			list = append(list, n.Name)
-		}
-	}
-	return list
-}
-
 // isAlive reports whether the named node is alive and not leaving.
 func (r *knownNodes) isAlive(name string) bool {
 	return slices.ContainsFunc(r.all(), func(n control.Node) bool { return n.Name == name && n.Alive && !n.Leaving })

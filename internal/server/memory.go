@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/protocol/team"
 	"github.com/simnode/simnode/internal/server/internal/oom"
+	"github.com/simnode/simnode/internal/server/rank"
 	"github.com/simnode/simnode/internal/sizing/footprint"
 )
 
@@ -128,7 +129,7 @@ func (n *Node) openMemoryGuard() (guard *oom.Guard, died bool) {
 // memoryKey identifies a job across restarts of a node. Ranks may form a new cluster meanwhile. A job
 // that is resumed after a failure, or with more nodes, starts without deaths.
 func memoryKey(job *control.Job) string {
-	if strings.HasPrefix(job.Key, rankKey) {
+	if rank.IsJob(job) {
 		return job.Key
 	}
 	if job.Team.Resumed > 0 || job.Team.Fits > 0 {

@@ -67,12 +67,3 @@ func (n *Node) memoryRemedyFor(job *control.Job) string {
 	advice := footprint.PagingAdvice(study.Pageable, uint64(limit)*members)
 	return memoryRemedy + cmp.Or(advice, footprint.GrowthAdvice(study.Growing))
 }
-
-// warnOfMemory tells beforehand that a rank's share is unlikely to fit, since the system may kill
-// the rank before it can say why.
-func (r *rank) warnOfMemory(p *plan.Plan) {
-	shares := min(r.config.JobNodes, p.MostRegions())
-	if text := footprint.ShortageHere(p.Program, shares, p.Spec.Values().IsOn(setting.Paging)); text != "" {
-		r.log.Warn(fmt.Sprintf("on this rank, %s", text))
-	}
-}

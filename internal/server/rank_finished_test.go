@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/stored"
+	"github.com/simnode/simnode/internal/saved/rankwork"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -41,9 +42,9 @@ func henhouse(result string) []sim.Model {
 	return []sim.Model{sim.Define(sim.Model{Name: "henhouse", Version: 1}, setUp)}
 }
 
-func (r *ranked) finalEnding() (end ending) {
-	data, err := os.ReadFile(filepath.Join(r.archive, endingsDir, finished))
-	if err := errors.Join(err, stored.Unseal(endingHeader, data, &end)); err != nil {
+func (r *ranked) finalEnding() (end rankwork.Ending) {
+	data, err := os.ReadFile(filepath.Join(r.archive, rankwork.EndingsDir, rankwork.Finished))
+	if err := errors.Join(err, stored.Unseal(rankwork.EndingHeader, data, &end)); err != nil {
 		r.Fatal(err)
 	}
 	return end
@@ -53,12 +54,12 @@ const otherBuild = "0123456789abcdef"
 
 // disown makes the finished run that of another build, of a release that recorded no programs.
 func (r *ranked) disown() {
-	path := filepath.Join(r.archive, endingsDir, finished)
+	path := filepath.Join(r.archive, rankwork.EndingsDir, rankwork.Finished)
 	end := r.finalEnding()
 	end.Sample.Others = end.Sample.Builds() // those of the checkpoints
 	end.Sample.Build = otherBuild
 	end.Sample.Commit = ""
-	data, err := stored.Seal(endingHeader, &end)
+	data, err := stored.Seal(rankwork.EndingHeader, &end)
 	programs := filepath.Join(r.archive, "ranks", "programs")
 	if err := errors.Join(err, os.WriteFile(path, data, 0o666), os.RemoveAll(programs)); err != nil {
 		r.Fatal(err)

@@ -16,6 +16,12 @@ import (
 	"github.com/simnode/simnode/session"
 )
 
+// The names under which ranks store their heartbeats, and mark a cluster as over.
+const (
+	clustersDir = "ranks/clusters"
+	overSuffix  = ".over"
+)
+
 // newImpatient returns a run whose ranks hardly wait for each other.
 func newImpatient(t *testing.T) *ranked {
 	r := newRanked(t)
@@ -193,42 +199,6 @@ func TestDamagedHeartbeatOnlyDelaysTheRun(t *testing.T) {
 	r.finished("a")
 }
 
-func TestVerdictOnOtherClusters(t *testing.T) {
-	stopped, job := &ending{Failure: "stopped"}, &control.Job{Phase: control.Running}
-	ago := func(beats time.Duration) time.Time { return time.Now().Add(-beats * time.Hour) }
-	waiting := standing{waited: true, rankBeat: rankBeat{Ranks: []string{"c"}}}
-	retrying := standing{waited: true, rankBeat: rankBeat{Ranks: []string{"c", "d"}}}
-	leading := standing{id: "own", job: job, leads: true, rankBeat: rankBeat{Began: 5}}
-	running := func(began int64) rival {
-		return rival{rankBeat: rankBeat{Began: began, Address: "x"}, since: ago(1), changed: true}
-	}
-	ended := rival{rankBeat: rankBeat{Ranks: []string{"a", "b"}}, since: ago(0), end: stopped}
-	for name, c := range map[string]struct {
-		own   standing
-		other rival
-		want  verdict
-		over  string
-	}{
-		"a rival that may be running holds a rank back": {waiting, rival{since: ago(9)}, verdict{}, ""},
-		"a running rival is sought":                     {waiting, running(1), verdict{running: "x"}, ""},
-		"a silent rival does not count":                 {waiting, rival{since: ago(11), changed: true}, verdict{clear: true, free: true}, ""},
-		"a rival that may be running prevents pruning":  {leading, rival{since: ago(4), changed: true}, verdict{}, ""},
-		"a silent rival is over":                        {leading, rival{since: ago(11)}, verdict{clear: true, alone: true}, "other"},
-		"an older rival wins":                           {leading, running(4), verdict{running: "x", over: true}, "own"},
-		"a younger rival loses":                         {leading, running(6), verdict{running: "x"}, ""},
-		"a tie goes to the lower ID":                    {leading, running(5), verdict{running: "x", over: true}, "own"},
-		"a finished run ends the others":                {leading, rival{end: &ending{Final: true}}, verdict{over: true}, "own"},
-		"the one missing rank is late":                  {waiting, ended, verdict{missed: stopped}, ""},
-		"more ranks than were missing are a retry":      {retrying, ended, verdict{clear: true, free: true}, ""},
-		"a retry supersedes the ending":                 {leading, ended, verdict{clear: true, alone: true}, "other"},
-	} {
-		v := &rivals{config: Config{Expected: 3}, every: time.Hour, seen: map[string]*rival{"other": &c.other}}
-		if got, over := v.judge(c.own); got != c.want || strings.Join(over, " ") != c.over {
-			t.Errorf("%s: got %+v and %q", name, got, over)
-		}
-	}
-}
-
 func TestRankWaitSetting(t *testing.T) {
 	for text, want := range map[string]time.Duration{"": defaultRankWait, "all": 0, "90s": 90 * time.Second, "0": -1, "-1s": -1, "soon": -1} {
 		s, _ := Gather(nil, func(name string) (string, bool) { return text, name == "SIMNODE_RANK_WAIT" }, "", nil)
@@ -250,7 +220,7 @@ func TestRunWaitsForARankThatOnlyWorks(t *testing.T) {
 	r.start("a", 2)
 	state := &r.nodes()[0].machine.state
 	eventually(r, "the cluster", func() bool { return state.Load().ID != "" })
-	time.Sleep(5 * rankTick) // time in which a leader that does not wait would submit
+	time.Sleep(500 * time.Millisecond) // time in which a leader that does not wait would submit
 	if job := rankJob(state.Load()); job != nil {
 		t.Errorf("%s was submitted without rank b", job.ID)
 	}

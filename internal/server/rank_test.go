@@ -20,6 +20,7 @@ import (
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/saved"
+	"github.com/simnode/simnode/internal/server/rank"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
@@ -50,6 +51,14 @@ func newRanked(t *testing.T) *ranked {
 	t.Parallel()
 	path := file(t, "model: phold\nseed: 3\nend: "+tier.Size("25 s", "60 s")+"\nrecord: {level: raw, report: false}\nparams: {entities: 100}\n")
 	return &ranked{t, session.Options{Models: models.All(), File: path, Pace: "0.1", Checkpoints: saved.Policy{Every: 200 * time.Millisecond}}, t.TempDir(), map[string]*testRank{}, func(*Config) {}}
+}
+
+// rankJob returns the last job of a cluster of ranks, or nil.
+func rankJob(s *control.State) *control.Job {
+	if len(s.Jobs) == 0 {
+		return nil
+	}
+	return s.Jobs[len(s.Jobs)-1]
 }
 
 func (r *ranked) nodes() (list []*Node) {
@@ -134,7 +143,7 @@ func (r *ranked) kill(names string) {
 		r.ranks[name].probes.node.Load().config.Failed(errors.New("killed"))
 	}
 	for name := range strings.SplitSeq(names, "") {
-		if _, err := r.wait(name); !errors.As(err, new(*RankError)) {
+		if _, err := r.wait(name); !errors.As(err, new(*rank.Error)) {
 			r.Fatalf("rank %s ended with %v", name, err)
 		}
 	}
@@ -206,7 +215,7 @@ func TestNextNodeOfARankStartsAlthoughItsPortIsTaken(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer taken.Close()
-	for _, r := range []*rank{{lastBind: taken.Addr().String()}, {lastAPI: taken.Addr().String()}} {
+	for _, r := range []*rankStarter{{lastBind: taken.Addr().String()}, {lastAPI: taken.Addr().String()}} {
 		r.config = Config{Name: "a", Cluster: clusterName(t), Bind: "127.0.0.1:0", API: "127.0.0.1:0", Dir: t.TempDir(), Role: control.Both, Expected: 1}
 		n, err := r.startNode(t.Context())
 		if err != nil {
@@ -335,7 +344,7 @@ func TestRankRefusesAnOutputThatCannotBeWritten(t *testing.T) {
 	r := newRanked(t)
 	r.options.Out = filepath.Join(r.options.File, "results")
 	r.start("a", 1)
-	if _, err := r.wait("a"); !errors.As(err, new(*RankError)) || !strings.Contains(err.Error(), r.options.File) {
+	if _, err := r.wait("a"); !errors.As(err, new(*rank.Error)) || !strings.Contains(err.Error(), r.options.File) {
 		t.Error(err)
 	}
 }

@@ -40,19 +40,6 @@ func (n *Node) unpacker() plan.Unpacker {
 	return plan.Unpacker{Tables: n.archivedTable}
 }
 
-// tablesOf returns the store of a rank, which has the files of the bundle that it has packed. It
-// takes nothing but the hash from the bundle of a job.
-func tablesOf(own []byte, files scenario.TableStore) scenario.TableStore {
-	return func(t scenario.LargeTable) (io.ReaderAt, error) {
-		for _, have := range scenario.LargeTables(own) {
-			if have.SHA256 == t.SHA256 {
-				return files(have)
-			}
-		}
-		return nil, errors.New("this rank's scenario has a different table: give all ranks the same files")
-	}
-}
-
 // archivedTable is the scenario.TableStore of a standing cluster.
 func (n *Node) archivedTable(t scenario.LargeTable) (io.ReaderAt, error) {
 	a, err := n.exec.archive.all(n.ctx)

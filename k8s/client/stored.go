@@ -34,7 +34,7 @@ const (
 	summaryKey     = resultsDir + "/" + summary.File
 )
 
-// The ranks' endings; see internal/server/rank_store.go.
+// The ranks' endings; see rankwork.Ending.
 const (
 	endingsDir   = checkpointsDir + "/ranks/ended/"
 	endingHeader = "simnode ending 1 "

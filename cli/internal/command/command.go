@@ -26,6 +26,7 @@ import (
 	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/internal/server"
 	"github.com/simnode/simnode/internal/server/crash"
+	"github.com/simnode/simnode/internal/server/rank"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
@@ -217,7 +218,7 @@ func codeOf(err error) int {
 		return BadUsage
 	case errors.Is(err, session.ErrNotStarted), errors.Is(err, errCancelled):
 		return Interrupted
-	case errors.As(err, new(*session.HungError)), errors.As(err, new(*server.RankError)),
+	case errors.As(err, new(*session.HungError)), errors.As(err, new(*rank.Error)),
 		errors.Is(err, archive.ErrStalled):
 		return DiskHangs
 	case usage.Is(err), errors.As(err, new(*record.DirError)):

@@ -15,7 +15,6 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
-
 	"golang.org/x/term"
 
 	"github.com/simnode/simnode/api"
@@ -26,7 +25,7 @@ import (
 	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/formats/asrun"
 	"github.com/simnode/simnode/internal/saved"
-	"github.com/simnode/simnode/internal/server"
+	"github.com/simnode/simnode/internal/server/rank"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
@@ -206,7 +205,7 @@ func (e *Env) sweepFile(cmd *cobra.Command, f *SweepFlags, file string) (err err
 		err = e.checkClientOfPart(ctx, s, err)
 	}
 	if ctx.Err() == nil && f.options.Part.Of > 0 && errors.As(err, new(*sweep.StoreError)) {
-		return &server.RankError{Err: err}
+		return &rank.Error{Err: err}
 	}
 	if err != nil {
 		return stoppedOr(ctx, err, "before the first run")
@@ -347,7 +346,7 @@ func (e *Env) runSweep(ctx context.Context, s *sweep.Sweep, f *SweepFlags, run f
 		return fmt.Errorf("%w\nfinished runs are stored; to continue past failures, add %w",
 			err, diagnosis.Set("sweep.on_error=skip"))
 	case err != nil && o.Part.Of > 0 && (errors.As(err, new(*sweep.StoreError)) || (!usage.Is(err) && !errors.As(err, new(scenario.Problems)))):
-		return &server.RankError{Err: err} // the storage failed; another pod may succeed
+		return &rank.Error{Err: err} // the storage failed; another pod may succeed
 	case err != nil:
 		return err
 	case result == nil && f.format.Text == "json":

@@ -95,7 +95,7 @@ func programsOfRanks(ctx context.Context, where string) (turns.Store, error) {
 }
 
 // authorOfRun returns the program that has computed the results of a run. It reads that from the
-// ending, which ranks store with their checkpoints; see internal/server/rank_store.go.
+// ending, which ranks store with their checkpoints; see rankwork.Ending.
 func authorOfRun(ctx context.Context, results string) (none study.Program, _ error) {
 	a, err := openCheckpoints(ctx, results)
 	if err != nil {

@@ -16,7 +16,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/internal/archive"
-	"github.com/simnode/simnode/internal/server"
+	"github.com/simnode/simnode/internal/server/rank"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/usage"
 )
@@ -63,7 +63,7 @@ func becomeProgram(ctx context.Context, name string, executables, args []string)
 	case usage.Is(err):
 		return err
 	case err != nil:
-		return &server.RankError{Err: fmt.Errorf("fetching program %s: %w", name, err)}
+		return &rank.Error{Err: fmt.Errorf("fetching program %s: %w", name, err)}
 	}
 	err = syscall.Exec(file, append([]string{name}, args...), os.Environ())
 	return usage.Errorf("program %s cannot be started from %s: %v; "+

@@ -12,19 +12,43 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/internal/archive"
 	"github.com/simnode/simnode/internal/archive/turns"
+	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/internal/saved/spotcheck"
 	"github.com/simnode/simnode/usage"
 )
 
-// How ranks store the end of their run; see the type ending of package server.
+// How ranks store the end of their run.
 const (
 	EndingsDir = "ranks/ended"
 	// Finished is the name of the run's final ending. Other endings are named after their clusters.
 	Finished     = "finished"
 	EndingHeader = "simnode ending 1 "
 )
+
+// Ending records how a run ended. It is written after the results, and makes all ranks exit.
+type Ending struct {
+	// Hash is the hash of the scenario.
+	Hash string `json:"hash"`
+	// Run has the bundle's hash and the overrides, since a run without a checkpoint is not archived.
+	// It is nil unless the ending is final, and in endings that earlier releases wrote.
+	Run *saved.Settings `json:"run,omitempty"`
+	// Final is set if the run is complete. Any other ending applies only to its cluster, so that
+	// the run can be tried again.
+	Final bool `json:"final,omitempty"`
+	// Cluster is the ID of the cluster that has written the ending, if that is known.
+	Cluster string `json:"cluster,omitempty"`
+	// Summary is the run summary in JSON. It is empty if Failure is set.
+	Summary string `json:"summary,omitempty"`
+	// Out is the location of the result files.
+	Out     string `json:"out,omitempty"`
+	Failure string `json:"failure,omitempty"`
+	// Diagnosis is that of Failure.
+	Diagnosis diagnosis.Diagnosis `json:"diagnosis,omitzero"`
+	// Sample identifies the program. It is nil in endings that earlier releases wrote.
+	Sample *spotcheck.Sample `json:"sample,omitempty"`
+}
 
 // Listing is the content of an archive of ranks.
 type Listing struct {
@@ -94,11 +118,7 @@ func (l *Listing) addEnding(ctx context.Context, a *archive.Archive) error {
 	if errors.As(err, new(*archive.DamageError)) { // the run has not finished
 		return nil
 	}
-	var ending struct {
-		Hash    string            `json:"hash"`
-		Sample  *spotcheck.Sample `json:"sample"`
-		Summary string            `json:"summary"`
-	}
+	var ending Ending
 	// The ranks report a damaged ending when they need it.
 	if err == nil && stored.Unseal(EndingHeader, data.Bytes(), &ending) == nil {
 		w := OfEnding(ending.Sample, ending.Summary)

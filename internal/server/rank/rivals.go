@@ -1,4 +1,4 @@
-package server
+package rank
 
 import (
 	"bytes"
@@ -17,6 +17,7 @@ import (
 	"github.com/simnode/simnode/cluster"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/saved/rankwork"
 )
 
 // Ranks that start without the others cannot know from gossip whether those have a cluster of their
@@ -41,8 +42,8 @@ const (
 	runningBeats, silentBeats = 3, 10
 )
 
-// rankBeat is the content of a heartbeat.
-type rankBeat struct {
+// beat is the content of a heartbeat.
+type beat struct {
 	// Began is when the cluster submitted the run, in Unix milliseconds. Both of two rivals compare
 	// the same two values, so a wrong clock only changes which one gives way.
 	Began int64 `json:"began"`
@@ -56,13 +57,13 @@ type rankBeat struct {
 
 // rival is what a rank has seen of another cluster.
 type rival struct {
-	rankBeat
+	beat
 	data []byte
 	// since is when data was first seen, and changed is set if other data was seen shortly before.
 	since   time.Time
 	changed bool
 	// end is set if the cluster has ended, after which it is no rival.
-	end *ending
+	end *rankwork.Ending
 }
 
 // verdict is the outcome of a look at the heartbeats.
@@ -78,12 +79,12 @@ type verdict struct {
 	// over is set if this rank's cluster must give way.
 	over bool
 	// missed is the ending of a failed or stopped run for which this rank came too late, or nil.
-	missed *ending
+	missed *rankwork.Ending
 }
 
 // rivals keeps the heartbeat of one node's cluster, and watches those of other clusters.
 type rivals struct {
-	store   *rankStore
+	store   *store
 	config  Config
 	every   time.Duration
 	started time.Time
@@ -102,8 +103,8 @@ type rivals struct {
 	wrote, silenced bool
 }
 
-func newRivals(store *rankStore, c Config, gaveWay bool) *rivals {
-	v := &rivals{store: store, config: c, gaveWay: gaveWay, every: cmp.Or(c.heartbeat, heartbeat), started: time.Now(), archiveLock: make(chan struct{}, 1)}
+func newRivals(store *store, c Config, gaveWay bool) *rivals {
+	v := &rivals{store: store, config: c, gaveWay: gaveWay, every: cmp.Or(c.Heartbeat, heartbeat), started: time.Now(), archiveLock: make(chan struct{}, 1)}
 	v.latest.Store(&verdict{})
 	return v
 }
@@ -111,7 +112,7 @@ func newRivals(store *rankStore, c Config, gaveWay bool) *rivals {
 func (v *rivals) verdict() verdict { return *v.latest.Load() }
 
 func (v *rivals) waitIsOver() bool {
-	return v.config.RankWait > 0 && time.Since(v.started) >= v.config.RankWait
+	return v.config.Wait > 0 && time.Since(v.started) >= v.config.Wait
 }
 
 // permit returns with which ranks the run may start.
@@ -140,10 +141,10 @@ func (v *rivals) waitsFor(there int) string {
 		return fmt.Sprintf("waiting to join the ranks that own the run, led by %s; if this persists, check the network", seen.running)
 	case there >= v.config.JobNodes:
 		return ""
-	case v.config.RankWait == 0:
+	case v.config.Wait == 0:
 		return count + "; there is no time limit (--rank-wait all or, on Kubernetes, the value run.rankWait=all)"
 	case !v.waitIsOver():
-		return fmt.Sprintf("%s; after %v the run starts without the others", count, v.config.RankWait)
+		return fmt.Sprintf("%s; after %v the run starts without the others", count, v.config.Wait)
 	}
 	return count + "; the run starts without the others once the archive shows that they are not running it"
 }
@@ -151,35 +152,34 @@ func (v *rivals) waitsFor(there int) string {
 // mayEnd reports whether the leader n may write the results and the ending of a job that has ended.
 // The results of a complete run are the same in every cluster, so they need not wait for a rival to
 // fall silent.
-func (v *rivals) mayEnd(ctx context.Context, n *Node, job *control.Job) (bool, error) {
+func (v *rivals) mayEnd(ctx context.Context, n Node, job *control.Job) (bool, error) {
 	seen, err := v.look(ctx, n)
-	logged, _ := decodeResult(job) // finish reports the error
-	partial := logged != nil && logged.Interrupted
-	return err == nil && !seen.over && seen.running == "" && (seen.alone || !partial), err
+	outcome, _ := n.Outcome(job) // finish reports the error
+	return err == nil && !seen.over && seen.running == "" && (seen.alone || !outcome.Interrupted), err
 }
 
-// watch looks at the heartbeats until the node stops.
-func (v *rivals) watch(n *Node) {
+// watch looks at the heartbeats until ctx is done.
+func (v *rivals) watch(ctx context.Context, n Node) {
 	var looked time.Time
 	var led, failing bool
-	tick := time.Tick(rankTick)
+	tick := time.Tick(tickEvery)
 	for {
-		leader, _ := n.cluster.Leader()
-		job, every := rankJob(n.machine.state.Load()), v.every
-		leads := job != nil && leader == n.Name()
+		leader, _ := n.Cluster().Leader()
+		job, every := lastJob(n.State()), v.every
+		leads := job != nil && leader == v.config.Name
 		if job != nil && leader != "" && !leads { // such a rank only needs to learn that it is over
 			every *= time.Duration(min(v.config.JobNodes, 15))
 		}
 		if (leads && !led) || time.Since(looked) >= every {
 			looked = time.Now()
-			_, err := v.look(n.ctx, n)
-			if err != nil && !failing && n.ctx.Err() == nil {
+			_, err := v.look(ctx, n)
+			if err != nil && !failing && ctx.Err() == nil {
 				v.store.log.Warn("cannot check the archive for other groups of ranks; retrying", "error", err)
 			}
 			failing = err != nil
 		}
 		led = leads
-		if !wait.For(n.ctx, tick) {
+		if !wait.For(ctx, tick) {
 			return
 		}
 	}
@@ -198,7 +198,7 @@ func (v *rivals) withArchiveLock(ctx context.Context, f func(context.Context) er
 }
 
 // look writes the heartbeat if n leads the run, reads the others, and acts on the verdict.
-func (v *rivals) look(ctx context.Context, n *Node) (verdict, error) {
+func (v *rivals) look(ctx context.Context, n Node) (verdict, error) {
 	err := v.withArchiveLock(ctx, func(ctx context.Context) error {
 		seen, err := v.exchange(ctx, n)
 		if err != nil {
@@ -211,25 +211,25 @@ func (v *rivals) look(ctx context.Context, n *Node) (verdict, error) {
 	if err != nil {
 		v.latest.Store(&verdict{})
 	}
-	seen, state := v.verdict(), n.machine.state.Load()
+	seen, state := v.verdict(), n.State()
 	if seen.running != "" && state.ID == "" {
-		n.cluster.Seek(seen.running)
+		n.Cluster().Seek(seen.running)
 	}
-	job := rankJob(state)
+	job := lastJob(state)
 	if seen.alone && job != nil && job.From != nil && len(state.Jobs) == 1 && job.Spec.Checkpoints.KeepEvery == 0 {
-		v.prune.Do(func() { n.group.Go(func() { v.store.prune(n.ctx, state, job.From.Run) }) })
+		v.prune.Do(func() { n.Go(func(ctx context.Context) { v.store.prune(ctx, state, job.From.Run) }) })
 	}
 	return seen, err
 }
 
-func (v *rivals) exchange(ctx context.Context, n *Node) (seen verdict, err error) {
-	leader, _ := n.cluster.Leader()
-	state := n.machine.state.Load()
-	own := standing{id: state.ID, job: rankJob(state), leads: leader == n.Name() && !v.silenced, waited: v.waitIsOver()}
-	own.rankBeat = rankBeat{Written: time.Now(), Address: n.Address(), Ranks: n.nodes.present(n.Name())}
+func (v *rivals) exchange(ctx context.Context, n Node) (seen verdict, err error) {
+	leader, _ := n.Cluster().Leader()
+	state := n.State()
+	own := standing{id: state.ID, job: lastJob(state), leads: leader == v.config.Name && !v.silenced, waited: v.waitIsOver()}
+	own.beat = beat{Written: time.Now(), Address: n.Cluster().Addr(), Ranks: v.present(n)}
 	if own.leads && own.job != nil {
 		own.Began, v.wrote = state.Jobs[0].Submitted, true
-		data, _ := json.Marshal(own.rankBeat)
+		data, _ := json.Marshal(own.beat)
 		if err := v.store.Put(ctx, clustersDir+"/"+own.id, bytes.NewReader(data), int64(len(data))); err != nil {
 			return seen, err
 		}
@@ -248,9 +248,20 @@ func (v *rivals) exchange(ctx context.Context, n *Node) (seen verdict, err error
 	return seen, err
 }
 
+// present returns the names of this rank and of the others that are alive and not leaving.
+func (v *rivals) present(n Node) []string {
+	names := []string{v.config.Name}
+	for _, x := range n.Nodes() {
+		if x.Name != v.config.Name && x.Alive && !x.Leaving {
+			names = append(names, x.Name)
+		}
+	}
+	return names
+}
+
 // standing is what a rank knows of its own cluster at a look.
 type standing struct {
-	rankBeat
+	beat
 	// id is the cluster's ID, or "" if the rank has none yet.
 	id  string
 	job *control.Job
@@ -316,7 +327,7 @@ func (v *rivals) read(ctx context.Context, all map[string]int64, own string) err
 		r := before[id]
 		if r == nil || !bytes.Equal(r.data, data.Bytes()) {
 			r = &rival{data: data.Bytes(), since: time.Now(), changed: r != nil && gap < runningBeats*v.every}
-			_ = json.Unmarshal(r.data, &r.rankBeat) // a damaged heartbeat falls silent like any other
+			_ = json.Unmarshal(r.data, &r.beat) // a damaged heartbeat falls silent like any other
 		}
 		var err error
 		if r.end, err = v.store.endingOfRival(ctx, id); err != nil {
@@ -345,15 +356,17 @@ func (v *rivals) markOver(ctx context.Context, id string) error {
 
 // signOff ends the heartbeats of a rank that is leaving. If no rank stays, it removes the
 // heartbeat, so that the next ranks need not wait for it to fall silent.
-func (v *rivals) signOff(ctx context.Context, n *Node) {
-	staying := slices.ContainsFunc(n.nodes.except(n.Name()), func(x control.Node) bool { return x.Alive && !x.Leaving && !x.Draining })
-	ctx, cancel := context.WithTimeout(ctx, rankPoll)
+func (v *rivals) signOff(ctx context.Context, n Node) {
+	staying := slices.ContainsFunc(n.Nodes(), func(x control.Node) bool {
+		return x.Name != v.config.Name && x.Alive && !x.Leaving && !x.Draining
+	})
+	ctx, cancel := context.WithTimeout(ctx, pollEvery)
 	defer cancel()
 	_ = v.withArchiveLock(ctx, func(ctx context.Context) error { // after an error, the heartbeat falls silent
 		v.silenced = true
 		if !v.wrote || staying {
 			return nil
 		}
-		return v.store.Delete(ctx, clustersDir+"/"+n.machine.state.Load().ID)
+		return v.store.Delete(ctx, clustersDir+"/"+n.State().ID)
 	})
 }

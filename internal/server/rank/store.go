@@ -1,4 +1,4 @@
-package server
+package rank
 
 import (
 	"bytes"
@@ -21,10 +21,12 @@ import (
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/team"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/internal/saved/rankwork"
 	"github.com/simnode/simnode/internal/saved/spotcheck"
+	"github.com/simnode/simnode/internal/server/internal/archiving"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
@@ -32,39 +34,11 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// Names of what ranks store in the archive, in addition to one archived run per submitted job.
-const (
-	endingsDir = rankwork.EndingsDir
-	// scenariosDir holds the bundles that endings name, by their hashes.
-	scenariosDir = "ranks/scenarios"
-	finished     = rankwork.Finished
-	endingHeader = rankwork.EndingHeader
-)
+// scenariosDir holds the bundles that endings name, by their hashes.
+const scenariosDir = "ranks/scenarios"
 
-// ending records how a run ended. It is written after the results, and makes all ranks exit.
-type ending struct {
-	// Hash is the hash of the scenario.
-	Hash string `json:"hash"`
-	// Run has the bundle's hash and the overrides, since a run without a checkpoint is not archived.
-	// It is nil unless the ending is final, and in endings that earlier releases wrote.
-	Run *saved.Settings `json:"run,omitempty"`
-	// Final is set if the run is complete. Any other ending applies only to its cluster, so that
-	// the run can be tried again.
-	Final bool `json:"final,omitempty"`
-	// Cluster is the ID of the cluster that has written the ending, if that is known.
-	Cluster string `json:"cluster,omitempty"`
-	// Summary is the run summary in JSON. It is empty if Failure is set.
-	Summary string `json:"summary,omitempty"`
-	// Out is the location of the result files.
-	Out     string `json:"out,omitempty"`
-	Failure string `json:"failure,omitempty"`
-	// Diagnosis is that of Failure.
-	Diagnosis diagnosis.Diagnosis `json:"diagnosis,omitzero"`
-	// Sample identifies the program. It is nil in endings that earlier releases wrote.
-	Sample *spotcheck.Sample `json:"sample,omitempty"`
-}
-
-func (e *ending) summary() (*summary.Summary, error) {
+// summaryOf returns the summary of an ending, or its failure as an error.
+func summaryOf(e *rankwork.Ending) (*summary.Summary, error) {
 	if e.Summary == "" {
 		return nil, e.Diagnosis.Wrap(errors.New(summary.OneLine(e.Failure)))
 	}
@@ -72,12 +46,12 @@ func (e *ending) summary() (*summary.Summary, error) {
 }
 
 // withAttempt makes sure that ctx carries an attempt. The command line has begun its own. For any
-// other caller of RunRank it begins one, and end records how RunRank has ended.
+// other caller of Run it begins one, and end records how Run has ended.
 func withAttempt(ctx context.Context, c Config) (_ context.Context, end func(error)) {
 	if attempts.FromContext(ctx) != nil || c.Archive == "" {
 		return ctx, func(error) {}
 	}
-	// The error is ignored because openRankStore reports an archive that cannot be used.
+	// The error is ignored because openStore reports an archive that cannot be used.
 	a, _ := attempts.Begin(ctx, attempts.Options{Where: c.Archive, Name: c.Name, Progress: attempts.RunProgress})
 	return attempts.NewContext(ctx, a), func(err error) {
 		switch {
@@ -85,7 +59,7 @@ func withAttempt(ctx context.Context, c Config) (_ context.Context, end func(err
 			a.End(0, "done")
 		case errors.As(err, new(*session.StoppedError)):
 			a.End(attempts.CodeStopped, err.Error())
-		case errors.As(err, new(*RankError)):
+		case errors.As(err, new(*Error)):
 			a.End(attempts.CodeStorage, err.Error())
 		default:
 			a.End(1, err.Error())
@@ -93,12 +67,14 @@ func withAttempt(ctx context.Context, c Config) (_ context.Context, end func(err
 	}
 }
 
-// rankStore is the archive as ranks use it. It belongs to one run, and holds an archived run for
+// store is the archive as ranks use it. It belongs to one run, and holds an archived run for
 // each job that was submitted for it, until pruned.
-type rankStore struct {
+type store struct {
 	*archive.Archive
 	log  *slog.Logger
 	name string
+	// program is Config.Program.
+	program team.Program
 	// given is the run that the rank's command describes.
 	given scenario.Identity
 	// settings are those of given.
@@ -126,20 +102,20 @@ type rankStore struct {
 	attempt *attempts.Attempt
 }
 
-// openRankStore opens the archive. It checks that the archive and the output are usable, so that a
+// openStore opens the archive. It checks that the archive and the output are usable, so that a
 // problem shows before the run and not at its end.
-func openRankStore(ctx context.Context, c Config, p *plan.Plan, out string, r turns.Request) (*rankStore, error) {
+func openStore(ctx context.Context, c Config, p *plan.Plan, out string, r turns.Request) (*store, error) {
 	for _, where := range []string{c.Archive, out} {
 		if err := checkWritable(ctx, where, c.Name); err != nil {
-			return nil, &RankError{err}
+			return nil, &Error{err}
 		}
 	}
 	a, err := archive.Open(ctx, c.Archive)
 	if err != nil {
-		return nil, &RankError{err}
+		return nil, &Error{err}
 	}
-	s := &rankStore{
-		Archive: a, log: c.logger(), name: c.Name, given: p.Identity(c.Models),
+	s := &store{
+		Archive: a, log: c.Log, name: c.Name, program: c.Program, given: p.Identity(c.Models),
 		settings: p.Saved(saved.Policy{}).Settings, until: p.Program.End,
 		model: p.Program.Model, request: r, attempt: attempts.FromContext(ctx),
 	}
@@ -161,7 +137,7 @@ func openRankStore(ctx context.Context, c Config, p *plan.Plan, out string, r tu
 		err = usage.Wrap(err)
 	}
 	if err != nil && !usage.Is(err) {
-		err = &RankError{err}
+		err = &Error{err}
 	}
 	if err != nil {
 		return nil, errors.Join(err, a.Close())
@@ -192,22 +168,22 @@ func checkWritable(ctx context.Context, where, name string) error {
 
 // key returns the prefix of the keys of this run's jobs. With a user's model, the prefix differs
 // with --resume, so that ranks with and without that flag do not share a job.
-func (s *rankStore) key() string {
+func (s *store) key() string {
 	if s.hasUsersModel() && s.request.Resume {
-		return rankKey + s.given.Hash + "-resumed/"
+		return keyPrefix + s.given.Hash + "-resumed/"
 	}
-	return rankKey + s.given.Hash + "/"
+	return keyPrefix + s.given.Hash + "/"
 }
 
 // isOwn reports whether a job belongs to this rank's run and, if it is bound to programs, this
 // program is one of them. There may be several, since ranks that start together may have different
 // builds.
-func (s *rankStore) isOwn(job *control.Job) bool {
-	hasProgram := len(job.Programs) == 0 || slices.Contains(job.Programs, ownProgram())
+func (s *store) isOwn(job *control.Job) bool {
+	hasProgram := len(job.Programs) == 0 || slices.Contains(job.Programs, s.program)
 	return hasProgram && strings.HasPrefix(job.Key, s.key())
 }
 
-func (s *rankStore) otherRun(how string) error {
+func (s *store) otherRun(how string) error {
 	return usage.Errorf("%s contains a run with %s: use the original settings, or %w", s, how, otherArchive())
 }
 
@@ -217,14 +193,14 @@ func otherArchive() error {
 
 // callWithShortTimeout calls f with the timeout for archive calls that transfer little data.
 func callWithShortTimeout(ctx context.Context, f func(context.Context) error) error {
-	_, err := callWithTimeout(ctx, ArchiveTiming{}.withDefaults().Look, f)
+	_, err := archiving.Call(ctx, archiving.LookTimeout, f)
 	return err
 }
 
 // ending returns the run's final ending, or else the ending of the rank's own cluster, or else nil.
 // own is "" if the rank has no cluster.
-func (s *rankStore) ending(ctx context.Context, own string) (*ending, error) {
-	e, err := s.readEnding(ctx, finished)
+func (s *store) ending(ctx context.Context, own string) (*rankwork.Ending, error) {
+	e, err := s.readEnding(ctx, rankwork.Finished)
 	if err != nil {
 		return nil, err
 	}
@@ -244,7 +220,7 @@ func (s *rankStore) ending(ctx context.Context, own string) (*ending, error) {
 
 // endingOfRival is like ending, but for another cluster. That cluster may run another program, so
 // its ending is returned only if countsEnding accepts it.
-func (s *rankStore) endingOfRival(ctx context.Context, cluster string) (*ending, error) {
+func (s *store) endingOfRival(ctx context.Context, cluster string) (*rankwork.Ending, error) {
 	if e, err := s.ending(ctx, ""); e != nil || err != nil {
 		return e, err
 	}
@@ -256,61 +232,61 @@ func (s *rankStore) endingOfRival(ctx context.Context, cluster string) (*ending,
 }
 
 // readEnding returns the ending of the given name, or nil if there is none.
-func (s *rankStore) readEnding(ctx context.Context, name string) (*ending, error) {
+func (s *store) readEnding(ctx context.Context, name string) (*rankwork.Ending, error) {
 	if name == "" {
 		return nil, nil
 	}
 	var data bytes.Buffer
 	err := callWithShortTimeout(ctx, func(ctx context.Context) error {
-		all, err := s.List(ctx, endingsDir)
+		all, err := s.List(ctx, rankwork.EndingsDir)
 		if _, ok := all[name]; ok {
-			return s.Get(ctx, endingsDir+"/"+name, &data)
+			return s.Get(ctx, rankwork.EndingsDir+"/"+name, &data)
 		}
 		return err
 	})
 	if err != nil || data.Len() == 0 {
 		return nil, err
 	}
-	e := new(ending)
-	if err := stored.Unseal(endingHeader, data.Bytes(), e); err != nil {
-		return nil, usage.Errorf("a file in %s/%s is damaged: %v; remove it to repeat the end of the run", s, endingsDir, err)
+	e := new(rankwork.Ending)
+	if err := stored.Unseal(rankwork.EndingHeader, data.Bytes(), e); err != nil {
+		return nil, usage.Errorf("a file in %s/%s is damaged: %v; remove it to repeat the end of the run", s, rankwork.EndingsDir, err)
 	}
 	return e, nil
 }
 
 // reopen removes a final ending that does not count for this rank, so that the archive no longer
 // passes for finished. The result files stay until new ones replace them.
-func (s *rankStore) reopen(ctx context.Context) error {
-	stale, err := s.readEnding(ctx, finished)
+func (s *store) reopen(ctx context.Context) error {
+	stale, err := s.readEnding(ctx, rankwork.Finished)
 	if stale == nil || (s.countsEnding(stale) && !s.endsEarlier(stale.Hash)) {
 		return err
 	}
-	return callWithShortTimeout(ctx, func(ctx context.Context) error { return s.Delete(ctx, endingsDir+"/"+finished) })
+	return callWithShortTimeout(ctx, func(ctx context.Context) error { return s.Delete(ctx, rankwork.EndingsDir+"/"+rankwork.Finished) })
 }
 
-func (s *rankStore) end(ctx context.Context, cluster string, e *ending) error {
+func (s *store) end(ctx context.Context, cluster string, e *rankwork.Ending) error {
 	e.Hash = s.given.Hash
 	e.Sample = s.sample
 	e.Cluster = cluster
 	if e.Final {
-		cluster = finished
+		cluster = rankwork.Finished
 		e.Run = &s.settings
 		if err := s.putScenario(ctx); err != nil {
 			return err
 		}
 	}
-	data, err := stored.Seal(endingHeader, e)
+	data, err := stored.Seal(rankwork.EndingHeader, e)
 	if err != nil {
 		return err
 	}
 	return callWithShortTimeout(ctx, func(ctx context.Context) error {
-		return s.Put(ctx, endingsDir+"/"+cluster, bytes.NewReader(data), int64(len(data)))
+		return s.Put(ctx, rankwork.EndingsDir+"/"+cluster, bytes.NewReader(data), int64(len(data)))
 	})
 }
 
 // runs returns the archived runs by name, except those that are set aside. It fails unless all have
 // this scenario and recording level.
-func (s *rankStore) runs(ctx context.Context) (map[string]*archive.Archive, error) {
+func (s *store) runs(ctx context.Context) (map[string]*archive.Archive, error) {
 	names, err := s.Dirs(ctx, "")
 	if err != nil {
 		return nil, err
@@ -355,7 +331,7 @@ func (s *rankStore) runs(ctx context.Context) (map[string]*archive.Archive, erro
 // newest returns RUN@NUMBER and the manifest of the checkpoint with the latest simulated time
 // before the scenario's end, or "" and nil. It skips damaged checkpoints, and any that a job in
 // jobs found unreadable. Unless end is nil, the checkpoint is one that has led to that ending.
-func (s *rankStore) newest(ctx context.Context, jobs []*control.Job, end *ending) (from string, best *checkpoint.Manifest, err error) {
+func (s *store) newest(ctx context.Context, jobs []*control.Job, end *rankwork.Ending) (from string, best *checkpoint.Manifest, err error) {
 	runs, err := s.runs(ctx)
 	if err != nil {
 		return "", nil, err
@@ -386,7 +362,7 @@ func (s *rankStore) newest(ctx context.Context, jobs []*control.Job, end *ending
 // hasLedTo reports whether a checkpoint may belong to the run that wrote the final ending e. It
 // must not be from a run with an earlier end, and with a user's model, one of the ending's builds
 // must have written it.
-func (s *rankStore) hasLedTo(m *checkpoint.Manifest, e *ending) bool {
+func (s *store) hasLedTo(m *checkpoint.Manifest, e *rankwork.Ending) bool {
 	isAuthor := func(b spotcheck.Build) bool { return b.Hash == saved.PointOf(m).Sample.Build }
 	if s.hasUsersModel() && e.Sample != nil && !slices.ContainsFunc(e.Sample.Builds(), isAuthor) {
 		return false
@@ -396,7 +372,7 @@ func (s *rankStore) hasLedTo(m *checkpoint.Manifest, e *ending) bool {
 
 // prune removes the runs that earlier clusters named state.Cluster have archived, if the run from,
 // which the new job resumes, supersedes them. Errors are only logged.
-func (s *rankStore) prune(ctx context.Context, state *control.State, from string) {
+func (s *store) prune(ctx context.Context, state *control.State, from string) {
 	earlier := regexp.MustCompile(`^` + regexp.QuoteMeta(state.Cluster) + `-([a-z2-7]{8})-job-\d+$`)
 	runs, err := s.runs(ctx)
 	for name, a := range runs {
@@ -415,17 +391,17 @@ func (s *rankStore) prune(ctx context.Context, state *control.State, from string
 }
 
 // noteStop stores a note in the archive for later clusters.
-func (s *rankStore) noteStop(note string) { s.attempt.Note(note) }
+func (s *store) noteStop(note string) { s.attempt.Note(note) }
 
 // noteWork records whether the rank has work in job, which may be nil. A rank without work is not
 // to blame if the run does not advance.
-func (s *rankStore) noteWork(job *control.Job) {
+func (s *store) noteWork(job *control.Job) {
 	s.attempt.SetWaiting(job == nil || job.Phase == control.Paused || !slices.Contains(job.Members, s.name))
 }
 
 // stops returns the most recent stop notes, or none if they cannot be read.
-func (s *rankStore) stops(ctx context.Context) (notes []string) {
-	ctx, cancel := context.WithTimeout(ctx, ArchiveTiming{}.withDefaults().Look)
+func (s *store) stops(ctx context.Context) (notes []string) {
+	ctx, cancel := context.WithTimeout(ctx, archiving.LookTimeout)
 	defer cancel()
 	h, err := attempts.ReadFrom(ctx, s.Archive)
 	if err != nil {

@@ -1,4 +1,4 @@
-package server
+package rank
 
 import (
 	"context"
@@ -18,10 +18,10 @@ import (
 // Ranks with a user's model choose once, at their start, whose work in the archive counts; see
 // package turns. All other work is set aside: ranks neither read it again nor remove it.
 
-func (s *rankStore) hasUsersModel() bool { return !arithmetic.IsBuiltIn(s.model) }
+func (s *store) hasUsersModel() bool { return !arithmetic.IsBuiltIn(s.model) }
 
 // chooseWork sets s.turn and s.aside, and tells the user what it has chosen.
-func (s *rankStore) chooseWork(ctx context.Context) error {
+func (s *store) chooseWork(ctx context.Context) error {
 	if !s.hasUsersModel() {
 		return usage.Wrap(turns.CheckBuild(s.request.Build))
 	}
@@ -47,13 +47,13 @@ func (s *rankStore) chooseWork(ctx context.Context) error {
 // isRunAside reports whether an archived run is set aside, because none of its checkpoints counts
 // in this program's turn. newest is the run's newest manifest. A run of another model is not set
 // aside, so that the rank refuses it.
-func (s *rankStore) isRunAside(name string, newest *checkpoint.Manifest) bool {
+func (s *store) isRunAside(name string, newest *checkpoint.Manifest) bool {
 	isOfModel := strings.HasPrefix(newest.Model, s.model.Name+" ")
 	return isOfModel && s.turn.Counted(saved.WorkOf(name, newest)) == 0
 }
 
 // hasWorkThatCounts reports whether an archived run of the rank's model has a checkpoint that counts.
-func (s *rankStore) hasWorkThatCounts(ctx context.Context, name string) (bool, error) {
+func (s *store) hasWorkThatCounts(ctx context.Context, name string) (bool, error) {
 	if !s.hasUsersModel() {
 		return true, nil
 	}
@@ -62,13 +62,13 @@ func (s *rankStore) hasWorkThatCounts(ctx context.Context, name string) (bool, e
 }
 
 // countsCheckpoint reports whether this program may use the checkpoint m of the named archived run.
-func (s *rankStore) countsCheckpoint(name string, m *checkpoint.Manifest) bool {
+func (s *store) countsCheckpoint(name string, m *checkpoint.Manifest) bool {
 	return !s.hasUsersModel() || s.turn.Counts(saved.WorkOf(name, m))
 }
 
 // countsEnding reports whether an ending applies to this program. The ending of another model
 // applies too, so that the rank refuses it. That of a run which is to be computed again does not.
-func (s *rankStore) countsEnding(e *ending) bool {
+func (s *store) countsEnding(e *rankwork.Ending) bool {
 	hasOtherModel := e.Sample != nil && e.Sample.Model != "" && e.Sample.Model != s.model.Name
 	if !hasOtherModel && s.decideEnding(e).Action == compat.Repeat {
 		return false
@@ -78,7 +78,7 @@ func (s *rankStore) countsEnding(e *ending) bool {
 
 // supersedes reports whether the archived run named from makes the run named other needless. With a
 // user's model, both runs must have the same authors, and this program must be among them.
-func (s *rankStore) supersedes(ctx context.Context, from, other string) (bool, error) {
+func (s *store) supersedes(ctx context.Context, from, other string) (bool, error) {
 	if isKept, err := s.holdsUncorrected(ctx, other); isKept || err != nil {
 		return false, err
 	}
@@ -97,7 +97,7 @@ func (s *rankStore) supersedes(ctx context.Context, from, other string) (bool, e
 }
 
 // putTurn records in the archive that this program has started last, and what it has adopted.
-func (s *rankStore) putTurn(ctx context.Context) error {
+func (s *store) putTurn(ctx context.Context) error {
 	if !s.hasUsersModel() {
 		return nil
 	}
@@ -106,8 +106,8 @@ func (s *rankStore) putTurn(ctx context.Context) error {
 
 // isOvertaken reports whether a program that started after this rank has finished the run. A
 // straggler must not replace its results.
-func (s *rankStore) isOvertaken(ctx context.Context) (bool, error) {
-	if end, err := s.readEnding(ctx, finished); end == nil {
+func (s *store) isOvertaken(ctx context.Context) (bool, error) {
+	if end, err := s.readEnding(ctx, rankwork.Finished); end == nil {
 		return false, err
 	}
 	var all []turns.Turn

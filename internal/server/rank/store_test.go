@@ -1,9 +1,10 @@
-package server
+package rank
 
 import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/archive"
+	"github.com/simnode/simnode/internal/saved/rankwork"
 	"github.com/simnode/simnode/scenario"
 )
 
@@ -13,11 +14,11 @@ func TestFailureWithoutACheckpointDoesNotBarACorrectedScenario(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer a.Close()
-	wrong := &rankStore{Archive: a, given: scenario.Identity{Hash: "wrong"}}
-	if err := wrong.end(t.Context(), "first", &ending{Failure: "the fuse has blown"}); err != nil {
+	wrong := &store{Archive: a, given: scenario.Identity{Hash: "wrong"}}
+	if err := wrong.end(t.Context(), "first", &rankwork.Ending{Failure: "the fuse has blown"}); err != nil {
 		t.Fatal(err)
 	}
-	corrected := &rankStore{Archive: a, given: scenario.Identity{Hash: "corrected"}}
+	corrected := &store{Archive: a, given: scenario.Identity{Hash: "corrected"}}
 	if e, err := corrected.ending(t.Context(), "first"); err != nil || e.Final {
 		t.Errorf("the ending of the earlier cluster is %+v, %v", e, err)
 	}

@@ -1,4 +1,4 @@
-package server
+package rank
 
 import (
 	"context"
@@ -17,6 +17,7 @@ import (
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/saved"
+	"github.com/simnode/simnode/internal/saved/rankwork"
 	"github.com/simnode/simnode/internal/saved/spotcheck"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
@@ -35,8 +36,8 @@ func takesCheckpoints(spec control.Spec) bool {
 // compute them, it returns the stored ending after a spot check, and says why. p is the plan of the
 // stored run, and closing names its closing checkpoint (RUN@NUMBER) or is empty.
 func (r *rank) withOwnResults(
-	ctx context.Context, p *plan.Plan, end *ending, closing string,
-) (*ending, error) {
+	ctx context.Context, p *plan.Plan, end *rankwork.Ending, closing string,
+) (*rankwork.Ending, error) {
 	dir, release, err := claimScratch(r.config)
 	if err != nil {
 		return nil, err
@@ -48,7 +49,7 @@ func (r *rank) withOwnResults(
 		return end, r.reportCheck(p, verdict.Note, err)
 	}
 	defer d.Close()
-	stored, err := end.summary()
+	stored, err := summaryOf(end)
 	if err != nil {
 		return nil, err
 	}
@@ -61,7 +62,7 @@ func (r *rank) withOwnResults(
 		return nil, fmt.Errorf("%w; %s keeps its stored results", err, r.store)
 	}
 	if end, err = r.storeResults(ctx, end, s); err != nil {
-		return nil, &RankError{fmt.Errorf("writing the new results: %w", err)}
+		return nil, &Error{fmt.Errorf("writing the new results: %w", err)}
 	}
 	return end, r.reportCheck(p, verdict.Note, nil)
 }
@@ -77,7 +78,7 @@ func (r *rank) fetchClosing(
 	if err := errors.Join(p.CheckRoom(), os.RemoveAll(dir)); err != nil {
 		return nil, from, err
 	}
-	name, number, _ := api.ParseFrom(closing) // rankStore.newest has written it
+	name, number, _ := api.ParseFrom(closing) // store.newest has written it
 	where := archive.Join(r.config.Archive, name)
 	_, err = saved.Restore(ctx, where, number, dir, func(*saved.Dir) error { return nil })
 	if err != nil {
@@ -93,7 +94,7 @@ func (r *rank) fetchClosing(
 }
 
 // storeResults replaces the run's results and its ending by those of a summary with local files.
-func (r *rank) storeResults(ctx context.Context, was *ending, s *summary.Summary) (*ending, error) {
+func (r *rank) storeResults(ctx context.Context, was *rankwork.Ending, s *summary.Summary) (*rankwork.Ending, error) {
 	text, err := s.JSON()
 	if err != nil {
 		return nil, err
@@ -111,14 +112,14 @@ func (r *rank) storeResults(ctx context.Context, was *ending, s *summary.Summary
 	if len(results.Files) == 0 {
 		results.Files = []api.File{{Name: summary.File}}
 	}
-	fetch := func(_ context.Context, name string, w io.Writer) error {
+	fetch := fetcher(func(_ context.Context, name string) (io.ReadCloser, error) {
 		if agentfiles.IsKey(name) {
-			return copyFileTo(w, filepath.Join(filepath.Dir(paths[agentfiles.Index]), name))
+			return os.Open(filepath.Join(filepath.Dir(paths[agentfiles.Index]), name))
 		}
-		return copyFileTo(w, paths[name])
-	}
+		return os.Open(paths[name])
+	})
 	// Other ranks may be writing the same results.
-	for range wait.Poll(ctx, rankTick) {
+	for range wait.Poll(ctx, tickEvery) {
 		if s, err = session.SaveResults(ctx, results, fetch, r.out); !errors.Is(err, saved.ErrOutputLocked) {
 			break
 		}
@@ -129,19 +130,9 @@ func (r *rank) storeResults(ctx context.Context, was *ending, s *summary.Summary
 	if text, err = s.JSON(); err != nil {
 		return nil, err
 	}
-	end := &ending{Summary: string(text), Out: archive.Shown(r.out), Final: true}
+	end := &rankwork.Ending{Summary: string(text), Out: archive.Shown(r.out), Final: true}
 	r.store.sample = was.Sample.WithOwnResults()
 	return end, r.store.end(ctx, "", end)
-}
-
-func copyFileTo(w io.Writer, path string) error {
-	f, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-	_, err = io.Copy(w, f)
-	return err
 }
 
 // reportCheck logs the note of a spot check, and adds the remedy to a refusal.

@@ -1,16 +1,15 @@
-package server
+package rank
 
 import (
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
-	"net"
 	"os"
 	"path/filepath"
 	"strconv"
-	"sync/atomic"
 	"time"
 
 	"github.com/simnode/simnode/api"
@@ -20,30 +19,28 @@ import (
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/filelock"
 	"github.com/simnode/simnode/internal/base/latest"
-	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/internal/base/stuck"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/internal/run/plan"
+	"github.com/simnode/simnode/internal/saved/rankwork"
+	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
 )
 
-// A rank is a node that exists for one run, as in a batch job. Only the archive outlives it. The
-// cluster that the ranks form is disposable: when it is lost, they form another, whose leader
-// submits the run again from the newest archived checkpoint. Each cluster archives under its own
-// name, so a straggler of an old cluster cannot disturb the new one. Ranks that cannot reach each
-// other may form two clusters at once; rank_rivals.go makes one of them give way.
-
 // Intervals and timeouts of a rank.
 const (
-	// rankTick is the interval at which a rank polls the cluster's state.
-	rankTick = 100 * time.Millisecond
-	// rankPoll is the interval at which a rank polls an archive that is unlikely to have changed,
+	// tickEvery is the interval at which a rank polls the cluster's state.
+	tickEvery = 100 * time.Millisecond
+	// pollEvery is the interval at which a rank polls an archive that is unlikely to have changed,
 	// and at which the leader retries a failed step.
-	rankPoll = time.Second
+	pollEvery = time.Second
+	// showEvery is the interval at which a single rank reports its progress.
+	showEvery = 200 * time.Millisecond
 	// strandedTimeout is how long a cluster may have no leader before it is abandoned.
 	strandedTimeout = 30 * time.Second
 	// noQuorumTimeout is how long a rank waits before it abandons a cluster that cannot elect a
@@ -56,32 +53,24 @@ const (
 	leaveTimeout = 5 * time.Second
 )
 
-// RankError reports that a rank cannot continue, although the run can: on another machine, or once
+// Error reports that a rank cannot continue, although the run can: on another machine, or once
 // the storage works.
-type RankError struct{ Err error }
+type Error struct{ Err error }
 
-func (e *RankError) Error() string { return e.Err.Error() }
-func (e *RankError) Unwrap() error { return e.Err }
-
-// lastFault keeps the diagnosis of the last error with a remedy that a rank's node has told its
-// coordinator. Only the error's text reaches the reason of the job. A nil *lastFault keeps nothing.
-type lastFault struct{ diagnosis atomic.Value }
-
-func (f *lastFault) note(err error) {
-	if d := diagnosis.Of(err); f != nil && d.Remedies != nil {
-		f.diagnosis.Store(d)
-	}
-}
+func (e *Error) Error() string { return e.Err.Error() }
+func (e *Error) Unwrap() error { return e.Err }
 
 type rank struct {
 	config Config
 	log    *slog.Logger
-	see    func(job string, p api.Progress)
+	// node holds the options of the rank's next node.
+	node NodeOptions
+	see  func(job string, p api.Progress)
 	// run is what the leader submits unless the archive has a checkpoint.
 	run api.Submission
 	// out is the location of the results.
 	out   string
-	store *rankStore
+	store *store
 	// failed receives the error when the node cannot continue, such as after a disk failure.
 	failed chan error
 	// trouble says why this rank, as the leader, cannot start or finish the run. It is empty if the
@@ -89,25 +78,22 @@ type rank struct {
 	trouble latest.Value[string]
 	// abandoned lists the formations of the clusters in which this rank has given way.
 	abandoned []uint64
-	// lastBind and lastAPI are the addresses of the rank's last node.
-	lastBind, lastAPI string
 }
 
-// RunRank runs a node until the run that o describes has ended, and returns its summary. All
+// Run runs a node until the run that o describes has ended, and returns its summary. All
 // c.Expected ranks need the same o and c.Archive. The results go to o.Out, by default "results" in
 // the archive. see is called with the progress. With a user's model, the ranks use the work of
 // another program only if o.Resume or o.ResumeBuild is set.
 //
 // When ctx is done, the rank takes a checkpoint, hands its work over and returns a
 // *session.StoppedError.
-func RunRank(ctx context.Context, c Config, o session.Options, see func(job string, p api.Progress)) (_ *summary.Summary, err error) {
+func Run(ctx context.Context, c Config, o session.Options, see func(job string, p api.Progress)) (_ *summary.Summary, err error) {
 	ctx, ended := withAttempt(ctx, c)
 	defer func() { ended(err) }()
-	r := &rank{config: c, log: c.logger(), see: see, failed: make(chan error, 1)}
-	r.config.lastFault = new(lastFault)
+	r := &rank{config: c, log: c.Log, see: see, failed: make(chan error, 1)}
 	o.Resume = o.Resume || o.ResumeBuild != ""
-	r.config.takesAnyProgram = o.Resume
-	r.config.Failed = func(err error) {
+	r.node.TakesAnyProgram = o.Resume
+	r.node.Failed = func(err error) {
 		select {
 		case r.failed <- err:
 		default:
@@ -116,16 +102,15 @@ func RunRank(ctx context.Context, c Config, o session.Options, see func(job stri
 	end, err := r.execute(ctx, o)
 	switch {
 	case end != nil:
-		own, _ := r.config.lastFault.diagnosis.Load().(diagnosis.Diagnosis)
-		end.Diagnosis = end.Diagnosis.Join(own)
-		return end.summary()
+		end.Diagnosis = end.Diagnosis.Join(c.LastFault())
+		return summaryOf(end)
 	case ctx.Err() != nil && !errors.As(err, new(*session.StoppedError)):
 		return nil, r.stopped("")
 	}
 	return nil, err
 }
 
-func (r *rank) execute(ctx context.Context, o session.Options) (end *ending, err error) {
+func (r *rank) execute(ctx context.Context, o session.Options) (end *rankwork.Ending, err error) {
 	if r.config.Archive == "" {
 		return nil, usage.Errorf("--job needs --archive: a directory or object store that all ranks share, for checkpoints and results")
 	}
@@ -142,10 +127,10 @@ func (r *rank) execute(ctx context.Context, o session.Options) (end *ending, err
 	case usage.Is(err), errors.As(err, new(scenario.Problems)):
 		return nil, err
 	case err != nil: // for example, an object store does not respond
-		return nil, &RankError{err}
+		return nil, &Error{err}
 	}
 	p := (*plan.Plan)(prepared)
-	r.config.ownTables = tablesOf(p.Bundle, p.TableStore())
+	r.node.Tables = tablesOf(p.Bundle, p.TableStore())
 	// Always set the pace, so that an archived run's pace does not apply.
 	r.run.Spec.Pace = "none"
 	if p.Pace > 0 {
@@ -156,17 +141,17 @@ func (r *rank) execute(ctx context.Context, o session.Options) (end *ending, err
 		return nil, err
 	}
 	request := turns.OfThisProgram(o.Resume, o.ResumeBuild)
-	if r.store, err = openRankStore(ctx, r.config, p, r.out, request); err != nil {
+	if r.store, err = openStore(ctx, r.config, p, r.out, request); err != nil {
 		return nil, err
 	}
 	defer r.store.Close()
 	end, _ = r.store.ending(ctx, "")
-	r.config.Control.Closing = p.TakesClosing() && takesCheckpoints(r.run.Spec)
+	r.node.Closing = p.TakesClosing() && takesCheckpoints(r.run.Spec)
 	if end, err = r.spotCheck(ctx, p, end); err != nil {
 		return nil, err
 	}
 	if err := r.store.putTurn(ctx); err != nil && end == nil {
-		return nil, &RankError{err}
+		return nil, &Error{err}
 	}
 	if end != nil {
 		r.log.Info("the run has already finished", "results", end.Out)
@@ -179,7 +164,8 @@ func (r *rank) execute(ctx context.Context, o session.Options) (end *ending, err
 		return nil, err
 	}
 	defer release()
-	for r.config.Dir = dir; end == nil && err == nil; {
+	r.node.Dir = dir
+	for end == nil && err == nil {
 		end, err = r.runNode(ctx)
 	}
 	return end, err
@@ -194,7 +180,8 @@ func claimScratch(c Config) (dir string, release func(), err error) {
 	}
 	switch {
 	case err != nil:
-		return "", nil, &RankError{fmt.Errorf("the data directory cannot be used: %w; %w", err, otherDataDir())}
+		remedy := diagnosis.OtherDataDir.As("choose another one with --data")
+		return "", nil, &Error{fmt.Errorf("the data directory cannot be used: %w; %w", err, remedy)}
 	case !mine:
 		return "", nil, usage.Errorf("another rank named %s is running in %s: give each its own --name", c.Name, c.Dir)
 	}
@@ -207,49 +194,49 @@ func claimScratch(c Config) (dir string, release func(), err error) {
 
 // runNode runs one node with an empty data directory. It returns nil, nil if the cluster is lost or
 // gives way.
-func (r *rank) runNode(ctx context.Context) (*ending, error) {
-	if err := os.RemoveAll(r.config.Dir); err != nil {
-		return nil, &RankError{err}
+func (r *rank) runNode(ctx context.Context) (*rankwork.Ending, error) {
+	if err := os.RemoveAll(r.node.Dir); err != nil {
+		return nil, &Error{err}
 	}
 	v := newRivals(r.store, r.config, len(r.abandoned) > 0)
-	r.config.disposable = &cluster.Disposable{Permit: v.permit, Abandoned: r.abandoned}
-	n, err := r.startNode(ctx)
+	r.node.Disposable = &cluster.Disposable{Permit: v.permit, Abandoned: r.abandoned}
+	n, err := r.config.Start(ctx, r.node)
 	if err != nil {
-		return nil, &RankError{err}
+		return nil, &Error{err}
 	}
-	n.group.Go(func() { r.lead(n.ctx, n, v) })
-	n.group.Go(func() { v.watch(n) })
+	n.Go(func(ctx context.Context) { r.lead(ctx, n, v) })
+	n.Go(func(ctx context.Context) { v.watch(ctx, n) })
 
 	polled, shown := time.Time{}, time.Now()
 	lost := watchClusterLoss(n)
-	for tick := time.Tick(rankTick); ; {
+	for tick := time.Tick(tickEvery); ; {
 		select {
 		case <-ctx.Done():
 			return r.leave(n, v)
 		case <-n.Drained():
 			return r.leave(n, v)
 		case err := <-r.failed:
-			r.store.noteStop(stopNote("node %s could not continue: %v", n.Name(), err))
+			r.store.noteStop(n.StopNote("could not continue: " + err.Error()))
 			n.CloseWithin(leaveTimeout)
-			return nil, &RankError{err}
+			return nil, &Error{err}
 		case <-tick:
 		}
-		state := n.machine.state.Load()
-		job := rankJob(state)
+		state := n.State()
+		job := lastJob(state)
 		if job != nil && !r.store.isOwn(job) {
 			n.CloseWithin(leaveTimeout)
 			return nil, usage.Errorf("the other ranks are running a different scenario or program: %w",
 				diagnosis.SameScenario.As("give all of them the same program, --job, --resume, input files, seed, end and overrides"))
 		}
 		r.store.noteWork(job)
-		leader, _ := n.cluster.Leader()
-		if (job != nil && job.Phase.Ended()) || ((job == nil || leader == "") && time.Since(polled) >= rankPoll) {
+		leader, _ := n.Cluster().Leader()
+		if (job != nil && job.Phase.Ended()) || ((job == nil || leader == "") && time.Since(polled) >= pollEvery) {
 			polled = time.Now()
 			// The error is ignored because the leader makes the same call and reports it.
 			if end, _ := r.store.ending(ctx, state.ID); end != nil {
 				// Let the others learn that the job has ended, so that they do not count this node
 				// as lost.
-				time.Sleep(2 * rankTick)
+				time.Sleep(2 * tickEvery)
 				n.CloseWithin(leaveTimeout)
 				return end, nil
 			}
@@ -261,17 +248,17 @@ func (r *rank) runNode(ctx context.Context) (*ending, error) {
 			return seen.missed, nil
 		case seen.over:
 			r.log.Warn("another group of ranks owns the run; yielding to it")
-			r.store.noteStop(stopNote("node %s yielded to another group of ranks", n.Name()))
-			r.abandoned = append(r.abandoned, n.cluster.Formation())
+			r.store.noteStop(n.StopNote("yielded to another group of ranks"))
+			r.abandoned = append(r.abandoned, n.Cluster().Formation())
 			return nil, n.Close()
 		}
 		if why := lost(); why != "" {
 			r.log.Warn("the cluster is lost; forming a new one, which resumes from the archive", "cause", why)
-			r.store.noteStop(stopNote("node %s abandoned its cluster, which %s", n.Name(), why))
+			r.store.noteStop(n.StopNote("abandoned its cluster, which " + why))
 			return nil, n.Close()
 		}
 		// Every rank polls the leader, so larger clusters poll less often.
-		if time.Since(shown) >= watchEvery*time.Duration(min(r.config.JobNodes, 25)) {
+		if time.Since(shown) >= showEvery*time.Duration(min(r.config.JobNodes, 25)) {
 			shown = time.Now()
 			r.show(ctx, n, v, job)
 		}
@@ -279,7 +266,7 @@ func (r *rank) runNode(ctx context.Context) (*ending, error) {
 }
 
 // show reports the job's progress, or what the run is still waiting for.
-func (r *rank) show(ctx context.Context, n *Node, v *rivals, job *control.Job) {
+func (r *rank) show(ctx context.Context, n Node, v *rivals, job *control.Job) {
 	if trouble := r.trouble.Get(); trouble != "" {
 		phase := control.Stopping
 		if job == nil {
@@ -287,44 +274,20 @@ func (r *rank) show(ctx context.Context, n *Node, v *rivals, job *control.Job) {
 		}
 		r.see("the run", api.Progress{Phase: phase, Reason: trouble})
 	} else if job != nil {
-		ctx, cancel := context.WithTimeout(ctx, rankPoll)
+		ctx, cancel := context.WithTimeout(ctx, pollEvery)
 		defer cancel()
-		r.see(job.ID, backend{n}.followedProgress(ctx, job))
-	} else if why := v.waitsFor(n.nodes.working()); why != "" {
+		r.see(job.ID, n.Progress(ctx, job))
+	} else if why := v.waitsFor(n.Working()); why != "" {
 		r.see("the run", api.Progress{Phase: control.Initialising, Reason: why})
 	}
 }
 
-// startNode starts a node on the ports of the rank's last node, which the other ranks know. If the
-// system chose those ports, another program may have taken one since, and the system chooses again.
-func (r *rank) startNode(ctx context.Context) (*Node, error) {
-	c := r.config
-	c.Bind, c.API = keepPort(c.Bind, r.lastBind), keepPort(c.API, r.lastAPI)
-	n, err := Start(ctx, c)
-	if err != nil && (c.Bind != r.config.Bind || c.API != r.config.API) {
-		n, err = Start(ctx, r.config)
-	}
-	if err == nil {
-		r.lastBind, r.lastAPI = n.Address(), n.API()
-	}
-	return n, err
-}
-
-// keepPort returns address with port 0 replaced by the port of used, if any.
-func keepPort(address, used string) string {
-	host, port, _ := net.SplitHostPort(address)
-	if _, kept, err := net.SplitHostPort(used); port == "0" && err == nil {
-		return net.JoinHostPort(host, kept)
-	}
-	return address
-}
-
 // watchClusterLoss returns a function that gives the reason to abandon the node's cluster, or "" if
 // there is none.
-func watchClusterLoss(n *Node) func() string {
+func watchClusterLoss(n Node) func() string {
 	led, hoped := time.Now(), time.Now()
 	return func() string {
-		stranded, hopeless := n.cluster.Stranded()
+		stranded, hopeless := n.Cluster().Stranded()
 		if !stranded {
 			led = time.Now()
 		}
@@ -343,17 +306,15 @@ func watchClusterLoss(n *Node) func() string {
 
 // leave shuts a rank down on request. The rank leaves the cluster permanently, because its
 // replacement has an empty disk, and a voter without its log would count against the majority.
-func (r *rank) leave(n *Node, v *rivals) (*ending, error) {
-	note := stopNote("node %s was asked to stop", n.Name())
-	n.noteStop(note)
-	n.group.Go(func() { r.store.noteStop(note) })
+func (r *rank) leave(n Node, v *rivals) (*rankwork.Ending, error) {
+	note := n.StopNote("was asked to stop")
+	n.NoteStop(note)
+	n.Go(func(context.Context) { r.store.noteStop(note) })
 	ctx, cancel := context.WithTimeout(context.Background(), r.config.Grace)
 	defer cancel()
-	if !n.endDrain() {
-		n.windDown(ctx, true)
-	}
-	state := n.machine.state.Load()
-	job := rankJob(state)
+	n.HandOver(ctx)
+	state := n.State()
+	job := lastJob(state)
 	// If the job has ended, wait for the ending, because the leader may still need this node's
 	// files to write the results.
 	for job != nil && job.Phase.Ended() && ctx.Err() == nil {
@@ -361,37 +322,45 @@ func (r *rank) leave(n *Node, v *rivals) (*ending, error) {
 			n.CloseWithin(leaveTimeout)
 			return end, nil
 		}
-		if leader, _ := n.cluster.Leader(); leader == "" {
+		if leader, _ := n.Cluster().Leader(); leader == "" {
 			break
 		}
-		time.Sleep(rankTick)
-		job = rankJob(n.machine.state.Load())
+		time.Sleep(tickEvery)
+		job = lastJob(n.State())
 	}
 	ctx, cancel = context.WithTimeout(context.Background(), leaveTimeout)
 	defer cancel()
-	n.resign(ctx, fmt.Sprintf("node %s is shutting down", n.Name()))
+	n.Resign(ctx, fmt.Sprintf("node %s is shutting down", r.config.Name))
 	v.signOff(ctx, n)
-	if err := n.cluster.Leave(ctx); err != nil {
+	if err := n.Cluster().Leave(ctx); err != nil {
 		r.log.Info("leaving the cluster without confirmation from the other nodes", "reason", err)
 	}
 	n.CloseWithin(leaveTimeout)
-	return nil, r.stopped(safeUpTo(job) + n.exec.watches.note())
-}
-
-// safeUpTo describes a job's newest archived checkpoint for a message, or returns "" if there is
-// none.
-func safeUpTo(job *control.Job) (text string) {
-	if job == nil {
-		return ""
-	}
-	for _, c := range job.Checkpoints {
-		if job.Origin(&c) || c.Number == archivedUpTo(job) {
-			text = fmt.Sprintf("; checkpoint %d at %v is archived", c.Number, spoken.Time(c.At))
-		}
-	}
-	return text
+	return nil, r.stopped(n.StoppedAt(job))
 }
 
 func (r *rank) stopped(safe string) error {
 	return &session.StoppedError{State: fmt.Sprintf("node %s was asked to stop before the run finished%s", r.config.Name, safe)}
+}
+
+// tablesOf returns the store of a rank, which has the files of the bundle that it has packed. It
+// takes nothing but the hash from the bundle of a job.
+func tablesOf(own []byte, files scenario.TableStore) scenario.TableStore {
+	return func(t scenario.LargeTable) (io.ReaderAt, error) {
+		for _, have := range scenario.LargeTables(own) {
+			if have.SHA256 == t.SHA256 {
+				return files(have)
+			}
+		}
+		return nil, errors.New("this rank's scenario has a different table: give all ranks the same files")
+	}
+}
+
+// warnOfMemory tells beforehand that a rank's share is unlikely to fit, since the system may kill
+// the rank before it can say why.
+func (r *rank) warnOfMemory(p *plan.Plan) {
+	shares := min(r.config.JobNodes, p.MostRegions())
+	if text := footprint.ShortageHere(p.Program, shares, p.Spec.Values().IsOn(setting.Paging)); text != "" {
+		r.log.Warn(fmt.Sprintf("on this rank, %s", text))
+	}
 }

@@ -1,4 +1,4 @@
-package server
+package rank
 
 import (
 	"cmp"
@@ -16,22 +16,27 @@ import (
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/saved"
+	"github.com/simnode/simnode/internal/saved/rankwork"
+	"github.com/simnode/simnode/internal/server/internal/archiving"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
 )
 
-// rankKey is the prefix of the keys of jobs that ranks submit. The scenario's hash follows it, and
-// then, if the job replaces an earlier one, the earlier job's ID.
-const rankKey = "rank/"
+// keyPrefix is the prefix of the keys of jobs that ranks submit. The scenario's hash follows it,
+// and then, if the job replaces an earlier one, the earlier job's ID.
+const keyPrefix = "rank/"
+
+// IsJob reports whether ranks have submitted a job.
+func IsJob(job *control.Job) bool { return strings.HasPrefix(job.Key, keyPrefix) }
 
 // maxSubmissions is the number of jobs after which a cluster of ranks no longer submits the run
 // again because of an unreadable checkpoint.
 const maxSubmissions = 5
 
-// rankJob returns the last job that ranks have submitted, or nil.
-func rankJob(s *control.State) *control.Job {
+// lastJob returns the last job that ranks have submitted, or nil.
+func lastJob(s *control.State) *control.Job {
 	for _, job := range slices.Backward(s.Jobs) {
-		if strings.HasPrefix(job.Key, rankKey) {
+		if IsJob(job) {
 			return job
 		}
 	}
@@ -40,70 +45,70 @@ func rankJob(s *control.State) *control.Job {
 
 // lead submits the run and writes its results whenever this node is the leader, until ctx is done.
 // Each step is safe to repeat, on this node or on the next leader. A failed step is retried; after
-// storeWait without success, lead passes the error to Config.Failed and returns.
-func (r *rank) lead(ctx context.Context, n *Node, v *rivals) {
+// storeWait without success, lead ends the rank with the error.
+func (r *rank) lead(ctx context.Context, n Node, v *rivals) {
 	defer r.trouble.Set("")
 	worked := time.Now()
 	cause := ""
-	for pause := rankTick; wait.Sleep(ctx, pause) == nil; {
+	for pause := tickEvery; wait.Sleep(ctx, pause) == nil; {
 		var err error
-		if leader, _ := n.cluster.Leader(); leader == n.Name() {
-			err = r.step(ctx, backend{n}, v)
+		if leader, _ := n.Cluster().Leader(); leader == r.config.Name {
+			err = r.step(ctx, n, v)
 		}
 		switch {
 		case err == nil || ctx.Err() != nil:
-			pause = rankTick
+			pause = tickEvery
 			worked = time.Now()
 			cause = ""
 			r.trouble.Set("")
 		case time.Since(worked) > storeWait:
-			r.config.Failed(err)
+			r.node.Failed(err)
 			return
 		default:
-			pause = rankPoll
-			if cause != innermost(err) {
-				cause = innermost(err)
-				r.trouble.Set(describeTrouble(err))
+			pause = pollEvery
+			if cause != archiving.Innermost(err) {
+				cause = archiving.Innermost(err)
+				r.trouble.Set(archiving.DescribeTrouble(err))
 				r.log.Warn("cannot start or finish the run; retrying", "error", err)
 			}
 		}
 	}
 }
 
-func (r *rank) step(ctx context.Context, b backend, v *rivals) error {
-	if job := rankJob(b.machine.state.Load()); job != nil && !job.Phase.Ended() {
+func (r *rank) step(ctx context.Context, n Node, v *rivals) error {
+	if job := lastJob(n.State()); job != nil && !job.Phase.Ended() {
 		return nil
 	}
-	if b.Fresh(ctx) != nil { // a new leader may not have read its predecessor's submission yet
+	if n.Fresh(ctx) != nil { // a new leader may not have read its predecessor's submission yet
 		return nil
 	}
-	state := b.machine.state.Load()
-	job := rankJob(state)
+	state := n.State()
+	job := lastJob(state)
 	if state.ID == "" || (job != nil && !job.Phase.Ended()) {
 		return nil
 	}
 	if end, err := r.store.ending(ctx, state.ID); end != nil || err != nil {
 		return err
 	}
-	if job == nil && !v.mayStart(b.nodes.working()) {
+	if job == nil && !v.mayStart(n.Working()) {
 		return nil
 	}
 	if overtaken, err := r.store.isOvertaken(ctx); err != nil {
 		return err
 	} else if overtaken {
-		return r.store.end(ctx, state.ID, &ending{Failure: "the ranks of another program have finished " +
+		return r.store.end(ctx, state.ID, &rankwork.Ending{Failure: "the ranks of another program have finished " +
 			"the run in this archive meanwhile: start these ranks again to replace its results"})
 	}
 	if job == nil || (job.Unreadable && state.NextJob < maxSubmissions) {
-		return r.submit(ctx, b, state, job)
+		return r.submit(ctx, n, state, job)
 	}
-	if may, err := v.mayEnd(ctx, b.Node, job); !may {
+	if may, err := v.mayEnd(ctx, n, job); !may {
 		return err
 	}
-	end, err := r.finish(ctx, b, displayedJob(job))
+	end, err := r.finish(ctx, n, job)
 	if errors.Is(err, errResultsLost) {
 		r.log.Warn("the results were lost with their node; repeating the end of the run", "job", job.ID)
-		return r.submit(ctx, b, state, job)
+		return r.submit(ctx, n, state, job)
 	}
 	if err != nil {
 		return err
@@ -114,7 +119,7 @@ func (r *rank) step(ctx context.Context, b backend, v *rivals) error {
 // submit submits the run, from the newest usable archived checkpoint if there is one. before is the
 // job that the new job replaces, or nil. If the cluster refuses the run, submit writes the refusal
 // as the ending.
-func (r *rank) submit(ctx context.Context, b backend, state *control.State, before *control.Job) error {
+func (r *rank) submit(ctx context.Context, n Node, state *control.State, before *control.Job) error {
 	s := r.run
 	s.Key = r.store.key()
 	s.MaxNodes = control.MaxMembers // the ranks have no other job, so all take part
@@ -122,7 +127,7 @@ func (r *rank) submit(ctx context.Context, b backend, state *control.State, befo
 		s.Key += before.ID
 	}
 	// The ranks have been waited for already, and one of them may be gone before the job starts.
-	if r.config.RankWait > 0 {
+	if r.config.Wait > 0 {
 		s.Spec.Nodes = 1
 	}
 	from, newest, err := r.store.newest(ctx, state.Jobs, nil)
@@ -136,19 +141,19 @@ func (r *rank) submit(ctx context.Context, b backend, state *control.State, befo
 	} else if newest != nil {
 		s.Spec.End = "" // the archived run has its own
 	}
-	id, err := b.Submit(ctx, s)
-	if refusal, ok := errors.AsType[*api.Error](err); ok && (refusal.Kind == api.Invalid || refusal.Kind == api.Conflict) && rankJob(b.machine.state.Load()) == before {
-		return r.store.end(ctx, state.ID, &ending{Failure: refusal.Text})
+	id, err := n.Submit(ctx, s)
+	if refusal, ok := errors.AsType[*api.Error](err); ok && (refusal.Kind == api.Invalid || refusal.Kind == api.Conflict) && lastJob(n.State()) == before {
+		return r.store.end(ctx, state.ID, &rankwork.Ending{Failure: refusal.Text})
 	}
 	if err != nil {
 		return err
 	}
-	r.log.Info("run submitted", "job", id, "from", cmp.Or(s.From, "the beginning"), "ranks", b.nodes.working(), "expected", r.config.JobNodes)
+	r.log.Info("run submitted", "job", id, "from", cmp.Or(s.From, "the beginning"), "ranks", n.Working(), "expected", r.config.JobNodes)
 	if err := r.store.reopen(ctx); err != nil {
 		r.log.Warn("cannot remove the ending of the earlier run", "error", err)
 	}
 	for _, note := range r.store.stops(ctx) {
-		b.noteStop(note)
+		n.NoteStop(note)
 	}
 	return nil
 }
@@ -157,24 +162,22 @@ var errResultsLost = errors.New("the results are lost")
 
 // finish writes the results, if any, of a job that has ended, and returns the ending to store. It
 // returns errResultsLost if no live node has the results.
-func (r *rank) finish(ctx context.Context, b backend, job *control.Job) (*ending, error) {
-	logged, err := decodeResult(job)
+func (r *rank) finish(ctx context.Context, n Node, job *control.Job) (*rankwork.Ending, error) {
+	outcome, err := n.Outcome(job)
 	if err != nil {
 		return nil, err
 	}
-	if job.Phase == control.Failed || logged == nil || logged.Recorder == "" {
-		return &ending{Failure: job.Reason, Diagnosis: diagnoseEnd(job)}, nil
+	if outcome.Failed {
+		return &rankwork.Ending{Failure: outcome.Reason, Diagnosis: outcome.Diagnosis}, nil
 	}
-	holder := cmp.Or(b.holder(ctx, job.ID, logged), logged.Recorder)
-	if !b.nodes.isAlive(holder) {
-		return nil, errResultsLost
-	}
-	if _, err := b.resultAt(ctx, holder, job.ID); hasKind(err, api.NotFound) {
-		return nil, errResultsLost
-	} else if err != nil {
+	hasResults, err := n.HasResults(ctx, job)
+	if err != nil {
 		return nil, err
 	}
-	results, err := b.Results(ctx, job.ID)
+	if !hasResults {
+		return nil, errResultsLost
+	}
+	results, err := n.Results(ctx, job.ID)
 	if err != nil {
 		return nil, err
 	}
@@ -185,8 +188,19 @@ func (r *rank) finish(ctx context.Context, b backend, job *control.Job) (*ending
 	if len(results.Files) == 0 {
 		results.Files = []api.File{{Name: summary.File}}
 	}
-	fetch := func(ctx context.Context, name string, w io.Writer) error {
-		f, err := b.OpenFile(ctx, job.ID, name)
+	fetch := fetcher(func(ctx context.Context, name string) (io.ReadCloser, error) { return n.OpenFile(ctx, job.ID, name) })
+	s, err := session.SaveResults(ctx, results, fetch, r.out)
+	if err != nil {
+		return nil, fmt.Errorf("writing the results: %w", err)
+	}
+	text, err := s.JSON()
+	return &rankwork.Ending{Summary: string(text), Out: archive.Shown(r.out), Final: !s.Interrupted}, err
+}
+
+// fetcher returns the function with which session.SaveResults copies the files that open opens.
+func fetcher(open func(context.Context, string) (io.ReadCloser, error)) func(context.Context, string, io.Writer) error {
+	return func(ctx context.Context, name string, w io.Writer) error {
+		f, err := open(ctx, name)
 		if err != nil {
 			return err
 		}
@@ -194,10 +208,4 @@ func (r *rank) finish(ctx context.Context, b backend, job *control.Job) (*ending
 		_, err = io.Copy(w, f)
 		return err
 	}
-	s, err := session.SaveResults(ctx, results, fetch, r.out)
-	if err != nil {
-		return nil, fmt.Errorf("writing the results: %w", err)
-	}
-	text, err := s.JSON()
-	return &ending{Summary: string(text), Out: archive.Shown(r.out), Final: !s.Interrupted}, err
 }

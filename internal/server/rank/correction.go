@@ -1,4 +1,4 @@
-package server
+package rank
 
 import (
 	"bytes"
@@ -22,13 +22,13 @@ import (
 )
 
 // Ranks submit a run that lacks a correction from its newest checkpoint like any other, and the job
-// then starts from its scenario; see correction.go. Each job archives under a name of its own, so the
-// old checkpoints stay where they are. A finished run first has its results copied, and its ending
-// does not count.
+// then starts from its scenario; see correction.go of package server. Each job archives under a
+// name of its own, so the old checkpoints stay where they are. A finished run first has its results
+// copied, and its ending does not count.
 
 // decide is compat.Decide for stored work of the rank's run. It does not know of a journal that has
 // rolled over, which only the job finds out.
-func (s *rankStore) decide(was *spotcheck.Sample) compat.Decision {
+func (s *store) decide(was *spotcheck.Sample) compat.Decision {
 	if was.IsBlank() {
 		return compat.Decision{}
 	}
@@ -36,12 +36,12 @@ func (s *rankStore) decide(was *spotcheck.Sample) compat.Decision {
 }
 
 // isUncorrected reports whether a checkpoint is of a run that is to be computed again.
-func (s *rankStore) isUncorrected(m *checkpoint.Manifest) bool {
+func (s *store) isUncorrected(m *checkpoint.Manifest) bool {
 	return s.decide(saved.PointOf(m).Sample).Action == compat.Repeat
 }
 
 // isFurther reports whether the run had better continue from checkpoint m than from other.
-func (s *rankStore) isFurther(m, other *checkpoint.Manifest) bool {
+func (s *store) isFurther(m, other *checkpoint.Manifest) bool {
 	if isOld := s.isUncorrected(m); isOld != s.isUncorrected(other) {
 		return !isOld
 	}
@@ -49,13 +49,13 @@ func (s *rankStore) isFurther(m, other *checkpoint.Manifest) bool {
 }
 
 // holdsUncorrected reports whether an archived run is the earlier work of a repeat.
-func (s *rankStore) holdsUncorrected(ctx context.Context, name string) (bool, error) {
+func (s *store) holdsUncorrected(ctx context.Context, name string) (bool, error) {
 	newest, err := rankwork.NewestManifest(ctx, s.Archive, name)
 	return newest != nil && s.isUncorrected(newest), err
 }
 
 // decideEnding is decide for the run that has written an ending.
-func (s *rankStore) decideEnding(e *ending) compat.Decision {
+func (s *store) decideEnding(e *rankwork.Ending) compat.Decision {
 	if !e.Final {
 		return compat.Decision{}
 	}
@@ -67,8 +67,8 @@ const whyKey = compat.KeptFolder + "/why.txt"
 
 // keepUncorrected copies the results of a finished run that is to be computed again from out, and
 // sets s.corrected. Several ranks may do that at once, and any may be killed meanwhile.
-func (s *rankStore) keepUncorrected(ctx context.Context, out string) error {
-	e, err := s.readEnding(ctx, finished)
+func (s *store) keepUncorrected(ctx context.Context, out string) error {
+	e, err := s.readEnding(ctx, rankwork.Finished)
 	if err != nil {
 		return err
 	}
@@ -91,8 +91,8 @@ func (s *rankStore) keepUncorrected(ctx context.Context, out string) error {
 }
 
 // copyResults copies the results of an ending from out into a folder that is named by their digest.
-func (s *rankStore) copyResults(ctx context.Context, e *ending, out string) error {
-	stored, err := e.summary()
+func (s *store) copyResults(ctx context.Context, e *rankwork.Ending, out string) error {
+	stored, err := summaryOf(e)
 	if err != nil {
 		return err
 	}
@@ -130,7 +130,7 @@ func (s *rankStore) copyResults(ctx context.Context, e *ending, out string) erro
 }
 
 // copyFrom copies an object of another store through a temporary file.
-func (s *rankStore) copyFrom(ctx context.Context, from *archive.Archive, name, to string) error {
+func (s *store) copyFrom(ctx context.Context, from *archive.Archive, name, to string) error {
 	f, err := os.CreateTemp("", "simnode-results-")
 	if err != nil {
 		return err
@@ -148,7 +148,7 @@ func (s *rankStore) copyFrom(ctx context.Context, from *archive.Archive, name, t
 }
 
 // withRepeatLine returns a summary that says why the ranks have replaced earlier results.
-func (s *rankStore) withRepeatLine(text []byte) ([]byte, error) {
+func (s *store) withRepeatLine(text []byte) ([]byte, error) {
 	if s.corrected == "" {
 		return text, nil
 	}

@@ -1,4 +1,4 @@
-package server
+package rank
 
 import (
 	"bytes"
@@ -10,14 +10,16 @@ import (
 	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/saved"
+	"github.com/simnode/simnode/internal/saved/rankwork"
 	"github.com/simnode/simnode/internal/saved/spotcheck"
+	"github.com/simnode/simnode/internal/server/internal/archiving"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/usage"
 )
 
 // match returns an error unless a stored run is the rank's own, or can be continued to the rank's
 // later end. read returns that run's bundle.
-func (s *rankStore) match(
+func (s *store) match(
 	ctx context.Context, run *saved.Settings, read func(context.Context) ([]byte, error),
 ) error {
 	if _, known := s.matched.Load(run.Hash); known || run.Hash == s.given.Hash {
@@ -44,7 +46,7 @@ func (s *rankStore) match(
 var errOtherEnd = errors.New("cannot be continued")
 
 // matchLaterEnd is match for a run that differs in its end alone.
-func (s *rankStore) matchLaterEnd(run *saved.Settings, bundle []byte) error {
+func (s *store) matchLaterEnd(run *saved.Settings, bundle []byte) error {
 	unpacker, spec := plan.Unpacker{Tables: s.given.Options.Tables}, run.Spec()
 	was, err := unpacker.UnpackOutline(run.Name, bundle, s.given.Options.Models, spec)
 	if err != nil {
@@ -73,14 +75,14 @@ func checkStoredHash(p *plan.Plan, run *saved.Settings, bundle []byte) error {
 }
 
 // endsEarlier reports whether match has found that the run with a hash ends before the rank's.
-func (s *rankStore) endsEarlier(hash string) bool {
+func (s *store) endsEarlier(hash string) bool {
 	earlier, _ := s.matched.Load(hash)
 	return earlier == true
 }
 
 // matchEnding returns an error unless an ending is that of the rank's run, perhaps with an earlier
 // end.
-func (s *rankStore) matchEnding(ctx context.Context, e *ending) error {
+func (s *store) matchEnding(ctx context.Context, e *rankwork.Ending) error {
 	if _, known := s.matched.Load(e.Hash); known || e.Hash == s.given.Hash {
 		return nil
 	}
@@ -101,16 +103,16 @@ func (s *rankStore) matchEnding(ctx context.Context, e *ending) error {
 }
 
 // putScenario stores the bundle that the final ending names.
-func (s *rankStore) putScenario(ctx context.Context) error {
+func (s *store) putScenario(ctx context.Context) error {
 	bundle := bytes.NewReader(s.given.Bundle)
-	_, err := callWithTimeout(ctx, ArchiveTiming{}.withDefaults().Copy, func(ctx context.Context) error {
+	_, err := archiving.Call(ctx, archiving.CopyTimeout, func(ctx context.Context) error {
 		return s.Put(ctx, scenariosDir+"/"+s.settings.Bundle, bundle, bundle.Size())
 	})
 	return err
 }
 
 // scenarioOf reads the bundle that an ending names.
-func (s *rankStore) scenarioOf(ctx context.Context, e *ending) ([]byte, error) {
+func (s *store) scenarioOf(ctx context.Context, e *rankwork.Ending) ([]byte, error) {
 	var bundle bytes.Buffer
 	err := s.Get(ctx, scenariosDir+"/"+e.Run.Bundle, &bundle)
 	return bundle.Bytes(), err
@@ -118,7 +120,7 @@ func (s *rankStore) scenarioOf(ctx context.Context, e *ending) ([]byte, error) {
 
 // storedRun returns the run of the checkpoint from (RUN@NUMBER), or else that of the ending. Either
 // may be missing, and so may the Bundle of the result.
-func (s *rankStore) storedRun(ctx context.Context, from string, end *ending) (none scenario.Identity, _ error) {
+func (s *store) storedRun(ctx context.Context, from string, end *rankwork.Ending) (none scenario.Identity, _ error) {
 	if from == "" && end != nil && end.Run != nil && end.Run.Bundle != s.settings.Bundle {
 		bundle, err := s.scenarioOf(ctx, end)
 		return end.Run.Identity(bundle), err
@@ -126,8 +128,8 @@ func (s *rankStore) storedRun(ctx context.Context, from string, end *ending) (no
 	if from == "" {
 		return none, nil
 	}
-	name, _, _ := api.ParseFrom(from) // rankStore.newest has written it
-	a, settings, err := openArchivedRun(ctx, s.Archive, name)
+	name, _, _ := api.ParseFrom(from) // store.newest has written it
+	a, settings, err := archiving.OpenRun(ctx, s.Archive, name)
 	if err != nil {
 		return none, err
 	}
@@ -139,7 +141,7 @@ func (s *rankStore) storedRun(ctx context.Context, from string, end *ending) (no
 // the rank's own. rules is the version of the checkpoint from. It returns own if nothing is stored,
 // and after an error.
 func (r *rank) storedPlan(
-	ctx context.Context, own *plan.Plan, from string, rules ruleset.Version, end *ending,
+	ctx context.Context, own *plan.Plan, from string, rules ruleset.Version, end *rankwork.Ending,
 ) (*plan.Plan, error) {
 	run, err := r.store.storedRun(ctx, from, end)
 	if run.Bundle == nil {
@@ -157,10 +159,50 @@ func (r *rank) storedPlan(
 	spec.Seed = run.Options.Seed
 	spec.End = run.Options.End
 	spec.Set = run.Options.Set
-	unpacker := plan.Unpacker{Tables: r.config.ownTables}
+	unpacker := plan.Unpacker{Tables: r.node.Tables}
 	p, err := unpacker.UnpackOutline(own.Name, run.Bundle, r.config.Models, spec)
 	if err != nil {
 		return own, usage.Errorf("%s contains a run that this program cannot continue: %w", r.store, err)
 	}
 	return p, nil
+}
+
+// spotCheck returns an error if this program computes differently from the one that wrote the
+// archive's ending or newest checkpoint. end is nil unless the run has finished, and is returned
+// with this program's results. If end is nil, spotCheck keeps a sample for the ending to come.
+func (r *rank) spotCheck(ctx context.Context, p *plan.Plan, end *rankwork.Ending) (*rankwork.Ending, error) {
+	from, newest, err := r.store.newest(ctx, nil, end)
+	was := saved.PointOf(newest).Sample
+	rules := was.RuleVersion()
+	if r.store.isUncorrected(newest) || (newest == nil && r.store.corrected != "") {
+		was = nil // The job starts from its scenario.
+		rules = ruleset.Spared
+		r.run.Spec.Rules = rules
+	}
+	if err == nil && from == "" && end == nil && r.store.corrected == "" && p.Refusal != nil {
+		return nil, p.Refusal
+	}
+	asked := p.Program.Interval
+	if err == nil {
+		p, err = r.storedPlan(ctx, p, from, rules, end)
+	}
+	if err == nil && asked > 0 && asked != p.Program.Interval {
+		err = usage.Errorf("%s contains a run that keeps the intervals of its timeline, so record.interval "+
+			"cannot become %v: leave that setting as it was, or use %w", r.store, asked, otherArchive())
+	}
+	switch {
+	case usage.Is(err):
+		return nil, err
+	case end == nil && err != nil: // a finished run does not need its checkpoints
+		return nil, &Error{err}
+	case end == nil:
+		note, err := p.SpotCheckOn(ctx, r.config.JobNodes, was, false)
+		r.store.sample = p.Sample()
+		return nil, r.reportCheck(p, note, err)
+	case end.Sample == nil || end.Sample.HasOwnResults():
+		return end, r.reportCheck(p, "", nil)
+	case err != nil || newest == nil || !newest.Closing:
+		from = ""
+	}
+	return r.withOwnResults(ctx, p, end, from)
 }
