@@ -14,6 +14,7 @@ func (n *Node) serveCalls() {
 	n.logLines.serveCalls(n.peers)
 	n.bundleFiles.serveCalls(n.peers)
 	n.stuckReport.serveCalls(n.peers)
+	n.sweepWorkers.ServeCalls(n.peers)
 	n.exec.serveCalls(n.peers)
 	n.exec.copies.serveCalls(n.peers)
 
@@ -25,11 +26,9 @@ func (n *Node) serveCalls() {
 	askSpace.Serve(n.peers, n.space)
 	askStored.Serve(n.peers, n.storedBytes)
 	askUsage.Serve(n.peers, serveUsage)
-	askBlock.Serve(n.peers, n.takeBlock)
-	askKept.Serve(n.peers, n.serveKeptTable)
 
 	// Only the leader is asked these.
-	askTrend.Serve(n.peers, n.trends.serve)
+	askTrend.Serve(n.peers, n.serveTrend)
 	askPolicy.Serve(n.peers, n.servePolicy)
 	askView.Serve(n.peers, n.serveView)
 	askSteer.Serve(n.peers, n.serveSteer)

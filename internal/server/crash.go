@@ -2,7 +2,6 @@ package server
 
 import (
 	"cmp"
-	"context"
 	"os"
 	"slices"
 	"time"
@@ -56,16 +55,6 @@ func (n *Node) startMonitoring(traceFile string) {
 	}
 	c.KeepCrashOutput = false // the monitor keeps it
 	n.group.Go(n.announcePeers)
-}
-
-// beginSweep is crash.Link.Begin for the leader that drives a sweep. If another job runs on this
-// node, that job stays the suspect for a crash, since worker processes run nearly all of a sweep's
-// code.
-func (n *Node) beginSweep(ctx context.Context, job *control.Job) error {
-	if own := n.machine.state.Load().JobOn(n.config.Name); own != nil && own.ID != job.ID {
-		return nil
-	}
-	return n.monitor.Begin(ctx, job)
 }
 
 // lockData locks the data directory. When a monitor is killed, its node takes a moment longer to end,

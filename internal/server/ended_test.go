@@ -1,6 +1,9 @@
 package server
 
 import (
+	"bytes"
+	"compress/gzip"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -151,7 +154,17 @@ func TestFailedSweepContinuesWithItsFinishedRuns(t *testing.T) {
 	wantParts(t, inState(t, user, job.ID, "failed").Reason, "too large", "continues with its finished runs")
 	countRows := func() (finished, failed int) {
 		for _, batch := range n.machine.state.Load().Job(job.ID).Rows {
-			must(t, replayRows(t.Context(), [][]byte{batch}, rowCounter{finished: &finished, failed: &failed}.Append))
+			zip, err := gzip.NewReader(bytes.NewReader(batch))
+			must(t, err)
+			for rows := json.NewDecoder(zip); rows.More(); {
+				var row sweep.Row
+				must(t, rows.Decode(&row))
+				if row.Error == "" {
+					finished++
+				} else {
+					failed++
+				}
+			}
 		}
 		return finished, failed
 	}
@@ -161,21 +174,6 @@ func TestFailedSweepContinuesWithItsFinishedRuns(t *testing.T) {
 	if _, again := countRows(); finished == 0 || again <= failed {
 		t.Errorf("%d runs had finished and %d had failed; now %d have failed", finished, failed, again)
 	}
-}
-
-// rowCounter is a ledger that only counts.
-type rowCounter struct {
-	sweep.Ledger
-	finished, failed *int
-}
-
-func (c rowCounter) Append(r sweep.Row) error {
-	if r.Error == "" {
-		*c.finished++
-	} else {
-		*c.failed++
-	}
-	return nil
 }
 
 func TestMonitorReportsACrashWithItsNodesCertificate(t *testing.T) {

@@ -37,14 +37,14 @@ func collectWorkerProcesses(s samples) {
 // sweep that ends between two scrapes still shows its failures.
 func (c *collector) sweeps(s samples) {
 	for _, job := range c.n.machine.state.Load().Jobs {
-		switch running := c.n.sweeper.driving(job.ID); {
+		switch running := c.n.sweeper.Progress(job.ID); {
 		case !job.Spec.Sweep:
 		case job.Phase.Ended():
 			if r := c.n.ended.describe(job).result; r != nil {
 				s.sweep(job.ID, r.Sweep)
 			}
 		case running != nil:
-			s.sweep(job.ID, running.progress().Sweep)
+			s.sweep(job.ID, running.Runs())
 		}
 	}
 }

@@ -30,6 +30,7 @@ import (
 	"github.com/simnode/simnode/internal/server/crash"
 	"github.com/simnode/simnode/internal/server/internal/calls"
 	"github.com/simnode/simnode/internal/server/internal/settings"
+	"github.com/simnode/simnode/internal/server/internal/sweeps"
 )
 
 // Protocol is the version of the protocol between nodes. Nodes with another version are refused.
@@ -61,14 +62,13 @@ type Node struct {
 	commandQueue   commandQueue
 	nodes          knownNodes
 	storeFailures  storeFailures
-	trends         trends
 	frames         nodeloop.Frames
 	refused        refusals
 	drain          *drain
-	sweeper        *sweeper
+	sweeper        *sweeps.Driver
+	sweepWorkers   *sweeps.Workers
 	lastPlan       lastPlan
 	history        *history
-	currentWorkers currentWorkers
 	views          views
 	gates          gates
 	ended          endedJobs
@@ -154,7 +154,6 @@ func (n *Node) startComponents(ctx context.Context) error {
 	n.commandQueue.more = make(chan struct{}, 1)
 	late := &lateLinks{ready: make(chan struct{}), ctx: n.ctx}
 	n.peers = calls.NewPeers(n.ctx, c.Name, late.Send, n.log)
-	n.sweeper = newSweeper(n)
 	n.views.node = n
 	n.gates.node = n
 	n.exec = &executor{executorHost: executorHost{
@@ -210,6 +209,9 @@ func (n *Node) startComponents(ctx context.Context) error {
 	})
 	n.exec.bundle = n.bundle
 	n.exec.copies = newCopies(n)
+	host := n.sweepHost()
+	n.sweeper = sweeps.NewDriver(n.ctx, host)
+	n.sweepWorkers = sweeps.NewWorkers(n.ctx, host)
 	n.progressSource = newProgressSource(n)
 	n.history = startHistory(n)
 	n.serveCalls()
@@ -242,7 +244,8 @@ func (n *Node) startComponents(ctx context.Context) error {
 	n.group.Go(n.exec.copies.tend)
 	n.group.Go(n.watchModels)
 	n.group.Go(n.watchMemory)
-	n.group.Go(n.sweeper.run)
+	n.group.Go(n.sweeper.Run)
+	n.group.Go(n.sweepWorkers.RemoveKeptTables)
 	if isRemoved(c.Dir) {
 		n.group.Go(n.resumeRemoval)
 	}
@@ -343,7 +346,7 @@ func (n *Node) lead(term uint64) {
 		n.commandQueue.put(control.Command{Key: rand.Text(), Team: setting})
 	}
 	n.loop.put(control.Lead{Term: term})
-	n.sweeper.beginTerm()
+	n.sweeper.BeginTerm()
 	n.views.lead(true)
 	n.gates.lead(true)
 	n.log.Info("this node is the coordinator", "term", term)
@@ -355,7 +358,7 @@ func (n *Node) lead(term uint64) {
 
 func (n *Node) follow() {
 	n.loop.put(control.Follow{})
-	n.sweeper.endTerm()
+	n.sweeper.EndTerm()
 	n.views.lead(false)
 	n.gates.lead(false)
 }
@@ -551,7 +554,7 @@ func (n *Node) stopComponents(ctx context.Context) error {
 		n.views.wait()
 		n.gates.wait()
 		n.peers.Wait()
-		n.currentWorkers.group.Wait()
+		n.sweepWorkers.Wait()
 	})
 	if wait.For(ctx, done) {
 		errs = append(errs, n.exec.stop(ctx)) // the loop, which owned the executor, has ended

@@ -9,6 +9,8 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/cluster"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/server/internal/calls"
+	"github.com/simnode/simnode/internal/server/internal/sweeps"
 )
 
 // overviewTimeout is how long an overview waits for other nodes. Late answers are left out.
@@ -21,8 +23,8 @@ type overview struct {
 	Usage map[string]*nodeUsage `json:"usage"`
 	Lost  []lostNode            `json:"lost,omitempty"`
 	// History and Sweep describe the requested job.
-	History []milestone `json:"history,omitempty"`
-	Sweep   *sweepTrend `json:"sweep,omitempty"`
+	History []milestone   `json:"history,omitempty"`
+	Sweep   *sweeps.Trend `json:"sweep,omitempty"`
 	// Elapsed is the wall time of that job in milliseconds, across all restarts.
 	Elapsed int64 `json:"elapsed_ms,omitempty"`
 }
@@ -87,4 +89,13 @@ func (b backend) Overview(ctx context.Context, id string, nodes []string) ([]byt
 	}
 	group.Wait()
 	return json.Marshal(o)
+}
+
+// askTrend asks the leader for the trend of a sweep, which is nil if it has none.
+var askTrend = calls.Kind[trendRequest, *sweeps.Trend]{Name: "trend"}
+
+type trendRequest struct{ Job string }
+
+func (n *Node) serveTrend(_ context.Context, q trendRequest) (*sweeps.Trend, error) {
+	return n.sweeper.Trend(q.Job), nil
 }

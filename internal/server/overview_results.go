@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/internal/server/internal/sweeps"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/sweep"
 )
@@ -17,9 +18,9 @@ const mostOverviewSummary = 32 << 20
 
 // sweepOutcome is what the page shows of a sweep that has ended. web/src/cluster/answers.ts mirrors it.
 type sweepOutcome struct {
-	Decision  sweep.Decision `json:"decision"`
-	IsPartial bool           `json:"partial,omitempty"`
-	Failures  []failedRun    `json:"failures,omitempty"`
+	Decision  sweep.Decision     `json:"decision"`
+	IsPartial bool               `json:"partial,omitempty"`
+	Failures  []sweeps.FailedRun `json:"failures,omitempty"`
 }
 
 // SweepOverview answers the API's path /overview/sweep. It starts from the job's summary, as the
@@ -35,7 +36,7 @@ func (b backend) SweepOverview(ctx context.Context, id string) ([]byte, error) {
 	}
 	outcome := sweepOutcome{Decision: sweep.NewDecision(&s), IsPartial: s.Partial}
 	for _, f := range s.Failures {
-		run := failedRun{Point: f.Point, Replication: f.Replication, Error: f.Reason, Command: f.Command}
+		run := sweeps.FailedRun{Point: f.Point, Replication: f.Replication, Error: f.Reason, Command: f.Command}
 		i := slices.IndexFunc(s.Points, func(p sweep.Point) bool { return p.Point == f.Point })
 		if i >= 0 {
 			run.Label = s.Points[i].Label()

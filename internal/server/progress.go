@@ -14,6 +14,7 @@ import (
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/server/internal/calls"
+	"github.com/simnode/simnode/internal/server/internal/sweeps"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -54,7 +55,7 @@ type progressSource struct {
 	leader func() (string, uint64)
 	// On the leader, these know how far a job is and what it waits for.
 	loop        *loop
-	sweeper     *sweeper
+	sweeper     *sweeps.Driver
 	gates       *gates
 	stuckReport *stuckReport
 
@@ -106,8 +107,8 @@ func (f *progressSource) progress(ctx context.Context, job string) (p *progress,
 
 // own returns a job's progress from this node's coordinator, or nil if that does not run the job.
 func (f *progressSource) own(job string) *progress {
-	if r := f.sweeper.driving(job); r != nil {
-		return r.progress()
+	if p := f.sweeper.Progress(job); p != nil {
+		return &progress{Events: p.Events, Rate: p.Rate, Waits: p.Waits, Sweep: p.Runs()}
 	}
 	s := f.loop.published.Load().run(job)
 	if s == nil {

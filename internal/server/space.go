@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/protocol/team"
 	"github.com/simnode/simnode/internal/server/internal/calls"
+	"github.com/simnode/simnode/internal/server/internal/sweeps"
 )
 
 // No job is deleted to make room for another. A cluster whose disks are full refuses new jobs.
@@ -55,7 +56,7 @@ func (n *Node) storedBytes(context.Context, struct{}) (map[string]int64, error) 
 			isCounted[job.Bundle] = true
 			sizes[job.ID] = n.bundleFiles.size(job.Bundle)
 		}
-		for _, kind := range []string{"jobs", checkpointsDir, keptTablesDir} {
+		for _, kind := range []string{"jobs", checkpointsDir, sweeps.TablesDir} {
 			// What cannot be read is left out.
 			_ = filepath.Walk(filepath.Join(n.config.Dir, kind, job.ID), func(_ string, info fs.FileInfo, err error) error {
 				if err == nil && info.Mode().IsRegular() {

@@ -1,13 +1,10 @@
 package server
 
 import (
-	"context"
 	"fmt"
-	"time"
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/base/stored"
-	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/protocol/team"
 	"github.com/simnode/simnode/internal/run/plan"
@@ -51,16 +48,4 @@ func variantOf(bundle []byte, spec control.Spec, more ...any) string {
 	all := fmt.Appendln(nil, stored.Hash(bundle), spec.Set, spec.Record, spec.Sync, spec.Balance,
 		spec.Extra, spec.Regions, spec.Workers, more)
 	return stored.Hash(all)[:16]
-}
-
-// reportSwept logs the sweep's progress, at growing intervals, until ctx is done.
-func (r *sweepRun) reportSwept(ctx context.Context) {
-	const soonest, latest = 5 * time.Second, 2 * time.Minute
-	for wait.Sleep(ctx, min(max(time.Since(r.began)/20, soonest), latest)) == nil {
-		if p := r.drive.Progress(); p.Done > p.Reused {
-			swept := &team.Swept{Job: r.job.ID, Done: float64(p.Done) / float64(p.Done+p.Left)}
-			// After an error, the next round tries again.
-			_ = r.commitCommand(ctx, control.Command{Team: &team.Command{Swept: swept}})
-		}
-	}
 }

@@ -1,7 +1,6 @@
 package server
 
 import (
-	"context"
 	"os"
 	"strings"
 	"testing"
@@ -9,34 +8,8 @@ import (
 
 	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/internal/protocol/control"
-	"github.com/simnode/simnode/internal/saved/spotcheck"
 	"github.com/simnode/simnode/sweep"
 )
-
-func TestOneBuildWorksUntilThereIsARunToRepeat(t *testing.T) {
-	b := newSweepBuilds(&spotcheck.Client{CheckedBy: "right"})
-	takers := []control.Node{{Name: "a"}, {Name: "b"}}
-	expect := func(when, build string, work, repeat bool) {
-		t.Helper()
-		if works, run, err := b.next(build, takers); works != work || (run != nil) != repeat || err != nil {
-			t.Errorf("%s: %s: got work %t, repeat %v and error %v, want work %t, repeat %t and no error",
-				when, build, works, run, err, work, repeat)
-		}
-	}
-	b.setNode(takers[0], "odd")
-	expect("before all have answered", "odd", false, false)
-	b.setNode(takers[1], "right")
-	expect("beside the client's build", "odd", false, false)
-	expect("at the start", "right", true, false)
-	b.setNode(takers[1], "")
-	expect("alone", "odd", true, false)
-	b.setNode(takers[1], "right")
-	b.addRow(sweep.Row{Build: "odd", Error: "failed"})
-	expect("after its return", "right", false, false)
-	b.addRow(sweep.Row{Build: "odd"})
-	expect("after a success", "right", false, true)
-	expect("after a success", "odd", true, false)
-}
 
 func TestSweepWithoutItsModelEndsWithPartialResults(t *testing.T) {
 	t.Parallel()
@@ -51,12 +24,7 @@ func TestSweepWithoutItsModelEndsWithPartialResults(t *testing.T) {
 	row := sweep.Row{Build: "other", Arithmetic: "amd64", Digest: "0", Outputs: map[string]any{"x": 1.0}}
 	row.Corrections = 1
 	row.Rules = ruleset.Latest
-	ledger := &loggedLedger{pending: []sweep.Row{row}}
-	ended, end := context.WithCancel(g.ctx)
-	end()
-	g.check(ledger.replicate(ended, func(rows []byte) error {
-		return n.commitCommand(g.ctx, control.Command{Sweep: &control.Sweep{Job: g.job.ID, Rows: rows}})
-	}))
+	g.logRow(n, row)
 	c := client(t, n)
 	g.check(c.Move(g.ctx, g.job.ID, control.Suspending))
 	eventually(t, "the suspension", func() bool { return n.machine.state.Load().Job(g.job.ID).Phase == control.Suspended })

@@ -1,7 +1,6 @@
 package server
 
 import (
-	"context"
 	"os"
 	"path/filepath"
 	"strings"
@@ -20,12 +19,7 @@ func TestASweepComputesItsOutdatedRunsAgainAndKeepsThem(t *testing.T) {
 	g.driver([]*Node{n}, func(sweep.Progress) bool { return true })
 
 	row := sweep.Row{Build: "other", Arithmetic: "amd64", Digest: "0", Outputs: map[string]any{"x": 1e9}}
-	ledger := &loggedLedger{pending: []sweep.Row{row}}
-	ended, end := context.WithCancel(g.ctx)
-	end()
-	g.check(ledger.replicate(ended, func(rows []byte) error {
-		return n.commitCommand(g.ctx, control.Command{Sweep: &control.Sweep{Job: g.job.ID, Rows: rows}})
-	}))
+	g.logRow(n, row)
 	c := client(t, n)
 	g.check(c.Move(g.ctx, g.job.ID, control.Suspending))
 	eventually(t, "the suspension", func() bool {

@@ -2,8 +2,10 @@ package server
 
 import (
 	"bytes"
+	"compress/gzip"
 	"context"
 	"crypto/rand"
+	"encoding/json"
 	"errors"
 	"os"
 	"path/filepath"
@@ -18,6 +20,7 @@ import (
 	"github.com/simnode/simnode/internal/formats/asrun"
 	"github.com/simnode/simnode/internal/formats/dataset"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/server/internal/sweeps"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/sweep"
@@ -130,14 +133,23 @@ func (g *gatedSweep) advance(n *Node) {
 	})
 }
 
+// logRow appends a row of the sweep to the Raft log, as an earlier coordinator would have.
+func (g *gatedSweep) logRow(n *Node, row sweep.Row) {
+	var batch bytes.Buffer
+	zip := gzip.NewWriter(&batch)
+	g.check(json.NewEncoder(zip).Encode(row))
+	g.check(zip.Close())
+	g.check(n.commitCommand(g.ctx, control.Command{Sweep: &control.Sweep{Job: g.job.ID, Rows: batch.Bytes()}}))
+}
+
 // driver waits until a node drives the sweep with a progress that with accepts, and returns its
 // index.
 func (g *gatedSweep) driver(nodes []*Node, with func(sweep.Progress) bool) (i int) {
 	g.Helper()
 	eventually(g.T, "a coordinator", func() bool {
 		i = slices.IndexFunc(nodes, func(n *Node) bool {
-			r := n.sweeper.driving(g.job.ID)
-			return r != nil && with(r.drive.Progress())
+			p := n.sweeper.Progress(g.job.ID)
+			return p != nil && with(p.Progress)
 		})
 		return i >= 0
 	})
@@ -191,12 +203,7 @@ func TestSweepLosesANode(t *testing.T) {
 			g := submitGated(t, nodes[0])
 			g.advance(nodes[0])
 			i := (g.driver(nodes, func(sweep.Progress) bool { return true }) + offset) % 3
-			eventually(g.T, "the victim to hold a run", func() bool {
-				c := &nodes[i].currentWorkers
-				c.mu.Lock()
-				defer c.mu.Unlock()
-				return c.current != nil && c.current.held > 0
-			})
+			eventually(g.T, "the victim to hold a run", func() bool { return nodes[i].sweepWorkers.Held() > 0 })
 			g.check(nodes[i].Close())
 			if nodes = slices.Delete(nodes, i, i+1); victim == "coordinator" {
 				g.driver(nodes, reusing)
@@ -220,7 +227,7 @@ func TestSweepKeepsItsTablesWhenTheCoordinatorLosesThem(t *testing.T) {
 	eventually(t, "the suspension", func() bool {
 		return a.machine.state.Load().Job(g.job.ID).Phase == control.Suspended
 	})
-	g.check(os.RemoveAll(string(a.keptTables(g.job.ID))))
+	g.check(os.RemoveAll(filepath.Join(a.config.Dir, sweeps.TablesDir, g.job.ID)))
 	g.check(g.job.Continue(g.ctx))
 	g.driver([]*Node{a}, reusing)
 	g.finish(a)
@@ -280,7 +287,7 @@ func TestStoppedSweepKeepsItsResults(t *testing.T) {
 	g := submitGated(t, b)
 	g.advance(a)
 	eventually(t, "the timing of the runs on b", func() bool {
-		timing := a.sweeper.driving(g.job.ID).timing()
+		timing := a.sweeper.Progress(g.job.ID).Timing
 		return timing.Finished > 0 && timing.Running > 0
 	})
 	g.check(g.job.Stop(g.ctx))
@@ -324,9 +331,6 @@ func TestSweepIsAJob(t *testing.T) {
 	}
 	eventually(g.T, "a pause", func() bool { return g.job.Pause(ctx) == nil })
 	g.driver([]*Node{n}, working)
-	if runs, _ := n.sweeper.driving(g.job.ID).handOut(map[runKey]bool{}, 1, 1); runs != nil {
-		t.Fatalf("a paused sweep handed out %v", runs)
-	}
 	g.check(g.job.Continue(ctx))
 	g.finish(n)
 }

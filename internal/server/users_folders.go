@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 
 	"github.com/simnode/simnode/internal/base/stray"
+	"github.com/simnode/simnode/internal/server/internal/sweeps"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -17,7 +18,7 @@ func refuseUsersFolders(dir string) error {
 			return nil
 		}
 	}
-	for _, name := range []string{"jobs", checkpointsDir, fetchedDir, sweepDir, keptTablesDir, tablesDir} {
+	for _, name := range []string{"jobs", checkpointsDir, fetchedDir, sweeps.LedgersDir, sweeps.TablesDir, tablesDir} {
 		path := filepath.Join(dir, name)
 		if entries, _ := stray.ReadDirWithout(path); len(entries) > 0 {
 			return usage.Errorf("%s is not a node's, and the node would remove files from it: %w", path, otherDataDir())

@@ -1,4 +1,4 @@
-package server
+package sweeps
 
 import (
 	"context"
@@ -55,8 +55,8 @@ type sweepTask struct {
 	at  []float64
 }
 
-// sweepWorkers manages this node's worker processes for a sweep.
-type sweepWorkers struct {
+// crew is one set of worker processes for a sweep.
+type crew struct {
 	id      string
 	workers int
 	ctx     context.Context
@@ -72,30 +72,60 @@ type sweepWorkers struct {
 	held int
 }
 
-// currentWorkers holds this node's current sweep workers. Requests are served one at a time.
-type currentWorkers struct {
-	mu      sync.Mutex
-	current *sweepWorkers
-	group   sync.WaitGroup
+// Workers computes the runs that the leader hands to this node, and keeps their tables.
+type Workers struct {
+	// ctx ends when the node stops.
+	ctx   context.Context
+	host  *Host
+	group sync.WaitGroup
+
+	// mu is held while a block is served.
+	mu sync.Mutex
+	// current is nil before the first block.
+	current *crew
 }
 
-func (n *Node) takeBlock(ctx context.Context, b block) (blockResponse, error) {
-	job := n.machine.state.Load().Job(b.Job)
-	if !n.isGivenTo(job) && n.catchUp(ctx) == nil {
-		job = n.machine.state.Load().Job(b.Job)
+// NewWorkers returns the workers of a node that stops when ctx is done.
+func NewWorkers(ctx context.Context, host *Host) *Workers {
+	return &Workers{ctx: ctx, host: host}
+}
+
+// ServeCalls registers the calls with which the leader reaches the workers.
+func (w *Workers) ServeCalls(p *calls.Peers) {
+	askBlock.Serve(p, w.takeBlock)
+	askKept.Serve(p, w.serveKeptTable)
+}
+
+// Held returns the number of replications whose rows this node owes the leader.
+func (w *Workers) Held() int {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.current == nil {
+		return 0
 	}
-	if !n.isGivenTo(job) {
+	return w.current.held
+}
+
+// Wait waits until the worker processes have ended. No call may be in progress.
+func (w *Workers) Wait() { w.group.Wait() }
+
+func (w *Workers) takeBlock(ctx context.Context, b block) (blockResponse, error) {
+	job := w.host.State().Job(b.Job)
+	if !w.isGivenTo(job) && w.host.CatchUp(ctx) == nil {
+		job = w.host.State().Job(b.Job)
+	}
+	if !w.isGivenTo(job) {
 		return blockResponse{}, fmt.Errorf("its copy of the cluster log does not give it to %s", b.Job)
 	}
-	n.currentWorkers.mu.Lock()
-	defer n.currentWorkers.mu.Unlock()
-	c := n.currentWorkers.current
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	c := w.current
 	if b.First {
 		if c != nil {
 			c.end(nil)
 		}
-		c = n.startSweepWorkers(job, b.Crew)
-		n.currentWorkers.current = c
+		c = w.startCrew(job, b.Crew)
+		w.current = c
 	}
 	if c == nil || c.id != b.Crew {
 		return blockResponse{}, errors.New("its workers were restarted")
@@ -112,31 +142,31 @@ func (n *Node) takeBlock(ctx context.Context, b block) (blockResponse, error) {
 }
 
 // isGivenTo reports whether a job, which may be nil, has this node.
-func (n *Node) isGivenTo(job *control.Job) bool {
-	return job != nil && slices.Contains(job.Nodes(), n.config.Name)
+func (w *Workers) isGivenTo(job *control.Job) bool {
+	return job != nil && slices.Contains(job.Nodes(), w.host.Name)
 }
 
-func (n *Node) startSweepWorkers(job *control.Job, id string) *sweepWorkers {
-	c := &sweepWorkers{id: id, workers: runsAtOnce(job, n.config.Workers), todo: make(chan sweepTask, maxBlock), rows: make(chan []byte, maxBlock)}
-	live, cancel := n.while(n.ctx, job.ID, n.isGivenTo)
+func (w *Workers) startCrew(job *control.Job, id string) *crew {
+	c := &crew{id: id, workers: runsAtOnce(job, w.host.Workers), todo: make(chan sweepTask, maxBlock), rows: make(chan []byte, maxBlock)}
+	live, cancel := w.host.While(w.ctx, job.ID, w.isGivenTo)
 	c.ctx, c.end = context.WithCancelCause(live)
 	c.lease = time.AfterFunc(workersLease, func() { c.end(errors.New("it lost contact with the coordinator")) })
-	n.currentWorkers.group.Go(func() {
+	w.group.Go(func() {
 		defer cancel()
-		if n.monitor.Begin(c.ctx, job) != nil {
+		if w.host.Monitor.Begin(c.ctx, job) != nil {
 			return
 		}
 		crash.Blame(c.ctx, job)
-		s, err := n.openSweep(job)
+		s, err := w.host.openSweep(job)
 		if err != nil {
 			c.end(err)
 			return
 		}
 		pool := s.NewPool(c.workers, job.Spec.Regions)
 		defer pool.Close()
-		pool.SetNotify(func(message string) { n.log.Warn(message, "job", job.ID) })
+		pool.SetNotify(func(message string) { w.host.Log.Warn(message, "job", job.ID) })
 		pool.SetPools(len(job.Nodes()))
-		pool.SetTableDir(string(n.keptTables(job.ID)))
+		pool.SetTableDir(string(w.host.keptTables(job.ID)))
 		c.pool.Store(pool)
 		var group sync.WaitGroup
 		for range c.workers {
@@ -147,7 +177,7 @@ func (n *Node) startSweepWorkers(job *control.Job, id string) *sweepWorkers {
 	return c
 }
 
-func (c *sweepWorkers) work(s *sweep.Sweep, pool *sweep.Pool) (err error) {
+func (c *crew) work(s *sweep.Sweep, pool *sweep.Pool) (err error) {
 	for err == nil {
 		select {
 		case t := <-c.todo:
@@ -167,7 +197,7 @@ func (c *sweepWorkers) work(s *sweep.Sweep, pool *sweep.Pool) (err error) {
 	return err
 }
 
-func (c *sweepWorkers) finish(r sweep.Row) error {
+func (c *crew) finish(r sweep.Row) error {
 	data, err := json.Marshal(r)
 	if len(data) > calls.MaxData {
 		reason := fmt.Sprintf("it has too many numeric results (%d): select fewer with sweep.outputs", len(r.Outputs))
@@ -184,7 +214,7 @@ func (c *sweepWorkers) finish(r sweep.Row) error {
 
 // exchange queues replications and returns finished rows. It returns as soon as a worker runs out
 // of work or the rows reach calls.MaxData bytes, and at the latest after blockWait.
-func (c *sweepWorkers) exchange(ctx context.Context, runs []runKey, at map[int][]float64) (rows []byte, err error) {
+func (c *crew) exchange(ctx context.Context, runs []runKey, at map[int][]float64) (rows []byte, err error) {
 	if c.held+len(runs) > maxBlock {
 		return nil, fmt.Errorf("%d replications at once: the limit is %d", c.held+len(runs), maxBlock)
 	}

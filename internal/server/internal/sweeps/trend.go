@@ -1,4 +1,4 @@
-package server
+package sweeps
 
 import (
 	"context"
@@ -11,7 +11,6 @@ import (
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/results/titles"
-	"github.com/simnode/simnode/internal/server/internal/calls"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/sweep"
 )
@@ -23,17 +22,19 @@ const (
 	trendOutputs = 8
 	// trendFailures is the number of failed runs that are kept.
 	trendFailures = 100
+	// trendErrorLength is the number of characters of a run's error that are kept.
+	trendErrorLength = 500
 )
 
-// sweepTrend shows how the estimates of one point of a sweep have narrowed, and the first runs of
+// Trend shows how the estimates of one point of a sweep have narrowed, and the first runs of
 // the sweep that have failed.
-type sweepTrend struct {
+type Trend struct {
 	Point int `json:"point"`
 	// Label gives the name or the values of the point.
 	Label      string        `json:"label,omitempty"`
 	Confidence float64       `json:"confidence"`
 	Outputs    []outputTrend `json:"outputs,omitempty"`
-	Failures   []failedRun   `json:"failures,omitempty"`
+	Failures   []FailedRun   `json:"failures,omitempty"`
 }
 
 // outputTrend holds the estimates of an output at growing numbers of runs.
@@ -43,7 +44,8 @@ type outputTrend struct {
 	Estimates []sweep.Estimate `json:"estimates"`
 }
 
-type failedRun struct {
+// FailedRun is a run that has failed, as the overview shows it.
+type FailedRun struct {
 	Point       int    `json:"point"`
 	Label       string `json:"label,omitempty"`
 	Replication int    `json:"replication"`
@@ -55,7 +57,7 @@ type failedRun struct {
 // trends holds the trend of each sweep that this node has driven and the cluster still keeps.
 type trends struct {
 	mu    sync.Mutex
-	byJob map[string]*sweepTrend
+	byJob map[string]*Trend
 }
 
 // begin starts a job's trend afresh, and drops the trends of jobs that are not in state.
@@ -63,14 +65,14 @@ func (t *trends) begin(job string, confidence float64, state *control.State) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.byJob == nil {
-		t.byJob = map[string]*sweepTrend{}
+		t.byJob = map[string]*Trend{}
 	}
-	maps.DeleteFunc(t.byJob, func(id string, _ *sweepTrend) bool { return state.Job(id) == nil })
-	t.byJob[job] = &sweepTrend{Confidence: confidence}
+	maps.DeleteFunc(t.byJob, func(id string, _ *Trend) bool { return state.Job(id) == nil })
+	t.byJob[job] = &Trend{Confidence: confidence}
 }
 
 // update calls change with a job's trend, if the job has one.
-func (t *trends) update(job string, change func(*sweepTrend)) {
+func (t *trends) update(job string, change func(*Trend)) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if trend := t.byJob[job]; trend != nil {
@@ -78,18 +80,9 @@ func (t *trends) update(job string, change func(*sweepTrend)) {
 	}
 }
 
-// askTrend asks the leader for the trend of a sweep, which is nil if it has none.
-var askTrend = calls.Kind[trendRequest, *sweepTrend]{Name: "trend"}
-
-type trendRequest struct{ Job string }
-
-func (t *trends) serve(_ context.Context, q trendRequest) (*sweepTrend, error) {
-	return t.of(q.Job), nil
-}
-
-// of returns a copy of a job's trend, or nil.
-func (t *trends) of(job string) (copied *sweepTrend) {
-	t.update(job, func(trend *sweepTrend) {
+// Trend returns a copy of the trend of a sweep that this node has driven, or nil.
+func (w *Driver) Trend(job string) (copied *Trend) {
+	w.trends.update(job, func(trend *Trend) {
 		copied = new(*trend)
 		copied.Failures = slices.Clone(trend.Failures)
 		copied.Outputs = slices.Clone(trend.Outputs)
@@ -101,7 +94,7 @@ func (t *trends) of(job string) (copied *sweepTrend) {
 }
 
 // sample adds the current estimates. The outputs in named come first, and then the answers.
-func (t *sweepTrend) sample(p sweep.Progress, named []string) {
+func (t *Trend) sample(p sweep.Progress, named []string) {
 	if len(p.Estimates) == 0 {
 		return
 	}
@@ -143,7 +136,7 @@ func (r *sweepRun) sampleTrend(ctx context.Context) {
 	named = append(named, r.drive.Sweep.Outputs...)
 	for wait.Sleep(ctx, trendEvery) == nil {
 		p := r.drive.Progress()
-		r.trends.update(r.job.ID, func(t *sweepTrend) {
+		r.trends.update(r.job.ID, func(t *Trend) {
 			t.sample(p, named)
 			t.Label = r.drive.Sweep.PointLabel(t.Point)
 		})
@@ -160,13 +153,13 @@ type trendLedger struct {
 
 // Append implements sweep.Ledger.
 func (l trendLedger) Append(r sweep.Row) error {
-	l.trends.update(l.job, func(t *sweepTrend) {
-		t.Failures = slices.DeleteFunc(t.Failures, func(f failedRun) bool {
+	l.trends.update(l.job, func(t *Trend) {
+		t.Failures = slices.DeleteFunc(t.Failures, func(f FailedRun) bool {
 			return f.Point == r.Point && f.Replication == r.Replication
 		})
 		if r.Error != "" && len(t.Failures) < trendFailures {
-			text := fmt.Sprintf("%.*s", maxMilestoneText, r.Error)
-			t.Failures = append(t.Failures, failedRun{
+			text := fmt.Sprintf("%.*s", trendErrorLength, r.Error)
+			t.Failures = append(t.Failures, FailedRun{
 				Point: r.Point, Label: l.sweep.PointLabel(r.Point), Replication: r.Replication, Error: text,
 			})
 		}

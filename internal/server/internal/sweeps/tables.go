@@ -1,4 +1,4 @@
-package server
+package sweeps
 
 import (
 	"context"
@@ -23,8 +23,8 @@ import (
 // leader looks for them on all nodes, and repeats the runs whose tables it does not find.
 
 const (
-	// keptTablesDir is the subdirectory of the data directory with a dataset.Store for each job.
-	keptTablesDir = "sweep-tables"
+	// TablesDir is the subdirectory of the data directory with a dataset.Store for each job.
+	TablesDir = "sweep-tables"
 	// parallelTableCopies is how many tables the leader copies at once. It is well below the
 	// limit of calls.Quick.
 	parallelTableCopies = 8
@@ -38,23 +38,30 @@ type deliveredRow struct {
 	node string
 }
 
-func (n *Node) keptTables(job string) dataset.Store {
-	return dataset.Store(filepath.Join(n.config.Dir, keptTablesDir, job))
+func (h *Host) keptTables(job string) dataset.Store {
+	return dataset.Store(filepath.Join(h.Dir, TablesDir, job))
 }
 
-// removeKeptTables removes the tables of the jobs that will not run again, until the node stops. What
-// fails is tried again.
-func (n *Node) removeKeptTables() {
-	for wait.Sleep(n.ctx, keptTablesCleanup) == nil {
-		entries, _ := os.ReadDir(filepath.Join(n.config.Dir, keptTablesDir))
-		state := n.machine.state.Load()
+// RemoveKeptTables removes the tables of the jobs that will not run again, until the node stops.
+// What fails is tried again.
+func (w *Workers) RemoveKeptTables() {
+	for wait.Sleep(w.ctx, keptTablesCleanup) == nil {
+		entries, _ := os.ReadDir(filepath.Join(w.host.Dir, TablesDir))
+		state := w.host.State()
 		for _, e := range entries {
-			job := state.Job(e.Name())
-			if (job != nil && job.Phase.Ended() && !job.Team.IsResumable()) || (job == nil && wasAssigned(e.Name(), state)) {
-				_ = os.RemoveAll(string(n.keptTables(e.Name())))
+			if willNotRun(e.Name(), state) {
+				_ = os.RemoveAll(string(w.host.keptTables(e.Name())))
 			}
 		}
 	}
+}
+
+// willNotRun reports whether the job with an ID has ended for good, or has been deleted.
+func willNotRun(id string, state *control.State) bool {
+	if job := state.Job(id); job != nil {
+		return job.Phase.Ended() && !job.Team.IsResumable()
+	}
+	return control.IsJobID(id) && control.JobNumber(id) <= state.NextJob
 }
 
 // askKept reads up to calls.MaxData bytes of a table that a node keeps.
@@ -65,11 +72,11 @@ type keptRequest struct {
 	Offset    int64
 }
 
-func (n *Node) serveKeptTable(_ context.Context, q keptRequest) ([]byte, error) {
+func (w *Workers) serveKeptTable(_ context.Context, q keptRequest) ([]byte, error) {
 	if !control.IsJobID(q.Job) {
 		return nil, calls.ErrIncomplete
 	}
-	f, err := os.Open(n.keptTables(q.Job).Path(dataset.File{Hash: q.Hash}))
+	f, err := os.Open(w.host.keptTables(q.Job).Path(dataset.File{Hash: q.Hash}))
 	if err != nil {
 		return nil, err
 	}
@@ -83,8 +90,8 @@ func (d *dispatcher) fetchTable(ctx context.Context, f dataset.File) (bool, erro
 	if _, lost := d.lostTables.Load(f); lost {
 		return false, nil
 	}
-	for _, node := range d.nodes.names() {
-		if found, err := d.copyTable(ctx, node, f); found || err != nil {
+	for _, node := range d.host.Nodes() {
+		if found, err := d.copyTable(ctx, node.Name, f); found || err != nil {
 			return found, err
 		}
 	}
@@ -101,7 +108,7 @@ func (d *dispatcher) collectTables(ctx context.Context, r deliveredRow, rows cha
 			return false, err
 		}
 		if !found {
-			d.log.Warn("a run's table cannot be copied; repeating the run",
+			d.host.Log.Warn("a run's table cannot be copied; repeating the run",
 				"job", d.job.ID, "node", r.node, "point", r.Point, "replication", r.Replication)
 			d.enqueueRuns(r.Point, []int{r.Replication}, rows)
 			return false, nil
@@ -117,16 +124,16 @@ func (d *dispatcher) copyTable(ctx context.Context, node string, f dataset.File)
 		return false, err
 	}
 	defer d.tableCopies.Release(1)
-	store := d.keptTables(d.job.ID)
+	store := d.host.keptTables(d.job.ID)
 	if store.Has(f) {
 		return true, nil
 	}
-	others := d.nodes.except(d.config.Name)
-	i := slices.IndexFunc(others, func(n control.Node) bool { return n.Name == node && n.Alive })
-	if i < 0 {
+	nodes := d.host.Nodes()
+	i := slices.IndexFunc(nodes, func(n control.Node) bool { return n.Name == node && n.Alive })
+	if i < 0 || node == d.host.Name {
 		return false, nil
 	}
-	err := store.Receive(f, func(w io.Writer) error { return d.readKeptTable(ctx, others[i], f, w) })
+	err := store.Receive(f, func(w io.Writer) error { return d.readKeptTable(ctx, nodes[i], f, w) })
 	if errors.As(err, new(*fs.PathError)) || errors.As(err, new(*os.LinkError)) {
 		return false, fmt.Errorf("storing table %s of a run: %w", f.Table, err)
 	}
@@ -136,7 +143,7 @@ func (d *dispatcher) copyTable(ctx context.Context, node string, f dataset.File)
 func (d *dispatcher) readKeptTable(ctx context.Context, node control.Node, f dataset.File, w io.Writer) error {
 	for at := int64(0); at < f.Size; at += calls.MaxData {
 		d.awaitLink(ctx, node)
-		data, err := askKept.Ask(ctx, d.peers, node.Name, keptRequest{Job: d.job.ID, Hash: f.Hash, Offset: at})
+		data, err := askKept.Ask(ctx, d.host.Peers, node.Name, keptRequest{Job: d.job.ID, Hash: f.Hash, Offset: at})
 		if err != nil {
 			return err
 		}

@@ -1,4 +1,4 @@
-package server
+package sweeps
 
 import (
 	"bytes"
@@ -13,8 +13,8 @@ import (
 
 // openSweep opens the sweep of a job. Its first successful row decides the rule version, so that the
 // coordinator and all workers follow the same one.
-func (n *Node) openSweep(job *control.Job) (*sweep.Sweep, error) {
-	s, err := n.unpackSweep(n.bundle(job.Bundle))
+func (h *Host) openSweep(job *control.Job) (*sweep.Sweep, error) {
+	s, err := h.Unpack(job.Bundle)
 	if err != nil {
 		return nil, err
 	}

@@ -1,4 +1,4 @@
-package server
+package sweeps
 
 import (
 	"bytes"
@@ -33,7 +33,7 @@ type runKey [2]int
 // dispatcher hands the replications of a sweep to the nodes, and takes back those of a node that is
 // lost.
 type dispatcher struct {
-	*Node
+	host   *Host
 	job    *control.Job
 	sweep  *sweep.Sweep
 	builds *sweepBuilds
@@ -59,9 +59,9 @@ type dispatcher struct {
 	timings map[string]sweep.Timing
 }
 
-func newDispatcher(n *Node, job *control.Job, s *sweep.Sweep, builds *sweepBuilds) *dispatcher {
+func newDispatcher(host *Host, job *control.Job, s *sweep.Sweep, builds *sweepBuilds) *dispatcher {
 	return &dispatcher{
-		Node: n, job: job, sweep: s, wanted: map[runKey]chan<- deliveredRow{}, queued: make(chan struct{}),
+		host: host, job: job, sweep: s, wanted: map[runKey]chan<- deliveredRow{}, queued: make(chan struct{}),
 		problems: map[string]string{}, timings: map[string]sweep.Timing{}, builds: builds,
 		holding:     map[string]int{},
 		tableCopies: semaphore.NewWeighted(parallelTableCopies),
@@ -111,11 +111,11 @@ func (d *dispatcher) announce() {
 // takes a node that differs in any field for a new one.
 func (d *dispatcher) takers() []control.Node {
 	var own []string
-	if job := d.machine.state.Load().Job(d.job.ID); job != nil {
+	if job := d.host.State().Job(d.job.ID); job != nil {
 		own = job.Nodes()
 	}
 	isOthers := func(n control.Node) bool { return !slices.Contains(own, n.Name) }
-	takers := slices.DeleteFunc(d.job.Takers(d.nodes.all()), isOthers)
+	takers := slices.DeleteFunc(d.job.Takers(d.host.Nodes()), isOthers)
 	for i := range takers {
 		takers[i].Health = control.Health{}
 	}
@@ -140,7 +140,7 @@ func (d *dispatcher) feedNodes(ctx context.Context) {
 		takers := d.takers()
 		for node, stopFeeding := range feeding {
 			if !slices.Contains(takers, node) {
-				d.log.Info("a node left the sweep", "job", d.job.ID, "node", node.Name)
+				d.host.Log.Info("a node left the sweep", "job", d.job.ID, "node", node.Name)
 				stopFeeding()
 				delete(feeding, node)
 			}
@@ -149,7 +149,7 @@ func (d *dispatcher) feedNodes(ctx context.Context) {
 			if feeding[node] != nil {
 				continue
 			}
-			d.log.Info("a node joined the sweep", "job", d.job.ID, "node", node.Name)
+			d.host.Log.Info("a node joined the sweep", "job", d.job.ID, "node", node.Name)
 			ctx, stopFeeding := context.WithCancel(ctx)
 			feeding[node] = stopFeeding
 			group.Go(func() {
@@ -221,18 +221,18 @@ func (d *dispatcher) positions(runs []runKey) map[int][]float64 {
 func (d *dispatcher) send(ctx context.Context, node control.Node, b block) (blockResponse, error) {
 	b.Job = d.job.ID
 	d.awaitLink(ctx, node)
-	return askBlock.Ask(ctx, d.peers, node.Name, b)
+	return askBlock.Ask(ctx, d.host.Peers, node.Name, b)
 }
 
 // awaitLink waits until the link has reached a node's current process, because a link drops what
 // was sent before it reached a restarted node.
 func (d *dispatcher) awaitLink(ctx context.Context, node control.Node) {
-	if node.Name == d.config.Name {
+	if node.Name == d.host.Name {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, calls.Timeout)
 	defer cancel()
-	for d.cluster.Boot(node.Name) != node.Boot && wait.Sleep(ctx, sweepTick) == nil {
+	for d.host.Boot(node.Name) != node.Boot && wait.Sleep(ctx, sweepTick) == nil {
 	}
 }
 
@@ -240,7 +240,7 @@ func (d *dispatcher) awaitLink(ctx context.Context, node control.Node) {
 // fills held up to depth per worker, but not beyond the node's share of the unfinished replications
 // or maxBlock. It moves none unless the job is running.
 func (d *dispatcher) handOut(held map[runKey]bool, workers, depth int) (runs []runKey, queued <-chan struct{}) {
-	job, all := d.machine.state.Load().Job(d.job.ID), max(d.workersOf(d.takers()), 1)
+	job, all := d.host.State().Job(d.job.ID), max(d.workersOf(d.takers()), 1)
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if job == nil || job.Phase != control.Running {
@@ -282,7 +282,7 @@ func (d *dispatcher) noteProblem(node, problem string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if problem != "" && problem != d.problems[node] {
-		d.log.Warn("a node cannot work on the sweep; retrying", "job", d.job.ID, "node", node, "error", problem)
+		d.host.Log.Warn("a node cannot work on the sweep; retrying", "job", d.job.ID, "node", node, "error", problem)
 	}
 	d.problems[node] = problem
 }

@@ -1,4 +1,4 @@
-package server
+package sweeps
 
 import (
 	"bytes"
@@ -174,7 +174,7 @@ func (d *dispatcher) repeat(ctx context.Context, node control.Node, crew string,
 // awaitAllRefused returns errAllRefused once all nodes have been refused for too long, so that the
 // sweep does not block the queue. It returns nil when ctx is done.
 func (d *dispatcher) awaitAllRefused(ctx context.Context) error {
-	limit := cmp.Or(d.config.Control.UnableWait, refusedWait)
+	limit := cmp.Or(d.host.UnableWait, refusedWait)
 	lastUsable := time.Now()
 	for range wait.Poll(ctx, blockTime) {
 		if !d.builds.refusesAll(d.takers()) {

@@ -1,4 +1,4 @@
-package server
+package sweeps
 
 import (
 	"cmp"
@@ -24,7 +24,7 @@ func (d *dispatcher) noteHolding(node string, replications int) {
 // need returns for how many nodes the sweep has work at this moment, or control.MaxMembers if that
 // is all there are. It adds the nodes that hold replications to busy.
 func (d *dispatcher) need(busy map[string]bool) int {
-	all := d.job.Takers(d.nodes.all())
+	all := d.job.Takers(d.host.Nodes())
 	perNode := maxBlock
 	for _, n := range all {
 		perNode = min(perNode, runsAtOnce(d.job, n.Workers))
@@ -49,7 +49,7 @@ func (d *dispatcher) need(busy map[string]bool) int {
 // once, and a fall when it has lasted for needWindow.
 func (d *dispatcher) reportNeed(ctx context.Context) {
 	for ctx.Err() == nil {
-		job := d.machine.state.Load().Job(d.job.ID)
+		job := d.host.State().Job(d.job.ID)
 		if job == nil {
 			return
 		}
@@ -67,6 +67,6 @@ func (d *dispatcher) reportNeed(ctx context.Context) {
 		idle := slices.DeleteFunc(slices.Clone(job.Nodes()), func(node string) bool { return busy[node] })
 		excess := min(max(len(job.Nodes())-need, 0), len(idle))
 		command := &team.Command{Need: &team.Need{Job: job.ID, Nodes: need, Idle: idle[:excess]}}
-		_ = d.commitCommand(ctx, control.Command{Team: command}) // the next round tries again
+		_ = d.host.Commit(ctx, control.Command{Team: command}) // the next round tries again
 	}
 }
