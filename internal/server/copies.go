@@ -29,7 +29,8 @@ import (
 // (copies_hold.go), or by a member that restores the part (fetching.go).
 
 const (
-	// answerWithin is how long a node works on an askPiece or askHold before it answers that it needs longer.
+	// answerWithin is how long a node works on an askPiece or askHold before it answers that it
+	// needs longer.
 	answerWithin = time.Second
 	// holderPatience is how long a node that is alive may leave such a call unanswered.
 	holderPatience = 2 * calls.Timeout

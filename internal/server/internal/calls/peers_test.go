@@ -44,8 +44,8 @@ var (
 	askWait = Kind[struct{}, struct{}]{Name: "wait", Class: View}
 )
 
-// twoPeers returns connected peers a and b, and the wires from a. Both peers answer askEcho with its
-// request, and askWait when it is cancelled.
+// twoPeers returns connected peers a and b, and the wires from a. Both peers answer askEcho with
+// its request, and askWait when it is cancelled.
 func twoPeers(ctx context.Context) (a, b *Peers, w *wires) {
 	to := map[string]*Peers{}
 	w = &wires{to: to, from: "a"}
