@@ -150,9 +150,33 @@ func (n *Node) open() error {
 // the links and Raft log, and finally the API.
 func (n *Node) startComponents(ctx context.Context) error {
 	boot := rand.Text()
+	late := &lateLinks{ready: make(chan struct{}), ctx: n.ctx}
+	n.wireComponents(boot, late)
+
+	listener, err := net.Listen("tcp", n.config.API)
+	if err != nil {
+		return fmt.Errorf("the API cannot listen: %w; %w", err, otherAddress("api"))
+	}
+	n.apiAt = listener.Addr()
+	if n.cluster, err = cluster.Start(ctx, n.clusterConfig(boot)); err != nil {
+		if listen, ok := errors.AsType[*net.OpError](err); ok && listen.Op == "listen" {
+			err = fmt.Errorf("cannot listen for cluster traffic: %w; %w", err, otherAddress("bind"))
+		}
+		return errors.Join(err, listener.Close())
+	}
+	late.links = n.cluster
+	n.loop.links = &jobLinks{links: n.cluster, node: n}
+	n.exec.unacknowledged = n.cluster.Backlog
+	close(late.ready)
+
+	n.startServing(listener)
+	return nil
+}
+
+// wireComponents creates the components that must exist before the first message arrives.
+func (n *Node) wireComponents(boot string, late *lateLinks) {
 	c := &n.config
 	n.commandQueue.more = make(chan struct{}, 1)
-	late := &lateLinks{ready: make(chan struct{}), ctx: n.ctx}
 	n.peers = calls.NewPeers(n.ctx, c.Name, late.Send, n.log)
 	n.views.node = n
 	n.gates.node = n
@@ -215,23 +239,11 @@ func (n *Node) startComponents(ctx context.Context) error {
 	n.progressSource = newProgressSource(n)
 	n.history = startHistory(n)
 	n.serveCalls()
+}
 
-	listener, err := net.Listen("tcp", c.API)
-	if err != nil {
-		return fmt.Errorf("the API cannot listen: %w; %w", err, otherAddress("api"))
-	}
-	n.apiAt = listener.Addr()
-	if n.cluster, err = cluster.Start(ctx, n.clusterConfig(boot)); err != nil {
-		if listen, ok := errors.AsType[*net.OpError](err); ok && listen.Op == "listen" {
-			err = fmt.Errorf("cannot listen for cluster traffic: %w; %w", err, otherAddress("bind"))
-		}
-		return errors.Join(err, listener.Close())
-	}
-	late.links = n.cluster
-	n.loop.links = &jobLinks{links: n.cluster, node: n}
-	n.exec.unacknowledged = n.cluster.Backlog
-	close(late.ready)
-
+// startServing starts the goroutines of a node that has joined its cluster, and then the API.
+func (n *Node) startServing(listener net.Listener) {
+	c := &n.config
 	n.watchCrashes()
 	n.group.Go(func() { n.loop.run(n.ctx) })
 	if c.Spin && runtime.GOMAXPROCS(0) == 1 {
@@ -263,7 +275,6 @@ func (n *Node) startComponents(ctx context.Context) error {
 	if !c.isLocal() {
 		n.log.Info("summaries identify this program by its build", "build", version.Build())
 	}
-	return nil
 }
 
 // lostAfter is how long, by default, a member that gossip reports as dead may be silent before it
