@@ -30,6 +30,7 @@ import (
 	"github.com/simnode/simnode/internal/server/crash"
 	"github.com/simnode/simnode/internal/server/internal/calls"
 	"github.com/simnode/simnode/internal/server/internal/settings"
+	"github.com/simnode/simnode/internal/server/internal/sweeps"
 )
 
 // Protocol is the version of the protocol between nodes. Nodes with another version are refused.
@@ -61,14 +62,13 @@ type Node struct {
 	commandQueue   commandQueue
 	nodes          knownNodes
 	storeFailures  storeFailures
-	trends         trends
 	frames         nodeloop.Frames
 	refused        refusals
 	drain          *drain
-	sweeper        *sweeper
+	sweeper        *sweeps.Driver
+	sweepWorkers   *sweeps.Workers
 	lastPlan       lastPlan
 	history        *history
-	currentWorkers currentWorkers
 	views          views
 	gates          gates
 	ended          endedJobs
@@ -150,11 +150,34 @@ func (n *Node) open() error {
 // the links and Raft log, and finally the API.
 func (n *Node) startComponents(ctx context.Context) error {
 	boot := rand.Text()
+	late := &lateLinks{ready: make(chan struct{}), ctx: n.ctx}
+	n.wireComponents(boot, late)
+
+	listener, err := net.Listen("tcp", n.config.API)
+	if err != nil {
+		return fmt.Errorf("the API cannot listen: %w; %w", err, otherAddress("api"))
+	}
+	n.apiAt = listener.Addr()
+	if n.cluster, err = cluster.Start(ctx, n.clusterConfig(boot)); err != nil {
+		if listen, ok := errors.AsType[*net.OpError](err); ok && listen.Op == "listen" {
+			err = fmt.Errorf("cannot listen for cluster traffic: %w; %w", err, otherAddress("bind"))
+		}
+		return errors.Join(err, listener.Close())
+	}
+	late.links = n.cluster
+	n.loop.links = &jobLinks{links: n.cluster, node: n}
+	n.exec.unacknowledged = n.cluster.Backlog
+	close(late.ready)
+
+	n.startServing(listener)
+	return nil
+}
+
+// wireComponents creates the components that must exist before the first message arrives.
+func (n *Node) wireComponents(boot string, late *lateLinks) {
 	c := &n.config
 	n.commandQueue.more = make(chan struct{}, 1)
-	late := &lateLinks{ready: make(chan struct{}), ctx: n.ctx}
 	n.peers = calls.NewPeers(n.ctx, c.Name, late.Send, n.log)
-	n.sweeper = newSweeper(n)
 	n.views.node = n
 	n.gates.node = n
 	n.exec = &executor{executorHost: executorHost{
@@ -210,26 +233,17 @@ func (n *Node) startComponents(ctx context.Context) error {
 	})
 	n.exec.bundle = n.bundle
 	n.exec.copies = newCopies(n)
+	host := n.sweepHost()
+	n.sweeper = sweeps.NewDriver(n.ctx, host)
+	n.sweepWorkers = sweeps.NewWorkers(n.ctx, host)
 	n.progressSource = newProgressSource(n)
 	n.history = startHistory(n)
 	n.serveCalls()
+}
 
-	listener, err := net.Listen("tcp", c.API)
-	if err != nil {
-		return fmt.Errorf("the API cannot listen: %w; %w", err, otherAddress("api"))
-	}
-	n.apiAt = listener.Addr()
-	if n.cluster, err = cluster.Start(ctx, n.clusterConfig(boot)); err != nil {
-		if listen, ok := errors.AsType[*net.OpError](err); ok && listen.Op == "listen" {
-			err = fmt.Errorf("cannot listen for cluster traffic: %w; %w", err, otherAddress("bind"))
-		}
-		return errors.Join(err, listener.Close())
-	}
-	late.links = n.cluster
-	n.loop.links = &jobLinks{links: n.cluster, node: n}
-	n.exec.unacknowledged = n.cluster.Backlog
-	close(late.ready)
-
+// startServing starts the goroutines of a node that has joined its cluster, and then the API.
+func (n *Node) startServing(listener net.Listener) {
+	c := &n.config
 	n.watchCrashes()
 	n.group.Go(func() { n.loop.run(n.ctx) })
 	if c.Spin && runtime.GOMAXPROCS(0) == 1 {
@@ -242,7 +256,8 @@ func (n *Node) startComponents(ctx context.Context) error {
 	n.group.Go(n.exec.copies.tend)
 	n.group.Go(n.watchModels)
 	n.group.Go(n.watchMemory)
-	n.group.Go(n.sweeper.run)
+	n.group.Go(n.sweeper.Run)
+	n.group.Go(n.sweepWorkers.RemoveKeptTables)
 	if isRemoved(c.Dir) {
 		n.group.Go(n.resumeRemoval)
 	}
@@ -260,7 +275,6 @@ func (n *Node) startComponents(ctx context.Context) error {
 	if !c.isLocal() {
 		n.log.Info("summaries identify this program by its build", "build", version.Build())
 	}
-	return nil
 }
 
 // lostAfter is how long, by default, a member that gossip reports as dead may be silent before it
@@ -343,7 +357,7 @@ func (n *Node) lead(term uint64) {
 		n.commandQueue.put(control.Command{Key: rand.Text(), Team: setting})
 	}
 	n.loop.put(control.Lead{Term: term})
-	n.sweeper.beginTerm()
+	n.sweeper.BeginTerm()
 	n.views.lead(true)
 	n.gates.lead(true)
 	n.log.Info("this node is the coordinator", "term", term)
@@ -355,7 +369,7 @@ func (n *Node) lead(term uint64) {
 
 func (n *Node) follow() {
 	n.loop.put(control.Follow{})
-	n.sweeper.endTerm()
+	n.sweeper.EndTerm()
 	n.views.lead(false)
 	n.gates.lead(false)
 }
@@ -551,7 +565,7 @@ func (n *Node) stopComponents(ctx context.Context) error {
 		n.views.wait()
 		n.gates.wait()
 		n.peers.Wait()
-		n.currentWorkers.group.Wait()
+		n.sweepWorkers.Wait()
 	})
 	if wait.For(ctx, done) {
 		errs = append(errs, n.exec.stop(ctx)) // the loop, which owned the executor, has ended
