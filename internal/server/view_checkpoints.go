@@ -9,6 +9,7 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/saved"
+	"github.com/simnode/simnode/internal/server/internal/calls"
 	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
@@ -20,16 +21,14 @@ const maxChunkBytesPerResponse = 8 << 20
 
 // checkpoints is view.Source.Checkpoints.
 func (j *liveJob) checkpoints(context.Context) ([]view.Checkpoint, error) {
-	n := j.node
-	reader := checkpointReader{job: j.id, parent: n.config.Parent, log: n.log, isAlive: n.nodes.isAlive, ask: n.askNode}
+	reader := checkpointReader{job: j.id, log: j.node.log, readers: j.node.exec.storage.readers}
 	return reader.origins(j.storedCheckpoints()), nil
 }
 
 // storedCheckpoints returns the checkpoints of the job that can be read.
 func (j *liveJob) storedCheckpoints() []control.Checkpoint {
 	job, _, _ := j.job()
-	// The parent of a local run keeps the checkpoints that its nodes remove.
-	if job == nil || (!hasCopies(job) && j.node.config.Parent == nil) {
+	if job == nil || !j.node.exec.storage.keepsCheckpoints(job) {
 		return nil
 	}
 	// A replay from the closing checkpoint would show no rows or tracks.
@@ -41,11 +40,9 @@ func (j *liveJob) storedCheckpoints() []control.Checkpoint {
 // checkpointReader reads the checkpoints of a job for its view.
 type checkpointReader struct {
 	job string
-	// parent is Config.Parent.
-	parent  *saved.Remote
-	log     *slog.Logger
-	isAlive func(node string) bool
-	ask     func(ctx context.Context, node string, q request) (*response, error)
+	log *slog.Logger
+	// readers is storage.readers.
+	readers func(ctx context.Context, job string, part *control.CheckpointPart) []saved.PartReader
 }
 
 func (r checkpointReader) origins(stored []control.Checkpoint) (list []view.Checkpoint) {
@@ -80,21 +77,7 @@ func (r checkpointReader) read(ctx context.Context, c *control.Checkpoint, resto
 // findPart returns a part of a checkpoint, and a store that has it.
 func (r checkpointReader) findPart(ctx context.Context, c *control.Checkpoint, i int) (p *checkpoint.Part, store saved.PartReader, err error) {
 	part := &c.Parts[i]
-	if parent := r.parent; parent != nil {
-		p, err = saved.CommittedPart(parent, c.Number, i, part.Root)
-		return p, parent, err
-	}
-	holders := []string{part.Member}
-	if part.Partner != "" {
-		holders = append(holders, part.Partner)
-	}
-	// If the member is down, try its partner first, because a request to a dead node takes long to
-	// fail.
-	if !r.isAlive(part.Member) {
-		slices.Reverse(holders)
-	}
-	for _, name := range holders {
-		store = remoteStore{ctx, r.ask, name, r.job}
+	for _, store = range r.readers(ctx, r.job, part) {
 		if p, err = saved.CommittedPart(store, c.Number, i, part.Root); err == nil {
 			break
 		}
@@ -102,29 +85,79 @@ func (r checkpointReader) findPart(ctx context.Context, c *control.Checkpoint, i
 	return p, store, err
 }
 
+// holderStores returns a copy of store for each node that holds a part, in the order to try them.
+func holderStores(store remoteStore, part *control.CheckpointPart, isAlive func(node string) bool) []saved.PartReader {
+	store.holder = part.Member
+	stores := []saved.PartReader{store}
+	if part.Partner != "" {
+		store.holder = part.Partner
+		stores = append(stores, store)
+	}
+	// If the member is down, try its partner first, because a request to a dead node takes long to
+	// fail.
+	if !isAlive(part.Member) {
+		slices.Reverse(stores)
+	}
+	return stores
+}
+
+var (
+	// askPart describes a part of a checkpoint that a node has stored.
+	askPart = calls.Kind[partRequest, *checkpoint.Part]{Name: "part"}
+	// askChunks reads consecutive chunks of one region of such a part.
+	askChunks = calls.Kind[chunksRequest, chunksResponse]{Name: "chunks"}
+)
+
+type partRequest struct {
+	partID
+	// Holder is the node that has the part.
+	Holder string
+}
+
+type chunksRequest struct {
+	partRequest
+	Region int
+	// Skip is the number of chunks that the caller has got.
+	Skip int
+}
+
+type chunksResponse struct {
+	Chunks []node.ImageChunk
+	// More is set if further chunks follow.
+	More bool
+}
+
 // remoteStore is a saved.PartReader that reads a job's checkpoints from a node.
 type remoteStore struct {
-	ctx         context.Context
-	ask         func(ctx context.Context, node string, q request) (*response, error)
+	ctx   context.Context
+	peers *calls.Peers
+	// via is checkpointReader.via.
+	via         string
 	holder, job string
+}
+
+// peer returns the peer to which the requests go.
+func (s remoteStore) peer() string {
+	if s.via != "" {
+		return s.via
+	}
+	return s.holder
 }
 
 // Part implements saved.PartReader.
 func (s remoteStore) Part(number uint64, part int) (*checkpoint.Part, error) {
-	a, err := s.ask(s.ctx, s.holder, request{Ask: askPart, Job: s.job, Number: number, Part: part})
-	if err != nil {
-		return nil, err
+	p, err := askPart.Ask(s.ctx, s.peers, s.peer(), partRequest{partID{s.job, number, part}, s.holder})
+	if err == nil && p == nil {
+		return nil, calls.ErrIncomplete
 	}
-	if a.Part == nil {
-		return nil, errIncomplete
-	}
-	return a.Part, nil
+	return p, err
 }
 
 // Read implements saved.PartReader.
 func (s remoteStore) Read(number uint64, part, region int, yield func(number uint64, kind byte, data []byte) error) error {
-	for q := (request{Ask: askChunks, Job: s.job, Number: number, Part: part, Region: region}); ; {
-		a, err := s.ask(s.ctx, s.holder, q)
+	q := chunksRequest{partRequest: partRequest{partID{s.job, number, part}, s.holder}, Region: region}
+	for {
+		a, err := askChunks.Ask(s.ctx, s.peers, s.peer(), q)
 		if err != nil {
 			return err
 		}
@@ -133,31 +166,25 @@ func (s remoteStore) Read(number uint64, part, region int, yield func(number uin
 				return err
 			}
 		}
-		q.Offset += int64(len(a.Chunks))
+		q.Skip += len(a.Chunks)
 		if !a.More {
 			return nil
 		}
 	}
 }
 
-// stored serves askPart and askChunks.
-func (e *executor) stored(q *request) (a *response, err error) {
+func (e *executor) storedPart(_ context.Context, q partRequest) (p *checkpoint.Part, err error) {
 	err = e.withStore(q.Job, func(store *checkpoint.Store) error {
-		a, err = readStored(store, q)
+		p, err = store.Part(q.Number, q.Part)
 		return err
 	})
-	return a, err
+	return p, err
 }
 
-func readStored(store *checkpoint.Store, q *request) (_ *response, err error) {
-	a := &response{}
-	if q.Ask == askPart {
-		a.Part, err = store.Part(q.Number, q.Part)
-		return a, err
-	}
-	skip, size := q.Offset, 0
-	err = store.Read(q.Number, q.Part, q.Region, func(number uint64, kind byte, data []byte) error {
-		if skip--; skip >= 0 {
+func (e *executor) storedChunks(_ context.Context, q chunksRequest) (a chunksResponse, err error) {
+	size := 0
+	add := func(number uint64, kind byte, data []byte) error {
+		if q.Skip--; q.Skip >= 0 {
 			return nil
 		}
 		if a.More = size >= maxChunkBytesPerResponse; a.More {
@@ -166,9 +193,12 @@ func readStored(store *checkpoint.Store, q *request) (_ *response, err error) {
 		size += len(data)
 		a.Chunks = append(a.Chunks, node.ImageChunk{Number: number, Kind: kind, Data: slices.Clone(data)})
 		return nil
+	}
+	err = e.withStore(q.Job, func(store *checkpoint.Store) error {
+		return store.Read(q.Number, q.Part, q.Region, add)
 	})
 	if a.More {
-		err = nil
+		return a, nil
 	}
 	return a, err
 }

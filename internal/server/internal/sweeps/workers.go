@@ -1,4 +1,4 @@
-package server
+package sweeps
 
 import (
 	"context"
@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/server/crash"
+	"github.com/simnode/simnode/internal/server/internal/calls"
 	"github.com/simnode/simnode/sweep"
 )
 
@@ -20,13 +21,16 @@ const (
 	// blockWait is the longest that a node waits for rows before it responds.
 	blockWait = 200 * time.Millisecond
 	// workersLease is the time without a request after which a node stops its workers.
-	workersLease = 2 * requestTimeout
+	workersLease = 2 * calls.Timeout
 )
+
+var askBlock = calls.Kind[block, blockResponse]{Name: "block"}
 
 // block asks a node's workers to run replications and to return the rows that they have finished. A
 // block with First set starts new workers in place of any others. After a failed request, the
 // leader does not know which replications the workers hold, so it starts new workers.
 type block struct {
+	Job   string   `json:"job"`
 	Crew  string   `json:"crew"`
 	First bool     `json:"first,omitempty"`
 	Runs  []runKey `json:"runs,omitempty"`
@@ -36,14 +40,23 @@ type block struct {
 	WorkerPerRun bool `json:"worker_per_run,omitempty"`
 }
 
+type blockResponse struct {
+	// Rows holds the finished rows in JSON.
+	Rows []byte
+	// Timing covers the sweep's runs on the node.
+	Timing sweep.Timing
+	// Build is the hash of the executable that computes those runs.
+	Build string
+}
+
 // sweepTask is a replication that waits for a worker.
 type sweepTask struct {
 	run runKey
 	at  []float64
 }
 
-// sweepWorkers manages this node's worker processes for a sweep.
-type sweepWorkers struct {
+// crew is one set of worker processes for a sweep.
+type crew struct {
 	id      string
 	workers int
 	ctx     context.Context
@@ -59,41 +72,69 @@ type sweepWorkers struct {
 	held int
 }
 
-// currentWorkers holds this node's current sweep workers. Requests are served one at a time.
-type currentWorkers struct {
-	mu      sync.Mutex
-	current *sweepWorkers
-	group   sync.WaitGroup
+// Workers computes the runs that the leader hands to this node, and keeps their tables.
+type Workers struct {
+	// ctx ends when the node stops.
+	ctx   context.Context
+	host  *Host
+	group sync.WaitGroup
+
+	// mu is held while a block is served.
+	mu sync.Mutex
+	// current is nil before the first block.
+	current *crew
 }
 
-// takeBlock serves a block. The response holds finished rows in JSON and the timing of the node's
-// runs.
-func (n *Node) takeBlock(ctx context.Context, id string, b block) (*response, error) {
-	job := n.machine.state.Load().Job(id)
-	if !n.isGivenTo(job) && n.catchUp(ctx) == nil {
-		job = n.machine.state.Load().Job(id)
+// NewWorkers returns the workers of a node that stops when ctx is done.
+func NewWorkers(ctx context.Context, host *Host) *Workers {
+	return &Workers{ctx: ctx, host: host}
+}
+
+// ServeCalls registers the calls with which the leader reaches the workers.
+func (w *Workers) ServeCalls(p *calls.Peers) {
+	askBlock.Serve(p, w.takeBlock)
+	askKept.Serve(p, w.serveKeptTable)
+}
+
+// Held returns the number of replications whose rows this node owes the leader.
+func (w *Workers) Held() int {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.current == nil {
+		return 0
 	}
-	if !n.isGivenTo(job) {
-		return nil, fmt.Errorf("its copy of the cluster log does not give it to %s", id)
+	return w.current.held
+}
+
+// Wait waits until the worker processes have ended. No call may be in progress.
+func (w *Workers) Wait() { w.group.Wait() }
+
+func (w *Workers) takeBlock(ctx context.Context, b block) (blockResponse, error) {
+	job := w.host.State().Job(b.Job)
+	if !w.isGivenTo(job) && w.host.CatchUp(ctx) == nil {
+		job = w.host.State().Job(b.Job)
 	}
-	n.currentWorkers.mu.Lock()
-	defer n.currentWorkers.mu.Unlock()
-	c := n.currentWorkers.current
+	if !w.isGivenTo(job) {
+		return blockResponse{}, fmt.Errorf("its copy of the cluster log does not give it to %s", b.Job)
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	c := w.current
 	if b.First {
 		if c != nil {
 			c.end(nil)
 		}
-		c = n.startSweepWorkers(job, b.Crew)
-		n.currentWorkers.current = c
+		c = w.startCrew(job, b.Crew)
+		w.current = c
 	}
 	if c == nil || c.id != b.Crew {
-		return nil, errors.New("its workers were restarted")
+		return blockResponse{}, errors.New("its workers were restarted")
 	}
 	if b.WorkerPerRun {
 		c.workerPerRun.Store(true)
 	}
 	rows, err := c.exchange(ctx, b.Runs, b.At)
-	a := &response{Data: rows, Build: version.Build()}
+	a := blockResponse{Rows: rows, Build: version.Build()}
 	if pool := c.pool.Load(); pool != nil {
 		a.Timing = pool.Timing()
 	}
@@ -101,31 +142,31 @@ func (n *Node) takeBlock(ctx context.Context, id string, b block) (*response, er
 }
 
 // isGivenTo reports whether a job, which may be nil, has this node.
-func (n *Node) isGivenTo(job *control.Job) bool {
-	return job != nil && slices.Contains(job.Nodes(), n.config.Name)
+func (w *Workers) isGivenTo(job *control.Job) bool {
+	return job != nil && slices.Contains(job.Nodes(), w.host.Name)
 }
 
-func (n *Node) startSweepWorkers(job *control.Job, id string) *sweepWorkers {
-	c := &sweepWorkers{id: id, workers: runsAtOnce(job, n.config.Workers), todo: make(chan sweepTask, maxBlock), rows: make(chan []byte, maxBlock)}
-	live, cancel := n.while(n.ctx, job.ID, n.isGivenTo)
+func (w *Workers) startCrew(job *control.Job, id string) *crew {
+	c := &crew{id: id, workers: runsAtOnce(job, w.host.Workers), todo: make(chan sweepTask, maxBlock), rows: make(chan []byte, maxBlock)}
+	live, cancel := w.host.While(w.ctx, job.ID, w.isGivenTo)
 	c.ctx, c.end = context.WithCancelCause(live)
 	c.lease = time.AfterFunc(workersLease, func() { c.end(errors.New("it lost contact with the coordinator")) })
-	n.currentWorkers.group.Go(func() {
+	w.group.Go(func() {
 		defer cancel()
-		if n.monitor.Begin(c.ctx, job) != nil {
+		if w.host.Monitor.Begin(c.ctx, job) != nil {
 			return
 		}
 		crash.Blame(c.ctx, job)
-		s, err := n.openSweep(job)
+		s, err := w.host.openSweep(job)
 		if err != nil {
 			c.end(err)
 			return
 		}
 		pool := s.NewPool(c.workers, job.Spec.Regions)
 		defer pool.Close()
-		pool.SetNotify(func(message string) { n.log.Warn(message, "job", job.ID) })
+		pool.SetNotify(func(message string) { w.host.Log.Warn(message, "job", job.ID) })
 		pool.SetPools(len(job.Nodes()))
-		pool.SetTableDir(string(n.keptTables(job.ID)))
+		pool.SetTableDir(string(w.host.keptTables(job.ID)))
 		c.pool.Store(pool)
 		var group sync.WaitGroup
 		for range c.workers {
@@ -136,7 +177,7 @@ func (n *Node) startSweepWorkers(job *control.Job, id string) *sweepWorkers {
 	return c
 }
 
-func (c *sweepWorkers) work(s *sweep.Sweep, pool *sweep.Pool) (err error) {
+func (c *crew) work(s *sweep.Sweep, pool *sweep.Pool) (err error) {
 	for err == nil {
 		select {
 		case t := <-c.todo:
@@ -156,9 +197,9 @@ func (c *sweepWorkers) work(s *sweep.Sweep, pool *sweep.Pool) (err error) {
 	return err
 }
 
-func (c *sweepWorkers) finish(r sweep.Row) error {
+func (c *crew) finish(r sweep.Row) error {
 	data, err := json.Marshal(r)
-	if len(data) > maxResponseData {
+	if len(data) > calls.MaxData {
 		reason := fmt.Sprintf("it has too many numeric results (%d): select fewer with sweep.outputs", len(r.Outputs))
 		data, err = json.Marshal(sweep.Row{
 			Point: r.Point, Replication: r.Replication, Error: reason,
@@ -172,8 +213,8 @@ func (c *sweepWorkers) finish(r sweep.Row) error {
 }
 
 // exchange queues replications and returns finished rows. It returns as soon as a worker runs out
-// of work or the rows reach maxResponseData bytes, and at the latest after blockWait.
-func (c *sweepWorkers) exchange(ctx context.Context, runs []runKey, at map[int][]float64) (rows []byte, err error) {
+// of work or the rows reach calls.MaxData bytes, and at the latest after blockWait.
+func (c *crew) exchange(ctx context.Context, runs []runKey, at map[int][]float64) (rows []byte, err error) {
 	if c.held+len(runs) > maxBlock {
 		return nil, fmt.Errorf("%d replications at once: the limit is %d", c.held+len(runs), maxBlock)
 	}
@@ -184,7 +225,7 @@ func (c *sweepWorkers) exchange(ctx context.Context, runs []runKey, at map[int][
 	}
 	ctx, cancel := context.WithTimeout(ctx, blockWait)
 	defer cancel()
-	for c.held > 0 && len(rows) < maxResponseData && (rows == nil || c.held >= c.workers || len(c.rows) > 0) {
+	for c.held > 0 && len(rows) < calls.MaxData && (rows == nil || c.held >= c.workers || len(c.rows) > 0) {
 		select {
 		case row := <-c.rows:
 			rows, c.held = append(rows, row...), c.held-1

@@ -1,4 +1,4 @@
-package server
+package sweeps
 
 import (
 	"context"
@@ -14,6 +14,7 @@ import (
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/formats/dataset"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/server/internal/calls"
 	"github.com/simnode/simnode/sweep"
 )
 
@@ -22,9 +23,10 @@ import (
 // leader looks for them on all nodes, and repeats the runs whose tables it does not find.
 
 const (
-	// keptTablesDir is the subdirectory of the data directory with a dataset.Store for each job.
-	keptTablesDir = "sweep-tables"
-	// parallelTableCopies is how many tables the leader copies at once. It is well below maxServed.
+	// TablesDir is the subdirectory of the data directory with a dataset.Store for each job.
+	TablesDir = "sweep-tables"
+	// parallelTableCopies is how many tables the leader copies at once. It is well below the
+	// limit of calls.Quick.
 	parallelTableCopies = 8
 	// keptTablesCleanup is the interval at which the tables of ended jobs are removed.
 	keptTablesCleanup = 5 * time.Second
@@ -36,37 +38,50 @@ type deliveredRow struct {
 	node string
 }
 
-func (n *Node) keptTables(job string) dataset.Store {
-	return dataset.Store(filepath.Join(n.config.Dir, keptTablesDir, job))
+func (h *Host) keptTables(job string) dataset.Store {
+	return dataset.Store(filepath.Join(h.Dir, TablesDir, job))
 }
 
-// removeKeptTables removes the tables of the jobs that will not run again, until the node stops. What
-// fails is tried again.
-func (n *Node) removeKeptTables() {
-	for wait.Sleep(n.ctx, keptTablesCleanup) == nil {
-		entries, _ := os.ReadDir(filepath.Join(n.config.Dir, keptTablesDir))
-		state := n.machine.state.Load()
+// RemoveKeptTables removes the tables of the jobs that will not run again, until the node stops.
+// What fails is tried again.
+func (w *Workers) RemoveKeptTables() {
+	for wait.Sleep(w.ctx, keptTablesCleanup) == nil {
+		entries, _ := os.ReadDir(filepath.Join(w.host.Dir, TablesDir))
+		state := w.host.State()
 		for _, e := range entries {
-			job := state.Job(e.Name())
-			if (job != nil && job.Phase.Ended() && !job.Team.IsResumable()) || (job == nil && wasAssigned(e.Name(), state)) {
-				_ = os.RemoveAll(string(n.keptTables(e.Name())))
+			if willNotRun(e.Name(), state) {
+				_ = os.RemoveAll(string(w.host.keptTables(e.Name())))
 			}
 		}
 	}
 }
 
-// serveKeptTable answers with up to maxResponseData bytes of the table whose hash is q.File.
-func (n *Node) serveKeptTable(q *request) (*response, error) {
-	if !control.IsJobID(q.Job) {
-		return nil, errIncomplete
+// willNotRun reports whether the job with an ID has ended for good, or has been deleted.
+func willNotRun(id string, state *control.State) bool {
+	if job := state.Job(id); job != nil {
+		return job.Phase.Ended() && !job.Team.IsResumable()
 	}
-	f, err := os.Open(n.keptTables(q.Job).Path(dataset.File{Hash: q.File}))
+	return control.IsJobID(id) && control.JobNumber(id) <= state.NextJob
+}
+
+// askKept reads up to calls.MaxData bytes of a table that a node keeps.
+var askKept = calls.Kind[keptRequest, []byte]{Name: "kept"}
+
+type keptRequest struct {
+	Job, Hash string
+	Offset    int64
+}
+
+func (w *Workers) serveKeptTable(_ context.Context, q keptRequest) ([]byte, error) {
+	if !control.IsJobID(q.Job) {
+		return nil, calls.ErrIncomplete
+	}
+	f, err := os.Open(w.host.keptTables(q.Job).Path(dataset.File{Hash: q.Hash}))
 	if err != nil {
 		return nil, err
 	}
 	defer f.Close()
-	data, err := io.ReadAll(io.NewSectionReader(f, q.Offset, maxResponseData))
-	return &response{Data: data}, err
+	return io.ReadAll(io.NewSectionReader(f, q.Offset, calls.MaxData))
 }
 
 // fetchTable is sweep.Drive.FetchTable. It looks for a lost file only once, so that all passes over
@@ -75,8 +90,8 @@ func (d *dispatcher) fetchTable(ctx context.Context, f dataset.File) (bool, erro
 	if _, lost := d.lostTables.Load(f); lost {
 		return false, nil
 	}
-	for _, node := range d.nodes.names() {
-		if found, err := d.copyTable(ctx, node, f); found || err != nil {
+	for _, node := range d.host.Nodes() {
+		if found, err := d.copyTable(ctx, node.Name, f); found || err != nil {
 			return found, err
 		}
 	}
@@ -93,7 +108,7 @@ func (d *dispatcher) collectTables(ctx context.Context, r deliveredRow, rows cha
 			return false, err
 		}
 		if !found {
-			d.log.Warn("a run's table cannot be copied; repeating the run",
+			d.host.Log.Warn("a run's table cannot be copied; repeating the run",
 				"job", d.job.ID, "node", r.node, "point", r.Point, "replication", r.Replication)
 			d.enqueueRuns(r.Point, []int{r.Replication}, rows)
 			return false, nil
@@ -109,16 +124,16 @@ func (d *dispatcher) copyTable(ctx context.Context, node string, f dataset.File)
 		return false, err
 	}
 	defer d.tableCopies.Release(1)
-	store := d.keptTables(d.job.ID)
+	store := d.host.keptTables(d.job.ID)
 	if store.Has(f) {
 		return true, nil
 	}
-	others := d.nodes.except(d.config.Name)
-	i := slices.IndexFunc(others, func(n control.Node) bool { return n.Name == node && n.Alive })
-	if i < 0 {
+	nodes := d.host.Nodes()
+	i := slices.IndexFunc(nodes, func(n control.Node) bool { return n.Name == node && n.Alive })
+	if i < 0 || node == d.host.Name {
 		return false, nil
 	}
-	err := store.Receive(f, func(w io.Writer) error { return d.readKeptTable(ctx, others[i], f, w) })
+	err := store.Receive(f, func(w io.Writer) error { return d.readKeptTable(ctx, nodes[i], f, w) })
 	if errors.As(err, new(*fs.PathError)) || errors.As(err, new(*os.LinkError)) {
 		return false, fmt.Errorf("storing table %s of a run: %w", f.Table, err)
 	}
@@ -126,12 +141,13 @@ func (d *dispatcher) copyTable(ctx context.Context, node string, f dataset.File)
 }
 
 func (d *dispatcher) readKeptTable(ctx context.Context, node control.Node, f dataset.File, w io.Writer) error {
-	for at := int64(0); at < f.Size; at += maxResponseData {
-		a, err := d.send(ctx, node, request{Ask: askKept, Job: d.job.ID, File: f.Hash, Offset: at})
+	for at := int64(0); at < f.Size; at += calls.MaxData {
+		d.awaitLink(ctx, node)
+		data, err := askKept.Ask(ctx, d.host.Peers, node.Name, keptRequest{Job: d.job.ID, Hash: f.Hash, Offset: at})
 		if err != nil {
 			return err
 		}
-		if _, err := w.Write(a.Data); err != nil {
+		if _, err := w.Write(data); err != nil {
 			return err
 		}
 	}

@@ -1,4 +1,4 @@
-package server
+package sweeps
 
 import (
 	"bytes"
@@ -15,6 +15,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/server/internal/calls"
 	"github.com/simnode/simnode/sweep"
 )
 
@@ -32,7 +33,7 @@ type runKey [2]int
 // dispatcher hands the replications of a sweep to the nodes, and takes back those of a node that is
 // lost.
 type dispatcher struct {
-	*Node
+	host   *Host
 	job    *control.Job
 	sweep  *sweep.Sweep
 	builds *sweepBuilds
@@ -58,9 +59,9 @@ type dispatcher struct {
 	timings map[string]sweep.Timing
 }
 
-func newDispatcher(n *Node, job *control.Job, s *sweep.Sweep, builds *sweepBuilds) *dispatcher {
+func newDispatcher(host *Host, job *control.Job, s *sweep.Sweep, builds *sweepBuilds) *dispatcher {
 	return &dispatcher{
-		Node: n, job: job, sweep: s, wanted: map[runKey]chan<- deliveredRow{}, queued: make(chan struct{}),
+		host: host, job: job, sweep: s, wanted: map[runKey]chan<- deliveredRow{}, queued: make(chan struct{}),
 		problems: map[string]string{}, timings: map[string]sweep.Timing{}, builds: builds,
 		holding:     map[string]int{},
 		tableCopies: semaphore.NewWeighted(parallelTableCopies),
@@ -110,11 +111,11 @@ func (d *dispatcher) announce() {
 // takes a node that differs in any field for a new one.
 func (d *dispatcher) takers() []control.Node {
 	var own []string
-	if job := d.machine.state.Load().Job(d.job.ID); job != nil {
+	if job := d.host.State().Job(d.job.ID); job != nil {
 		own = job.Nodes()
 	}
 	isOthers := func(n control.Node) bool { return !slices.Contains(own, n.Name) }
-	takers := slices.DeleteFunc(d.job.Takers(d.nodes.all()), isOthers)
+	takers := slices.DeleteFunc(d.job.Takers(d.host.Nodes()), isOthers)
 	for i := range takers {
 		takers[i].Health = control.Health{}
 	}
@@ -139,7 +140,7 @@ func (d *dispatcher) feedNodes(ctx context.Context) {
 		takers := d.takers()
 		for node, stopFeeding := range feeding {
 			if !slices.Contains(takers, node) {
-				d.log.Info("a node left the sweep", "job", d.job.ID, "node", node.Name)
+				d.host.Log.Info("a node left the sweep", "job", d.job.ID, "node", node.Name)
 				stopFeeding()
 				delete(feeding, node)
 			}
@@ -148,7 +149,7 @@ func (d *dispatcher) feedNodes(ctx context.Context) {
 			if feeding[node] != nil {
 				continue
 			}
-			d.log.Info("a node joined the sweep", "job", d.job.ID, "node", node.Name)
+			d.host.Log.Info("a node joined the sweep", "job", d.job.ID, "node", node.Name)
 			ctx, stopFeeding := context.WithCancel(ctx)
 			feeding[node] = stopFeeding
 			group.Go(func() {
@@ -184,9 +185,9 @@ func (d *dispatcher) feed(ctx context.Context, node control.Node) error {
 		b.At = d.positions(b.Runs)
 		b.WorkerPerRun = d.review.NeedsWorkerPerRun()
 		began, before := time.Now(), len(held)
-		a, err := d.send(ctx, node, request{Ask: askBlock, Job: d.job.ID, Block: b})
+		a, err := d.send(ctx, node, b)
 		if err == nil {
-			err = d.collect(node.Name, held, a.Data)
+			err = d.collect(node.Name, held, a.Rows)
 		}
 		if err != nil {
 			return err
@@ -217,24 +218,29 @@ func (d *dispatcher) positions(runs []runKey) map[int][]float64 {
 	return all
 }
 
-func (d *dispatcher) send(ctx context.Context, node control.Node, q request) (*response, error) {
-	if node.Name == d.config.Name {
-		return d.serve(ctx, &q)
+func (d *dispatcher) send(ctx context.Context, node control.Node, b block) (blockResponse, error) {
+	b.Job = d.job.ID
+	d.awaitLink(ctx, node)
+	return askBlock.Ask(ctx, d.host.Peers, node.Name, b)
+}
+
+// awaitLink waits until the link has reached a node's current process, because a link drops what
+// was sent before it reached a restarted node.
+func (d *dispatcher) awaitLink(ctx context.Context, node control.Node) {
+	if node.Name == d.host.Name {
+		return
 	}
-	// Wait until the link has reached the node's current process, because a link drops what was
-	// sent before it reached a restarted node.
-	linking, cancel := context.WithTimeout(ctx, requestTimeout)
+	ctx, cancel := context.WithTimeout(ctx, calls.Timeout)
 	defer cancel()
-	for d.cluster.Boot(node.Name) != node.Boot && wait.Sleep(linking, sweepTick) == nil {
+	for d.host.Boot(node.Name) != node.Boot && wait.Sleep(ctx, sweepTick) == nil {
 	}
-	return d.peers.ask(ctx, node.Name, q)
 }
 
 // handOut moves replications from the queue to held, a node's set, and returns the moved ones. It
 // fills held up to depth per worker, but not beyond the node's share of the unfinished replications
 // or maxBlock. It moves none unless the job is running.
 func (d *dispatcher) handOut(held map[runKey]bool, workers, depth int) (runs []runKey, queued <-chan struct{}) {
-	job, all := d.machine.state.Load().Job(d.job.ID), max(d.workersOf(d.takers()), 1)
+	job, all := d.host.State().Job(d.job.ID), max(d.workersOf(d.takers()), 1)
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if job == nil || job.Phase != control.Running {
@@ -276,7 +282,7 @@ func (d *dispatcher) noteProblem(node, problem string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if problem != "" && problem != d.problems[node] {
-		d.log.Warn("a node cannot work on the sweep; retrying", "job", d.job.ID, "node", node, "error", problem)
+		d.host.Log.Warn("a node cannot work on the sweep; retrying", "job", d.job.ID, "node", node, "error", problem)
 	}
 	d.problems[node] = problem
 }
