@@ -49,8 +49,9 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 			return "", err
 		}
 	}
-	if p := b.config.Parent; p != nil {
-		s.Spec.Rules = p.Rules
+	brief := &b.config.brief
+	if b.config.isLocal() {
+		s.Spec.Rules = brief.Rules
 	}
 	path, err := scenario.CheckBundle(s.Bundle)
 	if err != nil {
@@ -82,14 +83,12 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 		study.Span = max(study.Span-from.Checkpoint.At.Seconds(), 0)
 	}
 	pace := job.Pace
-	if p := b.config.Parent; p != nil {
-		job.After = p.After
-		if p.Start != nil {
-			job.From = control.NewOrigin("the run directory", *p.Start)
-		}
-		if p.Paused {
-			job.Pace = standstill
-		}
+	job.After = brief.After
+	if brief.Start != nil {
+		job.From = control.NewOrigin("the run directory", *brief.Start)
+	}
+	if brief.Paused {
+		job.Pace = standstill
 	}
 	bundles := [][]byte{s.Bundle}
 	if packed, err := b.startingGate(ctx, from, s.Spec.Participants, passed.MayStretch, passed.WantsGovernor); err != nil {
@@ -405,112 +404,6 @@ func (b backend) checkJoined() error {
 		return errors.New("this node has not read the cluster's log yet")
 	}
 	return nil
-}
-
-// serve answers a request from another node.
-func (n *Node) serve(ctx context.Context, q *request) (*response, error) {
-	switch q.Ask {
-	case askProgress:
-		return &response{Progress: n.progressSource.own(q.Job)}, nil
-	case askUsage:
-		return &response{Usage: readUsage()}, nil
-	case askSpace:
-		return &response{Space: n.space()}, nil
-	case askStored:
-		return &response{Stored: n.storedBytes()}, nil
-	case askBundles:
-		return &response{Bundles: n.bundleFiles.among(q.Bundles)}, nil
-	case askBundle:
-		data, err := n.bundleFiles.readPiece(q.File, q.Offset)
-		return &response{Data: data}, err
-	case askPolicy:
-		return n.servePolicy(ctx)
-	case askTrend:
-		return &response{Trend: n.trends.of(q.Job)}, nil
-	case askLogs:
-		after := q.After
-		if q.Last > 0 {
-			after = n.logLines.before(q.Last)
-		}
-		lines, next, _ := n.logLines.after(after, maxLinesPerResponse)
-		return &response{Lines: lines, After: next}, nil
-	case askResult:
-		r, err := n.store.load(q.Job)
-		if err == nil && r == nil {
-			err = api.Errorf(api.NotFound, "the results of %s are no longer in the data directory of node %s", q.Job, n.config.Name)
-		}
-		return &response{Result: r}, err
-	case askArchived:
-		a := &response{}
-		a.Numbers, a.Trouble = n.exec.archived(q.Job, q.Epoch)
-		return a, nil
-	case askStuck:
-		n.stuckReport.put(q)
-		return &response{}, nil
-	case askKnows:
-		return &response{Knows: n.knows(q.Job, q.Number)}, nil
-	case askDrain, askRemove:
-		status, err := n.drainSelf(ctx, *q)
-		return &response{Drain: status}, err
-	case askAdopt:
-		done, err := n.adopt(ctx, q.From, q.Job)
-		return &response{Adopted: done}, err
-	case askKept:
-		return n.serveKeptTable(q)
-	case askBlock:
-		return n.takeBlock(ctx, q.Job, q.Block)
-	case askFile:
-		data, err := n.store.read(q.Job, q.File, q.Offset)
-		return &response{Data: data}, err
-	case askView:
-		return n.serveView(ctx, q.Job, q.Call)
-	case askSteer:
-		return n.serveSteer(ctx, q.Job, q.To)
-	case askExchange, askRelay:
-		return n.serveGate(ctx, q)
-	case askRows, askWatch:
-		return n.exec.rows(ctx, q)
-	case askLook:
-		return n.exec.look(ctx, q)
-	case askGlance:
-		return n.exec.glance(ctx, q)
-	case askCopy:
-		return n.exec.copies.serveCopy(ctx, q.Copy)
-	case askPart, askChunks:
-		return n.exec.stored(q)
-	}
-	return nil, api.Errorf(api.Invalid, "node %s does not support request %q: it may be running another version", n.config.Name, q.Ask)
-}
-
-// progressSource obtains the progress of jobs from the coordinator, and caches it.
-type progressSource struct {
-	*Node
-	cache cache
-	last  lastKnown
-}
-
-// progress returns the progress of a job that has not ended. If that is unknown, p is nil and why
-// may give the reason.
-func (f *progressSource) progress(ctx context.Context, job string) (p *progress, why string) {
-	leader, _ := f.cluster.Leader()
-	switch leader {
-	case f.config.Name:
-		return f.own(job), ""
-	case "":
-		return nil, "the cluster has no coordinator"
-	}
-	p = f.cache.get(job, func() *progress {
-		a, err := f.peers.ask(ctx, leader, request{Ask: askProgress, Job: job})
-		switch {
-		case err != nil:
-			return &progress{Waits: "coordinator " + leader + " is not responding", Cause: diagnosis.NoCoordinator}
-		case a.Progress == nil:
-			return &progress{}
-		}
-		return a.Progress
-	})
-	known := *p // copy, so that the caller cannot modify the cached value
-	return &known, ""
 }
 
 // plannedEnd returns the end time of a run that has reached a time, or 0 if it has none.
