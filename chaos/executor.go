@@ -30,11 +30,7 @@ type executor struct {
 	refused map[string]time.Duration
 }
 
-var (
-	_ control.Executor   = (*executor)(nil)
-	_ control.Promiser   = (*executor)(nil)
-	_ control.Speculator = (*executor)(nil)
-)
+var _ control.Executor = (*executor)(nil)
 
 // task is a process's part of one job.
 type task struct {
@@ -247,12 +243,12 @@ func (e *executor) Grant(grants []lbts.Grant) error {
 	return err
 }
 
-// WindowWidth implements control.Promiser.
+// WindowWidth implements control.Executor.
 func (e *executor) WindowWidth() sim.Duration {
 	return e.current("ask for windows").part.WindowWidth()
 }
 
-// Open implements control.Promiser.
+// Open implements control.Executor.
 func (e *executor) Open(end sim.Time, needs []lbts.Need) error {
 	s := e.current("open a window")
 	if end == 0 && s.holding && e.w.mutant.says("window left open") {
@@ -265,12 +261,12 @@ func (e *executor) Open(end sim.Time, needs []lbts.Need) error {
 	return err
 }
 
-// Release implements control.Deferrer.
+// Release implements control.Executor.
 func (e *executor) Release(floor sim.Time, summing control.Summing, grid sums.Grid) {
 	e.current("release observations").part.Release(floor, summing, grid)
 }
 
-// Speculate implements control.Speculator.
+// Speculate implements control.Executor.
 func (e *executor) Speculate(end sim.Time) {
 	s := e.current("speculate")
 	switch {
@@ -285,10 +281,16 @@ func (e *executor) Speculate(end sim.Time) {
 	s.wakeIfAsked()
 }
 
-// Speculated implements control.Speculator.
+// Speculated implements control.Executor.
 func (e *executor) Speculated() control.Speculated {
 	return e.current("state its rounds").part.Speculated()
 }
+
+// SetOnPace implements control.Executor. Simulated workers never wait for a higher bound.
+func (e *executor) SetOnPace(bool) {}
+
+// SetTiming implements control.Executor. Simulated jobs have no summary that would show it.
+func (e *executor) SetTiming(lbts.Timing) {}
 
 // Hold implements control.Executor.
 func (e *executor) Hold(on bool) {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/base/prefetch"
+	"github.com/simnode/simnode/internal/results/sums"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -17,11 +18,11 @@ const (
 	samplesPerBatch = 8
 )
 
-// Reducer is the recorder behind a sink. If it is a *record.Recorder, and also the sink, the workers
-// sum the values of its counters and samples.
+// Reducer is the recorder behind a sink. If it is also the sink, the workers sum the values of its
+// counters and samples.
 type Reducer interface {
-	// Reduce is never called.
-	Reduce(regions [][]sim.Observation)
+	// Summing returns what the workers need to sum values, or nil if sink must receive every value.
+	Summing(sink sim.Sink) sums.Recording
 	// LeastRank returns the rank below which the sink needs no further places of a series; see
 	// Options.Places. It is called on the sink's goroutine.
 	LeastRank(series int) uint8

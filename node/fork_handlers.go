@@ -6,6 +6,8 @@ import (
 	"sync"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/base/exactsum"
+	"github.com/simnode/simnode/internal/base/profile"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -61,7 +63,7 @@ func (r *region) runForkHandlers(handlers []sim.ForkHandler, at sim.Time) {
 	})
 	engine := &forkEngine{region: r}
 	context := sim.NewContext(engine)
-	context.Bind(r.world.prog, nil)
+	context.Bind(r.world.prog)
 	restoredAt := r.now
 	r.now, r.msg = at, new(sim.Message)
 	r.depth = 0
@@ -169,3 +171,35 @@ func (*forkEngine) Remove()                                { panic(notInFork("be
 func (*forkEngine) Stop()                                  { panic(notInFork("stop the run")) }
 func (*forkEngine) Observe(uint16, sim.Op, float64)        { panic(notInFork("observe")) }
 func (*forkEngine) ObserveRow(uint16, int) []byte          { panic(notInFork("observe")) }
+
+func (*forkEngine) See(sim.EntityID) (sim.Seen, bool) { panic(notInFork("query its neighbours")) }
+
+func (*forkEngine) NearWhere(float64, sim.KindSet, []sim.Condition) []sim.Seen {
+	panic(notInFork("query its neighbours"))
+}
+
+func (*forkEngine) CountNear(float64, sim.KindSet, []sim.Condition) int {
+	panic(notInFork("query its neighbours"))
+}
+
+func (*forkEngine) Gather(float64, sim.KindSet, uint16) []exactsum.Term {
+	panic(notInFork("query its neighbours"))
+}
+
+func (*forkEngine) Post(sim.EntityID, sim.Duration, uint64, uint16, sim.Body) uint64 {
+	panic(notInFork("send"))
+}
+
+func (*forkEngine) Self() (uint16, unsafe.Pointer, *sim.Vec) { panic(notInFork("use a layer")) }
+func (*forkEngine) MissTile(uint32)                          { panic(notInFork("use a layer")) }
+func (*forkEngine) TouchTile(uint32)                         { panic(notInFork("use a layer")) }
+func (*forkEngine) Change(*sim.Change)                       { panic(notInFork("use a layer")) }
+func (*forkEngine) Patch(sim.Patch)                          { panic(notInFork("use a layer")) }
+
+// A fork keeps no memos, and is neither traced nor profiled.
+
+func (*forkEngine) Memos() map[any]any          { return map[any]any{} }
+func (*forkEngine) Revision(sim.KindSet) uint64 { return 0 }
+func (*forkEngine) Logging() bool               { return false }
+func (*forkEngine) Log(string)                  {}
+func (*forkEngine) Timer() *profile.Timer       { return nil }

@@ -34,11 +34,6 @@ func NewMerger(p *sim.Program, members int, sink sim.Sink) *Merger {
 	return m
 }
 
-// SetReducer does nothing.
-//
-// Deprecated: The members sum their own values. See PartOptions.Adder.
-func (m *Merger) SetReducer(r Reducer) {}
-
 // SetTeam replaces the workers that decode and merge, of which there is one for each processor.
 func (m *Merger) SetTeam(team parallel.Team) { m.collect.team = team }
 

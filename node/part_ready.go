@@ -63,7 +63,7 @@ func (p *Part) dueRegions(list []int) []int {
 // isPatient implements grantSource.
 func (p *Part) isPatient() bool { return p.slices.running > 0 && !p.hasFewRegions() }
 
-// SetOnPace implements a part of control.Pacer.
+// SetOnPace implements control.Executor.
 func (p *Part) SetOnPace(on bool) {
 	p.onPace.Store(on)
 	if on {

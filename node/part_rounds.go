@@ -51,7 +51,7 @@ func newGathering() gathering { return gathering{least: sim.Never} }
 
 func (g *gathering) add(t sim.Time) { g.stated, g.least = g.stated+1, min(g.least, t) }
 
-// Speculate implements control.Speculator.
+// Speculate implements control.Executor.
 func (p *Part) Speculate(end sim.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -70,7 +70,7 @@ func (p *Part) Speculate(end sim.Time) {
 	p.changed()
 }
 
-// Speculated implements control.Speculator.
+// Speculated implements control.Executor.
 func (p *Part) Speculated() control.Speculated {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -60,7 +60,7 @@ func (p *Part) setWindow(end sim.Time) {
 	}
 }
 
-// WindowWidth implements control.Promiser.
+// WindowWidth implements control.Executor.
 func (p *Part) WindowWidth() sim.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -70,7 +70,7 @@ func (p *Part) WindowWidth() sim.Duration {
 	return p.width
 }
 
-// Open implements control.Promiser. The window takes effect once the frames that it needs have
+// Open implements control.Executor. The window takes effect once the frames that it needs have
 // arrived.
 func (p *Part) Open(end sim.Time, needs []lbts.Need) error {
 	p.mu.Lock()

@@ -58,7 +58,7 @@ func runReferenceFork(p *sim.Program, at sim.Time) refOutcome {
 	r.applyWrites(at) // their lots are those of the old seed
 	p.Seed++
 	c := sim.NewContext(refFork{r})
-	c.Bind(p, nil)
+	c.Bind(p)
 	for _, e := range r.order {
 		if e.gone {
 			continue

@@ -2,7 +2,6 @@ package node_test
 
 import (
 	"math"
-	"slices"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -21,22 +20,12 @@ func (s *core) visitMemo(c *sim.Context) {
 	*last = visit{c.Self(), c.Now()}
 }
 
-// lookByShortcuts changes the state only if NearPassing or Revision contradicts Near. The reference
-// derives the first from Near and keeps no memo of the second, so it never changes the state.
+// lookByShortcuts changes the state only if Revision contradicts Near. The reference keeps no memo,
+// so it never changes the state.
 func (a agent) lookByShortcuts(radius float64, kinds sim.KindSet) {
-	filter := sim.Filter{NotSides: uint32(a.Hash >> 32), Groups: 1 << (a.Hash % 48)}
 	memberships := map[sim.EntityID]uint64{}
-	var passing []sim.EntityID
 	for _, s := range a.c.Near(radius, kinds) {
-		memberships[s.ID] = s.Public.Membership()
-		if filter.Passes(s.Public.Membership()) {
-			passing = append(passing, s.ID)
-		}
-	}
-	hasID := func(s sim.Seen, id sim.EntityID) bool { return s.ID == id }
-	//lint:ignore SA1019 Released programs may call it.
-	if !slices.EqualFunc(a.c.NearPassing(radius, kinds, filter), passing, hasID) {
-		a.fold(2)
+		memberships[s.ID] = s.Public.D
 	}
 
 	type look struct {

@@ -124,7 +124,7 @@ func newReference(p *sim.Program) *reference {
 		}
 		r.add(sim.EntityID(i+1), kind, pos).load(p.Kinds[kind].InitialStore().Append(nil, p.EntityState[i]))
 	}
-	for i, tiles := 0, r.ctx.Bind(p, r); i < len(tiles); i++ {
+	for i, tiles := 0, r.ctx.Bind(p); i < len(tiles); i++ {
 		tiles[i] = r.ents[p.FirstTile+sim.EntityID(i)].state.At(0)
 	}
 	for _, ev := range p.Initial {

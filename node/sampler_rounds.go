@@ -41,7 +41,7 @@ func (s *Sampler) noteEffects() {
 	r := s.r
 	s.engine = probingEngine{region: r, sampler: s}
 	r.ctx = sim.NewContext(&s.engine)
-	states := r.ctx.Bind(r.world.prog, &s.engine)
+	states := r.ctx.Bind(r.world.prog)
 	copy(states, r.tiles.states)
 	r.tiles.states = states
 }

@@ -1,18 +1,8 @@
 package node
 
-import (
-	"slices"
+import "github.com/simnode/simnode/sim"
 
-	"github.com/simnode/simnode/sim"
-)
-
-// NearPassing implements sim.ShortcutEngine.
-func (r *region) NearPassing(radius float64, kinds sim.KindSet, f sim.Filter) []sim.Seen {
-	fails := func(s sim.Seen) bool { return !f.Passes(s.Public.Membership()) }
-	return slices.DeleteFunc(r.Near(radius, kinds), fails)
-}
-
-// NearWhere implements sim.ConditionEngine.
+// NearWhere implements sim.Engine.
 func (r *region) NearWhere(radius float64, kinds sim.KindSet, where []sim.Condition) []sim.Seen {
 	if r.findsNothing(radius, kinds, where) {
 		return nil
@@ -21,7 +11,7 @@ func (r *region) NearWhere(radius float64, kinds sim.KindSet, where []sim.Condit
 	return r.untag(r.view.scene.NearWhere(q, where))
 }
 
-// CountNear implements sim.ConditionEngine.
+// CountNear implements sim.Engine.
 func (r *region) CountNear(radius float64, kinds sim.KindSet, where []sim.Condition) int {
 	q := r.queryNear(radius, kinds)
 	return r.view.scene.CountNear(q, where)
@@ -37,7 +27,7 @@ func (r *region) findsNothing(radius float64, kinds sim.KindSet, where []sim.Con
 		v.scene.FindsNothing(v.own(r.slot).handle, now, radius, kinds, where)
 }
 
-// Revision implements sim.ShortcutEngine.
+// Revision implements sim.Engine.
 func (r *region) Revision(kinds sim.KindSet) uint64 {
 	r.needSpace("See")
 	r.checkQuery()
@@ -45,7 +35,7 @@ func (r *region) Revision(kinds sim.KindSet) uint64 {
 	return r.view.scene.Revision(kinds)
 }
 
-// Memos implements sim.ShortcutEngine.
+// Memos implements sim.Engine.
 func (r *region) Memos() map[any]any {
 	t, slot := &r.ents, r.slot
 	if t.memos == nil {

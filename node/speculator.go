@@ -4,26 +4,12 @@ import (
 	"slices"
 	"unsafe"
 
-	"github.com/simnode/simnode/internal/base/exactsum"
-	"github.com/simnode/simnode/internal/base/profile"
-	"github.com/simnode/simnode/node/internal/undo"
 	"github.com/simnode/simnode/sim"
 )
 
-// engine is all that a sim.Context may ask of a region.
-type engine interface {
-	sim.Engine
-	sim.TileEngine
-	sim.Logger
-	sim.ShortcutEngine
-	sim.ConditionEngine
-	exactsum.Gatherer[sim.KindSet]
-	Timer() *profile.Timer
-}
-
 var (
-	_ engine = (*region)(nil)
-	_ engine = (*speculator)(nil)
+	_ sim.Engine = (*region)(nil)
+	_ sim.Engine = (*speculator)(nil)
 )
 
 // speculator is the sim.Engine of a region while the region runs beyond its bound. It logs each
@@ -161,7 +147,7 @@ func (s *speculator) Again(d sim.Duration) sim.Ref {
 	return ref
 }
 
-// Post implements sim.TileEngine.
+// Post implements sim.Engine.
 func (s *speculator) Post(to sim.EntityID, d sim.Duration, key uint64, event uint16, b sim.Body) uint64 {
 	r := s.region
 	queued := r.queue.Len()
@@ -215,29 +201,24 @@ func (s *speculator) Remove() { s.postpone() }
 // Stop implements sim.Engine.
 func (s *speculator) Stop() { s.postpone() }
 
-// Change implements sim.TileEngine.
+// Change implements sim.Engine.
 func (s *speculator) Change(*sim.Change) { s.postpone() }
 
-// Patch implements sim.TileEngine.
+// Patch implements sim.Engine.
 func (s *speculator) Patch(sim.Patch) { s.postpone() }
 
-// Self implements sim.TileEngine. logEvent has saved the state and the place.
+// Self implements sim.Engine. logEvent has saved the state and the place.
 func (s *speculator) Self() (kind uint16, state unsafe.Pointer, place *sim.Vec) {
 	return s.region.Self()
 }
 
-// TouchTile implements sim.TileEngine. It ends the handler before the tile changes. Like any
+// TouchTile implements sim.Engine. It ends the handler before the tile changes. Like any
 // failure, that postpones the event.
 func (s *speculator) TouchTile(uint32) { s.region.breach("a write to a tile cannot be undone") }
 
-// Memos implements sim.ShortcutEngine. Undo drops the entity's memos, which are then derived anew.
+// Memos implements sim.Engine. Undo drops the entity's memos, which are then derived anew.
 func (s *speculator) Memos() map[any]any {
 	r, slot := s.region, s.region.slot
 	s.onUndo(func() { delete(r.ents.memos, slot) })
 	return r.Memos()
 }
-
-// UseContext does nothing. The exported type Gauge makes it part of the released API.
-//
-// Deprecated: A region calls its sim.Context directly.
-func (r *region) UseContext(undo.Context) {}

@@ -32,10 +32,6 @@ func (s *speculator) Gather(radius float64, kinds sim.KindSet, publicType uint16
 	return s.region.Gather(radius, kinds, publicType)
 }
 
-func (s *speculator) NearPassing(radius float64, kinds sim.KindSet, f sim.Filter) []sim.Seen {
-	return s.region.NearPassing(radius, kinds, f)
-}
-
 func (s *speculator) NearWhere(radius float64, kinds sim.KindSet, where []sim.Condition) []sim.Seen {
 	return s.region.NearWhere(radius, kinds, where)
 }

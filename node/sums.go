@@ -8,13 +8,6 @@ import (
 
 // This file lets the workers sum the values of counters and samples; see package sums.
 
-// summingReducer is a Reducer that lets workers sum values, as *record.Recorder does. It is a
-// separate interface because the exported Reducer cannot gain methods.
-type summingReducer interface {
-	// Summing returns nil if sink must receive every value.
-	Summing(sink sim.Sink) sums.Recording
-}
-
 // startSums creates w.sums, unless r is nil or the run has no sink. A sequential program has no
 // sums, since its observations are recorded in the order in which they were made.
 func (w *world) startSums(r sums.Recording) {
@@ -59,8 +52,8 @@ func (c *localRun) useReducer(o Options) {
 	if moves, ok := sink.(*tracks.Memory); ok {
 		sink = moves.Next
 	}
-	if r, ok := o.Reducer.(summingReducer); ok && c.w.regions > 1 {
-		c.w.startSums(r.Summing(sink))
+	if o.Reducer != nil && c.w.regions > 1 {
+		c.w.startSums(o.Reducer.Summing(sink))
 	}
 }
 

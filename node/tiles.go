@@ -13,7 +13,7 @@ import (
 	"github.com/simnode/simnode/spatial"
 )
 
-// This file implements sim.TileEngine. A region holds the tiles of its own entities and a copy of
+// This file implements the layers and claims of sim.Engine. A region holds the tiles of its own entities and a copy of
 // each tile nearby. What counts as nearby is a guess: a handler that needs any other tile stops the
 // region, and the run rolls back and reaches farther, as after a long jump.
 
@@ -83,13 +83,13 @@ func (c *scheduler) showWrites(t sim.Time) {
 	}
 }
 
-// Self implements sim.TileEngine.
+// Self implements sim.Engine.
 func (r *region) Self() (kind uint16, state unsafe.Pointer, place *sim.Vec) {
 	e := r.self
 	return e.kind, r.kinds[e.kind].store.At(e.state), &r.view.places[r.slot]
 }
 
-// Post implements sim.TileEngine.
+// Post implements sim.Engine.
 func (r *region) Post(to sim.EntityID, d sim.Duration, key uint64, event uint16, b sim.Body) uint64 {
 	seq := r.nextSeq()<<16 | uint64(event)
 	at, e := place(r.msg.Dst), r.self
@@ -131,10 +131,10 @@ func (r *region) findHere(id sim.EntityID) (place, *entity) {
 	return at, nil
 }
 
-// TouchTile implements sim.TileEngine.
+// TouchTile implements sim.Engine.
 func (r *region) TouchTile(tile uint32) { r.touch(r.tiles.slots[tile]) }
 
-// MissTile implements sim.TileEngine.
+// MissTile implements sim.Engine.
 func (r *region) MissTile(tile uint32) {
 	w := r.world
 	t := &w.prog.Tiles[tile]
@@ -146,7 +146,7 @@ func (r *region) MissTile(tile uint32) {
 	r.breach("%s", reason)
 }
 
-// Change implements sim.TileEngine.
+// Change implements sim.Engine.
 func (r *region) Change(ch *sim.Change) {
 	if ch.Visible == sim.Never {
 		return
@@ -164,7 +164,7 @@ func (r *region) Change(ch *sim.Change) {
 	}
 }
 
-// Patch implements sim.TileEngine.
+// Patch implements sim.Engine.
 func (r *region) Patch(p sim.Patch) {
 	if p.Visible == sim.Never {
 		return

@@ -2,8 +2,6 @@ package node
 
 import "github.com/simnode/simnode/sim"
 
-var _ sim.Logger = (*region)(nil)
-
 // trace observes the event that is about to be handled.
 func (r *region) trace() {
 	var details []byte
@@ -13,10 +11,10 @@ func (r *region) trace() {
 	r.observe(sim.TraceSeries, sim.OpAdd, 0, details)
 }
 
-// Logging implements sim.Logger.
+// Logging implements sim.Engine.
 func (r *region) Logging() bool { return r.world.trace && r.world.prog.TraceDetails }
 
-// Log implements sim.Logger. It appends to the event's trace, which is the first of the event's
+// Log implements sim.Engine. It appends to the event's trace, which is the first of the event's
 // observations. These stay in the batch until the handler returns.
 func (r *region) Log(line string) {
 	first := len(r.obs.obs) - int(r.observed)

@@ -15,7 +15,6 @@ import (
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/scenario"
-	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )
 
@@ -45,7 +44,7 @@ func Attach(c *api.Client, id string) *Job {
 // there. The options for directories on this machine do not apply, and Workers is per node. An
 // empty name is derived from the scenario.
 func Submit(ctx context.Context, c *api.Client, name string, o Options) (*Job, error) {
-	s, p, err := prepare(ctx, name, o, plan.Outline)
+	s, p, err := PrepareOutline(ctx, name, o)
 	if err != nil {
 		return nil, err
 	}
@@ -56,19 +55,9 @@ func Submit(ctx context.Context, c *api.Client, name string, o Options) (*Job, e
 	return submit(ctx, c, s, upload, modelOfRun(p), o)
 }
 
-// Prepare returns what Submit would send, and the plan of the scenario unless o.From is set.
-func Prepare(ctx context.Context, name string, o Options) (s api.Submission, p *Plan, err error) {
-	s, prepared, err := prepare(ctx, name, o, nil)
-	return s, (*Plan)(prepared), err
-}
-
-// PrepareOutline is Prepare with a plan like that of Unpacker.UnpackOutline.
-func PrepareOutline(ctx context.Context, name string, o Options) (api.Submission, *Plan, error) {
-	s, prepared, err := prepare(ctx, name, o, plan.Outline)
-	return s, (*Plan)(prepared), err
-}
-
-func prepare(ctx context.Context, name string, o Options, keep sim.Keep) (s api.Submission, p *plan.Plan, err error) {
+// PrepareOutline returns what Submit would send and, unless o.From is set, a plan like that of
+// LoadOutline.
+func PrepareOutline(ctx context.Context, name string, o Options) (s api.Submission, p *Plan, err error) {
 	policy, err := o.Checkpoints.Over(saved.DefaultPolicy())
 	if err != nil {
 		return s, nil, err
@@ -78,7 +67,7 @@ func prepare(ctx context.Context, name string, o Options, keep sim.Keep) (s api.
 	if o.From != "" {
 		return s, nil, nil
 	}
-	if p, err = o.request().Pack(ctx, keep); err != nil {
+	if p, err = o.request().Pack(ctx, plan.Outline); err != nil {
 		return s, nil, err
 	}
 	if err := o.accept(p); err != nil {

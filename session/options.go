@@ -201,7 +201,7 @@ func (o *Options) accept(p *plan.Plan) error {
 	if o.Accept == nil {
 		return nil
 	}
-	return o.Accept((*Plan)(p))
+	return o.Accept(p)
 }
 
 func (o *Options) warn(p *plan.Plan, submitted bool) {

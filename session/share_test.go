@@ -47,7 +47,7 @@ func TestTheFirstSetupOfAMemberHasItsShare(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := parent.inner().WriteRegions(t.Context(), dir, 2); err != nil {
+	if err := parent.WriteRegions(t.Context(), dir, 2); err != nil {
 		t.Fatal(err)
 	}
 	last := sim.EntityID(len(parent.Program.EntityKind))
@@ -58,7 +58,7 @@ func TestTheFirstSetupOfAMemberHasItsShare(t *testing.T) {
 		"the parent's regions": {control.Job{Owner: []int{0, 1}}, false, true},
 		"other regions":        {control.Job{Owner: []int{0, 0, 1}}, true, true},
 	} {
-		p, err := Unpacker{}.UnpackFor(Member{Job: &c.job, Index: 1, RegionsIn: dir}, parent.Bundle, o.Models)
+		p, err := plan.Unpacker{}.UnpackFor(plan.Member{Job: &c.job, Index: 1, RegionsIn: dir}, parent.Bundle, o.Models)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -30,7 +30,7 @@ func TestWallClockReportsTheLag(t *testing.T) {
 		}
 		event := sim.WallClockEvent{Every: 10 * time.Second, Call: func(c sim.Clock) { behind <- c.Behind.Round(time.Second) }}
 		p := &Plan{Scenario: &scenario.Scenario{Program: &sim.Program{WallClock: []sim.WallClockEvent{event}}}}
-		stop := p.StartWallClock(progress, nil)
+		stop := live.StartWallClock(p.Program.WallClock, progress, nil)
 		got := []time.Duration{<-behind, <-behind, <-behind, <-behind}
 		stop()
 		if want := []time.Duration{0, 5 * time.Second, 10 * time.Second, 2 * time.Second}; !slices.Equal(got, want) {

@@ -132,13 +132,6 @@ func (e *restrictedEngine) Nearest(int, KindSet) []Seen  { panic(e.refusal("Cont
 func (e *restrictedEngine) Within(Box, KindSet) []Seen   { panic(e.refusal("Context.Within")) }
 func (e *restrictedEngine) Remove()                      { panic(e.refusal("Context.Remove")) }
 
-func (e *restrictedEngine) Logging() bool {
-	l, ok := e.Engine.(Logger)
-	return ok && l.Logging()
-}
-
-func (e *restrictedEngine) Log(line string) { e.Engine.(Logger).Log(line) }
-
 // mustBeWhole refuses a call that would bypass a restrictedEngine.
 func (c *Context) mustBeWhole(call string) {
 	if e, ok := c.eng.(*restrictedEngine); ok {

@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"unsafe"
-
-	"github.com/simnode/simnode/internal/base/annex"
 )
 
 // FigureShape is the shape of a Figure.
@@ -79,10 +77,21 @@ type Figure struct {
 	Volume func() *Volume `json:"-"`
 }
 
-// Volume is a space around an entity, such as the coverage of a sensor. It is a sector with a
-// Bearing and an Angle in degrees. At each of its Distances, it reaches from its Floors up to its
-// Ceilings, in metres.
-type Volume = annex.Volume
+// Volume is a space around an entity, such as the coverage of a sensor. At each of some distances,
+// it reaches from a floor up to a ceiling. It is empty where the two are equal.
+type Volume struct {
+	// Bearing is the middle of the volume's sector, in degrees clockwise from north.
+	Bearing float64 `json:"bearing_deg"`
+	// Angle is the width of the sector in degrees, which is 360 for a whole circle.
+	Angle float64 `json:"angle_deg"`
+	// Distances are measured from the entity over the ground, in metres and in ascending order.
+	Distances []float32 `json:"distances_m"`
+	// Ceilings holds an altitude in metres for each distance.
+	Ceilings []float32 `json:"ceilings_m"`
+	// Floors holds rows like Ceilings: either one row for all bearings, or rows at equal steps
+	// from one edge of the sector to the other, clockwise.
+	Floors [][]float32 `json:"floors_m"`
+}
 
 // checkedVolume returns v, or nil if v has a number that is not finite. It panics if the lengths of the
 // lists differ, which only the code of the kind can have caused.

@@ -241,9 +241,7 @@ func (f formatted) String() string { *f.times++; return "" }
 
 func TestLogfFormatsNothingUnlessTraced(t *testing.T) {
 	times := 0
-	for _, e := range []Engine{&rowKeeper{}, silentLogger{}} {
-		NewContext(e).Logf("%v", formatted{&times})
-	}
+	NewContext(silentLogger{}).Logf("%v", formatted{&times})
 	if times > 0 {
 		t.Errorf("formatted %d times", times)
 	}

@@ -7,7 +7,6 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/base/block"
 	"github.com/simnode/simnode/internal/base/stretch"
 )
@@ -161,7 +160,16 @@ func (j *Journal) insert(inputs []Input) {
 }
 
 // ForgottenInputs describes the inputs of participants that left a journal when it rolled over.
-type ForgottenInputs = annex.Forgotten[Time]
+type ForgottenInputs struct {
+	// Before is the time before which the inputs are gone, or 0.
+	Before Time `json:"before"`
+	// Count is how many of the inputs that Journal.Extend was given are gone.
+	Count int `json:"count"`
+	// Next holds, for each participant, a sequence number above those of its forgotten inputs.
+	Next map[string]uint64 `json:"next,omitempty"`
+	// Segment names the stored copy of the inputs that left last, or is empty if there is none.
+	Segment string `json:"segment,omitempty"`
+}
 
 // Forgotten describes the inputs that Forget has dropped. The caller must not change the map.
 func (j *Journal) Forgotten() ForgottenInputs {

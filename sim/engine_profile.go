@@ -8,8 +8,5 @@ func (c *Context) Timer() *profile.Timer {
 	if c == nil {
 		return nil
 	}
-	if e, ok := c.shared.engine.(interface{ Timer() *profile.Timer }); ok {
-		return e.Timer()
-	}
-	return nil
+	return c.shared.engine.Timer()
 }

@@ -129,31 +129,11 @@ type Patch struct {
 	Shared bool
 }
 
-// TileEngine is an Engine that runs models with layers and claims.
-type TileEngine interface {
-	Seer
-	// Self returns the kind and the state of the entity that handles the event, and the position of
-	// an entity that has not published, which the caller may change.
-	Self() (kind uint16, state unsafe.Pointer, place *Vec)
-	// Post sends an event with a given Message.Key, and returns its Message.Seq. The delay must be
-	// at least the lookahead, unless the receiver is the entity itself.
-	Post(to EntityID, d Duration, key uint64, event uint16, b Body) (seq uint64)
-	// MissTile is called for a tile that the region does not hold. It does not return.
-	MissTile(tile uint32)
-	// TouchTile is called before a tile changes at once, which happens only with lookahead 0. It is
-	// not called again for the tile until Context.Protect.
-	TouchTile(tile uint32)
-	// Change and Patch pass a write to all holders of its tile, for Context.Apply at its time.
-	Change(ch *Change)
-	Patch(p Patch)
-}
-
 // shared is the part of a Context that concerns steps, layers and claims.
 type shared struct {
-	prog   *Program
-	engine TileEngine
-	// conditional is the same engine if it applies conditions, or nil.
-	conditional ConditionEngine
+	prog *Program
+	// engine is Context.eng without the wrappers of an audit or a restriction.
+	engine Engine
 	// tiles holds the state of each tile, or nil if the region has no copy.
 	tiles []unsafe.Pointer
 	// writable holds the states that a handler may change in place, without telling the engine.
@@ -218,12 +198,11 @@ type shared struct {
 
 // Bind prepares the context for a program, and returns the table of tiles by number. The engine
 // keeps in it the state of each tile that the region holds.
-func (c *Context) Bind(p *Program, e TileEngine) (tiles []unsafe.Pointer) {
+func (c *Context) Bind(p *Program) (tiles []unsafe.Pointer) {
 	*c.shared = shared{
-		prog: p, engine: e, lookahead: p.Limits.Lookahead, period: p.Space.period(), partials: make([]partial, p.totals),
+		prog: p, engine: c.eng, lookahead: p.Limits.Lookahead, period: p.Space.period(), partials: make([]partial, p.totals),
 		tiles: make([]unsafe.Pointer, len(p.Tiles)), writable: make([]unsafe.Pointer, len(p.Tiles)),
 	}
-	c.shared.conditional, _ = e.(ConditionEngine)
 	for _, k := range p.Kinds {
 		if k.grid != nil {
 			c.shared.grid = k.grid
@@ -232,17 +211,17 @@ func (c *Context) Bind(p *Program, e TileEngine) (tiles []unsafe.Pointer) {
 	return c.shared.tiles
 }
 
-// Protect makes the next immediate write to each tile call TileEngine.TouchTile.
+// Protect makes the next immediate write to each tile call Engine.TouchTile.
 func (c *Context) Protect() { clear(c.shared.writable) }
 
 // Seal makes the context let go of what the engine has been given or has given it: the words of
-// patches, and the results of TileEngine.Self. The engine calls it before each time slice.
+// patches, and the results of Engine.Self. The engine calls it before each time slice.
 func (c *Context) Seal() {
 	clear(c.shared.partials)
 	c.shared.own.id = 0
 }
 
-// Occupies gives the context what TileEngine.Self would return, to save it the call. The entity
+// Occupies gives the context what Engine.Self would return, to save it the call. The entity
 // that handles the event must be on the grid.
 func (c *Context) Occupies(kind uint16, state unsafe.Pointer, place *Vec) {
 	own := &c.shared.own
@@ -380,7 +359,7 @@ func (c *Context) auditChange(ch *Change) {
 	}
 }
 
-// DefersWrites reports whether the model may call TileEngine.Change or TileEngine.Patch.
+// DefersWrites reports whether the model may call Engine.Change or Engine.Patch.
 func (p *Program) DefersWrites() bool {
 	return len(p.Tiles) > 0 && (p.Limits.Lookahead > 0 || p.hasStencils)
 }

@@ -6,13 +6,9 @@ import "reflect"
 func (k *KindInfo) StateType() reflect.Type { return k.codec.Type }
 
 // Redirect sends the actions of handlers to another engine, such as one that can undo them.
-func (c *Context) Redirect(e interface {
-	Engine
-	TileEngine
-}) {
+func (c *Context) Redirect(e Engine) {
 	c.eng = e
 	c.shared.engine = e
-	c.shared.conditional, _ = e.(ConditionEngine)
 }
 
 // ForgetUndone drops what the context has noted during events that the engine has undone.

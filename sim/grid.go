@@ -231,7 +231,7 @@ func (g *Grid[A]) cellOf(place *Vec) Cell {
 	return Cell{int((place.X - g.Origin.X) * g.perSize), int((place.Y - g.Origin.Y) * g.perSize)}
 }
 
-// occupier is an entity on the grid, as TileEngine.Self or Context.Occupies gave it.
+// occupier is an entity on the grid, as Engine.Self or Context.Occupies gave it.
 type occupier struct {
 	id    EntityID
 	kind  uint16

@@ -11,11 +11,7 @@ import "github.com/simnode/simnode/internal/base/timeheap"
 // memo was kept. An event that changes what the memo is derived from must call Memo and bring the
 // memo up to date, or call ForgetMemo.
 func Memo[T any](c *Context, owner any) *T {
-	e, ok := c.shortcuts()
-	if !ok {
-		return new(T)
-	}
-	memos := e.Memos()
+	memos := c.shared.engine.Memos()
 	memo, ok := memos[owner].(*T)
 	if !ok {
 		memo = new(T)
@@ -25,11 +21,7 @@ func Memo[T any](c *Context, owner any) *T {
 }
 
 // ForgetMemo drops an owner's memo for the current entity.
-func ForgetMemo(c *Context, owner any) {
-	if e, ok := c.shortcuts(); ok {
-		delete(e.Memos(), owner)
-	}
-}
+func ForgetMemo(c *Context, owner any) { delete(c.shared.engine.Memos(), owner) }
 
 // Agenda is a memo that finds the keys of the items that are due in a long list. The list is part
 // of the state, and holds the true times. When the time of an item changes, add the item again: its
@@ -63,4 +55,11 @@ func (a *Agenda[K]) Next(trueTime func(K) Time) Time {
 		a.entries.Pop()
 	}
 	return Never
+}
+
+// Revision returns a number that grows whenever an entity of the given kinds appears or disappears,
+// or changes the last 8 of the 32 bytes of its attributes. The number depends on the region, so it
+// may serve only to tell whether a Memo is still valid.
+func (c *Context) Revision(kinds KindSet) uint64 {
+	return c.shared.engine.Revision(kinds)
 }

@@ -78,21 +78,10 @@ func keepCloser(terms []exactsum.Term, radius float64) []exactsum.Term {
 	return terms[:n]
 }
 
-func (c *Context) gather(radius float64, kinds KindSet, publicType uint16) (terms []exactsum.Term) {
+func (c *Context) gather(radius float64, kinds KindSet, publicType uint16) []exactsum.Term {
 	if publicType == 0 {
 		panic(breach("a NearSum was used that has not been declared: get it from DefineNearSum in setup"))
 	}
 	c.mustBeWhole("NearSum.Near")
-	if g, ok := c.shared.engine.(exactsum.Gatherer[KindSet]); ok {
-		return g.Gather(radius, kinds, publicType)
-	}
-	at := c.Position()
-	for _, s := range c.Near(radius, kinds) {
-		terms = append(terms, exactsum.Term{
-			Offset:   c.Offset(at, s.Position),
-			Distance: s.Distance,
-			Public:   Public[Body]{id: publicType}.Of(&s),
-		})
-	}
-	return terms
+	return c.shared.engine.Gather(radius, kinds, publicType)
 }

@@ -4,24 +4,26 @@ import (
 	"strings"
 	"testing"
 	"unsafe"
+
+	"github.com/simnode/simnode/internal/base/exactsum"
 )
 
-// neighbourly is an engine whose entity is at (1, 1) and sees a fixed list.
+// neighbourly is an engine that gathers a fixed list.
 type neighbourly struct {
 	Engine
-	seen []Seen
+	terms []exactsum.Term
 }
 
-func (neighbourly) Position() Vec                  { return Vec{X: 1, Y: 1} }
-func (e neighbourly) Near(float64, KindSet) []Seen { return e.seen }
+func (e neighbourly) Gather(float64, KindSet, uint16) []exactsum.Term { return e.terms }
 
-func TestNearSumAddsAttributesOfItsTypeAndSplitsAtTheInnerRadius(t *testing.T) {
+func TestNearSumAddsAttributesAndSplitsAtTheInnerRadius(t *testing.T) {
 	public := *(*Body)(unsafe.Pointer(&[4]float64{2, -3}))
-	c := NewContext(neighbourly{seen: []Seen{
-		{Distance: 1, Position: Vec{X: 2, Y: 1}, PublicType: 1, Public: public},
-		{Distance: 2, Position: Vec{X: 1, Y: 3}, PublicType: 1, Public: public},
-		{Distance: 5, Position: Vec{X: -2, Y: 5}, PublicType: 2, Public: public},
+	c := NewContext(neighbourly{terms: []exactsum.Term{
+		{Distance: 1, Offset: Vec{X: 1}, Public: public},
+		{Distance: 2, Offset: Vec{Y: 2}, Public: public},
+		{Distance: 5, Offset: Vec{X: -3, Y: 4}},
 	}})
+	c.Bind(&Program{})
 	all, inner := NearSum[Vec]{Public[Vec]{id: 1}}.Near(c, 5, 2, AnyKind)
 	if all != (Summed[Vec]{3, Vec{X: -2, Y: 6}, 8, Vec{X: 4, Y: -6}}) || inner != (Summed[Vec]{1, Vec{X: 1}, 1, Vec{X: 2, Y: -3}}) {
 		t.Errorf("got %+v and %+v, want the sums of all three neighbours, and of the nearest", all, inner)

@@ -2,7 +2,6 @@ package sim
 
 import (
 	"reflect"
-	"slices"
 
 	"github.com/simnode/simnode/internal/base/condition"
 )
@@ -48,35 +47,18 @@ func (f PublicField) Between(low, high float64) Condition {
 // Is holds if the field equals a value.
 func (f PublicField) Is(value float64) Condition { return f.Between(value, value) }
 
-// ConditionEngine is a TileEngine that applies conditions before it computes positions. A Context
-// also works with an engine that does not.
-type ConditionEngine interface {
-	NearWhere(radius float64, kinds KindSet, where []Condition) []Seen
-	CountNear(radius float64, kinds KindSet, where []Condition) int
-}
-
 // NearWhere is Near for the entities that meet all conditions. It is faster than a test of each
 // entity that Near returns.
 func (c *Context) NearWhere(radius float64, kinds KindSet, where ...Condition) []Seen {
 	c.mustBeWhole("Context.Near")
-	if e := c.shared.conditional; e != nil {
-		return e.NearWhere(radius, kinds, c.shared.hold(where))
-	}
-	near := c.Near(radius, kinds)
-	for _, w := range where {
-		near = slices.DeleteFunc(near, func(s Seen) bool { return !w.holdsFor(&s, c.now) })
-	}
-	return near
+	return c.shared.engine.NearWhere(radius, kinds, c.shared.hold(where))
 }
 
 // CountNear returns the number of entities that NearWhere would return. It needs no list, and
 // exact positions only at the edge of the radius.
 func (c *Context) CountNear(radius float64, kinds KindSet, where ...Condition) int {
 	c.mustBeWhole("Context.Near")
-	if e := c.shared.conditional; e != nil {
-		return e.CountNear(radius, kinds, c.shared.hold(where))
-	}
-	return len(c.NearWhere(radius, kinds, where...))
+	return c.shared.engine.CountNear(radius, kinds, c.shared.hold(where))
 }
 
 // hold copies a query's conditions, so that the caller's list can stay on its stack.
@@ -89,15 +71,4 @@ func (s *shared) hold(where []Condition) []Condition {
 		s.conditions[i] = w
 	}
 	return s.conditions[:len(where)]
-}
-
-func (w Condition) holdsFor(s *Seen, now Time) bool {
-	switch c := condition.Condition(w); c.Subject() {
-	case condition.ID:
-		return c.HoldsForID(uint64(s.ID))
-	case condition.Motion:
-		return now < s.Motion.Stop
-	default:
-		return c.HoldsForAttributes((*condition.Public)(&s.Public), s.PublicType)
-	}
 }

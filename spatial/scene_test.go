@@ -156,7 +156,7 @@ func (s *sceneOracle) ask() {
 // gather compares the terms of a query with the entities that it must find.
 func (s *sceneOracle) gather(q Query, centre sim.Vec, want []sim.Seen) {
 	c, excess := sim.NewContext(nil), map[exactsum.Term]int{}
-	c.Bind(&sim.Program{Space: s.space.spec}, nil)
+	c.Bind(&sim.Program{Space: s.space.spec})
 	for _, term := range s.Gather(&q, 0) {
 		excess[term]++
 	}

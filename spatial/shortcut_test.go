@@ -23,7 +23,11 @@ func TestNearWhereEqualsAFilteredNearWhileTheFewChange(t *testing.T) {
 	for id := range sim.EntityID(300) {
 		show(id+1, 1, 0, 0)
 	}
-	filters, shortlisted := []sim.Filter{{NotSides: 1}, {Groups: 2}}, 0
+	shortlisted := 0
+	filters := []func(membership uint64) bool{
+		func(m uint64) bool { return uint8(m>>32) != 0 },
+		func(m uint64) bool { return m&2 != 0 },
+	}
 	conditions := []condition.Condition{condition.ByteNotIn(28, 1), condition.HasAnyBit(24, 2)}
 	for now := sim.Time(0); now < sim.Time(2000*sim.Second); now = now.Add(sim.Second) {
 		id := sim.EntityID(1 + r.IntN(8))
@@ -36,9 +40,9 @@ func TestNearWhereEqualsAFilteredNearWhileTheFewChange(t *testing.T) {
 			show(id, uint16(r.IntN(2)), r.Uint64N(2)<<32|r.Uint64N(2)<<1, now)
 		}
 		which := r.IntN(2)
-		f, where := filters[which], []sim.Condition{sim.Condition(conditions[which])}
+		passes, where := filters[which], []sim.Condition{sim.Condition(conditions[which])}
 		q := &Query{Now: now, Radius: 7e4 + 6e4*r.Float64(), Kinds: 2, Self: sc.Find(id)}
-		want := slices.DeleteFunc(slices.Clone(sc.Near(q)), func(s sim.Seen) bool { return !f.Passes(s.Public.D) })
+		want := slices.DeleteFunc(slices.Clone(sc.Near(q)), func(s sim.Seen) bool { return !passes(s.Public.D) })
 		if sc.shortlistFor(q, where) != nil {
 			shortlisted++
 		}

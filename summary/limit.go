@@ -39,10 +39,6 @@ type Limit struct {
 	FewerNodes *FewerNodes `json:"fewer_nodes,omitempty"`
 	// Rollback names the cause if the run has repeated work, for example because a hint was wrong.
 	Rollback string `json:"rollback,omitempty"`
-	// ExactSumsWouldPay is never set.
-	//
-	// Deprecated: nodes sum their samples without being asked.
-	ExactSumsWouldPay bool `json:"exact_sums_would_pay,omitempty"`
 }
 
 // Shares divides the wall time of the workers. The parts add up to 1, but for rounding.

@@ -167,7 +167,7 @@ func archived(t testing.TB, a *Archive, s *source, from, to uint64) (list []*che
 	t.Helper()
 	for n := from; n <= to; n++ {
 		m := s.take(t, n)
-		must(t, a.PutIncrements(t.Context(), s.Store, m))
+		must(t, putIncrements(t.Context(), a, s.Store, m))
 		must(t, putRows(t.Context(), a, 1, int64(n)*100))
 		must(t, a.Commit(t.Context(), m, []File{{Name: "rows.csv.partial", Length: int64(n) * 100}}))
 		list = append(list, m)
@@ -258,7 +258,7 @@ func TestWritesAreIdempotentAndNeverReplace(t *testing.T) {
 	list := archived(t, a, s, 1, 3)
 	before := tree(t, dir)
 	again := openWithRun(t, dir) // another process
-	must(t, again.PutIncrements(t.Context(), s.Store, list[2]))
+	must(t, putIncrements(t.Context(), again, s.Store, list[2]))
 	must(t, putRows(t.Context(), again, 1, 300))
 	must(t, again.PutFile(t.Context(), 1, "rows.csv.partial", 100, 200, bytes.NewReader(recorded("rows.csv.partial", 200))))
 	files := []File{{Name: "rows.csv.partial", Length: 300}}
@@ -321,7 +321,7 @@ func TestCommitRefusesIncompleteCheckpoint(t *testing.T) {
 		{nil, "parts/0000000000000000002-00000 is missing"},
 		{func() error { return a.PutPart(t.Context(), s.Store, 2, 0) }, "builds on parts/0000000000000000001-00000"},
 		{func() error { return a.PutPart(t.Context(), s.Store, 1, 0) }, "parts/0000000000000000002-00001 is missing"},
-		{func() error { return a.PutIncrements(t.Context(), s.Store, m2) }, "file rows should have 50 bytes, but only the first 0"},
+		{func() error { return putIncrements(t.Context(), a, s.Store, m2) }, "file rows should have 50 bytes, but only the first 0"},
 		{func() error { return a.PutFile(t.Context(), 1, "rows", 0, 49, bytes.NewReader(recorded("rows", 49))) }, "only the first 49"},
 	} {
 		if step.do != nil {
@@ -342,7 +342,7 @@ func TestCommitRefusesIncompleteCheckpoint(t *testing.T) {
 		t.Error("no manifest")
 	}
 	bad := s.take(t, 3)
-	must(t, a.PutIncrements(t.Context(), s.Store, bad))
+	must(t, putIncrements(t.Context(), a, s.Store, bad))
 	bad.Chain = []uint64{1, 3}
 	if err := a.Commit(t.Context(), bad, nil); err == nil || !strings.Contains(err.Error(), "builds on 2") {
 		t.Errorf("a chain with a gap: %v", err)
@@ -429,4 +429,23 @@ func TestInvalidLocationsAndNames(t *testing.T) {
 	if _, err := a.Bundle(t.Context()); !errors.Is(err, ErrNone) {
 		t.Error(err)
 	}
+}
+
+// putIncrements copies every increment that checkpoint m needs, of all its parts, from a store.
+func putIncrements(ctx context.Context, a *Archive, from *checkpoint.Store, m *checkpoint.Manifest) error {
+	for _, ref := range m.Parts {
+		p, err := from.Part(m.Number, ref.Part)
+		if err != nil {
+			return err
+		}
+		for _, l := range p.Chain {
+			if err := a.PutPart(ctx, from, l.Number, ref.Part); err != nil {
+				return err
+			}
+		}
+		if err := a.PutPart(ctx, from, m.Number, ref.Part); err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -88,7 +88,7 @@ func TestConflictRestartsACopy(t *testing.T) {
 	source := newSource(t, 1)
 	list := archived(t, from, source, 1, 1)
 	a, store := openMock(t, http.StatusConflict)
-	must(t, a.PutIncrements(t.Context(), source.Store, list[0]))
+	must(t, putIncrements(t.Context(), a, source.Store, list[0]))
 	if len(store.bodies) != 2 || !bytes.Equal(store.bodies[0], store.bodies[1]) {
 		t.Errorf("%d requests, want the same one twice", len(store.bodies))
 	}

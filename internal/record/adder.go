@@ -65,8 +65,7 @@ func (a *Adder) CountRecorded(r *Recorder) {
 	}
 }
 
-// TakeRecordedLabels returns the labels that CountRecorded has seen, and nil at later calls. It is
-// for simnode itself, and no promise.
+// TakeRecordedLabels returns the labels that CountRecorded has seen, and nil at later calls.
 func (a *Adder) TakeRecordedLabels() []sums.Label {
 	labels := a.recorded
 	a.recorded = nil
@@ -84,8 +83,7 @@ func (a *Adder) UseGrid(g sums.Grid) { a.grid.Store(new(newGrid(g.Bins, g.End)))
 // then can further increments be added in any order without rounding.
 func (a *Adder) IsExact() bool { return !a.mayRound }
 
-// Summing returns what the member's workers need to sum values, or nil if they cannot. It is for
-// simnode itself, and no promise.
+// Summing returns what the member's workers need to sum values, or nil if they cannot.
 func (a *Adder) Summing() sums.Recording {
 	unsummed := 0
 	if a.recorder.options.Rebin && a.recorder.options.Level > Off {
@@ -93,23 +91,3 @@ func (a *Adder) Summing() sums.Recording {
 	}
 	return newSumming(a.recorder, a.grid.Load, unsummed)
 }
-
-// Count returns 0.
-//
-// Deprecated: Workers sum their own values.
-func (a *Adder) Count(obs []sim.Observation) (increments int) { return 0 }
-
-// Sum returns obs.
-//
-// Deprecated: Workers sum their own values.
-func (a *Adder) Sum(obs []sim.Observation) []sim.Observation { return obs }
-
-// SumSamples returns obs.
-//
-// Deprecated: Workers sum their own values.
-func (a *Adder) SumSamples(obs []sim.Observation) []sim.Observation { return obs }
-
-// Reduce does nothing. It implements node.Reducer.
-//
-// Deprecated: Workers sum their own values.
-func (r *Recorder) Reduce(regions [][]sim.Observation) {}

@@ -38,7 +38,7 @@ func (e *executorHost) awaitKept(ctx context.Context, s *task) {
 
 // awaitClosing is awaitKept at the end of a job, and also waits for a closing checkpoint.
 func (e *executorHost) awaitClosing(s *task) {
-	if e.archive == nil || (!e.takesClosing && !bool(s.job.Closing) && !keepsBySimTime(s.job)) {
+	if e.archive == nil || (!e.takesClosing && !s.job.Closing && !keepsBySimTime(s.job)) {
 		return
 	}
 	e.awaitCopy(s.ctx, s, e.archive.times.Copy, func(job *control.Job, c *control.Checkpoint) bool {

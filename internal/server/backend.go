@@ -69,7 +69,7 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 		}
 	}
 	saves := s.Spec.Checkpoints != (control.Checkpoints{})
-	job.Closing = team.Flag(passed.TakesClosing && saves && !b.config.Control.Disposable)
+	job.Closing = passed.TakesClosing && saves && !b.config.Control.Disposable
 	job.Key = s.Key
 	job.Name = cmp.Or(s.Name, session.ScenarioName(path))
 	job.Spec = s.Spec

@@ -254,7 +254,7 @@ func (e *executorHost) loggedSample(job *control.Job) string {
 // checkpoint. The builds of all members enter the Raft log before the members' checkpoint does.
 func (e *executorHost) withSample(run *saved.Run, job *control.Job) *saved.Run {
 	sampled := *run
-	sampled.Closing = e.takesClosing || bool(job.Closing)
+	sampled.Closing = e.takesClosing || job.Closing
 	sampled.Sample, _ = spotcheck.Decode[spotcheck.Sample](e.loggedSample(job)) // checked by admitBuild
 	return &sampled
 }

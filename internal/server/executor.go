@@ -122,11 +122,7 @@ type executor struct {
 	watches    modelWatches
 }
 
-var (
-	_ control.Executor = (*executor)(nil)
-	_ control.Deferrer = (*executor)(nil)
-	_ control.Promiser = (*executor)(nil)
-)
+var _ control.Executor = (*executor)(nil)
 
 // task is this member's part of one epoch of a job.
 type task struct {
@@ -369,7 +365,7 @@ func (e *executor) Grant(grants []lbts.Grant) error {
 	return s.part.Grant(grants)
 }
 
-// WindowWidth implements control.Promiser.
+// WindowWidth implements control.Executor.
 func (e *executor) WindowWidth() sim.Duration {
 	s, err := e.current()
 	if err != nil {
@@ -378,14 +374,14 @@ func (e *executor) WindowWidth() sim.Duration {
 	return s.part.WindowWidth()
 }
 
-// Speculate implements control.Speculator.
+// Speculate implements control.Executor.
 func (e *executor) Speculate(end sim.Time) {
 	if s, err := e.current(); err == nil {
 		s.part.Speculate(end)
 	}
 }
 
-// Speculated implements control.Speculator.
+// Speculated implements control.Executor.
 func (e *executor) Speculated() control.Speculated {
 	s, err := e.current()
 	if err != nil {
@@ -394,7 +390,7 @@ func (e *executor) Speculated() control.Speculated {
 	return s.part.Speculated()
 }
 
-// Open implements control.Promiser.
+// Open implements control.Executor.
 func (e *executor) Open(end sim.Time, needs []lbts.Need) error {
 	s, err := e.current()
 	if err != nil {

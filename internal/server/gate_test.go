@@ -120,7 +120,7 @@ func (p *pilot) land(n *Node, job string) {
 	if got := n.machine.state.Load().Job(job).Gate.Since(0); !reflect.DeepEqual(got, p.sent) {
 		p.t.Errorf("the journal holds %d inputs:\n%v, not %d:\n%v", len(got), got, len(p.sent), p.sent)
 	}
-	plan, err := session.Unpack("s.yaml", packed(p.t, file(p.t, cartpoles)), models.All(), control.Spec{})
+	plan, err := unpackHere("s.yaml", packed(p.t, file(p.t, cartpoles)), models.All(), control.Spec{})
 	must(p.t, err)
 	plan.Program.Journal = sim.NewJournal(p.sent)
 	want, err := node.Run(p.ctx, plan.Program, node.Options{Regions: 1})

@@ -90,7 +90,7 @@ func TestAnArchiveWithoutACheckpointAcceptsItsRunFromAnEditedModel(t *testing.T)
 		t.Fatal(err)
 	}
 	o.Models = editedMetronome()
-	edited, err := session.Unpack(first.Name, first.Bundle, o.Models, first.Spec)
+	edited, err := unpackHere(first.Name, first.Bundle, o.Models, first.Spec)
 	if err != nil {
 		t.Fatal(err)
 	}

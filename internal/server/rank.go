@@ -24,7 +24,6 @@ import (
 	"github.com/simnode/simnode/internal/base/stuck"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/protocol/control"
-	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
@@ -137,14 +136,13 @@ func (r *rank) execute(ctx context.Context, o session.Options) (end *ending, err
 	defer leave()
 	endWatch := watch.Follow(ctx, func(warning string) { r.log.Warn(warning) }, func(*stuck.Timer) {})
 	defer endWatch()
-	var prepared *session.Plan
-	switch r.run, prepared, err = session.PrepareOutline(ctx, "", o); {
+	var p *session.Plan
+	switch r.run, p, err = session.PrepareOutline(ctx, "", o); {
 	case usage.Is(err), errors.As(err, new(scenario.Problems)):
 		return nil, err
 	case err != nil: // for example, an object store does not respond
 		return nil, &RankError{err}
 	}
-	p := (*plan.Plan)(prepared)
 	r.config.ownTables = tablesOf(p.Bundle, p.TableStore())
 	// Always set the pace, so that an archived run's pace does not apply.
 	r.run.Spec.Pace = "none"

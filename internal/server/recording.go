@@ -128,7 +128,7 @@ func (h *executorHost) setUpAdder(s *task, o *node.PartOptions) (err error) {
 	return err
 }
 
-// Release implements control.Deferrer.
+// Release implements control.Executor.
 func (e *executor) Release(floor sim.Time, summing control.Summing, grid sums.Grid) {
 	if s, err := e.current(); err == nil {
 		s.part.Release(floor, summing, grid)

@@ -23,11 +23,11 @@ import (
 	"github.com/simnode/simnode/internal/formats/asrun"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/record"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/scenario"
-	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )
@@ -198,15 +198,16 @@ func local(t testing.TB, path string, spec control.Spec) (outcome, error) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := session.Unpack("s.yaml", bundle.Data, append(models.All(), probe()), spec)
+	s, err := unpackHere("s.yaml", bundle.Data, append(models.All(), probe()), spec)
 	if err != nil {
 		t.Fatal(err)
 	}
 	dir, level := t.TempDir(), s.Level
-	recorder, err := s.OpenRecorder(s.RecordOptions(dir, false), saved.Recording{})
+	opened, err := s.Open(s.RecordOptions(dir, false), saved.Recording{})
 	if err != nil {
 		t.Fatal(err)
 	}
+	recorder := opened.Recorder
 	options := node.Options{Regions: 3, Workers: 2, Sink: recorder, Trace: level == record.Raw, Bins: summary.PageBins}
 	if s.Program.NeedsOneRegion() {
 		options.Regions = 1
@@ -807,4 +808,9 @@ func TestPortsInUse(t *testing.T) {
 			t.Error(err)
 		}
 	}
+}
+
+// unpackHere sets up a scenario that was packed on this machine.
+func unpackHere(name string, bundle []byte, models []sim.Model, spec control.Spec) (*plan.Plan, error) {
+	return plan.Unpacker{Tables: scenario.InPlace}.Unpack(name, bundle, models, spec)
 }

@@ -17,7 +17,6 @@ import (
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/scenario"
-	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -216,7 +215,7 @@ func TestASlowHandlerOnlyGetsAWarning(t *testing.T) {
 func TestPollsOfABusyRunNameTheRightEvent(t *testing.T) {
 	tier.Full(t)
 	for _, sync := range []lbts.Sync{lbts.Conservative, lbts.Speculative} {
-		s, err := session.Unpack("s.yaml", packed(t, file(t, "model: probe\nparams: {pause: 1000}\n")), []sim.Model{probe()}, control.Spec{})
+		s, err := unpackHere("s.yaml", packed(t, file(t, "model: probe\nparams: {pause: 1000}\n")), []sim.Model{probe()}, control.Spec{})
 		if err != nil {
 			t.Fatal(err)
 		}

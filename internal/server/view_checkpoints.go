@@ -34,7 +34,7 @@ func (j *liveJob) storedCheckpoints() []control.Checkpoint {
 	}
 	// A replay from the closing checkpoint would show no rows or tracks.
 	return slices.DeleteFunc(slices.Clone(job.Checkpoints), func(c control.Checkpoint) bool {
-		return bool(job.Closing) && c.At == lbts.ClosingTime(finalProgress(job).End)
+		return job.Closing && c.At == lbts.ClosingTime(finalProgress(job).End)
 	})
 }
 

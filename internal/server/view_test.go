@@ -19,7 +19,6 @@ import (
 	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -61,7 +60,7 @@ func watchJob(t *testing.T, through *Node, path string, spec control.Spec) *watc
 	t.Helper()
 	bundle := packed(t, path)
 	w := &watched{t: t, c: client(t, through), setup: func() (*sim.Program, error) {
-		plan, err := session.Unpack("s.yaml", bundle, append(models.All(), probe()), spec)
+		plan, err := unpackHere("s.yaml", bundle, append(models.All(), probe()), spec)
 		if err != nil {
 			return nil, err
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/program/compat"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/server"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/scenario"
@@ -179,7 +180,7 @@ func TestAJobsRecordTellsItsRuleVersion(t *testing.T) {
 		{control.Job{Checkpoints: saved, Sample: `{"model":"walk"}`}, ruleset.RoadNetworks},
 		{control.Job{Checkpoints: saved, Sample: `{"model":"walk","rules":1}`}, ruleset.Original},
 	} {
-		if got := session.SpecOf(&c.job).Rules; got != c.want {
+		if got := plan.SpecOf(&c.job).Rules; got != c.want {
 			t.Errorf("with the sample %q: got %v, want %v", c.job.Sample, got, c.want)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/models"
@@ -84,7 +85,7 @@ func TestReplaysStartAtStoredCheckpoints(t *testing.T) {
 	if len(origins) == 0 || len(marks.Checkpoints) != len(origins) {
 		t.Fatalf("%d checkpoints, of which the view has %v", len(origins), marks.Checkpoints)
 	}
-	p, err := session.LoadSaved(ctx, d, o.Models)
+	p, err := plan.Loader{Models: o.Models}.Load(ctx, d)
 	check(t, err)
 	check(t, origins[0].Read(ctx, func(regions *node.Restore, _ []byte) error {
 		_, err := node.Run(ctx, p.Program, node.Options{Restore: regions})

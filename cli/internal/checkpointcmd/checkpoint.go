@@ -15,6 +15,7 @@ import (
 	"github.com/simnode/simnode/cli/internal/command"
 	"github.com/simnode/simnode/internal/base/bytesize"
 	"github.com/simnode/simnode/internal/base/wording"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/session"
@@ -73,11 +74,11 @@ func (e *env) inspect(ctx context.Context, dir string, write bool, f func(*saved
 // checkpoint.
 func (e *env) decode(ctx context.Context, dir string, f func(*saved.Dir, *sim.Program) error) error {
 	return e.inspect(ctx, dir, false, func(d *saved.Dir) error {
-		plan, err := session.LoadSavedOutline(ctx, d, e.Models)
+		p, err := plan.Loader{Models: e.Models, Keep: plan.Outline}.Load(ctx, d)
 		if err != nil {
 			return err
 		}
-		return f(d, plan.Program)
+		return f(d, p.Program)
 	})
 }
 

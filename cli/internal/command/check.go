@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/run/replicate"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/session"
@@ -62,19 +63,19 @@ Exit codes: 0 the runs agree, 1 they differ or fail, 2 bad usage or scenario, 13
 }
 
 func (e *Env) check(ctx context.Context, f *RunFlags, list, format string) error {
-	plan, err := session.Pack(ctx, f.Options)
+	packed, err := session.Pack(ctx, f.Options)
 	if err != nil {
 		return err
 	}
 	out := checkJSON{}
-	if out.Regions, err = regionsToCompare(list, plan.Program); err != nil {
+	if out.Regions, err = regionsToCompare(list, packed.Program); err != nil {
 		return err
 	}
 	// The setup must not keep the plan, whose program may be large.
-	name := plan.Name
-	bundle := plan.Bundle
-	spec := plan.Spec
-	unpacker := session.Unpacker{Tables: plan.TableStore()}
+	name := packed.Name
+	bundle := packed.Bundle
+	spec := packed.Spec
+	unpacker := plan.Unpacker{Tables: packed.TableStore()}
 	setup := func() (*sim.Program, error) {
 		p, err := unpacker.Unpack(name, bundle, e.Models, spec)
 		if err != nil {
@@ -92,7 +93,7 @@ func (e *Env) check(ctx context.Context, f *RunFlags, list, format string) error
 	if out.OK = err == nil; out.OK {
 		out.Events = result.Events
 		out.Digest = fmt.Sprintf("%016x", result.Digest)
-		out.Warnings = warning.Unaccepted(slices.Concat(plan.Warnings, result.Warnings), plan.AcceptWarnings)
+		out.Warnings = warning.Unaccepted(slices.Concat(packed.Warnings, result.Warnings), packed.AcceptWarnings)
 	}
 	switch {
 	case format == "json" && (out.OK || errors.As(err, &out.Difference)):

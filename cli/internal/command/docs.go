@@ -1,7 +1,6 @@
 package command
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -55,12 +54,8 @@ question, such as: docs how do I resume a run.`,
 		if words == "" {
 			name = site.Front
 		}
-		if importPath, ok := site.PackageOf(name); ok {
-			return usage.Errorf("the manual has no page %q, because the source describes that package: "+
-				"in a checkout or in your model's module, run go doc -all %s", name, importPath)
-		}
-		page, section, found := manual.Find(name)
-		start := url.URL{Path: "/" + page.File, Fragment: cmp.Or(anchor, section)}
+		page, found := manual.Find(name)
+		start := url.URL{Path: "/" + page.File, Fragment: anchor}
 		switch {
 		case found && *asText:
 			return e.Printf("%s", page.Text)

@@ -11,16 +11,14 @@ import (
 
 func TestDocsPrintsAPageByAnyOfItsNames(t *testing.T) {
 	for name, file := range map[string]string{
-		"":                           "docs/README.md",
-		"Install":                    "docs/install.md",
-		"./docs/install.md#top":      "docs/install.md",
-		"performance":                "docs/PERFORMANCE.md",
-		"parts":                      "docs/reference/parts.md",
-		"go/sim":                     "docs/reference/go/sim.md",
-		"paging":                     "docs/reference/memory.md",
-		"docs/reference/hla-time.md": "docs/reference/hla-services.md",
-		"models/grid/":               "models/grid/README.md",
-		"deploy/ranks.sbatch":        "deploy/ranks.sbatch",
+		"":                      "docs/README.md",
+		"Install":               "docs/install.md",
+		"./docs/install.md#top": "docs/install.md",
+		"performance":           "docs/PERFORMANCE.md",
+		"parts":                 "docs/reference/parts.md",
+		"go/sim":                "docs/reference/go/sim.md",
+		"models/grid/":          "models/grid/README.md",
+		"deploy/ranks.sbatch":   "deploy/ranks.sbatch",
 	} {
 		got := simnode(t.Context(), "docs", name, "--print")
 		if got.stdout != read(t, filepath.Join(moduleRoot, file)) {
@@ -32,13 +30,11 @@ func TestDocsPrintsAPageByAnyOfItsNames(t *testing.T) {
 func TestDocsRefusesWhatItCannotDo(t *testing.T) {
 	foreign := tempDirWith(t, map[string]string{"index.html": "mine"})
 	for want, args := range map[string][]string{
-		`did you mean "docs/install.md"?`:                  {"docs/instal.md"},
-		"docs --print lists the pages":                     {"--print", "how", "to"},
-		"go doc -all github.com/simnode/simnode/swarm":     {"go/swarm"},
-		"go doc -all github.com/simnode/simnode/cli/light": {"--print", "docs/reference/go/light.md"},
-		"writes the whole manual":                          {"install", "--out", foreign},
-		"is not known to be simnode's":                     {"--out", foreign},
-		"specify another HOST:PORT":                        {"--listen", "127.0.0.1:99999"},
+		`did you mean "docs/install.md"?`: {"docs/instal.md"},
+		"docs --print lists the pages":    {"--print", "how", "to"},
+		"writes the whole manual":         {"install", "--out", foreign},
+		"is not known to be simnode's":    {"--out", foreign},
+		"specify another HOST:PORT":       {"--listen", "127.0.0.1:99999"},
 	} {
 		got := simnode(t.Context(), append([]string{"docs"}, args...)...)
 		if got.code != BadUsage || !strings.Contains(got.stderr, want) {

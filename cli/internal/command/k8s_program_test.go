@@ -15,7 +15,6 @@ import (
 	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/base/version"
-	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/saved/spotcheck"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sweep"
@@ -38,7 +37,7 @@ func podOfShape(t *testing.T, shape string) (args []string, results string, clie
 		if err != nil {
 			t.Fatal(err)
 		}
-		client = spotcheck.NewClient(p.Model, new((*plan.Plan)(p).SampleForClient(t.Context())))
+		client = spotcheck.NewClient(p.Model, new(p.SampleForClient(t.Context())))
 		archive := filepath.Join(filepath.Dir(results), "checkpoints")
 		args = append([]string{"node"}, onLoopback("--job", file, "--data", t.TempDir(), "--archive", archive)...)
 	}

@@ -47,12 +47,12 @@ func (e *env) program() study.Program {
 
 func (e *env) modelOfRun(p *session.Plan) *ownModel {
 	// A sample uses up the plan.
-	unpacker := plan.Unpacker{Tables: (*plan.Plan)(p).TableStore()}
+	unpacker := plan.Unpacker{Tables: p.TableStore()}
 	name, model := p.Name, p.Model
 	ownSpec := p.Spec
 	end := p.Program.End
 	describe := func(ctx context.Context) *spotcheck.Client {
-		used := (*plan.Plan)(p)
+		used := p
 		p = nil
 		return spotcheck.NewClient(model, new(used.SampleForClient(ctx)))
 	}

@@ -107,25 +107,19 @@ func (s *Site) addPage(name, text string) {
 
 // Find returns the page that a user means by a name such as docs/guides/maps.md, guides/maps or
 // maps. If several pages have that name, it prefers a page to read to a page to look things up in.
-// For the name of a page that is now a section, it also returns the section's anchor.
-func (s *Site) Find(name string) (page Page, anchor string, ok bool) {
+func (s *Site) Find(name string) (page Page, ok bool) {
 	name = path.Clean(filepath.ToSlash(name))
 	folders := []string{"", "docs/", "docs/tutorials/", "docs/guides/", "docs/reference/"}
-	places := mergedPages()
-	for n := range s.Pages {
-		places[n] = n
-	}
-	names := slices.Sorted(maps.Keys(places))
+	names := slices.Sorted(maps.Keys(s.Pages))
 	for _, folder := range folders {
 		for _, ending := range []string{"", ".md", "/README.md"} {
 			matches := func(n string) bool { return strings.EqualFold(n, folder+name+ending) }
 			if i := slices.IndexFunc(names, matches); i >= 0 {
-				found, anchor, _ := strings.Cut(places[names[i]], "#")
-				return s.Pages[found], anchor, true
+				return s.Pages[names[i]], true
 			}
 		}
 	}
-	return Page{}, "", false
+	return Page{}, false
 }
 
 // ServeHTTP serves the files of the site.

@@ -339,9 +339,7 @@ func (a *Agent) grants(m *Grants) {
 			list = append(list, g)
 		}
 	}
-	if p, ok := a.exec.(Pacer); ok {
-		p.SetOnPace(m.OnPace)
-	}
+	a.exec.SetOnPace(m.OnPace)
 	a.counts.Grants += uint64(len(list))
 	if len(list) > 0 && !a.try(a.exec.Grant(list)) {
 		return
@@ -381,12 +379,8 @@ func (a *Agent) memberStatus() Asides {
 	asides := a.assignment.status
 	asides.Labels = a.assignment.takeUnsentLabels()
 	asides.Counters = a.exec.Counters()
-	if s, ok := a.exec.(Speculator); ok {
-		asides.Speculated = s.Speculated()
-	}
-	if p, ok := a.exec.(Promiser); ok {
-		asides.Window = p.WindowWidth()
-	}
+	asides.Speculated = a.exec.Speculated()
+	asides.Window = a.exec.WindowWidth()
 	return asides
 }
 
@@ -430,9 +424,7 @@ func (a *Agent) startFinish() {
 	if s.checkpoint.open && (s.checkpoint.stored == nil || s.checkpoint.stored.Err != "") {
 		a.abandon(s.checkpoint.number)
 	}
-	if p, ok := a.exec.(Pacer); ok {
-		p.SetTiming(s.finishing.Timing)
-	}
+	a.exec.SetTiming(s.finishing.Timing)
 	a.exec.Finish(s.finishing.At, s.finishing.How, s.finishing.Reason)
 	pieces := s.finals
 	s.finals = nil

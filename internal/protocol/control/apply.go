@@ -62,7 +62,7 @@ func (s *State) apply(cmd *Command) (job string, err error) {
 		return cmd.Start.Job, s.start(cmd.Start, cmd.Turn)
 	case cmd.Resume != nil:
 		return cmd.Resume.Job, s.resume(cmd.Resume)
-	case cmd.Move != nil && bool(cmd.Before12):
+	case cmd.Move != nil && cmd.Before12:
 		return cmd.Move.Job, s.moveBefore12(cmd.Move)
 	case cmd.Move != nil:
 		return cmd.Move.Job, s.move(cmd.Move)

@@ -29,6 +29,26 @@ type Executor interface {
 	TakeRestored(from int, data []byte, last bool) error
 	// Grant raises the bounds of regions.
 	Grant(grants []lbts.Grant) error
+	// WindowWidth returns the width of the windows that the member can use until the next cut, or 0.
+	// Within a window, 0 also asks for grants, which cross a gap between events at once.
+	WindowWidth() sim.Duration
+	// Open replaces the window. Until its regions reach the end, the member may delay its reports.
+	// An end of 0 closes the window, and so does a cut.
+	Open(end sim.Time, needs []lbts.Need) error
+	// Speculate lets the member take part in rounds up to the time end. Passing 0 closes the
+	// window. A cut also closes the window.
+	Speculate(end sim.Time)
+	// Speculated describes the rounds so far.
+	Speculated() Speculated
+	// Release lets Collect return the deferred observations before the floor, and says which of
+	// them may be summed. grid is the recorder's Deferred.Grid. While the executor is held, it defers
+	// no observations.
+	Release(floor sim.Time, summing Summing, grid sums.Grid)
+	// SetOnPace is called before each Grant. While on is set, waiting for a higher bound only makes
+	// events late.
+	SetOnPace(on bool)
+	// SetTiming is called before Finish.
+	SetTiming(lbts.Timing)
 	// Hold stops (on is true) or restarts the scheduling of regions. Time slices in progress run to
 	// their end; Collected.Busy reports whether any remain.
 	Hold(on bool)
@@ -97,9 +117,9 @@ type Collected struct {
 	Batches []Outgoing
 	// Observations is a frame for the recorder, or nil.
 	Observations []byte
-	// Deferred describes the observations that a Deferrer has kept back.
+	// Deferred describes the observations that the executor has kept back.
 	Deferred Deferred
-	// Labels holds the labels that a Deferrer has first observed since the last call.
+	// Labels holds the labels that the executor has first observed since the last call.
 	Labels []sums.Label
 	// Reports holds the reports of the regions that changed, all taken at the same moment. The
 	// batch numbers in Sent and Received are the numbers of frames between members.

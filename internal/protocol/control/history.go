@@ -67,7 +67,7 @@ func (s *State) keepEnded(c *team.KeepEnded, cmd *Command) {
 		case !j.Team.IsKept(): // an earlier release did not keep what the job would need to continue
 			dated.Team.Closed = true
 			dated.startKeeping(c.Millis, cmd)
-		case bool(cmd.Before13):
+		case cmd.Before13:
 			continue
 		case j.Team.EndedAt == 0:
 			dated.adoptDate(was, cmd.At)

@@ -74,7 +74,7 @@ type Job struct {
 	Pace float64 `json:"pace,omitempty"`
 	// Closing makes the run take a checkpoint at lbts.ClosingTime, from which it can continue to a
 	// later end.
-	Closing team.Flag `json:"closing,omitempty"`
+	Closing bool `json:"closing,omitempty"`
 	// Submitted is the wall time of submission in Unix milliseconds. It is for display only.
 	Submitted int64 `json:"submitted"`
 

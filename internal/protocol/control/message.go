@@ -262,11 +262,11 @@ type Asides struct {
 	Hop float64
 	// Rollback says what has required Hop, and is empty without one.
 	Rollback diagnosis.Rollback
-	// Window is the member's Promiser.WindowWidth.
+	// Window is the member's Executor.WindowWidth.
 	Window sim.Duration
-	// Speculated is zero unless the member is a Speculator.
+	// Speculated is the member's Executor.Speculated.
 	Speculated Speculated
-	// Deferred is zero unless the member is a Deferrer.
+	// Deferred is the member's Collected.Deferred.
 	Deferred Deferred
 	// Labels holds the labels that the member has first observed since its last Asides, and in Full
 	// all that it has observed.

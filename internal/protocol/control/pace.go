@@ -15,15 +15,6 @@ type Due struct{}
 
 func (Due) input() {}
 
-// Pacer is an Executor that wants to know how its job keeps a pace.
-type Pacer interface {
-	// SetOnPace is called before each Grant. While on is set, waiting for a higher bound only makes
-	// events late.
-	SetOnPace(on bool)
-	// SetTiming is called before Finish.
-	SetTiming(lbts.Timing)
-}
-
 // NextDue returns the time, on the clock of Step, at which the coordinator needs the input Due. It
 // reports false if there is no such time. Each step may change the answer.
 func (c *Coordinator) NextDue() (time.Duration, bool) {

@@ -11,14 +11,6 @@ import (
 // until the floor has passed them, since the run could still end between two of them.
 // The recorder's floor stays earlier than every deferred observation.
 
-// Deferrer is an Executor that may defer observations. While the executor is held, it does not
-// defer any observations.
-type Deferrer interface {
-	// Release lets Collect return the deferred observations before the floor, and says which of
-	// them may be summed. grid is the recorder's Deferred.Grid.
-	Release(floor sim.Time, summing Summing, grid sums.Grid)
-}
-
 // Summing says which values the members may sum. It only rises within an epoch.
 type Summing uint8
 
@@ -104,8 +96,8 @@ func (r *run) firstDeferred() sim.Time {
 // release handles a Release message. It acts only in the stage Going, because the member is held in
 // all other stages.
 func (a *Agent) release(m *Release) {
-	if d, ok := a.exec.(Deferrer); ok && a.assignment.stage == Going {
-		d.Release(m.Floor, m.Summing, m.Grid)
+	if a.assignment.stage == Going {
+		a.exec.Release(m.Floor, m.Summing, m.Grid)
 		a.collect()
 	}
 }

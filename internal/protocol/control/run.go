@@ -539,7 +539,7 @@ func (c *conductor) startSolver() {
 		return
 	}
 	r.startSync()
-	r.checkpoints.closing = c.cfg.Closing || bool(r.job.Closing)
+	r.checkpoints.closing = c.cfg.Closing || r.job.Closing
 	r.checkpoints.atStop = !c.cfg.Disposable && len(r.job.Spec.Participants) == 0
 	for i := range r.members {
 		c.probeLink(i)

@@ -12,15 +12,6 @@ import (
 // speculative. The members run the rounds among themselves, and report only what they have
 // committed.
 
-// Speculator is an Executor that can speculate in rounds with the other members.
-type Speculator interface {
-	// Speculate lets the member take part in rounds up to the time end. Passing 0 closes the
-	// window. A cut also closes the window.
-	Speculate(end sim.Time)
-	// Speculated describes the rounds so far.
-	Speculated() Speculated
-}
-
 // Speculated describes the rounds of a member in this epoch.
 type Speculated struct {
 	Counts lbts.Speculation

@@ -89,10 +89,10 @@ type Command struct {
 	// must drop the same jobs, because that frees their keys and so decides the IDs of later jobs.
 	Unordered bool `json:"unordered,omitempty"`
 	// Before12 marks a command from a log that did not keep all ended jobs; see history_before12.go.
-	Before12 team.Flag `json:"before_12,omitempty"`
+	Before12 bool `json:"before_12,omitempty"`
 	// Before13 marks a command from a log in which the date of expiry of an ended job never
 	// changed; see history_before13.go.
-	Before13 team.Flag `json:"before_13,omitempty"`
+	Before13 bool `json:"before_13,omitempty"`
 
 	// Turn accompanies a Start, Recover or Sweep that lets its job run beside others. Without it, as
 	// in a log before version 11, a job can leave the queue only if it is State.Current.
@@ -154,7 +154,7 @@ type (
 		// Programs becomes Job.Programs.
 		Programs team.Programs `json:"programs,omitempty"`
 		// Closing becomes Job.Closing.
-		Closing team.Flag `json:"closing,omitempty"`
+		Closing bool `json:"closing,omitempty"`
 		// After is the highest checkpoint number already used in the store that the job writes to.
 		// The job uses higher numbers.
 		After uint64 `json:"after,omitempty"`

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/protocol/team"
+	"github.com/simnode/simnode/internal/results/sums"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/sim"
@@ -697,6 +698,16 @@ func (x *toyExecutor) reconsider() {
 		r.waits = keep
 	}
 }
+
+// A toy runs under grants alone, keeps no pace and defers nothing.
+
+func (*toyExecutor) WindowWidth() sim.Duration            { return 0 }
+func (*toyExecutor) Open(sim.Time, []lbts.Need) error     { return nil }
+func (*toyExecutor) Speculate(sim.Time)                   {}
+func (*toyExecutor) Speculated() Speculated               { return Speculated{} }
+func (*toyExecutor) Release(sim.Time, Summing, sums.Grid) {}
+func (*toyExecutor) SetOnPace(bool)                       {}
+func (*toyExecutor) SetTiming(lbts.Timing)                {}
 
 func (x *toyExecutor) Hold(on bool) { x.held = on }
 

@@ -13,16 +13,6 @@ import (
 // grants. All members get the same windows or none does, since one that makes no promises would
 // hold up its neighbours.
 
-// Promiser is an Executor that can advance on the promises of its neighbours.
-type Promiser interface {
-	// WindowWidth returns the width of the windows that the member can use until the next cut, or 0.
-	// Within a window, 0 also asks for grants, which cross a gap between events at once.
-	WindowWidth() sim.Duration
-	// Open replaces the window. Until its regions reach the end, the member may delay its reports.
-	// An end of 0 closes the window, and so does a cut.
-	Open(end sim.Time, needs []lbts.Need) error
-}
-
 // windows is the coordinator's state of the windows since the last cut or takeover.
 type windows struct {
 	// width is the least that a member has asked for.
@@ -140,12 +130,10 @@ func (a *Agent) window(m *Window) {
 }
 
 func (a *Agent) openWindow(m *Window) {
-	if s, ok := a.exec.(Speculator); ok && m.Speculative {
-		s.Speculate(m.End)
-	} else if ok {
-		s.Speculate(0)
+	if m.Speculative {
+		a.exec.Speculate(m.End)
+		return
 	}
-	if p, ok := a.exec.(Promiser); ok && !m.Speculative {
-		a.try(p.Open(m.End, m.Needs))
-	}
+	a.exec.Speculate(0)
+	a.try(a.exec.Open(m.End, m.Needs))
 }

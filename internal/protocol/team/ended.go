@@ -84,9 +84,6 @@ type Resume struct {
 	Programs Programs `json:"programs,omitempty"`
 }
 
-// Flag is the type of the switches in package control that are no promise to users.
-type Flag bool
-
 // Crash fails a job whose code has ended the process of a node.
 type Crash struct {
 	Job string `json:"job"`

@@ -27,8 +27,6 @@ import (
 
 // Plan is a scenario that is set up with a user's choices. It determines what to run and what to
 // record, both in this process and on every node of a cluster.
-//
-// session.Plan has the same fields, so an exported field is a promise to users. A method is not.
 type Plan struct {
 	*scenario.Scenario
 	// Name is the scenario as the user gave it.

@@ -7,6 +7,7 @@ import (
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/results/sums"
 	"github.com/simnode/simnode/internal/sizing/choice"
+	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
@@ -50,10 +51,16 @@ func (h *host) Collect() (c control.Collected) {
 	return c
 }
 
-// Release implements control.Deferrer.
+// Release implements control.Executor.
 func (h *host) Release(floor sim.Time, summing control.Summing, grid sums.Grid) {
 	h.perform(&h.loop, &h.spent.Recording, func() { h.Part.Release(floor, summing, grid) })
 }
+
+// SetOnPace implements control.Executor. Workers on a virtual clock are never late.
+func (h *host) SetOnPace(bool) {}
+
+// SetTiming implements control.Executor. The harness measures a job's times itself.
+func (h *host) SetTiming(lbts.Timing) {}
 
 // Cut implements control.Executor.
 func (h *host) Cut(t sim.Time) (parcels [][]byte, err error) {

@@ -179,6 +179,3 @@ func (g *Log) Clear() {
 	g.data = g.data[:0]
 	g.pointers = g.pointers[:0]
 }
-
-// Context is the parameter of a released method in package node, and has no other use.
-type Context any

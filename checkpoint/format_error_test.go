@@ -3,6 +3,8 @@ package checkpoint
 import (
 	"errors"
 	"testing"
+
+	"github.com/simnode/simnode/internal/base/stored"
 )
 
 func TestRefusedFormatIsAFormatError(t *testing.T) {
@@ -16,7 +18,7 @@ func TestRefusedFormatIsAFormatError(t *testing.T) {
 		"CheckFormat":    CheckFormat(dir),
 		"Manifest.Check": (&Manifest{Format: Format + 1}).Check(),
 	} {
-		var got *FormatError
+		var got *stored.FormatError
 		if !errors.As(err, &got) || got.Have != Format+1 || got.Want != Format {
 			t.Errorf("%s: got %v, want a *FormatError for format %d", name, err, Format+1)
 		}
