@@ -106,9 +106,6 @@ func (f *Finding) String() string {
 	return b.String()
 }
 
-// Run runs one seed.
-func Run(seed uint64, m *Mutant) *Result { return runSeed(seed, &Options{Mutant: m}, newReferences()) }
-
 func runSeed(seed uint64, o *Options, refs *references) *Result {
 	s := o.settings(seed)
 	return play(seed, s, planOf(seed, s), o.Mutant, refs)

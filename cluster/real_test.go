@@ -157,7 +157,7 @@ func voters(t testing.TB, n *realNode, count int) {
 func TestRealLeaderIsLostAndComesBack(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	if err := certs.Create(dir, []string{"n0", "n1", "n2"}, nil); err != nil {
+	if err := certs.Create(dir, []string{"n0", "n1", "n2"}, nil, nil); err != nil {
 		t.Fatal(err)
 	}
 	nodes := realCluster(t, 3, func(i int, c *Config, _ *realNode) {

@@ -43,6 +43,3 @@ func (m Model) Files() fs.FS {
 	sub, _ := fs.Sub(files, m.Name) // fails only for a malformed name
 	return sub
 }
-
-// Flock returns the files of the example flock.
-func Flock() fs.FS { return Model{Name: "flock"}.Files() }

@@ -44,7 +44,7 @@ func TestShortenEqualsFloyd(t *testing.T) {
 func squares(side int) *Matrix {
 	apart := func(a, b int) float64 { return 1000 * float64(max(a-b-1, b-a-1, 0)) }
 	gap := func(i, j int) float64 { return math.Hypot(apart(i%side, j%side), apart(i/side, j/side)) }
-	return Spatial(side*side, sim.Second, gap, 100.1, 0, 31.7)
+	return spatialMatrix(side*side, sim.Second, gap, 100.1, 0, 31.7)
 }
 
 func TestManyRegionsAreClosedInFewSteps(t *testing.T) {

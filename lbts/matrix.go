@@ -277,7 +277,7 @@ func pathTo(before []int, start, end int) []int {
 	return path
 }
 
-// Spatial returns the lookahead of n regions in space, not yet closed:
+// SetSpatial sets all entries to the lookahead of regions in space, not yet closed:
 //
 //	L + max(0, gap - range - 2 slack) / speed
 //
@@ -293,13 +293,6 @@ func pathTo(before []int, start, end int) []int {
 // The lookahead is just l if there is no speed limit (speed is 0, negative, infinite or NaN), or if
 // the rest of the formula is NaN. An infinite gap with otherwise finite values gives sim.Forever.
 // A negative range or slack counts as 0.
-func Spatial(n int, l sim.Duration, gap func(i, j int) float64, rng, slack, speed float64) *Matrix {
-	m := NewMatrix(n)
-	m.SetSpatial(l, gap, rng, slack, speed)
-	return m
-}
-
-// SetSpatial sets all entries as Spatial does.
 func (m *Matrix) SetSpatial(l sim.Duration, gap func(i, j int) float64, rng, slack, speed float64) {
 	for to := range m.n {
 		for from := range m.n {

@@ -184,7 +184,7 @@ func TestSpatial(t *testing.T) {
 		{"negative gap", -1000, 0, 0, 100, l},
 	}
 	for _, c := range cases {
-		m := Spatial(2, l, func(i, j int) float64 { return c.gap }, c.rng, c.slack, c.speed)
+		m := spatialMatrix(2, l, func(i, j int) float64 { return c.gap }, c.rng, c.slack, c.speed)
 		if got := m.At(0, 1); got != c.want {
 			t.Errorf("%s: %d, want %d", c.name, got, c.want)
 		}
@@ -196,7 +196,7 @@ func TestSpatial(t *testing.T) {
 
 func TestSpatialUsesEachPair(t *testing.T) {
 	at := []float64{0, 100, 300}
-	m := Spatial(3, 1, func(i, j int) float64 { return math.Abs(at[i] - at[j]) }, 0, 0, 1)
+	m := spatialMatrix(3, 1, func(i, j int) float64 { return math.Abs(at[i] - at[j]) }, 0, 0, 1)
 	if m.At(0, 1) != 1+100*sim.Second || m.At(2, 1) != 1+200*sim.Second || m.At(2, 0) != 1+300*sim.Second {
 		t.Errorf("lookahead %v", m.d)
 	}
@@ -206,4 +206,10 @@ func TestSpatialUsesEachPair(t *testing.T) {
 	if m.At(2, 0) != 1+300*sim.Second || m.At(0, 0) != 2+200*sim.Second {
 		t.Errorf("closed lookahead %v", m.d)
 	}
+}
+
+func spatialMatrix(n int, l sim.Duration, gap func(i, j int) float64, rng, slack, speed float64) *Matrix {
+	m := NewMatrix(n)
+	m.SetSpatial(l, gap, rng, slack, speed)
+	return m
 }

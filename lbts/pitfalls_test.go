@@ -234,7 +234,7 @@ func TestTicksDoNotDrift(t *testing.T) {
 		t.Errorf("ten times 0.1 s is %v", sum)
 	}
 	// A lookahead below one tick is zero, and a cycle of zero lookahead is refused.
-	tiny := Spatial(2, sim.FromSeconds(0.4e-9), func(i, j int) float64 { return 0 }, 1, 0, 1)
+	tiny := spatialMatrix(2, sim.FromSeconds(0.4e-9), func(i, j int) float64 { return 0 }, 1, 0, 1)
 	var zero *ZeroCycle
 	if err := tiny.Close(); !errors.As(err, &zero) {
 		t.Errorf("lookahead below a tick: error %v", err)

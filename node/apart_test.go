@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
@@ -42,7 +43,7 @@ func hatchery(t *testing.T, space sim.Space, keep sim.Keep) *sim.Program {
 		}
 		return nil
 	})
-	p, err := sim.NewPartialProgram(m, m.NewParams(), sim.Space{}, 1, sim.Time(200*sim.Second), keep)
+	p, err := sim.NewProgramWith(m, m.NewParams(), sim.Space{}, 1, sim.Time(200*sim.Second), keep, declared.Setup{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -74,7 +75,7 @@ func TestEntitiesAreInTheirOwnRegionsAfterEveryCut(t *testing.T) {
 func TestAMemberSetsUpOnlyTheEntitiesOfItsSheets(t *testing.T) {
 	for _, space := range []sim.Space{{}, torus(500, 500)} {
 		o := node.PartOptions{Owner: []int{0, 1, 1, 2}, Sheets: []int{0, 1, 1, 0}, Me: 1}
-		keep, err := node.Share(t.Context(), hatchery(t, space, func(sim.EntityID, uintptr) bool { return false }), o)
+		keep, err := o.Share(t.Context(), hatchery(t, space, func(sim.EntityID, uintptr) bool { return false }))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sim"
 )
@@ -308,7 +309,7 @@ func checkStocks(p *recipe, met map[string]int) error {
 	}
 	programs := []*sim.Program{whole}
 	for _, every := range []sim.EntityID{2, 7, 1000} {
-		part, err := sim.NewPartialProgram(model, p, sim.Space{}, p.Seed, p.End, func(id sim.EntityID, _ uintptr) bool { return id%every == 0 })
+		part, err := sim.NewProgramWith(model, p, sim.Space{}, p.Seed, p.End, func(id sim.EntityID, _ uintptr) bool { return id%every == 0 }, declared.Setup{})
 		if err != nil {
 			return err
 		}

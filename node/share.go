@@ -12,11 +12,8 @@ import (
 
 // Share returns which states a member needs at the start of a run: those of the entities in its
 // regions. p may be partial, and is left as it is.
-func Share(ctx context.Context, p *sim.Program, o PartOptions) (sim.Keep, error) {
-	return o.Share(ctx, p)
-}
-
-// Share is the function Share, but also keeps the map in o, so that NewPart need not divide all
+//
+// Share also keeps the map in o, so that NewPart need not divide all
 // positions again while it holds the states.
 func (o *PartOptions) Share(ctx context.Context, p *sim.Program) (sim.Keep, error) {
 	m, err := newMembers(*o)
@@ -42,13 +39,8 @@ func (o *PartOptions) Share(ctx context.Context, p *sim.Program) (sim.Keep, erro
 }
 
 // RegionsOfEntities returns the region in which each entity of the scenario starts, in the order of
-// IDs. p may be partial, and is left as it is.
-func RegionsOfEntities(ctx context.Context, p *sim.Program, regions int) ([]uint16, error) {
-	return RegionsSparing(ctx, p, regions, 0)
-}
-
-// RegionsSparing is RegionsOfEntities for a job whose region 0 leaves a share to the others.
-func RegionsSparing(ctx context.Context, p *sim.Program, regions int, spared duty.Share) ([]uint16, error) {
+// IDs, if region 0 leaves a share to the others. p may be partial, and is left as it is.
+func RegionsOfEntities(ctx context.Context, p *sim.Program, regions int, spared duty.Share) ([]uint16, error) {
 	o := Options{Regions: regions, spared: spared}
 	if err := Check(p, o); err != nil {
 		return nil, err

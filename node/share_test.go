@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
@@ -28,7 +29,7 @@ func TestMembersSetUpTheirShares(t *testing.T) {
 			return nil
 		})
 		setUp := func(keep sim.Keep) *sim.Program {
-			p, err := sim.NewPartialProgram(m, m.NewParams(), sim.Space{}, 1, sim.Never, keep)
+			p, err := sim.NewProgramWith(m, m.NewParams(), sim.Space{}, 1, sim.Never, keep, declared.Setup{})
 			if err != nil {
 				t.Fatal(err)
 			}

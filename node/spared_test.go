@@ -31,11 +31,11 @@ func TestTheFirstMemberOfALargeJobStartsWithFewerEntities(t *testing.T) {
 			for member := range members {
 				o.Owner = append(o.Owner, member)
 			}
-			keep, err := node.Share(t.Context(), p, o)
+			keep, err := o.Share(t.Context(), p)
 			if err != nil {
 				t.Fatal(err)
 			}
-			regions, err := node.RegionsSparing(t.Context(), p, members, duty.Rule{}.Spared(members))
+			regions, err := node.RegionsOfEntities(t.Context(), p, members, duty.Rule{}.Spared(members))
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -30,7 +30,7 @@ type Options struct {
 	Continues []byte
 	// Rules is the rule version of the stored run that is continued or forked, or 0 for a new run.
 	Rules ruleset.Version
-	// Keep, unless nil, lets setup leave out states; see sim.NewPartialProgram.
+	// Keep, unless nil, lets setup leave out states; see sim.NewProgramWith.
 	Keep sim.Keep
 	// Entities is the number of entities if it is known, or 0. With Keep, it saves memory.
 	Entities int

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/simnode/simnode/internal/base/declared"
 )
 
 // built runs a setup and returns the program with the initial states of its only kind.
@@ -228,7 +230,7 @@ func BenchmarkSetupWithSlices(b *testing.B) {
 		for name, keep := range map[string]Keep{"whole": nil, "partial": everyTenth} {
 			b.Run(way+"/"+name, func(b *testing.B) {
 				for b.ReportAllocs(); b.Loop(); {
-					if _, err := NewPartialProgram(m, m.NewParams(), Space{}, 1, 1, keep); err != nil {
+					if _, err := NewProgramWith(m, m.NewParams(), Space{}, 1, 1, keep, declared.Setup{}); err != nil {
 						b.Fatal(err)
 					}
 				}

@@ -48,20 +48,6 @@ type omitter struct {
 	encoded []byte
 }
 
-// NewPartialProgram is NewProgram, but may leave out the states that keep refuses, and the initial
-// events of their entities. It keeps states that their StateCodec cannot copy, all states of a kind
-// that may hold a slice which setup fills in after Add, and small states of a model with a grid. It
-// may run setup more than once.
-func NewPartialProgram(m Model, params any, space Space, seed uint64, end Time, keep Keep) (*Program, error) {
-	return NewSizedProgram(m, params, space, seed, end, keep, 0)
-}
-
-// NewSizedProgram is NewPartialProgram for a caller that knows the number of entities, which saves
-// memory. A wrong number changes no result.
-func NewSizedProgram(m Model, params any, space Space, seed uint64, end Time, keep Keep, entities int) (*Program, error) {
-	return NewProgramWith(m, params, space, seed, end, keep, declared.Setup{Entities: entities})
-}
-
 // IsPartial reports whether setup has left out any state.
 func (p *Program) IsPartial() bool { return p.lacking != 0 }
 

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/simnode/simnode/internal/base/declared"
 )
 
 // Whichever states are left out, the kept ones and the digest of all are those of a whole program.
@@ -41,7 +43,7 @@ func TestPartialProgramAgreesWithTheWhole(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, every := range []EntityID{1, 2, 7, 1000} {
-			p, err := NewPartialProgram(model(grid), &params{1}, Space{}, 1, Never, func(id EntityID, _ uintptr) bool { return id%every == 0 })
+			p, err := NewProgramWith(model(grid), &params{1}, Space{}, 1, Never, func(id EntityID, _ uintptr) bool { return id%every == 0 }, declared.Setup{})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -61,7 +63,7 @@ func TestPartialProgramAgreesWithTheWhole(t *testing.T) {
 				}
 			}
 		}
-		other, err := NewPartialProgram(model(grid), &params{3}, Space{}, 1, Never, func(EntityID, uintptr) bool { return false })
+		other, err := NewProgramWith(model(grid), &params{3}, Space{}, 1, Never, func(EntityID, uintptr) bool { return false }, declared.Setup{})
 		if err != nil || other.StatesDigest() == whole.StatesDigest() {
 			t.Errorf("grid %v: other states that were left out have the same digest; %v", grid, err)
 		}
@@ -80,9 +82,9 @@ func partialAndWhole(t *testing.T, keep func(EntityID) bool, setup func(b *Build
 		return p
 	}
 	space := Space{Kind: Plane, Dims: 2, Bounds: Box{Max: Vec{X: 64, Y: 64}}}
-	p = must(NewSizedProgram(m, m.NewParams(), space, 1, 9, func(id EntityID, _ uintptr) bool { return keep(id) }, 100))
+	p = must(NewProgramWith(m, m.NewParams(), space, 1, 9, func(id EntityID, _ uintptr) bool { return keep(id) }, declared.Setup{Entities: 100}))
 	whole = must(NewProgram(m, m.NewParams(), space, 1, 9))
-	none := must(NewPartialProgram(m, m.NewParams(), space, 1, 9, func(EntityID, uintptr) bool { return false }))
+	none := must(NewProgramWith(m, m.NewParams(), space, 1, 9, func(EntityID, uintptr) bool { return false }, declared.Setup{}))
 	if p.StatesDigest() != none.StatesDigest() || !slices.Equal(p.Warnings, whole.Warnings) || !slices.Equal(p.EntityPos, whole.EntityPos) {
 		t.Error("the digest, the warnings or the positions depend on what is kept")
 	}

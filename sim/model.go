@@ -371,14 +371,12 @@ func NewProgram(m Model, params any, space Space, seed uint64, end Time) (*Progr
 	return NewProgramWith(m, params, space, seed, end, nil, declared.Setup{})
 }
 
-// NewAntitheticProgram is NewProgram with mirrored random streams: where setup or an entity would
-// draw the uniform u, it draws 1-u.
-func NewAntitheticProgram(m Model, params any, space Space, seed uint64, end Time) (*Program, error) {
-	return NewProgramWith(m, params, space, seed, end, nil, declared.Setup{Antithetic: true})
-}
-
 // NewProgramWith runs the setup of m with the engine's own options, and is no promise to users.
 // Unless keep is nil, the program may be partial.
+//
+// It may leave out the states that keep refuses, and the initial events of their entities. It keeps
+// states that their StateCodec cannot copy, all states of a kind that may hold a slice which setup
+// fills in after Add, and small states of a model with a grid. It may run setup more than once.
 func NewProgramWith(
 	m Model, params any, space Space, seed uint64, end Time, keep Keep, o declared.Setup,
 ) (*Program, error) {

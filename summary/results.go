@@ -18,14 +18,10 @@ import (
 // maxWarnings is the maximum number of non-finite results that warnings name individually.
 const maxWarnings = 100
 
-// ResultsAndInfinities is like Results, for a sweep. Instead of warnings it returns the sign of
-// each infinite result, keyed by a name such as queues.2.wait.
-func ResultsAndInfinities(f *sim.Final) (data json.RawMessage, signs map[string]int, err error) {
-	data, signs, _, err = ResultsAndNulls(f)
-	return data, signs, err
-}
-
-// ResultsAndNulls is like ResultsAndInfinities. It also returns the sorted names of the booleans
+// ResultsAndNulls is like Results, for a sweep. Instead of warnings it returns the sign of each
+// infinite result, keyed by a name such as queues.2.wait.
+//
+// It also returns the sorted names of the booleans
 // without a value, which are the keys of the results that hold a nil *bool.
 func ResultsAndNulls(f *sim.Final) (data json.RawMessage, signs map[string]int, booleans []string, err error) {
 	n := new(nuller)

@@ -211,7 +211,7 @@ func TestAnswersAreTheSameHoweverTheSweepRuns(t *testing.T) {
 	s, want := diceSweep(t, answering+", baseline: {params.mean: 11}, over_time: [drawn]", "params.fault=panic"), t.TempDir()
 	ran(t, s, Options{Out: want, Workers: 1})
 	same := func(how, out string) {
-		for _, name := range append(Files(), compareFile, bandsFile) {
+		for _, name := range append(new(Sweep).Files(), compareFile, bandsFile) {
 			if !bytes.Equal(content(t, out, name), content(t, want, name)) {
 				t.Errorf("%s: %s differs", how, name)
 			}

@@ -6,9 +6,6 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
-// Files lists the results that Write creates for every sweep, the summary last.
-func Files() []string { return filesWith([]string{tidyFile, tidyColumnsFile}) }
-
 // Files lists the results that Write creates for this sweep, the summary last. It leaves out the
 // files about links, since only the runs show whether the model has any.
 func (s *Sweep) Files() []string { return filesWith(s.extraFiles()) }

@@ -156,7 +156,7 @@ func (s *Spec) openFork() (*replicate.Snapshot, error) {
 			s.From, err)
 	}
 	if s.forkFile == nil {
-		return replicate.UnpackWith(s.Fork, s.LargeTables.Open)
+		return replicate.Unpack(s.Fork, s.LargeTables.Open)
 	}
 	return replicate.UnpackFrom(s.forkFile, t.Bytes, s.LargeTables.Open)
 }

@@ -134,7 +134,7 @@ func ran(t testing.TB, s *Sweep, o Options) (result *Summary, last Progress) {
 
 func sameResults(t *testing.T, how, got, want string) {
 	t.Helper()
-	for _, name := range Files() {
+	for _, name := range new(Sweep).Files() {
 		a, errA := os.ReadFile(filepath.Join(got, name))
 		b, errB := os.ReadFile(filepath.Join(want, name))
 		if err := errors.Join(errA, errB); err != nil || !bytes.Equal(a, b) {

@@ -19,7 +19,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 func create(t *testing.T, names, hosts []string) string {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "certs")
-	if err := Create(dir, names, hosts); err != nil {
+	if err := Create(dir, names, nil, hosts); err != nil {
 		t.Fatal(err)
 	}
 	return dir
@@ -144,7 +144,7 @@ func TestChangedFilesAreReloaded(t *testing.T) {
 	if serial() != before || len(changes) != 1 || changes[0] == nil {
 		t.Fatalf("with files missing: %v", changes)
 	}
-	if err := Create(dir, []string{"a"}, nil); err != nil {
+	if err := Create(dir, []string{"a"}, nil, nil); err != nil {
 		t.Fatal(err)
 	}
 	if serial() != before {
@@ -193,13 +193,13 @@ func TestChangedFilesAreReloaded(t *testing.T) {
 func TestNothingIsOverwritten(t *testing.T) {
 	dir := create(t, []string{"a"}, nil)
 	before := files(t, dir)
-	if err := Create(dir, []string{"b", "a"}, nil); err == nil || !strings.Contains(err.Error(), "already exists") {
+	if err := Create(dir, []string{"b", "a"}, nil, nil); err == nil || !strings.Contains(err.Error(), "already exists") {
 		t.Fatalf("got %v", err)
 	}
 	if after := files(t, dir); len(after) != len(before) {
 		t.Fatalf("a refused call made files: %v", after)
 	}
-	if err := Create(dir, []string{"b"}, nil); err != nil {
+	if err := Create(dir, []string{"b"}, nil, nil); err != nil {
 		t.Fatal(err)
 	}
 	after := files(t, dir)
@@ -257,7 +257,7 @@ func TestInvalidArgumentsAreRefused(t *testing.T) {
 		"space":         {names: []string{"a"}, hosts: []string{"h h"}},
 	} {
 		dir := filepath.Join(t.TempDir(), "x")
-		if err := Create(dir, c.names, c.hosts); err == nil {
+		if err := Create(dir, c.names, nil, c.hosts); err == nil {
 			t.Errorf("%s: no error", name)
 		}
 		if _, err := os.Stat(dir); err == nil {
@@ -268,7 +268,7 @@ func TestInvalidArgumentsAreRefused(t *testing.T) {
 	if err := os.Remove(filepath.Join(dir, CAKeyFile)); err != nil {
 		t.Fatal(err)
 	}
-	if err := Create(dir, []string{"b"}, nil); err == nil || !strings.Contains(err.Error(), CAKeyFile) {
+	if err := Create(dir, []string{"b"}, nil, nil); err == nil || !strings.Contains(err.Error(), CAKeyFile) {
 		t.Errorf("without the authority's key: %v", err)
 	}
 }

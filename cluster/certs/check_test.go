@@ -52,10 +52,10 @@ func TestCertificatesUnfitForANode(t *testing.T) {
 
 func TestNodesNameStaysOutOfOtherCertificates(t *testing.T) {
 	dir := t.TempDir()
-	if err := Create(dir, []string{"a"}, nil); err != nil {
+	if err := Create(dir, []string{"a"}, nil, nil); err != nil {
 		t.Fatal(err)
 	}
-	if err := CreateWithUsers(dir, []string{"b", "c"}, []string{"me"}, []string{"a", "B", "front"}); err != nil {
+	if err := Create(dir, []string{"b", "c"}, []string{"me"}, []string{"a", "B", "front"}); err != nil {
 		t.Fatal(err)
 	}
 	for name, want := range map[string]string{"b": "[b localhost front]", "c": "[c localhost front]", "me": "[]"} {

@@ -55,11 +55,10 @@ var nodeName = regexp.MustCompile(`^[A-Za-z0-9]([A-Za-z0-9._-]{0,62}[A-Za-z0-9])
 // IP addresses at which nodes are reached), and for localhost, 127.0.0.1 and ::1. A host that is
 // the name of a certificate in dir goes into that certificate alone. After an error, the files
 // created so far remain, and all of them are complete.
-func Create(dir string, names, hosts []string) error { return CreateWithUsers(dir, names, nil, hosts) }
-
-// CreateWithUsers is like Create, and also writes certificates for users. A user's certificate
+//
+// Create also writes certificates for users. A user's certificate
 // serves only a client: it is valid for no node and no host.
-func CreateWithUsers(dir string, nodes, users, hosts []string) error {
+func Create(dir string, nodes, users, hosts []string) error {
 	names := slices.Concat(nodes, users)
 	if err := check(dir, names, hosts); err != nil {
 		return err

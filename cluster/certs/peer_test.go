@@ -25,7 +25,7 @@ func TestPeerOpenSSLAcceptsEachCertificateOnlyInItsRole(t *testing.T) {
 		nodes, users := names[:split], names[split:split+1+r.IntN(2)]
 		holders := slices.Concat(nodes, users)
 		hosts := slices.DeleteFunc(slices.Clone(names), func(string) bool { return r.IntN(2) == 0 })
-		if err := CreateWithUsers(dir, nodes, users, hosts); err != nil {
+		if err := Create(dir, nodes, users, hosts); err != nil {
 			t.Fatal(err)
 		}
 		accepted := func(flags ...string) (list []string) {

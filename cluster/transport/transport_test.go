@@ -193,7 +193,7 @@ func TestCertificatesNameNodes(t *testing.T) {
 func TestUsersCertificateServesNoNode(t *testing.T) {
 	dir := t.TempDir()
 	// The certificate of "old" lists the host b, because b has no certificate yet.
-	if err := errors.Join(certs.Create(dir, []string{"old"}, []string{"b"}), certs.CreateWithUsers(dir, []string{"a", "b"}, []string{"me"}, nil)); err != nil {
+	if err := errors.Join(certs.Create(dir, []string{"old"}, nil, []string{"b"}), certs.Create(dir, []string{"a", "b"}, []string{"me"}, nil)); err != nil {
 		t.Fatal(err)
 	}
 	holding := func(name string) change {

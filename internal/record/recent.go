@@ -108,14 +108,8 @@ func (t *Rows) load(r *reader, size int) {
 	t.Data = k.data
 }
 
-// Inputs returns the inputs that participants had sent when a state was saved, without those that
-// had left the journal.
-func Inputs(state []byte) ([]sim.Input, error) {
-	inputs, _, err := Journal(state)
-	return inputs, err
-}
-
-// Journal is Inputs, and also describes the inputs that had left the journal, but for their count.
+// Journal returns the inputs that participants had sent when a state was saved. gone describes
+// those that had left the journal, but for their count.
 func Journal(state []byte) (inputs []sim.Input, gone sim.ForgottenInputs, err error) {
 	all, err := openState(state)
 	if err == nil {

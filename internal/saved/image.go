@@ -37,11 +37,6 @@ type Image struct {
 
 // ReadImage reads a checkpoint from an archive, an exported file or a run directory, whose run may
 // be going on.
-func ReadImage(ctx context.Context, where string, number uint64) (*Image, error) {
-	return Choice{Number: number}.ReadImage(ctx, where)
-}
-
-// ReadImage is like the function ReadImage.
 func (c Choice) ReadImage(ctx context.Context, where string) (*Image, error) {
 	return c.StreamImage(ctx, where, nil)
 }

@@ -14,7 +14,7 @@ import (
 func tlsFlags(t *testing.T, holder string) map[string]string {
 	t.Helper()
 	dir := t.TempDir()
-	if err := certs.Create(dir, []string{holder}, nil); err != nil {
+	if err := certs.Create(dir, []string{holder}, nil, nil); err != nil {
 		t.Fatal(err)
 	}
 	return map[string]string{"name": "a", "ca": filepath.Join(dir, certs.CAFile),

@@ -181,7 +181,7 @@ func (c rowCounter) Append(r sweep.Row) error {
 func TestMonitorReportsACrashWithItsNodesCertificate(t *testing.T) {
 	t.Parallel()
 	dir, o := t.TempDir(), &orchard{t: t}
-	must(t, certs.Create(dir, []string{"a", "b"}, []string{"127.0.0.1"}))
+	must(t, certs.Create(dir, []string{"a", "b"}, nil, []string{"127.0.0.1"}))
 	ordersOf := func(name string) crash.Orders {
 		return crash.Orders{
 			Cluster: clusterName(t), Node: name, Protocol: Protocol, CA: filepath.Join(dir, certs.CAFile),

@@ -138,7 +138,7 @@ func TestJobEndsWithoutOneEndOfABrokenLink(t *testing.T) {
 	newDir := t.TempDir()
 	var both []byte
 	for _, dir := range []string{oldDir, newDir} {
-		if err := certs.Create(dir, []string{"a", "b", "c"}, nil); err != nil {
+		if err := certs.Create(dir, []string{"a", "b", "c"}, nil, nil); err != nil {
 			t.Fatal(err)
 		}
 		ca, err := os.ReadFile(filepath.Join(dir, certs.CAFile))

@@ -597,7 +597,7 @@ func TestRunDirectoryIsRefused(t *testing.T) {
 func TestTLSAndTokens(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	if err := certs.Create(dir, []string{"a", "b", "client"}, []string{"127.0.0.1"}); err != nil {
+	if err := certs.Create(dir, []string{"a", "b", "client"}, nil, []string{"127.0.0.1"}); err != nil {
 		t.Fatal(err)
 	}
 	tokens, err := api.ParseTokens([]byte("read 0123456789abcdef-read\noperate 0123456789abcdef-operate\n"))

@@ -24,7 +24,7 @@ func TestFilesSavedOnWindowsInTheHomeDirectory(t *testing.T) {
 		check(err)
 		return text
 	}
-	check(certs.Create(home, []string{"a"}, nil))
+	check(certs.Create(home, []string{"a"}, nil, nil))
 	files := map[string]string{"t": "operate 0123456789abcdef\r\n", "k": "MDEyMzQ1Njc4OWFiY2RlZg==\r\n"}
 	for _, name := range []string{certs.CAFile, "a.pem", "a-key.pem"} {
 		data, err := os.ReadFile(filepath.Join(home, name))

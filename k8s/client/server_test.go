@@ -228,7 +228,7 @@ func (s *server) serveExec(w http.ResponseWriter, r *http.Request) {
 	case sends != nil:
 		_, _ = streams[1].Write(sends)
 	default:
-		err = SendResultsWithout(r.Context(), where, command[5:], streams[1])
+		err = SendResults(r.Context(), where, command[5:], streams[1])
 	}
 	status := `{"status": "Success"}`
 	if err != nil {

@@ -206,7 +206,7 @@ func TestFetchTakesLargeTablesFromThisMachine(t *testing.T) {
 	must(t, os.WriteFile(filepath.Join(results, asrun.Inputs), whole, 0o600))
 	fetch(dir, table.SHA256)
 	var stream bytes.Buffer
-	must(t, SendResultsWithout(t.Context(), results, []string{table.SHA256}, &stream))
+	must(t, SendResults(t.Context(), results, []string{table.SHA256}, &stream))
 	if int64(stream.Len()) > table.Bytes/10 {
 		t.Errorf("the pod sends %d bytes", stream.Len())
 	}

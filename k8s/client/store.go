@@ -57,13 +57,8 @@ func openParent(ctx context.Context, where string) (a *archive.Archive, name str
 }
 
 // SendResults writes the result files in a directory or below a URL to w as a tar stream, the
-// summary last.
-func SendResults(ctx context.Context, where string, w io.Writer) error {
-	return SendResultsWithout(ctx, where, nil, w)
-}
-
-// SendResultsWithout is SendResults with gaps in as-run.inputs.zip for tables that the client has.
-func SendResultsWithout(ctx context.Context, where string, tables tablestore.Known, w io.Writer) error {
+// summary last. It leaves gaps in as-run.inputs.zip for the tables that the client has.
+func SendResults(ctx context.Context, where string, tables tablestore.Known, w io.Writer) error {
 	a, dir, err := openParent(ctx, where)
 	if err != nil {
 		return err

@@ -25,7 +25,7 @@ func TestKeptTablesReplaceThoseOfAnEarlierSweep(t *testing.T) {
 		}
 	}
 	var stream bytes.Buffer
-	if err := SendResults(t.Context(), store, &stream); err != nil {
+	if err := SendResults(t.Context(), store, nil, &stream); err != nil {
 		t.Fatal(err)
 	}
 	names, err := unpackResults(&stream, arriving)

@@ -12,6 +12,7 @@ import (
 	"github.com/simnode/simnode/internal/run/replicate"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/participant"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/sweep"
@@ -170,7 +171,7 @@ func fork(m sim.Model, number int, set ...string) command {
 		check(p.T, err)
 		var o replicate.Options
 		if number > 0 {
-			o.From, err = replicate.Unpack(s.Spec.Fork)
+			o.From, err = replicate.Unpack(s.Spec.Fork, scenario.InPlace)
 			check(p.T, err)
 		}
 		r, err := replicate.Run(p.Context(), point.Program, o)

@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -218,11 +219,11 @@ func TestARunWithParticipantsGoesOnFromItsDirectoryArchiveAndExport(t *testing.T
 
 func TestAForkGetsTheInputsOfItsCheckpointOnce(t *testing.T) {
 	o := stoppedTill(t)
-	packed, err := replicate.Pack(t.Context(), o.Data, 0)
+	packed, err := packCheckpoint(t.Context(), o.Data, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
-	from, err := replicate.Unpack(packed)
+	from, err := replicate.Unpack(packed, scenario.InPlace)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -239,4 +240,22 @@ func TestAForkGetsTheInputsOfItsCheckpointOnce(t *testing.T) {
 			t.Errorf("with %q: results %s, %v; want the sum 321", set, r.Results, err)
 		}
 	}
+}
+
+// packCheckpoint returns a copy of a checkpoint, as a sweep stores it. Number 0 is the newest.
+func packCheckpoint(ctx context.Context, where string, number uint64) ([]byte, error) {
+	image, err := saved.Choice{Number: number}.ReadImage(ctx, where)
+	if err != nil {
+		return nil, err
+	}
+	file, err := os.CreateTemp("", "checkpoint")
+	if err != nil {
+		return nil, err
+	}
+	defer os.Remove(file.Name())
+	defer file.Close()
+	if _, err := replicate.WriteImage(file, image, nil); err != nil {
+		return nil, err
+	}
+	return os.ReadFile(file.Name())
 }

@@ -18,7 +18,6 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/live/gate"
-	"github.com/simnode/simnode/internal/run/replicate"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/models"
@@ -211,7 +210,7 @@ func TestEveryKeptCheckpointOfARolledRunIsReplayed(t *testing.T) {
 			o := session.Options{Models: models.All(), At: c.Number, Data: filepath.Join(copied, "run"), Out: t.TempDir()}
 			o.Checkpoints.Archive = filepath.Join(copied, "archive")
 			if from == "archive" {
-				if _, err := replicate.Pack(t.Context(), o.Checkpoints.Archive, c.Number); err != nil && c.Number > 1 {
+				if _, err := packCheckpoint(t.Context(), o.Checkpoints.Archive, c.Number); err != nil && c.Number > 1 {
 					continue // the archive skips a checkpoint if a newer one is ready
 				}
 				o.From = o.Checkpoints.Archive

@@ -243,9 +243,9 @@ func wantViewOfStretch(t *testing.T, data string) {
 // wantForkAtFullDetail checks that a fork from the newest checkpoint of a run takes every turn.
 func wantForkAtFullDetail(t *testing.T, o session.Options) {
 	t.Helper()
-	data, err := replicate.Pack(t.Context(), o.Data, saved.Latest)
+	data, err := packCheckpoint(t.Context(), o.Data, saved.Latest)
 	check(t, err)
-	from, err := replicate.Unpack(data)
+	from, err := replicate.Unpack(data, scenario.InPlace)
 	check(t, err)
 	turnsUntil := func(end sim.Time) float64 {
 		r, err := replicate.Run(t.Context(), func(seed uint64, _ bool) (*sim.Program, error) {

@@ -40,7 +40,7 @@ Exit codes: 0 done, 1 a file could not be written, 2 bad usage.`,
 			if len(names) == 0 && len(hosts) > 0 {
 				return usage.Errorf("--host applies only to node certificates, and no node was specified: omit the flag")
 			}
-			if err := certs.CreateWithUsers(dir, names, users, hosts); err != nil {
+			if err := certs.Create(dir, names, users, hosts); err != nil {
 				return err
 			}
 			files := []string{filepath.Join(dir, certs.CAFile)}

@@ -25,7 +25,7 @@ func TestSubmitGivesWhatSweepGives(t *testing.T) {
 			t.Fatalf("%v: %+v, want %+v", args, r, want)
 		}
 	}
-	for _, name := range sweep.Files() {
+	for _, name := range new(sweep.Sweep).Files() {
 		if read(t, filepath.Join(here, name)) != read(t, filepath.Join(there, name)) {
 			t.Errorf("%s differs", name)
 		}

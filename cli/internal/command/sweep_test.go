@@ -59,7 +59,7 @@ func TestSweepInterruptedTwentyTimes(t *testing.T) {
 	if n := rowsStored(filepath.Join(dir, "o")); n != 10*times || interrupted == 0 {
 		t.Errorf("%d rows for %d runs, after %d interruptions", n, 10*times, interrupted)
 	}
-	for _, name := range sweep.Files() {
+	for _, name := range new(sweep.Sweep).Files() {
 		if read2(t, filepath.Join(dir, "o", name)) != read2(t, filepath.Join(dir, "ref", name)) {
 			t.Errorf("%s differs", name)
 		}

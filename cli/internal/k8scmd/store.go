@@ -264,7 +264,7 @@ func (e *env) k8sStoreCommand() *cobra.Command {
 		Use: "get WHERE [SHA256...]", Args: cobra.MinimumNArgs(1),
 		Short: "Write the results in WHERE to standard output as a tar stream, without these tables",
 		RunE: e.WrapRun(func(cmd *cobra.Command, args []string) error {
-			return client.SendResultsWithout(cmd.Context(), args[0], args[1:], e.Stdout)
+			return client.SendResults(cmd.Context(), args[0], args[1:], e.Stdout)
 		}),
 	})
 	add("inputs", "List the large input files of the results in WHERE", func(ctx context.Context, where string) error {

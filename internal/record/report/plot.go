@@ -86,9 +86,6 @@ func (d period) shadeWarmUp(p *plot) string {
 	return path(outline, picture.Border.Fill()+` fill-opacity="0.25"`)
 }
 
-// PlotSeries draws a series over simulated time up to end.
-func PlotSeries(s Series, end sim.Time) ([]byte, error) { return plotSeries(s, period{end: end}) }
-
 func plotSeries(s Series, d period) ([]byte, error) {
 	m := measureOf(d, s)
 	return plotLines([]Line{{Values: m.bins(s, d)}}, d, m.title(s.Name), s.counts())
@@ -104,18 +101,6 @@ func roundedDuration(d sim.Duration) string {
 	}
 	unit := timeUnitOf(sim.Time(d))
 	return fmt.Sprintf("%.3g %s", d.Seconds()/unit.seconds, unit.name)
-}
-
-// PlotLine draws one line over simulated time. label names the quantity and its unit. If zero is
-// set, the vertical axis includes 0.
-func PlotLine(l Line, end sim.Time, label string, zero bool) ([]byte, error) {
-	return plotLines([]Line{l}, period{end: end}, label, zero)
-}
-
-// PlotLoad draws the events of each region over simulated time. If there are more regions than
-// colours, it draws the maximum, mean and minimum instead.
-func PlotLoad(load [][]float64, end sim.Time) ([]byte, error) {
-	return plotLoad(load, period{end: end})
 }
 
 func plotLoad(load [][]float64, d period) ([]byte, error) {

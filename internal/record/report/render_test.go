@@ -25,7 +25,7 @@ func TestAPixelHasFiveSignificantDigits(t *testing.T) {
 func TestAPlotHoldsOnlyWhatAPictureMay(t *testing.T) {
 	const markup = `</text><script>"&'`
 	line := Line{Values: []float64{1, math.NaN(), 3, 2}}
-	svg, err := PlotLine(line, sim.Time(sim.Hour), markup+"\x00\xff", true)
+	svg, err := plotLine(line, sim.Time(sim.Hour), markup+"\x00\xff", true)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -43,7 +43,7 @@ func TestTheAllocationsOfALineDoNotGrowWithItsSteps(t *testing.T) {
 		for i := 0; i < steps; i += 2 {
 			line.Values[i] = math.NaN()
 		}
-		return testing.AllocsPerRun(10, func() { _, _ = PlotLine(line, sim.Time(sim.Hour), "x", true) })
+		return testing.AllocsPerRun(10, func() { _, _ = plotLine(line, sim.Time(sim.Hour), "x", true) })
 	}
 	if few, many := allocations(2), allocations(maxSteps); many > few+maxSteps/10 {
 		t.Errorf("%v allocations for 2 steps, and %v for %d", few, many, maxSteps)

@@ -420,7 +420,7 @@ func (v *view) addLoads() {
 	}
 }
 
-// loadLegend returns the legend for the lines of PlotLoad.
+// loadLegend returns the legend for the lines of plotLoad.
 func loadLegend(regions int) (legend []entry) {
 	if regions > picture.Categories {
 		return []entry{newEntry(1, "largest"), newEntry(0, "mean"), newEntry(2, "smallest")}

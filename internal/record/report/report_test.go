@@ -186,7 +186,7 @@ func FuzzText(f *testing.F) {
 	f.Add("{{.}}", "\x00\x1f\ufffe")
 	f.Add(strings.Repeat("long ", 100), "\u0301")
 	f.Fuzz(func(t *testing.T, name, unit string) {
-		svg, err := PlotSeries(Series{Name: name, Unit: unit, Kind: sim.GaugeSeries, Stats: sim.Stats{Bins: []float64{1, 2}}}, 10)
+		svg, err := plotSeries(Series{Name: name, Unit: unit, Kind: sim.GaugeSeries, Stats: sim.Stats{Bins: []float64{1, 2}}}, period{end: 10})
 		if err != nil || wellFormed(string(svg)) != nil {
 			t.Fatalf("%v %v", err, wellFormed(string(svg)))
 		}
@@ -204,7 +204,7 @@ func TestAnyValues(t *testing.T) {
 		values := rapid.SliceOfN(value, 0, 30).Draw(rt, "values")
 		end := sim.Time(rapid.Int64Min(0).Draw(rt, "end"))
 		for _, kind := range []sim.SeriesKind{sim.CounterSeries, sim.GaugeSeries, sim.SampleSeries, sim.TableSeries} {
-			svg, err := PlotSeries(Series{Kind: kind, Unit: "m", Stats: sim.Stats{Bins: values}}, end)
+			svg, err := plotSeries(Series{Kind: kind, Unit: "m", Stats: sim.Stats{Bins: values}}, period{end: end})
 			if (err == nil) != drawable(values) {
 				rt.Fatalf("error %v", err)
 			}
@@ -216,7 +216,7 @@ func TestAnyValues(t *testing.T) {
 }
 
 func TestManyBinsStaySmall(t *testing.T) {
-	svg, err := PlotLine(Line{Values: wave(100_000, 1)}, sim.Time(sim.Day), "x", true)
+	svg, err := plotLine(Line{Values: wave(100_000, 1)}, sim.Time(sim.Day), "x", true)
 	if err != nil || len(svg) > 60_000 {
 		t.Errorf("%d bytes, %v", len(svg), err)
 	}
@@ -467,4 +467,8 @@ func TestSamplesInDecibelsHaveNoTotal(t *testing.T) {
 			t.Errorf("%s: the total is %s and the mean %s, want %s and 15", unit, row.Total, row.Mean, want)
 		}
 	}
+}
+
+func plotLine(l Line, end sim.Time, label string, zero bool) ([]byte, error) {
+	return plotLines([]Line{l}, period{end: end}, label, zero)
 }

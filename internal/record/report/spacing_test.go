@@ -167,7 +167,7 @@ func TestLinesBreakBetweenWordsThenAfterPunctuation(t *testing.T) {
 }
 
 func TestMarksStandAtTheirTicks(t *testing.T) {
-	svg, err := PlotLine(Line{Values: []float64{0, 10, math.NaN(), 10}}, 4, "", true)
+	svg, err := plotLine(Line{Values: []float64{0, 10, math.NaN(), 10}}, 4, "", true)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -32,7 +32,7 @@ func regionsFile(dir string, regions int) string {
 
 // WriteRegions writes the regionsFile of the program, on Spec.Nodes nodes, into a directory.
 func (p *Plan) WriteRegions(ctx context.Context, dir string, regions int) error {
-	list, err := node.RegionsSparing(ctx, p.Program, regions, duty.Rule{}.Spared(min(p.Spec.Nodes, regions)))
+	list, err := node.RegionsOfEntities(ctx, p.Program, regions, duty.Rule{}.Spared(min(p.Spec.Nodes, regions)))
 	if err != nil {
 		return err
 	}

@@ -45,7 +45,8 @@ type rawIndex struct {
 	Replication *replicationIndex `json:"replication,omitempty"`
 }
 
-// WriteImage writes the bytes that Pack returns, without holding them, and returns their number.
+// WriteImage writes a copy of a checkpoint with all but the large tables of its run, the same bytes
+// each time. It does not hold them, and returns their number.
 // regions takes the place of image.Regions, and is read twice.
 func WriteImage(to io.WriterAt, image *saved.Image, regions []node.RegionChunks) (size int64, err error) {
 	return writeSealed(to, func(body io.Writer) (string, error) { return writeBody(body, *image, regions) })

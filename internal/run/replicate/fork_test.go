@@ -70,7 +70,7 @@ func (s study) snapshot(at sim.Duration) *replicate.Snapshot {
 	check(t, err)
 	data, err := stored.SealCompact(packHeader, image)
 	check(t, err)
-	from, err := replicate.Unpack(data)
+	from, err := replicate.Unpack(data, scenario.InPlace)
 	check(t, err)
 	return from
 }

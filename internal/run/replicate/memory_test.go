@@ -218,7 +218,7 @@ func TestACheckpointInAFileGivesTheForksOfOneInMemory(t *testing.T) {
 }
 
 func TestAForkNoticesThatItsFileHasChanged(t *testing.T) {
-	data, err := replicate.Pack(t.Context(), save(t, clocks, ""), 1)
+	data, err := packCheckpoint(t.Context(), save(t, clocks, ""), 1)
 	check(t, err)
 	from, err := replicate.UnpackFrom(bytes.NewReader(data), int64(len(data)), nil)
 	check(t, err)

@@ -1,7 +1,6 @@
 package replicate
 
 import (
-	"context"
 	"fmt"
 	"io"
 	"strconv"
@@ -57,22 +56,9 @@ type checkpoint interface {
 	Fork() *node.Restore
 }
 
-// Pack returns a copy of a checkpoint with all but the large tables of its run, the same bytes each
-// time. Number 0 is the newest.
-func Pack(ctx context.Context, dirOrArchive string, number uint64) ([]byte, error) {
-	image, err := saved.ReadImage(ctx, dirOrArchive, number)
-	if err != nil {
-		return nil, err
-	}
-	return encodeImage(image)
-}
-
-// Unpack reads what Pack returned, which must not change afterwards. It expects large tables where
-// the run first read them; see scenario.InPlace.
-func Unpack(data []byte) (*Snapshot, error) { return UnpackWith(data, scenario.InPlace) }
-
-// UnpackWith is Unpack for a run whose large tables are in a store.
-func UnpackWith(data []byte, tables scenario.TableStore) (*Snapshot, error) {
+// Unpack reads what WriteImage has written, which must not change afterwards. The run's large
+// tables are in a store.
+func Unpack(data []byte, tables scenario.TableStore) (*Snapshot, error) {
 	image := new(saved.Image)
 	if err := decodeImage(data, image); err != nil {
 		return nil, damaged(err)
@@ -80,7 +66,7 @@ func UnpackWith(data []byte, tables scenario.TableStore) (*Snapshot, error) {
 	return newSnapshot(image, image, int64(len(data)), tables)
 }
 
-// UnpackFrom is UnpackWith for a checkpoint that is too large to hold in memory. Each fork reads it
+// UnpackFrom is Unpack for a checkpoint that is too large to hold in memory. Each fork reads it
 // again, so content must stay readable.
 func UnpackFrom(content io.ReaderAt, size int64, tables scenario.TableStore) (*Snapshot, error) {
 	f, err := openPacked(content, size)

@@ -2,13 +2,16 @@ package replicate_test
 
 import (
 	"bytes"
+	"context"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"testing"
 
 	"github.com/simnode/simnode/internal/run/replicate"
 	"github.com/simnode/simnode/internal/saved"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 )
@@ -33,9 +36,9 @@ func save(t *testing.T, text, archive string) (dir string) {
 
 func snapshot(t *testing.T, where string) *replicate.Snapshot {
 	t.Helper()
-	data, err := replicate.Pack(t.Context(), where, 1)
+	data, err := packCheckpoint(t.Context(), where, 1)
 	check(t, err)
-	s, err := replicate.Unpack(data)
+	s, err := replicate.Unpack(data, scenario.InPlace)
 	check(t, err)
 	return s
 }
@@ -128,17 +131,35 @@ func TestForksDoNotDependOnRegions(t *testing.T) {
 func TestPack(t *testing.T) {
 	archive := t.TempDir()
 	dir := save(t, clocks, archive)
-	local, err := replicate.Pack(t.Context(), dir, 0)
+	local, err := packCheckpoint(t.Context(), dir, 0)
 	check(t, err)
-	archived, err := replicate.Pack(t.Context(), archive, 0)
+	archived, err := packCheckpoint(t.Context(), archive, 0)
 	check(t, err)
 	if !bytes.Equal(local, archived) {
 		t.Error("the run directory and its archive give different bytes")
 	}
-	_, err = replicate.Unpack(local[:len(local)-1])
+	_, err = replicate.Unpack(local[:len(local)-1], scenario.InPlace)
 	wantError(t, err, "damaged")
-	_, err = replicate.Pack(t.Context(), dir, 1<<40)
+	_, err = packCheckpoint(t.Context(), dir, 1<<40)
 	wantError(t, err, "available: 1")
-	_, err = replicate.Pack(t.Context(), t.TempDir(), 0)
+	_, err = packCheckpoint(t.Context(), t.TempDir(), 0)
 	wantError(t, err, "contains no run")
+}
+
+// packCheckpoint returns a copy of a checkpoint, as a sweep stores it. Number 0 is the newest.
+func packCheckpoint(ctx context.Context, where string, number uint64) ([]byte, error) {
+	image, err := saved.Choice{Number: number}.ReadImage(ctx, where)
+	if err != nil {
+		return nil, err
+	}
+	file, err := os.CreateTemp("", "checkpoint")
+	if err != nil {
+		return nil, err
+	}
+	defer os.Remove(file.Name())
+	defer file.Close()
+	if _, err := replicate.WriteImage(file, image, nil); err != nil {
+		return nil, err
+	}
+	return os.ReadFile(file.Name())
 }

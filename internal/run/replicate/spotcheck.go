@@ -12,20 +12,9 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// PackChecked is like Pack, for forks that use this program's models. If another executable wrote
-// the checkpoint, PackChecked runs the same spot check as a resume, and returns a usage error or a
-// note for the user.
-func PackChecked(
-	ctx context.Context, dirOrArchive string, number uint64, models []sim.Model,
-) (data []byte, note string, err error) {
-	image, err := saved.ReadImage(ctx, dirOrArchive, number)
-	if err != nil {
-		return nil, "", err
-	}
-	return PackImage(ctx, image, models)
-}
-
-// PackImage is PackChecked for a checkpoint that has been read.
+// PackImage returns a copy of a checkpoint for forks that use this program's models. If another
+// executable wrote the checkpoint, PackImage runs the same spot check as a resume, and returns a
+// usage error or a note for the user.
 func PackImage(
 	ctx context.Context, image *saved.Image, models []sim.Model,
 ) (data []byte, note string, err error) {

@@ -5,6 +5,7 @@ import (
 	"runtime"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -18,7 +19,7 @@ func TestAnOutlineTellsTheSizeOfTheWhole(t *testing.T) {
 		return nil
 	})
 	for kept, rest := range map[bool]uint64{false: 11_360, true: 1_360} {
-		p, err := sim.NewPartialProgram(m, m.NewParams(), sim.Space{}, 1, 1, func(sim.EntityID, uintptr) bool { return kept })
+		p, err := sim.NewProgramWith(m, m.NewParams(), sim.Space{}, 1, 1, func(sim.EntityID, uintptr) bool { return kept }, declared.Setup{})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -162,7 +162,7 @@ func TestUnauthorizedNodesAreKeptOut(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, nodeSpecs(1, 2, 0))
 	c.secure()
-	if err := certs.Create(filepath.Join(c.dir, "others"), []string{"x1", "w1"}, c.address); err != nil {
+	if err := certs.Create(filepath.Join(c.dir, "others"), nil, []string{"x1", "w1"}, c.address); err != nil {
 		t.Fatal(err)
 	}
 	c.file("other.key", base64.StdEncoding.EncodeToString(bytes.Repeat([]byte{8}, 32)))

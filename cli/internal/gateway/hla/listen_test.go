@@ -60,7 +60,7 @@ func TestTLSAdmitsOnlyTheAuthoritysClients(t *testing.T) {
 	t.Parallel()
 	create := func() (spec string, config *tls.Config) {
 		dir := t.TempDir()
-		must(t, certs.Create(dir, []string{"a"}, nil))
+		must(t, certs.Create(dir, []string{"a"}, nil, nil))
 		cert := filepath.Join(dir, certs.CertFile("a"))
 		key := filepath.Join(dir, certs.KeyFile("a"))
 		ca := filepath.Join(dir, certs.CAFile)
