@@ -8,7 +8,9 @@ import (
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/team"
 	"github.com/simnode/simnode/internal/view"
+	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -64,8 +66,57 @@ type Backend interface {
 	// View serves a call of a job's view.Viewer. A *view.Error is passed to the client, like an
 	// *Error.
 	View(ctx context.Context, job string, c view.Call) ([]byte, error)
+	// Exchange answers a participant within a few seconds. A *participant.Error or a *NotRunning is
+	// passed to the client, like an *Error.
+	Exchange(ctx context.Context, job string, q participant.Request) (*participant.Reply, error)
 	// Ready returns the reason why the node cannot serve yet, such as the lack of a leader, or nil.
 	Ready() error
+}
+
+// ClusterBackend is what only a node of a cluster serves, and not the view of a local run. The
+// rules of Backend apply to it too.
+type ClusterBackend interface {
+	// FindJob returns a job of Backend.Jobs, or nil.
+	FindJob(id string) *control.Job
+	// ArchivedJob returns a job that has ended and that Jobs does not list, with its last progress.
+	// The job is nil if its results were not kept. Otherwise Results and OpenFile accept its ID.
+	ArchivedJob(ctx context.Context, id string) (*control.Job, Progress, error)
+	// Resume returns the reason why the job gives up its checkpoints and starts again, or "".
+	// isOwner is set if the caller is the job's owner or an administrator.
+	Resume(ctx context.Context, job string, with Resumption, isOwner bool) (afresh string, err error)
+	// Steer makes the job's view pause or resume the job. A job may count as paused while its view
+	// advances it, as to find a breakpoint. Steer returns false if no view steers the job.
+	Steer(ctx context.Context, job string, to control.Phase) bool
+	// Relay serves the process that has started the nodes of a local run, and answers the
+	// participants itself. The calls pass no checks of inputs, so any other node must refuse them.
+	Relay(ctx context.Context, job string, call []byte) (answer any, err error)
+	// Copies describes the newest checkpoint of a job. It returns nil if the nodes keep none.
+	Copies(job *control.Job) *Copies
+	// Predict returns when a job starts and ends, as far as that is known, and what that rests on.
+	Predict(job string) (start, end time.Time, from string)
+	// WhyNoMoreNodes says why a job leaves nodes idle, or returns "".
+	WhyNoMoreNodes(job string) string
+	// Remove starts a drain after which the node stays out of the cluster even if it is restarted.
+	Remove(ctx context.Context, node string) (DrainStatus, error)
+
+	// HasTable reports whether the large table with a hash is stored.
+	HasTable(ctx context.Context, hash string) (bool, error)
+	// PutTable stores a table of size bytes, once it has verified the hash.
+	PutTable(ctx context.Context, hash string, size int64, content io.Reader) error
+
+	// Policy returns the rules by which owners share the cluster, as this node knows them.
+	Policy() team.Policy
+	// LeadersPolicy asks the leader for the rules. It is for a node whose state may be stale.
+	LeadersPolicy(ctx context.Context) (team.Policy, error)
+	// Owners lists the owners in order of name.
+	Owners() []*team.Owner
+	// ChangeTeam appends a command to the log.
+	ChangeTeam(ctx context.Context, c team.Command) error
+
+	// Overview returns JSON with the details of a job, which may be "", and of the named nodes.
+	Overview(ctx context.Context, job string, nodes []string) ([]byte, error)
+	// SweepOverview returns JSON with the table of decision of a sweep that has ended.
+	SweepOverview(ctx context.Context, job string) ([]byte, error)
 }
 
 type (

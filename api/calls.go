@@ -49,11 +49,13 @@ func (c calls) Status(ctx context.Context, r *connect.Request[pb.StatusRequest])
 		described := toJob(j, progress)
 		described.Place = clampCount(slices.Index(queue, j) + 1)
 		ownership.describe(j, described)
-		describeCopies(b, j, described)
 		if j.Newest() != nil && !j.Phase.Ended() {
 			described.ArchiveTrouble = b.ArchiveTrouble(ctx, j.ID)
 		}
-		addPrediction(described, b)
+		if cluster := c.config.Cluster; cluster != nil {
+			describeCopies(cluster, j, described)
+			addPrediction(described, cluster)
+		}
 		out.Jobs = append(out.Jobs, described)
 	}
 	if r.Msg.Job != "" && len(out.Jobs) == 0 {
@@ -114,15 +116,9 @@ func (s *Server) job(ctx context.Context, id string) (j *control.Job, stale stri
 	return j, stale, nil
 }
 
-// jobFinder is a Backend that finds a job faster than it lists all.
-type jobFinder interface {
-	// FindJob returns a job of Backend.Jobs, or nil.
-	FindJob(id string) *control.Job
-}
-
 func (s *Server) find(id string) *control.Job {
-	if b, ok := s.config.Backend.(jobFinder); ok {
-		return b.FindJob(id)
+	if s.config.Cluster != nil {
+		return s.config.Cluster.FindJob(id)
 	}
 	for _, j := range s.config.Backend.Jobs() {
 		if j.ID == id {
@@ -542,8 +538,8 @@ func (s *Server) move(ctx context.Context, id string, to control.Phase) error {
 	case to == control.Suspending && j.Phase == control.Suspended:
 		return nil
 	case j.Phase == to:
-		if b, ok := s.config.Backend.(Steerer); ok && to == control.Paused {
-			b.Steer(ctx, id, to)
+		if s.config.Cluster != nil && to == control.Paused {
+			s.config.Cluster.Steer(ctx, id, to)
 		}
 		return nil
 	case j.Phase.Ended():

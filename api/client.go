@@ -380,11 +380,6 @@ func (c *Client) Submit(ctx context.Context, s Submission) (job string, err erro
 	}
 	var a *pb.SubmitResponse
 	err = c.each(ctx, writes, func(node *endpoint) (err error) {
-		if s.MaxNodes > 0 {
-			if err := c.checkKnowsMaxNodes(ctx, node); err != nil {
-				return err
-			}
-		}
 		a, err = callAt(ctx, clientOf(node), 20*c.options.Call, q, clusterClient.Submit)
 		if err == nil || isDialError(err) || s.Key != "" {
 			return err

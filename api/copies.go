@@ -14,19 +14,12 @@ type Copies struct {
 	Holders []string
 }
 
-// copyCounter is a Backend that knows where the checkpoints of its jobs are.
-type copyCounter interface {
-	// Copies describes the newest checkpoint of a job. It returns nil if the nodes keep none.
-	Copies(job *control.Job) *Copies
-}
-
 // describeCopies adds the copies of a job's newest checkpoint to its description.
-func describeCopies(b Backend, job *control.Job, described *pb.Job) {
-	counter, ok := b.(copyCounter)
-	if !ok || described.Checkpoint == nil {
+func describeCopies(b ClusterBackend, job *control.Job, described *pb.Job) {
+	if described.Checkpoint == nil {
 		return
 	}
-	if c := counter.Copies(job); c != nil {
+	if c := b.Copies(job); c != nil {
 		described.Checkpoint.Copies = &pb.Copies{Count: clampCount(c.Count), Holders: c.Holders}
 	}
 }

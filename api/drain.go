@@ -23,14 +23,7 @@ const Suspect = "suspect"
 // DrainStatus is the status of a node's drain. Step describes what a draining node is doing.
 type DrainStatus struct{ State, Step string }
 
-// Remover is a Backend that can make its cluster smaller.
-type Remover interface {
-	// Remove starts a drain after which the node stays out of the cluster even if it is restarted.
-	Remove(ctx context.Context, node string) (DrainStatus, error)
-}
-
-// removing is the step with which a request to remove is answered. Earlier releases ignore that
-// part of the request, and a client must not take their drain for a removal.
+// removing is the step with which a request to remove is answered.
 const removing = "preparing to leave for good"
 
 const drainPollInterval = 100 * time.Millisecond
@@ -41,11 +34,11 @@ func (c calls) Drain(ctx context.Context, r *connect.Request[pb.DrainRequest]) (
 	}
 	var s DrainStatus
 	var err error
-	switch remover, ok := c.config.Backend.(Remover); {
+	switch {
 	case !r.Msg.Remove || r.Msg.Poll:
 		s, err = c.config.Backend.Drain(ctx, r.Msg.Node, r.Msg.Poll)
-	case ok:
-		s, err = remover.Remove(ctx, r.Msg.Node)
+	case c.config.Cluster != nil:
+		s, err = c.config.Cluster.Remove(ctx, r.Msg.Node)
 		s.Step = removing
 	default:
 		err = Errorf(Conflict, "only the nodes of a standing cluster can be removed")
@@ -71,9 +64,6 @@ func (c *Client) drain(ctx context.Context, node string, remove bool, see func(s
 	for why := writes; ; why = reads {
 		a, err := call(ctx, c, why, 1, &pb.DrainRequest{Node: node, Poll: why == reads, Remove: remove}, clusterClient.Drain)
 		switch {
-		case err == nil && remove && why == writes && a.Step != removing:
-			return Errorf(Conflict, "the cluster's release does not support removing nodes: it only drains node %s, "+
-				"which rejoins if it is restarted; upgrade the cluster first", clip(node))
 		case a.GetState() == Gone, err != nil && last.State == Leaving:
 			// An error after Leaving counts as success: the node that has left may be the one that
 			// was responding.

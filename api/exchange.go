@@ -22,13 +22,6 @@ const (
 	maxExchangeBody = 7 << 20
 )
 
-// Exchanger is implemented by a Backend whose jobs can have participants.
-type Exchanger interface {
-	// Exchange answers a participant within a few seconds. A *participant.Error or a *NotRunning is
-	// passed to the client, like an *Error.
-	Exchange(ctx context.Context, job string, q participant.Request) (*participant.Reply, error)
-}
-
 // NotRunning tells a participant that its job is queued, being set up or suspended, which may last
 // for any time. Client.Exchange repeats the request.
 type NotRunning struct{ Text string }
@@ -41,11 +34,6 @@ func isJobCall(path, call string) bool {
 }
 
 func (s *Server) exchange(w http.ResponseWriter, r *http.Request) {
-	b, ok := s.config.Backend.(Exchanger)
-	if !ok {
-		plain(w, http.StatusNotFound, "the jobs of this server have no participants")
-		return
-	}
 	var q participant.Request
 	if !decodeBody(w, r, &q) {
 		return
@@ -56,7 +44,7 @@ func (s *Server) exchange(w http.ResponseWriter, r *http.Request) {
 	var reply *participant.Reply
 	err := s.checkMayTakePart(ctx, job, q.Describe)
 	if err == nil {
-		reply, err = b.Exchange(ctx, job, q)
+		reply, err = s.config.Backend.Exchange(ctx, job, q)
 	}
 	// A participant may call thousands of times a second, so only its first and last call are
 	// logged.
@@ -183,7 +171,7 @@ func (c *Client) post(ctx context.Context, job, call string, q, reply any) error
 	}
 	for range wait.Poll(ctx, probeInterval) {
 		// Probing the nodes before every call would take longer than the call.
-		done, err := c.try(ctx, c.nodes[c.last.Load()], ask)
+		done, err := c.try(ctx, c.nodes[c.last.Load()], reads, ask)
 		if !done && len(c.nodes) > 1 {
 			err = c.each(ctx, reads, ask)
 		}

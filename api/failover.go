@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"connectrpc.com/connect"
@@ -34,6 +35,8 @@ type endpoint struct {
 	client       any
 	index        int
 	address, url string
+	// isRecent is set once the node has passed checkVersion.
+	isRecent atomic.Bool
 }
 
 // clusterClient makes the calls of the protocol at one address.
@@ -67,7 +70,7 @@ const (
 // one address, each calls ask just once, and the node itself waits for an election.
 func (c *Client) each(ctx context.Context, why intent, ask func(*endpoint) error) error {
 	if len(c.nodes) == 1 {
-		_, err := c.try(ctx, c.nodes[0], ask)
+		_, err := c.try(ctx, c.nodes[0], why, ask)
 		return err
 	}
 	deadline := time.Now().Add(c.options.Call)
@@ -96,7 +99,7 @@ func (c *Client) round(ctx context.Context, why intent, ask func(*endpoint) erro
 		}
 		if state == healthy {
 			var done bool
-			if done, err = c.try(ctx, node, ask); done {
+			if done, err = c.try(ctx, node, why, ask); done {
 				return false, err
 			}
 		}
@@ -107,7 +110,7 @@ func (c *Client) round(ctx context.Context, why intent, ask func(*endpoint) erro
 		return true, reasons
 	}
 	for _, node := range slices.Concat(found[unhealthy], found[leaderless], found[doubtful]) {
-		done, err := c.try(ctx, node, ask)
+		done, err := c.try(ctx, node, why, ask)
 		if done {
 			return false, err
 		}
@@ -117,7 +120,12 @@ func (c *Client) round(ctx context.Context, why intent, ask func(*endpoint) erro
 }
 
 // try sends a request to one node. done reports that no other node should be tried.
-func (c *Client) try(ctx context.Context, node *endpoint, ask func(*endpoint) error) (done bool, _ error) {
+func (c *Client) try(ctx context.Context, node *endpoint, why intent, ask func(*endpoint) error) (done bool, _ error) {
+	if why == writes {
+		if err := c.checkVersion(ctx, node); err != nil {
+			return true, err
+		}
+	}
 	err := ask(node)
 	if last, ok := errors.AsType[final](err); ok {
 		return true, last.error
@@ -134,7 +142,8 @@ func (c *Client) try(ctx context.Context, node *endpoint, ask func(*endpoint) er
 func (c *Client) probe(ctx context.Context, node *endpoint, why intent) (health, error) {
 	callCtx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
-	code, text, err := c.readiness(callCtx, node)
+	answer, err := c.readiness(callCtx, node)
+	code, text := answer.code, answer.text
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
 		return doubtful, c.convertError(ctx, node, err)
@@ -161,19 +170,32 @@ func (c *Client) probe(ctx context.Context, node *endpoint, why intent) (health,
 	return healthy, nil // The request itself reports any other error, such as a wrong token.
 }
 
+// readyAnswer is a response to /readyz.
+type readyAnswer struct {
+	code          int
+	text, version string
+}
+
+// isOfNode reports whether a node has answered, and not a proxy in front of it.
+func (a readyAnswer) isOfNode() bool {
+	return a.text == isReady || strings.HasPrefix(a.text, notReady) ||
+		strings.HasPrefix(a.text, ErrUnhealthy.Error())
+}
+
 // readiness returns a node's response to /readyz.
-func (c *Client) readiness(ctx context.Context, node *endpoint) (code int, text string, _ error) {
+func (c *Client) readiness(ctx context.Context, node *endpoint) (readyAnswer, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, node.url+pathReady, nil)
 	if err != nil {
-		return 0, "", err
+		return readyAnswer{}, err
 	}
 	response, err := c.http.Do(request)
 	if err != nil {
-		return 0, "", err
+		return readyAnswer{}, err
 	}
 	defer response.Body.Close()
 	body, err := io.ReadAll(io.LimitReader(response.Body, 4<<10))
-	return response.StatusCode, strings.TrimSpace(string(body)), err
+	text := strings.TrimSpace(string(body))
+	return readyAnswer{response.StatusCode, text, response.Header.Get(versionHeader)}, err
 }
 
 // cutOff reports whether a node has lost its leader or its health, while another node has both.

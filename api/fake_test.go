@@ -21,6 +21,7 @@ import (
 	"github.com/simnode/simnode/internal/formats/secret"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/view"
+	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -337,3 +338,7 @@ func ask(t testing.TB, method, url, body string, headers ...string) (int, string
 }
 
 func (f *fake) SetPace(context.Context, string, float64) error { return nil }
+
+func (*fake) Exchange(context.Context, string, participant.Request) (*participant.Reply, error) {
+	return nil, Errorf(NotFound, "the job has no participants")
+}

@@ -1,9 +1,6 @@
 package api
 
 import (
-	"context"
-
-	pb "github.com/simnode/simnode/api/simnodev1"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/protocol/team"
 )
@@ -19,17 +16,6 @@ func checkNodes(s Submission) *Error {
 		return Errorf(Invalid, "%v", err)
 	}
 	return nil
-}
-
-// checkKnowsMaxNodes returns an error for a node of a release that runs one job at a time. It would
-// ignore the unknown field, and give the job all nodes.
-func (c *Client) checkKnowsMaxNodes(ctx context.Context, node *endpoint) error {
-	_, err := callTeamAt(ctx, c, node, &pb.LimitsRequest{}, teamClient.Limits)
-	if lacksTeam(err) {
-		return Errorf(Conflict, "%s runs a release that gives each job all nodes: "+
-			"omit --max-nodes, or upgrade the cluster", node.address)
-	}
-	return err
 }
 
 // leastNodes returns the number of nodes that a job needs in order to start.

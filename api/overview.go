@@ -1,12 +1,9 @@
 package api
 
-import (
-	"context"
-	"net/http"
-)
+import "net/http"
 
 const (
-	// pathOverview is served only if the backend is an overviewer. It needs role Read.
+	// pathOverview is served only by a node of a cluster. It needs role Read.
 	pathOverview = "/overview"
 	// pathSweepOverview is served like pathOverview.
 	pathSweepOverview = pathOverview + "/sweep"
@@ -14,18 +11,9 @@ const (
 	maxOverviewNodes = 100
 )
 
-// overviewer is a Backend that has details for the page's overview of a cluster, beyond the answers
-// to Status and Nodes.
-type overviewer interface {
-	// Overview returns JSON with the details of a job, which may be "", and of the named nodes.
-	Overview(ctx context.Context, job string, nodes []string) ([]byte, error)
-	// SweepOverview returns JSON with the table of decision of a sweep that has ended.
-	SweepOverview(ctx context.Context, job string) ([]byte, error)
-}
-
 func (s *Server) overviewRoute(mux *http.ServeMux) {
-	backend, ok := s.config.Backend.(overviewer)
-	if !ok {
+	backend := s.config.Cluster
+	if backend == nil {
 		return
 	}
 	s.rules[pathOverview] = Read
@@ -48,7 +36,7 @@ func (s *Server) overviewRoute(mux *http.ServeMux) {
 	})
 }
 
-// sendOverview responds with what an overviewer has returned.
+// sendOverview responds with what the backend has returned.
 func (s *Server) sendOverview(w http.ResponseWriter, r *http.Request, data []byte, err error) {
 	if err != nil {
 		s.plainError(r.Context(), w, "overview", err)

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-type echoOverview struct{ Backend }
+type echoOverview struct{ ClusterBackend }
 
 func (echoOverview) Overview(_ context.Context, job string, nodes []string) ([]byte, error) {
 	return json.Marshal(append(nodes, job))
@@ -21,7 +21,7 @@ func (echoOverview) SweepOverview(_ context.Context, job string) ([]byte, error)
 
 func TestOverviewNeedsRoleReadAndLimitsNodes(t *testing.T) {
 	get := func(signedIn bool, target string) *httptest.ResponseRecorder {
-		s := New(Config{Backend: echoOverview{}, Access: Access{UserToken: userToken}})
+		s := New(Config{Cluster: echoOverview{}, Access: Access{UserToken: userToken}})
 		if role := s.rules[pathOverview]; role != Read {
 			t.Errorf("the overview needs role %v", role)
 		}

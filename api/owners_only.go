@@ -50,7 +50,7 @@ func (s *Server) protectJobs(next connect.UnaryFunc) connect.UnaryFunc {
 // leaves the answer to the call.
 func (s *Server) checkMayChange(ctx context.Context, id string) error {
 	c := callerOf(ctx)
-	if s.team == nil || c.owns(s.find(id)) {
+	if s.config.Cluster == nil || c.owns(s.find(id)) {
 		return nil
 	}
 	on, stale, err := s.ownersOnly(ctx)
@@ -61,8 +61,8 @@ func (s *Server) checkMayChange(ctx context.Context, id string) error {
 	if j == nil && stale != "" {
 		return noJob(id, s.config.Backend.Jobs(), stale)
 	}
-	if history, ok := s.config.Backend.(History); ok && j == nil {
-		j, _, err = history.ArchivedJob(ctx, id)
+	if j == nil {
+		j, _, err = s.config.Cluster.ArchivedJob(ctx, id)
 	}
 	if j == nil || c.owns(j) {
 		return err
@@ -81,11 +81,11 @@ func (s *Server) checkMaySteer(ctx context.Context, id string) error {
 // checkMayTakePart is checkMayChange for the calls of a participant, which may come thousands of
 // times a second. After its first call, it trusts for a moment that jobs are not protected.
 func (s *Server) checkMayTakePart(ctx context.Context, id string, first bool) error {
-	if s.team == nil {
+	if s.config.Cluster == nil {
 		return nil
 	}
 	known := s.unprotectedAt.Load()
-	if !first && known != nil && time.Since(*known) < reloadEvery && !s.team.Policy().OwnersOnly {
+	if !first && known != nil && time.Since(*known) < reloadEvery && !s.config.Cluster.Policy().OwnersOnly {
 		return nil
 	}
 	// A participant must soon try another node, or it would count as silent.
@@ -111,7 +111,7 @@ func (s *Server) checkKeysJob(ctx context.Context, key, id string) error {
 // checkMayDrain returns an error unless the caller may drain a node. Even an idle node may vote,
 // and hold the checkpoints of others' jobs.
 func (s *Server) checkMayDrain(ctx context.Context) error {
-	if s.team == nil || callerOf(ctx).role >= Admin {
+	if s.config.Cluster == nil || callerOf(ctx).role >= Admin {
 		return nil
 	}
 	if on, _, err := s.ownersOnly(ctx); !on {
@@ -126,10 +126,10 @@ func (s *Server) checkMayDrain(ctx context.Context) error {
 func (s *Server) ownersOnly(ctx context.Context) (on bool, stale string, _ error) {
 	asked := time.Now()
 	stale = s.readBarrier(ctx)
-	policy := s.team.Policy()
+	policy := s.config.Cluster.Policy()
 	if stale != "" {
 		var err error
-		if policy, err = s.team.LeadersPolicy(ctx); err != nil {
+		if policy, err = s.config.Cluster.LeadersPolicy(ctx); err != nil {
 			return false, stale, Errorf(Unavailable,
 				"this node cannot tell whether you may do that: %s; try again, or use another node", stale)
 		}
@@ -165,7 +165,7 @@ type ownership struct {
 }
 
 func (s *Server) ownershipOf(ctx context.Context, jobs []*control.Job) ownership {
-	o := ownership{caller: callerOf(ctx), protected: s.team != nil && s.team.Policy().OwnersOnly}
+	o := ownership{caller: callerOf(ctx), protected: s.config.Cluster != nil && s.config.Cluster.Policy().OwnersOnly}
 	o.hasJobs = slices.ContainsFunc(jobs, func(j *control.Job) bool { return j.User == o.name })
 	return o
 }

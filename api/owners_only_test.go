@@ -16,6 +16,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/protocol/team"
@@ -30,6 +31,8 @@ const teamTokens = "operate " + aliceToken + " name=alice\noperate " + bobToken 
 // teamFake is a fake in which job-9, the answer to each submission, is a twin of alice.
 type teamFake struct {
 	*fake
+	// ClusterBackend is nil, and stands for the methods that no test calls.
+	ClusterBackend
 	// own is the policy that the node knows, and leaders that of the leader, or nil without one.
 	own, leaders *team.Policy
 	exchanges    atomic.Int32
@@ -47,6 +50,28 @@ func newTeamFake(protected bool) *teamFake {
 func (f *teamFake) Policy() team.Policy                          { return *f.own }
 func (*teamFake) Owners() []*team.Owner                          { return nil }
 func (*teamFake) ChangeTeam(context.Context, team.Command) error { return nil }
+
+func (*teamFake) Steer(context.Context, string, control.Phase) bool  { return false }
+func (*teamFake) Copies(*control.Job) *Copies                        { return nil }
+func (*teamFake) Predict(string) (start, end time.Time, from string) { return start, end, "" }
+func (*teamFake) WhyNoMoreNodes(string) string                       { return "" }
+
+func (f *teamFake) FindJob(id string) *control.Job {
+	for _, j := range f.jobs {
+		if j.ID == id {
+			return j
+		}
+	}
+	return nil
+}
+
+func (*teamFake) ArchivedJob(context.Context, string) (*control.Job, Progress, error) {
+	return nil, Progress{}, nil
+}
+
+func (f *teamFake) Resume(ctx context.Context, job string, _ Resumption, _ bool) (string, error) {
+	return "", f.Move(ctx, job, control.Running)
+}
 
 func (f *teamFake) LeadersPolicy(context.Context) (team.Policy, error) {
 	if f.leaders == nil {
@@ -66,7 +91,7 @@ func postAs(t *testing.T, f *teamFake, tokens string) func(token, path, body str
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := New(Config{Backend: f, Access: Access{Tokens: parsed}})
+	s := New(Config{Backend: f, Cluster: f, Access: Access{Tokens: parsed}})
 	t.Cleanup(s.close)
 	return func(token, path, body string) (int, string) {
 		r, w := httptest.NewRequest("POST", path, strings.NewReader(body)), httptest.NewRecorder()
@@ -255,28 +280,6 @@ func TestOnlyAdministratorsSetRules(t *testing.T) {
 	}
 	if err := (Access{Certificates: true}).checkTellsOwnersApart(); err != nil {
 		t.Errorf("certificates have names: %v", err)
-	}
-}
-
-//simnode:race
-func TestAReleasedNodeGetsNoJobWhoseMaxNodesItWouldIgnore(t *testing.T) {
-	for _, released := range []bool{true, false} {
-		f := newFake()
-		s := New(openConfig(f))
-		defer s.close()
-		if released {
-			delete(s.rules, "/simnode.v1.Team/Limits")
-		}
-		server := httptest.NewServer(s.Handler())
-		defer server.Close()
-		c := newTestClient(t, ClientOptions{Address: server.URL})
-		_, err := c.Submit(t.Context(), Submission{From: "run", MaxNodes: 2})
-		if released && (err == nil || !strings.Contains(err.Error(), "omit --max-nodes") || len(f.got) > 0) {
-			t.Errorf("a released node: %v, %+v", err, f.got)
-		}
-		if !released && (err != nil || f.got[0].MaxNodes != 2) {
-			t.Errorf("%v, %+v", err, f.got)
-		}
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
+	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/base/wait"
 )
 
@@ -55,6 +56,9 @@ func (p *Probes) Close() error {
 	return err
 }
 
+// isReady is the response of a node that is ready.
+const isReady = "ready"
+
 // notReady is the prefix of the response of a node that is not ready. The reason follows it.
 // The prefix and the text of ErrUnhealthy are stored marks, which clients of all releases read.
 const notReady = "not ready: "
@@ -68,13 +72,14 @@ func probeRoutes(ready func() error, metrics prometheus.Gatherer, limits Limits)
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET "+pathHealth, func(w http.ResponseWriter, _ *http.Request) { plain(w, http.StatusOK, "ok") })
 	mux.HandleFunc("GET "+pathReady, func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set(versionHeader, version.Number)
 		switch err := ready(); {
 		case errors.Is(err, ErrUnhealthy):
 			plain(w, http.StatusServiceUnavailable, err.Error())
 		case err != nil:
 			plain(w, http.StatusServiceUnavailable, notReady+err.Error())
 		default:
-			plain(w, http.StatusOK, "ready")
+			plain(w, http.StatusOK, isReady)
 		}
 	})
 	if metrics != nil {

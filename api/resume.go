@@ -20,13 +20,6 @@ type Resumption struct {
 	Priority  *int
 }
 
-// resumer is a Backend that can resume a job that has ended, or with other settings.
-type resumer interface {
-	// Resume returns the reason why the job gives up its checkpoints and starts again, or "".
-	// isOwner is set if the caller is the job's owner or an administrator.
-	Resume(ctx context.Context, job string, with Resumption, isOwner bool) (afresh string, err error)
-}
-
 func (c calls) Resume(
 	ctx context.Context, r *connect.Request[pb.ResumeRequest],
 ) (*connect.Response[pb.ResumeResponse], error) {
@@ -38,7 +31,7 @@ func (c calls) Resume(
 	if missing != nil {
 		return nil, wireError(missing)
 	}
-	b, canChange := c.config.Backend.(resumer)
+	canChange := c.config.Cluster != nil
 	isHalted := j.Phase.Ended() || j.Phase == control.Paused || j.Phase == control.Suspended
 	isOwner := callerOf(ctx).owns(j)
 	switch {
@@ -53,7 +46,7 @@ func (c calls) Resume(
 		return nil, wireError(Errorf(Conflict, "%s is %s, and keeps its settings meanwhile: "+
 			"simnode suspend %[1]s or simnode stop %[1]s first", j.ID, j.Status()))
 	}
-	afresh, err := b.Resume(ctx, j.ID, with, isOwner)
+	afresh, err := c.config.Cluster.Resume(ctx, j.ID, with, isOwner)
 	return answer(&pb.ResumeResponse{Applied: true, Afresh: afresh}, c.clientError("Resume", err))
 }
 
@@ -81,12 +74,5 @@ func (c *Client) Resume(ctx context.Context, job string, with Resumption) (afres
 		request.Priority = new(int32(*with.Priority))
 	}
 	a, err := call(ctx, c, writes, 1, request, clusterClient.Resume)
-	if err != nil {
-		return "", err
-	}
-	if !a.Applied && with != (Resumption{}) {
-		return "", Errorf(Conflict, "the cluster runs a release that cannot change a job's settings, "+
-			"so %s continues with its old ones: upgrade the cluster", job)
-	}
-	return a.Afresh, nil
+	return a.GetAfresh(), err
 }

@@ -24,7 +24,11 @@ const DefaultPort = 7373
 // Config is the configuration of a Server.
 type Config struct {
 	Backend Backend
-	Access  Access
+	// Cluster is nil unless the server is that of a node.
+	Cluster ClusterBackend
+	// Editor is nil unless the server edits a scenario.
+	Editor *Editor
+	Access Access
 	// TLS enables TLS unless it is nil. To let clients choose between tokens and certificates,
 	// ClientAuth should be tls.VerifyClientCertIfGiven.
 	TLS *tls.Config
@@ -34,6 +38,12 @@ type Config struct {
 	// tokens. It may be nil.
 	Log    *slog.Logger
 	Limits Limits
+}
+
+// Editor makes a server pass the calls of the editor to Backend.View, without a job.
+type Editor struct {
+	// Manual serves the pages of the manual, to which the editor links.
+	Manual http.Handler
 }
 
 // Limits bounds the resources that clients can use. A zero field selects its default.
@@ -89,8 +99,6 @@ type Server struct {
 	rules  map[string]Role
 	errors *connect.ErrorWriter
 	http   *http.Server
-	// team is nil unless the backend is a node of a cluster.
-	team teamBackend
 	// unprotectedAt is when jobs were last known to be open to others than their owners.
 	unprotectedAt atomic.Pointer[time.Time]
 
@@ -104,7 +112,6 @@ type Server struct {
 func New(c Config) *Server {
 	s := &Server{config: c, limits: c.Limits.withDefaults(), log: c.Log, rules: rules(), errors: connect.NewErrorWriter(strict())}
 	s.log = cmp.Or(s.log, slog.New(slog.DiscardHandler))
-	s.team, _ = c.Backend.(teamBackend)
 	s.submits, s.streams = make(chan struct{}, s.limits.Submits), make(chan struct{}, s.limits.Streams)
 	s.closing, s.close = context.WithCancel(context.Background())
 	protocols := &http.Protocols{}

@@ -17,23 +17,15 @@ const pathTables = "/tables/"
 
 func isTable(path string) bool { return strings.HasPrefix(path, pathTables) }
 
-// TableKeeper is a Backend that stores the large tables of submissions.
-type TableKeeper interface {
-	// HasTable reports whether the table with a hash is stored.
-	HasTable(ctx context.Context, hash string) (bool, error)
-	// PutTable stores a table of size bytes, once it has verified the hash.
-	PutTable(ctx context.Context, hash string, size int64, content io.Reader) error
-}
-
 // table answers GET with whether the table is stored, and stores it for PUT.
 func (s *Server) table(w http.ResponseWriter, r *http.Request) {
-	keeper, ok := s.config.Backend.(TableKeeper)
+	keeper := s.config.Cluster
 	hash, has := r.PathValue("hash"), true
 	ctx, cancel := s.streaming(r.Context())
 	defer cancel()
 	var err error
 	switch {
-	case !ok:
+	case keeper == nil:
 		err = Errorf(Conflict, "this server does not store tables")
 	case !scenario.IsTableHash(hash):
 		err = Errorf(Invalid, "%q is not a SHA-256 in lower-case hexadecimal", clip(hash))
@@ -77,11 +69,9 @@ func (c *Client) PutTable(ctx context.Context, hash string, size int64, write fu
 		url := node.url + pathTables + hash
 		soon, cancel := context.WithTimeout(ctx, 4*c.options.Call)
 		defer cancel()
-		status, text, err := c.fetch(soon, http.MethodGet, url, nil)
+		_, text, err := c.fetch(soon, http.MethodGet, url, nil)
 		var answer tableAnswer
-		if status == http.StatusNotFound {
-			return Errorf(Conflict, "%s runs a release that does not support large tables: upgrade the nodes", node.address)
-		} else if err != nil || (json.Unmarshal(text, &answer) == nil && answer.Stored) {
+		if err != nil || (json.Unmarshal(text, &answer) == nil && answer.Stored) {
 			return err
 		}
 		return c.sendTable(ctx, url, size, write)

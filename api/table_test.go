@@ -11,7 +11,7 @@ import (
 
 // keeper has one table once it has been given its content.
 type keeper struct {
-	*fake
+	ClusterBackend
 	content atomic.Value
 }
 
@@ -27,8 +27,8 @@ func (k *keeper) PutTable(_ context.Context, _ string, _ int64, content io.Reade
 
 //simnode:race
 func TestTablesAreSentOnceAndOnlyByOperators(t *testing.T) {
-	k, hash, table := &keeper{fake: newFake()}, strings.Repeat("a", 64), strings.Repeat("row\n", maxBody)
-	_, address := serve(t, Config{Backend: k, Access: Access{Tokens: testTokens(t)}})
+	k, hash, table := &keeper{}, strings.Repeat("a", 64), strings.Repeat("row\n", maxBody)
+	_, address := serve(t, Config{Backend: newFake(), Cluster: k, Access: Access{Tokens: testTokens(t)}})
 	for _, c := range []struct {
 		method, hash, body, token string
 		code                      int

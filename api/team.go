@@ -10,18 +10,6 @@ import (
 	"github.com/simnode/simnode/internal/protocol/team"
 )
 
-// teamBackend is a Backend whose cluster is shared by several owners.
-type teamBackend interface {
-	// Policy returns the rules as this node knows them.
-	Policy() team.Policy
-	// LeadersPolicy asks the leader for the rules. It is for a node whose state may be stale.
-	LeadersPolicy(ctx context.Context) (team.Policy, error)
-	// Owners lists the owners in order of name.
-	Owners() []*team.Owner
-	// ChangeTeam appends a command to the log.
-	ChangeTeam(ctx context.Context, c team.Command) error
-}
-
 // teamCalls implements the service Team.
 type teamCalls struct{ *Server }
 
@@ -29,10 +17,10 @@ func (c teamCalls) Limits(
 	ctx context.Context, _ *connect.Request[pb.LimitsRequest],
 ) (*connect.Response[pb.LimitsResponse], error) {
 	out := &pb.LimitsResponse{Old: c.readBarrier(ctx)}
-	if c.team != nil {
-		policy := c.team.Policy()
+	if c.config.Cluster != nil {
+		policy := c.config.Cluster.Policy()
 		out.DefaultLimits, out.OwnersOnly = toLimits(OwnerLimits(policy.Default)), policy.OwnersOnly
-		out.Owners = convert(c.team.Owners(), toOwner)
+		out.Owners = convert(c.config.Cluster.Owners(), toOwner)
 	}
 	return connect.NewResponse(out), nil
 }
@@ -63,10 +51,10 @@ func (c teamCalls) SetOwnersOnly(
 }
 
 func (c teamCalls) change(ctx context.Context, command team.Command) error {
-	if c.team == nil {
+	if c.config.Cluster == nil {
 		return wireError(Errorf(Conflict, "this server shows a local run: only a cluster has limits"))
 	}
-	return c.clientError("Team", c.team.ChangeTeam(ctx, command))
+	return c.clientError("Team", c.config.Cluster.ChangeTeam(ctx, command))
 }
 
 func toOwner(o *team.Owner) *pb.Owner {

@@ -113,25 +113,11 @@ func fromOwner(o *pb.Owner) OwnerStatus {
 func callTeam[Q, A any](
 	ctx context.Context, c *Client, why intent, q *Q, do unary[teamClient, Q, A],
 ) (out *A, _ error) {
+	token := connect.WithInterceptors(bearerToken(c.options.Token))
 	err := c.each(ctx, why, func(node *endpoint) (err error) {
-		if out, err = callTeamAt(ctx, c, node, q, do); lacksTeam(err) {
-			return Errorf(Conflict, "%s runs a release that has no limits: upgrade the cluster",
-				node.address)
-		}
+		client := simnodev1connect.NewTeamClient(c.http, node.url, token)
+		out, err = callAt(ctx, client, c.options.Call, q, do)
 		return err
 	})
 	return out, err
-}
-
-// callTeamAt makes one attempt of a call of the service Team.
-func callTeamAt[Q, A any](
-	ctx context.Context, c *Client, node *endpoint, q *Q, do unary[teamClient, Q, A],
-) (*A, error) {
-	token := connect.WithInterceptors(bearerToken(c.options.Token))
-	return callAt(ctx, simnodev1connect.NewTeamClient(c.http, node.url, token), c.options.Call, q, do)
-}
-
-// lacksTeam reports whether a node has answered that it does not serve Team.
-func lacksTeam(err error) bool {
-	return connect.IsWireError(err) && connect.CodeOf(err) == connect.CodeNotFound
 }

@@ -10,7 +10,6 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/web"
 )
@@ -21,9 +20,9 @@ import (
 const (
 	pathPage   = "/"
 	pathAssets = "/assets/"
-	// pathManual is served only if the backend has a method ServeManual.
+	// pathManual is served only with Config.Editor.
 	pathManual = pathAssets + "manual"
-	// pathEdit is served only if the backend has a method Edits. Its calls need role Operate.
+	// pathEdit is served only with Config.Editor. Its calls need role Operate.
 	pathEdit = "/edit/"
 	// viewPattern is below pathJobs, so its calls need role Read, except for the control call,
 	// which needs Operate.
@@ -31,18 +30,6 @@ const (
 	// maxViewResponse is the maximum number of bytes that a client reads of a response.
 	maxViewResponse = 256 << 20
 )
-
-// Steerer is implemented by a Backend whose jobs may count as paused while their view advances
-// them, as it does to find a breakpoint.
-type Steerer interface {
-	// Steer makes the job's view pause or resume the job. It returns false if no view steers the
-	// job.
-	Steer(ctx context.Context, job string, to control.Phase) bool
-}
-
-type manualBackend interface {
-	ServeManual(http.ResponseWriter, *http.Request)
-}
 
 // isViewControl reports whether path is the view's control call, the only one that steers.
 func isViewControl(path string) bool { return isJobCall(path, "/view/"+view.ControlCall) }
@@ -59,11 +46,9 @@ func (s *Server) viewRoutes(mux *http.ServeMux) {
 	}
 	mux.HandleFunc("GET "+pathPage+"{$}", page)
 	mux.HandleFunc("GET "+pathAssets+"{name}", page)
-	if b, ok := s.config.Backend.(manualBackend); ok {
-		mux.Handle("GET "+pathManual+"/", http.StripPrefix(pathManual, http.HandlerFunc(b.ServeManual)))
-	}
 	mux.HandleFunc(viewPattern, s.view)
-	if _, edits := s.config.Backend.(interface{ Edits() }); edits {
+	if editor := s.config.Editor; editor != nil {
+		mux.Handle("GET "+pathManual+"/", http.StripPrefix(pathManual, editor.Manual))
 		s.rules[pathEdit] = Operate
 		mux.HandleFunc(pathEdit+"{call}", s.view)
 	}

@@ -2,6 +2,7 @@ package api
 
 import (
 	"context"
+	"net/http"
 	"net/http/httptest"
 	"testing"
 
@@ -9,8 +10,6 @@ import (
 )
 
 type editingBackend struct{ Backend }
-
-func (editingBackend) Edits() {}
 
 func (editingBackend) View(context.Context, string, view.Call) ([]byte, error) { return nil, nil }
 
@@ -20,7 +19,8 @@ func TestEveryCallOfTheEditorNeedsRoleOperate(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	handler := New(Config{Backend: editingBackend{}, Access: Access{Tokens: tokens}}).Handler()
+	editor := &Editor{Manual: http.NotFoundHandler()}
+	handler := New(Config{Backend: editingBackend{}, Editor: editor, Access: Access{Tokens: tokens}}).Handler()
 	for _, call := range []string{"file", "save", "survey", "forms", "base", "terrain", "coverage", "rename", "run"} {
 		for token, want := range map[string]int{"": 401, "wrong": 401, reader: 403, operator: 200} {
 			r := httptest.NewRequest(viewMethod(call), "http://127.0.0.1/edit/"+call, nil)

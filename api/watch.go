@@ -110,7 +110,7 @@ func (c *Client) untilSilent(ctx context.Context, node *endpoint, messages *atom
 			continue
 		}
 		probing, cancel := context.WithTimeout(ctx, c.options.Call/3)
-		_, _, err := c.readiness(probing, node)
+		_, err := c.readiness(probing, node)
 		cancel()
 		if err != nil && ctx.Err() == nil && messages.Load() == before {
 			return true

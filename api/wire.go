@@ -1,7 +1,6 @@
 package api
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -227,7 +226,7 @@ func fromJob(j *pb.Job) JobStatus {
 		SaveAsked: j.GetSaveAsked(), Recoveries: int(j.GetRecoveries()), LastLoss: j.GetLastLoss(), LackingLabels: j.GetLackingLabels(),
 		ArchiveTrouble: j.GetArchiveTrouble(), Archived: j.GetArchived(), From: j.GetFrom(), Key: j.GetKey(), Stops: j.GetStops(),
 		Owner: j.GetOwner(), Place: int(j.GetPlace()), Foreign: j.GetForeign(), EndOrder: j.GetEndOrder()}
-	out.State = cmp.Or(j.GetState(), string(out.Phase)) // an older node sends no state
+	out.State = j.GetState()
 	out.Nodes, out.Locked = j.GetNodes(), j.GetLocked()
 	out.KeptUntil = fromMillis(j.GetKeptUntilMs())
 	out.MinNodes, out.MaxNodes = int(j.GetMinNodes()), int(j.GetMaxNodes())

@@ -65,10 +65,10 @@ type View struct {
 // port that of the API or, if that is taken, a free one. Unless it is nil, ready is called before
 // the first event of the first run.
 func OpenView(address string, ready func(*View)) (*View, error) {
-	return openView(address, ready, func(v *View) api.Backend { return viewBackend{v: v} })
+	return openView(address, ready, func(v *View) api.Config { return api.Config{Backend: viewBackend{v: v}} })
 }
 
-func openView(address string, ready func(*View), backendOf func(*View) api.Backend) (*View, error) {
+func openView(address string, ready func(*View), configOf func(*View) api.Config) (*View, error) {
 	token, err := secret.ServerToken()
 	if err != nil {
 		return nil, usage.Wrap(err)
@@ -96,7 +96,9 @@ func openView(address string, ready func(*View), backendOf func(*View) api.Backe
 		}
 	})
 	v.life, v.end = context.WithCancel(context.Background())
-	v.server = api.New(api.Config{Backend: backendOf(v), Access: access})
+	config := configOf(v)
+	config.Access = access
+	v.server = api.New(config)
 	v.working.Go(func() { _ = v.server.Serve(l) }) // a listener that fails must not end a run
 	return v, nil
 }

@@ -179,7 +179,7 @@ func (b viewBackend) View(ctx context.Context, id string, c view.Call) ([]byte, 
 	return b.v.serve(ctx, j, c)
 }
 
-// Exchange implements api.Exchanger.
+// Exchange implements api.Backend.
 func (b viewBackend) Exchange(ctx context.Context, id string, q participant.Request) (*participant.Reply, error) {
 	defer b.v.use()()
 	j, err := b.job(id)

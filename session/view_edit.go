@@ -33,10 +33,10 @@ func OpenEditor(address, file string, models []sim.Model) (*View, error) {
 	case missing == nil && info.IsDir():
 		return nil, usage.Errorf("%s is a directory: specify a file in it, such as %s", file, filepath.Join(file, "scenario.yaml"))
 	}
-	return openView(address, nil, func(v *View) api.Backend {
+	return openView(address, nil, func(v *View) api.Config {
 		b := editBackend{viewBackend{v: v}, &edit.File{Path: file, Models: models}}
 		go b.file.Survey() // overlaps the browser's start; it only reads, so Close need not wait
-		return b
+		return api.Config{Backend: b, Editor: &api.Editor{Manual: http.HandlerFunc(v.serveManual)}}
 	})
 }
 
@@ -45,15 +45,11 @@ type editBackend struct {
 	file *edit.File
 }
 
-// Edits makes the server pass the editor's calls to View, without a job.
-func (editBackend) Edits() {}
-
 // SetManual sets the handler for the pages of the manual, to which an editor links.
 func (v *View) SetManual(pages http.Handler) { v.manual.Store(&pages) }
 
-// ServeManual serves a page of the manual.
-func (b editBackend) ServeManual(w http.ResponseWriter, r *http.Request) {
-	if pages := b.v.manual.Load(); pages != nil {
+func (v *View) serveManual(w http.ResponseWriter, r *http.Request) {
+	if pages := v.manual.Load(); pages != nil {
 		(*pages).ServeHTTP(w, r)
 		return
 	}

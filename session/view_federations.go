@@ -14,7 +14,9 @@ import (
 // job, whose ID is its name. list returns the federates by federation, and is called concurrently.
 func OpenFederations(address string, list func() map[string][]participant.Federate) (*View, error) {
 	noRun := api.Errorf(api.Conflict, "this is an RTI without a model, which has no run to show or steer: use simnode status")
-	return openView(address, nil, func(v *View) api.Backend { return federations{viewBackend{v: v, noRun: noRun}, list} })
+	return openView(address, nil, func(v *View) api.Config {
+		return api.Config{Backend: federations{viewBackend{v: v, noRun: noRun}, list}}
+	})
 }
 
 type federations struct {

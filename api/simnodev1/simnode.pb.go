@@ -2784,7 +2784,7 @@ func (x *ResumeRequest) GetPriority() int32 {
 
 type ResumeResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Set if the job has the requested settings. A node of an earlier release ignores them.
+	// Set if the job has the requested settings.
 	Applied bool `protobuf:"varint,1,opt,name=applied,proto3" json:"applied,omitempty"`
 	// Why the job gives up its checkpoints and starts again from its scenario, or empty.
 	Afresh        string `protobuf:"bytes,2,opt,name=afresh,proto3" json:"afresh,omitempty"`

@@ -17,15 +17,10 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
-var (
-	_ api.Exchanger = backend{}
-	_ api.Relayer   = backend{}
-)
-
 // errNoKeeper is returned for a participant's request that did not reach the leader.
 var errNoKeeper = api.Errorf(api.Unavailable, "the coordinator is changing; retry the request")
 
-// Exchange implements api.Exchanger. The keeper is on the leader, so other nodes forward the
+// Exchange implements api.Backend. The keeper is on the leader, so other nodes forward the
 // request.
 func (b backend) Exchange(ctx context.Context, id string, q participant.Request) (*participant.Reply, error) {
 	if b.config.Parent != nil {
@@ -90,7 +85,7 @@ func afterEnd(job *control.Job, q *participant.Request) (*participant.Reply, err
 	return nil, api.Errorf(api.Conflict, "%s has ended", job.ID)
 }
 
-// Relay implements api.Relayer.
+// Relay implements api.ClusterBackend.
 func (b backend) Relay(ctx context.Context, id string, call []byte) (any, error) {
 	if b.config.Parent == nil {
 		return nil, api.Errorf(api.Forbidden, "only the nodes of a local run accept this call: use /jobs/JOB/exchange")

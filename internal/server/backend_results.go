@@ -12,7 +12,7 @@ import (
 	"github.com/simnode/simnode/internal/protocol/control"
 )
 
-// ArchivedJob implements api.History.
+// ArchivedJob implements api.ClusterBackend.
 func (b backend) ArchivedJob(ctx context.Context, id string) (*control.Job, api.Progress, error) {
 	record, err := b.archivedRecord(ctx, id)
 	if record == nil {

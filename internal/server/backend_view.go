@@ -80,7 +80,7 @@ func (n *Node) serveView(ctx context.Context, job string, call *view.Call) (*res
 	return &response{Data: data}, api.ViewError(err)
 }
 
-// Steer implements api.Steerer.
+// Steer implements api.ClusterBackend.
 func (b backend) Steer(ctx context.Context, id string, to control.Phase) bool {
 	if to != control.Paused && to != control.Running {
 		return false

@@ -69,7 +69,7 @@ func (b backend) Drain(ctx context.Context, name string, poll bool) (api.DrainSt
 	return b.askToDrain(ctx, name, request{Ask: askDrain, Poll: poll})
 }
 
-// Remove implements api.Remover.
+// Remove implements api.ClusterBackend.
 func (b backend) Remove(ctx context.Context, name string) (api.DrainStatus, error) {
 	return b.askToDrain(ctx, name, request{Ask: askRemove})
 }

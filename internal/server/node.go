@@ -336,7 +336,7 @@ func (n *Node) clusterConfig(boot string) cluster.Config {
 func (n *Node) apiConfig() api.Config {
 	c := &n.config
 	out := api.Config{
-		Backend: backend{n}, Metrics: n.metrics, Log: n.log,
+		Backend: backend{n}, Cluster: backend{n}, Metrics: n.metrics, Log: n.log,
 		Access: api.Access{Tokens: c.Tokens, Certificates: c.Certs != nil, UserToken: c.userToken},
 	}
 	if c.Certs != nil {

@@ -30,8 +30,6 @@ const (
 	keepTable = time.Hour
 )
 
-var _ api.TableKeeper = backend{}
-
 // unpacker returns what sets up the bundles of jobs on this node.
 func (n *Node) unpacker() plan.Unpacker {
 	switch c := &n.config; {
@@ -151,7 +149,7 @@ func (b backend) tableError(err error) error {
 	return api.Errorf(api.Unavailable, "the archive of node %s cannot store the table: %v", b.config.Name, err)
 }
 
-// HasTable implements api.TableKeeper.
+// HasTable implements api.ClusterBackend.
 func (b backend) HasTable(ctx context.Context, hash string) (bool, error) {
 	a, err := b.tableArchive(ctx)
 	if err != nil {
@@ -161,7 +159,7 @@ func (b backend) HasTable(ctx context.Context, hash string) (bool, error) {
 	return has, b.tableError(err)
 }
 
-// PutTable implements api.TableKeeper.
+// PutTable implements api.ClusterBackend.
 func (b backend) PutTable(ctx context.Context, hash string, size int64, content io.Reader) error {
 	a, err := b.tableArchive(ctx)
 	if err != nil {

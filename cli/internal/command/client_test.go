@@ -23,6 +23,7 @@ import (
 	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
@@ -302,6 +303,10 @@ func (k *smallCluster) Results(_ context.Context, job string) (api.Results, erro
 
 func (k *smallCluster) OpenFile(_ context.Context, job, name string) (io.ReadCloser, error) {
 	return os.Open(filepath.Join(k.dir, job, filepath.Base(name)))
+}
+
+func (k *smallCluster) Exchange(context.Context, string, participant.Request) (*participant.Reply, error) {
+	return nil, api.Errorf(api.NotFound, "the job has no participants")
 }
 
 func (k *smallCluster) Ready() error { return nil }

@@ -9,7 +9,7 @@ import (
 
 // shownNodes returns the nodes that a job has or, once it has ended, that it last had.
 func shownNodes(j api.JobStatus) []string {
-	if j.Phase.Ended() || j.MinNodes == 0 { // an earlier release sends only the members
+	if j.Phase.Ended() {
 		return j.Members
 	}
 	return j.Nodes

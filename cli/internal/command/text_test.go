@@ -271,7 +271,7 @@ func TestTheCauseDecidesHowAPhaseIsTold(t *testing.T) {
 	for want, p := range map[string]session.Progress{
 		"j was halted":              {Phase: control.Done, Reason: "halted", Cause: diagnosis.Stopped},
 		"j is behind k":             {Phase: control.Running, Reason: "behind k", Cause: diagnosis.Queued},
-		"j is done: stopped by ann": {Phase: control.Done, Reason: "stopped by ann"}, // an older node
+		"j is done: stopped by ann": {Phase: control.Done, Reason: "stopped by ann"},
 	} {
 		if got := phaseText("j", p); got != want {
 			t.Errorf("got %q, want %q", got, want)
