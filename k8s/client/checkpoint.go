@@ -10,8 +10,6 @@ import (
 	"os"
 	"path/filepath"
 
-	"k8s.io/client-go/util/exec"
-
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/internal/archive"
 	"github.com/simnode/simnode/internal/base/atomicfile"
@@ -46,9 +44,6 @@ func (c *Client) FetchCheckpoint(
 		m, err = onlyCheckpoint(ctx, temp)
 		return err
 	})
-	if exit, ok := errors.AsType[exec.CodeExitError](err); ok && exit.Code == codeBadUsage {
-		err = usage.Wrap(err) // the image of an earlier release sends no cause
-	}
 	if err != nil {
 		return nil, fmt.Errorf("fetching a checkpoint of job %s: %w", j.Name, err)
 	}

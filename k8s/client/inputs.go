@@ -97,9 +97,8 @@ type localTables map[string]scenario.LargeTable
 // files, or in the output directory dir.
 func (t transfer) findTables(ctx context.Context, where, dir string) (localTables, error) {
 	var inputs []tablestore.LargeInput
-	err := t.ask(ctx, &inputs, "inputs", where)
-	if errors.As(err, new(*earlierImageError)) { // it sends every table
-		return nil, nil
+	if err := t.ask(ctx, &inputs, "inputs", where); err != nil {
+		return nil, err
 	}
 	earlier, _ := os.ReadFile(filepath.Join(dir, asrun.Scenario))
 	// Windows would log in to the server of such a path, which is the pod's word.
@@ -120,7 +119,7 @@ func (t transfer) findTables(ctx context.Context, where, dir string) (localTable
 			}
 		}
 	}
-	return found, err
+	return found, nil
 }
 
 // fillGaps completes the as-run.inputs.zip that has arrived in dir, if any.
@@ -143,8 +142,7 @@ func (local localTables) fillGaps(dir string) error {
 	fill := func(t asrun.Table, w io.Writer) error {
 		table, ok := local[t.SHA256]
 		if !ok {
-			return errors.New("the image is of an earlier release, which does not find the large " +
-				"tables in the store's shared place: specify an image of this version with --image")
+			return fmt.Errorf("the pod has left out the table %s, which this machine lacks", t.SHA256)
 		}
 		return table.Copy(w, scenario.InPlace)
 	}

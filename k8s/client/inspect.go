@@ -300,9 +300,8 @@ func (c *Client) Erase(ctx context.Context, j *Job, onlyShow bool) (*Erased, err
 		if err := c.checkUnused(ctx, j.place); err != nil {
 			return err
 		}
-		// An earlier image cannot measure them, and removes them all the same.
 		err := t.ask(ctx, &e.Shared, "held-alone", j.place.where())
-		if err != nil && !errors.As(err, new(*earlierImageError)) {
+		if err != nil {
 			return err
 		}
 		err = t.ask(ctx, &e.Stored, verb, j.place.where())
@@ -337,7 +336,7 @@ func (t transfer) removeUnusedShared(ctx context.Context, p place) {
 			return
 		}
 		switch err := t.ask(ctx, new(tablestore.Amount), "tidy", where); {
-		case ctx.Err() != nil || errors.As(err, new(*earlierImageError)):
+		case ctx.Err() != nil:
 			return
 		case err != nil:
 			t.client.notify(fmt.Sprintf("warning: files that no study uses may remain in %s: %v",

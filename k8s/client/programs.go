@@ -3,7 +3,6 @@ package client
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 
@@ -84,10 +83,7 @@ func (c *Client) checkStoredWork(
 		}
 		return nil
 	})
-	switch {
-	case errors.As(err, new(*earlierImageError)):
-		return storedWork{}, nil
-	case err != nil || isHere || found.stored == nil:
+	if err != nil || isHere || found.stored == nil {
 		return found, err
 	}
 	if err := checkOwner(order, "the study at "+p.String(), found.stored.Owner); err != nil {
@@ -115,10 +111,6 @@ func (t transfer) findStoredWork(ctx context.Context, order *study.Order, p plac
 		found.other = by
 	}
 	found.notice, err = t.predictAdoption(ctx, order, p, ofPods)
-	if errors.As(err, new(*earlierImageError)) {
-		found.notice = noticeOfRelease(order, p, found.other)
-		return found, nil
-	}
 	return found, err
 }
 
@@ -187,14 +179,4 @@ func remedyLines(order *study.Order, old *Job, resume string) string {
 	return "  to follow it: " + order.Command("results", old.Name, "--wait") + "\n" + resume +
 		"  to compute anew and keep its work, first stop it: " + order.Command(stop...) + "\n" +
 		"  to start over and delete its work, repeat the command with --fresh"
-}
-
-// noticeOfRelease returns storedWork.notice for pods of release 1.2, which cannot name a build.
-// other is storedWork.other.
-func noticeOfRelease(order *study.Order, p place, other *study.Program) string {
-	if other == nil || order.Resume {
-		return ""
-	}
-	return fmt.Sprintf("computing anew whatever this program has not stored itself: the work at %s may be "+
-		"from another program (%v), and is kept aside; to reuse it, add --resume", p, other)
 }

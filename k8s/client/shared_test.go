@@ -16,7 +16,6 @@ import (
 	"github.com/simnode/simnode/internal/archive"
 	"github.com/simnode/simnode/internal/base/sharing"
 	"github.com/simnode/simnode/internal/base/stored"
-	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/formats/asrun"
 	"github.com/simnode/simnode/internal/saved/tablestore"
 	"github.com/simnode/simnode/scenario"
@@ -212,15 +211,10 @@ func TestFetchTakesLargeTablesFromThisMachine(t *testing.T) {
 	}
 }
 
-//simnode:norace it is slow, and other tests upload in the same way
-func TestEarlierImageGetsItsTablesBesideTheScenario(t *testing.T) {
-	tier.Slow(t)
-	_, bundle := largeScenario(t)
+//simnode:norace other tests upload in the same way
+func TestEarlierImageIsRefusedSharedFiles(t *testing.T) {
 	s := newServer(t)
 	s.earlier = true
-	u := &Upload{Name: "scenario-0123456789/s.simnode", Data: bundle, Tables: scenario.InPlace}
-	must(t, s.Upload(t.Context(), s.release(), u))
-	wantFiles(t, filepath.Join(s.store, "town", "scenario-0123456789", filesDir), scenario.LargeTables(bundle)[0].SHA256)
 	err := s.Upload(t.Context(), s.release(), &Upload{Files: []tablestore.SharedFile{sharedText("a program", new(0))}})
 	if err == nil || !strings.Contains(err.Error(), "specify an image of this version") {
 		t.Errorf("with a shared file: %v", err)

@@ -31,8 +31,6 @@ func (s *server) describe(ctx context.Context, verb, where string, w io.Writer) 
 	switch verb {
 	case "list":
 		answer, err = SurveyStore(ctx, where)
-	case "has-table":
-		answer, err = HasTable(ctx, where)
 	case "tidy":
 		answer, err = tablestore.TidyShared(ctx, where)
 	case "inputs":

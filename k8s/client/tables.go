@@ -42,16 +42,6 @@ func writeTable(w io.Writer, f tablestore.SharedFile) error {
 	return out.Close()
 }
 
-// HasTable reports whether the table STORE/SHA256 is stored.
-func HasTable(ctx context.Context, where string) (bool, error) {
-	a, hash, err := openParent(ctx, where)
-	if err != nil {
-		return false, err
-	}
-	defer a.Close()
-	return a.HasTable(ctx, hash)
-}
-
 // ReceiveTable stores the file of a tar stream as the table STORE/SHA256, if it has that hash.
 func ReceiveTable(ctx context.Context, where string, r io.Reader) error {
 	defer drain(r)

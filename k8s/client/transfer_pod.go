@@ -60,7 +60,8 @@ func (t transfer) ask(ctx context.Context, answer any, args ...string) error {
 		return err
 	}
 	if json.Unmarshal(out.Bytes(), answer) != nil { // a program that lacks the command prints its help
-		return usage.Wrap(&earlierImageError{t.pod.Spec.Containers[0].Image})
+		return usage.Errorf("image %s contains another version of the program, which cannot do this: "+
+			"specify an image of this version with --image", t.pod.Spec.Containers[0].Image)
 	}
 	return nil
 }
@@ -70,21 +71,7 @@ func (t transfer) runVisit(ctx context.Context, visit study.Visit) error {
 	if visit == nil {
 		return nil
 	}
-	return visit(func(answer any, args ...string) (known bool, err error) {
-		err = t.ask(ctx, answer, args...)
-		if errors.As(err, new(*earlierImageError)) {
-			return false, nil
-		}
-		return err == nil, err
-	})
-}
-
-// earlierImageError means that the program in an image lacks a command of "k8s store".
-type earlierImageError struct{ image string }
-
-func (e *earlierImageError) Error() string {
-	return "image " + e.image + " contains another version of the program, which cannot do this: " +
-		"specify an image of this version with --image"
+	return visit(func(answer any, args ...string) error { return t.ask(ctx, answer, args...) })
 }
 
 // ask runs one command that prints JSON in a pod of its own.

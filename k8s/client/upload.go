@@ -3,7 +3,6 @@ package client
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -83,11 +82,6 @@ func (t transfer) upload(ctx context.Context, p place, u *Upload) error {
 	file := within(p.where(), u.Name)
 	tables := tablestore.SharedTables(scenario.LargeTables(u.Data), u.Tables)
 	err := t.share(ctx, p, slices.Concat(tables, u.Files))
-	if errors.As(err, new(*earlierImageError)) && len(u.Files) == 0 {
-		t.client.notify(fmt.Sprintf("image %s is of an earlier release, so this job cannot share "+
-			"its tables with others", t.pod.Spec.Containers[0].Image))
-		err = t.sendBeside(ctx, file, tables)
-	}
 	if err != nil || u.Name == "" {
 		return err
 	}
@@ -128,22 +122,6 @@ func (t transfer) share(ctx context.Context, p place, files []tablestore.SharedF
 			return err
 		}
 		missing = slices.DeleteFunc(missing, func(hash string) bool { return hash == f.SHA256 })
-	}
-	return nil
-}
-
-// sendBeside uploads the tables that are missing beside a packed scenario.
-func (t transfer) sendBeside(ctx context.Context, packed string, tables []tablestore.SharedFile) error {
-	store := parentOf(packed)
-	for _, f := range tables {
-		var has bool
-		err := t.ask(ctx, &has, "has-table", within(store, f.SHA256))
-		if err == nil && !has {
-			err = t.send(ctx, store, f)
-		}
-		if err != nil {
-			return err
-		}
 	}
 	return nil
 }

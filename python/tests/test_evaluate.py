@@ -86,10 +86,10 @@ def test_headings_give_units_and_the_parameters_of_a_point_can_be_passed_back():
     assert again.digest == lists.runs.digest[0]
 
 
-def test_a_program_of_the_release_before_evaluate_is_too_old():
-    refusal = "p.jsonl:1:1: sweep.table: the file is JSON, which cannot be read as a table"
-    with pytest.raises(simnode.UsageError, match="old is too old for evaluate"):
-        evaluate([{}], program=script("old", f"echo '{refusal}' >&2; exit 2"))
+def test_a_failure_says_that_the_program_is_of_another_release():
+    failure = r'\0simnode failed {"message": "the file is JSON"}\n'
+    with pytest.raises(simnode.UsageError, match="is JSON\n.*old is of another release"):
+        evaluate([{}], program=script("old", f"printf '{failure}' >&2; exit 2"))
 
 
 @pytest.mark.parametrize(("out", "advice"), [(None, "with out="), ("out", "resume with")])

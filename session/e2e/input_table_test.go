@@ -254,7 +254,7 @@ func packCheckpoint(ctx context.Context, where string, number uint64) ([]byte, e
 	}
 	defer os.Remove(file.Name())
 	defer file.Close()
-	if _, err := replicate.WriteImage(file, image, nil); err != nil {
+	if _, err := replicate.WriteImage(file, image, image.Restore().Regions); err != nil {
 		return nil, err
 	}
 	return os.ReadFile(file.Name())

@@ -23,6 +23,7 @@ import (
 	"github.com/simnode/simnode/cli/internal/lockstep"
 	"github.com/simnode/simnode/internal/archive"
 	"github.com/simnode/simnode/internal/base/limits"
+	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/internal/server"
 	"github.com/simnode/simnode/internal/server/crash"
@@ -191,11 +192,13 @@ func (c *Console) printError(err error) {
 		message = c.Program + ": " + c.named(strings.TrimSpace(c.errorText(err)))
 	}
 	failure := lockstep.NewFailure(withClientFlags(err), message)
-	// The Python package asks for errors in JSON with a variable, and not with a flag, which the
-	// program of an earlier release would refuse. The value is "always" for the client commands,
-	// which have no --progress-json.
+	// The Python package asks for errors in JSON with a variable. The value is "always" for the
+	// client commands, which have no --progress-json.
 	if asked := os.Getenv("SIMNODE_FAILURE_JSON"); asked == "always" || (asked != "" && c.progressJSON) {
-		data, _ := json.Marshal(failure) // texts cannot fail
+		data, _ := json.Marshal(struct {
+			lockstep.Failure
+			Version string `json:"version"`
+		}{failure, version.Number}) // texts cannot fail
 		fmt.Fprintf(c.Stderr, "\x00simnode failed %s\n", data)
 		return
 	}

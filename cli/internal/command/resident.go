@@ -15,6 +15,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/cputime"
 	"github.com/simnode/simnode/internal/base/spare"
+	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/program/arithmetic"
 	"github.com/simnode/simnode/internal/run/plan"
@@ -57,8 +58,8 @@ type commandEnd struct {
 	Code int `json:"code"`
 	// Stays is set if the program waits for another request.
 	Stays bool `json:"stays"`
-	// BuiltIn is the result of hasOnlyBuiltInModels. Earlier releases stay even without it.
-	BuiltIn bool `json:"built_in"`
+	// Version is version.Number.
+	Version string `json:"version"`
 }
 
 // hasOnlyBuiltInModels reports whether all models have only simnode's own code, which keeps nothing
@@ -86,14 +87,14 @@ func (e *Env) executeProcess() int {
 	builtIn := e.hasOnlyBuiltInModels()
 	for {
 		run = &plan.Resident{Cache: run.Cache, Spare: run.Spare, Small: run.Small}
-		end := commandEnd{Code: e.perform(ctx, request, run), BuiltIn: builtIn}
+		end := commandEnd{Code: e.perform(ctx, request, run), Version: version.Number}
 		// After a failure or an interrupt, the model may still be running.
 		clean := ctx.Err() == nil && (end.Code == Done || end.Code == BadUsage)
 		if builtIn && clean && summary.PeakRSS() <= residentMemory {
 			// A waiting process must not keep a directory from being removed or unmounted.
 			end.Stays = os.Chdir(os.TempDir()) == nil
 		}
-		text, _ := json.Marshal(end) // it has only a number and bools
+		text, _ := json.Marshal(end) // it has only a number, a bool and a text
 		fmt.Fprintf(os.Stderr, "%s%s\n", endedMark, text)
 		if !end.Stays {
 			return end.Code

@@ -230,14 +230,7 @@ func (b *buildFlags) chooseArchitectures(
 }
 
 func askArchitecture(ctx context.Context, c *client.Client, r *k8sRelease) (arch string, err error) {
-	visit := func(ask study.Ask) error {
-		known, err := ask(&arch, "architecture")
-		if err == nil && !known {
-			err = usage.Errorf("the image is of an earlier release, which cannot run a program from " +
-				"the store: specify an image of this version or a later one with --image")
-		}
-		return err
-	}
+	visit := func(ask study.Ask) error { return ask(&arch, "architecture") }
 	err = uploadFor(ctx, c, r.forUpload(), &client.Upload{Visit: visit})
 	return arch, err
 }

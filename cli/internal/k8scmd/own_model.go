@@ -58,7 +58,7 @@ func (e *env) modelOfRun(p *session.Plan) *ownModel {
 	}
 	checkResume := func(ctx context.Context, ask study.Ask, results string, by study.Program) error {
 		var was *storedRun
-		_, err := ask(&was, slices.Concat([]string{"stored-run", results}, by.Builds)...)
+		err := ask(&was, slices.Concat([]string{"stored-run", results}, by.Builds)...)
 		if err != nil || was == nil || was.Sample.Arithmetic != arithmetic.Of(model) {
 			return err
 		}
@@ -109,7 +109,7 @@ func (e *env) modelOfSweep(s *sweep.Sweep) *ownModel {
 	describe := func(ctx context.Context) *spotcheck.Client { return session.SweepSubmitter(ctx, s) }
 	checkResume := func(ctx context.Context, ask study.Ask, results string, by study.Program) error {
 		var rows []sweep.Row
-		if _, err := ask(&rows, slices.Concat([]string{"stored-rows", results}, by.Builds)...); err != nil {
+		if err := ask(&rows, slices.Concat([]string{"stored-rows", results}, by.Builds)...); err != nil {
 			return err
 		}
 		// All rows but one are of other sweeps, so a single match is enough.

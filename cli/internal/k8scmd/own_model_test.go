@@ -61,9 +61,9 @@ func sweepOfShop(t *testing.T, price int64) (*env, *sweep.Sweep) {
 
 // answering returns a pod that gives one answer.
 func answering(v any) study.Ask {
-	return func(answer any, _ ...string) (bool, error) {
+	return func(answer any, _ ...string) error {
 		data, _ := json.Marshal(v)
-		return true, json.Unmarshal(data, answer)
+		return json.Unmarshal(data, answer)
 	}
 }
 

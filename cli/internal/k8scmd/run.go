@@ -302,7 +302,7 @@ func (e *env) fetchK8sResults(ctx context.Context, c *client.Client, j *client.J
 	askAuthor := func(ask study.Ask) (err error) {
 		if j.State == client.Done {
 			author = new(study.Program)
-			_, err = ask(author, "program-of", j.Shape, j.Results)
+			err = ask(author, "program-of", j.Shape, j.Results)
 		}
 		return err
 	}

@@ -273,9 +273,6 @@ func (e *env) k8sStoreCommand() *cobra.Command {
 	add("put", "Store the file of the tar stream on standard input at WHERE", func(ctx context.Context, where string) error {
 		return client.ReceiveFile(ctx, where, cmd.InOrStdin())
 	})
-	add("has-table", "Say whether the table WHERE is stored", func(ctx context.Context, where string) error {
-		return answer(client.HasTable(ctx, where))
-	})
 	add("put-table", "Like put, for the table WHERE", func(ctx context.Context, where string) error {
 		return client.ReceiveTable(ctx, where, cmd.InOrStdin())
 	})

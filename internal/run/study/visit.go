@@ -1,8 +1,7 @@
 package study
 
-// Ask runs a command of "k8s store" in a pod, and decodes the JSON that it prints. known is false
-// if the pod's image lacks the command.
-type Ask func(answer any, args ...string) (known bool, err error)
+// Ask runs a command of "k8s store" in a pod, and decodes the JSON that it prints.
+type Ask func(answer any, args ...string) error
 
 // A Visit has questions for the pod with which a client reaches a store. It comes before
 // that pod's own work, which an error prevents.

@@ -31,6 +31,10 @@ _log = logging.getLogger("simnode")
 _SUMMARY_START = '{\n  "scenario": '
 # The number of lines of standard error that an exception carries.
 _KEPT_LINES = 400
+_OTHER_RELEASE = (
+    "is of another release than this package, which may be the cause: install the program of "
+    "this package's release, or build your model with that release"
+)
 
 Unreported = types.SimpleNamespace  # Pickled results of earlier releases name this class.
 
@@ -159,12 +163,18 @@ class _Command:
         except BaseException:
             process.child.close()
             raise
-        # A user's model that was built with an earlier release offers to stay too.
-        if pool and listener.ending.get("stays") and listener.ending.get("built_in"):
+        if pool and listener.ending.get("stays") and _is_own_release(listener.ending):
             pool.keep(process)
         else:
             process.child.close()
         return _Outcome(code, listener.lines, printed, listener.begun, listener.problems)
+
+
+def _is_own_release(said: Mapping[str, Any]) -> bool:
+    """Report whether a failure or an ending is from a program of this package's release."""
+    from . import __version__  # The package sets it after it has imported this module.
+
+    return str(said.get("version")).split(".")[:2] == __version__.split(".")[:2]
 
 
 def _is_unicode(texts: Sequence[str]) -> bool:
@@ -238,6 +248,8 @@ class _Listener:
                 described = json.loads(failure)
                 self.problems = described.get("problems", ())
                 self._keep(line + worded(described, self._command.keeps_runs))
+                if not _is_own_release(described):
+                    self._keep(f"{self._command.program} {_OTHER_RELEASE}")
                 continue
             line, ended, ending = line.partition(ENDED_MARK)
             if ended:

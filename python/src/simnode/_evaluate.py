@@ -11,7 +11,7 @@ from typing import Any
 from ._command import execute, flags_of, inputs_file
 from ._errors import UsageError
 from ._inputs import Frames, is_frame
-from ._program import StrPath, find_program
+from ._program import StrPath
 from ._progress import Progress, ProgressOption, display_for
 from ._scenario import Scenario
 from ._sweep import checked_out, removed_on_error, resume_value
@@ -86,17 +86,7 @@ def evaluate(
             resume=resume_value(resume),
             runs_csv=runs,
         )
-        try:
-            summary = execute(program, "sweep", scenario, own, flags, display, frames)
-        except UsageError as error:
-            if "sweep.table: the file is JSON" not in error.message:
-                raise
-            raise UsageError(
-                f"{find_program(program)} is too old for evaluate: install the program of this "
-                "package's release, or build your model with that release; simnode.sweep works "
-                "with this one",
-                error.exit_code,
-            ) from None
+        summary = execute(program, "sweep", scenario, own, flags, display, frames)
     display.finish(Progress(1.0, "done", runs=summary["runs"], failed=summary["failed"]))
     return sweep_result(summary, out, runs, scratch, _text_columns(summary))
 
