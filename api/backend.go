@@ -125,7 +125,7 @@ type (
 		// Name is the job's display name. It defaults to the scenario's name.
 		Name   string
 		Bundle []byte
-		Spec   control.Spec
+		Spec   Spec
 		// From names a run in the receiving node's archive to resume: NAME for its newest
 		// checkpoint, or NAME@NUMBER. Bundle must then be empty, and so must Spec's Seed, Set
 		// and Record, which come from the archived run. So does an empty End.
@@ -176,7 +176,7 @@ type (
 
 	// Progress is the progress of a job.
 	Progress struct {
-		Phase control.Phase
+		Phase Phase
 		// Now is the floor: all events before this simulated time have run. End is the scenario's
 		// end time.
 		Now, End sim.Time
@@ -209,7 +209,7 @@ type (
 	// NodeStatus describes a node.
 	NodeStatus struct {
 		Name    string
-		Role    control.Role
+		Role    NodeRole
 		Address string
 		API     string
 		Workers int

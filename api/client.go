@@ -28,8 +28,8 @@ import (
 // JobStatus is what a client knows of a job.
 type JobStatus struct {
 	ID, Name  string
-	Phase     control.Phase
-	Spec      control.Spec
+	Phase     Phase
+	Spec      Spec
 	Submitted time.Time
 	Members   []string
 	Regions   int
@@ -411,7 +411,7 @@ func (c *Client) Archives(ctx context.Context) (where string, runs []ArchivedRun
 }
 
 // Move requests a change of a job's phase to control.Paused, Running, Suspending or Stopping.
-func (c *Client) Move(ctx context.Context, job string, to control.Phase) error {
+func (c *Client) Move(ctx context.Context, job string, to Phase) error {
 	var err error
 	switch to {
 	case control.Paused:

@@ -13,7 +13,9 @@ import (
 	"github.com/simnode/simnode/spatial"
 )
 
-// This file implements the layers and claims of sim.Engine. A region holds the tiles of its own entities and a copy of
+// This file implements the layers and claims of sim.Engine.
+//
+// A region holds the tiles of its own entities and a copy of
 // each tile nearby. What counts as nearby is a guess: a handler that needs any other tile stops the
 // region, and the run rolls back and reaches farther, as after a long jump.
 

@@ -40,7 +40,7 @@ type Client struct {
 type Step struct {
 	Refused []Refused
 	// Rows holds the new rows of each table that is subscribed to.
-	Rows map[string]*record.Rows
+	Rows map[string]*Rows
 	// Read answers the question of the call, if there was one.
 	Read *node.Readings
 	// Diverged is set if an input after Redo was not the repeat that the journal led to expect.
@@ -147,7 +147,7 @@ func (c *Client) advance(ctx context.Context, q Request) (*Step, error) {
 				"advance in shorter steps, and subscribe again from row %d", t.From, rows.First-1, t.Table, record.RecentRows, rows.First)
 		}
 	}
-	step := &Step{Refused: c.refused, Read: r.Read, Rows: map[string]*record.Rows{}, Diverged: c.diverged}
+	step := &Step{Refused: c.refused, Read: r.Read, Rows: map[string]*Rows{}, Diverged: c.diverged}
 	c.refused, c.diverged = nil, false
 	for i, rows := range r.Rows {
 		step.Rows[c.tables[i].Table], c.tables[i].From = rows, rows.First+int64(len(rows.Times))

@@ -108,8 +108,8 @@ type Reply struct {
 	Refused []Refusal      `json:"refused,omitempty"`
 	Read    *node.Readings `json:"read,omitempty"`
 	// Rows has an entry for each of Request.Rows.
-	Rows        []*record.Rows `json:"rows,omitempty"`
-	Description *Description   `json:"description,omitempty"`
+	Rows        []*Rows      `json:"rows,omitempty"`
+	Description *Description `json:"description,omitempty"`
 }
 
 // Arrived reports whether the run has come as far as the participant lets it.
@@ -139,3 +139,7 @@ func isTemporary(err error) bool {
 	e, ok := errors.AsType[*Error](err)
 	return ok && e.Temporary
 }
+
+// Rows holds consecutive rows of a table. First is the number of the first, counting from 0. Times
+// and Entities have an entry for each row, and Data has the rows as sim.Column describes them.
+type Rows = record.Rows

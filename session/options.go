@@ -63,7 +63,7 @@ type Options struct {
 	From string
 	// At is the number of the checkpoint to resume from; the default is the newest.
 	At          uint64
-	Checkpoints saved.Policy
+	Checkpoints CheckpointPolicy
 
 	// Participants lists the outside programs for whose inputs the run waits; see Join. A resumed
 	// run keeps those that it started with, and takes new terms for them from here.
@@ -116,6 +116,12 @@ type Options struct {
 	// Internal is for simnode itself, and is not kept compatible.
 	Internal plan.Internal
 }
+
+// CheckpointPolicy says when a run takes checkpoints, and which it keeps. Its fields correspond to
+// flags: Every and EverySim are the wall time and the simulated time between checkpoints, Keep and
+// KeepEvery choose those that stay, Archive is a directory or URL for copies, and Grace is how long
+// the final checkpoint may take. With Auto, the intervals follow from their cost and from MTBF.
+type CheckpointPolicy = saved.Policy
 
 func (o *Options) check() error {
 	switch {

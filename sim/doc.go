@@ -88,5 +88,5 @@
 // Whatever the index omits of the package and of [Context] is the engine's side of this API, such as
 // [Program], [KindInfo], [Engine], [Message], [Store], [Journal] and [Observation]. So is every method
 // or field that takes or gives one of the engine's types. The members and constants of an indexed
-// type are otherwise for models. The engine's names stay compatible too.
+// type are otherwise for models. The engine's names may change in any release.
 package sim

@@ -152,7 +152,7 @@ type Output struct {
 
 	// Histogram holds the values behind Quantiles. It is kept for at most maxDetailed points,
 	// evenly spread.
-	Histogram *stats.Histogram `json:"-"`
+	Histogram *Histogram `json:"-"`
 	// Convergence holds the estimate at growing N, for the same points.
 	Convergence []Estimate `json:"-"`
 }
@@ -349,3 +349,6 @@ func (s *Summary) firstShown(n int) []string {
 	names = slices.Concat(answers, slices.DeleteFunc(slices.Clone(names), isAnswer))
 	return names[:min(len(names), n)]
 }
+
+// Histogram holds the distribution of an output.
+type Histogram = stats.Histogram

@@ -333,7 +333,7 @@ func (r *Recorder) Close() (err error) {
 // Files and statistics do not depend on the number. The context is not used.
 func (r *Recorder) SetWorkers(_ context.Context, n int) { r.team.Workers = n }
 
-// SetTeam gives the recorder workers that may be timed. It is for simnode itself, and no promise.
+// SetTeam gives the recorder workers that may be timed.
 func (r *Recorder) SetTeam(team parallel.Team) { r.team = team }
 
 // Observe records the next observations. It implements sim.Sink.

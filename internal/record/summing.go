@@ -35,7 +35,7 @@ type summing struct {
 }
 
 // Summing returns what the workers of a run in one process need to sum values, or nil if sink must
-// receive every value. It is for simnode itself, and no promise.
+// receive every value.
 func (r *Recorder) Summing(sink sim.Sink) sums.Recording {
 	r.mu.Lock()
 	defer r.mu.Unlock()

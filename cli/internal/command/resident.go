@@ -26,10 +26,10 @@ import (
 )
 
 // The Python package saves the start of a process for each run by keeping the program resident. It
-// starts an ordinary command with a request in residentVariable, which a program of an earlier
-// release ignores. The program ends the command's standard error with endedMark and a commandEnd,
-// instead of exiting. Further requests are lines on the pipe from the parent, and are acknowledged
-// with begunMark. The other side is python/src/simnode/_resident.py.
+// starts an ordinary command with a request in residentVariable. The program ends the command's
+// standard error with endedMark and a commandEnd, instead of exiting. Further requests are lines on
+// the pipe from the parent, and are acknowledged with begunMark. The other side is
+// python/src/simnode/_resident.py.
 //
 // A program with a user's own code exits after one command, since that code may keep values in
 // package variables. Nor can it be started ahead: its main function may read files that change.
