@@ -36,9 +36,8 @@ func (p *Program) DrawnFields() (list []DrawnField) {
 	return list
 }
 
-// EachSample is like EachValue for a field that is seen from afar, in blocks of stride x stride
-// cells. It yields the centre of each block that starts in the tile, and the value of its first
-// cell.
+// EachSample yields the values of a field that is seen from afar, in blocks of stride x stride
+// cells: the centre of each block that starts in the tile, and the value of its first cell.
 func (t *Tile) EachSample(state unsafe.Pointer, now Time, stride int, yield func(centre Vec, v float64)) {
 	f, ok := t.layer.(*CellField)
 	if !ok {

@@ -354,13 +354,9 @@ func (f *CellField) eachOfLevel(t *Tile, z, stride int, yield func(cell Cell3, i
 	}
 }
 
-// EachValue yields the cells of a field's tile with their centres and their values at time now. In
+// eachDrawn yields the cells of a field's tile with their centres and their values at time now. In
 // three dimensions, those are the cells of the field's middle level. It yields nothing for other
 // tiles.
-func (t *Tile) EachValue(state unsafe.Pointer, now Time, yield func(cell Cell, centre Vec, v float64)) {
-	t.eachDrawn(state, now, 1, yield)
-}
-
 func (t *Tile) eachDrawn(state unsafe.Pointer, now Time, stride int, yield func(cell Cell, centre Vec, v float64)) {
 	f, ok := t.layer.(*CellField)
 	if !ok {

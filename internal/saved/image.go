@@ -35,13 +35,8 @@ type Image struct {
 	Source string `json:"-"`
 }
 
-// ReadImage reads a checkpoint from an archive, an exported file or a run directory, whose run may
-// be going on.
-func (c Choice) ReadImage(ctx context.Context, where string) (*Image, error) {
-	return c.StreamImage(ctx, where, nil)
-}
-
-// StreamImage reads the chosen checkpoint. A stream, if given, takes the regions of a large one.
+// StreamImage reads the chosen checkpoint from an archive, an exported file or a run directory,
+// whose run may be going on. A stream, if given, takes the regions of a large one.
 func (c Choice) StreamImage(
 	ctx context.Context, where string, stream *streamed.Checkpoint[Image],
 ) (image *Image, err error) {

@@ -120,7 +120,7 @@ func checkFetchCheckpoint(t *testing.T, shared bool) {
 	must(t, err)
 	must(t, run.Stop(t.Context()))
 	_, _ = run.Wait(t.Context()) // The error says that the run was stopped.
-	want, err := saved.Choice{Number: saved.Latest}.ReadImage(t.Context(), o.Data)
+	want, err := saved.Choice{Number: saved.Latest}.StreamImage(t.Context(), o.Data, nil)
 	must(t, err)
 
 	if copies, _ := os.ReadDir(filepath.Join(o.Checkpoints.Archive, filesDir)); (len(copies) == 0) != shared {
@@ -144,7 +144,7 @@ func checkFetchCheckpoint(t *testing.T, shared bool) {
 
 	_, err = s.FetchCheckpoint(t.Context(), j, "latest", dir)
 	must(t, err)
-	got, err := saved.Choice{Number: saved.Latest}.ReadImage(t.Context(), dir)
+	got, err := saved.Choice{Number: saved.Latest}.StreamImage(t.Context(), dir, nil)
 	must(t, err)
 	if got.Number != want.Number || got.At != want.At {
 		t.Errorf("got checkpoint %d at %v, want %d at %v", got.Number, got.At, want.Number, want.At)

@@ -333,7 +333,7 @@ func TestForksPassOverTheClosingCheckpoint(t *testing.T) {
 	b := newBelfry(t)
 	b.first.Checkpoints = saved.Policy{EverySim: 40 * sim.Minute, Keep: 1}
 	b.run(b.first)
-	image, err := saved.Choice{Number: saved.Latest}.ReadImage(t.Context(), b.first.Data)
+	image, err := saved.Choice{Number: saved.Latest}.StreamImage(t.Context(), b.first.Data, nil)
 	check(t, err)
 	if image.At != sim.Time(40*sim.Minute) {
 		t.Errorf("a fork starts at %v", image.At)

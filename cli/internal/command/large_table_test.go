@@ -132,7 +132,7 @@ func TestForksTakeLargeTablesFromTheirRun(t *testing.T) {
 	}
 	var at sim.Time
 	for end := time.Now().Add(2 * time.Minute); at == 0; time.Sleep(50 * time.Millisecond) {
-		if image, err := (saved.Choice{Number: saved.Latest}).ReadImage(t.Context(), filepath.Join(dir, "a")); err == nil {
+		if image, err := (saved.Choice{Number: saved.Latest}).StreamImage(t.Context(), filepath.Join(dir, "a"), nil); err == nil {
 			at = image.At
 		} else if time.Now().After(end) {
 			t.Fatal(err)

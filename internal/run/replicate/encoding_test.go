@@ -21,7 +21,7 @@ import (
 
 // awkwardImage has chunks without data and chunks beyond any buffer, and texts that look like them.
 func awkwardImage(t *testing.T) *saved.Image {
-	image, err := saved.Choice{Number: 1}.ReadImage(t.Context(), save(t, clocks, ""))
+	image, err := saved.Choice{Number: 1}.StreamImage(t.Context(), save(t, clocks, ""), nil)
 	check(t, err)
 	long := make([]byte, 700_001)
 	_, _ = rand.NewChaCha8([32]byte{}).Read(long)

@@ -148,7 +148,7 @@ func TestPack(t *testing.T) {
 
 // packCheckpoint returns a copy of a checkpoint, as a sweep stores it. Number 0 is the newest.
 func packCheckpoint(ctx context.Context, where string, number uint64) ([]byte, error) {
-	image, err := saved.Choice{Number: number}.ReadImage(ctx, where)
+	image, err := saved.Choice{Number: number}.StreamImage(ctx, where, nil)
 	if err != nil {
 		return nil, err
 	}
