@@ -10,6 +10,8 @@ import (
 	"os"
 	"path/filepath"
 
+	"k8s.io/client-go/util/exec"
+
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/internal/archive"
 	"github.com/simnode/simnode/internal/base/atomicfile"
@@ -44,6 +46,9 @@ func (c *Client) FetchCheckpoint(
 		m, err = onlyCheckpoint(ctx, temp)
 		return err
 	})
+	if exit, ok := errors.AsType[exec.CodeExitError](err); ok && exit.Code == codeBadUsage {
+		err = usage.Wrap(err) // the user has named a checkpoint that the archive lacks
+	}
 	if err != nil {
 		return nil, fmt.Errorf("fetching a checkpoint of job %s: %w", j.Name, err)
 	}
