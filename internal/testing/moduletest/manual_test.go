@@ -12,7 +12,7 @@ import (
 
 func TestPagesNamedInCodeAreInTheManual(t *testing.T) {
 	mention := regexp.MustCompile(`(docs/[\w/-]+\.md)(?:#([\w-]+))?`)
-	isExempt := regexp.MustCompile(`_test\.go$|testdata/|^scenario/released/|/site/earlier\.go$`).MatchString
+	isExempt := regexp.MustCompile(`_test\.go$|testdata/|^scenario/released/`).MatchString
 	mentions := 0
 	for _, ext := range []string{".go", ".ts", ".tsx", ".yaml", ".sbatch", ".service"} {
 		for _, file := range filesOfModule(t, ext) {
