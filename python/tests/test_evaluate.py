@@ -88,7 +88,7 @@ def test_headings_give_units_and_the_parameters_of_a_point_can_be_passed_back():
 
 def test_a_failure_says_that_the_program_is_of_another_release():
     failure = r'\0simnode failed {"message": "the file is JSON"}\n'
-    with pytest.raises(simnode.UsageError, match="is JSON\n.*old is of another release"):
+    with pytest.raises(simnode.UsageError, match=r"is JSON\n.*old is of another release"):
         evaluate([{}], program=script("old", f"printf '{failure}' >&2; exit 2"))
 
 
