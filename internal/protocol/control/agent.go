@@ -335,7 +335,7 @@ func (a *Agent) handleCoordinator(h Heard) {
 	case *Window:
 		a.window(m)
 	case *Cut:
-		a.handleCut(m.Number, m.At, m.agenda())
+		a.handleCut(m.Number, m.At, m.Agenda)
 	case *Survey:
 		a.survey(m)
 	case *Retrieve:

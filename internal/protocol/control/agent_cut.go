@@ -93,7 +93,7 @@ func (a *Agent) joinCut(what string, from int, number uint64, at sim.Time, agend
 // parcel handles another member's parcel.
 func (a *Agent) parcel(from int, m *Parcel) {
 	s := a.assignment
-	if !a.joinCut("parcel", from, m.Number, m.At, m.agenda()) {
+	if !a.joinCut("parcel", from, m.Number, m.At, m.Agenda) {
 		return
 	}
 	if s.cut.parcels[from] != nil || len(m.Data) == 0 {

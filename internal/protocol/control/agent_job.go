@@ -150,7 +150,7 @@ func (a *Agent) answerFrozen() {
 		CutNumber: s.cut.number, CutAt: s.cut.at, CutDone: s.cut.done, CutAgenda: s.cut.agenda, Finishing: s.finishing,
 		Save: s.checkpoint.number, SaveAt: s.checkpoint.at, SaveGivenUp: s.checkpoint.abandoned, Restored: s.restored, Floor: s.floor,
 	}
-	a.sendCoordinator(m.withSaving())
+	a.sendCoordinator(m)
 	if s.checkpoint.stored != nil && !s.checkpoint.abandoned {
 		a.sendStored()
 	}

@@ -77,13 +77,6 @@ type (
 		Number uint64
 		At     sim.Time
 		Agenda
-		// Saving repeats Save and Last of Agenda.
-		//
-		// Deprecated: Use Agenda.
-		Saving Saving
-		// initial is the value that this package gave Saving. A difference between the two shows
-		// that a caller has changed Saving.
-		initial Saving
 	}
 	// Retrieve asks a member to read its assigned parts of the checkpoint that the epoch resumes
 	// from, and to answer Retrieved. It is sent after all members have set the job up.
@@ -149,13 +142,6 @@ type (
 		Floor sim.Time
 		// Finishing is the Finish that the member has received, or nil.
 		Finishing *Finish
-		// CutSaving repeats Save and Last of CutAgenda.
-		//
-		// Deprecated: Use CutAgenda.
-		CutSaving Saving
-		// initial is the value that this package gave CutSaving. A difference between the two shows
-		// that a caller has changed CutSaving.
-		initial Saving
 	}
 	// Full answers Settle with the state of each of the member's regions, in region order.
 	Full struct {
@@ -300,13 +286,6 @@ type (
 		At     sim.Time
 		Agenda
 		Data []byte
-		// Saving repeats Save and Last of Agenda.
-		//
-		// Deprecated: Use Agenda.
-		Saving Saving
-		// initial is the value that this package gave Saving. A difference between the two shows
-		// that a caller has changed Saving.
-		initial Saving
 	}
 	// Restored is a piece of the checkpoint data that a member has read for another member's
 	// regions. Last marks the final piece.

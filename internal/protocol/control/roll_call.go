@@ -39,7 +39,7 @@ func (a *Agent) sendParcels(parcels [][]byte) {
 	var sent []tree.Count
 	for m, data := range parcels {
 		if m != s.me && len(data) > 0 {
-			a.sendMember(m, newParcel(s.memberHeader(), s.cut.number, s.cut.at, s.cut.agenda, data))
+			a.sendMember(m, &Parcel{s.memberHeader(), s.cut.number, s.cut.at, s.cut.agenda, data})
 			sent = append(sent, tree.Count{Member: m, Messages: 1})
 		}
 	}

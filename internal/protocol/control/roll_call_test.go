@@ -61,7 +61,7 @@ func TestRollCallsCrossEachEdgeOfTheTreeOnceEachWay(t *testing.T) {
 
 func TestMessagesOfACutThatBreakTheProtocolFailTheJob(t *testing.T) {
 	h := Header{Epoch: 1}
-	parcel := func(data string) Message { return newParcel(h, 1, 5, Agenda{}, []byte(data)) }
+	parcel := func(data string) Message { return &Parcel{h, 1, 5, Agenda{}, []byte(data)} }
 	for _, x := range []struct {
 		want     string
 		from     string

@@ -395,7 +395,7 @@ func (c *conductor) ask() {
 		case stepSettling:
 			c.send(i, &Settle{c.header(), r.framesTo(i), i == 0})
 		case stepCompletingCut, stepCutting:
-			c.send(i, newCut(c.header(), r.cut, r.cutAt, r.agenda))
+			c.send(i, &Cut{Header: c.header(), Number: r.cut, At: r.cutAt, Agenda: r.agenda})
 		case stepRestoring:
 			c.send(i, &Retrieve{c.header()})
 		case stepFinishing:

@@ -276,10 +276,10 @@ func (c *conductor) inheritCheckpoint() {
 	newest := r.job.lastCommitted()
 	for i := range r.members {
 		f := r.members[i].frozen
-		s.used = max(s.used, f.Save, f.agenda().Save)
+		s.used = max(s.used, f.Save, f.CutAgenda.Save)
 		s.recorded = max(s.recorded, f.Floor)
 		if f.CutNumber == r.cut {
-			r.agenda = f.agenda()
+			r.agenda = f.CutAgenda
 		}
 		if f.Save > newest && (s.open == nil || f.Save > s.open.number) {
 			s.open = &openCheckpoint{number: f.Save, at: f.SaveAt, started: c.clock.now, cost: -1}

@@ -36,7 +36,7 @@ func showMessage(m Message) string {
 		}
 		return fmt.Sprintf("%s cut %d [%s]", head, m.Cut, strings.Join(list, ", "))
 	case *Cut:
-		return fmt.Sprintf("%s #%d at %s%s", head, m.Number, showTime(m.At), showSaving(m.Agenda))
+		return fmt.Sprintf("%s #%d at %s%s", head, m.Number, showTime(m.At), showAgenda(m.Agenda))
 	case *Abandon:
 		return fmt.Sprintf("%s %d", head, m.Number)
 	case *Unfit:
@@ -54,7 +54,7 @@ func showMessage(m Message) string {
 		if f := m.Finishing; f != nil {
 			s += fmt.Sprintf(" finishing at %s", showTime(f.At))
 		}
-		if s += showSaving(m.CutAgenda); m.Save > 0 {
+		if s += showAgenda(m.CutAgenda); m.Save > 0 {
 			s += fmt.Sprintf(" began %d at %s", m.Save, showTime(m.SaveAt))
 		}
 		if m.SaveGivenUp {
@@ -98,13 +98,13 @@ func showMessage(m Message) string {
 	case *Batch:
 		return fmt.Sprintf("%s #%d", head, m.Number)
 	case *Parcel:
-		return fmt.Sprintf("%s #%d at %s%s", head, m.Number, showTime(m.At), showSaving(m.Agenda))
+		return fmt.Sprintf("%s #%d at %s%s", head, m.Number, showTime(m.At), showAgenda(m.Agenda))
 	case *rollCall:
 		var list []string
 		for _, c := range m.parcels {
 			list = append(list, fmt.Sprintf("%d for %d", c.Messages, c.Member))
 		}
-		return fmt.Sprintf("%s #%d at %s%s parcels [%s]", head, m.number, showTime(m.at), showSaving(m.agenda), strings.Join(list, ", "))
+		return fmt.Sprintf("%s #%d at %s%s parcels [%s]", head, m.number, showTime(m.at), showAgenda(m.agenda), strings.Join(list, ", "))
 	case *Observed:
 		return fmt.Sprintf("%s #%d", head, m.Number)
 	case *Final:
@@ -113,7 +113,7 @@ func showMessage(m Message) string {
 	return head
 }
 
-func showSaving(s Agenda) string {
+func showAgenda(s Agenda) string {
 	if s == (Agenda{}) {
 		return ""
 	}

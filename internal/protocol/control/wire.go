@@ -32,7 +32,7 @@ func Append(dst []byte, m Message) []byte {
 	case *Envelope:
 		return appendEnvelope(dst, m)
 	case *Cut:
-		return appendAgenda(appendTime(number(dst, m.Number), m.At), m.agenda())
+		return appendAgenda(appendTime(number(dst, m.Number), m.At), m.Agenda)
 	case *Survey:
 		return appendTime(number(dst, m.Cut), m.At)
 	case *Surveyed:
@@ -68,7 +68,7 @@ func Append(dst []byte, m Message) []byte {
 	case *Batch:
 		return blob(number(dst, m.Number), m.Data)
 	case *Parcel:
-		return blob(appendAgenda(appendTime(number(dst, m.Number), m.At), m.agenda()), m.Data)
+		return blob(appendAgenda(appendTime(number(dst, m.Number), m.At), m.Agenda), m.Data)
 	case *Observed:
 		return blob(number(dst, m.Number), m.Data)
 	case *Final:
@@ -228,7 +228,7 @@ func appendAsides(dst []byte, a *Asides) []byte {
 
 func appendFrozen(dst []byte, m *Frozen) []byte {
 	dst = number(numbers(dst, m.Sent), m.Observed)
-	dst = appendAgenda(flag(appendTime(number(dst, m.CutNumber), m.CutAt), m.CutDone), m.agenda())
+	dst = appendAgenda(flag(appendTime(number(dst, m.CutNumber), m.CutAt), m.CutDone), m.CutAgenda)
 	dst = flag(flag(appendTime(number(dst, m.Save), m.SaveAt), m.SaveGivenUp), m.Restored)
 	dst = appendTime(dst, m.Floor)
 	dst = flag(dst, m.Finishing != nil)
@@ -307,7 +307,7 @@ func (r *reader) message(kind byte) Message {
 	case kindEnvelope:
 		return r.envelope(h)
 	case kindCut:
-		return newCut(h, r.number("cut"), r.time("time of the cut"), r.agenda())
+		return &Cut{h, r.number("cut"), r.time("time of the cut"), r.agenda()}
 	case kindRetrieve:
 		return &Retrieve{h}
 	case kindRetrieved:
@@ -332,7 +332,7 @@ func (r *reader) message(kind byte) Message {
 	case kindFinish:
 		return r.finish(h)
 	case kindFrozen:
-		return r.frozen(h).withSaving()
+		return r.frozen(h)
 	case kindFull:
 		return r.full(h)
 	case kindReport:
@@ -350,7 +350,7 @@ func (r *reader) message(kind byte) Message {
 	case kindBatch:
 		return &Batch{Header: h, Number: r.number("frame"), Data: r.rest("events")}
 	case kindParcel:
-		return newParcel(h, r.number("cut"), r.time("time of the cut"), r.agenda(), r.blob("parcel"))
+		return &Parcel{h, r.number("cut"), r.time("time of the cut"), r.agenda(), r.blob("parcel")}
 	case kindObserved:
 		return &Observed{h, r.number("frame"), r.blob("observations")}
 	case kindFinal:

@@ -114,7 +114,7 @@ func drawMessage(t *rapid.T) Message {
 		}
 		return m
 	case kindCut:
-		return newCut(h, number(), moment(), Agenda{number(), number(), string(data())})
+		return &Cut{h, number(), moment(), Agenda{number(), number(), string(data())}}
 	case kindRetrieve:
 		return &Retrieve{h}
 	case kindSurvey:
@@ -149,7 +149,7 @@ func drawMessage(t *rapid.T) Message {
 		if flag() {
 			m.Finishing = finish()
 		}
-		return m.withSaving()
+		return m
 	case kindFull:
 		m := &Full{Header: h, Shape: Shape{End: moment(), CutEvery: span(), StopEvery: span(), Digest: number()}, Asides: asides()}
 		for range count() {
@@ -193,7 +193,7 @@ func drawMessage(t *rapid.T) Message {
 	case kindBatch:
 		return &Batch{Header: h, Number: number(), Data: data()}
 	case kindParcel:
-		return newParcel(h, number(), moment(), Agenda{number(), number(), string(data())}, data())
+		return &Parcel{h, number(), moment(), Agenda{number(), number(), string(data())}, data()}
 	case kindObserved:
 		return &Observed{h, number(), data()}
 	}
@@ -288,8 +288,8 @@ func FuzzParse(f *testing.F) {
 		&Frozen{Header: Header{1, 2}, Sent: []uint64{0, 4}, Finishing: &Finish{Header{1, 1}, 9, EndFailed, "why", lbts.Timing{Pace: 1, Worst: 2}}},
 		&Full{Header: Header{1, 2}, Regions: []RegionState{{1, 2, 3}}, Shape: Shape{End: 9, Lookahead: []sim.Duration{4}}},
 		&CutDone{Header: Header{1, 2}, Number: 2, Next: []sim.Time{sim.Never}}, &Batch{Header: Header{1, 0}, Number: 4, Data: []byte("data")}, &Final{Header{1, 0}, nil, true},
-		&Finish{Header{1, 2}, 7, EndStopped, "", lbts.Timing{}}, newParcel(Header{1, 0}, 1, 5, Agenda{4, 3, "map"}, []byte("p")),
-		newCut(Header{1, 2}, 3, 50, Agenda{4, 3, "map"}), &Retrieve{Header{1, 2}}, &Retrieved{Header{1, 2}}, &Abandon{Header{1, 2}, 4}, &Unfit{Header{1, 2}, 4, 1, "why"},
+		&Finish{Header{1, 2}, 7, EndStopped, "", lbts.Timing{}}, &Parcel{Header{1, 0}, 1, 5, Agenda{4, 3, "map"}, []byte("p")},
+		&Cut{Header{1, 2}, 3, 50, Agenda{4, 3, "map"}}, &Retrieve{Header{1, 2}}, &Retrieved{Header{1, 2}}, &Abandon{Header{1, 2}, 4}, &Unfit{Header{1, 2}, 4, 1, "why"},
 		&Stored{Header{1, 2}, 4, CheckpointPart{Member: "a", Regions: []int{0, 1}, Root: "ab", Base: 3, Digest: 7}, ""}, &Restored{Header{1, 0}, []byte("x"), true},
 		&rollCall{Header{1, 0}, 3, 50, Agenda{4, 3, "map"}, []tree.Count{{Member: 1, Messages: 2}}},
 		&CutDone{Header: Header{1, 2}, Number: 2, shape: &Shape{End: 9, Lookahead: []sim.Duration{4}, Map: []byte("map"), Margin: 5}},
@@ -346,4 +346,13 @@ func safeForToy(m Message) bool {
 		return len(m.Frames) == 2
 	}
 	return true
+}
+
+func reparse(t *testing.T, m Message) Message {
+	t.Helper()
+	m, err := Parse(Append(nil, m))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return m
 }
