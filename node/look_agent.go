@@ -20,7 +20,7 @@ func (c *scheduler) inspectAgent(address sim.EntityID) (x *Inspection) {
 		return nil
 	}
 	for _, r := range c.own {
-		r.eachBatch(uint16(kind), agents.Selection{ID: id}, func(holder sim.EntityID, b *agents.Batch) {
+		r.swarms.eachBatch(uint16(kind), agents.Selection{ID: id}, func(holder sim.EntityID, b *agents.Batch) {
 			x = &Inspection{Brief: c.agentBriefs(nil, kind, b)[0], Region: r.id}
 			heldBy := sim.EntityField("held by", holder)
 			heldBy.Label = inspector{r}.label(r.ents.at(c.w.dir.find(holder).slot()))
@@ -71,7 +71,7 @@ func (c *scheduler) nameAgents(addresses []sim.EntityID) (list []Brief) {
 	for _, kind := range slices.Sorted(maps.Keys(wanted)) {
 		ids := slices.Sorted(slices.Values(wanted[kind]))
 		for _, r := range c.own {
-			r.eachBatch(uint16(kind), agents.Selection{}, func(_ sim.EntityID, b *agents.Batch) {
+			r.swarms.eachBatch(uint16(kind), agents.Selection{}, func(_ sim.EntityID, b *agents.Batch) {
 				b.Keep(func(i int) bool {
 					_, isWanted := slices.BinarySearch(ids, b.IDs[i])
 					return isWanted
@@ -93,7 +93,7 @@ func (c *scheduler) searchAgents(kind int, text string, a *Answer) {
 	base := c.w.declared.Agents.Address(kind, 0)
 	var lowest []Brief
 	for _, r := range c.own {
-		r.eachBatch(uint16(kind), chosen, func(_ sim.EntityID, b *agents.Batch) {
+		r.swarms.eachBatch(uint16(kind), chosen, func(_ sim.EntityID, b *agents.Batch) {
 			a.Found += b.Len()
 			if len(lowest) == maxFound {
 				b.Keep(func(i int) bool { return base|b.IDs[i] < uint64(lowest[maxFound-1].ID) })

@@ -12,22 +12,6 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// eachBatch yields the chosen agents of each entity of a kind that has some, in no particular order
-// of the entities. w.declared.Agents must have a table for the kind. The region must not be running
-// on another goroutine, and a batch is valid only during the call.
-func (r *region) eachBatch(kind uint16, s agents.Selection, yield func(holder sim.EntityID, b *agents.Batch)) {
-	table := r.world.declared.Agents[kind]
-	var b agents.Batch
-	r.ents.each(func(_ uint32, e *entity) {
-		if e.kind != kind {
-			return
-		}
-		if b.Select(table, r.kinds[kind].store.At(e.state), s); b.Len() > 0 {
-			yield(e.id, &b)
-		}
-	})
-}
-
 // In questions and answers, an agent has its agents.Set.Address in place of an entity's ID, and the
 // kind of the entity that holds it. Only Readings hold the ID and the kind of the agent itself.
 
@@ -49,21 +33,6 @@ func columnOf(t *agents.Table, name string) int {
 		return regionColumn
 	}
 	return noColumn
-}
-
-// appendColumn appends the values of a result of columnOf.
-func (r *region) appendColumn(list []float64, b *agents.Batch, column int) []float64 {
-	if column >= 0 {
-		return agents.Append(list, b, column)
-	}
-	value := math.NaN()
-	if column == regionColumn {
-		value = float64(r.id)
-	}
-	for range b.Len() {
-		list = append(list, value)
-	}
-	return list
 }
 
 // agentAttributes is Attributes for a kind that holds agents.
@@ -92,7 +61,7 @@ func (c *Condition) agentGauge(t *agents.Table) (Gauge, sim.Attribute) {
 		var b agents.Batch
 		e := r.ents.at(slot)
 		b.Select(t, r.kinds[e.kind].store.At(e.state), agents.Selection{})
-		for _, x := range r.appendColumn(nil, &b, column) {
+		for _, x := range r.swarms.appendColumn(nil, &b, column) {
 			if (c.Less && x < c.Number) || (c.Equal && x == c.Number) || (c.Greater && x > c.Number) {
 				return x
 			}
@@ -132,10 +101,10 @@ func (f *Frame) addAgents(c *scheduler, kind uint16, q *FrameQuestion) {
 	}
 	counts := f.Kinds[set.FirstKind(int(kind)):]
 	for _, r := range c.own {
-		r.eachBatch(kind, agents.Selection{}, func(_ sim.EntityID, b *agents.Batch) {
+		r.swarms.eachBatch(kind, agents.Selection{}, func(_ sim.EntityID, b *agents.Batch) {
 			if b.Count(counts); q.Kinds&(1<<kind) != 0 {
-				p.filter(r, b)
-				p.draw(r, b)
+				p.filter(&r.swarms, b)
+				p.draw(&r.swarms, b)
 			}
 		})
 	}
@@ -150,13 +119,13 @@ func nameFor(kind uint16, names []string) string {
 }
 
 // filter drops the agents that fail a condition.
-func (p *agentPainter) filter(r *region, b *agents.Batch) {
+func (p *agentPainter) filter(s *swarms, b *agents.Batch) {
 	if len(p.tested) == 0 {
 		return
 	}
 	p.f.Tested += b.Len()
 	for i, c := range p.q.Where {
-		p.xs = r.appendColumn(p.xs[:0], b, p.tested[i])
+		p.xs = s.appendColumn(p.xs[:0], b, p.tested[i])
 		b.Keep(func(i int) bool {
 			meets := tracks.Meets(p.xs[i], c.Number, c.Less, c.Equal, c.Greater)
 			if address := sim.EntityID(p.base | b.IDs[i]); !meets && slices.Contains(p.q.Selected, address) {
@@ -168,7 +137,7 @@ func (p *agentPainter) filter(r *region, b *agents.Batch) {
 	p.f.Passed += b.Len()
 }
 
-func (p *agentPainter) draw(r *region, b *agents.Batch) {
+func (p *agentPainter) draw(s *swarms, b *agents.Batch) {
 	f := p.f
 	p.xs, p.ys = agents.Append(p.xs[:0], b, agents.X), agents.Append(p.ys[:0], b, agents.Y)
 	if f.Density != nil {
@@ -187,7 +156,7 @@ func (p *agentPainter) draw(r *region, b *agents.Batch) {
 		p.xs, p.ys = agents.Append(p.xs[:0], b, agents.X), agents.Append(p.ys[:0], b, agents.Y)
 	}
 	for i, column := range p.columns {
-		p.values[i] = r.appendColumn(p.values[i][:0], b, column)
+		p.values[i] = s.appendColumn(p.values[i][:0], b, column)
 	}
 	if b.Table.Dims == 2 {
 		clear(p.values[0])
@@ -216,7 +185,7 @@ func (g *reading) addAgents(r *region, kind uint16, q *ReadQuestion) {
 	if q.Published { // agents have no velocity
 		columns = append(columns, agents.X, agents.Y, t.Find("z"), noColumn, noColumn, noColumn)
 	}
-	r.eachBatch(kind, chosen, func(_ sim.EntityID, b *agents.Batch) {
+	r.swarms.eachBatch(kind, chosen, func(_ sim.EntityID, b *agents.Batch) {
 		for i, id := range b.IDs {
 			x.IDs = append(x.IDs, sim.EntityID(id))
 			x.Kinds = append(x.Kinds, uint16(first)+uint16(b.Kinds[i]))
@@ -225,7 +194,7 @@ func (g *reading) addAgents(r *region, kind uint16, q *ReadQuestion) {
 			}
 		}
 		for j, column := range columns {
-			x.Values[j] = r.appendColumn(x.Values[j], b, column)
+			x.Values[j] = r.swarms.appendColumn(x.Values[j], b, column)
 		}
 	})
 }

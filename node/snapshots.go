@@ -2,12 +2,11 @@ package node
 
 import (
 	"github.com/simnode/simnode/internal/geo/crowd"
-	"github.com/simnode/simnode/internal/geo/tracks"
 	"github.com/simnode/simnode/sim"
 )
 
-// This file takes snapshots of swarms: for tracks at the start and in each step, and for the report
-// at the end.
+// This file chooses the swarms of which regions take snapshots for tracks, and gathers the snapshots
+// for the report at the end.
 
 // chooseSnapshots finds the tracked swarms, and the last phase of a step in which each acts.
 func (w *world) chooseSnapshots() {
@@ -27,56 +26,6 @@ func (w *world) chooseSnapshots() {
 type trackedSwarm struct {
 	kind      uint16
 	lastPhase int
-}
-
-// observeStart handles the events of time 0, in which swarms create their agents. The call that
-// handles the last of them observes the agents.
-func (r *region) observeStart(bound sim.Time) {
-	if bound == 0 || r.steps.at == 0 || r.queue.Peek() > 0 {
-		return
-	}
-	if r.handle(1); r.queue.Peek() == 0 {
-		return
-	}
-	for _, s := range r.world.trackedSwarms {
-		r.observeAgents(s.kind, 0)
-	}
-}
-
-// observeStep observes the swarms whose step ends with the phase that the region has just run.
-func (r *region) observeStep() {
-	for _, s := range r.world.trackedSwarms {
-		if s.lastPhase == r.steps.phase {
-			r.observeAgents(s.kind, r.steps.at)
-		}
-	}
-}
-
-// observeAgents observes the region's share of a snapshot. The recorder merges those of one time.
-func (r *region) observeAgents(kind uint16, at sim.Time) {
-	c := crowd.ForTracks(r.world.prog, &r.world.declared, kind)
-	r.collectAgents(kind, c)
-	o := sim.Observation{Series: sim.TraceSeries, Op: sim.OpMove, Time: at, Kind: kind,
-		Key: sim.PhaseKey(0), Seq: uint64(r.id)<<16 | uint64(kind)}
-	var encoded []byte
-	for part := range c.Parts {
-		encoded = tracks.AppendAgents(encoded[:0], part)
-		o.Row = r.obs.newRow(len(encoded))
-		copy(o.Row, encoded)
-		*r.obs.next() = o
-		o.Index++
-	}
-	if len(r.obs.obs) >= r.world.fullBatch {
-		r.sliceEnd.Store(0)
-	}
-}
-
-func (r *region) collectAgents(kind uint16, c *crowd.Collector) {
-	r.ents.each(func(_ uint32, e *entity) {
-		if e.kind == kind {
-			c.Read(r.kinds[kind].store.At(e.state))
-		}
-	})
 }
 
 // pictureCollectors holds, by kind, a collector for the picture of a swarm, or nil.
@@ -109,7 +58,7 @@ func (w *world) finalAgents() pictureCollectors {
 	for kind, c := range list {
 		for _, r := range w.local() {
 			if c != nil {
-				r.collectAgents(uint16(kind), c)
+				r.swarms.collect(uint16(kind), c)
 			}
 		}
 	}

@@ -83,7 +83,7 @@ func (r *region) runSteps(bound sim.Time) {
 		bound = min(bound, r.next().Add(r.world.lookahead))
 	}
 	if r.world.trackedSwarms != nil {
-		r.observeStart(bound)
+		r.startSwarms(bound)
 	}
 	for {
 		r.handle(min(bound, s.at.Add(1)))
@@ -96,6 +96,17 @@ func (r *region) runSteps(bound sim.Time) {
 		if r.activate(); s.done == len(s.activations) {
 			r.closePhase()
 		}
+	}
+}
+
+// startSwarms handles the events of time 0, in which swarms create their agents. The call that
+// handles the last of them observes the agents.
+func (r *region) startSwarms(bound sim.Time) {
+	if bound == 0 || r.steps.at == 0 || r.queue.Peek() > 0 {
+		return
+	}
+	if r.handle(1); r.queue.Peek() > 0 {
+		r.swarms.observeStart()
 	}
 }
 
@@ -118,7 +129,7 @@ func (r *region) openPhase() {
 	r.ctx.Seal() // earlier patches are not in sums
 	r.ctx.ExpectAnew()
 	if r.world.export != nil {
-		r.exportIfDue()
+		r.swarms.exportIfDue(s.phase, s.at)
 	}
 	if r.ents.byKind == nil {
 		r.ents.indexKinds(len(r.kinds))
@@ -152,7 +163,7 @@ func (w *world) skipsStep(t sim.Time) bool {
 func (r *region) closePhase() {
 	s := &r.steps
 	if !s.isSkipped {
-		r.observeStep()
+		r.swarms.observeStep(s.phase, s.at)
 	}
 	s.seek(r.world.prog, s.at+1)
 	r.sealer.sums = append(r.sealer.sums, s.sums...)
