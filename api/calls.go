@@ -401,7 +401,7 @@ func checkFrom(s Submission) *Error {
 	switch {
 	case len(s.Bundle) > 0:
 		return Errorf(Invalid, "specify either a scenario or an archived run, not both")
-	case s.Spec.Values().Any(setting.ChangesOutput) || len(s.Spec.Set) > 0:
+	case s.Spec.Values.Any(setting.ChangesOutput) || len(s.Spec.Set) > 0:
 		return Errorf(Invalid, "an archived run keeps its original settings: %s and set cannot be used with from",
 			strings.Join(slices.DeleteFunc(setting.NamesWith(setting.ChangesOutput), isEnd), ", "))
 	}
@@ -430,13 +430,12 @@ func ParseFrom(text string) (name string, number uint64, _ *Error) {
 const runNameChars = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789.-_"
 
 func checkSpec(s control.Spec) *Error {
-	values := s.Values()
 	for _, name := range setting.Names() {
-		if text := values[name]; len(text) > maxWord || !printable(text) {
+		if text := s.Values.Get(name); len(text) > maxWord || !printable(text) {
 			return Errorf(Invalid, "spec.%s: expected at most %d bytes of printable text", name, maxWord)
 		}
 	}
-	if err := values.Check(); err != nil {
+	if err := s.Values.Check(); err != nil {
 		return Errorf(Invalid, "spec.%v", err)
 	}
 	if s.Record != "" {

@@ -25,6 +25,7 @@ import (
 	pb "github.com/simnode/simnode/api/simnodev1"
 	"github.com/simnode/simnode/api/simnodev1/simnodev1connect"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -50,7 +51,7 @@ func TestClientRoundTrip(t *testing.T) {
 	if err != nil || !reflect.DeepEqual(nodes, f.Nodes()) {
 		t.Errorf("got %+v, %v", nodes, err)
 	}
-	spec := control.Spec{Seed: "1", End: "6 h", Set: []string{"a=b"}, Record: "raw", Regions: 2, Nodes: 3, Workers: 4, Checkpoints: control.Checkpoints{Every: 5, EverySim: 6, KeepLast: 7, KeepEvery: 8, MTBF: 9}, Pace: "60"}
+	spec := control.Spec{Values: setting.Values{Seed: "1", End: "6 h", Record: "raw", Pace: "60"}, Set: []string{"a=b"}, Regions: 2, Nodes: 3, Workers: 4, Checkpoints: control.Checkpoints{Every: 5, EverySim: 6, KeepLast: 7, KeepEvery: 8, MTBF: 9}}
 	bundle := packed(t)
 	if job, err := c.Submit(t.Context(), Submission{Name: "name", Bundle: bundle, Spec: spec}); err != nil || job != "job-9" {
 		t.Errorf("%q, %v", job, err)
@@ -218,10 +219,10 @@ func TestSubmissionsAreChecked(t *testing.T) {
 		"bundle: it is damaged before contents.json":        {Bundle: []byte("model: tiny\n")},
 		"name: expected at most 200 bytes":                  {Name: strings.Repeat("x", 201), Bundle: good},
 		"name: expected at most 200 bytes of printable":     {Name: "a\nb", Bundle: good},
-		"spec.seed: expected":                               {Spec: control.Spec{Seed: strings.Repeat("1", 201)}, Bundle: good},
-		"spec.end: expected at most 200 bytes of printable": {Spec: control.Spec{End: "1\x00"}, Bundle: good},
-		"spec.pace: expected":                               {Spec: control.Spec{Pace: "1\x00"}, Bundle: good},
-		"spec.record: ":                                     {Spec: control.Spec{Record: "rwa"}, Bundle: good},
+		"spec.seed: expected":                               {Spec: control.Spec{Values: setting.Values{Seed: strings.Repeat("1", 201)}}, Bundle: good},
+		"spec.end: expected at most 200 bytes of printable": {Spec: control.Spec{Values: setting.Values{End: "1\x00"}}, Bundle: good},
+		"spec.pace: expected":                               {Spec: control.Spec{Values: setting.Values{Pace: "1\x00"}}, Bundle: good},
+		"spec.record: ":                                     {Spec: control.Spec{Values: setting.Values{Record: "rwa"}}, Bundle: good},
 		"spec.regions: 4097; use a number from 1 to 4096":   {Spec: control.Spec{Regions: 4097}, Bundle: good},
 		"spec.nodes: 5000; use":                             {Spec: control.Spec{Nodes: 5000}, Bundle: good},
 		"spec.workers: 1073741824; use":                     {Spec: control.Spec{Workers: 1 << 40}, Bundle: good},

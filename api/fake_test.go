@@ -20,6 +20,7 @@ import (
 
 	"github.com/simnode/simnode/internal/formats/secret"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -60,7 +61,7 @@ func newFake() *fake {
 	return &fake{
 		jobs: []*control.Job{
 			{ID: "job-1", Name: "first", Phase: control.Done, Members: []string{"a", "b"}, Owner: []int{0, 0, 1}, Recorder: 1, Epoch: 7, Submitted: 1000},
-			{ID: "job-2", Name: "second", Phase: control.Running, Spec: control.Spec{Seed: "5", Set: []string{"params.x=1"}, Regions: 4}},
+			{ID: "job-2", Name: "second", Phase: control.Running, Spec: control.Spec{Values: setting.Values{Seed: "5"}, Set: []string{"params.x=1"}, Regions: 4}},
 			{ID: "job-3", Name: "third", Phase: control.Paused},
 		},
 		progress: make(chan Progress, 100), lines: make(chan LogLine, 1000),

@@ -8,6 +8,7 @@ import (
 
 	pb "github.com/simnode/simnode/api/simnodev1"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/internal/protocol/team"
 )
 
@@ -58,7 +59,11 @@ func (c calls) Resume(
 }
 
 func fromResumeRequest(r *pb.ResumeRequest) (Resumption, *Error) {
-	spec := control.Spec{End: r.End, TimeLimit: r.TimeLimitMs, Priority: int(r.GetPriority())}
+	spec := control.Spec{
+		Values:    setting.Values{End: r.End},
+		TimeLimit: r.TimeLimitMs,
+		Priority:  int(r.GetPriority()),
+	}
 	with := Resumption{End: spec.End, TimeLimit: time.Duration(spec.TimeLimit) * time.Millisecond}
 	if r.Priority != nil {
 		with.Priority = &spec.Priority

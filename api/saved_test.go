@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -117,7 +118,7 @@ func TestArchivesAndFrom(t *testing.T) {
 	}
 	for want, s := range map[string]Submission{
 		"not both":                                {From: "x", Bundle: packed(t)},
-		"seed, record and set cannot be":          {From: "x", Spec: control.Spec{Seed: "1"}},
+		"seed, record and set cannot be":          {From: "x", Spec: control.Spec{Values: setting.Values{Seed: "1"}}},
 		"is not a valid name for an archived run": {From: "../x"},
 		"expected a checkpoint number after @":    {From: "x@0"},
 	} {

@@ -31,7 +31,7 @@ func fromSweep(p *pb.SweepProgress) SweepProgress {
 // checkSweep refuses settings that a sweep would ignore.
 func checkSweep(s Submission) *Error {
 	c := s.Spec
-	if s.From != "" || len(c.Values()) > 0 || len(c.Set) > 0 || c.Checkpoints != (control.Checkpoints{}) {
+	if s.From != "" || len(c.Values.ByName()) > 0 || len(c.Set) > 0 || c.Checkpoints != (control.Checkpoints{}) {
 		return Errorf(Invalid, "spec.sweep can be combined only with regions, nodes, workers, priority and time_limit_ms; "+
 			"the bundle contains a sweep's other settings")
 	}

@@ -99,7 +99,14 @@ func fromPhase(p pb.Phase) control.Phase {
 }
 
 func toSpec(s control.Spec) *pb.Spec {
-	out := &pb.Spec{
+	return &pb.Spec{
+		Seed:         s.Seed,
+		End:          s.End,
+		Record:       s.Record,
+		Pace:         s.Pace,
+		Balance:      s.Balance,
+		Sync:         s.Sync,
+		Settings:     s.Extra,
 		Set:          s.Set,
 		Regions:      clampCount(s.Regions),
 		Nodes:        clampCount(s.Nodes),
@@ -110,15 +117,17 @@ func toSpec(s control.Spec) *pb.Spec {
 		TimeLimitMs:  s.TimeLimit,
 		Participants: convert(s.Participants, toTerms),
 	}
-	settingFields(out).Store(s.Values())
-	return out
 }
 
 func fromSpec(s *pb.Spec) control.Spec {
 	if s == nil {
 		return control.Spec{}
 	}
-	out := control.Spec{
+	fields := setting.Values{
+		Seed: s.Seed, End: s.End, Record: s.Record, Pace: s.Pace, Balance: s.Balance, Sync: s.Sync,
+	}
+	return control.Spec{
+		Values:       fields.Over(setting.FromMap(s.Settings)),
 		Set:          s.Set,
 		Regions:      int(s.Regions),
 		Nodes:        int(s.Nodes),
@@ -128,20 +137,6 @@ func fromSpec(s *pb.Spec) control.Spec {
 		Priority:     int(s.Priority),
 		TimeLimit:    s.TimeLimitMs,
 		Participants: convert(s.Participants, fromTerms),
-	}
-	out.SetValues(settingFields(s).Load())
-	return out
-}
-
-func settingFields(s *pb.Spec) setting.Fields {
-	return setting.Fields{
-		Seed:    &s.Seed,
-		End:     &s.End,
-		Pace:    &s.Pace,
-		Record:  &s.Record,
-		Sync:    &s.Sync,
-		Balance: &s.Balance,
-		Extra:   &s.Settings,
 	}
 }
 

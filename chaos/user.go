@@ -8,6 +8,7 @@ import (
 	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/internal/protocol/team"
 	"github.com/simnode/simnode/sim"
 )
@@ -141,8 +142,12 @@ func (u *user) submit(x *wanted) {
 		Name: "chaos", Bundle: stored.Hash(x.spec.bundle()), Pace: x.pace, Apart: x.apart,
 		User: x.owner, Team: team.Request{MaxNodes: x.maxNodes, Study: x.study}, Closing: x.sequel == extends,
 		Spec: control.Spec{
-			Regions: x.regions, Nodes: x.nodes, Checkpoints: x.checkpoints, Balance: x.balance, Priority: x.priority, TimeLimit: x.timeLimit.Milliseconds(),
-			Participants: x.terms(), Sync: u.w.settings.synchronization.String(), Sweep: x.isSweep(), End: endText(x.earlyEnd),
+			Values: setting.Values{
+				End: endText(x.earlyEnd), Balance: x.balance, Sync: u.w.settings.synchronization.String(),
+			},
+			Regions: x.regions, Nodes: x.nodes, Checkpoints: x.checkpoints,
+			Priority: x.priority, TimeLimit: x.timeLimit.Milliseconds(),
+			Participants: x.terms(), Sweep: x.isSweep(),
 		},
 	}}, x.spec.bundle())
 }

@@ -31,11 +31,11 @@ func (w *workspace) replan(ctx context.Context, d *saved.Dir) (p *plan.Plan, err
 	}
 	given := o.Values()
 	// The overrides wait until the scenario has been set up as it was, for comparison.
-	tuning := given.Over(s.Values()).Without(setting.OverridesScenario)
-	s.SetValues(tuning.Over(s.Values()))
+	tuning := given.Over(s.Values).Without(setting.OverridesScenario)
+	s.Values = tuning.Over(s.Values)
 	before := *s
 	if o.File != "" { // the options describe the whole run, not changes to it
-		s.SetValues(given.Over(tuning))
+		s.Values = given.Over(tuning)
 		s.Set = o.Set
 		s.Regions = o.Regions
 		s.Workers = o.Workers
@@ -49,7 +49,7 @@ func (w *workspace) replan(ctx context.Context, d *saved.Dir) (p *plan.Plan, err
 	if nodes > 0 {
 		loader.Keep = plan.Outline
 	}
-	if loader.Paging, err = w.openPaging(s.Values(), nodes); err != nil {
+	if loader.Paging, err = w.openPaging(s.Values, nodes); err != nil {
 		return nil, err
 	}
 	loader.Team = plan.TeamFor(control.Spec{Workers: cmp.Or(o.Workers, s.Workers), Regions: cmp.Or(o.Regions, s.Regions)}, w.ledger)
@@ -108,7 +108,7 @@ func override(s *saved.Settings, o *Options) {
 		}
 	}
 	s.Set = append(s.Set, o.Set...)
-	s.SetValues(o.Values().Over(s.Values()))
+	s.Values = o.Values().Over(s.Values)
 }
 
 // sameRecording reports whether two plans of one run write the same files.

@@ -27,7 +27,7 @@ func (w *workspace) observer(nodes int) paging.Observer {
 // warnOfMemory tells the user if a run is unlikely to fit. Local nodes share the memory.
 func (w *workspace) warnOfMemory() {
 	if w.alarm != nil {
-		w.alarm.Finish(w.plan.Program, w.plan.Spec.Values().IsOn(setting.Paging))
+		w.alarm.Finish(w.plan.Program, w.plan.Spec.Values.IsOn(setting.Paging))
 	}
 }
 
@@ -43,7 +43,7 @@ func (w *workspace) watchMemory(ctx context.Context, advice string) (_ context.C
 // pagingAdvice returns a clause for a message about lack of memory, or "" if paging would not help.
 // The program must not have run.
 func pagingAdvice(p *plan.Plan) string {
-	if p.Spec.Values().IsOn(setting.Paging) {
+	if p.Spec.Values.IsOn(setting.Paging) {
 		return ""
 	}
 	saving := footprint.Saving(p.Program)

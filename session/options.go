@@ -143,34 +143,34 @@ func (o *Options) check() error {
 	return usage.Wrap(gate.CheckTerms(o.Participants))
 }
 
-// Values returns the run's settings by name, from their own fields and from Extra.
-func (o *Options) Values() setting.Values { return o.fields().Load() }
+// Values returns the run's settings. An entry of Extra counts if the field of its name is empty.
+func (o *Options) Values() setting.Values {
+	fields := setting.Values{
+		Seed: o.Seed, End: o.End, Record: o.Record, Pace: o.Pace, Balance: o.Balance, Sync: o.Sync,
+	}
+	return fields.Over(setting.FromMap(o.Extra))
+}
 
 // SetValues replaces all the settings that Values returns.
-func (o *Options) SetValues(values setting.Values) { o.fields().Store(values) }
-
-func (o *Options) fields() setting.Fields {
-	return setting.Fields{
-		Seed:    &o.Seed,
-		End:     &o.End,
-		Pace:    &o.Pace,
-		Record:  &o.Record,
-		Sync:    &o.Sync,
-		Balance: &o.Balance,
-		Extra:   &o.Extra,
-	}
+func (o *Options) SetValues(v setting.Values) {
+	o.Seed = v.Seed
+	o.End = v.End
+	o.Record = v.Record
+	o.Pace = v.Pace
+	o.Balance = v.Balance
+	o.Sync = v.Sync
+	o.Extra = v.Extra
 }
 
 func (o *Options) spec() control.Spec {
-	spec := control.Spec{
+	return control.Spec{
+		Values:       o.Values(),
 		Set:          o.Set,
 		Regions:      o.Regions,
 		Workers:      o.Workers,
 		Nodes:        o.Nodes,
 		Participants: o.Participants,
 	}
-	spec.SetValues(o.Values())
-	return spec
 }
 
 func (o *Options) request() plan.Request {

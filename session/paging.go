@@ -40,7 +40,7 @@ func (w *workspace) settingsAtFirst() setting.Values {
 		return w.Values()
 	}
 	defer d.Close()
-	return w.Values().Over(d.Settings.Values())
+	return w.Values().Over(d.Settings.Values)
 }
 
 // pagingFailure returns the error of a run whose paging file could not grow, and otherwise nil.
@@ -54,7 +54,7 @@ func (w *workspace) pagingFailure() error {
 
 // nodesPagingDir returns where local nodes page, which is where one process would, or "".
 func (w *workspace) nodesPagingDir() (paging.Dir, error) {
-	if !w.plan.Spec.Values().IsOn(setting.Paging) {
+	if !w.plan.Spec.Values.IsOn(setting.Paging) {
 		return "", nil
 	}
 	dir, err := filepath.Abs(cmp.Or(w.PagingDir, paging.Nearest(cmp.Or(w.Data, w.out))))

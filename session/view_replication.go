@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/internal/run/replicate"
 	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/node"
@@ -85,7 +86,7 @@ func replicationRecipe(s *sweep.Sweep, point int, o replicate.Options, p *sim.Pr
 	set := slices.DeleteFunc(slices.Clone(s.Spec.Set), ofSweep)
 	r := recipe{parameters: variant.Parameters(p), file: s.Spec.Name, model: s.Template.Model,
 		bundle: s.Spec.Bundle, tables: s.Spec.LargeTables.Open,
-		spec: control.Spec{Seed: fmt.Sprint(o.Seed), End: s.Spec.End, Set: set}}
+		spec: control.Spec{Values: setting.Values{Seed: fmt.Sprint(o.Seed), End: s.Spec.End}, Set: set}}
 	for i, value := range s.Template.Point(point) {
 		r.override(s.Template.Factors[i].Path, value.Text)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/node"
@@ -18,7 +19,7 @@ import (
 // stoppedRun returns a run directory with one checkpoint, which was written through a Service.
 func stoppedRun(t *testing.T) (*Dir, *Service) {
 	t.Helper()
-	spec := control.Spec{Set: []string{"params.entities=5000"}, Pace: "60"}
+	spec := control.Spec{Set: []string{"params.entities=5000"}, Values: setting.Values{Pace: "60"}}
 	b, err := scenario.Pack("../../scenarios/phold.yaml", scenario.Options{Models: models.All(), Set: spec.Set})
 	check(t, err)
 	d, err := Create(t.TempDir(), false, func() error { return nil })

@@ -38,16 +38,9 @@ type Settings struct {
 	// Corrected is the line that says why the run has been computed again, or empty.
 	Corrected string `json:"corrected,omitempty"`
 	// Arch is the architecture whose floating-point results the run has, wherever it ran.
-	Arch    string   `json:"arch"`
-	Seed    string   `json:"seed,omitempty"`
-	End     string   `json:"end,omitempty"`
-	Set     []string `json:"set,omitempty"`
-	Record  string   `json:"record,omitempty"`
-	Pace    string   `json:"pace,omitempty"`
-	Balance string   `json:"balance,omitempty"`
-	Sync    string   `json:"sync,omitempty"`
-	// Extra holds the settings that have no field of their own, by the names of their flags.
-	Extra map[string]string `json:"settings,omitempty"`
+	Arch string `json:"arch"`
+	setting.Values
+	Set []string `json:"set,omitempty"`
 	// Participants lists the outside programs that take part in the run.
 	Participants []gate.Terms `json:"participants,omitempty"`
 	// Out is the output directory: absolute, or relative to the run directory.
@@ -75,7 +68,7 @@ type Range struct {
 // NewSettings returns the settings of a new run of s, which was loaded from bundle with spec.
 func NewSettings(name string, s *scenario.Scenario, bundle []byte, spec control.Spec, policy Policy) Settings {
 	hash, packed := hex.EncodeToString(s.Hash[:]), stored.Hash(bundle)
-	settings := Settings{
+	return Settings{
 		Format:       runFormat().Version(),
 		ID:           stored.Hash([]byte(hash + " " + packed)),
 		Name:         name,
@@ -86,13 +79,12 @@ func NewSettings(name string, s *scenario.Scenario, bundle []byte, spec control.
 		Bundle:       packed,
 		Rules:        s.Program.Rules,
 		Arch:         arithmetic.Of(s.Program.Model),
+		Values:       spec.Values,
 		Set:          spec.Set,
 		Participants: spec.Participants,
 		Out:          resultsName,
 		Policy:       policy,
 	}
-	settings.SetValues(spec.Values())
-	return settings
 }
 
 // Identity returns what identifies the run, given its bundle.
@@ -103,24 +95,6 @@ func (s *Settings) Identity(bundle []byte) scenario.Identity {
 		Hash:         s.Hash,
 		ModelVersion: s.ModelVersion,
 		Declarations: s.Declarations,
-	}
-}
-
-// Values returns the run's settings by name, from their own fields and from Extra.
-func (s *Settings) Values() setting.Values { return s.fields().Load() }
-
-// SetValues replaces all the settings that Values returns.
-func (s *Settings) SetValues(values setting.Values) { s.fields().Store(values) }
-
-func (s *Settings) fields() setting.Fields {
-	return setting.Fields{
-		Seed:    &s.Seed,
-		End:     &s.End,
-		Pace:    &s.Pace,
-		Record:  &s.Record,
-		Sync:    &s.Sync,
-		Balance: &s.Balance,
-		Extra:   &s.Extra,
 	}
 }
 
@@ -137,7 +111,8 @@ func (s *Settings) CheckArch(models []sim.Model) error {
 
 // Spec returns the settings as a job's spec.
 func (s *Settings) Spec() control.Spec {
-	spec := control.Spec{
+	return control.Spec{
+		Values:       s.Values,
 		Set:          s.Set,
 		Regions:      s.Regions,
 		Workers:      s.Workers,
@@ -146,8 +121,6 @@ func (s *Settings) Spec() control.Spec {
 		Checkpoints:  s.Policy.Job(),
 		Participants: s.Participants,
 	}
-	spec.SetValues(s.Values())
-	return spec
 }
 
 func (s *Settings) isAbandoned(n uint64) bool {

@@ -11,6 +11,7 @@ import (
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/formats/agentfiles"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/internal/testing/agenttest"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
@@ -96,7 +97,7 @@ func TestAgentFilesSurviveTheLossOfANode(t *testing.T) {
 	}
 	fetchCells(t, nodes[2], job.ID, want)
 
-	from := api.Submission{From: nodes[2].exec.runName(job.ID), Spec: control.Spec{Pace: "none", Nodes: 2}}
+	from := api.Submission{From: nodes[2].exec.runName(job.ID), Spec: control.Spec{Values: setting.Values{Pace: "none"}, Nodes: 2}}
 	continued, err := c.Submit(t.Context(), from)
 	if err != nil {
 		t.Fatal(err)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
 )
 
 // longTests names the environment variable that enables long tests.
@@ -16,9 +17,9 @@ const longTests = "SIMNODE_LONG_TESTS"
 // shipped returns small versions of shipped scenarios.
 func shipped() []shippedScenario {
 	return cases(
-		shippedScenario{"phold", "../../scenarios/phold.yaml", control.Spec{End: "3 s", Record: "raw", Set: []string{"params.entities=400"}}},
-		shippedScenario{"airspace", "../../scenarios/airspace-us.yaml", control.Spec{End: "3 min", Record: "raw", Set: []string{"params.traffic=0.05"}}},
-		shippedScenario{"life", "../../scenarios/life-r-pentomino.yaml", control.Spec{Record: "raw", Set: []string{"params.generations=20", "params.report=[0,20]",
+		shippedScenario{"phold", "../../scenarios/phold.yaml", control.Spec{Values: setting.Values{End: "3 s", Record: "raw"}, Set: []string{"params.entities=400"}}},
+		shippedScenario{"airspace", "../../scenarios/airspace-us.yaml", control.Spec{Values: setting.Values{End: "3 min", Record: "raw"}, Set: []string{"params.traffic=0.05"}}},
+		shippedScenario{"life", "../../scenarios/life-r-pentomino.yaml", control.Spec{Values: setting.Values{Record: "raw"}, Set: []string{"params.generations=20", "params.report=[0,20]",
 			"params.width=60", "params.height=60", "params.column=28", "params.row=28"}}},
 	)
 }

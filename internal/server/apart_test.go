@@ -7,6 +7,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
 )
 
 // A job that has all the nodes it wants starts without its label, moves to a node that brings it,
@@ -18,7 +19,7 @@ func TestTiedRegionsFollowTheirLabel(t *testing.T) {
 	path := file(t, slowly+"apart: [{entities: [1, 2, 3, 40], label: big}]\n")
 	a := testNode(t, "a", soonHandedOver)
 	c := client(t, a)
-	job := pausedJob(t, c, path, control.Spec{Balance: "off"})
+	job := pausedJob(t, c, path, control.Spec{Values: setting.Values{Balance: "off"}})
 	lacks := func(labels ...string) {
 		t.Helper()
 		await(t, c, job, "the lacking labels", func(j *api.JobStatus) bool { return slices.Equal(j.LackingLabels, labels) })

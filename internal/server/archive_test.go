@@ -15,6 +15,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -117,7 +118,7 @@ func TestResumeFromArchiveAfterAllDisksAreLost(t *testing.T) {
 			}
 			from := runs[0].Name
 			newest := runs[0].Checkpoints[len(runs[0].Checkpoints)-1]
-			spec := control.Spec{Pace: realTime, Checkpoints: control.Checkpoints{EverySim: sim.Second}}
+			spec := control.Spec{Values: setting.Values{Pace: realTime}, Checkpoints: control.Checkpoints{EverySim: sim.Second}}
 			job, err = c.Submit(t.Context(), api.Submission{From: from, Spec: spec})
 			if err != nil {
 				t.Fatal(err)
@@ -254,7 +255,7 @@ func TestMemberLostAfterResumeFromArchive(t *testing.T) {
 		t.Fatal(runs, err)
 	}
 	from := runs[0].Checkpoints[0]
-	job, err = c.Submit(t.Context(), api.Submission{From: fmt.Sprintf("%s@%d", runs[0].Name, from.Number), Spec: control.Spec{Regions: 5, Pace: realTime}})
+	job, err = c.Submit(t.Context(), api.Submission{From: fmt.Sprintf("%s@%d", runs[0].Name, from.Number), Spec: control.Spec{Regions: 5, Values: setting.Values{Pace: realTime}}})
 	if err != nil {
 		t.Fatal(err)
 	}

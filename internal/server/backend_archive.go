@@ -138,9 +138,9 @@ func (b backend) origin(ctx context.Context, s *api.Submission) (from *control.O
 		return nil, nil, run, api.Errorf(api.Conflict, "archived run %s: %v", name, err)
 	}
 	s.Name, s.Bundle = cmp.Or(s.Name, settings.Name), bundle
-	changes := s.Spec.Values().Without(setting.ChangesOutput)
+	changes := s.Spec.Values.Without(setting.ChangesOutput)
 	end := s.Spec.End // Only ranks give one, after plan.CheckLaterEnd.
-	s.Spec.SetValues(changes.Over(settings.Values()))
+	s.Spec.Values = changes.Over(settings.Values)
 	s.Spec.End = cmp.Or(end, s.Spec.End)
 	s.Spec.Set = settings.Set
 	s.Spec.Rules = saved.RulesOf(c.Manifest)

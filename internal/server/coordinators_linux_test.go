@@ -9,14 +9,15 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/sim"
 )
 
 // endless returns small versions of shipped scenarios whose end no test reaches.
 func endless() []shippedScenario {
 	return cases(
-		shippedScenario{"phold", "../../scenarios/phold.yaml", control.Spec{End: "36500 d", Set: []string{"params.entities=200", "record.level=statistical"}}},
-		shippedScenario{"airspace", "../../scenarios/airspace-us.yaml", control.Spec{End: "36500 d", Set: []string{"params.traffic=0.05", "record.level=statistical"}}},
+		shippedScenario{"phold", "../../scenarios/phold.yaml", control.Spec{Values: setting.Values{End: "36500 d"}, Set: []string{"params.entities=200", "record.level=statistical"}}},
+		shippedScenario{"airspace", "../../scenarios/airspace-us.yaml", control.Spec{Values: setting.Values{End: "36500 d"}, Set: []string{"params.traffic=0.05", "record.level=statistical"}}},
 		shippedScenario{"life", "../../scenarios/life-r-pentomino.yaml", control.Spec{Set: []string{"params.generations=100000000", "params.report=[]",
 			"params.width=60", "params.height=60", "params.column=28", "params.row=28", "record.level=statistical"}}},
 	)

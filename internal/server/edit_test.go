@@ -10,6 +10,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -88,7 +89,7 @@ func TestEditedModelResumesOnThreeNodesOfWhichOneIsFull(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	spec := control.Spec{Pace: "1", Checkpoints: control.Checkpoints{EverySim: sim.Hour}}
+	spec := control.Spec{Values: setting.Values{Pace: "1"}, Checkpoints: control.Checkpoints{EverySim: sim.Hour}}
 	job, err := c.Submit(t.Context(), api.Submission{Name: "s.yaml", Bundle: bundle.Data, Spec: spec})
 	if err != nil {
 		t.Fatal(err)

@@ -11,6 +11,7 @@ import (
 	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
@@ -122,7 +123,7 @@ func TestAJobKeyRecognisesItsScenarioFromAnotherProgram(t *testing.T) {
 		}
 		waitForEnd(t, c, id)
 	}
-	_, err := c.Submit(t.Context(), api.Submission{Bundle: bundle, Key: "k", Spec: control.Spec{Seed: "2"}})
+	_, err := c.Submit(t.Context(), api.Submission{Bundle: bundle, Key: "k", Spec: control.Spec{Values: setting.Values{Seed: "2"}}})
 	if err == nil || !strings.Contains(err.Error(), "seed was 1 and is now 2") {
 		t.Errorf("another seed: %v", err)
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -21,7 +22,7 @@ const realTime = "1"
 func slower(pause int) control.Spec {
 	return control.Spec{
 		Set:         []string{fmt.Sprintf("params.pause=%d", pause)},
-		Pace:        realTime,
+		Values:      setting.Values{Pace: realTime},
 		Checkpoints: control.Checkpoints{EverySim: sim.Second},
 	}
 }

@@ -19,7 +19,7 @@ import (
 
 // openPaging gives a task its paging file, if the job asks for one.
 func (e *executor) openPaging(s *task) (err error) {
-	if !s.job.Spec.Values().IsOn(setting.Paging) {
+	if !s.job.Spec.Values.IsOn(setting.Paging) {
 		return nil
 	}
 	e.lastPaging.Load().Collect() // the disk may not have room for two epochs
@@ -50,7 +50,7 @@ func (c *Config) openPagingFile() (*paging.File, error) {
 
 // notePaging adds to a study what paging would save, unless the run pages already.
 func notePaging(study *team.Study, p *plan.Plan) {
-	if !p.Spec.Values().IsOn(setting.Paging) {
+	if !p.Spec.Values.IsOn(setting.Paging) {
 		study.Pageable = footprint.Saving(p.Program)
 		study.Growing = fmt.Sprintf("%.100s", footprint.GrowingOf(p.Program).Kind)
 	}
@@ -72,7 +72,7 @@ func (n *Node) memoryRemedyFor(job *control.Job) string {
 // the rank before it can say why.
 func (r *rank) warnOfMemory(p *plan.Plan) {
 	shares := min(r.config.JobNodes, p.MostRegions())
-	if text := footprint.ShortageHere(p.Program, shares, p.Spec.Values().IsOn(setting.Paging)); text != "" {
+	if text := footprint.ShortageHere(p.Program, shares, p.Spec.Values.IsOn(setting.Paging)); text != "" {
 		r.log.Warn(fmt.Sprintf("on this rank, %s", text))
 	}
 }

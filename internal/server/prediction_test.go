@@ -7,6 +7,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
 )
 
 func TestSecondJobOfAScenarioIsPredictedAndGetsOnlyTheNodesThatPay(t *testing.T) {
@@ -20,7 +21,7 @@ func TestSecondJobOfAScenarioIsPredictedAndGetsOnlyTheNodesThatPay(t *testing.T)
 		}
 		return job
 	}
-	first := enqueue(control.Spec{End: "1 s"})
+	first := enqueue(control.Spec{Values: setting.Values{End: "1 s"}})
 	waitForEnd(t, c, first)
 	if s := inState(t, c, first, "done"); len(s.Members) != 2 || !s.PredictedEnd.IsZero() {
 		t.Errorf("the first job had %v, and ends at %v", s.Members, s.PredictedEnd)
@@ -31,9 +32,9 @@ func TestSecondJobOfAScenarioIsPredictedAndGetsOnlyTheNodesThatPay(t *testing.T)
 	})
 
 	began := time.Now()
-	paced := enqueue(control.Spec{End: "1 s", Pace: "0.0001"})
+	paced := enqueue(control.Spec{Values: setting.Values{End: "1 s", Pace: "0.0001"}})
 	inState(t, c, paced, "running")
-	queued := enqueue(control.Spec{End: "1 s", Nodes: 2})
+	queued := enqueue(control.Spec{Values: setting.Values{End: "1 s"}, Nodes: 2})
 	var running, waiting *api.JobStatus
 	eventually(t, "the predictions", func() bool {
 		running, waiting = inState(t, c, paced, "running"), inState(t, c, queued, "queued")

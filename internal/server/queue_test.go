@@ -8,6 +8,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sweep"
 )
@@ -28,7 +29,7 @@ func TestJobsThatTakeTurnsEqualOneProcess(t *testing.T) {
 	nodes := testCluster(t, 2, func(c *Config) { c.Control.PauseLimit = 200 * time.Millisecond })
 	c, ctx, path := client(t, nodes[1]), t.Context(), file(t, "model: probe\n")
 	slow := func(seed string, priority int) control.Spec {
-		return control.Spec{Seed: seed, Pace: "0.01", Priority: priority, Nodes: 2}
+		return control.Spec{Values: setting.Values{Seed: seed, Pace: "0.01"}, Priority: priority, Nodes: 2}
 	}
 	tooLarge := submit(t, c, path, control.Spec{Nodes: 30, Priority: 9})
 	low := submit(t, c, path, slow("1", 0))
@@ -60,7 +61,7 @@ func TestJobsThatTakeTurnsEqualOneProcess(t *testing.T) {
 			t.Fatal(err)
 		}
 		waitForEnd(t, c, job)
-		want, err := local(t, path, control.Spec{Seed: []string{"2", "1"}[i]})
+		want, err := local(t, path, control.Spec{Values: setting.Values{Seed: []string{"2", "1"}[i]}})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -73,7 +74,7 @@ func TestOutcomesOfJobs(t *testing.T) {
 	n := testNode(t, "a", withTurnstile)
 	c, path := client(t, n), file(t, "model: probe\n")
 	tooLarge := submit(t, c, path, control.Spec{Nodes: 30})
-	timed := submit(t, c, path, control.Spec{Pace: "0.01", TimeLimit: 300})
+	timed := submit(t, c, path, control.Spec{Values: setting.Values{Pace: "0.01"}, TimeLimit: 300})
 	if s := inState(t, c, timed, "stopped"); s.Phase != control.Done || !strings.HasPrefix(s.Reason, "stopped by its time limit of 300ms at ") {
 		t.Errorf("the job with a time limit: %+v", s)
 	}

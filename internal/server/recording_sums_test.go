@@ -11,6 +11,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/scenario"
@@ -76,7 +77,7 @@ func TestJobThatSumsResumesWithAnotherTimeline(t *testing.T) {
 	nodes := testCluster(t, 2, func(c *Config) { c.Archive = where })
 	c := client(t, nodes[0])
 	// The job does not wait for its archive, so it must outlast its first checkpoint.
-	spec := control.Spec{End: "10000 s", Pace: "100", Regions: 2}
+	spec := control.Spec{Values: setting.Values{End: "10000 s", Pace: "100"}, Regions: 2}
 	spec.Checkpoints = control.Checkpoints{EverySim: 80 * sim.Second, KeepLast: 32}
 	job := submit(t, c, path, spec)
 	archived(t, c, job, 1)
@@ -97,7 +98,7 @@ func TestJobThatSumsResumesWithAnotherTimeline(t *testing.T) {
 	o.Set = []string{"record.interval=20 s"}
 	got, err := session.Start(t.Context(), o).Wait(t.Context())
 	must(t, err)
-	want, err := local(t, path, control.Spec{End: o.End, Set: o.Set})
+	want, err := local(t, path, control.Spec{Values: setting.Values{End: o.End}, Set: o.Set})
 	if err != nil || got.Digest != want.summary.Digest {
 		t.Fatalf("got %+v, want %+v; error %v", got, want.summary, err)
 	}
@@ -116,13 +117,13 @@ func TestJobThatSumsKeepsItsIntervalsUpToALaterEnd(t *testing.T) {
 	t.Parallel()
 	c := client(t, testCluster(t, 2, nil)[0])
 	path := file(t, strings.Replace(summingScenario, ", interval: 10 s", "", 1))
-	job := submit(t, c, path, control.Spec{End: "18 s", Nodes: 2, Regions: 4, Checkpoints: hourly()})
+	job := submit(t, c, path, control.Spec{Values: setting.Values{End: "18 s"}, Nodes: 2, Regions: 4, Checkpoints: hourly()})
 	waitForEnd(t, c, job)
 	for _, later := range []struct{ end, interval string }{{"22 s", "62.5 ms"}, {"40 s", "125 ms"}} {
 		_, err := c.Resume(t.Context(), job, api.Resumption{End: later.end})
 		must(t, err)
 		waitForEnd(t, c, job)
-		want, err := local(t, path, control.Spec{End: later.end, Set: []string{"record.interval=" + later.interval}})
+		want, err := local(t, path, control.Spec{Values: setting.Values{End: later.end}, Set: []string{"record.interval=" + later.interval}})
 		must(t, err)
 		const name = "timeline.csv"
 		if got := fetch(t, c, job).files[name]; len(got) == 0 || string(got) != string(want.files[name]) {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/internal/saved/replica"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -51,7 +52,7 @@ func TestFinishedJobContinuesToALaterEnd(t *testing.T) {
 		afresh string
 	}{
 		{spec: control.Spec{Checkpoints: hourly()}},
-		{control.Spec{Checkpoints: hourly(), Record: "off"}, "it was run with --record off, which keeps too little for the statistics of another end"},
+		{control.Spec{Checkpoints: hourly(), Values: setting.Values{Record: "off"}}, "it was run with --record off, which keeps too little for the statistics of another end"},
 		{control.Spec{}, "it was submitted without checkpoints"},
 	} {
 		job := o.submit(user, c.spec)
@@ -85,7 +86,7 @@ func TestJobContinuesFromWhereItsTimeLimitHasStoppedIt(t *testing.T) {
 	n := testNode(t, "a", o.configure)
 	user := client(t, n)
 	want := o.results(user, o.submit(user, control.Spec{}))
-	job := o.submit(user, control.Spec{Pace: "0.001", TimeLimit: 300})
+	job := o.submit(user, control.Spec{Values: setting.Values{Pace: "0.001"}, TimeLimit: 300})
 	stopped := inState(t, user, job, "stopped")
 	if stopped.Checkpoint == nil || stopped.Checkpoint.At == 0 {
 		t.Fatalf("the job is %+v", stopped)

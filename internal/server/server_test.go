@@ -22,6 +22,7 @@ import (
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/formats/asrun"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/models"
@@ -304,8 +305,8 @@ func TestJobsEqualOneProcess(t *testing.T) {
 		fail bool
 	}{
 		"life":          {text: "model: life\nparams: {pattern: p.rle, generations: 60}\nrecord: {level: statistical, formats: [parquet]}\n"},
-		"probe":         {text: "model: probe\nrecord: {level: raw, formats: [csv, parquet]}\n", spec: control.Spec{Seed: "7", End: "8 s", Set: []string{"params.lookahead=50 ms"}}},
-		"off":           {text: "model: probe\n", spec: control.Spec{Record: "off"}},
+		"probe":         {text: "model: probe\nrecord: {level: raw, formats: [csv, parquet]}\n", spec: control.Spec{Values: setting.Values{Seed: "7", End: "8 s"}, Set: []string{"params.lookahead=50 ms"}}},
+		"off":           {text: "model: probe\n", spec: control.Spec{Values: setting.Values{Record: "off"}}},
 		"no page":       {text: "model: probe\nrecord: {report: false}\n"},
 		"one region":    {text: "model: probe\nparams: {lookahead: 0 s}\n"},
 		"entity stops":  {text: "model: probe\nend: 10000 d\nparams: {mode: stop}\n"},
@@ -354,7 +355,7 @@ func TestSubmissionsThatCannotRun(t *testing.T) {
 		spec control.Spec
 		want string
 	}{
-		{"model: probe\n", control.Spec{Seed: "x"}, "expected a whole number"},
+		{"model: probe\n", control.Spec{Values: setting.Values{Seed: "x"}}, "expected a whole number"},
 		{"model: probe\n", control.Spec{Set: []string{"params.pawse=1"}}, `did you mean "pause"`},
 		{"model: probe\nparams: {lookahead: 0 s}\n", control.Spec{Regions: 2}, "lookahead 0"},
 		{"model: probe\n", control.Spec{Set: []string{"params.mode=setup-panic"}}, "setup in panic"},
@@ -401,7 +402,7 @@ func TestLeaderChangesKeepResults(t *testing.T) {
 	path, want := undisturbed(t)
 	nodes := testCluster(t, 3, nil)
 	c := client(t, nodes[0])
-	job := submit(t, c, path, control.Spec{Regions: 6, Pace: realTime})
+	job := submit(t, c, path, control.Spec{Regions: 6, Values: setting.Values{Pace: realTime}})
 	for i := range 4 {
 		reach(t, c, job, sim.Time(sim.Duration(i+1)*sim.Second))
 		for _, n := range nodes {
@@ -471,7 +472,7 @@ func TestShutdownOfAMember(t *testing.T) {
 	nodes := testCluster(t, 3, nil)
 	c := client(t, nodes[0])
 	path, want := undisturbed(t)
-	job := submit(t, c, path, control.Spec{Pace: realTime})
+	job := submit(t, c, path, control.Spec{Values: setting.Values{Pace: realTime}})
 	reach(t, c, job, sim.Time(sim.Second))
 	if err := nodes[2].Shutdown(patient(t)); err != nil {
 		t.Error(err)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/partition"
 )
 
@@ -15,10 +16,10 @@ func TestEveryNodeReportsTheLoad(t *testing.T) {
 	c := client(t, nodes[0])
 	const crowd = "../../scenarios/crowd.yaml"
 	var refused *api.Error
-	if _, err := c.Submit(t.Context(), api.Submission{Bundle: packed(t, crowd), Spec: control.Spec{Balance: "often"}}); !errors.As(err, &refused) || refused.Kind != api.Invalid {
+	if _, err := c.Submit(t.Context(), api.Submission{Bundle: packed(t, crowd), Spec: control.Spec{Values: setting.Values{Balance: "often"}}}); !errors.As(err, &refused) || refused.Kind != api.Invalid {
 		t.Errorf("a bad policy: %v", err)
 	}
-	job := submit(t, c, crowd, control.Spec{Regions: 4, Nodes: 2, End: "100 d", Set: []string{"params.people=500"}, Balance: "every=cut"})
+	job := submit(t, c, crowd, control.Spec{Regions: 4, Nodes: 2, Values: setting.Values{End: "100 d", Balance: "every=cut"}, Set: []string{"params.people=500"}})
 	await := func(n *Node, ready func(*api.Load) bool) {
 		t.Helper()
 		c := client(t, n)

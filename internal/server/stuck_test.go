@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/internal/base/stuck"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
@@ -159,7 +160,7 @@ func TestAJobWithASlowHandlerMakesWayAndFinishesLater(t *testing.T) {
 		nodes := testCluster(t, 2, p.configure)
 		user := client(t, nodes[0])
 		end := tier.Size("20 min", "1 h")
-		job := p.submit(user, control.Spec{End: end, Checkpoints: control.Checkpoints{EverySim: every}})
+		job := p.submit(user, control.Spec{Values: setting.Values{End: end}, Checkpoints: control.Checkpoints{EverySim: every}})
 		inState(t, user, job, "running")
 		if every > 0 {
 			committed(t, nodes[0], job, 1)
@@ -167,7 +168,7 @@ func TestAJobWithASlowHandlerMakesWayAndFinishesLater(t *testing.T) {
 		p.arm()
 		inState(t, user, submit(t, user, file(t, "model: probe\n"), control.Spec{Priority: 1}), "done")
 		got := p.finish(user, job, trappedHandler)
-		if want := p.digest(user, p.submit(user, control.Spec{End: end, Pace: "none"})); got != want {
+		if want := p.digest(user, p.submit(user, control.Spec{Values: setting.Values{End: end, Pace: "none"}})); got != want {
 			t.Errorf("checkpoints every %v: got the digest %s, want %s", every, got, want)
 		}
 	}
@@ -180,7 +181,7 @@ func TestAStuckSetupMakesWay(t *testing.T) {
 		p := &trap{t: t, where: "setup"}
 		user := client(t, testNode(t, "a", p.configure))
 		path := file(t, "model: probe\n")
-		first := submit(t, user, path, control.Spec{Pace: "0.001"})
+		first := submit(t, user, path, control.Spec{Values: setting.Values{Pace: "0.001"}})
 		job := p.submit(user, spec)
 		p.arm()
 		if err := user.SetPace(t.Context(), first, 0); err != nil {
@@ -250,7 +251,7 @@ func TestAJobThatFillsTheMemoryFails(t *testing.T) {
 		c.memory = &footprint.System{Read: read, Collect: func() {}, Kills: func() int64 { return 0 }}
 	})
 	user := client(t, n)
-	job := submit(t, user, file(t, "model: probe\n"), control.Spec{Pace: "0.001"})
+	job := submit(t, user, file(t, "model: probe\n"), control.Spec{Values: setting.Values{Pace: "0.001"}})
 	failed := inState(t, user, job, "failed")
 	wantParts(t, failed.Reason, "job-1 ran out of memory on node a", memoryRemedy)
 	wantParts(t, string(failed.Progress.Cause), "out-of-memory")
@@ -266,7 +267,7 @@ func TestAJobFailsWhenItHasKilledANodeTwice(t *testing.T) {
 		c.memory = &footprint.System{Read: func() footprint.Sample { return footprint.Sample{} }, Kills: kills.Load}
 	}
 	n := testNode(t, "a", configure)
-	job := submit(t, client(t, n), file(t, "model: probe\n"), control.Spec{Pace: "0.001"})
+	job := submit(t, client(t, n), file(t, "model: probe\n"), control.Spec{Values: setting.Values{Pace: "0.001"}})
 	path := filepath.Join(dir, memoryFile)
 	for _, bySystem := range []int64{0, 1, 0, 1} {
 		var note []byte

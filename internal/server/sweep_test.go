@@ -18,6 +18,7 @@ import (
 	"github.com/simnode/simnode/internal/formats/asrun"
 	"github.com/simnode/simnode/internal/formats/dataset"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/sweep"
@@ -306,7 +307,7 @@ func TestSweepIsAJob(t *testing.T) {
 	stopped.driver([]*Node{n}, working)
 	_, saving := stopped.job.RequestSave(ctx)
 	_, garbage := c.Submit(ctx, api.Submission{Bundle: []byte("x"), Spec: control.Spec{Sweep: true}})
-	_, paced := c.Submit(ctx, api.Submission{Bundle: []byte("{}"), Spec: control.Spec{Sweep: true, Pace: "1"}})
+	_, paced := c.Submit(ctx, api.Submission{Bundle: []byte("{}"), Spec: control.Spec{Sweep: true, Values: setting.Values{Pace: "1"}}})
 	for _, err := range []error{saving, stopped.job.SetPace(ctx, 1), garbage, paced} {
 		if err == nil || !strings.Contains(err.Error(), "a sweep") {
 			t.Errorf("got %v, want a refusal", err)

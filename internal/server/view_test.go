@@ -16,6 +16,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/node"
@@ -214,12 +215,12 @@ func TestViewKeepsTheDigestOfEveryModel(t *testing.T) {
 	t.Parallel()
 	nodes := steadyCluster(t)
 	for name, spec := range map[string]control.Spec{
-		"airspace-us":    {End: "10 min", Set: []string{"params.traffic=0.2"}},
-		"crowd":          {End: "8 s", Set: []string{"params.people=200", "params.group_radius=5 m"}},
-		"epidemic-world": {End: "4 d", Set: []string{"params.infected=200", "params.travel=0.2", "params.decay=1"}},
+		"airspace-us":    {Values: setting.Values{End: "10 min"}, Set: []string{"params.traffic=0.2"}},
+		"crowd":          {Values: setting.Values{End: "8 s"}, Set: []string{"params.people=200", "params.group_radius=5 m"}},
+		"epidemic-world": {Values: setting.Values{End: "4 d"}, Set: []string{"params.infected=200", "params.travel=0.2", "params.decay=1"}},
 		"grid-fault":     {},
-		"phold":          {End: "4 s", Set: []string{"params.entities=600", "params.destinations=spatial"}},
-		"queue-network":  {End: "8 h", Set: []string{"params.urgent=0.3", "params.warmup=1 h"}},
+		"phold":          {Values: setting.Values{End: "4 s"}, Set: []string{"params.entities=600", "params.destinations=spatial"}},
+		"queue-network":  {Values: setting.Values{End: "8 h"}, Set: []string{"params.urgent=0.3", "params.warmup=1 h"}},
 		"life-r-pentomino": {Set: []string{"params.generations=60", "params.report=[60]",
 			"params.width=60", "params.height=60", "params.column=28", "params.row=28"}},
 	} {

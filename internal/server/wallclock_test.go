@@ -7,6 +7,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -50,7 +51,7 @@ func TestWallClockContinuesWhileAJobIsPaused(t *testing.T) {
 	c := client(t, nodes[0])
 	bundle, err := scenario.Pack(file(t, "model: beating\nend: 1 d\n"), scenario.Options{Models: []sim.Model{beating(t, "client", beats)}})
 	must(err)
-	job, err := c.Submit(t.Context(), api.Submission{Name: "s.yaml", Bundle: bundle.Data, Spec: control.Spec{Pace: "2"}})
+	job, err := c.Submit(t.Context(), api.Submission{Name: "s.yaml", Bundle: bundle.Data, Spec: control.Spec{Values: setting.Values{Pace: "2"}}})
 	must(err)
 	heard := map[string]bool{}
 	until := func(fits func(sim.Clock) bool) {

@@ -20,6 +20,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/node"
@@ -509,7 +510,7 @@ func TestStatusNodesLogs(t *testing.T) {
 	if r := simnode(t.Context(), "status"); r.stdout != "cluster small\\x1b[31m, leader a\nno jobs\n" {
 		t.Errorf("%+v", r)
 	}
-	k.put(control.Job{ID: "job-1", Name: "n", Phase: control.Running, Members: []string{"a", "b"}, Owner: []int{0, 1}, Recorder: 0, Submitted: 3600_000, Spec: control.Spec{Seed: "3"}},
+	k.put(control.Job{ID: "job-1", Name: "n", Phase: control.Running, Members: []string{"a", "b"}, Owner: []int{0, 1}, Recorder: 0, Submitted: 3600_000, Spec: control.Spec{Values: setting.Values{Seed: "3"}}},
 		api.Progress{Now: sim.Time(sim.Minute), End: sim.Time(4 * sim.Minute), Events: 12345, Rate: 1e6, Wall: 1500 * time.Millisecond})
 	for _, c := range []struct {
 		args string

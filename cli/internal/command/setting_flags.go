@@ -18,7 +18,7 @@ type settingFlag struct {
 	options *session.Options
 }
 
-func (f settingFlag) String() string { return f.options.Values()[f.Name] }
+func (f settingFlag) String() string { return f.options.Values().Get(f.Name) }
 func (f settingFlag) Type() string   { return f.Placeholder }
 
 func (f settingFlag) Set(text string) error {
@@ -30,9 +30,7 @@ func (f settingFlag) Set(text string) error {
 			return err
 		}
 	}
-	values := f.options.Values()
-	values[f.Name] = text
-	f.options.SetValues(values)
+	f.options.SetValues(f.options.Values().With(f.Name, text))
 	return nil
 }
 

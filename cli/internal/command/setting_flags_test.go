@@ -20,8 +20,8 @@ import (
 const crawlingPace = "0.001"
 
 // everySetting returns the example of each declared setting, as values and as flags.
-func everySetting() (values setting.Values, flags []string) {
-	values = setting.Values{}
+func everySetting() (values map[string]string, flags []string) {
+	values = map[string]string{}
 	for _, s := range setting.All() {
 		values[s.Name] = s.Example
 		flags = append(flags, "--"+s.Name+"="+s.Example)
@@ -29,9 +29,9 @@ func everySetting() (values setting.Values, flags []string) {
 	return values, flags
 }
 
-func wantValues(t *testing.T, where string, got, want setting.Values) {
+func wantValues(t *testing.T, where string, got setting.Values, want map[string]string) {
 	t.Helper()
-	if !maps.Equal(got, want) {
+	if !maps.Equal(got.ByName(), want) {
 		t.Errorf("%s: got settings %v, want %v", where, got, want)
 	}
 }
@@ -43,21 +43,19 @@ func storedValues(t *testing.T, data string) setting.Values {
 		t.Fatal(err)
 	}
 	defer d.Close()
-	spec := d.Settings.Spec()
-	return spec.Values()
+	return d.Settings.Spec().Values
 }
 
 func TestEverySettingIsInItsReleasedFieldOrInExtra(t *testing.T) {
-	type holder interface {
-		Values() setting.Values
-		SetValues(setting.Values)
-	}
 	want, _ := everySetting()
 	want["future"] = "x"
-	for _, h := range []holder{new(session.Options), new(saved.Settings), new(control.Spec)} {
-		h.SetValues(want)
-		fields := reflect.ValueOf(h).Elem()
-		wantValues(t, fields.Type().String(), h.Values(), want)
+	values := setting.FromMap(want)
+	wantValues(t, "values", values, want)
+	var options session.Options
+	options.SetValues(values)
+	wantValues(t, "options", options.Values(), want)
+	for _, h := range []any{options, saved.Settings{Values: values}, control.Spec{Values: values}} {
+		fields := reflect.ValueOf(h)
 		for name, text := range want {
 			got := fields.FieldByNameFunc(func(f string) bool { return strings.ToLower(f) == name })
 			if !got.IsValid() {
@@ -130,7 +128,7 @@ func TestEverySettingReachesRanksArchivesAndJobs(t *testing.T) {
 		t.Fatalf("got %d jobs, want 2", len(jobs))
 	}
 	for _, job := range jobs {
-		wantValues(t, job.ID, job.Spec.Values(), want)
+		wantValues(t, job.ID, job.Spec.Values, want)
 	}
 
 	for _, name := range setting.NamesWithout(setting.AppliesToSweeps) {

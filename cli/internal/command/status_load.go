@@ -89,9 +89,8 @@ func newLoadJSON(l *api.Load) *loadJSON {
 
 func balanceFacts(j api.JobStatus) [][2]string {
 	var facts [][2]string
-	values := j.Spec.Values()
 	for _, name := range tuningNames() {
-		facts = append(facts, [2]string{name, values[name]})
+		facts = append(facts, [2]string{name, j.Spec.Values.Get(name)})
 	}
 	l := jobLoad(j)
 	if l.Imbalance > 0 {

@@ -113,8 +113,8 @@ func k8sValueFlags() []valueFlag {
 // settingsKey is the value of the chart that holds a run's settings by name.
 const settingsKey = "run.settings"
 
-// chartKey returns the key of a run's setting in the chart. Only the settings of setting.Fields
-// have keys of their own.
+// chartKey returns the key of a run's setting in the chart. Only the settings that have fields in
+// setting.Values have keys of their own.
 func chartKey(name string) string {
 	switch name {
 	case setting.Seed, setting.End:
@@ -127,7 +127,7 @@ func chartKey(name string) string {
 
 // settingsIn returns the settings of a run that the chart's values give to the pods.
 func settingsIn(values map[string]any) setting.Values {
-	settings := setting.Values{}
+	settings := map[string]string{}
 	byName, _ := k8s.Get(values, settingsKey).(map[string]any)
 	for name, value := range byName {
 		settings[name] = fmt.Sprint(value)
@@ -137,7 +137,7 @@ func settingsIn(values map[string]any) setting.Values {
 			settings[name] = fmt.Sprint(value)
 		}
 	}
-	return settings
+	return setting.FromMap(settings)
 }
 
 // newK8sFlags adds the flags that determine which files a scenario reads.

@@ -21,7 +21,7 @@ func (e *env) adviseOnMemory(p *session.Plan, r *k8sRelease, all map[string]any)
 	ranks, _ := k8s.Get(all, "ranks").(int64)
 	room := footprint.Room{
 		Shares: max(min(int(ranks), p.MostRegions()), 1),
-		Pages:  p.Spec.Values().IsOn(setting.Paging),
+		Pages:  p.Spec.Values.IsOn(setting.Paging),
 	}
 	if limit, err := resource.ParseQuantity(fmt.Sprint(k8s.Get(all, "resources.limits.memory"))); err == nil {
 		room.Free = uint64(max(limit.Value(), 0))

@@ -474,9 +474,8 @@ func (s *Spec) Check() error {
 	case s.TimeLimit < 0 || s.TimeLimit > MaxTimeLimit.Milliseconds():
 		return fmt.Errorf("time limit of %d ms: use up to 100 years, or 0 for no limit", s.TimeLimit)
 	}
-	values := s.Values()
 	total := 0
-	for _, text := range values {
+	for _, text := range s.Values.ByName() {
 		total += len(text)
 	}
 	for _, set := range s.Set {
@@ -485,7 +484,7 @@ func (s *Spec) Check() error {
 	if total > maxText || len(s.Set) > 4096 {
 		return fmt.Errorf("%d settings of %d bytes in total: the limit is 4096 settings and %d bytes", len(s.Set), total, maxText)
 	}
-	if err := values.Check(); err != nil {
+	if err := s.Values.Check(); err != nil {
 		return err
 	}
 	if s.Sweep && len(s.Participants) > 0 {

@@ -165,13 +165,9 @@ func (j *Job) Unsaved() bool { return j.Spec.Checkpoints == (Checkpoints{}) && j
 
 // Spec holds the user's settings for a run.
 type Spec struct {
-	Seed string   `json:"seed,omitempty"`
-	End  string   `json:"end,omitempty"`
-	Set  []string `json:"set,omitempty"`
-	// Record is the recording level, or empty for the scenario's.
-	Record string `json:"record,omitempty"`
-	// Pace is the pace as the user wrote it, or empty for the scenario's. Job.Pace derives from it.
-	Pace string `json:"pace,omitempty"`
+	// Values holds the seed, the end and the other declared settings. Job.Pace derives from them.
+	setting.Values
+	Set []string `json:"set,omitempty"`
 	// Regions is the total number of regions, or 0 for the default of two per worker.
 	Regions int `json:"regions,omitempty"`
 	// Nodes is the least number of nodes to start on. With 0, one is enough once the cluster has had
@@ -179,12 +175,6 @@ type Spec struct {
 	Nodes int `json:"nodes,omitempty"`
 	// Workers is the number of workers on each node, or 0 for one per processor.
 	Workers int `json:"workers,omitempty"`
-	// Balance is the load balancing policy as the user wrote it; see loadbalance.ParsePolicy.
-	Balance string `json:"balance,omitempty"`
-	// Sync is the synchronization as the user wrote it; see lbts.ParseSync.
-	Sync string `json:"sync,omitempty"`
-	// Extra holds the settings that have no field of their own, by the names of their flags.
-	Extra map[string]string `json:"settings,omitempty"`
 	// Rules is the rule version of the stored run that the job continues, or 0. No client sets it.
 	Rules ruleset.Version `json:"rules,omitempty"`
 	// Checkpoints is the checkpoint schedule and retention policy.
@@ -200,24 +190,6 @@ type Spec struct {
 	TimeLimit int64 `json:"time_limit_ms,omitempty"`
 	// Participants lists the outside programs that take part in the run.
 	Participants []gate.Terms `json:"participants,omitempty"`
-}
-
-// Values returns the run's settings by name, from their own fields and from Extra.
-func (s *Spec) Values() setting.Values { return s.fields().Load() }
-
-// SetValues replaces all the settings that Values returns.
-func (s *Spec) SetValues(values setting.Values) { s.fields().Store(values) }
-
-func (s *Spec) fields() setting.Fields {
-	return setting.Fields{
-		Seed:    &s.Seed,
-		End:     &s.End,
-		Pace:    &s.Pace,
-		Record:  &s.Record,
-		Sync:    &s.Sync,
-		Balance: &s.Balance,
-		Extra:   &s.Extra,
-	}
 }
 
 func (s *Spec) equal(t *Spec) bool {

@@ -4,11 +4,12 @@ import (
 	"cmp"
 	"fmt"
 
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/internal/protocol/team"
 )
 
 func checkResume(c *team.Resume) error {
-	spec := Spec{End: c.End, TimeLimit: c.TimeLimit}
+	spec := Spec{Values: setting.Values{End: c.End}, TimeLimit: c.TimeLimit}
 	if c.Priority != nil {
 		spec.Priority = *c.Priority
 	}

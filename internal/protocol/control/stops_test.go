@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/stored"
+	"github.com/simnode/simnode/internal/protocol/setting"
 )
 
 // submitter applies commands to a state, and round-trips it through a snapshot after each one.
@@ -48,7 +49,7 @@ func TestAKeyFindsItsJob(t *testing.T) {
 		{"", "a", Spec{}, "job-2"},
 		{"", "a", Spec{}, "job-3"},
 		{"k", "b", Spec{}, "belongs to job-1"},
-		{"k", "a", Spec{Seed: "2"}, "belongs to job-1"},
+		{"k", "a", Spec{Values: setting.Values{Seed: "2"}}, "belongs to job-1"},
 		{"k", "a", Spec{Set: []string{"end=1s"}}, "belongs to job-1"},
 		{strings.Repeat("k", MaxKey+1), "a", Spec{}, "job key"},
 	} {

@@ -7,7 +7,6 @@ import (
 	"github.com/simnode/simnode/internal/base/limits"
 	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/protocol/control"
-	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/loadbalance"
@@ -70,10 +69,9 @@ func (p *Plan) EngineOptions(scaling int) (o node.Options, err error) {
 	o.Tracks = p.Program.Tracks
 	o.Places = p.Places()
 	o.Bins = p.Bins()
-	settings := p.Spec.Values()
-	if o.Balance, err = loadbalance.ParsePolicy(settings[setting.Balance]); err != nil {
+	if o.Balance, err = loadbalance.ParsePolicy(p.Spec.Balance); err != nil {
 		return o, err
 	}
-	o.Sync, err = lbts.ParseSync(settings[setting.Sync])
+	o.Sync, err = lbts.ParseSync(p.Spec.Sync)
 	return o, err
 }

@@ -148,7 +148,7 @@ func newPlan(name string, s *scenario.Scenario, bundle []byte, spec control.Spec
 	if level == record.Off && s.AgentRecord.Every > 0 {
 		s.Warnings = append(s.Warnings, notRecorded("record.agents"))
 	}
-	s.Warnings = append(s.Warnings, uselessPaging(s.Program, spec.Values())...)
+	s.Warnings = append(s.Warnings, uselessPaging(s.Program, spec.Values)...)
 	return &Plan{
 		Scenario: s, Name: name, Spec: spec, Level: level, Bundle: bundle,
 		keep: o.Keep, tables: o.Tables, paging: o.Paging,

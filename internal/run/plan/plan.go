@@ -70,7 +70,7 @@ type Plan struct {
 
 // Check returns an error if the scenario cannot run with the settings in Spec.
 func (p *Plan) Check() error {
-	if err := p.Spec.Values().Check(); err != nil {
+	if err := p.Spec.Values.Check(); err != nil {
 		return usage.Errorf("the run's setting %w", err)
 	}
 	regions := p.Spec.Regions

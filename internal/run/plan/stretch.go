@@ -8,7 +8,7 @@ import (
 
 // StretchLimits returns the limits for the governor of the plan's run.
 func (p *Plan) StretchLimits() governor.Limits {
-	allowed, _ := setting.ParseStretch(p.Spec.Values()[setting.Stretch]) // Check reports an invalid value
+	allowed, _ := setting.ParseStretch(p.Spec.Values.Get(setting.Stretch)) // Check reports an invalid value
 	return governor.Limits{
 		Most: min(p.Program.Declared().Stretch.Most(), allowed),
 		Step: p.Program.Steps.Every,

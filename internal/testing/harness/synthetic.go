@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
@@ -25,7 +26,8 @@ func newSynthetic(ctx context.Context, job Job) *synthetic {
 // Spec implements Scenario.
 func (s *synthetic) Spec() control.Spec {
 	return control.Spec{
-		Regions: choice.FirstRegions(s.program, s.job.Nodes, s.job.Workers), Balance: s.job.Balance,
+		Regions:     choice.FirstRegions(s.program, s.job.Nodes, s.job.Workers),
+		Values:      setting.Values{Balance: s.job.Balance},
 		Checkpoints: control.Checkpoints{EverySim: s.job.Costs.CheckpointEvery},
 	}
 }
