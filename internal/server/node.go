@@ -28,7 +28,9 @@ import (
 	"github.com/simnode/simnode/internal/protocol/nodeloop"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/internal/server/crash"
+	"github.com/simnode/simnode/internal/server/internal/calls"
 	"github.com/simnode/simnode/internal/server/internal/settings"
+	"github.com/simnode/simnode/internal/server/internal/sweeps"
 )
 
 // Protocol is the version of the protocol between nodes. Nodes with another version are refused.
@@ -55,19 +57,18 @@ type Node struct {
 	machine        *machine
 	exec           *executor
 	loop           *loop
-	peers          *peers
+	peers          *calls.Peers
 	progressSource *progressSource
 	commandQueue   commandQueue
 	nodes          knownNodes
 	storeFailures  storeFailures
-	trends         trends
 	frames         nodeloop.Frames
 	refused        refusals
 	drain          *drain
-	sweeper        *sweeper
+	sweeper        *sweeps.Driver
+	sweepWorkers   *sweeps.Workers
 	lastPlan       lastPlan
 	history        *history
-	currentWorkers currentWorkers
 	views          views
 	gates          gates
 	ended          endedJobs
@@ -91,6 +92,7 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 	if err := c.useUserToken(); err != nil {
 		return nil, err
 	}
+	c.followParent()
 	n := &Node{config: c, logLines: newLogBuffer(), store: store{c.Dir}, drain: newDrain()}
 	n.bundleFiles.dir = filepath.Join(c.Dir, bundlesDir)
 	n.log = slog.New(&bufferHandler{logLines: n.logLines, level: c.Level, also: c.Log})
@@ -148,14 +150,34 @@ func (n *Node) open() error {
 // the links and Raft log, and finally the API.
 func (n *Node) startComponents(ctx context.Context) error {
 	boot := rand.Text()
+	late := &lateLinks{ready: make(chan struct{}), ctx: n.ctx}
+	n.wireComponents(boot, late)
+
+	listener, err := net.Listen("tcp", n.config.API)
+	if err != nil {
+		return fmt.Errorf("the API cannot listen: %w; %w", err, otherAddress("api"))
+	}
+	n.apiAt = listener.Addr()
+	if n.cluster, err = cluster.Start(ctx, n.clusterConfig(boot)); err != nil {
+		if listen, ok := errors.AsType[*net.OpError](err); ok && listen.Op == "listen" {
+			err = fmt.Errorf("cannot listen for cluster traffic: %w; %w", err, otherAddress("bind"))
+		}
+		return errors.Join(err, listener.Close())
+	}
+	late.links = n.cluster
+	n.loop.links = &jobLinks{links: n.cluster, node: n}
+	n.exec.unacknowledged = n.cluster.Backlog
+	close(late.ready)
+
+	n.startServing(listener)
+	return nil
+}
+
+// wireComponents creates the components that must exist before the first message arrives.
+func (n *Node) wireComponents(boot string, late *lateLinks) {
 	c := &n.config
 	n.commandQueue.more = make(chan struct{}, 1)
-	n.peers = newPeers(n.ctx, n.log, n.serve)
-	// Start the request IDs at a new number, so that a late response to this node's previous
-	// process matches no request.
-	n.peers.last = uint64(time.Now().UnixNano())
-	n.progressSource = &progressSource{Node: n}
-	n.sweeper = newSweeper(n)
+	n.peers = calls.NewPeers(n.ctx, c.Name, late.Send, n.log)
 	n.views.node = n
 	n.gates.node = n
 	n.exec = &executor{executorHost: executorHost{
@@ -171,7 +193,7 @@ func (n *Node) startComponents(ctx context.Context) error {
 		log:       n.log,
 		input:     func(in control.Input) { n.loop.put(in) },
 		wake:      func() { n.loop.wake() },
-		deliver:   n.peers.sendRaw,
+		deliver:   n.peers.Deliver,
 		room:      func(ctx context.Context, to string) error { return n.loop.room(ctx, to) },
 		full:      func() bool { return n.loop.full() },
 		archive:   newLazyArchive(c.Archive, c.ArchiveTiming),
@@ -182,28 +204,25 @@ func (n *Node) startComponents(ctx context.Context) error {
 			return "" // the cluster is new and has no ID yet
 		},
 		disk:          c.disk,
-		parent:        c.Parent,
+		brief:         c.brief,
 		pagingFile:    c.openPagingFile,
 		unpacker:      n.unpacker(),
 		job:           func(id string) *control.Job { return n.machine.state.Load().Job(id) },
 		commitCommand: n.commitCommand,
 		noteAttempt:   n.noteAttempt,
 		readLog:       n.readLog,
-		ask:           n.peers.ask,
+		peers:         n.peers,
 	}}
-	n.exec.copies = newCopies(n)
+	n.exec.storage = n.newStorage()
 	n.exec.takesClosing = n.exec.archive != nil && c.Control.Closing
 	if c.Failed == nil {
 		c.Failed = failed(c.Name)
 	}
 	c.OrderFor = cmp.Or(c.OrderFor, 30*time.Second)
 	c.Control.ExpectedNodes = cmp.Or(c.Control.ExpectedNodes, c.JobNodes)
-	c.Control.Disposable = c.Control.Disposable || c.disposable != nil || c.Parent != nil
+	c.Control.Disposable = c.Control.Disposable || c.disposable != nil
 	n.exec.disposable = c.Control.Disposable
 	c.Control.LostAfter = cmp.Or(c.Control.LostAfter, lostAfter)
-	if c.Parent != nil {
-		c.Control.Closing = c.Parent.Closing
-	}
 	n.loop = newLoop(c.Name, boot, c.Control, n.exec, n.log)
 	n.loop.propose = n.commandQueue.put
 	n.machine = newMachine(func(s *control.State) {
@@ -213,26 +232,18 @@ func (n *Node) startComponents(ctx context.Context) error {
 		n.gates.follow()
 	})
 	n.exec.bundle = n.bundle
+	n.exec.copies = newCopies(n)
+	host := n.sweepHost()
+	n.sweeper = sweeps.NewDriver(n.ctx, host)
+	n.sweepWorkers = sweeps.NewWorkers(n.ctx, host)
+	n.progressSource = newProgressSource(n)
 	n.history = startHistory(n)
+	n.serveCalls()
+}
 
-	listener, err := net.Listen("tcp", c.API)
-	if err != nil {
-		return fmt.Errorf("the API cannot listen: %w; %w", err, otherAddress("api"))
-	}
-	n.apiAt = listener.Addr()
-	late := &lateLinks{ready: make(chan struct{}), ctx: n.ctx}
-	n.peers.links = late
-	if n.cluster, err = cluster.Start(ctx, n.clusterConfig(boot)); err != nil {
-		if listen, ok := errors.AsType[*net.OpError](err); ok && listen.Op == "listen" {
-			err = fmt.Errorf("cannot listen for cluster traffic: %w; %w", err, otherAddress("bind"))
-		}
-		return errors.Join(err, listener.Close())
-	}
-	late.links = n.cluster
-	n.loop.links = &jobLinks{links: n.cluster, node: n}
-	n.exec.unacknowledged = n.cluster.Backlog
-	close(late.ready)
-
+// startServing starts the goroutines of a node that has joined its cluster, and then the API.
+func (n *Node) startServing(listener net.Listener) {
+	c := &n.config
 	n.watchCrashes()
 	n.group.Go(func() { n.loop.run(n.ctx) })
 	if c.Spin && runtime.GOMAXPROCS(0) == 1 {
@@ -245,7 +256,8 @@ func (n *Node) startComponents(ctx context.Context) error {
 	n.group.Go(n.exec.copies.tend)
 	n.group.Go(n.watchModels)
 	n.group.Go(n.watchMemory)
-	n.group.Go(n.sweeper.run)
+	n.group.Go(n.sweeper.Run)
+	n.group.Go(n.sweepWorkers.RemoveKeptTables)
 	if isRemoved(c.Dir) {
 		n.group.Go(n.resumeRemoval)
 	}
@@ -260,10 +272,9 @@ func (n *Node) startComponents(ctx context.Context) error {
 		}
 	})
 	n.log.Info("node started", "node", c.Name, "cluster", c.Cluster, "role", c.Role, "address", n.Address(), "api", n.API(), "version", c.Version)
-	if c.Parent == nil {
+	if !c.isLocal() {
 		n.log.Info("summaries identify this program by its build", "build", version.Build())
 	}
-	return nil
 }
 
 // lostAfter is how long, by default, a member that gossip reports as dead may be silent before it
@@ -271,28 +282,19 @@ func (n *Node) startComponents(ctx context.Context) error {
 // of its own, or when it knows that the node's process has ended.
 const lostAfter = 300 * time.Millisecond
 
-// lateLinks stands in for the links while the cluster starts. Its methods block until ready or done
-// is closed.
+// lateLinks stands in for the links while the cluster starts.
 type lateLinks struct {
 	ready chan struct{}
 	ctx   context.Context
-	links
+	links links
 }
 
-// Send implements links.
+// Send blocks until ready is closed or ctx is done.
 func (l *lateLinks) Send(to string, payload []byte) error {
 	if !wait.For(l.ctx, l.ready) {
 		return context.Canceled
 	}
 	return l.links.Send(to, payload)
-}
-
-// Boot implements links.
-func (l *lateLinks) Boot(of string) string {
-	if !wait.For(l.ctx, l.ready) {
-		return ""
-	}
-	return l.links.Boot(of)
 }
 
 func (n *Node) clusterConfig(boot string) cluster.Config {
@@ -303,7 +305,7 @@ func (n *Node) clusterConfig(boot string) cluster.Config {
 		Dir: filepath.Join(c.Dir, logDir), Role: c.Role, Workers: c.Workers, Capacity: c.Capacity, Labels: c.Labels, Expected: c.Expected, GossipKey: c.GossipKey,
 		Program: ownProgram(), CommitUpgrade: upgradeOnce(c.Dir),
 		Version: Protocol, Release: c.Version, Log: n.log, FSM: n.machine, Timing: c.Timing, Failed: c.Failed, Disposable: c.disposable,
-		Volatile: c.Parent != nil, // the parent keeps the journal and the checkpoints
+		Volatile: c.isLocal(), // the parent keeps the journal and the checkpoints
 		Events: cluster.Events{
 			Lead:     n.lead,
 			Follow:   n.follow,
@@ -312,12 +314,12 @@ func (n *Node) clusterConfig(boot string) cluster.Config {
 			Received: n.received,
 			Replaced: func(peer, boot string) {
 				n.log.Info("a node's process was replaced", "node", peer)
-				n.peers.cancelCalls(peer)
+				n.peers.CancelFrom(peer)
 			},
 		},
 	}
 	out.Link.Memory, out.Link.MaxMessage = &n.frames, c.maxMessage
-	if c.Parent == nil { // the nodes of a local run share one machine, which their parent watches
+	if !c.isLocal() { // the nodes of a local run share one machine, which their parent watches
 		out.Faults = n.ownFaults
 	}
 	if c.Compress {
@@ -355,7 +357,7 @@ func (n *Node) lead(term uint64) {
 		n.commandQueue.put(control.Command{Key: rand.Text(), Team: setting})
 	}
 	n.loop.put(control.Lead{Term: term})
-	n.sweeper.beginTerm()
+	n.sweeper.BeginTerm()
 	n.views.lead(true)
 	n.gates.lead(true)
 	n.log.Info("this node is the coordinator", "term", term)
@@ -367,7 +369,7 @@ func (n *Node) lead(term uint64) {
 
 func (n *Node) follow() {
 	n.loop.put(control.Follow{})
-	n.sweeper.endTerm()
+	n.sweeper.EndTerm()
 	n.views.lead(false)
 	n.gates.lead(false)
 }
@@ -401,7 +403,7 @@ func (n *Node) receive(from, boot string, payload []byte) error {
 		}
 		n.loop.receive(p.Input, len(p.Data))
 	case nodeloop.KindQuestion, nodeloop.KindAnswer:
-		return n.peers.receive(from, p.Kind, p.Data)
+		return n.peers.Receive(from, p.Kind, p.Data)
 	case nodeloop.KindCopy:
 		k := n.exec.replicaStore.Load()
 		if k == nil {
@@ -562,8 +564,8 @@ func (n *Node) stopComponents(ctx context.Context) error {
 		n.group.Wait()
 		n.views.wait()
 		n.gates.wait()
-		n.peers.wait()
-		n.currentWorkers.group.Wait()
+		n.peers.Wait()
+		n.sweepWorkers.Wait()
 	})
 	if wait.For(ctx, done) {
 		errs = append(errs, n.exec.stop(ctx)) // the loop, which owned the executor, has ended

@@ -34,26 +34,10 @@ var _ api.TableKeeper = backend{}
 
 // unpacker returns what sets up the bundles of jobs on this node.
 func (n *Node) unpacker() plan.Unpacker {
-	switch c := &n.config; {
-	case c.Parent != nil:
-		return plan.Unpacker{Tables: scenario.TablesIn(c.Parent.Tables)}
-	case c.ownTables != nil:
-		return plan.Unpacker{Tables: c.ownTables}
+	if own := n.config.ownTables; own != nil {
+		return plan.Unpacker{Tables: own}
 	}
 	return plan.Unpacker{Tables: n.archivedTable}
-}
-
-// tablesOf returns the store of a rank, which has the files of the bundle that it has packed. It
-// takes nothing but the hash from the bundle of a job.
-func tablesOf(own []byte, files scenario.TableStore) scenario.TableStore {
-	return func(t scenario.LargeTable) (io.ReaderAt, error) {
-		for _, have := range scenario.LargeTables(own) {
-			if have.SHA256 == t.SHA256 {
-				return files(have)
-			}
-		}
-		return nil, errors.New("this rank's scenario has a different table: give all ranks the same files")
-	}
 }
 
 // archivedTable is the scenario.TableStore of a standing cluster.
