@@ -14,17 +14,17 @@ const mostAtRow = 3
 // placeWarnings puts each warning at the rows that it concerns. Those about the whole sweep stand
 // apart, and so do those that may concern points without a row.
 func (b *decisionBuilder) placeWarnings(d *Decision) {
-	var placed []RunWarning
+	var placed []warning.Warning
 	for i, index := range b.listed {
 		point := b.Points[index]
 		own := slices.DeleteFunc(slices.Clone(point.Warnings), b.isInEveryRun)
 		shown := mostHarmful(own)
-		placed = append(placed, shown...)
 		row := &d.Rows[i]
-		for _, w := range shown {
-			row.Warnings = append(row.Warnings, warning.Reword(w.Text, func(text string) string {
-				return fmt.Sprintf("%s (in %d of %d runs)", text, w.Runs, point.N+point.Failed)
-			}))
+		for _, counted := range shown {
+			w := counted.read()
+			placed = append(placed, w)
+			row.Warnings = append(row.Warnings, warning.Markf(w.Code, w.Subject, "%s (in %d of %d runs)",
+				w.Text, counted.Runs, point.N+point.Failed))
 		}
 		if more := len(own) - len(shown); more > 0 {
 			row.Warnings = append(row.Warnings, fmt.Sprintf("%d more are in summary.json", more))
@@ -33,7 +33,7 @@ func (b *decisionBuilder) placeWarnings(d *Decision) {
 	}
 	for _, line := range b.Warnings {
 		w := warning.Read(line)
-		isPlaced := slices.ContainsFunc(placed, func(at RunWarning) bool { return sumsUp(w, at) })
+		isPlaced := slices.ContainsFunc(placed, func(at warning.Warning) bool { return sumsUp(w, at) })
 		isAtRows := isPlaced || b.countsShortcomings(w)
 		if !isAtRows || !b.isWhole() {
 			d.Warnings = append(d.Warnings, line)
@@ -57,11 +57,11 @@ func mostHarmful(all []RunWarning) []RunWarning {
 // isInEveryRun reports whether all successful runs of all rows have given a warning. It then tells
 // nothing about one alternative.
 func (b *decisionBuilder) isInEveryRun(w RunWarning) bool {
-	key := keyOf(warning.Read(w.Text))
+	key := keyOf(w.read())
 	for _, index := range b.listed {
 		point := b.Points[index]
 		isSame := func(other RunWarning) bool {
-			return other.Runs >= point.N && keyOf(warning.Read(other.Text)) == key
+			return other.Runs >= point.N && keyOf(other.read()) == key
 		}
 		if point.N > 0 && !slices.ContainsFunc(point.Warnings, isSame) {
 			return false
@@ -72,10 +72,9 @@ func (b *decisionBuilder) isInEveryRun(w RunWarning) bool {
 
 // sumsUp reports whether a warning of the sweep is the one that warningsOfRuns has made from a
 // warning of a point.
-func sumsUp(ofSweep warning.Warning, ofPoint RunWarning) bool {
-	w := warning.Read(ofPoint.Text)
-	return w.Code == ofSweep.Code && w.Subject == ofSweep.Subject &&
-		strings.HasPrefix(ofSweep.Text, w.Text)
+func sumsUp(ofSweep, ofPoint warning.Warning) bool {
+	return ofSweep.Code == ofPoint.Code && ofSweep.Subject == ofPoint.Subject &&
+		strings.HasPrefix(ofSweep.Text, ofPoint.Text)
 }
 
 // shortcomings says what the estimates of a point lack.

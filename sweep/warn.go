@@ -37,8 +37,8 @@ type leftOut struct{ missing, infinite int }
 
 // modelWarning is a warning from the model, in the wording of the first run that gave it.
 type modelWarning struct {
-	key  warningKey
-	text string
+	warning.Warning
+	key warningKey
 	// first and last each hold a point and a replication.
 	first, last [2]int
 	runs        int
@@ -59,13 +59,13 @@ type modelWarnings struct {
 }
 
 // add counts a warning of a run.
-func (m *modelWarnings) add(key warningKey, text string, run [2]int) {
+func (m *modelWarnings) add(key warningKey, w warning.Warning, run [2]int) {
 	switch i := slices.IndexFunc(m.list, func(n *modelWarning) bool { return n.key == key }); {
 	case i >= 0 && m.list[i].last != run:
 		m.list[i].last = run
 		m.list[i].runs++
 	case i < 0 && m.count(key.code) < maxWarningsPerKind:
-		m.list = append(m.list, &modelWarning{key, text, run, run, 1})
+		m.list = append(m.list, &modelWarning{Warning: w, key: key, first: run, last: run, runs: 1})
 	case i < 0 && !slices.Contains(m.more, key.code):
 		m.more = append(m.more, key.code)
 	}
@@ -103,27 +103,28 @@ func (d *summaryWarnings) addRow(r Row) {
 	run := [2]int{r.Point, r.Replication}
 	var keys []warningKey
 	for _, line := range r.Warnings {
-		key := keyOf(warning.Read(line))
+		w := warning.Read(line)
+		key := keyOf(w)
 		for key.code != warning.Other && slices.Contains(keys, key) {
 			key.earlier++
 		}
 		keys = append(keys, key)
-		d.ofSweep.add(key, line, run)
-		d.ofPoint.add(key, line, run)
+		d.ofSweep.add(key, w, run)
+		d.ofPoint.add(key, w, run)
 	}
 }
 
 // endPoint returns the warnings of the rows that were added since its last call, apart from those
 // that are accepted.
 func (d *summaryWarnings) endPoint(accept []string) (list []RunWarning) {
-	var lines []string
+	var all []warning.Warning
 	for _, n := range d.ofPoint.list {
-		lines = append(lines, n.text)
+		all = append(all, n.Warning)
 	}
-	for i, w := range warning.Details(lines, accept) {
+	for i, w := range warning.Judge(all, accept) {
 		if !w.Accepted {
-			n := d.ofPoint.list[i]
-			list = append(list, RunWarning{n.text, n.runs, w.Code, w.Subject, w.CanBias})
+			runs := d.ofPoint.list[i].runs
+			list = append(list, RunWarning{w.String(), runs, w.Code, w.Subject, w.CanBias})
 		}
 	}
 	d.ofPoint = modelWarnings{}
@@ -241,13 +242,11 @@ func (w *writer) warnings(ctx context.Context) (list []string) {
 // warningsOfRuns returns the warnings that runs have given, each with the number of those runs.
 func (w *writer) warningsOfRuns() (list []string) {
 	for _, n := range w.warned.ofSweep.list {
-		if slices.Contains(w.Sweep.Template.Warnings, n.text) {
+		if slices.Contains(w.Sweep.Template.Warnings, n.String()) {
 			continue
 		}
-		list = append(list, warning.Reword(n.text, func(text string) string {
-			return fmt.Sprintf("%s (in %d of %d runs, first in %s)",
-				text, n.runs, w.summary.Runs, w.Sweep.runName(n.first[0], n.first[1]))
-		}))
+		list = append(list, warning.Markf(n.Code, n.Subject, "%s (in %d of %d runs, first in %s)",
+			n.Text, n.runs, w.summary.Runs, w.Sweep.runName(n.first[0], n.first[1])))
 	}
 	for _, code := range w.warned.ofSweep.more {
 		list = append(list, warning.Mark(code, "unlisted",

@@ -26,6 +26,9 @@ type RunWarning struct {
 	CanBias bool   `json:"can_bias"`
 }
 
+// read returns the warning with its text apart from its mark.
+func (w RunWarning) read() warning.Warning { return warning.Read(w.Text) }
+
 // indexOf returns the index in Points of the point with a number, if the point has runs.
 func (s *Summary) indexOf(number int) (index int, found bool) {
 	return slices.BinarySearchFunc(s.Points, number, func(p Point, number int) int {
@@ -115,10 +118,11 @@ func (s *Sweep) keptWarnings(ofRun, aboutInput []string) (kept []string) {
 	// Each code stays, because which are accepted may change after the row is stored.
 	var codes []string
 	for _, line := range slices.Concat(ofRun, aboutInput) {
-		code := warning.Read(line).Code
-		if len(kept) < maxRowWarnings || !slices.Contains(codes, code) {
-			kept = append(kept, warning.Reword(line, clip))
-			codes = append(codes, code)
+		w := warning.Read(line)
+		if len(kept) < maxRowWarnings || !slices.Contains(codes, w.Code) {
+			w.Text = clip(w.Text)
+			kept = append(kept, w.String())
+			codes = append(codes, w.Code)
 		}
 	}
 	return kept

@@ -56,30 +56,35 @@ type mark struct{ code, subject string }
 
 func (w Warning) mark() mark { return mark{w.Code, w.Subject} }
 
-// countMarks counts the findings that have each mark. One line may stand for several, such as the
-// cells of a column.
-func countMarks(lines []string) map[mark]int {
+// countMarks counts the findings that have each mark. One warning may stand for several, such as
+// the cells of a column. A repeated warning counts once.
+func countMarks(all []Warning) map[mark]int {
 	counts := map[mark]int{}
-	for _, line := range slices.Compact(slices.Sorted(slices.Values(lines))) {
-		w := Read(line)
-		counts[w.mark()] += wording.Findings(w.Text)
+	seen := map[Warning]bool{}
+	for _, w := range all {
+		if !seen[w] {
+			counts[w.mark()] += wording.Findings(w.Text)
+		}
+		seen[w] = true
 	}
 	return counts
 }
 
-// Details returns all lines as data. An entry may accept only so many warnings, so the lines of a
-// run must be judged together.
-func Details(lines, accept []string) (details []Warning) {
-	counts := countMarks(lines)
-	for _, line := range lines {
-		w := Read(line)
+// Judge returns the warnings with Accepted set by the entries of AcceptKey. An entry may accept
+// only so many warnings, so those of a run must be judged together.
+func Judge(all []Warning, accept []string) (judged []Warning) {
+	counts := countMarks(all)
+	for _, w := range all {
 		w.Accepted = slices.ContainsFunc(accept, func(text string) bool {
 			return readEntry(text).accepts(w, counts[w.mark()])
 		})
-		details = append(details, w)
+		judged = append(judged, w)
 	}
-	return details
+	return judged
 }
+
+// Details is Judge for lines.
+func Details(lines, accept []string) []Warning { return Judge(readAll(lines), accept) }
 
 // Marks reports whether the warning marks the verdicts of a sweep.
 func (w Warning) Marks() bool { return w.CanBias && !w.Accepted }
@@ -135,9 +140,9 @@ func DescribeAccepted(details []Warning) string {
 
 // Entries returns the list that accepts these lines, and no further ones.
 func Entries(lines []string) (entries []string) {
-	counts := countMarks(lines)
-	for _, line := range lines {
-		w := Read(line)
+	all := readAll(lines)
+	counts := countMarks(all)
+	for _, w := range all {
 		text := fmt.Sprintf("%s%d %s", onlyWord, counts[w.mark()], w.Code)
 		if w.Subject != "" {
 			text += ": " + w.Subject

@@ -1,9 +1,10 @@
 // Package warning makes warnings data: each has a stable code, a subject, and can or cannot bias a
 // result.
 //
-// A warning is stored and passed on as one line of text, in checkpoints, ledgers and released APIs
-// alike. The line ends with a mark such as "[still-waiting: shop.tills]", which also tells the user
-// what to accept. Only this package writes and reads marks.
+// A warning is stored as one line of text, in checkpoints and ledgers, and the promised fields and
+// methods pass it on as such. The line ends with a mark such as "[still-waiting: shop.tills]",
+// which also tells the user what to accept. Only this package writes and reads marks. Code that
+// groups, judges or rewords warnings holds each as a Warning, from New or from one call of Read.
 package warning
 
 import (
@@ -30,12 +31,39 @@ type Warning struct {
 	Text string `json:"text"`
 }
 
+// New returns a warning as Read finds it in its line. A code that is not among Kinds is a model's
+// own. Without a code, the warning has the code Other and no subject.
+func New(code, subject, text string) Warning {
+	if code == "" {
+		return Warning{Code: Other, CanBias: true, Text: text}
+	}
+	if !IsCode(code) {
+		code = ownPrefix + strings.TrimPrefix(strings.Map(codeLetter, code), ownPrefix)
+	}
+	kind, _ := find(code)
+	return Warning{Code: code, Subject: tidySubject(subject), CanBias: kind.CanBias, Text: text}
+}
+
+// String returns the warning's line: its text, followed by its mark.
+func (w Warning) String() string {
+	w = New(w.Code, w.Subject, w.Text) // A user's program may have set the fields.
+	switch {
+	case w.Subject == "" && w.Code == Other:
+		return w.Text
+	case w.Subject == "":
+		return w.Text + " [" + w.Code + "]"
+	case w.Subject[0] == '[':
+		return w.Text + " [" + w.Code + ":" + w.Subject + "]"
+	}
+	return w.Text + " [" + w.Code + ": " + w.Subject + "]"
+}
+
 // Mark returns the line of a warning. It returns "" for an empty text.
 func Mark(code, subject, text string) string {
 	if text == "" {
 		return ""
 	}
-	return text + Suffix(code, subject)
+	return New(code, subject, text).String()
 }
 
 // Markf is Mark with a text that is formatted as by fmt.Sprintf.
@@ -51,25 +79,12 @@ func MarkAll(code, subject string, texts []string) (lines []string) {
 	return lines
 }
 
-// Suffix returns what Mark appends to a text. A code that is not among Kinds is a model's own.
-func Suffix(code, subject string) string {
-	if code == "" || (code == Other && subject == "") {
-		return ""
-	}
-	if !IsCode(code) {
-		code = ownPrefix + strings.TrimPrefix(strings.Map(codeLetter, code), ownPrefix)
-	}
+// tidySubject returns a subject that fits into a mark.
+func tidySubject(subject string) string {
 	// Read looks for the last " [", so a user's name must not contain one.
 	words := strings.Fields(strings.ToValidUTF8(subject, ""))
 	subject = strings.ReplaceAll(strings.Join(words, " "), " [", "[")
-	subject = strings.TrimSpace(strings.ToValidUTF8(subject[:min(len(subject), maxSubject)], ""))
-	if subject == "" {
-		return " [" + code + "]"
-	}
-	if subject[0] == '[' {
-		return " [" + code + ":" + subject + "]"
-	}
-	return " [" + code + ": " + subject + "]"
+	return strings.TrimSpace(strings.ToValidUTF8(subject[:min(len(subject), maxSubject)], ""))
 }
 
 // codeLetter returns the letter that stands for r in a model's own code.
@@ -108,6 +123,13 @@ func Read(line string) Warning {
 	return Warning{Code: Other, CanBias: true, Text: line}
 }
 
+func readAll(lines []string) (all []Warning) {
+	for _, line := range lines {
+		all = append(all, Read(line))
+	}
+	return all
+}
+
 // Refusals returns the texts of the lines that have the code Refused.
 func Refusals(lines []string) (texts []string) {
 	for _, line := range lines {
@@ -122,16 +144,6 @@ func Refusals(lines []string) (texts []string) {
 func split(mark string) (code, subject string) {
 	code, subject, _ = strings.Cut(mark, ":")
 	return strings.TrimSpace(code), strings.TrimSpace(subject)
-}
-
-// String returns the line that Read has read.
-func (w Warning) String() string { return w.Text + Suffix(w.Code, w.Subject) }
-
-// Reword returns a line whose text has been changed, with the same mark.
-func Reword(line string, change func(text string) string) string {
-	w := Read(line)
-	w.Text = change(w.Text)
-	return w.String()
 }
 
 // StartOver is a stored mark: the remedy in stored warnings, and in the refusals of a cluster.

@@ -33,6 +33,17 @@ func TestAModelsOwnCodeGetsAPrefixAndCanBias(t *testing.T) {
 	}
 }
 
+func TestANewWarningIsWhatItsLineIsReadAs(t *testing.T) {
+	for _, code := range []string{"", Other, Speed, "Big Jam]", "model-jam", "still-true"} {
+		for _, subject := range []string{"", "shop.tills", " a \n b [0]", "[0]"} {
+			w := New(code, subject, "text")
+			if line := Mark(code, subject, "text"); w.String() != line || Read(line) != w {
+				t.Errorf("%+v differs from %q", w, line)
+			}
+		}
+	}
+}
+
 func TestALineWithoutAMarkCanBias(t *testing.T) {
 	for _, line := range []string{"", "3 wait", "speeds are in [m/s]", "at [north-east]", " [", "]"} {
 		if w := Read(line); w != (Warning{Code: Other, CanBias: true, Text: line}) || w.String() != line {
@@ -54,6 +65,9 @@ func FuzzAUsersTextNeverChangesTheCode(f *testing.F) {
 		w := Read(line)
 		if w.Code != Deadlock || w.Text != text || w.String() != line {
 			t.Errorf("%q is read as %+v", line, w)
+		}
+		if made := New(Deadlock, subject, text); made != w {
+			t.Errorf("%+v is read back as %+v", made, w)
 		}
 		lines := []string{line}
 		if Unaccepted(lines, []string{Deadlock + ": " + w.Subject}) != nil {
