@@ -48,19 +48,17 @@ func Analyse(path string, o Options, request analysis.Request) *analysis.Analysi
 func (t *Template) AddWarnings(a *analysis.Analysis) { t.first.addWarnings(a, t.warnings) }
 
 // addWarnings adds the warnings that the analysis does not have yet, up to a limit of maxWarnings.
-func (l *loader) addWarnings(a *analysis.Analysis, warnings []Problem) {
-	warnings = slices.SortedStableFunc(slices.Values(warnings), comparePlaces)
-	var lines []string
+func (l *loader) addWarnings(a *analysis.Analysis, warnings []placedWarning) {
+	warnings = byPlace(warnings)
+	var all []warning.Warning
 	for _, w := range warnings {
-		lines = append(lines, w.String())
+		all = append(all, w.asWarning())
 	}
-	details := warning.Details(lines, l.scenario.AcceptWarnings)
-	for i, w := range warnings {
-		if details[i].Accepted {
+	for i, judged := range warning.Judge(all, l.scenario.AcceptWarnings) {
+		if judged.Accepted {
 			continue
 		}
-		p := w.analysed(l.file)
-		p.Warning = true
+		p := warnings[i].analysed(l.file)
 		if len(a.Problems) >= maxWarnings {
 			p = analysis.Problem{Text: "there are more warnings", Warning: true}
 		}
@@ -73,6 +71,18 @@ func (l *loader) addWarnings(a *analysis.Analysis, warnings []Problem) {
 func (p Problem) analysed(scenarioFile string) analysis.Problem {
 	at := positionOf(p.place(), p.Field, scenarioFile)
 	return analysis.Problem{Position: at, Text: p.Text, Help: p.Help}
+}
+
+// analysed puts the mark at the end of what the editor shows.
+func (w placedWarning) analysed(scenarioFile string) analysis.Problem {
+	p := w.Problem.analysed(scenarioFile)
+	p.Warning = true
+	if p.Help != "" {
+		p.Help = warning.Mark(w.Code, w.Field, p.Help)
+	} else {
+		p.Text = warning.Mark(w.Code, w.Field, p.Text)
+	}
+	return p
 }
 
 func positionOf(at place, field, scenarioFile string) analysis.Position {

@@ -141,5 +141,5 @@ func (l *loader) reviewCorrections() {
 			"earlier %s", model.Name, strings.Join(lacking, "; ")),
 		Help: "for corrected results, start over with " + command + " --fresh, or with a new job or archive",
 	})
-	l.scenario.Uncorrected = warningLines(l.warnings[len(l.warnings)-1:])[0]
+	l.scenario.Uncorrected = l.warnings[len(l.warnings)-1].String()
 }

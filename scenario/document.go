@@ -178,23 +178,26 @@ func (d *Document) report(at place, path string, f *fault) {
 
 // warn is report for a warning.
 func (d *Document) warn(code string, at place, path string, f *fault) {
+	d.warnOnce(newProblem(at, "", f), newWarning(code, at, path, f))
+}
+
+// warnOnce adds a warning, unless its key has been reported.
+func (d *Document) warnOnce(key Problem, w placedWarning) {
 	d.update(func() {
-		key := newProblem(at, "", f)
 		if !d.reported[key] {
-			d.problems.warn(code, at, path, f)
+			d.problems.warnings = append(d.problems.warnings, w)
 		}
 		d.reported[key] = true
 	})
 }
 
-// adopt reports what another list holds.
+// adopt reports what another list holds. A file that two fields name warns for each of them.
 func (d *Document) adopt(r *problemList) {
-	for i, p := range slices.Concat(r.list, r.warnings) {
-		if i < len(r.list) {
-			d.report(p.place(), p.Field, p.fault())
-		} else {
-			d.warn("", p.place(), p.Field, p.fault()) // it has its mark
-		}
+	for _, p := range r.list {
+		d.report(p.place(), p.Field, p.fault())
+	}
+	for _, w := range r.warnings {
+		d.warnOnce(w.Problem, w)
 	}
 }
 

@@ -21,14 +21,14 @@ type readTable struct {
 	takes   []bool
 	journal *sim.Journal
 	// warnings are those that the reading has given.
-	warnings []Problem
+	warnings []placedWarning
 	// calendar has the start that the table's dates imply, if the scenario had none.
 	calendar calendar
 	// isCorrected is tableReader.isCorrected.
 	isCorrected bool
 }
 
-func newReadTable(p *sim.Program, warnings []Problem, c calendar) *readTable {
+func newReadTable(p *sim.Program, warnings []placedWarning, c calendar) *readTable {
 	return &readTable{
 		inputs: tableInputsOf(p).all, names: p.Names, kinds: slices.Clone(p.EntityKind), takes: takersOf(p),
 		journal: p.Journal, warnings: slices.Clone(warnings), calendar: c,

@@ -71,7 +71,7 @@ func (l *loader) load(data []byte) error {
 		findings := l.scenario.warnings
 		if l.count > 0 {
 			// A misread table may be why the setup has failed. Other findings may follow from the failure.
-			isOfYAML := func(p Problem) bool { return p.File == l.file || isYAML(p.File) }
+			isOfYAML := func(w placedWarning) bool { return w.File == l.file || isYAML(w.File) }
 			findings = slices.DeleteFunc(slices.Clone(l.warnings), isOfYAML)
 		}
 		l.refuse(findings, l.scenario.Program)

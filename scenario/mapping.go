@@ -269,7 +269,7 @@ func (l *loader) reviewVariedTables(f *factor) {
 }
 
 // unusedMappings returns a warning for each entry that has met no table.
-func (b *binder) unusedMappings() (warnings []Problem) {
+func (b *binder) unusedMappings() (warnings []placedWarning) {
 	for _, e := range b.mappings {
 		if e.used.Load() {
 			continue

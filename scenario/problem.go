@@ -109,7 +109,7 @@ func shorten(s string) string { return flaw.Shorten(s) }
 type problemList struct {
 	list     Problems
 	count    int
-	warnings []Problem
+	warnings []placedWarning
 }
 
 func newProblem(at place, field string, f *fault) Problem {

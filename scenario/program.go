@@ -10,7 +10,6 @@ import (
 	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/internal/base/oserror"
 	"github.com/simnode/simnode/internal/base/ruleset"
-	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )
@@ -131,11 +130,11 @@ func (l *loader) setupProblems(err error) {
 // possibleCause returns the first warning about a table that the model has refused, such as that of
 // an unused column. A refused scenario shows no warnings.
 func (l *loader) possibleCause(p *sim.ParamError) string {
-	i := slices.IndexFunc(l.warnings, func(w Problem) bool { return w.Field == p.Path })
+	i := slices.IndexFunc(l.warnings, func(w placedWarning) bool { return w.Field == p.Path })
 	if i < 0 || l.tables[paramName(p.Path)] == nil {
 		return ""
 	}
-	return "note that " + warning.Read(l.warnings[i].Text).Text
+	return "note that " + l.warnings[i].Text
 }
 
 // reason returns the message for a ParamError. It adds the line numbers of a duplicate, or the

@@ -97,7 +97,7 @@ func openField(grid sim.File, prj []byte) *raster.Reader {
 // rasterWarnings returns warnings about the conversions and assumptions that sim.ReadRaster makes
 // for file parameters that are grids. A model with sections knows its space, and checks its own
 // grids.
-func (l *loader) rasterWarnings() (warnings []Problem) {
+func (l *loader) rasterWarnings() (warnings []placedWarning) {
 	for _, f := range l.fields {
 		if f.kind != fileField || l.hasSections || f.tag.Get("geo") == "yes" {
 			continue

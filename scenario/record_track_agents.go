@@ -35,7 +35,7 @@ func (s *trackSettings) namedAgents(t *agents.Table) (kinds uint64) {
 }
 
 // chooseAgents completes the tracks of a program with the settings for its swarms.
-func (rr recordReader) chooseAgents(p *sim.Program) (warnings []Problem) {
+func (rr recordReader) chooseAgents(p *sim.Program) (warnings []placedWarning) {
 	s, d := &rr.tracks, p.Declared()
 	some := false
 	for kind, t := range d.Agents {

@@ -88,7 +88,7 @@ func (rr recordReader) readTrackOrigin(e *entry) {
 }
 
 // setTracks checks the settings of tracks against the program, and adds them to it.
-func (rr recordReader) setTracks(p *sim.Program) (warnings []Problem) {
+func (rr recordReader) setTracks(p *sim.Program) (warnings []placedWarning) {
 	s := &rr.tracks
 	if len(s.formats) == 0 {
 		return nil
@@ -140,7 +140,7 @@ const noPublications = "entities on a grid publish no positions"
 
 // trackedKinds returns, by kind, whether it is tracked: if it is named or, by default, if the live
 // view shows it as dots.
-func (rr recordReader) trackedKinds(p *sim.Program) (tracked []bool, warnings []Problem) {
+func (rr recordReader) trackedKinds(p *sim.Program) (tracked []bool, warnings []placedWarning) {
 	var possible, onGrid, layers []string
 	named := rr.tracks.kinds
 	tracked = make([]bool, len(p.Kinds))
@@ -180,7 +180,7 @@ func (rr recordReader) trackedKinds(p *sim.Program) (tracked []bool, warnings []
 
 // reportUntracked warns of what the live view shows and the tracks lack. If no kind is tracked, it
 // refuses the tracks instead.
-func (rr recordReader) reportUntracked(p *sim.Program, some bool, possible, onGrid []string) []Problem {
+func (rr recordReader) reportUntracked(p *sim.Program, some bool, possible, onGrid []string) []placedWarning {
 	const path = "record.tracks"
 	at := rr.place(path)
 	// Roads are worth a recording even without any entity to track.
@@ -203,7 +203,7 @@ func (rr recordReader) reportUntracked(p *sim.Program, some bool, possible, onGr
 	switch {
 	case some && reason == "":
 	case some:
-		return []Problem{newWarning(warning.IncompleteOutput,
+		return []placedWarning{newWarning(warning.IncompleteOutput,
 			at, path, faultf("to accept that, list the kinds to track in record.track_kinds",
 				"the tracks lack part of the model: %s", reason))}
 	case reason != "":

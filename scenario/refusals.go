@@ -11,7 +11,7 @@ import (
 
 // refuse makes a problem of each finding with the code warning.Refused, unless an earlier release
 // has stored the run. p may be nil.
-func (l *loader) refuse(findings []Problem, p *sim.Program) {
+func (l *loader) refuse(findings []placedWarning, p *sim.Program) {
 	if l.isSpared() {
 		return
 	}
@@ -21,13 +21,8 @@ func (l *loader) refuse(findings []Problem, p *sim.Program) {
 		}
 	}
 	for _, finding := range findings {
-		last := &finding.Text // The mark ends the line; see newWarning.
-		if finding.Help != "" {
-			last = &finding.Help
-		}
-		if read := warning.Read(*last); read.Code == warning.Refused {
-			*last = read.Text
-			l.addRefusal(finding)
+		if finding.Code == warning.Refused {
+			l.addRefusal(finding.Problem)
 		}
 	}
 }

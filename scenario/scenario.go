@@ -105,7 +105,7 @@ type Scenario struct {
 	assumed    string
 	parameters []Parameter
 	// warnings holds Warnings with their places.
-	warnings []Problem
+	warnings []placedWarning
 }
 
 // Setting is the value of one parameter.

@@ -251,7 +251,7 @@ func (sr sweepReader) readList(f *factor, items []*node) {
 	}
 	if f.tabled && !f.listed && f.field.kind == floatField {
 		// The table has warned of its cells as the user wrote them.
-		defer func(warnings []Problem) { sr.warnings = warnings }(sr.warnings)
+		defer func(warnings []placedWarning) { sr.warnings = warnings }(sr.warnings)
 	}
 	for i, n := range items {
 		v := reflect.New(f.field.typ).Elem()

@@ -38,7 +38,7 @@ type ParsedTables struct {
 // parsedTable is the outcome of reading a table that has no problems.
 type parsedTable struct {
 	Table
-	warnings []Problem
+	warnings []placedWarning
 }
 
 // parsedHead starts the file of a parsed table. The rows follow.
@@ -51,7 +51,7 @@ type parsedHead struct {
 	Missing  map[string][]int
 	Units    map[string]string
 	Export   exportFindings
-	Warnings []Problem
+	Warnings []placedWarning
 }
 
 // ParsedTablesIn returns the tables that Write has put into dir. Any other table is parsed as usual.

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
-	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 )
@@ -103,7 +102,7 @@ func (r *problemList) showProposals() {
 	for _, w := range r.warnings {
 		shown := func(p Problem) bool { return p.File == w.File && p.remedy.Action == diagnosis.MapColumns }
 		if w.remedy.Action == diagnosis.MapColumns && !slices.ContainsFunc(r.list, shown) {
-			r.add(w.place(), w.Field, &fault{Text: "note that " + w.Text, Help: warning.Read(w.Help).Text, Remedy: w.remedy})
+			r.add(w.place(), w.Field, &fault{Text: "note that " + w.Text, Help: w.Help, Remedy: w.remedy})
 		}
 	}
 }

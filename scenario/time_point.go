@@ -94,7 +94,7 @@ func (c *calendar) assumption(f *field, text string) *fault {
 func (f *field) mayMeanClock() bool { return f.time == pointInTime || f.tag.Get("clock_help") != "" }
 
 // ignoredStart refuses a start beside a time of day that the model takes from a default instead.
-func (b *binder) ignoredStart() (warnings []Problem) {
+func (b *binder) ignoredStart() (warnings []placedWarning) {
 	for _, f := range b.fields {
 		if b.calendar.given && f.time == timeOfDay && b.whyUnused(f) == "" && b.givenParam(f.name) == nil {
 			warnings = append(warnings, newWarning(warning.Refused, b.place("start"), "start",
@@ -105,7 +105,7 @@ func (b *binder) ignoredStart() (warnings []Problem) {
 }
 
 // latePoints returns warnings for the points in time that are at or after end.
-func (b *binder) latePoints(end sim.Time) (warnings []Problem) {
+func (b *binder) latePoints(end sim.Time) (warnings []placedWarning) {
 	late := func(f *field, v reflect.Value) bool {
 		return f.time == pointInTime && f.kind == durationField && sim.Time(v.Int()) >= end
 	}

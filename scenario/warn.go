@@ -18,6 +18,21 @@ const (
 	maxReviewed = 32
 )
 
+// placedWarning is a warning about a place in the input. Its subject is its Field. The fields are
+// exported because ParsedTables passes warnings to other processes.
+type placedWarning struct {
+	Problem
+	Code string
+}
+
+// asWarning returns the warning with its place and its help as part of its text.
+func (w placedWarning) asWarning() warning.Warning {
+	return warning.New(w.Code, w.Field, oneLine(w.Problem.String()))
+}
+
+// String returns the warning's line, with its mark.
+func (w placedWarning) String() string { return w.asWarning().String() }
+
 // warn records a warning about input that is accepted, but is unused or may be misread.
 func (r *problemList) warn(code string, at place, field string, f *fault) {
 	r.warnings = append(r.warnings, newWarning(code, at, field, f))
@@ -25,35 +40,35 @@ func (r *problemList) warn(code string, at place, field string, f *fault) {
 
 // newWarning names a varied parameter by its own path, so that its warnings are not listed twice.
 // That path is the warning's subject.
-func newWarning(code string, at place, field string, f *fault) Problem {
-	p := newProblem(at, strings.TrimPrefix(field, "sweep.vary."), f)
-	if p.Help != "" {
-		p.Help = warning.Mark(code, p.Field, p.Help)
-	} else {
-		p.Text = warning.Mark(code, p.Field, p.Text)
-	}
-	return p
+func newWarning(code string, at place, field string, f *fault) placedWarning {
+	return placedWarning{newProblem(at, strings.TrimPrefix(field, "sweep.vary."), f), code}
+}
+
+// byPlace returns the warnings in order of file, line and column.
+func byPlace(warnings []placedWarning) []placedWarning {
+	return slices.SortedStableFunc(slices.Values(warnings), func(a, b placedWarning) int {
+		return comparePlaces(a.Problem, b.Problem)
+	})
 }
 
 // warningLines returns distinct warnings in order of file, line and column.
-func warningLines(warnings []Problem) []string {
-	var lines []string
-	seen := map[Problem]bool{}
-	for _, w := range slices.SortedStableFunc(slices.Values(warnings), comparePlaces) {
-		if !seen[w] {
-			seen[w], lines = true, append(lines, oneLine(w.String()))
+func warningLines(warnings []placedWarning) (lines []string) {
+	seen := map[placedWarning]bool{}
+	// The rest is counted by code, so that accepting one code does not hide the others.
+	more := map[string]int{}
+	for _, w := range byPlace(warnings) {
+		if seen[w] {
+			continue
+		}
+		seen[w] = true
+		if len(lines) < maxWarnings {
+			lines = append(lines, w.String())
+		} else {
+			more[w.asWarning().Code]++
 		}
 	}
-	if len(lines) <= maxWarnings {
-		return lines
-	}
-	// The rest is counted by code, so that accepting one code does not hide the others. The count is
-	// the subject too, so that a list that accepts exactly this line accepts no further warnings.
-	more := map[string]int{}
-	for _, line := range lines[maxWarnings:] {
-		more[warning.Read(line).Code]++
-	}
-	lines = lines[:maxWarnings]
+	// The count is the subject too, so that a list that accepts exactly this line accepts no further
+	// warnings.
 	for _, code := range slices.Sorted(maps.Keys(more)) {
 		lines = append(lines, warning.Markf(code, fmt.Sprint(more[code], " more"), "and %d more warnings", more[code]))
 	}
@@ -61,13 +76,13 @@ func warningLines(warnings []Problem) []string {
 }
 
 // runWarnings returns the warnings of a scenario that has been read without problems.
-func (l *loader) runWarnings() []Problem {
+func (l *loader) runWarnings() []placedWarning {
 	return slices.Concat(l.warnings, l.unused(), l.modelWarnings(), l.rasterWarnings())
 }
 
 // unused returns warnings for an ignored start, and for the parameters and columns that were given
 // but whose conditions do not hold.
-func (b *binder) unused() []Problem {
+func (b *binder) unused() []placedWarning {
 	warnings := append(b.ignoredStart(), b.unusedMappings()...)
 	for _, f := range b.fields {
 		path := join("params", f.name)
@@ -92,7 +107,7 @@ func (b *binder) unused() []Problem {
 }
 
 // modelWarnings asks the parameters for their own warnings; see sim.Warner.
-func (b *binder) modelWarnings() (warnings []Problem) {
+func (b *binder) modelWarnings() (warnings []placedWarning) {
 	w, ok := b.params.(sim.Warner)
 	if !ok {
 		return nil
@@ -113,15 +128,15 @@ func (b *binder) modelWarnings() (warnings []Problem) {
 // sweepWarnings returns the warnings of a sweep whose first point l has read. A fixed parameter is
 // reported as unused if no reviewed point uses it. A varied one is reported if any reviewed point
 // does not use it, since the results would then suggest that it does not matter.
-func (l *loader) sweepWarnings() []Problem {
+func (l *loader) sweepWarnings() []placedWarning {
 	warnings := slices.Clone(l.warnings)
 	unused := l.unused()
 	for point := range l.reviewedPoints {
 		here := point.unused()
-		unused = slices.DeleteFunc(unused, func(w Problem) bool {
-			return !slices.ContainsFunc(here, func(h Problem) bool { return h.Field == w.Field })
+		unused = slices.DeleteFunc(unused, func(w placedWarning) bool {
+			return !slices.ContainsFunc(here, func(h placedWarning) bool { return h.Field == w.Field })
 		})
-		varied := slices.DeleteFunc(here, func(w Problem) bool {
+		varied := slices.DeleteFunc(here, func(w placedWarning) bool {
 			return !slices.ContainsFunc(l.factors, func(f *factor) bool { return within(f.Path, w.Field) })
 		})
 		warnings = slices.Concat(warnings, varied, point.modelWarnings(), point.rasterWarnings(), point.latePoints(point.end))
