@@ -18,7 +18,7 @@ const (
 )
 
 // ferry returns a model whose edit acts only in its last quarter, and only with params.season. So
-// neither a sample nor the repetition of a sweep's first run finds the edit.
+// neither a sample nor the repetition of a sweep's first point finds the edit.
 func ferry() sim.Model {
 	type params struct {
 		Season bool `default:"true"`
@@ -128,7 +128,12 @@ func TestEveryWayToRunGivesTheAnswerOfALateEdit(t *testing.T) {
 	}
 	t.Run("on request", func(t *testing.T) {
 		l := loop(t)
-		for _, line := range []string{sweep, rank, "run s.yaml --data d -o json"} {
+		l.answer(false, sweep)
+		// The spot check of a sweep repeats a whole run of each point, and so finds the edit.
+		if r := l.run(true, sweep+" --resume"); r.code != BadUsage || !strings.Contains(r.stderr, "different results") {
+			t.Errorf("a sweep: want a refusal, got %+v", r)
+		}
+		for _, line := range []string{rank, "run s.yaml --data d -o json"} {
 			l.answer(false, line)
 			r := l.run(true, line+" --resume")
 			if r.code != Done || strings.Contains(r.stdout, takingsAfter) || !strings.Contains(r.stdout, "other-program") {

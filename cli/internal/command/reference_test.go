@@ -47,7 +47,7 @@ func referencePages(t *testing.T) map[string]string {
 		"parts.md":         refpages.Parts(manual.Of(platforms.Model())),
 		"scenario-keys.md": must(refpages.ScenarioKeys(schema.Bytes())),
 		"warning-codes.md": refpages.WarningCodes(),
-		"metrics.md":       must(refpages.Metrics(moduleRoot + "/server")),
+		"metrics.md":       must(refpages.Metrics(moduleRoot + "/internal/server")),
 	}
 	engineNames := strings.Split(read(t, moduleRoot+"/sim/testdata/engine-names.txt"), "\n")
 	pages["go/sim.md"] = must(refpages.Package(moduleRoot, "sim", engineNames))
