@@ -13,9 +13,9 @@ import (
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/saved"
-	"github.com/simnode/simnode/internal/saved/replica"
 	"github.com/simnode/simnode/internal/server/internal/archiving"
 	"github.com/simnode/simnode/internal/server/internal/calls"
+	"github.com/simnode/simnode/internal/server/internal/replica"
 )
 
 const (

@@ -15,7 +15,7 @@ import (
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/protocol/holders"
 	"github.com/simnode/simnode/internal/protocol/team"
-	"github.com/simnode/simnode/internal/saved/replica"
+	"github.com/simnode/simnode/internal/server/internal/replica"
 )
 
 // hasCopies reports whether a job has a checkpoint that the nodes keep in two copies.

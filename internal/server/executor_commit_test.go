@@ -9,7 +9,7 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/saved"
-	"github.com/simnode/simnode/internal/saved/replica"
+	"github.com/simnode/simnode/internal/server/internal/replica"
 )
 
 func TestASlowCommitDoesNotKeepItsEpochInMemory(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	"github.com/simnode/simnode/internal/base/storing"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/saved"
-	"github.com/simnode/simnode/internal/saved/replica"
+	"github.com/simnode/simnode/internal/server/internal/replica"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )

@@ -10,7 +10,7 @@ import (
 
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/internal/protocol/control"
-	"github.com/simnode/simnode/internal/saved/replica"
+	"github.com/simnode/simnode/internal/server/internal/replica"
 )
 
 // checkpointsDir is the subdirectory of the data directory that holds checkpoints, in one

@@ -12,7 +12,7 @@ import (
 	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/base/stray"
 	"github.com/simnode/simnode/internal/base/upgrade"
-	"github.com/simnode/simnode/internal/saved/replica"
+	"github.com/simnode/simnode/internal/server/internal/replica"
 )
 
 // dataFormat lists the migrations of the layout of a node's data directory. The Raft log and the

@@ -16,7 +16,7 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/protocol/control"
-	"github.com/simnode/simnode/internal/saved/replica"
+	"github.com/simnode/simnode/internal/server/internal/replica"
 	"github.com/simnode/simnode/node"
 )
 

@@ -19,7 +19,7 @@ import (
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/internal/results/sums"
-	"github.com/simnode/simnode/internal/saved/replica"
+	"github.com/simnode/simnode/internal/server/internal/replica"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"

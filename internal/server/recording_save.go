@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"github.com/simnode/simnode/internal/saved"
-	"github.com/simnode/simnode/internal/saved/replica"
+	"github.com/simnode/simnode/internal/server/internal/replica"
 )
 
 // This file saves a recording for checkpoints. A checkpoint waits for its answer, so every request

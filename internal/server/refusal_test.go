@@ -13,7 +13,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/protocol/control"
-	"github.com/simnode/simnode/internal/saved/replica"
+	"github.com/simnode/simnode/internal/server/internal/replica"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 )

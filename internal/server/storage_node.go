@@ -12,8 +12,8 @@ import (
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/saved"
-	"github.com/simnode/simnode/internal/saved/replica"
 	"github.com/simnode/simnode/internal/saved/spotcheck"
+	"github.com/simnode/simnode/internal/server/internal/replica"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
 )
