@@ -359,7 +359,7 @@ func tablesOf(own []byte, files scenario.TableStore) scenario.TableStore {
 // the rank before it can say why.
 func (r *rank) warnOfMemory(p *plan.Plan) {
 	shares := min(r.config.JobNodes, p.MostRegions())
-	if text := footprint.ShortageHere(p.Program, shares, p.Spec.Values().IsOn(setting.Paging)); text != "" {
+	if text := footprint.ShortageHere(p.Program, shares, p.Spec.Values.IsOn(setting.Paging)); text != "" {
 		r.log.Warn(fmt.Sprintf("on this rank, %s", text))
 	}
 }
