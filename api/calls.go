@@ -49,11 +49,13 @@ func (c calls) Status(ctx context.Context, r *connect.Request[pb.StatusRequest])
 		described := toJob(j, progress)
 		described.Place = clampCount(slices.Index(queue, j) + 1)
 		ownership.describe(j, described)
-		describeCopies(b, j, described)
 		if j.Newest() != nil && !j.Phase.Ended() {
 			described.ArchiveTrouble = b.ArchiveTrouble(ctx, j.ID)
 		}
-		addPrediction(described, b)
+		if cluster := c.config.Cluster; cluster != nil {
+			describeCopies(cluster, j, described)
+			addPrediction(described, cluster)
+		}
 		out.Jobs = append(out.Jobs, described)
 	}
 	if r.Msg.Job != "" && len(out.Jobs) == 0 {
@@ -114,15 +116,9 @@ func (s *Server) job(ctx context.Context, id string) (j *control.Job, stale stri
 	return j, stale, nil
 }
 
-// jobFinder is a Backend that finds a job faster than it lists all.
-type jobFinder interface {
-	// FindJob returns a job of Backend.Jobs, or nil.
-	FindJob(id string) *control.Job
-}
-
 func (s *Server) find(id string) *control.Job {
-	if b, ok := s.config.Backend.(jobFinder); ok {
-		return b.FindJob(id)
+	if s.config.Cluster != nil {
+		return s.config.Cluster.FindJob(id)
 	}
 	for _, j := range s.config.Backend.Jobs() {
 		if j.ID == id {
@@ -401,7 +397,7 @@ func checkFrom(s Submission) *Error {
 	switch {
 	case len(s.Bundle) > 0:
 		return Errorf(Invalid, "specify either a scenario or an archived run, not both")
-	case s.Spec.Values().Any(setting.ChangesOutput) || len(s.Spec.Set) > 0:
+	case s.Spec.Values.Any(setting.ChangesOutput) || len(s.Spec.Set) > 0:
 		return Errorf(Invalid, "an archived run keeps its original settings: %s and set cannot be used with from",
 			strings.Join(slices.DeleteFunc(setting.NamesWith(setting.ChangesOutput), isEnd), ", "))
 	}
@@ -430,13 +426,12 @@ func ParseFrom(text string) (name string, number uint64, _ *Error) {
 const runNameChars = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789.-_"
 
 func checkSpec(s control.Spec) *Error {
-	values := s.Values()
 	for _, name := range setting.Names() {
-		if text := values[name]; len(text) > maxWord || !printable(text) {
+		if text := s.Values.Get(name); len(text) > maxWord || !printable(text) {
 			return Errorf(Invalid, "spec.%s: expected at most %d bytes of printable text", name, maxWord)
 		}
 	}
-	if err := values.Check(); err != nil {
+	if err := s.Values.Check(); err != nil {
 		return Errorf(Invalid, "spec.%v", err)
 	}
 	if s.Record != "" {
@@ -542,8 +537,8 @@ func (s *Server) move(ctx context.Context, id string, to control.Phase) error {
 	case to == control.Suspending && j.Phase == control.Suspended:
 		return nil
 	case j.Phase == to:
-		if b, ok := s.config.Backend.(Steerer); ok && to == control.Paused {
-			b.Steer(ctx, id, to)
+		if s.config.Cluster != nil && to == control.Paused {
+			s.config.Cluster.Steer(ctx, id, to)
 		}
 		return nil
 	case j.Phase.Ended():

@@ -1,7 +1,6 @@
 package api
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -99,7 +98,14 @@ func fromPhase(p pb.Phase) control.Phase {
 }
 
 func toSpec(s control.Spec) *pb.Spec {
-	out := &pb.Spec{
+	return &pb.Spec{
+		Seed:         s.Seed,
+		End:          s.End,
+		Record:       s.Record,
+		Pace:         s.Pace,
+		Balance:      s.Balance,
+		Sync:         s.Sync,
+		Settings:     s.Extra,
 		Set:          s.Set,
 		Regions:      clampCount(s.Regions),
 		Nodes:        clampCount(s.Nodes),
@@ -110,15 +116,17 @@ func toSpec(s control.Spec) *pb.Spec {
 		TimeLimitMs:  s.TimeLimit,
 		Participants: convert(s.Participants, toTerms),
 	}
-	settingFields(out).Store(s.Values())
-	return out
 }
 
 func fromSpec(s *pb.Spec) control.Spec {
 	if s == nil {
 		return control.Spec{}
 	}
-	out := control.Spec{
+	fields := setting.Values{
+		Seed: s.Seed, End: s.End, Record: s.Record, Pace: s.Pace, Balance: s.Balance, Sync: s.Sync,
+	}
+	return control.Spec{
+		Values:       fields.Over(setting.FromMap(s.Settings)),
 		Set:          s.Set,
 		Regions:      int(s.Regions),
 		Nodes:        int(s.Nodes),
@@ -128,20 +136,6 @@ func fromSpec(s *pb.Spec) control.Spec {
 		Priority:     int(s.Priority),
 		TimeLimit:    s.TimeLimitMs,
 		Participants: convert(s.Participants, fromTerms),
-	}
-	out.SetValues(settingFields(s).Load())
-	return out
-}
-
-func settingFields(s *pb.Spec) setting.Fields {
-	return setting.Fields{
-		Seed:    &s.Seed,
-		End:     &s.End,
-		Pace:    &s.Pace,
-		Record:  &s.Record,
-		Sync:    &s.Sync,
-		Balance: &s.Balance,
-		Extra:   &s.Settings,
 	}
 }
 
@@ -227,7 +221,7 @@ func fromJob(j *pb.Job) JobStatus {
 		SaveAsked: j.GetSaveAsked(), Recoveries: int(j.GetRecoveries()), LastLoss: j.GetLastLoss(), LackingLabels: j.GetLackingLabels(),
 		ArchiveTrouble: j.GetArchiveTrouble(), Archived: j.GetArchived(), From: j.GetFrom(), Key: j.GetKey(), Stops: j.GetStops(),
 		Owner: j.GetOwner(), Place: int(j.GetPlace()), Foreign: j.GetForeign(), EndOrder: j.GetEndOrder()}
-	out.State = cmp.Or(j.GetState(), string(out.Phase)) // an older node sends no state
+	out.State = j.GetState()
 	out.Nodes, out.Locked = j.GetNodes(), j.GetLocked()
 	out.KeptUntil = fromMillis(j.GetKeptUntilMs())
 	out.MinNodes, out.MaxNodes = int(j.GetMinNodes()), int(j.GetMaxNodes())

@@ -63,7 +63,7 @@ type Options struct {
 	From string
 	// At is the number of the checkpoint to resume from; the default is the newest.
 	At          uint64
-	Checkpoints saved.Policy
+	Checkpoints CheckpointPolicy
 
 	// Participants lists the outside programs for whose inputs the run waits; see Join. A resumed
 	// run keeps those that it started with, and takes new terms for them from here.
@@ -117,6 +117,12 @@ type Options struct {
 	Internal plan.Internal
 }
 
+// CheckpointPolicy says when a run takes checkpoints, and which it keeps. Its fields correspond to
+// flags: Every and EverySim are the wall time and the simulated time between checkpoints, Keep and
+// KeepEvery choose those that stay, Archive is a directory or URL for copies, and Grace is how long
+// the final checkpoint may take. With Auto, the intervals follow from their cost and from MTBF.
+type CheckpointPolicy = saved.Policy
+
 func (o *Options) check() error {
 	switch {
 	case o.File == "" && o.From != "" && o.Data == "":
@@ -143,34 +149,34 @@ func (o *Options) check() error {
 	return usage.Wrap(gate.CheckTerms(o.Participants))
 }
 
-// Values returns the run's settings by name, from their own fields and from Extra.
-func (o *Options) Values() setting.Values { return o.fields().Load() }
+// Values returns the run's settings. An entry of Extra counts if the field of its name is empty.
+func (o *Options) Values() setting.Values {
+	fields := setting.Values{
+		Seed: o.Seed, End: o.End, Record: o.Record, Pace: o.Pace, Balance: o.Balance, Sync: o.Sync,
+	}
+	return fields.Over(setting.FromMap(o.Extra))
+}
 
 // SetValues replaces all the settings that Values returns.
-func (o *Options) SetValues(values setting.Values) { o.fields().Store(values) }
-
-func (o *Options) fields() setting.Fields {
-	return setting.Fields{
-		Seed:    &o.Seed,
-		End:     &o.End,
-		Pace:    &o.Pace,
-		Record:  &o.Record,
-		Sync:    &o.Sync,
-		Balance: &o.Balance,
-		Extra:   &o.Extra,
-	}
+func (o *Options) SetValues(v setting.Values) {
+	o.Seed = v.Seed
+	o.End = v.End
+	o.Record = v.Record
+	o.Pace = v.Pace
+	o.Balance = v.Balance
+	o.Sync = v.Sync
+	o.Extra = v.Extra
 }
 
 func (o *Options) spec() control.Spec {
-	spec := control.Spec{
+	return control.Spec{
+		Values:       o.Values(),
 		Set:          o.Set,
 		Regions:      o.Regions,
 		Workers:      o.Workers,
 		Nodes:        o.Nodes,
 		Participants: o.Participants,
 	}
-	spec.SetValues(o.Values())
-	return spec
 }
 
 func (o *Options) request() plan.Request {
@@ -201,7 +207,7 @@ func (o *Options) accept(p *plan.Plan) error {
 	if o.Accept == nil {
 		return nil
 	}
-	return o.Accept((*Plan)(p))
+	return o.Accept(p)
 }
 
 func (o *Options) warn(p *plan.Plan, submitted bool) {

@@ -58,7 +58,7 @@ func (n *Node) serveView(ctx context.Context, q viewRequest) ([]byte, error) {
 	return data, api.ViewError(err)
 }
 
-// Steer implements api.Steerer.
+// Steer implements api.ClusterBackend.
 func (b backend) Steer(ctx context.Context, id string, to control.Phase) bool {
 	if to != control.Paused && to != control.Running {
 		return false

@@ -80,7 +80,7 @@ func (b backend) Drain(ctx context.Context, name string, poll bool) (api.DrainSt
 	return b.askToDrain(ctx, name, drainRequest{Poll: poll})
 }
 
-// Remove implements api.Remover.
+// Remove implements api.ClusterBackend.
 func (b backend) Remove(ctx context.Context, name string) (api.DrainStatus, error) {
 	return b.askToDrain(ctx, name, drainRequest{Remove: true})
 }

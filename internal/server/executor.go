@@ -20,9 +20,9 @@ import (
 	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/saved"
-	"github.com/simnode/simnode/internal/saved/replica"
 	"github.com/simnode/simnode/internal/server/crash"
 	"github.com/simnode/simnode/internal/server/internal/calls"
+	"github.com/simnode/simnode/internal/server/internal/replica"
 	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
@@ -125,11 +125,7 @@ type executor struct {
 	watches    modelWatches
 }
 
-var (
-	_ control.Executor = (*executor)(nil)
-	_ control.Deferrer = (*executor)(nil)
-	_ control.Promiser = (*executor)(nil)
-)
+var _ control.Executor = (*executor)(nil)
 
 // task is this member's part of one epoch of a job.
 type task struct {
@@ -348,7 +344,7 @@ func (e *executor) Grant(grants []lbts.Grant) error {
 	return s.part.Grant(grants)
 }
 
-// WindowWidth implements control.Promiser.
+// WindowWidth implements control.Executor.
 func (e *executor) WindowWidth() sim.Duration {
 	s, err := e.current()
 	if err != nil {
@@ -357,14 +353,14 @@ func (e *executor) WindowWidth() sim.Duration {
 	return s.part.WindowWidth()
 }
 
-// Speculate implements control.Speculator.
+// Speculate implements control.Executor.
 func (e *executor) Speculate(end sim.Time) {
 	if s, err := e.current(); err == nil {
 		s.part.Speculate(end)
 	}
 }
 
-// Speculated implements control.Speculator.
+// Speculated implements control.Executor.
 func (e *executor) Speculated() control.Speculated {
 	s, err := e.current()
 	if err != nil {
@@ -373,7 +369,7 @@ func (e *executor) Speculated() control.Speculated {
 	return s.part.Speculated()
 }
 
-// Open implements control.Promiser.
+// Open implements control.Executor.
 func (e *executor) Open(end sim.Time, needs []lbts.Need) error {
 	s, err := e.current()
 	if err != nil {

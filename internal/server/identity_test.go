@@ -11,6 +11,7 @@ import (
 	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
@@ -90,7 +91,7 @@ func TestAnArchiveWithoutACheckpointAcceptsItsRunFromAnEditedModel(t *testing.T)
 		t.Fatal(err)
 	}
 	o.Models = editedMetronome()
-	edited, err := session.Unpack(first.Name, first.Bundle, o.Models, first.Spec)
+	edited, err := unpackHere(first.Name, first.Bundle, o.Models, first.Spec)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -122,7 +123,7 @@ func TestAJobKeyRecognisesItsScenarioFromAnotherProgram(t *testing.T) {
 		}
 		waitForEnd(t, c, id)
 	}
-	_, err := c.Submit(t.Context(), api.Submission{Bundle: bundle, Key: "k", Spec: control.Spec{Seed: "2"}})
+	_, err := c.Submit(t.Context(), api.Submission{Bundle: bundle, Key: "k", Spec: control.Spec{Values: setting.Values{Seed: "2"}}})
 	if err == nil || !strings.Contains(err.Error(), "seed was 1 and is now 2") {
 		t.Errorf("another seed: %v", err)
 	}

@@ -22,12 +22,13 @@ import (
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/formats/asrun"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/internal/record"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/scenario"
-	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )
@@ -198,15 +199,16 @@ func local(t testing.TB, path string, spec control.Spec) (outcome, error) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := session.Unpack("s.yaml", bundle.Data, append(models.All(), probe()), spec)
+	s, err := unpackHere("s.yaml", bundle.Data, append(models.All(), probe()), spec)
 	if err != nil {
 		t.Fatal(err)
 	}
 	dir, level := t.TempDir(), s.Level
-	recorder, err := s.OpenRecorder(s.RecordOptions(dir, false), saved.Recording{})
+	opened, err := s.Open(s.RecordOptions(dir, false), saved.Recording{})
 	if err != nil {
 		t.Fatal(err)
 	}
+	recorder := opened.Recorder
 	options := node.Options{Regions: 3, Workers: 2, Sink: recorder, Trace: level == record.Raw, Bins: summary.PageBins}
 	if s.Program.NeedsOneRegion() {
 		options.Regions = 1
@@ -304,8 +306,8 @@ func TestJobsEqualOneProcess(t *testing.T) {
 		fail bool
 	}{
 		"life":          {text: "model: life\nparams: {pattern: p.rle, generations: 60}\nrecord: {level: statistical, formats: [parquet]}\n"},
-		"probe":         {text: "model: probe\nrecord: {level: raw, formats: [csv, parquet]}\n", spec: control.Spec{Seed: "7", End: "8 s", Set: []string{"params.lookahead=50 ms"}}},
-		"off":           {text: "model: probe\n", spec: control.Spec{Record: "off"}},
+		"probe":         {text: "model: probe\nrecord: {level: raw, formats: [csv, parquet]}\n", spec: control.Spec{Values: setting.Values{Seed: "7", End: "8 s"}, Set: []string{"params.lookahead=50 ms"}}},
+		"off":           {text: "model: probe\n", spec: control.Spec{Values: setting.Values{Record: "off"}}},
 		"no page":       {text: "model: probe\nrecord: {report: false}\n"},
 		"one region":    {text: "model: probe\nparams: {lookahead: 0 s}\n"},
 		"entity stops":  {text: "model: probe\nend: 10000 d\nparams: {mode: stop}\n"},
@@ -354,7 +356,7 @@ func TestSubmissionsThatCannotRun(t *testing.T) {
 		spec control.Spec
 		want string
 	}{
-		{"model: probe\n", control.Spec{Seed: "x"}, "expected a whole number"},
+		{"model: probe\n", control.Spec{Values: setting.Values{Seed: "x"}}, "expected a whole number"},
 		{"model: probe\n", control.Spec{Set: []string{"params.pawse=1"}}, `did you mean "pause"`},
 		{"model: probe\nparams: {lookahead: 0 s}\n", control.Spec{Regions: 2}, "lookahead 0"},
 		{"model: probe\n", control.Spec{Set: []string{"params.mode=setup-panic"}}, "setup in panic"},
@@ -401,7 +403,7 @@ func TestLeaderChangesKeepResults(t *testing.T) {
 	path, want := undisturbed(t)
 	nodes := testCluster(t, 3, nil)
 	c := client(t, nodes[0])
-	job := submit(t, c, path, control.Spec{Regions: 6, Pace: realTime})
+	job := submit(t, c, path, control.Spec{Regions: 6, Values: setting.Values{Pace: realTime}})
 	for i := range 4 {
 		reach(t, c, job, sim.Time(sim.Duration(i+1)*sim.Second))
 		for _, n := range nodes {
@@ -471,7 +473,7 @@ func TestShutdownOfAMember(t *testing.T) {
 	nodes := testCluster(t, 3, nil)
 	c := client(t, nodes[0])
 	path, want := undisturbed(t)
-	job := submit(t, c, path, control.Spec{Pace: realTime})
+	job := submit(t, c, path, control.Spec{Values: setting.Values{Pace: realTime}})
 	reach(t, c, job, sim.Time(sim.Second))
 	if err := nodes[2].Shutdown(patient(t)); err != nil {
 		t.Error(err)
@@ -596,7 +598,7 @@ func TestRunDirectoryIsRefused(t *testing.T) {
 func TestTLSAndTokens(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	if err := certs.Create(dir, []string{"a", "b", "client"}, []string{"127.0.0.1"}); err != nil {
+	if err := certs.Create(dir, []string{"a", "b", "client"}, nil, []string{"127.0.0.1"}); err != nil {
 		t.Fatal(err)
 	}
 	tokens, err := api.ParseTokens([]byte("read 0123456789abcdef-read\noperate 0123456789abcdef-operate\n"))
@@ -807,4 +809,9 @@ func TestPortsInUse(t *testing.T) {
 			t.Error(err)
 		}
 	}
+}
+
+// unpackHere sets up a scenario that was packed on this machine.
+func unpackHere(name string, bundle []byte, models []sim.Model, spec control.Spec) (*plan.Plan, error) {
+	return plan.Unpacker{Tables: scenario.InPlace}.Unpack(name, bundle, models, spec)
 }

@@ -20,9 +20,11 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
@@ -304,6 +306,10 @@ func (k *smallCluster) OpenFile(_ context.Context, job, name string) (io.ReadClo
 	return os.Open(filepath.Join(k.dir, job, filepath.Base(name)))
 }
 
+func (k *smallCluster) Exchange(context.Context, string, participant.Request) (*participant.Reply, error) {
+	return nil, api.Errorf(api.NotFound, "the job has no participants")
+}
+
 func (k *smallCluster) Ready() error { return nil }
 
 // A cluster job prints the same summary and writes the same files as run.
@@ -509,7 +515,7 @@ func TestStatusNodesLogs(t *testing.T) {
 	if r := simnode(t.Context(), "status"); r.stdout != "cluster small\\x1b[31m, leader a\nno jobs\n" {
 		t.Errorf("%+v", r)
 	}
-	k.put(control.Job{ID: "job-1", Name: "n", Phase: control.Running, Members: []string{"a", "b"}, Owner: []int{0, 1}, Recorder: 0, Submitted: 3600_000, Spec: control.Spec{Seed: "3"}},
+	k.put(control.Job{ID: "job-1", Name: "n", Phase: control.Running, Members: []string{"a", "b"}, Owner: []int{0, 1}, Recorder: 0, Submitted: 3600_000, Spec: control.Spec{Values: setting.Values{Seed: "3"}}},
 		api.Progress{Now: sim.Time(sim.Minute), End: sim.Time(4 * sim.Minute), Events: 12345, Rate: 1e6, Wall: 1500 * time.Millisecond})
 	for _, c := range []struct {
 		args string

@@ -62,7 +62,7 @@ func (s *State) apply(cmd *Command) (job string, err error) {
 		return cmd.Start.Job, s.start(cmd.Start, cmd.Turn)
 	case cmd.Resume != nil:
 		return cmd.Resume.Job, s.resume(cmd.Resume)
-	case cmd.Move != nil && bool(cmd.Before12):
+	case cmd.Move != nil && cmd.Before12:
 		return cmd.Move.Job, s.moveBefore12(cmd.Move)
 	case cmd.Move != nil:
 		return cmd.Move.Job, s.move(cmd.Move)
@@ -474,9 +474,8 @@ func (s *Spec) Check() error {
 	case s.TimeLimit < 0 || s.TimeLimit > MaxTimeLimit.Milliseconds():
 		return fmt.Errorf("time limit of %d ms: use up to 100 years, or 0 for no limit", s.TimeLimit)
 	}
-	values := s.Values()
 	total := 0
-	for _, text := range values {
+	for _, text := range s.Values.ByName() {
 		total += len(text)
 	}
 	for _, set := range s.Set {
@@ -485,7 +484,7 @@ func (s *Spec) Check() error {
 	if total > maxText || len(s.Set) > 4096 {
 		return fmt.Errorf("%d settings of %d bytes in total: the limit is 4096 settings and %d bytes", len(s.Set), total, maxText)
 	}
-	if err := values.Check(); err != nil {
+	if err := s.Values.Check(); err != nil {
 		return err
 	}
 	if s.Sweep && len(s.Participants) > 0 {

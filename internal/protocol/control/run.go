@@ -395,7 +395,7 @@ func (c *conductor) ask() {
 		case stepSettling:
 			c.send(i, &Settle{c.header(), r.framesTo(i), i == 0})
 		case stepCompletingCut, stepCutting:
-			c.send(i, newCut(c.header(), r.cut, r.cutAt, r.agenda))
+			c.send(i, &Cut{Header: c.header(), Number: r.cut, At: r.cutAt, Agenda: r.agenda})
 		case stepRestoring:
 			c.send(i, &Retrieve{c.header()})
 		case stepFinishing:
@@ -539,7 +539,7 @@ func (c *conductor) startSolver() {
 		return
 	}
 	r.startSync()
-	r.checkpoints.closing = c.cfg.Closing || bool(r.job.Closing)
+	r.checkpoints.closing = c.cfg.Closing || r.job.Closing
 	r.checkpoints.atStop = !c.cfg.Disposable && len(r.job.Spec.Participants) == 0
 	for i := range r.members {
 		c.probeLink(i)

@@ -27,8 +27,6 @@ import (
 
 // Plan is a scenario that is set up with a user's choices. It determines what to run and what to
 // record, both in this process and on every node of a cluster.
-//
-// session.Plan has the same fields, so an exported field is a promise to users. A method is not.
 type Plan struct {
 	*scenario.Scenario
 	// Name is the scenario as the user gave it.
@@ -70,7 +68,7 @@ type Plan struct {
 
 // Check returns an error if the scenario cannot run with the settings in Spec.
 func (p *Plan) Check() error {
-	if err := p.Spec.Values().Check(); err != nil {
+	if err := p.Spec.Values.Check(); err != nil {
 		return usage.Errorf("the run's setting %w", err)
 	}
 	regions := p.Spec.Regions
