@@ -256,8 +256,8 @@ func (w *workspace) resume(ctx context.Context, s start, given *plan.Plan) error
 	return w.beginResume(ctx, s, how, needsArchive)
 }
 
-// findPoint is Dir.FindPoint, but returns the beginning for a run that is computed again, and for an
-// extended run whose checkpoints lack their recording, or whose setup depends on the end.
+// findPoint is Dir.FindPoint, but returns the beginning for a run that is computed again, and for
+// an extended run whose checkpoints lack their recording, or whose setup depends on the end.
 func (w *workspace) findPoint(
 	ctx context.Context, kind startKind, how saved.Resume,
 ) (saved.Point, error) {

@@ -10,7 +10,7 @@ import (
 
 func runOf(r Row) workers.RunID { return workers.RunID{Point: r.Point, Replication: r.Replication} }
 
-// keepSuspects has the guard of the workers name, in a file of the ledger, the runs that are filling
+// keepSuspects has the guard of the workers name, in a file of the ledger, the runs that fill
 // the memory. If this process is killed, the file tells the next one which runs to blame.
 func (e *execution) keepSuspects(ctx context.Context) error {
 	file := fmt.Sprintf("%s-%dof%d%s%s", e.id, e.Part.Index, e.Part.Of, e.buildSuffix(), suspectsSuffix)

@@ -44,7 +44,7 @@ func (w *Worker) batchLimit(point int) int {
 	return max(min(fitting, recent.runs), 1)
 }
 
-// Pending holds the replications of a point that no worker has taken. It is safe for concurrent use.
+// Pending holds the replications of a point that no worker has taken. Several workers may share it.
 type Pending struct {
 	Point        int
 	Replications []int

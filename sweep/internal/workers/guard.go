@@ -116,8 +116,8 @@ func (g *Guard) add(p *Process) {
 	g.processes = append(slices.DeleteFunc(g.processes, (*Process).gone), p)
 }
 
-// endProcesses ends all processes, and returns when their memory is free. Nobody may be waiting for a
-// reply. The unanswered runs of a batch are sent again.
+// endProcesses ends all processes, and returns when their memory is free. Nobody may be waiting for
+// a reply. The unanswered runs of a batch are sent again.
 func (g *Guard) endProcesses() {
 	g.mu.Lock()
 	processes := g.processes
