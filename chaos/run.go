@@ -3,8 +3,6 @@ package chaos
 import (
 	"fmt"
 	"time"
-
-	"github.com/simnode/simnode/internal/base/tally"
 )
 
 // Result is the outcome of running one seed.
@@ -68,7 +66,7 @@ type Counts struct {
 	Queue    QueueCounts
 	Inputs   InputCounts
 	Lasting  LastingCounts
-	Shares   tally.Shares
+	Shares   Shares
 }
 
 // Add adds o to c.

@@ -6,8 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/simnode/simnode/internal/base/tally"
-
 	"github.com/simnode/simnode/internal/protocol/control"
 )
 
@@ -68,7 +66,7 @@ type world struct {
 	// that died while they held values in their sums.
 	partialSums, killedWithValues int
 
-	shares tally.Shares
+	shares Shares
 	// proposedStarts maps the key of a command that gives a queued job nodes to the jobs that this
 	// job passes. It is never iterated.
 	proposedStarts map[string]timeOnNodes

@@ -14,7 +14,6 @@ import (
 
 	"github.com/simnode/simnode/cluster/transport"
 	"github.com/simnode/simnode/internal/base/label"
-	"github.com/simnode/simnode/internal/base/upgrade"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/protocol/link"
 	"github.com/simnode/simnode/internal/protocol/team"
@@ -82,7 +81,7 @@ type Config struct {
 	Version int
 	// CommitUpgrade, if not nil, is called before an entry or a snapshot is stored in Dir, and
 	// nothing is stored unless it succeeds. After it, an earlier release may refuse Dir.
-	CommitUpgrade upgrade.Commit
+	CommitUpgrade UpgradeCommit
 	// Release is the program's release, for display. Its first 64 bytes are announced in gossip.
 	Release string
 	// Timing holds timeouts and intervals. Zero fields default to those of LAN.

@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/simnode/simnode/internal/base/upgrade"
 )
 
 // electionGrace is how long a cluster may be leaderless before this is treated as a problem rather
@@ -75,7 +73,7 @@ func (c *Cluster) WhyNoLeader() string {
 	// Voters of another release look unreachable, but must not be given up with simnode recover.
 	if err := c.net.Mismatch(); err != nil && c.c.Disposable == nil {
 		return fmt.Sprintf("its nodes run different releases (%v). %s",
-			err, upgrade.Steps(c.c.Cluster, c.c.Name))
+			err, upgradeSteps(c.c.Cluster, c.c.Name))
 	}
 	if rep := c.replica(); rep != nil {
 		return c.census(rep).explain()

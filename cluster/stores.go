@@ -11,7 +11,6 @@ import (
 
 	"github.com/simnode/simnode/cluster/logstore"
 	"github.com/simnode/simnode/internal/base/filelock"
-	"github.com/simnode/simnode/internal/base/upgrade"
 )
 
 // stores is Raft's storage: on disk in production, and in memory in tests with simulated time.
@@ -86,7 +85,7 @@ func (d *disk) open() (opened, error) {
 // be unable to read them.
 type upgradingLog struct {
 	*logstore.Log
-	commit upgrade.Commit
+	commit UpgradeCommit
 }
 
 func (l upgradingLog) StoreLog(entry *raft.Log) error { return l.StoreLogs([]*raft.Log{entry}) }
@@ -102,7 +101,7 @@ func (l upgradingLog) StoreLogs(entries []*raft.Log) error {
 // enough, since a node that is far behind gets a snapshot before any entry.
 type upgradingSnapshots struct {
 	raft.SnapshotStore
-	commit upgrade.Commit
+	commit UpgradeCommit
 }
 
 func (s upgradingSnapshots) Create(

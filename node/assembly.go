@@ -9,7 +9,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/simnode/simnode/internal/base/stopping"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/partition"
@@ -275,7 +274,7 @@ func (a *Assembly) readSummary(from int, d *reader) {
 	o.Digest += d.Uint64()
 	o.Events += d.Uint64()
 	o.Dropped += d.Uint64()
-	o.FirstStop.Add(stopping.First(d.time()))
+	o.FirstStop.Add(lbts.FirstStop(d.time()))
 	o.warnings.add(new(d.warnings()))
 	o.Entities += int(d.Uint64())
 	o.Cuts = max(o.Cuts, int(d.Uint64()))

@@ -7,7 +7,6 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/garbage"
-	"github.com/simnode/simnode/internal/program/streamed"
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/sim"
 )
@@ -29,7 +28,7 @@ func BeginningOf(ctx context.Context, p *sim.Program) (*Beginning, error) {
 
 // StreamBeginning runs only the start handlers of a program, and passes each event to take. Only
 // if take is nil does it fill Beginning.Events.
-func StreamBeginning(ctx context.Context, p *sim.Program, take streamed.Events) (*Beginning, error) {
+func StreamBeginning(ctx context.Context, p *sim.Program, take func(sim.InitialEvent)) (*Beginning, error) {
 	if err := footprint.Check(footprint.Rest(p)); err != nil {
 		return nil, err
 	}
@@ -39,7 +38,7 @@ func StreamBeginning(ctx context.Context, p *sim.Program, take streamed.Events) 
 	return b, cmp.Or(stop(), err)
 }
 
-func beginningOf(ctx context.Context, p *sim.Program, take streamed.Events) (*Beginning, error) {
+func beginningOf(ctx context.Context, p *sim.Program, take func(sim.InitialEvent)) (*Beginning, error) {
 	var observed observationHash
 	s, err := NewStepper(ctx, p, nil, &observed)
 	if err != nil {

@@ -9,7 +9,6 @@ import (
 	"github.com/simnode/simnode/internal/base/duty"
 	"github.com/simnode/simnode/internal/base/limits"
 	"github.com/simnode/simnode/internal/base/parallel"
-	"github.com/simnode/simnode/internal/base/spare"
 	"github.com/simnode/simnode/internal/live/governor"
 	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/lbts"
@@ -83,7 +82,7 @@ type Options struct {
 	Ledger *parallel.Ledger
 	// Spare, if not nil, gives the first region the memory of an earlier run, whose Outcome must not
 	// be used any more. It then keeps the memory of this run.
-	Spare *spare.Memory
+	Spare *SpareMemory
 
 	// hop is the longest jump to allow for, in metres, if it exceeds Limits.Hop. A rollback sets
 	// it.

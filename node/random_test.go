@@ -11,7 +11,6 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/paging"
-	"github.com/simnode/simnode/internal/base/spare"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/lbts"
@@ -145,11 +144,11 @@ func compareLayouts(t testing.TB, p *recipe, met map[string]int) error {
 }
 
 // usedMemory returns, for every other seed, the memory that another random model has left.
-func usedMemory(t testing.TB, seed uint64) *spare.Memory {
+func usedMemory(t testing.TB, seed uint64) *node.SpareMemory {
 	if seed%2 == 0 {
 		return nil
 	}
-	o := node.Options{Sink: &tape{}, Trace: true, ChainLimit: chainLimit, Spare: new(spare.Memory)}
+	o := node.Options{Sink: &tape{}, Trace: true, ChainLimit: chainLimit, Spare: new(node.SpareMemory)}
 	_, _ = node.Run(t.Context(), drawRecipe(seed+1).program(t), o) // a run that fails leaves nothing
 	return o.Spare
 }

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"runtime"
 
-	"github.com/simnode/simnode/internal/base/stopping"
+	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -301,7 +301,7 @@ func (x *restorer) rest(d *reader, kind byte) {
 			w.past.add(c)
 		}
 	case savedFirstStop:
-		w.past.firstStop.Add(stopping.First(d.time()))
+		w.past.firstStop.Add(lbts.FirstStop(d.time()))
 	case savedWarnings:
 		list := d.warnings()
 		if d.Err() == nil {

@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 	"math"
 
-	"github.com/simnode/simnode/internal/base/stopping"
+	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -270,7 +270,7 @@ type counts struct {
 	// stopAsked is set once an entity has called Stop.
 	stopAsked bool
 	// firstStop lacks the calls before a checkpoint of release 1.1.0 or earlier.
-	firstStop stopping.First
+	firstStop lbts.FirstStop
 	warnings  warnings
 }
 

@@ -6,7 +6,6 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/oserror"
-	"github.com/simnode/simnode/internal/base/spare"
 	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
@@ -65,7 +64,7 @@ func NewStepper(ctx context.Context, p *sim.Program, from *Restore, sink sim.Sin
 func (s *Stepper) Renew(ctx context.Context, p *sim.Program, from *Restore, sink sim.Sink) (*Stepper, error) {
 	o := Options{Restore: from, Sink: sink}
 	if s != nil && s.r.failure == nil {
-		o.Spare = new(spare.Memory)
+		o.Spare = new(SpareMemory)
 		o.Spare.Keep(s.r.release())
 	}
 	return newStepper(ctx, p, o)

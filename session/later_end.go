@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
-	"github.com/simnode/simnode/internal/base/spoken"
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/lbts"
@@ -148,7 +148,7 @@ func (w *workspace) reopen() error {
 	}
 	how := "it is computed again from its stored scenario, because " + why
 	if m := w.start.Manifest; m != nil {
-		how = fmt.Sprintf("it continues from checkpoint %d at %v", m.Number, spoken.Time(m.At))
+		how = fmt.Sprintf("it continues from checkpoint %d at %v", m.Number, wording.SpokenTime(m.At))
 	}
 	w.Notify(fmt.Sprintf("%s: the run in %s had finished at %v, and now ends at %v; %s",
 		w.Program, w.Data, w.continues.End, w.plan.Program.End, how))

@@ -7,7 +7,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/limits"
 	"github.com/simnode/simnode/internal/base/paging"
-	"github.com/simnode/simnode/internal/base/spoken"
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/sizing/footprint"
@@ -67,5 +67,5 @@ func (w *workspace) outOfMemory(err error, advice string) error {
 		return fmt.Errorf("%w. There is no checkpoint yet", err)
 	}
 	return fmt.Errorf("%w. Checkpoint %d at %v is kept; resume with: %s",
-		err, newest.Number, spoken.Time(newest.At), w.resumeCommand())
+		err, newest.Number, wording.SpokenTime(newest.At), w.resumeCommand())
 }

@@ -15,9 +15,9 @@ import (
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/label"
 	"github.com/simnode/simnode/internal/base/limits"
-	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/internal/base/stray"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/formats/agentfiles"
 	"github.com/simnode/simnode/internal/formats/written"
 	"github.com/simnode/simnode/internal/protocol/control"
@@ -271,7 +271,7 @@ func (n *nodes) report(p Progress) {
 func (n *nodes) reportLoss(what string) {
 	from := "the beginning, since there is no checkpoint yet"
 	if c := n.writer.Newest(); c != nil {
-		from = fmt.Sprintf("checkpoint %d at %v", c.Number, spoken.Time(c.At))
+		from = fmt.Sprintf("checkpoint %d at %v", c.Number, wording.SpokenTime(c.At))
 	}
 	n.w.Notify(what + "; restarting it and resuming from " + from)
 }

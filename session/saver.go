@@ -7,8 +7,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/internal/base/stopwatch"
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/internal/saved"
@@ -96,7 +96,7 @@ func (s *saver) request() uint64 {
 }
 
 func (s *saver) save(c *node.Capture, recording []byte) error {
-	defer watchSlow(fmt.Sprintf("checkpoint %d at %v is being written", c.Number(), spoken.Time(c.At())), "; the run continues", s.w.Notify)()
+	defer watchSlow(fmt.Sprintf("checkpoint %d at %v is being written", c.Number(), wording.SpokenTime(c.At())), "; the run continues", s.w.Notify)()
 	began := time.Now()
 	to, err := s.w.writer.Write(c.Number(), 0, s.chain)
 	if err != nil {

@@ -12,7 +12,7 @@ import (
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/base/parallel"
-	"github.com/simnode/simnode/internal/base/spoken"
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/saved"
@@ -208,7 +208,7 @@ func (w *workspace) restore(ctx context.Context, where, out string) error {
 	if err != nil {
 		return err
 	}
-	w.Notify(fmt.Sprintf("%s: checkpoint %d at %v restored from %s into %s", w.Program, m.Number, spoken.Time(m.At), where, w.Data))
+	w.Notify(fmt.Sprintf("%s: checkpoint %d at %v restored from %s into %s", w.Program, m.Number, wording.SpokenTime(m.At), where, w.Data))
 	return w.resume(ctx)
 }
 
@@ -319,7 +319,7 @@ func (w *workspace) beginResume(ctx context.Context, how saved.Resume, needsArch
 // describeStart says from when a resumed run continues.
 func (w *workspace) describeStart() string {
 	if m := w.start.Manifest; m != nil {
-		return fmt.Sprintf("resuming from checkpoint %d at %v", m.Number, spoken.Time(w.start.At))
+		return fmt.Sprintf("resuming from checkpoint %d at %v", m.Number, wording.SpokenTime(w.start.At))
 	}
 	return "resuming from the start, because the run has no usable checkpoint"
 }
@@ -370,7 +370,7 @@ func (w *workspace) conclude(s *summary.Summary, err error, grace time.Duration)
 	newest := w.writer.Newest()
 	switch {
 	case errors.Is(err, errSuspended) && newest != nil:
-		return nil, &StoppedError{fmt.Sprintf("stopped at %v, checkpoint %d", spoken.Time(newest.At), newest.Number), w.resumeAfterStop()}
+		return nil, &StoppedError{fmt.Sprintf("stopped at %v, checkpoint %d", wording.SpokenTime(newest.At), newest.Number), w.resumeAfterStop()}
 	case errors.Is(err, errSuspended), errors.Is(err, ErrNotStarted):
 		err = errors.New("stopped before the first event")
 	case !errors.As(err, new(unsavedError)):
@@ -378,7 +378,7 @@ func (w *workspace) conclude(s *summary.Summary, err error, grace time.Duration)
 	}
 	next := "there is no checkpoint yet, so the run will start over"
 	if newest != nil {
-		next = fmt.Sprintf("the newest checkpoint is %d at %v", newest.Number, spoken.Time(newest.At))
+		next = fmt.Sprintf("the newest checkpoint is %d at %v", newest.Number, wording.SpokenTime(newest.At))
 	}
 	return nil, &StoppedError{fmt.Sprintf("%v; %s", w.model.explain(err), next), w.resumeAfterStop()}
 }

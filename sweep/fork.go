@@ -15,7 +15,6 @@ import (
 	"github.com/simnode/simnode/internal/base/garbage"
 	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/base/warning"
-	"github.com/simnode/simnode/internal/program/streamed"
 	"github.com/simnode/simnode/internal/run/replicate"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/node"
@@ -80,18 +79,18 @@ func (s *Spec) temporaryFork() *os.File {
 // readImage reads the checkpoint in s.From. It streams a large one into a temporary file, sets
 // s.Fork to refer to that, and returns an image without regions.
 func (s *Spec) readImage(ctx context.Context, choice saved.Choice) (*saved.Image, error) {
-	take := func(image *saved.Image, regions []streamed.Region) bool {
+	take := func(image *saved.Image, regions []node.RegionChunks) bool {
 		var t scenario.LargeTable
 		s.forkFile, t, s.unwritten = writeTemporary(image, untilDone(ctx, regions))
 		s.Fork = referenceTo(t)
 		return s.unwritten == nil
 	}
-	stream := &streamed.Checkpoint[saved.Image]{Above: largeFork, Take: take}
+	stream := &saved.ImageStream{Above: largeFork, Take: take}
 	return choice.StreamImage(ctx, s.From, stream)
 }
 
 // untilDone returns regions whose reading ends once ctx is done.
-func untilDone(ctx context.Context, regions []streamed.Region) (list []node.RegionChunks) {
+func untilDone(ctx context.Context, regions []node.RegionChunks) (list []node.RegionChunks) {
 	for _, read := range regions {
 		list = append(list, func(yield func(uint64, byte, []byte) error) error {
 			return read(func(number uint64, kind byte, data []byte) error {

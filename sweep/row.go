@@ -16,10 +16,10 @@ import (
 
 	"github.com/simnode/simnode/internal/base/resultpath"
 	"github.com/simnode/simnode/internal/base/ruleset"
-	"github.com/simnode/simnode/internal/base/spare"
 	"github.com/simnode/simnode/internal/program/arithmetic"
 	"github.com/simnode/simnode/internal/run/replicate"
 	"github.com/simnode/simnode/internal/saved/spotcheck"
+	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -213,7 +213,7 @@ type replicator struct {
 	point   int
 	variant *scenario.Variant
 	tables  tableWriter
-	spare   spare.Memory
+	spare   node.SpareMemory
 	// saver is nil unless the runs take checkpoints, and checkpoints are those of the current run.
 	saver       *runSaver
 	checkpoints *replicate.Checkpoints

@@ -9,8 +9,8 @@ import (
 
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/internal/archive"
-	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -150,7 +150,7 @@ func (a *archiver) copyQueued(ctx context.Context, previous error) error {
 			a.w.notify(fmt.Sprintf("checkpoint %d was not copied to archive %s: %v; will retry at the next checkpoint", m.Number, a.to, err))
 			a.skipToNewest()
 		case previous != nil:
-			a.w.notify(fmt.Sprintf("archiving recovered: checkpoint %d at %v", m.Number, spoken.Time(m.At)))
+			a.w.notify(fmt.Sprintf("archiving recovered: checkpoint %d at %v", m.Number, wording.SpokenTime(m.At)))
 		}
 		previous = err
 	}

@@ -10,7 +10,6 @@ import (
 
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/internal/archive"
-	"github.com/simnode/simnode/internal/program/streamed"
 	"github.com/simnode/simnode/internal/saved/spotcheck"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/usage"
@@ -35,10 +34,21 @@ type Image struct {
 	Source string `json:"-"`
 }
 
+// ImageStream takes the regions of a large checkpoint piece by piece, so that a fork need not hold
+// them in memory. StreamImage then returns an image without regions.
+type ImageStream struct {
+	// Above is the size of all chunks, in bytes, above which a checkpoint is large.
+	Above int
+	// Take is given the image without its regions, while the store is open. Each region can be read
+	// more than once. If Take returns false, the image gets the regions after all. It is called again
+	// if the reading is repeated.
+	Take func(image *Image, regions []node.RegionChunks) bool
+}
+
 // StreamImage reads the chosen checkpoint from an archive, an exported file or a run directory,
 // whose run may be going on. A stream, if given, takes the regions of a large one.
 func (c Choice) StreamImage(
-	ctx context.Context, where string, stream *streamed.Checkpoint[Image],
+	ctx context.Context, where string, stream *ImageStream,
 ) (image *Image, err error) {
 	if IsArchive(where) || (!HoldsRun(where) && len(ArchivesIn(where)) > 0) {
 		if where, c.Number, err = c.FindArchived(ctx, where); err != nil {
@@ -53,7 +63,7 @@ func (c Choice) StreamImage(
 }
 
 func readImage(
-	ctx context.Context, where string, c Choice, stream *streamed.Checkpoint[Image],
+	ctx context.Context, where string, c Choice, stream *ImageStream,
 ) (_ *Image, err error) {
 	path := where
 	if IsArchive(where) || isFile(where) {
@@ -89,7 +99,7 @@ func readImage(
 }
 
 func (d *Dir) image(
-	ctx context.Context, where string, c Choice, stream *streamed.Checkpoint[Image],
+	ctx context.Context, where string, c Choice, stream *ImageStream,
 ) (*Image, error) {
 	m, err := d.find(c.Number)
 	if err == nil && c.Number == Latest {
@@ -118,14 +128,14 @@ func (d *Dir) image(
 
 // readRegions returns the chunks of an image, or nil if the caller has taken them as a stream.
 func readRegions(
-	ctx context.Context, image *Image, regions []Region, stream *streamed.Checkpoint[Image],
+	ctx context.Context, image *Image, regions []Region, stream *ImageStream,
 ) ([][]node.ImageChunk, error) {
 	if stream != nil {
 		chunks, err := copyChunks(ctx, regions, stream.Above)
 		if !errors.Is(err, errLarge) {
 			return chunks, err
 		}
-		var readers []streamed.Region
+		var readers []node.RegionChunks
 		for _, g := range regions {
 			readers = append(readers, g.Read)
 		}

@@ -15,7 +15,6 @@ import (
 
 	"github.com/simnode/simnode/internal/base/stray"
 	"github.com/simnode/simnode/internal/base/wait"
-	"github.com/simnode/simnode/internal/program/streamed"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -28,7 +27,7 @@ var errChanged = errors.New("it changed while it was being copied")
 
 // readLiveImage reads a checkpoint from a run directory that is in use.
 func readLiveImage(
-	ctx context.Context, where string, c Choice, stream *streamed.Checkpoint[Image],
+	ctx context.Context, where string, c Choice, stream *ImageStream,
 ) (image *Image, err error) {
 	const tries, pause = 10, 100 * time.Millisecond
 	for range tries {
@@ -44,7 +43,7 @@ func readLiveImage(
 }
 
 func readFromCopy(
-	ctx context.Context, where string, c Choice, stream *streamed.Checkpoint[Image],
+	ctx context.Context, where string, c Choice, stream *ImageStream,
 ) (_ *Image, err error) {
 	temp, err := os.MkdirTemp("", "simnode-fork-")
 	if err != nil {

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/checkpoint"
-	"github.com/simnode/simnode/internal/base/spoken"
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/saved/spotcheck"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
@@ -135,9 +135,9 @@ func (d *Dir) FindPoint(ctx context.Context, r Resume) (Point, error) {
 	if m.At >= r.End {
 		remedy := "choose a later end"
 		if older := d.before(m, func(o *checkpoint.Manifest) bool { return o.At < r.End }); older != nil {
-			remedy += fmt.Sprintf(", or resume from checkpoint %d (at %v) with --at %d", older.Number, spoken.Time(older.At), older.Number)
+			remedy += fmt.Sprintf(", or resume from checkpoint %d (at %v) with --at %d", older.Number, wording.SpokenTime(older.At), older.Number)
 		}
-		return Point{}, d.Errorf("checkpoint %d is at %v, but the run would end at %v: %s", m.Number, spoken.Time(m.At), r.End, remedy)
+		return Point{}, d.Errorf("checkpoint %d is at %v, but the run would end at %v: %s", m.Number, wording.SpokenTime(m.At), r.End, remedy)
 	}
 	p, err := d.readPoint(ctx, m, r.Out)
 	if !IsDamage(err) {
@@ -151,7 +151,7 @@ func (d *Dir) FindPoint(ctx context.Context, r Resume) (Point, error) {
 		return p, usage.Errorf("checkpoint %d cannot be used: %w; no older checkpoint is intact: start over with run --fresh, or import a copy%s", m.Number, err, d.archiveHint())
 	}
 	return p, usage.Errorf("checkpoint %d cannot be used: %w; the newest intact checkpoint is %d at %v: use %s resume %s --at %d",
-		m.Number, err, intact.Number, spoken.Time(intact.At), r.Program, usage.Quote(d.Path), intact.Number)
+		m.Number, err, intact.Number, wording.SpokenTime(intact.At), r.Program, usage.Quote(d.Path), intact.Number)
 }
 
 // before returns the newest checkpoint that is older than m, was not abandoned and satisfies fits,

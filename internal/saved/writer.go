@@ -10,8 +10,8 @@ import (
 
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/internal/base/filelock"
-	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/protocol/control"
 )
 
@@ -130,7 +130,7 @@ func (w *Writer) CommitAfter(c control.Checkpoint, wall time.Duration) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.failure != nil {
-		w.notify(fmt.Sprintf("checkpointing recovered: checkpoint %d at %v", c.Number, spoken.Time(c.At)))
+		w.notify(fmt.Sprintf("checkpointing recovered: checkpoint %d at %v", c.Number, wording.SpokenTime(c.At)))
 	}
 	w.newest = &c
 	w.wall = wall

@@ -15,7 +15,6 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/internal/base/atomicfile"
-	"github.com/simnode/simnode/internal/base/storing"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/server/internal/calls"
@@ -165,7 +164,7 @@ func (c *copies) pullFor(job *control.Job, q holdRequest) *pull {
 			}
 		}
 		p.ended = time.Now()
-		c.exec.noteAttempt(storing.Attempt{Job: job.ID, Member: p.From, Err: p.err})
+		c.exec.noteAttempt(control.StoreAttempt{Job: job.ID, Member: p.From, Err: p.err})
 	})
 	return p
 }

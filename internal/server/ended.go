@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/protocol/team"
 )
@@ -70,7 +70,7 @@ func withAdvice(job *control.Job) *control.Job {
 	}
 	from := "with its finished runs"
 	if c := job.Newest(); c != nil {
-		from = fmt.Sprintf("from checkpoint %d at %v", c.Number, spoken.Time(c.At))
+		from = fmt.Sprintf("from checkpoint %d at %v", c.Number, wording.SpokenTime(c.At))
 	}
 	advised := *job
 	advised.Reason += fmt.Sprintf("; once the cause is removed (for a mended model, restart the nodes with it), "+

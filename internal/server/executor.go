@@ -13,7 +13,6 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/internal/base/agents"
 	"github.com/simnode/simnode/internal/base/paging"
-	"github.com/simnode/simnode/internal/base/storing"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/protocol/nodeloop"
@@ -79,7 +78,7 @@ type executorHost struct {
 	// commitCommand appends a command to the Raft log.
 	commitCommand func(context.Context, control.Command) error
 	// noteAttempt is Node.noteAttempt.
-	noteAttempt func(storing.Attempt)
+	noteAttempt func(control.StoreAttempt)
 	// readLog is Node.readLog.
 	readLog func(context.Context) error
 	// peers makes calls to other nodes.

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/checkpoint"
-	"github.com/simnode/simnode/internal/base/storing"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/internal/server/internal/replica"
@@ -89,7 +88,7 @@ func (e *executor) beginSave(
 			v.part, err = e.save(ctx, s, capture, partner, state)
 			return err
 		})
-		e.noteAttempt(storing.Attempt{Job: s.job.ID, Member: e.self, Err: v.err})
+		e.noteAttempt(control.StoreAttempt{Job: s.job.ID, Member: e.self, Err: v.err})
 		// The checkpoints of a disposable cluster are kept elsewhere.
 		if c := e.copies; v.err == nil && partner == "" && c != nil && !c.control.Disposable {
 			holder = c.findHolder(ctx, s.job, v.part, began)

@@ -9,16 +9,16 @@ import (
 	"sync"
 
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/cluster"
 	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/base/stray"
-	"github.com/simnode/simnode/internal/base/upgrade"
 	"github.com/simnode/simnode/internal/server/internal/replica"
 )
 
 // dataFormat lists the migrations of the layout of a node's data directory. The Raft log and the
 // checkpoint stores in the directory have their own formats. A running node migrates its directory,
 // even a new one, just before its first addition to the Raft log. Until then it must leave the
-// directory readable for the earlier release; see package upgrade.
+// directory readable for the earlier release; see cluster/upgrade.go.
 func dataFormat() stored.Format[string] {
 	return stored.Format[string]{Oldest: 1, Migrations: []func(string) error{
 		func(string) error { return nil }, // in version 2 the log can hold sweeps
@@ -78,7 +78,7 @@ func upgradeData(dir string, format stored.Format[string]) error {
 
 // upgradeOnce returns a function that calls upgradeData for a locked directory, until that has
 // succeeded once.
-func upgradeOnce(dir string) upgrade.Commit {
+func upgradeOnce(dir string) cluster.UpgradeCommit {
 	var mu sync.Mutex
 	isUpgraded := false
 	return func() error {

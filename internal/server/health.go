@@ -13,7 +13,6 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/internal/base/oserror"
-	"github.com/simnode/simnode/internal/base/storing"
 	"github.com/simnode/simnode/internal/protocol/control"
 )
 
@@ -31,9 +30,9 @@ func (n *Node) ownFaults() (faults control.Faults) {
 	c := &n.config
 	switch err := tryToWrite(c.Dir); {
 	case isOutOfFiles(err):
-		faults = control.DiskFails | storing.OutOfFiles
+		faults = control.DiskFails | control.OutOfFiles
 	case n.wasEmptied():
-		faults = control.DiskFails | storing.Fails
+		faults = control.DiskFails | control.StoreFails
 	case oserror.IsDiskFull(err):
 		faults = control.DiskFull
 	case err != nil:

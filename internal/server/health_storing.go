@@ -13,7 +13,6 @@ import (
 
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/internal/base/oserror"
-	"github.com/simnode/simnode/internal/base/storing"
 	"github.com/simnode/simnode/internal/protocol/control"
 )
 
@@ -50,7 +49,7 @@ type storeFailure struct {
 }
 
 // note records how an attempt has ended, unless it has failed for a reason outside this node.
-func (s *storeFailures) note(a storing.Attempt) {
+func (s *storeFailures) note(a control.StoreAttempt) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	part := partOf{a.Job, a.Member}
@@ -75,13 +74,13 @@ func faultsOf(err error) control.Faults {
 	full, isFull := errors.AsType[*checkpoint.FullError](err)
 	switch {
 	case isOutOfFiles(err), isFull && (full.What == "descriptors" || full.What == "mappings"):
-		return storing.Fails | storing.OutOfFiles
+		return control.StoreFails | control.OutOfFiles
 	case isFull, oserror.IsDiskFull(err):
-		return storing.Fails | control.LowSpace
+		return control.StoreFails | control.LowSpace
 	case errors.As(err, new(*fs.PathError)), errors.As(err, new(*os.LinkError)),
 		errors.As(err, new(*checkpoint.DamageError)), errors.As(err, new(*checkpoint.AccessError)),
 		errors.Is(err, checkpoint.ErrInUse):
-		return storing.Fails
+		return control.StoreFails
 	}
 	return 0
 }
@@ -164,7 +163,7 @@ func (n *Node) tryToStore(job string) error {
 }
 
 // noteAttempt lets the node's health follow how an attempt to store a part has ended.
-func (n *Node) noteAttempt(a storing.Attempt) {
+func (n *Node) noteAttempt(a control.StoreAttempt) {
 	n.storeFailures.note(a)
 	if faultsOf(a.Err) != 0 && a.Member == n.config.Name { // a failed copy is logged already
 		n.log.Warn("cannot store this node's part of a checkpoint", "job", a.Job, "error", a.Err)

@@ -15,7 +15,6 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/checkpoint"
-	"github.com/simnode/simnode/internal/base/storing"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/protocol/control"
 )
@@ -138,11 +137,11 @@ func TestEachWrongTrialDoublesTheWaitForTheNext(t *testing.T) {
 			hasEnded := func(string) bool { return ended }
 			return s.faults(10*time.Second, hasEnded, func(string) error { return nil })
 		}
-		full := storing.Attempt{Job: "job-1", Member: "b", Err: &checkpoint.FullError{}}
+		full := control.StoreAttempt{Job: "job-1", Member: "b", Err: &checkpoint.FullError{}}
 		var waits []int
 		for range 3 {
 			s.note(full)
-			s.note(storing.Attempt{Job: "job-1", Member: "a"}) // another part says nothing of it
+			s.note(control.StoreAttempt{Job: "job-1", Member: "a"}) // another part says nothing of it
 			seconds := 0
 			for ; faults() != 0; seconds++ {
 				time.Sleep(time.Second)

@@ -10,7 +10,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/cluster"
 	"github.com/simnode/simnode/internal/base/diagnosis"
-	"github.com/simnode/simnode/internal/base/spoken"
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/server/rank"
 	"github.com/simnode/simnode/session"
@@ -124,7 +124,7 @@ func safeUpTo(job *control.Job) (text string) {
 	}
 	for _, c := range job.Checkpoints {
 		if job.Origin(&c) || c.Number == archivedUpTo(job) {
-			text = fmt.Sprintf("; checkpoint %d at %v is archived", c.Number, spoken.Time(c.At))
+			text = fmt.Sprintf("; checkpoint %d at %v is archived", c.Number, wording.SpokenTime(c.At))
 		}
 	}
 	return text

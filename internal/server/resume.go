@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/internal/base/spoken"
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/protocol/team"
 	"github.com/simnode/simnode/internal/run/plan"
@@ -85,7 +85,7 @@ func (b backend) checkResume(
 	}
 	if c := job.Newest(); c != nil && now.End <= c.At {
 		return "", "", api.Errorf(api.Conflict, "%s has reached %v: give it a later --end, or submit a new job",
-			job.ID, spoken.Time(c.At))
+			job.ID, wording.SpokenTime(c.At))
 	}
 	afresh = was.whyAfresh(now)
 	if job.Unsaved() {
@@ -110,10 +110,10 @@ func checkLaterEnd(job *control.Job, was, now sim.Time) error {
 	switch {
 	case reached < was:
 		return api.Errorf(api.Conflict, "%s has finished at %v, where its model has stopped it, "+
-			"and cannot be resumed: submit a new job", job.ID, spoken.Time(reached))
+			"and cannot be resumed: submit a new job", job.ID, wording.SpokenTime(reached))
 	case now <= was:
 		return api.Errorf(api.Conflict, "%s has finished at %v: to continue it, give it a later --end",
-			job.ID, spoken.Time(reached))
+			job.ID, wording.SpokenTime(reached))
 	}
 	return nil
 }
@@ -169,7 +169,7 @@ func (b backend) setOriginsEnd(
 	}
 	if c := from.Checkpoint; c.At >= now.End {
 		return api.Errorf(api.Conflict, "checkpoint %d of run %s is at %v, but the run ends at %v: choose an older one",
-			c.Number, from.Run, spoken.Time(c.At), now.End)
+			c.Number, from.Run, wording.SpokenTime(c.At), now.End)
 	}
 	return nil
 }

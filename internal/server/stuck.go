@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
-	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/internal/base/stuck"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/server/internal/calls"
 )
@@ -249,7 +249,7 @@ func (n *Node) suspendOverdue(job *control.Job, reason string) {
 func (n *Node) abort(job *control.Job, why error) {
 	reason := why.Error()
 	if c := job.Newest(); c != nil && !n.config.isLocal() {
-		reason += fmt.Sprintf("; checkpoint %d at %v is kept", c.Number, spoken.Time(c.At))
+		reason += fmt.Sprintf("; checkpoint %d at %v is kept", c.Number, wording.SpokenTime(c.At))
 	}
 	ctx, cancel := context.WithTimeout(n.ctx, proposeTimeout)
 	defer cancel()

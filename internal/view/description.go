@@ -11,8 +11,8 @@ import (
 
 	"github.com/simnode/simnode/internal/base/agents"
 	"github.com/simnode/simnode/internal/geo/netdraw"
-	"github.com/simnode/simnode/internal/geo/relief"
 	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/internal/record/playback"
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
@@ -66,7 +66,7 @@ func describe(source *Source) (*description, error) {
 		d.about.Period = all[0].Period.Seconds()
 	}
 	if ground := p.Terrain(); ground != nil {
-		d.about.Terrain = new(Box(relief.BoxOf(ground)))
+		d.about.Terrain = new(Box(playback.ReliefBox(ground)))
 	} else if f := source.recording; f != nil && f.Terrain != nil {
 		d.about.Terrain = new(Box(f.Terrain.Box))
 	}

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/simnode/simnode/internal/geo/relief"
+	"github.com/simnode/simnode/internal/record/playback"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
@@ -95,8 +95,8 @@ func fixedFigures(figures []sim.Figure, limit int, heights bool) []Figure {
 }
 
 // terrainOf returns the answer to "terrain". ground may be nil.
-func terrainOf(ground *relief.Grid) Terrain {
-	t := cmp.Or(ground, new(relief.Grid))
+func terrainOf(ground *playback.Relief) Terrain {
+	t := cmp.Or(ground, new(playback.Relief))
 	return Terrain{t.Box, t.Columns, t.Rows, list(t.Heights)}
 }
 

@@ -9,7 +9,6 @@ import (
 	"strconv"
 
 	"github.com/simnode/simnode/internal/base/wait"
-	"github.com/simnode/simnode/internal/geo/relief"
 	"github.com/simnode/simnode/internal/record/playback"
 	"github.com/simnode/simnode/node"
 )
@@ -77,7 +76,7 @@ func (v *Viewer) answer(ctx context.Context, c Call) (any, error) {
 		if f := v.source.recording; f != nil {
 			return terrainOf(f.Terrain), nil
 		}
-		return terrainOf(relief.Sample(d.prog.Terrain())), nil
+		return terrainOf(playback.SampleRelief(d.prog.Terrain())), nil
 	case "entity":
 		return v.entity(ctx, d, q)
 	case "road":

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/simnode/simnode/internal/geo/relief"
+	"github.com/simnode/simnode/internal/record/playback"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -68,7 +68,7 @@ func TestTheTerrainIsSampledUpToALimit(t *testing.T) {
 		Rows:    3,
 		Height:  func(at sim.Vec) float64 { return at.X + 1000*at.Y },
 	}
-	if got := terrainOf(relief.Sample(slope)); got.Columns != 512 || got.Rows != 3 ||
+	if got := terrainOf(playback.SampleRelief(slope)); got.Columns != 512 || got.Rows != 3 ||
 		got.Heights[1] != 20011 || got.Heights[3*512-1] != 22521 {
 		t.Errorf("%d by %d, %v, want 512 by 3, from 20010 to 22521", got.Columns, got.Rows, got.Heights[:3])
 	}

@@ -13,7 +13,6 @@ import (
 
 	"github.com/simnode/simnode/chaos"
 	"github.com/simnode/simnode/cli/internal/command"
-	"github.com/simnode/simnode/internal/base/tally"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -129,7 +128,7 @@ type chaosCountsJSON struct {
 	// Kills counts killed processes by their role and by the job's phase.
 	Kills   []KillsJSON      `json:"kills"`
 	Queue   chaosQueueJSON   `json:"queue"`
-	Shares  tally.Shares     `json:"shares"`
+	Shares  chaos.Shares     `json:"shares"`
 	Inputs  chaosInputsJSON  `json:"inputs"`
 	Lasting chaosLastingJSON `json:"lasting"`
 }
@@ -209,7 +208,7 @@ func Print(e *command.Env, r *chaos.Report, first uint64, asJSON bool) error {
 }
 
 // printShares prints what jobs did beside one another.
-func printShares(b *strings.Builder, s tally.Shares) {
+func printShares(b *strings.Builder, s chaos.Shares) {
 	fmt.Fprintf(b, "%d jobs started beside others, and %d went on while another rolled back; jobs grew %d times and shrank %d times\n",
 		s.Overlapped, s.Spared, s.Grew, s.Shrank)
 	fmt.Fprintf(b, "%d jobs passed one that waited for nodes, and %d made way for it; %d sweeps got nodes\n", s.Passed, s.GaveWay, s.Sweeps)

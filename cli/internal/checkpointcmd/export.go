@@ -9,7 +9,7 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/cli/internal/command"
 	"github.com/simnode/simnode/internal/base/bytesize"
-	"github.com/simnode/simnode/internal/base/spoken"
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/usage"
 )
@@ -41,7 +41,7 @@ settings and the output recorded so far: everything needed to resume on another 
 		if format.Text == "json" {
 			return e.PrintJSON(map[string]any{"number": m.Number, "at_s": m.At.Seconds(), "file": args[2], "bytes": info.Size()})
 		}
-		return e.Printf("checkpoint %d at %v exported to %s (%s)\n", m.Number, spoken.Time(m.At), args[2], bytesize.Format(uint64(info.Size())))
+		return e.Printf("checkpoint %d at %v exported to %s (%s)\n", m.Number, wording.SpokenTime(m.At), args[2], bytesize.Format(uint64(info.Size())))
 	})
 	return cmd
 }
@@ -66,7 +66,7 @@ and new checkpoints are archived only if it is given --archive.`,
 		if format.Text == "json" {
 			return e.PrintJSON(map[string]any{"number": m.Number, "at_s": m.At.Seconds(), "dir": args[1]})
 		}
-		return e.Printf("checkpoint %d at %v imported into %s; resume with: %s resume %s\n", m.Number, spoken.Time(m.At), args[1], e.Program, usage.Quote(args[1]))
+		return e.Printf("checkpoint %d at %v imported into %s; resume with: %s resume %s\n", m.Number, wording.SpokenTime(m.At), args[1], e.Program, usage.Quote(args[1]))
 	})
 	return cmd
 }

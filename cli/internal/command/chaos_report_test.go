@@ -10,7 +10,6 @@ import (
 	"github.com/simnode/simnode/chaos"
 	"github.com/simnode/simnode/cli/internal/chaoscmd"
 	"github.com/simnode/simnode/cli/internal/command"
-	"github.com/simnode/simnode/internal/base/tally"
 )
 
 // A finding is printed in full, in both formats.
@@ -21,7 +20,7 @@ func TestChaosPrintsFindings(t *testing.T) {
 	}
 	report := &chaos.Report{Seeds: 13, Findings: []*chaos.Finding{f}}
 	report.Counts.Commits, report.Counts.Kills[1][6] = 4711, 815
-	shares := tally.Shares{Grew: 7}
+	shares := chaos.Shares{Grew: 7}
 	report.Counts.Shares = shares
 	var b bytes.Buffer
 	e := &command.Env{Console: command.Console{Stdout: &b}}

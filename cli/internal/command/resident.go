@@ -14,11 +14,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/internal/base/cputime"
-	"github.com/simnode/simnode/internal/base/spare"
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/program/arithmetic"
 	"github.com/simnode/simnode/internal/run/plan"
+	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
@@ -83,7 +83,7 @@ func (e *Env) executeProcess() int {
 	// This ballast is never touched, so it takes no physical memory. It spares small runs a garbage
 	// collection every few megabytes.
 	defer runtime.KeepAlive(make([]byte, 16<<20))
-	run := &plan.Resident{Cache: new(scenario.TableCache), Spare: new(spare.Memory)}
+	run := &plan.Resident{Cache: new(scenario.TableCache), Spare: new(node.SpareMemory)}
 	builtIn := e.hasOnlyBuiltInModels()
 	for {
 		run = &plan.Resident{Cache: run.Cache, Spare: run.Spare, Small: run.Small}

@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/internal/base/spoken"
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/sim"
@@ -224,7 +224,7 @@ func (e *Env) listJobs(k api.ClusterStatus, jobs []api.JobStatus, all bool) erro
 		}
 		saved := ""
 		if c := j.Checkpoint; c != nil && (!j.Phase.Ended() || c.Copies != nil) {
-			saved = fmt.Sprintf("%d at %v", c.Number, spoken.Time(c.At))
+			saved = fmt.Sprintf("%d at %v", c.Number, wording.SpokenTime(c.At))
 		}
 		starts := howSoon(j.PredictedStart, time.Now())
 		ends := howSoon(j.PredictedEnd, time.Now())

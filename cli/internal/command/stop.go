@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/internal/base/spoken"
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/view"
 	"github.com/simnode/simnode/session"
@@ -73,7 +73,7 @@ func describeStart(ctx context.Context, job *session.Job) (string, error) {
 	}
 	switch {
 	case (j.Phase == control.Suspended || j.Phase.Ended()) && j.Checkpoint != nil:
-		return fmt.Sprintf("checkpoint %d at %v", j.Checkpoint.Number, spoken.Time(j.Checkpoint.At)), nil
+		return fmt.Sprintf("checkpoint %d at %v", j.Checkpoint.Number, wording.SpokenTime(j.Checkpoint.At)), nil
 	case j.Phase == control.Paused && j.Progress != nil && j.Progress.Now > 0:
 		return j.Progress.Now.String(), nil
 	case j.Phase == control.Suspended, j.Phase.Ended(), j.Phase == control.Paused && j.Epoch == 0:

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/base/declared"
-	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/internal/base/warning"
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -150,7 +150,7 @@ func (r *Rescheduling) planTimetable(d *difference, now []sim.InitialEvent) {
 	}
 	was, isKnown := r.storedEvents(d, now)
 	before, after := d.was.Outline, outlineOf(now)
-	checkpoint := fmt.Sprintf("the checkpoint at %v", spoken.Time(r.at))
+	checkpoint := fmt.Sprintf("the checkpoint at %v", wording.SpokenTime(r.at))
 	switch {
 	case isKnown:
 		was, now = r.applyDifference(without(was, now), without(now, was))

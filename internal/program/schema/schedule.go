@@ -10,7 +10,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/base/declared"
-	"github.com/simnode/simnode/internal/base/spoken"
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -267,7 +267,7 @@ func describeTime(t int64) any {
 	if sim.Time(t) == sim.Never {
 		return "sim.Never"
 	}
-	return spoken.Time(sim.Time(t))
+	return wording.SpokenTime(sim.Time(t))
 }
 
 // SetupEdits says how setup schedules the stored types of event differently.

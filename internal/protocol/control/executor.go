@@ -2,7 +2,6 @@ package control
 
 import (
 	"github.com/simnode/simnode/internal/base/diagnosis"
-	"github.com/simnode/simnode/internal/base/stopping"
 	"github.com/simnode/simnode/internal/results/sums"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/loadbalance"
@@ -129,7 +128,7 @@ type Collected struct {
 	// StopAsked is set if an entity has requested the end of the run.
 	StopAsked bool
 	// StopAt is Asides.StopAt.
-	StopAt stopping.First
+	StopAt lbts.FirstStop
 	// Backlog is set while the member needs the coordinator to withhold grants, so that its queued
 	// output can drain. Data that waits for the floor to advance must not count, because only
 	// grants advance the floor.

@@ -3,8 +3,6 @@ package control
 import (
 	"slices"
 	"strings"
-
-	"github.com/simnode/simnode/internal/base/storing"
 )
 
 // Health is what a node has found wrong with itself. It travels by gossip, which needs neither a
@@ -32,12 +30,11 @@ const (
 	LowSpace
 	// Expired means that a certificate in the node's chain has expired.
 	Expired
-
-	// storeFails means that the node has failed to store a part of a checkpoint. LowSpace or
-	// outOfFiles may give the cause. With DiskFails, the data directory has been emptied.
-	storeFails Faults = storing.Fails
-	// outOfFiles gives a lack of descriptors or mappings as the cause of DiskFails or storeFails.
-	outOfFiles Faults = storing.OutOfFiles
+	// StoreFails means that the node has failed to store a part of a checkpoint. LowSpace or
+	// OutOfFiles may give the cause. With DiskFails, the data directory has been emptied.
+	StoreFails
+	// OutOfFiles gives a lack of descriptors or mappings as the cause of DiskFails or StoreFails.
+	OutOfFiles
 
 	// disabling holds the faults with which a node gets no work. With the others it can still
 	// compute, and gets work as a last resort.
@@ -57,7 +54,7 @@ func (h Health) Problem() string {
 		}
 	}
 	add(DiskFull, "its disk is full (free some space)")
-	add(DiskFails|LowSpace|storeFails|outOfFiles, h.Faults.problemOfFiles())
+	add(DiskFails|LowSpace|StoreFails|OutOfFiles, h.Faults.problemOfFiles())
 	add(Expired, "its certificate or that of its CA has expired (renew it)")
 	add(CutOff, "it has no link to the coordinator"+checkLinks)
 	add(BrokenLink, "it has no link to "+listed(strings.Split(h.Unreached, ","), ", ")+checkLinks)
@@ -67,10 +64,10 @@ func (h Health) Problem() string {
 // problemOfFiles describes why a node cannot write its files or store checkpoints.
 func (f Faults) problemOfFiles() string {
 	switch {
-	case f&outOfFiles != 0:
+	case f&OutOfFiles != 0:
 		return "it has run out of open files or memory mappings " +
 			"(raise ulimit -n, LimitNOFILE or vm.max_map_count)"
-	case f&DiskFails != 0 && f&storeFails != 0:
+	case f&DiskFails != 0 && f&StoreFails != 0:
 		return "the files of its data directory were removed (restart it)"
 	case f&DiskFails != 0:
 		return "its data directory cannot be written (check its disk)"
@@ -82,10 +79,10 @@ func (f Faults) problemOfFiles() string {
 
 // storeFailure returns the faults that follow from a failure to store a part, if there is one.
 func (f Faults) storeFailure() Faults {
-	if f&storeFails == 0 || f&DiskFails != 0 {
+	if f&StoreFails == 0 || f&DiskFails != 0 {
 		return 0
 	}
-	return f & (storeFails | LowSpace | outOfFiles)
+	return f & (StoreFails | LowSpace | OutOfFiles)
 }
 
 // excuseSharedFailure returns the nodes without their failure to store checkpoints, if there are

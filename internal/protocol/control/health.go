@@ -165,6 +165,6 @@ func (c *conductor) worthReplacing(m *member) bool {
 	// With a node that cannot store, checkpoints would fail again, and it may have lost its parts.
 	needed := slices.Concat(next.Members, next.Restore.holders())
 	return !slices.ContainsFunc(there, func(n Node) bool {
-		return n.Faults&storeFails != 0 && slices.Contains(needed, n.Name)
+		return n.Faults&StoreFails != 0 && slices.Contains(needed, n.Name)
 	})
 }

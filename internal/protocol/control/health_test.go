@@ -47,9 +47,9 @@ func TestJobWithoutAHealthyNodeNamesTheFault(t *testing.T) {
 }
 
 func TestFailureThatAllWorkersShareBlamesNone(t *testing.T) {
-	fails := Health{Faults: storeFails}
-	noRoom := Health{Faults: storeFails | LowSpace}
-	emptied := Health{Faults: storeFails | DiskFails}
+	fails := Health{Faults: StoreFails}
+	noRoom := Health{Faults: StoreFails | LowSpace}
+	emptied := Health{Faults: StoreFails | DiskFails}
 	for name, c := range map[string]struct {
 		health []Health
 		want   string
@@ -89,7 +89,7 @@ func TestJobRollsBackOnlyToNodesThatCanStore(t *testing.T) {
 		}
 		nodes := c.members()
 		for _, name := range failing {
-			nodes[c.index(string(name))].Faults = storeFails
+			nodes[c.index(string(name))].Faults = StoreFails
 		}
 		c.ticksSeeing(nodes, 3*time.Second, func() { c.settleWithout("") })
 		if job := c.job(); job.Newest() == nil || job.Recoveries != want {
@@ -102,7 +102,7 @@ func TestPartIsReadFromItsCopyRatherThanFromANodeThatCannotStore(t *testing.T) {
 	saved := Checkpoint{Number: 1, Epoch: 1, Parts: []CheckpointPart{{Member: "a", Partner: "b"}}}
 	job := &Job{Members: []string{"a"}, Owner: []int{0}, Checkpoints: []Checkpoint{saved}}
 	isFree := func(n Node) bool { return n.Name != "b" }
-	nodes := pool{there: workers(Health{Faults: storeFails}, Health{}, Health{}), offered: isFree}
+	nodes := pool{there: workers(Health{Faults: StoreFails}, Health{}, Health{}), offered: isFree}
 	next, _ := planRecovery(job, nodes, nil, holderWait{})
 	if next == nil || next.Restore.Sources[0].Node != "b" || strings.Join(next.Members, "") != "c" {
 		t.Errorf("the next epoch is %+v", next)

@@ -2,7 +2,6 @@ package control
 
 import (
 	"github.com/simnode/simnode/internal/base/diagnosis"
-	"github.com/simnode/simnode/internal/base/stopping"
 	"github.com/simnode/simnode/internal/results/sums"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/loadbalance"
@@ -230,7 +229,7 @@ type Asides struct {
 	// StopAsked is set once an entity has requested the end of the run.
 	StopAsked bool
 	// StopAt, unless 0, is the end of the run, at which its only region has halted by itself.
-	StopAt stopping.First
+	StopAt lbts.FirstStop
 	// Backlog is set while the member needs back-pressure: its observations are waiting for a slow
 	// disk, or its links are full. The coordinator raises no bound beyond the largest one granted
 	// until the backlog clears.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
-	"github.com/simnode/simnode/internal/base/spoken"
+	"github.com/simnode/simnode/internal/base/wording"
 )
 
 // rollback describes why a job is rolling back to its last checkpoint.
@@ -124,7 +124,7 @@ func (c *conductor) widenMargins() bool {
 // rollbackTarget describes the point that the job would roll back to.
 func (j *Job) rollbackTarget() string {
 	if n := j.Newest(); n != nil {
-		return fmt.Sprintf("checkpoint %d at %v", n.Number, spoken.Time(n.At))
+		return fmt.Sprintf("checkpoint %d at %v", n.Number, wording.SpokenTime(n.At))
 	}
 	return "its beginning, since no checkpoint was committed"
 }

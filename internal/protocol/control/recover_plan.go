@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
-	"github.com/simnode/simnode/internal/base/spoken"
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/protocol/team"
 )
 
@@ -63,7 +63,7 @@ func (p pool) access(job *Job, able []Node) func(name string) access {
 			return localAccess
 		case i < 0 || (!isAble && (job.excludes(p.there[i]) || !p.there[i].serves(able))):
 			return noAccess
-		case p.there[i].Faults&storeFails != 0:
+		case p.there[i].Faults&StoreFails != 0:
 			return doubtfulAccess
 		case isAble:
 			return reserveAccess
@@ -247,7 +247,7 @@ func missingPart(job *Job, c *Checkpoint, i int, hopeless bool) string {
 	if n := len(p.Regions); n > 0 {
 		regions = fmt.Sprintf("regions %d to %d", p.Regions[0], p.Regions[n-1])
 	}
-	return fmt.Sprintf("%s cannot resume from checkpoint %d at %v: part %d (%s) was held by %s, and %s", job.ID, c.Number, spoken.Time(c.At), i, regions, held, why)
+	return fmt.Sprintf("%s cannot resume from checkpoint %d at %v: part %d (%s) was held by %s, and %s", job.ID, c.Number, wording.SpokenTime(c.At), i, regions, held, why)
 }
 
 // planMove returns the epoch with which a job continues from its newest checkpoint on other nodes,

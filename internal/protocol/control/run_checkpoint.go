@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/simnode/simnode/internal/base/spoken"
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )
@@ -201,7 +201,7 @@ func (c *conductor) advanceCheckpoint() {
 		if o.final {
 			s.final = o.number
 		}
-		c.note(Info, fmt.Sprintf("checkpoint %d at %v is committed", o.number, spoken.Time(o.at)), "job", r.job.ID)
+		c.note(Info, fmt.Sprintf("checkpoint %d at %v is committed", o.number, wording.SpokenTime(o.at)), "job", r.job.ID)
 		return
 	}
 	commit := &Commit{Job: r.job.ID, Asked: o.asked, Checkpoint: Checkpoint{Number: o.number, Epoch: r.job.Epoch, At: o.at, Recorder: r.job.Recorder}}

@@ -6,7 +6,6 @@ import (
 	"math"
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
-	"github.com/simnode/simnode/internal/base/stopping"
 	"github.com/simnode/simnode/internal/base/wire"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
@@ -460,7 +459,7 @@ func (r *reader) asides() Asides {
 		a.Deferred, a.Labels = r.deferred()
 	}
 	if bits&asideStopAt != 0 {
-		if a.StopAt = stopping.First(r.time("stop")); a.StopAt == 0 {
+		if a.StopAt = lbts.FirstStop(r.time("stop")); a.StopAt == 0 {
 			r.fail("a stop without a time")
 		}
 	}

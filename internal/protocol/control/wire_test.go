@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/simnode/simnode/internal/base/stopping"
 	"github.com/simnode/simnode/internal/base/tree"
 	"github.com/simnode/simnode/internal/results/sums"
 	"github.com/simnode/simnode/lbts"
@@ -50,7 +49,7 @@ func drawMessage(t *rapid.T) Message {
 	asides := func() Asides {
 		a := Asides{StopAsked: flag(), Backlog: flag(), Observed: number(), Events: number()}
 		if flag() {
-			a.StopAt = stopping.First(moment())
+			a.StopAt = lbts.FirstStop(moment())
 		}
 		if flag() {
 			a.Counters = []loadbalance.Counters{{Busy: time.Duration(moment()), Events: number(), Entities: 3, Duty: 7, Ghosts: 4}}

@@ -18,7 +18,6 @@ import (
 
 	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/geo/crowd"
-	"github.com/simnode/simnode/internal/geo/relief"
 	"github.com/simnode/simnode/internal/geo/tracks"
 	"github.com/simnode/simnode/internal/live/stretched"
 	"github.com/simnode/simnode/sim"
@@ -53,7 +52,7 @@ type header struct {
 	Plots               []sim.Plot
 	Figures, Base       []sim.Figure
 	Credits             []string
-	Terrain             *relief.Grid
+	Terrain             *Relief
 	Networks            []network        `json:",omitempty"`
 	Iterations          []sim.Iterations `json:",omitempty"`
 	// Stretch is nil unless the run has given up detail.
@@ -114,7 +113,7 @@ func NewWriter(out io.Writer, p *sim.Program, end sim.Time) *Writer {
 		Figures: p.DrawnFigures(),
 		Base:    p.BaseMap().Figures,
 		Credits: p.BaseMap().Credits,
-		Terrain: relief.Sample(p.Terrain()),
+		Terrain: SampleRelief(p.Terrain()),
 
 		Networks:   networksOf(p),
 		Iterations: p.Iterations(),

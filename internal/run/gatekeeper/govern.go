@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/simnode/simnode/internal/base/spoken"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/live/governor"
 	"github.com/simnode/simnode/internal/run/live"
@@ -121,7 +121,7 @@ func (g *governing) tell(d governor.Decision, now *gate.Governor) {
 	if now.Factor > 1 && !g.toldStretch {
 		g.toldStretch = true
 		g.Notify(fmt.Sprintf("the run has fallen behind its pace, and gives up detail to catch up: from %v, periods "+
-			"stretch up to %d times until the overload is over; --stretch off prevents that", spoken.Time(now.Since), now.Factor))
+			"stretch up to %d times until the overload is over; --stretch off prevents that", wording.SpokenTime(now.Since), now.Factor))
 	}
 	if d.Overwhelmed && !g.toldBehind && g.Limits.Most > 1 {
 		g.toldBehind = true

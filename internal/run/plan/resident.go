@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/cputime"
-	"github.com/simnode/simnode/internal/base/spare"
+	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
@@ -21,7 +21,7 @@ type Resident struct {
 	// Cache holds the tables and setups of earlier runs.
 	Cache *scenario.TableCache
 	// Spare holds the engine's memory from the run before this one.
-	Spare *spare.Memory
+	Spare *node.SpareMemory
 	// Small describes the run before this one if that was small. The run replaces it.
 	Small *SmallRun
 	// UseOneProcessor is called before a run that is like Small.
@@ -58,7 +58,7 @@ func (p *Plan) follow(r *Resident) {
 }
 
 // SpareMemory returns node.Options.Spare for the one run of the plan, or nil.
-func (p *Plan) SpareMemory() *spare.Memory {
+func (p *Plan) SpareMemory() *node.SpareMemory {
 	if p.resident == nil {
 		return nil
 	}

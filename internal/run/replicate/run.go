@@ -10,7 +10,6 @@ import (
 	"encoding/json"
 	"errors"
 
-	"github.com/simnode/simnode/internal/base/spare"
 	"github.com/simnode/simnode/internal/host"
 	"github.com/simnode/simnode/internal/live/stretched"
 	"github.com/simnode/simnode/internal/record"
@@ -39,7 +38,7 @@ type Options struct {
 	Tables *Tables
 	// Spare, unless nil, hands memory from one replication to the next. It is for simnode's own
 	// workers, and no promise.
-	Spare *spare.Memory
+	Spare *node.SpareMemory
 	// Checkpoints may be nil. Split ignores it.
 	Checkpoints *Checkpoints
 }

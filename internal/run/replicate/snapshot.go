@@ -7,7 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/simnode/simnode/internal/base/spoken"
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/host"
 	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/internal/run/plan"
@@ -127,7 +127,7 @@ func (s *Snapshot) open(setup Setup, trim func(*sim.Program)) (simulation *host.
 		simulation, err = host.Fork(p, s.regions.Restore(), s.image.Recording)
 	}
 	if err != nil {
-		return nil, usage.Errorf("cannot continue from checkpoint %d at %v: %w", s.Number, spoken.Time(s.At), err)
+		return nil, usage.Errorf("cannot continue from checkpoint %d at %v: %w", s.Number, wording.SpokenTime(s.At), err)
 	}
 	return simulation, nil
 }

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/simnode/simnode/internal/base/spoken"
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/internal/saved/tablestore"
@@ -27,7 +27,7 @@ func PackImage(
 
 // CheckImage is the check of PackImage alone. It does not read image.Regions.
 func CheckImage(ctx context.Context, image *saved.Image, models []sim.Model) (note string, err error) {
-	about := fmt.Sprintf("checkpoint %d at %v", image.Number, spoken.Time(image.At))
+	about := fmt.Sprintf("checkpoint %d at %v", image.Number, wording.SpokenTime(image.At))
 	run := plan.Forked{Image: image, Models: models, Cache: new(scenario.TableCache),
 		Tables: tablestore.Places{Stores: []string{image.Source}}.Open}
 	if note, err = run.SpotCheck(ctx); err != nil {

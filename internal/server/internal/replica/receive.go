@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/checkpoint"
-	"github.com/simnode/simnode/internal/base/storing"
+	"github.com/simnode/simnode/internal/protocol/control"
 )
 
 // incoming is a copy that is being received. One goroutine processes its messages in order.
@@ -76,7 +76,7 @@ func (k *Store) receive(in *incoming) {
 			k.log.Debug("cannot send replication response", "to", in.from, "error", err)
 		}
 		if err != nil || m.op == copyEnd {
-			k.noteAttempt(storing.Attempt{Job: k.job, Member: in.from, Err: err})
+			k.noteAttempt(control.StoreAttempt{Job: k.job, Member: in.from, Err: err})
 			k.forget(m.copyID, in)
 			return
 		}

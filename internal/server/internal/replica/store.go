@@ -13,7 +13,7 @@ import (
 	"sync"
 
 	"github.com/simnode/simnode/checkpoint"
-	"github.com/simnode/simnode/internal/base/storing"
+	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/node"
 )
@@ -27,7 +27,7 @@ type Store struct {
 	log  *slog.Logger
 	send func(ctx context.Context, to string, payload []byte) error
 	// noteAttempt is told how the receipt of each copy has ended.
-	noteAttempt func(storing.Attempt)
+	noteAttempt func(control.StoreAttempt)
 
 	// fresh is true if the checkpoint store on disk is obsolete: openStore removes it and creates a
 	// new one.
@@ -65,13 +65,13 @@ func New(dir, job string, o checkpoint.Options, log *slog.Logger, send func(cont
 	o.Dir = DatabaseDir(dir)
 	return &Store{
 		dir: dir, job: job, log: log, send: send, options: o, closedCh: make(chan struct{}), copies: map[copyID]*incoming{}, sent: map[copyID]*copier{}, mirrored: map[string]int64{},
-		noteAttempt: func(storing.Attempt) {},
+		noteAttempt: func(control.StoreAttempt) {},
 	}
 }
 
 // OnAttempt has note called with the outcome of each copy that k receives. It must be called before
 // the first one, and note must not block.
-func (k *Store) OnAttempt(note func(storing.Attempt)) { k.noteAttempt = note }
+func (k *Store) OnAttempt(note func(control.StoreAttempt)) { k.noteAttempt = note }
 
 // Replace makes k wait until old is closed before it opens its checkpoint store. old may be nil,
 // and may use the same directory. If fresh is set, k removes the checkpoint store on disk before it

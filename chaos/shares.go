@@ -1,6 +1,4 @@
-// Package tally counts how the jobs of simulated clusters have shared their nodes. Package chaos
-// counts, and its command prints the counts.
-package tally
+package chaos
 
 // Shares counts what jobs did beside one another.
 type Shares struct {

@@ -1,4 +1,4 @@
-package spoken
+package wording
 
 import (
 	"math"
@@ -12,7 +12,7 @@ func TestOnlyTheLastNanosecondIsRounded(t *testing.T) {
 		end - 1: end, end: end, end - 2: end - 2, end + 1: end + 1,
 		time.Millisecond - 1: time.Millisecond, 0: 0, -1: -1, math.MaxInt64: math.MaxInt64,
 	} {
-		if got := Time(at); got != want {
+		if got := SpokenTime(at); got != want {
 			t.Errorf("%v: got %v, want %v", at, got, want)
 		}
 	}

@@ -1,5 +1,4 @@
-// Package relief samples a model's terrain for the live view and for recordings.
-package relief
+package playback
 
 import (
 	"math"
@@ -10,8 +9,8 @@ import (
 // maxSide is the largest number of columns, and of rows.
 const maxSide = 512
 
-// Grid holds heights at evenly spaced points. Recordings store it as JSON.
-type Grid struct {
+// Relief holds heights at evenly spaced points. Recordings store it as JSON.
+type Relief struct {
 	// Box holds the least x and y of the points, and then the greatest.
 	Box           [4]float64
 	Columns, Rows int
@@ -19,19 +18,19 @@ type Grid struct {
 	Heights []float32
 }
 
-// BoxOf returns the Grid.Box of a terrain.
-func BoxOf(t *sim.Terrain) [4]float64 {
+// ReliefBox returns the Relief.Box of a terrain.
+func ReliefBox(t *sim.Terrain) [4]float64 {
 	return [4]float64{t.Bounds.Min.X, t.Bounds.Min.Y, t.Bounds.Max.X, t.Bounds.Max.Y}
 }
 
-// Sample returns the heights of a terrain, or nil if t is nil. It samples the centres of the
+// SampleRelief returns the heights of a terrain, or nil if t is nil. It samples the centres of the
 // terrain's cells, unless there are too many cells. A height that is not finite becomes 0.
-func Sample(t *sim.Terrain) *Grid {
+func SampleRelief(t *sim.Terrain) *Relief {
 	if t == nil {
 		return nil
 	}
-	g := &Grid{
-		Box:     BoxOf(t),
+	g := &Relief{
+		Box:     ReliefBox(t),
 		Columns: min(max(t.Columns, 2), maxSide),
 		Rows:    min(max(t.Rows, 2), maxSide),
 	}
