@@ -9,12 +9,12 @@ import "fmt"
 // therefore keeps the format of its data directory until its log gets the first addition. Up to
 // that moment, the earlier release can still open the directory.
 
-// UpgradeCommit marks a data directory with this release's format, which earlier releases refuse. It is
-// called before every addition to the Raft log, possibly from several goroutines.
+// UpgradeCommit marks a data directory with this release's format, which earlier releases refuse.
+// It is called before every addition to the Raft log, possibly from several goroutines.
 type UpgradeCommit func() error
 
-// upgradeSteps tells the operator of a waiting node how to finish the upgrade, and how to undo it. The
-// chart names the StatefulSet after the cluster, and each node after its pod.
+// upgradeSteps tells the operator of a waiting node how to finish the upgrade, and how to undo it.
+// The chart names the StatefulSet after the cluster, and each node after its pod.
 func upgradeSteps(cluster, node string) string {
 	return fmt.Sprintf("To finish the upgrade, restart all nodes with the later release; "+
 		"on Kubernetes: 'kubectl delete pod -l app.kubernetes.io/instance=%[1]s'. "+

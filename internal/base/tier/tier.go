@@ -1,4 +1,4 @@
-// Package tier sorts tests by how often they run. CONTRIBUTING.md describes the tiers.
+// Package tier sorts tests by how often they run; see docs/internals/testing.md.
 package tier
 
 import (
