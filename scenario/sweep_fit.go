@@ -77,7 +77,7 @@ func (sr sweepReader) readObserved(n *node, series []string) (list []Observed) {
 		return nil
 	}
 	clock := t.columns[0]
-	heading := renamed(t.header, t.renamings)[clock.at].Text
+	heading := renamed(t.header.cells, t.header.renamings)[clock.at].Text
 	if u, is := quantity.SpelledUnit(strings.ToLower(heading)); is && u.Dimension == quantity.Duration && clock.unit == "" {
 		clock.setKnownUnit(u)
 		clock.unitAssumed = false
@@ -93,9 +93,9 @@ func (sr sweepReader) readObserved(n *node, series []string) (list []Observed) {
 	})
 	for _, o := range list {
 		if good && len(o.Values) == 0 {
-			t.problem(t.header[0].Line, 1, o.Series, faultf("fill it in, or remove it from series", "the column has no values"))
+			t.problem(t.header.cells[0].Line, 1, o.Series, faultf("fill it in, or remove it from series", "the column has no values"))
 		} else if good && len(list) > 1 && slices.Min(o.Values) == 0 && slices.Max(o.Values) == 0 {
-			t.problem(t.header[0].Line, 1, o.Series, faultf("remove it from series",
+			t.problem(t.header.cells[0].Line, 1, o.Series, faultf("remove it from series",
 				"all its values are 0, so it cannot be weighed against the other series"))
 		}
 	}

@@ -55,7 +55,7 @@ func (t *tableReader) eachSweepRow(take func([]cell)) bool {
 		return ok
 	})
 	if t.count == 0 || t.count > maxSweepRows {
-		t.problem(t.header[0].Line, 1, "", faultf(fmt.Sprintf("expected 1 to %d", maxSweepRows), "the table has %d rows", t.count))
+		t.problem(t.header.cells[0].Line, 1, "", faultf(fmt.Sprintf("expected 1 to %d", maxSweepRows), "the table has %d rows", t.count))
 	}
 	if t.problemCount == 0 {
 		t.warnOfTable()
@@ -97,7 +97,7 @@ func setsParam(c *column) bool { return len(c.also) > 0 }
 func (t *tableReader) checkPointHeadings() bool {
 	const notes = "begin its heading with " + notesPrefix + " to keep it as notes"
 	for _, i := range t.unusedColumns() {
-		h := t.header[i]
+		h := t.header.cells[i]
 		name, isPath := strings.CutPrefix(h.Text, "params.")
 		repeated := slices.IndexFunc(t.columns, func(c *column) bool {
 			like, _ := c.namedBy(name)
@@ -111,7 +111,7 @@ func (t *tableReader) checkPointHeadings() bool {
 		case repeated >= 0:
 			c := t.columns[repeated]
 			t.problem(h.Line, h.Column, "", faultf("remove one, or "+notes,
-				"the columns %s and %s both set %s", quote(t.header[c.at].Text), quote(h.Text), c.also[0]))
+				"the columns %s and %s both set %s", quote(t.header.cells[c.at].Text), quote(h.Text), c.also[0]))
 		case meant >= 0:
 			help := fmt.Sprintf("did you mean %q? rename the column, or %s", t.columns[meant].name, notes)
 			t.problem(h.Line, h.Column, "", t.withProposal(faultf(help, "%s is not a parameter", quote(h.Text)), t.columns[meant]))
@@ -136,18 +136,18 @@ func (sr sweepReader) readPointTable(n *node) {
 		case c.at < 0:
 		case setsParam(c):
 			given = append(given, c)
-		case !strings.HasPrefix(t.header[c.at].Text, notesPrefix):
+		case !strings.HasPrefix(t.header.cells[c.at].Text, notesPrefix):
 			names = c
 		}
 	}
 	if len(given) == 0 {
 		help := choiceHelp("", "headings", fieldNames(t.field.columns)) + "; " + t.headerHelp()
-		t.problem(t.header[0].Line, 1, "", t.withProposal(faultf(help, "no column is named after a parameter")))
+		t.problem(t.header.cells[0].Line, 1, "", t.withProposal(faultf(help, "no column is named after a parameter")))
 		return
 	}
 	slices.SortStableFunc(given, func(a, b *column) int { return a.at - b.at })
 	for _, c := range given {
-		h := t.header[c.at]
+		h := t.header.cells[c.at]
 		f := &factor{Factor: Factor{Path: c.also[0]}, at: t.place(h.Line, h.Column), tabled: true}
 		if problem := sr.resolve(f); problem != nil {
 			sr.add(f.at, f.key(), problem)

@@ -71,7 +71,7 @@ func (t *tableReader) tableFile() *tableFile {
 		table.missing[c.name] = c.missing
 		table.units[c.name] = c.writtenUnit
 		if c.at >= 0 && t.hasValues[c.at] {
-			table.headings[c.name] = t.place(t.header[c.at].Line, t.header[c.at].Column)
+			table.headings[c.name] = t.place(t.header.cells[c.at].Line, t.header.cells[c.at].Column)
 		}
 	}
 	return table
@@ -95,8 +95,6 @@ type tableReader struct {
 	ofParam bool
 	// recorded is set for a recording; see Node.Recording.
 	recorded bool
-	// export is the known export that a recording is, or nil.
-	export *export
 	// isSpared is set if an earlier release has stored the work.
 	isSpared bool
 	// listsMissing is set if the table must answer Table.Missing.
@@ -126,7 +124,7 @@ type tableReader struct {
 	// isCorrected is set if the table has a total or joined times that compat.TableRows concerns.
 	isCorrected bool
 
-	header  []cell
+	header  tableHeader
 	columns []*column
 	// scanner is at the next row.
 	scanner csvtext.Scanner
@@ -252,7 +250,7 @@ func (t *tableReader) eachRow(read func([]cell) bool) {
 }
 
 func (t *tableReader) eachRowUntil(end int64, read func([]cell) bool) {
-	buffer := make([]cell, 0, len(t.header)+1)
+	buffer := make([]cell, 0, len(t.header.cells)+1)
 	for t.scanner.Offset() < end {
 		t.nextLine = t.scanner.Line
 		row, err := t.scanner.Next(buffer)
@@ -295,7 +293,7 @@ func (t *tableReader) rows(yield func([]cell) bool) {
 
 // scanRows advances a scanner to an offset, and yields the well-formed rows on the way.
 func (t *tableReader) scanRows(s *csvtext.Scanner, end int64, yield func([]cell) bool) {
-	buffer := make([]cell, 0, len(t.header)+1)
+	buffer := make([]cell, 0, len(t.header.cells)+1)
 	for s.Offset() < end && s.Fill() {
 		if row, _ := s.Next(buffer); row != nil && !t.isDecoration(row) && !yield(t.translate(row)) {
 			return
@@ -361,7 +359,7 @@ func (t *tableReader) countRow(row []cell) *fault {
 	if fault := t.checkWidth(row); fault != nil {
 		return fault
 	}
-	for i, c := range row[:min(len(row), len(t.header))] {
+	for i, c := range row[:min(len(row), len(t.header.cells))] {
 		t.hasValues[i] = t.hasValues[i] || c.Text != ""
 	}
 	return nil

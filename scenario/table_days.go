@@ -62,7 +62,7 @@ func (t *tableReader) joinTimes() {
 		return
 	}
 	j := pairs[0]
-	headings := renamed(t.header, t.renamings)
+	headings := renamed(t.header.cells, t.header.renamings)
 	isUTC := utcHeading.MatchString(fold(headings[j.day].Text)) || utcHeading.MatchString(fold(headings[j.clock].Text))
 	if t.joined.failure = t.tryJoin(c, j, isUTC); t.joined.failure == nil {
 		t.joined = j
@@ -73,8 +73,8 @@ func (t *tableReader) joinTimes() {
 
 // halvesOf returns a pair for each unread column whose heading and cells make it the other half of c.
 func (t *tableReader) halvesOf(c *column) (pairs []joinedTimes) {
-	for i, h := range renamed(t.header, t.renamings) {
-		if t.columnAt(i) != nil || !namesHalfOf(h.Text, t.header[c.at].Text) {
+	for i, h := range renamed(t.header.cells, t.header.renamings) {
+		if t.columnAt(i) != nil || !namesHalfOf(h.Text, t.header.cells[c.at].Text) {
 			continue
 		}
 		other := &column{field: c.field, at: i}
@@ -159,13 +159,13 @@ func (t *tableReader) refuseSplitTime(i int) bool {
 			continue
 		}
 		f := faultf(`put the dates under the heading "date" and times such as 08:05 under "time", `+
-			`or join both as in "2026-03-02 08:05"; `+t.notesHelp(i),
-			"the column %s is not used, and %s %s", quote(t.header[i].Text), quote(t.header[c.at].Text), outcome)
+			`or join both as in "2026-03-02 08:05"; `+t.header.notesHelp(i),
+			"the column %s is not used, and %s %s", quote(t.header.cells[i].Text), quote(t.header.cells[c.at].Text), outcome)
 		if failure := t.joined.failure; failure != nil {
 			f = faultf(failure.Help, "the columns %s and %s cannot be joined: %s",
-				quote(t.header[i].Text), quote(t.header[c.at].Text), failure.Text)
+				quote(t.header.cells[i].Text), quote(t.header.cells[c.at].Text), failure.Text)
 		}
-		t.warn(warning.Refused, t.header[i], c.name, f)
+		t.warn(warning.Refused, t.header.cells[i], c.name, f)
 		return true
 	}
 	return false
@@ -174,7 +174,7 @@ func (t *tableReader) refuseSplitTime(i int) bool {
 // outcomeWithout is for a column other that is not read. If other holds the missing days or times
 // of day of the column times, it says how those times are then misread. Otherwise it returns "".
 func (t *tableReader) outcomeWithout(other, times *column) string {
-	heading := t.header[other.at].Text
+	heading := t.header.cells[other.at].Text
 	first := t.firstText(other)
 	_, _, isClock := quantity.ReadClock(first)
 	hasClocks := isClock || fold(heading) == "hour"

@@ -3,7 +3,6 @@ package scenario
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"math"
 	"reflect"
 	"slices"
@@ -57,88 +56,27 @@ func declaredFor[T any](declared map[string]T, h cell) (value T) {
 	return value
 }
 
-// exportIndex returns the index of a declared heading in the header, or -1.
-func (t *tableReader) exportIndex(heading string) int {
-	if heading == "" {
-		return -1
-	}
-	wanted := exportHeading(heading)
-	isIt := func(h cell) bool { return exportHeading(h.Text) == wanted }
-	return slices.IndexFunc(t.header, isIt)
-}
-
-// recogniseExport finds the export that the header of a recording identifies, if any.
-func (t *tableReader) recogniseExport() {
-	if !t.recorded {
-		return
-	}
-	isAbsent := func(heading string) bool { return t.exportIndex(heading) < 0 }
-	for _, e := range knownExports() {
-		if !slices.ContainsFunc(strings.Fields(e.identifiedBy), isAbsent) {
-			t.export = &e
-			return
-		}
-	}
-}
-
-// isExported reports whether the export declares heading i.
-func (t *tableReader) isExported(i int) bool {
-	e := t.export
-	if e == nil {
-		return false
-	}
-	declared := slices.Concat([]string{e.identifiedBy, e.others}, slices.Collect(maps.Values(e.headings)),
-		slices.Collect(maps.Keys(e.units)), slices.Collect(maps.Keys(e.unknown)))
-	own := exportHeading(t.header[i].Text)
-	isIt := func(heading string) bool { return exportHeading(heading) == own }
-	return slices.ContainsFunc(strings.Fields(strings.Join(declared, " ")), isIt)
-}
-
-// isChosen reports whether the user has said which heading is that of a column.
-func (t *tableReader) isChosen(f *field) bool {
-	usual, _ := t.mappedHeadings(f)
-	return f.heading != "" || (len(usual) > 0 && t.renamings[usual[0]].entry != nil)
-}
-
-// exportedHeadings returns the indexes of the headings that the export declares for a column. It
-// is empty if the user has chosen a heading, or has added one with the column's own name.
-func (t *tableReader) exportedHeadings(f *field) (found []int) {
-	if t.export == nil || t.isChosen(f) {
-		return nil
-	}
-	own, _ := t.headingsOf(f, renamed(t.header, t.renamings))
-	if len(own) > 0 && !t.isExported(own[0]) {
-		return nil
-	}
-	for _, heading := range strings.Fields(t.export.headings[f.name]) {
-		if i := t.exportIndex(heading); i >= 0 && !t.renamings[i].isSet() {
-			found = append(found, i)
-		}
-	}
-	return found
-}
-
 // findExportedColumn is findColumn for a table that may be an export.
 func (t *tableReader) findExportedColumn(f *field) *column {
-	found := t.exportedHeadings(f)
+	found := t.header.exportedHeadings(f)
 	if len(found) == 0 {
 		c := t.findColumn(f)
-		if t.export != nil && c.at >= 0 {
+		if t.header.export != nil && c.at >= 0 {
 			t.applyExport(c, []int{c.at})
 		}
 		return c
 	}
-	if usual, _ := t.mappedHeadings(f); len(usual) == 0 || usual[0] != found[0] {
+	if usual, _ := t.header.mappedHeadings(f); len(usual) == 0 || usual[0] != found[0] {
 		t.exportMatters = true
 	}
-	h := t.header[found[0]]
+	h := t.header.cells[found[0]]
 	c := &column{field: f, at: found[0], utc: utcHeading.MatchString(fold(h.Text))}
 	_, unit := cutBrackets(h.Text)
 	if c.numeric() {
 		t.setUnit(c, h, unit)
 	}
 	hasOtherUnit := func(i int) bool {
-		_, other := cutBrackets(t.header[i].Text)
+		_, other := cutBrackets(t.header.cells[i].Text)
 		return other != unit
 	}
 	t.applyExport(c, slices.DeleteFunc(found, hasOtherUnit))
@@ -147,26 +85,26 @@ func (t *tableReader) findExportedColumn(f *field) *column {
 
 // applyExport gives a column what the export declares about its headings, which are at found.
 func (t *tableReader) applyExport(c *column, found []int) {
-	e := t.export
+	e := t.header.export
 	c.exported = &exportedCells{ageAt: -1}
 	for _, i := range found {
-		source := exportedSource{at: i, unknown: declaredFor(e.unknown, t.header[i])}
+		source := exportedSource{at: i, unknown: declaredFor(e.unknown, t.header.cells[i])}
 		if c.numeric() {
-			source.overflow = declaredFor(e.overflows, t.header[i])
+			source.overflow = declaredFor(e.overflows, t.header.cells[i])
 		} else if _, isNumber := plainNumberIn(source.unknown); isNumber {
 			source.unknown = "" // A text variable gets the mark itself.
 		}
 		c.exported.sources = append(c.exported.sources, source)
 	}
-	if c.time == timeStamp && !t.isChosen(c.field) {
-		c.exported.ageAt = t.exportIndex(e.age)
+	if c.time == timeStamp && !t.header.isChosen(c.field) {
+		c.exported.ageAt = t.header.exportIndex(e.age)
 	}
 	if c.measure.Dimension == quantity.Duration {
 		c.order = cmp.Or(t.mapping.dateOrder(), e.dates)
 	}
 	wasUTC := c.utc
 	// A variable of another dimension, such as a plain number of knots, gets the bare numbers.
-	if c.numeric() && c.unit == "" && c.takeUnit(declaredFor(e.units, t.header[c.at])) {
+	if c.numeric() && c.unit == "" && c.takeUnit(declaredFor(e.units, t.header.cells[c.at])) {
 		_, offset := t.calendar.start.Zone()
 		c.exported.movesDates = c.utc != wasUTC && offset != 0
 		t.exportMatters = t.exportMatters || c.converts()
@@ -242,10 +180,10 @@ func (t *tableReader) withoutAge(c *column, row []cell, time reflect.Value) refl
 }
 
 func (t *tableReader) exportFindings() exportFindings {
-	if t.export == nil {
+	if t.header.export == nil {
 		return exportFindings{}
 	}
-	return exportFindings{Name: t.export.name, Matters: t.exportMatters}
+	return exportFindings{Name: t.header.export.name, Matters: t.exportMatters}
 }
 
 // Export returns the name of the known export that a recording is, or "". matters is set if some

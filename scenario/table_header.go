@@ -40,7 +40,7 @@ func (t *tableReader) findHeader(start csvtext.Scanner) (above [][]cell, _ *csvt
 		t.scanner = start
 		t.scanner.Separator, t.scanner.ByRow = ',', true
 		header, err := t.scanner.Row(nil)
-		t.header = header
+		t.header.cells = header
 		return nil, err
 	}
 	var candidates []headerRow
@@ -59,90 +59,22 @@ func (t *tableReader) findHeader(start csvtext.Scanner) (above [][]cell, _ *csvt
 		}
 	}
 	perfect := len(t.field.columns) * scoreOf(identical)
-	if len(candidates) > 0 && t.score(candidates[0].row) == perfect {
+	if len(candidates) > 0 && t.header.score(candidates[0].row) == perfect {
 		candidates = candidates[:1]
 	}
-	t.team.Each(len(candidates), func(i int) { candidates[i].score = t.score(candidates[i].row) })
+	t.team.Each(len(candidates), func(i int) { candidates[i].score = t.header.score(candidates[i].row) })
 	if len(candidates) == 0 {
 		return nil, broken
 	}
 	best := slices.MaxFunc(candidates, func(a, b headerRow) int { return a.score - b.score })
-	if t.lacksRequired(best.row) {
-		best = t.likeliestHeader(best, candidates)
+	if t.header.lacksRequired(best.row) {
+		best = t.header.likeliest(best, candidates)
 	}
-	t.header, t.scanner = best.row, best.after
+	t.header.cells, t.scanner = best.row, best.after
 	if best.score > 0 {
 		return best.above, nil
 	}
 	return nil, broken
-}
-
-// lacksRequired reports whether the table would be refused with a row as its header.
-func (t *tableReader) lacksRequired(row []cell) bool {
-	row = t.withMappedHeadings(row)
-	return slices.ContainsFunc(t.field.columns, func(f *field) bool {
-		_, _, like := t.headings(f, row)
-		return like == unlike && f.isRequired()
-	})
-}
-
-// likeliestHeader finds the header of a table whose headings are its own, for the proposal of a
-// mapping. That is the first row with the most words, unless best is more like the columns.
-func (t *tableReader) likeliestHeader(best headerRow, candidates []headerRow) headerRow {
-	texts := func(c headerRow) (n int) {
-		for _, h := range c.row {
-			if h.Text != "" && quantity.Digits(h.Text) == 0 {
-				n++
-			}
-		}
-		return n
-	}
-	likeness := func(c headerRow) (sum int) {
-		for _, f := range t.field.columns {
-			_, _, like := t.headings(f, t.withMappedHeadings(c.row))
-			if like != unlike || slices.ContainsFunc(c.row, func(h cell) bool { return f.isMeantBy(h.Text) }) {
-				sum++
-			}
-		}
-		return sum
-	}
-	wordiest := slices.MaxFunc(candidates, func(a, b headerRow) int { return texts(a) - texts(b) })
-	if texts(wordiest) > 1 && likeness(wordiest) >= likeness(best) {
-		return wordiest
-	}
-	return best
-}
-
-// score rates a row as the header.
-func (t *tableReader) score(row []cell) int {
-	score := 0
-	row = t.withMappedHeadings(row)
-	for _, f := range t.field.columns {
-		if _, _, like := t.headings(f, row); like != unlike {
-			score += scoreOf(like)
-		}
-	}
-	return score
-}
-
-func scoreOf(heading likeness) int { return 2 + int(min(heading, respelled)) }
-
-// headings returns the indexes of the cells that name f: by its own name or, failing that, by the
-// first of its further headings that the row has. as is f under that name.
-func (t *tableReader) headings(f *field, row []cell) (found []int, as *field, best likeness) {
-	as, further := f, f.also
-	if f.heading == "" {
-		found, best = t.headingsOf(f, row)
-	} else {
-		name, _ := f.cutHeading()
-		further = []string{name, f.heading}
-	}
-	for i := 0; i < len(further) && len(found) == 0; i++ {
-		renamed := *f
-		renamed.name, as = further[i], &renamed
-		found, best = t.headingsOf(as, row)
-	}
-	return found, as, best
 }
 
 // cutHeading splits the tag heading into a name and the unit in brackets after it, if any.
@@ -153,26 +85,6 @@ func (f *field) cutHeading() (name, unit string) {
 	return f.heading, ""
 }
 
-// headingsOf returns the indexes of the cells that best match the name of f, excluding those that
-// match another column better.
-func (t *tableReader) headingsOf(f *field, row []cell) (found []int, best likeness) {
-	for i, h := range row {
-		like, _ := f.namedBy(h.Text)
-		better := func(other *field) bool {
-			l, _ := other.namedBy(h.Text)
-			return l > like && f.heading == ""
-		}
-		if like == unlike || like < best || slices.ContainsFunc(t.field.columns, better) {
-			continue
-		}
-		if like > best {
-			found, best = nil, like
-		}
-		found = append(found, i)
-	}
-	return found, best
-}
-
 // readHeader finds the columns by name, and their units. start is at the start of the text.
 func (t *tableReader) readHeader(start csvtext.Scanner) bool {
 	start.Fill()
@@ -180,24 +92,27 @@ func (t *tableReader) readHeader(start csvtext.Scanner) bool {
 		t.problem(1, 1, "", faultf("export it as CSV", "the file is JSON, which cannot be read as a table"))
 		return false
 	}
+	t.header = tableHeader{fields: t.field.columns, mapping: t.mapping}
 	above, err := t.findHeader(start)
 	if err != nil {
 		t.problem(err.Line, err.Column, "", err.Flaw)
 		return false
 	}
-	if t.header == nil {
+	if t.header.cells == nil {
 		t.problem(1, 1, "", faultf("begin with a header: "+strings.Join(fieldNames(t.field.columns), ","), "the table is empty"))
 		return false
 	}
-	t.hasValues = make([]bool, len(t.header))
-	if t.isJournalHeader(t.header) && !t.mapping.byName {
+	t.hasValues = make([]bool, len(t.header.cells))
+	if t.isJournalHeader(t.header.cells) && !t.mapping.byName {
 		t.mapping = tableMapping{}
 	}
-	t.renamings = t.mapping.renamings(t.header)
+	t.header.applyMapping(t.mapping)
 	if t.refuseSplitHeader(above) {
 		return false
 	}
-	t.recogniseExport()
+	if t.recorded {
+		t.header.recogniseExport()
+	}
 	for _, f := range t.field.columns {
 		t.columns = append(t.columns, t.findExportedColumn(f))
 	}
@@ -211,10 +126,10 @@ func (t *tableReader) readHeader(start csvtext.Scanner) bool {
 		t.scanner.Separator, t.body.Separator = '\t', '\t'
 	}
 	for _, c := range t.columns {
-		if c.osmSpeed = c.at >= 0 && t.header[c.at].Text == "maxspeed" && slices.Contains(c.also, "maxspeed"); c.osmSpeed && c.unit == "" {
+		if c.osmSpeed = c.at >= 0 && t.header.cells[c.at].Text == "maxspeed" && slices.Contains(c.also, "maxspeed"); c.osmSpeed && c.unit == "" {
 			c.unit = "km/h"
 		}
-		c.unitAssumed = c.unit == "" && c.tag.Get("declared") != "yes" && !c.impliesUnit() && !t.isOSMnxLength(c)
+		c.unitAssumed = c.unit == "" && c.tag.Get("declared") != "yes" && !c.impliesUnit() && !t.header.isOSMnxLength(c)
 		if c.at < 0 && isMappingSound && !t.ofPoints && c.tag.Get("rare") != "yes" {
 			t.checkAbsent(c)
 		}
@@ -234,17 +149,10 @@ func (t *tableReader) readHeader(start csvtext.Scanner) bool {
 	return t.problemCount == 0
 }
 
-// isOSMnxLength reports whether c holds the lengths of edges from u to v, which osmnx writes in
-// metres.
-func (t *tableReader) isOSMnxLength(c *column) bool {
-	isEdges := t.headingIndex("u") >= 0 && t.headingIndex("v") >= 0
-	return isEdges && c.name == "length" && c.at == t.headingIndex("length") && c.measure.Name == "m"
-}
-
 // isColumnWithCommas reports whether the table is one column of numbers with commas in them. Such a
 // file has no separator, so spreadsheets do not quote its cells.
 func (t *tableReader) isColumnWithCommas() bool {
-	if len(t.header) > 1 {
+	if len(t.header.cells) > 1 {
 		return false
 	}
 	for row := range t.rows {
@@ -257,19 +165,19 @@ func (t *tableReader) isColumnWithCommas() bool {
 
 func (t *tableReader) findColumn(f *field) *column {
 	c := &column{field: f, at: -1}
-	found, as := t.mappedHeadings(f)
+	found, as := t.header.mappedHeadings(f)
 	if len(found) == 0 {
 		return c
 	}
-	h := t.header[found[0]]
+	h := t.header.cells[found[0]]
 	c.at, c.utc = found[0], utcHeading.MatchString(fold(h.Text))
-	if len(found) > 1 && t.renamings[found[1]].entry != nil {
+	if len(found) > 1 && t.header.renamings[found[1]].entry != nil {
 		t.refuseTwoHeadings(c, found[1])
 	} else if len(found) > 1 {
-		second := t.header[found[1]]
+		second := t.header.cells[found[1]]
 		t.problem(second.Line, second.Column, f.name, faultf("keep one", "two columns have this name: %s and %s", quote(h.Text), quote(second.Text)))
 	}
-	if e := t.renamings[c.at].entry; e != nil {
+	if e := t.header.renamings[c.at].entry; e != nil {
 		_, unit := as.namedBy(e.Value.Text)
 		t.setMappedUnit(c, h, unit)
 		return c
@@ -364,11 +272,11 @@ func (t *tableReader) readUnitRow() {
 // resembles it in name and content, since those values would otherwise be silently lost.
 func (t *tableReader) checkAbsent(c *column) {
 	if c.heading != "" {
-		t.problem(t.header[0].Line, 1, c.name, faultf(t.headerHelp(), "the table has no column %q", c.heading))
+		t.problem(t.header.cells[0].Line, 1, c.name, faultf(t.headerHelp(), "the table has no column %q", c.heading))
 		return
 	}
 	rename, required := "", c.isRequired()
-	for i, h := range t.header {
+	for i, h := range t.header.cells {
 		if required || !t.isSpare(i) || h.Text == "" || !c.resembles(h.Text) {
 			continue
 		}
@@ -385,11 +293,11 @@ func (t *tableReader) checkAbsent(c *column) {
 	if len(c.also) > 0 {
 		rename += "it may also be called " + strings.Join(c.also, ", ") + "; "
 	}
-	if c.isPlaneAxis() && slices.ContainsFunc(t.header, func(h cell) bool { return hasWord(h.Text, "lat", "latitude") }) {
+	if c.isPlaneAxis() && slices.ContainsFunc(t.header.cells, func(h cell) bool { return hasWord(h.Text, "lat", "latitude") }) {
 		rename = "the table has degrees, but these positions are in metres: " + degreesHelp + "; "
 	}
 	if required {
-		t.problem(t.header[0].Line, 1, c.name,
+		t.problem(t.header.cells[0].Line, 1, c.name,
 			t.withProposal(faultf(rename+t.headerHelp(), "the table has no column %q", c.name)))
 	}
 }
@@ -407,21 +315,21 @@ func (t *tableReader) couldHold(c *column) bool {
 // headerHelp lists the headings that were found, truncating a very long header.
 func (t *tableReader) headerHelp() string {
 	var shown []string
-	for i, h := range t.header {
+	for i, h := range t.header.cells {
 		if i == maxNamedColumns {
-			shown = append(shown, fmt.Sprintf("and %d more", len(t.header)-i))
+			shown = append(shown, fmt.Sprintf("and %d more", len(t.header.cells)-i))
 			break
 		}
 		shown = append(shown, strings.Trim(quote(h.Text), `"`))
 	}
 	help := "columns found: " + strings.Join(shown, ", ")
 	isValue := func(h cell) bool { return h.Text == "" || quantity.Digits(h.Text) > 0 }
-	if len(t.header) > 1 && t.sheet == nil && !slices.ContainsFunc(t.header, isValue) {
+	if len(t.header.cells) > 1 && t.sheet == nil && !slices.ContainsFunc(t.header.cells, isValue) {
 		return help // It is a header, in the table's own words.
 	}
-	if t.sheet != nil && t.score(t.header) == 0 {
+	if t.sheet != nil && t.header.score(t.header.cells) == 0 {
 		help += fmt.Sprintf("; expected a header in the first %d rows, or choose a range", maxTitleRows)
-	} else if !t.scanner.ByRow && (t.score(t.header) == 0 || len(t.header) == 1) {
+	} else if !t.scanner.ByRow && (t.header.score(t.header.cells) == 0 || len(t.header.cells) == 1) {
 		help += fmt.Sprintf("; expected a header row in the first %d rows, with a comma, semicolon, tab or | as the separator", maxTitleRows)
 	}
 	return help
@@ -434,9 +342,9 @@ func (t *tableReader) checkTitle(row []cell) {
 		text := c.in(row).Text
 		return !(c.optional && c.isMissing(text)) && !c.looksValid(text)
 	}
-	if len(row) == len(t.header) && csvtext.Filled(row) > 1 && !slices.ContainsFunc(t.columns, misfit) {
+	if len(row) == len(t.header.cells) && csvtext.Filled(row) > 1 && !slices.ContainsFunc(t.columns, misfit) {
 		t.problem(row[0].Line, 1, "", faultf("move the header to the top, or remove the row if it is a title",
-			"this row looks like data but is above the header in %s %d", t.scanner.LineWord(), t.header[0].Line))
+			"this row looks like data but is above the header in %s %d", t.scanner.LineWord(), t.header.cells[0].Line))
 		return
 	}
 	for at, h := range row {
@@ -455,17 +363,17 @@ func (t *tableReader) checkTitle(row []cell) {
 
 // checkTitleName refuses the name of a missing column above a heading that is empty or only a unit.
 func (t *tableReader) checkTitleName(at int, h cell) {
-	if at >= len(t.header) {
+	if at >= len(t.header.cells) {
 		return
 	}
-	below := t.header[at].Text
+	below := t.header.cells[at].Text
 	if _, unit := quantity.SpelledUnit(bareUnit(below)); !unit && below != "" && strings.IndexAny(below, "([") != 0 {
 		return
 	}
 	for _, c := range t.columns {
 		if like, _ := c.namedBy(h.Text); c.at < 0 && like != unlike {
 			t.problem(h.Line, h.Column, c.name, faultf("put all headings in one row", "the heading %s is above the header in %s %d",
-				quote(h.Text), t.scanner.LineWord(), t.header[0].Line))
+				quote(h.Text), t.scanner.LineWord(), t.header.cells[0].Line))
 		}
 	}
 }
@@ -493,7 +401,7 @@ func (t *tableReader) refuseUnreadable(c *column) {
 	if t.parquet == nil || c.at < 0 || t.parquet[c.at].Unreadable == "" {
 		return
 	}
-	h := t.header[c.at]
+	h := t.header.cells[c.at]
 	t.problem(h.Line, h.Column, c.name, faultf("export it as a plain column of numbers, text, booleans, dates or times",
 		"the column %s %s", quote(h.Text), t.parquet[c.at].Unreadable))
 }

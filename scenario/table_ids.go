@@ -15,7 +15,7 @@ import (
 func (t *tableReader) refuseRivalIDs() {
 	for _, c := range t.columns {
 		labels, isID := c.tag.Lookup("id_before")
-		if !isID || c.at < 0 || c.heading != "" || t.renamings[c.at].isSet() || t.isExported(c.at) {
+		if !isID || c.at < 0 || c.heading != "" || t.header.renamings[c.at].isSet() || t.header.isExported(c.at) {
 			continue
 		}
 		if rivals := t.rivalIDs(c, strings.Split(labels, ",")); rivals != nil {
@@ -27,15 +27,15 @@ func (t *tableReader) refuseRivalIDs() {
 // rivalIDs returns the other headings that could be the ID, and would group the rows otherwise. A
 // label, such as a name, is a rival only of what looks like the number of the row.
 func (t *tableReader) rivalIDs(c *column, labels []string) (rivals []int) {
-	like, _ := c.namedBy(t.header[c.at].Text)
+	like, _ := c.namedBy(t.header.cells[c.at].Text)
 	numbersRows := like != unlike && !t.hasRepeats(c)
 	var unnamed []int
-	for i, h := range t.header {
+	for i, h := range t.header.cells {
 		isHeading := func(name string) bool { return fold(name) == fold(h.Text) }
 		isListed := slices.ContainsFunc(c.also, isHeading)
 		other := &column{field: c.field, at: i}
 		switch {
-		case i == c.at || t.renamings[i].isSet() || h.Text == "" || strings.HasPrefix(h.Text, notesPrefix):
+		case i == c.at || t.header.renamings[i].isSet() || h.Text == "" || strings.HasPrefix(h.Text, notesPrefix):
 		case isListed && !slices.ContainsFunc(labels, isHeading):
 			if t.groupsOtherwise(c, other) {
 				rivals = append(rivals, i)
@@ -85,17 +85,17 @@ func (t *tableReader) groupsOtherwise(a, b *column) bool {
 }
 
 func (t *tableReader) refuseID(c *column, rivals []int) {
-	names := []string{quote(t.header[c.at].Text)}
+	names := []string{quote(t.header.cells[c.at].Text)}
 	for _, i := range rivals[:min(len(rivals), maxNamedColumns)] {
-		names = append(names, quote(t.header[i].Text))
+		names = append(names, quote(t.header.cells[i].Text))
 	}
 	heading := blankHeading(c.name)
 	if len(rivals) == 1 {
-		heading = singleSpaced(t.header[rivals[0]].Text)
+		heading = singleSpaced(t.header.cells[rivals[0]].Text)
 	}
 	entry := t.mapping.copyOfEntry()
 	putText(entry, c.name, headingsKey, heading)
 	help := fmt.Sprintf("choose one by putting a line like this %s", t.mapping.pasteable(entry))
-	t.warn(warning.Refused, t.header[c.at], c.name,
+	t.warn(warning.Refused, t.header.cells[c.at], c.name,
 		faultf(help, "the headings %s could each be the ID, and group the rows differently", strings.Join(names, " and ")))
 }

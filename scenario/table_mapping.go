@@ -19,9 +19,7 @@ import (
 
 // mappedTable is the part of a tableReader that concerns its mapping.
 type mappedTable struct {
-	mapping tableMapping
-	// renamings has an element for each cell of the header.
-	renamings    []renaming
+	mapping      tableMapping
 	translations []translation
 	// choices holds the allowed values of text columns that have no tag enum, by name.
 	choices map[string][]string
@@ -111,39 +109,11 @@ func renamed(row []cell, renamings []renaming) []cell {
 	return row
 }
 
-// withMappedHeadings is renamed for a row that may be the header.
-func (t *tableReader) withMappedHeadings(row []cell) []cell {
-	if t.mapping.written == nil {
-		return row
-	}
-	return renamed(row, t.mapping.renamings(row))
-}
-
 // isJournalHeader reports whether the header is that of a table of inputs which a run has written.
 func (t *tableReader) isJournalHeader(row []cell) bool {
 	names := sim.InputColumns()
 	return t.path == inputsKey && len(row) >= len(names) &&
 		slices.EqualFunc(row[:len(names)], names, func(h cell, name string) bool { return h.Text == name })
-}
-
-// mappedHeadings is headings for the table's header. A mapped heading comes before any other.
-func (t *tableReader) mappedHeadings(f *field) (found []int, as *field) {
-	if t.mapping.written == nil {
-		found, as, _ = t.headings(f, t.header)
-		return found, as
-	}
-	names := renamed(t.header, t.renamings)
-	mapped := slices.Clone(names)
-	for i, r := range t.renamings {
-		if r.entry == nil {
-			mapped[i].Text = ""
-		}
-	}
-	if found, _ = t.headingsOf(f, mapped); len(found) > 0 {
-		return found, f
-	}
-	found, as, _ = t.headings(f, names)
-	return found, as
 }
 
 // columnAt returns the first column that is read from cell i of a row, or nil.
@@ -159,7 +129,7 @@ func (t *tableReader) columnAt(i int) *column {
 // columnNamed returns the column that a heading would name, or nil.
 func (t *tableReader) columnNamed(heading string) *column {
 	for _, c := range t.columns {
-		if found, _ := t.headingsOf(c.field, []cell{{Text: heading}}); len(found) > 0 {
+		if found, _ := t.header.headingsOf(c.field, []cell{{Text: heading}}); len(found) > 0 {
 			return c
 		}
 	}
@@ -167,7 +137,9 @@ func (t *tableReader) columnNamed(heading string) *column {
 }
 
 // isSpare reports whether cell i of the header is neither read nor mentioned by the mapping.
-func (t *tableReader) isSpare(i int) bool { return t.columnAt(i) == nil && !t.renamings[i].isSet() }
+func (t *tableReader) isSpare(i int) bool {
+	return t.columnAt(i) == nil && !t.header.renamings[i].isSet()
+}
 
 // mappingProblem reports a fault at a place in the mapping.
 func (t *tableReader) mappingProblem(at place, key string, f *fault) {
@@ -181,7 +153,7 @@ func (t *tableReader) mappingProblem(at place, key string, f *fault) {
 func (t *tableReader) checkMapping() {
 	var absent []*entry
 	for _, e := range t.mapping.entries(headingsKey) {
-		if i := slices.Index(t.renamings, renaming{entry: e}); i >= 0 {
+		if i := slices.Index(t.header.renamings, renaming{entry: e}); i >= 0 {
 			t.checkTarget(i, e)
 		} else {
 			absent = append(absent, e)
@@ -197,7 +169,7 @@ func (t *tableReader) checkMapping() {
 		}
 	}
 	for _, n := range t.mapping.ignored() {
-		if i := t.headingIndex(n.Text); i >= 0 && t.renamings[i].entry != nil {
+		if i := t.header.index(n.Text); i >= 0 && t.header.renamings[i].entry != nil {
 			t.mappingProblem(n.At, ignoreKey,
 				faultf("keep one", "%s is both mapped and ignored", quote(n.Text)))
 		}
@@ -207,15 +179,10 @@ func (t *tableReader) checkMapping() {
 	}
 }
 
-// headingIndex returns the index of the cell of the header that has a text, or -1.
-func (t *tableReader) headingIndex(text string) int {
-	return slices.IndexFunc(t.header, func(h cell) bool { return plainHeading(h.Text) == plainHeading(text) })
-}
-
 // nearHeading suggests the spare heading that is spelt most like a text, if there is one.
 func (t *tableReader) nearHeading(text string) string {
 	var spare []string
-	for i, h := range t.header {
+	for i, h := range t.header.cells {
 		if t.isSpare(i) && len(h.Text) <= maxHeading {
 			spare = append(spare, h.Text)
 		}
@@ -232,9 +199,9 @@ func (t *tableReader) absentHelp(e *entry) string {
 	switch {
 	case e.Key == blankHeading(e.Value.Text):
 		help = "replace it by the heading that the table has for this column; "
-	case t.headingIndex(e.Key) >= 0:
+	case t.header.index(e.Key) >= 0:
 		help = "another entry has taken it, and a heading can stand for only one column; "
-	case t.columnNamed(e.Key) != nil && t.headingIndex(e.Value.Text) >= 0:
+	case t.columnNamed(e.Key) != nil && t.header.index(e.Value.Text) >= 0:
 		help = fmt.Sprintf("the table's heading comes first, as in %s: %s; ", e.Value.Flow(), e.Key)
 	case help == "" && !t.mapping.byName:
 		help = "a table with other headings needs an entry under its own name, which may be {}; "
@@ -273,9 +240,9 @@ func (t *tableReader) columnNames() (names []string) {
 
 // refuseTwoHeadings reports that the mapped heading i names a column that already has a heading.
 func (t *tableReader) refuseTwoHeadings(c *column, i int) {
-	t.mappingProblem(t.renamings[i].entry.At, headingsKey, faultf("keep one, and ignore the other",
+	t.mappingProblem(t.header.renamings[i].entry.At, headingsKey, faultf("keep one, and ignore the other",
 		"the headings %s and %s both stand for the column %q",
-		quote(t.header[c.at].Text), quote(t.header[i].Text), c.name))
+		quote(t.header.cells[c.at].Text), quote(t.header.cells[i].Text), c.name))
 }
 
 // translatedColumn returns the column that a key under values names, as the model or the table
@@ -284,7 +251,7 @@ func (t *tableReader) translatedColumn(key string) *column {
 	if c := t.columnNamed(key); c != nil && c.at >= 0 {
 		return c
 	}
-	if i := t.headingIndex(key); i >= 0 {
+	if i := t.header.index(key); i >= 0 {
 		return t.columnAt(i)
 	}
 	return nil
@@ -384,23 +351,23 @@ func (tr *translation) ofNumber(cell string, separator byte) (text string, isLis
 // warnOfMapping warns of the parts of the mapping that have had no effect. The warnings are at
 // places in the table, since they are cached with it.
 func (t *tableReader) warnOfMapping() {
-	for i, r := range t.renamings {
+	for i, r := range t.header.renamings {
 		if r.entry != nil && t.columnAt(i) == nil && !t.refuseSplitTime(i) {
-			t.warn(warning.UnknownName, t.header[i], "",
+			t.warn(warning.UnknownName, t.header.cells[i], "",
 				faultf(choiceHelp(r.entry.Value.Text, "columns", t.columnNames()),
 					"the column %s is not used, because it is mapped to the unknown column %s",
-					quote(t.header[i].Text), quote(r.entry.Value.Text)))
+					quote(t.header.cells[i].Text), quote(r.entry.Value.Text)))
 		}
 	}
 	for _, n := range t.mapping.ignored() {
-		if !slices.Contains(t.renamings, renaming{ignoredBy: n}) && t.headingIndex(n.Text) < 0 {
-			t.warn(warning.UnknownName, t.header[0], "", faultf(t.nearHeading(n.Text)+t.headerHelp(),
+		if !slices.Contains(t.header.renamings, renaming{ignoredBy: n}) && t.header.index(n.Text) < 0 {
+			t.warn(warning.UnknownName, t.header.cells[0], "", faultf(t.nearHeading(n.Text)+t.headerHelp(),
 				"%s lists %s, which is not a heading", t.mapping.path(ignoreKey), quote(n.Text)))
 		}
 	}
 	for _, e := range t.mapping.entries(valuesKey) {
 		if t.translatedColumn(e.Key) == nil {
-			t.warn(warning.UnknownName, t.header[0], "",
+			t.warn(warning.UnknownName, t.header.cells[0], "",
 				faultf(choiceHelp(e.Key, "columns", t.namesOfFound()),
 					"%s lists %s, but no such column is read", t.mapping.path(valuesKey), quote(e.Key)))
 		}
@@ -409,7 +376,7 @@ func (t *tableReader) warnOfMapping() {
 
 // namesOfFound lists the columns that the table has.
 func (t *tableReader) namesOfFound() (names []string) {
-	for i := range t.header {
+	for i := range t.header.cells {
 		if c := t.columnAt(i); c != nil {
 			names = append(names, c.name)
 		}

@@ -62,7 +62,7 @@ func (t *tableReader) countsDurations(c *column) bool {
 // countedUnit returns the unit in which such a column counts, in seconds: the one that ends its
 // heading, or else the file's.
 func (t *tableReader) countedUnit(c *column) (_ *big.Rat, inHeading bool) {
-	if list := words(t.header[c.at].Text); len(list) > 0 {
+	if list := words(t.header.cells[c.at].Text); len(list) > 0 {
 		if u, ok := quantity.SpelledUnit(list[len(list)-1]); ok && u.Dimension == quantity.Duration {
 			return u.Ratio(), true
 		}

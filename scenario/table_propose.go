@@ -45,7 +45,7 @@ func (t *tableReader) proposal(wanted []*column) string {
 	meant := t.meantColumns()
 	for i, c := range meant {
 		if c != nil {
-			putText(proposed, c.name, headingsKey, singleSpaced(t.header[i].Text))
+			putText(proposed, c.name, headingsKey, singleSpaced(t.header.cells[i].Text))
 			columns = append(columns, &column{field: c.field, at: i})
 		}
 	}
@@ -113,7 +113,7 @@ func (r *problemList) showProposals() {
 func (t *tableReader) fittingEntry() *mappingEntry {
 	for _, e := range t.mapping.others {
 		m := tableMapping{written: e.Value}
-		found := m.renamings(t.header)
+		found := m.renamings(t.header.cells)
 		misfit := func(h *entry) bool {
 			return !slices.Contains(found, renaming{entry: h}) || t.columnNamed(h.Value.Text) == nil
 		}

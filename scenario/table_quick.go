@@ -33,7 +33,7 @@ type quickReader struct {
 func (t *tableReader) readQuickly(row reflect.Type, take func(reflect.Value)) bool {
 	t.findDates()
 	q := &quickReader{tableReader: t, row: reflect.New(row).Elem(), take: take}
-	q.allNamed = csvtext.Filled(t.header) == len(t.header)
+	q.allNamed = csvtext.Filled(t.header.cells) == len(t.header.cells)
 	q.assumesPoint = t.scanner.Separator == ','
 	if q.assumesPoint {
 		t.surveyed = true
@@ -97,7 +97,7 @@ func (q *quickReader) takeCells(row []cell) bool {
 
 // isRegular reports whether tableReader.accepts would only count a row.
 func (q *quickReader) isRegular(row []cell) bool {
-	return q.allNamed && len(row) == len(q.header) && !strings.HasPrefix(row[0].Text, "#") &&
+	return q.allNamed && len(row) == len(q.header.cells) && !strings.HasPrefix(row[0].Text, "#") &&
 		!slices.Contains(q.hasValues, false)
 }
 
@@ -129,9 +129,9 @@ func (q *quickReader) checkMark(c *column, row []cell) {
 
 func (q *quickReader) readParquet(rows *parquettext.Rows) {
 	// Under other headings, a row of numbers may be a repeated header or hold a split number.
-	_, notNumber := strconv.ParseFloat(q.header[0].Text, 64)
+	_, notNumber := strconv.ParseFloat(q.header.cells[0].Text, 64)
 	named := notNumber != nil && q.allNamed
-	cells := make([]cell, len(q.header))
+	cells := make([]cell, len(q.header.cells))
 	for line := 1; rows.Left > 0 && !q.failed(); line++ {
 		switch {
 		case !rows.Next():
@@ -155,7 +155,7 @@ func (q *quickReader) isData(values []parquettext.Value) bool {
 			return true
 		}
 		text := v.Text()
-		return text != q.header[i].Text && strings.Trim(text, ruleMarks) != "" && !namesTotal(text)
+		return text != q.header.cells[i].Text && strings.Trim(text, ruleMarks) != "" && !namesTotal(text)
 	}
 	return false
 }

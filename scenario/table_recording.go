@@ -119,7 +119,7 @@ func (t *tableReader) isNotAvailable(c *column, text string) bool {
 	default:
 		return false
 	}
-	return hasWord(t.header[c.at].Text, headings...) && slices.ContainsFunc(t.header, func(h cell) bool {
+	return hasWord(t.header.cells[c.at].Text, headings...) && slices.ContainsFunc(t.header.cells, func(h cell) bool {
 		return hasWord(h.Text, "mmsi")
 	})
 }

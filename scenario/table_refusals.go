@@ -15,7 +15,7 @@ import (
 // This file refuses tables whose numbers could be read only under an assumption.
 
 func (t *tableReader) refuseEmpty() {
-	t.warn(warning.Refused, t.header[0], "",
+	t.warn(warning.Refused, t.header.cells[0], "",
 		faultf("add the rows or, if there are none, leave the table out; was it exported with a filter on?",
 			"the table has a header but no rows"))
 }
@@ -23,9 +23,9 @@ func (t *tableReader) refuseEmpty() {
 // refuseBare refuses the numbers of a column for which nothing gives a unit.
 func (t *tableReader) refuseBare(c *column) {
 	unit := cmp.Or(c.tag.Get("likely"), c.measure.Name)
-	heading := t.header[c.at].Text
+	heading := t.header.cells[c.at].Text
 	help := fmt.Sprintf("write the unit of the numbers in the cells or in the heading, as in %q", c.name+" ("+unit+")")
-	if t.mapping.key != "" && t.renamings[c.at].entry == nil {
+	if t.mapping.key != "" && t.header.renamings[c.at].entry == nil {
 		pair := fmt.Sprintf("{%s: %s (%s)}", yamltree.Quote(heading), c.name, unit)
 		help += "; to leave the file as it is, " + t.mapping.addHelp(headingsKey, pair)
 	} else if t.mapping.key != "" {
@@ -63,15 +63,6 @@ func (t *tableReader) assumedCellCode(c *column) string {
 	return c.assumptionCode(text)
 }
 
-// notesHelp says how to keep column i without using it.
-func (t *tableReader) notesHelp(i int) string {
-	help := "if the column means something else, begin its heading with " + notesPrefix
-	if t.mapping.key == "" {
-		return help
-	}
-	return help + ", or " + t.mapping.addHelp(ignoreKey, "["+yamltree.Quote(t.header[i].Text)+"]")
-}
-
 // refuseLostNumbers refuses each unused column of numbers that could be a column which the table
 // lacks, since the model would use a default in their place. It returns the other unused columns.
 func (t *tableReader) refuseLostNumbers(unused []int) []int {
@@ -79,7 +70,7 @@ func (t *tableReader) refuseLostNumbers(unused []int) []int {
 		return unused // A receiver writes many numbers, whatever the model needs.
 	}
 	return slices.DeleteFunc(unused, func(i int) bool {
-		h := t.header[i]
+		h := t.header.cells[i]
 		if h.Text == "" || hasWord(h.Text, "id", "index") {
 			return false
 		}
@@ -98,7 +89,7 @@ func (t *tableReader) refuseLostNumbers(unused []int) []int {
 			meant = fitting[0]
 		}
 		pair := fmt.Sprintf("{%s: %s}", yamltree.Quote(h.Text), meant)
-		help := "to read it, rename it or " + t.mapping.addHelp(headingsKey, pair) + "; " + t.notesHelp(i)
+		help := "to read it, rename it or " + t.mapping.addHelp(headingsKey, pair) + "; " + t.header.notesHelp(i)
 		t.warn(warning.Refused, h, "", faultf(help,
 			"the column %s is not used, but has numbers that would suit a column which is missing: %s",
 			quote(h.Text), strings.Join(fitting, ", ")))

@@ -20,15 +20,15 @@ func (t *tableReader) isDecoration(row []cell) bool {
 	if t.skipsAsHidden(row) {
 		return true
 	}
-	if len(t.header) == 1 {
+	if len(t.header.cells) == 1 {
 		return false
 	}
 	first := row[0].Text
-	comment := len(row) != len(t.header) && strings.HasPrefix(first, "#") && (len(row) == 1 || strings.HasPrefix(first, "# "))
+	comment := len(row) != len(t.header.cells) && strings.HasPrefix(first, "#") && (len(row) == 1 || strings.HasPrefix(first, "# "))
 	// A lone dash is a value in a table of text, and "no unit" or "nothing" under a number.
 	rule := !slices.ContainsFunc(row, func(c cell) bool { return strings.Trim(c.Text, ruleMarks) != "" }) &&
 		(len(label(row).Text) > 2 || slices.ContainsFunc(t.columns, func(c *column) bool { return c.numeric() && c.in(row).Text != "" }))
-	return comment || rule || slices.EqualFunc(row, t.header, func(a, b cell) bool { return a.Text == b.Text })
+	return comment || rule || slices.EqualFunc(row, t.header.cells, func(a, b cell) bool { return a.Text == b.Text })
 }
 
 // checkWidth returns a fault if the cells of a row may not line up with their headings.
@@ -36,18 +36,18 @@ func (t *tableReader) checkWidth(row []cell) *fault {
 	if t.width == 0 {
 		t.width = len(row)
 	}
-	if len(t.header) > 1 && !row[0].Quoted && strings.HasPrefix(row[0].Text, "# ") {
+	if len(t.header.cells) > 1 && !row[0].Quoted && strings.HasPrefix(row[0].Text, "# ") {
 		return faultf("remove the row or, if it is data, quote its first cell", "the row starts like a comment but has as many cells as the header")
 	}
 	spills := func(c *column) bool {
-		return c.at+1 < len(t.header) && t.header[c.at+1].Text == "" && t.splits(c, row)
+		return c.at+1 < len(t.header.cells) && t.header.cells[c.at+1].Text == "" && t.splits(c, row)
 	}
 	if slices.ContainsFunc(t.columns, spills) {
 		return faultf("quote numbers with decimal or thousands commas, or give the column a heading", "a number is followed by digits in a column without a heading")
 	}
 	help := "quote text that contains commas"
-	switch n := len(t.header); {
-	case len(row) <= n && csvtext.Filled(t.header[len(row):]) == 0:
+	switch n := len(t.header.cells); {
+	case len(row) <= n && csvtext.Filled(t.header.cells[len(row):]) == 0:
 		return nil
 	case len(row) == 1:
 		help = "use the header's separator in every row, and begin a note with #"
@@ -60,7 +60,7 @@ func (t *tableReader) checkWidth(row []cell) *fault {
 	case t.scanner.Separator != ',':
 		help = "give every column a heading, and quote text that contains the separator"
 	}
-	return faultf(help, "the row has %d cells but the header has %d", len(row), len(t.header))
+	return faultf(help, "the row has %d cells but the header has %d", len(row), len(t.header.cells))
 }
 
 // splitsNumber reports whether a row that is too wide may hold a number with an unquoted comma.
@@ -142,7 +142,7 @@ func (t *tableReader) isSummary(row []cell) bool {
 		t.problem(l.Line, l.Column, "", faultf(t.totalHelp(),
 			"%s looks like a totals row, but does not contain the sums of the rows above it", quote(l.Text)))
 		return true
-	case csvtext.Filled(row) == 1 && csvtext.Filled(t.header) > 1 && len(name) > 1 && l.Line > t.nextLine && t.count > 0 && t.scanner.AtEnd():
+	case csvtext.Filled(row) == 1 && csvtext.Filled(t.header.cells) > 1 && len(name) > 1 && l.Line > t.nextLine && t.count > 0 && t.scanner.AtEnd():
 		t.problem(l.Line, l.Column, "", faultf("remove it or, if it is data, remove the empty row above it",
 			"%s looks like a note below the table", quote(l.Text)))
 		return true

@@ -152,7 +152,7 @@ func (t *tableReader) starts(start csvtext.Scanner) (scanners []csvtext.Scanner)
 
 // surveySheet prepares for the rows of a sheet, once the columns are known.
 func (t *tableReader) surveySheet() {
-	s, header := t.sheet, t.header[0].Line
+	s, header := t.sheet, t.header.cells[0].Line
 	for _, c := range t.columns {
 		c.proven = quantity.DecimalPoint // sheetFault refuses the texts for which that is a guess.
 		if c.at >= 0 {

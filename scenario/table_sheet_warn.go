@@ -35,11 +35,11 @@ func (t *tableReader) warnOfSheet() {
 			used[t.sheet.Column(c.at)] = true
 		}
 	}
-	r := sheetReview{Sheet: t.sheet.Sheet, header: t.header[0].Line, path: t.path, to: t.problems}
+	r := sheetReview{Sheet: t.sheet.Sheet, header: t.header.cells[0].Line, path: t.path, to: t.problems}
 	r.isRead = func(c workbook.Cell) bool { return used[c.Column()] && t.lines.has(c.Row()) }
 	r.wouldRead = func(heading string) bool {
 		return !strings.HasPrefix(heading, notesPrefix) && slices.ContainsFunc(t.columns, func(c *column) bool {
-			found, _, _ := t.headings(c.field, []cell{{Text: heading}})
+			found, _, _ := t.header.headings(c.field, []cell{{Text: heading}})
 			return c.at < 0 && (len(found) > 0 || c.resembles(heading))
 		})
 	}

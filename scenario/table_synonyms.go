@@ -94,9 +94,9 @@ func (f *field) isRequired() bool { return !f.optional || f.required }
 // meantColumns returns, for each cell of the header, the missing column of which it is a synonym,
 // or nil. A heading or a column that has several partners gets none.
 func (t *tableReader) meantColumns() []*column {
-	meant := make([]*column, len(t.header))
+	meant := make([]*column, len(t.header.cells))
 	partners := map[string]int{}
-	for i, h := range t.header {
+	for i, h := range t.header.cells {
 		if !t.isForeign(i) {
 			continue
 		}
@@ -122,7 +122,7 @@ func (t *tableReader) meantColumns() []*column {
 // isForeign reports whether heading i is spare, and neither notes nor the name of a column for which
 // the user has chosen another heading.
 func (t *tableReader) isForeign(i int) bool {
-	heading := t.header[i].Text
+	heading := t.header.cells[i].Text
 	return t.isSpare(i) && !strings.HasPrefix(heading, notesPrefix) && t.columnNamed(heading) == nil
 }
 

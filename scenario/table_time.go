@@ -39,7 +39,7 @@ func (t *tableReader) findDates() {
 		t.calendar.start, t.calendar.known = midnight(earliest), true
 	}
 	t.warn(warning.AssumedTime,
-		t.header[first.at], first.name, faultf("set start in the scenario to the date at time 0",
+		t.header.cells[first.at], first.name, faultf("set start in the scenario to the date at time 0",
 			"dates are read as the time since %s", formatDate(t.calendar.start)))
 }
 
@@ -142,7 +142,7 @@ func (tl timeline) timeOf(text string) (sim.Duration, bool) {
 func (t *tableReader) findTimeline(i int) (timeline, bool) {
 	f := &field{kind: durationField, typ: reflect.TypeFor[sim.Duration](), measure: quantity.NewMeasure("s")}
 	tl := timeline{column: &column{field: f, at: i}, calendar: t.calendar}
-	for _, word := range words(t.header[i].Text) {
+	for _, word := range words(t.header.cells[i].Text) {
 		if u, ok := quantity.SpelledUnit(word); ok && u.Dimension == quantity.Duration {
 			tl.unit = u.Name
 		}
@@ -228,9 +228,9 @@ func (t *tableReader) checkTimeline(tl timeline) {
 		}
 		at.Line = row[0].Line
 		t.warn(warning.Refused,
-			at, "", faultf(fmt.Sprintf("provide one row for every %v, in order and without gaps; %s", step, t.notesHelp(tl.at)),
+			at, "", faultf(fmt.Sprintf("provide one row for every %v, in order and without gaps; %s", step, t.header.notesHelp(tl.at)),
 				"the column %s is not used: this row contains %s, but is used for time %v because it is row %d",
-				quote(t.header[tl.at].Text), quote(at.Text), taken, n))
+				quote(t.header.cells[tl.at].Text), quote(at.Text), taken, n))
 		return
 	}
 }

@@ -63,7 +63,7 @@ func (t *tableReader) isHalf(c *column, row []cell) bool {
 	if !given || c.measure.Dimension != quantity.Plain {
 		return false
 	}
-	heading := t.header[c.at].Text
+	heading := t.header.cells[c.at].Text
 	inPercent := strings.Contains(heading+c.in(row).Text, "%") ||
 		hasWord(heading, "share", "percent", "percentage", "pct", "probability", "weight")
 	return x == 0.5 || (x == 50 && inPercent)
@@ -192,7 +192,7 @@ func (t *tableReader) isNamelessSum(row []cell) bool {
 	if slices.ContainsFunc(t.columns, isOther) || !t.addsUp(row) {
 		return false
 	}
-	for i := range min(len(row), len(t.header)) {
+	for i := range min(len(row), len(t.header.cells)) {
 		c := t.columnAt(i)
 		if row[i].Text == "" && (c == nil || c.kind == textField) && t.isFilledAbove(i, row[0].Line) {
 			return true

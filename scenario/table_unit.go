@@ -144,7 +144,7 @@ func (t *tableReader) setMappedUnit(c *column, h cell, given string) {
 	given = c.rateUnit(given)
 	own, known := c.headingUnit(unit)
 	other, _ := c.headingUnit(given)
-	e := t.renamings[c.at].entry
+	e := t.header.renamings[c.at].entry
 	switch {
 	case given != "" && known && isSure && own != other && !c.isNamedRate(unit):
 		t.mappingProblem(e.Value.At, headingsKey,

@@ -87,7 +87,7 @@ func (t *tableReader) warnOfTable() {
 	unused, timed := t.checkTimelines(t.unusedColumns())
 	t.warnOfColumns(t.refuseLostNumbers(t.refuseSplitTimes(unused)))
 	// In a table of one column, an empty line is an empty cell.
-	if t.gaps.count > 0 && ((t.field.step > 0 && !timed) || len(t.header) == 1) {
+	if t.gaps.count > 0 && ((t.field.step > 0 && !timed) || len(t.header.cells) == 1) {
 		t.warnOf(warning.Refused,
 			t.gaps, "", faultf("fill in the missing value, or remove the line",
 				"this empty row is skipped, which moves the later rows up"))
@@ -161,7 +161,7 @@ func (t *tableReader) refuseDegrees() []*column {
 	if !fractions {
 		return nil
 	}
-	t.warn(warning.Refused, t.header[axes[0].at], axes[0].name,
+	t.warn(warning.Refused, t.header.cells[axes[0].at], axes[0].name,
 		faultf(degreesHelp+`; if they are metres, write the headings "x (m)" and "y (m)"`,
 			"the coordinates have no unit, and look like degrees"))
 	return axes
@@ -238,8 +238,8 @@ func (f *field) impliesUnit() bool {
 // those that the mapping or a known export lists, and those that have neither a heading nor values.
 func (t *tableReader) unusedColumns() []int {
 	var unused []int
-	for i, h := range t.header {
-		if t.isSpare(i) && !t.isExported(i) && !strings.HasPrefix(h.Text, notesPrefix) && (h.Text != "" || t.hasValues[i]) {
+	for i, h := range t.header.cells {
+		if t.isSpare(i) && !t.header.isExported(i) && !strings.HasPrefix(h.Text, notesPrefix) && (h.Text != "" || t.hasValues[i]) {
 			unused = append(unused, i)
 		}
 	}
@@ -261,7 +261,7 @@ func (t *tableReader) warnOfColumns(unused []int) {
 		k := slices.IndexFunc(unused, func(i int) bool { return meant[i] == c })
 		if k < 0 {
 			k = slices.IndexFunc(unused, func(i int) bool {
-				return meant[i] == nil && c.resembles(t.header[i].Text)
+				return meant[i] == nil && c.resembles(t.header.cells[i].Text)
 			})
 		}
 		if k < 0 {
@@ -270,7 +270,7 @@ func (t *tableReader) warnOfColumns(unused []int) {
 			}
 			continue
 		}
-		h := t.header[unused[k]]
+		h := t.header.cells[unused[k]]
 		f := faultf(fmt.Sprintf("did you mean %q? without that column, its default is used", c.name),
 			"the column %s is not used", quote(h.Text))
 		if meant[unused[k]] != nil {
@@ -284,10 +284,10 @@ func (t *tableReader) warnOfColumns(unused []int) {
 	}
 	var names []string
 	for _, i := range unused {
-		name := quote(t.header[i].Text)
-		if t.header[i].Text == "" && t.sheet != nil {
+		name := quote(t.header.cells[i].Text)
+		if t.header.cells[i].Text == "" && t.sheet != nil {
 			name = workbook.ColumnName(t.sheet.Column(i)) + " (no heading)"
-		} else if t.header[i].Text == "" {
+		} else if t.header.cells[i].Text == "" {
 			name = fmt.Sprintf("%d (no heading)", i+1)
 		}
 		names = append(names, name)
@@ -301,7 +301,7 @@ func (t *tableReader) warnOfColumns(unused []int) {
 		text = "the columns %s are not used"
 	}
 	if t.ofPoints {
-		help = choiceHelp(t.header[unused[0]].Text, "headings", fieldNames(t.field.columns)) + "; " + help
+		help = choiceHelp(t.header.cells[unused[0]].Text, "headings", fieldNames(t.field.columns)) + "; " + help
 	} else if len(missing) > 0 {
 		help = "optional columns that are missing and use their defaults: " + strings.Join(missing, ", ") + "; " + help
 	}
@@ -311,10 +311,10 @@ func (t *tableReader) warnOfColumns(unused []int) {
 	}
 	code := warning.UnusedInput
 	mayBeMeant := func(c *column) bool {
-		return slices.ContainsFunc(unused, func(i int) bool { return t.isForeign(i) && c.isMeantBy(t.header[i].Text) })
+		return slices.ContainsFunc(unused, func(i int) bool { return t.isForeign(i) && c.isMeantBy(t.header.cells[i].Text) })
 	}
 	if slices.ContainsFunc(t.missingColumns(), mayBeMeant) {
 		code = warning.UnknownName // It fits several missing columns, so none was proposed.
 	}
-	t.warn(code, t.header[unused[0]], "", f)
+	t.warn(code, t.header.cells[unused[0]], "", f)
 }
