@@ -2,12 +2,11 @@ package airspace
 
 import (
 	"bytes"
+	"encoding/xml"
 	"fmt"
 	"math"
 	"slices"
 	"strings"
-
-	svg "github.com/ajstarks/svgo"
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/geo/worldmap"
@@ -31,9 +30,8 @@ func (m *airspace) pictures(f *sim.Final) ([]sim.Picture, error) {
 	if err != nil {
 		return nil, err
 	}
-	var buf bytes.Buffer
-	d := drawing{m: m, frame: frame, svg: svg.New(&buf)}
-	buf.WriteString(picture.Start(picture.Width, (d.frame.Height+legendHeight)/10))
+	d := drawing{m: m, frame: frame}
+	d.svg.WriteString(picture.Start(picture.Width, (d.frame.Height+legendHeight)/10))
 	d.draw(f, ground)
 	caption := fmt.Sprintf("%d flights in %s; stronger lines have more flights. ", int64(m.departures.Of(f).Last), sim.Duration(f.End))
 	if m.flightRows.Count(f) > maxFlights {
@@ -43,32 +41,39 @@ func (m *airspace) pictures(f *sim.Final) ([]sim.Picture, error) {
 		caption += fmt.Sprintf("The map omits %d of the %d airports. ", len(off), len(m.net.pos))
 	}
 	return []sim.Picture{{
-		Name: "airspace", Title: "Traffic, radars and losses of separation", Caption: caption + worldmap.Credit, SVG: buf.Bytes(),
+		Name: "airspace", Title: "Traffic, radars and losses of separation", Caption: caption + worldmap.Credit, SVG: d.svg.Bytes(),
 	}}, nil
 }
 
 type drawing struct {
 	m     *airspace
 	frame *worldmap.Map
-	svg   *svg.SVG
+	svg   bytes.Buffer
+}
+
+// add writes a line of SVG.
+func (d *drawing) add(format string, args ...any) { fmt.Fprintf(&d.svg, format+"\n", args...) }
+
+func (d *drawing) text(x, y int, text string) {
+	fmt.Fprintf(&d.svg, `<text x="%d" y="%d" >`, x, y)
+	xml.Escape(&d.svg, []byte(text))
+	d.add("</text>")
 }
 
 func trackColour() picture.Colour { return picture.Category(0) }
 func radarColour() picture.Colour { return picture.Category(2) }
 
 func (d *drawing) draw(f *sim.Final, ground string) {
-	s := d.svg
-	s.Group(`transform="scale(0.1)"`, fmt.Sprintf(`font-size="%d"`, 10*picture.TextSize))
-	fmt.Fprint(s.Writer, ground)
+	d.add(`<g transform="scale(0.1)" font-size="%d" >`, 10*picture.TextSize)
+	d.svg.WriteString(ground)
 	d.tracks(f)
 	d.radarDiscs()
 	d.regions(regionBoxes(f))
 	shown := d.conflicts(f)
 	d.airports()
-	s.Gend()
+	d.add("</g>")
 	d.legend(f, shown)
-	s.Gend()
-	s.End()
+	d.add("</g>\n</svg>")
 }
 
 func (d *drawing) regions(boxes []sim.Box) {
@@ -79,18 +84,18 @@ func (d *drawing) regions(boxes []sim.Box) {
 	for _, line := range borders(boxes) {
 		b.WriteString(d.frame.Line(line))
 	}
-	d.svg.Path(b.String(), `fill="none"`, picture.Border.Stroke())
+	d.add(`<path d="%s" fill="none" %s />`, b.String(), picture.Border.Stroke())
 }
 
 // radarDiscs draws what each radar covers, as a circle on the sphere.
 func (d *drawing) radarDiscs() {
-	d.svg.Group(radarColour().Fill(), `fill-opacity="0.06"`, radarColour().Stroke(), `stroke-opacity="0.75"`)
+	d.add(`<g %s fill-opacity="0.06" %s stroke-opacity="0.75" >`, radarColour().Fill(), radarColour().Stroke())
 	for _, a := range d.m.radar {
 		if p := d.frame.Area(d.m.radarEdge(a)); p != "" {
-			d.svg.Path(p)
+			d.add(`<path d="%s" />`, p)
 		}
 	}
-	d.svg.Gend()
+	d.add("</g>")
 }
 
 // radarEdge returns points at the range of the radar at an airport.
@@ -148,17 +153,17 @@ func (d *drawing) tracks(f *sim.Final) {
 		class := min(int(classes*fp.Log(float64(t.flights)+1)/most), classes-1)
 		if class != last {
 			if last >= 0 {
-				d.svg.Gend()
+				d.add("</g>")
 			}
-			d.svg.Group(`fill="none"`, trackColour().Stroke(),
-				fmt.Sprintf(`stroke-width="%.1f"`, float64(5+3*class)/10), fmt.Sprintf(`stroke-opacity="%.2f"`, 0.12+fp.Unfused(0.05*float64(class))))
+			d.add(`<g fill="none" %s stroke-width="%.1f" stroke-opacity="%.2f" >`,
+				trackColour().Stroke(), float64(5+3*class)/10, 0.12+fp.Unfused(0.05*float64(class)))
 			last = class
 		}
 		if p := d.frame.Line(d.m.greatCircle(t.route)); p != "" {
-			d.svg.Path(p)
+			d.add(`<path d="%s" />`, p)
 		}
 	}
-	d.svg.Gend()
+	d.add("</g>")
 }
 
 // greatCircle returns points along a route, at most 250 km apart.
@@ -175,14 +180,14 @@ func (m *airspace) greatCircle(route int32) []sim.Vec {
 // conflicts draws the first losses of separation and returns how many it drew.
 func (d *drawing) conflicts(f *sim.Final) int {
 	rows := d.m.conflictRows.First(f, maxConflicts)
-	d.svg.Group(picture.Alarm.Fill(), `fill-opacity="0.75"`)
+	d.add(`<g %s fill-opacity="0.75" >`, picture.Alarm.Fill())
 	for _, r := range rows {
 		if at := (sim.Vec{X: r.Row.Longitude, Y: r.Row.Latitude}); d.frame.Shows(at) {
 			x, y := d.frame.Project(at)
-			d.svg.Circle(int(x), int(y), 19)
+			d.add(`<circle cx="%d" cy="%d" r="19" />`, int(x), int(y))
 		}
 	}
-	d.svg.Gend()
+	d.add("</g>")
 	return len(rows)
 }
 
@@ -190,40 +195,42 @@ func (d *drawing) conflicts(f *sim.Final) int {
 func (d *drawing) airports() {
 	const labelWidth, labelHeight = 360, 140
 	var placed [][2]float64
-	d.svg.Group(picture.Paper.Stroke(), `stroke-width="3.5"`, `paint-order="stroke"`)
+	d.add(`<g %s stroke-width="3.5" paint-order="stroke" >`, picture.Paper.Stroke())
 	for _, a := range d.m.radar {
 		x, y := d.frame.Project(d.m.net.place(a))
 		if !d.frame.Shows(d.m.net.place(a)) {
 			continue
 		}
-		d.svg.Circle(int(x), int(y), 26, `stroke-width="1"`)
+		d.add(`<circle cx="%d" cy="%d" r="26" stroke-width="1" />`, int(x), int(y))
 		room := !slices.ContainsFunc(placed, func(p [2]float64) bool {
 			return math.Abs(p[0]-x) < labelWidth && math.Abs(p[1]-y) < labelHeight
 		})
 		if room {
 			placed = append(placed, [2]float64{x, y})
-			d.svg.Text(int(x)+40, int(y)-30, d.m.net.codes[a].String())
+			d.text(int(x)+40, int(y)-30, d.m.net.codes[a].String())
 		}
 	}
-	d.svg.Gend()
+	d.add("</g>")
 }
 
 func (d *drawing) legend(f *sim.Final, shown int) {
-	s, y := d.svg, d.frame.Height+190
-	s.Line(200, y, 520, y, trackColour().Stroke(), `stroke-width="2"`, `stroke-opacity="0.6"`)
-	s.Text(600, y+50, fmt.Sprintf("flights on great circles (%d)", int64(d.m.departures.Of(f).Last)))
-	s.Circle(360, y+240, 90, radarColour().Fill(), `fill-opacity="0.12"`, radarColour().Stroke())
-	s.Text(600, y+290, fmt.Sprintf("radars, range %.0f km (%d)", d.m.p.RadarRange/1000, len(d.m.radar)))
-	s.Circle(4060, y, 40, picture.Alarm.Fill())
+	y := d.frame.Height + 190
+	d.add(`<line x1="200" y1="%d" x2="520" y2="%d" %s stroke-width="2" stroke-opacity="0.6" />`,
+		y, y, trackColour().Stroke())
+	d.text(600, y+50, fmt.Sprintf("flights on great circles (%d)", int64(d.m.departures.Of(f).Last)))
+	d.add(`<circle cx="360" cy="%d" r="90" %s fill-opacity="0.12" %s />`,
+		y+240, radarColour().Fill(), radarColour().Stroke())
+	d.text(600, y+290, fmt.Sprintf("radars, range %.0f km (%d)", d.m.p.RadarRange/1000, len(d.m.radar)))
+	d.add(`<circle cx="4060" cy="%d" r="40" %s />`, y, picture.Alarm.Fill())
 	total := d.m.conflictRows.Count(f)
 	text := fmt.Sprintf("losses of separation (%d)", total)
 	if int64(shown) < total {
 		text = fmt.Sprintf("losses of separation (the first %d of %d)", shown, total)
 	}
-	s.Text(4260, y+50, text)
+	d.text(4260, y+50, text)
 	if len(f.Regions) > 1 {
-		s.Line(3900, y+240, 4200, y+240, picture.Border.Stroke())
-		s.Text(4260, y+290, fmt.Sprintf("borders of the %d regions", len(f.Regions)))
+		d.add(`<line x1="3900" y1="%d" x2="4200" y2="%d" %s />`, y+240, y+240, picture.Border.Stroke())
+		d.text(4260, y+290, fmt.Sprintf("borders of the %d regions", len(f.Regions)))
 	}
 	if d.frame.HasScale() {
 		d.scale(y)
@@ -244,6 +251,6 @@ func (d *drawing) scale(y int) {
 	}
 	w := int(round / earthRadius * d.frame.Radius)
 	x := worldmap.Width - 300 - w
-	d.svg.Path(fmt.Sprintf("M%d %dv60h%dv-60", x, y, w), `fill="none"`, picture.Ink.Stroke())
-	d.svg.Text(x+w/2, y+260, fmt.Sprintf("%g km", round/1000), `text-anchor="middle"`)
+	d.add(`<path d="M%d %dv60h%dv-60" fill="none" %s />`, x, y, w, picture.Ink.Stroke())
+	d.add(`<text x="%d" y="%d" text-anchor="middle" >%g km</text>`, x+w/2, y+260, round/1000)
 }

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"strings"
 
-	svg "github.com/ajstarks/svgo"
-
 	"github.com/simnode/simnode/picture"
 	"github.com/simnode/simnode/sim"
 )
@@ -36,16 +34,15 @@ func (w *crowd) pictures(f *sim.Final) ([]sim.Picture, error) {
 
 	var buf bytes.Buffer
 	buf.WriteString(picture.Start(max(int(w.Width*scale)/2, 1), max(int(w.Height*scale)/2, 1)))
-	s := svg.New(&buf)
-	s.Group(`transform="scale(0.5)"`, `fill="none"`)
+	buf.WriteString(`<g transform="scale(0.5)" fill="none" >` + "\n")
 	for i, colour := range colours {
-		s.Path(people[i].String(), colour.Stroke(), `stroke-width="1.5"`)
+		fmt.Fprintf(&buf, `<path d="%s" %s stroke-width="1.5" />`+"\n", people[i].String(), colour.Stroke())
 	}
 	for _, r := range f.Regions {
-		s.Path("M"+point(r.Min)+"L"+point(sim.Vec{X: r.Min.X, Y: r.Max.Y})+"L"+point(r.Max), picture.Border.Stroke(), `shape-rendering="crispEdges"`)
+		fmt.Fprintf(&buf, `<path d="M%sL%sL%s" %s shape-rendering="crispEdges" />`+"\n",
+			point(r.Min), point(sim.Vec{X: r.Min.X, Y: r.Max.Y}), point(r.Max), picture.Border.Stroke())
 	}
-	s.Gend()
-	s.End()
+	buf.WriteString("</g>\n</svg>\n")
 	caption := "Each stroke is a person, coloured by group; " +
 		"grey strokes are people without a group. Grey lines are the borders of the regions at the start."
 	if w.People > maxDrawn {

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"strings"
 
-	svg "github.com/ajstarks/svgo"
-
 	"github.com/simnode/simnode/picture"
 	"github.com/simnode/simnode/sim"
 )
@@ -39,24 +37,25 @@ func (g *grid) pictures(f *sim.Final) ([]sim.Picture, error) {
 // picture draws live cells, by row and column, and the borders of the regions.
 func (g *grid) picture(name string, n int64, live []Cell, regions []sim.Box) sim.Picture {
 	var buf bytes.Buffer
-	s := svg.New(&buf)
+	add := func(format string, args ...any) { fmt.Fprintf(&buf, format+"\n", args...) }
 	x, y, w, h := g.window(live)
 	scale := min(picture.Width/float64(w), maxHeight/float64(h))
 	width, height := max(int(scale*float64(w)), 1), max(int(scale*float64(h)), 1)
 	buf.WriteString(picture.Start(width, height))
-	s.Gtransform(fmt.Sprintf("scale(%.6g) translate(%d %d)", scale, -x, -y))
-	s.Rect(x, y, w, h, picture.Backdrop.Fill())
-	s.Rect(0, 0, g.width*unit, g.height*unit, picture.Paper.Fill(), picture.Rule.Stroke())
+	add(`<g transform="scale(%.6g) translate(%d %d)">`, scale, -x, -y)
+	add(`<rect x="%d" y="%d" width="%d" height="%d" %s />`, x, y, w, h, picture.Backdrop.Fill())
+	add(`<rect x="0" y="0" width="%d" height="%d" %s %s />`,
+		g.width*unit, g.height*unit, picture.Paper.Fill(), picture.Rule.Stroke())
 	if len(regions) > 1 {
-		s.Path(g.borders(regions), `fill="none"`, picture.Border.Stroke(), `shape-rendering="crispEdges"`)
+		add(`<path d="%s" fill="none" %s shape-rendering="crispEdges" />`, g.borders(regions), picture.Border.Stroke())
 	}
 	// The edge keeps single cells of a large grid visible.
-	s.Path(squares(live[:min(len(live), maxDrawn)]), picture.Category(0).Fill(), picture.Category(0).Stroke())
+	add(`<path d="%s" %s %s />`,
+		squares(live[:min(len(live), maxDrawn)]), picture.Category(0).Fill(), picture.Category(0).Stroke())
 	if scale*unit >= minCellForGaps {
-		s.Path(gaps(live), `fill="none"`, picture.Paper.Stroke())
+		add(`<path d="%s" fill="none" %s />`, gaps(live), picture.Paper.Stroke())
 	}
-	s.Gend()
-	s.End()
+	add("</g>\n</svg>")
 	caption := fmt.Sprintf("%d live cells on a grid of %d x %d, rule %s; the picture shows the populated area.", len(live), g.width, g.height, g.rule)
 	if len(regions) > 1 {
 		caption += " Grey lines are the borders of regions."

@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"fmt"
 
-	svg "github.com/ajstarks/svgo"
-
 	"github.com/simnode/simnode/picture"
 	"github.com/simnode/simnode/sim"
 )
@@ -32,17 +30,16 @@ func (f *fire) pictures(end *sim.Final) ([]sim.Picture, error) {
 		}
 	}
 	var buf bytes.Buffer
-	s, scale := svg.New(&buf), side/float64(max(width, height))
+	scale := side / float64(max(width, height))
 	buf.WriteString(picture.Start(max(int(scale*float64(width)), 1), max(int(scale*float64(height)), 1)))
-	s.Gtransform(fmt.Sprintf("scale(%.6g)", scale))
-	s.Rect(0, 0, width, height, picture.Backdrop.Fill())
+	fmt.Fprintf(&buf, `<g transform="scale(%.6g)">`+"\n", scale)
+	fmt.Fprintf(&buf, `<rect x="0" y="0" width="%d" height="%d" %s />`+"\n", width, height, picture.Backdrop.Fill())
 	for value, colour := range [...]picture.Colour{tree: picture.Category(2), burning: picture.Category(1), burnt: picture.Category(5)} {
 		if value != bare {
-			s.Path(paths[value].String(), colour.Fill(), `shape-rendering="crispEdges"`)
+			fmt.Fprintf(&buf, `<path d="%s" %s shape-rendering="crispEdges" />`+"\n", paths[value].String(), colour.Fill())
 		}
 	}
-	s.Gend()
-	s.End()
+	buf.WriteString("</g>\n</svg>\n")
 	caption := fmt.Sprintf("Standing trees are green and burnt ones red, on %d x %d cells.", forest.Width, forest.Height)
 	if every > 1 {
 		caption += fmt.Sprintf(" One row and column in %d is drawn.", every)

@@ -3,12 +3,11 @@ package report
 import (
 	"bytes"
 	"cmp"
+	"encoding/xml"
 	"fmt"
 	"math"
 	"slices"
 	"strings"
-
-	svg "github.com/ajstarks/svgo"
 
 	"github.com/simnode/simnode/partition"
 	"github.com/simnode/simnode/picture"
@@ -187,32 +186,42 @@ func (p Partition) SVG() []byte {
 		entry  = 106
 	)
 	var buf bytes.Buffer
-	s, height := svg.New(&buf), p.height(width)
+	add := func(format string, args ...any) { fmt.Fprintf(&buf, format+"\n", args...) }
+	text := func(x, y int, text string) { add(`<text x="%d" y="%d" >%s</text>`, x, y, escapeXML(text)) }
+	height := p.height(width)
 	buf.WriteString(picture.Start(width+2*edge, height+3*edge+2*line+edge/2))
-	s.Title(p.Title)
-	s.Desc(p.Caption)
-	s.Translate(edge, edge)
+	add("<title>%s</title>", escapeXML(p.Title))
+	add("<desc>%s</desc>", escapeXML(p.Caption))
+	add(`<g transform="translate(%d,%d)">`, edge, edge)
 	for _, t := range p.tiles(width, height) {
-		s.Group(`text-anchor="middle"`, t.ink.Fill())
-		s.Title("region " + strings.Join(t.labels, ", "))
-		s.Rect(t.x, t.y, t.width, t.height, picture.Border.Stroke(), t.fill.Fill())
+		add(`<g text-anchor="middle" %s >`, t.ink.Fill())
+		add("<title>region %s</title>", escapeXML(strings.Join(t.labels, ", ")))
+		add(`<rect x="%d" y="%d" width="%d" height="%d" %s %s />`,
+			t.x, t.y, t.width, t.height, picture.Border.Stroke(), t.fill.Fill())
 		labels := t.fitting(t.width/letter, t.height/line)
 		for i, label := range labels {
-			s.Text(t.x+t.width/2, t.y+(t.height-len(labels)*line)/2+i*line+3*line/4, label)
+			text(t.x+t.width/2, t.y+(t.height-len(labels)*line)/2+i*line+3*line/4, label)
 		}
-		s.Gend()
+		add("</g>")
 	}
 	base := height + edge + 3*line/4
 	if p.Relative() == nil {
-		s.Text(0, base, "no load measured")
+		text(0, base, "no load measured")
 	} else {
-		s.Text(0, base, legendTitle)
+		text(0, base, legendTitle)
 		for i, l := range levels() {
-			s.Square(i*entry, height+3*edge/2+line, line, l.fill.Fill())
-			s.Text(i*entry+line+edge/2, base+line+edge/2, l.name)
+			add(`<rect x="%d" y="%d" width="%d" height="%d" %s />`,
+				i*entry, height+3*edge/2+line, line, line, l.fill.Fill())
+			text(i*entry+line+edge/2, base+line+edge/2, l.name)
 		}
 	}
-	s.Gend()
-	s.End()
+	add("</g>\n</svg>")
 	return buf.Bytes()
+}
+
+// escapeXML also replaces the characters that a file of SVG cannot hold.
+func escapeXML(text string) string {
+	var b strings.Builder
+	xml.Escape(&b, []byte(text))
+	return b.String()
 }
