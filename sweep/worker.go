@@ -13,8 +13,6 @@ import (
 	"syscall"
 	"time"
 
-	fastjson "github.com/goccy/go-json"
-
 	"github.com/simnode/simnode/internal/base/limits"
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/saved/tablestore"
@@ -109,7 +107,7 @@ const (
 )
 
 func decodeReply(line []byte) (r reply, err error) {
-	err = fastjson.Unmarshal(line, &r)
+	err = json.Unmarshal(line, &r)
 	if end := bytes.LastIndex(line, []byte(rowEnd)); err == nil && end > len(replyStart) {
 		r.Row.encoded = line[len(replyStart):end]
 	}
