@@ -2,7 +2,6 @@ package k8s
 
 import (
 	"encoding/json"
-	"fmt"
 	"maps"
 	"math"
 	"regexp"
@@ -10,14 +9,14 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/goccy/go-yaml"
+	"github.com/simnode/simnode/internal/formats/yamltext"
 )
 
 // fromYAML decodes a mapping into plain values.
 func fromYAML(text string) (map[string]any, error) {
 	var m map[string]any
-	if err := yaml.Unmarshal([]byte(text), &m); err != nil {
-		return nil, fmt.Errorf("%s", yaml.FormatError(err, false, false))
+	if err := yamltext.Unmarshal([]byte(text), &m); err != nil {
+		return nil, err
 	}
 	return plain(m)
 }

@@ -4,9 +4,9 @@ import (
 	"bytes"
 	"testing"
 
-	"github.com/goccy/go-yaml"
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
+	"github.com/simnode/simnode/internal/formats/yamltext"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -82,11 +82,10 @@ func TestSchemaAgreesWithTheLoader(t *testing.T) {
 		if _, err := scenario.LoadText("s.yaml", []byte(text), scenario.Options{Models: models}); (err == nil) != valid {
 			t.Errorf("the loader says %v of\n%s", err, text)
 		}
-		data, err := yaml.YAMLToJSON([]byte(text))
-		if err != nil {
+		var value any
+		if err := yamltext.Unmarshal([]byte(text), &value); err != nil {
 			t.Fatal(err)
 		}
-		value, _ := jsonschema.UnmarshalJSON(bytes.NewReader(data))
 		if err := schema.Validate(value); (err == nil) != valid {
 			t.Errorf("the schema says %v of\n%s", err, text)
 		}

@@ -12,13 +12,12 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/goccy/go-yaml"
-
 	"github.com/simnode/simnode/internal/base/sharing"
 	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/formats/asrun"
 	"github.com/simnode/simnode/internal/formats/filetype"
-	"github.com/simnode/simnode/scenario/internal/yamltree"
+	"github.com/simnode/simnode/internal/formats/flaw"
+	"github.com/simnode/simnode/internal/formats/yamltext"
 	"github.com/simnode/simnode/textfile"
 )
 
@@ -73,10 +72,10 @@ func openAsRun(f *scenarioFile, fresh string) (*scenarioFile, error) {
 	if n := parseYAML(f.path, slices.Concat(blank(before), section), &r); n == nil || r.count > 0 {
 		return nil, r.err()
 	}
-	if err := yaml.Unmarshal(section, &parsed); err != nil {
+	if err := yamltext.Unmarshal(slices.Concat(blank(before), section), &parsed); err != nil {
 		r.add(place{File: f.path, Line: len(blank(before)) + 1, Column: 1}, asRunKey, faultf(
 			"restore the section, or remove it to read the input files from disk",
-			"cannot be read: %s", yamltree.FirstLine(err.Error())))
+			"cannot be read: %s", flaw.Clip(err.Error(), 200)))
 		return nil, r.err()
 	}
 	workbook, _ := filetype.CutSheet(fresh)

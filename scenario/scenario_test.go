@@ -235,7 +235,6 @@ func TestBadInput(t *testing.T) {
 		{"colon in text", "title: a: b\n", "s.yaml:1:8: not valid YAML: ...quote text"},
 		{"deep nesting", "params: " + deep, "s.yaml:1:41: nested more than 32 levels deep"},
 		{"deep dashes", strings.Repeat("- ", 5000), "s.yaml:1:65: nested more than 32 levels deep"},
-		{"far indent", "params:\n" + strings.Repeat(" ", 300) + "a: 1\n", "s.yaml:2:301: this line is indented by more than"},
 		{"many keys", wide.String(), "s.yaml:1:1: the file has"},
 		{"infinity", "model: tower\nparams: {plain: 0, share: .inf}\n", `s.yaml:2:27: params.share: ".inf" is not a number`},
 		{"huge number", "model: tower\nparams: {plain: 0, range: 1e999999999 km}\n", `s.yaml:2:27: params.range: the number "1e999999999" is too large or too small`},
@@ -278,7 +277,7 @@ func TestBadInputLine100MB(t *testing.T) {
 func TestHostileText(t *testing.T) {
 	tier.Full(t)
 	for _, unit := range []string{"[", "\"", "a: ", "- a\n", "é", "a:\n  b: 1\n"} {
-		for _, size := range []int{yamltree.MaxBytes, yamltree.MaxTokens / 2} {
+		for _, size := range []int{yamltree.MaxBytes, yamltree.MaxEntries / 2} {
 			text := strings.Repeat(unit, size/len(unit))
 			_, err := load("s.yaml", []byte(text), Options{Models: testModels()})
 			if err == nil || len(err.Error()) > 100_000 {

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/goccy/go-yaml"
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
+	"github.com/simnode/simnode/internal/formats/yamltext"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/sim"
 )
@@ -39,12 +39,8 @@ func compiled(t *testing.T, more ...sim.Model) *jsonschema.Schema {
 // asJSON turns YAML into what a JSON Schema validator takes.
 func asJSON(t *testing.T, text string) any {
 	t.Helper()
-	data, err := yaml.YAMLToJSON([]byte(text))
-	if err != nil {
-		t.Fatal(err)
-	}
-	v, err := jsonschema.UnmarshalJSON(bytes.NewReader(data))
-	if err != nil {
+	var v any
+	if err := yamltext.Unmarshal([]byte(text), &v); err != nil {
 		t.Fatal(err)
 	}
 	return v

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/goccy/go-yaml"
+	"go.yaml.in/yaml/v4"
 
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/testing/platformtest"
@@ -52,16 +52,13 @@ func (v *ruleViews) Observe(obs []sim.Observation) error {
 // recordAttributes adds rules that record every offered attribute, at times of no other event. It
 // returns the attributes in each table.
 func recordAttributes(t *testing.T, r *rand.Rand, c *platformtest.Case) map[string][]string {
-	var file yaml.MapSlice
-	if err := yaml.UnmarshalWithOptions(readFile(t, c.Path), &file, yaml.UseOrderedMap()); err != nil {
-		t.Fatal(err)
-	}
-	entry := func(m yaml.MapSlice, key string) *yaml.MapItem {
-		i := slices.IndexFunc(m, func(e yaml.MapItem) bool { return e.Key == key })
-		if i < 0 {
+	file := orderedYAML(t, readFile(t, c.Path))
+	entry := func(mapping *yaml.Node, key string) *yaml.Node {
+		value := valueOf(mapping, key)
+		if value == nil {
 			t.Fatalf("the scenario has no %s", key)
 		}
-		return &m[i]
+		return value
 	}
 	inScripts := map[string]string{"x": "position.x", "y": "position.y", "z": "position.z",
 		"longitude": "position.lon", "latitude": "position.lat", "altitude": "position.alt"}
@@ -70,24 +67,23 @@ func recordAttributes(t *testing.T, r *rand.Rand, c *platformtest.Case) map[stri
 		if k.Attributes == nil || strings.Contains(k.Name, ".") { // tiles, and the entities of services
 			continue
 		}
-		template := entry(entry(file, "templates").Value.(yaml.MapSlice), k.Name)
-		keys := template.Value.(yaml.MapSlice)
-		if !slices.ContainsFunc(keys, func(e yaml.MapItem) bool { return e.Key == "rules" }) {
-			keys = append(keys, yaml.MapItem{Key: "rules", Value: []any{}})
+		template := entry(entry(file, "templates"), k.Name)
+		if valueOf(template, "rules") == nil {
+			addKeys(template, orderedYAML(t, []byte("rules: []")))
 		}
 		for attributes := range slices.Chunk(k.Attributes, 50) {
-			var columns yaml.MapSlice
+			var columns []string
 			for i, name := range attributes {
 				if other, ok := inScripts[name]; ok {
 					name = other
 				}
-				columns = append(columns, yaml.MapItem{Key: fmt.Sprint("c", i), Value: name})
+				columns = append(columns, fmt.Sprintf("c%d: %q", i, name))
 			}
-			table, rules := fmt.Sprint("seen", len(tables)), entry(keys, "rules")
+			table, rules := fmt.Sprint("seen", len(tables)), entry(template, "rules")
 			tables[table] = attributes
-			rules.Value = append(rules.Value.([]any), values{"record": table, "columns": columns, "every": fmt.Sprintf("%.9f s", 11+9*r.Float64())})
+			rule := fmt.Sprintf("{record: %s, columns: {%s}, every: %.9f s}", table, strings.Join(columns, ", "), 11+9*r.Float64())
+			rules.Content = append(rules.Content, orderedYAML(t, []byte(rule)))
 		}
-		template.Value = keys
 	}
 	text, err := yaml.Marshal(file)
 	if err == nil {

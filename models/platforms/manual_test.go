@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/goccy/go-yaml"
+	"go.yaml.in/yaml/v4"
 
 	"github.com/simnode/simnode/internal/testing/platformtest"
 	"github.com/simnode/simnode/models/platforms"
@@ -56,15 +56,12 @@ func runWithoutWarnings(t *testing.T, text []byte) *platformtest.Result {
 }
 
 func TestEveryStepOfTheTutorialRunsAndTheLastIsTheExample(t *testing.T) {
-	var file yaml.MapSlice
+	file := &yaml.Node{Kind: yaml.MappingNode}
 	var text []byte
 	for step, block := range yamlBlocks(t, "tutorials/yaml.md") {
-		var more yaml.MapSlice
-		err := yaml.UnmarshalWithOptions(block, &more, yaml.UseOrderedMap())
-		if file = added(file, more); err == nil {
-			text, err = yaml.Marshal(file)
-		}
-		if err != nil {
+		addKeys(file, orderedYAML(t, block))
+		var err error
+		if text, err = yaml.Marshal(file); err != nil {
 			t.Fatal(err)
 		}
 		if r := runWithoutWarnings(t, text); step > 0 && r.Number("found_after.count") == 0 {
@@ -77,19 +74,38 @@ func TestEveryStepOfTheTutorialRunsAndTheLastIsTheExample(t *testing.T) {
 	}
 }
 
-// added returns a file with the keys of a step, as the tutorial says to add them.
-func added(file, more yaml.MapSlice) yaml.MapSlice {
-	for _, item := range more {
-		switch i := slices.IndexFunc(file, func(o yaml.MapItem) bool { return o.Key == item.Key }); {
-		case i < 0:
-			file = append(file, item)
-		case item.Key == "areas" || item.Key == "templates":
-			file[i].Value = added(file[i].Value.(yaml.MapSlice), item.Value.(yaml.MapSlice))
-		default:
-			file[i] = item
+// orderedYAML returns the top node of a text, which keeps the order of keys.
+func orderedYAML(t *testing.T, text []byte) *yaml.Node {
+	var document yaml.Node
+	if err := yaml.Unmarshal(text, &document); err != nil {
+		t.Fatal(err)
+	}
+	return document.Content[0]
+}
+
+// valueOf returns the value of a key in a mapping, or nil.
+func valueOf(mapping *yaml.Node, key string) *yaml.Node {
+	for pair := range slices.Chunk(mapping.Content, 2) {
+		if pair[0].Value == key {
+			return pair[1]
 		}
 	}
-	return file
+	return nil
+}
+
+// addKeys adds the keys of a step to a file, as the tutorial says to add them.
+func addKeys(file, more *yaml.Node) {
+	for pair := range slices.Chunk(more.Content, 2) {
+		key := pair[0].Value
+		switch earlier := valueOf(file, key); {
+		case earlier == nil:
+			file.Content = append(file.Content, pair...)
+		case key == "areas" || key == "templates":
+			addKeys(earlier, pair[1])
+		default:
+			*earlier = *pair[1]
+		}
+	}
 }
 
 func TestTheFirstScenarioOfTheManualRuns(t *testing.T) {

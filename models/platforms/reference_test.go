@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/goccy/go-yaml"
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
+	"github.com/simnode/simnode/internal/formats/yamltext"
 	"github.com/simnode/simnode/internal/rules/manual"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/scenario"
@@ -61,9 +61,9 @@ func TestSchemaAcceptsTheExamplesOfPartsAndTheShippedScenarios(t *testing.T) {
 		}
 	}
 	for name, text := range texts {
-		data, err := yaml.YAMLToJSON([]byte(text))
+		var value any
+		err := yamltext.Unmarshal([]byte(text), &value)
 		if err == nil {
-			value, _ := jsonschema.UnmarshalJSON(bytes.NewReader(data))
 			err = schema.Validate(value)
 		}
 		if err != nil {

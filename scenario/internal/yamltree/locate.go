@@ -4,7 +4,6 @@ import (
 	"iter"
 	"strconv"
 	"strings"
-	"unicode"
 
 	"github.com/simnode/simnode/internal/formats/flaw"
 )
@@ -16,7 +15,6 @@ func Locate(lines []string, start flaw.Place, value string, offset int) flaw.Pla
 	characters := []rune(value)
 	characters = characters[:min(offset+1, len(characters))]
 	wanted := []rune(strings.Join(strings.Fields(string(characters)), ""))
-	start.Column = trueColumn(lines[start.Line-1], start.Column, value)
 	found := start
 	for at, r := range charactersFrom(lines, start) {
 		if len(wanted) == 0 {
@@ -28,23 +26,6 @@ func Locate(lines []string, start flaw.Place, value string, offset int) flaw.Pla
 		}
 	}
 	return found
-}
-
-// trueColumn corrects a column reported by the YAML library. If an unquoted value is followed by
-// spaces at the end of its line, the library adds the number of spaces to the value's column.
-func trueColumn(line string, column int, value string) int {
-	trimmed := strings.TrimRightFunc(line, unicode.IsSpace)
-	spaces := len(line) - len(trimmed)
-	if spaces == 0 {
-		return column
-	}
-	visible := []rune(trimmed)
-	for c := max(column-spaces, 1); c <= min(column, len(visible)); c++ {
-		if strings.HasPrefix(value, string(visible[c-1:])) {
-			return c
-		}
-	}
-	return column
 }
 
 // charactersFrom yields the characters from the start of a value to the end of the file. It skips

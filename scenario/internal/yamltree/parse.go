@@ -7,25 +7,19 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/goccy/go-yaml"
-	"github.com/goccy/go-yaml/ast"
-	"github.com/goccy/go-yaml/lexer"
-	"github.com/goccy/go-yaml/parser"
-	"github.com/goccy/go-yaml/token"
+	"go.yaml.in/yaml/v4"
 
 	"github.com/simnode/simnode/internal/formats/flaw"
+	"github.com/simnode/simnode/internal/formats/yamltext"
 	"github.com/simnode/simnode/textfile"
 )
 
-// Limits on a scenario file. The parser is recursive, and takes quadratic time on deep nesting, on
-// many keys of one mapping and on empty values, so the tokens are checked before parsing.
+// Limits on a scenario file.
 const (
-	MaxBytes   = 1 << 20
-	MaxTokens  = 20_000
-	maxEntry   = 500 // an entry of platforms with at most this many tokens counts as one token
-	maxNesting = 32
+	MaxBytes = 1 << 20
+	// MaxEntries limits each mapping and list, because their readers compare the entries in pairs.
+	MaxEntries = 20_000
 	maxPieces  = 16 // limits the pieces of a call that YAML has split at commas
-	maxIndent  = 200
 )
 
 // A Reporter is called for each problem. path holds the keys that lead to the value, and may be
@@ -53,33 +47,26 @@ func Parse(file string, data []byte, report Reporter) (root *Node) {
 	if !checkText(file, data, report) {
 		return nil
 	}
-	tokens := lexer.Tokenize(string(data))
-	if !checkTokens(file, tokens, report) {
+	text := yamltext.Translate(string(data))
+	if len(text.Advanced) > 0 {
+		sign := text.Advanced[0]
+		report(flaw.Place{File: file, Line: sign.Line, Column: sign.Column}, "", refuse(sign.Character))
 		return nil
 	}
-	c := converter{file: file, report: report, anchors: map[string]*Node{}, size: len(data)}
-	counted := len(tokens)
-	if counted > MaxTokens {
-		tokens, c.further, counted = detach(tokens)
-	}
-	if counted > MaxTokens {
-		report(startOf(file), "", flaw.New("put large data into a CSV table",
-			"the file has %d YAML tokens, counting each short entry of platforms as one; the limit is %d", counted, MaxTokens))
+	documents, err := text.Documents(yaml.WithPlugin(anyAlias{}))
+	if e, ok := errors.AsType[*yamltext.Error](err); ok {
+		report(flaw.Place{File: file, Line: e.Line, Column: e.Column}, "", flaw.New(e.Help, "%s", e.Problem))
 		return nil
 	}
-	parsed, err := parser.Parse(tokens, 0, parser.AllowDuplicateMapKey())
-	if err != nil {
-		report(syntaxFault(file, err))
-		return nil
-	}
-	if len(parsed.Docs) == 0 || parsed.Docs[0].Body == nil {
+	if len(documents) == 0 {
 		return &Node{At: startOf(file)}
 	}
-	if len(parsed.Docs) > 1 {
-		report(secondDocument(file, parsed.Docs[1]), "", flaw.New("keep one", "a scenario must be a single YAML document, but a second one starts here"))
+	c := converter{file: file, text: text, report: report, anchors: map[string]*Node{}, size: len(data)}
+	if len(documents) > 1 {
+		report(c.place(&documents[1]), "", flaw.New("keep one", "a scenario must be a single YAML document, but a second one starts here"))
 		return nil
 	}
-	root = c.node(parsed.Docs[0].Body, "")
+	root = c.node(documents[0].Content[0], "")
 	if c.failed {
 		return nil
 	}
@@ -87,16 +74,6 @@ func Parse(file string, data []byte, report Reporter) (root *Node) {
 }
 
 func startOf(file string) flaw.Place { return flaw.Place{File: file, Line: 1, Column: 1} }
-
-func secondDocument(file string, d *ast.DocumentNode) flaw.Place {
-	if d.Start != nil && d.Start.Position != nil {
-		return tokenPlace(file, d.Start)
-	}
-	if d.Body != nil {
-		return tokenPlace(file, d.Body.GetToken())
-	}
-	return startOf(file)
-}
 
 // checkText reports whether data is free of control characters other than tab and
 // newline. It calls report for the first character that is not allowed.
@@ -120,150 +97,38 @@ func checkText(file string, data []byte, report Reporter) bool {
 	return true
 }
 
-// checkTokens rejects YAML features that scenarios do not support, and input that would make the
-// parser slow.
-func checkTokens(file string, tokens token.Tokens, report Reporter) bool {
-	depth := 0
-	line := 0
-	dashes := 0
-	for _, t := range tokens {
-		if f := refuse(t.Type); f != nil {
-			report(tokenPlace(file, t), "", f)
-			return false
-		}
-		if t.Position.Line != line {
-			line, dashes = t.Position.Line, 0
-			if t.Position.Column > maxIndent && depth == 0 && t.Type != token.CommentType {
-				report(tokenPlace(file, t), "", flaw.New("indent by two spaces per level", "this line is indented by more than %d columns", maxIndent))
-				return false
-			}
-		}
-		depth += nesting(t)
-		switch t.Type {
-		case token.SequenceEntryType, token.MappingValueType:
-			dashes++
-		case token.CollectEntryType:
-			dashes = 0
-		}
-		if depth > maxNesting || dashes > maxNesting {
-			report(tokenPlace(file, t), "", flaw.New("", "nested more than %d levels deep", maxNesting))
-			return false
-		}
-	}
-	return true
-}
-
-// detach removes all entries but the first from the list "platforms", so that they can be parsed
-// one by one. further holds the removed entries, keyed by the list's first token. counted is the
-// total number of tokens, where a short removed entry counts as one token.
-func detach(tokens token.Tokens) (rest token.Tokens, further map[*token.Token][]token.Tokens, counted int) {
-	tokens = slices.DeleteFunc(tokens, func(t *token.Token) bool { return t.Type == token.CommentType })
-	further = map[*token.Token][]token.Tokens{}
-	for i, end := 0, 0; i < len(tokens); i = end {
-		first := tokens[i]
-		flow := tokens[i].Type == token.SequenceStartType
-		end = i + 1
-		if i >= 2 && tokens[i-2].Value == "platforms" && (flow || first.Type == token.SequenceEntryType) {
-			end = entryEnd(tokens, i, first)
-		}
-		rest = append(rest, tokens[i:end]...)
-		for end > i+1 && end < len(tokens) && ((flow && tokens[end].Type == token.CollectEntryType) ||
-			(!flow && tokens[end].Type == first.Type && tokens[end].Position.Column == first.Position.Column)) {
-			entry := tokens[end:entryEnd(tokens, end, first)]
-			end, counted = end+len(entry), counted+1
-			if len(entry) > maxEntry {
-				counted += len(entry) - 1
-			}
-			if flow {
-				entry = slices.Concat(token.Tokens{first}, entry[1:], token.Tokens{token.SequenceEnd("]", entry[0].Position)})
-			}
-			further[first] = append(further[first], entry)
-		}
-	}
-	return rest, further, counted + len(rest)
-}
-
-// entryEnd returns the index after the entry that starts at the dash, comma or bracket tokens[i].
-func entryEnd(tokens token.Tokens, i int, first *token.Token) int {
-	depth := 0
-	for i++; i < len(tokens); i++ {
-		t, before := tokens[i], tokens[i-1].Type
-		ends := t.Type == token.CollectEntryType || t.Type == token.SequenceEndType
-		if first.Type == token.SequenceEntryType {
-			ends = t.Position.Column <= first.Position.Column && before != token.LiteralType && before != token.FoldedType
-		}
-		if ends && depth == 0 {
-			break
-		}
-		depth += nesting(t)
-	}
-	return i
-}
-
-func nesting(t *token.Token) int {
-	switch t.Type {
-	case token.SequenceStartType, token.MappingStartType:
-		return 1
-	case token.SequenceEndType, token.MappingEndType:
-		return -1
-	}
-	return 0
-}
-
-func refuse(t token.Type) *flaw.Flaw {
-	switch t {
-	case token.TagType:
+// refuse returns the flaw of one of yamltext.Text.Advanced.
+func refuse(sign rune) *flaw.Flaw {
+	switch sign {
+	case '!':
 		return flaw.New("remove the tag, or quote text that starts with !", "YAML tags are not supported in scenarios")
-	case token.MappingKeyType:
+	case '?':
 		return flaw.New("write \"key: value\"", "complex keys (?) are not supported in scenarios")
-	case token.DirectiveType:
-		return flaw.New("remove it", "YAML directives (%%) are not supported in scenarios")
 	}
-	return nil
+	return flaw.New("remove it", "YAML directives (%%) are not supported in scenarios")
 }
 
-func tokenPlace(file string, t *token.Token) flaw.Place {
-	if t == nil || t.Position == nil {
-		return startOf(file)
-	}
-	return flaw.Place{File: file, Line: max(t.Position.Line, 1), Column: max(t.Position.Column, 1)}
-}
+// anyAlias makes the library accept every alias. The converter looks the anchors up, because it
+// knows the path of an alias that has none.
+type anyAlias struct{}
 
-// syntaxFault turns an error of the parser into a problem.
-func syntaxFault(file string, err error) (flaw.Place, string, *flaw.Flaw) {
-	var y yaml.Error
-	if !errors.As(err, &y) {
-		return startOf(file), "", flaw.New("", "not valid YAML: %s", FirstLine(err.Error()))
-	}
-	message := FirstLine(y.GetMessage())
-	help := ""
-	switch {
-	case strings.Contains(message, `\t`) || strings.Contains(message, "\t"):
-		message = "a tab where spaces are needed"
-		help = "YAML is indented with spaces"
-	case strings.Contains(message, "mapping value is not allowed"):
-		help = "check the indentation, and quote text that contains \": \""
-	case strings.Contains(message, "value is not allowed in this context"):
-		help = "check the indentation; if a value begins with a quote and continues after it, put all of it in 'single quotes'"
-	case strings.Contains(message, "non-map value"):
-		help = "write \"key: value\""
-	}
-	return tokenPlace(file, y.GetToken()), "", flaw.New(help, "not valid YAML: %s", message)
+func (a anyAlias) NewAliasDataContext(yaml.AliasDataServices) (yaml.AliasDataContext, error) {
+	return a, nil
 }
-
-// FirstLine shortens a message of the YAML library.
-func FirstLine(s string) string {
-	s, _, _ = strings.Cut(s, "\n")
-	return flaw.Clip(s, 200)
+func (anyAlias) BeginDocument() error                  { return nil }
+func (anyAlias) EndDocument() error                    { return nil }
+func (anyAlias) DefineAnchor(string, *yaml.Node) error { return nil }
+func (anyAlias) ResolveAlias(string) (*yaml.Node, bool, error) {
+	return &yaml.Node{Kind: yaml.ScalarNode}, true, nil
 }
 
 // converter converts the YAML parser's syntax tree into nodes.
 type converter struct {
 	file    string
+	text    *yamltext.Text
 	report  Reporter
-	further map[*token.Token][]token.Tokens // see detach
-	anchors map[string]*Node                // nil while the anchor's value is being read
-	size    int                             // file size in bytes, with the aliases so far expanded
+	anchors map[string]*Node // nil while the anchor's value is being read
+	size    int              // file size in bytes, with the aliases so far expanded
 	failed  bool
 }
 
@@ -288,89 +153,93 @@ func (c *converter) alias(name string, at flaw.Place, path string) *Node {
 	return &Node{At: at}
 }
 
-func (c *converter) node(a ast.Node, path string) *Node {
-	if a == nil || c.failed {
+func (c *converter) place(y *yaml.Node) flaw.Place {
+	return flaw.Place{File: c.file, Line: y.Line, Column: y.Column}
+}
+
+func (c *converter) node(y *yaml.Node, path string) *Node {
+	if c.failed {
 		return &Node{At: startOf(c.file)}
 	}
-	n := &Node{At: tokenPlace(c.file, a.GetToken())}
-	if t := a.GetToken(); t != nil && t.Prev != nil && t.Prev.Type == token.CollectEntryType {
-		n.AfterBareComma = t.Position.Line == t.Prev.Position.Line && t.Position.Column == t.Prev.Position.Column+1
+	n := &Node{At: c.place(y), AfterBareComma: c.text.Before(y) == ','}
+	if y.Anchor != "" {
+		c.anchors[y.Anchor] = nil
+		defer func() { c.anchors[y.Anchor] = n }()
 	}
-	switch a := a.(type) {
-	case *ast.NullNode:
-	case *ast.AnchorNode:
-		name := a.Name.GetToken().Value
-		c.anchors[name] = nil
-		c.anchors[name] = c.node(a.Value, path)
-		return c.anchors[name]
-	case *ast.AliasNode:
-		return c.alias(a.Value.GetToken().Value, n.At, path)
-	case *ast.MappingNode:
-		// The parser gives the place of the first colon; people look for the first key.
-		c.mapping(n, a.Values, path)
-		if len(a.Values) > 0 {
-			n.At = tokenPlace(c.file, a.Values[0].Key.GetToken())
-		}
-	case *ast.SequenceNode:
+	switch {
+	case y.Kind == yaml.AliasNode:
+		return c.alias(y.Value, n.At, path)
+	case y.Kind == yaml.MappingNode:
+		c.checkEntries(len(y.Content)/2, n.At, path)
+		c.mapping(n, y.Content, path)
+	case y.Kind == yaml.SequenceNode:
+		c.checkEntries(len(y.Content), n.At, path)
 		n.Kind = List
-		for _, entry := range c.further[a.Start] {
-			parsed, err := parser.Parse(entry, 0, parser.AllowDuplicateMapKey())
-			c.failed = err != nil
-			if c.failed {
-				c.report(syntaxFault(c.file, err))
-				return n
-			}
-			a.Values = append(a.Values, parsed.Docs[0].Body.(*ast.SequenceNode).Values...)
+		for i, item := range y.Content {
+			n.Items = append(n.Items, c.node(item, fmt.Sprintf("%s[%d]", path, i)))
 		}
-		for i, v := range a.Values {
-			n.Items = append(n.Items, c.node(v, fmt.Sprintf("%s[%d]", path, i)))
-		}
-	case *ast.StringNode:
-		n.Kind, n.Text = Scalar, a.Value
-	case *ast.LiteralNode:
+	case y.Tag != "!!null":
 		n.Kind = Scalar
-		if a.Value != nil {
-			n.Text = a.Value.Value
-		}
-	case *ast.IntegerNode, *ast.FloatNode, *ast.BoolNode, *ast.InfinityNode, *ast.NanNode:
-		n.Kind, n.Text = Scalar, a.GetToken().Value
-	default:
-		c.report(n.At, path, flaw.New("", "this kind of YAML value (%s) is not supported in scenarios", a.Type()))
+		n.Text = y.Value
 	}
 	return n
 }
 
-// mapping converts a YAML mapping into n. The mapping's own keys override merged keys, and an
-// earlier merged mapping overrides a later one.
-func (c *converter) mapping(n *Node, values []*ast.MappingValueNode, path string) {
+func (c *converter) checkEntries(count int, at flaw.Place, path string) {
+	if count > MaxEntries {
+		c.failed = true
+		c.report(at, path, flaw.New("put large data into a CSV table",
+			"the file has a mapping or list of %d entries; the limit is %d", count, MaxEntries))
+	}
+}
+
+// mapping converts the alternating keys and values of a YAML mapping into n. The mapping's own keys
+// override merged keys, and an earlier merged mapping overrides a later one.
+func (c *converter) mapping(n *Node, content []*yaml.Node, path string) {
 	n.Kind = Mapping
+	if len(content) > 0 {
+		n.At = c.place(content[0]) // People look for the first key, not for the brace.
+	}
 	lines := map[string]int{} // 0 for a merged key
-	for _, v := range values {
-		at := tokenPlace(c.file, v.Key.GetToken())
-		key := v.Key.GetToken().Value
-		if lines[key] > 0 {
-			c.report(at, Join(path, key), flaw.New("keep one", "duplicate key; first defined on line %d", lines[key]))
+	for pair := range slices.Chunk(content, 2) {
+		if c.failed {
+			return
+		}
+		key, value := pair[0], pair[1]
+		at := c.place(key)
+		isMissing := key.Tag == "!!null" && key.Value == ""
+		if key.Kind != yaml.ScalarNode || key.Anchor != "" || isMissing {
+			c.report(at, path, flaw.New("write \"key: value\"", "a key must be a plain word"))
 			continue
 		}
-		lines[key] = at.Line
-		switch v.Key.(type) {
-		case *ast.StringNode, *ast.NullNode, *ast.IntegerNode, *ast.FloatNode, *ast.BoolNode, *ast.InfinityNode, *ast.NanNode:
-			n.Put(at, key, c.node(v.Value, Join(path, key)))
-		case *ast.MergeKeyNode:
-			merged := c.node(v.Value, path).Clone()
-			for _, m := range append(merged.Items, merged) {
-				if m.Kind != Mapping && (m != merged || m.Kind != List) && !c.failed {
-					c.report(m.At, path, flaw.New("write <<: *NAME or <<: [*NAME, *OTHER]", "only mappings can be merged, not %v", m.Kind))
-				}
-				for _, e := range m.Entries {
-					if _, seen := lines[e.Key]; !seen {
-						lines[e.Key] = 0
-						n.Entries = append(n.Entries, e)
-					}
-				}
-			}
+		line, isSet := lines[key.Value]
+		if line > 0 {
+			c.report(at, Join(path, key.Value), flaw.New("keep one", "duplicate key; first defined on line %d", line))
+			continue
+		}
+		lines[key.Value] = at.Line
+		switch {
+		case key.Tag == "!!merge":
+			c.merge(n, c.node(value, path).Clone(), lines, path)
+		case isSet:
+			n.Put(at, key.Value, c.node(value, Join(path, key.Value)))
 		default:
-			c.report(at, path, flaw.New("write \"key: value\"", "a key must be a plain word"))
+			n.Entries = append(n.Entries, &Entry{Key: key.Value, At: at, Value: c.node(value, Join(path, key.Value))})
+		}
+	}
+}
+
+// merge adds the entries of a mapping, or of a list of mappings, whose keys are not yet in lines.
+func (c *converter) merge(n, merged *Node, lines map[string]int, path string) {
+	for _, m := range append(merged.Items, merged) {
+		if m.Kind != Mapping && (m != merged || m.Kind != List) && !c.failed {
+			c.report(m.At, path, flaw.New("write <<: *NAME or <<: [*NAME, *OTHER]", "only mappings can be merged, not %v", m.Kind))
+		}
+		for _, e := range m.Entries {
+			if _, seen := lines[e.Key]; !seen {
+				lines[e.Key] = 0
+				n.Entries = append(n.Entries, e)
+			}
 		}
 	}
 }

@@ -47,38 +47,25 @@ func TestEachUseOfAnAnchorChangesAlone(t *testing.T) {
 	}
 }
 
-// FuzzLongListsMeanTheSame compares a list with the same list in a file that is too long for one
-// call of the parser.
-func FuzzLongListsMeanTheSame(f *testing.F) {
-	for _, s := range []string{
-		"\n  - {a: 1}  # c\n# d\n  - a:\n    b: [1,\n  2]\n  -\n  - - 1\n    - 2\n  - x\n    y\n  - \"p\n    q\"\nend: 1",
-		"\n- &x {a: 1}\n- do: |\n    a\n\n    b\n- >- # c\n  text\n- <<: *x\n  b:\n  - 1\n- *x\nend: *x",
-		" [{a: 1}, {a: [2, 3]}, b: c,\n  [4], &x 5, *x, ]\nend: [1]", " []", " &l\n  - 1\n  - 2\nb: *l", " [[1], 2]",
-	} {
-		f.Add(s)
-	}
-	f.Fuzz(func(t *testing.T, list string) {
-		padding := strings.Repeat("#\n", MaxTokens)
-		want := read("#\nplatforms:" + list)
-		got := read(padding + "platforms:" + list)
-		if strings.HasPrefix(want, "{") && got != want {
-			t.Errorf("got %s, want %s", got, want)
-		}
-	})
-}
-
 func listed(n int) string {
 	return "platforms:\n" + strings.Repeat("  - {template: raft, at: {lat: 40.1234 deg, lon: -73.1234 deg}}\n", n)
 }
 
-func TestOnlyShortEntriesOfPlatformsCountAsOneToken(t *testing.T) {
-	long := "  - [" + strings.Repeat("1, ", maxEntry) + "]\n"
+func keys(n int) string {
+	var text strings.Builder
+	for i := range n {
+		fmt.Fprintf(&text, "k%d: 1\n", i)
+	}
+	return text.String()
+}
+
+func TestLongMappingsAndListsAreReadUpToTheLimit(t *testing.T) {
 	for text, want := range map[string]string{
-		listed(1200) + "  - {a: [b}\n":                       "1202:",
-		listed(1200) + "  - {a: 1, a: 2}\n":                  "1202:12: duplicate key",
-		listed(1) + strings.Repeat("  - 1\n", MaxTokens):     "1:1: the file has 20020 YAML tokens",
-		listed(1) + strings.Repeat(long, 20):                 "1:1: the file has 20",
-		strings.Replace(listed(1200), "platforms", "all", 1): "1:1: the file has 21602 YAML tokens",
+		listed(1200) + "  - {a: [b}\n":                    "1202:",
+		listed(1200) + "  - {a: 1, a: 2}\n":               "1202:12: duplicate key",
+		listed(1) + strings.Repeat("  - 1\n", MaxEntries): "2:3: the file has a mapping or list of 20001 entries",
+		keys(MaxEntries):                                  "{k0: 1, k1: 1",
+		keys(MaxEntries + 1):                              "1:1: the file has a mapping or list of 20001 entries",
 	} {
 		if got := read(text); !strings.HasPrefix(got, want) {
 			t.Errorf("got %.200s, want %s", got, want)

@@ -6,21 +6,15 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/goccy/go-yaml/ast"
-	"github.com/goccy/go-yaml/lexer"
-	"github.com/goccy/go-yaml/parser"
-	"github.com/goccy/go-yaml/token"
+	"go.yaml.in/yaml/v4"
 
 	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/formats/yamltext"
 	"github.com/simnode/simnode/textfile"
 )
 
-// Limits of a configuration file, in bytes and in YAML tokens. The tokens are counted before
-// parsing, because the parser recurses and deep nesting could exhaust the stack.
-const (
-	maxFile   = 64 << 10
-	maxTokens = 2000
-)
+// maxFile limits a configuration file, in bytes.
+const maxFile = 64 << 10
 
 // ParseFile parses a configuration file: a YAML mapping from some of keys to scalars or lists of
 // scalars. After an error in one entry, it still returns the values of the other entries.
@@ -31,54 +25,35 @@ func ParseFile(file string, data []byte, keys []string) (values map[string]Value
 	if data, err = textfile.DecodeYAML(data); err != nil {
 		return nil, fmt.Errorf("%s: %w", file, err)
 	}
-	defer func() {
-		if v := recover(); v != nil {
-			values, err = nil, fmt.Errorf("%s: the YAML parser cannot read this file (%v): write \"key: value\" on each line", file, v)
-		}
-	}()
-	tokens := lexer.Tokenize(string(data))
-	if len(tokens) > maxTokens {
-		return nil, fmt.Errorf("%s: %d YAML tokens: the limit for a configuration file is %d", file, len(tokens), maxTokens)
-	}
-	doc, err := parser.Parse(tokens, 0, parser.AllowDuplicateMapKey())
+	documents, err := yamltext.Translate(string(data)).Documents()
 	if err != nil {
-		return nil, fmt.Errorf("%s: not valid YAML: %s", file, strings.SplitN(err.Error(), "\n", 2)[0])
+		return nil, fmt.Errorf("%s: %w", file, err)
 	}
 	values = map[string]Value{}
 	var errs []error
-	for _, d := range doc.Docs {
-		errs = append(errs, parseBody(file, d.Body, keys, values))
+	for _, d := range documents {
+		errs = append(errs, parseBody(file, d.Content[0], keys, values))
 	}
 	return values, errors.Join(errs...)
 }
 
-func parseBody(file string, body ast.Node, keys []string, values map[string]Value) error {
-	switch b := body.(type) {
-	case nil, *ast.CommentGroupNode, *ast.NullNode:
+func parseBody(file string, body *yaml.Node, keys []string, values map[string]Value) error {
+	if body.Tag == "!!null" {
 		return nil
-	case *ast.MappingNode:
-		var errs []error
-		for _, v := range b.Values {
-			errs = append(errs, parseEntry(file, v, keys, values))
-		}
-		return errors.Join(errs...)
-	case *ast.MappingValueNode:
-		return parseEntry(file, b, keys, values)
 	}
-	return fmt.Errorf("%s: write \"key: value\" on each line", place(file, body.GetToken()))
+	if body.Kind != yaml.MappingNode {
+		return fmt.Errorf("%s:%d: write \"key: value\" on each line", file, body.Line)
+	}
+	var errs []error
+	for pair := range slices.Chunk(body.Content, 2) {
+		errs = append(errs, parseEntry(file, pair[0], pair[1], keys, values))
+	}
+	return errors.Join(errs...)
 }
 
-func place(file string, t *token.Token) string {
-	if t == nil || t.Position == nil {
-		return file
-	}
-	return fmt.Sprintf("%s:%d", file, t.Position.Line)
-}
-
-func parseEntry(file string, e *ast.MappingValueNode, keys []string, values map[string]Value) error {
-	at := place(file, e.Key.GetToken())
-	key, ok := e.Key.(*ast.StringNode)
-	if !ok {
+func parseEntry(file string, key, value *yaml.Node, keys []string, values map[string]Value) error {
+	at := fmt.Sprintf("%s:%d", file, key.Line)
+	if key.Tag != "!!str" {
 		return fmt.Errorf("%s: a key must be a plain word", at)
 	}
 	if !slices.Contains(keys, key.Value) {
@@ -90,7 +65,7 @@ func parseEntry(file string, e *ast.MappingValueNode, keys []string, values map[
 	if before, twice := values[key.Value]; twice {
 		return fmt.Errorf("%s: %s is specified twice, first in %s", at, key.Value, before.From)
 	}
-	text, err := parseValue(e.Value)
+	text, err := parseValue(value)
 	if err != nil {
 		return fmt.Errorf("%s: %s: %w", at, key.Value, err)
 	}
@@ -99,13 +74,12 @@ func parseEntry(file string, e *ast.MappingValueNode, keys []string, values map[
 }
 
 // parseValue returns a scalar's text, or a list's items joined with commas.
-func parseValue(n ast.Node) (string, error) {
-	list, ok := n.(*ast.SequenceNode)
-	if !ok {
+func parseValue(n *yaml.Node) (string, error) {
+	if n.Kind != yaml.SequenceNode {
 		return parseScalar(n)
 	}
 	var items []string
-	for _, v := range list.Values {
+	for _, v := range n.Content {
 		item, err := parseScalar(v)
 		if err != nil {
 			return "", err
@@ -118,14 +92,13 @@ func parseValue(n ast.Node) (string, error) {
 	return strings.Join(items, ","), nil
 }
 
-func parseScalar(n ast.Node) (string, error) {
-	switch n := n.(type) {
-	case *ast.StringNode:
-		return n.Value, nil
-	case *ast.IntegerNode, *ast.FloatNode, *ast.BoolNode:
-		return n.GetToken().Value, nil
-	case *ast.LiteralNode:
-		return strings.TrimSpace(n.Value.Value), nil
+func parseScalar(n *yaml.Node) (string, error) {
+	isBare := n.Anchor == "" && n.Style&yaml.TaggedStyle == 0
+	if n.Kind != yaml.ScalarNode || n.Tag == "!!null" || !isBare {
+		return "", errors.New("expected a single value or a list of values")
 	}
-	return "", fmt.Errorf("expected a single value or a list of values")
+	if n.Style&(yaml.LiteralStyle|yaml.FoldedStyle) != 0 {
+		return strings.TrimSpace(n.Value), nil
+	}
+	return n.Value, nil
 }
