@@ -15,6 +15,8 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/protocol/setting"
+	"github.com/simnode/simnode/internal/server/internal/archiving"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -117,7 +119,7 @@ func TestResumeFromArchiveAfterAllDisksAreLost(t *testing.T) {
 			}
 			from := runs[0].Name
 			newest := runs[0].Checkpoints[len(runs[0].Checkpoints)-1]
-			spec := control.Spec{Pace: realTime, Checkpoints: control.Checkpoints{EverySim: sim.Second}}
+			spec := control.Spec{Values: setting.Values{Pace: realTime}, Checkpoints: control.Checkpoints{EverySim: sim.Second}}
 			job, err = c.Submit(t.Context(), api.Submission{From: from, Spec: spec})
 			if err != nil {
 				t.Fatal(err)
@@ -204,13 +206,13 @@ func TestSubmissionFromMissingArchivedRun(t *testing.T) {
 func TestHungCallsAreAbandoned(t *testing.T) {
 	t.Parallel()
 	stop := make(chan struct{})
-	left, err := callWithTimeout(context.Background(), time.Millisecond, func(context.Context) error { <-stop; return nil })
+	left, err := archiving.Call(context.Background(), time.Millisecond, func(context.Context) error { <-stop; return nil })
 	if err == nil || left == nil {
 		t.Fatal(err)
 	}
 	close(stop)
 	<-left
-	if left, err := callWithTimeout(context.Background(), time.Minute, func(context.Context) error { panic("x") }); err == nil || left != nil {
+	if left, err := archiving.Call(context.Background(), time.Minute, func(context.Context) error { panic("x") }); err == nil || left != nil {
 		t.Error(err)
 	}
 }
@@ -254,7 +256,7 @@ func TestMemberLostAfterResumeFromArchive(t *testing.T) {
 		t.Fatal(runs, err)
 	}
 	from := runs[0].Checkpoints[0]
-	job, err = c.Submit(t.Context(), api.Submission{From: fmt.Sprintf("%s@%d", runs[0].Name, from.Number), Spec: control.Spec{Regions: 5, Pace: realTime}})
+	job, err = c.Submit(t.Context(), api.Submission{From: fmt.Sprintf("%s@%d", runs[0].Name, from.Number), Spec: control.Spec{Regions: 5, Values: setting.Values{Pace: realTime}}})
 	if err != nil {
 		t.Fatal(err)
 	}
