@@ -127,6 +127,7 @@ func TestEveryAddressGivesItsReason(t *testing.T) {
 		t.Errorf("a node without a leader still lists nodes: %v", err)
 	}
 	options.Call = time.Millisecond
+	options.Token = userToken // a challenge would have to be answered within Call
 	_, err := newTestClient(t, options).Submit(t.Context(), Submission{From: "run"})
 	mustSay(t, err, secure+" requires TLS: pass the cluster's CA certificate with --ca", alone+": not ready: no coordinator")
 	if !isUnreachable(err) {

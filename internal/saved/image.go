@@ -35,18 +35,8 @@ type Image struct {
 	Source string `json:"-"`
 }
 
-// ReadImage reads a checkpoint from an archive, an exported file or a run directory, whose run may
-// be going on.
-func ReadImage(ctx context.Context, where string, number uint64) (*Image, error) {
-	return Choice{Number: number}.ReadImage(ctx, where)
-}
-
-// ReadImage is like the function ReadImage.
-func (c Choice) ReadImage(ctx context.Context, where string) (*Image, error) {
-	return c.StreamImage(ctx, where, nil)
-}
-
-// StreamImage reads the chosen checkpoint. A stream, if given, takes the regions of a large one.
+// StreamImage reads the chosen checkpoint from an archive, an exported file or a run directory,
+// whose run may be going on. A stream, if given, takes the regions of a large one.
 func (c Choice) StreamImage(
 	ctx context.Context, where string, stream *streamed.Checkpoint[Image],
 ) (image *Image, err error) {

@@ -13,7 +13,7 @@ import (
 	"github.com/simnode/simnode/internal/server/internal/calls"
 )
 
-// ArchivedJob implements api.History.
+// ArchivedJob implements api.ClusterBackend.
 func (b backend) ArchivedJob(ctx context.Context, id string) (*control.Job, api.Progress, error) {
 	record, err := b.archivedRecord(ctx, id)
 	if record == nil {

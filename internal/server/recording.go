@@ -19,7 +19,7 @@ import (
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/internal/results/sums"
-	"github.com/simnode/simnode/internal/saved/replica"
+	"github.com/simnode/simnode/internal/server/internal/replica"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
@@ -127,7 +127,7 @@ func (h *executorHost) setUpAdder(s *task, o *node.PartOptions) (err error) {
 	return err
 }
 
-// Release implements control.Deferrer.
+// Release implements control.Executor.
 func (e *executor) Release(floor sim.Time, summing control.Summing, grid sums.Grid) {
 	if s, err := e.current(); err == nil {
 		s.part.Release(floor, summing, grid)

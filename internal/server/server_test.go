@@ -24,11 +24,11 @@ import (
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/internal/record"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/scenario"
-	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )
@@ -199,15 +199,16 @@ func local(t testing.TB, path string, spec control.Spec) (outcome, error) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := session.Unpack("s.yaml", bundle.Data, append(models.All(), probe()), spec)
+	s, err := unpackHere("s.yaml", bundle.Data, append(models.All(), probe()), spec)
 	if err != nil {
 		t.Fatal(err)
 	}
 	dir, level := t.TempDir(), s.Level
-	recorder, err := s.OpenRecorder(s.RecordOptions(dir, false), saved.Recording{})
+	opened, err := s.Open(s.RecordOptions(dir, false), saved.Recording{})
 	if err != nil {
 		t.Fatal(err)
 	}
+	recorder := opened.Recorder
 	options := node.Options{Regions: 3, Workers: 2, Sink: recorder, Trace: level == record.Raw, Bins: summary.PageBins}
 	if s.Program.NeedsOneRegion() {
 		options.Regions = 1
@@ -597,7 +598,7 @@ func TestRunDirectoryIsRefused(t *testing.T) {
 func TestTLSAndTokens(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	if err := certs.Create(dir, []string{"a", "b", "client"}, []string{"127.0.0.1"}); err != nil {
+	if err := certs.Create(dir, []string{"a", "b", "client"}, nil, []string{"127.0.0.1"}); err != nil {
 		t.Fatal(err)
 	}
 	tokens, err := api.ParseTokens([]byte("read 0123456789abcdef-read\noperate 0123456789abcdef-operate\n"))
@@ -808,4 +809,9 @@ func TestPortsInUse(t *testing.T) {
 			t.Error(err)
 		}
 	}
+}
+
+// unpackHere sets up a scenario that was packed on this machine.
+func unpackHere(name string, bundle []byte, models []sim.Model, spec control.Spec) (*plan.Plan, error) {
+	return plan.Unpacker{Tables: scenario.InPlace}.Unpack(name, bundle, models, spec)
 }

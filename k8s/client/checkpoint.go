@@ -47,7 +47,7 @@ func (c *Client) FetchCheckpoint(
 		return err
 	})
 	if exit, ok := errors.AsType[exec.CodeExitError](err); ok && exit.Code == codeBadUsage {
-		err = usage.Wrap(err) // the image of an earlier release sends no cause
+		err = usage.Wrap(err) // the user has named a checkpoint that the archive lacks
 	}
 	if err != nil {
 		return nil, fmt.Errorf("fetching a checkpoint of job %s: %w", j.Name, err)

@@ -122,14 +122,13 @@ func (r *rank) execute(ctx context.Context, o session.Options) (end *rankwork.En
 	defer leave()
 	endWatch := watch.Follow(ctx, func(warning string) { r.log.Warn(warning) }, func(*stuck.Timer) {})
 	defer endWatch()
-	var prepared *session.Plan
-	switch r.run, prepared, err = session.PrepareOutline(ctx, "", o); {
+	var p *session.Plan
+	switch r.run, p, err = session.PrepareOutline(ctx, "", o); {
 	case usage.Is(err), errors.As(err, new(scenario.Problems)):
 		return nil, err
 	case err != nil: // for example, an object store does not respond
 		return nil, &Error{err}
 	}
-	p := (*plan.Plan)(prepared)
 	r.node.Tables = tablesOf(p.Bundle, p.TableStore())
 	// Always set the pace, so that an archived run's pace does not apply.
 	r.run.Spec.Pace = "none"
