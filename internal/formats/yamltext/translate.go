@@ -22,8 +22,9 @@ import (
 //	"\ud83d\ude00"   "\U0001f600"
 //	&größe           an anchor with a name in ASCII
 //
-// It also drops the tabs within unquoted text, joins the lines within brackets, and indents a
-// value that stands right below its key or dash. It leaves all mistakes for Text.Documents.
+// It also drops the tabs within unquoted text and between spaces and a key's value, joins the lines
+// within brackets, and indents a value that stands right below its key or dash. It leaves all
+// mistakes for Text.Documents.
 func Translate(source string) *Text {
 	source = strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(source)
 	source = strings.TrimPrefix(source, "\ufeff")
@@ -46,6 +47,10 @@ func Translate(source string) *Text {
 		case c == '\n' && len(t.open) > 0:
 			t.write(" ") // The library would insist that the next line is indented.
 			t.at++
+		case c == '\t' && t.afterColon && t.peek(-1) == ' ':
+			for t.peek(0) == '\t' {
+				t.at++
+			}
 		case isBlank(c):
 			t.copy(1)
 		case c == '#':

@@ -36,6 +36,7 @@ func TestSpellingsOutsideTheStandardKeepTheirMeaning(t *testing.T) {
 		`a: "x"#comment`:               `{"a":"x"}`,
 		`a: "\ud83d\ude00"`:            `{"a":"😀"}`,
 		"a: &größe 1\nb: *größe":       `{"a":1,"b":1}`,
+		"a:\n  \tb: 1\n  c: 2":         `{"a":{"b":1,"c":2}}`,
 		"a: 5\tkm":                     `{"a":"5km"}`,
 		"a:\n[1]\nb:\nc\nd:\ne: 1":     `{"a":[1],"b":"c","d":null,"e":1}`,
 		"a: x\u2028y # \u0085 z: 1":    `{"a":"x\u2028y"}`,
