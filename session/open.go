@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"github.com/simnode/simnode/internal/base/spoken"
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/internal/saved/spotcheck"
@@ -151,7 +151,7 @@ func (w *workspace) restore(ctx context.Context, where, out string) error {
 		return err
 	}
 	w.Notify(fmt.Sprintf("%s: checkpoint %d at %v restored from %s into %s",
-		w.Program, m.Number, spoken.Time(m.At), where, w.Data))
+		w.Program, m.Number, wording.SpokenTime(m.At), where, w.Data))
 	return nil
 }
 
@@ -316,14 +316,14 @@ func (w *workspace) describeStart(s start) string {
 		return fmt.Sprintf("%s: the run in %s had finished at %v, and now ends at %v; %s",
 			w.Program, w.Data, s.continues.End, w.plan.Program.End, w.describeExtension())
 	case m != nil:
-		return fmt.Sprintf("resuming from checkpoint %d at %v", m.Number, spoken.Time(w.start.At))
+		return fmt.Sprintf("resuming from checkpoint %d at %v", m.Number, wording.SpokenTime(w.start.At))
 	}
 	return "resuming from the start, because the run has no usable checkpoint"
 }
 
 func (w *workspace) describeExtension() string {
 	if m := w.start.Manifest; m != nil {
-		return fmt.Sprintf("it continues from checkpoint %d at %v", m.Number, spoken.Time(m.At))
+		return fmt.Sprintf("it continues from checkpoint %d at %v", m.Number, wording.SpokenTime(m.At))
 	}
 	why := "it has kept no checkpoint with its recorded values " +
 		"(as with an earlier release, or --record off)"

@@ -11,7 +11,7 @@ import (
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/base/parallel"
-	"github.com/simnode/simnode/internal/base/spoken"
+	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/saved"
@@ -101,7 +101,7 @@ func (w *workspace) conclude(s *summary.Summary, err error, grace time.Duration)
 	newest := w.writer.Newest()
 	switch {
 	case errors.Is(err, errSuspended) && newest != nil:
-		return nil, &StoppedError{fmt.Sprintf("stopped at %v, checkpoint %d", spoken.Time(newest.At), newest.Number), w.resumeAfterStop()}
+		return nil, &StoppedError{fmt.Sprintf("stopped at %v, checkpoint %d", wording.SpokenTime(newest.At), newest.Number), w.resumeAfterStop()}
 	case errors.Is(err, errSuspended), errors.Is(err, ErrNotStarted):
 		err = errors.New("stopped before the first event")
 	case !errors.As(err, new(unsavedError)):
@@ -109,7 +109,7 @@ func (w *workspace) conclude(s *summary.Summary, err error, grace time.Duration)
 	}
 	next := "there is no checkpoint yet, so the run will start over"
 	if newest != nil {
-		next = fmt.Sprintf("the newest checkpoint is %d at %v", newest.Number, spoken.Time(newest.At))
+		next = fmt.Sprintf("the newest checkpoint is %d at %v", newest.Number, wording.SpokenTime(newest.At))
 	}
 	return nil, &StoppedError{fmt.Sprintf("%v; %s", w.model.explain(err), next), w.resumeAfterStop()}
 }

@@ -12,14 +12,12 @@ import (
 	"strings"
 	"time"
 
-	fastjson "github.com/goccy/go-json"
-
 	"github.com/simnode/simnode/internal/base/resultpath"
 	"github.com/simnode/simnode/internal/base/ruleset"
-	"github.com/simnode/simnode/internal/base/spare"
 	"github.com/simnode/simnode/internal/program/arithmetic"
 	"github.com/simnode/simnode/internal/run/replicate"
 	"github.com/simnode/simnode/internal/saved/spotcheck"
+	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/sweep/internal/workers"
@@ -214,7 +212,7 @@ type replicator struct {
 	point   int
 	variant *scenario.Variant
 	tables  tableWriter
-	spare   spare.Memory
+	spare   node.SpareMemory
 	// saver is nil unless the runs take checkpoints, and checkpoints are those of the current run.
 	saver       *runSaver
 	checkpoints *replicate.Checkpoints
@@ -335,10 +333,7 @@ func (s *Sweep) setOutputs(row *Row, r replicate.Result) {
 
 // decodeResults returns what it can decode, which is nothing for a model without results.
 func decodeResults(data json.RawMessage) (results map[string]any) {
-	if fastjson.Unmarshal(data, &results) != nil {
-		results = nil
-		_ = json.Unmarshal(data, &results) // It goes on after a number beyond the range of floats.
-	}
+	_ = json.Unmarshal(data, &results) // It goes on after a number beyond the range of floats.
 	return results
 }
 

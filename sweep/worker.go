@@ -8,8 +8,6 @@ import (
 	"io"
 	"time"
 
-	fastjson "github.com/goccy/go-json"
-
 	"github.com/simnode/simnode/internal/base/limits"
 	"github.com/simnode/simnode/internal/saved/tablestore"
 	"github.com/simnode/simnode/sim"
@@ -111,7 +109,7 @@ type reply struct {
 const rowEnd = `,"Wall":`
 
 func decodeReply(line []byte) (r reply, err error) {
-	err = fastjson.Unmarshal(line, &r)
+	err = json.Unmarshal(line, &r)
 	if end := bytes.LastIndex(line, []byte(rowEnd)); err == nil && end > len(workers.ReplyStart) {
 		r.Row.encoded = line[len(workers.ReplyStart):end]
 	}
