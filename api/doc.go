@@ -1,7 +1,11 @@
-// Package api is the gRPC and HTTP API of a cluster, and its client. One port serves gRPC, gRPC-web
-// and JSON over HTTP; see simnode.proto.
+// Package api calls a cluster. [NewClient] returns a [Client], with which session.Submit starts a
+// job. [Client.Status] gives each job's [JobStatus], and a failed call returns an [Error]. Package
+// simnodev1 has the generated messages of simnode.proto.
 //
-// # Guarantees
+// # For simnode itself
+//
+// The other names are the server, and may change. One port serves gRPC, gRPC-web and JSON over HTTP.
+// The server and the client guarantee:
 //
 //   - One function gives every RPC and path its required role: Public, Read, Operate or Admin.
 //     Anything without a role is not served.

@@ -1,7 +1,16 @@
-// Package scenario reads scenario files. It turns a file, command-line overrides and a list of
-// models into a program that an engine can run, or into a list of everything that is wrong.
+// Package scenario reads scenario files. A program needs it for three things:
 //
-// The package guarantees the following:
+//   - [Problems] is the error for a faulty scenario, with a [Problem] for each mistake.
+//   - A model with sections of its own implements [Reader], and reads each [Node] of a [Document].
+//   - A model whose defaults suit only some scenarios implements [Requirer].
+//
+// To run a scenario, use package session, sweep or simtest.
+//
+// # For simnode itself
+//
+// The other names turn a file, command-line overrides and a list of models into a program that an
+// engine can run, or into a list of everything that is wrong. They may change. The package
+// guarantees the following:
 //
 //   - The entire scenario is checked before anything runs: keys, types, units, ranges, files,
 //     tables, the model's setup and every initial position. Load returns all problems at once, each

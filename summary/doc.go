@@ -1,7 +1,10 @@
-// Package summary writes the final output of a run: the summary, the model's results and pictures,
-// and the HTML report.
+// Package summary holds the answer of a run. A program gets a [Summary] from package session, or
+// decodes one from summary.json, and finds the model's answers in its [Results].
 //
-// The package guarantees:
+// # For simnode itself
+//
+// The other names write the final output of a run: the summary, the model's results and pictures,
+// and the HTML report. They may change. The package guarantees:
 //
 //   - The summary has the same form in one process, on local nodes and in a cluster. Its keys and
 //     their order are stable.

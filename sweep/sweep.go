@@ -1,5 +1,17 @@
 // Package sweep runs one scenario many times, with different seeds and parameters, until the answer
-// is precise enough.
+// is precise enough:
+//
+//	sweep.Init(models.All()) // first in main, since the runs use copies of the program
+//	s, err := sweep.Load(ctx, sweep.Spec{Name: "day.yaml", Replications: 100}, models.All())
+//	summary, err := s.Run(ctx, sweep.Options{Out: "out/day"})
+//
+// A [Spec] says what to run, and [Options] where and how. The [Summary] has a [Point] for each
+// alternative, with an [Output] for each answer: its [Estimate], and its [Difference] from the
+// baseline. docs/guides/sweeps.md describes sweeps.
+//
+// # For simnode itself
+//
+// All names that those do not lead to serve the command line and clusters, and may change.
 //
 // The result depends only on the Spec. A replication's seed follows from the sweep's seed, its
 // point and its number, so a Row is the same wherever and however often it is computed. Rows arrive
