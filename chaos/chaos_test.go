@@ -72,7 +72,7 @@ func TestCorpus(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer f.Close()
-	seeds, err := ReadCorpus(f)
+	seeds, err := readCorpus(f)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -95,7 +95,7 @@ func FuzzReadCorpus(f *testing.F) {
 	f.Add("# seeds\n12 a note\n\n 7\n")
 	f.Add("x")
 	f.Fuzz(func(t *testing.T, text string) {
-		seeds, err := ReadCorpus(strings.NewReader(text))
+		seeds, err := readCorpus(strings.NewReader(text))
 		if err == nil && len(seeds) > strings.Count(text, "\n")+1 {
 			t.Errorf("%d seeds in %q", len(seeds), text)
 		}

@@ -8,9 +8,9 @@ import (
 	"strings"
 )
 
-// ReadCorpus reads a list of seeds, one per line, each optionally followed by a note. It skips
+// readCorpus reads a list of seeds, one per line, each optionally followed by a note. It skips
 // blank lines and lines that start with #.
-func ReadCorpus(r io.Reader) (seeds []uint64, err error) {
+func readCorpus(r io.Reader) (seeds []uint64, err error) {
 	lines := bufio.NewScanner(r)
 	for n := 1; lines.Scan(); n++ {
 		line := strings.TrimSpace(lines.Text())

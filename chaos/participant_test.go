@@ -38,7 +38,7 @@ func runCorpus(t *testing.T, name string, o Options) {
 		t.Fatal(err)
 	}
 	defer f.Close()
-	seeds, err := ReadCorpus(f)
+	seeds, err := readCorpus(f)
 	if err != nil || len(seeds) == 0 {
 		t.Fatalf("%d seeds, %v", len(seeds), err)
 	}

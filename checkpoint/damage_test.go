@@ -293,12 +293,12 @@ func TestStaleDirectoryIsRefused(t *testing.T) {
 	o := small(old)
 	o.AtLeast = 6
 	_, err := Open(o)
-	if e := as[*StaleError](err); e == nil || e.Newest != 4 || e.AtLeast != 6 {
+	if e := as[*staleError](err); e == nil || e.Newest != 4 || e.AtLeast != 6 {
 		t.Errorf("an old copy: %v", err)
 	}
 	o.AtLeast, o.Node = 0, "neighbour"
 	_, err = Open(o)
-	if e := as[*IdentityError](err); e == nil || e.What != "node" || e.Have != "node" || e.Want != "neighbour" {
+	if e := as[*identityError](err); e == nil || e.What != "node" || e.Have != "node" || e.Want != "neighbour" {
 		t.Errorf("another node's directory: %v", err)
 	}
 	for _, part := range [][]string{{dbName}, {dbName, sumsName}, {headName}, {sumsName}, {headName, sumsName}} {

@@ -121,15 +121,15 @@ func (e *AccessError) Error() string {
 // Unwrap returns the cause.
 func (e *AccessError) Unwrap() error { return e.Err }
 
-// IdentityError reports that the directory belongs to another job or node. It is left unchanged.
-type IdentityError struct {
+// identityError reports that the directory belongs to another job or node. It is left unchanged.
+type identityError struct {
 	Dir string
 	// What is the field that differs, "job" or "node". Have is its stored value, and Want is the
 	// requested one.
 	What, Have, Want string
 }
 
-func (e *IdentityError) Error() string {
+func (e *identityError) Error() string {
 	if _, err := hex.DecodeString(e.Have); err == nil && len(e.Have) >= 16 { // a hash tells nothing
 		return fmt.Sprintf("checkpoint directory %s belongs to another %s: use the matching directory "+
 			"or an empty one", e.Dir, e.What)
@@ -137,14 +137,14 @@ func (e *IdentityError) Error() string {
 	return fmt.Sprintf("checkpoint directory %s belongs to %s %q, not %q: use the matching directory or an empty one", e.Dir, e.What, e.Have, e.Want)
 }
 
-// StaleError reports that the directory is an old copy: it lacks a checkpoint that is known to have
+// staleError reports that the directory is an old copy: it lacks a checkpoint that is known to have
 // been committed.
-type StaleError struct {
+type staleError struct {
 	Dir string
 	// Newest is the directory's newest checkpoint, and AtLeast is the one that it must have.
 	Newest, AtLeast uint64
 }
 
-func (e *StaleError) Error() string {
+func (e *staleError) Error() string {
 	return fmt.Sprintf("checkpoint directory %s is out of date: its newest checkpoint is %d, but %d was committed; use another copy", e.Dir, e.Newest, e.AtLeast)
 }

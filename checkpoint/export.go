@@ -227,7 +227,7 @@ type importer struct {
 
 func (im *importer) header(h exportHeader) error {
 	if im.o.Job != "" && im.o.Job != h.Job {
-		return &IdentityError{Dir: "the exported checkpoint", What: "job", Have: h.Job, Want: im.o.Job}
+		return &identityError{Dir: "the exported checkpoint", What: "job", Have: h.Job, Want: im.o.Job}
 	}
 	im.o.Job = h.Job
 	s, err := Open(im.o)

@@ -77,7 +77,7 @@ func TestExportAndImport(t *testing.T) {
 	if err := s.Export(3, &again); err != nil || !bytes.Equal(again.Bytes(), file) {
 		t.Fatalf("exported again it differs: %v", err)
 	}
-	if _, err := Import(bytes.NewReader(file), Options{Dir: filepath.Join(t.TempDir(), "z"), Job: "another"}); as[*IdentityError](err) == nil {
+	if _, err := Import(bytes.NewReader(file), Options{Dir: filepath.Join(t.TempDir(), "z"), Job: "another"}); as[*identityError](err) == nil {
 		t.Fatalf("as another job: %v", err)
 	}
 }

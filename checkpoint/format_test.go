@@ -48,7 +48,7 @@ func TestDirectoryMigration(t *testing.T) {
 			return err
 		})
 		o.ReadOnly = readOnly
-		if _, err := openStore(Options{Dir: o.Dir, Job: "other"}, next); as[*IdentityError](err) == nil || calls > 0 {
+		if _, err := openStore(Options{Dir: o.Dir, Job: "other"}, next); as[*identityError](err) == nil || calls > 0 {
 			t.Fatalf("another job: %d migrations, %v", calls, err)
 		}
 		if _, err := openStore(o, next); !errors.Is(err, crash) {

@@ -24,10 +24,10 @@ type Options struct {
 	Dir string
 	// Job identifies the run, for example by a hash of its scenario and settings, and Node
 	// identifies the directory's owner. A directory of another job or node is refused with an
-	// *IdentityError. An empty value matches any existing directory.
+	// *identityError. An empty value matches any existing directory.
 	Job, Node string
 	// AtLeast is the newest checkpoint known to be committed, or 0 if none is known. A directory
-	// that has not reached it is an old copy, and is refused with a *StaleError.
+	// that has not reached it is an old copy, and is refused with a *staleError.
 	AtLeast uint64
 	// Memory bounds the database's live memory, in bytes. The default and effective minimum is 64
 	// MiB. Uncollected garbage and the page cache do not count. The default grows, up to 1 GiB, for
@@ -249,7 +249,7 @@ func (s *Store) begin(o Options) error {
 	}
 	// After a clean close or a repair, the head lists every committed checkpoint.
 	if newest := s.head.newest(); newest < o.AtLeast {
-		return &StaleError{Dir: s.dir, Newest: newest, AtLeast: o.AtLeast}
+		return &staleError{Dir: s.dir, Newest: newest, AtLeast: o.AtLeast}
 	}
 	return s.start()
 }
@@ -281,10 +281,10 @@ func (s *Store) identify() error {
 		return err
 	}
 	if s.job != "" && s.job != have.Job {
-		return &IdentityError{Dir: s.dir, What: "job", Have: have.Job, Want: s.job}
+		return &identityError{Dir: s.dir, What: "job", Have: have.Job, Want: s.job}
 	}
 	if s.node != "" && s.node != have.Node {
-		return &IdentityError{Dir: s.dir, What: "node", Have: have.Node, Want: s.node}
+		return &identityError{Dir: s.dir, What: "node", Have: have.Node, Want: s.node}
 	}
 	s.job, s.node = have.Job, have.Node
 	if err := s.upgrade(have); err != nil {

@@ -403,7 +403,7 @@ func TestRefusals(t *testing.T) {
 	for name, do := range map[string]func() error{
 		"region -1":      func() error { return w.Put(-1, 0, nil) },
 		"region 65536":   func() error { return w.Put(65536, 0, nil) },
-		"a huge chunk":   func() error { return w.Put(0, 0, make([]byte, MaxChunk+1)) },
+		"a huge chunk":   func() error { return w.Put(0, 0, make([]byte, maxChunk+1)) },
 		"describe -1":    func() error { return w.Describe(RegionPart{Region: -1, Base: 9}) },
 		"a strange base": func() error { return w.Describe(RegionPart{Region: 0, Base: 4}) },
 	} {
@@ -443,7 +443,7 @@ func TestForeignDirectoriesAreRefused(t *testing.T) {
 	before := sumTree(t, dir)
 	for _, o := range []Options{{Dir: dir, Job: "other"}, {Dir: dir, Node: "other"}, {Dir: dir, AtLeast: 2}} {
 		_, err := Open(o)
-		if as[*IdentityError](err) == nil && as[*StaleError](err) == nil {
+		if as[*identityError](err) == nil && as[*staleError](err) == nil {
 			t.Errorf("%+v: %v", o, err)
 		}
 	}
@@ -577,13 +577,13 @@ func TestMemoryIsBounded(t *testing.T) {
 	s := mustOpen(t, Options{Dir: t.TempDir(), Reserve: 1 << 20})
 	sample := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
 	var most uint64
-	data := make([]byte, ChunkSize)
+	data := make([]byte, chunkSize)
 	for n := uint64(1); n <= 4; n++ {
 		w, err := s.Write(n, 0, nil, 0)
 		if err != nil {
 			t.Fatal(err)
 		}
-		for i := range 32 << 20 / ChunkSize {
+		for i := range 32 << 20 / chunkSize {
 			if err := w.Put(0, 0, data); err != nil {
 				t.Fatal(err)
 			}

@@ -34,7 +34,7 @@ const (
 )
 
 // maxRecord is the maximum size of a record's payload, in bytes.
-const maxRecord = MaxChunk + 1
+const maxRecord = maxChunk + 1
 
 type streamWriter struct {
 	w   *bufio.Writer

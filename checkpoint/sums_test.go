@@ -13,7 +13,7 @@ func TestDamageToALargeTableOfAnOpenStoreIsFound(t *testing.T) {
 	for _, isSilent := range []bool{false, true} {
 		dir := t.TempDir()
 		s := mustOpen(t, small(dir))
-		if err := writeChunks(s, make([]byte, ChunkSize), 6<<20); err != nil {
+		if err := writeChunks(s, make([]byte, chunkSize), 6<<20); err != nil {
 			t.Fatal(err)
 		}
 		path, was := "", os.FileInfo(nil)

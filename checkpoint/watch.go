@@ -23,26 +23,26 @@ import (
 // probesPerTimeout sets the pause between WatchDisk's probes: its limit divided by this number.
 const probesPerTimeout = 8
 
-// HungError reports that the disk that holds Dir is unresponsive.
-type HungError struct {
+// hungError reports that the disk that holds Dir is unresponsive.
+type hungError struct {
 	Dir string
 	// After is the timeout that expired.
 	After time.Duration
 }
 
-func (e *HungError) Error() string {
+func (e *hungError) Error() string {
 	return fmt.Sprintf("the disk holding %s is unresponsive: no write completed within %v; check the disk and its connection", e.Dir, e.After)
 }
 
 // WatchDisk probes the disk that holds dir, which need not exist yet. If a probe takes longer than
-// limit, it calls hung with a *HungError, at most once and on a separate goroutine. Time during
+// limit, it calls hung with a *hungError, at most once and on a separate goroutine. Time during
 // which the process was suspended does not count. end stops the watch without waiting, because a
 // probe may be blocked on the disk.
 func WatchDisk(dir string, disk Disk, limit time.Duration, hung func(error)) (end func()) {
 	ended := make(chan struct{})
 	late := sync.OnceFunc(func() {
 		if !wait.IsClosed(ended) {
-			hung(&HungError{dir, limit})
+			hung(&hungError{dir, limit})
 		}
 	})
 	go func() {

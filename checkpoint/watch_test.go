@@ -43,7 +43,7 @@ func TestHungDiskIsDetected(t *testing.T) {
 				t.Fatalf("told %d times", len(told))
 			}
 			err := <-told
-			if e := as[*HungError](err); e == nil || e.After != limit || !strings.Contains(e.Error(), dir) {
+			if e := as[*hungError](err); e == nil || e.After != limit || !strings.Contains(e.Error(), dir) {
 				t.Fatalf("told is %v", err)
 			}
 			close(released)

@@ -14,11 +14,11 @@ import (
 )
 
 const (
-	// MaxChunk is the maximum size of a chunk, in bytes.
-	MaxChunk = 64 << 20
-	// ChunkSize is the recommended size of a chunk, in bytes. Smaller chunks cost more time per
+	// maxChunk is the maximum size of a chunk, in bytes.
+	maxChunk = 64 << 20
+	// chunkSize is the recommended size of a chunk, in bytes. Smaller chunks cost more time per
 	// byte, and larger ones write more unchanged data.
-	ChunkSize = 16 << 10
+	chunkSize = 16 << 10
 	// chunkHeader is the size in bytes of a chunk's header: kind, hash and length.
 	chunkHeader = 1 + 8 + 4
 	// maxNumber is the largest checkpoint number. The numbers are also Badger's versions, and this
@@ -177,9 +177,9 @@ func (w *Writer) Put(region int, kind byte, data []byte) error {
 	if region < 0 || region > maxIndex {
 		return fmt.Errorf("checkpoint %d: region %d is outside the range 0 to %d", w.id.number, region, maxIndex)
 	}
-	if len(data) > MaxChunk {
+	if len(data) > maxChunk {
 		return fmt.Errorf("checkpoint %d: a chunk of region %d has %d bytes; the limit is %d",
-			w.id.number, region, len(data), MaxChunk)
+			w.id.number, region, len(data), maxChunk)
 	}
 	w.s.leftovers.Made(copiesOfChunk * len(data))
 	done, err := w.s.use()

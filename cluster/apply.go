@@ -24,8 +24,8 @@ var errNotLeader = errors.New("this node is not the leader")
 // been applied, or may be applied later. A retry can also apply it twice, so commands must be
 // idempotent.
 func (c *Cluster) Apply(ctx context.Context, command []byte) (answer []byte, err error) {
-	if len(command) > MaxCommand {
-		return nil, fmt.Errorf("the command has %d bytes; at most %d are allowed", len(command), MaxCommand)
+	if len(command) > maxCommand {
+		return nil, fmt.Errorf("the command has %d bytes; at most %d are allowed", len(command), maxCommand)
 	}
 	return c.applyEntry(ctx, askApply, command)
 }
@@ -59,7 +59,7 @@ func (c *Cluster) applyEntry(ctx context.Context, kind byte, command []byte) ([]
 		case <-ctx.Done():
 			return nil, fmt.Errorf("the command was not confirmed (%w): %w", context.Cause(ctx), last)
 		case <-c.ctx.Done():
-			return nil, ErrStopped
+			return nil, errStopped
 		case <-stateChanged:
 		case <-time.After(pause):
 			pause = min(2*pause, 200*time.Millisecond)

@@ -16,8 +16,8 @@ import (
 	"github.com/simnode/simnode/internal/protocol/control"
 )
 
-// ErrStopped means that a call could not complete because the node has stopped.
-var ErrStopped = errors.New("the node has stopped")
+// errStopped means that a call could not complete because the node has stopped.
+var errStopped = errors.New("the node has stopped")
 
 // Cluster is one node's handle on a cluster. It is safe for concurrent use.
 type Cluster struct {

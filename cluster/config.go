@@ -19,11 +19,11 @@ import (
 	"github.com/simnode/simnode/internal/protocol/team"
 )
 
-// MaxVoters is the maximum number of Raft voters.
-const MaxVoters = 5
+// maxVoters is the maximum number of Raft voters.
+const maxVoters = 5
 
-// MaxCommand is the maximum size of a command, in bytes.
-const MaxCommand = 8 << 20
+// maxCommand is the maximum size of a command, in bytes.
+const maxCommand = 8 << 20
 
 // Config configures a node.
 type Config struct {

@@ -176,7 +176,7 @@ func (c *Cluster) awaitRemoval(ctx context.Context) (removed bool, err error) {
 		case <-ctx.Done():
 			return false, fmt.Errorf("the others did not confirm that %s is leaving (%w): %w", c.c.Name, context.Cause(ctx), errors.Join(last, errors.New("they will remove it after a timeout")))
 		case <-c.ctx.Done():
-			return false, ErrStopped
+			return false, errStopped
 		case <-stateChanged:
 		case <-time.After(c.c.Timing.Reconcile):
 		}

@@ -119,8 +119,8 @@ func plan(v view) []change {
 		case s.voter:
 		case !p.meta.running:
 			invites = append(invites, change{actInvite, s.name, "it is waiting", false})
-		case mayVote(p.meta.role) && voters < MaxVoters:
-			promotions = append(promotions, change{actPromote, s.name, fmt.Sprintf("%d of at most %d nodes vote", voters, MaxVoters), false})
+		case mayVote(p.meta.role) && voters < maxVoters:
+			promotions = append(promotions, change{actPromote, s.name, fmt.Sprintf("%d of at most %d nodes vote", voters, maxVoters), false})
 		}
 	}
 	for _, p := range v.peers {
@@ -155,7 +155,7 @@ func founders(peers []*peer) []*peer {
 
 // quorum returns the number of voters that a new cluster of the expected size needs before it
 // accepts commands.
-func quorum(expected int) int { return min(expected, MaxVoters)/2 + 1 }
+func quorum(expected int) int { return min(expected, maxVoters)/2 + 1 }
 
 // yieldsTo returns the leader of another cluster for which this node should abandon its own, which
 // accepts no commands yet, or nil. The other cluster wins if it is bootstrapped or has a lower

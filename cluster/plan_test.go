@@ -92,7 +92,7 @@ func drawWorld(t *rapid.T) *world {
 			switch k := rapid.IntRange(0, 2).Draw(t, "member"); {
 			case k == 1:
 				w.conf[name] = false
-			case k == 2 && votes < MaxVoters && p.alive:
+			case k == 2 && votes < maxVoters && p.alive:
 				w.conf[name] = true
 			}
 		}
@@ -137,7 +137,7 @@ func TestPlanKeepsAMajorityAndSettles(t *testing.T) {
 			was := w.conf[ch.name]
 			w.make(ch)
 			all, up := w.voters()
-			if up <= all/2 || all > MaxVoters {
+			if up <= all/2 || all > maxVoters {
 				t.Fatalf("after %v %d of %d voters are up", ch, up, all)
 			}
 			if ch.act == actPromote && (was || !w.up(ch.name)) {
@@ -151,7 +151,7 @@ func TestPlanKeepsAMajorityAndSettles(t *testing.T) {
 			switch {
 			case able && !member:
 				t.Fatalf("%s was not added", name)
-			case able && mayVote(p.meta.role) && !votes && all < MaxVoters:
+			case able && mayVote(p.meta.role) && !votes && all < maxVoters:
 				t.Fatalf("%s has no vote, with %d voters", name, all)
 			case member && !votes && p.meta.leaving:
 				t.Fatalf("%s leaves and was not removed", name)

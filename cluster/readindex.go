@@ -35,7 +35,7 @@ func (c *Cluster) Fresh(ctx context.Context) error {
 		case <-ctx.Done():
 			return last
 		case <-c.ctx.Done():
-			return ErrStopped
+			return errStopped
 		case <-stateChanged:
 		case <-time.After(50 * time.Millisecond):
 		}

@@ -192,7 +192,7 @@ func (c *Cluster) bootstrapState() (formation uint64, bootstrapped bool) {
 // is 0. With bootstrap, it creates a new cluster. c.replicaMu must be held.
 func (c *Cluster) join(formation uint64, bootstrap bool) error {
 	if c.ctx.Err() != nil {
-		return ErrStopped
+		return errStopped
 	}
 	rep, err := c.newReplica(formation, bootstrap)
 	if err != nil {

@@ -30,7 +30,7 @@ const (
 )
 
 // maxRequest is the maximum size of the body of a request or response, in bytes.
-const maxRequest = MaxCommand + 1024
+const maxRequest = maxCommand + 1024
 
 // idleLimit is how long an idle request connection stays open.
 const idleLimit = time.Minute

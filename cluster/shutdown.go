@@ -45,10 +45,10 @@ func (rep *replica) await(ctx context.Context, future raft.Future) error {
 	case <-ctx.Done():
 		return context.Cause(ctx)
 	case <-rep.done:
-		return ErrStopped
+		return errStopped
 	case err := <-answer:
 		if rep.stopped() {
-			return ErrStopped // entries may have been skipped, see stoppable
+			return errStopped // entries may have been skipped, see stoppable
 		}
 		return err
 	}
@@ -72,7 +72,7 @@ type stoppable struct {
 
 func (s stoppable) Apply(l *raft.Log) any {
 	if s.stopped() {
-		return applyResult{err: ErrStopped}
+		return applyResult{err: errStopped}
 	}
 	return s.machine.Apply(l)
 }
@@ -81,7 +81,7 @@ func (s stoppable) Apply(l *raft.Log) any {
 // Raft counts as applied.
 func (s stoppable) Snapshot() (raft.FSMSnapshot, error) {
 	if s.stopped() {
-		return nil, ErrStopped
+		return nil, errStopped
 	}
 	return s.machine.Snapshot()
 }

@@ -47,7 +47,7 @@ func TestStopWhileReplayingTheLog(t *testing.T) {
 			if took := time.Since(began); took > 1500*time.Millisecond {
 				t.Errorf("Stop took %v", took)
 			}
-			if err := <-applied; !errors.Is(err, ErrStopped) {
+			if err := <-applied; !errors.Is(err, errStopped) {
 				t.Errorf("a waiting command got %v", err)
 			}
 			if _, err := (stoppable{m, rep.stopped}).Snapshot(); err == nil || len(n.events.terms) > 0 {

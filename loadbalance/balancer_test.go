@@ -202,7 +202,7 @@ func TestDriftingClusters(t *testing.T) {
 func TestParsePolicy(t *testing.T) {
 	for text, want := range map[string]Policy{
 		"": {Mode: Auto}, "Auto": {Mode: Auto}, "off": {}, "every=cut": {Mode: Periodic}, "by=entities": {Mode: Auto, By: ByEntities{}},
-		"every = 2 min, by=Interaction": {Periodic, 2 * sim.Minute, ByInteraction{}},
+		"every = 2 min, by=Interaction": {Periodic, 2 * sim.Minute, byInteraction{}},
 	} {
 		if got, err := ParsePolicy(text); got != want || err != nil {
 			t.Errorf("%q: %v, %v", text, got, err)

@@ -64,7 +64,7 @@ func (p *Policy) set(key, value string) (err error) {
 		}
 		p.Mode = Periodic
 	case key == "by":
-		if p.By = (map[string]Strategy{"load": ByLoad{}, "entities": ByEntities{}, "interaction": ByInteraction{}})[word]; p.By == nil {
+		if p.By = (map[string]Strategy{"load": ByLoad{}, "entities": ByEntities{}, "interaction": byInteraction{}})[word]; p.By == nil {
 			return fmt.Errorf("unknown strategy %q: expected by=load, by=entities or by=interaction", value)
 		}
 	default:

@@ -50,12 +50,12 @@ func (ByLoad) Entity(s Sample) (weight, ties float64) {
 	return 1 + float64(s.Pairs)/pairsPerEvent, 0
 }
 
-// ByInteraction balances like ByLoad. Within the tolerance, it puts borders where they separate the
+// byInteraction balances like ByLoad. Within the tolerance, it puts borders where they separate the
 // fewest interacting pairs.
-type ByInteraction struct{ ByLoad }
+type byInteraction struct{ ByLoad }
 
 // Entity implements Strategy.
-func (b ByInteraction) Entity(s Sample) (weight, ties float64) {
+func (b byInteraction) Entity(s Sample) (weight, ties float64) {
 	weight, _ = b.ByLoad.Entity(s)
 	return weight, float64(s.Pairs)
 }
@@ -63,7 +63,7 @@ func (b ByInteraction) Entity(s Sample) (weight, ties float64) {
 // weighsWork reports whether a strategy evens out measured work.
 func weighsWork(by Strategy) bool {
 	switch by.(type) {
-	case ByLoad, ByInteraction:
+	case ByLoad, byInteraction:
 		return true
 	}
 	return false

@@ -40,20 +40,20 @@ func Build(s *spatial.Space, points []Point, regions int) (*Map, error) {
 // Cut is like Build, but modifies and reorders the points instead of copying them. It returns an
 // error if ctx is done. The name refers to splitting space, not to a cut of a run.
 func Cut(ctx context.Context, s *spatial.Space, points []Point, regions int) (*Map, error) {
-	return CutWith(ctx, s, points, regions, func(n int, split func(i int)) {
+	return cutWith(ctx, s, points, regions, func(n int, split func(i int)) {
 		for i := range n {
 			split(i)
 		}
 	})
 }
 
-// CutWith is like Cut, but leaves the n splits of each level of the tree to the function each, which
+// cutWith is like Cut, but leaves the n splits of each level of the tree to the function each, which
 // may run them in parallel.
-func CutWith(ctx context.Context, s *spatial.Space, points []Point, regions int, each func(n int, split func(i int))) (*Map, error) {
+func cutWith(ctx context.Context, s *spatial.Space, points []Point, regions int, each func(n int, split func(i int))) (*Map, error) {
 	return CutSparing(ctx, s, points, regions, 0, each)
 }
 
-// CutSparing is like CutWith, but region 0 leaves a share of its weight to the others. The share
+// CutSparing is like cutWith, but region 0 leaves a share of its weight to the others. The share
 // must be less than 1.
 func CutSparing(
 	ctx context.Context, s *spatial.Space, points []Point, regions int, spared duty.Share, each func(n int, split func(i int)),

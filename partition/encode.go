@@ -12,8 +12,8 @@ import (
 	"github.com/simnode/simnode/spatial"
 )
 
-// ErrEncoding is wrapped by every error of UnmarshalBinary.
-var ErrEncoding = errors.New("not a partition map")
+// errEncoding is wrapped by every error of UnmarshalBinary.
+var errEncoding = errors.New("not a partition map")
 
 const (
 	magic = "snmap\x01"
@@ -58,11 +58,11 @@ func (m *Map) MarshalBinary() ([]byte, error) {
 }
 
 // UnmarshalBinary decodes the output of MarshalBinary into m, which should be a new Map. An error
-// wraps ErrEncoding and leaves m unchanged.
+// wraps errEncoding and leaves m unchanged.
 func (m *Map) UnmarshalBinary(data []byte) error {
 	read, err := decode(data)
 	if err != nil {
-		return fmt.Errorf("%w: %w", ErrEncoding, err)
+		return fmt.Errorf("%w: %w", errEncoding, err)
 	}
 	*m = *read
 	return nil

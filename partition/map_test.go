@@ -463,7 +463,7 @@ func TestEncodingRoundTrip(t *testing.T) {
 		if back.Len() != m.Len() {
 			t.Fatal("a failed read changed the map")
 		}
-		if err := back.UnmarshalBinary(append(data, 0)); !errors.Is(err, ErrEncoding) {
+		if err := back.UnmarshalBinary(append(data, 0)); !errors.Is(err, errEncoding) {
 			t.Fatalf("a byte too many: %v", err)
 		}
 	})
@@ -485,7 +485,7 @@ func FuzzUnmarshal(f *testing.F) {
 	f.Fuzz(func(t *testing.T, data []byte) {
 		var m Map
 		if err := m.UnmarshalBinary(data); err != nil {
-			if !errors.Is(err, ErrEncoding) || m.Len() != 0 {
+			if !errors.Is(err, errEncoding) || m.Len() != 0 {
 				t.Fatalf("error %v, %d regions", err, m.Len())
 			}
 			return

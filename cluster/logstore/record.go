@@ -13,8 +13,8 @@ import (
 const (
 	headSize = 8  // CRC and length
 	bodyMin  = 29 // body without extensions and data
-	// MaxRecord is the maximum size of a record's body, in bytes.
-	MaxRecord = 128 << 20
+	// maxRecord is the maximum size of a record's body, in bytes.
+	maxRecord = 128 << 20
 )
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
@@ -22,8 +22,8 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 // appendRecord appends the encoding of an entry to the buffer to.
 func appendRecord(to []byte, l *raft.Log) ([]byte, error) {
 	body := bodyMin + len(l.Extensions) + len(l.Data)
-	if body > MaxRecord {
-		return to, fmt.Errorf("entry %d has %d bytes; the limit is %d", l.Index, body, MaxRecord)
+	if body > maxRecord {
+		return to, fmt.Errorf("entry %d has %d bytes; the limit is %d", l.Index, body, maxRecord)
 	}
 	start := len(to)
 	var at int64
@@ -47,8 +47,8 @@ func appendRecord(to []byte, l *raft.Log) ([]byte, error) {
 // invalid, or if header and body together would exceed room bytes.
 func bodySize(head []byte, room int64) (int, error) {
 	n := binary.LittleEndian.Uint32(head[4:])
-	if n < bodyMin || n > MaxRecord || headSize+int64(n) > room {
-		return 0, fmt.Errorf("a record claims %d bytes; expected %d to %d", n, bodyMin, min(MaxRecord, room-headSize))
+	if n < bodyMin || n > maxRecord || headSize+int64(n) > room {
+		return 0, fmt.Errorf("a record claims %d bytes; expected %d to %d", n, bodyMin, min(maxRecord, room-headSize))
 	}
 	return int(n), nil
 }

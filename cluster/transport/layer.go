@@ -52,7 +52,7 @@ type layer struct {
 // waitingStreams is the maximum number of streams of one kind that wait for Accept.
 const waitingStreams = 64
 
-// Layer returns a listener for the streams of one kind, which must not be KindLink. Only one
+// Layer returns a listener for the streams of one kind, which must not be kindLink. Only one
 // listener per kind can be open at a time. New streams are closed if too many are waiting for
 // Accept.
 func (t *Transport) Layer(kind byte) (net.Listener, error) {
@@ -61,7 +61,7 @@ func (t *Transport) Layer(kind byte) (net.Listener, error) {
 	switch {
 	case t.closed:
 		return nil, ErrClosed
-	case kind == KindLink || t.layers[kind] != nil:
+	case kind == kindLink || t.layers[kind] != nil:
 		return nil, fmt.Errorf("transport: streams of kind %d already have a listener", kind)
 	}
 	l := &layer{t: t, kind: kind, streams: make(chan *Stream, waitingStreams), ended: make(chan struct{})}

@@ -15,8 +15,8 @@ import (
 	"github.com/simnode/simnode/internal/protocol/link"
 )
 
-// ErrForgotten is returned by SendWait if the node is forgotten during the wait.
-var ErrForgotten = errors.New("node was forgotten")
+// errForgotten is returned by SendWait if the node is forgotten during the wait.
+var errForgotten = errors.New("node was forgotten")
 
 // MeshOptions configures a Mesh. Zero durations take their defaults.
 type MeshOptions struct {
@@ -166,7 +166,7 @@ func (m *Mesh) Forget(name string) {
 	delete(m.peers, name)
 	m.mu.Unlock()
 	if p != nil {
-		p.end(ErrForgotten)
+		p.end(errForgotten)
 	}
 }
 

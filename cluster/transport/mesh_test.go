@@ -255,7 +255,7 @@ func TestReplacedProcessIsRefused(t *testing.T) {
 	if err := zombie.mesh.Send("a", message(1, 1)); err != nil {
 		t.Fatal(err)
 	}
-	e := zombie.happened(t, LinkDown, func(e Event) bool { return errors.Is(e.Err, ErrRefused) })
+	e := zombie.happened(t, LinkDown, func(e Event) bool { return errors.Is(e.Err, errRefused) })
 	if e.Peer != "a" {
 		t.Errorf("%+v", e)
 	}
@@ -309,7 +309,7 @@ func TestOtherClusterIsRefused(t *testing.T) {
 	if err := a.mesh.Send("b", nil); err != nil {
 		t.Fatal(err)
 	}
-	e := a.happened(t, Unreachable, func(e Event) bool { return errors.Is(e.Err, ErrRefused) })
+	e := a.happened(t, Unreachable, func(e Event) bool { return errors.Is(e.Err, errRefused) })
 	for _, name := range []string{"prod", "test"} {
 		if !strings.Contains(e.Err.Error(), name) {
 			t.Error(e.Err)
@@ -329,7 +329,7 @@ func TestWrongNodeIsRefused(t *testing.T) {
 	if err := a.mesh.Send("c", nil); err != nil {
 		t.Fatal(err)
 	}
-	a.happened(t, Unreachable, func(e Event) bool { return e.Peer == "c" && errors.Is(e.Err, ErrRefused) })
+	a.happened(t, Unreachable, func(e Event) bool { return e.Peer == "c" && errors.Is(e.Err, errRefused) })
 	b.happened(t, Refused, func(e Event) bool { return errors.Is(e.Err, link.ErrName) })
 
 	n2 := newNetwork()

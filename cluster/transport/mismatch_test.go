@@ -33,11 +33,11 @@ func TestOnlyNodesWithTheSameKeyConnect(t *testing.T) {
 	b.wants(t, "a", 3, sizes)
 	for name, key := range map[string]string{"other": "theirs", "none": ""} {
 		x := start(t, n, name, "1", keyed(key))
-		if _, err := x.dialLink(b); !errors.Is(err, ErrKey) {
+		if _, err := x.dialLink(b); !errors.Is(err, errKey) {
 			t.Errorf("%s dials: %v", name, err)
 		}
-		b.happened(t, Refused, func(e Event) bool { return e.Peer == name && errors.Is(e.Err, ErrKey) })
-		if _, _, err := b.dial(b.ctx, KindLink, name, x.Addr().String(), time.Minute); !errors.Is(err, ErrKey) {
+		b.happened(t, Refused, func(e Event) bool { return e.Peer == name && errors.Is(e.Err, errKey) })
+		if _, _, err := b.dial(b.ctx, kindLink, name, x.Addr().String(), time.Minute); !errors.Is(err, errKey) {
 			t.Errorf("%s listens: %v", name, err)
 		}
 	}
@@ -67,5 +67,5 @@ func TestAListenersProofAdmitsNoDialler(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, _ = conn.Write(appendTexts(nil, got.proof))
-	a.happened(t, Refused, func(e Event) bool { return errors.Is(e.Err, ErrKey) })
+	a.happened(t, Refused, func(e Event) bool { return errors.Is(e.Err, errKey) })
 }

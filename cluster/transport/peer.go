@@ -202,12 +202,12 @@ func (p *peer) dial() (*connection, error) {
 	p.mu.Lock()
 	p.stats.Dials++
 	p.mu.Unlock()
-	conn, _, err := p.m.t.dial(p.ctx, KindLink, p.name, addr, p.m.t.o.HandshakeTimeout)
+	conn, _, err := p.m.t.dial(p.ctx, kindLink, p.name, addr, p.m.t.o.HandshakeTimeout)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.stats.Unreachable = err != nil
 	if err != nil {
-		if errors.Is(err, ErrRefused) {
+		if errors.Is(err, errRefused) {
 			p.stats.RefusedThere++
 		}
 		return nil, err
@@ -253,7 +253,7 @@ func (p *peer) readReplies(c *connection) {
 			p.mu.Lock()
 			p.stats.RefusedThere++
 			p.mu.Unlock()
-			c.fail(fmt.Errorf("%w: %s", ErrRefused, printable(text)))
+			c.fail(fmt.Errorf("%w: %s", errRefused, printable(text)))
 			return
 		}
 	}

@@ -21,11 +21,11 @@ import (
 // Each side also proves that it has Options.Key, with a hash of the key and of both sides' random
 // challenges: the listener in its preamble, and the dialler right after that.
 
-// ErrRefused means that the peer refused the connection. The wrapping error gives the reason.
-var ErrRefused = errors.New("refused by the peer")
+// errRefused means that the peer refused the connection. The wrapping error gives the reason.
+var errRefused = errors.New("refused by the peer")
 
-// ErrKey means that the peer has another key.
-var ErrKey = errors.New("the two nodes have different gossip keys; give both the same --gossip-key-file, " +
+// errKey means that the peer has another key.
+var errKey = errors.New("the two nodes have different gossip keys; give both the same --gossip-key-file, " +
 	"which on loopback only the nodes of one user can do without")
 
 const (
@@ -61,10 +61,10 @@ func (p *preamble) proof(key []byte, side string, a answer) string {
 	return string(secret.Derive(key, side, string(p.append(nil)), a.name, a.challenge))
 }
 
-// checkProof returns ErrKey unless proof is the one that a side must send.
+// checkProof returns errKey unless proof is the one that a side must send.
 func (p *preamble) checkProof(key []byte, side string, a answer, proof string) error {
 	if !hmac.Equal([]byte(proof), []byte(p.proof(key, side, a))) {
-		return ErrKey
+		return errKey
 	}
 	return nil
 }
@@ -155,7 +155,7 @@ func readAnswer(r io.Reader, self link.Identity) (a answer, err error) {
 	if err := readTexts(r, &a.refused); err != nil {
 		return a, err
 	}
-	return a, fmt.Errorf("%w: %s", ErrRefused, printable(a.refused))
+	return a, fmt.Errorf("%w: %s", errRefused, printable(a.refused))
 }
 
 // printable makes untrusted text safe to include in an error, without quoting it.

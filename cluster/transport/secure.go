@@ -10,8 +10,8 @@ import (
 	"github.com/simnode/simnode/cluster/certs"
 )
 
-// ErrCertificate means that a certificate does not carry the name of the node that presents it.
-var ErrCertificate = errors.New("certificate of another node")
+// errCertificate means that a certificate does not carry the name of the node that presents it.
+var errCertificate = errors.New("certificate of another node")
 
 // tlsConfigs derives the TLS configurations for listening and dialling from base. It keeps the
 // certificates, CAs and certificate callbacks (use GetCertificate and GetClientCertificate for
@@ -59,11 +59,11 @@ func verifyChain(state tls.ConnectionState, base *tls.Config) error {
 // verifyName checks that a verified certificate is a node's, and carries the node's name.
 func verifyName(state tls.ConnectionState, name string) error {
 	if certs.IsClientOnly(state.PeerCertificates[0]) {
-		return fmt.Errorf("%w: the peer claims to be node %q, but its certificate allows only client authentication", ErrCertificate, name)
+		return fmt.Errorf("%w: the peer claims to be node %q, but its certificate allows only client authentication", errCertificate, name)
 	}
 	names := certs.Names(state.PeerCertificates[0])
 	if slices.Contains(names, name) {
 		return nil
 	}
-	return fmt.Errorf("%w: the node claims to be %q, but its certificate is for %q", ErrCertificate, name, names)
+	return fmt.Errorf("%w: the node claims to be %q, but its certificate is for %q", errCertificate, name, names)
 }

@@ -19,8 +19,8 @@ import (
 // ErrClosed is returned after the Transport, Mesh or layer has been closed.
 var ErrClosed = errors.New("transport is closed")
 
-// KindLink is the kind of stream that a Mesh uses. Other packages use kinds from 2 upwards.
-const KindLink byte = 1
+// kindLink is the kind of stream that a Mesh uses. Other packages use kinds from 2 upwards.
+const kindLink byte = 1
 
 // Options configures a Transport. Zero numbers take their defaults.
 type Options struct {
@@ -328,7 +328,7 @@ func (t *Transport) serve(p *preamble) (func(net.Conn), error) {
 	streams := t.counts.Streams
 	t.mu.Unlock()
 	switch {
-	case p.kind == KindLink && mesh != nil:
+	case p.kind == kindLink && mesh != nil:
 		if err := mesh.expects(p.from); err != nil {
 			return nil, err
 		}

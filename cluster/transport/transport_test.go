@@ -74,7 +74,7 @@ func TestLayers(t *testing.T) {
 			if _, err := b.Layer(2); err == nil {
 				t.Error("two listeners for a kind")
 			}
-			if _, err := b.Layer(KindLink); err == nil {
+			if _, err := b.Layer(kindLink); err == nil {
 				t.Error("a listener for links")
 			}
 			for _, name := range []string{"b", ""} {
@@ -94,10 +94,10 @@ func TestLayers(t *testing.T) {
 				_ = c.Close()
 				eventually(t, "the stream to close", func() bool { return b.Counts().Streams == 0 })
 			}
-			if _, err := a.Dial(2, "c", b.Addr().String(), time.Minute); !errors.Is(err, ErrRefused) {
+			if _, err := a.Dial(2, "c", b.Addr().String(), time.Minute); !errors.Is(err, errRefused) {
 				t.Error(err)
 			}
-			if _, err := a.Dial(3, "b", b.Addr().String(), time.Minute); !errors.Is(err, ErrRefused) || !strings.Contains(err.Error(), "kind 3") {
+			if _, err := a.Dial(3, "b", b.Addr().String(), time.Minute); !errors.Is(err, errRefused) || !strings.Contains(err.Error(), "kind 3") {
 				t.Error(err)
 			}
 		})
@@ -119,7 +119,7 @@ func TestStreamsAreCapped(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if _, err := a.Dial(2, "b", b.Addr().String(), time.Minute); !errors.Is(err, ErrRefused) {
+	if _, err := a.Dial(2, "b", b.Addr().String(), time.Minute); !errors.Is(err, errRefused) {
 		t.Fatal(err)
 	}
 	// Links are not affected.
@@ -145,12 +145,12 @@ func TestCertificatesNameNodes(t *testing.T) {
 	if err := dial(ca.config(t, "", "a")); err != nil {
 		t.Error(err)
 	}
-	if err := dial(ca.config(t, "", "c")); !errors.Is(err, ErrRefused) {
+	if err := dial(ca.config(t, "", "c")); !errors.Is(err, errRefused) {
 		t.Errorf("certificate of c: %v", err)
 	}
-	b.happened(t, Refused, func(e Event) bool { return errors.Is(e.Err, ErrCertificate) && e.Peer == "a" })
+	b.happened(t, Refused, func(e Event) bool { return errors.Is(e.Err, errCertificate) && e.Peer == "a" })
 	// A common name counts only where there are no DNS names.
-	if err := dial(ca.config(t, "a", "c")); !errors.Is(err, ErrRefused) {
+	if err := dial(ca.config(t, "a", "c")); !errors.Is(err, errRefused) {
 		t.Errorf("common name beside a DNS name: %v", err)
 	}
 	if err := dial(other.config(t, "", "a")); err == nil {
@@ -173,7 +173,7 @@ func TestCertificatesNameNodes(t *testing.T) {
 	c := start(t, n, "c", "1", secure(ca.config(t, "", "b")))
 	echo(t, c, 2)
 	a := start(t, n, "a", "1", secure(ca.config(t, "", "a")))
-	if _, err := a.Dial(2, "c", c.Addr().String(), time.Minute); !errors.Is(err, ErrCertificate) {
+	if _, err := a.Dial(2, "c", c.Addr().String(), time.Minute); !errors.Is(err, errCertificate) {
 		t.Error(err)
 	}
 	// TLS 1.2 is refused.
@@ -212,7 +212,7 @@ func TestUsersCertificateServesNoNode(t *testing.T) {
 	for _, c := range []struct {
 		node, holder string
 		want         error
-	}{{"b", "b", nil}, {"b", "old", ErrRefused}, {"localhost", "b", ErrRefused}, {"me", "me", ErrRefused}, {"b", "me", ErrRefused}} {
+	}{{"b", "b", nil}, {"b", "old", errRefused}, {"localhost", "b", errRefused}, {"me", "me", errRefused}, {"b", "me", errRefused}} {
 		conn, err := start(t, n, c.node, "1", holding(c.holder)).Dial(2, "a", a.Addr().String(), time.Minute)
 		if err == nil {
 			_, err = ask(conn, "x")
@@ -270,7 +270,7 @@ func flood(addr string, way int, ended <-chan struct{}) {
 			_ = c.Close()
 		}
 	}()
-	p := preamble{version: 3, kind: KindLink, cluster: "test", from: "a", to: "b"}
+	p := preamble{version: 3, kind: kindLink, cluster: "test", from: "a", to: "b"}
 	slow := p.append(nil)
 	for i := 0; ; i++ {
 		select {
@@ -354,7 +354,7 @@ func TestMalformedFrameClosesOnlyItsConnection(t *testing.T) {
 
 // dialLink opens a connection to b as the mesh does.
 func (x *node) dialLink(b *node) (net.Conn, error) {
-	conn, _, err := x.dial(x.ctx, KindLink, "b", b.Addr().String(), x.o.HandshakeTimeout)
+	conn, _, err := x.dial(x.ctx, kindLink, "b", b.Addr().String(), x.o.HandshakeTimeout)
 	return conn, err
 }
 

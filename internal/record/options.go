@@ -164,13 +164,13 @@ func (e *ChangeError) Error() string {
 	return fmt.Sprintf("saved recording: the %s was %s and is now %s: %s", e.What, e.Saved, e.Asked, remedy)
 }
 
-// FinishedError reports that a recording cannot be resumed because it was finished and released.
-type FinishedError struct {
+// finishedError reports that a recording cannot be resumed because it was finished and released.
+type finishedError struct {
 	Dir string
 	// File is one of the complete files.
 	File string
 }
 
-func (e *FinishedError) Error() string {
+func (e *finishedError) Error() string {
 	return fmt.Sprintf("output directory %q: the recording is finished (%s is complete): resume into another directory with a copy of the unfinished files", e.Dir, e.File)
 }

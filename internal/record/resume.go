@@ -94,7 +94,7 @@ func (r *Recorder) SaveUnsynced() (state []byte, sync func() error, err error) {
 //     from those of an uninterrupted recording. An interval that would divide them is refused.
 //
 // A damaged state, or a missing, short or altered file, gives a *DamageError. A released recording
-// gives a *FinishedError. None of these errors changes anything on disk.
+// gives a *finishedError. None of these errors changes anything on disk.
 func Resume(p *sim.Program, o Options, state []byte) (*Recorder, error) {
 	r, s, err := planResume(p, o, state)
 	if err != nil {
@@ -249,7 +249,7 @@ func (r *Recorder) reopenFile(o *output, was FileState) error {
 	f, err := openRegular(o.partial(), was.Name)
 	if errors.Is(err, fs.ErrNotExist) {
 		if done := r.released(); done != "" {
-			return &FinishedError{r.options.Dir, done}
+			return &finishedError{r.options.Dir, done}
 		}
 		if o.name != spoolName {
 			f, err = openRegular(o.path(), was.Name)

@@ -463,7 +463,7 @@ func TestFinishDetectsDamagedSpool(t *testing.T) {
 }
 
 // TestResumeFinished checks that a finished recording can be resumed until Release, and gives a
-// FinishedError afterwards.
+// finishedError afterwards.
 func TestResumeFinished(t *testing.T) {
 	for _, o := range []Options{{Level: Raw, CSV: true}, {Level: Raw, Parquet: true}, {Level: Statistical, CSV: true, Parquet: true}} {
 		o.Dir = t.TempDir()
@@ -487,7 +487,7 @@ func TestResumeFinished(t *testing.T) {
 		}
 		was := snapshot(t, o.Dir)
 		_, err = Resume(r.prog, o, state)
-		var typed *FinishedError
+		var typed *finishedError
 		if !errors.As(err, &typed) || typed.Dir != o.Dir || !strings.Contains(err.Error(), typed.File+" is complete") {
 			t.Errorf("error %v", err)
 		}

@@ -82,7 +82,7 @@ func TestANodeBeyondLoopbackNeedsAGossipKey(t *testing.T) {
 	if _, err := configOf(t, flags, environment(), ""); err == nil || !strings.Contains(err.Error(), "--gossip-key-file") {
 		t.Errorf("without a key: %v", err)
 	}
-	_, err := configOf(t, flags, environment(EnvGossipKey, strings.Repeat("A", 32)), "")
+	_, err := configOf(t, flags, environment(envGossipKey, strings.Repeat("A", 32)), "")
 	must(t, err)
 	_, err = configOf(t, flags, environment(), "insecure: true")
 	must(t, err)

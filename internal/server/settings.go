@@ -82,14 +82,14 @@ func SettingsOfNode() []Setting {
 	}
 }
 
-// EnvGossipKey is the environment variable that holds the gossip key itself. There is no such flag,
+// envGossipKey is the environment variable that holds the gossip key itself. There is no such flag,
 // since other users can see flags.
-const EnvGossipKey = "SIMNODE_GOSSIP_KEY"
+const envGossipKey = "SIMNODE_GOSSIP_KEY"
 
 // Settings holds the raw values that the user has given, by setting name.
 type Settings struct {
 	values map[string]settings.Value
-	// gossipKey is the value of EnvGossipKey.
+	// gossipKey is the value of envGossipKey.
 	gossipKey settings.Value
 }
 
@@ -119,8 +119,8 @@ func Gather(flags map[string]string, env func(string) (string, bool), file strin
 			s.values[setting.Name], err = settings.Value{Text: path, From: v.From}, errors.Join(err, homeless)
 		}
 	}
-	if v, ok := env(EnvGossipKey); ok && v != "" {
-		s.gossipKey = settings.Value{Text: v, From: EnvGossipKey}
+	if v, ok := env(envGossipKey); ok && v != "" {
+		s.gossipKey = settings.Value{Text: v, From: envGossipKey}
 	}
 	return s, err
 }

@@ -68,7 +68,7 @@ func TestSettingsOfAllKinds(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "tokens"), []byte("operate 0123456789abcdef\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	c, err := configOf(t, map[string]string{"tokens": filepath.Join(dir, "tokens")}, environment(EnvGossipKey, key), `
+	c, err := configOf(t, map[string]string{"tokens": filepath.Join(dir, "tokens")}, environment(envGossipKey, key), `
 name: node-1
 bind: 0.0.0.0:8000
 advertise: 10.0.0.5:8000
@@ -107,11 +107,11 @@ func TestDefaults(t *testing.T) {
 
 // All invalid settings are reported together, each with its source. Secrets are not repeated.
 func TestSettingErrorsNameTheirSource(t *testing.T) {
-	_, err := configOf(t, map[string]string{"workers": "many", "grace": "-1s", "archive": "ftp://x", "name": "archive"}, environment("SIMNODE_ROLE", "chief", EnvGossipKey, "not-a-secret-key"), "# file\n\napi: nowhere\nbind: 192.0.2.1:99999\n")
+	_, err := configOf(t, map[string]string{"workers": "many", "grace": "-1s", "archive": "ftp://x", "name": "archive"}, environment("SIMNODE_ROLE", "chief", envGossipKey, "not-a-secret-key"), "# file\n\napi: nowhere\nbind: 192.0.2.1:99999\n")
 	if err == nil {
 		t.Fatal("it was taken")
 	}
-	for _, want := range []string{"--workers: ", "--grace: ", "--archive: ", "the node name archive is reserved", "SIMNODE_ROLE: ", "node.yaml:3: ", "node.yaml:4: ", EnvGossipKey + ": "} {
+	for _, want := range []string{"--workers: ", "--grace: ", "--archive: ", "the node name archive is reserved", "SIMNODE_ROLE: ", "node.yaml:3: ", "node.yaml:4: ", envGossipKey + ": "} {
 		if !strings.Contains(err.Error(), want) {
 			t.Errorf("no %q in\n%v", want, err)
 		}

@@ -57,10 +57,10 @@ type About struct {
 	Named []sim.NamedAttribute `json:"named"`
 }
 
-// Terrain is the answer to "terrain": the altitudes of the ground in metres, at up to 512 by 512
+// terrain is the answer to "terrain": the altitudes of the ground in metres, at up to 512 by 512
 // points that are spread evenly over Box, edges included. The ground is bilinear between them, and
 // at 0 outside. A scenario without terrain has no points.
-type Terrain struct {
+type terrain struct {
 	// Box may run on beyond longitude 180.
 	Box     Box `json:"box"`
 	Columns int `json:"columns"`

@@ -95,9 +95,9 @@ func fixedFigures(figures []sim.Figure, limit int, heights bool) []Figure {
 }
 
 // terrainOf returns the answer to "terrain". ground may be nil.
-func terrainOf(ground *playback.Relief) Terrain {
+func terrainOf(ground *playback.Relief) terrain {
 	t := cmp.Or(ground, new(playback.Relief))
-	return Terrain{t.Box, t.Columns, t.Rows, list(t.Heights)}
+	return terrain{t.Box, t.Columns, t.Rows, list(t.Heights)}
 }
 
 // selection parses a comma-separated list of IDs. They need not exist, since an address that is

@@ -73,13 +73,13 @@ func TestTheTerrainIsSampledUpToALimit(t *testing.T) {
 		t.Errorf("%d by %d, %v, want 512 by 3, from 20010 to 22521", got.Columns, got.Rows, got.Heights[:3])
 	}
 	b := watch(t, example("survey", scenario.Options{End: "1 s"}), 1)
-	if got := ask[Terrain](b, "terrain", ""); got.Box != *ask[About](b, "about", "").Terrain ||
+	if got := ask[terrain](b, "terrain", ""); got.Box != *ask[About](b, "about", "").Terrain ||
 		slices.Max(got.Heights) < 500 {
 		t.Errorf("%v, up to %v m, want the box of 'about' and at least 500 m",
 			got.Box, slices.Max(got.Heights))
 	}
 	b = watch(t, patrols(patrolPlane, 1, sim.Vec{}, nil), 1)
-	if ask[About](b, "about", "").Terrain != nil || len(ask[Terrain](b, "terrain", "").Heights) > 0 {
+	if ask[About](b, "about", "").Terrain != nil || len(ask[terrain](b, "terrain", "").Heights) > 0 {
 		t.Error("terrain in a scenario without any")
 	}
 }

@@ -39,7 +39,7 @@ func Model() sim.Model {
 		Source: "M. Gardner, \"The fantastic combinations of John Conway's new solitaire game 'life'\", Scientific American, October 1970. Format: LifeWiki, \"Run Length Encoded\".",
 		Check: "The r-pentomino has 121 cells at generation 100 and 116 at 1103; " +
 			"random patterns on planes and tori match a simple array implementation.",
-		Limits:  fmt.Sprintf("A grid has at most %d cells (width times height), a pattern at most %d live cells.", maxCells, MaxLive),
+		Limits:  fmt.Sprintf("A grid has at most %d cells (width times height), a pattern at most %d live cells.", maxCells, maxLive),
 		Titles:  resultTitles(),
 		Version: 1,
 
@@ -82,7 +82,7 @@ func setup(b *sim.Builder, p *Params) error {
 }
 
 func newLife(b *sim.Builder, p *Params) (*grid, error) {
-	pattern, err := ParseRLE(p.Pattern.Name, p.Pattern.Data)
+	pattern, err := parseRLE(p.Pattern.Name, p.Pattern.Data)
 	if err != nil {
 		return nil, sim.BadParam("params.pattern", "%v", err)
 	}

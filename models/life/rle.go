@@ -13,10 +13,10 @@ import (
 	"github.com/simnode/simnode/textfile"
 )
 
-// MaxSide is the largest width and height of a pattern, MaxLive the most live cells in one.
+// maxSide is the largest width and height of a pattern, maxLive the most live cells in one.
 const (
-	MaxSide = 1 << 20
-	MaxLive = 1 << 22
+	maxSide = 1 << 20
+	maxLive = 1 << 22
 )
 
 // Cell is the place of a live cell: column and row, from 0, rows downwards.
@@ -56,9 +56,9 @@ func digits(set uint16) string {
 	return b.String()
 }
 
-// ParseRule parses a rule written as B3/S23, B3S23 or, in the older order, 23/3. Letters may be
+// parseRule parses a rule written as B3/S23, B3S23 or, in the older order, 23/3. Letters may be
 // lower case. Rules with B0 are refused: they make empty space change, so no cell is ever quiet.
-func ParseRule(text string) (Rule, error) {
+func parseRule(text string) (Rule, error) {
 	if _, grid, bounded := strings.Cut(text, ":"); bounded {
 		return Rule{}, fmt.Errorf("rule %.40q specifies a bounded grid: remove the colon and everything after it, and %s",
 			text, gridHelp(grid))
@@ -137,14 +137,14 @@ func (e *SyntaxError) Error() string {
 // maxUnpacked bounds the text of a pattern that is compressed with gzip.
 const maxUnpacked = 64 << 20
 
-// ParseRLE reads a pattern in the run length encoded format (LifeWiki, "Run Length Encoded"): lines
+// parseRLE reads a pattern in the run length encoded format (LifeWiki, "Run Length Encoded"): lines
 // that begin with # are comments; the header is "x = 3, y = 3, rule = B3/S23", the rule being
 // optional or given by a line "#r 23/3"; then runs of b (dead), o (live) and $ (end of row), each
 // with an optional count before it, ended by !. What follows is ignored. name appears in errors.
 //
 // Memory and time are in proportion to the text and the live cells, which are bounded by the header
-// and MaxLive, whatever the counts say.
-func ParseRLE(name string, text []byte) (Pattern, error) {
+// and maxLive, whatever the counts say.
+func parseRLE(name string, text []byte) (Pattern, error) {
 	text, err := textfile.Gunzip(text, maxUnpacked)
 	if err == nil {
 		text, err = textfile.Decode(text)
@@ -164,7 +164,7 @@ func ParseRLE(name string, text []byte) (Pattern, error) {
 		return Pattern{}, err
 	}
 	if r.ruleLine != "" && !r.headerRule {
-		if r.p.Rule, err = ParseRule(r.ruleLine); err != nil {
+		if r.p.Rule, err = parseRule(r.ruleLine); err != nil {
 			return Pattern{}, r.failAt(r.ruleAt, "#r line: %v", err)
 		}
 	}
@@ -249,7 +249,7 @@ func (r *reader) noteRule(line string) {
 		return
 	}
 	rule := strings.TrimSpace(line[2:])
-	if _, err := ParseRule(rule); err == nil || (line[1] == 'r' && rule != line[2:]) {
+	if _, err := parseRule(rule); err == nil || (line[1] == 'r' && rule != line[2:]) {
 		r.ruleLine, r.ruleAt = rule, r.place(r.at)
 	}
 }
@@ -286,7 +286,7 @@ func (r *reader) headerField(i, at int, field string) error {
 		return r.fail(at, "%.40q: expected a header like \"x = 3, y = 3, rule = B3/S23\"", field)
 	}
 	if key == "rule" {
-		rule, err := ParseRule(value)
+		rule, err := parseRule(value)
 		if err != nil {
 			return r.fail(at, "%v", err)
 		}
@@ -294,8 +294,8 @@ func (r *reader) headerField(i, at int, field string) error {
 		return nil
 	}
 	n, err := strconv.Atoi(value)
-	if err != nil || n < 1 || n > MaxSide {
-		return r.fail(at, "%s = %.40s: expected a whole number from 1 to %d", key, value, MaxSide)
+	if err != nil || n < 1 || n > maxSide {
+		return r.fail(at, "%s = %.40s: expected a whole number from 1 to %d", key, value, maxSide)
 	}
 	if key == "x" {
 		r.p.Width = n
@@ -324,7 +324,7 @@ func (r *reader) body() error {
 			if !counted {
 				counted, countAt = true, r.place(at)
 			}
-			count = min(count*10+int(c-'0'), 2*MaxSide) // more than any row holds
+			count = min(count*10+int(c-'0'), 2*maxSide) // more than any row holds
 			r.at++
 			continue
 		}
@@ -369,8 +369,8 @@ func (r *reader) run(c rune, count int, at place) error {
 		return r.failAt(at, "more rows than y = %d of the header", r.p.Height)
 	case count > r.p.Width-r.col:
 		return r.failAt(at, "row %d has more cells than x = %d of the header", r.row+1, r.p.Width)
-	case c == 'o' && count > MaxLive-len(r.p.Live):
-		return r.failAt(at, "more than %d live cells", MaxLive)
+	case c == 'o' && count > maxLive-len(r.p.Live):
+		return r.failAt(at, "more than %d live cells", maxLive)
 	}
 	if c == 'o' {
 		r.p.Live = slices.Grow(r.p.Live, count)

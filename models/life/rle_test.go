@@ -11,7 +11,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// encodeRLE writes a pattern in lines of at most 70 characters: the inverse of ParseRLE.
+// encodeRLE writes a pattern in lines of at most 70 characters: the inverse of parseRLE.
 func encodeRLE(p Pattern) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "#C written by a test\nx = %d, y = %d, rule = %s\n", p.Width, p.Height, p.Rule)
@@ -76,11 +76,11 @@ func TestRLERoundTrip(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		p := drawPattern(t, 40)
 		text := encodeRLE(p)
-		q, err := ParseRLE("p.rle", []byte(text))
+		q, err := parseRLE("p.rle", []byte(text))
 		if err != nil || !equal(p, q) {
 			t.Fatalf("%v\n%s\n%+v\n%+v", err, text, p, q)
 		}
-		q, err = ParseRLE("p.rle", []byte(strings.ReplaceAll(text, "\n", "\r\n")))
+		q, err = parseRLE("p.rle", []byte(strings.ReplaceAll(text, "\n", "\r\n")))
 		if err != nil || !equal(p, q) {
 			t.Fatalf("with CRLF: %v", err)
 		}
@@ -99,7 +99,7 @@ func TestRLEForms(t *testing.T) {
 		"#r 23/36\nx = 3, y = 3, rule = B3/S23\nbo$2bo$3o!",
 		"X = 3, Y = 3, RULE = B3/S23\nbo$bbo$ooo$!",
 	} {
-		p, err := ParseRLE("g.rle", []byte(text))
+		p, err := parseRLE("g.rle", []byte(text))
 		if err != nil || !equal(p, glider) {
 			t.Errorf("%q: %+v, %v", text, p, err)
 		}
@@ -108,7 +108,7 @@ func TestRLEForms(t *testing.T) {
 
 func TestRuleLine(t *testing.T) {
 	for _, text := range []string{"#r 23/36\nx = 1, y = 1\no!", "x = 1, y = 1\n#r B36/S23\no!", "#R 23/36\nx = 1, y = 1\no!"} {
-		if p, err := ParseRLE("p", []byte(text)); err != nil || p.Rule.String() != "B36/S23" {
+		if p, err := parseRLE("p", []byte(text)); err != nil || p.Rule.String() != "B36/S23" {
 			t.Errorf("%q: %v, %v", text, p.Rule, err)
 		}
 	}
@@ -145,7 +145,7 @@ func TestRLEErrors(t *testing.T) {
 		{"x = 3, y = 3\n3o3!", "p:2:3: a count before the end mark"},
 		{"x = 1048576, y = 1048576\n" + strings.Repeat("1048576o$", 5) + "!", "more than 4194304 live cells"},
 	} {
-		_, err := ParseRLE("p", []byte(c.text))
+		_, err := parseRLE("p", []byte(c.text))
 		var syntax *SyntaxError
 		if !errors.As(err, &syntax) || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%.60q: got %v, want %s", c.text, err, c.want)
@@ -156,17 +156,17 @@ func TestRLEErrors(t *testing.T) {
 func TestRule(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		r := Rule{Birth: uint16(rapid.IntRange(0, 255).Draw(t, "birth")) << 1, Survival: uint16(rapid.IntRange(0, 511).Draw(t, "survival"))}
-		got, err := ParseRule(r.String())
+		got, err := parseRule(r.String())
 		if err != nil || got != r {
 			t.Fatalf("%v: %v, %v", r, got, err)
 		}
-		older, err := ParseRule(digits(r.Survival) + "/" + digits(r.Birth))
+		older, err := parseRule(digits(r.Survival) + "/" + digits(r.Birth))
 		if err != nil || older != r {
 			t.Fatalf("%v in the older order: %v, %v", r, older, err)
 		}
 	})
 	for _, bad := range []string{"", "B3", "B3S23S", "B3/23", "B9/S", "B3/S2x", "3b/2", strings.Repeat("1", 50) + "/3"} {
-		if r, err := ParseRule(bad); err == nil {
+		if r, err := parseRule(bad); err == nil {
 			t.Errorf("%q gave %v", bad, r)
 		}
 	}
@@ -177,7 +177,7 @@ func FuzzRLE(f *testing.F) {
 	f.Add("#C c\nx=1000000,y=1\r\n999999999999o!")
 	f.Add("x = 3, y = 3, rule = 23/3\n3o$\n#\n$!")
 	f.Fuzz(func(t *testing.T, text string) {
-		p, err := ParseRLE("f.rle", []byte(text))
+		p, err := parseRLE("f.rle", []byte(text))
 		if err != nil {
 			var syntax *SyntaxError
 			if !errors.As(err, &syntax) || syntax.Line < 1 || syntax.Column < 1 || len(err.Error()) > 1000 {
@@ -196,7 +196,7 @@ func FuzzRLE(f *testing.F) {
 				t.Fatalf("cell %v after %v", c, p.Live[i-1])
 			}
 		}
-		if q, err := ParseRLE("f.rle", []byte(encodeRLE(p))); err != nil || !equal(p, q) {
+		if q, err := parseRLE("f.rle", []byte(encodeRLE(p))); err != nil || !equal(p, q) {
 			t.Fatalf("round trip: %v", err)
 		}
 	})
@@ -207,7 +207,7 @@ func TestShippedPattern(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p, err := ParseRLE("r-pentomino.rle", text)
+	p, err := parseRLE("r-pentomino.rle", text)
 	want := Pattern{Width: 3, Height: 3, Rule: conway(), Live: []Cell{{1, 0}, {2, 0}, {0, 1}, {1, 1}, {1, 2}}}
 	if err != nil || !equal(p, want) {
 		t.Errorf("%+v, %v", p, err)

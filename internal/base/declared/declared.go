@@ -27,9 +27,6 @@ type Setup struct {
 // ID is sim.EntityID.
 type FinalStates[ID any] func(yield func(id ID, kind uint16, value unsafe.Pointer) bool)
 
-// EventNumber identifies a type of event within a program.
-type EventNumber uint16
-
 // Skip turns off a measurement that nothing will read. It must be called between runs.
 type Skip func()
 

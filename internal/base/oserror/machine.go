@@ -57,8 +57,8 @@ func lacksTempDir(err error) bool {
 	return false
 }
 
-// IsMachinePanic is IsMachineFault for the value of a panic.
-func IsMachinePanic(value any) bool {
+// isMachinePanic is IsMachineFault for the value of a panic.
+func isMachinePanic(value any) bool {
 	err, isError := value.(error)
 	return isError && IsMachineFault(err)
 }
@@ -66,7 +66,7 @@ func IsMachinePanic(value any) bool {
 // FromPanic returns report, which describes a panic in words. If the value of the panic is a fault
 // of the machine, so is the result. Nothing else that the value wraps is passed on.
 func FromPanic(value any, report error) error {
-	if IsMachinePanic(value) {
+	if isMachinePanic(value) {
 		return machineError{report}
 	}
 	return report

@@ -31,14 +31,14 @@ func (s Stage) String() string {
 	}[s]
 }
 
-// Unlimited is the number of cores on which a run takes as long as its critical path.
-const Unlimited = math.MaxInt32
+// unlimited is the number of cores on which a run takes as long as its critical path.
+const unlimited = math.MaxInt32
 
 // Ledger times a run that does one thing at a time, and estimates its time on more cores. All work
 // counts as serial, except the tasks of a Team and the time slices of a window. A Ledger is not
 // safe for concurrent use.
 type Ledger struct {
-	// estimates is ordered by the number of cores, from 1 to Unlimited.
+	// estimates is ordered by the number of cores, from 1 to unlimited.
 	estimates []Estimate
 	// timelines holds a timeline for each estimate.
 	timelines []timeline
@@ -72,7 +72,7 @@ func NewLedger(cores int) *Ledger {
 	for n := 1; n < cores; n *= 2 {
 		l.estimates = append(l.estimates, Estimate{Cores: n})
 	}
-	l.estimates = append(l.estimates, Estimate{Cores: cores}, Estimate{Cores: Unlimited})
+	l.estimates = append(l.estimates, Estimate{Cores: cores}, Estimate{Cores: unlimited})
 	for _, e := range l.estimates {
 		l.timelines = append(l.timelines, timeline{cores: e.Cores})
 	}

@@ -112,7 +112,7 @@ func (s System) IntoAs(format Format, earth bool, x, y float64) (*Conversion, *f
 	case s.geodesy == nil && s.Kind == Feet && s.unit > 0:
 		return &Conversion{steps: chain{linear(s.unit, s.unit, 0, 0)}, Warning: s.scaled()}, nil
 	case s.geodesy == nil:
-		return &Conversion{Warning: s.AsMetres(x, y, format)}, nil
+		return &Conversion{Warning: s.asMetres(x, y, format)}, nil
 	}
 	toEarth, accuracy := s.toEarth(x, y)
 	lon, lat := toEarth.forward(x, y)

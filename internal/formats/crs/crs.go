@@ -198,14 +198,14 @@ func FitsDegrees(x, y asciigrid.Axis) bool {
 		north <= 90+rounding
 }
 
-// GridAsMetres is AsMetres for a grid. Without a known system, small cells at small coordinates
+// GridAsMetres is asMetres for a grid. Without a known system, small cells at small coordinates
 // are a sign of degrees.
 func (s System) GridAsMetres(x, y asciigrid.Axis, format Format) *flaw.Flaw {
 	if (s.Kind == Unnamed || s.Kind == Unknown) && FitsDegrees(x, y) && x.Side < 0.1 {
 		s = System{Kind: Degrees}
 	}
 	middle := func(a asciigrid.Axis) float64 { return a.Edge + fp.Unfused(float64(a.Cells)*a.Side/2) }
-	return s.AsMetres(middle(x), middle(y), format)
+	return s.asMetres(middle(x), middle(y), format)
 }
 
 // Format is the format of a file, which decides how it is converted.
@@ -226,8 +226,8 @@ func (f Format) Convert(options string) string {
 	return "convert it, for example with: gdalwarp " + options + " -r bilinear -dstnodata -9999 FILE out.tif"
 }
 
-// AsMetres says why coordinates near x, y are not metres on the ground, or returns nil.
-func (s System) AsMetres(x, y float64, format Format) *flaw.Flaw {
+// asMetres says why coordinates near x, y are not metres on the ground, or returns nil.
+func (s System) asMetres(x, y float64, format Format) *flaw.Flaw {
 	const radius = 6378137
 	name := flaw.Quote(s.Name)
 	help := format.Convert("-t_srs EPSG:326NN") +

@@ -33,7 +33,7 @@ func TestEverySpellingOfASystemIsRecognised(t *testing.T) {
 	} {
 		for _, name := range names {
 			system := Parse([]byte(name))
-			if got := fmt.Sprint(system.AsMetres(10, 20, Features)); !strings.Contains(got, want) {
+			if got := fmt.Sprint(system.asMetres(10, 20, Features)); !strings.Contains(got, want) {
 				t.Errorf("%s: got %s, want %s", name, got, want)
 			}
 			if feet := strings.Contains(name, "VERTCS") || strings.Contains(name, "Zunits"); feet != (system.AsHeights() != nil) {
@@ -46,10 +46,10 @@ func TestEverySpellingOfASystemIsRecognised(t *testing.T) {
 func TestTheAdviceFitsThePlace(t *testing.T) {
 	mercator := Parse([]byte("EPSG:3857"))
 	for want, got := range map[string]fmt.Stringer{
-		"is 0.500 m on the ground":   mercator.AsMetres(1200000, 8399738, Features),
-		"ogr2ogr -t_srs EPSG:32632":  mercator.AsMetres(1200000, 8399738, Features),
-		"-t_srs EPSG:32701":          System{Kind: Degrees}.AsMetres(181, -17, Terrain),
-		"+lat_ts=60.00 +lon_0=10.78": mercator.AsMetres(1200000, 8399738, Raster),
+		"is 0.500 m on the ground":   mercator.asMetres(1200000, 8399738, Features),
+		"ogr2ogr -t_srs EPSG:32632":  mercator.asMetres(1200000, 8399738, Features),
+		"-t_srs EPSG:32701":          System{Kind: Degrees}.asMetres(181, -17, Terrain),
+		"+lat_ts=60.00 +lon_0=10.78": mercator.asMetres(1200000, 8399738, Raster),
 	} {
 		if !strings.Contains(got.String(), want) {
 			t.Errorf("got %v, want %s", got, want)

@@ -31,8 +31,8 @@ import (
 )
 
 const (
-	// MaxFile is the size in bytes of the largest GeoJSON or GPX file, also when unpacked.
-	MaxFile = 64 << 20
+	// maxFile is the size in bytes of the largest GeoJSON or GPX file, also when unpacked.
+	maxFile = 64 << 20
 	// maxMetres bounds coordinates on a plane, and all heights, so that their squares are finite.
 	maxMetres = 1e12
 	// antarctic is the latitude south of which a whole file is more likely swapped than meant.
@@ -228,10 +228,10 @@ const (
 
 // decode unpacks a file and converts it to UTF-8.
 func decode(data []byte) ([]byte, *Problem) {
-	if len(data) > MaxFile {
-		return nil, problemf(0, "crop it to the area of the scenario", "the file is larger than %s", bytesize.MiB(MaxFile))
+	if len(data) > maxFile {
+		return nil, problemf(0, "crop it to the area of the scenario", "the file is larger than %s", bytesize.MiB(maxFile))
 	}
-	data, err := textfile.Gunzip(data, MaxFile)
+	data, err := textfile.Gunzip(data, maxFile)
 	if err != nil {
 		return nil, problemf(0, "", "%v", err)
 	}

@@ -182,7 +182,7 @@ func TestBadFilesAreRefusedWithTheirPlace(t *testing.T) {
 			t.Errorf("%.60q: got %v, want %q", text, err, want)
 		}
 	}
-	if _, err := Read(make([]byte, MaxFile+1), true); err == nil || !strings.Contains(err.Error(), "larger than 64 MiB") {
+	if _, err := Read(make([]byte, maxFile+1), true); err == nil || !strings.Contains(err.Error(), "larger than 64 MiB") {
 		t.Errorf("a large file: %v", err)
 	}
 }

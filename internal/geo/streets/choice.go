@@ -29,9 +29,9 @@ func (b *builder) warnOfFile(d *osm.Data) {
 	}
 }
 
-// checkVertices refuses roads that are sure to pass MaxVertices, before their mesh takes gigabytes.
+// checkVertices refuses roads that are sure to pass maxVertices, before their mesh takes gigabytes.
 func (o Options) checkVertices(d *osm.Data) error {
-	if len(d.Nodes) <= MaxVertices {
+	if len(d.Nodes) <= maxVertices {
 		return nil
 	}
 	// A node with tags may be a barrier, at which a way has no step.
@@ -48,9 +48,9 @@ func (o Options) checkVertices(d *osm.Data) error {
 			}
 		}
 	}
-	if steps > MaxVertices {
+	if steps > maxVertices {
 		return problemf(0, cutHelp+", for example with osmium extract",
-			"the roads have more than %d vertices", MaxVertices)
+			"the roads have more than %d vertices", maxVertices)
 	}
 	return nil
 }

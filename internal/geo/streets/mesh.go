@@ -100,8 +100,8 @@ func (m *mesh) runsThrough(v *vertex) bool {
 // addMesh cuts the lines into links. A link runs on as long as nothing joins it and its lane stays
 // the same.
 func (b *builder) addMesh(m *mesh) error {
-	if len(m.steps) > 2*MaxVertices {
-		return problemf(0, cutHelp, "the roads have more than %d vertices", MaxVertices)
+	if len(m.steps) > 2*maxVertices {
+		return problemf(0, cutHelp, "the roads have more than %d vertices", maxVertices)
 	}
 	for i := range m.vertices {
 		if v := &m.vertices[i]; v.signal != (signal{}) {

@@ -13,8 +13,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// MaxLayer bounds the vertices in each layer of a backdrop.
-const MaxLayer = 100_000
+// maxLayer bounds the vertices in each layer of a backdrop.
+const maxLayer = 100_000
 
 // readOSM reads the roads of an OpenStreetMap file, and their surroundings.
 func (o Options) readOSM(data []byte) (*Network, error) {
@@ -138,7 +138,7 @@ func (b *builder) addWay(
 	road := m.addRoad(b.roadOf(lanes, w.Tag, []int64{w.ID}))
 	before := noEntry
 	for i, node := range w.Nodes {
-		if len(m.steps) > 2*MaxVertices {
+		if len(m.steps) > 2*maxVertices {
 			return
 		}
 		here := freeEntry
@@ -238,7 +238,7 @@ func (b *builder) addBackdrop(d *osm.Data, sea []osm.Polygon) {
 func largest(figures []sim.Figure) (kept []sim.Figure) {
 	order := make([]int, len(figures))
 	sizes := make([]float64, len(figures))
-	room := MaxLayer
+	room := maxLayer
 	for i, f := range figures {
 		box := osm.BoxOf(f.Points)
 		order[i] = i
@@ -247,7 +247,7 @@ func largest(figures []sim.Figure) (kept []sim.Figure) {
 	slices.SortFunc(order, func(a, b int) int { return cmp.Or(cmp.Compare(sizes[b], sizes[a]), a-b) })
 	for _, i := range order {
 		f := figures[i]
-		for most := MaxLayer / 2; f.Weight() > MaxLayer/2 && most > 3; most /= 2 {
+		for most := maxLayer / 2; f.Weight() > maxLayer/2 && most > 3; most /= 2 {
 			f = f.Thinned(most)
 		}
 		if f.Weight() <= room {

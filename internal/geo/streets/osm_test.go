@@ -294,7 +294,7 @@ func TestALayerKeepsItsLargestFigures(t *testing.T) {
 	figure := func(points int, size float64) sim.Figure {
 		return sim.Figure{Points: append(make([]sim.Vec, points-1), sim.Vec{X: size})}
 	}
-	kept := largest([]sim.Figure{figure(MaxLayer/3, 1), figure(MaxLayer/3, 2), figure(2*MaxLayer, 3), figure(MaxLayer/3,
+	kept := largest([]sim.Figure{figure(maxLayer/3, 1), figure(maxLayer/3, 2), figure(2*maxLayer, 3), figure(maxLayer/3,
 		1.5)})
 	if len(kept) != 3 || slices.Contains(kept[2].Points, sim.Vec{X: 1}) ||
 		!slices.Contains(kept[0].Points, sim.Vec{X: 3}) {

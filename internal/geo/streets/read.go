@@ -13,12 +13,12 @@ import (
 )
 
 const (
-	// MaxText is the size in bytes of the largest table or TNTP file, also when unpacked.
-	MaxText = 256 << 20
-	// MaxVertices bounds the vertices of all roads together.
-	MaxVertices = 10_000_000
-	// MaxTurns bounds the pairs of links that meet at a junction.
-	MaxTurns = 50_000_000
+	// maxText is the size in bytes of the largest table or TNTP file, also when unpacked.
+	maxText = 256 << 20
+	// maxVertices bounds the vertices of all roads together.
+	maxVertices = 10_000_000
+	// maxTurns bounds the pairs of links that meet at a junction.
+	maxTurns = 50_000_000
 
 	// linksPerTask is the number of links that a worker takes at once.
 	linksPerTask = 1024
@@ -106,7 +106,7 @@ func (b *builder) length(line ...sim.Vec) (metres float64) {
 
 // decode unpacks a file and converts it to UTF-8.
 func decode(data []byte) (string, error) {
-	data, err := textfile.Gunzip(data, MaxText)
+	data, err := textfile.Gunzip(data, maxText)
 	if err == nil {
 		data, err = textfile.Decode(data)
 	}

@@ -48,8 +48,8 @@ func (b *builder) checkedExits() ([][]int32, error) {
 	for i := range b.Links {
 		l := &b.Links[i]
 		turns += len(exits[l.To]) * (1 + len(b.bans[l.To]))
-		if turns > MaxTurns {
-			return nil, problemf(0, cutHelp, "the junctions have more than %d turns", MaxTurns)
+		if turns > maxTurns {
+			return nil, problemf(0, cutHelp, "the junctions have more than %d turns", maxTurns)
 		}
 	}
 	return exits, nil

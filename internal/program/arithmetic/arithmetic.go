@@ -17,8 +17,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Reference is the label of a program that gives the results of amd64.
-const Reference = "amd64"
+// reference is the label of a program that gives the results of amd64.
+const reference = "amd64"
 
 // Remedy tells the user what to do about two labels that differ.
 const Remedy = "stay on one architecture, or change the lines that the portable command lists"
@@ -29,7 +29,7 @@ func Of(m sim.Model) string {
 	if obstacle(m) != nil {
 		return runtime.GOARCH
 	}
-	return Reference
+	return reference
 }
 
 // Check returns an error unless this program may continue a run with the given label. A run can
@@ -39,7 +39,7 @@ func Check(m sim.Model, label string) error {
 	if label == runtime.GOARCH {
 		return nil
 	}
-	if label != Reference {
+	if label != reference {
 		return fmt.Errorf("the run's floating-point results are specific to architecture %s, but "+
 			"this machine is %s: use a machine with %[1]s", label, runtime.GOARCH)
 	}
@@ -53,11 +53,11 @@ func Check(m sim.Model, label string) error {
 // IsOld reports whether a run with the given label was computed with different rounding on this
 // architecture. The releases that stored no label let the compiler fuse simnode's own code, except
 // on amd64. A run from such a release continues as if its model had been corrected.
-func IsOld(label string) bool { return label == "" && runtime.GOARCH != Reference }
+func IsOld(label string) bool { return label == "" && runtime.GOARCH != reference }
 
 // obstacle returns the reason why a model may not give the results of amd64 here, or nil.
 func obstacle(m sim.Model) error {
-	if runtime.GOARCH == Reference || (runtime.GOARCH == "arm64" && IsBuiltIn(m)) {
+	if runtime.GOARCH == reference || (runtime.GOARCH == "arm64" && IsBuiltIn(m)) {
 		return nil
 	}
 	return ownObstacle()

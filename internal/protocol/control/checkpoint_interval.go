@@ -7,17 +7,17 @@ import (
 
 // Bounds of YoungInterval.
 const (
-	LeastInterval = time.Second
-	MostInterval  = time.Hour
+	leastInterval = time.Second
+	mostInterval  = time.Hour
 )
 
 // YoungInterval returns the optimal interval between checkpoints, given the cost of one and the
 // mean time between failures: sqrt(2 × cost × mtbf) (J. W. Young, "A first order approximation to
-// the optimum checkpoint interval", 1974). The result is clamped between LeastInterval and
-// MostInterval.
+// the optimum checkpoint interval", 1974). The result is clamped between leastInterval and
+// mostInterval.
 func YoungInterval(cost, mtbf time.Duration) time.Duration {
 	t := math.Sqrt(2 * cost.Seconds() * mtbf.Seconds())
-	return min(max(time.Duration(t*float64(time.Second)), LeastInterval), MostInterval)
+	return min(max(time.Duration(t*float64(time.Second)), leastInterval), mostInterval)
 }
 
 // RememberedCosts is the number of recent checkpoints whose cost is averaged for YoungInterval.

@@ -11,8 +11,8 @@ func TestYoungInterval(t *testing.T) {
 	for _, c := range []struct{ cost, mtbf, want time.Duration }{
 		{2 * time.Second, 100 * time.Hour, 20 * time.Minute}, // sqrt(2 x 2 s x 360,000 s) = 1200 s
 		{500 * time.Millisecond, 10 * time.Second, 3162277660},
-		{0, 24 * time.Hour, LeastInterval},
-		{time.Hour, 1000 * time.Hour, MostInterval},
+		{0, 24 * time.Hour, leastInterval},
+		{time.Hour, 1000 * time.Hour, mostInterval},
 	} {
 		if got := YoungInterval(c.cost, c.mtbf); got != c.want {
 			t.Errorf("cost %v, mtbf %v: %v, not %v", c.cost, c.mtbf, got, c.want)
@@ -22,7 +22,7 @@ func TestYoungInterval(t *testing.T) {
 		cost := time.Duration(rapid.Int64Range(0, int64(1000*time.Hour)).Draw(t, "cost"))
 		mtbf := time.Duration(rapid.Int64Range(1, int64(100000*time.Hour)).Draw(t, "mtbf"))
 		got := YoungInterval(cost, mtbf)
-		if got < LeastInterval || got > MostInterval || YoungInterval(2*cost, mtbf) < got {
+		if got < leastInterval || got > mostInterval || YoungInterval(2*cost, mtbf) < got {
 			t.Fatalf("%v", got)
 		}
 	})

@@ -12,8 +12,8 @@ import (
 // leader's server drives it, and stores finished rows in the state so that they need not be
 // repeated under the next leader or after a suspension.
 
-// MaxRows is the maximum size in bytes of the rows of all sweeps in the state.
-const MaxRows = 64 << 20
+// maxRows is the maximum size in bytes of the rows of all sweeps in the state.
+const maxRows = 64 << 20
 
 // Sweep is the command that appends Rows to Job.Rows or, if there are none, gives a sweep the
 // nodes of the command's Turn. A sweep that gets rows must be active, or be stopping.
@@ -51,8 +51,8 @@ func (s *State) sweep(c *Sweep, turn *team.Turn) error {
 			size += len(batch)
 		}
 	}
-	if size > MaxRows {
-		return fmt.Errorf("the cluster log holds at most %d MiB of the rows of sweeps", MaxRows>>20)
+	if size > maxRows {
+		return fmt.Errorf("the cluster log holds at most %d MiB of the rows of sweeps", maxRows>>20)
 	}
 	if j.Phase == Initialising {
 		j.Phase = Running

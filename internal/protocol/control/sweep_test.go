@@ -30,7 +30,7 @@ func TestSweepStaysCurrentAndKeepsRows(t *testing.T) {
 	if restored, err := UnmarshalState(snapshot); err != nil || !reflect.DeepEqual(restored, s) {
 		t.Fatalf("the snapshot restores %+v, %v", restored, err)
 	}
-	s.Job("job-2").Rows = slices.Repeat([][]byte{make([]byte, MaxPiece)}, MaxRows/MaxPiece)
+	s.Job("job-2").Rows = slices.Repeat([][]byte{make([]byte, MaxPiece)}, maxRows/MaxPiece)
 	apply("too many rows", false, rows)
 	apply("stop", true, Command{Move: &Move{Job: "job-2", To: Stopping}})
 	apply("late rows", false, rows)

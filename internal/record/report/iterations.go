@@ -12,8 +12,8 @@ import (
 // Counted names the iteration that the page describes. It is empty for a run without iterations.
 func (v *view) Counted() string { return spans.Run(v.Iterations).Last() }
 
-// OwnWarmUp returns the end of the warm-up, or 0 if that is just the iterations before the last.
-func (v *view) OwnWarmUp() sim.Time {
+// ownWarmUp returns the end of the warm-up, or 0 if that is just the iterations before the last.
+func (v *view) ownWarmUp() sim.Time {
 	if spans.Run(v.Iterations).StartsLast(v.WarmUp) {
 		return 0
 	}

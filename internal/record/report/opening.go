@@ -108,7 +108,7 @@ func (v *view) Remarks() (list []string) {
 	if v.Counted() != "" { // not by its number: a run that has converged skips to the last
 		list = append(list, "Results, maps and plots are of the last iteration, unless they are marked.")
 	}
-	if end := v.OwnWarmUp(); end != 0 {
+	if end := v.ownWarmUp(); end != 0 {
 		list = append(list, fmt.Sprintf("Statistics are collected from %v, the end of the warm-up.", end))
 	}
 	if len(v.Own) > 0 {

@@ -238,8 +238,8 @@ func (l Line) svg(p *plot) string {
 	return path(string(steps), stroke(picture.Category(l.Colour), lineWidth))
 }
 
-// PlotRegions draws a bar for the events of each region.
-func PlotRegions(events []uint64) ([]byte, error) {
+// plotRegions draws a bar for the events of each region.
+func plotRegions(events []uint64) ([]byte, error) {
 	if len(events) == 0 || len(events) > maxBars {
 		return nil, fmt.Errorf("%d regions: a bar chart shows 1 to %d", len(events), maxBars)
 	}

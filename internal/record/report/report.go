@@ -406,7 +406,7 @@ func (v *view) addLoads() {
 		v.Regions = append(v.Regions, row)
 	}
 	if len(v.RegionEvents) > 1 {
-		svg, err := PlotRegions(v.RegionEvents)
+		svg, err := plotRegions(v.RegionEvents)
 		v.Loads = append(v.Loads, newFigure("Events by region", "", svg, err))
 	}
 	if len(v.Load) > 1 {

@@ -16,10 +16,10 @@ import (
 
 // Limits on one text.
 const (
-	// MaxLength is in bytes.
-	MaxLength = 32 << 10
-	// MaxDepth limits the nesting of expressions and of blocks.
-	MaxDepth = 64
+	// maxLength is in bytes.
+	maxLength = 32 << 10
+	// maxDepth limits the nesting of expressions and of blocks.
+	maxDepth = 64
 )
 
 // Source is a text to compile. Its functions take an offset in it, in characters.
@@ -187,8 +187,8 @@ func (u *unit) start(n syntax.Node) Place { return u.at(syntax.Start(n)) }
 
 // parse returns the statements of the text, or false if it has reported why there are none.
 func (u *unit) parse() ([]syntax.Stmt, bool) {
-	if len(u.source.Text) > MaxLength {
-		u.report(0, "split it into several rules", "the script is longer than %d bytes", MaxLength)
+	if len(u.source.Text) > maxLength {
+		u.report(0, "split it into several rules", "the script is longer than %d bytes", maxLength)
 		return nil, false
 	}
 	u.literals, u.lines = map[int]*Expr{}, []int{0}
@@ -335,9 +335,9 @@ func (u *unit) expr(n syntax.Expr, want Want) (e *Expr) {
 		}
 	}()
 	u.depth++
-	if u.depth > MaxDepth {
+	if u.depth > maxDepth {
 		return u.start(n).Report("store parts of it in variables",
-			"the expression is nested more than %d levels deep", MaxDepth)
+			"the expression is nested more than %d levels deep", maxDepth)
 	}
 	switch n := n.(type) {
 	case *syntax.ParenExpr:

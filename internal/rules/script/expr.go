@@ -18,7 +18,7 @@ type Frame struct {
 	Self, It unsafe.Pointer
 	// Slots holds local variables and arguments. It has Compiler.Slots words.
 	Slots []uint64
-	// Steps counts the iterations of loops, up to MaxSteps.
+	// Steps counts the iterations of loops, up to maxSteps.
 	Steps int
 	// Trace, unless nil, records the decisions of a value that was compiled with Compiler.Traced.
 	Trace *Trace
@@ -32,8 +32,8 @@ type Frame struct {
 	outcome Outcome
 }
 
-// MaxSteps is how many iterations all loops together may take in one event.
-const MaxSteps = 1_000_000
+// maxSteps is how many iterations all loops together may take in one event.
+const maxSteps = 1_000_000
 
 // Kind is a kind of value.
 type Kind uint8

@@ -34,7 +34,7 @@ func (u *unit) syntaxHelp(message string) string {
 	case strings.Contains(text, "&&") || strings.Contains(text, "||") || strings.Contains(message, "'!'"):
 		return "use the operators \"and\", \"or\" and \"not\""
 	case strings.Contains(message, "nesting"):
-		return fmt.Sprintf("a script can be nested at most %d levels deep", MaxDepth)
+		return fmt.Sprintf("a script can be nested at most %d levels deep", maxDepth)
 	case strings.Contains(message, "**") || strings.ContainsAny(message, "²³"):
 		return powerHelp
 	case wordIs.MatchString(message):

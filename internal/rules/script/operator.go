@@ -108,9 +108,9 @@ func (u *unit) among(n *syntax.BinaryExpr) *Expr {
 	if !ok {
 		return u.inList(n)
 	}
-	if len(list.List) == 0 || len(list.List) > MaxDepth {
+	if len(list.List) == 0 || len(list.List) > maxDepth {
 		return u.start(n.Y).Report("for an area, write inside(area)",
-			"expected 1 to %d values in brackets, such as [a, b]", MaxDepth)
+			"expected 1 to %d values in brackets, such as [a, b]", maxDepth)
 	}
 	x := u.value(n.X, Want{})
 	if !x.OK() || x.Type.Words() == 0 {

@@ -228,9 +228,9 @@ func repeat(at Place, head, body statement, lastOfHead int) statement {
 	return func(f *Frame) flow {
 		for {
 			f.Steps++
-			if f.Steps > MaxSteps {
+			if f.Steps > maxSteps {
 				at.Fail(f, "this loop has run %d times without waiting: let each turn wait for a duration, "+
-					"or for something that is not true yet", MaxSteps)
+					"or for something that is not true yet", maxSteps)
 			}
 			end := onward
 			if f.resumesAt <= lastOfHead {

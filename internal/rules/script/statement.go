@@ -74,9 +74,9 @@ func (u *unit) block(stmts []syntax.Stmt) statement {
 		u.Tests = outer
 	}()
 	u.depth++
-	if u.depth > MaxDepth && len(stmts) > 0 {
+	if u.depth > maxDepth && len(stmts) > 0 {
 		u.start(stmts[0]).Report("split it into several rules",
-			"the script is nested more than %d levels deep", MaxDepth)
+			"the script is nested more than %d levels deep", maxDepth)
 		return nil
 	}
 	list := make([]statement, len(stmts))
@@ -462,12 +462,12 @@ func (u *unit) loop(s *syntax.ForStmt) statement {
 			first = unsafe.Pointer(unsafe.SliceData(f.lists[below:]))
 			defer func() { f.lists = f.lists[:below] }()
 		} else {
-			n = int(max(0, min(math.Ceil(count(f)), MaxSteps+1)))
+			n = int(max(0, min(math.Ceil(count(f)), maxSteps+1)))
 		}
 		for i := range n {
 			f.Steps++
-			if f.Steps > MaxSteps {
-				at.Fail(f, "the loops in one event exceed %d iterations: make them shorter", MaxSteps)
+			if f.Steps > maxSteps {
+				at.Fail(f, "the loops in one event exceed %d iterations: make them shorter", maxSteps)
 			}
 			if list != nil {
 				Copy(l.slot.in(f), unsafe.Add(first, uintptr(i)*size), size)

@@ -29,7 +29,7 @@ func readNotes(ctx context.Context, where string) (notes, error) {
 	defer place.Close()
 	listed, err := place.List(ctx, sharing.Notes)
 	for hash := range listed {
-		if note, unread := ReadNote(ctx, place, sharing.Notes+"/"+hash); unread == nil {
+		if note, unread := readNote(ctx, place, sharing.Notes+"/"+hash); unread == nil {
 			all[hash] = note
 		}
 	}

@@ -174,7 +174,7 @@ func writeNotes(ctx context.Context, where string, n Needs) error {
 	notes, err := place.List(ctx, sharing.Notes)
 	for hash := range notes {
 		key := sharing.Notes + "/" + hash
-		note, unread := ReadNote(ctx, place, key)
+		note, unread := readNote(ctx, place, key)
 		if err == nil && unread == nil && note.Program && time.Since(note.Written) > keepPrograms {
 			err = place.Delete(ctx, key)
 		}
@@ -182,8 +182,8 @@ func writeNotes(ctx context.Context, where string, n Needs) error {
 	return err
 }
 
-// ReadNote reads a note of the study whose place is open.
-func ReadNote(ctx context.Context, place *archive.Archive, key string) (sharing.Note, error) {
+// readNote reads a note of the study whose place is open.
+func readNote(ctx context.Context, place *archive.Archive, key string) (sharing.Note, error) {
 	var data bytes.Buffer
 	if err := place.Get(ctx, key, &data); err != nil {
 		return sharing.Note{}, err
@@ -359,7 +359,7 @@ func LargeInputs(ctx context.Context, where string) ([]LargeInput, error) {
 			continue
 		}
 		paths := []string{in.Name}
-		note, _ := ReadNote(ctx, place, sharing.Notes+"/"+in.SHA256) // most tables have one
+		note, _ := readNote(ctx, place, sharing.Notes+"/"+in.SHA256) // most tables have one
 		if note.Source != "" && note.Source != in.Name {
 			paths = append(paths, note.Source)
 		}

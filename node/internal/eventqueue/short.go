@@ -28,7 +28,7 @@ func (q *Queue) becomeShort() {
 	q.isShort = true
 	q.day = math.MaxInt64
 	for i := range all {
-		q.pour(&all[i], q.PushLate)
+		q.pour(&all[i], q.pushLate)
 	}
 }
 
@@ -39,7 +39,7 @@ func (q *Queue) becomeCalendar() {
 	q.limit = windowEnd(q.day)
 	q.n -= len(q.late)
 	for _, r := range slices.Backward(q.late) {
-		*q.Slot(r.t) = q.lateMsgs[r.i]
+		*q.slot(r.t) = q.lateMsgs[r.i]
 	}
 	q.clearLate()
 }

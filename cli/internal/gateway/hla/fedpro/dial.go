@@ -124,7 +124,7 @@ func (r *remote) resume() (*conn, error) {
 func (r *remote) read(c *conn) error {
 	defer context.AfterFunc(r.client.over, c.cut)()
 	for {
-		c.SetReadDeadline(time.Now().Add(DefaultSilence))
+		c.SetReadDeadline(time.Now().Add(defaultSilence))
 		f, err := c.read(maxBacklog)
 		if err == nil {
 			err = r.handle(f)

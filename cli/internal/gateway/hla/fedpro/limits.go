@@ -12,8 +12,8 @@ import (
 	"github.com/simnode/simnode/cli/internal/gateway/hla/fedpb"
 )
 
-// DefaultSilence leaves room for clients that send a heartbeat once a minute, as is their default.
-const DefaultSilence = 90 * time.Second
+// defaultSilence leaves room for clients that send a heartbeat once a minute, as is their default.
+const defaultSilence = 90 * time.Second
 
 // The limits, which docs/reference/hla-services.md lists.
 const (

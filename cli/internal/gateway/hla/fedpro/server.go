@@ -20,7 +20,7 @@ const Stopped = "the RTI has stopped"
 // Options are the settings of Serve.
 type Options struct {
 	// Silence is how long a session may send nothing, or lack a connection, before it is lost.
-	// Zero means DefaultSilence.
+	// Zero means defaultSilence.
 	Silence time.Duration
 	// Notify, if set, is told of refusals, resumptions and failed callbacks: one at a time, and at
 	// most ten a minute. It is for the Ambassador to report a lost session.
@@ -47,7 +47,7 @@ type server struct {
 // connectionLost, and closes the Ambassadors with the reason Stopped.
 func Serve(ctx context.Context, listener net.Listener, service Service, options Options) error {
 	if options.Silence <= 0 {
-		options.Silence = DefaultSilence
+		options.Silence = defaultSilence
 	}
 	s := &server{Options: options, service: service, sessions: map[uint64]*session{}}
 	var running sync.WaitGroup

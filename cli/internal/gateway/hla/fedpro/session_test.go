@@ -21,7 +21,7 @@ func TestLocalAndRemoteClientsBehaveAlike(t *testing.T) {
 		withRig(t, func(r *rig) {
 			c := open(r)
 			r.repeat(c, 1, message(0, 3))
-			time.Sleep(2 * DefaultSilence)
+			time.Sleep(2 * defaultSilence)
 			unknown := new(fedpb.CallRequest)
 			unknown.ProtoReflect().SetUnknown([]byte("\xba\x01\x00"))
 			_, err := c.Call(r.Context(), unknown)
@@ -39,7 +39,7 @@ func TestLocalAndRemoteClientsBehaveAlike(t *testing.T) {
 				r.Fatal(err, errNext)
 			}
 			open(r).Abort()
-			time.Sleep(DefaultSilence)
+			time.Sleep(defaultSilence)
 			r.has(&r.ends, "", "broke")
 		})
 	}
@@ -165,7 +165,7 @@ func TestResumingWithAGapLosesTheSession(t *testing.T) {
 func TestSilenceLosesASessionEvenInTheMiddleOfAFrame(t *testing.T) {
 	withRig(t, func(r *rig) {
 		p := r.session()
-		time.Sleep(DefaultSilence - 1)
+		time.Sleep(defaultSilence - 1)
 		p.Write([]byte{0})
 		r.has(&r.ends)
 		time.Sleep(time.Nanosecond)

@@ -9,16 +9,16 @@ import (
 
 // Limits of what a federate can make an RTI read and hold.
 const (
-	// MaxSize is the number of bytes of a module.
-	MaxSize = 8 << 20
-	// MaxElements is the number of XML elements of a module.
-	MaxElements = 200_000
-	// MaxDepth is how deep they nest.
-	MaxDepth = 64
-	// MaxName is the number of bytes of a name; for a class, of its full name.
-	MaxName = 512
-	// MaxDefinitions is the number of classes, members, dimensions and so on of a Model.
-	MaxDefinitions = 50_000
+	// maxSize is the number of bytes of a module.
+	maxSize = 8 << 20
+	// maxElements is the number of XML elements of a module.
+	maxElements = 200_000
+	// maxDepth is how deep they nest.
+	maxDepth = 64
+	// maxName is the number of bytes of a name; for a class, of its full name.
+	maxName = 512
+	// maxDefinitions is the number of classes, members, dimensions and so on of a Model.
+	maxDefinitions = 50_000
 )
 
 // complaint keeps the first error in a module.
@@ -39,7 +39,7 @@ func (c *complaint) failf(line Line, format string, args ...any) {
 }
 
 // shortName keeps the end of a module's name, which is often a path.
-func shortName(name string) string { return name[max(len(name)-MaxName, 0):] }
+func shortName(name string) string { return name[max(len(name)-maxName, 0):] }
 
 // check finds what is wrong with a module whatever other modules there are.
 func (m *Module) check() error {
@@ -70,8 +70,8 @@ func (c *complaint) checkName(line Line, element, name, property string) {
 		c.failf(line, "<%s> has no <name>: add one, as in the 2010 and 2025 formats", element)
 	}
 	for _, text := range []string{name, property} {
-		if len(text) > MaxName || strings.ContainsFunc(text, func(r rune) bool { return !unicode.IsPrint(r) }) {
-			c.failf(line, "%.70q in <%s>: expected at most %d bytes of printable characters", text, element, MaxName)
+		if len(text) > maxName || strings.ContainsFunc(text, func(r rune) bool { return !unicode.IsPrint(r) }) {
+			c.failf(line, "%.70q in <%s>: expected at most %d bytes of printable characters", text, element, maxName)
 		}
 	}
 }
@@ -82,8 +82,8 @@ func (c *complaint) checkClass(line Line, element, name string, before int) {
 	switch {
 	case strings.Contains(name, "."):
 		c.failf(line, "the name of class %s has a dot: nest a class in its superclass instead", name)
-	case before+len(name) > MaxName:
-		c.failf(line, "the full name of class %s has more than %d bytes: shorten it", name, MaxName)
+	case before+len(name) > maxName:
+		c.failf(line, "the full name of class %s has more than %d bytes: shorten it", name, maxName)
 	case before > 0 && (name == ObjectRoot || name == InteractionRoot):
 		c.failf(line, "%s is beside or inside another class: nest all classes in one root", name)
 	}

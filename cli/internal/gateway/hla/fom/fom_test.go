@@ -123,7 +123,7 @@ func TestInconsistenciesAreNamed(t *testing.T) {
 			t.Errorf("got %v, want %s", err, c[1])
 		}
 	}
-	many := &Module{Objects: make([]ObjectClass, MaxDefinitions)}
+	many := &Module{Objects: make([]ObjectClass, maxDefinitions)}
 	for i := range many.Objects {
 		many.Objects[i].Name = fmt.Sprint("c", i)
 	}
@@ -148,12 +148,12 @@ func TestBadModulesAreRefusedWithTheirLine(t *testing.T) {
 		{ship(named("attribute", "A\u009bB")), "printable"},
 		{ship(named("objectClass", "A.B")), "has a dot"},
 		{ship(named("objectClass", ObjectRoot)), "one root"},
-		{ship(named("objectClass", strings.Repeat("A", MaxName))), "full name"},
+		{ship(named("objectClass", strings.Repeat("A", maxName))), "full name"},
 		{strings.Replace(base, "100", "-1", 1), `line 13: expected a non-negative whole number, not "-1"`},
 		{strings.Replace(base, "0.5", "NaN", 1), "line 15: update rate Slow"},
-		{ship(strings.Repeat("<a>", MaxDepth)), "64 deep"},
-		{ship(strings.Repeat("<a/>", MaxElements)), "200000 elements"},
-		{strings.Repeat(" ", MaxSize+1), "8 MiB"},
+		{ship(strings.Repeat("<a>", maxDepth)), "64 deep"},
+		{ship(strings.Repeat("<a/>", maxElements)), "200000 elements"},
+		{strings.Repeat(" ", maxSize+1), "8 MiB"},
 	} {
 		if _, err := Parse("bad.xml", []byte(c[0])); err == nil || !strings.Contains(err.Error(), c[1]) || !strings.Contains(err.Error(), "bad.xml") {
 			t.Errorf("got %v, want %s", err, c[1])

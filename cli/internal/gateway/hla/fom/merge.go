@@ -9,7 +9,7 @@ import (
 
 // With returns the model with more modules, which may refer to each other in any order. A module
 // may repeat what another defines, and add members, dimensions and directed interactions to its
-// classes. An error means that the modules are inconsistent, or exceed MaxDefinitions.
+// classes. An error means that the modules are inconsistent, or exceed maxDefinitions.
 func (m *Model) With(modules ...*Module) (*Model, error) {
 	g := &merger{Model: &Model{
 		Objects: m.Objects.clone(), Interactions: m.Interactions.clone(), Dimensions: m.Dimensions.clone(),
@@ -44,9 +44,9 @@ type merger struct {
 
 // grow counts a new definition.
 func (g *merger) grow(line Line) {
-	if g.size++; g.size > MaxDefinitions {
+	if g.size++; g.size > maxDefinitions {
 		g.failf(line, "the modules of a federation can contain at most %d classes, attributes and other definitions: remove some",
-			MaxDefinitions)
+			maxDefinitions)
 	}
 }
 

@@ -24,7 +24,7 @@ type Model struct {
 	Transportations       Table[Transportation]
 	UpdateRates           Table[UpdateRate]
 	switches              Table[Switch]
-	// size counts against MaxDefinitions.
+	// size counts against maxDefinitions.
 	size int
 }
 

@@ -21,8 +21,8 @@ const namespace = "http://standards.ieee.org/IEEE1516-2025"
 // opens nothing that the text refers to.
 func Parse(name string, data []byte) (*Module, error) {
 	c := complaint{module: name}
-	if len(data) > MaxSize {
-		c.failf(0, "it has more than %d MiB: divide it into modules", MaxSize>>20)
+	if len(data) > maxSize {
+		c.failf(0, "it has more than %d MiB: divide it into modules", maxSize>>20)
 		return nil, c.err
 	}
 	data, err := codepage.DecodeXML(data)
@@ -87,10 +87,10 @@ func (r *reader) Token() (xml.Token, error) {
 			return nil, fmt.Errorf("<%.70s> follows the end of the module: put each module in a separate file", t.Name.Local)
 		case r.depth == 1 && t.Name.Local != "objectModel":
 			return nil, fmt.Errorf("it starts with <%.70s>: expected the <objectModel> of IEEE 1516.2-2010 or -2025", t.Name.Local)
-		case r.depth > MaxDepth:
-			return nil, fmt.Errorf("elements are nested more than %d deep: use fewer levels of classes", MaxDepth)
-		case r.elements > MaxElements:
-			return nil, fmt.Errorf("it has more than %d elements: divide it into modules", MaxElements)
+		case r.depth > maxDepth:
+			return nil, fmt.Errorf("elements are nested more than %d deep: use fewer levels of classes", maxDepth)
+		case r.elements > maxElements:
+			return nil, fmt.Errorf("it has more than %d elements: divide it into modules", maxElements)
 		}
 		t.Name.Space = ""
 		t.Attr = slices.DeleteFunc(t.Attr, func(a xml.Attr) bool { return a.Name.Space != "" || a.Name.Local == "xmlns" || a.Name.Local == "line" })
