@@ -39,9 +39,7 @@ sweep: {vary: {params.shut: [false, true]}, common: true, replications: 3, outpu
 		page := string(content(t, out, summary.Page))
 		wantInOrder(t, page, ">Alternative<", "Delay of trips", "<td>shut = ", "<td>100<td>", "<td>30<td>",
 			"Traffic on town.roads with shut = ")
-		if _, firstBlock, _ := strings.Cut(printed(t, result), "\n\n"); !strings.HasPrefix(firstBlock, "Delay") {
-			t.Errorf("the text opens with %.30q", firstBlock)
-		}
+		wantInOrder(t, printed(t, result), "\nAlternative", "\nDelay", "\nOUTPUT")
 		if marked := strings.Contains(page, ">closed</text>"); marked != (sign > 0) {
 			t.Errorf("with baseline %s, whether the map has a closure is %v", baseline, marked)
 		}

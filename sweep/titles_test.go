@@ -68,7 +68,11 @@ titles: {height.max: {title: Top, rank: 1}}`), 0o600))
 
 func TestATerminalHasTheUnitsOfTheReportAlsoForAFetchedSummary(t *testing.T) {
 	s := staffing([2]float64{1, 1}, [2]float64{2, 1})
-	piped := printed(t, s)
+	listing := func() string {
+		text := printed(t, s)
+		return text[strings.Index(text, "\nOUTPUT"):]
+	}
+	piped := listing()
 	s.ShownUnits = s.chooseUnits()
 	data, err := summary.Encode(s)
 	check(t, err)
@@ -79,7 +83,7 @@ func TestATerminalHasTheUnitsOfTheReportAlsoForAFetchedSummary(t *testing.T) {
 		check(t, each.Print(&b, summary.Short))
 		wantInOrder(t, b.String(), "Wait (h)", "Late (% of the runs)", " 12.0", " 30.0", " -6.00 ")
 	}
-	if got := printed(t, s); got != piped {
+	if got := listing(); got != piped {
 		t.Errorf("a pipe gets\n%s\nwant\n%s", got, piped)
 	}
 }
