@@ -43,7 +43,7 @@ const libraries = `
 	cloud.google.com connectrpc.com dario.cat github.com/Azure github.com/AzureAD
 	github.com/Masterminds github.com/andybalholm github.com/aws
 	github.com/beorn7 github.com/cespare github.com/davecgh github.com/dgraph-io github.com/dustin
-	github.com/fatih github.com/fxamacker github.com/go-logr github.com/gofrs
+	github.com/fatih github.com/fxamacker github.com/go-logr github.com/goccy github.com/gofrs
 	github.com/golang-jwt github.com/google github.com/googleapis github.com/gorilla
 	github.com/hashicorp github.com/huandu github.com/inconshreveable github.com/json-iterator
 	github.com/klauspost github.com/kylelemons github.com/mattn github.com/miekg
