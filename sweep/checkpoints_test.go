@@ -204,7 +204,7 @@ func TestARunWithADamagedCheckpointBeginsAgain(t *testing.T) {
 	check(t, os.WriteFile(paths[1], content[:len(content)/2], 0o600))
 	content[len(content)-1]++
 	check(t, os.WriteFile(paths[0], content, 0o600))
-	torn := runPrefix(s.id, workers.RunID{0, 1}) + "torn" + unfinishedSuffix
+	torn := runPrefix(s.id, workers.RunID{Point: 0, Replication: 1}) + "torn" + unfinishedSuffix
 	check(t, os.WriteFile(filepath.Join(out, ledgerDir, torn), content[:9], 0o600))
 	if _, _, said := told(t, s, Options{Out: out}); strings.Count(said, "begins again") != 2 {
 		t.Errorf("the sweep has said:\n%s", said)
