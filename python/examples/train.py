@@ -46,7 +46,11 @@ def train(seed: int) -> list[float]:
 def interval(**params: object) -> tuple[float, float]:
     """Return the confidence interval of the steps that the model's own controller lasts."""
     sweep = simnode.sweep("cartpole", params=params, replications=30, progress=False)
-    low, high = sweep.summary["points"][0]["outputs"]["steps"]["interval"]
+    steps = sweep.summary["points"][0]["outputs"]["steps"]
+    low, high = steps["interval"]
+    if low is None:  # Equal runs have no interval, as when all last to the end.
+        print(f"{params['controller']}: {steps['mean']:.0f} steps in every run")
+        return steps["mean"], steps["mean"]
     print(f"{params['controller']}: {low:.1f} to {high:.1f} steps")
     return low, high
 

@@ -17,8 +17,9 @@ var rewrite = flag.Bool("rewrite", false, "copy Number to the chart, the Python 
 const root = "../../.."
 
 func TestChartAndPythonHaveTheProgramsVersion(t *testing.T) {
-	line := regexp.MustCompile(`(?m)^(version:|appVersion:|__version__ =) "[^"]*"`)
-	for _, name := range []string{"k8s/chart/Chart.yaml", "python/src/simnode/__init__.py"} {
+	line := regexp.MustCompile(`(?m)^(version:|appVersion:|__version__ =|_RELEASE =) "[^"]*"`)
+	const python = "python/src/simnode/"
+	for _, name := range []string{"k8s/chart/Chart.yaml", python + "__init__.py", python + "_command.py"} {
 		if !checkCopies(t, filepath.Join(root, name), line, `$1 "`+Number+`"`) {
 			t.Errorf("found no version in %s", name)
 		}

@@ -31,6 +31,8 @@ _log = logging.getLogger("simnode")
 _SUMMARY_START = '{\n  "scenario": '
 # The number of lines of standard error that an exception carries.
 _KEPT_LINES = 400
+# The version of the source, which the program reports too. A wheel may have another __version__.
+_RELEASE = "1.3.0"
 _OTHER_RELEASE = (
     "is of another release than this package, which may be the cause: install the program of "
     "this package's release, or build your model with that release"
@@ -172,9 +174,7 @@ class _Command:
 
 def _is_own_release(said: Mapping[str, Any]) -> bool:
     """Report whether a failure or an ending is from a program of this package's release."""
-    from . import __version__  # The package sets it after it has imported this module.
-
-    return str(said.get("version")).split(".")[:2] == __version__.split(".")[:2]
+    return str(said.get("version")).split(".")[:2] == _RELEASE.split(".")[:2]
 
 
 def _is_unicode(texts: Sequence[str]) -> bool:
