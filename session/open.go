@@ -207,7 +207,7 @@ func (w *workspace) howToResume() (how saved.Resume, err error) {
 	return how, err
 }
 
-// resume sets up the stored run, and checks that it can go on. given is the plan of the scenario
+// resume sets up the stored run, and checks that it can continue. given is the plan of the scenario
 // file, or nil.
 func (w *workspace) resume(ctx context.Context, s start, given *plan.Plan) error {
 	d := w.dir
@@ -272,7 +272,7 @@ func (w *workspace) findPoint(
 	return w.dir.FindPoint(ctx, how)
 }
 
-// beginResume makes the changes on disk with which a run goes on from w.start.
+// beginResume makes the changes on disk with which a run continues from w.start.
 func (w *workspace) beginResume(
 	ctx context.Context, s start, how saved.Resume, needsArchive bool,
 ) error {
@@ -306,7 +306,7 @@ func (w *workspace) beginResume(
 	return usage.Wrap(d.SaveSettings())
 }
 
-// describeStart says from where a stored run goes on.
+// describeStart says from where a stored run continues.
 func (w *workspace) describeStart(s start) string {
 	m := w.start.Manifest
 	switch {

@@ -22,7 +22,7 @@ import (
 // some points only, so the check of a user's own model repeats a run of each point, as far as it
 // stays a small share of the work.
 const (
-	// freeCheckTime is how long a check may go on, however few runs are stored.
+	// freeCheckTime is how long a check may last, however few runs are stored.
 	freeCheckTime = 2 * time.Second
 	// anyPoint stands for all points of a built-in model, for which one run is repeated.
 	anyPoint = -1

@@ -17,7 +17,7 @@ import (
 type FurtherRows = func(yield func(series int, piece []byte) error) error
 
 // Interim returns what a recorder without files has recorded so far. Another goroutine may read
-// further while the recording goes on.
+// further while the recording continues.
 func (r *Recorder) Interim() (state []byte, further FurtherRows) {
 	readers := make([]io.Reader, len(r.series))
 	for i, s := range r.series {

@@ -319,7 +319,7 @@ func (t *translator) plainEnd() int {
 	}
 }
 
-// continues reports whether a text goes on at offset, the first visible character of a later line.
+// continues reports whether a text continues at offset, the first visible character of a later line.
 func (t *translator) continues(offset int) bool {
 	if offset == len(t.text.source) || t.isDocumentMarker(offset) {
 		return false
