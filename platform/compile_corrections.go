@@ -45,6 +45,7 @@ func (c *compiler) excludeCorrections() {
 		{ruleset.OSMAreas.String(), read.osmFeatures},
 		{ruleset.MapUnits.String(), read.features || read.heights || read.roads},
 		{ruleset.GatesAndNames.String(), c.hasPart("roads")},
+		{compat.RoadTraffic, c.hasPart("roads") || c.hasPart("driver")},
 		{compat.CountPeriods, c.hasSlot(hasCounts)},
 		{compat.RosterGaps, read.gaps},
 		{compat.KnownExports, read.exports},

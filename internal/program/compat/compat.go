@@ -85,6 +85,7 @@ const (
 	ChangingSettings  = "settings, ratings and costs that read something which changes"
 	Equilibrium       = "the routes of congested roads without the setting iterations"
 	KnownExports      = "the units, times and altitudes of AIS and ADS-B exports"
+	RoadTraffic       = "the routes and the room of road traffic"
 )
 
 // SinceRelease13 lists those corrections, all of which concern the model platforms. Only append to
@@ -106,6 +107,7 @@ func SinceRelease13() []string {
 		ChangingSettings,
 		Equilibrium,
 		KnownExports,
+		RoadTraffic,
 	}
 }
 
