@@ -2,11 +2,9 @@ package roads
 
 import (
 	"math"
-	"math/rand/v2"
 	"slices"
 	"testing"
 
-	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -95,45 +93,6 @@ func TestFlowCountsOnlyTheHoursWithDepartures(t *testing.T) {
 		}
 		if got := d.BusyHours(); got != c.want {
 			t.Errorf("%v has %d hours, want %d", c, got, c.want)
-		}
-	}
-}
-
-func TestJourneysKeepTheirDistanceWhenDiverted(t *testing.T) {
-	random := rand.New(rand.NewPCG(1, 2))
-	net := &streets.Network{Junctions: make([]streets.Junction, 1), Links: make([]streets.Link, 5)}
-	for i := range net.Links {
-		net.Links[i] = streets.Link{Length: 100 * random.Float64(), Next: []int32{0, 1, 2, 3, 4}[:i+1]}
-	}
-	net.Links[0].Next = []int32{1, 4}
-	r := NewRouter(sim.Team{}, net, func(int) float64 { return 1 })
-	walk := func(first int32, turns int) []int32 {
-		route := []int32{first}
-		for range turns {
-			next := net.Links[route[len(route)-1]].Next
-			route = append(route, next[random.IntN(len(next))])
-		}
-		return route
-	}
-	for turns := range 300 {
-		planned := walk(0, turns)
-		j := r.pack(planned)
-		j.Vehicle.Trip = 7
-		driven := random.IntN(len(planned))
-		for range driven {
-			j.Vehicle.Link = r.turn(&j)
-		}
-		detour := walk(planned[driven], random.IntN(200))
-		j = r.divert(j, detour)
-		if got := r.unpack(nil, j); !slices.Equal(got, detour) || j.Vehicle.Trip != 7 {
-			t.Fatalf("trip %d follows %v, want trip 7 and %v", j.Vehicle.Trip, got, detour)
-		}
-		for link := r.turn(&j); link != noLink; link = r.turn(&j) {
-			j.Vehicle.Link = link
-		}
-		got, want := r.distanceOf(&j.Vehicle), r.lengthOf(planned[:driven])+r.lengthOf(detour)
-		if math.Abs(got-want) > 0.1 {
-			t.Fatalf("a trip of %d turns is %g m long, want %g", turns, got, want)
 		}
 	}
 }

@@ -20,13 +20,8 @@ func (t *Traffic) detour(c *sim.Context, w *waiter, from *link) {
 		})
 	}
 	t.router.find(q, func(route []int32, _ int64) {
-		if route[0] == w.Next {
-			return
+		if route[0] != w.next() {
+			w.Journey = t.router.divert(w.Journey, route)
 		}
-		on := w.Journey.Vehicle.Link
-		w.Journey.Vehicle.Link = w.Next
-		w.Journey = t.router.divert(w.Journey, route)
-		w.Journey.Vehicle.Link = on
-		w.Next = route[0]
 	})
 }

@@ -32,7 +32,7 @@ func (t *Traffic) probeIfDue(c *sim.Context, q *queue, open sim.Time) sim.Time {
 		return at
 	}
 	q.Probed = c.Now()
-	t.forward(c, probe{Origin: w.Journey.Vehicle.Link}, w.Next)
+	t.forward(c, probe{Origin: w.Journey.Vehicle.Link}, w.next())
 	return c.Now().Add(t.Patience)
 }
 
@@ -47,7 +47,7 @@ func (t *Traffic) forward(c *sim.Context, p probe, link int32) {
 // blocked returns the first vehicle of a link if its next link is full, and otherwise nil.
 func (t *Traffic) blocked(s *junction, link int32, now sim.Time) *waiter {
 	q := &s.Queues[t.links[link].queue]
-	if len(q.Waiting) == 0 || t.hasRoom(s, q.Waiting[0].Next, now) {
+	if len(q.Waiting) == 0 || t.hasRoom(s, q.Waiting[0].next(), now) {
 		return nil
 	}
 	return &q.Waiting[0]
@@ -57,7 +57,7 @@ func (t *Traffic) takeProbe(c *sim.Context, s *junction, p probe) {
 	switch w := t.blocked(s, p.Link, c.Now()); {
 	case w == nil || t.meetsClosure(w, c.Now()):
 	case p.Link != p.Origin:
-		t.forward(c, p, w.Next)
+		t.forward(c, p, w.next())
 	default:
 		t.noteGridlock(c, s, w, p.Links)
 		// Turning the ring takes one Reaction per link. Meanwhile, further turns start at the rate
@@ -90,9 +90,9 @@ func (t *Traffic) turnRing(c *sim.Context, s *junction, p probe) {
 	w := s.take(l.queue, 0)
 	t.notePassage(c, s, l.queue, &w)
 	if blocked && w.Guest == 0 {
+		next := w.next()
 		t.sendOn(c, &w)
-		t.turned.Send(c, t.entityOf(t.links[w.Next].to), Reaction,
-			probe{Origin: p.Origin, Link: w.Next})
+		t.turned.Send(c, t.entityOf(t.links[next].to), Reaction, probe{Origin: p.Origin, Link: next})
 	} else {
 		t.enter(c, s, &w)
 		t.vacate(c, origin, 1)

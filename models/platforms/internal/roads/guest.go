@@ -83,9 +83,10 @@ func (t *Traffic) takeRequest(c *sim.Context, s *junction, r request) {
 	v := vehicle{
 		Trip:  uint32(r.Ticket),
 		Link:  r.Link,
+		Next:  r.Next,
 		Turns: turnList{uint64(r.Permit), uint64(r.Beyond)},
 	}
-	w := waiter{Journey: journey{Vehicle: v}, Arrived: c.Now(), Next: r.Next, Guest: c.Source()}
+	w := waiter{Journey: journey{Vehicle: v}, Arrived: c.Now(), Guest: c.Source()}
 	i := slices.IndexFunc(q.Waiting, func(other waiter) bool { return other.Guest == w.Guest })
 	switch {
 	case i >= 0 && r.Next == noLink:
@@ -94,7 +95,6 @@ func (t *Traffic) takeRequest(c *sim.Context, s *junction, r request) {
 		t.serve(c, s)
 	case i >= 0:
 		q.Waiting[i].Journey = w.Journey
-		q.Waiting[i].Next = r.Next
 		q.Parking = q.Parking || r.Next == parks
 		t.serve(c, s)
 	case r.Next == noLink:
@@ -120,13 +120,13 @@ func (t *Traffic) park(c *sim.Context, s *junction) {
 		q.Parking = false
 		for i := 0; i < len(q.Waiting); i++ {
 			w := q.Waiting[i]
-			beyond := int(w.Journey.Vehicle.Turns[1])
-			if w.Next == parks && i <= beyond {
+			beyond := int(w.Journey.Vehicle.Turns.High)
+			if w.next() == parks && i <= beyond {
 				s.take(k, i)
 				t.vacate(c, &t.links[w.Journey.Vehicle.Link], 1)
 				t.sendOn(c, &w)
 				i--
-			} else if w.Next == parks {
+			} else if w.next() == parks {
 				q.Parking = true
 			}
 		}

@@ -67,12 +67,12 @@ type queue struct {
 type waiter struct {
 	Journey journey
 	Arrived sim.Time
-	// Next is the link that the vehicle will enter, or noLink.
-	Next int32
 	// Guest is the entity that the vehicle stands for, or 0; see Gate. For a guest, vehicle.Trip
 	// holds the ticket, and vehicle.Turns holds request.Permit and request.Beyond.
 	Guest sim.EntityID
 }
+
+func (w *waiter) next() int32 { return w.Journey.Vehicle.Next }
 
 // contest decides which queue gets the last room on an exit, by start-time fair queueing (Goyal,
 // Vin and Cheng, 1996): each vehicle advances its queue's share by the headway of its link.
@@ -93,7 +93,6 @@ func (t *Traffic) arrive(c *sim.Context, s *junction, j journey) {
 		return
 	}
 	w := waiter{Journey: j, Arrived: c.Now()}
-	w.Next = t.router.turn(&w.Journey)
 	if t.passesAtOnce(c, s, l, &w) {
 		t.vacate(c, l, 1)
 	}
@@ -103,7 +102,7 @@ func (t *Traffic) arrive(c *sim.Context, s *junction, j journey) {
 func (t *Traffic) passesAtOnce(c *sim.Context, s *junction, from *link, w *waiter) bool {
 	p := s.port(from.queue)
 	now := c.Now()
-	if p.Queued || p.Open > now || !t.hasRoom(s, w.Next, now) || from.signal.greenFrom(now) != now {
+	if p.Queued || p.Open > now || !t.hasRoom(s, w.next(), now) || from.signal.greenFrom(now) != now {
 		p.Queued = true
 		t.join(c, s, from.queue, w)
 		return false
@@ -129,9 +128,9 @@ func (t *Traffic) depart(c *sim.Context, s *junction, j journey) {
 
 // start puts a vehicle on its first link, or into the driveway of that link.
 func (t *Traffic) start(c *sim.Context, s *junction, j *journey) {
-	w := waiter{Journey: *j, Arrived: c.Now(), Next: j.Vehicle.Link}
-	k := s.Entries + t.links[w.Next].exit
-	if slices.Contains(s.Busy, k) || !t.hasRoom(s, w.Next, c.Now()) {
+	w := waiter{Journey: *j, Arrived: c.Now()}
+	k := s.Entries + t.links[w.next()].exit
+	if slices.Contains(s.Busy, k) || !t.hasRoom(s, w.next(), c.Now()) {
 		t.join(c, s, k, &w)
 		return
 	}
@@ -168,14 +167,14 @@ func (t *Traffic) due(c *sim.Context, s *junction, k int32) sim.Time {
 	if w.Guest == 0 && t.meetsClosure(w, now) {
 		t.detour(c, w, from)
 	}
-	hasRoom := t.hasRoom(s, w.Next, now)
+	hasRoom := t.hasRoom(s, w.next(), now)
 	switch {
 	case from == nil && hasRoom:
 		return now
 	case hasRoom:
 		return from.signal.greenFrom(max(s.port(k).Open, now))
 	}
-	change := t.nextChange(&t.links[w.Next], now)
+	change := t.nextChange(&t.links[w.next()], now)
 	if from == nil || t.meetsClosure(w, now) {
 		return change
 	}
@@ -208,7 +207,7 @@ func (t *Traffic) serve(c *sim.Context, s *junction) {
 // shareOf returns the rank of queue k among the queues that compete for the same exit. The lowest
 // rank goes first.
 func (t *Traffic) shareOf(s *junction, k int32) sim.Duration {
-	next := s.Queues[k].Waiting[0].Next
+	next := s.Queues[k].Waiting[0].next()
 	if next == noLink || len(s.Contests) == 0 {
 		return 0
 	}
@@ -223,8 +222,8 @@ func (t *Traffic) shareOf(s *junction, k int32) sim.Duration {
 func (t *Traffic) release(c *sim.Context, s *junction, k int32, share sim.Duration) {
 	from := t.linkOf(s, k)
 	w := s.take(k, 0)
-	if w.Next != noLink && t.freeRoom(s, &t.links[w.Next], c.Now()) == 1 {
-		next := &t.links[w.Next]
+	if w.next() != noLink && t.freeRoom(s, &t.links[w.next()], c.Now()) == 1 {
+		next := &t.links[w.next()]
 		x := s.contest(next.exit)
 		x.Clock = share
 		x.Shares[k] = share + cmp.Or(from, next).headway
@@ -270,8 +269,8 @@ func (s *junction) take(k int32, i int) waiter {
 
 // enter takes room for a vehicle, and sends it on.
 func (t *Traffic) enter(c *sim.Context, s *junction, w *waiter) {
-	if w.Guest == 0 && w.Next != noLink && t.assigned == nil {
-		s.port(t.links[w.Next].exit).Room--
+	if w.Guest == 0 && w.next() != noLink && t.assigned == nil {
+		s.port(t.links[w.next()].exit).Room--
 	}
 	t.sendOn(c, w)
 }
@@ -280,12 +279,12 @@ func (t *Traffic) enter(c *sim.Context, s *junction, w *waiter) {
 func (t *Traffic) sendOn(c *sim.Context, w *waiter) {
 	switch v := &w.Journey.Vehicle; {
 	case w.Guest != 0:
-		t.permits[v.Turns[0]].Send(c, w.Guest, t.lookahead, Ticket(v.Trip))
-	case w.Next == noLink:
+		t.permits[v.Turns.Low].Send(c, w.Guest, t.lookahead, Ticket(v.Trip))
+	case w.next() == noLink:
 		t.finish(c, v)
 	default:
-		next := &t.links[w.Next]
-		v.Link = w.Next
+		next := &t.links[w.next()]
+		t.router.advance(&w.Journey, next.straight)
 		t.arrival.send(c, t.entityOf(next.to), t.timeOn(next, c.Now()), &w.Journey)
 	}
 }

@@ -34,6 +34,8 @@ type link struct {
 	room        int32
 	// timetable is the link's index in schedule.timetables, or 0 if the link never changes.
 	timetable int32
+	// straight is Router.straightOn of the link.
+	straight int32
 	pace
 	// signal is nil without lights.
 	signal *Signal
@@ -92,6 +94,9 @@ func newLinkSet(o *Options, assigned *Assignment) linkSet {
 		}
 		return ls.DrivingTime(i) + ls.MeanWait(i)
 	})
+	for i := range ls.links {
+		ls.links[i].straight = ls.router.straightOn(int32(i))
+	}
 	return ls
 }
 

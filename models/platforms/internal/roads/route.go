@@ -35,7 +35,9 @@ type step struct {
 	// turns is the length of streets.Link.Next, up to 255. next is a copy of that slice if it fits.
 	turns             uint8
 	isLocal, isClosed bool
-	next              [3]int32
+	// straight is the index in streets.Link.Next of the link that counts as straight on.
+	straight uint8
+	next     [3]int32
 	// length is in metres.
 	length float64
 }
@@ -69,6 +71,7 @@ func newRouterWithoutLandmarks(
 				state:    l.To,
 				cost:     int32(min(math.Round(exact*1000), unreachable)),
 				turns:    uint8(min(len(l.Next), math.MaxUint8)),
+				straight: straightest(net, l),
 				length:   l.Length,
 				isLocal:  l.Local,
 				isClosed: math.IsInf(exact, 1),

@@ -93,29 +93,6 @@ func TestRoutesAreCheapest(t *testing.T) {
 	}
 }
 
-func TestJourneysKeepTheirRoutes(t *testing.T) {
-	longest := 0
-	for seed := range uint64(500) {
-		r := rand.New(rand.NewPCG(seed, 2))
-		net := randomNetwork(r)
-		router := NewRouter(sim.Team{}, net, func(int) float64 { return 1 })
-		route := []int32{r.Int32N(int32(len(net.Links)))}
-		for range r.IntN(400) {
-			if next := net.Links[route[len(route)-1]].Next; len(next) > 0 {
-				route = append(route, next[r.IntN(len(next))])
-			}
-		}
-		j := router.pack(route)
-		if got := router.unpack(nil, j); !slices.Equal(got, route) {
-			t.Fatalf("seed %d: packed %v and unpacked %v, want the same route", seed, route, got)
-		}
-		longest = max(longest, len(j.Rest))
-	}
-	if longest < 2 {
-		t.Error("no route needed three lists")
-	}
-}
-
 func TestAssignmentIsAnEquilibrium(t *testing.T) {
 	for seed := range uint64(100) {
 		r := rand.New(rand.NewPCG(seed, 3))

@@ -191,7 +191,7 @@ func (ls *linkSet) roomInPhase(l *link, left int32, now sim.Time) int32 {
 
 // meetsClosure reports whether the next link of a vehicle is closed for a time.
 func (ls *linkSet) meetsClosure(w *waiter, now sim.Time) bool {
-	return ls.schedule != nil && w.Next >= 0 && ls.IsClosed(int(w.Next), now)
+	return ls.schedule != nil && w.next() >= 0 && ls.IsClosed(int(w.next()), now)
 }
 
 // openAfter returns when the next vehicle may leave a link, if a vehicle leaves now.

@@ -104,7 +104,7 @@ func (t *Traffic) finish(c *sim.Context, v *vehicle) {
 	seconds := t.takeOff(c, v)
 	if t.isLast(v.iteration()) {
 		t.tripTime.Observe(c, seconds)
-		t.writeTrip(c, &t.trips[v.trip()], seconds, t.router.distanceOf(v))
+		t.writeTrip(c, &t.trips[v.trip()], seconds, v.metres())
 	}
 }
 
