@@ -62,9 +62,8 @@ func (c comparison) vehiclesByLink(f *sim.Final) []float64 {
 		}
 		return vehicles
 	}
-	byLink, _ := t.tallies(f)
-	for i, tallies := range byLink {
-		vehicles[i] = t.scaledUp(float64(sum(tallies).Left))
+	for i, left := range t.tallies(f).left {
+		vehicles[i] = t.scaledUp(float64(left))
 	}
 	return vehicles
 }

@@ -47,12 +47,14 @@ func (v linkView) trafficFields(link int32, s *junction, now sim.Time) []sim.Fie
 	k := t.links[link].queue
 	current := t.intervalAt(s.Iteration, now)
 	left := make([]int32, current+1)
-	total := int32(s.port(k).Passed)
-	left[current] = total
-	for i, one := range s.Queues[k].Tallies {
+	left[current] = int32(s.port(k).Passed)
+	counts := s.History.copyToChange()
+	counts.pack()
+	tallies := counts.Packed.tallies(nil, k)
+	for i, one := range tallies {
 		left[min(i, current)] += one.Left
-		total += one.Left
 	}
+	total := sum(tallies).Left + int32(s.port(k).Passed)
 	counted := max(current-1, 0)
 	from := sim.Time(t.Interval.Mul(int64(counted)))
 	to := min(from.Add(t.Interval), max(now-t.startOf(s.Iteration), 0))

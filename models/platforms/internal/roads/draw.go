@@ -30,15 +30,15 @@ func (t *Traffic) Draw(net *sim.Network, linkOf []int32) {
 		},
 	})
 	net.MapHistory(func(f *sim.Final) sim.EdgeHistory {
-		byLink, intervals := t.tallies(f)
+		all := t.tallies(f)
 		start := t.startOf(int32(t.Iterations - 1))
 		history := sim.EdgeHistory{Name: "load", Start: start, Every: t.Interval}
-		for range intervals {
+		for range all.intervals {
 			history.Values = append(history.Values, make([]float32, len(linkOf)))
 		}
 		f.Team.Ranges(len(linkOf), linksPerTask, func(from, to int) {
 			for e := from; e < to; e++ {
-				for i, one := range byLink[linkOf[e]] {
+				for i, one := range all.ofLink(nil, linkOf[e]) {
 					history.Values[i][e] = float32(t.load(linkOf[e], t.meanQueue(one)))
 				}
 			}

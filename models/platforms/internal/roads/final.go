@@ -13,34 +13,37 @@ import (
 // finals is the part of a Traffic that reads the final states of its junctions.
 type finals struct {
 	junctionEnds sim.Projection[junctionEnd]
-	gathered     oncePerEnd[[]junctionEnd]
+	gathered     oncePerEnd[*finalTallies]
 }
 
 type junctionEnd struct {
-	Iteration, Entries int32
-	// Queues is in the order of junction.Queues.
+	Iteration int32
+	History   history
+	// Queues lists the queues with vehicles that History lacks.
 	Queues []queueEnd
 }
 
 type queueEnd struct {
-	Tallies []tally
-	// Arrivals holds the times at which the vehicles came that are still waiting.
-	Arrivals []sim.Time
+	Queue int32
 	// Passed is that of the entry's port, and 0 for a driveway.
 	Passed uint16
+	// Arrivals holds the times at which the vehicles came that are still waiting.
+	Arrivals []sim.Time
 }
 
 func endOfJunction(s *junction) junctionEnd {
-	end := junctionEnd{Iteration: s.Iteration, Entries: s.Entries, Queues: make([]queueEnd, len(s.Queues))}
-	for k := range int32(len(s.Queues)) {
-		q := &end.Queues[k]
-		q.Tallies = s.Queues[k].Tallies
+	end := junctionEnd{Iteration: s.Iteration, History: s.History}
+	for k := range s.Entries {
+		if passed := s.port(k).Passed; passed > 0 {
+			end.Queues = append(end.Queues, queueEnd{Queue: k, Passed: passed})
+		}
+	}
+	for _, k := range s.Busy {
+		q := queueEnd{Queue: k}
 		for _, w := range s.Queues[k].Waiting {
 			q.Arrivals = append(q.Arrivals, w.Arrived)
 		}
-		if k < s.Entries {
-			q.Passed = s.port(k).Passed
-		}
+		end.Queues = append(end.Queues, q)
 	}
 	return end
 }
@@ -65,36 +68,96 @@ func (p *planning) endOfPlanner(s *planner) (end plannerEnd) {
 	return end
 }
 
-// finalJunctions returns all junctions at the end of the run. The caller must not modify them.
-func (t *Traffic) finalJunctions(f *sim.Final) []junctionEnd {
-	return t.gathered.get(f, func(f *sim.Final) []junctionEnd {
-		all := make([]junctionEnd, len(t.Network.Junctions))
-		t.junctionEnds.Each(f, func(id sim.EntityID, end junctionEnd) { all[t.junctionOf(id)] = end })
-		return all
-	})
+// finalTallies holds the tallies of the last iteration at the end of a run. Its readers share it,
+// and must not modify it.
+type finalTallies struct {
+	traffic *Traffic
+	// notes is indexed by junction. An interval that the end has cut short counts as complete.
+	notes []packedNotes
+	// waiting holds, by junction, the vehicles that are still in its queues.
+	waiting map[int32][]queueEnd
+	// left counts the vehicles that have left each link, and hasWaits marks the links with queues.
+	left     []int32
+	hasWaits []bool
+	// intervals is the number of intervals up to the last with traffic on a link, and
+	// queueIntervals that up to the last with traffic in any queue.
+	intervals, queueIntervals int
 }
 
-// tallies returns the tallies of each link at the end of the run, and the length of the longest
-// list. The caller must not modify the tallies.
-func (t *Traffic) tallies(f *sim.Final) (byLink [][]tally, intervals int) {
-	byLink = make([][]tally, len(t.links))
-	for here, s := range t.finalJunctions(f) {
-		if !t.isLast(s.Iteration) {
-			continue
+// junctionsPerTask is the number of junctions whose notes one task reads.
+const junctionsPerTask = 512
+
+func (t *Traffic) tallies(f *sim.Final) *finalTallies { return t.gathered.get(f, t.gather) }
+
+func (t *Traffic) gather(f *sim.Final) *finalTallies {
+	all := &finalTallies{
+		traffic: t,
+		notes:   make([]packedNotes, len(t.Network.Junctions)),
+		waiting: map[int32][]queueEnd{},
+	}
+	t.junctionEnds.Each(f, func(id sim.EntityID, end junctionEnd) {
+		if !t.isLast(end.Iteration) {
+			return
 		}
-		last := t.intervalAt(s.Iteration, f.End-1)
-		for k, link := range t.router.entries[here] {
-			q := queue{Tallies: s.Queues[k].Tallies}
-			if p := (port{Passed: s.Queues[k].Passed}); p.Passed > 0 { // the run has ended within an interval
-				q.Tallies = slices.Clone(q.Tallies)
-				q.tally(last).addPassed(&p, p.Passed)
+		here := t.junctionOf(id)
+		all.notes[here] = t.notesUntil(&end, t.intervalAt(end.Iteration, f.End-1))
+		for _, q := range end.Queues {
+			if len(q.Arrivals) > 0 {
+				all.waiting[here] = append(all.waiting[here], q)
 			}
-			// A queue that is not empty has a tally for the interval after the run's last.
-			byLink[link] = q.Tallies[:min(len(q.Tallies), last+1)]
-			intervals = max(intervals, len(byLink[link]))
+		}
+	})
+	all.addUp(f.Team)
+	return all
+}
+
+// notesUntil returns all notes of a junction, given the last interval of the run.
+func (t *Traffic) notesUntil(end *junctionEnd, last int) packedNotes {
+	h := end.History.copyToChange()
+	// A queue that is not empty has a note for the interval after the run's last.
+	h.Open = slices.DeleteFunc(h.Open, func(n note) bool { return int(n.Interval) > last })
+	for _, q := range end.Queues {
+		if q.Passed > 0 {
+			h.add(new(t.noteOfPassed(end.Iteration, q.Queue, last, q.Passed)))
 		}
 	}
-	return byLink, intervals
+	h.pack()
+	return h.Packed
+}
+
+// addUp derives the other fields from the notes.
+func (all *finalTallies) addUp(team sim.Team) {
+	t := all.traffic
+	all.left = make([]int32, len(t.links))
+	all.hasWaits = make([]bool, len(t.links))
+	tasks := len(all.notes)/junctionsPerTask + 1
+	onLinks := make([]int, tasks)
+	inQueues := make([]int, tasks)
+	team.Ranges(len(all.notes), junctionsPerTask, func(from, to int) {
+		task := from / junctionsPerTask
+		var totals []total
+		for here := from; here < to; here++ {
+			entries := t.router.entries[here]
+			totals = all.notes[here].totals(totals, len(entries)+len(t.router.exits[here]))
+			for k, link := range entries {
+				all.left[link] = totals[k].Left
+				all.hasWaits[link] = totals[k].hasWaits()
+				onLinks[task] = max(onLinks[task], totals[k].intervals)
+			}
+			for k := range totals {
+				inQueues[task] = max(inQueues[task], totals[k].intervals)
+			}
+		}
+	})
+	all.intervals = slices.Max(onLinks)
+	all.queueIntervals = slices.Max(inQueues)
+}
+
+// ofLink returns a link's tally for each interval, up to the last with traffic. It reuses the
+// memory of scratch.
+func (all *finalTallies) ofLink(scratch []tally, link int32) []tally {
+	l := &all.traffic.links[link]
+	return all.notes[l.to].tallies(scratch, l.queue)
 }
 
 // oncePerEnd keeps a value of the end of a run, however many results use it. Runs that share a setup

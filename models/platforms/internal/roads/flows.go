@@ -24,13 +24,15 @@ type Flow struct {
 
 // Flows returns the flow of each section in the last iteration.
 func (t *Traffic) Flows(f *sim.Final, sections ...Section) []Flow {
-	byLink, _ := t.tallies(f)
+	all := t.tallies(f)
+	var tallies []tally
 	flows := make([]Flow, len(sections))
 	for i, s := range sections {
 		for _, road := range s.Roads {
 			var passed []float64
 			for _, link := range road {
-				passed = append(passed, t.leftWithin(byLink[link], s.Window))
+				tallies = all.ofLink(tallies, link)
+				passed = append(passed, t.leftWithin(tallies, s.Window))
 			}
 			flows[i].Vehicles += slices.Max(passed)
 			flows[i].Least += slices.Min(passed)

@@ -8,6 +8,7 @@ import (
 	"io"
 	"math"
 	"slices"
+	"strconv"
 
 	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/sim"
@@ -61,15 +62,13 @@ type linkProperties struct {
 	Time        float64  `json:"travel_time_s"`
 	Queue       int32    `json:"queue"`
 
-	Interval   float64   `json:"interval_s"`
-	VehiclesBy []int32   `json:"vehicles_by_interval"`
-	TimeBy     []float64 `json:"travel_time_s_by_interval"`
-	QueueBy    []int32   `json:"queue_by_interval"`
+	// The lists of appendLists follow.
+	Interval float64 `json:"interval_s"`
 }
 
 func thousandths(x float64) float64 { return math.Round(x*1000) / 1000 }
 
-func (g linkFile) properties(i int, tallies []tally, intervals int) linkProperties {
+func (g linkFile) properties(i int, tallies []tally) linkProperties {
 	t := g.traffic
 	given := &t.Network.Links[i]
 	l := &t.links[i]
@@ -97,9 +96,6 @@ func (g linkFile) properties(i int, tallies []tally, intervals int) linkProperti
 		Time:       thousandths(t.overallTime(l, tallies)),
 		Queue:      all.Longest,
 		Interval:   t.Interval.Seconds(),
-		VehiclesBy: make([]int32, intervals),
-		TimeBy:     make([]float64, intervals),
-		QueueBy:    make([]int32, intervals),
 	}
 	if !streets.HasUsualFunction(given) {
 		p.B, p.Power = &given.B, &given.Power
@@ -116,17 +112,54 @@ func (g linkFile) properties(i int, tallies []tally, intervals int) linkProperti
 		p.Equilibrium = new(thousandths(t.assigned.Flows[i]))
 		p.Room = 0
 	}
-	for k := range intervals {
-		var one tally
-		if k < len(tallies) {
-			one = tallies[k]
-		}
-		p.VehiclesBy[k] = one.Left
-		p.TimeBy[k] = thousandths(t.meanTime(l, one, t.windowOf(k)))
-		p.QueueBy[k] = one.Longest
-	}
 	return p
 }
+
+// appendLists appends the properties that have a value for each of a link's tallies. They make up
+// most of the file, and package json would take ten times as long for them.
+func (g linkFile) appendLists(b []byte, l *link, tallies []tally) []byte {
+	t := g.traffic
+	b = append(b, `,"vehicles_by_interval":[`...)
+	for k := range tallies {
+		b = appendCount(b, tallies[k].Left)
+	}
+	b = append(endList(b), `,"travel_time_s_by_interval":[`...)
+	var memory [32]byte
+	free := appendThousandths(memory[:0], t.meanTime(l, tally{}, t.windowOf(0)))
+	for k := range tallies {
+		if l.timetable == 0 && !tallies[k].hasWaits() {
+			b = append(b, free...)
+		} else {
+			b = appendThousandths(b, t.meanTime(l, tallies[k], t.windowOf(k)))
+		}
+	}
+	b = append(endList(b), `,"queue_by_interval":[`...)
+	for k := range tallies {
+		b = appendCount(b, tallies[k].Longest)
+	}
+	return endList(b)
+}
+
+// appendCount appends an element of a list, with its comma.
+func appendCount(b []byte, n int32) []byte {
+	if n < 10 {
+		return append(b, '0'+byte(n), ',')
+	}
+	return append(strconv.AppendInt(b, int64(n), 10), ',')
+}
+
+// appendThousandths is appendCount for thousandths(seconds), in the shortest form.
+func appendThousandths(b []byte, seconds float64) []byte {
+	n := int64(math.Round(seconds * 1000))
+	b = strconv.AppendInt(b, n/1000, 10)
+	if n%1000 != 0 {
+		b = append(b, '.', '0'+byte(n/100%10), '0'+byte(n/10%10), '0'+byte(n%10))
+		b = bytes.TrimRight(b, "0")
+	}
+	return append(b, ',')
+}
+
+func endList(b []byte) []byte { return append(bytes.TrimSuffix(b, []byte{','}), ']') }
 
 // forbiddenAfter returns the values of linkProperties.NoRouteAlong, by the index of the link.
 func forbiddenAfter(net *streets.Network) map[int32][][]int32 {
@@ -148,11 +181,11 @@ func (g linkFile) write(f *sim.Final, to io.Writer) error {
 	credit, _ := json.Marshal(t.Network.Credit)
 	w.WriteString(`{"type":"FeatureCollection","attribution":` + string(credit))
 	w.WriteString(`,"features":[` + "\n")
-	byLink, intervals := t.tallies(f)
+	all := t.tallies(f)
 	forbidden := forbiddenAfter(t.Network)
 	// Links are encoded in pieces of about 100 kB. One task writes the finished pieces while the
 	// other tasks encode the next ones.
-	linksPerPiece := 1 + 10_000/(intervals+40)
+	linksPerPiece := 1 + 10_000/(all.intervals+40)
 	ready := make([]bytes.Buffer, 2*f.Team.Size()-1)
 	next := make([]bytes.Buffer, len(ready))
 	writeReady := func() {
@@ -161,15 +194,13 @@ func (g linkFile) write(f *sim.Final, to io.Writer) error {
 			ready[i].Reset()
 		}
 	}
-	for first := 0; first < len(byLink); first += len(next) * linksPerPiece {
+	for first := 0; first < len(t.links); first += len(next) * linksPerPiece {
 		errs := make([]error, len(next))
 		tasks := []func(){writeReady}
 		for i := range next {
-			from := min(first+i*linksPerPiece, len(byLink))
-			piece := byLink[from:min(from+linksPerPiece, len(byLink))]
-			tasks = append(tasks, func() {
-				errs[i] = g.encodeLinks(&next[i], from, piece, intervals, forbidden)
-			})
+			from := first + i*linksPerPiece
+			until := min(from+linksPerPiece, len(t.links))
+			tasks = append(tasks, func() { errs[i] = g.encodeLinks(&next[i], from, until, all, forbidden) })
 		}
 		f.Team.Do(tasks...)
 		if err := cmp.Or(errs...); err != nil {
@@ -182,20 +213,22 @@ func (g linkFile) write(f *sim.Final, to io.Writer) error {
 	return w.Flush()
 }
 
-// encodeLinks appends a feature for each element of byLink, which starts at the link first.
+// encodeLinks appends a feature for each link of a range.
 func (g linkFile) encodeLinks(
-	to *bytes.Buffer, first int, byLink [][]tally, intervals int, forbidden map[int32][][]int32,
+	to *bytes.Buffer, from, until int, all *finalTallies, forbidden map[int32][][]int32,
 ) error {
 	encoder := json.NewEncoder(to)
 	encoder.SetEscapeHTML(false) // keeps the keys readable
 	feature := linkFeature{Type: "Feature"}
 	feature.Geometry.Type = "LineString"
-	for k, tallies := range byLink {
-		link := first + k
+	const endOfFeature = "}}\n"
+	tallies := make([]tally, 0, all.intervals)
+	for link := from; link < until; link++ {
 		if link > 0 {
 			to.WriteByte(',')
 		}
-		feature.Properties = g.properties(link, tallies, intervals)
+		tallies = reaching(all.ofLink(tallies, int32(link)), all.intervals-1)
+		feature.Properties = g.properties(link, tallies)
 		feature.Properties.NoRouteAlong = forbidden[int32(link)]
 		feature.Geometry.Coordinates = feature.Geometry.Coordinates[:0]
 		for _, at := range g.traffic.Network.Links[link].Shape {
@@ -205,6 +238,9 @@ func (g linkFile) encodeLinks(
 		if err := encoder.Encode(&feature); err != nil {
 			return err
 		}
+		to.Truncate(to.Len() - len(endOfFeature))
+		to.Write(g.appendLists(to.AvailableBuffer(), &g.traffic.links[link], tallies))
+		to.WriteString(endOfFeature)
 	}
 	return nil
 }

@@ -30,7 +30,8 @@ type junction struct {
 	Iteration int32
 	// Reporting is set while the event that ends the current interval is scheduled.
 	Reporting bool
-	_         [8]byte // pads the struct to three cache lines
+	History   history
+	_         [24]byte // pads the struct to four cache lines
 }
 
 // port is an entry and an exit of a junction, which share nothing but their index.
@@ -59,8 +60,6 @@ type queue struct {
 	Probed sim.Time
 	// Parking is set if the queue may hold a guest whose destination lies on the link.
 	Parking bool
-	// Tallies has a tally for each interval of the iteration, up to the last interval with traffic.
-	Tallies []tally
 }
 
 // waiter is a vehicle at the end of a link, or in a driveway.
@@ -111,7 +110,7 @@ func (t *Traffic) passesAtOnce(c *sim.Context, s *junction, from *link, w *waite
 	// moved to the tally before it can overflow.
 	p.Passed++
 	if p.Passed == 1 || p.Passed == math.MaxUint16 {
-		t.current(c, s, &s.Queues[from.queue]).addPassed(p, p.Passed-1)
+		t.notePassed(c, s, from.queue)
 	}
 	p.Open = t.openAfter(from, now)
 	t.enter(c, s, w)
@@ -143,7 +142,7 @@ func (t *Traffic) join(c *sim.Context, s *junction, k int32, w *waiter) {
 	q := &s.Queues[k]
 	w.Journey.Rest = slices.Clone(w.Journey.Rest)
 	q.Waiting = append(q.Waiting, *w)
-	t.noteQueue(c, s, q)
+	t.noteQueue(c, s, k)
 	if len(q.Waiting) == 1 {
 		s.Busy = append(s.Busy, k)
 		t.wakeAt(c, s, t.due(c, s, k))

@@ -8,17 +8,62 @@ import (
 
 // delayMeter turns tallies into delays.
 type delayMeter struct {
-	interval  sim.Duration
+	traffic   *Traffic
 	intervals int
 	// ignoresLuck leaves out waits at lights that may be chance. They give even empty roads a gap.
 	ignoresLuck bool
+	// estimates is set if the tallies lack the arrivals.
+	estimates bool
+	// end is the time until which the vehicles have waited that are still in their queues.
+	end sim.Time
+
+	// totals and tallies are scratch space.
+	totals  []total
+	tallies []tally
 }
 
-// appendRow appends a queue's row of news to rows, unless the queue had no delays.
-func (m delayMeter) appendRow(rows []int32, number int32, tallies []tally, from *link) []int32 {
-	if len(tallies) == 0 {
-		return rows
+// appendRows appends a row of news for each queue of a junction that has had delays. waiting holds
+// the vehicles of the last iteration that the notes lack.
+func (m *delayMeter) appendRows(rows []int32, here int32, notes packedNotes, waiting []queueEnd) []int32 {
+	t := m.traffic
+	entries, exits := t.router.entries[here], t.router.exits[here]
+	m.totals = notes.totals(m.totals, len(entries)+len(exits))
+	for k := range m.totals {
+		var arrivals []sim.Time
+		if i := slices.IndexFunc(waiting, func(q queueEnd) bool { return int(q.Queue) == k }); i >= 0 {
+			arrivals = waiting[i].Arrivals
+		}
+		if !m.totals[k].hasWaits() && len(arrivals) == 0 {
+			continue
+		}
+		m.tallies = notes.tallies(m.tallies, int32(k))
+		if k < len(entries) {
+			m.estimateArrivals()
+			m.addWaiting(arrivals)
+			rows = m.appendRow(rows, 2*entries[k], &t.links[entries[k]])
+		} else {
+			link := exits[k-len(entries)]
+			m.estimateStarts(&t.links[link])
+			m.addWaiting(arrivals)
+			rows = m.appendRow(rows, 2*link+1, nil)
+		}
 	}
+	return rows
+}
+
+func (m *delayMeter) addWaiting(arrivals []sim.Time) {
+	t := m.traffic
+	for _, arrived := range arrivals {
+		interval := t.intervalAt(int32(t.Iterations-1), arrived)
+		m.tallies = reaching(m.tallies, interval)
+		m.tallies[interval].addArrival(m.end.Sub(arrived))
+	}
+}
+
+// appendRow appends the row of news of m.tallies to rows, unless they have no delays. from is nil
+// for a driveway.
+func (m *delayMeter) appendRow(rows []int32, number int32, from *link) []int32 {
+	tallies := m.tallies
 	start := len(rows)
 	var usual, delay, longest sim.Duration
 	if from != nil {
@@ -28,7 +73,7 @@ func (m delayMeter) appendRow(rows []int32, number int32, tallies []tally, from 
 	for i := range m.intervals {
 		// An interval may have no arrivals because the link was full. A vehicle would then have
 		// left just after the vehicles of the previous interval.
-		delay = max(delay-m.interval, 0)
+		delay = max(delay-m.traffic.Interval, 0)
 		if i < len(tallies) && tallies[i].Came > 0 {
 			delay = max(tallies[i].CameWait/sim.Duration(tallies[i].Came)-usual, 0)
 			if m.ignoresLuck && from != nil {
@@ -46,51 +91,46 @@ func (m delayMeter) appendRow(rows []int32, number int32, tallies []tally, from 
 
 // lastDelays returns the delays of the last iteration, which the run must have reached.
 func (t *Traffic) lastDelays(f *sim.Final) delays {
-	intervals := 1
-	junctions := t.finalJunctions(f)
-	for _, s := range junctions {
-		for k := range s.Queues {
-			intervals = max(intervals, len(s.Queues[k].Tallies)+1)
+	all := t.tallies(f)
+	d := t.noDelays(all.queueIntervals + 1)
+	meters := make([]delayMeter, 4*f.Team.Size())
+	for i := range meters {
+		meters[i] = delayMeter{
+			traffic:     t,
+			intervals:   all.queueIntervals + 1,
+			ignoresLuck: true,
+			estimates:   !t.countsArrivals(int32(t.Iterations - 1)),
+			end:         f.End,
 		}
 	}
-	d := t.noDelays(intervals)
-	meter := delayMeter{interval: t.Interval, intervals: intervals, ignoresLuck: true}
-	var row []int32
-	var arrivals queue
-	for here, s := range junctions {
-		for k, i := range slices.Concat(t.router.entries[here], t.router.exits[here]) {
-			q := &s.Queues[k]
-			isDriveway := int32(k) >= s.Entries
-			arrivals.Tallies = append(arrivals.Tallies[:0], q.Tallies...)
-			switch {
-			case t.converges(): // the tallies have the arrivals
-			case isDriveway:
-				estimateStarts(arrivals.Tallies, &t.links[i])
-			default:
-				meter.estimateArrivals(arrivals.Tallies)
+	rows := make([][]int32, len(meters))
+	for first := 0; first < len(all.notes); first += len(meters) * junctionsPerTask {
+		count := min(len(meters)*junctionsPerTask, len(all.notes)-first)
+		f.Team.Ranges(count, junctionsPerTask, func(from, to int) {
+			task := from / junctionsPerTask
+			for here := int32(first + from); here < int32(first+to); here++ {
+				rows[task] = meters[task].appendRows(rows[task], here, all.notes[here], all.waiting[here])
 			}
-			for _, arrived := range q.Arrivals {
-				t.noteWait(s.Iteration, &arrivals, arrived, f.End)
-			}
-			if isDriveway {
-				row = meter.appendRow(row[:0], 2*i+1, arrivals.Tallies, nil)
-			} else {
-				row = meter.appendRow(row[:0], 2*i, arrivals.Tallies, &t.links[i])
-			}
-			d.addRows(row)
+		})
+		for task := range rows {
+			d.addRows(rows[task])
+			rows[task] = rows[task][:0]
 		}
 	}
 	return d
 }
 
-// estimateArrivals sets Came and CameWait from the vehicles that have left, since the last iteration
-// counts only those. Counting both would change the digests of runs.
-func (m delayMeter) estimateArrivals(tallies []tally) {
-	for i, one := range tallies {
-		tallies[i].Came = 0
+// estimateArrivals sets Came and CameWait from the vehicles that have left, if the tallies count
+// only those.
+func (m *delayMeter) estimateArrivals() {
+	if !m.estimates {
+		return
+	}
+	interval := m.traffic.Interval
+	for i, one := range m.tallies {
 		if one.Left > 0 {
 			wait := one.LeftWait / sim.Duration(one.Left)
-			then := &tallies[max(i-int((wait+m.interval/2)/m.interval), 0)]
+			then := &m.tallies[max(i-int((wait+interval/2)/interval), 0)]
 			then.Came += one.Left
 			then.CameWait = then.CameWait.Add(one.LeftWait)
 		}
@@ -99,10 +139,13 @@ func (m delayMeter) estimateArrivals(tallies []tally) {
 
 // estimateStarts is estimateArrivals for the driveway of a link, of which only the longest queue is
 // known. It assumes that half of that queue is ahead of a vehicle, and leaves at full capacity.
-func estimateStarts(tallies []tally, l *link) {
-	for i, one := range tallies {
+func (m *delayMeter) estimateStarts(l *link) {
+	if !m.estimates {
+		return
+	}
+	for i, one := range m.tallies {
 		if one.Longest > 0 {
-			tallies[i] = tally{Came: 1, CameWait: l.headway.Mul(int64(one.Longest / 2))}
+			m.tallies[i] = tally{Came: 1, CameWait: l.headway.Mul(int64(one.Longest / 2))}
 		}
 	}
 }

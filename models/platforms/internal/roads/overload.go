@@ -41,6 +41,32 @@ func (ls *linkSet) isOverloaded(l *link, tallies []tally) bool {
 	return false
 }
 
+type overloadedLight struct {
+	link int
+	// waited sums the waits of all vehicles.
+	waited sim.Duration
+}
+
+// overloadedLights lists those with an assumed plan, in the order of the links.
+func (t *Traffic) overloadedLights(f *sim.Final) []overloadedLight {
+	all := t.tallies(f)
+	found := make([][]overloadedLight, len(t.links)/linksPerTask+1)
+	f.Team.Ranges(len(t.links), linksPerTask, func(from, to int) {
+		task := from / linksPerTask
+		var tallies []tally
+		for i := from; i < to; i++ {
+			l := &t.links[i]
+			if l.signal == nil || !l.signal.Assumed {
+				continue
+			}
+			if tallies = all.ofLink(tallies, int32(i)); t.isOverloaded(l, tallies) {
+				found[task] = append(found[task], overloadedLight{i, sum(tallies).LeftWait})
+			}
+		}
+	})
+	return slices.Concat(found...)
+}
+
 // warnOfOverloadedLights names the overloaded light with an assumed plan at which vehicles have
 // waited longest in all.
 func (r *results) warnOfOverloadedLights(f *sim.Final) {
@@ -50,15 +76,10 @@ func (r *results) warnOfOverloadedLights(f *sim.Final) {
 	}
 	var overloaded, worst int
 	var longest sim.Duration
-	byLink, _ := t.tallies(f)
-	for i, tallies := range byLink {
-		l := &t.links[i]
-		if l.signal == nil || !l.signal.Assumed || !t.isOverloaded(l, tallies) {
-			continue
-		}
+	for _, light := range t.overloadedLights(f) {
 		overloaded++
-		if waited := sum(tallies).LeftWait; waited >= longest {
-			worst, longest = i, waited
+		if light.waited >= longest {
+			worst, longest = light.link, light.waited
 		}
 	}
 	if overloaded == 0 {

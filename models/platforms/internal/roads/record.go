@@ -26,41 +26,12 @@ type recording struct {
 // name is the name of a junction, truncated to fit a column.
 type name [24]byte
 
-type linkRow struct {
-	Link     int32   `col:"link"`
-	From     name    `col:"from"`
-	To       name    `col:"to"`
-	Start    float64 `col:"start" unit:"s"`
-	Vehicles int32   `col:"vehicles"`
-	Time     float64 `col:"travel_time" unit:"s"`
-	Queue    int32   `col:"queue"`
-}
-
 type gridlockRow struct {
 	Iteration int32   `col:"iteration"`
 	Junction  name    `col:"junction"`
 	Link      int32   `col:"link"`
 	Links     int32   `col:"links"`
 	Waited    float64 `col:"waited" unit:"s"`
-}
-
-// tally is what has happened at a queue in one interval.
-type tally struct {
-	// Left counts the vehicles that have left, and LeftWait sums their waits.
-	Left int32
-	// Came counts the vehicles that arrived in the interval and have left since. CameWait sums
-	// their waits.
-	Came               int32
-	LeftWait, CameWait sim.Duration
-	// Longest is the greatest length of the queue.
-	Longest int32
-}
-
-// addPassed moves n vehicles from a port's count to the tally.
-func (y *tally) addPassed(p *port, n uint16) {
-	y.Left += int32(n)
-	y.Came += int32(n)
-	p.Passed -= n
 }
 
 func (t *Traffic) defineRecording() {
@@ -95,21 +66,14 @@ func (t *Traffic) defineRecording() {
 	}
 }
 
-func (q *queue) tally(interval int) *tally {
-	for len(q.Tallies) <= interval {
-		q.Tallies = append(q.Tallies, tally{})
-	}
-	return &q.Tallies[interval]
-}
-
-// current returns a queue's tally for the current interval, and makes sure that endInterval is
-// scheduled.
-func (t *Traffic) current(c *sim.Context, s *junction, q *queue) *tally {
+// currentInterval returns the interval in which a junction counts now, and makes sure that
+// endInterval is scheduled.
+func (t *Traffic) currentInterval(c *sim.Context, s *junction) int {
 	interval := t.intervalAt(s.Iteration, c.Now())
 	if !s.Reporting {
 		t.reportAfter(c, s, interval)
 	}
-	return q.tally(interval)
+	return interval
 }
 
 // reportAfter schedules endInterval for the last instant of an interval, unless that instant has
@@ -126,48 +90,72 @@ func (t *Traffic) reportAfter(c *sim.Context, s *junction, interval int) {
 	}
 }
 
-func (t *Traffic) noteQueue(c *sim.Context, s *junction, q *queue) {
-	now := t.current(c, s, q)
-	now.Longest = max(now.Longest, int32(len(q.Waiting)))
+// noteQueue counts the length of queue k, which a vehicle has joined.
+func (t *Traffic) noteQueue(c *sim.Context, s *junction, k int32) {
+	now := s.History.open(k, t.currentInterval(c, s))
+	now.Longest = max(now.Longest, int32(len(s.Queues[k].Waiting)))
 }
 
-// notePassage counts a vehicle that leaves a queue.
+// countsArrivals reports whether the tallies of an iteration have Came and CameWait, from which
+// planners learn the delays.
+func (t *Traffic) countsArrivals(iteration int32) bool {
+	return !t.isLast(iteration) || t.converges()
+}
+
+// notePassage counts a vehicle that leaves queue k.
 func (t *Traffic) notePassage(c *sim.Context, s *junction, k int32, w *waiter) {
-	q := &s.Queues[k]
-	if !t.isLast(s.Iteration) || t.converges() {
-		t.noteWait(s.Iteration, q, w.Arrived, c.Now())
+	if t.countsArrivals(s.Iteration) {
+		t.currentInterval(c, s)
+		t.noteWait(s, k, w.Arrived, c.Now())
 	}
-	if !t.isLast(s.Iteration) {
-		// Only the view reads this count.
-		q.tally(t.intervalAt(s.Iteration, c.Now())).Left++
-	} else if k < s.Entries {
-		now := t.current(c, s, q)
-		now.Left++
+	if k >= s.Entries {
+		return
+	}
+	now := s.History.open(k, t.currentInterval(c, s))
+	now.Left++
+	if t.isLast(s.Iteration) { // in other iterations, only the view reads Left
 		now.LeftWait = now.LeftWait.Add(c.Now().Sub(w.Arrived))
 	}
 }
 
-// noteWait counts a vehicle's wait for the routes of the next iteration.
-func (t *Traffic) noteWait(iteration int32, q *queue, arrived, now sim.Time) {
-	then := q.tally(t.intervalAt(iteration, arrived))
-	then.Came++
-	then.CameWait = then.CameWait.Add(now.Sub(arrived))
+// noteWait counts a vehicle's wait in queue k for the routes of the next iteration.
+func (t *Traffic) noteWait(s *junction, k int32, arrived, now sim.Time) {
+	s.History.open(k, t.intervalAt(s.Iteration, arrived)).addArrival(now.Sub(arrived))
 }
 
-// tallyPassed moves the counts of all ports to the tallies of the interval that contains a time.
-func (t *Traffic) tallyPassed(s *junction, at sim.Time) {
-	for k := range s.Entries {
-		if p := s.port(k); p.Passed > 0 {
-			s.Queues[k].tally(t.intervalAt(s.Iteration, at)).addPassed(p, p.Passed)
-		}
+// notePassed follows the first vehicle of an interval that entry k has counted in port.Passed, and
+// the last for which that count has room.
+func (t *Traffic) notePassed(c *sim.Context, s *junction, k int32) {
+	interval := t.currentInterval(c, s)
+	if p := s.port(k); p.Passed > 1 {
+		s.History.add(new(t.noteOfPassed(s.Iteration, k, interval, p.Passed)))
+		p.Passed = 0
 	}
 }
 
-// endInterval completes the tallies of an interval. In the last iteration, it writes a row for each
-// link to the junction that has had traffic.
+// noteOfPassed returns the note of vehicles that have left entry k without a wait.
+func (t *Traffic) noteOfPassed(iteration, k int32, interval int, passed uint16) note {
+	n := note{Queue: k, Interval: int32(interval), Tally: tally{Left: int32(passed)}}
+	if t.countsArrivals(iteration) {
+		n.Tally.Came = n.Tally.Left
+	}
+	return n
+}
+
+// packInterval packs all that a junction has counted, with the ports' counts as those of an
+// interval.
+func (t *Traffic) packInterval(s *junction, interval int) {
+	for k := range s.Entries {
+		if p := s.port(k); p.Passed > 0 {
+			s.History.add(new(t.noteOfPassed(s.Iteration, k, interval, p.Passed)))
+			p.Passed = 0
+		}
+	}
+	s.History.pack()
+}
+
+// endInterval completes the tallies of an interval.
 func (t *Traffic) endInterval(c *sim.Context, s *junction, _ sim.None) {
-	here := t.junctionOf(c.Self())
-	interval := t.intervalAt(s.Iteration, c.Now())
 	s.Reporting = false
 	if c.Now() < t.startOf(s.Iteration) { // the interval's iteration was closed
 		if c.Now() < t.end-1 {
@@ -175,32 +163,26 @@ func (t *Traffic) endInterval(c *sim.Context, s *junction, _ sim.None) {
 		}
 		return
 	}
-	t.tallyPassed(s, c.Now())
+	interval := t.intervalAt(s.Iteration, c.Now())
+	earlier := len(s.History.Packed)
+	t.packInterval(s, interval)
 	if !t.isLast(s.Iteration) {
 		return
 	}
-	continues := c.Now() < t.end-1 && len(s.Busy) > 0
-	for k, i := range t.router.entries[here] {
-		q, l := &s.Queues[k], &t.links[i]
-		if interval < len(q.Tallies) && q.Tallies[interval] != (tally{}) {
-			was := q.Tallies[interval]
-			t.linkRows.Write(c, linkRow{
-				Link:     i + 1,
-				From:     t.names[l.from],
-				To:       t.names[here],
-				Start:    t.Interval.Mul(int64(interval)).Seconds(),
-				Vehicles: was.Left,
-				Time:     t.meanTime(l, was, t.windowOf(interval)),
-				Queue:    was.Longest,
-			})
-		}
-		if continues && len(q.Waiting) > 0 {
-			q.tally(interval + 1).Longest = int32(len(q.Waiting))
+	t.announceLinks(c, s.History.Packed[earlier:], interval)
+	if c.Now() >= t.end-1 || len(s.Busy) == 0 {
+		return
+	}
+	// A run that is resumed with a later end is still within the interval.
+	if c.Now()+1-t.startOf(s.Iteration) >= t.windowOf(interval).Until {
+		interval++
+	}
+	for _, k := range s.Busy {
+		if k < s.Entries {
+			s.History.open(k, interval).Longest = int32(len(s.Queues[k].Waiting))
 		}
 	}
-	if continues {
-		t.reportAfter(c, s, interval+1)
-	}
+	t.reportAfter(c, s, interval)
 }
 
 func (t *Traffic) noteGridlock(c *sim.Context, s *junction, w *waiter, links int32) {
@@ -209,13 +191,4 @@ func (t *Traffic) noteGridlock(c *sim.Context, s *junction, w *waiter, links int
 		Iteration: s.Iteration + 1, Junction: t.names[t.junctionOf(c.Self())],
 		Link: w.Journey.Vehicle.Link + 1, Links: links, Waited: c.Now().Sub(w.Arrived).Seconds(),
 	})
-}
-
-func sum(tallies []tally) (all tally) {
-	for _, one := range tallies {
-		all.Left += one.Left
-		all.LeftWait = all.LeftWait.Add(one.LeftWait)
-		all.Longest = max(all.Longest, one.Longest)
-	}
-	return all
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"sync"
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/base/warning"
@@ -149,13 +150,13 @@ func (r *results) warnOfShortChanges(f *sim.Final) {
 	if t.Iterations == 1 || t.expected == nil || f.End <= t.startOf(int32(t.Iterations-1)) {
 		return
 	}
-	measured := t.lastDelays(f)
+	measured := sync.OnceValue(func() *delays { return new(t.lastDelays(f)) })
 	for _, c := range t.Changes {
 		length := c.Until.Sub(c.From)
 		if c.Surprise || length <= 0 || length >= t.Interval.Mul(leastIntervals) {
 			continue
 		}
-		if step := measured.steepestWithin(c.Window); step > largeSaving {
+		if step := measured().steepestWithin(c.Window); step > largeSaving {
 			f.Warn(warning.RoughClosure, t.Name,
 				"%s: the effect of the change of %v from %v is rough, because drivers learn the mean "+
 					"waits of each %v, which then differ by up to %d s: set an interval of at most %v",
@@ -277,15 +278,8 @@ func (r *results) quantileOfTimes(p float64) func(f *sim.Final) float64 {
 func (r *results) distance(f *sim.Final) (metres float64) {
 	t := r.traffic
 	f.WholeRun(t.Name + ".distance")
-	byLink, _ := t.tallies(f)
-	driven := make([]float64, len(byLink))
-	f.Team.Ranges(len(byLink), linksPerTask, func(from, to int) {
-		for i := from; i < to; i++ {
-			driven[i] = fp.Unfused(float64(sum(byLink[i]).Left) * t.Network.Links[i].Length)
-		}
-	})
-	for _, onLink := range driven {
-		metres += onLink
+	for i, left := range t.tallies(f).left {
+		metres += fp.Unfused(float64(left) * t.Network.Links[i].Length)
 	}
 	return metres
 }

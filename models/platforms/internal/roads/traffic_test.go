@@ -12,8 +12,8 @@ import (
 )
 
 func TestJunctionFillsItsCacheLines(t *testing.T) {
-	if s := (junction{}); unsafe.Sizeof(uintptr(0)) == 8 && (unsafe.Sizeof(s) != 192 || unsafe.Sizeof(s.Ports) != 64) {
-		t.Errorf("a junction has %d bytes, and its ports %d; want 192 and 64",
+	if s := (junction{}); unsafe.Sizeof(uintptr(0)) == 8 && (unsafe.Sizeof(s) != 256 || unsafe.Sizeof(s.Ports) != 64) {
+		t.Errorf("a junction has %d bytes, and its ports %d; want 256 and 64",
 			unsafe.Sizeof(s), unsafe.Sizeof(s.Ports))
 	}
 }
@@ -80,8 +80,8 @@ func TestEveryTripEndsAndLeavesItsRoomFree(t *testing.T) {
 			}
 			return true
 		})
-		byLink, _ := traffic.tallies(f)
-		for link, tallies := range byLink {
+		for link := range traffic.links {
+			tallies := traffic.tallies(f).ofLink(nil, int32(link))
 			if longest, room := sum(tallies).Longest, traffic.links[link].room; longest > room+5 {
 				t.Errorf("seed %d: %d vehicles have waited on link %d, which has room for %d", seed, longest, link, room)
 			}
