@@ -101,7 +101,7 @@ func Assign(
 		}
 		a.load(int32(i), 0)
 	}
-	a.search.router = newRouterWithoutLandmarks(sim.Team{}, net, func(link int) float64 {
+	a.search.router = newRouterWithoutGuide(sim.Team{}, net, func(link int) float64 {
 		return closures[link]
 	})
 	pairs := d.pairs()
@@ -181,7 +181,7 @@ func (a *assigner) eachReached(pairs []pair, f func(p *pair, cheapest routeFlow)
 	for i := range pairs {
 		p := &pairs[i]
 		if i == 0 || p.from != pairs[i-1].from {
-			a.search.reachAll(&query{first: router.exits[p.from], surcharges: a.costs}, a.arrivals)
+			a.search.reachAll(&query{from: p.from, surcharges: a.costs}, a.arrivals)
 		}
 		if last := a.arrivals[p.to]; last != noLabel {
 			links := a.search.trace(last)

@@ -228,7 +228,7 @@ func (p *planning) queryOf(index int32) query {
 	t := p.traffic
 	trip := &t.trips[index]
 	return query{
-		first: t.router.exits[trip.From], to: trip.To, onto: noLink,
+		from: trip.From, to: trip.To, onto: noLink,
 		salt: uint32(trip.index+1) * 0x9e3779b9, depart: milliseconds(trip.Depart),
 		schedule: t.expected,
 	}

@@ -7,12 +7,14 @@ import (
 
 	"github.com/simnode/simnode/internal/base/hugepages"
 	"github.com/simnode/simnode/internal/geo/streets"
+	"github.com/simnode/simnode/models/platforms/internal/roads/internal/hierarchy"
 	"github.com/simnode/simnode/sim"
 )
 
-// Router finds the cheapest routes along the allowed turns of a network. It is A* with landmarks
-// (Goldberg and Harrelson, 2005). Costs are whole numbers, so that equal routes tie exactly. Any
-// number of handlers may use a Router at once.
+// Router finds the cheapest routes along the allowed turns of a network. It is A*, guided by a
+// hierarchy, which also finds the routes of empty roads by itself. A mesh has no good hierarchy, so
+// there landmarks are the guide (Goldberg and Harrelson, 2005). Costs are whole numbers, so that
+// equal routes tie exactly. Any number of handlers may use a Router at once.
 //
 // A route contains no closed link and no sequence of streets.Forbidden, and enters streets that are
 // closed to through traffic as seldom as it can.
@@ -22,7 +24,9 @@ type Router struct {
 	// exits and entries list the links that start and that end at each junction.
 	exits, entries [][]int32
 	states
-	bearings bearings
+	// emptyRoads is nil in a mesh, and bearings is empty elsewhere.
+	emptyRoads *hierarchy.Metric
+	bearings   bearings
 	// scratch is a pool of *search.
 	scratch sync.Pool
 }
@@ -53,13 +57,15 @@ const (
 // NewRouter returns a router for the given cost of each link. Costs are rounded to thousandths, and
 // a link that costs +Inf is closed. The team's workers call cost concurrently.
 func NewRouter(team sim.Team, net *streets.Network, cost func(link int) float64) *Router {
-	r := newRouterWithoutLandmarks(team, net, cost)
-	r.takeBearings(team)
+	r := newRouterWithoutGuide(team, net, cost)
+	if !r.buildHierarchy(team, cutOfRoads(len(net.Junctions))) {
+		r.takeBearings(team)
+	}
 	return r
 }
 
-// newRouterWithoutLandmarks returns a router for searches that have no single destination.
-func newRouterWithoutLandmarks(
+// newRouterWithoutGuide returns a router for searches that have no single destination.
+func newRouterWithoutGuide(
 	team sim.Team, net *streets.Network, cost func(link int) float64,
 ) *Router {
 	r := &Router{net: net, steps: hugepages.Resize[step](nil, len(net.Links))}
@@ -95,13 +101,15 @@ func (r *Router) next(link int32) []int32 {
 
 func (r *Router) hasTurn(from, to int32) bool { return slices.Contains(r.next(from), to) }
 
-// query asks for a route that begins with one of the links in first, and ends at the junction to.
+// query asks for a route to the junction to.
 type query struct {
 	// behind holds the last links of a vehicle that is already under way, in the order driven. They
 	// count for forbidden sequences and local streets, but are not part of the route.
 	behind []int32
-	first  []int32
-	to     int32
+	// The route of such a vehicle begins with one of the links in first. A whole trip has nothing
+	// behind it, and starts at the junction from.
+	first    []int32
+	from, to int32
 	// onto is a link into which the route must be able to turn at its end, or noLink.
 	onto int32
 	// salt chooses among routes of equal cost.
@@ -119,11 +127,21 @@ type query struct {
 	surcharges []float64
 }
 
+func (q *query) isWhole() bool { return len(q.behind) == 0 }
+
 // find calls use with the cheapest route and its cost, and reports whether a route exists. The
 // slice is valid only until use returns.
 func (r *Router) find(q query, use func(route []int32, cost int64)) bool {
 	s := r.scratch.Get().(*search)
 	defer r.scratch.Put(s)
+	if r.emptyRoads != nil && q.isWhole() && q.delays == nil && s.climb(r.emptyRoads, &q) {
+		// No change makes a link cheaper, so this is the best route unless it meets one.
+		cost := r.costOf(q, s.route)
+		if q.schedule == nil || cost == r.costOf(query{}, s.route) {
+			use(s.route, cost)
+			return true
+		}
+	}
 	// A loose search is much faster, and its route is the cheapest if all its turns are allowed.
 	// Only a strict search distinguishes the links by which a route reaches the last junction.
 	last, ok := s.reach(&q, q.onto != noLink)

@@ -58,6 +58,17 @@ func freeFlowRouter(net *streets.Network) *Router {
 	return NewRouter(sim.Team{}, net, func(link int) float64 { return net.Links[link].FreeTime })
 }
 
+// guidedRouter returns a router with a hierarchy or with landmarks, whichever suits the network.
+func guidedRouter(net *streets.Network, hasHierarchy bool) *Router {
+	r := newRouterWithoutGuide(sim.Team{}, net, func(link int) float64 { return net.Links[link].FreeTime })
+	if hasHierarchy {
+		r.buildHierarchy(sim.Team{Workers: 2}, len(net.Junctions))
+	} else {
+		r.takeBearings(sim.Team{})
+	}
+	return r
+}
+
 // randomDelays returns delays of up to longest milliseconds in a third of the queues. The delays
 // fall more slowly than time passes, so that no vehicle gains by arriving later.
 func randomDelays(r *rand.Rand, links int, longest int32) *delays {
@@ -106,7 +117,7 @@ func BenchmarkFindRoute(b *testing.B) {
 			for b.Loop() {
 				fromX, toX := ends()
 				fromY, toY := ends()
-				q.first = router.exits[fromY*side+fromX]
+				q.from = int32(fromY*side + fromX)
 				q.to = int32(toY*side + toX)
 				q.salt = r.Uint32()
 				if !router.find(q, func(route []int32, _ int64) { router.pack(route) }) {

@@ -77,7 +77,7 @@ func TestRoutesAreCheapest(t *testing.T) {
 			from := r.Int32N(n)
 			to := r.Int32N(n)
 			got := math.Inf(1)
-			q := query{first: router.exits[from], to: to, onto: noLink, salt: r.Uint32()}
+			q := query{from: from, to: to, onto: noLink, salt: r.Uint32()}
 			router.find(q, func(route []int32, cost int64) {
 				checkRoute(t, net, route, from, to)
 				got = float64(cost) / 1000

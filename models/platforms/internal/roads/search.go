@@ -3,6 +3,8 @@ package roads
 import (
 	"math"
 	"slices"
+
+	"github.com/simnode/simnode/models/platforms/internal/roads/internal/hierarchy"
 )
 
 // search settles the states of a graph in the order of their rank: by Dijkstra's algorithm, or by
@@ -20,6 +22,9 @@ type search struct {
 	hasExtras bool
 	// goal is the bearing of the destination, or empty.
 	goal []int32
+	// climber gives the bounds in place of a goal if isAimed is set.
+	climber hierarchy.Search
+	isAimed bool
 	// labels holds the labels in the order in which they were made, which keeps them in the cache.
 	labels []label
 	// slots holds the index of each state's label, and in a strict search then that of each link's.
@@ -27,9 +32,9 @@ type search struct {
 	frontier frontier
 	// improved holds the entries between improve and enqueue. Their keys are 0 or a bound.
 	improved []entry
-	// firstArcs and route are kept for their memory.
-	firstArcs []arc
-	route     []int32
+	// These lists are kept for their memory.
+	firstArcs     []arc
+	route, states []int32
 }
 
 // label describes the best route found so far.
@@ -53,6 +58,7 @@ func (s *search) reset(g *graph, q *query, isStrict bool) {
 	s.isStrict = isStrict
 	s.hasExtras = q.delays != nil || q.schedule != nil || q.surcharges != nil
 	s.goal = s.goal[:0]
+	s.isAimed = false
 	s.frontier.clear()
 	for i := range s.labels {
 		s.slots[s.labels[i].slot] = noLabel
@@ -69,7 +75,11 @@ func (s *search) reset(g *graph, q *query, isStrict bool) {
 
 // setOut offers the first links of the query.
 func (s *search) setOut() {
-	s.firstArcs = s.router.appendArcs(s.firstArcs[:0], s.query.behind, s.query.first)
+	first := s.query.first
+	if s.query.isWhole() {
+		first = s.router.exits[s.query.from]
+	}
+	s.firstArcs = s.router.appendArcs(s.firstArcs[:0], s.query.behind, first)
 	s.improve(noLabel, s.firstArcs)
 	s.enqueue()
 	s.query.stir()
@@ -79,7 +89,11 @@ func (s *search) setOut() {
 func (s *search) reach(q *query, isStrict bool) (last int32, ok bool) {
 	r := s.router
 	s.reset(&r.graph, q, isStrict)
-	s.goal = r.appendGoal(s.goal, q.to)
+	if s.isAimed = r.emptyRoads != nil; s.isAimed {
+		s.climber.AimAt(r.emptyRoads, s.statesOf(q.to))
+	} else {
+		s.goal = r.appendGoal(s.goal, q.to)
+	}
 	s.setOut()
 	for e := range s.settle {
 		if r.junctionOf(e.state) != q.to {
@@ -205,6 +219,8 @@ func (s *search) improvePlainly(from int32, arcs []arc) {
 func (s *search) enqueue() {
 	if len(s.goal) > 0 {
 		setBounds(s.improved, s.goal, &s.router.bearings, s.graph)
+	} else if s.isAimed {
+		s.boundByHierarchy()
 	}
 	ties := len(s.frontier.ties)
 	for _, e := range s.improved {

@@ -97,11 +97,18 @@ func (d drive) answers(net *streets.Network, q *query) bool {
 		(q.onto == noLink || mayFollow(net, d.links, q.onto))
 }
 
+func firstLinks(net *streets.Network, q *query) []int32 {
+	if q.isWhole() {
+		return streets.Exits(net)[q.from]
+	}
+	return q.first
+}
+
 // bestDrive tries all routes, except where a route with the same last links was as good.
 func bestDrive(net *streets.Network, q *query) (best drive, ok bool) {
 	known := map[[longestSequence - 1]int32]drive{}
 	open := []drive{{links: q.behind}}
-	for links := q.first; len(open) > 0; open = open[1:] {
+	for links := firstLinks(net, q); len(open) > 0; open = open[1:] {
 		if d := open[0]; len(d.links) > len(q.behind) {
 			links = net.Links[d.links[len(d.links)-1]].Next
 		}
@@ -143,7 +150,7 @@ func checkBest(net *streets.Network, q *query, route []int32) (got drive, err er
 	if !exists {
 		return got, nil
 	}
-	if !slices.Contains(q.first, route[0]) || !got.answers(net, q) || want.isBetter(got) {
+	if !slices.Contains(firstLinks(net, q), route[0]) || !got.answers(net, q) || want.isBetter(got) {
 		return got, fmt.Errorf("got %+v, want %+v", got, want)
 	}
 	return got, nil
@@ -153,10 +160,10 @@ func TestRoutesAreTheBestThatTheRulesAllow(t *testing.T) {
 	for seed := range uint64(tier.Pick(40, 400)) {
 		r := rand.New(rand.NewPCG(seed, 4))
 		net := restrictedNetwork(r)
-		router := freeFlowRouter(net)
+		router := guidedRouter(net, seed%4 > 0)
 		n := int32(len(net.Junctions))
 		for range 10 {
-			q := query{first: router.exits[r.Int32N(n)], to: r.Int32N(n), onto: noLink}
+			q := query{from: r.Int32N(n), to: r.Int32N(n), onto: noLink}
 			q.salt = r.Uint32()
 			if r.IntN(3) == 0 {
 				q.behind = randomWalk(r, net, 1+r.IntN(2))
@@ -185,7 +192,7 @@ func TestWaysBetweenLinksKeepTheRules(t *testing.T) {
 	for seed := range uint64(tier.Pick(30, 300)) {
 		r := rand.New(rand.NewPCG(seed, 5))
 		net := restrictedNetwork(r)
-		router := freeFlowRouter(net)
+		router := guidedRouter(net, seed%4 > 0)
 		for range 10 {
 			from, to := r.Int32N(int32(len(net.Links))), r.Int32N(int32(len(net.Links)))
 			route, ok := router.Between(from, to)
@@ -227,9 +234,8 @@ func TestAssignedRoutesKeepTheRules(t *testing.T) {
 		if err != nil || !(a.Gap <= 1e-10) {
 			t.Fatalf("seed %d: got %+v and %v, want an equilibrium", seed, a, err)
 		}
-		exits := streets.Exits(net)
 		for i, trip := range d.Trips {
-			q := query{first: exits[trip.From], to: trip.To, onto: noLink}
+			q := query{from: trip.From, to: trip.To, onto: noLink}
 			if _, err := checkBest(net, &q, a.routes[i]); err != nil {
 				t.Fatalf("seed %d: %v", seed, err)
 			}
@@ -268,13 +274,19 @@ func TestEquilibriumLeavesALocalStreetEmpty(t *testing.T) {
 }
 
 func TestTripsSpreadOverEqualRoutes(t *testing.T) {
+	t.Run("landmarks", func(t *testing.T) { checkSpreadOnGrid(t, false, 55) })
+	// A hierarchy chooses among the ways of its shortcuts, which do not begin evenly with both links.
+	t.Run("hierarchy", func(t *testing.T) { checkSpreadOnGrid(t, true, 60) })
+}
+
+func checkSpreadOnGrid(t *testing.T, hasHierarchy bool, mostPercent int) {
 	const side, trips = 12, 2000
 	net := gridNetwork(side, false)
-	router := freeFlowRouter(net)
+	router := guidedRouter(net, hasHierarchy)
 	from, to := int32(2*side+2), int32(8*side+8)
 	uses := make([]int, len(net.Links))
 	for trip := range uint32(trips) {
-		q := query{first: router.exits[from], to: to, onto: noLink, salt: trip * 0x9e3779b9}
+		q := query{from: from, to: to, onto: noLink, salt: trip * 0x9e3779b9}
 		router.find(q, func(route []int32, _ int64) {
 			for _, link := range route {
 				uses[link]++
@@ -282,7 +294,7 @@ func TestTripsSpreadOverEqualRoutes(t *testing.T) {
 		})
 	}
 	used := slices.DeleteFunc(uses, func(n int) bool { return n == 0 })
-	if len(used) != 2*6*7 || slices.Max(used) > trips*55/100 {
+	if len(used) != 2*6*7 || slices.Max(used) > trips*mostPercent/100 {
 		t.Errorf("the trips use %d links, one of them %d times; want all 84, by half of %d at most",
 			len(used), slices.Max(used), trips)
 	}
@@ -303,7 +315,7 @@ func TestSearchStaysSmallForDestinationsThatAreHardToReach(t *testing.T) {
 		}
 		cost := func(link int) float64 { return net.Links[link].FreeTime }
 		s := search{router: NewRouter(sim.Team{Workers: 2}, net, cost)}
-		_, ok := s.reach(&query{first: s.router.exits[from], to: to, onto: noLink}, false)
+		_, ok := s.reach(&query{from: from, to: to, onto: noLink}, false)
 		if ok != (name == "local") || len(s.labels) > side*side/10 {
 			t.Errorf("%s: found a route: %t, with %d labels; want few", name, ok, len(s.labels))
 		}
@@ -315,7 +327,7 @@ func TestSearchOfARegularGridGoesStraightToItsGoal(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 8))
 	s := search{router: freeFlowRouter(gridNetwork(side, false))}
 	for range 100 {
-		q := query{first: s.router.exits[r.IntN(side*side)], onto: noLink}
+		q := query{from: r.Int32N(side * side), onto: noLink}
 		q.to = r.Int32N(side * side)
 		last, _ := s.reach(&q, false)
 		if links := len(s.trace(last)); len(s.labels) > 3*links+6 {
