@@ -10,10 +10,9 @@ import (
 func (t *Traffic) closeIteration(c *sim.Context, s *junction, _ sim.None) {
 	here := t.junctionOf(c.Self())
 	for k, link := range t.router.entries[here] {
-		if cleared := t.clear(c, s, int32(k)); cleared > 0 {
-			s.port(int32(k)).Queued = len(s.Queues[k].Waiting) > 0
-			t.vacate(c, &t.links[link], cleared)
-		}
+		cleared := t.clear(c, s, int32(k))
+		s.port(int32(k)).Queued = len(s.Queues[k].Waiting) > 0
+		t.repay(c, s.port(int32(k)), &t.links[link], cleared)
 	}
 	for k := range int32(len(t.router.exits[here])) {
 		t.clear(c, s, s.Entries+k)

@@ -83,8 +83,8 @@ func (t *Traffic) turnRing(c *sim.Context, s *junction, p probe) {
 	// The turn ends here if all of the link's vehicles are still driving, or none can move on.
 	waiting := s.Queues[l.queue].Waiting
 	if len(waiting) == 0 || t.meetsClosure(&waiting[0], c.Now()) {
-		t.vacate(c, l, -1)
-		t.vacate(c, origin, 1)
+		t.vacate(c, s, l, -1)
+		t.returnRoom(c, origin, 1)
 		return
 	}
 	w := s.take(l.queue, 0)
@@ -95,7 +95,7 @@ func (t *Traffic) turnRing(c *sim.Context, s *junction, p probe) {
 		t.turned.Send(c, t.entityOf(t.links[next].to), Reaction, probe{Origin: p.Origin, Link: next})
 	} else {
 		t.enter(c, s, &w)
-		t.vacate(c, origin, 1)
+		t.returnRoom(c, origin, 1)
 	}
 	t.serve(c, s)
 }

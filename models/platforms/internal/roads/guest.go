@@ -91,7 +91,7 @@ func (t *Traffic) takeRequest(c *sim.Context, s *junction, r request) {
 	switch {
 	case i >= 0 && r.Next == noLink:
 		s.take(l.queue, i)
-		t.vacate(c, l, 1)
+		t.vacate(c, s, l, 1)
 		t.serve(c, s)
 	case i >= 0:
 		q.Waiting[i].Journey = w.Journey
@@ -103,9 +103,9 @@ func (t *Traffic) takeRequest(c *sim.Context, s *junction, r request) {
 	case r.Next == parks:
 		q.Parking = true
 		t.join(c, s, l.queue, &w)
-		t.vacate(c, l, -1)
+		t.vacate(c, s, l, -1)
 	case !t.passesAtOnce(c, s, l, &w):
-		t.vacate(c, l, -1)
+		t.vacate(c, s, l, -1)
 	}
 }
 
@@ -123,7 +123,7 @@ func (t *Traffic) park(c *sim.Context, s *junction) {
 			beyond := int(w.Journey.Vehicle.Turns.High)
 			if w.next() == parks && i <= beyond {
 				s.take(k, i)
-				t.vacate(c, &t.links[w.Journey.Vehicle.Link], 1)
+				t.vacate(c, s, &t.links[w.Journey.Vehicle.Link], 1)
 				t.sendOn(c, &w)
 				i--
 			} else if w.next() == parks {

@@ -45,6 +45,8 @@ type port struct {
 	Passed uint16
 	// Queued is set while vehicles wait at the entry.
 	Queued bool
+	// Owed is the room on the entry that its start has not been told of yet.
+	Owed uint8
 }
 
 func (s *junction) port(k int32) *port {
@@ -80,20 +82,19 @@ type contest struct {
 	Shares []sim.Duration
 }
 
-// vacancy tells a junction by how much the room on one of its exits has changed.
-type vacancy struct{ Exit, Room int32 }
-
 // arrive handles a vehicle that has driven to the end of its link.
 func (t *Traffic) arrive(c *sim.Context, s *junction, j journey) {
 	l := &t.links[j.Vehicle.Link]
 	if i := j.Vehicle.iteration(); !t.isLast(i) && c.Now() >= t.closingOf(i) {
 		t.abandon(c, &j.Vehicle)
-		t.vacate(c, l, 1)
+		t.returnRoom(c, l, 1)
 		return
 	}
 	w := waiter{Journey: j, Arrived: c.Now()}
 	if t.passesAtOnce(c, s, l, &w) {
-		t.vacate(c, l, 1)
+		t.vacate(c, s, l, 1)
+	} else {
+		t.vacate(c, s, l, 0)
 	}
 }
 
@@ -230,7 +231,7 @@ func (t *Traffic) release(c *sim.Context, s *junction, k int32, share sim.Durati
 	t.notePassage(c, s, k, &w)
 	if from != nil {
 		s.port(k).Open = t.openAfter(from, c.Now())
-		t.vacate(c, from, 1)
+		t.vacate(c, s, from, 1)
 	}
 	t.enter(c, s, &w)
 }
@@ -285,22 +286,6 @@ func (t *Traffic) sendOn(c *sim.Context, w *waiter) {
 		next := &t.links[w.next()]
 		t.router.advance(&w.Journey, next.straight)
 		t.arrival.send(c, t.entityOf(next.to), t.timeOn(next, c.Now()), &w.Journey)
-	}
-}
-
-// vacate tells the junction at the start of a link that the link has more room.
-func (t *Traffic) vacate(c *sim.Context, l *link, room int32) {
-	if t.assigned == nil {
-		t.vacated.Send(c, t.entityOf(l.from), Reaction, vacancy{l.exit, room})
-	}
-}
-
-func (t *Traffic) takeVacancy(c *sim.Context, s *junction, v vacancy) {
-	p := s.port(v.Exit)
-	p.Room += v.Room
-	// A timetable can withhold room, so a vehicle may be waiting although the exit was not full.
-	if len(s.Busy) > 0 && (p.Room <= v.Room || t.schedule != nil) {
-		t.serve(c, s)
 	}
 }
 

@@ -32,6 +32,8 @@ type link struct {
 	// among the queues of the junction at its end.
 	exit, queue int32
 	room        int32
+	// spare is the room that a flow at capacity does not need, up to mostSpare.
+	spare int32
 	// timetable is the link's index in schedule.timetables, or 0 if the link never changes.
 	timetable int32
 	// straight is Router.straightOn of the link.
@@ -83,6 +85,7 @@ func newLinkSet(o *Options, assigned *Assignment) linkSet {
 		}
 		l.pace = paceOf(given)
 		l.room = ls.roomOf(given)
+		l.spare = min(l.room-leastRoom(given), mostSpare)
 		if len(o.Signals) > 0 && o.Signals[i].Green < o.Signals[i].Cycle {
 			l.signal = &o.Signals[i]
 		}
@@ -101,11 +104,15 @@ func newLinkSet(o *Options, assigned *Assignment) linkSet {
 }
 
 func (ls *linkSet) roomOf(l *streets.Link) int32 {
-	// Even a short link needs room for all vehicles that are under way at full capacity. Otherwise
-	// the room would limit the flow.
-	underWay := math.Ceil(l.Capacity * (paceOf(l).time + Reaction).Seconds())
 	inJam := math.Floor(l.Length * l.Lanes / ls.spacing)
-	return int32(min(max(inJam, underWay+1), MaxTrips))
+	return max(int32(min(inJam, MaxTrips)), leastRoom(l))
+}
+
+// leastRoom is the room for all vehicles that are under way at full capacity. Even a short link has
+// that much, because its room would otherwise limit the flow.
+func leastRoom(l *streets.Link) int32 {
+	underWay := math.Ceil(l.Capacity * (paceOf(l).time + Reaction).Seconds())
+	return int32(min(underWay+1, MaxTrips))
 }
 
 // DrivingTime returns the seconds that a vehicle takes from the start of a link to its queue. If

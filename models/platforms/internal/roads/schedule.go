@@ -52,6 +52,7 @@ func (ls *linkSet) addSchedules(changes []Change) {
 			l.time = min(l.time, p.time)
 			l.room = max(l.room, p.room)
 		}
+		l.spare = 0 // a phase may have none
 		l.timetable = int32(len(s.timetables))
 		s.timetables = append(s.timetables, phases)
 		expected.timetables = append(expected.timetables, known)

@@ -3,8 +3,8 @@
 //
 // Only junctions are entities. A vehicle is either an event on its way to the end of a link, or an
 // entry in the queue there. The junction at the start of a link tracks the room on the link, and is
-// told whenever a vehicle leaves the link. So a vehicle costs two events per link, and no junction
-// waits for an answer.
+// told of the vehicles that have left the link, several at a time (room.go). So a vehicle costs
+// little more than one event per link, and no junction waits for an answer.
 //
 // # Terms
 //
