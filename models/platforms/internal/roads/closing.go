@@ -11,7 +11,6 @@ func (t *Traffic) closeIteration(c *sim.Context, s *junction, _ sim.None) {
 	here := t.junctionOf(c.Self())
 	for k, link := range t.router.entries[here] {
 		cleared := t.clear(c, s, int32(k))
-		s.port(int32(k)).Queued = len(s.Queues[k].Waiting) > 0
 		t.repay(c, s.port(int32(k)), &t.links[link], cleared)
 	}
 	for k := range int32(len(t.router.exits[here])) {
@@ -22,7 +21,6 @@ func (t *Traffic) closeIteration(c *sim.Context, s *junction, _ sim.None) {
 	rows := meter.appendRows(nil, here, s.History.Packed, nil)
 	s.History.Packed = s.History.Packed[:0]
 	t.plans.report(c, here, rows)
-	s.Busy = slices.DeleteFunc(s.Busy, func(k int32) bool { return len(s.Queues[k].Waiting) == 0 })
 	s.Iteration++
 	if !t.isLast(s.Iteration) {
 		c.Again(t.Period)
@@ -32,7 +30,10 @@ func (t *Traffic) closeIteration(c *sim.Context, s *junction, _ sim.None) {
 
 // clear removes all vehicles except guests from queue k, and returns how many it removed.
 func (t *Traffic) clear(c *sim.Context, s *junction, k int32) int32 {
-	q := &s.Queues[k]
+	q := s.queue(k)
+	if q == nil {
+		return 0
+	}
 	before := len(q.Waiting)
 	q.Waiting = slices.DeleteFunc(q.Waiting, func(w waiter) bool {
 		if w.Guest == 0 {
@@ -41,5 +42,7 @@ func (t *Traffic) clear(c *sim.Context, s *junction, k int32) int32 {
 		}
 		return w.Guest == 0
 	})
-	return int32(before - len(q.Waiting))
+	cleared := before - len(q.Waiting)
+	s.dropIfEmpty(q)
+	return int32(cleared)
 }

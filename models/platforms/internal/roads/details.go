@@ -65,7 +65,7 @@ func (v linkView) trafficFields(link int32, s *junction, now sim.Time) []sim.Fie
 	return []sim.Field{
 		sim.NumberField("flow", flow, "veh/h"),
 		{Name: "flow counted", Value: fmt.Sprintf("from %v to %v", from, to-to%sim.Time(sim.Second))},
-		sim.NumberField("queue", float64(len(s.Queues[k].Waiting)), "veh"),
+		sim.NumberField("queue", float64(len(s.waiting(k))), "veh"),
 		sim.NumberField("passed so far", float64(total), "veh"),
 	}
 }

@@ -22,7 +22,7 @@ func (t *Traffic) Draw(net *sim.Network, linkOf []int32) {
 		Entity: func(a sim.Arc) sim.EntityID { return t.entityOf(t.links[linkOf[a.Edge]].to) },
 		Value: func(a sim.Arc, s *junction) float64 {
 			link := linkOf[a.Edge]
-			return t.load(link, float64(len(s.Queues[t.links[link].queue].Waiting)))
+			return t.load(link, float64(len(s.waiting(t.links[link].queue))))
 		},
 		Closed: func(a sim.Arc, at sim.Time) bool { return t.IsClosed(int(linkOf[a.Edge]), at) },
 		Details: func(a sim.Arc, s *junction, now sim.Time) sim.DetailGroup {

@@ -38,9 +38,9 @@ func endOfJunction(s *junction) junctionEnd {
 			end.Queues = append(end.Queues, queueEnd{Queue: k, Passed: passed})
 		}
 	}
-	for _, k := range s.Busy {
-		q := queueEnd{Queue: k}
-		for _, w := range s.Queues[k].Waiting {
+	for _, busy := range s.busy() {
+		q := queueEnd{Queue: busy.Index}
+		for _, w := range busy.Waiting {
 			q.Arrivals = append(q.Arrivals, w.Arrived)
 		}
 		end.Queues = append(end.Queues, q)

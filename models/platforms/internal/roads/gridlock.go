@@ -46,8 +46,8 @@ func (t *Traffic) forward(c *sim.Context, p probe, link int32) {
 
 // blocked returns the first vehicle of a link if its next link is full, and otherwise nil.
 func (t *Traffic) blocked(s *junction, link int32, now sim.Time) *waiter {
-	q := &s.Queues[t.links[link].queue]
-	if len(q.Waiting) == 0 || t.hasRoom(s, q.Waiting[0].next(), now) {
+	q := s.queue(t.links[link].queue)
+	if q == nil || t.hasRoom(s, q.Waiting[0].next(), now) {
 		return nil
 	}
 	return &q.Waiting[0]
@@ -81,13 +81,13 @@ func (t *Traffic) turnRing(c *sim.Context, s *junction, p probe) {
 		return
 	}
 	// The turn ends here if all of the link's vehicles are still driving, or none can move on.
-	waiting := s.Queues[l.queue].Waiting
-	if len(waiting) == 0 || t.meetsClosure(&waiting[0], c.Now()) {
+	q := s.queue(l.queue)
+	if q == nil || t.meetsClosure(&q.Waiting[0], c.Now()) {
 		t.vacate(c, s, l, -1)
 		t.returnRoom(c, origin, 1)
 		return
 	}
-	w := s.take(l.queue, 0)
+	w := s.take(q, 0)
 	t.notePassage(c, s, l.queue, &w)
 	if blocked && w.Guest == 0 {
 		next := w.next()

@@ -79,7 +79,7 @@ func (g Gate) Withdraw(c *sim.Context, link int32) { g.Ask(c, link, noLink, 0) }
 
 func (t *Traffic) takeRequest(c *sim.Context, s *junction, r request) {
 	l := &t.links[r.Link]
-	q := &s.Queues[l.queue]
+	q, waiting := s.queue(l.queue), s.waiting(l.queue)
 	v := vehicle{
 		Trip:  uint32(r.Ticket),
 		Link:  r.Link,
@@ -87,10 +87,10 @@ func (t *Traffic) takeRequest(c *sim.Context, s *junction, r request) {
 		Turns: turnList{uint64(r.Permit), uint64(r.Beyond)},
 	}
 	w := waiter{Journey: journey{Vehicle: v}, Arrived: c.Now(), Guest: c.Source()}
-	i := slices.IndexFunc(q.Waiting, func(other waiter) bool { return other.Guest == w.Guest })
+	i := slices.IndexFunc(waiting, func(other waiter) bool { return other.Guest == w.Guest })
 	switch {
 	case i >= 0 && r.Next == noLink:
-		s.take(l.queue, i)
+		s.take(q, i)
 		t.vacate(c, s, l, 1)
 		t.serve(c, s)
 	case i >= 0:
@@ -98,11 +98,11 @@ func (t *Traffic) takeRequest(c *sim.Context, s *junction, r request) {
 		q.Parking = q.Parking || r.Next == parks
 		t.serve(c, s)
 	case r.Next == noLink:
-	case r.Next == parks && len(q.Waiting) <= int(r.Beyond):
+	case r.Next == parks && len(waiting) <= int(r.Beyond):
 		t.sendOn(c, &w)
 	case r.Next == parks:
-		q.Parking = true
 		t.join(c, s, l.queue, &w)
+		s.queue(l.queue).Parking = true
 		t.vacate(c, s, l, -1)
 	case !t.passesAtOnce(c, s, l, &w):
 		t.vacate(c, s, l, -1)
@@ -111,24 +111,27 @@ func (t *Traffic) takeRequest(c *sim.Context, s *junction, r request) {
 
 // park releases the parking guests that have advanced to their destinations.
 func (t *Traffic) park(c *sim.Context, s *junction) {
-	for b := len(s.Busy) - 1; b >= 0; b-- {
-		k := s.Busy[b]
-		q := &s.Queues[k]
-		if !q.Parking {
-			continue
-		}
-		q.Parking = false
-		for i := 0; i < len(q.Waiting); i++ {
-			w := q.Waiting[i]
-			beyond := int(w.Journey.Vehicle.Turns.High)
-			if w.next() == parks && i <= beyond {
-				s.take(k, i)
-				t.vacate(c, s, &t.links[w.Journey.Vehicle.Link], 1)
-				t.sendOn(c, &w)
-				i--
-			} else if w.next() == parks {
-				q.Parking = true
-			}
+	for b := s.Busy - 1; b >= 0; b-- {
+		if q := &s.Queues[b]; q.Parking {
+			t.parkFrom(c, s, q)
 		}
 	}
+}
+
+func (t *Traffic) parkFrom(c *sim.Context, s *junction, q *queue) {
+	l := t.linkOf(q)
+	q.Parking = false
+	staying := q.Waiting[:0]
+	for _, w := range q.Waiting {
+		if beyond := int(w.Journey.Vehicle.Turns.High); w.next() == parks && len(staying) <= beyond {
+			t.sendOn(c, &w)
+			continue
+		}
+		q.Parking = q.Parking || w.next() == parks
+		staying = append(staying, w)
+	}
+	parked := len(q.Waiting) - len(staying)
+	q.Waiting = staying
+	s.dropIfEmpty(q)
+	t.vacate(c, s, l, int32(parked))
 }

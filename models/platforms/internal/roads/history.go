@@ -41,9 +41,9 @@ func sum(tallies []tally) (all tally) {
 	return all
 }
 
-// reaching returns the tallies with as many empty ones added as they need to include an interval.
-func reaching(tallies []tally, interval int) []tally {
-	return append(tallies, make([]tally, max(interval+1-len(tallies), 0))...)
+// reaching returns a list with as many zero values added as it needs to include an index.
+func reaching[T any](list []T, index int) []T {
+	return append(list, make([]T, max(index+1-len(list), 0))...)
 }
 
 // note is a part of a tally. The tally of a queue and an interval is the sum of their notes, so a

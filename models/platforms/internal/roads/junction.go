@@ -11,19 +11,14 @@ import (
 // junction is the state of a junction's entity. It holds the queues of its entries, the links that
 // end there, and counts the room on its exits, the links that start there.
 type junction struct {
-	// Ports holds all the state that a vehicle touches if it need not wait, and fills the one cache
-	// line that the engine prefetches. Any further ports are in MorePorts.
-	Ports     [4]port
-	MorePorts []port
-	// Queues has a queue for each entry, followed by a driveway for each exit. A driveway is a
-	// queue of trips that wait to start.
+	// Ports holds all the state that a vehicle touches if it need not wait, and fills the first of
+	// the struct's three cache lines.
+	Ports [4]port
+	// Queues begins with the Busy queues in which vehicles wait. The rest is memory for later queues.
 	Queues []queue
-	// Contests is empty until queues have competed for room, and then has an element for each exit.
-	Contests []contest
-	// Busy lists the queues in which vehicles wait.
-	Busy []int32
 	// Wake is when serve will be called next, or 0.
 	Wake    sim.Time
+	Busy    int32
 	Entries int32
 	// Departed counts the trips of the first iteration that have started here.
 	Departed  int32
@@ -31,7 +26,28 @@ type junction struct {
 	// Reporting is set while the event that ends the current interval is scheduled.
 	Reporting bool
 	History   history
-	_         [24]byte // pads the struct to four cache lines
+	// Annex has at most one element.
+	Annex []annex
+}
+
+// annex holds what few junctions need.
+type annex struct {
+	// Ports continues junction.Ports.
+	Ports []port
+	// Contests is indexed by exit, and ends with the last exit for whose room queues have competed.
+	Contests []contest
+}
+
+// newJunction returns the state of a junction with empty roads.
+func (ls *linkSet) newJunction(entries, exits []int32) junction {
+	s := junction{Entries: int32(len(entries))}
+	if more := max(len(entries), len(exits)) - len(s.Ports); more > 0 {
+		s.Annex = []annex{{Ports: make([]port, more)}}
+	}
+	for k, link := range exits {
+		s.port(int32(k)).Room = ls.links[link].room
+	}
+	return s
 }
 
 // port is an entry and an exit of a junction, which share nothing but their index.
@@ -53,27 +69,8 @@ func (s *junction) port(k int32) *port {
 	if int(k) < len(s.Ports) {
 		return &s.Ports[k]
 	}
-	return &s.MorePorts[int(k)-len(s.Ports)]
+	return &s.Annex[0].Ports[int(k)-len(s.Ports)]
 }
-
-type queue struct {
-	Waiting []waiter
-	// Probed is the time at which the queue last sent a probe for a gridlock.
-	Probed sim.Time
-	// Parking is set if the queue may hold a guest whose destination lies on the link.
-	Parking bool
-}
-
-// waiter is a vehicle at the end of a link, or in a driveway.
-type waiter struct {
-	Journey journey
-	Arrived sim.Time
-	// Guest is the entity that the vehicle stands for, or 0; see Gate. For a guest, vehicle.Trip
-	// holds the ticket, and vehicle.Turns holds request.Permit and request.Beyond.
-	Guest sim.EntityID
-}
-
-func (w *waiter) next() int32 { return w.Journey.Vehicle.Next }
 
 // contest decides which queue gets the last room on an exit, by start-time fair queueing (Goyal,
 // Vin and Cheng, 1996): each vehicle advances its queue's share by the headway of its link.
@@ -103,7 +100,6 @@ func (t *Traffic) passesAtOnce(c *sim.Context, s *junction, from *link, w *waite
 	p := s.port(from.queue)
 	now := c.Now()
 	if p.Queued || p.Open > now || !t.hasRoom(s, w.next(), now) || from.signal.greenFrom(now) != now {
-		p.Queued = true
 		t.join(c, s, from.queue, w)
 		return false
 	}
@@ -130,7 +126,7 @@ func (t *Traffic) depart(c *sim.Context, s *junction, j journey) {
 func (t *Traffic) start(c *sim.Context, s *junction, j *journey) {
 	w := waiter{Journey: *j, Arrived: c.Now()}
 	k := s.Entries + t.links[w.next()].exit
-	if slices.Contains(s.Busy, k) || !t.hasRoom(s, w.next(), c.Now()) {
+	if s.queue(k) != nil || !t.hasRoom(s, w.next(), c.Now()) {
 		t.join(c, s, k, &w)
 		return
 	}
@@ -140,29 +136,26 @@ func (t *Traffic) start(c *sim.Context, s *junction, j *journey) {
 
 // join queues a vehicle that cannot continue now.
 func (t *Traffic) join(c *sim.Context, s *junction, k int32, w *waiter) {
-	q := &s.Queues[k]
 	w.Journey.Rest = slices.Clone(w.Journey.Rest)
-	q.Waiting = append(q.Waiting, *w)
-	t.noteQueue(c, s, k)
+	q := s.add(k, w)
+	t.noteQueue(c, s, q)
 	if len(q.Waiting) == 1 {
-		s.Busy = append(s.Busy, k)
-		t.wakeAt(c, s, t.due(c, s, k))
+		t.wakeAt(c, s, t.due(c, s, q))
 	}
 }
 
-// linkOf returns the link that ends at queue k, or nil for a driveway. The queue must not be empty.
-func (t *Traffic) linkOf(s *junction, k int32) *link {
-	if k >= s.Entries {
-		return nil
+// linkOf returns the link that ends at a queue, or nil for a driveway.
+func (t *Traffic) linkOf(q *queue) *link {
+	if link := q.Waiting[0].Journey.Vehicle.Link; link != noLink {
+		return &t.links[link]
 	}
-	return &t.links[s.Queues[k].Waiting[0].Journey.Vehicle.Link]
+	return nil
 }
 
 // due returns the first time from now on at which the first vehicle of a queue may leave. While
 // that vehicle lacks room, due looks for a detour or a gridlock, and returns when to look again.
-func (t *Traffic) due(c *sim.Context, s *junction, k int32) sim.Time {
-	q := &s.Queues[k]
-	from := t.linkOf(s, k)
+func (t *Traffic) due(c *sim.Context, s *junction, q *queue) sim.Time {
+	from := t.linkOf(q)
 	w, now := &q.Waiting[0], c.Now()
 	if w.Guest == 0 && t.meetsClosure(w, now) {
 		t.detour(c, w, from)
@@ -172,31 +165,32 @@ func (t *Traffic) due(c *sim.Context, s *junction, k int32) sim.Time {
 	case from == nil && hasRoom:
 		return now
 	case hasRoom:
-		return from.signal.greenFrom(max(s.port(k).Open, now))
+		return from.signal.greenFrom(max(s.port(q.Index).Open, now))
 	}
 	change := t.nextChange(&t.links[w.next()], now)
 	if from == nil || t.meetsClosure(w, now) {
 		return change
 	}
-	return min(change, t.probeIfDue(c, q, s.port(k).Open))
+	return min(change, t.probeIfDue(c, q, s.port(q.Index).Open))
 }
 
 // serve releases every vehicle that may leave now, and schedules the next call.
 func (t *Traffic) serve(c *sim.Context, s *junction) {
 	now := c.Now()
-	for {
+	for s.Busy > 0 {
 		t.park(c, s)
-		chosen := int32(-1)
+		var chosen *queue
 		least := sim.Duration(0)
 		wake := sim.Never
-		for _, k := range s.Busy {
-			if due := t.due(c, s, k); due > now {
+		for i := range s.busy() {
+			q := &s.Queues[i]
+			if due := t.due(c, s, q); due > now {
 				wake = min(wake, due)
-			} else if share := t.shareOf(s, k); chosen < 0 || share < least {
-				chosen, least = k, share
+			} else if share := t.shareOf(s, q); chosen == nil || share < least {
+				chosen, least = q, share
 			}
 		}
-		if chosen < 0 {
+		if chosen == nil {
 			t.wakeAt(c, s, wake)
 			return
 		}
@@ -204,27 +198,31 @@ func (t *Traffic) serve(c *sim.Context, s *junction) {
 	}
 }
 
-// shareOf returns the rank of queue k among the queues that compete for the same exit. The lowest
+// shareOf returns the rank of a queue among the queues that compete for the same exit. The lowest
 // rank goes first.
-func (t *Traffic) shareOf(s *junction, k int32) sim.Duration {
-	next := s.Queues[k].Waiting[0].next()
-	if next == noLink || len(s.Contests) == 0 {
+func (t *Traffic) shareOf(s *junction, q *queue) sim.Duration {
+	next := q.Waiting[0].next()
+	if next == noLink || len(s.Annex) == 0 {
 		return 0
 	}
-	x := &s.Contests[t.links[next].exit]
-	if len(x.Shares) == 0 {
+	contests, exit := s.Annex[0].Contests, t.links[next].exit
+	if int(exit) >= len(contests) {
+		return 0
+	}
+	x := &contests[exit]
+	if int(q.Index) >= len(x.Shares) {
 		return x.Clock
 	}
-	return max(x.Clock, x.Shares[k])
+	return max(x.Clock, x.Shares[q.Index])
 }
 
 // release lets the first vehicle of a queue go.
-func (t *Traffic) release(c *sim.Context, s *junction, k int32, share sim.Duration) {
-	from := t.linkOf(s, k)
-	w := s.take(k, 0)
+func (t *Traffic) release(c *sim.Context, s *junction, q *queue, share sim.Duration) {
+	from, k := t.linkOf(q), q.Index
+	w := s.take(q, 0)
 	if w.next() != noLink && t.freeRoom(s, &t.links[w.next()], c.Now()) == 1 {
 		next := &t.links[w.next()]
-		x := s.contest(next.exit)
+		x := s.contest(next.exit, k)
 		x.Clock = share
 		x.Shares[k] = share + cmp.Or(from, next).headway
 	}
@@ -236,35 +234,16 @@ func (t *Traffic) release(c *sim.Context, s *junction, k int32, share sim.Durati
 	t.enter(c, s, &w)
 }
 
-func (s *junction) contest(exit int32) *contest {
-	if len(s.Contests) == 0 {
-		s.Contests = make([]contest, len(s.Queues)-int(s.Entries))
+// contest returns the contest for an exit, with room for the share of queue k.
+func (s *junction) contest(exit, k int32) *contest {
+	if len(s.Annex) == 0 {
+		s.Annex = make([]annex, 1)
 	}
-	x := &s.Contests[exit]
-	if len(x.Shares) == 0 {
-		x.Shares = make([]sim.Duration, len(s.Queues))
-	}
+	a := &s.Annex[0]
+	a.Contests = reaching(a.Contests, int(exit))
+	x := &a.Contests[exit]
+	x.Shares = reaching(x.Shares, int(k))
 	return x
-}
-
-// take removes vehicle i from queue k.
-func (s *junction) take(k int32, i int) waiter {
-	q := &s.Queues[k]
-	w := q.Waiting[i]
-	// Deleting in place lets a short queue reuse its memory. Reslicing avoids copying a long queue
-	// for each vehicle.
-	if len(q.Waiting) <= 8 || i > 0 {
-		q.Waiting = slices.Delete(q.Waiting, i, i+1)
-	} else {
-		q.Waiting = q.Waiting[1:]
-	}
-	if len(q.Waiting) == 0 {
-		s.Busy = slices.DeleteFunc(s.Busy, func(busy int32) bool { return busy == k })
-	}
-	if k < s.Entries {
-		s.port(k).Queued = len(q.Waiting) > 0
-	}
-	return w
 }
 
 // enter takes room for a vehicle, and sends it on.

@@ -25,7 +25,8 @@ type linkSet struct {
 	spacing float64
 }
 
-// link holds what junctions need of a streets.Link.
+// link holds all that junctions need of a streets.Link, in one cache line. A vehicle that goes
+// straight on reads nothing of the network but the links that it leaves and enters.
 type link struct {
 	from, to int32
 	// exit is the link's index among the exits of the junction at its start, and queue is its index
@@ -41,6 +42,7 @@ type link struct {
 	pace
 	// signal is nil without lights.
 	signal *Signal
+	_      [8]byte
 }
 
 // pace holds the times in which vehicles pass a link.
@@ -68,6 +70,7 @@ func newLinkSet(o *Options, assigned *Assignment) linkSet {
 	}
 	exits := make([]int32, len(net.Junctions))
 	queues := make([]int32, len(net.Junctions))
+	plans := signalSet{}
 	for i := range net.Links {
 		given, l := &net.Links[i], &ls.links[i]
 		*l = link{
@@ -87,7 +90,7 @@ func newLinkSet(o *Options, assigned *Assignment) linkSet {
 		l.room = ls.roomOf(given)
 		l.spare = min(l.room-leastRoom(given), mostSpare)
 		if len(o.Signals) > 0 && o.Signals[i].Green < o.Signals[i].Cycle {
-			l.signal = &o.Signals[i]
+			l.signal = plans.shared(&o.Signals[i])
 		}
 	}
 	ls.addSchedules(o.Changes)

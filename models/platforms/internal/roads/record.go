@@ -90,10 +90,10 @@ func (t *Traffic) reportAfter(c *sim.Context, s *junction, interval int) {
 	}
 }
 
-// noteQueue counts the length of queue k, which a vehicle has joined.
-func (t *Traffic) noteQueue(c *sim.Context, s *junction, k int32) {
-	now := s.History.open(k, t.currentInterval(c, s))
-	now.Longest = max(now.Longest, int32(len(s.Queues[k].Waiting)))
+// noteQueue counts the length of a queue that a vehicle has joined.
+func (t *Traffic) noteQueue(c *sim.Context, s *junction, q *queue) {
+	now := s.History.open(q.Index, t.currentInterval(c, s))
+	now.Longest = max(now.Longest, int32(len(q.Waiting)))
 }
 
 // countsArrivals reports whether the tallies of an iteration have Came and CameWait, from which
@@ -170,16 +170,16 @@ func (t *Traffic) endInterval(c *sim.Context, s *junction, _ sim.None) {
 		return
 	}
 	t.announceLinks(c, s.History.Packed[earlier:], interval)
-	if c.Now() >= t.end-1 || len(s.Busy) == 0 {
+	if c.Now() >= t.end-1 || s.Busy == 0 {
 		return
 	}
 	// A run that is resumed with a later end is still within the interval.
 	if c.Now()+1-t.startOf(s.Iteration) >= t.windowOf(interval).Until {
 		interval++
 	}
-	for _, k := range s.Busy {
-		if k < s.Entries {
-			s.History.open(k, interval).Longest = int32(len(s.Queues[k].Waiting))
+	for _, q := range s.busy() {
+		if q.Index < s.Entries {
+			s.History.open(q.Index, interval).Longest = int32(len(q.Waiting))
 		}
 	}
 	t.reportAfter(c, s, interval)

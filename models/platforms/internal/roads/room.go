@@ -28,7 +28,7 @@ func (t *Traffic) vacate(c *sim.Context, s *junction, l *link, left int32) {
 	owed := int32(p.Owed) + left
 	waiting := 0
 	if p.Queued {
-		waiting = len(s.Queues[l.queue].Waiting)
+		waiting = len(s.waiting(l.queue))
 	}
 	if owed >= 0 && 2*int(owed)+waiting < int(l.spare) {
 		p.Owed = uint8(owed)
@@ -55,7 +55,7 @@ func (t *Traffic) takeVacancy(c *sim.Context, s *junction, v vacancy) {
 	p := s.port(v.Exit)
 	p.Room += v.Room
 	// A timetable can withhold room, so a vehicle may be waiting although the exit was not full.
-	if (p.Room <= v.Room || t.schedule != nil) && len(s.Busy) > 0 {
+	if (p.Room <= v.Room || t.schedule != nil) && s.Busy > 0 {
 		t.serve(c, s)
 	}
 }

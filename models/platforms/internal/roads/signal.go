@@ -16,6 +16,16 @@ type Signal struct {
 	Assumed bool
 }
 
+// signalSet lets links with equal plans share one Signal, which then stays in the cache.
+type signalSet map[Signal]*Signal
+
+func (set signalSet) shared(s *Signal) *Signal {
+	if set[*s] == nil {
+		set[*s] = s
+	}
+	return set[*s]
+}
+
 // intoCycle returns how long ago the lights last turned green.
 func (s *Signal) intoCycle(t sim.Time) sim.Duration {
 	return (sim.Duration(t) + s.Cycle - s.Start%s.Cycle) % s.Cycle

@@ -149,13 +149,7 @@ func (t *Traffic) Add(b *sim.Builder, lookahead sim.Duration) {
 	})
 	t.defineRecording()
 	for j, at := range t.Network.Junctions {
-		entries := len(t.router.entries[j])
-		exits := t.router.exits[j]
-		s := junction{Entries: int32(entries), Queues: make([]queue, entries+len(exits))}
-		s.MorePorts = make([]port, max(entries, len(exits), len(s.Ports))-len(s.Ports))
-		for k, link := range exits {
-			s.port(int32(k)).Room = t.links[link].room
-		}
+		s := t.newJunction(t.router.entries[j], t.router.exits[j])
 		id := sim.AddWith(t.junctions, at.At, func(own *junction) { *own = s })
 		if j == 0 {
 			t.first = id

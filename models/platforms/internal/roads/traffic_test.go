@@ -11,9 +11,12 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-func TestJunctionFillsItsCacheLines(t *testing.T) {
-	if s := (junction{}); unsafe.Sizeof(uintptr(0)) == 8 && (unsafe.Sizeof(s) != 256 || unsafe.Sizeof(s.Ports) != 64) {
-		t.Errorf("a junction has %d bytes, and its ports %d; want 256 and 64",
+func TestJunctionsAndLinksFillTheirCacheLines(t *testing.T) {
+	if size := unsafe.Sizeof(link{}); unsafe.Sizeof(uintptr(0)) == 8 && size != 64 {
+		t.Errorf("a link has %d bytes, want 64", size)
+	}
+	if s := (junction{}); unsafe.Sizeof(uintptr(0)) == 8 && (unsafe.Sizeof(s) != 192 || unsafe.Sizeof(s.Ports) != 64) {
+		t.Errorf("a junction has %d bytes, and its ports %d; want 192 and 64",
 			unsafe.Sizeof(s), unsafe.Sizeof(s.Ports))
 	}
 }
@@ -23,7 +26,11 @@ func crowdedRun(t *testing.T, seed uint64, regions int) (*Traffic, *sim.Final, *
 	r := rand.New(rand.NewPCG(seed, 4))
 	net := randomNetwork(r)
 	o := Options{Name: "t", Network: net, Spacing: 7.5, Patience: 5 * sim.Second, Interval: 7 * sim.Minute, Iterations: 1 + r.IntN(3), Period: 5 * sim.Minute}
-	for range net.Links {
+	for i := range net.Links {
+		if seed%2 == 1 { // with spare room
+			net.Links[i].Length = 150 * r.Float64()
+			net.Links[i].Lanes = 1
+		}
 		o.Signals = append(o.Signals, Signal{Cycle: sim.Duration(r.IntN(2)) * 20 * sim.Second, Start: sim.Duration(r.Int64N(1e11)), Green: 9 * sim.Second})
 	}
 	for j := range net.Junctions {
@@ -59,7 +66,7 @@ func crowdedRun(t *testing.T, seed uint64, regions int) (*Traffic, *sim.Final, *
 }
 
 func TestEveryTripEndsAndLeavesItsRoomFree(t *testing.T) {
-	gridlocks := 0.0
+	gridlocks, owing := 0.0, 0
 	for seed, end := tier.Seeds(40); seed < end; seed++ {
 		traffic, f, out := crowdedRun(t, seed, 1)
 		arrived, unrouted := traffic.tripTime.Of(f).Count, traffic.unrouted.Of(f).Sum
@@ -68,19 +75,29 @@ func TestEveryTripEndsAndLeavesItsRoomFree(t *testing.T) {
 				"want none left over",
 				seed, len(traffic.trips), arrived, unrouted)
 		}
+		free := make([]int32, len(traffic.links))
 		out.States(func(id sim.EntityID, _ uint16, state unsafe.Pointer) bool {
 			if int(traffic.junctionOf(id)) == len(traffic.Network.Junctions) {
 				return false
 			}
 			s := (*junction)(state)
 			for k, link := range traffic.router.exits[traffic.junctionOf(id)] {
-				if got, want := s.port(int32(k)).Room, traffic.links[link].room; got != want {
-					t.Errorf("seed %d: link %d has room for %d, not %d", seed, link, got, want)
+				free[link] += s.port(int32(k)).Room
+			}
+			for k, link := range traffic.router.entries[traffic.junctionOf(id)] {
+				owed := int32(s.port(int32(k)).Owed)
+				if spare := traffic.links[link].spare; owed > spare/2 {
+					t.Errorf("seed %d: link %d owes %d of its spare room of %d", seed, link, owed, spare)
 				}
+				free[link] += owed
+				owing += int(owed)
 			}
 			return true
 		})
 		for link := range traffic.links {
+			if want := traffic.links[link].room; free[link] != want {
+				t.Errorf("seed %d: link %d has room for %d, not %d", seed, link, free[link], want)
+			}
 			tallies := traffic.tallies(f).ofLink(nil, int32(link))
 			if longest, room := sum(tallies).Longest, traffic.links[link].room; longest > room+5 {
 				t.Errorf("seed %d: %d vehicles have waited on link %d, which has room for %d", seed, longest, link, room)
@@ -95,7 +112,7 @@ func TestEveryTripEndsAndLeavesItsRoomFree(t *testing.T) {
 			}
 		}
 	}
-	if gridlocks == 0 {
-		t.Error("no network had a gridlock")
+	if gridlocks == 0 || owing == 0 {
+		t.Errorf("the networks had %g gridlocks, and owe room for %d; want some of each", gridlocks, owing)
 	}
 }
