@@ -3,6 +3,7 @@ package scenario
 import (
 	"archive/tar"
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -43,7 +44,8 @@ const (
 // Bundle is a scenario packed with all its input files, so that another machine can load it without
 // opening a file. A bundle written to a file is a packed scenario, which Load and Pack accept like
 // the original. Streamed tables of more than 4 MiB are the exception: a bundle holds only their
-// hashes, and needs a TableStore that has them.
+// hashes, and needs a TableStore that has them. So are all tables of that size if the bundle would
+// otherwise be larger than MaxPacked.
 //
 // Data is a tar archive compressed with zstd (RFC 8878). It holds contents.json, scenario.yaml and
 // files/0, files/1 and so on. The file names that the scenario uses appear only in contents.json,
@@ -127,6 +129,9 @@ func packRead(path string, o Options, read func(*scenarioFile) error) ([]byte, e
 		return nil, err
 	}
 	packed, err := pack(f.path, f.text, files)
+	if errors.Is(err, errTooLargePacked) && files.leaveOutTables() {
+		packed, err = pack(f.path, f.text, files)
+	}
 	if err != nil {
 		return nil, Problems{{File: path, Text: err.Error(), Help: "remove unused columns and files"}}
 	}
@@ -167,7 +172,7 @@ func (c contents) pack(scenario []byte, files map[string][]byte) ([]byte, error)
 	if err != nil {
 		return nil, err
 	}
-	var out bytes.Buffer
+	var out packedBuffer
 	z, err := zstd.NewWriter(&out, zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(maxWindow/2))
 	if err != nil {
 		return nil, err
@@ -177,13 +182,23 @@ func (c contents) pack(scenario []byte, files map[string][]byte) ([]byte, error)
 	for i, file := range c.Files {
 		errs = append(errs, put(t, fileEntry(i), files[file.Name]))
 	}
-	if err := errors.Join(append(errs, t.Close(), z.Close())...); err != nil {
+	if err := cmp.Or(append(errs, t.Close(), z.Close())...); err != nil {
 		return nil, err
 	}
-	if out.Len() > MaxPacked {
-		return nil, fmt.Errorf("the scenario and its files are %d bytes when packed, more than %s", out.Len(), bytesize.MiB(MaxPacked))
+	return out, nil
+}
+
+var errTooLargePacked = fmt.Errorf("the scenario and its files are more than %s when packed", bytesize.MiB(MaxPacked))
+
+// packedBuffer is a writer that takes at most MaxPacked bytes.
+type packedBuffer []byte
+
+func (b *packedBuffer) Write(data []byte) (int, error) {
+	if len(*b)+len(data) > MaxPacked {
+		return 0, errTooLargePacked
 	}
-	return out.Bytes(), nil
+	*b = append(*b, data...)
+	return len(data), nil
 }
 
 const (
@@ -248,12 +263,19 @@ type bundleSource struct {
 }
 
 func (u *bundleSource) openLarge(name string) (*pinnedFile, *fault) {
-	for _, t := range u.large {
-		if t.Name == name {
-			return t.pin(u.store)
-		}
+	if t, isNamed := u.largeTable(name); isNamed {
+		return t.pin(u.store)
 	}
 	return nil, nil
+}
+
+func (u *bundleSource) largeTable(name string) (LargeTable, bool) {
+	for _, t := range u.large {
+		if t.Name == name {
+			return t, true
+		}
+	}
+	return LargeTable{}, false
 }
 
 func (u *bundleSource) shown(name string) string {
@@ -266,11 +288,18 @@ func (u *bundleSource) shown(name string) string {
 func (*bundleSource) allowBuiltin(string) {}
 
 func (u *bundleSource) open(name string) (io.ReadCloser, *fault) {
-	data, is := u.files[name]
-	if !is {
+	if data, isHeld := u.files[name]; isHeld {
+		return memoryFile{bytes.NewReader(data)}, nil
+	}
+	t, isNamed := u.largeTable(name)
+	if !isNamed {
 		return nil, faultf("resubmit the scenario with the same --set", "there is no file %s in the bundle", quote(name))
 	}
-	return memoryFile{bytes.NewReader(data)}, nil
+	file, f := t.pin(u.store)
+	if f != nil {
+		return nil, f
+	}
+	return file.whole(), nil
 }
 
 // unpack reads an entire bundle. It discards the contents of the input files unless keep is set.

@@ -24,7 +24,7 @@ const largeTable = 4 << 20
 // MaxLargeTable is the maximum size of the file of a streamed table, in bytes.
 const MaxLargeTable = maxStreamed
 
-// LargeTable is a streamed table that a bundle names by its content.
+// LargeTable is a table that a bundle names by its content.
 type LargeTable struct {
 	// Name is the file's name in the scenario, and Shown its path where it was packed.
 	Name  string `json:"name"`
@@ -166,6 +166,13 @@ func pin(content *io.SectionReader, want string) (*pinnedFile, *fault) {
 	}
 	return p, nil
 }
+
+// whole returns the file for reading from its start to its end.
+func (p *pinnedFile) whole() io.ReadCloser { return openPinned{io.NewSectionReader(p, 0, p.size)} }
+
+type openPinned struct{ *io.SectionReader }
+
+func (openPinned) Close() error { return nil }
 
 func (p *pinnedFile) readFull(data []byte, at int64) error {
 	n, err := p.content.ReadAt(data, at)

@@ -27,7 +27,8 @@ func IsPackedFile(path string) bool {
 type packedScenario struct{ *bundleSource }
 
 func (p packedScenario) open(name string) (io.ReadCloser, *fault) {
-	if _, ok := p.files[name]; !ok {
+	_, isHeld := p.files[name]
+	if _, isNamed := p.largeTable(name); !isHeld && !isNamed {
 		return nil, faultf("use the --set and --vary that it was packed with, or pack it again", "there is no file %s in the packed scenario", quote(name))
 	}
 	return p.bundleSource.open(name)

@@ -15,6 +15,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/textfile"
 )
@@ -104,13 +105,34 @@ func (k *keepingSource) openLarge(name string) (*pinnedFile, *fault) {
 		file, f = k.openOriginTable(name)
 	}
 	if file != nil {
-		if k.large == nil {
-			k.large = map[string]*pinnedFile{}
-		}
-		k.large[name] = file
+		k.addLarge(name, file)
 		noteChoice(k, name, "")
 	}
 	return file, f
+}
+
+// leaveOutTables turns the kept tables of more than largeTable bytes into large tables, and reports
+// whether there were any. A table stays if its file cannot give the kept bytes again, as when it is
+// a workbook that has been trimmed.
+func (k *keepingSource) leaveOutTables() bool {
+	before := len(k.kept)
+	for name, data := range k.kept {
+		if len(data) <= largeTable || !hasTableExtension(name) {
+			continue
+		}
+		if file, _ := k.source.openLarge(name); file != nil && file.sha256 == stored.Hash(data) {
+			k.addLarge(name, file)
+			delete(k.kept, name)
+		}
+	}
+	return len(k.kept) < before
+}
+
+func (k *keepingSource) addLarge(name string, file *pinnedFile) {
+	if k.large == nil {
+		k.large = map[string]*pinnedFile{}
+	}
+	k.large[name] = file
 }
 
 // openOriginTable opens the copy that a forked run has of a large table whose file is gone. It
@@ -142,6 +164,15 @@ func withoutKeeping(s source) source {
 	return s
 }
 
+// givesSameBytes reports whether a file that is opened again is sure to have the same content.
+func givesSameBytes(s source) bool {
+	switch s.(type) {
+	case *keepingSource, *bundleSource, packedScenario:
+		return true
+	}
+	return false
+}
+
 // sizeOf returns the size of a file on disk or in memory, and 0 for any other reader.
 func sizeOf(r io.Reader) int64 {
 	if file, ok := r.(interface{ Size() int64 }); ok {
@@ -171,6 +202,9 @@ func readWhole(r io.Reader, limit int64, tooLarge *fault) ([]byte, *fault) {
 }
 
 func (k *keepingSource) open(name string) (io.ReadCloser, *fault) {
+	if file := k.large[name]; file != nil {
+		return file.whole(), nil
+	}
 	data, is := k.kept[name]
 	if !is {
 		var f *fault
