@@ -106,6 +106,7 @@ func (gf *geoFiles) streetReader(
 	switch f.format {
 	case streets.Table:
 		table, ok := gf.source.resolved(file).Table(row)
+		table.Release()
 		return func() (*geo.Streets, error) {
 			return o.FromRows(streets.RowsOf(table.Rows), places)
 		}, ok
@@ -175,6 +176,7 @@ func (gf *geoFiles) readJunctions(node scenario.Node) (*streetFile, *streets.Pla
 	if !ok {
 		return nil, nil, false
 	}
+	table.Release()
 	var names []string
 	var positions []sim.Vec
 	switch rows := table.Rows.Interface().(type) {

@@ -80,6 +80,8 @@ type documentFiles struct {
 	source
 	mu     sync.Mutex
 	parsed map[parsedKey]*parsedFile
+	// released holds the tables that Table.Release has removed from parsed once.
+	released map[parsedKey]bool
 	// origins holds the scenario and the files that it includes, by the name in messages.
 	origins map[string]origin
 	// hasOtherBytes is set once a model has read a file that is not UTF-8, be it text or binary.
@@ -153,6 +155,12 @@ func (d *Document) Since(date time.Time) (since time.Duration, assumed bool) {
 		c.start, c.known = midnight(date), true
 	}
 	return date.Sub(c.start), assumed
+}
+
+func (d *Document) currentCalendar() calendar {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.calendar
 }
 
 func (d *Document) update(change func()) {

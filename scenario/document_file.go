@@ -84,7 +84,7 @@ func (v Node) read(as reflect.Type, limit int64, parse func(name string, data []
 	if v.Exists() && !v.IsText() {
 		return nil
 	}
-	key := parsedKey{name, as, v.doc.mappings.find(v.path, name).text()}
+	key := v.keyAs(as)
 	files.mu.Lock()
 	f := files.parsed[key]
 	files.mu.Unlock()
@@ -99,6 +99,11 @@ func (v Node) read(as reflect.Type, limit int64, parse func(name string, data []
 	}
 	v.doc.update(func() { v.doc.inputs[name] = f.sum })
 	return f
+}
+
+func (v Node) keyAs(as reflect.Type) parsedKey {
+	name := v.fileName()
+	return parsedKey{name, as, v.doc.mappings.find(v.path, name).text()}
 }
 
 // FileHash returns the SHA-256 of the file that v names, and false unless setup has read that file.
@@ -176,6 +181,7 @@ type Table struct {
 	Rows reflect.Value
 	file *tableFile
 	by   Node
+	key  parsedKey
 }
 
 // Table reads the table that v names. The fields of row have the tags that sim.Define describes,
@@ -210,7 +216,7 @@ func (v Node) table(row reflect.Type, recorded bool) (Table, bool) {
 	f := v.read(key, maxTable, func(name string, data []byte, f *parsedFile) bool {
 		var problems problemList
 		defer d.adopt(&problems)
-		d.update(func() { f.calendar = d.calendar })
+		f.calendar = d.currentCalendar()
 		r := newTableReader(declared, v.path, d.files.shownName(name), memoryFile{bytes.NewReader(data)}, &problems)
 		r.calendar, r.recorded = &f.calendar, recorded
 		r.team = d.Team()
@@ -234,7 +240,27 @@ func (v Node) table(row reflect.Type, recorded bool) (Table, bool) {
 		d.noteExport(v.fileName(), export)
 	}
 	t.by = v
+	t.key = v.keyAs(key)
 	return t, true
+}
+
+// manyRows is the number of rows from which their memory matters more than a second parse.
+const manyRows = 20_000
+
+// Release tells the document that setup makes something smaller of the rows, so that a large table
+// need not stay in memory for the whole run. t can still be used. If the table is read again, as
+// in a sweep, it is parsed once more, and then stays.
+func (t Table) Release() {
+	if t.file == nil || t.Rows.Len() < manyRows {
+		return
+	}
+	files := t.by.doc.files
+	files.mu.Lock()
+	defer files.mu.Unlock()
+	if givesSameBytes(files.source) && !files.released[t.key] {
+		files.released[t.key] = true
+		delete(files.parsed, t.key)
+	}
 }
 
 // FirstCells returns the text of up to n cells at the top of a column of the table that v names, so

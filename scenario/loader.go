@@ -60,9 +60,10 @@ func newLoader(files source, path string, o Options) *loader {
 
 func (l *loader) load(data []byte) error {
 	l.documentFiles = &documentFiles{
-		source:  l.files,
-		parsed:  map[parsedKey]*parsedFile{},
-		origins: map[string]origin{},
+		source:   l.files,
+		parsed:   map[parsedKey]*parsedFile{},
+		released: map[parsedKey]bool{},
+		origins:  map[string]origin{},
 	}
 	l.data = data
 	l.root = parseYAML(l.file, migrateText(data, l.isSpared()), &l.problemList)

@@ -203,7 +203,7 @@ func (t *tableReader) read() reflect.Value {
 		return reflect.MakeSlice(t.field.typ, 0, 0)
 	}
 	t.findDates()
-	rows := t.concat(t.readBlocks())
+	rows := t.readBlocks()
 	t.finish()
 	return rows
 }

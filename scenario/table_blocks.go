@@ -39,31 +39,45 @@ func (t *tableReader) blocksFrom(s csvtext.Scanner) (blocks []block) {
 	return blocks
 }
 
-// readBlocks consumes the rows below the header, and returns them in several slices.
-func (t *tableReader) readBlocks() (parts []reflect.Value) {
+// readBlocks consumes the rows below the header, and returns them as a slice.
+func (t *tableReader) readBlocks() reflect.Value {
+	all := t.noRows()
 	for t.count < leadingRows && t.scanner.Fill() {
-		parts = append(parts, t.readUntil(t.scanner.Offset()+1))
+		t.appendParts(all, []reflect.Value{t.readUntil(t.scanner.Offset() + 1)})
 	}
-	for blocks := range slices.Chunk(t.blocksFrom(t.scanner), draftsPerWorker*t.team.Size()) {
-		drafts := make([]*tableReader, len(blocks))
-		rows := make([]reflect.Value, len(blocks))
-		if t.team.Size() > 1 && len(blocks) > 1 && t.problemCount == 0 {
-			t.surveyBlocks()
-			t.team.Each(len(blocks), func(i int) {
-				drafts[i] = t.newDraft(blocks[i])
-				rows[i] = drafts[i].readUntil(blocks[i].end)
-			})
+	rounds := slices.Collect(slices.Chunk(t.blocksFrom(t.scanner), draftsPerWorker*t.team.Size()))
+	for i, blocks := range rounds {
+		before := all.Len()
+		t.appendParts(all, t.readRound(blocks))
+		if i == 0 && len(rounds) > 1 {
+			// Growing in steps would copy a large table many times, and hold it twice. Later rows
+			// may be shorter than the first, but no row is shorter than a line.
+			lines := t.scanner.LinesUntil(int64(len(t.scanner.Text))) + 1
+			all.Grow(min(lines, 2*(all.Len()-before)*len(rounds)))
 		}
-		for i, draft := range drafts {
-			if draft != nil && t.canAdopt(draft) {
-				t.adopt(draft)
-			} else {
-				rows[i] = t.readUntil(blocks[i].end)
-			}
-		}
-		parts = append(parts, rows...)
 	}
-	return parts
+	return all.Slice3(0, all.Len(), all.Len())
+}
+
+// readRound consumes some blocks, and returns the rows of each.
+func (t *tableReader) readRound(blocks []block) []reflect.Value {
+	drafts := make([]*tableReader, len(blocks))
+	rows := make([]reflect.Value, len(blocks))
+	if t.team.Size() > 1 && len(blocks) > 1 && t.problemCount == 0 {
+		t.surveyBlocks()
+		t.team.Each(len(blocks), func(i int) {
+			drafts[i] = t.newDraft(blocks[i])
+			rows[i] = drafts[i].readUntil(blocks[i].end)
+		})
+	}
+	for i, draft := range drafts {
+		if draft != nil && t.canAdopt(draft) {
+			t.adopt(draft)
+		} else {
+			rows[i] = t.readUntil(blocks[i].end)
+		}
+	}
+	return rows
 }
 
 // readUntil consumes the rows up to an offset, and returns those without problems as a slice.
@@ -82,22 +96,29 @@ func appendRow(rows, row reflect.Value) {
 	rows.Index(n).Set(row)
 }
 
-// concat joins slices of rows.
-func (t *tableReader) concat(parts []reflect.Value) reflect.Value {
+// noRows returns an addressable slice of rows that is empty, but not nil.
+func (t *tableReader) noRows() reflect.Value {
+	rows := reflect.New(t.field.typ).Elem()
+	rows.Set(reflect.MakeSlice(t.field.typ, 0, 0))
+	return rows
+}
+
+// appendParts appends slices of rows to an addressable slice.
+func (t *tableReader) appendParts(rows reflect.Value, parts []reflect.Value) {
 	starts := make([]int, len(parts))
-	count := 0
+	count := rows.Len()
 	for i, part := range parts {
 		starts[i] = count
 		count += part.Len()
 	}
-	rows := reflect.MakeSlice(t.field.typ, count, count)
+	rows.Grow(count - rows.Len())
+	rows.SetLen(count)
 	const partsPerTask = 4
 	t.team.Ranges(len(parts), partsPerTask, func(from, to int) {
 		for i := from; i < to; i++ {
 			reflect.Copy(rows.Slice(starts[i], count), parts[i])
 		}
 	})
-	return rows
 }
 
 // surveyBlocks is surveyMarks in parallel. Each draft would otherwise survey the whole table.

@@ -186,7 +186,9 @@ func (r *tableRequest) parseQuickly() *paramTable {
 	if !ok {
 		return nil
 	}
-	return t.result(t.concat(parts))
+	all := t.noRows()
+	t.appendParts(all, parts)
+	return t.result(all)
 }
 
 // beginQuickly is begin, but turns no more of a Parquet file into text than its header needs.

@@ -259,6 +259,7 @@ type earthTrip struct {
 
 func (r *demandReader) readTrips() {
 	table, rows := readEither(r, r.Trips, func(t earthTrip) planeTrip { return planeTrip(t) })
+	table.Release()
 	x, y := "x", "y"
 	if r.onEarth() {
 		x, y = "lon", "lat"
