@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
+	"github.com/simnode/simnode/internal/base/limits"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/session"
@@ -107,6 +108,7 @@ func (f *RunFlags) checkData(flags *pflag.FlagSet) error {
 
 // run starts or resumes a run on this machine, with its view if it has one.
 func (e *Env) run(ctx context.Context, f *RunFlags, format string) (err error) {
+	limits.CollectEarly(ctx)
 	p := e.NewProgress(f.quiet)
 	resumes := f.File == "" || f.Resume
 	if f.view == "" && slices.ContainsFunc(f.Participants, func(t participant.Terms) bool { return !resumes || !t.Release || t.Silence == 0 }) {
