@@ -44,6 +44,8 @@ type SeriesInfo struct {
 	Start float64
 	// From is the time that Builder.PostponeGauge has set, or 0.
 	From Time `json:"-"`
+	// Resolution is that of a SummedGauge, and 0 for any other series.
+	Resolution Duration `json:"-"`
 	// At lists the times at which a gauge's value is recorded, in ascending order.
 	At []Time
 	// Columns describes the columns of a table.
@@ -79,6 +81,11 @@ type Counter struct{ id uint16 }
 // of events wins.
 type Gauge struct{ id uint16 }
 
+// SummedGauge is a Gauge of a number of things, from 0 on, that changes in very many events. Each
+// change counts from the last multiple of a resolution. The changes within that time then need no
+// order, so the workers sum them, as they do for a Counter.
+type SummedGauge struct{ id uint16 }
+
 // Sample collects single values, such as waiting times.
 type Sample struct{ id uint16 }
 
@@ -91,6 +98,15 @@ func DefineCounter(b *Builder, name, unit, doc string) Counter {
 // for (the value just before the first event at that time).
 func DefineGauge(b *Builder, name, unit, doc string, start float64, at ...Time) Gauge {
 	return Gauge{b.series(SeriesInfo{Name: name, Unit: unit, Doc: doc, Kind: GaugeSeries, Start: start, At: at})}
+}
+
+// DefineSummedGauge declares a summed gauge.
+func DefineSummedGauge(b *Builder, name, unit, doc string, resolution Duration) SummedGauge {
+	if resolution <= 0 {
+		b.faultf("gauge %s has the resolution %v: it must be above 0", name, resolution)
+	}
+	info := SeriesInfo{Name: name, Unit: unit, Doc: doc, Kind: GaugeSeries, Resolution: resolution}
+	return SummedGauge{b.series(info)}
 }
 
 // PostponeGauge leaves the time before from out of the statistics of a gauge, as a warm-up does.
@@ -130,6 +146,9 @@ func (s Counter) Add(c *Context, n int64) { c.eng.Observe(s.id, OpAdd, float64(n
 
 // Add changes the level by d.
 func (s Gauge) Add(c *Context, d float64) { c.eng.Observe(s.id, OpAdd, d) }
+
+// Add changes the level by n.
+func (s SummedGauge) Add(c *Context, n int64) { c.eng.Observe(s.id, OpAdd, float64(n)) }
 
 // Set sets the level.
 func (s Gauge) Set(c *Context, v float64) { c.eng.Observe(s.id, OpSet, v) }
@@ -276,6 +295,9 @@ func (s Counter) Of(f *Final) Stats { return f.Measured.Stats(int(s.id)) }
 
 // Of returns the statistics of the gauge.
 func (s Gauge) Of(f *Final) Stats { return f.Measured.Stats(int(s.id)) }
+
+// Of returns the statistics of the gauge.
+func (s SummedGauge) Of(f *Final) Stats { return f.Measured.Stats(int(s.id)) }
 
 // Of returns the statistics of the sample.
 func (s Sample) Of(f *Final) Stats { return f.Measured.Stats(int(s.id)) }

@@ -169,6 +169,15 @@ func (g *gauge) observe(o *sim.Observation, _ int, counts bool) {
 	}
 }
 
+// addSum is observe for the sum of several changes at one time.
+func (g *gauge) addSum(t sim.Time, sum float64, changes int64, counts bool) {
+	g.advance(t)
+	if counts {
+		g.count += changes
+	}
+	g.level += sum
+}
+
 // extremes returns min and max with the present level.
 func (g *gauge) extremes() (least, most float64) {
 	if g.since <= g.warmUp && !g.everyLevel {

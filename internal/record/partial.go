@@ -9,8 +9,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// A partial sum is an observation with sums.Op. It stands for values of a counter or sample, and
-// adds them to one meter. Its position in event order depends on its partialKind, and is chosen so
+// A partial sum is an observation with sums.Op. It stands for values of a counter, sample or summed
+// gauge, and adds them to one meter. Its position in event order depends on its partialKind, and is chosen so
 // that the usual merge of observations yields the right last value of a sample and the right order
 // of keys.
 //
@@ -34,6 +34,8 @@ const (
 	// within the warm-up.
 	partialLabel
 	partialWarmUp
+	// partialChange adds to the level of a summed gauge, and stands at the last of its changes.
+	partialChange
 )
 
 // partialWriter makes the partial sums of a series.
@@ -128,7 +130,7 @@ const mostInPartial = 1 << 40
 // read decodes a partial sum of a series, and reports whether it is valid.
 func (p *partialSum) read(s *series, o *sim.Observation) bool {
 	r := newReader(o.Row)
-	p.kind, p.label = partialKind(r.integer(int64(partialWarmUp))), r.Uvarint()
+	p.kind, p.label = partialKind(r.integer(int64(partialChange))), r.Uvarint()
 	p.count, p.value = r.integer(mostInPartial), o.Value
 	p.distribution = nil
 	hasQuantiles := s.exact && (p.kind == partialTotals || (p.kind == partialLabel && isKeyed(s.info)))
@@ -143,13 +145,15 @@ func (p *partialSum) read(s *series, o *sim.Observation) bool {
 	if hasQuantiles {
 		p.distribution = r.Bytes(r.Len())
 	}
-	hasLabel := p.kind != partialBin && p.kind != partialTotals
+	hasLabel := p.kind != partialBin && p.kind != partialTotals && p.kind != partialChange
 	switch {
 	case !s.canBeSummed() || r.Err() != nil || r.Len() > 0 || p.count == 0:
 		return false
+	case (p.kind == partialChange) != s.isSummedGauge():
+		return false
 	case hasLabel && !isKeyed(s.info) && p.label >= uint64(len(s.info.Labels)):
 		return false
-	case s.isCounter():
+	case s.addsWholes():
 		return sums.WholeSize(p.value) <= sums.ExactLimit
 	}
 	return math.Abs(p.value) <= math.MaxFloat64 && (!hasQuantiles || p.distribute(nil))
@@ -222,6 +226,8 @@ func (r *Recorder) takePartial(o *sim.Observation) error {
 		}
 	case partialTotals:
 		p.addToTotals(total(s.meter))
+	case partialChange:
+		s.meter.(*gauge).addSum(s.resolved(o.Time), p.value, p.count, r.counts(o))
 	default:
 		if reason := s.checkKey(p.label); reason != "" {
 			return r.reject(o, reason)

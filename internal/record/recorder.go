@@ -526,6 +526,12 @@ func (r *Recorder) fill(late []*output) error {
 // measure adds an observation to the statistics of its series.
 func (r *Recorder) measure(s *series, o *sim.Observation) {
 	bin := r.cursor.at(o.Time)
+	if s.isSummedGauge() {
+		early := *o
+		early.Time = s.resolved(o.Time)
+		s.observe(&early, bin, r.counts(o))
+		return
+	}
 	if step := sim.Time(r.prog.Steps.Every); step > 0 && s.info.Kind == sim.GaugeSeries {
 		// The phases of a step follow its start by nanoseconds. Weighting the old level by those
 		// would turn a whole number into 7999.999998.

@@ -1,6 +1,7 @@
 package record
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -55,7 +56,7 @@ func newSumming(r *Recorder, bins func() *grid, unsummed int) sums.Recording {
 	}
 	m := &summing{recorder: r, grid: bins, announced: make([][]*sums.Value, len(r.series))}
 	for i, s := range r.series {
-		described := sums.Series{IsSummed: s.canBeSummed(), IsCounter: s.isCounter(), MayRound: s.mayRound(),
+		described := sums.Series{IsSummed: s.canBeSummed(), IsCounter: s.addsWholes(), MayRound: s.mayRound(),
 			Labels: len(s.info.Labels), Unsummed: unsummed}
 		if isKeyed(s.info) {
 			described.Keys = new(sums.Keys)
@@ -69,11 +70,19 @@ func newSumming(r *Recorder, bins func() *grid, unsummed int) sums.Recording {
 	return m
 }
 
-func (s *series) isCounter() bool   { return s.info.Kind == sim.CounterSeries }
-func (s *series) canBeSummed() bool { return s.isCounter() || s.exact }
+func (s *series) isCounter() bool     { return s.info.Kind == sim.CounterSeries }
+func (s *series) isSummedGauge() bool { return s.info.Resolution > 0 }
+func (s *series) addsWholes() bool    { return s.isCounter() || s.isSummedGauge() }
+func (s *series) canBeSummed() bool   { return s.addsWholes() || s.exact }
+
+// resolved returns the time from which a change of a summed gauge counts.
+func (s *series) resolved(t sim.Time) sim.Time { return t - t%sim.Time(s.info.Resolution) }
 
 // mayRound reports whether s is a counter that holds a fraction or a large number, if only in a curve.
 func (s *series) mayRound() bool {
+	if s.isSummedGauge() {
+		return sums.WholeSize(s.meter.(*gauge).level) > sums.ExactLimit
+	}
 	if !s.isCounter() {
 		return false
 	}
@@ -125,6 +134,15 @@ type seriesSums struct {
 	// open is the bin of the whole series that was used last, and openBin its index.
 	open    *binTotal
 	openBin int
+	// changes takes the place of all other fields for a summed gauge.
+	changes map[changeKey]*binTotal
+}
+
+// changeKey is what the changes of a summed gauge must share to be added up.
+type changeKey struct {
+	from sim.Time
+	// counts is set if the changes enter the statistics.
+	counts bool
 }
 
 type labelSums struct {
@@ -151,15 +169,19 @@ func (t *sumTable) Add(values []sums.Value) int {
 		x := &values[i]
 		s, to := t.recorder.series[x.Series], t.series[x.Series]
 		if to == nil {
-			to = &seriesSums{bins: map[binKey]*binTotal{}}
+			to = &seriesSums{bins: map[binKey]*binTotal{}, changes: map[changeKey]*binTotal{}}
 			t.series[x.Series] = to
+		}
+		counts := x.Time >= t.recorder.warmUp || s.throughout
+		if s.isSummedGauge() {
+			totalAt(t, to.changes, changeKey{s.resolved(x.Time), counts}).add(x, true)
+			continue
 		}
 		bin, isCounter := cursor.at(x.Time), !s.exact
 		if to.open == nil || to.openBin != bin {
-			to.open, to.openBin = t.binOf(to, binKey{int32(bin), noCurve}), bin
+			to.open, to.openBin = totalAt(t, to.bins, binKey{int32(bin), noCurve}), bin
 		}
 		to.open.add(x, isCounter)
-		counts := x.Time >= t.recorder.warmUp || s.throughout
 		if counts {
 			t.addTo(&to.total, x, isCounter, !isCounter)
 		}
@@ -168,7 +190,7 @@ func (t *sumTable) Add(values []sums.Value) int {
 		}
 		t.addTo(t.totalsOf(to, x, counts), x, isCounter, !isCounter && counts && isKeyed(s.info))
 		if s.curves != nil {
-			t.binOf(to, binKey{int32(bin), int32(x.Label)}).add(x, isCounter)
+			totalAt(t, to.bins, binKey{int32(bin), int32(x.Label)}).add(x, isCounter)
 		}
 	}
 	return t.grown
@@ -184,14 +206,26 @@ func (t *sumTable) addTo(to *totals, x *sums.Value, isCounter, hasQuantiles bool
 	}
 }
 
-func (t *sumTable) binOf(s *seriesSums, key binKey) *binTotal {
-	b := s.bins[key]
+// totalAt returns an element of a map of a table, and adds the element if it is missing.
+func totalAt[K comparable](t *sumTable, totals map[K]*binTotal, key K) *binTotal {
+	b := totals[key]
 	if b == nil {
 		b = new(binTotal)
-		s.bins[key] = b
+		totals[key] = b
 		t.grown += binBytes
 	}
 	return b
+}
+
+// mergeMaps adds the totals in one map to those in another, and uses them up.
+func mergeMaps[K comparable](into, from map[K]*binTotal) {
+	for key, b := range from {
+		if to := into[key]; to != nil {
+			to.merge(b)
+		} else {
+			into[key] = b
+		}
+	}
 }
 
 // totalsOf returns the totals of a value's label, and notes if the value is the label's first.
@@ -245,13 +279,12 @@ func (m *summing) mergeWhole(series int, parts []*seriesSums) []sim.Observation 
 	all, w := parts[0], m.newWriter(series)
 	for _, part := range parts[1:] {
 		all.total.merge(&part.total)
-		for key, b := range part.bins {
-			if to := all.bins[key]; to != nil {
-				to.merge(b)
-			} else {
-				all.bins[key] = b
-			}
-		}
+		mergeMaps(all.bins, part.bins)
+		mergeMaps(all.changes, part.changes)
+	}
+	byTime := func(a, b *binTotal) int { return cmp.Compare(a.latest, b.latest) }
+	for _, change := range slices.SortedFunc(maps.Values(all.changes), byTime) {
+		w.writeBin(partialChange, 0, change)
 	}
 	w.writeTotals(partialTotals, 0, &all.total)
 	for _, key := range slices.SortedFunc(maps.Keys(all.bins), compareBinKeys) {

@@ -26,6 +26,7 @@ type countingSeries struct {
 	byLabel sim.LabeledSample
 	byKey   sim.KeyedSeries
 	levels  sim.KeyedSeries
+	heads   sim.SummedGauge
 }
 
 // countingProgram has entities that count at each event, and also call extra.
@@ -42,6 +43,7 @@ func countingProgram(t *testing.T, extra func(*sim.Context, *countingSeries)) *s
 			sim.DefineLabeledSample(b, "by label", "", "", []string{"a", "b", "c"}),
 			sim.DefineKeyedSeries(b, sim.SampleSeries, "by key", "", "", func(uint64) string { return "" }),
 			sim.DefineKeyedSeries(b, sim.GaugeSeries, "levels", "", "", func(uint64) string { return "" }),
+			sim.DefineSummedGauge(b, "heads", "", "", 700*sim.Millisecond),
 		}
 		kind := sim.DefineKind[sim.None](b, "meter", "")
 		tick := sim.DefineEvent[sim.None](b, "tick", sim.Planned)
@@ -53,6 +55,7 @@ func countingProgram(t *testing.T, extra func(*sim.Context, *countingSeries)) *s
 			n := int64(c.Rand().Uniform(-3, 9))
 			s.sample.Observe(c, c.Rand().Uniform(0, 1))
 			s.plain.Add(c, n)
+			s.heads.Add(c, n-2)
 			s.labeled.Add(c, int(n&1), n)
 			s.keyed.Add(c, uint64(n&1), float64(n))
 			s.byLabel.Observe(c, int(n&1), c.Rand().Uniform(-1, 1))

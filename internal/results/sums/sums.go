@@ -71,7 +71,7 @@ type Table interface {
 
 // Series describes a series.
 type Series struct {
-	// IsSummed is set for a counter, and for a sample whose sums are exact.
+	// IsSummed is set for a counter, for a sim.SummedGauge, and for a sample whose sums are exact.
 	IsSummed bool
 	// IsCounter says that the values are summed only as long as they are small whole numbers.
 	IsCounter bool
