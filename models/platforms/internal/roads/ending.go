@@ -10,8 +10,8 @@ import (
 
 // Ending stops a run without an end of its own once all traffic has arrived. An entity counts the
 // trips of the last iteration that have ended, and looks at the count just before each time at
-// which the run may stop. The entity also exists in a run with an end, so that a stored run can be
-// given one.
+// which the run may stop. The junctions sum their trips, and tell the entity just in time for that.
+// The entity also exists in a run with an end, so that a stored run can be given one.
 type Ending struct {
 	// planned is the earliest time at which the run stops.
 	planned sim.Time
@@ -23,7 +23,7 @@ type Ending struct {
 
 	traffics []*Traffic
 	counter  sim.EntityID
-	ended    sim.Event[sim.None]
+	ended    sim.Event[int32]
 	stop     sim.Event[sim.None]
 }
 
@@ -42,19 +42,24 @@ const (
 // NewEnding returns the ending of a run whose traffic is planned to last until the given time. If
 // the run has no end, NewEnding declares when it may stop.
 func NewEnding(b *sim.Builder, planned sim.Time) *Ending {
-	e := &Ending{planned: planned}
+	e := endingAt(planned)
 	if b.End() != sim.Never {
 		return e
-	}
-	e.step = sim.Duration(planned)
-	if planned%100 == 0 {
-		e.step /= 100
 	}
 	laps := min(int64((longestOverrun-1)/sim.Duration(planned))+2, mostLaps)
 	e.latest = sim.Time(sim.Duration(planned).Mul(laps))
 	b.SetEnd(planned)
 	b.SetLatestEnd(e.latest)
 	b.SetStopEvery(e.step)
+	return e
+}
+
+// endingAt returns the ending of a run that has an end of its own.
+func endingAt(planned sim.Time) *Ending {
+	e := &Ending{planned: planned, step: sim.Duration(planned)}
+	if planned%100 == 0 {
+		e.step /= 100
+	}
 	return e
 }
 
@@ -73,7 +78,7 @@ func (e *Ending) remedy(f *sim.Final) string {
 // joinEnding makes the run wait for the traffic, and adds the counter unless other traffic has.
 func (t *Traffic) joinEnding() {
 	if t.Ending == nil {
-		t.Ending = &Ending{planned: t.startOf(int32(t.Iterations))}
+		t.Ending = endingAt(t.startOf(int32(t.Iterations)))
 	}
 	e := t.Ending
 	e.traffics = append(e.traffics, t)
@@ -94,8 +99,8 @@ func (e *Ending) addCounter(t *Traffic) {
 	kind := sim.DefineKind[tripCounter](t.builder, t.Name+".counter",
 		"counts the trips that have ended, to know when the run is over")
 	sim.Draw(kind, sim.Style[tripCounter]{Hidden: true})
-	e.ended = defineEvent(t, kind, "trip_ended", sim.Interaction,
-		func(_ *sim.Context, s *tripCounter, _ sim.None) { s.Ended++ })
+	e.ended = defineEvent(t, kind, "trips_ended", sim.Interaction,
+		func(_ *sim.Context, s *tripCounter, trips int32) { s.Ended += int64(trips) })
 	e.stop = defineEvent(t, kind, "end_run", sim.Statistics,
 		func(c *sim.Context, _ *tripCounter, _ sim.None) {
 			if e.Waits() {
@@ -118,8 +123,30 @@ func (t *Traffic) placeOfCounter() sim.Vec {
 	return slices.MaxFunc(t.Network.Junctions, northEast).At
 }
 
-// countTrip reports that a trip of the last iteration has arrived, or has no route.
-func (e *Ending) countTrip(c *sim.Context) { e.ended.Send(c, e.counter, Reaction, sim.None{}) }
+// countTrip notes that a trip of the last iteration has arrived at a junction, or has no route from
+// there.
+func (t *Traffic) countTrip(c *sim.Context, s *junction) {
+	if s.Ended == 0 {
+		t.telling.ScheduleAt(c, t.Ending.lastCall(c.Now()), sim.None{})
+	}
+	s.Ended++
+}
+
+func (t *Traffic) tellEnded(c *sim.Context, s *junction, _ sim.None) {
+	t.Ending.ended.Send(c, t.Ending.counter, Reaction, s.Ended)
+	s.Ended = 0
+}
+
+// lastCall returns the first time from now on at which an event that is sent to the counter arrives
+// just in time for a check.
+func (e *Ending) lastCall(now sim.Time) sim.Time {
+	first := e.planned - sim.Time(notice+Reaction)
+	if now <= first {
+		return first
+	}
+	steps := (now.Sub(first) + e.step - 1) / e.step
+	return first.Add(e.step.Mul(int64(steps)))
+}
 
 // check decides whether the run stops at the next chance.
 func (e *Ending) check(c *sim.Context, s *tripCounter, _ sim.None) {

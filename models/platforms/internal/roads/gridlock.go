@@ -91,7 +91,7 @@ func (t *Traffic) turnRing(c *sim.Context, s *junction, p probe) {
 	t.notePassage(c, s, l.queue, &w)
 	if blocked && w.Guest == 0 {
 		next := w.next()
-		t.sendOn(c, &w)
+		t.sendOn(c, s, &w)
 		t.turned.Send(c, t.entityOf(t.links[next].to), Reaction, probe{Origin: p.Origin, Link: next})
 	} else {
 		t.enter(c, s, &w)

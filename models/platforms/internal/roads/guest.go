@@ -99,7 +99,7 @@ func (t *Traffic) takeRequest(c *sim.Context, s *junction, r request) {
 		t.serve(c, s)
 	case r.Next == noLink:
 	case r.Next == parks && len(waiting) <= int(r.Beyond):
-		t.sendOn(c, &w)
+		t.sendOn(c, s, &w)
 	case r.Next == parks:
 		t.join(c, s, l.queue, &w)
 		s.queue(l.queue).Parking = true
@@ -124,7 +124,7 @@ func (t *Traffic) parkFrom(c *sim.Context, s *junction, q *queue) {
 	staying := q.Waiting[:0]
 	for _, w := range q.Waiting {
 		if beyond := int(w.Journey.Vehicle.Turns.High); w.next() == parks && len(staying) <= beyond {
-			t.sendOn(c, &w)
+			t.sendOn(c, s, &w)
 			continue
 		}
 		q.Parking = q.Parking || w.next() == parks

@@ -25,7 +25,9 @@ type junction struct {
 	Iteration int32
 	// Reporting is set while the event that ends the current interval is scheduled.
 	Reporting bool
-	History   history
+	// Ended counts the trips that have ended here, and that the Ending has not been told of.
+	Ended   int32
+	History history
 	// Annex has at most one element.
 	Annex []annex
 }
@@ -251,16 +253,16 @@ func (t *Traffic) enter(c *sim.Context, s *junction, w *waiter) {
 	if w.Guest == 0 && w.next() != noLink && t.assigned == nil {
 		s.port(t.links[w.next()].exit).Room--
 	}
-	t.sendOn(c, w)
+	t.sendOn(c, s, w)
 }
 
 // sendOn puts a vehicle on its next link, or ends its trip.
-func (t *Traffic) sendOn(c *sim.Context, w *waiter) {
+func (t *Traffic) sendOn(c *sim.Context, s *junction, w *waiter) {
 	switch v := &w.Journey.Vehicle; {
 	case w.Guest != 0:
 		t.permits[v.Turns.Low].Send(c, w.Guest, t.lookahead, Ticket(v.Trip))
 	case w.next() == noLink:
-		t.finish(c, v)
+		t.finish(c, s, v)
 	default:
 		next := &t.links[w.next()]
 		t.router.advance(&w.Journey, next.straight)

@@ -8,7 +8,7 @@ import (
 
 // recording holds the series and tables that a Traffic records.
 type recording struct {
-	driving  sim.Gauge
+	driving  sim.SummedGauge
 	tripTime sim.Sample
 	unrouted sim.Counter
 	// These series have a label for each iteration.
@@ -37,8 +37,8 @@ type gridlockRow struct {
 func (t *Traffic) defineRecording() {
 	b, prefix := t.builder, t.Name+"."
 	iterations := iterationLabels(t.Iterations)
-	t.driving = sim.DefineGauge(b, prefix+"driving", "",
-		"vehicles that are under way or waiting to start", 0)
+	t.driving = sim.DefineSummedGauge(b, prefix+"driving", "",
+		"vehicles that are under way or waiting to start", Reaction)
 	t.tripTime = sim.DefineSample(b, prefix+"trip_time", "s",
 		"time from the planned departure to the arrival, in the last iteration")
 	t.unrouted = sim.DefineCounter(b, prefix+"without_route", "",

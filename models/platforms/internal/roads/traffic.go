@@ -80,6 +80,7 @@ type Traffic struct {
 	// trips is ordered by origin and departure. The trips from junction j start at firstTrip[j].
 	trips     []Trip
 	firstTrip []int32
+	preview   preview
 	// first is the entity of junction 0.
 	first sim.EntityID
 	// end is the latest time at which the run ends.
@@ -106,6 +107,7 @@ func New(o Options, trips []Trip, assigned *Assignment) *Traffic {
 	t := &Traffic{Options: o, linkSet: newLinkSet(&o, assigned), trips: trips}
 	t.plans.traffic = t
 	t.orderTrips()
+	t.preview = t.takePreview()
 	return t
 }
 
@@ -155,6 +157,7 @@ func (t *Traffic) Add(b *sim.Builder, lookahead sim.Duration) {
 			t.first = id
 		}
 	}
+	t.weighJunctions()
 	if t.Iterations > 1 {
 		t.plans.addPlanners()
 	}

@@ -22,11 +22,13 @@ func (t *Traffic) orderTrips() {
 		t.firstTrip[trip.From+1]++
 	}
 	t.trips = ordered
-	for j := range t.Network.Junctions {
-		slices.SortStableFunc(t.tripsFrom(int32(j)), func(a, b Trip) int {
-			return cmp.Compare(a.Depart, b.Depart)
-		})
-	}
+	byDeparture := func(a, b Trip) int { return cmp.Compare(a.Depart, b.Depart) }
+	const junctionsPerTask = 1024
+	t.Team.Ranges(len(t.Network.Junctions), junctionsPerTask, func(from, to int) {
+		for j := from; j < to; j++ {
+			slices.SortStableFunc(t.tripsFrom(int32(j)), byDeparture)
+		}
+	})
 }
 
 func (t *Traffic) tripsFrom(junction int32) []Trip {
@@ -53,37 +55,17 @@ func (t *Traffic) areNotable(stranded float64) bool {
 	return stranded > tightestGap*float64(len(t.trips))
 }
 
-// WithoutRoute checks a sample of the trips. If that shows a notable number to have no route, it
-// returns the first of them. The results count all such trips, and warn of those that it has missed.
-func (t *Traffic) WithoutRoute() (trip Trip, found bool) {
-	const (
-		sample = 200
-		// beyondChance is more trips without a route than a sample is likely to hold of a few.
-		beyondChance = 4
-	)
-	stride := len(t.trips)/sample + 1
-	routed := make([]bool, (len(t.trips)+stride-1)/stride)
-	t.Team.Each(len(routed), func(i int) { _, routed[i] = t.plans.firstJourney(int32(i * stride)) })
-	stranded := 0
-	for _, hasRoute := range routed {
-		if !hasRoute {
-			stranded++
-		}
-	}
-	if stranded < beyondChance && !t.areNotable(float64(stranded)) {
-		return trip, false
-	}
-	return t.trips[slices.Index(routed, false)*stride], true
-}
-
 // accounts is the part of a Traffic that tells what has become of each trip.
 type accounts struct {
 	stranded sim.Event[sim.None]
+	// telling makes a junction tell the Ending how many trips have ended there.
+	telling sim.Event[sim.None]
 	// abandoned has a label for each iteration but the last.
 	abandoned sim.LabeledCounter
 }
 
 func (t *Traffic) defineAccounts() {
+	t.telling = defineEvent(t, t.junctions, "tell_ended", sim.Statistics, t.tellEnded)
 	if t.Iterations == 1 {
 		return
 	}
@@ -94,15 +76,16 @@ func (t *Traffic) defineAccounts() {
 }
 
 // strand counts a trip of the last iteration that has no route, at the time of its departure.
-func (t *Traffic) strand(c *sim.Context, _ *junction, _ sim.None) {
+func (t *Traffic) strand(c *sim.Context, s *junction, _ sim.None) {
 	t.unrouted.Add(c, 1)
-	t.Ending.countTrip(c)
+	t.countTrip(c, s)
 }
 
 // finish ends a trip at its destination.
-func (t *Traffic) finish(c *sim.Context, v *vehicle) {
+func (t *Traffic) finish(c *sim.Context, s *junction, v *vehicle) {
 	seconds := t.takeOff(c, v)
 	if t.isLast(v.iteration()) {
+		t.countTrip(c, s)
 		t.tripTime.Observe(c, seconds)
 		t.writeTrip(c, &t.trips[v.trip()], seconds, v.metres())
 	}
@@ -120,9 +103,6 @@ func (t *Traffic) takeOff(c *sim.Context, v *vehicle) float64 {
 	t.driving.Add(c, -1)
 	if t.Iterations > 1 {
 		t.iterationTime.Observe(c, int(v.iteration()), seconds)
-	}
-	if t.isLast(v.iteration()) {
-		t.Ending.countTrip(c)
 	}
 	return seconds
 }
