@@ -10,9 +10,9 @@ import (
 )
 
 // A partial sum is an observation with sums.Op. It stands for values of a counter, sample or summed
-// gauge, and adds them to one meter. Its position in event order depends on its partialKind, and is chosen so
-// that the usual merge of observations yields the right last value of a sample and the right order
-// of keys.
+// gauge, and adds them to one meter. Its position in event order depends on its partialKind, and is
+// chosen so that the usual merge of observations yields the right last value of a sample and the
+// right order of keys.
 //
 // Its row holds a partialKind, the key or index of a label, and the number of values. For a
 // counter, its Value is their sum. For a sample, its Value is the last of the values, and the rest

@@ -42,3 +42,26 @@ func TestCollectEarlyLastsAsLongAsItsContext(t *testing.T) {
 	await(true)
 	runtime.KeepAlive(large)
 }
+
+func TestGarbageGetsLessRoomOnlyWhileCollectionsAreCheap(t *testing.T) {
+	const mb = 1 << 20
+	for _, c := range []struct {
+		was                 int
+		live                uint64
+		collecting, working float64
+		want                int
+	}{
+		{100, 4000 * mb, 1, 1000, thriftyGarbage},
+		{100, 4000 * mb, 1, 32, 62},
+		{100, 4000 * mb, 1, 5, usualGarbage},
+		{40, 4000 * mb, 1, 10, 80},
+		{100, 64 * mb, 0, 10, 50},
+		{100, mb, 0, 10, usualGarbage},
+		{100, 4000 * mb, 0, 0, usualGarbage},
+	} {
+		now := collector{live: c.live, collecting: c.collecting, working: c.working}
+		if got := affordablePercent(collector{percent: c.was}, now); got != c.want {
+			t.Errorf("%+v: got %d", c, got)
+		}
+	}
+}
