@@ -74,6 +74,11 @@ type EdgeHistory struct {
 	Every Duration
 	// Values is indexed by interval and then by edge, and holds NaN where an edge has no value.
 	Values [][]float32
+	// OfEdge, unless nil, replaces Values, for a history that is too large for memory. It sets the
+	// values of one edge, which start at 0, and is called from several goroutines at once.
+	OfEdge func(edge int, values []float32)
+	// Intervals is the number of values that OfEdge sets.
+	Intervals int
 }
 
 // MapHistory makes the report show the network coloured interval by interval, and save the interval

@@ -61,14 +61,14 @@ func (r Run) draw(f *sim.Final) (d *drawings, err error) {
 		if !n.HasPositions() {
 			continue
 		}
-		history, err := historyOf(f, n)
+		loads, err := loadsOf(f, n)
 		if err != nil {
 			return nil, err
 		}
 		m := &networkMap{title: n.Title}
 		networks = append(networks, m)
 		tasks = append(tasks, func() {
-			m.onPage, m.peak, m.err = mapdraw.Network(f.Program, n, history, fmt.Sprint("network-", i))
+			m.onPage, m.peak, m.err = mapdraw.Network(f.Program, n, loads, fmt.Sprint("network-", i))
 		})
 	}
 	r.Team.Do(tasks...)
@@ -149,7 +149,21 @@ type networkMap struct {
 	err    error
 }
 
-// historyOf asks the model for the history of a network, which is empty if there is none.
+// loadsOf asks the model for what the maps of a network show.
+func loadsOf(f *sim.Final, n sim.DrawnNetwork) (loads mapdraw.Loads, _ error) {
+	history, err := historyOf(f, n)
+	if err != nil {
+		return loads, err
+	}
+	err = askModel(f, "history of network "+n.Title, func() error {
+		loads = mapdraw.ReadLoads(f.Team, n, history)
+		return nil
+	})
+	return loads, err
+}
+
+// historyOf asks the model for the history of a network, which is empty if there is none. It
+// replaces Values by OfEdge.
 func historyOf(f *sim.Final, n sim.DrawnNetwork) (h sim.EdgeHistory, err error) {
 	read := n.History()
 	if read == nil {
@@ -160,22 +174,37 @@ func historyOf(f *sim.Final, n sim.DrawnNetwork) (h sim.EdgeHistory, err error) 
 		ragged := slices.ContainsFunc(h.Values, func(values []float32) bool {
 			return len(values) != len(n.Edges())
 		})
+		if h.OfEdge == nil {
+			// The model may use the same memory for the next network.
+			h = byEdge(h, len(f.Program.Networks) > 1)
+		}
 		validScales := h.Every > 0 && h.Start >= 0 && h.Max >= 0 && !math.IsInf(h.Max, 0)
-		if ragged || (len(h.Values) > 0 && !validScales) {
-			return fmt.Errorf("it needs an Every above 0, a finite Start and Max of 0 or more, "+
+		if ragged || h.Intervals < 0 || (h.Intervals > 0 && !validScales) {
+			return fmt.Errorf("it needs an Every above 0, a finite Start, Max and Intervals of 0 or more, "+
 				"and %d values for each interval",
 				len(n.Edges()))
 		}
 		return nil
 	})
-	// The model may use the same memory for the next network.
-	h.Values = slices.Clone(h.Values)
-	if len(f.Program.Networks) > 1 {
-		for i := range h.Values {
-			h.Values[i] = slices.Clone(h.Values[i])
+	return h, err
+}
+
+// byEdge returns a history whose OfEdge reads the Values of h, or a copy of them.
+func byEdge(h sim.EdgeHistory, copies bool) sim.EdgeHistory {
+	byInterval := slices.Clone(h.Values)
+	if copies {
+		for i := range byInterval {
+			byInterval[i] = slices.Clone(byInterval[i])
 		}
 	}
-	return h, err
+	h.Values = nil
+	h.Intervals = len(byInterval)
+	h.OfEdge = func(edge int, values []float32) {
+		for i := range values {
+			values[i] = byInterval[i][edge]
+		}
+	}
+	return h
 }
 
 // addLoads adds the histories of the networks to the run's recording, if the run has both.
@@ -195,7 +224,12 @@ func (r Run) addLoads(dir string, f *sim.Final) error {
 		}
 	}
 	return streamFile(dir, name, func(file *os.File) error {
-		return playback.CopyWithLoads(file, filepath.Join(dir, name), f.Program, loads)
+		var err error
+		panicked := askModel(f, "history of a network", func() error {
+			err = playback.CopyWithLoads(file, filepath.Join(dir, name), f.Program, loads)
+			return nil
+		})
+		return cmp.Or(panicked, err)
 	})
 }
 

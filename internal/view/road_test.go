@@ -78,9 +78,10 @@ func TestARecordingHasItsRoadsAndTheirLoads(t *testing.T) {
 	s := highStreet(t, "record.tracks=[play]") // although it has no platform
 	bare := recordingOf(t, s, 1)
 	loaded := withLoads(t, bare, s, sim.EdgeHistory{
-		Start:  sim.Time(sim.Hour),
-		Every:  sim.Minute,
-		Values: [][]float32{{0, 0, 0, 0}, {0.5, 0.5, 0.5, 0.5}},
+		Start:     sim.Time(sim.Hour),
+		Every:     sim.Minute,
+		Intervals: 2,
+		OfEdge:    func(_ int, values []float32) { values[1] = 0.5 },
 	})
 	live := frameOf(watch(t, s, 1), "edges=1")
 	for path, load := range map[string]string{bare: "", loaded: "0.5"} {
@@ -118,7 +119,7 @@ func TestAClosedRoadIsShownAsClosedAlsoInARecording(t *testing.T) {
 			Details: func(sim.Arc, *int, sim.Time) sim.DetailGroup { return sim.DetailGroup{Name: "bridge"} },
 		})
 	})
-	history := sim.EdgeHistory{Every: sim.Minute, Values: [][]float32{{0}, {0}}}
+	history := sim.EdgeHistory{Every: sim.Minute, Intervals: 2, OfEdge: func(int, []float32) {}}
 	played := must(playing(t, withLoads(t, recordingOf(t, s, 1), s, history)))(t)
 	for _, b := range []*bench{watch(t, s, 1), played} {
 		for minute, want := range []string{"", "true"} {

@@ -1,13 +1,11 @@
 package mapdraw
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/record/report"
 	"github.com/simnode/simnode/internal/results/spans"
 	"github.com/simnode/simnode/picture"
@@ -28,14 +26,15 @@ func loadInks() []picture.Colour {
 	return []picture.Colour{picture.None, 0xf2c14e, 0xf08a24, 0xd7301f, 0x7f0000}
 }
 
-// Network draws a network that has positions. If the history has intervals, peak is a picture of
-// the one with the highest values, and if it has several, the map has frames. id must be unique on
+// Network draws a network that has positions. If the loads have intervals, peak is a picture of
+// the one with the highest values, and if they have several, the map has frames. id must be unique on
 // the page.
-func Network(p *sim.Program, n sim.DrawnNetwork, h sim.EdgeHistory, id string) (m report.Map, peak sim.Picture, err error) {
+func Network(p *sim.Program, n sim.DrawnNetwork, loads Loads, id string) (m report.Map, peak sim.Picture, err error) {
+	h := loads.history
 	s := newSheet(p, n.Space, placesOf(n))
 	ground, err := s.ground(id, baseBudget)
 	m.Title = "Network " + n.Title
-	if err != nil || len(h.Values) == 0 {
+	if err != nil || h.Intervals == 0 {
 		nodes := report.Number(float64(n.Nodes()))
 		edges := report.Number(float64(len(n.Edges())))
 		m.Caption = fmt.Sprintf("%s nodes and %s edges.", nodes, edges) + s.notes()
@@ -43,15 +42,15 @@ func Network(p *sim.Program, n sim.DrawnNetwork, h sim.EdgeHistory, id string) (
 		m.Bare = true
 		return m, peak, err
 	}
-	f := newFilm(s, n.Network, h)
+	f := newFilm(s, n.Network, loads)
 	worst := slices.Index(f.levels, slices.Max(f.levels))
-	edges := f.draw(worst, worst+1, len(f.strokes) > 200_000)
+	edges := f.draw(worst, worst+1, f.isDense)
 	still := func(label string) []byte {
 		return s.document(ground+`</g>`+edges+timeLabel(label)+`<g>`, s.Height, 1, f.legend())
 	}
 	peak.SVG = still(f.fullLabel(worst, worst+1))
 	m.Title = filmTitle(p, n, h)
-	if len(h.Values) == 1 && len(peak.SVG) <= baseBudget+frameBudget {
+	if h.Intervals == 1 && len(peak.SVG) <= baseBudget+frameBudget {
 		m.Caption = "Each edge has the colour of its value, and is grey if that is low." + s.notes()
 		m.SVG = still(f.label(0, 1))
 		return m, peak, nil
@@ -71,7 +70,7 @@ func Network(p *sim.Program, n sim.DrawnNetwork, h sim.EdgeHistory, id string) (
 // filmTitle names the network only if the run has others.
 func filmTitle(p *sim.Program, n sim.DrawnNetwork, h sim.EdgeHistory) string {
 	title := "Map of " + h.Name
-	if len(h.Values) > 1 {
+	if h.Intervals > 1 {
 		title += " over time"
 	}
 	if len(p.Networks) > 1 {
@@ -92,46 +91,29 @@ func placesOf(n sim.DrawnNetwork) []sim.Vec {
 type film struct {
 	*sheet
 	sim.EdgeHistory
-	// strokes lie on the right side of their edges.
+	Loads
+	// strokes holds those of the edges that ever have a colour. They lie on the right side.
 	strokes []stroke
 	width   float64
-	// levels holds each interval's sum of value times length.
-	levels []float64
+	// isDense is set if the network has too many strokes for paths.
+	isDense bool
 }
 
-func newFilm(s *sheet, n *sim.Network, h sim.EdgeHistory) *film {
-	f := &film{sheet: s, EdgeHistory: h, strokes: s.edges(n), levels: make([]float64, len(h.Values))}
-	f.width = s.widthFor(f.strokes)
-	for i, k := range f.strokes {
-		f.strokes[i] = k.toTheRight(f.width / 2)
-	}
-	most := 0.0
-	for i, values := range h.Values {
-		for edge, v := range values {
-			if v := float64(v); v > 0 && !math.IsInf(v, 0) {
-				most = max(most, v)
-				f.levels[i] += fp.Unfused(v * n.Edges()[edge].Length)
-			}
+func newFilm(s *sheet, n *sim.Network, loads Loads) *film {
+	all := s.edges(n)
+	f := &film{sheet: s, EdgeHistory: loads.history, Loads: loads, width: s.widthFor(all), isDense: len(all) > 200_000}
+	for _, k := range all {
+		if loads.coloured[k.edge] != nil {
+			f.strokes = append(f.strokes, k.toTheRight(f.width/2))
 		}
 	}
-	f.Max = cmp.Or(h.Max, s.styleMax(n), most, 1)
 	return f
-}
-
-// styleMax returns the sim.EdgeStyle.Max of a network, or 0 if the network has no style.
-func (s *sheet) styleMax(n *sim.Network) float64 {
-	for _, drawn := range s.prog.DrawnNetworks() {
-		if drawn.Network == n && drawn.Style != nil {
-			return drawn.Style.Max
-		}
-	}
-	return 0
 }
 
 // frames merges neighbouring intervals until the frames fit frameBudget. The frames are drawn as
 // paths, or as pixels if the paths are too large.
 func (f *film) frames() []report.Frame {
-	n := len(f.Values)
+	n := f.Intervals
 	for attempt := 0; ; attempt++ {
 		var frames []report.Frame
 		// Each step is tried with paths and then with pixels, before it is doubled.
@@ -160,14 +142,13 @@ func (f *film) draw(from, to int, asPixels bool) string {
 	lists := make([][]stroke, len(inks))
 	for _, k := range f.strokes {
 		sum, count := 0.0, 0.0
-		for _, values := range f.Values[from:to] {
-			if v := float64(values[k.edge]); !math.IsNaN(v) {
+		for _, v := range f.coloured[k.edge][from:to] {
+			if v := float64(v); !math.IsNaN(v) {
 				sum += v
 				count++
 			}
 		}
-		if fifths := float64(len(inks)) * sum / count / f.Max; fifths >= 1 {
-			ink := int(min(fifths, float64(len(inks)-1)))
+		if ink := f.inkOf(sum, count); ink > 0 {
 			lists[ink] = append(lists[ink], k)
 		}
 	}

@@ -24,6 +24,8 @@ const (
 	// A member loadName holds a float32 for each edge: its load, NaN for none, or -Inf if the edge
 	// is closed in the middle of the interval.
 	loadName = "loads-%d-%d"
+	// mostLoads is the number of loads that are held in memory while they are written.
+	mostLoads = 64 << 20
 )
 
 // intervals are those for which a network has loads.
@@ -34,6 +36,7 @@ type intervals struct {
 }
 
 // Loads holds the histories of a program's networks, by their index in sim.Program.Networks.
+// Each has OfEdge in place of Values.
 type Loads map[int]sim.EdgeHistory
 
 // CopyWithLoads writes the recording of program p at path to out, with loads in place of any that
@@ -56,29 +59,42 @@ func CopyWithLoads(out io.Writer, path string, p *sim.Program, loads Loads) erro
 			continue
 		}
 		h := loads[i]
-		for k := range h.Values {
-			w.put(fmt.Sprintf(loadName, len(list), k), encodeLoads(n, h, k))
+		// The model gives values by edge, so each batch of intervals takes a pass over all edges.
+		batch := max(mostLoads/max(len(n.Edges()), 1), 1)
+		for first := 0; first < h.Intervals; first += batch {
+			for k, member := range encodeLoads(n, h, first, min(first+batch, h.Intervals)) {
+				w.put(fmt.Sprintf(loadName, len(list), first+k), member)
+			}
 		}
-		list = append(list, intervals{h.Start, h.Every, len(h.Values)})
+		list = append(list, intervals{h.Start, h.Every, h.Intervals})
 	}
 	data, err := json.Marshal(list)
 	w.put(loadsName, data)
 	return errors.Join(err, w.err, w.archive.SetComment(in.Comment), w.archive.Close())
 }
 
-func encodeLoads(n sim.DrawnNetwork, h sim.EdgeHistory, interval int) (data []byte) {
-	middle := h.Start.Add(h.Every.Mul(int64(interval))).Add(h.Every / 2)
-	for _, a := range n.Edges() {
-		load := h.Values[interval][a.Edge]
-		if math.IsNaN(float64(load)) || math.IsInf(float64(load), 0) {
-			load = float32(math.NaN()) // the same bits on every processor
-		}
-		if n.Style != nil && n.Style.Closed != nil && n.Style.Closed(a, middle) {
-			load = float32(math.Inf(-1))
-		}
-		data = binary.LittleEndian.AppendUint32(data, math.Float32bits(load))
+// encodeLoads returns the members of a range of intervals.
+func encodeLoads(n sim.DrawnNetwork, h sim.EdgeHistory, from, to int) [][]byte {
+	members := make([][]byte, to-from)
+	for k := range members {
+		members[k] = make([]byte, 0, 4*len(n.Edges()))
 	}
-	return data
+	values := make([]float32, h.Intervals)
+	for _, a := range n.Edges() {
+		clear(values)
+		h.OfEdge(int(a.Edge), values)
+		for k, load := range values[from:to] {
+			if math.IsNaN(float64(load)) || math.IsInf(float64(load), 0) {
+				load = float32(math.NaN()) // the same bits on every processor
+			}
+			middle := h.Start.Add(h.Every.Mul(int64(from + k))).Add(h.Every / 2)
+			if n.Style != nil && n.Style.Closed != nil && n.Style.Closed(a, middle) {
+				load = float32(math.Inf(-1))
+			}
+			members[k] = binary.LittleEndian.AppendUint32(members[k], math.Float32bits(load))
+		}
+	}
+	return members
 }
 
 // loads reads the loads of a File. It keeps the member of each network that was read last.

@@ -31,21 +31,29 @@ func (t *Traffic) Draw(net *sim.Network, linkOf []int32) {
 	})
 	net.MapHistory(func(f *sim.Final) sim.EdgeHistory {
 		all := t.tallies(f)
-		start := t.startOf(int32(t.Iterations - 1))
-		history := sim.EdgeHistory{Name: "load", Start: start, Every: t.Interval}
-		for range all.intervals {
-			history.Values = append(history.Values, make([]float32, len(linkOf)))
+		return sim.EdgeHistory{
+			Name:      "load",
+			Start:     t.startOf(int32(t.Iterations - 1)),
+			Every:     t.Interval,
+			Intervals: all.intervals,
+			OfEdge:    func(edge int, loads []float32) { all.setLoads(linkOf[edge], loads) },
 		}
-		f.Team.Ranges(len(linkOf), linksPerTask, func(from, to int) {
-			for e := from; e < to; e++ {
-				for i, one := range all.ofLink(nil, linkOf[e]) {
-					history.Values[i][e] = float32(t.load(linkOf[e], t.meanQueue(one)))
-				}
-			}
-		})
-		return history
 	})
 	t.builder.File(t.FileName("_links.geojson"), linkFile{t}.write)
+}
+
+// setLoads sets the mean load of a link in each interval with traffic.
+func (all *finalTallies) setLoads(link int32, loads []float32) {
+	t := all.traffic
+	if t.HasQueues() && !all.hasWaits[link] {
+		return
+	}
+	var scratch [128]tally
+	for i, one := range all.ofLink(scratch[:], link) {
+		if one.hasWaits() || !t.HasQueues() {
+			loads[i] = float32(t.load(link, t.meanQueue(one)))
+		}
+	}
 }
 
 // inFileName replaces the letters that sim.Builder.File refuses.
