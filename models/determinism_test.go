@@ -105,7 +105,7 @@ func run(t *testing.T, name string, seed uint64, level record.Level, o node.Opti
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := rec.Finish(out.End); err != nil {
+	if err := rec.Complete(out.Final(rec)); err != nil {
 		t.Fatal(err)
 	}
 	results, err := s.Program.Results(out.Final(rec))

@@ -81,7 +81,7 @@ func writeOutputs(t *testing.T, loaded *scenario.Scenario, dir string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := rec.Finish(out.End); err != nil {
+	if err := rec.Complete(out.Final(rec)); err != nil {
 		t.Fatal(err)
 	}
 	loaded.Record.Report = true

@@ -22,7 +22,7 @@ func TestEveryModelCanBeShown(t *testing.T) {
 			t.Fatal(err)
 		}
 		out, err := node.Run(t.Context(), p, node.Options{Regions: 2, Workers: 1, Sink: rec})
-		if err != nil || rec.Finish(out.End) != nil {
+		if err != nil || rec.Complete(out.Final(rec)) != nil {
 			t.Fatal(name, err)
 		}
 		final, labels := out.Final(rec), 0

@@ -105,7 +105,7 @@ func summarise(t *testing.T, loaded *scenario.Scenario) *summary.Summary {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := rec.Finish(out.End); err != nil {
+	if err := rec.Complete(out.Final(rec)); err != nil {
 		t.Fatal(err)
 	}
 	s, err := summary.Run{Scenario: loaded, Recorder: rec, Outcome: out}.Write()

@@ -25,7 +25,7 @@ func warmedUp(t *testing.T, name string, share float64) (digest uint64, warnings
 	}
 	out, err := node.Run(t.Context(), p, node.Options{Regions: 1, Sink: recorder})
 	if err == nil {
-		err = recorder.Finish(out.End)
+		err = recorder.Complete(out.Final(recorder))
 	}
 	if err != nil {
 		t.Fatal(err)

@@ -78,7 +78,10 @@ func (e *engine) execute(ctx context.Context) (*summary.Summary, error) {
 		return nil, errors.Join(errSuspended, e.simulation.Recorder.Close())
 	}
 	w.ledger.Enter(parallel.Files)
-	if err := errors.Join(err, e.simulation.Recorder.Finish(out.End)); err != nil {
+	if err != nil {
+		return nil, errors.Join(err, e.simulation.Recorder.Finish(out.End))
+	}
+	if err := e.simulation.Finish(out); err != nil {
 		return nil, err
 	}
 	w.ledger.Enter(parallel.Report)

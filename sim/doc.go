@@ -58,7 +58,8 @@
 //     [DefineLabeledCounter], [LabeledCounter], [DefineLabeledGauge], [LabeledGauge],
 //     [DefineLabeledSample], [LabeledSample], [DefineKeyedSeries], [KeyedSeries], [SeriesKind],
 //     [DefineSummedGauge], [SummedGauge],
-//     [Builder.PostponeGauge], [DefineTable], [Table], [DefineFullTable], [FullTable], [Context.Logf].
+//     [Builder.PostponeGauge], [DefineTable], [Table], [DefineFullTable], [FullTable],
+//     [DefineFinalTable], [FinalTable], [Context.Logf].
 //   - Report: [Builder.Results], [Final], [Each], [Stats], [Row], [Series], [Interval], [AutoWarmup],
 //     [Builder.Plot], [Builder.Pictures], [Picture], [EdgeHistory], [Builder.File],
 //     [Builder.DescribeIterations], [Iterations], [Flows], [FlowLink], [FlowChange],

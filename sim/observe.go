@@ -52,6 +52,8 @@ type SeriesInfo struct {
 	Columns []Column
 	// Full is set for a FullTable.
 	Full bool `json:"-"`
+	// FinalRows is nil unless the series is a FinalTable.
+	FinalRows declared.FinalRows[*Final, Observation] `json:"-"`
 	// Labels holds the labels of a labeled series, whose observations are rows: see
 	// Observation.Labeled.
 	Labels []string

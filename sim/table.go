@@ -82,6 +82,16 @@ func (t Table[R]) Write(c *Context, row R) {
 	t.codec.Put(buf, unsafe.Pointer(&row))
 }
 
+// put encodes a row into data.
+func (t Table[R]) put(data []byte, row *R) {
+	if t.text == nil {
+		t.codec.Put(data, unsafe.Pointer(row))
+		return
+	}
+	t.text.check(unsafe.Pointer(row))
+	t.text.put(data, unsafe.Pointer(row))
+}
+
 // Count returns how many rows were written since the warm-up.
 func (t Table[R]) Count(f *Final) int64 { return f.Measured.Stats(int(t.id)).Count }
 

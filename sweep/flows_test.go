@@ -68,7 +68,7 @@ func vehiclesAlone(
 	check(t, err)
 	out, err := node.Run(t.Context(), p, node.Options{Regions: 1, Sink: recorder})
 	check(t, err)
-	check(t, recorder.Finish(out.End))
+	check(t, recorder.Complete(out.Final(recorder)))
 	var text bytes.Buffer
 	for _, f := range p.OutputFiles() {
 		if f.Name == "town_links.geojson" {

@@ -99,8 +99,11 @@ func (s *Simulation) Complete(ctx context.Context, o node.Options) (*node.Outcom
 	if s.Recorder == nil {
 		return out, nil
 	}
-	return out, s.Recorder.Finish(out.End)
+	return out, s.Finish(out)
 }
+
+// Finish finishes the recording of a run that has not failed.
+func (s *Simulation) Finish(out *node.Outcome) error { return s.Recorder.Complete(s.Final(out)) }
 
 // RunUntil runs one region until reached returns true, which it asks at multiples of every. The
 // image is that of this moment, or nil if the run ends first.

@@ -52,7 +52,7 @@ func (s *Stepped) Finish() (out *node.Outcome, err error) {
 	if out.Digest, err = s.Digest(); err != nil || s.Recorder == nil {
 		return out, err
 	}
-	return out, s.Recorder.Finish(out.End)
+	return out, s.Recorder.Complete(out.Final(s.Recorder))
 }
 
 // FinalSoFar returns what the model would compute its results from if the run ended now. The run
@@ -67,7 +67,7 @@ func (s *Stepped) FinalSoFar() (*sim.Final, error) {
 		return nil, err
 	}
 	out := s.Outcome()
-	if err := copied.Recorder.Finish(out.End); err != nil {
+	if err := copied.Finish(out); err != nil {
 		return nil, err
 	}
 	return copied.Final(out), nil

@@ -46,6 +46,7 @@ func fork(p *sim.Program, o Options, state []byte) (*Recorder, error) {
 		return nil, err
 	}
 	r.now = s.now
+	r.forkedAt = o.ResumeAt
 	for i, to := range r.series {
 		to.meter, to.kept.lacking = s.series[i].meter, s.series[i].kept > 0
 		if s.warmUp != r.warmUp && !to.throughout {

@@ -39,7 +39,7 @@ func newLineFormatter(r *Recorder) *lineFormatter {
 	f := &lineFormatter{recorder: r, writers: make([]*csvWriter, len(r.series)+1)}
 	f.tasks.New = func() any { return new(lineTask) }
 	for i, s := range r.series {
-		if s.info.Kind == sim.TableSeries {
+		if s.info.Kind == sim.TableSeries && !s.isFinal() {
 			f.writers[queueIndex(uint16(i))] = &csvWriter{columns: s.columns()}
 		}
 	}

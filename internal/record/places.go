@@ -41,7 +41,7 @@ func (r *Recorder) LeastRank(series int) uint8 {
 }
 
 func (r *Recorder) place(o *sim.Observation) {
-	if int(o.Series) < len(r.places) {
+	if int(o.Series) < len(r.places) && !r.series[o.Series].isFinal() {
 		r.places[o.Series].Add(places.From(o))
 	}
 }

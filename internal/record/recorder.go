@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/simnode/simnode/internal/base/parallel"
@@ -67,6 +68,8 @@ type Recorder struct {
 	// places is by series, and nil without Options.Places. It lacks what came before placedSince.
 	places      []places.Sample
 	placedSince sim.Time
+	// forkedAt is the time of the checkpoint of a fork, or 0.
+	forkedAt sim.Time
 	// editions holds the model as it was before each edit, oldest first.
 	editions []*edition
 	// kindNames and eventNames list the program's names, and then those that only editions have.
@@ -118,6 +121,8 @@ type series struct {
 	table table
 	// late are the files that Finish makes from the spool.
 	late table
+	// final are the files that Complete makes of a final table.
+	final table
 	// added is the time at which an edit of the model added the series, or 0.
 	added sim.Time
 }
@@ -220,7 +225,11 @@ func (r *Recorder) plan() {
 		}
 	}
 	for i, name := range fileNames(names) {
-		tables[i].table, tables[i].late = r.planTable(name, tables[i].columns())
+		if s := tables[i]; s.isFinal() {
+			s.final = r.planFiles(name, s.columns())
+		} else {
+			s.table, s.late = r.planTable(name, s.columns())
+		}
 	}
 	if r.traced = r.traced || r.options.Level == Raw; r.traced {
 		r.events, r.lateEvents = r.planTable("events", r.eventColumns())
@@ -234,19 +243,26 @@ func (r *Recorder) output(name string, columns []column) *output {
 	}
 }
 
-// planTable sets up a table's output in every format. now are written as rows arrive, and late are
-// made by Finish. A resumable recording's Parquet files are late, because Parquet cannot be
+// planFiles sets up a table's output in every format.
+func (r *Recorder) planFiles(name string, columns []column) (files table) {
+	for _, ext := range r.options.formats() {
+		files = append(files, r.output(name+ext, columns))
+	}
+	r.outputs = append(r.outputs, files...)
+	return files
+}
+
+// planTable is planFiles for rows that arrive during the run. now are written as rows arrive, and
+// late are made by Finish. A resumable recording's Parquet files are late, because Parquet cannot be
 // truncated to a saved length.
 func (r *Recorder) planTable(name string, columns []column) (now, late table) {
-	for _, ext := range r.options.formats() {
-		o := r.output(name+ext, columns)
-		if ext == parquetExt && r.options.Resumable {
+	for _, o := range r.planFiles(name, columns) {
+		if strings.HasSuffix(o.name, parquetExt) && r.options.Resumable {
 			late = append(late, o)
 		} else {
 			o.saved = r.options.Resumable
 			now = append(now, o)
 		}
-		r.outputs = append(r.outputs, o)
 	}
 	return now, late
 }
@@ -401,6 +417,12 @@ func (r *Recorder) observe(o *sim.Observation) error {
 		return r.trace(o)
 	}
 	s := r.series[o.Series]
+	if s.isFinal() { // the row is announced to participants
+		if r.live {
+			s.addRecent(o)
+		}
+		return nil
+	}
 	r.measure(s, o)
 	if s.info.Kind == sim.TableSeries {
 		return r.observeRow(s, o)
@@ -445,8 +467,8 @@ func (r *Recorder) Stats(series int) sim.Stats {
 	return r.series[series].stats
 }
 
-// Finish ends the recording at simulated time end, and completes the statistics and files. Call it
-// also after an interrupted or failed run, with the time reached. A file that cannot be completed
+// Finish ends the recording at simulated time end, and completes the statistics and files. It is
+// for a failed run, with the time reached; other runs call Complete. A file that cannot be completed
 // causes an error, and keeps its whole rows under its partial name. A resumable recording can still
 // be resumed afterwards, until Release.
 func (r *Recorder) Finish(end sim.Time) error {
@@ -470,6 +492,9 @@ func (r *Recorder) Finish(end sim.Time) error {
 	r.mu.Unlock()
 	err := errors.Join(r.convert(), r.writeStatistics(end), r.writeTracks(end), r.pruneAgents())
 	for _, o := range r.outputs {
+		if o.out == nil { // a final table, without Complete
+			continue
+		}
 		if failed := o.finish(); failed != nil {
 			err = errors.Join(err, failed)
 			continue
@@ -500,14 +525,18 @@ func (r *Recorder) convert() error {
 	if len(late) == 0 {
 		return nil
 	}
-	err := r.fill(late)
-	if err == nil {
-		return nil
+	if err := r.fill(late); err != nil {
+		return errors.Join(err, r.abandon(late))
 	}
-	for _, o := range late {
+	return nil
+}
+
+// abandon removes files that cannot be completed.
+func (r *Recorder) abandon(files []*output) (err error) {
+	for _, o := range files {
 		err = errors.Join(err, o.discard())
 	}
-	r.outputs = slices.DeleteFunc(r.outputs, func(o *output) bool { return slices.Contains(late, o) })
+	r.outputs = slices.DeleteFunc(r.outputs, func(o *output) bool { return slices.Contains(files, o) })
 	return err
 }
 

@@ -422,7 +422,12 @@ func (r *recording) conclude() ([]byte, error) {
 	if err := r.listFinalAgents(at); err != nil {
 		return nil, err
 	}
-	if err := r.recorder.Finish(at); err != nil {
+	out, err := r.finishFiles(at)
+	if errors.As(err, new(*record.RowsError)) { // the model has failed, not the node
+		r.assembly.Close()
+		return r.keep(nil, finalLoad(out), err)
+	}
+	if err != nil {
 		return nil, err
 	}
 	if err := r.storage.pruneAgents(r.task, r.dir); err != nil {
@@ -436,10 +441,6 @@ func (r *recording) conclude() ([]byte, error) {
 			r.log.Warn("the inputs of a failed job cannot be written", "job", r.task.job.ID, "error", err)
 		}
 		return r.keep(nil, nil, refusal)
-	}
-	out, err := r.assembly.Outcome(at, r.end.how)
-	if err != nil {
-		return nil, err
 	}
 	origin, err := r.storage.provenance(r.task)
 	if err != nil {
@@ -455,6 +456,19 @@ func (r *recording) conclude() ([]byte, error) {
 	}
 	r.assembly.Close()
 	return r.keep(s, finalLoad(out), failure)
+}
+
+// finishFiles finishes the recorder, and returns the outcome unless the job has failed.
+func (r *recording) finishFiles(at sim.Time) (*node.Outcome, error) {
+	if r.end.how == control.EndFailed {
+		return nil, r.recorder.Finish(at)
+	}
+	out, err := r.assembly.Outcome(at, r.end.how)
+	if err != nil {
+		return nil, err
+	}
+	err = r.recorder.Complete(out.Final(r.recorder))
+	return out, cmp.Or(r.assembly.Err(), err)
 }
 
 func (r *recording) summarise(out *node.Outcome, origin provenance) (*summary.Summary, error) {

@@ -146,7 +146,7 @@ func answerIn(t *testing.T, p *sim.Program, o node.Options) (a layoutAnswer) {
 	if err != nil {
 		return layoutAnswer{failure: err.Error()}
 	}
-	if err := recorder.Finish(out.End); err != nil {
+	if err := recorder.Complete(out.Final(recorder)); err != nil {
 		t.Fatal(err)
 	}
 	results, err := p.Results(out.Final(recorder))

@@ -102,7 +102,7 @@ func resumedAt(t *testing.T, c *platformtest.Case, at sim.Time, o node.Options) 
 	o.Restore, o.Sink = image.Restore(), recorder
 	out, err := node.Run(t.Context(), p, o)
 	check(err)
-	check(recorder.Finish(out.End))
+	check(recorder.Complete(out.Final(recorder)))
 	results, err := p.Results(out.Final(recorder))
 	check(err)
 	return &platformtest.Result{Digest: uint64(out.Digest), Results: results}

@@ -71,7 +71,7 @@ func outputWith(t *testing.T, path string, team sim.Team) map[string][]byte {
 	defer run.Recorder.Close()
 	run.Outcome, err = node.Run(t.Context(), s.Program, node.Options{Regions: 1, Places: true, Sink: run.Recorder})
 	check(err)
-	check(run.Recorder.Finish(run.Outcome.End))
+	check(run.Recorder.Complete(run.Outcome.Final(run.Recorder)))
 	result, err := run.Write()
 	check(err)
 	output := map[string][]byte{

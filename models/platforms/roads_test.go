@@ -56,7 +56,7 @@ func tablesOf(t *testing.T, c *platformtest.Case) func(table string) []map[strin
 	defer recorder.Close()
 	out, err := node.Run(t.Context(), p, node.Options{Regions: 1, Sink: recorder})
 	if err == nil {
-		err = recorder.Finish(out.End)
+		err = recorder.Complete(out.Final(recorder))
 	}
 	if err != nil {
 		t.Fatal(err)

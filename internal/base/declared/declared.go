@@ -3,6 +3,7 @@
 package declared
 
 import (
+	"iter"
 	"reflect"
 	"unsafe"
 
@@ -26,6 +27,10 @@ type Setup struct {
 // FinalStates yields a value for each entity that exists at the end of a run, in the order of IDs.
 // ID is sim.EntityID.
 type FinalStates[ID any] func(yield func(id ID, kind uint16, value unsafe.Pointer) bool)
+
+// FinalRows yields the rows of a table in batches, given the end of a run. Final is *sim.Final, and
+// Observation is sim.Observation. A batch is valid until the next.
+type FinalRows[Final, Observation any] func(f Final) iter.Seq[[]Observation]
 
 // Skip turns off a measurement that nothing will read. It must be called between runs.
 type Skip func()

@@ -84,7 +84,7 @@ func recordOptions(p *plan.Plan, dir string) record.Options {
 
 // conclude ends a recording, and writes the results.
 func conclude(p *plan.Plan, s *host.Simulation, out *node.Outcome, dir string, regions int, team parallel.Team) error {
-	if err := s.Recorder.Finish(out.End); err != nil {
+	if err := s.Finish(out); err != nil {
 		return err
 	}
 	_, err := p.Summarize(summary.Run{

@@ -1,6 +1,11 @@
 package roads
 
-import "github.com/simnode/simnode/sim"
+import (
+	"iter"
+	"slices"
+
+	"github.com/simnode/simnode/sim"
+)
 
 // linkRow is a row of the table of links.
 type linkRow struct {
@@ -60,11 +65,49 @@ func (m *linkRowMaker) add(here int32, notes packedNotes) packedNotes {
 	return notes
 }
 
-// announceLinks writes the rows of the interval that a junction has just packed.
+// finalLinkRows yields the rows of the table by interval, and then by junction. Their time is the
+// last instant of the interval.
+func (t *Traffic) finalLinkRows(f *sim.Final) iter.Seq[[]sim.Row[linkRow]] {
+	return func(yield func([]sim.Row[linkRow]) bool) {
+		all := t.tallies(f)
+		unread := slices.Clone(all.notes)
+		makers := make([]linkRowMaker, f.Team.Size())
+		// A batch is large enough for all workers to share its encoding.
+		perBatch := junctionsPerTask * min(len(makers), 8)
+		for interval := range all.intervals {
+			at := min(t.startOf(int32(t.Iterations-1))+t.windowOf(interval).Until, f.End) - 1
+			for first := 0; first < len(unread); first += len(makers) * perBatch {
+				some := unread[first:min(first+len(makers)*perBatch, len(unread))]
+				f.Team.Ranges(len(some), perBatch, func(from, to int) {
+					// The maker is copied, since neighbours in makers share cache lines.
+					m := makers[from/perBatch]
+					m.traffic = t
+					m.interval = interval
+					m.at = at
+					for i := from; i < to; i++ {
+						some[i] = m.add(int32(first+i), some[i])
+					}
+					makers[from/perBatch] = m
+				})
+				for i := range makers {
+					if !yield(makers[i].rows) {
+						return
+					}
+					makers[i].rows = makers[i].rows[:0]
+				}
+			}
+		}
+	}
+}
+
+// announceLinks gives participants the rows of the interval that a junction has just packed.
 func (t *Traffic) announceLinks(c *sim.Context, notes packedNotes, interval int) {
+	if !t.linkRows.IsWatched(c) {
+		return
+	}
 	m := linkRowMaker{traffic: t, interval: interval}
 	m.add(t.junctionOf(c.Self()), notes)
 	for _, row := range m.rows {
-		t.linkRows.Write(c, row.Row)
+		t.linkRows.Announce(c, row.Row)
 	}
 }

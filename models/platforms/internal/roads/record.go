@@ -16,7 +16,7 @@ type recording struct {
 	gridlocks             sim.LabeledCounter
 
 	writeTrip    tripWriter
-	linkRows     sim.Table[linkRow]
+	linkRows     sim.FinalTable[linkRow]
 	gridlockRows sim.Table[gridlockRow]
 	report       sim.Event[sim.None]
 	// names holds the name of each junction, as it appears in tables.
@@ -54,8 +54,8 @@ func (t *Traffic) defineRecording() {
 			iterations[:t.Iterations-1])
 	}
 	t.writeTrip = t.defineTripRows()
-	t.linkRows = sim.DefineTable[linkRow](b, t.Name+"_links",
-		"the traffic of the last iteration, by link and interval")
+	t.linkRows = sim.DefineFinalTable(b, t.Name+"_links",
+		"the traffic of the last iteration, by link and interval", t.finalLinkRows)
 	t.gridlockRows = sim.DefineTable[gridlockRow](b, t.Name+"_gridlocks",
 		"the gridlocks (rings of full links) that had to be released")
 	t.report = defineEvent(t, t.junctions, "report", sim.Statistics, t.endInterval)
