@@ -80,6 +80,7 @@ type field struct {
 	offset int
 	size   int
 	kind   reflect.Kind
+	typ    cellType
 }
 
 // tableFields returns the fields that decode a table's rows.
@@ -87,6 +88,7 @@ func tableFields(info *sim.SeriesInfo) []field {
 	fields := make([]field, len(info.Columns))
 	for i, c := range info.Columns {
 		fields[i] = field{name: c.Name, offset: c.Offset, size: int(c.Type.Size()), kind: c.Type.Kind()}
+		fields[i].typ = cellTypeOf(c.Type.Kind())
 	}
 	return fields
 }
@@ -99,7 +101,7 @@ func (s *series) columns() []column {
 		if t := s.info.Columns[i].Type; t == reflect.TypeFor[sim.Time]() || t == reflect.TypeFor[sim.Duration]() {
 			unit = "ns"
 		}
-		columns = append(columns, column{name: header(f.name, unit), typ: f.cellType(), optional: s.unknowns && f.cellType() == float64s})
+		columns = append(columns, column{name: header(f.name, unit), typ: f.typ, optional: s.unknowns && f.typ == float64s})
 	}
 	if s.name == nil {
 		return distinct(columns)
@@ -124,8 +126,8 @@ func rowSize(fields []field) int {
 	return last.offset + last.size
 }
 
-func (f field) cellType() cellType {
-	switch f.kind {
+func cellTypeOf(kind reflect.Kind) cellType {
+	switch kind {
 	case reflect.Bool:
 		return boolean
 	case reflect.Int, reflect.Int8, reflect.Int16, reflect.Int32, reflect.Int64:
@@ -141,17 +143,23 @@ func (f field) cellType() cellType {
 }
 
 // cell reads the field from a row.
-func (f field) cell(row []byte) cell {
-	b := row[f.offset : f.offset+f.size]
-	if f.kind == reflect.Array {
-		return textCell(trimText(b))
+func (f *field) cell(row []byte) cell {
+	if f.typ == text {
+		return textCell(f.text(row))
 	}
-	v := littleEndian(b)
-	if f.cellType() == integer {
+	return cell{bits: f.bits(row)}
+}
+
+func (f *field) text(row []byte) []byte { return trimText(row[f.offset : f.offset+f.size]) }
+
+// bits returns cell.bits for a field that is no text.
+func (f *field) bits(row []byte) uint64 {
+	v := littleEndian(row[f.offset : f.offset+f.size])
+	if f.typ == integer {
 		shift := 64 - 8*f.size
-		return intCell(int64(v<<shift) >> shift)
+		return uint64(int64(v<<shift) >> shift)
 	}
-	return uintCell(v)
+	return v
 }
 
 // trimText cuts text at its first zero byte.
@@ -163,10 +171,13 @@ func trimText(b []byte) []byte {
 }
 
 func littleEndian(b []byte) uint64 {
-	if len(b) == 8 {
+	switch len(b) {
+	case 8:
 		return binary.LittleEndian.Uint64(b)
+	case 4:
+		return uint64(binary.LittleEndian.Uint32(b))
+	case 2:
+		return uint64(binary.LittleEndian.Uint16(b))
 	}
-	var word [8]byte
-	copy(word[:], b)
-	return binary.LittleEndian.Uint64(word[:])
+	return uint64(b[0])
 }

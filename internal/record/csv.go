@@ -21,6 +21,19 @@ type csvWriter struct {
 type csvTask struct {
 	lines []byte
 	row   rowBuffer
+	// above describes, by column, the last number in lines.
+	above []formatted
+}
+
+// formatted is a number, and the range of csvTask.lines that has its text. The range may be empty.
+type formatted struct {
+	bits     uint64
+	from, to int
+}
+
+func (t *csvTask) reset(columns int) {
+	t.lines = t.lines[:0]
+	t.above = append(t.above[:0], make([]formatted, columns)...)
 }
 
 // newCSV writes the header line and returns an unbuffered writer.
@@ -49,31 +62,44 @@ func (c *csvWriter) write(team parallel.Team, rows rowSource, n int) error {
 
 func (c *csvWriter) format(rows rowSource, from, to int) {
 	task := &c.tasks[from/taskRows]
-	task.lines = task.lines[:0]
+	task.reset(len(c.columns))
 	for i := from; i < to; i++ {
 		if line := rows.line(i); len(line) > 0 {
 			task.lines = append(task.lines, line...)
 		} else {
-			task.lines = c.appendLine(task.lines, rows.row(i, &task.row))
+			c.addLine(task, rows.row(i, &task.row))
 		}
 	}
 }
 
-func (c *csvWriter) appendLine(dst []byte, row []cell) []byte {
+// addLine adds a row to the lines of a task. It copies the text of a number that repeats the one
+// above it, as times often do.
+func (c *csvWriter) addLine(task *csvTask, row []cell) {
+	dst := task.lines
 	for i := range row {
 		if i > 0 {
 			dst = append(dst, ',')
 		}
-		if !row[i].null {
-			dst = row[i].appendCSV(dst, c.columns[i].typ)
+		v, above := &row[i], &task.above[i]
+		switch typ := c.columns[i].typ; {
+		case v.null:
+		case typ == text:
+			dst = appendText(dst, v.text)
+		case v.bits == above.bits && above.to > 0:
+			dst = append(dst, dst[above.from:above.to]...)
+		default:
+			above.bits = v.bits
+			above.from = len(dst)
+			dst = v.appendCSV(dst, typ)
+			above.to = len(dst)
 		}
 	}
-	return append(dst, '\n')
+	task.lines = append(dst, '\n')
 }
 
 func (c *csvWriter) close() error { return nil }
 
-func (v cell) appendCSV(dst []byte, t cellType) []byte {
+func (v *cell) appendCSV(dst []byte, t cellType) []byte {
 	switch t {
 	case boolean:
 		return strconv.AppendBool(dst, v.bits != 0)

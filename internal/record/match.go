@@ -124,7 +124,7 @@ func columnType(c sim.Column) string {
 
 // canHold reports whether every value of another field is also a value of f.
 func (f field) canHold(other field) bool {
-	from, to := other.cellType(), f.cellType()
+	from, to := other.typ, f.typ
 	switch {
 	case from == to:
 		return f.size >= other.size
@@ -139,7 +139,7 @@ func (f field) canHold(other field) bool {
 // put writes a cell of the given type into a row of zeros. f must be able to hold the value.
 func (f field) put(row []byte, c cell, from cellType) {
 	place := row[f.offset:][:f.size]
-	switch to := f.cellType(); {
+	switch to := f.typ; {
 	case to == text:
 		copy(place, c.text)
 		return
@@ -184,7 +184,7 @@ func (m *seriesMatch) appendRow(b, saved []byte) []byte {
 	row := b[len(b)-m.now.size:]
 	for i, from := range m.was.fields {
 		if m.columns[i] != undeclared {
-			m.now.fields[m.columns[i]].put(row, from.cell(saved), from.cellType())
+			m.now.fields[m.columns[i]].put(row, from.cell(saved), from.typ)
 		}
 	}
 	return b

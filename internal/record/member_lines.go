@@ -67,7 +67,8 @@ func (a *Adder) FormatRows(obs []sim.Observation) {
 		if w == nil || !isRowOfFile(o) {
 			continue
 		}
-		task.lines = w.appendLine(task.lines[:0], f.recorder.cells(o, &task.row))
+		task.reset(len(w.columns))
+		w.addLine(&task.csvTask, f.recorder.cells(o, &task.row))
 		size := len(o.Row) + len(task.lines)
 		if len(task.free) < size {
 			task.free = make([]byte, max(size, lineChunk))

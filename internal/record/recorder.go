@@ -132,7 +132,7 @@ func newSeries(info *sim.SeriesInfo) *series {
 	s := &series{info: info}
 	s.fields = tableFields(info)
 	for _, f := range s.fields {
-		if f.cellType() == text {
+		if f.typ == text {
 			s.texts = append(s.texts, f)
 		}
 	}

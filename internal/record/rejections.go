@@ -57,9 +57,9 @@ func (s *series) check(o *sim.Observation) string {
 	case s.hasLabels():
 		return s.checkLabeled(o)
 	}
-	for _, f := range s.texts {
-		if !utf8.Valid(f.cell(o.Row).text) {
-			return fmt.Sprintf("column %s is not valid UTF-8: %q: truncate text at a character boundary", f.name, f.cell(o.Row).text)
+	for i := range s.texts {
+		if f := &s.texts[i]; !utf8.Valid(f.text(o.Row)) {
+			return fmt.Sprintf("column %s is not valid UTF-8: %q: truncate text at a character boundary", f.name, f.text(o.Row))
 		}
 	}
 	return ""

@@ -173,15 +173,20 @@ func (r *Recorder) writeRows(t table, rows []*sim.Observation) error {
 }
 
 func (s *series) tableRow(o *sim.Observation, b *rowBuffer) {
-	b.add(floatCell(o.Time.Seconds()))
-	b.add(intCell(int64(o.Time)))
-	b.add(uintCell(uint64(o.Entity)))
-	for _, f := range s.fields {
-		c := f.cell(o.Row)
-		if s.unknowns && f.cellType() == float64s {
-			c = floatOrNull(math.Float64frombits(c.bits))
+	// The cells are set in place, because copying them would take longer than formatting them.
+	const leading = 3
+	b.cells = append(b.cells, make([]cell, leading+len(s.fields))...)
+	b.cells[0].bits = math.Float64bits(o.Time.Seconds())
+	b.cells[1].bits = uint64(o.Time)
+	b.cells[2].bits = uint64(o.Entity)
+	for i := range s.fields {
+		f, c := &s.fields[i], &b.cells[leading+i]
+		if f.typ == text {
+			c.text = f.text(o.Row)
+			continue
 		}
-		b.add(c)
+		c.bits = f.bits(o.Row)
+		c.null = s.unknowns && f.typ == float64s && math.IsNaN(math.Float64frombits(c.bits))
 	}
 	if s.name == nil {
 		return

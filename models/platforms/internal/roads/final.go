@@ -82,6 +82,8 @@ type finalTallies struct {
 	// intervals is the number of intervals up to the last with traffic on a link, and
 	// queueIntervals that up to the last with traffic in any queue.
 	intervals, queueIntervals int
+	// delayed counts the queues in which vehicles have waited.
+	delayed int
 }
 
 // junctionsPerTask is the number of junctions whose notes one task reads.
@@ -133,6 +135,7 @@ func (all *finalTallies) addUp(team sim.Team) {
 	tasks := len(all.notes)/junctionsPerTask + 1
 	onLinks := make([]int, tasks)
 	inQueues := make([]int, tasks)
+	delayed := make([]int, tasks)
 	team.Ranges(len(all.notes), junctionsPerTask, func(from, to int) {
 		task := from / junctionsPerTask
 		var totals []total
@@ -146,11 +149,17 @@ func (all *finalTallies) addUp(team sim.Team) {
 			}
 			for k := range totals {
 				inQueues[task] = max(inQueues[task], totals[k].intervals)
+				if totals[k].hasWaits() {
+					delayed[task]++
+				}
 			}
 		}
 	})
 	all.intervals = slices.Max(onLinks)
 	all.queueIntervals = slices.Max(inQueues)
+	for _, n := range delayed {
+		all.delayed += n
+	}
 }
 
 // ofLink returns a link's tally for each interval, up to the last with traffic. It reuses the

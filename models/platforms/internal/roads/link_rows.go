@@ -4,6 +4,7 @@ import (
 	"iter"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/prefetch"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -65,6 +66,9 @@ func (m *linkRowMaker) add(here int32, notes packedNotes) packedNotes {
 	return notes
 }
 
+// notesAhead is how many junctions ahead the notes are fetched, which lie all over the heap.
+const notesAhead = 8
+
 // finalLinkRows yields the rows of the table by interval, and then by junction. Their time is the
 // last instant of the interval.
 func (t *Traffic) finalLinkRows(f *sim.Final) iter.Seq[[]sim.Row[linkRow]] {
@@ -85,6 +89,9 @@ func (t *Traffic) finalLinkRows(f *sim.Final) iter.Seq[[]sim.Row[linkRow]] {
 					m.interval = interval
 					m.at = at
 					for i := from; i < to; i++ {
+						if i+notesAhead < to && len(some[i+notesAhead]) > 0 {
+							prefetch.Value(&some[i+notesAhead][0])
+						}
 						some[i] = m.add(int32(first+i), some[i])
 					}
 					makers[from/perBatch] = m

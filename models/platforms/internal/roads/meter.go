@@ -93,6 +93,8 @@ func (m *delayMeter) appendRow(rows []int32, number int32, from *link) []int32 {
 func (t *Traffic) lastDelays(f *sim.Final) delays {
 	all := t.tallies(f)
 	d := t.noDelays(all.queueIntervals + 1)
+	// Growing the largest list of the results step by step would hold it twice.
+	d.Values = slices.Grow(d.Values, all.delayed*(all.queueIntervals+2))
 	meters := make([]delayMeter, 4*f.Team.Size())
 	for i := range meters {
 		meters[i] = delayMeter{
