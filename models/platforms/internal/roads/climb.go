@@ -51,15 +51,13 @@ func (r *Router) snapshot(q query) *hierarchy.Metric {
 }
 
 // propose calls use with the cheapest route of a whole trip in a snapshot, and with the cost of that
-// route for the query. It reports whether it has found a route that keeps the rules.
-func (r *Router) propose(m *hierarchy.Metric, q query, use func(route []int32, cost int64)) bool {
+// route for the query, if the route keeps the rules.
+func (r *Router) propose(m *hierarchy.Metric, q query, use func(route []int32, cost int64)) {
 	s := r.scratch.Get().(*search)
 	defer r.scratch.Put(s)
-	ok := s.climb(m, &q)
-	if ok {
+	if s.climb(m, &q) {
 		use(s.route, r.costOf(q, s.route))
 	}
-	return ok
 }
 
 // climb searches a hierarchy for a whole trip, and leaves the route in s.route. It fails if the

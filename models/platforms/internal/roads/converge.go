@@ -24,12 +24,11 @@ const (
 
 // convergence decides when the planners have learned enough.
 type convergence struct {
-	plans          *planning
-	judges         sim.Kind[judge]
-	judge          sim.EntityID
-	assess         sim.Event[sim.None]
-	submit         sim.Event[savings]
-	decide, replan sim.Event[decision]
+	plans  *planning
+	judges sim.Kind[judge]
+	judge  sim.EntityID
+	submit sim.Event[savings]
+	decide sim.Event[decision]
 	// gaps has a label for each iteration but the last.
 	gaps sim.LabeledSample
 }
@@ -44,12 +43,6 @@ type judge struct {
 	Gap, Inertia float64
 }
 
-type decision struct {
-	Converged bool
-	// One in Inertia trips looks for a faster route.
-	Inertia float64
-}
-
 func (o *Options) converges() bool { return o.UntilGap > 0 && o.Iterations > 1 }
 
 // addConvergence declares the judge, which must follow the planners.
@@ -59,30 +52,12 @@ func addConvergence(p *planning) *convergence {
 	v.judges = sim.DefineKind[judge](t.builder, t.Name+".judge",
 		"decides whether the routes have converged")
 	sim.Draw(v.judges, sim.Style[judge]{Hidden: true})
-	v.assess = defineEvent(t, p.planners, "assess", sim.State, v.assessRoutes)
 	v.submit = defineEvent(t, v.judges, "submit", sim.Interaction, v.takeSavings)
 	v.decide = defineEvent(t, p.planners, "decide", sim.Interaction, v.takeDecision)
-	v.replan = defineEvent(t, p.planners, "replan", sim.Planned, v.plan)
 	v.gaps = sim.DefineLabeledSample(t.builder, t.Name+".gap_by_iteration", "",
 		"share of their time that trips could have saved", iterationLabels(t.Iterations-1))
 	v.judge = sim.Add(v.judges, t.Network.Junctions[0].At, judge{Gap: 1, Inertia: firstInertia})
 	return v
-}
-
-// assessRoutes tells the judge what a planner's trips could have saved.
-func (v *convergence) assessRoutes(c *sim.Context, s *planner, _ sim.None) {
-	var all savings
-	for i, trip := range v.plans.tripsOf(c.Self()) {
-		if !v.plans.isSampled(trip) {
-			continue
-		}
-		var j *journey
-		if i < len(s.Journeys) {
-			j = &s.Journeys[i]
-		}
-		all.add(v.plans.savingsOf(trip, j, &s.Delays).savings)
-	}
-	v.submit.Send(c, v.judge, Reaction, all)
 }
 
 func (v *convergence) takeSavings(c *sim.Context, s *judge, some savings) {
@@ -113,26 +88,11 @@ func (v *convergence) takeDecision(c *sim.Context, s *planner, d decision) {
 	if d.Converged {
 		s.Iteration = int32(t.Iterations - 1)
 	}
-	if !t.isLast(s.Iteration) {
-		v.plans.shareAfter(c, s.Iteration)
+	if t.isLast(s.Iteration) {
+		v.plans.finishRevising(c, s)
+	} else {
+		v.plans.revise(c, s, d)
 	}
-	if at, hasTrips := v.plans.firstPlan(c, s); hasTrips {
-		v.replan.ScheduleAt(c, at, d)
-	}
-}
-
-// plan takes the place of planning.plan.
-func (v *convergence) plan(c *sim.Context, s *planner, d decision) {
-	p := v.plans
-	p.sendNext(c, s, func(j *journey, trip int32) bool {
-		looks := !p.traffic.isLast(s.Iteration) && c.Rand().Float64()*d.Inertia < 1
-		if j.hasRoute() && !looks {
-			return true
-		}
-		return p.reviewRoute(c, s, j, trip, func(saving, time int64) bool {
-			return c.Rand().Float64()*sureSaving*float64(time) < float64(saving)
-		})
-	})
 }
 
 // countIterations returns the number of iterations in which trips were made.

@@ -12,8 +12,8 @@ type delays struct {
 	// The queue at the end of link i has the number 2i, and the link's driveway has 2i + 1.
 	Rows   []int32
 	Values []int32
-	// Interval is in milliseconds.
-	Interval, Intervals int64
+	// The rows begin at the time Start. It and Interval are in milliseconds.
+	Start, Interval, Intervals int64
 }
 
 // onLink returns the delay of a vehicle that enters a link at the time enter. For the first link of
@@ -32,7 +32,7 @@ func (d *delays) at(queue int32, reached int64) int64 {
 		return 0
 	}
 	// One more statement would make this function too large to inline into the route search.
-	row, since := d.Values[d.Rows[queue]:], max(reached-d.Interval/2, 0)
+	row, since := d.Values[d.Rows[queue]:], max(reached-d.Start-d.Interval/2, 0)
 	i := since / d.Interval
 	if i >= d.Intervals-1 {
 		return int64(row[d.Intervals-1])

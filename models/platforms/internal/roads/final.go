@@ -57,8 +57,8 @@ type plannerEnd struct {
 }
 
 func (p *planning) endOfPlanner(s *planner) (end plannerEnd) {
-	for _, j := range s.Journeys {
-		if p.isSampled(j.Vehicle.trip()) {
+	for i := range s.Plans {
+		if j := s.Plans[i].Journey; j.hasRoute() && p.isSampled(j.Vehicle.trip()) {
 			end.Journeys = append(end.Journeys, j)
 		}
 	}

@@ -65,26 +65,21 @@ func (p *planning) isSampled(trip int32) bool {
 	return place*uint64(len(t.trips))>>32 < uint64(size)
 }
 
-// savingsOf returns what one trip could have saved under some delays. j is nil for the journey of
-// the first iteration.
-func (p *planning) savingsOf(trip int32, j *journey, d *delays) finding {
+// savingsOf returns what the trip of a journey could have saved under some delays.
+func (p *planning) savingsOf(j *journey, d *delays) finding {
 	t := p.traffic
-	if j == nil {
-		first, _ := p.firstJourney(trip)
-		j = &first
-	}
 	if !j.hasRoute() {
 		return finding{}
 	}
 	route := t.router.unpack(make([]int32, 0, 256), *j)
-	q := p.queryOf(trip)
+	q := p.queryOf(j.Vehicle.trip())
 	s := finding{savings: savings{Trips: 1, Alone: t.router.costOf(q, route)}}
 	q.delays = d
 	if t.isCutOff(q, route) { // the vehicle has left this route for an unknown detour
 		return finding{}
 	}
 	s.Time = t.router.costOf(q, route)
-	p.findFastest(q, route, func(fastest []int32, cost int64) {
+	p.findFaster(q, *j, nil, func(fastest []int32, cost int64) {
 		s.Saved = max(s.Time-cost, 0)
 		if s.Saved > 0 {
 			s.route, s.faster = slices.Clone(route), slices.Clone(fastest)
@@ -113,31 +108,34 @@ func (p *planning) takeSurvey(f *sim.Final) *survey {
 	if reached <= 0 || t.assigned != nil {
 		return all
 	}
-	measured := t.lastDelays(f)
-	var trips []int32
-	var journeys []*journey
-	offer := func(trip int32, j *journey) {
-		if t.trips[trip].Depart < reached && p.isSampled(trip) {
-			trips = append(trips, trip)
-			journeys = append(journeys, j)
-		}
+	var measured delays
+	if t.Iterations == 1 || !t.hasSurprises() {
+		measured = t.lastDelays(f)
 	}
+	var searches []func() finding
 	if t.Iterations == 1 {
-		for trip := range t.trips {
-			offer(int32(trip), nil)
+		for trip := range int32(len(t.trips)) {
+			if t.trips[trip].Depart < reached && p.isSampled(trip) {
+				searches = append(searches, func() finding {
+					return p.savingsOf(new(p.firstPlan(trip).Journey), &measured)
+				})
+			}
 		}
 	} else {
 		p.plannerEnds.Each(f, func(_ sim.EntityID, s plannerEnd) {
-			for i := range s.Journeys {
-				offer(s.Journeys[i].Vehicle.trip(), &s.Journeys[i])
-			}
+			d := &measured
 			if t.hasSurprises() {
-				measured = s.Delays
+				d = &s.Delays
+			}
+			for _, j := range s.Journeys {
+				if t.trips[j.Vehicle.trip()].Depart < reached {
+					searches = append(searches, func() finding { return p.savingsOf(&j, d) })
+				}
 			}
 		})
 	}
-	each := make([]finding, len(trips))
-	f.Team.Each(len(trips), func(i int) { each[i] = p.savingsOf(trips[i], journeys[i], &measured) })
+	each := make([]finding, len(searches))
+	f.Team.Each(len(searches), func(i int) { each[i] = searches[i]() })
 	for _, one := range each {
 		if one.Trips > 0 {
 			all.add(one.savings)

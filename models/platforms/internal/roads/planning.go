@@ -7,80 +7,80 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// After the first iteration, planners choose the routes. At the end of an iteration, each junction
-// tells one planner how long vehicles have waited, and each planner tells all others. A few
-// planners with a copy of those delays cost far less memory than a copy at each junction.
+// With iterations, planners keep the journeys of the trips. Each planner has the trips of one part
+// of the day. Between two iterations, it learns the delays that its trips can meet (learning.go),
+// and revises their routes (revising.go). Then it sends each vehicle to its origin in time.
 
 const (
-	// sharingTime is how long it takes the delays to reach all planners, and a route its origin.
-	sharingTime = 3 * Reaction
 	// By default there is one planner for every tripsForPlanner trips, up to maxPlanners.
 	tripsForPlanner = 2000
 	maxPlanners     = 32
-	// maxNews limits the length of news.Rows in one event.
-	maxNews = 100_000
 )
 
 // planning chooses the routes of a Traffic's trips. Its events exist only with iterations.
 type planning struct {
-	traffic           *Traffic
-	gather, publish   sim.Event[news]
-	sharing, nextTrip sim.Event[sim.None]
-	planners          sim.Kind[planner]
-	plannerEnds       sim.Projection[plannerEnd]
-	firstPlanner      sim.EntityID
+	traffic      *Traffic
+	planners     sim.Kind[planner]
+	plannerEnds  sim.Projection[plannerEnd]
+	firstPlanner sim.EntityID
+	// planned lists the trips of each planner, in the order of departure. placeOf holds the place of
+	// each trip in all those lists together.
+	planned  [][]int32
+	placeOf  []int32
+	remember sim.Event[plan]
+	nextTrip sim.Event[sim.None]
+	learning
+	revising
 	// convergence is nil unless the traffic iterates until a gap.
 	convergence *convergence
-	// planned lists the trips of each planner, in the order of departure.
-	planned  [][]int32
-	surveyed oncePerEnd[*survey]
+	surveyed    oncePerEnd[*survey]
 }
-
-// news carries the delays of some queues, one row per queue. A row is the queue's number, as in
-// delays.Rows, followed by the mean delay in milliseconds of the vehicles that arrived in each
-// interval.
-type news struct{ Rows []int32 }
 
 type planner struct {
 	Iteration int32
-	// Next is the index of the next trip in planning.planned.
+	// Plans is in the order of planning.planned, or empty if no trip has had a route yet.
+	Plans []plan
+	// Next is the index in Plans of the next trip to revise or to send.
 	Next int32
-	// Journeys holds the latest journey of each trip, in the order of planning.planned.
-	Journeys []journey
+	// UnderWay counts the vehicles that have been sent and have not arrived, and LastArrival is when
+	// the planner has last heard of an arrival.
+	UnderWay    int32
+	LastArrival sim.Time
+
+	// The other fields are used between two iterations.
+
+	// Horizons holds, for each planner, the last interval whose delays it needs.
+	Horizons []int32
 	Gathered []int32
 	Delays   delays
+	// Offers holds the fastest routes of the trips that have been searched to measure the gap.
+	Offers []offer
+}
+
+// plan is what a planner knows of a trip.
+type plan struct {
+	Journey journey
+	// Least is the time of the trip's fastest route on empty roads, in milliseconds.
+	Least int64
 }
 
 func (p *planning) addPlanners() {
 	t := p.traffic
 	b, junctions := t.builder, t.Network.Junctions
-	planners := sim.DefineKind[planner](b, t.Name+".planner",
+	p.planners = sim.DefineKind[planner](b, t.Name+".planner",
 		"chooses routes based on the travel times of the last iteration")
-	p.planners = planners
-	p.plannerEnds = sim.Project(planners, p.endOfPlanner)
-	sim.Draw(planners, sim.Style[planner]{Hidden: true})
+	p.plannerEnds = sim.Project(p.planners, p.endOfPlanner)
+	sim.Draw(p.planners, sim.Style[planner]{Hidden: true})
 	t.closing = defineEvent(t, t.junctions, "close", sim.System, t.closeIteration)
-	p.gather = defineEvent(t, planners, "gather", sim.Interaction,
-		func(_ *sim.Context, s *planner, n news) {
-			s.Gathered = append(s.Gathered, n.Rows...)
-		})
-	p.publish = defineEvent(t, planners, "learn", sim.Interaction,
-		func(_ *sim.Context, s *planner, n news) { s.Delays.addRows(n.Rows) })
-	p.nextTrip = defineEvent(t, planners, "plan", sim.Planned, p.plan)
-	p.sharing = defineEvent(t, planners, "share", sim.State, p.share)
-	sim.OnStart(planners, func(c *sim.Context, _ *planner) { p.shareAfter(c, 0) })
-	byDefault := min(len(t.trips)/tripsForPlanner+1, maxPlanners)
-	p.planned = make([][]int32, cmp.Or(t.Planners, byDefault))
-	for i := range t.trips {
-		p.planned[i%len(p.planned)] = append(p.planned[i%len(p.planned)], int32(i))
-	}
-	for k, trips := range p.planned {
-		slices.SortStableFunc(trips, func(a, b int32) int {
-			return cmp.Compare(t.trips[a].Depart, t.trips[b].Depart)
-		})
+	p.remember = defineEvent(t, p.planners, "remember", sim.Interaction, p.takePlan)
+	p.nextTrip = defineEvent(t, p.planners, "plan", sim.Planned, p.sendNext)
+	p.defineLearning()
+	p.defineRevising()
+	p.divideTrips(cmp.Or(t.Planners, min(len(t.trips)/tripsForPlanner+1, maxPlanners)))
+	for k := range p.planned {
 		// Spread the planners evenly over the junctions, so that each region gets its share.
 		home := (2*k + 1) * len(junctions) / (2 * len(p.planned))
-		id := sim.Add(planners, junctions[home].At, planner{})
+		id := sim.Add(p.planners, junctions[home].At, planner{})
 		if k == 0 {
 			p.firstPlanner = id
 		}
@@ -90,138 +90,70 @@ func (p *planning) addPlanners() {
 	}
 }
 
+// divideTrips gives each planner as many trips as the first, until none are left.
+func (p *planning) divideTrips(planners int) {
+	type departure struct {
+		at          sim.Time
+		index, trip int32
+	}
+	trips := p.traffic.trips
+	// Tables are often in the order of departure, which makes the sort quick.
+	departures := make([]departure, len(trips))
+	for i, trip := range trips {
+		departures[trip.index] = departure{trip.Depart, trip.index, int32(i)}
+	}
+	slices.SortFunc(departures, func(a, b departure) int {
+		return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.index, b.index))
+	})
+	ordered := make([]int32, len(trips))
+	p.placeOf = make([]int32, len(trips))
+	for place, d := range departures {
+		ordered[place] = d.trip
+		p.placeOf[d.trip] = int32(place)
+	}
+	each := (len(trips) + planners - 1) / planners
+	p.planned = make([][]int32, planners)
+	for k := range p.planned {
+		p.planned[k] = ordered[min(k*each, len(trips)):min((k+1)*each, len(trips))]
+	}
+}
+
 func (p *planning) tripsOf(id sim.EntityID) []int32 { return p.planned[id-p.firstPlanner] }
 
-// shareAfter schedules share for when the delays of an iteration have been gathered.
-func (p *planning) shareAfter(c *sim.Context, iteration int32) {
-	p.sharing.ScheduleAt(c, p.traffic.closingOf(iteration).Add(Reaction), sim.None{})
+// plannerOf returns the planner of a trip, and the trip's index in planner.Plans.
+func (p *planning) plannerOf(trip int32) (id sim.EntityID, index int32) {
+	each := int32(len(p.planned[0]))
+	return p.firstPlanner + sim.EntityID(p.placeOf[trip]/each), p.placeOf[trip] % each
 }
 
-func (p *planning) sendNews(c *sim.Context, e sim.Event[news], to sim.EntityID, rows []int32) {
-	width := p.traffic.intervalsOfPeriod() + 1
-	for some := range slices.Chunk(rows, maxNews/width*width) {
-		e.Send(c, to, Reaction, news{some})
+// planFirst is firstJourney for a trip that departs now. It tells the trip's planner, if there is any.
+func (p *planning) planFirst(c *sim.Context, trip int32) (j journey, ok bool) {
+	first := p.firstPlan(trip)
+	if ok = first.Journey.hasRoute(); ok && p.planned != nil {
+		id, _ := p.plannerOf(trip)
+		p.remember.Send(c, id, Reaction, first)
 	}
-}
-
-// share begins a planner's next iteration, and passes what it has gathered on to all planners.
-func (p *planning) share(c *sim.Context, s *planner, _ sim.None) {
-	t := p.traffic
-	for k := range p.planned {
-		p.sendNews(c, p.publish, p.firstPlanner+sim.EntityID(k), s.Gathered)
-	}
-	s.Delays = t.noDelays(t.intervalsOfPeriod())
-	s.Gathered = nil
-	s.Next = 0
-	s.Iteration++
-	if p.convergence != nil {
-		p.convergence.assess.Schedule(c, Reaction, sim.None{})
-		return
-	}
-	if !t.isLast(s.Iteration) {
-		c.Again(t.Period)
-	}
-	if at, hasTrips := p.firstPlan(c, s); hasTrips {
-		p.nextTrip.ScheduleAt(c, at, sim.None{})
-	}
-}
-
-// firstPlan returns when a planner plans the first trip of its iteration.
-func (p *planning) firstPlan(c *sim.Context, s *planner) (at sim.Time, hasTrips bool) {
-	t := p.traffic
-	trips := p.tripsOf(c.Self())
-	if len(trips) == 0 {
-		return 0, false
-	}
-	return t.startOf(s.Iteration) + t.trips[trips[0]].Depart - sim.Time(Reaction), true
-}
-
-// plan plans a planner's next trip. In iteration n, counted from 1, a trip switches to a faster
-// route with probability 1/n. This is the method of successive averages.
-func (p *planning) plan(c *sim.Context, s *planner, _ sim.None) {
-	p.sendNext(c, s, func(j *journey, trip int32) bool {
-		return p.keepsRoute(c, s, j) || p.reviewRoute(c, s, j, trip, func(saving, _ int64) bool {
-			return s.maySwitch(c.Rand()) && saving > 0
-		})
-	})
-}
-
-// sendNext sends the vehicle of a planner's next trip to its origin, and repeats the current event
-// for the trip after that. choose may change the journey, and reports whether it has a route.
-func (p *planning) sendNext(c *sim.Context, s *planner, choose func(j *journey, trip int32) bool) {
-	t := p.traffic
-	trips := p.tripsOf(c.Self())
-	trip := trips[s.Next]
-	if int(s.Next) == len(s.Journeys) {
-		first, _ := p.firstJourney(trip)
-		s.Journeys = append(s.Journeys, first)
-	}
-	j := &s.Journeys[s.Next]
-	if choose(j, trip) {
-		j.Vehicle.Trip = uint32(trip) | uint32(s.Iteration)<<tripBits
-		t.departure.send(c, t.entityOf(t.trips[trip].From), Reaction, j)
-	} else {
-		p.planNoRoute(c, s.Iteration, trip)
-	}
-	s.Next++
-	if int(s.Next) < len(trips) {
-		c.Again(t.trips[trips[s.Next]].Depart.Sub(t.trips[trip].Depart))
-	}
-}
-
-func (s *planner) maySwitch(r *sim.Rand) bool { return r.IntN(int64(s.Iteration)+1) == 0 }
-
-// keepsRoute spares the search for a trip that is sure to have a route, and may not switch. It uses
-// up a random number only then. The last iteration searches for all trips, for the result gap.
-func (p *planning) keepsRoute(c *sim.Context, s *planner, j *journey) bool {
-	t := p.traffic
-	hasRoute := j.hasRoute() && t.schedule == nil
-	stream := *c.Rand()
-	if !hasRoute || t.isLast(s.Iteration) || s.maySwitch(&stream) {
-		return false
-	}
-	*c.Rand() = stream
-	return true
-}
-
-// reviewRoute compares a journey with the fastest route, and reports whether there is a route.
-// switches decides from the saving and the time of the fastest route, in milliseconds.
-func (p *planning) reviewRoute(
-	c *sim.Context, s *planner, j *journey, trip int32, switches func(saving, time int64) bool,
-) bool {
-	t := p.traffic
-	q := p.queryOf(trip)
-	q.delays = &s.Delays
-	current := t.router.unpack(make([]int32, 0, 256), *j)
-	return p.findFastest(q, current, func(fastest []int32, cost int64) {
-		saving := max(t.router.costOf(q, current)-cost, 0)
-		t.saving.Observe(c, int(s.Iteration)-1, float64(saving)/1000)
-		if switches(saving, cost) {
-			*j = t.router.pack(fastest)
-		}
-	})
-}
-
-// planNoRoute is called by a planner that has found no route for a trip, which would start after
-// Reaction.
-func (p *planning) planNoRoute(c *sim.Context, iteration, trip int32) {
-	t := p.traffic
-	if t.isLast(iteration) {
-		t.stranded.Send(c, t.entityOf(t.trips[trip].From), Reaction, sim.None{})
-	}
+	return first.Journey, ok
 }
 
 // firstJourney returns the journey of a trip in the first iteration, and whether the trip has a
 // route.
 func (p *planning) firstJourney(trip int32) (j journey, ok bool) {
+	j = p.firstPlan(trip).Journey
+	return j, j.hasRoute()
+}
+
+func (p *planning) firstPlan(trip int32) (first plan) {
 	t := p.traffic
 	if t.assigned == nil {
-		ok = t.router.find(p.queryOf(trip), func(route []int32, _ int64) { j = t.router.pack(route) })
+		t.router.find(p.queryOf(trip), func(route []int32, cost int64) {
+			first = plan{t.router.pack(route), cost}
+		})
 	} else if route := t.assigned.routes[t.trips[trip].index]; route != nil {
-		j, ok = t.router.pack(route), true
+		first.Journey = t.router.pack(route)
 	}
-	j.Vehicle.Trip = uint32(trip)
-	return j, ok
+	first.Journey.Vehicle.Trip = uint32(trip)
+	return first
 }
 
 func (p *planning) queryOf(index int32) query {
@@ -234,7 +166,42 @@ func (p *planning) queryOf(index int32) query {
 	}
 }
 
-// report sends the delays of a junction to one of the planners.
-func (p *planning) report(c *sim.Context, junction int32, rows []int32) {
-	p.sendNews(c, p.gather, p.firstPlanner+sim.EntityID(int(junction)%len(p.planned)), rows)
+func (p *planning) takePlan(c *sim.Context, s *planner, first plan) {
+	if len(s.Plans) == 0 {
+		s.Plans = make([]plan, len(p.tripsOf(c.Self())))
+	}
+	_, index := p.plannerOf(first.Journey.Vehicle.trip())
+	first.Journey.Rest = slices.Clone(first.Journey.Rest)
+	s.Plans[index] = first
+	s.UnderWay++
+}
+
+// startSending schedules the sending of a planner's first vehicle.
+func (p *planning) startSending(c *sim.Context, s *planner) {
+	t := p.traffic
+	s.Next = 0
+	if trips := p.tripsOf(c.Self()); len(trips) > 0 {
+		at := t.startOf(s.Iteration) + t.trips[trips[0]].Depart - sim.Time(Reaction)
+		p.nextTrip.ScheduleAt(c, at, sim.None{})
+	}
+}
+
+// sendNext sends the vehicle of a planner's next trip to its origin, and repeats the current event
+// for the trip after that. Delays and closures end, so a trip has a route in all iterations or none.
+func (p *planning) sendNext(c *sim.Context, s *planner, _ sim.None) {
+	t := p.traffic
+	trips := p.tripsOf(c.Self())
+	trip := &t.trips[trips[s.Next]]
+	if len(s.Plans) > 0 && s.Plans[s.Next].Journey.hasRoute() {
+		j := s.Plans[s.Next].Journey
+		j.Vehicle.Trip = uint32(trips[s.Next]) | uint32(s.Iteration)<<tripBits
+		t.departure.send(c, t.entityOf(trip.From), Reaction, &j)
+		s.UnderWay++
+	} else if t.isLast(s.Iteration) {
+		t.stranded.Send(c, t.entityOf(trip.From), Reaction, sim.None{})
+	}
+	s.Next++
+	if int(s.Next) < len(trips) {
+		c.Again(t.trips[trips[s.Next]].Depart.Sub(trip.Depart))
+	}
 }

@@ -1,6 +1,9 @@
 package roads
 
-import "github.com/simnode/simnode/sim"
+import (
+	"github.com/simnode/simnode/models/platforms/internal/roads/internal/hierarchy"
+	"github.com/simnode/simnode/sim"
+)
 
 // A trip whose fastest route includes a wait for a closure to end waits at its origin. At the
 // closure, its vehicle would block the trips that are bound elsewhere.
@@ -52,32 +55,33 @@ func (t *Traffic) startLate(c *sim.Context, s *junction, j journey) {
 	t.start(c, s, &j)
 }
 
-// findFastest is Router.find for a trip that has a route. It gives the current route rather than
-// one that waits longer for closures, beyond shortWait.
-func (p *planning) findFastest(q query, current []int32, use func([]int32, int64)) bool {
+// findFaster calls use with the fastest route of a trip, or with that of a snapshot if one is given.
+// It passes over routes that wait longer for closures than the current one does, beyond shortWait.
+func (p *planning) findFaster(
+	q query, current journey, snapshot *hierarchy.Metric, use func(route []int32, cost int64),
+) {
 	t := p.traffic
-	if q.schedule == nil {
-		return t.router.find(q, use)
-	}
 	depart := atMillisecond(q.depart)
-	accepted := max(t.waitForClosures(current, depart), shortWait)
+	accepted := shortWait
+	if q.schedule != nil {
+		route := t.router.unpack(make([]int32, 0, 256), current)
+		accepted = max(accepted, t.waitForClosures(route, depart))
+	}
 	isUsed := false
-	offer := func(route []int32, cost int64) {
-		isUsed = t.waitForClosures(route, depart) <= accepted
+	judge := func(route []int32, cost int64) {
+		isUsed = q.schedule == nil || t.waitForClosures(route, depart) <= accepted
 		if isUsed {
 			use(route, cost)
 		}
 	}
-	if !t.router.find(q, offer) {
-		return false
+	if snapshot != nil {
+		t.router.propose(snapshot, q, judge)
 	}
 	if !isUsed {
-		around := q
-		around.shunsClosures = true
-		t.router.find(around, offer)
+		t.router.find(q, judge)
 	}
 	if !isUsed {
-		use(current, t.router.costOf(q, current))
+		q.shunsClosures = true
+		t.router.find(q, judge)
 	}
-	return true
 }

@@ -49,8 +49,7 @@ func (t *Traffic) defineRecording() {
 		t.iterationTime = sim.DefineLabeledSample(b, prefix+"time_by_iteration", "s",
 			"time of a trip", iterations)
 		t.saving = sim.DefineLabeledSample(b, prefix+"saving", "s",
-			"time that a trip would have saved on the fastest route, by iteration; "+
-				"of a random sample of the trips in all but the last",
+			"time that a trip would have saved on the fastest route, by iteration, for a sample of the trips",
 			iterations[:t.Iterations-1])
 	}
 	t.writeTrip = t.defineTripRows()

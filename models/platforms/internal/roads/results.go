@@ -58,7 +58,7 @@ func (r *results) list() []Result {
 func mean(s sim.Stats) float64 { return s.Sum / float64(s.Count) }
 
 // iterationOfGap returns the iteration that the result gap describes. With a fixed number of
-// iterations, the planners have measured the second-to-last on all trips.
+// iterations, the planners have measured the second-to-last.
 func (o *Options) iterationOfGap() int {
 	if o.Iterations == 1 || o.converges() {
 		return o.Iterations - 1

@@ -38,7 +38,7 @@ func (t *Traffic) tripsFrom(junction int32) []Trip {
 // setOut starts the junction's next trip of the first iteration.
 func (t *Traffic) setOut(c *sim.Context, s *junction, _ sim.None) {
 	here := t.junctionOf(c.Self())
-	if j, ok := t.plans.firstJourney(t.firstTrip[here] + s.Departed); ok {
+	if j, ok := t.plans.planFirst(c, t.firstTrip[here]+s.Departed); ok {
 		t.depart(c, s, j)
 	} else if t.isLast(0) {
 		t.strand(c, s, sim.None{})
@@ -88,6 +88,8 @@ func (t *Traffic) finish(c *sim.Context, s *junction, v *vehicle) {
 		t.countTrip(c, s)
 		t.tripTime.Observe(c, seconds)
 		t.writeTrip(c, &t.trips[v.trip()], seconds, v.metres())
+	} else {
+		t.plans.reportArrival(c, v)
 	}
 }
 
