@@ -79,6 +79,7 @@ func refuse(why error) error { return usage.Wrap(&Refusal{why}) }
 // a correction of simnode to be one that cannot be repeated, so ask compat.Decide first.
 func (sc *Scenario) Check(ctx context.Context, was *Sample, purpose Purpose) (Verdict, error) {
 	now := describe(sc.Program)
+	defer now.Declarations.forgetProgram()
 	now.Corrected = was.RepeatLine()
 	if was.IsBlank() {
 		err := sc.takeIfUseful(ctx, now, purpose)

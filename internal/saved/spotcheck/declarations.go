@@ -33,6 +33,10 @@ func declarationsOf(p *sim.Program) *Declarations {
 	return d
 }
 
+// forgetProgram leaves only what is stored. A sample lasts for the whole run, and its description
+// would keep all that the setup of a spent program has made.
+func (d *Declarations) forgetProgram() { d.own = nil }
+
 // mappingTo returns the mapping of declarations that editsTo has accepted, or nil if they were too
 // many to store.
 func (d *Declarations) mappingTo(now *Declarations) *schema.Mapping {

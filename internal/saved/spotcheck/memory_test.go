@@ -1,11 +1,13 @@
 package spotcheck
 
 import (
+	"runtime"
 	"runtime/debug"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
+	"weak"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -37,6 +39,21 @@ func breeder(t *testing.T, spawned, agents int) *Scenario {
 		t.Fatal(err)
 	}
 	return &Scenario{Program: p, SetUp: setUp}
+}
+
+func TestASampleDoesNotKeepTheProgramThatItHasUsedUp(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sc := breeder(t, 0, 0)
+		program := weak.Make(sc.Program)
+		sample := accepted(t, sc, nil, Run).Sample
+		synctest.Wait()
+		runtime.GC()
+		runtime.GC() // for what pools hold
+		if program.Value() != nil {
+			t.Error("the program is still in memory")
+		}
+		runtime.KeepAlive(sample)
+	})
 }
 
 func TestAgentsCountTowardsALargeScenario(t *testing.T) {
