@@ -16,6 +16,7 @@ import (
 
 // streetFile is a file of roads or of nodes. The runs of a sweep share it.
 type streetFile struct {
+	// data is nil for a table, which the document reads.
 	data   []byte
 	format streets.Format
 	// made maps a streetKey to a function that returns the network.
@@ -35,7 +36,11 @@ type streetKey struct {
 func (gf *geoFiles) streetFile(node scenario.Node) (*streetFile, bool) {
 	gf.read.roads = true
 	return scenario.ReadGeographic(gf.source.resolved(node), func(data []byte) (*streetFile, error) {
-		return &streetFile{data: data, format: streets.FormatOf(data)}, nil
+		f := &streetFile{format: streets.FormatOf(data)}
+		if f.format != streets.Table {
+			f.data = data
+		}
+		return f, nil
 	})
 }
 

@@ -97,11 +97,12 @@ func components(links []Link) []int32 {
 	parts, low := make([]int32, len(links)), make([]int32, len(links))
 	path := make([]visit, 0, len(links))
 	open := make([]int32, 0, len(links))
+	first, turns := packTurns(links)
 	var order int32
 	enter := func(link int32) {
 		order++
 		low[link] = order
-		path = append(path, visit{link, 0, order})
+		path = append(path, visit{link, first[link], order})
 		open = append(open, link)
 	}
 	for start := range int32(len(links)) {
@@ -110,7 +111,7 @@ func components(links []Link) []int32 {
 		}
 		for len(path) > 0 {
 			v := &path[len(path)-1]
-			if next := links[v.link].Next[v.next:]; len(next) > 0 && low[next[0]] == 0 {
+			if next := turns[v.next:first[v.link+1]]; len(next) > 0 && low[next[0]] == 0 {
 				enter(next[0])
 			} else if len(next) > 0 {
 				v.next++
@@ -128,4 +129,18 @@ func components(links []Link) []int32 {
 		}
 	}
 	return parts
+}
+
+// packTurns returns the Next of all links in one list, in which those of link i start at first[i].
+// A walk through that list misses the cache far less often than one through the links.
+func packTurns(links []Link) (first, turns []int32) {
+	first = make([]int32, len(links)+1)
+	for i := range links {
+		first[i+1] = first[i] + int32(len(links[i].Next))
+	}
+	turns = make([]int32, 0, first[len(links)])
+	for i := range links {
+		turns = append(turns, links[i].Next...)
+	}
+	return first, turns
 }

@@ -75,9 +75,11 @@ func newDemandReader(slot *platform.Slot, m *roadMap, set *demandSettings) *dema
 		ends:           make(map[string]*terminus, len(junctions)),
 		all:            make([]int32, len(junctions)),
 	}
+	ends := make([]terminus, len(junctions))
 	for j, junction := range junctions {
 		r.all[j] = int32(j)
-		r.ends[junction.Name] = new(terminusAt(r.all[j : j+1 : j+1]))
+		ends[j] = terminusAt(r.all[j : j+1 : j+1])
+		r.ends[junction.Name] = &ends[j]
 	}
 	r.demand = roads.Demand{
 		Profile: []float64{1},
