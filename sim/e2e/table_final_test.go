@@ -108,6 +108,7 @@ func TestFinalTableEqualsOneThatIsWritten(t *testing.T) {
 func TestAnnouncedRowsReachOnlyParticipants(t *testing.T) {
 	p := diaries(t, 1, func([]sim.Row[entry]) {})
 	p.Journal = p.Journal.Open(0)
+	p.Journal.Extend(nil, p.End)
 	s, dir := openDiaries(t, p, true)
 	stepped, err := s.InSteps(t.Context())
 	if err != nil {

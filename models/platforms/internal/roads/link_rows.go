@@ -30,6 +30,24 @@ type linkRowMaker struct {
 	tallies []tally
 }
 
+// addAll is add for the junctions from first on, and replaces their notes by the rest. It prefetches
+// the notes and the links, which would otherwise take most of its time.
+func (m *linkRowMaker) addAll(first int, unread []packedNotes) {
+	const notesAhead, linksAhead = 16, 6
+	t := m.traffic
+	for i := range unread {
+		if next := i + notesAhead; next < len(unread) && len(unread[next]) > 0 {
+			prefetch.Value(&unread[next][0])
+		}
+		if next := i + linksAhead; next < len(unread) && unread[next].startsBy(m.interval) {
+			for _, link := range t.router.entries[first+next] {
+				prefetch.Value(&t.links[link])
+			}
+		}
+		unread[i] = m.add(int32(first+i), unread[i])
+	}
+}
+
 // add adds a row for each link to a junction that has had traffic. It reads the notes up to the
 // first of a later interval, and returns the rest. Those of earlier intervals hold only arrivals.
 func (m *linkRowMaker) add(here int32, notes packedNotes) packedNotes {
@@ -66,41 +84,29 @@ func (m *linkRowMaker) add(here int32, notes packedNotes) packedNotes {
 	return notes
 }
 
-// notesAhead is how many junctions ahead the notes are fetched, which lie all over the heap.
-const notesAhead = 8
-
 // finalLinkRows yields the rows of the table by interval, and then by junction. Their time is the
 // last instant of the interval.
 func (t *Traffic) finalLinkRows(f *sim.Final) iter.Seq[[]sim.Row[linkRow]] {
 	return func(yield func([]sim.Row[linkRow]) bool) {
 		all := t.tallies(f)
 		unread := slices.Clone(all.notes)
-		makers := make([]linkRowMaker, f.Team.Size())
+		batches := make([][]sim.Row[linkRow], f.Team.Size())
 		// A batch is large enough for all workers to share its encoding.
-		perBatch := junctionsPerTask * min(len(makers), 8)
+		perBatch := junctionsPerTask * min(len(batches), 8)
 		for interval := range all.intervals {
 			at := min(t.startOf(int32(t.Iterations-1))+t.windowOf(interval).Until, f.End) - 1
-			for first := 0; first < len(unread); first += len(makers) * perBatch {
-				some := unread[first:min(first+len(makers)*perBatch, len(unread))]
+			for first := 0; first < len(unread); first += len(batches) * perBatch {
+				some := unread[first:min(first+len(batches)*perBatch, len(unread))]
 				f.Team.Ranges(len(some), perBatch, func(from, to int) {
-					// The maker is copied, since neighbours in makers share cache lines.
-					m := makers[from/perBatch]
-					m.traffic = t
-					m.interval = interval
-					m.at = at
-					for i := from; i < to; i++ {
-						if i+notesAhead < to && len(some[i+notesAhead]) > 0 {
-							prefetch.Value(&some[i+notesAhead][0])
-						}
-						some[i] = m.add(int32(first+i), some[i])
-					}
-					makers[from/perBatch] = m
+					m := linkRowMaker{traffic: t, interval: interval, at: at, rows: batches[from/perBatch]}
+					m.addAll(first+from, some[from:to])
+					batches[from/perBatch] = m.rows
 				})
-				for i := range makers {
-					if !yield(makers[i].rows) {
+				for i, batch := range batches {
+					if !yield(batch) {
 						return
 					}
-					makers[i].rows = makers[i].rows[:0]
+					batches[i] = batch[:0]
 				}
 			}
 		}
