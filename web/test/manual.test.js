@@ -106,7 +106,13 @@ test("links and pictures lead to files of the site", async (t) => {
   const page = await open(t, file("index.html"));
   await page.getByRole("main").getByRole("link").first().click();
   await page.locator("[aria-current=page]").waitFor();
-  const names = ["index", "docs/guides/editor", "models/grid/README", "CONTRIBUTING", "docs/internals/testing"];
+  const names = [
+    "index",
+    "docs/guides/editor",
+    "models/grid/README",
+    "CONTRIBUTING",
+    "docs/internals/testing",
+  ];
   for (const name of names) {
     await page.goto(file(`${name}.html`));
     const targets = await page
