@@ -108,7 +108,7 @@ func (c *scheduler) runSlice(i int, bound sim.Time) {
 
 	start := time.Since(c.slices.origin)
 	eventsBefore, busyBefore := r.events, r.load.busy
-	r.queue.FollowEvents(c.w.regions == 1 || speculates)
+	r.queue.FollowEvents(c.w.widensDays() || speculates)
 	if c.w.tolls != nil {
 		c.w.tolls.forBatches(in)
 	}

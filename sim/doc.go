@@ -15,6 +15,7 @@
 //     [Program.AllowsSpeculation], [Program.IsSequential], [Program.NeedsOneRegion].
 //   - Help a run on many cores and nodes: [Kind.SetWatching], [Kind.ExpectWatching], [EventType],
 //     [Builder.ExpectNearbySends], [Builder.ExpectHub], [Builder.SetSeats], [Builder.ExpectAgents].
+//   - Wait less for memory: [ExpectRead].
 //   - Read and refuse parameters: [File], [Rows], [RowsOf], [Presence], [BadParam], [ParamError],
 //     [UnknownName], [NameError], [DuplicateError], [Warner], [Builder.Warn], [Builder.Warnf],
 //     [Builder.Note],

@@ -42,6 +42,7 @@ func (p *Program) Declared() declared.Program {
 		Seats:       p.seats,
 		Blocks:      p.blocks,
 		Expected:    p.expected,
+		Reads:       p.reads,
 
 		Stretch: p.declaredStretch(),
 		Paging:  p.paging,

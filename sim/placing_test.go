@@ -97,6 +97,7 @@ func TestPlacingIsDeclaredOnlyInSetup(t *testing.T) {
 		"ExpectWatching":    l.post.ExpectWatching,
 		"ExpectNearbySends": func() { l.ExpectNearbySends(1) },
 		"ExpectHub":         func() { l.ExpectHub(Vec{}) },
+		"ExpectRead":        func() { ExpectRead(l.Builder, l.look, []int{}, nil) },
 		"ExpectDivision":    l.ExpectDivision,
 		"ExpectAgents":      func() { l.ExpectAgents(1, 1) },
 		"SetSeats":          func() { l.SetSeats(1, 1, seatInARow) },

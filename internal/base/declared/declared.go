@@ -84,6 +84,8 @@ type Program struct {
 	// Surroundings returns the box from which agents are expected to use the cells of a *sim.Tile.
 	Surroundings func(tile any) Box
 	Expected     Expected
+	// Reads is indexed by event, and ends with the last event that has any.
+	Reads [][]Read
 	// AddSums adds one patch of a total to another, given their words. It is nil without totals.
 	AddSums func(into, from []uint64)
 	// OnOverdraft makes a bound *sim.Context pass to warn each overdraft that is its first so far.
@@ -126,6 +128,15 @@ type Expected struct {
 	Agents, Bytes float64
 	// Division is set if entities will spawn others to share their work.
 	Division bool
+}
+
+// Read is an element of a table that the handlers of an event are expected to read.
+type Read struct {
+	Table unsafe.Pointer
+	// Size is that of an element, in bytes.
+	Size uintptr
+	// Offset is where the payload holds the element's index, as an int32.
+	Offset uintptr
 }
 
 // Seats gives positions to a range of the scenario's entities, by which many nodes divide them.

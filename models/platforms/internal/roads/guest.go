@@ -81,10 +81,9 @@ func (t *Traffic) takeRequest(c *sim.Context, s *junction, r request) {
 	l := &t.links[r.Link]
 	q, waiting := s.queue(l.queue), s.waiting(l.queue)
 	v := vehicle{
-		Trip:  uint32(r.Ticket),
-		Link:  r.Link,
-		Next:  r.Next,
-		Turns: turnList{uint64(r.Permit), uint64(r.Beyond)},
+		Trip:     uint32(r.Ticket),
+		crossing: crossing{Link: r.Link, Next: r.Next},
+		Turns:    turnList{uint64(r.Permit), uint64(r.Beyond)},
 	}
 	w := waiter{Journey: journey{Vehicle: v}, Arrived: c.Now(), Guest: c.Source()}
 	i := slices.IndexFunc(waiting, func(other waiter) bool { return other.Guest == w.Guest })

@@ -12,24 +12,25 @@ import (
 // end there, and counts the room on its exits, the links that start there.
 type junction struct {
 	// Ports holds all the state that a vehicle touches if it need not wait, and fills the first of
-	// the struct's three cache lines.
+	// the struct's three cache lines. The engine also prefetches the second, which has what most
+	// waits need.
 	Ports [4]port
 	// Queues begins with the Busy queues in which vehicles wait. The rest is memory for later queues.
 	Queues []queue
 	// Wake is when serve will be called next, or 0.
-	Wake    sim.Time
-	Busy    int32
-	Entries int32
-	// Departed counts the trips of the first iteration that have started here.
-	Departed  int32
+	Wake      sim.Time
+	Busy      int32
+	Entries   int32
 	Iteration int32
 	// Reporting is set while the event that ends the current interval is scheduled.
 	Reporting bool
-	// Ended counts the trips that have ended here, and that the Ending has not been told of.
-	Ended   int32
-	History history
+	History   history
 	// Annex has at most one element.
 	Annex []annex
+	// Departed counts the trips of the first iteration that have started here.
+	Departed int32
+	// Ended counts the trips that have ended here, and that the Ending has not been told of.
+	Ended int32
 }
 
 // annex holds what few junctions need.
@@ -81,16 +82,32 @@ type contest struct {
 	Shares []sim.Duration
 }
 
+// defineArrival defines the events of arrive, which are most of the traffic's events.
+func (t *Traffic) defineArrival() {
+	t.arrival = newJourneyEvent(t, "arrive")
+	sim.Handle(t.junctions, t.arrival.short, func(c *sim.Context, s *junction, v vehicle) {
+		var w waiter
+		w.Journey.Vehicle = v
+		t.arrive(c, s, &w)
+	})
+	sim.Handle(t.junctions, t.arrival.long, func(c *sim.Context, s *junction, j journey) {
+		t.arrive(c, s, &waiter{Journey: j})
+	})
+	sim.ExpectRead(t.builder, t.arrival.short, t.links, func(v *vehicle) *int32 { return &v.Link })
+	sim.ExpectRead(t.builder, t.arrival.short, t.links, func(v *vehicle) *int32 { return &v.Next })
+}
+
 // arrive handles a vehicle that has driven to the end of its link.
-func (t *Traffic) arrive(c *sim.Context, s *junction, j journey) {
-	l := &t.links[j.Vehicle.Link]
-	if i := j.Vehicle.iteration(); !t.isLast(i) && c.Now() >= t.closingOf(i) {
-		t.abandon(c, &j.Vehicle)
+func (t *Traffic) arrive(c *sim.Context, s *junction, w *waiter) {
+	v := &w.Journey.Vehicle
+	l := &t.links[v.Link]
+	if i := v.iteration(); !t.isLast(i) && c.Now() >= t.closingOf(i) {
+		t.abandon(c, v)
 		t.returnRoom(c, l, 1)
 		return
 	}
-	w := waiter{Journey: j, Arrived: c.Now()}
-	if t.passesAtOnce(c, s, l, &w) {
+	w.Arrived = c.Now()
+	if t.passesAtOnce(c, s, l, w) {
 		t.vacate(c, s, l, 1)
 	} else {
 		t.vacate(c, s, l, 0)
@@ -182,21 +199,20 @@ func (t *Traffic) serve(c *sim.Context, s *junction) {
 	for s.Busy > 0 {
 		t.park(c, s)
 		var chosen *queue
-		least := sim.Duration(0)
 		wake := sim.Never
 		for i := range s.busy() {
 			q := &s.Queues[i]
 			if due := t.due(c, s, q); due > now {
 				wake = min(wake, due)
-			} else if share := t.shareOf(s, q); chosen == nil || share < least {
-				chosen, least = q, share
+			} else if chosen == nil || t.shareOf(s, q) < t.shareOf(s, chosen) {
+				chosen = q
 			}
 		}
 		if chosen == nil {
 			t.wakeAt(c, s, wake)
 			return
 		}
-		t.release(c, s, chosen, least)
+		t.release(c, s, chosen)
 	}
 }
 
@@ -219,15 +235,15 @@ func (t *Traffic) shareOf(s *junction, q *queue) sim.Duration {
 }
 
 // release lets the first vehicle of a queue go.
-func (t *Traffic) release(c *sim.Context, s *junction, q *queue, share sim.Duration) {
+func (t *Traffic) release(c *sim.Context, s *junction, q *queue) {
 	from, k := t.linkOf(q), q.Index
-	w := s.take(q, 0)
-	if w.next() != noLink && t.freeRoom(s, &t.links[w.next()], c.Now()) == 1 {
-		next := &t.links[w.next()]
+	if link := q.Waiting[0].next(); link != noLink && t.freeRoom(s, &t.links[link], c.Now()) == 1 {
+		next, share := &t.links[link], t.shareOf(s, q)
 		x := s.contest(next.exit, k)
 		x.Clock = share
 		x.Shares[k] = share + cmp.Or(from, next).headway
 	}
+	w := s.take(q, 0)
 	t.notePassage(c, s, k, &w)
 	if from != nil {
 		s.port(k).Open = t.openAfter(from, c.Now())
@@ -265,7 +281,7 @@ func (t *Traffic) sendOn(c *sim.Context, s *junction, w *waiter) {
 		t.finish(c, s, v)
 	default:
 		next := &t.links[w.next()]
-		t.router.advance(&w.Journey, next.straight)
+		t.router.advance(&w.Journey, &next.fork)
 		t.arrival.send(c, t.entityOf(next.to), t.timeOn(next, c.Now()), &w.Journey)
 	}
 }

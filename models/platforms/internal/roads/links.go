@@ -25,8 +25,8 @@ type linkSet struct {
 	spacing float64
 }
 
-// link holds all that junctions need of a streets.Link, in one cache line. A vehicle that goes
-// straight on reads nothing of the network but the links that it leaves and enters.
+// link holds all that junctions need of a streets.Link, in one cache line. A vehicle that crosses a
+// junction reads nothing of the network but the links that it leaves and enters.
 type link struct {
 	from, to int32
 	// exit is the link's index among the exits of the junction at its start, and queue is its index
@@ -37,12 +37,10 @@ type link struct {
 	spare int32
 	// timetable is the link's index in schedule.timetables, or 0 if the link never changes.
 	timetable int32
-	// straight is Router.straightOn of the link.
-	straight int32
+	fork      fork
 	pace
 	// signal is nil without lights.
 	signal *Signal
-	_      [8]byte
 }
 
 // pace holds the times in which vehicles pass a link.
@@ -101,7 +99,7 @@ func newLinkSet(o *Options, assigned *Assignment) linkSet {
 		return ls.DrivingTime(i) + ls.MeanWait(i)
 	})
 	for i := range ls.links {
-		ls.links[i].straight = ls.router.straightOn(int32(i))
+		ls.links[i].fork = ls.router.forkOf(int32(i))
 	}
 	return ls
 }

@@ -133,7 +133,7 @@ func (t *Traffic) Add(b *sim.Builder, lookahead sim.Duration) {
 	t.junctions = sim.DefineKindOf[junction](b, t.Name+".junction",
 		"holds the queues of the roads that end there", reflect.TypeFor[junction]())
 	t.junctionEnds = sim.Project(t.junctions, endOfJunction)
-	t.arrival = defineJourneyEvent(t, "arrive", t.arrive)
+	t.defineArrival()
 	t.departure = defineJourneyEvent(t, "depart", t.depart)
 	t.vacated = defineEvent(t, t.junctions, "room", sim.Interaction, t.takeVacancy)
 	t.wake = defineEvent(t, t.junctions, "serve", sim.State, t.takeWake)

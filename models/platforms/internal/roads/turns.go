@@ -35,6 +35,14 @@ func (l turnList) drop(width int) turnList {
 	return turnList{l.Low>>width | l.High<<(64-width), l.High >> width}
 }
 
+// takeTurn removes a turn of so many bits from a list whose run has ended, and starts the next run.
+func (l *turnList) takeTurn(width int) uint64 {
+	pair := l.Low >> runBits
+	run, runWidth := decodeRun(pair >> width)
+	*l = l.drop(runBits+width+runWidth).push(run, runBits)
+	return pair & (1<<width - 1)
+}
+
 // encodeRun returns the gamma code of run+1: a 0 for each of its digits but the leading one, a 1,
 // and then those digits.
 func encodeRun(run uint64) (code uint64, width int) {
@@ -84,12 +92,35 @@ func direction(x, y float64) (unitX, unitY float64) {
 	return x / length, y / length
 }
 
-// straightOn returns the link with which a run continues after a link, or noLink in a dead end.
-func (r *Router) straightOn(link int32) int32 {
-	if next := r.next(link); len(next) > 0 {
-		return next[r.steps[link].straight]
+// fork is a copy of the links that may follow a link, which spares a vehicle the look into the router.
+type fork struct {
+	// straight is noLink in a dead end.
+	straight int32
+	// others is filled up with noLink. It holds nothing else if there are more than two such links.
+	others [2]int32
+}
+
+func (r *Router) forkOf(link int32) fork {
+	f := fork{noLink, [2]int32{noLink, noLink}}
+	next, straight := r.next(link), r.steps[link].straight
+	if len(next) > 0 {
+		f.straight = next[straight]
 	}
-	return noLink
+	if len(next) == 2 || len(next) == 3 {
+		f.others[0] = next[otherIndex(0, straight)]
+	}
+	if len(next) == 3 {
+		f.others[1] = next[otherIndex(1, straight)]
+	}
+	return f
+}
+
+// otherIndex returns the index of a turn among all next links.
+func otherIndex(turn uint64, straight uint8) uint64 {
+	if turn < uint64(straight) {
+		return turn
+	}
+	return turn + 1
 }
 
 // pack returns a journey that follows a route, and has not started.
@@ -131,52 +162,41 @@ func (r *Router) packAfter(driven float64, route []int32) (j journey) {
 		run = 0
 	}
 	j.Vehicle = vehicle{
-		Link:     noLink,
-		Next:     route[0],
+		crossing: crossing{Link: noLink, Next: route[0]},
 		Distance: uint32(min(math.Round(metres*distanceSteps), math.MaxUint32)),
 		Turns:    pairs.push(run, runBits),
 	}
 	return j
 }
 
-// advance moves a vehicle to its next link. straight is straightOn of that link.
-func (r *Router) advance(j *journey, straight int32) {
+// advance moves a vehicle to its next link, which ends in the fork f.
+func (r *Router) advance(j *journey, f *fork) {
 	v := &j.Vehicle
 	v.Link = v.Next
 	if last := len(j.Rest) - 1; last >= 0 && v.Turns == (turnList{}) {
 		v.Turns, j.Rest = j.Rest[last], j.Rest[:last]
 	}
-	if v.Turns.Low&longestRun == 0 {
-		v.Next = r.turn(v)
-		return
+	switch {
+	case v.Turns.Low&longestRun > 0:
+		v.Turns.Low--
+		v.Next = f.straight
+	case v.Turns == turnList{}:
+		v.Next = noLink
+	case f.others[1] != noLink:
+		v.Next = f.others[v.Turns.takeTurn(1)]
+	case f.others[0] != noLink:
+		v.Next = f.others[v.Turns.takeTurn(0)]
+	default:
+		next := r.next(v.Link)
+		v.Next = next[otherIndex(v.Turns.takeTurn(turnWidth(next)), r.steps[v.Link].straight)]
 	}
-	v.Turns.Low--
-	v.Next = straight
-}
-
-// turn takes the next pair from a vehicle whose run has ended, and returns the link into which the
-// vehicle turns, or noLink.
-func (r *Router) turn(v *vehicle) int32 {
-	if v.Turns == (turnList{}) {
-		return noLink
-	}
-	next := r.next(v.Link)
-	width := turnWidth(next)
-	pair := v.Turns.Low >> runBits
-	turn := pair & (1<<width - 1)
-	if turn >= uint64(r.steps[v.Link].straight) {
-		turn++
-	}
-	run, runWidth := decodeRun(pair >> width)
-	v.Turns = v.Turns.drop(runBits+width+runWidth).push(run, runBits)
-	return next[turn]
 }
 
 // unpack appends the links that a journey has yet to enter to route.
 func (r *Router) unpack(route []int32, j journey) []int32 {
 	for j.Vehicle.Next != noLink {
 		route = append(route, j.Vehicle.Next)
-		r.advance(&j, r.straightOn(j.Vehicle.Next))
+		r.advance(&j, new(r.forkOf(j.Vehicle.Next)))
 	}
 	return route
 }

@@ -38,7 +38,7 @@ func walk(r *rand.Rand, router *Router) []int32 {
 	meanRun := 1 << r.IntN(12)
 	for range r.IntN(1 << r.IntN(13)) {
 		last := route[len(route)-1]
-		link := router.straightOn(last)
+		link := router.forkOf(last).straight
 		if next := router.net.Links[last].Next; r.IntN(meanRun) == 0 {
 			link = next[r.IntN(len(next))]
 		}
@@ -59,7 +59,7 @@ func TestJourneysKeepTheirRoutesAndDistances(t *testing.T) {
 		}
 		driven := planned[:r.IntN(len(planned))]
 		for i, link := range driven {
-			router.advance(&j, router.straightOn(link))
+			router.advance(&j, new(router.forkOf(link)))
 			if v := j.Vehicle; v.Link != link || v.Next != planned[i+1] {
 				t.Fatalf("the vehicle goes from %d to %d, want link %d of %v", v.Link, v.Next, i, planned)
 			}
@@ -93,7 +93,7 @@ func TestOnlyTheStartOfAWindingRouteNeedsLongEvents(t *testing.T) {
 		}
 		short := 0
 		for j := router.pack(route); j.Vehicle.Next != noLink; {
-			router.advance(&j, router.straightOn(j.Vehicle.Next))
+			router.advance(&j, new(router.forkOf(j.Vehicle.Next)))
 			if len(j.Rest) == 0 {
 				short++
 			}

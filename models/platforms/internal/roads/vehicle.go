@@ -7,14 +7,20 @@ import "github.com/simnode/simnode/sim"
 type vehicle struct {
 	// Trip holds the index of the trip in its low tripBits bits, and the iteration in the rest.
 	Trip uint32
+	// Distance is the length of the whole trip, in units of 1/distanceSteps metres.
+	Distance uint32
+	crossing
+	// Turns leads on from the end of Next.
+	Turns turnList
+}
+
+// crossing is a struct of its own because the compiler keeps only structs of up to four fields in
+// registers. Copies of a vehicle through memory would take a tenth of the traffic's time.
+type crossing struct {
 	// Link is noLink until the vehicle has started.
 	Link int32
 	// Next is the link that the vehicle will enter, or noLink at the end of its route.
 	Next int32
-	// Distance is the length of the whole trip, in units of 1/distanceSteps metres.
-	Distance uint32
-	// Turns leads on from the end of Next.
-	Turns turnList
 }
 
 const (
@@ -43,13 +49,17 @@ type journeyEvent struct {
 	long  sim.Event[journey]
 }
 
-func defineJourneyEvent(
-	t *Traffic, name string, h func(c *sim.Context, s *junction, j journey),
-) journeyEvent {
-	e := journeyEvent{
+func newJourneyEvent(t *Traffic, name string) journeyEvent {
+	return journeyEvent{
 		sim.DefineEvent[vehicle](t.builder, t.Name+"."+name, sim.Planned),
 		sim.DefineEvent[journey](t.builder, t.Name+"."+name+"_far", sim.Planned),
 	}
+}
+
+func defineJourneyEvent(
+	t *Traffic, name string, h func(c *sim.Context, s *junction, j journey),
+) journeyEvent {
+	e := newJourneyEvent(t, name)
 	sim.Handle(t.junctions, e.short, func(c *sim.Context, s *junction, v vehicle) {
 		h(c, s, journey{Vehicle: v})
 	})
