@@ -227,7 +227,7 @@ func (g linkFile) encodeLinks(
 		if link > 0 {
 			to.WriteByte(',')
 		}
-		tallies = reaching(all.ofLink(tallies, int32(link)), all.intervals-1)
+		tallies = all.ofLink(tallies, int32(link))
 		feature.Properties = g.properties(link, tallies)
 		feature.Properties.NoRouteAlong = forbidden[int32(link)]
 		feature.Geometry.Coordinates = feature.Geometry.Coordinates[:0]
@@ -238,6 +238,7 @@ func (g linkFile) encodeLinks(
 		if err := encoder.Encode(&feature); err != nil {
 			return err
 		}
+		tallies = reaching(tallies, all.intervals-1)
 		to.Truncate(to.Len() - len(endOfFeature))
 		to.Write(g.appendLists(to.AvailableBuffer(), &g.traffic.links[link], tallies))
 		to.WriteString(endOfFeature)
