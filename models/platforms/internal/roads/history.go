@@ -183,7 +183,8 @@ func (p packedNotes) tallies(scratch []tally, queue int32) []tally {
 	tallies := scratch[:0]
 	var n note
 	for len(p) > 0 {
-		if p = p.cut(&n); n.Queue == queue {
+		p = p.cut(&n)
+		if n.Queue == queue {
 			tallies = reaching(tallies, int(n.Interval))
 			tallies[n.Interval].add(&n.Tally)
 		}

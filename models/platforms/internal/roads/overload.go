@@ -74,10 +74,11 @@ func (r *results) warnOfOverloadedLights(f *sim.Final) {
 	if !slices.ContainsFunc(t.Signals, func(s Signal) bool { return s.Assumed }) {
 		return
 	}
-	var overloaded, worst int
+	var worst int
 	var longest sim.Duration
-	for _, light := range t.overloadedLights(f) {
-		overloaded++
+	lights := t.overloadedLights(f)
+	overloaded := len(lights)
+	for _, light := range lights {
 		if light.waited >= longest {
 			worst, longest = light.link, light.waited
 		}
