@@ -27,8 +27,8 @@ const (
 type preview struct {
 	// stranded lists the trips of the first round that have no route, in ascending order.
 	stranded []int32
-	// crossings counts the sample's vehicles that reach each junction. It is nil once the junctions
-	// have been weighed.
+	// crossings counts the sample's vehicles that reach each junction. Weighing the junctions frees
+	// it.
 	crossings []atomic.Int32
 	// sampled is the number of trips in the sample.
 	sampled int
@@ -79,6 +79,9 @@ func (t *Traffic) WithoutRoute() (trip Trip, found bool) {
 // weight is 1, like that of any other entity.
 func (t *Traffic) weighJunctions() {
 	p := &t.preview
+	if len(t.trips) < tripsForRound {
+		return // So few trips give nodes less work than messages, which even regions keep fewest.
+	}
 	scale := float64(len(t.trips)) / float64(max(p.sampled, 1))
 	// Only the first iteration searches at the origins, and only if no routes are assigned.
 	search := searchWork / float64(t.Iterations)
