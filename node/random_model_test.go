@@ -6,6 +6,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"unsafe"
 
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
@@ -251,6 +252,7 @@ func (m *randomModel) declare(b *sim.Builder) {
 		func() { m.parcel = sim.DefineEvent[parcel](b, "parcel", sim.State) },
 		func() { m.served = sim.DefineEvent[uint32](b, "served", sim.State) },
 	)
+	sim.ExpectRead(b, m.served, m.notes, func(p *uint32) *int32 { return (*int32)(unsafe.Pointer(p)) })
 	if m.Reach != nil {
 		m.story = sim.DefineEvent[story](b, "story", sim.State)
 	}

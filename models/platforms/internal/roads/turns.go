@@ -134,7 +134,8 @@ func (r *Router) packAfter(driven float64, route []int32) (j journey) {
 	used := 0
 	flush := func() {
 		j.Rest = append(j.Rest, pairs.push(run, runBits))
-		pairs, run, used = turnList{}, 0, 0
+		pairs = turnList{}
+		run, used = 0, 0
 	}
 	metres := driven + r.steps[route[len(route)-1]].length
 	for i := len(route) - 2; i >= 0; i-- {
