@@ -136,6 +136,7 @@ type randomModel struct {
 
 	counter   sim.Counter
 	gauge     sim.Gauge
+	summed    sim.SummedGauge
 	sample    sim.Sample
 	labeled   sim.LabeledGauge
 	keyed     sim.KeyedSeries
@@ -273,6 +274,7 @@ func (m *randomModel) declare(b *sim.Builder) {
 	m.inAnyOrder(b,
 		func() { m.counter = sim.DefineCounter(b, m.renamed(b, "series", "counter"), "1", "") },
 		func() { m.gauge = sim.DefineGauge(b, "gauge", "1", "", 0) },
+		func() { m.summed = sim.DefineSummedGauge(b, "summed", "1", "", m.resolution()) },
 		func() { m.sample = sim.DefineSample(b, "sample", "m", "") },
 		func() { m.labeled = sim.DefineLabeledGauge(b, "labeled", "1", "", []string{"a", "b", "c"}) },
 		func() { m.keyed = sim.DefineKeyedSeries(b, sim.SampleSeries, "keyed", "1", "", keyName) },
@@ -488,7 +490,9 @@ func (a agent) do(what action) {
 	case remove:
 		c.Remove()
 	case observe:
-		a.counter.Add(c, r.IntN(5))
+		n := r.IntN(5)
+		a.counter.Add(c, n)
+		a.summed.Add(c, n-2)
 		a.gauge.Set(c, r.Normal(0, 1))
 		a.labeled.Add(c, int(r.IntN(3)), r.Float64())
 		a.keyed.Set(c, uint64(c.Self())%7<<60, c.Now().Seconds())

@@ -16,10 +16,16 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// This file lets the workers of a random model sum its counters and samples. The tape then has
-// partial sums in place of their values, so it is compared by the statistics that it gives.
+// This file lets the workers of a random model sum its counters, samples and summed gauge. The tape
+// then has partial sums in place of their values, so it is compared by the statistics that it gives.
 
 var summedBins = record.Options{Bins: 7}
+
+// resolution returns that of the summed gauge, which may be one tick or exceed the run.
+func (p *recipe) resolution() sim.Duration {
+	r := sim.NewRand(p.Seed, 199)
+	return max(oneOf(&r, 1, p.Step/3, p.Step, 5*p.Step, sim.Duration(p.End)+1), 1)
+}
 
 // tapeReducer lets workers sum for a tape, as they would for its recorder.
 type tapeReducer struct{ *record.Recorder }
@@ -69,7 +75,7 @@ func (c *testCluster) collectDeferred() {
 	c.settle()
 }
 
-// compareTapes compares the values of counters and samples by their statistics if got has partial
+// compareTapes compares the values that workers can sum by their statistics if got has partial
 // sums, and all else line by line.
 func (x *trial) compareTapes(got, want []string) error {
 	isSum := func(line string) bool { return strings.HasSuffix(line, fmt.Sprint(" ", sums.Op)) }
@@ -89,13 +95,17 @@ func (x *trial) compareTapes(got, want []string) error {
 	return nil
 }
 
-// splitTape returns the statistics of the counters and samples, and the lines of all else.
+func canBeSummed(s *sim.SeriesInfo) bool {
+	return s.Kind == sim.CounterSeries || s.Kind == sim.SampleSeries || s.Resolution > 0
+}
+
+// splitTape returns the statistics of the series that can be summed, and the lines of all else.
 func splitTape(p *sim.Program, lines []string) (others []string, statistics string) {
 	var values []sim.Observation
 	for _, line := range lines {
 		o := parseLine(line)
 		isOfSeries := int(o.Series) < len(p.Series) && o.Op != places.Op
-		if isOfSeries && (p.Series[o.Series].Kind == sim.CounterSeries || p.Series[o.Series].Kind == sim.SampleSeries) {
+		if isOfSeries && canBeSummed(p.Series[o.Series]) {
 			values = append(values, o)
 		} else {
 			others = append(others, line)

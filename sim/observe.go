@@ -45,7 +45,7 @@ type SeriesInfo struct {
 	// From is the time that Builder.PostponeGauge has set, or 0.
 	From Time `json:"-"`
 	// Resolution is that of a SummedGauge, and 0 for any other series.
-	Resolution Duration `json:"-"`
+	Resolution declared.Resolution `json:"-"`
 	// At lists the times at which a gauge's value is recorded, in ascending order.
 	At []Time
 	// Columns describes the columns of a table.
@@ -107,7 +107,8 @@ func DefineSummedGauge(b *Builder, name, unit, doc string, resolution Duration) 
 	if resolution <= 0 {
 		b.faultf("gauge %s has the resolution %v: it must be above 0", name, resolution)
 	}
-	info := SeriesInfo{Name: name, Unit: unit, Doc: doc, Kind: GaugeSeries, Resolution: resolution}
+	info := SeriesInfo{Name: name, Unit: unit, Doc: doc, Kind: GaugeSeries}
+	info.Resolution = declared.Resolution(resolution)
 	return SummedGauge{b.series(info)}
 }
 

@@ -32,6 +32,9 @@ type FinalStates[ID any] func(yield func(id ID, kind uint16, value unsafe.Pointe
 // Observation is sim.Observation. A batch is valid until the next.
 type FinalRows[Final, Observation any] func(f Final) iter.Seq[[]Observation]
 
+// Resolution is the time, in ticks, within which the changes of a sim.SummedGauge need no order.
+type Resolution int64
+
 // Skip turns off a measurement that nothing will read. It must be called between runs.
 type Skip func()
 
