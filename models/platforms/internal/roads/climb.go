@@ -11,12 +11,16 @@ import (
 // widestCut junctions.
 func (r *Router) buildHierarchy(team sim.Team, widestCut int) bool {
 	g := &hierarchy.Graph{
-		Places:  make([]sim.Vec, r.junctions),
+		Places:  make([]hierarchy.Place, r.junctions),
 		PlaceOf: make([]int32, r.graph.size()),
 		Arcs:    make([]hierarchy.Arc, 0, len(r.graph.arcs)),
 	}
 	for j := range g.Places {
-		g.Places[j] = r.net.Junctions[j].At
+		p := &g.Places[j]
+		p.At = r.net.Junctions[j].At
+		for _, a := range r.graph.arcsOf(int32(j)) { // the speed of the fastest exit
+			p.Importance = max(p.Importance, r.steps[a.link].length/float64(a.cost+1))
+		}
 	}
 	for state := range int32(r.graph.size()) {
 		g.PlaceOf[state] = r.junctionOf(state)

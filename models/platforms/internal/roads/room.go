@@ -12,11 +12,15 @@ import (
 //
 // The end owes less than half of the link's spare room that its queue does not take. So the start
 // can only lack room that is owed while more vehicles are driving on the link than its capacity lets
-// out meanwhile. Those vehicles will arrive, and their arrival returns the room. Behind a queue that
-// takes all spare room, nothing is owed.
+// out meanwhile. Those vehicles will arrive, and their arrival returns the room. Behind a long
+// queue, nothing is owed.
 
 // vacancy tells a junction by how much the room on one of its exits has changed.
 type vacancy struct{ Exit, Room int32 }
+
+// queueWeight is how much spare room each waiting vehicle stands for. A queue shows that the flow
+// exceeds the capacity, so the vehicles that drive towards the queue take spare room too.
+const queueWeight = 4
 
 // mostSpare limits link.spare, so that port.Owed cannot overflow.
 const mostSpare = 2 * math.MaxUint8
@@ -30,7 +34,7 @@ func (t *Traffic) vacate(c *sim.Context, s *junction, l *link, left int32) {
 	if p.Queued {
 		waiting = len(s.waiting(l.queue))
 	}
-	if owed >= 0 && 2*int(owed)+waiting < int(l.spare) {
+	if owed >= 0 && 2*int(owed)+queueWeight*waiting < int(l.spare) {
 		p.Owed = uint8(owed)
 		return
 	}

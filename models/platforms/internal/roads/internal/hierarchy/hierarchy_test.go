@@ -17,7 +17,7 @@ func randomGraph(r *rand.Rand, places, arcsPerNode int) *Graph {
 	g := &Graph{}
 	side := int(math.Sqrt(float64(places))) + 1
 	for p := range places {
-		g.Places = append(g.Places, sim.Vec{X: float64(p % side), Y: float64(p / side)})
+		g.Places = append(g.Places, Place{sim.Vec{X: float64(p % side), Y: float64(p / side)}, r.Float64()})
 	}
 	for p := range int32(places) {
 		g.PlaceOf = append(g.PlaceOf, p)
@@ -141,7 +141,7 @@ func TestEqualBridgesGetEqualShares(t *testing.T) {
 	const trips = 6000
 	for bridges := int32(2); bridges <= 6; bridges++ {
 		// Node 0 leads to node 1 over each of the further nodes, and over one arc of its own.
-		g := &Graph{Places: make([]sim.Vec, bridges+1), Arcs: []Arc{{0, 1, 0}}}
+		g := &Graph{Places: make([]Place, bridges+1), Arcs: []Arc{{0, 1, 0}}}
 		for node := range bridges + 1 {
 			g.PlaceOf = append(g.PlaceOf, node)
 			if node >= 2 {
@@ -164,7 +164,7 @@ func TestOnlyAGraphWithNarrowCutsHasAShape(t *testing.T) {
 	const rows, columns = 8, 40
 	g := &Graph{}
 	for p := range int32(rows * columns) {
-		g.Places = append(g.Places, sim.Vec{X: float64(p % columns), Y: float64(p / columns)})
+		g.Places = append(g.Places, Place{At: sim.Vec{X: float64(p % columns), Y: float64(p / columns)}})
 		g.PlaceOf = append(g.PlaceOf, p)
 		if p%columns > 0 {
 			g.Arcs = append(g.Arcs, Arc{From: p, To: p - 1})

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/hugepages"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -15,9 +16,10 @@ const Impassable = math.MaxInt32
 // route between its ends. Any number of searches may use it at once.
 type Metric struct {
 	*Shape
-	// The climbs that lead up from node v start at firstClimb[2v], and those that lead down to it at
-	// firstClimb[2v+1]. Each list begins with the deepest neighbour.
-	firstClimb []int32
+	// The climbs that lead up from node v start at firstClimb[up][v], and those that lead down to it at
+	// firstClimb[down][v]. Each list begins with the deepest neighbour. The nodes of a cut have
+	// consecutive ranks, so a search reads their lists as one stream.
+	firstClimb [2][]int32
 	climbs     []climb
 	// tops holds the higher node of each climb.
 	tops []int32
@@ -146,12 +148,13 @@ func (c *customizer) keepClimbs() {
 			}
 		}
 	}
-	c.firstClimb = make([]int32, 1, 2*len(c.parent)+1)
-	c.climbs = make([]climb, 0, count)
+	c.climbs = hugepages.Resize[climb](nil, count)[:0]
 	c.tops = make([]int32, 0, count)
 	c.climbOf = make([][2]int32, len(c.head))
-	for v := range c.parent {
-		for direction := range 2 {
+	for direction := range 2 {
+		first := hugepages.Resize[int32](nil, len(c.parent)+1)
+		first[0] = int32(len(c.climbs))
+		for v := range c.parent {
 			for e := c.firstEdge[v]; e < c.firstEdge[v+1]; e++ {
 				c.climbOf[e][direction] = none
 				if !c.isCheapest(e, direction) {
@@ -164,13 +167,14 @@ func (c *customizer) keepClimbs() {
 				// The lowest shortcut that is too dear consists of two climbs.
 				c.mayLackRoutes = c.mayLackRoutes || cost >= Impassable/2
 			}
-			c.firstClimb = append(c.firstClimb, int32(len(c.climbs)))
+			first[v+1] = int32(len(c.climbs))
 		}
+		c.firstClimb[direction] = first
 	}
 }
 
 func (m *Metric) climbsOf(v int32, direction int) (first, end int32) {
-	return m.firstClimb[2*int(v)+direction], m.firstClimb[2*int(v)+direction+1]
+	return m.firstClimb[direction][v], m.firstClimb[direction][v+1]
 }
 
 // tie is one of several ways of a climb.
@@ -181,7 +185,10 @@ type tie struct {
 
 // findWays finds the arcs, and the pairs of lower climbs, that cost as much as each climb.
 func (c *customizer) findWays() {
-	c.ways = slices.Repeat([]way{{nothing, nothing}}, len(c.climbs))
+	c.ways = hugepages.Resize[way](nil, len(c.climbs))
+	for k := range c.ways {
+		c.ways[k] = way{nothing, nothing}
+	}
 	var ties []tie
 	for i, a := range c.arcs {
 		if a.edge == none {

@@ -11,12 +11,16 @@ import (
 // leaves are ordered in the same way.
 
 // orderPlaces lists the places, lowest first. It fails if it meets a cut of over widestCut places.
-func orderPlaces(team sim.Team, at []sim.Vec, streets [][2]int32, widestCut int) ([]int32, bool) {
-	neighbours := neighboursOf(len(at), streets)
-	order := make([]int32, 0, len(at))
+func orderPlaces(team sim.Team, all []Place, streets [][2]int32, widestCut int) ([]int32, bool) {
+	neighbours := neighboursOf(len(all), streets)
+	order := make([]int32, 0, len(all))
 	order, left := peel(order, neighbours)
+	// A split keeps the order within each side, and within its cut.
+	slices.SortFunc(left, func(a, b int32) int {
+		return cmp.Or(cmp.Compare(all[a].Importance, all[b].Importance), cmp.Compare(a, b))
+	})
 	order = append(order, left...)
-	parts := []*part{newPart(team, order[len(order)-len(left):], neighbours, at)}
+	parts := []*part{newPart(team, order[len(order)-len(left):], neighbours, all)}
 	for {
 		parts = slices.DeleteFunc(parts, func(p *part) bool { return len(p.places) <= smallestPart })
 		if len(parts) == 0 {
@@ -90,7 +94,7 @@ type part struct {
 
 func (p *part) neighboursOf(v int32) []int32 { return p.neighbours[p.first[v]:p.first[v+1]] }
 
-func newPart(team sim.Team, places []int32, neighbours [][]int32, at []sim.Vec) *part {
+func newPart(team sim.Team, places []int32, neighbours [][]int32, all []Place) *part {
 	p := &part{places: places, first: make([]int32, 1, len(places)+1)}
 	number := make([]int32, len(neighbours))
 	for v, place := range places {
@@ -106,7 +110,7 @@ func newPart(team sim.Team, places []int32, neighbours [][]int32, at []sim.Vec) 
 		keys := make([]float64, len(places))
 		p.along[axis] = make([]int32, len(places))
 		for v, place := range places {
-			x, y := at[place].X, at[place].Y
+			x, y := all[place].At.X, all[place].At.Y
 			keys[v] = [axes]float64{x, y, x + y, x - y}[axis]
 			p.along[axis][v] = int32(v)
 		}

@@ -12,15 +12,23 @@ package hierarchy
 import (
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/hugepages"
 	"github.com/simnode/simnode/sim"
 )
 
 // Graph is a directed graph whose nodes lie at places. Several nodes may share a place.
 type Graph struct {
-	Places []sim.Vec
+	Places []Place
 	// PlaceOf holds the index in Places of each node.
 	PlaceOf []int32
 	Arcs    []Arc
+}
+
+// Place is where some nodes lie. Neither field affects the cost of a route.
+type Place struct {
+	At sim.Vec
+	// Importance should be higher where more routes pass. It orders the places within a cut.
+	Importance float64
 }
 
 // Arc leads from one node to another. Routes list the labels of their arcs, which are below 2^30.
@@ -120,9 +128,9 @@ func (s *Shape) growTree(order []int32, neighbours [][]int32) (byRank []int32) {
 			sizes[parent[v]] += sizes[v]
 		}
 	}
-	s.rankOf = make([]int32, len(order))
-	s.parent = make([]int32, len(order))
-	s.depth = make([]int32, len(order))
+	s.rankOf = hugepages.Resize[int32](nil, len(order))
+	s.parent = hugepages.Resize[int32](nil, len(order))
+	s.depth = hugepages.Resize[int32](nil, len(order))
 	byRank = make([]int32, len(order))
 	// free holds the highest rank that is left for the children of a node.
 	free := make([]int32, len(order))
