@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"io/fs"
+	"iter"
 	"os"
 	"path/filepath"
 	"slices"
@@ -26,7 +27,10 @@ type Salvager struct {
 // NewSalvager returns a Salvager that moves files into o.Dir. It retains the program's
 // declarations, but not its entities.
 func NewSalvager(p *sim.Program, o Options) *Salvager {
-	declared := &sim.Program{End: p.End, Series: p.Series, TraceDetails: p.TraceDetails, Profile: p.Profile}
+	declared := &sim.Program{End: p.End, TraceDetails: p.TraceDetails, Profile: p.Profile}
+	for _, s := range p.Series {
+		declared.Series = append(declared.Series, withoutModel(*s))
+	}
 	for _, k := range p.Kinds {
 		declared.Kinds = append(declared.Kinds, &sim.KindInfo{Name: k.Name})
 	}
@@ -35,6 +39,18 @@ func NewSalvager(p *sim.Program, o Options) *Salvager {
 	}
 	o.Resumable = true
 	return &Salvager{declared, o}
+}
+
+// withoutModel replaces the functions of a series, which may refer to all the data of a model. A
+// Salvager never calls them, but they tell the sort of the series.
+func withoutModel(s sim.SeriesInfo) *sim.SeriesInfo {
+	if s.KeyName != nil {
+		s.KeyName = func(uint64) string { return "" }
+	}
+	if s.FinalRows != nil {
+		s.FinalRows = func(*sim.Final) iter.Seq[[]sim.Observation] { return nil }
+	}
+	return &s
 }
 
 // Take moves the files out of the directory from, and returns how many it moved. from must be on
