@@ -27,8 +27,8 @@ type junction struct {
 	History   history
 	// Annex has at most one element.
 	Annex []annex
-	// Departed counts the trips of the first iteration that have started here.
-	Departed int32
+	// Planned counts the trips of the first iteration from here whose routes have been searched.
+	Planned int32
 	// Ended counts the trips that have ended here, and that the Ending has not been told of.
 	Ended int32
 }

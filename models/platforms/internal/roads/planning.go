@@ -126,7 +126,7 @@ func (p *planning) plannerOf(trip int32) (id sim.EntityID, index int32) {
 	return p.firstPlanner + sim.EntityID(p.placeOf[trip]/each), p.placeOf[trip] % each
 }
 
-// planFirst is firstJourney for a trip that departs now. It tells the trip's planner, if there is any.
+// planFirst is firstJourney that also tells the trip's planner, if there is any.
 func (p *planning) planFirst(c *sim.Context, trip int32) (j journey, ok bool) {
 	first := p.firstPlan(trip)
 	if ok = first.Journey.hasRoute(); ok && p.planned != nil {

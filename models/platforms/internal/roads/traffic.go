@@ -140,10 +140,10 @@ func (t *Traffic) Add(b *sim.Builder, lookahead sim.Duration) {
 	t.probed = defineEvent(t, t.junctions, "probe", sim.Planned, t.takeProbe)
 	t.turned = defineEvent(t, t.junctions, "turn", sim.Planned, t.turnRing)
 	t.asked = defineEvent(t, t.junctions, "ask", sim.Planned, t.takeRequest)
-	firstDeparture := defineEvent(t, t.junctions, "set_out", sim.Planned, t.setOut)
+	planAhead := defineEvent(t, t.junctions, "plan_ahead", sim.Planned, t.planAhead)
 	sim.OnStart(t.junctions, func(c *sim.Context, _ *junction) {
 		if trips := t.tripsFrom(t.junctionOf(c.Self())); len(trips) > 0 {
-			firstDeparture.ScheduleAt(c, trips[0].Depart, sim.None{})
+			planAhead.ScheduleAt(c, plannedAt(&trips[0]), sim.None{})
 		}
 		if t.Iterations > 1 {
 			t.closing.ScheduleAt(c, t.closingOf(0), sim.None{})

@@ -35,17 +35,27 @@ func (t *Traffic) tripsFrom(junction int32) []Trip {
 	return t.trips[t.firstTrip[junction]:t.firstTrip[junction+1]]
 }
 
-// setOut starts the junction's next trip of the first iteration.
-func (t *Traffic) setOut(c *sim.Context, s *junction, _ sim.None) {
+// planningAhead is the time for which the junctions plan the trips of the first iteration at once.
+// Searches that follow each other, from neighbouring origins, find the hierarchy in the cache.
+const planningAhead = sim.Time(15 * sim.Minute)
+
+// plannedAt returns when a trip of the first iteration is planned.
+func plannedAt(trip *Trip) sim.Time { return trip.Depart - trip.Depart%planningAhead }
+
+// planAhead schedules the departures of the junction's next trips of the first iteration.
+func (t *Traffic) planAhead(c *sim.Context, s *junction, _ sim.None) {
 	here := t.junctionOf(c.Self())
-	if j, ok := t.plans.planFirst(c, t.firstTrip[here]+s.Departed); ok {
-		t.depart(c, s, j)
-	} else if t.isLast(0) {
-		t.strand(c, s, sim.None{})
-	}
-	s.Departed++
-	if int(s.Departed) < len(t.tripsFrom(here)) {
-		c.Again(t.tripsFrom(here)[s.Departed].Depart.Sub(c.Now()))
+	for trips := t.tripsFrom(here); int(s.Planned) < len(trips); s.Planned++ {
+		trip := &trips[s.Planned]
+		if at := plannedAt(trip); at > c.Now() {
+			c.Again(at.Sub(c.Now()))
+			return
+		}
+		if j, ok := t.plans.planFirst(c, t.firstTrip[here]+s.Planned); ok {
+			t.departure.send(c, c.Self(), trip.Depart.Sub(c.Now()), &j)
+		} else if t.isLast(0) {
+			t.stranded.ScheduleAt(c, trip.Depart, sim.None{})
+		}
 	}
 }
 
@@ -65,11 +75,11 @@ type accounts struct {
 }
 
 func (t *Traffic) defineAccounts() {
+	t.stranded = defineEvent(t, t.junctions, "no_route", sim.Planned, t.strand)
 	t.telling = defineEvent(t, t.junctions, "tell_ended", sim.Statistics, t.tellEnded)
 	if t.Iterations == 1 {
 		return
 	}
-	t.stranded = defineEvent(t, t.junctions, "no_route", sim.Planned, t.strand)
 	t.abandoned = sim.DefineLabeledCounter(t.builder, t.Name+".abandoned", "",
 		"vehicles that were taken off the roads at the end of an iteration",
 		iterationLabels(t.Iterations-1))
