@@ -314,3 +314,29 @@ func TestTheLightOfAnIdleSideStreetGetsNoWarning(t *testing.T) {
 		expectWarningOn(t, r.Final.Warnings(), "is overloaded", "")
 	}
 }
+
+// A long dead end makes the network so large that planners take snapshots.
+func TestALargeNetworkFindsTheFreeExitOfACarPark(t *testing.T) {
+	run := func(deadEnd int, settings string) *platformtest.Result {
+		nodes := []byte("name,x (m),y (m)\ns,0,0\na,50,0\nb,0,700\nt,500,0\n")
+		links := []byte("from,to,length (m),speed_limit (m/s),capacity (1/h)\n" +
+			"s,a,50,10,1800\na,t,450,10,3600\ns,b,700,10,3600\nb,t,800,10,3600\nt,0,100,10,1800\n")
+		for i := range deadEnd {
+			nodes = fmt.Appendf(nodes, "%d,%d,0\n", i, 600+100*i)
+			if i > 0 {
+				links = fmt.Appendf(links, "%d,%d,100,10,1800\n", i-1, i)
+			}
+		}
+		service := "services: {city: {is: roads, file: l.csv, nodes: n.csv, trips: t.csv, interval: 5 min, "
+		return platformtest.New(t, platforms.Model(), service+settings+"}}", "l.csv", string(links),
+			"n.csv", string(nodes), "t.csv", tripsHeader+steadyTrips("s", 3000, 1.2)).Run(2)
+	}
+	for _, settings := range []string{"iterations: 3", "until_gap: 0.05"} {
+		small, large := run(1, settings), run(5100, settings)
+		want := small.Number("city.trip_time")
+		if first := large.Number("city.first_trip_time"); first < 3*want {
+			t.Fatalf("%s: the first iteration takes %g s and the last %g s, want a jam", settings, first, want)
+		}
+		large.Expect("city.trip_time", want, want/10)
+	}
+}

@@ -55,11 +55,12 @@ func (r *Router) snapshot(q query) *hierarchy.Metric {
 }
 
 // propose calls use with the cheapest route of a whole trip in a snapshot, and with the cost of that
-// route for the query, if the route keeps the rules.
+// route for the query. It proposes no route that breaks a rule, or that begins with a wait in a
+// driveway, of which a snapshot knows nothing.
 func (r *Router) propose(m *hierarchy.Metric, q query, use func(route []int32, cost int64)) {
 	s := r.scratch.Get().(*search)
 	defer r.scratch.Put(s)
-	if s.climb(m, &q) {
+	if s.climb(m, &q) && q.delays.inDriveway(s.route[0], q.depart) == 0 {
 		use(s.route, r.costOf(q, s.route))
 	}
 }

@@ -20,10 +20,12 @@ type delays struct {
 // a trip, it includes the delay in the driveway. alone is the link's travel time without delays.
 func (d *delays) onLink(link int32, isFirst bool, enter, alone int64) (delay int64) {
 	if isFirst {
-		delay = d.at(2*link+1, enter)
+		delay = d.inDriveway(link, enter)
 	}
 	return delay + d.at(2*link, enter+delay+alone)
 }
+
+func (d *delays) inDriveway(link int32, depart int64) int64 { return d.at(2*link+1, depart) }
 
 // at returns the delay of a vehicle that reaches a queue at the given time. It interpolates between
 // the midpoints of the intervals.

@@ -20,6 +20,8 @@ const (
 	statesPerSearch = 300
 	// In a network of fewer than leastStates states, a search takes no longer than to drive the trip.
 	leastStates = 5000
+	// Some faster routes show in no snapshot, so one in exactEvery revisions takes none.
+	exactEvery = 4
 )
 
 // revising is the part of planning that changes routes.
@@ -140,10 +142,11 @@ func (p *planning) chooseSeekers(c *sim.Context, s *planner, d decision) (seeker
 }
 
 // snapshotFor returns the hierarchy with the delays of a time at which the seekers are under way, or
-// nil if exact searches are as quick.
+// nil if the seekers get exact searches.
 func (p *planning) snapshotFor(s *planner, trips []int32, seekers []seeker) *hierarchy.Metric {
 	t := p.traffic
-	if states := t.router.graph.size(); states < leastStates || len(seekers) <= states/statesPerSearch {
+	states := t.router.graph.size()
+	if states < leastStates || len(seekers) <= states/statesPerSearch || s.Iteration%exactEvery == 0 {
 		return nil
 	}
 	// Steps of the golden ratio let other iterations see other parts of the trips.
@@ -165,8 +168,9 @@ func (p *planning) seek(s *planner, x seeker, snapshot *hierarchy.Metric) {
 		*j = faster
 		j.Vehicle.Trip = trip
 	}
+	// The sample must get no better routes than the other trips, or its gap would be too low.
 	byIndex := func(o offer, index int32) int { return int(o.Index - index) }
-	if k, isKnown := slices.BinarySearchFunc(s.Offers, x.index, byIndex); isKnown {
+	if k, isKnown := slices.BinarySearchFunc(s.Offers, x.index, byIndex); isKnown && snapshot == nil {
 		if s.Offers[k].Time < x.wanted {
 			take(s.Offers[k].Journey)
 		}
