@@ -7,7 +7,7 @@
 #
 # Give a node, or a run with --data, --stop-timeout 45: Docker's default of 10 s can cut the last checkpoint short.
 
-FROM golang:1.26 AS build
+FROM golang:1.27 AS build
 WORKDIR /src
 COPY go.mod go.sum ./
 RUN go mod download

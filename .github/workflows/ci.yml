@@ -32,14 +32,14 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version: 1.26.x
+          go-version: 1.27.x
           check-latest: true
           # The first job to end saves the cache of all, and this one compiles nothing.
           cache: ${{ matrix.stage != 'format' }}
       - if: matrix.stage == 'page'
         uses: actions/setup-node@v5
         with:
-          node-version: 22
+          node-version: 26
       - if: matrix.stage == 'format' || matrix.stage == 'python'
         uses: mamba-org/setup-micromamba@v2
       - if: matrix.packages
@@ -60,7 +60,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version: 1.26.x
+          go-version: 1.27.x
           check-latest: true
       # The plain go command, without the settings of the Makefile.
       - run: go test ./...
@@ -74,7 +74,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version: 1.26.x
+          go-version: 1.27.x
           check-latest: true
       - run: go run golang.org/x/vuln/cmd/govulncheck@v1.11.0 ./...
 
@@ -97,7 +97,7 @@ jobs:
           fi
       - uses: actions/setup-go@v6
         with:
-          go-version: 1.26.x
+          go-version: 1.27.x
           check-latest: true
           cache: false
       - uses: actions/setup-python@v6

@@ -245,7 +245,7 @@ async function frameAt(url, seconds) {
   } = await (await post("simnode.v1.Cluster/Status", {})).json();
   assert.ok((await post(`jobs/${id}/view/control`, { action: "goto", to: `${seconds}s` })).ok);
   const get = (call) => fetchAsUser(new URL(`jobs/${id}/view/${call}`, url));
-  for (let state; state?.phase !== "paused" || state.now.s !== seconds; )
+  for (let state; state?.phase !== "paused" || state.now.s !== seconds;)
     state = await (await get("state")).json();
   return new Frame(await (await get("frame?figures=1&heights=1&select=1")).arrayBuffer());
 }

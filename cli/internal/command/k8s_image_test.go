@@ -14,7 +14,7 @@ import (
 // tinyModule returns a module that compiles much faster than a model does.
 func tinyModule(t *testing.T, source string) string {
 	t.Setenv("GOWORK", "off")
-	return tempDirWith(t, map[string]string{"go.mod": "module tiny\ngo 1.26\n", "main.go": source})
+	return tempDirWith(t, map[string]string{"go.mod": "module tiny\ngo 1.27\n", "main.go": source})
 }
 
 func TestK8sImageCompilesForBothArchitectures(t *testing.T) {

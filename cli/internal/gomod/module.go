@@ -11,7 +11,7 @@ import (
 )
 
 // goLine is the go directive of simnode's go.mod.
-const goLine = "go 1.26.0"
+const goLine = "go 1.27.0"
 
 // Module is what a directory needs in order to build.
 type Module struct {

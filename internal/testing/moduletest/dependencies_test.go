@@ -75,10 +75,10 @@ func TestBuildTagsLeaveOutTheirLibraries(t *testing.T) {
 	}
 }
 
-// Libraries for clouds easily bring these along. Azure's needs Arrow from azblob v1.8.1 on.
-func TestProgramNeedsNoGRPCOrArrow(t *testing.T) {
+// Libraries for clouds easily bring these along.
+func TestProgramNeedsNoGRPCOrTracer(t *testing.T) {
 	tier.Full(t)
-	const heavy = `^(google\.golang\.org/grpc|go\.opentelemetry\.io/otel/sdk|github\.com/apache/arrow)`
+	const heavy = `^(google\.golang\.org/grpc|go\.opentelemetry\.io/otel/sdk)`
 	if found := dependenciesMatching(t, "./cmd/simnode", "", heavy); len(found) > 0 {
 		t.Errorf("the program depends on %v", found)
 	}

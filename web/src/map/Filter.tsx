@@ -1,4 +1,4 @@
-import type { JSX } from "preact";
+import type { JSX, TargetedSubmitEvent } from "preact";
 import { useState } from "preact/hooks";
 import { toggled } from "../address";
 import { refusal } from "../client";
@@ -87,7 +87,7 @@ function ConditionForm({ run }: { run: Run }): JSX.Element {
     const bare = unit && ungrouped.endsWith(unit) ? ungrouped.slice(0, -unit.length).trim() : "";
     return bare && !Number.isNaN(Number(bare)) ? bare : ungrouped;
   };
-  const add = async (e: JSX.TargetedSubmitEvent<HTMLFormElement>): Promise<void> => {
+  const add = async (e: TargetedSubmitEvent<HTMLFormElement>): Promise<void> => {
     e.preventDefault();
     const [first, second] = new FormData(e.currentTarget)
       .getAll("value")

@@ -182,7 +182,7 @@ function ColourKey({ run, scale, shape }: { run: Run; scale: Scale; shape: numbe
 
 /** Category shows a value as the model writes it, such as "infected" for 2, which it learns from an entity that has it. */
 function Category({ run, scale, shape, value }: { run: Run; scale: Scale; shape: number[]; value: number }) {
-  const name = useRef<string>();
+  const name = useRef<string | undefined>(undefined);
   const { answer } = useFeed<Entity>(run, name.current ? undefined : query("entity", { id: scale.examples[value] }), "", 2000);
   const wanted = plain(scale.attribute);
   const fields = answer ? [...answer.state, ...answer.public] : [];

@@ -32,7 +32,7 @@ export function MapView({ scene }: { scene: Scene }) {
     <section class="map" aria-label="Map" aria-busy={scene.run.still && scene.feed.busy}>
       <div ref={surface} class={hovered ? "surface pointing" : "surface"} tabIndex={0} role="application" onKeyDown={(e) => gestures.key(e)}
         aria-label="Map. Arrow keys pan, plus and minus zoom, Enter selects the entity nearest the middle." />
-      {band && <div class="band" style={{ left: band[0], top: band[1], width: band[2] - band[0], height: band[3] - band[1] }} />}
+      {band && <Band box={band} />}
       {hovered && <Tip key={hovered.id} scene={scene} {...hovered} />}
       {!hovered && pointer && <CellTip scene={scene} at={pointer} />}
       {selected.length <= mostNamed && selected.map((id) => <Naming key={id} run={scene.run} id={id} />)}
@@ -100,9 +100,14 @@ function CellTip({ scene, at }: { scene: Scene; at: [number, number] }) {
   return cell ? <div class="tip" role="tooltip" style={beside(scene, at)}><b>{cell[0]}</b> {cell[1]}</div> : null;
 }
 
+/** Band shows the rectangle that the pointer drags, given its edges in pixels. */
+export function Band({ box: [left, top, right, bottom] }: { box: number[] }) {
+  return <div class="band" style={{ left: `${left}px`, top: `${top}px`, width: `${right - left}px`, height: `${bottom - top}px` }} />;
+}
+
 /** beside places a tip next to the pointer, towards the middle of the map. */
 export function beside({ projection: { width } }: Pick<Scene, "projection">, [left, top]: [number, number]) {
-  return { top: top + 14, ...(left < width / 2 ? { left: left + 14 } : { right: width - left + 14 }) };
+  return { top: `${top + 14}px`, ...(left < width / 2 ? { left: `${left + 14}px` } : { right: `${width - left + 14}px` }) };
 }
 
 export function ScaleBar({ scene }: { scene: Pick<Scene, "projection"> }) {
@@ -110,7 +115,7 @@ export function ScaleBar({ scene }: { scene: Pick<Scene, "projection"> }) {
   if (p.space.kind === "none") return <div class="scale muted">No space: laid out {p.space.on_network ? "along the network" : "by id"}</div>;
   const perMetre = p.pixels(1, p.look.y)[0];
   const metres = roundDown(140 / perMetre);
-  return <div class="scale">{formatDistance(metres)}<div style={{ width: metres * perMetre }} /></div>;
+  return <div class="scale">{formatDistance(metres)}<div style={{ width: `${metres * perMetre}px` }} /></div>;
 }
 
 /** Emptiness says why there is nothing on the map. */

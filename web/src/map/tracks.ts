@@ -135,7 +135,7 @@ export function pieces(places: Place[], p: Projection): Box[] {
     const [x, y] = places[i];
     const [dx, dy] = [places[i - 1][0] - x, places[i - 1][1] - y];
     if (!dx && !dy) continue;
-    for (let from = 0; from < 1 && all.length < mostPieces; ) {
+    for (let from = 0; from < 1 && all.length < mostPieces;) {
       const to = Math.min(
         1,
         nextEdge(x - p.anchorX, dx, p.periodX, from),

@@ -33,7 +33,7 @@ const dashes = [[], [6, 3], [2, 2], [8, 3, 2, 3]];
 export function Chart(props: Props) {
   const { lines, dark, range, now } = props;
   const element = useRef<HTMLDivElement>(null);
-  const plot = useRef<uPlot>();
+  const plot = useRef<uPlot | undefined>(undefined);
   const latest = useRef(props);
   latest.current = props;
 

@@ -21,7 +21,7 @@ export function fold<T extends Foldable>(rows: T[]): Stretch<T>[] {
   );
   const stretches: Stretch<T>[] = [];
   // visible counts the rows since the last fold: only those can be referred to.
-  for (let i = 0, visible = 0; i < rows.length; ) {
+  for (let i = 0, visible = 0; i < rows.length;) {
     let best = { length: 1, period: 0 };
     for (let period = 1; period <= Math.min(visible, longestPeriod); period++) {
       let length = 0;

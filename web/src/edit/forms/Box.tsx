@@ -34,7 +34,7 @@ interface Typing {
 
 function useTyping({ panel, path, label, saved = "", save, yaml }: BoxProps): Typing {
   const [, render] = useReducer((n: number, _: undefined) => n + 1, 0);
-  const held = useRef<Typed>();
+  const held = useRef<Typed | undefined>(undefined);
   const root = panel.draft.get([]);
   const belongsHere = (typed: Typed) =>
     typed.label === label && String(panel.pathOf(typed)) === String(path);

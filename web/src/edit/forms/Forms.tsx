@@ -43,7 +43,7 @@ function leaveFieldForMap(e: Event): void {
 function Tabs({ panel }: { panel: Panel }): JSX.Element {
   const { broken } = panel.draft;
   const body = useRef<HTMLDivElement>(null);
-  const content = useRef<JSX.Element>();
+  const content = useRef<JSX.Element | undefined>(undefined);
   panel.follow();
   // While the file is no YAML, only its text can be edited. A focused form stays as it is.
   const formHasFocus = panel.tab !== "text" && body.current?.contains(document.activeElement);

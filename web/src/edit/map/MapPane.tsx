@@ -1,8 +1,7 @@
 // The editor's map, with the tips, notices and hints around it.
 import type { JSX } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
-import type { Box } from "../../answers";
-import { beside, ScaleBar, ZoomButtons } from "../../map/MapView";
+import { Band, beside, ScaleBar, ZoomButtons } from "../../map/MapView";
 import type { Point } from "../../map/outlines";
 import type { Editor } from "../editor";
 import { LackingEdits } from "../LackingEdits";
@@ -63,11 +62,6 @@ export function MapPane({ pointer }: { pointer: Pointer }): JSX.Element {
 function cursorFor(tool: Tool, hovered?: Item): string {
   if (tool !== "select") return "drawing";
   return hovered ? "pointing" : "";
-}
-
-function Band({ box }: { box: Box }): JSX.Element {
-  const [left, top, right, bottom] = box;
-  return <div class="band" style={{ left, top, width: right - left, height: bottom - top }} />;
 }
 
 function Tip({ board, item, at }: { board: Board; item: Item; at: Point }): JSX.Element {
