@@ -25,6 +25,7 @@ const maxCompressed = 64 << 20
 func compress(buf *[]byte, data []byte) []byte {
 	if len(data) <= maxCompressed {
 		*buf = slices.Grow((*buf)[:0], s2.MaxEncodedLen(len(data)))
+		//lint:ignore SA1019 S2 is part of the stored format.
 		if small := s2.Encode((*buf)[:cap(*buf)], data); len(small) < len(data) {
 			return append([]byte{chunkCompressed}, small...)
 		}

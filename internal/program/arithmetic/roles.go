@@ -41,16 +41,16 @@ const checkedCode = `
 // libraries covers the modules that simnode itself links. A test compares it with go.mod.
 const libraries = `
 	cloud.google.com connectrpc.com dario.cat github.com/Azure github.com/AzureAD
-	github.com/Masterminds github.com/andybalholm github.com/aws
+	github.com/Masterminds github.com/andybalholm github.com/apache github.com/aws
 	github.com/beorn7 github.com/cespare github.com/davecgh github.com/dgraph-io github.com/dustin
 	github.com/fatih github.com/fxamacker github.com/go-logr github.com/goccy github.com/gofrs
 	github.com/golang-jwt github.com/google github.com/googleapis github.com/gorilla
-	github.com/hashicorp github.com/huandu github.com/inconshreveable github.com/json-iterator
+	github.com/hashicorp github.com/huandu github.com/inconshreveable
 	github.com/klauspost github.com/kylelemons github.com/mattn github.com/miekg
-	github.com/mitchellh github.com/moby github.com/modern-go github.com/munnerz
+	github.com/mitchellh github.com/moby github.com/munnerz github.com/pandatix
 	github.com/parquet-go github.com/pierrec github.com/pkg github.com/prometheus
 	github.com/santhosh-tekuri github.com/sean- github.com/shopspring github.com/spf13
-	github.com/tidwall github.com/twpayne github.com/x448 github.com/xuri
+	github.com/tidwall github.com/twpayne github.com/x448 github.com/xuri github.com/zeebo
 	go.opentelemetry.io go.starlark.net
 	go.uber.org go.yaml.in golang.org google.golang.org gopkg.in k8s.io pgregory.net
 	sigs.k8s.io`

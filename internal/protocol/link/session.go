@@ -246,6 +246,7 @@ func (s *Session) Send(message []byte) error {
 	}
 	last := kindData
 	if s.cfg.CompressAbove > 0 && len(message) > s.cfg.CompressAbove && len(message) <= maxCompressed {
+		//lint:ignore SA1019 The nodes of the last release read S2, and not its successor.
 		if compressed := s2.Encode(nil, message); len(compressed) < len(message)-len(message)/8 {
 			message, last = compressed, kindCompressed
 		}

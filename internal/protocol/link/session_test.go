@@ -623,6 +623,7 @@ func TestSmallMessagesDoNotKeepALargeOneOut(t *testing.T) {
 func TestAMessageTooLargeToCompressTravelsInFragments(t *testing.T) {
 	a, b := pair(t, Config{CompressAbove: 100})
 	connect(t, a, b)
+	//lint:ignore SA1019 Frames hold S2.
 	if _, err := b.s.Receive(0, raw(b.s, kindCompressed, 1, 0, s2.Encode(nil, make([]byte, maxCompressed+1)))); !errors.Is(err, ErrFrame) {
 		t.Fatalf("a small frame that expands beyond the limit: %v", err)
 	}
