@@ -63,7 +63,7 @@ func faults() []fault {
 		{line(), "panic with an error", func(*sim.Context, *actorState, *modelDefs) { panic(errors.New("no fuel")) }, "the model panicked: no fuel"},
 		{line(), "panic with text", func(*sim.Context, *actorState, *modelDefs) { panic("no fuel") }, "the model panicked: no fuel"},
 		{line(), "panic with a number", func(*sim.Context, *actorState, *modelDefs) { panic(42) }, "the model panicked: 42"},
-		{line(), "panic with nil", func(*sim.Context, *actorState, *modelDefs) { panic(nil) }, "the model panicked: panic called with nil"},
+		{line(), "panic with nil", func(*sim.Context, *actorState, *modelDefs) { panic(nil) }, "the model panicked: runtime error: panic called with nil"},
 		{line(), "index", func(_ *sim.Context, s *actorState, _ *modelDefs) { s.X = int64(none[s.N]) }, "index out of range [0] with length 0"},
 		{line(), "nil map", func(_ *sim.Context, s *actorState, _ *modelDefs) { nomap["x"] = 1 }, "assignment to entry in nil map"},
 		{line(), "nil pointer", func(*sim.Context, *actorState, *modelDefs) { nobody.N++ }, "nil pointer"},

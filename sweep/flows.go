@@ -138,9 +138,9 @@ func packLinks(values []float64, scale float64) []byte {
 	for _, x := range values {
 		plain = binary.AppendUvarint(plain, uint64(math.Round(x*scale)))
 	}
-	// The level is valid, and a Buffer does not fail.
+	// The level is valid, and a Buffer does not fail. Lower levels take a tenth more for a large city.
 	var packed bytes.Buffer
-	w, _ := flate.NewWriter(&packed, flate.DefaultCompression)
+	w, _ := flate.NewWriter(&packed, flate.BestCompression)
 	_, _ = w.Write(plain)
 	_ = w.Close()
 	return packed.Bytes()

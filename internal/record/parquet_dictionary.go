@@ -8,9 +8,9 @@ import (
 	"github.com/parquet-go/parquet-go/encoding/rle"
 )
 
-// dictionaryEncoding is the library's encoding of dictionary indexes, with the same bytes on every
-// processor. With AVX2, and only then, the library begins a new run at each group of eight indexes
-// that has the form aaaabbbb. This encoding does so everywhere.
+// dictionaryEncoding is the library's encoding of dictionary indexes, but it begins a new run at
+// each group of eight indexes that has the form aaaabbbb. The files of releases have such runs, and
+// a run that continues from one of their checkpoints must end with the same bytes.
 type dictionaryEncoding struct{ rle.DictionaryEncoding }
 
 // EncodeInt32 implements encoding.Encoding.

@@ -1,17 +1,18 @@
 package record
 
 import (
-	"bytes"
+	"fmt"
+	"hash/crc32"
 	"math/rand/v2"
 	"slices"
 	"testing"
 
 	"github.com/parquet-go/parquet-go"
-	"golang.org/x/sys/cpu"
 )
 
 // .ci/arm64 compares whole files with those of a processor without AVX2.
-func TestDictionaryIndexesHaveTheBytesOfAVX2(t *testing.T) {
+func TestDictionaryIndexesHaveTheBytesOfTheReleases(t *testing.T) {
+	all := crc32.NewIEEE()
 	r := rand.New(rand.NewPCG(1, 2))
 	for trial := range 2000 {
 		var indexes []int32
@@ -25,8 +26,10 @@ func TestDictionaryIndexesHaveTheBytesOfAVX2(t *testing.T) {
 		if back, err := parquet.RLEDictionary.DecodeInt32(nil, got); err != nil || !slices.Equal(back, indexes) {
 			t.Fatalf("want %v read back, got %v and error %v", indexes, back, err)
 		}
-		if want, _ := parquet.RLEDictionary.EncodeInt32(nil, indexes); cpu.X86.HasAVX2 && !bytes.Equal(got, want) {
-			t.Fatalf("%v is encoded as %x, want %x", indexes, got, want)
-		}
+		all.Write(got)
+	}
+	// This is the checksum of release 714b5c41.
+	if got, want := fmt.Sprintf("%x", all.Sum32()), "1bbb286b"; got != want {
+		t.Errorf("the encodings have the checksum %s, want %s", got, want)
 	}
 }

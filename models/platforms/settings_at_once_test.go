@@ -39,9 +39,9 @@ platforms: [{template: a}]
 
 func TestAMoveThatGoesOnAfterARefillHasNotFailed(t *testing.T) {
 	for rescue, minutes := range map[string]float64{
-		"wait(20 min); battery.fill()": 30,
-		"battery.fill(); wait(1 h)":    66,
-		"wait(20 min)":                 -26,
+		"wait(20 min); battery.fill()":                            30,
+		"battery.fill(); wait(1 h)":                               66,
+		"wait(20 min)":                                            -26,
 		"battery.fill(); wait(1 min); recalled = true; wait(1 h)": -67,
 	} {
 		r := caseOf(t, `

@@ -250,6 +250,7 @@ func (e *Env) bareRoot() *cobra.Command {
 	root.SetErr(e.Stderr)
 	root.PersistentPreRunE = expandPaths
 	root.SetFlagErrorFunc(e.flagError)
+	showSwitchesPlainly(root)
 	return root
 }
 

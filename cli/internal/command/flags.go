@@ -131,3 +131,20 @@ func FormatFlag(cmd *cobra.Command) *Word {
 	format.Add(cmd, "output", "o", "output format: text or json")
 	return format
 }
+
+// plainSwitch is a flag that is on or off. It lacks the method by which the help would print
+// "[=true|false]" after its name.
+type plainSwitch struct{ pflag.Value }
+
+// showSwitchesPlainly makes the help of all commands show such flags by their names alone.
+func showSwitchesPlainly(root *cobra.Command) {
+	help := root.HelpFunc()
+	root.SetHelpFunc(func(cmd *cobra.Command, args []string) {
+		cmd.Flags().VisitAll(func(f *pflag.Flag) {
+			if f.Value.Type() == "bool" {
+				f.Value = plainSwitch{f.Value}
+			}
+		})
+		help(cmd, args)
+	})
+}

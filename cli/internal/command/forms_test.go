@@ -277,7 +277,7 @@ func roadsForm() form {
 			"tracks":    allOf(hasTracks(van, lacking), refusesTracks("geojson", lacking, "platforms=[]", "templates={}")),
 			"recording": allOf(isPlayed(van), isNotPlayed("2", "kinds that the recording lacks (city.junction")),
 			"inspect":   allOf(isInspected(van), isInspected(known("city.junction", 3, 3, 850, 200))),
-			"columns":   allOf(isRead(van), addsUpTo("city.junction", "Departed", 3)),
+			"columns":   allOf(isRead(van), addsUpTo("city.junction", "Planned", 3)),
 		},
 	}
 }

@@ -58,6 +58,7 @@ func flagRow(f *pflag.Flag) []string {
 	alone := pflag.NewFlagSet("", pflag.ContinueOnError)
 	alone.AddFlag(f)
 	flag, meaning, _ := strings.Cut(strings.TrimSpace(alone.FlagUsages()), "  ")
+	flag = strings.TrimSuffix(flag, "[=true|false]")
 	return []string{"`" + strings.ReplaceAll(flag, "|", `\|`) + "`", markdownText(meaning)}
 }
 

@@ -6,7 +6,7 @@ import (
 )
 
 func TestOnlyTheJobsOwnFaultsAreReported(t *testing.T) {
-	const header = "goroutine 7 gp=0x1 m=0 [running labels:{\"job\": \"job-1 5 0\", \"simnode\": \"x/1\"}]:\n"
+	const header = "goroutine 7 gp=0x1 m=0 [running] {job: \"job-1 5 0\", simnode: x/1}:\n"
 	frames := func(functions ...string) string {
 		return strings.Join(functions, "(0x1)\n\t/src/file.go:3 +0x1\n") + "(0x1)\n\t/src/file.go:3 +0x1\n"
 	}

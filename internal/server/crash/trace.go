@@ -84,7 +84,7 @@ func Explain(trace []byte, node string, suspect *team.Crash) *team.Crash {
 	if what == "" || isStore {
 		return nil
 	}
-	_, label, _ := strings.Cut(header, `"`+labelKey+`": "`)
+	_, label, _ := strings.Cut(header, labelKey+`: "`)
 	var c team.Crash
 	_, err := fmt.Sscanf(label, labelFormat, &c.Job, &c.Submitted, &c.Resumed)
 	switch {

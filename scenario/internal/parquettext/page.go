@@ -219,7 +219,12 @@ func (r *chunkReader) decoder(encoding format.Encoding, page *storedBytes) func(
 
 // unpacker decompresses pages into no more memory than their headers declare.
 // The Zstandard decoder starts no goroutine, and so need not be closed.
-type unpacker struct{ zstd *zstd.Decoder }
+type unpacker struct {
+	// zstd is an interface, so that importers do not compile the decoder's generic types.
+	zstd interface {
+		DecodeAll(packed, to []byte) ([]byte, error)
+	}
+}
 
 func (u *unpacker) unpack(codec format.CompressionCodec, packed []byte, size int) ([]byte, error) {
 	if codec == format.Uncompressed {
@@ -247,10 +252,11 @@ func (u *unpacker) unpackInto(page []byte, codec format.CompressionCodec, packed
 		return lz4.UncompressBlock(packed, page)
 	case format.Zstd:
 		if u.zstd == nil {
-			u.zstd, err = zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecodeAllCapLimit(true))
+			decoder, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecodeAllCapLimit(true))
 			if err != nil {
 				return 0, err
 			}
+			u.zstd = decoder
 		}
 		unpacked, err := u.zstd.DecodeAll(packed, page[:0])
 		return copy(page, unpacked), err
