@@ -213,7 +213,7 @@ func TestRestartedNodeReportsTheCrashOfItsPreviousProcess(t *testing.T) {
 	_, err := session.Attach(user, job).Save(patient(t))
 	must(t, err)
 	dir := t.TempDir()
-	trace := fmt.Sprintf("panic: a bug\n\ngoroutine 9 [running labels:{\"job\": \"%s %d 0\"}]:\nmain.grow()\n\t/m.go:7\n",
+	trace := fmt.Sprintf("panic: a bug\n\ngoroutine 9 [running] {job: \"%s %d 0\"}:\nmain.grow()\n\t/m.go:7\n",
 		job, a.machine.state.Load().Job(job).Submitted)
 	must(t, os.WriteFile(oom.CrashFile(filepath.Join(dir, memoryFile)), []byte(trace), 0o600))
 	testNode(t, "b", func(c *Config) {
