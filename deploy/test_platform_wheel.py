@@ -35,8 +35,8 @@ def test_every_release_has_a_version_for_python(release: str, version: str) -> N
     [
         ("linux/amd64", "simnode", ["manylinux_2_17_x86_64", "musllinux_1_1_x86_64"]),
         ("linux/arm64", "simnode", ["manylinux_2_17_aarch64", "musllinux_1_1_aarch64"]),
-        ("darwin/amd64", "simnode", [next(tags.mac_platforms((12, 0), "x86_64"))]),
-        ("darwin/arm64", "simnode", [next(tags.mac_platforms((12, 0), "arm64"))]),
+        ("darwin/amd64", "simnode", [next(tags.mac_platforms((13, 0), "x86_64"))]),
+        ("darwin/arm64", "simnode", [next(tags.mac_platforms((13, 0), "arm64"))]),
         ("windows/amd64", "simnode.exe", ["win_amd64"]),
         ("windows/arm64", "simnode.exe", ["win_arm64"]),
     ],

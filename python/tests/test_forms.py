@@ -58,7 +58,7 @@ def platforms(sim):
 
 def roads(sim):
     assert sim.entities("van", ["x", "y"]).array.tolist() == [[400, 200]]
-    junctions = sim.entities("city.junction", ["x", "y", "Departed"])
+    junctions = sim.entities("city.junction", ["x", "y", "Planned"])
     assert sorted(junctions.array.tolist()) == [[100, 200, 1], [850, 200, 1], [850, 950, 1]]
 
 
