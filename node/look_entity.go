@@ -96,6 +96,12 @@ func (r *region) isAbsent(e *entity) bool {
 	return isAbsent != nil && isAbsent(r.kinds[e.kind].store.At(e.state))
 }
 
+// isOffGrid reports whether an entity has left its grid for a while; see sim.Grid.SetAbsent.
+func (r *region) isOffGrid(e *entity) bool {
+	isOff := r.world.declared.OffGrid[e.kind]
+	return isOff != nil && isOff(r.kinds[e.kind].store.At(e.state))
+}
+
 // shows reports whether the entity in a slot has published and not hidden since.
 func (v *view) shows(slot uint32) bool { return v.published(slot) && v.marks[slot]&hidden == 0 }
 

@@ -152,6 +152,9 @@ func (c *scheduler) frame(q *FrameQuestion, t sim.Time) *Frame {
 			if w.prog.Kinds[e.kind].Style.Side > 0 && colour[e.kind](r, slot, t) == 0 {
 				return // an empty cell of a grid
 			}
+			if r.isOffGrid(e) {
+				return
+			}
 			if len(q.Where) > 0 {
 				f.Tested++
 				if !where.passes(r, slot, t) {

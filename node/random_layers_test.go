@@ -19,6 +19,8 @@ type layerRecipe struct {
 	Lattice  sim.Lattice
 	HasGrid  bool
 	Capacity sim.Capacity
+	// HasAbsent keeps the walkers that show absentBadge off the grid.
+	HasAbsent bool
 	// Walkers is the number of entities on the grid at the start.
 	Walkers int
 	Regrows bool
@@ -89,6 +91,11 @@ func drawLayeredRecipe(seed uint64) *recipe {
 	if p.Space.Dims == 3 && p.Space.Kind != sim.Earth {
 		l.drawBox(r, p.Space)
 	}
+	l.HasAbsent = l.HasGrid && r.Bernoulli(0.4)
+	if l.Activation == sim.AllAtOnce && r.Bernoulli(0.3) {
+		l.Activation = sim.InBatches
+		p.Limits.Lookahead = min(p.Limits.Lookahead, (l.Every-1)/sim.Duration(4*16*l.Phases))
+	}
 	return p
 }
 
@@ -128,6 +135,8 @@ type badge struct {
 	Kin  int32
 }
 
+var absentBadge = badge{Flag: true}
+
 // layers holds what a randomModel declares for its layerRecipe.
 type layers struct {
 	*layerRecipe
@@ -146,7 +155,7 @@ type layers struct {
 func (m *randomModel) declareLayers(b *sim.Builder) {
 	l := &layers{layerRecipe: m.Layers, agentClaims: map[uint16]*sim.AgentClaims{}}
 	m.layers = l
-	l.claims = []*sim.Claim{sim.DefineClaim(b, "hire"), sim.DefineClaim(b, "eat")}
+	l.claims = []*sim.Claim{sim.DefineClaim(b, "hire"), sim.DefineClaim(b, "eat"), sim.DefineClaim(b, "unanswered")}
 	m.addLayers(b)
 	l.totals = []*sim.Total{sim.DefineTotal(b, "total", "1", "")}
 	if l.Every > 0 {
@@ -164,6 +173,9 @@ func (m *randomModel) declareLayers(b *sim.Builder) {
 	}
 	if l.HasGrid {
 		l.grid = sim.DefineGrid[badge](b, "grid", l.Lattice, l.Capacity)
+	}
+	if l.HasAbsent {
+		l.grid.SetAbsent(absentBadge)
 	}
 }
 
@@ -249,10 +261,12 @@ func handleLayers[S any](l *layers, k sim.Kind[S], e edition, as func(*sim.Conte
 		}
 	}
 	for i, claim := range l.claims {
-		sim.OnAnswer(k, claim, func(c *sim.Context, s *S, a sim.Answer) { as(c, s).onAnswer(a) })
+		if i < 2 {
+			sim.OnAnswer(k, claim, func(c *sim.Context, s *S, a sim.Answer) { as(c, s).onAnswer(a) })
+		}
 		sim.OnClaim(k, claim, func(c *sim.Context, s *S) bool {
 			as(c, s).fold(uint64(c.Source()))
-			if i == 1 && c.Rand().Bernoulli(0.3) {
+			if i > 0 && c.Rand().Bernoulli(0.3) {
 				c.Remove()
 			}
 			return c.Rand().Bernoulli(0.7)
@@ -331,6 +345,9 @@ func (a agent) onCell(answer sim.Answer) {
 	case !answer.Won || a.r.Bernoulli(0.1):
 	case a.isWalker && a.r.Bernoulli(0.8):
 		left := a.grid.Cell(a.c)
+		if a.HasAbsent {
+			a.Flag = a.r.Bernoulli(0.2) // the way back to a grid with one entity per cell
+		}
 		if a.grid.Move(a.c, answer.Cell); a.r.Bernoulli(0.05) {
 			a.spawnWalker(left)
 		}
@@ -416,7 +433,7 @@ func (a agent) useGrid(what layerAction, cell sim.Cell) {
 	c, g := a.c, a.grid
 	switch {
 	case what == lookAround:
-		for _, o := range g.Near(c, cell, oneOf(a.r, sim.Moore(0), sim.Moore(2), sim.VonNeumann(40)), a.someKinds()) {
+		for _, o := range g.Near(c, cell, oneOf(a.r, sim.Moore(0), sim.Moore(2), sim.Disc(3), sim.VonNeumann(40)), a.someKinds()) {
 			a.fold(uint64(o.ID) ^ uint64(o.Cell.X)<<32 ^ a.kindName(o.Kind)<<20 ^ uint64(o.Value.Kin) ^ map[bool]uint64{true: 64}[o.Value.Flag])
 			a.learn(o.ID)
 			if a.IsLong {
@@ -424,15 +441,21 @@ func (a agent) useGrid(what layerAction, cell sim.Cell) {
 			}
 		}
 		if a.isWalker {
-			a.fold(uint64(g.Count(c, oneOf(a.r, sim.Moore(1), sim.VonNeumann(3)), a.someKinds(), badge{})))
+			n := oneOf(a.r, sim.Moore(1), sim.VonNeumann(3), sim.Disc(7))
+			drawn, _ := g.RandomNeighbour(c, n, a.someKinds(), badge{})
+			a.fold(uint64(g.Count(c, n, a.someKinds(), badge{})) ^ uint64(drawn.ID))
 		}
 	case what == findEmpty:
+		if a.isWalker {
+			cell, _ = g.RandomEmptyNear(c, oneOf(a.r, sim.Moore(1), sim.Disc(5)))
+			a.fold(uint64(cell.X))
+		}
 		if a.Far > 0 {
 			cell, _ = g.RandomEmpty(c)
 			a.fold(uint64(cell.X))
 		}
 	case what == changeValue:
-		a.Flag = !a.Flag
+		a.Flag = !a.Flag || (a.HasAbsent && a.Capacity == sim.OnePerCell)
 	case a.Capacity == sim.OnePerCell && a.isWalker && a.r.Bernoulli(0.3):
 		g.MoveIfEmpty(c, cell)
 	case a.Capacity == sim.OnePerCell:

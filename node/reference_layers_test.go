@@ -23,7 +23,7 @@ func (r *reference) openPhase(t sim.Time) {
 			continue
 		}
 		for _, e := range r.order {
-			if rank := uint64(e.id); !e.gone && steps.Phases[phase].Kinds>>e.kind&1 != 0 {
+			if rank := uint64(e.id); !e.gone && r.hasTurn(e.id, e.kind, phase, at) {
 				if steps.Activation == sim.OneAfterAnother {
 					rank = lots.Draw(r.prog.LotSeed(at), rank)
 				}
@@ -31,6 +31,34 @@ func (r *reference) openPhase(t sim.Time) {
 			}
 		}
 	}
+}
+
+// hasTurn reports whether an entity takes part in an entry of the phases, which runs at a time.
+func (r *reference) hasTurn(id sim.EntityID, kind uint16, entry int, at sim.Time) bool {
+	phases := r.prog.Steps.Phases
+	var own []int // the entries of the phase in which the kind acts
+	for i, p := range phases {
+		if p.Event == phases[entry].Event && p.Kinds>>kind&1 != 0 {
+			own = append(own, i)
+		}
+	}
+	if len(own) <= 1 {
+		return slices.Contains(own, entry)
+	}
+	began := at.Add(phases[own[0]].Offset - phases[entry].Offset)
+	return own[lots.Batch(r.prog.LotSeed(began), uint64(id))] == entry
+}
+
+// hasTurnAhead reports whether a phase has begun, and a later batch of it would activate an entity.
+func (r *reference) hasTurnAhead(id sim.EntityID, kind uint16) bool {
+	phases := r.prog.Steps.Phases
+	next, at := r.prog.Steps.NextPhase(max(r.phasesFrom, r.msg.Time))
+	for i := next; i > 0 && i < len(phases) && phases[i].Event == phases[i-1].Event; i++ {
+		if r.hasTurn(id, kind, i, at.Add(phases[i].Offset-phases[next].Offset)) {
+			return true
+		}
+	}
+	return false
 }
 
 // stepFactor returns how far the steps stretch at the start of one.

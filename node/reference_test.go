@@ -447,6 +447,9 @@ func (r *reference) Spawn(kind uint16, pos sim.Vec) (sim.EntityID, unsafe.Pointe
 	starts := r.prog.Kinds[kind].Start != nil
 	r.require(!starts || r.self.chain < chainLimit, "endless chain")
 	r.self.seq++
+	for r.hasTurnAhead(sim.ChildID(r.self.id, r.self.seq), kind) {
+		r.self.seq++
+	}
 	e := r.add(sim.ChildID(r.self.id, r.self.seq), kind, pos)
 	if e.born = r.msg.Time; starts {
 		e.chain = r.self.chain + 1

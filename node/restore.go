@@ -219,7 +219,7 @@ func (w *world) takeEntity(d *reader, s *saved, to int, at sim.Time) {
 	s.setStream(w.prog.Seed)
 	slot, fixed := w.fixedSlot(s.id)
 	if !fixed {
-		slot = r.addEntity(s.id, s.kind, s.pos)
+		slot = r.admit(s.id, s.kind, s.pos)
 	} else if r.view != nil {
 		r.view.place(slot, s.pos)
 	}

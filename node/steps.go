@@ -28,6 +28,9 @@ type stepping struct {
 	// activations lists the entities to activate: the key of the event, and the place of the
 	// entity.
 	activations []lots.Entry
+	// listed is memory for the members of a phase.
+	listed  []lots.Entry
+	batches batches
 	// done counts the activations that have run.
 	done   int
 	sorter *lots.Sorter
@@ -53,6 +56,9 @@ type stepping struct {
 func (s *stepping) seek(p *sim.Program, t sim.Time) {
 	s.phase, s.at = p.Steps.NextPhase(t)
 	s.isOpen = false
+	if p.Steps.Activation == sim.InBatches {
+		s.batches.seek(p, s.phase, s.at)
+	}
 }
 
 // actingPhase returns the time of the first phase from t on that may affect other regions, or Never.
@@ -139,18 +145,31 @@ func (r *region) openPhase() {
 		s.activations = s.activations[:0]
 		return
 	}
-	s.activations = r.members(phase.Kinds, s.activations)
-	if p.Steps.Activation == sim.AllAtOnce {
-		if r.world.stepwise {
-			slices.SortFunc(s.activations, func(a, b lots.Entry) int { return cmp.Compare(a.Lot, b.Lot) })
-		}
+	if p.Steps.Activation == sim.OneAfterAnother {
+		s.activations = r.shuffled(phase.Kinds)
 		return
 	}
+	if s.batches.kinds != 0 {
+		s.activations = r.batch(phase.Kinds)
+	} else {
+		s.listed = r.members(phase.Kinds, s.listed)
+		s.activations = s.listed
+	}
+	if r.world.stepwise {
+		slices.SortFunc(s.activations, func(a, b lots.Entry) int { return cmp.Compare(a.Lot, b.Lot) })
+	}
+}
+
+// shuffled is members in the order of the lots that the open phase draws, which replace the IDs.
+func (r *region) shuffled(kinds sim.KindSet) []lots.Entry {
+	s := &r.steps
 	if s.sorter == nil {
 		s.sorter = &lots.Sorter{Make: makeActivations}
 	}
-	lots.DrawAll(p.LotSeed(s.at), s.activations)
-	s.activations = s.sorter.Sort(s.activations)
+	list := r.members(kinds, s.listed)
+	lots.DrawAll(r.world.prog.LotSeed(s.at), list)
+	s.listed = s.sorter.Sort(list)
+	return s.listed
 }
 
 // skipsStep reports whether the step that contains a time before the fence is skipped.

@@ -176,7 +176,7 @@ func (s *Scenario) CheckRun(regions, workers int) error {
 		return fmt.Errorf("workers %d: use a number from 1 to %d", workers, maxWorkers)
 	case regions > 1 && s.Program.Steps.Activation == sim.OneAfterAnother:
 		return fmt.Errorf("regions %d: model %s activates its entities one after another, so nothing can run in parallel; "+
-			"use 1 region, or the activation %s", regions, s.Model.Name, sim.AllAtOnce)
+			"use 1 region, or the activation %s", regions, s.Model.Name, sim.InBatches)
 	case regions > 1 && s.Program.Limits.Lookahead == 0:
 		return fmt.Errorf("regions %d: model %s has lookahead 0 here: an entity may affect another without delay, so nothing can run "+
 			"in parallel; use 1 region%s", regions, s.Model.Name, s.lookaheadHint())

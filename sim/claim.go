@@ -76,6 +76,8 @@ type answering struct {
 	event uint16
 	// rows is the number of rows on each level of a field in three dimensions, and otherwise 0.
 	rows int
+	// isAwaited is set if any kind has a handler for the answer.
+	isAwaited bool
 	// decide reports whether a claim has won, at the time of its answer.
 	decide func(c *Context, cell Cell, ticket uint64) bool
 }
@@ -159,6 +161,7 @@ func (s *shared) isMarked(ticket uint64, t Time) bool {
 // answered before the next phase, or with OneAfterAnother before the next entity's turn.
 func OnAnswer[S any](k Kind[S], on Claimable, h func(c *Context, s *S, a Answer)) {
 	from := on.answers()
+	from.isAwaited = true
 	k.b.setHandler(k.id, from.event, func(c *Context, state unsafe.Pointer, m *Message) {
 		r := (*request)(unsafe.Pointer(&m.Body))
 		a := from.answer(c, r, m.Body.D%(1<<verdictBits), answeredTicket(c.self, m))
@@ -218,10 +221,17 @@ func (cl *Claim) SetDelay(d Duration) {
 
 // On claims an entity. The claim reaches it after one lookahead, and the answer comes after two.
 // The claim is lost if the entity is gone by then, refuses it, or has granted another.
+//
+// If setup calls OnAnswer for no kind and this Claim, there is no answer, which saves its events.
 func (cl *Claim) On(c *Context, target EntityID) {
 	s := c.shared
 	delay := max(s.lookahead, cl.delay)
-	ticket := cl.await(c, delay.Mul(2), request{Target: target}, open)
+	var ticket uint64
+	if cl.isAwaited {
+		ticket = cl.await(c, delay.Mul(2), request{Target: target}, open)
+	} else {
+		c.waited(delay) // the claim must arrive before the next phase
+	}
 	lot := lots.Draw(s.prog.LotSeed(c.now), uint64(c.self))
 	c.post(target, delay, MakeKey(claimClass, EntityID(lot)), cl.claimed, Body{A: uint64(c.self), B: ticket})
 }
@@ -235,8 +245,12 @@ func OnClaim[S any](k Kind[S], cl *Claim, h func(c *Context, s *S) bool) {
 		if s.isMarked(taken, c.now) || !h(c, (*S)(state)) {
 			return
 		}
+		s.mark(taken, c.now)
+		if !cl.isAwaited {
+			return
+		}
 		delay := max(s.lookahead, cl.delay)
-		if s.mark(taken, c.now); delay == 0 {
+		if delay == 0 {
 			s.mark(m.Body.B, c.now) // the claimant is in this region
 			return
 		}

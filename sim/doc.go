@@ -45,8 +45,8 @@
 //     [PublicField].
 //   - Queue for servers: [DefineResource], [ResourceSpec], [Resource], [Queue].
 //   - Run in steps: [Builder.SetSteps], [Activation], [DefinePhase], [Phase], [OnPhase], [Context.Step].
-//   - Live on cells: [Lattice], [Cell], [MaxCells], [Neighbourhood], [Moore], [VonNeumann], [DefineGrid],
-//     [Grid], [Capacity], [MaxGridValue], [Occupy], [Scatter], [Occupant].
+//   - Live on cells: [Lattice], [Cell], [MaxCells], [Neighbourhood], [Moore], [VonNeumann], [Disc],
+//     [DefineGrid], [Grid], [Capacity], [MaxGridValue], [Occupy], [Scatter], [Occupant].
 //   - Share numbers: [DefineField], [CellField], [Window], [MaxStencilRadius], [ReadRaster], [Raster],
 //     [ReadRasterWithHoles], [DefineTotal], [DefineStepTotal], [Total], [Tally].
 //   - Share numbers in three dimensions: [DefineField3], [Lattice3], [Cell3], [Window3], [Raster3].

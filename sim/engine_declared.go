@@ -74,6 +74,7 @@ func (p *Program) Declared() declared.Program {
 		d.States = append(d.States, k.codec.Type)
 		d.Agents = append(d.Agents, k.agents)
 		d.Absences = append(d.Absences, k.absence)
+		d.OffGrid = append(d.OffGrid, k.offGrid)
 		d.Project = append(d.Project, k.project)
 	}
 	for _, e := range p.Events {
@@ -119,7 +120,7 @@ func (g *Grid[A]) declaration() declared.Layer {
 	if g.single {
 		rule = ", one entity per cell"
 	}
-	l := g.layerOfCells(rule)
+	l := g.layerOfCells(rule + g.absentText())
 	l.Value = reflect.TypeFor[A]()
 	l.Sets = []declared.Set{{Name: g.what, Kinds: uint64(g.kinds)}}
 	return l

@@ -184,7 +184,7 @@ func (f *CellField) onPhase(p Phase, h func(c *Context, t *fieldTile)) {
 	}
 	b.later = append(b.later, func() {
 		for i := range b.prog.Steps.Phases {
-			if phase := &b.prog.Steps.Phases[i]; phase.Event == p.event {
+			if phase := &b.prog.Steps.Phases[i]; phase.Event == p.event && phase.Kinds>>f.kind&1 != 0 {
 				f.stencils = append(f.stencils, phase)
 			}
 		}

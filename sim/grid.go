@@ -3,6 +3,7 @@ package sim
 import (
 	"fmt"
 	"reflect"
+	"sync/atomic"
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/hugepages"
@@ -45,6 +46,11 @@ type Grid[A comparable] struct {
 	moveIfWon uint16
 	// unscattered lists in random order the cells that Scatter has not used, or is nil.
 	unscattered []Cell
+	// absent is the value of SetAbsent, if hasAbsent is set.
+	absent    A
+	hasAbsent bool
+	// masks holds, by outline and radius, those of the neighbourhoods that Count has used.
+	masks [outlines][maskedRadii]atomic.Pointer[cellMask]
 }
 
 // Occupant is an entity on a grid, as others see it.
@@ -147,19 +153,22 @@ func (g *Grid[A]) settle() {
 			b.errorf("entity %d of kind %s at %v: %s", id, p.Kinds[kind].Name, p.EntityPos[i], g.outside(cell, g.what))
 			return
 		}
-		tile, at := g.locate(cell)
-		t := (*gridTile[A])(b.initial(tile))
-		if g.single && t.tags[at] != 0 {
-			b.errorf("entities %d and %d are both added in cell %v of %s, which holds one entity per cell: "+
-				"add them with Scatter, or take their cells from Shuffled", t.links[at].id, id, cell, g.what)
-			return
-		}
 		p.EntityPos[i] = g.centre(cell, g.Size)
 		var v A
 		if p.HasState(id) {
 			v = g.value(kind, p.Kinds[kind].initial.At(p.EntityState[i]))
 		} else if values != nil {
 			v = values[i]
+		}
+		if g.isAbsent(v) {
+			continue
+		}
+		tile, at := g.locate(cell)
+		t := (*gridTile[A])(b.initial(tile))
+		if g.single && t.tags[at] != 0 {
+			b.errorf("entities %d and %d are both added in cell %v of %s, which holds one entity per cell: "+
+				"add them with Scatter, or take their cells from Shuffled", t.links[at].id, id, cell, g.what)
+			return
 		}
 		t.add(at, id, kind, v)
 	}
@@ -171,6 +180,12 @@ func (g *Grid[A]) settle() {
 			k.Start = g.showing(k.Start, show)
 		}
 	}
+	for i, h := range p.Fork.Handlers {
+		if show := g.show[h.Kind]; show != nil {
+			p.Fork.Handlers[i].Run = g.keepingValue(h.Run, show)
+		}
+	}
+	g.settleAbsence()
 	b.handleInAllKinds(g.check, g.checkEntry)
 	b.handleInAllKinds(g.moveIfWon, g.answerMove)
 	g.unscattered = nil
@@ -220,8 +235,29 @@ func (g *Grid[A]) showing(h Handler, show func(unsafe.Pointer) A) Handler {
 		*shown = show(state)
 		h(c, state, m)
 		if v := show(state); v != *shown {
-			own := g.self(c)
-			g.write(c, opShow, g.cellOf(own.place), c.self, own.kind, v, 0)
+			g.update(c, *shown, v)
+		}
+	}
+}
+
+// update changes the entity's value in its own cell.
+func (g *Grid[A]) update(c *Context, was, v A) {
+	own := g.self(c)
+	if cell := g.cellOf(own.place); g.isAbsent(was) || g.isAbsent(v) {
+		g.relocate(c, cell, cell, was, v)
+	} else {
+		g.write(c, opShow, cell, c.self, own.kind, v, 0)
+	}
+}
+
+// keepingValue returns a handler of a fork that calls h, and fails if that changes the entity's
+// value: a fork cannot write to the grid.
+func (g *Grid[A]) keepingValue(h func(*Context, unsafe.Pointer), show func(unsafe.Pointer) A) func(*Context, unsafe.Pointer) {
+	return func(c *Context, state unsafe.Pointer) {
+		was := show(state)
+		h(c, state)
+		if v := show(state); v != was && v == v {
+			panic(breach("the entity's value on %s would change from %v to %v", g.what, was, v))
 		}
 	}
 }
@@ -286,22 +322,29 @@ func (g *Grid[A]) Move(c *Context, to Cell) {
 	v, from := g.value(own.kind, own.state), g.cellOf(own.place)
 	tile, i := g.locate(from)
 	there, j := g.locate(to)
-	if tile == there && i == j {
+	shown, was := (*A)(unsafe.Pointer(&s.shown)), v
+	if g.shows(own.kind) {
+		was = *shown
+	}
+	isOrWasAbsent := g.isAbsent(was) || g.isAbsent(v)
+	if tile == there && i == j && !isOrWasAbsent {
 		return
 	}
-	*own.place, *(*A)(unsafe.Pointer(&s.shown)) = g.centre(to, g.Size), v
-	if t := (*gridTile[A])(s.writable[tile]); t != nil && tile == there && !g.single {
+	*own.place = g.centre(to, g.Size)
+	*shown = v
+	if t := (*gridTile[A])(s.writable[tile]); t != nil && tile == there && !g.single && !isOrWasAbsent {
 		t.removePresent(i, own.id)
 		t.add(j, own.id, own.kind, v)
 		return
 	}
-	g.leave(c, from)
-	g.enter(c, to, own.id, own.kind, v)
+	g.relocate(c, from, to, was, v)
 }
 
 func (g *Grid[A]) leave(c *Context, from Cell) {
+	s := c.shared
+	s.left = from
 	tile, i := g.locate(from)
-	if s := c.shared; s.displaced == c.self {
+	if s.displaced == c.self {
 		s.displaced = 0
 		c.Cancel(s.displacedCheck)
 	} else if t := s.writable[tile]; t != nil {
@@ -313,7 +356,11 @@ func (g *Grid[A]) leave(c *Context, from Cell) {
 	}
 }
 
-func (g *Grid[A]) leaveAtRemoval(c *Context) { g.leave(c, g.Cell(c)) }
+func (g *Grid[A]) leaveAtRemoval(c *Context) {
+	if own := g.self(c); !g.hasAbsent || g.value(own.kind, own.state) != g.absent {
+		g.leave(c, g.cellOf(own.place))
+	}
+}
 
 func (g *Grid[A]) enter(c *Context, to Cell, id EntityID, kind uint16, v A) {
 	s := c.shared
@@ -424,7 +471,9 @@ func address[T any](cells []T, i uint16) uintptr {
 }
 
 func (g *Grid[A]) arrive(c *Context, id EntityID, kind uint16, pos Vec, state unsafe.Pointer) {
-	g.enter(c, g.cellOf(&pos), id, kind, g.value(kind, state))
+	if v := g.value(kind, state); !g.isAbsent(v) {
+		g.enter(c, g.cellOf(&pos), id, kind, v)
+	}
 }
 
 func (g *Grid[A]) write(c *Context, op uint8, cell Cell, id EntityID, kind uint16, v A, ticket uint64) bool {
@@ -440,56 +489,7 @@ func (g *Grid[A]) write(c *Context, op uint8, cell Cell, id EntityID, kind uint1
 	return c.write(true)
 }
 
-// Claim claims an empty cell of a grid with OnePerCell. The answer comes after one lookahead; see
-// OnAnswer. If it is won, the handler of the answer may move to the cell or spawn an entity there.
-func (g *Grid[A]) Claim(c *Context, cell Cell) { g.claim(c, g.claimable(cell), g.event) }
-
-// MoveIfEmpty claims a cell like Claim, and moves the entity there if the claim is won. It needs no
-// handler for the answer. With OneAfterAnother, it takes effect at once.
-func (g *Grid[A]) MoveIfEmpty(c *Context, cell Cell) {
-	g.self(c)
-	cell = g.claimable(cell)
-	if c.shared.lookahead > 0 {
-		g.claim(c, cell, g.moveIfWon)
-	} else if g.Empty(c, cell) {
-		g.Move(c, cell)
-	}
-}
-
-func (g *Grid[A]) claimable(cell Cell) Cell {
-	if !g.single {
-		panic(breach("a cell of %s can hold many entities, so no claim is needed: move there directly", g.what))
-	}
-	return g.own(cell, g.what)
-}
-
-func (g *Grid[A]) claim(c *Context, cell Cell, answer uint16) {
-	d := c.shared.lookahead
-	seq := c.post(c.self, d, MakeKey(answerClass, c.self), answer, request{X: int32(cell.X), Y: int32(cell.Y)}.body(open|c.waited(d)))
-	if d > 0 {
-		g.write(c, opReserve, cell, c.self, 0, *new(A), ticket(c.self, seq))
-	}
-}
-
-func (g *Grid[A]) answerMove(c *Context, _ unsafe.Pointer, m *Message) {
-	r := (*request)(unsafe.Pointer(&m.Body))
-	if cell := (Cell{int(r.X), int(r.Y)}); g.decideClaim(c, cell, answeredTicket(c.self, m)) {
-		g.Move(c, cell)
-	}
-	c.shared.hasReserved = false
-}
-
-// decideClaim needs no reservation with lookahead 0: the handler runs before anything else.
-func (g *Grid[A]) decideClaim(c *Context, cell Cell, ticket uint64) bool {
-	s := c.shared
-	if s.lookahead == 0 {
-		return g.Empty(c, cell)
-	}
-	s.reserved, s.hasReserved = cell, g.succeeded(c, cell, ticket)
-	return s.hasReserved
-}
-
-// Each calls yield for every entity on the grid at the end of the run.
+// Each calls yield for every entity on the grid at the end of the run, but not for absent ones.
 func (g *Grid[A]) Each(f *Final, yield func(o Occupant[A])) {
 	var list []Occupant[A]
 	eachFinalTile(f, g.kind, func(t *Tile, state unsafe.Pointer) {
@@ -530,7 +530,7 @@ func (g *Grid[A]) addresses(state unsafe.Pointer, cell uint16) (uintptr, uintptr
 }
 
 func (g *Grid[A]) shape() string {
-	return fmt.Sprintf("%s %+v (one per cell: %t, kinds %b, values %T)", g.what, g.Lattice, g.single, g.kinds, *new(A))
+	return fmt.Sprintf("%s %+v (one per cell: %t, kinds %b, values %T)", g.what, g.Lattice, g.single, g.kinds, *new(A)) + g.absentText()
 }
 
 func (g *Grid[A]) describe(cell Cell, ch *Change) string {

@@ -1,11 +1,12 @@
 package sim
 
 import (
-	"math/bits"
 	"unsafe"
+
+	"github.com/simnode/simnode/internal/base/prefetch"
 )
 
-// This file holds the queries of a grid.
+// This file holds the queries that list the occupants of a grid.
 
 // Empty reports whether no entity is visible in a cell.
 func (g *Grid[A]) Empty(c *Context, cell Cell) bool {
@@ -14,52 +15,6 @@ func (g *Grid[A]) Empty(c *Context, cell Cell) bool {
 	}
 	tile, i := g.locate(cell)
 	return (*gridTile[A])(c.shared.tile(tile)).tags[i]&occupied == 0
-}
-
-// RandomEmpty returns an empty cell drawn uniformly from the whole grid, or false if there is none.
-func (g *Grid[A]) RandomEmpty(c *Context) (Cell, bool) {
-	// After the first try, several cells are tested at once, so that their cache misses overlap.
-	const batches, batch = 16, 4
-	if cell := randomCell(c.rng, g.Width, g.Height); g.Empty(c, cell) {
-		return cell, true
-	}
-	for range batches {
-		var cells [batch]Cell
-		var taken uint8
-		for k := range cells {
-			cells[k] = randomCell(c.rng, g.Width, g.Height)
-		}
-		for k, cell := range &cells {
-			tile, i := g.locate(cell)
-			taken |= uint8((*gridTile[A])(c.shared.tile(tile)).tags[i]/occupied&1) << k
-		}
-		if k := bits.TrailingZeros8(^taken); k < batch {
-			return cells[k], true
-		}
-	}
-	// The grid is nearly full, so count.
-	tiles, empty := c.shared.prog.Tiles[g.first:][:g.count()], 0
-	emptyIn := func(i int) int {
-		width, height := g.extent(tiles[i].corner)
-		return width*height - (*gridTile[A])(c.shared.tile(uint32(g.first+i))).taken
-	}
-	for i := range tiles {
-		empty += emptyIn(i)
-	}
-	if empty == 0 {
-		return Cell{}, false
-	}
-	skip, i := int(c.rng.IntN(int64(empty))), 0
-	for ; skip >= emptyIn(i); i++ {
-		skip -= emptyIn(i)
-	}
-	for at := uint16(0); ; at++ {
-		if cell := tiles[i].cell(at); g.inside(cell) && g.Empty(c, cell) {
-			if skip--; skip < 0 {
-				return cell, true
-			}
-		}
-	}
 }
 
 // Neighbours returns the entities of the given kinds in the neighbourhood of the entity's cell and
@@ -87,10 +42,39 @@ func (g *Grid[A]) In(c *Context, cell Cell, kinds KindSet) []Occupant[A] {
 func (g *Grid[A]) Near(c *Context, at Cell, n Neighbourhood, kinds KindSet) []Occupant[A] {
 	found := g.found(c)
 	list := found.list
-	g.eachBlock(c, g.own(at, g.what), n, 1, func(t *gridTile[A], i uint16, width, _ int, first Cell) {
+	at = g.own(at, g.what)
+	if n.radius > 1 && n.radius < maskedRadii && g.count() > cachedTiles {
+		g.expectRows(c.shared, at, n.radius)
+	}
+	g.eachBlock(c, at, n, 1, func(t *gridTile[A], i uint16, width, _ int, first Cell) {
 		list = t.collectRow(list, i, width, first, kinds, c.self)
 	})
 	return found.extend(list)
+}
+
+// cachedTiles is the number of tiles that a processor's cache is likely to hold.
+const cachedTiles = 8
+
+// expectRows prefetches the square around a cell, as far as that lies in the cell's tile.
+func (g *Grid[A]) expectRows(s *shared, at Cell, radius int) {
+	tile, i := g.locate(at)
+	t := (*gridTile[A])(s.tiles[tile])
+	if t == nil {
+		return
+	}
+	const linksInLine = 4
+	x, y := int(i%tileSide), int(i/tileSide)
+	left, right := max(x-radius, 0), min(x+radius, tileSide-1)
+	lines := s.lines[:0]
+	for row := max(y-radius, 0); row <= min(y+radius, tileSide-1); row++ {
+		first := uint16(row * tileSide)
+		lines = append(lines, address(t.tags, first), address(t.values, first+uint16(x)))
+		for column := left &^ (linksInLine - 1); column <= right; column += linksInLine {
+			lines = append(lines, address(t.links, first+uint16(column)))
+		}
+	}
+	prefetch.Lines(lines)
+	s.lines = lines
 }
 
 // gridResults holds, one after another, the results of one entity's queries at one time.
@@ -127,7 +111,7 @@ func (g *Grid[A]) found(c *Context) *gridResults[A] {
 // eachBlock divides a neighbourhood into rectangles that lie in one tile and have at most the given
 // number of rows.
 func (g *Grid[A]) eachBlock(c *Context, at Cell, n Neighbourhood, rows int, yield func(t *gridTile[A], i uint16, width, height int, first Cell)) {
-	if n.mustBeValid(); n.diamond {
+	if n.mustBeValid(); n.outline != square {
 		rows = 1
 	}
 	for dy, top := g.span(at.Y, n.radius, g.Height); dy <= top; {
@@ -144,74 +128,22 @@ func (g *Grid[A]) eachBlock(c *Context, at Cell, n Neighbourhood, rows int, yiel
 	}
 }
 
-// Count returns how many entities of the given kinds show the value v in the cells of Around, for
-// the entity's own cell, itself left out. It is several times as fast as a loop over Neighbours.
-func (g *Grid[A]) Count(c *Context, n Neighbourhood, kinds KindSet, v A) int {
-	if c.shared.lookahead > 0 && !g.isSettled(c) {
-		return g.countBlocks(c, n, kinds, v) - g.countSelf(c, n, kinds, v)
-	}
-	// The usual case is a small square within one tile. Cells beyond a bounded edge are empty.
-	if s, r := c.shared, n.radius; s.own.id == c.self && uint(r) < 4 && !n.diamond && g.countsBytes(kinds) && v != *new(A) {
-		at := g.cellOf(s.own.place)
-		tile, i := g.locate(Cell{at.X - r, at.Y - r})
-		if uint((at.X-r)^(at.X+r)|((at.Y-r)^(at.Y+r))) < tileSide && (!g.Periodic || g.inside(Cell{at.X + r, at.Y + r})) {
-			if t := (*gridTile[A])(s.tiles[tile]); t != nil {
-				corner := unsafe.Pointer(&t.values[i])
-				want := *(*byte)(unsafe.Pointer(&v))
-				itself := 0
-				if *(*byte)(unsafe.Add(corner, r*(tileSide+1))) == want {
-					itself = 1
+// eachShowing yields the entities that countAround counts, by rows.
+func (g *Grid[A]) eachShowing(c *Context, at Cell, n Neighbourhood, kinds KindSet, v A, yield func(Occupant[A])) {
+	found := g.found(c)
+	g.eachBlock(c, at, n, 1, func(t *gridTile[A], i uint16, width, _ int, first Cell) {
+		tags := t.tags[i:][:width]
+		for x, value := range t.values[i:][:width] {
+			isCandidate := tags[x] > reserved || (value == v && tags[x]&occupied != 0)
+			if cell := (Cell{first.X + x, first.Y}); isCandidate && cell != at {
+				list := t.collect(found.list, i+uint16(x), cell, kinds, 0)
+				for _, o := range list[len(found.list):] {
+					if o.Value == v {
+						yield(o)
+					}
 				}
-				return countStrip(corner, 2*r+1, 2*r+1, want, 0xff) - itself
-			}
-		}
-	}
-	return g.countBlocks(c, n, kinds, v)
-}
-
-// isSettled reports whether the entity is visible in its own cell, and so in no other.
-func (g *Grid[A]) isSettled(c *Context) bool {
-	tile, i := g.locate(g.Cell(c))
-	t := (*gridTile[A])(c.shared.tile(tile))
-	if t.tags[i]&occupied == 0 {
-		return false
-	}
-	l := &t.links[i]
-	for l.id != c.self && l.next != 0 {
-		l = &t.more[l.next-1].link
-	}
-	return l.id == c.self
-}
-
-// countSelf returns 1 if countBlocks has counted the entity in a cell that it has left.
-func (g *Grid[A]) countSelf(c *Context, n Neighbourhood, kinds KindSet, v A) (count int) {
-	var row []Occupant[A]
-	g.eachBlock(c, g.Cell(c), n, 1, func(t *gridTile[A], i uint16, width, _ int, first Cell) {
-		row = t.collectRow(row[:0], i, width, first, kinds, 0)
-		for _, o := range row {
-			if o.ID == c.self && o.Value == v {
-				count = 1
+				found.list = list[:len(found.list)] // keeps the memory
 			}
 		}
 	})
-	return count
-}
-
-// countsBytes reports whether gridTile.countBytes applies.
-func (g *Grid[A]) countsBytes(kinds KindSet) bool {
-	return unsafe.Sizeof(*new(A)) == 1 && g.single && g.padded == nil && g.kinds&^kinds == 0
-}
-
-// countBlocks is Count for any neighbourhood.
-func (g *Grid[A]) countBlocks(c *Context, n Neighbourhood, kinds KindSet, v A) (count int) {
-	at, asBytes := g.Cell(c), g.countsBytes(kinds)
-	g.eachBlock(c, at, n, tileSide, func(t *gridTile[A], i uint16, width, height int, _ Cell) {
-		if asBytes {
-			count += t.countBytes(int(i), width, height, *(*byte)(unsafe.Pointer(&v)))
-		} else {
-			count += t.count(int(i), width, height, kinds, v)
-		}
-	})
-	tile, i := g.locate(at)
-	return count - (*gridTile[A])(c.shared.tile(tile)).count(int(i), 1, 1, kinds, v)
 }

@@ -30,27 +30,6 @@ type Lattice struct {
 // MaxCells is the largest number of cells in a lattice.
 const MaxCells = 1 << 28
 
-// Neighbourhood is the shape of the cells around a cell.
-type Neighbourhood struct {
-	radius  int
-	diamond bool
-}
-
-// Moore returns the square of the cells that are at most radius columns and radius rows away.
-func Moore(radius int) Neighbourhood { return Neighbourhood{radius, false} }
-
-// VonNeumann returns the diamond of the cells that are at most radius steps away, along columns and
-// rows.
-func VonNeumann(radius int) Neighbourhood { return Neighbourhood{radius, true} }
-
-// reach returns how far the neighbourhood extends along the row that is dy rows from its centre.
-func (n Neighbourhood) reach(dy int) int {
-	if n.diamond {
-		return n.radius - max(dy, -dy)
-	}
-	return n.radius
-}
-
 func (l *Lattice) size() float64 { return cmp.Or(l.Size, 1) }
 
 // Contains reports whether a cell is part of the lattice. A periodic lattice contains every cell.
@@ -146,12 +125,6 @@ func fold(at, n int) int {
 	return at
 }
 
-func (n Neighbourhood) mustBeValid() {
-	if n.radius < 0 {
-		panic(breach("a neighbourhood has the radius %d: it must be 0 or more", n.radius))
-	}
-}
-
 // Around yields the cells of the neighbourhood of a cell by rows, without the cell itself.
 func (l Lattice) Around(c Cell, n Neighbourhood) iter.Seq[Cell] {
 	n.mustBeValid()
@@ -165,6 +138,15 @@ func (l Lattice) Around(c Cell, n Neighbourhood) iter.Seq[Cell] {
 			}
 		}
 	}
+}
+
+// isAround reports whether Around yields the cell other for the cell c. Both are inside.
+func (l *Lattice) isAround(c, other Cell, n Neighbourhood) bool {
+	dx, dy := max(c.X-other.X, other.X-c.X), max(c.Y-other.Y, other.Y-c.Y)
+	if l.Periodic {
+		dx, dy = min(dx, l.Width-dx), min(dy, l.Height-dy)
+	}
+	return dx|dy != 0 && max(dx, dy) <= n.radius && n.has(dx, dy)
 }
 
 // RandomAround returns one of the cells of Around, drawn uniformly, or c itself if there is none.
@@ -185,7 +167,7 @@ func (l *Lattice) randomAround(r *Rand, c Cell, n Neighbourhood) Cell {
 	bottom, top := l.span(c.Y, n.radius, l.Height)
 	for left < right || bottom < top {
 		d := randomCell(r, right-left+1, top-bottom+1)
-		if dx, dy := left+d.X, bottom+d.Y; dx|dy != 0 && max(dx, -dx) <= n.reach(dy) {
+		if dx, dy := left+d.X, bottom+d.Y; dx|dy != 0 && n.has(dx, dy) {
 			return Cell{fold(c.X+dx, l.Width), fold(c.Y+dy, l.Height)}
 		}
 	}

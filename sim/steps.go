@@ -4,17 +4,22 @@ import (
 	"reflect"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/base/lots"
 	"github.com/simnode/simnode/internal/base/warning"
 )
 
 // Activation is the way in which the entities of a phase take their turns. As a parameter, it needs
-// the tag enum:"one-after-another,all-at-once".
+// the tag enum:"one-after-another,in-batches,all-at-once".
 type Activation string
 
 const (
 	// OneAfterAnother activates entities in a new random order in each phase, and each sees what
 	// those before it did. The lookahead is 0, so the model runs in one region.
 	OneAfterAnother Activation = "one-after-another"
+	// InBatches deals the entities of each phase into 16 random batches. A batch acts all at once,
+	// and sees what those before it did. The answer is usually close to that of OneAfterAnother,
+	// and the model runs in any number of regions. Stencils and swarms act in the first batch.
+	InBatches Activation = "in-batches"
 	// AllAtOnce activates entities independently, and each sees the world as the previous phase
 	// left it. The model runs in any number of regions.
 	AllAtOnce Activation = "all-at-once"
@@ -28,7 +33,8 @@ type Steps struct {
 	// Every is the length of a step, or 0 if the model has none.
 	Every      Duration
 	Activation Activation
-	// Phases are in the order of their offsets.
+	// Phases are in the order of their offsets. A phase in batches has an entry for each batch, and
+	// those entries have the same Event.
 	Phases []PhaseInfo
 
 	// phasesEnd is the offset of the last answer that the model's own phases can lead to.
@@ -54,8 +60,8 @@ const lookaheadsPerPhase = 4
 // SetSteps divides time into steps of a fixed length. Step n starts at n × every. Its phases follow
 // within a few lookaheads, and events may happen at any time between them or after them.
 //
-// A model with steps need not declare a lookahead: it is then 1 ns for AllAtOnce. It is always 0
-// for OneAfterAnother.
+// A model with steps need not declare a lookahead: it is then 1 ns. It is always 0 for
+// OneAfterAnother.
 func (b *Builder) SetSteps(every Duration, how Activation) {
 	b.shouldBeInSetup("SetSteps")
 	switch {
@@ -63,8 +69,8 @@ func (b *Builder) SetSteps(every Duration, how Activation) {
 		b.faultf("setup calls SetSteps twice: call it once")
 	case every <= 0:
 		b.errorf("step %v: the length must be above 0", every)
-	case how != OneAfterAnother && how != AllAtOnce:
-		b.errorf("activation %q: use %s or %s", how, OneAfterAnother, AllAtOnce)
+	case how != OneAfterAnother && how != InBatches && how != AllAtOnce:
+		b.errorf("activation %q: use %s, %s or %s", how, OneAfterAnother, InBatches, AllAtOnce)
 	default:
 		b.prog.Steps.Every, b.prog.Steps.Activation = every, how
 	}
@@ -131,22 +137,48 @@ func (b *Builder) settleSteps() {
 		}
 		return
 	}
-	unit := max(l.Lookahead, 1)
-	if most := (s.Every - 1) / Duration(lookaheadsPerPhase*max(len(s.Phases), 1)); unit > most {
+	unit, each := max(l.Lookahead, 1), lookaheadsPerPhase
+	if s.Activation == InBatches {
+		each *= lots.Batches
+	}
+	if most := (s.Every - 1) / Duration(each*max(len(s.Phases), 1)); unit > most {
 		b.errorf("a step of %v is too short for %d phases with a lookahead of %v, since each takes %d lookaheads: "+
-			"lengthen the step, or declare a lookahead of at most %v", s.Every, len(s.Phases), unit, lookaheadsPerPhase, most)
+			"lengthen the step, or declare a lookahead of at most %v", s.Every, len(s.Phases), unit, each, most)
 		return
 	}
 	for i := range s.Phases {
-		s.Phases[i].Offset = unit * Duration(lookaheadsPerPhase*i+1)
+		s.Phases[i].Offset = unit * Duration(each*i+1)
+	}
+	s.phasesEnd = unit * Duration(each*len(s.Phases)+1)
+	if s.Activation == InBatches {
+		b.addBatches(unit * lookaheadsPerPhase)
 	}
 	b.reviewLastStep()
-	s.phasesEnd = unit * Duration(lookaheadsPerPhase*len(s.Phases)+1)
 	l.Lookahead = unit
 	if s.Activation == OneAfterAnother {
 		l.Lookahead = 0
 	}
 	l.Hop = max(l.Hop, l.Speed*s.longest().Seconds())
+}
+
+// addBatches follows each phase by its later batches, unless only stencils and swarms act in it.
+func (b *Builder) addBatches(apart Duration) {
+	var dealt KindSet
+	for kind, k := range b.prog.Kinds {
+		if !k.Tiles && k.agents == nil {
+			dealt |= 1 << kind
+		}
+	}
+	var phases []PhaseInfo
+	for _, phase := range b.prog.Steps.Phases {
+		phases = append(phases, phase)
+		phase.Kinds &= dealt
+		for batch := 1; batch < lots.Batches && phase.Kinds != 0; batch++ {
+			phase.Offset += apart
+			phases = append(phases, phase)
+		}
+	}
+	b.prog.Steps.Phases = phases
 }
 
 // reviewLastStep refuses an end that lets only some of a step's phases run.
@@ -157,10 +189,13 @@ func (b *Builder) reviewLastStep() {
 	}
 	phases := p.Steps.Phases
 	if next, _ := p.Steps.NextPhase(p.End); next > 0 {
-		b.Warn(warning.Refused, "end", "the run ends at %v, after phase %s but before phase "+
-			"%s, so its last step is half done, and claims may be undecided: end at %v",
-			p.End, p.EventName(phases[next-1].Event), p.EventName(phases[next].Event),
-			roundUp(p.End, Time(p.Steps.Every)))
+		done, open := p.EventName(phases[next-1].Event), p.EventName(phases[next].Event)
+		where := "after phase " + done + " but before phase " + open
+		if done == open {
+			where = "between the batches of phase " + done
+		}
+		b.Warn(warning.Refused, "end", "the run ends at %v, %s, so its last step is half done, and claims may be undecided: end at %v",
+			p.End, where, roundUp(p.End, Time(p.Steps.Every)))
 	}
 }
 
@@ -198,7 +233,7 @@ func (p *Program) LotSeed(t Time) uint64 {
 }
 
 // PhaseKey returns the Message.Key of the event that activates an entity. rank is the entity's ID
-// with AllAtOnce, and its lot with OneAfterAnother.
+// or, with OneAfterAnother, its lot.
 func PhaseKey(rank uint64) uint64 { return MakeKey(phaseClass, EntityID(rank)) }
 
 // growthTime returns the time up to which fields have regrown at time t. The phases of a step all

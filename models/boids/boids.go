@@ -4,7 +4,7 @@ import "github.com/simnode/simnode/sim"
 
 // Params are the parameters of the model.
 type Params struct {
-	Activation sim.Activation `default:"one-after-another" enum:"one-after-another,all-at-once" doc:"activation order of the birds"`
+	Activation sim.Activation `default:"one-after-another" enum:"one-after-another,in-batches,all-at-once" doc:"activation order of the birds"`
 	Birds      int            `default:"400" min:"1" max:"20000000" doc:"number of birds"`
 	Side       float64        `default:"150 m" unit:"m" min:"2 m" doc:"side of the torus"`
 	Sight      float64        `default:"15 m" unit:"m" above:"0 m" fork:"yes" doc:"how far a bird sees; at most half the side"`

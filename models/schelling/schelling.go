@@ -4,7 +4,7 @@ import "github.com/simnode/simnode/sim"
 
 // Params are the parameters of the model.
 type Params struct {
-	Activation sim.Activation `default:"one-after-another" enum:"one-after-another,all-at-once" doc:"activation order of the people"`
+	Activation sim.Activation `default:"one-after-another" enum:"one-after-another,in-batches,all-at-once" doc:"activation order of the people"`
 	Side       int            `default:"100" min:"1" max:"8192" doc:"cells along each side of the town"`
 	People     int            `default:"8000" min:"1" doc:"number of people, in two groups of equal size"`
 	Radius     int            `default:"2" min:"0" max:"100" fork:"yes" doc:"how many cells away, in each direction, a neighbour may live"`

@@ -4,7 +4,7 @@ import "github.com/simnode/simnode/sim"
 
 // Params are the parameters of the model.
 type Params struct {
-	Activation sim.Activation `default:"one-after-another" enum:"one-after-another,all-at-once" doc:"activation order of the animals"`
+	Activation sim.Activation `default:"one-after-another" enum:"one-after-another,in-batches,all-at-once" doc:"activation order of the animals"`
 	Side       int            `default:"100" min:"1" max:"8192" doc:"cells along each side of the pasture"`
 	Sheep      int            `default:"1000" min:"0" max:"20000000" doc:"sheep at the start"`
 	Wolves     int            `default:"500" min:"0" max:"20000000" doc:"wolves at the start"`

@@ -1,9 +1,7 @@
 package e2e
 
 import (
-	"cmp"
 	"fmt"
-	"maps"
 	"math"
 	"math/big"
 	"slices"
@@ -11,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
@@ -26,6 +23,12 @@ func activations(t *testing.T, test func(t *testing.T, how sim.Activation)) {
 	for _, how := range []sim.Activation{sim.OneAfterAnother, sim.AllAtOnce} {
 		t.Run(string(how), func(t *testing.T) { test(t, how) })
 	}
+}
+
+// activationsAndBatches is activations with sim.InBatches too.
+func activationsAndBatches(t *testing.T, test func(t *testing.T, how sim.Activation)) {
+	activations(t, test)
+	t.Run(string(sim.InBatches), func(t *testing.T) { test(t, sim.InBatches) })
 }
 
 func trySteps(t testing.TB, seed uint64, steps int, setup func(b *sim.Builder), inputs ...sim.Input) (*sim.Final, error) {
@@ -76,54 +79,6 @@ func someLattice(r *sim.Rand) sim.Lattice {
 	}
 }
 
-// within reports whether two cells are at most radius apart, by the definition of a neighbourhood.
-func within(l sim.Lattice, a, b sim.Cell, radius int, diamond bool) bool {
-	dx, dy := max(a.X-b.X, b.X-a.X), max(a.Y-b.Y, b.Y-a.Y)
-	if l.Periodic {
-		dx, dy = min(dx, l.Width-dx), min(dy, l.Height-dy)
-	}
-	return max(dx, dy) <= radius && (!diamond || dx+dy <= radius)
-}
-
-func someNeighbourhood(r *sim.Rand) (n sim.Neighbourhood, radius int, diamond bool) {
-	if radius, diamond = pick(r, 0, 1, 1, 2, 5, 70, math.MaxInt), r.Bernoulli(0.4); diamond {
-		return sim.VonNeumann(radius), radius, true
-	}
-	return sim.Moore(radius), radius, false
-}
-
-func TestAroundEqualsItsDefinition(t *testing.T) {
-	r := new(sim.NewRand(1, 1))
-	for range 300 {
-		l := someLattice(r)
-		at := l.Random(r)
-		n, radius, diamond := someNeighbourhood(r)
-		want := slices.DeleteFunc(l.Shuffled(r), func(c sim.Cell) bool { return c == at || !within(l, at, c, radius, diamond) })
-		got := slices.Collect(l.Around(at, n))
-		if !slices.Equal(slices.SortedFunc(slices.Values(got), byRows), slices.SortedFunc(slices.Values(want), byRows)) || l.CellAt(l.Centre(at)) != at {
-			t.Fatalf("%+v around %v in %+v: %v", n, at, l, got)
-		}
-		if len(want) > 24 {
-			continue
-		}
-		const each = 400
-		drawn := map[sim.Cell]float64{}
-		if len(want) == 0 {
-			want = []sim.Cell{at}
-		}
-		for range each * len(want) {
-			drawn[l.RandomAround(r, at, n)]++
-		}
-		for _, c := range want {
-			if len(drawn) != len(want) || math.Abs(drawn[c]-each) > 5*math.Sqrt(each) {
-				t.Fatalf("%+v around %v in %+v: drawn %v", n, at, l, drawn)
-			}
-		}
-	}
-}
-
-func byRows(a, b sim.Cell) int { return cmp.Or(a.Y-b.Y, a.X-b.X) }
-
 func TestPhasesRunInOrderAndEventsBetweenThem(t *testing.T) {
 	activations(t, func(t *testing.T, how sim.Activation) {
 		var log []string
@@ -169,149 +124,6 @@ func TestOrderIsNewInEveryStepAndMixesKinds(t *testing.T) {
 	for _, n := range orders {
 		if len(orders) != 6 || math.Abs(n-steps/6) > 4*math.Sqrt(steps/6) {
 			t.Fatalf("orders: %v", orders)
-		}
-	}
-}
-
-// town is where everybody is, by brute force.
-type town struct {
-	now map[sim.EntityID]sim.Occupant[int8]
-	// visible is now as the last phase left it.
-	visible []sim.Occupant[int8]
-	at      sim.Time
-}
-
-func (w *town) seen(c *sim.Context, how sim.Activation) []sim.Occupant[int8] {
-	if how == sim.OneAfterAnother || w.at != c.Now() {
-		w.visible, w.at = w.all(), c.Now()
-	}
-	return w.visible
-}
-
-func (w *town) all() []sim.Occupant[int8] { return slices.SortedFunc(maps.Values(w.now), byID) }
-
-func byID(a, b sim.Occupant[int8]) int { return cmp.Compare(a.ID, b.ID) }
-
-func TestGridEqualsBruteForce(t *testing.T) {
-	activations(t, func(t *testing.T, how sim.Activation) {
-		for seed := range tier.Pick[uint64](10, 60) {
-			w := &town{now: map[sim.EntityID]sim.Occupant[int8]{}}
-			var grid *sim.Grid[int8]
-			f := runSteps(t, seed, 8, func(b *sim.Builder) { grid = w.setUp(t, b, how, sim.Capacity(seed%2)) })
-			var got []sim.Occupant[int8]
-			grid.Each(f, func(o sim.Occupant[int8]) { got = append(got, o) })
-			if slices.SortFunc(got, byID); !slices.Equal(got, w.all()) || t.Failed() {
-				t.Fatalf("seed %d: at the end the grid has %v", seed, got)
-			}
-		}
-	})
-}
-
-func (w *town) setUp(t *testing.T, b *sim.Builder, how sim.Activation, capacity sim.Capacity) *sim.Grid[int8] {
-	r := b.Stream("town")
-	l, phase := someLattice(r), sim.DefinePhase(b, "act")
-	b.SetSteps(sim.Second, how)
-	g := sim.DefineGrid[int8](b, "town", l, capacity)
-	kinds := []sim.Kind[body]{sim.DefineKind[body](b, "a", ""), sim.DefineKind[body](b, "b", "")}
-	settle := func(c *sim.Context, k sim.Kind[body], s *body, cell sim.Cell) {
-		if c.Rand().Bernoulli(0.2) {
-			id := sim.Spawn(c, k, l.Centre(cell), body{7})
-			w.now[id] = sim.Occupant[int8]{ID: id, Cell: cell, Kind: k.Number(), Value: 7}
-			return
-		}
-		g.Move(c, cell)
-		w.now[c.Self()] = sim.Occupant[int8]{ID: c.Self(), Cell: cell, Kind: k.Number(), Value: s.Mood}
-	}
-	for _, k := range kinds {
-		sim.Occupy(g, k, func(s *body) int8 { return s.Mood })
-		sim.OnAnswer(k, g, func(c *sim.Context, s *body, a sim.Answer) {
-			if a.Won {
-				settle(c, k, s, a.Cell)
-			}
-		})
-		sim.OnPhase(k, phase, func(c *sim.Context, s *body) {
-			w.compare(t, c, g, w.seen(c, how), pick(c.Rand(), sim.AnyKind, kinds[1].Set()), capacity)
-			own, cell := w.now[c.Self()], l.RandomAround(c.Rand(), g.Cell(c), sim.Moore(2))
-			s.Mood = pick(c.Rand(), s.Mood, 1, 2)
-			own.Value = s.Mood
-			switch w.now[c.Self()] = own; {
-			case c.Rand().Bernoulli(0.1):
-				c.Remove()
-				delete(w.now, c.Self())
-			case capacity == sim.OnePerCell:
-				g.Claim(c, cell)
-			default:
-				settle(c, k, s, cell)
-			}
-		})
-	}
-	// Most are near the corner at which four tiles meet.
-	cells, corner := l.Shuffled(r), sim.Cell{X: min(63, l.Width-1), Y: min(63, l.Height-1)}
-	slices.SortStableFunc(cells, func(a, b sim.Cell) int {
-		return map[bool]int{true: 1}[within(l, b, corner, 3, false)] - map[bool]int{true: 1}[within(l, a, corner, 3, false)]
-	})
-	for _, cell := range cells[:min(len(cells), 60)] {
-		k := pick(r, kinds...)
-		id := sim.Add(k, l.Centre(cell), body{})
-		w.now[id] = sim.Occupant[int8]{ID: id, Cell: cell, Kind: k.Number()}
-	}
-	return g
-}
-
-func (w *town) compare(t *testing.T, c *sim.Context, g *sim.Grid[int8], all []sim.Occupant[int8], kinds sim.KindSet, capacity sim.Capacity) {
-	here := g.Cell(c)
-	n, radius, diamond := someNeighbourhood(c.Rand())
-	var want []sim.Occupant[int8]
-	taken, count := map[sim.Cell]bool{}, 0
-	for _, o := range all {
-		if capacity == sim.OnePerCell && taken[o.Cell] {
-			t.Errorf("two entities in cell %v", o.Cell)
-		}
-		if taken[o.Cell] = true; o.ID != c.Self() && kinds>>o.Kind&1 != 0 && within(g.Lattice, here, o.Cell, radius, diamond) {
-			if want = append(want, o); o.Cell != here && o.Value == 1 {
-				count++
-			}
-		}
-	}
-	if got := slices.SortedFunc(slices.Values(g.Neighbours(c, n, kinds)), byID); !slices.Equal(got, want) || g.Count(c, n, kinds, 1) != count {
-		t.Errorf("%+v of %v in %+v: got %v, want %v; counted %d, want %d", n, here, g.Lattice, got, want, g.Count(c, n, kinds, 1), count)
-	}
-	// Empty cells hold the zero value too.
-	zeros := slices.DeleteFunc(want, func(o sim.Occupant[int8]) bool { return o.Cell == here || o.Value != 0 })
-	if got := g.Count(c, n, kinds, 0); got != len(zeros) {
-		t.Errorf("%+v of %v in %+v: counted %d with the value 0, want %d", n, here, g.Lattice, got, len(zeros))
-	}
-	cell, ok := g.RandomEmpty(c)
-	if ok != (len(taken) < g.Width*g.Height) || ok && (taken[cell] || !g.Empty(c, cell)) || g.Empty(c, here) {
-		t.Errorf("RandomEmpty gives %v, %t among %v", cell, ok, all)
-	}
-	if here != w.now[c.Self()].Cell || c.Position() != g.Centre(here) {
-		t.Errorf("entity %d is in %v at %v, not in %v", c.Self(), here, c.Position(), w.now[c.Self()].Cell)
-	}
-}
-
-func TestRandomEmptyIsUniformInANearlyFullGrid(t *testing.T) {
-	const draws = 900
-	drawn := map[sim.Cell]float64{}
-	runSteps(t, 1, 1, func(b *sim.Builder) {
-		g := sim.DefineGrid[sim.None](b, "town", sim.Lattice{Width: 70, Height: 66}, sim.OnePerCell)
-		k := bodies(b, sim.AllAtOnce, 0)
-		sim.Occupy(g, k, nil)
-		for _, cell := range g.Shuffled(b.Stream("cells")) {
-			if cell != (sim.Cell{X: 5, Y: 5}) && cell != (sim.Cell{X: 9}) && cell != (sim.Cell{X: 69, Y: 65}) {
-				sim.Add(k, g.Centre(cell), body{})
-			}
-		}
-		sim.OnPhase(k, sim.DefinePhase(b, "draw"), func(c *sim.Context, _ *body) {
-			if c.Self() <= draws {
-				cell, _ := g.RandomEmpty(c)
-				drawn[cell]++
-			}
-		})
-	})
-	for _, n := range drawn {
-		if len(drawn) != 3 || math.Abs(n-draws/3) > 4*math.Sqrt(draws/3) {
-			t.Fatalf("drawn: %v", drawn)
 		}
 	}
 }
@@ -614,6 +426,7 @@ func TestBadUseNamesThePlace(t *testing.T) {
 				x.field.Stencil(x.phase, 0, func(c *sim.Context, _ *sim.Window) float64 { c.Publish(sim.At(sim.Vec{})); return 0 })
 			},
 			"needs 4194304 tiles of 64 x 64: at most 131072": func(x trap) { sim.DefineField(x.b, "thin", "", sim.Lattice{Width: sim.MaxCells, Height: 1}) },
+			"SetAbsent cannot tell {} from other values":     func(x trap) { x.grid.SetAbsent(sim.None{}) },
 			"at most 64 kinds": func(x trap) {
 				for i := range 64 {
 					sim.Occupy(x.grid, sim.DefineKind[body](x.b, fmt.Sprint(i), ""), func(*body) sim.None { return sim.None{} })

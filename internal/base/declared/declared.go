@@ -38,7 +38,7 @@ type Resolution int64
 // Skip turns off a measurement that nothing will read. It must be called between runs.
 type Skip func()
 
-// Absence reports whether an entity that setup has added is not there yet, given its state.
+// Absence reports whether an entity is not there, given its state.
 type Absence func(state unsafe.Pointer) bool
 
 // Scenery returns what the map of a report shows besides the figures of the live view's map, and
@@ -63,6 +63,8 @@ type Program struct {
 	Agents agents.Set
 	// Absences has an entry for each kind, which is nil if its entities are there from the start.
 	Absences []Absence
+	// OffGrid has an entry for each kind, which is nil unless its entities may be off their grid.
+	OffGrid []Absence
 	// Initial is set for the types of event that setup has scheduled.
 	Initial []bool
 	Layers  []Layer

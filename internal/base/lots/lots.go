@@ -16,6 +16,12 @@ func Draw(seed, id uint64) uint64 {
 	return z ^ z>>31
 }
 
+// Batches is the number of batches into which Batch deals IDs.
+const Batches = 16
+
+// Batch returns the batch of an ID, from 0.
+func Batch(seed, id uint64) int { return int(Draw(seed, id) / (1 << Bits / Batches)) }
+
 // Entry is a lot and what it was drawn for.
 type Entry struct{ Lot, Value uint64 }
 

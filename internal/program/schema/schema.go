@@ -9,6 +9,7 @@ package schema
 import (
 	"fmt"
 	"reflect"
+	"slices"
 
 	"github.com/simnode/simnode/internal/base/declared"
 	"github.com/simnode/simnode/internal/program/compat"
@@ -118,7 +119,7 @@ func describe(p *sim.Program, withSeries bool) *Description {
 			Initial: from.Initial[i],
 		})
 	}
-	for _, phase := range p.Steps.Phases {
+	for _, phase := range slices.Backward(p.Steps.Phases) { // a phase's first batch stands for it
 		c.Events[phase.Event].Offset = phase.Offset
 	}
 	for _, t := range from.Publics {
