@@ -74,7 +74,7 @@ type Options struct {
 	// ChainLimit is the maximum number of zero-delay events that an entity may be sent at one
 	// simulated time; 0 means 1,000,000.
 	ChainLimit uint32
-	// Export, if not nil, writes the agents of swarms. It needs a Sink.
+	// Export, if not nil, writes agents and fields. It needs a Sink.
 	Export *agents.Export
 	// Freedom holds what the engine may choose by itself.
 	Freedom choice.Freedom

@@ -115,12 +115,14 @@ func (s *swarms) exportIfDue(phase int, at sim.Time) {
 	}
 }
 
-// export exports the agents of all swarms, as those of a time.
+// export exports the agents of all swarms and of the grid, and all fields, as those of a time.
 func (s *swarms) export(at sim.Time) agents.Receipt {
 	var receipts []agents.Receipt
 	for kind, table := range s.world.declared.Agents {
 		if table != nil {
 			receipts = append(receipts, s.world.export.Write(int64(at), kind, s.sampled(kind)))
+		} else if s.world.exportedCells[kind] != nil {
+			receipts = append(receipts, s.world.export.Write(int64(at), kind, s.inCells(kind, at)))
 		}
 	}
 	return joinReceipts(receipts)

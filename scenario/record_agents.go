@@ -82,11 +82,15 @@ func (rr recordReader) checkAgents(p *sim.Program) {
 		return
 	}
 	const path = "record.agents"
-	isSwarm := func(t *agents.Table) bool { return t != nil }
+	tables := p.Declared().Exported()
+	hasAgents := slices.ContainsFunc(tables, func(t *agents.Table) bool { return t != nil && t.Form != agents.FieldCells })
 	switch step := p.Steps.Every; {
-	case !slices.ContainsFunc(p.Declared().Agents, isSwarm):
+	case !tables.Any():
 		rr.reject(path, "remove it; to keep the values of entities, let the model write a table, or use record.tracks",
-			"model %s has no swarm, so it has no agents to write", p.Model.Name)
+			"model %s has no swarm, no kind on a grid and no field, so it has no agents to write", p.Model.Name)
+	case !hasAgents && rr.agents.Sample < 1:
+		rr.reject("record.agent_sample", "remove it; to write less, lengthen the interval of record.agents",
+			"model %s has only fields to write, and a field is always written whole", p.Model.Name)
 	case every == AgentsAtEnd:
 	case len(p.Steps.Phases) == 0:
 		rr.reject(path, "use end, for the final agents",
@@ -100,8 +104,8 @@ func (rr recordReader) checkAgents(p *sim.Program) {
 // addAgentSchema adds the keys for agents to the properties of record.
 func addAgentSchema(properties object) object {
 	properties["agents"] = object{"oneOf": []any{object{"enum": []string{atEnd, noAgents}}, durationSchema()},
-		"description": "Write the agents of swarms to Parquet at this interval, a multiple of the step, " +
-			"and at the end; end writes only the final agents."}
+		"description": "Write the agents of swarms and grids, and the cells of fields, to Parquet at this interval, " +
+			"a multiple of the step, and at the end; end writes only the final ones."}
 	properties["agent_sample"] = object{"oneOf": []any{
 		object{"type": "number", "exclusiveMinimum": 0, "maximum": 1},
 		object{"type": "string", "pattern": `^\s*` + numberPattern() + `\s*%\s*$`},

@@ -189,6 +189,9 @@ func (rr recordReader) reportUntracked(p *sim.Program, some bool, possible, onGr
 
 	var reasons []string
 	remedy := "remove it, and watch the run with --view"
+	if len(onGrid)+len(p.DrawnFields()) > 0 {
+		remedy = "remove it, and write the grid and the fields with record.agents (--agents), or watch the run with --view"
+	}
 	if len(onGrid) > 0 {
 		reasons = append(reasons, fmt.Sprintf("%s (kind %s)", noPublications, strings.Join(onGrid, ", ")))
 	}

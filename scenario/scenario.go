@@ -68,7 +68,7 @@ type Scenario struct {
 	Record Record
 	// SteadyState is record.steady_state: the model settles, so the report may give long-run means.
 	SteadyState bool
-	// AgentRecord says which agents of swarms a run writes to files.
+	// AgentRecord says which agents a run writes to files.
 	AgentRecord AgentRecord
 	// Pace is the limit in simulated seconds per second of wall time; 0 means no limit.
 	Pace float64

@@ -67,14 +67,10 @@ func rowsOf(agent reflect.Type) (rows agents.Rows, ok bool) {
 	}
 	position, _ := agent.FieldByName("Position")
 	state, _ := agent.FieldByName("State")
-	return agents.Rows{
-		Size:       agent.Size(),
-		Position:   position.Offset,
-		State:      state,
-		Attributes: map[string]func(unsafe.Pointer) float64{},
-		Times:      []reflect.Type{reflect.TypeFor[Time](), reflect.TypeFor[Duration]()},
-		EntityID:   reflect.TypeFor[EntityID](),
-	}, position.Type == reflect.TypeFor[Vec]() && len(position.Index) == 1 && len(state.Index) == 1
+	rows = stateRows(state)
+	rows.Size = agent.Size()
+	rows.Position = position.Offset
+	return rows, position.Type == reflect.TypeFor[Vec]() && len(position.Index) == 1 && len(state.Index) == 1
 }
 
 // DrawDots makes the live view draw each entity of a kind as any number of dots. dots passes each

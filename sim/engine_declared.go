@@ -65,6 +65,7 @@ func (p *Program) Declared() declared.Program {
 		return p.Kinds[kind].codec.Append(dst, state)
 	}
 	d.Surroundings = func(tile any) declared.Box { return p.surroundings(tile.(*Tile)) }
+	d.Cells = p.cells
 	d.Sent = func(kind uint16) any { return p.Kinds[kind].sent() }
 	if p.groups != nil {
 		d.KeepMembers = &p.groups.keepsLists

@@ -76,8 +76,11 @@ type Summary struct {
 	// SwarmAgents counts the agents of all swarms at the end. It is nil without a swarm. Entities
 	// counts their blocks.
 	SwarmAgents *int64 `json:"swarm_agents,omitempty"`
-	// AgentFiles is set only with record.agents. It has an entry for each swarm and size of sample.
+	// AgentFiles is set only with record.agents. It has an entry for each swarm or kind on the grid,
+	// and size of sample.
 	AgentFiles []AgentFiles `json:"agent_files,omitempty"`
+	// FieldFiles is like AgentFiles, with an entry for each field.
+	FieldFiles []AgentFiles `json:"field_files,omitempty"`
 	// WarningDetails has all warnings as data, including those that are accepted.
 	WarningDetails []Warning `json:"warning_details,omitempty"`
 	// AcceptWarnings is the scenario's list accept_warnings.

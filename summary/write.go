@@ -95,7 +95,7 @@ func (r Run) Write() (*Summary, error) {
 	if r.Level < record.Summary {
 		return s, nil
 	}
-	if s.AgentFiles, err = r.agentFiles(); err != nil {
+	if s.AgentFiles, s.FieldFiles, err = r.agentFiles(); err != nil {
 		return nil, err
 	}
 	return s, r.writeFiles(s, final, drawn)

@@ -27,7 +27,7 @@ type Simulation struct {
 	Sink sim.Sink
 	// From holds the regions with which the engine starts, or is nil for the program's own start.
 	From *node.Restore
-	// Agents, unless nil, writes the agents of swarms during Run. It needs the recorder as its sink.
+	// Agents, unless nil, writes agents and fields during Run. It needs the recorder as its sink.
 	Agents *agents.Export
 }
 

@@ -8,7 +8,7 @@ import (
 	"github.com/simnode/simnode/internal/formats/agentfiles"
 )
 
-// The regions write the agents of swarms themselves. The recorder keeps the index of their files,
+// The regions write agents and fields themselves. The recorder keeps the index of their files,
 // and removes those that it does not list.
 
 // planIndex sets up the output for the index, if the run writes agents.

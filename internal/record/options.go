@@ -67,7 +67,7 @@ type Options struct {
 	// Places keeps a sample of where the observations happened, if the engine tells that; see
 	// Recorder.Places.
 	Places bool
-	// Agents keeps the index of the files in which the engine writes the agents of swarms. It has no
+	// Agents keeps the index of the files in which the engine writes agents and fields. It has no
 	// effect at level off.
 	Agents bool
 	// ResumeAt is the time of the checkpoint from which Resume continues. A series that the saved

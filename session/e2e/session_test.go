@@ -33,7 +33,7 @@ func TestMain(m *testing.M) {
 	sweep.Init(models.All())
 	if len(os.Args) > 1 && (os.Args[1] == "node" || os.Args[1] == "run") {
 		light.Main(append(models.All(), hoppers(new(atomic.Int64)), bells(new(atomic.Int64)), agenttest.Model(),
-			slowPatrol())...)
+			meadow(), slowPatrol())...)
 	}
 	tier.CollectLess()
 	goleak.VerifyTestMain(tier.WithNodes{M: m})

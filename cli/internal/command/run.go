@@ -85,7 +85,7 @@ func AddRecordShorthands(flags *pflag.FlagSet) {
 
 // addAgentShorthands adds the flags for record.agents and record.agent_sample.
 func addAgentShorthands(flags *pflag.FlagSet) {
-	flags.Func("agents", "write the agents of swarms to Parquet at this simulated `INTERVAL` and at the end; end writes only the final ones",
+	flags.Func("agents", "write the agents of swarms and grids, and fields, to Parquet at this simulated `INTERVAL` and at the end; end writes only the final ones",
 		func(every string) error { return flags.Set("set", "record.agents="+every) })
 	flags.Func("agent-sample", "write only this `SHARE` of the agents, such as 1%, and the same ones at all times",
 		func(share string) error { return flags.Set("set", "record.agent_sample="+share) })

@@ -91,10 +91,10 @@ func Append[N Number](list []N, b *Batch, column int) []N {
 		convert(to, b.Kinds)
 	case c.compute != nil:
 		for i, row := range b.rows {
-			to[i] = N(c.compute(unsafe.Add(b.first, uintptr(row)*b.Table.rows.Size)))
+			to[i] = N(c.compute(b.origin(row, c)))
 		}
 	default:
-		gatherer[N](c.Type)(to, b, c.offset)
+		gatherer[N](c.Type)(to, b, c)
 	}
 	return list
 }
@@ -105,7 +105,7 @@ func convert[To, From Number](to []To, from []From) {
 	}
 }
 
-func gatherer[N Number](from reflect.Kind) func(to []N, b *Batch, offset uintptr) {
+func gatherer[N Number](from reflect.Kind) func(to []N, b *Batch, c *Column) {
 	switch from {
 	case reflect.Bool, reflect.Uint8:
 		return gather[N, uint8]
@@ -129,9 +129,17 @@ func gatherer[N Number](from reflect.Kind) func(to []N, b *Batch, offset uintptr
 	return gather[N, float64]
 }
 
-func gather[To, From Number](to []To, b *Batch, offset uintptr) {
-	size := b.Table.rows.Size
+func gather[To, From Number](to []To, b *Batch, c *Column) {
 	for i, row := range b.rows {
-		to[i] = To(*(*From)(unsafe.Add(b.first, uintptr(row)*size+offset)))
+		to[i] = To(*(*From)(unsafe.Add(b.origin(row, c), c.offset)))
 	}
+}
+
+// origin returns the memory from which a column is read for one of the entity's agents.
+func (b *Batch) origin(row uint32, c *Column) unsafe.Pointer {
+	agent := unsafe.Add(b.first, uintptr(row)*b.Table.rows.Size)
+	if c.isInState {
+		return (*CellRow)(agent).State
+	}
+	return agent
 }

@@ -27,8 +27,8 @@ type Export struct {
 	// only at the end.
 	Every  int64
 	Sample Sample
-	// Write writes the agents that the entities of a kind hold in one region, at a time in
-	// nanoseconds. It returns nil if there are none. Several regions may call it at once.
+	// Write writes the rows that the entities of a kind have in one region, at a time in nanoseconds.
+	// It returns nil if there are none. Several regions may call it at once.
 	Write func(at int64, kind int, batches iter.Seq[*Batch]) Receipt
 	// Final exports the agents of a job's member once its regions have stopped at the end of the run.
 	// The member's part of the engine sets it.

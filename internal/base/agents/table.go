@@ -2,6 +2,8 @@
 //
 // sim.HoldAgents makes a Table for a kind of entities, and declared.Program.Agents passes it on. A
 // Batch selects agents in the state of one entity, and reads the columns that it is asked for.
+//
+// An export also has tables for the occupants of the grid and for fields; see Cells.
 package agents
 
 import (
@@ -27,6 +29,7 @@ type Table struct {
 	Initial []int
 	// Dims is the number of coordinates, 2 or 3.
 	Dims int
+	Form Form
 
 	rows    Rows
 	columns func() []Column
@@ -40,7 +43,7 @@ type Rows struct {
 	Size uintptr
 	// Identify fills ids and kinds for as many agents as they have room for.
 	Identify func(first unsafe.Pointer, ids []uint64, kinds []uint8)
-	// Position is the offset of three float64.
+	// Position is the offset of three float64, or of CellRow.Cell.
 	Position uintptr
 	// State is the field of an agent that holds its state.
 	State      reflect.StructField
@@ -48,6 +51,8 @@ type Rows struct {
 	// Times lists the types that count nanoseconds, and EntityID is that of references to entities.
 	Times    []reflect.Type
 	EntityID reflect.Type
+	// IsOpaque, unless nil, reports the types that have no columns.
+	IsOpaque func(reflect.Type) bool
 }
 
 // NewTable completes a table. Its columns are listed on first use, which most runs never make.
@@ -77,7 +82,9 @@ type Column struct {
 	// IsAttribute is set if a function of the model computes the values. It may panic.
 	IsAttribute bool
 
-	offset uintptr
+	// isInState is set if offset and compute refer to the state that a CellRow points to.
+	isInState bool
+	offset    uintptr
 	// declared is the type of the value at the offset.
 	declared reflect.Type
 	// compute is nil if the value lies at the offset.
@@ -134,9 +141,7 @@ func (t *Table) Len(state unsafe.Pointer) int {
 func (t *Table) listColumns() []Column {
 	list := []Column{{Name: "id", Type: reflect.Uint64}, {Name: "kind", Type: reflect.Uint8}}
 	for axis, name := range []string{"x", "y", "z"}[:t.Dims] {
-		offset := t.rows.Position + uintptr(8*axis)
-		list = append(list, Column{Name: name, Unit: "m", Type: reflect.Float64,
-			offset: offset, declared: reflect.TypeFor[float64]()})
+		list = append(list, t.coordinate(name, axis))
 	}
 	taken := map[string]bool{}
 	unique := func(name, prefix string) string {
@@ -162,11 +167,29 @@ func (t *Table) listColumns() []Column {
 		c.Name = unique(c.Name, "state.")
 		list = append(list, c)
 	}
-	return append(list, attributes...)
+	list = append(list, attributes...)
+	for i := X + t.Dims; i < len(list); i++ {
+		list[i].isInState = t.Form == Occupants
+	}
+	return list
+}
+
+// coordinate returns the column of an axis: of a position in metres, or of a cell.
+func (t *Table) coordinate(name string, axis int) Column {
+	c := Column{Name: name, Unit: "m", declared: reflect.TypeFor[float64]()}
+	if t.Form != Held {
+		c = Column{Name: name, declared: reflect.TypeFor[int32]()}
+	}
+	c.Type = c.declared.Kind()
+	c.offset = t.rows.Position + uintptr(axis)*c.declared.Size()
+	return c
 }
 
 // appendFields appends the columns of a value of type t, whose name, unit and offset c holds.
 func (r *Rows) appendFields(list []Column, t reflect.Type, c Column) []Column {
+	if r.IsOpaque != nil && r.IsOpaque(t) {
+		return list
+	}
 	part := func(suffix string, offset uintptr) Column {
 		return Column{Name: strings.TrimPrefix(c.Name+suffix, "."), Unit: c.Unit, offset: c.offset + offset}
 	}

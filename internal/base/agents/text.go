@@ -15,7 +15,7 @@ func (b *Batch) Label(i int) string {
 // Text returns a value of an agent of a batch exactly, or as the String method of its type gives it.
 func (b *Batch) Text(i, column int) string {
 	c := &b.Table.Columns()[column]
-	agent := unsafe.Add(b.first, uintptr(b.rows[i])*b.Table.rows.Size)
+	agent := b.origin(b.rows[i], c)
 	switch {
 	case column == ID:
 		return strconv.FormatUint(b.IDs[i], 10)

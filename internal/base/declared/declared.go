@@ -61,6 +61,8 @@ type Program struct {
 	Entities []Entities
 	// Agents has an entry for each kind, which is nil unless its entities hold agents.
 	Agents agents.Set
+	// Cells returns an entry for each kind, which is nil unless it occupies the grid or stores a field.
+	Cells func() []*agents.Cells
 	// Absences has an entry for each kind, which is nil if its entities are there from the start.
 	Absences []Absence
 	// Initial is set for the types of event that setup has scheduled.

@@ -1,11 +1,12 @@
-// Package agentfiles lays out the Parquet files in which a run keeps the agents of its swarms.
+// Package agentfiles lays out the Parquet files in which a run keeps its agents and its fields.
 //
 // At each time, each region writes the agents that it holds to a file of its own:
 //
-//	agents/SWARM/step-STEP-HASH.parquet
+//	agents/NAME/step-STEP-HASH.parquet
 //
-// Such a path is a key. Any other file below agents is the user's, and is left alone. The hash is
-// that of the content, so a node that has been given up can never spoil the file of another.
+// NAME is that of a swarm, of a kind on the grid, or of a field. Such a path is a key. Any other file
+// below agents is the user's, and is left alone. The hash is that of the content, so a node that has
+// been given up can never spoil the file of another.
 //
 // The recorder receives only a row for the index, as an observation, and so exactly once. The index
 // decides which files belong to the run: the others are left from work that was lost or repeated.
@@ -20,6 +21,9 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+
+	"github.com/simnode/simnode/internal/base/agents"
+	"github.com/simnode/simnode/internal/formats/dataset"
 )
 
 const (
@@ -33,9 +37,24 @@ const (
 
 var keyPattern = regexp.MustCompile(`^agents/[\w-]+/step-\d+-[0-9a-f]{16}\.parquet$`)
 
-// Key returns the key of a file in the directory of a swarm. Keys sort by their steps.
-func Key(swarm string, step int64, hash uint64) string {
-	return fmt.Sprintf("%s/%s/step-%09d%s", Root, swarm, step, suffixOf(hash))
+// Dirs returns the name of each table's directory below Root, by the name of the table.
+func Dirs(tables agents.Set) map[string]string {
+	var names []string
+	for _, t := range tables {
+		if t != nil {
+			names = append(names, t.Name)
+		}
+	}
+	dirs := dataset.Dirs(names)
+	for name, dir := range dirs {
+		dirs[name] = path.Base(dir)
+	}
+	return dirs
+}
+
+// Key returns the key of a file in one of Dirs. Keys sort by their steps.
+func Key(dir string, step int64, hash uint64) string {
+	return fmt.Sprintf("%s/%s/step-%09d%s", Root, dir, step, suffixOf(hash))
 }
 
 func suffixOf(hash uint64) string { return fmt.Sprintf("-%016x.parquet", hash) }
@@ -60,7 +79,7 @@ type File struct {
 	Sample float64
 }
 
-// Dir returns the directory of the file's swarm.
+// Dir returns the directory of the file's table.
 func (f File) Dir() string { return path.Dir(f.Key) }
 
 // Row returns the file's line in the index.

@@ -1,17 +1,15 @@
-// Package agentwriter writes the agents of one region to a Parquet file; see package agentfiles.
+// Package agentwriter writes the agents and fields of one region to Parquet; see package agentfiles.
 package agentwriter
 
 import (
 	"cmp"
 	"fmt"
 	"iter"
-	"path"
 	"path/filepath"
 
 	"github.com/simnode/simnode/internal/base/agents"
 	"github.com/simnode/simnode/internal/base/callsite"
 	"github.com/simnode/simnode/internal/formats/agentfiles"
-	"github.com/simnode/simnode/internal/formats/dataset"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -27,25 +25,20 @@ type Place struct {
 
 type writer struct {
 	Place
+	// step is 0 in a model without steps.
 	step sim.Duration
 	// share is the probability with which the sample holds an agent.
 	share float64
-	// tables is by kind, and dirs names the directory of each swarm.
+	// tables is by kind, and dirs names the directory of each table.
 	tables []*agents.Table
 	dirs   map[string]string
 }
 
-// New returns an export of a share of the agents of a program with steps. every is 0 to write only
-// the final agents.
+// New returns an export of a share of the agents of a program, and of its fields. every is 0 to
+// write only at the end.
 func New(p *sim.Program, every sim.Duration, share float64, to Place) *agents.Export {
-	w := &writer{Place: to, step: p.Steps.Every, share: share, tables: p.Declared().Agents}
-	var names []string
-	for _, t := range w.tables {
-		if t != nil {
-			names = append(names, t.Name)
-		}
-	}
-	w.dirs = dataset.Dirs(names)
+	w := &writer{Place: to, step: p.Steps.Every, share: share, tables: p.Declared().Exported()}
+	w.dirs = agentfiles.Dirs(w.tables)
 	return &agents.Export{Every: int64(every), Sample: agents.Share(share), Write: w.export}
 }
 
@@ -53,7 +46,11 @@ func New(p *sim.Program, every sim.Duration, share float64, to Place) *agents.Ex
 func (w *writer) export(at int64, kind int, batches iter.Seq[*agents.Batch]) (receipt agents.Receipt) {
 	table := w.tables[kind]
 	failed := func(err error) agents.Receipt {
-		return agents.Failed(fmt.Errorf("writing the agents of %s at %v: %w", table.Name, sim.Time(at), err))
+		what := "the agents of"
+		if table.Form == agents.FieldCells {
+			what = "field"
+		}
+		return agents.Failed(fmt.Errorf("writing %s %s at %v: %w", what, table.Name, sim.Time(at), err))
 	}
 	defer func() {
 		if v := recover(); v != nil {
@@ -76,12 +73,12 @@ func (w *writer) export(at int64, kind int, batches iter.Seq[*agents.Batch]) (re
 func (w *writer) write(
 	at int64, table *agents.Table, batches iter.Seq[*agents.Batch],
 ) (file agentfiles.File, err error) {
-	swarm := path.Base(w.dirs[table.Name])
+	dir := w.dirs[table.Name]
 	var draft *agentfiles.Draft
 	var rows *encoder
 	for b := range batches {
 		if draft == nil {
-			if draft, err = agentfiles.NewDraft(w.draftDir(swarm)); err != nil {
+			if draft, err = agentfiles.NewDraft(w.draftDir(dir)); err != nil {
 				return file, err
 			}
 			defer draft.Discard()
@@ -98,19 +95,29 @@ func (w *writer) write(
 	if err := rows.close(); err != nil {
 		return file, err
 	}
-	steps := at/int64(w.step) + int64(cmp.Compare(at%int64(w.step), 0)) // those that have begun
-	file.Key = agentfiles.Key(swarm, steps, draft.Hash())
+	file.Key = agentfiles.Key(dir, w.stepsBegun(at), draft.Hash())
 	file.Time, file.Bytes = at, draft.Size()
 	file.Sample = w.share
+	if table.Form == agents.FieldCells {
+		file.Sample = 1
+	}
 	if w.Send != nil {
 		return file, w.Send(file.Key, draft)
 	}
 	return file, draft.Commit(w.Dir, file.Key, w.Durable)
 }
 
-func (w *writer) draftDir(swarm string) string {
+// stepsBegun returns the number of steps that have begun before a time in nanoseconds.
+func (w *writer) stepsBegun(at int64) int64 {
+	if w.step == 0 {
+		return 0
+	}
+	return at/int64(w.step) + int64(cmp.Compare(at%int64(w.step), 0))
+}
+
+func (w *writer) draftDir(dir string) string {
 	if w.Send != nil {
 		return w.Dir
 	}
-	return filepath.Join(w.Dir, agentfiles.Root, swarm)
+	return filepath.Join(w.Dir, agentfiles.Root, dir)
 }

@@ -49,7 +49,7 @@ type rowGroups interface {
 
 // newEncoder starts a file for a time in nanoseconds.
 func newEncoder(to io.Writer, table *agents.Table, at int64) *encoder {
-	columns := timeColumns + len(table.Columns())
+	columns := timeColumns + len(table.Columns()) - firstColumn(table)
 	out := parquet.NewGenericWriter[any](to, schemaOf(table), parquet.Compression(&parquet.Snappy),
 		parquet.PageBufferSize(min(groupValues/columns, 64<<10)), parquet.CreatedBy("simnode", "1", ""))
 	e := &encoder{out: out, columns: out.ColumnWriters(), table: table}
@@ -60,6 +60,14 @@ func newEncoder(to io.Writer, table *agents.Table, at int64) *encoder {
 		e.kinds = append(e.kinds, parquet.ByteArrayValue([]byte(strings.ToValidUTF8(name, "?"))))
 	}
 	return e
+}
+
+// firstColumn returns the index of the first of a table's columns that its files have.
+func firstColumn(table *agents.Table) int {
+	if table.Form == agents.FieldCells {
+		return agents.X
+	}
+	return agents.ID
 }
 
 // root is a group whose fields keep their order; parquet.Group sorts them by name.
@@ -85,8 +93,8 @@ func schemaOf(table *agents.Table) *parquet.Schema {
 	}
 	add("time_s", parquet.Leaf(parquet.DoubleType))
 	add("time_ns", parquet.Encoded(parquet.Int(64), &parquet.Plain))
-	for i, c := range table.Columns() {
-		if i == agents.Kind {
+	for i := firstColumn(table); i < len(table.Columns()); i++ {
+		if c := table.Columns()[i]; i == agents.Kind {
 			add(c.Name, parquet.Encoded(parquet.String(), &parquet.RLEDictionary))
 		} else {
 			add(record.Heading(c.Name, c.Unit), nodeOf(&c))
@@ -109,7 +117,7 @@ func nodeOf(c *agents.Column) parquet.Node {
 	return parquet.Encoded(parquet.Uint(8*c.Size()), &parquet.Plain)
 }
 
-// add adds the agents of an entity.
+// add adds the rows of a batch.
 func (e *encoder) add(b *agents.Batch) error {
 	for from := 0; from < b.Len(); from += batchRows {
 		part := b.Part(from, min(from+batchRows, b.Len()))
@@ -133,7 +141,7 @@ func (e *encoder) valuesOf(b *agents.Batch, column int) []parquet.Value {
 	if column < timeColumns {
 		return e.times[column][:b.Len()]
 	}
-	column -= timeColumns
+	column += firstColumn(e.table) - timeColumns
 	e.values = slices.Grow(e.values[:0], b.Len())[:b.Len()]
 	switch c := &e.table.Columns()[column]; {
 	case column == agents.Kind:

@@ -14,7 +14,7 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
-// WritesAgents reports whether the run writes the agents of its swarms to files.
+// WritesAgents reports whether the run writes its agents and fields to files.
 func (p *Plan) WritesAgents() bool { return p.Level > record.Off && p.AgentRecord.Every > 0 }
 
 // AgentExport returns what makes the engine write the agents to a place, or nil if it writes none.
@@ -45,7 +45,7 @@ func (p *Plan) warnOfAgents(r *summary.Run) error {
 	}
 	text := present.Missing(listed)
 	if len(listed) == 0 && !r.Outcome.Interrupted {
-		text = "record.agents: no file was written, because the swarms or their samples were empty"
+		text = "record.agents: no file was written, because there were no agents, or none in the sample"
 	}
 	if text != "" {
 		r.Scenario = new(*r.Scenario)

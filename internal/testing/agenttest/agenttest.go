@@ -146,18 +146,24 @@ func Want(t testing.TB, file string, seconds ...float64) (rows []string) {
 }
 
 // Read returns the sorted rows of all files in the swarm's directory below out, whatever their names.
-func Read(t testing.TB, out string) (rows []string) {
+func Read(t testing.TB, out string) []string {
 	t.Helper()
-	paths, err := filepath.Glob(filepath.Join(out, "agents", "cells", "*"))
+	return ReadTable(t, out, "cells", Columns)
+}
+
+// ReadTable is Read for any table, whose files must have the given columns.
+func ReadTable(t testing.TB, out, table, columns string) (rows []string) {
+	t.Helper()
+	paths, err := filepath.Glob(filepath.Join(out, "agents", table, "*"))
 	check(t, err)
 	for _, path := range paths {
-		rows = append(rows, readFile(t, path)...)
+		rows = append(rows, readFile(t, path, columns)...)
 	}
 	slices.Sort(rows)
 	return rows
 }
 
-func readFile(t testing.TB, path string) (rows []string) {
+func readFile(t testing.TB, path, columns string) (rows []string) {
 	t.Helper()
 	file, err := os.Open(path)
 	check(t, err)
@@ -167,7 +173,7 @@ func readFile(t testing.TB, path string) (rows []string) {
 	for _, f := range in.Schema().Fields() {
 		names = append(names, f.Name())
 	}
-	if got := strings.Join(names, " "); got != Columns {
+	if got := strings.Join(names, " "); got != columns {
 		t.Fatalf("%s has the columns %s", path, got)
 	}
 	read := make([]parquet.Row, in.NumRows())
@@ -205,7 +211,12 @@ func valueOf(v parquet.Value, t parquet.Type) any {
 // Compare fails the test unless the files below out have exactly the rows that are wanted.
 func Compare(t testing.TB, out string, want []string) {
 	t.Helper()
-	got := Read(t, out)
+	CompareRows(t, Read(t, out), want)
+}
+
+// CompareRows fails the test at the first row that differs.
+func CompareRows(t testing.TB, got, want []string) {
+	t.Helper()
 	for i := range min(len(got), len(want)) {
 		if got[i] != want[i] {
 			t.Fatalf("%d rows instead of %d; row %d is\n%s, not\n%s", len(got), len(want), i, got[i], want[i])
