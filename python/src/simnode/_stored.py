@@ -98,6 +98,7 @@ def _of_data_directory(data: Path, scratch: Scratch) -> tuple[dict[str, Any], Pa
     out.mkdir()
     (out / _SUMMARY).write_text(text, encoding="utf-8")
     summary.pop("agent_files", None)
+    summary.pop("field_files", None)
     return summary | {"outputs": []}, out
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import csv
 import importlib.util
 import itertools
@@ -110,7 +111,7 @@ class Tables(Mapping[str, Table]):
         """Return the name of a table's file, such as patrol-mind for patrol.mind."""
         if name in self._files or not isinstance(name, str):
             return name
-        stem = re.sub(r"[^A-Za-z0-9_-]", "-", name)
+        stem = file_stem(name)
         # Tables that would have the same file are numbered, and then the name does not tell which.
         return stem if stem in self._files and f"{stem}-2" not in self._files else name
 
@@ -128,16 +129,20 @@ class Tables(Mapping[str, Table]):
                 raise SimnodeError(
                     f"{path} was replaced or removed before it was read: give each run its own out="
                 )
-            try:
+            with _reading(path):
                 self._arrays[name] = self._read(name, path)
-            except (OSError, ValueError, StopIteration, csv.Error) as error:
-                raise SimnodeError(
-                    f"{path} is damaged or cannot be read ({str(error) or 'it is empty'}): "
-                    "copy or fetch it again, or repeat the run"
-                ) from error
             if name in ("failed", "runs") and "error" in (table := self._arrays[name]):
                 table["error"][:] = without_dict_file(table["error"])
         return self._arrays[name]
+
+    def _rows_at(self, name: str, time_ns: int, files: Sequence[str]) -> Arrays:
+        """Return the rows of one time, reading no more of a directory than that time's files."""
+        if name in self._arrays:  # A pickled copy may have nothing else.
+            is_wanted = self._arrays[name]["time_ns"] == time_ns
+            return {key: column[is_wanted] for key, column in self._arrays[name].items()}
+        directory = self._files[name]
+        with _reading(directory):
+            return _columns(directory, [str(directory / file) for file in files])
 
     def _read(self, name: str, path: Path) -> Arrays:
         if path.suffix == ".csv":
@@ -172,6 +177,23 @@ class Tables(Mapping[str, Table]):
             if is_readable and self._stamps[name] is not None:
                 self.arrays(name)
         return {**vars(self), "_scratch": None, "_frames": {}}
+
+
+def file_stem(name: str) -> str:
+    """Return a table's name as the program writes it in the names of files."""
+    return re.sub(r"[^A-Za-z0-9_-]", "-", name)
+
+
+@contextlib.contextmanager
+def _reading(path: Path) -> Iterator[None]:
+    """Turn a failure to read a table into an error that says what to do."""
+    try:
+        yield
+    except (OSError, ValueError, StopIteration, csv.Error) as error:
+        raise SimnodeError(
+            f"{path} is damaged or cannot be read ({str(error) or 'it is empty'}): "
+            "copy or fetch it again, or repeat the run"
+        ) from error
 
 
 def is_dict_file(name: str) -> bool:
@@ -215,12 +237,17 @@ def _as_in_csv(cells: NDArray[Any], is_text: bool) -> NDArray[Any]:
     return np.array(texts, object) if is_text or not texts else _infer(texts)
 
 
-def _parquet(path: Path) -> Arrays:
+def _columns(path: Path, files: list[str] | None = None) -> Arrays:
+    """Read a Parquet file, a directory of them, or only some files of that directory."""
     if importlib.util.find_spec("pyarrow") is None:
         other = "" if _only_parquet(path) else ", or add csv to record.formats"
         raise SimnodeError(f"{path} needs pyarrow: install it{other}")
-    table = importlib.import_module("pyarrow.parquet").read_table(path)
-    arrays = {name: table[name].to_numpy() for name in table.column_names}
+    table = importlib.import_module("pyarrow.parquet").read_table(files or path)
+    return {name: table[name].to_numpy() for name in table.column_names}
+
+
+def _parquet(path: Path) -> Arrays:
+    arrays = _columns(path)
     if not path.is_dir():
         return arrays
     in_order = _in_order_of_agents if path.parent.name == "agents" else _in_order_of_runs
@@ -228,8 +255,9 @@ def _parquet(path: Path) -> Arrays:
 
 
 def _in_order_of_agents(arrays: Arrays) -> Arrays:
-    """Sort the agents of a swarm, whose order in the files depends on the regions."""
-    order = np.lexsort((arrays["id"], arrays["time_ns"]))
+    """Sort agents, or the cells of a field, whose order in the files depends on the regions."""
+    keys = ["id"] if "id" in arrays else [axis for axis in "xyz" if axis in arrays]
+    order = np.lexsort([arrays[key] for key in (*keys, "time_ns")])
     return {name: arrays.pop(name)[order] for name in list(arrays)}
 
 
