@@ -1,4 +1,4 @@
-# A tumour that grows from one cell. Every nine days, all cells are written to Parquet files.
+# A tumour that grows from one cell. Every nine days, all cells and the oxygen are written to Parquet files.
 model: tumour
 title: A tumour grows from one cell
 end: 54 d

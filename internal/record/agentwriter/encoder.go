@@ -94,7 +94,8 @@ func schemaOf(table *agents.Table) *parquet.Schema {
 	add("time_s", parquet.Leaf(parquet.DoubleType))
 	add("time_ns", parquet.Encoded(parquet.Int(64), &parquet.Plain))
 	for i := firstColumn(table); i < len(table.Columns()); i++ {
-		if c := table.Columns()[i]; i == agents.Kind {
+		c := table.Columns()[i]
+		if i == agents.Kind {
 			add(c.Name, parquet.Encoded(parquet.String(), &parquet.RLEDictionary))
 		} else {
 			add(record.Heading(c.Name, c.Unit), nodeOf(&c))
