@@ -15,6 +15,7 @@ import (
 //
 //go:embed flock/main.go flock/model_test.go flock/*.yaml
 //go:embed population/main.go population/model*.go population/*.yaml population/plot.py population/generate/main.go
+//go:embed rebellion/main.go rebellion/model_test.go rebellion/rebellion.yaml
 //go:embed tumour/main.go tumour/model*.go tumour/tumour.yaml
 var files embed.FS
 
@@ -33,6 +34,7 @@ func Models() []Model {
 		{"flock", "a small Go model, as a starting point for your own", "go run . run flock.yaml"},
 		{"population", "a Go model of an epidemic among the people of a large table",
 			"go run ./generate && go run . run study.yaml"},
+		{"rebellion", "a Go model of agents on a grid: Epstein's civil violence", "go run . run rebellion.yaml"},
 		{"tumour", "a Go model of a tumour that grows from one cell to millions, as a swarm",
 			"go run . run tumour.yaml"},
 	}

@@ -5,7 +5,7 @@ seed: 1
 end: 20 s
 
 params:
-  activation: one-after-another # or all-at-once, which can use several cores and nodes
+  activation: one-after-another # or in-batches or all-at-once, which can use several cores and nodes
   side: 100
   people: 8000
   radius: 2

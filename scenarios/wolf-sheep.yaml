@@ -5,7 +5,7 @@ seed: 1
 end: 100 s
 
 params:
-  activation: one-after-another # or all-at-once, which can use several cores and nodes
+  activation: one-after-another # or in-batches or all-at-once, which can use several cores and nodes
   side: 100
   sheep: 1000
   wolves: 500
