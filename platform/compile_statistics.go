@@ -85,7 +85,7 @@ func (s selected) expr(c *compiler) *script.Expr {
 		e = compile(list[0])()
 		list[0].name = "total"
 	} else {
-		sd := s.needing(2, "sd", func(s sim.Stats) float64 { return math.Sqrt(s.Variance) })
+		sd := s.needing(2, "sd", func(s sim.Stats) float64 { return s.SD })
 		if s.typ.Dim.Level != 0 {
 			sd.typ = script.NumberOf("dB")
 		}

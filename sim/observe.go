@@ -160,7 +160,7 @@ func (s Gauge) Set(c *Context, v float64) { c.eng.Observe(s.id, OpSet, v) }
 func (s Sample) Observe(c *Context, v float64) { c.eng.Observe(s.id, OpSet, v) }
 
 // Stats are the statistics of one series after the warm-up, which only At, Bins and BinCounts
-// include. A sample without values has NaN for Mean, Variance, Min, Max, Last and Quantiles.
+// include. A sample without values has NaN for Mean, Variance, SD, Min, Max, Last and Quantiles.
 type Stats struct {
 	// Count is the number of observations, or of a table's rows.
 	Count int64
@@ -170,6 +170,8 @@ type Stats struct {
 	Mean float64
 	// Variance is the variance of a sample, with divisor n-1, or that of a gauge weighted by time.
 	Variance float64
+	// SD is the standard deviation: the root of Variance, or NaN for a sample of a single value.
+	SD float64 `json:"-"`
 	// Min and Max are the extreme values. A gauge's level counts only if it has lasted some time.
 	Min, Max float64
 	// Last is the last value of a gauge or sample, or the total of a counter.

@@ -14,7 +14,7 @@ import (
 // lookahead after it is added, and the result does not depend on the order of the numbers.
 //
 // In a model with steps, the sum at the end of each step is recorded as a sample of the same name.
-// A skipped step has no sample.
+// A skipped step has no sample. Results read these sums with [Total.OverSteps].
 type Total struct {
 	name string
 	// tile holds the total, and index numbers it among the totals.
@@ -163,6 +163,19 @@ func (t *Total) Of(f *Final) (last Tally) {
 		}
 	})
 	return last
+}
+
+// OverSteps returns the statistics of the sums at the ends of the steps after the warm-up: Mean is
+// their mean, Max their peak, and Count the number of steps. A step in which nothing was added to
+// a total of DefineStepTotal has the sum 0. The model must have steps.
+func (t *Total) OverSteps(f *Final) Stats {
+	if t.prog.Steps.Every == 0 {
+		panic(breach("OverSteps: the model has no steps: call SetSteps, or read total %s with Of", t.name))
+	}
+	if !t.perStep {
+		f.hasReadSums.Store(true)
+	}
+	return t.series.Of(f)
 }
 
 // turn returns the accumulator for the numbers that become visible at time now.

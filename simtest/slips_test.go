@@ -87,6 +87,8 @@ func TestOnlyWhatTheModelAddsUpMayIncludeTheWarmUp(t *testing.T) {
 		want string
 	}{
 		"a step total": {func(f *sim.Final, p parts) { p.step.Of(f) }, ""},
+		"its steps":    {func(f *sim.Final, p parts) { p.step.OverSteps(f) }, ""},
+		"running sums": {func(f *sim.Final, p parts) { p.ever.OverSteps(f) }, doubt},
 		"a group":      {func(f *sim.Final, p parts) { p.group.Of(f) }, ""},
 		"a total":      {func(f *sim.Final, p parts) { p.ever.Of(f) }, doubt},
 		"states":       {func(f *sim.Final, p parts) { sim.Each(f, p.coins, func(sim.EntityID, *int) {}) }, doubt},

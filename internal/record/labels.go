@@ -188,7 +188,7 @@ func (s *smallSample) stats(sim.Time) sim.Stats {
 	} else {
 		st.Sum, st.Mean, st.Variance = s.sums.long().statistics(s.count)
 	}
-	return missingIfEmpty(st)
+	return completeSample(st)
 }
 
 // save writes rounded sums in any case, since their weight is the count.

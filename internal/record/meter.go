@@ -108,15 +108,20 @@ func (s *sample) stats(sim.Time) sim.Stats {
 	if s.rounded != nil {
 		st.Sum, st.Mean, st.Variance = s.rounded.statistics(st.Count)
 		st.Bins = s.rounded.means(s.counts)
-		return missingIfEmpty(st)
+		return completeSample(st)
 	}
 	st.Sum, st.Mean, st.Variance = s.sums.all().statistics(st.Count)
 	st.Bins = s.sums.means(s.counts)
-	return missingIfEmpty(st)
+	return completeSample(st)
 }
 
-// missingIfEmpty puts NaN in place of the statistics that a sample without values does not have.
-func missingIfEmpty(st sim.Stats) sim.Stats {
+// completeSample adds the standard deviation, and puts NaN in place of the statistics for which a
+// sample has too few values.
+func completeSample(st sim.Stats) sim.Stats {
+	st.SD = math.NaN()
+	if st.Count > 1 {
+		st.SD = math.Sqrt(st.Variance)
+	}
 	if st.Count > 0 {
 		return st
 	}
@@ -236,6 +241,7 @@ func (g *gauge) stats(end sim.Time) sim.Stats {
 	if g.moments.weight > 0 {
 		st.Mean = g.integral.value() / g.moments.weight
 		st.Variance = g.moments.squares / g.moments.weight
+		st.SD = math.Sqrt(st.Variance)
 	}
 	start, last := g.cursor.grid.edgeAt(0), len(st.Bins)-1
 	for i := 0; i <= last && start.Tick < int64(end); i++ {
