@@ -180,7 +180,10 @@ type (
 		// Now is the floor: all events before this simulated time have run. End is the scenario's
 		// end time.
 		Now, End sim.Time
-		Events   uint64
+		// Done is the share of the run that lies before Now, from 0 to 1. Estimate from Done rather
+		// than from Now, which hardly moves between the phases of a step.
+		Done   float64
+		Events uint64
 		// Rate is the recent number of events per second of wall time.
 		Rate float64
 		// Pace is the limit in simulated seconds per second of wall time. 0 means unlimited.

@@ -153,14 +153,27 @@ func clampCount(n int) uint32 { return uint32(max(0, min(n, 1<<30))) }
 func toProgress(p Progress) *pb.Progress {
 	return &pb.Progress{Phase: toPhase(p.Phase), NowNs: int64(p.Now), EndNs: int64(p.End), Events: p.Events,
 		EventsPerS: p.Rate, WallS: p.Wall.Seconds(), Reason: p.Reason, CheckpointTrouble: p.CheckpointTrouble, Pace: p.Pace, Load: toLoad(p.Load),
-		Sweep: toSweep(p.Sweep), Federates: toFederates(p.Federation), Stretch: clampCount(p.Stretch), Cause: string(p.Cause)}
+		Sweep: toSweep(p.Sweep), Federates: toFederates(p.Federation), Stretch: clampCount(p.Stretch), Cause: string(p.Cause),
+		Done: &p.Done}
 }
 
 func fromProgress(p *pb.Progress) Progress {
 	return Progress{Phase: fromPhase(p.GetPhase()), Now: sim.Time(p.GetNowNs()), End: sim.Time(p.GetEndNs()), Events: p.GetEvents(),
 		Rate: p.GetEventsPerS(), Wall: time.Duration(p.GetWallS() * float64(time.Second)), Reason: p.GetReason(),
 		CheckpointTrouble: p.GetCheckpointTrouble(), Pace: p.GetPace(), Load: fromLoad(p.GetLoad()), Sweep: fromSweep(p.GetSweep()),
-		Federation: fromFederates(p.GetFederates()), Stretch: int(p.GetStretch()), Cause: Cause(p.GetCause())}
+		Federation: fromFederates(p.GetFederates()), Stretch: int(p.GetStretch()), Cause: Cause(p.GetCause()),
+		Done: doneOf(p)}
+}
+
+func doneOf(p *pb.Progress) float64 {
+	done := p.GetDone()
+	if p.GetEndNs() > 0 && p.Done == nil {
+		done = float64(p.GetNowNs()) / float64(p.GetEndNs())
+	}
+	if !(done > 0) {
+		return 0
+	}
+	return min(done, 1)
 }
 
 func toNode(n NodeStatus) *pb.Node {

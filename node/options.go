@@ -114,6 +114,9 @@ func Check(p *sim.Program, o Options) error {
 		return fmt.Errorf("%d bins: must be from 0 to %d", o.Bins, maxBins)
 	case o.Workers < 0:
 		return fmt.Errorf("%d workers: at least 1 is needed", o.Workers)
+	case o.Regions > 1 && p.Steps.Activation == sim.OneAfterAnother:
+		reason, remedy := p.WhyOneRegion()
+		return fmt.Errorf("model %s runs in one region only, because %s: use 1 region, or %s", p.Model.Name, reason, remedy)
 	case o.Regions > 1 && p.Limits.Lookahead == 0:
 		return fmt.Errorf("model %s has lookahead 0 and runs in one region only: with %d regions, region 0 could send to region 1 and region 1 back without delay, and neither could ever advance; run it with 1 region or declare a lookahead",
 			p.Model.Name, o.Regions)

@@ -10,6 +10,7 @@ import (
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/internal/sizing/forecast"
+	"github.com/simnode/simnode/internal/sizing/stepclock"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -20,8 +21,8 @@ const (
 	periodProbes = 512
 )
 
-// ErrSampleTooShort means that simulated time has not advanced within the time of a sample.
-var ErrSampleTooShort = errors.New("the first instant of simulated time has not ended")
+// ErrSampleTooShort means that a sample has not got far enough to say anything about the rest.
+var ErrSampleTooShort = errors.New("the first instant or step of simulated time has not ended")
 
 // Sampler runs a program in one region for a limited wall time, and measures what it costs.
 type Sampler struct {
@@ -58,6 +59,7 @@ func NewSampler(ctx context.Context, p *sim.Program, o Options) (*Sampler, error
 	s.prog.EntityState, s.prog.Initial = nil, nil
 	s.start.prog = s.prog
 	s.prog.EntityPos = nil
+	s.sample.Clock = stepclock.Of(p)
 	for _, kind := range p.EntityKind {
 		if p.Kinds[kind].Start != nil {
 			s.starts++
@@ -104,8 +106,11 @@ func (s *Sampler) Run(ctx context.Context, limit time.Duration) (*forecast.Sampl
 		return nil, s.r.failure
 	case err != nil && !isCut:
 		return nil, err
-	case s.sample.Reached() == 0 && s.stepper.End() > 0:
+	case s.sample.Reached() <= sim.Time(s.sample.Clock.First) && s.sample.Reached() < s.stepper.End():
 		return nil, s.unstarted(cmp.Or(full, ErrSampleTooShort))
+	case isCut && full == nil && s.sample.IsWithinFirstStep():
+		// What was cut off has taken longer than all the phases before it, so they are no guide.
+		return nil, s.unstarted(ErrSampleTooShort)
 	}
 	s.sample.Full = full
 	return &s.sample, nil
@@ -120,7 +125,11 @@ func (s *Sampler) run(ctx context.Context, limit time.Duration) (err error) {
 				return s.skim(ctx, repeated, began.Add(limit))
 			}
 		}
-		err = s.runFor(ctx, s.sample.Reached(), sim.Never, limit/samplePeriods)
+		until := sim.Never
+		if end := sim.Time(s.sample.Clock.End); s.sample.Reached() < end {
+			until = end // so that the cost of the first phases is known apart from that of events
+		}
+		err = s.runFor(ctx, s.sample.Reached(), until, limit/samplePeriods)
 	}
 	return err
 }
@@ -145,7 +154,8 @@ func (s *Sampler) runFor(ctx context.Context, from, until sim.Time, wall time.Du
 	length := p.To.Sub(from).Seconds()
 	p.Windows = min(p.Windows, length/s.r.load.window.Seconds())
 	if steps := &prog.Steps; steps.Every > 0 { // regions also wait after an empty phase
-		p.Windows = max(p.Windows, length/steps.Every.Seconds()*float64(len(steps.Phases)))
+		even := s.sample.Clock.Even(p.To).Sub(s.sample.Clock.Even(from))
+		p.Windows = max(p.Windows, even.Seconds()/steps.Every.Seconds()*float64(len(steps.Phases)))
 	}
 	if s.isTrialStartDue() {
 		s.takeTrialStart()

@@ -7,6 +7,7 @@ import (
 	"github.com/simnode/simnode/internal/program/arithmetic"
 	"github.com/simnode/simnode/internal/program/schema"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/sizing/stepclock"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -16,6 +17,7 @@ func (w *world) shape(ctx context.Context) control.Shape {
 	s := control.Shape{
 		End: w.prog.End, CutEvery: w.margins.CutEvery, StopEvery: w.stopEvery(),
 		Lookahead: []sim.Duration{w.lookahead}, Digest: w.members.digest, Margin: w.margins.Usual,
+		Clock: stepclock.Of(w.prog),
 	}
 	if w.placement.Map != nil && !w.placement.IsDealt {
 		s.Map, _ = w.placement.Map.MarshalBinary() // never fails

@@ -92,8 +92,9 @@ func (l *loader) setApart(p *sim.Program) {
 	switch {
 	case len(l.apart) == 0 || l.count > before:
 	case p.NeedsOneRegion():
+		reason, _ := p.WhyOneRegion()
 		l.warn(warning.UnusedInput,
-			l.place(apartKey), apartKey, faultf("remove it", "not used, because the model has lookahead 0 here, or stops at any instant, and runs in one region"))
+			l.place(apartKey), apartKey, faultf("remove it", "not used: the model runs in one region, because %s", reason))
 	case len(x.kindIn) == len(x.kindNames()):
 		l.reject(apartKey, "remove one set: its entities then form the remainder, which also has its own regions",
 			"all kinds are kept apart, so nothing is left for the other regions")

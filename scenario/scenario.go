@@ -175,8 +175,9 @@ func (s *Scenario) CheckRun(regions, workers int) error {
 	case workers < 1 || workers > maxWorkers:
 		return fmt.Errorf("workers %d: use a number from 1 to %d", workers, maxWorkers)
 	case regions > 1 && s.Program.Steps.Activation == sim.OneAfterAnother:
+		_, remedy := s.Program.WhyOneRegion()
 		return fmt.Errorf("regions %d: model %s activates its entities one after another, so nothing can run in parallel; "+
-			"use 1 region, or the activation %s", regions, s.Model.Name, sim.AllAtOnce)
+			"use 1 region, or %s", regions, s.Model.Name, remedy)
 	case regions > 1 && s.Program.Limits.Lookahead == 0:
 		return fmt.Errorf("regions %d: model %s has lookahead 0 here: an entity may affect another without delay, so nothing can run "+
 			"in parallel; use 1 region%s", regions, s.Model.Name, s.lookaheadHint())

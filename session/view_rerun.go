@@ -39,7 +39,7 @@ func (s *Stored) rerun(ctx context.Context, p *plan.Plan, stored *summary.Summar
 	if s.Progress != nil {
 		o.Progress = func(n node.Progress) {
 			if n.Events > 0 {
-				s.Progress(Progress{Phase: control.Running, Now: n.Now, End: n.End, Events: n.Events, Wall: time.Since(began)})
+				s.Progress(Progress{Phase: control.Running, Now: n.Now, End: n.End, Done: n.Done, Events: n.Events, Wall: time.Since(began)})
 			}
 		}
 	}

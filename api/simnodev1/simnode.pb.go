@@ -978,7 +978,10 @@ type Progress struct {
 	// The factor by which the run now stretches its periods to hold its pace; 0 at full detail.
 	Stretch uint32 `protobuf:"varint,13,opt,name=stretch,proto3" json:"stretch,omitempty"`
 	// The reason as a stable word, such as "queued" or "stopped"; empty if there is no word for it.
-	Cause         string `protobuf:"bytes,14,opt,name=cause,proto3" json:"cause,omitempty"`
+	Cause string `protobuf:"bytes,14,opt,name=cause,proto3" json:"cause,omitempty"`
+	// The share of the run that lies before now_ns, from 0 to 1, in which the phases of a step count
+	// alike. If it is absent, it is now_ns divided by end_ns.
+	Done          *float64 `protobuf:"fixed64,15,opt,name=done,proto3,oneof" json:"done,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1109,6 +1112,13 @@ func (x *Progress) GetCause() string {
 		return x.Cause
 	}
 	return ""
+}
+
+func (x *Progress) GetDone() float64 {
+	if x != nil && x.Done != nil {
+		return *x.Done
+	}
+	return 0
 }
 
 // Federate is a member of an HLA federation.
@@ -4128,7 +4138,7 @@ const file_simnode_proto_rawDesc = "" +
 	"\x06copies\x18\t \x01(\v2\x12.simnode.v1.CopiesR\x06copies\"8\n" +
 	"\x06Copies\x12\x14\n" +
 	"\x05count\x18\x01 \x01(\rR\x05count\x12\x18\n" +
-	"\aholders\x18\x02 \x03(\tR\aholders\"\xc8\x03\n" +
+	"\aholders\x18\x02 \x03(\tR\aholders\"\xea\x03\n" +
 	"\bProgress\x12'\n" +
 	"\x05phase\x18\x01 \x01(\x0e2\x11.simnode.v1.PhaseR\x05phase\x12\x15\n" +
 	"\x06now_ns\x18\x02 \x01(\x03R\x05nowNs\x12\x15\n" +
@@ -4145,7 +4155,9 @@ const file_simnode_proto_rawDesc = "" +
 	"\x05sweep\x18\v \x01(\v2\x19.simnode.v1.SweepProgressR\x05sweep\x122\n" +
 	"\tfederates\x18\f \x03(\v2\x14.simnode.v1.FederateR\tfederates\x12\x18\n" +
 	"\astretch\x18\r \x01(\rR\astretch\x12\x14\n" +
-	"\x05cause\x18\x0e \x01(\tR\x05cause\"\xdd\x01\n" +
+	"\x05cause\x18\x0e \x01(\tR\x05cause\x12\x17\n" +
+	"\x04done\x18\x0f \x01(\x01H\x00R\x04done\x88\x01\x01B\a\n" +
+	"\x05_done\"\xdd\x01\n" +
 	"\bFederate\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04type\x18\x02 \x01(\tR\x04type\x12\x1e\n" +
@@ -4518,6 +4530,7 @@ func file_simnode_proto_init() {
 	if File_simnode_proto != nil {
 		return
 	}
+	file_simnode_proto_msgTypes[6].OneofWrappers = []any{}
 	file_simnode_proto_msgTypes[32].OneofWrappers = []any{}
 	file_simnode_proto_msgTypes[48].OneofWrappers = []any{}
 	type x struct{}

@@ -285,6 +285,7 @@ func (b backend) progressOf(ctx context.Context, job *control.Job) api.Progress 
 	b.progressSource.last.fill(job.ID, job.Epoch, now)
 	p.Now = now.Now
 	p.End = now.End
+	p.Done = now.Done
 	p.Stretch = stretchOf(job, now.Now)
 	p.Events = now.Events
 	p.Rate = now.Rate

@@ -14,6 +14,7 @@ import (
 	"github.com/simnode/simnode/internal/base/wording"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/protocol/team"
+	"github.com/simnode/simnode/internal/sizing/stepclock"
 )
 
 // expireEvery is the interval at which the leader looks for jobs whose time is over.
@@ -145,6 +146,7 @@ func finalProgress(job *control.Job) api.Progress {
 	if r, _ := decodeResult(job); r != nil {
 		p.Now = r.Reached
 		p.End = r.End
+		p.Done = stepclock.Clock{}.Done(0, r.Reached, r.End) // a result does not describe the steps
 		p.Events = r.Events
 		p.Wall = r.Wall
 		p.Sweep = r.Sweep

@@ -25,6 +25,7 @@ const silenceThreshold = 5 * time.Second
 type progress struct {
 	Now    sim.Time `json:"now"`
 	End    sim.Time `json:"end"`
+	Done   float64  `json:"done"`
 	Events uint64   `json:"events"`
 	Rate   float64  `json:"rate"`
 	// Waits describes what the job is waiting for.
@@ -135,6 +136,7 @@ func measure(c *control.CoordinatorStatus, job string) *progress {
 	p := &progress{Waits: c.Wait.Text, Cause: c.Wait.Cause, Unsaved: c.Unsaved, Events: eventsOf(c)}
 	if c.Running {
 		p.Now, p.End = min(c.Floor, c.End), c.End
+		p.Done = c.Done
 	}
 	var silent []string
 	for _, m := range c.Members {
@@ -212,6 +214,7 @@ func (l *lastKnown) fill(job string, epoch uint64, p *progress) {
 	}
 	if p.End == 0 {
 		p.Now, p.End = last.Now, last.End
+		p.Done = last.Done
 	}
 	p.Events = max(p.Events, last.Events)
 	p.Sweep = cmp.Or(p.Sweep, last.Sweep)

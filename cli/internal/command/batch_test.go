@@ -157,6 +157,7 @@ func TestProgressOfAJobFromAnArchive(t *testing.T) {
 		p.update("job-1", session.Progress{
 			Phase: control.Running, Wall: time.Duration(second) * time.Second, Events: 1e6 + 100*uint64(second),
 			Now: sim.Time(500+second) * sim.Time(sim.Second), End: sim.Time(1000 * sim.Second),
+			Done: float64(500+second) / 1000,
 		})
 	}
 	// The first sample alone would give a million events a second, and 1s left.

@@ -80,7 +80,7 @@ func TestProgressShowsThePace(t *testing.T) {
 		for range seconds {
 			now = now.Add(time.Second)
 			at = at.Add(speed)
-			p.show(node.Progress{Now: at, End: sim.Time(sim.Hour)}, now.Sub(time.Unix(0, 0)), 20)
+			p.show(node.Progress{Now: at, End: sim.Time(sim.Hour), Done: at.Seconds() / 3600}, now.Sub(time.Unix(0, 0)), 20)
 		}
 		return said.String()
 	}

@@ -123,8 +123,8 @@ func (r *sampledRun) describeMemory(latency time.Duration, room uint64) *planJSO
 	case fewest >= 0:
 		p.Recommended = fewest
 		p.Advice = fmt.Sprintf("Use at least %d nodes like this machine.", p.Layouts[fewest].Nodes)
-	case p.Lookahead == 0:
-		p.Advice = "Use a larger machine. A model with lookahead 0 runs in one region only."
+	case program.NeedsOneRegion():
+		p.Advice = "Use a larger machine. " + oneRegionAdvice(program)
 	default:
 		p.Advice = "Use larger machines, or try a larger --nodes."
 	}

@@ -135,6 +135,11 @@ func (r *sampledRun) describe(costs choice.Costs) *planJSON {
 // growthToMention is the factor by which the load must change within a sample to be mentioned.
 const growthToMention = 1.25
 
+// hasUnsampledPhases reports whether a sample has ended before the last phase of the first step.
+func hasUnsampledPhases(s *forecast.Sample) bool {
+	return s.IsWithinFirstStep() && s.Clock.PhasesBefore(s.Reached()) < s.Clock.Phases
+}
+
 // assumptions says what the forecast rests on besides the sample.
 func (r *sampledRun) assumptions() (list []string) {
 	s, p := r.sample, r.plan.Program
@@ -145,7 +150,9 @@ func (r *sampledRun) assumptions() (list []string) {
 	if s.Skipped != nil {
 		add("Between the periods, events that seem to affect no other entity were skipped: %s.", strings.Join(s.Skipped, ", "))
 	}
-	if rest := s.End - s.Reached(); rest > s.End/10 {
+	if hasUnsampledPhases(s) {
+		add("The other phases, and those of later steps, cost as much as the sampled ones. If they differ, use a longer --sample.")
+	} else if s.Done() < 0.9 {
 		add("After %v, the load and the memory stay as they are at the end of the sample.", roundTo(s.Reached(), s.Reached()))
 		switch growth := s.Growth(); {
 		case growth > growthToMention:
@@ -202,8 +209,8 @@ func (p *planJSON) advice() string {
 	switch {
 	case p.isFull:
 		return text + " But the model outgrew this machine's memory during the sample, so it may need more nodes."
-	case p.Lookahead == 0:
-		return text + " A model with lookahead 0 runs in one region only."
+	case p.run != nil && p.run.plan.Program.NeedsOneRegion():
+		return text + " " + oneRegionAdvice(p.run.plan.Program)
 	case last.Nodes == 1:
 		return text
 	case chosen == last:
@@ -214,6 +221,16 @@ func (p *planJSON) advice() string {
 		return text + " More nodes would not be faster."
 	}
 	return text + " " + whyNot(best, chosen)
+}
+
+// oneRegionAdvice explains why a program has no other layout.
+func oneRegionAdvice(p *sim.Program) string {
+	reason, remedy := p.WhyOneRegion()
+	text := "The model runs in one region only, because " + reason + "."
+	if p.Steps.Activation == sim.OneAfterAnother { // whether a lookahead would pay takes another sample
+		text += " To use more, " + remedy + "."
+	}
+	return text
 }
 
 // whyNot says why the layout with the shortest time in the table is not the chosen one.
@@ -255,10 +272,14 @@ func (p *planJSON) sampled() string {
 	if s == nil {
 		return fmt.Sprint("nothing: ", p.run.tooLarge)
 	}
-	share := fmt.Sprintf("%.2g %%", min(100*p.Sampled/p.EndTime, 99))
+	skipped := (p.Reached - p.Sampled) / p.EndTime
+	share := fmt.Sprintf("%.2g %%", min(100*(s.Done()-skipped), 99))
 	switch covered := sim.Time(s.Covered()); {
 	case covered >= s.End:
 		return fmt.Sprintf("the whole run, to %v", s.End)
+	case s.IsWithinFirstStep() && covered <= sim.Time(s.Clock.End):
+		return fmt.Sprintf("%d of the %s of the first step (%s of the run)",
+			s.Clock.PhasesBefore(covered), wording.Counted(s.Clock.Phases, "phase"), share)
 	case covered < s.Reached():
 		return fmt.Sprintf("%s of %v, in periods up to %v", share, s.End, roundTo(s.Reached(), s.Reached()))
 	}

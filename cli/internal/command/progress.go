@@ -78,6 +78,8 @@ type progress struct {
 type progressSample struct {
 	elapsed time.Duration
 	now     sim.Time
+	// done is the share of the run that lies before now.
+	done float64
 }
 
 // speedEvery is the interval between the samples for the speed.
@@ -115,41 +117,41 @@ func (p *progress) every() time.Duration {
 func (p *progress) show(n node.Progress, elapsed time.Duration, pace float64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	speed := p.speed(progressSample{elapsed, n.Now})
+	sample := progressSample{elapsed, n.Now, n.Done}
+	speed := p.speed(sample)
 	p.running = true
 	if n.Now != p.advanced.now {
-		p.advanced = progressSample{elapsed, n.Now}
+		p.advanced = sample
 	}
 	if !p.due() {
 		return
 	}
-	done := float64(n.Now) / float64(n.End)
-	p.record = progressRecord{Done: done, Now: n.Now.Sub(0).Seconds(), End: n.End.Sub(0).Seconds(), Events: n.Events}
-	line := positionText(n, done) + p.estimates(n, done, elapsed) + paceText(speed, pace)
+	p.record = progressRecord{Done: n.Done, Now: n.Now.Sub(0).Seconds(), End: n.End.Sub(0).Seconds(), Events: n.Events}
+	line := positionText(n) + p.estimates(n, elapsed) + paceText(speed, pace)
 	p.record.Stretch = p.seen.Stretch
 	if p.seen.Stretch > 0 { // first, since a terminal cuts the end off
 		line = "detail " + stretchText(p.seen.Stretch) + "  " + line
 	}
 	if p.bar {
-		full := int(done * barWidth)
+		full := int(n.Done * barWidth)
 		line = "[" + strings.Repeat("#", full) + strings.Repeat(".", barWidth-full) + "] " + line
 	}
 	p.draw(line)
 }
 
 // estimates returns the rate and the remaining time as text, or "" while they are unknown.
-func (p *progress) estimates(n node.Progress, done float64, elapsed time.Duration) string {
+func (p *progress) estimates(n node.Progress, elapsed time.Duration) string {
 	o := p.origin
 	sinceOrigin := p.advanced.elapsed - o.elapsed
 	switch {
-	case o.elapsed > 0 && n.Now > o.now && n.Events >= p.originEvents && sinceOrigin >= speedEvery/4:
-		doneSince := float64(n.Now-o.now) / float64(n.End-o.now)
+	case o.elapsed > 0 && n.Done > o.done && n.Events >= p.originEvents && sinceOrigin >= speedEvery/4:
+		doneSince := (n.Done - o.done) / (1 - o.done)
 		return estimatesText(n.Events-p.originEvents, elapsed-o.elapsed, timeLeft(doneSince, sinceOrigin))
 	case o.elapsed > 0 && elapsed < LineEvery:
 		// A job that has just resumed counts its earlier work, but not the wall time of that work.
 		return ""
 	}
-	return estimatesText(n.Events, elapsed, timeLeft(done, p.advanced.elapsed))
+	return estimatesText(n.Events, elapsed, timeLeft(n.Done, p.advanced.elapsed))
 }
 
 // showPaused displays that a local run is paused. On a terminal this replaces the bar. Otherwise it
@@ -159,7 +161,7 @@ func (p *progress) showPaused(now session.Progress, moved bool) {
 	defer p.mu.Unlock()
 	// Reset the samples, so that the pause does not distort the speed.
 	p.running = true
-	p.origin = progressSample{now.Wall, now.Now}
+	p.origin = progressSample{now.Wall, now.Now, now.Done}
 	p.originEvents = now.Events
 	p.later = progressSample{}
 	if p.pauseShown = p.pauseShown && !moved; (p.bar || !p.pauseShown) && p.due() {
@@ -266,8 +268,8 @@ func (p *progress) clear() {
 }
 
 // positionText formats the start of a progress line, as in "42 % 10h4m of 1d".
-func positionText(n node.Progress, done float64) string {
-	return fmt.Sprintf("%.0f %%  %v of %v", 100*done, roundTo(n.Now, n.End), n.End)
+func positionText(n node.Progress) string {
+	return fmt.Sprintf("%.0f %%  %v of %v", 100*n.Done, roundTo(n.Now, n.End), n.End)
 }
 
 // estimatesText formats what follows positionText, as in " 1.31 M events/s 12s left".

@@ -270,7 +270,7 @@ func withoutEmpty(rows [][]string, columns ...string) [][]string {
 	return rows
 }
 
-// percent formats the completed fraction of the simulated time, or of a sweep's runs.
+// percent formats the completed fraction of a run, or of a sweep's runs.
 func percent(p api.Progress) string {
 	if all := p.Sweep.Runs + p.Sweep.Left; all > 0 {
 		return fmt.Sprintf("%d %%", 100*p.Sweep.Runs/all)
@@ -278,7 +278,7 @@ func percent(p api.Progress) string {
 	if p.End <= 0 {
 		return ""
 	}
-	return strconv.Itoa(int(100*float64(p.Now)/float64(p.End))) + " %"
+	return strconv.Itoa(int(100*p.Done)) + " %"
 }
 
 // reached returns the known facts about a job's progress.

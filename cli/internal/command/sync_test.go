@@ -23,7 +23,7 @@ func TestSyncIsUsedOrNamed(t *testing.T) {
 		{"run --sync conservative --regions 2", Done, "\nsync       conservative\n"},
 		{"run --sync speculative --regions 2", Done, "\nsync       speculative: "},
 		{"run --sync speculative --workers 1", Done, "\n  --sync speculative: not used, because the run has one region"},
-		{"run --sync speculative --set params.lookahead=0s", Done, "not used, because the model has lookahead 0"},
+		{"run --sync speculative --set params.lookahead=0s", Done, "not used, because the model runs in one region: it has lookahead 0"},
 		{"run --sync=", BadUsage, "expected auto, conservative or speculative"},
 		{"run --sync optimistic", BadUsage, "expected auto, conservative or speculative"},
 	} {

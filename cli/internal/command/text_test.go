@@ -32,7 +32,7 @@ func TestProgressLines(t *testing.T) {
 	for range 110 {
 		clock.now = clock.now.Add(100 * time.Millisecond)
 		elapsed := clock.now.Sub(p.made)
-		p.show(node.Progress{Now: sim.Time(float64(end) * elapsed.Seconds() / 20), End: end, Events: uint64(elapsed.Seconds() * 1_310_000)}, clock.now.Sub(p.made), 0)
+		p.show(node.Progress{Now: sim.Time(float64(end) * elapsed.Seconds() / 20), End: end, Done: elapsed.Seconds() / 20, Events: uint64(elapsed.Seconds() * 1_310_000)}, clock.now.Sub(p.made), 0)
 	}
 	p.close()
 	const want = "25 %  6h of 1d  1.31 M events/s  15s left\n50 %  12h of 1d  1.31 M events/s  10s left\n"
@@ -49,7 +49,7 @@ func TestProgressBarFitsTheTerminal(t *testing.T) {
 		p := &progress{w: &b, bar: true, clock: clock.read, made: clock.now, width: func() int { return width }}
 		end := rapid.Int64Range(1, int64(sim.Never)).Draw(t, "end")
 		clock.now = clock.now.Add(time.Duration(rapid.Int64Range(1, int64(100*time.Hour)).Draw(t, "elapsed")))
-		p.show(node.Progress{Now: sim.Time(rapid.Int64Range(0, end).Draw(t, "now")), End: sim.Time(end), Events: rapid.Uint64().Draw(t, "events")}, clock.now.Sub(p.made), 0)
+		p.show(node.Progress{Now: sim.Time(rapid.Int64Range(0, end).Draw(t, "now")), End: sim.Time(end), Done: rapid.Float64Range(0, 1).Draw(t, "done"), Events: rapid.Uint64().Draw(t, "events")}, clock.now.Sub(p.made), 0)
 		line, ok := strings.CutPrefix(b.String(), "\r\x1b[K")
 		if !ok || len(line) >= width && width > 0 && len(line) > 0 {
 			t.Fatalf("%d columns: %q", width, b.String())
@@ -68,7 +68,7 @@ func TestTimeLeftStandsStillDuringALongInstant(t *testing.T) {
 	p := &progress{w: &b, clock: clock.read, made: clock.now}
 	for range 4 {
 		clock.now = clock.now.Add(10 * time.Second)
-		p.show(node.Progress{Now: 25, End: 100}, clock.now.Sub(p.made), 0)
+		p.show(node.Progress{Now: 25, End: 100, Done: 0.25}, clock.now.Sub(p.made), 0)
 	}
 	if strings.Count(b.String(), " 30s left\n") != 4 {
 		t.Errorf("got\n%s", &b)
@@ -79,7 +79,7 @@ func TestTimeLeftStandsStillDuringALongInstant(t *testing.T) {
 }
 
 func TestProgressAtStart(t *testing.T) {
-	if got := positionText(node.Progress{End: sim.Time(sim.Minute)}, 0) + estimatesText(0, time.Second, timeLeft(0, 0)); got != "0 %  0s of 1m  0 events/s  ? left" {
+	if got := positionText(node.Progress{End: sim.Time(sim.Minute)}) + estimatesText(0, time.Second, timeLeft(0, 0)); got != "0 %  0s of 1m  0 events/s  ? left" {
 		t.Error(got)
 	}
 }

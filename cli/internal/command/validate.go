@@ -12,6 +12,7 @@ import (
 	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/sweep"
 	"github.com/simnode/simnode/usage"
@@ -128,6 +129,9 @@ func sweepRefusals(err error) (warnings []string) {
 
 // possibleRegions describes how many regions a scenario allows.
 func possibleRegions(s *session.Plan) string {
+	if how := s.Program.Steps.Activation; how == sim.OneAfterAnother {
+		return fmt.Sprintf("1 region only (activation %s)", how)
+	}
 	if s.Program.Limits.Lookahead == 0 {
 		return "1 region only (lookahead 0)"
 	}

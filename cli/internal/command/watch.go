@@ -134,10 +134,10 @@ func (p *progress) update(job string, now session.Progress) {
 	case now.End > 0 && now.Wall > 0:
 		// Wall time also goes back when ranks have formed a new cluster.
 		if job != "" && now.Events > 0 && (p.origin.elapsed == 0 || now.Wall < p.origin.elapsed) {
-			p.origin = progressSample{now.Wall, now.Now}
+			p.origin = progressSample{now.Wall, now.Now, now.Done}
 			p.originEvents = now.Events
 		}
-		p.show(node.Progress{Now: now.Now, End: now.End, Events: now.Events}, now.Wall, now.Pace)
+		p.show(node.Progress{Now: now.Now, End: now.End, Done: now.Done, Events: now.Events}, now.Wall, now.Pace)
 	}
 }
 

@@ -92,14 +92,21 @@ func (a *account) count(r *run, now sim.Time) {
 	for i := range r.members {
 		workers += r.members[i].workers
 	}
-	// Members do not count windows, so the events are taken to be spread evenly.
-	lookahead := sim.Time(max(r.balance.lookahead, 1))
-	a.counts.Windows += min(uint64(now/lookahead-last.now/lookahead), events)
+	a.counts.Windows += min(r.windowsBefore(now)-r.windowsBefore(last.now), events)
 	a.counts.Events += events
-	a.counts.Seconds += now.Sub(last.now).Seconds()
+	a.counts.Seconds += r.shape.Clock.Even(now).Sub(r.shape.Clock.Even(last.now)).Seconds()
 	a.counts.BusyMicros += max(next.work.Busy-last.work.Busy, 0).Microseconds()
 	a.counts.Workers = max(workers/len(r.members), 1)
 	a.counted = next
+}
+
+// windowsBefore estimates how often the regions wait before a time, since members do not count that.
+// They wait after each phase, or in each lookahead if the model has events of its own.
+func (r *run) windowsBefore(t sim.Time) uint64 {
+	if c := r.shape.Clock; c.Step > 0 && c.Weight == 1 {
+		return uint64(t/sim.Time(c.Step))*uint64(c.Phases) + uint64(c.PhasesBefore(t))
+	}
+	return uint64(t / sim.Time(max(r.balance.lookahead, 1)))
 }
 
 // isBehind reports whether a run has clearly not kept a pace since the last charge.
@@ -121,7 +128,7 @@ func (c *conductor) keepAccount(job *Job) {
 	if at.Job != "" {
 		a.count(c.run, at.Now)
 		if from, end := job.From.at(), c.run.shape.End; end > from && end != sim.Never {
-			a.done = min(max(float64(at.Now-from)/float64(end-from), 0), 1)
+			a.done = c.run.shape.Clock.Done(from, at.Now, end)
 		}
 	}
 	if job.Phase == Paused || job.Pace != job.Team.Pays.Pace {

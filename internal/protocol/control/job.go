@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/internal/protocol/team"
+	"github.com/simnode/simnode/internal/sizing/stepclock"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -206,6 +207,8 @@ func (s *Spec) equal(t *Spec) bool {
 // the bundle.
 type Shape struct {
 	End sim.Time
+	// Clock tells how far the run is within a step.
+	Clock stepclock.Clock
 	// CutEvery is the simulated time between cuts, or sim.Forever if none are needed.
 	CutEvery sim.Duration
 	// StopEvery is the interval between the times at which entities may end the run, or 0 if they

@@ -174,6 +174,8 @@ type CoordinatorStatus struct {
 	// Floor is the time before which all events have run. Cap is the next cut, stop time or end.
 	// Limit is the time that bounds may not exceed at present. End is the end time of the run.
 	Floor, Cap, Limit, End sim.Time
+	// Done is the share of the run that lies before Floor.
+	Done float64
 	// Cut is the number of the last cut started, and CutAt is its time.
 	Cut   uint64
 	CutAt sim.Time
@@ -268,6 +270,7 @@ func (c *conductor) status() CoordinatorStatus {
 	s.Cap = r.cap
 	s.Limit = r.limit
 	s.End = r.shape.End
+	s.Done = r.shape.Clock.Done(0, s.Floor, s.End)
 	for region, m := range r.job.Owner {
 		s.Regions = append(s.Regions, RegionStatus{m, r.solver.Effective(region), r.solver.Given(region)})
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/duty"
 	"github.com/simnode/simnode/internal/base/wire"
+	"github.com/simnode/simnode/internal/sizing/stepclock"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/sim"
 )
@@ -36,13 +37,31 @@ func (r *reader) agenda() Agenda {
 func appendShape(dst []byte, s *Shape) []byte {
 	dst = appendDuration(appendDuration(appendTime(dst, s.End), s.CutEvery), s.StopEvery)
 	dst = number(numbers(dst, s.Lookahead), s.Digest)
-	return float(number(float(blob(dst, s.Map), s.Margin), uint64(s.Workers)), s.Capacity)
+	dst = float(number(float(blob(dst, s.Map), s.Margin), uint64(s.Workers)), s.Capacity)
+	return appendClock(dst, s.Clock)
+}
+
+func appendClock(dst []byte, c stepclock.Clock) []byte {
+	dst = appendDuration(appendDuration(appendDuration(dst, c.Step), c.First), c.End)
+	return float(number(dst, uint64(c.Phases)), c.Weight)
+}
+
+func (r *reader) clock() stepclock.Clock {
+	c := stepclock.Clock{
+		Step: r.duration("step"), First: r.duration("first phase"), End: r.duration("end of the phases"),
+		Phases: r.index("phases", math.MaxInt32), Weight: r.float("weight of the phases"),
+	}
+	if c.Weight < 0 || c.Weight > 1 {
+		r.fail("the weight of the phases is %v", c.Weight)
+	}
+	return c
 }
 
 func (r *reader) shape() Shape {
 	return Shape{
 		End: r.time("end"), CutEvery: r.duration("cuts"), StopEvery: r.duration("stops"), Lookahead: r.lookahead(), Digest: r.number("digest"),
 		Map: r.blob("map"), Margin: r.float("margin"), Workers: r.index("workers", MaxRegions+1), Capacity: r.float("capacity"),
+		Clock: r.clock(),
 	}
 }
 

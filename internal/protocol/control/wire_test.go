@@ -11,6 +11,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/tree"
 	"github.com/simnode/simnode/internal/results/sums"
+	"github.com/simnode/simnode/internal/sizing/stepclock"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/sim"
@@ -151,6 +152,7 @@ func drawMessage(t *rapid.T) Message {
 		return m
 	case kindFull:
 		m := &Full{Header: h, Shape: Shape{End: moment(), CutEvery: span(), StopEvery: span(), Digest: number()}, Asides: asides()}
+		m.Shape.Clock = stepclock.Clock{Step: span(), First: span(), End: span(), Phases: 3, Weight: 0.5}
 		for range count() {
 			m.Regions = append(m.Regions, RegionState{region(), moment(), moment()})
 		}
@@ -180,7 +182,7 @@ func drawMessage(t *rapid.T) Message {
 			m.Next = append(m.Next, moment())
 		}
 		if flag() {
-			m.shape = &Shape{moment(), span(), span(), []sim.Duration{span()}, number(), data(), float64(number()), region(), 0.5}
+			m.shape = &Shape{moment(), stepclock.Clock{}, span(), span(), []sim.Duration{span()}, number(), data(), float64(number()), region(), 0.5}
 		}
 		return m
 	case kindRecorded:

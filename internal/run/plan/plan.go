@@ -92,20 +92,14 @@ func (p *Plan) WarningsIn(regions int, onNodes bool) []string {
 
 func (p *Plan) unusedLayout(regions int, onNodes bool) string {
 	var why string
-	lacksRegions := p.Program.IsSequential() && max(p.Spec.Regions, p.Spec.Nodes) > 1
-	switch lookahead := p.Program.Limits.Lookahead; {
-	case lacksRegions && lookahead > 0:
-		return fmt.Sprintf("the run uses one region on one node, so that it can stop at any instant: to use "+
-			"more, sweep it, or write \"lookahead: %v\", with which it stops up to a thousandth of its length late", lookahead)
-	case lacksRegions:
-		return "the run uses one region on one node, because it has " +
-			"lookahead 0: to use more, sweep it, or set a lookahead such as 1 ms"
+	switch reason, remedy := p.Program.WhyOneRegion(); {
+	case reason != "" && max(p.Spec.Regions, p.Spec.Nodes) > 1:
+		return fmt.Sprintf("the run uses one region on one node, because %s: to use more, sweep it, or %s",
+			reason, remedy)
 	case p.Spec.Sync != lbts.Speculative.String():
 		return ""
-	case lookahead == 0:
-		why = "the model has lookahead 0 here and runs in one region"
-	case p.MostRegions() == 1:
-		why = "the model can stop at any instant, and so runs in one region"
+	case reason != "":
+		why = "the model runs in one region: " + reason
 	case regions == 1:
 		why = "the run has one region: use more --workers or --regions"
 	case onNodes && p.Pace > 0:

@@ -69,8 +69,9 @@ func (s *Sample) Time(l Layout, c choice.Costs) Time { return s.time(l, c, false
 func (s *Sample) SpeculativeTime(l Layout, c choice.Costs) Time { return s.time(l, c, true) }
 
 func (s *Sample) time(l Layout, c choice.Costs, speculative bool) (all Time) {
-	for i, weight := range s.weights() {
-		t := s.Periods[i].time(l, c, speculative)
+	e := s.even()
+	for i, weight := range e.weights() {
+		t := e.Periods[i].time(l, c, speculative)
 		for k, term := range t.Terms() {
 			*all.Terms()[k].Seconds += fp.Unfused(weight * *term.Seconds)
 		}

@@ -37,8 +37,9 @@ func (p *Period) rounds(d Division) float64 {
 // EventsPerRound returns the mean number of events in a round, if the regions speculate.
 func (s *Sample) EventsPerRound(l Layout) float64 {
 	rounds := 0.0
-	for i, weight := range s.weights() {
-		p := &s.Periods[i]
+	e := s.even()
+	for i, weight := range e.weights() {
+		p := &e.Periods[i]
 		rounds += fp.Unfused(weight * p.rounds(p.Divisions[l]))
 	}
 	events, _ := s.Events()

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/sizing/choice"
+	"github.com/simnode/simnode/internal/sizing/stepclock"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -25,6 +26,8 @@ func (l Layout) parallel() int { return min(l.Nodes*l.Workers, l.Regions) }
 type Sample struct {
 	// End is the simulated time at which the run ends.
 	End sim.Time
+	// Clock describes the steps of the model, if it has any.
+	Clock stepclock.Clock
 	// Periods are in order of time. There are gaps between them where events were skipped.
 	Periods []Period
 	// Skipped names the events that were left out in the gaps.
@@ -114,12 +117,18 @@ func (s *Sample) Covered() (sum sim.Duration) {
 	return sum
 }
 
+func (s evenSample) reached() sim.Time { return s.Periods[len(s.Periods)-1].To }
+
 // recent returns the index of the first period that stands for the time after the sample. These
 // periods reach back as far as the run goes on, but over half of the sample at most, since the
-// start of a run is seldom like the rest.
-func (s *Sample) recent() int {
-	reached := s.Reached()
-	since := reached - min(s.End-reached, reached/2)
+// start of a run is seldom like the rest. They cover whole steps, since phases differ in cost.
+func (s evenSample) recent() int {
+	reached := s.reached()
+	length := min(s.End-reached, reached/2)
+	if s.step > 0 {
+		length = min(max(length-length%s.step, s.step), reached)
+	}
+	since := reached - length
 	i := len(s.Periods) - 1
 	for i > 0 && s.Periods[i-1].To > since {
 		i--
@@ -129,7 +138,7 @@ func (s *Sample) recent() int {
 
 // weights returns how many times each period counts in the whole run. A gap is like the periods on
 // both sides of it, and the time after the sample like the recent ones.
-func (s *Sample) weights() []float64 {
+func (s evenSample) weights() []float64 {
 	recent, length := s.recent(), 0.0
 	for _, p := range s.Periods[recent:] {
 		length += p.seconds()
@@ -137,6 +146,9 @@ func (s *Sample) weights() []float64 {
 	weights := make([]float64, len(s.Periods))
 	for i, p := range s.Periods {
 		weights[i] = 1
+		if i >= recent && length > 0 && p.To > 0 {
+			weights[i] += s.End.Sub(s.reached()).Seconds() / length
+		}
 		if p.To == p.From {
 			continue
 		}
@@ -148,9 +160,6 @@ func (s *Sample) weights() []float64 {
 			gaps += s.Periods[i+1].From.Sub(p.To)
 		}
 		weights[i] += gaps.Seconds() / 2 / p.seconds()
-		if i >= recent {
-			weights[i] += s.End.Sub(s.Reached()).Seconds() / length
-		}
 	}
 	return weights
 }
@@ -159,7 +168,7 @@ func (s *Sample) weights() []float64 {
 // lookahead that has any.
 func (s *Sample) Events() (all, perLookahead float64) {
 	windows := 0.0
-	for i, weight := range s.weights() {
+	for i, weight := range s.even().weights() {
 		all += float64(weight * float64(s.Periods[i].Events))
 		windows += float64(weight * s.Periods[i].Windows)
 	}
@@ -179,9 +188,11 @@ func (s *Sample) Work() (w choice.Work) {
 }
 
 // Growth returns the processor time of a simulated second in the last third of the sample's
-// periods, as a multiple of that in the third before. It is 1 if there are too few.
+// periods, as a multiple of that in the third before. It is 1 if there are too few, or if a
+// third is shorter than a step.
 func (s *Sample) Growth() float64 {
-	n := len(s.Periods)
+	e := s.even()
+	n := len(e.Periods)
 	rate := func(periods []Period) float64 {
 		var took time.Duration
 		length := 0.0
@@ -191,8 +202,13 @@ func (s *Sample) Growth() float64 {
 		return took.Seconds() / length
 	}
 	third := (n - 1) / 3
-	if third == 0 || rate(s.Periods[n-2*third:n-third]) == 0 {
+	if third == 0 {
 		return 1
 	}
-	return rate(s.Periods[n-third:]) / rate(s.Periods[n-2*third:n-third])
+	earlier, later := e.Periods[n-2*third:n-third], e.Periods[n-third:]
+	shorter := min(later[0].From-earlier[0].From, e.reached()-later[0].From)
+	if shorter < e.step || rate(earlier) == 0 {
+		return 1
+	}
+	return rate(later) / rate(earlier)
 }

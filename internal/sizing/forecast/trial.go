@@ -65,10 +65,12 @@ func (s *Sample) Measured(c choice.Costs, t *Trial) choice.Costs {
 // periodLike returns what one region would have measured in place of a trial. It scales the last
 // period that began before the middle of the trial.
 func (s *Sample) periodLike(t *Trial) Period {
-	from := s.Periods[t.After].To
-	p := s.Periods[t.After]
-	for _, later := range s.Periods[t.After+1:] {
-		if later.From < from.Add(t.Length/2) {
+	periods := s.even().Periods
+	p := periods[t.After]
+	from := p.To
+	length := s.measuredClock().Even(s.Periods[t.After].To.Add(t.Length)).Sub(from)
+	for _, later := range periods[t.After+1:] {
+		if later.From < from.Add(length/2) {
 			p = later
 		}
 	}
@@ -76,9 +78,9 @@ func (s *Sample) periodLike(t *Trial) Period {
 		return Period{}
 	}
 	scale := float64(t.Events) / float64(p.Events)
-	p.Windows *= t.Length.Seconds() / p.seconds()
+	p.Windows *= length.Seconds() / p.seconds()
 	p.From = from
-	p.To = from.Add(t.Length)
+	p.To = from.Add(length)
 	p.Events = t.Events
 	p.Handlers = time.Duration(scale * float64(p.Handlers))
 	p.Recording = time.Duration(scale * float64(p.Recording))

@@ -5,7 +5,7 @@ import type { Host } from "../host";
 import type { Job, Node } from "./answers";
 import { JobDetails } from "./JobDetails";
 import { Bar, formatBytes, formatWall, linkTo, List, StateBadge } from "./parts";
-import { describeDetail, describeExtent, extent } from "./progress";
+import { describeDetail, describeExtent, work } from "./progress";
 import { Watcher } from "./watcher";
 
 interface Props {
@@ -99,7 +99,7 @@ function JobName({ page, job }: { page: Host; job: Job }): JSX.Element {
 function Jobs({ page, watcher }: Props): JSX.Element {
   const chosen = watcher.job;
   const row = (job: Job): JSX.Element => {
-    const { done, total } = extent(job);
+    const { done, total } = work(job);
     const left = watcher.secondsLeft(job);
     const failed = Number(job.progress?.sweep?.failed ?? 0);
     return (

@@ -38,6 +38,8 @@ export interface Job {
 export interface Progress {
   nowNs?: string;
   endNs?: string;
+  /** done is the share of the run that has been computed, from 0 to 1. */
+  done?: number;
   events?: string;
   eventsPerS?: number;
   wallS?: number;

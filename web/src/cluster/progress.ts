@@ -21,6 +21,13 @@ export function extent({ spec, progress }: Job): { done: number; total: number }
   return { done: Number(progress?.nowNs ?? 0) / 1e9, total: end < never ? end : 0 };
 }
 
+/** work is like extent, but also grows between the phases of a step, where time hardly moves. */
+export function work(job: Job): { done: number; total: number } {
+  const { done, total } = extent(job);
+  if (job.spec?.sweep || !total) return { done, total };
+  return { done: (job.progress?.done ?? 0) * total, total };
+}
+
 export function describeExtent(job: Job): string {
   const { done, total } = extent(job);
   const format = (value: number): string =>

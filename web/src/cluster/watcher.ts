@@ -1,7 +1,7 @@
 import { type Client, type Refusal, refusal } from "../client";
 import { Poll } from "../poll";
 import type { Details, Job, Node, Status, Usage } from "./answers";
-import { extent, hasEnded } from "./progress";
+import { hasEnded, work } from "./progress";
 
 const restMs = 1500;
 /** A job's speed is its mean over this many of the latest answers. */
@@ -77,7 +77,7 @@ export class Watcher {
 
   /** secondsLeft leaves out the time since the job last advanced, so a standstill adds nothing. */
   secondsLeft(job: Job): number | undefined {
-    const { done, total } = extent(job);
+    const { done, total } = work(job);
     const samples = this.samples.get(job.id) ?? [];
     const advanced = samples.findIndex((sample) => sample.done === done);
     const speed = speedOf(samples.slice(0, advanced + 1));
@@ -122,7 +122,7 @@ export class Watcher {
     // Without a coordinator no job advances, and old figures say nothing about a job's speed.
     if (!this.status?.leader || this.status.old) return;
     for (const job of this.jobs.filter(({ state }) => state === "running")) {
-      const next = { wallS: performance.now() / 1000, done: extent(job).done, epoch: job.epoch };
+      const next = { wallS: performance.now() / 1000, done: work(job).done, epoch: job.epoch };
       const kept = (before.get(job.id) ?? []).filter(
         ({ done, epoch }) => epoch === next.epoch && done > 0 && done <= next.done,
       );
