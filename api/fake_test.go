@@ -99,7 +99,7 @@ func (f *fake) Cluster() ClusterStatus {
 func (f *fake) Jobs() []*control.Job { return f.jobs }
 
 func (f *fake) Progress(job string) (Progress, bool) {
-	return Progress{Phase: control.Running, Now: sim.Time(sim.Second), End: sim.Time(sim.Hour), Events: 1 << 60, Rate: 1e6, Wall: time.Second,
+	return Progress{Phase: control.Running, Now: sim.Time(sim.Second), End: sim.Time(sim.Hour), Done: 0.125, Events: 1 << 60, Rate: 1e6, Wall: time.Second,
 		Pace: 60, Stretch: 4, CheckpointTrouble: "no room"}, job == "job-2"
 }
 

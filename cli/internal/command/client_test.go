@@ -516,7 +516,7 @@ func TestStatusNodesLogs(t *testing.T) {
 		t.Errorf("%+v", r)
 	}
 	k.put(control.Job{ID: "job-1", Name: "n", Phase: control.Running, Members: []string{"a", "b"}, Owner: []int{0, 1}, Recorder: 0, Submitted: 3600_000, Spec: control.Spec{Values: setting.Values{Seed: "3"}}},
-		api.Progress{Now: sim.Time(sim.Minute), End: sim.Time(4 * sim.Minute), Events: 12345, Rate: 1e6, Wall: 1500 * time.Millisecond})
+		api.Progress{Now: sim.Time(sim.Minute), End: sim.Time(4 * sim.Minute), Done: 0.25, Events: 12345, Rate: 1e6, Wall: 1500 * time.Millisecond})
 	for _, c := range []struct {
 		args string
 		want string
@@ -589,7 +589,7 @@ func TestResultsOfAFailedJobGiveItsFilesAndItsReason(t *testing.T) {
 // A stopped job has the summary and the exit code of an interrupted run.
 func TestWatchOfAStoppedJob(t *testing.T) {
 	k := startCluster(t)
-	k.put(control.Job{ID: "job-1", Phase: control.Done}, api.Progress{Now: 5e9, End: sim.Time(10 * sim.Second)})
+	k.put(control.Job{ID: "job-1", Phase: control.Done}, api.Progress{Now: 5e9, End: sim.Time(10 * sim.Second), Done: 0.5})
 	k.results["job-1"] = api.Results{Summary: []byte(`{"scenario": "s.yaml", "end_time_s": 5, "interrupted": true, "outputs": [], "results": {}}`)}
 	r := simnode(t.Context(), "watch", "job-1")
 	if r.code != Interrupted || !strings.Contains(r.stdout, "end        5s (interrupted; the scenario ends at 10s)\n") {

@@ -7,7 +7,6 @@ import (
 
 func TestAModelThatNeedsOneRegionSaysWhy(t *testing.T) {
 	const activation, remedy = "because its activation is one-after-another", "AllAtOnce with SetBatches(16)"
-	file, _ := probeFile(t, "params: {lookahead: 0 s}\n")
 	for _, c := range []struct {
 		args []string
 		code int
@@ -17,10 +16,6 @@ func TestAModelThatNeedsOneRegionSaysWhy(t *testing.T) {
 		{[]string{"plan", "schelling", "--end", "1s"}, Done, []string{activation, remedy}},
 		{[]string{"check", "schelling", "--regions", "1,2"}, BadUsage, []string{activation, remedy}},
 		{[]string{"run", "schelling", "--regions", "2"}, BadUsage, []string{remedy}},
-		{[]string{"run", "schelling", "--end", "1s", "--record", "off", "--nodes", "2"}, Done,
-			[]string{"one region on one node, " + activation, remedy}},
-		{[]string{"run", file, "--record", "off", "--nodes", "2"}, Done,
-			[]string{"one region on one node, because it has lookahead 0"}},
 	} {
 		r := simnode(t.Context(), c.args...)
 		said := r.stdout + r.stderr
@@ -29,7 +24,7 @@ func TestAModelThatNeedsOneRegionSaysWhy(t *testing.T) {
 				t.Errorf("%v: exit %d, want %d and %q:\n%s", c.args, r.code, c.code, want, said)
 			}
 		}
-		if c.args[1] == "schelling" && strings.Contains(said, "lookahead 0") {
+		if strings.Contains(said, "lookahead 0") {
 			t.Errorf("%v names a lookahead that the user has not set:\n%s", c.args, said)
 		}
 	}

@@ -33,7 +33,7 @@ func TestProgressAndStatusNameThePresentStretch(t *testing.T) {
 	var out bytes.Buffer
 	p := (&Console{Stderr: &out, progressJSON: true}).NewProgress(false)
 	p.clock = func() time.Time { return p.made.Add(barEvery) }
-	now := session.Progress{Phase: control.Running, Now: 1, End: 4, Wall: time.Second, Stretch: 4}
+	now := session.Progress{Phase: control.Running, Now: 1, End: 4, Done: 0.25, Wall: time.Second, Stretch: 4}
 	p.update("", now)
 	if got := out.String(); !strings.Contains(got, `"text":"detail reduced: periods x4  25 %`) || !strings.Contains(got, `"stretch":4`) {
 		t.Errorf("the progress is %s", got)

@@ -353,3 +353,17 @@ func TestNodeRefuses(t *testing.T) {
 		t.Errorf("a data directory was made (%v)", err)
 	}
 }
+
+func TestRunNodesSaysWhyItUsesOnlyOne(t *testing.T) {
+	t.Parallel()
+	for scenario, why := range map[string]string{
+		"model: schelling\nend: 1 s\n":             "its activation is one-after-another",
+		"model: probe\nparams: {lookahead: 0 s}\n": "it has lookahead 0",
+	} {
+		dir := tempDirWith(t, map[string]string{"s.yaml": scenario})
+		cmd, _, errs := process(t, dir, nil, "run", "s.yaml", "--nodes", "2", "--record", "off")
+		if err := cmd.Run(); err != nil || !strings.Contains(errs.String(), "one region on one node, because "+why) {
+			t.Errorf("%q: %v: %s", scenario, err, errs)
+		}
+	}
+}
