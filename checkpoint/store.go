@@ -56,6 +56,8 @@ type Store struct {
 	disk     Disk
 	log      *slog.Logger
 	readOnly bool
+	// isCopy is set if the directory is temporary; see OpenCopy.
+	isCopy   bool
 	memtable int64
 	reserve  int64
 	keep     retention
@@ -408,7 +410,11 @@ func (s *Store) Close() error {
 	for _, w := range s.open {
 		w.batch.Cancel()
 	}
-	return cmp.Or(s.closeDatabase(failed), s.lock.Close())
+	err := cmp.Or(s.closeDatabase(failed), s.lock.Close())
+	if s.isCopy {
+		return cmp.Or(err, os.RemoveAll(s.dir))
+	}
+	return err
 }
 
 // closeDatabase closes the database. Unless the store is read-only or failed is not nil, it then

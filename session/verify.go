@@ -3,8 +3,11 @@ package session
 import (
 	"cmp"
 	"context"
+	"errors"
+	"fmt"
 	"os"
 
+	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/sim"
@@ -19,6 +22,9 @@ func Verify(ctx context.Context, where string, models []sim.Model, notify func(s
 	}
 	verifyDir := func(dir string) (list []saved.Verdict, err error) {
 		d, err := saved.Inspect(ctx, dir, false, notify)
+		if errors.Is(err, checkpoint.ErrInUse) {
+			return nil, fmt.Errorf("%w: stop the run, or verify its archive or a file from checkpoint export", err)
+		}
 		if err != nil {
 			return nil, err
 		}

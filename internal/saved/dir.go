@@ -36,12 +36,13 @@ const (
 	feedsName       = "feeds"
 	tablesName      = "tables"
 	resultsName     = "results"
+	listingFile     = "listing"
 	lockFile        = "lock"
 )
 
 func runEntries() []string {
 	return []string{settingsFile, endFile, journalFile, segmentsName, fetchedName, scenarioFile, checkpointsName, feedsName, tablesName,
-		spoolFile}
+		spoolFile, listingFile}
 }
 
 // FeedFile returns the file in a run directory in which a feed notes how far it has come.
@@ -58,6 +59,9 @@ type Dir struct {
 	lock *filelock.Lock
 	// store is the checkpoint store while it is open, and otherwise nil.
 	store *checkpoint.Store
+	// listed has the encoded elements of listingFile by their numbers, so that a commit describes
+	// only its own checkpoint. It is nil unless the store is open for writing.
+	listed map[uint64][]byte
 	// sample is the program's spot-check sample. NewWriter sets it, and Finish writes it to
 	// endFile.
 	sample *spotcheck.Sample
@@ -172,8 +176,15 @@ func (d *Dir) Out() string {
 // acquire locks the directory. The operating system releases the lock when the process ends, even
 // in a crash.
 func (d *Dir) acquire() error {
+	const tries, pause = 10, 20 * time.Millisecond
 	lock := filelock.New(d.file(lockFile))
-	switch mine, err := lock.TryLock(); {
+	mine, err := lock.TryLock()
+	// A reader holds the lock for a moment; see isRunning.
+	for try := 0; err == nil && !mine && try < tries; try++ {
+		time.Sleep(pause)
+		mine, err = lock.TryLock()
+	}
+	switch {
 	case err != nil:
 		return usage.Errorf("run directory %s cannot be locked: %w", d.Path, err)
 	case !mine:
@@ -319,6 +330,9 @@ func (d *Dir) OpenStore(readOnly bool) (err error) {
 		time.Sleep(pause)
 		d.store, err = checkpoint.Open(o)
 	}
+	if err == nil && !readOnly {
+		d.publishList(d.store)
+	}
 	return usage.Wrap(err)
 }
 
@@ -331,6 +345,7 @@ func (d *Dir) closeStore() error {
 	if s == nil {
 		return nil
 	}
+	defer d.withdrawList()
 	return s.Close()
 }
 

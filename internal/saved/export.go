@@ -37,8 +37,7 @@ const (
 func (d *Dir) Export(m *checkpoint.Manifest, file string) error {
 	switch _, err := os.Lstat(file); {
 	case d.Finished():
-		return d.Errorf("the run has finished, so there is nothing to resume: to continue it elsewhere with a later --end, " +
-			"copy this directory and its output directory")
+		return d.nothingToExport()
 	case d.Settings.isAbandoned(m.Number):
 		return d.Errorf("checkpoint %d was abandoned when the run resumed from an older one: its recording is gone", m.Number)
 	case !errors.Is(err, fs.ErrNotExist):
@@ -51,12 +50,20 @@ func (d *Dir) Export(m *checkpoint.Manifest, file string) error {
 	}
 	defer out.Discard()
 	if err := d.writeExport(m, zip.NewWriter(out)); err != nil {
+		if d.Finished() { // The run has ended meanwhile, and put its recorded files away.
+			return d.nothingToExport()
+		}
 		return err
 	}
 	if err := out.Commit(); err != nil {
 		return err
 	}
 	return stored.SyncDir(filepath.Dir(file))
+}
+
+func (d *Dir) nothingToExport() error {
+	return d.Errorf("the run has finished, so there is nothing to resume: to continue it elsewhere with a later --end, " +
+		"copy this directory and its output directory")
 }
 
 func (d *Dir) writeExport(m *checkpoint.Manifest, z *zip.Writer) error {

@@ -83,10 +83,7 @@ func readImage(
 			return nil, err
 		}
 	}
-	d, err := Inspect(ctx, path, false, func(string) {})
-	if errors.Is(err, checkpoint.ErrInUse) {
-		return readLiveImage(ctx, where, c, stream)
-	}
+	d, err := Read(ctx, path, func(string) {})
 	if err != nil {
 		return nil, err
 	}

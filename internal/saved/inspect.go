@@ -14,7 +14,8 @@ import (
 )
 
 // Inspect opens a run directory and its checkpoint store, for reading or, if write is set, for
-// pruning. In either case it first merges any pending checkpoints; see Dir.MergePending.
+// pruning. In either case it first merges any pending checkpoints; see Dir.MergePending. Unlike Read,
+// it fails while the run is going on.
 func Inspect(ctx context.Context, path string, write bool, notify func(string)) (*Dir, error) {
 	d, err := Open(path, write)
 	if err == nil && d.Settings.Pending != "" && d.lock == nil {
@@ -84,13 +85,21 @@ func newEntry(m *checkpoint.Manifest, written, shared uint64) (Entry, error) {
 	}, err
 }
 
+// entryOf describes a checkpoint in a store.
+func entryOf(s *checkpoint.Store, m *checkpoint.Manifest) (Entry, error) {
+	written, shared, err := s.Size(m.Number)
+	if err != nil {
+		return Entry{}, err
+	}
+	return newEntry(m, written, shared)
+}
+
 // List describes the checkpoints, oldest first.
 func (d *Dir) List() ([]Entry, error) {
 	list := []Entry{}
 	for _, m := range d.store.Manifests() {
-		written, shared, unsized := d.store.Size(m.Number)
-		e, err := newEntry(m, written, shared)
-		if err := cmp.Or(unsized, err); err != nil {
+		e, err := entryOf(d.store, m)
+		if err != nil {
 			return nil, err
 		}
 		e.GivenUp = d.Settings.isAbandoned(m.Number)

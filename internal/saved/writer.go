@@ -124,6 +124,7 @@ func (w *Writer) CommitAfter(c control.Checkpoint, wall time.Duration) error {
 	if err := s.Commit(m); err != nil {
 		return err
 	}
+	w.dir.publishList(s)
 	if w.archiver != nil {
 		w.archiver.offer(m)
 	}

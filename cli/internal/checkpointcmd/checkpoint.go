@@ -33,8 +33,8 @@ func Command(shared *command.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "checkpoint",
 		Short: "Inspect, verify, export and prune checkpoints",
-		Long: `Manages the checkpoints in a run directory DIR, created by run --data. The directory must not be in use by a run.
-To continue a run from a checkpoint, use resume.
+		Long: `Manages the checkpoints in a run directory DIR, created by run --data. The run may be going on,
+except for verify and prune. To continue a run from a checkpoint, use resume.
 
 Exit codes: 0 done, 1 data is damaged or could not be written, 2 bad usage or unusable directory.`,
 		Args: command.KnownCommand,
@@ -61,19 +61,19 @@ func exactly(n int) cobra.PositionalArgs {
 	}
 }
 
-// inspect opens the checkpoints of a run directory, for writing if write is set, and calls f.
-func (e *env) inspect(ctx context.Context, dir string, write bool, f func(*saved.Dir) error) error {
-	d, err := saved.Inspect(ctx, dir, write, e.Notify)
+// read opens the checkpoints of a run directory for reading, and calls f.
+func (e *env) read(ctx context.Context, dir string, f func(*saved.Dir) error) error {
+	d, err := saved.Read(ctx, dir, e.Notify)
 	if err != nil {
 		return err
 	}
 	return cmp.Or(f(d), d.Close())
 }
 
-// decode is like inspect, but also sets up the run's program, which is needed to decode a
+// decode is like read, but also sets up the run's program, which is needed to decode a
 // checkpoint.
 func (e *env) decode(ctx context.Context, dir string, f func(*saved.Dir, *sim.Program) error) error {
-	return e.inspect(ctx, dir, false, func(d *saved.Dir) error {
+	return e.read(ctx, dir, func(d *saved.Dir) error {
 		p, err := plan.Loader{Models: e.Models, Keep: plan.Outline}.Load(ctx, d)
 		if err != nil {
 			return err
@@ -123,7 +123,10 @@ func (e *env) checkpointsIn(ctx context.Context, where string) (list []saved.Ent
 	if saved.IsArchive(where) {
 		return saved.ListArchive(ctx, where)
 	}
-	err = e.inspect(ctx, where, false, func(d *saved.Dir) (err error) {
+	if list, ok := saved.ListRunning(where); ok {
+		return list, nil, nil
+	}
+	err = e.read(ctx, where, func(d *saved.Dir) (err error) {
 		list, err = d.List()
 		return err
 	})
@@ -270,14 +273,13 @@ func (e *env) checkpointPrune() *cobra.Command {
 		if keep.N == 0 {
 			return usage.Errorf("prune needs --keep, the number of recent checkpoints to keep")
 		}
-		var gone []uint64
-		kept := 0
-		err = e.inspect(cmd.Context(), args[0], true, func(d *saved.Dir) (err error) {
-			gone, err = d.Store().Prune(keep.N, every.N)
-			kept = len(d.Store().Manifests())
-			return err
-		})
+		d, err := saved.Inspect(cmd.Context(), args[0], true, e.Notify)
 		if err != nil {
+			return err
+		}
+		gone, err := d.Store().Prune(keep.N, every.N)
+		kept := len(d.Store().Manifests())
+		if err := cmp.Or(err, d.Close()); err != nil {
 			return err
 		}
 		if format.Text == "json" {

@@ -25,7 +25,7 @@ settings and the output recorded so far: everything needed to resume on another 
 	format := command.FormatFlag(cmd)
 	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {
 		var m *checkpoint.Manifest
-		err := e.inspect(cmd.Context(), args[0], false, func(d *saved.Dir) (err error) {
+		err := e.read(cmd.Context(), args[0], func(d *saved.Dir) (err error) {
 			if m, err = d.Find(args[1]); err != nil {
 				return err
 			}

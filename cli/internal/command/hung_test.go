@@ -75,7 +75,7 @@ func TestHangingDiskEndsTheRun(t *testing.T) {
 	}
 	release()
 	eventually(t, func() bool { // the abandoned run releases the directory
-		r = simnode(t.Context(), "checkpoint", "ls", data)
+		r = simnode(t.Context(), "checkpoint", "verify", data)
 		if r.code != Done && !strings.Contains(r.stderr, "in use by another process") {
 			t.Fatalf("exit %d: %s", r.code, r.stderr)
 		}
