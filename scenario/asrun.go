@@ -33,6 +33,8 @@ type AsRun struct {
 	Level string
 	// From is the checkpoint that the replications of a sweep start from, if any.
 	From string
+	// Builds names the executables that have computed the results, if any have yet.
+	Builds []string
 
 	path     string
 	text     []byte
@@ -254,6 +256,12 @@ func (a *AsRun) render(inputs []asRunInput) ([]byte, error) {
 	}
 	fmt.Fprintf(w, "\n%s:\n  program: %s\n", asRunKey, yamltree.Quote(version.Program()))
 	fmt.Fprintf(w, "  model_version: %d\n", l.scenario.Model.Version)
+	if len(a.Builds) > 0 {
+		fmt.Fprintf(w, "  builds:  # the executables that computed the results, as version --build names them\n")
+	}
+	for _, build := range a.Builds {
+		fmt.Fprintf(w, "    - %q\n", build)
+	}
 	if a.From != "" {
 		fmt.Fprintf(w, "  from: %s  # pass this to sweep --from\n", yamltree.Quote(filepath.ToSlash(a.From)))
 	}

@@ -150,7 +150,10 @@ func (w *workspace) replaceResults(
 	}
 	if len(s.Outputs) > 0 {
 		// The checkpoints rely on the bytes of the recorded files.
-		staying := append(recorded, asrun.Names(out)...)
+		staying := recorded
+		if asrun.Check(out) != nil { // The user has edited the scenario's copy.
+			staying = append(staying, asrun.Names(out)...)
+		}
 		err := errors.Join(moveNewFiles(scratch, out, s, staying), saved.ClaimOutput(out, w.Data))
 		if err != nil {
 			return err

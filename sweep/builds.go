@@ -29,6 +29,20 @@ func (r Row) addBuilds(list []spotcheck.Build) []spotcheck.Build {
 	return list
 }
 
+// sortedHashes lists builds in an order that does not depend on which build has computed which row.
+func sortedHashes(builds []Build) []string {
+	return slices.Sorted(slices.Values(spotcheck.Listed(builds)))
+}
+
+// shownBuilds returns builds as the summary lists them. It is nil for a built-in model, whose results
+// are the same files whichever build computes them.
+func (s *Sweep) shownBuilds(builds []Build) []string {
+	if !s.isOwnModel() {
+		return nil
+	}
+	return sortedHashes(builds)
+}
+
 // sameResults reports whether two rows have the same results. was is a successful run, and now is
 // its repetition.
 func (s *Sweep) sameResults(was, now Row) bool {

@@ -68,6 +68,7 @@ func (e *excerpt) trim(index int, p Point) Point {
 	if index >= maxLines && !e.shown[index] && !isDetailed(index, e.points) {
 		p.Params, p.Outputs = nil, nil
 		p.Warnings = nil
+		p.Builds = nil
 	}
 	return p
 }

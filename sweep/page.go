@@ -201,6 +201,9 @@ func (p *page) facts() []report.Fact {
 	if p.WarmUp > 0 {
 		facts = append(facts, report.Fact{Name: "warm-up", Value: p.WarmUpText()})
 	}
+	if len(p.Builds) > 0 {
+		facts = append(facts, report.Fact{Name: "computed by build", Value: strings.Join(p.Builds, ", ")})
+	}
 	return facts
 }
 

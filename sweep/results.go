@@ -83,7 +83,10 @@ func (e *execution) putScenario(ctx context.Context) error {
 		return &record.DirError{Dir: e.dir, Err: err}
 	}
 	defer os.RemoveAll(dir)
-	names, err := e.writeScenarioFor(ctx, dir)
+	if err := e.writeScenario(dir, nil); err != nil {
+		return err
+	}
+	names, err := e.scenarioFiles(ctx, dir)
 	if err == nil && !slices.Contains(names, asrun.Inputs) {
 		err = e.store.Delete(ctx, asrun.Inputs)
 	}
@@ -97,11 +100,11 @@ func (e *execution) putScenario(ctx context.Context) error {
 	return cmp.Or(err, stored.SyncDir(e.dir))
 }
 
-// writeScenarioFor is writeScenario for files that are bound for Out.
-func (e *execution) writeScenarioFor(ctx context.Context, dir string) ([]string, error) {
-	names, err := e.writeScenario(dir)
-	if err != nil || !slices.Contains(names, asrun.Inputs) {
-		return names, err
+// scenarioFiles prepares the files that writeScenario has put in dir for Out, and returns their names.
+func (e *execution) scenarioFiles(ctx context.Context, dir string) ([]string, error) {
+	names := asrun.Names(dir)
+	if !slices.Contains(names, asrun.Inputs) {
+		return names, nil
 	}
 	return names, e.leaveOutShared(ctx, filepath.Join(dir, asrun.Inputs))
 }
@@ -150,11 +153,11 @@ func (e *execution) writeResults(ctx context.Context, d *Drive) (*Summary, error
 		return nil, &record.DirError{Dir: e.dir, Err: err}
 	}
 	defer os.RemoveAll(dir)
-	scenario, err := e.writeScenarioFor(ctx, dir)
+	s, err := d.write(ctx, dir)
 	if err != nil {
 		return nil, err
 	}
-	s, err := d.write(ctx, dir)
+	scenario, err := e.scenarioFiles(ctx, dir)
 	if err != nil {
 		return nil, err
 	}

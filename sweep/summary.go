@@ -68,6 +68,8 @@ type Summary struct {
 	AcceptWarnings []string `json:"accept_warnings,omitempty"`
 	// ShownUnits has, by their names, the outputs that the report and a terminal show with a unit.
 	ShownUnits map[string]summary.ShownUnit `json:"shown_units,omitempty"`
+	// Builds names the executables that have computed the runs of a user's own model or part.
+	Builds []string `json:"builds,omitempty"`
 	// OtherProgram is the first line if another build of a user's model has computed runs than the
 	// one that asked for them.
 	OtherProgram string `json:"other_program,omitempty"`
@@ -104,6 +106,8 @@ type Point struct {
 	N       int                `json:"n"`
 	Outputs map[string]*Output `json:"outputs"`
 	Failed  int                `json:"failed"`
+	// Builds are those of Summary.Builds that have computed runs of this point.
+	Builds []string `json:"builds,omitempty"`
 	// Precise reports whether the targets of the "until" setting were met. It is nil if there are
 	// no targets.
 	Precise *bool `json:"precise,omitempty"`

@@ -58,9 +58,6 @@ type writer struct {
 // whole sweep has returned. If Run did not complete the sweep, the results are partial. The
 // tables that the sweep keeps are packed into tables.tar.
 func (d *Drive) Write(ctx context.Context, dir string) (*Summary, error) {
-	if _, err := d.Sweep.writeScenario(dir); err != nil {
-		return nil, err
-	}
 	if err := d.recordUnfinished(ctx); err != nil {
 		return nil, err
 	}
@@ -70,14 +67,17 @@ func (d *Drive) Write(ctx context.Context, dir string) (*Summary, error) {
 	return d.write(ctx, dir)
 }
 
-// writeScenario writes the files from which the sweep can be repeated, and returns their names.
-func (s *Sweep) writeScenario(dir string) ([]string, error) {
+// writeScenario writes the files from which the sweep can be repeated. builds are those that have
+// computed its results.
+func (s *Sweep) writeScenario(dir string, builds []string) error {
 	a, err := scenario.BundleAsRun(s.Spec.Bundle, s.Spec.options([]sim.Model{s.Template.Model}))
 	if err != nil {
-		return nil, err
+		return err
 	}
 	a.From = s.Spec.From
-	return a.Write(dir)
+	a.Builds = builds
+	_, err = a.Write(dir)
+	return err
 }
 
 func (d *Drive) write(ctx context.Context, dir string) (_ *Summary, err error) {
@@ -97,6 +97,10 @@ func (d *Drive) write(ctx context.Context, dir string) (_ *Summary, err error) {
 	if err := w.writeTables(ctx, dir); err != nil {
 		return nil, err
 	}
+	if err := d.Sweep.writeScenario(dir, sortedHashes(w.warned.builds)); err != nil {
+		return nil, err
+	}
+	w.summary.Builds = d.Sweep.shownBuilds(w.warned.builds)
 	w.summary.declared = d.Sweep.titleSet(d.own, w.units)
 	w.summary.Titles = w.summary.declared.Apply(w.summary.Outputs)
 	w.summary.AddWarnings(w.warnings(ctx)...)
@@ -280,6 +284,7 @@ func (w *writer) writePoint(ctx context.Context, index int) error {
 	p.N = d.n
 	p.Failed = d.failed
 	p.Warned = d.warned
+	p.Builds = s.shownBuilds(d.builds)
 	p.Warnings = w.warned.endPoint(s.Template.AcceptWarnings)
 	p.Params = w.summary.paramsOf(p.Values)
 	p.Outputs = map[string]*Output{}
@@ -381,10 +386,13 @@ type distributions struct {
 	// successful runs reaches due.
 	convergence map[string][]Estimate
 	due         int
+	// builds lists the builds that have computed the rows.
+	builds []Build
 }
 
 func (d *distributions) add(r Row, last bool) {
 	d.tally.add(r)
+	d.builds = r.addBuilds(d.builds)
 	mark := d.convergence != nil && (d.n >= max(d.due, 4) || last)
 	if mark {
 		d.due = d.n + d.n/8 + 1

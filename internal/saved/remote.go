@@ -16,6 +16,7 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/internal/base/ruleset"
 	"github.com/simnode/simnode/internal/protocol/control"
+	"github.com/simnode/simnode/internal/saved/spotcheck"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -81,6 +82,8 @@ type Brief struct {
 	Paused bool
 	// Note, Repeats and Corrected are the values for the summary.Run fields of the same names.
 	Note, Repeats, Corrected string
+	// Builds lists the builds that have computed the run so far.
+	Builds []spotcheck.Build
 	// Gate is the packed state of the run's participants, or empty if it has none.
 	Gate string
 	// MostRegions and Pace are those of the scenario, for control.Submit. If MostRegions is set, the

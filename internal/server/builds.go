@@ -129,6 +129,7 @@ func (e *executor) admitBuild(s *task, from saved.Point) error {
 			return refusal(s.job, err)
 		}
 		if step == spotcheck.Work {
+			s.plan.NoteBuilds(sample)
 			return nil
 		}
 		if step == spotcheck.Replace && !e.sampleStays(s, logged, editedWait) {

@@ -500,6 +500,9 @@ func (r *recording) summarise(out *node.Outcome, origin provenance) (*summary.Su
 	run.Unarchived = r.task.archiver.Load().unarchived()
 	run.Team.Workers = min(cmp.Or(job.Spec.Workers, r.workers), limits.Processors())
 	plan.Name = origin.name
+	if err := plan.UpdateBuilds(r.dir, origin.sample); err != nil {
+		return nil, err
+	}
 	return plan.Summarize(run)
 }
 

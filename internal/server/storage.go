@@ -9,6 +9,7 @@ import (
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/record/agentwriter"
 	"github.com/simnode/simnode/internal/saved"
+	"github.com/simnode/simnode/internal/saved/spotcheck"
 	"github.com/simnode/simnode/internal/server/internal/replica"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
@@ -82,6 +83,8 @@ type provenance struct {
 	from  sim.Time
 	// The remaining texts may be empty.
 	note, otherProgram, corrected, repeats string
+	// sample names the builds that have joined a job. It is nil for local nodes, which have one build.
+	sample *spotcheck.Sample
 }
 
 // newStorage chooses the storage of a node, whose executor must exist.

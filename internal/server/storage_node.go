@@ -190,6 +190,7 @@ func (k nodeStorage) provenance(s *task) (provenance, error) {
 		return p, err
 	}
 	client, err := session.DecodeSubmitter(s.job.Client)
+	p.sample = sample
 	p.note = sample.Warning(client)
 	p.otherProgram = spotcheck.Headline(s.plan.Model, sample.Builds(), client.Build())
 	p.corrected = sample.Corrected

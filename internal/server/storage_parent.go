@@ -31,6 +31,7 @@ func (k parentStorage) committer(_ *task, c *control.Checkpoint, wall time.Durat
 
 // admit refuses nothing: the parent has made the spot check, and all nodes are its executable.
 func (k parentStorage) admit(s *task) error {
+	s.plan.Builds = k.parent.Builds
 	if restoreCheckpoint(s.job) != nil {
 		s.clock.Add(k.parent.NewestWall())
 	}

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"errors"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -26,14 +27,23 @@ func (e *Env) schemaCommand() *cobra.Command {
 }
 
 func (e *Env) versionCommand() *cobra.Command {
-	return &cobra.Command{
-		Use:   "version",
+	var build bool
+	cmd := &cobra.Command{
+		Use:   "version [flags]",
 		Short: "Print version, commit and Go version",
 		Args:  NoArguments,
 		RunE: e.WrapRun(func(*cobra.Command, []string) error {
-			return e.Printf("%s\n", e.version())
+			if !build {
+				return e.Printf("%s\n", e.version())
+			}
+			if version.Build() == "" {
+				return errors.New("this program cannot read its executable, whose hash names the build")
+			}
+			return e.Printf("%s\n", version.Build())
 		}),
 	}
+	cmd.Flags().BoolVar(&build, "build", false, "print only the hash of this executable, by which results name their build")
+	return cmd
 }
 
 func (e *Env) version() string { return e.Program + " " + version.String() }

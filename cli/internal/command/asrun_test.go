@@ -1,12 +1,16 @@
 package command
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/stored"
+	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/formats/asrun"
 	"github.com/simnode/simnode/summary"
 )
@@ -67,4 +71,44 @@ func asEarlierRelease(t *testing.T, out string) {
 	if err := os.WriteFile(file, []byte(text), 0o666); err != nil {
 		t.Fatal(err)
 	}
+}
+
+func TestAsRunListsTheBuildsThatComputedTheRun(t *testing.T) {
+	skipIfShort(t)
+	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\n"})
+	at := func(name string) string { return filepath.Join(dir, name) }
+	other := rebuild(t, dir)
+	t.Parallel()
+	first := strings.TrimSpace(succeeds(t, "version", "--build"))
+	second := version.BuildOf([]byte(read2(t, other.path)))
+	lists := func(out string, want ...string) {
+		t.Helper()
+		var got []string
+		for _, line := range regexp.MustCompile(`(?m)^    - "(\w+)"$`).FindAllStringSubmatch(read2(t, at(out+"/"+asrun.Scenario)), -1) {
+			got = append(got, line[1])
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("%s lists the builds %v, want %v", out, got, want)
+		}
+	}
+	succeeds(t, "run", at("s.yaml"), "--out", at("plain"))
+	lists("plain", first)
+
+	until(t, hasCheckpoint(at("d")), "run", at("s.yaml"), "--data", at("d"), "--out", at("o"), "--pace", "0.01", "--checkpoint-every", "20ms")
+	succeeds(t, "checkpoint", "export", at("d"), "latest", at("x.zip"))
+	for _, nodes := range [][]string{nil, {"--nodes", "2"}} {
+		data := fmt.Sprint("continued", len(nodes))
+		succeeds(t, "checkpoint", "import", at("x.zip"), at(data))
+		other.says(false, Done, "", append([]string{"resume", data, "--pace", "none"}, nodes...)...)
+		lists(data+"/results", first, second)
+	}
+	succeeds(t, "run", at("continued0/results"), "--out", at("repeated"))
+	lists("repeated", first)
+
+	succeeds(t, "resume", at("d"), "--pace", "none")
+	if got, want := read2(t, at("o/"+asrun.Scenario)), read2(t, at("plain/"+asrun.Scenario)); got != want {
+		t.Errorf("after a resume by the same build:\n%swant\n%s", got, want)
+	}
+	other.says(false, Done, "only the results", "resume", "d")
+	lists("o", first, second)
 }

@@ -50,6 +50,7 @@ func (p *Plan) WriteParsed(dir string) bool { return p.parsed != nil && p.parsed
 func (p *Plan) Brief() saved.Brief {
 	brief := saved.Brief{Name: p.Name, Pace: p.Pace, Rules: p.Program.Rules, Note: p.note, Repeats: p.repeats}
 	brief.Corrected = p.sample.RepeatLine()
+	brief.Builds = p.Builds
 	if len(p.Program.Apart) == 0 { // Otherwise the leader reads the sets from the scenario.
 		brief.MostRegions = p.MostRegions()
 	}

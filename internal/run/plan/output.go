@@ -111,6 +111,7 @@ func (p *Plan) scenarioAsRun() (asRun *scenario.AsRun, err error) {
 		}
 	}
 	asRun.Level = p.Spec.Record
+	asRun.Builds = p.listedBuilds()
 	return asRun, nil
 }
 

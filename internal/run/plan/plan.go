@@ -50,6 +50,8 @@ type Plan struct {
 	paging *paging.File
 	// sample is set by SpotCheck.
 	sample *spotcheck.Sample
+	// Builds lists the builds that are known to have computed the run, for as-run.yaml.
+	Builds []spotcheck.Build
 	// note and repeats are summary.Run.Note and Repeats.
 	note, repeats string
 	// isGoverned is set by SetGoverned.

@@ -3,6 +3,7 @@ package plan
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/simnode/simnode/internal/saved/spotcheck"
 	"github.com/simnode/simnode/scenario"
@@ -41,7 +42,31 @@ func (p *Plan) CheckFor(
 	}
 	p.sample = verdict.Sample
 	p.note = verdict.Note
+	p.NoteBuilds(verdict.Sample)
 	return verdict, p.takeBack(ctx, lent)
+}
+
+// NoteBuilds sets Builds from a sample, which may be nil.
+func (p *Plan) NoteBuilds(s *spotcheck.Sample) {
+	if !s.IsBlank() {
+		p.Builds = s.Builds()
+	}
+}
+
+// UpdateBuilds is NoteBuilds for a run that has written as-run.yaml to dir. It writes that file again
+// if builds have joined the run since.
+func (p *Plan) UpdateBuilds(dir string, s *spotcheck.Sample) error {
+	written := p.listedBuilds()
+	p.NoteBuilds(s)
+	if slices.Equal(written, p.listedBuilds()) {
+		return nil
+	}
+	return p.WriteScenario(dir)
+}
+
+// listedBuilds returns the builds that have computed the run or its results.
+func (p *Plan) listedBuilds() []string {
+	return spotcheck.Listed(append(slices.Clip(p.Builds), spotcheck.ThisBuild()))
 }
 
 // lend hands the plan's program to a spot check. The plan cannot run until takeBack is called.

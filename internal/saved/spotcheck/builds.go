@@ -1,6 +1,7 @@
 package spotcheck
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -31,6 +32,17 @@ func (b Build) String() string {
 		return "build " + summary.OneLine(b.Hash)
 	}
 	return "the build of an earlier release"
+}
+
+// Listed returns builds as result files list them: each hash once, and "unknown" for a release that
+// did not identify itself.
+func Listed(builds []Build) (hashes []string) {
+	for _, b := range builds {
+		if hash := cmp.Or(b.Hash, "unknown"); !slices.Contains(hashes, hash) {
+			hashes = append(hashes, hash)
+		}
+	}
+	return hashes
 }
 
 // programName is String, but gives all builds of this program the name of the running one.
