@@ -137,21 +137,23 @@ func (b *Builder) settleSteps() {
 		}
 		return
 	}
-	unit, what := max(l.Lookahead, 1), "phases"
+	unit, each := max(l.Lookahead, 1), lookaheadsPerPhase
 	if s.Activation == InBatches {
-		b.addBatches()
-		what = "batches"
+		each *= lots.Batches
 	}
-	if most := (s.Every - 1) / Duration(lookaheadsPerPhase*max(len(s.Phases), 1)); unit > most {
-		b.errorf("a step of %v is too short for %d %s with a lookahead of %v, since each takes %d lookaheads: "+
-			"lengthen the step, or declare a lookahead of at most %v", s.Every, len(s.Phases), what, unit, lookaheadsPerPhase, most)
+	if most := (s.Every - 1) / Duration(each*max(len(s.Phases), 1)); unit > most {
+		b.errorf("a step of %v is too short for %d phases with a lookahead of %v, since each takes %d lookaheads: "+
+			"lengthen the step, or declare a lookahead of at most %v", s.Every, len(s.Phases), unit, each, most)
 		return
 	}
 	for i := range s.Phases {
-		s.Phases[i].Offset = unit * Duration(lookaheadsPerPhase*i+1)
+		s.Phases[i].Offset = unit * Duration(each*i+1)
+	}
+	s.phasesEnd = unit * Duration(each*len(s.Phases)+1)
+	if s.Activation == InBatches {
+		b.addBatches(unit * lookaheadsPerPhase)
 	}
 	b.reviewLastStep()
-	s.phasesEnd = unit * Duration(lookaheadsPerPhase*len(s.Phases)+1)
 	l.Lookahead = unit
 	if s.Activation == OneAfterAnother {
 		l.Lookahead = 0
@@ -160,7 +162,7 @@ func (b *Builder) settleSteps() {
 }
 
 // addBatches follows each phase by its later batches, unless only stencils and swarms act in it.
-func (b *Builder) addBatches() {
+func (b *Builder) addBatches(apart Duration) {
 	var dealt KindSet
 	for kind, k := range b.prog.Kinds {
 		if !k.Tiles && k.agents == nil {
@@ -172,6 +174,7 @@ func (b *Builder) addBatches() {
 		phases = append(phases, phase)
 		phase.Kinds &= dealt
 		for batch := 1; batch < lots.Batches && phase.Kinds != 0; batch++ {
+			phase.Offset += apart
 			phases = append(phases, phase)
 		}
 	}

@@ -85,7 +85,7 @@ func TestStepMustHaveRoomForItsBatches(t *testing.T) {
 		b.SetLimits(sim.Limits{Lookahead: 100 * sim.Millisecond})
 		sim.OnPhase(bodies(b, sim.InBatches, 1), sim.DefinePhase(b, "act"), func(*sim.Context, *body) {})
 	})
-	if want := "too short for 16 batches with a lookahead of 100ms"; err == nil || !strings.Contains(err.Error(), want) {
+	if want := "each takes 64 lookaheads"; err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("got %v, want %q", err, want)
 	}
 }

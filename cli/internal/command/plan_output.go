@@ -278,8 +278,8 @@ func (p *planJSON) sampled() string {
 	case covered >= s.End:
 		return fmt.Sprintf("the whole run, to %v", s.End)
 	case s.IsWithinFirstStep() && covered <= sim.Time(s.Clock.End):
-		return fmt.Sprintf("%d of the %s of the first step (%s of the run)",
-			s.Clock.PhasesBefore(covered), wording.Counted(s.Clock.Phases, "phase"), share)
+		return fmt.Sprintf("%d %% of the phases of the first step (%s of the run)",
+			100*s.Clock.PhasesBefore(covered)/s.Clock.Phases, share)
 	case covered < s.Reached():
 		return fmt.Sprintf("%s of %v, in periods up to %v", share, s.End, roundTo(s.Reached(), s.Reached()))
 	}

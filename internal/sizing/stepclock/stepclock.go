@@ -20,7 +20,8 @@ type Clock struct {
 	First sim.Duration
 	// End is the time from the start of a step by which its phases and their claims have run.
 	End sim.Duration
-	// Phases is the number of phases in a step. They lie at equal distances.
+	// Phases is the number of phases in a step, which lie at equal distances. If some phases have
+	// batches, every phase counts once for each batch.
 	Phases int
 	// Weight is the share of a step's work that is in its phases. The rest is in events, which are
 	// taken to be spread over the step.
@@ -30,15 +31,18 @@ type Clock struct {
 // Of returns the clock of a program.
 func Of(p *sim.Program) Clock {
 	c := Clock{Step: p.Steps.Every, End: p.Steps.PhasesEnd(), Weight: 1}
-	for _, phase := range p.Steps.Phases {
+	c.First = c.End
+	distance := c.End
+	for _, phase := range slices.Backward(p.Steps.Phases) {
 		if phase.Offset < c.End { // the phase that records the totals is no work
-			c.Phases++
+			distance = min(distance, c.First-phase.Offset)
+			c.First = phase.Offset
 		}
 	}
-	if c.Phases == 0 {
+	if c.First == c.End {
 		return Clock{}
 	}
-	c.First = p.Steps.Phases[0].Offset
+	c.Phases = int((c.End - c.First) / distance)
 	if slices.ContainsFunc(p.Events, isOfModel) {
 		c.Weight = 0.5 // whichever has the work, an estimate is then at most twice too long
 	}

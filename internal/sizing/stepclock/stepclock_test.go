@@ -75,3 +75,26 @@ func TestWithoutPhasesDoneIsTheShareOfTheTime(t *testing.T) {
 		t.Errorf("got %v", got)
 	}
 }
+
+func TestTheBatchesOfAPhaseCountAsMuchAsAPhaseWithoutAny(t *testing.T) {
+	model := sim.Define(sim.Model{Name: "batches"}, func(b *sim.Builder, _ *struct{}) error {
+		b.SetSteps(sim.Second, sim.InBatches)
+		heat := sim.DefineField(b, "heat", "", sim.Lattice{Width: 8, Height: 8})
+		heat.Stencil(sim.DefinePhase(b, "cool"), 1, func(*sim.Context, *sim.Window) float64 { return 0 })
+		walkers := sim.DefineKind[sim.None](b, "walker", "")
+		sim.OnPhase(walkers, sim.DefinePhase(b, "walk"), func(*sim.Context, *sim.None) {})
+		return nil
+	})
+	end := sim.Time(sim.Second)
+	p, err := sim.NewProgram(model, &struct{}{}, sim.Space{}, 1, end)
+	if err != nil {
+		t.Fatal(err)
+	}
+	batches := p.Steps.Phases[1:]
+	for i, batch := range batches {
+		want := 0.5 + 0.5*float64(i)/float64(len(batches))
+		if got := Of(p).Done(0, sim.Time(batch.Offset), end); got != want {
+			t.Errorf("%v is done before batch %d, want %v", got, i, want)
+		}
+	}
+}
