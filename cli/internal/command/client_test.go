@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/protocol/setting"
 	"github.com/simnode/simnode/internal/record"
@@ -150,6 +151,7 @@ func (k *smallCluster) Submit(ctx context.Context, s api.Submission) (string, er
 			return "", err
 		}
 		asRun.Level = s.Spec.Record
+		asRun.Builds = []string{version.Build()}
 		if _, err := asRun.Write(dir); err != nil {
 			return "", err
 		}
