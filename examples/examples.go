@@ -15,7 +15,7 @@ import (
 //
 //go:embed flock/main.go flock/model_test.go flock/*.yaml
 //go:embed population/main.go population/model*.go population/*.yaml population/plot.py population/generate/main.go
-//go:embed rebellion/main.go rebellion/model_test.go rebellion/rebellion.yaml
+//go:embed rebellion/main.go rebellion/model_test.go rebellion/*.yaml
 //go:embed tumour/main.go tumour/model*.go tumour/tumour.yaml
 var files embed.FS
 

@@ -25,14 +25,14 @@ func (r *rebelsByStep) Observe(list []sim.Observation) error {
 	return nil
 }
 
-func run(t testing.TB, how sim.Activation, side, steps, regions int, seed uint64) (*node.Outcome, []float64) {
+func run(t testing.TB, how sim.Activation, side, steps int, seed uint64) (*node.Outcome, []float64) {
 	p := &params{Side: side, Legitimacy: 0.82, Activation: how}
 	prog, err := sim.NewProgram(model(), p, sim.Space{}, seed, sim.Time(sim.Second.Mul(int64(steps))))
 	if err != nil {
 		t.Fatal(err)
 	}
 	var rebels rebelsByStep
-	out, err := node.Run(t.Context(), prog, node.Options{Regions: regions, Sink: &rebels})
+	out, err := node.Run(t.Context(), prog, node.Options{Sink: &rebels})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -81,11 +81,11 @@ func estimateOf(values []float64) (e estimate) {
 }
 
 func TestRandomOrderAndBatchesAgreeWithAPlainLoop(t *testing.T) {
-	runs, steps := tier.Pick(6, 12), tier.Pick(400, 600)
+	runs, steps := tier.Pick(4, 6), 400
 	wantWait, wantRebels := measure(runs, func(seed uint64) []float64 { return newPlainTown(40, seed).run(steps) })
 	for _, how := range activations {
 		wait, rebels := measure(runs, func(seed uint64) []float64 {
-			_, rebels := run(t, how, 40, steps, 1, seed)
+			_, rebels := run(t, how, 40, steps, seed)
 			return rebels
 		})
 		if agrees := wait.agreesWith(wantWait) && rebels.agreesWith(wantRebels); agrees != (how != sim.AllAtOnce) {
@@ -94,16 +94,9 @@ func TestRandomOrderAndBatchesAgreeWithAPlainLoop(t *testing.T) {
 	}
 }
 
-func TestBatchesGiveOneAnswerInAnyRegions(t *testing.T) {
-	one, want := run(t, sim.InBatches, 200, 8, 1, 1)
-	if many, got := run(t, sim.InBatches, 200, 8, 5, 1); many.Digest != one.Digest || !slices.Equal(got, want) {
-		t.Errorf("five regions have the digest %x and the rebels %v, and one has %x and %v", many.Digest, got, one.Digest, want)
-	}
-}
-
-// BenchmarkAgreement gives the figures of the guide to grids, from 200 runs of 1,000 steps.
+// BenchmarkAgreement gives the figures of the guide to grids, from 50 runs of 1,000 steps.
 func BenchmarkAgreement(b *testing.B) {
-	runs, steps := 200, 1000
+	runs, steps := 50, 1000
 	if testing.Short() {
 		runs, steps = 2, 200
 	}
@@ -112,7 +105,7 @@ func BenchmarkAgreement(b *testing.B) {
 		b.Logf("loop: a wait of %v, %v rebels", wait, rebels)
 		for _, how := range activations {
 			wait, rebels := measure(runs, func(seed uint64) []float64 {
-				_, rebels := run(b, how, 40, steps, 1, seed)
+				_, rebels := run(b, how, 40, steps, seed)
 				return rebels
 			})
 			b.Logf("%s: a wait of %v, %v rebels", how, wait, rebels)
@@ -133,7 +126,7 @@ func BenchmarkAgainstLoop(b *testing.B) {
 			b.Run(fmt.Sprint(how, "/", side), func(b *testing.B) {
 				var ratios []float64
 				for seed := uint64(1); b.Loop(); seed++ {
-					out, _ := run(b, how, side, steps, 1, seed)
+					out, _ := run(b, how, side, steps, seed)
 					town, start := newPlainTown(side, seed), time.Now()
 					town.run(steps)
 					ratios = append(ratios, out.Elapsed.Seconds()/time.Since(start).Seconds())

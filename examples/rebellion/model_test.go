@@ -6,9 +6,9 @@ import (
 	"github.com/simnode/simnode/simtest"
 )
 
-// The result must be the same after a resume.
+// The result must be the same in any number of regions, and after a resume.
 func TestDeterminism(t *testing.T) {
-	simtest.Same(t, model(), "rebellion.yaml", 1)
+	simtest.Same(t, model(), "small.yaml", 1, 4)
 }
 
 // A citizen rebels only if hardship × (1 − legitimacy) exceeds 0.1.
