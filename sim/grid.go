@@ -243,7 +243,8 @@ func (g *Grid[A]) showing(h Handler, show func(unsafe.Pointer) A) Handler {
 // update changes the entity's value in its own cell.
 func (g *Grid[A]) update(c *Context, was, v A) {
 	own := g.self(c)
-	if cell := g.cellOf(own.place); g.isAbsent(was) || g.isAbsent(v) {
+	cell := g.cellOf(own.place)
+	if g.isAbsent(was) || g.isAbsent(v) {
 		g.relocate(c, cell, cell, was, v)
 	} else {
 		g.write(c, opShow, cell, c.self, own.kind, v, 0)
