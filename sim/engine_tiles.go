@@ -164,6 +164,8 @@ type shared struct {
 	own occupier
 	// shown is the value with which the current entity last appeared on the grid.
 	shown [2]uint64
+	// awaitsMove is set if the handler of an occupant has called MoveIfEmpty, with InBatches.
+	awaitsMove bool
 	// left is the cell that an entity has left last. It only saves a search.
 	left Cell
 	// removed is the entity that last called Remove, in a model with groups.

@@ -186,6 +186,7 @@ func (g *Grid[A]) settle() {
 		}
 	}
 	g.settleAbsence()
+	g.settleBatches()
 	b.handleInAllKinds(g.check, g.checkEntry)
 	b.handleInAllKinds(g.moveIfWon, g.answerMove)
 	g.unscattered = nil
@@ -292,8 +293,24 @@ func (g *Grid[A]) findSelf(c *Context) {
 	c.Occupies(kind, state, place)
 }
 
+// looking is self for an entity that asks where it is, or what is around it.
+func (g *Grid[A]) looking(c *Context) *occupier {
+	if c.shared.own.id != c.self || c.shared.awaitsMove {
+		g.findLooking(c)
+	}
+	return &c.shared.own
+}
+
+func (g *Grid[A]) findLooking(c *Context) {
+	g.findSelf(c)
+	if c.shared.awaitsMove {
+		panic(breach("with the activation %s, MoveIfEmpty moves the entity only after its handler, which would thus act on its "+
+			"old cell: Claim the cell instead, and Move and act in the handler of OnAnswer", InBatches))
+	}
+}
+
 // Cell returns the entity's own cell.
-func (g *Grid[A]) Cell(c *Context) Cell { return g.cellOf(g.self(c).place) }
+func (g *Grid[A]) Cell(c *Context) Cell { return g.cellOf(g.looking(c).place) }
 
 // Move moves the entity to a cell. With OnePerCell, the run fails if the cell is taken when the
 // move becomes visible; where entities may want the same cell, use Claim first.
@@ -411,8 +428,11 @@ func (g *Grid[A]) refuse(c *Context, cell Cell) {
 	if list := g.In(c, cell, AnyKind); len(list) > 0 {
 		by = fmt.Sprint("entity ", list[0].ID)
 	}
-	panic(breach("cell %v of %s is taken by %s, and can hold only one entity: "+
-		"use MoveIfEmpty, or Claim the cell and move or spawn there only if Answer.Won is true", cell, g.what, by))
+	remedy := "use MoveIfEmpty, or Claim the cell and move or spawn there only if Answer.Won is true"
+	if g.hasAbsent {
+		remedy += "; an absent entity needs such a Claim to come back, and must stay absent until it has won"
+	}
+	panic(breach("cell %v of %s is taken by %s, and can hold only one entity: %s", cell, g.what, by, remedy))
 }
 
 // succeeded reports whether the change with a ticket succeeded just now.

@@ -8,8 +8,8 @@ import (
 // Whether an entity is absent follows from its state, so nothing else records it.
 
 // SetAbsent keeps an entity off the grid while it shows v, as for a term in jail. An absent entity
-// takes no room, and neither queries nor the live view's map show it. It keeps its cell and its
-// turns, and may look around and move.
+// takes no room, and neither queries nor the live view's map show it. It keeps its position and
+// its turns, and may look around and move.
 //
 // With OnePerCell, the run fails if the entity comes back to a cell that is taken. So let it Claim
 // a cell, and change its state and Move there in the handler of the answer.

@@ -7,14 +7,42 @@ import "unsafe"
 func (g *Grid[A]) Claim(c *Context, cell Cell) { g.claim(c, g.claimable(cell), g.event) }
 
 // MoveIfEmpty claims a cell like Claim, and moves the entity there if the claim is won. It needs no
-// handler for the answer. With OneAfterAnother, it takes effect at once.
+// handler for the answer. With OneAfterAnother, it takes effect at once, and otherwise after the
+// handler. So with InBatches, the run fails if the handler then asks for its cell or its neighbours.
 func (g *Grid[A]) MoveIfEmpty(c *Context, cell Cell) {
 	g.self(c)
 	cell = g.claimable(cell)
 	if c.shared.lookahead > 0 {
 		g.claim(c, cell, g.moveIfWon)
+		c.shared.awaitsMove = c.shared.prog.Steps.Activation == InBatches
 	} else if g.Empty(c, cell) {
 		g.Move(c, cell)
+	}
+}
+
+// settleBatches makes each handler of an occupant begin without shared.awaitsMove.
+func (g *Grid[A]) settleBatches() {
+	p := g.b.prog
+	if !g.single || p.Steps.Activation != InBatches {
+		return
+	}
+	anew := func(h Handler) Handler {
+		if h == nil {
+			return nil
+		}
+		return func(c *Context, state unsafe.Pointer, m *Message) {
+			c.shared.awaitsMove = false
+			h(c, state, m)
+		}
+	}
+	for _, k := range p.Kinds {
+		if k.grid == nil {
+			continue
+		}
+		for event, h := range k.Handlers {
+			k.Handlers[event] = anew(h)
+		}
+		k.Start = anew(k.Start)
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 // the entity's own cell, itself left out. It is several times as fast as a loop over Neighbours,
 // and fastest for values of one byte.
 func (g *Grid[A]) Count(c *Context, n Neighbourhood, kinds KindSet, v A) int {
-	s, at := c.shared, g.cellOf(g.self(c).place) // Cell is not inlined
+	s, at := c.shared, g.cellOf(g.looking(c).place) // Cell is not inlined
 	if s.lookahead > 0 {
 		if _, isSettled := g.shownIn(c, at); !isSettled {
 			return g.countAround(c, at, n, kinds, v) - g.countSelf(c, at, n, kinds, v)

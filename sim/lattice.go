@@ -50,6 +50,9 @@ func (l *Lattice) wrap(c Cell, what string) Cell {
 	if !l.Periodic {
 		panic(breach("%s: test the cell with Contains first, or make the lattice periodic", l.outside(c, what)))
 	}
+	if near := (Cell{fold(c.X, l.Width), fold(c.Y, l.Height)}); l.inside(near) { // saves the divisions
+		return near
+	}
 	return Cell{(c.X%l.Width + l.Width) % l.Width, (c.Y%l.Height + l.Height) % l.Height}
 }
 

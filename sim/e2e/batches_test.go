@@ -112,3 +112,27 @@ func TestClaimWithoutAHandlerForItsAnswerIsStillDecided(t *testing.T) {
 		}
 	})
 }
+
+// With OneAfterAnother, such a handler would see its new cell.
+func TestHandlerInABatchCannotLookAroundBeforeItsMove(t *testing.T) {
+	for name, look := range map[string]func(*sim.Context, *sim.Grid[int8]){
+		"nothing":    nil,
+		"Cell":       func(c *sim.Context, g *sim.Grid[int8]) { g.Cell(c) },
+		"Count":      func(c *sim.Context, g *sim.Grid[int8]) { g.Count(c, sim.Moore(1), sim.AnyKind, 1) },
+		"Neighbours": func(c *sim.Context, g *sim.Grid[int8]) { g.Neighbours(c, sim.Moore(1), sim.AnyKind) },
+	} {
+		_, err := trySteps(t, 1, 3, func(b *sim.Builder) {
+			g, k := street(b, sim.InBatches, sim.OnePerCell, 0, 5)
+			sim.OnPhase(k, sim.DefinePhase(b, "walk"), func(c *sim.Context, s *body) {
+				g.MoveIfEmpty(c, sim.Cell{X: g.Cell(c).X + 1})
+				s.Mood++
+				if look != nil {
+					look(c, g)
+				}
+			})
+		})
+		if isRefused := err != nil && strings.Contains(err.Error(), "would thus act on its old cell"); isRefused != (look != nil) {
+			t.Errorf("%s after the move: %v", name, err)
+		}
+	}
+}
