@@ -2,6 +2,7 @@ package lbts
 
 import (
 	"math"
+	"math/big"
 	"slices"
 	"testing"
 
@@ -58,7 +59,23 @@ func TestManyRegionsAreClosedInFewSteps(t *testing.T) {
 	}
 }
 
-func TestTravelIsExact(t *testing.T) {
+// exactTravel is travel in rational arithmetic.
+func exactTravel(gap, rng, slack, speed float64) sim.Duration {
+	rat := func(x float64) *big.Rat { return new(big.Rat).SetFloat64(x) }
+	way := rat(gap)
+	way.Sub(way, rat(rng)).Sub(way, rat(slack)).Sub(way, rat(slack))
+	if way.Sign() <= 0 {
+		return 0
+	}
+	way.Quo(way, rat(speed)).Mul(way, new(big.Rat).SetInt64(int64(sim.Second)))
+	ticks := new(big.Int).Quo(way.Num(), way.Denom())
+	if !ticks.IsInt64() {
+		return sim.Forever
+	}
+	return sim.Duration(ticks.Int64())
+}
+
+func TestTravelIsNeverTooLongAndHardlyTooShort(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		number := rapid.OneOf(rapid.Float64Range(1e-3, 1e7), rapid.Float64Range(math.SmallestNonzeroFloat64, math.MaxFloat64))
 		rng, slack, speed := number.Draw(t, "range"), number.Draw(t, "slack"), number.Draw(t, "speed")
@@ -67,7 +84,9 @@ func TestTravelIsExact(t *testing.T) {
 			if !finite(gap) {
 				continue
 			}
-			if got, want := travel(gap, rng, slack, speed), exactTravel(gap, rng, slack, speed); got != want {
+			got, want := travel(gap, rng, slack, speed), exactTravel(gap, rng, slack, speed)
+			isUsual := gap > 1e-100 && gap < 1e100
+			if got > want || (isUsual && got < exactTravel(gap*(1-1e-13), rng, slack, speed)) {
 				t.Fatalf("gap %v: %d ticks, exactly %d", gap, got, want)
 			}
 		}

@@ -3,7 +3,6 @@ package lbts
 import (
 	"fmt"
 	"math"
-	"math/big"
 	"math/bits"
 	"slices"
 	"strings"
@@ -303,8 +302,8 @@ func (m *Matrix) SetSpatial(l sim.Duration, gap func(i, j int) float64, rng, sla
 	}
 }
 
-// travel returns the time to cover gap, less the range and twice the slack. It rounds down exactly,
-// because rounding up by a single tick would make the lookahead unsafe.
+// travel returns the time to cover gap, less the range and twice the slack. It rounds down, because
+// rounding up by a single tick would make the lookahead unsafe.
 func travel(gap, rng, slack, speed float64) sim.Duration {
 	if !(speed > 0) || math.IsInf(speed, 0) || !finite(rng) || !finite(slack) || math.IsNaN(gap) || math.IsInf(gap, -1) {
 		return 0
@@ -316,31 +315,15 @@ func travel(gap, rng, slack, speed float64) sim.Duration {
 	if gap <= rng {
 		return 0
 	}
-	// Floating point suffices unless its four rounding errors could change the tick.
-	perMetre := float64(sim.Second) / speed
-	ticks := float64((gap - rng - 2*slack) * perMetre)
-	doubt := float64((gap + 2*slack) * perMetre * 0x1p-50)
-	if whole := math.Floor(ticks - doubt); ticks+doubt < whole+1 {
-		return sim.Duration(max(whole, 0))
-	}
-	return exactTravel(gap, rng, slack, speed)
-}
-
-// exactTravel computes travel in rational arithmetic.
-func exactTravel(gap, rng, slack, speed float64) sim.Duration {
-	way := rat(gap)
-	way.Sub(way, rat(rng)).Sub(way, rat(slack)).Sub(way, rat(slack))
-	if way.Sign() <= 0 {
+	// The way is shortened by more than all rounding errors together.
+	way := gap - rng - 2*slack - float64((gap+2*slack)*0x1p-50)
+	if !(way > 0) {
 		return 0
 	}
-	way.Quo(way, rat(speed)).Mul(way, new(big.Rat).SetInt64(int64(sim.Second)))
-	ticks := new(big.Int).Quo(way.Num(), way.Denom())
-	if !ticks.IsInt64() {
-		return sim.Forever
+	if ticks := float64(way/speed) * float64(sim.Second); ticks < 0x1p63 {
+		return sim.Duration(ticks)
 	}
-	return sim.Duration(ticks.Int64())
+	return sim.Forever
 }
 
 func finite(x float64) bool { return !math.IsNaN(x) && !math.IsInf(x, 0) }
-
-func rat(x float64) *big.Rat { return new(big.Rat).SetFloat64(x) }

@@ -160,12 +160,12 @@ func TestSpatial(t *testing.T) {
 		gap, rng, slack, speed float64
 		want                   sim.Duration
 	}{
-		{"exact", 1000, 0, 0, 100, l + 10*sim.Second},
-		{"range and slack twice", 1000, 300, 100, 100, l + 5*sim.Second},
+		{"just short of a whole tick", 1000, 0, 0, 100, l + 10*sim.Second - 1},
+		{"range and slack twice", 1000, 300, 100, 100, l + 5*sim.Second - 1},
 		{"neighbours", 0, 300, 100, 100, l},
 		{"within reach", 499, 300, 100, 100, l},
 		{"just in reach", 500, 300, 100, 100, l},
-		{"just beyond", 500.0000001, 300, 100, 100, l + 1},
+		{"just beyond", 500.00000015, 300, 100, 100, l + 1},
 		{"rounds down", 1, 0, 0, 3, l + 333_333_333},
 		{"rounds 0.1 / 0.3 down", 0.1, 0, 0, 0.3, l + 333_333_333},
 		{"no speed", 1000, 0, 0, 0, l},
@@ -179,8 +179,8 @@ func TestSpatial(t *testing.T) {
 		{"never meet", inf, 0, 0, 1, sim.Forever},
 		{"never meet but sees everything", inf, inf, 0, 1, l},
 		{"beyond all time", 1e300, 0, 0, 1e-300, sim.Forever},
-		{"negative slack", 1000, 0, -100, 100, l + 10*sim.Second},
-		{"negative range", 1000, -500, 0, 100, l + 10*sim.Second},
+		{"negative slack", 1000, 0, -100, 100, l + 10*sim.Second - 1},
+		{"negative range", 1000, -500, 0, 100, l + 10*sim.Second - 1},
 		{"negative gap", -1000, 0, 0, 100, l},
 	}
 	for _, c := range cases {
@@ -196,7 +196,7 @@ func TestSpatial(t *testing.T) {
 
 func TestSpatialUsesEachPair(t *testing.T) {
 	at := []float64{0, 100, 300}
-	m := spatialMatrix(3, 1, func(i, j int) float64 { return math.Abs(at[i] - at[j]) }, 0, 0, 1)
+	m := spatialMatrix(3, 2, func(i, j int) float64 { return math.Abs(at[i] - at[j]) }, 0, 0, 1) // each travel is a tick short
 	if m.At(0, 1) != 1+100*sim.Second || m.At(2, 1) != 1+200*sim.Second || m.At(2, 0) != 1+300*sim.Second {
 		t.Errorf("lookahead %v", m.d)
 	}

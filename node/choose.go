@@ -103,6 +103,15 @@ func (o Options) startingFor(p *sim.Program) Options {
 	return o
 }
 
+// RegionsWithinGhosts returns the number of regions beyond which a program's ghosts outweigh the
+// work on its own entities, or 0 if there is none. The scenario's entities must still be present.
+func RegionsWithinGhosts(p *sim.Program) int {
+	if !choice.Searches(p) {
+		return 0
+	}
+	return choice.WithinGhosts(MaxRegions, func(regions int) float64 { return margins.Share(p, regions) })
+}
+
 func (o Options) copiesMuch(p *sim.Program) bool {
 	return o.ChooseRegions && choice.Searches(p) && o.Regions > max(choice.CopyingRegions, len(p.Apart)) &&
 		choice.CopiesMuch(margins.Share(p, o.Regions), len(p.EntityKind), o.Regions)

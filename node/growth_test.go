@@ -175,7 +175,7 @@ func TestAMapFromASampleDividesTheWeightEvenly(t *testing.T) {
 		}
 	})
 	for _, total := range []float64{2 * entities, entities} {
-		owner, err := node.RegionsOfEntities(t.Context(), p, regions, 0)
+		owner, err := node.RegionsOfEntities(t.Context(), p, regions, 0, sim.Team{})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -32,11 +32,12 @@ type window struct {
 
 // followMap computes all that depends on the map and the margins.
 func (p *Part) followMap(ctx context.Context) (err error) {
-	p.shape = p.w.shape(ctx)
-	if err = p.w.setLookaheads(ctx); err != nil {
+	direct := p.w.matrix(ctx)
+	p.shape = p.w.shape(direct)
+	if err = p.w.setLookaheads(ctx, direct); err != nil {
 		return err
 	}
-	p.neighbourhood = p.w.findNeighbourhood(ctx, p.options.Window)
+	p.neighbourhood = p.w.findNeighbourhood(p.shape.Lookahead, p.options.Window)
 	for j := 0; p.near != nil && j < p.w.regions; j++ {
 		if p.w.isLocal(j) {
 			p.near.SetTime(j, p.effects.at(j))

@@ -107,10 +107,8 @@ func (s *sealer) sealBirthsAndDeaths() {
 // time of the earliest birth. Each entry's time stamp is first plus the lookahead to its region.
 func (s *sealer) toEachRegion(sent []sentTo, member int, first sim.Time) []sentTo {
 	w := s.world
-	for j, owner := range w.members.owner {
-		if owner == member {
-			sent = append(sent, sentTo{j, first.Add(w.lookaheads.At(s.region, j))})
-		}
+	for _, j := range w.members.regions[member] {
+		sent = append(sent, sentTo{j, first.Add(w.lookaheads.At(s.region, j))})
 	}
 	return sent
 }

@@ -1,19 +1,19 @@
 package node
 
 import (
-	"context"
 	"math"
 
 	"github.com/simnode/simnode/internal/program/arithmetic"
 	"github.com/simnode/simnode/internal/program/schema"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/sizing/stepclock"
+	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )
 
-// shape returns the description of the program that the coordinator needs. It is incomplete if ctx
-// is done.
-func (w *world) shape(ctx context.Context) control.Shape {
+// shape returns the description of the program that the coordinator needs, given the matrix of
+// the current map.
+func (w *world) shape(direct *lbts.Matrix) control.Shape {
 	s := control.Shape{
 		End: w.prog.End, CutEvery: w.margins.CutEvery, StopEvery: w.stopEvery(),
 		Lookahead: []sim.Duration{w.lookahead}, Digest: w.members.digest, Margin: w.margins.Usual,
@@ -26,7 +26,7 @@ func (w *world) shape(ctx context.Context) control.Shape {
 		s.CutEvery = sim.Forever
 	}
 	if w.hasLocalLookahead() {
-		s.Lookahead = w.matrix(ctx).List()
+		s.Lookahead = direct.List()
 	}
 	return s
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/base/duty"
+	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -20,7 +21,7 @@ func (o *PartOptions) Share(ctx context.Context, p *sim.Program) (sim.Keep, erro
 	if err != nil {
 		return nil, err
 	}
-	options := Options{Regions: len(o.Owner), spared: o.Freedom.Duty.Spared(m.n)}
+	options := Options{Regions: len(o.Owner), Workers: o.Workers, timer: o.Timer, spared: o.Freedom.Duty.Spared(m.n)}
 	if err := Check(p, options); err != nil {
 		return nil, err
 	}
@@ -40,8 +41,8 @@ func (o *PartOptions) Share(ctx context.Context, p *sim.Program) (sim.Keep, erro
 
 // RegionsOfEntities returns the region in which each entity of the scenario starts, in the order of
 // IDs, if region 0 leaves a share to the others. p may be partial, and is left as it is.
-func RegionsOfEntities(ctx context.Context, p *sim.Program, regions int, spared duty.Share) ([]uint16, error) {
-	o := Options{Regions: regions, spared: spared}
+func RegionsOfEntities(ctx context.Context, p *sim.Program, regions int, spared duty.Share, team parallel.Team) ([]uint16, error) {
+	o := Options{Regions: regions, Workers: team.Workers, timer: team.Timer, spared: spared}
 	if err := Check(p, o); err != nil {
 		return nil, err
 	}

@@ -35,7 +35,7 @@ func TestTheFirstMemberOfALargeJobStartsWithFewerEntities(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			regions, err := node.RegionsOfEntities(t.Context(), p, members, duty.Rule{}.Spared(members))
+			regions, err := node.RegionsOfEntities(t.Context(), p, members, duty.Rule{}.Spared(members), sim.Team{})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -43,8 +43,9 @@ type stepping struct {
 	followUps    []sim.Message
 	// followUp is the one that is being handled.
 	followUp sim.Message
-	// sums holds a member's patches of totals until the phase ends. They go into a poll, so the
-	// context keeps adding to them over the time slices of a phase, between which no entity moves.
+	// sums holds the patches of totals until the phase ends, in a run with several regions. They go
+	// into a poll or into phaseSums. The context keeps adding to them over the time slices of a
+	// phase, between which no entity moves.
 	sums []sim.Patch
 	// unfiled holds the latest births and deaths; see record.
 	unfiled []entry
@@ -185,7 +186,11 @@ func (r *region) closePhase() {
 		r.swarms.observeStep(s.phase, s.at)
 	}
 	s.seek(r.world.prog, s.at+1)
-	r.sealer.sums = append(r.sealer.sums, s.sums...)
+	if r.world.pollsSums() {
+		r.sealer.sums = append(r.sealer.sums, s.sums...)
+	} else {
+		r.shareSums(s.sums)
+	}
 	s.sums = s.sums[:0]
 }
 

@@ -23,8 +23,8 @@ import (
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/record"
 	"github.com/simnode/simnode/internal/run/live"
+	"github.com/simnode/simnode/internal/run/plan"
 	"github.com/simnode/simnode/internal/saved"
-	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/session/supervisor"
 	"github.com/simnode/simnode/sim"
@@ -163,7 +163,7 @@ func (n *nodes) shareSetup(ctx context.Context, brief *saved.Brief, regions int)
 	}
 	p := n.w.plan
 	needsRegions := p.Program.IsPartial() && regions > 0 && n.w.start.Manifest == nil
-	if needsRegions && p.WriteRegions(ctx, dir, regions) == nil {
+	if needsRegions && p.WriteRegions(ctx, dir, regions, plan.TeamFor(p.Spec, nil)) == nil {
 		brief.RegionsIn = dir
 	}
 	if p.WriteParsed(dir) {
@@ -179,7 +179,7 @@ func (n *nodes) spec() control.Spec {
 	spec.Checkpoints = n.w.policy.Job()
 	spec.Workers = (cmp.Or(spec.Workers, limits.Processors()) + spec.Nodes - 1) / spec.Nodes
 	if spec.Regions == 0 && len(p.Program.Apart) == 0 && p.MostRegions() >= spec.Nodes {
-		spec.Regions = min(choice.FirstRegions(p.Program, spec.Nodes, spec.Workers), p.MostRegions())
+		spec.Regions = p.RegionsOn(spec.Nodes, spec.Workers)
 	}
 	return spec
 }

@@ -47,7 +47,7 @@ func TestTheFirstSetupOfAMemberHasItsShare(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := parent.WriteRegions(t.Context(), dir, 2); err != nil {
+	if err := parent.WriteRegions(t.Context(), dir, 2, sim.Team{}); err != nil {
 		t.Fatal(err)
 	}
 	last := sim.EntityID(len(parent.Program.EntityKind))

@@ -14,6 +14,7 @@ import (
 	"github.com/simnode/simnode/internal/saved/spotcheck"
 	"github.com/simnode/simnode/internal/server/crash"
 	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/sweep"
 )
@@ -124,6 +125,7 @@ func (c *check) ofRun(ctx context.Context, bundle []byte, unpacker plan.Unpacker
 			return errNoAgentPlace
 		}
 		out.Job.MostRegions = p.MostRegions()
+		out.Job.WithinGhosts = node.RegionsWithinGhosts(p.Program)
 		out.Job.Pace = p.Pace
 		out.Job.Apart = control.ApartOf(p.Program)
 		out.Job.Team.Study = studyOf(p, api.Submission{Bundle: bundle, Spec: c.Spec})

@@ -12,6 +12,7 @@ import (
 
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/internal/base/agents"
+	"github.com/simnode/simnode/internal/base/limits"
 	"github.com/simnode/simnode/internal/base/paging"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/protocol/control"
@@ -223,7 +224,8 @@ func (e *executor) prepare(s *task, data []byte) error {
 		return err
 	}
 	spec := s.job.Spec
-	member := plan.Member{Job: s.job, Index: s.me, Workers: e.workers}
+	member := plan.Member{Job: s.job, Index: s.me}
+	member.Team.Workers = min(cmp.Or(s.job.Spec.Workers, e.workers), limits.Processors())
 	member.RegionsIn = e.brief.RegionsIn
 	member.ParsedIn = e.brief.ParsedIn
 	err := e.openPaging(s)

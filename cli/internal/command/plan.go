@@ -294,7 +294,7 @@ func layoutsOf(p *session.Plan, most, workers int) []forecast.Layout {
 	most = min(most, cmp.Or(p.Spec.Regions, most))
 	for nodes := 1; nodes < most; {
 		nodes = min(2*nodes, most)
-		regions := cmp.Or(p.Spec.Regions, min(choice.FirstRegions(p.Program, nodes, workers), node.MaxRegions))
+		regions := cmp.Or(p.Spec.Regions, p.RegionsOn(nodes, workers))
 		layouts = append(layouts, forecast.Layout{Nodes: nodes, Workers: min(workers, (regions+nodes-1)/nodes), Regions: regions})
 	}
 	return layouts

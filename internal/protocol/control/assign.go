@@ -70,14 +70,20 @@ func (j *Job) RegionLimit() int {
 
 // regionsFor returns the number of regions that the job should have on the given nodes, at most
 // RegionLimit. Unless the user has fixed the number, each of the slowest workers adds two regions
-// and each faster one up to eight, so that shares can be proportional to capacities.
+// and each faster one up to eight, so that shares can be proportional to capacities. Many
+// ghosts lower that number.
 func (j *Job) regionsFor(nodes []Node) int {
 	slowest, regions := math.Inf(1), 0
 	for _, n := range nodes {
 		slowest = min(slowest, n.speed())
 	}
+	workers := 0.0
 	for _, n := range nodes {
 		regions += int(math.Round(choice.RegionsPerWorker * j.workersAt(n) * min(n.speed()/slowest, 4)))
+		workers += j.workersAt(n)
+	}
+	if len(nodes) > 0 && len(j.Apart) == 0 {
+		regions = choice.LimitByGhosts(regions, j.WithinGhosts, len(nodes), int(workers))
 	}
 	return min(cmp.Or(j.Spec.Regions, regions), j.RegionLimit())
 }

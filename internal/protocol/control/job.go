@@ -68,6 +68,9 @@ type Job struct {
 	// MostRegions is the maximum number of regions that the program allows, or 0 for no limit. It
 	// is 1 if the lookahead is 0.
 	MostRegions int `json:"most_regions"`
+	// WithinGhosts is the program's result of choice.WithinGhosts, which limits the default number of
+	// regions.
+	WithinGhosts int `json:"within_ghosts,omitempty"`
 	// Apart lists the sets of entities that the scenario keeps in regions of their own.
 	Apart []Apart `json:"apart,omitempty"`
 	// Pace is the maximum number of simulated seconds per second of wall time, or 0 for no limit.

@@ -151,6 +151,8 @@ type (
 		MostRegions int     `json:"most_regions"`
 		Pace        float64 `json:"pace,omitempty"`
 		Apart       []Apart `json:"apart,omitempty"`
+		// WithinGhosts becomes Job.WithinGhosts.
+		WithinGhosts int `json:"within_ghosts,omitempty"`
 		// Programs becomes Job.Programs.
 		Programs team.Programs `json:"programs,omitempty"`
 		// Closing becomes Job.Closing.

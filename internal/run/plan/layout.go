@@ -29,6 +29,15 @@ func (p *Plan) Regions(workers int) int {
 	return regions
 }
 
+// RegionsOn returns the default number of regions on nodes with so many workers each.
+func (p *Plan) RegionsOn(nodes, workers int) int {
+	regions := choice.FirstRegions(p.Program, nodes, workers)
+	if nodes > 1 && len(p.Program.Apart) == 0 { // one process measures its ghosts instead
+		regions = choice.LimitByGhosts(regions, node.RegionsWithinGhosts(p.Program), nodes, nodes*workers)
+	}
+	return min(regions, p.MostRegions())
+}
+
 // regionsAndWorkers returns the numbers of regions and workers at the start, with defaults applied.
 func regionsAndWorkers(spec control.Spec, p *sim.Program) (regions, workers int) {
 	regions, workers = spec.Regions, cmp.Or(spec.Workers, limits.Processors())

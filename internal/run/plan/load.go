@@ -34,6 +34,8 @@ type Request struct {
 	Observer paging.Observer
 	// Ledger, unless nil, times the setup.
 	Ledger *parallel.Ledger
+	// Team, unless nil, sets the run up in place of TeamFor, as on a simulated machine.
+	Team *parallel.Team
 	// Resident is nil unless the process performs one run after another. Only Load follows it.
 	Resident *Resident
 	// MayContinue is set if the file may describe a run that an earlier release has stored. Pack then
@@ -120,7 +122,7 @@ func (r Request) IsSweep(ctx context.Context) bool {
 // store.
 func (r Request) fetch(ctx context.Context) (options scenario.Options, err error) {
 	options = overrides(r.Models, r.Spec)
-	options.Team = TeamFor(r.Spec, r.Ledger)
+	options.Team = *cmp.Or(r.Team, new(TeamFor(r.Spec, r.Ledger)))
 	options.Paging, options.Observer = r.Paging, r.Observer
 	places := tablestore.OfScenario(r.File)
 	options.Tables = places.Open

@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"cmp"
 	"context"
 	"encoding/binary"
 	"fmt"
@@ -9,7 +8,7 @@ import (
 	"path/filepath"
 
 	"github.com/simnode/simnode/internal/base/duty"
-	"github.com/simnode/simnode/internal/base/limits"
+	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/protocol/control"
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/internal/saved/spotcheck"
@@ -31,8 +30,8 @@ func regionsFile(dir string, regions int) string {
 }
 
 // WriteRegions writes the regionsFile of the program, on Spec.Nodes nodes, into a directory.
-func (p *Plan) WriteRegions(ctx context.Context, dir string, regions int) error {
-	list, err := node.RegionsOfEntities(ctx, p.Program, regions, duty.Rule{}.Spared(min(p.Spec.Nodes, regions)))
+func (p *Plan) WriteRegions(ctx context.Context, dir string, regions int, team parallel.Team) error {
+	list, err := node.RegionsOfEntities(ctx, p.Program, regions, duty.Rule{}.Spared(min(p.Spec.Nodes, regions)), team)
 	if err != nil {
 		return err
 	}
@@ -71,8 +70,8 @@ type Member struct {
 	// RegionsIn is saved.Brief.RegionsIn, and ParsedIn is saved.Brief.ParsedIn. Both are empty if
 	// the member has no parent.
 	RegionsIn, ParsedIn string
-	// Workers is the number of workers of the member's node, unless the job overrides it.
-	Workers int
+	// Team sets the member up.
+	Team parallel.Team
 }
 
 // UnpackFor is UnpackOutline, but the program is likely to have the states that the member needs.
@@ -80,7 +79,7 @@ func (u Unpacker) UnpackFor(m Member, bundle []byte, models []sim.Model) (*Plan,
 	spec := SpecOf(m.Job)
 	options := overrides(models, spec)
 	options.Keep, options.Entities = m.likelyShare()
-	options.Team.Workers = min(cmp.Or(m.Job.Spec.Workers, m.Workers), limits.Processors())
+	options.Team = m.Team
 	if m.ParsedIn != "" {
 		options.Parsed = scenario.ParsedTablesIn(m.ParsedIn)
 	}

@@ -21,6 +21,33 @@ func CopiesMuch(share float64, entities, regions int) bool {
 	return regions > CopyingRegions && share >= largeShare && share*float64(entities*regions) > manyCopies
 }
 
+// ghostsPerEntity is the number of ghosts that take as long as one entity of a region's own. Air
+// traffic takes twice as long in all with 12 to 20 times as many ghosts as flights.
+const ghostsPerEntity = 16
+
+// WithinGhosts returns the largest power of two whose regions have more work of their own than with
+// ghosts, or 0 if even the most have. share is the share of all entities that each of so many
+// regions holds.
+func WithinGhosts(most int, share func(regions int) float64) int {
+	for regions := ghostsPerEntity; regions < most; regions *= 2 {
+		if share(2*regions)*float64(2*regions) > ghostsPerEntity {
+			return regions
+		}
+	}
+	return 0
+}
+
+// LimitByGhosts lowers a job's usual number of regions to the result of WithinGhosts, rounded up to
+// an equal number on each node. Handlers may be much dearer than that result assumes, so half of the
+// workers keep a region in any case.
+func LimitByGhosts(regions, withinGhosts, nodes, workers int) int {
+	if withinGhosts == 0 {
+		return regions
+	}
+	least := max(withinGhosts, workers/2)
+	return min(regions, (least+nodes-1)/nodes*nodes)
+}
+
 // mostWithCopies returns the most regions that pay for a run that copies much: as long as each has
 // a worker, spends more time in handlers than on ghosts, and all fit into half of the memory.
 func (c *Chooser) mostWithCopies(p Period) int {

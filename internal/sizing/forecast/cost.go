@@ -127,7 +127,7 @@ func (p *Period) time(l Layout, c choice.Costs, speculative bool) (t Time) {
 		t.Cuts = onWorkers(work, c.ParallelCuts, l.Workers)
 	}
 	recording += each(float64(p.Observations), c.Merge)
-	shared := 0.0
+	var shared, decoding float64
 	if l.Nodes > 1 {
 		t.Waiting = each(windows, d.exchange(l.Nodes, events/windows, c))
 		if speculative {
@@ -136,11 +136,11 @@ func (p *Period) time(l Layout, c choice.Costs, speculative bool) (t Time) {
 		t.Messages = each(fp.Unfused(events*d.RemoteEvents)+fp.Unfused(publications*d.RemoteGhosts), c.Item) / workers
 		t.Messages += each((p.Changes.sent(l.Nodes, d.Dims)+p.Patches.sent(l.Nodes, d.Dims))/itemBytes, c.Item) / workers
 		t.Cuts += each(cuts, cutMessages*c.OneWay()+time.Duration(cutMessages*l.Nodes)*c.Report)
-		shared, recording = p.recordingOnNodes(c)
+		shared, decoding, recording = p.recordingOnNodes(c)
 	}
 	// The recorder shares the processors of one node, and no worker can outrun it.
-	recorder := onWorkers(recording, c.ParallelRecording, l.Workers)
-	t.Recording = shared/workers + max(recording/float64(l.Workers), recorder-t.Total())
+	recorder := onWorkers(recording, c.ParallelRecording, l.Workers) + decoding/float64(l.Workers)
+	t.Recording = shared/workers + max((recording+decoding)/float64(l.Workers), recorder-t.Total())
 	return t
 }
 
@@ -158,11 +158,11 @@ func (p *Period) summing() float64 {
 	return each(float64(p.Summed)/float64(max(p.Observations, 1)), p.Recording)
 }
 
-// recordingOnNodes returns the seconds of recording that the nodes share, and those of the recorder.
-// Each node formats its rows.
-func (p *Period) recordingOnNodes(c choice.Costs) (shared, serial float64) {
+// recordingOnNodes returns the seconds of recording that the nodes share, those in which the
+// recorder's workers decode, and the recorder's others. Each node formats its rows.
+func (p *Period) recordingOnNodes(c choice.Costs) (shared, decoding, rest float64) {
 	others := float64(p.Observations - p.Summed)
-	return each(float64(p.Rows), c.Row), each(others, c.Item+c.Merge) + p.Recording.Seconds() - p.summing()
+	return each(float64(p.Rows), c.Row), each(others, c.Item), each(others, c.Merge) + p.Recording.Seconds() - p.summing()
 }
 
 // sent returns the bytes that go to other nodes. Each node's share of the tiles is taken to be a

@@ -49,12 +49,16 @@ func runOnNodes(t *testing.T, request plan.Request, l forecast.Layout, handlers 
 	runtime.GC()
 	request.Spec.Nodes = l.Nodes
 	request.Spec.Workers = l.Workers
-	j := &job{models: request.Models, costs: handlers, shared: plan.Member{Workers: l.Workers}, dir: t.TempDir()}
+	j := &job{models: request.Models, costs: handlers, dir: t.TempDir()}
+	timer := &parallel.Timer{Of: cputime.Of}
+	request.Team = &parallel.Team{Workers: l.Workers, Timer: timer}
+	var err error
 	mark := cputime.Now()
-	if err := j.pack(t.Context(), request, l.Regions, t.TempDir()); err != nil {
+	took := timer.Time(func() { err = j.pack(t.Context(), request, l.Regions, t.TempDir()) })
+	if err != nil {
 		t.Fatal(err)
 	}
-	packing := cputime.Used(mark)
+	packing := cputime.Used(mark) - took.Tasks + took.Wait
 
 	r := harness.Run(t, harness.Job{Nodes: l.Nodes, Workers: l.Workers, Costs: harness.OfScenarios(), Scenario: j})
 	setup := j.setups / time.Duration(max(len(r.Members), 1))
@@ -71,7 +75,7 @@ func (j *job) pack(ctx context.Context, request plan.Request, regions int, dir s
 	j.spec = p.Spec
 	j.spec.Rules = p.Program.Rules
 	j.spec.Regions = regions
-	if p.Program.IsPartial() && p.WriteRegions(ctx, dir, j.spec.Regions) == nil {
+	if p.Program.IsPartial() && p.WriteRegions(ctx, dir, j.spec.Regions, *request.Team) == nil {
 		j.shared.RegionsIn = dir
 	}
 	if p.WriteParsed(dir) {
@@ -98,6 +102,7 @@ func (j *job) setUp(started *control.Job, o node.PartOptions, pay harness.Pay) (
 	ctx := context.Background()
 	member := j.shared
 	member.Job, member.Index = started, o.Me
+	member.Team = parallel.Team{Workers: o.Workers, Timer: o.Timer}
 	p, err := plan.Unpacker{Tables: j.packed.TableStore()}.UnpackFor(member, j.packed.Bundle, j.models)
 	if err != nil {
 		return nil, err

@@ -1,6 +1,7 @@
 package wholerun
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -30,7 +31,7 @@ func estimate(ctx context.Context, request plan.Request, counts []int, workers i
 		return nil, err
 	}
 	layoutOf := func(nodes int) forecast.Layout {
-		regions := min(choice.FirstRegions(p.Program, nodes, workers), p.MostRegions())
+		regions := cmp.Or(request.Spec.Regions, p.RegionsOn(nodes, workers))
 		return forecast.Layout{Nodes: nodes, Workers: workers, Regions: regions}
 	}
 	process := layoutOf(1)

@@ -11,7 +11,7 @@ import (
 )
 
 func (t Times) String() string {
-	return fmt.Sprintf("packing %.2f s, setup %.2f s, events %.3f s, results %.2f s",
+	return fmt.Sprintf("packing %.3f s, setup %.3f s, events %.3f s, results %.3f s",
 		t.Packing.Seconds(), t.Setup.Seconds(), t.Events.Seconds(), t.Results.Seconds())
 }
 

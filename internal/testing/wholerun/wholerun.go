@@ -3,7 +3,7 @@
 //
 // Handlers take the time that they took in one process (handler_costs.go), and messages that of
 // harness.OfScenarios. Setup, recording, cuts and results take the processor time that they need
-// here, and their teams share the node's cores. Reading the scenario counts as serial. The start of
+// here, and their teams share the node's cores. The start of
 // the processes, checkpoints, the files of agents and the spot check are left out. With one worker,
 // the time in which that worker sums and encodes observations is left out too.
 package wholerun
@@ -67,7 +67,7 @@ func Measure(t *testing.T, models []sim.Model, usual string) (all []Measured) {
 	}
 	c, err := parse(args)
 	if err != nil {
-		t.Fatalf("%v; write FILE [--set KEY=VALUE]... [--end TIME] [--record LEVEL] [--balance POLICY] --nodes N,N [--workers N,N]", err)
+		t.Fatalf("%v; write FILE [--set KEY=VALUE]... [--end TIME] [--record LEVEL] [--balance POLICY] [--regions N] --nodes N,N [--workers N,N]", err)
 	}
 	c.request.Models = models
 	alone, err := runAlone(t.Context(), c.request, t.TempDir())
@@ -127,6 +127,7 @@ func parse(args []string) (c command, err error) {
 	flags.StringVar(&r.Spec.End, "end", "", "the end")
 	flags.StringVar(&r.Spec.Record, "record", "", "the recording level")
 	flags.StringVar(&r.Spec.Balance, "balance", "", "the policy of load balancing")
+	flags.IntVar(&r.Spec.Regions, "regions", 0, "the number of regions")
 	flags.Func("set", "an override", func(text string) error {
 		r.Spec.Set = append(r.Spec.Set, text)
 		return nil
