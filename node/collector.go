@@ -286,9 +286,10 @@ func (c *collector) mergeDue(team parallel.Team, sink sim.Sink) error {
 // beyond the last batch.
 func (c *collector) batchLimits() []*sim.Observation {
 	var samples []*sim.Observation
-	next := 0
+	// Each batch searches all lists for its range, so it must grow with their number.
+	next, stride := 0, max(mergeBatch, 16*len(c.due))/samplesPerBatch
 	for _, list := range c.due {
-		for ; next < len(list); next += mergeBatch / samplesPerBatch {
+		for ; next < len(list); next += stride {
 			samples = append(samples, &list[next])
 		}
 		next -= len(list)

@@ -110,12 +110,13 @@ func (m *Merger) appendBlocks(blocks []frameBlock, f ObservationFrame) ([]frameB
 // decode adds the observations of all blocks to the collector, or none.
 func (m *Merger) decode(blocks []frameBlock) error {
 	c, count := &m.collect, 0
-	for i, b := range blocks {
-		c.extend(b.region, b.count)
-		blocks[i].start = len(c.waitingOf(b.region)) - b.count
+	for _, b := range blocks {
+		c.makeRoom(listOf(b.region))
 		count += b.count
 	}
-	teamFor(c.team, count).Each(len(blocks), func(i int) {
+	team := teamFor(c.team, count)
+	m.extendLists(blocks, team)
+	team.Each(len(blocks), func(i int) {
 		b := &blocks[i]
 		d := newReader(b.data)
 		d.observations(m.prog, c.waitingOf(b.region)[b.start:][:b.count], m.done)
@@ -129,6 +130,22 @@ func (m *Merger) decode(blocks []frameBlock) error {
 	}
 	m.waiting += count
 	return nil
+}
+
+// extendLists makes room for the blocks in the lists of their regions, and sets their starts.
+// Growing a list takes as long as decoding it, so the team does that too.
+func (m *Merger) extendLists(blocks []frameBlock, team parallel.Team) {
+	c := &m.collect
+	added := map[int]int{}
+	var regions []int
+	for i, b := range blocks {
+		if _, isKnown := added[b.region]; !isKnown {
+			regions = append(regions, b.region)
+		}
+		blocks[i].start = len(c.waitingOf(b.region)) + added[b.region]
+		added[b.region] += b.count
+	}
+	team.Each(len(regions), func(i int) { c.extend(regions[i], added[regions[i]]) })
 }
 
 // Floor announces that all events before at have run, and that their observations are in the first

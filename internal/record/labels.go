@@ -80,19 +80,25 @@ func (l *labeled) observe(o *sim.Observation, bin int, counts bool) {
 	if l.byKey != nil {
 		label = l.labelFor(keyOf(o))
 	}
+	if l.kind == sim.GaugeSeries {
+		l.changeLevel(label, o.Time, op, v, counts)
+		return
+	}
 	d := &l.decoded
 	d.Time = o.Time
 	d.Op = op
 	d.Value = v
-	if g, ok := l.each[label].(*gauge); ok {
-		l.levels.add(-g.level)
-		g.observe(d, 0, counts)
-		l.levels.add(g.level)
-		d.Op, d.Value = sim.OpSet, l.levels.value()
-	} else {
-		l.each[label].observe(d, 0, counts)
-	}
+	l.each[label].observe(d, 0, counts)
 	l.total.observe(d, bin, counts)
+}
+
+// changeLevel is observe for a gauge, whose total is the sum of the levels.
+func (l *labeled) changeLevel(label int, t sim.Time, op sim.Op, v float64, counts bool) {
+	g := l.each[label].(*gauge)
+	l.levels.add(-g.level)
+	g.change(t, op, v, counts)
+	l.levels.add(g.level)
+	l.total.(*gauge).change(t, sim.OpSet, l.levels.value(), counts)
 }
 
 // keyedMeter returns the meter of a valid observation by key that needs nothing but to be measured,

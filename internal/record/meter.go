@@ -160,14 +160,18 @@ type gauge struct {
 }
 
 func (g *gauge) observe(o *sim.Observation, _ int, counts bool) {
-	g.advance(o.Time)
+	g.change(o.Time, o.Op, o.Value, counts)
+}
+
+func (g *gauge) change(t sim.Time, op sim.Op, value float64, counts bool) {
+	g.advance(t)
 	if counts {
 		g.count++
 	}
-	if o.Op == sim.OpAdd {
-		g.level += o.Value
+	if op == sim.OpAdd {
+		g.level += value
 	} else {
-		g.level = o.Value
+		g.level = value
 	}
 	if g.everyLevel {
 		g.min, g.max = g.extremes()
