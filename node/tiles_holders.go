@@ -66,8 +66,9 @@ func (w *world) visitReach(t *sim.Tile) float64 {
 }
 
 // visitedKinds returns the kinds of the tiles that only entities on a flat grid use, and no stencil.
+// It returns none if participants would have to wait for a rollback.
 func (w *world) visitedKinds() sim.KindSet {
-	if !w.hasGrid || w.prog.Space.Kind == sim.Earth || w.prog.Space.Dims != 2 {
+	if !w.hasGrid || w.prog.Journal.Live() || w.prog.Space.Kind == sim.Earth || w.prog.Space.Dims != 2 {
 		return 0
 	}
 	kinds := sim.KindSet(w.tileKinds)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/diagnosis"
 	"github.com/simnode/simnode/internal/base/limits"
+	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/session"
@@ -109,6 +110,7 @@ func (f *RunFlags) checkData(flags *pflag.FlagSet) error {
 // run starts or resumes a run on this machine, with its view if it has one.
 func (e *Env) run(ctx context.Context, f *RunFlags, format string) (err error) {
 	limits.CollectEarly(ctx)
+	go version.Build() // as-run.yaml names the build, and hashing the executable need not delay the setup
 	p := e.NewProgress(f.quiet)
 	resumes := f.File == "" || f.Resume
 	if f.view == "" && slices.ContainsFunc(f.Participants, func(t participant.Terms) bool { return !resumes || !t.Release || t.Silence == 0 }) {
