@@ -91,7 +91,7 @@ type Watch struct {
 }
 
 type watching struct {
-	// Others holds, by ID, those that are inside or may come in.
+	// Others holds, by ID, those that are inside or may come in. It may have gaps.
 	Others []watched
 	// Since is when the watch began, and Review when all must be looked at again.
 	Since, Review sim.Time
@@ -106,10 +106,25 @@ type watched struct {
 
 func (o watched) isOutForGood() bool { return !o.Inside && o.Until == sim.Never }
 
+// gapUntil is the Until of an entry that is a gap.
+const gapUntil sim.Time = -2
+
+func (o *watched) IsGapInState() bool { return o.Until == gapUntil }
+func (o *watched) BecomeGap()         { *o = watched{ID: o.ID, Until: gapUntil} }
+
+// find returns the index of a platform's entry, or else the index at which to insert one.
 func (s *watching) find(id sim.EntityID) (at int, known bool) {
-	return slices.BinarySearchFunc(s.Others, id, func(o watched, id sim.EntityID) int {
-		return cmp.Compare(o.ID, id)
-	})
+	for end := len(s.Others); at < end; {
+		if middle := (at + end) / 2; s.Others[middle].ID <= id {
+			at = middle + 1
+		} else {
+			end = middle
+		}
+	}
+	if at > 0 && s.Others[at-1].ID == id && !s.Others[at-1].IsGapInState() {
+		return at - 1, true
+	}
+	return at, false
 }
 
 // Watch declares a zone. The part has at most one.
@@ -177,14 +192,15 @@ func (w *Watch) restart(p *Platform) {
 // Refresh tests all platforms anew. Call it when the zone has changed.
 func (w *Watch) Refresh(p *Platform) {
 	s := w.state.Of(p)
-	w.dropAgenda(p, s)
 	var near []sim.Seen
 	s.Review = sim.Never
 	if w.slot.Working(p) {
 		near, s.Review = p.Near(w.watcher.reach, w.zone.Whom), w.watcher.nextReview(p.Now(), s.Since)
 	}
 	for i := range s.Others {
-		s.Others[i].Until = -1 // not found yet
+		if o := &s.Others[i]; !o.IsGapInState() {
+			o.Until = -1 // not found yet
+		}
 	}
 	for i := range near {
 		w.test(p, s, near[i].ID, &near[i])
@@ -215,12 +231,17 @@ func (w *Watch) told(p *Platform, other sim.EntityID) {
 func (w *Watch) retest(p *Platform, s *watching) {
 	next := s.Review
 	for i := range s.Others {
-		if o := &s.Others[i]; o.Until <= p.Now() {
+		o := &s.Others[i]
+		if o.IsGapInState() {
+			continue
+		}
+		if o.Until <= p.Now() {
 			w.look(p, s, o.ID)
 		}
-		next = min(next, s.Others[i].Until)
+		next = min(next, o.Until)
 	}
-	s.Others = slices.DeleteFunc(s.Others, watched.isOutForGood)
+	w.dropIndex(p, s)
+	s.Others = slices.DeleteFunc(s.Others, func(o watched) bool { return o.isOutForGood() || o.IsGapInState() })
 	Reschedule(p, w.wake, &s.Wake, next)
 }
 
@@ -244,7 +265,7 @@ func (w *Watch) test(p *Platform, s *watching, id sim.EntityID, other *sim.Seen)
 	if known {
 		s.Others[i] = now
 	} else if now.Inside || now.Until <= s.Review {
-		s.Others = slices.Insert(s.Others, i, now)
+		w.insert(p, s, i, now)
 	}
 	switch {
 	case now.Inside && !was:
