@@ -30,6 +30,7 @@ type Member struct {
 	rate    func(*script.Frame) float64
 	next    func(*script.Frame) sim.Time
 	cross   func(highest float64) func(*script.Frame, float64) sim.Time
+	length  func(*script.Frame) int
 	choices script.Choices
 	onUse   []func(Use)
 	uses    []Use
@@ -217,6 +218,12 @@ func (m *Member) Drifts() *Member {
 	return m
 }
 
+// Length gives an attribute that is a list a way to tell its length, so that len need not build it.
+func (m *Member) Length(length func(p *Platform) int) *Member {
+	m.length = func(f *script.Frame) int { return length(platformOf(f)) }
+	return m
+}
+
 // Choices lists the values of a Text: that of an attribute, or the first argument of a command.
 // Scripts may write them without quotes, and any other is a problem.
 func (m *Member) Choices(texts ...string) *Member {
@@ -286,6 +293,7 @@ func (m *Member) expr() *script.Expr {
 			e.Rate = m.rate
 			e.Cross = m.cross
 			e.Next = m.next
+			e.Length = m.length
 			e.Choices = m.choices
 		}
 		return e

@@ -210,6 +210,9 @@ func length(c *Call) *Expr {
 		_, n := list.List(f)
 		return float64(n)
 	}}
+	if count := list.Length; count != nil {
+		e.Number = func(f *Frame) float64 { return float64(count(f)) }
+	}
 	if l := list.variable; l != nil {
 		count := l.counter()
 		e.Number = func(f *Frame) float64 { return float64(count.of(*l.words(f))) } // saves a call

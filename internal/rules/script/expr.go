@@ -115,6 +115,8 @@ type Expr struct {
 	Record func(*Frame) unsafe.Pointer
 	List   func(*Frame) (first unsafe.Pointer, n int)
 	Call   func(*Call) *Expr
+	// Length, unless nil, returns the length of a list without building the list.
+	Length func(*Frame) int
 	// Table is nil unless the function is a table. It is called for each draw from the table, and
 	// returns nil if the table has a problem.
 	Table func() *Table
