@@ -66,7 +66,8 @@ type bufferState struct {
 	Endless bool
 	// Items holds the oldest first. It is empty if items are only counted.
 	Items []platform.Message
-	// Waiting holds the errands of each direction, in order of arrival.
+	// Waiting holds the errands of each direction, in order of arrival. It may have gaps; see
+	// buffer_waiting.go.
 	Waiting [2][]waitingErrand
 	// Users holds the latest users of each direction, among whom a deadlock is looked for.
 	Users [2][]bufferUser
@@ -156,9 +157,9 @@ func (b *buffer) declareAttributes() {
 	b.slot.Post("level", "the number of items in it",
 		func(p *platform.Platform) int { return b.state.Of(p).Level })
 	b.slot.Post("blocked", "the number of suppliers that are waiting for room",
-		func(p *platform.Platform) int { return len(b.state.Of(p).Waiting[putting]) })
+		func(p *platform.Platform) int { return b.countErrands(p, putting) })
 	b.slot.Post("starved", "the number of consumers that are waiting for an item",
-		func(p *platform.Platform) int { return len(b.state.Of(p).Waiting[getting]) })
+		func(p *platform.Platform) int { return b.countErrands(p, getting) })
 }
 
 func (b *buffer) defineSeries() {
@@ -239,16 +240,7 @@ func (b *buffer) receive(p *platform.Platform, e errand, item *platform.Message,
 		w.Item = *item
 	}
 	b.expireAfter(p, &w, e.Patience)
-	state.Waiting[e.Direction] = append(state.Waiting[e.Direction], w)
-	if b.hasPortions {
-		list := &b.portions.Of(p).Waiting[e.Direction]
-		*list = append(*list, n)
-	}
-	if b.hasBatches && e.Direction == getting {
-		list := &b.batches.Of(p).Most
-		*list = append(*list, most)
-	}
-	b.waiting[e.Direction].write(p, 1)
+	b.enqueue(p, &w, n, most)
 	if b.review != nil {
 		b.changed(p)
 	}
@@ -395,28 +387,10 @@ func (b *buffer) serveFirst(p *platform.Platform, direction int) bool {
 	return true
 }
 
-func (b *buffer) dequeue(p *platform.Platform, direction, at int) waitingErrand {
-	list := &b.state.Of(p).Waiting[direction]
-	w := (*list)[at]
-	*list = sortedlist.DeleteAt(*list, at)
-	if b.hasPortions {
-		portions := &b.portions.Of(p).Waiting[direction]
-		*portions = sortedlist.DeleteAt(*portions, at)
-	}
-	if b.hasBatches && direction == getting {
-		most := &b.batches.Of(p).Most
-		*most = sortedlist.DeleteAt(*most, at)
-	}
-	b.expireAfter(p, &w, sim.Forever)
-	b.waiting[direction].write(p, -1)
-	return w
-}
-
 // refuseErrand refuses the errand of a user, if that is still waiting.
 func (b *buffer) refuseErrand(p *platform.Platform, by bufferUser, reason platform.Text) {
-	isOwn := func(w waitingErrand) bool { return w.Errand.By == by }
-	for direction, list := range b.state.Of(p).Waiting {
-		if at := slices.IndexFunc(list, isOwn); at >= 0 {
+	for direction := range b.state.Of(p).Waiting {
+		if at := b.findErrand(p, direction, by); at >= 0 {
 			w := b.dequeue(p, direction, at)
 			b.refused.write(p, 1)
 			b.stocking.answer.Send(p, by.ID, errandEnd{by.Porter, p.Now().Sub(w.Since), reason})

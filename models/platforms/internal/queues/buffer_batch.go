@@ -22,8 +22,10 @@ type batchErrand struct {
 
 type batchesState struct {
 	// Most holds the up_to of each get in bufferState.Waiting, or 0 for a get that is no batch.
-	Most []int
+	Most []batchLimit
 }
+
+type batchLimit int
 
 // countedItems replaces givenItem for a porter whose attribute taken is read; see porter.counts.
 type countedItems struct {
@@ -62,7 +64,7 @@ func (b *buffer) firstMost(p *platform.Platform) int {
 	if !b.hasBatches || len(b.batches.Of(p).Most) == 0 {
 		return 0
 	}
-	return b.batches.Of(p).Most[0]
+	return int(b.batches.Of(p).Most[0])
 }
 
 // serveBatch serves the first waiting get, which must be a batch whose least amount is there. The

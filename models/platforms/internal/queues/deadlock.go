@@ -121,7 +121,7 @@ func (b *buffer) addWaits(f *sim.Final, list []*standstill) []*standstill {
 			s := &standstill{slot: b.slot, owner: p.ID(), wanted: wanted[direction]}
 			s.usual = sim.Duration(f.End) / lastingShare
 			for _, w := range waiting {
-				if w.Expiry == (sim.Ref{}) {
+				if w.isEndless() {
 					s.waits = append(s.waits, openWait{w.Errand.By.ID, w.Since, 1})
 				}
 			}

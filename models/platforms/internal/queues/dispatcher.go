@@ -4,7 +4,6 @@ import (
 	"math"
 	"slices"
 	"sort"
-	"sync"
 	"unsafe"
 
 	"github.com/simnode/simnode/models/platforms/internal/builtin"
@@ -86,8 +85,8 @@ type dispatcher struct {
 	longestIdleFirst bool
 	// veto is the condition under which the cost is inf, or nil.
 	veto *platform.Veto[candidate]
-	// mismatches caches the last mismatch of each platform, by ID.
-	mismatches sync.Map
+	// vetoReads is zero without a veto.
+	vetoReads vetoReads
 
 	assigned, finished, returned, refused platform.Signal[taskNews]
 }
@@ -125,7 +124,6 @@ func installDispatcher(slot *platform.Slot, set *dispatcherSettings) {
 		slot.Builder().PostponeGauge(slot.String()+".capacity", sim.Time(slot.World().Lookahead()))
 	})
 	slot.OnResults(func(f *sim.Final) { d.line.series.warnOfLookahead(f, slot, 1, 1) })
-	builtin.Removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) { d.mismatches.Delete(p.ID()) })
 	type addition struct {
 		Task platform.Message `param:"task" unit:"own" doc:"the task, created by calling its message type by name"`
 		terms
@@ -149,6 +147,7 @@ func installDispatcher(slot *platform.Slot, set *dispatcherSettings) {
 	cost := slot.Setting("cost")
 	d.nearest = !cost.Exists() || (cost.IsText() && cost.Text() == "it.distance")
 	if d.veto != nil {
+		d.vetoReads = readsOf(d.veto, d.place != nil)
 		field, ok := d.veto.Otherwise()
 		d.nearest = ok && field == unsafe.Offsetof(candidate{}.Distance)
 	}
@@ -176,32 +175,52 @@ func (d *dispatcher) serve(p *platform.Platform) {
 		return
 	}
 	state := d.state.Of(p)
-	var backlog *sieve // nil until a task is passed over
+	if len(d.line.jobs(p)) == 0 || state.Busy == len(state.Members) {
+		return
+	}
+	backlog := d.lastingSieve(p)
+	isSifting := false // set once a task has been passed over
 	for at := 0; at < len(d.line.jobs(p)) && state.Busy < len(state.Members); {
-		task := &d.line.jobs(p)[at].What
-		if backlog != nil && backlog.rejects(p, task) {
+		j := &d.line.jobs(p)[at]
+		if j.IsGapInState() {
 			at++
 			continue
 		}
-		m := d.best(p, task)
-		if m == nil {
-			if backlog == nil && d.veto != nil && len(d.line.jobs(p))-at > shortBacklog {
-				backlog = d.newSieve(p)
-			}
-			at++
-			continue
+		place := j.rank()
+		var m *member
+		if isSifting || !backlog.isFirstVetoed(p, j) {
+			m = d.best(p, &j.What)
 		}
-		d.fleet(p).remove(p, m)
-		state.Busy++
-		state.Orders++
-		d.line.take(p, at, &m.Job)
-		m.Busy, m.Order = true, state.Orders
-		d.assigned.Raise(p, newsOf(p, &m.Job, m.Last.Self.ID))
-		d.dispatching.order.Send(p.Context(), m.Last.Self.ID, p.World().Lookahead(), order{m.Job.What, m.Order})
+		switch {
+		case m != nil:
+			backlog.leave(p, m)
+			d.assign(p, at, m)
+		case !isSifting && d.veto != nil && len(d.line.jobs(p))-at > shortBacklog:
+			backlog = d.beginSifting(p, j)
+			isSifting = true
+		}
+		switch {
+		case isSifting:
+			at = backlog.next(p, place)
+		case m == nil:
+			at++
+		case at > 0: // the other tasks may have moved
+			at = d.line.list.after(d.line.jobs(p), place)
+		}
 	}
-	if backlog != nil {
-		d.mismatches.Store(p.ID(), backlog.found)
-	}
+}
+
+// assign gives the task at an index of the line to a free responder.
+func (d *dispatcher) assign(p *platform.Platform, at int, m *member) {
+	state := d.state.Of(p)
+	d.fleet(p).remove(p, m)
+	state.Busy++
+	state.Orders++
+	d.line.take(p, at, &m.Job)
+	m.Busy = true
+	m.Order = state.Orders
+	d.assigned.Raise(p, newsOf(p, &m.Job, m.Last.Self.ID))
+	d.dispatching.order.Send(p.Context(), m.Last.Self.ID, p.World().Lookahead(), order{m.Job.What, m.Order})
 }
 
 // candidate returns the responder as it is now, without a task.
@@ -266,8 +285,10 @@ func (d *dispatcher) receive(p *platform.Platform, r responderReport, birth plat
 	state := d.state.Of(p)
 	d.lookout.forget(p, r.Self.ID)
 	fleet := d.fleet(p)
+	backlog := d.lastingSieve(p)
 	at, known := state.find(r.Self.ID)
 	if known {
+		backlog.leave(p, &state.Members[at])
 		fleet.remove(p, &state.Members[at])
 	} else {
 		d.insertMember(p, at, birth)
@@ -282,6 +303,7 @@ func (d *dispatcher) receive(p *platform.Platform, r responderReport, birth plat
 		} else {
 			d.returned.Raise(p, newsOf(p, &m.Job, r.Self.ID))
 			d.line.insert(p, &m.Job)
+			d.noteReturn(p, &m.Job)
 		}
 		state.Busy--
 		*m = member{Last: r, Since: p.Now()}
@@ -290,6 +312,11 @@ func (d *dispatcher) receive(p *platform.Platform, r responderReport, birth plat
 		d.deleteMember(p, at)
 	} else {
 		fleet.add(p, m)
+		backlog.join(p, m)
+	}
+	if backlog != nil {
+		backlog.limitProfiles(p)
+		backlog.isLasting = d.canKeepCount(p)
 	}
 	if fleet != nil && len(state.Members) < largeFleet {
 		sim.ForgetMemo(p.Context(), d)

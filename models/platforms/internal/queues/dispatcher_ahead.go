@@ -195,13 +195,8 @@ func (l *lookout) await(p *platform.Platform) {
 // updateTurns examines the free responders with the new tasks, and with all tasks if they have no
 // turn ahead. It returns the first turn that is ahead, and whether one can take a task now.
 func (l *lookout) updateTurns(p *platform.Platform, own *lookoutState) (next sim.Time, isAble bool) {
-	var all, fresh []*job[platform.Message]
-	for j := range l.line.each(p) {
-		all = append(all, j)
-		if j.Arrival > own.Arrivals || j.Served { // one that was served has come back
-			fresh = append(fresh, j)
-		}
-	}
+	var all []*job[platform.Message] // nil until it is needed
+	fresh := l.line.joinedAfter(p, own.Arrivals)
 	own.Arrivals = l.line.state.Of(p).Arrivals
 	next = sim.Never
 	members := l.state.Of(p).Members
@@ -218,6 +213,9 @@ func (l *lookout) updateTurns(p *platform.Platform, own *lookoutState) (next sim
 		t := &own.Turns[at]
 		tasks := fresh
 		if t.At <= p.Now() {
+			if all == nil {
+				all = slices.Collect(l.line.each(p))
+			}
 			tasks = all
 			t.At = sim.Never
 		}

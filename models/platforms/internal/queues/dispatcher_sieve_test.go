@@ -8,14 +8,18 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-func TestAReviewOfABacklogTestsOnlyNewResponders(t *testing.T) {
+func TestAReviewOfABacklogLeavesNothingForTheNextToTest(t *testing.T) {
 	probe := platform.DefinePart(platform.About{Name: "probe"}, func(s *platform.Slot, _ *struct{}) {
 		all := platform.Shared[dispatching](s)
-		platform.Attribute(s, "fresh", "", "", func(p *platform.Platform) int {
-			return len(all.desks[0].newSieve(p).fresh)
+		platform.Attribute(s, "profiles", "", "", func(p *platform.Platform) int {
+			return len(all.desks[0].sieve(p).profiles)
 		})
-		platform.Attribute(s, "known", "", "", func(p *platform.Platform) int {
-			return len(all.desks[0].newSieve(p).known.tasks)
+		platform.Attribute(s, "untested", "", "", func(p *platform.Platform) (pairs int) {
+			d := all.desks[0]
+			for _, f := range d.sieve(p).free {
+				pairs += len(f.open) + len(d.line.jobs(p)) - d.line.list.after(d.line.jobs(p), f.through)
+			}
+			return pairs
 		})
 	})
 	model := platform.NewModel(sim.Model{Name: "platforms"}, DispatcherPart(), ResponderPart(), probe)
@@ -30,12 +34,10 @@ templates:
       probe: {is: probe}
     rules:
       - {every: 1 s, do: desk.add(job(anywhere(town)))}
-      - {at: 0.5 s, do: "count(before, probe.fresh)"}
-      - {at: 20.5 s, do: "count(later, probe.fresh); count(tasks, probe.known)"}
+      - {at: 20.5 s, do: "count(profiles, probe.profiles); count(untested, probe.untested)"}
   van: {parts: {crew: {is: responder, task: job}}}
 platforms: [{template: office}, {template: van, count: 8, in: town}]
 `).Run()
-	r.Expect("before", 8, 0)
-	r.Expect("later", 0, 0)
-	r.Expect("tasks", 19, 0) // the first is passed over before there is a sieve
+	r.Expect("profiles", 8, 0)
+	r.Expect("untested", 0, 0)
 }

@@ -106,7 +106,7 @@ func (b *buffer) warnOfPorters(f *sim.Final, direction int, who, remedy string) 
 			state := b.state.Of(p)
 			for i := range state.Waiting[direction] {
 				w := &state.Waiting[direction][i]
-				if w.Expiry == (sim.Ref{}) && b.stocking.porters[w.Errand.By.Porter].slot.Spawned() {
+				if w.isEndless() && b.stocking.porters[w.Errand.By.Porter].slot.Spawned() {
 					waiting++
 				}
 			}

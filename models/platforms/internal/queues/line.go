@@ -1,12 +1,9 @@
 package queues
 
 import (
-	"cmp"
 	"iter"
-	"sort"
 
 	"github.com/simnode/simnode/models/platforms/internal/builtin"
-	"github.com/simnode/simnode/models/platforms/internal/sortedlist"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -40,48 +37,7 @@ func (j *job[T]) rank() rank { return rank{j.Priority, j.Arrival} }
 // IsGapInState reports whether the job has left its jobList.
 func (j *job[T]) IsGapInState() bool { return j.Since == gapSince }
 
-func (j *job[T]) becomeGap() { j.Since = gapSince }
-
-// endOfPriority returns the index after the last job that has the priority of jobs[first]. It uses
-// exponential search, which is fast for both short and long runs of one priority.
-func endOfPriority[T any](jobs []job[T], first int) int {
-	differs := func(ahead int) bool {
-		return first+ahead >= len(jobs) || cmp.Less(jobs[first].Priority, jobs[first+ahead].Priority)
-	}
-	ahead := 1
-	for !differs(ahead) {
-		ahead *= 2
-	}
-	return first + sort.Search(ahead, differs)
-}
-
-// latestOf returns the index of the job that arrived last.
-func latestOf[T any](jobs []job[T]) (latest int) {
-	for end := 0; end < len(jobs); {
-		end = endOfPriority(jobs, end)
-		last := end - 1
-		for jobs[last].IsGapInState() { // the first job of the list is no gap
-			last--
-		}
-		if jobs[last].Arrival > jobs[latest].Arrival {
-			latest = last
-		}
-	}
-	return latest
-}
-
-// indexOfArrival returns the index of the job with the given Arrival, or -1.
-func indexOfArrival[T any](jobs []job[T], arrival int64) int {
-	for first := 0; first < len(jobs); {
-		equals := jobs[first:endOfPriority(jobs, first)]
-		at := sort.Search(len(equals), func(i int) bool { return equals[i].Arrival >= arrival })
-		if at < len(equals) && equals[at].Arrival == arrival {
-			return first + at
-		}
-		first += len(equals)
-	}
-	return -1
-}
+func (j *job[T]) BecomeGap() { j.Since = gapSince }
 
 type lineState[T any] struct {
 	// Jobs holds the waiting jobs, sorted by rank. It may have gaps; see jobList.
@@ -221,10 +177,12 @@ func (l *line[T]) insert(p *platform.Platform, j *job[T]) {
 	state := l.state.Of(p)
 	at := len(state.Jobs)
 	if at > 0 && j.rank().compare(state.Jobs[at-1].rank()) < 0 {
-		at = l.list.search(state.Jobs, j.rank())
+		at = l.list.after(state.Jobs, j.rank())
 	}
-	state.Jobs = sortedlist.InsertAt(state.Jobs, at, *j)
-	l.list.noteInsert(p, state.Jobs, at)
+	if len(state.Jobs) >= longList {
+		l.noteArrival(p, j)
+	}
+	state.Jobs, at = l.list.insert(p, state.Jobs, at, j)
 	l.scheduleExpiry(p, &state.Jobs[at])
 	l.changed(p)
 }
@@ -251,7 +209,11 @@ func (l *line[T]) remove(p *platform.Platform, at int, j *job[T]) {
 	state := l.state.Of(p)
 	*j = state.Jobs[at]
 	l.cancelExpiry(p, j)
+	wasLong := len(state.Jobs) >= longList
 	state.Jobs = l.list.remove(p, state.Jobs, at)
+	if wasLong && len(state.Jobs) < longList {
+		sim.ForgetMemo(p.Context(), l)
+	}
 }
 
 // take moves a job into j in order to serve it, and returns how long the job has waited.
@@ -284,7 +246,7 @@ func (l *line[T]) refuse(p *platform.Platform, at int, reason platform.Text) {
 }
 
 func (l *line[T]) refuseLate(p *platform.Platform, arrival int64) {
-	l.refuse(p, indexOfArrival(l.jobs(p), arrival), l.tooLate)
+	l.refuse(p, l.indexOfArrival(p, arrival), l.tooLate)
 	l.changed(p)
 }
 
@@ -313,22 +275,6 @@ func (l *line[T]) serve(p *platform.Platform) {
 	}
 	l.state.Of(p).Due = false
 	l.gauge(p, l.levels(p))
-}
-
-// latestWaiting returns the index of the job that arrived last, of those that are not paused.
-func (l *line[T]) latestWaiting(p *platform.Platform) int {
-	jobs := l.jobs(p)
-	if l.server.paused(p) == 0 {
-		return latestOf(jobs)
-	}
-	latest := -1
-	for i := range jobs {
-		waits := !jobs[i].Served && !jobs[i].IsGapInState()
-		if waits && (latest < 0 || jobs[i].Arrival > jobs[latest].Arrival) {
-			latest = i
-		}
-	}
-	return latest
 }
 
 func (l *line[T]) levels(p *platform.Platform) lineLevels {

@@ -5,13 +5,14 @@ import (
 	"iter"
 	"sort"
 
+	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/models/platforms/internal/sortedlist"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
 
 // This file owns resourceState.Holdings. Once that list is long, it has a gap for each free number,
-// and never shrinks. job_list.go explains gaps.
+// and never shrinks. Digests and checkpoints omit the gaps.
 
 // IsGapInState reports whether the holding only stands for a free number.
 func (h *holding) IsGapInState() bool { return h.Loan.User == 0 }
@@ -46,7 +47,7 @@ func (r *resource) holdingIndex(p *platform.Platform, state *resourceState) *hol
 }
 
 func (r *resource) indexOfLongList(p *platform.Platform, state *resourceState) *holdingIndex {
-	index := memoOf[holdingIndex](p, r)
+	index := builtin.Memo[holdingIndex](p, r)
 	if index.isBuilt {
 		return index
 	}

@@ -3,7 +3,6 @@ package queues
 import (
 	"slices"
 
-	"github.com/simnode/simnode/models/platforms/internal/sortedlist"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -30,8 +29,8 @@ func (b *begun) rank() rank { return b.Job.rank() }
 // IsGapInState reports whether the request has left its jobList.
 func (b *begun) IsGapInState() bool { return b.Job.IsGapInState() }
 
-func (b *begun) becomeGap() {
-	b.Job.becomeGap()
+func (b *begun) BecomeGap() {
+	b.Job.BecomeGap()
 	b.Number = 0
 }
 
@@ -91,21 +90,20 @@ func (in *interrupter) releaseAllPaused(p *platform.Platform) {
 		}
 	}
 	for _, last := range slices.Backward(paused) {
-		in.releasePaused(p, in.line.list.search(in.line.jobs(p), last))
+		in.releasePaused(p, in.line.list.indexOf(in.line.jobs(p), last))
 	}
 }
 
 // started notes that a request holds a number, after a grant or a pause.
 func (in *interrupter) started(p *platform.Platform, j job[loan], number int) {
 	own := in.own.Of(p)
-	at := in.list.search(own.Begun, j.rank())
-	if at < len(own.Begun) && own.Begun[at].Job.Arrival == j.Arrival { // it was paused
-		own.Begun[at].Number = number
+	at := in.list.after(own.Begun, j.rank())
+	if at > 0 && own.Begun[at-1].Job.Arrival == j.Arrival { // it was paused
+		own.Begun[at-1].Number = number
 		in.pauseLengths.write(p, p.Now().Sub(j.Since).Seconds())
 		in.countPaused(p, -1)
 	} else {
-		own.Begun = sortedlist.InsertAt(own.Begun, at, begun{j, number})
-		in.list.noteInsert(p, own.Begun, at)
+		own.Begun, _ = in.list.insert(p, own.Begun, at, &begun{j, number})
 	}
 }
 

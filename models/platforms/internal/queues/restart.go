@@ -199,5 +199,5 @@ func (in *interrupter) lastChange(p *platform.Platform, b *begun) sim.Time {
 		return in.holdingOf(p, b.Number).Since
 	}
 	jobs := in.line.jobs(p)
-	return jobs[indexOfArrival(jobs, b.Job.Arrival)].Since
+	return jobs[in.line.list.indexOf(jobs, b.rank())].Since
 }

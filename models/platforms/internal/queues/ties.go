@@ -1,8 +1,6 @@
 package queues
 
 import (
-	"slices"
-
 	"github.com/simnode/simnode/models/platforms/internal/basics"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
@@ -46,7 +44,7 @@ func (l *line[T]) defineLateEvents() {
 }
 
 func (l *line[T]) jobOf(p *platform.Platform, arrival int64) *job[T] {
-	return &l.jobs(p)[indexOfArrival(l.jobs(p), arrival)]
+	return &l.jobs(p)[l.indexOfArrival(p, arrival)]
 }
 
 func (l *line[T]) overdueJobs(p *platform.Platform) int {
@@ -85,10 +83,9 @@ func (b *buffer) changed(p *platform.Platform) {
 // expireAgain puts off the refusal of an errand, if it still waits, until all that follows from
 // the errands just served has happened.
 func (b *buffer) expireAgain(p *platform.Platform, by bufferUser) {
-	isOwn := func(w waitingErrand) bool { return w.Errand.By == by }
-	for _, list := range b.state.Of(p).Waiting {
-		if at := slices.IndexFunc(list, isOwn); at >= 0 {
-			b.expireAfter(p, &list[at], 0)
+	for direction := range b.state.Of(p).Waiting {
+		if at := b.findErrand(p, direction, by); at >= 0 {
+			b.expireAfter(p, &b.state.Of(p).Waiting[direction][at], 0)
 		}
 	}
 }
