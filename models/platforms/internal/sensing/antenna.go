@@ -196,7 +196,8 @@ func (a *antenna) findJammers(frequencies ...float64) {
 
 // jam is the noise from one jammer.
 type jam struct {
-	from sim.Vec
+	// from is zero unless the antenna has a beam.
+	from direction
 	// power is the power that the main lobe would receive, in W.
 	power float64
 }
@@ -208,13 +209,19 @@ func (a *antenna) jams(p *platform.Platform, frequency float64) (list []jam) {
 	}
 	own := p.Position()
 	near := p.Near(math.Inf(1), a.jamming)
+	list = make([]jam, 0, len(near))
 	for i := range near {
 		other := &near[i]
 		for _, e := range a.jammers {
-			if e.working(other) && !p.Rides(other.ID) && a.sees(own, other, e) {
-				power := e.at(p.World().Range(own, other.Position)) * e.share(frequency, a.bandwidth)
-				list = append(list, jam{other.Position, power * a.gain})
+			if !e.working(other) || p.Rides(other.ID) || !a.sees(own, other, e) {
+				continue
 			}
+			power := e.at(p.World().Range(own, other.Position)) * e.share(frequency, a.bandwidth)
+			j := jam{power: power * a.gain}
+			if a.beamwidth < 360 {
+				j.from = directionOf(p.World(), own, other.Position)
+			}
+			list = append(list, j)
 		}
 	}
 	return list
@@ -230,22 +237,58 @@ func (a *antenna) sees(own sim.Vec, other *sim.Seen, e *emitter) bool {
 // noiseToward returns the total noise in W while the main lobe points at a position.
 func (a *antenna) noiseToward(p *platform.Platform, to sim.Vec, jams []jam) float64 {
 	noise := a.noise
-	for _, j := range jams {
-		if a.beamwidth < 360 && angleBetween(p.World(), p.Position(), to, j.from) > a.beamwidth/2 {
-			j.power = fp.Unfused(j.power * a.sidelobes)
+	hasBeam := a.beamwidth < 360 && len(jams) > 0
+	var lobe mainLobe
+	if hasBeam {
+		lobe = newMainLobe(directionOf(p.World(), p.Position(), to), a.beamwidth)
+	}
+	for i := range jams {
+		power := jams[i].power
+		if hasBeam && lobe.misses(&jams[i].from) {
+			power = fp.Unfused(power * a.sidelobes)
 		}
-		noise += j.power
+		noise += power
 	}
 	return noise
 }
 
-// angleBetween returns the angle in degrees between the lines from one position to two others.
-func angleBetween(w *platform.World, from, a, b sim.Vec) float64 {
-	_, x := w.Sight(from, a)
-	_, y := w.Sight(from, b)
-	x *= kinematics.RadiansPerDegree
-	y *= kinematics.RadiansPerDegree
-	apart := (w.Bearing(from, a) - w.Bearing(from, b)) * kinematics.RadiansPerDegree
-	cosine := fp.Unfused(fp.Sin(x)*fp.Sin(y)) + fp.Unfused(fp.Cos(x)*fp.Cos(y)*fp.Cos(apart))
-	return fp.Acos(max(-1, min(cosine, 1))) / kinematics.RadiansPerDegree
+// direction is the way from an antenna to a position.
+type direction struct {
+	// bearing is in degrees. up and level are the sine and cosine of the elevation.
+	bearing, up, level float64
+	// east and north make a unit vector with up.
+	east, north float64
+}
+
+func directionOf(w *platform.World, from, to sim.Vec) direction {
+	_, elevation := w.Sight(from, to)
+	elevation = fp.Unfused(elevation * kinematics.RadiansPerDegree)
+	d := direction{bearing: w.Bearing(from, to), up: fp.Sin(elevation), level: fp.Cos(elevation)}
+	sin, cos := fp.Sincos(fp.Unfused(d.bearing * kinematics.RadiansPerDegree))
+	d.east = d.level * sin
+	d.north = d.level * cos
+	return d
+}
+
+// mainLobe is the cone around the direction in which an antenna points.
+type mainLobe struct {
+	direction
+	// half is half of the beamwidth in degrees, and edge is its cosine.
+	half, edge float64
+}
+
+func newMainLobe(axis direction, beamwidth float64) mainLobe {
+	return mainLobe{axis, beamwidth / 2, fp.Cos(fp.Unfused(beamwidth / 2 * kinematics.RadiansPerDegree))}
+}
+
+// misses reports whether a direction is outside the lobe. A scan asks that for each pair of a target
+// and a jammer, so the angle itself is computed only where rounding could decide.
+func (l *mainLobe) misses(d *direction) bool {
+	cosine := fp.Unfused(l.up*d.up) + fp.Unfused(l.east*d.east) + fp.Unfused(l.north*d.north)
+	if math.Abs(cosine-l.edge) > 1e-9 {
+		return cosine < l.edge
+	}
+	apart := (l.bearing - d.bearing) * kinematics.RadiansPerDegree
+	cosine = fp.Unfused(l.up*d.up) + fp.Unfused(l.level*d.level*fp.Cos(apart))
+	return fp.Acos(max(-1, min(cosine, 1)))/kinematics.RadiansPerDegree > l.half
 }

@@ -45,7 +45,8 @@ type filteredTrack struct {
 }
 
 type kalmanState struct {
-	// Tracks is ordered by the time of the first plot. A tentative track has the number 0.
+	// Tracks is ordered by the time of the first plot. A tentative track has the number 0. A long
+	// list may have gaps until the next scan; see kalman_list.go.
 	Tracks []filteredTrack
 	// Plots holds the plots of the current scan.
 	Plots []plot
@@ -161,6 +162,7 @@ func (k *kalman) scan(p *platform.Platform, s *sensor, index int, plots []plot) 
 	slices.SortStableFunc(plots, func(a, b plot) int {
 		return cmp.Or(cmp.Compare(a.Position.X, b.Position.X), cmp.Compare(a.Position.Y, b.Position.Y))
 	})
+	k.closeGaps(p)
 	errors := errorsOf(s)
 	widest := k.setNoise(p, errors, plots)
 	predictions, pairs := k.gate(p, errors, plots, widest)
@@ -311,6 +313,7 @@ func (k *kalman) score(p *platform.Platform, t *filteredTrack, truth sim.EntityI
 
 // drop removes each track for which ends returns true, and schedules the next expiry.
 func (k *kalman) drop(p *platform.Platform, ends func(*filteredTrack) bool) {
+	k.closeGaps(p)
 	state := k.state.Of(p)
 	kept := 0
 	next := sim.Never

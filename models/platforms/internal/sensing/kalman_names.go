@@ -74,26 +74,6 @@ func (k *kalman) shown(p *platform.Platform, t *filteredTrack) plotTrack {
 	return it
 }
 
-// find returns the confirmed track with a number, or nil.
-func (state *kalmanState) find(number int) *filteredTrack {
-	for i := range state.Tracks {
-		if t := &state.Tracks[i]; number > 0 && t.Facts.Number == number {
-			return t
-		}
-	}
-	return nil
-}
-
-func (k *kalman) count(p *platform.Platform) (confirmed int) {
-	tracks := k.state.Of(p).Tracks
-	for i := range tracks {
-		if tracks[i].Facts.Number > 0 {
-			confirmed++
-		}
-	}
-	return confirmed
-}
-
 func (k *kalman) list(p *platform.Platform) (list []plotTrack) {
 	for _, t := range k.state.Of(p).Tracks {
 		if t.Facts.Number > 0 {
@@ -111,27 +91,27 @@ func (k *kalman) declareNames() {
 	}
 	const ifNone = "; if there is none, its number is 0 and its distance is inf"
 	platform.Attribute(k.slot, "count", "", "the number of confirmed tracks", k.count)
-	platform.Attribute(k.slot, "tracks", "", "its confirmed tracks, oldest first", k.list).Drifts()
+	platform.Attribute(k.slot, "tracks", "", "its confirmed tracks, oldest first", k.list).Drifts().Length(k.count)
 	platform.Attribute(k.slot, "nearest", "", "the nearest confirmed track"+ifNone, func(p *platform.Platform) plotTrack {
 		best := k.shown(p, nil)
-		for _, t := range k.list(p) {
-			if t.Distance < best.Distance {
-				best = t
+		for t := range k.nearTracks(p) {
+			if now := k.shown(p, t); now.Distance < best.Distance {
+				best = now
 			}
 		}
 		return best
 	}).Drifts()
 	platform.Function(k.slot, "track", "",
 		"the track with the given number"+ifNone, func(p *platform.Platform, a trackNumber) plotTrack {
-			return k.shown(p, k.state.Of(p).find(a.Number))
+			return k.shown(p, k.find(p, a.Number))
 		}).Drifts()
 	platform.Command(k.slot, "drop",
 		"drops the track with the given number, if there is one", func(p *platform.Platform, a trackNumber) {
-			k.drop(p, func(t *filteredTrack) bool { return a.Number > 0 && t.Facts.Number == a.Number })
+			k.dropNumber(p, a.Number)
 		})
 	platform.Command(k.slot, "identify",
 		"sets the presumed side and template of a track; an omitted value becomes unknown", func(p *platform.Platform, a identity) {
-			if t := k.state.Of(p).find(a.Number); t != nil {
+			if t := k.find(p, a.Number); t != nil {
 				t.Facts.Side, t.Facts.Template = a.Side, a.Template
 			}
 		})

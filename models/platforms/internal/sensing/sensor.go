@@ -1,14 +1,11 @@
 package sensing
 
 import (
-	"cmp"
-	"math"
 	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/models/platforms/internal/builtin"
-	"github.com/simnode/simnode/models/platforms/internal/sortedlist"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -49,10 +46,10 @@ type sensorSettings struct {
 
 type sensorState struct {
 	Range, Direction float64
-	// Held is ordered by ID.
+	// Held is ordered by ID. Held and Last may have gaps; see sensor_contacts.go.
 	Held []heldContact
 	// Last has the last detection of each, in that order, if anything reads them.
-	Last []platform.Contact
+	Last []keptContact
 	// Scanning is set while a scan is scheduled.
 	Scanning bool
 }
@@ -267,7 +264,7 @@ func (s *sensor) declareNames() {
 	platform.Attribute(s.slot, "direction", "deg", "the direction of the sector's centre",
 		func(p *platform.Platform) float64 { return s.state.Of(p).Direction })
 	platform.Attribute(s.slot, "count", "", "the number of contacts",
-		func(p *platform.Platform) int { return len(s.state.Of(p).Held) })
+		s.countHeld)
 	const contactsDoc = "its contacts, as last detected or, without scans, in their current state"
 	const nearestDoc = "the nearest contact; if there is none, its id is nobody and its distance is inf"
 	if s.hasEquation() {
@@ -277,6 +274,7 @@ func (s *sensor) declareNames() {
 		s.contacts = platform.Attribute(s.slot, "contacts", "", contactsDoc, s.list).OnDemand()
 		s.nearest = platform.Attribute(s.slot, "nearest", "", nearestDoc, s.closest).OnDemand()
 	}
+	s.contacts.Length(s.countLast)
 	if s.Follows() {
 		s.contacts.Drifts()
 		s.nearest.Drifts()
@@ -309,29 +307,8 @@ func Found(s platform.Sensor) platform.Signal[platform.Contact] {
 	return s.Detected()
 }
 
-// find is a binary search without a function to compare with, since each detection needs one.
-func (state *sensorState) find(id sim.EntityID) (at int, held bool) {
-	for end := len(state.Held); at < end; {
-		if middle := (at + end) / 2; state.Held[middle].ID < id {
-			at = middle + 1
-		} else {
-			end = middle
-		}
-	}
-	return at, at < len(state.Held) && state.Held[at].ID == id
-}
-
-func (state *sensorState) findLast(id sim.EntityID) (at int, kept bool) {
-	at, _ = state.find(id)
-	if len(state.Last) == len(state.Held) {
-		return at, at < len(state.Last) && state.Last[at].ID == id
-	}
-	// A scan has fresh contacts, or a fork has added the first rule that reads contacts.
-	return slices.BinarySearchFunc(state.Last, id, func(c platform.Contact, id sim.EntityID) int { return cmp.Compare(c.ID, id) })
-}
-
 // detect notes a detection, and raises its signals. For fresh, see keep.
-func (s *sensor) detect(p *platform.Platform, state *sensorState, other *sim.Seen, fresh *[]platform.Contact) {
+func (s *sensor) detect(p *platform.Platform, state *sensorState, other *sim.Seen, fresh *[]keptContact) {
 	at, held := state.find(other.ID)
 	keeps := s.contacts.Used() || s.nearest.Used() || s.lost.Heard(p.Template()) || s.equation != nil
 	if blurs := s.RangeError > 0 || s.BearingError > 0; keeps || blurs {
@@ -343,7 +320,7 @@ func (s *sensor) detect(p *platform.Platform, state *sensorState, other *sim.See
 			s.found.raise(p, c, at)
 		}
 		if s.detected.raise(p, c, at); keeps {
-			state.keep(c, fresh)
+			s.keep(p, state, &c, fresh)
 		}
 	} else {
 		if !held {
@@ -354,33 +331,8 @@ func (s *sensor) detect(p *platform.Platform, state *sensorState, other *sim.See
 	if held {
 		state.Held[at].Missed = 0
 	} else {
-		state.Held = slices.Insert(withRoom(state.Held), at, heldContact{ID: other.ID})
+		s.hold(p, state, at, other.ID)
 	}
-}
-
-// withRoom returns a list that can take another contact. It grows by a quarter rather than
-// doubling, since these lists are much of the memory of a crowd.
-func withRoom(held []heldContact) []heldContact {
-	if len(held) < cap(held) {
-		return held
-	}
-	return append(make([]heldContact, 0, len(held)+len(held)/4+2), held...)
-}
-
-// keep stores a contact. Unless fresh is nil, a new contact waits there for keepAll.
-func (state *sensorState) keep(c platform.Contact, fresh *[]platform.Contact) {
-	if at, kept := state.findLast(c.ID); kept {
-		state.Last[at] = c
-	} else if fresh != nil {
-		*fresh = append(*fresh, c)
-	} else {
-		state.Last = slices.Insert(state.Last, at, c)
-	}
-}
-
-func (state *sensorState) keepAll(fresh []platform.Contact) {
-	slices.SortFunc(fresh, func(a, b platform.Contact) int { return cmp.Compare(a.ID, b.ID) })
-	state.Last = sortedlist.MergeByID(state.Last, fresh, func(c *platform.Contact) sim.EntityID { return c.ID })
 }
 
 // blur adds the errors of measurement to a contact.
@@ -412,6 +364,7 @@ func (s *sensor) lose(p *platform.Platform, state *sensorState, missed int) {
 			snr = append(snr, (*s.equation.snr.Of(p))[i])
 		}
 	}
+	s.dropIndex(p, state)
 	held := 0
 	last := 0
 	next := 0
@@ -426,7 +379,7 @@ func (s *sensor) lose(p *platform.Platform, state *sensorState, missed int) {
 				last++
 			}
 		case kept:
-			s.lost.raise(p, s.current(p, state.Last[next]), i)
+			s.lost.raise(p, s.current(p, &state.Last[next]), i)
 		case !s.lost.Heard(p.Template()): // but perhaps overheard
 			s.lost.Raise(p, platform.Contact{ID: h.ID})
 		}
@@ -441,31 +394,11 @@ func (s *sensor) lose(p *platform.Platform, state *sensorState, missed int) {
 }
 
 // current returns what the sensor knows of a contact: without scans, it follows it.
-func (s *sensor) current(p *platform.Platform, c platform.Contact) platform.Contact {
+func (s *sensor) current(p *platform.Platform, kept *keptContact) platform.Contact {
+	c := platform.Contact(*kept)
 	if s.watch != nil {
 		c.Time, c.Position = p.Now(), p.World().Space().Position(c.Motion, p.Now())
 		c.Distance = p.World().Range(p.Position(), c.Position)
 	}
 	return c
-}
-
-func (s *sensor) list(p *platform.Platform) []platform.Contact {
-	list := s.state.Of(p).Last
-	if s.watch != nil {
-		list = slices.Clone(list)
-		for i := range list {
-			list[i] = s.current(p, list[i])
-		}
-	}
-	return list
-}
-
-func (s *sensor) closest(p *platform.Platform) (best platform.Contact) {
-	best.Distance = math.Inf(1)
-	for _, c := range s.state.Of(p).Last {
-		if c = s.current(p, c); best.ID == 0 || c.Distance < best.Distance {
-			best = c
-		}
-	}
-	return best
 }

@@ -38,7 +38,9 @@ func (s *sensor) figures(p *platform.Platform) []platform.Figure {
 	state := s.state.Of(p)
 	figures := s.coverage(p, s.reachNow(p, state), state.Direction)
 	for _, h := range state.Held {
-		figures = append(figures, platform.Figure{Layer: "contacts", To: h.ID})
+		if !h.IsGapInState() {
+			figures = append(figures, platform.Figure{Layer: "contacts", To: h.ID})
+		}
 	}
 	return figures
 }

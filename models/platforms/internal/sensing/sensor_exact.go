@@ -2,7 +2,6 @@ package sensing
 
 import (
 	"math"
-	"slices"
 
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
@@ -27,13 +26,13 @@ func (s *sensor) installWatch(reach float64) {
 		Left: func(p *platform.Platform, id sim.EntityID, _ *sim.Seen) {
 			state := s.state.Of(p)
 			if at, kept := state.findLast(id); kept {
-				s.lost.Raise(p, s.current(p, state.Last[at]))
-				state.Last = slices.Delete(state.Last, at, at+1)
+				s.lost.Raise(p, s.current(p, &state.Last[at]))
+				s.removeLast(p, state, at)
 			} else if !s.lost.Heard(p.Template()) { // but perhaps overheard
 				s.lost.Raise(p, platform.Contact{ID: id})
 			}
 			if at, held := state.find(id); held {
-				state.Held = slices.Delete(state.Held, at, at+1)
+				s.removeHeld(p, state, at)
 			}
 		}})
 }

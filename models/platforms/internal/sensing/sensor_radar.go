@@ -185,7 +185,7 @@ func (s *sensor) gainFor(e *emitter) float64 {
 // measure decides, by the signal-to-noise ratio, whether the sensor detects a platform that Near
 // has found, and records the detection.
 func (s *sensor) measure(
-	p *platform.Platform, other *sim.Seen, reach float64, jams []jam, scans int, fresh *[]platform.Contact,
+	p *platform.Platform, other *sim.Seen, reach float64, jams []jam, scans int, fresh *[]keptContact,
 ) {
 	q := s.equation
 	state := s.state.Of(p)

@@ -91,9 +91,9 @@ func (s *sensor) scanned(p *platform.Platform, scans int) {
 		state.Held[i].Missed += scans
 	}
 	// The formula of the probability may read the contacts in the middle of a scan.
-	var fresh *[]platform.Contact
+	var fresh *[]keptContact
 	if len(near) >= sortedlist.LongList && !(s.Probability.Given() && (s.contacts.Used() || s.nearest.Used())) {
-		fresh = new([]platform.Contact)
+		fresh = new([]keptContact)
 	}
 	for i := range near {
 		other := &near[i]
@@ -104,7 +104,7 @@ func (s *sensor) scanned(p *platform.Platform, scans int) {
 		}
 	}
 	if fresh != nil {
-		state.keepAll(*fresh)
+		s.keepAll(p, state, *fresh)
 	}
 	switch {
 	case len(state.Held) == 0 || s.LoseAfter.Word() != "":

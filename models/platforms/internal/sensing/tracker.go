@@ -2,11 +2,8 @@ package sensing
 
 import (
 	"math"
-	"slices"
-	"sort"
 
 	"github.com/simnode/simnode/models/platforms/internal/builtin"
-	"github.com/simnode/simnode/models/platforms/internal/sortedlist"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -41,7 +38,7 @@ type keptTrack struct {
 }
 
 type trackerState struct {
-	// Tracks is ordered by ID.
+	// Tracks is ordered by ID. It may have gaps; see tracker_list.go.
 	Tracks []keptTrack
 	// Expiry is an event no later than the first timeout.
 	Expiry sim.Ref
@@ -53,6 +50,7 @@ type tracker struct {
 	state                       platform.State[trackerState]
 	confirmed, updated, dropped platform.Signal[track]
 	expiry                      sim.Event[sim.None]
+	nearest                     *platform.Member
 }
 
 func TrackerPart() platform.Part {
@@ -83,7 +81,7 @@ func installTracker(slot *platform.Slot, set *trackerSettings) {
 	// Its class lets a hit at the instant of the timeout come first.
 	t.expiry = platform.DefineEvent(slot, "expiry", sim.State, func(p *platform.Platform, _ sim.None) {
 		t.state.Of(p).Expiry = sim.Ref{}
-		t.sweep(p)
+		t.sweepDue(p)
 	})
 	slot.OnSwitch(func(p *platform.Platform, _ bool) { t.sweep(p) })
 	t.declareNames()
@@ -104,55 +102,25 @@ func installTracker(slot *platform.Slot, set *trackerSettings) {
 
 func (t *tracker) listenTo(s platform.Sensor, bit uint32) {
 	if f, ok := s.(follower); !ok || !f.Follows() {
-		scanner, builtIn := s.(*sensor)
-		if builtIn {
+		if scanner, builtIn := s.(*sensor); builtIn {
 			scanner.warnOfTimeout(t.slot, t.Timeout)
 		}
-		s.Detected().Listen(t.slot, func(p *platform.Platform, c *platform.Contact) {
-			if builtIn {
-				t.reserve(p, c.ID, scanner.state.Of(p).Held)
-			}
-			t.hit(p, c, 0, (*track).describe)
-		})
+		s.Detected().Listen(t.slot, func(p *platform.Platform, c *platform.Contact) { t.hit(p, c, 0, (*track).describe) })
 		return
 	}
 	s.Detected().Listen(t.slot, func(p *platform.Platform, c *platform.Contact) { t.hit(p, c, bit, (*track).describe) })
 	s.Lost().Listen(t.slot, func(p *platform.Platform, c *platform.Contact) {
 		state := t.state.Of(p)
-		if at, known := state.find(c.ID); known && !state.Tracks[at].isBlank() {
+		if at, known := state.find(c.ID); known {
 			k := &state.Tracks[at]
 			k.Followers, k.Track.Time = k.Followers&^bit, p.Now()
+			t.noteTimeout(p, k)
 			if t.await(p, k); !k.Confirmed {
 				t.sweep(p)
 			}
 		}
 	})
 }
-
-// reserve adds a blank for each new track of a large scan, when it meets the first of them. To insert
-// the tracks one by one would move the whole list for each.
-func (t *tracker) reserve(p *platform.Platform, detected sim.EntityID, held []heldContact) {
-	if len(held) < sortedlist.LongList || !t.slot.Working(p) {
-		return
-	}
-	state := t.state.Of(p)
-	if _, known := state.find(detected); known {
-		return
-	}
-	var blanks []keptTrack
-	for _, h := range held {
-		if _, known := state.find(h.ID); !known && h.Missed == 0 {
-			blanks = append(blanks, keptTrack{Track: track{Contact: platform.Contact{ID: h.ID}}})
-		}
-	}
-	state.Tracks = sortedlist.MergeByID(state.Tracks, blanks, func(k *keptTrack) sim.EntityID { return k.Track.ID })
-	p.AtEnd(func() {
-		state.Tracks = slices.DeleteFunc(state.Tracks, func(k keptTrack) bool { return k.isBlank() })
-	})
-}
-
-// isBlank reports whether k only keeps a place for a track. No blank outlasts its event.
-func (k *keptTrack) isBlank() bool { return k.Track.Hits == 0 }
 
 // describe takes over all that a sensor tells of a platform, besides where and when.
 func (k *track) describe(c *platform.Contact) {
@@ -172,28 +140,15 @@ func (t *tracker) declareNames() {
 		}
 		return nil
 	}
-	platform.Attribute(t.slot, "count", "", "the number of tracks", func(p *platform.Platform) (n int) {
-		for range t.state.Of(p).confirmed {
-			n++
-		}
-		return n
-	})
+	platform.Attribute(t.slot, "count", "", "the number of tracks", t.count)
 	platform.Attribute(t.slot, "tracks", "", "its tracks", func(p *platform.Platform) (list []track) {
 		for k := range t.state.Of(p).confirmed {
 			list = append(list, t.predicted(p, k))
 		}
 		return list
-	}).Drifts()
-	platform.Attribute(t.slot, "nearest", "",
-		"the nearest track; if there is none, its id is nobody and its distance is inf", func(p *platform.Platform) (best track) {
-			best = t.untold(track{Contact: platform.Contact{Distance: math.Inf(1)}})
-			for k := range t.state.Of(p).confirmed {
-				if now := t.predicted(p, k); best.ID == 0 || now.Distance < best.Distance {
-					best = now
-				}
-			}
-			return best
-		}).Drifts()
+	}).Drifts().Length(t.count)
+	t.nearest = platform.Attribute(t.slot, "nearest", "",
+		"the nearest track; if there is none, its id is nobody and its distance is inf", t.closest).Drifts()
 	platform.Function(t.slot, "holds", "", "whether it has a track of a platform",
 		func(p *platform.Platform, a builtin.Whom) bool {
 			return confirmed(p, a.ID) != nil
@@ -212,7 +167,7 @@ func (t *tracker) declareNames() {
 				if state.Tracks[at].Confirmed {
 					t.raise(p, t.dropped, &state.Tracks[at])
 				}
-				state.Tracks = slices.Delete(state.Tracks, at, at+1)
+				t.remove(p, at)
 			}
 		})
 	t.slot.Draw(func(p *platform.Platform) (lines []platform.Figure) {
@@ -223,17 +178,14 @@ func (t *tracker) declareNames() {
 	})
 }
 
-func (state *trackerState) confirmed(yield func(*keptTrack) bool) {
-	for i := range state.Tracks {
-		if k := &state.Tracks[i]; k.Confirmed && !yield(k) {
-			return
+func (t *tracker) closest(p *platform.Platform) track {
+	best := t.untold(track{Contact: platform.Contact{Distance: math.Inf(1)}})
+	for k := range t.nearTracks(p) {
+		if now := t.predicted(p, k); best.ID == 0 || now.Distance < best.Distance {
+			best = now
 		}
 	}
-}
-
-func (state *trackerState) find(id sim.EntityID) (at int, known bool) {
-	at = sort.Search(len(state.Tracks), func(i int) bool { return state.Tracks[i].Track.ID >= id })
-	return at, at < len(state.Tracks) && state.Tracks[at].Track.ID == id
+	return best
 }
 
 // untold returns a track of which nothing has been told yet.
@@ -267,15 +219,14 @@ func (t *tracker) hit(p *platform.Platform, c *platform.Contact, follower uint32
 		return
 	}
 	at, known := state.find(c.ID)
-	if !known {
-		state.Tracks = slices.Insert(state.Tracks, at, keptTrack{})
+	if known {
+		state.Tracks[at].Track.Hits++
+	} else {
+		first := t.untold(track{Contact: platform.Contact{ID: c.ID, Time: c.Time}, Hits: 1, Began: c.Time})
+		first.Motion = sim.At(c.Position)
+		at = t.insert(p, at, &keptTrack{Track: first, Followers: follower})
 	}
 	k := &state.Tracks[at]
-	if k.isBlank() {
-		first := track{Contact: platform.Contact{ID: c.ID, Time: c.Time, Motion: sim.At(c.Position)}, Began: c.Time}
-		k.Track = t.untold(first)
-		k.Track.Motion = first.Motion
-	}
 	if c.Time >= k.Track.Time {
 		describe(&k.Track, c)
 	}
@@ -286,16 +237,23 @@ func (t *tracker) hit(p *platform.Platform, c *platform.Contact, follower uint32
 		k.Fit.add(p.World(), c.Position, c.Time, t.Memory)
 		k.Track.Motion = k.Fit.motion(p.World(), k.Track.Motion)
 	}
-	k.Track.Hits++
 	k.Track.Time = max(k.Track.Time, c.Time)
 	k.Track.Began = min(k.Track.Began, c.Time)
 	switch t.await(p, k); {
 	case k.Confirmed:
 		t.raise(p, t.updated, k)
 	case working && (k.Followers != 0 || k.Track.Hits >= t.Confirm):
-		k.Confirmed = true
-		t.raise(p, t.confirmed, k)
+		t.confirm(p, k)
 	}
+	t.noteMotion(p, k)
+}
+
+// timeoutOf returns when a track is dropped, unless it gets another hit.
+func (t *tracker) timeoutOf(k *keptTrack) sim.Time {
+	if k.Followers != 0 {
+		return sim.Never
+	}
+	return k.Track.Time.Add(t.Timeout)
 }
 
 func (t *tracker) raise(p *platform.Platform, s platform.Signal[track], k *keptTrack) {
@@ -321,11 +279,8 @@ func (t *tracker) sweep(p *platform.Platform) {
 	next := sim.Never
 	for i := range state.Tracks {
 		k := &state.Tracks[i]
-		due := k.Track.Time.Add(t.Timeout)
-		if k.Followers != 0 {
-			due = sim.Never
-		}
-		alive := working && due > p.Now() && !k.isBlank()
+		due := t.timeoutOf(k)
+		alive := working && due > p.Now() && !k.IsGapInState()
 		switch {
 		case k.Confirmed && !alive:
 			k.Confirmed = false
@@ -342,6 +297,7 @@ func (t *tracker) sweep(p *platform.Platform) {
 			kept++
 		}
 	}
+	t.dropIndex(p)
 	state.Tracks = state.Tracks[:kept]
 	platform.Reschedule(p, t.expiry, &state.Expiry, next)
 }
