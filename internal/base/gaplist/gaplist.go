@@ -36,12 +36,26 @@ type Element[E any] interface {
 type Tally struct {
 	isCounted bool
 	gaps      int
+	// array is the []E that holds the list, and before it the places that its first elements have
+	// left. It is nil, or another slice, until a first element is removed.
+	array any
+}
+
+// placesBefore returns the array of a list, and how many free places it has before the list.
+func placesBefore[E any](list []E, t *Tally) (array []E, places int) {
+	array, _ = t.array.([]E)
+	places = len(array) - cap(list)
+	if places < 0 || &array[places] != &list[0] {
+		return nil, 0
+	}
+	return array, places
 }
 
 // Count returns the number of elements of a long list that are no gaps.
 func Count[E any, P Element[E]](list []E, t *Tally) int {
 	if !t.isCounted {
-		*t = Tally{isCounted: true, gaps: gapsIn[E, P](list)}
+		t.isCounted = true
+		t.gaps = gapsIn[E, P](list)
 	}
 	return len(list) - t.gaps
 }
@@ -62,7 +76,12 @@ func Insert[E any, P Element[E]](list []E, t *Tally, at int, element E) ([]E, in
 	if count == len(list) && len(list)-at < Long {
 		return slices.Insert(list, at, element), at
 	}
-	list, at = makeRoom[E, P](list, at)
+	if array, places := placesBefore(list, t); places > 0 && at < 4*reach {
+		list = array[places-1 : places+len(list)]
+		copy(list, list[1:at+1])
+	} else {
+		list, at = makeRoom[E, P](list, at)
+	}
 	list[at] = element
 	t.gaps = len(list) - count - 1
 	return list, at
@@ -140,6 +159,9 @@ func spread[E any, P Element[E]](stretch []E, at, even int) int {
 // index. Lists that have their gaps at the same indices keep them so.
 func Remove[E any, P Element[E]](list []E, t *Tally, at int) []E {
 	count := Count[E, P](list, t) - 1
+	if array, _ := placesBefore(list, t); array == nil && at == 0 {
+		t.array = list[:cap(list)]
+	}
 	P(&list[at]).BecomeGap()
 	for P(&list[0]).IsGapInState() {
 		list = list[1:]
@@ -150,7 +172,10 @@ func Remove[E any, P Element[E]](list []E, t *Tally, at int) []E {
 	if 2*count < len(list) || (count < len(list) && len(list) < Long) {
 		list = Close[E, P](list)
 	}
-	*t = Tally{isCounted: len(list) >= Long, gaps: len(list) - count}
+	t.gaps = len(list) - count
+	if len(list) < Long {
+		*t = Tally{}
+	}
 	return list
 }
 

@@ -129,8 +129,24 @@ func TestAnInsertionLooksAtFewElementsOfAList(t *testing.T) {
 		}
 		each := s.looks / insertions
 		t.Logf("%s: %d", name, each)
-		if each > insertions/25 {
+		if each > 200 {
 			t.Errorf("%s: an insertion looks at %d elements", name, each)
 		}
+	}
+}
+
+func TestAnElementThatOvertakesAllOthersMovesNone(t *testing.T) {
+	var s set
+	for key := range 1000 {
+		s.insert(key)
+	}
+	s.remove(0)
+	last := &s.list[len(s.list)-1]
+	for range 1000 {
+		s.insert(-1)
+		s.remove(-1)
+	}
+	if len(s.list) != 999 || last != &s.list[998] {
+		t.Errorf("the list has moved, and has %d places", len(s.list))
 	}
 }

@@ -1,6 +1,7 @@
 package queues
 
 import (
+	"math"
 	"slices"
 
 	"github.com/simnode/simnode/platform"
@@ -97,6 +98,11 @@ func (in *interrupter) releaseAllPaused(p *platform.Platform) {
 // started notes that a request holds a number, after a grant or a pause.
 func (in *interrupter) started(p *platform.Platform, j job[loan], number int) {
 	own := in.own.Of(p)
+	if len(own.Begun) >= longList {
+		if last := sim.Memo[lastHolder](p.Context(), in); j.rank().compare(last.rank) > 0 {
+			last.rank = j.rank()
+		}
+	}
 	at := in.list.after(own.Begun, j.rank())
 	if at > 0 && own.Begun[at-1].Job.Arrival == j.Arrival { // it was paused
 		own.Begun[at-1].Number = number
@@ -110,7 +116,38 @@ func (in *interrupter) started(p *platform.Platform, j job[loan], number int) {
 // ended forgets a request that has been released.
 func (in *interrupter) ended(p *platform.Platform, l loan) {
 	own := in.own.Of(p)
+	wasLong := len(own.Begun) >= longList
 	own.Begun = in.list.remove(p, own.Begun, in.list.find(p, own.Begun, l.id()))
+	if wasLong && len(own.Begun) < longList {
+		sim.ForgetMemo(p.Context(), in)
+	}
+}
+
+// lastHolder is the memo of a long list of begun requests. If isKnown is set, no request after the
+// rank holds a number.
+type lastHolder struct {
+	rank    rank
+	isKnown bool
+}
+
+// holders returns a part of Begun that has all holders. Paused requests pile up after them.
+func (in *interrupter) holders(p *platform.Platform) []begun {
+	all := in.own.Of(p).Begun
+	if len(all) < longList {
+		return all
+	}
+	last := sim.Memo[lastHolder](p.Context(), in)
+	if last.isKnown {
+		all = all[:in.list.after(all, last.rank)]
+	}
+	for len(all) > 0 && all[len(all)-1].Number == 0 {
+		all = all[:len(all)-1]
+	}
+	*last = lastHolder{rank{priority: math.NaN()}, true} // NaN comes before every priority
+	if len(all) > 0 {
+		last.rank = all[len(all)-1].rank()
+	}
+	return all
 }
 
 // releasePaused ends the paused request at an index of the line.
@@ -148,7 +185,7 @@ func (in *interrupter) preempt(p *platform.Platform, priority float64, amount in
 		return false
 	}
 	found := 0
-	for _, b := range slices.Backward(in.own.Of(p).Begun) {
+	for _, b := range slices.Backward(in.holders(p)) {
 		if found >= amount || b.Job.Priority <= priority {
 			break
 		}
@@ -165,7 +202,10 @@ func (in *interrupter) preempt(p *platform.Platform, priority float64, amount in
 
 // free interrupts the last holders, who must hold at least the amount.
 func (in *interrupter) free(p *platform.Platform, amount int, manner string, reason platform.Text) {
-	all := in.own.Of(p).Begun
+	if amount <= 0 {
+		return
+	}
+	all := in.holders(p)
 	for at := len(all) - 1; amount > 0; at-- {
 		if b := &all[at]; in.yields(p, b, reason) {
 			amount -= b.Job.What.Amount

@@ -74,6 +74,8 @@ type sensor struct {
 	// A sensor with the setting stretch has turns, and any other that scans has the event scan.
 	turns *platform.Periodic
 	scan  sim.Event[sim.None]
+	// mayReadContacts is set if the probability may read the contacts in the middle of a scan.
+	mayReadContacts bool
 	// facing is the platform's last motion over the ground, if the sector turns with it.
 	facing platform.State[sim.Motion]
 	// equation is nil unless the sensor is a radar or passive.

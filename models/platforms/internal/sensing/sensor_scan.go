@@ -38,6 +38,7 @@ func (s *sensor) installScans() {
 		s.scan = platform.DefineEvent(s.slot, "scan", sim.Interaction,
 			func(p *platform.Platform, _ sim.None) { s.scanned(p, 1) })
 	}
+	s.slot.Later(func() { s.mayReadContacts = s.Probability.ReadsState() })
 	s.slot.OnStart(s.startScans)
 	s.slot.OnSwitch(func(p *platform.Platform, working bool) {
 		if s.startScans(p); !working {
@@ -90,9 +91,8 @@ func (s *sensor) scanned(p *platform.Platform, scans int) {
 	for i := range state.Held {
 		state.Held[i].Missed += scans
 	}
-	// The formula of the probability may read the contacts in the middle of a scan.
 	var fresh *[]keptContact
-	if len(near) >= sortedlist.LongList && !(s.Probability.Given() && (s.contacts.Used() || s.nearest.Used())) {
+	if len(near) >= sortedlist.LongList && !(s.mayReadContacts && (s.contacts.Used() || s.nearest.Used())) {
 		fresh = new([]keptContact)
 	}
 	for i := range near {
