@@ -95,7 +95,7 @@ func lastWritten(line []*definition, key string) scenario.Node {
 
 // mergedValues returns the values that a template has from its line of definitions.
 func (t *template) mergedValues() (values analysis.Mapping) {
-	for _, key := range keyNames(templateKeys()) {
+	for _, key := range templateKeyNames() {
 		last := lastWritten(t.line, key)
 		var value analysis.Value
 		switch {

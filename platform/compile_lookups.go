@@ -32,18 +32,24 @@ type lookup struct {
 }
 
 func (c *compiler) readLookups() {
-	for _, e := range c.source.entries("tables") {
-		l := &lookup{compiler: c, node: e.Value}
-		l.Table = script.Table{NameOf: c.world.handleText, DaysOf: wholeDays}
-		before := c.doc.Problems()
-		l.read()
-		c.refs.table(l)
-		table := &l.Table
-		if c.doc.Problems() > before || l.Rows == nil {
-			table = nil
+	scenario.ShareFiles(c.doc, func() {
+		for _, e := range c.source.entries("tables") {
+			c.readLookup(e)
 		}
-		c.names.declareTable(e.Key, e.Value.Key(), table)
+	})
+}
+
+func (c *compiler) readLookup(e scenario.Entry) {
+	l := &lookup{compiler: c, node: e.Value}
+	l.Table = script.Table{NameOf: c.world.handleText, DaysOf: wholeDays}
+	before := c.doc.Problems()
+	l.read()
+	c.refs.table(l)
+	table := &l.Table
+	if c.doc.Problems() > before || l.Rows == nil {
+		table = nil
 	}
+	c.names.declareTable(e.Key, e.Value.Key(), table)
 }
 
 var signaturePattern = regexp.MustCompile(`^([^()]*)(?:\(([^()]*)\))?$`)
@@ -73,7 +79,7 @@ func (c *compiler) readFunctions() {
 func (l *lookup) read() {
 	c := l.compiler
 	get, before := l.node.Get, l.compiler.doc.Problems()
-	l.node.Known(keyNames(lookupKeys())...)
+	l.node.Known(lookupKeyNames()...)
 	if l.hasObserved() {
 		l.readObserved()
 		return
@@ -126,9 +132,11 @@ func (l *lookup) checkTimes() {
 	last := 0.0
 	clocks := l.Key == secondsType()
 	for i, row := range l.Rows {
-		_, _, isClock := quantity.ReadClock(l.placeOf(i).Text())
+		var isClock bool
 		if len(columns) > 0 { // the text of a cell is not kept
 			isClock = columns[0].Value.Text() == "time" && row.Key >= 0 && row.Key <= sim.Day.Seconds()
+		} else {
+			_, _, isClock = quantity.ReadClock(l.placeOf(i).Text())
 		}
 		last = max(last, row.Key)
 		clocks = clocks && isClock
@@ -269,15 +277,19 @@ func (l *lookup) readFile(columns []scenario.Entry) {
 	if ok && table.Rows.Len() == 0 {
 		l.node.Get("file").Errorf("add some", "the table has no rows")
 	}
+	if ok {
+		l.Rows = slices.Grow(l.Rows, table.Rows.Len())
+	}
 	for i := 0; ok && i < table.Rows.Len(); i++ {
-		row := script.Row{Line: i, Value: table.Rows.Index(i).Field(1).Float() * factor}
-		switch cell := table.Rows.Index(i).Field(0).Interface().(type) {
-		case string:
-			row.Name = cell
-		case sim.Duration:
-			row.Key = cell.Seconds()
-		case float64:
-			row.Key = cell * keyFactor
+		cells := table.Rows.Index(i)
+		row := script.Row{Line: i, Value: cells.Field(1).Float() * factor}
+		switch cell := cells.Field(0); {
+		case cell.CanInt():
+			row.Key = sim.Duration(cell.Int()).Seconds()
+		case cell.CanFloat():
+			row.Key = cell.Float() * keyFactor
+		default:
+			row.Name = cell.String()
 		}
 		l.Rows = append(l.Rows, row)
 	}

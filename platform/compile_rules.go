@@ -33,7 +33,7 @@ func (t *template) compileRules() {
 			}
 			t.rules = append(t.rules, r)
 			before := t.compiler.doc.Problems()
-			node.Known(keyNames(ruleKeys())...)
+			node.Known(ruleKeyNames()...)
 			if node.IsMapping() || !node.Exists() {
 				t.compiler.currentRule = r
 				r.setLabel(t)

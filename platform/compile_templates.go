@@ -21,7 +21,7 @@ func (c *compiler) readTemplates() {
 	for _, e := range entries {
 		ValidName(e.Key, e.Value.Key())
 		before := c.doc.Problems()
-		e.Value.Known(keyNames(templateKeys())...)
+		e.Value.Known(templateKeyNames()...)
 		c.definitions.list = append(c.definitions.list,
 			&definition{name: e.Key, node: e.Value, incomplete: dropped || c.doc.Problems() > before})
 	}

@@ -211,7 +211,7 @@ func addEach(values map[string]forkValue, path string, nodes []scenario.Node, e 
 }
 
 func (t *template) addValues(values map[string]forkValue, at sim.Time) {
-	for _, key := range keyNames(templateKeys()) {
+	for _, key := range templateKeyNames() {
 		path := "templates." + t.name + "." + key
 		var inherited []scenario.Node
 		for _, d := range t.line {

@@ -1,12 +1,29 @@
 package platform
 
-import "slices"
+import (
+	"slices"
+	"sync"
+)
 
 // key is a key of a scenario. The loader, the schema and the manual all take theirs from here.
 type key struct {
 	name, doc string
 	// shape is the JSON Schema of its value. That of a key with keys of its own is made from those.
 	shape object
+}
+
+// The names of the keys that each setup checks. A sweep sets up each of its points, and the keys
+// come with their schemas, which are slow to build.
+var (
+	templateKeyNames = namesOnce(templateKeys)
+	ruleKeyNames     = namesOnce(ruleKeys)
+	lookupKeyNames   = namesOnce(lookupKeys)
+	entryKeyNames    = namesOnce(entryKeys)
+	trackKeyNames    = namesOnce(trackKeys)
+)
+
+func namesOnce(keys func() []key) func() []string {
+	return sync.OnceValue(func() []string { return slices.Clip(keyNames(keys())) })
 }
 
 func keyNames(keys []key) []string {

@@ -67,6 +67,8 @@ type Document struct {
 	listResults func() []string
 	// inputs holds the hash of every file that was read, and of every text given to DependsOn.
 	inputs map[string][32]byte
+	// shared holds files by their names, and is nil except within ShareFiles.
+	shared map[string]*sharedFile
 	// corrections holds the results of Corrected.
 	corrections map[string]bool
 	// hasDescribedTable is set once a table has been read that ruleset.ParquetMetadata concerns.

@@ -89,8 +89,8 @@ func (v Node) read(as reflect.Type, limit int64, parse func(name string, data []
 	f := files.parsed[key]
 	files.mu.Unlock()
 	if f == nil {
-		data, ok := v.content(name, limit)
-		if f = (&parsedFile{sum: sumOf(name, data)}); !ok || !parse(name, data, f) {
+		data, sum, ok := v.content(name, limit)
+		if f = (&parsedFile{sum: sum}); !ok || !parse(name, data, f) {
 			return nil
 		}
 		files.mu.Lock()
@@ -138,13 +138,35 @@ func (v Node) fileName() string {
 	return name
 }
 
-func (v Node) content(name string, limit int64) (data []byte, ok bool) {
+// content returns the bytes of a file, and their hash.
+func (v Node) content(name string, limit int64) (data []byte, sum [32]byte, ok bool) {
+	shared := v.doc.sharedFile(name)
+	if shared != nil {
+		ok = v.withFile(name, func(b *binder, n *node) bool {
+			return b.openable(v.path, n, limit, tooLargeFile(name, limit))
+		})
+		return shared.data, shared.sum, ok
+	}
+	ok = v.withFile(name, func(b *binder, n *node) (isRead bool) {
+		data, isRead = b.readNamed(v.path, n, limit, tooLargeFile(name, limit))
+		return isRead
+	})
+	if !ok {
+		return nil, sum, false
+	}
+	sum = sumOf(name, data)
+	v.doc.shareFile(name, data, sum)
+	return data, sum, true
+}
+
+// withFile calls use with the scenario's files and a node that names one, and reports its problems.
+func (v Node) withFile(name string, use func(*binder, *node) bool) bool {
 	files := v.doc.files
 	l := binder{files: files.source}
 	defer v.doc.adopt(&l.problemList)
 	files.mu.Lock()
 	defer files.mu.Unlock()
-	return l.readNamed(v.path, &node{At: v.place(), Text: name}, limit, tooLargeFile(name, limit))
+	return use(&l, &node{At: v.place(), Text: name})
 }
 
 // Include returns the content of the YAML file that v names. It is missing after a problem.
@@ -217,11 +239,8 @@ func (v Node) table(row reflect.Type, recorded bool) (Table, bool) {
 		var problems problemList
 		defer d.adopt(&problems)
 		f.calendar = d.currentCalendar()
-		r := newTableReader(declared, v.path, d.files.shownName(name), memoryFile{bytes.NewReader(data)}, &problems)
+		r := v.newReader(declared, name, data, &problems)
 		r.calendar, r.recorded = &f.calendar, recorded
-		r.team = d.Team()
-		r.isSpared = d.spared
-		r.mapping = d.mappings.use(v.path, name)
 		f.value = d.parsed.read(r, f.sum)
 		return problems.count == 0
 	})
@@ -242,6 +261,17 @@ func (v Node) table(row reflect.Type, recorded bool) (Table, bool) {
 	t.by = v
 	t.key = v.keyAs(key)
 	return t, true
+}
+
+// newReader returns a reader of the file that v names.
+func (v Node) newReader(declared *field, name string, data []byte, to *problemList) *tableReader {
+	d := v.doc
+	r := newTableReader(declared, v.path, d.files.shownName(name), memoryFile{bytes.NewReader(data)}, to)
+	r.team = d.Team()
+	r.isSpared = d.spared
+	r.mapping = d.mappings.use(v.path, name)
+	r.shared = d.sharedFile(name)
+	return r
 }
 
 // manyRows is the number of rows from which their memory matters more than a second parse.
@@ -276,11 +306,7 @@ func (v Node) FirstCells(column string, n int) []string {
 		return nil
 	}
 	f := v.read(row, maxTable, func(name string, data []byte, f *parsedFile) bool {
-		r := newTableReader(declared, v.path, name, memoryFile{bytes.NewReader(data)}, &problemList{})
-		r.team = v.doc.Team()
-		r.isSpared = v.doc.spared
-		r.mapping = v.doc.mappings.use(v.path, name)
-		f.value = r.firstCells(n)
+		f.value = v.newReader(declared, name, data, &problemList{}).firstCells(n)
 		return true
 	})
 	if f == nil {

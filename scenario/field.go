@@ -435,6 +435,9 @@ func (f *field) parseDuration(text string, bare bool) (v reflect.Value, _ *fault
 			return reflect.ValueOf(sim.Duration(math.Round(x * 1e9))), nil
 		}
 	}
+	if d, ok := f.wholeTicks(text); ok && bare {
+		return reflect.ValueOf(d), nil
+	}
 	r, fault := f.measure.Parse(text, bare)
 	if fault != nil {
 		return v, fault
@@ -445,6 +448,23 @@ func (f *field) parseDuration(text string, bare bool) (v reflect.Value, _ *fault
 	}
 	d, fault := f.measure.Ticks(r, text)
 	return reflect.ValueOf(d), fault
+}
+
+// wholeTicks converts a plain number of minutes, hours or days without fractions, if the number is
+// in range and needs no rounding.
+func (f *field) wholeTicks(text string) (_ sim.Duration, ok bool) {
+	const mostDecimals, longestUnit = 9, 1e9 // The unit is in seconds.
+	digits, decimals, isPlain := digitsOf(text)
+	ratio := f.measure.Ratio
+	if !isPlain || len(text) > floatDigits || decimals > mostDecimals || !ratio.IsInt() ||
+		!ratio.Num().IsInt64() || ratio.Num().Int64() > longestUnit {
+		return 0, false
+	}
+	ticksPerDigit := ratio.Num().Int64() * int64(math.Pow10(mostDecimals-decimals))
+	if digits >= math.MaxInt64/ticksPerDigit || f.excludes(float64(digits)/math.Pow10(decimals)) {
+		return 0, false
+	}
+	return sim.Duration(digits * ticksPerDigit), true
 }
 
 // excludes reports whether x is outside the limits.

@@ -106,6 +106,10 @@ type tableReader struct {
 	isDraft bool
 	// stream is the text of a streamed table, which is read in place of input.
 	stream *textStream
+	// shared, unless nil, is read in place of input.
+	shared *sharedFile
+	// split, unless nil, holds rows of shared that need not be scanned again.
+	split splitRows
 	// misencoded is nil unless the text has been refused for its encoding.
 	misencoded *textfile.EncodingError
 	// problemCount counts the table's problems, listed or not.
@@ -174,10 +178,18 @@ func tooLargeTable() *fault { return csvtext.TooLarge(maxTable) }
 
 // readText reads, unpacks and decodes the whole table.
 func (t *tableReader) readText() (string, *fault) {
+	if t.shared != nil {
+		return t.shared.textFor(t)
+	}
 	data, f := readWhole(t.input, maxTable, tooLargeTable())
 	if f != nil {
 		return "", f
 	}
+	return t.decode(data)
+}
+
+// decode returns the text of a table's file.
+func (t *tableReader) decode(data []byte) (string, *fault) {
 	if workbook.Is(t.file, inMemory(data)) {
 		return t.openSheet(inMemory(data))
 	}
@@ -240,7 +252,13 @@ func (t *tableReader) begin() bool {
 		t.problem(line, column, "", fault)
 		return false
 	}
-	return t.readHeader(csvtext.Scanner{Text: text})
+	if !t.readHeader(csvtext.Scanner{Text: text}) {
+		return false
+	}
+	if t.shared != nil {
+		t.split = t.shared.splitFor(t)
+	}
+	return true
 }
 
 // eachRow consumes the rows below the header. read reports whether it has taken a row as data.
@@ -253,7 +271,7 @@ func (t *tableReader) eachRowUntil(end int64, read func([]cell) bool) {
 	buffer := make([]cell, 0, len(t.header.cells)+1)
 	for t.scanner.Offset() < end {
 		t.nextLine = t.scanner.Line
-		row, err := t.scanner.Next(buffer)
+		row, err := t.nextRow(&t.scanner, buffer)
 		// A misplaced quote that takes further lines with it is more than one odd row.
 		if err != nil && t.recorded && t.scanner.Line == err.Line && *err.Flaw == *csvtext.MisplacedQuote() {
 			t.count++
@@ -295,7 +313,7 @@ func (t *tableReader) rows(yield func([]cell) bool) {
 func (t *tableReader) scanRows(s *csvtext.Scanner, end int64, yield func([]cell) bool) {
 	buffer := make([]cell, 0, len(t.header.cells)+1)
 	for s.Offset() < end && s.Fill() {
-		if row, _ := s.Next(buffer); row != nil && !t.isDecoration(row) && !yield(t.translate(row)) {
+		if row, _ := t.nextRow(s, buffer); row != nil && !t.isDecoration(row) && !yield(t.translate(row)) {
 			return
 		}
 	}
@@ -337,9 +355,7 @@ func (t *tableReader) readRow(row []cell, to reflect.Value) bool {
 			to.FieldByIndex(c.path).Set(v)
 		}
 		c.setPresence(to, c.in(row).Text)
-	}
-	if t.listsMissing {
-		t.noteMissing(row)
+		t.noteIfMissing(c, row)
 	}
 	return t.problemCount == before
 }
@@ -359,8 +375,10 @@ func (t *tableReader) countRow(row []cell) *fault {
 	if fault := t.checkWidth(row); fault != nil {
 		return fault
 	}
-	for i, c := range row[:min(len(row), len(t.header.cells))] {
-		t.hasValues[i] = t.hasValues[i] || c.Text != ""
+	for i, has := range t.hasValues[:min(len(row), len(t.hasValues))] {
+		if !has {
+			t.hasValues[i] = row[i].Text != ""
+		}
 	}
 	return nil
 }

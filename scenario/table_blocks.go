@@ -45,6 +45,9 @@ func (t *tableReader) readBlocks() reflect.Value {
 	for t.count < leadingRows && t.scanner.Fill() {
 		t.appendParts(all, []reflect.Value{t.readUntil(t.scanner.Offset() + 1)})
 	}
+	if t.split != nil { // Finding the blocks would scan the text again.
+		t.appendParts(all, []reflect.Value{t.readUntil(int64(len(t.scanner.Text)))})
+	}
 	rounds := slices.Collect(slices.Chunk(t.blocksFrom(t.scanner), draftsPerWorker*t.team.Size()))
 	for i, blocks := range rounds {
 		before := all.Len()

@@ -315,6 +315,9 @@ func (t *tableReader) replacement(c *column, text string) (string, *fault) {
 	return fmt.Sprintf("%s%se%d%s", whole, fraction, power-len(fraction), rest), nil
 }
 
+// changesCells reports whether translate has anything to do.
+func (t *tableReader) changesCells() bool { return t.translations != nil || t.joined.isSet }
+
 // translate replaces the cells of a row that the mapping lists, joins its day and its time of day,
 // and returns the row.
 func (t *tableReader) translate(row []cell) []cell {

@@ -159,11 +159,8 @@ func (r *tableRequest) parse() *paramTable {
 // parseQuickly returns nil for a table at which a quickReader gives up.
 func (r *tableRequest) parseQuickly() *paramTable {
 	t := r.newReader()
-	if workbook.Is(r.shown, r.content) || !t.beginQuickly(r.content) {
+	if workbook.Is(r.shown, r.content) || !t.beginQuickly(r.content) || !t.canReadQuickly() {
 		return nil
-	}
-	if (t.translations != nil || t.joined.isSet) && t.scanner.ByRow {
-		return nil // Only cells of text are translated.
 	}
 	if r.field.streamed {
 		rows := newStreamBuilder(t)
@@ -173,22 +170,11 @@ func (r *tableRequest) parseQuickly() *paramTable {
 		}
 		return t.result(rows.finish())
 	}
-	const rowsPerPart = 1024
-	var parts []reflect.Value
-	ok := t.readQuickly(r.field.typ.Elem(), func(row reflect.Value) {
-		if t.lines.count%rowsPerPart == 0 {
-			part := reflect.New(r.field.typ).Elem()
-			part.Grow(rowsPerPart)
-			parts = append(parts, part)
-		}
-		appendRow(parts[len(parts)-1], row)
-	})
+	rows, ok := t.quickRows()
 	if !ok {
 		return nil
 	}
-	all := t.noRows()
-	t.appendParts(all, parts)
-	return t.result(all)
+	return t.result(rows)
 }
 
 // beginQuickly is begin, but turns no more of a Parquet file into text than its header needs.

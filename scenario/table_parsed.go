@@ -5,17 +5,21 @@ import (
 	"encoding/binary"
 	"encoding/gob"
 	"fmt"
+	"io"
+	"maps"
 	"math"
 	"math/bits"
 	"os"
 	"path/filepath"
 	"reflect"
+	"slices"
 	"sync"
 
 	"github.com/simnode/simnode/internal/base/atomicfile"
 	"github.com/simnode/simnode/internal/base/stored"
 	"github.com/simnode/simnode/internal/base/wire"
 	"github.com/simnode/simnode/scenario/internal/parquettext"
+	"github.com/simnode/simnode/scenario/internal/workbook"
 )
 
 // leastSharedRows is the minimum number of rows for a parsed table to be worth sharing with other
@@ -111,8 +115,48 @@ func (p *ParsedTables) collect(name string, table parsedTable) {
 
 func (t *tableReader) readTable() Table {
 	t.listsMissing = true
-	rows := t.read()
+	rows, ok := t.tryQuickly()
+	if !ok {
+		rows = t.read()
+	}
 	return Table{Rows: rows, file: t.tableFile()}
+}
+
+// tryQuickly has the effect of read, or else has no effect and returns false.
+func (t *tableReader) tryQuickly() (rows reflect.Value, ok bool) {
+	file, isInMemory := t.input.(memoryFile)
+	if !isInMemory || t.recorded {
+		return rows, false
+	}
+	content := io.NewSectionReader(file, 0, file.Size())
+	// A quickReader would unpack all columns of a shared Parquet file again.
+	if workbook.Is(t.file, content) || (t.shared != nil && parquettext.IsParquet(content)) {
+		return rows, false
+	}
+	trial := *t
+	trial.input = memoryFile{new(*file.Reader)}
+	trial.problems = &problemList{}
+	trial.calendar = new(*t.calendar)
+	trial.spellings = maps.Clone(t.spellings)
+	if !trial.beginQuickly(content) || !trial.canReadQuickly() || trial.gainsFromBlocks() {
+		return rows, false
+	}
+	if rows, ok = trial.quickRows(); !ok {
+		return rows, false
+	}
+	*t.problems = *trial.problems
+	*t.calendar = *trial.calendar
+	trial.problems = t.problems
+	trial.calendar = t.calendar
+	*t = trial
+	return rows, true
+}
+
+// gainsFromBlocks reports whether a column needs the slow rules in each row, and a team can share
+// that work.
+func (t *tableReader) gainsFromBlocks() bool {
+	needsRules := func(c *column) bool { return c.at >= 0 && !c.isPlain() }
+	return t.team.Size() > 1 && t.split == nil && slices.ContainsFunc(t.columns, needsRules)
 }
 
 // parsedName returns a file name derived from everything that affects the result of reading the

@@ -140,11 +140,9 @@ func (t *tableReader) emptyingHelp(c *column, cells warnedCells) string {
 	return t.mapping.addHelp(valuesKey, fmt.Sprintf(`{%s: {%q: ""}}`, c.name, cells.first.Text))
 }
 
-// noteMissing remembers the columns in which the current row has no value, for Table.Missing.
-func (t *tableReader) noteMissing(row []cell) {
-	for _, c := range t.columns {
-		if c.at >= 0 && c.presenceOf(c.in(row).Text) != sim.CellGiven {
-			c.missing = append(c.missing, t.lines.count)
-		}
+// noteIfMissing remembers that the current row has no value in a column, for Table.Missing.
+func (t *tableReader) noteIfMissing(c *column, row []cell) {
+	if t.listsMissing && c.at >= 0 && c.presenceOf(c.in(row).Text) != sim.CellGiven {
+		c.missing = append(c.missing, t.lines.count)
 	}
 }

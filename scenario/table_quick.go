@@ -28,6 +28,30 @@ type quickReader struct {
 	gaveUp   bool
 }
 
+// canReadQuickly reports whether a quickReader can take the rows, once the header has been read.
+// Only cells of text are translated.
+func (t *tableReader) canReadQuickly() bool { return !t.changesCells() || !t.scanner.ByRow }
+
+// quickRows is readQuickly for a table that is kept as a slice.
+func (t *tableReader) quickRows() (rows reflect.Value, ok bool) {
+	const rowsPerPart = 1024
+	var parts []reflect.Value
+	ok = t.readQuickly(t.field.typ.Elem(), func(row reflect.Value) {
+		if t.lines.count%rowsPerPart == 0 {
+			part := reflect.New(t.field.typ).Elem()
+			part.Grow(rowsPerPart)
+			parts = append(parts, part)
+		}
+		appendRow(parts[len(parts)-1], row)
+	})
+	if !ok {
+		return rows, false
+	}
+	rows = t.noRows()
+	t.appendParts(rows, parts)
+	return rows, true
+}
+
 // readQuickly reads all that follows the header, and passes the rows to take as readRows does. If
 // it returns false, t and the rows so far must be discarded.
 func (t *tableReader) readQuickly(row reflect.Type, take func(reflect.Value)) bool {
@@ -103,6 +127,9 @@ func (q *quickReader) isRegular(row []cell) bool {
 
 // setByRules reads a cell that is not plain.
 func (q *quickReader) setByRules(c *quickColumn, row []cell) {
+	if c.isSettled {
+		return
+	}
 	q.checkMark(c.column, row)
 	if v := q.readCell(c.column, row); v.IsValid() {
 		c.to.Set(v)
@@ -111,6 +138,8 @@ func (q *quickReader) setByRules(c *quickColumn, row []cell) {
 		c.to.SetZero()
 	}
 	c.setPresence(q.row, c.in(row).Text)
+	q.noteIfMissing(c.column, row)
+	c.isSettled = c.at < 0 && !c.key
 }
 
 // checkMark gives up at a number for which the survey of decimal marks matters.

@@ -23,6 +23,8 @@ type quickColumn struct {
 	toPresence reflect.Value
 	// plain is false if all cells need the rules for units or times.
 	plain bool
+	// isSettled is set once to holds the default of a column that the file lacks.
+	isSettled bool
 	// hasPoint is set if a number such as 1.234 is known to have three decimals.
 	hasPoint bool
 	// keepsText is set if the rows outlive the text of the file.
@@ -38,7 +40,7 @@ func (q *quickReader) newColumn(c *column) *quickColumn {
 	quick := &quickColumn{
 		column:    c,
 		to:        q.row.FieldByIndex(c.path),
-		plain:     !c.converts() && !c.utc && c.measure.Dimension != quantity.Duration && c.measure.Doubtful == 0,
+		plain:     c.isPlain(),
 		hasPoint:  c.kind == floatField && (q.assumesPoint || c.proven == quantity.DecimalPoint),
 		keepsText: !q.field.streamed,
 		warns:     c.unitAssumed || c.countsPercents(),
@@ -52,6 +54,11 @@ func (q *quickReader) newColumn(c *column) *quickColumn {
 		quick.most = int64(min(high.Uint64(), math.MaxInt64))
 	}
 	return quick
+}
+
+// isPlain reports whether the column can have cells that need no rules for units or times.
+func (c *column) isPlain() bool {
+	return !c.converts() && !c.utc && c.measure.Dimension != quantity.Duration && c.measure.Doubtful == 0
 }
 
 // noteGiven follows each value that has been stored.

@@ -115,6 +115,10 @@ type tableSheet struct {
 	hasDecimalCommas bool
 }
 
+func newTableSheet(sheet *workbook.Sheet) *tableSheet {
+	return &tableSheet{Sheet: sheet, merged: map[int][]workbook.Range{}}
+}
+
 // openSheet returns the text of the table in a workbook. Messages name its sheet from then on.
 func (t *tableReader) openSheet(file *io.SectionReader) (string, *fault) {
 	t.scanner.ByRow = true
@@ -122,7 +126,7 @@ func (t *tableReader) openSheet(file *io.SectionReader) (string, *fault) {
 	if f != nil {
 		return "", f
 	}
-	t.sheet = &tableSheet{Sheet: sheet, merged: map[int][]workbook.Range{}}
+	t.sheet = newTableSheet(sheet)
 	t.file = sheet.Name
 	return sheet.Text(), nil
 }
