@@ -80,7 +80,7 @@ func (c *compiler) drawPlaces() {
 		}
 	}
 	for _, name := range c.names.declared {
-		if e := c.names.global(name, positionType()); e.Type == positionType() && e.Const {
+		if e := c.names.places[name]; e != nil && e.Const {
 			draw(name, sim.Figure{Shape: sim.PointFigure, Layer: "places", Points: []sim.Vec{e.Vec(nil)}})
 		}
 	}

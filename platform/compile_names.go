@@ -20,6 +20,8 @@ type symbols struct {
 	globals map[string][]*script.Expr
 	// declared holds the keys of globals in the order of their declaration.
 	declared []string
+	// places holds the meanings that are positions, which are few among the names of many platforms.
+	places map[string]*script.Expr
 	// uncalled holds the scenario's tables and functions that no script has called.
 	uncalled map[string]scenario.Node
 	// bodies holds the text of each function.
@@ -39,6 +41,7 @@ func newSymbols(w *World) *symbols {
 	return &symbols{
 		world:         w,
 		globals:       map[string][]*script.Expr{},
+		places:        map[string]*script.Expr{},
 		uncalled:      map[string]scenario.Node{},
 		bodies:        map[string]string{},
 		givenTexts:    map[Text]bool{},
@@ -62,11 +65,37 @@ func (sym *symbols) intern(s string) Text {
 	h := fnv.New32a()
 	h.Write([]byte(s))
 	for sum := h.Sum32(); ; sum++ {
-		if known, taken := sym.world.texts[Text(sum)]; !taken || known == s {
+		known, taken := sym.world.texts[Text(sum)]
+		if !taken {
 			sym.world.texts[Text(sum)] = s
+		}
+		if !taken || known == s {
 			return Text(sum)
 		}
 	}
+}
+
+// expectTexts makes room for n more texts.
+func (sym *symbols) expectTexts(n int) {
+	sym.world.texts = withRoom(sym.world.texts, n)
+	sym.givenTexts = withRoom(sym.givenTexts, n)
+}
+
+// expectNames makes room for n more declarations.
+func (sym *symbols) expectNames(n int) {
+	sym.globals = withRoom(sym.globals, n)
+	sym.declared = slices.Grow(sym.declared, n)
+}
+
+// withRoom returns m, or a copy that can take n more keys. A map that grows by itself hashes its
+// keys again each time that it doubles.
+func withRoom[K comparable, V any](m map[K]V, n int) map[K]V {
+	if n <= len(m) {
+		return m
+	}
+	larger := make(map[K]V, len(m)+n)
+	maps.Copy(larger, m)
+	return larger
 }
 
 // help lists the names of a type, unless there are many.
@@ -100,17 +129,21 @@ func ValidName(name string, at scenario.Node) bool {
 
 // declare gives a name a constant meaning in all scripts. A name may have one meaning of each type.
 func (sym *symbols) declare(name string, at scenario.Node, e *script.Expr) {
-	if slices.ContainsFunc(sym.globals[name], func(o *script.Expr) bool { return o.Type == e.Type }) {
+	meanings := sym.globals[name]
+	if slices.ContainsFunc(meanings, func(o *script.Expr) bool { return o.Type == e.Type }) {
 		at.Errorf("choose another name", "there is already %v called %q", e.Type, name)
 		return
 	}
 	if hiddenByAttribute(name, e.Type) {
 		sym.hidden[name] = at
 	}
-	if sym.globals[name] == nil {
+	if e.Type == positionType() {
+		sym.places[name] = e
+	}
+	if meanings == nil {
 		sym.declared = append(sym.declared, name)
 	}
-	sym.globals[name] = append(sym.globals[name], e)
+	sym.globals[name] = append(meanings, e)
 }
 
 // declareFailed declares a name whose declaration has a problem, so that its uses report no others.

@@ -66,7 +66,7 @@ func (ros *roster) read() {
 	ros.keepsApart = ros.doc.Section("apart").Exists()
 	*Shared[orbit.Fleet](ros.compiler.common) = orbit.Fleet{}
 	var fromFiles, walkers []*batch
-	keys := keyNames(entryKeys())
+	keys := entryKeyNames()
 	for i, node := range entries {
 		b := ros.newBatch(i, node, keys)
 		switch {
@@ -132,7 +132,7 @@ func (ros *roster) newBatch(index int, node scenario.Node, keys []string) *batch
 		}
 		return nil
 	}
-	for _, key := range keyNames(trackKeys()) {
+	for _, key := range trackKeyNames() {
 		if node.Get(key).Written() && !node.Get("tracks").Written() {
 			node.Get(key).Key().Errorf("remove it", "only an entry with tracks can have %s", key)
 		}
@@ -268,6 +268,11 @@ func (ros *roster) addBatch(b *batch) {
 	b.first = sim.EntityID(w.count + 1)
 	ros.batches = append(ros.batches, b)
 	w.count, t.count = w.count+len(b.positions), t.count+len(b.positions)
+	if len(b.publics) > 0 && b.publics[0].Name != 0 {
+		w.named = withRoom(w.named, len(b.publics))
+		ros.names.expectNames(len(b.publics))
+	}
+	nameKey := b.node.Get("name")
 	for i, at := range b.positions {
 		id := b.first + sim.EntityID(i)
 		public := b.publicOf(i)
@@ -277,7 +282,7 @@ func (ros *roster) addBatch(b *batch) {
 		}
 		if public.Name != 0 {
 			w.named[id] = &named{t, sim.At(at), public, b.tracks != nil && b.tracks[i].Reports[0].At > 0}
-			ros.names.declareHandle(platformName, w.String(Text(public.Name)), b.node.Get("name"), int(id))
+			ros.names.declareHandle(platformName, w.String(Text(public.Name)), nameKey, int(id))
 		}
 	}
 }

@@ -110,30 +110,7 @@ func (ros *roster) readTable(b *batch) {
 	b.publics = make([]public, table.Rows.Len())
 	ros.locate(b)
 	ros.placeRows(b, table)
-	names := map[string]bool{}
-	for i := range b.positions {
-		row, p := table.Rows.Index(i), &b.publics[i]
-		*p = b.public
-		p.Strength, p.Signature = row.Field(4).Float(), row.Field(5).Float()
-		cell := func(k int) (scenario.Node, bool) {
-			text := row.Field(k).String()
-			return table.Cell(i, columns[k].name, text), text != ""
-		}
-		if node, ok := cell(0); ok && (names[node.Text()] || ros.names.isPlatform(node.Text())) {
-			node.Errorf("give each platform a unique name", "there is already a platform called %q", node.Text())
-		} else if ok {
-			p.Name, names[node.Text()] = uint32(ros.names.text(node.Text())), true
-		}
-		if node, ok := cell(1); ok {
-			p.Side = uint32(ros.values.handle(node, sideName))
-		}
-		if node, ok := cell(2); ok {
-			p.Groups |= ros.compiler.group(node).bit()
-		}
-		if node, ok := cell(3); ok {
-			p.Status = uint32(ros.names.text(node.Text()))
-		}
-	}
+	ros.readPublics(b, table, columns)
 	for k, c := range columns {
 		if c.variable != nil && table.Has(c.name) {
 			ros.refs.column(b, table, c.variable)
@@ -142,9 +119,60 @@ func (ros *roster) readTable(b *batch) {
 	}
 }
 
+// The indexes of the columns that tableColumns begins with.
+const (
+	nameColumn = iota
+	sideColumn
+	groupColumn
+	statusColumn
+	strengthColumn
+	signatureColumn
+	firstAxisColumn
+)
+
+// readPublics sets what others see of each platform of a table.
+func (ros *roster) readPublics(b *batch, table scenario.Table, columns []column) {
+	var names map[Text]struct{}
+	if table.Has(columns[nameColumn].name) {
+		names = make(map[Text]struct{}, len(b.publics))
+		ros.names.expectTexts(len(b.publics))
+	}
+	// Sides and groups are few, and only the first cell with each needs to be looked up.
+	sides := map[string]uint32{"": b.public.Side}
+	groups := map[string]uint32{"": 0}
+	for i := range b.publics {
+		row, p := table.Rows.Index(i), &b.publics[i]
+		cell := func(k int) scenario.Node { return table.Cell(i, columns[k].name, row.Field(k).String()) }
+		*p = b.public
+		p.Strength = row.Field(strengthColumn).Float()
+		p.Signature = row.Field(signatureColumn).Float()
+		if name := row.Field(nameColumn).String(); name != "" {
+			text := ros.names.text(name)
+			if _, isRepeated := names[text]; isRepeated || ros.names.isPlatform(name) {
+				cell(nameColumn).Errorf("give each platform a unique name", "there is already a platform called %q", name)
+			} else {
+				p.Name = uint32(text)
+				names[text] = struct{}{}
+			}
+		}
+		side := row.Field(sideColumn).String()
+		if p.Side = sides[side]; p.Side == 0 && side != "" {
+			p.Side = uint32(ros.values.handle(cell(sideColumn), sideName))
+			sides[side] = p.Side
+		}
+		group := row.Field(groupColumn).String()
+		if groups[group] == 0 && group != "" {
+			groups[group] = ros.compiler.group(cell(groupColumn)).bit()
+		}
+		p.Groups |= groups[group]
+		if status := row.Field(statusColumn).String(); status != "" {
+			p.Status = uint32(ros.names.text(status))
+		}
+	}
+}
+
 // placeRows replaces the coordinates of a batch by those that its table gives.
 func (ros *roster) placeRows(b *batch, table scenario.Table) {
-	const firstAxis = 6
 	hasPlace := b.node.Get("in").Written() || b.node.Get("at").Written()
 	for axis, name := range ros.world.axisNames() {
 		if !table.Has(name) {
@@ -155,7 +183,7 @@ func (ros *roster) placeRows(b *batch, table scenario.Table) {
 			at := &b.positions[i]
 			to := [...]*float64{&at.X, &at.Y, &at.Z}[axis]
 			if !table.Missing(i, name) {
-				*to = table.Rows.Index(i).Field(firstAxis + axis).Float()
+				*to = table.Rows.Index(i).Field(firstAxisColumn + axis).Float()
 				continue
 			}
 			empty = append(empty, i)

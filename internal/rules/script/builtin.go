@@ -2,6 +2,7 @@ package script
 
 import (
 	"math"
+	"sync"
 
 	"go.starlark.net/syntax"
 
@@ -55,7 +56,17 @@ func Mathematics() []Builtin {
 	}
 }
 
-func builtins() []Builtin { return append(Mathematics(), Distributions()...) }
+// builtins is built once, since each name in a script is looked up in it.
+func builtins() []Builtin {
+	allBuiltins.once.Do(func() { allBuiltins.list = append(Mathematics(), Distributions()...) })
+	return allBuiltins.list
+}
+
+// allBuiltins is no sync.OnceValue, whose initialization would refer to itself.
+var allBuiltins struct {
+	once sync.Once
+	list []Builtin
+}
 
 func builtin(name string) *Expr {
 	switch name {
