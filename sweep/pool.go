@@ -18,6 +18,10 @@ import (
 // regardless of on_error.
 const maxKillRetries = 2
 
+// joinDelay is how long a point has only one worker, if later points can employ the others. Each
+// worker sets the point up, which may take longer than all its runs.
+const joinDelay = 50 * time.Millisecond
+
 // Pool runs replications in worker processes on this machine, which it starts when they are needed.
 // Package workers keeps the processes, and the pool decides what a run's fate means for its row.
 type Pool struct {
@@ -29,6 +33,8 @@ type Pool struct {
 	// pools is the number of pools that share the runs of the sweep.
 	pools       int
 	repetitions *repetitions
+	// points is the number of points that the pool gets in order, or 0 if others choose its runs.
+	points int
 	// tables is empty unless the runs write tables.
 	tables dataset.Store
 	// checkpoints is nil unless the runs take checkpoints.
@@ -89,13 +95,20 @@ func (p *Pool) run(ctx context.Context, like Row, replications []int, done func(
 	like = like.ofThisBuild()
 	like.At = p.sweep.Template.Position(like.Point)
 	group, ctx := errgroup.WithContext(ctx)
-	todo := &workers.Pending{Point: like.Point, Replications: replications}
+	todo := &workers.Pending{Point: like.Point, Replications: replications, OthersAreBusy: p.hasSuccessors(like.Point)}
 	// A worker stays with a point while the point has replications left. Once none are left, run
 	// stops waiting for more workers.
 	needWorkers, stopWaiting := context.WithCancel(ctx)
 	defer stopWaiting()
-	for range min(p.workers.Size(), len(replications)) {
+	for i := range min(p.workers.Size(), len(replications)) {
 		group.Go(func() error {
+			if i > 0 && todo.OthersAreBusy {
+				select {
+				case <-time.After(joinDelay):
+				case <-needWorkers.Done():
+					return ctx.Err()
+				}
+			}
 			var w *workers.Worker
 			select {
 			case w = <-p.workers.Idle():
@@ -117,6 +130,9 @@ func (p *Pool) run(ctx context.Context, like Row, replications []int, done func(
 	}
 	return group.Wait()
 }
+
+// hasSuccessors reports whether the later points have work for all workers.
+func (p *Pool) hasSuccessors(point int) bool { return point+p.workers.Size() < p.points }
 
 // runBatch passes the rows of a batch to done. After an error, no run of it is left in the worker.
 func (p *Pool) runBatch(ctx context.Context, w *workers.Worker, b batch, done func(Row) error) error {

@@ -167,6 +167,7 @@ func (e *execution) run(ctx context.Context, sources []*outputStore, lock bool) 
 	e.pool = e.newPool(o.Workers, o.Regions, o.Spares)
 	e.pool.SetNotify(o.Notify)
 	e.pool.SetPools(o.Part.Of)
+	e.pool.points = e.knownPoints()
 	defer e.pool.Close()
 	if archive.IsURL(o.Out) {
 		if e.dir, err = os.MkdirTemp("", "simnode-sweep-"); err != nil {

@@ -48,12 +48,18 @@ func (w *Worker) batchLimit(point int) int {
 type Pending struct {
 	Point        int
 	Replications []int
-	mu           sync.Mutex
+	// OthersAreBusy is set if the other workers have points of their own, and need no share.
+	OthersAreBusy bool
+	mu            sync.Mutex
 }
 
-// TakeBatch removes the worker's next replications: at most one worker's share of those left.
+// TakeBatch removes the worker's next replications: at most one worker's share of those left, unless
+// the others are busy.
 func (w *Worker) TakeBatch(from *Pending) []int {
 	limit, workers := w.batchLimit(from.Point), w.set.Size()
+	if from.OthersAreBusy {
+		workers = 1
+	}
 	from.mu.Lock()
 	defer from.mu.Unlock()
 	share := (len(from.Replications) + workers - 1) / workers

@@ -28,3 +28,20 @@ func TestBatchesGrowOnlyForShortRunsOfOnePoint(t *testing.T) {
 		t.Errorf("1,000 runs take %v exchanges, want %v", got, want)
 	}
 }
+
+func TestAWorkerLeavesNoShareToBusyWorkers(t *testing.T) {
+	for othersAreBusy, want := range map[bool][]int{false: {1, 1, 1, 1, 1, 1, 1, 1, 1, 1}, true: {1, 1, 2, 4, 2}} {
+		todo := &Pending{Point: 7, Replications: make([]int, 10), OthersAreBusy: othersAreBusy}
+		w := &Worker{set: &Set{options: Options{Size: 16}}, process: new(Process)}
+		var sizes []int
+		for taken := w.TakeBatch(todo); len(taken) > 0; taken = w.TakeBatch(todo) {
+			sizes = append(sizes, len(taken))
+			for range taken {
+				w.process.noteReply(7, Outcome{Wall: 100 * time.Microsecond})
+			}
+		}
+		if !slices.Equal(sizes, want) {
+			t.Errorf("others are busy: %t: the batches have %v runs, want %v", othersAreBusy, sizes, want)
+		}
+	}
+}

@@ -66,6 +66,7 @@ type Parent struct {
 // empty line which ends its sweep. Serve exits the process after an error.
 func Serve(serveSweep func(*Parent) error) {
 	version.RestoreName()
+	runtime.MemProfileRate = 0 // Nothing reads the heap profile, whose samples walk the deep stacks of setup.
 	// The parent process handles signals, and a worker ends when its parent does.
 	signal.Ignore(os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
 	go exitAfter(os.Getppid())
