@@ -46,6 +46,9 @@ func (q *quantiles) add(v float64) {
 		return
 	}
 	if len(q.exact) < exactValues {
+		if len(q.exact) == cap(q.exact) { // Append alone would allocate five times the final size.
+			q.exact = slices.Grow(q.exact, len(q.exact))
+		}
 		q.exact = append(q.exact, v)
 		return
 	}
