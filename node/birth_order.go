@@ -30,8 +30,8 @@ type birthOrder struct {
 	departed   map[sim.EntityID]schema.Birth
 	departedAt sim.Time
 	// tied holds the events of the current instant that have been taken out of the queue. It is
-	// empty between calls of region.handle, and until an event from a spawned source has the same
-	// time as another event.
+	// empty until an event from a spawned source has the same time as another event. Between calls of
+	// region.handle it is empty too, unless very many events tie; see putBack.
 	tied tiedEvents
 	// current is the event that next has last taken from tied.
 	current sim.Message
@@ -150,12 +150,27 @@ func (o *birthOrder) cancel(ref sim.Ref) bool {
 }
 
 // putBack returns the events that have not run to the queue, when a time slice ends within an
-// instant.
+// instant. Of very many it returns only one, by which the queue tells the region's next time. To take
+// them all over again could fill each time slice, so that it would run only one event.
 func (o *birthOrder) putBack() {
+	const many = 1024
+	if last := len(o.tied) - 1; last >= many {
+		o.region.queue.PutBack(&o.tied[last].Message)
+		o.tied = o.tied[:last] // a heap can spare its last element
+		return
+	}
 	for i := range o.tied {
 		o.region.queue.PutBack(&o.tied[i].Message)
 	}
 	o.tied = o.tied[:0]
+}
+
+// waiting returns the events that putBack has kept. o may be nil.
+func (o *birthOrder) waiting() tiedEvents {
+	if o == nil {
+		return nil
+	}
+	return o.tied
 }
 
 type tiedEvent struct {

@@ -324,6 +324,12 @@ func (r inspector) eachPending(inbox []*outbox, yield func(m *sim.Message, blobs
 			return
 		}
 	}
+	tied := r.births.waiting()
+	for i := range tied {
+		if !visit(&tied[i].Message, r.blobs.data) {
+			return
+		}
+	}
 	for _, o := range inbox {
 		for i := range o.msgs {
 			if !visit(&o.msgs[i], o.blobs) {
