@@ -120,7 +120,7 @@ func ReadArea(b *sim.Builder, file sim.File, conditions ...Where) (Area, error) 
 	if err != nil {
 		return Area{}, fmt.Errorf("%s: %w", file.Name, err)
 	}
-	if len(union.Area) == 0 {
+	if len(union.Outlines) == 0 {
 		return Area{}, fmt.Errorf("%s: none of the chosen features is a polygon", file.Name)
 	}
 	warnOf(b, file, union.Warnings)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )
@@ -68,6 +69,7 @@ type surround struct {
 	size     float64
 	draw     func(*sim.Rand) sim.Vec
 	contains func(sim.Vec) bool
+	bounds   sim.Box
 }
 
 func surroundOf(w *World, corners []sim.Vec) surround {
@@ -80,7 +82,7 @@ func surroundOf(w *World, corners []sim.Vec) surround {
 	b := around.box
 	if !w.earth {
 		return surround{(b.Max.X - b.Min.X) * (b.Max.Y - b.Min.Y), inBox(w, b),
-			boxArea(w, b).shape.Contains}
+			boxArea(w, b).shape.Contains, w.space.Around(b, 0)}
 	}
 	if reach > spatial.EarthRadius { // a larger circle would not hold the sides
 		reach = math.Inf(1)
@@ -88,7 +90,7 @@ func surroundOf(w *World, corners []sim.Vec) surround {
 	chord := fp.Sin(min(reach/(2*spatial.EarthRadius), math.Pi/2))
 	return surround{chord * chord, inCircle(w, corners[0], reach), func(at sim.Vec) bool {
 		return w.space.Distance(corners[0], at) <= reach
-	}}
+	}, w.space.Around(sim.Box{Min: corners[0], Max: corners[0]}, min(reach, math.Pi*spatial.EarthRadius))}
 }
 
 // aroundPolygons returns the draw function for an area of polygons, however far apart they are. The
@@ -106,11 +108,12 @@ func aroundPolygons(w *World, outlines [][]sim.Vec) func(*sim.Rand) sim.Vec {
 	if len(all) == 1 {
 		return all[0].draw
 	}
+	locator := geodata.NewLocator(w.space, len(all), func(i int) sim.Box { return all[i].bounds })
 	return func(r *sim.Rand) sim.Vec {
 		for {
 			i, _ := slices.BinarySearch(sums[:len(sums)-1], r.Uniform(0, sum))
 			at := all[i].draw(r)
-			if !slices.ContainsFunc(all[:i], func(s surround) bool { return s.contains(at) }) {
+			if !locator.Any(at, func(j int) bool { return j < i && all[j].contains(at) }) {
 				return at
 			}
 		}

@@ -274,6 +274,32 @@ func earthGap(a, b *sim.Box, dlon float64) float64 {
 // lessRoundingError lowers a bound by more than rounding can have raised it.
 func lessRoundingError(d float64) float64 { return max(fp.Unfused(d*(1-1e-12))-1e-6, 0) }
 
+// Around returns b with X and Y widened to hold every position within a distance of it in metres,
+// and a little more for rounding. Neither box is wrapped: Min is below Max, also across a seam or a
+// pole, where Pieces cuts the box.
+func (s *Space) Around(b sim.Box, distance float64) sim.Box {
+	const rounding = 1e-12
+	margin := [2]float64{distance, distance}
+	if s.spec.Kind == sim.Earth {
+		margin[1] = distance / (EarthRadius * degree)
+		margin[0] = 360
+		if highest := max(-b.Min.Y, b.Max.Y) + margin[1]; highest < 90-1e-6 {
+			margin[0] = min(margin[1]/cosLatitude(highest), 360)
+		}
+	}
+	for i, a := range s.axes[:2] {
+		lo, hi := at(b.Min, i), at(b.Max, i)
+		magnitude := max(-lo, hi) + margin[i]
+		if a.periodic || s.spec.Kind == sim.Earth {
+			magnitude += max(-a.lo, a.hi)
+		}
+		room := margin[i] + fp.Unfused(rounding*magnitude)
+		set(&b.Min, i, lo-room)
+		set(&b.Max, i, hi+room)
+	}
+	return b
+}
+
 // Pieces appends to out the parts of b that do not run over a seam, in canonical coordinates, and
 // returns it: one on a plane, up to two for each periodic axis elsewhere. A side of width 0 is
 // kept, an empty one becomes +Inf to -Inf. On the earth a box that reaches over a pole covers every

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/boxindex"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -30,6 +31,8 @@ func (p point) cross(q point) float64 { return fp.Unfused(p.x*q.y) - fp.Unfused(
 // plane is the gnomonic projection, in which great circles are straight, unless onMap is set.
 type outline struct {
 	vertices []point
+	// runs finds the runs of sides that matter to a question.
+	runs boxindex.Index
 	// reach is the largest absolute coordinate on each axis, with the border.
 	reach point
 	// border is the distance from a side within which a point is on it.
@@ -79,6 +82,7 @@ func (s *Space) polygon(vertices []sim.Vec, o *outline) (*Shape, error) {
 	for _, v := range o.vertices {
 		o.reach = point{max(o.reach.x, math.Abs(v.x)+o.border), max(o.reach.y, math.Abs(v.y)+o.border)}
 	}
+	o.indexRuns()
 	if err := o.checkSimple(vs); err != nil {
 		return nil, err
 	}
@@ -182,7 +186,8 @@ func (o *outline) project(p vec3) point {
 // side returns the ends of the side that begins at vertex i.
 func (o *outline) side(i int) (a, b point) { return o.vertices[i], o.vertices[(i+1)%len(o.vertices)] }
 
-// checkSimple refuses an outline that meets itself. vs are the vertices as the caller gave them.
+// checkSimple refuses an outline that meets itself, for the fault that lies farthest to the left. vs
+// are the vertices as the caller gave them.
 func (o *outline) checkSimple(vs []sim.Vec) error {
 	order := make([]int, len(vs))
 	for i := range order {
@@ -195,19 +200,36 @@ func (o *outline) checkSimple(vs []sim.Vec) error {
 		a, b := o.side(i)
 		return min(a.x, b.x)
 	}
-	slices.SortStableFunc(order, func(i, j int) int { return cmp.Compare(left(i), left(j)) })
-	for k, i := range order {
-		a, b := o.side(i)
-		for _, j := range order[k+1:] {
-			if left(j) > max(a.x, b.x)+o.border {
-				break
-			}
+	fromLeft := func(i, j int) int { return cmp.Or(cmp.Compare(left(i), left(j)), i-j) }
+	slices.SortFunc(order, fromLeft)
+	var near []int
+	for _, i := range order {
+		near = slices.DeleteFunc(o.sidesNear(i, near[:0]), func(j int) bool { return fromLeft(j, i) <= 0 })
+		slices.SortFunc(near, fromLeft)
+		for _, j := range near {
 			if err := o.checkSides(vs, min(i, j), max(i, j)); err != nil {
 				return err
 			}
 		}
 	}
 	return nil
+}
+
+// sidesNear appends the sides whose boxes meet that of side i, or nearly so.
+func (o *outline) sidesNear(i int, out []int) []int {
+	from, to := o.side(i)
+	box := boxAround(from, to, o.border+o.border)
+	o.runs.Overlapping(box, func(run int) bool {
+		a, ends := o.run(run)
+		for k, b := range ends {
+			if !isBeside(&box, a, b) {
+				out = append(out, (run*runLength+k+len(o.vertices)-1)%len(o.vertices))
+			}
+			a = b
+		}
+		return true
+	})
+	return out
 }
 
 // checkSides refuses sides i < j if they meet anywhere but at a common vertex.
@@ -258,17 +280,23 @@ func (o *outline) contains(p point) (inside bool) {
 	if !(math.Abs(p.x) <= o.reach.x && math.Abs(p.y) <= o.reach.y) {
 		return false
 	}
-	a := o.vertices[len(o.vertices)-1]
-	for _, b := range o.vertices {
-		if o.onSide(a, b, p) {
-			return true
+	onBorder := false
+	row := boxAround(point{-o.reach.x, p.y}, point{o.reach.x, p.y}, o.border+o.border)
+	o.runs.Overlapping(row, func(run int) bool {
+		a, ends := o.run(run)
+		for _, b := range ends {
+			if o.onSide(a, b, p) {
+				onBorder = true
+				return false
+			}
+			if (a.y > p.y) != (b.y > p.y) && (b.minus(a).cross(p.minus(a)) > 0) == (b.y > a.y) {
+				inside = !inside
+			}
+			a = b
 		}
-		if (a.y > p.y) != (b.y > p.y) && (b.minus(a).cross(p.minus(a)) > 0) == (b.y > a.y) {
-			inside = !inside
-		}
-		a = b
-	}
-	return inside
+		return true
+	})
+	return inside || onBorder
 }
 
 // meetings returns, appended to out and sorted with it, each x at which the line from + x × way
@@ -276,28 +304,36 @@ func (o *outline) contains(p point) (inside bool) {
 func (o *outline) meetings(from, way point, out []float64) []float64 {
 	square := way.dot(way)
 	near := 1024 * o.border * math.Sqrt(square)
-	locate := func(v point) (x, off float64) { return way.dot(v.minus(from)) / square, way.cross(v.minus(from)) }
-	x0, off0 := locate(o.vertices[len(o.vertices)-1])
-	for _, v := range o.vertices {
-		x, off := locate(v)
-		if math.Abs(off) <= near {
-			out = append(out, x)
+	along := func(v point) float64 { return way.dot(v.minus(from)) / square }
+	offset := func(x, y float64) float64 { return way.cross(point{x, y}.minus(from)) }
+	o.runs.Between(offset, -near, near, func(run int) {
+		a, ends := o.run(run)
+		offA := offset(a.x, a.y)
+		for _, b := range ends {
+			offB := offset(b.x, b.y)
+			if math.Abs(offB) <= near {
+				out = append(out, along(b))
+			}
+			if (offB < 0) != (offA < 0) {
+				out = append(out, along(a)+fp.Unfused((along(b)-along(a))*(offA/(offA-offB))))
+			}
+			a, offA = b, offB
 		}
-		if (off < 0) != (off0 < 0) {
-			out = append(out, x0+fp.Unfused((x-x0)*(off0/(off0-off))))
-		}
-		x0, off0 = x, off
-	}
+	})
 	slices.Sort(out)
 	return out
 }
 
 // shadow returns the range of the dot products of n with the points of the outline.
 func (o *outline) shadow(n point) (lo, hi float64) {
-	lo, hi = math.Inf(1), math.Inf(-1)
-	for _, v := range o.vertices {
-		lo, hi = min(lo, n.dot(v)), max(hi, n.dot(v))
-	}
+	lo, hi = o.runs.Range(func(x, y float64) float64 { return n.dot(point{x, y}) }, func(run int) (lo, hi float64) {
+		lo, hi = math.Inf(1), math.Inf(-1)
+		_, ends := o.run(run)
+		for _, v := range ends {
+			lo, hi = min(lo, n.dot(v)), max(hi, n.dot(v))
+		}
+		return lo, hi
+	})
 	border := fp.Unfused(o.border * (math.Abs(n.x) + math.Abs(n.y)))
 	return lo - border, hi + border
 }

@@ -126,19 +126,23 @@ func (m *mapPass) search(a, b waypoint) bool {
 }
 
 // nearBox reports whether a side meets the box with the opposite corners p and q, or nearly so.
-func (o *outline) nearBox(p, q point) bool {
-	margin := fp.Unfused(1024 * o.border)
-	lo, hi := point{min(p.x, q.x) - margin, min(p.y, q.y) - margin}, point{max(p.x, q.x) + margin, max(p.y, q.y) + margin}
+func (o *outline) nearBox(p, q point) (near bool) {
+	box := boxAround(p, q, fp.Unfused(1024*o.border))
+	lo, hi := point{box.Min[0], box.Min[1]}, point{box.Max[0], box.Max[1]}
 	if lo.x > o.reach.x || hi.x < -o.reach.x || lo.y > o.reach.y || hi.y < -o.reach.y {
 		return false
 	}
-	a := o.vertices[len(o.vertices)-1]
-	for _, b := range o.vertices {
-		apart := (a.x < lo.x && b.x < lo.x) || (a.x > hi.x && b.x > hi.x) || (a.y < lo.y && b.y < lo.y) || (a.y > hi.y && b.y > hi.y)
-		if !apart && (o.hand(a, b, lo)*o.hand(a, b, hi) <= 0 || o.hand(a, b, point{lo.x, hi.y})*o.hand(a, b, point{hi.x, lo.y}) <= 0) {
-			return true
+	o.runs.Overlapping(box, func(run int) bool {
+		a, ends := o.run(run)
+		for _, b := range ends {
+			if !isBeside(&box, a, b) &&
+				(o.hand(a, b, lo)*o.hand(a, b, hi) <= 0 || o.hand(a, b, point{lo.x, hi.y})*o.hand(a, b, point{hi.x, lo.y}) <= 0) {
+				near = true
+				return false
+			}
+			a = b
 		}
-		a = b
-	}
-	return false
+		return true
+	})
+	return near
 }

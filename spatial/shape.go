@@ -1,6 +1,9 @@
 package spatial
 
-import "github.com/simnode/simnode/sim"
+import (
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/sim"
+)
 
 // Shape is a circle or a polygon in a Space. Unlike a box, it includes all of its border. It is
 // immutable and safe for concurrent use.
@@ -28,6 +31,21 @@ func (s *Space) Circle(centre sim.Vec, radius float64) (*Shape, error) {
 
 // Contains reports whether p is in the shape or on its border.
 func (h *Shape) Contains(p sim.Vec) bool { return h.holds(h.centre, h.space.Wrap(p)) }
+
+// Bounds returns a box that holds the X and Y of every position in the shape, in the form of
+// Space.Around.
+func (h *Shape) Bounds() sim.Box {
+	s, o := h.space, h.outline
+	box := sim.Box{Min: h.centre, Max: h.centre}
+	switch {
+	case o == nil:
+		return s.Around(box, h.radius)
+	case s.spec.Kind == sim.Earth && !o.onMap: // the projection makes no distance shorter
+		return s.Around(box, EarthRadius*fp.Norm(o.reach.x, o.reach.y))
+	}
+	reach := sim.Vec{X: o.reach.x, Y: o.reach.y}
+	return s.Around(sim.Box{Min: h.centre.Plus(reach.Times(-1)), Max: h.centre.Plus(reach)}, 0)
+}
 
 // holds is Contains for a canonical position, with the shape at the given centre. Only a circle may
 // be at another centre than its own.

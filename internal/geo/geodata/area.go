@@ -1,8 +1,6 @@
 package geodata
 
 import (
-	"slices"
-
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )
@@ -13,37 +11,52 @@ const maxCrossings = 1 << 12
 
 // Area is the union of shapes, each without its holes. The border of a shape belongs to it, and the
 // border of a hole to the hole. Shapes may touch or overlap.
-type Area []Piece
+type Area struct {
+	pieces  []piece
+	locator Locator
+}
 
-// Piece is a shape with holes.
-type Piece struct {
-	Outline *spatial.Shape
-	Holes   []*spatial.Shape
+// piece is a shape with holes.
+type piece struct {
+	outline *spatial.Shape
+	holes   []*spatial.Shape
+	// locator finds the holes.
+	locator Locator
+}
+
+// newArea returns the area of polygons, each of which has an outline and then its holes.
+func newArea(space *spatial.Space, polygons [][]*spatial.Shape) Area {
+	pieces := make([]piece, len(polygons))
+	for i, shapes := range polygons {
+		holes := shapes[1:]
+		locator := NewLocator(space, len(holes), func(hole int) sim.Box { return holes[hole].Bounds() })
+		pieces[i] = piece{shapes[0], holes, locator}
+	}
+	return Area{pieces, NewLocator(space, len(pieces), func(i int) sim.Box { return pieces[i].outline.Bounds() })}
 }
 
 // Contains reports whether p is in the area.
 func (a Area) Contains(p sim.Vec) bool {
-	holds := func(s *spatial.Shape) bool { return s.Contains(p) }
-	return slices.ContainsFunc(a, func(piece Piece) bool { return holds(piece.Outline) && !slices.ContainsFunc(piece.Holes, holds) })
+	return a.locator.Any(p, func(i int) bool { return a.pieces[i].contains(p) })
+}
+
+func (p *piece) contains(at sim.Vec) bool {
+	return p.outline.Contains(at) && !p.locator.Any(at, func(i int) bool { return p.holes[i].Contains(at) })
 }
 
 // NextEnter returns the first tick at or after from at which m is in the area, or sim.Never. It is
 // as exact as spatial.Shape.NextEnter.
 func (a Area) NextEnter(m sim.Motion, from sim.Time) sim.Time {
-	first := sim.Never
-	for _, piece := range a {
-		first = min(first, piece.nextEnter(m, from))
-	}
-	return first
+	return a.locator.earliest(m, from, sim.Never, func(i int) sim.Time { return a.pieces[i].nextEnter(m, from) })
 }
 
-func (p Piece) nextEnter(m sim.Motion, from sim.Time) sim.Time {
+func (p *piece) nextEnter(m sim.Motion, from sim.Time) sim.Time {
 	for range maxCrossings {
-		entered := p.Outline.NextEnter(m, from)
-		from = entered
-		for i := 0; i < len(p.Holes) && from != sim.Never; i++ {
-			from = p.Holes[i].NextLeave(m, from)
+		entered := p.outline.NextEnter(m, from)
+		if entered == sim.Never {
+			return entered
 		}
+		from = p.locator.advance(m, entered, func(i int, t sim.Time) sim.Time { return p.holes[i].NextLeave(m, t) })
 		if from == entered || from == sim.Never {
 			return from
 		}
@@ -55,22 +68,15 @@ func (p Piece) nextEnter(m sim.Motion, from sim.Time) sim.Time {
 func (a Area) NextLeave(m sim.Motion, from sim.Time) sim.Time {
 	for range maxCrossings {
 		before := from
-		for _, piece := range a {
-			if from = piece.nextLeave(m, from); from == sim.Never {
-				return from
-			}
-		}
-		if from == before || len(a) == 1 {
+		from = a.locator.advance(m, from, func(i int, t sim.Time) sim.Time { return a.pieces[i].nextLeave(m, t) })
+		if from == before || from == sim.Never || len(a.pieces) == 1 {
 			return from
 		}
 	}
 	return sim.Never
 }
 
-func (p Piece) nextLeave(m sim.Motion, from sim.Time) sim.Time {
-	first := p.Outline.NextLeave(m, from)
-	for i := 0; i < len(p.Holes) && first > from; i++ {
-		first = min(first, p.Holes[i].NextEnter(m, from))
-	}
-	return first
+func (p *piece) nextLeave(m sim.Motion, from sim.Time) sim.Time {
+	left := p.outline.NextLeave(m, from)
+	return p.locator.earliest(m, from, left, func(i int) sim.Time { return p.holes[i].NextEnter(m, from) })
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/boxindex"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )
@@ -90,6 +91,7 @@ func UniteValid(space *spatial.Space, features []*Feature) (*Union, error) {
 
 func unitePolygons(space *spatial.Space, features []*Feature, tolerant bool) (*Union, error) {
 	var r Union
+	var polygons [][]*spatial.Shape
 	var wide, stitched, looped, broken tally
 	earth := space.Spec().Kind == sim.Earth
 	for _, f := range features {
@@ -143,24 +145,32 @@ func unitePolygons(space *spatial.Space, features []*Feature, tolerant bool) (*U
 						"ring %d of polygon %d: %v", j+1, i+1, err)
 				}
 			}
-			r.Area = append(r.Area, Piece{shapes[0], shapes[1:]})
+			polygons = append(polygons, shapes)
 			r.Outlines = append(r.Outlines, outline)
 		}
 	}
-	if len(r.Area) == 0 && broken.count > 0 {
+	if len(polygons) == 0 && broken.count > 0 {
 		return nil, broken.first
 	}
 	for _, problems := range []tally{wide, stitched, looped, broken} {
 		r.Warnings = problems.appendTo(r.Warnings)
 	}
-	if earth && (broken.count > 0 || !r.useGreatCircles(space, features)) {
-		for _, polygon := range r.Outlines {
-			for j, ring := range polygon {
-				polygon[j] = divided(ring)
-			}
-		}
+	if earth && broken.count == 0 && r.useGreatCircles(space, features) {
+		return &r, nil
+	}
+	r.Area = newArea(space, polygons)
+	if earth {
+		r.divideOutlines()
 	}
 	return &r, nil
+}
+
+func (r *Union) divideOutlines() {
+	for _, polygon := range r.Outlines {
+		for j, ring := range polygon {
+			polygon[j] = divided(ring)
+		}
+	}
 }
 
 // withoutSmallLoops cuts off the loops that simplifying or rounding leaves in a ring. Such a loop
@@ -254,15 +264,10 @@ func (r *Union) useGreatCircles(space *spatial.Space, features []*Feature) bool 
 		}
 		boxes = append(boxes, box)
 	}
-	slices.SortFunc(boxes, func(a, b sim.Box) int { return cmp.Compare(a.Min.X, b.Min.X) })
-	for i, a := range boxes {
-		for j := i + 1; j < len(boxes) && boxes[j].Min.X <= a.Max.X; j++ {
-			if boxes[j].Min.Y <= a.Max.Y && a.Min.Y <= boxes[j].Max.Y {
-				return false
-			}
-		}
+	if anyMeet(boxes) {
+		return false
 	}
-	var area Area
+	var polygons [][]*spatial.Shape
 	for _, f := range features {
 		for _, polygon := range f.Polygons {
 			shapes := make([]*spatial.Shape, len(polygon))
@@ -272,11 +277,25 @@ func (r *Union) useGreatCircles(space *spatial.Space, features []*Feature) bool 
 					return false
 				}
 			}
-			area = append(area, Piece{shapes[0], shapes[1:]})
+			polygons = append(polygons, shapes)
 		}
 	}
-	r.Area = area
+	r.Area = newArea(space, polygons)
 	return true
+}
+
+// anyMeet reports whether two of the boxes overlap or touch.
+func anyMeet(boxes []sim.Box) (meet bool) {
+	index := boxindex.New(len(boxes), func(i int) boxindex.Box { return flatBox(boxes[i]) })
+	for i := 0; i < len(boxes) && !meet; i++ {
+		a := boxes[i]
+		index.Overlapping(flatBox(a), func(j int) bool {
+			b := boxes[j]
+			meet = i != j && b.Min.X <= a.Max.X && a.Min.X <= b.Max.X && b.Min.Y <= a.Max.Y && a.Min.Y <= b.Max.Y
+			return !meet
+		})
+	}
+	return meet
 }
 
 // divided adds enough corners to a ring that great circles between them follow the ring's sides.

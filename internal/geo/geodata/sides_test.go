@@ -112,7 +112,7 @@ func TestAnAreaOfShortSidesEqualsItsListOfCorners(t *testing.T) {
 	corners := []sim.Vec{{X: 8, Y: 47}, {X: 8.05, Y: 47}, {X: 8.05, Y: 47.05}}
 	want, _ := mustSpace(t, true).Polygon(corners)
 	u := mustUnite(t, polygon("[[8,47],[8.05,47],[8.05,47.05]]"))
-	if !reflect.DeepEqual(u.Area[0].Outline, want) || !slices.Equal(u.Outlines[0][0], corners) {
+	if !reflect.DeepEqual(u.pieces[0].outline, want) || !slices.Equal(u.Outlines[0][0], corners) {
 		t.Errorf("got %+v, want the outline %+v", u, want)
 	}
 }
