@@ -3,6 +3,7 @@ package movement
 import (
 	"cmp"
 	"math"
+	"sync"
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/models/platforms/internal/builtin"
@@ -115,6 +116,8 @@ type mover struct {
 	helm *platform.State[helm]
 	// interrupted is nil unless the command resume is used. It holds the task that resume takes up.
 	interrupted *platform.State[moverTask]
+	// outlines holds the *flatOutline of each platform.Area that has been swept. Regions share it.
+	outlines sync.Map
 	// fastest is the highest speed that the settings and the scripts may ask for. climbs is set if
 	// they may set an altitude.
 	fastest float64

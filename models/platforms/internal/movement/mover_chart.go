@@ -27,18 +27,27 @@ func (m *mover) chartOf(t *moverTask) patternChart {
 	return c
 }
 
-// point returns the point of a position, which on a torus is not wrapped.
-func (c *patternChart) point(at sim.Vec) sim.Vec {
-	v := at.Plus(c.centre.Times(-1))
-	if c.Earth {
-		v = c.Offset(c.centre, at)
-		sin, cos := fp.Sincos(v.Length() / spatial.EarthRadius)
-		v = v.Unit().Times(spatial.EarthRadius * sin / cos)
+// flat returns the point of a position on the chart whose Y points north. On a torus the position
+// is not wrapped.
+func (c *patternChart) flat(at sim.Vec) sim.Vec {
+	if !c.Earth {
+		return at.Plus(c.centre.Times(-1))
 	}
-	return sim.Vec{X: c.hand * (fp.Unfused(v.X*c.cos) - fp.Unfused(v.Y*c.sin)), Y: fp.Unfused(v.X*c.sin) + fp.Unfused(v.Y*c.cos)}
+	v := c.Offset(c.centre, at)
+	sin, cos := fp.Sincos(v.Length() / spatial.EarthRadius)
+	return v.Unit().Times(spatial.EarthRadius * sin / cos)
 }
 
-// position is the inverse of point.
+// turned returns the point on this chart for a result of flat.
+func (c *patternChart) turned(v sim.Vec) sim.Vec {
+	return sim.Vec{X: c.turnedX(v.X, v.Y), Y: fp.Unfused(v.X*c.sin) + fp.Unfused(v.Y*c.cos)}
+}
+
+func (c *patternChart) turnedX(x, y float64) float64 {
+	return fp.Unfused(c.hand * (fp.Unfused(x*c.cos) - fp.Unfused(y*c.sin)))
+}
+
+// position is the inverse of flat and turned.
 func (c *patternChart) position(x, y float64) sim.Vec {
 	x *= c.hand
 	v := sim.Vec{X: fp.Unfused(x*c.cos) + fp.Unfused(y*c.sin), Y: fp.Unfused(y*c.cos) - fp.Unfused(x*c.sin)}

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/models/platforms/internal/kinematics"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
@@ -170,53 +169,26 @@ const (
 
 // sweepStrips returns the number of strips, and the distance from the centre to the first one's
 // left edge.
-func sweepStrips(c *patternChart, t *moverTask) (n, edge float64) {
-	low, high := math.Inf(1), math.Inf(-1)
-	for _, ring := range c.World.Outline(platform.Area(t.Subject)) {
-		for _, corner := range ring {
-			x := c.point(corner).X
-			low, high = min(low, x), max(high, x)
-		}
-	}
+func sweepStrips(c *patternChart, outline *flatOutline, spacing float64) (n, edge float64) {
+	low, high := outline.width(c)
 	low, high = c.distance(low), c.distance(high)
 	// Rounding must not add a track to a width that is a multiple of the spacing.
-	n = max(math.Ceil((high-low)/t.Size-1e-6), 1)
-	return n, fp.Unfused((low + high - fp.Unfused(n*t.Size)) / 2)
-}
-
-// sweepExtent returns the least and greatest Y of an area between two values of X.
-func sweepExtent(c *patternChart, area platform.Area, left, right float64) (low, high float64) {
-	low, high = math.Inf(1), math.Inf(-1)
-	for _, ring := range c.World.Outline(area) {
-		a := c.point(ring[len(ring)-1])
-		for _, corner := range ring {
-			b := c.point(corner)
-			if b.X >= left && b.X <= right {
-				low, high = min(low, b.Y), max(high, b.Y)
-			}
-			for _, x := range [...]float64{left, right} {
-				if a.X < x != (b.X < x) {
-					y := a.Y + fp.Unfused((b.Y-a.Y)*((x-a.X)/(b.X-a.X)))
-					low, high = min(low, y), max(high, y)
-				}
-			}
-			a = b
-		}
-	}
-	return low, high
+	n = max(math.Ceil((high-low)/spacing-1e-6), 1)
+	return n, fp.Unfused((low + high - fp.Unfused(n*spacing)) / 2)
 }
 
 // sweepWaypoint returns the end of a track. It skips the strips between the pieces of an area.
 func (m *mover) sweepWaypoint(t *moverTask) (sim.Vec, bool) {
 	c := m.chartOf(t)
-	n, edge := sweepStrips(&c, t)
+	outline := m.sweptOutline(t)
+	n, edge := sweepStrips(&c, outline, t.Size)
 	for ; ; t.Step++ {
 		i, ok := t.Repeat.index(t.Step, 2*fp.Int64(n))
 		if !ok {
 			return sim.Vec{}, false
 		}
 		x := func(share float64) float64 { return c.across(edge + fp.Unfused((float64(i/2)+share)*t.Size)) }
-		low, high := sweepExtent(&c, platform.Area(t.Subject), x(0), x(1))
+		low, high := outline.extent(&c, x(0), x(1))
 		switch {
 		case low > high:
 		case i%4 == 0 || i%4 == 3:
@@ -227,47 +199,23 @@ func (m *mover) sweepWaypoint(t *moverTask) (sim.Vec, bool) {
 	}
 }
 
-// middleOf returns a position near the middle of an outline, and the distance to its farthest
-// corner.
-func (m *mover) middleOf(outline [][]sim.Vec) (middle sim.Vec, reach float64) {
-	middle = outline[0][0]
-	if !m.Earth {
-		return middle, 0 // any origin serves a flat chart
-	}
-	var low, high sim.Vec
-	for _, ring := range outline {
-		for _, corner := range ring {
-			v := m.Offset(middle, corner)
-			low, high = sim.Vec{X: min(low.X, v.X), Y: min(low.Y, v.Y)}, sim.Vec{X: max(high.X, v.X), Y: max(high.Y, v.Y)}
-		}
-	}
-	way := low.Plus(high).Times(0.5)
-	middle = m.World.Ahead(middle, kinematics.VectorCourse(way), way.Length())
-	for _, ring := range outline {
-		for _, corner := range ring {
-			reach = max(reach, m.Space.Distance(middle, corner))
-		}
-	}
-	return middle, reach
-}
-
 // laySweep completes the task of a sweep, so that it starts at the nearest end of an outer track.
 // It reports false if it has declined the task.
 func (m *mover) laySweep(p *platform.Platform, t moverTask, directed bool) (moverTask, bool) {
-	outline := m.World.Outline(platform.Area(t.Subject))
-	if len(outline) == 0 {
+	area := platform.Area(t.Subject)
+	if len(m.World.Outline(area)) == 0 {
 		p.Fail("%s cannot sweep an area that is not set", m.slot)
 	}
-	middle, reach := m.middleOf(outline)
-	t.Centre = [2]float64{middle.X, middle.Y}
-	if reach > maxSweepReach {
+	outline := m.outlineOf(area)
+	t.Centre = [2]float64{outline.centre.X, outline.centre.Y}
+	if outline.reach > maxSweepReach {
 		p.Decline("%s cannot sweep an area that extends more than %d km from its centre: divide the area", m.slot, maxSweepReach/1000)
 		return t, false
 	}
 	tracks := func(course float64) float64 {
 		t.Course = course
 		c := m.chartOf(&t)
-		n, _ := sweepStrips(&c, &t)
+		n, _ := sweepStrips(&c, outline, t.Size)
 		return n
 	}
 	course := t.Course
