@@ -3,6 +3,7 @@ package driving
 import (
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/boxindex"
 	"github.com/simnode/simnode/internal/base/warning"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -81,18 +82,12 @@ func (r *demandReader) describeGate(z zone, end terminus) {
 // readAreas returns a zone for each polygon, or for each row of a table.
 func (r *demandReader) readAreas() (areas []zone) {
 	w := r.slot.World()
-	add := func(at scenario.Node, name string, middle sim.Vec, contains func(sim.Vec) bool) {
-		z := zone{at: at, name: name, middle: middle}
-		for j, junction := range r.roads.streets.Junctions {
-			if contains(junction.At) {
-				z.junctions = append(z.junctions, int32(j))
-			}
-		}
-		areas = append(areas, z)
-	}
+	junctionsIn := r.junctionFinder()
 	districts, isFeatures := w.ReadDistricts(r.Zones, r.ZoneName)
 	for _, d := range districts {
-		add(r.Zones, d.Name, d.Bounds.Min.Plus(d.Bounds.Max).Times(0.5), d.Contains)
+		z := zone{at: r.Zones, name: d.Name, middle: d.Bounds.Min.Plus(d.Bounds.Max).Times(0.5)}
+		z.junctions = junctionsIn(w.Space().Around(d.Bounds, 0), d.Contains)
+		areas = append(areas, z)
 	}
 	if isFeatures {
 		r.failed = r.failed || len(areas) == 0 // ReadDistricts has reported the error
@@ -103,11 +98,35 @@ func (r *demandReader) readAreas() (areas []zone) {
 	r.failed = r.failed || !table.Rows.IsValid()
 	for i, z := range rows {
 		middle := sim.Vec{X: z.X, Y: z.Y}
-		add(table.Cell(i, "name", z.Name), z.Name, middle, func(at sim.Vec) bool {
+		bounds := w.Space().Around(sim.Box{Min: middle, Max: middle}, z.Radius)
+		junctions := junctionsIn(bounds, func(at sim.Vec) bool {
 			return z.Radius > 0 && w.Space().Distance(middle, sim.Vec{X: at.X, Y: at.Y}) <= z.Radius
 		})
+		areas = append(areas, zone{at: table.Cell(i, "name", z.Name), name: z.Name, middle: middle, junctions: junctions})
 	}
 	return areas
+}
+
+// junctionFinder returns a function that lists the junctions in a shape, given bounds that hold the
+// shape. The list is in no order, and may repeat a junction.
+func (r *demandReader) junctionFinder() func(bounds sim.Box, contains func(sim.Vec) bool) []int32 {
+	space := r.slot.World().Space()
+	junctions := r.roads.streets.Junctions
+	index := boxindex.New(len(junctions), func(j int) boxindex.Box {
+		at := space.Wrap(junctions[j].At)
+		return boxindex.At(at.X, at.Y)
+	})
+	return func(bounds sim.Box, contains func(sim.Vec) bool) (found []int32) {
+		for _, part := range space.Pieces(bounds, nil) {
+			index.Overlapping(boxindex.At(part.Min.X, part.Min.Y).With(part.Max.X, part.Max.Y), func(j int) bool {
+				if contains(junctions[j].At) {
+					found = append(found, int32(j))
+				}
+				return true
+			})
+		}
+		return found
+	}
 }
 
 // mergeZones returns one zone for each name, with its junctions in ascending order.
