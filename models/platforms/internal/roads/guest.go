@@ -119,18 +119,26 @@ func (t *Traffic) park(c *sim.Context, s *junction) {
 
 func (t *Traffic) parkFrom(c *sim.Context, s *junction, q *queue) {
 	l := t.linkOf(q)
-	q.Parking = false
+	// Guests can overfill a link. Those behind the vehicles that fill it cannot park yet.
 	staying := q.Waiting[:0]
-	for _, w := range q.Waiting {
+	behind := q.Waiting
+	for len(behind) > 0 && len(staying) <= int(l.room) {
+		w := behind[0]
+		behind = behind[1:]
 		if beyond := int(w.Journey.Vehicle.Turns.High); w.next() == parks && len(staying) <= beyond {
 			t.sendOn(c, s, &w)
-			continue
+		} else {
+			staying = append(staying, w)
 		}
-		q.Parking = q.Parking || w.next() == parks
-		staying = append(staying, w)
 	}
-	parked := len(q.Waiting) - len(staying)
-	q.Waiting = staying
+	parked := len(q.Waiting) - len(behind) - len(staying)
+	if len(behind) == 0 {
+		q.Waiting = staying
+	} else { // closing the gap from the front avoids copying a long queue
+		q.Waiting = q.Waiting[parked:]
+		copy(q.Waiting, staying)
+	}
+	q.Parking = slices.ContainsFunc(q.Waiting, func(w waiter) bool { return w.next() == parks })
 	s.dropIfEmpty(q)
 	t.vacate(c, s, l, int32(parked))
 }
