@@ -60,13 +60,15 @@ func (src *sources) sections(name string) (list []scenario.Node) {
 
 // entries returns the entries of a section in all files, and reports repeated names.
 func (src *sources) entries(section string) (list []scenario.Entry) {
+	declared := map[string]int{}
 	for _, node := range src.sections(section) {
 		for _, e := range node.Entries() {
-			if i := slices.IndexFunc(list, func(o scenario.Entry) bool { return o.Key == e.Key }); i >= 0 {
+			if i, ok := declared[e.Key]; ok {
 				e.Value.Key().Errorf("choose another name",
 					"%s is already declared at %s", e.Key, list[i].Value.Key().Where())
 				continue
 			}
+			declared[e.Key] = len(list)
 			list = append(list, e)
 		}
 	}
