@@ -56,8 +56,8 @@ const (
 	manyDropped = 128
 	// dropsPerLocation is how many candidates can be dropped in the time that locating one takes.
 	dropsPerLocation = 32
-	// usesPerQuery is how many queries a shortlist answers for each query that the index has
-	// answered.
+	// usesPerQuery is the least number of queries that a shortlist answers for each query that the
+	// index has answered.
 	usesPerQuery = 256
 	// mostShortlists bounds their memory if conditions vary.
 	mostShortlists = 4096
@@ -84,7 +84,7 @@ func (sc *Scene) noteDropped(q *Query, where []sim.Condition, dropped int) {
 		return
 	}
 	longest := list.dropped / list.queries / dropsPerLocation
-	uses := usesPerQuery * list.queries
+	queries, wasted := list.queries, list.dropped
 	*list = shortlist{handles: list.handles[:0]}
 	for h := Handle(1); h <= sc.last; h++ {
 		if sc.Visible(h) && sc.isWanted(h, &s.wanted) {
@@ -94,7 +94,10 @@ func (sc *Scene) noteDropped(q *Query, where []sim.Condition, dropped int) {
 			list.handles = append(list.handles, h)
 		}
 	}
-	list.uses, list.revision = uses, sc.Revision(s.kinds)
+	// Trying the index again wastes as much again, which grows with the crowd. So a shortlist also
+	// lasts until that waste is small beside the work of its own answers.
+	list.uses = max(usesPerQuery*queries, wasted/(len(list.handles)+1))
+	list.revision = sc.Revision(s.kinds)
 }
 
 func (sc *Scene) nearAmong(q *Query, list *shortlist) []sim.Seen {

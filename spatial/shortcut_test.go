@@ -56,3 +56,31 @@ func TestNearWhereEqualsAFilteredNearWhileTheFewChange(t *testing.T) {
 		t.Errorf("a shortlist has answered only %d queries, want at least 500", shortlisted)
 	}
 }
+
+func TestALargerCrowdIsNotSearchedMoreOftenForOneEntity(t *testing.T) {
+	space, err := New(sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 1000, Y: 1000}}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, crowd := range []int{2000, 20_000} {
+		sc := NewScene(space)
+		for i := range crowd {
+			m := sim.At(sim.Vec{X: float64(i % 1000), Y: float64(i / 1000)})
+			sc.Show(sc.Enter(sim.EntityID(i+1)), &m, uint16(min(i, 1)), &sim.Body{}, 0)
+		}
+		searches := 0
+		for i := 1; i < crowd; i++ {
+			q := &Query{Radius: 2000, Kinds: 1, Self: sc.Find(sim.EntityID(i + 1))}
+			if sc.shortlistFor(q, nil) == nil {
+				searches++
+			}
+			if seen := sc.NearWhere(q, nil); len(seen) != 1 {
+				t.Fatalf("found %v, not the first entity alone", seen)
+			}
+			sc.Release()
+		}
+		if searches > 10 {
+			t.Errorf("%d entities have searched their whole crowd %d times", crowd, searches)
+		}
+	}
+}
