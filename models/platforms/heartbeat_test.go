@@ -80,6 +80,26 @@ platforms: [{template: base}, {template: agent, name: weak}, {template: agent}]
 	r.Expect("lost.sum", 34.3, 1e-12)
 }
 
+func TestAMonitorOfManyPlatformsKnowsEachOnce(t *testing.T) {
+	for _, all := range []string{"ear.alive + ear.missing", "len(ear.platforms)"} {
+		r := platformtest.New(t, platforms.Model(), `
+end: 100 s
+templates:
+  post:
+    parts: {wire: {is: radio}, ear: {is: monitor}}
+    rules:
+      - {on: ear.found, do: count(found)}
+      - {on: ear.lost, do: "count(lost); observe(heard, 1 if ear.hears(it.id) else 0)"}
+      - {at: 99 s, do: "observe(alive, ear.alive); observe(known, `+all+`)"}
+  buoy: {parts: {wire: {is: radio}, beat: {is: heartbeat, every: 10 s, first: "uniform(0 s, 10 s)"}}}
+  wreck: {extends: buoy, rules: [{at: 20 s, do: remove()}]}
+platforms: [{template: post}, {template: wreck, count: 300}, {template: buoy, count: 700}]`).Run(3)
+		for name, want := range map[string]float64{"found": 1000, "lost": 300, "heard.max": 0, "alive.max": 700, "known.max": 1000} {
+			r.Expect(name, want, 0)
+		}
+	}
+}
+
 func TestHeartbeatsNeedARadioAndAListener(t *testing.T) {
 	for _, c := range [][3]string{
 		{"{beat: {is: heartbeat, every: 1 s}}", "{link: radio, watch: monitor}", "agent.beat needs a radio"},

@@ -3,6 +3,7 @@ package platforms_test
 import (
 	"encoding/csv"
 	"math"
+	"math/rand/v2"
 	"os"
 	"strconv"
 	"strings"
@@ -12,6 +13,7 @@ import (
 	"github.com/simnode/simnode/internal/testing/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -87,6 +89,49 @@ func TestUpdatesClimbHaveSidesAndJump(t *testing.T) {
 		for name, want := range map[string]float64{"height.max": 380, "added": 4, "sided": 1, "platforms.plane": 2} {
 			r.Expect(name, want, 1e-3)
 		}
+	}
+}
+
+// Each key has a place of its own. If the part compared an update with that of another key, the
+// update would count as a jump, and add a platform.
+func TestTrafficOfManyKeysEqualsASet(t *testing.T) {
+	c := platformtest.New(t, platforms.Model(), `
+end: 10 s
+templates:
+  centre:
+    accepts: [air.update]
+    parts: {air: {is: traffic, of: plane, limit: 700}}
+    rules: [{on: air.added, do: count(added)}, {at: 8 s, do: "observe(kept, air.count); observe(ignored, air.ignored)"}]
+  plane: {parts: {move: {is: reckoner, max_speed: 1 m/s}}}
+platforms: [{template: centre, name: centre}]`)
+	program := c.Load().Program
+	r := rand.New(rand.NewPCG(1, 2))
+	kept := map[int]bool{}
+	added, ignored := 0, 0
+	for i := range 6000 {
+		key := r.IntN(1000)
+		gone := r.Float64() < [...]float64{0.1, 0.95, 0.3}[i/2000] // the list gets long, short and long
+		update := participant.Input{Entity: "centre", Name: "air.update",
+			Values: values{"key": float64(key), "at.x": 1000 * float64(key), "at.y": 0.0, "gone": gone}}
+		input, err := update.Resolve(program, sim.Time(i)*sim.Time(sim.Millisecond))
+		if err != nil {
+			t.Fatal(err)
+		}
+		c.Inputs = append(c.Inputs, input)
+		switch {
+		case gone:
+			delete(kept, key)
+		case kept[key]:
+		case len(kept) == 700:
+			ignored++
+		default:
+			kept[key] = true
+			added++
+		}
+	}
+	result := c.Run(3)
+	for name, want := range map[string]int{"added": added, "ignored.max": ignored, "kept.max": len(kept), "platforms.plane": len(kept)} {
+		result.Expect(name, float64(want), 0)
 	}
 }
 

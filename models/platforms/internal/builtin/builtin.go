@@ -34,3 +34,11 @@ func Retime(p *platform.Platform, e sim.Event[sim.None], ref *sim.Ref, to platfo
 	}
 	platform.Reschedule(p, e, ref, to(due))
 }
+
+// Memo is sim.Memo, but returns a new value outside an event, as in the live view.
+func Memo[T any](p *platform.Platform, owner any) *T {
+	if p.Context() == nil {
+		return new(T)
+	}
+	return sim.Memo[T](p.Context(), owner)
+}

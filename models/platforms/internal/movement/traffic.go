@@ -1,9 +1,7 @@
 package movement
 
 import (
-	"cmp"
 	"math"
-	"slices"
 
 	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/platform"
@@ -24,13 +22,9 @@ type trafficEntry struct {
 }
 
 type trafficState struct {
-	// Entries is in the order of the keys.
+	// Entries is in the order of the keys. It is a list of package gaplist.
 	Entries []trafficEntry
 	Ignored int
-}
-
-func (s *trafficState) find(key float64) (int, bool) {
-	return slices.BinarySearchFunc(s.Entries, key, func(e trafficEntry, key float64) int { return cmp.Compare(e.Key, key) })
 }
 
 type trafficKey struct {
@@ -56,7 +50,7 @@ type trafficMeasurement struct {
 	Error float64 `param:"error" unit:"m" min:"1 mm" optional:"yes" doc:"the standard deviation of the position on each axis; defaults to the reckoner's report_error"`
 }
 
-// trafficFixes holds the last report of each of trafficState.Entries.
+// trafficFixes holds the last report of each of trafficState.Entries, and has the same gaps.
 type trafficFixes struct{ Last []fix }
 
 // jumpTime is how long a platform would need at its max_speed, beyond the time between two updates,
@@ -129,13 +123,14 @@ func installTraffic(slot *platform.Slot, set *trafficSettings) {
 		}
 		return 0
 	})
-	platform.Attribute(slot, "count", "", "the number of platforms that it maintains",
-		func(p *platform.Platform) int { return len(t.state.Of(p).Entries) })
+	platform.Attribute(slot, "count", "", "the number of platforms that it maintains", t.count)
 	platform.Attribute(slot, "ignored", "", "the number of reports that it has ignored",
 		func(p *platform.Platform) int { return t.state.Of(p).Ignored })
 	platform.DefineCommonSignal[sim.None](slot, "removed", "").Listen(slot, func(p *platform.Platform, _ *sim.None) {
 		for _, e := range t.state.Of(p).Entries {
-			t.kept.leave.Send(p.Context(), e.ID, p.World().Lookahead(), sim.None{})
+			if !e.IsGapInState() {
+				t.kept.leave.Send(p.Context(), e.ID, p.World().Lookahead(), sim.None{})
+			}
 		}
 	})
 	slot.Spawns(math.Inf(1))
@@ -174,7 +169,7 @@ func (t *traffic) update(p *platform.Platform, a trafficUpdate) {
 func (t *traffic) report(p *platform.Platform, a trafficUpdate, isUpdate bool, stated float64) {
 	s, w := t.state.Of(p), p.World()
 	i, known := s.find(a.Key)
-	if !t.slot.Working(p) || p.Removed() || (!known && len(s.Entries) >= t.set.Limit) {
+	if !t.slot.Working(p) || p.Removed() || (!known && t.count(p) >= t.set.Limit) {
 		s.Ignored++
 		return
 	}
@@ -196,14 +191,12 @@ func (t *traffic) report(p *platform.Platform, a trafficUpdate, isUpdate bool, s
 	}
 	if t.fixes != nil && known {
 		t.fixes.Of(p).Last[i] = last
-	} else if t.fixes != nil {
-		t.fixes.Of(p).Last = slices.Insert(t.fixes.Of(p).Last, i, last)
 	}
 	if !known {
 		if t.kept.stated != nil {
 			t.kept.states.Send(p.Context(), id, w.Lookahead(), stated)
 		}
-		s.Entries = slices.Insert(s.Entries, i, trafficEntry{Key: a.Key, ID: id})
+		i = t.insert(p, i, trafficEntry{Key: a.Key, ID: id}, last)
 		t.added.Raise(p, trafficChange{a.trafficKey, id})
 	}
 	p.Context().Cancel(s.Entries[i].Silent)
@@ -222,12 +215,8 @@ func (t *traffic) drop(p *platform.Platform, key float64) {
 }
 
 func (t *traffic) forget(p *platform.Platform, i int) {
-	s := t.state.Of(p)
-	e := s.Entries[i]
+	e := t.state.Of(p).Entries[i]
 	p.Context().Cancel(e.Silent)
-	s.Entries = slices.Delete(s.Entries, i, i+1)
-	if t.fixes != nil {
-		t.fixes.Of(p).Last = slices.Delete(t.fixes.Of(p).Last, i, i+1)
-	}
+	t.remove(p, i)
 	t.dropped.Raise(p, trafficChange{trafficKey{e.Key}, e.ID})
 }

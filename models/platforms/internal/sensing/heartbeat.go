@@ -1,10 +1,11 @@
 package sensing
 
 import (
-	"cmp"
 	"math"
 	"slices"
+	"sort"
 
+	"github.com/simnode/simnode/internal/base/gaplist"
 	"github.com/simnode/simnode/models/platforms/internal/builtin"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
@@ -94,13 +95,22 @@ type monitored struct {
 }
 
 type monitorState struct {
-	// Platforms is ordered by ID.
+	// Platforms is ordered by ID. It is a list of package gaplist.
 	Platforms []monitored
 	Lost      int
 }
 
-func (s *monitorState) find(id sim.EntityID) (int, bool) {
-	return slices.BinarySearchFunc(s.Platforms, id, func(o monitored, id sim.EntityID) int { return cmp.Compare(o.ID, id) })
+func (o *monitored) IsGapInState() bool { return o.Patience == 0 }
+
+func (o *monitored) BecomeGap() { o.Patience = 0 }
+
+// find returns the index of a platform, or else the index at which to insert the platform.
+func (s *monitorState) find(id sim.EntityID) (at int, known bool) {
+	at = sort.Search(len(s.Platforms), func(i int) bool { return s.Platforms[i].ID > id })
+	if at > 0 && s.Platforms[at-1].ID == id && !s.Platforms[at-1].IsGapInState() {
+		return at - 1, true
+	}
+	return at, false
 }
 
 type monitor struct {
@@ -109,6 +119,8 @@ type monitor struct {
 	state             platform.State[monitorState]
 	check             sim.Event[sim.EntityID]
 	found, lost, back platform.Signal[monitored]
+	// platforms is the attribute of that name.
+	platforms *platform.Member
 }
 
 func MonitorPart() platform.Part {
@@ -146,12 +158,11 @@ func installMonitor(slot *platform.Slot, set *monitorSettings) {
 			o.Due = p.Now().Add(o.Patience)
 		}
 	})
-	platform.Attribute(slot, "platforms", "", "all platforms that it has ever heard",
-		func(p *platform.Platform) []monitored { return m.state.Of(p).Platforms })
+	m.platforms = platform.Attribute(slot, "platforms", "", "all platforms that it has ever heard", m.heard)
 	platform.Attribute(slot, "missing", "", "the number of those platforms that are lost",
 		func(p *platform.Platform) int { return m.state.Of(p).Lost })
 	platform.Attribute(slot, "alive", "", "the number of those platforms that are not lost", func(p *platform.Platform) int {
-		return len(m.state.Of(p).Platforms) - m.state.Of(p).Lost
+		return m.count(p) - m.state.Of(p).Lost
 	})
 	platform.Function(slot, "hears", "", "whether it has heard a platform and has not lost it",
 		func(p *platform.Platform, a builtin.Whom) bool {
@@ -160,18 +171,52 @@ func installMonitor(slot *platform.Slot, set *monitorSettings) {
 		})
 }
 
+// mayHaveGaps reports whether the list of platforms can have gaps. It has none if scripts read it,
+// since each reading would have to copy the list.
+func (m *monitor) mayHaveGaps(state *monitorState) bool {
+	return len(state.Platforms) >= gaplist.Long && !m.platforms.Used()
+}
+
+func (m *monitor) heard(p *platform.Platform) []monitored {
+	state := m.state.Of(p)
+	if !m.mayHaveGaps(state) {
+		return state.Platforms
+	}
+	return gaplist.Close(slices.Clone(state.Platforms))
+}
+
+func (m *monitor) count(p *platform.Platform) int {
+	state := m.state.Of(p)
+	if !m.mayHaveGaps(state) {
+		return len(state.Platforms)
+	}
+	return gaplist.Count(state.Platforms, builtin.Memo[gaplist.Tally](p, m))
+}
+
+// insert adds a platform where find has told, and returns the platform's index.
+func (m *monitor) insert(p *platform.Platform, at int, o monitored) int {
+	state := m.state.Of(p)
+	if !m.mayHaveGaps(state) {
+		state.Platforms = slices.Insert(state.Platforms, at, o)
+		return at
+	}
+	state.Platforms, at = gaplist.Insert(state.Platforms, builtin.Memo[gaplist.Tally](p, m), at, o)
+	return at
+}
+
 func (m *monitor) hear(p *platform.Platform, message *platform.Message) {
 	if !m.slot.Working(p) {
 		return
 	}
 	state, b := m.state.Of(p), beatOf(message)
+	patience := sim.Duration(sim.Time(b.period.Mul(int64(m.set.Missed))).Add(m.set.Grace))
 	i, known := state.find(message.Sender)
 	if !known {
-		state.Platforms = slices.Insert(state.Platforms, i, monitored{ID: message.Sender, Name: b.name})
+		i = m.insert(p, i, monitored{ID: message.Sender, Name: b.name, Patience: patience})
 	}
 	o := &state.Platforms[i]
 	// Of two heartbeats of one platform, the slower sets the patience.
-	o.Patience = max(o.Patience, sim.Duration(sim.Time(b.period.Mul(int64(m.set.Missed))).Add(m.set.Grace)))
+	o.Patience = max(o.Patience, patience)
 	o.Position = b.position
 	o.Heard = p.Now()
 	o.Due = p.Now().Add(o.Patience)
