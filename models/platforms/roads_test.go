@@ -237,6 +237,25 @@ func TestSiouxFallsHasThePublishedFlows(t *testing.T) {
 	}
 }
 
+func TestDriversThatOverfillALinkAllArrive(t *testing.T) {
+	r := platformtest.New(t, platforms.Model(), `
+end: 1 h
+places: {beyond: [1000 m, 500 m]}
+services: {town: {is: roads, file: block.geojson}}
+templates:
+  van:
+    parts: {move: {is: driver, roads: town, speed: 20 m/s}}
+    rules: [{on: start, do: move.go(beyond)}, {on: move.arrived, do: count(arrived)}]
+  car:
+    parts: {move: {is: driver, roads: town, speed: 20 m/s}}
+    rules:
+      - {on: start, after: "uniform(0 s, 5 min)", do: "move.go(ahead(position, 90 deg, uniform(10 m, 990 m)))"}
+      - {on: move.arrived, do: count(parked)}
+platforms: [{template: van, count: 400}, {template: car, count: 400}]`, "block.geojson", block).Run(3)
+	r.Expect("arrived", 400, 0)
+	r.Expect("parked", 400, 0)
+}
+
 func TestDriversFeelTheJams(t *testing.T) {
 	tier.Full(t)
 	const van = `end: 2 h
