@@ -280,23 +280,33 @@ func (o *outline) contains(p point) (inside bool) {
 	if !(math.Abs(p.x) <= o.reach.x && math.Abs(p.y) <= o.reach.y) {
 		return false
 	}
-	onBorder := false
+	if n := len(o.vertices); n <= runLength { // most outlines are too small to gain from the index
+		onBorder, odd := o.crossRay(p, o.vertices[n-1], o.vertices)
+		return onBorder || odd
+	}
 	row := boxAround(point{-o.reach.x, p.y}, point{o.reach.x, p.y}, o.border+o.border)
 	o.runs.Overlapping(row, func(run int) bool {
-		a, ends := o.run(run)
-		for _, b := range ends {
-			if o.onSide(a, b, p) {
-				onBorder = true
-				return false
-			}
-			if (a.y > p.y) != (b.y > p.y) && (b.minus(a).cross(p.minus(a)) > 0) == (b.y > a.y) {
-				inside = !inside
-			}
-			a = b
-		}
-		return true
+		start, ends := o.run(run)
+		onBorder, odd := o.crossRay(p, start, ends)
+		inside = onBorder || inside != odd
+		return !onBorder
 	})
-	return inside || onBorder
+	return inside
+}
+
+// crossRay reports whether p is on a side of the line from a through the ends, and else whether an
+// odd number of those sides cross the ray from p to the right.
+func (o *outline) crossRay(p, a point, ends []point) (onBorder, odd bool) {
+	for _, b := range ends {
+		if o.onSide(a, b, p) {
+			return true, false
+		}
+		if (a.y > p.y) != (b.y > p.y) && (b.minus(a).cross(p.minus(a)) > 0) == (b.y > a.y) {
+			odd = !odd
+		}
+		a = b
+	}
+	return false, odd
 }
 
 // meetings returns, appended to out and sorted with it, each x at which the line from + x × way
