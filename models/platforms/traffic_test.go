@@ -92,14 +92,12 @@ func TestUpdatesClimbHaveSidesAndJump(t *testing.T) {
 	}
 }
 
-// Each key has a place of its own. If the part compared an update with that of another key, the
-// update would count as a jump, and add a platform.
 func TestTrafficOfManyKeysEqualsASet(t *testing.T) {
 	c := platformtest.New(t, platforms.Model(), `
 end: 10 s
 templates:
   centre:
-    accepts: [air.update]
+    accepts: [air.report, air.drop]
     parts: {air: {is: traffic, of: plane, limit: 700}}
     rules: [{on: air.added, do: count(added)}, {at: 8 s, do: "observe(kept, air.count); observe(ignored, air.ignored)"}]
   plane: {parts: {move: {is: reckoner, max_speed: 1 m/s}}}
@@ -111,9 +109,11 @@ platforms: [{template: centre, name: centre}]`)
 	for i := range 6000 {
 		key := r.IntN(1000)
 		gone := r.Float64() < [...]float64{0.1, 0.95, 0.3}[i/2000] // the list gets long, short and long
-		update := participant.Input{Entity: "centre", Name: "air.update",
-			Values: values{"key": float64(key), "at.x": 1000 * float64(key), "at.y": 0.0, "gone": gone}}
-		input, err := update.Resolve(program, sim.Time(i)*sim.Time(sim.Millisecond))
+		command := participant.Input{Entity: "centre", Name: "air.report", Values: values{"key": float64(key), "at.x": 0.0, "at.y": 0.0}}
+		if gone {
+			command = participant.Input{Entity: "centre", Name: "air.drop", Values: values{"key": float64(key)}}
+		}
+		input, err := command.Resolve(program, sim.Time(i)*sim.Time(sim.Millisecond))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -10,17 +10,11 @@ import (
 	"github.com/simnode/simnode/platform"
 )
 
-// This file searches and changes the lists of the part traffic. Long lists have gaps, so that a new
-// or dropped key does not move all later ones.
+// This file searches and changes trafficState.Entries. A long list has gaps, so that a new or
+// dropped key does not move all later ones.
 
 func (e *trafficEntry) IsGapInState() bool { return e.ID == 0 }
 func (e *trafficEntry) BecomeGap()         { e.ID = 0 }
-
-func (f *fix) IsGapInState() bool { return f.Time < 0 }
-func (f *fix) BecomeGap()         { f.Time = -1 }
-
-// trafficTallies is the memo of long lists.
-type trafficTallies struct{ entries, fixes gaplist.Tally }
 
 // find returns the index of a key's entry, or else the index at which to insert one.
 func (s *trafficState) find(key float64) (at int, known bool) {
@@ -31,44 +25,44 @@ func (s *trafficState) find(key float64) (at int, known bool) {
 	return at, false
 }
 
-func (t *traffic) count(p *platform.Platform) int {
-	entries := t.state.Of(p).Entries
-	if len(entries) < gaplist.Long {
-		return len(entries)
+// tally returns the memo of the entries, or nil if they have no gaps. They have none beside a list
+// of fixes, whose indices must be the same.
+func (t *traffic) tally(p *platform.Platform) *gaplist.Tally {
+	if t.fixes != nil || len(t.state.Of(p).Entries) < gaplist.Long {
+		return nil
 	}
-	return gaplist.Count(entries, &builtin.Memo[trafficTallies](p, t).entries)
+	return builtin.Memo[gaplist.Tally](p, t)
+}
+
+func (t *traffic) count(p *platform.Platform) int {
+	if tally := t.tally(p); tally != nil {
+		return gaplist.Count(t.state.Of(p).Entries, tally)
+	}
+	return len(t.state.Of(p).Entries)
 }
 
 // insert adds an entry where find has told, and returns the entry's index.
 func (t *traffic) insert(p *platform.Platform, at int, entry trafficEntry, last fix) int {
 	s := t.state.Of(p)
-	if len(s.Entries) < gaplist.Long {
-		if t.fixes != nil {
-			t.fixes.Of(p).Last = slices.Insert(t.fixes.Of(p).Last, at, last)
-		}
-		s.Entries = slices.Insert(s.Entries, at, entry)
+	if tally := t.tally(p); tally != nil {
+		s.Entries, at = gaplist.Insert(s.Entries, tally, at, entry)
 		return at
 	}
-	tallies := builtin.Memo[trafficTallies](p, t)
+	s.Entries = slices.Insert(s.Entries, at, entry)
 	if t.fixes != nil {
-		t.fixes.Of(p).Last, _ = gaplist.Insert(t.fixes.Of(p).Last, &tallies.fixes, at, last)
+		t.fixes.Of(p).Last = slices.Insert(t.fixes.Of(p).Last, at, last)
 	}
-	s.Entries, at = gaplist.Insert(s.Entries, &tallies.entries, at, entry)
 	return at
 }
 
 func (t *traffic) remove(p *platform.Platform, at int) {
 	s := t.state.Of(p)
-	if len(s.Entries) < gaplist.Long {
-		if t.fixes != nil {
-			t.fixes.Of(p).Last = slices.Delete(t.fixes.Of(p).Last, at, at+1)
-		}
-		s.Entries = slices.Delete(s.Entries, at, at+1)
+	if tally := t.tally(p); tally != nil {
+		s.Entries = gaplist.Remove(s.Entries, tally, at)
 		return
 	}
-	tallies := builtin.Memo[trafficTallies](p, t)
+	s.Entries = slices.Delete(s.Entries, at, at+1)
 	if t.fixes != nil {
-		t.fixes.Of(p).Last = gaplist.Remove(t.fixes.Of(p).Last, &tallies.fixes, at)
+		t.fixes.Of(p).Last = slices.Delete(t.fixes.Of(p).Last, at, at+1)
 	}
-	s.Entries = gaplist.Remove(s.Entries, &tallies.entries, at)
 }
