@@ -118,7 +118,7 @@ func BenchmarkAgreement(b *testing.B) {
 func BenchmarkAgainstLoop(b *testing.B) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	for _, side := range []int{40, 600} {
-		steps := max(8, 1_600_000/(side*side))
+		steps := max(40, 1_600_000/(side*side))
 		if testing.Short() {
 			steps = 1
 		}
