@@ -13,8 +13,8 @@ import (
 	"github.com/simnode/simnode/internal/saved"
 	"github.com/simnode/simnode/internal/saved/spotcheck"
 	"github.com/simnode/simnode/internal/server/crash"
-	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/sweep"
 )
