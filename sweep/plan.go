@@ -72,7 +72,7 @@ func (s *Sweep) Plan(ctx context.Context, o Options, patience time.Duration) (*P
 // shares with the workers. The sizes are measured, and include room for garbage.
 func (s *Sweep) ownMemory(outputs int) int64 {
 	const (
-		perPoint, perValue = 550, 100
+		perPoint, perValue = 600, 100
 		perPageCell        = 350
 		// A row group of runs.parquet is in memory until it is full.
 		groupRows      = 1 << 16
