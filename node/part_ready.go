@@ -60,8 +60,11 @@ func (p *Part) dueRegions(list []int) []int {
 	return p.touched.moveTo(list)
 }
 
-// isPatient implements grantSource.
-func (p *Part) isPatient() bool { return p.slices.running > 0 && !p.hasFewRegions() }
+// isPatient implements grantSource. The patience has an end, since a cap such as the horizon holds
+// all bounds inside their buckets. One worker would then run all regions.
+func (p *Part) isPatient() bool {
+	return p.slices.running > 0 && !p.hasFewRegions() && p.awaitsBound()
+}
 
 // SetOnPace implements control.Executor.
 func (p *Part) SetOnPace(on bool) {
@@ -82,8 +85,14 @@ func (p *Part) eager(r *region) bool {
 	if p.slices.running == 0 && p.holdsFrames() && (p.near == nil || p.promises.exchanges < mostExchanges) {
 		return true // the next bound may well wait for this member's promise or vote
 	}
-	if (p.slices.running == 0 && r.queue.Width() > p.w.apart/2) || time.Since(p.granted) >= boundWait {
-		return true
+	return (p.slices.running == 0 && r.queue.Width() > p.w.apart/2) || !p.awaitsBound()
+}
+
+// awaitsBound reports whether the last bound came less than boundWait ago. If so, a worker is woken
+// after that time.
+func (p *Part) awaitsBound() bool {
+	if time.Since(p.granted) >= boundWait {
+		return false
 	}
 	if p.boundTimer == nil {
 		p.boundTimer = time.AfterFunc(boundWait, func() {
@@ -93,7 +102,7 @@ func (p *Part) eager(r *region) bool {
 			p.mu.Unlock()
 		})
 	}
-	return false
+	return true
 }
 
 // regionList lists regions, each at most once.

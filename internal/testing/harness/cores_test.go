@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/testing/harness"
+	"github.com/simnode/simnode/sim"
 )
 
 //simnode:norace the tests of node and chaos run the same code with less work
@@ -43,5 +44,36 @@ func TestARunWaitsForItsBusiestNodeAndGoroutine(t *testing.T) {
 		if took := r.Elapsed + r.Ending; took < least || took > least*4/3 {
 			t.Errorf("%v ns for each byte: the run takes %v, want a little more than %v", eachByte, took, least)
 		}
+	}
+}
+
+// The first horizon is one tick wide, so the first bounds end inside the buckets of all regions.
+//
+//simnode:norace the tests of node and chaos run the same code with less work
+func TestAllWorkersShareTheFirstEvents(t *testing.T) {
+	const nodes, workers, entities, work = 2, 8, 320, 10 * time.Millisecond
+	model := func(pay harness.Pay) sim.Model {
+		return sim.Define(sim.Model{Name: "start"}, func(b *sim.Builder, _ *struct{}) error {
+			b.SetLimits(sim.Limits{Lookahead: sim.Second})
+			kind := sim.DefineKind[int32](b, "starter", "")
+			sim.OnStart(kind, func(c *sim.Context, _ *int32) { pay(c.Now(), work) })
+			for range entities {
+				sim.Add(kind, sim.Vec{}, 0)
+			}
+			return nil
+		})
+	}
+	r := harness.Run(t, harness.Job{
+		Nodes: nodes, Workers: workers, Balance: "off", Costs: harness.Network(),
+		Program: func(_ int, pay harness.Pay) *sim.Program {
+			p, err := sim.NewProgram(model(pay), &struct{}{}, sim.Space{}, 1, sim.Time(10*sim.Second))
+			if err != nil {
+				t.Error(err)
+			}
+			return p
+		},
+	})
+	if even := entities * work / (nodes * workers); r.Elapsed > 2*even {
+		t.Errorf("the run takes %v, but each worker's share takes %v", r.Elapsed, even)
 	}
 }
