@@ -34,9 +34,11 @@ type collector struct {
 	team parallel.Team
 	// inOrder is set if the only region's observations stay in the order in which they were made.
 	inOrder bool
+	// lastMember is the highest index of a member, and 0 in one process.
+	lastMember int
 	// waiting holds the observations not yet passed to the sink, in the lists that listOf names.
-	// Each list is in time order, except that the list for unordered may not be while hasUnsorted
-	// is set.
+	// Each list is in time order, except that those for unordered may not be while hasUnsorted is
+	// set.
 	waiting     [][]sim.Observation
 	hasUnsorted bool
 	// due holds the prefix of each list that take passes on.
@@ -74,17 +76,23 @@ func teamFor(team parallel.Team, observations int) parallel.Team {
 	return team
 }
 
-// listOf returns the index in collector.waiting for a region, or for unordered.
-func listOf(region int) int {
+// listOf returns the index in c.waiting for a region, or for a member's observations that are
+// unordered.
+func (c *collector) listOf(member, region int) int {
 	if region == unordered {
-		return 0
+		return member
 	}
-	return 1 + region
+	return c.lastMember + 1 + region
 }
 
 // add appends a region's observations. They are in time order, but zero-delay events may have run
 // out of event order within one time.
-func (c *collector) add(region int, obs []sim.Observation) { copy(c.extend(region, len(obs)), obs) }
+func (c *collector) add(region int, obs []sim.Observation) {
+	if region == unordered {
+		c.hasUnsorted = true
+	}
+	copy(c.extend(c.listOf(0, region), len(obs)), obs)
+}
 
 // addPending adds the observations from time slices of the local regions, and returns each buffer
 // to its region for reuse.
@@ -92,7 +100,7 @@ func (c *collector) addPending(pending []pendingObs, regions []*region) {
 	if len(pending) == 0 {
 		return
 	}
-	c.makeRoom(listOf(len(regions) - 1))
+	c.makeRoom(c.listOf(0, len(regions)-1))
 	byRegion, n := make([][]*pendingObs, len(regions)), 0
 	for i, p := range pending {
 		byRegion[p.region] = append(byRegion[p.region], &pending[i])
@@ -116,14 +124,10 @@ func (c *collector) makeRoom(list int) {
 	}
 }
 
-// extend appends room for n observations to a region's list, and returns the new elements for the
-// caller to fill in.
-func (c *collector) extend(region, n int) []sim.Observation {
-	i := listOf(region)
+// extend appends room for n observations to list i, and returns the new elements for the caller to
+// fill in.
+func (c *collector) extend(i, n int) []sim.Observation {
 	c.makeRoom(i)
-	if region == unordered {
-		c.hasUnsorted = true
-	}
 	had := len(c.waiting[i])
 	c.waiting[i] = withRoom(c.waiting[i], n)[:had+n]
 	return c.waiting[i][had:]
@@ -131,24 +135,17 @@ func (c *collector) extend(region, n int) []sim.Observation {
 
 // waitingOf returns the observations of a region that the sink has not received.
 func (c *collector) waitingOf(region int) []sim.Observation {
-	if i := listOf(region); i < len(c.waiting) {
+	if i := c.listOf(0, region); i < len(c.waiting) {
 		return c.waiting[i]
 	}
 	return nil
-}
-
-// retract undoes extend.
-func (c *collector) retract(region, n int) {
-	list := &c.waiting[listOf(region)]
-	*list = (*list)[:len(*list)-n]
 }
 
 // take removes the observations before floor, passes them to sink in order, and returns their
 // number. At the sink's first error, it discards the rest of them and returns the error.
 func (c *collector) take(floor sim.Time, sink sim.Sink) (n int, err error) {
 	if c.hasUnsorted {
-		c.hasUnsorted = false
-		slices.SortFunc(c.waiting[listOf(unordered)], compareObs)
+		c.sortUnordered()
 	}
 	last := 0
 	for i, list := range c.waiting {
@@ -171,6 +168,16 @@ func (c *collector) take(floor sim.Time, sink sim.Sink) (n int, err error) {
 		team.Each(len(c.due), c.dropDue)
 	}
 	return n, err
+}
+
+func (c *collector) sortUnordered() {
+	c.hasUnsorted = false
+	c.makeRoom(c.lastMember)
+	lists, n := c.waiting[:c.lastMember+1], 0
+	for _, list := range lists {
+		n += len(list)
+	}
+	teamFor(c.team, n).Each(len(lists), func(i int) { slices.SortFunc(lists[i], compareObs) })
 }
 
 // passAlone passes the time slices of the only region to the sink without copying them. It stops at
@@ -252,12 +259,15 @@ func (c *collector) pass(obs []sim.Observation, sink sim.Sink) error {
 	return sink.Observe(obs)
 }
 
-// mergeDue divides the event order into batches. It merges as many at a time as the team has
-// workers, and passes them on in order.
+// mergeDue divides the event order into batches. It merges a round of them at a time, and passes
+// them on in order.
 func (c *collector) mergeDue(team parallel.Team, sink sim.Sink) error {
 	passed := 0
 	for limits := c.batchLimits(); len(limits) > 1; {
-		n := min(team.Size(), len(limits)-1)
+		n := min(c.roundSize(), len(limits)-1)
+		if len(limits)-1 < n+n/2 { // a short round would leave workers idle
+			n = len(limits) - 1
+		}
 		for len(c.batches) < n {
 			c.batches = append(c.batches, batchMerger{})
 		}
@@ -266,7 +276,7 @@ func (c *collector) mergeDue(team parallel.Team, sink sim.Sink) error {
 			size += countBefore(list, limits[n])
 		}
 		if cap(c.merged) < size {
-			c.merged = make([]sim.Observation, 2*size)
+			c.merged = make([]sim.Observation, size+size/2)
 		}
 		c.merged = c.merged[:size]
 		team.Each(n, func(k int) {
@@ -282,12 +292,19 @@ func (c *collector) mergeDue(team parallel.Team, sink sim.Sink) error {
 	return nil
 }
 
+// roundSize returns the usual number of batches in a round. Batches differ in size, so each of
+// several workers gets several.
+func (c *collector) roundSize() int { return 2*c.team.Size() - 1 }
+
+// batchSize returns the usual number of observations in a batch. Each batch searches all lists for
+// its range, so it must grow with their number.
+func (c *collector) batchSize() int { return max(mergeBatch, 8*len(c.due)) }
+
 // batchLimits returns the observation at which each batch starts, followed by a sentinel that lies
 // beyond the last batch.
 func (c *collector) batchLimits() []*sim.Observation {
 	var samples []*sim.Observation
-	// Each batch searches all lists for its range, so it must grow with their number.
-	next, stride := 0, max(mergeBatch, 16*len(c.due))/samplesPerBatch
+	next, stride := 0, c.batchSize()/samplesPerBatch
 	for _, list := range c.due {
 		for ; next < len(list); next += stride {
 			samples = append(samples, &list[next])
@@ -326,7 +343,7 @@ func (b *batchMerger) begin(lists [][]sim.Observation, from, to *sim.Observation
 		start := countBefore(list, from)
 		earlier += start
 		list = list[start:]
-		if list = list[:countBefore(list, to)]; len(list) > 0 {
+		if list = list[:countFewBefore(list, to)]; len(list) > 0 {
 			b.heads = append(b.heads, mergeHead{list[0].Time, list[0].Key, len(b.rest)})
 			b.rest = append(b.rest, list)
 		}
@@ -359,6 +376,15 @@ func (b *batchMerger) merge(dst []sim.Observation) {
 
 func countBefore(sorted []sim.Observation, limit *sim.Observation) int {
 	return sort.Search(len(sorted), func(k int) bool { return !obsLess(&sorted[k], limit) })
+}
+
+// countFewBefore is countBefore in a time that depends only on the result.
+func countFewBefore(sorted []sim.Observation, limit *sim.Observation) int {
+	from, to := 0, 8
+	for to < len(sorted) && obsLess(&sorted[to], limit) {
+		from, to = to, 2*to
+	}
+	return from + countBefore(sorted[from:min(to, len(sorted))], limit)
 }
 
 func (b *batchMerger) siftDown(i int) {

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -17,7 +18,13 @@ type Merger struct {
 	collect collector
 	// received counts the frames that have arrived from each member.
 	received []uint64
-	waiting  int
+	// blocks holds what has arrived and is still encoded, in which form it needs a seventh of the
+	// memory. The blocks of a region are in the order of time.
+	blocks []frameBlock
+	// arrived counts the blocks so far.
+	arrived int
+	// waiting counts the observations in blocks and in collect.
+	waiting int
 	// floor is the highest time that Floor has announced.
 	floor sim.Time
 	// frames is the number of frames from each member that must arrive before floor applies.
@@ -30,6 +37,7 @@ type Merger struct {
 func NewMerger(p *sim.Program, members int, sink sim.Sink) *Merger {
 	m := &Merger{prog: p, sink: sink, received: make([]uint64, members)}
 	m.collect.team.Workers = limits.Processors()
+	m.collect.lastMember = members - 1
 	m.collect.inOrder = p.IsSequential()
 	return m
 }
@@ -49,10 +57,12 @@ type ObservationFrame struct {
 // frameBlock is the part of a frame that holds a time slice of a region.
 type frameBlock struct {
 	member, region int
-	data           []byte
-	// start and count locate the observations among those that are waiting for the region.
-	start, count int
-	err          error
+	count          int
+	// first is the time of the first observation.
+	first sim.Time
+	// arrival orders the blocks of a region that begin at one time.
+	arrival int
+	data    []byte
 }
 
 // Take adds observation frame n of a member. A member's frames must arrive in order. Take retains
@@ -61,32 +71,33 @@ func (m *Merger) Take(from int, n uint64, data []byte) error {
 	return m.TakeAll([]ObservationFrame{{from, n, data}})
 }
 
-// TakeAll is Take for several frames, which it decodes in parallel. If a frame is invalid, it adds
-// none.
-func (m *Merger) TakeAll(frames []ObservationFrame) (err error) {
+// TakeAll is Take for several frames. An invalid observation is an error only once it is due. After
+// an error, the Merger is of no further use.
+func (m *Merger) TakeAll(frames []ObservationFrame) error {
 	var blocks []frameBlock
-	for i, f := range frames {
+	for _, f := range frames {
+		var err error
 		if blocks, err = m.appendBlocks(blocks, f); err != nil {
-			m.forget(frames[:i])
 			return err
 		}
-		m.received[f.From]++
 	}
-	if err := m.decode(blocks); err != nil {
-		m.forget(frames)
+	// Only decoding shows when a block without order is due, and reports a block that is late.
+	var urgent []frameBlock
+	m.blocks = slices.Grow(m.blocks, len(blocks))
+	for _, b := range blocks {
+		if b.region == unordered || b.first < m.done {
+			urgent = append(urgent, b)
+		} else {
+			m.blocks = append(m.blocks, b)
+		}
+	}
+	if err := m.decode(urgent); err != nil {
 		return err
 	}
 	return m.deliver()
 }
 
-// forget undoes the counting of frames.
-func (m *Merger) forget(frames []ObservationFrame) {
-	for _, f := range frames {
-		m.received[f.From]--
-	}
-}
-
-// appendBlocks checks that f is its member's next frame, and splits it.
+// appendBlocks checks that f is its member's next frame, counts it, and splits it.
 func (m *Merger) appendBlocks(blocks []frameBlock, f ObservationFrame) ([]frameBlock, error) {
 	if f.From < 0 || f.From >= len(m.received) {
 		return nil, fmt.Errorf("observations of member %d of %d", f.From, len(m.received))
@@ -95,57 +106,20 @@ func (m *Merger) appendBlocks(blocks []frameBlock, f ObservationFrame) ([]frameB
 		return nil, fmt.Errorf("observation frame %d of member %d, but %d is next: "+
 			"a frame was lost or duplicated", f.Number, f.From, want)
 	}
+	m.received[f.From]++
 	d := newReader(f.Data)
 	for d.Len() > 0 && d.Err() == nil {
-		b := frameBlock{member: f.From}
+		b := frameBlock{member: f.From, arrival: m.arrived}
 		b.region, b.count, b.data = d.observationBlock()
+		b.first = firstTimeIn(b.data)
 		blocks = append(blocks, b)
+		m.arrived++
+		m.waiting += b.count
 	}
 	if err := d.done(); err != nil {
 		return nil, fmt.Errorf("observations of member %d: %w", f.From, err)
 	}
 	return blocks, nil
-}
-
-// decode adds the observations of all blocks to the collector, or none.
-func (m *Merger) decode(blocks []frameBlock) error {
-	c, count := &m.collect, 0
-	for _, b := range blocks {
-		c.makeRoom(listOf(b.region))
-		count += b.count
-	}
-	team := teamFor(c.team, count)
-	m.extendLists(blocks, team)
-	team.Each(len(blocks), func(i int) {
-		b := &blocks[i]
-		d := newReader(b.data)
-		d.observations(m.prog, c.waitingOf(b.region)[b.start:][:b.count], m.done)
-		b.err = d.done()
-	})
-	if bad := slices.IndexFunc(blocks, func(b frameBlock) bool { return b.err != nil }); bad >= 0 {
-		for _, b := range blocks {
-			c.retract(b.region, b.count)
-		}
-		return fmt.Errorf("observations of member %d: %w", blocks[bad].member, blocks[bad].err)
-	}
-	m.waiting += count
-	return nil
-}
-
-// extendLists makes room for the blocks in the lists of their regions, and sets their starts.
-// Growing a list takes as long as decoding it, so the team does that too.
-func (m *Merger) extendLists(blocks []frameBlock, team parallel.Team) {
-	c := &m.collect
-	added := map[int]int{}
-	var regions []int
-	for i, b := range blocks {
-		if _, isKnown := added[b.region]; !isKnown {
-			regions = append(regions, b.region)
-		}
-		blocks[i].start = len(c.waitingOf(b.region)) + added[b.region]
-		added[b.region] += b.count
-	}
-	team.Each(len(regions), func(i int) { c.extend(regions[i], added[regions[i]]) })
 }
 
 // Floor announces that all events before at have run, and that their observations are in the first
@@ -178,8 +152,78 @@ func (m *Merger) deliver() error {
 			return nil
 		}
 	}
-	m.done = m.floor
-	n, err := m.collect.take(m.floor, m.sink)
-	m.waiting -= n
-	return err
+	// Steps keep the decoded observations few enough for the caches, however far the floor has moved.
+	for due := m.takeDueBlocks(); m.done < m.floor; {
+		n := m.blocksOfStep(due)
+		if err := m.decode(due[:n]); err != nil {
+			return err
+		}
+		due = due[n:]
+		if len(due) > 0 {
+			m.done = due[0].first
+		} else {
+			m.done = m.floor
+		}
+		taken, err := m.collect.take(m.done, m.sink)
+		m.waiting -= taken
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// takeDueBlocks removes the blocks that begin before the floor, and returns them in that order.
+func (m *Merger) takeDueBlocks() (due []frameBlock) {
+	m.blocks = slices.DeleteFunc(m.blocks, func(b frameBlock) bool {
+		if b.first < m.floor {
+			due = append(due, b)
+		}
+		return b.first < m.floor
+	})
+	slices.SortFunc(due, func(a, b frameBlock) int {
+		return cmp.Or(cmp.Compare(a.first, b.first), a.arrival-b.arrival)
+	})
+	return due
+}
+
+// blocksOfStep returns how many of the blocks the next step decodes.
+func (m *Merger) blocksOfStep(blocks []frameBlock) int {
+	room := m.collect.roundSize() * m.collect.batchSize()
+	for i, b := range blocks {
+		if room <= 0 {
+			return i
+		}
+		room -= b.count
+	}
+	return len(blocks)
+}
+
+// decode adds the observations of blocks to the collector, with a task for each of its lists.
+func (m *Merger) decode(blocks []frameBlock) error {
+	c, count := &m.collect, 0
+	var lists []int
+	ofList := map[int][]*frameBlock{}
+	for i, b := range blocks {
+		list := c.listOf(b.member, b.region)
+		if ofList[list] == nil {
+			lists = append(lists, list)
+			c.makeRoom(list)
+		}
+		ofList[list] = append(ofList[list], &blocks[i])
+		c.hasUnsorted = c.hasUnsorted || b.region == unordered
+		count += b.count
+	}
+	errs := make([]error, len(lists))
+	teamFor(c.team, count).Each(len(lists), func(i int) {
+		for _, b := range ofList[lists[i]] {
+			d := newReader(b.data)
+			d.observations(m.prog, c.extend(lists[i], b.count), m.done)
+			if err := d.done(); err != nil {
+				errs[i] = fmt.Errorf("observations of member %d: %w", b.member, err)
+				return
+			}
+		}
+	})
+	return cmp.Or(errs...)
 }

@@ -114,6 +114,15 @@ func (d *reader) observationBlock() (region, count int, data []byte) {
 	return region, count, data
 }
 
+// firstTimeIn returns the time of the first observation in the data of a block.
+func firstTimeIn(data []byte) sim.Time {
+	if len(data) == 0 || data[0]&obsEvent == 0 {
+		return 0
+	}
+	t, _ := binary.Uvarint(data[1:]) // Decoding the block finds any damage.
+	return sim.Time(t)
+}
+
 // observation is the reverse of appendObservation.
 func (d *reader) observation(o, before *sim.Observation, kinds int) {
 	flags := d.Uint8()

@@ -28,16 +28,16 @@ func TestObservationsSurviveAFrame(t *testing.T) {
 			want[i].Op, want[i].Row = sim.OpRow, le.AppendUint64(nil, word())
 		}
 	}
-	frame, m := appendBlock(nil, 0, want), NewMerger(p, 1, nil)
+	frame, m := appendBlock(nil, unordered, want), NewMerger(p, 1, nil)
 	for n := 1; n < len(frame); n++ {
-		if m.Take(0, 1, frame[:n]) == nil {
+		if NewMerger(p, 1, nil).Take(0, 1, frame[:n]) == nil {
 			t.Fatalf("the first %d of %d bytes are accepted", n, len(frame))
 		}
 	}
 	if err := m.Take(0, 1, frame); err != nil {
 		t.Fatal(err)
 	}
-	if got := m.collect.waitingOf(0); m.Waiting() != len(want) || !reflect.DeepEqual(got, want) {
+	if got := m.collect.waitingOf(unordered); m.Waiting() != len(want) || !reflect.DeepEqual(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }
@@ -80,23 +80,71 @@ func TestFramesOfIncrementsAreShortAndDecodeTogether(t *testing.T) {
 			frames = append(frames, ObservationFrame{member, uint64(i + 1), data})
 		}
 	}
-	m := NewMerger(programWithSeries(5), 3, &got)
-	m.collect.team.Workers = 4
-	if err := m.Floor(sim.Never, []uint64{2, 2, 2}); err != nil {
-		t.Fatal(err)
+	takeAll := func(frames []ObservationFrame) error {
+		got = nil
+		m := NewMerger(programWithSeries(5), 3, &got)
+		m.collect.team.Workers = 4
+		return errors.Join(m.Floor(sim.Never, []uint64{2, 2, 2}), m.TakeAll(frames))
 	}
 	unknownSeries := appendBlock(nil, 0, []sim.Observation{{Series: 5}})
 	for _, bad := range []ObservationFrame{frames[0], {0, 3, unknownSeries}} {
-		if m.TakeAll(append(slices.Clone(frames), bad)) == nil {
+		if takeAll(append(slices.Clone(frames), bad)) == nil {
 			t.Fatalf("frame %d is accepted", bad.Number)
 		}
 	}
-	if err := m.TakeAll(frames); err != nil {
+	if err := takeAll(frames); err != nil {
 		t.Fatal(err)
 	}
 	slices.SortFunc(want, compareObs)
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("got %d observations, want %d in event order", len(got), len(want))
+	}
+}
+
+// The observations take many steps, and many of them share a time, also across the ends of blocks.
+func TestStepsOfAMergerKeepTheOrderOfEvents(t *testing.T) {
+	const regions, each = 9, 6000
+	for seed := range uint64(6) {
+		random := rand.New(rand.NewPCG(seed, 3))
+		grain := []sim.Time{1, 50_000, 4_000_000}[seed%3]
+		var got, want listSink
+		var frames [][]byte
+		for region := range regions {
+			obs := timerObservations(region, each, 1, random.Float64)
+			for i := range obs {
+				obs[i].Time -= obs[i].Time % grain
+			}
+			want = append(want, obs...)
+			for len(obs) > 0 {
+				n := min(1+random.IntN(900), len(obs))
+				frames = append(frames, appendBlock(nil, region, obs[:n]))
+				obs = obs[n:]
+			}
+		}
+		slices.SortFunc(want, compareObs)
+		m := NewMerger(programWithSeries(1), 1, &got)
+		m.collect.team.Workers = 1 + int(seed/3)
+		var err error
+		for i, frame := range frames {
+			err = errors.Join(err, m.Take(0, uint64(i+1), frame))
+		}
+		for _, floor := range []sim.Time{want[5].Time, want[len(want)/2].Time, sim.Never} {
+			err = errors.Join(err, m.Floor(floor, []uint64{uint64(len(frames))}))
+			due := countBefore(want, &sim.Observation{Time: floor})
+			if err != nil || !reflect.DeepEqual(got, append(listSink(nil), want[:due]...)) || m.Waiting() != len(want)-due {
+				t.Fatalf("seed %d: got %d observations and the error %v, want %d in event order", seed, len(got), err, due)
+			}
+		}
+	}
+}
+
+func TestAMergerRefusesALateBlockAtOnce(t *testing.T) {
+	m := NewMerger(programWithSeries(1), 1, discard{})
+	if err := m.Floor(9, []uint64{0}); err != nil {
+		t.Fatal(err)
+	}
+	if m.Take(0, 1, appendBlock(nil, 0, []sim.Observation{{Time: 8}})) == nil {
+		t.Error("an observation before the floor is accepted")
 	}
 }
 
@@ -144,10 +192,10 @@ func BenchmarkObservationFrames(b *testing.B) {
 	b.Run("merge", func(b *testing.B) {
 		m := NewMerger(programWithSeries(1), 1, discard{})
 		for n := uint64(1); b.Loop(); n++ {
-			if err := m.Take(0, n, frame); err != nil {
+			m.floor, m.done = 0, 0
+			if err := errors.Join(m.Take(0, n, frame), m.Floor(sim.Never, []uint64{n})); err != nil {
 				b.Fatal(err)
 			}
-			_, _ = m.collect.take(sim.Never, m.sink)
 		}
 		report(b)
 	})

@@ -38,6 +38,9 @@ func (s *spool) small() bool { return s.written == 0 && len(s.tail) < s.limit }
 // add stores a copy of data.
 func (s *spool) add(data []byte) (spooled, error) {
 	at := spooled{s.written + int64(len(s.tail)), len(data), crc32.ChecksumIEEE(data)}
+	if cap(s.tail)-len(s.tail) < len(data) { // Doubling touches less new memory than append would.
+		s.tail = slices.Grow(s.tail, max(len(data), len(s.tail)))
+	}
 	if s.tail = append(s.tail, data...); len(s.tail) < s.portion() || s.dir == "" {
 		return at, nil
 	}

@@ -79,11 +79,10 @@ func FuzzParcel(f *testing.F) {
 // FuzzObservationFrame feeds malformed observation frames to a Merger.
 func FuzzObservationFrame(f *testing.F) {
 	seedFrames(f, "observations")
-	m := node.NewMerger(tameProgram(f, fuzzSeed), 1, &tape{})
-	n := uint64(0)
+	p := tameProgram(f, fuzzSeed)
 	f.Fuzz(func(_ *testing.T, data []byte) {
-		if m.Take(0, n+1, data) == nil {
-			n++
+		if m := node.NewMerger(p, 1, &tape{}); m.Take(0, 1, data) == nil {
+			_ = m.Floor(sim.Never, []uint64{1})
 		}
 	})
 }

@@ -73,10 +73,10 @@ func BenchmarkSample(b *testing.B) {
 	for i := range obs {
 		obs[i] = sim.Observation{Series: wait, Op: sim.OpSet, Value: float64(i * i % 23)}
 	}
-	var batch sifted
-	r.sift(&batch, obs)
+	batches := make([]sifted, 1)
+	r.sift(&batches[0], obs, 0, nil)
 	for b.Loop() {
-		if err := r.takeBatch(&batch, obs); err != nil {
+		if err := r.takeValid(batches, nil); err != nil {
 			b.Fatal(err)
 		}
 	}

@@ -95,10 +95,26 @@ func (l *labeled) observe(o *sim.Observation, bin int, counts bool) {
 // changeLevel is observe for a gauge, whose total is the sum of the levels.
 func (l *labeled) changeLevel(label int, t sim.Time, op sim.Op, v float64, counts bool) {
 	g := l.each[label].(*gauge)
-	l.levels.add(-g.level)
+	before := g.level
 	g.change(t, op, v, counts)
-	l.levels.add(g.level)
-	l.total.(*gauge).change(t, sim.OpSet, l.levels.value(), counts)
+	l.total.(*gauge).change(t, sim.OpSet, l.replaceLevel(before, g.level), counts)
+}
+
+// replaceLevel returns the sum of a gauge's levels after one of them has changed.
+func (l *labeled) replaceLevel(before, after float64) float64 {
+	levels := l.levels
+	levels.add(-before)
+	levels.add(after)
+	l.levels = levels
+	return levels.value()
+}
+
+// appendLevels appends the level of each label of a gauge.
+func (l *labeled) appendLevels(levels []float64) []float64 {
+	for _, m := range l.each {
+		levels = append(levels, m.(*gauge).level)
+	}
+	return levels
 }
 
 // keyedMeter returns the meter of a valid observation by key that needs nothing but to be measured,

@@ -168,14 +168,18 @@ func (g *gauge) change(t sim.Time, op sim.Op, value float64, counts bool) {
 	if counts {
 		g.count++
 	}
-	if op == sim.OpAdd {
-		g.level += value
-	} else {
-		g.level = value
-	}
+	g.level = changed(g.level, op, value)
 	if g.everyLevel {
 		g.min, g.max = g.extremes()
 	}
+}
+
+// changed returns a gauge's level after an observation.
+func changed(level float64, op sim.Op, value float64) float64 {
+	if op == sim.OpAdd {
+		return level + value
+	}
+	return value
 }
 
 // addSum is observe for the sum of several changes at one time.

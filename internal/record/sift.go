@@ -12,24 +12,19 @@ import (
 // siftBatch is the number of observations that one task sifts.
 const siftBatch = 1024
 
+// ahead is how many observations ahead to prefetch, since they are in the caches of other cores.
+const ahead = 8
+
 // sifted is a batch of observations, prepared so that little is left to do in order.
 type sifted struct {
+	obs []sim.Observation
 	// valid is false if the observations must be taken one by one. The lists are then incomplete.
 	valid bool
-	// values holds the observations for which isBareValue holds, changes those for which
-	// isBareGauge holds, and others the rest.
-	values  []binnedValue
-	changes []gaugeChange
-	others  []*sim.Observation
-}
-
-type gaugeChange struct {
-	time   sim.Time
-	value  float64
-	label  uint32
-	series uint16
-	op     sim.Op
-	counts bool
+	// values holds the observations for which isBareValue holds. changes and byLabel hold those of
+	// each bareGauge, without and with labels. others holds the rest.
+	values           []binnedValue
+	changes, byLabel []gaugeChange
+	others           []*sim.Observation
 }
 
 type binnedValue struct {
@@ -43,65 +38,84 @@ type binnedValue struct {
 func (r *Recorder) takeSifted(obs []sim.Observation) error {
 	n := (len(obs) + siftBatch - 1) / siftBatch
 	r.batches = slices.Grow(r.batches[:0], n)[:n]
+	gauges := r.bareGauges()
 	r.team.Ranges(len(obs), siftBatch, func(from, to int) {
-		r.sift(&r.batches[from/siftBatch], obs[from:to])
+		before := r.now
+		if from > 0 {
+			before = obs[from-1].Time
+		}
+		r.sift(&r.batches[from/siftBatch], obs[from:to], before, gauges)
 	})
-	for i := range r.batches {
-		batch := obs[i*siftBatch : min((i+1)*siftBatch, len(obs))]
-		if err := r.takeBatch(&r.batches[i], batch); err != nil {
+	for rest := r.batches; len(rest) > 0; {
+		valid := slices.IndexFunc(rest, func(b sifted) bool { return !b.valid })
+		if valid < 0 {
+			return r.takeValid(rest, gauges)
+		}
+		if err := r.takeValid(rest[:valid], gauges); err != nil {
 			return err
 		}
+		if err := r.take(rest[valid].obs); err != nil {
+			return err
+		}
+		rest = rest[valid+1:]
 	}
 	return nil
 }
 
-func (r *Recorder) sift(to *sifted, obs []sim.Observation) {
-	values, others := to.values[:0], to.others[:0]
-	changes := to.changes[:0]
+// sift prepares observations that follow one at the time before.
+func (r *Recorder) sift(to *sifted, obs []sim.Observation, before sim.Time, gauges bareGauges) {
+	b := sifted{obs: obs, values: to.values[:0], changes: to.changes[:0], byLabel: to.byLabel[:0], others: to.others[:0]}
+	defer func() { *to = b }()
 	cursor := r.cursor
-	to.valid = false
 	for i := range obs {
 		o := &obs[i]
-		switch {
-		case i > 0 && o.Time < obs[i-1].Time:
+		if o.Time < before {
 			return
-		case r.isBareValue(o):
-			values = append(values, binnedValue{o.Value, int32(cursor.at(o.Time)), o.Series, r.counts(o)})
-		case !r.surelyAccepts(o):
+		}
+		before = o.Time
+		if r.isBareValue(o) {
+			b.values = append(b.values, binnedValue{o.Value, int32(cursor.at(o.Time)), o.Series, r.counts(o)})
+			continue
+		}
+		switch g := gauges.of(o); {
+		case g == nil && !r.surelyAccepts(o):
 			return
-		case r.isBareGauge(o):
-			changes = append(changes, r.changeOf(o))
+		case g == nil:
+			b.others = append(b.others, o)
+		case g.labels == nil:
+			b.changes = append(b.changes, gaugeChange{})
+			if !g.decode(&b.changes[len(b.changes)-1], o, r.counts(o)) {
+				return
+			}
 		default:
-			others = append(others, o)
+			if next := i + ahead; next < len(obs) && len(obs[next].Row) > 0 {
+				prefetch.Value(&obs[next].Row[0])
+			}
+			b.byLabel = append(b.byLabel, gaugeChange{})
+			if !g.decodeLabeled(&b.byLabel[len(b.byLabel)-1], o, r.counts(o)) {
+				return
+			}
 		}
 	}
-	*to = sifted{true, values, changes, others}
+	b.valid = true
 }
 
-func (r *Recorder) takeBatch(b *sifted, obs []sim.Observation) error {
-	if !b.valid || obs[0].Time < r.now {
-		return r.take(obs)
-	}
-	r.now = obs[len(obs)-1].Time
-	for _, v := range b.values {
-		r.series[v.series].addValue(v.value, int(v.bin), v.counts)
-	}
-	for i := range b.changes {
-		c := &b.changes[i]
-		switch m := r.series[c.series].meter.(type) {
-		case *gauge:
-			m.change(c.time, c.op, c.value, c.counts)
-		case *labeled:
-			m.changeLevel(int(c.label), c.time, c.op, c.value, c.counts)
+// takeValid measures consecutive batches that are valid.
+func (r *Recorder) takeValid(batches []sifted, gauges bareGauges) error {
+	gauges.changeAll(batches, r.team)
+	for i := range batches {
+		b := &batches[i]
+		r.now = b.obs[len(b.obs)-1].Time
+		for _, v := range b.values {
+			r.series[v.series].addValue(v.value, int(v.bin), v.counts)
 		}
-	}
-	const ahead = 8 // the observations are in the caches of other cores
-	for i, o := range b.others {
-		if i+ahead < len(b.others) {
-			prefetch.Value(b.others[i+ahead])
-		}
-		if err := r.observe(o); err != nil {
-			return err
+		for i, o := range b.others {
+			if i+ahead < len(b.others) {
+				prefetch.Value(b.others[i+ahead])
+			}
+			if err := r.observe(o); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
@@ -111,29 +125,6 @@ func (r *Recorder) takeBatch(b *sifted, obs []sim.Observation) error {
 func (r *Recorder) isBareValue(o *sim.Observation) bool {
 	return int(o.Series) < len(r.series) && r.series[o.Series].bare &&
 		o.Op < sim.OpRow && math.Abs(o.Value) <= math.MaxFloat64
-}
-
-// isBareGauge reports whether a valid observation changes a gauge, and only its meter needs it.
-func (r *Recorder) isBareGauge(o *sim.Observation) bool {
-	if o.Series == sim.TraceSeries || o.Op == places.Op || r.options.Rebin || r.prog.Steps.Every > 0 {
-		return false
-	}
-	s := r.series[o.Series]
-	return s.info.Kind == sim.GaugeSeries && s.curves == nil && !s.isSummedGauge()
-}
-
-// changeOf decodes an observation for which surelyAccepts and isBareGauge hold.
-func (r *Recorder) changeOf(o *sim.Observation) gaugeChange {
-	c := gaugeChange{time: o.Time, value: o.Value, series: o.Series, op: o.Op, counts: r.counts(o)}
-	if l, ok := r.series[o.Series].meter.(*labeled); ok {
-		var label int
-		label, c.op, c.value = o.Labeled()
-		if l.byKey != nil {
-			label = l.byKey[keyOf(o)]
-		}
-		c.label = uint32(label)
-	}
-	return c
 }
 
 // surelyAccepts reports whether o is valid whatever comes before it. It returns false for a new
